@@ -2,7 +2,10 @@
 
 package gofs
 
-import "unsafe"
+import (
+	"syscall"
+	"unsafe"
+)
 
 // stackBounds returns where the stack of the calling goroutine is.
 //
@@ -39,4 +42,13 @@ func (a argument) pointer() unsafe.Pointer {
 	_, high := stackBounds()
 	at := high - a.fromEnd
 	return *(*unsafe.Pointer)(unsafe.Pointer(&at))
+}
+
+// store writes the result of a call to where the program wants it.
+func store[T any](to argument, result T) syscall.Errno {
+	if to.pointer() == nil {
+		return syscall.EFAULT
+	}
+	*(*T)(to.pointer()) = result
+	return 0
 }

@@ -18,8 +18,7 @@ func (c *call) clockShows(clock uintptr) int64 {
 }
 
 func (c *call) clock() (uintptr, syscall.Errno) {
-	*(*syscall.Timespec)(c.p2.pointer()) = syscall.NsecToTimespec(c.clockShows(c.a1))
-	return 0, 0
+	return 0, store(c.p2, syscall.NsecToTimespec(c.clockShows(c.a1)))
 }
 
 func (c *call) timeOfDay() (uintptr, syscall.Errno) {

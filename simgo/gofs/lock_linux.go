@@ -110,6 +110,9 @@ func (c *call) lockRange(f *file) (uintptr, syscall.Errno) {
 		return 0, syscall.EINVAL
 	}
 	lock := (*syscall.Flock_t)(c.p3.pointer())
+	if lock == nil {
+		return 0, syscall.EFAULT
+	}
 	want := lockedRange{f: f, inode: f.inode(), from: lock.Start, shared: lock.Type == syscall.F_RDLCK}
 	switch lock.Whence {
 	case 1:

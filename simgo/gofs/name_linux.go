@@ -226,12 +226,11 @@ func (c *call) stat() (uintptr, syscall.Errno) {
 		return c.statFile()
 	}
 	if devices[text(c.p2.pointer())] != noDevice {
-		fill((*syscall.Stat_t)(c.p3.pointer()), deviceInfo{})
-		return 0, 0
+		return 0, store(c.p3, statOf(deviceInfo{}))
 	}
 	x, errno := c.existing(int(int32(c.a1)), c.p2.pointer(), c.a4&atNoFollow == 0)
 	if errno == 0 {
-		fill((*syscall.Stat_t)(c.p3.pointer()), x.info)
+		errno = store(c.p3, statOf(x.info))
 	}
 	return 0, errno
 }

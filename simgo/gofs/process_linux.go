@@ -31,8 +31,7 @@ func (c *call) times() (uintptr, syscall.Errno) {
 
 func (c *call) usage() (uintptr, syscall.Errno) {
 	const maxMemory = 64 << 10 // KiB
-	*(*syscall.Rusage)(c.p2.pointer()) = syscall.Rusage{Maxrss: maxMemory}
-	return 0, 0
+	return 0, store(c.p2, syscall.Rusage{Maxrss: maxMemory})
 }
 
 // groups says that the user is in no other ones.
@@ -41,7 +40,9 @@ func (c *call) groups() (uintptr, syscall.Errno) { return 0, 0 }
 // users answers getresuid and getresgid.
 func (c *call) users() (uintptr, syscall.Errno) {
 	for _, p := range []argument{c.p1, c.p2, c.p3} {
-		*(*uint32)(p.pointer()) = 0
+		if errno := store(p, uint32(0)); errno != 0 {
+			return 0, errno
+		}
 	}
 	return 0, 0
 }
@@ -52,8 +53,7 @@ func (c *call) affinity() (uintptr, syscall.Errno) {
 	if c.a2 < word {
 		return 0, syscall.EINVAL
 	}
-	*(*uintptr)(c.p3.pointer()) = 1<<runtime.NumCPU() - 1
-	return word, 0
+	return word, store(c.p3, uintptr(1)<<runtime.NumCPU()-1)
 }
 
 // processor is the first one.

@@ -27,3 +27,19 @@ func TestProcessID(t *testing.T) {
 		t.Errorf("its parent has the numbers %v, want 1", parents)
 	}
 }
+
+// TestNilResults: calls without a place for their result fail as they do on Linux.
+func TestNilResults(t *testing.T) {
+	simulated(t)
+	calls := func() []error {
+		return []error{
+			syscall.Getrusage(syscall.RUSAGE_SELF, nil), syscall.Uname(nil), syscall.Sysinfo(nil),
+			syscall.Stat("/", nil), syscall.Fstat(1, nil), syscall.Statfs("/", nil),
+		}
+	}
+	var got []error
+	run(t, 1, func(*world) { got = calls() })
+	if want := calls(); !slices.Equal(got, want) {
+		t.Errorf("got %v, and Linux returns %v", got, want)
+	}
+}

@@ -43,9 +43,8 @@ func inodeOf(info fs.FileInfo) uint64 {
 
 const blockSize = 4096
 
-// fill describes a file as the system call does.
-func fill(st *syscall.Stat_t, info fs.FileInfo) {
-	*st = syscall.Stat_t{}
+// statOf describes a file as the system call does.
+func statOf(info fs.FileInfo) (st syscall.Stat_t) {
 	st.Dev, st.Ino, st.Nlink, st.Size, st.Blksize = 1, inodeOf(info), 1, info.Size(), blockSize
 	if x, ok := info.Sys().(simdisk.Inode); ok {
 		st.Nlink = links(x.Links)
@@ -67,19 +66,18 @@ func fill(st *syscall.Stat_t, info fs.FileInfo) {
 	}
 	st.Mtim = syscall.NsecToTimespec(info.ModTime().UnixNano())
 	st.Atim, st.Ctim = st.Mtim, st.Mtim
+	return st
 }
 
 func (c *call) statFile() (uintptr, syscall.Errno) {
 	f := c.file()
 	switch {
 	case f != nil:
-		fill((*syscall.Stat_t)(c.p2.pointer()), f.info())
+		return 0, store(c.p2, statOf(f.info()))
 	case c.a1 <= 2:
-		fill((*syscall.Stat_t)(c.p2.pointer()), deviceInfo{})
-	default:
-		return 0, syscall.EBADF
+		return 0, store(c.p2, statOf(deviceInfo{}))
 	}
-	return 0, 0
+	return 0, syscall.EBADF
 }
 
 func (c *call) statFS() (uintptr, syscall.Errno) {
@@ -92,10 +90,8 @@ func (c *call) statFS() (uintptr, syscall.Errno) {
 	}
 	const size = 1 << 40 // of a disk without a limit
 	free := uint64(min(c.volume.Free(), size/2)) / blockSize
-	st := (*syscall.Statfs_t)(c.p2.pointer())
-	*st = syscall.Statfs_t{Type: 0xEF53, Bsize: blockSize, Frsize: blockSize, Blocks: free + uint64(c.volume.Used())/blockSize + 1,
-		Bfree: free, Bavail: free, Files: math.MaxUint32, Ffree: math.MaxUint32 / 2, Namelen: 255}
-	return 0, 0
+	return 0, store(c.p2, syscall.Statfs_t{Type: 0xEF53, Bsize: blockSize, Frsize: blockSize, Blocks: free + uint64(c.volume.Used())/blockSize + 1,
+		Bfree: free, Bavail: free, Files: math.MaxUint32, Ffree: math.MaxUint32 / 2, Namelen: 255})
 }
 
 // dirent is an entry of a directory.
@@ -171,20 +167,18 @@ func (c *call) entries(f *file) ([]dirent, syscall.Errno) {
 
 // uname tells the same on every machine.
 func (c *call) uname() (uintptr, syscall.Errno) {
-	u := (*syscall.Utsname)(c.p1.pointer())
-	*u = syscall.Utsname{}
+	u := &syscall.Utsname{}
 	b := unsafe.Slice((*byte)(unsafe.Pointer(u)), unsafe.Sizeof(*u))
 	field := len(u.Sysname)
 	for i, s := range []string{"Linux", c.node.Name(), "6.8.0", "#1 faultline", machineName} {
 		copy(b[i*field:(i+1)*field-1], s)
 	}
-	return 0, 0
+	return 0, store(c.p1, *u)
 }
 
 func (c *call) sysinfo() (uintptr, syscall.Errno) {
 	const memory = 8 << 30
-	*(*syscall.Sysinfo_t)(c.p1.pointer()) = syscall.Sysinfo_t{Uptime: int64(c.node.Monotonic().Seconds()), Totalram: memory, Freeram: memory / 2, Procs: 1, Unit: 1}
-	return 0, 0
+	return 0, store(c.p1, syscall.Sysinfo_t{Uptime: int64(c.node.Monotonic().Seconds()), Totalram: memory, Freeram: memory / 2, Procs: 1, Unit: 1})
 }
 
 func (c *call) random() (uintptr, syscall.Errno) {
