@@ -20,7 +20,7 @@ var silentTest bool //faultline:allow package-var there is one run with programs
 
 // doorVersion is the version of the door that this package knows. It changes whenever a
 // field of runtimeDoor does.
-const doorVersion = 8
+const doorVersion = 9
 
 // runtimeDoor is a copy of simDoor in simgo/overlay, which says what each function does.
 type runtimeDoor struct {
@@ -71,5 +71,6 @@ type runtimeDoor struct {
 type runOptions struct {
 	seed   uint64
 	replay bool                // choices are given, not drawn
+	stacks bool                // choices are recorded with their stacks, which is slow
 	odds   [choiceKinds]uint32 // how often a choice is not the default, of 65,536
 }

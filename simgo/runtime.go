@@ -98,7 +98,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		return nil, err
 	}
 	r := &Runtime{
-		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, odds: odds(cfg.Seed)},
+		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull, odds: odds(cfg.Seed)},
 		packages:  packages,
 		env:       programEnv(os.Environ()),
 		machines:  map[*kernel.Node]*machine{},

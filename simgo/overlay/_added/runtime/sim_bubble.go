@@ -30,6 +30,7 @@ type simBubble struct {
 	log    *[1 << 10]simChoice // those that were not the default
 	logged int
 	replay bool
+	stacks bool        // the log has them
 	given  []simChoice // a hash table by key
 
 	mapSeed   uintptr
@@ -67,7 +68,7 @@ func simStart(bubble *synctestBubble, root *g) {
 // draw sets what choices and random numbers are drawn from.
 func (b *simBubble) draw(o *simOptions) {
 	b.seed = simMix(o.seed, simSeedOfChoices)
-	b.odds, b.replay = o.odds, o.replay
+	b.odds, b.replay, b.stacks = o.odds, o.replay, o.stacks
 }
 
 // simOn reports whether a bubble is deterministic. It may be nil.

@@ -109,8 +109,11 @@ func (b *simBubble) slot(key uint64) *simChoice {
 	}
 }
 
-// stack sets the stack of a choice, from the code of the program on.
+// stack sets the stack of a choice, from the code of the program on, if the run keeps stacks.
 func (c *simChoice) stack() {
+	if !getg().bubble.sim.stacks {
+		return
+	}
 	var pcs [16]uintptr
 	list := pcs[:callers(1, pcs[:])]
 	for len(list) > 1 && simCodeAt(list[0]).caller != list[0] {

@@ -66,12 +66,13 @@ type simDoor struct {
 	hostname func() string
 }
 
-const simDoorVersion = 8
+const simDoorVersion = 9
 
 // simOptions are those of one simulation.
 type simOptions struct {
 	seed   uint64
 	replay bool                   // choices are given, not drawn
+	stacks bool                   // choices are recorded with their stacks, which is slow
 	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
 }
 

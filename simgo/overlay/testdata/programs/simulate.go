@@ -8,7 +8,7 @@ import _ "unsafe" // for linkname
 var door *runtimeDoor
 
 // doorVersion is the version of simDoor that runtimeDoor is a copy of.
-const doorVersion = 8
+const doorVersion = 9
 
 // runtimeDoor is a copy of simDoor in _added/runtime/sim_door.go.
 type runtimeDoor struct {
@@ -58,6 +58,7 @@ type runtimeDoor struct {
 type options struct {
 	seed   uint64
 	replay bool
+	stacks bool
 	odds   [3]uint32 // of select, stall, pick
 }
 
