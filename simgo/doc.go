@@ -51,6 +51,9 @@
 // that are early or late, need nothing in the program. The local time zone is UTC, unless
 // the test sets [time.Local].
 //
+// A process that waits for less than a microsecond 100 times in a row is spinning. Its
+// further waits take 50 microseconds each, until it asks for a longer one.
+//
 // # Choices
 //
 // Three things are choices in the sense of [kernel.Choice], with the default 0:

@@ -20,6 +20,7 @@ type Process struct {
 	number  uint32 // in the runtime
 	timer   *kernel.Timer
 	due     int64 // when the first timer of the program is, by the runtime's count
+	spins   int   // very short waits in a row, see throttle
 	started kernel.Time
 	over    bool // it has crashed or exited
 	onEnd   []func()
@@ -82,39 +83,6 @@ func (p *Process) initialize() {
 	}
 	door.initDone()
 	_ = flag.CommandLine.Parse(nil) // testing.Short and the like want it
-}
-
-// epoch is when the clocks of the runtime begin: at the start of the year 2000.
-const epoch = 946_684_800 * int64(time.Second)
-
-func (p *Process) monotonic() int64 { return epoch + int64(p.node.Monotonic()) }
-
-// setClock tells the runtime what the node's clocks show.
-func (p *Process) setClock() {
-	door.setClock(p.number, p.monotonic(), p.node.Now().UnixNano())
-}
-
-// setTimer arms the node's timer for the first timer of the program.
-func (p *Process) setTimer() {
-	due := door.nextTimer(p.number)
-	if due == p.due {
-		return
-	}
-	p.due = due
-	if due == 0 {
-		p.timer.Stop()
-		return
-	}
-	p.timer.Reset(time.Duration(max(due-p.monotonic(), 0)))
-}
-
-// fire runs the timers of the program that are due. The timer of the node may be early,
-// and those of the program are as early then.
-func (p *Process) fire() {
-	due := max(p.due, p.monotonic())
-	p.due, p.runtime.changed = 0, true
-	p.setClock()
-	door.fireTimers(p.number, due)
 }
 
 // end takes away what is left of the process.

@@ -1,0 +1,47 @@
+package simgo_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// TestSpinning polls the clock with timers of a nanosecond. Time passes all the same, and
+// short timers are exact again when the loop is over.
+func TestSpinning(t *testing.T) {
+	const work = 100 * time.Millisecond
+	for name, wait := range map[string]func(){
+		"Sleep": func() { time.Sleep(time.Nanosecond) },
+		"After": func() { <-time.After(time.Nanosecond) },
+		"AfterFunc": func() {
+			done := make(chan struct{})
+			time.AfterFunc(time.Nanosecond, func() { close(done) })
+			<-done
+		},
+	} {
+		var loop, after time.Duration
+		w := simulate(t, kernel.Config{MaxEvents: 5000}, func(w *world) {
+			w.AddNode("n1", w.rt.Main(func() {
+				start := time.Now()
+				for time.Since(start) < work {
+					wait()
+				}
+				loop = time.Since(start)
+				time.Sleep(time.Microsecond)
+				start = time.Now()
+				for range 100 {
+					wait()
+				}
+				after = time.Since(start)
+			}))
+		}, runFor(time.Second))
+		w.mustPass(t)
+		if loop < work || loop > work+50*time.Microsecond {
+			t.Errorf("%s: the loop has ended after %v (0: never), want about %v", name, loop, work)
+		}
+		if after != 100*time.Nanosecond {
+			t.Errorf("%s: 100 waits after the loop take %v, want 100ns", name, after)
+		}
+	}
+}
