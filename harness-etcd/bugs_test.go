@@ -1,10 +1,13 @@
 package etcd
 
 import (
+	"context"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/faultline"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestFindsPlantedBugs demands that each check finds the bug that it is for. THOROUGH=1 looks
@@ -36,9 +39,89 @@ func TestFindsPlantedBugs(t *testing.T) {
 			opt := options()
 			opt.Seeds, opt.BaseSeed = 40, p.base
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
-				setup(w, draw(w), p.bugs)
+				setup(w, p.bugs.config, p.bugs.dial)
 				w.Faults(Faults())
 			})
 		})
 	}
+}
+
+// bugs are mistakes in the configuration of members, and in the client library.
+type bugs struct {
+	noSync      bool // acknowledge writes that are not on disk
+	alone       bool // n1 does not know the other members
+	newPort     bool // listen at another port after a restart
+	localReads  bool // read registers from any member, without asking the leader
+	noLock      bool // do not wait for the holder of a lock
+	watchNew    bool // begin a watch with what comes next
+	forgetLease bool // take a renewal for granted
+}
+
+// config returns the configuration of a member, with the bugs.
+func (b bugs) config(s settings, name string) map[string]any {
+	config := s.config(name)
+	config["unsafe-no-fsync"] = b.noSync
+	if b.alone && name == "n1" {
+		config["initial-cluster"] = name + "=" + peer(name)
+	}
+	if _, err := os.Stat(dir); b.newPort && err == nil {
+		config["listen-peer-urls"] = "http://0.0.0.0:2381"
+	}
+	return config
+}
+
+// dial returns a client with the bugs.
+func (b bugs) dial(config clientv3.Config) (*clientv3.Client, error) {
+	c, err := clientv3.New(config)
+	if err == nil {
+		c.KV, c.Watcher, c.Lease = buggyKV{c.KV, b}, buggyWatcher{c.Watcher, b}, buggyLease{c.Lease, b}
+	}
+	return c, err
+}
+
+type buggyKV struct {
+	clientv3.KV
+	bugs
+}
+
+func (kv buggyKV) Get(ctx context.Context, key string, opts ...clientv3.OpOption) (*clientv3.GetResponse, error) {
+	if kv.noLock && key == "lock/" {
+		key = "nobody/"
+	}
+	if !kv.localReads || !strings.HasPrefix(key, "r") {
+		return kv.KV.Get(ctx, key, opts...)
+	}
+	local, err := kv.KV.Get(ctx, key, clientv3.WithSerializable())
+	if err != nil {
+		return nil, err
+	}
+	r, err := kv.KV.Get(ctx, key) // the revision is right, so the history has to show the bug
+	if err == nil {
+		r.Kvs = local.Kvs
+	}
+	return r, err
+}
+
+type buggyWatcher struct {
+	clientv3.Watcher
+	bugs
+}
+
+func (w buggyWatcher) Watch(ctx context.Context, key string, opts ...clientv3.OpOption) clientv3.WatchChan {
+	if w.watchNew && key == "r" {
+		opts = append(opts, clientv3.WithRev(0))
+	}
+	return w.Watcher.Watch(ctx, key, opts...)
+}
+
+type buggyLease struct {
+	clientv3.Lease
+	bugs
+}
+
+func (l buggyLease) KeepAliveOnce(ctx context.Context, id clientv3.LeaseID) (*clientv3.LeaseKeepAliveResponse, error) {
+	if l.forgetLease {
+		return &clientv3.LeaseKeepAliveResponse{ID: id, TTL: 5}, nil
+	}
+	return l.Lease.KeepAliveOnce(ctx, id)
 }

@@ -9,12 +9,15 @@ import (
 	"go.uber.org/zap"
 )
 
+// dialer connects to a member.
+type dialer func(clientv3.Config) (*clientv3.Client, error)
+
 // client is a program that uses one member.
 type client struct {
 	*faultline.Client
 	member   string
 	settings settings
-	bugs     bugs
+	dial     dialer
 	audit    *audit
 	etcd     *clientv3.Client // nil before the first request, and after an error
 }
@@ -24,7 +27,7 @@ type client struct {
 func (c *client) request(limit time.Duration, f func(ctx context.Context, etcd *clientv3.Client) error) error {
 	if c.etcd == nil {
 		var err error
-		c.etcd, err = clientv3.New(clientv3.Config{Endpoints: []string{endpoint(c.member)}, Logger: zap.NewNop()})
+		c.etcd, err = c.dial(clientv3.Config{Endpoints: []string{endpoint(c.member)}, Logger: zap.NewNop()})
 		if err != nil {
 			panic(err)
 		}

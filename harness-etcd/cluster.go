@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/check/register"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // The names of the checks.
@@ -54,9 +55,11 @@ func Faults() fault.Rules {
 
 // Setup adds a cluster of one or three members, its clients and its checks to a world. The
 // quiet phase must be longer than [Liveness].
-func Setup(w *faultline.World) []*faultline.Node { return setup(w, draw(w), bugs{}) }
+func Setup(w *faultline.World) []*faultline.Node { return setup(w, settings.config, clientv3.New) }
 
-func setup(w *faultline.World, drawn settings, planted bugs) []*faultline.Node {
+// setup is Setup with the two functions that tests replace to plant bugs.
+func setup(w *faultline.World, config func(settings, string) map[string]any, dial dialer) []*faultline.Node {
+	drawn := draw(w)
 	w.Describe(fmt.Sprintf("%+v", drawn))
 	names, audit := drawn.names(), newAudit(w)
 	members := w.GoServers(len(names), func(n *faultline.Node) {
@@ -65,15 +68,14 @@ func setup(w *faultline.World, drawn settings, planted bugs) []*faultline.Node {
 		if drawn.Members == 1 && audit.now() == 0 {
 			_ = os.RemoveAll(dir)
 		}
-		serve(n.Name(), drawn, planted, audit)
+		serve(n.Name(), config(drawn, n.Name()), audit)
 	})
 	for i, main := range []func(*client){
 		(*client).registers, (*client).registers, (*client).registers,
 		(*client).watch, (*client).lease, (*client).lock, (*client).lock, (*client).inspect,
 	} {
-		member := names[i%len(names)]
 		w.GoClient(fmt.Sprint("c", i+1), func(c *faultline.Client) {
-			main(&client{Client: c, member: member, settings: drawn, bugs: planted, audit: audit})
+			main(&client{Client: c, member: names[i%len(names)], settings: drawn, dial: dial, audit: audit})
 		})
 	}
 	w.Role("leader", audit.leader)

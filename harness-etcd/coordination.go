@@ -48,10 +48,6 @@ func (c *client) lease() {
 				id = 0
 				return nil
 			}
-			if c.bugs.forgetLease {
-				lives(ttl)
-				return nil
-			}
 			renewed, err := etcd.KeepAliveOnce(ctx, id)
 			if err == nil {
 				lives(renewed.TTL)
@@ -77,12 +73,8 @@ func (c *client) lock() {
 			}
 			defer func() { _ = s.Close() }()
 			m := concurrency.NewMutex(s, "lock")
-			var owner []clientv3.Cmp
-			if !c.bugs.noLock {
-				if err := m.Lock(ctx); err != nil {
-					return err
-				}
-				owner = append(owner, m.IsOwner())
+			if err := m.Lock(ctx); err != nil {
+				return err
 			}
 			r, err := etcd.Get(ctx, guarded)
 			if err != nil {
@@ -93,7 +85,7 @@ func (c *client) lock() {
 				count = r.Kvs[0].Version
 			}
 			c.pause(50 * time.Millisecond)
-			done, err := etcd.Txn(ctx).If(owner...).Then(clientv3.OpPut(guarded, fmt.Sprint(count+1), clientv3.WithPrevKV())).Commit()
+			done, err := etcd.Txn(ctx).If(m.IsOwner()).Then(clientv3.OpPut(guarded, fmt.Sprint(count+1), clientv3.WithPrevKV())).Commit()
 			if err != nil || !done.Succeeded {
 				return err
 			}

@@ -18,11 +18,7 @@ func (c *client) watch() {
 			next = 1
 		}
 		_ = c.request(3*time.Second, func(ctx context.Context, etcd *clientv3.Client) error {
-			opts := []clientv3.OpOption{clientv3.WithPrefix(), clientv3.WithRev(next)}
-			if c.bugs.watchNew {
-				opts = opts[:1]
-			}
-			for r := range etcd.Watch(ctx, "r", opts...) {
+			for r := range etcd.Watch(ctx, "r", clientv3.WithPrefix(), clientv3.WithRev(next)) {
 				next = max(next, r.CompactRevision)
 				if err := r.Err(); err != nil {
 					return err

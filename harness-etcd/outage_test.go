@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/simdisk"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestOutage takes the power from all members at once. etcd syncs its log, and leaves the names
@@ -26,11 +27,11 @@ func TestOutage(t *testing.T) {
 	}{{simdisk.Ordered, true}, {simdisk.LoseAll, false}} {
 		out, err := faultline.Once(faultline.Options{Duration: 6 * time.Second}, 1, func(w *faultline.World) {
 			names, audit := drawn.names(), newAudit(w)
-			members := w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn, bugs{}, audit) })
+			members := w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 			w.CrashProfile(c.profile, members...)
 			for i, member := range names {
 				w.GoClient(fmt.Sprint("c", i+1), func(k *faultline.Client) {
-					(&client{Client: k, member: member, settings: drawn, audit: audit}).registers()
+					(&client{Client: k, member: member, settings: drawn, dial: clientv3.New, audit: audit}).registers()
 				})
 			}
 			w.Script(fault.Fault{Kind: fault.Outage, At: 3 * time.Second, For: 100 * time.Millisecond, Target: fault.Target{Group: "servers"}, Profile: c.profile.String()})

@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestPausedLeader pauses leaders for longer than a lease lasts. When one goes on, its first tick
@@ -18,9 +19,9 @@ func TestPausedLeader(t *testing.T) {
 	drawn := settings{Members: 3, SnapshotCount: 100, CatchUp: 100, Heartbeat: 20, BatchInterval: 100, BatchLimit: 100, LeaseTTL: 2}
 	faultline.ExpectFailure(t, faultline.Options{Seeds: 60, Duration: 12 * time.Second}, alive, func(w *faultline.World) {
 		names, audit := drawn.names(), newAudit(w)
-		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn, bugs{}, audit) })
+		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		w.GoClient("c1", func(k *faultline.Client) {
-			(&client{Client: k, member: names[0], settings: drawn, audit: audit}).lease()
+			(&client{Client: k, member: names[0], settings: drawn, dial: clientv3.New, audit: audit}).lease()
 		})
 		w.Role("leader", audit.leader)
 		for _, at := range []time.Duration{3 * time.Second, 8 * time.Second} {

@@ -45,12 +45,7 @@ func (c *client) send(ctx context.Context, etcd *clientv3.Client, cmd register.C
 	before := c.audit.now()
 	switch cmd.Do {
 	case "get":
-		var opts []clientv3.OpOption
-		if c.bugs.localReads {
-			opts = append(opts, clientv3.WithSerializable())
-			before = 0 // the history has to show it, not the revisions
-		}
-		r, err := etcd.Get(ctx, cmd.Key, opts...)
+		r, err := etcd.Get(ctx, cmd.Key)
 		if err != nil {
 			return answer, err
 		}
@@ -62,11 +57,10 @@ func (c *client) send(ctx context.Context, etcd *clientv3.Client, cmd register.C
 		return answer, nil
 	case "put":
 		r, err := etcd.Put(ctx, cmd.Key, cmd.Value)
-		if err != nil {
-			return answer, err
+		if err == nil {
+			c.audit.wrote(c.member, before, r.Header.Revision, cmd.Key, cmd.Value)
 		}
-		c.audit.wrote(c.member, before, r.Header.Revision, cmd.Key, cmd.Value)
-		return register.Answer{Value: cmd.Value}, nil
+		return register.Answer{Value: cmd.Value}, err
 	case "delete":
 		r, err := etcd.Delete(ctx, cmd.Key)
 		if err == nil && r.Deleted > 0 {

@@ -1,7 +1,6 @@
 package etcd
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
 
@@ -47,30 +46,22 @@ func draw(w *faultline.World) settings {
 // names returns the names of the members.
 func (s settings) names() []string { return []string{"n1", "n2", "n3"}[:s.Members] }
 
-// file returns the configuration file of a member.
-func (s settings) file(name string, planted bugs, restarted bool) ([]byte, error) {
-	peers := s.names()
-	if planted.alone && name == "n1" {
-		peers = []string{name}
-	}
+// config returns the contents of a member's configuration file.
+func (s settings) config(name string) map[string]any {
 	var cluster []string
-	for _, p := range peers {
+	for _, p := range s.names() {
 		cluster = append(cluster, p+"="+peer(p))
-	}
-	port := 2380
-	if planted.newPort && restarted {
-		port = 2381
 	}
 	compactBatch := "compaction-batch-limit"
 	if strings.HasPrefix(version.Version, "3.5.") {
 		compactBatch = "experimental-" + compactBatch // v3.6 refuses both names at once
 	}
-	return json.Marshal(map[string]any{ // which is YAML
+	return map[string]any{
 		"name":                        name,
 		"data-dir":                    dir,
 		"log-level":                   "fatal",
 		"listen-client-urls":          "http://0.0.0.0:2379",
-		"listen-peer-urls":            fmt.Sprintf("http://0.0.0.0:%d", port),
+		"listen-peer-urls":            "http://0.0.0.0:2380",
 		"advertise-client-urls":       endpoint(name),
 		"initial-advertise-peer-urls": peer(name),
 		"initial-cluster":             strings.Join(cluster, ","),
@@ -82,8 +73,8 @@ func (s settings) file(name string, planted bugs, restarted bool) ([]byte, error
 		"backend-batch-limit":         s.BatchLimit,
 		compactBatch:                  s.CompactBatch,
 		"pre-vote":                    s.PreVote,
-		"unsafe-no-fsync":             planted.noSync,
-	})
+		"unsafe-no-fsync":             false,
+	}
 }
 
 // endpoint is where a member serves clients.

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/check/register"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestStaleRead looks for a read that a leader answers with an old value after others have replaced
@@ -28,10 +29,10 @@ func TestStaleRead(t *testing.T) {
 	drawn := settings{Members: 3, SnapshotCount: 1000, CatchUp: 1000, Heartbeat: 100, BatchInterval: 100, BatchLimit: 100}
 	faultline.Run(t, faultline.Options{Duration: 10 * time.Second, QuietFor: time.Second, Seeds: 1, BaseSeed: 1}, func(w *faultline.World) {
 		names, audit := drawn.names(), newAudit(w)
-		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn, bugs{}, audit) })
+		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		program := func(number int, do string, begin time.Duration) {
 			w.GoClient(fmt.Sprint("c", number), func(k *faultline.Client) {
-				c := &client{Client: k, member: names[number-1], settings: drawn, audit: audit}
+				c := &client{Client: k, member: names[number-1], settings: drawn, dial: clientv3.New, audit: audit}
 				c.Sleep(begin)
 				for n := range c.Operations() {
 					c.operate(register.Command{Do: do, Key: "r1", Value: fmt.Sprint(n)}, time.Second)
