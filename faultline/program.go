@@ -32,6 +32,7 @@ type programs struct {
 	servers []string // nodes whose programs should not end
 	remarks []run.Remark
 	probe   *bool // set when the setup adds a program; the world is thrown away
+	refused bool  // a setup error already says why there is no runtime
 }
 
 // GoServers adds count servers called n1, n2, … that run ordinary Go, see
@@ -178,7 +179,10 @@ func (w *World) simulatePrograms() bool {
 		*p.probe = true
 		runtime.Goexit() // the answer is known
 	case p.runtime == nil:
-		w.sim.Misuse(errNoRuntime)
+		if !p.refused {
+			p.refused = true
+			w.sim.Misuse(errNoRuntime)
+		}
 		return false
 	case p.files != nil:
 		return true

@@ -177,12 +177,12 @@ func TestWhyNoPrograms(t *testing.T) {
 	}
 }
 
-// In a binary without the runtime a setup with programs is an error, not a green test.
+// In a binary without the runtime a setup with programs is one error, not a green test.
 func TestOnceNeedsRuntime(t *testing.T) {
 	if simgo.Available() {
 		t.Skip("this binary has the runtime")
 	}
-	_, err := Once(Options{Duration: time.Second}, 1, func(w *World) { w.GoServers(1, tally) })
+	_, err := Once(Options{Duration: time.Second}, 1, func(w *World) { w.GoServers(3, tally) })
 	if !errors.Is(err, errNoRuntime) {
 		t.Errorf("Once returns %v, want %v", err, errNoRuntime)
 	}
