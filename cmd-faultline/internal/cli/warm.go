@@ -34,7 +34,7 @@ func (s *session) warm(args []string, build func(context.Context, testbinary.Opt
 		return err
 	}
 	o.Log = s.Err
-	return build(s.context(), o)
+	return withOutput(build(s.context(), o))
 }
 
 // separateValue lists the flags of go test that change the binary and whose value may be the

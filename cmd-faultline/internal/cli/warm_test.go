@@ -2,6 +2,7 @@ package cli
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"strings"
@@ -36,5 +37,14 @@ func TestWarm(t *testing.T) {
 		if !strings.HasPrefix(got, want) {
 			t.Errorf("faultline warm %s: %s, want %s", args, got, want)
 		}
+	}
+}
+
+// The compiler's errors keep their lines.
+func TestWarmShowsOutput(t *testing.T) {
+	s := &session{Env: Env{Err: io.Discard}}
+	err := s.warm(nil, func(context.Context, testbinary.Options) error { return errors.New("# kv\nkv.go:1: undefined: x") })
+	if !errors.As(err, new(outputError)) {
+		t.Errorf("%q would be printed in one line", err)
 	}
 }
