@@ -91,34 +91,38 @@ func (c *client) create(ctx context.Context, stream string) error {
 	return nil
 }
 
-// consume takes messages and acknowledges most of them.
+// consume takes messages and acknowledges most of them. When the faults are over it stays with a
+// stream until that is empty, so that a backlog is not taken for messages that never come.
 func (c *client) consume() {
+	quiet, _ := c.audit.world.QuietAt()
 	for {
 		c.pause(50 * time.Millisecond)
 		stream := c.stream()
-		if _, exists := c.audit.streams.Load(stream); exists {
-			_ = c.take(stream)
+		for _, more := c.audit.streams.Load(stream); more; {
+			more = c.take(stream) > 0 && c.audit.now() > quiet
 		}
 	}
 }
 
-func (c *client) take(stream string) error {
+// take fetches one batch, and returns the number of its messages.
+func (c *client) take(stream string) (count int) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	consumer, err := c.js.Consumer(ctx, stream, "consumer")
 	if err != nil {
-		return err
+		return 0
 	}
 	asked := c.audit.now()
 	batch, err := consumer.Fetch(c.audit.settings.Batch, jetstream.FetchMaxWait(time.Second))
 	if err != nil {
-		return err
+		return 0
 	}
 	for msg := range batch.Messages() {
 		meta, err := msg.Metadata()
 		if err != nil {
-			return err
+			return count
 		}
+		count++
 		p := place{stream, meta.Sequence.Stream}
 		c.audit.delivered(p, asked)
 		if c.Rand().IntN(20) == 0 { // it crashes before it has processed the message
@@ -133,7 +137,7 @@ func (c *client) take(stream string) error {
 			c.audit.acknowledged(p)
 		}
 	}
-	return batch.Error()
+	return count
 }
 
 // inspect reads all streams when nobody sends any more, until nothing is missing.
@@ -162,7 +166,9 @@ func (c *client) read(name string) error {
 		return err
 	}
 	for n := uint64(1); n <= last; n++ {
+		ctx, cancel := context.WithTimeout(context.Background(), timeout) // of each message: slow servers need long for all
 		msg, err := stream.GetMsg(ctx, n)
+		cancel()
 		if err == nil {
 			found[n] = string(msg.Data)
 		} else if !errors.Is(err, jetstream.ErrMsgNotFound) {
