@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -15,6 +16,7 @@ import (
 // client, and outlives them.
 type audit struct {
 	*faultline.World
+	excused atomic.Int64 // virtual time until which leases may end early
 
 	mu       sync.Mutex             // guards what follows from the programs of several clients
 	revision int64                  // largest one in an answer
@@ -50,6 +52,13 @@ func (a *audit) started(member string, leads func() bool) {
 func (a *audit) leader(n *faultline.Node) bool {
 	leads := a.leads[n.Name()]
 	return leads != nil && n.State() == kernel.Up && leads()
+}
+
+// NodeChanged excuses lost leases for a while after the pause of a leader, see TestPausedLeader.
+func (a *audit) NodeChanged(n *kernel.Node, c kernel.Change) {
+	if leads := a.leads[n.Name()]; c == kernel.Resumed && leads != nil && leads() {
+		a.excused.Store(int64(a.Sim().Now().Add(5 * time.Second)))
+	}
 }
 
 // answered notes the revision of an answer. It must be least or later, by what clients knew before

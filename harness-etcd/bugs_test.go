@@ -72,7 +72,7 @@ func (b bugs) config(s settings, name string) map[string]any {
 
 // dial returns a client with the bugs.
 func (b bugs) dial(config clientv3.Config) (*clientv3.Client, error) {
-	c, err := clientv3.New(config)
+	c, err := dial(config)
 	if err == nil {
 		c.KV, c.Watcher, c.Lease = buggyKV{c.KV, b}, buggyWatcher{c.Watcher, b}, buggyLease{c.Lease, b}
 	}

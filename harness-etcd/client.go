@@ -7,10 +7,27 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
 )
 
 // dialer connects to a member.
 type dialer func(clientv3.Config) (*clientv3.Client, error)
+
+// dial connects with a client that does not repeat a request which the member has given up, see
+// TestRepeatedWrite. It replaces the two status codes after which clientv3 would do so.
+func dial(config clientv3.Config) (*clientv3.Client, error) {
+	config.DialOptions = append(config.DialOptions, grpc.WithChainUnaryInterceptor(
+		func(ctx context.Context, method string, req, reply any, cc *grpc.ClientConn, invoke grpc.UnaryInvoker, opts ...grpc.CallOption) error {
+			err := invoke(ctx, method, req, reply, cc, opts...)
+			if code := status.Code(err); ctx.Err() == nil && (code == codes.DeadlineExceeded || code == codes.Canceled) {
+				return status.Error(codes.Unknown, err.Error())
+			}
+			return err
+		}))
+	return clientv3.New(config)
+}
 
 // client is a program that uses one member.
 type client struct {

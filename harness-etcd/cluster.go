@@ -9,7 +9,6 @@ import (
 	"github.com/hmdsefi/faultline/check/register"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
-	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // The names of the checks.
@@ -55,7 +54,7 @@ func Faults() fault.Rules {
 
 // Setup adds a cluster of one or three members, its clients and its checks to a world. The
 // quiet phase must be longer than [Liveness].
-func Setup(w *faultline.World) []*faultline.Node { return setup(w, settings.config, clientv3.New) }
+func Setup(w *faultline.World) []*faultline.Node { return setup(w, settings.config, dial) }
 
 // setup is Setup with the two functions that tests replace to plant bugs.
 func setup(w *faultline.World, config func(settings, string) map[string]any, dial dialer) []*faultline.Node {
@@ -77,6 +76,9 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 		w.GoClient(fmt.Sprint("c", i+1), func(c *faultline.Client) {
 			main(&client{Client: c, member: names[i%len(names)], settings: drawn, dial: dial, audit: audit})
 		})
+	}
+	for _, n := range members {
+		n.Watch(audit)
 	}
 	w.Role("leader", audit.leader)
 	quiet, _ := w.QuietAt()

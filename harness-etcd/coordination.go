@@ -42,7 +42,7 @@ func (c *client) lease() {
 			}
 			sent = c.Sim().Now()
 			if len(r.Kvs) == 0 {
-				if sent < ends {
+				if sent < ends && int64(sent) > c.audit.excused.Load() {
 					c.audit.Fail(alive, "%s is gone %v before the end of its lease", key, ends.Sub(sent))
 				}
 				id = 0

@@ -9,7 +9,6 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/simdisk"
-	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestOutage takes the power from all members at once. etcd syncs its log, and leaves the names
@@ -31,7 +30,7 @@ func TestOutage(t *testing.T) {
 			w.CrashProfile(c.profile, members...)
 			for i, member := range names {
 				w.GoClient(fmt.Sprint("c", i+1), func(k *faultline.Client) {
-					(&client{Client: k, member: member, settings: drawn, dial: clientv3.New, audit: audit}).registers()
+					(&client{Client: k, member: member, settings: drawn, dial: dial, audit: audit}).registers()
 				})
 			}
 			w.Script(fault.Fault{Kind: fault.Outage, At: 3 * time.Second, For: 100 * time.Millisecond, Target: fault.Target{Group: "servers"}, Profile: c.profile.String()})

@@ -6,7 +6,6 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
-	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestPausedLeader pauses leaders for longer than a lease lasts. When one goes on, its first tick
@@ -21,7 +20,7 @@ func TestPausedLeader(t *testing.T) {
 		names, audit := drawn.names(), newAudit(w)
 		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		w.GoClient("c1", func(k *faultline.Client) {
-			(&client{Client: k, member: names[0], settings: drawn, dial: clientv3.New, audit: audit}).lease()
+			(&client{Client: k, member: names[0], settings: drawn, dial: dial, audit: audit}).lease()
 		})
 		w.Role("leader", audit.leader)
 		for _, at := range []time.Duration{3 * time.Second, 8 * time.Second} {

@@ -8,7 +8,6 @@ import (
 	"github.com/hmdsefi/faultline/check/register"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
-	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
 // TestStaleRead looks for a read that a leader answers with an old value after others have replaced
@@ -32,7 +31,7 @@ func TestStaleRead(t *testing.T) {
 		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		program := func(number int, do string, begin time.Duration) {
 			w.GoClient(fmt.Sprint("c", number), func(k *faultline.Client) {
-				c := &client{Client: k, member: names[number-1], settings: drawn, dial: clientv3.New, audit: audit}
+				c := &client{Client: k, member: names[number-1], settings: drawn, dial: dial, audit: audit}
 				c.Sleep(begin)
 				for n := range c.Operations() {
 					c.operate(register.Command{Do: do, Key: "r1", Value: fmt.Sprint(n)}, time.Second)

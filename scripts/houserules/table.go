@@ -89,7 +89,7 @@ var table = map[string]moduleRule{
 	},
 	"harness-etcd": {
 		siblings: []string{"kernel", "simdisk", "fault", "check", "faultline"},
-		external: []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", "go.uber.org/zap"},
+		external: []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", "go.uber.org/zap", "google.golang.org/grpc"},
 		library:  true,
 	},
 	"harness-etcdraft": {
