@@ -12,6 +12,8 @@ import (
 	"flag"
 	"fmt"
 	"os"
+	"os/exec"
+	"path/filepath"
 	"slices"
 	"time"
 
@@ -57,6 +59,14 @@ func run(r *runner, names []string) error {
 	if r.workspace, err = workspace.Open("."); err != nil {
 		return err
 	}
+	dir, err := os.MkdirTemp("", "faultline-released-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	if r.faultline, err = buildCommand(r.workspace.Root, dir); err != nil {
+		return err
+	}
 	failed := 0
 	for _, b := range bugs {
 		if len(names) > 0 && !slices.Contains(names, b.Name) {
@@ -74,4 +84,15 @@ func run(r *runner, names []string) error {
 		return fmt.Errorf("%d bugs are not as the table says", failed)
 	}
 	return nil
+}
+
+// buildCommand builds the command faultline of the workspace at root into dir, and returns its path.
+func buildCommand(root, dir string) (string, error) {
+	path := filepath.Join(dir, "faultline")
+	cmd := exec.Command("go", "build", "-o", path, "./cmd-faultline/faultline")
+	cmd.Dir, cmd.Env = root, append(os.Environ(), "GOWORK="+filepath.Join(root, "go.work"))
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("the command faultline does not compile: %w\n%s", err, out)
+	}
+	return path, nil
 }

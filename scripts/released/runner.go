@@ -11,8 +11,9 @@ import (
 // runner runs tests of harnesses with other versions of what they test.
 type runner struct {
 	workspace   *workspace.Workspace
-	find        int // seeds at most with the bug
-	first, pass int // first and last seed without it
+	faultline   string // path of the command
+	find        int    // seeds at most with the bug
+	first, pass int    // first and last seed without it
 	shrink      time.Duration
 	passed      map[string]bool // releases that have passed
 }

@@ -22,6 +22,7 @@ type bug struct {
 	Together      []string // modules that have the same versions
 
 	Failure string // part of the output with the bug
+	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
 	Seeds   int    // that find it
 	Size    string // what is left after shrinking
 	Passed  int    // seeds of the clean version that were run, all of which passed

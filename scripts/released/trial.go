@@ -76,9 +76,14 @@ func (r *runner) prepare(b bug, version string) (*trial, error) {
 		t.remove()
 		return nil, err
 	}
-	if out, err := t.command(nil, "list", "-mod=mod", "-modfile="+t.mod(), "-deps", "-test", "."); err != nil { // completes go.mod and go.sum
+	if out, err := t.command(nil, "go", "list", "-mod=mod", "-modfile="+t.mod(), "-deps", "-test", "."); err != nil { // completes go.mod and go.sum
 		t.remove()
 		return nil, fmt.Errorf("%s %s does not fit the harness: %w\n%s", b.Module, version, err, out)
+	}
+	// go test would compile the release twice, with the simulated runtime and without it.
+	if out, err := t.command(nil, r.faultline, "warm", "-o", t.binary(), ".", "-modfile="+t.mod()); err != nil {
+		t.remove()
+		return nil, fmt.Errorf("%s %s does not compile with the harness: %w\n%s", b.Module, version, err, out)
 	}
 	return t, nil
 }
@@ -87,8 +92,10 @@ func (t *trial) remove() { _ = os.RemoveAll(t.dir) }
 
 func (t *trial) mod() string { return filepath.Join(t.dir, "go.mod") }
 
-func (t *trial) command(environment []string, args ...string) (string, error) {
-	cmd := exec.Command("go", args...)
+func (t *trial) binary() string { return filepath.Join(t.dir, "harness.test") }
+
+func (t *trial) command(environment []string, name string, args ...string) (string, error) {
+	cmd := exec.Command(name, args...)
 	cmd.Dir, cmd.Env = t.harness, slices.Concat(t.environment, environment)
 	out, err := cmd.CombinedOutput()
 	return string(out), err
@@ -108,7 +115,7 @@ func (t *trial) run(first, last int, shrink time.Duration) ([]failure, error) {
 	if shrink > 0 {
 		budget = shrink.String()
 	}
-	out, err := t.command([]string{"FAULTLINE_SHRINK=" + budget}, "test", "-modfile="+t.mod(), "-count=1", "-v", "-timeout=4h", "-run="+t.bug.test(), ".")
+	out, err := t.command([]string{"FAULTLINE_SHRINK=" + budget}, t.binary(), "-test.v", "-test.timeout=4h", "-test.run="+t.bug.test())
 	if n, want := runs(out), last-first+1; n < want { // such as when the process has crashed
 		return nil, fmt.Errorf("%s: only %d of %d seeds were run:\n%s", t.bug.Module, n, want, out)
 	}
@@ -151,7 +158,7 @@ type failure struct {
 
 // is reports whether it fails as the bug does.
 func (f failure) is(b bug) bool {
-	return strings.Contains(f.out, b.Failure)
+	return strings.Contains(f.out, b.Failure) && strings.Contains(f.out, b.Setting)
 }
 
 // head returns the first lines of its output.
