@@ -56,8 +56,28 @@ func removeEmpty() error {
 
 type store struct{ db *badger.DB }
 
-// Sync implements [storage.Syncer].
-func (s store) Sync() error { return s.db.Sync() }
+// Sync implements [storage.Syncer]. Badger syncs the log of the newest memtable only, so this
+// syncs those of the others, see TestSyncAfterRotation.
+func (s store) Sync() error {
+	err := s.db.Sync()
+	logs, _ := filepath.Glob(filepath.Join(storage.Dir, "*.mem")) // the pattern is valid
+	for _, name := range logs[:max(len(logs)-1, 0)] {
+		err = errors.Join(err, syncLog(name))
+	}
+	return err
+}
+
+// syncLog syncs the log of a memtable, unless a flush has replaced it.
+func syncLog(name string) error {
+	f, err := os.Open(name)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return errors.Join(f.Sync(), f.Close())
+}
 
 // Verify compares the checksums of all tables.
 func (s store) Verify() error { return s.db.VerifyChecksum() }
