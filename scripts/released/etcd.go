@@ -3,30 +3,33 @@ package main
 // etcdModules have the versions of the server.
 var etcdModules = []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/v3"}
 
+// etcdUnpinned are imported by the harness, and too new for old servers.
+var etcdUnpinned = []string{"google.golang.org/grpc"}
+
 // etcdBugs are those of etcd servers.
 var etcdBugs = []bug{
 	{
 		Name: "etcd-early-answer", Short: "etcd v3.5.4 confirms a write before it is on disk", What: "a single member confirms a write before it is on disk",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back",
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 		Seeds: 20, Size: "1 fault, 3 requests", Passed: 40,
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "has other contents than n", Setting: "Defragment:false",
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 		Seeds: 0, Size: "", Passed: 40,
 	},
 	{
 		Name: "etcd-defragmentation", What: "a member that crashes while it is defragmented differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "has other contents than n",
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 		Seeds: 33, Size: "1 fault, 5 requests", Passed: 40,
 	},
 	{
 		Name: "etcd-stale-read", What: "a leader that was replaced answers a read with an old value",
 		Harness: "harness-etcd", Test: "TestStaleRead", Failure: "revisions never go back",
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Clean: "v3.7.4", Together: etcdModules,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 		Seeds: 7, Size: "4 faults, 5 requests", Passed: 40,
 	},
 }

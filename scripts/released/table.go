@@ -20,6 +20,7 @@ type bug struct {
 	With, Without string   // versions with the bug and without it
 	Clean         string   // version in which the harness finds no other bug either; "" if that is Without
 	Together      []string // modules that have the same versions
+	Unpinned      []string // modules whose version the release chooses, not the harness
 
 	Failure string // part of the output with the bug
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any

@@ -213,7 +213,7 @@ func (r *runner) write(name string, b bug, version string) error {
 		return err
 	}
 	for _, req := range f.Require {
-		if req.Indirect { // new ones need not fit old versions
+		if req.Indirect || slices.Contains(b.Unpinned, req.Mod.Path) { // new ones need not fit old versions
 			if err := f.DropRequire(req.Mod.Path); err != nil {
 				return err
 			}
