@@ -60,6 +60,6 @@ var storageBugs = []bug{
 		Name: "badger-sync", What: "a transaction that was synced is lost at a power loss",
 		Harness: "harness-storage/badger", Failure: "was acknowledged and is lost",
 		Module: "github.com/dgraph-io/badger/v4", With: "v4.1.0", Without: "v4.2.0", Clean: "v4.9.6",
-		Seeds: 1, Size: "1 fault", Passed: 200,
+		Seeds: 1, Size: "1 fault", Passed: 1000,
 	},
 }
