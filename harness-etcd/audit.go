@@ -17,6 +17,7 @@ import (
 type audit struct {
 	*faultline.World
 	excused atomic.Int64 // virtual time until which leases may end early
+	elected atomic.Bool  // a member has led before a crash or a pause
 
 	mu       sync.Mutex             // guards what follows from the programs of several clients
 	revision int64                  // largest one in an answer
@@ -24,14 +25,20 @@ type audit struct {
 	acked    map[int64]string       // keys that acknowledged writes have changed, by revision
 	skipped  map[int64]bool         // revisions that a watch has not delivered, but later ones
 	served   map[string]kernel.Time // when each member has last answered
-	leads    map[string]func() bool // whether a member takes itself for the leader
+	starts   map[string]start       // the last one of each member
+}
+
+// start describes a process of a member.
+type start struct {
+	wallTime int64       // in Unix milliseconds
+	leads    func() bool // whether it takes itself for the leader; needs no lock, and may be nil
 }
 
 // statement is what a member has said.
 type statement struct{ member, text string }
 
 func newAudit(w *faultline.World) *audit {
-	return &audit{World: w, told: map[string]statement{}, acked: map[int64]string{}, skipped: map[int64]bool{}, served: map[string]kernel.Time{}, leads: map[string]func() bool{}}
+	return &audit{World: w, told: map[string]statement{}, acked: map[int64]string{}, skipped: map[int64]bool{}, served: map[string]kernel.Time{}, starts: map[string]start{}}
 }
 
 // now returns the largest revision that any client knows.
@@ -41,22 +48,34 @@ func (a *audit) now() int64 {
 	return a.revision
 }
 
-// started notes how to ask a member whether it leads. The answer must not need a lock.
-func (a *audit) started(member string, leads func() bool) {
+// started notes the start of a member.
+func (a *audit) started(member string, s start) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.leads[member] = leads
+	a.starts[member] = s
+}
+
+// lastStart returns the wall time of a member's last start, or 0.
+func (a *audit) lastStart(member string) int64 {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.starts[member].wallTime
 }
 
 // leader reports whether a member takes itself for the leader.
 func (a *audit) leader(n *faultline.Node) bool {
-	leads := a.leads[n.Name()]
+	leads := a.starts[n.Name()].leads
 	return leads != nil && n.State() == kernel.Up && leads()
 }
 
-// NodeChanged excuses lost leases for a while after the pause of a leader, see TestPausedLeader.
+// NodeChanged notes that a member has led. It excuses lost leases for a while after the pause of a
+// leader that can have a successor, see TestPausedLeader.
 func (a *audit) NodeChanged(n *kernel.Node, c kernel.Change) {
-	if leads := a.leads[n.Name()]; c == kernel.Resumed && leads != nil && leads() {
+	if leads := a.starts[n.Name()].leads; leads == nil || !leads() {
+		return
+	}
+	a.elected.Store(true)
+	if c == kernel.Resumed && len(a.starts) > 1 {
 		a.excused.Store(int64(a.Sim().Now().Add(5 * time.Second)))
 	}
 }

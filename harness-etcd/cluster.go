@@ -2,7 +2,6 @@ package etcd
 
 import (
 	"fmt"
-	"os"
 	"testing"
 	"time"
 
@@ -62,11 +61,7 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 	w.Describe(fmt.Sprintf("%+v", drawn))
 	names, audit := drawn.names(), newAudit(w)
 	members := w.GoServers(len(names), func(n *faultline.Node) {
-		// A single member cannot go on with a first start that was interrupted. Operators
-		// delete its folder then.
-		if drawn.Members == 1 && audit.now() == 0 {
-			_ = os.RemoveAll(dir)
-		}
+		prepare(n.Name(), drawn, audit)
 		serve(n.Name(), config(drawn, n.Name()), audit)
 	})
 	for i, main := range []func(*client){

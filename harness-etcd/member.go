@@ -4,11 +4,23 @@ import (
 	"encoding/json"
 	"os"
 	"slices"
+	"time"
 
 	"go.etcd.io/etcd/server/v3/embed"
 )
 
 const dir, configFile = "/data/etcd", "/etc/etcd.yaml"
+
+// prepare avoids two starts that etcd does not survive, see TestInterruptedFirstStart and
+// TestSameStartTime.
+func prepare(name string, s settings, a *audit) {
+	if s.Members == 1 && !a.elected.Load() { // so it has acknowledged nothing
+		_ = os.RemoveAll(dir)
+	}
+	for a.lastStart(name) == time.Now().UnixMilli() {
+		time.Sleep(10 * time.Millisecond)
+	}
+}
 
 // serve is the program of a member, as it would run in production. It runs until the process
 // is killed, and panics if the member cannot start.
@@ -26,10 +38,12 @@ func serve(name string, config map[string]any, a *audit) {
 	check(err)
 	server, err := embed.StartEtcd(cfg)
 	check(err)
+	var leads func() bool
 	for _, m := range server.Server.Cluster().Members() {
 		if slices.Contains(m.PeerURLs, peer(name)) {
-			a.started(name, func() bool { return server.Server.Lead() == uint64(m.ID) })
+			leads = func() bool { return server.Server.Lead() == uint64(m.ID) }
 		}
 	}
+	a.started(name, start{time.Now().UnixMilli(), leads})
 	check(<-server.Err())
 }

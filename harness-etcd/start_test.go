@@ -1,0 +1,76 @@
+package etcd
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/check/register"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+// TestInterruptedFirstStart kills a single member after it has created its log, and before the log
+// has the entry that makes it a member. It never elects itself after that.
+func TestInterruptedFirstStart(t *testing.T) {
+	needsPrepare(t, 1, progress, fault.Fault{
+		Kind: fault.Kill, For: 10 * time.Millisecond,
+		When: fault.Trigger{Op: "rename", After: true},
+	})
+}
+
+// TestSameStartTime starts a member twice at the same wall time. etcd derives request IDs from that
+// time, so a new request gets the result of an old one that the member applies from its log.
+func TestSameStartTime(t *testing.T) {
+	const ms = time.Millisecond
+	n1 := fault.Target{Nodes: []string{"n1"}}
+	logged := fault.Trigger{Op: "sync", After: true, File: "data/etcd/member/wal/*.wal", Nth: 3} // the client's first request
+	// The order of goroutines matters too: about one seed in 40 has the right one.
+	needsPrepare(t, 42, agree,
+		fault.Fault{Kind: fault.ClockFreeze, Target: n1, At: 1500 * ms, For: 2000 * ms},
+		fault.Fault{Kind: fault.Kill, Target: n1, At: 1500 * ms, For: 10 * ms},
+		fault.Fault{Kind: fault.Kill, When: logged, At: 1500 * ms, For: 10 * ms},
+	)
+}
+
+// needsPrepare demands that the faults make a single member fail a check, unless prepare runs
+// before each start.
+func needsPrepare(t *testing.T, seed uint64, check string, faults ...fault.Fault) {
+	t.Helper()
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	faultline.ContinueSimulated(t)
+	drawn := settings{Members: 1, SnapshotCount: 100, CatchUp: 100, Heartbeat: 100, BatchInterval: 100, BatchLimit: 100}
+	for _, prepared := range []bool{false, true} {
+		out, err := faultline.Once(faultline.Options{Duration: 7 * time.Second, QuietFor: 3 * time.Second}, seed, func(w *faultline.World) {
+			audit := newAudit(w)
+			w.GoServer("n1", func(n *faultline.Node) {
+				if prepared {
+					prepare(n.Name(), drawn, audit)
+				}
+				serve(n.Name(), drawn.config(n.Name()), audit)
+			}).Watch(audit)
+			w.GoClient("c1", func(k *faultline.Client) {
+				user := &client{Client: k, member: "n1", settings: drawn, dial: dial, audit: audit}
+				user.Sleep(1500 * time.Millisecond)
+				for n := range user.Operations() {
+					user.Sleep(50 * time.Millisecond)
+					if _, ok := user.operate(register.Command{Do: "cas", Key: "r1", Value: fmt.Sprint(n)}, time.Second); ok {
+						user.operate(register.Command{Do: "get", Key: "r1"}, time.Second)
+					}
+				}
+			})
+			w.Script(faults...)
+			w.Eventually(progress, 2500*time.Millisecond, audit.servesAgain(drawn.names(), 4*time.Second))
+			w.CheckHistory(linearizable, register.Model())
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if passes := out.Failure == nil; passes != prepared || !passes && out.Failure.Check != check {
+			t.Errorf("with prepare %t the failure is %v; want one of %q only without it", prepared, out.Failure, check)
+		}
+		t.Logf("with prepare %t: %v", prepared, out.Failure)
+	}
+}
