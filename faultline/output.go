@@ -98,7 +98,7 @@ func writeShrunk(b *strings.Builder, small *shrinker.Result) {
 		fmt.Fprintf(b, "point of no return: %v (at least 9 of 10 runs fail even if everything after it is random)\n", kernel.Time(w.Decided))
 	}
 	if !small.Complete {
-		fmt.Fprintf(b, "shrinking ran out of time; %sSHRINK=2m may leave less\n", env.Prefix)
+		fmt.Fprintf(b, "shrinking ran out of time; %sSHRINK=%dm may leave less\n", env.Prefix, max(2, int(4*small.Took.Minutes())))
 	}
 	if len(small.Others) > 0 {
 		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))
