@@ -42,7 +42,7 @@ func (c *client) pause(most time.Duration) { c.Sleep(time.Duration(c.Rand().Int6
 // stream returns the name of any stream.
 func (c *client) stream() string { return fmt.Sprint("S", 1+c.Rand().IntN(c.audit.settings.Streams)) }
 
-// publish sends messages until the faults are over, and each again until it is confirmed.
+// publish sends messages until the faults are over, and tries each up to ten times.
 func (c *client) publish() {
 	quiet, _ := c.audit.world.QuietAt()
 	for n := range c.Operations() {
