@@ -151,7 +151,7 @@ func TestLoop(t *testing.T) {
 		if f == nil {
 			t.Fatalf("%s: not found", name)
 		}
-		if f.Kind != simgo.KindLoop || f.Node != "n1" || !strings.Contains(f.Stack, "loop.go:") {
+		if f.Kind != simgo.KindLoop || f.Node != "n1" || !strings.Contains(f.Stack, "loop.go:") || !strings.Contains(f.Message, "wait for a timer in this loop") {
 			t.Errorf("%s: %v\n%s", name, f, f.Stack)
 		}
 	}
@@ -171,7 +171,7 @@ func TestRealIO(t *testing.T) {
 	w := simulate(t, kernel.Config{}, func(w *world) {
 		w.AddNode("n1", w.rt.Main(func() { _, _ = in.Read(make([]byte, 1)) }))
 	}, runFor(time.Second))
-	if f := w.Failure(); f == nil || f.Kind != simgo.KindRealIO || !strings.Contains(f.Stack, "TestRealIO") {
+	if f := w.Failure(); f == nil || f.Kind != simgo.KindRealIO || !strings.Contains(f.Stack, "TestRealIO") || !strings.Contains(f.Message, "use what is simulated instead") {
 		t.Errorf("got %v", f)
 	}
 }

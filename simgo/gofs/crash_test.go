@@ -3,6 +3,7 @@
 package gofs_test
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -215,6 +216,23 @@ write /etc/passwd: bad file descriptor
 fork/exec /bin/true: a simulated program cannot start a real process; run the other program as a node, or replace it in the test`
 	if got := strings.Join(w.lines, "\n"); got != want {
 		t.Errorf("got\n%s\nwant\n%s", got, want)
+	}
+}
+
+// TestCertificatesAndZone: programs read the machine's time zone and certificates.
+func TestCertificatesAndZone(t *testing.T) {
+	simulated(t)
+	for _, name := range []string{"/etc/localtime", "/etc/ssl/certs/ca-certificates.crt"} {
+		want, err := os.ReadFile(name)
+		if err != nil {
+			t.Log(err)
+			continue
+		}
+		var got []byte
+		run(t, 1, func(*world) { got, err = os.ReadFile(name) })
+		if err != nil || !bytes.Equal(got, want) {
+			t.Errorf("%s has %d bytes, and %d on the machine: %v", name, len(got), len(want), err)
+		}
 	}
 }
 
