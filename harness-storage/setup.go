@@ -37,7 +37,7 @@ func Test(t *testing.T, draw func(w *faultline.World) Engine) {
 
 // Faults returns the default faults that matter to a single machine, and full disks. It leaves
 // out failing syncs: after one of them the page cache can hold what the disk does not, and few
-// stores survive that.
+// stores survive that. Its rule for failing writes is off for ordinary programs, such as this one.
 func Faults() fault.Rules {
 	rules := slices.DeleteFunc(fault.Default().Without(fault.SyncFail), func(r fault.Rule) bool {
 		kind, _ := r.Kind.Info()
@@ -65,7 +65,7 @@ func Setup(w *faultline.World, e Engine) *faultline.Node {
 		p := &program{node: n, world: w, engine: e, usage: u, ledger: ledger, leases: leases}
 		p.main()
 	})
-	w.FailStop(func(_ *faultline.Node, message string) bool { // a run-time error is a bug, other panics follow a disk error
+	w.FailStop(func(_ *faultline.Node, message string) bool { // a run-time error is a bug, any other panic is accepted
 		return !strings.HasPrefix(message, "runtime error: ")
 	})
 	var before map[string]int

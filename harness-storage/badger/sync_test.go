@@ -37,32 +37,26 @@ func TestSyncAfterRotation(t *testing.T) {
 // crashAfter writes keys until there is a second memtable, and cuts the power when sync has returned.
 func crashAfter(t *testing.T, seed uint64, sync func(store) error) (written, kept int) {
 	t.Helper()
-	check := func(err error) {
-		if err != nil {
-			panic(err)
-		}
-	}
 	restarted := false
 	out, err := faultline.Once(faultline.Options{Duration: 2 * time.Second}, seed, func(w *faultline.World) {
 		written = 0 // a run can be repeated
 		w.GoServer("db", func(n *faultline.Node) {
-			check(removeEmpty())
-			db, err := badger.Open(badger.DefaultOptions(storage.Dir).WithLogger(nil).
-				WithMemTableSize(64 << 10).WithValueThreshold(1 << 10).WithValueLogFileSize(2 << 20).WithBlockCacheSize(1 << 20))
-			check(err)
+			must(removeEmpty())
+			db, err := badger.Open(smallOptions())
+			must(err)
 			s := store{db}
 			if restarted = written > 0; restarted {
 				held, err := s.Load()
-				check(err)
+				must(err)
 				kept = len(held)
 				select {}
 			}
 			for rotated := false; !rotated; written++ {
-				check(s.Commit([]storage.Change{{Key: fmt.Sprint(written), Value: strings.Repeat("x", 500)}}))
+				must(s.Commit([]storage.Change{{Key: fmt.Sprint(written), Value: strings.Repeat("x", 500)}}))
 				_, err := os.Stat(storage.Dir + "/00002.mem")
 				rotated = err == nil
 			}
-			check(sync(s))
+			must(sync(s))
 			n.Point("synced")
 			select {}
 		})
