@@ -15,7 +15,7 @@ import (
 // settled is the time without faults after which a leadership transfer must do what it says.
 const settled = 5 * time.Second
 
-// operator is the program of a client that moves the leadership, and takes the vote from a
+// operator is the program of a client that moves the leadership, and demotes or removes a
 // member for a time.
 type operator struct {
 	client
@@ -25,17 +25,26 @@ type operator struct {
 }
 
 func (o *operator) main() {
+	quiet, _ := o.world.QuietAt()
 	for range o.Operations() {
 		o.Sleep(time.Duration(300+o.Rand().IntN(1200)) * time.Millisecond)
+		if o.settings.Demoted > 0 && o.settings.Remove && time.Duration(o.Sim().Now()) >= quiet {
+			// A removed member cannot catch up. Adding it once is not enough: that can fail, or a
+			// delayed removal can undo it.
+			o.do("promote", peers[o.settings.Demoted-1])
+			continue
+		}
 		target := peers[o.Rand().IntN(len(peers))]
 		if o.settings.Demoted > 0 && (!o.settings.Transfers || o.Rand().IntN(2) != 0) {
-			member := peers[o.settings.Demoted-1]
-			o.do("demote", member)
+			change, member := "demote", peers[o.settings.Demoted-1]
+			if o.settings.Remove {
+				change = "remove"
+			}
+			o.do(change, member)
 			o.Sleep(time.Duration(o.Rand().IntN(3000)) * time.Millisecond)
 			o.do("promote", member)
 			continue
 		}
-		quiet, _ := o.world.QuietAt()
 		calm := time.Duration(o.Sim().Now()) > quiet+settled // faults can take the leadership away again
 		if leader := o.do("transfer", target); calm && leader != "" && leader != target {
 			o.world.Fail(transferred, "the transfer to %s has succeeded, and %s is the next leader", target, leader)
@@ -65,6 +74,8 @@ func (m *member) administer(w http.ResponseWriter, r *http.Request) {
 		err = m.raft.AddVoter(id, address, 0, enqueue).Error()
 	case "demote":
 		err = m.raft.DemoteVoter(id, 0, enqueue).Error()
+	case "remove":
+		err = m.raft.RemoveServer(id, 0, enqueue).Error()
 	case "transfer":
 		err = m.transfer(id, address)
 	}

@@ -20,6 +20,7 @@ type settings struct {
 	PreVote           bool // ask before an election whether it can be won
 	Transfers         bool // an operator moves the leadership
 	Demoted           int  // number of the member from which the operator takes the vote for a time; 0 for none
+	Remove            bool // the operator takes that vote by removing the member from the cluster
 
 	HeartbeatTimeout time.Duration // without a leader, before an election
 }
@@ -37,6 +38,7 @@ func draw(w *faultline.World) settings {
 		Transfers:         w.Draw("leadership transfers", 0, 1) == 1,
 		Demoted:           max(0, w.Draw("member whose vote changes", 0, 5)-2),
 		HeartbeatTimeout:  time.Duration(w.Draw("heartbeat timeout in ms", 100, 1000)) * time.Millisecond,
+		Remove:            w.Draw("removal", 0, 1) == 1,
 	}
 }
 
