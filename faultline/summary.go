@@ -8,6 +8,7 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -76,7 +77,7 @@ func (s *summary) report(t *testing.T, opt Options, set *env.Settings) {
 	}
 	t.Log("faultline: " + s.text(testing.Verbose()))
 	if !testing.Verbose() && !t.Failed() { // go test shows no log then
-		fmt.Printf("faultline: %s: %s\n", t.Name(), s.line())
+		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
 		for _, w := range s.alarms() {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
 		}
