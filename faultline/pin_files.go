@@ -47,8 +47,8 @@ func loadPins(p gotest.Test) ([]job, error) {
 				jobs = append(jobs, job{name: name + "," + r.String(), run: r, pinned: true})
 			}
 		default:
-			if !isNote(e.Name()) {
-				return nil, fmt.Errorf("faultline: %s is not used as a pin, because of its name; a schedule ends in .json, a list of seeds in .seed, a note in .md", path)
+			if !isNote(path) {
+				return nil, fmt.Errorf("faultline: %s is not used as a pin, because of its name; a schedule ends in .json, a list of seeds in .seed, a note in .md, and folders are not searched", path)
 			}
 		}
 	}
@@ -56,8 +56,12 @@ func loadPins(p gotest.Test) ([]job, error) {
 }
 
 // isNote reports whether a file among the pins is not meant to be one: a text for
-// people, or a hidden file of an editor or a file manager.
-func isNote(name string) bool {
+// people, or a hidden file of an editor or a file manager. A folder is never a note, since it can hold pins.
+func isNote(path string) bool {
+	if info, err := os.Stat(path); err == nil && info.IsDir() {
+		return false
+	}
+	name := filepath.Base(path)
 	return strings.HasPrefix(name, ".") || strings.EqualFold(filepath.Ext(name), ".md")
 }
 
@@ -78,7 +82,7 @@ func orphanPins(p gotest.Test) ([]string, error) {
 		path := filepath.Join(root, e.Name())
 		info, err := os.Stat(path) // follows links, as reading the pins does
 		switch {
-		case isNote(e.Name()):
+		case isNote(path):
 		case err != nil:
 			orphans = append(orphans, err.Error())
 		case !info.IsDir():
@@ -104,7 +108,7 @@ func unusedPins(function gotest.Test, tests []string) []string {
 		path := filepath.Join(root, e.Name())
 		isOf := func(test string) bool { return e.Name() == filepath.Base(artifact.PinDir(test)) }
 		own := isOf(function.Name) || strings.HasPrefix(e.Name(), subtestPrefix(function.Name))
-		if own && !isNote(e.Name()) && !slices.ContainsFunc(tests, isOf) && !isEmpty(path) {
+		if own && !isNote(path) && !slices.ContainsFunc(tests, isOf) && !isEmpty(path) {
 			unused = append(unused, path)
 		}
 	}
