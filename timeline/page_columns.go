@@ -137,6 +137,9 @@ func (p *payload) shapeOf(r *kernel.Record) (int, *shape) {
 	// that only the shared shape has no key.
 	k := binary.AppendUvarint(p.scratch[:0], uint64(len(r.Kind)))
 	k = append(k, r.Kind...)
+	phrase, _ := phrases(r) // it can depend on values
+	k = binary.AppendUvarint(k, uint64(len(phrase)))
+	k = append(k, phrase...)
 	for i := range r.Attrs {
 		k = binary.AppendUvarint(k, uint64(len(r.Attrs[i].Key)))
 		k = append(k, r.Attrs[i].Key...)
@@ -146,8 +149,7 @@ func (p *payload) shapeOf(r *kernel.Record) (int, *shape) {
 	if id, ok := p.byShape[string(k)]; ok {
 		return id, p.shapes[id]
 	}
-	s := &shape{Kind: p.text.fit(r.Kind), key: string(k)}
-	s.Phrase, _ = phrases(r)
+	s := &shape{Kind: p.text.fit(r.Kind), Phrase: phrase, key: string(k)}
 	for i := range r.Attrs {
 		s.Keys = append(s.Keys, [2]string{p.text.fit(r.Attrs[i].Key), typeOf(&r.Attrs[i])})
 	}

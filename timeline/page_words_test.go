@@ -25,6 +25,18 @@ const told = JSON.parse(input).map((r) => {
 console.log(JSON.stringify(told));
 `
 
+// Records with the same attributes keep their own phrases on the page.
+func TestPagePhraseFollowsValues(t *testing.T) {
+	p := payload{byShape: map[string]int{}, text: newTexts()}
+	for input, want := range map[string]string{"<nil>": "op 4: get()", "x": "op 4: get(x)"} {
+		r := &kernel.Record{Kind: "op/invoke", Attrs: []kernel.Attr{kernel.Int("op", 4), kernel.Str("function", "get"), kernel.Str("input", input)}}
+		_, s := p.shapeOf(r)
+		if got := fill(s.Phrase, r, get); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
 // The page tells each kind of record as timeline.txt does, in JavaScript.
 func TestPageTellsRecordsAsTheText(t *testing.T) {
 	node, err := exec.LookPath("node")

@@ -36,6 +36,9 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 	case "node/resume":
 		return "RESUMED", "{@node} goes on"
 	case "op/invoke":
+		if isNil(r, "input") {
+			return "op {op}: {function}()", "{@node} calls {function}(), operation {op}"
+		}
 		return "op {op}: {function}({input})", "{@node} calls {function}({input}), operation {op}"
 	case "op/attempt":
 		return "op {op}: tries {target}", "{@node} tries {target} for operation {op}"
@@ -53,6 +56,12 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 		return "", "a timer of {@node} fires"
 	}
 	return "", ""
+}
+
+// isNil reports whether an attribute is nil as package fmt prints it.
+func isNil(r *kernel.Record, key string) bool {
+	a, ok := r.Get(key)
+	return ok && a.Text == "<nil>"
 }
 
 func networkPhrases(kind string) (terse, sentence string) {

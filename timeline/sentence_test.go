@@ -30,6 +30,7 @@ func TestSentences(t *testing.T) {
 		{clause("", "fault/fire", str("fault", "kill#1"), str("kind", "kill"), str("nodes", "n1"), kernel.Dur("for", time.Second)), "the fault kill#1 hits n1 for 1s"},
 		{clause("", "fault/fire", str("fault", "blackout#1"), str("kind", "kill")), "the fault blackout#1 (kill)"},
 		{clause("c1", "op/invoke", num("op", 4), str("function", "put"), str("input", "k=1")), "c1 calls put(k=1), operation 4"},
+		{clause("c1", "op/invoke", num("op", 4), str("function", "get"), str("input", "<nil>")), "c1 calls get(), operation 4"},
 		{clause("c1", "op/return", num("op", 4), str("status", "ok"), str("output", "1")), "operation 4 of c1 ends: ok, 1"},
 		{clause("n1", "disk/write", str("file", "log"), num("len", 9), num("off", 5), str("outcome", "io-error")), "n1 writes 9 bytes to log at 5, which fails: io-error"},
 		{clause("n1", "disk/fate", num("op", 5), str("file", "log"), num("len", 9), str("outcome", "lost")), "what the power loss makes of operation 5 on log, 9 bytes: lost"},
