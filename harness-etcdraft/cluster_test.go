@@ -105,8 +105,8 @@ func TestDamage(t *testing.T) {
 	}
 }
 
-// TestLeases reads by lease. Stale reads are counted while there are faults;
-// none may come when they are over.
+// TestLeases reads by lease. Stale reads are counted while clocks are wrong;
+// none may reach a client at other times.
 func TestLeases(t *testing.T) {
 	sum := run(t, Config{LeaseReads: true, Tune: func(m *Mode) { m.LeaseReads, m.CheckQuorum = true, true }}.must(t), options(), true)
 	if sum.runs > 0 && sum.seeds[leaseRead] == 0 {

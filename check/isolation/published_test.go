@@ -323,6 +323,23 @@ nothing was found against: read uncommitted, read committed, consistent view, sn
 	}
 }
 
+// The signature of a failure comes from the first line of its message. If that line depended on
+// the number of anomalies, shrinking could not go from two to one.
+func TestSignatureIgnoresPlaces(t *testing.T) {
+	const one = "a 1-4: read x [], append y 1 \n b 2-3: read y [], append x 1"
+	const two = one + "\n c 5-8: read u [], append v 1 \n d 6-7: read v [], append u 1"
+	for _, text := range []string{one, two} {
+		err := isolation.Serializable.Check(scene(t, text).All())
+		if err == nil {
+			t.Fatalf("no write skew in\n%s", text)
+		}
+		first, rest, _ := strings.Cut(err.Error(), "\n")
+		if first != "not serializable: write skew" || strings.Contains(rest, "in 2 places") != (text == two) {
+			t.Errorf("want only the anomaly in the first line, and the number of places below it; got\n%v", err)
+		}
+	}
+}
+
 func TestMistakes(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"a 1-2: write x 1 \n b 3-4: write x 1", `1 was written to key "x" twice`},
