@@ -28,7 +28,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 			opt := options()
 			opt.Seeds, opt.BaseSeed = 40, p.base
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
-				setup(w, p.bugs)
+				setup(w, draw(w), p.bugs)
 				w.Faults(Faults())
 			})
 		})

@@ -52,10 +52,9 @@ var peers = []string{"n1", "n2", "n3"}
 
 // Setup adds a cluster of three members, its clients and its checks to a world. The quiet
 // phase must be longer than [Liveness].
-func Setup(w *faultline.World) []*faultline.Node { return setup(w, bugs{}) }
+func Setup(w *faultline.World) []*faultline.Node { return setup(w, draw(w), bugs{}) }
 
-func setup(w *faultline.World, planted bugs) []*faultline.Node {
-	drawn := draw(w)
+func setup(w *faultline.World, drawn settings, planted bugs) []*faultline.Node {
 	w.Describe(fmt.Sprintf("%+v", drawn))
 	audit := &audit{World: w, restored: w.Reachable("a member restores a snapshot"), digests: map[uint64]uint64{}, indexes: map[string]uint64{}}
 	members := w.GoServers(len(peers), func(n *faultline.Node) {

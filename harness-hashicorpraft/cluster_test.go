@@ -12,7 +12,7 @@ func TestCluster(t *testing.T) {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	if os.Getenv("FAULTLINE_SEEDS") == "" { // .ci/run thorough runs more
-		t.Setenv("FAULTLINE_SEEDS", "3")
+		t.Setenv("FAULTLINE_SEEDS", "1")
 	}
 	hashicorpraft.Test(t)
 }
