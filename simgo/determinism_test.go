@@ -6,6 +6,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -176,5 +177,58 @@ func TestMuchGarbage(t *testing.T) {
 	w.mustPass(t)
 	if rounds != 3 {
 		t.Errorf("%d of 3 rounds", rounds)
+	}
+}
+
+// TestUnlockedByOther: which of several readers loses its lock does not depend on the order in which
+// the runtime reuses the goroutines of earlier runs.
+func TestUnlockedByOther(t *testing.T) {
+	hashes := map[string]int{}
+	for range 20 {
+		w := simulate(t, kernel.Config{Replay: []kernel.Choice{}}, func(w *world) {
+			w.AddNode("n1", w.rt.Main(testprogram.UnlockedByOther))
+		}, runFor(3*time.Second))
+		w.mustPass(t)
+		hashes[fmt.Sprintf("%.4x", w.Hash())]++
+	}
+	if len(hashes) != 1 {
+		t.Errorf("one seed has the trace hashes %v", hashes)
+	}
+}
+
+// TestOrderOfFreedLocks: goroutines that wait for the locks of a killed process wake up in the same
+// order in every run.
+func TestOrderOfFreedLocks(t *testing.T) {
+	orders := map[string]int{}
+	for range 20 {
+		var locks [8]sync.Mutex
+		woken := make(chan int, len(locks))
+		simulate(t, kernel.Config{}, func(w *world) {
+			holder := w.AddNode("holder", w.rt.Main(func() {
+				for i := range locks {
+					go func() { locks[i].Lock(); select {} }()
+				}
+				select {}
+			}))
+			w.AddNode("waiter", w.rt.Main(func() {
+				time.Sleep(time.Second)
+				for i := range locks {
+					go func() { locks[i].Lock(); woken <- i }()
+				}
+				select {}
+			}))
+			w.After(2*time.Second, func() { holder.Kill() })
+		}, runFor(3*time.Second))
+		if len(woken) != len(locks) {
+			t.Fatalf("%d of %d goroutines got their lock", len(woken), len(locks))
+		}
+		var order []int
+		for range len(locks) {
+			order = append(order, <-woken)
+		}
+		orders[fmt.Sprint(order)]++
+	}
+	if len(orders) != 1 {
+		t.Errorf("one seed has the orders %v", orders)
 	}
 }

@@ -140,16 +140,21 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool)
 
 // simLockedElsewhere returns another goroutine of the process that has locked a mutex, and its
 // record of that. The goroutine is nil if it has ended. Both are nil if there was none: the test
-// can have locked the mutex.
+// can have locked the mutex. Of several readers it takes the one with the lowest ID, because the
+// order of the runtime's list depends on earlier runs.
 func simLockedElsewhere(mutex unsafe.Pointer, how uint8) (owner *g, m *simMutex) {
 	me := getg()
 	if m = me.bubble.simProcess(me.sim.process).left.find(mutex, how); m != nil {
 		return nil, m
 	}
 	forEachGRace(func(gp *g) {
-		if m == nil && gp.bubble == me.bubble && gp.sim.process == me.sim.process {
-			if m = gp.sim.mutexes.find(mutex, how); m != nil {
-				owner = gp
+		if gp.bubble != me.bubble || gp.sim.process != me.sim.process || owner != nil && owner.sim.id < gp.sim.id {
+			return
+		}
+		for i := 0; gp.sim.mutexes.at(i) != nil; i++ {
+			if x := gp.sim.mutexes.at(i); x.mutex == mutex && x.how == how && !gp.simWaitsForMutex(i) {
+				owner, m = gp, x
+				return
 			}
 		}
 	})
@@ -234,6 +239,7 @@ var simAbandonRWMutex func(mutex unsafe.Pointer, writes bool, state int)
 type simAbandoned struct {
 	simMutex
 	state int
+	owner uint64 // ID of the goroutine
 }
 
 // simOutlives adds those mutexes of a goroutine that outlive its process: the test and
@@ -259,7 +265,7 @@ func simOutlives(list []simAbandoned, gp *g) []simAbandoned {
 		if raceenabled && state == simHeld {
 			racereleasemergeg(gp, add(m.mutex, simReleases[m.how]))
 		}
-		list = append(list, simAbandoned{*m, state})
+		list = append(list, simAbandoned{*m, state, gp.sim.id})
 	}
 }
 
@@ -267,6 +273,12 @@ func simOutlives(list []simAbandoned, gp *g) []simAbandoned {
 // that is done. Who waited for a mutex leaves it before who had it, or the mutex would be handed
 // to somebody who is gone.
 func simAbandonAll(list []simAbandoned) {
+	// The order decides who wakes up first, and that of the runtime's list depends on earlier runs.
+	for i := range list {
+		for k := i; k > 0 && list[k].owner < list[k-1].owner; k-- {
+			list[k], list[k-1] = list[k-1], list[k]
+		}
+	}
 	mp := acquirem() // or handing over a mutex would yield
 	for i := range list {
 		if m := &list[i]; m.how != simLocked {
