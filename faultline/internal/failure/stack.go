@@ -8,7 +8,7 @@ import (
 )
 
 // ownModules are the modules whose frames are never the site of a failure.
-var ownModules = []string{"kernel", "simnet", "simdisk", "fault", "history", "faultline"}
+var ownModules = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "history", "faultline"}
 
 // userFrame returns the first function in a stack that is neither the standard
 // library's nor faultline's own: a panic in strings.Repeat is told by who called it.
@@ -64,6 +64,7 @@ var internalFrames = []string{
 	"runtime/debug.Stack(", "panic(", "runtime.", "testing.(",
 	"github.com/hmdsefi/faultline/kernel.(*Sim).guarded.", "github.com/hmdsefi/faultline/kernel.(*Proc).run.func",
 	"github.com/hmdsefi/faultline/faultline.(*World).build.func",
+	"github.com/hmdsefi/faultline/simgo.(*Process).failed(", "github.com/hmdsefi/faultline/simgo.(*Runtime).panicked(",
 }
 
 // TrimInternalFrames makes a stack begin at the code that panicked, after the line that

@@ -40,3 +40,18 @@ func TestShortStackEndsAboveTheSimulator(t *testing.T) {
 		}
 	}
 }
+
+// The site of a panic in an ordinary program is the program's function, so that two panics have two
+// signatures.
+func TestPanicOfProgram(t *testing.T) {
+	const head, user = "goroutine 7 [running, synctest bubble 1]:\n", "example.com/kv.(*Server).Get(0x1)\n\t/kv/server.go:7\n"
+	const ours = "runtime/debug.Stack()\n\t/go/runtime/debug/stack.go:26\n" +
+		"github.com/hmdsefi/faultline/simgo.(*Process).failed(0x1)\n\t/simgo/process.go:123\n" +
+		"github.com/hmdsefi/faultline/simgo.(*Runtime).panicked(0x1)\n\t/simgo/process.go:106\npanic({0x1?, 0x2?})\n\t/go/runtime/panic.go:8\n"
+	if got, want := userFrame(head+ours+user), "example.com/kv.(*Server).Get"; got != want {
+		t.Errorf("the site is %s, want %s", got, want)
+	}
+	if got := TrimInternalFrames(head + ours + user); got != head+user {
+		t.Errorf("the stack is\n%s", got)
+	}
+}
