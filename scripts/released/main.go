@@ -1,6 +1,7 @@
 // Command released finds published bugs in the released versions that have them. For each it
 // runs the test of a harness with two versions of a module, from a go.mod in a temporary
-// folder: the one with the bug must fail, and one without known bugs must pass.
+// folder: the one with the bug must fail, and the one with the fix must pass. If that has other
+// bugs, it must not show this one, and a later release must pass.
 //
 //	released                    every bug
 //	released buntdb-torn-tail   this one
@@ -25,8 +26,8 @@ func main() {
 	list := flag.Bool("list", false, "list the bugs")
 	docs := flag.Bool("docs", false, "print the tables for the docs")
 	flag.IntVar(&r.find, "find", 2000, "run so many seeds at most to find a bug; 0 runs none")
-	flag.IntVar(&r.pass, "pass", 200, "run the seeds up to this one of the release without known bugs; 0 runs none")
-	flag.IntVar(&r.first, "first", 1, "begin with this seed of the release without known bugs, to go on after a break")
+	flag.IntVar(&r.pass, "pass", 200, "run the seeds up to this one of the fixed releases; 0 runs none")
+	flag.IntVar(&r.first, "first", 1, "begin with this seed of the fixed releases, to go on after a break")
 	flag.DurationVar(&r.shrink, "shrink", 0, "shrink a failure for so long")
 	flag.Parse()
 	if r.pass > 0 && (r.first < 1 || r.first > r.pass) {

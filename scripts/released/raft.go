@@ -5,7 +5,7 @@ var raftBugs = []bug{
 	{
 		Name: "raft-transfer-writes", What: "a leadership transfer fails when writes go on",
 		Harness: "harness-hashicorpraft", Test: "TestCluster", Failure: "a leadership transfer reaches its target",
-		Module: "github.com/hashicorp/raft", With: "v1.6.0", Without: "v1.6.1", Clean: "v1.7.3",
-		Seeds: 13, Size: "8 faults, 298 requests", Passed: 40,
+		Module: "github.com/hashicorp/raft", With: "v1.6.0", Without: "v1.6.1",
+		Seeds: 13, Size: "8 faults, 298 requests", Passed: 1000,
 	},
 }

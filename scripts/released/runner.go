@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -29,6 +30,13 @@ func (r *runner) prove(b bug) (string, error) {
 		}
 		results, small = append(results, result), shrunk
 	}
+	if r.pass > 0 && b.Clean != "" {
+		result, err := r.fixed(b)
+		if err != nil {
+			return "", err
+		}
+		results = append(results, result)
+	}
 	if r.pass > 0 {
 		if err := r.passes(b); err != nil {
 			return "", err
@@ -38,15 +46,15 @@ func (r *runner) prove(b bug) (string, error) {
 	return strings.Join(results, "; ") + small, nil
 }
 
-// finds demands that a seed shows the bug in the release that has it, and not in the one with the
-// fix. small says what shrinking has left of the failure.
+// finds demands that a seed shows the bug in the release that has it. small says what shrinking
+// has left of the failure.
 func (r *runner) finds(b bug) (result, small string, err error) {
 	with, err := r.prepare(b, b.With)
 	if err != nil {
 		return "", "", err
 	}
 	defer with.remove()
-	found, others, err := with.search(r.find, 10)
+	found, others, err := with.search(r.find)
 	if err != nil {
 		return "", "", err
 	}
@@ -54,6 +62,9 @@ func (r *runner) finds(b bug) (result, small string, err error) {
 		return "", "", fmt.Errorf("%s %s does not fail with %q in %d seeds, but otherwise in %d: %s", b.Module, b.With, b.Failure, r.find, len(others), summarize(others))
 	}
 	result = fmt.Sprintf("%s fails at seed %d", b.With, found.seed)
+	if found.seed != b.Seeds {
+		result += fmt.Sprintf(" (the table says %d)", b.Seeds)
+	}
 	if len(others) > 0 {
 		result += fmt.Sprintf(" (before it, other bugs fail seeds %s)", seedsOf(others))
 	}
@@ -62,28 +73,24 @@ func (r *runner) finds(b bug) (result, small string, err error) {
 			return "", "", err
 		}
 	}
-	if b.Clean != "" && r.pass > 0 {
-		few := min(max(found.seed, 10), r.pass)
-		if err := r.fixed(b, few); err != nil {
-			return "", "", err
-		}
-		result += fmt.Sprintf("; %s does not in %d seeds", b.Without, few)
-	}
 	return result, small, nil
 }
 
-// fixed demands that seeds do not show the bug in the release with the fix. It may have others.
-func (r *runner) fixed(b bug, seeds int) error {
+// fixed demands that no seed shows the bug in the release with the fix. It may have other bugs.
+func (r *runner) fixed(b bug) (string, error) {
 	without, err := r.prepare(b, b.Without)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer without.remove()
-	found, _, err := without.search(seeds, seeds)
-	if err == nil && found != nil {
-		err = fmt.Errorf("%s fails too, at seed %d:\n%s", b.Without, found.seed, found.out)
+	failures, err := without.run(r.first, r.pass, 0)
+	if err != nil {
+		return "", err
 	}
-	return err
+	if same := slices.DeleteFunc(slices.Clone(failures), func(f failure) bool { return !f.is(b) }); len(same) > 0 {
+		return "", fmt.Errorf("%s fails in the same way at seeds %s:\n%s", b.Without, seedsOf(same), same[0].out)
+	}
+	return fmt.Sprintf("%s does not show it in seeds %d to %d (%d fail otherwise)", b.Without, r.first, r.pass, len(failures)), nil
 }
 
 // passes demands that a release without known bugs does not fail. It runs each release once.

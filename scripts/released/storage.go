@@ -5,8 +5,8 @@ var storageBugs = []bug{
 	{
 		Name: "raft-wal-truncated-log", Short: "raft-wal v0.4.0 cannot reopen its log", What: "a member cannot open its log after it has truncated it and restarted",
 		Harness: "harness-hashicorpraft", Test: "TestCluster", Failure: "sealed segment has no index block",
-		Module: "github.com/hashicorp/raft-wal", With: "v0.4.0", Without: "v0.4.1", Clean: "v0.4.2",
-		Seeds: 13, Size: "2 faults, 1 request", Passed: 40,
+		Module: "github.com/hashicorp/raft-wal", With: "v0.4.0", Without: "v0.4.1",
+		Seeds: 13, Size: "2 faults, 1 request", Passed: 1000,
 	},
 	{
 		Name: "buntdb-expired-key", What: "a database does not open after it was rewritten with an expired key",

@@ -33,8 +33,8 @@ type trial struct {
 // search runs the seeds 1, 2, … up to last until one fails as the bug does. Old versions have
 // several bugs, so it collects other failures and goes on. It runs some seeds at a time, and then
 // twice as many, because each start of the test takes time.
-func (t *trial) search(last, some int) (found *failure, others []failure, err error) {
-	for first := 1; first <= last; first, some = first+some, 2*some {
+func (t *trial) search(last int) (found *failure, others []failure, err error) {
+	for first, some := 1, 10; first <= last; first, some = first+some, 2*some {
 		failures, err := t.run(first, min(first+some-1, last), 0)
 		if err != nil {
 			return nil, nil, err
