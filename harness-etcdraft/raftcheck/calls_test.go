@@ -93,24 +93,31 @@ func TestCalls(t *testing.T) {
 		"follower raises its term at a tick":          {false, follower, func(n *raftcheck.Node) error { return n.Ticked(next) }, raftcheck.ElectionRules},
 	} {
 		t.Run(name, func(t *testing.T) {
-			check := raftcheck.New(raftcheck.Config{LeaseReads: c.lease})
-			check.LeaseWindow(true)
-			n := check.Node(1)
-			conf, term := &raftpb.ConfState{Voters: []uint64{1, 2, 3}}, uint64(2)
-			err := n.Boot(&raftcheck.Boot{
-				Number: 1, Config: &raft.Config{ElectionTick: 10, CheckQuorum: true}, Status: c.was, Conf: conf, Applied: 3,
-				State: &raftpb.HardState{Term: &term, Commit: &c.was.Commit}, Snapshot: newSnapshot(3, term, conf, nil),
-				Entries: []*raftpb.Entry{{Term: &term, Index: new(uint64(4))}, {Term: &term, Index: new(uint64(5))}},
-			})
-			if err != nil {
-				t.Fatal(err)
-			}
+			n := bootWithStatus(t, c.was, c.lease)
 			var v *raftcheck.Violation
 			if err := c.call(n); errors.As(err, &v) != (c.wants != fine) || v != nil && v.Check != c.wants {
 				t.Errorf("%v, want %v", err, c.wants)
 			}
 		})
 	}
+}
+
+// bootWithStatus starts member 1 of three, with a log up to index 5.
+func bootWithStatus(t *testing.T, status raftcheck.Status, lease bool) *raftcheck.Node {
+	t.Helper()
+	check := raftcheck.New(raftcheck.Config{LeaseReads: lease})
+	check.LeaseWindow(true)
+	n := check.Node(1)
+	conf, term := &raftpb.ConfState{Voters: []uint64{1, 2, 3}}, uint64(2)
+	err := n.Boot(&raftcheck.Boot{
+		Number: 1, Config: &raft.Config{ElectionTick: 10, CheckQuorum: true}, Status: status, Conf: conf, Applied: 3,
+		State: &raftpb.HardState{Term: &term, Commit: &status.Commit}, Snapshot: newSnapshot(3, term, conf, nil),
+		Entries: []*raftpb.Entry{{Term: &term, Index: new(uint64(4))}, {Term: &term, Index: new(uint64(5))}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
 }
 
 func getsHeartbeat(term uint64, after raftcheck.Status) func(*raftcheck.Node) error {
