@@ -70,16 +70,17 @@ func (t AttrType) code() uint64 {
 // as 0 or 1, a [Sym] as its number. Another number of values is a misuse, see
 // [Sim.Misuse], and writes nothing.
 func (f *Form) Emit(on *Node, values ...uint64) {
-	t := &f.sim.trace
+	s, types := f.sim, f.types
+	t := &s.trace
 	if t.off {
 		return
 	}
-	if len(values) != len(f.types) {
+	if len(values) != len(types) {
 		f.miscounted(len(values))
 		return
 	}
 	t.reserve(f.room)
-	i, b, types := t.begin(f.head, on), t.buf, f.types[:len(values)]
+	i, b := s.beginRecord(f.head, on), t.buf
 	for j, v := range values {
 		switch types[j] {
 		case attrHash:
@@ -118,18 +119,18 @@ func (s *Sim) bare(kind Sym) {
 		return
 	}
 	t.reserve(attrRoom)
-	i := t.begin(uint64(kind)<<2, s.node)
+	i := s.beginRecord(uint64(kind)<<2, s.node)
 	t.buf[i] = attrEnd
 	t.used = i + 1
 	t.wrote()
 }
 
-// begin writes what a record about node on begins with, into room that was
+// beginRecord writes what a record about node on begins with, into room that was
 // reserved, and returns the place in buf after it. It leaves used as it is.
 //
 //go:norace
-func (t *tracer) begin(head uint64, on *Node) int {
-	s, last, b, i := t.sim, &t.last, t.buf, t.used
+func (s *Sim) beginRecord(head uint64, on *Node) int {
+	last, b, i := &s.trace.last, s.trace.buf, s.trace.used
 	var node, boot uint64
 	if on != nil {
 		node, boot = uint64(on.index)+1, uint64(on.boot)
@@ -137,28 +138,40 @@ func (t *tracer) begin(head uint64, on *Node) int {
 	if s.event == last.event && node == last.node && boot == last.boot && s.cause == last.cause && s.now == last.time {
 		return put(b, i, entryRecord+(head|headSame))
 	}
-	i = put(b, i, entryRecord+head)
 	time, event, cause := uint64(s.now-last.time), s.event-last.event, s.event-s.cause
-	if event|cause|node|boot < 0x80 && time < maxShort { // mostly: all but the time take a byte each
-		x, n := uint32(time), 1
-		if x >= 0x80 {
-			x, n = short(x)
-		}
-		binary.LittleEndian.PutUint64(b[i:], uint64(x)|(event|cause<<8|node<<16|boot<<24)<<(uint(8*n)&63))
-		i += n + 3
-		if on != nil {
-			i++
-		}
-	} else {
-		i = put(b, i, time)
-		i = put(b, i, event)
-		i = put(b, i, cause)
-		i = put(b, i, node)
-		if on != nil {
-			i = put(b, i, boot)
-		}
-	}
 	last.time, last.event, last.cause, last.node, last.boot = s.now, s.event, s.cause, node, boot
+	head += entryRecord
+	if head >= 0x80 { // the rest of a varint is a varint
+		b[i] = byte(head) | 0x80
+		i, head = i+1, head>>7
+	}
+	if head|event|cause|node|boot >= 0x80 || time >= maxShort {
+		return putPreamble(b, i, head, time, event, cause, node, boot)
+	}
+	// Usually all but the time take a byte each.
+	x, n := uint32(time), 1
+	if x >= 0x80 {
+		x, n = short(x)
+	}
+	b = b[i : i+9]
+	b[0] = byte(head)
+	binary.LittleEndian.PutUint64(b[1:], uint64(x)|(event|cause<<8|node<<16|boot<<24)<<(uint(8*n)&63))
+	if on == nil {
+		return i + n + 4
+	}
+	return i + n + 5
+}
+
+// putPreamble writes the head of a record and its preamble at b[i], and returns where they end.
+func putPreamble(b []byte, i int, head, time, event, cause, node, boot uint64) int {
+	i = put(b, i, head)
+	i = put(b, i, time)
+	i = put(b, i, event)
+	i = put(b, i, cause)
+	i = put(b, i, node)
+	if node != 0 {
+		i = put(b, i, boot)
+	}
 	return i
 }
 

@@ -68,6 +68,7 @@ type tracer struct {
 	off      bool   // nothing is written: LevelOff, or the run is closed
 	buf      []byte // its first used bytes are encoded, not yet hashed
 	used     int
+	batch    int    // settle is due when used reaches it: hashBatch, or 0 with Config.Wrote
 	kept     []byte // everything, at LevelFull
 	limit    int    // of kept
 	cut      bool   // kept has reached its limit
@@ -120,6 +121,9 @@ type Checkpoint struct {
 func (t *tracer) init(s *Sim, level Level) {
 	t.sim, t.level, t.sum, t.syms = s, level, sha256.New(), map[string]Sym{}
 	t.off = level == LevelOff
+	if s.cfg.Wrote == nil {
+		t.batch = hashBatch
+	}
 	t.open.start = -1
 	t.marks = make([]Checkpoint, 0, maxMarks) // at once, so that memory does not grow with the run
 	t.buf = make([]byte, 2*hashBatch)
@@ -177,9 +181,6 @@ func (t *tracer) grow(n int) {
 	t.buf = buf
 }
 
-// put writes a varint into room that was reserved.
-func (t *tracer) put(v uint64) { t.used = put(t.buf, t.used, v) }
-
 // Emit starts a record of a kind, at the current time and event and on the
 // node that the event runs on. Add attributes and finish with [Emit.Done]
 // before anything else happens in the run.
@@ -207,20 +208,26 @@ func (e Emit) On(n *Node) Emit {
 	return e
 }
 
-// attr starts an attribute: its key and the type of its value. The record's
-// head comes before the first one.
-func (t *tracer) attr(key Sym, kind uint64) {
+// attr writes an attribute: its key, its type, and its value. The record's head
+// comes before the first one.
+func (t *tracer) attr(key Sym, kind, v uint64) {
 	t.reserve(attrRoom)
 	if !t.open.headed {
 		t.head()
 	}
-	t.put(uint64(key)*attrKinds + kind)
+	i := put(t.buf, t.used, uint64(key)*attrKinds+kind)
+	if kind == attrHash {
+		binary.BigEndian.PutUint64(t.buf[i:], v)
+		t.used = i + 8
+		return
+	}
+	t.used = put(t.buf, i, v)
 }
 
 func (t *tracer) head() {
 	o := &t.open
 	o.headed, o.before = true, t.last
-	t.used = t.begin(uint64(o.kind)<<2, o.node)
+	t.used = t.sim.beginRecord(uint64(o.kind)<<2, o.node)
 }
 
 // zigzag makes small numbers of either sign small.
@@ -229,8 +236,7 @@ func zigzag(v int64) uint64 { return uint64(v)<<1 ^ uint64(v>>63) }
 // Int adds a signed number.
 func (e Emit) Int(key Sym, v int64) Emit {
 	if e.t != nil {
-		e.t.attr(key, attrInt)
-		e.t.put(zigzag(v))
+		e.t.attr(key, attrInt, zigzag(v))
 	}
 	return e
 }
@@ -238,8 +244,7 @@ func (e Emit) Int(key Sym, v int64) Emit {
 // Uint adds an unsigned number.
 func (e Emit) Uint(key Sym, v uint64) Emit {
 	if e.t != nil {
-		e.t.attr(key, attrUint)
-		e.t.put(v)
+		e.t.attr(key, attrUint, v)
 	}
 	return e
 }
@@ -247,9 +252,7 @@ func (e Emit) Uint(key Sym, v uint64) Emit {
 // Hash adds a 64-bit digest, shown in hexadecimal.
 func (e Emit) Hash(key Sym, v uint64) Emit {
 	if e.t != nil {
-		e.t.attr(key, attrHash)
-		binary.BigEndian.PutUint64(e.t.buf[e.t.used:], v)
-		e.t.used += 8
+		e.t.attr(key, attrHash, v)
 	}
 	return e
 }
@@ -257,8 +260,7 @@ func (e Emit) Hash(key Sym, v uint64) Emit {
 // Dur adds a duration.
 func (e Emit) Dur(key Sym, v time.Duration) Emit {
 	if e.t != nil {
-		e.t.attr(key, attrDur)
-		e.t.put(zigzag(int64(v)))
+		e.t.attr(key, attrDur, zigzag(int64(v)))
 	}
 	return e
 }
@@ -266,12 +268,11 @@ func (e Emit) Dur(key Sym, v time.Duration) Emit {
 // Bool adds a truth value.
 func (e Emit) Bool(key Sym, v bool) Emit {
 	if e.t != nil {
-		e.t.attr(key, attrBool)
 		b := uint64(0)
 		if v {
 			b = 1
 		}
-		e.t.put(b)
+		e.t.attr(key, attrBool, b)
 	}
 	return e
 }
@@ -279,8 +280,7 @@ func (e Emit) Bool(key Sym, v bool) Emit {
 // Str adds a text. For one that recurs, [Emit.Sym] is cheaper.
 func (e Emit) Str(key Sym, v string) Emit {
 	if t := e.t; t != nil {
-		t.attr(key, attrStr)
-		t.put(uint64(len(v)))
+		t.attr(key, attrStr, uint64(len(v)))
 		t.reserve(len(v))
 		t.used += copy(t.buf[t.used:], v)
 	}
@@ -290,8 +290,7 @@ func (e Emit) Str(key Sym, v string) Emit {
 // Sym adds an interned text.
 func (e Emit) Sym(key Sym, v Sym) Emit {
 	if e.t != nil {
-		e.t.attr(key, attrSym)
-		e.t.put(uint64(v))
+		e.t.attr(key, attrSym, uint64(v))
 	}
 	return e
 }
@@ -306,7 +305,8 @@ func (e Emit) Done() {
 	if !t.open.headed {
 		t.head()
 	}
-	t.put(attrEnd)
+	t.buf[t.used] = attrEnd
+	t.used++
 	t.open.start = -1
 	t.wrote()
 }
@@ -314,21 +314,21 @@ func (e Emit) Done() {
 // wrote counts a record that is complete.
 func (t *tracer) wrote() {
 	t.records++
-	if t.used >= hashBatch || t.records == t.due {
+	if t.used >= t.batch || t.records == t.due {
 		t.settle()
-	}
-	if t.sim.cfg.Wrote != nil {
-		t.sim.cfg.Wrote()
 	}
 }
 
-// settle hashes a full buffer and takes a checkpoint that is due.
+// settle hashes a full buffer, takes a checkpoint that is due, and calls Config.Wrote.
 func (t *tracer) settle() {
 	if t.used >= hashBatch {
 		t.flush()
 	}
 	if t.records == t.due {
 		t.mark()
+	}
+	if t.sim.cfg.Wrote != nil {
+		t.sim.cfg.Wrote()
 	}
 }
 

@@ -53,9 +53,9 @@ type Network struct {
 	stats     Stats
 	idle      []*delivery // free list
 	types     msgTypes
-	namer     kernel.Namer
 	syms      symbols
 	drainBy   kernel.Time // when held messages have arrived, see DrainBy
+	namer     kernel.Namer
 }
 
 // New returns a network without nodes. The error names the invalid setting of cfg.

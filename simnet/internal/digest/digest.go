@@ -70,12 +70,23 @@ func mixBytes(sum uint64, b []byte) uint64 {
 	for ; len(b) >= 16; b = b[16:] {
 		sum = fold(sum^binary.LittleEndian.Uint64(b), binary.LittleEndian.Uint64(b[8:])^keyB)
 	}
-	if len(b) > 0 {
-		var tail [16]byte
-		copy(tail[:], b)
-		sum = fold(sum^binary.LittleEndian.Uint64(tail[:]), binary.LittleEndian.Uint64(tail[8:])^keyB)
+	switch {
+	case len(b) > 8:
+		sum = fold(sum^binary.LittleEndian.Uint64(b), padded(b[8:])^keyB)
+	case len(b) > 0:
+		sum = fold(sum^padded(b), keyB)
 	}
 	return sum
+}
+
+// padded reads one to eight bytes as a little-endian number. The reads may overlap. A copy into
+// an array would make the processor wait until the array is written.
+func padded(b []byte) uint64 {
+	n := uint(len(b))
+	if n >= 4 {
+		return uint64(binary.LittleEndian.Uint32(b)) | uint64(binary.LittleEndian.Uint32(b[n-4:]))<<(8*(n-4))
+	}
+	return uint64(b[0]) | uint64(b[n/2])<<(8*(n/2)) | uint64(b[n-1])<<(8*(n-1))
 }
 
 // mixString is mixBytes for the bytes of a string.
