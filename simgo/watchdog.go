@@ -45,23 +45,41 @@ func (w *watchdog) start(limit time.Duration) (stop func()) {
 }
 
 func (w *watchdog) watch(done chan struct{}) {
-	tick := time.NewTicker(min(max(time.Duration(w.limit.Load())/16, time.Millisecond), 100*time.Millisecond))
+	interval := min(max(time.Duration(w.limit.Load())/16, time.Millisecond), 100*time.Millisecond)
+	tick := time.NewTicker(interval)
 	defer tick.Stop()
-	step, since := w.step.Load(), time.Now()
+	clock := stepClock{interval: interval, last: time.Now()}
 	for {
 		select {
 		case <-done:
 			return
 		case now := <-tick.C:
-			if s := w.step.Load(); s != step {
-				step, since = s, now
-			}
-			if step%2 == 1 && now.Sub(since) > time.Duration(w.limit.Load()) {
+			step := w.step.Load()
+			if clock.tick(step, now) > time.Duration(w.limit.Load()) && step%2 == 1 {
 				w.fired.Store(true)
 				door.interrupt()
 			}
 		}
 	}
+}
+
+// stepClock measures how long a step has run.
+type stepClock struct {
+	interval time.Duration // between ticks
+	last     time.Time
+	step     uint64
+	elapsed  time.Duration
+}
+
+// tick returns how long the step has run by now. A late tick counts for little: the process
+// was suspended, and the step could not run either.
+func (c *stepClock) tick(step uint64, now time.Time) time.Duration {
+	c.elapsed += min(now.Sub(c.last), 4*c.interval)
+	c.last = now
+	if step != c.step {
+		c.step, c.elapsed = step, 0
+	}
+	return c.elapsed
 }
 
 // checkLoop fails the run when the watchdog has stopped a goroutine.
