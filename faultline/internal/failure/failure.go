@@ -72,13 +72,11 @@ func Same(recorded, now string) bool {
 const maxSite = 160 // bytes of a site
 
 // Site distinguishes failures of the same check, independent of the seed: it is the function
-// that panicked in the user's code, or the first sentence of the message without its values.
+// that failed in the user's code, or the first sentence of the message without its values.
 // Pinned schedules store it.
 func Site(f *kernel.Failure) string {
-	if f.Stack != "" {
-		if place := userFrame(f.Stack); place != "" {
-			return place
-		}
+	if function := culprit(f); function != "" {
+		return function
 	}
 	line, _, _ := strings.Cut(f.Message, "\n")
 	text := withoutValues(line)

@@ -1,14 +1,46 @@
 package failure
 
 import (
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // ownModules are the modules whose frames are never the site of a failure.
 var ownModules = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "history", "faultline"}
+
+// culprit returns the function in the stack of a failure that identifies it, or "".
+func culprit(f *kernel.Failure) string {
+	if f.Kind != simgo.KindLoop && f.Kind != simgo.KindRealIO {
+		return userFrame(f.Stack)
+	}
+	functions := programFrames(f.Stack)
+	switch {
+	case len(functions) == 0:
+		return ""
+	case f.Kind == simgo.KindLoop: // the inner ones depend on when the watchdog has stopped it
+		return functions[len(functions)-1]
+	}
+	return functions[0]
+}
+
+// programFrames returns the functions under test in the stack of a [simgo.Goroutine], the
+// innermost first. Such a stack has no arguments.
+func programFrames(stack string) (functions []string) {
+	lines := strings.Split(stack, "\n")
+	for ; len(lines) >= 2; lines = lines[2:] {
+		place := strings.TrimSpace(lines[1])
+		file := place[:max(strings.LastIndexByte(place, ':'), 0)]
+		if simgo.UnderTest(runtime.Frame{Function: lines[0], File: file}) {
+			functions = append(functions, lines[0])
+		}
+	}
+	return functions
+}
 
 // userFrame returns the first function in a stack that is neither the standard
 // library's nor faultline's own: a panic in strings.Repeat is told by who called it.

@@ -2,6 +2,9 @@ package failure
 
 import (
 	"testing"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // A stack begins below the frames that took it: at the user's code, or at ours if
@@ -53,5 +56,22 @@ func TestPanicOfProgram(t *testing.T) {
 	}
 	if got := TrimInternalFrames(head + ours + user); got != head+user {
 		t.Errorf("the stack is\n%s", got)
+	}
+}
+
+// A loop has one site wherever it was stopped. Real I/O has the site of the call.
+func TestSiteOfStoppedGoroutine(t *testing.T) {
+	const inner = "example.com/kv.(*Log).next\n\t/example.com/kv/log.go:3\n"
+	const outer = "example.com/kv.compact\n\t/example.com/kv/log.go:9\n" +
+		"github.com/hmdsefi/faultline/simgo.(*Process).Start.func1\n\t/simgo/process.go:80\n"
+	for _, c := range []struct{ kind, stack, want string }{
+		{simgo.KindLoop, inner + outer, "example.com/kv.compact"},
+		{simgo.KindLoop, outer, "example.com/kv.compact"},
+		{simgo.KindRealIO, inner + outer, "example.com/kv.(*Log).next"},
+		{simgo.KindRealIO, "", "it waits"},
+	} {
+		if got := Site(&kernel.Failure{Kind: c.kind, Stack: c.stack, Message: "it waits"}); got != c.want {
+			t.Errorf("%s: the site is %q, want %q, in\n%s", c.kind, got, c.want, c.stack)
+		}
 	}
 }
