@@ -144,6 +144,7 @@ func (q *queue) advance() bool {
 		}
 		q.first--
 		q.bottom[q.first] = q.crowd[0]
+		q.base = max(q.base, q.crowd[0].time) // after a split it can be later, if the buckets are empty
 		q.crowd.pop()
 	}
 	return q.size > 0

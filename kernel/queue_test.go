@@ -261,6 +261,37 @@ func TestQueueCrowd(t *testing.T) {
 	want(t, "size", q.size, 0)
 }
 
+// A split can lower base below a key of the crowd. When that key reaches the bottom, an earlier
+// key must still come before it.
+func TestQueueCrowdBeyondBase(t *testing.T) {
+	var q queue
+	slot := uint32(0)
+	push := func(n int, at Time) {
+		for range n {
+			slot++
+			q.push(makeKey(at, 0, slot))
+		}
+	}
+	drop := func(n int) {
+		for range n {
+			q.peek()
+			q.drop()
+		}
+	}
+	q.base = 1000
+	push(bottomSplit, 1)
+	push(1, 900)
+	drop(70)
+	push(80, 2)
+	if len(q.crowd) != 1 || q.base >= 900 {
+		t.Fatalf("the crowd is %v and base is %d; want the late key there, beyond base", q.crowd, q.base)
+	}
+	drop(q.size - 1)
+	push(1, 500)
+	k, _ := q.peek()
+	want(t, "the first time", k.time, 500)
+}
+
 // ptrHeap is the queue that people write first, the base of the benchmark.
 type ptrHeap []*key
 
