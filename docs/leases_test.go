@@ -3,6 +3,7 @@ package docs
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -18,6 +19,7 @@ import (
 type leaser struct {
 	kernel.Idle
 	n            *faultline.Node
+	clock        func() time.Duration // of a holder
 	term, margin time.Duration
 	taken        time.Duration // by the granter: until then nobody else gets it
 	holder       string
@@ -35,7 +37,7 @@ func (l *leaser) Start() {
 }
 
 func (l *leaser) Timer(t *kernel.Timer) {
-	l.n.Send("n1", ask{l.n.Monotonic()})
+	l.n.Send("n1", ask{l.clock()})
 	t.Reset(50 * time.Millisecond)
 }
 
@@ -52,33 +54,78 @@ func (l *leaser) Receive(from string, msg any) {
 // holds reports whether a node acts as the holder at this moment.
 func holds(n *faultline.Node) bool {
 	l, ok := faultline.Program[*leaser](n)
-	return ok && n.State() == kernel.Up && n.Monotonic() < l.until
+	return ok && n.State() == kernel.Up && l.clock() < l.until
+}
+
+// lease says how holders measure a lease of two seconds.
+type lease struct {
+	margin time.Duration
+	wall   bool // the bug: by the wall clock
+	roles  bool // faults can aim at the holder
+}
+
+// breaks reports whether two nodes hold the lease at once in a seed.
+func (l lease) breaks(t *testing.T, rules fault.Rules, seed uint64) bool {
+	t.Helper()
+	out, err := faultline.Once(faultline.Options{Duration: 20 * time.Second, Unrestricted: true}, seed, func(w *faultline.World) {
+		nodes := w.Servers(3, func(n *faultline.Node) kernel.Handler {
+			clock := n.Monotonic
+			if l.wall {
+				clock = func() time.Duration { return time.Duration(n.Now().UnixNano()) }
+			}
+			return &leaser{n: n, clock: clock, term: 2 * time.Second, margin: l.margin}
+		})
+		if l.roles {
+			w.Role("leader", holds)
+		}
+		w.Invariant("one holder", func(*faultline.Node) error {
+			if holds(nodes[1]) && holds(nodes[2]) {
+				return fmt.Errorf("n2 and n3 hold the lease")
+			}
+			return nil
+		})
+		w.Faults(rules)
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return out.Failure != nil
 }
 
 // broken returns the first seed in which two nodes hold the lease, 0 for none.
 func broken(t *testing.T, rules fault.Rules, margin time.Duration, seeds uint64) uint64 {
 	t.Helper()
 	for seed := uint64(1); seed <= seeds; seed++ {
-		out, err := faultline.Once(faultline.Options{Duration: 20 * time.Second, Unrestricted: true}, seed, func(w *faultline.World) {
-			nodes := w.Servers(3, func(n *faultline.Node) kernel.Handler {
-				return &leaser{n: n, term: 2 * time.Second, margin: margin}
-			})
-			w.Invariant("one holder", func(*faultline.Node) error {
-				if holds(nodes[1]) && holds(nodes[2]) {
-					return fmt.Errorf("n2 and n3 hold the lease")
-				}
-				return nil
-			})
-			w.Faults(rules)
-		})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if out.Failure != nil {
+		if (lease{margin: margin}).breaks(t, rules, seed) {
 			return seed
 		}
 	}
 	return 0
+}
+
+// fault.LeaderClocks finds two lease bugs as often as the guide says, and spares a correct lease.
+func TestLeaderClocks(t *testing.T) {
+	plain := fault.Default().WithoutRules("suspend", "clock-freeze", "clock-tick")
+	page := read(t, "leases.md")
+	for name, l := range map[string]lease{
+		"wall clock, 400 ms":         {margin: 400 * time.Millisecond, wall: true, roles: true},
+		"monotonic clock, no margin": {roles: true},
+		"monotonic clock, 400 ms":    {margin: 400 * time.Millisecond, roles: true},
+	} {
+		row := "| " + name + " |"
+		for _, rules := range []fault.Rules{plain, slices.Concat(plain, fault.LeaderClocks("leader"))} {
+			failed := 0
+			for seed := range uint64(100) {
+				if l.breaks(t, rules, seed) {
+					failed++
+				}
+			}
+			row += fmt.Sprintf(" %d |", failed)
+		}
+		if !strings.Contains(page, row) {
+			t.Errorf("leases.md lacks the row\n%s", row)
+		}
+	}
 }
 
 // tried are the rules of the guide's table, and the margins of its columns.
