@@ -1,0 +1,40 @@
+package faultline
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// By default a test stops after five seconds, but not before 20 seeds. It says how to run more.
+func TestDefaultTime(t *testing.T) {
+	if testing.Short() {
+		t.Skip("-short runs a fixed number of seeds")
+	}
+	for _, c := range []struct {
+		vars  []string
+		seeds int
+		took  time.Duration
+		stops bool
+	}{
+		{nil, 19, time.Hour, false},
+		{nil, 20, 5 * time.Second, true},
+		{nil, 199, 0, false},
+		{[]string{"FAULTLINE_SEEDS=200"}, 20, time.Hour, false},
+	} {
+		t.Run("", func(t *testing.T) {
+			s, err := newSweep(t, Options{}, nil, c.vars)
+			if err != nil {
+				t.Fatal(err)
+			}
+			s.seedsStart, s.summary.runs = time.Now().Add(-c.took), c.seeds
+			if got := s.timeIsUp(c.seeds); got != c.stops {
+				t.Errorf("%+v: the time is up: %v", c, got)
+			}
+			const want = "stopped after 5s, at 20 of 200 seeds; FAULTLINE_SEEDS=2000 or FAULTLINE_FOR=10m runs more"
+			if got := strings.TrimSpace(s.howToRunMore()); c.stops && got != want {
+				t.Errorf("the summary says %q, want %q", got, want)
+			}
+		})
+	}
+}
