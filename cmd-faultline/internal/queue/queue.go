@@ -23,11 +23,11 @@ import (
 // The names on the server have the version of what is sent, so that workers only get jobs that
 // they understand.
 const (
-	streamName    = "faultline-2"
-	jobSubject    = "faultline.2.job"    // then the platform and the sender
-	answerSubject = "faultline.2.answer" // then the sender and the job
-	stopSubject   = "faultline.2.stop"   // then the job
-	bucketPrefix  = "faultline-2-"       // then the sender
+	streamName    = "faultline-3"
+	jobSubject    = "faultline.3.job"    // then the platform and the sender
+	answerSubject = "faultline.3.answer" // then the sender and the job
+	stopSubject   = "faultline.3.stop"   // then the job
+	bucketPrefix  = "faultline-3-"       // then the sender
 )
 
 // platform is the one whose test binaries run here.

@@ -3,16 +3,12 @@ package sweep
 import (
 	"context"
 	"fmt"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 )
-
-// kindCrash is the kind of a failure that ends the test process.
-const kindCrash = "crash"
 
 // RunPart runs a part of a test's list of seeds. If the context ends, the result is that of the
 // seeds before. An error means that the test cannot be run; the result still holds.
@@ -107,17 +103,4 @@ func (r *result) addProperty(p findings.Property) {
 		}
 	}
 	r.Properties = append(r.Properties, p)
-}
-
-// numberPrefix begins what stands for a seed of which only the place in the list is known.
-const numberPrefix = "number "
-
-// addCrash makes the next seed one that ends its process.
-func (r *result) addCrash(p *process) {
-	r.addFailure(findings.Failure{
-		Signature: findings.Signature{Package: r.test.Package, Test: r.test.Name, Kind: kindCrash, Check: kindCrash, Site: p.crash()},
-		Message:   fmt.Sprintf("the test process %s, twice; FAULTLINE_FROM=%d FAULTLINE_SEEDS=1 runs the seed\n%s", p.crash(), r.After, strings.TrimSpace(p.output)),
-		Seed:      numberPrefix + strconv.FormatInt(r.After, 10),
-	})
-	r.After++
 }

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"log"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -106,6 +107,10 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 		case behavior == "log.Fatal" && i == 7, behavior == "log.Fatal at first" && i == 1:
 			fmt.Println("raft: log is corrupt")
 			return 1
+		case behavior == "two crashes" && (i == 3 || i == 5):
+			log.Fatalf("entry %d is corrupt", i)
+		case behavior == "two crashes" && i == 7:
+			log.Fatalf("term %d is stale", i)
 		case behavior == "rare" && i == 50:
 			result = `"result":"fail","kind":"panic","check":"panic","site":"kv.go:7","message":"boom"`
 		case behavior == "rare, too" && i == 50:

@@ -9,10 +9,12 @@ import (
 	"syscall"
 )
 
+// simulated begins the message of a test whose child process has crashed.
+const simulated = "the process with the simulated runtime "
+
 // Crash says how a test process has ended, if package testing did not end it: by a signal, a
 // panic, os.Exit or log.Fatal. Otherwise it returns "". output is the end of what it printed.
 func Crash(state *os.ProcessState, output string) string {
-	const simulated = "the process with the simulated runtime "
 	if status, ok := state.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 		return "ended by a signal: " + status.Signal().String()
 	}

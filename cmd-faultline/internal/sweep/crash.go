@@ -1,0 +1,48 @@
+package sweep
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
+)
+
+// kindCrash is the kind of a failure that ends the test process.
+const kindCrash = "crash"
+
+// numberPrefix begins what stands for a seed of which only the place in the list is known.
+const numberPrefix = "number "
+
+// addCrash makes the next seed one that ends its process.
+func (r *result) addCrash(p *process) {
+	r.addFailure(findings.Failure{
+		Signature: findings.Signature{Package: r.test.Package, Test: r.test.Name, Kind: kindCrash, Check: kindCrash, Site: p.cause()},
+		Message:   fmt.Sprintf("the test process %s, twice; FAULTLINE_FROM=%d FAULTLINE_SEEDS=1 runs the seed\n%s", p.crash(), r.After, strings.TrimSpace(p.output)),
+		Seed:      numberPrefix + strconv.FormatInt(r.After, 10),
+	})
+	r.After++
+}
+
+// cause says how a process crashed and what it printed last.
+func (p *process) cause() string { return testproc.Cause(p.crash(), p.output) }
+
+// upgradeCrashes adds the cause to crash findings whose site only says how the process ended, as
+// in older files. Otherwise a known crash would be reported as both gone and new.
+func upgradeCrashes(file *findings.File) error {
+	list, err := file.Findings()
+	if err != nil {
+		return err
+	}
+	for _, f := range list {
+		first, output, _ := strings.Cut(f.Message, "\n")
+		if f.Kind != kindCrash || !strings.HasPrefix(first, "the test process "+f.Site+", twice;") {
+			continue
+		}
+		if err := file.SetSite(f.ID, testproc.Cause(f.Site, output)); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,97 @@
+package testproc
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// maxCause is the length in bytes at which a cause is cut off.
+const maxCause = 160
+
+var (
+	// frame is a function in a stack trace.
+	frame = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t`)
+	// logMessage is the message of a structured log line, in logfmt or JSON.
+	logMessage = regexp.MustCompile(`\b(?:msg|message)(?:=|": ?)(?:"((?:\\.|[^"\\])*)"|(\S+))`)
+	quoted     = regexp.MustCompile(`"(\\.|[^"\\])*"`)
+	bracketed  = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]|\{[^{}]*\}`)
+)
+
+// Cause tells the crashes of a test apart, whatever their seeds are. It returns how, the result
+// of Crash, followed by what the process printed last, without values.
+func Cause(how, output string) string {
+	if i := strings.LastIndex(output, simulated); i >= 0 {
+		if report := strings.LastIndex("\n"+output[:i], "\n--- FAIL: "); report >= 0 {
+			output = output[:report] // the rest is from the parent of the process that crashed
+		}
+	}
+	text := runtimeError(output)
+	if text == "" && !strings.Contains(how, "signal") { // a signal can come after any line
+		text = withoutValues(lastMessage(output))
+	}
+	if text == "" {
+		return how
+	}
+	return how + ": " + strings.ToValidUTF8(text[:min(len(text), maxCause)], "")
+}
+
+// runtimeError returns the panic or fatal error that the output ends with, or "". It names the
+// function of a panic. A fatal error, such as running out of memory, can hit any function.
+func runtimeError(output string) string {
+	start := lastFatalLine(output)
+	if start < 0 {
+		return ""
+	}
+	line, stack, _ := strings.Cut(output[start:], "\n")
+	if !strings.Contains(stack, "goroutine ") {
+		return ""
+	}
+	if strings.HasPrefix(line, "panic") {
+		for _, m := range frame.FindAllStringSubmatch(stack, -1) {
+			switch pkg, _, _ := strings.Cut(m[1], "."); pkg {
+			case "panic", "runtime", "testing", "log":
+			default:
+				return m[1][strings.LastIndexByte(m[1], '/')+1:] + ": " + withoutValues(line)
+			}
+		}
+	}
+	return withoutValues(line)
+}
+
+// lastFatalLine returns the offset of the last line that begins a crash report of the runtime, or -1.
+func lastFatalLine(output string) int {
+	output = "\n" + output
+	return max(strings.LastIndex(output, "\npanic: "), strings.LastIndex(output, "\nfatal error: "))
+}
+
+// lastMessage returns the last line of the output, or its message if the line is structured.
+func lastMessage(output string) string {
+	output = strings.TrimSpace(output)
+	line := output[strings.LastIndexByte(output, '\n')+1:]
+	if m := logMessage.FindStringSubmatch(line); m != nil {
+		return strings.ReplaceAll(m[1]+m[2], `\"`, `"`)
+	}
+	return line
+}
+
+// withoutValues replaces values with #: text in quotes or brackets, single letters, and words with
+// a digit or an equals sign. It drops those at the start, such as the time of a log line.
+func withoutValues(line string) string {
+	line = quoted.ReplaceAllString(line, "#")
+	for bracketed.MatchString(line) {
+		line = bracketed.ReplaceAllString(line, "#")
+	}
+	var words []string
+	for word := range strings.FieldsSeq(line) {
+		bare := strings.Trim(word, ",;:.")
+		switch {
+		case !strings.ContainsAny(bare, "#=") && !strings.ContainsFunc(bare, unicode.IsDigit) && utf8.RuneCountInString(bare) > 1:
+			words = append(words, word)
+		case len(words) > 0 && words[len(words)-1] != "#":
+			words = append(words, "#")
+		}
+	}
+	return strings.Join(words, " ")
+}
