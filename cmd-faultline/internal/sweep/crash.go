@@ -25,6 +25,19 @@ func (r *result) addCrash(p *process) {
 	r.After++
 }
 
+// crashNote returns the message for a process that crashed at the next seed, in case a new
+// process gets past that seed. It returns "" if there was no crash.
+func (r *result) crashNote(p *process) string {
+	if p.state == nil || p.crash() == "" {
+		return ""
+	}
+	if n := len(p.lines); n > 0 && p.lines[n-1].Kind == "timeout" { // a finding explains it
+		return ""
+	}
+	return fmt.Sprintf("%s of %s lost a test process at seed number %d (%s); a new process ran the seed again. If memory is short, lower --processes",
+		r.test.Name, r.test.Package, r.After, p.cause())
+}
+
 // cause says how a process crashed and what it printed last.
 func (p *process) cause() string { return testproc.Cause(p.crash(), p.output) }
 

@@ -27,9 +27,10 @@ type outcome struct {
 	Took     time.Duration // real time
 	There    bool
 	Schedule []byte
-	Artifact []byte // packed directory
-	Paths    paths  // that the artifact names
-	Error    string // why the test cannot be run
+	Artifact []byte   // packed directory
+	Paths    paths    // that the artifact names
+	Error    string   // why the test cannot be run
+	Notes    []string // trouble that the job recovered from
 }
 
 // paths are directories of one machine.
@@ -57,6 +58,9 @@ func (c *Campaign) do(ctx context.Context, t *target, j job, take func(outcome) 
 		if err := json.Unmarshal(answer, &o); err != nil {
 			return fmt.Errorf("a worker has sent what is no result: %w", err)
 		}
+		for _, note := range o.Notes {
+			c.Say(note)
+		}
 		return take(o)
 	})
 }
@@ -67,7 +71,7 @@ func (j *job) perform(ctx context.Context, b *Binary) (o outcome, err error) {
 	began := time.Now()
 	switch {
 	case j.Part != nil:
-		o.Result, err = RunPart(ctx, b, j.Test, *j.Part)
+		o.Result, err = RunPart(ctx, b, j.Test, *j.Part, func(text string) { o.Notes = append(o.Notes, text) })
 	case j.Check != nil:
 		o.There, err = isThere(ctx, b, j.Test, *j.Check)
 	case j.Shrink != nil:

@@ -12,14 +12,20 @@ import (
 
 // RunPart runs a part of a test's list of seeds. If the context ends, the result is that of the
 // seeds before. An error means that the test cannot be run; the result still holds.
-func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part) (findings.Result, error) {
+// say gets a line for each crash that does not happen again.
+func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part, say func(string)) (findings.Result, error) {
 	r := &result{test: t, Result: findings.Result{Part: findings.Part{First: part.First, After: part.First}}}
 	again := false // the next seed has ended a process
+	crashed := ""  // what to say if the next seed gets a result after all
 	for r.After < part.After && ctx.Err() == nil {
 		p, err := run(ctx, b, pattern(t.Name), "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=1",
 			fmt.Sprint("FAULTLINE_FROM=", r.After), fmt.Sprint("FAULTLINE_SEEDS=", part.After-r.After))
 		if p != nil {
 			r.add(p)
+			if crashed != "" && len(p.lines) > 0 {
+				say(crashed)
+			}
+			crashed = r.crashNote(p)
 		}
 		if err != nil {
 			return r.Result, err
@@ -36,7 +42,7 @@ func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part
 			again = true
 		case p.crash() != "":
 			r.addCrash(p)
-			again = false
+			again, crashed = false, ""
 		default:
 			return r.Result, fmt.Errorf("%s of %s does not run its seeds:\n%s", t.Name, t.Package, strings.TrimSpace(p.output))
 		}

@@ -22,7 +22,7 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 		if err != nil {
 			return false, err
 		}
-		r, err := RunPart(ctx, b, t, findings.Part{First: first, After: first + 1})
+		r, err := RunPart(ctx, b, t, findings.Part{First: first, After: first + 1}, func(string) {})
 		return slices.ContainsFunc(r.Failures, func(x findings.Failure) bool { return x.Signature == f.Signature }), err
 	}
 	ways := []string{"FAULTLINE_SEED=" + f.Last}

@@ -124,6 +124,8 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 				_ = syscall.Kill(os.Getpid(), syscall.SIGKILL)
 				time.Sleep(time.Minute)
 			}
+		case behavior == "out of memory" && i == 7, behavior == "out of memory once" && i == 7 && os.Mkdir(once, 0o700) == nil:
+			exceedMemoryLimit()
 		case behavior == "hangs" && i == 7: // it is reported, and its process runs nothing else
 			_, _ = fmt.Fprintf(results, `{"package":"p","test":"%s","seed":"0x%016x","result":"fail","kind":"timeout","check":"timeout"}`+"\n", test, i)
 			return 1
@@ -131,6 +133,7 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 			fmt.Println("FAULTLINE_RESULTS: write results.jsonl: " + syscall.ENOSPC.Error())
 			return 1
 		case behavior == "held" && i == 150: // until the test lets it go on
+			_ = os.Mkdir(once+".held", 0o700)
 			for _, err := os.Stat(once); err != nil; _, err = os.Stat(once) {
 				time.Sleep(time.Millisecond)
 			}
@@ -186,7 +189,11 @@ func TestProcessesThatEnd(t *testing.T) {
 		{"wrong", 0, "", "TestA of p does not run its seeds:\nthe setup is wrong"},
 	} {
 		t.Run(c.behavior, func(t *testing.T) {
-			r, err := RunPart(t.Context(), player(t, c.behavior), findings.Test{Package: "p", Name: "TestA"}, findings.Part{After: 20})
+			h := &heard{}
+			r, err := RunPart(t.Context(), player(t, c.behavior), findings.Test{Package: "p", Name: "TestA"}, findings.Part{After: 20}, h.say)
+			if (h.text != "") != (c.behavior == "killed once") {
+				t.Errorf("the messages are %q", h.text)
+			}
 			got := ""
 			for _, f := range r.Failures {
 				got += fmt.Sprintf("%s ×%d at %d", f.Kind, f.Seeds, f.Index)

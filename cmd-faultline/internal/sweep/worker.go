@@ -88,6 +88,9 @@ func (w *Worker) answer(ctx context.Context, q *queue.Job) error {
 			q.GiveBack()
 			return err
 		}
+		if q.Deliveries > 1 {
+			o.Notes = append(o.Notes, fmt.Sprintf("a worker was lost or gave up while it ran %s of %s; its work was done again, and each seed counts once", j.Test.Name, j.Test.Package))
+		}
 	}
 	data, err := json.Marshal(o)
 	if err != nil {

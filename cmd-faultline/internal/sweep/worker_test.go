@@ -146,8 +146,13 @@ func TestWorkerIsKilled(t *testing.T) {
 	url := queuetest.Serve(t, t.TempDir(), 0).ClientURL()
 	b := player(t, "held")
 	first, _ := startWorker(t, url, "")
-	c, _ := shared(t, url, 0)
+	c, h := shared(t, url, 0)
 	err := during(t, c, b, func() {
+		for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); time.Sleep(time.Millisecond) {
+			if _, err := os.Stat(onceOf(b) + ".held"); err == nil { // the worker has a job
+				break
+			}
+		}
 		if err := first.Process.Kill(); err != nil {
 			t.Error(err)
 		}
@@ -157,6 +162,9 @@ func TestWorkerIsKilled(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantWhole(t, c)
+	if !h.has("a worker was lost or gave up while it ran TestA of p; its work was done again") {
+		t.Errorf("the messages are %q", h.text)
+	}
 }
 
 // A worker whose disk is full says so and ends, and others do its work.
