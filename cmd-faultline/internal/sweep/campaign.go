@@ -10,6 +10,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -37,7 +38,8 @@ type Campaign struct {
 	News  func(findings.Finding) // is called with each finding that is new or has come back
 	Say   func(string)           // gets a line when something happens that people want to know
 
-	sender *queue.Sender
+	sender     *queue.Sender
+	unanswered atomic.Int64 // jobs that no worker has answered
 
 	mu      sync.Mutex
 	targets []*target
@@ -91,6 +93,7 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 		return err
 	}
 	defer stopWorker()
+	caller := ctx
 	ctx, giveUp := context.WithCancel(ctx)
 	defer giveUp()
 	limited := ctx // what is begun before the time is over may end
@@ -106,6 +109,9 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 	}
 	c.enter("")
 	c.runAll(ctx, limited)
+	if c.failed == nil && caller.Err() == nil && c.seeds == 0 && c.unanswered.Load() > 0 && c.Queue.Shared() {
+		return fmt.Errorf("no seed ran in %v, because no worker answered; start one with 'faultline worker --nats %s', or raise --processes", c.For, c.Queue.Name())
+	}
 	return c.failed
 }
 

@@ -53,7 +53,9 @@ func (c *Campaign) do(ctx context.Context, t *target, j job, take func(outcome) 
 	if err != nil {
 		return err
 	}
+	c.unanswered.Add(1)
 	return c.sender.Do(ctx, data, func(answer []byte) error {
+		c.unanswered.Add(-1)
 		var o outcome
 		if err := json.Unmarshal(answer, &o); err != nil {
 			return fmt.Errorf("a worker has sent what is no result: %w", err)

@@ -266,7 +266,7 @@ func TestWorkersEnd(t *testing.T) {
 	}
 }
 
-// Without a worker, a campaign says so, and ends when its time is over. That holds for checks of
+// Without a worker, a campaign says so, and fails when its time is over. That holds for checks of
 // old findings, too.
 func TestNoWorker(t *testing.T) {
 	t.Parallel()
@@ -283,8 +283,27 @@ func TestNoWorker(t *testing.T) {
 	}
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
-	if err := c.Run(ctx, []*Binary{player(t, "slow")}); err != nil || ctx.Err() != nil || !h.has("no worker takes the seeds; 'faultline worker --nats nats://127.0.0.1:") {
+	if err := c.Run(ctx, []*Binary{player(t, "slow")}); err == nil || ctx.Err() != nil || !h.has("no worker takes the seeds; 'faultline worker --nats nats://127.0.0.1:") {
 		t.Errorf("the campaign ends with %v (%v), and says\n%s", err, ctx.Err(), h.text)
+	}
+}
+
+// A campaign that ran no seed for lack of a worker fails. One that had no seed left does not.
+func TestNoSeedRan(t *testing.T) {
+	t.Parallel()
+	url, b := queuetest.Serve(t, t.TempDir(), 0).ClientURL(), player(t, "slow")
+	c, _ := shared(t, url, 0)
+	c.For = 200 * time.Millisecond
+	want := "no seed ran in 200ms, because no worker answered; start one with 'faultline worker --nats " + url + "', or raise --processes"
+	if err := c.Run(t.Context(), []*Binary{b}); fmt.Sprint(err) != want {
+		t.Errorf("the error is %v, want %s", err, want)
+	}
+	if _, err := c.File.Save(status(t, c).Tests[0].Test, findings.Result{Part: findings.Part{After: c.Seeds}}); err != nil {
+		t.Fatal(err)
+	}
+	c = &Campaign{Options: c.Options, File: c.File, Queue: c.Queue, Say: c.Say}
+	if err := c.Run(t.Context(), []*Binary{b}); err != nil {
+		t.Errorf("with no seed left the error is %v", err)
 	}
 }
 
