@@ -155,4 +155,4 @@ func count(n int64, what string) string {
 	return digits + " " + what
 }
 
-func hours(d time.Duration) string { return fmt.Sprintf("%.1f hours", d.Hours()) }
+func hours(d findings.VirtualTime) string { return fmt.Sprintf("%.1f hours", d.Hours()) }

@@ -122,9 +122,9 @@ func TestProgressLine(t *testing.T) {
 	if lines := progress(sweep.Status{Phase: "package 1 of 2: running TestKV of p", Took: 10 * time.Second}, sweep.Status{}); !slices.Equal(lines, []string{"10s: package 1 of 2: running TestKV of p"}) {
 		t.Errorf("before the first seed the lines are %q", lines)
 	}
-	now := sweep.Status{Seeds: 12000, Virtual: 20 * time.Hour, Took: 100 * time.Second, Tests: []sweep.TestStatus{{Test: findings.Test{Name: "TestKV"},
+	now := sweep.Status{Seeds: 12000, Virtual: findings.VirtualTime(20 * time.Hour), Took: 100 * time.Second, Tests: []sweep.TestStatus{{Test: findings.Test{Name: "TestKV"},
 		Totals: findings.Totals{Seeds: 12000, Quiet: 12000, Unmet: []findings.Property{{Kind: "sometimes", Name: "two leaders"}}}}}}
-	before := sweep.Status{Seeds: 10000, Virtual: 10 * time.Hour, Took: 90 * time.Second}
+	before := sweep.Status{Seeds: 10000, Virtual: findings.VirtualTime(10 * time.Hour), Took: 90 * time.Second}
 	lines := progress(now, before)
 	if want := "1m40s: 12,000 seeds (200/s, 1 virtual hours/s), 0 news. A new failure in the next 1,000 seeds: at most 22% likely"; lines[0] != want {
 		t.Errorf("the line is %q, want %q", lines[0], want)

@@ -164,24 +164,24 @@ func (s *session) endSweep(ctx context.Context, c *sweep.Campaign, o sweepOption
 
 // sweepJSON is what sweep --json prints.
 type sweepJSON struct {
-	Seeds    int64           `json:"seeds"`
-	Virtual  time.Duration   `json:"virtual"`
-	Took     time.Duration   `json:"took"`
-	Estimate float64         `json:"estimate"`
-	Bound    float64         `json:"bound"`
-	Tests    []sweptTestJSON `json:"tests"`
-	Findings []findingJSON   `json:"findings"`
+	Seeds    int64                `json:"seeds"`
+	Virtual  findings.VirtualTime `json:"virtual"`
+	Took     time.Duration        `json:"took"`
+	Estimate float64              `json:"estimate"`
+	Bound    float64              `json:"bound"`
+	Tests    []sweptTestJSON      `json:"tests"`
+	Findings []findingJSON        `json:"findings"`
 }
 
 // sweptTestJSON is a test of sweepJSON.
 type sweptTestJSON struct {
-	Package  string        `json:"package"`
-	Test     string        `json:"test"`
-	Revision string        `json:"revision,omitempty"`
-	Total    int64         `json:"total"`
-	Virtual  time.Duration `json:"virtual"`
-	Unmet    []string      `json:"unmet,omitempty"`
-	Error    string        `json:"error,omitempty"`
+	Package  string               `json:"package"`
+	Test     string               `json:"test"`
+	Revision string               `json:"revision,omitempty"`
+	Total    int64                `json:"total"`
+	Virtual  findings.VirtualTime `json:"virtual"`
+	Unmet    []string             `json:"unmet,omitempty"`
+	Error    string               `json:"error,omitempty"`
 }
 
 // chanceSeeds is the number of next seeds that the chance of a new failure is told for.

@@ -49,7 +49,7 @@ func TestSeedsAreCountedOnce(t *testing.T) {
 	f := sweepFile(t, path)
 	one := addTest(t, f, "a")
 	for _, p := range []Part{{10, 20}, {30, 40}, {0, 10}, {20, 25}} {
-		save(t, f, one, Result{Part: p, Virtual: time.Second})
+		save(t, f, one, Result{Part: p, Virtual: VirtualTime(time.Second)})
 	}
 	for _, p := range []Part{{0, 1}, {24, 26}, {25, 31}, {5, 50}} {
 		if _, err := f.Save(one, Result{Part: p}); !errors.Is(err, errTwice) {
@@ -65,7 +65,7 @@ func TestSeedsAreCountedOnce(t *testing.T) {
 		t.Errorf("done are %v (%v)", done, err)
 	}
 	sum, err := f.Totals(one)
-	if err != nil || sum.Seeds != 35 || sum.Virtual != 4*time.Second || sum.Quiet != 35 {
+	if err != nil || sum.Seeds != 35 || sum.Virtual != VirtualTime(4*time.Second) || sum.Quiet != 35 {
 		t.Errorf("the totals are %+v (%v)", sum, err)
 	}
 }
@@ -212,5 +212,20 @@ func TestFullDisk(t *testing.T) {
 	list, listErr := f.Findings()
 	if totalsErr != nil || listErr != nil || sum.Seeds != saved || int64(len(list)) != saved || saved == 0 {
 		t.Errorf("%d seeds were saved; the file has %d, with %d findings (%v, %v)", saved, sum.Seeds, len(list), totalsErr, listErr)
+	}
+}
+
+// Files in which the virtual time has overflowed can be used again.
+func TestOverflowedFile(t *testing.T) {
+	f := sweepFile(t, filepath.Join(t.TempDir(), "f.db"))
+	for stored, want := range map[string]VirtualTime{"1e19": 1.1e19, "-5000000000000000000": 1e18} {
+		one := addTest(t, f, stored)
+		if _, err := f.db.Exec("UPDATE tests SET virtual = " + stored); err != nil {
+			t.Fatal(err)
+		}
+		save(t, f, one, Result{Part: Part{0, 1}, Virtual: 1e18})
+		if sum, err := f.Totals(one); err != nil || sum.Virtual != want {
+			t.Errorf("after %s the time is %v, want %v (%v)", stored, sum.Virtual, want, err)
+		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"time"
 )
 
 // Test is a test in one version of the code.
@@ -44,9 +43,9 @@ type Failure struct {
 // Result is what running a part has shown.
 type Result struct {
 	Part
-	Virtual    time.Duration // of all seeds
-	Failures   []Failure     // each signature once, in the order of the seeds
-	Properties []Property    // with the seeds of this part
+	Virtual    VirtualTime // of all seeds
+	Failures   []Failure   // each signature once, in the order of the seeds
+	Properties []Property  // with the seeds of this part
 }
 
 // BeginSweep makes known what earlier sweeps have reported as news.
@@ -130,8 +129,8 @@ func (f *File) Save(t Test, r Result) ([]Finding, error) {
 				return err
 			}
 		}
-		_, err := tx.Exec(`UPDATE tests SET seeds = seeds + ?, virtual = virtual + ?, quiet = CASE WHEN ? < 0 THEN quiet + ? ELSE ? END WHERE id = ?`,
-			r.Len(), int64(r.Virtual), quiet, r.Len(), quiet, t.ID)
+		_, err := tx.Exec(`UPDATE tests SET seeds = seeds + ?, virtual = max(virtual, 0) + ?, quiet = CASE WHEN ? < 0 THEN quiet + ? ELSE ? END WHERE id = ?`,
+			r.Len(), float64(r.Virtual), quiet, r.Len(), quiet, t.ID)
 		return err
 	})
 	if err != nil {
@@ -199,17 +198,18 @@ func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, news, first 
 
 // Totals are what a version of a test has run so far.
 type Totals struct {
-	Seeds   int64         // that were run
-	Virtual time.Duration // of all seeds
-	Quiet   int64         // seeds since the last failure that was new to the version
-	Once    int64         // findings that one seed has shown
-	Unmet   []Property    // that no seed has met
+	Seeds   int64       // that were run
+	Virtual VirtualTime // of all seeds
+	Quiet   int64       // seeds since the last failure that was new to the version
+	Once    int64       // findings that one seed has shown
+	Unmet   []Property  // that no seed has met
 }
 
 // Totals adds up what was run of a test.
 func (f *File) Totals(t Test) (Totals, error) {
 	var sum Totals
-	err := f.db.QueryRow(`SELECT seeds, virtual, quiet, (SELECT count(*) FROM hits WHERE test = tests.id AND hits.seeds = 1) FROM tests WHERE id = ?`, t.ID).
+	// In older files, an overflow may have left a negative time.
+	err := f.db.QueryRow(`SELECT seeds, max(virtual, 0), quiet, (SELECT count(*) FROM hits WHERE test = tests.id AND hits.seeds = 1) FROM tests WHERE id = ?`, t.ID).
 		Scan(&sum.Seeds, &sum.Virtual, &sum.Quiet, &sum.Once)
 	if err != nil {
 		return sum, f.fail(err)

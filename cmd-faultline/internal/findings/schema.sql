@@ -6,7 +6,7 @@ CREATE TABLE tests (
 	code     TEXT NOT NULL,             -- hash of the test binary
 	revision TEXT NOT NULL,             -- of the version control, for people; may be empty
 	seeds    INTEGER NOT NULL DEFAULT 0, -- that were run
-	virtual  INTEGER NOT NULL DEFAULT 0, -- time of them, in nanoseconds
+	virtual  INTEGER NOT NULL DEFAULT 0, -- time of them, in nanoseconds; SQLite stores a REAL above 292 years
 	quiet    INTEGER NOT NULL DEFAULT 0, -- seeds since the last failure that was new to this version
 	UNIQUE (package, name, code)
 );

@@ -47,7 +47,7 @@ type Campaign struct {
 	began   time.Time
 	phase   string // what it does before it runs seeds
 	seeds   int64  // that this campaign has run
-	virtual time.Duration
+	virtual findings.VirtualTime
 	failed  error // ends the campaign
 }
 
@@ -418,12 +418,12 @@ func (t *target) partLength() int64 {
 
 // Status is how far a campaign has come.
 type Status struct {
-	Phase   string             // what it does before it runs seeds; empty from then on
-	Seeds   int64              // that it has run
-	Virtual time.Duration      // of them
-	Took    time.Duration      // real time
-	Tests   []TestStatus       // in the order in which they were found
-	News    []findings.Finding // in the order in which they were found
+	Phase   string               // what it does before it runs seeds; empty from then on
+	Seeds   int64                // that it has run
+	Virtual findings.VirtualTime // of them
+	Took    time.Duration        // real time
+	Tests   []TestStatus         // in the order in which they were found
+	News    []findings.Finding   // in the order in which they were found
 }
 
 // TestStatus is how far a test has come in this version of the code, in all campaigns.

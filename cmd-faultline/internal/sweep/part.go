@@ -72,7 +72,7 @@ type result struct {
 
 func (r *result) add(p *process) {
 	for _, l := range p.lines {
-		r.Virtual += time.Duration(l.TimeNs)
+		r.Virtual += findings.VirtualTime(l.TimeNs)
 		if l.Result != "pass" {
 			r.addFailure(findings.Failure{Signature: l.signature(), Message: l.Message, Seed: l.Seed})
 		}

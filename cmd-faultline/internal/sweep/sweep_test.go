@@ -94,6 +94,9 @@ func play(behavior, once string) int {
 	return 0
 }
 
+// seedTime is the virtual time of each seed: 114 years.
+const seedTime = 1_000_000 * time.Hour
+
 // playTest runs the seeds of one test.
 func playTest(results *os.File, test, behavior, once string, first, count int) int {
 	for i := first; i < first+count; i++ {
@@ -147,7 +150,7 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 				return 1
 			}
 		}
-		_, _ = fmt.Fprintf(results, `{"package":"p","test":"%s","seed":"0x%016x",%s,"time_ns":1000}`+"\n", test, i, result)
+		_, _ = fmt.Fprintf(results, `{"package":"p","test":"%s","seed":"0x%016x",%s,"time_ns":%d}`+"\n", test, i, result, seedTime)
 	}
 	return 0
 }
@@ -419,6 +422,18 @@ func TestBrokenTestStaysBroken(t *testing.T) {
 		if _, err := c.save(one, o); err != nil || one.broken == nil {
 			t.Errorf("after %+v the test is broken by %v (%v)", o, one.broken, err)
 		}
+	}
+}
+
+// Virtual time adds up beyond the range of a time.Duration: in a part, a campaign and the file.
+func TestCenturiesOfVirtualTime(t *testing.T) {
+	t.Parallel()
+	c := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: 40})
+	if err := c.Run(t.Context(), []*Binary{player(t, "passes")}); err != nil {
+		t.Fatal(err)
+	}
+	if s, want := status(t, c), 40*seedTime.Hours(); s.Virtual.Hours() != want || s.Tests[0].Virtual.Hours() != want {
+		t.Errorf("the campaign has %v hours and the file %v, want %v", s.Virtual.Hours(), s.Tests[0].Virtual.Hours(), want)
 	}
 }
 
