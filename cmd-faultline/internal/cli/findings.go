@@ -4,11 +4,13 @@ import (
 	"fmt"
 	"os"
 	"strconv"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/sweep"
 )
 
 func findingsCommand(s *session) *cobra.Command {
@@ -191,12 +193,30 @@ func (s *session) openFinding(number string, o openFindingOptions) error {
 	switch {
 	case err != nil:
 		return err
-	case o.schedule != "" && len(f.Schedule) == 0:
-		return fmt.Errorf("finding %d has no schedule", id)
+	case f.Kind == sweep.KindCrash && o.schedule == "" && !o.print:
+		return s.printCrash(f)
+	case f.Kind == sweep.KindCrash:
+		return fmt.Errorf("finding %d is a crash, which leaves no page or schedule; leave out --print and --schedule to see its output and replay command", id)
+	case (o.schedule != "" || !isDir(f.Artifact)) && len(f.Schedule) == 0:
+		return fmt.Errorf("finding %d has no schedule or artifact; replay it with: %s", id, sweep.ReplayCommand(f))
 	case o.schedule != "":
 		return os.WriteFile(o.schedule, f.Schedule, 0o644)
 	case f.Artifact == "" || !isDir(f.Artifact):
 		return fmt.Errorf("the artifact of finding %d is not here; 'faultline findings open --schedule FILE %d' writes its schedule, which FAULTLINE_SCHEDULE replays", id, id)
 	}
 	return s.open(f.Artifact, false, o.print)
+}
+
+// printCrash shows a finding that ended its test process, and so has no artifact.
+func (s *session) printCrash(f findings.Finding) error {
+	out := &lines{w: s.Out}
+	out.print(s.findingLine(newFindingJSON(f)))
+	if _, output, _ := strings.Cut(f.Message, "\n"); output != "" {
+		out.print("\nThe output of the test process ends with:")
+		for line := range strings.SplitSeq(strings.ReplaceAll(output, "\t", "    "), "\n") {
+			out.print("    ", artifact.Visible(line))
+		}
+	}
+	out.print("\nA crash leaves no artifact. Replay it with:\n    ", artifact.Visible(sweep.ReplayCommand(f)))
+	return out.flush()
 }

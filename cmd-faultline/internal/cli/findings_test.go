@@ -62,6 +62,7 @@ func TestFindings(t *testing.T) {
 		{[]string{"compare", a, a}, 0, ""},
 		{[]string{"compare", a, b}, 1, "absent → new: new        2  TestKV  invariant \"order\"  (1 seed, such as 0x7)\nnew → absent: new        2  TestKV  invariant \"one leader\""},
 		{[]string{"open", "--file", a, "1"}, 2, "faultline: the artifact of finding 1 is not here; 'faultline findings open --schedule FILE 1' writes its schedule"},
+		{[]string{"open", "--file", a, "2"}, 2, "faultline: finding 2 has no schedule or artifact; replay it with: FAULTLINE_SEED=0x7 go test "},
 		{[]string{"open", "--file", a, "9"}, 2, "faultline: " + a + " has no finding 9"},
 		{[]string{"open", "--schedule", schedule, "--file", a, "2"}, 2, "faultline: finding 2 has no schedule"},
 		{[]string{"open", "--schedule", schedule, "--file", a, "1"}, 0, ""},
@@ -72,6 +73,49 @@ func TestFindings(t *testing.T) {
 	}
 	if text, err := os.ReadFile(schedule); err != nil || string(text) != `{"faults":[]}` {
 		t.Errorf("the schedule is %q (%v)", text, err)
+	}
+}
+
+// The file and its artifacts can move together, as in a download from CI.
+func TestOpenMovedFinding(t *testing.T) {
+	path, moved := findingsFile(t, "no loss"), filepath.Join(t.TempDir(), "download")
+	file, err := findings.OpenForSweep(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	const below = "f-artifacts/1/kv/TestKV/0x7"
+	dir := filepath.Join(filepath.Dir(path), below)
+	if err := errors.Join(file.SetSchedule(1, []byte("{}"), dir), file.Close(), os.CopyFS(dir, os.DirFS("testdata/artifacts/lost")),
+		os.WriteFile(filepath.Join(dir, "timeline.html"), nil, 0o600), os.Rename(filepath.Dir(path), moved)); err != nil {
+		t.Fatal(err)
+	}
+	want := filepath.Join(moved, below, "timeline.html") + "\n"
+	if out, code := runFindings(t, "open", "--print", "--file", filepath.Join(moved, "f.db"), "1"); code != 0 || out != want {
+		t.Errorf("open exits with %d and prints %q, want %q", code, out, want)
+	}
+}
+
+func TestOpenCrash(t *testing.T) {
+	path := findingsFile(t)
+	file, err := findings.OpenForSweep(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = file.Save(findings.Test{ID: 1, Package: "example.com/kv", Name: "TestKV"}, findings.Result{Part: findings.Part{After: 8}, Failures: []findings.Failure{{
+		Signature: findings.Signature{Kind: "crash", Check: "crash"}, Message: "the test process exited\nlog is corrupt\x1b[2J", Seed: "number 7", Seeds: 1}}})
+	if err := errors.Join(err, file.Close()); err != nil {
+		t.Fatal(err)
+	}
+	const want = `    log is corrupt\x1b[2J
+
+A crash leaves no artifact. Replay it with:
+    FAULTLINE_FROM=7 FAULTLINE_SEEDS=1 go test -count=1 -run '^TestKV$' example.com/kv
+`
+	if out, code := runFindings(t, "open", "--file", path, "1"); code != 0 || !strings.HasSuffix(out, want) {
+		t.Errorf("open exits with %d and prints\n%s", code, out)
+	}
+	if out, code := runFindings(t, "open", "--print", "--file", path, "1"); code != 2 || !strings.Contains(out, "finding 1 is a crash") {
+		t.Errorf("open --print exits with %d and prints\n%s", code, out)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"os"
 	"os/signal"
 	"runtime"
-	"strings"
 	"syscall"
 	"time"
 
@@ -112,7 +111,7 @@ func (s *session) sweep(packages []string, o sweepOptions) error {
 		return err
 	}
 	display.line("running each test once, to find those with seeds; --run selects tests")
-	o.Artifacts = strings.TrimSuffix(o.file, ".db") + "-artifacts"
+	o.Artifacts = findings.ArtifactsDir(o.file)
 	c := &sweep.Campaign{Options: o.Options, File: file, Queue: q, News: display.news, Say: display.line}
 	ended := make(chan error, 1)
 	go func() { ended <- c.Run(ctx, binaries) }()

@@ -61,23 +61,24 @@ type Finding struct {
 const findingColumns = `id, package, test, kind, "check", site, message, state, first, first_in, last, last_in, last_code, schedule, artifact,
 	(SELECT coalesce(sum(seeds), 0) FROM hits WHERE finding = findings.id)`
 
-func scanFinding(row interface{ Scan(...any) error }) (Finding, error) {
-	var f Finding
-	err := row.Scan(&f.ID, &f.Package, &f.Test, &f.Kind, &f.Check, &f.Site, &f.Message, &f.State, &f.First, &f.FirstIn,
-		&f.Last, &f.LastIn, &f.code, &f.Schedule, &f.Artifact, &f.Seeds)
-	return f, err
+func (f *File) scanFinding(row interface{ Scan(...any) error }) (Finding, error) {
+	var x Finding
+	err := row.Scan(&x.ID, &x.Package, &x.Test, &x.Kind, &x.Check, &x.Site, &x.Message, &x.State, &x.First, &x.FirstIn,
+		&x.Last, &x.LastIn, &x.code, &x.Schedule, &x.Artifact, &x.Seeds)
+	x.Artifact = f.locate(x.ID, x.Artifact)
+	return x, err
 }
 
 // Findings returns all findings, news first, then by age.
 func (f *File) Findings() ([]Finding, error) {
-	list, err := queryAll(f.db, scanFinding, `SELECT `+findingColumns+` FROM findings
+	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings
 		ORDER BY CASE state WHEN 'new' THEN 0 WHEN 'regressed' THEN 1 WHEN 'known' THEN 2 ELSE 3 END, id`)
 	return list, f.fail(err)
 }
 
 // Finding returns the finding with that number.
 func (f *File) Finding(id int64) (Finding, error) {
-	found, err := scanFinding(f.db.QueryRow(`SELECT `+findingColumns+` FROM findings WHERE id = ?`, id))
+	found, err := f.scanFinding(f.db.QueryRow(`SELECT `+findingColumns+` FROM findings WHERE id = ?`, id))
 	if errors.Is(err, sql.ErrNoRows) {
 		return found, fmt.Errorf("%s has no finding %d; faultline findings lists them", f.path, id)
 	}
@@ -103,7 +104,7 @@ func (f *File) SetSite(id int64, site string) error {
 // Unchecked returns the findings of a test whose state is about another version of the code
 // than that of t.
 func (f *File) Unchecked(t Test) ([]Finding, error) {
-	list, err := queryAll(f.db, scanFinding, `SELECT `+findingColumns+` FROM findings WHERE package = ? AND test = ? AND last_code <> ? ORDER BY id`,
+	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings WHERE package = ? AND test = ? AND last_code <> ? ORDER BY id`,
 		t.Package, t.Name, t.Code)
 	return list, f.fail(err)
 }
@@ -111,7 +112,7 @@ func (f *File) Unchecked(t Test) ([]Finding, error) {
 // Unshrunk returns the findings of a test, in the version of t, that have no schedule although
 // they are news.
 func (f *File) Unshrunk(t Test) ([]Finding, error) {
-	list, err := queryAll(f.db, scanFinding, `SELECT `+findingColumns+` FROM findings
+	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings
 		WHERE package = ? AND test = ? AND last_code = ? AND schedule IS NULL AND state IN ('new', 'regressed') ORDER BY id`, t.Package, t.Name, t.Code)
 	return list, f.fail(err)
 }

@@ -339,7 +339,7 @@ func (c *Campaign) save(t *target, o outcome) ([]findings.Finding, error) {
 
 // shrink keeps the shrunk schedule of a finding, and its artifact.
 func (c *Campaign) shrink(ctx context.Context, t *target, f findings.Finding) error {
-	if f.Kind == kindCrash { // it cannot report anything
+	if f.Kind == KindCrash { // it cannot report anything
 		return nil
 	}
 	root, err := filepath.Abs(filepath.Join(c.Artifacts, strconv.FormatInt(f.ID, 10))) // seeds repeat after a change of the code

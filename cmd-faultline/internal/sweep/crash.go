@@ -9,8 +9,8 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 )
 
-// kindCrash is the kind of a failure that ends the test process.
-const kindCrash = "crash"
+// KindCrash is the kind of a failure that ends the test process.
+const KindCrash = "crash"
 
 // numberPrefix begins what stands for a seed of which only the place in the list is known.
 const numberPrefix = "number "
@@ -18,7 +18,7 @@ const numberPrefix = "number "
 // addCrash makes the next seed one that ends its process.
 func (r *result) addCrash(p *process) {
 	r.addFailure(findings.Failure{
-		Signature: findings.Signature{Package: r.test.Package, Test: r.test.Name, Kind: kindCrash, Check: kindCrash, Site: p.cause()},
+		Signature: findings.Signature{Package: r.test.Package, Test: r.test.Name, Kind: KindCrash, Check: KindCrash, Site: p.cause()},
 		Message:   fmt.Sprintf("the test process %s, twice; FAULTLINE_FROM=%d FAULTLINE_SEEDS=1 runs the seed\n%s", p.crash(), r.After, strings.TrimSpace(p.output)),
 		Seed:      numberPrefix + strconv.FormatInt(r.After, 10),
 	})
@@ -50,7 +50,7 @@ func upgradeCrashes(file *findings.File) error {
 	}
 	for _, f := range list {
 		first, output, _ := strings.Cut(f.Message, "\n")
-		if f.Kind != kindCrash || !strings.HasPrefix(first, "the test process "+f.Site+", twice;") {
+		if f.Kind != KindCrash || !strings.HasPrefix(first, "the test process "+f.Site+", twice;") {
 			continue
 		}
 		if err := file.SetSite(f.ID, testproc.Cause(f.Site, output)); err != nil {

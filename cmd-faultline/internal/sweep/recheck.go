@@ -12,6 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
+	"github.com/hmdsefi/faultline/internal/human"
 )
 
 // isThere reports whether a finding still fails: its last seed, or its shrunk schedule, which
@@ -48,6 +49,15 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 		}
 	}
 	return false, nil
+}
+
+// ReplayCommand returns the shell command that runs the last seed of a finding, in its module.
+func ReplayCommand(f findings.Finding) string {
+	seed := "FAULTLINE_SEED=" + human.ShellQuote(f.Last)
+	if number, ok := strings.CutPrefix(f.Last, numberPrefix); ok {
+		seed = "FAULTLINE_FROM=" + human.ShellQuote(number) + " FAULTLINE_SEEDS=1"
+	}
+	return fmt.Sprintf("%s go test -count=1 -run %s %s", seed, human.ShellQuote(pattern(f.Test)), human.ShellQuote(f.Package))
 }
 
 // replay does the run of a test that a variable names. If its process ends without a result, another
