@@ -2,7 +2,10 @@ package cli
 
 import (
 	"encoding/xml"
+	"errors"
 	"fmt"
+	"io/fs"
+	"os"
 	"strings"
 )
 
@@ -68,4 +71,23 @@ func junit(r sweepJSON) []byte {
 		panic(err) // the types can always be written
 	}
 	return append([]byte(xml.Header), append(data, '\n')...)
+}
+
+// checkJUnitFile returns an error if the report cannot be written. It leaves the path as it was.
+func checkJUnitFile(path string) error {
+	flags := os.O_WRONLY
+	switch info, err := os.Lstat(path); {
+	case err != nil:
+		flags |= os.O_CREATE | os.O_EXCL
+	case !info.Mode().IsRegular() && !isDir(path):
+		return nil // it may lead to a pipe, which can be opened only once
+	}
+	f, err := os.OpenFile(path, flags, 0o644)
+	if problem, ok := errors.AsType[*fs.PathError](err); ok {
+		return fmt.Errorf("--junit %s cannot be written (%w); name a file in an existing, writable directory", path, problem.Err)
+	}
+	if err := f.Close(); err != nil || flags&os.O_CREATE == 0 {
+		return err
+	}
+	return os.Remove(path)
 }

@@ -63,6 +63,9 @@ func (o *sweepOptions) check() error {
 	if o.For == 0 && o.Seeds == 0 {
 		o.For = 10 * time.Minute
 	}
+	if o.junit != "" {
+		return checkJUnitFile(o.junit)
+	}
 	return nil
 }
 

@@ -46,7 +46,7 @@ func Open(path string) (*File, error) {
 		}
 		return nil, err
 	}
-	return open(path)
+	return open(path, false)
 }
 
 // OpenForSweep opens a findings file for the only sweep that may write to it, and creates it if
@@ -56,7 +56,7 @@ func OpenForSweep(path string) (*File, error) {
 	if err != nil {
 		return nil, err
 	}
-	f, err := open(path)
+	f, err := open(path, true)
 	if err != nil {
 		_ = lock.Close()
 		return nil, err
@@ -96,21 +96,21 @@ func connect(path string, pragmas ...string) (*sql.DB, error) {
 	return db, nil
 }
 
-func open(path string) (*File, error) {
+func open(path string, create bool) (*File, error) {
 	db, err := connect(path, "busy_timeout(10000)", "foreign_keys(1)", "synchronous(FULL)")
 	if err != nil {
 		return nil, err
 	}
 	f := &File{path: path, db: db}
-	if err := f.prepare(); err != nil {
+	if err := f.prepare(create); err != nil {
 		_ = db.Close()
 		return nil, err
 	}
 	return f, nil
 }
 
-// prepare checks the file, and makes its tables if it is empty.
-func (f *File) prepare() error {
+// prepare checks the file. If it is empty and create is set, prepare makes its tables.
+func (f *File) prepare(create bool) error {
 	var id, made, tables int
 	var check string
 	err := f.db.QueryRow("SELECT count(*) FROM sqlite_schema").Scan(&tables)
@@ -124,6 +124,8 @@ func (f *File) prepare() error {
 		return fmt.Errorf("%s is damaged, or is no findings file; nothing was changed. Move it away, or put back a copy", f.path)
 	case err != nil:
 		return f.fail(err)
+	case tables == 0 && !create:
+		return fmt.Errorf("%s is empty; name a file that faultline sweep has written", f.path)
 	case tables == 0:
 		_, err := f.db.Exec(fmt.Sprintf("BEGIN; %s PRAGMA application_id = %d; PRAGMA user_version = %d; COMMIT", schema, applicationID, version))
 		return f.fail(err)
