@@ -14,7 +14,7 @@ import (
 )
 
 // display shows how a sweep gets on: on a terminal as lines that are painted again and again,
-// elsewhere as a line now and then.
+// elsewhere as plain lines now and then.
 type display struct {
 	s        *session
 	out      io.Writer
@@ -62,11 +62,7 @@ func (d *display) follow(c *sweep.Campaign, ended <-chan error) error {
 			if err != nil {
 				continue // the campaign will meet it, too
 			}
-			if d.terminal {
-				d.paint(progress(now, before))
-			} else {
-				d.line(progress(now, before)[0])
-			}
+			d.show(now, before)
 			if now.Took-before.Took > lineEvery {
 				before = now
 			}
@@ -74,21 +70,48 @@ func (d *display) follow(c *sweep.Campaign, ended <-chan error) error {
 	}
 }
 
+// show prints the progress. Plain lines leave out tests without failures or unmet properties.
+func (d *display) show(now, before sweep.Status) {
+	lines := []string{progress(now, before)}
+	for _, t := range now.Tests {
+		if now.Phase == "" && (d.terminal || len(t.Failing)+len(t.Unmet) > 0) {
+			lines = append(lines, testProgress(t)...)
+		}
+	}
+	if d.terminal {
+		d.paint(lines)
+		return
+	}
+	for _, line := range lines {
+		d.line(line)
+	}
+}
+
 // progress describes a campaign. The rates are those since an earlier status.
-func progress(now, before sweep.Status) []string {
+func progress(now, before sweep.Status) string {
 	if now.Phase != "" {
-		return []string{fmt.Sprintf("%v: %s", now.Took.Round(time.Second), now.Phase)}
+		return fmt.Sprintf("%v: %s", now.Took.Round(time.Second), now.Phase)
 	}
 	seconds := max((now.Took - before.Took).Seconds(), 0.001)
 	text := fmt.Sprintf("%v: %s (%.0f/s, %.2g virtual hours/s)", now.Took.Round(time.Second), count(now.Seeds, "seed"),
 		float64(now.Seeds-before.Seeds)/seconds, (now.Virtual-before.Virtual).Hours()/seconds)
-	lines := []string{text + ", " + strconv.Itoa(len(now.News)) + " news. " + chance(now.Chance(chanceSeeds))}
-	for _, t := range now.Tests {
-		line := fmt.Sprintf("  %s: %s in this version", t.Name, count(t.Seeds, "seed"))
-		if len(t.Unmet) > 0 {
-			line += fmt.Sprintf(", %s never met, such as %q", count(int64(len(t.Unmet)), "property"), t.Unmet[0].Name)
+	return text + ", " + count(int64(len(now.News)), "new finding") + ". " + chance(now.Chance(chanceSeeds))
+}
+
+// maxFailing is how many signatures of a test the progress lists.
+const maxFailing = 5
+
+// testProgress describes a test, with its failures by signature.
+func testProgress(t sweep.TestStatus) []string {
+	lines := []string{fmt.Sprintf("  %s: %s in this version", t.Name, count(t.Seeds, "seed"))}
+	if len(t.Unmet) > 0 {
+		lines[0] += fmt.Sprintf(", %s never met, such as %q", count(int64(len(t.Unmet)), "property"), t.Unmet[0].Name)
+	}
+	for i, f := range t.Failing {
+		if i == maxFailing {
+			return append(lines, "    and "+count(int64(len(t.Failing)-i), "more finding"))
 		}
-		lines = append(lines, line)
+		lines = append(lines, fmt.Sprintf("    %s failed: %s", count(f.Seeds, "seed"), f.Signature))
 	}
 	return lines
 }
@@ -119,6 +142,14 @@ func (d *display) line(text string) {
 	defer d.mu.Unlock()
 	d.erase()
 	_, _ = fmt.Fprintln(d.out, artifact.Visible(text))
+}
+
+// warn prints a line on standard error, even if the display is silent.
+func (d *display) warn(text string) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.erase()
+	_, _ = fmt.Fprintln(d.s.Err, artifact.Visible(text))
 }
 
 // news tells of a finding at once.

@@ -16,7 +16,7 @@ import (
 func findingsCommand(s *session) *cobra.Command {
 	file, json := "", false
 	c := &cobra.Command{
-		Use: "findings", Short: "list what sweeps have found, news first",
+		Use: "findings", Short: "list what sweeps have found, new findings first",
 		Args: noCommand,
 		RunE: func(*cobra.Command, []string) error { return s.listFindings(file, json) },
 	}

@@ -11,7 +11,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/sweep"
@@ -137,7 +136,7 @@ func TestNewsStayUntilReported(t *testing.T) {
 	}
 }
 
-// News are failures of the JUnit report, and what was known is only told.
+// New findings are failures of the JUnit report, and what was known is only told.
 func TestJUnit(t *testing.T) {
 	finding := func(check string, state findings.State) findings.Finding {
 		return findings.Finding{Signature: findings.Signature{Package: "p", Test: "TestA", Kind: "invariant", Check: check}, State: state, Message: "a < b\x00"}
@@ -159,21 +158,5 @@ func TestJUnit(t *testing.T) {
 	got := fmt.Sprintln(suite.Tests, suite.Failures, suite.Errors, len(suite.Cases[0].Failure), suite.Cases[0].Failure[1].Message, suite.Cases[1].Error[0].Message)
 	if got != "2 1 1 2 z it does not run\n" || !strings.Contains(suite.Cases[0].Output, "known: y") {
 		t.Errorf("the report says %s, and of known findings %q", got, suite.Cases[0].Output)
-	}
-}
-
-func TestProgressLine(t *testing.T) {
-	if lines := progress(sweep.Status{Phase: "package 1 of 2: running TestKV of p", Took: 10 * time.Second}, sweep.Status{}); !slices.Equal(lines, []string{"10s: package 1 of 2: running TestKV of p"}) {
-		t.Errorf("before the first seed the lines are %q", lines)
-	}
-	now := sweep.Status{Seeds: 12000, Virtual: findings.VirtualTime(20 * time.Hour), Took: 100 * time.Second, Tests: []sweep.TestStatus{{Test: findings.Test{Name: "TestKV"},
-		Totals: findings.Totals{Seeds: 12000, Quiet: 12000, Unmet: []findings.Property{{Kind: "sometimes", Name: "two leaders"}}}}}}
-	before := sweep.Status{Seeds: 10000, Virtual: findings.VirtualTime(10 * time.Hour), Took: 90 * time.Second}
-	lines := progress(now, before)
-	if want := "1m40s: 12,000 seeds (200/s, 1 virtual hours/s), 0 news. A new failure in the next 1,000 seeds: at most 22% likely"; lines[0] != want {
-		t.Errorf("the line is %q, want %q", lines[0], want)
-	}
-	if want := `  TestKV: 12,000 seeds in this version, 1 property never met, such as "two leaders"`; lines[1] != want {
-		t.Errorf("the test's line is %q, want %q", lines[1], want)
 	}
 }

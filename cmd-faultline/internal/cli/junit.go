@@ -37,7 +37,7 @@ type junitProblem struct {
 }
 
 // junit reports a sweep: a suite for each package, a case for each test, and a failure for each
-// finding that is news.
+// finding that is new or regressed.
 func junit(r sweepJSON) []byte {
 	var all junitSuites
 	for _, t := range r.Tests {

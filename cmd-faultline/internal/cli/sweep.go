@@ -31,7 +31,7 @@ func sweepCommand(s *session) *cobra.Command {
 	c.Flags().StringVar(&o.file, "file", findings.DefaultFile, "`FILE`: keep findings and progress there")
 	c.Flags().BoolVar(&o.race, "race", false, "build the tests with the race detector")
 	c.Flags().StringVar(&o.tags, "tags", "", "`TAGS`: build the tests with these tags, separated by commas")
-	c.Flags().StringVar(&o.junit, "junit", "", "`FILE`: write a JUnit report, in which news are failures")
+	c.Flags().StringVar(&o.junit, "junit", "", "`FILE`: write a JUnit report, in which new findings are failures")
 	c.Flags().BoolVar(&o.json, "json", false, "print the result as JSON, and nothing before it")
 	c.Flag("processes").DefValue = "" // it depends on the machine
 	return c
@@ -100,7 +100,7 @@ func (s *session) sweep(packages []string, o sweepOptions) error {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	display := s.newDisplay(o.json)
-	q, err := o.open(dir, display.line)
+	q, err := o.open(dir, display.warn)
 	if err != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (s *session) sweep(packages []string, o sweepOptions) error {
 	}
 	display.line("running each test once, to find those with seeds; --run selects tests")
 	o.Artifacts = findings.ArtifactsDir(o.file)
-	c := &sweep.Campaign{Options: o.Options, File: file, Queue: q, News: display.news, Say: display.line}
+	c := &sweep.Campaign{Options: o.Options, File: file, Queue: q, News: display.news, Say: display.warn}
 	ended := make(chan error, 1)
 	go func() { ended <- c.Run(ctx, binaries) }()
 	failed := display.follow(c, ended)
@@ -125,7 +125,7 @@ func (s *session) sweep(packages []string, o sweepOptions) error {
 	return failed
 }
 
-// endSweep reports a campaign. Its error is the answer to whether there are news.
+// endSweep reports a campaign. Its error is the answer to whether there are new findings.
 func (s *session) endSweep(ctx context.Context, c *sweep.Campaign, o sweepOptions) error {
 	status, err := c.Status()
 	if err != nil {

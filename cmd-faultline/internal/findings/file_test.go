@@ -100,7 +100,7 @@ func TestStatesOfAFinding(t *testing.T) {
 	if news := save(t, f, a, Result{Part: Part{10, 20}, Failures: []Failure{lost(a, 11, 3)}}); len(news) != 0 {
 		t.Errorf("a repeat is news: %+v", news)
 	}
-	if sum, err := f.Totals(a); err != nil || sum.Quiet != 15 || sum.Once != 0 {
+	if sum, err := f.Totals(a); err != nil || sum.Quiet != 15 || sum.Once != 0 || !slices.Equal(sum.Failing, []Count{{lost(a, 0, 0).Signature, 4}}) {
 		t.Errorf("after a repeat the totals are %+v (%v)", sum, err)
 	}
 	next() // the sweep was killed, or was about other tests

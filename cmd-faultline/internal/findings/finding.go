@@ -69,7 +69,7 @@ func (f *File) scanFinding(row interface{ Scan(...any) error }) (Finding, error)
 	return x, err
 }
 
-// Findings returns all findings, news first, then by age.
+// Findings returns all findings, new findings first, then by age.
 func (f *File) Findings() ([]Finding, error) {
 	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings
 		ORDER BY CASE state WHEN 'new' THEN 0 WHEN 'regressed' THEN 1 WHEN 'known' THEN 2 ELSE 3 END, id`)

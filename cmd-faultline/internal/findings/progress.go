@@ -203,6 +203,13 @@ type Totals struct {
 	Quiet   int64       // seeds since the last failure that was new to the version
 	Once    int64       // findings that one seed has shown
 	Unmet   []Property  // that no seed has met
+	Failing []Count     // the latest finding first
+}
+
+// Count says how many seeds have failed with a signature.
+type Count struct {
+	Signature
+	Seeds int64 // in one version of the code
 }
 
 // Totals adds up what was run of a test.
@@ -211,6 +218,14 @@ func (f *File) Totals(t Test) (Totals, error) {
 	// In older files, an overflow may have left a negative time.
 	err := f.db.QueryRow(`SELECT seeds, max(virtual, 0), quiet, (SELECT count(*) FROM hits WHERE test = tests.id AND hits.seeds = 1) FROM tests WHERE id = ?`, t.ID).
 		Scan(&sum.Seeds, &sum.Virtual, &sum.Quiet, &sum.Once)
+	if err != nil {
+		return sum, f.fail(err)
+	}
+	sum.Failing, err = queryAll(f.db, func(row interface{ Scan(...any) error }) (Count, error) {
+		c := Count{Signature: Signature{Package: t.Package, Test: t.Name}}
+		err := row.Scan(&c.Kind, &c.Check, &c.Site, &c.Seeds)
+		return c, err
+	}, `SELECT kind, "check", site, seeds FROM hits JOIN findings ON id = finding WHERE hits.test = ? ORDER BY id DESC`, t.ID)
 	if err != nil {
 		return sum, f.fail(err)
 	}
