@@ -1,0 +1,93 @@
+package cli_test
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/cli"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/queue/queuetest"
+)
+
+// enterSwept changes to a copy of testdata/swept in a module of the workspace.
+func enterSwept(t *testing.T) {
+	t.Helper()
+	if os.Getenv("THOROUGH") == "" {
+		t.Skip("builds the tests of a package; THOROUGH=1 runs it")
+	}
+	dir := filepath.Join(example(t), "swept")
+	if err := os.CopyFS(dir, os.DirFS("testdata/swept")); err != nil {
+		t.Fatal(err)
+	}
+	t.Chdir(dir)
+}
+
+// A sweep builds a package, finds its bugs, and resumes. Its findings can be opened elsewhere.
+func TestSweepOfRealPackage(t *testing.T) {
+	enterSwept(t)
+	run := func(command string, code int, parts ...string) string {
+		t.Helper()
+		var out, warnings strings.Builder
+		if got := cli.Run(strings.Fields(command), cli.Env{Out: &out, Err: &warnings, Lookup: os.LookupEnv}); got != code || warnings.Len() > 0 {
+			t.Fatalf("%s exits with %d, want %d without warnings\n%s%s", command, got, code, &out, &warnings)
+		}
+		for _, part := range parts {
+			if !strings.Contains(out.String(), part) {
+				t.Errorf("the output of %s lacks %q:\n%s", command, part, &out)
+			}
+		}
+		return out.String()
+	}
+	if err := os.Mkdir("ci", 0o700); err != nil {
+		t.Fatal(err)
+	}
+	run("sweep --file ci/f.db --seeds 5 --run Passes|Fails --junit sweep.xml", 1, "10 seeds in ", "payment # applied twice  (5 seeds")
+	if report := read(t, ".", "sweep.xml"); !strings.Contains(report, `tests="2" failures="1"`) {
+		t.Errorf("the JUnit report is\n%s", report)
+	}
+	run("sweep --file ci/f.db --seeds 5", 1, "\n5 seeds in ", "crash: exited with status 1: entry # is corrupt  (1 seed")
+	run("sweep --file ci/f.db --seeds 8 --json", 0, `{"seeds":9,`, `"total":8`, `"state":"known"`)
+	if err := os.Rename("ci", "download"); err != nil {
+		t.Fatal(err)
+	}
+	run("findings open --file download/f.db --print 1", 0, filepath.Join("download", "f-artifacts", "1"))
+	_, replay, _ := strings.Cut(run("findings open --file download/f.db 2", 0, "entry 7 is corrupt"), "Replay it with:")
+	if out, err := exec.Command("sh", "-c", replay).CombinedOutput(); err == nil || !strings.Contains(string(out), "entry 7 is corrupt") {
+		t.Errorf("%s ends with %v and prints\n%s", replay, err, out)
+	}
+}
+
+// lineWriter calls a function with each write.
+type lineWriter func(string)
+
+func (w lineWriter) Write(p []byte) (int, error) {
+	w(string(p))
+	return len(p), nil
+}
+
+// With --json, trouble with the queue is on standard error, and standard output is only JSON.
+func TestSweepWarnsOnStderr(t *testing.T) {
+	enterSwept(t)
+	server := queuetest.Serve(t, t.TempDir(), 0)
+	ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
+	defer stop()
+	var out strings.Builder
+	warnings := lineWriter(func(line string) {
+		switch {
+		case strings.Contains(line, "no worker takes the seeds"):
+			server.Shutdown()
+		case strings.Contains(line, "does not answer"):
+			stop()
+		}
+	})
+	cli.Run([]string{"sweep", "--json", "--processes", "0", "--nats", server.ClientURL()}, cli.Env{Out: &out, Err: warnings, Lookup: os.LookupEnv, Context: ctx})
+	if !errors.Is(ctx.Err(), context.Canceled) || !json.Valid([]byte(out.String())) {
+		t.Errorf("want both warnings and JSON; the wait ended with %v, and the output is\n%s", ctx.Err(), &out)
+	}
+}
