@@ -14,7 +14,7 @@ var (
 	// frame is a function in a stack trace.
 	frame = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t`)
 	// logMessage is the message of a structured log line, in logfmt or JSON.
-	logMessage = regexp.MustCompile(`\b(?:msg|message)(?:=|": ?)(?:"((?:\\.|[^"\\])*)"|(\S+))`)
+	logMessage = regexp.MustCompile(`^(?:\{|\w+=).*?\b(?:msg|message)(?:=|": ?)(?:"((?:\\.|[^"\\])*)"|(\S+))`)
 	quoted     = regexp.MustCompile(`"(\\.|[^"\\])*"`)
 	bracketed  = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]|\{[^{}]*\}`)
 )

@@ -12,6 +12,7 @@ func TestCause(t *testing.T) {
 		{"log", "exited", "started\n2026/01/02 03:04:05 log.go:7: entry 7 of \"wal\" [a b] is corrupt\n", ": entry # of # is corrupt"},
 		{"logfmt", "exited", `time=03:04 level=ERROR msg="key \"some\" is lost" node=n1`, ": key # is lost"},
 		{"JSON", "exited", `{"level":"fatal","msg":"term 7 is stale","node":"n1"}`, ": term # is stale"},
+		{"not structured", "exited", "bad checksum in msg=7", ": bad checksum in #"},
 		{"signal", "ended by a signal: killed", "started\n", ""},
 		{"panic", "exited", "panic: index out of range [7]\n" + stack, ": kv.(*Log).Get: panic: index out of range #"},
 		{"many goroutines", "exited", "fatal error: out of memory\n" + strings.Repeat(stack, 1000), ": fatal error: out of memory"},
