@@ -273,9 +273,17 @@ func (c *Checker) committed(i uint64) string {
 // does not count it as applied.
 func (n *Node) hasChange(s *Status) (uint64, bool) {
 	for _, i := range n.changes {
-		if i > s.Applied {
+		if i > s.Applied && !n.replaced(i) {
 			return i, i <= s.Commit
 		}
 	}
 	return 0, false
+}
+
+// replaced reports whether another entry is committed at an index than the one that raft has
+// handed out. A leader can overwrite an entry long before the next Ready says so.
+func (n *Node) replaced(i uint64) bool {
+	handed, has := n.log.get(i)
+	committed, known := n.c.canon.get(i)
+	return has && known && handed != committed
 }
