@@ -19,7 +19,7 @@ const (
 // moment at which it came to a state that few runs come to, and go on from there with a
 // seed of their own (Ecoffet, Huizinga, Lehman, Stanley, Clune: First return, then
 // explore, Nature 2021). What it chooses depends on the seeds and on the runs before
-// only, so a sweep is the same each time.
+// only, so a sweep is the same each time. With -cover, earlier tests of the process count too.
 type guide struct {
 	end    kernel.Time // of the faults, after which no run is worth repeating
 	draws  kernel.Seq
@@ -106,6 +106,8 @@ func (g *guide) note(j job, seen []run.Observation) {
 	for _, o := range seen {
 		s := g.states[o.State]
 		switch {
+		case o.NewCode && g.runs <= plainStart: // all code is new at first, also what every run reaches
+			continue
 		case s != nil:
 		case len(g.order) == maxStates || len(j.run.Branches) == maxBranch:
 			continue

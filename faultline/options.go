@@ -28,8 +28,9 @@ type Options struct {
 	// are not detected, because the test is already marked as failed.
 	KeepGoing bool
 	// Guide makes two thirds of the runs after the first 20 go on from rare states of
-	// earlier ones, see [World.Observe]. They run one after another in the test's own
-	// process, and a part of a list of seeds (FAULTLINE_FROM, FAULTLINE_SHARD) is not guided.
+	// earlier ones, see [World.Observe]. With go test -cover, code that runs for the first
+	// time is such a state. The runs follow one another in the test's own process, and a
+	// part of a list of seeds (FAULTLINE_FROM, FAULTLINE_SHARD) is not guided.
 	Guide bool
 	// QuietFor is the length of the quiet phase at the end of each run, when all faults are
 	// over and all nodes run. 0 means a quarter of Duration; negative means none.

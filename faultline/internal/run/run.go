@@ -41,8 +41,9 @@ type Next struct {
 
 // Observation is a state that a run was in, and when it came to it first.
 type Observation struct {
-	State string
-	At    kernel.Time
+	State   string
+	At      kernel.Time
+	NewCode bool // the state is that code has run for the first time in this process
 }
 
 // System is what a run has left behind.
