@@ -8,7 +8,7 @@
 // A row whose gate is broken is measured once more, for longer, before it counts.
 // It exits with 1 if a gate is broken, or with -strict if a row has no
 // benchmark. -row selects rows by name, -count sets the number of processes.
-// -profile says where the time goes instead.
+// -busy leaves out what needs an idle machine. -profile says where the time goes instead.
 package main
 
 import (
@@ -16,6 +16,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
@@ -26,8 +27,10 @@ func main() {
 	count := flag.Int("count", 5, "how often to run each pair, at least 1")
 	only := flag.String("row", "", "comma-separated names of the rows to run; empty runs all")
 	profile := flag.Bool("profile", false, "say where our side spends its time, instead of measuring")
+	busy := flag.Bool("busy", false, "leave out "+twoProcesses+", which needs two idle cores")
 	flag.Parse()
-	ok, err := run(*strict, *profile, *count, *only)
+	all := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return *busy && r.name == twoProcesses })
+	ok, err := run(all, *strict, *profile, *count, *only)
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "pairs:", err)
 		os.Exit(2)
@@ -41,7 +44,7 @@ func main() {
 // need more than one.
 const retries = 4
 
-func run(strict, profile bool, count int, only string) (ok bool, err error) {
+func run(rows []row, strict, profile bool, count int, only string) (ok bool, err error) {
 	if count < 1 {
 		return false, fmt.Errorf("-count %d: run each pair at least once", count)
 	}

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -25,21 +27,9 @@ func measure(w *workspace.Workspace, rows []row, count int) (samples, error) {
 		if _, ok := binaries[r.module]; ok {
 			continue
 		}
-		binary := filepath.Join(dir, strings.ReplaceAll(r.module, "/", "_")+".test")
-		cmd := exec.Command("go", "test", "-c", "-o", binary, ".")
-		cmd.Dir = filepath.Join(w.Root, r.module)
-		if r.module == speed {
-			cmd = exec.Command("go", "run", "./cmd-faultline/faultline", "warm", "-o", binary, "./"+speed)
-			cmd.Dir = w.Root
+		if binaries[r.module], err = build(w, r.module, dir); err != nil {
+			return nil, err
 		}
-		cmd.Env = w.Env()
-		if out, err := cmd.CombinedOutput(); err != nil {
-			return nil, fmt.Errorf("build the benchmarks of %s: %w\n%s", r.module, err, out)
-		}
-		if _, err := os.Stat(binary); err != nil {
-			binary = "" // a module without tests builds nothing
-		}
-		binaries[r.module] = binary
 	}
 	results := samples{}
 	for range count {
@@ -53,6 +43,24 @@ func measure(w *workspace.Workspace, rows []row, count int) (samples, error) {
 		}
 	}
 	return results, nil
+}
+
+// build builds the test binary of a package in dir. It returns its path, or "" if there are no tests.
+func build(w *workspace.Workspace, pkg, dir string) (string, error) {
+	binary := filepath.Join(dir, strings.ReplaceAll(pkg, "/", "_")+".test")
+	cmd := exec.Command("go", "test", "-c", "-o", binary, "./"+pkg)
+	if pkg == speed {
+		cmd = exec.Command("go", "run", "./cmd-faultline/faultline", "warm", "-o", binary, "./"+pkg)
+	}
+	cmd.Dir, cmd.Env = w.Root, w.Env()
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return "", fmt.Errorf("build the benchmarks of %s: %w\n%s", pkg, err, out)
+	}
+	_, err := os.Stat(binary)
+	if errors.Is(err, fs.ErrNotExist) {
+		return "", nil
+	}
+	return binary, err
 }
 
 // runOnce runs both sides of a row in one process.

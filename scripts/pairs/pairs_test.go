@@ -192,3 +192,13 @@ func TestShares(t *testing.T) {
 		t.Errorf("the shares are %s; want %s", got, want)
 	}
 }
+
+// The time of net/http is its own, unless it has called the simulated network.
+func TestPartOfHTTP(t *testing.T) {
+	stack := []string{ours + "simgo/gonet.(*Net).call", "syscall.write", "net/http.(*Client).Post", ours + speed + ".post"}
+	for inner, want := range []string{"simgo/gonet", "net/http", "net/http", speed + ".post"} {
+		if got := part(stack[inner:], speed); got != want {
+			t.Errorf("the time of %s goes to %s, want %s", stack[inner], got, want)
+		}
+	}
+}

@@ -22,14 +22,19 @@ func profiles(w *workspace.Workspace, rows []row) (string, error) {
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	binary, samples := filepath.Join(dir, "test"), filepath.Join(dir, "cpu")
+	samples := filepath.Join(dir, "cpu")
 	text := "| row | where the time goes |\n|---|---|\n"
 	for _, r := range rows {
-		if r.module == speed {
-			return "", fmt.Errorf("%s needs the simulated runtime, which this cannot profile; leave it out with -row", r.name)
+		if r.name == twoProcesses {
+			text += fmt.Sprintf("| %s | other processes, which the profile does not cover |\n", r.name)
+			continue
 		}
-		test := exec.Command("go", "test", "-o", binary, "-run=^$", "-bench=^BenchmarkPair$/^"+regexp.QuoteMeta(r.name)+"$/^ours$",
-			"-benchtime=3s", "-cpuprofile="+samples, ".")
+		binary, err := build(w, r.module, dir)
+		if err != nil {
+			return "", err
+		}
+		test := exec.Command(binary, "-test.run=^$", "-test.bench=^BenchmarkPair$/^"+regexp.QuoteMeta(r.name)+"$/^ours$",
+			"-test.benchtime=3s", "-test.cpuprofile="+samples)
 		test.Dir = filepath.Join(w.Root, r.module)
 		// Preemption would be seen where much of the time goes, on a busy machine.
 		test.Env = append(w.Env(), "GODEBUG=asyncpreemptoff=1")
@@ -75,8 +80,8 @@ func shares(traces, module string) string {
 }
 
 // part returns whose time a stack is, the innermost function first: that of the first package
-// that is not Go's own. The row's own module is told by type and function. Hashing and switches
-// between coroutines are parts of their own.
+// that is not Go's own. The row's own module is told by type and function. Hashing, net/http and
+// switches between coroutines are parts of their own.
 func part(stack []string, module string) string {
 	for _, function := range stack {
 		function, _, _ = strings.Cut(strings.TrimSpace(function), " ") // without "(inline)"
@@ -88,6 +93,8 @@ func part(stack []string, module string) string {
 			return "SHA-256"
 		case strings.HasPrefix(function, "runtime.coro"):
 			return "coroutine switches"
+		case name == "net/http":
+			return name
 		case name == ours+module:
 			in, _, _ = strings.Cut(strings.Trim(in, "(*"), ".")
 			return module + "." + strings.TrimSuffix(in, ")")

@@ -14,6 +14,9 @@ const (
 // speed is a package whose benchmarks need the simulated runtime.
 const speed = "docs/examples/speed"
 
+// twoProcesses is the only row that compares real time on several cores. It needs two idle ones.
+const twoProcesses = "two-processes"
+
 // row is one line of the table: a benchmark BenchmarkPair/<name>/ours and, when
 // paired, its BenchmarkPair/<name>/base, which run in one process.
 type row struct {
@@ -48,6 +51,7 @@ var rows = []row{
 	{"raft-allocs", "harness-etcdraft", allocations, true, 1.10, 1.03, "5x", "raft harness allocations per message / bare RawNode loop", 0},
 	{"guards", "harness-etcdraft", cpuTime, true, 1.03, 1.01, "40x", "raft harness with the guards against nondeterminism / without", 1.06},
 	{"raft-speed", "harness-etcdraft", cpuTime, false, 2_000_000, 1_000_000, "20x", "CPU per virtual second of 5 nodes, default faults, all checks", 5_000_000},
+	{twoProcesses, "docs/examples/kv", nanoseconds, true, 0.555, 0.526, "1x", "real time of 3,000 seeds in two processes / in one: 1.8 and 1.9 times as fast", 0},
 	{"http-request", speed, cpuTime, true, 1.11, 0.83, "20x", "ordinary Go: CPU per HTTP request / plain synctest, same load", 1.8},
 	{"http-seed", speed, cpuTime, true, 8, 4, "20x", "ordinary Go: CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks", 10},
 	{"memory-growth", "faultline", liveBytes, true, 1.2, 1.0, "1x", "heap after 1 M events / after 100 k events", 0},
