@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/faultline"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
@@ -24,12 +25,12 @@ func TestFindsPlantedBugs(t *testing.T) {
 		check string
 		slow  bool // only THOROUGH=1 looks for it
 	}{
-		{"NoSync", bugs{noSync: true}, 18, forward, false},
-		{"Alone", bugs{alone: true}, 37, agree, true},
+		{"NoSync", bugs{noSync: true}, 18, revision.Monotonic, false},
+		{"Alone", bugs{alone: true}, 37, revision.Agree, true},
 		{"NewPort", bugs{newPort: true}, 1, progress, true},
 		{"LocalReads", bugs{localReads: true}, 8, linearizable, true},
 		{"NoLock", bugs{noLock: true}, 1, exclusive, false},
-		{"WatchNew", bugs{watchNew: true}, 1, complete, true},
+		{"WatchNew", bugs{watchNew: true}, 1, revision.Complete, true},
 		{"ForgetLease", bugs{forgetLease: true}, 1, alive, true},
 	} {
 		t.Run(p.name, func(t *testing.T) {

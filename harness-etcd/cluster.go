@@ -6,16 +6,14 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/check/register"
+	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// The names of the checks.
+// The names of the checks, besides those of package revision.
 const (
 	linearizable = "registers are linearizable"
-	forward      = "revisions never go back"
-	agree        = "members agree"
-	complete     = "watches leave nothing out"
 	alive        = "leases live as long as they are renewed"
 	exclusive    = "locks exclude each other"
 	progress     = "all members serve again"
@@ -38,17 +36,9 @@ func options() faultline.Options {
 }
 
 // Faults returns the default faults without failing writes and syncs, after which etcd panics
-// on purpose. It adds a power loss right after a message was sent: an acknowledgement is on
-// its way then, and what it promises must be on disk.
+// on purpose. It adds [fault.CrashAfterSend].
 func Faults() fault.Rules {
-	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail), fault.Rule{
-		Name: "crash-after-send", Kind: fault.PowerLoss, Weight: 50, Every: 3 * time.Second,
-		For:      fault.Span{Min: 20 * time.Millisecond, Max: time.Second},
-		Target:   fault.Target{Group: "servers", Pick: fault.Self},
-		Profiles: []string{"lose-all", "keep-prefix", "keep-subset", "torn"},
-		Whens:    []fault.Trigger{{Op: "send", After: true}},
-		Nth:      fault.Range{Min: 1, Max: 30},
-	})
+	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail), fault.CrashAfterSend())
 }
 
 // Setup adds a cluster of one or three members, its clients and its checks to a world. The
@@ -79,6 +69,6 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 	quiet, _ := w.QuietAt()
 	w.Eventually(progress, Liveness, audit.servesAgain(names, quiet))
 	w.CheckHistory(linearizable, register.Model())
-	w.Final(complete, audit.complete)
+	w.Final(revision.Complete, audit.revisions.CheckWatches)
 	return members
 }

@@ -18,19 +18,14 @@ func (c *client) watch() {
 			next = 1
 		}
 		_ = c.request(3*time.Second, func(ctx context.Context, etcd *clientv3.Client) error {
+			watch := c.audit.revisions.Watch(c.member, "r", next)
 			for r := range etcd.Watch(ctx, "r", clientv3.WithPrefix(), clientv3.WithRev(next)) {
-				next = max(next, r.CompactRevision)
+				for _, e := range r.Events {
+					watch.Delivered(e.Kv.ModRevision, string(e.Kv.Key), string(e.Kv.Value))
+				}
+				next = max(watch.Next(), r.CompactRevision)
 				if err := r.Err(); err != nil {
 					return err
-				}
-				for _, e := range r.Events {
-					at := e.Kv.ModRevision
-					c.audit.saw(c.member, string(e.Kv.Key), string(e.Kv.Value), at)
-					if at < next {
-						c.audit.Fail(complete, "a watch from revision %d has delivered revision %d", next, at)
-					}
-					c.audit.passed(next, at)
-					next = at + 1
 				}
 			}
 			return ctx.Err()
@@ -42,7 +37,7 @@ func (c *client) watch() {
 func (c *client) inspect() {
 	for {
 		c.pause(time.Second)
-		revision := c.audit.now()
+		revision := c.audit.revisions.Latest()
 		if revision == 0 {
 			continue
 		}
@@ -50,7 +45,7 @@ func (c *client) inspect() {
 			_ = c.request(time.Second, func(ctx context.Context, etcd *clientv3.Client) error {
 				r, err := etcd.HashKV(ctx, endpoint(member), revision)
 				if err == nil {
-					c.audit.has(member, fmt.Sprintf("revision %d, compacted to %d", revision, r.CompactRevision), fmt.Sprint("hash ", r.Hash))
+					c.audit.revisions.Contents(member, fmt.Sprintf("revision %d, compacted to %d", revision, r.CompactRevision), fmt.Sprint("hash ", r.Hash))
 				}
 				return err
 			})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/check/register"
+	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -39,7 +40,7 @@ func TestOutage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if survives := out.Failure == nil; survives != c.survives || !survives && out.Failure.Check != forward {
+		if survives := out.Failure == nil; survives != c.survives || !survives && out.Failure.Check != revision.Monotonic {
 			t.Errorf("crash profile %v: %v", c.profile, out.Failure)
 		}
 	}

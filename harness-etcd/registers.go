@@ -37,34 +37,35 @@ func (c *client) operate(cmd register.Command, limit time.Duration) (answer regi
 		return answer, false
 	}
 	op.OK(answer)
+	c.audit.answered(c.member)
 	return answer, true
 }
 
 // send sends a command, and tells the audit what was answered.
 func (c *client) send(ctx context.Context, etcd *clientv3.Client, cmd register.Command) (answer register.Answer, err error) {
-	before := c.audit.now()
+	request := c.audit.revisions.Begin(c.member)
 	switch cmd.Do {
 	case "get":
 		r, err := etcd.Get(ctx, cmd.Key)
 		if err != nil {
 			return answer, err
 		}
-		c.audit.answered(c.member, before, r.Header.Revision, "a read")
+		request.Read(r.Header.Revision)
 		for _, kv := range r.Kvs { // one at most
 			answer.Value = string(kv.Value)
-			c.audit.saw(c.member, cmd.Key, answer.Value, kv.ModRevision)
+			c.audit.revisions.Value(c.member, kv.ModRevision, cmd.Key, answer.Value)
 		}
 		return answer, nil
 	case "put":
 		r, err := etcd.Put(ctx, cmd.Key, cmd.Value)
 		if err == nil {
-			c.audit.wrote(c.member, before, r.Header.Revision, cmd.Key, cmd.Value)
+			request.Wrote(r.Header.Revision, cmd.Key, cmd.Value)
 		}
 		return register.Answer{Value: cmd.Value}, err
 	case "delete":
 		r, err := etcd.Delete(ctx, cmd.Key)
 		if err == nil && r.Deleted > 0 {
-			c.audit.wrote(c.member, before, r.Header.Revision, cmd.Key, "")
+			request.Wrote(r.Header.Revision, cmd.Key, "")
 		}
 		return answer, err
 	}
@@ -76,6 +77,6 @@ func (c *client) send(ctx context.Context, etcd *clientv3.Client, cmd register.C
 	if err != nil || !r.Succeeded {
 		return answer, err
 	}
-	c.audit.wrote(c.member, before, r.Header.Revision, cmd.Key, cmd.Value)
+	request.Wrote(r.Header.Revision, cmd.Key, cmd.Value)
 	return register.Answer{Value: cmd.Value, Done: true}, nil
 }

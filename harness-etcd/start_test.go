@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/check/register"
+	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 )
@@ -26,7 +27,7 @@ func TestSameStartTime(t *testing.T) {
 	n1 := fault.Target{Nodes: []string{"n1"}}
 	logged := fault.Trigger{Op: "sync", After: true, File: "data/etcd/member/wal/*.wal", Nth: 3} // the client's first request
 	// The order of goroutines matters too: about one seed in 40 has the right one.
-	needsPrepare(t, 42, agree,
+	needsPrepare(t, 42, revision.Agree,
 		fault.Fault{Kind: fault.ClockFreeze, Target: n1, At: 1500 * ms, For: 2000 * ms},
 		fault.Fault{Kind: fault.Kill, Target: n1, At: 1500 * ms, For: 10 * ms},
 		fault.Fault{Kind: fault.Kill, When: logged, At: 1500 * ms, For: 10 * ms},
