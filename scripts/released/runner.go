@@ -15,6 +15,7 @@ type runner struct {
 	faultline   string // path of the command
 	find        int    // seeds at most with the bug
 	first, pass int    // first and last seed without it
+	later       bool   // run bug.Clean, too
 	shrink      time.Duration
 	passed      map[string]bool // releases that have passed
 }
@@ -37,7 +38,7 @@ func (r *runner) prove(b bug) (string, error) {
 		}
 		results = append(results, result)
 	}
-	if r.pass > 0 {
+	if r.pass > 0 && (r.later || b.Clean == "") {
 		if err := r.passes(b); err != nil {
 			return "", err
 		}
