@@ -1,12 +1,10 @@
 package shrinker
 
 import (
-	"iter"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/tracediff"
@@ -32,11 +30,14 @@ func (s *Shrinker) Explain(small *Result, budget time.Duration) *artifact.Why {
 	}
 	why := &artifact.Why{}
 	alike := -1
-	for without, what := range s.ablations(small) {
+	all := itemsOf(small.After)
+	parts := slices.DeleteFunc(slices.Clone(all), func(e item) bool { return e.shape != nil && !e.shape.noJitter })
+	for _, e := range parts {
 		if len(why.Reasons) == maxReasons || !may() {
 			break
 		}
-		x := s.execute(without, RunOptions{Full: true})
+		what := e.describe(small.Run.System)
+		x := s.execute(scheduleOf(small.After, allBut(all, e)), RunOptions{Full: true})
 		r := artifact.Reason{Part: what, Outcome: s.describeOutcome(x)}
 		why.Reasons = append(why.Reasons, r)
 		if x.Failure == nil && x.System != nil {
@@ -46,10 +47,7 @@ func (s *Shrinker) Explain(small *Result, budget time.Duration) *artifact.Why {
 			}
 		}
 	}
-	for range s.ablations(small) {
-		why.Untried++
-	}
-	why.Untried -= len(why.Reasons)
+	why.Untried = len(parts) - len(why.Reasons)
 	why.Moments = s.continueFrom(small, may)
 	why.Decided = pointOfNoReturn(why.Moments)
 	if len(why.Reasons)+len(why.Moments) == 0 {
@@ -58,26 +56,16 @@ func (s *Shrinker) Explain(small *Result, budget time.Duration) *artifact.Why {
 	return why
 }
 
-// ablations returns the shrunk schedule without one item at a time, and what that item is.
-func (s *Shrinker) ablations(small *Result) iter.Seq2[*fault.Schedule, string] {
-	return func(yield func(*fault.Schedule, string) bool) {
-		all := itemsOf(small.After)
-		for i, e := range all {
-			what := e.describe(small.Run.System)
-			if what == "" {
-				continue
-			}
-			rest := slices.Delete(slices.Clone(all), i, i+1)
-			if e.shape != nil { // put the jitter back
-				h := *e.shape
-				h.noJitter = false
-				rest = append(rest, item{shape: &h, index: e.index})
-			}
-			if !yield(scheduleOf(small.After, rest), what) {
-				return
-			}
-		}
+// allBut returns the items of a schedule without one of them. For the shape of the run, that puts
+// the jitter back.
+func allBut(all []item, e item) []item {
+	rest := slices.Delete(slices.Clone(all), e.index, e.index+1)
+	if e.shape != nil {
+		h := *e.shape
+		h.noJitter = false
+		rest = append(rest, item{shape: &h, index: e.index})
 	}
+	return rest
 }
 
 // describeOutcome says how a run ended, compared with the failure that is explained.
