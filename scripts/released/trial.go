@@ -1,15 +1,19 @@
 package main
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"golang.org/x/mod/modfile"
@@ -71,7 +75,7 @@ func (r *runner) prepare(b bug, version string) (*trial, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &trial{bug: b, dir: dir, environment: environment(dir), harness: filepath.Join(r.workspace.Root, b.Harness)}
+	t := &trial{bug: b, dir: dir, environment: environment(), harness: filepath.Join(r.workspace.Root, b.Harness)}
 	if err := r.write(t.mod(), b, version); err != nil {
 		t.remove()
 		return nil, err
@@ -101,22 +105,39 @@ func (t *trial) command(environment []string, name string, args ...string) (stri
 	return string(out), err
 }
 
-// run runs the seeds from first to last, and returns those that have failed. It shrinks each
-// failure within the budget.
+// run runs the seeds from first to last, and returns those that have failed, in their order. It
+// shrinks each failure within the budget.
+//
+// Each core gets a share of the seeds and a process of its own. The workers of one process would
+// wait while it repeats a failing seed, and many seeds of old releases fail.
 func (t *trial) run(first, last int, shrink time.Duration) ([]failure, error) {
-	var list strings.Builder
+	shares := make([][]string, min(runtime.GOMAXPROCS(0), last-first+1))
 	for n := first; n <= last; n++ {
-		fmt.Fprintln(&list, n)
+		shares[n%len(shares)] = append(shares[n%len(shares)], strconv.Itoa(n))
 	}
-	if err := os.WriteFile(filepath.Join(t.dir, "seeds"), []byte(list.String()), 0o666); err != nil {
+	failures, errs := make([][]failure, len(shares)), make([]error, len(shares))
+	var running sync.WaitGroup
+	for i, seeds := range shares {
+		running.Go(func() { failures[i], errs[i] = t.runShare(fmt.Sprint("seeds", i), seeds, shrink) })
+	}
+	running.Wait()
+	all := slices.Concat(failures...)
+	slices.SortFunc(all, func(a, b failure) int { return cmp.Compare(a.seed, b.seed) })
+	return all, errors.Join(errs...)
+}
+
+// runShare runs seeds in one process. It keeps their list in a file of this name.
+func (t *trial) runShare(name string, seeds []string, shrink time.Duration) ([]failure, error) {
+	list := filepath.Join(t.dir, name)
+	if err := os.WriteFile(list, []byte(strings.Join(seeds, "\n")), 0o666); err != nil {
 		return nil, err
 	}
 	budget := "off"
 	if shrink > 0 {
 		budget = shrink.String()
 	}
-	out, err := t.command([]string{"FAULTLINE_SHRINK=" + budget}, t.binary(), "-test.v", "-test.timeout=4h", "-test.run="+t.bug.test())
-	if n, want := runs(out), last-first+1; n < want { // such as when the process has crashed
+	out, err := t.command([]string{"FAULTLINE_SHRINK=" + budget, "FAULTLINE_SEED_LIST=@" + list}, t.binary(), "-test.v", "-test.timeout=4h", "-test.run="+t.bug.test())
+	if n, want := runs(out), len(seeds); n < want { // such as when the process has crashed
 		return nil, fmt.Errorf("%s: only %d of %d seeds were run:\n%s", t.bug.Module, n, want, out)
 	}
 	if err == nil {
@@ -195,9 +216,8 @@ func summarize(failures []failure) string {
 	return strings.Join(list, "\n")
 }
 
-func environment(dir string) []string {
-	return append(os.Environ(), "GOWORK=off", "GOFLAGS=", "FAULTLINE_KEEP_GOING=1",
-		"FAULTLINE_ARTIFACTS="+filepath.Join(dir, "artifacts"), "FAULTLINE_SEED_LIST=@"+filepath.Join(dir, "seeds"))
+func environment() []string {
+	return append(os.Environ(), "GOWORK=off", "GOFLAGS=", "FAULTLINE_KEEP_GOING=1", "FAULTLINE_PARALLEL=1", "FAULTLINE_ARTIFACTS=off")
 }
 
 // write writes a go.mod for the harness of a bug: with this version of the module, and with
