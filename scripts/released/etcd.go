@@ -29,7 +29,7 @@ var etcdBugs = []bug{
 	{
 		Name: "etcd-stale-read", What: "a leader that was replaced answers a read with an old value",
 		Harness: "harness-etcd", Test: "TestStaleRead", Failure: "revisions never go back",
-		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Seeds: 7, Size: "4 faults, 5 requests", Passed: 40,
+		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Together: etcdModules, Unpinned: etcdUnpinned,
+		Seeds: 7, Size: "4 faults, 5 requests", Passed: 1000,
 	},
 }
