@@ -81,7 +81,11 @@ func writeShrunk(b *strings.Builder, small *shrinker.Result) {
 		b.WriteString("\nit fails in the same way without faults\n")
 		return
 	}
-	fmt.Fprintf(b, "\nthe shrunk run fails in the same way with only %s:\n", small.Reduction())
+	if after := describe.Count(small.After); !small.Complete && after == describe.Count(small.Before) {
+		fmt.Fprintf(b, "\nshrinking has removed nothing from %v:\n", after)
+	} else {
+		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with only %s:\n", small.Reduction())
+	}
 	for _, line := range events {
 		b.WriteString("  " + line + "\n")
 	}

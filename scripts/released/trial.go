@@ -21,7 +21,7 @@ import (
 
 var (
 	failing = regexp.MustCompile(`(?m)^ *seed: +(0x[0-9a-f]+)`)
-	shrunk  = regexp.MustCompile(`(?ms)^ *((the shrunk run fails in|it fails in|not shrunk:) .*?)\n\s*\n`)
+	shrunk  = regexp.MustCompile(`(?ms)^ *((the shrunk run fails in|it fails in|shrinking has removed|not shrunk:) .*?)\n\s*\n`)
 	summary = regexp.MustCompile(`faultline: (\d+) runs?[ ,]`)
 	what    = regexp.MustCompile(`faultline: (.+?) at \S+, event \d+`)
 )
