@@ -42,7 +42,11 @@ func BenchmarkPair(b *testing.B) {
 		b.Run("base", func(b *testing.B) { perMessage(b, bareRound) })
 	})
 	b.Run("raft-speed", func(b *testing.B) {
-		b.Run("ours", perVirtualSecond)
+		b.Run("ours", func(b *testing.B) { perVirtualSecond(b, "cpu-ns/op") })
+	})
+	b.Run("raft-faults", func(b *testing.B) {
+		b.Run("ours", func(b *testing.B) { perVirtualSecond(b, "ns/op") })
+		b.Run("base", func(b *testing.B) { perMessage(b, bareRound) })
 	})
 	b.Run("guards", guards)
 }
@@ -110,7 +114,7 @@ func fasterHalf(seeds [][]time.Duration) float64 {
 // five nodes as users run them: drawn modes, default faults, all checks. Each
 // round is another seed. There are always three clients, so that the load is that
 // of earlier versions; without a number, the seed draws three to twelve.
-func perVirtualSecond(b *testing.B) {
+func perVirtualSecond(b *testing.B, unit string) {
 	const duration = 20 * time.Second
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as faultline does for its runs
 	// The run replaces a reader that is not the system's by choices of its seed.
@@ -127,7 +131,7 @@ func perVirtualSecond(b *testing.B) {
 			b.Fatal(err, out.Failure)
 		}
 	}
-	b.ReportMetric(float64((cputime.Used()-began).Nanoseconds())/(float64(seed)*duration.Seconds()), "cpu-ns/op")
+	b.ReportMetric(float64((cputime.Used()-began).Nanoseconds())/(float64(seed)*duration.Seconds()), unit)
 }
 
 // perMessage reports what round costs for a thousand messages of raft that it
