@@ -12,7 +12,7 @@ import (
 )
 
 // What a page must do, on a machine with two cores and no graphics card. A
-// machine that is busy with other things gets so much more time; the figures are
+// slower or busier machine gets more time, by its slowdown; the figures are
 // logged.
 const (
 	mostBytes  = 25 << 20 // of a page of a million records
@@ -23,7 +23,7 @@ const (
 	// leastFrames is how many frames the browser shows in a second, at least, while the view moves.
 	// Without a graphics card, it often skips every second frame of 60, however quick a drawing is.
 	leastFrames = 25
-	quiet       = 1.2 // busyness up to which frames are counted
+	quiet       = 1.2 // slowdown up to which frames are counted
 )
 
 // pan moves the view for two seconds; it gives the frames in each second, and
@@ -83,14 +83,14 @@ func measure(t *testing.T, n int, patience time.Duration) {
 	if memory > mostMemory {
 		t.Errorf("making it took %d bytes of memory, more than %d", memory, mostMemory)
 	}
-	busy := busyness()
+	factor := slowdown()
 	b := open(t, html, options{})
-	busy = max(busy, busyness())
+	factor = max(factor, slowdown())
 	paint := b.number("performance.getEntriesByName('first-contentful-paint')[0]?.startTime ?? NaN")
 	drawn := b.number("faultline.firstDrawn")
-	t.Logf("%d records: text after %.0f ms (0: not noted), timeline after %.0f ms, on a machine that makes work take %.1f times as long", n, paint, drawn, busy)
-	if drawn > float64(patience.Milliseconds())*busy {
-		t.Errorf("the timeline came after %.0f ms, later than %v, on a machine that makes work take %.1f times as long", drawn, patience, busy)
+	t.Logf("%d records: text after %.0f ms (0: not noted), timeline after %.0f ms, on a machine that makes work take %.1f times as long", n, paint, drawn, factor)
+	if drawn > float64(patience.Milliseconds())*factor {
+		t.Errorf("the timeline came after %.0f ms, later than %v, on a machine that makes work take %.1f times as long", drawn, patience, factor)
 	}
 	for _, share := range []float64{1, 0.5, 0.1, 0.01, 0.001} {
 		b.eval(fmt.Sprintf("faultline.view.show(faultline.trace.end / 2 - faultline.trace.end * %g / 2, faultline.trace.end / 2 + faultline.trace.end * %g / 2)", share, share), new(any))
@@ -102,13 +102,13 @@ func measure(t *testing.T, n int, patience time.Duration) {
 			}
 		}
 		ms := b.number(work)
-		busy := busyness()
+		factor := slowdown()
 		records := b.number("faultline.drawn.hi - faultline.drawn.lo")
 		t.Logf("%d records: %5.1f%% in view, %.0f records: %.0f frames/s, by the median %.0f, a drawing takes %.1f ms", n, share*100, records, fps[0], fps[1], ms)
-		if ms > mostDrawing*busy {
+		if ms > mostDrawing*factor {
 			t.Errorf("a drawing of %v of the run takes %.1f ms", share, ms)
 		}
-		if busy < quiet && fps[1] < leastFrames {
+		if factor < quiet && fps[1] < leastFrames {
 			t.Errorf("%v of the run moves at %.0f frames a second, fewer than %d", share, fps[1], leastFrames)
 		}
 		b.picture(fmt.Sprintf("scale-%d-%g", n, share))
