@@ -107,10 +107,10 @@ func (c *Checker) compare(member, at, text string) (isFirst bool) {
 		return true
 	}
 	if first.member == member {
-		first.member = "before"
+		first.member = "its earlier state"
 	}
 	if first.text != text {
-		c.report.Fail(Agree, "%s has other contents than %s at %s. It has %q instead of %q.", member, first.member, at, text, first.text)
+		c.report.Fail(Agree, "%s disagrees with %s at %s. It has %q instead of %q.", member, first.member, at, text, first.text)
 	}
 	return false
 }
