@@ -147,7 +147,7 @@ func (w *world) wrong(command string) string {
 		return w.wrongFaultline(words)
 	case words[0] == ".ci/run":
 		for _, lane := range words[1:] {
-			if lane != "-list" && !strings.Contains(w.code, "\nlane_"+lane+"()") {
+			if lane != "-list" && lane != "-all" && !strings.Contains(w.code, "\nlane_"+lane+"()") {
 				return "there is no lane " + lane
 			}
 		}

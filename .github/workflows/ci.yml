@@ -16,7 +16,7 @@ jobs:
   all:
     name: every lane, Linux amd64
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v4
         with:
@@ -25,7 +25,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - run: .ci/run
+      - run: .ci/run -all
 
   machines:
     name: tests and goldens, ${{ matrix.os }}
