@@ -23,6 +23,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		{"NoConfirm", bugs{noConfirm: true}, 1, done},
 		{"OnlyNew", bugs{onlyNew: true}, 1, delivered},
 		{"NewCluster", bugs{newCluster: true}, 3, progress},
+		{"NoStore", bugs{noStore: true}, 1, "panic"},
 	} {
 		t.Run(p.name, func(t *testing.T) {
 			opt := options()

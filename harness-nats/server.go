@@ -26,6 +26,7 @@ type bugs struct {
 	newCluster bool // have another name of the cluster after a restart
 	noID       bool // send a message again without saying that it is the same
 	noConfirm  bool // take an acknowledgement for granted
+	noStore    bool // give n3 a store that cannot be opened
 	onlyNew    bool // leave out messages that are older than the consumer
 }
 
@@ -44,11 +45,29 @@ func serve(name string, s settings, planted bugs) error {
 		return err
 	}
 	opts.NoSigs = true
+	if planted.noStore && name == "n3" {
+		opts.StoreDir = file
+	}
 	server, err := server.NewServer(opts)
 	if err != nil {
 		return err
 	}
+	server.SetLogger(logger{}, false, false)
 	server.Start()
 	server.WaitForShutdown()
 	return errors.New("it has stopped")
+}
+
+// logger is silent, but panics on a fatal error. A server without a logger ignores such an error
+// and keeps running, for example without JetStream.
+type logger struct{}
+
+func (logger) Tracef(string, ...any)  {}
+func (logger) Debugf(string, ...any)  {}
+func (logger) Noticef(string, ...any) {}
+func (logger) Warnf(string, ...any)   {}
+func (logger) Errorf(string, ...any)  {}
+
+func (logger) Fatalf(format string, args ...any) {
+	panic("the server cannot run: " + fmt.Sprintf(format, args...))
 }
