@@ -18,7 +18,7 @@ type audit struct {
 	digests map[uint64]uint64 // of the commands up to each index
 	indexes map[string]uint64 // that each member has reached
 	last    uint64            // largest index that any member has reached
-	target  uint64            // last when the faults were over; 0 before
+	target  uint64            // first index that no member had reached when the faults were over; 0 before
 }
 
 // reached notes the state of a member, and whether another one had a different state at the
@@ -34,11 +34,11 @@ func (a *audit) reached(member string, s state) {
 	a.last = max(a.last, s.Index)
 }
 
-// caughtUp returns an error until every member has applied what any had when the faults were
-// over. It is asked from then on.
+// caughtUp returns an error until every member has applied more than any had when the faults were
+// over. That needs a leader, even if no member was behind. It is asked from then on.
 func (a *audit) caughtUp() error {
 	if a.target == 0 {
-		a.target = a.last
+		a.target = a.last + 1
 	}
 	var behind []error
 	for _, p := range peers {

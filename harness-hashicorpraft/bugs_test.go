@@ -22,6 +22,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		{"LocalReads", bugs{localReads: true}, 1, linearizable},
 		{"IgnoreOld", bugs{ignoreOld: true}, 1, agree},
 		{"NewPort", bugs{newPort: true}, 2, catchUp},
+		{"NoCluster", bugs{noCluster: true}, 1, catchUp},
 		{"AnyTarget", bugs{anyTarget: true}, 1, transferred},
 	} {
 		t.Run(p.name, func(t *testing.T) {

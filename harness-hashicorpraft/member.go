@@ -28,6 +28,7 @@ type bugs struct {
 	ignoreOld  bool // replace values on n1 that the others keep
 	newPort    bool // listen at another port after a restart
 	anyTarget  bool // move the leadership to another member than was asked for
+	noCluster  bool // hang before the cluster is formed
 }
 
 // member is the program of a server, as it would run in production.
@@ -64,6 +65,9 @@ func (m *member) main() {
 	var cluster raft.Configuration
 	for _, p := range peers {
 		cluster.Servers = append(cluster.Servers, raft.Server{ID: raft.ServerID(p), Address: raft.ServerAddress(p + raftPort)})
+	}
+	if m.bugs.noCluster {
+		select {}
 	}
 	if err := m.raft.BootstrapCluster(cluster).Error(); !errors.Is(err, raft.ErrCantBootstrap) { // else it has started before
 		check(err)
