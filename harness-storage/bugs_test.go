@@ -39,6 +39,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		{"keeps what is rolled back", atomic},
 		{"overwrites its file", recovers},
 		{"forgets the time to live", expire},
+		{"expires keys without a time to live", survive},
 		{"is damaged", undamaged},
 		{"hangs", progress},
 		{"reads past the end", "panic"},
@@ -129,6 +130,8 @@ func (f *file) commit(changes []Change) error {
 			p := pair{Value: c.Value}
 			if c.For > 0 {
 				p.Ends = time.Now().Add(c.For)
+			} else if f.bug == "expires keys without a time to live" {
+				p.Ends = f.pairs[c.Key].Ends // as if only the value had been replaced
 			}
 			next[c.Key] = p
 		}

@@ -21,6 +21,7 @@ type leases struct {
 	mu    sync.Mutex
 	begun int
 	acked map[string]int
+	timed map[string]int // last value with a time to live that was begun
 	ends  map[int]end
 }
 
@@ -31,7 +32,7 @@ type end struct {
 }
 
 func newLeases(keys int) *leases {
-	return &leases{keys: keys, acked: map[string]int{}, ends: map[int]end{}}
+	return &leases{keys: keys, acked: map[string]int{}, timed: map[string]int{}, ends: map[int]end{}}
 }
 
 // next returns the next change.
@@ -42,6 +43,7 @@ func (l *leases) next() Change {
 	c := Change{Key: fmt.Sprint("lease/", l.begun%l.keys), Value: fmt.Sprint(l.begun)}
 	if l.begun%3 != 0 {
 		c.For = time.Duration(1+l.begun%4) * time.Second
+		l.timed[c.Key] = l.begun
 	}
 	return c
 }
@@ -74,7 +76,8 @@ func (l *leases) now(n *faultline.Node) moment {
 }
 
 // check looks for values that should have been gone when the read began, and still when it has
-// ended: the wall clock can have gone back.
+// ended: the wall clock can have gone back. It also looks for missing keys that had no time to
+// live. Any other key may be missing, because a clock fault can expire it at once.
 func (l *leases) check(n *faultline.Node, began moment, held map[string]string) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -83,6 +86,9 @@ func (l *leases) check(n *faultline.Node, began moment, held map[string]string) 
 	}
 	for _, key := range slices.Sorted(maps.Keys(began.acked)) {
 		number, _ := strconv.Atoi(held[key])
+		if number == 0 && began.acked[key] > l.timed[key] {
+			return broken(survive, "%s is gone, although it was set to %d without a time to live", key, began.acked[key])
+		}
 		if number > 0 && number < began.acked[key] {
 			return broken(survive, "%s is %d again, which was replaced by %d", key, number, began.acked[key])
 		}
