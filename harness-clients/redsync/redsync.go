@@ -30,6 +30,8 @@ const (
 // longest is the longest time that a lock lasts without being extended.
 const longest = 3 * time.Second
 
+var servers = []string{"n1", "n2", "n3"}
+
 // Test runs clients that take turns under random faults, once for each seed.
 func Test(t *testing.T) {
 	t.Helper()
@@ -51,19 +53,16 @@ func Faults() fault.Rules {
 
 // Setup adds three servers, three clients, and the checks. Each call of Lock asks the servers only
 // once, because v4.18.1 can lose a lock that it got at a later try.
-func Setup(w *faultline.World) { setup(w, 1) }
-
-func setup(w *faultline.World, tries int) {
+func Setup(w *faultline.World) {
 	expiry := time.Duration(w.Draw("ms that a lock lasts", 500, int(longest/time.Millisecond))) * time.Millisecond
 	turns := w.Draw("times that a lock is extended", 0, 10)
 	w.Describe(fmt.Sprintf("redsync, locks that last %v and are extended up to %d times", expiry, turns))
-	servers := []string{"n1", "n2", "n3"}
 	w.GoServers(len(servers), func(*faultline.Node) { serve() })
 	holders := &holders{world: w}
 	for _, name := range []string{"c1", "c2", "c3"} {
 		w.GoClient(name, func(c *faultline.Client) {
-			p := &program{Client: c, holders: holders, expiry: expiry, turns: turns, tries: tries}
-			p.main(servers)
+			p := &program{Client: c, holders: holders, expiry: expiry, turns: turns}
+			p.main()
 		})
 	}
 	w.Eventually(free, clients.Liveness, holders.next())
@@ -87,10 +86,10 @@ type program struct {
 	holders *holders
 	expiry  time.Duration
 	turns   int
-	tries   int // of each call of Lock
 }
 
-func (p *program) main(servers []string) {
+// connect returns a client of all servers.
+func connect() *redsync.Redsync {
 	log.SetOutput(io.Discard)
 	redis.SetLogger(silent{})
 	var all []driver.Pool
@@ -99,7 +98,11 @@ func (p *program) main(servers []string) {
 			Addr: s + ":6379", MaxRetries: -1, DialTimeout: 200 * time.Millisecond, ReadTimeout: 200 * time.Millisecond, WriteTimeout: 200 * time.Millisecond,
 		})))
 	}
-	locks := redsync.New(all...)
+	return redsync.New(all...)
+}
+
+func (p *program) main() {
+	locks := connect()
 	for range p.Operations() {
 		p.Sleep(time.Duration(p.Rand().IntN(300)) * time.Millisecond)
 		turns := p.Rand().IntN(p.turns + 1)
@@ -125,8 +128,8 @@ func (p *program) main(servers []string) {
 
 // lock takes the lock, and asks the servers up to five times for it.
 func (p *program) lock(locks *redsync.Redsync) (lock *redsync.Mutex, err error) {
-	for range 5 / p.tries {
-		lock = locks.NewMutex("job", redsync.WithExpiry(p.expiry), redsync.WithTries(p.tries))
+	for range 5 {
+		lock = locks.NewMutex("job", redsync.WithExpiry(p.expiry), redsync.WithTries(1))
 		if err = lock.Lock(); err == nil {
 			break
 		}
