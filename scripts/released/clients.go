@@ -3,7 +3,7 @@ package main
 // clientBugs are those of client libraries.
 var clientBugs = []bug{
 	{
-		Name: "http2-dead-connection", What: "requests go on into a dead connection",
+		Name: "http2-dead-connection", What: "requests keep using a dead connection",
 		Harness: "harness-clients/http2", Test: "TestClient", Failure: "calls succeed when the faults are over",
 		Module: "golang.org/x/net", With: "v0.30.0", Without: "v0.31.0",
 		Seeds: 7, Size: "1 fault, 1 request", Passed: 1000,
@@ -15,7 +15,7 @@ var clientBugs = []bug{
 		Seeds: 66, Size: "1 fault, 3 lost messages, 1 request", Passed: 1000,
 	},
 	{
-		Name: "redsync-extend", What: "a server that cannot be reached costs the lock at all others",
+		Name: "redsync-extend", What: "one unreachable server releases the lock on all the others",
 		Harness: "harness-clients/redsync", Test: "TestLock", Failure: "a lock has one holder",
 		Module: "github.com/go-redsync/redsync/v4", With: "v4.12.0", Without: "v4.12.1",
 		Seeds: 3, Size: "1 fault, 3 requests", Passed: 1000,

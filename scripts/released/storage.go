@@ -15,7 +15,7 @@ var storageBugs = []bug{
 		Seeds: 21, Size: "3 faults", Passed: 1000,
 	},
 	{
-		Name: "buntdb-rollback", What: "a transaction that is rolled back takes away what was there before",
+		Name: "buntdb-rollback", What: "a rollback deletes existing data",
 		Harness: "harness-storage/buntdb", Test: "TestTransactions", Failure: "no transaction is partial",
 		Module: "github.com/tidwall/buntdb", With: "v1.1.5", Without: "v1.1.7", Clean: "v1.4.0",
 		Seeds: 1, Size: "2 faults", Passed: 1000,
@@ -45,7 +45,7 @@ var storageBugs = []bug{
 		Seeds: 1, Size: "2 faults", Passed: 1000,
 	},
 	{
-		Name: "buntdb-rewrite", What: "a power loss after the database was rewritten takes away all of it",
+		Name: "buntdb-rewrite", What: "a power loss after a rewrite of the database loses all data",
 		Harness: "harness-storage/buntdb", Failure: "the store is at transaction 0",
 		Module: "github.com/tidwall/buntdb", With: "v1.3.2", Without: "v1.4.0",
 		Seeds: 229, Size: "6 faults", Passed: 1000,
