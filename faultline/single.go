@@ -72,6 +72,8 @@ func Record(opt Options, seed uint64, setup func(w *World)) (Outcome, error) {
 }
 
 // Replay is [Record] for a schedule and its seed. A nil schedule is an error.
+// [Run] seeds crypto/rand and Replay does not. If the code draws from it, first call
+// [cryptotest.SetGlobalRandom] with the seed of the schedule.
 func Replay(opt Options, s *fault.Schedule, setup func(w *World)) (Outcome, error) {
 	if s == nil {
 		return Outcome{}, errNoSchedule

@@ -1,0 +1,45 @@
+package nats
+
+import (
+	"os"
+	"strings"
+	"testing"
+	"testing/cryptotest"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+// TestLeaderIsNoMember replays the finding that the README describes. The schedule is seed 60 of
+// TestCluster after shrinking, and fits only v2.14.4.
+func TestLeaderIsNoMember(t *testing.T) {
+	if testing.Short() {
+		t.Skip("builds a test binary with the simulated runtime")
+	}
+	faultline.ContinueSimulated(t)
+	const file = "testdata/leader-is-no-member.json"
+	data, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	schedule, err := fault.ParseSchedule(data, file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	cryptotest.SetGlobalRandom(t, schedule.Seed) // as Run does
+	out, err := faultline.Replay(options(), schedule, func(w *faultline.World) {
+		Setup(w)
+		w.Faults(Faults())
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if out.Failure == nil || out.Failure.Check != progress {
+		t.Fatalf("%s ends with the failure %v, want %q; run more seeds of TestCluster to get a new schedule", file, out.Failure, progress)
+	}
+	story, err := out.Story()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Log(strings.Join(story, "\n"))
+}
