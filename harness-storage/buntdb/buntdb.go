@@ -26,9 +26,18 @@ func Engine(w *faultline.World) storage.Engine {
 		if err := db.ReadConfig(&cfg); err != nil {
 			return nil, err
 		}
-		cfg.SyncPolicy, cfg.AutoShrinkMinSize = buntdb.Always, shrink
+		cfg.SyncPolicy, cfg.AutoShrinkMinSize, cfg.OnExpiredSync = buntdb.Always, shrink, deleteIfExpired
 		return store{db}, db.SetConfig(cfg)
 	}}
+}
+
+// deleteIfExpired deletes a key only if its current value has expired. v1.4.0 can report a value
+// that was replaced, and by default it deletes the new one.
+func deleteIfExpired(key, _ string, tx *buntdb.Tx) error {
+	if _, err := tx.Get(key); !errors.Is(err, buntdb.ErrNotFound) {
+		return err
+	}
+	return change(tx, []storage.Change{{Key: key}})
 }
 
 type store struct{ db *buntdb.DB }
