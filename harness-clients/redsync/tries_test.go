@@ -8,7 +8,6 @@ import (
 	"github.com/go-redsync/redsync/v4"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/simnet"
 )
 
 // TestLateRelease shows why the programs try only once in each call of Lock. All tries of a call
@@ -19,7 +18,8 @@ func TestLateRelease(t *testing.T) {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	faultline.ContinueSimulated(t)
-	opt := faultline.Options{Duration: 8 * time.Second, Seeds: 1, Net: simnet.Config{Link: simnet.Link{Latency: 50 * time.Millisecond}}}
+	opt := faultline.Options{Duration: 8 * time.Second, Seeds: 1}
+	opt.Net.Link.Latency = 50 * time.Millisecond // without jitter, so that the partition can be aimed
 	t.Run("SeveralTries", func(t *testing.T) { faultline.ExpectFailure(t, opt, exclusive, lateRelease(5)) })
 	t.Run("OneTry", func(t *testing.T) { faultline.Run(t, opt, lateRelease(1)) })
 }
