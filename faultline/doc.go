@@ -60,7 +60,7 @@
 //	FAULTLINE_SEED               run this seed only
 //	FAULTLINE_SEEDS              run that many seeds
 //	FAULTLINE_FROM               skip that many seeds at the beginning of the list
-//	FAULTLINE_KEEP_GOING         1: run the remaining seeds after a failure
+//	FAULTLINE_KEEP_GOING         1: run the remaining seeds after a failure; 0: stop
 //	FAULTLINE_FOR                run seeds for that much real time
 //	FAULTLINE_SEED_LIST          run these seeds (commas or spaces), or those in @file
 //	FAULTLINE_BASE_SEED          derive the seeds from this number, not from the test's name

@@ -152,7 +152,7 @@ func skipPrograms(t *testing.T, why string) {
 	}
 	first, _, _ := strings.Cut(why, "\n")
 	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s is SKIPPED: %s\n", t.Name(), first)
-	t.Skip("faultline: " + why)
+	t.Skipf("faultline: %s\nSet %sPROGRAMS=%s to make this a failure.", why, env.Prefix, env.ProgramsRequired)
 }
 
 // whyNoPrograms says why ordinary Go programs cannot run on a system, and what to do. It is

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"
@@ -16,7 +17,7 @@ import (
 // a disk as a power loss at that moment can leave it. It should read the disk as the program
 // does when it starts, and return an error if something is missing that the node has promised.
 // It may write to that disk: nothing of it reaches the run. With nodes given, only these are
-// checked; otherwise all that use their disk are.
+// checked; otherwise all that use their disk are. The summary warns if the check never ran.
 func (w *World) Restarts(name string, restart func(n *Node, disk *simdisk.Volume) error, nodes ...*Node) {
 	if !w.reserveCheck("Restarts", name, restart != nil) {
 		return
@@ -29,6 +30,8 @@ func (w *World) Restarts(name string, restart func(n *Node, disk *simdisk.Volume
 		}
 		kernelNodes[i] = n.Node
 	}
+	index := len(w.restarts)
+	w.restarts = append(w.restarts, run.RestartsCheck{Name: name})
 	w.net.Watch(func(n *kernel.Node, op simnet.Operation, when simnet.When, _ simnet.Message) {
 		if op == simnet.Sending && when == simnet.After {
 			r.of(n).sent = true
@@ -36,6 +39,7 @@ func (w *World) Restarts(name string, restart func(n *Node, disk *simdisk.Volume
 	})
 	w.sim.Invariant(name, func(k *kernel.Node) error {
 		if n := w.node(k); n != nil && r.isDue(n) {
+			w.restarts[index].Calls++
 			return r.check(n)
 		}
 		return nil

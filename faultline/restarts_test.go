@@ -81,3 +81,26 @@ func TestRestarts(t *testing.T) {
 		t.Errorf("without a sync the failure is %v", f)
 	}
 }
+
+// A check that ran in no seed is reported. One that ran in some seed is not.
+func TestRestartsThatNeverRan(t *testing.T) {
+	silent := func(w *World) {
+		w.Server("n1", func(*Node) kernel.Handler { return &counter{} })
+		w.Restarts("the count is on disk", func(*Node, *simdisk.Volume) error { return nil })
+	}
+	const warning = `the Restarts check "the count is on disk" never ran`
+	var s summary
+	for i, c := range []struct {
+		setup func(*World)
+		warns bool
+	}{{silent, true}, {counting(true, true, new(int)), false}, {silent, false}} {
+		out, err := Once(Options{Duration: time.Second}, 1, c.setup)
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.addRestarts(out.World.system().Restarts)
+		if got := strings.Join(s.alarms(), "\n"); strings.Contains(got, warning) != c.warns {
+			t.Errorf("after run %d the warnings are %q", i+1, got)
+		}
+	}
+}

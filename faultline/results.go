@@ -26,6 +26,9 @@ import (
 func (c *sweep) results(t *testing.T, j job, x *run.Result) {
 	t.Helper()
 	noteReproduced(t, j.source)
+	if c.env.From != nil && c.summary.newlyMet { // a campaign may kill this process and still count its seeds
+		c.saveCoverage(t)
+	}
 	if c.env.Results == "" {
 		return
 	}
@@ -81,14 +84,15 @@ func notAppendable(name string, err error) error {
 	return fmt.Errorf("faultline: %s%s: %w; name a file that can be appended to", env.Prefix, name, err)
 }
 
-// saveCoverage appends what the sweep has covered to the file that
+// saveCoverage appends what the sweep has covered since the last call to the file that
 // FAULTLINE_COVERAGE names.
 func (c *sweep) saveCoverage(t *testing.T) {
 	t.Helper()
-	if c.env.Coverage == "" || c.summary.runs == 0 {
+	cover := c.summary.unsaved
+	c.summary.unsaved, c.summary.newlyMet = artifact.Coverage{}, false
+	if c.env.Coverage == "" || cover.Runs == 0 {
 		return
 	}
-	cover := c.summary.Coverage
 	cover.Package, cover.Test = c.test.Package, c.test.Name
 	data, err := cover.Append(nil)
 	if err == nil {

@@ -1,8 +1,10 @@
 package faultline
 
 import (
+	"bytes"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -94,9 +96,35 @@ func TestFromGoesOn(t *testing.T) {
 	}
 }
 
-// A variable can ask for what Options.KeepGoing does.
+// A part of the list saves a property as soon as a seed meets it. Its lines add up to the one line
+// of a whole list.
+func TestFromSavesCoverageEarly(t *testing.T) {
+	cover := func(env ...string) (lines []artifact.Coverage) {
+		t.Helper()
+		file := filepath.Join(t.TempDir(), "coverage.jsonl")
+		runScenario(t, "sometimes", append(env, "FAULTLINE_SEEDS=5", "FAULTLINE_COVERAGE="+file)...)
+		data, err := os.ReadFile(file)
+		if err == nil {
+			lines, err = artifact.ReadCoverage(bytes.NewReader(data), file)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		return lines
+	}
+	whole, part := cover(), cover("FAULTLINE_FROM=0")
+	if len(whole) != 1 || len(part) != 2 || part[0].Runs != 1 {
+		t.Fatalf("the whole list has %+v, want one line; the part has %+v, want a line after the first seed and one at the end", whole, part)
+	}
+	if part[0].Merge(part[1]); !reflect.DeepEqual(part[0], whole[0]) {
+		t.Errorf("the lines add up to %+v, want %+v", part[0], whole[0])
+	}
+}
+
+// A variable overrides Options.KeepGoing in both directions.
 func TestKeepGoingByVariable(t *testing.T) {
 	runScenario(t, "user", "FAULTLINE_KEEP_GOING=1", "FAULTLINE_SEEDS=3", "FAULTLINE_SHRINK=off").wants(t, "3 runs, 3 failed")
+	runScenario(t, "keep-going", "FAULTLINE_KEEP_GOING=0", "FAULTLINE_SHRINK=off").wants(t, "1 run, 1 failed")
 }
 
 // Pins belong to no part of the list.

@@ -2,13 +2,16 @@ package faultline
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -25,6 +28,11 @@ type summary struct {
 	unchecked    bool     // the test has no check
 	unused       []string // warnings of what the setup has and no fault uses
 	more         string   // how to run more seeds; empty if that was decided
+
+	unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
+	newlyMet bool              // one of these runs was the first to meet a property
+
+	restarts []run.RestartsCheck // summed over the runs of this process that passed
 }
 
 // finding is a failure and how often the sweep met it.
@@ -56,7 +64,32 @@ func (s *summary) add(j job, passed bool, did totals) {
 	if j.pinned {
 		s.pins++
 	}
+	met := countMet(s.Coverage)
 	s.merge(did)
+	s.unsaved.Merge(did.Coverage)
+	s.newlyMet = s.newlyMet || countMet(s.Coverage) > met
+}
+
+// countMet returns how many properties were met at least once.
+func countMet(c artifact.Coverage) int {
+	n := 0
+	for _, p := range c.Properties {
+		if p.Seen > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// addRestarts counts the calls of the Restarts checks of a run.
+func (s *summary) addRestarts(checks []run.RestartsCheck) {
+	for _, c := range checks {
+		if i := slices.IndexFunc(s.restarts, func(o run.RestartsCheck) bool { return o.Name == c.Name }); i >= 0 {
+			s.restarts[i].Calls += c.Calls
+		} else {
+			s.restarts = append(s.restarts, c)
+		}
+	}
 }
 
 // addWrongSetup counts a run that did not start, and returns its failure.
@@ -136,6 +169,11 @@ func (s *summary) alarms() []string {
 		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually")
 	}
 	out = append(out, s.unused...)
+	for _, c := range s.restarts {
+		if c.Calls == 0 {
+			out = append(out, fmt.Sprintf("the Restarts check %q never ran; it runs only after a node that uses its disk sends a message", c.Name))
+		}
+	}
 	for _, r := range s.Remarks {
 		out = append(out, r.String())
 	}

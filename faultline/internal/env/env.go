@@ -18,7 +18,7 @@ type Settings struct {
 	Guide     *bool          // guide the sweep; nil leaves it to the options
 	Seeds     int            // number of seeds
 	From      *int           // first seed of the list to run, without pins; nil means all
-	KeepGoing bool           // run the remaining seeds after a failure
+	KeepGoing *bool          // run the remaining seeds after a failure; nil leaves it to the options
 	SweepTime time.Duration  // real time that the sweep may take
 	SeedList  []artifact.Run // to run
 	BaseSeed  uint64         // seed from which the others are derived
@@ -201,8 +201,9 @@ func effortVariables() []variable {
 			e.From = &from
 			return err
 		}},
-		{"KEEP_GOING", "1 or 0", func(e *Settings, v string) (err error) {
-			e.KeepGoing, err = parseSwitch(v)
+		{"KEEP_GOING", "1 or 0", func(e *Settings, v string) error {
+			on, err := parseSwitch(v)
+			e.KeepGoing = &on
 			return err
 		}},
 		{"GUIDE", "1 or 0", func(e *Settings, v string) error {

@@ -46,6 +46,12 @@ type Observation struct {
 	NewCode bool // the state is that code has run for the first time in this process
 }
 
+// RestartsCheck is a check of World.Restarts, and how often it has run.
+type RestartsCheck struct {
+	Name  string
+	Calls int
+}
+
 // System is what a run has left behind.
 type System struct {
 	Sim          *kernel.Sim                 // simulator, with the trace
@@ -61,6 +67,7 @@ type System struct {
 	Observed     []Observation               // states that the run was in
 	Checked      bool                        // there are checks that can fail
 	Unused       []string                    // warnings of what the setup has and no fault uses
+	Restarts     []RestartsCheck             // checks that run only at certain moments
 	Exceptions   []Exception                 // results that checks have tolerated
 	Remarks      []Remark                    // what is to be said about the programs
 	Operations   map[choice.Operation]string // what the operations were about
