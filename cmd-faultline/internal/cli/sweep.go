@@ -100,6 +100,9 @@ func (s *session) sweep(packages []string, o sweepOptions) error {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 	display := s.newDisplay(o.json)
+	for _, name := range sweep.IgnoredVariables() {
+		display.warn(name + " has no effect in a sweep")
+	}
 	q, err := o.open(dir, display.warn)
 	if err != nil {
 		return err

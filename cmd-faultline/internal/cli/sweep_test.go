@@ -13,24 +13,28 @@ import (
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/cli"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/queue/queuetest"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/sweep"
 )
 
-// enterSwept changes to a copy of testdata/swept in a module of the workspace.
-func enterSwept(t *testing.T) {
+// enterSwept changes to a copy of a package of testdata, in a module of the workspace.
+func enterSwept(t *testing.T, name string) {
 	t.Helper()
 	if os.Getenv("THOROUGH") == "" {
 		t.Skip("builds the tests of a package; THOROUGH=1 runs it")
 	}
-	dir := filepath.Join(example(t), "swept")
-	if err := os.CopyFS(dir, os.DirFS("testdata/swept")); err != nil {
+	dir := filepath.Join(example(t), name)
+	if err := os.CopyFS(dir, os.DirFS(filepath.Join("testdata", name))); err != nil {
 		t.Fatal(err)
 	}
 	t.Chdir(dir)
+	for _, variable := range sweep.IgnoredVariables() {
+		t.Setenv(variable, "")
+	}
 }
 
 // A sweep builds a package, finds its bugs, and resumes. Its findings can be opened elsewhere.
 func TestSweepOfRealPackage(t *testing.T) {
-	enterSwept(t)
+	enterSwept(t, "swept")
 	run := func(command string, code int, parts ...string) string {
 		t.Helper()
 		var out, warnings strings.Builder
@@ -63,6 +67,21 @@ func TestSweepOfRealPackage(t *testing.T) {
 	}
 }
 
+// A sweep does not hide a t.Error behind an earlier failure, a test that fails before its first
+// seed, or a variable that it ignores.
+func TestSweepHidesNothing(t *testing.T) {
+	enterSwept(t, "hidden")
+	t.Setenv("FAULTLINE_BASE_SEED", "7")
+	var out strings.Builder
+	code := cli.Run([]string{"sweep", "--seeds", "20", "--processes", "1"}, cli.Env{Out: &out, Err: &out, Lookup: os.LookupEnv})
+	for _, part := range []string{"FAULTLINE_BASE_SEED has no effect in a sweep", "payment # applied twice", "the code under test called t.Error",
+		"fails without running a seed", "accounts.json is missing"} {
+		if !strings.Contains(out.String(), part) || code != 2 {
+			t.Fatalf("the sweep exits with %d; want 2, and %q in\n%s", code, part, &out)
+		}
+	}
+}
+
 // lineWriter calls a function with each write.
 type lineWriter func(string)
 
@@ -73,7 +92,7 @@ func (w lineWriter) Write(p []byte) (int, error) {
 
 // With --json, trouble with the queue is on standard error, and standard output is only JSON.
 func TestSweepWarnsOnStderr(t *testing.T) {
-	enterSwept(t)
+	enterSwept(t, "swept")
 	server := queuetest.Serve(t, t.TempDir(), 0)
 	ctx, stop := context.WithTimeout(t.Context(), 3*time.Minute)
 	defer stop()

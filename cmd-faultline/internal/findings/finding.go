@@ -53,7 +53,7 @@ type Finding struct {
 	LastIn   string // revision of that version
 	Seeds    int64  // that failed with it, in all versions
 	Artifact string // directory of the last failure that was shrunk
-	Schedule []byte // shrunk; nil until then
+	Schedule []byte // shrunk; empty until then, and if the failure leaves none
 
 	code string // version that the state is about
 }
@@ -85,7 +85,8 @@ func (f *File) Finding(id int64) (Finding, error) {
 	return found, f.fail(err)
 }
 
-// SetSchedule keeps the shrunk schedule and the artifact of a finding.
+// SetSchedule keeps the shrunk schedule and the artifact of a finding. A schedule that is empty,
+// but not nil, records that the failure leaves none.
 func (f *File) SetSchedule(id int64, schedule []byte, artifact string) error {
 	return f.change(func(tx *sql.Tx) error {
 		_, err := tx.Exec(`UPDATE findings SET schedule = ?, artifact = ? WHERE id = ?`, schedule, artifact, id)
@@ -109,11 +110,11 @@ func (f *File) Unchecked(t Test) ([]Finding, error) {
 	return list, f.fail(err)
 }
 
-// Unshrunk returns the findings of a test, in the version of t, that have no schedule although
-// they are news.
+// Unshrunk returns the findings of a test that are there in the version of t, and that no sweep
+// has finished shrinking.
 func (f *File) Unshrunk(t Test) ([]Finding, error) {
 	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings
-		WHERE package = ? AND test = ? AND last_code = ? AND schedule IS NULL AND state IN ('new', 'regressed') ORDER BY id`, t.Package, t.Name, t.Code)
+		WHERE package = ? AND test = ? AND last_code = ? AND schedule IS NULL AND state <> 'gone' ORDER BY id`, t.Package, t.Name, t.Code)
 	return list, f.fail(err)
 }
 
@@ -121,7 +122,9 @@ func (f *File) Unshrunk(t Test) ([]Finding, error) {
 func (f *File) Recheck(id int64, t Test, there bool) (Finding, error) {
 	err := f.change(func(tx *sql.Tx) error {
 		if !there {
-			_, err := tx.Exec(`UPDATE findings SET state = 'gone', last_code = ? WHERE id = ?`, t.Code, id)
+			// Of a gone finding, reported = 0 means that the user still takes it for a known one.
+			_, err := tx.Exec(`UPDATE findings SET reported = CASE state WHEN 'gone' THEN reported WHEN 'known' THEN 0 ELSE 1 END,
+				state = 'gone', last_code = ? WHERE id = ?`, t.Code, id)
 			return err
 		}
 		return f.seeAgain(tx, id, t)
@@ -132,10 +135,11 @@ func (f *File) Recheck(id int64, t Test, there bool) (Finding, error) {
 	return f.Finding(id)
 }
 
-// seeAgain updates the state of a finding that is there in the version of t.
+// seeAgain updates the state of a finding that is there in the version of t. A known finding
+// has not regressed if only its old seed and schedule pass, and no sweep has reported it as gone.
 func (f *File) seeAgain(tx *sql.Tx, id int64, t Test) error {
-	_, err := tx.Exec(`UPDATE findings SET reported = CASE state WHEN 'gone' THEN 0 ELSE reported END,
-		state = CASE state WHEN 'gone' THEN 'regressed' ELSE state END, last_code = ?, last_in = ? WHERE id = ?`, t.Code, t.Revision, id)
+	_, err := tx.Exec(`UPDATE findings SET reported = CASE state WHEN 'gone' THEN NOT reported ELSE reported END,
+		state = CASE WHEN state <> 'gone' THEN state WHEN reported THEN 'regressed' ELSE 'known' END, last_code = ?, last_in = ? WHERE id = ?`, t.Code, t.Revision, id)
 	return err
 }
 

@@ -103,21 +103,22 @@ func scanPart(row interface{ Scan(...any) error }) (Part, error) {
 // errTwice is a mistake of the sweep, which must not count a seed twice.
 var errTwice = errors.New("some of these seeds are counted already")
 
-// Save records the result of a part. It returns the findings that are news because of it.
+// Save records the result of a part. It returns the findings that are new or were gone, and so
+// need a schedule.
 func (f *File) Save(t Test, r Result) ([]Finding, error) {
-	var news []int64
+	var ids []int64
 	err := f.change(func(tx *sql.Tx) error {
 		if err := addPart(tx, t, r.Part); err != nil {
 			return err
 		}
 		quiet := int64(-1) // since a failure that is new to this version
 		for _, failure := range r.Failures {
-			id, isNews, isNew, err := f.addFailure(tx, t, failure)
+			id, unshrunk, isNew, err := f.addFailure(tx, t, failure)
 			if err != nil {
 				return err
 			}
-			if isNews {
-				news = append(news, id)
+			if unshrunk {
+				ids = append(ids, id)
 			}
 			if isNew {
 				quiet = r.After - failure.Index - 1
@@ -137,7 +138,7 @@ func (f *File) Save(t Test, r Result) ([]Finding, error) {
 		return nil, err
 	}
 	var found []Finding
-	for _, id := range news {
+	for _, id := range ids {
 		one, err := f.Finding(id)
 		if err != nil {
 			return nil, err
@@ -166,20 +167,20 @@ func addPart(tx *sql.Tx, t Test, p Part) error {
 	return err
 }
 
-// addFailure counts a failure. It says whether the finding has become news, and whether it is
+// addFailure counts a failure. It says whether the finding is new or was gone, and whether it is
 // the first of its signature in this version.
-func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, news, first bool, err error) {
+func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, unshrunk, first bool, err error) {
 	var state State
 	err = tx.QueryRow(`SELECT id, state FROM findings WHERE package = ? AND test = ? AND kind = ? AND "check" = ? AND site = ?`,
 		t.Package, t.Name, x.Kind, x.Check, x.Site).Scan(&id, &state)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
-		news = true
+		unshrunk = true
 		err = tx.QueryRow(`INSERT INTO findings (package, test, kind, "check", site, message, state, first, first_in, last, last_in, last_code)
 			VALUES (?, ?, ?, ?, ?, ?, 'new', ?, ?, ?, ?, ?) RETURNING id`,
 			t.Package, t.Name, x.Kind, x.Check, x.Site, x.Message, x.Seed, t.Revision, x.Seed, t.Revision, t.Code).Scan(&id)
 	case err == nil:
-		news = state == Gone
+		unshrunk = state == Gone
 		err = f.seeAgain(tx, id, t)
 		if err == nil {
 			_, err = tx.Exec(`UPDATE findings SET last = ?, message = ? WHERE id = ?`, x.Seed, x.Message, id)
@@ -193,7 +194,7 @@ func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, news, first 
 	if err == nil {
 		_, err = tx.Exec(`INSERT INTO hits (finding, test, seeds) VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET seeds = seeds + excluded.seeds`, id, t.ID, x.Seeds)
 	}
-	return id, news, before == 0, err
+	return id, unshrunk, before == 0, err
 }
 
 // Totals are what a version of a test has run so far.

@@ -10,7 +10,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/url"
 	"runtime"
 	"strings"
 	"time"
@@ -92,13 +91,20 @@ func Start(dir string) (*Queue, error) {
 	return q, nil
 }
 
-// redact returns URLs without their passwords.
+// redact returns URLs without their passwords and tokens. A user name without a password is a token.
 func redact(urls string) string {
 	list := strings.Split(urls, ",")
 	for i, one := range list {
-		if u, err := url.Parse(strings.TrimSpace(one)); err == nil {
-			list[i] = u.Redacted()
+		at := strings.LastIndexByte(one, '@')
+		if at < 0 {
+			continue
 		}
+		keep := 0 // the scheme, which is optional, and the user name
+		if scheme := strings.Index(one[:at], "://"); scheme >= 0 {
+			keep = scheme + len("://")
+		}
+		keep += strings.IndexByte(one[keep:at], ':') + 1
+		list[i] = one[:keep] + "xxxxx" + one[at:]
 	}
 	return strings.Join(list, ",")
 }

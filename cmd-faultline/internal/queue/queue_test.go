@@ -35,3 +35,16 @@ func TestLargeJob(t *testing.T) {
 		t.Errorf("a job of %d bytes has an answer of %d (%v)", len(large), len(answer), err)
 	}
 }
+
+func TestRedact(t *testing.T) {
+	for urls, want := range map[string]string{
+		"nats://queue:4222":                     "nats://queue:4222",
+		"nats://user:secret@queue:4222":         "nats://user:xxxxx@queue:4222",
+		"nats://token@one:4222,tls://token@two": "nats://xxxxx@one:4222,tls://xxxxx@two",
+		"user:sec@ret@queue:4222":               "user:xxxxx@queue:4222",
+	} {
+		if got := redact(urls); got != want {
+			t.Errorf("%s is shown as %s, want %s", urls, got, want)
+		}
+	}
+}

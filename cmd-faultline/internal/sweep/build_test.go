@@ -76,7 +76,7 @@ func TestSlowBuild(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			p, err := runFirst(t.Context(), b, "^TestSimulated$", 2*time.Second, func(string) {})
+			p, _, err := runFirst(t.Context(), b, "^TestSimulated$", 2*time.Second, func(string) {})
 			switch {
 			case err != nil && (c.err == "" || !strings.Contains(err.Error(), c.err)):
 				t.Errorf("got the error %v, want %q", err, c.err)

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
@@ -60,6 +61,7 @@ type target struct {
 	spent  time.Duration   // real time of all processes
 	seeds  int64           // that this campaign has run
 	broken error           // why it is not run any more
+	begun  bool            // this campaign has handed out a part of it
 }
 
 // Run runs the campaign until its end, or that of the context. What it has found so far is in
@@ -127,12 +129,21 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 	if c.sender, err = c.Queue.NewSender(ctx); err != nil {
 		return nil, err
 	}
-	w := &Worker{Queue: c.Queue, Processes: c.Processes, Say: c.Say, own: map[string]*Binary{}}
+	dir, err := os.MkdirTemp("", "faultline-sweep-") // for the tests of other sweeps that share the queue
+	if err != nil {
+		c.sender.Close()
+		return nil, err
+	}
+	closeAll := func() {
+		c.sender.Close()
+		_ = os.RemoveAll(dir)
+	}
+	w := &Worker{Queue: c.Queue, Processes: c.Processes, Dir: dir, Say: c.Say, own: map[string]*Binary{}}
 	for _, b := range binaries {
 		w.own[b.Code] = b
 		if c.Queue.Shared() && ctx.Err() == nil {
 			if err := c.upload(ctx, b); err != nil {
-				c.sender.Close()
+				closeAll()
 				return nil, err
 			}
 		}
@@ -148,7 +159,7 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 	return func() {
 		stop()
 		<-ended
-		c.sender.Close()
+		closeAll()
 	}, nil
 }
 
@@ -279,22 +290,25 @@ func (c *Campaign) shrinkRest(ctx, limited context.Context, t *target) error {
 
 // runNext runs the next part. It reports whether there may be another one.
 func (c *Campaign) runNext(ctx, limited context.Context) bool {
-	t, part := c.take(limited)
+	t, j := c.take(limited)
 	if t == nil {
 		return false
 	}
+	part := *j.Part
 	o := outcome{Result: findings.Result{Part: findings.Part{First: part.First, After: part.First}}} // if there is none
-	var news []findings.Finding
-	err := c.do(limited, t, job{Part: &part}, func(done outcome) (err error) {
+	var found []findings.Finding
+	err := c.do(limited, t, j, func(done outcome) (err error) {
 		o = done
-		news, err = c.save(t, o)
+		found, err = c.save(t, o)
 		return err
 	})
 	c.giveBack(t, findings.Part{First: o.Result.After, After: part.After})
-	for _, f := range news {
-		c.tell(f)
+	for _, f := range found {
+		if f.State.Alarming() {
+			c.tell(f)
+		}
 	}
-	for _, f := range news {
+	for _, f := range found {
 		if err == nil {
 			err = c.shrink(ctx, t, f)
 		}
@@ -327,14 +341,14 @@ func (c *Campaign) save(t *target, o outcome) ([]findings.Finding, error) {
 	if r.Len() == 0 {
 		return nil, nil
 	}
-	news, err := c.File.Save(t.test, r)
+	found, err := c.File.Save(t.test, r)
 	if err != nil {
 		return nil, err
 	}
 	t.seeds += r.Len()
 	c.seeds += r.Len()
 	c.virtual += r.Virtual
-	return news, nil
+	return found, nil
 }
 
 // shrink keeps the shrunk schedule of a finding, and its artifact.
@@ -347,8 +361,11 @@ func (c *Campaign) shrink(ctx context.Context, t *target, f findings.Finding) er
 		return err
 	}
 	err = c.do(ctx, t, job{Shrink: &f}, func(o outcome) error {
-		if ctx.Err() != nil || o.Error != "" || o.Schedule == nil {
+		if ctx.Err() != nil || o.Error != "" {
 			return o.err()
+		}
+		if o.Schedule == nil { // later sweeps need not try again
+			return c.File.SetSchedule(f.ID, []byte{}, "")
 		}
 		seed, err := strconv.ParseUint(f.Last, 0, 64)
 		if err != nil {
@@ -380,11 +397,11 @@ func (c *Campaign) tell(f findings.Finding) {
 const partTime = 5 * time.Second
 
 // take chooses the next part, of the test that has had the least time. It returns nil at the end.
-func (c *Campaign) take(ctx context.Context) (*target, findings.Part) {
+func (c *Campaign) take(ctx context.Context) (*target, job) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if ctx.Err() != nil || c.failed != nil {
-		return nil, findings.Part{}
+		return nil, job{}
 	}
 	var next *target
 	var part findings.Part
@@ -400,11 +417,19 @@ func (c *Campaign) take(ctx context.Context) (*target, findings.Part) {
 			next, part = t, p
 		}
 	}
-	if next != nil {
-		next.spent += time.Millisecond // so that others have their turn until it is known
-		next.taken = with(next.taken, part)
+	if next == nil {
+		return nil, job{}
 	}
-	return next, part
+	// A test runs only the first seed of its list twice. A campaign that starts further on has to
+	// ask for the determinism check.
+	twice := !next.begun && part.First > 0
+	if twice {
+		part.After = part.First + 1
+	}
+	next.begun = true
+	next.spent += time.Millisecond // so that others have their turn until it is known
+	next.taken = with(next.taken, part)
+	return next, job{Part: &part, Twice: twice}
 }
 
 // partLength returns how many seeds take partTime.

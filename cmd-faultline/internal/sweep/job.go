@@ -17,6 +17,7 @@ type job struct {
 	Bundle string // file with the test binary; empty if only this process has it
 	Test   findings.Test
 	Part   *findings.Part    `json:",omitempty"` // seeds to run
+	Twice  bool              `json:",omitempty"` // run each of these seeds twice, to check determinism
 	Check  *findings.Finding `json:",omitempty"` // is it still there?
 	Shrink *findings.Finding `json:",omitempty"` // leave a shrunk schedule and an artifact
 }
@@ -73,7 +74,7 @@ func (j *job) perform(ctx context.Context, b *Binary) (o outcome, err error) {
 	began := time.Now()
 	switch {
 	case j.Part != nil:
-		o.Result, err = RunPart(ctx, b, j.Test, *j.Part, func(text string) { o.Notes = append(o.Notes, text) })
+		o.Result, err = RunPart(ctx, b, j.Test, *j.Part, func(text string) { o.Notes = append(o.Notes, text) }, twiceIf(j.Twice)...)
 	case j.Check != nil:
 		o.There, err = isThere(ctx, b, j.Test, *j.Check)
 	case j.Shrink != nil:

@@ -12,14 +12,15 @@ import (
 
 // RunPart runs a part of a test's list of seeds. If the context ends, the result is that of the
 // seeds before. An error means that the test cannot be run; the result still holds.
-// say gets a line for each crash that does not happen again.
-func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part, say func(string)) (findings.Result, error) {
+// say gets a line for each crash that does not happen again. vars are added to the environment.
+func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part, say func(string), vars ...string) (findings.Result, error) {
+	// Each failure ends its process, because a test that has failed cannot detect another t.Error or data race.
+	vars = append([]string{"FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=0"}, vars...)
 	r := &result{test: t, Result: findings.Result{Part: findings.Part{First: part.First, After: part.First}}}
 	again := false // the next seed has ended a process
 	crashed := ""  // what to say if the next seed gets a result after all
 	for r.After < part.After && ctx.Err() == nil {
-		p, err := run(ctx, b, pattern(t.Name), "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_KEEP_GOING=1",
-			fmt.Sprint("FAULTLINE_FROM=", r.After), fmt.Sprint("FAULTLINE_SEEDS=", part.After-r.After))
+		p, err := run(ctx, b, t.Name, append(vars, fmt.Sprint("FAULTLINE_FROM=", r.After), fmt.Sprint("FAULTLINE_SEEDS=", part.After-r.After))...)
 		if p != nil {
 			r.add(p)
 			if crashed != "" && len(p.lines) > 0 {
@@ -32,11 +33,12 @@ func RunPart(ctx context.Context, b *Binary, t findings.Test, part findings.Part
 		}
 		if r.After > part.After {
 			return findings.Result{Part: findings.Part{First: part.First, After: part.First}},
-				fmt.Errorf("%s of %s ran %d seeds more than it was asked for; do its module and this command have the same version of faultline?", t.Name, t.Package, r.After-part.After)
+				fmt.Errorf("%s of %s ran %d seeds more than it was asked for; give each call of faultline.Run a t.Run of its own, and use the same version of faultline for the module and this command",
+					t.Name, t.Package, r.After-part.After)
 		}
 		switch {
 		case p.state == nil || r.After == part.After || stopped(ctx, p):
-		case len(p.lines) > 0: // a new process goes on behind a seed that hangs, or from one that may end it
+		case len(p.lines) > 0: // a new process goes on behind a seed that fails, or from one that may end it
 			again = false
 		case !again:
 			again = true

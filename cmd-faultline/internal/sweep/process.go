@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"time"
@@ -42,13 +43,18 @@ type resultLine struct {
 	TimeNs  int64  `json:"time_ns"`
 }
 
-// run runs the tests of a pattern in a process of their own. vars say what to run. An error
-// means that there is nothing to judge.
-func run(ctx context.Context, b *Binary, pattern string, vars ...string) (*process, error) {
-	return runWatched(ctx, b, pattern, nil, vars...)
+// run runs a test in a process of its own. vars say what to run. An error means that there is
+// nothing to judge. The results of subtests are dropped, since each of them is a test of its own.
+func run(ctx context.Context, b *Binary, test string, vars ...string) (*process, error) {
+	p, err := runWatched(ctx, b, pattern(test), nil, vars...)
+	if p != nil {
+		p.lines = slices.DeleteFunc(p.lines, func(l resultLine) bool { return l.Test != test })
+		p.coverage = slices.DeleteFunc(p.coverage, func(c artifact.Coverage) bool { return c.Test != test })
+	}
+	return p, err
 }
 
-// runWatched is run, and lets a watch follow the process, unless that is nil.
+// runWatched runs the tests of a pattern, and lets a watch follow the process, unless that is nil.
 func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars ...string) (*process, error) {
 	dir, err := os.MkdirTemp("", "faultline-sweep-")
 	if err != nil {
@@ -97,17 +103,8 @@ var fullDisk = regexp.MustCompile(`(FAULTLINE_RESULTS: |FAULTLINE_COVERAGE: |art
 
 var errFullDisk = errors.New("the disk is full")
 
-// environment is that of this process, without variables that say what to run.
-func environment() []string {
-	var kept []string
-	for _, kv := range os.Environ() {
-		name, _, _ := strings.Cut(kv, "=")
-		if !strings.HasPrefix(name, "FAULTLINE_") || name == "FAULTLINE_CACHE" || name == "FAULTLINE_TIMEOUT" {
-			kept = append(kept, kv)
-		}
-	}
-	return kept
-}
+// isFullDisk reports whether a test process or this one had no room on the disk.
+func isFullDisk(err error) bool { return errors.Is(err, errFullDisk) || errors.Is(err, syscall.ENOSPC) }
 
 // readResults reads the whole lines of a results file. The last one can be cut off.
 func readResults(path string) ([]resultLine, error) {

@@ -40,7 +40,7 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 		ways = append(ways, "FAULTLINE_SCHEDULE="+file)
 	}
 	for _, way := range ways {
-		lines, err := replay(ctx, b, t, way)
+		lines, err := replay(ctx, b, t, append(variablesFor(f), way))
 		if err != nil {
 			return false, err
 		}
@@ -51,20 +51,25 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 	return false, nil
 }
 
+// variablesFor returns the variables without which a finding does not show. A seed that is not
+// deterministic passes if it runs only once.
+func variablesFor(f findings.Finding) []string { return twiceIf(f.Kind == "determinism") }
+
 // ReplayCommand returns the shell command that runs the last seed of a finding, in its module.
 func ReplayCommand(f findings.Finding) string {
 	seed := "FAULTLINE_SEED=" + human.ShellQuote(f.Last)
 	if number, ok := strings.CutPrefix(f.Last, numberPrefix); ok {
 		seed = "FAULTLINE_FROM=" + human.ShellQuote(number) + " FAULTLINE_SEEDS=1"
 	}
-	return fmt.Sprintf("%s go test -count=1 -run %s %s", seed, human.ShellQuote(pattern(f.Test)), human.ShellQuote(f.Package))
+	vars := strings.Join(append(variablesFor(f), seed), " ")
+	return fmt.Sprintf("%s go test -count=1 -run %s %s", vars, human.ShellQuote(pattern(f.Test)), human.ShellQuote(f.Package))
 }
 
-// replay does the run of a test that a variable names. If its process ends without a result, another
+// replay does the run of a test that variables name. If its process ends without a result, another
 // one tries again.
-func replay(ctx context.Context, b *Binary, t findings.Test, variable string) ([]resultLine, error) {
+func replay(ctx context.Context, b *Binary, t findings.Test, vars []string) ([]resultLine, error) {
 	for again := false; ; again = true {
-		p, err := run(ctx, b, pattern(t.Name), variable, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off")
+		p, err := run(ctx, b, t.Name, append(vars, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off")...)
 		switch {
 		case err != nil || len(p.lines) > 0:
 			return p.lines, err
@@ -79,7 +84,7 @@ func replay(ctx context.Context, b *Binary, t findings.Test, variable string) ([
 // shrink runs the last seed of a finding once more, to leave its artifact below root, and returns
 // the shrunk schedule and the artifact's directory.
 func shrink(ctx context.Context, b *Binary, t findings.Test, f findings.Finding, root string) (schedule []byte, dir string, err error) {
-	if _, err := run(ctx, b, pattern(t.Name), "FAULTLINE_SEED="+f.Last, "FAULTLINE_ARTIFACTS="+root); err != nil {
+	if _, err := run(ctx, b, t.Name, append(variablesFor(f), "FAULTLINE_SEED="+f.Last, "FAULTLINE_ARTIFACTS="+root)...); err != nil {
 		return nil, "", err
 	}
 	seed, err := strconv.ParseUint(f.Last, 0, 64)

@@ -77,6 +77,11 @@ func play(behavior, once string) int {
 	case behavior == "hangs at first":
 		fmt.Print("\x16=== RUN   TestConfig\n\x16--- PASS: TestConfig (0.00s)\n\x16=== RUN   TestDB\n")
 		time.Sleep(time.Minute)
+	case behavior == "not all run":
+		fmt.Print("\x16=== RUN   TestDB\n\x16=== RUN   TestDB/open\nthere is no database\n\x16--- FAIL: TestDB/open (0.00s)\n\x16--- FAIL: TestDB (0.00s)\n",
+			"\x16=== RUN   TestSlow\nit takes long\n\x16--- SKIP: TestSlow (0.00s)\n",
+			"\x16=== RUN   TestHTTP\nSet FAULTLINE_PROGRAMS=required\n\x16--- SKIP: TestHTTP (0.00s)\n",
+			"\x16=== RUN   TestA\n\x16--- FAIL: TestA/seed=0x1 (0.00s)\n\x16--- FAIL: TestA (0.00s)\n")
 	case behavior == "exits":
 		fmt.Print("\x16=== RUN   TestConfig\nread a file\n\x16--- PASS: TestConfig (0.00s)\nand", // no line end
 			"\x16=== RUN   TestDB\n\x16=== RUN   TestDB/open\nthere is no database\n")
@@ -116,6 +121,12 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 			log.Fatalf("term %d is stale", i)
 		case behavior == "rare" && i == 50:
 			result = `"result":"fail","kind":"panic","check":"panic","site":"kv.go:7","message":"boom"`
+		case behavior == "rare, elsewhere" && i == 70:
+			result = `"result":"fail","kind":"panic","check":"panic","site":"kv.go:7","message":"boom"`
+		case behavior == "nondeterministic" && os.Getenv(checkDeterminism) == "1":
+			result = `"result":"fail","kind":"determinism","check":"determinism"`
+		case behavior == "has a subtest":
+			_, _ = fmt.Fprintf(results, `{"package":"p","test":"%s/sub","seed":"0x%016x","result":"fail","kind":"panic"}`+"\n", test, i)
 		case behavior == "rare, too" && i == 50:
 			result = `"result":"fail","kind":"panic","check":"panic","site":"kv.go:9","message":"boom"`
 		case behavior == "killed" && i == 7:
@@ -187,6 +198,7 @@ func TestProcessesThatEnd(t *testing.T) {
 		{"killed once", 20, "", ""},
 		{"log.Fatal", 20, "crash ×1 at 7", ""},
 		{"simulated disk", 20, "invariant ×2 at 3", ""},
+		{"has a subtest", 20, "", ""},
 		{"hangs", 20, "timeout ×1 at 7", ""},
 		{"full", 7, "", "the disk is full: FAULTLINE_RESULTS: write results.jsonl"},
 		{"wrong", 0, "", "TestA of p does not run its seeds:\nthe setup is wrong"},
@@ -316,6 +328,29 @@ func TestCampaignFindsTests(t *testing.T) {
 	}
 }
 
+// A test that fails before it has seeds is an error, and one whose programs cannot run is a warning.
+// The other tests still run.
+func TestCampaignReportsTestsWithoutSeeds(t *testing.T) {
+	t.Parallel()
+	c, h := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: 3}), &heard{}
+	c.Say = h.say
+	if err := c.Run(t.Context(), []*Binary{player(t, "not all run")}); err != nil {
+		t.Fatal(err)
+	}
+	got := ""
+	for _, s := range status(t, c).Tests {
+		got += fmt.Sprintf("%s, %d seeds: %v\n", s.Name, s.Seeds, s.Broken)
+	}
+	const want = "TestA, 3 seeds: <nil>\n" +
+		"TestDB/open, 0 seeds: TestDB/open of p fails without running a seed; fix it, or leave it out with --run\nthere is no database\n"
+	if got != want {
+		t.Errorf("the tests are\n%swant\n%s", got, want)
+	}
+	if want := "TestHTTP of p is skipped, so none of its seeds run\nSet FAULTLINE_PROGRAMS=required\n"; h.text != want {
+		t.Errorf("the warnings are %q, want %q", h.text, want)
+	}
+}
+
 // A test that does not come to its first seed ends the campaign.
 func TestCampaignEndsHangs(t *testing.T) {
 	t.Parallel()
@@ -340,6 +375,7 @@ func TestCampaignFinds(t *testing.T) {
 		{"rare", "", ""},
 		{"slow", "", ""},
 		{"rare", "regressed panic: kv.go:7", ""}, // its seeds are counted already, but the finding is checked
+		{"rare, elsewhere", "", ""},              // its old seed and schedule pass, but it was never gone
 	} {
 		c, h := campaign(t, path, Options{Seeds: 100}), &heard{}
 		c.Say = h.say
@@ -360,6 +396,56 @@ func TestCampaignFinds(t *testing.T) {
 		if err := c.File.Close(); err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+// A campaign that starts in the middle of the list still checks determinism. Its finding stays, although
+// the seed passes when it runs once.
+func TestCampaignChecksDeterminism(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "f.db")
+	for _, step := range []struct {
+		code  string
+		seeds int64
+		want  string
+	}{{"a", 5, ""}, {"a", 10, "new ×1 \n"}, {"b", 5, "new ×1 \n"}} {
+		c, b := campaign(t, path, Options{Seeds: step.seeds}), player(t, "nondeterministic")
+		b.Code = step.code
+		if err := c.Run(t.Context(), []*Binary{b}); err != nil {
+			t.Fatal(err)
+		}
+		if got := found(t, c); got != step.want {
+			t.Errorf("after %d seeds of version %s the findings are %q, want %q", step.seeds, step.code, got, step.want)
+		}
+		if f, err := c.File.Finding(1); err == nil && (len(f.Schedule) == 0 || !strings.HasPrefix(ReplayCommand(f), checkDeterminism+"=1 ")) {
+			t.Errorf("the finding has the schedule %q and the command %s", f.Schedule, ReplayCommand(f))
+		}
+		if err := c.File.Close(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+// If a sweep is interrupted before it has shrunk a finding, the next one does it. It tries only once.
+func TestNextCampaignShrinks(t *testing.T) {
+	t.Parallel()
+	c, b := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: 60}), player(t, "rare")
+	one := findings.Test{Package: "p", Name: "TestA", Code: b.Code}
+	if err := c.File.AddTest(&one); err != nil {
+		t.Fatal(err)
+	}
+	_, err := c.File.Save(one, findings.Result{Part: findings.Part{After: 60}, Failures: []findings.Failure{
+		{Signature: findings.Signature{Kind: "panic", Check: "panic", Site: "kv.go:7"}, Seed: "0x32", Seeds: 1},
+		{Signature: findings.Signature{Kind: "timeout", Check: "timeout"}, Seed: "0x7", Seeds: 1}, // it leaves no schedule
+	}})
+	if err := errors.Join(err, c.File.EndSweep([]int64{1, 2}), c.Run(t.Context(), []*Binary{b})); err != nil {
+		t.Fatal(err)
+	}
+	if f, err := c.File.Finding(1); err != nil || f.State != findings.Known || len(f.Schedule) == 0 {
+		t.Errorf("the finding is %s, with the schedule %q (%v)", f.State, f.Schedule, err)
+	}
+	if left, err := c.File.Unshrunk(one); err != nil || len(left) > 0 {
+		t.Errorf("the next sweep would shrink %v (%v)", left, err)
 	}
 }
 

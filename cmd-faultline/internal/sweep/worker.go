@@ -75,7 +75,7 @@ func (w *Worker) answer(ctx context.Context, q *queue.Job) error {
 	}
 	var o outcome
 	if q.Deliveries > maxWorkers {
-		o.Error = fmt.Sprintf("%d workers have ended, or were cut off, while they ran %s of %s; have they enough memory?", maxWorkers, j.Test.Name, j.Test.Package)
+		o.Error = fmt.Sprintf("%d workers have ended, lost their connection or given up while they ran %s of %s; check their output and their memory", maxWorkers, j.Test.Name, j.Test.Package)
 	} else {
 		b, release, err := w.binary(q, &j)
 		if err != nil {
@@ -83,10 +83,14 @@ func (w *Worker) answer(ctx context.Context, q *queue.Job) error {
 		}
 		defer release()
 		o, err = j.perform(q.Context, b)
-		fullDisk := errors.Is(err, errFullDisk) && w.own == nil // other workers can do it
-		if fullDisk || ctx.Err() != nil && j.Part == nil {      // half an answer is of no use then
+		foreign := w.own[j.Test.Code] == nil
+		fullDisk := isFullDisk(err) && foreign             // other workers can do it
+		if fullDisk || ctx.Err() != nil && j.Part == nil { // half an answer is of no use then
 			q.GiveBack()
 			return err
+		}
+		if host, _ := os.Hostname(); err != nil && foreign {
+			o.Error = fmt.Sprintf("on the worker %s: %v", host, err)
 		}
 		if q.Deliveries > 1 {
 			o.Notes = append(o.Notes, fmt.Sprintf("a worker was lost or gave up while it ran %s of %s; its work was done again, and each seed counts once", j.Test.Name, j.Test.Package))

@@ -224,25 +224,26 @@ func TestQueueHasLostItsData(t *testing.T) {
 	}
 }
 
-// Two campaigns at once share the workers, and nothing else.
+// Two campaigns at once share the workers, and nothing else. Here the processes of the first one
+// are the only worker, so they get the tests of the second one from the queue.
 func TestTwoCampaigns(t *testing.T) {
 	t.Parallel()
 	url := queuetest.Serve(t, t.TempDir(), 0).ClientURL()
-	b := player(t, "slow")
-	startWorker(t, url, "")
-	one, _ := shared(t, url, 1)
+	one, _ := shared(t, url, 2)
 	two, _ := shared(t, url, 0)
-	ended := make(chan error, 1)
-	go func() { ended <- one.Run(t.Context(), []*Binary{b}) }()
-	second := *b
-	if err := two.Run(t.Context(), []*Binary{&second}); err != nil {
-		t.Error(err)
-	}
-	if err := <-ended; err != nil {
+	err := during(t, one, player(t, "held"), func() {
+		if err := two.Run(t.Context(), []*Binary{player(t, "fails")}); err != nil {
+			t.Error(err)
+		}
+	})
+	if err != nil {
 		t.Error(err)
 	}
 	wantWhole(t, one)
 	wantWhole(t, two)
+	if first, second := found(t, one), found(t, two); first != "" || second != "new ×30 # is lost\n" {
+		t.Errorf("the findings are %q and %q", first, second)
+	}
 }
 
 // Seeds that end each worker do not go round forever.
