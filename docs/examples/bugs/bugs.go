@@ -9,9 +9,9 @@
 // are virtual. All of the mistakes named here have been dealt with by the
 // projects long ago.
 //
-//	go test ./docs/examples/bugs/...                           # finds all of them
-//	BUGGY=1 go test -run '/buggy' ./docs/examples/bugs/wal-dir-fsync   # shows what finding it looks like
-//	FAULTLINE_SEEDS=5000 go test -run '/fixed' ./docs/examples/bugs/wal-dir-fsync
+//	go test ./docs/examples/bugs                                        # finds all of them
+//	BUGGY=1 go test -run 'Bug/wal-dir-fsync/buggy' ./docs/examples/bugs # shows what finding it looks like
+//	FAULTLINE_SEEDS=5000 go test -run 'Bug/wal-dir-fsync/fixed' ./docs/examples/bugs
 //
 // A [Case] is what a folder has to say about its bug, and how it is tested.
 // The few words that the examples share are a request and its answer ([Call],

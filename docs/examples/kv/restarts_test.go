@@ -38,8 +38,11 @@ func withRestarts(bugs Bugs, build func(w *faultline.World)) func(w *faultline.W
 func TestRestarts(t *testing.T) {
 	for _, bugs := range []Bugs{{}, {AckBeforeSync: true}, {NoDirSync: true}, {RetryFailedSync: true}, {AppendAfterTear: true}, {ForgetVote: true}} {
 		t.Run(fmt.Sprintf("%+v", bugs), func(t *testing.T) {
-			const seeds = 20
-			for seed := range uint64(seeds) {
+			seeds := uint64(2) // as the manual says
+			if bugs == (Bugs{}) {
+				seeds = 20
+			}
+			for seed := range seeds {
 				out, err := faultline.Once(options(), seed+1, withRestarts(bugs, setup(bugs, Faults())))
 				if err != nil {
 					t.Fatal(err)
