@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 )
@@ -98,7 +99,7 @@ func TestRestartsThatNeverRan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.addRestarts(out.World.system().Restarts)
+		s.merge(totalsOf(&run.Result{System: out.World.system()}))
 		if got := strings.Join(s.alarms(), "\n"); strings.Contains(got, warning) != c.warns {
 			t.Errorf("after run %d the warnings are %q", i+1, got)
 		}

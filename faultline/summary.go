@@ -2,7 +2,6 @@ package faultline
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -31,8 +29,6 @@ type summary struct {
 
 	unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
 	newlyMet bool              // one of these runs was the first to meet a property
-
-	restarts []run.RestartsCheck // summed over the runs of this process that passed
 }
 
 // finding is a failure and how often the sweep met it.
@@ -79,17 +75,6 @@ func countMet(c artifact.Coverage) int {
 		}
 	}
 	return n
-}
-
-// addRestarts counts the calls of the Restarts checks of a run.
-func (s *summary) addRestarts(checks []run.RestartsCheck) {
-	for _, c := range checks {
-		if i := slices.IndexFunc(s.restarts, func(o run.RestartsCheck) bool { return o.Name == c.Name }); i >= 0 {
-			s.restarts[i].Calls += c.Calls
-		} else {
-			s.restarts = append(s.restarts, c)
-		}
-	}
 }
 
 // addWrongSetup counts a run that did not start, and returns its failure.
@@ -169,7 +154,7 @@ func (s *summary) alarms() []string {
 		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually")
 	}
 	out = append(out, s.unused...)
-	for _, c := range s.restarts {
+	for _, c := range s.Restarts {
 		if c.Calls == 0 {
 			out = append(out, fmt.Sprintf("the Restarts check %q never ran; it runs only after a node that uses its disk sends a message", c.Name))
 		}

@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -17,6 +18,7 @@ type totals struct {
 	Coverage artifact.Coverage
 	Excused  []run.Exception
 	Remarks  []run.Remark
+	Restarts []run.RestartsCheck
 }
 
 // totalsOf returns what one run did. It is empty for a run that was abandoned.
@@ -25,6 +27,7 @@ func totalsOf(x *run.Result) totals {
 		return totals{}
 	}
 	did := totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Coverage, Remarks: x.System.Remarks}
+	did.Restarts = x.System.Restarts
 	did.Faults.add(x.System)
 	for _, e := range x.System.Exceptions {
 		e.Runs = 1
@@ -48,5 +51,12 @@ func (s *totals) merge(o totals) {
 	}
 	for _, r := range o.Remarks {
 		s.Remarks = run.AddRemark(s.Remarks, r)
+	}
+	for _, c := range o.Restarts {
+		if i := slices.IndexFunc(s.Restarts, func(own run.RestartsCheck) bool { return own.Name == c.Name }); i >= 0 {
+			s.Restarts[i].Calls += c.Calls
+		} else {
+			s.Restarts = append(s.Restarts, c)
+		}
 	}
 }

@@ -75,7 +75,7 @@ func TestSweepHidesNothing(t *testing.T) {
 	var out strings.Builder
 	code := cli.Run([]string{"sweep", "--seeds", "20", "--processes", "1"}, cli.Env{Out: &out, Err: &out, Lookup: os.LookupEnv})
 	for _, part := range []string{"FAULTLINE_BASE_SEED has no effect in a sweep", "payment # applied twice", "the code under test called t.Error",
-		"fails without running a seed", "accounts.json is missing"} {
+		"fails, but not in a seed", "accounts.json is missing"} {
 		if !strings.Contains(out.String(), part) || code != 2 {
 			t.Fatalf("the sweep exits with %d; want 2, and %q in\n%s", code, part, &out)
 		}

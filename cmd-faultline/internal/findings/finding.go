@@ -122,7 +122,7 @@ func (f *File) Unshrunk(t Test) ([]Finding, error) {
 func (f *File) Recheck(id int64, t Test, there bool) (Finding, error) {
 	err := f.change(func(tx *sql.Tx) error {
 		if !there {
-			// Of a gone finding, reported = 0 means that the user still takes it for a known one.
+			// A gone finding with reported = 0 was known, and no sweep has reported it as gone.
 			_, err := tx.Exec(`UPDATE findings SET reported = CASE state WHEN 'gone' THEN reported WHEN 'known' THEN 0 ELSE 1 END,
 				state = 'gone', last_code = ? WHERE id = ?`, t.Code, id)
 			return err

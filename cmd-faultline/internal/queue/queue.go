@@ -10,6 +10,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/url"
 	"runtime"
 	"strings"
 	"time"
@@ -66,6 +67,9 @@ func Connect(urls, credentials string, say func(string)) (*Queue, error) {
 		options = append(options, nats.UserCredentials(credentials))
 	}
 	if err := q.connect(urls, options...); err != nil {
+		if malformed, ok := errors.AsType[*url.Error](err); ok { // it quotes the URL with its secrets
+			err = malformed.Err
+		}
 		return nil, fmt.Errorf("there is no queue at %s: %w; 'nats-server -js' starts one", q.name, err)
 	}
 	return q, nil

@@ -277,12 +277,16 @@ func (c *Campaign) recheck(ctx, limited context.Context, t *target) error {
 	return nil
 }
 
-// shrinkRest shrinks the findings that the last sweep had no time for.
+// shrinkRest shrinks the findings that earlier sweeps had no time for. Trouble with one of them is
+// only a warning, or else no sweep would get to its seeds.
 func (c *Campaign) shrinkRest(ctx, limited context.Context, t *target) error {
 	list, err := c.File.Unshrunk(t.test)
 	for _, f := range list {
-		if err == nil && limited.Err() == nil {
-			err = c.shrink(ctx, t, f)
+		if limited.Err() != nil || t.broken != nil {
+			break
+		}
+		if err := c.shrink(ctx, t, f); err != nil {
+			c.Say(fmt.Sprintf("finding %d cannot be shrunk: %v", f.ID, err))
 		}
 	}
 	return err
@@ -361,7 +365,7 @@ func (c *Campaign) shrink(ctx context.Context, t *target, f findings.Finding) er
 		return err
 	}
 	err = c.do(ctx, t, job{Shrink: &f}, func(o outcome) error {
-		if ctx.Err() != nil || o.Error != "" {
+		if ctx.Err() != nil || o.Error != "" || o.Schedule == nil && len(f.Schedule) > 0 {
 			return o.err()
 		}
 		if o.Schedule == nil { // later sweeps need not try again
@@ -422,7 +426,7 @@ func (c *Campaign) take(ctx context.Context) (*target, job) {
 	}
 	// A test runs only the first seed of its list twice. A campaign that starts further on has to
 	// ask for the determinism check.
-	twice := !next.begun && part.First > 0
+	twice := !next.begun && part.First > 0 && !determinismCheckIsOff()
 	if twice {
 		part.After = part.First + 1
 	}

@@ -1,6 +1,9 @@
 package sweep
 
-import "math"
+import (
+	"math"
+	"slices"
+)
 
 // Chance estimates how likely a campaign is to find a failure that it has not found yet, in its
 // next seeds, which its tests share evenly.
@@ -9,12 +12,13 @@ import "math"
 // seeds so far have shown something that no other seed has. The bound holds with 95%
 // confidence: a chance of more than 3/n for each seed would have shown in n seeds.
 func (s Status) Chance(seeds int) (estimate, bound float64) {
-	if len(s.Tests) == 0 { // the campaign still looks for them
+	tests := slices.DeleteFunc(slices.Clone(s.Tests), func(t TestStatus) bool { return t.Broken != nil })
+	if len(tests) == 0 { // the campaign still looks for them
 		return 0, 1
 	}
 	none, noneAtLeast := 1.0, 1.0
-	for _, t := range s.Tests {
-		each := float64(seeds) / float64(len(s.Tests))
+	for _, t := range tests {
+		each := float64(seeds) / float64(len(tests))
 		if t.Seeds > 0 {
 			none *= math.Pow(1-float64(t.Once)/float64(t.Seeds), each)
 		}

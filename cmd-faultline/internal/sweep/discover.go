@@ -30,18 +30,48 @@ func (c *Campaign) discover(ctx context.Context, b *Binary, place string) error 
 			return err
 		}
 	}
-	for _, t := range unrelated(w.failed, seeded) {
-		why := fmt.Errorf("%s of %s fails without running a seed; fix it, or leave it out with --run\n%s", t.name, b.Package, t.output)
-		if err := c.addTarget(b, t.name, why); err != nil {
-			return err
+	for _, name := range w.skipped {
+		c.Say(fmt.Sprintf("%s of %s is skipped, because its programs cannot run here; go test -v says why", name, b.Package))
+	}
+	for _, name := range unexplained(w.failed, p.lines) {
+		if !slices.Contains(seeded, name) {
+			err = errors.Join(err, c.addIfFailing(ctx, b, name))
 		}
 	}
-	for _, t := range unrelated(w.skipped, seeded) {
-		if strings.Contains(t.output, "FAULTLINE_PROGRAMS") { // its programs cannot run here; other skips are the test's choice
-			c.Say(fmt.Sprintf("%s of %s is skipped, so none of its seeds run\n%s", t.name, b.Package, t.output))
+	return err
+}
+
+// unexplained returns the failed tests that have no failing seed in, above or below them. Of a test
+// and its subtests, it keeps the first one.
+func unexplained(failed []string, lines []resultLine) []string {
+	var list, explained []string
+	for _, l := range lines {
+		if l.Result != "pass" {
+			explained = append(explained, l.Test)
 		}
 	}
-	return nil
+	for _, name := range failed {
+		related := func(other string) bool {
+			return strings.HasPrefix(other+"/", name+"/") || strings.HasPrefix(name, other+"/")
+		}
+		if !slices.ContainsFunc(explained, related) {
+			list, explained = append(list, name), append(explained, name)
+		}
+	}
+	return list
+}
+
+// addIfFailing adds a test as broken if it also fails when it runs as in go test. Such a test may
+// have seeds that the sweep cannot reach. One that passes has failed only because of the variables
+// of runFirst.
+func (c *Campaign) addIfFailing(ctx context.Context, b *Binary, name string) error {
+	limited, cancel := context.WithTimeout(ctx, cmp.Or(c.FirstSeed, firstSeed))
+	defer cancel()
+	p, err := runWatched(limited, b, pattern(name), nil)
+	if err != nil || p.state == nil || p.state.Success() || stopped(ctx, p) || len(unexplained([]string{name}, p.lines)) == 0 {
+		return err
+	}
+	return c.addTarget(b, name, fmt.Errorf("%s of %s fails, but not in a seed; fix it, or leave it out with --run\n%s", name, b.Package, strings.TrimSpace(p.output)))
 }
 
 // addTarget adds a test of a binary. broken, unless nil, says why it cannot be run.
@@ -61,22 +91,6 @@ func (c *Campaign) addTarget(b *Binary, name string, broken error) error {
 	defer c.mu.Unlock()
 	c.targets = append(c.targets, t)
 	return nil
-}
-
-// unrelated returns the tests that are neither one of those with seeds, nor above or below one.
-// Of a test and its subtests, it keeps the first one.
-func unrelated(tests []endedTest, seeded []string) []endedTest {
-	var list []endedTest
-	covered := slices.Clone(seeded)
-	for _, t := range tests {
-		related := func(name string) bool {
-			return strings.HasPrefix(name+"/", t.name+"/") || strings.HasPrefix(t.name, name+"/")
-		}
-		if !slices.ContainsFunc(covered, related) {
-			list, covered = append(list, t), append(covered, t.name)
-		}
-	}
-	return list
 }
 
 // firstSeed is how long a test may take that runs one seed. go test gives as much to a whole package.

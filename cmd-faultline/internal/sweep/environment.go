@@ -38,3 +38,8 @@ func twiceIf(wanted bool) []string {
 	}
 	return []string{checkDeterminism + "=1"}
 }
+
+// determinismCheckIsOff reports whether the user wants no passing seed to run twice.
+func determinismCheckIsOff() bool {
+	return slices.Contains([]string{"0", "false", "off", "no"}, os.Getenv(checkDeterminism))
+}

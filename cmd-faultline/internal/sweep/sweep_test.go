@@ -77,11 +77,14 @@ func play(behavior, once string) int {
 	case behavior == "hangs at first":
 		fmt.Print("\x16=== RUN   TestConfig\n\x16--- PASS: TestConfig (0.00s)\n\x16=== RUN   TestDB\n")
 		time.Sleep(time.Minute)
-	case behavior == "not all run":
-		fmt.Print("\x16=== RUN   TestDB\n\x16=== RUN   TestDB/open\nthere is no database\n\x16--- FAIL: TestDB/open (0.00s)\n\x16--- FAIL: TestDB (0.00s)\n",
-			"\x16=== RUN   TestSlow\nit takes long\n\x16--- SKIP: TestSlow (0.00s)\n",
-			"\x16=== RUN   TestHTTP\nSet FAULTLINE_PROGRAMS=required\n\x16--- SKIP: TestHTTP (0.00s)\n",
-			"\x16=== RUN   TestA\n\x16--- FAIL: TestA/seed=0x1 (0.00s)\n\x16--- FAIL: TestA (0.00s)\n")
+	case behavior == "not all run" && os.Args[1] == "-test.run=^TestDB$/^open$":
+		fmt.Println("there is no database\nFAIL")
+		return 1
+	case behavior == "not all run" && count == 1: // TestPin fails only here, and TestA has seeds
+		for _, test := range []string{"TestDB/open", "TestDB", "TestPin", "TestA"} {
+			fmt.Printf("\x16--- FAIL: %s (0.00s)\n", test)
+		}
+		fmt.Println("\x16=== RUN   TestHTTP\n" + skipHint)
 	case behavior == "exits":
 		fmt.Print("\x16=== RUN   TestConfig\nread a file\n\x16--- PASS: TestConfig (0.00s)\nand", // no line end
 			"\x16=== RUN   TestDB\n\x16=== RUN   TestDB/open\nthere is no database\n")
@@ -342,11 +345,11 @@ func TestCampaignReportsTestsWithoutSeeds(t *testing.T) {
 		got += fmt.Sprintf("%s, %d seeds: %v\n", s.Name, s.Seeds, s.Broken)
 	}
 	const want = "TestA, 3 seeds: <nil>\n" +
-		"TestDB/open, 0 seeds: TestDB/open of p fails without running a seed; fix it, or leave it out with --run\nthere is no database\n"
+		"TestDB/open, 0 seeds: TestDB/open of p fails, but not in a seed; fix it, or leave it out with --run\nthere is no database\nFAIL\n"
 	if got != want {
 		t.Errorf("the tests are\n%swant\n%s", got, want)
 	}
-	if want := "TestHTTP of p is skipped, so none of its seeds run\nSet FAULTLINE_PROGRAMS=required\n"; h.text != want {
+	if want := "TestHTTP of p is skipped, because its programs cannot run here; go test -v says why\n"; h.text != want {
 		t.Errorf("the warnings are %q, want %q", h.text, want)
 	}
 }
@@ -544,6 +547,10 @@ func TestChance(t *testing.T) {
 	s := Status{Tests: []TestStatus{{Totals: findings.Totals{Seeds: 10_000, Once: 1, Quiet: 3000}}}}
 	if estimate, bound := s.Chance(1000); estimate < 0.094 || estimate > 0.096 || bound < 0.63 || bound > 0.64 {
 		t.Errorf("the chance is %.3f, at most %.3f; want about 0.095 and 0.632", estimate, bound)
+	}
+	with := Status{Tests: append([]TestStatus{{Broken: errors.New("it does not run")}}, s.Tests...)}
+	if estimate, bound := with.Chance(1000); estimate < 0.094 || bound > 0.64 {
+		t.Errorf("with a broken test the chance is %.3f, at most %.3f", estimate, bound)
 	}
 	s.Tests[0].Totals = findings.Totals{}
 	if estimate, bound := s.Chance(1000); estimate != 0 || bound != 1 {

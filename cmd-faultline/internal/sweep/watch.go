@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -26,19 +27,9 @@ type watch struct {
 	last   string // test that has begun
 	builds bool   // whether the process has said so
 
-	printed []string    // the last lines of the test that is running
-	failed  []endedTest // in the order in which they ended, so subtests come first
-	skipped []endedTest
+	failed  []string // tests in the order in which they ended, so subtests come first
+	skipped []string // tests whose ordinary programs cannot run here
 }
-
-// endedTest is a test that has ended, with the end of its output.
-type endedTest struct{ name, output string }
-
-// maxPrinted is how many lines of a test's output are kept.
-const maxPrinted = 10
-
-// endLine matches what package testing prints when a test has failed or was skipped.
-var endLine = regexp.MustCompile(mark + `\s*--- (FAIL|SKIP): (\S+) \(`)
 
 func newWatch(b *Binary, limit time.Duration, began func(test string), end func()) *watch {
 	w := &watch{binary: b, limit: limit, began: began, end: end, last: "a test"}
@@ -85,34 +76,28 @@ const (
 	runLine = "=== RUN   "
 )
 
+// failLine matches what package testing prints when a test has failed.
+var failLine = regexp.MustCompile(mark + `\s*--- FAIL: (\S+) \(`)
+
+// skipHint is what package faultline prints when it skips a test with ordinary programs.
+const skipHint = "Set FAULTLINE_PROGRAMS=required"
+
 // hear takes a line of the process.
 func (w *watch) hear(line string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.builds = w.builds || buildLine.MatchString(line)
-	w.collect(line)
+	if m := failLine.FindStringSubmatch(line); m != nil {
+		w.failed = append(w.failed, m[1])
+	}
+	if strings.Contains(line, skipHint) && !slices.Contains(w.skipped, w.last) {
+		w.skipped = append(w.skipped, w.last)
+	}
 	_, name, found := strings.Cut(line, mark+runLine)
 	if found && !strings.Contains(name, "/") {
 		w.last = strings.TrimSpace(name)
 		w.timer.Reset(w.limit)
 		w.began(w.last)
-	}
-}
-
-// collect notes the tests that fail or are skipped, and what they have printed.
-func (w *watch) collect(line string) {
-	switch m := endLine.FindStringSubmatch(line); {
-	case m != nil:
-		t := endedTest{m[2], strings.TrimRight(strings.Join(w.printed, ""), "\n")}
-		if m[1] == "FAIL" {
-			w.failed = append(w.failed, t)
-		} else {
-			w.skipped = append(w.skipped, t)
-		}
-	case strings.Contains(line, mark+runLine):
-		w.printed = nil
-	case !strings.Contains(line, mark):
-		w.printed = append(w.printed[max(0, len(w.printed)+1-maxPrinted):], line)
 	}
 }
 

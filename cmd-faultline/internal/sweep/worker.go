@@ -87,6 +87,9 @@ func (w *Worker) answer(ctx context.Context, q *queue.Job) error {
 		fullDisk := isFullDisk(err) && foreign             // other workers can do it
 		if fullDisk || ctx.Err() != nil && j.Part == nil { // half an answer is of no use then
 			q.GiveBack()
+			if w.own != nil { // its campaign still needs it
+				return nil
+			}
 			return err
 		}
 		if host, _ := os.Hostname(); err != nil && foreign {

@@ -332,6 +332,9 @@ func TestNoQueue(t *testing.T) {
 	if err == nil || !strings.HasPrefix(err.Error(), "there is no queue at nats://user:xxxxx@127.0.0.1:1: ") {
 		t.Errorf("the error is %v", err)
 	}
+	if _, err := queue.Connect("nats://secret@127.0.0.1:4x", "", func(string) {}); err == nil || strings.Contains(err.Error(), "secret") {
+		t.Errorf("the error for a malformed URL is %v", err)
+	}
 }
 
 // An artifact names the directories of the machine that it is on.

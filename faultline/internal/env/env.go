@@ -145,7 +145,7 @@ func variables() []variable {
 			e.Results = v
 			return nil
 		}},
-		{"COVERAGE", "the path of a file to append one JSON line per test to", func(e *Settings, v string) error {
+		{"COVERAGE", "the path of a file to append JSON lines to", func(e *Settings, v string) error {
 			e.Coverage = v
 			return nil
 		}},
