@@ -2,6 +2,7 @@ package queue
 
 import (
 	"context"
+	"encoding/base64"
 	"errors"
 	"io"
 	"os"
@@ -41,6 +42,21 @@ func (s *Sender) put(ctx context.Context, name string, file io.Reader) (lost boo
 	}()
 	_, err = s.files.Put(ctx, jetstream.ObjectMeta{Name: name}, file)
 	return reconnected() || !s.q.nc.IsConnected(), err
+}
+
+// remove removes a file, and then the marker that the object store leaves in its place. Otherwise the
+// server's memory would grow with each job. The library has no call for that, so this relies on
+// the names of the stream and its subjects, which all NATS clients share.
+func (s *Sender) remove(ctx context.Context, name string) error {
+	if err := s.files.Delete(ctx, name); err != nil {
+		return err
+	}
+	bucket := bucketPrefix + s.id
+	stream, err := s.q.js.Stream(ctx, "OBJ_"+bucket)
+	if err != nil {
+		return err
+	}
+	return stream.Purge(ctx, jetstream.WithPurgeSubject("$O."+bucket+".M."+base64.URLEncoding.EncodeToString([]byte(name))))
 }
 
 // errSilent ends the reading of a file that does not get on. The library keeps waiting for the rest

@@ -2,37 +2,70 @@ package queue
 
 import (
 	"bytes"
+	"sync"
 	"testing"
+	"time"
 )
 
-// Jobs and answers can be larger than a message of the server.
-func TestLargeJob(t *testing.T) {
-	t.Parallel()
+// echo returns a sender whose worker answers each job with what it says.
+func echo(t *testing.T) *Sender {
+	t.Helper()
 	q, err := Start(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer q.Close()
+	t.Cleanup(q.Close)
 	s, err := q.NewSender(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer s.Close()
-	large := bytes.Repeat([]byte("schedule "), 400_000)
-	go func() {
-		if j := q.Next(t.Context()); j != nil {
+	t.Cleanup(s.Close)
+	var worker sync.WaitGroup
+	t.Cleanup(worker.Wait)
+	worker.Go(func() {
+		for j := q.Next(t.Context()); j != nil; j = q.Next(t.Context()) {
 			if err := j.Answer(t.Context(), j.Data); err != nil {
 				t.Error(err)
 			}
 		}
-	}()
+	})
+	return s
+}
+
+// Jobs and answers can be larger than a message of the server.
+func TestLargeJob(t *testing.T) {
+	t.Parallel()
+	large := bytes.Repeat([]byte("schedule "), 400_000)
 	var answer []byte
-	err = s.Do(t.Context(), large, func(data []byte) error {
+	err := echo(t).Do(t.Context(), large, func(data []byte) error {
 		answer = data
 		return nil
 	})
 	if err != nil || !bytes.Equal(answer, large) {
 		t.Errorf("a job of %d bytes has an answer of %d (%v)", len(large), len(answer), err)
+	}
+}
+
+// The server keeps nothing of a job that is done, so it does not grow during a long sweep.
+func TestJobsLeaveNothing(t *testing.T) {
+	t.Parallel()
+	s := echo(t)
+	for range 10 {
+		if err := s.Do(t.Context(), []byte("seeds"), func([]byte) error { return nil }); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) { // files are removed after the answer
+		status, err := s.files.Status(t.Context())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if status.Size() == 0 {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the object store still has %d bytes", status.Size())
+		}
 	}
 }
 

@@ -193,7 +193,7 @@ func (s *Sender) answered(m *nats.Msg) {
 		}
 	}
 	_ = m.Respond(nil)
-	_, _ = s.files.Delete(ctx, id), s.files.Delete(ctx, jobFile(id))
+	_, _ = s.remove(ctx, id), s.remove(ctx, jobFile(id))
 }
 
 // notTaken is the reply to a worker whose answer could not be saved. An empty one means success.
