@@ -277,8 +277,8 @@ func (c *Campaign) recheck(ctx, limited context.Context, t *target) error {
 	return nil
 }
 
-// shrinkRest shrinks the findings that earlier sweeps had no time for. Trouble with one of them is
-// only a warning, or else no sweep would get to its seeds.
+// shrinkRest shrinks the findings that earlier sweeps had no time for. A failure to shrink is only
+// a warning, because an error would stop every later sweep before its first seed.
 func (c *Campaign) shrinkRest(ctx, limited context.Context, t *target) error {
 	list, err := c.File.Unshrunk(t.test)
 	for _, f := range list {

@@ -41,8 +41,8 @@ func (c *Campaign) discover(ctx context.Context, b *Binary, place string) error 
 	return err
 }
 
-// unexplained returns the failed tests that have no failing seed in, above or below them. Of a test
-// and its subtests, it keeps the first one.
+// unexplained returns the failed tests whose failure no seed explains, counting the seeds of their
+// parents and subtests. If a subtest is returned, its parents are not.
 func unexplained(failed []string, lines []resultLine) []string {
 	var list, explained []string
 	for _, l := range lines {
@@ -61,9 +61,8 @@ func unexplained(failed []string, lines []resultLine) []string {
 	return list
 }
 
-// addIfFailing adds a test as broken if it also fails when it runs as in go test. Such a test may
-// have seeds that the sweep cannot reach. One that passes has failed only because of the variables
-// of runFirst.
+// addIfFailing runs a failed test again without the variables of runFirst, which may have caused
+// the failure. If it still fails, it is added as broken: it may have seeds that the sweep cannot reach.
 func (c *Campaign) addIfFailing(ctx context.Context, b *Binary, name string) error {
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(c.FirstSeed, firstSeed))
 	defer cancel()
