@@ -57,7 +57,8 @@ func stateRecord(term int, vote string) []byte {
 }
 
 func entryRecord(index int, e Entry) []byte {
-	b := appendInt([]byte{entryKind}, index)
+	b := append(make([]byte, 0, 64), entryKind)
+	b = appendInt(b, index)
 	b = appendInt(b, e.Term)
 	b = appendText(b, e.Client)
 	b = appendInt(b, e.Seq)
