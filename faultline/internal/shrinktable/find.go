@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -112,9 +113,32 @@ func (tab Table) putFind(f find) error {
 	return putSorted(tab, f, findHead, parse, findSummary)
 }
 
-// findSummary gives the median of each column.
+// The rows of patches are a sample: the page has one for every patchesPerRow mistakes in the raft library.
+const (
+	patchPrefix   = "patches "
+	patchesPerRow = 14
+)
+
+// findSummary gives the medians of the rows. If some rows are a sample, it also estimates the medians of all bugs.
 func findSummary(rows []find) string {
-	return fmt.Sprintf("Median of the %d bugs: %s seeds at dbf4330, %s now with the same checks, %s now.", len(rows),
+	summary := fmt.Sprintf("Median of the %d bugs: %s.", len(rows), medians(rows))
+	var all []find
+	for _, r := range rows {
+		weight := 1
+		if strings.HasPrefix(r.name, patchPrefix) {
+			weight = patchesPerRow
+		}
+		all = append(all, slices.Repeat([]find{r}, weight)...)
+	}
+	if len(all) > len(rows) {
+		summary += fmt.Sprintf("\n\nEstimate with all mistakes in the raft library, counting each `patches` row %d times: %s.", patchesPerRow, medians(all))
+	}
+	return summary
+}
+
+// medians gives the median of each column.
+func medians(rows []find) string {
+	return fmt.Sprintf("%s seeds at dbf4330, %s now with the same checks, %s now",
 		medianOf(rows, func(f find) int { return f.base }),
 		medianOf(rows, func(f find) int { return f.same }),
 		medianOf(rows, func(f find) int { return f.now }))

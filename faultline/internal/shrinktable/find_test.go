@@ -32,6 +32,16 @@ func TestFinds(t *testing.T) {
 	}
 }
 
+// A row of the sampled patches stands for several bugs, so it can outweigh the others.
+func TestSummaryWeighsPatches(t *testing.T) {
+	got := findSummary([]find{{"kv a", 2, 1, 1}, {"kv b", 4, 3, 1}, {"patches c", 30, 20, 10}})
+	want := "Median of the 3 bugs: 4 seeds at dbf4330, 3 now with the same checks, 1 now.\n\n" +
+		"Estimate with all mistakes in the raft library, counting each `patches` row 14 times: 30 seeds at dbf4330, 20 now with the same checks, 10 now."
+	if got != want {
+		t.Errorf("the summary is\n%s\nwant\n%s", got, want)
+	}
+}
+
 func TestNeeded(t *testing.T) {
 	for _, c := range []struct{ found, of, want int }{{0, 100, 0}, {1, 100, 299}, {50, 100, 5}, {99, 100, 1}, {100, 100, 1}} {
 		if got := needed(c.found, c.of); got != c.want {
