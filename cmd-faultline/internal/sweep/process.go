@@ -92,7 +92,7 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 		_ = f.Close()
 	}
 	if line := fullDisk.FindString(p.output); line != "" {
-		return p, fmt.Errorf("%w: %s", errFullDisk, strings.TrimSpace(line))
+		return p, fmt.Errorf("%w: %s; free some space, or set TMPDIR to a directory on another disk", errFullDisk, strings.TrimSpace(line))
 	}
 	return p, nil
 }
