@@ -82,6 +82,17 @@ func TestSweepHidesNothing(t *testing.T) {
 	}
 }
 
+// A property counts as met even if its process dies in a later seed.
+func TestSweepKeepsPropertiesOfDeadProcess(t *testing.T) {
+	enterSwept(t, "hidden")
+	var out strings.Builder
+	code := cli.Run([]string{"sweep", "--seeds", "20", "--processes", "1", "--run", "Dies"}, cli.Env{Out: &out, Err: &out, Lookup: os.LookupEnv})
+	text := out.String()
+	if code != 0 || !strings.Contains(text, "the process ends") || strings.Count(text, "never met: ") != 1 || !strings.Contains(text, "the moon is full") {
+		t.Errorf("the sweep exits with %d; want 0, a warning about the process, and one property that was never met:\n%s", code, text)
+	}
+}
+
 // lineWriter calls a function with each write.
 type lineWriter func(string)
 

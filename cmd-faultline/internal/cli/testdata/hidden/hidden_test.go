@@ -2,6 +2,8 @@
 package hidden
 
 import (
+	"log"
+	"os"
 	"testing"
 	"time"
 
@@ -18,6 +20,23 @@ func TestTwoBugs(t *testing.T) {
 				t.Error("the balance is wrong")
 			case 0, 1, 2, 3, 4, 6:
 				w.Fail("once", "payment 7 applied twice")
+			}
+		})
+	})
+}
+
+// TestDies meets a property only in the first seed of its list. The second seed ends the same process.
+func TestDies(t *testing.T) {
+	first := os.Getenv("FAULTLINE_FROM") == "0"
+	seeds := map[uint64]bool{}
+	faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
+		seeds[w.Seed()] = true
+		w.Sometimes("the first seed ran", func() bool { return first && len(seeds) == 1 })
+		w.Sometimes("the moon is full", func() bool { return false })
+		w.Client("c", func(c *faultline.Client) {
+			c.Sleep(time.Second)
+			if first && len(seeds) == 2 {
+				log.Fatal("the process ends")
 			}
 		})
 	})
