@@ -131,7 +131,7 @@ func findSummary(rows []find) string {
 		all = append(all, slices.Repeat([]find{r}, weight)...)
 	}
 	if len(all) > len(rows) {
-		summary += fmt.Sprintf("\n\nEstimate with all mistakes in the raft library, counting each `patches` row %d times: %s.", patchesPerRow, medians(all))
+		summary += fmt.Sprintf("\n\nEach `patches` row stands for %d mistakes. With that weight, the median is %s.", patchesPerRow, medians(all))
 	}
 	return summary
 }

@@ -36,7 +36,7 @@ func TestFinds(t *testing.T) {
 func TestSummaryWeighsPatches(t *testing.T) {
 	got := findSummary([]find{{"kv a", 2, 1, 1}, {"kv b", 4, 3, 1}, {"patches c", 30, 20, 10}})
 	want := "Median of the 3 bugs: 4 seeds at dbf4330, 3 now with the same checks, 1 now.\n\n" +
-		"Estimate with all mistakes in the raft library, counting each `patches` row 14 times: 30 seeds at dbf4330, 20 now with the same checks, 10 now."
+		"Each `patches` row stands for 14 mistakes. With that weight, the median is 30 seeds at dbf4330, 20 now with the same checks, 10 now."
 	if got != want {
 		t.Errorf("the summary is\n%s\nwant\n%s", got, want)
 	}
