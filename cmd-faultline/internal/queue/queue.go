@@ -46,15 +46,16 @@ type Queue struct {
 	nc   *nats.Conn
 	js   jetstream.JetStream
 	own  *server.Server // in this process; nil for another one
+	say  func(string)   // reports trouble with the server
 
 	// DeadAfter is how long a worker may give no sign of life. Then another one gets its job.
 	DeadAfter time.Duration
 }
 
 // Connect connects to the server of a URL, or of several URLs separated by commas. credentials
-// is the path of a file, or empty. say is called if the connection is lost, and when it is back.
+// is the path of a file, or empty. say is called if the server stops working, and when it works again.
 func Connect(urls, credentials string, say func(string)) (*Queue, error) {
-	q := &Queue{name: redact(urls), DeadAfter: deadAfter}
+	q := &Queue{name: redact(urls), say: say, DeadAfter: deadAfter}
 	options := []nats.Option{
 		nats.DisconnectErrHandler(func(c *nats.Conn, _ error) {
 			if !c.IsClosed() {
@@ -75,14 +76,15 @@ func Connect(urls, credentials string, say func(string)) (*Queue, error) {
 	return q, nil
 }
 
-// Start starts a server in this process, which only this process can use. Its files are in dir.
+// Start starts a server in this process, which only this process can use. The server needs a
+// directory, but keeps jobs and files in memory.
 func Start(dir string) (*Queue, error) {
 	own, err := server.NewServer(&server.Options{DontListen: true, JetStream: true, StoreDir: dir, NoLog: true, NoSigs: true})
 	if err != nil {
 		return nil, err
 	}
 	own.Start()
-	q := &Queue{name: "this process", own: own, DeadAfter: deadAfter}
+	q := &Queue{name: "this process", own: own, say: func(string) {}, DeadAfter: deadAfter}
 	if !own.ReadyForConnections(callTime) {
 		err = errors.New("the queue of this process does not start")
 	} else {
@@ -135,7 +137,17 @@ func (q *Queue) jobs(ctx context.Context) (jetstream.Stream, error) {
 	}
 	return q.js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
 		Name: streamName, Subjects: []string{jobSubject + ".>"}, Retention: jetstream.WorkQueuePolicy, MaxAge: keepFor,
+		Storage: q.storage(),
 	})
+}
+
+// storage returns where the server keeps data. A server in this process uses memory: its data need
+// not outlive the process, and a full disk would stop it without an error.
+func (q *Queue) storage() jetstream.StorageType {
+	if q.Shared() {
+		return jetstream.FileStorage
+	}
+	return jetstream.MemoryStorage
 }
 
 // workers returns the consumer that all workers of this platform share.

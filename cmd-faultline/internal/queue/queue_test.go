@@ -7,14 +7,20 @@ import (
 	"time"
 )
 
-// echo returns a sender whose worker answers each job with what it says.
-func echo(t *testing.T) *Sender {
+// start starts a server in this process.
+func start(t *testing.T, dir string) *Queue {
 	t.Helper()
-	q, err := Start(t.TempDir())
+	q, err := Start(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(q.Close)
+	return q
+}
+
+// echo returns a sender whose worker answers each job with what it says.
+func echo(t *testing.T, q *Queue) *Sender {
+	t.Helper()
 	s, err := q.NewSender(t.Context())
 	if err != nil {
 		t.Fatal(err)
@@ -37,7 +43,7 @@ func TestLargeJob(t *testing.T) {
 	t.Parallel()
 	large := bytes.Repeat([]byte("schedule "), 400_000)
 	var answer []byte
-	err := echo(t).Do(t.Context(), large, func(data []byte) error {
+	err := echo(t, start(t, t.TempDir())).Do(t.Context(), large, func(data []byte) error {
 		answer = data
 		return nil
 	})
@@ -49,7 +55,7 @@ func TestLargeJob(t *testing.T) {
 // The server keeps nothing of a job that is done, so it does not grow during a long sweep.
 func TestJobsLeaveNothing(t *testing.T) {
 	t.Parallel()
-	s := echo(t)
+	s := echo(t, start(t, t.TempDir()))
 	for range 10 {
 		if err := s.Do(t.Context(), []byte("seeds"), func([]byte) error { return nil }); err != nil {
 			t.Fatal(err)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -20,6 +21,9 @@ type Sender struct {
 	stream  jetstream.Stream
 	files   jetstream.ObjectStore
 	answers *nats.Subscription
+
+	unsent atomic.Int64 // jobs that the server has not stored yet
+	stuck  atomic.Bool  // whether the user was told that the server stores nothing
 
 	mu      sync.Mutex
 	waiting map[string]*waiting // by job, until an answer is taken
@@ -38,7 +42,7 @@ func (q *Queue) NewSender(ctx context.Context) (*Sender, error) {
 	if s.stream, err = q.jobs(ctx); err != nil {
 		return nil, s.explain(err)
 	}
-	if s.files, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: bucketPrefix + s.id, TTL: keepFor}); err != nil {
+	if s.files, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: bucketPrefix + s.id, TTL: keepFor, Storage: q.storage()}); err != nil {
 		return nil, s.explain(err)
 	}
 	s.answers, err = q.nc.Subscribe(answerSubject+"."+s.id+".*", func(m *nats.Msg) { go s.answered(m) })
@@ -77,7 +81,7 @@ func (s *Sender) Do(ctx context.Context, job []byte, take func(answer []byte) er
 			return s.stop(id, place, w)
 		case <-check.C:
 		}
-		if _, err := s.stream.GetMsg(ctx, place); !errors.Is(err, jetstream.ErrMsgNotFound) && !errors.Is(err, jetstream.ErrStreamNotFound) {
+		if !s.isGone(ctx, place) {
 			continue
 		}
 		// The server has lost the job, or a worker could not give us the answer.
@@ -87,55 +91,12 @@ func (s *Sender) Do(ctx context.Context, job []byte, take func(answer []byte) er
 	}
 }
 
-// publish puts a job into the queue, and waits for the server as long as it takes. again counts
-// how often it was put there before. It returns the job's place.
-func (s *Sender) publish(ctx context.Context, id string, again int, job []byte) (uint64, error) {
-	m := nats.NewMsg(jobSubject + "." + platform + "." + s.id)
-	m.Header.Set(idHeader, id)
-	for {
-		_, err := s.files.PutBytes(ctx, jobFile(id), job)
-		if err == nil {
-			var ack *jetstream.PubAck
-			if ack, err = s.q.js.PublishMsg(ctx, m, jetstream.WithMsgID(fmt.Sprint(id, ".", again))); err == nil { // the server drops repeats
-				return ack.Sequence, nil
-			}
-		}
-		_, lost := s.q.js.ObjectStore(ctx, bucketPrefix+s.id)
-		switch {
-		case ctx.Err() != nil:
-			return 0, nil
-		case errors.Is(lost, jetstream.ErrBucketNotFound):
-			return 0, s.explain(lost)
-		case s.q.nc.IsConnected() && !isTemporary(err):
-			return 0, s.explain(err)
-		}
-		pause(ctx)
-	}
-}
-
-// jobFile names the file with what a job says.
-func jobFile(id string) string { return id + ".job" }
-
-// idHeader is the header of a message that names its job.
-const idHeader = "Faultline-Job"
-
-// isTemporary reports whether an error may go away when the connection is back.
-func isTemporary(err error) bool {
-	for _, known := range []error{context.DeadlineExceeded, nats.ErrTimeout, nats.ErrNoResponders, jetstream.ErrNoStreamResponse, nats.ErrDisconnected,
-		nats.ErrReconnectBufExceeded, nats.ErrConnectionReconnecting, nats.ErrStaleConnection} {
-		if errors.Is(err, known) {
-			return true
-		}
-	}
-	return false
-}
-
-// pause waits before the next attempt.
-func pause(ctx context.Context) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(time.Second):
-	}
+// isGone reports whether the server says that it no longer has a job.
+func (s *Sender) isGone(ctx context.Context, place uint64) bool {
+	ctx, stop := context.WithTimeout(ctx, callTime)
+	defer stop()
+	_, err := s.stream.GetMsg(ctx, place)
+	return errors.Is(err, jetstream.ErrMsgNotFound) || errors.Is(err, jetstream.ErrStreamNotFound)
 }
 
 // stopTime is how long a worker may take to end a job.
@@ -204,10 +165,13 @@ type Load struct {
 	Idle    int // jobs that workers wait for
 	Running int // jobs that workers have
 	Waiting int // jobs that wait for workers
+	Unsent  int // jobs of this sender that the server has not stored yet
 }
 
 // Load returns how busy the workers of all senders are.
 func (s *Sender) Load(ctx context.Context) (Load, error) {
+	ctx, stop := context.WithTimeout(ctx, callTime)
+	defer stop()
 	workers, err := s.stream.Consumer(ctx, platform)
 	if errors.Is(err, jetstream.ErrConsumerNotFound) {
 		return Load{Waiting: 1}, nil // there was never a worker
@@ -216,7 +180,7 @@ func (s *Sender) Load(ctx context.Context) (Load, error) {
 		return Load{}, err
 	}
 	info := workers.CachedInfo()
-	return Load{Idle: info.NumWaiting, Running: info.NumAckPending, Waiting: int(info.NumPending)}, nil
+	return Load{Idle: info.NumWaiting, Running: info.NumAckPending, Waiting: int(info.NumPending), Unsent: int(s.unsent.Load())}, nil
 }
 
 // explain names the queue in an error, and what to do about it.

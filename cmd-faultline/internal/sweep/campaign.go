@@ -129,7 +129,7 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 	if c.sender, err = c.Queue.NewSender(ctx); err != nil {
 		return nil, err
 	}
-	dir, err := os.MkdirTemp("", "faultline-sweep-") // for the tests of other sweeps that share the queue
+	dir, err := tempDir() // for the tests of other sweeps that share the queue
 	if err != nil {
 		c.sender.Close()
 		return nil, err
@@ -216,7 +216,7 @@ func (c *Campaign) runAll(ctx, limited context.Context) {
 		case <-look.C:
 		}
 		load, _ := c.sender.Load(more)
-		for range load.Idle {
+		for range load.Idle - load.Unsent {
 			start()
 		}
 	}

@@ -89,7 +89,7 @@ func (j *job) perform(ctx context.Context, b *Binary) (o outcome, err error) {
 
 // shrink leaves a finding's shrunk schedule and its artifact.
 func (o *outcome) shrink(ctx context.Context, b *Binary, j *job) error {
-	root, err := os.MkdirTemp("", "faultline-sweep-")
+	root, err := tempDir()
 	if err != nil {
 		return err
 	}

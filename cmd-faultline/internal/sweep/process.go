@@ -13,7 +13,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -56,7 +55,7 @@ func run(ctx context.Context, b *Binary, test string, vars ...string) (*process,
 
 // runWatched runs the tests of a pattern, and lets a watch follow the process, unless that is nil.
 func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars ...string) (*process, error) {
-	dir, err := os.MkdirTemp("", "faultline-sweep-")
+	dir, err := tempDir()
 	if err != nil {
 		return nil, err
 	}
@@ -92,19 +91,10 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 		_ = f.Close()
 	}
 	if line := fullDisk.FindString(p.output); line != "" {
-		return p, fmt.Errorf("%w: %s; free some space, or set TMPDIR to a directory on another disk", errFullDisk, strings.TrimSpace(line))
+		return p, fullDiskError(strings.TrimSpace(line))
 	}
 	return p, nil
 }
-
-// fullDisk is a line in which package faultline says that it could not write. In others the disk
-// can be a simulated one.
-var fullDisk = regexp.MustCompile(`(FAULTLINE_RESULTS: |FAULTLINE_COVERAGE: |artifact: none: ).*` + regexp.QuoteMeta(syscall.ENOSPC.Error()))
-
-var errFullDisk = errors.New("the disk is full")
-
-// isFullDisk reports whether a test process or this one had no room on the disk.
-func isFullDisk(err error) bool { return errors.Is(err, errFullDisk) || errors.Is(err, syscall.ENOSPC) }
 
 // readResults reads the whole lines of a results file. The last one can be cut off.
 func readResults(path string) ([]resultLine, error) {

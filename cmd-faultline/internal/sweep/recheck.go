@@ -28,7 +28,7 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 	}
 	ways := []string{"FAULTLINE_SEED=" + f.Last}
 	if len(f.Schedule) > 0 {
-		dir, err := os.MkdirTemp("", "faultline-sweep-")
+		dir, err := tempDir()
 		if err != nil {
 			return false, err
 		}
