@@ -32,7 +32,7 @@ func (o *queueOptions) check() error {
 	return nil
 }
 
-// open connects to the queue. Without a URL it starts one in this process, with its files in dir.
+// open connects to the queue. Without a URL it starts one in this process, which gets a directory in dir.
 func (o *queueOptions) open(dir string, say func(string)) (*queue.Queue, error) {
 	if o.nats != "" {
 		return queue.Connect(o.nats, o.credentials, say)

@@ -1,11 +1,13 @@
 package queue
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -17,8 +19,12 @@ func (s *Sender) Put(ctx context.Context, name string, file io.ReadSeeker) error
 	defer stop()
 	for {
 		lost, err := s.put(ctx, name, file)
-		if err == nil || !lost || ctx.Err() != nil {
-			return s.explain(err)
+		if err == nil {
+			s.q.stored()
+			return nil
+		}
+		if !lost || ctx.Err() != nil {
+			return cmp.Or(s.q.Stalled(), s.explain(err))
 		}
 		pause(ctx)
 		if _, err := file.Seek(0, io.SeekStart); err != nil {
@@ -29,19 +35,31 @@ func (s *Sender) Put(ctx context.Context, name string, file io.ReadSeeker) error
 
 // put tries it once, and reports whether the connection was lost.
 func (s *Sender) put(ctx context.Context, name string, file io.Reader) (lost bool, err error) {
-	ctx, giveUp := context.WithCancel(ctx)
-	defer giveUp()
 	before := s.q.nc.Stats().Reconnects
-	reconnected := func() bool { return s.q.nc.Stats().Reconnects != before }
-	go func() {
-		for ctx.Err() == nil {
-			if pause(ctx); reconnected() {
-				giveUp() // the library would wait for replies that are lost
-			}
-		}
-	}()
+	ctx, giveUp := s.q.untilReconnect(ctx)
+	var watcher sync.WaitGroup
+	watcher.Go(func() { s.watchUpload(ctx) })
 	_, err = s.files.Put(ctx, jetstream.ObjectMeta{Name: name}, file)
-	return reconnected() || !s.q.nc.IsConnected(), err
+	giveUp()
+	watcher.Wait()
+	return s.q.nc.Stats().Reconnects != before || !s.q.nc.IsConnected(), err
+}
+
+// watchUpload warns if the object store stops growing before the context ends.
+func (s *Sender) watchUpload(ctx context.Context) {
+	stall, size := s.q.newStall(), uint64(0)
+	for pause(ctx); ctx.Err() == nil; pause(ctx) {
+		call, stop := context.WithTimeout(ctx, callTime)
+		status, err := s.files.Status(call)
+		stop()
+		switch {
+		case err != nil: // on a slow link, the question waits behind the file
+		case status.Size() != size:
+			stall, size = s.q.newStall(), status.Size()
+		default:
+			stall.failed()
+		}
+	}
 }
 
 // remove removes a file, and then the marker that the object store leaves in its place. Otherwise the

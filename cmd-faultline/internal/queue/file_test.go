@@ -58,7 +58,7 @@ func restarting(t *testing.T) (steady, cut *Queue) {
 	dir := t.TempDir()
 	first := queuetest.Serve(t, dir, 0)
 	port := first.Addr().(*net.TCPAddr).Port
-	steady, cut = &Queue{DeadAfter: deadAfter}, &Queue{DeadAfter: 2 * time.Second}
+	steady, cut = &Queue{DeadAfter: deadAfter, say: quiet}, &Queue{DeadAfter: 2 * time.Second, say: quiet}
 	dialer := nats.SetCustomDialer(&line{cut: func() {
 		first.Shutdown()
 		first.WaitForShutdown()

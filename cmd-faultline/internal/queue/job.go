@@ -2,6 +2,7 @@ package queue
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -35,6 +36,9 @@ func (q *Queue) Next(ctx context.Context) *Job {
 			workers, err = q.workers(ctx)
 		}
 		if err != nil {
+			if _, refused := errors.AsType[*jetstream.APIError](err); refused && q.nc.IsConnected() {
+				q.noConsumer.Do(func() { q.say(fmt.Sprintf("the queue at %s gives workers no jobs; trying again: %v", q.name, err)) })
+			}
 			pause(ctx)
 			continue
 		}
@@ -120,8 +124,9 @@ func (j *Job) GiveBack() {
 // sender is gone. If the context ends, there is one more attempt.
 func (j *Job) Answer(ctx context.Context, answer []byte) error {
 	defer j.end()
+	stall := j.q.newStall()
 	for deadline := time.Now().Add(4 * j.q.DeadAfter); ; {
-		taken, err := j.answer(answer)
+		taken, err := j.answer(answer, stall)
 		switch {
 		case err == nil && taken:
 			acked, stop := context.WithTimeout(context.Background(), callTime)
@@ -132,14 +137,14 @@ func (j *Job) Answer(ctx context.Context, answer []byte) error {
 			return j.message.Nak()
 		case ctx.Err() != nil, time.Now().After(deadline), errors.Is(err, jetstream.ErrBucketNotFound):
 			_ = j.message.Term()
-			return fmt.Errorf("nobody takes the result of a job; its sweep has ended: %w", err)
+			return cmp.Or(j.q.Stalled(), fmt.Errorf("nobody takes the result of a job; its sweep has ended: %w", err))
 		}
 		pause(ctx)
 	}
 }
 
 // answer offers an answer once.
-func (j *Job) answer(answer []byte) (taken bool, err error) {
+func (j *Job) answer(answer []byte, stall *stall) (taken bool, err error) {
 	ctx, stop := context.WithTimeout(context.Background(), callTime)
 	defer stop()
 	files, err := j.q.js.ObjectStore(ctx, bucketPrefix+j.sender)
@@ -147,8 +152,10 @@ func (j *Job) answer(answer []byte) (taken bool, err error) {
 		return false, err
 	}
 	if _, err := files.PutBytes(ctx, j.id, answer); err != nil {
+		stall.failed()
 		return false, err
 	}
+	j.q.stored()
 	reply, err := j.q.nc.RequestWithContext(ctx, answerSubject+"."+j.sender+"."+j.id, nil)
 	return err == nil && len(reply.Data) == 0, err
 }

@@ -15,26 +15,22 @@ import (
 func (s *Sender) publish(ctx context.Context, id string, again int, job []byte) (uint64, error) {
 	s.unsent.Add(1)
 	defer s.unsent.Add(-1)
-	for connectedSince := time.Now(); ; pause(ctx) {
+	for stall := s.q.newStall(); ; pause(ctx) {
 		place, err := s.publishOnce(ctx, id, again, job)
 		if err == nil {
-			if s.stuck.Swap(false) {
-				s.q.say(fmt.Sprintf("the queue at %s stores jobs again", s.q.name))
-			}
+			s.q.stored()
 			return place, nil
 		}
+		lost := s.hasLostFiles(ctx) // it takes time, in which a server that shuts down can disconnect
 		switch {
 		case ctx.Err() != nil:
 			return 0, nil
-		case !s.q.nc.IsConnected():
-			connectedSince = time.Now()
-		case s.hasLostFiles(ctx):
+		case lost:
 			return 0, s.explain(jetstream.ErrBucketNotFound)
-		case !isTemporary(err):
+		case s.q.nc.IsConnected() && !isTemporary(err):
 			return 0, s.explain(err)
-		case time.Since(connectedSince) > s.q.DeadAfter && !s.stuck.Swap(true): // a server that cannot write does not reply
-			s.q.say(fmt.Sprintf("the queue at %s is connected, but stores no jobs; waiting for it, nothing is lost. If its disk is full, free some space and restart it", s.q.name))
 		}
+		stall.failed()
 	}
 }
 
@@ -43,6 +39,8 @@ func (s *Sender) publish(ctx context.Context, id string, again int, job []byte) 
 func (s *Sender) publishOnce(ctx context.Context, id string, again int, job []byte) (uint64, error) {
 	ctx, stop := context.WithTimeout(ctx, max(callTime, s.q.DeadAfter)) // a job can be large
 	defer stop()
+	ctx, giveUp := s.q.untilReconnect(ctx)
+	defer giveUp()
 	if _, err := s.files.PutBytes(ctx, jobFile(id), job); err != nil {
 		return 0, err
 	}
@@ -71,7 +69,7 @@ const idHeader = "Faultline-Job"
 
 // isTemporary reports whether an error may go away when the connection is back.
 func isTemporary(err error) bool {
-	for _, known := range []error{context.DeadlineExceeded, nats.ErrTimeout, nats.ErrNoResponders, jetstream.ErrNoStreamResponse, nats.ErrDisconnected,
+	for _, known := range []error{context.DeadlineExceeded, context.Canceled, nats.ErrTimeout, nats.ErrNoResponders, jetstream.ErrNoStreamResponse, nats.ErrDisconnected,
 		nats.ErrReconnectBufExceeded, nats.ErrConnectionReconnecting, nats.ErrStaleConnection} {
 		if errors.Is(err, known) {
 			return true

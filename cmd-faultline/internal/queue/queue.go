@@ -13,6 +13,8 @@ import (
 	"net/url"
 	"runtime"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
@@ -47,6 +49,9 @@ type Queue struct {
 	js   jetstream.JetStream
 	own  *server.Server // in this process; nil for another one
 	say  func(string)   // reports trouble with the server
+
+	stalled    atomic.Bool // whether the user was told that the server cannot store data
+	noConsumer sync.Once   // reports that workers cannot subscribe to jobs
 
 	// DeadAfter is how long a worker may give no sign of life. Then another one gets its job.
 	DeadAfter time.Duration
@@ -84,7 +89,7 @@ func Start(dir string) (*Queue, error) {
 		return nil, err
 	}
 	own.Start()
-	q := &Queue{name: "this process", own: own, say: func(string) {}, DeadAfter: deadAfter}
+	q := &Queue{name: "this process", own: own, say: quiet, DeadAfter: deadAfter}
 	if !own.ReadyForConnections(callTime) {
 		err = errors.New("the queue of this process does not start")
 	} else {
@@ -96,6 +101,9 @@ func Start(dir string) (*Queue, error) {
 	}
 	return q, nil
 }
+
+// quiet drops a message.
+func quiet(string) {}
 
 // redact returns URLs without their passwords and tokens. A user name without a password is a token.
 func redact(urls string) string {

@@ -23,7 +23,6 @@ type Sender struct {
 	answers *nats.Subscription
 
 	unsent atomic.Int64 // jobs that the server has not stored yet
-	stuck  atomic.Bool  // whether the user was told that the server stores nothing
 
 	mu      sync.Mutex
 	waiting map[string]*waiting // by job, until an answer is taken

@@ -111,10 +111,16 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 	}
 	c.enter("")
 	c.runAll(ctx, limited)
-	if c.failed == nil && caller.Err() == nil && c.seeds == 0 && c.unanswered.Load() > 0 && c.Queue.Shared() {
+	if c.failed != nil || caller.Err() != nil {
+		return c.failed
+	}
+	if err := c.Queue.Stalled(); err != nil {
+		return err
+	}
+	if c.seeds == 0 && c.unanswered.Load() > 0 && c.Queue.Shared() {
 		return fmt.Errorf("no seed ran in %v, because no worker answered; start one with 'faultline worker --nats %s', or raise --processes", c.For, c.Queue.Name())
 	}
-	return c.failed
+	return nil
 }
 
 // enter notes what the campaign does from now on; empty means that it runs seeds.
@@ -166,7 +172,8 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 // patience is how often in a row there may be no worker.
 const patience = 10
 
-// watchWorkers says so if no worker takes the jobs. If that is so after the campaign's time, it gives up.
+// watchWorkers says so if no worker takes the jobs. After the campaign's time, it gives up if that is
+// so, or if the queue cannot store data.
 func (c *Campaign) watchWorkers(ctx, limited context.Context, giveUp func()) {
 	look := time.NewTicker(cmp.Or(c.LookEvery, time.Second))
 	defer look.Stop()
@@ -175,6 +182,9 @@ func (c *Campaign) watchWorkers(ctx, limited context.Context, giveUp func()) {
 		case <-ctx.Done():
 			return
 		case <-look.C:
+		}
+		if limited.Err() != nil && c.Queue.Stalled() != nil {
+			giveUp()
 		}
 		load, err := c.sender.Load(ctx)
 		if err != nil {

@@ -71,6 +71,7 @@ const maxWorkers = 5
 func (w *Worker) answer(ctx context.Context, q *queue.Job) error {
 	var j job
 	if err := json.Unmarshal(q.Data, &j); err != nil {
+		q.GiveBack()
 		return err
 	}
 	var o outcome
@@ -161,7 +162,7 @@ func (w *Worker) cannotLoad(ctx context.Context, q *queue.Job, j *job, err error
 	q.GiveBack()
 	err = fmt.Errorf("cannot get the tests of %s: %w", j.Test.Package, err)
 	var local *fs.PathError
-	if errors.As(err, &local) {
+	if errors.As(err, &local) && w.own == nil { // a campaign still needs its own worker
 		return err
 	}
 	w.Say(err.Error())

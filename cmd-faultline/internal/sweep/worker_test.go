@@ -186,6 +186,28 @@ func TestWorkerHasFullDisk(t *testing.T) {
 	wantWhole(t, c)
 }
 
+// The worker of a campaign goes on if it cannot save the tests of another campaign.
+func TestOwnWorkerCannotSaveTests(t *testing.T) {
+	t.Parallel()
+	url := queuetest.Serve(t, t.TempDir(), 0).ClientURL()
+	other, _ := shared(t, url, 0)
+	b := player(t, "slow")
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	running.Go(func() { _ = other.Run(ctx, []*Binary{b}) })
+	h := &heard{}
+	say := func(text string) {
+		h.say(text)
+		stop()
+	}
+	w := &Worker{Queue: connect(t, url, func(string) {}), Processes: 1, Dir: os.DevNull, Say: say, own: map[string]*Binary{}}
+	if err := w.Run(ctx); err != nil || !h.has("cannot get the tests of p") {
+		t.Errorf("the worker ends with %v, and says\n%s", err, h.text)
+	}
+}
+
 // A campaign waits for its queue, and goes on.
 func TestQueueIsDown(t *testing.T) {
 	t.Parallel()
@@ -267,12 +289,9 @@ func TestWorkersEnd(t *testing.T) {
 	}
 }
 
-// Without a worker, a campaign says so, and fails when its time is over. That holds for checks of
-// old findings, too.
-func TestNoWorker(t *testing.T) {
-	t.Parallel()
-	c, h := shared(t, queuetest.Serve(t, t.TempDir(), 0).ClientURL(), 0)
-	c.Seeds, c.For, c.LookEvery = 0, time.Second, 100*time.Millisecond
+// addOldFinding saves a finding of another version of the code, which the campaign checks first.
+func addOldFinding(t *testing.T, c *Campaign) {
+	t.Helper()
 	old := findings.Test{Package: "p", Name: "TestA", Code: "old"}
 	err := c.File.AddTest(&old)
 	if err == nil {
@@ -282,6 +301,31 @@ func TestNoWorker(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// A campaign fails if its queue still cannot store data when its time is over, even during a check.
+func TestQueueCannotStore(t *testing.T) {
+	t.Parallel()
+	url := queuetest.Serve(t, t.TempDir(), 0).ClientURL()
+	c, h := shared(t, url, 1)
+	c.Seeds, c.For = 0, 5*time.Second
+	addOldFinding(t, c)
+	queuetest.StopStoring(t, url)
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	err := c.Run(ctx, []*Binary{player(t, "slow")})
+	if err == nil || !strings.Contains(err.Error(), "cannot store data") || !h.has("cannot store data; waiting for it") {
+		t.Errorf("the campaign ends with %v (%v), and says\n%s", err, ctx.Err(), h.text)
+	}
+}
+
+// Without a worker, a campaign says so, and fails when its time is over. That holds for checks of
+// old findings, too.
+func TestNoWorker(t *testing.T) {
+	t.Parallel()
+	c, h := shared(t, queuetest.Serve(t, t.TempDir(), 0).ClientURL(), 0)
+	c.Seeds, c.For, c.LookEvery = 0, time.Second, 100*time.Millisecond
+	addOldFinding(t, c)
 	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
 	defer stop()
 	if err := c.Run(ctx, []*Binary{player(t, "slow")}); err == nil || ctx.Err() != nil || !h.has("no worker takes the seeds; 'faultline worker --nats nats://127.0.0.1:") {
