@@ -49,17 +49,30 @@ func (s *Sender) put(ctx context.Context, name string, file io.Reader) (lost boo
 func (s *Sender) watchUpload(ctx context.Context) {
 	stall, size := s.q.newStall(), uint64(0)
 	for pause(ctx); ctx.Err() == nil; pause(ctx) {
-		call, stop := context.WithTimeout(ctx, callTime)
-		status, err := s.files.Status(call)
-		stop()
-		switch {
+		switch now, err := s.size(ctx); {
 		case err != nil: // on a slow link, the question waits behind the file
-		case status.Size() != size:
-			stall, size = s.q.newStall(), status.Size()
+		case now != size:
+			stall, size = s.q.newStall(), now
 		default:
 			stall.failed()
 		}
 	}
+}
+
+// size returns how many bytes the object store holds. It uses a handle of its own, because Status
+// changes its handle without a lock.
+func (s *Sender) size(ctx context.Context) (uint64, error) {
+	ctx, stop := context.WithTimeout(ctx, callTime)
+	defer stop()
+	files, err := s.q.js.ObjectStore(ctx, bucketPrefix+s.id)
+	if err != nil {
+		return 0, err
+	}
+	status, err := files.Status(ctx)
+	if err != nil {
+		return 0, err
+	}
+	return status.Size(), nil
 }
 
 // remove removes a file, and then the marker that the object store leaves in its place. Otherwise the

@@ -62,15 +62,15 @@ func TestJobsLeaveNothing(t *testing.T) {
 		}
 	}
 	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) { // files are removed after the answer
-		status, err := s.files.Status(t.Context())
+		size, err := s.size(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
-		if status.Size() == 0 {
+		if size == 0 {
 			return
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("the object store still has %d bytes", status.Size())
+			t.Fatalf("the object store still has %d bytes", size)
 		}
 	}
 }
