@@ -22,8 +22,8 @@ type hazard struct {
 
 var hazards = []hazard{
 	{name: "MapOrder", file: "replicate.go",
-		old: "replicate() {\n	for _, peer := range s.peers {\n",
-		new: "replicate() {\n	for peer := range s.next { // hazard\n"},
+		old: "	for _, peer := range s.peers {\n",
+		new: "	for peer := range s.next { // hazard\n"},
 	{name: "Clock", file: "replicate.go", imports: "time",
 		old: "	e.Term = s.log.Term\n",
 		new: "	e.Term = s.log.Term\n	e.Time = time.Now().UnixNano() // hazard\n"},
@@ -34,8 +34,8 @@ var hazards = []hazard{
 		old: "	s.waitForLeader()\n	s.persist",
 		new: "	elections++ // hazard\n	s.expire.Reset(electionTimeout + time.Duration(elections)*time.Millisecond)\n	s.persist"},
 	{name: "Goroutines", file: "replicate.go",
-		old: "replicate() {\n	for _, peer := range s.peers {\n",
-		new: "replicate() {\n	ready := make(chan string, len(s.peers))\n	for _, peer := range s.peers {\n		go func() { ready <- peer }() // hazard\n	}\n	for range s.peers {\n		peer := <-ready\n"},
+		old: "	for _, peer := range s.peers {\n",
+		new: "	ready := make(chan string, len(s.peers))\n	for _, peer := range s.peers {\n		go func() { ready <- peer }() // hazard\n	}\n	for range s.peers {\n		peer := <-ready\n"},
 	{name: "Select", file: "election.go",
 		old: "		for _, peer := range s.peers {\n",
 		new: "		first, second := make(chan string, 1), make(chan string, 1)\n		first <- s.peers[0]\n		second <- s.peers[1]\n		for range s.peers {\n			var peer string\n			select { // hazard\n			case peer = <-first:\n			case peer = <-second:\n			}\n"},

@@ -57,8 +57,7 @@ func stateRecord(term int, vote string) []byte {
 }
 
 func entryRecord(index int, e Entry) []byte {
-	b := append(make([]byte, 0, 64), entryKind)
-	b = appendInt(b, index)
+	b := appendInt([]byte{entryKind}, index)
 	b = appendInt(b, e.Term)
 	b = appendText(b, e.Client)
 	b = appendInt(b, e.Seq)

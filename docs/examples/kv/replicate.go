@@ -1,6 +1,9 @@
 package kv
 
-import "slices"
+import (
+	"maps"
+	"slices"
+)
 
 // onRequest takes in a client's request.
 func (s *Server) onRequest(from string, m request) {
@@ -96,11 +99,7 @@ func (s *Server) hasOnDisk(name string, index int) {
 		return
 	}
 	s.match[name] = index
-	have := append(make([]int, 0, 5), s.match[s.node.Name()])
-	for _, peer := range s.peers {
-		have = append(have, s.match[peer])
-	}
-	slices.Sort(have)
+	have := slices.Sorted(maps.Values(s.match))
 	agreed := have[(len(have)-1)/2]
 	if s.log.TermAt(agreed) == s.log.Term {
 		s.apply(agreed)
