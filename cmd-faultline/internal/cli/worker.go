@@ -32,12 +32,12 @@ func (o *queueOptions) check() error {
 	return nil
 }
 
-// open connects to the queue. Without a URL it starts one in this process, which gets a directory in dir.
+// open connects to the queue. Without a URL it starts one in this process, with a subdirectory of dir.
 func (o *queueOptions) open(dir string, say func(string)) (*queue.Queue, error) {
 	if o.nats != "" {
 		return queue.Connect(o.nats, o.credentials, say)
 	}
-	return queue.Start(filepath.Join(dir, "queue"))
+	return queue.Start(filepath.Join(dir, "queue"), say)
 }
 
 func workerCommand(s *session) *cobra.Command {

@@ -50,7 +50,7 @@ func (s *Sender) watchUpload(ctx context.Context) {
 	stall, size := s.q.newStall(), uint64(0)
 	for pause(ctx); ctx.Err() == nil; pause(ctx) {
 		switch now, err := s.size(ctx); {
-		case err != nil: // on a slow link, the question waits behind the file
+		case err != nil: // on a slow link, the request waits behind the upload
 		case now != size:
 			stall, size = s.q.newStall(), now
 		default:

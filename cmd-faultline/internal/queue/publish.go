@@ -21,7 +21,7 @@ func (s *Sender) publish(ctx context.Context, id string, again int, job []byte) 
 			s.q.stored()
 			return place, nil
 		}
-		lost := s.hasLostFiles(ctx) // it takes time, in which a server that shuts down can disconnect
+		lost := s.hasLostFiles(ctx) // before IsConnected, so that a server that is shutting down has time to disconnect
 		switch {
 		case ctx.Err() != nil:
 			return 0, nil

@@ -82,14 +82,14 @@ func Connect(urls, credentials string, say func(string)) (*Queue, error) {
 }
 
 // Start starts a server in this process, which only this process can use. The server needs a
-// directory, but keeps jobs and files in memory.
-func Start(dir string) (*Queue, error) {
+// directory, but keeps jobs and files in memory. say is called if the server stops working.
+func Start(dir string, say func(string)) (*Queue, error) {
 	own, err := server.NewServer(&server.Options{DontListen: true, JetStream: true, StoreDir: dir, NoLog: true, NoSigs: true})
 	if err != nil {
 		return nil, err
 	}
 	own.Start()
-	q := &Queue{name: "this process", own: own, say: quiet, DeadAfter: deadAfter}
+	q := &Queue{name: "this process", own: own, say: say, DeadAfter: deadAfter}
 	if !own.ReadyForConnections(callTime) {
 		err = errors.New("the queue of this process does not start")
 	} else {
@@ -101,9 +101,6 @@ func Start(dir string) (*Queue, error) {
 	}
 	return q, nil
 }
-
-// quiet drops a message.
-func quiet(string) {}
 
 // redact returns URLs without their passwords and tokens. A user name without a password is a token.
 func redact(urls string) string {

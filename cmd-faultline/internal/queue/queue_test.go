@@ -7,10 +7,13 @@ import (
 	"time"
 )
 
+// quiet drops a message.
+func quiet(string) {}
+
 // start starts a server in this process.
 func start(t *testing.T, dir string) *Queue {
 	t.Helper()
-	q, err := Start(dir)
+	q, err := Start(dir, quiet)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// stall times the attempts to store something. A server that cannot write, as with a full disk,
-// stays connected and does not reply, so only time tells.
+// stall measures how long attempts to store something have failed. A server with a full disk stays
+// connected and does not reply, so the only symptom is a long wait.
 type stall struct {
 	q          *Queue
 	since      time.Time // when the attempts began, or the connection was last seen broken

@@ -172,8 +172,8 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 // patience is how often in a row there may be no worker.
 const patience = 10
 
-// watchWorkers says so if no worker takes the jobs. After the campaign's time, it gives up if that is
-// so, or if the queue cannot store data.
+// watchWorkers warns if no worker takes the jobs. Once the campaign's time is up, it gives up if there
+// is still no worker, or if the queue cannot store data.
 func (c *Campaign) watchWorkers(ctx, limited context.Context, giveUp func()) {
 	look := time.NewTicker(cmp.Or(c.LookEvery, time.Second))
 	defer look.Stop()

@@ -66,7 +66,7 @@ func campaign(t *testing.T, path string, o Options) *Campaign {
 	}
 	t.Cleanup(func() { _ = f.Close() })
 	o.Processes, o.Artifacts = 2, t.TempDir()
-	q, err := queue.Start(t.TempDir())
+	q, err := queue.Start(t.TempDir(), func(string) {})
 	if err != nil {
 		t.Fatal(err)
 	}
