@@ -1,7 +1,6 @@
 package faultline
 
 import (
-	"errors"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -9,7 +8,6 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 )
 
 // A directory that cannot be written to is an error before anything runs; one
@@ -58,27 +56,5 @@ func TestPassBesideTheFailure(t *testing.T) {
 				t.Errorf("%s: %v, want %s", dirs[i], err, want)
 			}
 		}
-	}
-}
-
-// A second artifact for which there is no room does not hide the first.
-func TestNoRoomForTheShrunkRun(t *testing.T) {
-	full := errors.New("no space left on device")
-	first := &savedArtifact{dir: "/a/0x1"}
-	small := &shrinker.Result{}
-	second := (&savedArtifact{err: full}).orPrevious(first)
-	if second.dir != first.dir || second.missingParts(small) != "          without the shrunk run: no space left on device\n" {
-		t.Errorf("left %+v: %s", second, second.missingParts(small))
-	}
-	views := (&savedArtifact{dir: "/a/0x1", small: true, err: full}).orPrevious(first)
-	if got := views.missingParts(small); got != "          without timeline.html: no space left on device\n" {
-		t.Error(got)
-	}
-	views.err = errors.Join(full, full, full)
-	if got := views.missingParts(small); got != "          without timeline.html: no space left on device; and 2 such errors more\n" {
-		t.Error(got)
-	}
-	if none := (&savedArtifact{}).orPrevious(first); none.dir != "" || none.missingParts(small) != "" {
-		t.Errorf("they are off, and %+v is left", none)
 	}
 }

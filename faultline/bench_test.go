@@ -5,16 +5,17 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 func benchRecipe(b *testing.B, d time.Duration, level kernel.Level) runConfig {
-	opt, err := Options{Duration: d}.complete(false)
+	opt, err := Options{Duration: d}.complete()
 	if err != nil {
 		b.Fatal(err)
 	}
-	return runConfig{opt: opt, level: level, seed: 7, setup: func(w *World) { cluster(w, nil) }}
+	return runConfig{Config: run.Config{Level: level, Seed: 7}, opt: opt, setup: func(w *World) { cluster(w, nil) }}
 }
 
 func runOnce(b *testing.B, r runConfig) *runResult {
@@ -29,8 +30,8 @@ func runOnce(b *testing.B, r runConfig) *runResult {
 func BenchmarkPair(b *testing.B) {
 	b.Run("double-run", func(b *testing.B) {
 		r := benchRecipe(b, 10*time.Second, kernel.LevelHash)
-		defer relaxGC()() // as Run does
-		for range 300 {   // the heap grows to its size before either is measured
+		defer run.RelaxGC()() // as Run does
+		for range 300 {       // the heap grows to its size before either is measured
 			runOnce(b, r)
 		}
 		// The two sides take turns and count CPU time: whatever else the
@@ -68,7 +69,7 @@ func BenchmarkPair(b *testing.B) {
 func liveBytes(b *testing.B, events uint64) {
 	for b.Loop() {
 		r := benchRecipe(b, time.Hour, kernel.LevelHash)
-		r.limit = events
+		r.Limit = events
 		r.setup = func(w *World) {
 			peers := []string{"n1", "n2", "n3"}
 			w.Servers(3, func(n *Node) kernel.Handler { return &echo{n: n, peers: peers} })

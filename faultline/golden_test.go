@@ -10,16 +10,17 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 func goldenRecipe(t *testing.T, seed uint64) runConfig {
 	t.Helper()
-	opt, err := Options{Duration: 6 * time.Second}.complete(false)
+	opt, err := Options{Duration: 6 * time.Second}.complete()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return runConfig{opt: opt, seed: seed, setup: func(w *World) {
+	return runConfig{Config: run.Config{Seed: seed}, opt: opt, setup: func(w *World) {
 		w.Role("busy", func(n *Node) bool { e, _ := programOf(n); return e.seen%2 == 0 })
 		cluster(w, nil)
 	}}
@@ -70,12 +71,12 @@ func TestSameSeedSameHashManyTimes(t *testing.T) {
 	r := goldenRecipe(t, 5)
 	want := hashOf(t, r)
 	for i := range runs {
-		r.level = kernel.Level(i % 2) // recording must change nothing
+		r.Level = kernel.Level(i % 2) // recording must change nothing
 		if got := hashOf(t, r); got != want {
 			t.Fatalf("run %d: hash %s, before %s", i, got, want)
 		}
 	}
-	r.seed++
+	r.Seed++
 	if hashOf(t, r) == want {
 		t.Error("another seed has the same hash")
 	}

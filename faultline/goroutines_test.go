@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -59,11 +60,11 @@ func TestGoroutinesAreFound(t *testing.T) {
 		{"within an event", starter{start: short, each: short}, talk, none, false, ""},
 		{"in the setup", starter{start: none, each: none}, talk, server, false, ""},
 	} {
-		opt, err := Options{Duration: time.Second, AllowGoroutines: c.allow}.complete(true)
+		opt, err := Options{Duration: time.Second, AllowGoroutines: c.allow}.complete()
 		if err != nil {
 			t.Fatal(err)
 		}
-		x := runConfig{opt: opt, seed: 1, goroutines: true, setup: func(w *World) {
+		x := runConfig{Config: run.Config{Seed: 1, Goroutines: true}, opt: opt, setup: func(w *World) {
 			c.setup()
 			w.Server("n1", func(*Node) kernel.Handler { return &c.node })
 			w.Client("c1", c.talk)

@@ -12,6 +12,9 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/report"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -93,29 +96,14 @@ func TestGuidedSubtest(t *testing.T) {
 
 // The run that had the largest value is named with its branches.
 func TestGuidedWatermark(t *testing.T) {
-	opt, err := Options{}.complete(true)
+	opt, err := Options{}.complete()
 	if err != nil {
 		t.Fatal(err)
 	}
 	of := artifact.Run{Seed: 1, Branches: []kernel.Branch{{At: 5, Seed: 2}}}
-	x := runConfig{opt: opt, seed: of.Seed, branches: of.Branches, setup: func(w *World) { w.Watermark("steps")(7) }}.execute(time.Time{})
-	if got, want := describeCoverage(x.System.Coverage), fmt.Sprintf(`largest "steps": 7 (seed %v)`, of); len(got) != 1 || got[0] != want {
+	x := runConfig{Config: run.Config{Seed: of.Seed, Branches: of.Branches}, opt: opt, setup: func(w *World) { w.Watermark("steps")(7) }}.execute(time.Time{})
+	if got, want := report.DescribeCoverage(x.System.Coverage), fmt.Sprintf(`largest "steps": 7 (seed %v)`, of); len(got) != 1 || got[0] != want {
 		t.Errorf("it says %q, want %q", got, want)
-	}
-}
-
-func TestGuideVariableWins(t *testing.T) {
-	for _, c := range []struct {
-		option bool
-		vars   []string
-		guided bool
-	}{{true, nil, true}, {true, []string{"FAULTLINE_GUIDE=0"}, false}, {false, []string{"FAULTLINE_GUIDE=1"}, true}, {false, nil, false}} {
-		t.Run(fmt.Sprint(c.option, c.vars), func(t *testing.T) {
-			s, err := newSweep(t, Options{Guide: c.option}, nil, c.vars)
-			if err != nil || s.opt.Guide != c.guided || (s.jobs.guide != nil) != c.guided {
-				t.Errorf("guided: %v, want %v (%v)", s.opt.Guide, c.guided, err)
-			}
-		})
 	}
 }
 
@@ -144,6 +132,22 @@ func TestGuide(t *testing.T) {
 		out, replay := climbing(t, how)
 		if hash := regexp.MustCompile(`"hash":"\w+"`); hash.FindString(replay[0]) != hash.FindString(last) || !strings.Contains(out, "it came to the top") {
 			t.Errorf("%s runs\n%s\nand not\n%s\n%s", how, replay[0], last, out)
+		}
+	}
+}
+
+func TestGuideVariableWins(t *testing.T) {
+	for _, c := range []struct {
+		option bool
+		vars   []string
+		guided bool
+	}{{true, nil, true}, {true, []string{"FAULTLINE_GUIDE=0"}, false}, {false, []string{"FAULTLINE_GUIDE=1"}, true}, {false, nil, false}} {
+		set, err := env.Read(c.vars)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := (Options{Guide: c.option}).overriddenBy(set).Guide; got != c.guided {
+			t.Errorf("Options.Guide is %v, with %q: guided is %v, want %v", c.option, c.vars, got, c.guided)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Observe says that the system is in a state that is worth exploring, such as "n2 was
@@ -16,7 +17,7 @@ import (
 // count.
 func (w *World) Observe(state string) {
 	defer leave(w.enter())
-	if !w.opt.Guide || len(w.observed) == maxStates || w.wasIn[state] || w.sim.Unwinding() {
+	if !w.opt.Guide || len(w.observed) == run.MaxStates || w.wasIn[state] || w.sim.Unwinding() {
 		return
 	}
 	if w.wasIn == nil {
@@ -52,4 +53,25 @@ func keepFaults(list []fault.Fault, keep func(fault.Fault) bool) []fault.Fault {
 		}
 	}
 	return out
+}
+
+// coverageSamples is how often a run reads the coverage. Each reading scans all counters.
+const coverageSamples = 100
+
+// observeNewCode makes it a state for the guide when the run reaches code that this process has
+// not run before. covered is [testing.Coverage]: a test cannot read single counters, and their
+// total only grows. The run itself stays the same.
+func (w *World) observeNewCode(covered func() float64) {
+	last, due := covered(), kernel.Time(0)
+	w.sim.AfterEvents(func(*kernel.Node) {
+		now := w.sim.Now()
+		if now < due {
+			return
+		}
+		due = now.Add(w.opt.Duration / coverageSamples)
+		if share := covered(); share > last && len(w.observed) < run.MaxStates {
+			last = share
+			w.observed = append(w.observed, run.Observation{State: fmt.Sprint("coverage ", share), At: now, NewCode: true})
+		}
+	})
 }

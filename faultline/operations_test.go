@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/choice"
 	"github.com/hmdsefi/faultline/faultline/internal/describe"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
@@ -55,11 +56,11 @@ func sevens(_ *World, killed bool, n int) bool { return killed && n > 0 && n%7 =
 
 func shopRecipe(t *testing.T, setup func(*World), seed uint64) runConfig {
 	t.Helper()
-	opt, err := Options{Duration: 8 * time.Second, Unrestricted: true, NoCryptoSeed: true}.complete(false)
+	opt, err := Options{Duration: 8 * time.Second, Unrestricted: true, NoCryptoSeed: true}.complete()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return runConfig{opt: opt, setup: setup, seed: seed, level: kernel.LevelFull}
+	return runConfig{Config: run.Config{Seed: seed, Level: kernel.LevelFull}, opt: opt, setup: setup}
 }
 
 // failing returns the first recording that fails.
@@ -80,7 +81,7 @@ func shrinkOf(r runConfig, x *runResult) (*shrinker.Result, string) {
 }
 
 func shrinkConfig(r runConfig, x *runResult) shrinker.Config {
-	return shrinker.Config{Run: r.runner(func(uint64) {}, time.Time{}), Schedule: x.world.schedule(), Failure: x.Failure,
+	return shrinker.Config{Run: r.runner(time.Time{}), Schedule: x.world.schedule(), Failure: x.Failure,
 		Unrestricted: r.opt.Unrestricted, Budget: func() time.Duration { return time.Hour }}
 }
 
@@ -89,8 +90,8 @@ func TestOperationsReplay(t *testing.T) {
 	for seed := range uint64(10) {
 		r := shopRecipe(t, shop(sevens), seed)
 		x := r.execute(time.Time{})
-		r.replay = x.world.schedule()
-		if n := describe.Count(r.replay).Operations; n < 3 {
+		r.Replay = x.world.schedule()
+		if n := describe.Count(r.Replay).Operations; n < 3 {
 			t.Fatalf("%d operations are listed", n)
 		}
 		again := r.execute(time.Time{})
@@ -100,7 +101,7 @@ func TestOperationsReplay(t *testing.T) {
 		if unmet := again.world.sim.UnmetChoices(); len(unmet) > 0 {
 			t.Errorf("seed %d: met nothing: %v", seed, unmet)
 		}
-		if again := again.world.schedule(); !slices.Equal(again.Choices, r.replay.Choices) {
+		if again := again.world.schedule(); !slices.Equal(again.Choices, r.Replay.Choices) {
 			t.Errorf("seed %d: recorded again, the choices are others", seed)
 		}
 	}
@@ -123,7 +124,7 @@ func TestOperationsStandAlone(t *testing.T) {
 				}
 			})
 		}, 5)
-		r.replay = replay
+		r.Replay = replay
 		return out, r.execute(time.Time{}).world.schedule()
 	}
 	whole, s := run(nil)
@@ -193,7 +194,7 @@ func TestPlainDraws(t *testing.T) {
 			}
 		})
 	}, 1)
-	r.replay = &fault.Schedule{Seed: 1, Duration: r.opt.Duration, Choices: []kernel.Choice{
+	r.Replay = &fault.Schedule{Seed: 1, Duration: r.opt.Duration, Choices: []kernel.Choice{
 		{Point: choice.Clients, Value: int64(choice.LoadListed)}, {Point: "work/c/op", N: 4, Value: 1}, {Point: "work/c/plain", N: 4, Value: 1}}}
 	if x := r.execute(time.Time{}); x.Failure != nil || x.SetupErr != nil || len(x.world.clientOps) != 1 {
 		t.Error(x.Failure, x.SetupErr)
@@ -235,13 +236,13 @@ func TestLivenessKeepsItsLoad(t *testing.T) {
 	if text := small.Text(); !strings.Contains(text, " from here on, in the quiet phase, clients run operations that are not listed\n") {
 		t.Errorf("what clients do in the quiet phase is not said:\n%s", text)
 	}
-	r.setup, r.replay = setup(false), small.After
+	r.setup, r.Replay = setup(false), small.After
 	if x := r.execute(time.Time{}); x.Failure != nil {
 		t.Errorf("mended, the small schedule fails: %v", x.Failure)
 	}
 	closed := *small.After
 	closed.Choices = []kernel.Choice{{Point: choice.Clients, Value: int64(choice.LoadListed)}}
-	r.setup, r.replay = setup(true), &closed
+	r.setup, r.Replay = setup(true), &closed
 	if x := r.execute(time.Time{}); x.Failure != nil {
 		t.Errorf("liveness was judged without any load: %v", x.Failure)
 	}
@@ -251,7 +252,7 @@ func TestLivenessKeepsItsLoad(t *testing.T) {
 // clients alone.
 func TestUnlistedClientsGoOn(t *testing.T) {
 	r := shopRecipe(t, shop(func(*World, bool, int) bool { return false }), 3)
-	r.replay = &fault.Schedule{Seed: 3, Duration: r.opt.Duration, Choices: []kernel.Choice{}}
+	r.Replay = &fault.Schedule{Seed: 3, Duration: r.opt.Duration, Choices: []kernel.Choice{}}
 	x := r.execute(time.Time{})
 	if n := len(x.world.history.Operations()); n < 20 {
 		t.Errorf("%d operations", n)
@@ -279,7 +280,7 @@ func TestFlakyOracleIsNamed(t *testing.T) {
 // next incarnation.
 func TestListedOperationOutlivesClient(t *testing.T) {
 	var began []int
-	r := runConfig{seed: 1, level: kernel.LevelFull, setup: func(w *World) {
+	r := runConfig{Config: run.Config{Seed: 1, Level: kernel.LevelFull}, setup: func(w *World) {
 		began = nil
 		w.Client("c1", func(c *Client) {
 			for n := range c.Operations() {
@@ -289,10 +290,10 @@ func TestListedOperationOutlivesClient(t *testing.T) {
 		})
 	}}
 	var err error
-	if r.opt, err = (Options{Duration: 4 * time.Second}).complete(true); err != nil {
+	if r.opt, err = (Options{Duration: 4 * time.Second}).complete(); err != nil {
 		t.Fatal(err)
 	}
-	r.replay = &fault.Schedule{Seed: 1, Duration: 4 * time.Second, Quiet: 3 * time.Second,
+	r.Replay = &fault.Schedule{Seed: 1, Duration: 4 * time.Second, Quiet: 3 * time.Second,
 		Faults: []fault.Fault{{ID: "kill#1", Kind: fault.Kill, At: time.Second, For: time.Millisecond, Nodes: []string{"c1"}, Outcome: fault.Fired}},
 		Choices: []kernel.Choice{{Point: choice.Clients, Value: int64(choice.LoadListed)},
 			{Point: choice.OperationPrefix + "c1" + choice.OperationSuffix, N: 5, Value: int64(2 * time.Second)}}}
@@ -322,4 +323,9 @@ func TestHurryingClient(t *testing.T) {
 	if f := out.Failure; f == nil || f.Kind != kernel.KindMisuse || !strings.Contains(f.Message, want) {
 		t.Errorf("got %v, want %q", f, want)
 	}
+}
+
+// runner returns what the shrinker runs variations of r with.
+func (r runConfig) runner(deadline time.Time) shrinker.Runner {
+	return shrinker.NewRunner(executor(r.opt, r.setup), r.Config, func(uint64) {}, deadline)
 }

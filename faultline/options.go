@@ -1,9 +1,14 @@
 package faultline
 
 import (
+	"cmp"
 	"fmt"
+	"strconv"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"
@@ -71,17 +76,28 @@ type Options struct {
 
 const (
 	defaultDuration  = 10 * time.Second
-	defaultSeeds     = 200
-	defaultLeast     = 20 // of them, however long they take
-	defaultTime      = 5 * time.Second
-	shortSeeds       = 5
 	defaultMaxEvents = 5_000_000
 	defaultTimeout   = 20 * time.Second
-	defaultShrink    = 20 * time.Second
 )
 
+// overriddenBy returns the options after the FAULTLINE_ variables have overridden them.
+func (o Options) overriddenBy(set *env.Settings) Options {
+	o.Artifacts = cmp.Or(set.Artifacts, o.Artifacts)
+	o.Timeout = cmp.Or(set.Timeout, o.Timeout)
+	o.ShrinkBudget = cmp.Or(set.Shrink, o.ShrinkBudget)
+	o.Seeds = cmp.Or(set.Seeds, o.Seeds)
+	o.BaseSeed = cmp.Or(set.BaseSeed, o.BaseSeed)
+	if set.KeepGoing != nil {
+		o.KeepGoing = *set.KeepGoing
+	}
+	if set.Guide != nil {
+		o.Guide = *set.Guide
+	}
+	return o
+}
+
 // complete validates the options and fills in the defaults.
-func (o Options) complete(short bool) (Options, error) {
+func (o Options) complete() (Options, error) {
 	switch {
 	case o.Duration < 0:
 		return o, fmt.Errorf("faultline: Options.Duration is %v; it must not be negative", o.Duration)
@@ -102,17 +118,11 @@ func (o Options) complete(short bool) (Options, error) {
 	if o.QuietFor == 0 {
 		o.QuietFor = o.Duration / 4
 	}
-	if o.Seeds == 0 {
-		o.Seeds = defaultSeeds
-		if short {
-			o.Seeds = shortSeeds
-		}
-	}
 	if o.MaxEvents == 0 {
 		o.MaxEvents = defaultMaxEvents
 	}
 	if o.ShrinkBudget == 0 {
-		o.ShrinkBudget = defaultShrink
+		o.ShrinkBudget = shrinker.DefaultBudget
 	}
 	if o.Timeout == 0 {
 		o.Timeout = defaultTimeout
@@ -126,4 +136,15 @@ func (o Options) quiet() time.Duration {
 		return 0
 	}
 	return o.Duration - o.QuietFor
+}
+
+// settings returns the options that affect a run, as text.
+func (o Options) settings() []artifact.Setting {
+	return []artifact.Setting{
+		{Name: "Duration", Value: o.Duration.String()},
+		{Name: "QuietFor", Value: o.QuietFor.String()},
+		{Name: "Unrestricted", Value: strconv.FormatBool(o.Unrestricted)},
+		{Name: "NoCryptoSeed", Value: strconv.FormatBool(o.NoCryptoSeed)},
+		{Name: "MaxEvents", Value: strconv.FormatUint(o.MaxEvents, 10)},
+	}
 }

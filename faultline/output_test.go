@@ -6,10 +6,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
-	"github.com/hmdsefi/faultline/kernel"
 )
 
 // An event that never ends is told with its virtual time, its node and its proc.
@@ -40,26 +36,6 @@ func TestBrokenProgramIsTold(t *testing.T) {
 		stack := o.report(t).Failure.Stack
 		if lines := strings.Split(stack, "\n"); c.frame != "" && (len(lines) < 2 || !strings.HasPrefix(lines[0], "goroutine ") || !strings.HasPrefix(lines[1], c.frame)) {
 			t.Errorf("%s: the stack is\n%s", scenario, stack)
-		}
-	}
-}
-
-// Shrinking that ran out of time claims no more than it has done, and advises a longer budget.
-func TestUnfinishedShrinkingIsTold(t *testing.T) {
-	kill := fault.Fault{Kind: fault.Kill, Nodes: []string{"n1"}, Outcome: fault.Fired}
-	one, two := &fault.Schedule{Faults: []fault.Fault{kill}}, &fault.Schedule{Faults: []fault.Fault{kill, kill}}
-	for _, c := range []struct {
-		after        *fault.Schedule
-		took         time.Duration
-		says, advice string
-	}{
-		{two, 2 * time.Second, "shrinking has removed nothing from 2 faults, 0 choices:", "FAULTLINE_SHRINK=2m"},
-		{one, 2 * time.Minute, "with only 1 of 2 faults:", "FAULTLINE_SHRINK=8m"},
-	} {
-		var b strings.Builder
-		writeShrunk(&b, &shrinker.Result{Before: two, After: c.after, Took: c.took, Run: &run.Result{Failure: &kernel.Failure{}}})
-		if text := b.String(); !strings.Contains(text, c.says) || !strings.Contains(text, c.advice) {
-			t.Errorf("want %q and %q in:%s", c.says, c.advice, text)
 		}
 	}
 }

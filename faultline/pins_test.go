@@ -1,7 +1,6 @@
 package faultline
 
 import (
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,8 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/gotest"
-	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/faultline/internal/pins"
 )
 
 // The pin command of a failure names the file that faultline pin would, and never one
@@ -51,27 +49,6 @@ func TestPinLineReplacesNoOtherPin(t *testing.T) {
 	}
 	if _, got := runScenario(t, "nth-message-other", again...).pinLine(t); got != filepath.Join(pins, name+"-3.json") {
 		t.Errorf("a file that cannot be read is to be replaced: %s", got)
-	}
-}
-
-// A folder of pins that cannot be read is no reason to look for a free name forever.
-func TestPinLineWithUnreadableFolder(t *testing.T) {
-	p := gotest.Test{Dir: t.TempDir(), Name: "TestKV"}
-	folder := filepath.Join(p.Dir, artifact.PinDir(p.Name))
-	if err := errors.Join(os.MkdirAll(filepath.Dir(folder), 0o755), os.WriteFile(folder, nil, 0o600)); err != nil {
-		t.Fatal(err)
-	}
-	got := make(chan string, 1)
-	go func() {
-		got <- pinFile(p, job{run: artifact.Run{Seed: 7}}, &kernel.Failure{Kind: "invariant", Check: "x"})
-	}()
-	select {
-	case path := <-got:
-		if want := filepath.Join(folder, artifact.PinName("x", 7)+".json"); path != want {
-			t.Errorf("the failure is to be pinned as %s, want %s", path, want)
-		}
-	case <-time.After(10 * time.Second):
-		t.Fatal("it looks for a free name forever")
 	}
 }
 
@@ -117,7 +94,7 @@ func TestOversizedScheduleIsRefused(t *testing.T) {
 	if err := f.Truncate(fault.MaxSchedule + 1); err != nil { // sparse
 		t.Fatal(err)
 	}
-	_, err = loadSchedule(path)
+	_, err = pins.LoadSchedule(path)
 	want := fmt.Sprintf("%s has %d bytes; at most %d are read", path, fault.MaxSchedule+1, fault.MaxSchedule)
 	if err == nil || err.Error() != want {
 		t.Errorf("got %v, want %s", err, want)

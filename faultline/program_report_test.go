@@ -12,6 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/faultline/internal/report"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -22,7 +24,7 @@ func TestTraceShowsPrograms(t *testing.T) {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	ContinueSimulated(t)
-	opt, err := Options{Duration: time.Second}.complete(false)
+	opt, err := Options{Duration: time.Second}.complete()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -30,8 +32,8 @@ func TestTraceShowsPrograms(t *testing.T) {
 		w.GoServers(1, tally)
 		w.GoClient("c1", adder)
 	}
-	quick := runConfig{opt: opt, setup: setup, seed: 1}.execute(time.Time{})
-	full := runConfig{opt: opt, setup: setup, seed: 1, level: kernel.LevelFull, contents: true}.execute(time.Time{})
+	quick := runConfig{opt: opt, setup: setup, Config: run.Config{Seed: 1}}.execute(time.Time{})
+	full := runConfig{opt: opt, setup: setup, Config: run.Config{Seed: 1, Level: kernel.LevelFull, Contents: true}}.execute(time.Time{})
 	if quick.End.Hash != full.End.Hash {
 		t.Error("the run is another one when its trace is kept")
 	}
@@ -59,7 +61,7 @@ func TestRemarksOnPassingRun(t *testing.T) {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	ContinueSimulated(t)
-	var s summary
+	var s report.Summary
 	for seed := range uint64(2) {
 		out, err := Once(Options{Duration: 5 * time.Second}, seed, func(w *World) {
 			w.GoServer("n1", func(*Node) {
@@ -82,9 +84,9 @@ func TestRemarksOnPassingRun(t *testing.T) {
 		if err != nil || out.Failure != nil {
 			t.Fatal(err, out.Failure)
 		}
-		s.merge(totals{Remarks: out.World.system().Remarks})
+		s.Add(false, true, report.Totals{Remarks: out.World.system().Remarks})
 	}
-	text := s.text(false)
+	text := s.Text(false)
 	for _, want := range []string{
 		"WARNING: not simulated: the system call pipe2, first at program_report_test.go:",
 		"; it failed with ENOSYS; use io.Pipe in place of os.Pipe, and run a child process as a node of its own or replace it in the test (2 times in 2 runs)",

@@ -4,16 +4,8 @@ import (
 	"fmt"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
-)
-
-// Kinds of properties that are collected over all seeds of a test.
-const (
-	propertySometimes = "sometimes"
-	propertyReachable = "reachable"
-	propertyAlways    = "always"
-	propertyWatermark = "watermark"
 )
 
 // property is one in a run.
@@ -39,7 +31,7 @@ func (w *World) Sometimes(name string, holds func() bool) {
 	if !w.reserveCheck("Sometimes", name, holds != nil) {
 		return
 	}
-	p := &property{kind: propertySometimes, name: name}
+	p := &property{kind: run.PropertySometimes, name: name}
 	w.properties = append(w.properties, p)
 	w.sim.Invariant(name, func(*kernel.Node) error {
 		if !holds() {
@@ -54,7 +46,7 @@ func (w *World) Sometimes(name string, holds func() bool) {
 // Reachable says that a place in the code should be reached in some seed, as
 // [World.Sometimes] does of a state. Call the function that it returns there.
 func (w *World) Reachable(name string) (reached func()) {
-	p := w.property("Reachable", propertyReachable, name)
+	p := w.property("Reachable", run.PropertyReachable, name)
 	return func() {
 		defer leave(w.enter())
 		p.met = p.met || !w.sim.Unwinding()
@@ -78,7 +70,7 @@ func (w *World) Unreachable(name string) (reached func(format string, args ...an
 // condition, and with what is wrong if it does not hold: then the run fails after
 // the current event.
 func (w *World) Always(name string) (holds func(ok bool, format string, args ...any)) {
-	p := w.property("Always", propertyAlways, name)
+	p := w.property("Always", run.PropertyAlways, name)
 	return func(ok bool, format string, args ...any) {
 		defer leave(w.enter())
 		p.met = p.met || !w.sim.Unwinding()
@@ -92,7 +84,7 @@ func (w *World) Always(name string) (holds func(ok bool, format string, args ...
 // all seeds is listed at the end of the test, with its seed. Call the function
 // that it returns with each value.
 func (w *World) Watermark(name string) (reached func(value int64)) {
-	p := w.property("Watermark", propertyWatermark, name)
+	p := w.property("Watermark", run.PropertyWatermark, name)
 	return func(value int64) {
 		defer leave(w.enter())
 		if !w.sim.Unwinding() && (!p.met || value > p.max) {
@@ -113,42 +105,4 @@ func (w *World) coverage() artifact.Coverage {
 		c.Properties = append(c.Properties, x)
 	}
 	return c
-}
-
-// unmet says what is wrong with a property that no seed met.
-func unmet(p artifact.Coverable) string {
-	switch p.Kind {
-	case propertyReachable:
-		return "never reached"
-	case propertyAlways:
-		return "never asked for"
-	case propertyWatermark:
-		return "never had a value"
-	}
-	return "never true"
-}
-
-// describeCoverage lists what was not met, and the watermarks.
-func describeCoverage(c artifact.Coverage) []string {
-	var out []string
-	for _, p := range c.Properties {
-		switch {
-		case p.Seen == 0:
-			out = append(out, fmt.Sprintf("%s in these seeds: %q", unmet(p), p.Name))
-		case p.Kind == propertyWatermark:
-			out = append(out, fmt.Sprintf("largest %q: %d (seed %s)", p.Name, p.Max, p.Run()))
-		}
-	}
-	return out
-}
-
-// shortfalls are the errors for what a whole sweep did not meet.
-func shortfalls(c artifact.Coverage) []string {
-	var out []string
-	for _, p := range c.Properties {
-		if p.Seen == 0 {
-			out = append(out, fmt.Sprintf("faultline: %s %q: %s in %s; the test does not get the system there: run more seeds, longer, or with other faults", KindCoverage, p.Name, unmet(p), human.Plural(int(c.Runs), "seed")))
-		}
-	}
-	return out
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/pins"
 )
 
 // A fault whose target was edited hits the new target, or the replay says what is in the way.
@@ -39,7 +40,7 @@ func TestEditedTarget(t *testing.T) {
 func TestEditedTargetOfAnOldFile(t *testing.T) {
 	t.Parallel()
 	file := filepath.Join(runScenario(t, "crash-and-loss").dir(t), artifact.MinimalFile)
-	s, err := loadSchedule(file)
+	s, err := pins.LoadSchedule(file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +61,7 @@ func TestEditedTargets(t *testing.T) {
 	dir := first.dir(t)
 	for _, name := range []string{artifact.ScheduleFile, artifact.MinimalFile} {
 		file := filepath.Join(dir, name)
-		whole, err := loadSchedule(file)
+		whole, err := pins.LoadSchedule(file)
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -69,6 +69,9 @@ func (r *restarts) of(n *kernel.Node) *restartMoments {
 	return m
 }
 
+// maxFilesShown is how many lines about files a failure lists.
+const maxFilesShown = 12
+
 // restartsAtFirst is how many moments of a node are checked before some are left out.
 const restartsAtFirst = 4
 
@@ -117,15 +120,15 @@ func describeLosses(s *simdisk.CrashState) string {
 	for _, f := range s.Fates() {
 		switch {
 		case f.Outcome == "kept":
-		case left < maxShown:
+		case left < maxFilesShown:
 			b.WriteString("\n  " + f.String())
 			left++
 		default:
 			left++
 		}
 	}
-	if left > maxShown {
-		fmt.Fprintf(&b, "\n  … %d more", left-maxShown)
+	if left > maxFilesShown {
+		fmt.Fprintf(&b, "\n  … %d more", left-maxFilesShown)
 	}
 	return b.String()
 }

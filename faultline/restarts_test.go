@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/faultline/internal/report"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -90,7 +91,7 @@ func TestRestartsThatNeverRan(t *testing.T) {
 		w.Restarts("the count is on disk", func(*Node, *simdisk.Volume) error { return nil })
 	}
 	const warning = `the Restarts check "the count is on disk" never ran`
-	var s summary
+	var s report.Summary
 	for i, c := range []struct {
 		setup func(*World)
 		warns bool
@@ -99,8 +100,8 @@ func TestRestartsThatNeverRan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.merge(totalsOf(&run.Result{System: out.World.system()}))
-		if got := strings.Join(s.alarms(), "\n"); strings.Contains(got, warning) != c.warns {
+		s.Add(false, true, report.TotalsOf(&run.Result{System: out.World.system()}))
+		if got := s.Text(false); strings.Contains(got, warning) != c.warns {
 			t.Errorf("after run %d the warnings are %q", i+1, got)
 		}
 	}

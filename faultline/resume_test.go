@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
+	"github.com/hmdsefi/faultline/faultline/internal/pins"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
@@ -209,11 +210,11 @@ func TestShards(t *testing.T) {
 func TestShrinksInParallel(t *testing.T) {
 	t.Parallel()
 	o := runScenario(t, "slow-crash-and-loss", "FAULTLINE_SHRINK=3s", "FAULTLINE_PARALLEL=2")
-	whole, err := loadSchedule(filepath.Join(o.dir(t), artifact.ScheduleFile))
+	whole, err := pins.LoadSchedule(filepath.Join(o.dir(t), artifact.ScheduleFile))
 	if err != nil {
 		t.Fatal(err)
 	}
-	small, err := loadSchedule(filepath.Join(o.dir(t), artifact.MinimalFile))
+	small, err := pins.LoadSchedule(filepath.Join(o.dir(t), artifact.MinimalFile))
 	if err != nil {
 		t.Fatalf("%v\n%s", err, o.text)
 	}
@@ -227,7 +228,7 @@ func TestShrinksInParallel(t *testing.T) {
 // A process says of a schedule what a run in this one does.
 func TestCrew(t *testing.T) {
 	first := runScenario(t, "crash-and-loss", "FAULTLINE_SHRINK=off")
-	whole, err := loadSchedule(filepath.Join(first.dir(t), artifact.ScheduleFile))
+	whole, err := pins.LoadSchedule(filepath.Join(first.dir(t), artifact.ScheduleFile))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/pins"
 )
 
 // outcome is what a scenario's process left.
@@ -124,7 +125,7 @@ func TestFailuresAreReported(t *testing.T) {
 			if r.Failure == nil || r.Failure.Kind != c.kind || r.Failure.Check != c.check {
 				t.Fatalf("report.json says %+v, want kind %q, check %q", r.Failure, c.kind, c.check)
 			}
-			if s, err := loadSchedule(filepath.Join(o.dir(t), "schedule.json")); err == nil {
+			if s, err := pins.LoadSchedule(filepath.Join(o.dir(t), "schedule.json")); err == nil {
 				partial := c.kind == "timeout" || c.kind == "limit"
 				if s.Expect == nil || (s.Expect.Hash == "") != partial {
 					t.Errorf("schedule.json expects %+v; a hash belongs to recordings that reach the failure, and to no others", s.Expect)
@@ -436,7 +437,7 @@ func TestShrinks(t *testing.T) {
 			t.Errorf("%s shows no content of a message (%v)", name, err)
 		}
 	}
-	small, err := loadSchedule(filepath.Join(dir, "schedule.min.json"))
+	small, err := pins.LoadSchedule(filepath.Join(dir, "schedule.min.json"))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/sweep"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet"
 )
@@ -221,7 +223,7 @@ func checkScenarios() map[string]scenario {
 		"slow-pass":       {setup: with(func(*testing.T, *World) { time.Sleep(50 * time.Millisecond) })},
 		"checked":         {setup: with(func(_ *testing.T, w *World) { w.Final("end", func() error { return nil }) })},
 		"wrong-later": {opt: Options{KeepGoing: true, Seeds: 5}, setup: with(func(t *testing.T, w *World) {
-			if w.Seed() != seedStream(t.Name(), 0).At(0) {
+			if w.Seed() != sweep.Seeds(t.Name(), 0).At(0) {
 				w.Server("n1", nil)
 			}
 		})},
@@ -421,12 +423,12 @@ func workerScenarios() map[string]scenario {
 			}
 		})},
 		"slow-exits": {setup: slow(func(_ *World, n uint64) {
-			if workerOf != "" && n%25 == 0 {
+			if env.WorkerOf != "" && n%25 == 0 {
 				os.Exit(3)
 			}
 		})},
 		"slow-fails-elsewhere": {setup: slow(func(w *World, _ uint64) {
-			if workerOf != "" {
+			if env.WorkerOf != "" {
 				w.Fail("number", "planted elsewhere")
 			}
 		})},
@@ -434,7 +436,7 @@ func workerScenarios() map[string]scenario {
 			w.Sim().Log("process", kernel.Int("id", int64(os.Getpid())))
 		})},
 		"slow-hangs": {setup: slow(func(*World, uint64) {
-			if workerOf != "" {
+			if env.WorkerOf != "" {
 				_ = os.WriteFile(filepath.Join(os.Getenv("WORKER_PIDS"), fmt.Sprint(os.Getpid())), nil, 0o600)
 				time.Sleep(time.Minute)
 			}

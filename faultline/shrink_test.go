@@ -62,7 +62,7 @@ func TestFatesFollowOperations(t *testing.T) {
 // A search that the deadline of the test ends keeps what it has found.
 func TestDeadlineEndsShrinking(t *testing.T) {
 	boots := 0
-	r := runConfig{seed: 1, setup: func(w *World) {
+	r := runConfig{Config: run.Config{Seed: 1}, setup: func(w *World) {
 		boots = 0
 		w.Server("n1", func(*Node) kernel.Handler { boots++; return kernel.Idle{} })
 		w.Final("never restarted", func() error {
@@ -74,7 +74,7 @@ func TestDeadlineEndsShrinking(t *testing.T) {
 		})
 	}}
 	var err error
-	if r.opt, err = (Options{Duration: 10 * time.Second, Unrestricted: true}).complete(true); err != nil {
+	if r.opt, err = (Options{Duration: 10 * time.Second, Unrestricted: true}).complete(); err != nil {
 		t.Fatal(err)
 	}
 	before := &fault.Schedule{Seed: 1, Duration: 10 * time.Second, Quiet: 8 * time.Second, Choices: []kernel.Choice{}}
@@ -83,7 +83,7 @@ func TestDeadlineEndsShrinking(t *testing.T) {
 			For: 10 * time.Millisecond, Nodes: []string{"n1"}, Outcome: fault.Fired})
 	}
 	end := time.Now().Add(500 * time.Millisecond)
-	s := shrinker.New(shrinker.Config{Run: r.runner(func(uint64) {}, end), Schedule: before, Deadline: end, Unrestricted: true,
+	s := shrinker.New(shrinker.Config{Run: r.runner(end), Schedule: before, Deadline: end, Unrestricted: true,
 		Failure: &kernel.Failure{Kind: KindFinal, Check: "never restarted", Message: "it was restarted"},
 		Budget:  func() time.Duration { return time.Minute }})
 	small, note := s.Shrink()
@@ -191,15 +191,11 @@ func TestNoSchedule(t *testing.T) {
 }
 
 // A search whose time was over does not claim to have come to its end, whatever it
-// returns; what knows more of why is worth another artifact.
+// returns.
 func TestKeptEndIsNoEndOfTheSearch(t *testing.T) {
 	_, s := withoutTime(t)
 	if again, note := s.Shrink(); again == nil || again.Complete {
 		t.Errorf("it is said to be complete (%s)", note)
-	}
-	less, more := &artifact.Why{Reasons: make([]artifact.Reason, 1)}, &artifact.Why{Reasons: make([]artifact.Reason, 2)}
-	if !hasMoreDetail(more, less) || !hasMoreDetail(less, nil) || hasMoreDetail(less, more) || hasMoreDetail(less, less) || hasMoreDetail(nil, nil) {
-		t.Error("what knows more of why")
 	}
 }
 
@@ -270,11 +266,11 @@ func TestSaysHowManyPartsWereTried(t *testing.T) {
 // A continuation is the same run up to its moment.
 func TestContinuationsShareThePrefix(t *testing.T) {
 	r, x := failing(t, shop(sevens))
-	r.replay = x.world.schedule()
+	r.Replay = x.world.schedule()
 	at := x.Failure.Time / 2
 	seen := map[string]bool{}
 	for salt := range uint64(6) {
-		r.reseed = kernel.Redraw{At: at, Salt: salt + 1}
+		r.Reseed = kernel.Redraw{At: at, Salt: salt + 1}
 		y := r.execute(time.Time{})
 		if y.world == nil || y.SetupErr != nil {
 			t.Fatal(y.SetupErr)
@@ -300,7 +296,7 @@ func TestContinuationsShareThePrefix(t *testing.T) {
 // In a guess the faults are given and their effects drawn: a loss loses messages.
 // What is recorded of it replays.
 func TestGuessDrawsFates(t *testing.T) {
-	run := shopRecipe(t, shop(sevens), 7).runner(func(uint64) {}, time.Time{})
+	run := shopRecipe(t, shop(sevens), 7).runner(time.Time{})
 	loss := fault.Fault{ID: "loss#1", Kind: fault.Loss, At: time.Second, For: 4 * time.Second, Rate: 500_000}
 	guess := &fault.Schedule{Seed: 7, Duration: 8 * time.Second, Quiet: 6 * time.Second, Faults: []fault.Fault{loss}, Choices: []kernel.Choice{}}
 	x := run(guess, shrinker.RunOptions{Full: true, FaultsOnly: true})
@@ -425,15 +421,15 @@ func TestGoesOnWithWhatWasCutShort(t *testing.T) {
 // A candidate can end early. Then its checks do not run, which could not judge it.
 func TestCandidateEndsEarly(t *testing.T) {
 	checked := 0
-	r := runConfig{seed: 1, setup: func(w *World) {
+	r := runConfig{Config: run.Config{Seed: 1}, setup: func(w *World) {
 		w.Server("n1", func(*Node) kernel.Handler { return kernel.Idle{} })
 		w.Final("is checked", func() error { checked++; return errors.New("it fails") })
 	}}
 	var err error
-	if r.opt, err = (Options{Duration: 10 * time.Second}).complete(true); err != nil {
+	if r.opt, err = (Options{Duration: 10 * time.Second}).complete(); err != nil {
 		t.Fatal(err)
 	}
-	run := r.runner(func(uint64) {}, time.Time{})
+	run := r.runner(time.Time{})
 	schedule := &fault.Schedule{Seed: 1, Duration: 10 * time.Second, Choices: []kernel.Choice{}}
 	for _, c := range []struct {
 		until, end kernel.Time

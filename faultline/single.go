@@ -7,14 +7,14 @@ import (
 	"testing/cryptotest"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/report"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/internal/guard"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/timeline"
 )
 
 // Outcome is how a single run ended.
@@ -36,16 +36,14 @@ func (o Outcome) Story() ([]string, error) {
 	if o.World == nil {
 		return nil, fmt.Errorf("faultline: a run that did not start, or whose last event never ended, has no story")
 	}
-	defer relaxGC()()
+	defer run.RelaxGC()()
 	r := o.recipe
-	r.level = kernel.LevelFull
+	r.Level = kernel.LevelFull
 	x := r.execute(time.Time{})
 	if x.System == nil || x.End.Hash != o.Result.Hash {
-		return nil, fmt.Errorf("faultline: seed %s led to another run when it was repeated, so the test is not deterministic; see docs/how-it-works.md", env.FormatSeed(r.seed))
+		return nil, fmt.Errorf("faultline: seed %s led to another run when it was repeated, so the test is not deterministic; see docs/how-it-works.md", env.FormatSeed(r.Seed))
 	}
-	report := &artifact.Report{Seed: artifact.Hex64(r.seed), Failure: reported(x.Failure)}
-	fillReport(report, &x.Result)
-	return timeline.Story(artifact.InMemory(report, x.System.Schedule(), x.System.History.Operations(), x.System.Sim.Records())), nil
+	return report.Story(r.Seed, &x.Result), nil
 }
 
 // Once makes one run of one seed and returns how it ended: for benchmarks, and
@@ -54,12 +52,12 @@ func (o Outcome) Story() ([]string, error) {
 // count. crypto/rand is left as it is, unless testing/cryptotest has seeded it before:
 // code that draws from it needs that. The error is a wrong option or setup.
 func Once(opt Options, seed uint64, setup func(w *World)) (Outcome, error) {
-	opt, err := opt.complete(false)
+	opt, err := opt.complete()
 	if err != nil {
 		return Outcome{}, err
 	}
-	defer relaxGC()()
-	r := runConfig{opt: opt, setup: setup, seed: seed, goroutines: guard.InOnce, idleHooks: guard.InOnce}
+	defer run.RelaxGC()()
+	r := runConfig{Config: run.Config{Seed: seed, Goroutines: guard.InOnce, IdleHooks: guard.InOnce}, opt: opt, setup: setup}
 	x := r.execute(time.Time{})
 	return Outcome{World: x.world, Failure: x.Failure, Result: x.End, recipe: r}, x.SetupErr
 }
@@ -68,7 +66,7 @@ var errNoSchedule = errors.New("faultline: the schedule is nil; an Outcome has o
 
 // Record is [Once] that keeps the schedule of the run, in Outcome.Schedule.
 func Record(opt Options, seed uint64, setup func(w *World)) (Outcome, error) {
-	return runSingle(opt, runConfig{setup: setup, seed: seed, level: kernel.LevelFull})
+	return runSingle(opt, runConfig{Config: run.Config{Seed: seed, Level: kernel.LevelFull}, setup: setup})
 }
 
 // Replay is [Record] for a schedule and its seed. A nil schedule is an error.
@@ -78,21 +76,21 @@ func Replay(opt Options, s *fault.Schedule, setup func(w *World)) (Outcome, erro
 	if s == nil {
 		return Outcome{}, errNoSchedule
 	}
-	return runSingle(opt, runConfig{setup: setup, seed: s.Seed, level: kernel.LevelFull, replay: s})
+	return runSingle(opt, runConfig{Config: run.Config{Seed: s.Seed, Level: kernel.LevelFull, Replay: s}, setup: setup})
 }
 
 func runSingle(opt Options, r runConfig) (Outcome, error) {
-	opt, err := opt.complete(false)
+	opt, err := opt.complete()
 	if err != nil {
 		return Outcome{}, err
 	}
-	defer relaxGC()()
+	defer run.RelaxGC()()
 	r.opt = opt
 	x := r.execute(time.Time{})
 	out := Outcome{World: x.world, Failure: x.Failure, Result: x.End, recipe: r}
 	if x.System != nil {
 		out.Schedule = x.System.Schedule()
-		out.Schedule.Expect = expectation(&x.Result, x.Failure)
+		out.Schedule.Expect = report.Expectation(&x.Result, x.Failure)
 	}
 	return out, x.SetupErr
 }
@@ -116,36 +114,36 @@ type Small struct {
 // opt says otherwise. The error is a wrong option or setup, or a nil schedule.
 func Shrink(t *testing.T, opt Options, s *fault.Schedule, setup func(w *World)) (Small, error) {
 	t.Helper()
-	opt, err := opt.complete(false)
+	opt, err := opt.complete()
 	if err != nil {
 		return Small{}, err
 	}
 	if s == nil {
 		return Small{}, errNoSchedule
 	}
-	defer relaxGC()()
+	defer run.RelaxGC()()
 	prepare := func(seed uint64) {
 		if !opt.NoCryptoSeed {
 			cryptotest.SetGlobalRandom(t, seed)
 		}
 	}
-	r := runConfig{opt: opt, setup: setup, seed: s.Seed, level: kernel.LevelFull, replay: s}
+	r := runConfig{Config: run.Config{Seed: s.Seed, Level: kernel.LevelFull, Replay: s}, opt: opt, setup: setup}
 	prepare(s.Seed)
 	x := r.execute(time.Time{})
 	if x.SetupErr != nil {
 		return Small{}, x.SetupErr
 	}
-	if x.Failure == nil || !shrinkable(&x.Result, x.Failure) {
+	if x.Failure == nil || !shrinker.Shrinkable(&x.Result, x.Failure) {
 		return Small{Note: "the run does not fail, or not because of its schedule"}, nil
 	}
 	began := time.Now()
-	sh := shrinker.New(shrinker.Config{Run: r.runner(prepare, time.Time{}), Schedule: x.System.Schedule(), Failure: x.Failure, Operations: x.System.Operations,
+	sh := shrinker.New(shrinker.Config{Run: shrinker.NewRunner(executor(opt, setup), r.Config, prepare, time.Time{}), Schedule: x.System.Schedule(), Failure: x.Failure, Operations: x.System.Operations,
 		Rules: x.System.Rules, Unrestricted: opt.Unrestricted,
 		Budget: func() time.Duration { return opt.ShrinkBudget - time.Since(began) }})
 	small, note := sh.Shrink()
 	if small == nil {
 		return Small{Note: note, Runs: sh.Runs, Took: time.Since(began)}, nil
 	}
-	small.After.Expect = expectation(small.Run, small.Run.Failure)
+	small.After.Expect = report.Expectation(small.Run, small.Run.Failure)
 	return Small{Schedule: small.After, Runs: small.Runs, Took: small.Took, Complete: small.Complete, Text: small.Text()}, nil
 }

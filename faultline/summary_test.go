@@ -6,49 +6,21 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/faultline/internal/report"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 )
-
-// The summary says what became of the faults and the operations, and is loud
-// when they show nothing.
-func TestSummaryAccounts(t *testing.T) {
-	s := summary{runs: 20, totals: totals{Ops: history.Counts{OK: 60, Fail: 10, Unknown: 30},
-		Faults: faultStats{Kinds: []fault.Tally{{Kind: fault.Kill, Planned: 9, Fired: 3, Inert: 1, Skipped: 2, NoTarget: 2, Pending: 1}, {Kind: fault.Loss, Planned: 2, Inert: 2}},
-			Rules: []ruleStats{{"kill", 9, 3}, {"loss", 10, 0}, {"flap", 9, 0}, {"loss-among", 20, 0}}}}}
-	const idle = "\n\tWARNING: rules without effect in 20 seeds: loss (10 faults), loss-among (20 faults)"
-	for _, want := range []string{"60 ok (60%), 10 failed (10%), 30 unknown (30%), 0 pending",
-		"\n\tfaults (took effect/had no effect/did not start): kill 3/1/5 loss 0/2/0", idle} {
-		if text := s.text(true); !strings.Contains(text, want) {
-			t.Errorf("%q lacks %q", text, want)
-		}
-	}
-	s.Ops, s.Faults.Kinds, s.runs = history.Counts{Unknown: 3}, s.Faults.Kinds[1:], 1
-	for _, want := range []string{"WARNING: no client operation succeeded", "WARNING: no fault had an effect"} {
-		if text := s.text(false); !strings.Contains(text, want) {
-			t.Errorf("%q lacks %q", text, want)
-		}
-	}
-}
-
-// Unless the details are asked for, the summary of a sweep that passes is one line.
-func TestSummaryIsOneLine(t *testing.T) {
-	s := summary{runs: 20, totals: totals{Virtual: time.Minute, Events: 7, Ops: history.Counts{OK: 60, Unknown: 30},
-		Faults: faultStats{Kinds: []fault.Tally{{Kind: fault.Kill, Planned: 9, Fired: 9}}, Rules: []ruleStats{{"kill", 9, 9}}}}}
-	if text := s.text(false); text != "20 runs, 0 failed; 1m0s of virtual time, 7 events" {
-		t.Errorf("the summary is %q", text)
-	}
-}
 
 // The totals of a run adds up to the faults that were planned, also by rule.
 func TestTallyAddsUp(t *testing.T) {
-	var s faultStats
+	var sum report.Summary
 	for seed := range uint64(3) {
 		out, err := Once(Options{Duration: 8 * time.Second}, seed, func(w *World) { cluster(w, nil) })
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.add(out.World.system())
+		sum.Add(false, true, report.TotalsOf(&run.Result{System: out.World.system()}))
 	}
+	s := sum.Faults
 	planned, ofRules, fired, ofRulesFired := 0, 0, 0, 0
 	for _, k := range s.Kinds {
 		if k.Planned != k.Fired+k.Inert+k.NoTarget+k.Skipped+k.Pending {

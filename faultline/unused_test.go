@@ -40,8 +40,7 @@ func TestUnusedSparesAndVersions(t *testing.T) {
 		if err != nil || out.Failure != nil {
 			t.Fatal(c.name, err, out.Failure)
 		}
-		s := summary{unused: out.World.unused()}
-		got := s.alarms()
+		got := out.World.unused()
 		if len(got) != len(c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 			continue

@@ -1,0 +1,135 @@
+package report
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/describe"
+	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
+	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// FailureText is what a failing seed prints: what failed and when, the few faults that caused
+// it, how to replay it, and where the artifact is.
+func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result, note string) string {
+	var b strings.Builder
+	b.WriteString("faultline: " + failure.Headline(f) + "\n")
+	writeIndented(&b, f.Message)
+	if other := j.PinMismatch; other != "" {
+		b.WriteString("\n" + other + "\n")
+	}
+	if f.Stack != "" {
+		b.WriteString("\nstack:\n")
+		writeIndented(&b, failure.ShortenStack(failure.TrimInternalFrames(f.Stack)))
+	}
+	switch {
+	case small != nil:
+		writeShrunk(&b, small)
+	case x.System != nil:
+		writeLastFaults(&b, x.System.Injector.Faults(), f)
+	}
+	if note != "" {
+		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
+	}
+	fmt.Fprintf(&b, "\nseed:     %s", j.Run.String())
+	if x.System != nil && len(x.System.Descriptions) > 0 {
+		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Descriptions, "; "))
+	}
+	fmt.Fprintf(&b, "\nreplay:   %s\n", j.ReplayCommand)
+	rep.writeArtifact(&b, j, x, a, small)
+	return b.String()
+}
+
+// writeArtifact says where the artifact is, and what can be done with it.
+func (rep *Reporter) writeArtifact(b *strings.Builder, j Job, x *run.Result, a *Saved, small *shrinker.Result) {
+	switch {
+	case a.Dir == "" && a.Err != nil:
+		fmt.Fprintf(b, "artifact: none: %v\n", a.Err)
+		return
+	case a.Dir == "":
+		b.WriteString("artifact: none (turned off)\n")
+		return
+	}
+	schedule := filepath.Join(a.Dir, artifact.ScheduleFile)
+	if a.small {
+		schedule = filepath.Join(a.Dir, artifact.MinimalFile)
+		fmt.Fprintf(b, "replay the shrunk run: %s\n", rep.Test.Command(env.Prefix+"SCHEDULE="+schedule))
+	}
+	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
+	fmt.Fprintf(b, "          read %s, or open %s in a browser\n", artifact.TextFile, artifact.PageFile)
+	if x.System != nil {
+		pin := j.PinFile
+		fmt.Fprintf(b, "pin it as a regression test: mkdir -p %s && cp %s %s\n", human.ShellQuote(filepath.Dir(pin)), human.ShellQuote(schedule), human.ShellQuote(pin))
+	}
+}
+
+// maxShown is how many events or faults are listed.
+const maxShown = 12
+
+// writeShrunk lists what the failure needs, in order of time, up to the failure itself.
+func writeShrunk(b *strings.Builder, small *shrinker.Result) {
+	f := small.Run.Failure
+	events, left := small.Events(maxShown)
+	if len(events) == 0 {
+		b.WriteString("\nit fails in the same way without faults\n")
+		return
+	}
+	if after := describe.Count(small.After); !small.Complete && after == describe.Count(small.Before) {
+		fmt.Fprintf(b, "\nshrinking has removed nothing from %v:\n", after)
+	} else {
+		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with only %s:\n", small.Reduction())
+	}
+	for _, line := range events {
+		b.WriteString("  " + line + "\n")
+	}
+	if left > 0 {
+		fmt.Fprintf(b, "  … %d more in %s\n", left, artifact.MinimalFile)
+	}
+	message, _, _ := strings.Cut(f.Message, "\n")
+	node := ""
+	if f.Node != "" {
+		node = " on " + f.Node
+	}
+	fmt.Fprintf(b, "  %v it fails%s: %s\n", f.Time, node, message)
+	if w := small.Why; w != nil && w.Decided > 0 && !w.Open() {
+		fmt.Fprintf(b, "point of no return: %v (at least 9 of 10 runs fail even if everything after it is random)\n", kernel.Time(w.Decided))
+	}
+	if !small.Complete {
+		fmt.Fprintf(b, "shrinking ran out of time; %sSHRINK=%dm may leave less\n", env.Prefix, max(2, int(4*small.Took.Minutes())))
+	}
+	if len(small.Others) > 0 {
+		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))
+	}
+}
+
+// writeLastFaults lists the last faults before a failure that was not shrunk.
+func writeLastFaults(b *strings.Builder, faults []fault.Fault, f *kernel.Failure) {
+	var hit []string
+	for i := range faults {
+		if faults[i].Outcome == fault.Fired && kernel.Time(faults[i].At) <= f.Time {
+			hit = append(hit, describe.Fault(&faults[i]))
+		}
+	}
+	if len(hit) == 0 {
+		return
+	}
+	b.WriteString("\nfaults before the failure")
+	if more := len(hit) - maxShown; more > 0 {
+		fmt.Fprintf(b, ", the last %d of %d", maxShown, len(hit))
+		hit = hit[more:]
+	}
+	b.WriteString(":\n  " + strings.Join(hit, "\n  ") + "\n")
+}
+
+func writeIndented(b *strings.Builder, text string) {
+	for line := range strings.Lines(strings.TrimRight(text, "\n") + "\n") {
+		b.WriteString("  " + line)
+	}
+}

@@ -1,0 +1,105 @@
+// Package watchdog watches a run from outside the simulation. It abandons a run that hangs, and it
+// finds goroutines that callbacks start.
+package watchdog
+
+import (
+	"fmt"
+	"strings"
+	"sync/atomic"
+	"time"
+)
+
+// checkerTimeouts is how many times the timeout of an event a checker of the module check may
+// take. Checkers bound their steps, so that they end by themselves, but a large history is a
+// lot of work and no endless loop.
+const checkerTimeouts = 15
+
+// position says how far a run has come.
+type position struct {
+	event uint64  // that has begun last
+	final *string // name of the final check that is running; nil before them
+}
+
+func (p position) String() string {
+	switch {
+	case p.final != nil:
+		return fmt.Sprintf("the final check %q", *p.final)
+	case p.event == 0:
+		return "the setup"
+	}
+	return fmt.Sprintf("event %d", p.event)
+}
+
+// stopwatch measures how long an event takes. A tick that comes late counts for little: the
+// machine was asleep or short of memory, and the event could not go on either.
+type stopwatch struct {
+	interval time.Duration // between ticks
+	last     time.Time
+	elapsed  time.Duration
+}
+
+func (s *stopwatch) tick(now time.Time) {
+	s.elapsed += min(now.Sub(s.last), 4*s.interval)
+	s.last = now
+}
+
+// Watch waits for a run to end. If it abandons the run, it returns why: an event or a check took
+// longer than timeout, or the deadline of the test is near. progress counts the events that have
+// begun, and finalCheck names the final check that is running.
+func Watch(done <-chan struct{}, progress *atomic.Uint64, finalCheck *atomic.Pointer[string], timeout time.Duration, deadline time.Time) string {
+	watch := stopwatch{interval: min(max(timeout/16, 5*time.Millisecond), 50*time.Millisecond), last: time.Now()}
+	tick := time.NewTicker(watch.interval)
+	defer tick.Stop()
+	at, limit := position{event: progress.Load()}, timeout
+	for {
+		select {
+		case <-done:
+			return ""
+		case now := <-tick.C:
+			watch.tick(now)
+			if p := (position{progress.Load(), finalCheck.Load()}); p != at {
+				at, watch.elapsed, limit = p, 0, timeout
+			}
+			if watch.elapsed > limit {
+				checker := runningChecker(StuckStacks())
+				switch {
+				case checker == "":
+					return fmt.Sprintf("%v has not ended after %v of real time: an endless loop, or a wait for something outside the simulation (a channel, a mutex, time.Sleep, input or output)", at, limit)
+				case limit > timeout:
+					return fmt.Sprintf("the checker %s has not ended after %v of real time, in %v; give it fewer operations, with a shorter Options.Duration or slower clients", checker, limit, at)
+				}
+				limit = checkerTimeouts * timeout
+			}
+			if !deadline.IsZero() && now.After(deadline) {
+				return fmt.Sprintf("the test's own deadline (go test -timeout) is near, and the run was at %v", at)
+			}
+		}
+	}
+}
+
+// runningChecker returns the package of the module check whose code a stack is in, such as
+// "check/linear", or "".
+func runningChecker(stack string) string {
+	const module = "github.com/hmdsefi/faultline/"
+	for line := range strings.Lines(stack) {
+		name, ours := strings.CutPrefix(line, module)
+		if pkg, _, _ := strings.Cut(name, "."); ours && (pkg == "check" || strings.HasPrefix(pkg, "check/")) {
+			return pkg
+		}
+	}
+	return ""
+}
+
+// StuckStacks returns the stacks of the goroutines that run the simulation and
+// are not just waiting to be resumed.
+func StuckStacks() string {
+	var out []string
+	for _, g := range strings.Split(allStacks(new([]byte)), "\n\n") {
+		head, body, _ := strings.Cut(g, "\n")
+		ours := strings.Contains(body, "faultline.runConfig.simulate(") || strings.Contains(body, "kernel.(*Proc).run(")
+		if ours && !strings.Contains(head, "[coroutine") {
+			out = append(out, g)
+		}
+	}
+	return strings.Join(out, "\n\n")
+}
