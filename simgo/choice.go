@@ -10,38 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// The kinds of choice that the scheduler of a program makes.
-const (
-	chooseSelect = iota // which ready case of a select
-	chooseStall         // how long a goroutine stands still
-	choosePick          // which goroutine runs next
-	choiceKinds
-)
-
 // choiceNames end the names of choice points.
 var choiceNames = [choiceKinds]string{"select", "stall", "pick"}
-
-// choice is a choice that was not the default.
-type choice struct {
-	key         uint64 // what it is about, and about when
-	process     uint32
-	kind, value uint16
-	place       uint64     // the name of that of a stall
-	given       uint64     // the number of the stall that it is, see stall; 0 for none
-	pcs         [4]uintptr // the stack; of a pick, where the two goroutines were started
-	started     uintptr    // where the goroutine was started
-}
-
-// stall is a stall of a replay that does not say which goroutine stalls: it is the first of
-// its node that comes by the place from some time on. So it is found also in a run in which
-// goroutines are started at other times, or by others.
-type stall struct {
-	place  uint64 // the upper half of its name
-	number uint64
-	from   int64 // by the clock of the test
-	value  uint32
-	_      bool // met
-}
 
 // placeShift is where the name of the place begins in the number of a stall. The bits below
 // tell apart the stalls of a place. JSON can hold such numbers.
@@ -66,9 +36,6 @@ func odds(seed uint64) [choiceKinds]uint32 {
 	pick := [...]uint32{0, 300, 3000, 20000}[s.Below(1, 4)]
 	return [choiceKinds]uint32{chooseSelect: 32768, chooseStall: stall, choosePick: pick}
 }
-
-// longestStall is the largest value of a stall, which takes 2^v microseconds.
-const longestStall = 14
 
 // MaxChoice returns the largest value that a choice of a program's scheduler can have.
 // ok is false for the points of other modules.

@@ -11,27 +11,6 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// goroutineInfo is a copy of simGoroutineInfo in simgo/overlay. A goroutine can take several.
-type goroutineInfo struct {
-	id          uint64
-	process     uint32
-	interrupted bool
-	ended       bool // there are only mutexes, of goroutines that have ended
-	reason      string
-	since       int64
-	lock        uintptr
-	started     uintptr
-	holds       [4]heldMutex
-	stack       [32]uintptr
-}
-
-// heldMutex is a copy of simHeldMutex in simgo/overlay.
-type heldMutex struct {
-	lock uintptr
-	file string
-	line int
-}
-
 // Goroutine is a goroutine of a program that waits.
 type Goroutine struct {
 	Node    *kernel.Node // that it runs on

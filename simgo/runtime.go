@@ -88,8 +88,8 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 	switch {
 	case door == nil:
 		return nil, errUnavailable
-	case door.version != doorVersion:
-		return nil, fmt.Errorf("simgo: this binary has version %d of the simulated runtime, and this package needs version %d; build both from the same version of faultline", door.version, doorVersion)
+	case door.version != tableVersion:
+		return nil, fmt.Errorf("simgo: this binary has version %x of the simulated runtime, and this package needs version %x; build both from the same version of faultline", door.version, tableVersion)
 	case cfg.Settle != nil || cfg.Switch != nil:
 		return nil, errors.New("simgo: kernel.Config has a Settle or Switch already; leave them to simgo.New")
 	}

@@ -8,21 +8,16 @@ import (
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"net/url"
 	"os"
 	"path/filepath"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
+	"testing"
 	"unsafe"
 )
-
-// variable is a package variable, or static data that one points at.
-type variable struct {
-	at, size uintptr
-	joined   bool // nothing but padding is between it and the one before
-	constant bool // nobody writes to it, see symbol.isConstant
-}
 
 // separateVariables gives every process package variables of its own, once for the
 // whole binary. It returns the numbers of the packages that a process initializes when
@@ -42,7 +37,7 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	}
 	door.separate(list.divide(tests))
 	for i, name := range door.packages() {
-		if isProgram(name) {
+		if isProgram(importPath(name)) {
 			packages = append(packages, i)
 		}
 	}
@@ -205,7 +200,22 @@ func packageOfSymbol(name string) (pkg, rest string) {
 	if j < 0 {
 		return "", ""
 	}
-	return name[:i+j], name[i+j+1:]
+	return importPath(name[:i+j]), name[i+j+1:]
+}
+
+// importPath undoes the escapes of a package path in a symbol name, such as nats%2ego.
+func importPath(prefix string) string {
+	if path, err := url.PathUnescape(prefix); err == nil {
+		return path
+	}
+	return prefix
+}
+
+// symbolPrefix escapes an import path as the linker does. Dots are the only characters that need
+// it, and only in the last element.
+func symbolPrefix(path string) string {
+	last := strings.LastIndexByte(path, '/') + 1
+	return path[:last] + strings.ReplaceAll(path[last:], ".", "%2e")
 }
 
 // simulator begins the paths of the packages that simulate. Those named here are below
@@ -258,7 +268,7 @@ var testedPackage = sync.OnceValues(func() (path string, ok bool) {
 	if !ok {
 		return "", false
 	}
-	return strings.CutSuffix(info.Path, ".test")
+	return strings.TrimSuffix(info.Path, ".test"), testing.Testing() // the path of a main package has no suffix
 })
 
 // testedModule is the first part of that path, which tells a module without a domain
@@ -286,11 +296,14 @@ func testVariables() (map[string]bool, error) {
 		if err != nil {
 			return nil, fmt.Errorf("simgo: the variables of the test cannot be found: %w", err)
 		}
+		if strings.HasSuffix(f.Name.Name, "_test") {
+			continue // an external test package, which is shared as a whole
+		}
 		for _, d := range f.Decls {
 			if g, ok := d.(*ast.GenDecl); ok && g.Tok == token.VAR {
 				for _, s := range g.Specs {
 					for _, id := range s.(*ast.ValueSpec).Names {
-						names[path+"."+id.Name] = true
+						names[symbolPrefix(path)+"."+id.Name] = true
 					}
 				}
 			}

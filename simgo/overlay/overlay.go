@@ -82,6 +82,9 @@ func addFiles(files map[string]string) error {
 			return err
 		}
 		text, err := added.ReadFile(name)
+		if name == tableFile {
+			text = withVersion(text)
+		}
 		files[strings.TrimPrefix(name, "_added/")] = string(text)
 		return err
 	})

@@ -35,7 +35,7 @@ func TestPatchesFitToolchain(t *testing.T) {
 	}
 	for name, contains := range map[string]string{
 		"runtime/proc.go":     "simRunqput(",     // from a patch for both releases
-		"runtime/sim_door.go": "type simDoor",    // a new file
+		"runtime/sim_door.go": "var simgoDoor",   // a new file
 		"net/sim_net.go":      "package net",     // a new file of another package
 		"runtime/mgcmark.go":  "simVars.mark(",   // two edits of one file
 		"sync/pool.go":        "return p.simGet", // one of package sync

@@ -74,5 +74,7 @@ func activate(t *testing.T, files map[string]string, src string) {
 		}
 	}
 	files["testing/sim_run.go"] = read("testdata/active/run.go")
-	files["testing/sim_simulate.go"] = strings.Replace(read("testdata/programs/simulate.go"), "package main", "package testing", 1)
+	for _, name := range []string{"simulate.go", "table.go"} {
+		files["testing/sim_"+name] = strings.Replace(read("testdata/programs/"+name), "package main", "package testing", 1)
+	}
 }

@@ -66,7 +66,7 @@ func simStart(bubble *synctestBubble, root *g) {
 }
 
 // draw sets what choices and random numbers are drawn from.
-func (b *simBubble) draw(o *simOptions) {
+func (b *simBubble) draw(o *simRunOptions) {
 	b.seed = simMix(o.seed, simSeedOfChoices)
 	b.odds, b.replay, b.stacks = o.odds, o.replay, o.stacks
 }

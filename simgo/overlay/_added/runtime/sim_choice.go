@@ -1,34 +1,5 @@
 package runtime
 
-// The kinds of choice that a simulation makes for goroutines. The default is always 0.
-const (
-	simChooseSelect = iota // which ready case of a select: those that send, then those that receive, the last first
-	simChooseStall         // how long a goroutine stands still: not, or 2^v microseconds
-	simChoosePick          // how many goroutines that have waited for longer do not get the turn
-	simChoiceKinds
-)
-
-// simLongestStall is the longest stall: 16 ms.
-const simLongestStall = 14
-
-// simChoice is a choice that was not the default.
-type simChoice struct {
-	key     uint64 // what it is about, and about when
-	process uint32
-	kind    uint16
-	value   uint16
-
-	// For a stall, the name of its place, and the number of the simStall that it was, or 0.
-	place, given uint64
-
-	// For a select and a stall, the stack of the goroutine. For a pick, the go
-	// statements of the one that had waited for longest and of the one that got the
-	// turn.
-	pcs [4]uintptr
-
-	started uintptr // the go statement of the goroutine that chooses
-}
-
 // choose makes the choice with this key, below n. When there is no room to record one
 // it is the default, since a replay could not repeat another.
 func (b *simBubble) choose(kind uint32, key uint64, n uint32) uint32 {

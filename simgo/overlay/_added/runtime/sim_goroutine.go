@@ -27,7 +27,7 @@ type simGoroutine struct {
 	woken       bool                  // it comes from a wait of the program; only for those from init
 	frozen      bool                  // until the simulation has ended
 	inRuntime   bool                  // it waits for something of the runtime
-	options     *simOptions           // of the bubble that it is about to run
+	options     *simRunOptions        // of the bubble that it is about to run
 }
 
 // What goroutines count. The kinds of choice come first.

@@ -2,28 +2,6 @@ package runtime
 
 import "internal/runtime/atomic"
 
-// simGoroutineInfo is what the simulator can learn of a goroutine. One that has locked more
-// mutexes than holds has room for takes several. Package simgo has a copy of this type.
-type simGoroutineInfo struct {
-	id          uint64
-	process     uint32
-	interrupted bool                        // by simInterrupt
-	ended       bool                        // there are only mutexes, of goroutines that have ended
-	reason      string                      // why it waits
-	since       int64                       // since when, by the clock of the test
-	lock        uintptr                     // stands for the lock or the condition that it waits for
-	started     uintptr                     // its go statement
-	holds       [simFewMutexes]simHeldMutex // what it has locked
-	stack       [32]uintptr                 // return addresses, from the inside
-}
-
-// simHeldMutex is a mutex of a goroutine.
-type simHeldMutex struct {
-	lock uintptr // stands for it as in simGoroutineInfo; 0 for none
-	file string  // where the program has locked it
-	line int
-}
-
 // simGoroutines describes the goroutines of all simulated processes, in no particular
 // order, as far as there is room. It returns how much room it takes. Their stacks and mutexes
 // are left out unless stacks is set, since they take most of the time.

@@ -73,16 +73,6 @@ func simInterleave(pc uintptr) {
 	}
 }
 
-// simStall is a stall of a replay that does not say which goroutine stalls: it is the first
-// of its node that comes by the place from some time on.
-type simStall struct {
-	place  uint64 // the upper half of its name
-	number uint64 // not 0
-	from   int64  // by the clock of the test
-	value  uint32
-	met    bool
-}
-
 // simFindStall returns the value and the number of the stall that a goroutine which comes by
 // a place has to make, or 0.
 func simFindStall(gp *g, place uint64) (value uint32, number uint64) {

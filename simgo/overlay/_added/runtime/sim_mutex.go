@@ -22,8 +22,6 @@ type simMutexes struct {
 	more []simMutex
 }
 
-const simFewMutexes = 4
-
 // add adds a mutex and returns its place.
 func (l *simMutexes) add(m simMutex) int {
 	if l.few[0].mutex == nil {

@@ -36,13 +36,6 @@ type simVariables struct {
 
 var simVars simVariables
 
-// simVariable is a part of the data segments. Package simgo fills it in.
-type simVariable struct {
-	at, size uintptr
-	joined   bool // nothing but padding is between it and the one before
-	constant bool // it is as the linker made it, and is expected to stay so; package simgo says the latter
-}
-
 // contains reports whether an address is in the variable.
 func (r *simVariable) contains(p uintptr) bool { return p-r.at < r.size }
 

@@ -15,7 +15,7 @@ func simRunTest(test func()) {
 		return
 	}
 	ended, returned := false, false
-	door.run(&options{seed: 1, odds: [3]uint32{30000, 2000, 10000}}, func() {
+	door.run(&runOptions{seed: 1, odds: [3]uint32{30000, 2000, 10000}}, func() {
 		defer door.end()
 		door.enterSimulator()
 		s := &simulation{now: epoch}

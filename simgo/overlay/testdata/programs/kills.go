@@ -114,7 +114,7 @@ var waits = []struct {
 // kill ends goroutines in every kind of wait, and looks whether their memory was
 // reused too early. It returns how many were killed.
 func kill(seed uint64) (goroutines uint64, err error) {
-	o := options{seed: seed, odds: [3]uint32{30000, 2000, 10000}}
+	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}}
 	door.run(&o, func() {
 		defer door.end()
 		door.enterSimulator()

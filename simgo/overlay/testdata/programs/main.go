@@ -44,10 +44,6 @@ var (
 func main() {
 	flag.Bool("storm", false, "collect garbage all the time, on a goroutine that stands still during simulations")
 	flag.Parse()
-	if door != nil && door.version != doorVersion {
-		fmt.Fprintf(os.Stderr, "programs: the overlay has version %d of simDoor; bring runtimeDoor in simulate.go up to date from version %d\n", door.version, doorVersion)
-		os.Exit(1)
-	}
 	if storm {
 		door.separate(nil, nil) // that is what stops such goroutines
 	}

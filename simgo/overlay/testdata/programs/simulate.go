@@ -5,94 +5,7 @@ import _ "unsafe" // for linkname
 // door is how to reach the patched runtime. It is nil without the overlay.
 //
 //go:linkname door runtime.simgoDoor
-var door *runtimeDoor
-
-// doorVersion is the version of simDoor that runtimeDoor is a copy of.
-const doorVersion = 9
-
-// runtimeDoor is a copy of simDoor in _added/runtime/sim_door.go.
-type runtimeDoor struct {
-	version uint64
-
-	run    func(o *options, f func())
-	end    func()
-	ready  func() bool
-	settle func()
-	reseed func(o *options)
-	stats  func() (turns, digest, realIO uint64)
-
-	lastTurns func() *[64]uintptr
-
-	newProcess     func(stalls []struct{}) (process uint32)
-	enterProcess   func(process uint32, id uint64)
-	currentProcess func() (process uint32)
-	killProcess    func(process uint32) (goroutines uint64)
-	enterSimulator func()
-	leaveSimulator func()
-
-	goroutines func(to []goroutine, stacks bool) int
-	interrupt  func()
-
-	setClock     func(process uint32, monotonic, wall int64)
-	nextTimer    func(process uint32) (monotonic int64)
-	fireTimers   func(process uint32, monotonic int64)
-	setTestClock func(now int64)
-
-	takeChoices func(to []choice) int
-	giveChoices func([]choice)
-
-	moduleData       func() uintptr
-	separate         func(programs, tests []variable)
-	packages         func() []string
-	initPackage      func(i int)
-	initDone         func()
-	useTestVariables func()
-	mustRepeat       func() bool
-	exchanges        func() (count, size, places uint64)
-
-	panicked func(v any)
-	exited   func(code int)
-	hostname func() string
-}
-
-type options struct {
-	seed   uint64
-	replay bool
-	stacks bool
-	odds   [3]uint32 // of select, stall, pick
-}
-
-type choice struct {
-	key         uint64
-	process     uint32
-	kind, value uint16
-	place       uint64
-	given       uint64
-	pcs         [4]uintptr
-	started     uintptr
-}
-
-type goroutine struct {
-	id          uint64
-	process     uint32
-	interrupted bool
-	ended       bool
-	reason      string
-	since       int64
-	lock        uintptr
-	started     uintptr
-	holds       [4]struct {
-		lock uintptr
-		file string
-		line int
-	}
-	stack [32]uintptr
-}
-
-type variable struct {
-	at, size         uintptr
-	joined, constant bool
-}
+var door *table
 
 // epoch is the start of virtual time.
 const epoch = 946684800_000_000_000
@@ -107,7 +20,7 @@ type simulation struct {
 // simulate runs each function as the main function of a process, for up to some
 // virtual time, and returns a digest of who ran when.
 func simulate(seed uint64, limit int64, mains ...func()) (turns, digest uint64) {
-	o := options{seed: seed, odds: [3]uint32{30000, 2000, 10000}}
+	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}}
 	door.run(&o, func() {
 		defer door.end()
 		door.enterSimulator()

@@ -1,0 +1,137 @@
+package runtime
+
+// This file declares everything that the runtime shares with the simulator. After a change, run
+// go generate ./simgo/overlay, which copies it to the simulator without the prefix of the names.
+
+// simTable is the function table through which the simulator calls the runtime.
+type simTable struct {
+	version uint64 // a hash of the file that declares this type
+
+	// A simulation.
+	run    func(o *simRunOptions, f func())      // calls f in a deterministic bubble
+	end    func()                                // f calls it last
+	ready  func() bool                           // whether another goroutine is to run
+	settle func()                                // returns when all other goroutines wait
+	reseed func(o *simRunOptions)                // draws what comes from now on as these say
+	stats  func() (turns, digest, realIO uint64) // how often a goroutine got its turn, which ones, and how often one waited for the real world
+
+	// The go statements of the goroutines that had the last turns, by the number of the turn
+	// modulo their count.
+	lastTurns func() *[64]uintptr
+
+	// Processes.
+	newProcess     func(stalls []simStall) (process uint32)
+	enterProcess   func(process uint32, id uint64) // the calling goroutine belongs to it from now on, and has this identity
+	currentProcess func() (process uint32)
+	killProcess    func(process uint32) (goroutines uint64)
+	enterSimulator func() // the calling goroutine works for the simulator: it does not stall, and the race detector does not look
+	leaveSimulator func() // ends the last enterSimulator
+
+	// What goes wrong.
+	goroutines func(to []simGoroutineInfo, stacks bool) int // describes them, and returns how much room that takes
+	interrupt  func()                                       // stops those in an endless loop; from outside of the simulation
+
+	// Clocks, in nanoseconds.
+	setClock     func(process uint32, monotonic, wall int64)
+	nextTimer    func(process uint32) (monotonic int64) // when its first timer is due, 0 for none
+	fireTimers   func(process uint32, monotonic int64)  // runs the timers that are due then
+	setTestClock func(now int64)                        // of the goroutines of no process
+
+	// Choices that were not the default.
+	takeChoices func(to []simChoice) int // those made since the last call
+	giveChoices func([]simChoice)        // those to make in a replay
+
+	// Package variables.
+	moduleData       func() uintptr                      // the address of runtime.firstmoduledata
+	separate         func(programs, tests []simVariable) // gives each process its own
+	packages         func() []string                     // those that have something to initialize, in order
+	initPackage      func(i int)                         // initializes one, for the process that runs
+	initDone         func()                              // they all are
+	useTestVariables func()                              // puts those of the test in place
+	mustRepeat       func() bool                         // whether processes have shared a variable that looked like a constant
+	exchanges        func() (count, size, places uint64) // how often variables were exchanged, and how much
+
+	// Set by the simulator. The first two end the simulated process and do not return.
+	panicked func(v any) // a panic that nothing has recovered
+	exited   func(code int)
+	hostname func() string
+}
+
+// simRunOptions are those of one simulation.
+type simRunOptions struct {
+	seed   uint64
+	replay bool                   // choices are given, not drawn
+	stacks bool                   // choices are recorded with their stacks, which is slow
+	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
+}
+
+// The kinds of choice that a simulation makes for goroutines. The default is always 0.
+const (
+	simChooseSelect = iota // which ready case of a select: those that send, then those that receive, the last first
+	simChooseStall         // how long a goroutine stands still: not, or 2^v microseconds
+	simChoosePick          // how many goroutines that have waited for longer do not get the turn
+	simChoiceKinds
+)
+
+// simLongestStall is the longest stall: 16 ms.
+const simLongestStall = 14
+
+// simChoice is a choice that was not the default.
+type simChoice struct {
+	key     uint64 // what it is about, and about when
+	process uint32
+	kind    uint16
+	value   uint16
+
+	// For a stall, the name of its place, and the number of the simStall that it was, or 0.
+	place, given uint64
+
+	// For a select and a stall, the stack of the goroutine. For a pick, the go
+	// statements of the one that had waited for longest and of the one that got the
+	// turn.
+	pcs [4]uintptr
+
+	started uintptr // the go statement of the goroutine that chooses
+}
+
+// simStall is a stall of a replay that does not say which goroutine stalls: it is the first
+// of its node that comes by the place from some time on.
+type simStall struct {
+	place  uint64 // the upper half of its name
+	number uint64 // not 0
+	from   int64  // by the clock of the test
+	value  uint32
+	met    bool
+}
+
+// simGoroutineInfo is what the simulator can learn of a goroutine. One that has locked more
+// mutexes than holds has room for takes several.
+type simGoroutineInfo struct {
+	id          uint64
+	process     uint32
+	interrupted bool                        // by simInterrupt
+	ended       bool                        // there are only mutexes, of goroutines that have ended
+	reason      string                      // why it waits
+	since       int64                       // since when, by the clock of the test
+	lock        uintptr                     // stands for the lock or the condition that it waits for
+	started     uintptr                     // its go statement
+	holds       [simFewMutexes]simHeldMutex // what it has locked
+	stack       [32]uintptr                 // return addresses, from the inside
+}
+
+// simHeldMutex is a mutex of a goroutine.
+type simHeldMutex struct {
+	lock uintptr // stands for it as in simGoroutineInfo; 0 for none
+	file string  // where the program has locked it
+	line int
+}
+
+// simFewMutexes is how many mutexes most goroutines hold at once.
+const simFewMutexes = 4
+
+// simVariable is a part of the data segments. Package simgo fills it in.
+type simVariable struct {
+	at, size uintptr
+	joined   bool // nothing but padding is between it and the one before
+	constant bool // it is as the linker made it, and is expected to stay so; package simgo says the latter
+}
