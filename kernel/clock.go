@@ -83,7 +83,20 @@ func (n *Node) Now() time.Time {
 	if n.odd.tick > 0 {
 		d = n.odd.round(d)
 	}
-	return epoch().Add(d)
+	return n.sim.start.Add(d)
+}
+
+// Start returns what wall clocks show at the start of the run.
+func (s *Sim) Start() time.Time { return s.start }
+
+// SetStart sets what wall clocks show at the start of the run, in place of midnight UTC,
+// January 1, 2000. Call it before the first event.
+func (s *Sim) SetStart(t time.Time) {
+	if s.event > 0 {
+		s.Misuse(fmt.Errorf("kernel: SetStart(%v) was called after the run had begun; call it in the setup", t))
+		return
+	}
+	s.start = t.UTC()
 }
 
 // Monotonic returns the node's monotonic clock: the time since the machine was

@@ -14,8 +14,8 @@
 //
 // # Time
 //
-// Virtual time starts at 2000-01-01 00:00:00 UTC and counts nanoseconds. It
-// moves only between events, to the time of the next one: code takes no time,
+// Virtual time starts at 2000-01-01 00:00:00 UTC, unless [Sim.SetStart] sets another date,
+// and counts nanoseconds. It moves only between events, to the time of the next one: code takes no time,
 // and an hour without events costs nothing. A run reaches 100 years at most;
 // what is due at [MaxTime] or later never happens.
 //
