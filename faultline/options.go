@@ -23,6 +23,10 @@ const Version = "v0.1.0"
 type Options struct {
 	// Duration is the virtual time of each run. 0 means 10 seconds.
 	Duration time.Duration
+	// Start is what wall clocks show when a run begins, in the years 1970 to 2150. The zero value
+	// means midnight UTC on January 1, 2000, or on January 1, 2026 for [Test] and for a world
+	// with a command.
+	Start time.Time
 	// Seeds is how many seeds are run, one after another in the test's own process. 0 means
 	// 200, of which those after the first 20 share all processors and are left out after 5
 	// seconds of real time. Under go test -short it means 5.
@@ -103,6 +107,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("faultline: Options.Duration is %v; it must not be negative", o.Duration)
 	case o.Seeds < 0:
 		return o, fmt.Errorf("faultline: Options.Seeds is %d; it must not be negative", o.Seeds)
+	case !o.Start.IsZero() && (o.Start.Year() < 1970 || o.Start.Year() > 2150):
+		return o, fmt.Errorf("faultline: Options.Start is %v; it must be in the years 1970 to 2150", o.Start)
 	case o.Timeout < 0:
 		return o, fmt.Errorf("faultline: Options.Timeout is %v; it must not be negative", o.Timeout)
 	}
@@ -146,5 +152,12 @@ func (o Options) settings() []artifact.Setting {
 		{Name: "Unrestricted", Value: strconv.FormatBool(o.Unrestricted)},
 		{Name: "NoCryptoSeed", Value: strconv.FormatBool(o.NoCryptoSeed)},
 		{Name: "MaxEvents", Value: strconv.FormatUint(o.MaxEvents, 10)},
+	}
+}
+
+// startIn2026 makes January 1, 2026 the default of Options.Start.
+func (w *World) startIn2026() {
+	if w.opt.Start.IsZero() {
+		w.sim.SetStart(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC))
 	}
 }

@@ -71,3 +71,18 @@ func TestIsProgramVariable(t *testing.T) {
 		}
 	}
 }
+
+// The linker escapes dots in the last element of an import path.
+func TestDottedPackages(t *testing.T) {
+	for path, symbol := range map[string]string{
+		"github.com/nats-io/nats.go": "github.com/nats-io/nats%2ego.started",
+		"client.go":                  "client%2ego.started",
+	} {
+		if got := symbolPrefix(path) + ".started"; got != symbol {
+			t.Errorf("the variable of %s has the symbol %s, want %s", path, got, symbol)
+		}
+		if pkg, _ := packageOfSymbol(symbol); pkg != path || !isProgramVariable(symbol) {
+			t.Errorf("%s is taken for a variable of %s, or is shared", symbol, pkg)
+		}
+	}
+}
