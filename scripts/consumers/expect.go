@@ -56,6 +56,6 @@ var commands = map[string]string{
 // what other modules share.
 var testsOnly = map[string]bool{
 	"internal":             true,
-	"simgo-grpctest":       true,
-	"timeline-browsertest": true,
+	"simgo/grpctest":       true,
+	"timeline/browsertest": true,
 }

@@ -73,7 +73,7 @@ func (p *prover) prove(m workspace.Module) error {
 
 // user writes the archive of a module's user to a folder of its own.
 func (p *prover) user(m workspace.Module) (string, error) {
-	archive, err := txtar.ParseFile(filepath.Join(p.users, m.Name+".txtar"))
+	archive, err := txtar.ParseFile(filepath.Join(p.users, strings.ReplaceAll(m.Name, "/", "-")+".txtar"))
 	if err != nil {
 		return "", err
 	}

@@ -47,8 +47,13 @@ func sibling(path string) (owner, rest string, ok bool) {
 	if !ok {
 		return "", "", false
 	}
-	owner, rest, _ = strings.Cut(path, "/")
-	return owner, rest, true
+	owner, _, _ = strings.Cut(path, "/")
+	for module := range table {
+		if below(path, module) && len(module) > len(owner) { // modules can be nested
+			owner = module
+		}
+	}
+	return owner, strings.TrimPrefix(path[len(owner):], "/"), true
 }
 
 // standard reports whether path is of the standard library: its first element

@@ -57,7 +57,7 @@ var table = map[string]moduleRule{
 	"shrink": {
 		library: true,
 	},
-	"timeline-browsertest": {
+	"timeline/browsertest": {
 		siblings: []string{"kernel", "history", "check", "artifact", "timeline"},
 		external: []string{"github.com/chromedp/cdproto", "github.com/chromedp/chromedp"},
 	},
@@ -65,7 +65,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"kernel", "simnet", "simdisk"},
 		library:  true,
 	},
-	"simgo-grpctest": {
+	"simgo/grpctest": {
 		siblings: []string{"fault", "history", "check", "faultline"},
 		external: []string{"golang.org/x/sys", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
@@ -103,7 +103,7 @@ var table = map[string]moduleRule{
 		library:  true,
 	},
 	"harness-nats": {
-		siblings: []string{"kernel", "fault", "faultline"},
+		siblings: []string{"kernel", "fault", "history", "faultline"},
 		external: []string{"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go"},
 		library:  true,
 	},

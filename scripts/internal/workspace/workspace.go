@@ -92,13 +92,13 @@ func (w *Workspace) Has(name string) bool {
 
 // ModuleOf returns the folder name of the module that owns file, a path
 // relative to the root with slashes, or "" for a file of no module.
-func (w *Workspace) ModuleOf(file string) string {
+func (w *Workspace) ModuleOf(file string) (name string) {
 	for _, m := range w.Modules {
-		if strings.HasPrefix(file, m.Name+"/") {
-			return m.Name
+		if strings.HasPrefix(file, m.Name+"/") && len(m.Name) > len(name) { // modules can be nested
+			name = m.Name
 		}
 	}
-	return ""
+	return name
 }
 
 // Files lists the files that are committed or about to be, relative to the

@@ -22,7 +22,7 @@ func TestService(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
-	faultline.Run(t, faultline.Options{Seeds: 15}, deployment) // .ci/run thorough runs more
+	faultline.Run(t, faultline.Options{Seeds: 15}, deployment) // the nightly workflow runs more
 }
 
 func deployment(w *faultline.World) {
