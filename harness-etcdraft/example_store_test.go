@@ -79,10 +79,15 @@ func (s *oneFile) change(f func() func(error)) {
 	}
 	s.node.Go("save", func(p *kernel.Proc) {
 		for len(s.queue) > 0 {
-			done := s.queue[0]()
+			var waiting []func(error)
+			for _, change := range s.queue { // one write for all, or a backlog would never shrink
+				waiting = append(waiting, change())
+			}
 			err := write(s.node.Disk().In(p), &s.image)
-			done(err) // may add to the queue
-			s.queue = s.queue[1:]
+			for _, done := range waiting {
+				done(err) // may add to the queue
+			}
+			s.queue = s.queue[len(waiting):]
 		}
 	})
 }
@@ -131,6 +136,8 @@ func (i *image) recovered() *wal.Recovered {
 	if len(i.Snapshot) > 0 {
 		rec.Snapshot = &raftpb.Snapshot{}
 		decode(i.Snapshot, rec.Snapshot)
+		// A snapshot can be saved before the commit index that it covers.
+		rec.State.Commit = new(max(rec.State.GetCommit(), rec.Snapshot.GetMetadata().GetIndex()))
 	}
 	for _, b := range i.Entries {
 		e := &raftpb.Entry{}
