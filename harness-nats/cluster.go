@@ -11,11 +11,12 @@ import (
 
 // The names of the checks.
 const (
-	stay      = "confirmed messages stay"
-	once      = "messages are stored once"
-	done      = "acknowledged messages are not delivered again"
-	delivered = "all messages are delivered"
-	progress  = "streams can be read again"
+	stay       = "confirmed messages stay"
+	once       = "messages are stored once"
+	done       = "acknowledged messages are not delivered again"
+	delivered  = "all messages are delivered"
+	progress   = "streams can be read again"
+	membership = "the metadata leader is a member"
 )
 
 // Liveness is the time without faults within which streams can be read and all messages have
@@ -51,14 +52,18 @@ func Faults() fault.Rules {
 
 // Setup adds a cluster of three servers, its clients and its checks to a world. The quiet
 // phase must be longer than [Liveness].
-func Setup(w *faultline.World) []*faultline.Node { return setup(w, bugs{}) }
+func Setup(w *faultline.World) []*faultline.Node {
+	nodes, _ := setup(w, bugs{})
+	return nodes
+}
 
-func setup(w *faultline.World, planted bugs) []*faultline.Node {
+func setup(w *faultline.World, planted bugs) ([]*faultline.Node, *knownBug) {
 	drawn := draw(w)
 	w.Describe(fmt.Sprintf("%+v", drawn))
 	audit := &audit{world: w, settings: drawn, messages: map[place]*message{}, found: map[string]map[uint64]string{}}
+	known := &knownBug{world: w}
 	nodes := w.GoServers(3, func(n *faultline.Node) {
-		panic("the server cannot run: " + serve(n.Name(), drawn, planted).Error())
+		panic("the server cannot run: " + serve(n.Name(), drawn, planted, known.watch).Error())
 	})
 	for i, main := range []func(*client){
 		(*client).publish, (*client).publish, (*client).consume, (*client).consume, (*client).inspect,
@@ -69,8 +74,14 @@ func setup(w *faultline.World, planted bugs) []*faultline.Node {
 			main(user)
 		})
 	}
-	w.Eventually(progress, Liveness, audit.readable)
+	w.CheckHistory(membership, known)
+	w.Eventually(progress, Liveness, func() error {
+		if known.leader.Load() != nil { // no stream can be created, which that check reports
+			return nil
+		}
+		return audit.readable()
+	})
 	w.Eventually(delivered, Liveness, audit.complete)
 	w.Final(stay, audit.kept)
-	return nodes
+	return nodes, known
 }

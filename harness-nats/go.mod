@@ -13,7 +13,7 @@ require (
 	github.com/antithesishq/antithesis-sdk-go v0.7.2-default-no-op // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
-	github.com/hmdsefi/faultline/history v0.1.0 // indirect
+	github.com/hmdsefi/faultline/history v0.1.0
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/kernel v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect

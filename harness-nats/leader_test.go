@@ -10,8 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// TestLeaderIsNoMember replays the finding that the README describes. The schedule is seed 60 of
-// TestCluster after shrinking, and fits only v2.14.4.
+// TestLeaderIsNoMember replays the finding that the README describes. The harness must
+// recognize it as the known bug. The schedule fits only v2.14.4.
 func TestLeaderIsNoMember(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
@@ -27,15 +27,16 @@ func TestLeaderIsNoMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	cryptotest.SetGlobalRandom(t, schedule.Seed) // as Run does
+	var known *knownBug
 	out, err := faultline.Replay(options(), schedule, func(w *faultline.World) {
-		Setup(w)
+		_, known = setup(w, bugs{})
 		w.Faults(Faults())
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
-	if out.Failure == nil || out.Failure.Check != progress {
-		t.Fatalf("%s ends with the failure %v, want %q; run more seeds of TestCluster to get a new schedule", file, out.Failure, progress)
+	if out.Failure != nil || known.Check(nil) == nil {
+		t.Fatalf("%s ends with the failure %v, want the known bug; run more seeds of TestCluster to get a new schedule", file, out.Failure)
 	}
 	story, err := out.Story()
 	if err != nil {

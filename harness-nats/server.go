@@ -32,7 +32,7 @@ type bugs struct {
 
 // serve is the program of a server, as it would run in production. It runs until the process is
 // killed, or returns why it cannot.
-func serve(name string, s settings, planted bugs) error {
+func serve(name string, s settings, planted bugs, started func(*server.Server)) error {
 	file, cluster := "/nats.conf", "cluster"
 	if _, err := os.Stat(file); err == nil && planted.newCluster {
 		cluster = "other"
@@ -54,6 +54,7 @@ func serve(name string, s settings, planted bugs) error {
 	}
 	server.SetLogger(logger{}, false, false)
 	server.Start()
+	started(server)
 	server.WaitForShutdown()
 	return errors.New("it has stopped")
 }
