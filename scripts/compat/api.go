@@ -3,6 +3,9 @@ package main
 import (
 	"errors"
 	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
 	"regexp"
 	"slices"
 	"strconv"
@@ -14,7 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
-// notLibraries are modules that nobody imports.
+// notLibraries are the baselines' modules that nobody imports.
 var notLibraries = []string{"docs", "simgo-grpctest", "timeline-browsertest", "cmd-faultline"}
 
 // hasMoved matches what apidiff says of a type that is now declared in an internal package,
@@ -79,6 +82,13 @@ func exportedPackages(w *workspace.Workspace, modules []workspace.Module) (map[s
 		Dir:  w.Root,
 		Env:  command("", []string{"GOWORK=" + w.Root + "/go.work"}, "go").Env,
 		Mode: packages.NeedName | packages.NeedTypes | packages.NeedImports | packages.NeedDeps | packages.NeedSyntax | packages.NeedTypesInfo,
+		ParseFile: func(fset *token.FileSet, name string, source []byte) (*ast.File, error) {
+			file, err := parser.ParseFile(fset, name, source, parser.SkipObjectResolution)
+			if err == nil && !strings.HasPrefix(name, w.Root) {
+				dropBodies(file)
+			}
+			return file, err
+		},
 	}
 	list, err := packages.Load(cfg, patterns...)
 	if err != nil {
@@ -94,4 +104,14 @@ func exportedPackages(w *workspace.Workspace, modules []workspace.Module) (map[s
 		}
 	}
 	return out, nil
+}
+
+// dropBodies removes the bodies of a dependency's functions. They do not affect any API, and checking
+// their types takes most of the time.
+func dropBodies(file *ast.File) {
+	for _, d := range file.Decls {
+		if f, ok := d.(*ast.FuncDecl); ok {
+			f.Body = nil
+		}
+	}
 }

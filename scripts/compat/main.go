@@ -1,10 +1,10 @@
-// Command compat proves that programs and files made for an earlier commit still
-// work. It takes that commit from the history of the repository and
+// Command compat proves that programs and files made for earlier commits still work. It takes
+// each baseline from the history of the repository and
 //
 //   - compares the exported API of every library module,
-//   - compiles the examples of then with the libraries of today, and runs their pins,
-//   - makes an artifact with the library of then, and opens, replays and merges its
-//     files with the command and the library of today.
+//   - compiles the baseline's examples with today's libraries, and runs their pins,
+//   - makes the files that the baseline introduced with its own code, and opens, replays and merges
+//     them with today's command and libraries.
 //
 // It writes only below a temporary directory.
 package main
@@ -18,24 +18,43 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
-// firstStable is the first commit whose API and files must keep working.
-const firstStable = "dbf4330"
+// baseline is a commit whose API and files must keep working.
+type baseline struct {
+	commit string
+	files  func(before, today *workspace.Workspace, dir string) error // checks the files that it introduced
+}
+
+var baselines = []baseline{
+	{"dbf4330", openOldFiles},
+	{"8f4229a2", openOldProgramFiles},
+}
 
 func main() {
-	base := flag.String("base", firstStable, "the `commit` to compare with")
+	base := flag.String("base", "", "compare with this `commit` only, instead of all baselines")
 	flag.Parse()
-	if err := run(*base); err != nil {
+	chosen := baselines
+	if i := slices.IndexFunc(baselines, func(b baseline) bool { return b.commit == *base }); i >= 0 {
+		chosen = baselines[i : i+1]
+	} else if *base != "" {
+		chosen = []baseline{{*base, openOldFiles}}
+	}
+	var errs []error
+	for _, b := range chosen {
+		errs = append(errs, b.check())
+	}
+	if err := errors.Join(errs...); err != nil {
 		fmt.Fprintln(os.Stderr, "compat:", err)
 		os.Exit(1)
 	}
 }
 
-func run(base string) (err error) {
+func (b baseline) check() (err error) {
 	today, err := workspace.Open(".")
 	if err != nil {
 		return err
@@ -46,7 +65,7 @@ func run(base string) (err error) {
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	root := filepath.Join(dir, "base")
-	if err := checkout(today.Root, base, root); err != nil {
+	if err := checkout(today.Root, b.commit, root); err != nil {
 		return err
 	}
 	before, err := workspace.Open(root)
@@ -54,18 +73,18 @@ func run(base string) (err error) {
 		return err
 	}
 	return errors.Join(
-		report("exported API", compareAPI(before, today)),
-		report("programs", runOldExamples(before, today, filepath.Join(dir, "programs"))),
-		report("files", openOldFiles(before, today, filepath.Join(dir, "files"))),
+		report(b.commit+" exported API", compareAPI(before, today)),
+		report(b.commit+" programs", runOldExamples(before, today, filepath.Join(dir, "programs"))),
+		report(b.commit+" files", b.files(before, today, filepath.Join(dir, "files"))),
 	)
 }
 
 func report(what string, err error) error {
 	if err != nil {
-		fmt.Printf("%-12s FAIL\n", what)
+		fmt.Printf("%-22s FAIL\n", what)
 		return fmt.Errorf("%s: %w", what, err)
 	}
-	fmt.Printf("%-12s ok\n", what)
+	fmt.Printf("%-22s ok\n", what)
 	return nil
 }
 
