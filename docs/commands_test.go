@@ -13,7 +13,7 @@ import (
 func everyPage(t *testing.T) []string {
 	t.Helper()
 	list := pages(t)
-	for _, pattern := range []string{"*.md", "*/README.md"} {
+	for _, pattern := range []string{"*.md", "*/README.md", "services/*/README.md"} {
 		found, err := filepath.Glob(filepath.Join(root(t), pattern))
 		if err != nil {
 			t.Fatal(err)
@@ -145,9 +145,10 @@ func (w *world) wrong(command string) string {
 		return ""
 	case words[0] == "faultline":
 		return w.wrongFaultline(words)
+	case words[0] == "scripts/test":
 	case words[0] == ".ci/run":
 		for _, lane := range words[1:] {
-			if lane != "-list" && lane != "-all" && !strings.Contains(w.code, "\nlane_"+lane+"()") {
+			if !slices.Contains([]string{"-list", "-all", "-nightly"}, lane) && !strings.Contains(w.code, "\nlane_"+lane+"()") {
 				return "there is no lane " + lane
 			}
 		}

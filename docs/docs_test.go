@@ -86,7 +86,20 @@ var link = regexp.MustCompile(`\]\(([^)\s]+)\)`)
 
 // Links between files of the repository lead somewhere, headings included.
 func TestLinks(t *testing.T) {
-	for _, page := range pages(t) {
+	all := []string{filepath.Join(root(t), "llms.txt")}
+	err := filepath.WalkDir(root(t), func(path string, d fs.DirEntry, err error) error {
+		if err == nil && d.IsDir() && (d.Name() == ".git" || d.Name() == "testdata") {
+			return filepath.SkipDir
+		}
+		if strings.HasSuffix(path, ".md") {
+			all = append(all, path)
+		}
+		return err
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, page := range all {
 		prose := codeBlock.ReplaceAllString(read(t, page), "")
 		for _, m := range link.FindAllStringSubmatch(prose, -1) {
 			target, heading, _ := strings.Cut(m[1], "#")

@@ -92,15 +92,15 @@ func (l lease) breaks(t *testing.T, rules fault.Rules, seed uint64) bool {
 	return out.Failure != nil
 }
 
-// broken returns the first seed in which two nodes hold the lease, 0 for none.
-func broken(t *testing.T, rules fault.Rules, margin time.Duration, seeds uint64) uint64 {
+// breaksInSomeSeed reports whether two nodes hold the lease at once in one of the first seeds.
+func breaksInSomeSeed(t *testing.T, rules fault.Rules, margin time.Duration, seeds uint64) bool {
 	t.Helper()
 	for seed := uint64(1); seed <= seeds; seed++ {
 		if (lease{margin: margin}).breaks(t, rules, seed) {
-			return seed
+			return true
 		}
 	}
-	return 0
+	return false
 }
 
 // fault.LeaderClocks finds two lease bugs as often as the guide says, and spares a correct lease.
@@ -161,11 +161,10 @@ func TestLeasesTable(t *testing.T) {
 	for _, name := range tried {
 		row := "| `" + name + "` |"
 		for _, m := range margins {
-			switch seed := broken(t, fault.Rules{only(t, name), cut}, m, 60); seed {
-			case 0:
+			if breaksInSomeSeed(t, fault.Rules{only(t, name), cut}, m, 60) {
+				row += " broken |"
+			} else {
 				row += " holds |"
-			default:
-				row += fmt.Sprintf(" broken by seed %d |", seed)
 			}
 		}
 		want = append(want, row)

@@ -6,23 +6,23 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 )
 
 // fakeLane takes the place of the shell that .ci/run starts for each lane.
 const fakeLane = `#!/bin/sh
 echo "ran $3"
-[ "$3" != "$FAILING_LANE" ]
+[ "$3" != "$LANE" ] || exit "$STATUS"
 `
 
 // ciRun is a run of .ci/run whose lanes do nothing.
 type ciRun struct {
-	elapsed time.Duration // on its clock when it starts
-	failing string        // lane
-	args    []string
+	lane   string // the lane that does not pass
+	status int    // its exit status
+	args   []string
 }
 
 // do returns the lanes that were started, the output and the exit code.
@@ -43,7 +43,7 @@ func (r ciRun) do(t *testing.T) (lanes []string, out string, code int) {
 	}
 	cmd := exec.Command(bash, append([]string{script}, r.args...)...)
 	cmd.Env = append(os.Environ(), "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"),
-		fmt.Sprintf("SECONDS=%.0f", r.elapsed.Seconds()), "FAILING_LANE="+r.failing)
+		"LANE="+r.lane, fmt.Sprint("STATUS=", r.status))
 	text, err := cmd.CombinedOutput()
 	if exit := (*exec.ExitError)(nil); err != nil && !errors.As(err, &exit) {
 		t.Fatal(err)
@@ -56,10 +56,10 @@ func (r ciRun) do(t *testing.T) (lanes []string, out string, code int) {
 	return lanes, string(text), cmd.ProcessState.ExitCode()
 }
 
-// allLanes returns the required and the long lanes.
-func allLanes(t *testing.T) []string {
+// listed returns the lanes that .ci/run runs with these arguments.
+func listed(t *testing.T, args ...string) []string {
 	t.Helper()
-	_, out, code := ciRun{args: []string{"-list"}}.do(t)
+	_, out, code := ciRun{args: append([]string{"-list"}, args...)}.do(t)
 	if code != 0 {
 		t.Fatalf(".ci/run -list exits with %d:\n%s", code, out)
 	}
@@ -67,17 +67,17 @@ func allLanes(t *testing.T) []string {
 }
 
 func TestLanesThatRun(t *testing.T) {
-	all := allLanes(t)
+	required, nightly := listed(t), listed(t, "-nightly")
 	for _, c := range []struct {
 		name string
 		run  ciRun
 		want []string
 		code int
 	}{
-		{"with time for all", ciRun{}, all, 0},
-		{"-all skips none", ciRun{elapsed: 2 * time.Hour, args: []string{"-all"}}, all, 0},
-		{"named lanes are not skipped", ciRun{elapsed: 2 * time.Hour, args: []string{"race", "vet"}}, []string{"race", "vet"}, 0},
-		{"a failure does not stop the others", ciRun{failing: "vet"}, all, 1},
+		{"by default", ciRun{}, required, 0},
+		{"-all", ciRun{args: []string{"-all"}}, slices.Concat(required, nightly), 0},
+		{"named lanes", ciRun{args: []string{"race", "vet"}}, []string{"race", "vet"}, 0},
+		{"a failure does not stop the others", ciRun{lane: "vet", status: 1}, required, 1},
 		{"a wrong name runs nothing", ciRun{args: []string{"vet", "tset"}}, nil, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -88,24 +88,26 @@ func TestLanesThatRun(t *testing.T) {
 	}
 }
 
-func TestLanesWithoutTimeAreNamed(t *testing.T) {
-	all := allLanes(t)
-	for _, c := range []struct {
-		elapsed      time.Duration
-		ran, skipped string
-	}{
-		{55 * time.Minute, "many_seeds", "thorough"},
-		{2 * time.Hour, "test", "many_seeds"},
-	} {
-		t.Run(c.elapsed.String(), func(t *testing.T) {
-			lanes, out, code := ciRun{elapsed: c.elapsed}.do(t)
-			if code != 0 || !slices.Contains(lanes, c.ran) || slices.Contains(lanes, c.skipped) {
-				t.Fatalf("want exit code 0, not %d, with %s and without %s:\n%s", code, c.ran, c.skipped, out)
-			}
-			skipped := slices.DeleteFunc(slices.Clone(all), func(lane string) bool { return slices.Contains(lanes, lane) })
-			if command := ".ci/run " + strings.Join(skipped, " ") + "\n"; !strings.Contains(out, command) {
-				t.Errorf("the output lacks the command %q:\n%s", command, out)
-			}
-		})
+// Each lane runs either for every change or every night.
+func TestEveryLaneRunsInAJob(t *testing.T) {
+	script, err := os.ReadFile(filepath.Join("..", ".ci", "run"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var defined []string
+	for _, m := range regexp.MustCompile(`(?m)^lane_(\w+)\(\)`).FindAllSubmatch(script, -1) {
+		defined = append(defined, string(m[1]))
+	}
+	run := slices.Concat(listed(t), listed(t, "-nightly"))
+	slices.Sort(defined)
+	if slices.Sort(run); !slices.Equal(run, defined) {
+		t.Errorf("the jobs run the lanes %v, and the script has %v", run, defined)
+	}
+}
+
+func TestSkippedLaneIsNotOK(t *testing.T) {
+	_, out, code := ciRun{lane: "histories", status: 77, args: []string{"histories"}}.do(t)
+	if code != 0 || !strings.Contains(out, " s  skipped\n") || strings.Contains(out, " ok") {
+		t.Errorf("exit code %d, with the output:\n%s", code, out)
 	}
 }

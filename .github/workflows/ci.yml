@@ -13,10 +13,10 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  all:
-    name: every lane, Linux amd64
+  required:
+    name: required lanes, Linux amd64
     runs-on: ubuntu-latest
-    timeout-minutes: 120
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v4
         with:
@@ -25,7 +25,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - run: .ci/run -all
+      - run: .ci/run
 
   machines:
     name: tests and goldens, ${{ matrix.os }}
@@ -44,5 +44,5 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - run: go test work
+      - run: scripts/test
       - run: GOWORK=off go run -C scripts ./golden -check

@@ -56,7 +56,7 @@ func everything() fault.Rules {
 // TestFrames runs the service under every fault that it must survive.
 func TestFrames(t *testing.T) {
 	opt := options()
-	opt.Seeds = 50 // .ci/run thorough runs more
+	opt.Seeds = 50 // the nightly workflow runs more
 	faultline.Run(t, opt, setup(ReadFrame, everything()))
 }
 

@@ -73,7 +73,7 @@ func TestHarsh(t *testing.T) {
 		if p.faults != nil {
 			t.Run(p.name, func(t *testing.T) {
 				opt, faults := p.setting()
-				opt.Seeds = 5 // .ci/run thorough runs more
+				opt.Seeds = 5 // the nightly workflow runs more
 				faultline.Run(t, opt, setup(Bugs{}, faults))
 			})
 		}

@@ -13,7 +13,7 @@ import (
 // these leave a majority alone.
 func TestProgress(t *testing.T) {
 	opt := options()
-	opt.Seeds = 20 // .ci/run thorough runs more
+	opt.Seeds = 20 // the nightly workflow runs more
 	faultline.Run(t, opt, func(w *faultline.World) {
 		setup(Bugs{}, Faults().Rarer(4))(w)
 		w.Progress("writes go on", 3*time.Second, func(since time.Duration) error {

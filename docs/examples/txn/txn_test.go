@@ -16,7 +16,7 @@ import (
 // TestTxn runs the store under every fault that it must survive.
 func TestTxn(t *testing.T) {
 	opt := options()
-	opt.Seeds = 50 // .ci/run thorough runs more
+	opt.Seeds = 50 // the nightly workflow runs more
 	faultline.Run(t, opt, setup(Bugs{}, isolation.StrictSerializable))
 }
 
