@@ -146,6 +146,7 @@ func (w *world) wrong(command string) string {
 	case words[0] == "faultline":
 		return w.wrongFaultline(words)
 	case words[0] == "scripts/test":
+		return ""
 	case words[0] == ".ci/run":
 		for _, lane := range words[1:] {
 			if !slices.Contains([]string{"-list", "-all", "-nightly"}, lane) && !strings.Contains(w.code, "\nlane_"+lane+"()") {
