@@ -11,13 +11,7 @@ import (
 func (p *planned) apply(nodes []*kernel.Node) {
 	switch p.info.Area {
 	case AreaProcess:
-		if p.Kind == Upgrade {
-			p.upgrade(nodes)
-			return
-		}
-		for _, n := range nodes {
-			p.applyProcess(n)
-		}
+		p.applyProcesses(nodes)
 	case AreaNetwork:
 		p.applyNetwork(nodes)
 	case AreaStreams:
@@ -42,13 +36,18 @@ func (p *planned) must(err error) {
 
 // later runs f when d has passed, if the fault still goes on then.
 func (p *planned) later(d time.Duration, f func()) {
-	p.steps++
-	s := p.in.sys.Sim
-	s.ScheduleKeyed(s.Now().Add(d), nil, kernel.Device, p.tie(1+p.steps), kernel.Func(func() {
+	p.after(d, func() {
 		if p.active {
 			f()
 		}
-	}))
+	})
+}
+
+// after runs f when d has passed.
+func (p *planned) after(d time.Duration, f func()) {
+	p.steps++
+	s := p.in.sys.Sim
+	s.ScheduleKeyed(s.Now().Add(d), nil, kernel.Device, p.tie(1+p.steps), kernel.Func(f))
 }
 
 // onEnd runs f when the fault is over.

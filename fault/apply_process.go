@@ -7,10 +7,25 @@ import (
 	"github.com/hmdsefi/faultline/simdisk"
 )
 
+func (p *planned) applyProcesses(nodes []*kernel.Node) {
+	switch p.Kind {
+	case Upgrade:
+		p.upgrade(nodes)
+	case Terminate, NewAddress:
+		p.terminate(nodes)
+	default:
+		for _, n := range nodes {
+			p.applyProcess(n)
+		}
+	}
+}
+
 func (p *planned) applyProcess(n *kernel.Node) {
 	switch p.Kind {
 	case Kill:
 		p.takeDown(n)
+	case Signal:
+		p.signal(n)
 	case PowerLoss, Outage:
 		p.losePower(n)
 		p.changed = true

@@ -19,6 +19,8 @@ func (p *planned) applyStream(n *kernel.Node) {
 		p.follow(h.Begin(stream.Hanging))
 	case StreamShort:
 		p.follow(h.Begin(stream.Short))
+	case DNSFail, DNSHang, DNSStale:
+		p.disturbLookups(n)
 	case StreamReset:
 		p.changed = h.ResetAll() > 0 || p.changed
 	case StreamHalfOpen:
@@ -27,7 +29,8 @@ func (p *planned) applyStream(n *kernel.Node) {
 }
 
 // Streams returns rules for systems whose nodes talk by connections of package
-// stream. They are not among those of [Default]: add them to these.
+// stream. For ordinary Go programs, name lookups fail and hang too. They are not
+// among those of [Default]: add them to these.
 func Streams() Rules {
 	servers := Target{Group: "servers"}
 	lasts := Span{100 * time.Millisecond, 3 * time.Second}
@@ -37,6 +40,8 @@ func Streams() Rules {
 		{Kind: StreamReset, Weight: 40, Every: 2 * sec, Target: servers},
 		{Kind: StreamHalfOpen, Weight: 25, Every: 3 * sec, Target: servers},
 		{Kind: StreamShort, Weight: 40, Every: 4 * sec, For: lasts, Target: servers},
+		{Kind: DNSFail, Weight: 25, Every: 5 * sec, For: lasts, Target: servers, programs: true},
+		{Kind: DNSHang, Weight: 25, Every: 5 * sec, For: lasts, Target: servers, programs: true},
 	}
 }
 

@@ -32,7 +32,7 @@ func TestWhatIsOffCostsNothing(t *testing.T) {
 	for _, tr := range kinds {
 		f := Fault{Kind: tr.Kind, At: time.Minute, For: time.Second, Target: Target{Group: "servers"}, Rate: 1000, Amount: time.Millisecond}
 		switch {
-		case tr.Area == AreaStreams || tr.Kind == Upgrade:
+		case tr.Kind == Signal || tr.Kind == NewAddress || tr.Area == AreaStreams || tr.Kind == Upgrade:
 			continue // the system has neither
 		case tr.Kind == Loss || tr.Kind == Latency || tr.Kind == OneWay || tr.Kind == Bandwidth || tr.Kind == SlowDisk || tr.Kind == SyncFail:
 			g := f

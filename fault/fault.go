@@ -12,6 +12,18 @@ const (
 	// Kill ends the process of each node; it starts again after For (never,
 	// when For is 0 and the run has no quiet phase). Inert: all were down.
 	Kill Kind = "kill"
+	// Terminate stops each node as Kubernetes and systemd do: it sends SIGTERM, and
+	// kills the process if it has not exited after Grace. The node starts again For
+	// after the process has ended (0: at once). A program without a signal handler,
+	// and a callback node, ends at once. Inert: all were down.
+	Terminate Kind = "terminate"
+	// Signal sends the signal that Profile names to each ordinary Go program:
+	// "SIGHUP", "SIGINT", "SIGQUIT", "SIGUSR1", "SIGUSR2" or "SIGTERM". A process that
+	// ends then is started again by its supervisor. Inert: none was running.
+	Signal Kind = "signal"
+	// NewAddress is a [Terminate] after which the node has another IP address, like
+	// a rescheduled pod. It keeps its name and its disk. Inert: all were down.
+	NewAddress Kind = "new-address"
 	// PowerLoss takes the power from each node, with Profile saying what the
 	// disk keeps (empty: as configured); the process starts again after For.
 	// Inert: never, a machine always loses something.
@@ -42,8 +54,9 @@ const (
 	Join Kind = "join"
 	// Upgrade restarts the nodes one after another, every Amount (0: 100 ms),
 	// with the version of their program called Profile, see [Injector.Version]. At
-	// the end of For, if that is not 0, they are rolled back together. Inert: no
-	// node has that version.
+	// the end of For, if that is not 0, they are rolled back together. With a
+	// Grace the nodes stop as with [Terminate], and Amount counts from the restart of
+	// the node before. Inert: no node has that version.
 	Upgrade Kind = "upgrade"
 	// SlowNode makes every event on each node take Amount for For: messages and
 	// timers queue up. Inert: no event was served meanwhile.
@@ -136,6 +149,15 @@ const (
 	// StreamShort makes reads and writes of each node's connections move fewer
 	// bytes than they could, for For. Inert: there was none.
 	StreamShort Kind = "stream-short"
+	// DNSFail makes the name lookups of each node's ordinary Go program fail with a
+	// temporary error for For. Inert: there was no lookup.
+	DNSFail Kind = "dns-fail"
+	// DNSHang leaves them unanswered for For; a lookup times out after ten seconds.
+	// Inert: there was no lookup.
+	DNSHang Kind = "dns-hang"
+	// DNSStale makes them return the previous address of nodes that have moved, see
+	// [NewAddress], for For. Inert: there was no such lookup.
+	DNSStale Kind = "dns-stale"
 	// Outage takes the power from all nodes at one instant, see [PowerLoss]. The
 	// budget does not count it, since all come back together. Inert: never.
 	Outage Kind = "outage"
@@ -245,6 +267,12 @@ type Fault struct {
 	Rate int64
 	// Amount is the strength as a duration: see the kinds.
 	Amount time.Duration
+	// Grace is how long a process may take from SIGTERM to its exit, for [Terminate],
+	// [NewAddress] and [Upgrade]. 0 means [DefaultGrace], and a negative value that the
+	// process is killed at once. At most half a second of it reaches into the quiet
+	// phase. An upgrade with 0 kills at once, unless a world of ordinary Go programs
+	// has planned it or has it in its script.
+	Grace time.Duration
 	// Count is the strength as a number of times, bits or bytes: see the kinds.
 	Count int64
 	// Message is a pattern of path.Match for what a message is called: see

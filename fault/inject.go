@@ -40,6 +40,10 @@ type Injector struct {
 	mail     []*planned // that wait for a message
 	versions []version
 	upgrades map[*kernel.Node][]installed // in the order in which they came
+	stoppers []*stopper
+	keptUp   []*kernel.Node // by NeverRestart
+	resolver Resolver
+	quietAt  time.Duration // 0 for never
 	stream   kernel.Stream
 	syms     symbols
 
@@ -234,7 +238,7 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 			in.keepOld()
 		}
 	}
-	in.planned = list
+	in.planned, in.quietAt = list, opt.Quiet
 	if len(in.points) > 0 {
 		in.sys.Sim.OnPoint(in.onPoint)
 	}
@@ -311,6 +315,7 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	switch {
 	case p.info.Instant:
 		p.end()
+	case p.Kind == Terminate || p.Kind == NewAddress: // it ends when its nodes are back
 	case p.For > 0:
 		s := in.sys.Sim
 		s.ScheduleKeyed(s.Now().Add(p.For), nil, kernel.Device, p.tie(1), kernel.Func(func() {
@@ -384,6 +389,9 @@ func (in *Injector) record(kind kernel.Sym, p *planned) {
 		}
 		if p.Amount != 0 {
 			e = e.Dur(y.amount, p.Amount)
+		}
+		if p.Grace != 0 {
+			e = e.Dur(in.sys.Sim.Sym("grace"), p.Grace)
 		}
 		if p.Profile != "" {
 			e = e.Str(y.prof, p.Profile)

@@ -206,7 +206,7 @@ func TestArmRefuses(t *testing.T) {
 		fault Fault
 		want  string
 	}{
-		{Fault{Kind: "fire"}, `unknown kind "fire"; the kinds are kill, power-loss,`},
+		{Fault{Kind: "fire"}, `unknown kind "fire"; the kinds are kill, terminate,`},
 		{Fault{Kind: Kill, At: -1, Target: n1}, "At is -1ns; it must not be negative"},
 		{Fault{Kind: Kill, For: -1, Target: n1}, "For is -1ns; it must not be negative"},
 		{Fault{Kind: Kill, At: at(900), Target: n1}, "At is 900ms, in the quiet phase, which begins at 800ms; nothing happens then"},

@@ -68,6 +68,9 @@ type KindInfo struct {
 // that says what a kind is: rules, the injector, reports and timelines read it.
 var kinds = []KindInfo{
 	{Kind: Kill, Area: AreaProcess, takesOut: true},
+	{Kind: Terminate, Area: AreaProcess, takesOut: true},
+	{Kind: Signal, Area: AreaProcess, Instant: true, profiles: "SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2 or SIGTERM"},
+	{Kind: NewAddress, Area: AreaProcess, takesOut: true},
 	{Kind: PowerLoss, Area: AreaProcess, Effects: CutsPower, takesOut: true},
 	{Kind: Pause, Area: AreaProcess, takesOut: true, profiles: "stop-clock, timers-last or any-order"},
 	{Kind: CrashLoop, Area: AreaProcess, takesOut: true, count: "%d times", amount: "up to %v after each start"},
@@ -104,6 +107,9 @@ var kinds = []KindInfo{
 	{Kind: StreamReset, Area: AreaStreams, Effects: ResetsStreams, Instant: true},
 	{Kind: StreamHalfOpen, Area: AreaStreams, Effects: ForgetsStreams, Instant: true},
 	{Kind: StreamShort, Area: AreaStreams, Effects: ShortensStreams},
+	{Kind: DNSFail, Area: AreaStreams},
+	{Kind: DNSHang, Area: AreaStreams},
+	{Kind: DNSStale, Area: AreaStreams},
 	{Kind: Outage, Area: AreaProcess, Effects: CutsPower, text: "power outage"},
 	{Kind: SyncFail, Area: AreaDisk, Effects: FailsSyncs, rate: "%s of them"},
 	{Kind: WriteFail, Area: AreaDisk, Effects: FailsWrites, rate: "%s of them"},
@@ -195,6 +201,8 @@ func (f *Fault) Strength() string {
 	}
 	add(f.Count != 0, info.count, f.Count)
 	add(f.Amount != 0, info.amount, f.Amount)
+	add(f.Grace > 0 && f.Grace != DefaultGrace, "grace period %v", f.Grace)
+	add(f.Grace < 0, "%s", "no grace period")
 	return strings.Join(parts, ", ")
 }
 

@@ -34,8 +34,8 @@ func shown(r *kernel.Record) Effects {
 func TestEffectsAreThoseOfARun(t *testing.T) {
 	tested := 0
 	for _, info := range kinds {
-		if info.Area == AreaStreams || info.Effects == FailsReads || info.Kind == Upgrade {
-			continue // the system has no streams, reads nothing, and has one version
+		if info.Area == AreaStreams || info.Effects == FailsReads || info.Kind == Upgrade || info.Kind == Signal || info.Kind == NewAddress {
+			continue // the system has no streams or programs, reads nothing, and has one version
 		}
 		f := Fault{Kind: info.Kind, At: 100 * time.Millisecond, For: 300 * time.Millisecond, Target: Target{Group: "servers", Pick: All}}
 		switch {

@@ -63,6 +63,9 @@ func TestPlanIsASwarm(t *testing.T) {
 	}
 	for _, r := range Default() {
 		share := float64(on[nameOf(r)]) / seeds * 100
+		if r.programs {
+			r.Weight = 0
+		}
 		if math.Abs(share-float64(r.Weight)) > 5 {
 			t.Errorf("%s is on in %.1f %% of the seeds, its weight is %d", nameOf(r), share, r.Weight)
 		}

@@ -57,7 +57,7 @@ func kitRules() Rules {
 			disks = append(disks, t.Kind)
 		}
 	}
-	return append(Default().ForPrograms().Without(disks...), extras()...)
+	return append(Default().ForPrograms().Without(disks...).Without(Terminate), extras()...)
 }
 
 // run is one seed under rules; it returns the bugs that it met.
@@ -220,14 +220,15 @@ func TestFirstSeedsOfPlantedBugs(t *testing.T) {
 }
 
 // Every kind has a planted bug here, but those of disks and [Outage], which have
-// theirs in shelf_test.go.
+// theirs in shelf_test.go. Signals and names need ordinary Go programs: see
+// faultline/internal/deploytest and docs/examples/shop.
 func TestEveryKindHasABug(t *testing.T) {
 	has := map[Kind]bool{}
 	for _, b := range bugs() {
 		has[b.kind] = true
 	}
 	for _, tr := range kinds {
-		if !has[tr.Kind] && tr.Area != AreaDisk && tr.Kind != Outage {
+		if !has[tr.Kind] && tr.Area != AreaDisk && tr.Kind != Outage && tr.Kind != Terminate && tr.Kind != Signal && !tr.Kind.needsResolver() {
 			t.Errorf("no bug is planted for %s", tr.Kind)
 		}
 	}

@@ -10,7 +10,7 @@ import (
 // A replay repeats the run, whichever faults fire. The test runs seeds until each kind has fired.
 func TestUneditedScheduleReplaysToTheSameHash(t *testing.T) {
 	missing := map[Kind]bool{}
-	for _, r := range Default() {
+	for _, r := range Default().Without(Terminate) { // which is for ordinary Go programs
 		missing[r.Kind] = true
 	}
 	choices := 0

@@ -44,6 +44,8 @@ type Rule struct {
 	Rate Range
 	// Amount is drawn for each fault, see the kinds.
 	Amount Span
+	// Grace is the grace period of each fault, see [Fault.Grace].
+	Grace time.Duration
 	// Count is drawn for each fault, see the kinds.
 	Count Range
 	// Message is a pattern for messages, see [Fault.Message].
@@ -60,6 +62,7 @@ type Rule struct {
 	Nth Range
 
 	callbacks bool  // off for ordinary Go programs, see Rules.ForPrograms
+	programs  bool  // on for ordinary Go programs only
 	preset    bool  // of Default, and not Brief for ordinary Go programs
 	wrong     error // this is no rule, but a mistake in how the set was made
 }
@@ -86,7 +89,7 @@ func None() Rules { return nil }
 // stalled disks, slow nodes, and clocks that are off.
 // Some make the monotonic clock untrue, so that leases break: see
 // docs/leases.md and [Rules.WithoutRules]. Ordinary Go programs are spared failing
-// syncs and writes, see [Rules.ForPrograms].
+// syncs and writes, and get SIGTERM, see [Rules.ForPrograms].
 // It needs a group called "servers".
 // Disks that lie, lose, damage or refuse what they are given, or are full, and
 // corrupt messages that are delivered are not in it, because few systems promise
@@ -127,6 +130,7 @@ func Default() Rules {
 		rules[i].callbacks = rules[i].Kind == SyncFail || rules[i].Kind == WriteFail
 	}
 	rules = slices.Concat(rules, defaultProcess(), defaultNetwork(), defaultClock())
+	rules = append(rules, Rule{Kind: Terminate, Weight: 50, Every: 4 * time.Second, For: Span{20 * time.Millisecond, time.Second}, Target: servers, programs: true})
 	for i := range rules {
 		rules[i].Brief, rules[i].preset = true, true
 	}
@@ -141,11 +145,16 @@ func Default() Rules {
 //	w.Faults(fault.Default().Only(fault.SyncFail, fault.WriteFail))
 //
 // Nor are the rules of [Default] then [Rule.Brief]: what such programs do about a fault
-// takes them seconds.
+// takes them seconds. Rules for signals and name lookups are on only in the result, and
+// upgrades have a grace period.
 func (r Rules) ForPrograms() Rules {
 	out := r.keep(func(rule *Rule) bool { return !rule.callbacks })
 	for i := range out {
 		out[i].Brief = out[i].Brief && !out[i].preset
+		out[i].programs = false
+		if out[i].Kind == Upgrade {
+			out[i].Grace = or(out[i].Grace, DefaultGrace)
+		}
 	}
 	return out
 }
@@ -179,6 +188,9 @@ func Plan(from kernel.Stream, rules Rules, phase time.Duration, known Known) ([]
 	var drawn []Intensity
 	seen := map[string]bool{}
 	for i, r := range rules {
+		if r.programs {
+			continue
+		}
 		r.Name = r.name()
 		if err := r.validate(); err != nil {
 			return nil, nil, fmt.Errorf("fault: rule %d (%q): %w", i, r.Name, err)
@@ -244,7 +256,11 @@ func (r *Rule) plan(from kernel.Stream, phase time.Duration, known Known) ([]Fau
 	mean = max(mean, time.Millisecond)
 	var faults []Fault
 	at := q.Exponential(mean)
-	for n := 1; at < phase && n <= maxPlanned+1; n++ {
+	last := phase
+	if r.Kind == Terminate || r.Kind == NewAddress { // leave time to shut down before the quiet phase
+		last -= min(max(or(r.Grace, DefaultGrace), 0), phase/5)
+	}
+	for n := 1; at < last && n <= maxPlanned+1; n++ {
 		id := fmt.Sprintf("%s#%d", r.Name, n)
 		faults = append(faults, r.draw(id, at.Truncate(time.Microsecond), phase, known, kernel.Seq{Stream: from.Derive(id)}))
 		at += max(q.Exponential(mean), time.Millisecond)
@@ -253,7 +269,7 @@ func (r *Rule) plan(from kernel.Stream, phase time.Duration, known Known) ([]Fau
 }
 
 func (r *Rule) draw(id string, at, phase time.Duration, known Known, q kernel.Seq) Fault {
-	f := Fault{ID: id, Kind: r.Kind, At: at, Target: r.Target, Peers: r.Peers, Message: r.Message, File: r.File}
+	f := Fault{ID: id, Kind: r.Kind, At: at, Target: r.Target, Peers: r.Peers, Message: r.Message, File: r.File, Grace: r.Grace}
 	lasts := r.For.draw
 	if r.Brief {
 		lasts = r.For.brief

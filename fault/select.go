@@ -18,7 +18,7 @@ func (r *Rule) name() string {
 func (r Rules) Only(kinds ...Kind) Rules {
 	out := r.keep(func(rule *Rule) bool { return slices.Contains(kinds, rule.Kind) })
 	for i := range out {
-		out[i].callbacks = false // it was asked for
+		out[i].callbacks, out[i].programs = false, false // it was asked for
 	}
 	return out
 }

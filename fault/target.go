@@ -23,12 +23,15 @@ func (in *Injector) resolve(p *planned, at *kernel.Node) []*kernel.Node {
 		}
 		return out
 	case (p.Target.Group == "" || p.Target.Pick == Self) && at != nil:
+		if p.Target.Group != "" && p.spared(at) {
+			return nil
+		}
 		return []*kernel.Node{at}
 	}
 	group := in.groups[p.Target.Group]
 	var out []*kernel.Node
 	for _, n := range group {
-		if in.eligible(p, n) {
+		if in.eligible(p, n) && !p.spared(n) {
 			out = append(out, n)
 		}
 	}
@@ -54,7 +57,7 @@ func (in *Injector) sameMinority(group string) []*kernel.Node {
 // which the fault would change something, and have the role.
 func (in *Injector) eligible(p *planned, n *kernel.Node) bool {
 	switch p.Kind {
-	case Kill, PowerLoss, Outage, CrashLoop, CrashRecovery, LoseNode, Leave, ClockStepDown, WipeDisk, SwapDisks:
+	case Kill, PowerLoss, Outage, CrashLoop, CrashRecovery, LoseNode, Leave, ClockStepDown, WipeDisk, SwapDisks, Terminate, Signal, NewAddress:
 		if !n.Alive() {
 			return false
 		}
@@ -190,6 +193,8 @@ func (in *Injector) validate(f Fault) error {
 	switch {
 	case t.Area == AreaNetwork && in.sys.Net == nil:
 		return fmt.Errorf("a %s fault needs a network, and this run has none", f.Kind)
+	case f.Kind.needsResolver() && in.resolver == nil:
+		return fmt.Errorf("a %s fault needs ordinary Go programs, and this run has none", f.Kind)
 	case t.Area == AreaStreams && in.sys.Streams == nil:
 		return fmt.Errorf("a %s fault needs streams, and this run has none", f.Kind)
 	case t.Area == AreaDisk && in.sys.Disks == nil:

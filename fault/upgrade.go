@@ -55,22 +55,32 @@ type installed struct {
 // upgrade restarts the nodes one after another as another version.
 func (p *planned) upgrade(nodes []*kernel.Node) {
 	var upgraded []*kernel.Node
+	pause := or(p.Amount, 100*time.Millisecond)
+	install := func(n *kernel.Node, restarted func()) {
+		p.changed = true
+		upgraded = append(upgraded, n)
+		p.in.upgrades[n] = append(p.in.upgrades[n], installed{p, n.Factory()})
+		p.replace(n, p.in.version(p.Profile, n), restarted)
+	}
+	lacksVersion := func(n *kernel.Node) bool { return p.in.version(p.Profile, n) == nil }
+	var roll func(rest []*kernel.Node) // each node waits until the node before is back
+	roll = func(rest []*kernel.Node) {
+		if len(rest) > 0 {
+			install(rest[0], func() { p.later(pause, func() { roll(rest[1:]) }) })
+		}
+	}
+	if p.Grace > 0 {
+		roll(slices.DeleteFunc(slices.Clone(nodes), lacksVersion))
+		nodes = nil
+	}
 	for i, n := range nodes {
-		f := p.in.version(p.Profile, n)
-		if f == nil {
-			continue
+		switch {
+		case lacksVersion(n):
+		case i == 0:
+			install(n, func() {})
+		default:
+			p.later(time.Duration(i)*pause, func() { install(n, func() {}) })
 		}
-		step := func() {
-			p.changed = true
-			upgraded = append(upgraded, n)
-			p.in.upgrades[n] = append(p.in.upgrades[n], installed{p, n.Factory()})
-			p.in.replace(n, f)
-		}
-		if i == 0 {
-			step()
-			continue
-		}
-		p.later(time.Duration(i)*or(p.Amount, 100*time.Millisecond), step)
 	}
 	if p.For > 0 {
 		p.onEnd(func() {
@@ -94,18 +104,25 @@ func (p *planned) rollBack(n *kernel.Node) {
 		list[i].before = before
 		return
 	}
-	p.in.replace(n, before)
+	p.replace(n, before, func() {})
 }
 
-// replace restarts a node with another program. One that a fault has taken down has it when it comes
-// back.
-func (in *Injector) replace(n *kernel.Node, f kernel.Factory) {
+// replace restarts a node with another program, and then calls restarted. A node that a fault has
+// taken down has the program when it comes back.
+func (p *planned) replace(n *kernel.Node, f kernel.Factory, restarted func()) {
 	n.SetFactory(f)
 	switch {
-	case n.Alive():
-		n.Kill()
-	case in.down[n] > 0:
+	case !n.Alive():
+		p.in.restartUnlessHeld(n)
+	case p.Grace > 0:
+		p.stop(n, p.Grace, func() {
+			p.in.restartUnlessHeld(n)
+			restarted()
+		})
 		return
+	default:
+		n.Kill()
+		p.in.restart(n)
 	}
-	in.restart(n)
+	restarted()
 }

@@ -39,6 +39,7 @@ type (
 		File    string       `json:"file,omitempty"`
 		Rate    int64        `json:"rate,omitzero"`
 		Amount  wireDuration `json:"amount,omitzero"`
+		Grace   wireDuration `json:"grace,omitzero"`
 		Count   int64        `json:"count,omitzero"`
 		Message string       `json:"message,omitempty"`
 		Profile string       `json:"profile,omitempty"`
@@ -131,7 +132,7 @@ func (d *wireDuration) UnmarshalText(text []byte) error {
 func toWire(f *Fault) wireFault {
 	w := wireFault{
 		ID: f.ID, Kind: f.Kind, At: wireDuration(f.At), For: wireDuration(f.For), Peers: f.Peers, File: f.File, Rate: f.Rate,
-		Amount: wireDuration(f.Amount), Count: f.Count, Message: f.Message, Profile: f.Profile, Nodes: f.Nodes, Outcome: f.Outcome, Aim: f.Aim,
+		Amount: wireDuration(f.Amount), Grace: wireDuration(f.Grace), Count: f.Count, Message: f.Message, Profile: f.Profile, Nodes: f.Nodes, Outcome: f.Outcome, Aim: f.Aim,
 	}
 	if f.When != (Trigger{}) {
 		w.When = (*wireTrigger)(&f.When)
@@ -145,7 +146,7 @@ func toWire(f *Fault) wireFault {
 func (w *wireFault) fault() Fault {
 	f := Fault{
 		ID: w.ID, Kind: w.Kind, At: time.Duration(w.At), For: time.Duration(w.For), Peers: w.Peers, File: w.File, Rate: w.Rate,
-		Amount: time.Duration(w.Amount), Count: w.Count, Message: w.Message, Profile: w.Profile, Nodes: w.Nodes, Outcome: w.Outcome, Aim: w.Aim,
+		Amount: time.Duration(w.Amount), Grace: time.Duration(w.Grace), Count: w.Count, Message: w.Message, Profile: w.Profile, Nodes: w.Nodes, Outcome: w.Outcome, Aim: w.Aim,
 	}
 	if w.When != nil {
 		f.When = Trigger(*w.When)

@@ -200,6 +200,7 @@ func (w *World) simulatePrograms() bool {
 		w.sim.Misuse(err)
 	}
 	w.programs.sim, w.programs.files, w.programs.net = w.sim, files, network
+	w.injector.SetResolver(network)
 	w.programs.runtime.Supervise = w.supervise
 	w.programs.runtime.FailStop = w.failStop
 	w.programs.runtime.StepLimit = w.opt.Timeout / 2 // before the run would be abandoned

@@ -167,6 +167,10 @@ func TestEachFaultHitsPrograms(t *testing.T) {
 			f.Target.Nodes = []string{"spare"}
 		case k == fault.Upgrade:
 			f.Profile = "v2"
+		case k == fault.Signal:
+			f.Profile = "SIGHUP"
+		case k == fault.DNSStale:
+			continue // it needs a node that has moved, see TestStaleLookups
 		case slices.Contains(several, k):
 			f.Target.Nodes = []string{"n1", "n2", "n3"}
 		case k == fault.Bandwidth:

@@ -3,6 +3,8 @@ package faultline
 import (
 	"fmt"
 	"slices"
+
+	"github.com/hmdsefi/faultline/fault"
 )
 
 // GoSpare adds a server whose program is ordinary Go, see [World.GoServer], to the group
@@ -33,18 +35,35 @@ func (w *World) GoVersion(name string, main func(n *Node), nodes ...*Node) {
 		return
 	}
 	for _, n := range nodes {
-		if !w.made("GoVersion", name, n) || !w.canHaveVersion("GoVersion", name, n) {
+		if !w.made("GoVersion", name, n) || !w.canHaveVersion("GoVersion", name, n) || !w.nameVersion(name, n) {
 			continue
 		}
-		if slices.Contains(n.versions, name) {
-			w.sim.Misuse(fmt.Errorf("faultline: two versions of node %s are called %q; names must be unique on a node", n.Name(), name))
-			continue
-		}
-		n.versions = append(n.versions, name)
 		if w.programs.runtime != nil { // otherwise adding the node was an error
 			w.injector.Version(name, n.Node, w.program(n, main))
 		}
 	}
+}
+
+// nameVersion adds the name of a version to a node, and reports whether it is new.
+func (w *World) nameVersion(name string, n *Node) bool {
+	if slices.Contains(n.versions, name) {
+		w.sim.Misuse(fmt.Errorf("faultline: two versions of node %s are called %q; names must be unique on a node", n.Name(), name))
+		return false
+	}
+	n.versions = append(n.versions, name)
+	return true
+}
+
+// graceful returns a script whose upgrades stop ordinary Go programs with SIGTERM. Schedules say
+// so themselves: an upgrade without a grace period kills at once.
+func (w *World) graceful(script []fault.Fault) []fault.Fault {
+	script = slices.Clone(script)
+	for i, f := range script {
+		if f.Kind == fault.Upgrade && f.Grace == 0 && w.programs.files != nil {
+			script[i].Grace = fault.DefaultGrace
+		}
+	}
+	return script
 }
 
 // canHaveVersion reports whether a node can run what a call names as a version of its

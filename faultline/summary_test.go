@@ -31,7 +31,7 @@ func TestTallyAddsUp(t *testing.T) {
 	for _, r := range s.Rules {
 		ofRules, ofRulesFired = ofRules+r.Planned, ofRulesFired+r.Fired
 	}
-	if planned == 0 || fired == 0 || planned != ofRules || fired != ofRulesFired || len(s.Rules) != len(fault.Default()) {
+	if planned == 0 || fired == 0 || planned != ofRules || fired != ofRulesFired || len(s.Rules) != len(fault.Default().Without(fault.Terminate)) {
 		t.Errorf("%d of %d faults by kind, %d of %d by %d rules", fired, planned, ofRulesFired, ofRules, len(s.Rules))
 	}
 }

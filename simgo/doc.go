@@ -36,6 +36,8 @@
 //     no deferred call and no finalizer runs. What it has locked of package sync is free again
 //     if the test or other nodes use it too.
 //   - While its node is paused it does not run.
+//   - Its signal handlers are its own. It gets signals from [Process.Signal] and from
+//     itself, and reacts to those without a handler as a Go program does.
 //   - Its environment is that of the test without what describes the real machine and its
 //     user, such as TMPDIR, HOME and HTTP_PROXY. Set such a variable with os.Setenv in the
 //     function that is given to [Runtime.Main].
@@ -89,7 +91,7 @@
 //   - One simulation runs at a time. Other tests must not run beside it with
 //     t.Parallel: they would see the package variables of a node.
 //   - What the standard library shares between the test and the programs stays shared,
-//     such as [time.Local], [net.DefaultResolver] and the caches of encoding/json.
+//     such as [time.Local] and the caches of encoding/json.
 //     Packages that keep registries and defaults, such as net/http, log, flag and
 //     expvar, belong to the process.
 //   - What a test sets in a package of the program does not reach the nodes. Set it in
@@ -97,7 +99,7 @@
 //   - Maps whose keys are addresses of functions, of type uintptr, have another order in
 //     another build, such as one with the race detector.
 //   - Goroutines do not interleave between operations on bare atomics.
-//   - Finalizers, cleanups and signals of programs do not happen, and weak pointers keep
+//   - Finalizers and cleanups of programs do not happen, and weak pointers keep
 //     their targets until the process ends.
 //   - Garbage is collected between events. One event can allocate 512 MiB before the
 //     collector begins anyway.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"net"
 	"os"
 	"runtime/debug"
 	"time"
@@ -24,6 +25,9 @@ type Process struct {
 	started kernel.Time
 	over    bool // it has crashed or exited
 	onEnd   []func()
+	signals signals
+	command *linkedCommand // nil for a process of Runtime.Main
+	launch  Launch
 }
 
 // Main makes the program of a node from a function like main: it runs on a goroutine
@@ -77,7 +81,12 @@ func (p *Process) Start() {
 // program. Their variables are as the linker has made them.
 func (p *Process) initialize() {
 	os.Args = []string{p.node.Name()}
-	setEnvironment(p.runtime.env)
+	net.DefaultResolver = new(net.Resolver)
+	setEnvironment(withEnv(p.runtime.env, p.launch.Env))
+	if p.command != nil {
+		p.initializeCommand()
+		return
+	}
 	for _, i := range p.runtime.packages {
 		door.initPackage(i)
 	}
@@ -129,15 +138,15 @@ func (r *Runtime) exited(code int) {
 	p := Current()
 	p.Enter()
 	r.sim.Emit(r.records.exit).On(p.node).Int(r.records.code, int64(code)).Done()
-	r.noteExit(p, code)
-	if code == 0 {
-		p.over, r.ended = true, true
-		select {}
+	if code != 0 || !p.signals.signaled { // otherwise it was asked to stop
+		r.noteExit(p, code)
 	}
-	r.sim.Schedule(r.sim.Now(), p.node, kernel.ThisBoot, kernel.Func(func() {
-		p.node.Kill()
-		r.machines[p.node].restartLater(r.RestartDelay)
-	}))
+	if code == 0 || p.signals.signaled {
+		p.over, r.ended = true, true
+	}
+	if code != 0 || p.signals.signaled {
+		r.sim.Schedule(r.sim.Now(), p.node, kernel.ThisBoot, kernel.Func(p.takeDown))
+	}
 	select {}
 }
 

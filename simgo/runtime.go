@@ -152,6 +152,7 @@ func (r *Runtime) Run(f func()) {
 func (r *Runtime) open() {
 	door.enterSimulator()
 	door.panicked, door.exited = r.panicked, r.exited
+	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }
 	if r.options.replay {
 		door.giveChoices(r.given)

@@ -114,7 +114,7 @@ func isStaticData(name string) bool { return strings.Contains(name, "..stmp_") }
 // divide returns the variables that every process has for itself, and those of the
 // test, which all processes share.
 func (list symbols) divide(tests map[string]bool) (programs, shared []variable) {
-	list.follow(tests)
+	ofTests := list.follow(tests)
 	add := func(to []variable, i int) []variable {
 		v := list[i].variable
 		if n := len(to); n > 0 {
@@ -125,7 +125,7 @@ func (list symbols) divide(tests map[string]bool) (programs, shared []variable) 
 	}
 	for i, s := range list {
 		switch {
-		case tests[s.name]:
+		case ofTests[s.at]:
 			shared = add(shared, i)
 		case isProgramVariable(s.name):
 			programs = add(programs, i)
@@ -135,11 +135,14 @@ func (list symbols) divide(tests map[string]bool) (programs, shared []variable) 
 	return programs, shared
 }
 
-// follow adds to the variables of the test the static data that they point at.
-func (list symbols) follow(tests map[string]bool) {
+// follow returns the addresses of the test's variables, and of the static data that they point at.
+// Names do not tell: a command can have another copy of the package under test.
+func (list symbols) follow(tests map[string]bool) map[uintptr]bool {
+	found := map[uintptr]bool{}
 	var queue []symbol
 	for _, s := range list {
 		if tests[s.name] {
+			found[s.at] = true
 			queue = append(queue, s)
 		}
 	}
@@ -148,12 +151,13 @@ func (list symbols) follow(tests map[string]bool) {
 		s := queue[0]
 		for at := (s.at + word - 1) &^ (word - 1); at+word <= s.at+s.size; at += word {
 			to, ok := list.find(*(*uintptr)(pointer(at)))
-			if ok && isStaticData(to.name) && isProgramVariable(to.name) && !tests[to.name] {
-				tests[to.name] = true
+			if ok && isStaticData(to.name) && isProgramVariable(to.name) && !found[to.at] {
+				found[to.at] = true
 				queue = append(queue, to)
 			}
 		}
 	}
+	return found
 }
 
 // find returns the symbol that an address is in.
@@ -180,7 +184,7 @@ func isProgramVariable(name string) bool {
 	switch {
 	case rest == "":
 		return false
-	case name == "os.Args", name == "runtime/pprof.profiles", strings.HasPrefix(name, "syscall.env"):
+	case name == "os.Args", name == "net.DefaultResolver", name == "runtime/pprof.profiles", strings.HasPrefix(name, "syscall.env"):
 		return true
 	case pkg == "crypto/x509" && (rest == "once" || rest == "fallbacksSet" || rest == "useFallbackRoots" || strings.HasPrefix(rest, "systemRoots")):
 		return true // the system's certificates, which a process loads when it first needs them
@@ -258,7 +262,7 @@ func isSimulator(pkg string) bool {
 // isStandard reports whether a package is of the standard library.
 func isStandard(pkg string) bool {
 	first, _, _ := strings.Cut(pkg, "/")
-	return !strings.Contains(first, ".") && first != testedModule()
+	return !strings.Contains(first, ".") && first != testedModule() && !isCommandRoot(first)
 }
 
 // testedPackage is the path of the package under test. ok is false in a binary that is

@@ -179,7 +179,7 @@ func saidFault(r *kernel.Record) string {
 		s += " (" + profile + ")"
 	}
 	f := fault.Fault{Kind: fault.Kind(get(r, "kind")), Rate: int64(count(r, "rate")), Count: int64(count(r, "count")),
-		Amount: time.Duration(count(r, "amount")), Message: get(r, "message")}
+		Amount: time.Duration(count(r, "amount")), Grace: time.Duration(count(r, "grace")), Message: get(r, "message")}
 	if strength := f.Strength(); strength != "" {
 		s += ", " + strength
 	}

@@ -122,7 +122,7 @@ func weight(r *kernel.Record) int {
 		return 6
 	case r.Kind == "node/boot" && r.Boot <= 1:
 		return 1
-	case module == "node", r.Kind == "point", r.Kind == "go/exit" && count(r, "code") != 0:
+	case module == "node", r.Kind == "point", r.Kind == "go/signal", r.Kind == "go/grace-expired", module == "dns", r.Kind == "go/exit" && count(r, "code") != 0:
 		return 4
 	case !ok: // the user's own
 		return 5

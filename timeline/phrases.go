@@ -19,7 +19,7 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 		return streamPhrase(r.Kind), ""
 	case "disk":
 		return diskPhrases(r)
-	case "go", "socket", "file":
+	case "go", "socket", "file", "dns":
 		return programPhrases(r)
 	case "fault":
 		return faultPhrases(r)
@@ -203,6 +203,18 @@ func programPhrases(r *kernel.Record) (terse, sentence string) {
 		}
 	case "go/exit":
 		return "EXITS with code {code}", "the program of {@node} exits with code {code}"
+	case "go/signal":
+		return "SIGNAL: {signal}", "the program of {@node} gets a signal: {signal}"
+	case "dns/fail":
+		return "lookup of {name} FAILS", "a lookup of {name} fails on {@node}"
+	case "dns/hang":
+		return "lookup of {name} HANGS", "a lookup of {name} gets no answer on {@node}"
+	case "dns/stale":
+		return "lookup of {name} is STALE", "a lookup of {name} gives {@node} an old address"
+	case "dns/move":
+		return "MOVES to {address}", "{@node} gets the new address {address}"
+	case "go/grace-expired":
+		return "still runs {grace} after SIGTERM", "the program of {@node} still runs {grace} after SIGTERM"
 	case "socket/refused":
 		return "REFUSED, {why}", "{@node} is refused a call, {why}"
 	case "socket/deadline":

@@ -129,6 +129,8 @@ func (t *table) addMachine() {
 
 // addProcess adds the calls about the process. Package syscall answers those for its numbers.
 func (t *table) addProcess() {
+	t.set(syscall.SYS_KILL, "kill", (*call).kill)
+	t.set(syscall.SYS_TGKILL, "tgkill", (*call).killThread)
 	t.set(syscall.SYS_CLOCK_GETRES, "clock_getres", (*call).clockResolution)
 	t.set(syscall.SYS_TIMES, "times", (*call).times)
 	t.set(syscall.SYS_GETRUSAGE, "getrusage", (*call).usage)
@@ -158,7 +160,7 @@ func (t *table) addMissing() {
 		{syscall.EOPNOTSUPP, syscall.SYS_LLISTXATTR, "llistxattr"}, {syscall.EOPNOTSUPP, syscall.SYS_FLISTXATTR, "flistxattr"},
 		{syscall.EOPNOTSUPP, syscall.SYS_SETXATTR, "setxattr"}, {syscall.EOPNOTSUPP, syscall.SYS_LSETXATTR, "lsetxattr"},
 		{syscall.EOPNOTSUPP, syscall.SYS_FSETXATTR, "fsetxattr"},
-		{0, syscall.SYS_PIPE2, "pipe2"}, {0, syscall.SYS_INOTIFY_INIT1, "inotify_init1"}, {0, syscall.SYS_EVENTFD2, "eventfd2"}, {0, syscall.SYS_KILL, "kill"},
+		{0, syscall.SYS_PIPE2, "pipe2"}, {0, syscall.SYS_INOTIFY_INIT1, "inotify_init1"}, {0, syscall.SYS_EVENTFD2, "eventfd2"},
 		{0, syscall.SYS_MKNODAT, "mknodat"}, {0, syscall.SYS_MOUNT, "mount"}, {0, syscall.SYS_CHROOT, "chroot"}, {0, syscall.SYS_SYNC, "sync"},
 		{0, syscall.SYS_WAIT4, "wait4"}, {0, syscall.SYS_SOCKET, "socket"}, {0, syscall.SYS_EPOLL_CREATE1, "epoll_create1"},
 	} {

@@ -26,7 +26,7 @@ var reading = strings.Fields(`read pread64 readv preadv close lseek fstat fstatf
 	readlinkat newfstatat faccessat faccessat2 statfs chdir getcwd umask munmap mremap msync mprotect mlock munlock mlockall munlockall
 	clock_gettime gettimeofday time getrandom uname sysinfo prlimit64 statx pidfd_open
 	getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr
-	pipe2 inotify_init1 eventfd2 kill mount chroot sync wait4 socket nanosleep clock_nanosleep epoll_create1
+	pipe2 inotify_init1 eventfd2 kill tgkill mount chroot sync wait4 socket nanosleep clock_nanosleep epoll_create1
 	accept accept4 connect bind listen sendto recvfrom sendmsg recvmsg shutdown getsockname getpeername getsockopt setsockopt
 	clock_getres clock_settime settimeofday adjtimex times getitimer setitimer getrusage getrlimit setrlimit getpriority setpriority
 	getresuid getresgid getgroups setgroups setuid setgid setpgid setsid capget capset prctl personality ptrace mincore get_mempolicy getcpu

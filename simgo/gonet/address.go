@@ -31,8 +31,11 @@ func (a address) String() string {
 }
 
 // addressOf returns the address of a node.
-func addressOf(n *kernel.Node) netip.Addr {
-	i := n.Index() + 1
+func (n *Net) addressOf(node *kernel.Node) netip.Addr {
+	if m := n.names.lastMove(node); m != nil {
+		return m.to
+	}
+	i := node.Index() + 1
 	return netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)})
 }
 
@@ -42,8 +45,13 @@ func (n *Net) nodeAt(from *kernel.Node, ip netip.Addr) *kernel.Node {
 	if ip.IsLoopback() || ip.IsUnspecified() {
 		return from
 	}
-	if !ip.Is4() {
+	if !ip.Is4() || n.names.abandoned(ip) {
 		return nil
+	}
+	for _, m := range n.names.moves {
+		if m.to == ip {
+			return m.node
+		}
 	}
 	b, nodes := ip.As4(), n.sim.Nodes()
 	if i := int(b[1])<<16 | int(b[2])<<8 | int(b[3]); b[0] == 10 && i >= 1 && i <= len(nodes) {
@@ -87,7 +95,7 @@ func (n *Net) source(node, service string) netip.AddrPort {
 	if err != nil {
 		port = 0 // a name: no program of package net can have it
 	}
-	return netip.AddrPortFrom(addressOf(n.sim.Node(node)), uint16(port))
+	return netip.AddrPortFrom(n.addressOf(n.sim.Node(node)), uint16(port))
 }
 
 // Ports that are chosen for programs are those that Linux chooses.
@@ -138,11 +146,14 @@ func (p *process) own(ip netip.Addr) syscall.Errno {
 	if p.net.nodeAt(p.node, ip) == p.node {
 		return 0
 	}
-	return p.refuse(syscall.EADDRNOTAVAIL, "%s is no address of %s, which has %s; listen on that one, or on all with \":port\"", ip, p.node.Name(), addressOf(p.node))
+	return p.refuse(syscall.EADDRNOTAVAIL, "%s is no address of %s, which has %s; listen on that one, or on all with \":port\"", ip, p.node.Name(), p.net.addressOf(p.node))
 }
 
 // reach returns the node at an address that a program sends to.
 func (p *process) reach(a address) (*kernel.Node, syscall.Errno) {
+	if p.net.names.abandoned(a.Addr().Unmap()) {
+		return nil, syscall.EHOSTUNREACH
+	}
 	to := p.net.nodeAt(p.node, a.Addr())
 	if to == nil || p.net.streams.Host(to.Name()) == nil {
 		return nil, p.refuse(syscall.ENETUNREACH, "no node has the address %s; nodes are %s", a, p.net.roster())
@@ -160,7 +171,7 @@ func (p *process) route(to netip.AddrPort) (there netip.AddrPort, from netip.Add
 	case ip.IsUnspecified():
 		ip = loopback4
 	}
-	from = addressOf(p.node)
+	from = p.net.addressOf(p.node)
 	if ip.IsLoopback() {
 		from = ip
 	}
@@ -176,7 +187,7 @@ func (n *Net) roster() string {
 			names = append(names, fmt.Sprintf("%d more", len(n.sim.Nodes())-most))
 			break
 		}
-		names = append(names, fmt.Sprintf("%s (%s)", node.Name(), addressOf(node)))
+		names = append(names, fmt.Sprintf("%s (%s)", node.Name(), n.addressOf(node)))
 	}
 	return strings.Join(names, ", ") + "; add a node that stands for what the program needs"
 }

@@ -28,18 +28,15 @@ type poll = interface {
 	Close()
 }
 
-//go:linkname hostHook net.simHostHook
-var hostHook func(name string) (ip []byte, why string) //faultline:allow package-var the standard library has no other way to the run
-
-//go:linkname nameHook net.simNameHook
-var nameHook func(ip []byte) (name, why string) //faultline:allow package-var the standard library has no other way to the run
+//go:linkname lookupHook net.simLookupHook
+var lookupHook func(recordType, name string) answer //faultline:allow package-var the standard library has no other way to the run
 
 //go:linkname reasonHook net.simReasonHook
 var reasonHook func(errno uintptr) string //faultline:allow package-var the standard library has no other way to the run
 
 // hook makes the standard library ask this network.
 func (n *Net) hook() {
-	socketHook, hostHook, nameHook, reasonHook = n.call, n.hostAddress, n.hostName, n.reason
+	socketHook, lookupHook, reasonHook = n.call, n.lookup, n.reason
 	pollHook = func(fd int) poll {
 		if fd < firstSocket {
 			return nil

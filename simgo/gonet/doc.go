@@ -14,7 +14,9 @@
 //
 // A node is reached by its name, "n2:80", or by its address: 10.0.0.1 is the first node of
 // the run. Each machine has a loopback interface, which others do not reach. Lookups know
-// the names and addresses of nodes and localhost, and answer at once.
+// the names and addresses of nodes, localhost and the names of [Net.AddName], and answer at
+// once unless [Net.DisturbLookups] says otherwise. A net.Resolver with a Dial of its own
+// sends real DNS messages through it.
 //
 // # What is refused
 //

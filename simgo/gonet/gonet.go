@@ -18,6 +18,7 @@ type Net struct {
 	last      *process       // that made a call
 	ports     map[string]int // ports that were chosen for programs so far, by node
 	refused   []Refusal
+	names     nameServer
 	outside   map[uint16]bool // whether somebody listens at a port of the real machine, once that was asked
 }
 

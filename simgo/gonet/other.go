@@ -20,3 +20,14 @@ func Install(*kernel.Sim, *stream.Streams) (*Net, error) {
 
 // Refused returns nothing.
 func (*Net) Refused() []Refusal { return nil }
+
+// AddName does nothing.
+func (*Net) AddName(string, *kernel.Node, uint16) error { return nil }
+
+// Move does nothing.
+func (*Net) Move(*kernel.Node) {}
+
+// DisturbLookups does nothing.
+func (*Net) DisturbLookups(*kernel.Node, string) (hits func() uint64, end func()) {
+	return func() uint64 { return 0 }, func() {}
+}

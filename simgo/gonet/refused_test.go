@@ -300,7 +300,7 @@ func TestRunWithoutNetwork(t *testing.T) {
 		w := newWorld(t, 1)
 		w.bare = bare
 		w.node("n1", func() {
-			for _, err := range []error{last(net.Dial("tcp", b.tcp.String())), last(net.LookupHost("n1"))} {
+			for _, err := range []error{last(net.Dial("tcp", b.tcp.String())), last(net.LookupHost("n2"))} {
 				w.say("%v", err != nil && strings.Contains(err.Error(), "call gonet.Install"))
 			}
 		})

@@ -108,7 +108,7 @@ func (u *udp) send(b []byte, to *address) (int, syscall.Errno) {
 func (u *udp) from(to netip.Addr) *stream.PacketPort {
 	same := service(to, u.here.Port())
 	for i, s := range u.taken {
-		if s == same || !to.Unmap().IsLoopback() && !to.IsUnspecified() && s == service(addressOf(u.process.node), u.here.Port()) {
+		if s == same || !to.Unmap().IsLoopback() && !to.IsUnspecified() && s == service(u.process.net.addressOf(u.process.node), u.here.Port()) {
 			return u.ports[i]
 		}
 	}

@@ -33,6 +33,6 @@ func again(ctx context.Context, t *testing.T, test string, flags ...string) (*ex
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, self, args...)
-	cmd.Dir, cmd.Env = startDir, os.Environ()
+	cmd.Dir, cmd.Env = startDir, append(os.Environ(), inputsEnv()...)
 	return cmd, nil
 }

@@ -26,7 +26,7 @@ func childArgs(t *testing.T, pattern string, profiles []string) ([]string, error
 		"shuffle=off",
 		"list=", "bench=", "fuzz=", "fuzzworker=false",
 		"coverprofile=", "gocoverdir=" + coverDir, // the parent reports the child's coverage
-		"testlogfile=", // simulated programs must not write to it
+		"testlogfile=", // see followInputs
 		"timeout=" + childTimeout(t).String(),
 	}
 	if testing.Verbose() {

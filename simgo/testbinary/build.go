@@ -4,10 +4,13 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"os/exec"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -30,13 +33,68 @@ func Build(ctx context.Context, o Options) error {
 		return err
 	}
 	defer b.close()
-	output := o.Output
-	if output == "" {
-		output = os.DevNull
-	} else if output, err = filepath.Abs(output); err != nil {
+	output := os.DevNull
+	if o.Output != "" {
+		if output, err = filepath.Abs(o.Output); err != nil {
+			return err
+		}
+	}
+	if strings.HasSuffix(o.Output, "/") {
+		output += "/"
+	}
+	return b.withOverlay(o.Flags, func(flags []string) error { return b.buildAll(output, flags, o.Packages) })
+}
+
+// buildAll builds the tests of the packages. A test with commands is linked by itself.
+func (b *builder) buildAll(output string, flags, patterns []string) error {
+	packages, err := b.list(source{dir: b.dir}, slices.Concat(source{}.keep(flags), []string{"-find", "--"}, patterns))
+	if err != nil {
 		return err
 	}
-	return b.build(output, o.Flags, o.Packages)
+	var plain []string
+	for _, p := range packages {
+		commands := Commands(p.Dir)
+		if len(commands) == 0 {
+			plain = append(plain, p.ImportPath)
+			continue
+		}
+		to := output
+		if info, err := os.Stat(to); err == nil && info.IsDir() || strings.HasSuffix(to, "/") {
+			to = filepath.Join(to, path.Base(p.ImportPath)+".test")
+		} else if len(packages) > 1 && to != os.DevNull {
+			return fmt.Errorf("%s is no directory, and there are several packages; end its name with a slash", to)
+		}
+		if err := b.buildWithCommands(to, flags, p, commands); err != nil {
+			return err
+		}
+	}
+	switch len(plain) {
+	case len(packages):
+		return b.link(output, flags, patterns, "")
+	case 0:
+		return nil
+	}
+	return b.link(output, flags, plain, "")
+}
+
+// buildWithCommands builds the test of one package. The go command would take an existing binary
+// for up to date, because it does not know the commands.
+func (b *builder) buildWithCommands(output string, flags []string, p listedPackage, commands []string) error {
+	plan, _, err := b.compileCommands(p.Dir, commands, flags)
+	if err != nil {
+		return err
+	}
+	if output == os.DevNull {
+		return b.link(output, flags, []string{p.ImportPath}, plan)
+	}
+	made := fmt.Sprintf("%s.%d.tmp", output, os.Getpid())
+	if err := b.link(made, flags, []string{p.ImportPath}, plan); err != nil {
+		return err
+	}
+	if err := os.Rename(made, output); !errors.Is(err, fs.ErrNotExist) { // a package without tests has no binary
+		return err
+	}
+	return nil
 }
 
 // builder runs the go command with the overlay.
@@ -85,8 +143,8 @@ func (b *builder) say(format string, args ...any) {
 
 func (b *builder) close() { _ = os.RemoveAll(b.temp) }
 
-// build runs go test -c for the packages.
-func (b *builder) build(output string, flags, packages []string) error {
+// withOverlay calls build with the flags that make the go command use the simulated runtime.
+func (b *builder) withOverlay(flags []string, build func(flags []string) error) error {
 	file, err := b.writeOverlay()
 	if err != nil {
 		return err
@@ -103,16 +161,24 @@ func (b *builder) build(output string, flags, packages []string) error {
 	if err != nil {
 		return err
 	}
-	args := []string{"test", "-c", "-vet=off", "-toolexec='" + linker + "'", "-o", output}
-	args = append(args, flags...)
-	args = append(args, "-overlay="+file)
+	all := slices.Concat([]string{"-toolexec='" + linker + "'"}, flags, []string{"-overlay=" + file})
 	if race := flagOf(flags, "race"); race == "true" {
-		args = append(args, raceFlags()...)
+		all = append(all, raceFlags()...)
 	}
-	if err := b.goCommand(b.dir, []string{buildLog + "=" + steps.file}, append(args, packages...)...); err != nil {
-		return fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
+	if err := build(all); err != nil {
+		return err
 	}
 	return steps.done()
+}
+
+// link runs go test -c for the packages. plan is the file of their commands, or "".
+func (b *builder) link(output string, flags, packages []string, plan string) error {
+	args := slices.Concat([]string{"test", "-c", "-vet=off", "-o", output}, flags, packages)
+	env := []string{buildLog + "=" + filepath.Join(b.temp, stepsFile), planVariable + "=" + plan}
+	if err := b.goCommand(b.dir, env, args...); err != nil {
+		return fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
+	}
+	return nil
 }
 
 // raceFlags are flags for go test -race that leave out the simulator. To the race detector

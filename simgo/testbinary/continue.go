@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"reflect"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -103,7 +104,9 @@ func runChild(t *testing.T, binary string) error {
 	out := newRelay(t, os.Stdout)
 	cmd := exec.Command(binary, args...)
 	cmd.Dir = startDir
-	cmd.Env = append(os.Environ(), fmt.Sprintf("%s=%d", childVariable, starter))
+	env, reportInputs := followInputs()
+	defer reportInputs()
+	cmd.Env = slices.Concat(os.Environ(), env, []string{fmt.Sprintf("%s=%d", childVariable, starter)})
 	cmd.Stdout, cmd.Stderr = out, out // one pipe, which keeps their order
 	cmd.WaitDelay = 5 * time.Second   // for processes that the child leaves behind with the pipe
 
@@ -111,6 +114,11 @@ func runChild(t *testing.T, binary string) error {
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) && !errors.Is(err, exec.ErrWaitDelay) {
 		return fmt.Errorf("cannot start the test binary with the simulated runtime: %w", err)
+	}
+	if len(ownCommands()) > 0 {
+		if err := adoptCoverage(); err != nil {
+			t.Errorf("faultline: cannot report the coverage of commands: %v", err)
+		}
 	}
 	return out.close(exit)
 }

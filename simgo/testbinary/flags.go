@@ -20,8 +20,12 @@ import (
 // of this process. The first call builds it if it is not in the cache.
 //
 // A binary is found by the contents of that of this process, which depend on everything
-// that it was built from. So nothing has to be asked of the go command.
+// that it was built from. So nothing has to be asked of the go command, unless the test has
+// commands: this binary does not contain them.
 var simulatedBinary = sync.OnceValues(findBinary)
+
+// ownCommands returns the commands of this test.
+var ownCommands = sync.OnceValue(func() []string { return Commands(startDir) })
 
 func findBinary() (string, error) {
 	self, err := os.Executable()
@@ -32,7 +36,9 @@ func findBinary() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if touch(binary) {
+	if len(ownCommands()) > 0 {
+		doNotCacheResult() // go test does not know their sources
+	} else if touch(binary) {
 		return binary, nil
 	}
 	info, ok := debug.ReadBuildInfo()
@@ -48,17 +54,34 @@ func findBinary() (string, error) {
 	if flags, err = b.addCoverage(flags, packagePath(info)); err != nil {
 		return "", err
 	}
-	return binary, b.buildLike(self, binary, append(flags, CommandFlags()...), packagePath(info))
+	err = b.withOverlay(append(flags, CommandFlags()...), func(flags []string) (err error) {
+		plan := ""
+		if len(ownCommands()) > 0 {
+			var id string
+			if plan, id, err = b.compileCommands(startDir, ownCommands(), flags); err != nil {
+				return err
+			}
+			if binary = strings.TrimSuffix(binary, ".test") + "-" + id + ".test"; touch(binary) {
+				return nil
+			}
+		}
+		return b.buildLike(self, binary, flags, packagePath(info), plan)
+	})
+	return binary, err
 }
 
 // buildLike builds the package of the test binary self.
-func (b *builder) buildLike(self, binary string, flags []string, pkg string) error {
+func (b *builder) buildLike(self, binary string, flags []string, pkg, plan string) error {
 	info, err := os.Stat(self)
 	if err != nil {
 		return err
 	}
+	// The sources of commands may be newer than self.
+	if err := os.Truncate(filepath.Join(b.temp, stepsFile), 0); err != nil {
+		return err
+	}
 	made := filepath.Join(b.temp, "test")
-	if err := b.build(made, flags, []string{pkg}); err != nil {
+	if err := b.link(made, flags, []string{pkg}, plan); err != nil {
 		return err
 	}
 	if name := b.changedSince(info.ModTime()); name != "" {
@@ -83,7 +106,7 @@ func packagePath(info *debug.BuildInfo) string {
 // buildSettings returns the flags and the environment of the go command that built this
 // binary, as far as they are recorded and matter.
 func buildSettings(info *debug.BuildInfo) (flags, env []string) {
-	ldflags := ""
+	ldflags := flagOf(commandLineFlags("ldflags"), "ldflags") // with -trimpath they are not recorded
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "-race", "-msan", "-asan", "-trimpath": // recorded if set
@@ -95,7 +118,7 @@ func buildSettings(info *debug.BuildInfo) (flags, env []string) {
 				flags = append(flags, s.Key+"="+s.Value)
 			}
 		case "-ldflags":
-			ldflags = s.Value + " "
+			ldflags = s.Value
 		case "-compiler", "DefaultGODEBUG":
 		default:
 			if !strings.HasPrefix(s.Key, "-") && !strings.HasPrefix(s.Key, "vcs") {
@@ -104,7 +127,7 @@ func buildSettings(info *debug.BuildInfo) (flags, env []string) {
 		}
 	}
 	// The simulation needs the symbol table, but no debug information.
-	return append(flags, "-ldflags="+ldflags+"-s=false -w"), env
+	return append(flags, "-ldflags="+strings.TrimSpace(ldflags+" -s=false -w")), env
 }
 
 // addCoverage adds the flags for coverage. Which packages are covered is not recorded in
@@ -152,7 +175,10 @@ func coverageDir() (string, error) {
 // CommandFlags returns those flags on the command line of the go test that started this
 // process that change the binary and are recorded nowhere else: -mod, -modfile and -overlay,
 // with absolute paths. Where the system does not tell, there are none.
-func CommandFlags() []string {
+func CommandFlags() []string { return commandLineFlags("mod", "modfile", "overlay") }
+
+// commandLineFlags returns some flags of the go command that started this process.
+func commandLineFlags(names ...string) []string {
 	process := fmt.Sprintf("/proc/%d/", starter)
 	text, err := os.ReadFile(process + "cmdline")
 	if err != nil {
@@ -169,13 +195,13 @@ func CommandFlags() []string {
 			break
 		}
 		name, value, ok := strings.Cut(strings.TrimLeft(arg, "-"), "=")
-		if !strings.HasPrefix(arg, "-") || !slices.Contains([]string{"mod", "modfile", "overlay"}, name) {
+		if !strings.HasPrefix(arg, "-") || !slices.Contains(names, name) {
 			continue
 		}
 		if !ok && i+2 < len(args) {
 			value = args[i+2]
 		}
-		if name != "mod" && !filepath.IsAbs(value) {
+		if (name == "modfile" || name == "overlay") && !filepath.IsAbs(value) {
 			value = filepath.Join(dir, value)
 		}
 		flags = append(flags, "-"+name+"="+value)

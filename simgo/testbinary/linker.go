@@ -25,7 +25,15 @@ var linkerEdits = []struct{ file, old, new string }{
 	// are instrumented.
 	{"src/cmd/link/internal/loader/loader.go", "if oldsz < sz {", "if l.replaces(oldi, r, li, oldsz < sz) {"},
 	// Package golang.org/x/sys/unix makes some system calls by itself.
-	{"src/cmd/link/internal/loader/loader.go", "gi := l.LookupOrCreateSym(name, v)", "gi := l.LookupOrCreateSym(simulated(name, v), v)"},
+	{"src/cmd/link/internal/loader/loader.go", "gi := l.LookupOrCreateSym(name, v)", "gi := l.LookupOrCreateSym(l.referenced(r, simulated(name, v), v), v)"},
+	// It links what main imports, and initializes all of that. Commands come on top, see plan.
+	{"src/cmd/link/internal/ld/lib.go", "// load internal packages, if not already", "ctxt.addCommands()"},
+	{"src/cmd/link/internal/ld/inittask.go", `[]string{"main..inittask"}`, `append(ctxt.linkCommands(), "main..inittask")`},
+	// It knows one package for each import path. A release of a command has its own packages.
+	{"src/cmd/link/internal/ld/link.go", "addlib(ctxt, pkg, pn, imp.Pkg,", "addlib(ctxt, pkg, pn, loader.Imported(l.Pkg, imp.Pkg),"},
+	{"src/cmd/link/internal/loader/loader.go", "pkg := r.Pkg(i)", "pkg := Imported(r.unit.Lib.Pkg, r.Pkg(i))"},
+	{"src/cmd/link/internal/loader/loader.go", "st.addSym(name, v, r, i, kind, osym)", "st.addSym(defined(r, name), v, r, i, kind, osym)"},
+	{"src/cmd/link/internal/loader/loader.go", "h = r.Hash(li - uint32(r.ndef+r.nhashed64def))", "h = salted(r, li, r.Hash(li-uint32(r.ndef+r.nhashed64def)))"},
 }
 
 const linkerSymbols = "src/cmd/link/internal/ld/symtab.go"
@@ -36,6 +44,8 @@ var linkerFiles embed.FS
 // addedToLinker says where the files of _linker belong.
 var addedToLinker = map[string]string{
 	"_linker/toolexec.go":   "src/cmd/link/faultline_toolexec.go",
+	"_linker/commands.go":   "src/cmd/link/internal/ld/faultline_commands.go",
+	"_linker/scopes.go":     "src/cmd/link/internal/loader/faultline_scopes.go",
 	"_linker/order.go":      "src/cmd/link/internal/ld/faultline_order.go",
 	"_linker/duplicates.go": "src/cmd/link/internal/loader/faultline_duplicates.go",
 	"_linker/syscalls.go":   "src/cmd/link/internal/loader/faultline_syscalls.go",

@@ -98,6 +98,9 @@ func strength(f *fault.Fault) string {
 	if f.Amount != 0 {
 		out = append(out, f.Amount.String())
 	}
+	if f.Grace != 0 {
+		out = append(out, "grace "+f.Grace.String())
+	}
 	if f.Count != 0 {
 		out = append(out, fmt.Sprintf("count %d", f.Count))
 	}

@@ -176,6 +176,7 @@ func (p *printer) fault(f *fault.Fault) {
 	add(f.File != "", "File", strconv.Quote(f.File))
 	add(f.Rate != 0, "Rate", strconv.FormatInt(f.Rate, 10))
 	add(f.Amount != 0, "Amount", p.duration(f.Amount))
+	add(f.Grace != 0, "Grace", p.duration(f.Grace))
 	add(f.Count != 0, "Count", strconv.FormatInt(f.Count, 10))
 	add(f.Message != "", "Message", strconv.Quote(f.Message))
 	add(f.Profile != "", "Profile", strconv.Quote(f.Profile))

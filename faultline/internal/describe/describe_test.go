@@ -51,7 +51,8 @@ func TestStrengthsInWords(t *testing.T) {
 	}
 	none := []fault.Kind{fault.Kill, fault.PowerLoss, fault.Pause, fault.LoseNode, fault.Leave, fault.Join, fault.Isolate, fault.Partition,
 		fault.Ring, fault.Bridge, fault.ClientsCut, fault.Clog, fault.SwizzleClog, fault.StreamRefuse, fault.StreamHang, fault.StreamReset,
-		fault.StreamHalfOpen, fault.StreamShort, fault.Outage, fault.StallDisk, fault.ReadOnlyDisk, fault.WipeDisk, fault.SwapDisks, fault.ClockFreeze}
+		fault.StreamHalfOpen, fault.StreamShort, fault.Outage, fault.StallDisk, fault.ReadOnlyDisk, fault.WipeDisk, fault.SwapDisks, fault.ClockFreeze,
+		fault.Terminate, fault.Signal, fault.NewAddress, fault.DNSFail, fault.DNSHang, fault.DNSStale}
 	for _, k := range fault.Kinds() {
 		f := strong
 		f.Kind = k

@@ -85,7 +85,7 @@ func (e item) key() string {
 	switch {
 	case e.fault != nil:
 		f := e.fault
-		return fmt.Sprint("fault ", f.ID, " ", f.Kind, " ", f.At, f.For, f.File, " ", f.Rate, " ", f.Amount, " ", f.Count, f.Profile, f.Nodes, f.Outcome, f.When.Nth)
+		return fmt.Sprint("fault ", f.ID, " ", f.Kind, " ", f.At, f.For, f.File, " ", f.Rate, " ", f.Amount, f.Grace, " ", f.Count, f.Profile, f.Nodes, f.Outcome, f.When.Nth)
 	case e.choice != nil:
 		return fmt.Sprint("choice ", e.choice.Point, " ", e.choice.N, " ", e.choice.Of, " ", e.choice.Value, e.minimal)
 	}

@@ -8,18 +8,6 @@ import (
 //go:linkname runtime_simulated runtime.simulated
 func runtime_simulated() bool
 
-// The hooks of the simulation. They are asked for simulated programs only.
-
-// simHostHook returns the address of a machine, and why there is none.
-//
-//go:linkname simHostHook
-var simHostHook func(name string) (ip []byte, why string)
-
-// simNameHook returns the name of the machine at an address, and why there is none.
-//
-//go:linkname simNameHook
-var simNameHook func(ip []byte) (name, why string)
-
 // simReasonHook returns why the last system call of the process was refused with an error
 // that does not say enough, or nothing.
 //
@@ -59,62 +47,6 @@ func simSocket(family, kind, proto int) (int, error) {
 
 func simConnect(fd int, to syscall.Sockaddr) error { return simExplain(syscall.Connect(fd, to)) }
 
-// simNotFound is the error of a name that no machine has. Nothing else answers.
-func simNotFound(name, why string) error {
-	return &DNSError{Err: errNoSuchHost.Error() + " (" + why + ")", Name: name, IsNotFound: true}
-}
-
-func simNoRecord(what, name string) error {
-	return simNotFound(name, "simulated machines have addresses, and no "+what+" records")
-}
-
-func simLookupIP(network, host string) ([]IPAddr, error) {
-	if simHostHook == nil {
-		return nil, simNotFound(host, simNoNetwork)
-	}
-	ip, why := simHostHook(host)
-	if ip == nil {
-		return nil, simNotFound(host, why)
-	}
-	if ipVersion(network) == '6' {
-		if !IP(ip).IsLoopback() {
-			return nil, simNotFound(host, "simulated machines have IPv4 addresses; use network \"tcp\" or \"tcp4\"")
-		}
-		ip = IPv6loopback
-	}
-	return []IPAddr{{IP: IP(ip)}}, nil
-}
-
-func simLookupHost(host string) ([]string, error) {
-	addrs, err := simLookupIP("ip", host)
-	if err != nil {
-		return nil, err
-	}
-	return []string{addrs[0].String()}, nil
-}
-
-func simLookupCNAME(host string) (string, error) {
-	if _, err := simLookupIP("ip", host); err != nil {
-		return "", err
-	}
-	return absDomainName(host), nil
-}
-
-func simLookupAddr(addr string) ([]string, error) {
-	ip := ParseIP(addr)
-	if ip == nil {
-		return nil, &DNSError{Err: "unrecognized address", Name: addr}
-	}
-	if simNameHook == nil {
-		return nil, simNotFound(addr, simNoNetwork)
-	}
-	name, why := simNameHook(ip.To16())
-	if name == "" {
-		return nil, simNotFound(addr, why)
-	}
-	return []string{name}, nil
-}
-
 // Simulated machines have a loopback interface, and one to the others.
 var simInterfaceTable = []Interface{
 	{Index: 1, MTU: 65536, Name: "lo", Flags: FlagUp | FlagLoopback | FlagRunning},
@@ -141,13 +73,4 @@ func simInterfaceAddrs(of *Interface) (list []Addr) {
 		list = append(list, &IPNet{IP: simOwnIP(), Mask: CIDRMask(8, 32)})
 	}
 	return list
-}
-
-// simOwnIP returns the address of the machine that the caller runs on.
-func simOwnIP() IP {
-	if simHostHook == nil {
-		return IPv4(10, 0, 0, 0).To4()
-	}
-	ip, _ := simHostHook("")
-	return IP(ip).To4()
 }

@@ -1,0 +1,238 @@
+package faultline
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/faultline/internal/image"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// Command is a main package that runs on one or more servers, like a service in a compose file.
+// [World.Command] makes it. Its methods are for the setup, and return the Command.
+type Command struct {
+	world *World
+	name  string
+	nodes []*Node
+	args  []string
+	env   []string
+	files image.Files
+}
+
+// Command adds a server that runs a main package with arguments. See [World.GoServer] for what
+// such a server is. Each process initializes only the packages that its own binary imports.
+//
+// pkg is one of these:
+//
+//	"../cmd/api"                          a directory, relative to the test
+//	"example.com/shop/cmd/api"            an import path, also that of a tool line in go.mod
+//	"../cmd/api@v1.4.0"                   a git revision, with the go.mod that it had
+//	"github.com/nsqio/nsq/apps/nsqd@v1.3.0"  a version of another module, with its own go.mod
+//
+// Commands are linked into the test binary, so pkg must be a constant in the test's package. List
+// other values in a comment of that package:
+//
+//	//faultline:command ../cmd/api@v1.3.0 ../cmd/api@v1.4.0
+//
+// In arguments and in [Command.Env], $(NAME) stands for a variable that Env has set before, and
+// $(HOSTNAME) for the name of the node.
+func (w *World) Command(name, pkg string, args ...string) *Command {
+	c := &Command{world: w, name: name, args: args}
+	if w.before("Command") {
+		c.add(name, pkg)
+	}
+	return c
+}
+
+// Commands is like [World.Command] for count replicas, called name-0, name-1 and so on. name itself
+// resolves to all of them, and is their group for the targets of faults.
+func (w *World) Commands(count int, name, pkg string, args ...string) *Command {
+	c := &Command{world: w, name: name, args: args}
+	if count < 1 {
+		w.sim.Misuse(fmt.Errorf("faultline: Commands(%d, %q): the number of replicas must be at least 1", count, name))
+	} else if w.before("Commands") {
+		for i := range count {
+			c.add(fmt.Sprintf("%s-%d", name, i), pkg)
+		}
+		w.Alias(name, c.nodes...)
+		if name != "servers" {
+			w.Group(name, c.nodes...)
+		}
+	}
+	return c
+}
+
+// add adds a server.
+func (c *Command) add(name, pkg string) {
+	w := c.world
+	w.startIn2026()
+	n := &Node{world: w, madeBy: "Command"}
+	w.attach(n, w.sim.AddNode(name, c.program("Command", pkg, n, c.args)))
+	w.programs.servers = append(w.programs.servers, name)
+	w.Group("servers", n)
+	c.nodes = append(c.nodes, n)
+}
+
+// program returns what makes the processes of a node that run a main package.
+func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Factory {
+	w := c.world
+	idle := func(*kernel.Node) kernel.Handler { return kernel.Idle{} }
+	if !w.simulatePrograms() {
+		return idle
+	}
+	program, err := w.programs.runtime.Command(pkg, func() simgo.Launch {
+		launch := image.Launch(n.Name(), args, c.env)
+		launch.Prepare = func() error { return c.files.Restore(n.disk) }
+		return launch
+	})
+	if errors.Is(err, simgo.ErrNotLinked) {
+		err = fmt.Errorf("%w; write it as a constant in the call, or add this comment to the test's package: %s %s", err, testbinary.CommandDirective, pkg)
+	}
+	if err == nil {
+		return program
+	}
+	if len(c.nodes) == 0 || c.nodes[0] == n { // once for all replicas
+		w.sim.Misuse(fmt.Errorf("faultline: %s %q of %s: %w", call, pkg, c.name, err))
+	}
+	return idle
+}
+
+// Nodes returns the servers of the command.
+func (c *Command) Nodes() []*Node { return slices.Clone(c.nodes) }
+
+// Env sets environment variables, each written as NAME=value.
+func (c *Command) Env(variables ...string) *Command {
+	if !c.world.before("Command.Env") {
+		return c
+	}
+	for _, v := range variables {
+		if strings.Index(v, "=") < 1 {
+			c.world.sim.Misuse(fmt.Errorf("faultline: Env(%q) of %s: write NAME=value", v, c.name))
+			return c
+		}
+	}
+	c.env = append(c.env, variables...)
+	return c
+}
+
+// File puts a file on the disk of each server, at a path such as "/etc/api/config.yaml". The
+// working directory is "/". The file is durable, and a program may change it. If it is missing when
+// a process starts, such as after the fault wipe-disk, it is written again.
+func (c *Command) File(path, content string) *Command {
+	files, err := image.File(path, content)
+	return c.install(fmt.Sprintf("File(%q)", path), files, err)
+}
+
+// Dir makes an empty directory on the disk of each server, such as the mount point of a volume.
+// See [Command.File].
+func (c *Command) Dir(path string) *Command {
+	files, err := image.Dir(path)
+	return c.install(fmt.Sprintf("Dir(%q)", path), files, err)
+}
+
+// Copy copies a real file or directory, relative to the test, to a path on the disk of each
+// server. See [Command.File].
+func (c *Command) Copy(from, to string) *Command {
+	files, err := image.Copy(from, to)
+	return c.install(fmt.Sprintf("Copy(%q, %q)", from, to), files, err)
+}
+
+func (c *Command) install(call string, files image.Files, err error) *Command {
+	if !c.world.before("Command." + call) {
+		return c
+	}
+	c.files = slices.Concat(files, c.files) // a later file replaces an earlier one
+	for _, n := range c.nodes {
+		if err == nil && n.disk != nil {
+			err = files.Write(n.disk)
+		}
+	}
+	if err != nil {
+		c.world.sim.Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.name, err))
+	}
+	return c
+}
+
+// Version names another release of the command, such as "v2", for faults of kind [fault.Upgrade].
+// pkg is as for [World.Command]. The release keeps the environment and the files. It keeps the
+// arguments too, unless it is given some.
+func (c *Command) Version(name, pkg string, args ...string) *Command {
+	if !c.world.before("Command.Version") {
+		return c
+	}
+	if len(args) == 0 {
+		args = c.args
+	}
+	for _, n := range c.nodes {
+		if c.world.nameVersion(name, n) {
+			c.world.injector.Version(name, n.Node, c.program("Version", pkg, n, args))
+		}
+	}
+	return c
+}
+
+// Alias makes further names resolve to the servers of the command, see [World.Alias].
+func (c *Command) Alias(names ...string) *Command {
+	for _, name := range names {
+		c.world.Alias(name, c.nodes...)
+	}
+	return c
+}
+
+// NeverRestart keeps random faults from ending the processes of the command, see
+// [World.NeverRestart].
+func (c *Command) NeverRestart() *Command {
+	c.world.NeverRestart(c.nodes...)
+	return c
+}
+
+// NeverRestart keeps random faults from ending the processes of these nodes: no kill, power loss,
+// SIGTERM or upgrade. Use it for a dependency that keeps its data in memory. The nodes still pause,
+// lose their connections and have slow disks. Faults that name a node still hit it.
+func (w *World) NeverRestart(nodes ...*Node) {
+	if !w.before("NeverRestart") {
+		return
+	}
+	for _, n := range nodes {
+		if w.made("NeverRestart", "", n) {
+			w.injector.NeverRestart(n.Node)
+		}
+	}
+}
+
+// Alias makes a further name, such as "db.prod.svc.cluster.local", resolve to nodes for ordinary Go
+// programs. With several nodes it is a service name: a lookup returns all their addresses, also of
+// nodes that are down, and rotates their order each time.
+func (w *World) Alias(name string, nodes ...*Node) { w.addName("Alias", name, 0, nodes) }
+
+// SRV adds an SRV record for each node. name is the whole name, such as "_grpc._tcp.ledger" for
+// net.LookupSRV("grpc", "tcp", "ledger"). port is from 1 to 65535.
+func (w *World) SRV(name string, port int, nodes ...*Node) {
+	if port < 1 || port > 65535 {
+		w.sim.Misuse(fmt.Errorf("faultline: SRV(%q) is given the port %d; use 1 to 65535", name, port))
+		return
+	}
+	w.addName("SRV", name, uint16(port), nodes)
+}
+
+func (w *World) addName(call, name string, port uint16, nodes []*Node) {
+	if !w.before(call) || !w.simulatePrograms() {
+		return
+	}
+	if len(nodes) == 0 {
+		w.sim.Misuse(fmt.Errorf("faultline: %s(%q) is given no nodes; name the nodes that it resolves to", call, name))
+	}
+	for _, n := range nodes {
+		if !w.made(call, name, n) {
+			return
+		}
+		if err := w.programs.net.AddName(name, n.Node, port); err != nil {
+			w.sim.Misuse(fmt.Errorf("faultline: %s(%q): %w", call, name, err))
+			return
+		}
+	}
+}

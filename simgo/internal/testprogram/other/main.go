@@ -1,0 +1,23 @@
+// Command other defines the same flag as command hello. The tests of commands run it.
+package main
+
+import (
+	"expvar"
+	"flag"
+	"fmt"
+	"log"
+	"net/http"
+)
+
+var (
+	name = flag.String("name", "", "what to answer")
+	_    = expvar.NewInt("other")
+)
+
+func main() {
+	flag.Parse()
+	http.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = fmt.Fprintf(w, "other %s hello=%t", *name, expvar.Get("hello") != nil)
+	})
+	log.Fatal(http.ListenAndServe(":80", nil))
+}

@@ -1,0 +1,247 @@
+package testbinary
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// Commands are linked, not imported. The go command compiles each main package under its import
+// path, and the linker of this package adds the archives to the test binary. No source changes.
+
+const (
+	// planVariable names the environment variable for the file in which the linker finds a plan.
+	planVariable = "SIMGO_COMMANDS"
+	// repository begins the import paths of faultline.
+	repository = "github.com/hmdsefi/faultline/"
+)
+
+// plan tells the linker which main packages to add to a test binary.
+type plan struct {
+	Builds   []planBuild
+	Commands []planCommand
+}
+
+// planBuild is what was compiled with one go.mod: that of the working tree, or of a release.
+type planBuild struct {
+	Release  bool
+	Packages []listedPackage // imported ones come first
+}
+
+type planCommand struct {
+	Name    string // as the test spells it
+	Path    string // its import path
+	Problem string // why it cannot be built; only the tests that run the command report it
+	Roots   string // see linkedCommand in package simgo
+	Build   int    // index in plan.Builds
+
+	pattern string // for go list, in the directory of its source
+}
+
+// listedPackage is a package as go list prints it.
+type listedPackage struct {
+	ImportPath, Name, Dir, Export, BuildID string
+	Standard                               bool
+	Shared                                 bool // among all nodes; go list does not know that
+	Imports, Match, Deps                   []string
+	Module                                 *struct{ Path string }
+	Error                                  *struct{ Err string }
+}
+
+// compileCommands compiles main packages that the test in dir names. It writes their plan, and
+// returns the file and an ID that changes whenever one of the commands does.
+func (b *builder) compileCommands(dir string, names, flags []string) (file, id string, err error) {
+	p := plan{Commands: make([]planCommand, len(names))}
+	var sources []source
+	var members [][]*planCommand // of each source
+	for i, name := range names {
+		c := &p.Commands[i]
+		c.Name = name
+		from, pattern, err := b.locate(dir, name)
+		if err != nil {
+			c.Problem = err.Error()
+			continue
+		}
+		if c.pattern, c.Build = pattern, slices.Index(sources, from); c.Build < 0 {
+			c.Build, sources, members = len(sources), append(sources, from), append(members, nil)
+		}
+		members[c.Build] = append(members[c.Build], c)
+	}
+	for i, from := range sources {
+		packages, err := b.compile(from, members[i], flags)
+		if err != nil {
+			for _, c := range members[i] {
+				c.Problem = cmp.Or(c.Problem, err.Error())
+			}
+		}
+		p.Builds = append(p.Builds, planBuild{Release: from.release, Packages: packages})
+	}
+	text, err := json.Marshal(p)
+	if err != nil {
+		return "", "", err
+	}
+	file, sum := filepath.Join(b.temp, "commands.json"), sha256.Sum256(text)
+	return file, fmt.Sprintf("%x", sum[:8]), cmp.Or(b.ctx.Err(), os.WriteFile(file, text, 0o600))
+}
+
+// compile compiles commands of one source, and returns them with all packages that they import.
+func (b *builder) compile(from source, commands []*planCommand, testFlags []string) ([]listedPackage, error) {
+	flags := from.flags(testFlags)
+	var patterns []string
+	for _, c := range commands {
+		patterns = append(patterns, c.pattern)
+	}
+	found, err := b.list(from, slices.Concat(flags, []string{"-find", "--"}, patterns))
+	if err != nil {
+		return nil, err
+	}
+	var paths, covered []string
+	for _, c := range commands {
+		main := c.find(found)
+		if main == nil {
+			continue
+		}
+		paths = append(paths, main.ImportPath)
+		flags = append(flags, fmt.Sprintf("-gcflags=%s=%s -p=%[1]s", main.ImportPath, compilerFlags(testFlags)))
+		if main.Module != nil {
+			covered = append(covered, main.Module.Path+"/...")
+		}
+	}
+	if paths == nil {
+		return nil, nil
+	}
+	if !from.release && covered != nil && coverMode(testFlags) != "" {
+		flags = append(flags, "-covermode="+coverMode(testFlags), "-coverpkg="+strings.Join(covered, ","))
+	}
+	packages, err := b.list(from, slices.Concat(flags, []string{"-export", "-deps", "--"}, paths))
+	if err != nil {
+		return nil, err
+	}
+	for _, c := range commands {
+		if c.Problem == "" {
+			c.check(packages)
+		}
+	}
+	for i := range packages {
+		p := &packages[i]
+		p.Shared, p.Deps, p.Match = p.Standard || isSimulator(p.ImportPath), nil, nil
+	}
+	return packages, nil
+}
+
+// isSimulator is a copy of the function in package simgo.
+func isSimulator(path string) bool {
+	rest, ours := strings.CutPrefix(path, repository)
+	return ours && !strings.HasPrefix(rest, "docs/") && !strings.HasPrefix(rest, "simgo/internal/testprogram")
+}
+
+// compilerFlags returns the -gcflags that apply to all packages.
+func compilerFlags(flags []string) (forAll string) {
+	for _, f := range append(strings.Fields(os.Getenv("GOFLAGS")), flags...) {
+		if value, ok := strings.CutPrefix(f, "-gcflags=all="); ok {
+			forAll = value
+		}
+	}
+	return forAll
+}
+
+// coverMode returns the mode of coverage that flags of go test ask for, or "".
+func coverMode(flags []string) string {
+	switch {
+	case flagOf(flags, "covermode") != "":
+		return flagOf(flags, "covermode")
+	case flagOf(flags, "cover") != "true" && flagOf(flags, "coverpkg") == "":
+		return ""
+	case flagOf(flags, "race") == "true":
+		return "atomic"
+	}
+	return "set"
+}
+
+// find returns the main package of a command among those that go list has found. If it returns
+// nil, the command has a problem.
+func (c *planCommand) find(found []listedPackage) *listedPackage {
+	i := slices.IndexFunc(found, func(p listedPackage) bool {
+		return p.ImportPath == c.pattern || slices.ContainsFunc(p.Match, func(m string) bool { return filepath.Clean(m) == filepath.Clean(c.pattern) })
+	})
+	switch {
+	case i < 0 || strings.Contains(c.pattern, "..."):
+		c.Problem = "it does not name one package; write a directory, such as ../cmd/api, or an import path"
+	case found[i].Error != nil:
+		c.Problem = found[i].Error.Err
+	case found[i].Name != "main":
+		c.Problem = fmt.Sprintf("%s is package %s; name a main package", found[i].ImportPath, found[i].Name)
+	default:
+		c.Path = found[i].ImportPath
+		return &found[i]
+	}
+	return nil
+}
+
+// check notes what the compiled packages say about a command.
+func (c *planCommand) check(packages []listedPackage) {
+	i := slices.IndexFunc(packages, func(p listedPackage) bool { return p.ImportPath == c.Path })
+	var problems, roots []string
+	for _, p := range packages {
+		if i >= 0 && p.ImportPath != c.Path && !slices.Contains(packages[i].Deps, p.ImportPath) {
+			continue
+		}
+		if p.Error != nil {
+			problems = append(problems, strings.TrimSpace(p.Error.Err))
+		}
+		if first, _, _ := strings.Cut(p.ImportPath, "/"); !p.Standard && !strings.Contains(first, ".") && !slices.Contains(roots, first) {
+			roots = append(roots, first)
+		}
+	}
+	c.Roots = strings.Join(roots, " ")
+	if problems != nil || i < 0 || packages[i].Export == "" {
+		c.Problem = "it does not compile:\n" + strings.Join(problems, "\n")
+	}
+}
+
+// list runs go list.
+func (b *builder) list(from source, args []string) (packages []listedPackage, err error) {
+	const fields = "-json=ImportPath,Name,Dir,Standard,Match,Module,Error"
+	list := []string{"list", "-e", fields}
+	if slices.Contains(args, "-export") {
+		list[2] += ",Export,BuildID,Imports,Deps"
+	}
+	env := append(from.env(), buildLog+"="+filepath.Join(b.temp, stepsFile))
+	out, err := b.output(from.dir, env, b.command, append(list, args...)...)
+	if err != nil {
+		return nil, err
+	}
+	return decodeAll[listedPackage](out)
+}
+
+// decodeAll decodes the JSON values that the go command has printed.
+func decodeAll[T any](text []byte) (values []T, err error) {
+	for d := json.NewDecoder(bytes.NewReader(text)); d.More(); {
+		var v T
+		if err := d.Decode(&v); err != nil {
+			return nil, fmt.Errorf("cannot read the output of the go command: %w", err)
+		}
+		values = append(values, v)
+	}
+	return values, nil
+}
+
+// output runs a program and returns what it prints, also if it fails.
+func (b *builder) output(dir string, env []string, program string, args ...string) ([]byte, error) {
+	cmd := exec.CommandContext(b.ctx, program, args...)
+	cmd.Dir = dir
+	cmd.Env = slices.Concat(cmd.Environ(), b.env, env)
+	var out, problems bytes.Buffer
+	cmd.Stdout, cmd.Stderr = &out, &problems
+	if err := Run(cmd); err != nil {
+		return out.Bytes(), fmt.Errorf("%s %s: %w\n%s", filepath.Base(program), args[0], err, bytes.TrimSpace(problems.Bytes()))
+	}
+	return out.Bytes(), nil
+}

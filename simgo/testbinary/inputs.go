@@ -1,0 +1,119 @@
+package testbinary
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	_ "unsafe" // for go:linkname
+)
+
+// go test reuses a result until the test binary changes, or a file or an environment variable that
+// the test has read. It does not see what a child process reads. So the child lists its inputs in
+// a file, and the parent reads them too.
+
+// InputsVariable names the environment variable for a file to which a binary with the simulated
+// runtime appends what it reads. See [InputFiles].
+const InputsVariable = "SIMGO_INPUTS"
+
+// inputsDescriptor tells the patched standard library where to list inputs.
+//
+//go:linkname inputsDescriptor internal/testlog.simInputs
+var inputsDescriptor uintptr //faultline:allow package-var there is one list in a process
+
+// inputs is the list of this process, or nil. Simulated programs do not see the variable.
+var inputs = func() *os.File {
+	name := os.Getenv(InputsVariable)
+	if name == "" {
+		return nil
+	}
+	_ = os.Unsetenv(InputsVariable)
+	f, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		panic(fmt.Sprintf("faultline: %s: %v", InputsVariable, err))
+	}
+	inputsDescriptor = f.Fd()
+	return f
+}()
+
+// inputsEnv returns the variable with which another process adds to the list of this one.
+func inputsEnv() []string {
+	if inputs == nil {
+		return nil
+	}
+	return []string{InputsVariable + "=" + inputs.Name()}
+}
+
+// input is an entry of the list.
+type input struct{ op, name string }
+
+func readInputs(file string) (list []input, err error) {
+	text, err := os.ReadFile(file)
+	for entry := range strings.SplitSeq(string(text), "\x00") {
+		if op, name, ok := strings.Cut(entry, " "); ok {
+			list = append(list, input{op, name})
+		}
+	}
+	return list, err
+}
+
+// InputFiles returns the absolute paths that a list of [InputsVariable] says were opened, sorted.
+func InputFiles(file string) (names []string, err error) {
+	list, err := readInputs(file)
+	for _, in := range list {
+		if in.op == "open" {
+			names = append(names, in.name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names), err
+}
+
+// followInputs returns the environment for a child process, and a function to call after the child
+// has ended. That function tells go test what the child has read.
+func followInputs() (env []string, done func()) {
+	if flagValue("testlogfile") == "" { // go test will not keep the result
+		return inputsEnv(), func() {}
+	}
+	f, err := os.CreateTemp("", "faultline-inputs-")
+	if err != nil {
+		return nil, doNotCacheResult
+	}
+	_ = f.Close() // nothing was written
+	return []string{InputsVariable + "=" + f.Name()}, func() {
+		list, err := readInputs(f.Name())
+		if err != nil {
+			doNotCacheResult()
+		}
+		_ = os.Remove(f.Name())
+		for _, in := range list {
+			in.repeat()
+		}
+	}
+}
+
+// repeat reads an input again, which package testing logs for the go command.
+func (in input) repeat() {
+	switch in.op {
+	case "getenv":
+		_ = os.Getenv(in.name)
+	case "environ": // any new variable could matter
+		doNotCacheResult()
+	default:
+		info, err := os.Stat(in.name)
+		if in.op != "open" || err != nil || !info.Mode().IsRegular() && !info.IsDir() {
+			return
+		}
+		if f, err := os.Open(in.name); err == nil {
+			_ = f.Close()
+		}
+	}
+}
+
+// doNotCacheResult keeps go test from reusing the result of this process. The go command keeps no
+// result without the log of what the test has read.
+func doNotCacheResult() {
+	if log := flagValue("testlogfile"); log != "" {
+		_ = os.Remove(log)
+	}
+}

@@ -1,0 +1,129 @@
+package testbinary
+
+import (
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// CommandDirective begins a comment that names a main package which the scan of a test's sources
+// cannot find, because its name is computed or another package adds it.
+const CommandDirective = "//faultline:command"
+
+// packageArgument says which argument of faultline's methods is a main package.
+var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1}
+
+// Commands returns the main packages that the Go files in a directory run with faultline's
+// World.Command, in sorted order. It reads the sources, so it does not matter which calls a seed
+// reaches.
+func Commands(dir string) []string {
+	s := scanner{values: map[string][]ast.Expr{}}
+	entries, _ := os.ReadDir(dir) // a directory that cannot be read has no commands
+	for _, e := range entries {
+		if name := e.Name(); strings.HasSuffix(name, ".go") && name[0] != '.' && name[0] != '_' {
+			s.scan(filepath.Join(dir, name))
+		}
+	}
+	for _, arg := range s.arguments {
+		s.commands = append(s.commands, s.strings(arg, 0)...)
+	}
+	slices.Sort(s.commands)
+	return slices.Compact(s.commands)
+}
+
+// scanner collects what the files of a package say about commands. It works without types, so it
+// may find too much. That does no harm: a command's problems only fail the tests that run it.
+type scanner struct {
+	commands  []string
+	arguments []ast.Expr            // that are main packages
+	values    map[string][]ast.Expr // of constants, by name, whatever their scope
+}
+
+func (s *scanner) scan(file string) {
+	f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution|parser.ParseComments)
+	if err != nil {
+		return // the compiler has not read it either
+	}
+	for _, group := range f.Comments {
+		for _, c := range group.List {
+			if rest, ok := strings.CutPrefix(c.Text, CommandDirective+" "); ok {
+				s.commands = append(s.commands, strings.Fields(rest)...)
+			}
+		}
+	}
+	imported, hasWorlds := map[string]bool{}, false // exec.Command is something else
+	for _, spec := range f.Imports {
+		p, _ := strconv.Unquote(spec.Path.Value)
+		hasWorlds = hasWorlds || p == repository+"faultline"
+		if spec.Name != nil {
+			p = spec.Name.Name
+		}
+		imported[path.Base(p)] = true
+	}
+	ast.Inspect(f, func(n ast.Node) bool {
+		switch n := n.(type) {
+		case *ast.GenDecl:
+			s.addConstants(n)
+		case *ast.CallExpr:
+			if hasWorlds {
+				s.addCall(n, imported)
+			}
+		}
+		return true
+	})
+}
+
+func (s *scanner) addConstants(d *ast.GenDecl) {
+	for _, spec := range d.Specs {
+		if v, ok := spec.(*ast.ValueSpec); ok && d.Tok == token.CONST && len(v.Values) == len(v.Names) {
+			for i, id := range v.Names {
+				s.values[id.Name] = append(s.values[id.Name], v.Values[i])
+			}
+		}
+	}
+}
+
+func (s *scanner) addCall(call *ast.CallExpr, imported map[string]bool) {
+	method, ok := call.Fun.(*ast.SelectorExpr)
+	if !ok {
+		return
+	}
+	if id, ok := method.X.(*ast.Ident); ok && imported[id.Name] {
+		return
+	}
+	if i, ok := packageArgument[method.Sel.Name]; ok && i < len(call.Args) {
+		s.arguments = append(s.arguments, call.Args[i])
+	}
+}
+
+// strings returns the values that a constant string expression can have.
+func (s *scanner) strings(e ast.Expr, depth int) (values []string) {
+	const deepest = 10 // constants of different scopes can seem to define each other
+	switch e := e.(type) {
+	case *ast.BasicLit:
+		if text, err := strconv.Unquote(e.Value); err == nil && e.Kind == token.STRING {
+			return []string{text}
+		}
+	case *ast.ParenExpr:
+		return s.strings(e.X, depth)
+	case *ast.Ident:
+		for _, value := range s.values[e.Name] {
+			if depth < deepest {
+				values = append(values, s.strings(value, depth+1)...)
+			}
+		}
+	case *ast.BinaryExpr:
+		for _, x := range s.strings(e.X, depth) {
+			for _, y := range s.strings(e.Y, depth) {
+				values = append(values, x+y)
+			}
+		}
+	}
+	return values
+}
