@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // outsideAClone returns the commands of README.md for a module of a user while no version is
@@ -26,43 +27,39 @@ func outsideAClone(t *testing.T) string {
 	return ""
 }
 
-// TestOutsideAClone follows README.md in a module of a user, in a path with a space.
+// TestOutsideAClone takes a module of a user, in a path with a space, from faultline init to a
+// passing test. It follows README.md, and then takes the library from a git URL. With -released it
+// takes everything from the proxy of the environment.
 func TestOutsideAClone(t *testing.T) {
-	if os.Getenv("DOCS_RUN") == "" {
+	if os.Getenv("DOCS_RUN") == "" && !*released {
 		t.Skip("DOCS_RUN=1 clones this repository and builds the command")
 	}
-	commands := outsideAClone(t)
+	const check = "\ngo vet ./...\nFAULTLINE_SEEDS=5 FAULTLINE_PROGRAMS=required go test -count=1 ./...\n"
+	commands := outsideAClone(t) + check + `rm -r third_party simtest
+faultline init --from "file://$(dirname "$PWD")/faultline"
+rm -rf ../faultline` + check
+	if *released {
+		commands = "go install github.com/hmdsefi/faultline/cmd-faultline/faultline@v0.1.0\nfaultline init\ntest ! -e third_party" + check
+	}
 	dir := filepath.Join(t.TempDir(), "my services", "shop")
-	if err := os.MkdirAll(dir, 0o777); err != nil {
+	err := os.CopyFS(dir, fstest.MapFS{
+		"go.mod": {Data: []byte("module example.com/shop\n\ngo 1.26.0\n")},
+		"cmd/api/main.go": {Data: []byte(`package main
+
+import "net/http"
+
+func main() { panic(http.ListenAndServe(":9090", nil)) }
+`)},
+	})
+	if err != nil {
 		t.Fatal(err)
 	}
-	for name, text := range map[string]string{
-		"go.mod": "module example.com/shop\n\ngo 1.26.0\n",
-		"shop_test.go": `package shop
-
-import (
-	"testing"
-
-	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/kernel"
-)
-
-func TestShop(t *testing.T) {
-	faultline.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World) {
-		w.Server("n1", func(*faultline.Node) kernel.Handler { return kernel.Idle{} })
-		w.Final("open", func() error { return nil })
-	})
-}
-`,
-	} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o666); err != nil {
-			t.Fatal(err)
-		}
-	}
-	cmd := exec.Command("sh", "-ec", commands+"\ngo test -count=1 .\n\"$GOBIN/faultline\" help >/dev/null")
+	bin := t.TempDir()
+	cmd := exec.Command("sh", "-ec", commands+"go list -m all")
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), "GOWORK=", "GOFLAGS=", "GOBIN="+filepath.Join(dir, "bin"))
-	if out, err := cmd.CombinedOutput(); err != nil || !strings.Contains(string(out), "ok  \texample.com/shop") {
+	cmd.Env = append(os.Environ(), "GOWORK=", "GOBIN="+bin, "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
+	out, err := cmd.CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "ok  \texample.com/shop/simtest") || strings.Contains(string(out), "\ngoogle.golang.org/grpc") {
 		t.Errorf("%v\n%s\n%s", err, commands, out)
 	}
 }

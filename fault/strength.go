@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"errors"
 	"fmt"
 	"path"
 	"slices"
@@ -54,10 +55,10 @@ func (f Fault) validateVariant() error {
 		return fmt.Errorf("Amount is %v; it must be at most %v", f.Amount, simnet.MaxDelay)
 	}
 	if f.Grace != 0 && f.Kind != Terminate && f.Kind != NewAddress && f.Kind != Upgrade {
-		return fmt.Errorf("Grace is %v; only terminate, new-address and upgrade faults have a grace period", f.Grace)
+		return fmt.Errorf("the grace period is %v; only terminate, new-address and upgrade faults have one", f.Grace)
 	}
 	if f.Grace > simnet.MaxDelay {
-		return fmt.Errorf("Grace is %v; it must be at most %v", f.Grace, simnet.MaxDelay)
+		return fmt.Errorf("the grace period is %v; it must be at most %v", f.Grace, simnet.MaxDelay)
 	}
 	if most := mostCount(f.Kind); f.Count < 0 || f.Count > most {
 		return fmt.Errorf("Count is %d; a %s fault takes 0 to %d", f.Count, f.Kind, most)
@@ -81,7 +82,7 @@ func (f Fault) validateVariant() error {
 		}
 	case Signal:
 		if f.Profile == "" {
-			return fmt.Errorf("Profile is empty; a signal fault takes the name of a signal, such as SIGHUP")
+			return errors.New("the profile is empty; a signal fault takes the name of a signal, such as SIGHUP")
 		}
 	case Upgrade:
 		if f.Profile == "" {

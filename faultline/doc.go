@@ -7,7 +7,7 @@
 //
 // # Writing a test
 //
-// The setup function adds servers and clients: ordinary Go programs ([World.GoServers],
+// The setup function adds servers and clients: ordinary Go programs ([World.Command], [World.GoServers],
 // [World.GoClient]), or nodes written as callbacks or procs ([World.Servers],
 // [World.Client]). It chooses the faults ([World.Faults] with fault.Default, or
 // [World.Script]) and the checks:

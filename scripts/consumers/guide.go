@@ -15,7 +15,7 @@ func (p *prover) guide() error {
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("go test -c ./docs: %w\n%s", err, out)
 	}
-	run := exec.Command(test, "-test.run", "^TestGetStarted$", "-released")
+	run := exec.Command(test, "-test.run", "^(TestGetStarted|TestOutsideAClone)$", "-released")
 	run.Dir, run.Env = filepath.Join(p.workspace.Root, "docs"), p.proxy.Env("")
 	if out, err := run.CombinedOutput(); err != nil {
 		return fmt.Errorf("docs/get-started.md: %w\n%s", err, out)

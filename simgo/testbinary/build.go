@@ -84,6 +84,8 @@ func (b *builder) buildWithCommands(output string, flags []string, p listedPacka
 	if err != nil {
 		return err
 	}
+	// The linker cannot write debug information for two packages with one import path.
+	flags = append(slices.Clone(flags), linkerFlags(flagOf(flags, "ldflags")))
 	if output == os.DevNull {
 		return b.link(output, flags, []string{p.ImportPath}, plan)
 	}

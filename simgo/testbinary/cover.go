@@ -1,10 +1,12 @@
 package testbinary
 
 import (
+	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
-	"runtime/coverage"
 	"strings"
+	"sync"
 	"testing"
 )
 
@@ -31,17 +33,37 @@ func adoptCoverage() error {
 	return err
 }
 
+// writeCoverageMeta writes to dir which packages this binary covers. A test binary tells that only
+// when it ends, so it runs once more, without tests.
+func writeCoverageMeta(dir string) (hash string, err error) {
+	self, err := os.Executable()
+	if err != nil {
+		return "", err
+	}
+	cmd := exec.Command(self, "-test.run=^$", "-test.gocoverdir="+dir)
+	cmd.Dir = startDir
+	out, err := cmd.CombinedOutput()
+	entries, _ := os.ReadDir(dir) // the binary has said what is wrong with it
+	for _, e := range entries {
+		if hash, ok := strings.CutPrefix(e.Name(), "covmeta."); ok {
+			return hash, nil
+		}
+	}
+	if err != nil {
+		return "", fmt.Errorf("this test binary fails without tests: %w\n%s", err, out)
+	}
+	return noCoverage, nil
+}
+
+// noCoverage is the hash of a binary in which no package with functions is covered.
+const noCoverage = "00000000000000000000000000000000"
+
 // coverageHash returns the hash of the packages that this binary covers.
-func coverageHash() (string, error) {
+var coverageHash = sync.OnceValues(func() (string, error) {
 	dir, err := os.MkdirTemp("", "faultline-cover-")
 	if err != nil {
 		return "", err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	_ = coverage.WriteMetaDir(dir) // fails if no package with functions is covered
-	entries, err := os.ReadDir(dir)
-	if len(entries) == 0 {
-		return strings.Repeat("0", 32), err
-	}
-	return strings.TrimPrefix(entries[0].Name(), "covmeta."), nil
-}
+	return writeCoverageMeta(dir)
+})

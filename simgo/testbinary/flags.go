@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime/coverage"
 	"runtime/debug"
 	"slices"
 	"strings"
@@ -126,9 +125,12 @@ func buildSettings(info *debug.BuildInfo) (flags, env []string) {
 			}
 		}
 	}
-	// The simulation needs the symbol table, but no debug information.
-	return append(flags, "-ldflags="+strings.TrimSpace(ldflags+" -s=false -w")), env
+	return append(flags, linkerFlags(ldflags)), env
 }
+
+// linkerFlags returns -ldflags with those of the user. The simulation needs the symbol table, but
+// no debug information.
+func linkerFlags(user string) string { return "-ldflags=" + strings.TrimSpace(user+" -s=false -w") }
 
 // addCoverage adds the flags for coverage. Which packages are covered is not recorded in
 // the binary, but in what it writes about them.
@@ -141,8 +143,8 @@ func (b *builder) addCoverage(flags []string, pkg string) ([]string, error) {
 	if err := os.Mkdir(dir, 0o755); err != nil {
 		return nil, err
 	}
-	if err := coverage.WriteMetaDir(dir); err != nil {
-		return flags, nil // no package with functions is covered
+	if hash, err := writeCoverageMeta(dir); err != nil || hash == noCoverage {
+		return flags, err
 	}
 	cmd := exec.Command(b.command, "tool", "covdata", "pkglist", "-i="+dir)
 	cmd.Dir, cmd.Env = b.dir, slices.Concat(os.Environ(), b.env)

@@ -14,8 +14,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/simgo/overlay"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Binary is the test binary of a package.
@@ -61,8 +65,7 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 		return nil, fmt.Errorf("no test of %s uses %s; name packages with simulation tests", strings.Join(packages, " "), library)
 	}
 	for _, b := range list {
-		args := append([]string{"test", "-c", "-o", b.File}, flags...)
-		if _, err := goCommand(ctx, append(args, b.Package)...); err != nil {
+		if err := b.build(ctx, flags); err != nil {
 			return nil, err
 		}
 		if b.Code, err = hashFile(b.File); err != nil {
@@ -71,6 +74,24 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 		b.Revision = revision(ctx, b.Dir)
 	}
 	return list, nil
+}
+
+// build builds the binary. A test with commands gets the simulated runtime at once: its plain binary
+// does not contain the commands, so it would neither change with them nor run on a worker. So does
+// a test with -trimpath and -ldflags, whose plain binary does not know its flags.
+func (b *Binary) build(ctx context.Context, flags []string) error {
+	has := func(flag string) bool {
+		return slices.ContainsFunc(flags, func(f string) bool { return strings.HasPrefix(f, flag) })
+	}
+	canSimulate := runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64")
+	if canSimulate && (len(testbinary.Commands(b.Dir)) > 0 || has("-trimpath") && has("-ldflags")) {
+		err := testbinary.Build(ctx, testbinary.Options{Packages: []string{b.Package}, Flags: flags, Output: b.File})
+		if unfit := new(*overlay.UnfitError); !errors.As(err, unfit) { // otherwise the tests say that they are skipped
+			return err
+		}
+	}
+	_, err := goCommand(ctx, slices.Concat([]string{"test", "-c", "-o", b.File}, flags, []string{b.Package})...)
+	return err
 }
 
 func goCommand(ctx context.Context, args ...string) ([]byte, error) {

@@ -22,6 +22,7 @@ const (
 	bundledBinary = "binary.test"
 	bundledCache  = "cache" // has the simulated one, as the cache of test binaries has it
 	bundledFiles  = "package"
+	bundledDir    = "dir" // says where below bundledFiles the package is, if it has files beside it
 )
 
 // upload gives workers the bundle of a binary. Its name there is the hash of its content.
@@ -31,7 +32,7 @@ func (c *Campaign) upload(ctx context.Context, b *Binary) error {
 		return err
 	}
 	defer func() { _, _ = f.Close(), os.Remove(f.Name()) }()
-	if err := writeBundle(f, b); err != nil {
+	if err := writeBundle(f, b, repositoryRoot(ctx, b.Dir)); err != nil {
 		return fmt.Errorf("the tests of %s cannot be packed for workers: %w", b.Package, err)
 	}
 	if b.bundle, err = hashFile(f.Name()); err != nil {
@@ -43,32 +44,43 @@ func (c *Campaign) upload(ctx context.Context, b *Binary) error {
 	return c.sender.Put(ctx, b.bundle, f)
 }
 
-func writeBundle(w io.Writer, b *Binary) error {
+func writeBundle(w io.Writer, b *Binary, root string) error {
 	z := newZip(w)
 	simulated, err := testbinary.CachedFile(b.File)
 	if err != nil {
 		return err
 	}
-	if err := addProgram(z, bundledBinary, b.File); err != nil {
+	if err := addRealFile(z, bundledBinary, b.File, 0o755); err != nil {
 		return err
 	}
-	if err := addProgram(z, path.Join(bundledCache, filepath.Base(simulated)), simulated); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := addRealFile(z, path.Join(bundledCache, filepath.Base(simulated)), simulated, 0o755); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
-	testdata := func(name string) bool { return name == "testdata" || strings.HasPrefix(name, "testdata/") }
-	if err := addFiles(z, os.DirFS(b.Dir), bundledFiles, testdata); err != nil {
+	inputs, err := b.moreInputs(root)
+	if err != nil {
+		return err
+	}
+	dir := "."
+	if len(inputs) > 0 {
+		dir, _ = filepath.Rel(root, b.Dir) // both are absolute
+		dir = filepath.ToSlash(dir)
+		if err := errors.Join(addFile(z, bundledDir, strings.NewReader(dir), 0o644), addInputs(z, root, inputs)); err != nil {
+			return err
+		}
+	}
+	if err := addFiles(z, os.DirFS(b.Dir), path.Join(bundledFiles, dir), isTestdata); err != nil {
 		return err
 	}
 	return z.Close()
 }
 
-func addProgram(z *zip.Writer, name, file string) error {
+func addRealFile(z *zip.Writer, name, file string, mode fs.FileMode) error {
 	f, err := os.Open(file)
 	if err != nil {
 		return err
 	}
 	defer func() { _ = f.Close() }()
-	return addFile(z, name, f, 0o755)
+	return addFile(z, name, f, mode)
 }
 
 // download gets a bundle, and unpacks it in dir.
@@ -94,5 +106,8 @@ func download(j *queue.Job, name, dir string) (*Binary, error) {
 		return nil, err
 	}
 	b := &Binary{Dir: filepath.Join(files, bundledFiles), File: filepath.Join(files, bundledBinary), cache: filepath.Join(files, bundledCache)}
+	if dir, err := fs.ReadFile(z, bundledDir); err == nil && filepath.IsLocal(string(dir)) {
+		b.Dir = filepath.Join(b.Dir, string(dir))
+	}
 	return b, os.MkdirAll(b.Dir, 0o755)
 }

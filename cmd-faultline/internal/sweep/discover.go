@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // discover adds the tests of a binary that run seeds. place is that of the binary among all.
@@ -105,7 +106,8 @@ func runFirst(ctx context.Context, b *Binary, pattern string, limit time.Duratio
 	for from := 1; ; from++ {
 		w := newWatch(b, limit, began, func() { cancel(errHangs) })
 		p, err := runWatched(limited, b, pattern, w,
-			"FAULTLINE_SEEDS=1", fmt.Sprint("FAULTLINE_FROM=", from), "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off")
+			"FAULTLINE_SEEDS=1", fmt.Sprint("FAULTLINE_FROM=", from), "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off",
+			testbinary.InputsVariable+"="+b.inputsFile())
 		w.timer.Stop()
 		if errors.Is(context.Cause(limited), errHangs) {
 			return nil, nil, fmt.Errorf("%s of %s has not ended with its first seed after %v, so the tests behind it are not run; leave it out with --run", w.last, b.Package, limit)

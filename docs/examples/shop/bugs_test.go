@@ -130,7 +130,8 @@ func TestReleases(t *testing.T) {
 		t.Fatal(err)
 	}
 	run("go", append([]string{"mod", "edit"}, strings.Split(strings.TrimSpace(string(modules)), "\n")...)...)
-	t.Logf("%s", run("go", "test", "-v", "-run", "^(TestRollback|TestFindsNewFormat)$"))
+	t.Logf("%s", run("go", "test", "-v", "-run", "^TestFindsNewFormat$"))
+	t.Logf("%s", run("env", "FAULTLINE_SEEDS=500", "go", "test", "-run", "^TestRollback$"))
 }
 
 const library = "github.com/hmdsefi/faultline/"

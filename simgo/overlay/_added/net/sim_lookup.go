@@ -126,11 +126,11 @@ func (r *Resolver) simLookupCNAME(ctx context.Context, host string) (string, err
 }
 
 func (r *Resolver) simLookupAddr(ctx context.Context, addr string) ([]string, error) {
-	if r.simDials() {
-		return r.goLookupPTR(ctx, addr, hostLookupDNS, simDNSConfig())
-	}
-	if ParseIP(addr) == nil {
+	switch ip := ParseIP(addr); {
+	case ip == nil:
 		return nil, &DNSError{Err: "unrecognized address", Name: addr}
+	case r.simDials() && !ip.IsLoopback():
+		return r.goLookupPTR(ctx, addr, hostLookupDNS, simDNSConfig())
 	}
 	records, err := simLookup(ctx, "PTR", addr)
 	if err != nil {
@@ -151,6 +151,19 @@ func simLookupSRV(ctx context.Context, service, proto, name string) (cname strin
 		list = append(list, &SRV{Target: record.name + ".", Port: record.port, Weight: 1})
 	}
 	return absDomainName(name), list, nil
+}
+
+// simLookupPort knows the services that are built into package net, and those of /etc/services that
+// servers commonly name.
+func simLookupPort(network, service string) (int, error) {
+	port, ok := map[string]int{
+		"amqp": 5672, "amqps": 5671, "domain": 53, "http-alt": 8080, "ldap": 389, "ldaps": 636, "mysql": 3306, "ntp": 123,
+		"postgres": 5432, "postgresql": 5432, "redis": 6379, "submission": 587, "syslog": 514,
+	}[service]
+	if ok {
+		return port, nil
+	}
+	return lookupPortMap(network, service)
 }
 
 func simNoRecord(what, name string) error {

@@ -58,11 +58,11 @@ func (l *ledger) next(w http.ResponseWriter, _ *http.Request) {
 // update returns when a change is durable.
 func (l *ledger) update(change func()) {
 	l.mu.Lock()
-	defer l.mu.Unlock()
 	change()
 	if err := l.save(); err != nil {
 		log.Fatal(err) // the next process knows what the disk has
 	}
+	l.mu.Unlock()
 }
 
 func (l *ledger) load() error {
