@@ -89,7 +89,8 @@ type disk struct {
 	points     [faultKinds]*kernel.ChoicePoint
 	counts     [faultKinds]uint64 // operations that could fail, so far
 	hooks      []func(Op, When)
-	rots       uint64 // corruptions so far
+	observer   Observer // of the running process, or nil
+	rots       uint64   // corruptions so far
 	rotting    *kernel.ChoicePoint
 
 	journaled bool // see SetJournaled
@@ -120,6 +121,10 @@ func newDisk(ds *Disks, n *kernel.Node) *disk {
 
 // NodeChanged hears of crashes and starts of the node.
 func (d *disk) NodeChanged(_ *kernel.Node, c kernel.Change) {
+	if o := d.observer; o != nil && (c == kernel.PowerLost || c == kernel.Killed || c == kernel.Started) {
+		d.observer = nil
+		o.WriteBack()
+	}
 	switch c {
 	case kernel.PowerLost:
 		d.closeAll()

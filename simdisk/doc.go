@@ -135,7 +135,7 @@
 // # Limits
 //
 // Permissions are shown and not enforced, locks are advisory. Permissions and times
-// outlive a power loss without a sync; times of access are not kept.
+// outlive a power loss without a sync; reads do not change the time of access.
 // Files end at 512 GiB. A hole in a file costs no memory, but counts as used
 // space. The content of a file is held twice, in the cache and on
 // the device, and what is pending once more: a program that never syncs uses

@@ -112,12 +112,12 @@ func (x *inode) twin(f *disk, harm *Effect) *inode {
 	if x.isDir() {
 		y := newDir()
 		y.name, y.links, y.erased = x.name, x.links, x.erased
-		y.number, y.mode, y.changed = x.number, x.mode, x.changed
+		y.number, y.mode, y.changed, y.attributes = x.number, x.mode, x.changed, x.attributes
 		return y
 	}
 	x.shared = true
 	y := &inode{
-		number: x.number, mode: x.mode, changed: x.changed, target: x.target,
+		number: x.number, mode: x.mode, changed: x.changed, target: x.target, attributes: x.attributes,
 		name: x.name, links: x.links, erased: x.erased, many: x.many, id: f.twinID(x.id), shared: true,
 		data: x.data, disk: x.disk, pending: x.pending, payload: x.payload, errs: x.errs,
 		doubt: slices.Clone(x.doubt), rot: slices.Clone(x.rot), cuts: slices.Clone(x.cuts),

@@ -35,6 +35,8 @@ type inode struct {
 	mode    fs.FileMode // permissions, 0 for those that all have
 	changed time.Time   // when it was last changed, by the clock of its node
 	target  string      // of a symbolic link
+	attributes
+	preinstalled bool // see Volume.Preinstall
 
 	// of a file
 	id      *identity
@@ -109,6 +111,7 @@ func (d *disk) write(x *inode, off int64, p []byte) {
 	d.touch(x)
 	d.used += max(off+int64(len(p))-x.data.size, 0)
 	x.data.write(off, p)
+	x.allocated = min(x.allocated+int64(len(p)), x.data.size)
 	d.push(x, dataOp{off: off, n: int64(len(p)), at: len(x.payload)})
 	x.payload = append(x.payload, p...)
 }
@@ -122,7 +125,9 @@ func (d *disk) resize(x *inode, size int64) {
 	d.touch(x)
 	d.used += size - x.data.size
 	x.data.resize(size)
+	x.allocated = min(x.allocated, size)
 	d.push(x, dataOp{off: size, resize: true})
+	d.tellFile(Change{Kind: Modified}, x)
 }
 
 // before returns how many pending operations have a number up to seq.
@@ -141,23 +146,56 @@ func (x *inode) bytes(op *dataOp) []byte { return x.payload[op.at : op.at+int(op
 func (d *disk) harden(x *inode, n int) {
 	x.own()
 	for i := range x.pending[:n] {
-		op := &x.pending[i]
-		switch {
-		case op.resize:
-			x.disk.resize(op.off)
-			x.cutOff(op.off)
-		case len(d.strays) > 0 && d.strays[op.seq] != nil:
-			x.goAstray(op, d.strays[op.seq])
-			delete(d.strays, op.seq)
-		default:
-			if d.keepsOld {
-				x.remember(span{op.off, op.n}, int64(d.cfg.SectorSize))
-			}
-			x.disk.write(op.off, x.bytes(op))
-			x.heal(span{op.off, op.n})
-		}
+		d.hardenOp(x, &x.pending[i])
 	}
 	d.forget(x, n)
+}
+
+// hardenOp does a pending operation on the device.
+func (d *disk) hardenOp(x *inode, op *dataOp) {
+	switch {
+	case op.resize:
+		x.disk.resize(op.off)
+		x.cutOff(op.off)
+	case len(d.strays) > 0 && d.strays[op.seq] != nil:
+		x.goAstray(op, d.strays[op.seq])
+		delete(d.strays, op.seq)
+	default:
+		if d.keepsOld {
+			x.remember(span{op.off, op.n}, int64(d.cfg.SectorSize))
+		}
+		x.disk.write(op.off, x.bytes(op))
+		x.heal(span{op.off, op.n})
+	}
+}
+
+// hardenRange makes those of the first n pending operations durable that write between two
+// offsets. A change of size, and a write that crosses an end of the range, take all before them along.
+func (d *disk) hardenRange(x *inode, n int, from, to int64) {
+	sector := int64(d.cfg.SectorSize)
+	from, to = from/sector*sector, (to+sector-1)/sector*sector
+	inside := func(op *dataOp) bool { return op.off >= from && op.off+op.n <= to }
+	prefix := 0
+	for i, o := range d.orderedOps(x)[:n] {
+		if op := &x.pending[i]; o.sizes || !inside(op) && op.off < to && op.off+op.n > from {
+			prefix = i + 1
+		}
+	}
+	if d.harden(x, prefix); prefix == n {
+		return
+	}
+	kept := x.pending[:0]
+	for i, op := range x.pending {
+		if i < n-prefix && inside(&op) {
+			d.hardenOp(x, &op)
+			continue
+		}
+		kept = append(kept, op)
+	}
+	if x.pending = kept; len(kept) == 0 {
+		x.payload = x.payload[:0]
+		d.clean(x)
+	}
 }
 
 // forget takes the first n operations off the pending ones.

@@ -91,9 +91,13 @@ func (d *disk) inodeFree() bool {
 
 // count returns the number of entries below a directory.
 func (x *inode) count() int64 {
-	n := int64(len(x.cur))
+	n := int64(0)
 	for _, name := range sortedNames(x.cur) {
-		if c := x.cur[name]; c.isDir() {
+		c := x.cur[name]
+		if !c.preinstalled {
+			n++
+		}
+		if c.isDir() {
 			n += c.count()
 		}
 	}

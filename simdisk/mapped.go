@@ -5,6 +5,9 @@ import "iter"
 // Path returns where the file is now; of one that was removed, where it was.
 func (f *File) Path() string { return f.ino.path() }
 
+// Removed reports whether the file has lost its last name.
+func (f *File) Removed() bool { return f.ino.links == 0 && f.ino != f.v.d.root }
+
 // Pieces returns the parts of a file that something was written to, with their
 // offsets. The rest of it are zeros. It is for programs that map the file into memory:
 // it takes no time, no fault applies, and nothing is recorded. The bytes must not be

@@ -195,6 +195,7 @@ func (d *disk) link(s slot, x *inode, path string) {
 	s.dir.cur[s.name] = x
 	d.touch(s.dir)
 	d.pushName(nameOp{kind: linkName, at: s, ino: x}, path)
+	d.tell(Change{Kind: Created}, s, x)
 }
 
 // unname takes a name of x away. A file without another and without handles
@@ -225,6 +226,7 @@ func (d *disk) remove(op *Op) error {
 	d.touch(s.dir)
 	d.unname(x, s)
 	d.pushName(nameOp{kind: unlinkName, at: s, ino: x, gone: x.lost()}, op.Path)
+	d.tell(Change{Kind: Removed}, s, x)
 	return nil
 }
 
@@ -238,9 +240,7 @@ func (d *disk) mkdir(op *Op) error {
 	case !d.inodeFree():
 		return syscall.ENOSPC
 	}
-	x = newDir()
-	x.mode = op.Mode.Perm()
-	d.link(s, x, op.Path)
+	d.link(s, newDir().create(op), op.Path)
 	return nil
 }
 
@@ -289,6 +289,11 @@ func (d *disk) rename(op *Op) error {
 		}
 	}
 	d.pushName(n, op.To)
+	d.tell(Change{Kind: MovedFrom}, from, x)
+	d.tell(Change{Kind: MovedTo}, to, x)
+	if old != nil {
+		d.tell(Change{Kind: Replaced}, slot{}, old)
+	}
 	return nil
 }
 

@@ -98,12 +98,20 @@ type Op struct {
 	Path string // slash-separated; for kinds on a handle the name it was opened by
 	To   string // new name, for Rename and Link; the target of a Symlink
 	Flag int    // the os.O_ flags, for Open
-	Off  int64  // offset in bytes, for Read and Write
-	Size int64  // in bytes, for Truncate and Allocate
+	Off  int64  // offset in bytes, for Read and Write, and for a Sync with a Size
+	Size int64  // in bytes, for Truncate and Allocate; for a Sync of a range only
 	Data []byte // what to write; or where to read to
 
 	Mode fs.FileMode // permissions: for Chmod, or of what Open and Mkdir make; 0 for the usual ones
-	Time time.Time   // for Chtimes
+	Time time.Time   // for Chtimes; the zero time changes nothing
+
+	AccessTime time.Time // the same for the time of access
+	// Owner is the owner of what Open, Mkdir and Symlink make. With it, Mode counts exactly, and
+	// can make a socket or a named pipe. A Chmod with an Owner sets that instead of the permissions.
+	// With one, Chmod and Chtimes do not follow a symbolic link.
+	Owner *Owner
+
+	All bool // lets a SyncDir make everything on the volume durable
 
 	Shared bool // for Lock
 	// Replace lets a Rename of a directory replace an empty one, as rename(2) does.

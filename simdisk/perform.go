@@ -40,6 +40,11 @@ func (d *disk) perform(v *Volume, c *call) error {
 		op.File.closed = true
 		op.File.ino.unlock(op.File)
 		d.release(op.File.ino)
+		closed := Change{Kind: ClosedRead}
+		if op.File.write {
+			closed.Kind = ClosedWritten
+		}
+		d.tellFile(closed, op.File.ino)
 		return nil
 	case Read:
 		return d.readAt(c)
@@ -109,7 +114,7 @@ func (d *disk) openFile(v *Volume, c *call) error {
 	case x == nil && !d.inodeFree():
 		return syscall.ENOSPC
 	case x == nil:
-		x = &inode{id: d.id("data/", c.op.Path), mode: c.op.Mode.Perm()}
+		x = (&inode{id: d.id("data/", c.op.Path)}).create(&c.op)
 		c.created = true
 		d.link(s, x, c.op.Path)
 	case flag&os.O_TRUNC != 0: // also when it is opened to be read, as on Linux
@@ -119,6 +124,7 @@ func (d *disk) openFile(v *Volume, c *call) error {
 		x.epoch, x.opens = d.epoch, 0
 	}
 	x.opens++
+	d.tell(Change{Kind: Opened}, s, x)
 	c.res.File = &File{
 		v: v, ino: x, name: c.op.Path, key: kernel.KeyOf(c.op.Path), sym: d.sim.Sym(c.op.Path), epoch: d.epoch, cycle: d.cycle,
 		read: access != os.O_WRONLY, write: writes, append: flag&os.O_APPEND != 0, seen: x.errs,
@@ -144,6 +150,7 @@ func (d *disk) readAt(c *call) error {
 	if op.Off < x.data.size {
 		c.res.N = x.data.read(op.Data, op.Off)
 		x.decay(op.Data[:c.res.N], op.Off)
+		d.tellFile(Change{Kind: Accessed}, x)
 	}
 	d.stats.Reads++
 	d.stats.BytesRead += uint64(c.res.N)
@@ -183,7 +190,9 @@ func (d *disk) writeAt(c *call) error {
 		p = p[:max(int64(len(p))-(grow-room), 0)]
 	}
 	d.write(x, op.Off, p)
-	c.res.N = len(p)
+	if c.res.N = len(p); len(p) > 0 {
+		d.tellFile(Change{Kind: Modified, Off: op.Off, Data: p}, x)
+	}
 	d.stats.Writes++
 	d.stats.BytesWritten += uint64(len(p))
 	switch {
@@ -213,7 +222,9 @@ func (d *disk) setSize(op *Op) error {
 	if grow := size - now; grow > d.room(grow) {
 		return syscall.ENOSPC
 	}
-	d.resize(x, size)
+	if d.resize(x, size); op.Kind == Allocate {
+		x.allocated = size
+	}
 	return nil
 }
 

@@ -1,6 +1,9 @@
 package simdisk
 
-import "syscall"
+import (
+	"slices"
+	"syscall"
+)
 
 // settle ends a sync on the device.
 func (d *disk) settle(c *call) error {
@@ -18,7 +21,11 @@ func (d *disk) settle(c *call) error {
 	mode := d.fault(syncFault, c.number, x, n > 0)
 	switch mode {
 	case 0:
-		d.harden(x, n)
+		if op := &c.op; op.Size > 0 {
+			d.hardenRange(x, n, op.Off, op.Off+op.Size)
+		} else {
+			d.harden(x, n)
+		}
 		if d.journaled {
 			d.commit(c.upto)
 		}
@@ -71,7 +78,7 @@ func (x *inode) suspect(n int) {
 }
 
 func (d *disk) settleDir(c *call) error {
-	any := false
+	any := c.op.All && d.pendingCount() > 0
 	for i := range d.names {
 		any = any || d.names[i].seq <= c.upto && d.names[i].touches(c.dir)
 	}
@@ -96,6 +103,13 @@ func (d *disk) settleDir(c *call) error {
 		return syscall.EIO
 	}
 	switch {
+	case c.op.All:
+		for _, file := range slices.Clone(d.dirty) {
+			n := file.before(c.upto)
+			d.harden(file, n)
+			c.covered += n
+		}
+		c.covered += d.commit(c.upto)
 	case d.journaled:
 		c.covered = d.commit(c.upto)
 	case any:
