@@ -16,6 +16,7 @@ type Port struct {
 	recent    [16]peer              // receivers used last, found faster than in a map
 	out       map[string]*linkState // all receivers; made at the first message
 	transport Transport             // of the machine, or nil
+	awake     bool                  // the transport receives while the node is paused
 }
 
 type peer struct {
@@ -96,6 +97,10 @@ func (p *Port) SetTransport(t Transport) error {
 	p.transport = t
 	return nil
 }
+
+// ReceiveWhilePaused lets segments reach the transport while the node is paused or slow, as they
+// reach the kernel of a stopped process.
+func (p *Port) ReceiveWhilePaused() { p.awake = true }
 
 // Transmit sends a segment from the machine, whether or not its process runs. Like
 // [Port.Send] it fails if to is not attached.

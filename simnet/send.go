@@ -98,7 +98,11 @@ func (l *linkState) schedule(d *delivery, extra time.Duration) {
 		at = l.last.Add(1)
 	}
 	l.last = max(l.last, at)
-	sim.ScheduleKeyed(at, l.to.node, kernel.AnyBoot, uint32(l.order.At(key)>>32), d)
+	scope := kernel.AnyBoot
+	if l.to.awake && d.typ.segment {
+		scope = kernel.Device
+	}
+	sim.ScheduleKeyed(at, l.to.node, scope, uint32(l.order.At(key)>>32), d)
 }
 
 // drained returns when a copy arrives that would arrive at a time, of which extra

@@ -22,6 +22,7 @@ type Transport interface {
 	// Powered reports whether the machine is on.
 	Powered() bool
 	// Arrive receives a segment, on the simulator's stack, in an event of the receiving
-	// node, if the machine is on. While the node is paused, segments wait.
+	// node, if the machine is on. While the node is paused, segments wait, but see
+	// [Port.ReceiveWhilePaused].
 	Arrive(from string, s Segment)
 }

@@ -42,6 +42,9 @@ type Conn struct {
 	in   receiving
 	room uint64 // how many bytes the other end takes beyond out.acked
 
+	options Options
+	resetAt uint64 // place at which a reset that came early takes effect, or 0
+
 	keep          keeper
 	reads, writes *deadline     // nil without one
 	dialLimit     *kernel.Timer // nil without one
@@ -56,6 +59,8 @@ type Conn struct {
 	since    kernel.Time // of the last progress, or of the last try
 	try      int         // how often it was tried since
 	progress kernel.Time // the last one
+	stuck    kernel.Time // since when nothing was acknowledged that waits for it
+	idle     bool        // nothing waits for it
 }
 
 // sending is what this end writes.
@@ -116,6 +121,15 @@ type receiving struct {
 	early []*segment // that came before others, by place
 	ended bool       // the other end has ended, and all has come
 	shut  bool       // the other end knows of no room
+	edge  uint64     // place up to which the other end was told to send
+}
+
+// received returns the place up to which all has come; the end counts as one byte.
+func (in *receiving) received() uint64 {
+	if in.ended {
+		return in.next + 1
+	}
+	return in.next
 }
 
 // drop removes the first n bytes of a buffer. One that is empty then is used again.
@@ -137,11 +151,11 @@ func (c *Conn) read(b []byte) (int, error) {
 		return 0, Closed
 	case c.reads.late():
 		return 0, DeadlineExceeded
-	case len(c.in.bytes) > 0 && c.err == 0:
+	case len(c.in.bytes) > 0 && (c.err == 0 || c.host.linux):
 		n := c.short("read", min(len(b), len(c.in.bytes)))
 		copy(b, c.in.bytes[:n])
 		c.in.bytes = drop(c.in.bytes, n)
-		if c.in.shut && c.window() >= uint64(min(c.host.streams.cfg.Segment, c.host.streams.cfg.Buffer/2)) {
+		if c.in.shut && c.err == 0 && c.window() >= uint64(min(c.host.streams.cfg.Segment, c.receiveBuffer()/2)) {
 			c.acknowledge()
 		}
 		return n, nil
@@ -164,7 +178,7 @@ func (c *Conn) write(b []byte) (int, error) {
 	case c.state == dialing:
 		return 0, WouldBlock
 	}
-	room := c.host.streams.cfg.Buffer - len(c.out.bytes)
+	room := c.sendBuffer() - len(c.out.bytes)
 	if room <= 0 && len(b) > 0 {
 		return 0, WouldBlock
 	}
@@ -232,7 +246,8 @@ func (c *Conn) abort(why Error, by cause) {
 		return
 	}
 	if c.state != lingering {
-		c.send(&segment{What: kindReset})
+		c.send(&segment{What: kindReset, Sent: c.out.next})
+		c.host.remember(c)
 	}
 	c.vanish(why, by)
 }

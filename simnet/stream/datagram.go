@@ -87,14 +87,10 @@ func (h *Host) packetPort(name string) *PacketPort {
 // error, but see [PacketPort.Refusal]. The error says that there is no such machine, or
 // [Closed].
 func (p *PacketPort) Send(to, port string, data []byte) error {
-	h := p.host
-	switch {
-	case !p.alive():
+	if !p.alive() {
 		return Closed
-	case h.streams.of[to] == nil:
-		return fmt.Errorf("stream: node %q sends to %q, which has no streams; attach it first", h.name, to)
 	}
-	return h.port.Transmit(to, &packet{From: p.name, To: port, Data: slices.Clone(data)})
+	return p.host.SendDatagram(p.name, to, port, data)
 }
 
 // Receive returns the next datagram, without waiting. The error is [WouldBlock] or
@@ -150,12 +146,13 @@ func (p *PacketPort) alive() bool {
 func (h *Host) arrived(from string, m *packet) {
 	p := h.packetPort(m.To)
 	switch {
-	case p == nil && m.Refused:
+	case h.sockets != nil && m.Refused:
+		h.sockets.Unreachable(m.To, from, m.From)
+		return
+	case h.sockets != nil && h.sockets.Receive(m.To, Datagram{from, m.From, m.Data}), p == nil && m.Refused:
 		return
 	case p == nil:
-		if err := h.port.Transmit(from, &packet{From: m.To, To: m.From, Refused: true}); err != nil {
-			h.node.Sim().Misuse(err) // the other end is attached
-		}
+		h.transmit(from, &packet{From: m.To, To: m.From, Refused: true})
 		return
 	case m.Refused:
 		if len(p.refused) < maxRefused {

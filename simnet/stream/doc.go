@@ -53,6 +53,10 @@
 // [Host.ListenPacket] opens a port for messages without a connection, as UDP carries
 // them: each is lost, late, doubled or overtaken by itself.
 //
+// # Ordinary Go programs
+//
+// A machine that runs ordinary Go behaves like Linux instead, see [Host.UseSockets].
+//
 // # Determinism
 //
 // A connection is named by its dialer, and its number among those of that dialer.
@@ -79,5 +83,5 @@
 // # Limits
 //
 // Segments carry at most [Config.Segment] bytes. There is no Nagle delay and no
-// urgent data. A paused machine does not answer; its retransmission goes on.
+// urgent data. A paused machine without sockets does not answer; its retransmission goes on.
 package stream

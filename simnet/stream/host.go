@@ -26,6 +26,11 @@ type Host struct {
 	effects   []*Effect
 
 	packetPorts []*PacketPort
+
+	linux    bool    // see UseSockets
+	sockets  Sockets // of the running process, or nil
+	loopback loopback
+	aborted  []aborted
 }
 
 // identity names one end of a connection on its host.
@@ -63,13 +68,13 @@ func (h *Host) NodeChanged(_ *kernel.Node, c kernel.Change) {
 	case kernel.Started:
 		h.off = false
 	case kernel.Killed:
-		h.listeners, h.packetPorts = nil, nil
+		h.listeners, h.packetPorts, h.sockets = nil, nil, nil
 		for _, c := range slices.Clone(h.list) {
 			c.orphan()
 		}
 	case kernel.PowerLost:
 		h.off = true
-		h.listeners, h.packetPorts = nil, nil
+		h.listeners, h.packetPorts, h.sockets = nil, nil, nil
 		for _, c := range slices.Clone(h.list) {
 			c.vanish(Reset, byPower)
 		}
@@ -86,6 +91,14 @@ func (h *Host) listener(service string) *Listener {
 		}
 	}
 	return nil
+}
+
+// listenerFor returns the listener that takes a dial, or nil.
+func (h *Host) listenerFor(service, from, origin string) *Listener {
+	if h.sockets != nil {
+		return h.sockets.Listener(service, from, origin)
+	}
+	return h.listener(service)
 }
 
 func (h *Host) unlisten(l *Listener) {
@@ -108,7 +121,7 @@ func (l *Listener) wake() {
 	l.waiters = nil
 }
 
-func (h *Host) dial(to, service, origin string, done func(c *Conn, err error)) (*Conn, error) {
+func (h *Host) dial(to, service, origin string, o Options, done func(c *Conn, err error)) (*Conn, error) {
 	switch {
 	case !h.alive():
 		return nil, Closed
@@ -117,8 +130,8 @@ func (h *Host) dial(to, service, origin string, done func(c *Conn, err error)) (
 	}
 	h.dials++
 	c := h.add(identity{to, h.dials, false}, service)
-	c.origin, c.dialed = origin, done
-	c.send(&segment{What: kindSyn, Service: service, Origin: origin, Window: uint64(h.streams.cfg.Buffer)})
+	c.origin, c.options, c.dialed = origin, o, done
+	c.send(&segment{What: kindSyn, Service: service, Origin: origin})
 	c.watch()
 	return c, nil
 }
@@ -133,7 +146,7 @@ func (h *Host) add(id identity, service string) *Conn {
 	name := fmt.Sprintf("stream/%s>%s/%d/%v", dialer, other, id.number, id.accepted)
 	c.draws = h.node.Sim().Stream(name)
 	c.began = h.node.Sim().Now()
-	c.since = c.began
+	c.since, c.stuck = c.began, c.began
 	if h.node.Sim().Level() == kernel.LevelFull {
 		c.http = &exchange.End{}
 	}
@@ -171,10 +184,15 @@ func (h *Host) Arrive(from string, m simnet.Segment) {
 
 // refuse answers a segment of a connection that is not there.
 func (h *Host) refuse(to string, s *segment) {
-	h.transmit(to, &segment{Number: s.Number, Accepted: !s.Accepted, Token: s.Token, What: kindReset})
+	sent := h.sentBy(identity{to, s.Number, !s.Accepted})
+	h.transmit(to, &segment{Number: s.Number, Accepted: !s.Accepted, Token: s.Token, What: kindReset, Sent: sent})
 }
 
-func (h *Host) transmit(to string, s *segment) {
+func (h *Host) transmit(to string, s simnet.Segment) {
+	if h.linux && to == h.name {
+		h.loop(func() { h.Arrive(to, s) })
+		return
+	}
 	if err := h.port.Transmit(to, s); err != nil {
 		h.node.Sim().Misuse(err) // the other end is attached
 	}
@@ -182,18 +200,18 @@ func (h *Host) transmit(to string, s *segment) {
 
 // syn takes the wish for a connection.
 func (h *Host) syn(from string, s *segment) {
-	l := h.listener(s.Service)
+	l := h.listenerFor(s.Service, from, s.Origin)
 	switch {
 	case h.hit(Hanging):
 		return
 	case l == nil || h.hit(Refusing) || h.node.State() == kernel.Down:
 		h.refuse(from, s)
 		return
-	case l.accept == nil && len(l.queue) >= h.streams.cfg.Backlog:
+	case l.accept == nil && len(l.queue) >= l.backlog:
 		return // it asks again
 	}
 	c := h.add(identity{from, s.Number, true}, s.Service)
-	c.origin = s.Origin
+	c.origin, c.options = s.Origin, l.options
 	h.tokens++
 	c.token = c.draws.Derive("token").At(h.tokens) | 1
 	c.state = granting
@@ -205,7 +223,7 @@ func (h *Host) syn(from string, s *segment) {
 // granted hands a connection over to its listener, now that the other end is
 // known to want it.
 func (h *Host) granted(c *Conn) {
-	l := h.listener(c.service)
+	l := h.listenerFor(c.service, c.peer, c.origin)
 	if l == nil {
 		c.abort(Closed, byListener)
 		return

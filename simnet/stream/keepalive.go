@@ -60,7 +60,8 @@ func (c *Conn) askAlive() {
 	case quiet < k.Idle:
 		k.timer.Reset(k.Idle - quiet)
 		return
-	case k.asked >= k.Count:
+	case c.options.UserTimeout == 0 && k.asked >= k.Count,
+		c.options.UserTimeout > 0 && k.asked > 0 && quiet >= c.options.UserTimeout:
 		c.abort(Timeout, bySilence)
 		return
 	}

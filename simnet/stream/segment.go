@@ -25,6 +25,7 @@ type segment struct {
 	Ack      uint64 // place up to which all has come; the end counts as one byte
 	Window   uint64 // how many bytes may come from there on
 	Probe    bool   // asks for an acknowledgement
+	Sent     uint64 `simnet:"-"` // of a reset: place up to which its end had sent
 	HTTP     string `simnet:"-"` // the HTTP request or response that begins in Data, for people who read the trace
 }
 

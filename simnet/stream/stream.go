@@ -20,10 +20,10 @@ type Config struct {
 	// doubles each time, up to 16 times as much. 0 is 200 ms.
 	Retransmit time.Duration
 	// Timeout is after how long without any progress a connection or a dial is
-	// given up; 0 is one minute.
+	// given up; 0 is one minute, or Linux's times for ordinary Go programs.
 	Timeout time.Duration
 	// Backlog is how many connections a listener holds that nobody has accepted;
-	// more are not answered. 0 is 16.
+	// more are not answered. 0 is 16, or what an ordinary Go program asks for.
 	Backlog int
 }
 
@@ -49,6 +49,7 @@ const (
 type Streams struct {
 	net   *simnet.Network
 	cfg   Config
+	given Config // cfg without the defaults
 	hosts []*Host
 	of    map[string]*Host
 
@@ -64,6 +65,7 @@ func New(net *simnet.Network, cfg Config) (*Streams, error) {
 	if cfg.Segment < 0 || cfg.Buffer < 0 || cfg.Retransmit < 0 || cfg.Timeout < 0 || cfg.Backlog < 0 {
 		return nil, fmt.Errorf("stream: Config is %+v; no field may be negative", cfg)
 	}
+	given := cfg
 	for _, f := range []struct {
 		field *int
 		value int
@@ -78,7 +80,7 @@ func New(net *simnet.Network, cfg Config) (*Streams, error) {
 	if cfg.Timeout == 0 {
 		cfg.Timeout = time.Minute
 	}
-	return &Streams{net: net, cfg: cfg, of: map[string]*Host{}}, nil
+	return &Streams{net: net, cfg: cfg, given: given, of: map[string]*Host{}}, nil
 }
 
 // Attach gives a machine streams, for the whole run. The error says when its
@@ -115,7 +117,7 @@ func (h *Host) Listen(service string, accept func(c *Conn)) (*Listener, error) {
 		h.node.Sim().Misuse(fmt.Errorf("stream: a service cannot be called %q: %w", service, err))
 		return nil, Closed
 	}
-	l := &Listener{host: h, service: service, accept: accept, boot: h.node.Boot()}
+	l := &Listener{host: h, service: service, accept: accept, boot: h.node.Boot(), backlog: h.streams.cfg.Backlog}
 	h.listeners = append(h.listeners, l)
 	return l, nil
 }
@@ -125,14 +127,14 @@ func (h *Host) Listen(service string, accept func(c *Conn)) (*Listener, error) {
 // error says that there is no such machine, or [Closed] that no process runs;
 // done is not called then.
 func (h *Host) Dial(to, service string, done func(c *Conn, err error)) error {
-	_, err := h.dial(to, service, "", done)
+	_, err := h.dial(to, service, "", Options{}, done)
 	return err
 }
 
 // DialTimeout is Dial that gives up, with [DeadlineExceeded], when d has passed on
 // the node's monotonic clock without an answer. A negative d counts as 0.
 func (h *Host) DialTimeout(to, service string, d time.Duration, done func(c *Conn, err error)) error {
-	c, err := h.dial(to, service, "", done)
+	c, err := h.dial(to, service, "", Options{}, done)
 	if err == nil {
 		c.giveUp(d)
 	}
@@ -145,18 +147,18 @@ func (h *Host) DialTimeout(to, service string, d time.Duration, done func(c *Con
 // [Conn.Err]. origin is what this end is called, such as the number of a port, for
 // [Conn.Origin]; it may be empty.
 func (h *Host) Connect(to, service, origin string) (*Conn, error) {
-	return h.dial(to, service, origin, nil)
+	return h.dial(to, service, origin, Options{}, nil)
 }
 
 // DialWait is Dial for a proc, which waits for the outcome.
 func (h *Host) DialWait(p *kernel.Proc, to, service string) (*Conn, error) {
-	c, err := h.dial(to, service, "", nil)
+	c, err := h.dial(to, service, "", Options{}, nil)
 	return c.dialedBy(p, err)
 }
 
 // DialWaitTimeout is DialTimeout for a proc, which waits for the outcome.
 func (h *Host) DialWaitTimeout(p *kernel.Proc, to, service string, d time.Duration) (*Conn, error) {
-	c, err := h.dial(to, service, "", nil)
+	c, err := h.dial(to, service, "", Options{}, nil)
 	if err == nil {
 		c.giveUp(d)
 	}
@@ -186,6 +188,8 @@ type Listener struct {
 	service string
 	accept  func(c *Conn)
 	boot    int
+	options Options
+	backlog int
 	queue   []*Conn
 	waiters []*kernel.Signal
 	ready   func()
@@ -311,7 +315,7 @@ func (c *Conn) Readable() bool { return len(c.in.bytes) > 0 || c.in.ended || c.e
 
 // Writable reports whether [Conn.Write] has room, or an error to return.
 func (c *Conn) Writable() bool {
-	return c.err != 0 || c.out.ends || c.state != dialing && len(c.out.bytes) < c.host.streams.cfg.Buffer
+	return c.err != 0 || c.out.ends || c.state != dialing && len(c.out.bytes) < c.sendBuffer()
 }
 
 // Ended reports whether the other end has ended what it writes, and all of it has come.

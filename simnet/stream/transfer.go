@@ -2,6 +2,7 @@ package stream
 
 import (
 	"slices"
+	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -9,17 +10,15 @@ import (
 // send sends a segment to the other end, with what this end has received.
 func (c *Conn) send(s *segment) {
 	s.Number, s.Accepted, s.Token = c.number, c.accepted, c.token
-	s.Ack, s.Window = c.in.next, c.window()
-	if c.in.ended {
-		s.Ack++
-	}
-	c.in.shut = s.Window == 0
+	s.Ack, s.Window = c.in.received(), c.window()
+	c.in.shut, c.in.edge = s.Window == 0, c.in.next+s.Window
 	c.host.transmit(c.peer, s)
 }
 
-// window returns how many more bytes this end takes.
+// window returns how many more bytes this end takes. A buffer that shrinks takes what the
+// other end was promised.
 func (c *Conn) window() uint64 {
-	return uint64(max(c.host.streams.cfg.Buffer-len(c.in.bytes), 0))
+	return uint64(max(int64(c.receiveBuffer()-len(c.in.bytes)), int64(c.in.edge-c.in.next), 0))
 }
 
 func (c *Conn) acknowledge() { c.send(&segment{What: kindData}) }
@@ -65,12 +64,23 @@ func (c *Conn) emit(at, limit uint64) uint64 {
 
 // watch makes sure that somebody looks after what has not been answered.
 func (c *Conn) watch() {
-	if c.watching || !c.waits() {
+	if c.idle {
+		c.stuck = c.now()
+	}
+	if c.idle = !c.waits(); c.watching || c.idle {
 		return
 	}
 	c.watching = true
 	c.since, c.progress, c.try = c.now(), c.now(), 0
-	c.after(c.patience(), c.check)
+	c.checkAfter(c.patience())
+}
+
+// checkAfter calls check when d has passed, or when the user timeout has.
+func (c *Conn) checkAfter(d time.Duration) {
+	if c.options.UserTimeout > 0 {
+		d = min(d, max(c.timeLeft(), 0))
+	}
+	c.after(d, c.check)
 }
 
 // waits reports whether an answer is to come.
@@ -84,13 +94,13 @@ func (c *Conn) check() {
 	switch {
 	case !c.waits():
 		return
-	case c.now().Sub(c.progress) >= c.host.streams.cfg.Timeout:
+	case c.timeLeft() <= 0:
 		c.abort(Timeout, bySilence)
 		return
 	}
 	if left := c.patience() - c.now().Sub(c.since); left > 0 {
 		c.watching = true
-		c.after(left, c.check)
+		c.checkAfter(left)
 		return
 	}
 	c.try++
@@ -107,7 +117,7 @@ func (c *Conn) check() {
 		c.send(&segment{What: kindData, Probe: true})
 	}
 	c.watching = true
-	c.after(c.patience(), c.check)
+	c.checkAfter(c.patience())
 }
 
 // arrive takes a segment of the other end.
@@ -125,7 +135,9 @@ func (c *Conn) arrive(s *segment) {
 			c.host.refuse(c.peer, s)
 		}
 	case s.What == kindReset:
-		c.reset()
+		if !c.awaitsBytes(s) {
+			c.reset()
+		}
 	case s.What == kindSynAck: // once more: it does not know that it is known
 		c.acknowledge()
 	default:
@@ -136,6 +148,9 @@ func (c *Conn) arrive(s *segment) {
 		}
 		c.acked(s)
 		c.take(s)
+		if c.resetAt != 0 && c.state != gone && c.in.received() >= c.resetAt {
+			c.reset()
+		}
 	}
 }
 
@@ -182,7 +197,7 @@ func (c *Conn) acked(s *segment) {
 		}
 		c.room = s.Window
 		o.same = 0
-		c.try, c.since = 0, c.now()
+		c.try, c.since, c.stuck = 0, c.now(), c.now()
 		if o.acked < o.lost { // all that was sent before the silence may be lost
 			c.emit(o.acked, o.lost)
 		}
@@ -239,7 +254,7 @@ func (c *Conn) store(s *segment) {
 		in.early = in.early[1:]
 		c.join(e)
 	}
-	if most := 2 * c.host.streams.cfg.Buffer / c.host.streams.cfg.Segment; len(in.early) > max(most, 16) {
+	if most := 2 * max(c.receiveBuffer(), c.host.streams.cfg.Buffer) / c.host.streams.cfg.Segment; len(in.early) > max(most, 16) {
 		in.early = in.early[:max(most, 16)]
 	}
 }
