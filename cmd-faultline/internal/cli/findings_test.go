@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/sweep"
@@ -141,8 +142,8 @@ func TestJUnit(t *testing.T) {
 	finding := func(check string, state findings.State) findings.Finding {
 		return findings.Finding{Signature: findings.Signature{Package: "p", Test: "TestA", Kind: "invariant", Check: check}, State: state, Message: "a < b\x00"}
 	}
-	status := sweep.Status{Tests: []sweep.TestStatus{{Test: findings.Test{Package: "p", Name: "TestA"}},
-		{Test: findings.Test{Package: "p", Name: "TestB"}, Broken: errors.New("it does not run\nbecause")}}}
+	status := sweep.Status{Tests: []sweep.TestStatus{{Test: findings.Test{Package: "p", Name: "TestA"}, Spent: 1500 * time.Millisecond},
+		{Test: findings.Test{Package: "p", Name: "TestB"}, Spent: time.Second, Broken: errors.New("it does not run\nbecause")}}}
 	report := newSweepJSON(status, []findings.Finding{finding("x", findings.New), finding("y", findings.Known), finding("z", findings.Regressed)})
 	if n := report.news(); n != 2 {
 		t.Errorf("%d findings are news, want 2", n)
@@ -155,8 +156,8 @@ func TestJUnit(t *testing.T) {
 		t.Fatalf("the report has %+v", read.Suites)
 	}
 	suite := read.Suites[0]
-	got := fmt.Sprintln(suite.Tests, suite.Failures, suite.Errors, len(suite.Cases[0].Failure), suite.Cases[0].Failure[1].Message, suite.Cases[1].Error[0].Message)
-	if got != "2 1 1 2 z it does not run\n" || !strings.Contains(suite.Cases[0].Output, "known: y") {
+	got := fmt.Sprintln(suite.Tests, suite.Failures, suite.Errors, suite.Time, suite.Cases[0].Time, suite.Cases[0].Failure.Message, suite.Cases[1].Error.Message)
+	if got != "2 1 1 2.500 1.500 x; z it does not run\n" || strings.Count(string(junit(report)), "<failure") != 1 || !strings.Contains(suite.Cases[0].Output, "known: y") {
 		t.Errorf("the report says %s, and of known findings %q", got, suite.Cases[0].Output)
 	}
 }

@@ -7,11 +7,13 @@ import (
 	"io/fs"
 	"os"
 	"strings"
+	"time"
 )
 
 // junitSuites is a JUnit report, as far as CI systems agree on it.
 type junitSuites struct {
 	XMLName xml.Name     `xml:"testsuites"`
+	Time    string       `xml:"time,attr"`
 	Suites  []junitSuite `xml:"testsuite"`
 }
 
@@ -20,15 +22,17 @@ type junitSuite struct {
 	Tests    int         `xml:"tests,attr"`
 	Failures int         `xml:"failures,attr"`
 	Errors   int         `xml:"errors,attr"`
+	Time     string      `xml:"time,attr"`
 	Cases    []junitCase `xml:"testcase"`
 }
 
 type junitCase struct {
-	Class   string         `xml:"classname,attr"`
-	Name    string         `xml:"name,attr"`
-	Failure []junitProblem `xml:"failure"`
-	Error   []junitProblem `xml:"error"`
-	Output  string         `xml:"system-out,omitempty"`
+	Class   string        `xml:"classname,attr"`
+	Name    string        `xml:"name,attr"`
+	Time    string        `xml:"time,attr"`
+	Failure *junitProblem `xml:"failure"`
+	Error   *junitProblem `xml:"error"`
+	Output  string        `xml:"system-out,omitempty"`
 }
 
 type junitProblem struct {
@@ -36,35 +40,53 @@ type junitProblem struct {
 	Text    string `xml:",chardata"`
 }
 
-// junit reports a sweep: a suite for each package, a case for each test, and a failure for each
-// finding that is new or regressed.
+// junitTime formats a duration in seconds.
+func junitTime(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
+
+// junitCaseOf reports a test. Its new and regressed findings make one failure, because many CI
+// systems show only one problem for each case.
+func junitCaseOf(t sweptTestJSON, all []findingJSON) junitCase {
+	one := junitCase{Class: t.Package, Name: t.Test, Time: junitTime(t.spent), Output: count(t.Total, "seed") + " in this version\n"}
+	var checks, texts []string
+	for _, f := range all {
+		if f.Package != t.Package || f.Test != t.Test {
+			continue
+		}
+		text := fmt.Sprintf("%s: %s\n%s\nseed %s\n", f.State, f.Check, f.Message, f.Last)
+		if f.State.Alarming() {
+			checks, texts = append(checks, f.Check), append(texts, text)
+		} else {
+			one.Output += text
+		}
+	}
+	switch first, _, _ := strings.Cut(t.Error, "\n"); {
+	case len(checks) > 0:
+		if t.Error != "" {
+			texts = append(texts, "error: "+t.Error+"\n")
+		}
+		one.Failure = &junitProblem{strings.Join(checks, "; "), strings.Join(texts, "\n")}
+	case t.Error != "":
+		one.Error = &junitProblem{first, t.Error}
+	}
+	return one
+}
+
+// junit reports a sweep: a suite for each package, and a case for each test.
 func junit(r sweepJSON) []byte {
-	var all junitSuites
+	all, spent := junitSuites{Time: junitTime(r.Took)}, time.Duration(0)
 	for _, t := range r.Tests {
 		if n := len(all.Suites); n == 0 || all.Suites[n-1].Name != t.Package {
-			all.Suites = append(all.Suites, junitSuite{Name: t.Package})
+			all.Suites, spent = append(all.Suites, junitSuite{Name: t.Package}), 0
 		}
-		suite := &all.Suites[len(all.Suites)-1]
-		one := junitCase{Class: t.Package, Name: t.Test, Output: count(t.Total, "seed") + " in this version\n"}
-		for _, f := range r.Findings {
-			if f.Package != t.Package || f.Test != t.Test {
-				continue
-			}
-			text := fmt.Sprintf("%s: %s\n%s\nseed %s\n", f.State, f.Check, f.Message, f.Last)
-			if f.State.Alarming() {
-				one.Failure = append(one.Failure, junitProblem{f.Check, text})
-			} else {
-				one.Output += text
-			}
+		suite, one := &all.Suites[len(all.Suites)-1], junitCaseOf(t, r.Findings)
+		if one.Failure != nil {
+			suite.Failures++
 		}
-		if t.Error != "" {
-			first, _, _ := strings.Cut(t.Error, "\n")
-			one.Error = append(one.Error, junitProblem{first, t.Error})
+		if one.Error != nil {
+			suite.Errors++
 		}
-		suite.Tests++
-		suite.Failures += min(len(one.Failure), 1)
-		suite.Errors += len(one.Error)
-		suite.Cases = append(suite.Cases, one)
+		spent += t.spent
+		suite.Tests, suite.Time, suite.Cases = suite.Tests+1, junitTime(spent), append(suite.Cases, one)
 	}
 	data, err := xml.MarshalIndent(all, "", "  ")
 	if err != nil {

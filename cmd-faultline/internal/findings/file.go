@@ -97,7 +97,7 @@ func connect(path string, pragmas ...string) (*sql.DB, error) {
 }
 
 func open(path string, create bool) (*File, error) {
-	db, err := connect(path, "busy_timeout(10000)", "foreign_keys(1)", "synchronous(FULL)")
+	db, err := connect(path, "busy_timeout(10000)", "foreign_keys(1)", "synchronous(EXTRA)")
 	if err != nil {
 		return nil, err
 	}

@@ -229,3 +229,12 @@ func TestOverflowedFile(t *testing.T) {
 		}
 	}
 }
+
+// With a rollback journal, only EXTRA syncs the directory after a commit has deleted the journal.
+func TestCommitSurvivesPowerLoss(t *testing.T) {
+	const extra = 3
+	level := 0
+	if err := sweepFile(t, filepath.Join(t.TempDir(), "f.db")).db.QueryRow("PRAGMA synchronous").Scan(&level); err != nil || level != extra {
+		t.Errorf("synchronous is %d, want %d: %v", level, extra, err)
+	}
+}

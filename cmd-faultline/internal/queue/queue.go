@@ -76,6 +76,9 @@ func Connect(urls, credentials string, say func(string)) (*Queue, error) {
 		if malformed, ok := errors.AsType[*url.Error](err); ok { // it quotes the URL with its secrets
 			err = malformed.Err
 		}
+		if code := codeOf(err); code != 0 && code != jetstream.JSErrCodeJetStreamNotEnabled {
+			return nil, fmt.Errorf("the server at %s refuses to create the queue: %w; give the account JetStream with room for two streams and %d MiB", q.name, err, (jobsReserve+filesReserve/16)>>20)
+		}
 		return nil, fmt.Errorf("there is no queue at %s: %w; 'nats-server -js' starts one", q.name, err)
 	}
 	return q, nil
@@ -140,9 +143,15 @@ func (q *Queue) jobs(ctx context.Context) (jetstream.Stream, error) {
 	if s, err := q.js.Stream(ctx, streamName); !errors.Is(err, jetstream.ErrStreamNotFound) {
 		return s, err
 	}
-	return q.js.CreateOrUpdateStream(ctx, jetstream.StreamConfig{
-		Name: streamName, Subjects: []string{jobSubject + ".>"}, Retention: jetstream.WorkQueuePolicy, MaxAge: keepFor,
-		Storage: q.storage(),
+	return createSized(jobsReserve, func(maxBytes int64) (jetstream.Stream, error) {
+		config := jetstream.StreamConfig{
+			Name: streamName, Subjects: []string{jobSubject + ".>"}, Retention: jetstream.WorkQueuePolicy, MaxAge: keepFor,
+			Storage: q.storage(),
+		}
+		if maxBytes > 0 {
+			config.MaxBytes, config.Discard = maxBytes, jetstream.DiscardNew // a full stream must not drop jobs
+		}
+		return q.js.CreateOrUpdateStream(ctx, config)
 	})
 }
 

@@ -41,7 +41,10 @@ func (q *Queue) NewSender(ctx context.Context) (*Sender, error) {
 	if s.stream, err = q.jobs(ctx); err != nil {
 		return nil, s.explain(err)
 	}
-	if s.files, err = q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: bucketPrefix + s.id, TTL: keepFor, Storage: q.storage()}); err != nil {
+	s.files, err = createSized(filesReserve, func(maxBytes int64) (jetstream.ObjectStore, error) {
+		return q.js.CreateObjectStore(ctx, jetstream.ObjectStoreConfig{Bucket: bucketPrefix + s.id, TTL: keepFor, Storage: q.storage(), MaxBytes: maxBytes})
+	})
+	if err != nil {
 		return nil, s.explain(err)
 	}
 	s.answers, err = q.nc.Subscribe(answerSubject+"."+s.id+".*", func(m *nats.Msg) { go s.answered(m) })

@@ -469,7 +469,8 @@ type Status struct {
 type TestStatus struct {
 	findings.Test
 	findings.Totals
-	Broken error // why it is not run any more
+	Broken error         // why it is not run any more
+	Spent  time.Duration // real time of its processes in this campaign
 }
 
 // Status returns how far the campaign has come.
@@ -482,7 +483,7 @@ func (c *Campaign) Status() (Status, error) {
 		if err != nil {
 			return s, err
 		}
-		s.Tests = append(s.Tests, TestStatus{Test: t.test, Totals: sum, Broken: t.broken})
+		s.Tests = append(s.Tests, TestStatus{Test: t.test, Totals: sum, Broken: t.broken, Spent: t.spent})
 	}
 	return s, nil
 }
