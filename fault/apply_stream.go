@@ -21,6 +21,8 @@ func (p *planned) applyStream(n *kernel.Node) {
 		p.follow(h.Begin(stream.Short))
 	case DNSFail, DNSHang, DNSStale:
 		p.disturbLookups(n)
+	case FileLimit:
+		p.limitFiles(n)
 	case StreamReset:
 		p.changed = h.ResetAll() > 0 || p.changed
 	case StreamHalfOpen:

@@ -26,7 +26,7 @@ var (
 // must count as inert.
 func TestEachKindFiresAndIsInert(t *testing.T) {
 	tested := map[Kind]bool{} // by tests of their own
-	for _, k := range []Kind{Join, Upgrade, StreamRefuse, StreamHang, StreamReset, StreamHalfOpen, StreamShort, ReadFail, Terminate, Signal, NewAddress, DNSFail, DNSHang, DNSStale} {
+	for _, k := range []Kind{Join, Upgrade, StreamRefuse, StreamHang, StreamReset, StreamHalfOpen, StreamShort, ReadFail, Terminate, Signal, NewAddress, DNSFail, DNSHang, DNSStale, FileLimit} {
 		tested[k] = true
 	}
 	for _, rows := range [][]effectRow{processEffects(), networkEffects(), diskEffects(), diskVariants(), clockEffects()} {

@@ -158,6 +158,9 @@ const (
 	// DNSStale makes them return the previous address of nodes that have moved, see
 	// [NewAddress], for For. Inert: there was no such lookup.
 	DNSStale Kind = "dns-stale"
+	// FileLimit lowers RLIMIT_NOFILE of each node's ordinary Go program for For, so that it
+	// can open only Rate more files and sockets. Inert: no call failed with EMFILE.
+	FileLimit Kind = "file-limit"
 	// Outage takes the power from all nodes at one instant, see [PowerLoss]. The
 	// budget does not count it, since all come back together. Inert: never.
 	Outage Kind = "outage"

@@ -43,6 +43,7 @@ type Injector struct {
 	stoppers []*stopper
 	keptUp   []*kernel.Node // by NeverRestart
 	resolver Resolver
+	limiter  FileLimiter
 	quietAt  time.Duration // 0 for never
 	stream   kernel.Stream
 	syms     symbols

@@ -110,6 +110,7 @@ var kinds = []KindInfo{
 	{Kind: DNSFail, Area: AreaStreams},
 	{Kind: DNSHang, Area: AreaStreams},
 	{Kind: DNSStale, Area: AreaStreams},
+	{Kind: FileLimit, Area: AreaStreams, rate: "%d descriptors left"},
 	{Kind: Outage, Area: AreaProcess, Effects: CutsPower, text: "power outage"},
 	{Kind: SyncFail, Area: AreaDisk, Effects: FailsSyncs, rate: "%s of them"},
 	{Kind: WriteFail, Area: AreaDisk, Effects: FailsWrites, rate: "%s of them"},

@@ -228,7 +228,7 @@ func TestEveryKindHasABug(t *testing.T) {
 		has[b.kind] = true
 	}
 	for _, tr := range kinds {
-		if !has[tr.Kind] && tr.Area != AreaDisk && tr.Kind != Outage && tr.Kind != Terminate && tr.Kind != Signal && !tr.Kind.needsResolver() {
+		if !has[tr.Kind] && tr.Area != AreaDisk && tr.Kind != Outage && tr.Kind != Terminate && tr.Kind != Signal && tr.Kind != FileLimit && !tr.Kind.needsResolver() {
 			t.Errorf("no bug is planted for %s", tr.Kind)
 		}
 	}

@@ -71,6 +71,10 @@ func (f Fault) validateVariant() error {
 		if f.Rate < 1 || f.Rate > maxBandwidth {
 			return fmt.Errorf("Rate is %d; a bandwidth fault takes bytes a second, 1 to %d", f.Rate, maxBandwidth)
 		}
+	case FileLimit:
+		if f.Rate < 0 || f.Rate > 1<<20 {
+			return fmt.Errorf("Rate is %d; a file-limit fault takes how many descriptors are left, 0 to %d", f.Rate, 1<<20)
+		}
 	case SlowNode, HoldMessage, ClockTick, TimerError, LateDuplicate, LongTail:
 		if f.Amount == 0 {
 			return fmt.Errorf("Amount is 0s; a %s fault needs one", f.Kind)

@@ -193,7 +193,7 @@ func (in *Injector) validate(f Fault) error {
 	switch {
 	case t.Area == AreaNetwork && in.sys.Net == nil:
 		return fmt.Errorf("a %s fault needs a network, and this run has none", f.Kind)
-	case f.Kind.needsResolver() && in.resolver == nil:
+	case f.Kind.needsResolver() && in.resolver == nil, f.Kind == FileLimit && in.limiter == nil:
 		return fmt.Errorf("a %s fault needs ordinary Go programs, and this run has none", f.Kind)
 	case t.Area == AreaStreams && in.sys.Streams == nil:
 		return fmt.Errorf("a %s fault needs streams, and this run has none", f.Kind)

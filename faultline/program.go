@@ -199,6 +199,7 @@ func (w *World) simulatePrograms() bool {
 	if err != nil {
 		w.sim.Misuse(err)
 	}
+	w.injector.SetFileLimiter(files)
 	w.programs.sim, w.programs.files, w.programs.net = w.sim, files, network
 	w.injector.SetResolver(network)
 	w.programs.runtime.Supervise = w.supervise
@@ -249,7 +250,11 @@ func (p *programs) explainFailure() {
 	}
 	for _, r := range p.files.Refused() {
 		said := strings.Contains(f.Message, r.Do) // by the text of the error
-		f.Message += fmt.Sprintf("\nnot simulated: %s made the system call %s, which failed with ENOSYS (%s)%s", r.Node, r.Call, human.Plural(r.Times, "time"), firstAt(r.At))
+		did := "made the system call " + r.Call + ", which failed with ENOSYS"
+		if r.What != "" {
+			did = "asked for " + r.What
+		}
+		f.Message += fmt.Sprintf("\nnot simulated: %s %s (%s)%s", r.Node, did, human.Plural(r.Times, "time"), firstAt(r.At))
 		if !said {
 			f.Message += "; " + r.Do
 		}
@@ -294,8 +299,11 @@ func (p *programs) remark(quiet kernel.Time) {
 		return
 	}
 	for _, r := range p.files.Refused() {
-		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: r.Times,
-			Text: fmt.Sprintf("not simulated: the system call %s%s; it failed with ENOSYS; %s", r.Call, firstAt(r.At), r.Do)})
+		text := fmt.Sprintf("not simulated: the system call %s%s; it failed with ENOSYS; %s", r.Call, firstAt(r.At), r.Do)
+		if r.What != "" {
+			text = fmt.Sprintf("not simulated: %s%s; %s", r.What, firstAt(r.At), r.Do)
+		}
+		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: r.Times, Text: text})
 	}
 	for _, r := range p.net.Refused() {
 		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: r.Times, Text: fmt.Sprintf("not simulated%s: %s", firstAt(r.At), r.Why)})

@@ -2,10 +2,12 @@ package faultline
 
 import (
 	"bytes"
+	"errors"
 	"fmt"
 	"net"
 	"os"
 	"slices"
+	"syscall"
 	"testing"
 	"time"
 
@@ -34,6 +36,9 @@ func (s witness) server(version string) func(n *Node) {
 			var c net.Conn
 			if c, err = l.Accept(); err == nil {
 				go s.echo(c)
+			} else if errors.Is(err, syscall.EMFILE) {
+				err = nil
+				time.Sleep(10 * time.Millisecond)
 			}
 		}
 		panic(err)

@@ -65,14 +65,14 @@ func TestRemarksOnPassingRun(t *testing.T) {
 	for seed := range uint64(2) {
 		out, err := Once(Options{Duration: 5 * time.Second}, seed, func(w *World) {
 			w.GoServer("n1", func(*Node) {
-				if _, _, err := os.Pipe(); err == nil {
-					panic("there is a pipe")
+				if err := syscall.Chroot("/tmp"); err != syscall.ENOSYS {
+					panic(fmt.Sprint("chroot returns ", err))
 				}
-				if _, err := syscall.EpollCreate1(0); err == nil {
-					panic("there is epoll")
+				if _, err := syscall.Socket(syscall.AF_PACKET, syscall.SOCK_RAW, 0); err == nil {
+					panic("there are packet sockets")
 				}
-				if _, err := syscall.InotifyInit1(0); err != syscall.ENOSYS { // which fsnotify.NewWatcher returns
-					panic(fmt.Sprint("a watcher of files gets ", err))
+				if _, err := os.Stat("/sys/block"); !os.IsNotExist(err) {
+					panic(fmt.Sprint("a file of /sys gets ", err))
 				}
 				never := make(chan int)
 				for range 30 {
@@ -88,12 +88,12 @@ func TestRemarksOnPassingRun(t *testing.T) {
 	}
 	text := s.Text(false)
 	for _, want := range []string{
-		"WARNING: not simulated: the system call pipe2, first at program_report_test.go:",
-		"; it failed with ENOSYS; use io.Pipe in place of os.Pipe, and run a child process as a node of its own or replace it in the test (2 times in 2 runs)",
-		"WARNING: not simulated: the system call inotify_init1, first at program_report_test.go:",
-		"; it failed with ENOSYS; files cannot be watched; turn the watcher off in the test, such as viper.WatchConfig (2 times in 2 runs)",
+		"WARNING: not simulated: the system call chroot, first at program_report_test.go:",
+		"; it failed with ENOSYS; leave it out in the test, or replace what makes it (2 times in 2 runs)",
+		"WARNING: not simulated: the file /sys/block, first at program_report_test.go:",
+		"; if the program needs it, create it in the function of the node (2 times in 2 runs)",
 		"WARNING: not simulated, first at program_report_test.go:",
-		": epoll of a program's own; use the connections of package net (2 times in 2 runs)",
+		": sockets of address family 17; use TCP, UDP or Unix sockets (2 times in 2 runs)",
 		"WARNING: leak: goroutines started at program_report_test.go:",
 		" wait at program_report_test.go:",
 		" for ever (chan receive) (up to 30 in 2 runs)",
@@ -119,21 +119,20 @@ func TestFailureNamesRefusedCalls(t *testing.T) {
 		name, want string
 		program    func() error
 	}{
-		{"a pipe", "made the system call pipe2, which failed with ENOSYS (1 time), first at program_report_test.go:", func() error { _, _, err := os.Pipe(); return err }},
-		{"a watcher of files", "made the system call inotify_init1, which failed with ENOSYS (1 time), first at program_report_test.go:", func() error { _, err := syscall.InotifyInit1(0); return err }},
-		{"the same", "function not implemented (not simulated: the system call inotify_init1; files cannot be watched; turn the watcher off in the test",
-			func() error { _, err := syscall.InotifyInit1(0); return err }},
+		{"a system call", "made the system call chroot, which failed with ENOSYS (1 time), first at program_report_test.go:", func() error { return syscall.Chroot("/tmp") }},
+		{"the same", "function not implemented (not simulated: the system call chroot; leave it out in the test", func() error { return syscall.Chroot("/tmp") }},
+		{"a file", "n1 asked for the file /proc/vmstat (1 time), first at program_report_test.go:", func() error { _, err := os.ReadFile("/proc/vmstat"); return err }},
 		{"a call that callers do without", "function not implemented; it has no reason", func() error {
 			const pidfdOpen = 434
-			_, _ = syscall.InotifyInit1(0)
+			_ = syscall.Chroot("/tmp")
 			_, _, err := syscall.Syscall(pidfdOpen, uintptr(os.Getpid()), 0, 0)
 			return fmt.Errorf("%w; it has no reason", err)
 		}},
 		{"a child process", "run the other program as a node, or replace it in the test", func() error { return exec.Command("/bin/true").Run() }},
-		{"a child process with output", "run a child process as a node of its own or replace it in the test", func() error { _, err := exec.Command("/bin/true").CombinedOutput(); return err }},
+		{"a child process with output", "run the other program as a node, or replace it in the test", func() error { _, err := exec.Command("/bin/true").CombinedOutput(); return err }},
 		{"a server of the test", "runs outside of the simulation, such as one of httptest; run it on a node with World.GoServer",
 			func() error { _, err := net.Dial("tcp", outside.Addr().String()); return err }},
-		{"a listener of the test", "the system call accept4, which failed with ENOSYS (1 time), first at program_report_test.go:", func() error { _, err := outside.Accept(); return err }},
+		{"a listener of the test", "accept4 with a descriptor that was opened outside of the node (1 time), first at program_report_test.go:", func() error { _, err := outside.Accept(); return err }},
 		{"a raw socket", "not simulated: sockets of type 3 and protocol 1; use TCP or UDP (1 time, first at program_report_test.go:",
 			func() error { _, err := syscall.Socket(syscall.AF_INET, syscall.SOCK_RAW, 1); return err }},
 	} {

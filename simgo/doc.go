@@ -90,10 +90,10 @@
 //   - Programs run on Linux only.
 //   - One simulation runs at a time. Other tests must not run beside it with
 //     t.Parallel: they would see the package variables of a node.
-//   - What the standard library shares between the test and the programs stays shared,
-//     such as [time.Local] and the caches of encoding/json.
-//     Packages that keep registries and defaults, such as net/http, log, flag and
-//     expvar, belong to the process.
+//   - Caches of the standard library, such as those of encoding/json, are shared between the
+//     test and the programs. Packages that keep registries and defaults, such as net/http, log,
+//     flag and expvar, belong to the process. So do [os.Stdout], [time.Local] and the settings of
+//     package runtime/debug, which change nothing.
 //   - What a test sets in a package of the program does not reach the nodes. Set it in
 //     the function that is given to [Runtime.Main].
 //   - Maps whose keys are addresses of functions, of type uintptr, have another order in

@@ -1,6 +1,11 @@
 package simgo
 
 import (
+	"crypto/rand"
+	"io"
+	"net"
+	"os"
+	"runtime"
 	"strings"
 	"time"
 )
@@ -49,12 +54,42 @@ func programEnv(environ []string) []string {
 	return env
 }
 
-// useUTC makes UTC the local time zone of the simulation, unless the test has chosen one. It
-// returns what undoes that.
-func useUTC() (undo func()) {
-	before := time.Local
-	if before == startZone {
+// inheritance is what each process takes over from the test.
+type inheritance struct {
+	zone    *time.Location
+	random  io.Reader
+	streams [3]int // the descriptors of the test's standard streams
+}
+
+// bequeath notes what processes inherit. It makes UTC the local time zone of the simulation, unless
+// the test has chosen one, and returns what undoes that.
+func (r *Runtime) bequeath() (undo func()) {
+	zone, profileRate := time.Local, runtime.MemProfileRate
+	if zone == startZone {
 		time.Local = time.UTC
 	}
-	return func() { time.Local = before }
+	r.inherited = inheritance{time.Local, rand.Reader, [3]int{1: descriptorOf(os.Stdout), 2: descriptorOf(os.Stderr)}}
+	outputHook = func(stream int, b []byte) { Current().Output(stream, b) }
+	return func() {
+		if time.Local = zone; runtime.MemProfileRate != profileRate { // the runtime needs one rate for all processes
+			runtime.MemProfileRate = profileRate
+		}
+	}
+}
+
+// initializeLibrary sets the process's own variables of the standard library, see processVariables.
+func (p *Process) initializeLibrary() {
+	stdin, stdout, stderr := os.NewFile(0, "/dev/stdin"), os.NewFile(1, "/dev/stdout"), os.NewFile(2, "/dev/stderr")
+	zoneName, hasZone := os.LookupEnv("TZ")
+	p.Enter() // goroutines outside of the simulation read these variables too
+	defer p.Leave()
+	os.Stdin, os.Stdout, os.Stderr = stdin, stdout, stderr
+	net.DefaultResolver = new(net.Resolver)
+	time.Local, rand.Reader = p.runtime.inherited.zone, p.runtime.inherited.random
+	if hasZone {
+		time.Local = time.UTC // also for an unknown zone, as in package time
+		if zone, err := time.LoadLocation(strings.TrimPrefix(zoneName, ":")); err == nil {
+			time.Local = zone
+		}
+	}
 }

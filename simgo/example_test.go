@@ -43,8 +43,9 @@ func ExampleProcess() {
 	owner := map[*simgo.Process]string{}
 	lock := func(name string) { // what programs call
 		p := simgo.Enter()
+		said := fmt.Sprintf("%v: %s locks %s", p.Node().Sim().Now(), p.Node().Name(), name)
+		defer fmt.Println(said) // as the program, to its standard output
 		defer p.Leave()
-		fmt.Printf("%v: %s locks %s\n", p.Node().Sim().Now(), p.Node().Name(), name)
 		owner[p] = name
 		p.OnEnd(func() {
 			fmt.Printf("%v: %s is free\n", p.Node().Sim().Now(), name)

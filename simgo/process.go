@@ -4,7 +4,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"net"
 	"os"
 	"runtime/debug"
 	"time"
@@ -81,8 +80,8 @@ func (p *Process) Start() {
 // program. Their variables are as the linker has made them.
 func (p *Process) initialize() {
 	os.Args = []string{p.node.Name()}
-	net.DefaultResolver = new(net.Resolver)
 	setEnvironment(withEnv(p.runtime.env, p.launch.Env))
+	p.initializeLibrary()
 	if p.command != nil {
 		p.initializeCommand()
 		return

@@ -45,6 +45,7 @@ type Runtime struct {
 	misuse    error    // of what was given
 	packages  []int    // that a process initializes
 	env       []string // of a process when it starts
+	inherited inheritance
 	machines  map[*kernel.Node]*machine
 	processes []*Process // by their number in the runtime; those that have ended are nil
 	live      []*Process // in the order in which they started
@@ -131,7 +132,7 @@ var (
 func (r *Runtime) Run(f func()) {
 	runs.Lock()
 	defer runs.Unlock()
-	defer useUTC()()
+	defer r.bequeath()()
 	returned := false
 	stop := r.watchdog.start(r.StepLimit)
 	door.run(&r.options, func() {

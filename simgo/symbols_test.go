@@ -51,7 +51,7 @@ func TestIsProgramVariable(t *testing.T) {
 		"net/http.DefaultServeMux":                true,
 		"log.std":                                 true,
 		"os.Args":                                 true,
-		"os.Stdout":                               false,
+		"os.Stdout":                               true,
 		"syscall.envs":                            true,
 		"io.EOF":                                  false,
 		"go:itab.*os.File,io.Writer":              false,

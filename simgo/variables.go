@@ -172,6 +172,14 @@ func (list symbols) find(at uintptr) (symbol, bool) {
 // pointer hides from go vet that the linker has made the address.
 func pointer(at uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Pointer(&at)) }
 
+// processVariables are single variables of the standard library that each process has for itself.
+// Process.initializeLibrary sets those that need a value.
+var processVariables = map[string]bool{
+	"crypto/rand.Reader": true, "net.DefaultResolver": true, "os.Args": true, "os.Stderr": true, "os.Stdin": true, "os.Stdout": true,
+	"os/user.cache": true, "runtime.simSettings": true, "runtime/pprof.profiles": true, "runtime/pprof.simProfile": true,
+	"syscall.origRlimitNofile": true, "time.Local": true,
+}
+
 // isProgramVariable reports whether a symbol is a variable that every process has for
 // itself.
 func isProgramVariable(name string) bool {
@@ -184,7 +192,7 @@ func isProgramVariable(name string) bool {
 	switch {
 	case rest == "":
 		return false
-	case name == "os.Args", name == "net.DefaultResolver", name == "runtime/pprof.profiles", strings.HasPrefix(name, "syscall.env"):
+	case processVariables[name], strings.HasPrefix(name, "syscall.env"):
 		return true
 	case pkg == "crypto/x509" && (rest == "once" || rest == "fallbacksSet" || rest == "useFallbackRoots" || strings.HasPrefix(rest, "systemRoots")):
 		return true // the system's certificates, which a process loads when it first needs them

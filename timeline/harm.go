@@ -68,7 +68,7 @@ func (f *deed) harm() harm {
 // slows reports whether the fault only takes time, which a trace does not show as an effect.
 func (f *deed) slows() bool {
 	switch f.kind.Kind {
-	case fault.Kill, fault.CrashLoop, fault.Leave, fault.Join, fault.Upgrade, fault.Terminate, fault.NewAddress, fault.Signal, fault.DNSFail, fault.DNSStale:
+	case fault.Kill, fault.CrashLoop, fault.Leave, fault.Join, fault.Upgrade, fault.Terminate, fault.NewAddress, fault.Signal, fault.DNSFail, fault.DNSStale, fault.FileLimit:
 		return false
 	}
 	return f.kind.Effects == 0 && f.kind.Area != fault.AreaClock

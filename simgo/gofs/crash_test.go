@@ -199,7 +199,7 @@ func TestMachineFiles(t *testing.T) {
 		w.say("%v %v", zone, err)
 		_, err = os.ReadFile("/etc/shadow")
 		w.say("%v", err)
-		_, err = os.Stat("/proc/self/maps")
+		_, err = os.Stat("/proc/self/smaps")
 		w.say("%v", err)
 		f, err := os.OpenFile("/etc/passwd", os.O_RDONLY, 0)
 		if err == nil {
@@ -211,7 +211,7 @@ func TestMachineFiles(t *testing.T) {
 	})
 	want := `Europe/Paris <nil>
 open /etc/shadow: no such file or directory
-stat /proc/self/maps: no such file or directory
+stat /proc/self/smaps: no such file or directory (not simulated: the file /proc/self/smaps; if the program needs it, create it in the function of the node)
 write /etc/passwd: bad file descriptor
 fork/exec /bin/true: a simulated program cannot start a real process; run the other program as a node, or replace it in the test`
 	if got := strings.Join(w.lines, "\n"); got != want {

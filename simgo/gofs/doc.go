@@ -12,23 +12,19 @@
 // A file that is mapped into memory is copied into an anonymous file of the real machine's
 // memory, which is then mapped. So maps agree with each other and with what is written to
 // the file, a large map of a small file costs little, and memory that a program changes
-// reaches the disk with msync, or when the process is killed, but not in a power loss.
+// belongs to the page cache. It outlives a kill, and a power loss keeps or loses each sector that
+// no msync or fsync has covered.
 //
 // # What programs find
 //
-// Each node has a disk of its own, with /tmp, /var/lib and /var/log on it. The working
-// directory is /. A few files of the real machine can be read: time zones, certificates,
-// MIME types, names of users and services. What a program prints to its standard output
-// appears in that of the test.
+// Each node has a disk of its own, with /etc, /root, /run, /tmp, /var and /dev/shm on it. The
+// working directory is /. Devices, /etc/hosts and the common files of /proc are generated. A few
+// files of the real machine can be read: time zones, certificates, MIME types, names of users and
+// services. The seed orders what an unsorted read of a directory returns.
 //
-// A process is one of a machine of its own: it has one thread, which leads its group and its
-// session and belongs to root, it may use four processors, and it has used no time of them. Limits
-// of resources can be set and bind nobody.
-//
-// Nothing is ever written to the real machine. A system call that is not known to be
-// harmless does not reach it: the program is told ENOSYS, whose text names the call and what to
-// do instead, and [FS.Refused] also says where it was made. Pipes, inotify and starting other
-// processes are refused too.
+// Nothing is ever written to the real machine. What is not simulated fails with an error that names
+// it and says what to do instead, and [FS.Refused] also says where it was used.
+// docs/reference/syscalls.md lists every system call.
 //
 // # Power losses
 //
@@ -46,7 +42,6 @@
 //
 // # Limits
 //
-// Linux on amd64 and arm64. Permissions are shown and not enforced, and there is one user.
-// Locks of fcntl that belong to a process are always given, because a machine has one.
-// Reading a map takes no time and never fails.
+// Linux on amd64 and arm64. Permissions are shown and not enforced. Reading a map takes no time,
+// and no fault of the disk hits it.
 package gofs

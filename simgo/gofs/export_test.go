@@ -2,13 +2,14 @@
 
 package gofs
 
-// Calls returns the numbers of all system calls that the simulation answers or knows by
-// name, by that name.
+import "github.com/hmdsefi/faultline/simgo/internal/linux"
+
+// Calls returns the numbers of all system calls that have a handler, by name.
 func Calls() map[string]uintptr {
 	out := map[string]uintptr{}
-	for n, e := range newTable() {
-		if e.name != "" {
-			out[e.name] = uintptr(n)
+	for n, row := range linux.Table() {
+		if row.Run != nil {
+			out[row.Name] = uintptr(n)
 		}
 	}
 	return out

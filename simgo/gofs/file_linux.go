@@ -6,101 +6,135 @@ import (
 	"errors"
 	"io"
 	"io/fs"
-	"math"
-	"math/rand/v2"
 	"syscall"
-	"unsafe"
 
 	"github.com/hmdsefi/faultline/simdisk"
-	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
-// file is an open file: what several descriptors may stand for.
+// file is an open file or directory.
 type file struct {
-	flag    int
+	linux.Description
+	process *process
+	inode   uint64
 	pos     int64
-	refs    int           // descriptors and regions of memory
 	disk    *simdisk.File // nil for what is not on the disk
-	machine *machineFile  // of the real machine, to be read
-	device  device
+	fixed   *fixedFile    // nil for what is
 	listed  bool
 	entries []dirent // what getdents64 has not returned yet
 }
 
-// device is a file that the system makes up.
-type device uint8
-
 const (
-	noDevice device = iota
-	nullDevice
-	zeroDevice
-	randomDevice
+	openPath = 0x200000
+	// openOnly are the flags of open that the open file does not keep.
+	openOnly = syscall.O_CREAT | syscall.O_EXCL | syscall.O_TRUNC | syscall.O_CLOEXEC | syscall.O_NOCTTY
+	// directAlignment is the size of a logical block, for O_DIRECT.
+	directAlignment = 512
 )
 
-var devices = map[string]device{"/dev/null": nullDevice, "/dev/zero": zeroDevice, "/dev/random": randomDevice, "/dev/urandom": randomDevice}
-
-// add gives a file a descriptor.
-func (p *process) add(f *file) uintptr {
-	fd := p.next
-	p.next++
-	f.refs++
-	p.files[fd] = f
-	return uintptr(fd)
+func (p *process) newFile(flags int, disk *simdisk.File, fixed *fixedFile) *file {
+	f := &file{process: p, disk: disk, fixed: fixed}
+	f.File, f.Flags, f.inode = f, flags&^openOnly, inodeOf(f.info())
+	return f
 }
 
-// file returns the file that the first argument stands for.
-func (c *call) file() *file { return c.files[int(int32(c.a1))] }
+// info describes the file.
+func (f *file) info() fs.FileInfo {
+	if f.fixed != nil {
+		return f.fixed
+	}
+	info, err := f.disk.Stat()
+	if err != nil { // the disk was replaced
+		return &fixedFile{}
+	}
+	return info
+}
 
-// onDisk returns the file of the first argument if it is on the disk.
-func (c *call) onDisk() (*file, syscall.Errno) {
-	switch f := c.file(); {
-	case f == nil:
-		return nil, syscall.EBADF
+// path returns where the file is now.
+func (f *file) path() string {
+	if f.fixed != nil {
+		return f.fixed.path
+	}
+	return absolute(f.disk.Path())
+}
+
+func (f *file) removed() bool        { return f.disk != nil && f.disk.Removed() }
+func (f *file) Stat() syscall.Stat_t { return statOf(f.info()) }
+
+func (f *file) Queued() (unread, unsent int) { return int(f.info().Size() - f.pos), 0 }
+
+func (f *file) Close(c *linux.Call) (errno syscall.Errno) {
+	switch {
 	case f.disk == nil:
-		return nil, syscall.EINVAL
+	case c == nil:
+		errno = errnoOf(f.disk.Close())
 	default:
+		_, errno = callOf(c).do(simdisk.Op{Kind: simdisk.Close, File: f.disk})
+	}
+	f.process.ranges.release(f, f.inode)
+	f.process.wake()
+	return errno
+}
+
+// file returns the file of the descriptor in argument i. otherwise is the error for a pipe or a socket.
+func (c call) file(i int, otherwise syscall.Errno) (*file, syscall.Errno) {
+	d, errno := c.Descriptor(i)
+	if errno != 0 {
+		return nil, errno
+	}
+	if f, ok := d.File.(*file); ok {
 		return f, 0
 	}
+	return nil, otherwise
 }
 
-func bytesAt(p unsafe.Pointer, n uintptr) []byte {
-	return unsafe.Slice((*byte)(p), min(n, math.MaxInt32&^4095))
-}
-
-func (c *call) read() (uintptr, syscall.Errno) {
-	f := c.file()
-	switch {
-	case f == nil && c.a1 == 0 && c.trap == syscall.SYS_READ:
-		return 0, 0 // nobody types
-	case f == nil:
-		return 0, syscall.EBADF
-	case c.trap == syscall.SYS_READ:
-		n, errno := c.readAt(f, bytesAt(c.p2.pointer(), c.a3), f.pos)
-		f.pos += int64(n)
-		return uintptr(n), errno
+// onDisk returns the file of the first argument if it is on the disk.
+func (c call) onDisk() (*file, syscall.Errno) {
+	f, errno := c.file(0, syscall.EINVAL)
+	if errno == 0 && f.disk == nil {
+		errno = syscall.EINVAL
 	}
-	n, errno := c.readAt(f, bytesAt(c.p2.pointer(), c.a3), int64(c.a4))
-	return uintptr(n), errno
+	return f, errno
 }
 
-func (c *call) readAt(f *file, p []byte, off int64) (int, syscall.Errno) {
+func (f *file) Read(c *linux.Call, b []byte) (int, syscall.Errno) {
+	n, errno := f.readAt(callOf(c), b, f.pos)
+	f.pos += int64(n)
+	return n, errno
+}
+
+func (f *file) Write(c *linux.Call, b []byte) (int, syscall.Errno) {
+	n, end, errno := f.writeAt(callOf(c), b, f.pos)
+	if n > 0 {
+		f.pos = end
+	}
+	return n, errno
+}
+
+// checkTransfer returns why n bytes cannot be read or written at an offset, if they cannot.
+func (f *file) checkTransfer(n int, off int64) syscall.Errno {
 	switch {
-	case off < 0:
-		return 0, syscall.EINVAL
-	case f.device == nullDevice:
-		return 0, 0
-	case f.device == zeroDevice:
-		clear(p)
-		return len(p), 0
-	case f.device == randomDevice:
-		fillRandom(p)
-		return len(p), 0
-	case f.machine != nil:
-		return f.machine.readAt(p, off)
+	case f.Flags&openPath != 0:
+		return syscall.EBADF
+	case off < 0, f.Flags&syscall.O_DIRECT != 0 && n > 0 && (off|int64(n))%directAlignment != 0:
+		return syscall.EINVAL
+	}
+	return 0
+}
+
+func (f *file) readAt(c call, p []byte, off int64) (int, syscall.Errno) {
+	if errno := f.checkTransfer(len(p), off); errno != 0 {
+		if f.Flags&syscall.O_DIRECT != 0 && off >= f.info().Size() {
+			return 0, 0 // behind the short last block
+		}
+		return 0, errno
+	}
+	if f.fixed != nil {
+		return f.fixed.readAt(f.process, p, off)
 	}
 	c.memory.saveFile(f)
-	b := c.fs.buffer(len(p))
-	defer c.fs.giveBack(b)
+	b := c.buffer(len(p))
+	defer c.giveBack(b)
 	r, errno := c.do(simdisk.Op{Kind: simdisk.Read, File: f.disk, Off: off, Data: b})
 	copy(p, b[:r.N])
 	if r.N > 0 || errors.Is(r.Err, io.EOF) {
@@ -109,60 +143,30 @@ func (c *call) readAt(f *file, p []byte, off int64) (int, syscall.Errno) {
 	return r.N, errno
 }
 
-func fillRandom(p []byte) {
-	for i := range p {
-		p[i] = byte(rand.Uint32())
-	}
-}
-
-func (c *call) write() (uintptr, syscall.Errno) {
-	f := c.file()
-	if f == nil {
-		if (c.a1 == 1 || c.a1 == 2) && c.trap == syscall.SYS_WRITE { // what a program prints
-			if simgo.Silent() {
-				return c.a3, 0
-			}
-			n, err := syscall.Write(int(c.a1), bytesAt(c.p2.pointer(), c.a3))
-			return uintptr(max(n, 0)), errno(err)
-		}
-		return 0, syscall.EBADF
-	}
-	off := f.pos
-	if c.trap == syscall.SYS_PWRITE64 {
-		off = int64(c.a4)
-	}
-	n, end, errno := c.writeAt(f, bytesAt(c.p2.pointer(), c.a3), off)
-	if c.trap == syscall.SYS_WRITE && n > 0 {
-		f.pos = end
-	}
-	return uintptr(n), errno
-}
-
 // writeAt returns how much was written, and where that ends.
-func (c *call) writeAt(f *file, p []byte, off int64) (n int, end int64, failed syscall.Errno) {
-	switch {
-	case f.machine != nil:
-		return 0, 0, syscall.EBADF
-	case f.device != noDevice:
-		return len(p), 0, 0
-	case off < 0:
-		return 0, 0, syscall.EINVAL
+func (f *file) writeAt(c call, p []byte, off int64) (n int, end int64, errno syscall.Errno) {
+	if errno := f.checkTransfer(len(p), off); errno != 0 {
+		return 0, 0, errno
 	}
-	b := c.fs.buffer(len(p))
-	defer c.fs.giveBack(b)
+	if f.fixed != nil {
+		if f.fixed.device == fullDevice {
+			return 0, 0, syscall.ENOSPC
+		}
+		return len(p), 0, 0 // only devices can be opened for writing
+	}
+	b := c.buffer(len(p))
+	defer c.giveBack(b)
 	copy(b, p)
 	op := simdisk.Op{Kind: simdisk.Write, File: f.disk, Off: off, Data: b}
-	if f.flag&syscall.O_APPEND != 0 {
+	if f.Flags&syscall.O_APPEND != 0 {
 		op.Kind = simdisk.Append
 	}
 	r, errno := c.do(op)
 	if op.Kind == simdisk.Append {
 		off = r.Off
 	}
-	c.memory.wrote(f, off, b[:r.N])
-	if errno == 0 && f.flag&(syscall.O_SYNC|syscall.O_DSYNC) != 0 {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Sync, File: f.disk})
-		if errno != 0 {
+	if errno == 0 && f.Flags&syscall.O_DSYNC != 0 {
+		if _, errno = c.do(simdisk.Op{Kind: simdisk.Sync, File: f.disk}); errno != 0 {
 			return 0, 0, errno
 		}
 	}
@@ -172,202 +176,165 @@ func (c *call) writeAt(f *file, p []byte, off int64) (n int, end int64, failed s
 	return r.N, off + int64(r.N), errno
 }
 
-// pieces returns how many pieces of memory readv and its like are about.
-func (c *call) pieces() uintptr { return min(c.a3, 1024) }
-
-// piece returns one of them. It can be in the stack of the program, so it is to be asked for anew
-// for each use: see argument.
-func (c *call) piece(i uintptr) []byte {
-	v := &unsafe.Slice((*syscall.Iovec)(c.p2.pointer()), c.pieces())[i]
-	return unsafe.Slice(v.Base, v.Len)
+// vector returns the buffers of pread64, preadv and their like.
+func (c call) vector() (linux.Vector, []byte) {
+	if c.Name == "preadv" || c.Name == "pwritev" {
+		v := linux.Vector(linux.Slice[syscall.Iovec](c.Call, 1, 2))
+		return v, v.Join()
+	}
+	return nil, c.Bytes(1)
 }
 
-func (c *call) readVector() (uintptr, syscall.Errno) {
-	f := c.file()
-	if f == nil {
-		return 0, syscall.EBADF
-	}
-	off := f.pos
-	if c.trap == syscall.SYS_PREADV {
-		off = int64(c.a4)
-	}
-	total := 0
-	for i := range c.pieces() {
-		p := c.piece(i)
-		if len(p) == 0 {
-			continue
-		}
-		n, errno := c.readAt(f, p, off+int64(total))
-		if total += n; errno != 0 && total == 0 {
-			return 0, errno
-		}
-		if n < len(p) {
-			break
-		}
-	}
-	if c.trap == syscall.SYS_READV {
-		f.pos += int64(total)
-	}
-	return uintptr(total), 0
-}
-
-func (c *call) writeVector() (uintptr, syscall.Errno) {
-	f := c.file()
-	if f == nil {
-		return 0, syscall.EBADF
-	}
-	var all []byte // one write, as on a real system
-	for i := range c.pieces() {
-		all = append(all, c.piece(i)...)
-	}
-	off := f.pos
-	if c.trap == syscall.SYS_PWRITEV {
-		off = int64(c.a4)
-	}
-	n, end, errno := c.writeAt(f, all, off)
-	if c.trap == syscall.SYS_WRITEV && n > 0 {
-		f.pos = end
-	}
-	return uintptr(n), errno
-}
-
-func (c *call) close() (uintptr, syscall.Errno) {
-	f := c.file()
-	if f == nil {
-		if c.a1 <= 2 {
-			return 0, 0
-		}
-		return 0, syscall.EBADF
-	}
-	delete(c.files, int(int32(c.a1)))
-	c.ranges.closed(f)
-	return 0, c.release(f)
-}
-
-// release ends one use of a file.
-func (c *call) release(f *file) syscall.Errno {
-	if f.refs--; f.refs > 0 || f.disk == nil {
-		return 0
-	}
-	_, errno := c.do(simdisk.Op{Kind: simdisk.Close, File: f.disk})
-	c.wake()
-	return errno
-}
-
-func (c *call) duplicate() (uintptr, syscall.Errno) {
-	f := c.file()
-	if f == nil {
-		return 0, syscall.EBADF
-	}
-	return c.add(f), 0
-}
-
-func (c *call) seek() (uintptr, syscall.Errno) {
-	f := c.file()
+func (c call) readAt() (int, syscall.Errno) {
+	f, errno := c.file(0, syscall.ESPIPE)
 	switch {
-	case f == nil && c.a1 <= 2:
-		return 0, syscall.ESPIPE
-	case f == nil:
+	case errno != 0:
+		return 0, errno
+	case !f.CanRead():
 		return 0, syscall.EBADF
 	}
-	pos := int64(c.a2)
-	switch c.a3 {
+	v, b := c.vector()
+	n, errno := f.readAt(c, b, int64(c.Args[3]))
+	v.Split(b[:n])
+	return n, errno
+}
+
+func (c call) writeAt() (int, syscall.Errno) {
+	f, errno := c.file(0, syscall.ESPIPE)
+	switch {
+	case errno != 0:
+		return 0, errno
+	case !f.CanWrite():
+		return 0, syscall.EBADF
+	}
+	_, b := c.vector()
+	n, _, errno := f.writeAt(c, b, int64(c.Args[3]))
+	return n, errno
+}
+
+func (c call) seek() (int, syscall.Errno) {
+	const seekData, seekHole = 3, 4
+	f, errno := c.file(0, syscall.ESPIPE)
+	if errno != 0 {
+		return 0, errno
+	}
+	pos := int64(c.Args[1])
+	switch whence := c.Int(2); whence {
 	case io.SeekStart:
 	case io.SeekCurrent:
 		pos += f.pos
 	case io.SeekEnd:
 		pos += f.info().Size()
+	case seekData, seekHole:
+		size := f.info().Size()
+		if pos < 0 || pos >= size {
+			return 0, syscall.ENXIO
+		}
+		if whence == seekHole {
+			pos = size
+		}
 	default:
 		return 0, syscall.EINVAL
 	}
 	if pos < 0 {
 		return 0, syscall.EINVAL
 	}
-	f.pos, f.listed = pos, false
-	return uintptr(pos), 0
+	f.pos, f.listed = pos, f.listed && c.Int(2) == io.SeekCurrent
+	return int(pos), 0
 }
 
-func (c *call) sync() (uintptr, syscall.Errno) {
+func (c call) sync() (int, syscall.Errno) {
 	f, errno := c.onDisk()
 	if errno != 0 {
 		return 0, errno
 	}
 	c.memory.saveFile(f)
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Sync, File: f.disk})
-	return 0, errno
+	return c.run(simdisk.Op{Kind: simdisk.Sync, File: f.disk})
 }
 
-func (c *call) truncateFile() (uintptr, syscall.Errno) {
+// syncAll answers sync and syncfs.
+func (c call) syncAll() (int, syscall.Errno) {
+	if c.Name == "syncfs" {
+		if _, errno := c.Descriptor(0); errno != 0 {
+			return 0, errno
+		}
+	}
+	c.memory.save()
+	return c.run(simdisk.Op{Kind: simdisk.SyncDir, Path: ".", All: true})
+}
+
+func (c call) truncateFile() (int, syscall.Errno) {
 	f, errno := c.onDisk()
 	if errno != 0 {
 		return 0, errno
 	}
-	c.memory.saveFile(f)
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Truncate, File: f.disk, Size: int64(c.a2)})
-	if errno == 0 {
-		c.memory.cut(f, int64(c.a2))
-	}
-	return 0, errno
+	return c.run(simdisk.Op{Kind: simdisk.Truncate, File: f.disk, Size: int64(c.Args[1])})
 }
 
-func (c *call) allocate() (uintptr, syscall.Errno) {
-	const keepSize = 1
+func (c call) allocate() (int, syscall.Errno) {
+	const keepSize, punchHole, zeroRange = 1, 2, 0x10
 	f, errno := c.onDisk()
+	mode, off, n := c.Int(1), int64(c.Args[2]), int64(c.Args[3])
 	switch {
 	case errno != 0:
 		return 0, errno
-	case c.a2&^keepSize != 0:
-		return 0, syscall.EOPNOTSUPP // holes and moves of content
-	case int64(c.a3) < 0 || int64(c.a4) <= 0:
+	case off < 0 || n <= 0:
 		return 0, syscall.EINVAL
-	case c.a2 == keepSize:
-		if int64(c.a3+c.a4)-f.info().Size() > c.volume.Free() {
-			return 0, syscall.ENOSPC
-		}
-		return 0, 0
-	}
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Allocate, File: f.disk, Size: int64(c.a3 + c.a4)})
-	return 0, errno
-}
-
-// nothing is for advice about a file, and for owners, which there are none of.
-func (c *call) nothing() (uintptr, syscall.Errno) {
-	if c.file() == nil {
+	case !f.CanWrite():
 		return 0, syscall.EBADF
+	case mode == punchHole:
+		return 0, syscall.EOPNOTSUPP
+	case mode&^(keepSize|punchHole|zeroRange) != 0:
+		return 0, c.Refuse(syscall.EOPNOTSUPP, "fallocate that moves content", "use what the program does on a file system without it")
+	case mode&(punchHole|zeroRange) != 0:
+		errno = c.zero(f, off, off+n)
+	}
+	switch {
+	case errno != 0 || mode&punchHole != 0:
+		return 0, errno
+	case mode&keepSize == 0:
+		return c.run(simdisk.Op{Kind: simdisk.Allocate, File: f.disk, Size: off + n})
+	case off+n-f.info().Size() > c.volume.Free():
+		return 0, syscall.ENOSPC
 	}
 	return 0, 0
 }
 
-func (c *call) chmodFile() (uintptr, syscall.Errno) {
+// zero overwrites what a file has between two offsets.
+func (c call) zero(f *file, from, to int64) syscall.Errno {
+	c.memory.saveFile(f)
+	var writes []simdisk.Op
+	for off, piece := range f.disk.Pieces() {
+		if start, end := max(off, from), min(off+int64(len(piece)), to); start < end {
+			writes = append(writes, simdisk.Op{Kind: simdisk.Write, File: f.disk, Off: start, Data: make([]byte, end-start)})
+		}
+	}
+	for _, op := range writes {
+		if _, errno := c.do(op); errno != 0 {
+			return errno
+		}
+	}
+	return 0
+}
+
+// advise takes advice about the page cache. sync_file_range is no more: it makes nothing durable.
+func (c call) advise() (int, syscall.Errno) {
+	_, errno := c.file(0, syscall.ESPIPE)
+	return 0, errno
+}
+
+func (c call) chmodFile() (int, syscall.Errno) {
 	f, errno := c.onDisk()
 	if errno != 0 {
 		return 0, errno
 	}
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Chmod, File: f.disk, Mode: fs.FileMode(c.a2) & fs.ModePerm})
-	return 0, errno
+	return c.run(simdisk.Op{Kind: simdisk.Chmod, File: f.disk, Mode: modeOf(c.Args[1])})
 }
 
-func (c *call) control() (uintptr, syscall.Errno) {
-	f := c.file()
-	if f == nil {
-		if c.a1 <= 2 && c.a2 == syscall.F_GETFL {
-			return syscall.O_RDWR, 0
-		}
-		return 0, syscall.EBADF
+func (c call) chownFile() (int, syscall.Errno) {
+	f, errno := c.onDisk()
+	if errno != 0 {
+		return 0, errno
 	}
-	switch c.a2 {
-	case syscall.F_GETFL:
-		return uintptr(f.flag &^ (syscall.O_CREAT | syscall.O_EXCL | syscall.O_TRUNC | syscall.O_CLOEXEC)), 0
-	case syscall.F_SETFL:
-		const can = syscall.O_APPEND
-		f.flag = f.flag&^can | int(c.a3)&can
-		return 0, 0
-	case syscall.F_GETFD:
-		return syscall.FD_CLOEXEC, 0
-	case syscall.F_SETFD:
-		return 0, 0
-	case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC:
-		return c.add(f), 0
-	}
-	return c.lockRange(f)
+	return c.setOwner(simdisk.Op{File: f.disk}, f.info(), simdisk.Owner{UID: c.Int(1), GID: c.Int(2)})
 }

@@ -12,8 +12,7 @@ type FS struct {
 	sim     *kernel.Sim
 	disks   *simdisk.Disks
 	volumes map[*kernel.Node]*simdisk.Volume
-	refused []Refusal
-	system
+	system  system
 }
 
 // Install makes package os use the disks of a run, for the goroutines of simulated
@@ -58,17 +57,12 @@ func (s *FS) volume(n *kernel.Node) (*simdisk.Volume, error) {
 	}
 	v.SetJournaled(true)
 	s.volumes[n] = v
-	n.Watch(watcher{s})
 	return v, v.SetCrashProfile(simdisk.Ordered)
 }
 
-// watcher hears of crashes.
-type watcher struct{ s *FS }
-
-// NodeChanged saves what a killed process has in memory that files are mapped into: the
-// pages belong to the files. A power loss takes them.
-func (w watcher) NodeChanged(n *kernel.Node, c kernel.Change) {
-	if c == kernel.Killed {
-		w.s.killed(n)
-	}
+// LimitOpenFiles lowers RLIMIT_NOFILE on a node, so that its program can open spare more
+// descriptors than it has now. Further calls fail with EMFILE. The limit outlasts restarts, and the
+// program cannot raise it. It lasts until end is called; hits counts the calls that have failed.
+func (s *FS) LimitOpenFiles(n *kernel.Node, spare int) (hits func() uint64, end func()) {
+	return s.system.limitFiles(n, spare)
 }

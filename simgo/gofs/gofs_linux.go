@@ -4,145 +4,128 @@ package gofs
 
 import (
 	"errors"
-	"os"
+	"io/fs"
 	"path"
 	"strings"
 	"syscall"
-	"unsafe"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
-//go:linkname syscallHook syscall.simSyscallHook
-var syscallHook func(trap, a1, a2, a3, a4, a5, a6 uintptr, p1, p2, p3, p4, p5 unsafe.Pointer) (r uintptr, err uintptr, ok bool) //faultline:allow package-var the standard library has no other way to the run
-
-//go:linkname refusalHook syscall.simRefusalHook
-var refusalHook func() string //faultline:allow package-var the standard library has no other way to the run
-
-// system is what the files of a run need on this system.
+// system is what the files of a run need on Linux. It implements [linux.FileSystem].
 type system struct {
-	calls     *table
-	processes map[*simgo.Process]*process
-	last      *process // that made a call
-	buffers   [][]byte // that no call uses
-	free      []*call  // that have ended
+	fs      *FS
+	kernel  *linux.System
+	buffers [][]byte // that no call uses
 }
 
 // start makes package os ask these files.
 func (s *FS) start() error {
-	s.system = system{calls: newTable(), processes: map[*simgo.Process]*process{}}
-	syscallHook, refusalHook = s.call, s.lastRefusal
+	s.system = system{fs: s, kernel: linux.For(s.sim)}
+	s.system.kernel.Files = &s.system
 	return nil
 }
 
-// killed saves what the killed process of a node has changed in memory.
-func (s *FS) killed(n *kernel.Node) {
-	if p := s.running(n); p != nil {
-		p.memory.save()
+func (s *system) refusals() []Refusal {
+	var list []Refusal
+	for _, r := range s.kernel.Refused() {
+		list = append(list, Refusal(r))
 	}
+	return list
 }
 
-// running returns the last process of a node that has made a call.
-func (s *FS) running(n *kernel.Node) *process {
-	var last *process
-	for _, p := range s.processes {
-		if p.node == n && (last == nil || p.boot > last.boot) {
-			last = p
-		}
-	}
-	return last
+func (s *system) limitFiles(n *kernel.Node, spare int) (hits func() uint64, end func()) {
+	limit := s.kernel.LimitFiles(n, spare)
+	return limit.Affected, limit.Undo
 }
 
-// The descriptors of simulated files. What is below is the real process's, what is above
-// belongs to sockets.
-const (
-	firstFile = 1 << 20
-	lastFile  = 1<<30 - 1
-)
-
-// process is what an operating system keeps for one process.
+// process has the files of a process. It implements [simdisk.Observer].
 type process struct {
-	fs     *FS
-	node   *kernel.Node
-	boot   int
-	volume *simdisk.Volume
-	files  map[int]*file
-	next   int // descriptor
-	dir    string
-	umask  uint32
-	memory memory
-	ranges ranges
-	freed  chan struct{} // closed when a lock is given up
-
-	limits  map[uintptr]syscall.Rlimit // that the program has set
-	refusal string                     // why the last refused call was refused
+	*system
+	of       *linux.Process
+	volume   *simdisk.Volume
+	dir      *file // the working directory; nil for the root
+	umask    uint32
+	memory   memory
+	ranges   ranges
+	freed    chan struct{} // closed when a lock is given up
+	fifos    map[uint64]*linux.Pipe
+	watchers []*inotify
 }
 
-// process returns the state of the caller's process.
-func (s *FS) process(p *simgo.Process) *process {
-	if s.last != nil && s.processes[p] == s.last {
-		return s.last
+// Start gives a new process the disk of its node.
+func (s *system) Start(of *linux.Process) {
+	v, err := s.fs.volume(of.Node)
+	if err != nil {
+		s.fs.sim.Misuse(err)
+		return
 	}
-	x := s.processes[p]
-	if x == nil {
-		n := p.Node()
-		v, err := s.volume(n)
-		if err != nil {
-			s.sim.Misuse(err)
+	p := &process{system: s, of: of, volume: v, umask: 0o022}
+	of.Files = p
+	p.furnish()
+	v.Observe(p)
+	of.OnEnd(func() {
+		if of.Running() { // it has exited
+			p.memory.save()
 		}
-		x = &process{fs: s, node: n, boot: n.Boot(), volume: v, files: map[int]*file{}, next: firstFile, dir: "/", umask: 0o022}
-		s.processes[p] = x
-		x.furnish()
-		p.OnEnd(func() { x.end(p) })
-	}
-	s.last = x
-	return x
+		p.memory.free()
+	})
 }
 
-// furnish makes the directories that programs take for granted.
+// furnish gives the disk the directories that every Linux machine has.
 func (p *process) furnish() {
-	temp := strings.Trim(path.Clean(os.TempDir()), "/") // where the environment says
-	for _, dir := range []string{"tmp", "var/lib", "var/log", temp} {
-		if _, info, err := p.volume.Resolve(dir, true); err == nil && info != nil {
-			continue
-		}
-		if p.volume.MkdirAll(dir, 0o755) == nil {
-			for dir != "." {
-				dir = path.Dir(dir)
-				_ = p.volume.SyncDir(dir) // a disk that fails has no such directory
-			}
-		}
+	for _, dir := range []string{"etc", "run", "usr/local", "var/lib", "var/log"} {
+		p.volume.Preinstall(dir, 0o755, "")
+	}
+	for _, dir := range []string{"tmp", "var/tmp", "dev/shm"} {
+		p.volume.Preinstall(dir, 0o777|fs.ModeSticky, "")
+	}
+	p.volume.Preinstall("root", 0o700, "")
+	p.volume.Preinstall("var/run", 0, "../run")
+}
+
+// Changed shows a change of the page cache in mapped memory, and tells those who watch the file.
+func (p *process) Changed(c simdisk.Change) {
+	if c.Kind == simdisk.Modified {
+		p.memory.changed(c)
+	}
+	for _, w := range p.watchers {
+		w.changed(c)
 	}
 }
 
-// end takes back what the process has.
-func (p *process) end(of *simgo.Process) {
-	if p.node.Alive() && p.node.Boot() == p.boot { // main has returned
-		p.memory.save()
-		for fd := firstFile; fd < p.next; fd++ {
-			if f := p.files[fd]; f != nil && f.disk != nil {
-				_ = f.disk.Close()
-			}
-		}
+// WriteBack is called before a crash. Mapped pages belong to the page cache, so they outlive a
+// kill. A power loss keeps or loses each one, like a write that was not synced.
+func (p *process) WriteBack() { p.memory.save() }
+
+// MakeSocket creates the file of a Unix socket.
+func (*system) MakeSocket(of *linux.Call, name string) (uint64, syscall.Errno) {
+	inode, errno := callOf(of).makeNode(atWorkingDir, name, fs.ModeSocket|0o777)
+	if errno == syscall.EEXIST {
+		errno = syscall.EADDRINUSE
 	}
-	p.memory.free()
-	delete(p.fs.processes, of)
-	if p.fs.last == p {
-		p.fs.last = nil
-	}
+	return inode, errno
 }
 
-// call is a system call of a program.
+// FindSocket returns the inode number of the file at a path.
+func (*system) FindSocket(of *linux.Call, name string) (uint64, syscall.Errno) {
+	x, errno := callOf(of).existing(atWorkingDir, name, true)
+	if errno != 0 {
+		return 0, errno
+	}
+	return inodeOf(x.info), 0
+}
+
+// call is a system call about files.
 type call struct {
+	*linux.Call
 	*process
-	trap                   uintptr
-	a1, a2, a3, a4, a5, a6 uintptr
-	p1, p2, p3, p4, p5     argument
-
-	waiting *waiting // for the disk; nil before the first time
 }
+
+func callOf(c *linux.Call) call { return call{c, c.Files.(*process)} }
 
 // waiting is how a call waits for the disk.
 type waiting struct {
@@ -160,57 +143,31 @@ func newWaiting() *waiting {
 	return w
 }
 
-// newCall returns a call to fill in. Those of programs that were killed are not used again.
-func (s *FS) newCall() *call {
-	n := len(s.free)
-	if n == 0 {
-		return &call{}
-	}
-	c := s.free[n-1]
-	s.free = s.free[:n-1]
-	return c
-}
-
-// call answers a system call, see the hook in package syscall.
-func (s *FS) call(trap, a1, a2, a3, a4, a5, a6 uintptr, p1, p2, p3, p4, p5 unsafe.Pointer) (r uintptr, err uintptr, ok bool) {
-	known := s.calls.entry(trap)
-	if known.real {
-		return 0, 0, false
-	}
-	caller := simgo.Enter()
-	defer caller.Leave()
-	c := s.newCall()
-	*c = call{s.process(caller), trap, a1, a2, a3, a4, a5, a6, argumentAt(p1), argumentAt(p2), argumentAt(p3), argumentAt(p4), argumentAt(p5), c.waiting}
-	answer := known.answer
-	if answer == nil {
-		answer = (*call).refuse
-	}
-	n, errno := answer(c)
-	*c = call{waiting: c.waiting}
-	s.free = append(s.free, c)
-	if errno != 0 {
-		return ^uintptr(0), uintptr(errno), true
-	}
-	return n, 0, true
-}
-
 // do waits for an operation of the disk.
-func (c *call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
+func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if c.fs.sim.Level() == kernel.LevelFull {
 		op.By = simgo.Caller()
 	}
-	if c.waiting == nil {
-		c.waiting = newWaiting()
+	w, ok := c.Scratch.(*waiting)
+	if !ok {
+		w = newWaiting()
+		c.Scratch = w
 	}
-	c.volume.Submit(op, c.waiting.end)
-	<-c.waiting.done
-	result := c.waiting.result
-	c.waiting.result = simdisk.Result{}
-	return result, errno(result.Err)
+	c.volume.Submit(op, w.end)
+	<-w.done
+	result := w.result
+	w.result = simdisk.Result{}
+	return result, errnoOf(result.Err)
 }
 
-// errno returns the number of an error of the disk.
-func errno(err error) syscall.Errno {
+// run is do for a call whose result is 0.
+func (c call) run(op simdisk.Op) (int, syscall.Errno) {
+	_, errno := c.do(op)
+	return 0, errno
+}
+
+// errnoOf returns the number of an error of the disk.
+func errnoOf(err error) syscall.Errno {
 	if err == nil {
 		return 0
 	}
@@ -224,20 +181,8 @@ func errno(err error) syscall.Errno {
 	return syscall.EBADF
 }
 
-// text returns the string at p.
-func text(p unsafe.Pointer) string {
-	if p == nil {
-		return ""
-	}
-	n := 0
-	for *(*byte)(unsafe.Add(p, n)) != 0 {
-		n++
-	}
-	return string(unsafe.Slice((*byte)(p), n))
-}
-
-// buffer returns memory for a call: the disk cannot be given that of a stack, which moves.
-func (s *FS) buffer(n int) []byte {
+// buffer returns memory for a call: the disk cannot be given a part of a stack, which moves.
+func (s *system) buffer(n int) []byte {
 	if k := len(s.buffers); k > 0 {
 		b := s.buffers[k-1]
 		s.buffers = s.buffers[:k-1]
@@ -249,8 +194,17 @@ func (s *FS) buffer(n int) []byte {
 }
 
 // giveBack ends the use of a buffer.
-func (s *FS) giveBack(b []byte) {
+func (s *system) giveBack(b []byte) {
 	if cap(b) <= 1<<20 && len(s.buffers) < 16 {
 		s.buffers = append(s.buffers, b)
 	}
+}
+
+// absolute turns a path of the volume into a path of the program.
+func absolute(at string) string { return path.Clean("/" + at) }
+
+// within reports whether a clean path is dir or below it.
+func within(name, dir string) bool {
+	rest, ok := strings.CutPrefix(name, dir)
+	return ok && (rest == "" || rest[0] == '/')
 }

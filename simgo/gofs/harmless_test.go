@@ -18,19 +18,16 @@ import (
 	"github.com/hmdsefi/faultline/simgo/gofs"
 )
 
-// oldCalls are system calls that others have taken the place of, on some architectures.
-var oldCalls = map[string]uintptr{}
-
 // reading are the system calls of the table that cannot write, whatever their arguments.
-var reading = strings.Fields(`read pread64 readv preadv close lseek fstat fstatfs getdents64 fchdir dup dup2 fadvise64
-	readlinkat newfstatat faccessat faccessat2 statfs chdir getcwd umask munmap mremap msync mprotect mlock munlock mlockall munlockall
-	clock_gettime gettimeofday time getrandom uname sysinfo prlimit64 statx pidfd_open
+var reading = strings.Fields(`read pread64 readv preadv close lseek fstat fstatfs getdents64 fchdir dup dup2 dup3 fadvise64 readahead
+	readlink readlinkat stat lstat newfstatat access faccessat faccessat2 statfs chdir getcwd umask statx pidfd_open
+	munmap mremap msync mprotect madvise mlock mlock2 munlock mlockall munlockall
 	getxattr lgetxattr fgetxattr listxattr llistxattr flistxattr
-	pipe2 inotify_init1 eventfd2 kill tgkill mount chroot sync wait4 socket nanosleep clock_nanosleep epoll_create1
-	accept accept4 connect bind listen sendto recvfrom sendmsg recvmsg shutdown getsockname getpeername getsockopt setsockopt
-	clock_getres clock_settime settimeofday adjtimex times getitimer setitimer getrusage getrlimit setrlimit getpriority setpriority
-	getresuid getresgid getgroups setgroups setuid setgid setpgid setsid capget capset prctl personality ptrace mincore get_mempolicy getcpu
-	sched_getaffinity sched_setaffinity sched_getparam sched_getscheduler sched_rr_get_interval sethostname reboot syslog`)
+	pipe pipe2 eventfd eventfd2 poll ppoll select pselect6 epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2
+	inotify_init inotify_init1 inotify_add_watch inotify_rm_watch
+	clock_gettime clock_getres gettimeofday time times nanosleep clock_nanosleep getrandom uname sysinfo getcpu sched_getaffinity sched_yield
+	exit exit_group kill tgkill getpid gettid getppid getpgid getpgrp getsid getrusage getrlimit setrlimit prlimit64
+	getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setuid setgid setreuid setregid setresuid setresgid`)
 
 // writes returns the arguments with which each of the other calls would change the files a
 // and b of a directory, or make one. fd is a descriptor of the real machine for a, open to
@@ -70,6 +67,7 @@ func writes(dir string, fd uintptr) map[string][][6]uintptr {
 		"unlinkat": {{here, a, 0}, {here, at(filepath.Join(dir, "d")), remove}}, "renameat": {{here, a, here, c}}, "renameat2": {{here, a, here, c, 0}},
 		"linkat": {{here, a, here, c, 0}}, "symlinkat": {{a, here, c}}, "fchmodat": {{here, a, 0o777}}, "fchmodat2": {{here, a, 0o777, 0}},
 		"fchownat": {{here, a, 1, 1}}, "utimensat": {{here, a, times}}, "utimes": {{a, times}}, "utime": {{a, times}}, "truncate": {{a, 1}},
+		"sync": {{}}, "syncfs": {{fd}}, "removexattr": {{a, b}}, "lremovexattr": {{a, b}}, "fremovexattr": {{fd, b}},
 		"setxattr": {{a, b, data, 7}}, "lsetxattr": {{a, b, data, 7}},
 		"open": {{a, trunc}, {c, create, 0o600}}, "creat": {{a, 0o600}}, "rename": {{a, c}}, "mkdir": {{c, 0o700}}, "rmdir": {{at(filepath.Join(dir, "d"))}},
 		"unlink": {{a}}, "link": {{a, c}}, "symlink": {{a, c}}, "chmod": {{a, 0o777}}, "chown": {{a, 1, 1}}, "lchown": {{a, 1, 1}}, "mknod": {{c, syscall.S_IFREG | 0o600}},
@@ -84,7 +82,6 @@ var kept []any // what system calls point at
 func TestNothingIsWrittenToTheMachine(t *testing.T) {
 	simulated(t)
 	calls := gofs.Calls()
-	maps.Copy(calls, oldCalls)
 	dir := t.TempDir()
 	prepare := func() error {
 		if err := os.MkdirAll(filepath.Join(dir, "d"), 0o700); err != nil {

@@ -3,46 +3,43 @@
 package gofs
 
 import (
+	"io"
 	"math"
 	"syscall"
 
 	"github.com/hmdsefi/faultline/simdisk"
-)
-
-// The commands of fcntl for locks that belong to an open file, not to the process.
-const (
-	getOpenLock     = 36
-	setOpenLock     = 37
-	setOpenLockWait = 38
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
 // flock locks a whole file.
-func (c *call) flock() (uintptr, syscall.Errno) {
+func (c call) flock() (int, syscall.Errno) {
 	f, errno := c.onDisk()
-	if errno != 0 {
+	how := c.Int(1) &^ syscall.LOCK_NB
+	switch {
+	case errno != 0:
 		return 0, errno
-	}
-	how := int(c.a2)
-	if how&syscall.LOCK_UN != 0 {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Unlock, File: f.disk})
-		c.wake()
-		return 0, errno
+	case how == syscall.LOCK_UN:
+		defer c.wake()
+		return c.run(simdisk.Op{Kind: simdisk.Unlock, File: f.disk})
+	case how != syscall.LOCK_SH && how != syscall.LOCK_EX:
+		return 0, syscall.EINVAL
 	}
 	for {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Lock, File: f.disk, Shared: how&syscall.LOCK_SH != 0})
-		if errno != syscall.EWOULDBLOCK || how&syscall.LOCK_NB != 0 {
+		freed := c.nextRelease()
+		_, errno = c.do(simdisk.Op{Kind: simdisk.Lock, File: f.disk, Shared: how == syscall.LOCK_SH})
+		if errno != syscall.EWOULDBLOCK || c.Int(1)&syscall.LOCK_NB != 0 {
 			return 0, errno
 		}
-		c.wait()
+		<-freed
 	}
 }
 
-// wait waits until some lock is given up.
-func (p *process) wait() {
+// nextRelease returns a channel that is closed when some lock is given up.
+func (p *process) nextRelease() <-chan struct{} {
 	if p.freed == nil {
 		p.freed = make(chan struct{})
 	}
-	<-p.freed
+	return p.freed
 }
 
 // wake lets those go on that wait for a lock.
@@ -53,38 +50,39 @@ func (p *process) wake() {
 	}
 }
 
-// ranges are the locks of parts of files that fcntl gives. Those of the process never
-// meet others, because a machine has one process. Those of open files do.
+// ranges are the locks of parts of files that fcntl gives.
 type ranges []lockedRange
 
 type lockedRange struct {
-	f        *file
+	owner    *file // nil for a lock of the process
 	inode    uint64
 	from, to int64 // to is not part of it
 	shared   bool
 }
 
-func (r *ranges) closed(f *file) {
-	if f.refs > 1 {
-		return
-	}
-	r.unlock(f, 0, math.MaxInt64)
+func (l lockedRange) overlaps(other lockedRange) bool {
+	return l.inode == other.inode && l.from < other.to && other.from < l.to
 }
 
-// unlock gives up the locks of an open file between two offsets.
-func (r *ranges) unlock(f *file, from, to int64) {
+// release gives up all locks of an owner on a file.
+func (r *ranges) release(owner *file, inode uint64) {
+	r.unlock(lockedRange{owner: owner, inode: inode, to: math.MaxInt64})
+}
+
+// unlock gives up what the owner of a range has locked in it.
+func (r *ranges) unlock(gone lockedRange) {
 	var left ranges
 	for _, l := range *r {
-		if l.f != f || l.to <= from || to <= l.from {
+		if l.owner != gone.owner || !l.overlaps(gone) {
 			left = append(left, l)
 			continue
 		}
-		if before := l; l.from < from {
-			before.to = from
+		if before := l; l.from < gone.from {
+			before.to = gone.from
 			left = append(left, before)
 		}
-		if after := l; to < l.to {
-			after.from = to
+		if after := l; gone.to < l.to {
+			after.from = gone.to
 			left = append(left, after)
 		}
 	}
@@ -93,62 +91,86 @@ func (r *ranges) unlock(f *file, from, to int64) {
 
 // conflict returns a lock that is in the way of another one, or nil.
 func (r ranges) conflict(want lockedRange) *lockedRange {
-	for i := range r {
-		l := &r[i]
-		if l.f != want.f && l.inode == want.inode && l.from < want.to && want.from < l.to && (!l.shared || !want.shared) {
-			return l
+	for i, l := range r {
+		if l.owner != want.owner && l.overlaps(want) && (!l.shared || !want.shared) {
+			return &r[i]
 		}
 	}
 	return nil
 }
 
-// lockRange answers the commands of fcntl about locks.
-func (c *call) lockRange(f *file) (uintptr, syscall.Errno) {
-	switch c.a2 {
-	case syscall.F_GETLK, syscall.F_SETLK, syscall.F_SETLKW, getOpenLock, setOpenLock, setOpenLockWait:
-	default:
-		return 0, syscall.EINVAL
+// DescriptorClosed gives up the locks of the process on the file, whichever descriptor took them.
+func (f *file) DescriptorClosed() {
+	if len(f.process.ranges) > 0 {
+		f.process.ranges.release(nil, f.inode)
+		f.process.wake()
 	}
-	lock := (*syscall.Flock_t)(c.p3.pointer())
-	if lock == nil {
-		return 0, syscall.EFAULT
-	}
-	want := lockedRange{f: f, inode: f.inode(), from: lock.Start, shared: lock.Type == syscall.F_RDLCK}
+}
+
+// rangeOf returns the range that a program names.
+func (f *file) rangeOf(lock *syscall.Flock_t) (lockedRange, bool) {
+	r := lockedRange{inode: f.inode, from: lock.Start, shared: lock.Type == syscall.F_RDLCK}
 	switch lock.Whence {
-	case 1:
-		want.from += f.pos
-	case 2:
-		want.from += f.info().Size()
+	case io.SeekCurrent:
+		r.from += f.pos
+	case io.SeekEnd:
+		r.from += f.info().Size()
 	}
-	want.to = want.from + lock.Len
-	if lock.Len == 0 {
-		want.to = math.MaxInt64
+	switch r.to = r.from + lock.Len; {
+	case lock.Len == 0:
+		r.to = math.MaxInt64
+	case lock.Len < 0:
+		r.from, r.to = r.to, r.from
 	}
-	if want.from < 0 || want.to < want.from {
-		return 0, syscall.EINVAL
+	return r, r.from >= 0 && r.to >= r.from && uint16(lock.Type) <= syscall.F_UNLCK && uint16(lock.Whence) <= io.SeekEnd
+}
+
+// Lock answers the commands of fcntl about locks.
+func (f *file) Lock(c *linux.Call) syscall.Errno {
+	p, command, lock := f.process, c.Int(1), linux.Arg[syscall.Flock_t](c, 2)
+	if lock == nil {
+		return syscall.EFAULT
+	}
+	want, valid := f.rangeOf(lock)
+	if command >= linux.GetOpenLock {
+		want.owner = f
 	}
 	switch {
-	case c.a2 == syscall.F_GETLK || c.a2 == getOpenLock:
-		if l := c.ranges.conflict(want); l == nil || c.a2 == syscall.F_GETLK {
-			lock.Type = syscall.F_UNLCK
-		} else if lock.Type = syscall.F_WRLCK; l.shared {
-			lock.Type = syscall.F_RDLCK
-		}
-		return 0, 0
-	case c.a2 == syscall.F_SETLK || c.a2 == syscall.F_SETLKW:
-		return 0, 0
-	case lock.Type == syscall.F_UNLCK:
-		c.ranges.unlock(f, want.from, want.to)
-		c.wake()
-		return 0, 0
+	case !valid:
+		return syscall.EINVAL
+	case command == syscall.F_GETLK || command == linux.GetOpenLock:
+		describeLock(lock, p.ranges.conflict(want), c.ID)
+		return 0
+	case lock.Type == syscall.F_RDLCK && !f.CanRead(), lock.Type == syscall.F_WRLCK && !f.CanWrite():
+		return syscall.EBADF
 	}
-	for c.ranges.conflict(want) != nil {
-		if c.a2 == setOpenLock {
-			return 0, syscall.EAGAIN
+	for lock.Type != syscall.F_UNLCK && p.ranges.conflict(want) != nil {
+		if command == syscall.F_SETLK || command == linux.SetOpenLock {
+			return syscall.EAGAIN
 		}
-		c.wait()
+		<-p.nextRelease()
 	}
-	c.ranges.unlock(f, want.from, want.to)
-	c.ranges = append(c.ranges, want)
-	return 0, 0
+	if p.ranges.unlock(want); lock.Type != syscall.F_UNLCK {
+		p.ranges = append(p.ranges, want)
+	}
+	p.wake()
+	return 0
+}
+
+// describeLock tells a program of the lock that is in its way, or that there is none.
+func describeLock(to *syscall.Flock_t, l *lockedRange, pid int) {
+	if l == nil {
+		to.Type = syscall.F_UNLCK
+		return
+	}
+	*to = syscall.Flock_t{Type: syscall.F_WRLCK, Start: l.from, Pid: -1}
+	if l.shared {
+		to.Type = syscall.F_RDLCK
+	}
+	if l.to != math.MaxInt64 {
+		to.Len = l.to - l.from
+	}
+	if l.owner == nil {
+		to.Pid = int32(pid)
+	}
 }

@@ -9,6 +9,7 @@ import (
 	"unsafe"
 
 	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
 // memory is what a process has mapped, to be given back when it ends.
@@ -17,23 +18,26 @@ import (
 // the real system maps for the program. So all maps of a file agree, holes cost nothing,
 // and what the program does with its maps works as ever. What is written to the file is
 // written to the image too. What the program changes through a map is saved to the disk
-// when it asks for it, or when somebody could see the difference.
+// when it asks for it, when somebody could see the difference, and before a crash. The image is
+// as long as the file, so an access beyond the end faults.
 type memory struct {
 	regions []region
 	images  []*image
+	files   []*file // that regions keep open
 }
 
 // region is a stretch of addresses.
 type region struct {
 	at, end uintptr
+	off     int64  // in the file
 	image   *image // nil for memory without a file
+	file    *file
 	shared  bool
-	reads   bool // its file was opened to be read
 }
 
 // image is a file in memory.
 type image struct {
-	f       *file
+	disk    *simdisk.File // any handle of the file, open or not; nil for a fixed file
 	inode   uint64
 	fd      int // real
 	size    int64
@@ -44,38 +48,38 @@ const pageSize = 4096
 
 func pages(n uintptr) uintptr { return (n + pageSize - 1) &^ (pageSize - 1) }
 
-// image returns that of a file, as large as size at least.
-func (c *call) image(f *file, size int64) (*image, syscall.Errno) {
-	inode := f.inode()
-	m := &c.memory
-	i := slices.IndexFunc(m.images, func(x *image) bool { return x.inode == inode })
-	if i >= 0 {
-		return m.images[i], m.images[i].grow(size)
+// image returns the image of a file, which it makes at first.
+func (c call) image(f *file) (*image, syscall.Errno) {
+	if x := c.memory.of(f.inode); x != nil {
+		return x, 0
 	}
+	const closeOnExec = 1
 	name := [...]byte{'f', 'i', 'l', 'e', 0}
-	fd, _, failed := syscall.Syscall(sysMemfdCreate, uintptr(unsafe.Pointer(&name)), 1, 0)
-	if failed != 0 {
-		return nil, failed
+	fd, _, errno := syscall.Syscall(linux.Number("memfd_create"), uintptr(unsafe.Pointer(&name)), closeOnExec, 0)
+	if errno != 0 {
+		return nil, errno
 	}
-	x := &image{f: f, inode: inode, fd: int(fd)}
-	if errno := x.fill(size); errno != 0 {
+	x := &image{disk: f.disk, inode: f.inode, fd: int(fd)}
+	if errno := x.fill(f); errno != 0 {
 		_ = syscall.Close(x.fd)
 		return nil, errno
 	}
-	f.refs++
-	m.images = append(m.images, x)
+	c.memory.images = append(c.memory.images, x)
 	return x, 0
 }
 
 // fill copies the file into its new image.
-func (x *image) fill(size int64) syscall.Errno {
-	if errno := x.grow(max(size, x.f.info().Size())); errno != 0 {
+func (x *image) fill(f *file) syscall.Errno {
+	if errno := x.resize(f.info().Size()); errno != 0 {
 		return errno
 	}
-	if m := x.f.machine; m != nil {
-		return x.put(m.content, 0)
+	if f.fixed != nil {
+		if errno := f.fixed.load(f.process, 0); errno != 0 {
+			return errno
+		}
+		return x.put(f.fixed.content, 0)
 	}
-	for off, p := range x.f.disk.Pieces() {
+	for off, p := range f.disk.Pieces() {
 		if errno := x.put(p, off); errno != 0 {
 			return errno
 		}
@@ -83,20 +87,19 @@ func (x *image) fill(size int64) syscall.Errno {
 	return 0
 }
 
-func (x *image) grow(size int64) syscall.Errno {
-	size = int64(pages(uintptr(size)))
-	if size <= x.size {
+func (x *image) resize(size int64) syscall.Errno {
+	if size == x.size {
 		return 0
 	}
 	x.size = size
-	return errno(syscall.Ftruncate(x.fd, size))
+	return errnoOf(syscall.Ftruncate(x.fd, size))
 }
 
 func (x *image) put(p []byte, off int64) syscall.Errno {
 	for len(p) > 0 {
 		n, err := syscall.Pwrite(x.fd, p, off)
 		if err != nil {
-			return errno(err)
+			return errnoOf(err)
 		}
 		p, off = p[n:], off+int64(n)
 	}
@@ -104,11 +107,7 @@ func (x *image) put(p []byte, off int64) syscall.Errno {
 }
 
 // of returns the image of a file, or nil.
-func (m *memory) of(f *file) *image {
-	if len(m.images) == 0 || f.disk == nil {
-		return nil
-	}
-	inode := f.inode()
+func (m *memory) of(inode uint64) *image {
 	for _, x := range m.images {
 		if x.inode == inode {
 			return x
@@ -117,25 +116,17 @@ func (m *memory) of(f *file) *image {
 	return nil
 }
 
-// wrote shows in the maps of a file what was written to it.
-func (m *memory) wrote(f *file, off int64, p []byte) {
-	if x := m.of(f); x != nil && len(p) > 0 {
-		_ = x.grow(off + int64(len(p)))
-		_ = x.put(p, off)
-	}
-}
-
-// cut shows in the maps of a file that it ends at size.
-func (m *memory) cut(f *file, size int64) {
-	if x := m.of(f); x != nil && size < x.size {
-		_ = syscall.Ftruncate(x.fd, size)
-		_ = syscall.Ftruncate(x.fd, x.size)
+// changed shows a write or a new size in the maps of a file.
+func (m *memory) changed(c simdisk.Change) {
+	if x := m.of(c.Inode); x != nil {
+		_ = x.resize(c.Size) // fails only if the real machine is out of memory
+		_ = x.put(c.Data, c.Off)
 	}
 }
 
 // saveFile saves what was changed through the maps of a file.
 func (m *memory) saveFile(f *file) {
-	if x := m.of(f); x != nil {
+	if x := m.of(f.inode); x != nil {
 		x.save()
 	}
 }
@@ -157,7 +148,7 @@ func (x *image) save() {
 	if !x.written {
 		return
 	}
-	size := x.size // Store stops where the file ends
+	size := x.size
 	now, was := make([]byte, 1<<16), make([]byte, 1<<16)
 	for off := int64(0); off < size; {
 		from, err := syscall.Seek(x.fd, off, seekData)
@@ -173,10 +164,10 @@ func (x *image) save() {
 			if err != nil || n == 0 {
 				return
 			}
-			x.f.disk.Peek(was[:n], off)
+			x.disk.Peek(was[:n], off)
 			for i := 0; i < n; i += sector {
 				if end := min(i+sector, n); !bytes.Equal(now[i:end], was[i:end]) {
-					x.f.disk.Store(off+int64(i), now[i:end])
+					x.disk.Store(off+int64(i), now[i:end])
 				}
 			}
 			off += int64(n)
@@ -185,8 +176,7 @@ func (x *image) save() {
 }
 
 // forget takes addresses away from what is mapped.
-func (c *call) forget(at, end uintptr) {
-	m := &c.memory
+func (m *memory) forget(at, end uintptr) {
 	var left []region
 	for _, r := range m.regions {
 		if r.end <= at || end <= r.at {
@@ -198,21 +188,44 @@ func (c *call) forget(at, end uintptr) {
 			left = append(left, before)
 		}
 		if after := r; end < r.end {
-			after.at = end
+			after.at, after.off = end, r.off+int64(end-r.at)
 			left = append(left, after)
 		}
 	}
 	m.regions = left
-	for i := 0; i < len(m.images); {
-		x := m.images[i]
-		if slices.ContainsFunc(left, func(r region) bool { return r.image == x }) {
-			i++
-			continue
+}
+
+// add notes a new region, in place of what was mapped there.
+func (m *memory) add(r region) {
+	m.forget(r.at, r.end)
+	m.regions = append(m.regions, r)
+	if r.file != nil && !slices.Contains(m.files, r.file) {
+		r.file.Hold()
+		m.files = append(m.files, r.file)
+	}
+}
+
+// collect gives up the images and files that no region uses any more.
+func (c call) collect() {
+	m := &c.memory
+	m.images = slices.DeleteFunc(m.images, func(x *image) bool {
+		if slices.ContainsFunc(m.regions, func(r region) bool { return r.image == x }) {
+			return false
 		}
 		x.save()
 		_ = syscall.Close(x.fd)
-		m.images = slices.Delete(m.images, i, i+1)
-		_ = c.release(x.f) // closing makes nothing durable, so it does not fail
+		return true
+	})
+	for {
+		i := slices.IndexFunc(m.files, func(f *file) bool {
+			return !slices.ContainsFunc(m.regions, func(r region) bool { return r.file == f })
+		})
+		if i < 0 {
+			return
+		}
+		f := m.files[i]
+		m.files = slices.Delete(m.files, i, i+1)
+		_ = f.Release(c.Call) // closing makes nothing durable, so it does not fail
 	}
 }
 
@@ -227,58 +240,51 @@ func (m *memory) free() {
 	*m = memory{}
 }
 
-func (c *call) mmap() (uintptr, syscall.Errno) {
+func (c call) mmap() (int, syscall.Errno) {
 	const inMemory = syscall.MAP_POPULATE | syscall.MAP_LOCKED // which would fill all holes of an image
-	flags, fd := c.a4&^inMemory, c.a5
-	r := region{shared: flags&syscall.MAP_SHARED != 0}
+	flags, fd := c.Args[3]&^inMemory, c.Args[4]
+	r := region{shared: flags&syscall.MAP_SHARED != 0, off: int64(c.Args[5])}
+	writes := r.shared && c.Args[2]&syscall.PROT_WRITE != 0
 	if flags&syscall.MAP_ANON == 0 {
-		f := c.files[int(int32(c.a5))]
+		f, errno := c.file(4, syscall.ENODEV)
 		switch {
-		case f == nil:
-			return 0, syscall.EBADF
-		case f.device == zeroDevice:
-			flags |= syscall.MAP_ANON
-			fd = ^uintptr(0)
-		case f.device != noDevice || f.info().IsDir():
+		case errno != 0:
+			return 0, errno
+		case f.fixed != nil && f.fixed.device == zeroDevice:
+			flags, fd = flags|syscall.MAP_ANON, ^uintptr(0)
+		case !f.info().Mode().IsRegular():
 			return 0, syscall.ENODEV
-		case f.flag&syscall.O_ACCMODE == syscall.O_WRONLY,
-			r.shared && c.a3&syscall.PROT_WRITE != 0 && f.flag&syscall.O_ACCMODE != syscall.O_RDWR:
+		case !f.CanRead(), writes && !f.CanWrite():
 			return 0, syscall.EACCES
 		default:
-			x, errno := c.image(f, int64(c.a6+c.a2))
-			if errno != 0 {
+			if r.image, errno = c.image(f); errno != 0 {
 				return 0, errno
 			}
-			x.written = x.written || r.shared && c.a3&syscall.PROT_WRITE != 0
-			r.image, r.reads, fd = x, f.flag&syscall.O_ACCMODE != syscall.O_RDWR, uintptr(x.fd)
+			r.file, fd, r.image.written = f, uintptr(r.image.fd), r.image.written || writes
 		}
 	}
-	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, c.a1, c.a2, c.a3, flags, fd, c.a6)
+	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, c.Args[0], c.Args[1], c.Args[2], flags, fd, c.Args[5])
 	if errno == 0 {
-		r.at, r.end = at, at+pages(c.a2)
-		kept := r.image
-		c.memory.regions = append(c.memory.regions, region{image: kept}) // keeps the image while the addresses change owner
-		if flags&syscall.MAP_FIXED != 0 {
-			c.forget(r.at, r.end)
-		}
-		c.memory.regions[len(c.memory.regions)-1] = r
-	} else if r.image != nil {
-		c.forget(0, 0)
+		r.at, r.end = at, at+pages(c.Args[1])
+		c.memory.add(r)
 	}
-	return at, errno
+	c.collect()
+	return int(at), errno
 }
 
-func (c *call) munmap() (uintptr, syscall.Errno) {
-	for _, r := range c.memory.regions { // while it can be read
-		if r.image != nil && r.at < c.a1+c.a2 && c.a1 < r.end {
+func (c call) munmap() (int, syscall.Errno) {
+	at, end := c.Args[0], c.Args[0]+pages(c.Args[1])
+	if _, errno := c.Real(); errno != 0 {
+		return 0, errno
+	}
+	for _, r := range c.memory.regions {
+		if r.image != nil && r.at < end && at < r.end {
 			r.image.save()
 		}
 	}
-	_, _, errno := syscall.Syscall(syscall.SYS_MUNMAP, c.a1, c.a2, 0)
-	if errno == 0 {
-		c.forget(c.a1, c.a1+pages(c.a2))
-	}
-	return 0, errno
+	c.memory.forget(at, end)
+	c.collect()
+	return 0, 0
 }
 
 // region returns the one that an address is in, or nil.
@@ -291,56 +297,56 @@ func (m *memory) region(at uintptr) *region {
 	return nil
 }
 
-func (c *call) mremap() (uintptr, syscall.Errno) {
-	r := c.memory.region(c.a1)
+func (c call) mremap() (int, syscall.Errno) {
+	old := c.Args[0]
+	r := c.memory.region(old)
 	if r == nil {
 		return 0, syscall.EFAULT
 	}
 	moved := *r
-	if x := moved.image; x != nil { // as large as the new map, wherever that starts in the file
-		if errno := x.grow(x.size + int64(c.a3)); errno != 0 {
-			return 0, errno
-		}
-	}
-	at, _, errno := syscall.Syscall6(syscall.SYS_MREMAP, c.a1, c.a2, c.a3, c.a4, c.a5, 0)
+	at, errno := c.Real()
 	if errno != 0 {
 		return 0, errno
 	}
-	moved.at, moved.end = at, at+pages(c.a3)
-	c.memory.regions = append(c.memory.regions, region{image: moved.image})
-	c.forget(c.a1, c.a1+pages(c.a2))
-	c.memory.regions[len(c.memory.regions)-1] = moved
+	moved.at, moved.end, moved.off = uintptr(at), uintptr(at)+pages(c.Args[2]), r.off+int64(old-r.at)
+	c.memory.forget(old, old+pages(c.Args[1]))
+	c.memory.add(moved)
+	c.collect()
 	return at, 0
 }
 
-func (c *call) msync() (uintptr, syscall.Errno) {
-	const async = 1
-	r := c.memory.region(c.a1)
-	switch {
-	case r == nil:
-		return 0, syscall.ENOMEM
-	case r.image == nil || !r.shared || r.image.f.disk == nil:
-		return 0, 0
+// msync makes a range durable, and no more.
+func (c call) msync() (int, syscall.Errno) {
+	const both = syscall.MS_SYNC | syscall.MS_ASYNC
+	at, end, flags := c.Args[0], c.Args[0]+pages(c.Args[1]), c.Int(2)
+	if at%pageSize != 0 || flags&both == both || flags&^(both|syscall.MS_INVALIDATE) != 0 {
+		return 0, syscall.EINVAL
 	}
-	f := r.image.f
-	r.image.save()
-	if c.a3&async != 0 {
-		return 0, 0
+	for at < end {
+		r := c.memory.region(at)
+		if r == nil {
+			return 0, syscall.ENOMEM
+		}
+		off, size := r.off+int64(at-r.at), min(end, r.end)-at
+		if at += size; r.image == nil || r.file.disk == nil || !r.shared {
+			continue
+		}
+		if r.image.save(); flags&syscall.MS_SYNC == 0 {
+			continue
+		}
+		if _, errno := c.do(simdisk.Op{Kind: simdisk.Sync, File: r.file.disk, Off: off, Size: int64(size)}); errno != 0 {
+			return 0, errno
+		}
 	}
-	_, errno := c.do(simdisk.Op{Kind: simdisk.Sync, File: f.disk})
-	return 0, errno
+	return 0, 0
 }
 
-// lockMemory does nothing: the memory of a simulated machine never leaves it.
-func (c *call) lockMemory() (uintptr, syscall.Errno) { return 0, 0 }
-
-func (c *call) mprotect() (uintptr, syscall.Errno) {
-	if r := c.memory.region(c.a1); r != nil && r.image != nil && r.shared && c.a3&syscall.PROT_WRITE != 0 {
-		if r.reads {
+func (c call) mprotect() (int, syscall.Errno) {
+	if r := c.memory.region(c.Args[0]); r != nil && r.image != nil && r.shared && c.Args[2]&syscall.PROT_WRITE != 0 {
+		if !r.file.CanWrite() {
 			return 0, syscall.EACCES
 		}
 		r.image.written = true
 	}
-	_, _, errno := syscall.Syscall(syscall.SYS_MPROTECT, c.a1, c.a2, c.a3)
-	return 0, errno
+	return c.Real()
 }

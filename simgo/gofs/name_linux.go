@@ -5,294 +5,351 @@ package gofs
 import (
 	"io/fs"
 	"os"
-	"path"
 	"strings"
 	"syscall"
 	"time"
-	"unsafe"
 
 	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
-const (
-	atDir        = -100  // the working directory
-	atNoFollow   = 0x100 // do not follow a link in the last element
-	atRemoveDir  = 0x200
-	atEmptyPath  = 0x1000
-	openTempFile = 0x400000
-)
-
-// found is what a path leads to.
-type found struct {
-	at      string       // on the disk
-	info    fs.FileInfo  // nil if nothing is there
-	machine *machineFile // set if it is a file of the real machine
+// creating returns an operation that makes a file as the process's user and umask say.
+func (c call) creating(kind simdisk.Kind, at string, mode fs.FileMode) simdisk.Op {
+	uid, gid := c.User()
+	return simdisk.Op{Kind: kind, Path: at, Mode: mode &^ fs.FileMode(c.umask), Owner: &simdisk.Owner{UID: uid, GID: gid}}
 }
 
-// find follows a path from a directory. With last set, it follows a link in the last
-// element too. The error says why there cannot be anything.
-func (c *call) find(dir int, p unsafe.Pointer, last bool) (found, syscall.Errno) {
-	name := text(p)
-	if name == "" {
-		return found{}, syscall.ENOENT
+func (c call) open() (int, syscall.Errno) {
+	const tempFile = 0x400000
+	flags := c.Int(2)
+	if flags&tempFile != 0 {
+		return 0, c.Refuse(syscall.EOPNOTSUPP, "O_TMPFILE", "use os.CreateTemp")
 	}
-	if !path.IsAbs(name) {
-		base := c.dir
-		if dir != atDir {
-			f := c.files[dir]
-			switch {
-			case f == nil:
-				return found{}, syscall.EBADF
-			case f.disk != nil:
-				base = f.disk.Path()
-			case f.machine != nil:
-				base = f.machine.path
-			}
-		}
-		name = base + "/" + name
+	if flags&openPath != 0 {
+		flags &= openPath | syscall.O_CLOEXEC | syscall.O_DIRECTORY | syscall.O_NOFOLLOW
 	}
-	bare := strings.TrimRight(name, "/")
-	at, info, err := c.volume.Resolve(bare, last || bare != name)
-	if info == nil {
-		clean := path.Clean("/" + bare)
-		if err == nil {
-			clean = path.Clean("/" + at)
-		}
-		if m := lookMachine(clean); m != nil {
-			return found{at: at, info: m, machine: m}, 0
-		}
-	}
-	if err == nil && info != nil && bare != name && !info.IsDir() {
-		return found{}, syscall.ENOTDIR
-	}
-	return found{at: at, info: info}, errno(err)
-}
-
-// existing is find for something that has to be there.
-func (c *call) existing(dir int, p unsafe.Pointer, last bool) (found, syscall.Errno) {
-	x, errno := c.find(dir, p, last)
-	if errno == 0 && x.info == nil {
-		errno = syscall.ENOENT
-	}
-	return x, errno
-}
-
-// changeable is existing for something that is to be changed.
-func (c *call) changeable(dir int, p unsafe.Pointer, last bool) (found, syscall.Errno) {
-	x, errno := c.existing(dir, p, last)
-	if errno == 0 && x.machine != nil {
-		errno = syscall.EROFS
-	}
-	return x, errno
-}
-
-func (c *call) open() (uintptr, syscall.Errno) {
-	const known = os.O_WRONLY | os.O_RDWR | os.O_CREATE | os.O_EXCL | os.O_TRUNC | os.O_APPEND
-	flag := int(c.a3)
-	if flag&openTempFile == openTempFile {
-		return 0, syscall.EOPNOTSUPP
-	}
-	if d := devices[text(c.p2.pointer())]; d != noDevice {
-		return c.add(&file{flag: flag, device: d}), 0
-	}
-	exclusive := flag&(os.O_CREATE|os.O_EXCL) == os.O_CREATE|os.O_EXCL
-	x, errno := c.find(int(int32(c.a1)), c.p2.pointer(), flag&syscall.O_NOFOLLOW == 0 && !exclusive)
-	switch {
-	case errno != 0:
+	if errno := c.Room(1); errno != 0 {
 		return 0, errno
-	case x.info == nil:
-	case x.info.Mode()&fs.ModeSymlink != 0 && !exclusive:
-		return 0, syscall.ELOOP
-	case flag&syscall.O_DIRECTORY != 0 && !x.info.IsDir():
-		return 0, syscall.ENOTDIR
-	case x.machine != nil && exclusive:
-		return 0, syscall.EEXIST
-	case x.machine != nil && flag&(os.O_WRONLY|os.O_RDWR|os.O_TRUNC) != 0:
-		return 0, syscall.EROFS
-	case x.machine != nil:
-		if errno := x.machine.load(); errno != 0 {
-			return 0, errno
-		}
-		return c.add(&file{flag: flag, machine: x.machine}), 0
 	}
-	r, errno := c.do(simdisk.Op{Kind: simdisk.Open, Path: x.at, Flag: flag & known, Mode: fs.FileMode(uint32(c.a4)&^c.umask) & fs.ModePerm})
+	d, errno := c.openAt(c.Int(0), c.String(1), flags, modeOf(c.Args[3]))
 	if errno != 0 {
 		return 0, errno
 	}
-	f := &file{flag: flag, disk: r.File}
-	if flag&os.O_TRUNC != 0 {
-		c.memory.cut(f, 0)
-	}
-	return c.add(f), 0
+	return c.Install(d, flags), 0
 }
 
-func (c *call) unlink() (uintptr, syscall.Errno) {
-	x, errno := c.changeable(int(int32(c.a1)), c.p2.pointer(), false)
+func (c call) openAt(dir int, name string, flags int, mode fs.FileMode) (*linux.Description, syscall.Errno) {
+	creates := flags&os.O_CREATE != 0
+	exclusive := creates && flags&os.O_EXCL != 0
+	follow := flags&syscall.O_NOFOLLOW == 0 && !exclusive
+	if strings.HasSuffix(name, "/") {
+		follow = !creates
+	}
+	x, errno := c.find(dir, name, follow)
+	switch {
+	case errno != 0:
+		return nil, errno
+	case creates && x.slash && !x.dots():
+		return nil, syscall.EISDIR
+	case x.info == nil && creates:
+		c.makeParent(x)
+	case x.info == nil:
+		if errno = c.exists(x); x.below || c.Refused() {
+			return nil, errno
+		}
+		// The disk says so too, in its time and with a record.
+	case (flags&syscall.O_DIRECTORY != 0 || x.slash) && !x.info.IsDir():
+		return nil, syscall.ENOTDIR
+	case x.fixed != nil && exclusive:
+		return nil, syscall.EEXIST
+	case exclusive:
+	case x.fixed != nil:
+		return c.openFixed(x, flags)
+	case x.info.Mode().Type() == fs.ModeSymlink:
+		return nil, syscall.ELOOP
+	case x.info.Mode().Type() == fs.ModeSocket:
+		return nil, syscall.ENXIO
+	case x.info.Mode().Type() == fs.ModeNamedPipe:
+		return c.fifo(x.info).Open(flags)
+	}
+	return c.openOnDisk(x.at, flags, mode)
+}
+
+func (c call) openOnDisk(at string, flags int, mode fs.FileMode) (*linux.Description, syscall.Errno) {
+	op := simdisk.Op{Kind: simdisk.Open, Path: at}
+	if flags&os.O_CREATE != 0 {
+		op = c.creating(simdisk.Open, at, mode)
+	}
+	op.Flag = flags & (syscall.O_ACCMODE | os.O_CREATE | os.O_EXCL | os.O_TRUNC)
+	r, errno := c.do(op)
+	if errno != 0 {
+		return nil, errno
+	}
+	return &c.newFile(flags, r.File, nil).Description, 0
+}
+
+// openFixed opens a file that is not on the disk. To write a generated file, it is copied there.
+func (c call) openFixed(x found, flags int) (*linux.Description, syscall.Errno) {
+	f := x.fixed
+	writes := flags&(os.O_WRONLY|os.O_RDWR|os.O_TRUNC) != 0
+	switch {
+	case f.open != nil:
+		return f.open, 0
+	case f.target != "":
+		return nil, syscall.ELOOP
+	case f.IsDir() && (writes || flags&os.O_CREATE != 0):
+		return nil, syscall.EISDIR
+	case f.device != noDevice || !writes:
+		return &c.newFile(flags, nil, f).Description, 0
+	case f.generate == nil:
+		return nil, syscall.EROFS
+	}
+	c.makeParent(x)
+	if err := c.volume.WriteFile(x.at, []byte(f.generate(c.process)), f.mode); err != nil {
+		return nil, errnoOf(err)
+	}
+	return c.openOnDisk(x.at, flags, f.mode)
+}
+
+// fifo returns the pipe behind a FIFO.
+func (p *process) fifo(info fs.FileInfo) *linux.Pipe {
+	if p.fifos == nil {
+		p.fifos = map[uint64]*linux.Pipe{}
+	}
+	inode := inodeOf(info)
+	if p.fifos[inode] == nil {
+		p.fifos[inode] = linux.NewPipe(statOf(info))
+	}
+	return p.fifos[inode]
+}
+
+func (c call) mknod() (int, syscall.Errno) {
+	mode := modeOf(c.Args[2])
+	switch c.Args[2] & syscall.S_IFMT {
+	case 0, syscall.S_IFREG:
+	case syscall.S_IFIFO:
+		mode |= fs.ModeNamedPipe
+	case syscall.S_IFSOCK:
+		mode |= fs.ModeSocket
+	default:
+		return 0, c.Refuse(syscall.EPERM, "device files", "use a regular file in the test")
+	}
+	_, errno := c.makeNode(c.Int(0), c.String(1), mode)
+	return 0, errno
+}
+
+// makeNode creates a file without opening it, and returns its inode number.
+func (c call) makeNode(dir int, name string, mode fs.FileMode) (uint64, syscall.Errno) {
+	at, errno := c.fresh(dir, name, false)
+	if errno != 0 {
+		return 0, errno
+	}
+	d, errno := c.openOnDisk(at, os.O_CREATE|os.O_EXCL, mode)
+	if errno != 0 {
+		return 0, errno
+	}
+	return d.File.(*file).inode, d.File.Close(nil)
+}
+
+func (c call) unlink() (int, syscall.Errno) {
+	x, errno := c.find(c.Int(0), c.String(1), false)
+	if errno == 0 {
+		errno = c.exists(x)
+	}
+	removesDir := c.Int(2)&atRemoveDir != 0
 	switch {
 	case errno != 0:
 		return 0, errno
+	case x.info.IsDir() && !removesDir:
+		return 0, syscall.EISDIR
+	case !x.info.IsDir() && removesDir:
+		return 0, syscall.ENOTDIR
+	case x.last == ".":
+		return 0, syscall.EINVAL
+	case x.last == "..":
+		return 0, syscall.ENOTEMPTY
 	case x.at == ".":
 		return 0, syscall.EBUSY
-	case x.info.IsDir() && c.a3&atRemoveDir == 0:
-		return 0, syscall.EISDIR
-	case !x.info.IsDir() && c.a3&atRemoveDir != 0:
-		return 0, syscall.ENOTDIR
+	case x.fixed != nil:
+		return 0, syscall.EROFS
 	}
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Remove, Path: x.at})
-	return 0, errno
+	return c.run(simdisk.Op{Kind: simdisk.Remove, Path: x.at})
 }
 
-// fresh finds the place for something new.
-func (c *call) fresh(dir int, p unsafe.Pointer) (string, syscall.Errno) {
-	x, errno := c.find(dir, p, false)
-	if errno == 0 && x.info != nil {
-		errno = syscall.EEXIST
-	}
-	return x.at, errno
-}
-
-func (c *call) mkdir() (uintptr, syscall.Errno) {
-	at, errno := c.fresh(int(int32(c.a1)), c.p2.pointer())
-	if errno == 0 {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Mkdir, Path: at, Mode: fs.FileMode(uint32(c.a3)&^c.umask) & fs.ModePerm})
-	}
-	return 0, errno
-}
-
-func (c *call) rename() (uintptr, syscall.Errno) {
-	const noReplace = 1
-	flags := c.a5
-	if c.trap == syscall.SYS_RENAMEAT {
-		flags = 0
-	}
-	from, errno := c.find(int(int32(c.a1)), c.p2.pointer(), false)
+func (c call) mkdir() (int, syscall.Errno) {
+	at, errno := c.fresh(c.Int(0), c.String(1), true)
 	if errno != 0 {
 		return 0, errno
 	}
-	to, errno := c.find(int(int32(c.a3)), c.p4.pointer(), false)
+	return c.run(c.creating(simdisk.Mkdir, at, modeOf(c.Args[2])&(fs.ModePerm|fs.ModeSticky)))
+}
+
+func (c call) rename() (int, syscall.Errno) {
+	const noReplace = 1
+	flags := 0
+	if c.Name == "renameat2" {
+		flags = c.Int(4)
+	}
+	if flags&^noReplace != 0 {
+		return 0, c.Refuse(syscall.EINVAL, "renameat2 that exchanges files or leaves a whiteout", "use what the program does on a file system without it")
+	}
+	from, errno := c.find(c.Int(0), c.String(1), false)
+	if errno != 0 {
+		return 0, errno
+	}
+	to, errno := c.find(c.Int(2), c.String(3), false)
 	switch {
 	case errno != 0:
 		return 0, errno
-	case flags&^noReplace != 0:
-		return 0, syscall.EINVAL // what file systems say that cannot exchange files
-	case from.machine != nil || to.machine != nil:
-		return 0, syscall.EROFS
-	case flags == noReplace && to.info != nil:
+	case from.dots() || to.dots():
+		return 0, syscall.EBUSY
+	case from.info != nil && !from.info.IsDir() && (from.slash || to.slash):
+		return 0, syscall.ENOTDIR
+	case flags == noReplace && to.info != nil && from.info != nil:
 		return 0, syscall.EEXIST
+	case from.fixed != nil || to.fixed != nil && to.fixed.generate == nil:
+		return 0, syscall.EROFS
 	}
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Rename, Path: from.at, To: to.at, Replace: true})
-	return 0, errno
+	c.makeParent(to)
+	return c.run(simdisk.Op{Kind: simdisk.Rename, Path: from.at, To: to.at, Replace: true})
 }
 
-func (c *call) link() (uintptr, syscall.Errno) {
-	const follow = 0x400
-	from, errno := c.changeable(int(int32(c.a1)), c.p2.pointer(), c.a5&follow != 0)
+func (c call) link() (int, syscall.Errno) {
+	from, errno := c.changeable(c.Int(0), c.String(1), c.Int(4)&atFollow != 0)
 	if errno != 0 {
 		return 0, errno
 	}
-	to, errno := c.fresh(int(int32(c.a3)), c.p4.pointer())
-	if errno == 0 {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Link, Path: from.at, To: to})
-	}
-	return 0, errno
-}
-
-func (c *call) symlink() (uintptr, syscall.Errno) {
-	at, errno := c.fresh(int(int32(c.a2)), c.p3.pointer())
-	if errno == 0 {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Symlink, Path: at, To: text(c.p1.pointer())})
-	}
-	return 0, errno
-}
-
-func (c *call) readlink() (uintptr, syscall.Errno) {
-	x, errno := c.existing(int(int32(c.a1)), c.p2.pointer(), false)
+	to, errno := c.fresh(c.Int(2), c.String(3), false)
 	if errno != 0 {
 		return 0, errno
 	}
-	if x.machine != nil {
-		return 0, syscall.EINVAL
-	}
-	to, err := c.volume.Readlink(x.at)
-	if err != nil {
-		return 0, syscall.EINVAL
-	}
-	return uintptr(copy(bytesAt(c.p3.pointer(), c.a4), to)), 0
+	return c.run(simdisk.Op{Kind: simdisk.Link, Path: from.at, To: to})
 }
 
-func (c *call) stat() (uintptr, syscall.Errno) {
-	if c.a4&atEmptyPath != 0 && text(c.p2.pointer()) == "" {
-		c.p2 = c.p3
-		return c.statFile()
+func (c call) symlink() (int, syscall.Errno) {
+	at, errno := c.fresh(c.Int(1), c.String(2), false)
+	if errno != 0 {
+		return 0, errno
 	}
-	if devices[text(c.p2.pointer())] != noDevice {
-		return 0, store(c.p3, statOf(deviceInfo{}))
-	}
-	x, errno := c.existing(int(int32(c.a1)), c.p2.pointer(), c.a4&atNoFollow == 0)
-	if errno == 0 {
-		errno = store(c.p3, statOf(x.info))
-	}
-	return 0, errno
+	op := c.creating(simdisk.Symlink, at, 0)
+	op.To = c.String(0)
+	return c.run(op)
 }
 
-func (c *call) access() (uintptr, syscall.Errno) {
+func (c call) readlink() (int, syscall.Errno) {
+	x, errno := c.existing(c.Int(0), c.String(1), false)
+	if errno != 0 {
+		return 0, errno
+	}
+	target, err := c.volume.Readlink(x.at)
+	if x.fixed != nil {
+		target, err = x.fixed.target, nil
+	}
+	if err != nil || target == "" {
+		return 0, syscall.EINVAL
+	}
+	return copy(c.Bytes(2), target), 0
+}
+
+func (c call) access() (int, syscall.Errno) {
 	const execute = 1
-	x, errno := c.existing(int(int32(c.a1)), c.p2.pointer(), true)
-	if errno == 0 && c.a3&execute != 0 && !x.info.IsDir() && x.info.Mode()&0o111 == 0 {
+	x, errno := c.existing(c.Int(0), c.String(1), c.Name != "faccessat2" || c.Int(3)&atNoFollow == 0)
+	if errno == 0 && c.Int(2)&execute != 0 && !x.info.IsDir() && x.info.Mode()&0o111 == 0 {
 		errno = syscall.EACCES
 	}
 	return 0, errno
 }
 
-// chown changes nothing: there are no owners.
-func (c *call) chown() (uintptr, syscall.Errno) {
-	_, errno := c.changeable(int(int32(c.a1)), c.p2.pointer(), c.a5&atNoFollow == 0)
-	return 0, errno
-}
-
-func (c *call) chmod() (uintptr, syscall.Errno) {
-	x, errno := c.changeable(int(int32(c.a1)), c.p2.pointer(), true)
-	if errno == 0 {
-		_, errno = c.do(simdisk.Op{Kind: simdisk.Chmod, Path: x.at, Mode: fs.FileMode(c.a3) & fs.ModePerm})
+func (c call) chown() (int, syscall.Errno) {
+	x, errno := c.changeable(c.Int(0), c.String(1), c.Int(4)&atNoFollow == 0)
+	if errno != 0 {
+		return 0, errno
 	}
-	return 0, errno
+	return c.setOwner(simdisk.Op{Path: x.at}, x.info, simdisk.Owner{UID: c.Int(2), GID: c.Int(3)})
 }
 
-func (c *call) utimes() (uintptr, syscall.Errno) {
-	const (
-		now  = 1<<30 - 1
-		omit = 1<<30 - 2
-	)
-	t := c.node.Now()
-	if c.p3.pointer() != nil {
-		switch m := (*[2]syscall.Timespec)(c.p3.pointer())[1]; m.Nsec {
-		case now:
-		case omit:
-			return 0, 0
-		default:
-			t = time.Unix(m.Unix())
+// setOwner changes the owner of the file that op names. Only root can give a file away.
+func (c call) setOwner(op simdisk.Op, info fs.FileInfo, to simdisk.Owner) (int, syscall.Errno) {
+	owner := int(statOf(info).Uid)
+	if uid, _ := c.User(); uid != 0 && (uid != owner || to.UID >= 0 && to.UID != owner) {
+		return 0, syscall.EPERM
+	}
+	op.Kind, op.Owner = simdisk.Chmod, &to
+	return c.run(op)
+}
+
+func (c call) chmod() (int, syscall.Errno) {
+	x, errno := c.changeable(c.Int(0), c.String(1), c.Name != "fchmodat2" || c.Int(3)&atNoFollow == 0)
+	switch {
+	case errno != 0:
+		return 0, errno
+	case x.info.Mode().Type() == fs.ModeSymlink:
+		return 0, syscall.EOPNOTSUPP
+	}
+	return c.run(simdisk.Op{Kind: simdisk.Chmod, Path: x.at, Mode: modeOf(c.Args[2])})
+}
+
+// Special values of the nanoseconds in utimensat.
+const (
+	timeNow  = 1<<30 - 1
+	timeOmit = 1<<30 - 2
+)
+
+// setTimes is utimensat.
+func (c call) setTimes() (int, syscall.Errno) {
+	times := [2]syscall.Timespec{{Nsec: timeNow}, {Nsec: timeNow}}
+	if c.Args[2] != 0 {
+		times = *linux.Arg[[2]syscall.Timespec](c.Call, 2)
+	}
+	return c.changeTimes(times)
+}
+
+// setOldTimes is utimes.
+func (c call) setOldTimes() (int, syscall.Errno) {
+	times := [2]syscall.Timespec{{Nsec: timeNow}, {Nsec: timeNow}}
+	if c.Args[1] != 0 {
+		for i, t := range *linux.Arg[[2]syscall.Timeval](c.Call, 1) {
+			times[i] = syscall.NsecToTimespec(t.Nano())
 		}
 	}
-	op := simdisk.Op{Kind: simdisk.Chtimes, Time: t}
-	if c.p2.pointer() == nil {
+	dir := atWorkingDir
+	c.Args = arguments{uintptr(dir), c.Args[0]}
+	return c.changeTimes(times)
+}
+
+// changeTimes sets the times of the file that the arguments of utimensat name.
+func (c call) changeTimes(times [2]syscall.Timespec) (int, syscall.Errno) {
+	op := simdisk.Op{Kind: simdisk.Chtimes, Owner: &simdisk.Owner{}} // which stops at a link
+	for i, to := range []*time.Time{&op.AccessTime, &op.Time} {
+		switch t := times[i]; t.Nsec {
+		case timeOmit:
+		case timeNow:
+			*to = c.Node.Now()
+		default:
+			*to = time.Unix(t.Unix())
+		}
+	}
+	if op.AccessTime.IsZero() && op.Time.IsZero() {
+		return 0, 0
+	}
+	if c.Args[1] == 0 {
 		f, errno := c.onDisk()
 		if errno != 0 {
 			return 0, errno
 		}
 		op.File = f.disk
-	} else {
-		x, errno := c.changeable(int(int32(c.a1)), c.p2.pointer(), c.a4&atNoFollow == 0)
-		if errno != 0 {
-			return 0, errno
-		}
-		op.Path = x.at
+		return c.run(op)
 	}
-	_, errno := c.do(op)
-	return 0, errno
+	x, errno := c.changeable(c.Int(0), c.String(1), c.Int(3)&atNoFollow == 0)
+	if errno != 0 {
+		return 0, errno
+	}
+	op.Path = x.at
+	return c.run(op)
 }
 
-func (c *call) truncate() (uintptr, syscall.Errno) {
-	x, errno := c.changeable(atDir, c.p1.pointer(), true)
+func (c call) truncate() (int, syscall.Errno) {
+	x, errno := c.changeable(atWorkingDir, c.String(0), true)
 	if errno != 0 {
 		return 0, errno
 	}
@@ -300,53 +357,53 @@ func (c *call) truncate() (uintptr, syscall.Errno) {
 	if errno != 0 {
 		return 0, errno
 	}
-	f := &file{disk: r.File}
-	c.memory.saveFile(f)
-	_, errno = c.do(simdisk.Op{Kind: simdisk.Truncate, File: r.File, Size: int64(c.a2)})
-	if errno == 0 {
-		c.memory.cut(f, int64(c.a2))
-	}
-	_, _ = c.do(simdisk.Op{Kind: simdisk.Close, File: r.File})
+	_, errno = c.do(simdisk.Op{Kind: simdisk.Truncate, File: r.File, Size: int64(c.Args[1])})
+	_, _ = c.do(simdisk.Op{Kind: simdisk.Close, File: r.File}) // closing makes nothing durable, so it does not fail
 	return 0, errno
 }
 
-func (c *call) chdir() (uintptr, syscall.Errno) {
-	x, errno := c.existing(atDir, c.p1.pointer(), true)
-	switch {
-	case errno != 0:
+func (c call) chdir() (int, syscall.Errno) {
+	d, errno := c.openAt(atWorkingDir, c.String(0), syscall.O_DIRECTORY, 0)
+	if errno != 0 {
 		return 0, errno
-	case !x.info.IsDir():
-		return 0, syscall.ENOTDIR
-	case x.machine != nil:
-		c.dir = x.machine.path
-	default:
-		c.dir = path.Clean("/" + x.at)
 	}
-	return 0, 0
+	c.dir = d.File.(*file) // a closed directory still knows where it is
+	return 0, d.File.Close(nil)
 }
 
-func (c *call) chdirFile() (uintptr, syscall.Errno) {
-	f, errno := c.onDisk()
+func (c call) chdirFile() (int, syscall.Errno) {
+	f, errno := c.file(0, syscall.ENOTDIR)
 	switch {
 	case errno != 0:
 		return 0, errno
 	case !f.info().IsDir():
 		return 0, syscall.ENOTDIR
 	}
-	c.dir = path.Clean("/" + f.disk.Path())
+	c.dir = f
 	return 0, 0
 }
 
-func (c *call) getcwd() (uintptr, syscall.Errno) {
-	if int(c.a2) <= len(c.dir) {
-		return 0, syscall.ERANGE
+// workingDir returns the path of the working directory.
+func (p *process) workingDir() string {
+	if p.dir == nil {
+		return "/"
 	}
-	n := copy(bytesAt(c.p1.pointer(), c.a2), c.dir+"\x00")
-	return uintptr(n), 0
+	return p.dir.path()
 }
 
-func (c *call) setUmask() (uintptr, syscall.Errno) {
+func (c call) getcwd() (int, syscall.Errno) {
+	dir := c.workingDir() + "\x00"
+	switch {
+	case c.dir != nil && c.dir.removed():
+		return 0, syscall.ENOENT
+	case len(c.Bytes(0)) < len(dir):
+		return 0, syscall.ERANGE
+	}
+	return copy(c.Bytes(0), dir), 0
+}
+
+func (c call) setUmask() (int, syscall.Errno) {
 	old := c.umask
-	c.umask = uint32(c.a1) & 0o777
-	return uintptr(old), 0
+	c.umask = uint32(c.Args[0]) & 0o777
+	return int(old), 0
 }

@@ -21,7 +21,12 @@ var (
 type address struct {
 	netip.AddrPort
 	path string
+	// via is the address of this machine that a datagram was sent to, or is to be sent from.
+	via netip.Addr
 }
+
+// isSet reports whether there is an address.
+func (a address) isSet() bool { return a.IsValid() || a.path != "" }
 
 func (a address) String() string {
 	if a.path != "" {
@@ -63,33 +68,18 @@ func (n *Net) nodeAt(from *kernel.Node, ip netip.Addr) *kernel.Node {
 // service returns what package stream knows a port by. That of the loopback interface is
 // another one, so that other machines do not reach it.
 func service(ip netip.Addr, port uint16) string {
-	switch ip = ip.Unmap(); {
-	case ip == loopback6 || ip == netip.IPv6Unspecified():
-		return netip.AddrPortFrom(loopback6, port).String()
-	case ip.IsLoopback() || ip.IsUnspecified():
-		return netip.AddrPortFrom(loopback4, port).String()
+	if ip = ip.Unmap(); ip.IsLoopback() {
+		return netip.AddrPortFrom(ip, port).String()
 	}
 	return strconv.Itoa(int(port))
 }
 
-// services returns all that a socket listens for that is bound to an address.
-func services(ip netip.Addr, port uint16, only6 bool) []string {
-	own, loop4, loop6 := strconv.Itoa(int(port)), service(loopback4, port), service(loopback6, port)
-	switch {
-	case ip == netip.IPv6Unspecified() && only6:
-		return []string{loop6}
-	case ip == netip.IPv6Unspecified():
-		return []string{own, loop4, loop6}
-	case ip.IsUnspecified():
-		return []string{own, loop4}
-	}
-	return []string{service(ip, port)}
-}
-
 // source returns the address behind a service of a node.
 func (n *Net) source(node, service string) netip.AddrPort {
-	if a, err := netip.ParseAddrPort(service); err == nil {
-		return a
+	if strings.Contains(service, ":") {
+		if a, err := netip.ParseAddrPort(service); err == nil {
+			return a
+		}
 	}
 	port, err := strconv.ParseUint(service, 10, 16)
 	if err != nil {
@@ -106,39 +96,6 @@ const firstPort, portCount = 32768, 28232
 func (n *Net) choosePort(node string) int {
 	n.ports[node]++
 	return firstPort + (n.ports[node]-1)%portCount
-}
-
-// take reserves a port for a protocol; 0 chooses a free one. It returns the port and the
-// services.
-func (p *process) take(protocol string, ip netip.Addr, port uint16, only6 bool) (uint16, []string, syscall.Errno) {
-	for range portCount {
-		at := port
-		if port == 0 {
-			at = uint16(p.net.choosePort(p.node.Name()))
-		}
-		list := services(ip, at, only6)
-		free := true
-		for _, s := range list {
-			free = free && !p.taken[protocol+s]
-		}
-		if free {
-			for _, s := range list {
-				p.taken[protocol+s] = true
-			}
-			return at, list, 0
-		}
-		if port != 0 {
-			break
-		}
-	}
-	return 0, nil, syscall.EADDRINUSE
-}
-
-// free gives services back.
-func (p *process) free(protocol string, list []string) {
-	for _, s := range list {
-		delete(p.taken, protocol+s)
-	}
 }
 
 // own checks that an address is one of this machine, which a socket can be bound to.
@@ -171,9 +128,13 @@ func (p *process) route(to netip.AddrPort) (there netip.AddrPort, from netip.Add
 	case ip.IsUnspecified():
 		ip = loopback4
 	}
-	from = p.net.addressOf(p.node)
-	if ip.IsLoopback() {
-		from = ip
+	switch {
+	case ip == loopback6:
+		from = loopback6
+	case ip.IsLoopback():
+		from = loopback4
+	default:
+		from = p.net.addressOf(p.node)
 	}
 	return netip.AddrPortFrom(ip, to.Port()), from
 }

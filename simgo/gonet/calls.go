@@ -3,30 +3,12 @@
 package gonet
 
 import (
+	"maps"
 	"syscall"
-	"unsafe"
+	_ "unsafe" // for go:linkname
 
-	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
-
-// firstSocket is the first descriptor of a simulated socket, as in the file that the
-// overlay adds to package syscall.
-const firstSocket = 1 << 30
-
-//go:linkname socketHook syscall.simSocketHook
-var socketHook func(trap, a1, a2, a3, a4, a5, a6 uintptr, p, q, r unsafe.Pointer) (result, errno uintptr) //faultline:allow package-var the standard library has no other way to the run
-
-//go:linkname pollHook internal/poll.simPollHook
-var pollHook func(fd int) poll //faultline:allow package-var the standard library has no other way to the run
-
-// poll has the methods that package internal/poll asks for.
-type poll = interface {
-	Prepare(mode int) int
-	Wait(mode int) int
-	SetDeadline(d int64, mode int)
-	Evict()
-	Close()
-}
 
 //go:linkname lookupHook net.simLookupHook
 var lookupHook func(recordType, name string) answer //faultline:allow package-var the standard library has no other way to the run
@@ -36,233 +18,177 @@ var reasonHook func(errno uintptr) string //faultline:allow package-var the stan
 
 // hook makes the standard library ask this network.
 func (n *Net) hook() {
-	socketHook, lookupHook, reasonHook = n.call, n.lookup, n.reason
-	pollHook = func(fd int) poll {
-		if fd < firstSocket {
-			return nil
-		}
-		caller := simgo.Enter()
-		defer caller.Leave()
-		if s := n.process(caller).socketAt(fd); s != nil {
-			return s.newPoller()
-		}
-		return nil
-	}
+	lookupHook, reasonHook = n.lookup, reason
 }
 
-// Numbers of system calls that package syscall does not name on every architecture.
-const ioUringSetup = 425
-
-// call answers a system call of a simulated program. Pointers among its arguments come once
-// more as p, q and r; they are not kept.
-func (n *Net) call(trap, a1, a2, a3, a4, a5, a6 uintptr, p, q, r unsafe.Pointer) (result, failed uintptr) {
-	caller := simgo.Enter()
-	defer caller.Leave()
-	x := n.process(caller)
-	c := call{x, x.socketAt(int(a1)), int(a1), int(a2), int(a3), int(a4), int(a5), int(a6), p, q, r}
-	var errno syscall.Errno
-	v := 0
-	switch {
-	case trap == syscall.SYS_SOCKET:
-		v, errno = x.socket(int(a1), int(a2), int(a3))
-	case trap == syscall.SYS_SOCKETPAIR:
-		errno = x.socketPair(int(a1), int(a2), (*[2]int32)(p))
-	case trap == syscall.SYS_EPOLL_CREATE1:
-		errno = x.refuse(syscall.ENOSYS, "epoll of a program's own; use the connections of package net")
-	case trap == ioUringSetup:
-		errno = x.refuse(syscall.ENOSYS, "io_uring; use packages net and os")
-	case c.socket == nil:
-		errno = syscall.EBADF
-	default:
-		v, errno = c.answer(trap)
-	}
-	if errno != 0 {
-		v = -1
-	}
-	return uintptr(v), uintptr(errno)
+func init() {
+	linux.Register(
+		linux.Row("socket", linux.Partial, newSocket, "TCP, UDP and Unix sockets. No raw sockets, netlink or multicast."),
+		linux.Row("socketpair", linux.Full, socketPair),
+		linux.Row("bind", linux.Full, onSocket(call.bind)),
+		linux.Row("listen", linux.Full, onSocket(call.listen)),
+		linux.Row("accept accept4", linux.Full, onSocket(call.accept)),
+		linux.Row("connect", linux.Full, onSocket(call.connect)),
+		linux.Row("shutdown", linux.Full, onSocket(call.shutdown)),
+		linux.Row("getsockname", linux.Full, onSocket(call.localName)),
+		linux.Row("getpeername", linux.Full, onSocket(call.peerName)),
+		linux.Row("sendto", linux.Partial, onSocket(call.sendTo), messageLimits),
+		linux.Row("recvfrom", linux.Partial, onSocket(call.receiveFrom), messageLimits),
+		linux.Row("sendmsg recvmsg", linux.Partial, onSocket(call.message), messageLimits),
+		linux.Row("sendmmsg recvmmsg", linux.Partial, onSocket(call.messages), messageLimits),
+		linux.Row("getsockopt", linux.Partial, onSocket(call.getOption), optionLimits()),
+		linux.Row("setsockopt", linux.Partial, onSocket(call.setOption), optionLimits()),
+	)
 }
 
-// call is a system call about a socket.
+// call is a system call about the socket in its first argument.
 type call struct {
-	process                *process
-	socket                 *socket
-	fd, a2, a3, a4, a5, a6 int
-	p, q, r                unsafe.Pointer
+	*linux.Call
+	socket *socket
 }
 
-func (c *call) answer(trap uintptr) (int, syscall.Errno) {
-	s := c.socket
-	switch trap {
-	case syscall.SYS_READ:
-		n, _, _, errno := c.receive(unsafe.Slice((*byte)(c.p), c.a3), 0)
-		return n, errno
-	case syscall.SYS_WRITE:
-		return c.send(unsafe.Slice((*byte)(c.p), c.a3), nil, 0)
-	case syscall.SYS_RECVFROM:
-		n, _, from, errno := c.receive(unsafe.Slice((*byte)(c.p), c.a3), c.a4)
-		if errno == 0 && c.q != nil {
-			s.put(from, c.q, (*uint32)(c.r))
-		}
-		return n, errno
-	case syscall.SYS_SENDTO:
-		return c.sendTo(unsafe.Slice((*byte)(c.p), c.a3), c.q, uint32(c.a6), c.a4)
-	case syscall.SYS_READV, syscall.SYS_WRITEV:
-		m := syscall.Msghdr{Iov: (*syscall.Iovec)(c.p), Iovlen: uint64(c.a3)}
-		if trap == syscall.SYS_WRITEV {
-			return c.sendMessage(&m, 0)
-		}
-		return c.receiveMessage(&m, 0)
-	case syscall.SYS_SENDMSG:
-		return c.sendMessage((*syscall.Msghdr)(c.p), c.a3)
-	case syscall.SYS_RECVMSG:
-		return c.receiveMessage((*syscall.Msghdr)(c.p), c.a3)
-	case sysSendmmsg, syscall.SYS_RECVMMSG:
-		return c.several(trap == sysSendmmsg, unsafe.Slice((*messageOfSeveral)(c.p), c.a3), c.a4)
-	case syscall.SYS_BIND, syscall.SYS_CONNECT:
-		to, errno := s.get(c.p, uint32(c.a3))
-		switch {
-		case errno != 0:
+func onSocket(f func(call) (int, syscall.Errno)) linux.Handler {
+	return func(c *linux.Call) (int, syscall.Errno) {
+		d, errno := c.Descriptor(0)
+		if errno != 0 {
 			return 0, errno
-		case trap == syscall.SYS_BIND:
-			return 0, s.protocol.bind(to)
 		}
-		return 0, c.connect(to)
-	case syscall.SYS_LISTEN:
-		return 0, s.protocol.listen(c.a2)
-	case syscall.SYS_ACCEPT, syscall.SYS_ACCEPT4:
-		return c.accept(trap == syscall.SYS_ACCEPT4)
-	case syscall.SYS_GETSOCKNAME:
-		s.put(s.protocol.local(), c.p, (*uint32)(c.q))
-		return 0, 0
-	case syscall.SYS_GETPEERNAME:
-		to, connected := s.protocol.remote()
-		if !connected {
-			return 0, syscall.ENOTCONN
+		s, ok := d.File.(*socket)
+		if !ok {
+			return 0, syscall.ENOTSOCK
 		}
-		s.put(to, c.p, (*uint32)(c.q))
-		return 0, 0
-	case syscall.SYS_SHUTDOWN:
-		return 0, s.protocol.shutdown(c.a2)
-	case syscall.SYS_CLOSE:
-		c.process.sockets[c.fd-firstSocket] = nil
-		s.release()
-		return 0, 0
+		return f(call{c, s})
 	}
-	return c.control(trap)
 }
 
-// control answers the calls that are about a descriptor.
-func (c *call) control(trap uintptr) (int, syscall.Errno) {
-	s := c.socket
-	switch trap {
-	case syscall.SYS_SETSOCKOPT:
-		return 0, s.setOption(c.a2, c.a3, unsafe.Slice((*byte)(c.p), c.a5))
-	case syscall.SYS_GETSOCKOPT:
-		size := (*uint32)(c.q)
-		n, errno := s.getOption(c.a2, c.a3, unsafe.Slice((*byte)(c.p), *size))
-		if errno == 0 {
-			*size = uint32(n)
-		}
-		return 0, errno
-	case syscall.SYS_DUP:
-		return c.process.open(s), 0
-	case syscall.SYS_FCNTL:
-		switch c.a2 {
-		case syscall.F_DUPFD, syscall.F_DUPFD_CLOEXEC:
-			return c.process.open(s), 0
-		case syscall.F_GETFL:
-			if s.waits {
-				return syscall.O_RDWR, 0
-			}
-			return syscall.O_RDWR | syscall.O_NONBLOCK, 0
-		case syscall.F_SETFL:
-			s.waits = c.a3&syscall.O_NONBLOCK == 0
-			return 0, 0
-		case syscall.F_GETFD, syscall.F_SETFD:
-			return 0, 0
-		}
-	case syscall.SYS_FSTAT:
-		*(*syscall.Stat_t)(c.p) = syscall.Stat_t{Mode: syscall.S_IFSOCK | 0o777, Ino: uint64(c.fd), Nlink: 1, Blksize: 4096}
-		return 0, 0
-	case syscall.SYS_LSEEK:
-		return 0, syscall.ESPIPE
-	case syscall.SYS_IOCTL:
-		return 0, syscall.ENOTTY
-	case syscall.SYS_SENDFILE: // package net copies then
-		return 0, syscall.ENOSYS
-	}
-	return 0, c.process.refuse(syscall.ENOSYS, "system call %d on a socket; use package net", trap)
+func isUnixKind(kind int) bool {
+	return kind == syscall.SOCK_STREAM || kind == syscall.SOCK_DGRAM || kind == syscall.SOCK_SEQPACKET
 }
 
-// socket makes a socket.
-func (p *process) socket(domain, kind, number int) (int, syscall.Errno) {
-	base := kind &^ (syscall.SOCK_NONBLOCK | syscall.SOCK_CLOEXEC)
+func newSocket(c *linux.Call) (int, syscall.Errno) {
+	p := processOf(c.Process)
+	domain, kind, number := c.Int(0), c.Int(1)&^socketFlags, c.Int(2)
 	var proto protocol
 	switch {
-	case domain == syscall.AF_UNIX && (base == syscall.SOCK_STREAM || base == syscall.SOCK_DGRAM || base == syscall.SOCK_SEQPACKET):
-		proto = p.newUnixSocket(base)
+	case domain == syscall.AF_UNIX && isUnixKind(kind):
+		proto = &unixSocket{kind: kind}
 	case domain == syscall.AF_NETLINK: // programs that look for routes go on without them
-		return 0, syscall.EAFNOSUPPORT
+		return 0, c.Refuse(syscall.EAFNOSUPPORT, "netlink sockets", "use net.Interfaces")
 	case domain != syscall.AF_INET && domain != syscall.AF_INET6:
 		return 0, p.refuse(syscall.EAFNOSUPPORT, "sockets of address family %d; use TCP, UDP or Unix sockets", domain)
 	case p.host == nil:
 		return 0, p.refuse(syscall.ENETDOWN, "%s has no network; call gonet.Install for this run, with streams that the node is attached to", p.node.Name())
-	case base == syscall.SOCK_STREAM && (number == 0 || number == syscall.IPPROTO_TCP):
-		proto, number = &tcp{process: p}, syscall.IPPROTO_TCP
-	case base == syscall.SOCK_DGRAM && (number == 0 || number == syscall.IPPROTO_UDP):
-		proto, number = &udp{process: p}, syscall.IPPROTO_UDP
+	case kind == syscall.SOCK_STREAM && (number == 0 || number == syscall.IPPROTO_TCP):
+		proto, number = new(tcp), syscall.IPPROTO_TCP
+	case kind == syscall.SOCK_DGRAM && (number == 0 || number == syscall.IPPROTO_UDP):
+		proto, number = new(udp), syscall.IPPROTO_UDP
 	default:
-		return 0, p.refuse(syscall.EPROTONOSUPPORT, "sockets of type %d and protocol %d; use TCP or UDP", base, number)
+		return 0, p.refuse(syscall.EPROTONOSUPPORT, "sockets of type %d and protocol %d; use TCP or UDP", kind, number)
 	}
-	return p.open(p.newSocket(proto, domain, kind, number)), 0
+	if errno := c.Room(1); errno != 0 {
+		return 0, errno
+	}
+	return c.Install(&p.newSocket(proto, domain, c.Int(1), number, nil).Description, c.Int(1)), 0
 }
 
-func (p *process) socketPair(domain, kind int, fds *[2]int32) syscall.Errno {
-	if domain != syscall.AF_UNIX {
-		return syscall.EOPNOTSUPP
+func socketPair(c *linux.Call) (int, syscall.Errno) {
+	p, kind := processOf(c.Process), c.Int(1)&^socketFlags
+	switch {
+	case c.Int(0) != syscall.AF_UNIX || !isUnixKind(kind):
+		return 0, syscall.EOPNOTSUPP
+	case c.Args[3] == 0:
+		return 0, syscall.EFAULT
 	}
-	a, b := p.newUnixSocket(kind), p.newUnixSocket(kind)
-	pair(a, b)
-	fds[0] = int32(p.open(p.newSocket(a, domain, kind, 0)))
-	fds[1] = int32(p.open(p.newSocket(b, domain, kind, 0)))
-	return 0
+	if errno := c.Room(2); errno != 0 {
+		return 0, errno
+	}
+	a, b := &unixSocket{kind: kind}, &unixSocket{kind: kind}
+	a.peer, b.peer = b, a
+	var fds [2]int32
+	for i, end := range []*unixSocket{a, b} {
+		fds[i] = int32(c.Install(&p.newSocket(end, syscall.AF_UNIX, c.Int(1), 0, nil).Description, c.Int(1)))
+	}
+	return 0, linux.Store(c, 3, fds)
 }
 
-// connect waits for the answer if the socket is to wait.
-func (c *call) connect(to address) syscall.Errno {
+func (c call) bind() (int, syscall.Errno) {
+	to, errno := c.socket.get(c.Bytes(1))
+	if errno != 0 {
+		return 0, errno
+	}
+	return 0, c.socket.bind(c.Call, to)
+}
+
+func (c call) listen() (int, syscall.Errno) {
+	const somaxconn = 4096
+	return 0, c.socket.listen(int(min(uint32(c.Args[1]), somaxconn)) + 1) // Linux queues one more
+}
+
+func (c call) connect() (int, syscall.Errno) {
 	s := c.socket
-	errno := s.protocol.connect(to)
-	if errno != syscall.EINPROGRESS || !s.waits {
-		return errno
+	to, errno := s.get(c.Bytes(1))
+	if errno != 0 {
+		return 0, errno
 	}
-	return s.retry('w', func() syscall.Errno {
-		if _, connected := s.protocol.remote(); connected {
-			return 0
+	errno = c.Block(&s.Description, linux.Out, func() syscall.Errno { return s.connect(c.Call, to) })
+	if errno != syscall.EINPROGRESS {
+		return 0, errno
+	}
+	errno = c.Block(&s.Description, linux.Out, func() syscall.Errno {
+		if s.Ready()&linux.Out == 0 {
+			return syscall.EAGAIN
 		}
-		if errno := s.protocol.failure(); errno != 0 {
-			return errno
-		}
-		return syscall.EAGAIN
+		return s.failure()
 	})
+	if errno == syscall.EAGAIN {
+		errno = syscall.EINPROGRESS
+	}
+	return 0, errno
 }
 
-func (c *call) accept(flags bool) (int, syscall.Errno) {
-	s, kind := c.socket, c.socket.kind
-	if flags {
-		kind |= c.a4
+// accept answers accept and accept4.
+func (c call) accept() (int, syscall.Errno) {
+	s, flags := c.socket, 0
+	if c.Name == "accept4" {
+		flags = c.Int(3)
+	}
+	if flags&^socketFlags != 0 {
+		return 0, syscall.EINVAL
 	}
 	var proto protocol
-	errno := s.retry('r', func() (errno syscall.Errno) {
-		proto, errno = s.protocol.accept()
+	errno := c.Block(&s.Description, linux.In, func() (errno syscall.Errno) {
+		if errno = c.Room(1); errno == 0 {
+			proto, errno = s.accept()
+		}
 		return errno
 	})
 	if errno != 0 {
 		return 0, errno
 	}
-	a := c.process.newSocket(proto, s.domain, kind, s.number)
-	if c.p != nil {
-		from, _ := proto.remote()
-		a.put(from, c.p, (*uint32)(c.q))
+	accepted := s.process.newSocket(proto, s.domain, s.kind|flags, s.number, maps.Clone(s.options))
+	accepted.ReadTimeout, accepted.WriteTimeout = s.ReadTimeout, s.WriteTimeout
+	from, _ := proto.remote()
+	accepted.put(from, c.Pointer(1), linux.Arg[uint32](c.Call, 2))
+	return c.Install(&accepted.Description, flags), 0
+}
+
+func (c call) shutdown() (int, syscall.Errno) {
+	if c.Args[1] > syscall.SHUT_RDWR {
+		return 0, syscall.EINVAL
 	}
-	return c.process.open(a), 0
+	return 0, c.socket.shutdown(c.Int(1))
+}
+
+func (c call) localName() (int, syscall.Errno) {
+	c.socket.put(c.socket.local(), c.Pointer(1), linux.Arg[uint32](c.Call, 2))
+	return 0, 0
+}
+
+func (c call) peerName() (int, syscall.Errno) {
+	to, connected := c.socket.remote()
+	if !connected {
+		return 0, syscall.ENOTCONN
+	}
+	c.socket.put(to, c.Pointer(1), linux.Arg[uint32](c.Call, 2))
+	return 0, 0
 }

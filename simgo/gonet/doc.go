@@ -22,8 +22,8 @@
 //
 // No simulated program reaches the real network. A socket, an address or a name that the
 // simulation does not have is refused with the error of a real system, which also says why
-// and what to do. Refused are raw and netlink sockets, multicast, epoll and io_uring of a
-// program's own.
+// and what to do. Refused are raw and netlink sockets, multicast, and the socket options
+// that docs/reference/syscalls.md does not list.
 //
 // # Crashes
 //
@@ -39,6 +39,5 @@
 // # Limits
 //
 // Linux on amd64 and arm64. IPv6 exists within a machine only. A Unix socket connects a
-// process with itself, takes no time, and leaves no file. Two sockets cannot share a port
-// with SO_REUSEPORT.
+// process with itself. Its file is on the node's disk, if package gofs is installed.
 package gonet

@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
 // refusal is why a system call has failed, when its error number does not say enough.
@@ -50,10 +51,10 @@ func (p *process) noteRealServer(to netip.AddrPort) {
 }
 
 // reason returns the reason of an error that the caller was just given.
-func (n *Net) reason(errno uintptr) string {
-	caller := simgo.Enter()
+func reason(errno uintptr) string {
+	caller := linux.Enter()
 	defer caller.Leave()
-	p := n.process(caller)
+	p := processOf(caller)
 	r := p.refusal
 	p.refusal = refusal{}
 	if uintptr(r.errno) != errno {

@@ -198,7 +198,6 @@ var entries = []entry{
 		}
 		return syscall.Connect(fd, &syscall.SockaddrInet4{Addr: [4]byte(any4.To4()), Port: b.tcp.Port})
 	}, refused},
-	{"syscall.EpollCreate1", func(*bait) error { return last(syscall.EpollCreate1(0)) }, "not implemented"},
 }
 
 // A simulated program never reaches the real network: whatever it calls is answered by the

@@ -4,232 +4,208 @@ package gonet
 
 import (
 	"errors"
-	"io"
-	"net/netip"
 	"strconv"
 	"syscall"
 
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
 // tcp is a TCP socket: idle, listening or connected.
 type tcp struct {
-	process   *process
-	socket    *socket
-	here      netip.AddrPort
-	there     netip.AddrPort
-	taken     []string // services that its port has reserved
-	listeners []*stream.Listener
+	endpoint
+	listener  *stream.Listener
+	backlog   int
 	conn      *stream.Conn
-	over      bool // it has failed, and somebody was told
-	noWrites  bool // after shutdown
+	keepAlive stream.KeepAlive // that conn has
+	over      bool             // it has failed, and somebody was told
+	noWrites  bool             // after shutdown
 	noReads   bool
-	peeked    []byte // read ahead by a call that only looked
 }
 
 func (t *tcp) attach(s *socket) {
-	t.socket = s
-	if t.conn != nil {
-		t.conn.OnReady(t.ready)
+	if t.socket = s; t.conn != nil {
+		t.conn.OnReady(t.changed)
+		t.configure()
 	}
 }
 
-func (t *tcp) bind(to address) syscall.Errno {
-	if t.here.IsValid() {
+// configure hands the socket's options to the transport.
+func (t *tcp) configure() {
+	if t.listener != nil {
+		t.listener.SetOptions(t.socket.streamOptions(), t.backlog)
+	}
+	if t.conn == nil {
+		return
+	}
+	t.conn.SetOptions(t.socket.streamOptions())
+	if k := t.socket.keepAlive(); k != t.keepAlive {
+		t.keepAlive = k
+		t.conn.SetKeepAlive(k)
+	}
+}
+
+func (t *tcp) bind(_ *linux.Call, to address) syscall.Errno { return t.bindTo(to.AddrPort) }
+func (t *tcp) listening() bool                              { return t.listener != nil }
+
+func (t *tcp) listen(backlog int) syscall.Errno {
+	if t.conn != nil {
 		return syscall.EINVAL
 	}
-	return t.take(to.AddrPort)
-}
-
-// take binds the socket to an address; port 0 is any that is free.
-func (t *tcp) take(a netip.AddrPort) syscall.Errno {
-	if errno := t.process.own(a.Addr()); errno != 0 {
+	if errno := t.autobind(t.socket.unspecified()); errno != 0 {
 		return errno
 	}
-	port, taken, errno := t.process.take("tcp ", a.Addr(), a.Port(), t.socket.only6())
-	if errno == 0 {
-		t.here, t.taken = netip.AddrPortFrom(a.Addr(), port), taken
-	}
-	return errno
-}
-
-func (t *tcp) listen(int) syscall.Errno {
-	if t.conn != nil {
-		return syscall.EINVAL
-	}
-	if !t.here.IsValid() {
-		if errno := t.take(netip.AddrPortFrom(t.socket.unspecified(), 0)); errno != 0 {
-			return errno
+	if p := t.socket.process; t.listener == nil {
+		if t.inUse() {
+			return syscall.EADDRINUSE
 		}
-	}
-	if len(t.listeners) > 0 {
-		return 0
-	}
-	for _, s := range t.taken {
-		l, err := t.process.host.Listen(s, nil)
+		p.listeners++
+		l, err := p.host.Listen("socket "+strconv.Itoa(p.listeners), nil) // found by process.Listener, not by name
 		if err != nil {
-			t.unlisten()
 			return errnoOf(err)
 		}
-		l.OnReady(t.socket.readable)
-		t.listeners = append(t.listeners, l)
+		l.OnReady(func() { t.socket.Notify(linux.In) })
+		t.listener = l
 	}
+	t.backlog = backlog
+	t.configure()
 	return 0
 }
 
 func (t *tcp) unlisten() {
-	for _, l := range t.listeners {
-		l.Close()
+	if t.listener != nil {
+		t.listener.Close()
+		t.listener = nil
 	}
-	t.listeners = nil
 }
 
 func (t *tcp) accept() (protocol, syscall.Errno) {
-	if len(t.listeners) == 0 {
+	if t.listener == nil {
 		return nil, syscall.EINVAL
 	}
-	for _, l := range t.listeners {
-		c, err := l.Accept()
-		if errors.Is(err, stream.WouldBlock) {
-			continue
-		}
-		if err != nil {
-			return nil, errnoOf(err)
-		}
-		n := t.process.net
-		other := c.Origin()
-		if other == "" { // a dialer that is no program of package net
-			other = strconv.Itoa(n.choosePort(c.Remote()))
-		}
-		return &tcp{process: t.process, conn: c, here: n.source(c.Local(), c.Service()), there: n.source(c.Remote(), other)}, 0
+	c, err := t.listener.Accept()
+	if err != nil {
+		return nil, errnoOf(err)
 	}
-	return nil, syscall.EAGAIN
+	n, origin := t.socket.process.net, c.Origin()
+	if origin == "" { // a dialer that is no program of package net
+		origin = strconv.Itoa(n.choosePort(c.Remote()))
+	}
+	return &tcp{conn: c, endpoint: endpoint{here: n.source(c.Local(), c.Service()), there: n.source(c.Remote(), origin)}}, 0
 }
 
-func (t *tcp) connect(to address) syscall.Errno {
+func (t *tcp) connect(_ *linux.Call, to address) syscall.Errno {
 	switch {
-	case t.conn != nil && t.conn.Connected():
+	case t.listener != nil, t.conn != nil && t.conn.Connected():
 		return syscall.EISCONN
-	case t.conn != nil:
+	case t.conn != nil && t.conn.Err() == nil:
 		return syscall.EALREADY
-	case len(t.listeners) > 0:
-		return syscall.EISCONN
+	case t.conn != nil && !t.over:
+		return t.failure()
 	}
-	node, errno := t.process.reach(to)
+	node, here, there, errno := t.aim(to, true)
 	if errno != 0 {
 		return errno
 	}
-	there, from := t.process.route(to.AddrPort)
-	if !t.here.IsValid() {
-		if errno := t.take(netip.AddrPortFrom(from, 0)); errno != 0 {
-			return errno
-		}
-	}
-	if t.here.Addr().IsUnspecified() {
-		t.here = netip.AddrPortFrom(from, t.here.Port())
-	}
-	c, err := t.process.host.Connect(node.Name(), service(there.Addr(), there.Port()), service(t.here.Addr(), t.here.Port()))
+	c, err := t.socket.process.host.ConnectWith(node.Name(), service(there.Addr(), there.Port()), service(here.Addr(), here.Port()), t.socket.streamOptions())
 	if err != nil {
 		return errnoOf(err)
 	}
-	t.conn, t.there = c, there
-	c.OnReady(t.ready)
+	t.conn, t.here, t.there, t.over, t.keepAlive = c, here, there, false, stream.KeepAlive{}
+	t.attach(t.socket)
 	return syscall.EINPROGRESS
 }
 
-// ready is called when the connection has changed.
-func (t *tcp) ready() {
-	if t.conn.Readable() {
-		t.socket.readable()
-	}
-	if t.conn.Writable() {
-		t.socket.writable()
-	}
-}
+// changed is called when the connection has changed.
+func (t *tcp) changed() { t.socket.Notify(t.Ready()) }
 
-// connected reports why nothing can be read or written, if so. A failure is told once, as
-// a system does it; then the connection is one that has ended.
-func (t *tcp) connected() syscall.Errno {
+func (t *tcp) Ready() linux.Events {
 	switch {
+	case t.listener != nil:
+		return when(t.listener.Waiting() > 0, linux.In)
 	case t.conn == nil:
-		return syscall.ENOTCONN
-	case t.conn.Err() != nil:
-		return t.failure()
-	case !t.conn.Connected():
-		return syscall.EAGAIN
+		return linux.Out | linux.HungUp
 	}
-	return 0
+	failed := t.conn.Err() != nil
+	ended := failed || t.noReads || t.conn.Ended()
+	return when(ended || t.conn.Readable(), linux.In) | when(ended, linux.PeerClosed) | when(t.conn.Writable(), linux.Out) |
+		when(failed && !t.over, linux.Failed) | when(failed || ended && t.noWrites, linux.HungUp)
 }
 
+func (t *tcp) Queued() (unread, unsent int) {
+	if t.conn == nil {
+		return 0, 0
+	}
+	return t.conn.Buffered()
+}
+
+// failure tells of a failure once, as Linux does. From then on the connection is one that has ended.
 func (t *tcp) failure() syscall.Errno {
 	if t.conn == nil || t.conn.Err() == nil || t.over {
 		return 0
 	}
 	t.over = true
-	if errors.Is(t.conn.Err(), stream.Reset) && t.conn.Ended() { // it had said that it is done
+	if errors.Is(t.conn.Err(), stream.Reset) && t.conn.Ended() { // the peer had said that it is done
 		return syscall.EPIPE
 	}
 	errno := errnoOf(t.conn.Err())
 	if errno == syscall.ECONNREFUSED && t.there.Addr().IsLoopback() {
-		t.process.noteRealServer(t.there)
+		t.socket.process.noteRealServer(t.there)
 	}
 	return errno
 }
 
-func (t *tcp) receive(b []byte, peek bool) (n, whole int, from address, errno syscall.Errno) {
-	from.AddrPort = t.there
-	if errno := t.connected(); errno != 0 {
-		return 0, 0, from, errno
-	}
-	if t.noReads || t.over || len(b) == 0 {
-		return 0, 0, from, 0
-	}
-	if len(t.peeked) < len(b) && (peek || len(t.peeked) == 0) {
-		into := b
-		if peek {
-			into = make([]byte, len(b)-len(t.peeked))
+// receive returns the bytes that have arrived, then the peer's end, and only then a failure.
+func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from address, errno syscall.Errno) {
+	unread, _ := t.Queued()
+	switch {
+	case t.conn == nil:
+		errno = syscall.ENOTCONN
+	case unread > 0 && peek:
+		n = t.conn.Peek(b)
+	case unread > 0:
+		var err error
+		if n, err = t.conn.Read(b); n < min(unread, len(b)) {
+			t.socket.Notify(linux.In) // a fault has cut the read short, and epoll needs another edge
 		}
-		n, err := t.conn.Read(into)
-		switch {
-		case !peek && err == nil:
-			return n, n, from, 0
-		case err == nil:
-			t.peeked = append(t.peeked, into[:n]...)
-		case len(t.peeked) == 0 && errors.Is(err, io.EOF):
-			return 0, 0, from, 0
-		case len(t.peeked) == 0:
-			return 0, 0, from, errnoOf(err)
-		}
+		errno = errnoOf(err)
+	case t.conn.Ended():
+	case t.conn.Err() != nil:
+		errno = t.failure()
+	case !t.noReads:
+		errno = syscall.EAGAIN
 	}
-	n = copy(b, t.peeked)
-	if !peek {
-		t.peeked = t.peeked[n:]
-	}
-	return n, n, from, 0
+	return n, n, from, errno
 }
 
-func (t *tcp) send(b []byte, _ *address) (int, syscall.Errno) {
-	if errno := t.connected(); errno != 0 {
+func (t *tcp) send(_ *linux.Call, b []byte, _ address) (int, syscall.Errno) {
+	if errno := t.failure(); errno != 0 {
 		return 0, errno
 	}
-	if t.over || t.noWrites {
+	switch {
+	case t.conn == nil || t.over || t.noWrites:
 		return 0, syscall.EPIPE
-	}
-	if len(b) == 0 {
+	case len(b) == 0 && t.conn.Connected():
 		return 0, 0
 	}
 	n, err := t.conn.Write(b)
+	if n < len(b) && t.conn.Writable() {
+		t.socket.Notify(linux.Out) // as for a short read
+	}
 	return n, errnoOf(err)
 }
 
 func (t *tcp) shutdown(how int) syscall.Errno {
-	if t.conn == nil || !t.conn.Connected() {
+	switch {
+	case t.listener != nil && how != syscall.SHUT_WR:
+		t.unlisten()
+		t.socket.Notify(linux.In | linux.HungUp)
+		return 0
+	case t.conn == nil || !t.conn.Connected() || t.noWrites && t.conn.Ended():
 		return syscall.ENOTCONN
 	}
-	if how != syscall.SHUT_WR {
-		t.noReads = true
-		t.socket.readable()
-	}
+	defer t.changed()
+	t.noReads = t.noReads || how != syscall.SHUT_WR
 	if how != syscall.SHUT_RD && !t.noWrites {
 		t.noWrites = true
 		return errnoOf(t.conn.CloseWrite())
@@ -239,20 +215,39 @@ func (t *tcp) shutdown(how int) syscall.Errno {
 
 func (t *tcp) close() {
 	t.unlisten()
-	t.process.free("tcp ", t.taken)
+	t.unbind()
 	switch {
 	case t.conn == nil:
-	case len(t.peeked) > 0 || t.socket.resets(): // bytes that nobody has read, or no time to send the rest
+	case t.socket.resets():
 		t.conn.Reset()
 	default:
 		t.conn.Close()
 	}
 }
 
-func (t *tcp) local() address { return address{AddrPort: t.here} }
-
 func (t *tcp) remote() (address, bool) {
 	return address{AddrPort: t.there}, t.conn != nil && t.conn.Connected()
+}
+
+// info answers TCP_INFO. Only the state and the queues are measured.
+func (t *tcp) info() syscall.TCPInfo {
+	const established, synSent, finWait2, closed, closeWait, segment = 1, 2, 5, 7, 8, 1400
+	info := syscall.TCPInfo{State: established, Rto: 200_000, Rtt: 1000, Snd_mss: segment, Rcv_mss: segment, Advmss: segment, Pmtu: 1500, Snd_cwnd: 10}
+	_, unsent := t.Queued()
+	info.Unacked = uint32((unsent + segment - 1) / segment)
+	switch {
+	case t.listener != nil:
+		info.State, info.Unacked, info.Sacked = tcpListen, uint32(t.listener.Waiting()), uint32(t.backlog-1)
+	case t.conn == nil || t.conn.Err() != nil || t.conn.Ended() && t.noWrites:
+		info.State = closed
+	case !t.conn.Connected():
+		info.State = synSent
+	case t.conn.Ended():
+		info.State = closeWait
+	case t.noWrites:
+		info.State = finWait2
+	}
+	return info
 }
 
 // errnoOf returns the error number that stands for an error of package stream.
@@ -261,7 +256,7 @@ func errnoOf(err error) syscall.Errno {
 		return 0
 	}
 	if errors.Is(err, stream.WouldBlock) {
-		return syscall.EAGAIN // before errors.As, which is slow: each second read ends so
+		return syscall.EAGAIN // before errors.As, which is slow
 	}
 	var e stream.Error
 	if !errors.As(err, &e) {

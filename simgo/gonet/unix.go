@@ -3,86 +3,150 @@
 package gonet
 
 import (
+	"fmt"
+	"slices"
 	"syscall"
+
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
-// pipeSize is how many bytes a Unix socket holds for its reader.
-const pipeSize = 212992
-
-// unixSocket is a Unix socket. It leads to another one of the same process, and what is
-// sent is there at once.
+// unixSocket is a Unix socket. It leads to another one of the same process, and what is sent is
+// there at once.
 type unixSocket struct {
-	process *process
-	socket  *socket
-	stream  bool // it has no messages
+	socket  *socket // nil until the connection is accepted
+	kind    int
 	path    string
+	name    unixName // that it is found by, if it is
 	peer    *unixSocket
-	backlog int
+	backlog int           // 0 unless it listens
 	waiting []*unixSocket // ends of connections that nobody has accepted
-	queue   []letter
+	blocked []*unixSocket // that wait for room in the queue or the backlog
+	queue   []datagram
 	size    int  // of what is in the queue
-	ended   bool // the other end sends no more
+	ended   bool // nothing more comes
+	muted   bool // it sends no more
+	reset   bool // the other end was closed with unread bytes
 	closed  bool
-	there   string // where the other end is bound
 }
 
-type letter struct {
-	from string
-	data []byte
+// unixName is the file of a socket, or its abstract name.
+type unixName struct {
+	inode    uint64
+	abstract string
 }
 
-func (p *process) newUnixSocket(kind int) *unixSocket {
-	return &unixSocket{process: p, stream: kind&0xf == syscall.SOCK_STREAM}
+// files returns the file system that a path is in. It is nil for an abstract name, and in a run
+// without files.
+func files(c *linux.Call, path string) linux.FileSystem {
+	if path == "" || path[0] == 0 {
+		return nil
+	}
+	return c.System.Files
 }
-
-// pair connects two sockets.
-func pair(a, b *unixSocket) { a.peer, b.peer = b, a }
 
 func (u *unixSocket) attach(s *socket) { u.socket = s }
+func (u *unixSocket) listening() bool  { return u.backlog > 0 }
 
-func (u *unixSocket) bind(to address) syscall.Errno {
-	switch {
-	case u.path != "" || to.path == "":
+// notify wakes those who wait for the socket, if somebody has accepted it.
+func (u *unixSocket) notify(e linux.Events) {
+	if u.socket != nil {
+		u.socket.Notify(e)
+	}
+}
+
+func (u *unixSocket) bind(c *linux.Call, to address) (errno syscall.Errno) {
+	p := u.socket.process
+	if u.path != "" {
 		return syscall.EINVAL
-	case u.process.unix[to.path] != nil:
+	}
+	if to.path == "" {
+		to.path = fmt.Sprintf("\x00%05x", u.socket.stat.Ino)
+	}
+	name := unixName{abstract: to.path}
+	if fs := files(c, to.path); fs != nil {
+		name = unixName{}
+		if name.inode, errno = fs.MakeSocket(c, to.path); errno != 0 {
+			return errno
+		}
+	}
+	if p.unix[name] != nil {
 		return syscall.EADDRINUSE
 	}
-	u.path = to.path
-	u.process.unix[u.path] = u
+	u.path, u.name, p.unix[name] = to.path, name, u
 	return 0
+}
+
+// find returns the socket at an address.
+func (u *unixSocket) find(c *linux.Call, to address) (_ *unixSocket, errno syscall.Errno) {
+	name := unixName{abstract: to.path}
+	if fs := files(c, to.path); fs != nil {
+		name = unixName{}
+		if name.inode, errno = fs.FindSocket(c, to.path); errno != 0 {
+			return nil, errno
+		}
+	}
+	switch other := u.socket.process.unix[name]; {
+	case other == nil && name.abstract != "" && name.abstract[0] != 0:
+		return nil, syscall.ENOENT
+	case other == nil:
+		return nil, syscall.ECONNREFUSED
+	case other.kind != u.kind:
+		return nil, syscall.EPROTOTYPE
+	default:
+		return other, 0
+	}
 }
 
 func (u *unixSocket) listen(backlog int) syscall.Errno {
-	if u.path == "" {
+	switch {
+	case u.kind == syscall.SOCK_DGRAM:
+		return syscall.EOPNOTSUPP
+	case u.path == "" || u.peer != nil:
 		return syscall.EINVAL
 	}
-	u.backlog = max(backlog, 1)
+	u.backlog = backlog
 	return 0
 }
 
-func (u *unixSocket) connect(to address) syscall.Errno {
-	l := u.process.unix[to.path]
+func (u *unixSocket) connect(c *linux.Call, to address) syscall.Errno {
+	c.Pace()
+	l, errno := u.find(c, to)
 	switch {
-	case l == nil:
-		return syscall.ENOENT
-	case u.peer != nil && u.socket.kind != syscall.SOCK_DGRAM:
-		return syscall.EISCONN
-	case l.socket.kind != u.socket.kind:
-		return syscall.EPROTOTYPE
-	case u.socket.kind == syscall.SOCK_DGRAM:
-		u.peer, u.there = l, l.path
+	case errno != 0:
+		return errno
+	case u.kind == syscall.SOCK_DGRAM:
+		u.peer = l
 		return 0
+	case u.peer != nil:
+		return syscall.EISCONN
 	case l.backlog == 0:
 		return syscall.ECONNREFUSED
 	case len(l.waiting) >= l.backlog:
-		return syscall.EAGAIN
+		return l.block(u)
 	}
-	other := &unixSocket{process: u.process, stream: u.stream, path: l.path, there: u.path}
-	pair(u, other)
-	u.there = l.path
-	l.waiting = append(l.waiting, other)
-	l.socket.readable()
+	u.peer = &unixSocket{kind: u.kind, path: l.path, peer: u}
+	l.waiting = append(l.waiting, u.peer)
+	l.notify(linux.In)
 	return 0
+}
+
+// block makes a sender wait for room.
+func (u *unixSocket) block(sender *unixSocket) syscall.Errno {
+	if !slices.Contains(u.blocked, sender) {
+		u.blocked = append(u.blocked, sender)
+	}
+	return syscall.EAGAIN
+}
+
+// unblock wakes the senders that wait for room.
+func (u *unixSocket) unblock() {
+	for _, sender := range u.blocked {
+		sender.notify(linux.Out)
+	}
+	u.blocked = nil
+	if u.peer != nil {
+		u.peer.notify(linux.Out)
+	}
 }
 
 func (u *unixSocket) accept() (protocol, syscall.Errno) {
@@ -94,111 +158,143 @@ func (u *unixSocket) accept() (protocol, syscall.Errno) {
 	}
 	c := u.waiting[0]
 	u.waiting = u.waiting[1:]
+	u.unblock()
 	return c, 0
 }
 
-func (u *unixSocket) send(b []byte, to *address) (int, syscall.Errno) {
-	peer := u.peer
-	if to != nil && u.socket.kind == syscall.SOCK_DGRAM {
-		if peer = u.process.unix[to.path]; peer == nil {
-			return 0, syscall.ENOENT
+func (u *unixSocket) send(c *linux.Call, b []byte, to address) (_ int, errno syscall.Errno) {
+	c.Pace()
+	peer, stream, limit := u.peer, u.kind == syscall.SOCK_STREAM, u.socket.buffer(sendBuffer)
+	if to.isSet() && u.kind == syscall.SOCK_DGRAM {
+		if peer, errno = u.find(c, to); errno != 0 {
+			return 0, errno
 		}
 	}
 	switch {
 	case peer == nil:
 		return 0, syscall.ENOTCONN
-	case peer.closed && u.socket.kind == syscall.SOCK_DGRAM:
+	case u.reset && !stream:
+		return 0, u.failure()
+	case peer.closed && u.kind == syscall.SOCK_DGRAM:
 		return 0, syscall.ECONNREFUSED
-	case peer.closed || peer.ended:
+	case u.muted || peer.closed || peer.ended:
 		return 0, syscall.EPIPE
-	case !u.stream && len(b) > pipeSize:
+	case !stream && len(b) > limit:
 		return 0, syscall.EMSGSIZE
+	case stream && len(b) == 0:
+		return 0, 0
+	case peer.size >= limit:
+		return 0, peer.block(u)
+	case stream:
+		b = b[:min(len(b), limit-peer.size)]
 	}
-	if room := pipeSize - peer.size; room < len(b) {
-		if !u.stream || room <= 0 {
-			return 0, syscall.EAGAIN
-		}
-		b = b[:room]
-	}
-	if len(b) > 0 || !u.stream {
-		peer.queue = append(peer.queue, letter{u.path, append([]byte(nil), b...)})
-		peer.size += len(b)
-		peer.tell()
-	}
+	peer.queue = append(peer.queue, datagram{address{path: u.path}, append([]byte(nil), b...)})
+	peer.size += len(b)
+	peer.notify(linux.In)
 	return len(b), 0
 }
 
-// tell wakes the reader, if somebody has accepted the connection.
-func (u *unixSocket) tell() {
-	if u.socket != nil {
-		u.socket.readable()
-	}
-}
-
-func (u *unixSocket) receive(b []byte, peek bool) (n, whole int, from address, errno syscall.Errno) {
+func (u *unixSocket) receive(c *linux.Call, b []byte, peek bool) (n, whole int, from address, errno syscall.Errno) {
+	c.Pace()
 	switch {
-	case len(u.queue) == 0 && u.ended:
-		return 0, 0, from, 0
-	case u.peer == nil && u.socket.kind != syscall.SOCK_DGRAM:
+	case len(u.queue) > 0 && (!u.reset || u.kind == syscall.SOCK_STREAM): // only a stream reads its bytes first
+	case u.reset || u.ended:
+		return 0, 0, from, u.failure()
+	case u.peer == nil && u.kind != syscall.SOCK_DGRAM:
 		return 0, 0, from, syscall.ENOTCONN
-	case len(u.queue) == 0:
+	default:
 		return 0, 0, from, syscall.EAGAIN
 	}
-	l := &u.queue[0]
-	n, whole = copy(b, l.data), len(l.data)
-	from.path = l.from
-	if peek {
-		return n, whole, from, 0
+	from = u.queue[0].from
+	if u.kind == syscall.SOCK_STREAM {
+		for i := 0; i < len(u.queue) && n < len(b); i++ {
+			n += copy(b[n:], u.queue[i].data)
+		}
+		whole = n
+	} else {
+		n, whole = copy(b, u.queue[0].data), len(u.queue[0].data)
 	}
-	took := whole
-	if u.stream {
-		took, whole = n, n
-	}
-	if l.data = l.data[took:]; len(l.data) == 0 {
-		u.queue = u.queue[1:]
-	}
-	u.size -= took
-	if u.peer != nil && u.peer.socket != nil {
-		u.peer.socket.writable()
+	if !peek {
+		u.discard(whole)
 	}
 	return n, whole, from, 0
 }
 
-func (u *unixSocket) shutdown(how int) syscall.Errno {
-	if u.peer == nil {
-		return syscall.ENOTCONN
+// discard takes n bytes off the queue, or an empty message.
+func (u *unixSocket) discard(n int) {
+	u.size -= n
+	for more := true; more; more = n > 0 {
+		first := &u.queue[0]
+		taken := min(n, len(first.data))
+		if first.data, n = first.data[taken:], n-taken; len(first.data) == 0 {
+			u.queue = u.queue[1:]
+		}
 	}
-	if how != syscall.SHUT_WR {
-		u.end()
-	}
-	if how != syscall.SHUT_RD && u.socket.kind != syscall.SOCK_DGRAM {
-		u.peer.end()
-	}
-	return 0
+	u.unblock()
 }
 
-// end notes that nothing more comes.
-func (u *unixSocket) end() {
-	u.ended = true
-	u.tell()
+func (u *unixSocket) shutdown(how int) syscall.Errno {
+	u.ended, u.muted = u.ended || how != syscall.SHUT_WR, u.muted || how != syscall.SHUT_RD
+	if u.muted && u.peer != nil && u.kind != syscall.SOCK_DGRAM {
+		u.peer.ended = true
+		u.peer.notify(linux.In | linux.PeerClosed)
+	}
+	u.notify(u.Ready())
+	u.unblock()
+	return 0
 }
 
 func (u *unixSocket) close() {
 	u.closed = true
-	if u.process.unix[u.path] == u {
-		delete(u.process.unix, u.path)
+	if u.name != (unixName{}) {
+		delete(u.socket.process.unix, u.name)
 	}
 	for _, c := range u.waiting {
+		c.peer.reset = true
 		c.close()
 	}
-	if p := u.peer; p != nil && p.peer == u {
-		p.end()
-		if p.socket != nil {
-			p.socket.writable()
-		}
+	if p := u.peer; p != nil && u.kind != syscall.SOCK_DGRAM {
+		p.ended, p.muted, p.reset = true, true, p.reset || len(u.queue) > 0
+		p.notify(linux.In | linux.PeerClosed | linux.HungUp)
 	}
+	u.unblock()
 }
 
-func (u *unixSocket) local() address          { return address{path: u.path} }
-func (u *unixSocket) remote() (address, bool) { return address{path: u.there}, u.peer != nil }
-func (u *unixSocket) failure() syscall.Errno  { return 0 }
+func (u *unixSocket) Ready() linux.Events {
+	if u.listening() {
+		return when(len(u.waiting) > 0, linux.In)
+	}
+	room := u.peer == nil || u.peer.closed || u.peer.size < u.socket.buffer(sendBuffer)
+	if !room {
+		_ = u.peer.block(u) // so that epoll hears when there is room
+	}
+	return when(len(u.queue) > 0 || u.ended, linux.In) | when(u.ended, linux.PeerClosed) | when(room, linux.Out) |
+		when(u.reset, linux.Failed) | when(u.ended && u.muted, linux.HungUp)
+}
+
+func (u *unixSocket) Queued() (unread, unsent int) {
+	if unread = u.size; u.kind == syscall.SOCK_DGRAM && len(u.queue) > 0 {
+		unread = len(u.queue[0].data)
+	}
+	if u.peer != nil {
+		unsent = u.peer.size
+	}
+	return unread, unsent
+}
+
+func (u *unixSocket) local() address { return address{path: u.path} }
+
+func (u *unixSocket) remote() (address, bool) {
+	if u.peer == nil {
+		return address{}, false
+	}
+	return u.peer.local(), true
+}
+
+func (u *unixSocket) failure() syscall.Errno {
+	if !u.reset {
+		return 0
+	}
+	u.reset = false
+	return syscall.ECONNRESET
+}

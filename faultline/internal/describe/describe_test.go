@@ -48,6 +48,7 @@ func TestStrengthsInWords(t *testing.T) {
 		fault.HoldMessage: "vote, message number 4, by 30ms",
 		fault.SyncFail:    "12.5% of them", fault.WriteFail: "12.5% of them", fault.ReadFail: "12.5% of them",
 		fault.SlowDisk: "125000 times as long, up to 30ms more", fault.FullDisk: "125000 bytes left", fault.Corrupt: "125000 bits",
+		fault.FileLimit: "125000 descriptors left",
 	}
 	none := []fault.Kind{fault.Kill, fault.PowerLoss, fault.Pause, fault.LoseNode, fault.Leave, fault.Join, fault.Isolate, fault.Partition,
 		fault.Ring, fault.Bridge, fault.ClientsCut, fault.Clog, fault.SwizzleClog, fault.StreamRefuse, fault.StreamHang, fault.StreamReset,

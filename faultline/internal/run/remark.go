@@ -15,7 +15,7 @@ type Remark struct {
 	Runs  int    // in how many runs
 }
 
-// String is like "n1 was refused the system call pipe2 (40 times in 3 runs)".
+// String is like "n1 was refused the system call chroot (40 times in 3 runs)".
 func (r Remark) String() string {
 	times := human.Plural(r.Times, "time")
 	if r.Most {

@@ -2,11 +2,17 @@ package runtime
 
 import _ "unsafe" // for linkname
 
-// simStack returns where the stack of the calling goroutine is. It moves when it grows or
-// shrinks. Package gofs finds this variable by its name.
+// simStackBounds returns where the stack of the calling goroutine is. It moves when it grows or
+// shrinks.
 //
-//go:linkname simStack
-var simStack = func() (low, high uintptr) {
+//go:linkname simStackBounds
+//go:nosplit
+func simStackBounds() (low, high uintptr) {
 	s := getg().stack
 	return s.lo, s.hi
 }
+
+// simStack is how package simgo/internal/linux finds that function.
+//
+//go:linkname simStack
+var simStack = simStackBounds

@@ -1,9 +1,6 @@
 package runtime
 
-import (
-	"internal/runtime/math"
-	"internal/stringslite"
-)
+import "internal/stringslite"
 
 // What the runtime tells of memory, garbage collections and threads is that of the whole test,
 // and another one in each run. Services send it, to Prometheus for example. So simulated
@@ -53,11 +50,11 @@ func simCounter(name string) uint64 {
 	case "/sched/goroutines:goroutines":
 		return uint64(simNumGoroutine())
 	case "/sched/gomaxprocs:threads":
-		return simCPUs
+		return uint64(simSettings.procs)
 	case "/gc/gogc:percent":
-		return 100
+		return uint64(simSettings.gcPercent)
 	case "/gc/gomemlimit:bytes":
-		return uint64(math.MaxInt64)
+		return uint64(simSettings.memoryLimit)
 	case "/memory/classes/heap/objects:bytes":
 		return simHeap
 	}

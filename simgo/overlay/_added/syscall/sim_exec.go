@@ -24,16 +24,16 @@ func simRefuseProcess() error {
 	return nil
 }
 
-// simRefusalHook says why the last system call of the calling process was refused, and what to do
-// instead. It returns nothing if none was.
+// simRefusalHook says why the calling process was last refused a system call with this error, and
+// what to do instead. It returns nothing if the error was an ordinary one.
 //
 //go:linkname simRefusalHook
-var simRefusalHook func() string
+var simRefusalHook func(e Errno) string
 
-// simWhyRefused is for the text of ENOSYS, which the simulation refuses system calls with.
-func simWhyRefused() string {
+// simWhyRefused is for the text of an error.
+func simWhyRefused(e Errno) string {
 	if simRefusalHook == nil || !simInProgram() {
 		return ""
 	}
-	return simRefusalHook()
+	return simRefusalHook(e)
 }

@@ -6,16 +6,21 @@ import (
 	"unsafe"
 )
 
-// simSyscallHook answers the system calls of simulated programs. Arguments that point
-// at memory come a second time as p1 to p5, so that they stay right when the stack
-// moves. They must not be kept. ok is false for what the real system is to answer.
+// simSyscallHook answers the system calls of simulated programs, see package simgo/internal/linux.
+// low and high are the bounds of the caller's stack, which moves: an argument between them is a
+// pointer into it.
 //
 //go:linkname simSyscallHook
-var simSyscallHook func(trap, a1, a2, a3, a4, a5, a6 uintptr, p1, p2, p3, p4, p5 unsafe.Pointer) (r uintptr, err uintptr, ok bool)
+var simSyscallHook func(trap, a1, a2, a3, a4, a5, a6, low, high uintptr) (r uintptr, err Errno)
 
-//go:linkname runtime_simulated runtime.simulated
+// simOutputHook gets what a program writes to descriptors 1 and 2, if there is no other hook.
+//
+//go:linkname simOutputHook
+var simOutputHook func(stream int, b []byte)
+
+//go:linkname runtime_simStackBounds runtime.simStackBounds
 //go:nosplit
-func runtime_simulated() bool
+func runtime_simStackBounds() (low, high uintptr)
 
 //go:linkname runtime_simPID runtime.simPID
 func runtime_simPID() int
@@ -50,45 +55,35 @@ func simSyscall(trap, a1, a2, a3, a4, a5, a6 uintptr) (r uintptr, err Errno, ok 
 	if !simInProgram() {
 		return 0, 0, false
 	}
-	trap, a1, a2, a3, a4 = simModernSyscall(trap, a1, a2, a3, a4)
-	switch trap {
-	case SYS_GETPID, SYS_GETTID: // it has one thread
+	if simSyscallHook != nil {
+		low, high := runtime_simStackBounds()
+		r, err = simSyscallHook(trap, a1, a2, a3, a4, a5, a6, low, high)
+		return r, err, true
+	}
+	switch trap { // in a binary that simulates neither files nor a network
+	case SYS_GETPID, SYS_GETTID:
 		return uintptr(runtime_simPID()), 0, true
-	case SYS_GETPGID, SYS_GETSID: // it leads its group and its session, as a service does
-		id := uintptr(runtime_simPID())
-		if a1 != 0 && a1 != id {
-			return ^uintptr(0), ESRCH, true
-		}
-		return id, 0, true
 	case SYS_GETPPID:
-		return 1, 0, true // init has started it
+		return 1, 0, true
 	case SYS_GETUID, SYS_GETEUID, SYS_GETGID, SYS_GETEGID:
-		return 0, 0, true // as its files say
+		return 0, 0, true
 	case SYS_EXIT, SYS_EXIT_GROUP:
 		runtime_simExit(int(a1))
+	case SYS_WRITE:
+		if (a1 == 1 || a1 == 2) && simOutputHook != nil {
+			simOutputHook(int(a1), (*[1 << 30]byte)(unsafe.Pointer(a2))[:a3])
+			return a3, 0, true
+		}
+	case SYS_CLOSE:
+		if a1 <= 2 {
+			return 0, 0, true
+		}
+	case SYS_SOCKET, SYS_SOCKETPAIR:
+		return ^uintptr(0), ENETDOWN, true
+	case SYS_SETUID, SYS_SETGID, SYS_SETREUID, SYS_SETREGID, SYS_SETRESUID, SYS_SETRESGID, SYS_SETGROUPS:
+		return ^uintptr(0), ENOSYS, true
 	}
-	if simSyscallHook == nil {
-		return 0, 0, false
-	}
-	var p1, p2, p3, p4, p5 unsafe.Pointer
-	points := simPointers(trap, a2)
-	if points&1 != 0 {
-		p1 = unsafe.Pointer(a1)
-	}
-	if points&2 != 0 {
-		p2 = unsafe.Pointer(a2)
-	}
-	if points&4 != 0 {
-		p3 = unsafe.Pointer(a3)
-	}
-	if points&8 != 0 {
-		p4 = unsafe.Pointer(a4)
-	}
-	if points&16 != 0 {
-		p5 = unsafe.Pointer(a5)
-	}
-	x, e, ok := simSyscallHook(trap, a1, a2, a3, a4, a5, a6, p1, p2, p3, p4, p5)
-	return x, Errno(e), ok
+	return 0, 0, false
 }
 
 // simSecondResult returns what the kernel leaves in the register of the second result, which
@@ -117,42 +112,6 @@ func simSyscallNoError(trap, a1, a2, a3 uintptr) (r1, r2 uintptr) {
 		return r, 0
 	}
 	return rawSyscallNoError(trap, a1, a2, a3)
-}
-
-// simPointers says which arguments of a system call point at memory, a bit for each.
-//
-//go:nosplit
-func simPointers(trap, a2 uintptr) uint {
-	const faccessat2, fchmodat2 = 439, 452
-	switch trap {
-	case SYS_TRUNCATE, SYS_GETCWD, SYS_CHDIR, SYS_GETTIMEOFDAY, SYS_UNAME, SYS_SYSINFO, SYS_NANOSLEEP, SYS_TIMES, simSysGetrandom, simSysTime:
-		return 1
-	case SYS_READ, SYS_WRITE, SYS_PREAD64, SYS_PWRITE64, SYS_READV, SYS_WRITEV, SYS_PREADV, SYS_PWRITEV, SYS_GETDENTS64, SYS_FSTAT, SYS_FSTATFS,
-		SYS_OPENAT, SYS_UNLINKAT, SYS_MKDIRAT, SYS_FACCESSAT, faccessat2, SYS_FCHMODAT, fchmodat2, SYS_FCHOWNAT, SYS_CLOCK_GETTIME,
-		SYS_CLOCK_GETRES, SYS_GETRLIMIT, SYS_SETRLIMIT, SYS_GETRUSAGE:
-		return 2
-	case SYS_STATFS, simSysUtimes, simSysGetcpu:
-		return 1 | 2
-	case SYS_GETRESUID, SYS_GETRESGID:
-		return 1 | 2 | 4
-	case simSysFstatat, SYS_READLINKAT, SYS_UTIMENSAT:
-		return 2 | 4
-	case SYS_SYMLINKAT:
-		return 1 | 4
-	case SYS_CLOCK_NANOSLEEP, SYS_SCHED_GETAFFINITY:
-		return 4
-	case SYS_PRLIMIT64:
-		return 4 | 8
-	case SYS_RENAMEAT, simSysRenameat2, SYS_LINKAT:
-		return 2 | 8
-	case simSysStatx:
-		return 2 | 16
-	case SYS_FCNTL:
-		if a2 >= 5 && a2 <= 7 || a2 >= 36 && a2 <= 38 { // locks of ranges
-			return 4
-		}
-	}
-	return 0
 }
 
 // simRealSyscall is RawSyscall6 without the simulation.

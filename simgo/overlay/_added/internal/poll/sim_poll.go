@@ -1,6 +1,9 @@
 package poll
 
-import _ "unsafe" // for linkname
+import (
+	"syscall"
+	_ "unsafe" // for linkname
+)
 
 // simPoller is how to wait for a simulated descriptor. What it returns is what the
 // runtime's poller would.
@@ -12,14 +15,22 @@ type simPoller = interface {
 	Close()
 }
 
-// simPollHook returns how to wait for a descriptor, or nil for one of the system.
+// simPollHook reports whether a descriptor is simulated, and returns how to wait for it. That is nil
+// for a regular file.
 //
 //go:linkname simPollHook
-var simPollHook func(fd int) simPoller
+var simPollHook func(fd int) (p simPoller, simulated bool)
 
-func simOpen(fd int) simPoller {
-	if simPollHook == nil {
-		return nil
+//go:linkname simInProgram runtime.simAsksSystem
+func simInProgram() bool
+
+// simInit is init for a simulated descriptor.
+func (pd *pollDesc) simInit(fd int) (simulated bool, err error) {
+	if simPollHook == nil || !simInProgram() {
+		return false, nil
 	}
-	return simPollHook(fd)
+	if pd.sim, simulated = simPollHook(fd); pd.sim == nil {
+		err = syscall.EPERM // as from epoll
+	}
+	return simulated, err
 }

@@ -1,19 +1,34 @@
-//go:build linux && (amd64 || arm64)
+//go:build amd64 || arm64
 
-package gonet
+package linux
 
 import (
-	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
+// netpoller has the methods that package internal/poll asks for.
+type netpoller = interface {
+	Prepare(mode int) int
+	Wait(mode int) int
+	SetDeadline(d int64, mode int)
+	Evict()
+	Close()
+}
+
+// Socket is a file with a network address.
+type Socket interface {
+	// LocalAddress returns the address for the trace.
+	LocalAddress() string
+}
+
 // poller is what package internal/poll waits with, in place of epoll: it learns that
 // something has changed since it was last prepared.
 type poller struct {
-	socket      *socket
+	node        *kernel.Node
+	file        *Description
 	read, write pollSide
 	closing     bool
 }
@@ -26,10 +41,30 @@ type pollSide struct {
 	timer   *kernel.Timer
 }
 
-func (s *socket) newPoller() *poller {
-	p := &poller{socket: s}
-	s.pollers = append(s.pollers, p)
-	return p
+// openPoller returns the poller for a descriptor of the calling program, or nil if the file is not
+// pollable.
+func openPoller(fd int) (_ netpoller, simulated bool) {
+	caller := Enter()
+	defer caller.Leave()
+	d := caller.Lookup(fd)
+	if d == nil {
+		return nil, caller.System.Files != nil
+	}
+	if _, ok := d.File.(Pollable); !ok {
+		return nil, true
+	}
+	p := &poller{node: caller.Node, file: d}
+	d.watchers = append(d.watchers, p)
+	return p, true
+}
+
+func (p *poller) notify(e Events) {
+	if e&In != 0 {
+		p.read.notify()
+	}
+	if e&Out != 0 {
+		p.write.notify()
+	}
 }
 
 func (p *poller) side(mode int) *pollSide {
@@ -110,7 +145,7 @@ func (p *poller) limit(s *pollSide, d time.Duration) {
 	s.passed = d < 0
 	switch {
 	case d > 0 && s.timer == nil:
-		s.timer = p.socket.process.node.NewTimerFunc(func() { p.pass(s) })
+		s.timer = p.node.NewTimerFunc(func() { p.pass(s) })
 		s.timer.Reset(d)
 	case d > 0:
 		s.timer.Reset(d)
@@ -125,13 +160,13 @@ func (p *poller) limit(s *pollSide, d time.Duration) {
 // pass is called when a deadline has passed. That somebody has waited in vain is part of
 // the run's trace.
 func (p *poller) pass(s *pollSide) {
-	if s.waiting {
-		x, what := p.socket.process, "read"
+	if socket, ok := p.file.File.(Socket); ok && s.waiting {
+		what := "read"
 		if s == &p.write {
 			what = "write"
 		}
-		sim := x.node.Sim()
-		sim.Emit(sim.Sym("socket/deadline")).On(x.node).Str(sim.Sym("what"), what).Str(sim.Sym("at"), p.socket.protocol.local().String()).Done()
+		sim := p.node.Sim()
+		sim.Emit(sim.Sym("socket/deadline")).On(p.node).Str(sim.Sym("what"), what).Str(sim.Sym("at"), socket.LocalAddress()).Done()
 	}
 	s.passed = true
 	s.notify()
@@ -155,6 +190,5 @@ func (p *poller) Close() {
 			s.timer.Stop()
 		}
 	}
-	all := &p.socket.pollers
-	*all = slices.DeleteFunc(*all, func(o *poller) bool { return o == p })
+	p.file.unwatch(p)
 }

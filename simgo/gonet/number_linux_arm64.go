@@ -1,5 +1,0 @@
-package gonet
-
-import "syscall"
-
-const sysSendmmsg = syscall.SYS_SENDMMSG

@@ -1,3 +1,0 @@
-package syscall
-
-const simSendmmsg = 307

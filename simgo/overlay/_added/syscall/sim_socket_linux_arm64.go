@@ -1,3 +1,0 @@
-package syscall
-
-const simSendmmsg = SYS_SENDMMSG
