@@ -30,6 +30,7 @@ func newApp(t *testing.T) app {
 		a.release([]string{"1001", "1042", "1093"}[i])
 		a.write("sim/testdata/"+tag, a.must("go", "run", "./cmd/app", "-print"))
 		if tag != "v3" {
+			a.must("git", "read-tree", "--empty") // git would overlook files of the same size and second
 			a.must("git", "add", ".")
 			a.must("git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "-m", tag)
 			a.must("git", "tag", tag)
