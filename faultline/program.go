@@ -200,6 +200,9 @@ func (w *World) simulatePrograms() bool {
 		w.sim.Misuse(err)
 	}
 	w.injector.SetFileLimiter(files)
+	if files != nil {
+		files.OnAssertion = w.noteAssertion
+	}
 	w.programs.sim, w.programs.files, w.programs.net = w.sim, files, network
 	w.injector.SetResolver(network)
 	w.programs.runtime.Supervise = w.supervise

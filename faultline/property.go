@@ -2,8 +2,10 @@ package faultline
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/faultline/internal/antithesis"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -105,4 +107,33 @@ func (w *World) coverage() artifact.Coverage {
 		c.Properties = append(c.Properties, x)
 	}
 	return c
+}
+
+// noteAssertion counts what a program has written through the Antithesis SDK as a property of the
+// world, or as its failure.
+func (w *World) noteAssertion(line []byte) {
+	a, ok := antithesis.Parse(line)
+	if !ok {
+		return
+	}
+	kind := run.PropertyAlways
+	switch {
+	case a.Violated() && a.Type == antithesis.Reachability:
+		w.sim.Fail(kernel.Failure{Kind: KindUnreachable, Check: a.Message, Message: a.Describe()})
+	case a.Violated():
+		w.sim.Fail(kernel.Failure{Kind: KindAlways, Check: a.Message, Message: a.Describe()})
+	case a.Type == antithesis.Sometimes:
+		kind = run.PropertySometimes
+	case a.Type == antithesis.Reachability:
+		kind = run.PropertyReachable
+	}
+	w.checked = w.checked || kind == run.PropertyAlways
+	if !a.MustHit {
+		return
+	}
+	i := slices.IndexFunc(w.properties, func(p *property) bool { return p.kind == kind && p.name == a.Message })
+	if i < 0 {
+		i, w.properties = len(w.properties), append(w.properties, &property{kind: kind, name: a.Message})
+	}
+	w.properties[i].met = w.properties[i].met || a.Hit && (a.Condition || kind == run.PropertyAlways)
 }

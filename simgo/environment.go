@@ -21,7 +21,8 @@ var hostVariables = map[string]bool{
 	"LANG": true, "LANGUAGE": true, "DISPLAY": true, "EDITOR": true, "VISUAL": true, "PAGER": true, "COLORTERM": true,
 	"ALL_PROXY": true, "FTP_PROXY": true, "HTTP_PROXY": true, "HTTPS_PROXY": true, "NO_PROXY": true,
 	"SSL_CERT_DIR": true, "SSL_CERT_FILE": true,
-	"GOCOVERDIR": true, "GODEBUG": true, "GOGC": true, "GOMAXPROCS": true, "GOMEMLIMIT": true, "GORACE": true, "GOTRACEBACK": true,
+	assertionsVariable: true,
+	"GOCOVERDIR":       true, "GODEBUG": true, "GOGC": true, "GOMAXPROCS": true, "GOMEMLIMIT": true, "GORACE": true, "GOTRACEBACK": true,
 }
 
 // hostPrefixes are how the names of further such variables begin. The settings of the
@@ -42,10 +43,16 @@ func describesHost(name string) bool {
 	return false
 }
 
+// AssertionsFile is the device to which the Antithesis SDK in a program writes its assertions.
+const AssertionsFile = "/dev/assertions"
+
+// assertionsVariable tells the SDK where to write.
+const assertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
+
 // programEnv returns what programs find of the environment of the test: everything except
 // for variables that describe the real machine.
 func programEnv(environ []string) []string {
-	env := []string{"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root"}
+	env := []string{"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root", assertionsVariable + "=" + AssertionsFile}
 	for _, pair := range environ {
 		if name, _, _ := strings.Cut(pair, "="); !describesHost(name) {
 			env = append(env, pair)

@@ -152,6 +152,9 @@ func (f *file) writeAt(c call, p []byte, off int64) (n int, end int64, errno sys
 		if f.fixed.device == fullDevice {
 			return 0, 0, syscall.ENOSPC
 		}
+		if report := c.fs.OnAssertion; f.fixed.device == assertionDevice && report != nil {
+			report(p)
+		}
 		return len(p), 0, 0 // only devices can be opened for writing
 	}
 	b := c.buffer(len(p))
@@ -264,6 +267,9 @@ func (c call) syncAll() (int, syscall.Errno) {
 }
 
 func (c call) truncateFile() (int, syscall.Errno) {
+	if f, errno := c.file(0, syscall.EINVAL); errno == 0 && f.fixed != nil && f.fixed.device == assertionDevice {
+		return 0, 0 // older versions of the SDK begin by truncating their file
+	}
 	f, errno := c.onDisk()
 	if errno != 0 {
 		return 0, errno

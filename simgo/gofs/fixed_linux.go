@@ -48,6 +48,7 @@ const (
 	zeroDevice
 	fullDevice
 	randomDevice
+	assertionDevice // see [FS.OnAssertion]
 )
 
 func (f *fixedFile) Name() string       { return path.Base(f.path) }
@@ -229,7 +230,7 @@ func (f *fixedFile) readAt(p *process, b []byte, off int64) (int, syscall.Errno)
 	switch {
 	case f.IsDir():
 		return 0, syscall.EISDIR
-	case f.device == nullDevice:
+	case f.device == nullDevice, f.device == assertionDevice:
 		return 0, 0
 	case f.device == randomDevice:
 		return linux.FillRandom(b), 0

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
@@ -25,6 +26,8 @@ var generated = map[string]fixedFile{ //faultline:allow package-var it is only r
 	"/dev/stdin":   link(constant("/proc/self/fd/0")),
 	"/dev/stdout":  link(constant("/proc/self/fd/1")),
 	"/dev/stderr":  link(constant("/proc/self/fd/2")),
+
+	simgo.AssertionsFile: deviceFile(assertionDevice),
 
 	"/etc/hostname":    text((*process).hostname),
 	"/etc/hosts":       text((*process).hosts),

@@ -9,6 +9,9 @@ import (
 
 // FS are the files of one run as package os shows them.
 type FS struct {
+	// OnAssertion, if set, is called with each write of a program to [simgo.AssertionsFile].
+	OnAssertion func(line []byte)
+
 	sim     *kernel.Sim
 	disks   *simdisk.Disks
 	volumes map[*kernel.Node]*simdisk.Volume

@@ -163,7 +163,7 @@ func (b *builder) withOverlay(flags []string, build func(flags []string) error) 
 	if err != nil {
 		return err
 	}
-	all := slices.Concat([]string{"-toolexec='" + linker + "'"}, flags, []string{"-overlay=" + file})
+	all := slices.Concat([]string{"-toolexec='" + linker + "'"}, flags, []string{"-overlay=" + file, tagsFlag(flagOf(flags, "tags"))})
 	if race := flagOf(flags, "race"); race == "true" {
 		all = append(all, raceFlags()...)
 	}
@@ -181,6 +181,19 @@ func (b *builder) link(output string, flags, packages []string, plan string) err
 		return fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
 	}
 	return nil
+}
+
+// AssertionsTag is a build tag of every binary with the simulated runtime. It turns on the versions of the
+// Antithesis SDK that do nothing by default.
+const AssertionsTag = "enable_antithesis_sdk"
+
+// tagsFlag returns -tags with the user's tags, which commas or spaces separate, and ours.
+func tagsFlag(user string) string {
+	tags := strings.Fields(strings.ReplaceAll(user, ",", " "))
+	if !slices.Contains(tags, AssertionsTag) && !slices.Contains(tags, "no_antithesis_sdk") {
+		tags = append(tags, AssertionsTag)
+	}
+	return "-tags=" + strings.Join(tags, ",")
 }
 
 // raceFlags are flags for go test -race that leave out the simulator. To the race detector

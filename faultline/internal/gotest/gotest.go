@@ -36,8 +36,10 @@ func Find(test string) Test {
 	p.Package = strings.TrimSuffix(info.Path, ".test")
 	for _, s := range info.Settings {
 		switch {
-		case s.Key == "-tags" && s.Value != "":
-			p.Flags = append(p.Flags, "-tags="+s.Value)
+		case s.Key == "-tags":
+			if tags := strings.Trim(strings.TrimSuffix(","+s.Value, ","+testbinary.AssertionsTag), ","); tags != "" { // those of the user
+				p.Flags = append(p.Flags, "-tags="+tags)
+			}
 		case s.Key == "-race" && s.Value == "true":
 			p.Flags = append(p.Flags, "-race")
 		}
