@@ -21,7 +21,7 @@ func UnderTest(f runtime.Frame) bool {
 	}
 	rest, ours := strings.CutPrefix(f.Function, simulator)
 	module := rest[:strings.IndexAny(rest+".", "./")]
-	return !ours || !slices.Contains(simulatorModules, module) || !isSimulator(f.Function)
+	return !ours || !slices.Contains(simulatorModules, module) || !isSimulator(f.Function) || strings.HasPrefix(rest, "simgo/grpctest")
 }
 
 // library is the folder of the standard library's source code, with a slash at its end. It is

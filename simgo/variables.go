@@ -234,7 +234,7 @@ func symbolPrefix(path string) string {
 // it and are ordinary programs.
 const simulator = "github.com/hmdsefi/faultline/"
 
-var simulatedPackages = []string{simulator + "docs/", simulator + "simgo/grpctest", simulator + "simgo/internal/testprogram"}
+var simulatedPackages = []string{simulator + "docs/", simulator + "simgo/internal/testprogram"}
 
 // sharedState lists the packages of the standard library that keep registries and
 // defaults for programs.
