@@ -104,9 +104,9 @@ func (s *Sim) Err() error {
 	case 1:
 		return s.setup[0]
 	}
-	lines := make([]string, len(s.setup))
-	for i, err := range s.setup {
-		lines[i] = err.Error()
+	args := []any{len(s.setup)}
+	for _, err := range s.setup {
+		args = append(args, err)
 	}
-	return fmt.Errorf("%d setup errors:\n\t%s", len(lines), strings.Join(lines, "\n\t"))
+	return fmt.Errorf("%d setup errors:"+strings.Repeat("\n\t%w", len(s.setup)), args...)
 }

@@ -119,7 +119,7 @@ func routine(r *kernel.Record) bool { return Routine(r.Kind) && !interleaves(r) 
 // Minor reports whether a record says little beside others: that something ran, or that a
 // connection has confirmed what it received.
 func Minor(r *kernel.Record) bool {
-	return routine(r) || strings.HasPrefix(r.Kind, "net/") && get(r, "type") == "*stream.segment" && get(r, "kind") == "ack"
+	return routine(r) || r.Kind == "sql/reply" || strings.HasPrefix(r.Kind, "net/") && get(r, "type") == "*stream.segment" && get(r, "kind") == "ack"
 }
 
 // at returns the index in events of a place; ok is false if it was dropped or

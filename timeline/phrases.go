@@ -21,6 +21,8 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 		return diskPhrases(r)
 	case "go", "socket", "file", "dns":
 		return programPhrases(r)
+	case "sql":
+		return sqlPhrases(r.Kind)
 	case "fault":
 		return faultPhrases(r)
 	}
@@ -90,6 +92,23 @@ func networkPhrases(kind string) (terse, sentence string) {
 		return "network: effect {effect} is over[; messages met: {met}]", "network effect {effect} is over[, having met {met} messages]"
 	}
 	return "", ""
+}
+
+func sqlPhrases(kind string) (terse, sentence string) {
+	const who = "{client}[, transaction {transaction}]"
+	switch kind {
+	case "sql/statement":
+		terse = who + ": {text}"
+	case "sql/wait":
+		terse = who + ": waits for a lock[ held by {holder}]"
+	case "sql/commit":
+		terse = who + ": is committed"
+	case "sql/error":
+		terse = who + ": ERROR: {text}"
+	default:
+		terse = "replies"
+	}
+	return terse, "{@node}: " + terse
 }
 
 func faultPhrases(r *kernel.Record) (terse, sentence string) {

@@ -50,6 +50,9 @@ func StoryWith(a *artifact.Artifact, o StoryOptions) []string {
 	s.operations()
 	s.faults()
 	s.interleavings()
+	for _, r := range s.sql.last() {
+		s.add(r.Time, r.Event, Sentence(&r))
+	}
 	s.steps()
 	slices.SortStableFunc(s.facts, func(a, b fact) int { return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.event, b.event)) })
 	var lines []string
@@ -78,6 +81,7 @@ type story struct {
 	fired  int // faults
 	named  int // those of them that the story has
 	key    keySteps
+	sql    sqlSteps
 	facts  []fact
 }
 
@@ -137,6 +141,7 @@ func (s *story) read() {
 		}
 		s.deeds.add(&r)
 		s.key.add(&r)
+		s.sql.add(&r)
 	}
 }
 

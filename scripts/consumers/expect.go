@@ -42,8 +42,12 @@ var brings = map[string][]string{
 		"github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal", others},
 	"harness-nats": {"harness-nats", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph,
 		"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", others},
-	"harness-storage": {"harness-storage", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
-	"docs":            {"docs", "internal", "check", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, porcupine},
+	"harness-storage":   {"harness-storage", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
+	"services/postgres": {"services/postgres", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph},
+	"services/redis":    {"services/redis", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
+	"services/kafka":    {"services/kafka", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
+	"services/s3":       {"services/s3", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
+	"docs":              {"docs", "internal", "check", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, porcupine},
 }
 
 // commands maps each module that is got with go install to its main package,
@@ -55,7 +59,8 @@ var commands = map[string]string{
 // testsOnly lists the modules that nobody gets by themselves: they hold tests alone, or
 // what other modules share.
 var testsOnly = map[string]bool{
-	"internal":             true,
-	"simgo/grpctest":       true,
-	"timeline/browsertest": true,
+	"docs/examples/services": true,
+	"internal":               true,
+	"simgo/grpctest":         true,
+	"timeline/browsertest":   true,
 }

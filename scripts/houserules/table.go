@@ -112,6 +112,27 @@ var table = map[string]moduleRule{
 		external: []string{"github.com/cockroachdb/pebble/v2", "github.com/dgraph-io/badger/v4", "github.com/tidwall/buntdb", "go.etcd.io/bbolt", "modernc.org/sqlite"},
 		library:  true,
 	},
+	"services/postgres": {
+		siblings: []string{"kernel", "simnet", "simgo", "fault", "faultline"},
+		library:  true,
+	},
+	"services/redis": {
+		siblings: []string{"fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
+		library: true,
+	},
+	"services/kafka": {
+		siblings: []string{"fault", "faultline"}, external: []string{"github.com/twmb/franz-go/pkg/kfake"},
+		library: true,
+	},
+	"services/s3": {
+		siblings: []string{"fault", "faultline"}, external: []string{"github.com/johannesboyne/gofakes3"},
+		library: true,
+	},
+	"docs/examples/services": {
+		siblings: []string{"artifact", "fault", "faultline", "services/postgres", "services/redis", "services/kafka", "services/s3"},
+		external: []string{"github.com/antithesishq/antithesis-sdk-go", "github.com/aws/aws-sdk-go-v2", "github.com/aws/aws-sdk-go-v2/service/s3", "github.com/jackc/pgx/v5", "github.com/pressly/goose/v3", "github.com/redis/go-redis/v9",
+			"github.com/riverqueue/river", "github.com/riverqueue/river/riverdriver/riverpgxv5", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go"},
+	},
 	"docs": {
 		siblings: []string{"kernel", "simnet", "simdisk", "fault", "history", "check", "artifact", "timeline", "faultline"},
 	},

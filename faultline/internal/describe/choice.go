@@ -31,6 +31,10 @@ func Choice(c kernel.Choice, http string) string {
 		text = diskChoice(c, parts[1], parts[2])
 	case parts[0] == "code" && len(parts) > 2:
 		text = fmt.Sprintf("%s takes %q at call %d", parts[1], strings.Join(parts[2:], "/"), c.N)
+	case parts[0] == "sql" && len(parts) == 3 && parts[2] == "delay":
+		text = fmt.Sprintf("a statement on %s takes %v longer", parts[1], time.Duration(c.Value))
+	case parts[0] == "sql" && len(parts) == 3:
+		text = parts[1] + " refuses a connection: too many clients"
 	case parts[0] == "setup":
 		text = fmt.Sprintf("the setup draws the minimum plus %d for %q", c.Value, strings.Join(parts[1:], "/"))
 	}

@@ -252,6 +252,7 @@ func fillReport(r *artifact.Report, x *run.Result) {
 	for _, d := range w.Intensities {
 		r.Intensities = append(r.Intensities, artifact.Setting{Name: d.Rule, Value: strconv.FormatInt(d.Percent, 10) + "%"})
 	}
+	r.Options = append(r.Options, w.Versions...)
 	for _, text := range w.Descriptions {
 		r.Options = append(r.Options, artifact.Setting{Name: "Setup", Value: text})
 	}

@@ -3,6 +3,8 @@
 package run
 
 import (
+	"errors"
+
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/choice"
@@ -30,6 +32,14 @@ func (r *Result) Sim() *kernel.Sim {
 	}
 	return r.System.Sim
 }
+
+// SkipError is a setup error that skips the test, because the machine lacks something that it needs.
+type SkipError struct{ Why string }
+
+func (e *SkipError) Error() string { return "faultline: " + e.Why }
+
+// Unwrap makes the error match [errors.ErrUnsupported].
+func (*SkipError) Unwrap() error { return errors.ErrUnsupported }
 
 // Next describes an event that has not run yet.
 type Next struct {
@@ -63,6 +73,7 @@ type System struct {
 	Intensities  []fault.Intensity           // strength of each rule in this seed
 	Descriptions []string                    // texts of World.Describe
 	Groups       []artifact.Group            // groups of nodes
+	Versions     []artifact.Setting          // of the real servers that took part
 	Coverage     artifact.Coverage           // properties that held
 	Observed     []Observation               // states that the run was in
 	Checked      bool                        // there are checks that can fail

@@ -22,10 +22,11 @@ type job struct {
 	replay   *fault.Schedule
 	source   string // file that the schedule comes from
 	pinned   bool
-	expect   *fault.Expect // the failure that was recorded, if any
-	resume   *resumed      // shrinking goes on from an artifact
-	nearPin  bool          // its schedule is not that of its file, but one near it
-	leadSeed bool          // the first of the seeds that the test's name decides
+	expect   *fault.Expect      // the failure that was recorded, if any
+	recorded []artifact.Setting // options of the artifact that is replayed
+	resume   *resumed           // shrinking goes on from an artifact
+	nearPin  bool               // its schedule is not that of its file, but one near it
+	leadSeed bool               // the first of the seeds that the test's name decides
 }
 
 // variant distinguishes runs of the same seed, so that the replay of a schedule does not replace

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"testing"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/faultline/internal/pins"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
 )
 
 // replayCommand returns the shell command that replays a job.
@@ -89,7 +91,7 @@ func (s *Sweep) planReplay(dir string) (jobs, error) {
 			s.warnIfChanged("Options."+setting.Name, setting.Value, is)
 		}
 	}
-	j := job{name: "replay=" + r.Seed.String(), run: r.Named(), source: dir}
+	j := job{name: "replay=" + r.Seed.String(), run: r.Named(), source: dir, recorded: r.Options}
 	if a.Schedule != nil {
 		if err := a.Schedule.Validate(); err != nil {
 			return jobs{}, fmt.Errorf("faultline: %sREPLAY: %s: %w", env.Prefix, filepath.Join(dir, artifact.ScheduleFile), err)
@@ -113,6 +115,18 @@ func (s *Sweep) skipOtherTest(other, what string) {
 		s.function.SkippedFor(other, what)
 	}
 	s.t.Skip("faultline: " + what)
+}
+
+// compareVersions warns if a real server of a replay has another version than it had in the artifact.
+func (s *Sweep) compareVersions(j job, x *run.Result) {
+	if x.System == nil {
+		return
+	}
+	for _, is := range x.System.Versions {
+		if i := slices.IndexFunc(j.recorded, func(was artifact.Setting) bool { return was.Name == is.Name }); i >= 0 {
+			s.warnIfChanged("the version of "+is.Name, j.recorded[i].Value, is.Value)
+		}
+	}
 }
 
 func (s *Sweep) warnIfChanged(what, was, is string) {

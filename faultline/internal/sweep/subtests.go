@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -47,7 +48,7 @@ func (s *Sweep) mayBegin(i int) bool {
 	if i == len(s.jobs.first) {
 		s.seedsStart = time.Now()
 	}
-	if i == s.jobs.len() || s.timeIsUp(i) || s.late {
+	if i == s.jobs.len() || s.timeIsUp(i) || s.late || s.unavailable != nil {
 		return false
 	}
 	if s.late = s.outOfTime(); s.late {
@@ -148,6 +149,11 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	began := time.Now()
 	defer func() { s.summary.Longest = max(s.summary.Longest, a.took+time.Since(began)) }()
 	j, r, x := a.job, a.recipe, a.run
+	if _, skip := errors.AsType[*run.SkipError](x.SetupErr); skip {
+		s.unavailable = x.SetupErr
+		t.SkipNow()
+	}
+	s.compareVersions(j, x)
 	if x.SetupErr != nil {
 		s.skipStalePin(t, j, r, x.SetupErr)
 		s.results(t, j, &run.Result{Failure: s.summary.AddWrongSetup(j.name, j.pinned, x.SetupErr)})

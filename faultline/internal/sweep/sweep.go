@@ -38,6 +38,7 @@ type Sweep struct {
 	lead            *leadRun  // the first seed, once it has passed
 	summary         report.Summary
 	pinSearchTime   time.Duration // real time spent near pins
+	unavailable     error         // why the system cannot run on this machine
 	stalePins       []string      // pins that do not fit the setup any more, and why
 	late            bool          // it has ended for lack of time before the deadline
 	leakedGoroutine bool          // a goroutine of a hanging run is still there
@@ -51,6 +52,8 @@ type Options struct {
 	// ContinueWithPrograms continues the test in a binary that can run ordinary Go programs, if the
 	// system of that seed has any. It returns only in a binary that can run the system.
 	ContinueWithPrograms func(seed uint64)
+	// Skip skips the test, or fails it, because its system cannot run on this machine.
+	Skip func(why string)
 
 	Seeds            int // 0 means the default, which depends on the cost of a seed
 	InProcessSeeds   int // how many seeds must run in the test's own process
@@ -146,6 +149,7 @@ func (s *Sweep) Run() {
 	defer func() { s.workers.close() }()
 	s.start = time.Now()
 	s.runJobs()
+	s.skipIf(s.unavailable)
 	if !s.t.Failed() {
 		s.checkWorkerHash()
 	}
@@ -162,6 +166,13 @@ func (s *Sweep) Run() {
 func (s *Sweep) continueWithPrograms() {
 	if s.jobs.len() > 0 {
 		s.opt.ContinueWithPrograms(s.jobs.at(0).run.Seed)
+	}
+}
+
+// skipIf skips the test if a setup error says that its system cannot run on this machine.
+func (s *Sweep) skipIf(setupErr error) {
+	if skip, ok := errors.AsType[*run.SkipError](setupErr); ok {
+		s.opt.Skip(skip.Why)
 	}
 }
 
@@ -183,6 +194,7 @@ func (s *Sweep) Find(check string) uint64 {
 		f := x.Failure
 		switch {
 		case x.SetupErr != nil:
+			s.skipIf(x.SetupErr)
 			s.t.Fatal(x.SetupErr)
 		case f == nil:
 			continue

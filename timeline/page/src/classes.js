@@ -15,7 +15,7 @@ export const interleaving = 12; // of goroutines: one stalled, or ran before oth
 
 export function classOf({ kind, keys }) {
   if (kind === "go/turns" && keys.some(([key]) => key === "interleaving")) return interleaving;
-  if (["timer", "proc", "call", "enter", "inert", "go/turns"].includes(kind)) return routine;
+  if (["timer", "proc", "call", "enter", "inert", "go/turns", "sql/reply"].includes(kind)) return routine;
   if (kind === "fail") return failure;
   const slash = kind.indexOf("/");
   if (slash < 0) return report;

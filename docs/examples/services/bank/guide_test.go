@@ -1,0 +1,35 @@
+package main
+
+import (
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The command of the guide fails, and prints what the guide quotes.
+func TestGuide(t *testing.T) {
+	if os.Getenv("DOCS_RUN") == "" {
+		t.Skip("set DOCS_RUN=1")
+	}
+	page, err := os.ReadFile("../../../postgres.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	example := regexp.MustCompile("(?s)```sh\n(.*?)```\\s*```text\n(.*?)```").FindStringSubmatch(string(page))
+	if example == nil {
+		t.Fatal("the guide has no command with its output")
+	}
+	cmd := exec.Command("sh", "-c", example[1])
+	cmd.Dir, cmd.Env = "../../../..", append(os.Environ(), "FAULTLINE_ARTIFACTS="+t.TempDir())
+	out, err := cmd.CombinedOutput()
+	if err == nil {
+		t.Errorf("the command passes")
+	}
+	for line := range strings.Lines(example[2]) {
+		if want := strings.Trim(line, " …\n"); !strings.Contains(string(out), want) {
+			t.Errorf("the output lacks %q:\n%s", want, out)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package services
+
+import (
+	"context"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/services/kafka"
+	kafkago "github.com/segmentio/kafka-go"
+	"github.com/twmb/franz-go/pkg/kgo"
+)
+
+// kafkaClient produces to the topic "orders", and consumes it in a group.
+type kafkaClient struct {
+	produce func(ctx context.Context, value string) error
+	consume func() func() []string // joins the group, and returns a function that fetches and commits
+}
+
+func franzGo() kafkaClient {
+	producer := must(kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.DefaultProduceTopic("orders")))
+	return kafkaClient{
+		produce: func(ctx context.Context, value string) error {
+			return producer.ProduceSync(ctx, kgo.StringRecord(value)).FirstErr()
+		},
+		consume: func() func() []string {
+			consumer := must(kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumeTopics("orders"), kgo.ConsumerGroup("billing")))
+			return func() (values []string) {
+				consumer.PollFetches(ctx).EachRecord(func(r *kgo.Record) { values = append(values, string(r.Value)) })
+				check(consumer.CommitUncommittedOffsets(ctx))
+				return values
+			}
+		},
+	}
+}
+
+func segmentKafkaGo() kafkaClient {
+	writer := &kafkago.Writer{Addr: kafkago.TCP("kafka:9092"), Topic: "orders", RequiredAcks: kafkago.RequireAll, BatchTimeout: time.Millisecond}
+	return kafkaClient{
+		produce: func(ctx context.Context, value string) error {
+			return writer.WriteMessages(ctx, kafkago.Message{Value: []byte(value)})
+		},
+		consume: func() func() []string {
+			reader := kafkago.NewReader(kafkago.ReaderConfig{Brokers: []string{"kafka:9092"}, Topic: "orders", GroupID: "billing"})
+			return func() []string { return []string{string(must(reader.ReadMessage(ctx)).Value)} }
+		},
+	}
+}
+
+// A consumer group gets every record that the broker has acknowledged, across a restart and random faults.
+func TestKafkaKeepsRecords(t *testing.T) {
+	deterministic(t)
+	for name, open := range map[string]func() kafkaClient{"franz-go": franzGo, "kafka-go": segmentKafkaGo} {
+		t.Run(name, func(t *testing.T) {
+			faultline.Run(t, faultline.Options{Duration: 90 * time.Second, QuietFor: 85 * time.Second, Seeds: 4}, func(w *faultline.World) {
+				kafka.Add(w, "kafka", kafka.Options{Topics: []string{"orders"}, Partitions: 2})
+				networkFaults(w)
+				w.Script(restart("kafka", 3*time.Second))
+				client(w, "c1", func(*faultline.Client) {
+					k, missing := open(), map[string]bool{}
+					for n := 0; faulty(w) || len(missing) == 0; n++ {
+						ctx, cancel := context.WithTimeout(ctx, time.Second)
+						if value := fmt.Sprint("order ", n); k.produce(ctx, value) == nil {
+							missing[value] = true
+						}
+						cancel()
+						time.Sleep(100 * time.Millisecond)
+					}
+					for fetch := k.consume(); len(missing) > 0; {
+						for _, value := range fetch() {
+							delete(missing, value)
+						}
+					}
+				})
+			})
+		})
+	}
+}

@@ -1,0 +1,106 @@
+package faultline
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Service is a ready-made node that the system under test depends on, such as the database of the module
+// services/postgres. Only authors of such modules need it.
+type Service struct {
+	// Product and Version identify a real server outside the simulation, if the node uses one.
+	// Artifacts record them, and a replay warns if the version differs.
+	Product, Version string
+	// Main is the node's program as ordinary Go, see [World.GoServer].
+	Main func(n *Node)
+	// NewHandler makes the node's program as callbacks, if Main is nil.
+	NewHandler func(n *Node) kernel.Handler
+	// Faults are added to the random faults of a world that has any, see [fault.Dependency].
+	Faults fault.Rules
+	// Close is called outside the simulation when the run is over. It may be nil.
+	Close func()
+}
+
+// AddService adds a node for the service that open starts. The node is in no group. open runs outside the
+// simulation, with real time and real sockets. Its error is a setup error. If it matches [errors.ErrUnsupported], the service is not installed: then the test
+// is skipped as visibly as a test whose programs cannot run, see [ContinueSimulated].
+func (w *World) AddService(name string, open func() (Service, error)) *Node {
+	newHandler := func(*Node) kernel.Handler { return kernel.Idle{} }
+	if w.before("AddService") && w.simulatePrograms() {
+		s, err := Service{}, errors.New("its preparation has called t.Fatal; return an error instead")
+		w.outside.call(func() { s, err = open() })
+		switch {
+		case errors.Is(err, errors.ErrUnsupported):
+			w.sim.Misuse(&run.SkipError{Why: fmt.Sprintf("%s cannot run here: %v", name, err)})
+		case err != nil:
+			w.sim.Misuse(fmt.Errorf("faultline: %s: %w", name, err))
+		case s.Main != nil:
+			w.services = append(w.services, s)
+			return w.goNode("AddService", name, s.Main, w.sim.AddNode)
+		default:
+			w.services, newHandler = append(w.services, s), s.NewHandler
+		}
+	}
+	return w.Node(name, newHandler)
+}
+
+// addServiceFaults adds the rules of the services, unless the world has no random faults.
+func (w *World) addServiceFaults() {
+	if len(w.rules) == 0 {
+		return
+	}
+	for _, s := range w.services {
+		w.rules = append(w.rules, s.Faults...)
+	}
+}
+
+func (w *World) closeServices() {
+	for _, s := range w.services {
+		if s.Close != nil {
+			s.Close()
+		}
+	}
+}
+
+// serviceVersions returns the products and versions of the services.
+func (w *World) serviceVersions() (versions []artifact.Setting) {
+	for _, s := range w.services {
+		if s.Product != "" {
+			versions = append(versions, artifact.Setting{Name: s.Product, Value: s.Version})
+		}
+	}
+	return versions
+}
+
+// outside takes functions from the setup to a goroutine outside the simulation.
+type outside struct {
+	calls chan func()
+	done  chan any // what the function has panicked with
+}
+
+// startOutside starts that goroutine, which runs until stop is called. It must be called outside too.
+func startOutside() (o outside, stop func()) {
+	o = outside{make(chan func()), make(chan any)}
+	go func() {
+		for f := range o.calls {
+			go func() { // f may end its goroutine
+				defer func() { o.done <- recover() }()
+				f()
+			}()
+		}
+	}()
+	return o, func() { close(o.calls) }
+}
+
+// call calls f and waits for its end.
+func (o outside) call(f func()) {
+	o.calls <- f
+	if v := <-o.done; v != nil {
+		panic(v)
+	}
+}

@@ -1,0 +1,164 @@
+package postgres
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/services/postgres/internal/server"
+	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
+	"github.com/hmdsefi/faultline/simnet/stream"
+)
+
+// handler is the program of a database's node. It connects simulated connections to real backends. The
+// real server keeps running while the node is down, so committed data survives.
+type handler struct {
+	kernel.Idle
+	world  *faultline.World
+	opt    Options
+	server *server.Server
+	node   *faultline.Node
+	trace  tracer
+	delays *delays
+
+	sessions     []*session      // that have a running backend
+	inspector    *server.Backend // runs the queries of checks; nil before the first query
+	transactions int64           // how many have begun
+}
+
+// on returns the handler for an incarnation of the node.
+func (h *handler) on(n *faultline.Node) *handler {
+	if h.node == nil {
+		h.node, h.trace, h.delays = n, tracer{n.Node}, newDelays(h.world, n.Node, h.opt)
+		n.Watch(h)
+	}
+	return h
+}
+
+// Start listens for clients.
+func (h *handler) Start() {
+	if _, err := h.node.Streams().Listen("5432", h.accept); err != nil && h.node.Alive() {
+		h.fail(err)
+	}
+}
+
+func (h *handler) accept(conn *stream.Conn) {
+	s := &session{db: h, conn: conn}
+	s.wake, s.work = h.node.NewTimerFunc(s.resume), h.node.NewTimerFunc(s.resume)
+	conn.OnReady(s.pump)
+	s.pump()
+}
+
+// NodeChanged ends all sessions when the node crashes. Their transactions roll back.
+func (h *handler) NodeChanged(n *kernel.Node, _ kernel.Change) {
+	if n.Alive() {
+		return
+	}
+	for _, s := range h.sessions {
+		for s.backend.State != server.Exited {
+			s.backend.Run(h.turn(syscall.SIGTERM))
+		}
+	}
+	h.sessions = nil
+}
+
+// turn returns a turn with the node's clocks.
+func (h *handler) turn(signal syscall.Signal) server.Turn {
+	t := server.Turn{Wall: h.world.Sim().Start().UnixNano(), Signal: int64(signal)}
+	if h.node != nil { // else the node has not started yet
+		t.Wall, t.Monotonic = h.node.Now().UnixNano(), h.node.Monotonic()
+	}
+	return t
+}
+
+// fail fails the run because the real server does not work.
+func (h *handler) fail(err error) {
+	h.world.Sim().Misuse(fmt.Errorf("postgres: %s: %w", h.node.Name(), err))
+}
+
+// sessionOf returns the session whose backend has that process ID, or nil.
+func (h *handler) sessionOf(pid int64) *session {
+	if i := slices.IndexFunc(h.sessions, func(s *session) bool { return s.backend.PID == pid }); i >= 0 {
+		return h.sessions[i]
+	}
+	return nil
+}
+
+// deliver gives a turn to the backends that a session has signaled. Each turn is an event of the current
+// instant, so the seed orders them.
+func (h *handler) deliver(from *session, signals []server.Signal) {
+	for _, sent := range signals {
+		switch to := h.sessionOf(sent.PID); {
+		case to != nil:
+			to.wake.Reset(0)
+		case sent.Signal == syscall.SIGURG: // it only wakes a process, such as the WAL writer
+		case h.inspector != nil && sent.PID == h.inspector.PID: // it handles the signal before its next query
+		default:
+			h.fail(fmt.Errorf("not simulated: %q needs a background process of the server, as CHECKPOINT, "+
+				"DROP DATABASE and pg_reload_conf do; leave the statement out in the test", from.statement))
+		}
+	}
+}
+
+// keepAlive returns how the server probes a silent client: as Linux does, unless a setting says otherwise.
+func (h *handler) keepAlive(startup map[string]string) stream.KeepAlive {
+	setting := func(name string, linux int) int {
+		n, _ := strconv.Atoi(cmp.Or(startup[name], h.opt.Settings[name])) // the server reports bad values
+		return cmp.Or(max(n, 0), linux)
+	}
+	return stream.KeepAlive{
+		Idle:     time.Duration(setting("tcp_keepalives_idle", 7200)) * time.Second,
+		Interval: time.Duration(setting("tcp_keepalives_interval", 75)) * time.Second,
+		Count:    setting("tcp_keepalives_count", 9),
+	}
+}
+
+// query runs a statement in the inspector's session, without letting virtual time pass.
+func (h *handler) query(sql string, parameters []string) ([][]string, error) {
+	if h.inspector != nil { // a program may have terminated it
+		h.inspector.Run(h.turn(0))
+	}
+	if h.inspector == nil || h.inspector.State == server.Exited {
+		var err error
+		if h.inspector, err = h.server.Connect(wire.Startup("user", "postgres", "database", h.opt.database(), "application_name", "faultline",
+			"default_transaction_read_only", "on", "default_transaction_isolation", "read committed", "idle_session_timeout", "0")); err != nil {
+			return nil, fmt.Errorf("postgres: %w", err)
+		}
+		if _, err := h.inspect(nil); err != nil {
+			return nil, err
+		}
+	}
+	return h.inspect(wire.Statement(sql, parameters))
+}
+
+var errQueryWaits = errors.New("postgres: the query has to wait, such as for a lock on a table; query later, or another table")
+
+// inspect sends a request to the inspector and runs it until it has answered.
+func (h *handler) inspect(request []byte) ([][]string, error) {
+	b := h.inspector
+	b.Input, b.Output = request, nil
+	var result wire.Result
+	var signal syscall.Signal
+	for !result.Done && b.State != server.Exited {
+		b.Run(h.turn(signal))
+		result.Read(&b.Output)
+		if b.State == server.Blocked || b.State == server.Sleeping {
+			signal = syscall.SIGINT
+		}
+	}
+	switch {
+	case signal != 0:
+		return nil, errQueryWaits
+	case result.Err != nil:
+		return nil, fmt.Errorf("postgres: %w", result.Err)
+	case !result.Done:
+		return nil, fmt.Errorf("postgres: the backend of the query has exited: %s", h.server.Log())
+	}
+	return result.Rows, nil
+}

@@ -1,0 +1,262 @@
+// The gate is preloaded into an unmodified PostgreSQL server and puts its backends in lock-step
+// with the simulation.
+//
+// A client attaches its backend by passing a second socket with its first bytes. From then on the
+// backend runs only during a turn that arrives on that socket, and takes its clocks, timers and
+// random bytes from the turn. It ends the turn wherever it would wait, before each statement, and
+// before each commit.
+//
+// The gate needs no PostgreSQL headers. It interposes functions of libc and looks up a few symbols
+// of the server by name. backend_linux.go has the other end of the protocol.
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <errno.h>
+#include <signal.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/syscall.h>
+#include <sys/time.h>
+#include <sys/uio.h>
+#include <time.h>
+#include <unistd.h>
+
+// REAL is the function that the gate's function of the same name hides.
+#define REAL(f) ({ static typeof(f) *p; if (!p) p = dlsym(RTLD_NEXT, #f); p; })
+
+#define SECOND 1000000000LL
+#define NEVER INT64_MAX
+#define POSTGRES_EPOCH (946684800 * SECOND) // January 1, 2000
+
+// The kinds of frames that a backend sends. The first four end its turn.
+enum {
+	ATTACHED = 'A',
+	WAITING = 'W',       // value: the deadline; detail: PostgreSQL's wait event
+	STARTING = 'S',      // a statement has its snapshot; value: the deadline
+	COMMITTING = 'P',    // a transaction that has written is about to commit; value: the deadline
+	COMMITTED = 'C',     // that transaction has committed
+	DATA = 'D',          // value: the number of bytes for the client that follow
+	SIGNALED = 'K',      // value: the process; detail: the signal
+};
+
+static struct { int64_t wall, monotonic, signal, hold, seed; } turn;
+static int gate = -1, client = -1;
+static bool simulated; // clocks and random bytes are not the machine's
+static int64_t alarm_at = NEVER;
+static uint64_t random_state;
+
+// Symbols of the server.
+static uint32_t **wait_event;
+static volatile sig_atomic_t *interrupt_pending;
+static void (*process_interrupts)(void);
+static uint32_t (*transaction_id)(void);
+static void (*start_executor)(void *, int);
+
+static void *symbol(const char *name) {
+	void *address = dlsym(RTLD_DEFAULT, name);
+	if (!address) {
+		fprintf(stderr, "this build of PostgreSQL does not export %s\n", name);
+		_exit(2);
+	}
+	return address;
+}
+
+// Process IDs
+
+// The children of the postmaster are numbered in the order of their creation, so that SQL sees the
+// same process IDs in every run. The numbers are above those of Linux.
+#define FIRST_PID 5000000
+#define MAX_PIDS (1 << 20)
+static pid_t *real_pids; // by number; shared among all processes
+static pid_t own_pid;
+
+pid_t fork(void) {
+	static int children;
+	if (own_pid) return REAL(fork)();
+	if (!real_pids) real_pids = mmap(NULL, MAX_PIDS * sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (real_pids == MAP_FAILED) return -1;
+	int number = children++ % MAX_PIDS;
+	pid_t pid = REAL(fork)();
+	if (pid == 0) {
+		real_pids[number] = syscall(SYS_getpid);
+		own_pid = FIRST_PID + number;
+	}
+	return pid;
+}
+
+pid_t getpid(void) { return own_pid ? own_pid : syscall(SYS_getpid); }
+
+// Turns
+
+static void say(int64_t kind, int64_t value, int64_t detail, const void *data, size_t size) {
+	int64_t head[3] = {kind, value, detail};
+	struct iovec parts[2] = {{head, sizeof head}, {(void *)data, size}};
+	sigset_t all, old;
+	sigfillset(&all);
+	sigprocmask(SIG_BLOCK, &all, &old); // a handler could cut the frame short
+	if (writev(gate, parts, 2) != (ssize_t)(sizeof head + size)) _exit(2);
+	sigprocmask(SIG_SETMASK, &old, NULL);
+}
+
+// yield ends the turn and waits for the next one. Signal handlers run only during a turn.
+static void yield(int64_t kind, int64_t value, int64_t detail) {
+	sigset_t all, old;
+	sigfillset(&all);
+	sigdelset(&all, SIGQUIT);
+	sigprocmask(SIG_BLOCK, &all, &old);
+	say(kind, value, detail, NULL, 0);
+	if (recvfrom(gate, &turn, sizeof turn, MSG_WAITALL, NULL, NULL) != sizeof turn) _exit(2);
+	sigprocmask(SIG_SETMASK, &old, NULL);
+	if (turn.signal) raise(turn.signal);
+	if (turn.monotonic >= alarm_at) {
+		alarm_at = NEVER;
+		raise(SIGALRM);
+	}
+}
+
+// work lets virtual time pass for as long as the simulation holds the backend. A timeout or a
+// cancellation ends it with an error, which jumps out of this function.
+static void work(int64_t kind) {
+	do {
+		yield(kind, alarm_at, 0);
+		if (*interrupt_pending) process_interrupts();
+	} while (turn.hold);
+}
+
+// A function or a trigger can run thousands of statements. Only the first ones take time.
+#define MAX_PAUSES 8
+static int pauses; // since the client last sent something
+
+static void on_statement(void *query, int flags) {
+	if (pauses++ < MAX_PAUSES) work(STARTING);
+	start_executor(query, flags);
+}
+
+static void on_transaction(int event, void *unused) {
+	enum { EVENT_COMMIT = 0, EVENT_PRE_COMMIT = 5 }; // of XactEvent
+	(void)unused;
+	if (!transaction_id()) return; // it has written nothing
+	if (event == EVENT_PRE_COMMIT) work(COMMITTING);
+	if (event == EVENT_COMMIT) say(COMMITTED, 0, 0, NULL, 0);
+}
+
+int RAND_bytes(unsigned char *bytes, int size) {
+	if (!simulated) return REAL(RAND_bytes)(bytes, size);
+	for (int i = 0; i < size; i++) { // SplitMix64
+		uint64_t z = random_state += 0x9e3779b97f4a7c15;
+		z = (z ^ z >> 30) * 0xbf58476d1ce4e5b9;
+		z = (z ^ z >> 27) * 0x94d049bb133111eb;
+		bytes[i] = z ^ z >> 31;
+	}
+	return 1;
+}
+
+// simulate replaces what the backend has taken from the machine before its first message.
+static void simulate(uint64_t seed) {
+	simulated = true;
+	random_state = seed;
+	srandom(seed);
+	void *generator = dlsym(RTLD_DEFAULT, "pg_global_prng_state"); // since PostgreSQL 15
+	if (generator) RAND_bytes(generator, 16);
+	*(int64_t *)symbol("MyStartTime") = turn.wall / SECOND;
+	*(int64_t *)symbol("MyStartTimestamp") = (turn.wall - POSTGRES_EPOCH) / 1000;
+	*(int64_t *)symbol("PgStartTime") = *(int64_t *)symbol("PgReloadTime") = (turn.wall - turn.monotonic - POSTGRES_EPOCH) / 1000;
+}
+
+static void attach(int socket) {
+	setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL); // the timeout for authentication
+	wait_event = symbol("my_wait_event_info");
+	interrupt_pending = symbol("InterruptPending");
+	process_interrupts = symbol("ProcessInterrupts");
+	transaction_id = symbol("GetTopTransactionIdIfAny");
+	void (**hook)(void *, int) = symbol("ExecutorStart_hook");
+	start_executor = *hook ? *hook : symbol("standard_ExecutorStart");
+	*hook = on_statement;
+	void (*register_callback)(void (*)(int, void *), void *) = symbol("RegisterXactCallback");
+	register_callback(on_transaction, NULL);
+	gate = socket;
+	yield(ATTACHED, own_pid, 0);
+	simulate(turn.seed);
+}
+
+// Functions of libc
+
+ssize_t recv(int fd, void *buffer, size_t size, int flags) {
+	pauses = 0;
+	if (client >= 0 || !own_pid) return REAL(recv)(fd, buffer, size, flags);
+	union { struct cmsghdr header; char room[CMSG_SPACE(sizeof(int))]; } control;
+	struct iovec part = {buffer, size};
+	struct msghdr message = {.msg_iov = &part, .msg_iovlen = 1, .msg_control = &control, .msg_controllen = sizeof control};
+	ssize_t got = recvmsg(fd, &message, flags);
+	if (got <= 0) return got;
+	client = fd;
+	if (message.msg_controllen > 0 && control.header.cmsg_type == SCM_RIGHTS) {
+		int socket;
+		memcpy(&socket, CMSG_DATA(&control.header), sizeof socket);
+		attach(socket);
+	} else {
+		// The client applies the schema. It needs no turns, but the data that it leaves must be the
+		// same in every process, so the clock moves only while the backend sleeps.
+		turn.wall = POSTGRES_EPOCH;
+		simulate(own_pid);
+	}
+	return got;
+}
+
+ssize_t send(int fd, const void *data, size_t size, int flags) {
+	if (gate < 0 || fd != client) return REAL(send)(fd, data, size, flags);
+	say(DATA, size, 0, data, size);
+	return size;
+}
+
+// A backend waits here for everything: its client, a lock, a notification, pg_sleep.
+int epoll_wait(int fd, struct epoll_event *events, int most, int milliseconds) {
+	int64_t timeout = milliseconds * (SECOND / 1000);
+	if (gate < 0) {
+		int ready = REAL(epoll_wait)(fd, events, most, milliseconds);
+		if (ready == 0) turn.wall += timeout, turn.monotonic += timeout;
+		return ready;
+	}
+	int64_t until = timeout < 0 ? NEVER : turn.monotonic + timeout;
+	for (;;) {
+		int ready = REAL(epoll_wait)(fd, events, most, 0);
+		if (ready != 0 || turn.monotonic >= until) return ready;
+		yield(WAITING, until < alarm_at ? until : alarm_at, **wait_event);
+	}
+}
+
+int kill(pid_t pid, int signal) {
+	pid_t target = abs(pid), real = target; // a negative number is a process group
+	if (real_pids && target >= FIRST_PID && target < FIRST_PID + MAX_PIDS) real = real_pids[target - FIRST_PID];
+	if (target && !real) return errno = ESRCH, -1;
+	int result = syscall(SYS_kill, pid < 0 ? -real : real, signal);
+	if (gate >= 0 && result == 0 && signal && target != own_pid) say(SIGNALED, target, signal, NULL, 0);
+	return result;
+}
+
+int setitimer(__itimer_which_t which, const struct itimerval *to, struct itimerval *old) {
+	if (gate < 0) return REAL(setitimer)(which, to, old);
+	int64_t delay = to->it_value.tv_sec * SECOND + to->it_value.tv_usec * 1000;
+	alarm_at = delay ? turn.monotonic + delay : NEVER;
+	return 0;
+}
+
+int clock_gettime(clockid_t clock, struct timespec *t) {
+	if (!simulated) return REAL(clock_gettime)(clock, t);
+	int64_t now = clock == CLOCK_REALTIME ? turn.wall : turn.monotonic;
+	*t = (struct timespec){now / SECOND, now % SECOND};
+	return 0;
+}
+
+int gettimeofday(struct timeval *t, void *zone) {
+	(void)zone;
+	struct timespec now;
+	clock_gettime(CLOCK_REALTIME, &now);
+	*t = (struct timeval){now.tv_sec, now.tv_nsec / 1000};
+	return 0;
+}

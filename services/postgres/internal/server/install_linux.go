@@ -1,0 +1,218 @@
+package server
+
+import (
+	"cmp"
+	"crypto/sha256"
+	_ "embed" // for the source of the gate
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"syscall"
+)
+
+//go:embed gate/gate.c
+var gateSource string
+
+// oldestMajor is the first release of PostgreSQL that has the symbols that the gate needs.
+const oldestMajor = 14
+
+// Installation is an installed PostgreSQL server, with the gate and the files of an empty cluster.
+type Installation struct {
+	Version string // such as "15.18"
+
+	bin   string
+	major int
+	gate  *os.File // the compiled library
+	empty *Image
+}
+
+// notInstalled is the error for a missing program. It matches [errors.ErrUnsupported].
+type notInstalled string
+
+func (e notInstalled) Error() string { return string(e) }
+
+func (notInstalled) Unwrap() error { return errors.ErrUnsupported }
+
+const howToInstall = "install PostgreSQL 14 or later and a C compiler, such as with apt-get install postgresql gcc libc6-dev"
+
+// Find returns the installation whose programs are in bin. If bin is empty, it searches the machine.
+// The error matches [errors.ErrUnsupported] if the server or a C compiler is not installed.
+func Find(bin string) (*Installation, error) {
+	if bin == "" {
+		if bin = searchBin(); bin == "" {
+			return nil, notInstalled("the PostgreSQL server was not found; " + howToInstall + ", or set Options.Bin")
+		}
+	} else if !hasServer(bin) {
+		return nil, fmt.Errorf("there are no programs postgres and initdb in Options.Bin, %s; name the directory that pg_config --bindir prints", bin)
+	}
+	bin, err := filepath.Abs(bin)
+	if err != nil {
+		return nil, err
+	}
+	banner, err := output(exec.Command(filepath.Join(bin, "postgres"), "--version"))
+	if err != nil {
+		return nil, err
+	}
+	in := &Installation{bin: bin, Version: versionPattern.FindString(banner)}
+	if in.major = majorOf(in.Version); in.major < oldestMajor {
+		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, howToInstall))
+	}
+	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, gateSource, initdbFlags, dropTemplates)))[:16])
+}
+
+var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
+
+// majorOf returns the first number in a text; 0 if there is none.
+func majorOf(text string) int {
+	major, _, _ := strings.Cut(versionPattern.FindString(text), ".")
+	n, _ := strconv.Atoi(major)
+	return n
+}
+
+// searchBin returns the directory of the server on the PATH, of pg_config, or of the newest package.
+func searchBin() string {
+	var dirs []string
+	if path, err := exec.LookPath("postgres"); err == nil {
+		if path, err = filepath.EvalSymlinks(path); err == nil {
+			dirs = append(dirs, filepath.Dir(path))
+		}
+	}
+	if dir, err := output(exec.Command("pg_config", "--bindir")); err == nil {
+		dirs = append(dirs, dir)
+	}
+	for _, pattern := range usualDirs {
+		found, _ := filepath.Glob(pattern) // the patterns are valid
+		slices.SortFunc(found, func(a, b string) int { return majorOf(b) - majorOf(a) })
+		dirs = append(dirs, found...)
+	}
+	if i := slices.IndexFunc(dirs, hasServer); i >= 0 {
+		return dirs[i]
+	}
+	return ""
+}
+
+// usualDirs are where Debian, Red Hat, Alpine and a build from source put the server.
+var usualDirs = []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/libexec/postgresql*", "/usr/local/pgsql/bin"}
+
+func hasServer(dir string) bool {
+	_, noServer := exec.LookPath(filepath.Join(dir, "postgres"))
+	_, noInitdb := exec.LookPath(filepath.Join(dir, "initdb"))
+	return noServer == nil && noInitdb == nil
+}
+
+// load reads the gate and the empty cluster from the user's cache, and builds them if they are missing.
+func (in *Installation) load(key string) error {
+	cache, err := os.UserCacheDir()
+	if err != nil {
+		return fmt.Errorf("%w; set XDG_CACHE_HOME to a writable directory", err)
+	}
+	dir := filepath.Join(cache, "faultline", "postgres", key)
+	if _, err := os.Stat(dir); err != nil {
+		if err := in.build(dir); err != nil {
+			return err
+		}
+	}
+	if in.gate, err = os.Open(filepath.Join(dir, "gate.so")); err == nil {
+		in.empty, err = in.readImage(filepath.Join(dir, "data"))
+	}
+	if err != nil {
+		return fmt.Errorf("%w; remove %s to have it made again", err, dir)
+	}
+	return nil
+}
+
+// build creates a directory of the cache. It appears whole or not at all.
+func (in *Installation) build(dir string) error {
+	compiler := strings.Fields(cmp.Or(strings.TrimSpace(os.Getenv("CC")), "cc"))
+	if _, err := exec.LookPath(compiler[0]); err != nil {
+		return notInstalled(fmt.Sprintf("the C compiler %s was not found; %s", compiler[0], howToInstall))
+	}
+	if err := os.MkdirAll(filepath.Dir(dir), 0o777); err != nil {
+		return err
+	}
+	staging, err := newScratch(filepath.Dir(dir))
+	if err != nil {
+		return err
+	}
+	defer staging.remove()
+	built := filepath.Join(staging.dir, "built")
+	if err := os.Mkdir(built, 0o777); err != nil {
+		return err
+	}
+	gate := filepath.Join(built, "gate.so")
+	cc := exec.Command(compiler[0], append(compiler[1:], "-O2", "-shared", "-fPIC", "-o", gate, "-x", "c", "-", "-ldl")...)
+	cc.Stdin = strings.NewReader(gateSource)
+	if _, err := output(cc); err != nil {
+		return fmt.Errorf("%w\n%s", err, howToInstall)
+	}
+	empty, err := in.initdb()
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(os.Chmod(gate, 0o755), empty.restore(filepath.Join(built, "data"), nil)); err != nil {
+		return err
+	}
+	syscall.Sync()                                                                // a power loss must not leave empty files in the cache
+	if err := os.Rename(built, dir); err != nil && !errors.Is(err, os.ErrExist) { // another test was faster
+		return err
+	}
+	return nil
+}
+
+var initdbFlags = []string{"--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync", "--wal-segsize=1"}
+
+// dropTemplates leaves the cluster with one database, which makes it a third of the size.
+const dropTemplates = "UPDATE pg_database SET datistemplate = false\nDROP DATABASE template0\nDROP DATABASE template1\n"
+
+// initdb creates an empty cluster.
+func (in *Installation) initdb() (*Image, error) {
+	scratch, err := newServerScratch()
+	if err != nil {
+		return nil, err
+	}
+	defer scratch.remove()
+	if _, err := output(in.command(scratch, "initdb", initdbFlags...)); err != nil {
+		return nil, err
+	}
+	single := in.command(scratch, "postgres", "--single", "-F", "-c", "exit_on_error=on", "postgres")
+	single.Stdin = strings.NewReader(dropTemplates)
+	if _, err := output(single); err != nil {
+		return nil, err
+	}
+	return in.readImage(scratch.data())
+}
+
+// command returns a program of the installation that works on the cluster in a scratch directory. It
+// inherits no environment, so no PG variable can point it at another cluster.
+func (in *Installation) command(s *scratch, program string, args ...string) *exec.Cmd {
+	cmd := exec.Command(filepath.Join(in.bin, program), args...)
+	cmd.Dir, cmd.Env = s.dir, []string{"PGDATA=" + s.data(), "TZ=UTC"}
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: serverUser()}
+	return cmd
+}
+
+// serverUser returns the user that runs the server: nobody if the test runs as root, which PostgreSQL
+// refuses, and otherwise nil.
+func serverUser() *syscall.Credential {
+	if os.Geteuid() != 0 {
+		return nil
+	}
+	return &syscall.Credential{Uid: 65534, Gid: 65534}
+}
+
+// output runs a program and returns what it printed. The error includes its standard error.
+func output(cmd *exec.Cmd) (string, error) {
+	var stderr strings.Builder
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return "", fmt.Errorf("%s: %w\n%s", cmd.Path, err, strings.TrimSpace(stderr.String()))
+	}
+	return strings.TrimSpace(string(out)), nil
+}

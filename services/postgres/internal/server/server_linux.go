@@ -1,0 +1,161 @@
+package server
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"time"
+)
+
+// fixedSettings leave nothing that SQL can see to the processes that run in real time.
+var fixedSettings = []string{
+	"listen_addresses=", "port=5432", "ssl=off", "fsync=off", "full_page_writes=off", "restart_after_crash=off",
+	"autovacuum=off", "bgwriter_lru_maxpages=0", "checkpoint_timeout=1d", "max_wal_size=100GB",
+	"max_parallel_workers=0", "max_worker_processes=0", "max_logical_replication_workers=0",
+	"wal_level=minimal", "max_wal_senders=0", "archive_mode=off", "logging_collector=off", "shared_preload_libraries=",
+	"dynamic_shared_memory_type=mmap", "unix_socket_directories=..",
+}
+
+// pathSettings could point a server at the files of another cluster.
+var pathSettings = []string{"data_directory", "config_file", "hba_file", "ident_file", "external_pid_file"}
+
+// IsFixed reports whether a test must leave a setting alone.
+func IsFixed(name string) bool {
+	name = strings.ReplaceAll(strings.ToLower(name), "-", "_")
+	return slices.Contains(pathSettings, name) || slices.ContainsFunc(fixedSettings, func(s string) bool { return strings.HasPrefix(s, name+"=") })
+}
+
+// defaultSettings make a server start quickly and say little.
+var defaultSettings = []string{"shared_buffers=16MB", "jit=off", "timezone=UTC", "log_min_messages=fatal", "log_min_error_statement=panic"}
+
+// Server is a private PostgreSQL server that listens on a Unix socket.
+type Server struct {
+	image    *Image
+	scratch  *scratch
+	process  *exec.Cmd // nil while the server is stopped
+	exited   chan struct{}
+	backends []*Backend
+}
+
+// Prepare renames the database of an empty cluster, calls apply with the directory of a server's socket,
+// and returns the files that this leaves. settings are those of all servers, as name=value.
+func (in *Installation) Prepare(database string, settings []string, apply func(socketDir string) error) (*Image, error) {
+	s := &Server{image: &Image{in: in, settings: settings, files: in.empty.files}}
+	defer s.Remove()
+	if err := s.Start(); err != nil {
+		return nil, err
+	}
+	// ALTER DATABASE cannot rename the only database.
+	if err := Exec(s.scratch.dir, "postgres", "UPDATE pg_database SET datname = "+QuoteLiteral(database)); err != nil {
+		return nil, err
+	}
+	if err := apply(s.scratch.dir); err != nil {
+		return nil, err
+	}
+	s.stop(syscall.SIGINT) // with a checkpoint
+	image, err := in.readImage(s.scratch.data())
+	image.settings = settings
+	return image, err
+}
+
+// NewServer returns a stopped server for the image.
+func (image *Image) NewServer() *Server { return &Server{image: image} }
+
+// startTimeout is how long a server may take until it accepts connections.
+const startTimeout = 15 * time.Second
+
+// Start starts a stopped server with the files of its image.
+func (s *Server) Start() (err error) {
+	if s.scratch == nil {
+		if s.scratch, err = newServerScratch(); err != nil {
+			return err
+		}
+	}
+	if err := s.image.restore(s.scratch.data(), serverUser()); err != nil {
+		return err
+	}
+	if err := s.launch(); err != nil {
+		return err
+	}
+	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
+		if status, _ := os.ReadFile(filepath.Join(s.scratch.data(), "postmaster.pid")); bytes.Contains(status, []byte("\nready")) {
+			return nil
+		}
+		select {
+		case <-s.exited:
+			deadline = time.Time{}
+		case <-time.After(time.Millisecond):
+		}
+	}
+	s.Stop()
+	return fmt.Errorf("the server does not start: %s", s.Log())
+}
+
+func (s *Server) launch() error {
+	in := s.image.in
+	var args []string
+	for _, list := range [][]string{defaultSettings, s.image.settings, fixedSettings} {
+		for _, setting := range list {
+			args = append(args, "-c", setting)
+		}
+	}
+	if in.major >= 18 {
+		args = append(args, "-c", "io_method=sync")
+	}
+	log, err := os.Create(filepath.Join(s.scratch.dir, "log"))
+	if err != nil {
+		return err
+	}
+	cmd := in.command(s.scratch, "postgres", args...)
+	// The server's user may be unable to reach the cache, so it loads the gate from a descriptor.
+	cmd.Env, cmd.ExtraFiles, cmd.Stderr = append(cmd.Env, "LD_PRELOAD=/proc/self/fd/3"), []*os.File{in.gate}, log
+	if err := errors.Join(cmd.Start(), log.Close()); err != nil {
+		return err
+	}
+	s.scratch.watch(cmd.Process)
+	exited := make(chan struct{})
+	s.process, s.exited = cmd, exited
+	go func() {
+		_ = cmd.Wait() // the log says why it failed
+		close(exited)
+	}()
+	return nil
+}
+
+// Log returns the fatal errors that the server has logged.
+func (s *Server) Log() string {
+	text, _ := os.ReadFile(filepath.Join(s.scratch.dir, "log"))
+	return strings.TrimSpace(string(text))
+}
+
+// Stop stops the server at once, and waits until all of its processes have exited.
+func (s *Server) Stop() { s.stop(syscall.SIGQUIT) }
+
+func (s *Server) stop(how syscall.Signal) {
+	if s.process == nil {
+		return
+	}
+	_ = s.process.Process.Signal(how) // it may have exited
+	<-s.exited
+	s.scratch.watch(nil)
+	for _, b := range s.backends {
+		b.close()
+	}
+	s.process, s.backends = nil, nil
+}
+
+// Remove stops the server and removes its files.
+func (s *Server) Remove() {
+	if s.Stop(); s.scratch != nil {
+		s.scratch.remove()
+		s.scratch = nil
+	}
+}
+
+func socketIn(dir string) string { return filepath.Join(dir, ".s.PGSQL.5432") }

@@ -1,0 +1,68 @@
+package postgres
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// script is SQL that builds a part of the schema.
+type script struct {
+	source string // file or option that it comes from
+	sql    string
+}
+
+// scripts returns the scripts of Options.Schema and Options.Migrations, in order.
+func (o Options) scripts() ([]script, error) {
+	var list []script
+	if o.Schema != "" {
+		list = append(list, script{"Options.Schema", o.Schema})
+	}
+	if o.Migrations == "" {
+		return list, nil
+	}
+	entries, err := os.ReadDir(o.Migrations)
+	if err != nil {
+		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package", err)
+	}
+	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool {
+		return !strings.HasSuffix(e.Name(), ".sql") || strings.HasSuffix(e.Name(), ".down.sql")
+	})
+	if len(entries) == 0 {
+		return nil, fmt.Errorf("Options.Migrations: %s has no .sql files; name the directory that has them, or use Options.Migrate", o.Migrations)
+	}
+	slices.SortStableFunc(entries, func(a, b os.DirEntry) int { return cmp.Compare(sortKey(a.Name()), sortKey(b.Name())) })
+	for _, e := range entries {
+		path := filepath.Join(o.Migrations, e.Name())
+		sql, err := os.ReadFile(path)
+		if err != nil {
+			return nil, fmt.Errorf("Options.Migrations: %w", err)
+		}
+		up := downMarker.Split(strings.TrimPrefix(string(sql), "\ufeff"), 2)[0]
+		list = append(list, script{path, up})
+	}
+	return list, nil
+}
+
+// downMarker is the line that begins the down section of a migration.
+var downMarker = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+down|\+migrate\s+down|migrate:down)\b|---- create above / drop below ----)`)
+
+var number = regexp.MustCompile(`\d+`)
+
+// sortKey pads the numbers in a file name, so that 9_users.sql comes before 10_orders.sql.
+func sortKey(name string) string {
+	return number.ReplaceAllStringFunc(name, func(digits string) string { return fmt.Sprintf("%024s", digits) })
+}
+
+// place returns the source and the line of a character of the script, counted from 1. 0 is no character.
+func (s script) place(position int) string {
+	characters := []rune(s.sql)
+	if position < 1 || position > len(characters) {
+		return s.source
+	}
+	return fmt.Sprintf("%s:%d", s.source, 1+strings.Count(string(characters[:position-1]), "\n"))
+}

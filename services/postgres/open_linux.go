@@ -1,0 +1,155 @@
+package postgres
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"sync"
+	"unsafe"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/services/postgres/internal/server"
+	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
+)
+
+// open starts a server with the schema of the options.
+func (db *DB) open(opt Options) (faultline.Service, error) {
+	mu.Lock()
+	defer mu.Unlock()
+	cluster, err := clusterFor(opt)
+	if err != nil {
+		return faultline.Service{}, err
+	}
+	srv, err := cluster.start()
+	if err != nil {
+		return faultline.Service{}, err
+	}
+	h := &handler{world: db.world, opt: opt, server: srv}
+	db.query = h.query
+	return faultline.Service{
+		Product: "PostgreSQL", Version: cluster.version,
+		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
+		Close: func() {
+			mu.Lock()
+			defer mu.Unlock()
+			db.query = nil
+			cluster.release(srv)
+		},
+	}, nil
+}
+
+// cluster is a schema that was applied, with the stopped servers that have its files.
+type cluster struct {
+	key     clusterKey
+	version string
+	image   *server.Image
+	idle    []*server.Server
+}
+
+// clusterKey is everything that the files of a cluster depend on.
+type clusterKey struct {
+	options string
+	migrate unsafe.Pointer // identity of the function, with its captured variables
+}
+
+// maxClusters is how many clusters a process keeps.
+const maxClusters = 4
+
+var (
+	mu            sync.Mutex
+	installations = map[string]*server.Installation{} // by Options.Bin
+	clusters      []*cluster                          // the most recently used is last
+)
+
+// clusterFor returns the cluster of the options. It applies their schema unless that was done before.
+func clusterFor(opt Options) (*cluster, error) {
+	scripts, err := opt.scripts()
+	if err != nil {
+		return nil, err
+	}
+	var settings []string
+	for _, name := range slices.Sorted(maps.Keys(opt.Settings)) {
+		if server.IsFixed(name) {
+			return nil, fmt.Errorf("Options.Settings has %s, which the simulation must control; remove it", name)
+		}
+		settings = append(settings, name+"="+opt.Settings[name])
+	}
+	key := clusterKey{fmt.Sprintf("%q", []any{opt.Bin, opt.database(), opt.User, settings, scripts}), *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
+	if i := slices.IndexFunc(clusters, func(c *cluster) bool { return c.key == key }); i >= 0 {
+		c := clusters[i]
+		clusters = append(slices.Delete(clusters, i, i+1), c)
+		return c, nil
+	}
+	in := installations[opt.Bin]
+	if in == nil {
+		if in, err = server.Find(opt.Bin); err != nil {
+			return nil, err
+		}
+		installations[opt.Bin] = in
+	}
+	image, err := in.Prepare(opt.database(), settings, func(socketDir string) error { return applySchema(opt, scripts, socketDir) })
+	if err != nil {
+		return nil, err
+	}
+	if len(clusters) == maxClusters {
+		for _, srv := range clusters[0].idle {
+			srv.Remove()
+		}
+		clusters = slices.Delete(clusters, 0, 1)
+	}
+	clusters = append(clusters, &cluster{key: key, version: in.Version, image: image})
+	return clusters[len(clusters)-1], nil
+}
+
+func applySchema(opt Options, scripts []script, socketDir string) error {
+	users := "CREATE USER root SUPERUSER;"
+	if !slices.Contains([]string{"", "postgres", "root"}, opt.User) {
+		users += "CREATE USER " + server.QuoteIdentifier(opt.User) + " SUPERUSER"
+	}
+	for _, s := range append([]script{{"Options.User", users}}, scripts...) {
+		err := server.Exec(socketDir, opt.database(), s.sql)
+		if sqlErr, ok := errors.AsType[*wire.Error](err); ok {
+			return fmt.Errorf("%s: %w", s.place(sqlErr.Position), err)
+		} else if err != nil {
+			return fmt.Errorf("%s: %w", s.source, err)
+		}
+	}
+	if opt.Migrate == nil {
+		return nil
+	}
+	address := url.URL{Scheme: "postgres", User: url.User("postgres"), Path: "/" + opt.database(),
+		RawQuery: url.Values{"host": {socketDir}, "port": {"5432"}, "sslmode": {"disable"}}.Encode()}
+	ctx, cancel := context.WithCancel(context.Background())
+	defer cancel()
+	if err := opt.Migrate(ctx, address.String()); err != nil {
+		return fmt.Errorf("Options.Migrate: %w", err)
+	}
+	return nil
+}
+
+// start starts a server with the files of the cluster.
+func (c *cluster) start() (*server.Server, error) {
+	srv := c.image.NewServer()
+	if last := len(c.idle) - 1; last >= 0 {
+		srv, c.idle = c.idle[last], c.idle[:last]
+	}
+	if err := srv.Start(); err != nil {
+		srv.Remove()
+		return nil, err
+	}
+	return srv, nil
+}
+
+// release stops a server. Its directory is kept for the next run, which restores only the changed files.
+func (c *cluster) release(srv *server.Server) {
+	if !slices.Contains(clusters, c) {
+		srv.Remove()
+		return
+	}
+	srv.Stop()
+	c.idle = append(c.idle, srv)
+}

@@ -1,0 +1,14 @@
+//go:build !linux
+
+package postgres
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+func (db *DB) open(Options) (faultline.Service, error) {
+	return faultline.Service{}, fmt.Errorf("PostgreSQL is simulated on Linux only: %w", errors.ErrUnsupported)
+}

@@ -1,0 +1,151 @@
+// Package postgres adds a real, unmodified PostgreSQL server to a simulation:
+//
+//	db := postgres.Add(w, "db", postgres.Options{Migrations: "../migrations"})
+//	w.Command("api", "../cmd/api").Env("DATABASE_URL=postgres://db/app")
+//	db.ExpectNoRows("no balance is negative", "SELECT id FROM accounts WHERE balance < 0")
+//
+// Programs connect to port 5432 of the node with any driver. The server runs on the test's machine, in
+// lock-step with the simulation: one backend runs at a time, and the seed orders them. Clocks, timeouts,
+// process IDs and random numbers are simulated, so a failure replays exactly with the same version of
+// PostgreSQL. Each run starts with the database as the schema left it.
+//
+// The test needs Linux, PostgreSQL 14 or later, and a C compiler. Without them it is skipped with a
+// message, or fails if FAULTLINE_PROGRAMS=required is set. The server is private: it has a temporary
+// directory and a Unix socket of its own, and it ends with the test.
+//
+// The guide docs/postgres.md has an example, the faults and the limits.
+package postgres
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Options configures a database. The zero value is an empty database called app.
+//
+// The schema comes from Schema, Migrations and Migrate, in this order. Each process of a test applies it
+// once, outside the simulation, with the server's clock at January 1, 2000.
+type Options struct {
+	// Database is the name of the database. Empty means "app".
+	Database string
+	// User is a superuser to create. The superusers postgres and root always exist. The server accepts
+	// every password.
+	User string
+
+	// Schema is a script of SQL statements.
+	Schema string
+	// Migrations is a directory whose .sql files are applied in the order of their numbers, and then of
+	// their names. Files that end in .down.sql are left out, and so are the down sections of goose,
+	// dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.
+	Migrations string
+	// Migrate runs the program's own migration code. url is a connection URL for the superuser postgres.
+	// It must not store the real time or random values, or seeds differ between processes. A closure that
+	// the setup creates anew for each seed is called for each seed, which is slow.
+	Migrate func(ctx context.Context, url string) error
+
+	// Settings are parameters of the server, such as "default_transaction_isolation": "serializable".
+	Settings map[string]string
+	// Bin is the directory of the programs postgres and initdb. Empty means the server on the PATH, the
+	// directory that pg_config names, or the newest installed package.
+	Bin string
+
+	// Reliable turns off the database's default faults: restarts, network cuts, and connections that are
+	// lost right before or after a commit. They occur only in tests that have random faults.
+	Reliable bool
+	// SlowStatements makes a few statements take up to five seconds, in half of the seeds.
+	SlowStatements bool
+	// TooManyConnections refuses some connections with SQLSTATE 53300, in half of the seeds.
+	TooManyConnections bool
+}
+
+func (o Options) database() string { return cmp.Or(o.Database, "app") }
+
+// Points of a database's node, for the triggers of scripted faults. Only transactions that have written
+// reach them, including single statements outside of BEGIN and COMMIT.
+const (
+	// BeforeCommit is reached when a transaction is about to commit. If a fault ends its connection
+	// there, the transaction rolls back.
+	BeforeCommit = "before-commit"
+	// AfterCommit is reached when a transaction has committed and its client does not know yet.
+	AfterCommit = "after-commit"
+)
+
+// DB is a database in one run.
+type DB struct {
+	// Node is the machine of the database. It is not in the group "servers". A kill or a power loss ends
+	// all sessions and keeps all committed data.
+	Node *faultline.Node
+
+	world *faultline.World
+	query func(sql string, parameters []string) ([][]string, error) // nil until the server is ready
+}
+
+// Add adds a node with a PostgreSQL server. Programs reach it at postgres://<name>/app.
+func Add(w *faultline.World, name string, opt Options) *DB {
+	db := &DB{world: w}
+	db.Node = w.AddService(name, func() (faultline.Service, error) {
+		service, err := db.open(opt)
+		if !opt.Reliable {
+			service.Faults = defaultFaults(name)
+		}
+		return service, err
+	})
+	return db
+}
+
+// defaultFaults returns the random faults of the node with that name.
+func defaultFaults(name string) fault.Rules {
+	rules := fault.Dependency(name)
+	for _, point := range []string{BeforeCommit, AfterCommit} {
+		rules = append(rules, fault.Rule{Name: name + "-" + point, Kind: fault.StreamReset, Weight: 35, Every: 2 * time.Second,
+			Target: fault.Target{Nodes: []string{name}}, Whens: []fault.Trigger{{Point: point, Node: name}}})
+	}
+	return rules
+}
+
+// Query runs one read-only statement for a check, and returns its rows as text. NULL is an empty string.
+// The arguments are formatted with [fmt.Sprint] and bound to $1, $2 and so on.
+//
+// The query sees committed data. It takes no virtual time and bypasses the network, so it also works
+// while the node is down. It fails if it has to wait for a lock.
+func (db *DB) Query(sql string, args ...any) (rows [][]string, err error) {
+	parameters := make([]string, len(args))
+	for i, arg := range args {
+		parameters[i] = fmt.Sprint(arg)
+	}
+	if db.query == nil {
+		return nil, errors.New("postgres: the database is not running; call DB.Query in a check or a client")
+	}
+	p := simgo.Current()
+	if p == nil {
+		return db.query(sql, parameters)
+	}
+	p.Enter() // the sockets of a program are simulated, so an event has to make the query
+	defer p.Leave()
+	done := make(chan struct{})
+	db.world.Sim().After(0, func() {
+		rows, err = db.query(sql, parameters)
+		close(done)
+	})
+	<-done
+	return rows, err
+}
+
+// ExpectNoRows adds a final check that fails if a query returns rows. The failure shows the first row.
+func (db *DB) ExpectNoRows(check, sql string) {
+	db.world.Final(check, func() error {
+		rows, err := db.Query(sql)
+		if err != nil || len(rows) == 0 {
+			return err
+		}
+		return fmt.Errorf("the query returns the row %q\n%s", strings.Join(rows[0], ", "), sql)
+	})
+}

@@ -1,0 +1,218 @@
+package postgres
+
+import (
+	"errors"
+	"slices"
+	"strconv"
+	"syscall"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/services/postgres/internal/server"
+	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
+	"github.com/hmdsefi/faultline/simnet/stream"
+)
+
+// session connects a simulated connection to a real backend.
+type session struct {
+	db      *handler
+	conn    *stream.Conn
+	backend *server.Backend // nil before the startup message
+	in, out []byte          // bytes from the client that the backend does not have yet, and the reverse
+	eof     bool            // the client has sent everything
+	closing bool            // the connection is closed after out is sent
+
+	wake *kernel.Timer // for the backend's own deadline, and for signals
+	work *kernel.Timer // runs while a statement or a commit takes its time
+
+	statements  wire.Statements
+	statement   string // the current or last statement
+	transaction int64  // number of the current transaction; 0 outside of one
+}
+
+// pump moves bytes between the client and the backend.
+func (s *session) pump() {
+	var buffer [4096]byte
+	for !s.eof {
+		n, err := s.conn.Read(buffer[:])
+		if errors.Is(err, stream.WouldBlock) {
+			break
+		}
+		s.in, s.eof = append(s.in, buffer[:n]...), err != nil
+	}
+	for s.backend == nil && !s.closing && s.greet() {
+	}
+	for s.backend != nil && s.backend.State == server.Reading && s.feed() {
+		s.run(0)
+	}
+	s.flush()
+}
+
+// maxStartup is the size of the largest startup message that PostgreSQL accepts.
+const maxStartup = 10_000
+
+// greet handles a message from before the start of the session. It reports whether there was one.
+func (s *session) greet() bool {
+	m := wire.CutStartup(&s.in)
+	if m == nil {
+		s.closing = s.eof || len(s.in) > maxStartup
+		return false
+	}
+	r := wire.Reader{Rest: m[4:]}
+	switch code := r.Int(4); {
+	case code == wire.SSLRequest || code == wire.GSSRequest:
+		s.out = append(s.out, 'N')
+	case code == wire.CancelRequest:
+		if target := s.db.sessionOf(r.Int(4)); target != nil {
+			target.run(syscall.SIGINT)
+			target.pump()
+		}
+		s.closing = true
+	case len(m) > maxStartup:
+		s.closing = true
+	case s.db.delays.refuses(s.conn.Remote()):
+		refusal := &wire.Error{Code: "53300", Message: "sorry, too many clients already"}
+		s.db.trace.failed(s, refusal)
+		s.out, s.closing = append(s.out, refusal.Fatal()...), true
+	default:
+		s.connect(m)
+	}
+	return true
+}
+
+func (s *session) connect(startup []byte) {
+	var err error
+	if s.backend, err = s.db.server.Connect(startup); err != nil {
+		s.db.fail(err)
+		s.closing = true
+		return
+	}
+	s.conn.SetKeepAlive(s.db.keepAlive(wire.StartupParameters(startup)))
+	s.db.sessions = append(s.db.sessions, s)
+	s.run(0)
+}
+
+// feed gives the backend the client's messages up to the next statement, or the end of its input. It
+// reports whether the backend has something new to read.
+func (s *session) feed() bool {
+	b := s.backend
+	for m := wire.Cut(&s.in); m != nil; m = wire.Cut(&s.in) {
+		b.Input = append(b.Input, m...)
+		if text, runs := s.statements.FromClient(m); runs {
+			if s.statement = text; s.transaction == 0 {
+				s.db.transactions++
+				s.transaction = s.db.transactions
+			}
+			s.db.trace.statement(s)
+			return true
+		}
+	}
+	if len(b.Input) == 0 && s.eof { // a backend notices that only when it reads, not while it waits for a lock
+		b.CloseInput()
+	}
+	return len(b.Input) > 0 || s.eof
+}
+
+// resume gives the backend a turn because a timer has fired.
+func (s *session) resume() {
+	s.run(0)
+	s.pump()
+}
+
+// run gives the backend a turn, and acts on what it has done.
+func (s *session) run(signal syscall.Signal) {
+	b, db := s.backend, s.db
+	if b.State == server.Exited {
+		return
+	}
+	before, turn := b.State, db.turn(signal)
+	turn.Hold, turn.Seed = s.work.Armed(), db.world.Sim().Stream("postgres/"+db.node.Name()).At(uint64(b.PID))
+	effects := b.Run(turn)
+	db.deliver(s, effects.Signals)
+	if effects.Committed {
+		db.trace.committed(s)
+	}
+	s.takeOutput()
+	if s.wake.Stop(); b.Deadline != server.Never {
+		s.wake.Reset(max(b.Deadline-turn.Monotonic, time.Microsecond))
+	}
+	if b.State == server.Exited {
+		db.sessions, s.closing = slices.DeleteFunc(db.sessions, func(other *session) bool { return other == s }), true
+	}
+	if effects.Committed {
+		db.node.Point(AfterCommit)
+	}
+	if held := turn.Hold && b.State == before; !held {
+		s.enter(before)
+	}
+}
+
+// enter starts the time that the backend spends in its new state.
+func (s *session) enter(before server.State) {
+	db := s.db
+	switch s.work.Stop(); s.backend.State {
+	case server.Starting:
+		s.work.Reset(db.delays.statement(s.conn.Remote()))
+	case server.Committing:
+		connected := s.conn.Err() == nil
+		if db.node.Point(BeforeCommit); connected && s.conn.Err() != nil {
+			s.run(syscall.SIGTERM) // as if COMMIT had not arrived
+			return
+		}
+		s.work.Reset(db.delays.commit(s.conn.Remote()))
+	case server.Blocked:
+		if before != server.Blocked {
+			db.trace.waits(s, s.blockers())
+		}
+	}
+}
+
+// blockers returns the sessions that hold, or wait ahead for, the lock that the session waits for.
+func (s *session) blockers() (list []*session) {
+	// Without a free connection for the query, the trace only lacks their names.
+	rows, _ := s.db.query("SELECT unnest(pg_blocking_pids($1)) ORDER BY 1", []string{strconv.FormatInt(s.backend.PID, 10)})
+	for _, row := range rows {
+		pid, _ := strconv.ParseInt(row[0], 10, 64)
+		if other := s.db.sessionOf(pid); other != nil {
+			list = append(list, other)
+		}
+	}
+	return list
+}
+
+// takeOutput takes the backend's complete messages for the client.
+func (s *session) takeOutput() {
+	begin := len(s.out)
+	for m := wire.Cut(&s.backend.Output); m != nil; m = wire.Cut(&s.backend.Output) {
+		switch s.statements.FromServer(m); m.Type() {
+		case wire.BackendKeyData:
+			clear(m[9:]) // the secret for canceling, which the server draws outside the simulation
+		case wire.ErrorResponse:
+			s.db.trace.failed(s, wire.DecodeError(m))
+		case wire.ReadyForQuery:
+			if m.Body().Int(1) == 'I' { // idle
+				s.transaction = 0
+			}
+		}
+		s.out = append(s.out, m...)
+	}
+	if reply := s.out[begin:]; len(reply) > 0 {
+		s.db.trace.reply(reply)
+	}
+}
+
+// flush sends as much as the connection takes.
+func (s *session) flush() {
+	for len(s.out) > 0 {
+		n, err := s.conn.Write(s.out)
+		if errors.Is(err, stream.WouldBlock) {
+			return
+		}
+		if s.out = s.out[n:]; err != nil {
+			s.out = nil
+		}
+	}
+	if s.closing {
+		s.conn.Close()
+	}
+}
