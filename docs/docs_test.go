@@ -340,7 +340,7 @@ func TestKindsOfFailure(t *testing.T) {
 	}
 	slices.Sort(want)
 	slices.Sort(got)
-	if len(want) < 10 || !slices.Equal(got, want) {
+	if want = slices.Compact(want); len(want) < 10 || !slices.Equal(got, want) {
 		t.Errorf("failures.md has the kinds %v, the code %v", got, want)
 	}
 }

@@ -146,7 +146,7 @@ func Default() Rules {
 //
 // Nor are the rules of [Default] then [Rule.Brief]: what such programs do about a fault
 // takes them seconds. Rules for signals and name lookups are on only in the result, and
-// upgrades have a grace period.
+// upgrades have a grace period. Their timers are never early, because Go guarantees that.
 func (r Rules) ForPrograms() Rules {
 	out := r.keep(func(rule *Rule) bool { return !rule.callbacks })
 	for i := range out {
@@ -154,6 +154,9 @@ func (r Rules) ForPrograms() Rules {
 		out[i].programs = false
 		if out[i].Kind == Upgrade {
 			out[i].Grace = or(out[i].Grace, DefaultGrace)
+		}
+		if out[i].preset && out[i].Kind == TimerError {
+			out[i].Profiles = []string{"late"}
 		}
 	}
 	return out

@@ -9,9 +9,11 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline/internal/choice"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Kinds of failure beside those of the kernel.
@@ -22,7 +24,8 @@ const (
 	KindError       = failure.KindError       // t.Error or t.Fail was called in the code under test
 	KindDeterminism = failure.KindDeterminism // two runs of one seed differed
 	KindTimeout     = failure.KindTimeout     // an event did not end in real time
-	KindDeadlock    = failure.KindDeadlock    // goroutines of a program wait for locks that nobody unlocks
+	KindDeadlock    = failure.KindDeadlock    // a goroutine of a program waits for a lock, or a client for anything, and can never continue
+	KindLeak        = simgo.KindLeak          // another goroutine can never continue, see Options.Leaks
 	KindLimit       = failure.KindLimit       // the run needed too many events
 	KindCoverage    = failure.KindCoverage    // a property was never true in the sweep
 	KindAlways      = failure.KindAlways      // what World.Always demands did not hold
@@ -77,7 +80,11 @@ func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node
 }
 
 // hasChecks reports whether something in the world can fail a run that goes wrong without a panic.
+// Programs often judge their results themselves, with World.Fail, which a passing run does not show.
 func (w *World) hasChecks() bool {
+	if w.programs.files != nil && gotest.CallsFail() {
+		return true
+	}
 	return w.checked || slices.ContainsFunc(w.sim.InvariantStats(), func(v kernel.InvariantStats) bool { return !w.names[v.Name] })
 }
 

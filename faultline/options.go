@@ -28,8 +28,8 @@ type Options struct {
 	// with a command.
 	Start time.Time
 	// Seeds is how many seeds are run, one after another in the test's own process. 0 means
-	// 200, of which those after the first 20 share all processors and are left out after 5
-	// seconds of real time. Under go test -short it means 5.
+	// up to 200: after the first 20 they share all processors, and stop at an amount of simulated
+	// work that takes about ten CPU seconds. Under go test -short it means 5.
 	Seeds int
 	// BaseSeed determines the list of seeds. 0 means that the test's name does.
 	BaseSeed uint64
@@ -59,6 +59,9 @@ type Options struct {
 	// By default the first seed fails when it finds one. Programs of
 	// [World.GoServer] may always start them.
 	AllowGoroutines bool
+	// Leaks says what happens when a goroutine of an ordinary Go program waits for something that no
+	// other goroutine can reach. By default [Run] warns and [Test] fails.
+	Leaks LeakPolicy
 	// Net configures the network; the zero value is UDP-like, see simnet.
 	Net simnet.Config
 	// Disk configures the disks; the zero value is a solid-state disk, see
@@ -77,6 +80,15 @@ type Options struct {
 	// belongs to another user; "off" writes none.
 	Artifacts string
 }
+
+// LeakPolicy is the type of Options.Leaks.
+type LeakPolicy uint8
+
+// The values of Options.Leaks, beside the zero value.
+const (
+	WarnOnLeaks LeakPolicy = iota + 1 // the summary of the test has a warning
+	FailOnLeaks                       // the run fails, with KindLeak
+)
 
 const (
 	defaultDuration  = 10 * time.Second
@@ -109,6 +121,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("faultline: Options.Seeds is %d; it must not be negative", o.Seeds)
 	case !o.Start.IsZero() && (o.Start.Year() < 1970 || o.Start.Year() > 2150):
 		return o, fmt.Errorf("faultline: Options.Start is %v; it must be in the years 1970 to 2150", o.Start)
+	case o.Leaks > FailOnLeaks:
+		return o, fmt.Errorf("faultline: Options.Leaks is %d; use WarnOnLeaks or FailOnLeaks", o.Leaks)
 	case o.Timeout < 0:
 		return o, fmt.Errorf("faultline: Options.Timeout is %v; it must not be negative", o.Timeout)
 	}

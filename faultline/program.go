@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
@@ -32,6 +34,7 @@ type programs struct {
 	servers []string // nodes whose programs should not end
 	remarks []run.Remark
 	probe   *bool // set when the setup adds a program; the world is thrown away
+	test    bool  // the only program is the body of a test, which judges its own exit
 	refused bool  // a setup error already says why there is no runtime
 }
 
@@ -129,6 +132,7 @@ func (w *World) program(n *Node, main func(n *Node)) kernel.Factory {
 // FAULTLINE_PROGRAMS=required.
 func ContinueSimulated(t *testing.T) {
 	t.Helper()
+	refuseNesting()
 	if why := whyNoPrograms(runtime.GOOS, runtime.GOARCH); why != "" {
 		skipPrograms(t, why)
 	}
@@ -138,6 +142,13 @@ func ContinueSimulated(t *testing.T) {
 		}
 	}
 	testbinary.Continue(t, simgo.Available())
+}
+
+// refuseNesting panics in a simulated program, which cannot start a simulation.
+func refuseNesting() {
+	if simgo.Current() != nil {
+		panic("not simulated: it starts a simulation of its own; run it with go test")
+	}
 }
 
 // skipPrograms skips a test whose programs cannot run here, unless that must not go unnoticed.
@@ -207,6 +218,9 @@ func (w *World) simulatePrograms() bool {
 	w.injector.SetResolver(network)
 	w.programs.runtime.Supervise = w.supervise
 	w.programs.runtime.FailStop = w.failStop
+	w.programs.runtime.MustFinish = func(n *kernel.Node) bool { return w.node(n).madeBy == "GoClient" }
+	w.programs.runtime.ExpectDeadlock = w.replay != nil && w.replay.Expect != nil && w.replay.Expect.Kind == KindDeadlock
+	w.programs.runtime.FailOnLeaks = w.opt.Leaks == FailOnLeaks
 	w.programs.runtime.StepLimit = w.opt.Timeout / 2 // before the run would be abandoned
 	return err == nil
 }
@@ -272,6 +286,7 @@ func (p *programs) explainFailure() {
 // describeExit says how a program has ended by itself, or nothing if that is no surprise.
 func (p *programs) describeExit(e simgo.Exit) string {
 	switch {
+	case p.test:
 	case e.Code != 0 && e.At != "":
 		return fmt.Sprintf("the program of %s exited with code %d at %s; what it printed may say why", e.Node, e.Code, e.At)
 	case e.Code != 0:
@@ -291,11 +306,8 @@ func firstAt(place string) string {
 	return ", first at " + place
 }
 
-// manyWait is how many goroutines that wait at one place are taken for a leak.
-const manyWait = 20
-
 // remark notes what a user should know of the programs of a run that has ended: what they
-// asked for in vain, and which goroutines pile up. quiet is when the quiet phase began, 0 if
+// asked for in vain, and which goroutines are stuck. quiet is when the quiet phase began, 0 if
 // there is none.
 func (p *programs) remark(quiet kernel.Time) {
 	if p.files == nil {
@@ -311,6 +323,9 @@ func (p *programs) remark(quiet kernel.Time) {
 	for _, r := range p.net.Refused() {
 		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: r.Times, Text: fmt.Sprintf("not simulated%s: %s", firstAt(r.At), r.Why)})
 	}
+	for _, w := range p.runtime.Warnings() {
+		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: w.Goroutines, Most: true, Text: w.Text})
+	}
 	if quiet == 0 {
 		return
 	}
@@ -318,14 +333,6 @@ func (p *programs) remark(quiet kernel.Time) {
 		if e.Code != 0 && e.Started >= quiet {
 			p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: e.Times, Text: p.describeExit(e) + "; it did so without any fault, too"})
 		}
-	}
-	for _, l := range p.runtime.Leaks(quiet, manyWait) {
-		started := "goroutines started at " + l.Started
-		if l.Started == "" {
-			started = "goroutines"
-		}
-		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: l.N, Most: true,
-			Text: fmt.Sprintf("leak: %s wait at %s for ever (%s)", started, l.Blocked, l.Reason)})
 	}
 }
 
@@ -342,15 +349,19 @@ func (p *programs) describeChoice(c kernel.Choice) string {
 	return simgo.Describe(c, origin)
 }
 
-// checkDeadlock fails the run if goroutines of a program have waited for a lock during the
-// whole quiet phase.
-func (w *World) checkDeadlock() {
-	if w.programs.files == nil || w.quiet == 0 {
-		return
+// inspectGoroutines fails the run if goroutines of a program can never continue.
+func (w *World) inspectGoroutines() {
+	if w.programs.files != nil && w.test == nil {
+		w.programs.runtime.Inspect(kernel.Time(cmp.Or(w.quiet, -1)))
 	}
-	if err := w.programs.runtime.Deadlock(kernel.Time(w.quiet)); err != nil {
-		w.sim.Fail(kernel.Failure{Kind: KindDeadlock, Check: KindDeadlock, Message: err.Error()})
+}
+
+// work estimates the CPU time of the programs.
+func (p *programs) work() time.Duration {
+	if p.runtime == nil {
+		return 0
 	}
+	return p.runtime.Work()
 }
 
 // enter begins a call into the simulation by the program of a node, for leave. It does nothing

@@ -76,7 +76,7 @@ func TestRemarksOnPassingRun(t *testing.T) {
 				}
 				never := make(chan int)
 				for range 30 {
-					go func() { <-never }()
+					go func() { never <- 1 }()
 				}
 				select {}
 			})
@@ -94,9 +94,9 @@ func TestRemarksOnPassingRun(t *testing.T) {
 		"; if the program needs it, create it in the function of the node (2 times in 2 runs)",
 		"WARNING: not simulated, first at program_report_test.go:",
 		": sockets of address family 17; use TCP, UDP or Unix sockets (2 times in 2 runs)",
-		"WARNING: leak: goroutines started at program_report_test.go:",
-		" wait at program_report_test.go:",
-		" for ever (chan receive) (up to 30 in 2 runs)",
+		"WARNING: leak: a goroutine started at program_report_test.go:",
+		" waits at program_report_test.go:",
+		" forever (chan send) (up to 30 in 2 runs)",
 	} {
 		if strings.Count(text, want) != 1 {
 			t.Errorf("the summary does not say once: %s\n%s", want, text)

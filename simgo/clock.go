@@ -5,7 +5,7 @@ import "time"
 // epoch is when the clocks of the runtime begin: at the start of the year 2000.
 const epoch = 946_684_800 * int64(time.Second)
 
-func (p *Process) monotonic() int64 { return epoch + int64(p.node.Monotonic()) }
+func (p *Process) monotonic() int64 { return max(epoch+int64(p.node.Monotonic()), p.fired) }
 
 // setClock tells the runtime what the node's clocks show.
 func (p *Process) setClock() {
@@ -48,9 +48,13 @@ func (p *Process) throttle(d time.Duration) time.Duration {
 }
 
 // fire runs the timers of the program that are due. The timer of the node may be early,
-// and those of the program are as early then.
+// and those of the program are as early then. A coarse clock catches up with the timer instead,
+// because Go never fires a timer before its time by the monotonic clock.
 func (p *Process) fire() {
 	due := max(p.due, p.monotonic())
+	if p.node.Tick() > 0 {
+		p.fired = due
+	}
 	p.due, p.runtime.changed = 0, true
 	p.setClock()
 	door.fireTimers(p.number, due)

@@ -53,6 +53,10 @@
 // that are early or late, need nothing in the program. The local time zone is UTC, unless
 // the test sets [time.Local].
 //
+// A goroutine that polls lets virtual time pass. Each synchronizing operation, yield and clock
+// reading of the code under test counts about what it costs on a real machine, and the goroutine
+// sleeps when that adds up to a millisecond. After 256 such sleeps in a row they grow longer.
+//
 // A process that waits for less than a microsecond 100 times in a row is spinning. Its
 // further waits take 50 microseconds each, until it asks for a longer one.
 //
@@ -60,9 +64,10 @@
 //
 // Three things are choices in the sense of [kernel.Choice], with the default 0:
 //
-//   - go/<node>/stall: a goroutine stands still for 2^v microseconds, before an
-//     operation on a channel or a mutex, or behind a go statement. This is how requests
-//     overlap although code takes no time.
+//   - go/<node>/stall: a goroutine stands still for 2^v microseconds, before a
+//     synchronizing operation or behind a go statement. This is how requests overlap although
+//     code takes no time. At an atomic value, a stall is most likely between a read and a
+//     write of the same goroutine, and least likely if no other goroutine has used the value.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
 //   - go/<node>/select: a select takes ready case v+1: of those that send in the order of
 //     the source, and then of those that receive, the last first. In a loop without end the
@@ -80,10 +85,10 @@
 // number of processors, the garbage collector and the load of the machine, in the first
 // and in the hundredth run of a process. What a seed cannot decide fails the run, with
 // the stack: a goroutine that waits for real input or output ([KindRealIO]), and one that
-// never lets virtual time pass ([KindLoop]). A lock that a goroutine of the test holds is
+// loops without any synchronizing operation ([KindLoop]). A lock that a goroutine of the test holds is
 // waited for in real time, and no virtual time passes meanwhile.
 //
-// [Runtime.Deadlock] and [Runtime.Census] find goroutines that wait for ever.
+// [Runtime.Inspect] finds deadlocks, leaks and endless loops.
 //
 // # Limits
 //
@@ -98,7 +103,7 @@
 //     the function that is given to [Runtime.Main].
 //   - Maps whose keys are addresses of functions, of type uintptr, have another order in
 //     another build, such as one with the race detector.
-//   - Goroutines do not interleave between operations on bare atomics.
+//   - Goroutines do not interleave between plain memory accesses; use the race detector.
 //   - Finalizers and cleanups of programs do not happen, and weak pointers keep
 //     their targets until the process ends.
 //   - Garbage is collected between events. One event can allocate 512 MiB before the

@@ -21,9 +21,8 @@ type Goroutine struct {
 	Holds   []Held       // the mutexes that it has locked
 	Stack   string       // as in a Go stack trace
 
-	interrupted bool
-	ended       bool   // it stands for goroutines that have ended, and left mutexes locked
-	at          string // the innermost place of the program in the stack; empty if there is none
+	info goroutineInfo // what the runtime says of it
+	at   string        // the innermost place of the program in the stack; empty if there is none
 }
 
 // Held is a mutex that a goroutine has locked.
@@ -34,16 +33,18 @@ type Held struct {
 
 // The reasons for which a goroutine waits, as the Go runtime names them.
 const (
-	waitsForIO    = "IO wait"
-	waitsForMutex = "sync.Mutex.Lock"
-	waitsForRead  = "sync.RWMutex.RLock"
-	waitsForWrite = "sync.RWMutex.Lock"
+	waitsForIO     = "IO wait"
+	waitsForMutex  = "sync.Mutex.Lock"
+	waitsForRead   = "sync.RWMutex.RLock"
+	waitsForWrite  = "sync.RWMutex.Lock"
+	waitsToSend    = "chan send"
+	waitsOnPurpose = "select (no cases)"
 )
 
 // Goroutines returns the goroutines of all programs that wait, in the order of their
 // nodes and of when they began to. It is for reports, and slow.
 func (r *Runtime) Goroutines() []Goroutine {
-	return slices.DeleteFunc(r.goroutines(), func(g Goroutine) bool { return g.ended })
+	return slices.DeleteFunc(r.goroutines(), func(g Goroutine) bool { return g.info.ended })
 }
 
 // goroutines returns them with one more for each process in which some have ended and left
@@ -63,12 +64,18 @@ func (r *Runtime) goroutines() []Goroutine {
 		}
 	}
 	var out []Goroutine
+	stacks := map[[len(goroutineInfo{}.stack)]uintptr]stack{} // many goroutines wait at the same place
 	for i := range infos {
 		p := r.processes[infos[i].process]
 		if p == nil {
 			continue
 		}
-		g := infos[i].goroutine(p.node, locks)
+		s, ok := stacks[infos[i].stack]
+		if !ok {
+			s = stack{infos[i].text(), innermost(infos[i].stack[:infos[i].depth()])}
+			stacks[infos[i].stack] = s
+		}
+		g := infos[i].goroutine(p.node, s, locks)
 		if i > 0 && infos[i].process == infos[i-1].process && infos[i].id == infos[i-1].id {
 			last := &out[len(out)-1]
 			last.Holds = append(last.Holds, g.Holds...)
@@ -92,18 +99,20 @@ func goroutineInfos(stacks bool) []goroutineInfo {
 	}
 }
 
+// stack is a stack as text, with its innermost place in the program.
+type stack struct{ text, at string }
+
 // goroutine describes a goroutine. locks are the numbers of those that any waits for.
-func (i *goroutineInfo) goroutine(n *kernel.Node, locks map[uintptr]int) Goroutine {
+func (i *goroutineInfo) goroutine(n *kernel.Node, s stack, locks map[uintptr]int) Goroutine {
 	g := Goroutine{
-		Node:        n,
-		Started:     place(i.started),
-		Reason:      strings.TrimSuffix(i.reason, " (durable)"),
-		Since:       kernel.Time(i.since - epoch),
-		Lock:        locks[i.lock],
-		Stack:       i.text(),
-		interrupted: i.interrupted,
-		ended:       i.ended,
-		at:          innermost(i.stack[:i.depth()]),
+		Node:    n,
+		Started: place(i.started),
+		Reason:  i.reason,
+		Since:   kernel.Time(i.since - epoch),
+		Lock:    locks[i.lock],
+		Stack:   s.text,
+		info:    *i,
+		at:      s.at,
 	}
 	for _, h := range i.holds {
 		if locks[h.lock] != 0 {
@@ -127,7 +136,7 @@ func (i *goroutineInfo) text() string {
 	frames := runtime.CallersFrames(i.stack[:i.depth()])
 	for {
 		f, more := frames.Next()
-		if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") {
+		if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") && (!strings.HasPrefix(f.Function, "internal/sync.") || i.interrupted) {
 			fmt.Fprintf(&b, "%s\n\t%s:%d\n", f.Function, f.File, f.Line)
 		}
 		if !more {
@@ -138,90 +147,50 @@ func (i *goroutineInfo) text() string {
 
 // who names the goroutine in a sentence.
 func (g *Goroutine) who() string {
-	if g.Started == "" {
+	switch {
+	case g.info.main:
 		return "the main goroutine of " + g.Node.Name()
+	case g.Started == "" && strings.Contains(g.Stack, "testing.tRunner"):
+		return "the test function"
+	case g.Started == "":
+		return "a goroutine of " + g.Node.Name()
 	}
 	return fmt.Sprintf("the goroutine of %s started at %s", g.Node.Name(), g.Started)
 }
 
-// isLock reports whether a goroutine that waits for this reason can be freed only by another
-// one of the program, that unlocks something.
-func isLock(reason string) bool {
-	return reason == waitsForMutex || reason == waitsForRead || reason == waitsForWrite
+// blocked returns where the goroutine waits.
+func (g *Goroutine) blocked() string {
+	if g.at != "" {
+		return g.at
+	}
+	function, _, _ := strings.Cut(g.Stack, "\n")
+	return function
 }
 
-// takesTurn reports whether a goroutine waits for another one that uses the same TLS connection.
-// Package crypto/tls has a lock for each direction, which a goroutine holds while it waits for data.
-func (g *Goroutine) takesTurn(all []Goroutine) bool {
+// waitsIn returns the innermost function of the stack outside of package sync.
+func (g *Goroutine) waitsIn() string {
 	for function := range strings.Lines(g.Stack) {
-		if strings.HasPrefix(function, "\t") || strings.HasPrefix(function, "sync.") || strings.HasPrefix(function, "internal/sync.") {
-			continue
+		if !strings.HasPrefix(function, "\t") && !strings.HasPrefix(function, "sync.") && !strings.HasPrefix(function, "internal/sync.") {
+			return function
 		}
-		if !strings.HasPrefix(function, "crypto/tls.") {
-			return false
-		}
-		_, h := holder(all, g.Lock)
-		return h != nil && h.usesDescriptor()
 	}
-	return false
+	return ""
+}
+
+// waitsForLock reports whether the goroutine waits for a Mutex or an RWMutex.
+func (i *goroutineInfo) waitsForLock() bool {
+	return i.reason == waitsForMutex || i.reason == waitsForRead || i.reason == waitsForWrite
+}
+
+// waitsForGoroutine reports whether only another goroutine can end the wait: it is on a lock, a
+// channel, a Cond or a WaitGroup, and has no timer.
+func (i *goroutineInfo) waitsForGoroutine() bool {
+	return !i.inSimulator && !i.timed &&
+		(strings.HasPrefix(i.reason, "chan ") || strings.HasPrefix(i.reason, "select") || strings.HasPrefix(i.reason, "sync."))
 }
 
 // usesDescriptor reports whether a goroutine waits for input or output, such as data from the network.
 func (g *Goroutine) usesDescriptor() bool { return strings.Contains(g.Stack, "internal/poll.(*FD).") }
-
-// Deadlock returns an error that names every goroutine that has waited for a lock since
-// before a moment, with who holds the lock and with the stacks, or nil. After a quiet
-// time without faults that is a deadlock: nothing else can still free the lock. Goroutines
-// that wait for their turn to use a connection do not count, since data can still come.
-func (r *Runtime) Deadlock(since kernel.Time) error {
-	if r != running || !slices.ContainsFunc(goroutineInfos(false), func(i goroutineInfo) bool { return isLock(i.reason) && i.since <= epoch+int64(since) }) {
-		return nil // nearly always, and describing the goroutines is slow
-	}
-	all := r.goroutines()
-	var stuck, holders []*Goroutine
-	for i := range all {
-		if g := &all[i]; isLock(g.Reason) && g.Since <= since && !g.takesTurn(all) {
-			stuck = append(stuck, g)
-		}
-	}
-	if len(stuck) == 0 {
-		return nil
-	}
-	var b strings.Builder
-	for _, g := range stuck {
-		at, h := holder(all, g.Lock)
-		fmt.Fprintf(&b, "\n%s has waited for lock %d since %v; ", g.who(), g.Lock, g.Since)
-		switch {
-		case h == nil:
-			b.WriteString("the goroutine that has locked it is gone")
-		case h.ended:
-			fmt.Fprintf(&b, "a goroutine of %s has locked it at %s, and has ended", h.Node.Name(), at)
-		case h == g:
-			fmt.Fprintf(&b, "it has locked it itself at %s", at)
-		default:
-			fmt.Fprintf(&b, "%s has locked it at %s", h.who(), at)
-			if !slices.Contains(stuck, h) && !slices.Contains(holders, h) {
-				holders = append(holders, h)
-			}
-		}
-	}
-	for _, g := range append(stuck, holders...) {
-		fmt.Fprintf(&b, "\n\n%s, %s:\n%s", g.who(), g.Reason, g.Stack)
-	}
-	return fmt.Errorf("deadlock: goroutines wait for locks that nobody unlocks; take locks in the same order everywhere, and unlock on every path%s", b.String())
-}
-
-// holder returns who holds a lock, and where it was locked. It returns nil if that is not known.
-func holder(all []Goroutine, lock int) (at string, g *Goroutine) {
-	for i := range all {
-		for _, h := range all[i].Holds {
-			if h.Lock == lock {
-				return h.At, &all[i]
-			}
-		}
-	}
-	return "", nil
-}
 
 // Count is how many goroutines of a node were started at one place.
 type Count struct {

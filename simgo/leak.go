@@ -3,7 +3,6 @@ package simgo
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -18,8 +17,8 @@ type Leak struct {
 }
 
 // Leaks returns the places at which at least n goroutines of a process have waited since
-// before a moment, those with the most goroutines first. After a quiet time they are likely
-// to wait for ever. Goroutines that wait for the network do not count: servers keep them for
+// before a moment, those with the most goroutines first. They may be idle workers;
+// [Runtime.Inspect] finds those that can never continue. Goroutines that wait for the network do not count: servers keep them for
 // connections that may be used again.
 func (r *Runtime) Leaks(since kernel.Time, n int) []Leak {
 	if r != running || !manyWait(since, n) {
@@ -56,13 +55,4 @@ func manyWait(since kernel.Time, n int) bool {
 		}
 	}
 	return false
-}
-
-// blocked returns where the goroutine waits.
-func (g *Goroutine) blocked() string {
-	if g.at != "" {
-		return g.at
-	}
-	function, _, _ := strings.Cut(g.Stack, "\n")
-	return function
 }

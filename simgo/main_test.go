@@ -1,6 +1,7 @@
 package simgo_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"os/exec"
@@ -10,7 +11,6 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/simgo"
-	"github.com/hmdsefi/faultline/simgo/overlay"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -69,18 +69,9 @@ func simulatedBinary() (binary string, err error) {
 		return "", err
 	}
 	defer func() { err = cmpError(err, os.RemoveAll(dir)) }()
-	root, err := exec.Command("go", "env", "GOROOT").Output()
-	if err != nil {
-		return "", fmt.Errorf("go env GOROOT: %w", err)
-	}
-	file, err := overlay.Write(strings.TrimSpace(string(root)), filepath.Join(dir, "overlay"))
-	if err != nil {
-		return "", err
-	}
 	built := filepath.Join(dir, "simgo.test")
-	args := append([]string{"test", "-c", "-o", built, "-overlay", file, "-ldflags=-linkmode=external"}, raceFlags()...)
-	if out, err := exec.Command("go", args...).CombinedOutput(); err != nil {
-		return "", fmt.Errorf("go %s: %w\n%s", strings.Join(args, " "), err, out)
+	if err := testbinary.Build(context.Background(), testbinary.Options{Flags: raceFlags(), Output: built}); err != nil {
+		return "", err
 	}
 	return binary, os.Rename(built, binary)
 }
@@ -93,15 +84,12 @@ func cmpError(a, b error) error {
 }
 
 // raceFlags returns the flags that build the same binary with the race detector, if this
-// one has it. The simulator is left out: it changes threads within its functions.
+// one has it.
 func raceFlags() (flags []string) {
 	info, _ := debug.ReadBuildInfo()
 	for _, s := range info.Settings {
 		if s.Key == "-race" && s.Value == "true" {
 			flags = []string{"-race"}
-			for _, m := range []string{"kernel", "simgo"} {
-				flags = append(flags, "-gcflags=github.com/hmdsefi/faultline/"+m+"=-race=false")
-			}
 		}
 	}
 	return flags

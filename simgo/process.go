@@ -22,7 +22,9 @@ type Process struct {
 	due     int64 // when the first timer of the program is, by the runtime's count
 	spins   int   // very short waits in a row, see throttle
 	started kernel.Time
-	over    bool // it has crashed or exited
+	fired   int64 // the monotonic clock shows at least this, see fire
+	forked  bool  // see Runtime.Fork
+	over    bool  // it has crashed or exited
 	onEnd   []func()
 	signals signals
 	command *linkedCommand // nil for a process of Runtime.Main
@@ -35,6 +37,16 @@ func (r *Runtime) Main(main func()) kernel.Factory {
 	return func(n *kernel.Node) kernel.Handler {
 		r.bind(n.Sim())
 		return &Process{runtime: r, node: n, main: main}
+	}
+}
+
+// Fork is like [Runtime.Main], but each process begins with a copy of the test's package variables,
+// and initializes no package. What those variables point at on the heap is shared.
+func (r *Runtime) Fork(main func()) kernel.Factory {
+	return func(n *kernel.Node) kernel.Handler {
+		p := r.Main(main)(n).(*Process)
+		p.forked = true
+		return p
 	}
 }
 
@@ -52,7 +64,11 @@ func (p *Process) Start() {
 		n.Sim().Misuse(fmt.Errorf("simgo: the program of node %s cannot start outside of Runtime.Run", n.Name()))
 		return
 	}
+	silentTest = r.Silent
 	p.number, p.started = door.newProcess(r.machine(n).stalls), n.Sim().Now()
+	if p.forked {
+		door.copyVariables(p.number)
+	}
 	p.timer = n.NewTimerFunc(p.fire)
 	r.processes = append(r.processes, p)
 	r.live = append(r.live, p)
@@ -84,6 +100,9 @@ func (p *Process) initialize() {
 	p.initializeLibrary()
 	if p.command != nil {
 		p.initializeCommand()
+		return
+	}
+	if p.forked {
 		return
 	}
 	for _, i := range p.runtime.packages {
@@ -136,6 +155,10 @@ func (p *Process) failed(kind, message string) {
 func (r *Runtime) exited(code int) {
 	p := Current()
 	p.Enter()
+	if code == 0 {
+		r.inspectEarly(p)
+	}
+	door.killProcess(p.number) // the other goroutines, which must not run any more
 	r.sim.Emit(r.records.exit).On(p.node).Int(r.records.code, int64(code)).Done()
 	if code != 0 || !p.signals.signaled { // otherwise it was asked to stop
 		r.noteExit(p, code)

@@ -143,11 +143,17 @@ func TestLeak(t *testing.T) {
 func TestLoop(t *testing.T) {
 	for name, main := range map[string]func(){"busy": testprogram.Spin, "yielding": testprogram.Yield} {
 		w := simulate(t, kernel.Config{}, func(w *world) {
-			w.rt.StepLimit = 100 * time.Millisecond
-			w.AddNode("n1", w.rt.Main(func() { go main(); time.Sleep(time.Second) }))
+			w.rt.StepLimit = 200 * time.Millisecond
+			w.AddNode("n1", w.rt.Main(func() { go main(); select {} }))
 			w.AddNode("n2", w.rt.Main(func() { select {} }))
-		}, runFor(time.Second))
+		}, func(w *world) {
+			w.RunFor(2 * time.Second)
+			w.rt.Inspect(kernel.Time(time.Second))
+		})
 		f := w.Failure()
+		if warnings := w.rt.Warnings(); name == "yielding" && f == nil && len(warnings) == 1 && strings.Contains(warnings[0].Text, "busy loop") {
+			continue // it could be polling what the package's ticker changes
+		}
 		if f == nil {
 			t.Fatalf("%s: not found", name)
 		}

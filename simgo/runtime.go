@@ -35,8 +35,20 @@ type Runtime struct {
 	// starts.
 	StepLimit time.Duration
 
+	// MustFinish, if set, reports whether it fails the run that the main goroutine of a node can
+	// never continue, as it should for a client. A select without cases is always allowed.
+	MustFinish func(n *kernel.Node) bool
+
+	// FailOnLeaks fails the run, in place of a warning, when a goroutine waits for something that
+	// no other goroutine can reach. See [Runtime.Inspect].
+	FailOnLeaks bool
+
+	// ExpectDeadlock fails the run, in place of a warning, for a deadlock that is likely but cannot be
+	// proved. It is for the replay of a schedule that was recorded with a deadlock.
+	ExpectDeadlock bool
+
 	// Silent drops what programs print, and what they log with a [testing.T]: for a run that
-	// repeats another one. It can be set until Run is called.
+	// repeats another one. It can be set until the first program starts.
 	Silent bool
 
 	sim       *kernel.Sim // nil until the first program starts
@@ -60,6 +72,9 @@ type Runtime struct {
 	records   records
 	places    places
 	exits     []Exit
+	warnings  []Warning
+	naps      uint64 // of busy goroutines
+	collected bool   // a program has called runtime.GC
 }
 
 // records are what a runtime adds to the trace.
@@ -158,7 +173,7 @@ func (r *Runtime) open() {
 	if r.options.replay {
 		door.giveChoices(r.given)
 	}
-	running, silentTest = r, r.Silent
+	running = r
 }
 
 // close ends all programs.
@@ -174,6 +189,23 @@ func (r *Runtime) close() {
 // shared a variable that looked like a constant. They will not do so in a second run,
 // which has to replace the first one.
 func (r *Runtime) MustRepeat() bool { return r.shared }
+
+// Typical CPU times, for [Runtime.Work].
+const (
+	turnWork    = 5 * time.Microsecond
+	napWork     = time.Millisecond
+	processWork = 200 * time.Microsecond
+)
+
+// Work estimates the CPU time that programs have used. It counts what they did, so it is the same
+// on every machine.
+func (r *Runtime) Work() time.Duration {
+	return time.Duration(r.turns)*turnWork + time.Duration(r.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
+}
+
+// Collected reports whether a program has called [runtime.GC]. It may be waiting for a finalizer,
+// which never runs.
+func (r *Runtime) Collected() bool { return r.collected }
 
 // bind adds to the trace what the first program needs. Runs without programs have the
 // trace that they have without a runtime.
@@ -220,6 +252,7 @@ func (r *Runtime) settle() bool {
 	r.bury()
 	turns, digest, realIO := door.stats()
 	r.checkIO(realIO)
+	r.naps, r.collected = door.usage()
 	ran := turns != r.turns
 	if ran {
 		r.records.turns.Emit(r.sim.Current(), turns-r.turns, digest)
@@ -272,7 +305,7 @@ func (r *Runtime) switchTo(n *kernel.Node) {
 	if r.sim == nil {
 		return
 	}
-	door.setTestClock(epoch + int64(r.sim.Now()))
+	door.setTestClock(epoch+int64(r.sim.Now()), r.sim.Start().UnixNano()+int64(r.sim.Now()))
 	if n == nil || r.machines[n] == nil {
 		door.useTestVariables()
 	}

@@ -44,6 +44,11 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	return packages, nil
 })
 
+var isolateTests bool //faultline:allow package-var the variables of a binary are separated once
+
+// IsolateTests gives every process its own variables of the test files too. Call it before [New].
+func IsolateTests() { isolateTests = true }
+
 // symbol is a variable with its name.
 type symbol struct {
 	name string
@@ -258,7 +263,7 @@ func (s *symbol) isConstant() bool {
 // has, but for those of the simulator, of the test, and of what these two and the
 // programs use together.
 func isProgram(pkg string) bool {
-	return !strings.HasSuffix(pkg, "_test") && !isSimulator(pkg) && !isStandard(pkg) || sharedState[pkg]
+	return (isolateTests || !strings.HasSuffix(pkg, "_test")) && !isSimulator(pkg) && !isStandard(pkg) || sharedState[pkg]
 }
 
 // isSimulator reports whether a package simulates.
@@ -295,7 +300,7 @@ func testedModule() string {
 func testVariables() (map[string]bool, error) {
 	names := map[string]bool{}
 	path, ok := testedPackage()
-	if !ok {
+	if !ok || isolateTests {
 		return names, nil
 	}
 	files, _ := filepath.Glob("*_test.go") // the pattern is valid

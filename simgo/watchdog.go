@@ -10,10 +10,12 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Kinds of failure of programs that depend on the real world.
+// Kinds of failure of programs.
 const (
-	KindLoop   = "endless loop" // virtual time never passes
-	KindRealIO = "real I/O"     // a goroutine waits for input or output that is not simulated
+	KindLoop     = "endless loop" // a goroutine runs and never waits
+	KindRealIO   = "real I/O"     // a goroutine waits for input or output that is not simulated
+	KindDeadlock = "deadlock"     // a goroutine waits for a lock, or a main goroutine for anything, and can never continue
+	KindLeak     = "leak"         // another goroutine can never continue
 )
 
 const defaultStepLimit = 10 * time.Second
@@ -88,7 +90,7 @@ func (r *Runtime) checkLoop() {
 		return
 	}
 	for _, g := range r.Goroutines() {
-		if g.interrupted {
+		if g.info.interrupted {
 			r.sim.Fail(kernel.Failure{Kind: KindLoop, Check: KindLoop, Node: g.Node.Name(), Stack: g.Stack, Message: fmt.Sprintf(
 				"programs have run for %v of real time without letting virtual time pass, at last %s; %s",
 				time.Duration(r.watchdog.limit.Load()), g.who(), g.howToGoOn())})

@@ -103,7 +103,7 @@ func (p *process) lookFixed(name string) *fixedFile {
 	case within(name, "/usr/local/bin") && name == p.executable():
 		f.mode, f.content = 0o755, []byte{}
 	default:
-		return lookMachine(name)
+		return p.lookMachine(name)
 	}
 	f.path, f.modified = name, p.bootTime()
 	return &f
@@ -157,7 +157,7 @@ func (p *process) fixedNames(dir string) (names []string) {
 			names = append(names, strconv.Itoa(fd))
 		}
 	}
-	if lookMachine(dir) != nil {
+	if p.lookMachine(dir) != nil {
 		names = append(names, machineNames(dir)...)
 	}
 	slices.Sort(names)
@@ -166,9 +166,9 @@ func (p *process) fixedNames(dir string) (names []string) {
 
 // lookMachine returns a file of the real machine, or nil if programs do not see it. It
 // is for calls from within the simulation, whose system calls are real.
-func lookMachine(name string) *fixedFile {
+func (p *process) lookMachine(name string) *fixedFile {
 	const zones = "/lib/time/zoneinfo.zip" // of the Go installation
-	if !strings.HasSuffix(name, zones) && !slices.ContainsFunc(visible, func(dir string) bool { return within(name, dir) }) {
+	if !p.shows(name) && !strings.HasSuffix(name, zones) && !slices.ContainsFunc(visible, func(dir string) bool { return within(name, dir) }) {
 		return nil
 	}
 	info, err := os.Stat(name)
@@ -177,6 +177,9 @@ func lookMachine(name string) *fixedFile {
 	}
 	return &fixedFile{path: name, mode: info.Mode() & (fs.ModeDir | fs.ModePerm), size: info.Size(), modified: info.ModTime()}
 }
+
+// shows reports whether a path is below the directory of [FS.Show].
+func (p *process) shows(name string) bool { return p.fs.shown != "" && within(name, p.fs.shown) }
 
 // machineNames lists a directory of the real machine, as far as it can be read.
 func machineNames(dir string) (names []string) {

@@ -16,6 +16,8 @@ type FS struct {
 	disks   *simdisk.Disks
 	volumes map[*kernel.Node]*simdisk.Volume
 	system  system
+
+	shown, dir string // see Show
 }
 
 // Install makes package os use the disks of a run, for the goroutines of simulated
@@ -69,3 +71,8 @@ func (s *FS) volume(n *kernel.Node) (*simdisk.Volume, error) {
 func (s *FS) LimitOpenFiles(n *kernel.Node, spare int) (hits func() uint64, end func()) {
 	return s.system.limitFiles(n, spare)
 }
+
+// Show lets programs read the real files below root, at the same paths, and makes dir their working
+// directory. Both paths are absolute. What programs write there goes to their disks. They cannot remove
+// or rename the real files.
+func (s *FS) Show(root, dir string) { s.shown, s.dir = root, dir }

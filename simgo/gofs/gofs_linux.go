@@ -66,6 +66,10 @@ func (s *system) Start(of *linux.Process) {
 	p := &process{system: s, of: of, volume: v, umask: 0o022}
 	of.Files = p
 	p.furnish()
+	if s.fs.shown != "" {
+		v.Preinstall(s.fs.shown[1:], 0o755, "")
+		p.dir = p.newFile(syscall.O_DIRECTORY, nil, &fixedFile{path: s.fs.dir, mode: fs.ModeDir | 0o755})
+	}
 	v.Observe(p)
 	of.OnEnd(func() {
 		if of.Running() { // it has exited

@@ -88,7 +88,7 @@ func (c call) openOnDisk(at string, flags int, mode fs.FileMode) (*linux.Descrip
 	return &c.newFile(flags, r.File, nil).Description, 0
 }
 
-// openFixed opens a file that is not on the disk. To write a generated file, it is copied there.
+// openFixed opens a file that is not on the disk. To write a generated or shown file, it is copied there.
 func (c call) openFixed(x found, flags int) (*linux.Description, syscall.Errno) {
 	f := x.fixed
 	writes := flags&(os.O_WRONLY|os.O_RDWR|os.O_TRUNC) != 0
@@ -101,11 +101,14 @@ func (c call) openFixed(x found, flags int) (*linux.Description, syscall.Errno) 
 		return nil, syscall.EISDIR
 	case f.device != noDevice || !writes:
 		return &c.newFile(flags, nil, f).Description, 0
-	case f.generate == nil:
+	case f.generate == nil && !c.shows(f.path):
 		return nil, syscall.EROFS
 	}
+	if errno := f.load(c.process, 0); errno != 0 {
+		return nil, errno
+	}
 	c.makeParent(x)
-	if err := c.volume.WriteFile(x.at, []byte(f.generate(c.process)), f.mode); err != nil {
+	if err := c.volume.WriteFile(x.at, f.content, f.mode); err != nil {
 		return nil, errnoOf(err)
 	}
 	return c.openOnDisk(x.at, flags, f.mode)

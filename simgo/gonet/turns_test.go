@@ -4,6 +4,7 @@ package gonet_test
 
 import (
 	"crypto/tls"
+	"errors"
 	"io"
 	"net"
 	"strings"
@@ -25,7 +26,13 @@ func deadlock(t *testing.T, main func(w *world)) error {
 	w.node("n2", func() { serve(w, ":80", func(net.Conn) { forever() }) })
 	var found error
 	w.setup = append(w.setup, func(rt *simgo.Runtime) {
-		w.sim.After(time.Minute, func() { found = rt.Deadlock(w.sim.Now()) })
+		w.sim.After(time.Minute, func() {
+			found = rt.Deadlock(w.sim.Now())
+			rt.Inspect(w.sim.Now())
+			for _, warning := range rt.Warnings() {
+				found = errors.Join(found, errors.New(warning.Text))
+			}
+		})
 	})
 	w.run(time.Minute + time.Second)
 	w.expect()
@@ -102,7 +109,7 @@ func TestCloseDuringRead(t *testing.T) {
 }
 
 // TestDeadlockAcrossNodes lets a node hold a lock while it waits for another one, whose answer
-// needs the same lock. The report says what the holder waits for.
+// needs the same lock. A message could still come, so that is a warning.
 func TestDeadlockAcrossNodes(t *testing.T) {
 	simulated(t)
 	var mu sync.Mutex
@@ -124,7 +131,7 @@ func TestDeadlockAcrossNodes(t *testing.T) {
 	if err == nil {
 		t.Fatal("not found")
 	}
-	for _, want := range []string{"has waited for lock 1", "the main goroutine of n1 has locked it at turns_test.go:", "net.(*conn).Read"} {
+	for _, want := range []string{"likely deadlock", "has waited at turns_test.go:", "its holder waits at turns_test.go:"} {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("it does not say %q:\n%v", want, err)
 		}

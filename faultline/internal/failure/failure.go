@@ -22,7 +22,7 @@ const (
 	KindLimit       = "limit"       // the run needed too many events
 	KindCoverage    = "coverage"    // a property never held in the sweep
 	KindAlways      = "always"      // a condition of World.Always did not hold
-	KindDeadlock    = "deadlock"    // goroutines of a program wait for locks that nobody unlocks
+	KindDeadlock    = "deadlock"    // goroutines of a program can never continue
 	KindUnreachable = "unreachable" // code that World.Unreachable forbids was reached
 	KindWrongSetup  = "wrong setup" // the setup made mistakes, and nothing was run
 )

@@ -11,6 +11,7 @@ import (
 	"sync"
 
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -82,6 +83,17 @@ func typedPath(path string) string {
 func (p Test) Command(settings ...string) string {
 	var b strings.Builder
 	b.WriteString("cd " + human.ShellQuote(p.Dir) + " && ")
+	command := append([]string{"go", "test"}, p.Flags...)
+	command = append(command, "-count=1")
+	pattern, args := p.Pattern(), []string(nil)
+	if s := suite.Current(); s != nil {
+		command, p.Work, args = s.Command, s.Work, s.Args
+		if _, subtests, ok := strings.Cut(s.Run, "/"); ok && !strings.Contains(s.Run, "|") {
+			pattern += "/" + subtests
+		} else if ok {
+			pattern = s.Run
+		}
+	}
 	if p.Work != "" {
 		b.WriteString("GOWORK=" + human.ShellQuote(p.Work) + " ")
 	}
@@ -89,11 +101,13 @@ func (p Test) Command(settings ...string) string {
 		name, value, _ := strings.Cut(s, "=")
 		b.WriteString(name + "=" + human.ShellQuote(value) + " ")
 	}
-	b.WriteString("go test ")
-	for _, f := range p.Flags {
+	for _, f := range command {
 		b.WriteString(human.ShellQuote(f) + " ")
 	}
-	b.WriteString("-count=1 -run " + human.ShellQuote(p.Pattern()) + " .")
+	b.WriteString("-run " + human.ShellQuote(pattern) + " .")
+	for _, arg := range args {
+		b.WriteString(" " + human.ShellQuote(arg))
+	}
 	return b.String()
 }
 
@@ -106,3 +120,14 @@ func (p Test) Pattern() string {
 	}
 	return strings.Join(levels, "/")
 }
+
+// Directories returns the root of the module under test, and the directory of the package. Without a
+// go.mod file both are the same.
+var Directories = sync.OnceValues(func() (module, pkg string) {
+	for dir := startDir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
+		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {
+			return dir, startDir
+		}
+	}
+	return startDir, startDir
+})

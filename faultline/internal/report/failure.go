@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -14,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // FailureText is what a failing seed prints: what failed and when, the few faults that caused
@@ -35,6 +37,9 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	case x.System != nil:
 		writeLastFaults(&b, x.System.Injector.Faults(), f)
 	}
+	if needsNoFault(x, small) && x.System.HasPrograms && x.System.Sim.Start().Equal(kernel.Time(0).UTC()) && !blamesGoroutines(f) {
+		b.WriteString("\nnodes believe that it is the year 2000; if the program needs a later date, set Options.Start\n")
+	}
 	if note != "" {
 		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
 	}
@@ -45,6 +50,23 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	fmt.Fprintf(&b, "\nreplay:   %s\n", j.ReplayCommand)
 	rep.writeArtifact(&b, j, x, a, small)
 	return b.String()
+}
+
+// needsNoFault reports whether a failure happens without faults and without unusual choices.
+func needsNoFault(x *run.Result, small *shrinker.Result) bool {
+	switch {
+	case x.System == nil:
+		return false
+	case small != nil:
+		events, _ := small.Events(maxShown)
+		return len(events) == 0
+	}
+	return !slices.ContainsFunc(x.System.Injector.Faults(), func(f fault.Fault) bool { return f.Outcome == fault.Fired })
+}
+
+// blamesGoroutines reports whether the cause of a failure is known to be no date.
+func blamesGoroutines(f *kernel.Failure) bool {
+	return slices.Contains([]string{failure.KindDeadlock, simgo.KindLeak, simgo.KindRealIO, failure.KindDeterminism}, f.Kind)
 }
 
 // writeArtifact says where the artifact is, and what can be done with it.

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -96,7 +97,9 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))
 	if !testing.Verbose() && !t.Failed() { // go test shows no log then
-		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
+		if suite.Current() == nil { // faultline test prints one line for all tests
+			_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
+		}
 		for _, w := range s.alarms() {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
 		}

@@ -17,6 +17,7 @@ import (
 type Totals struct {
 	Virtual  time.Duration
 	Events   uint64
+	Work     time.Duration // estimated CPU time, the same on every machine
 	Faults   faultStats
 	Ops      history.Counts
 	Coverage artifact.Coverage
@@ -25,12 +26,16 @@ type Totals struct {
 	Restarts []run.RestartsCheck
 }
 
+// eventWork is the typical CPU time of an event.
+const eventWork = 5 * time.Microsecond
+
 // TotalsOf returns what one run did. It is empty for a run that was abandoned.
 func TotalsOf(x *run.Result) Totals {
 	if x.System == nil {
 		return Totals{}
 	}
 	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Coverage, Remarks: x.System.Remarks}
+	did.Work = time.Duration(x.End.Events)*eventWork + x.System.ProgramWork
 	did.Restarts = x.System.Restarts
 	did.Faults.add(x.System)
 	for _, e := range x.System.Exceptions {
@@ -44,6 +49,7 @@ func TotalsOf(x *run.Result) Totals {
 func (s *Totals) merge(o Totals) {
 	s.Virtual += o.Virtual
 	s.Events += o.Events
+	s.Work += o.Work
 	s.Faults.merge(o.Faults)
 	s.Ops.OK += o.Ops.OK
 	s.Ops.Fail += o.Ops.Fail

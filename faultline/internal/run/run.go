@@ -4,6 +4,7 @@ package run
 
 import (
 	"errors"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -83,6 +84,8 @@ type System struct {
 	Remarks      []Remark                    // what is to be said about the programs
 	Operations   map[choice.Operation]string // what the operations were about
 
+	HasPrograms   bool                       // nodes run ordinary Go
+	ProgramWork   time.Duration              // estimated CPU time of those programs, the same on every machine
 	ProgramChoice func(kernel.Choice) string // describes the choices of programs' schedulers; "" for others
 
 	http map[sent]string // see httpIn

@@ -35,13 +35,17 @@ func (s *Result) Reduction() string { return reduction(s.Before, s.After) }
 
 func reduction(from, to *fault.Schedule) string {
 	before, after := describe.Count(from), describe.Count(to)
+	choice := "random network and disk disturbance"
+	if ofScheduler := func(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "go/") }; slices.ContainsFunc(to.Choices, ofScheduler) {
+		choice = "random scheduling and I/O decision"
+	}
 	var parts []string
 	for _, n := range []struct {
 		after, before int
 		what          string
 	}{
 		{after.Faults, before.Faults, "fault"},
-		{after.Choices, before.Choices, "random network and disk disturbance"},
+		{after.Choices, before.Choices, choice},
 		{after.Operations, before.Operations, "client operation"},
 	} {
 		switch {

@@ -45,7 +45,7 @@ func (s *Sweep) timeIsUp(i int) bool {
 	case s.timed():
 		return seeds >= 1 && time.Since(s.start) >= s.env.SweepTime
 	case s.byDefault:
-		return seeds >= defaultLeast && time.Since(s.seedsStart) >= defaultTime
+		return seeds >= defaultLeast && s.summary.Work >= defaultWork
 	}
 	return false
 }
@@ -72,7 +72,7 @@ func (s *Sweep) howToRunMore() string {
 	}
 	stopped := ""
 	if all := s.jobs.seeds; n < all {
-		stopped = fmt.Sprintf("stopped after %v, at %d of %d seeds; ", defaultTime, n, all)
+		stopped = fmt.Sprintf("the default amount of work is done after %d of %d seeds; ", n, all)
 	}
 	return fmt.Sprintf("\n\t%s%sSEEDS=%d or %[2]sFOR=10m runs more", stopped, env.Prefix, 10*DefaultSeeds)
 }

@@ -8,19 +8,20 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 )
 
-// By default a test stops after five seconds, but not before 20 seeds. It says how to run more.
-func TestDefaultTime(t *testing.T) {
+// By default a test stops after an amount of simulated work, whatever the real time, but not before
+// 20 seeds. It says how to run more.
+func TestDefaultWork(t *testing.T) {
 	if testing.Short() {
 		t.Skip("-short runs a fixed number of seeds")
 	}
 	for _, c := range []struct {
 		vars  []string
 		seeds int
-		took  time.Duration
+		work  time.Duration
 		stops bool
 	}{
 		{nil, 19, time.Hour, false},
-		{nil, 20, 5 * time.Second, true},
+		{nil, 20, defaultWork, true},
 		{nil, 199, 0, false},
 		{[]string{"FAULTLINE_SEEDS=200"}, 20, time.Hour, false},
 	} {
@@ -33,11 +34,11 @@ func TestDefaultTime(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			s.seedsStart, s.summary.Runs = time.Now().Add(-c.took), c.seeds
+			s.seedsStart, s.summary.Work, s.summary.Runs = time.Now().Add(-time.Hour), c.work, c.seeds
 			if got := s.timeIsUp(c.seeds); got != c.stops {
 				t.Errorf("%+v: the time is up: %v", c, got)
 			}
-			const want = "stopped after 5s, at 20 of 200 seeds; FAULTLINE_SEEDS=2000 or FAULTLINE_FOR=10m runs more"
+			const want = "the default amount of work is done after 20 of 200 seeds; FAULTLINE_SEEDS=2000 or FAULTLINE_FOR=10m runs more"
 			if got := strings.TrimSpace(s.howToRunMore()); c.stops && got != want {
 				t.Errorf("the summary says %q, want %q", got, want)
 			}

@@ -76,8 +76,8 @@ type Options struct {
 const DefaultSeeds = 200
 
 const (
-	defaultLeast = 20 // seeds that run by default, however long they take
-	defaultTime  = 5 * time.Second
+	defaultLeast = 20               // seeds that run by default, however long they take
+	defaultWork  = 10 * time.Second // estimated CPU time after which no more of them begin
 	shortSeeds   = 5
 )
 

@@ -22,6 +22,9 @@ func init() {
 	if log := os.Getenv("SIMGO_BUILD_LOG"); log != "" && (tool == "compile" || tool == "cover") {
 		logStep(log)
 	}
+	if tool == "compile" {
+		rewriteSources(os.Args[1:])
+	}
 	err := syscall.Exec(os.Args[1], os.Args[1:], os.Environ())
 	fmt.Fprintf(os.Stderr, "cannot run %s: %v\n", os.Args[1], err)
 	os.Exit(2)

@@ -33,6 +33,10 @@ type simBubble struct {
 	stacks bool        // the log has them
 	given  []simChoice // a hash table by key
 
+	naps       uint64 // see sim_busy.go
+	collected  bool   // a program has called runtime.GC
+	wallOffset int64  // of the test's wall clock from its monotonic clock
+
 	mapSeed   uintptr
 	objects   uint64 // those with a number, see sim_maps.go
 	pools     []simPool

@@ -1,15 +1,15 @@
 package runtime
 
-// choose makes the choice with this key, below n. When there is no room to record one
+// choose makes the choice with this key, below n, with odds of 65,536 against the default. When there is no room to record one
 // it is the default, since a replay could not repeat another.
-func (b *simBubble) choose(kind uint32, key uint64, n uint32) uint32 {
+func (b *simBubble) choose(odds uint32, key uint64, n uint32) uint32 {
 	if b.logged == len(b.log) {
 		return 0
 	}
 	if b.replay {
 		return min(b.findGiven(key), n-1)
 	}
-	if r := simMix(b.seed, key); uint32(r&0xffff) < b.odds[kind] {
+	if r := simMix(b.seed, key); uint32(r&0xffff) < odds {
 		return 1 + uint32(r>>32)%(n-1)
 	}
 	return 0
@@ -21,7 +21,7 @@ func (b *simBubble) chooseCounted(gp *g, kind, n uint32) (v uint32, c *simChoice
 		return 0, nil
 	}
 	key := simMix(simMix(uint64(kind)+1, gp.sim.id), simCount(gp, kind))
-	if v = b.choose(kind, key, n); v != 0 {
+	if v = b.choose(b.odds[kind], key, n); v != 0 {
 		c = b.record(gp, key, kind, v)
 	}
 	return v, c

@@ -25,7 +25,7 @@ const simNowhere = 1
 var simCodes [1 << simCodeBits]simCode
 
 const (
-	simCodeBits   = 11
+	simCodeBits   = 13
 	simCodeProbes = 8 // how many slots in a row an address can be in
 )
 
@@ -49,7 +49,7 @@ func simCodeAt(pc uintptr) *simCode {
 
 // simPlain has return addresses in the standard library, outside of package sync, by their lower
 // half. Goroutines pass these most, and simCodes does not fit into the fastest cache.
-var simPlain [1 << simCodeBits]uint32
+var simPlain [1 << 11]uint32
 
 // simIsPlain reports whether an address is such a one. It is inlined.
 func simIsPlain(pc uintptr) bool {

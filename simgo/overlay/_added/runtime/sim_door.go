@@ -29,6 +29,11 @@ var simgoDoor = &simTable{
 
 	lastTurns: func() *[64]uintptr { return &getg().bubble.sim.lastTurns },
 
+	usage: func() (naps uint64, collected bool) {
+		b := &getg().bubble.sim
+		return b.naps, b.collected
+	},
+
 	newProcess:     simNewProcess,
 	enterProcess:   simEnterProcess,
 	currentProcess: func() uint32 { return getg().sim.process },
@@ -38,11 +43,13 @@ var simgoDoor = &simTable{
 
 	goroutines: simGoroutines,
 	interrupt:  simInterrupt,
+	findLeaks:  simFindLeaks,
+	timers:     simCountTimers,
 
 	setClock:     simSetClock,
 	nextTimer:    simNextTimer,
 	fireTimers:   simFireTimers,
-	setTestClock: func(now int64) { getg().bubble.now = now },
+	setTestClock: simSetTestClock,
 
 	takeChoices: func(to []simChoice) int { return getg().bubble.sim.takeChoices(to) },
 	giveChoices: func(list []simChoice) { getg().bubble.sim.giveChoices(list) },
@@ -52,6 +59,7 @@ var simgoDoor = &simTable{
 	packages:         simPackages,
 	initPackage:      simInitPackage,
 	initDone:         simInitDone,
+	copyVariables:    simCopyVariables,
 	useTestVariables: simUseTestVariables,
 	mustRepeat:       func() bool { return simVars.mustRepeat() },
 	exchanges:        func() (count, size, places uint64) { return simVars.exchangeStats() },

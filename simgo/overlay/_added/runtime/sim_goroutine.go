@@ -7,27 +7,33 @@ package runtime
 // goroutine that started it, and so on. So what one goroutine does changes nothing for
 // the others.
 type simGoroutine struct {
-	process     uint32
-	inSimulator int32 // calls into the simulator that it is in
-	id          uint64
-	span        uint64                // of virtual time, to which the counts belong
-	counts      [simCountKinds]uint64 // of what it has done in this span
-	stallSpan   uint64                // to which stalls belongs
-	stalls      int                   // how often it has stood still in that span
-	stalled     [simMostStalls]uint64 // where that was
-	locks       uint32                // mutexes that it holds
-	raceContext uintptr               // its own, while it is in the simulator
-	waitsSince  int64                 // when it has stopped running, by the clock of the test
-	interrupted bool                  // it was in an endless loop
-	ended       bool                  // it was killed, and has yet to go
-	mutexes     simMutexes            // that it holds or waits for
-	locking     int                   // the one in mutexes that it has tried to lock last
-	poller      uintptr               // where the network poller keeps it while it waits for real input or output
-	fromInit    bool                  // a package started it, before main
-	woken       bool                  // it comes from a wait of the program; only for those from init
-	frozen      bool                  // until the simulation has ended
-	inRuntime   bool                  // it waits for something of the runtime
-	options     *simRunOptions        // of the bubble that it is about to run
+	process        uint32
+	inSimulator    int32 // calls into the simulator that it is in
+	id             uint64
+	span           uint64                // of virtual time, to which the counts belong
+	counts         [simCountKinds]uint64 // of what it has done in this span
+	stallSpan      uint64                // to which stalls belongs
+	stalls         int                   // how often it has stood still in that span
+	stalled        [simMostStalls]uint64 // where that was
+	locks          uint32                // mutexes that it holds
+	raceContext    uintptr               // its own, while it is in the simulator
+	waitsSince     int64                 // when it has stopped running, by the clock of the test
+	activity       simActivity
+	delayed        bool           // it stalls or naps
+	main, fromMain bool           // it is the main goroutine of its process, or the main goroutine started it
+	deadline       *bool          // whether its last wait for a descriptor has one
+	leaked         bool           // see sim_leak.go
+	waitReason     waitReason     // its own, during a search for leaks
+	interrupted    bool           // it was in an endless loop
+	ended          bool           // it was killed, and has yet to go
+	mutexes        simMutexes     // that it holds or waits for
+	locking        int            // the one in mutexes that it has tried to lock last
+	poller         uintptr        // where the network poller keeps it while it waits for real input or output
+	fromInit       bool           // a package started it, before main
+	woken          bool           // it comes from a wait of the program; only for those from init
+	frozen         bool           // until the simulation has ended
+	inRuntime      bool           // it waits for something of the runtime
+	options        *simRunOptions // of the bubble that it is about to run
 }
 
 // What goroutines count. The kinds of choice come first.
@@ -46,6 +52,9 @@ func simInherit(newg, parent *g) {
 	}
 	if simOn(newg.bubble) {
 		newg.sim.id = simMix(parent.sim.id, simCount(parent, simChildren))
+		newg.sim.fromMain = parent.sim.main
+		newg.sim.activity = parent.sim.activity // or a chain of goroutines would never let time pass
+		newg.sim.activity.stalls = 0
 	}
 }
 

@@ -43,6 +43,19 @@ func (v *simVariables) newProcess() *simImage {
 	return m
 }
 
+// simCopyVariables makes the variables of a process that has not begun a copy of those of the test.
+// What they point at on the heap is not copied.
+func simCopyVariables(process uint32) {
+	v, m := &simVars, getg().bubble.simProcess(process).variables
+	systemstack(func() {
+		v.load(nil)
+		for _, r := range v.all {
+			memmove(unsafe.Pointer(m.base+r.at-v.low), unsafe.Pointer(r.at), r.size)
+		}
+		m.dropTests()
+	})
+}
+
 // newImage returns variables as the linker made them.
 func (v *simVariables) newImage() *simImage {
 	var m *simImage

@@ -63,9 +63,16 @@ func (i *simGoroutineInfo) describe(gp *g) {
 		interrupted: gp.sim.interrupted,
 		since:       gp.sim.waitsSince,
 		started:     gp.gopc,
+		main:        gp.sim.main,
+		fromMain:    gp.sim.fromMain,
+		inSimulator: gp.sim.inSimulator != 0,
+		delayed:     gp.sim.delayed,
+		leaked:      gp.sim.leaked,
+		activity:    gp.sim.activity,
 	}
 	if readgstatus(gp)&^_Gscan == _Gwaiting {
-		i.reason = gp.waitreason.String()
+		i.reason = simPlainReason(gp.waitreason).String()
+		i.describeWait(gp)
 		if gp.simWaitsForTurn() {
 			i.reason = waitReasonSemacquire.String() // as without the simulation
 		} else if s := gp.waiting; s != nil && s.c.get() == nil {

@@ -14,37 +14,52 @@ const (
 // shrinking can take away the others.
 const simMostStalls = 8
 
+// simFreeStalls is after how many stalls in a row further ones become half as likely. A hot
+// loop would otherwise run ten thousand times slower than on any machine.
+const simFreeStalls = 6
+
+// simInProgram returns the calling goroutine if it runs a simulated program and may be put to
+// sleep. Otherwise it returns nil.
+//
+//go:nosplit
+func simInProgram() *g {
+	gp := getg()
+	if gp.sim.process == 0 || !simOn(gp.bubble) || gp.sim.inSimulator != 0 || gp.m.curg != gp || gp.m.locks != 0 || gp.m.mallocing != 0 {
+		return nil
+	}
+	return gp
+}
+
 // simInterleave is called where goroutines may interleave: before operations on
 // channels and mutexes, and behind go statements. Code takes no virtual time, so what
 // two requests do would never overlap. Here a goroutine can stand still for a while, as
 // if another program had the processor. pc is a return address in the function that
-// does the operation.
-func simInterleave(pc uintptr) {
-	gp := getg()
-	if gp.sim.process == 0 || !simOn(gp.bubble) || gp.sim.inSimulator != 0 || gp.m.curg != gp || gp.m.locks != 0 || gp.m.mallocing != 0 {
-		return
-	}
-	b := &gp.bubble.sim
-	stalls := b.odds[simChooseStall] != 0 || b.replay
-	if b.waiting == 0 && !stalls {
-		return
-	}
-	if simIsPlain(pc) {
+// does the operation, and blocks says whether the operation can wait.
+func simInterleave(pc uintptr, blocks bool) {
+	gp := simInProgram()
+	if gp == nil || simIsPlain(pc) {
 		return
 	}
 	place := simPlaceAt(pc)
 	if place == 0 {
 		return
 	}
+	simSpend(gp, simCostOfOperation, simPollsIf(!blocks))
+	b := &gp.bubble.sim
 	if b.waiting > 0 {
 		if b.passed++; b.passed > simPatience && (gp.sim.locks == 0 || b.passed > simPatienceLocked) {
 			Gosched()
 			return
 		}
 	}
-	if !stalls {
-		return
+	if b.odds[simChooseStall] != 0 || b.replay {
+		simMayStall(gp, place, b.odds[simChooseStall])
 	}
+}
+
+// simMayStall lets a goroutine stall at a place, with odds of 65,536.
+func simMayStall(gp *g, place uint64, odds uint32) {
+	b := &gp.bubble.sim
 	span := simSpan(gp)
 	if span != gp.sim.stallSpan {
 		gp.sim.stallSpan, gp.sim.stalls = span, 0
@@ -59,7 +74,7 @@ func simInterleave(pc uintptr) {
 		}
 	}
 	key, given := simMix(simMix(place, gp.sim.id), span<<24^before), uint64(0)
-	v := b.choose(simChooseStall, key, simLongestStall+1)
+	v := b.choose(odds>>(gp.sim.activity.stalls/simFreeStalls), key, simLongestStall+1)
 	if v == 0 && b.replay && b.logged < len(b.log) {
 		v, given = simFindStall(gp, place)
 	}
@@ -69,7 +84,8 @@ func simInterleave(pc uintptr) {
 		c := b.record(gp, key, simChooseStall, v)
 		c.place, c.given = place, given
 		c.stack()
-		timeSleep(1000 << v)
+		gp.sim.activity.stalls = min(gp.sim.activity.stalls+1, 200)
+		simDelay(gp, 1000<<v)
 	}
 }
 

@@ -43,7 +43,7 @@ func simKill(process uint32) (goroutines uint64) {
 	systemstack(func() { simLoadVariables(me) })
 	if p != nil && me.sim.process != process {
 		simVars.drop(p.variables)
-		p.variables, p.pools, p.weaklyHeld = nil, nil, nil
+		p.variables, p.pools, p.weaklyHeld, p.touched = nil, nil, nil, simTouches{}
 	}
 	return goroutines
 }

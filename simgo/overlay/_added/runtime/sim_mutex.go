@@ -4,9 +4,10 @@ import "unsafe"
 
 // simMutex is a sync.Mutex or sync.RWMutex that a goroutine has locked or waits for.
 type simMutex struct {
-	mutex unsafe.Pointer // nil for none
-	pc    uintptr        // where the program locks it
-	how   uint8          // simLocked, simReads or simWrites
+	mutex  unsafe.Pointer // nil for none
+	pc     uintptr        // where the program locks it
+	how    uint8          // simLocked, simReads or simWrites
+	hidden uintptr        // mutex, during a search for leaks
 }
 
 // How a goroutine locks a mutex. Package sync has a copy.
@@ -84,12 +85,12 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 		return simOutside()
 	}
 	if !simIsPlain(pc) {
-		simInterleave(pc)
+		simInterleave(pc, true)
 		simHoldsLock(mutex, pc, how)
 		return 0
 	}
 	gp.sim.locks++
-	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex, pc, how})
+	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
 	return 0
 }
 
@@ -106,7 +107,7 @@ func simHoldsLock(mutex unsafe.Pointer, pc uintptr, how uint8) {
 		pc = simCallerOfSync(pc) // of Cond.Wait, or in a build that inlines nothing
 	}
 	gp.sim.locks++
-	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex, pc, how})
+	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
 }
 
 // simBeforeUnlock is called before a goroutine unlocks a mutex. It reports whether that can have
@@ -119,7 +120,7 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool)
 		return !simOn(gp.bubble)
 	}
 	if !simIsPlain(pc) {
-		simInterleave(pc)
+		simInterleave(pc, true)
 	}
 	m := &gp.sim.mutexes.few[0]
 	if m.mutex != mutex || m.how != how {

@@ -10,12 +10,14 @@ type simProcess struct {
 	ran       bool  // since then
 	monotonic int64 // timers go by it
 	wall      int64
+	spent     int64 // nanoseconds of work since its clock last moved, see sim_busy.go
 	ended     bool
 	variables *simImage // its package variables
 	pools     []simPool
 	stalls    []simStall // of a replay; the next process of the node goes on with them
 
-	weaklyHeld []unsafe.Pointer // see simKeepWeak
+	touched    simTouches
+	weaklyHeld []unsafe.Pointer // see simKeepWeak and simKeepFinalized
 	left       simMutexes       // that goroutines had locked when they ended, see simLeaveLocked
 }
 
@@ -39,7 +41,7 @@ func simNewProcess(stalls []simStall) (process uint32) {
 
 func simEnterProcess(process uint32, id uint64) {
 	gp := getg()
-	gp.sim = simGoroutine{process: process, id: id}
+	gp.sim = simGoroutine{process: process, id: id, main: true}
 	systemstack(func() { simLoadVariables(gp) })
 }
 

@@ -6,8 +6,11 @@ const simInTransit = guintptr(1)
 // simRunqput replaces runqput for a goroutine that has become runnable. It reports
 // whether the Go scheduler got it.
 func simRunqput(pp *p, gp *g, next bool) bool {
-	if simOn(gp.bubble) && !simMayRun(gp) {
-		return false
+	if simOn(gp.bubble) {
+		simStayBusy(gp)
+		if !simMayRun(gp) {
+			return false
+		}
 	}
 	gp.sim.woken = gp.sim.fromInit && gp.simWaitsInProgram()
 	runqput(pp, gp, next)

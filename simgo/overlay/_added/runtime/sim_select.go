@@ -22,6 +22,9 @@ const simFairSelects = 1000
 func simOrderSelect(gp *g, scases []scase, pollorder []uint16, nsends int) {
 	ready := uint32(0)
 	for _, i := range pollorder {
+		if int(i) >= nsends {
+			simNoteReceiver(scases[i].c)
+		}
 		if simCaseReady(scases[i].c, int(i) < nsends) {
 			ready++
 		}

@@ -19,6 +19,8 @@ type simTable struct {
 	// modulo their count.
 	lastTurns func() *[64]uintptr
 
+	usage func() (naps uint64, collected bool) // how often a busy goroutine had to sleep, and whether a program called runtime.GC
+
 	// Processes.
 	newProcess     func(stalls []simStall) (process uint32)
 	enterProcess   func(process uint32, id uint64) // the calling goroutine belongs to it from now on, and has this identity
@@ -30,12 +32,14 @@ type simTable struct {
 	// What goes wrong.
 	goroutines func(to []simGoroutineInfo, stacks bool) int // describes them, and returns how much room that takes
 	interrupt  func()                                       // stops those in an endless loop; from outside of the simulation
+	findLeaks  func()                                       // sets leaked in what goroutines returns; takes a garbage collection
+	timers     func(process uint32) int                     // how many are set, including those of sleeping goroutines
 
 	// Clocks, in nanoseconds.
 	setClock     func(process uint32, monotonic, wall int64)
 	nextTimer    func(process uint32) (monotonic int64) // when its first timer is due, 0 for none
 	fireTimers   func(process uint32, monotonic int64)  // runs the timers that are due then
-	setTestClock func(now int64)                        // of the goroutines of no process
+	setTestClock func(now, wall int64)                  // of the goroutines of no process
 
 	// Choices that were not the default.
 	takeChoices func(to []simChoice) int // those made since the last call
@@ -47,6 +51,7 @@ type simTable struct {
 	packages         func() []string                     // those that have something to initialize, in order
 	initPackage      func(i int)                         // initializes one, for the process that runs
 	initDone         func()                              // they all are
+	copyVariables    func(process uint32)                // gives a new process a copy of the variables of the test
 	useTestVariables func()                              // puts those of the test in place
 	mustRepeat       func() bool                         // whether processes have shared a variable that looked like a constant
 	exchanges        func() (count, size, places uint64) // how often variables were exchanged, and how much
@@ -117,7 +122,32 @@ type simGoroutineInfo struct {
 	started     uintptr                     // its go statement
 	holds       [simFewMutexes]simHeldMutex // what it has locked
 	stack       [32]uintptr                 // return addresses, from the inside
+
+	main, fromMain bool   // it is the main goroutine, or the main goroutine started it
+	inSimulator    bool   // it waits for the network, a disk or something else that is simulated
+	delayed        bool   // the scheduler has put it to sleep
+	timed          bool   // it waits for the channel of a timer, or for a descriptor with a deadline
+	foreign        bool   // it waits for something that may belong to the test or to another process
+	leaked         bool   // nothing that can run reaches what it waits for; see findLeaks
+	receiver       uint64 // the only goroutine that has received from the channel to which it sends, or 0
+	activity       simActivity
 }
+
+// simActivity is what a goroutine has done since it last waited for virtual time to pass.
+type simActivity struct {
+	since, last int64  // when that began and when it last ran, by the clock of the test
+	cost        int64  // nanoseconds of work since its last nap
+	napped      int64  // nanoseconds of all naps
+	turn        uint64 // number of its last turn
+	stalls      uint8
+	did         uint8 // simDidPoll and simDidReadClock, since its last nap
+}
+
+// What a busy goroutine may be waiting for.
+const (
+	simDidPoll      = 1 << iota // it has yielded, loaded an atomic value, or tried an operation without blocking
+	simDidReadClock             // it has read a clock or looked at a timer
+)
 
 // simHeldMutex is a mutex of a goroutine.
 type simHeldMutex struct {

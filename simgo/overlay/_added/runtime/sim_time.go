@@ -1,5 +1,10 @@
 package runtime
 
+import (
+	"internal/runtime/sys"
+	_ "unsafe" // for linkname
+)
+
 // simEpoch is the start of virtual time: midnight UTC, January 1, 2000.
 const simEpoch = 946684800_000_000_000
 
@@ -68,6 +73,9 @@ func (tw timerWhen) simTie() uint64 { return simMix(tw.timer.sim.tie, uint64(tw.
 
 func simSetClock(process uint32, monotonic, wall int64) {
 	if p := getg().bubble.simProcess(process); p != nil {
+		if monotonic != p.monotonic {
+			p.spent = 0
+		}
 		p.monotonic, p.wall = monotonic, wall
 	}
 }
@@ -106,4 +114,54 @@ func simFireTimers(process uint32, monotonic int64) {
 		gp.m.curg = curg
 		simLoadVariables(gp)
 	})
+}
+
+func simSetTestClock(now, wall int64) {
+	bubble := getg().bubble
+	bubble.now, bubble.sim.wallOffset = now, wall-now
+}
+
+// simCountTimers returns how many timers of a process can still wake a goroutine or start one.
+func simCountTimers(process uint32) (n int) {
+	p := getg().bubble.simProcess(process)
+	for _, tw := range p.timers.heap {
+		if t := tw.timer; t.state&timerZombie == 0 && t.when != 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// Libraries read the runtime's clocks by go:linkname. Package testbinary redirects them to these
+// functions.
+
+//go:linkname simNanotime
+func simNanotime() int64 {
+	if gp := getg(); simOn(gp.bubble) {
+		simReadsClock(sys.GetCallerPC())
+		return gp.bubble.simNow(gp.sim.process) - simEpoch + 1
+	}
+	return nanotime()
+}
+
+//go:linkname simCputicks
+func simCputicks() int64 {
+	if gp := getg(); simOn(gp.bubble) {
+		simReadsClock(sys.GetCallerPC())
+		return gp.bubble.simNow(gp.sim.process) - simEpoch + 1
+	}
+	return cputicks()
+}
+
+//go:linkname simTimeNow
+func simTimeNow() (sec int64, nsec int32, monotonic int64) {
+	simReadsClock(sys.GetCallerPC())
+	return time_runtimeNow()
+}
+
+//go:linkname simWalltime
+func simWalltime() (sec int64, nsec int32) {
+	simReadsClock(sys.GetCallerPC())
+	sec, nsec, _ = time_runtimeNow()
+	return sec, nsec
 }

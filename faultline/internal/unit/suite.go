@@ -1,0 +1,55 @@
+package unit
+
+import (
+	"flag"
+	"slices"
+	"strings"
+	"testing"
+	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// eachTest, if set, runs in place of each test of the binary.
+//
+//go:linkname eachTest testing.simEachTest
+var eachTest func(t *testing.T)
+
+// runMain runs in place of M.Run in a simulated process.
+//
+//go:linkname runMain testing.simRunMain
+var runMain func(tests []testing.InternalTest) int
+
+// binaryMain is the main function that the go command has generated for the test binary.
+//
+//go:linkname binaryMain main.main
+func binaryMain()
+
+// flags are those that the test binary was given.
+var flags [][2]string
+
+// Suite makes the test binary call each in place of every test. Call it before main. Every run of a
+// [Test] without a Body is then a new process of this binary that runs only this test: it
+// initializes all packages and calls TestMain.
+func Suite(each func(t *testing.T)) {
+	simgo.IsolateTests()
+	eachTest = func(t *testing.T) {
+		flags = nil
+		flag.Visit(func(f *flag.Flag) { flags = append(flags, [2]string{f.Name, f.Value.String()}) })
+		each(t)
+	}
+}
+
+// testMain is the main function of such a process.
+func (u *Test) testMain() {
+	for _, f := range flags {
+		if !strings.HasPrefix(f[0], "test.") { // those are shared
+			_ = flag.Set(f[0], f[1]) // the real process has accepted it
+		}
+	}
+	runMain = func(tests []testing.InternalTest) int {
+		i := slices.IndexFunc(tests, func(t testing.InternalTest) bool { return t.Name == u.Name })
+		return u.run(tests[i].F)
+	}
+	binaryMain()
+}

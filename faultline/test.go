@@ -1,0 +1,154 @@
+package faultline
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/gotest"
+	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/faultline/internal/unit"
+	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Test runs an ordinary test under many schedules of its goroutines. It is used like
+// [testing/synctest.Test]:
+//
+//	func TestPool(t *testing.T) {
+//		faultline.Test(t, func(t *testing.T) { … })
+//	}
+//
+// For each seed, f runs to its end on a node of its own, with virtual time from January 1, 2026, a
+// private disk and a loopback network. It can read the files of its module, such as testdata. Its
+// [testing.T] is new in each run, and has subtests, cleanups and everything else.
+//
+// A run fails if f does, if f can never continue, or if it leaves a goroutine that waits for something
+// that no other goroutine can reach. Failures shrink, replay and pin like those of [Run].
+//
+// What f prints and logs is shown for one run with -v, and for a replay. A failure shows its log.
+//
+// Each run begins with a copy of the package variables as they are when Test is called. It shares what
+// they point at, the variables of test files, and the variables that f captures. So create what f
+// changes inside f, above all channels, timers and goroutines.
+func Test(t *testing.T, f func(t *testing.T)) {
+	t.Helper()
+	TestWith(t, Options{}, f)
+}
+
+// TestWith is [Test] with options. Duration is the most virtual time that f may take, by default a year.
+// MaxEvents is one million by default. No faults are injected, so QuietFor has no effect.
+func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
+	t.Helper()
+	if f == nil {
+		t.Fatal("faultline: Test is given no function")
+	}
+	runTest(t, opt, unit.Test{Name: t.Name(), Body: f})
+}
+
+// runTest sweeps a test. It first runs the test once with the default schedule, to see whether the test
+// skips itself. For a test without a Body it returns what the test needs that is not simulated.
+func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
+	t.Helper()
+	ContinueSimulated(t)
+	opt.Duration, opt.MaxEvents = cmp.Or(opt.Duration, 365*24*time.Hour), cmp.Or(opt.MaxEvents, 1_000_000)
+	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
+	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
+	test.Limit = opt.Duration
+	set, _ := env.Read(env.Environ()) // newSweep reports what is wrong
+	first := true
+	setup := func(w *World) {
+		// What the test prints is shown once: of the first run with -v, or of a replay.
+		if w.addTest(test); w.test != nil && set.OwnSeeds() {
+			w.programs.runtime.Silent = !first || !testing.Verbose() || env.WorkerOf != ""
+		}
+		first = false
+	}
+	s := newSweep(t, opt, setup, env.Environ())
+	opt, _ = opt.overriddenBy(set).complete()
+	x := runConfig{run.Config{Replay: &fault.Schedule{}, Silent: true}, opt, setup}.execute(time.Time{})
+	switch {
+	case x.world == nil:
+		t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)
+	case x.SetupErr != nil:
+		t.Fatal(x.SetupErr)
+	case x.Failure != nil && test.Body == nil:
+		if why := x.world.programs.whyNotSimulated(); why != "" {
+			return why
+		}
+	case x.Failure != nil:
+	case x.world.test.Skipped():
+		_, _ = fmt.Fprintln(t.Output(), x.world.test.Log(nil))
+		t.SkipNow()
+	case env.WorkerOf == "":
+		if log := x.world.test.Log(nil); log != "" && testing.Verbose() {
+			_, _ = fmt.Fprintln(t.Output(), log)
+		}
+	}
+	s.Run()
+	return ""
+}
+
+// addTest adds the node that runs a test.
+func (w *World) addTest(test unit.Test) {
+	if !w.simulatePrograms() {
+		return
+	}
+	w.startIn2026()
+	w.programs.files.Show(gotest.Directories())
+	w.test, w.programs.test, w.checked = &test, true, true
+	w.attach(&Node{world: w}, w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime)))
+}
+
+// whyNotSimulated says what the programs of a failed run needed that is not simulated, or returns "".
+func (p *programs) whyNotSimulated() string {
+	f := p.sim.Failure()
+	first, _, _ := strings.Cut(f.Message, "\n")
+	_, refusal, refused := strings.Cut(f.Message, "not simulated: ")
+	switch {
+	case refused:
+		refusal, _, _ = strings.Cut(refusal, "\n")
+		return refusal
+	case f.Kind == simgo.KindRealIO:
+		return first
+	case strings.Contains(f.Message, "cannot start a real process"), strings.Contains(f.Message, "executable file not found"):
+		return "it starts a child process"
+	case strings.Contains(first, "from within a synctest bubble"):
+		return "it uses testing/synctest, which has a virtual clock of its own"
+	case p.runtime.Collected():
+		return "it calls runtime.GC; finalizers do not run, and memory statistics are made up"
+	}
+	return ""
+}
+
+// The command faultline test links this package into the test binaries of any module.
+func init() {
+	if s := suite.Current(); s != nil && simgo.Available() {
+		unit.Suite(func(t *testing.T) { runExisting(t, s) })
+	}
+}
+
+// runExisting sweeps an existing test, and records how that ends.
+func runExisting(t *testing.T, s *suite.Settings) {
+	t.Helper()
+	outcome := suite.Outcome{Package: gotest.Find(t.Name()).Package, Test: t.Name()}
+	defer func() {
+		if outcome.Failed, outcome.Skipped = t.Failed(), t.Skipped(); env.WorkerOf == "" {
+			if err := s.Record(outcome); err != nil {
+				fmt.Fprintln(os.Stderr, "faultline:", err)
+			}
+		}
+	}()
+	var opt Options
+	if s.WarnOnLeaks {
+		opt.Leaks = WarnOnLeaks
+	}
+	if outcome.NotSimulated = runTest(t, opt, unit.Test{Name: t.Name(), Run: s.Run, Skip: s.Skip}); outcome.NotSimulated != "" {
+		t.Skip("not simulated: " + outcome.NotSimulated)
+	}
+}

@@ -1,0 +1,72 @@
+// Package suite is how the command faultline test talks to the test binaries that it runs.
+package suite
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"sync"
+)
+
+// Variable is the environment variable that holds the Settings.
+const Variable = "SIMGO_SUITE"
+
+// Settings say how to run the existing tests of a binary.
+type Settings struct {
+	Outcomes    string   // file to which each test appends its Outcome
+	Run, Skip   string   // the patterns of go test, for subtests
+	WarnOnLeaks bool     // a leak does not fail a test
+	Command     []string // what replays a test, up to its -run flag
+	Args        []string // -args and what follows it
+	Work        string   // GOWORK as the user had set it
+}
+
+// Environment returns the entry of the environment that passes the settings on.
+func (s *Settings) Environment() string {
+	text, _ := json.Marshal(s) // it has only strings and booleans
+	return Variable + "=" + string(text)
+}
+
+// Current returns the settings of this process, or nil if faultline test has not started it.
+var Current = sync.OnceValue(func() *Settings {
+	var s Settings
+	if json.Unmarshal([]byte(os.Getenv(Variable)), &s) != nil {
+		return nil
+	}
+	return &s
+})
+
+// Outcome says how a test has ended.
+type Outcome struct {
+	Package, Test   string
+	Failed, Skipped bool
+	NotSimulated    string // why the test cannot run in a simulation; empty if it can
+}
+
+// Record appends an outcome to the file. Several binaries can do so at once.
+func (s *Settings) Record(o Outcome) error {
+	f, err := os.OpenFile(s.Outcomes, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
+	if err != nil {
+		return err
+	}
+	return errors.Join(json.NewEncoder(f).Encode(o), f.Close())
+}
+
+// Recorded returns the outcomes in the file.
+func (s *Settings) Recorded() (list []Outcome, err error) {
+	text, err := os.ReadFile(s.Outcomes)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	for line := range bytes.Lines(text) {
+		var o Outcome
+		if err := json.Unmarshal(line, &o); err != nil {
+			return nil, fmt.Errorf("%s: %w", s.Outcomes, err)
+		}
+		list = append(list, o)
+	}
+	return list, nil
+}

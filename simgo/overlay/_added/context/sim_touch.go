@@ -1,0 +1,6 @@
+package context
+
+import "unsafe"
+
+//go:linkname runtime_simTouch runtime.simTouch
+func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool)

@@ -1,0 +1,88 @@
+package runtime
+
+import _ "unsafe" // for linkname
+
+// Code takes no virtual time, so a goroutine that polls would stop the clock. Each operation that
+// the runtime sees in the code under test is therefore charged about what it costs on a real
+// machine. A goroutine that has spent simNap without waiting for time to pass takes a nap.
+// Operations of the standard library are free, because some of them run only once in a real process.
+
+// Costs in nanoseconds.
+const (
+	simCostOfOperation = 10
+	simCostOfClock     = 100
+	simCostOfSwitch    = 200
+	simCostOfYield     = 2000
+	simNap             = 1_000_000
+)
+
+// Once a process has spent simCrowded at one instant, each goroutine naps after simCrowdedShare. A
+// thousand goroutines that poll would otherwise take a real second for each virtual millisecond.
+const (
+	simCrowded      = 10 * simNap
+	simCrowdedShare = simNap / 100
+)
+
+// simNapGrowth makes naps longer once a goroutine has taken this many in a row, so that a long
+// wait takes little real time.
+const simNapGrowth = 256
+
+// simSpend charges a goroutine for an operation.
+func simSpend(gp *g, cost int64, did uint8) {
+	a, bubble := &gp.sim.activity, gp.bubble
+	if a.last != bubble.now {
+		*a = simActivity{since: bubble.now, last: bubble.now}
+	}
+	if a.turn != bubble.sim.turns {
+		a.turn = bubble.sim.turns
+		cost += simCostOfSwitch
+	}
+	a.did |= did
+	p := bubble.simProcess(gp.sim.process)
+	a.cost, p.spent = a.cost+cost, p.spent+cost
+	if a.cost >= simNap || p.spent >= simCrowded && a.cost >= simCrowdedShare {
+		nap := max(simNap, a.napped/simNapGrowth)
+		a.cost, a.napped = 0, a.napped+nap
+		bubble.sim.naps++
+		simDelay(gp, nap)
+		a.did = 0 // what it did before the loop says nothing about the loop
+	}
+}
+
+// simPollsIf returns simDidPoll for an operation with which a goroutine can poll.
+func simPollsIf(polls bool) (did uint8) {
+	if polls {
+		return simDidPoll
+	}
+	return 0
+}
+
+// simDelay puts a goroutine to sleep that has not asked for it.
+func simDelay(gp *g, ns int64) {
+	gp.sim.delayed = true
+	timeSleep(ns)
+	gp.sim.delayed = false
+	gp.sim.activity.last = gp.bubble.now
+}
+
+// simStayBusy is called when a goroutine is woken. If the goroutine that wakes it has been busy for
+// the whole wait, only stalls and naps have made time pass, and the wait does not count.
+func simStayBusy(gp *g) {
+	a, now := &gp.sim.activity, gp.bubble.now
+	waker := getg().m.curg
+	if a.last != now && a.last == gp.sim.waitsSince && waker != nil && waker.sim.activity.last == now && waker.sim.activity.since <= a.last {
+		a.last = now
+	}
+}
+
+// simPoll charges the calling goroutine if pc is in the code under test.
+func simPoll(pc uintptr, cost int64, did uint8) {
+	if gp := simInProgram(); gp != nil && !simCodeAt(pc).trusted {
+		simSpend(gp, cost, did)
+	}
+}
+
+// simReadsClock is called before the function at pc reads a clock.
+//
+//go:linkname simReadsClock
+func simReadsClock(pc uintptr) { simPoll(pc, simCostOfClock, simDidReadClock) }

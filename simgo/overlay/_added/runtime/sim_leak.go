@@ -1,0 +1,163 @@
+package runtime
+
+import "unsafe"
+
+// The search for leaks is the garbage collection behind Go's goroutine leak profile. It marks from
+// goroutines that can run, adds those that wait for something marked, and repeats. The goroutines
+// that are left can never be woken. A simulation looks only at its own goroutines, and leaves their
+// status alone.
+
+// simLeakSearch is the bubble that searches for leaks, or nil.
+var simLeakSearch *synctestBubble
+
+// simFindLeaks sets leaked in the goroutines of all simulated processes.
+func simFindLeaks() {
+	simLeakSearch = getg().bubble
+	for work.goroutineLeak.pending.Store(true); work.goroutineLeak.pending.Load(); {
+		simCollect()
+	}
+	simLeakSearch = nil
+}
+
+// simIsLeakRoot reports whether the search must take a goroutine for one that can run.
+func simIsLeakRoot(gp *g) bool {
+	return simLeakSearch != nil && (gp.bubble != simLeakSearch || gp.sim.process == 0 || gp.sim.inSimulator != 0 || gp.sim.inRuntime)
+}
+
+// simSetLeaked marks a goroutine that the search has not reached.
+func simSetLeaked(gp *g) {
+	if simLeakSearch == nil {
+		casgstatus(gp, _Gwaiting, _Gleaked)
+		return
+	}
+	gp.sim.leaked = true
+}
+
+// simBeginLeakSearch hides the pointers that only the simulation has. It also gives goroutines the
+// wait reasons that they would have outside of a bubble, because the collector knows no others. The
+// world is stopped.
+func simBeginLeakSearch() {
+	if simLeakSearch == nil {
+		return
+	}
+	simEachRecord(func(object *unsafe.Pointer, hidden *uintptr) { *hidden, *object = uintptr(*object), nil })
+	forEachGRace(func(gp *g) {
+		if !simIsLeakRoot(gp) {
+			gp.sim.leaked, gp.sim.waitReason, gp.waitreason = false, gp.waitreason, simPlainReason(gp.waitreason)
+			// A value that is being sent can lie beside the channel, in the goroutine's closure.
+			for s := gp.waiting; s != nil && gp.waitreason.isChanWait(); s = s.waitlink {
+				s.elem.setUntraceable()
+			}
+		}
+	})
+}
+
+// simEndLeakSearch undoes simBeginLeakSearch while the collector still marks. The world is stopped.
+func simEndLeakSearch() {
+	if simLeakSearch == nil {
+		return
+	}
+	simEachRecord(func(object *unsafe.Pointer, hidden *uintptr) {
+		if *hidden != 0 {
+			shade(*hidden)
+			*(*uintptr)(unsafe.Pointer(object)), *hidden = *hidden, 0
+		}
+	})
+	forEachGRace(func(gp *g) {
+		if simIsLeakRoot(gp) {
+			return
+		}
+		for s := gp.waiting; s != nil && gp.waitreason.isChanWait(); s = s.waitlink {
+			if value := s.elem.uintptr(); value != 0 {
+				shade(value)
+			}
+		}
+		if gp.waitreason == simPlainReason(gp.sim.waitReason) {
+			gp.waitreason = gp.sim.waitReason
+		}
+	})
+}
+
+// simEachRecord calls f for each pointer with which the simulation remembers an object of a program.
+func simEachRecord(f func(object *unsafe.Pointer, hidden *uintptr)) {
+	each := func(l *simMutexes) {
+		for i := 0; l.at(i) != nil; i++ {
+			f(&l.at(i).mutex, &l.at(i).hidden)
+		}
+	}
+	forEachGRace(func(gp *g) {
+		if gp.bubble == simLeakSearch && gp.sim.process != 0 {
+			each(&gp.sim.mutexes)
+		}
+	})
+	for _, p := range simLeakSearch.sim.processes[1:] {
+		each(&p.left)
+		for i := range p.touched.list {
+			f(&p.touched.list[i].object, &p.touched.list[i].hidden)
+		}
+	}
+}
+
+func simPlainReason(reason waitReason) waitReason {
+	switch reason {
+	case waitReasonSynctestChanReceive:
+		return waitReasonChanReceive
+	case waitReasonSynctestChanSend:
+		return waitReasonChanSend
+	case waitReasonSynctestSelect:
+		return waitReasonSelect
+	case waitReasonSynctestWaitGroupWait:
+		return waitReasonSyncWaitGroupWait
+	}
+	return reason
+}
+
+// simChannel is what a simulation knows of a channel.
+type simChannel struct {
+	maker    uint32 // the process that made it
+	several  bool   // more than one goroutine has received from it
+	receiver uint64 // the first goroutine that did
+}
+
+// simNoteReceiver is called when a goroutine is about to receive from a channel, which may be nil.
+func simNoteReceiver(c *hchan) {
+	if c == nil || c.sim.maker == 0 {
+		return
+	}
+	if id := getg().sim.id; c.sim.receiver == 0 {
+		c.sim.receiver = id
+	} else if c.sim.receiver != id {
+		c.sim.several = true
+	}
+}
+
+// simWaitsUntil is called before a goroutine waits for a descriptor.
+//
+//go:linkname simWaitsUntil
+func simWaitsUntil(deadline *bool) {
+	if simulated() {
+		getg().sim.deadline = deadline
+	}
+}
+
+// describeWait adds who could end the wait of a goroutine.
+func (i *simGoroutineInfo) describeWait(gp *g) {
+	if i.inSimulator {
+		i.timed = gp.sim.deadline != nil && *gp.sim.deadline
+		return
+	}
+	for s := gp.waiting; s != nil; s = s.waitlink {
+		c := s.c.get()
+		if c == nil { // a lock, a Cond or a WaitGroup
+			p := gp.bubble.simProcess(gp.sim.process)
+			own := simVars.isOwn(s.elem.uintptr()) || p.variables != nil && s.elem.uintptr()-p.variables.base < simVars.high-simVars.low
+			i.foreign = !own
+			return
+		}
+		i.timed = i.timed || c.timer != nil && c.timer.when != 0
+		i.foreign = i.foreign || c.sim.maker != gp.sim.process
+		if simPlainReason(gp.waitreason) == waitReasonChanSend && !c.sim.several {
+			i.receiver = c.sim.receiver
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package runtime
+
+import "unsafe"
+
+// Goroutines also interleave at atomic operations, close, len of a channel, WaitGroup, Cond,
+// sync.Map, TryLock, timers and contexts. Most of these are harmless, such as those on counters, so
+// a stall there is likely only if the recent history of the object makes a race plausible.
+
+// simTouches are the objects that a process has used last. Holding them keeps their addresses from
+// being used again, so the garbage collector has no influence on what is found here.
+type simTouches struct {
+	list [16]simTouched
+	next uint32
+}
+
+type simTouched struct {
+	object unsafe.Pointer
+	hidden uintptr // object, during a search for leaks
+	by     uint64  // the goroutine that has used it last
+	read   bool    // that goroutine only read it
+	shared bool    // two goroutines have used it
+}
+
+// How much less likely a stall is than at a mutex, as a shift.
+const (
+	simRareIfChecked = 0 // the goroutine has read the object, and now changes it
+	simRareIfShared  = 1
+	simRareIfPrivate = 4
+)
+
+// note records a use of an object and returns how rare a stall before it is.
+func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare uint32) {
+	for i := range l.list {
+		t := &l.list[i]
+		if t.object != object {
+			continue
+		}
+		checked := writes && t.read && t.by == by
+		t.by, t.read, t.shared = by, !writes, t.shared || t.by != by
+		switch {
+		case checked:
+			return simRareIfChecked
+		case t.shared:
+			return simRareIfShared
+		}
+		return simRareIfPrivate
+	}
+	l.list[l.next%uint32(len(l.list))] = simTouched{object: object, by: by, read: !writes}
+	l.next++
+	return simRareIfPrivate
+}
+
+// simTouch is called before the function at pc reads or changes an object. Only direct calls from
+// the code under test count.
+//
+//go:linkname simTouch
+func simTouch(object unsafe.Pointer, pc uintptr, writes bool) {
+	if gp := simInProgram(); gp != nil {
+		if c := simCodeAt(pc); !c.trusted {
+			simTouchAt(gp, object, c.place, writes)
+		}
+	}
+}
+
+// simTouchSync is simTouch for operations that package sync may call for the code under test, as
+// WaitGroup.Done calls Add.
+//
+//go:linkname simTouchSync
+func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) {
+	if gp := simInProgram(); gp != nil && !simIsPlain(pc) {
+		if place := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
+			simTouchAt(gp, object, place, writes)
+		}
+	}
+}
+
+// simBeforeClose is called before the function at pc closes a channel. A channel is closed once, so
+// it has no history that could tell whether a stall is worth it.
+func simBeforeClose(pc uintptr) { simTouchSync(nil, pc, true) }
+
+// simTouchAt lets a goroutine stall at a place. A nil object gets the full odds.
+func simTouchAt(gp *g, object unsafe.Pointer, place uint64, writes bool) {
+	simSpend(gp, simCostOfOperation, simPollsIf(!writes))
+	b := &gp.bubble.sim
+	odds := b.odds[simChooseStall]
+	if odds == 0 && !b.replay {
+		return
+	}
+	if object != nil && !b.replay {
+		odds >>= gp.bubble.simProcess(gp.sim.process).touched.note(object, gp.sim.id, writes)
+	}
+	// A line can have a read, a write and a channel operation. Each is a place of its own.
+	simMayStall(gp, simMix(place, uint64(simPollsIf(!writes)))|1, odds)
+}

@@ -1,0 +1,9 @@
+package sync
+
+import "unsafe"
+
+//go:linkname runtime_simTouch runtime.simTouch
+func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool)
+
+//go:linkname runtime_simTouchSync runtime.simTouchSync
+func runtime_simTouchSync(object unsafe.Pointer, pc uintptr, writes bool)

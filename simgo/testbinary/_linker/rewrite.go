@@ -1,0 +1,124 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// The compiler turns the functions of sync/atomic into instructions, and go:linkname reaches the
+// clocks of the runtime directly. The simulated runtime can intercept neither. So source files
+// outside of the standard library are compiled from copies that name its functions instead.
+
+// rewriteVersion becomes part of the compiler's version, which keeps the results apart in the build
+// cache. Change it whenever the rewriting changes.
+const rewriteVersion = "faultline-rewrite-1"
+
+var (
+	atomicFunction = regexp.MustCompile(`^(Load|Store|Swap|CompareAndSwap|Add|And|Or)(Int32|Int64|Uint32|Uint64|Uintptr|Pointer)$`)
+	linkname       = regexp.MustCompile(`(?m)^//go:linkname\s+\S+\s+(\S+)`)
+
+	virtualClocks = map[string]string{
+		"runtime.nanotime":  "runtime.simNanotime",
+		"runtime.nanotime1": "runtime.simNanotime",
+		"runtime.cputicks":  "runtime.simCputicks",
+		"runtime.walltime":  "runtime.simWalltime",
+		"time.now":          "runtime.simTimeNow",
+	}
+)
+
+// rewriteSources replaces the source files among the compiler's arguments that need it. If the go
+// command asks for the compiler's version, it answers and exits.
+func rewriteSources(args []string) {
+	if args[len(args)-1] == "-V=full" {
+		version, err := exec.Command(args[0], args[1:]...).Output()
+		exitOn(err)
+		name, rest, _ := strings.Cut(strings.TrimSpace(string(version)), " buildID=")
+		if rest != "" { // a development version, of which only the ID counts
+			rest = " buildID=" + rest + rewriteVersion
+		}
+		fmt.Println(name + " " + rewriteVersion + rest)
+		os.Exit(0)
+	}
+	output := slices.Index(args, "-o")
+	if output < 0 || slices.Contains(args, "-std") {
+		return
+	}
+	for i := len(args) - 1; strings.HasSuffix(args[i], ".go"); i-- {
+		source, err := os.ReadFile(args[i])
+		exitOn(err)
+		rewritten := redirectClocks(redirectAtomics(source))
+		if bytes.Equal(source, rewritten) {
+			continue
+		}
+		original, err := filepath.Abs(args[i])
+		exitOn(err)
+		args[i] = filepath.Join(filepath.Dir(args[output+1]), fmt.Sprintf("_sim%d_%s", i, filepath.Base(original)))
+		rewritten = bytes.TrimPrefix(rewritten, []byte("\ufeff"))
+		exitOn(os.WriteFile(args[i], append([]byte("//line "+original+":1:1\n"), rewritten...), 0o600))
+	}
+}
+
+func exitOn(err error) {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "faultline:", err)
+		os.Exit(2)
+	}
+}
+
+// redirectAtomics turns atomic.AddInt32 into atomic.SimAddInt32, and so on.
+func redirectAtomics(source []byte) []byte {
+	if !bytes.Contains(source, []byte(`"sync/atomic"`)) {
+		return source
+	}
+	file, err := parser.ParseFile(token.NewFileSet(), "", source, 0)
+	if err != nil {
+		return source // the compiler reports it
+	}
+	names := map[string]bool{}
+	for _, spec := range file.Imports {
+		if spec.Path.Value == `"sync/atomic"` && spec.Name != nil {
+			names[spec.Name.Name] = true
+		} else if spec.Path.Value == `"sync/atomic"` {
+			names["atomic"] = true
+		}
+	}
+	var offsets []int
+	ast.Inspect(file, func(n ast.Node) bool {
+		if s, ok := n.(*ast.SelectorExpr); ok {
+			// A name that a declaration of this file shadows has an object.
+			if x, ok := s.X.(*ast.Ident); ok && x.Obj == nil && names[x.Name] && atomicFunction.MatchString(s.Sel.Name) {
+				offsets = append(offsets, int(s.Sel.Pos()-file.FileStart))
+			}
+		}
+		return true
+	})
+	slices.Sort(offsets)
+	source = slices.Clone(source)
+	for _, at := range slices.Backward(offsets) {
+		source = slices.Insert(source, at, []byte("Sim")...)
+	}
+	return source
+}
+
+// redirectClocks changes the targets of go:linkname directives that read a clock.
+func redirectClocks(source []byte) []byte {
+	if !bytes.Contains(source, []byte("//go:linkname")) {
+		return source
+	}
+	return linkname.ReplaceAllFunc(source, func(line []byte) []byte {
+		target := linkname.FindSubmatch(line)[1]
+		if virtual, ok := virtualClocks[string(target)]; ok {
+			return slices.Concat(line[:len(line)-len(target)], []byte(virtual))
+		}
+		return line
+	})
+}
