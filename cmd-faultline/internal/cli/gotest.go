@@ -59,11 +59,17 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 	if end, ok := s.context().Deadline(); ok { // the test ends by itself, not only go
 		args = append(args, "-timeout", max(time.Until(end).Truncate(time.Second), time.Second).String())
 	}
-	run := exec.CommandContext(s.context(), "go", append(args, ".")...)
+	program, command := "go", settings.command(name, value, "-count=1", "-run", pattern, ".")
+	if strings.Contains(a.Report.Replay.Command, " faultline test ") { // go test would not simulate this test
+		if program, err = os.Executable(); err != nil {
+			return nil, "", err
+		}
+		command = strings.Replace(command, " go test ", " faultline test ", 1)
+	}
+	run := exec.CommandContext(s.context(), program, append(args, ".")...)
 	run.WaitDelay = 5 * time.Second
 	run.Dir, run.Env = pkg, append(settings.environment(withoutSeeds(os.Environ())), name+"="+value)
-	text := "cd " + human.ShellQuote(pkg) + " && " + settings.command(name, value, "-count=1", "-run", pattern, ".")
-	return run, text, nil
+	return run, "cd " + human.ShellQuote(pkg) + " && " + command, nil
 }
 
 // testedDir returns the directory of the package that an artifact is of, which may have

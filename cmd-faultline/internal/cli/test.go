@@ -1,0 +1,70 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
+	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/suite"
+)
+
+func testCommand(s *session) *cobra.Command {
+	c := &cobra.Command{
+		Use: "test [PACKAGES]", Short: "run existing tests under many goroutine schedules",
+		DisableFlagParsing: true, // the flags of go test have one dash
+		RunE: func(c *cobra.Command, args []string) error {
+			if slices.ContainsFunc(args, func(a string) bool { return a == "-h" || a == "--help" || a == "-help" }) {
+				_, err := fmt.Fprint(s.Out, page(c))
+				return err
+			}
+			return s.test(args)
+		},
+	}
+	c.Flags().Int("seeds", 0, "`N`: run this many seeds of each test; the default is up to 200")
+	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
+	return c
+}
+
+func (s *session) test(args []string) error {
+	request, err := existing.Parse(args)
+	if err != nil {
+		return usageError{err}
+	}
+	result, err := existing.Run(s.context(), request, version(s.Env).Version, s.Out, s.Err)
+	if err != nil {
+		return withOutput(err)
+	}
+	out := s.Out
+	if slices.Contains(request.Flags, "-json") {
+		out = s.Err
+	}
+	writeOutcomes(out, result.Outcomes)
+	if result.Failed {
+		return exit(ExitNo)
+	}
+	return nil
+}
+
+// writeOutcomes lists the tests that are not simulated, and counts all tests.
+func writeOutcomes(w io.Writer, outcomes []suite.Outcome) {
+	var passed, failed, skipped, refused int
+	for _, o := range outcomes {
+		switch {
+		case o.NotSimulated != "":
+			refused++
+			fmt.Fprintln(w, artifact.Visible(fmt.Sprintf("not simulated: %s %s: %s", o.Package, o.Test, o.NotSimulated)))
+		case o.Failed:
+			failed++
+		case o.Skipped:
+			skipped++
+		default:
+			passed++
+		}
+	}
+	fmt.Fprintf(w, "faultline: %s: %d passed, %d failed, %d skipped, %d not simulated\n", human.Plural(len(outcomes), "test"), passed, failed, skipped, refused)
+}

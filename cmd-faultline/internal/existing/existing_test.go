@@ -1,0 +1,117 @@
+package existing
+
+import (
+	"bytes"
+	"maps"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+)
+
+func TestParse(t *testing.T) {
+	r, err := Parse(strings.Fields("-v ./a -tags x --seeds 7 -run A/b|C -skip D/e|[/]F -race ./b --leaks=warn -args -update ./c"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for what, lists := range map[string][2][]string{
+		"packages":    {r.Packages, {"./a", "./b"}},
+		"flags":       {r.Flags, {"-v", "-tags=x", "-race"}},
+		"build flags": {r.build(), {"-tags=x", "-race"}},
+		"selection":   {r.selection(), {"-run=A|C", "-skip=[/]F"}},
+		"arguments":   {r.Args, {"-args", "-update", "./c"}},
+	} {
+		if !slices.Equal(lists[0], lists[1]) {
+			t.Errorf("%s: got %q, want %q", what, lists[0], lists[1])
+		}
+	}
+	if r.Seeds != 7 || !r.WarnOnLeaks {
+		t.Errorf("got %+v", r)
+	}
+	for args, want := range map[string]string{"-seeds=0": "positive", "-leaks=no": "fail or warn", "-run": "needs a value", "-bench=.": "with go test"} {
+		if _, err := Parse([]string{args}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: got %v, want %q", args, err, want)
+		}
+	}
+}
+
+// needs skips a test unless an environment variable asks for it.
+func needs(t *testing.T, variable string) {
+	t.Helper()
+	if os.Getenv(variable) == "" || runtime.GOOS != "linux" {
+		t.Skipf("builds with the simulated runtime; %s=1 runs it on Linux", variable)
+	}
+}
+
+// run runs faultline test in a module and returns the result and the output.
+func run(t *testing.T, dir string, args ...string) (*Result, string) {
+	t.Helper()
+	t.Chdir(dir)
+	t.Setenv("GOWORK", "off")
+	r, err := Parse(args)
+	if err != nil {
+		t.Fatal(err)
+	}
+	var out bytes.Buffer
+	result, err := Run(t.Context(), r, "(devel)", &out, &out)
+	if err != nil {
+		t.Fatalf("%v\n%s", err, &out)
+	}
+	return result, out.String()
+}
+
+// verdicts returns how each test has ended, in a word.
+func verdicts(r *Result) map[string]string {
+	all := map[string]string{}
+	for _, o := range r.Outcomes {
+		switch {
+		case o.NotSimulated != "":
+			all[o.Test] = "not simulated"
+		case o.Failed:
+			all[o.Test] = "failed"
+		case o.Skipped:
+			all[o.Test] = "skipped"
+		default:
+			all[o.Test] = "passed"
+		}
+	}
+	return all
+}
+
+// The module has an old Go version, a TestMain and a main package, and does not know faultline.
+func TestModule(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/stock")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("FAULTLINE_ARTIFACTS", t.TempDir())
+	result, out := run(t, dir, "--seeds=300", "-skip=TestSubtests/broken", "./...", "-args", "-shelf=7")
+	want := map[string]string{
+		"TestFreshState": "passed", "TestSubtests": "passed", "TestOldLoopVariables": "passed", "TestTestdata": "passed", "TestSkip": "skipped",
+		"TestChildProcess": "not simulated", "TestAllocations": "not simulated", "TestLastItem": "failed",
+	}
+	if got := verdicts(result); !maps.Equal(got, want) || !result.Failed {
+		t.Fatalf("got %v, want %v\n%s", got, want, out)
+	}
+	for _, text := range []string{"sold 2 of 1", "stalls for", "at main.go:", "faultline test -skip=TestSubtests/broken -run '^TestLastItem$' . -args -shelf=7"} {
+		if !strings.Contains(out, text) {
+			t.Errorf("the output does not have %q:\n%s", text, out)
+		}
+	}
+
+	// The shrunk schedule is a pin.
+	shrunk, _ := filepath.Glob(filepath.Join(os.Getenv("FAULTLINE_ARTIFACTS"), "*", "*", "*", "schedule.min.json"))
+	pins := filepath.Join(dir, "testdata", "faultline", "TestLastItem")
+	if err := os.MkdirAll(pins, 0o755); err != nil || len(shrunk) != 1 {
+		t.Fatal(err, shrunk)
+	}
+	if err := os.Rename(shrunk[0], filepath.Join(pins, "twice.json")); err != nil {
+		t.Fatal(err)
+	}
+	if _, out := run(t, dir, "--seeds=1", "-run=TestLastItem"); !strings.Contains(out, "--- FAIL: TestLastItem/pin=twice") {
+		t.Errorf("the pin does not fail:\n%s", out)
+	}
+}

@@ -1,0 +1,163 @@
+package existing
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"go/version"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+// library is the package that runs tests in a simulation, and the path of its module.
+const library = "github.com/hmdsefi/faultline/faultline"
+
+// release is the version at which faultline's modules require each other.
+const release = "v0.1.0"
+
+// moduleFile is a go.mod or go.work file, as the go command prints it.
+type moduleFile struct {
+	Go      string
+	Godebug []struct{ Key, Value string }
+	Use     []struct{ DiskPath string }
+	Replace []replacement
+}
+
+type replacement struct {
+	Old, New struct{ Path, Version string }
+}
+
+// goJSON runs the go command and decodes each value that it prints.
+func goJSON[T any](ctx context.Context, args ...string) ([]T, error) {
+	var stderr bytes.Buffer
+	cmd := exec.CommandContext(ctx, "go", args...)
+	cmd.Stderr = &stderr
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("go %s: %w\n%s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
+	}
+	var list []T
+	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
+		var v T
+		if err := d.Decode(&v); err != nil {
+			return nil, fmt.Errorf("go %s: %w", args[0], err)
+		}
+		list = append(list, v)
+	}
+	return list, nil
+}
+
+// readModuleFile reads a go.mod or go.work file, and makes its directories absolute. kind is mod or work.
+func readModuleFile(ctx context.Context, kind, path string) (*moduleFile, error) {
+	files, err := goJSON[moduleFile](ctx, kind, "edit", "-json", path)
+	if err != nil {
+		return nil, err
+	}
+	f := &files[0]
+	absolute := func(dir *string) {
+		if !filepath.IsAbs(*dir) {
+			*dir = filepath.Join(filepath.Dir(path), *dir)
+		}
+	}
+	for i := range f.Use {
+		absolute(&f.Use[i].DiskPath)
+	}
+	for i := range f.Replace {
+		if to := &f.Replace[i].New; to.Version == "" {
+			absolute(&to.Path)
+		}
+	}
+	return f, nil
+}
+
+// writeWorkspace writes a workspace to dir that has the user's modules and requires faultline. So their
+// go.mod files stay as they are, and so do their language versions. It returns the path of go.work.
+func writeWorkspace(ctx context.Context, dir, own string) (string, error) {
+	envs, err := goJSON[struct{ GOWORK, GOMOD, GOVERSION string }](ctx, "env", "-json", "GOWORK", "GOMOD", "GOVERSION")
+	if err != nil {
+		return "", err
+	}
+	var work *moduleFile
+	switch env := envs[0]; {
+	case env.GOWORK != "" && env.GOWORK != "off":
+		work, err = readModuleFile(ctx, "work", env.GOWORK)
+	case env.GOMOD != "" && env.GOMOD != os.DevNull:
+		if work, err = readModuleFile(ctx, "mod", env.GOMOD); err == nil {
+			work.Use, work.Replace = []struct{ DiskPath string }{{filepath.Dir(env.GOMOD)}}, nil // those of go.mod apply anyway
+		}
+	default:
+		err = errors.New("there is no go.mod file here or above; run faultline test in a module")
+	}
+	if err != nil {
+		return "", err
+	}
+	if own, err = work.addLibrary(ctx, own); err != nil {
+		return "", err
+	}
+	work.Use = append(work.Use, struct{ DiskPath string }{dir})
+	path := filepath.Join(dir, "go.work")
+	return path, errors.Join(
+		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n", leastGo, library, own), 0o600),
+		os.WriteFile(path, work.text(envs[0].GOVERSION), 0o600))
+}
+
+// addLibrary returns the version of the library to require, given that of this command. A command that
+// was built in a clone takes the library from there.
+func (f *moduleFile) addLibrary(ctx context.Context, own string) (string, error) {
+	_, self, _, _ := runtime.Caller(0)
+	clone := filepath.Join(self, "..", "..", "..", "..", "go.work")
+	if _, err := os.Stat(clone); err != nil || !filepath.IsAbs(clone) {
+		if !strings.HasPrefix(own, "v") || strings.Contains(own, "+") {
+			own = release
+		}
+		return own, nil
+	}
+	ours, err := readModuleFile(ctx, "work", clone)
+	if err != nil {
+		return "", err
+	}
+	for _, r := range ours.Replace {
+		if !slices.ContainsFunc(f.Replace, func(theirs replacement) bool { return theirs.Old.Path == r.Old.Path }) {
+			f.Replace = append(f.Replace, r)
+		}
+	}
+	return release, nil
+}
+
+// leastGo is the Go version that faultline needs.
+const leastGo = "1.26.0"
+
+// text returns the contents of go.work for a toolchain. The GODEBUG defaults remain those of the user's Go
+// version, except that timers need the implementation of Go 1.23.
+func (f *moduleFile) text(toolchain string) []byte {
+	line, debug := f.Go, map[string]string{}
+	if version.Compare("go"+f.Go, "go"+leastGo) < 0 {
+		line, debug["default"] = leastGo, "go1.20" // older versions have no other defaults
+		if version.Compare("go"+f.Go, "go1.20") > 0 {
+			debug["default"] = version.Lang("go" + f.Go)
+		}
+	}
+	for _, d := range f.Godebug {
+		debug[d.Key] = d.Value
+	}
+	if strings.HasPrefix(toolchain, "go1.26") { // later versions have only that implementation
+		debug["asynctimerchan"] = "0"
+	}
+	text := fmt.Appendf(nil, "go %s\n", line)
+	for key, value := range debug {
+		text = fmt.Appendf(text, "godebug %s=%s\n", key, value)
+	}
+	for _, u := range f.Use {
+		text = fmt.Appendf(text, "use %q\n", u.DiskPath)
+	}
+	for _, r := range f.Replace {
+		text = fmt.Appendf(text, "replace %s %s => %q %s\n", r.Old.Path, r.Old.Version, r.New.Path, r.New.Version)
+	}
+	return text
+}
