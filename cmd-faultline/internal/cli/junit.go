@@ -46,7 +46,7 @@ func junitTime(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds())
 // junitCaseOf reports a test. Its new and regressed findings make one failure, because many CI
 // systems show only one problem for each case.
 func junitCaseOf(t sweptTestJSON, all []findingJSON) junitCase {
-	one := junitCase{Class: t.Package, Name: t.Test, Time: junitTime(t.spent), Output: count(t.Total, "seed") + " in this version\n"}
+	one := junitCase{Class: t.Package, Name: t.Test, Time: junitTime(t.Spent), Output: count(t.Total, "seed") + " in this version\n"}
 	var checks, texts []string
 	for _, f := range all {
 		if f.Package != t.Package || f.Test != t.Test {
@@ -85,7 +85,7 @@ func junit(r sweepJSON) []byte {
 		if one.Error != nil {
 			suite.Errors++
 		}
-		spent += t.spent
+		spent += t.Spent
 		suite.Tests, suite.Time, suite.Cases = suite.Tests+1, junitTime(spent), append(suite.Cases, one)
 	}
 	data, err := xml.MarshalIndent(all, "", "  ")

@@ -187,8 +187,7 @@ type sweptTestJSON struct {
 	Virtual  findings.VirtualTime `json:"virtual"`
 	Unmet    []string             `json:"unmet,omitempty"`
 	Error    string               `json:"error,omitempty"`
-
-	spent time.Duration // for the JUnit report
+	Spent    time.Duration        `json:"spent"`
 }
 
 // chanceSeeds is the number of next seeds that the chance of a new failure is told for.
@@ -199,7 +198,7 @@ func newSweepJSON(s sweep.Status, all []findings.Finding) sweepJSON {
 	r := sweepJSON{Seeds: s.Seeds, Virtual: s.Virtual, Took: s.Took, Tests: []sweptTestJSON{}, Findings: []findingJSON{}}
 	r.Estimate, r.Bound = s.Chance(chanceSeeds)
 	for _, t := range s.Tests {
-		one := sweptTestJSON{Package: t.Package, Test: t.Name, Revision: t.Revision, Total: t.Seeds, Virtual: t.Virtual, spent: t.Spent}
+		one := sweptTestJSON{Package: t.Package, Test: t.Name, Revision: t.Revision, Total: t.Seeds, Virtual: t.Virtual, Spent: t.Spent}
 		for _, p := range t.Unmet {
 			one.Unmet = append(one.Unmet, fmt.Sprintf("%s %q", p.Kind, p.Name))
 		}
