@@ -73,7 +73,7 @@ func (f Fault) validateVariant() error {
 		}
 	case FileLimit:
 		if f.Rate < 0 || f.Rate > 1<<20 {
-			return fmt.Errorf("Rate is %d; a file-limit fault takes how many descriptors are left, 0 to %d", f.Rate, 1<<20)
+			return fmt.Errorf("a file-limit fault has the Rate %d; it takes how many descriptors are left, 0 to %d", f.Rate, 1<<20)
 		}
 	case SlowNode, HoldMessage, ClockTick, TimerError, LateDuplicate, LongTail:
 		if f.Amount == 0 {

@@ -78,15 +78,15 @@ func (x *inode) suspect(n int) {
 }
 
 func (d *disk) settleDir(c *call) error {
-	any := c.op.All && d.pendingCount() > 0
+	pending := c.op.All && d.pendingCount() > 0
 	for i := range d.names {
-		any = any || d.names[i].seq <= c.upto && d.names[i].touches(c.dir)
+		pending = pending || d.names[i].seq <= c.upto && d.names[i].touches(c.dir)
 	}
-	if d.restricted && any && d.readOnly() {
+	if d.restricted && pending && d.readOnly() {
 		return errReadOnly
 	}
 	x := c.dir
-	switch d.fault(syncFault, c.number, x, any) {
+	switch d.fault(syncFault, c.number, x, pending) {
 	case 0:
 	case NextHandle, LateError: // a directory has no handles to tell apart
 		x.owed = true
@@ -112,7 +112,7 @@ func (d *disk) settleDir(c *call) error {
 		c.covered += d.commit(c.upto)
 	case d.journaled:
 		c.covered = d.commit(c.upto)
-	case any:
+	case pending:
 		c.covered = d.hardenDir(x, c.upto)
 	}
 	return nil

@@ -182,7 +182,7 @@ func pointer(at uintptr) unsafe.Pointer { return *(*unsafe.Pointer)(unsafe.Point
 var processVariables = map[string]bool{
 	"crypto/rand.Reader": true, "net.DefaultResolver": true, "os.Args": true, "os.Stderr": true, "os.Stdin": true, "os.Stdout": true,
 	"os/user.cache": true, "runtime.simSettings": true, "runtime/pprof.profiles": true, "runtime/pprof.simProfile": true,
-	"syscall.origRlimitNofile": true, "time.Local": true,
+	"syscall.origRlimitNofile": true, "syscall.SocketDisableIPv6": true, "time.Local": true,
 }
 
 // isProgramVariable reports whether a symbol is a variable that every process has for

@@ -5,6 +5,7 @@ package gofs
 import (
 	"errors"
 	"io/fs"
+	"os"
 	"path"
 	"strings"
 	"syscall"
@@ -49,6 +50,7 @@ type process struct {
 	volume   *simdisk.Volume
 	dir      *file // the working directory; nil for the root
 	umask    uint32
+	hasTemp  bool // the directory that TMPDIR names was made
 	memory   memory
 	ranges   ranges
 	freed    chan struct{} // closed when a lock is given up
@@ -89,6 +91,14 @@ func (p *process) furnish() {
 	}
 	p.volume.Preinstall("root", 0o700, "")
 	p.volume.Preinstall("var/run", 0, "../run")
+}
+
+// makeTempDir makes the directory that TMPDIR names when the program first uses a path.
+func (p *process) makeTempDir() {
+	p.hasTemp = true
+	if dir := absolute(os.TempDir()); dir != "/tmp" && dir != "/" {
+		p.volume.Preinstall(dir[1:], 0o755, "")
+	}
 }
 
 // Changed shows a change of the page cache in mapped memory, and tells those who watch the file.

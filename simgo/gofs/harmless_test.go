@@ -26,7 +26,7 @@ var reading = strings.Fields(`read pread64 readv preadv close lseek fstat fstatf
 	pipe pipe2 eventfd eventfd2 poll ppoll select pselect6 epoll_create epoll_create1 epoll_ctl epoll_wait epoll_pwait epoll_pwait2
 	inotify_init inotify_init1 inotify_add_watch inotify_rm_watch
 	clock_gettime clock_getres gettimeofday time times nanosleep clock_nanosleep getrandom uname sysinfo getcpu sched_getaffinity sched_yield
-	exit exit_group kill tgkill getpid gettid getppid getpgid getpgrp getsid getrusage getrlimit setrlimit prlimit64
+	wait4 waitid exit exit_group kill tgkill getpid gettid getppid getpgid getpgrp getsid getrusage getrlimit setrlimit prlimit64
 	getuid geteuid getgid getegid getresuid getresgid getgroups setgroups setuid setgid setreuid setregid setresuid setresgid`)
 
 // writes returns the arguments with which each of the other calls would change the files a

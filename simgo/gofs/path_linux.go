@@ -41,6 +41,9 @@ func (c call) find(dir int, name string, follow bool) (found, syscall.Errno) {
 	if errno != 0 {
 		return found{}, errno
 	}
+	if !c.hasTemp {
+		c.makeTempDir()
+	}
 	bare := strings.TrimRight(name, "/")
 	x := found{slash: bare != name && bare != "", last: bare[strings.LastIndexByte(bare, '/')+1:]}
 	var err error

@@ -198,7 +198,10 @@ func (s slot) close(c *Call) syscall.Errno {
 
 func (p *Process) closeAll() {
 	for _, d := range p.Descriptors() {
-		_ = d.Release(nil) // nobody is left to hear of an error
+		if d.refs > 0 {
+			d.refs = 1         // other references are those of calls that will never return
+			_ = d.Release(nil) // nobody is left to hear of an error
+		}
 	}
 }
 

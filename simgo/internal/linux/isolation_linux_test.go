@@ -132,3 +132,13 @@ func TestMachineFiles(t *testing.T) {
 		t.Error(refused)
 	}
 }
+
+func TestOwnTempDir(t *testing.T) {
+	simulated(t)
+	simulate(t, 1, func(w *world) {
+		w.node("n1", func() {
+			check(os.Setenv("TMPDIR", "/scratch/n1"))
+			w.say(filepath.Dir(must(os.MkdirTemp("", ""))))
+		})
+	}).expect("/scratch/n1")
+}

@@ -28,6 +28,7 @@ type Socket interface {
 // something has changed since it was last prepared.
 type poller struct {
 	node        *kernel.Node
+	fd          int
 	file        *Description
 	read, write pollSide
 	closing     bool
@@ -53,7 +54,12 @@ func openPoller(fd int) (_ netpoller, simulated bool) {
 	if _, ok := d.File.(Pollable); !ok {
 		return nil, true
 	}
-	p := &poller{node: caller.Node, file: d}
+	for _, w := range d.watchers {
+		if other, ok := w.(*poller); ok && other.fd == fd {
+			return nil, true // epoll takes a descriptor only once
+		}
+	}
+	p := &poller{node: caller.Node, fd: fd, file: d}
 	d.watchers = append(d.watchers, p)
 	return p, true
 }

@@ -50,7 +50,7 @@ func (c *Call) explained(errno syscall.Errno, what, advice string) syscall.Errno
 }
 
 func (p *Process) count(r Refusal) {
-	const most = 50 // a program can ask for any number of files
+	const most = 10 // a program can ask for any number of files
 	s, name, same := p.System, p.Node.Name(), 0
 	for i := range s.refused {
 		old := &s.refused[i]

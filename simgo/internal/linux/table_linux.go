@@ -120,6 +120,7 @@ func init() {
 		Row("getpid gettid getpgrp", Full, (*Call).processID),
 		Row("getpgid getsid", Full, (*Call).groupID),
 		Row("getppid", Full, func(*Call) (int, syscall.Errno) { return 1, 0 }),
+		Row("wait4 waitid", Full, fails(syscall.ECHILD)),
 		Row("getuid geteuid getgid getegid", Full, (*Call).getID),
 		Row("getresuid getresgid", Full, (*Call).getIDs),
 		Row("getgroups", Full, (*Call).getGroups),
@@ -136,7 +137,7 @@ func init() {
 		Row("pidfd_open statx copy_file_range openat2", Fallback, fails(syscall.ENOSYS)),
 		Row("sendfile splice", Fallback, fails(syscall.EINVAL)),
 
-		Row("fork vfork clone clone3 execve execveat wait4 waitid", Refused, nil, "run the other program as a node, or replace it in the test"),
+		Row("fork vfork clone clone3 execve execveat", Refused, nil, "run the other program as a node, or replace it in the test"),
 		Row("io_uring_setup io_setup", Refused, nil, "use packages net and os"),
 		Row("timerfd_create timer_create setitimer alarm", Refused, nil, "use package time"),
 	)

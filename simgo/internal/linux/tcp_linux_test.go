@@ -178,3 +178,16 @@ func TestUnixDatagramSenderWakes(t *testing.T) {
 		})
 	}).expect("1s")
 }
+
+// A process that exits closes its sockets, also one that a blocking call still uses.
+func TestExitClosesSockets(t *testing.T) {
+	simulated(t)
+	simulate(t, 1, func(w *world) {
+		w.node("server", func() {
+			fd := must(must(must(net.Listen("tcp", ":80")).Accept()).(*net.TCPConn).File()).Fd()
+			go func() { must(syscall.Read(int(fd), make([]byte, 1))) }()
+			time.Sleep(time.Second)
+		})
+		w.node("client", func() { w.say(errorOf(must(net.Dial("tcp", "server:80")).Read(make([]byte, 1)))) })
+	}).expect("EOF")
+}

@@ -70,7 +70,7 @@ func simInterfaceAddrs(of *Interface) (list []Addr) {
 		list = append(list, &IPNet{IP: IPv4(127, 0, 0, 1), Mask: CIDRMask(8, 32)}, &IPNet{IP: IPv6loopback, Mask: CIDRMask(128, 128)})
 	}
 	if of == nil || of.Index == 2 {
-		list = append(list, &IPNet{IP: simOwnIP(), Mask: CIDRMask(8, 32)})
+		list = append(list, &IPNet{IP: simOwnIP().To16(), Mask: CIDRMask(8, 32)})
 	}
 	return list
 }
