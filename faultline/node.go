@@ -85,7 +85,7 @@ func (n *Node) factory(newHandler func(n *Node) kernel.Handler) kernel.Factory {
 
 // Streams gives all nodes byte streams, see [Node.Streams], those that were added
 // before too. Random faults hit them only with rules for it, such as
-// [fault.Streams]. The guide docs/nodes.md shows a service and its test.
+// [fault.Streams]. The guide docs/callbacks.md shows a service and its test.
 func (w *World) Streams(cfg stream.Config) {
 	if !w.before("Streams") {
 		return

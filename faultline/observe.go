@@ -9,7 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Observe says that the system is in a state that is worth exploring, such as "n2 was
+// Observe is experimental. It says that the system is in a state that is worth exploring, such as "n2 was
 // elected 5 times in a row". With [Options.Guide] a sweep goes on from the states that few
 // runs come to; otherwise it does nothing. Name how near the system is to what a check
 // forbids, or the shape that it has: who leads, and whose log is behind. Leave out what

@@ -12,9 +12,9 @@ import (
 )
 
 // TestShrinkTable shrinks a failing seed of each planted bug and writes the rows
-// of docs/examples/shrinking.md.
+// of docs/testdata/shrinking.txt.
 func TestShrinkTable(t *testing.T) {
-	shrinktable.Table{Page: filepath.Join("..", "docs", "examples", "shrinking.md"), Name: "raft"}.Measure(t, shrinkCases()...)
+	shrinktable.Table{Page: filepath.Join("..", "docs", "testdata", "shrinking.txt"), Name: "raft"}.Measure(t, shrinkCases()...)
 }
 
 func shrinkCases() []shrinktable.Case {

@@ -9,7 +9,7 @@
 //	go run …/raftpatch -patches ./patches                                             mistakes of your own, see the package internal/patch
 //
 // It exits with 1 if a mistake was not found. The mistakes are in
-// internal/patch/patches; harness-etcdraft/raftpatch/patches.md lists them with the
+// internal/patch/patches; harness-etcdraft/raftpatch/testdata/patches.txt lists them with the
 // seeds that it took to find each.
 package main
 

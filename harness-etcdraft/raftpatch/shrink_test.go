@@ -21,7 +21,7 @@ const self = "github.com/hmdsefi/faultline/harness-etcdraft/raftpatch"
 
 // TestShrinkTable builds the library with each mistake that a property of raft
 // finds first, shrinks a failing seed of whole clusters with it, and writes the
-// rows of docs/examples/shrinking.md. SHRINK_TABLE=1 tries all of them;
+// rows of docs/testdata/shrinking.txt. SHRINK_TABLE=1 tries all of them;
 // SHRINK_TABLE=vote-twice,ack-early some. Mistakes that no cluster meets have no
 // row.
 func TestShrinkTable(t *testing.T) {
@@ -91,7 +91,7 @@ func shrinkAll(t *testing.T, names []string, table string) {
 // over the alphabet, without the culprits; one of each property before the second.
 func sample(t *testing.T) []string {
 	t.Helper()
-	data, err := os.ReadFile("patches.md")
+	data, err := os.ReadFile("testdata/patches.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -147,7 +147,7 @@ func TestShrinkPatched(t *testing.T) {
 			}
 		},
 	}
-	tab := shrinktable.Table{Page: filepath.Join("..", "..", "docs", "examples", "shrinking.md"), Name: os.Getenv("SHRINK_ROWS")}
+	tab := shrinktable.Table{Page: filepath.Join("..", "..", "docs", "testdata", "shrinking.txt"), Name: os.Getenv("SHRINK_ROWS")}
 	tab.NoScripts = tab.Name != "patches"
 	tab.Measure(t, c)
 }

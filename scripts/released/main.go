@@ -42,7 +42,7 @@ func main() {
 		}
 		return
 	case *docs:
-		fmt.Printf("docs/comparison.md:\n\n%s\nREADME.md:\n\n%s", table(), headlines())
+		fmt.Printf("docs/found-bugs.md:\n\n%s\nREADME.md:\n\n%s", table(), headlines())
 		return
 	}
 	if err := run(&r, flag.Args()); err != nil {

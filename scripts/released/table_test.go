@@ -15,7 +15,7 @@ func TestDocs(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for name, table := range map[string]string{"docs/comparison.md": table(), "README.md": headlines()} {
+	for name, table := range map[string]string{"docs/found-bugs.md": table(), "README.md": headlines()} {
 		page, err := os.ReadFile(filepath.Join(w.Root, filepath.FromSlash(name)))
 		if err != nil {
 			t.Fatal(err)

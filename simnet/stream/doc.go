@@ -78,7 +78,7 @@
 // other has written, whatever happens. Ends belong to an incarnation: no byte
 // reaches another one.
 //
-// The guide docs/nodes.md has a service with its test.
+// The guide docs/callbacks.md has a service with its test.
 //
 // # Limits
 //

@@ -74,13 +74,13 @@ func TestIndex(t *testing.T) {
 }
 
 // TestShrinkTable shrinks a failing seed of each bug and writes the rows of
-// docs/examples/shrinking.md. The faults by hand are those of the scripts.
+// docs/testdata/shrinking.txt. The faults by hand are those of the scripts.
 func TestShrinkTable(t *testing.T) {
 	var all []shrinktable.Case
 	for _, c := range cases() {
 		all = append(all, c.Shrinks())
 	}
-	shrinktable.Table{Page: filepath.Join("..", "shrinking.md"), Name: "bugs"}.Measure(t, all...)
+	shrinktable.Table{Page: filepath.Join("..", "..", "testdata", "shrinking.txt"), Name: "bugs"}.Measure(t, all...)
 }
 
 // readPage returns the rows of the table, and what is before and after it.

@@ -28,7 +28,7 @@ func TestQuotedOutput(t *testing.T) {
 		printed += string(data)
 	}
 	lines := strings.Split(buildFlags.ReplaceAllString(printed, "go test -count=1"), "\n")
-	for _, page := range []string{"../../../README.md", "../../failures.md"} {
+	for _, page := range []string{"../../failures.md"} {
 		quoted := quotedOutput(t, page)
 		if len(quoted) < 5 {
 			t.Errorf("%s quotes only %q", page, quoted)

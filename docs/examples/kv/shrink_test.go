@@ -9,7 +9,7 @@ import (
 )
 
 // TestShrinkTable shrinks a failing seed of each planted bug and writes the rows
-// of docs/examples/shrinking.md. That the faults by hand bring each bug out is
+// of docs/testdata/shrinking.txt. That the faults by hand bring each bug out is
 // what TestScripts shows.
 func TestShrinkTable(t *testing.T) {
 	var cases []shrinktable.Case
@@ -27,5 +27,5 @@ func TestShrinkTable(t *testing.T) {
 			},
 		})
 	}
-	shrinktable.Table{Page: filepath.Join("..", "shrinking.md"), Name: "kv"}.Measure(t, cases...)
+	shrinktable.Table{Page: filepath.Join("..", "..", "testdata", "shrinking.txt"), Name: "kv"}.Measure(t, cases...)
 }

@@ -9,9 +9,9 @@ import (
 )
 
 // TestShrinkTable shrinks a failing seed of each planted bug and writes the rows
-// of docs/examples/shrinking.md.
+// of docs/testdata/shrinking.txt.
 func TestShrinkTable(t *testing.T) {
-	shrinktable.Table{Page: filepath.Join("..", "shrinking.md"), Name: "txn"}.Measure(t, shrinkCases()...)
+	shrinktable.Table{Page: filepath.Join("..", "..", "testdata", "shrinking.txt"), Name: "txn"}.Measure(t, shrinkCases()...)
 }
 
 // TestByHand shows that transactions bring each bug out without any fault.

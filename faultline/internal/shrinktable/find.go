@@ -13,20 +13,21 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// seedsPage is the page beside the one of the [Table] that says how many seeds it takes to
-// find each bug.
-const seedsPage = "seeds.md"
+// seedsPage returns the file beside the table's own that says how many seeds it takes to find each bug.
+func (tab Table) seedsPage() string {
+	return filepath.Join(filepath.Dir(tab.Page), "seeds"+filepath.Ext(tab.Page))
+}
 
 // measureFinds runs so many seeds of each case, and writes how many of them it takes to find
 // the bug.
 func (tab Table) measureFinds(t *testing.T, seeds int, cases ...Case) {
-	page := Table{Page: filepath.Join(filepath.Dir(tab.Page), seedsPage), Name: "finds"}
+	page := Table{Page: tab.seedsPage(), Name: "finds"}
 	for _, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
-			f := find{name: tab.Name + " " + c.Name, same: c.needs(t, seeds, c.random)}
-			f.now = f.same
+			f := find{name: tab.Name + " " + c.Name, plain: c.needs(t, seeds, c.random)}
+			f.restarts = f.plain
 			if c.Restarts != nil {
-				f.now = c.needs(t, seeds, func(w *faultline.World) {
+				f.restarts = c.needs(t, seeds, func(w *faultline.World) {
 					c.random(w)
 					c.Restarts(w)
 				})
@@ -70,13 +71,13 @@ func needed(found, of int) int {
 // find is how many seeds it takes to find a bug; 0 means more than were run.
 type find struct {
 	name            string
-	base, same, now int // at dbf4330, with the same checks, and with World.Restarts
+	plain, restarts int // without and with World.Restarts
 }
 
-const findHead = "| bug | at dbf4330 | now, same checks | now |\n|---|--:|--:|--:|\n"
+const findHead = "| bug | seeds | with World.Restarts |\n|---|--:|--:|\n"
 
 func (f find) line() string {
-	return fmt.Sprintf("| %s | %s | %s | %s |", f.name, seedCount(f.base), seedCount(f.same), seedCount(f.now))
+	return fmt.Sprintf("| %s | %s | %s |", f.name, seedCount(f.plain), seedCount(f.restarts))
 }
 
 func seedCount(n int) string {
@@ -86,12 +87,12 @@ func seedCount(n int) string {
 	return strconv.Itoa(n)
 }
 
-var findPattern = regexp.MustCompile(`(?m)^\| (.+) \| (\d+|–) \| (\d+|–) \| (\d+|–) \|$`)
+var findPattern = regexp.MustCompile(`(?m)^\| ([^|]+) \| (?:(?:\d+|–) \| )?(\d+|–) \| (\d+|–) \|$`)
 
 func parseFinds(table string) (rows []find) {
 	for _, m := range findPattern.FindAllStringSubmatch(table, -1) {
 		f := find{name: m[1]}
-		for i, to := range []*int{&f.base, &f.same, &f.now} {
+		for i, to := range []*int{&f.plain, &f.restarts} {
 			*to, _ = strconv.Atoi(m[2+i]) // a dash is 0
 		}
 		rows = append(rows, f)
@@ -100,12 +101,6 @@ func parseFinds(table string) (rows []find) {
 }
 
 func (f find) title() string { return f.name }
-
-// instead keeps the figure of dbf4330.
-func (f find) instead(old find) find {
-	f.base = old.base
-	return f
-}
 
 // putFind writes a row, and the sentence below the rows.
 func (tab Table) putFind(f find) error {
@@ -138,10 +133,9 @@ func findSummary(rows []find) string {
 
 // medians gives the median of each column.
 func medians(rows []find) string {
-	return fmt.Sprintf("%s seeds at dbf4330, %s now with the same checks, %s now",
-		medianOf(rows, func(f find) int { return f.base }),
-		medianOf(rows, func(f find) int { return f.same }),
-		medianOf(rows, func(f find) int { return f.now }))
+	return fmt.Sprintf("%s seeds, or %s with World.Restarts",
+		medianOf(rows, func(f find) int { return f.plain }),
+		medianOf(rows, func(f find) int { return f.restarts }))
 }
 
 func medianOf(rows []find, column func(find) int) string {

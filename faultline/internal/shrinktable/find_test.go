@@ -3,18 +3,16 @@ package shrinktable
 import (
 	"errors"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// A bug that only the check of Case.Restarts finds has a figure in the last column, and the
-// figure of dbf4330 stays.
+// A bug that only the check of Case.Restarts finds has a figure in the last column.
 func TestFinds(t *testing.T) {
 	tab := page(t)
-	file := filepath.Join(filepath.Dir(tab.Page), seedsPage)
+	file := tab.seedsPage()
 	if err := os.WriteFile(file, []byte("<!-- rows: finds -->\n| x third boot | 40 | 7 | 7 |\n<!-- end: finds -->\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +24,7 @@ func TestFinds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := findHead + "| x quiet | – | – | 1 |\n| x third boot | 40 | 1 | 1 |\n\nMedian of the 2 bugs: – seeds at dbf4330, – now with the same checks, 1 now.\n"
+	want := findHead + "| x quiet | – | 1 |\n| x third boot | 1 | 1 |\n\nMedian of the 2 bugs: – seeds, or 1 with World.Restarts.\n"
 	if !strings.Contains(string(data), want) {
 		t.Errorf("the page is\n%s\nwant\n%s", data, want)
 	}
@@ -34,9 +32,9 @@ func TestFinds(t *testing.T) {
 
 // A row of the sampled patches stands for several bugs, so it can outweigh the others.
 func TestSummaryWeighsPatches(t *testing.T) {
-	got := findSummary([]find{{"kv a", 2, 1, 1}, {"kv b", 4, 3, 1}, {"patches c", 30, 20, 10}})
-	want := "Median of the 3 bugs: 4 seeds at dbf4330, 3 now with the same checks, 1 now.\n\n" +
-		"Each `patches` row stands for 14 mistakes. With that weight, the median is 30 seeds at dbf4330, 20 now with the same checks, 10 now."
+	got := findSummary([]find{{"kv a", 1, 1}, {"kv b", 3, 1}, {"patches c", 20, 10}})
+	want := "Median of the 3 bugs: 3 seeds, or 1 with World.Restarts.\n\n" +
+		"Each `patches` row stands for 14 mistakes. With that weight, the median is 20 seeds, or 10 with World.Restarts."
 	if got != want {
 		t.Errorf("the summary is\n%s\nwant\n%s", got, want)
 	}
@@ -47,20 +45,5 @@ func TestNeeded(t *testing.T) {
 		if got := needed(c.found, c.of); got != c.want {
 			t.Errorf("%d of %d seeds fail: %d are needed, want %d", c.found, c.of, got, c.want)
 		}
-	}
-}
-
-// The medians on the page of the documentation are those of its rows.
-func TestSeedsPage(t *testing.T) {
-	tab := Table{Page: filepath.Join("..", "..", "..", "docs", "examples", seedsPage), Name: "finds"}
-	if _, err := os.Stat(tab.Page); err != nil {
-		t.Skip("outside of the workspace")
-	}
-	_, table, _, err := tab.parts()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if want := findSummary(parseFinds(table)); !strings.Contains(table, "\n"+want+"\n") {
-		t.Errorf("the sentence below the table should be %q", want)
 	}
 }

@@ -78,8 +78,6 @@ func parseSpread(line string) (s spread, err error) {
 
 func (s spread) title() string { return s.name }
 
-func (s spread) instead(spread) spread { return s }
-
 // putSpread writes a row, and the sentence below the rows.
 func (tab Table) putSpread(s spread) error {
 	return putSorted(tab, s, spreadHead, parseSpreads, spreadSummary)

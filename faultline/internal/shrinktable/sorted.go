@@ -8,14 +8,13 @@ import (
 )
 
 // sortedRow is a row of a table that is in the order of the rows' names.
-type sortedRow[R any] interface {
+type sortedRow interface {
 	title() string
 	line() string
-	instead(old R) R // returns the row with what it keeps of the one that it replaces
 }
 
 // putSorted writes a row instead of the one of that name, and the sentence below the rows.
-func putSorted[R sortedRow[R]](tab Table, r R, head string, parse func(table string) ([]R, error), summary func([]R) string) error {
+func putSorted[R sortedRow](tab Table, r R, head string, parse func(table string) ([]R, error), summary func([]R) string) error {
 	before, table, after, err := tab.parts()
 	if err != nil {
 		return err
@@ -25,7 +24,7 @@ func putSorted[R sortedRow[R]](tab Table, r R, head string, parse func(table str
 		return fmt.Errorf("%s: %w", tab.Page, err)
 	}
 	if i := slices.IndexFunc(rows, func(old R) bool { return old.title() == r.title() }); i >= 0 {
-		rows[i] = r.instead(rows[i])
+		rows[i] = r
 	} else {
 		rows = append(rows, r)
 	}

@@ -31,7 +31,7 @@ type Table struct {
 // tables share. Seeds are taken in order; the first is that of SHRINK_TABLE.
 //
 // FIND_SEEDS=500 shrinks nothing. It runs so many seeds of each case, and writes into the
-// page seeds.md beside this one how many it takes to find the bug. GUIDED_LISTS=20
+// file "seeds" beside this one how many it takes to find the bug. GUIDED_LISTS=20
 // compares guided sweeps with plain ones, and prints the rows.
 func (tab Table) Measure(t *testing.T, cases ...Case) {
 	t.Helper()

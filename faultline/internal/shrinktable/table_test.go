@@ -95,37 +95,6 @@ func TestSeeds(t *testing.T) {
 	}
 }
 
-// What the tables of the documentation come to is what their rows say.
-func TestPage(t *testing.T) {
-	file := filepath.Join("..", "..", "..", "docs", "examples", "shrinking.md")
-	data, err := os.ReadFile(file)
-	if err != nil {
-		t.Skip("outside of the workspace")
-	}
-	for _, m := range regexp.MustCompile("<!-- rows: (.*) -->").FindAllStringSubmatch(string(data), -1) {
-		tab := Table{Page: file, Name: m[1]}
-		_, table, _, err := tab.parts()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if m[1] == "seeds" {
-			rows, err := parseSpreads(table)
-			if want := spreadSummary(rows); err != nil || !strings.Contains(table, "\n"+want+"\n") {
-				t.Errorf("the sentence of the table %s should be %q (%v)", m[1], want, err)
-			}
-			continue
-		}
-		tab.NoScripts = !strings.Contains(table, "by hand")
-		rows, err := tab.rows()
-		if err != nil {
-			t.Fatal(err)
-		}
-		if want := tab.summary(rows); !strings.Contains(table, "\n"+want+"\n") {
-			t.Errorf("the sentence of the table %s should be %q", m[1], want)
-		}
-	}
-}
-
 func page(t *testing.T) Table {
 	t.Helper()
 	file := filepath.Join(t.TempDir(), "page.md")

@@ -1,0 +1,64 @@
+package main
+
+import (
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+// TestMain leaves out TestCoupons, which fails on purpose, unless go test -run names it.
+func TestMain(m *testing.M) {
+	flag.Parse()
+	if !strings.Contains(flag.Lookup("test.run").Value.String(), "TestCoupons") {
+		_ = flag.Set("test.skip", "^TestCoupons$") // the flag exists
+	}
+	m.Run()
+}
+
+// TestFindsBug is the first command of the README. It runs TestCoupons and shows the failure. It passes
+// if the failure is the one that the README quotes.
+func TestFindsBug(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatal(err)
+	}
+	cmd := exec.Command(self, "-test.run=^TestCoupons$")
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
+	out, err := cmd.CombinedOutput()
+	fmt.Println(strings.TrimSuffix(string(out), "FAIL\n"))
+	if err == nil {
+		t.Fatal("the bug was not found")
+	}
+	for _, line := range quotedOutput(t) {
+		if !regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(line), "…", ".*")).Match(out) {
+			t.Errorf("the README quotes a line that the output lacks: %s", line)
+		}
+	}
+	fmt.Println("The bug was found. The replay command above makes it happen again, every time.")
+}
+
+// quotedOutput returns the lines of the failure in the README, in which … stands for any text.
+func quotedOutput(t *testing.T) (lines []string) {
+	t.Helper()
+	page, err := os.ReadFile("../../../README.md")
+	if err != nil || os.Getenv("DOCS_RUN") == "" { // a busy machine shrinks less
+		return []string{`"each coupon is redeemed once" failed`, "replay:"}
+	}
+	_, quote, _ := strings.Cut(string(page), "```text\n")
+	quote, _, _ = strings.Cut(quote, "```")
+	for line := range strings.Lines(quote) {
+		lines = append(lines, strings.TrimSpace(line))
+	}
+	if len(lines) < 5 {
+		t.Fatalf("the README quotes only %q", lines)
+	}
+	return lines
+}

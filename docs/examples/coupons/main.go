@@ -1,0 +1,65 @@
+// Command coupons redeems coupons, each only once. It is the service of the README and of the guide
+// docs/get-started.md. It has a bug: it never syncs its file.
+package main
+
+import (
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"log"
+	"net/http"
+	"os"
+	"sync"
+)
+
+const file = "redeemed.json"
+
+var (
+	mu       sync.Mutex
+	redeemed = map[string]bool{}
+)
+
+func main() {
+	if err := load(); err != nil {
+		log.Fatal(err)
+	}
+	http.HandleFunc("POST /redeem/{coupon}", redeem)
+	log.Fatal(http.ListenAndServe(":8080", nil))
+}
+
+func redeem(w http.ResponseWriter, r *http.Request) {
+	mu.Lock()
+	defer mu.Unlock()
+	coupon := r.PathValue("coupon")
+	if redeemed[coupon] {
+		http.Error(w, "already redeemed", http.StatusConflict)
+		return
+	}
+	redeemed[coupon] = true
+	if err := save(); err != nil {
+		log.Fatal(err)
+	}
+}
+
+func load() error {
+	data, err := os.ReadFile(file)
+	if errors.Is(err, fs.ErrNotExist) {
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	return json.Unmarshal(data, &redeemed)
+}
+
+// save replaces the file in one step: a crash leaves the old one or the new one.
+func save() error {
+	f, err := os.Create(file + ".new")
+	if err != nil {
+		return err
+	}
+	if err := errors.Join(json.NewEncoder(f).Encode(redeemed), f.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file+".new", file)
+}
