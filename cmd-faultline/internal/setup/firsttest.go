@@ -114,7 +114,7 @@ func (m *module) write(t *test) error {
 		m.note("kept %s", name)
 		return nil
 	case len(t.Commands) == 0:
-		m.note("wrote no test, because this module has no main package; World.GoServer runs any function as a server")
+		m.note("found no main package to write a first test for; World.GoServer runs any function as a server")
 		return nil
 	}
 	var text bytes.Buffer
