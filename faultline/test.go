@@ -42,7 +42,7 @@ func Test(t *testing.T, f func(t *testing.T)) {
 }
 
 // TestWith is [Test] with options. Duration is the most virtual time that f may take, by default a year.
-// MaxEvents is one million by default. No faults are injected, so QuietFor has no effect.
+// No faults are injected, so QuietFor has no effect.
 func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	t.Helper()
 	if f == nil {
@@ -56,7 +56,7 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 	t.Helper()
 	ContinueSimulated(t)
-	opt.Duration, opt.MaxEvents = cmp.Or(opt.Duration, 365*24*time.Hour), cmp.Or(opt.MaxEvents, 1_000_000)
+	opt.Duration = cmp.Or(opt.Duration, 365*24*time.Hour)
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
 	test.Limit = opt.Duration
@@ -82,6 +82,8 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 			return why
 		}
 	case x.Failure != nil:
+	case x.world.test.Skipped() && test.Body == nil && refusalIn(x.world.test.Log(nil)) != "":
+		return refusalIn(x.world.test.Log(nil))
 	case x.world.test.Skipped():
 		_, _ = fmt.Fprintln(t.Output(), x.world.test.Log(nil))
 		t.SkipNow()
@@ -100,6 +102,7 @@ func (w *World) addTest(test unit.Test) {
 		return
 	}
 	w.startIn2026()
+	w.opt.Duration = test.Limit // shrinking must not shorten it
 	w.programs.files.Show(gotest.Directories())
 	w.test, w.programs.test, w.checked = &test, true, true
 	w.attach(&Node{world: w}, w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime)))
@@ -109,21 +112,27 @@ func (w *World) addTest(test unit.Test) {
 func (p *programs) whyNotSimulated() string {
 	f := p.sim.Failure()
 	first, _, _ := strings.Cut(f.Message, "\n")
-	_, refusal, refused := strings.Cut(f.Message, "not simulated: ")
 	switch {
-	case refused:
-		refusal, _, _ = strings.Cut(refusal, "\n")
-		return refusal
+	case refusalIn(f.Message) != "":
+		return refusalIn(f.Message)
 	case f.Kind == simgo.KindRealIO:
 		return first
-	case strings.Contains(f.Message, "cannot start a real process"), strings.Contains(f.Message, "executable file not found"):
-		return "it starts a child process"
 	case strings.Contains(first, "from within a synctest bubble"):
 		return "it uses testing/synctest, which has a virtual clock of its own"
 	case p.runtime.Collected():
 		return "it calls runtime.GC; finalizers do not run, and memory statistics are made up"
 	}
 	return ""
+}
+
+// refusalIn returns what an error in a text says is not simulated, or "".
+func refusalIn(text string) string {
+	if strings.Contains(text, "cannot start a real process") || strings.Contains(text, "executable file not found") {
+		return "it starts a child process"
+	}
+	_, refusal, _ := strings.Cut(text, "not simulated: ")
+	refusal, _, _ = strings.Cut(refusal, "\n")
+	return refusal
 }
 
 // The command faultline test links this package into the test binaries of any module.

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -25,6 +26,9 @@ func TestBodyHasEverythingOfATest(t *testing.T) {
 		}
 		if os.Getenv("SET_BY_BODY") != "" {
 			t.Error("the environment of an earlier run is left")
+		}
+		if all := make([]byte, 1<<20); strings.Contains(string(all[:runtime.Stack(all, true)]), "watchdog") {
+			t.Error("a leak checker would see goroutines of the simulator")
 		}
 		t.Setenv("SET_BY_BODY", "1")
 		if err := os.WriteFile(filepath.Join(t.TempDir(), "state"), nil, 0o600); err != nil {
@@ -79,6 +83,33 @@ func TestBodySkips(t *testing.T) {
 	})
 	if !inner.Skipped() {
 		t.Error("the test has passed without running")
+	}
+}
+
+// The choices of the instant in which a program exits belong to its schedule too.
+func TestLastChoicesReplay(t *testing.T) {
+	simulatedOnly(t)
+	setup := func(w *World) {
+		w.addTest(unit.Test{Name: "TestX", Limit: time.Second, Body: func(t *testing.T) {
+			ready := make(chan int)
+			close(ready)
+			select {
+			case <-ready:
+				t.Error("first")
+			case <-ready:
+				t.Error("second")
+			}
+		}})
+	}
+	for seed := range uint64(10) {
+		first, err := Record(Options{}, seed, setup)
+		if err != nil {
+			t.Fatal(err)
+		}
+		again, err := Replay(Options{}, first.Schedule, setup)
+		if err != nil || again.Failure.Message != first.Failure.Message {
+			t.Fatalf("seed %d: got %v, then %v (%v)", seed, first.Failure, again.Failure, err)
+		}
 	}
 }
 

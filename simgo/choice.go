@@ -133,9 +133,7 @@ func (r *Runtime) recordChoices() {
 	}
 	for i := range r.choices.taken[:n] {
 		d := &r.choices.taken[i]
-		if p := r.processes[d.process]; p != nil {
-			r.choices.record(p.node, d)
-		}
+		r.choices.record(r.nodes[d.process], d) // also of a process that has just exited
 	}
 	r.choices.annotate()
 }

@@ -156,9 +156,10 @@ func (in *inspection) failDeadlock() bool {
 	return len(stuck) > 0 && in.fail(KindDeadlock, in.describeDeadlock(stuck))
 }
 
-// How long a goroutine must have been busy to be taken for an endless loop: at the end of a run, and
-// before. That is about 25 million and 250 million operations.
+// A goroutine is taken for an endless loop only after this much work, about 50 million operations. It
+// must also have been busy for longSpin at the end of a run, or for endlessSpin before.
 const (
+	spinWork    = 500 * time.Millisecond
 	longSpin    = time.Second
 	endlessSpin = time.Hour
 )
@@ -169,16 +170,18 @@ func (in *inspection) spins(i *goroutineInfo) bool {
 	if in.final && (in.since < 0 || i.activity.since <= epoch+int64(in.since)) {
 		limit = longSpin
 	}
-	return i.delayed && in.exiting == nil && i.activity.napped >= int64(limit)
+	return i.delayed && in.exiting == nil && i.activity.spent >= int64(spinWork) && i.activity.napped >= int64(limit)
 }
 
-// failLoop fails the run for a busy goroutine that polls nothing, or nothing that can change.
+// failLoop fails the run for a busy goroutine that polls nothing, or nothing that can change. Without a
+// quiet phase it may just have much to do.
 func (in *inspection) failLoop() bool {
 	for _, g := range in.filter(func(g *Goroutine) bool { return in.spins(&g.info) }) {
-		did := g.info.activity.did
-		if did&didReadClock != 0 || did&didPoll != 0 && !in.isolated(g.info.process) {
+		a := g.info.activity
+		did, early := a.did|a.didBefore, in.since < 0 && a.napped < int64(endlessSpin)
+		if early || did&didReadClock != 0 || did&didPoll != 0 && !in.isolated(g.info.process) {
 			if in.final {
-				in.warn("busy loop: %s polls for seconds and never waits", g.origin())
+				in.warn("busy loop: %s runs for seconds and never waits", g.origin())
 			}
 			continue
 		}

@@ -66,11 +66,16 @@ func (p *Process) Start() {
 	}
 	silentTest = r.Silent
 	p.number, p.started = door.newProcess(r.machine(n).stalls), n.Sim().Now()
+	if p.forked || isolateTests {
+		// Tests have short timeouts, so repeated stalls at one place become rarer. Tests that were
+		// written for a real clock also expect it to move between two readings.
+		door.markTest(p.number, !p.forked)
+	}
 	if p.forked {
 		door.copyVariables(p.number)
 	}
 	p.timer = n.NewTimerFunc(p.fire)
-	r.processes = append(r.processes, p)
+	r.processes, r.nodes = append(r.processes, p), append(r.nodes, n)
 	r.live = append(r.live, p)
 	identity := kernel.KeyOf(n.Name()) + uint64(n.Boot())
 	go func() {

@@ -59,8 +59,9 @@ type Runtime struct {
 	env       []string // of a process when it starts
 	inherited inheritance
 	machines  map[*kernel.Node]*machine
-	processes []*Process // by their number in the runtime; those that have ended are nil
-	live      []*Process // in the order in which they started
+	processes []*Process     // by their number in the runtime; those that have ended are nil
+	nodes     []*kernel.Node // of all processes, by the same numbers
+	live      []*Process     // in the order in which they started
 	turns     uint64
 	realIO    uint64
 	changed   bool          // timers of programs have fired, or a process has ended, since the last settle
@@ -119,6 +120,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		env:       programEnv(os.Environ()),
 		machines:  map[*kernel.Node]*machine{},
 		processes: make([]*Process, 1),
+		nodes:     make([]*kernel.Node, 1),
 		places:    places{},
 	}
 	for _, b := range cfg.Branches {

@@ -46,7 +46,8 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 
 var isolateTests bool //faultline:allow package-var the variables of a binary are separated once
 
-// IsolateTests gives every process its own variables of the test files too. Call it before [New].
+// IsolateTests gives every process its own variables of the test files too, and clocks that advance
+// by a nanosecond at each reading. It is for tests that were not written for a simulation. Call it before [New].
 func IsolateTests() { isolateTests = true }
 
 // symbol is a variable with its name.

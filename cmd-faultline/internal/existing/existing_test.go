@@ -91,7 +91,7 @@ func TestModule(t *testing.T) {
 	result, out := run(t, dir, "--seeds=300", "-skip=TestSubtests/broken", "./...", "-args", "-shelf=7")
 	want := map[string]string{
 		"TestFreshState": "passed", "TestSubtests": "passed", "TestOldLoopVariables": "passed", "TestTestdata": "passed", "TestSkip": "skipped",
-		"TestChildProcess": "not simulated", "TestAllocations": "not simulated", "TestLastItem": "failed",
+		"TestChildProcess": "not simulated", "TestAllocations": "not simulated", "TestLastItem": "failed", "TestClockMoves": "passed",
 	}
 	if got := verdicts(result); !maps.Equal(got, want) || !result.Failed {
 		t.Fatalf("got %v, want %v\n%s", got, want, out)

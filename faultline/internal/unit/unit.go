@@ -141,10 +141,18 @@ const firstLook = kernel.Time(time.Second)
 // the result is kernel.StopTime unless the run has failed or reached its limit on events.
 func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	result := u.simulate(until)
-	f := u.sim.Failure()
-	if f == nil && result.Reason == kernel.StopTime && (until == 0 || u.exited) {
+	_, more := u.sim.Next()
+	if u.sim.Failure() == nil && result.Reason == kernel.StopTime && (until == 0 || !more || u.exited || len(u.failed) > 0) {
 		u.judge()
-	} else if log := u.Log(u.failed); f != nil && log != "" {
+	}
+	f := u.sim.Failure()
+	if f == nil {
+		return result
+	}
+	if f.Kind == simgo.KindLeak {
+		f.Message += "\n\nend them before the test ends, or allow leaks with Options.Leaks or faultline test --leaks=warn"
+	}
+	if log := u.Log(u.failed); log != "" && log != f.Message {
 		f.Message += "\n\nthe test has logged:\n" + log
 	}
 	return result
@@ -155,7 +163,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 	for look := firstLook; !u.exited && u.sim.Failure() == nil; {
 		next, more := u.sim.Next()
 		switch {
-		case until > 0 && (next > until || !more):
+		case until > 0 && more && next > until:
 			return u.sim.RunUntil(until)
 		case !more || next > kernel.Time(u.Limit):
 			return result
@@ -179,31 +187,39 @@ func (u *Test) judge() {
 	exits := u.runtime.Exits()
 	switch {
 	case len(u.failed) > 0:
-		message := strings.TrimSpace(u.first.text)
-		if log := u.Log(u.failed); strings.TrimSpace(log) != message && log != "" {
-			message, _, _ = strings.Cut(message, "\n")
-			message += "\n\nthe test has logged:\n" + log
-		}
-		u.sim.Fail(kernel.Failure{Kind: failure.KindUser, Check: u.first.test, Message: message})
+		u.fail(failure.KindUser, u.first.test, headline(u.first.text))
 	case u.late:
 	case len(exits) > 0 && (exits[0].Code != 0 || u.began && !u.ended):
-		u.fail(kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
+		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
 	case u.exited:
 		u.skipped = u.skipped || !u.began
 	case more:
-		u.fail(failure.KindLimit, u.runtime.Waiting(fmt.Sprintf("the test has not ended within %v of virtual time; raise Options.Duration if it needs longer", u.Limit)))
+		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf("the test has not ended within %v of virtual time; raise Options.Duration if it needs longer", u.Limit)))
 	default:
 		if u.runtime.InspectSoFar(); u.sim.Failure() == nil {
-			u.fail(simgo.KindDeadlock, u.runtime.Waiting("deadlock: "+Node+" can never continue"))
+			u.fail(simgo.KindDeadlock, simgo.KindDeadlock, u.runtime.Waiting("deadlock: "+Node+" can never continue"))
 		}
 	}
 }
 
-func (u *Test) fail(kind, message string) {
-	if log := u.Log(nil); log != "" {
-		message += "\n\nthe test has logged:\n" + log
+// varying matches what tests often print and a simulation does not decide: addresses and goroutine numbers.
+var varying = regexp.MustCompile(`0x[0-9a-f]{8,}|[Gg]oroutine \d+`)
+
+// fail fails the run. The trace gets the message without what varies between runs of a seed.
+func (u *Test) fail(kind, check, message string) {
+	u.sim.Fail(kernel.Failure{Kind: kind, Check: check, Message: varying.ReplaceAllString(message, "#")})
+	u.sim.Failure().Message = message
+}
+
+// headline returns the first line of what a test has logged. Assertion libraries such as testify leave
+// that line empty, and say what is wrong in a later one.
+func headline(text string) string {
+	first, rest, _ := strings.Cut(text, "\n")
+	if _, reason, ok := strings.Cut(rest, "Error: "); ok && strings.HasSuffix(first, ": ") {
+		reason, _, _ = strings.Cut(reason, "\n")
+		first += strings.TrimSpace(reason)
 	}
-	u.sim.Fail(kernel.Failure{Kind: kind, Check: kind, Message: message})
+	return strings.TrimSpace(first)
 }
 
 // Skipped reports whether the test has skipped itself.

@@ -42,10 +42,10 @@ func simSpend(gp *g, cost int64, did uint8) {
 	a.cost, p.spent = a.cost+cost, p.spent+cost
 	if a.cost >= simNap || p.spent >= simCrowded && a.cost >= simCrowdedShare {
 		nap := max(simNap, a.napped/simNapGrowth)
-		a.cost, a.napped = 0, a.napped+nap
+		a.cost, a.spent, a.napped = 0, a.spent+a.cost, a.napped+nap
+		a.did, a.didBefore = 0, a.did // what it did before the loop says nothing about the loop
 		bubble.sim.naps++
 		simDelay(gp, nap)
-		a.did = 0 // what it did before the loop says nothing about the loop
 	}
 }
 
@@ -75,14 +75,21 @@ func simStayBusy(gp *g) {
 	}
 }
 
-// simPoll charges the calling goroutine if pc is in the code under test.
-func simPoll(pc uintptr, cost int64, did uint8) {
+// simYields is called before the function at pc yields.
+func simYields(pc uintptr) {
 	if gp := simInProgram(); gp != nil && !simCodeAt(pc).trusted {
-		simSpend(gp, cost, did)
+		simSpend(gp, simCostOfYield, simDidPoll)
 	}
 }
 
 // simReadsClock is called before the function at pc reads a clock.
 //
 //go:linkname simReadsClock
-func simReadsClock(pc uintptr) { simPoll(pc, simCostOfClock, simDidReadClock) }
+func simReadsClock(pc uintptr) {
+	if gp := simInProgram(); gp != nil && !simCodeAt(pc).trusted {
+		if p := gp.bubble.simProcess(gp.sim.process); p.ticks {
+			p.ahead++
+		}
+		simSpend(gp, simCostOfClock, simDidReadClock)
+	}
+}

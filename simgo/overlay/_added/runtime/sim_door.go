@@ -36,6 +36,7 @@ var simgoDoor = &simTable{
 
 	newProcess:     simNewProcess,
 	enterProcess:   simEnterProcess,
+	markTest:       simMarkTest,
 	currentProcess: func() uint32 { return getg().sim.process },
 	killProcess:    simKill,
 	enterSimulator: simEnterSimulator,

@@ -73,6 +73,11 @@ func simMayStall(gp *g, place uint64, odds uint32) {
 			before++
 		}
 	}
+	var here *uint8 // stalls of a test at this place, which become rarer so that hot places do not slow it down
+	if counts := gp.bubble.simProcess(gp.sim.process).stalled; counts != nil {
+		here = &counts[place>>8%uint64(len(counts))]
+		odds >>= *here / 2
+	}
 	key, given := simMix(simMix(place, gp.sim.id), span<<24^before), uint64(0)
 	v := b.choose(odds>>(gp.sim.activity.stalls/simFreeStalls), key, simLongestStall+1)
 	if v == 0 && b.replay && b.logged < len(b.log) {
@@ -81,6 +86,9 @@ func simMayStall(gp *g, place uint64, odds uint32) {
 	if v != 0 {
 		gp.sim.stalled[gp.sim.stalls] = place
 		gp.sim.stalls++
+		if here != nil {
+			*here = min(*here+1, 200)
+		}
 		c := b.record(gp, key, simChooseStall, v)
 		c.place, c.given = place, given
 		c.stack()

@@ -112,6 +112,12 @@ func simPlainReason(reason waitReason) waitReason {
 	return reason
 }
 
+// simIsSibling reports whether a goroutine belongs to the process that has called the system stack.
+func simIsSibling(gp *g) bool {
+	me := getg().m.curg
+	return gp.bubble == me.bubble && gp.sim.process == me.sim.process
+}
+
 // simChannel is what a simulation knows of a channel.
 type simChannel struct {
 	maker    uint32 // the process that made it

@@ -16,6 +16,9 @@ type simProcess struct {
 	pools     []simPool
 	stalls    []simStall // of a replay; the next process of the node goes on with them
 
+	stalled    *[1 << 9]uint8 // stalls by place; nil unless it runs a test
+	ticks      bool           // each reading of a clock adds to ahead
+	ahead      int64          // how far readings are ahead of monotonic and wall
 	touched    simTouches
 	weaklyHeld []unsafe.Pointer // see simKeepWeak and simKeepFinalized
 	left       simMutexes       // that goroutines had locked when they ended, see simLeaveLocked
@@ -37,6 +40,11 @@ func simNewProcess(stalls []simStall) (process uint32) {
 	lockInit(&p.timers.mu, lockRankTimers)
 	b.processes = append(b.processes, p)
 	return uint32(len(b.processes) - 1)
+}
+
+func simMarkTest(process uint32, ticks bool) {
+	p := getg().bubble.simProcess(process)
+	p.stalled, p.ticks = new([1 << 9]uint8), ticks
 }
 
 func simEnterProcess(process uint32, id uint64) {

@@ -23,7 +23,8 @@ type simTable struct {
 
 	// Processes.
 	newProcess     func(stalls []simStall) (process uint32)
-	enterProcess   func(process uint32, id uint64) // the calling goroutine belongs to it from now on, and has this identity
+	enterProcess   func(process uint32, id uint64)  // the calling goroutine belongs to it from now on, and has this identity
+	markTest       func(process uint32, ticks bool) // it runs an ordinary test, see Process.Start
 	currentProcess func() (process uint32)
 	killProcess    func(process uint32) (goroutines uint64)
 	enterSimulator func() // the calling goroutine works for the simulator: it does not stall, and the race detector does not look
@@ -135,12 +136,12 @@ type simGoroutineInfo struct {
 
 // simActivity is what a goroutine has done since it last waited for virtual time to pass.
 type simActivity struct {
-	since, last int64  // when that began and when it last ran, by the clock of the test
-	cost        int64  // nanoseconds of work since its last nap
-	napped      int64  // nanoseconds of all naps
-	turn        uint64 // number of its last turn
-	stalls      uint8
-	did         uint8 // simDidPoll and simDidReadClock, since its last nap
+	since, last    int64  // when that began and when it last ran, by the clock of the test
+	cost           int64  // nanoseconds of work since its last nap
+	spent, napped  int64  // nanoseconds of work before that, and of all naps
+	turn           uint64 // number of its last turn
+	stalls         uint8
+	did, didBefore uint8 // simDidPoll and simDidReadClock, since its last nap and between the last two
 }
 
 // What a busy goroutine may be waiting for.

@@ -28,7 +28,8 @@ func (bubble *synctestBubble) simNow(process uint32) int64 {
 
 // now returns what time.Now is made of.
 func (p *simProcess) now() (sec int64, nsec int32, monotonic int64) {
-	return p.wall / 1e9, int32(p.wall % 1e9), p.monotonic - simEpoch + 1 // package time takes 0 for none
+	wall := p.wall + p.ahead
+	return wall / 1e9, int32(wall % 1e9), p.monotonic + p.ahead - simEpoch + 1 // package time takes 0 for none
 }
 
 // simTimers returns the heap that a timer belongs to.

@@ -22,7 +22,8 @@ type table struct {
 
 	// Processes.
 	newProcess     func(stalls []stall) (process uint32)
-	enterProcess   func(process uint32, id uint64) // the calling goroutine belongs to it from now on, and has this identity
+	enterProcess   func(process uint32, id uint64)  // the calling goroutine belongs to it from now on, and has this identity
+	markTest       func(process uint32, ticks bool) // it runs an ordinary test, see Process.Start
 	currentProcess func() (process uint32)
 	killProcess    func(process uint32) (goroutines uint64)
 	enterSimulator func() // the calling goroutine works for the simulator: it does not stall, and the race detector does not look
@@ -134,12 +135,12 @@ type goroutineInfo struct {
 
 // activity is what a goroutine has done since it last waited for virtual time to pass.
 type activity struct {
-	since, last int64  // when that began and when it last ran, by the clock of the test
-	cost        int64  // nanoseconds of work since its last nap
-	napped      int64  // nanoseconds of all naps
-	turn        uint64 // number of its last turn
-	stalls      uint8
-	did         uint8 // didPoll and didReadClock, since its last nap
+	since, last    int64  // when that began and when it last ran, by the clock of the test
+	cost           int64  // nanoseconds of work since its last nap
+	spent, napped  int64  // nanoseconds of work before that, and of all naps
+	turn           uint64 // number of its last turn
+	stalls         uint8
+	did, didBefore uint8 // didPoll and didReadClock, since its last nap and between the last two
 }
 
 // What a busy goroutine may be waiting for.
@@ -165,4 +166,4 @@ type variable struct {
 	constant bool // it is as the linker made it, and is expected to stay so; package simgo says the latter
 }
 
-const tableVersion uint64 = 0xfc21ae64c0784341
+const tableVersion uint64 = 0xe92c6cb2e234dca9

@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"testing"
+	"time"
 )
 
 var (
@@ -20,6 +21,12 @@ func TestMain(m *testing.M) {
 func TestFreshState(t *testing.T) {
 	if runs++; runs != 1 || left != 1 || *shelf != 7 {
 		t.Errorf("%d runs, %d left, shelf %d", runs, left, *shelf)
+	}
+}
+
+func TestClockMoves(t *testing.T) {
+	if time.Since(time.Now()) <= 0 {
+		t.Error("no time has passed")
 	}
 }
 
