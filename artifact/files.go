@@ -25,6 +25,10 @@ const (
 	PerfettoFile = "perfetto.json"     // the run for Perfetto and Chrome's trace viewer
 	DecidedFile  = "decided.svg"       // when the failure became unavoidable, see [Why]
 	ShrinkFile   = "shrink.jsonl"      // what shrinking has learnt, to go on from
+
+	LogsFile       = "logs.jsonl"     // what programs printed, see [LogLine]
+	GoroutinesFile = "goroutines.txt" // the stacks of their goroutines at the failure
+	DisksFile      = "disks.jsonl.gz" // the files of the nodes at the failure, see [DiskFile]
 )
 
 // The files of the run of schedule.min.json.
@@ -32,14 +36,18 @@ const (
 	MinimalReportFile  = "report.min.json"   // as ReportFile
 	MinimalTraceFile   = "trace.min.jsonl"   // as TraceFile
 	MinimalHistoryFile = "history.min.jsonl" // as HistoryFile
+
+	MinimalLogsFile       = "logs.min.jsonl"     // as LogsFile
+	MinimalGoroutinesFile = "goroutines.min.txt" // as GoroutinesFile
+	MinimalDisksFile      = "disks.min.jsonl.gz" // as DisksFile
 )
 
 // names are the files that hold a run.
-type names struct{ report, schedule, trace, history string }
+type names struct{ report, schedule, trace, history, logs, disks string }
 
 var (
-	whole   = names{ReportFile, ScheduleFile, TraceFile, HistoryFile}
-	minimal = names{MinimalReportFile, MinimalFile, MinimalTraceFile, MinimalHistoryFile}
+	whole   = names{ReportFile, ScheduleFile, TraceFile, HistoryFile, LogsFile, DisksFile}
+	minimal = names{MinimalReportFile, MinimalFile, MinimalTraceFile, MinimalHistoryFile, MinimalLogsFile, MinimalDisksFile}
 )
 
 const (
@@ -55,6 +63,15 @@ const (
 	reportFormat = "faultline/report"
 	traceFormat  = "faultline/trace"
 )
+
+// derived reports whether a file is a view that can be made again from the other files.
+func derived(name string) bool {
+	switch strings.Replace(name, ".full.", ".", 1) {
+	case TextFile, TimelineFile, CausesFile, PageFile, PlotsFile, SpaceFile, PerfettoFile, DecidedFile:
+		return true
+	}
+	return false
+}
 
 // checkName refuses names that are not plain file names on every system.
 func checkName(name string) error {

@@ -23,6 +23,7 @@ type Artifact struct {
 	Report     *Report             // never nil
 	Schedule   *fault.Schedule     // nil if there is none
 	Operations []history.Operation // empty if there is no history
+	Logs       []LogLine           // empty if programs printed nothing
 
 	names   names
 	files   []File // of the directory
@@ -52,7 +53,7 @@ func InMemory(r *Report, s *fault.Schedule, ops []history.Operation, records ite
 // Read reads an artifact directory, all but the trace, which
 // [Artifact.Records] reads when asked. Nothing in the directory is trusted:
 // sizes are bounded, links are refused, and an error names the file, the line,
-// the field and what to do.
+// the field and what to do. Views such as timeline.html may be missing.
 func Read(dir string) (*Artifact, error) {
 	recoverAt(dir)
 	root, err := os.OpenRoot(dir)
@@ -98,9 +99,12 @@ func (a *Artifact) read(root *os.Root) error {
 		a.files = a.Report.Files
 	}
 	for _, f := range a.Report.Files {
-		if err := checkFile(root, f.Name, math.MaxInt64); err != nil {
+		if err := checkFile(root, f.Name, math.MaxInt64); err != nil && (!derived(f.Name) || !errors.Is(err, fs.ErrNotExist)) {
 			return a.located(f.Name, err)
 		}
+	}
+	if err := a.readLogs(); err != nil {
+		return err
 	}
 	if name := a.names.schedule; a.lists(name) {
 		data, err := readFile(root, name, fault.MaxSchedule)

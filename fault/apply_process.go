@@ -167,9 +167,10 @@ func (p *planned) crashLoop(n *kernel.Node) {
 // crashRecovery crashes a node, and once more when its new incarnation comes to
 // a certain disk operation.
 func (p *planned) crashRecovery(n *kernel.Node) {
+	v := p.volume(n)
+	p.changed = p.changed || n.Alive() || v != nil && v.Pending() > 0
 	p.losePower(n)
 	p.restartAtEnd(n)
-	v := p.volume(n)
 	if v == nil {
 		return
 	}

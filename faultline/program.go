@@ -13,6 +13,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/logs"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
@@ -33,9 +34,11 @@ type programs struct {
 	net     *gonet.Net
 	servers []string // nodes whose programs should not end
 	remarks []run.Remark
-	probe   *bool // set when the setup adds a program; the world is thrown away
-	test    bool  // the only program is the body of a test, which judges its own exit
-	refused bool  // a setup error already says why there is no runtime
+	logs    logs.Recorder
+	stacks  []simgo.StackGroup // at the failure
+	probe   *bool              // set when the setup adds a program; the world is thrown away
+	test    bool               // the only program is the body of a test, which judges its own exit
+	refused bool               // a setup error already says why there is no runtime
 }
 
 // GoServers adds count servers called n1, n2, … that run ordinary Go, see
@@ -353,6 +356,13 @@ func (p *programs) describeChoice(c kernel.Choice) string {
 func (w *World) inspectGoroutines() {
 	if w.programs.files != nil && w.test == nil {
 		w.programs.runtime.Inspect(kernel.Time(cmp.Or(w.quiet, -1)))
+	}
+}
+
+// keepStacks notes where the goroutines of a failed run are, before the run ends them.
+func (p *programs) keepStacks() {
+	if p.files != nil && p.sim.Failure() != nil {
+		p.stacks = p.runtime.Stacks()
 	}
 }
 

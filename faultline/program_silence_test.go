@@ -29,18 +29,24 @@ func programScenarios() map[string]scenario {
 	}}}
 }
 
-// Programs print what they have to say once, although their run is repeated to shrink the failure,
-// which names where they have exited.
-func TestRepeatedRunsAreSilent(t *testing.T) {
+// needsPrograms skips a test that runs a scenario with ordinary Go programs, where that is not possible.
+func needsPrograms(t *testing.T) {
+	t.Helper()
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	if why := whyNoPrograms(runtime.GOOS, runtime.GOARCH); why != "" {
 		t.Skip(why)
 	}
-	o := runScenario(t, "program-prints", "FAULTLINE_SHRINK=2s")
+}
+
+// Programs print what they have to say once, although their run is repeated to shrink the failure,
+// which names where they have exited.
+func TestRepeatedRunsAreSilent(t *testing.T) {
+	needsPrograms(t)
+	o := runScenario(t, "program-prints", "FAULTLINE_SHRINK=2s", "FAULTLINE_LOGS=live")
 	o.wants(t, "it fails in the same way without faults", "the program of n1 exited with code 3 at program_silence_test.go:", "(3 times, first at 0s)")
-	for _, text := range []string{"the program prints", "the program logs"} {
+	for _, text := range []string{"n1  the program prints", "the program logs"} {
 		if n := strings.Count(o.text, text); n != 3 { // in one run n1 starts three times
 			t.Errorf("%q appears %d times, want 3:\n%.5000s", text, n, o.text)
 		}

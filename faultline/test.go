@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
+	"github.com/hmdsefi/faultline/faultline/internal/logs"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
 	"github.com/hmdsefi/faultline/internal/suite"
@@ -64,8 +65,12 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 	first := true
 	setup := func(w *World) {
 		// What the test prints is shown once: of the first run with -v, or of a replay.
-		if w.addTest(test); w.test != nil && set.OwnSeeds() {
+		switch w.addTest(test); {
+		case w.test == nil || set.LiveLogs:
+		case set.OwnSeeds():
 			w.programs.runtime.Silent = !first || !testing.Verbose() || env.WorkerOf != ""
+		default:
+			w.programs.logs.Display = logs.Plain
 		}
 		first = false
 	}

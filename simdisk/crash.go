@@ -3,6 +3,8 @@ package simdisk
 import (
 	"maps"
 	"slices"
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // fate is what became of a pending operation.
@@ -68,12 +70,14 @@ func (d *disk) drawNames(j *judge) {
 			drawn = min(j.draw(d, op.id, op.num, op.seq, 0, true), 1)
 		}
 		f := lostFate
-		if op.id.at(d.sim).SettleWithin(op.num, drawn, 1) != 0 && legal {
+		chosen := op.id.at(d.sim).SettleWithin(op.num, drawn, 1)
+		if chosen != 0 && legal {
 			f = keptFate
 			op.apply()
 		} else {
 			lost.changes(op)
 		}
+		d.compare(operationID{op.id.name, op.num}, chosen, f)
 		d.tally(f)
 		e := d.sim.Emit(d.syms.fate).On(d.node).Str(d.syms.op, nameKindWords[op.kind])
 		if op.kind == renameName {
@@ -85,6 +89,34 @@ func (d *disk) drawNames(j *judge) {
 	}
 	clear(d.names)
 	d.names = d.names[:0]
+}
+
+// operationID is the choice that decides the fate of a pending operation.
+type operationID struct {
+	point string
+	n     uint64
+}
+
+// compare notes the fate of an operation, if the value of its choice says something else.
+func (d *disk) compare(id operationID, chosen int64, f fate) {
+	if chosen == lostValue || f != lostFate && (chosen == keptValue) == (f == keptFate) {
+		return
+	}
+	if d.overruled == nil {
+		d.overruled = map[operationID]fate{}
+	}
+	d.overruled[id] = f
+}
+
+// Overruled returns what a power loss did to a pending operation, if the choice c asked for something
+// that the file system does not allow: "lost", "kept", "torn" or "scattered". Otherwise it returns "".
+func (d *Disks) Overruled(c kernel.Choice) string {
+	for _, v := range d.list {
+		if f, ok := v.d.overruled[operationID{c.Point, c.N}]; ok {
+			return fateNames[f]
+		}
+	}
+	return ""
 }
 
 // slotPath returns the path of a slot, for the trace.
@@ -136,12 +168,14 @@ func (d *disk) drawData(j *judge, x *inode, path string) {
 	for i := range x.pending {
 		op := &x.pending[i]
 		drawn := j.draw(d, x.id, op.num, op.seq, d.sectors(op), a.whole)
-		v := log.value(i, op, d.sectors(op), x.id.at(d.sim).SettleWithin(op.num, drawn, maxValue))
+		chosen := x.id.at(d.sim).SettleWithin(op.num, drawn, maxValue)
+		v := log.value(i, op, d.sectors(op), chosen)
 		if len(d.strays) > 0 && d.strays[op.seq] != nil && v != lostValue {
 			v = scattered | sizeKept // the device has not written it
 		}
 		a.advance(x, op)
 		f, n := a.settle(op, v)
+		d.compare(operationID{x.id.name, op.num}, chosen, f)
 		d.recordFate(op, path, f, n)
 	}
 	x.disk = a.disk

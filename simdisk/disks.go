@@ -75,6 +75,7 @@ type disk struct {
 	open   []*inode // unlinked files that live on in handles
 
 	ids       map[string]*identity
+	overruled map[operationID]fate // see Disks.Overruled
 	namer     *kernel.Namer
 	key       uint64 // of the node
 	latencies [classes]kernel.Stream

@@ -11,13 +11,16 @@ import (
 var outputHook func(stream int, b []byte) //faultline:allow package-var the standard library has no other way to the run
 
 // Output receives all that the process writes to its standard output (stream 1) and its standard
-// error (stream 2), and passes it on to those of the test. It takes no virtual time, leaves no
+// error (stream 2), and passes it on as [Runtime.OnOutput] says. It takes no virtual time, leaves no
 // record and cannot fail, so printing never changes a run. b can be on the stack of the program,
 // and must not be kept.
 func (p *Process) Output(stream int, b []byte) {
 	p.Enter()
 	defer p.Leave()
-	if !p.runtime.Silent {
+	if on := p.runtime.OnOutput; on != nil {
+		b = on(p.node, stream, b)
+	}
+	if !p.runtime.Silent && len(b) > 0 {
 		writeAll(p.runtime.inherited.streams[stream], b)
 	}
 }

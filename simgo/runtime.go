@@ -47,6 +47,10 @@ type Runtime struct {
 	// proved. It is for the replay of a schedule that was recorded with a deadlock.
 	ExpectDeadlock bool
 
+	// OnOutput, if set, receives what a program writes to its standard output (stream 1) or error
+	// (stream 2), and returns what goes to the same stream of the test. It must not keep b.
+	OnOutput func(n *kernel.Node, stream int, b []byte) []byte
+
 	// Silent drops what programs print, and what they log with a [testing.T]: for a run that
 	// repeats another one. It can be set until the first program starts.
 	Silent bool

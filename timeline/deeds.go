@@ -88,7 +88,7 @@ func (d *deeds) add(r *kernel.Record) {
 		d.open = slices.DeleteFunc(d.open, func(f *deed) bool { return f.end(r) })
 	case "node/kill":
 		for _, f := range slices.Backward(d.open) {
-			if f.kind.Area == fault.AreaProcess && slices.Contains(f.nodes, r.Node) {
+			if (f.kind.Area == fault.AreaProcess || f.event == r.Event) && slices.Contains(f.nodes, r.Node) {
 				f.crashes(r.Node)
 				return
 			}
@@ -159,8 +159,7 @@ func direction(nodes, peers []string) string {
 	return "one-way cut " + strings.Join(nodes, ", ") + "→" + strings.Join(peers, ", ")
 }
 
-// saidFault describes a fault, such as "power-loss on n1, n2 for 1ms (crash profile
-// "torn")".
+// saidFault describes a fault, such as "power-loss on n1, n2 for 1ms".
 func saidFault(r *kernel.Record) string {
 	s := fault.Kind(get(r, "kind")).Text()
 	nodes, peers := strings.Fields(get(r, "nodes")), strings.Fields(get(r, "peers"))
@@ -175,8 +174,9 @@ func saidFault(r *kernel.Record) string {
 		s += " from " + strings.Join(peers, ", ")
 	}
 	s += suffix(r, "for", " for ")
-	if profile := fault.Kind(get(r, "kind")).ProfileText(get(r, "profile")); profile != "" {
-		s += " (" + profile + ")"
+	// A disk can overrule a crash profile, so the story tells what was lost in its place.
+	if kind, _ := fault.Kind(get(r, "kind")).Info(); get(r, "profile") != "" && kind.Effects&(fault.CutsPower|fault.CutsPowerAgain) == 0 {
+		s += " (" + fault.Kind(get(r, "kind")).ProfileText(get(r, "profile")) + ")"
 	}
 	f := fault.Fault{Kind: fault.Kind(get(r, "kind")), Rate: int64(count(r, "rate")), Count: int64(count(r, "count")),
 		Amount: time.Duration(count(r, "amount")), Grace: time.Duration(count(r, "grace")), Message: get(r, "message")}
@@ -218,6 +218,9 @@ func (f *deed) text(matter map[string]bool) string {
 			text += " (first: " + f.first[node] + ")"
 		}
 		did = append(did, text)
+	}
+	if f.kind.Area != fault.AreaProcess && len(f.crashed) > 0 { // its name does not say so
+		did = slices.Insert(did, 0, "it killed "+strings.Join(f.crashed, ", "))
 	}
 	if len(did) == 0 {
 		return f.said

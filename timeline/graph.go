@@ -117,9 +117,13 @@ func Routine(kind string) bool {
 func routine(r *kernel.Record) bool { return Routine(r.Kind) && !interleaves(r) }
 
 // Minor reports whether a record says little beside others: that something ran, or that a
-// connection has confirmed what it received.
+// TCP segment without data was sent or delivered.
 func Minor(r *kernel.Record) bool {
-	return routine(r) || r.Kind == "sql/reply" || strings.HasPrefix(r.Kind, "net/") && get(r, "type") == "*stream.segment" && get(r, "kind") == "ack"
+	if !strings.HasPrefix(r.Kind, "net/") || get(r, "type") != "*stream.segment" {
+		return routine(r) || r.Kind == "sql/reply"
+	}
+	kind := get(r, "kind")
+	return routine(r) || kind == "ack" || kind != "data" && (r.Kind == "net/send" || r.Kind == "net/deliver")
 }
 
 // at returns the index in events of a place; ok is false if it was dropped or

@@ -47,7 +47,7 @@ const (
 func (f *deed) harm() harm {
 	did := len(f.done) > 0
 	switch {
-	case did && f.kind.Effects&fault.MovesClock != 0:
+	case did && f.kind.Effects&fault.MovesClock != 0 && len(f.crashed) == 0:
 		return movedClock
 	case did && f.kind.Effects&harmsData != 0:
 		return lostData

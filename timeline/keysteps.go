@@ -128,8 +128,6 @@ func weight(r *kernel.Record) int {
 		return 5
 	case module == "clock", r.Kind == "net/drop", r.Kind == "disk/crash", endsBadly(r.Kind):
 		return 3
-	case r.Kind == "net/deliver" && get(r, "type") == "*stream.segment" && get(r, "kind") != "data":
-		return 1 // a connection begins or ends
 	case r.Kind == "net/deliver", module == "disk", module == "op":
 		return 2
 	}

@@ -122,6 +122,7 @@ type pageHead struct {
 	Slice   []uint64     `json:"slice"`
 	Edges   [][3]uint64  `json:"edges"`
 	About   []int        `json:"about"`
+	Logs    []pageLog    `json:"logs,omitempty"`
 }
 
 type pageFailure struct {

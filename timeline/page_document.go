@@ -7,6 +7,7 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/human"
@@ -79,7 +80,7 @@ func (d *document) slot(name string) string {
 	case "verdict":
 		return d.verdict()
 	case "story":
-		return items(d.story)
+		return d.storyRows()
 	case "command":
 		return safe(r.Replay.Command)
 	case "facts":
@@ -137,6 +138,24 @@ func items(list []string) string {
 	var b strings.Builder
 	for _, s := range list {
 		b.WriteString("<li>" + safe(s) + "</li>\n")
+	}
+	return b.String()
+}
+
+// storyRows splits each line of the story into the columns time, node and event.
+func (d *document) storyRows() string {
+	var b strings.Builder
+	for _, line := range d.story {
+		when, text, _ := strings.Cut(line, " ")
+		if _, err := time.ParseDuration(when); err != nil {
+			b.WriteString("<li><span>" + safe(line) + "</span></li>\n")
+			continue
+		}
+		node, rest, _ := strings.Cut(text, " ")
+		if _, ok := d.chronicle.place[strings.TrimSuffix(node, ":")]; !ok {
+			node, rest = "", text
+		}
+		fmt.Fprintf(&b, "<li><span>%s</span> <span>%s</span> <span>%s</span></li>\n", safe(when), safe(strings.TrimSuffix(node, ":")), safe(rest))
 	}
 	return b.String()
 }

@@ -35,6 +35,7 @@ func headOf(a *artifact.Artifact, c *chronicle, causes *Causes, p *payload, skip
 		}
 		h.Edges = append(h.Edges, [3]uint64{e.From, e.To, order})
 	}
+	h.Logs = pageLogs(a)
 	h.spans(c, skip)
 	h.operations(a.Operations, c, p.text)
 	h.Strings = p.text.list

@@ -23,8 +23,9 @@ const (
 
 // Story returns what happened in a run, in the order of time: the operations that the
 // failure is about, the faults that probably matter and what they did, the interleavings of
-// goroutines that a run was shrunk to, the decisive steps, and the failure. Each line begins with its virtual time. If the trace cannot be read, the
-// story is shorter.
+// goroutines that a run was shrunk to, the last log lines and SQL statements, the decisive steps, and
+// the failure. The story of a shrunk run has all its faults. Each line begins with its virtual time.
+// If the trace cannot be read, the story is shorter.
 func Story(a *artifact.Artifact) []string { return StoryWith(a, StoryOptions{}) }
 
 // StoryOptions is what else is known of a run when its story is told.
@@ -36,7 +37,32 @@ type StoryOptions struct {
 
 // StoryWith is [Story] with options.
 func StoryWith(a *artifact.Artifact, o StoryOptions) []string {
-	s := story{a: a, last: ^uint64(0), deeds: deeds{kept: o.Kept}}
+	s := tell(a, o)
+	var lines []string
+	if s.fired > s.named {
+		lines = append(lines, fmt.Sprintf("%d faults hit; the %d that probably matter are listed.", s.fired, s.named))
+	}
+	for _, f := range s.facts {
+		lines = append(lines, f.line())
+	}
+	return append(lines, human.Shorten(artifact.Visible(s.verdict()), maxSentence))
+}
+
+// LastWords returns the lines of the [Story] that programs and databases have written: the last log
+// lines and SQL statements before the failure.
+func LastWords(a *artifact.Artifact) []string {
+	var lines []string
+	for _, f := range tell(a, StoryOptions{}).facts {
+		if f.quoted {
+			lines = append(lines, f.line())
+		}
+	}
+	return lines
+}
+
+// tell collects the facts of a run, in order of time.
+func tell(a *artifact.Artifact, o StoryOptions) *story {
+	s := &story{a: a, last: ^uint64(0), deeds: deeds{kept: o.Kept}}
 	if f := a.Report.Failure; f != nil {
 		s.last = f.Event
 	}
@@ -51,22 +77,12 @@ func StoryWith(a *artifact.Artifact, o StoryOptions) []string {
 	s.faults()
 	s.interleavings()
 	for _, r := range s.sql.last() {
-		s.add(r.Time, r.Event, Sentence(&r))
+		s.facts = append(s.facts, fact{r.Time, r.Event, Sentence(&r), true})
 	}
 	s.steps()
+	s.logs()
 	slices.SortStableFunc(s.facts, func(a, b fact) int { return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.event, b.event)) })
-	var lines []string
-	if s.fired > s.named {
-		lines = append(lines, fmt.Sprintf("%d faults hit; the %d that probably matter are listed.", s.fired, s.named))
-	}
-	for _, f := range s.facts {
-		lines = append(lines, fmt.Sprintf("%v %s", f.time, f.text))
-	}
-	lines = append(lines, s.verdict())
-	for i := range lines {
-		lines[i] = human.Shorten(artifact.Visible(lines[i]), maxSentence)
-	}
-	return lines
+	return s
 }
 
 type story struct {
@@ -90,10 +106,16 @@ type fact struct {
 	time  kernel.Time
 	event uint64
 	text  string
+
+	quoted bool // a program or a database wrote it
+}
+
+func (f fact) line() string {
+	return human.Shorten(artifact.Visible(fmt.Sprintf("%v %s", f.time, f.text)), maxSentence)
 }
 
 func (s *story) add(time kernel.Time, event uint64, text string) {
-	s.facts = append(s.facts, fact{time, event, text})
+	s.facts = append(s.facts, fact{time, event, text, false})
 }
 
 // focus finds what the failure is about: operations, and nodes.
@@ -180,7 +202,10 @@ func operation(op *history.Operation) string {
 // faults adds the faults that probably matter, and messages that had a fate without one,
 // as in a shrunk run.
 func (s *story) faults() {
-	chosen := s.deeds.most(maxHits, s.matter, s.within)
+	chosen := s.deeds.all
+	if s.a.Report.Variant != artifact.ShrunkVariant {
+		chosen = s.deeds.most(maxHits, s.matter, s.within)
+	}
 	s.named = len(chosen)
 	for _, f := range chosen {
 		s.add(f.time, f.event, f.text(s.matter))

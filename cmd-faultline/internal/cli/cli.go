@@ -114,7 +114,7 @@ func newRoot(s *session) *cobra.Command {
 	root.SetHelpCommand(helpCommand(s))
 	root.SetHelpFunc(func(c *cobra.Command, _ []string) { fmt.Fprint(s.Out, page(c)) })
 	root.AddCommand(
-		initCommand(s), testCommand(s), showCommand(s), explainCommand(s), traceCommand(s), diffCommand(s), renderCommand(s), openCommand(s),
+		initCommand(s), testCommand(s), showCommand(s), explainCommand(s), logsCommand(s), filesCommand(s), traceCommand(s), diffCommand(s), renderCommand(s), openCommand(s),
 		replayCommand(s), shrinkCommand(s), scheduleCommand(s), pinCommand(s), reproCommand(s), listCommand(s), cleanCommand(s),
 		sweepCommand(s), workerCommand(s), findingsCommand(s), mcpCommand(s), determinismCommand(s), warmCommand(s), vetCommand(s), versionCommand(s), completionCommand(s),
 	)

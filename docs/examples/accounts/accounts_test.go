@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log"
 	"net/http"
 	"net/url"
 	"testing"
@@ -35,7 +34,6 @@ func TestAccounts(t *testing.T) {
 func deployment(bugs Bugs) func(w *faultline.World) {
 	return func(w *faultline.World) {
 		servers := w.GoServers(3, func(n *faultline.Node) {
-			log.SetOutput(io.Discard)
 			Main(n.Name(), "/data/accounts", bugs)
 		})
 		w.CrashProfile(simdisk.KeepSubset, servers...)

@@ -33,7 +33,7 @@ var toRead = map[string]evidence{
 	// The sync failed, the second was believed, and the power loss took the data.
 	"RetryFailedSync": {`n\d: recovered entries=\d+`, `sync-fail on n\d.*n\d's sync of log(\.new)? failed at .*` + noPower, put},
 	// A server came back with fewer entries than it had acknowledged, or leads so.
-	"AppendAfterTear": {`n\d: (recovered entries|leads term)=\d+`, noPower + `[^\n]*\(crash profile "torn"\): n\d lost`, put},
+	"AppendAfterTear": {`n\d: (recovered entries|leads term)=\d+`, noPower + `[^\n]*: n\d lost`, put},
 	// A server voted, lost its power, and voted for another one in the term.
 	"ForgetVote": {`n\d: leads term=\d+.*n\d: leads term=\d+`, noPower, `n\d: votes term=\d+ for=n\d`},
 	// All stand for election together, again and again; no fault is needed.

@@ -65,18 +65,35 @@ func messageChoice(c kernel.Choice, link, what string) string {
 	return ""
 }
 
+// AsApplied returns the choice that describes the outcome of a disk's choice, see [simdisk.Disks.Overruled].
+func AsApplied(c kernel.Choice, outcome string) kernel.Choice {
+	switch outcome {
+	case "lost":
+		c.Value = 0
+	case "kept":
+		c.Value = 1
+	case "torn", "scattered":
+		c.Value = 2
+	}
+	return c
+}
+
 // crashChoice describes what a power loss leaves of a write or a name. What no choice keeps is
 // lost. A file goes by its first name, because the choices of its writes do.
 func crashChoice(c kernel.Choice, node, space, path string) string {
+	outcome := "survives"
+	if c.Value == 0 {
+		outcome = "is lost"
+	}
 	switch space {
 	case "data":
 		part := ""
 		if c.Value > 1 {
 			part = "part of "
 		}
-		return fmt.Sprintf("%s%s's unsynced write %d to %s survives", part, node, c.N, path)
+		return fmt.Sprintf("%s%s's unsynced write %d to %s %s", part, node, c.N, path, outcome)
 	case "name":
-		return fmt.Sprintf("%s's unsynced directory change %d, of %s, survives", node, c.N, path)
+		return fmt.Sprintf("%s's unsynced directory change %d, of %s, %s", node, c.N, path, outcome)
 	}
 	return ""
 }

@@ -36,11 +36,14 @@ func Fault(f *fault.Fault) string {
 	if f.File != "" {
 		line += " in " + f.File
 	}
-	if profile := f.Kind.ProfileText(f.Profile); profile != "" {
-		line += " (" + profile + ")"
+	if info, _ := f.Kind.Info(); f.Profile != "" && info.Effects&(fault.CutsPower|fault.CutsPowerAgain) == 0 { // a disk can overrule a crash profile
+		line += " (" + f.Kind.ProfileText(f.Profile) + ")"
 	}
 	if text := f.Strength(); text != "" {
 		line += ", " + text
+	}
+	if f.Kind == fault.ClockStepDown {
+		line += ", which kills the process"
 	}
 	if f.When != (fault.Trigger{}) {
 		line += ", " + describeTrigger(f)

@@ -37,6 +37,7 @@ type Settings struct {
 
 	Artifacts     string // directory for artifacts, or "off"
 	FullTrace     bool   // passing seeds leave an artifact too
+	LiveLogs      bool   // print the output of programs while they run
 	Results       string // file to which results are appended
 	Coverage      string // file to which coverage is appended
 	CoverageMerge string // such files, to be judged together
@@ -185,6 +186,12 @@ func effortVariables() []variable {
 		}},
 		{"PROGRAMS", "required", func(_ *Settings, v string) error {
 			if v != ProgramsRequired { // ContinueSimulated reads it
+				return fmt.Errorf("unknown")
+			}
+			return nil
+		}},
+		{"LOGS", "live", func(e *Settings, v string) error {
+			if e.LiveLogs = v == "live"; !e.LiveLogs {
 				return fmt.Errorf("unknown")
 			}
 			return nil

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -31,6 +32,8 @@ type Saved struct {
 	Err    error  // why it, or a part of it, could not be written
 	beside string // the failure's artifact, which is kept beside that of a pass
 	small  bool   // the shrunk run is in it
+
+	lastWords []string // of the programs and databases, in the shrunk run if there is one
 }
 
 // OrPrevious returns the artifact that is there after a second attempt to write it: the first one,
@@ -87,11 +90,12 @@ func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 	if small != nil {
 		other := j
 		other.Run = artifact.RunOf(small.After)
+		other.Variant = artifact.ShrunkVariant
 		b = rep.newArtifact(other, small.Run, small.Run.Failure, nil)
-		b.Report.Variant = artifact.ShrunkVariant
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
+	left.lastWords = timeline.LastWords(cmp.Or(b, a))
 	if rep.Artifacts == "off" {
 		return left
 	}
@@ -137,6 +141,7 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, kept [
 		s := x.System.Schedule()
 		s.Test, s.Package, s.Expect = rep.Test.Name, rep.Test.Package, Expectation(x, f)
 		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
+		a.Logs = x.System.Logs
 	}
 	a.Report.Story = timeline.StoryWith(a, timeline.StoryOptions{Kept: kept})
 	return a
@@ -157,11 +162,13 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 		_ = w.Trace(x.System.Sim.Records())
 		_ = w.History(x.System.History.All())
 	}
+	writeState(w, x, stateFiles{artifact.LogsFile, artifact.GoroutinesFile, artifact.DisksFile})
 	shown := a
 	if b != nil {
 		b.Report.Replay.Command = rep.Test.Command(env.Prefix + "SCHEDULE=" + filepath.Join(rep.root(), key.Dir(), artifact.MinimalFile))
 		_ = w.Minimal(b.Schedule)
 		_ = w.MinimalRun(b.Report, small.Run.System.Sim.Records(), small.Run.System.History.All())
+		writeState(w, small.Run, stateFiles{artifact.MinimalLogsFile, artifact.MinimalGoroutinesFile, artifact.MinimalDisksFile})
 		shown, x = b, small.Run
 	}
 	if small != nil && small.Cache != nil {
@@ -300,5 +307,7 @@ func writeCheckFiles(w *artifact.Writer, x *run.Result) {
 func Story(seed uint64, x *run.Result) []string {
 	r := &artifact.Report{Seed: artifact.Hex64(seed), Failure: reported(x.Failure)}
 	fillReport(r, x)
-	return timeline.Story(artifact.InMemory(r, x.System.Schedule(), x.System.History.Operations(), x.System.Sim.Records()))
+	a := artifact.InMemory(r, x.System.Schedule(), x.System.History.Operations(), x.System.Sim.Records())
+	a.Logs = x.System.Logs
+	return timeline.Story(a)
 }

@@ -35,7 +35,15 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	case small != nil:
 		writeShrunk(&b, small)
 	case x.System != nil:
-		writeLastFaults(&b, x.System.Injector.Faults(), f)
+		writeLastFaults(&b, x.System, f)
+	}
+	if len(a.lastWords) > 0 {
+		b.WriteString("\nbefore the failure:\n  " + strings.Join(a.lastWords, "\n  ") + "\n")
+	}
+	if small != nil {
+		writeStuck(&b, small.Run, f)
+	} else {
+		writeStuck(&b, x, f)
 	}
 	if needsNoFault(x, small) && x.System.HasPrograms && x.System.Sim.Start().Equal(kernel.Time(0).UTC()) && !blamesGoroutines(f) {
 		b.WriteString("\nnodes believe that it is the year 2000; if the program needs a later date, set Options.Start\n")
@@ -86,6 +94,9 @@ func (rep *Reporter) writeArtifact(b *strings.Builder, j Job, x *run.Result, a *
 	}
 	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
 	fmt.Fprintf(b, "          read %s, or open %s in a browser\n", artifact.TextFile, artifact.PageFile)
+	if x.System != nil && len(x.System.Logs) > 0 {
+		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
+	}
 	if x.System != nil {
 		pin := j.PinFile
 		fmt.Fprintf(b, "pin it as a regression test: mkdir -p %s && cp %s %s\n", human.ShellQuote(filepath.Dir(pin)), human.ShellQuote(schedule), human.ShellQuote(pin))
@@ -132,13 +143,8 @@ func writeShrunk(b *strings.Builder, small *shrinker.Result) {
 }
 
 // writeLastFaults lists the last faults before a failure that was not shrunk.
-func writeLastFaults(b *strings.Builder, faults []fault.Fault, f *kernel.Failure) {
-	var hit []string
-	for i := range faults {
-		if faults[i].Outcome == fault.Fired && kernel.Time(faults[i].At) <= f.Time {
-			hit = append(hit, describe.Fault(&faults[i]))
-		}
-	}
+func writeLastFaults(b *strings.Builder, sys *run.System, f *kernel.Failure) {
+	hit := slices.DeleteFunc(slices.Clone(sys.Injector.Faults()), func(e fault.Fault) bool { return e.Outcome != fault.Fired || kernel.Time(e.At) > f.Time })
 	if len(hit) == 0 {
 		return
 	}
@@ -147,7 +153,10 @@ func writeLastFaults(b *strings.Builder, faults []fault.Fault, f *kernel.Failure
 		fmt.Fprintf(b, ", the last %d of %d", maxShown, len(hit))
 		hit = hit[more:]
 	}
-	b.WriteString(":\n  " + strings.Join(hit, "\n  ") + "\n")
+	b.WriteString(":\n")
+	for i := range hit {
+		b.WriteString("  " + sys.DescribeFault(&hit[i]) + "\n")
+	}
 }
 
 func writeIndented(b *strings.Builder, text string) {

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/logs"
 	"github.com/hmdsefi/faultline/faultline/internal/origin"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -24,6 +25,7 @@ type Config struct {
 	Goroutines bool            // fail if a callback or proc starts a goroutine
 	IdleHooks  bool            // call empty hooks in place of those of Origins
 	Silent     bool            // drop the output of programs, because the run repeats another run
+	Display    logs.Display    // how the output of programs appears, unless the run is silent
 }
 
 // Executor builds a test's system and runs it once. It abandons the run at the deadline, unless

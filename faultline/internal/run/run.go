@@ -12,6 +12,8 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/describe"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Result is how one run of one seed ended.
@@ -84,6 +86,10 @@ type System struct {
 	Remarks      []Remark                    // what is to be said about the programs
 	Operations   map[choice.Operation]string // what the operations were about
 
+	Logs   []artifact.LogLine // what programs printed; only of a run with a full trace
+	Stacks []simgo.StackGroup // of the programs' goroutines at a failure; only of a run for a report
+	Disks  *simdisk.Disks     // as the run has left them
+
 	HasPrograms   bool                       // nodes run ordinary Go
 	ProgramWork   time.Duration              // estimated CPU time of those programs, the same on every machine
 	ProgramChoice func(kernel.Choice) string // describes the choices of programs' schedulers; "" for others
@@ -100,6 +106,9 @@ func (s *System) DescribeChoice(c kernel.Choice) string {
 		if text := s.ProgramChoice(c); text != "" {
 			return text
 		}
+	}
+	if s.Disks != nil {
+		c = describe.AsApplied(c, s.Disks.Overruled(c))
 	}
 	return describe.Choice(c, s.httpIn(c))
 }

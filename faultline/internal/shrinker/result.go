@@ -183,7 +183,7 @@ func (e item) time() kernel.Time {
 func (e item) describe(sys *run.System) string {
 	switch {
 	case e.fault != nil:
-		return describe.Fault(e.fault)
+		return sys.DescribeFault(e.fault)
 	case e.choice != nil:
 		if client, is := choice.IsOperation(*e.choice); is {
 			return sys.DescribeOperation(client, *e.choice)

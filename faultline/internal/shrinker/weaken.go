@@ -17,6 +17,12 @@ func weakerFault(whole *fault.Fault) []item {
 			out = append(out, item{fault: &f})
 		}
 	}
+	switch whole.Kind { // a simpler kind that has a part of the effect
+	case fault.ClockStepDown, fault.CrashLoop:
+		vary(func(f *fault.Fault) { f.Kind, f.Amount, f.Count = fault.Kill, 0, 0 })
+	case fault.CrashRecovery:
+		vary(func(f *fault.Fault) { f.Kind, f.Count = fault.PowerLoss, 0 })
+	}
 	if len(whole.Nodes) > 1 {
 		for i := range whole.Nodes {
 			vary(func(f *fault.Fault) { f.Nodes = slices.Delete(f.Nodes, i, i+1) })

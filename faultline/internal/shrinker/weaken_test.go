@@ -42,7 +42,7 @@ func TestJoin(t *testing.T) {
 	}
 	a.Kind, a.Amount, a.For = fault.ClockStep, -3*time.Second, 0
 	joined = item{fault: &a}.join(item{fault: &b, index: 7}, nobody)
-	if len(joined) != 1 || joined[0].describe(nil) != "2.05s clock-step-down on n1, n2 for 100ms, by -3s" || joined[0].fault.Amount != a.Amount || joined[0].index != 7 {
+	if len(joined) != 1 || joined[0].describe(nil) != "2.05s clock-step-down on n1, n2 for 100ms, by -3s, which kills the process" || joined[0].fault.Amount != a.Amount || joined[0].index != 7 {
 		t.Errorf("a clock step and a kill are joined to %q", joined[0].describe(nil))
 	}
 	a.Kind = fault.ClockOffset
@@ -55,13 +55,24 @@ func TestJoin(t *testing.T) {
 	}
 }
 
+// A failure that needs only the kill of a fault is shown with a plain kill.
+func TestSimplerKindIsTriedFirst(t *testing.T) {
+	for kind, want := range map[fault.Kind]fault.Kind{fault.ClockStepDown: fault.Kill, fault.CrashLoop: fault.Kill, fault.CrashRecovery: fault.PowerLoss} {
+		f := power("a", time.Second, "n1", "n2")
+		f.Kind, f.Count = kind, 3
+		if first := weakerFault(&f)[0].fault; first.Kind != want || first.Count != 0 {
+			t.Errorf("the first variant of %s is %+v", kind, first)
+		}
+	}
+}
+
 // How often a fault does something is made less too.
 func TestWeakerCount(t *testing.T) {
 	f := power("a", time.Second, "n1")
 	f.Kind, f.Count = fault.CrashLoop, 10
 	var counts []int64
 	for _, e := range weakerFault(&f) {
-		if e.fault.Count != f.Count {
+		if e.fault.Kind == f.Kind && e.fault.Count != f.Count {
 			counts = append(counts, e.fault.Count)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/choice"
 	"github.com/hmdsefi/faultline/faultline/internal/describe"
 	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/logs"
 	"github.com/hmdsefi/faultline/faultline/internal/report"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
@@ -22,7 +23,11 @@ func (s *Sweep) recipe(j job) run.Config {
 	if s.env.FullTrace {
 		level = kernel.LevelFull
 	}
-	return run.Config{Seed: j.run.Seed, Branches: j.run.Branches, Level: level, Replay: j.replay, Contents: s.env.FullTrace}
+	display := logs.Hidden
+	if s.env.LiveLogs {
+		display = logs.Labeled
+	}
+	return run.Config{Seed: j.run.Seed, Branches: j.run.Branches, Level: level, Display: display, Replay: j.replay, Contents: s.env.FullTrace}
 }
 
 // try makes one run, and with again a second one to see whether it is the same.

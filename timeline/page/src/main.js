@@ -6,6 +6,7 @@ import { readFragment } from "./fragment.js";
 import { startKeys } from "./keys.js";
 import { Minimap } from "./minimap.js";
 import { EventsPanel } from "./panel-events.js";
+import { logsPanel } from "./panel-logs.js";
 import { nodesPanel } from "./panel-nodes.js";
 import { chain, consequences, recordPanel } from "./panel-record.js";
 import { unpack } from "./payload.js";
@@ -41,6 +42,7 @@ async function start() {
     if (tabs.current === "record") recordPanel(app, $("panel-record"));
     if (tabs.current === "nodes") nodesPanel(app, $("panel-nodes"));
     if (tabs.current === "events") events.draw();
+    if (tabs.current === "logs") logsPanel(app, $("panel-logs"));
   });
   const actions = actionsOf(app);
   startKeys(app, actions);

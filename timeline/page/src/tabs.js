@@ -1,9 +1,10 @@
 import { $ } from "./dom.js";
 
-const names = ["record", "nodes", "events"];
-
 // startTabs lets one panel be seen at a time.
 export function startTabs(app) {
+  const names = ["record", "nodes", "events"];
+  if (app.trace.head.logs) names.push("logs");
+  else $("tab-logs").remove();
   const tabs = { current: "record" };
   const show = (name) => {
     tabs.current = name;

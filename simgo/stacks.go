@@ -1,0 +1,65 @@
+package simgo
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/human"
+)
+
+// StackGroup is the goroutines of a node that wait at the same place for the same reason.
+type StackGroup struct {
+	Summary string // such as "2 goroutines of n1 wait at store.go:88 (chan receive, since 1.2s)"
+	Stack   string // as in a Go stack trace
+	Stuck   bool   // they wait in the program's own code, and not for a timer or a new connection
+}
+
+// Stacks returns the stacks of all goroutines of programs. The groups that may be stuck come first, then
+// the others that have a function of the program. It is for reports, and slow.
+func (r *Runtime) Stacks() []StackGroup {
+	type key struct{ node, reason, stack string }
+	counts := map[key]int{}
+	var oldest []Goroutine // of each group
+	for _, g := range r.Goroutines() {
+		k := key{g.Node.Name(), g.Reason, g.Stack}
+		if counts[k]++; counts[k] == 1 {
+			oldest = append(oldest, g)
+		}
+	}
+	slices.SortStableFunc(oldest, func(a, b Goroutine) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(a.Since, b.Since))
+	})
+	var groups []StackGroup
+	for i := range oldest {
+		g := &oldest[i]
+		who := g.who() + " waits"
+		if n := counts[key{g.Node.Name(), g.Reason, g.Stack}]; n > 1 {
+			who = fmt.Sprintf("%s of %s wait", human.Plural(n, "goroutine"), g.Node.Name())
+		}
+		summary := fmt.Sprintf("%s at %s (%s, since %v)", who, g.blocked(), g.Reason, g.Since)
+		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits})
+	}
+	return groups
+}
+
+// The ranks of goroutines, from the most suspicious to the least.
+const (
+	rankBlocked = iota // on a lock, a condition, a group or a send
+	rankWaits          // for a channel or for input
+	rankIdle           // for a timer, a connection or nothing
+	rankLibrary        // the stack has no function of the program
+)
+
+func (g *Goroutine) rank() int {
+	switch {
+	case g.at == "":
+		return rankLibrary
+	case g.Lock != 0 || g.Reason == waitsToSend:
+		return rankBlocked
+	case g.Reason == "sleep" || g.Reason == waitsOnPurpose || strings.Contains(g.Stack, ").Accept\n"):
+		return rankIdle
+	}
+	return rankWaits
+}
