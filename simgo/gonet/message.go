@@ -128,7 +128,7 @@ func (c call) sendMessage(m *syscall.Msghdr, flags int) (int, syscall.Errno) {
 	if errno != 0 {
 		return 0, errno
 	}
-	return c.send(linux.Vector(sliceAt(m.Iov, m.Iovlen)).Join(), sliceAt(m.Name, uint64(m.Namelen)), via, flags)
+	return c.send(linux.Vector(sliceAt(m.Iov, m.Iovlen)).Join(&c.socket.Description), sliceAt(m.Name, uint64(m.Namelen)), via, flags)
 }
 
 // sourceOf returns the source address that control messages ask for, if they do.
@@ -154,7 +154,7 @@ func (c call) sourceOf(control []byte) (via netip.Addr, _ syscall.Errno) {
 
 func (c call) receiveMessage(m *syscall.Msghdr, flags int) (int, syscall.Errno) {
 	vector := linux.Vector(sliceAt(m.Iov, m.Iovlen))
-	b := vector.Join()
+	b := vector.Join(&c.socket.Description)
 	n, whole, from, errno := c.receive(b, flags)
 	if errno != 0 {
 		return 0, errno

@@ -143,14 +143,19 @@ func (c *Call) String(i int) string {
 // Vector is a list of buffers, as readv and sendmsg take it.
 type Vector []syscall.Iovec
 
-// Join returns the buffers as one: the only buffer, or a copy of all.
-func (v Vector) Join() []byte {
+// Join returns the buffers as one, for a call about a file: the only buffer, or a copy of all. A
+// nonblocking pipe or socket takes only a part anyway, so for those the copy ends after 1 MiB.
+func (v Vector) Join(file *Description) []byte {
 	if len(v) == 1 {
 		return unsafe.Slice(v[0].Base, v[0].Len)
 	}
+	most := math.MaxInt
+	if _, waits := file.File.(Pollable); waits && file.Flags&syscall.O_NONBLOCK != 0 {
+		most = 1 << 20
+	}
 	var all []byte
-	for i := range v {
-		all = append(all, unsafe.Slice(v[i].Base, v[i].Len)...)
+	for i := 0; i < len(v) && len(all) < most; i++ {
+		all = append(all, unsafe.Slice(v[i].Base, min(v[i].Len, uint64(most-len(all))))...)
 	}
 	return all
 }

@@ -124,35 +124,40 @@ func (c *Call) Send(d *Description, b []byte, write func([]byte) (int, syscall.E
 	}
 }
 
-func (c *Call) read() (int, syscall.Errno)  { return c.readInto(c.Bytes(1)) }
-func (c *Call) write() (int, syscall.Errno) { return c.writeFrom(c.Bytes(1)) }
+// transfer returns the file of a read or a write. The count of readv and writev is bounded by IOV_MAX.
+func (c *Call) transfer(allowed func(*Description) bool, vector bool) (*Description, syscall.Errno) {
+	const maxVector = 1024
+	d, errno := c.Descriptor(0)
+	switch {
+	case errno != 0 || !allowed(d):
+		return nil, syscall.EBADF
+	case vector && c.Args[2] > maxVector:
+		return nil, syscall.EINVAL
+	}
+	return d, 0
+}
 
-// maxVector is IOV_MAX.
-const maxVector = 1024
+func (c *Call) read() (int, syscall.Errno) {
+	d, errno := c.transfer((*Description).CanRead, false)
+	if errno != 0 {
+		return 0, errno
+	}
+	return c.readInto(d, c.Bytes(1))
+}
 
 func (c *Call) readv() (int, syscall.Errno) {
-	if c.Args[2] > maxVector {
-		return 0, syscall.EINVAL
+	d, errno := c.transfer((*Description).CanRead, true)
+	if errno != 0 {
+		return 0, errno
 	}
 	v := Vector(Slice[syscall.Iovec](c, 1, 2))
-	b := v.Join()
-	n, errno := c.readInto(b)
+	b := v.Join(d)
+	n, errno := c.readInto(d, b)
 	v.Split(b[:n])
 	return n, errno
 }
 
-func (c *Call) writev() (int, syscall.Errno) {
-	if c.Args[2] > maxVector {
-		return 0, syscall.EINVAL
-	}
-	return c.writeFrom(Vector(Slice[syscall.Iovec](c, 1, 2)).Join())
-}
-
-func (c *Call) readInto(b []byte) (n int, errno syscall.Errno) {
-	d, errno := c.Descriptor(0)
-	if errno != 0 || !d.CanRead() {
-		return 0, syscall.EBADF
-	}
+func (c *Call) readInto(d *Description, b []byte) (n int, errno syscall.Errno) {
 	errno = c.Block(d, In, func() (errno syscall.Errno) {
 		n, errno = d.File.Read(c, b)
 		return errno
@@ -160,11 +165,23 @@ func (c *Call) readInto(b []byte) (n int, errno syscall.Errno) {
 	return n, errno
 }
 
-func (c *Call) writeFrom(b []byte) (int, syscall.Errno) {
-	d, errno := c.Descriptor(0)
-	if errno != 0 || !d.CanWrite() {
-		return 0, syscall.EBADF
+func (c *Call) write() (int, syscall.Errno) {
+	d, errno := c.transfer((*Description).CanWrite, false)
+	if errno != 0 {
+		return 0, errno
 	}
+	return c.writeFrom(d, c.Bytes(1))
+}
+
+func (c *Call) writev() (int, syscall.Errno) {
+	d, errno := c.transfer((*Description).CanWrite, true)
+	if errno != 0 {
+		return 0, errno
+	}
+	return c.writeFrom(d, Vector(Slice[syscall.Iovec](c, 1, 2)).Join(d))
+}
+
+func (c *Call) writeFrom(d *Description, b []byte) (int, syscall.Errno) {
 	if _, waits := d.File.(Pollable); !waits {
 		return d.File.Write(c, b)
 	}
