@@ -165,8 +165,7 @@ func TestBugsAreReported(t *testing.T) {
 				queue = make(chan int)
 				go func() {
 					for range queue {
-						mu.Lock()
-						defer mu.Unlock()
+						func() { mu.Lock(); defer mu.Unlock() }()
 					}
 				}()
 				mu.Lock()

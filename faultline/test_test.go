@@ -91,12 +91,13 @@ func TestLastChoicesReplay(t *testing.T) {
 	simulatedOnly(t)
 	setup := func(w *World) {
 		w.addTest(unit.Test{Name: "TestX", Limit: time.Second, Body: func(t *testing.T) {
-			ready := make(chan int)
-			close(ready)
+			a, b := make(chan int), make(chan int)
+			close(a)
+			close(b)
 			select {
-			case <-ready:
+			case <-a:
 				t.Error("first")
-			case <-ready:
+			case <-b:
 				t.Error("second")
 			}
 		}})

@@ -34,7 +34,7 @@ func tableCopy(t *testing.T, pkg string) []byte {
 		t.Fatal(err)
 	}
 	source = withVersion(source)
-	source = source[bytes.Index(source, []byte("// simTable ")):]
+	source = regexp.MustCompile(`(?s)^.*?(// simTable )`).ReplaceAll(source, []byte("$1")) // without the header
 	source = regexp.MustCompile(`\bsim[A-Z]`).ReplaceAllFunc(source, func(name []byte) []byte { return bytes.ToLower(name[3:]) })
 	header := "// Code generated from simgo/overlay/" + tableFile + "; DO NOT EDIT.\n\npackage " + pkg + "\n\n"
 	text, err := format.Source(append([]byte(header), source...))

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/suite"
 )
 
 func TestParse(t *testing.T) {
@@ -62,20 +64,24 @@ func run(t *testing.T, dir string, args ...string) (*Result, string) {
 	return result, out.String()
 }
 
-// verdicts returns how each test has ended, in a word.
+// verdictOf says in a word how a test has ended.
+func verdictOf(o suite.Outcome) string {
+	switch {
+	case o.NotSimulated != "":
+		return "not simulated"
+	case o.Failed:
+		return "failed"
+	case o.Skipped:
+		return "skipped"
+	}
+	return "passed"
+}
+
+// verdicts returns those words by test.
 func verdicts(r *Result) map[string]string {
 	all := map[string]string{}
 	for _, o := range r.Outcomes {
-		switch {
-		case o.NotSimulated != "":
-			all[o.Test] = "not simulated"
-		case o.Failed:
-			all[o.Test] = "failed"
-		case o.Skipped:
-			all[o.Test] = "skipped"
-		default:
-			all[o.Test] = "passed"
-		}
+		all[o.Test] = verdictOf(o)
 	}
 	return all
 }

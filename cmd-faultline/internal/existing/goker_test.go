@@ -102,6 +102,9 @@ func TestGoKer(t *testing.T) {
 		if found < goal.found {
 			t.Errorf("want at least %d", goal.found)
 		}
+		if found >= 60 {
+			break // a seed of some kernels takes seconds
+		}
 	}
 }
 

@@ -86,9 +86,9 @@ func simCount() uint32 {
 	return 1
 }
 
-// simRefuse panics in a simulated process.
+// simRefuse panics in a simulated process of faultline test.
 func simRefuse(what string) {
-	if runtime_simulated() {
+	if runtime_simulated() && simRunMain != nil {
 		panic("not simulated: " + what)
 	}
 }

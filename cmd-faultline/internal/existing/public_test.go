@@ -1,0 +1,66 @@
+package existing
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"testing"
+)
+
+// publicSuites are modules that use goroutines, with the tests that can fail for a reason of their own.
+var publicSuites = []struct {
+	module string
+	known  []string
+}{
+	{module: "golang.org/x/sync@v0.24.0"},
+	{module: "golang.org/x/time@v0.15.0"},
+	{module: "github.com/gorilla/websocket@v1.5.3"},
+	{module: "github.com/oklog/run@v1.1.0"},
+	{module: "github.com/sony/gobreaker@v1.0.0"},
+	// These tests never stop their tickers.
+	{module: "github.com/cenkalti/backoff/v4@v4.3.0", known: []string{"TestTicker", "TestTickerDefaultTimer"}},
+	// These tests configure a running pool, recover from the panic, and leave its workers.
+	{module: "github.com/sourcegraph/conc@v0.3.0", known: []string{
+		"TestContextPool", "TestErrorPool", "TestPool", "TestResultContextPool", "TestResultErrorGroup", "TestResultGroup"}},
+	// These tests sleep for milliseconds in place of waiting.
+	{module: "github.com/gammazero/workerpool@v1.1.3", known: []string{"TestOverflow", "TestReuseWorkers", "TestStop"}},
+	// Many tests expect the other side of a join, or a timeout of milliseconds, to be done. Which of them
+	// fail depends on the seeds.
+	{module: "github.com/hashicorp/memberlist@v0.5.1", known: []string{"*"}},
+}
+
+// TestPublicSuites runs the unmodified tests of public modules. At least 90% of them must run.
+func TestPublicSuites(t *testing.T) {
+	needs(t, "PUBLIC_SUITES")
+	t.Setenv("FAULTLINE_SHRINK", "off")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	for _, s := range publicSuites {
+		t.Run(s.module, func(t *testing.T) {
+			dir := t.TempDir()
+			t.Chdir(dir)
+			downloaded, err := goJSON[struct{ Dir string }](t.Context(), "mod", "download", "-json", s.module)
+			if err != nil {
+				t.Fatal(err)
+			}
+			dir = filepath.Join(dir, "module")
+			if err := os.CopyFS(dir, os.DirFS(downloaded[0].Dir)); err != nil {
+				t.Fatal(err)
+			}
+			result, out := run(t, dir, "--seeds=20", "./...")
+			counts := map[string]int{}
+			for _, o := range result.Outcomes {
+				counts[verdictOf(o)]++
+				if o.Failed && !slices.Contains(s.known, o.Test) && !slices.Contains(s.known, "*") {
+					t.Errorf("%s fails", o.Test)
+				}
+			}
+			t.Log(counts)
+			if all := len(result.Outcomes); all == 0 || 10*(counts["passed"]+counts["failed"]) < 9*all || 2*counts["passed"] < all {
+				t.Error("too few tests run or pass")
+			}
+			if t.Failed() {
+				t.Log(out)
+			}
+		})
+	}
+}
