@@ -16,7 +16,7 @@ import (
 )
 
 // generated are the devices, and the files of /etc and /proc that programs and metrics libraries read.
-var generated = map[string]fixedFile{ //faultline:allow package-var it is only read
+var generated = map[string]fixedFile{
 	"/dev/null":    deviceFile(nullDevice),
 	"/dev/zero":    deviceFile(zeroDevice),
 	"/dev/full":    deviceFile(fullDevice),

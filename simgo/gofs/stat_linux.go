@@ -28,7 +28,7 @@ func inodeOf(info fs.FileInfo) uint64 {
 const blockSize = 4096
 
 // modeBits pairs the bits of a mode beyond the permissions with Linux's.
-var modeBits = [...]struct { //faultline:allow package-var it is only read
+var modeBits = [...]struct {
 	mode fs.FileMode
 	bit  uint32
 }{{fs.ModeSetuid, syscall.S_ISUID}, {fs.ModeSetgid, syscall.S_ISGID}, {fs.ModeSticky, syscall.S_ISVTX}}

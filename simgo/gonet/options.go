@@ -19,8 +19,6 @@ import (
 type option struct{ level, name int }
 
 // The options that the simulation acts on.
-//
-//faultline:allow package-var they are constants
 var (
 	reuseAddress   = option{syscall.SOL_SOCKET, syscall.SO_REUSEADDR}
 	reusePort      = option{syscall.SOL_SOCKET, 15}
@@ -49,8 +47,6 @@ type optionInfo struct {
 }
 
 // optionTable has all options that can be set. Others are refused.
-//
-//faultline:allow package-var it is only read
 var optionTable = map[option]optionInfo{
 	reuseAddress: {name: "SO_REUSEADDR"}, reusePort: {name: "SO_REUSEPORT"},
 	sendBuffer: {name: "SO_SNDBUF"}, receiveBuffer: {name: "SO_RCVBUF"},

@@ -297,6 +297,10 @@ func (c *Call) fcntl() (int, syscall.Errno) {
 		if f, ok := d.File.(Lockable); ok {
 			return 0, f.Lock(c)
 		}
+		if lock := Arg[syscall.Flock_t](c, 2); lock != nil && (command == syscall.F_GETLK || command == GetOpenLock) {
+			lock.Type = syscall.F_UNLCK // programs ask this of their standard input to learn what the kernel can do
+			return 0, 0
+		}
 	}
 	return 0, c.Refuse(syscall.EINVAL, fmt.Sprintf("the fcntl command %d", command), "leave it out in the test")
 }

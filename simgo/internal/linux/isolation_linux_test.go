@@ -17,6 +17,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
 // processState describes what a program can change of its process.
@@ -141,4 +143,16 @@ func TestOwnTempDir(t *testing.T) {
 			w.say(filepath.Dir(must(os.MkdirTemp("", ""))))
 		})
 	}).expect("/scratch/n1")
+}
+
+// etcd finds out in this way whether the kernel has open file description locks.
+func TestLockProbeOnStandardInput(t *testing.T) {
+	simulated(t)
+	simulate(t, 1, func(w *world) {
+		w.node("n1", func() {
+			lock := syscall.Flock_t{Type: syscall.F_RDLCK}
+			err := syscall.FcntlFlock(0, linux.GetOpenLock, &lock)
+			w.say(err, lock.Type == syscall.F_UNLCK)
+		})
+	}).expect("<nil> true")
 }
