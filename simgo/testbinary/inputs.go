@@ -22,7 +22,7 @@ const InputsVariable = "SIMGO_INPUTS"
 var inputsDescriptor uintptr //faultline:allow package-var there is one list in a process
 
 // inputs is the list of this process, or nil. Simulated programs do not see the variable.
-var inputs = func() *os.File {
+var inputs = func() *os.File { //faultline:allow package-var there is one list in a process
 	name := os.Getenv(InputsVariable)
 	if name == "" {
 		return nil

@@ -15,7 +15,7 @@ import (
 var greeting string
 
 var (
-	name  = flag.String("name", "", "what to answer") // command other has this flag too
+	name  = flag.String("name", "", "what to answer") //faultline:allow package-var command other defines this flag too
 	_     = expvar.NewInt("hello")
 	color = os.Getenv("COLOR") // the environment is there before the packages are initialized
 )

@@ -10,7 +10,7 @@ import (
 )
 
 var (
-	name = flag.String("name", "", "what to answer")
+	name = flag.String("name", "", "what to answer") //faultline:allow package-var command hello defines this flag too
 	_    = expvar.NewInt("other")
 )
 
