@@ -18,7 +18,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		base  uint64 // seed from which the others are derived, so that the first ones find the bug
 		check string
 	}{
-		{"NoSync", bugs{noSync: true}, 39, agree},
+		{"NoSync", bugs{noSync: true}, 1, agree}, // one seed in twenty; more often bbolt panics on its damaged file
 		{"LocalReads", bugs{localReads: true}, 1, linearizable},
 		{"IgnoreOld", bugs{ignoreOld: true}, 1, agree},
 		{"NewPort", bugs{newPort: true}, 2, catchUp},
@@ -27,7 +27,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 	} {
 		t.Run(p.name, func(t *testing.T) {
 			opt := options()
-			opt.Seeds, opt.BaseSeed = 40, p.base
+			opt.Seeds, opt.BaseSeed = 200, p.base
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
 				setup(w, draw(w), p.bugs)
 				w.Faults(Faults())
