@@ -50,7 +50,7 @@ func TestProgramsElsewhere(t *testing.T) {
 	if whyNoPrograms(runtime.GOOS, runtime.GOARCH) == "" {
 		t.Skip("needs a system where programs cannot run, such as GOARCH=386")
 	}
-	checkFallback(t, "ordinary Go programs are simulated on Linux only, on amd64 and arm64, and this is "+runtime.GOOS+"/"+runtime.GOARCH, "; run the test ")
+	checkFallback(t, "ordinary Go programs are simulated on Linux only, on amd64 and arm64, and this is "+runtime.GOOS+"/"+runtime.GOARCH, "; run the test ", "FAULTLINE_LAUNCHER=off")
 }
 
 // checkFallback runs TestFallback with some settings. Its test with programs must be skipped with one

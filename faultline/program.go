@@ -129,14 +129,14 @@ func (w *World) program(n *Node, main func(n *Node)) kernel.Factory {
 // first in tests that give such programs to [Once], [Record], [Replay] or [Shrink]. [Run]
 // does it by itself.
 //
-// Such programs run on Linux only, on amd64 and arm64, and with the Go releases that package
-// simgo/overlay supports. Elsewhere the test is skipped, and says so on the standard error of the
-// go command. It fails if the environment asks for a certain seed or schedule, or has
+// Such programs run on Linux, on amd64 and arm64, and with the Go releases that package
+// simgo/overlay supports. On other systems the test runs in a Linux container. If that is not
+// possible either, the test is skipped, and says so on the terminal. It fails if the environment asks for a certain seed or schedule, or has
 // FAULTLINE_PROGRAMS=required.
 func ContinueSimulated(t *testing.T) {
 	t.Helper()
 	refuseNesting()
-	if why := whyNoPrograms(runtime.GOOS, runtime.GOARCH); why != "" {
+	if why := whyNoPrograms(runtime.GOOS, runtime.GOARCH); why != "" && !testbinary.UsesLauncher() {
 		skipPrograms(t, why)
 	}
 	if !simgo.Available() {
@@ -170,13 +170,13 @@ func skipPrograms(t *testing.T, why string) {
 	t.Skipf("faultline: %s\nSet %sPROGRAMS=%s to make this a failure.", why, env.Prefix, env.ProgramsRequired)
 }
 
-// whyNoPrograms says why ordinary Go programs cannot run on a system, and what to do. It is
+// whyNoPrograms says why ordinary Go programs cannot run natively on a system, and what to do. It is
 // empty where they can.
 func whyNoPrograms(goos, goarch string) string {
 	if goos == "linux" && (goarch == "amd64" || goarch == "arm64") {
 		return ""
 	}
-	there := `there or in a container, such as docker run --rm -v "$PWD":/src -w /src golang go test ./...`
+	there := "there, or without " + env.Prefix + "LAUNCHER=off in a container"
 	if goos == "linux" {
 		there = "with GOARCH=amd64 or GOARCH=arm64, on a machine of this kind"
 	}
@@ -334,7 +334,7 @@ func (p *programs) remark(quiet kernel.Time) {
 	}
 	for _, e := range p.runtime.Exits() {
 		if e.Code != 0 && e.Started >= quiet {
-			p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: e.Times, Text: p.describeExit(e) + "; it did so without any fault, too"})
+			p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live shows it); it did so without any fault, too"})
 		}
 	}
 }

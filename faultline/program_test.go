@@ -170,7 +170,7 @@ func TestWhyNoPrograms(t *testing.T) {
 	for system, runs := range map[string]bool{"linux/amd64": true, "linux/arm64": true, "linux/386": false, "darwin/arm64": false, "windows/amd64": false} {
 		goos, goarch, _ := strings.Cut(system, "/")
 		why := whyNoPrograms(goos, goarch)
-		says := strings.Contains(why, "this is "+system+"; run the test ") && strings.Contains(why, map[bool]string{true: "with GOARCH=amd64", false: "docker run"}[goos == "linux"])
+		says := strings.Contains(why, "this is "+system+"; run the test ") && strings.Contains(why, map[bool]string{true: "with GOARCH=amd64", false: "in a container"}[goos == "linux"])
 		if runs != (why == "") || runs == says {
 			t.Errorf("%s: %q", system, why)
 		}

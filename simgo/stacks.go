@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-
-	"github.com/hmdsefi/faultline/internal/human"
 )
 
 // StackGroup is the goroutines of a node that wait at the same place for the same reason.
@@ -36,7 +34,7 @@ func (r *Runtime) Stacks() []StackGroup {
 		g := &oldest[i]
 		who := g.who() + " waits"
 		if n := counts[key{g.Node.Name(), g.Reason, g.Stack}]; n > 1 {
-			who = fmt.Sprintf("%s of %s wait", human.Plural(n, "goroutine"), g.Node.Name())
+			who = fmt.Sprintf("%d goroutines of %s wait", n, g.Node.Name())
 		}
 		summary := fmt.Sprintf("%s at %s (%s, since %v)", who, g.blocked(), g.Reason, g.Since)
 		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits})

@@ -14,6 +14,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
 // Options say which test binaries [Build] builds.
@@ -28,7 +30,11 @@ type Options struct {
 // Build compiles test binaries that have the simulated runtime, ahead of the tests that
 // need them or for machines without a go command.
 func Build(ctx context.Context, o Options) error {
-	b, err := newBuilder(ctx, o.Dir, nil, o.Log)
+	var target []string
+	if launcher.Wanted() {
+		target = launcher.BuildEnv()
+	}
+	b, err := newBuilder(ctx, o.Dir, target, o.Log)
 	if err != nil {
 		return err
 	}

@@ -95,6 +95,9 @@ func CachedFile(testBinary string) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if UsesLauncher() {
+		id += "-linux"
+	}
 	dir, err := cacheDir()
 	return filepath.Join(dir, id+".test"), err
 }

@@ -16,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 	"github.com/hmdsefi/faultline/simgo/overlay"
 )
 
@@ -68,14 +69,15 @@ func Continue(t *testing.T, simulated bool) {
 }
 
 // Unsupported returns an error if the Go release here cannot build a binary with the simulated
-// runtime, and no other one is allowed or to be had. It begins with a line that says which to
-// use. It is nil when [Continue] has a binary, or fails for another reason.
+// runtime and no other one is allowed or to be had, or if the default launcher cannot run the
+// binary. Its first line says what to do. It is nil when [Continue] has a binary, or fails for another reason.
 func Unsupported() error {
 	if isChild {
 		return nil
 	}
 	var unfit *overlay.UnfitError
-	if _, err := simulatedBinary(); errors.As(err, &unfit) {
+	var unavailable *launcher.UnavailableError
+	if _, err := simulatedBinary(); errors.As(err, &unfit) || errors.As(err, &unavailable) && !launcher.Forced() {
 		return err
 	}
 	return nil
@@ -110,7 +112,7 @@ func runChild(t *testing.T, binary string) error {
 	cmd.Stdout, cmd.Stderr = out, out // one pipe, which keeps their order
 	cmd.WaitDelay = 5 * time.Second   // for processes that the child leaves behind with the pipe
 
-	err = Run(cmd)
+	err = runSimulated(cmd)
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) && !errors.Is(err, exec.ErrWaitDelay) {
 		return fmt.Errorf("cannot start the test binary with the simulated runtime: %w", err)

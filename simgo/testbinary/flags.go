@@ -35,17 +35,22 @@ func findBinary() (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if len(ownCommands()) > 0 {
-		doNotCacheResult() // go test does not know their sources
-	} else if touch(binary) {
-		return binary, nil
-	}
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return "", fmt.Errorf("this test binary does not say how it was built; run it with go test")
 	}
 	flags, env := buildSettings(info)
-	b, err := newBuilder(context.Background(), startDir, env, Terminal())
+	target, err := targetEnv(flags)
+	if err != nil {
+		doNotCacheResult() // go test does not know whether an engine is running
+		return "", err
+	}
+	if len(ownCommands()) > 0 {
+		doNotCacheResult() // go test does not know their sources
+	} else if touch(binary) {
+		return binary, nil
+	}
+	b, err := newBuilder(context.Background(), startDir, append(env, target...), Terminal())
 	if err != nil {
 		return "", err
 	}
@@ -147,7 +152,7 @@ func (b *builder) addCoverage(flags []string, pkg string) ([]string, error) {
 		return flags, err
 	}
 	cmd := exec.Command(b.command, "tool", "covdata", "pkglist", "-i="+dir)
-	cmd.Dir, cmd.Env = b.dir, slices.Concat(os.Environ(), b.env)
+	cmd.Dir, cmd.Env = b.dir, slices.Concat(os.Environ(), b.env, []string{"GOOS=", "GOARCH="}) // the tool runs here
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("cannot list the packages that -coverpkg names: %w", err)

@@ -10,9 +10,20 @@ import (
 )
 
 // Test runs go test with the simulated runtime. env is added to the environment of the go command, and
-// Output is not used. If tests fail, the error is an [exec.ExitError].
+// Output is not used. If tests fail, the error is an [exec.ExitError]. See [ServeExec].
 func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer) error {
-	b, err := newBuilder(ctx, o.Dir, nil, o.Log)
+	target, err := targetEnv(o.Flags)
+	if err != nil {
+		return err
+	}
+	if target != nil {
+		self, err := os.Executable()
+		if err != nil {
+			return err
+		}
+		o.Flags, env = append(slices.Clip(o.Flags), "-exec='"+self+"'"), append(slices.Clip(env), execVariable+"=1")
+	}
+	b, err := newBuilder(ctx, o.Dir, target, o.Log)
 	if err != nil {
 		return err
 	}

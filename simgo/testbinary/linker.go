@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 )
 
@@ -93,6 +94,9 @@ func (b *builder) linker() (string, error) {
 		_, _ = fmt.Fprintf(hash, "%s %d\n%s", name, len(files[name]), files[name])
 	}
 	path := filepath.Join(b.cache, fmt.Sprintf("link-%s-%x", b.version, hash.Sum(nil)[:6]))
+	if runtime.GOOS == "windows" {
+		path += ".exe"
+	}
 	if touch(path) {
 		return path, nil
 	}

@@ -5,8 +5,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
+
+	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
 // Terminal returns where a test tells what its user should see in any case, such as that a
@@ -16,6 +19,12 @@ import (
 func Terminal() io.Writer { return terminal() }
 
 var terminal = sync.OnceValue(func() io.Writer {
+	if launcher.Notices != nil {
+		return launcher.Notices
+	}
+	if runtime.GOOS != "linux" {
+		return console()
+	}
 	parent := fmt.Sprintf("/proc/%d/", starter)
 	command, err := os.ReadFile(parent + "cmdline")
 	name, _, _ := strings.Cut(string(command), "\x00")
@@ -33,3 +42,15 @@ var terminal = sync.OnceValue(func() io.Writer {
 	}
 	return f // left open: there is one in a process
 })
+
+// console returns the terminal of this process, or its standard error if it has none.
+func console() io.Writer {
+	name := "/dev/tty"
+	if runtime.GOOS == "windows" {
+		name = "CONOUT$"
+	}
+	if f, err := os.OpenFile(name, os.O_WRONLY, 0); err == nil {
+		return f // left open: there is one in a process
+	}
+	return os.Stderr
+}

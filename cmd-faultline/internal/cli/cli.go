@@ -15,6 +15,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/detvet/vettool"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Exit codes of the command. They are part of its promises.
@@ -39,6 +40,7 @@ type Env struct {
 // has started it, see faultline vet, it checks one package instead and ends the process.
 func Main() int {
 	vettool.Serve()
+	testbinary.ServeExec()
 	build, _ := debug.ReadBuildInfo()
 	info, err := os.Stdout.Stat()
 	return Run(os.Args[1:], Env{

@@ -83,7 +83,7 @@ func (b *Binary) build(ctx context.Context, flags []string) error {
 	has := func(flag string) bool {
 		return slices.ContainsFunc(flags, func(f string) bool { return strings.HasPrefix(f, flag) })
 	}
-	canSimulate := runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64")
+	canSimulate := runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64") && !testbinary.UsesLauncher()
 	if canSimulate && (len(testbinary.Commands(b.Dir)) > 0 || has("-trimpath") && has("-ldflags")) {
 		err := testbinary.Build(ctx, testbinary.Options{Packages: []string{b.Package}, Flags: flags, Output: b.File})
 		if unfit := new(*overlay.UnfitError); !errors.As(err, unfit) { // otherwise the tests say that they are skipped

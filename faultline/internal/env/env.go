@@ -190,6 +190,12 @@ func effortVariables() []variable {
 			}
 			return nil
 		}},
+		{"LAUNCHER", "off, container, or a command", func(*Settings, string) error {
+			return nil // package testbinary reads it
+		}},
+		{"IMAGE", "the name of a container image", func(*Settings, string) error {
+			return nil // package testbinary reads it
+		}},
 		{"LOGS", "live", func(e *Settings, v string) error {
 			if e.LiveLogs = v == "live"; !e.LiveLogs {
 				return fmt.Errorf("unknown")

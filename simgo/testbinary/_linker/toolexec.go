@@ -3,7 +3,9 @@ package main
 import (
 	"fmt"
 	"os"
+	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"syscall"
 )
@@ -14,7 +16,7 @@ func init() {
 	if len(os.Args) < 2 || !filepath.IsAbs(os.Args[1]) {
 		return
 	}
-	tool := filepath.Base(os.Args[1])
+	tool := strings.TrimSuffix(filepath.Base(os.Args[1]), ".exe")
 	if tool == "link" {
 		os.Args = os.Args[1:]
 		return
@@ -25,9 +27,16 @@ func init() {
 	if tool == "compile" {
 		rewriteSources(os.Args[1:])
 	}
-	err := syscall.Exec(os.Args[1], os.Args[1:], os.Environ())
-	fmt.Fprintf(os.Stderr, "cannot run %s: %v\n", os.Args[1], err)
-	os.Exit(2)
+	cmd := exec.Command(os.Args[1], os.Args[2:]...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
+	if runtime.GOOS != "windows" {
+		_ = syscall.Exec(cmd.Path, cmd.Args, os.Environ()) // it returns only an error, which Run reports too
+	}
+	if err := cmd.Run(); cmd.ProcessState == nil {
+		fmt.Fprintf(os.Stderr, "cannot run %s: %v\n", os.Args[1], err)
+		os.Exit(2)
+	}
+	os.Exit(cmd.ProcessState.ExitCode())
 }
 
 // logStep adds a line to the log for a package that is compiled: when the last of its

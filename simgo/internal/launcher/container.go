@@ -1,0 +1,100 @@
+package launcher
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"regexp"
+	"strings"
+	"time"
+)
+
+// emptyImage is an image without files, which the launcher creates. Podman looks for localhost/ locally.
+const emptyImage = "localhost/faultline-empty:1"
+
+// engineTimeout is how long an engine may take to answer. It is a watchdog for an engine that is starting.
+const engineTimeout = time.Minute
+
+// rootless matches what docker info and podman info print if root in a container is the user.
+var rootless = regexp.MustCompile(`(?m)^\s*rootless(: true)?\s*$`)
+
+// findEngine returns the first of the engines that is running.
+func findEngine(names []string) (*Launcher, error) {
+	why := "ordinary Go programs run in a Linux container here, and " + strings.Join(names[:min(len(names), 2)], " or ") + " is not in PATH; " +
+		"install Docker or Podman, or set " + Variable + " to a command such as lima"
+	for _, name := range names {
+		if _, err := exec.LookPath(name); err != nil {
+			continue
+		}
+		info, err := ask(name, nil, "info")
+		if err != nil {
+			why = fmt.Sprintf("ordinary Go programs run in a Linux container here, and %s does not answer; start it, and run the test again\n%v", name, err)
+			continue
+		}
+		l := &Launcher{command: []string{name}, image: cmp.Or(os.Getenv(ImageVariable), emptyImage)}
+		if os.Getuid() >= 0 && !rootless.Match(info) {
+			l.user = fmt.Sprintf("%d:%d", os.Getuid(), os.Getgid())
+		}
+		return l, l.provideImage()
+	}
+	return nil, &UnavailableError{why}
+}
+
+// provideImage creates the empty image if it is missing. It never pulls an image.
+func (l *Launcher) provideImage() error {
+	engine := l.command[0]
+	if _, err := ask(engine, nil, "image", "inspect", "--", l.image); err == nil {
+		return nil
+	}
+	if l.image != emptyImage {
+		return &UnavailableError{fmt.Sprintf("%s has no image %q (%s); build or pull it first", engine, l.image, ImageVariable)}
+	}
+	emptyArchive := make([]byte, 1024) // in the tar format
+	if _, err := ask(engine, emptyArchive, "import", "-", emptyImage); err != nil {
+		return &UnavailableError{fmt.Sprintf("%s cannot create an empty image; set %s to any Linux image that it has\n%v", engine, ImageVariable, err)}
+	}
+	return nil
+}
+
+// ask runs a command of an engine and returns its output.
+func ask(engine string, input []byte, args ...string) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(context.Background(), engineTimeout)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, engine, args...)
+	var problems bytes.Buffer
+	cmd.Stdin, cmd.Stderr = bytes.NewReader(input), &problems
+	out, err := cmd.Output()
+	if err != nil {
+		return nil, fmt.Errorf("%s %s: %w: %s", engine, args[0], err, bytes.TrimSpace(problems.Bytes()))
+	}
+	return out, nil
+}
+
+// inContainer returns the command that runs a process in a container without a network. The root is
+// read-only, so that a file outside the mounts is an error and does not vanish with the container.
+func (l *Launcher) inContainer(p process) *exec.Cmd {
+	args := []string{"run", "--rm", "--interactive", "--pull=never", "--network=none", "--read-only", "--log-driver=none",
+		"--security-opt=label=disable", "--label=faultline", "--workdir=" + p.dir, "--entrypoint=" + p.args[0]}
+	if l.user != "" {
+		args = append(args, "--user="+l.user)
+	}
+	for _, m := range p.mounts {
+		args = append(args, "--mount=type=bind,"+csvField("source="+m.host)+","+csvField("target="+m.guest))
+	}
+	for _, pair := range p.inherited { // only the name, because other users can read a command line
+		name, _, _ := strings.Cut(pair, "=")
+		args = append(args, "--env="+name)
+	}
+	for _, pair := range p.settings {
+		args = append(args, "--env="+pair)
+	}
+	cmd := exec.Command(l.command[0], append(append(args, l.image), p.args[1:]...)...)
+	cmd.Env = append(os.Environ(), p.inherited...)
+	return cmd
+}
+
+// csvField quotes a part of --mount.
+func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }

@@ -1,0 +1,107 @@
+// Package launcher runs a Linux test binary on a machine that cannot run it natively: in a container, or
+// through a command such as lima.
+package launcher
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime"
+	"slices"
+	"strings"
+)
+
+const (
+	// Variable names the environment variable that chooses the launcher.
+	Variable = "FAULTLINE_LAUNCHER"
+	// ImageVariable names the environment variable for an image in place of the empty image.
+	ImageVariable = "FAULTLINE_IMAGE"
+)
+
+// engines are the commands that run containers with the flags of docker.
+var engines = []string{"docker", "podman", "nerdctl", "finch"}
+
+// Wanted reports whether test binaries run through a launcher here.
+func Wanted() bool { return wanted(runtime.GOOS, setting()) }
+
+// Forced reports whether the user has named a launcher.
+func Forced() bool { return setting() != "" && setting() != "off" }
+
+func setting() string { return strings.TrimSpace(os.Getenv(Variable)) }
+
+func wanted(goos, setting string) bool { return setting != "off" && (setting != "" || goos != "linux") }
+
+// UnavailableError says why a test cannot be launched. Its first line says what to do.
+type UnavailableError struct{ Why string }
+
+func (e *UnavailableError) Error() string { return e.Why }
+
+// Launcher runs Linux binaries.
+type Launcher struct {
+	command []string // the engine, or the user's command with its arguments
+	image   string   // empty if command is no engine
+	user    string   // for --user; empty if the engine already gives files to the user
+}
+
+// Find returns the launcher that the environment asks for. The error is an [UnavailableError].
+func Find() (*Launcher, error) {
+	command := strings.Fields(setting())
+	switch {
+	case len(command) == 0 || setting() == "container":
+		return findEngine(engines)
+	case len(command) == 1 && slices.Contains(engines, command[0]):
+		return findEngine(command)
+	}
+	if _, err := exec.LookPath(command[0]); err != nil {
+		return nil, &UnavailableError{fmt.Sprintf("%s=%q names no command in PATH; use off, container, docker, podman, or a command that runs its arguments on Linux", Variable, setting())}
+	}
+	return &Launcher{command: command}, nil
+}
+
+// BuildEnv returns the environment in which the go command builds a binary for a launcher. The binary is
+// static, so that an empty image can run it.
+func BuildEnv() []string { return buildEnv(runtime.GOARCH) }
+
+func buildEnv(goarch string) []string {
+	if goarch != "arm64" {
+		goarch = "amd64"
+	}
+	return []string{"GOOS=linux", "GOARCH=" + goarch, "CGO_ENABLED=0"}
+}
+
+// CheckFlags returns an [UnavailableError] if a flag of the go command needs cgo.
+func CheckFlags(flags []string) error {
+	for _, f := range flags {
+		if name := strings.TrimSuffix(f, "=true"); slices.Contains([]string{"-race", "-msan", "-asan"}, name) {
+			return &UnavailableError{name + " needs a C compiler for Linux, and a launcher runs only static binaries; run the test without " + name + ", or natively on Linux"}
+		}
+	}
+	return nil
+}
+
+// Run runs cmd on Linux, with its arguments, directory and environment. Both its streams go to cmd.Stdout.
+// dirs are directories that the process needs, besides those that cmd names. The process ends when this
+// process does. Run returns what it wrote to [Notices], and an [exec.ExitError] if it failed.
+func (l *Launcher) Run(cmd *exec.Cmd, dirs ...string) (notices []byte, err error) {
+	temp, err := os.MkdirTemp("", "faultline-launch-")
+	if err != nil {
+		return nil, err
+	}
+	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	p := describe(cmd, runtime.GOOS == "windows", temp, dirs)
+	var outer *exec.Cmd
+	if l.image != "" {
+		outer = l.inContainer(p)
+	} else if outer, err = l.inShell(p, temp); err != nil {
+		return nil, err
+	}
+	outer.Stdout, outer.Stderr, outer.WaitDelay = cmd.Stdout, cmd.Stderr, cmd.WaitDelay
+	// Nothing is written to this pipe. The process ends when the pipe closes, see Notices.
+	if _, err := outer.StdinPipe(); err != nil {
+		return nil, err
+	}
+	err = outer.Run()
+	notices, _ = os.ReadFile(noticesIn(temp)) // most runs have none
+	return notices, err
+}

@@ -1,0 +1,71 @@
+package testbinary
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"os/exec"
+	"sync"
+
+	"github.com/hmdsefi/faultline/simgo/internal/launcher"
+)
+
+// UsesLauncher reports whether binaries with the simulated runtime are built for Linux and run through a
+// launcher, such as Docker. That is the default on other systems.
+func UsesLauncher() bool { return launcher.Wanted() }
+
+var findLauncher = sync.OnceValues(launcher.Find)
+
+// targetEnv returns what the go command needs to build for the launcher, if there is one. The error says why
+// a binary with these flags could not run.
+func targetEnv(flags []string) ([]string, error) {
+	if !launcher.Wanted() {
+		return nil, nil
+	}
+	if err := launcher.CheckFlags(flags); err != nil {
+		return nil, err
+	}
+	_, err := findLauncher()
+	return launcher.BuildEnv(), err
+}
+
+// runSimulated runs a binary with the simulated runtime, natively or through the launcher.
+func runSimulated(cmd *exec.Cmd) error {
+	if !launcher.Wanted() {
+		return Run(cmd)
+	}
+	l, err := findLauncher()
+	if err != nil {
+		return err
+	}
+	cache, err := cacheDir()
+	if err != nil {
+		return err
+	}
+	cmd.Env = append(cmd.Environ(), CacheVariable+"="+cache)
+	notices, err := l.Run(cmd, cache)
+	_, _ = Terminal().Write(notices)
+	return err
+}
+
+// execVariable is set when go test -exec starts this program to launch a test binary.
+const execVariable = "SIMGO_EXEC"
+
+// ServeExec launches a test binary and ends the process, if [Test] has made go test start this program for
+// that. A program that calls Test calls ServeExec first.
+func ServeExec() {
+	if os.Getenv(execVariable) == "" {
+		return
+	}
+	cmd := exec.Command(os.Args[1], os.Args[2:]...)
+	cmd.Dir, cmd.Stdout, cmd.Stderr = startDir, os.Stdout, os.Stderr
+	var exit *exec.ExitError
+	switch err := runSimulated(cmd); {
+	case errors.As(err, &exit):
+		os.Exit(exit.ExitCode())
+	case err != nil:
+		fmt.Fprintln(os.Stderr, "faultline:", err)
+		os.Exit(1)
+	}
+	os.Exit(0)
+}
