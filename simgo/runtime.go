@@ -198,7 +198,7 @@ func (r *Runtime) MustRepeat() bool { return r.shared }
 
 // Typical CPU times, for [Runtime.Work].
 const (
-	turnWork    = 5 * time.Microsecond
+	turnWork    = 3 * time.Microsecond
 	napWork     = time.Millisecond
 	processWork = 200 * time.Microsecond
 )

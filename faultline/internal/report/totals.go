@@ -27,7 +27,7 @@ type Totals struct {
 }
 
 // eventWork is the typical CPU time of an event.
-const eventWork = 5 * time.Microsecond
+const eventWork = 2 * time.Microsecond
 
 // TotalsOf returns what one run did. It is empty for a run that was abandoned.
 func TotalsOf(x *run.Result) Totals {
