@@ -147,10 +147,10 @@ func once(f func()) func() {
 // name the nodes still hit them.
 func (in *Injector) NeverRestart(nodes ...*kernel.Node) { in.keptUp = append(in.keptUp, nodes...) }
 
-// restarts reports whether faults of a kind end the process of their nodes.
+// restarts reports whether faults of a kind can end the process of their nodes.
 func (k Kind) restarts() bool {
 	switch k {
-	case Kill, PowerLoss, Outage, CrashLoop, CrashRecovery, LoseNode, Leave, ClockStepDown, WipeDisk, SwapDisks, Terminate, NewAddress, Upgrade:
+	case Kill, PowerLoss, Outage, CrashLoop, CrashRecovery, LoseNode, Leave, ClockStepDown, WipeDisk, SwapDisks, Terminate, Signal, NewAddress, Upgrade:
 		return true
 	}
 	return false

@@ -191,7 +191,7 @@ func (c *Command) NeverRestart() *Command {
 }
 
 // NeverRestart keeps random faults from ending the processes of these nodes: no kill, power loss,
-// SIGTERM or upgrade. Use it for a dependency that keeps its data in memory. The nodes still pause,
+// signal or upgrade. Use it for a dependency that keeps its data in memory. The nodes still pause,
 // lose their connections and have slow disks. Faults that name a node still hit it.
 func (w *World) NeverRestart(nodes ...*Node) {
 	if !w.before("NeverRestart") {

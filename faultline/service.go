@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/faultline/internal/watchdog"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -33,7 +34,9 @@ func (w *World) AddService(name string, open func() (Service, error)) *Node {
 	newHandler := func(*Node) kernel.Handler { return kernel.Idle{} }
 	if w.before("AddService") && w.simulatePrograms() {
 		s, err := Service{}, errors.New("its preparation has called t.Fatal; return an error instead")
+		w.phase.Store(watchdog.Preparing)
 		w.outside.call(func() { s, err = open() })
+		w.phase.Store(nil)
 		switch {
 		case errors.Is(err, errors.ErrUnsupported):
 			w.sim.Misuse(&run.SkipError{Why: fmt.Sprintf("%s cannot run here: %v", name, err)})

@@ -8,15 +8,19 @@ type Content struct {
 	x *inode
 }
 
-// Contents returns the regular files of the volume, sorted by path. It is for reports: it costs no
+// Contents returns the regular files of the volume under each of their names. It is for reports: it costs no
 // time, no fault applies, and nothing is recorded.
-func (v *Volume) Contents() []Content {
-	var out []Content
-	v.d.eachFile(func(x *inode) {
-		if x.target == "" && !x.preinstalled {
-			out = append(out, Content{x.path(), x.data.size, x})
+func (v *Volume) Contents() []Content { return v.d.root.list(nil, "") }
+
+func (x *inode) list(out []Content, dir string) []Content {
+	for _, name := range sortedNames(x.cur) {
+		switch c := x.cur[name]; {
+		case c.isDir():
+			out = c.list(out, dir+name+"/")
+		case c.target == "" && !c.preinstalled:
+			out = append(out, Content{dir + name, c.data.size, c})
 		}
-	})
+	}
 	return out
 }
 
@@ -35,6 +39,10 @@ func (c Content) Bytes(limit int64) ([]byte, bool) {
 	}
 	b := make([]byte, end)
 	c.x.data.read(b, 0)
-	c.x.decay(b, 0)
+	for _, r := range c.x.rot { // not decay, which would count the damage as read
+		if r.off < end && !c.x.covered(r.off) {
+			b[r.off] ^= r.mask
+		}
+	}
 	return b, true
 }

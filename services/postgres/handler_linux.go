@@ -119,6 +119,21 @@ func (h *handler) keepAlive(startup map[string]string) stream.KeepAlive {
 	}
 }
 
+// maxConnections returns how many connections programs may have. If the setting is no number, the server says so.
+func (o Options) maxConnections() (n int, ok bool) {
+	n, err := strconv.Atoi(cmp.Or(o.Settings["max_connections"], "100"))
+	return n, err == nil
+}
+
+// reserveInspector gives the server's extra connection to the inspector before a program can take it. So
+// checks never take a connection from programs, and programs never take one from checks.
+func (h *handler) reserveInspector() (err error) {
+	if n, _ := h.opt.maxConnections(); len(h.sessions) >= n {
+		_, err = h.query("SELECT 1", nil)
+	}
+	return err
+}
+
 // query runs a statement in the inspector's session, without letting virtual time pass.
 func (h *handler) query(sql string, parameters []string) ([][]string, error) {
 	if h.inspector != nil { // a program may have terminated it

@@ -78,6 +78,9 @@ func clusterFor(opt Options) (*cluster, error) {
 		}
 		settings = append(settings, name+"="+opt.Settings[name])
 	}
+	if n, ok := opt.maxConnections(); ok {
+		settings = append(settings, fmt.Sprint("max_connections=", n+1)) // see reserveInspector
+	}
 	key := clusterKey{fmt.Sprintf("%q", []any{opt.Bin, opt.database(), opt.User, settings, scripts}), *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
 	if i := slices.IndexFunc(clusters, func(c *cluster) bool { return c.key == key }); i >= 0 {
 		c := clusters[i]

@@ -81,8 +81,11 @@ func (s *session) greet() bool {
 }
 
 func (s *session) connect(startup []byte) {
-	var err error
-	if s.backend, err = s.db.server.Connect(startup); err != nil {
+	err := s.db.reserveInspector()
+	if err == nil {
+		s.backend, err = s.db.server.Connect(startup)
+	}
+	if err != nil {
 		s.db.fail(err)
 		s.closing = true
 		return
@@ -169,7 +172,7 @@ func (s *session) enter(before server.State) {
 
 // blockers returns the sessions that hold, or wait ahead for, the lock that the session waits for.
 func (s *session) blockers() (list []*session) {
-	// Without a free connection for the query, the trace only lacks their names.
+	// If the query fails, the trace only lacks their names.
 	rows, _ := s.db.query("SELECT unnest(pg_blocking_pids($1)) ORDER BY 1", []string{strconv.FormatInt(s.backend.PID, 10)})
 	for _, row := range rows {
 		pid, _ := strconv.ParseInt(row[0], 10, 64)

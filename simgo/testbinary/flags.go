@@ -8,11 +8,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"slices"
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
 // simulatedBinary returns a binary with the simulated runtime that is otherwise like that
@@ -41,6 +44,9 @@ func findBinary() (string, error) {
 	}
 	flags, env := buildSettings(info)
 	target, err := targetEnv(flags)
+	if err == nil && runtime.GOOS != "linux" {
+		err = launcher.CheckCommandLine(starter)
+	}
 	if err != nil {
 		doNotCacheResult() // go test does not know whether an engine is running
 		return "", err

@@ -42,7 +42,7 @@ func runSimulated(cmd *exec.Cmd) error {
 	if err != nil {
 		return err
 	}
-	cmd.Env = append(cmd.Environ(), CacheVariable+"="+cache)
+	cmd.Env = append(cmd.Environ(), CacheVariable+"="+cache, "XDG_CACHE_HOME="+cache)
 	notices, err := l.Run(cmd, cache)
 	_, _ = Terminal().Write(notices)
 	return err

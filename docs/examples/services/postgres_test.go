@@ -296,3 +296,21 @@ func TestPostgresQueryBesideTransaction(t *testing.T) {
 		t.Fatal(out.Failure)
 	}
 }
+
+// Programs get exactly max_connections, and a check still gets its own connection.
+func TestChecksHaveTheirOwnConnection(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World) {
+		db := postgres.Add(w, "db", postgres.Options{Settings: map[string]string{"max_connections": "5"}})
+		var pool []*pgx.Conn
+		client(w, "c1", func(*faultline.Client) {
+			for range 5 {
+				pool = append(pool, connect())
+			}
+			if _, err := pgx.Connect(ctx, databaseURL); code(err) != "53300" {
+				w.Fail("limit", "the sixth connection gives %v", err)
+			}
+			must(db.Query("SELECT 1"))
+			exec(pool[0], "SELECT 1")
+		})
+	})
+}

@@ -64,6 +64,7 @@ func (r *Recorder) Write(n *kernel.Node, stream int, b []byte) (show []byte) {
 		text, complete := bytes.CutSuffix(part, []byte("\n"))
 		l := log.open[stream-1]
 		if l == nil || l.Boot != n.Boot() {
+			show = r.label(show, l) // its process has ended
 			l = r.begin(log, n, stream)
 		}
 		kept := min(len(text), maxLine-len(l.Text))
@@ -74,11 +75,25 @@ func (r *Recorder) Write(n *kernel.Node, stream int, b []byte) (show []byte) {
 			continue
 		}
 		log.open[stream-1] = nil
-		if r.Display == Labeled {
-			show = fmt.Appendf(show, "%-13v %s  %s\n", l.Time, artifact.Visible(l.Node), l.Shown())
-		}
+		show = r.label(show, l)
 	}
 	return show
+}
+
+// Unfinished returns what the test should print at the end of the run: the lines without a line break.
+func (r *Recorder) Unfinished() (show []byte) {
+	for _, log := range r.nodes {
+		show = r.label(r.label(show, log.open[0]), log.open[1])
+	}
+	return show
+}
+
+// label appends a line with its time and node, if lines are displayed that way. l may be nil.
+func (r *Recorder) label(show []byte, l *line) []byte {
+	if l == nil || r.Display != Labeled {
+		return show
+	}
+	return fmt.Appendf(show, "%-13v %s  %s\n", l.Time, artifact.Visible(l.Node), l.Shown())
 }
 
 func (r *Recorder) logOf(n *kernel.Node) *nodeLog {

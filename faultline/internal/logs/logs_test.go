@@ -28,12 +28,13 @@ func TestWritesBecomeLines(t *testing.T) {
 	}{{a, 1, "one"}, {b, 1, "other\x1b[2J\n"}, {a, 2, "error\n"}, {a, 1, " line\ntwo\nunfinished"}} {
 		shown = append(shown, r.Write(w.node, w.stream, []byte(w.text))...)
 	}
+	shown = append(shown, r.Unfinished()...)
 	want := []artifact.LogLine{{Node: "a", Text: "one line"}, {Node: "b", Text: "other\x1b[2J"}, {Node: "a", Text: "error", Stderr: true},
 		{Node: "a", Text: "two"}, {Node: "a", Text: "unfinished"}}
 	if got := r.Lines(); !slices.Equal(got, want) {
 		t.Errorf("the lines are\n%+v, want\n%+v", got, want)
 	}
-	if got, want := strings.Join(strings.Fields(string(shown)), " "), `0s b other\x1b[2J 0s a error 0s a one line 0s a two`; got != want {
+	if got, want := strings.Join(strings.Fields(string(shown)), " "), `0s b other\x1b[2J 0s a error 0s a one line 0s a two 0s a unfinished`; got != want {
 		t.Errorf("the test prints %q, want %q", got, want)
 	}
 }

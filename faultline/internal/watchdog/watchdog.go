@@ -14,6 +14,10 @@ import (
 // lot of work and no endless loop.
 const checkerTimeouts = 15
 
+// Preparing takes the place of a final check while the setup prepares a real server. That takes long on a
+// cold machine, so only the deadline of the test limits it.
+var Preparing = new(string) //faultline:allow package-var only its address is used
+
 // position says how far a run has come.
 type position struct {
 	event uint64  // that has begun last
@@ -22,6 +26,8 @@ type position struct {
 
 func (p position) String() string {
 	switch {
+	case p.final == Preparing:
+		return "the preparation of a service"
 	case p.final != nil:
 		return fmt.Sprintf("the final check %q", *p.final)
 	case p.event == 0:
@@ -60,7 +66,7 @@ func Watch(done <-chan struct{}, progress *atomic.Uint64, finalCheck *atomic.Poi
 			if p := (position{progress.Load(), finalCheck.Load()}); p != at {
 				at, watch.elapsed, limit = p, 0, timeout
 			}
-			if watch.elapsed > limit {
+			if watch.elapsed > limit && at.final != Preparing {
 				checker := runningChecker(StuckStacks())
 				switch {
 				case checker == "":

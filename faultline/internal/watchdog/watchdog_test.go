@@ -1,6 +1,8 @@
 package watchdog
 
 import (
+	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -19,5 +21,14 @@ func TestStopwatchOfMachineAsleep(t *testing.T) {
 	s.tick(now.Add(time.Minute))
 	if s.elapsed > 6*time.Second {
 		t.Errorf("with a minute of sleep they took %v", s.elapsed)
+	}
+}
+
+func TestPreparationHasNoTimeout(t *testing.T) {
+	var phase atomic.Pointer[string]
+	phase.Store(Preparing)
+	why := Watch(nil, new(atomic.Uint64), &phase, time.Millisecond, time.Now().Add(100*time.Millisecond))
+	if !strings.Contains(why, "deadline") || !strings.HasSuffix(why, "the preparation of a service") {
+		t.Errorf("the run is abandoned because %s", why)
 	}
 }

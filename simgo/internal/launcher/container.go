@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"time"
@@ -76,7 +77,7 @@ func ask(engine string, input []byte, args ...string) ([]byte, error) {
 // inContainer returns the command that runs a process in a container without a network. The root is
 // read-only, so that a file outside the mounts is an error and does not vanish with the container.
 func (l *Launcher) inContainer(p process) *exec.Cmd {
-	args := []string{"run", "--rm", "--interactive", "--pull=never", "--network=none", "--read-only", "--log-driver=none",
+	args := []string{"run", "--rm", "--interactive", "--pull=never", "--network=none", "--read-only", "--log-driver=none", "--shm-size=1g",
 		"--security-opt=label=disable", "--label=faultline", "--workdir=" + p.dir, "--entrypoint=" + p.args[0]}
 	if l.user != "" {
 		args = append(args, "--user="+l.user)
@@ -94,6 +95,18 @@ func (l *Launcher) inContainer(p process) *exec.Cmd {
 	cmd := exec.Command(l.command[0], append(append(args, l.image), p.args[1:]...)...)
 	cmd.Env = append(os.Environ(), p.inherited...)
 	return cmd
+}
+
+// copyZones copies the time zones of the Go installation into dir, because the image has none. An engine may not
+// be allowed to share the installation. Nodes can read a file of that name.
+func copyZones(dir string) (path string, ok bool) {
+	goroot, err := exec.Command("go", "env", "GOROOT").Output()
+	if err != nil {
+		return "", false
+	}
+	zones := filepath.Join("lib", "time")
+	err = os.CopyFS(filepath.Join(dir, zones), os.DirFS(filepath.Join(strings.TrimSpace(string(goroot)), zones)))
+	return filepath.Join(dir, zones, "zoneinfo.zip"), err == nil
 }
 
 // csvField quotes a part of --mount.

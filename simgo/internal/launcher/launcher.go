@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -80,6 +81,24 @@ func CheckFlags(flags []string) error {
 	return nil
 }
 
+// CheckCommandLine returns an error if the go command with this process ID has a flag that changes the binary
+// and that is recorded nowhere. It is for systems that have no /proc to tell the exact flags.
+func CheckCommandLine(pid int) error {
+	line, _ := exec.Command("ps", "-ww", "-o", "args=", "-p", strconv.Itoa(pid)).Output() // Windows has no ps
+	return checkCommandLine(string(line))
+}
+
+func checkCommandLine(line string) error {
+	line, _, _ = strings.Cut(line, " -args")
+	for word := range strings.FieldsSeq(line) {
+		name, _, _ := strings.Cut(strings.TrimLeft(word, "-"), "=")
+		if word[0] == '-' && slices.Contains([]string{"mod", "modfile", "overlay"}, name) {
+			return fmt.Errorf("the flag -%s of go test cannot reach the binary for Linux; set it in GOFLAGS, with an absolute path", name)
+		}
+	}
+	return nil
+}
+
 // Run runs cmd on Linux, with its arguments, directory and environment. Both its streams go to cmd.Stdout.
 // dirs are directories that the process needs, besides those that cmd names. The process ends when this
 // process does. Run returns what it wrote to [Notices], and an [exec.ExitError] if it failed.
@@ -92,12 +111,15 @@ func (l *Launcher) Run(cmd *exec.Cmd, dirs ...string) (notices []byte, err error
 	p := describe(cmd, runtime.GOOS == "windows", temp, dirs)
 	var outer *exec.Cmd
 	if l.image != "" {
+		if zones, ok := copyZones(temp); ok {
+			p.settings = append(p.settings, "ZONEINFO="+p.guestPath(zones))
+		}
 		outer = l.inContainer(p)
 	} else if outer, err = l.inShell(p, temp); err != nil {
 		return nil, err
 	}
 	outer.Stdout, outer.Stderr, outer.WaitDelay = cmd.Stdout, cmd.Stderr, cmd.WaitDelay
-	// Nothing is written to this pipe. The process ends when the pipe closes, see Notices.
+	// Nothing is written to this pipe. The process ends when the pipe closes, see endWithInput.
 	if _, err := outer.StdinPipe(); err != nil {
 		return nil, err
 	}

@@ -33,6 +33,14 @@ func TestBuildSettings(t *testing.T) {
 	}
 }
 
+func TestUnrecordedFlagsAreRefused(t *testing.T) {
+	for line, refused := range map[string]bool{"go test -overlay mutant.json .": true, "go test --modfile=old.mod": true, "go test -run mod . -args -mod=1": false} {
+		if err := checkCommandLine(line); (err != nil) != refused {
+			t.Errorf("%s gives %v", line, err)
+		}
+	}
+}
+
 func TestWindowsPaths(t *testing.T) {
 	p := process{windows: true}
 	if got, want := p.guestPath(`C:\Users\me\my shop`), "/mnt/c/Users/me/my shop"; got != want {

@@ -16,6 +16,9 @@ func TestServer(t *testing.T) {
 	faultline.Run(t, faultline.Options{Seeds: 3, Duration: 10 * time.Second}, func(w *faultline.World) {
 		w.GoServer("server", func(*faultline.Node) { _ = http.ListenAndServe(":80", http.NotFoundHandler()) })
 		w.GoClient("client", func(c *faultline.Client) {
+			if _, err := time.LoadLocation("Europe/Berlin"); err != nil {
+				w.Fail("time zones", "%v", err)
+			}
 			client := http.Client{Timeout: time.Second}
 			for range c.Operations() {
 				if resp, err := client.Get("http://server/"); err == nil {
