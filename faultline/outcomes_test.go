@@ -33,7 +33,7 @@ func TestReportSaysWhatTheDiskDid(t *testing.T) {
 		t.Errorf("the choice is described as %q, want %q", got, want)
 	}
 	f := sys.Injector.Faults()[0]
-	if got, want := sys.DescribeFault(&f), "0.1s crash-recovery on n1 for 50ms: it loses 2 of 2 unsynced disk operations"; got != want || f.Outcome != fault.Fired {
+	if got, want := sys.DescribeFault(&f), "0.1s crash-recovery on n1 for 50ms: it loses 2 of 2 unsynced disk operations (new)"; got != want || f.Outcome != fault.Fired {
 		t.Errorf("the fault is %v and described as %q, want %q", f.Outcome, got, want)
 	}
 }

@@ -56,6 +56,8 @@ func (g *Goroutine) rank() int {
 		return rankLibrary
 	case g.Lock != 0 || g.Reason == waitsToSend:
 		return rankBlocked
+	case g.info.main && g.Reason != waitsForIO: // usually for a signal
+		return rankIdle
 	case g.Reason == "sleep" || g.Reason == waitsOnPurpose || strings.Contains(g.Stack, ").Accept\n"):
 		return rankIdle
 	}

@@ -3,6 +3,7 @@ package testbinary
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	_ "unsafe" // for go:linkname
@@ -69,10 +70,29 @@ func InputFiles(file string) (names []string, err error) {
 	return slices.Compact(names), err
 }
 
+// commonVariable matches variables that the standard library and faultline read, and that do not decide a run.
+var commonVariable = regexp.MustCompile(`^(?i:(GO|FAULTLINE_|SIMGO_|XDG_|LC_|SSL_CERT_)\w*|\w+_PROXY|HOME|PATH|PWD|TMPDIR|USER|LANG|TERM|TZ|ZONEINFO|CC)$`)
+
+// VariablesRead returns the sorted names of the environment variables that are set, and that the test or
+// its programs have read. Only a binary with the simulated runtime knows them.
+func VariablesRead() (names []string) {
+	if inputs == nil {
+		return nil
+	}
+	list, _ := readInputs(inputs.Name()) // the names are only a hint
+	for _, in := range list {
+		if in.op == "getenv" && !commonVariable.MatchString(in.name) && os.Getenv(in.name) != "" {
+			names = append(names, in.name)
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // followInputs returns the environment for a child process, and a function to call after the child
 // has ended. That function tells go test what the child has read.
 func followInputs() (env []string, done func()) {
-	if flagValue("testlogfile") == "" { // go test will not keep the result
+	if flagValue("testlogfile") == "" && inputs != nil { // go test will not keep the result
 		return inputsEnv(), func() {}
 	}
 	f, err := os.CreateTemp("", "faultline-inputs-")

@@ -201,7 +201,7 @@ func (s *session) verdict(out *lines, a *failedRun) {
 		}
 		out.print(artifact.Visible(fmt.Sprintf("  %s at %v, event %d%s", f.What(), kernel.Time(f.Time), f.Event, where)))
 		for line := range strings.Lines(f.Message) {
-			out.print("  ", s.paint(color, artifact.Visible(strings.TrimRight(line, "\r\n"))))
+			out.print("  ", s.paint(color, artifact.Visible(strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "    "))))
 		}
 	}
 }

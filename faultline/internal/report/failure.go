@@ -16,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // FailureText is what a failing seed prints: what failed and when, the few faults that caused
@@ -56,6 +57,9 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Descriptions, "; "))
 	}
 	fmt.Fprintf(&b, "\nreplay:   %s\n", j.ReplayCommand)
+	if names := testbinary.VariablesRead(); len(names) > 0 {
+		fmt.Fprintf(&b, "          the test read %s from the environment; a replay needs the same values\n", artifact.Visible(human.List(names, 10)))
+	}
 	rep.writeArtifact(&b, j, x, a, small)
 	return b.String()
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/describe"
 	"github.com/hmdsefi/faultline/internal/human"
@@ -22,17 +23,24 @@ func (s *System) DescribeFault(f *fault.Fault) string {
 		until += kernel.Time(f.For)
 	}
 	counts := map[string]int64{}
+	var files []string // that were not left whole
 	for r := range s.Sim.Records() {
 		if r.Time > until {
 			break
 		}
-		if r.Kind == "disk/crash" && r.Time >= kernel.Time(f.At) && slices.Contains(f.Nodes, r.Node) {
+		switch outcome, _ := r.Get("outcome"); {
+		case r.Time < kernel.Time(f.At) || !slices.Contains(f.Nodes, r.Node):
+		case r.Kind == "disk/crash":
 			for _, a := range r.Attrs {
 				counts[a.Key] += a.Num
 			}
+		case r.Kind == "disk/fate" && outcome.Text != "kept":
+			if file, _ := r.Get("file"); !slices.Contains(files, file.Text) {
+				files = append(files, file.Text)
+			}
 		}
 	}
-	all := human.Plural(int(counts["kept"]+counts["lost"]+counts["torn"]), "unsynced disk operation")
+	all := human.Plural(int(counts["kept"]+counts["lost"]+counts["torn"]), "unsynced disk operation") + " (" + artifact.Visible(human.List(files, 3)) + ")"
 	switch {
 	case counts["torn"] > 0:
 		return fmt.Sprintf("%s: it loses %d and tears %d of %s", text, counts["lost"], counts["torn"], all)
