@@ -110,7 +110,7 @@ func TestWrongOptions(t *testing.T) {
 		"Options.Migrate: dirty":                         {Migrate: func(context.Context, string) error { return errors.New("dirty") }},
 		"Options.Settings has Data-Directory, which":     {Settings: map[string]string{"Data-Directory": "/x"}},
 		"Options.Settings has autovacuum, which":         {Settings: map[string]string{"autovacuum": "on"}},
-		`unrecognized configuration parameter "wrok"`:    {Settings: map[string]string{"wrok": "1"}},
+		`unrecognized configuration parameter "no_such"`: {Settings: map[string]string{"no_such": "1"}},
 		"no programs postgres and initdb in Options.Bin": {Bin: directory(t)},
 	} {
 		if _, err := query(t, opt, ""); err == nil || !strings.Contains(err.Error(), want) {

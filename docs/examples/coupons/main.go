@@ -37,7 +37,7 @@ func redeem(w http.ResponseWriter, r *http.Request) {
 	}
 	redeemed[coupon] = true
 	if err := save(); err != nil {
-		log.Fatal(err)
+		http.Error(w, err.Error(), http.StatusInternalServerError)
 	}
 }
 
