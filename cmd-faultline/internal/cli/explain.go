@@ -72,6 +72,10 @@ func (s *session) explain(dir string, o explainOptions) error {
 	if o.event == 0 {
 		s.verdict(out, a)
 		out.print()
+		for _, line := range story(a.Artifact) {
+			out.print("  ", artifact.Visible(line))
+		}
+		out.print()
 	} else if note := a.note(); note != "" {
 		out.print(s.paint(dim, note), "\n")
 	}
