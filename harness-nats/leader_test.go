@@ -36,7 +36,7 @@ func TestLeaderIsNoMember(t *testing.T) {
 		t.Fatal(err)
 	}
 	if out.Failure != nil || known.Check(nil) == nil {
-		t.Fatalf("%s ends with the failure %v, want the known bug; run more seeds of TestCluster to get a new schedule", file, out.Failure)
+		t.Fatalf("%s ends with the failure %v, want the known bug; try the same faults with other seeds, and with other values of nth", file, out.Failure)
 	}
 	story, err := out.Story()
 	if err != nil {
