@@ -12,7 +12,7 @@ var clientBugs = []bug{
 		Name: "http2-first-exchange", What: "a request hangs when the connection breaks during its first exchange",
 		Harness: "harness-clients/http2", Test: "TestClient", Failure: "calls and Close return",
 		Module: "golang.org/x/net", With: "v0.35.0", Without: "v0.36.0",
-		Seeds: 66, Size: "1 fault, 3 lost messages, 1 request", Passed: 1000,
+		Seeds: 4, Size: "1 fault, 3 lost messages, 1 request", Passed: 1000,
 	},
 	{
 		Name: "redsync-extend", What: "one unreachable server releases the lock on all the others",

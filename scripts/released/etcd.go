@@ -12,7 +12,7 @@ var etcdBugs = []bug{
 		Name: "etcd-early-answer", Short: "etcd v3.5.4 confirms a write before it is on disk", What: "a single member confirms a write before it is on disk",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Seeds: 20, Size: "1 fault, 3 requests", Passed: 1000,
+		Seeds: 170, Size: "1 fault, 3 requests", Passed: 1000,
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
