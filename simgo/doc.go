@@ -92,7 +92,7 @@
 //
 // # Limits
 //
-//   - Programs run on Linux only.
+//   - Programs run on Linux. On other systems, package testbinary runs them in a container.
 //   - One simulation runs at a time. Other tests must not run beside it with
 //     t.Parallel: they would see the package variables of a node.
 //   - Caches of the standard library, such as those of encoding/json, are shared between the
