@@ -44,10 +44,6 @@ type image struct {
 	written bool // a program may change it through a map
 }
 
-const pageSize = 4096
-
-func pages(n uintptr) uintptr { return (n + pageSize - 1) &^ (pageSize - 1) }
-
 // image returns the image of a file, which it makes at first.
 func (c call) image(f *file) (*image, syscall.Errno) {
 	if x := c.memory.of(f.inode); x != nil {
@@ -232,7 +228,7 @@ func (c call) collect() {
 // free gives everything back.
 func (m *memory) free() {
 	for _, r := range m.regions {
-		_, _, _ = syscall.Syscall(syscall.SYS_MUNMAP, r.at, r.end-r.at, 0)
+		_, _, _ = syscall.Syscall(syscall.SYS_MUNMAP, hostFloor(r.at), r.end-hostFloor(r.at), 0)
 	}
 	for _, x := range m.images {
 		_ = syscall.Close(x.fd)
@@ -263,7 +259,7 @@ func (c call) mmap() (int, syscall.Errno) {
 			r.file, fd, r.image.written = f, uintptr(r.image.fd), r.image.written || writes
 		}
 	}
-	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, c.Args[0], c.Args[1], c.Args[2], flags, fd, c.Args[5])
+	at, errno := c.hostMap(flags, fd)
 	if errno == 0 {
 		r.at, r.end = at, at+pages(c.Args[1])
 		c.memory.add(r)
@@ -274,7 +270,7 @@ func (c call) mmap() (int, syscall.Errno) {
 
 func (c call) munmap() (int, syscall.Errno) {
 	at, end := c.Args[0], c.Args[0]+pages(c.Args[1])
-	if _, errno := c.Real(); errno != 0 {
+	if errno := c.hostUnmap(); errno != 0 {
 		return 0, errno
 	}
 	for _, r := range c.memory.regions {
@@ -304,7 +300,7 @@ func (c call) mremap() (int, syscall.Errno) {
 		return 0, syscall.EFAULT
 	}
 	moved := *r
-	at, errno := c.Real()
+	at, errno := c.hostRemap()
 	if errno != 0 {
 		return 0, errno
 	}
@@ -348,5 +344,5 @@ func (c call) mprotect() (int, syscall.Errno) {
 		}
 		r.image.written = true
 	}
-	return c.Real()
+	return 0, c.hostProtect()
 }
