@@ -51,8 +51,13 @@ func simKeepsEnvironment(key string) bool {
 	return simulated()
 }
 
-// simFault fails the simulated process whose goroutine has touched memory that it may not use.
-func simFault(gp *g) {
+// simFault fails the simulated process whose goroutine has touched memory that it may not use. It is
+// a variable that init sets, because on arm64 a direct call would be an initialization cycle of simgoDoor.
+var simFault = func(*g) {}
+
+func init() { simFault = simFailFault }
+
+func simFailFault(gp *g) {
 	if gp.sig == _SIGBUS {
 		simFatal("unexpected fault address (SIGBUS): the access is beyond the end of a mapped file")
 	}
