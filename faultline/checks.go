@@ -76,7 +76,12 @@ func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node
 		}
 		kernelNodes[i] = n.Node
 	}
-	w.sim.Invariant(name, func(k *kernel.Node) error { return check(w.node(k)) }, kernelNodes...)
+	w.sim.Invariant(name, func(k *kernel.Node) error {
+		if w.debugger != nil {
+			w.debugger.BeforeCheck(name, check)
+		}
+		return check(w.node(k))
+	}, kernelNodes...)
 }
 
 // hasChecks reports whether something in the world can fail a run that goes wrong without a panic.
@@ -115,6 +120,7 @@ func (w *World) runFinals() {
 		w.phase.Store(&f.name)
 		text := ""
 		err := w.sim.Guard(f.name, func() error {
+			w.debugger.BeforeCheck(f.name, f.check)
 			err := f.check()
 			if err != nil {
 				text = err.Error() // the user's code too

@@ -136,6 +136,7 @@ func (w *World) program(n *Node, main func(n *Node)) kernel.Factory {
 func ContinueSimulated(t *testing.T) {
 	t.Helper()
 	refuseNesting()
+	refuseDebugger(t)
 	if why := whyNoPrograms(runtime.GOOS, runtime.GOARCH); why != "" && !testbinary.UsesLauncher() {
 		skipPrograms(t, why)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/logs"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
+	"github.com/hmdsefi/faultline/internal/debugging"
 	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -66,7 +67,7 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 	setup := func(w *World) {
 		// What the test prints is shown once: of the first run with -v, or of a replay.
 		switch w.addTest(test); {
-		case w.test == nil || set.LiveLogs:
+		case w.test == nil || set.LiveLogs || w.debugger != nil:
 		case set.OwnSeeds():
 			w.programs.runtime.Silent = !first || !testing.Verbose() || env.WorkerOf != ""
 		default:
@@ -75,6 +76,10 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 		first = false
 	}
 	s := newSweep(t, opt, setup, env.Environ())
+	if debugging.Requested != nil { // breakpoints are for the replay alone
+		s.Run()
+		return ""
+	}
 	opt, _ = opt.overriddenBy(set).complete()
 	x := runConfig{run.Config{Replay: &fault.Schedule{}, Silent: true}, opt, setup}.execute(time.Time{})
 	switch {
@@ -109,6 +114,7 @@ func (w *World) addTest(test unit.Test) {
 	w.startIn2026()
 	w.opt.Duration = test.Limit // shrinking must not shorten it
 	w.programs.files.Show(gotest.Directories())
+	test.OnFail = w.debugger.Fail
 	w.test, w.programs.test, w.checked = &test, true, true
 	w.attach(&Node{world: w}, w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime)))
 }

@@ -17,6 +17,8 @@ import (
 	"sync"
 	"testing"
 	"unsafe"
+
+	"github.com/hmdsefi/faultline/simgo/debugger"
 )
 
 // separateVariables gives every process package variables of its own, once for the
@@ -35,7 +37,11 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	if err != nil {
 		return nil, err
 	}
-	door.separate(list.divide(tests))
+	programs, shared := list.divide(tests)
+	if debugger.Attached() { // a repeated run would hit breakpoints twice
+		programs = withoutConstants(programs)
+	}
+	door.separate(programs, shared)
 	for i, name := range door.packages() {
 		if isProgram(importPath(name)) {
 			packages = append(packages, i)
@@ -43,6 +49,18 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	}
 	return packages, nil
 })
+
+// withoutConstants cuts variables into pieces that are too small for the runtime to take them for
+// constant tables.
+func withoutConstants(list []variable) (pieces []variable) {
+	const most = 128
+	for _, v := range list {
+		for at := uintptr(0); at < v.size; at += most {
+			pieces = append(pieces, variable{at: v.at + at, size: min(most, v.size-at), joined: v.joined || at > 0})
+		}
+	}
+	return pieces
+}
 
 var isolateTests bool //faultline:allow package-var the variables of a binary are separated once
 

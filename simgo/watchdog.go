@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/debugger"
 )
 
 // Kinds of failure of programs.
@@ -57,6 +58,9 @@ func (w *watchdog) watch(done chan struct{}) {
 			return
 		case now := <-tick.C:
 			step := w.step.Load()
+			if clock.elapsed > 0 && debugger.Attached() { // a step may stand at a breakpoint
+				clock.elapsed, clock.last = 0, now
+			}
 			if clock.tick(step, now) > time.Duration(w.limit.Load()) && step%2 == 1 {
 				w.fired.Store(true)
 				door.interrupt()

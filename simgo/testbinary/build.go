@@ -23,6 +23,7 @@ type Options struct {
 	Dir      string    // directory that the go command runs in; empty for the current one
 	Packages []string  // package patterns; empty for the package in Dir
 	Flags    []string  // flags of go test that change the binary, such as -race and -tags=x
+	Env      []string  // added to the environment of the go command by Build, as NAME=value
 	Output   string    // file or directory for the binaries; empty to fill the build cache only
 	Log      io.Writer // gets a line when a long step begins, and now and then while it lasts; may be nil
 }
@@ -34,7 +35,7 @@ func Build(ctx context.Context, o Options) error {
 	if launcher.Wanted() {
 		target = launcher.BuildEnv()
 	}
-	b, err := newBuilder(ctx, o.Dir, target, o.Log)
+	b, err := newBuilder(ctx, o.Dir, slices.Concat(o.Env, target), o.Log)
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,6 @@ func (b *builder) buildWithCommands(output string, flags []string, p listedPacka
 	if err != nil {
 		return err
 	}
-	// The linker cannot write debug information for two packages with one import path.
 	flags = append(slices.Clone(flags), linkerFlags(flagOf(flags, "ldflags")))
 	if output == os.DevNull {
 		return b.link(output, flags, []string{p.ImportPath}, plan)

@@ -142,11 +142,13 @@ func isSimulator(path string) bool {
 	return ours && !strings.HasPrefix(rest, "docs/") && !strings.HasPrefix(rest, "simgo/internal/testprogram")
 }
 
-// compilerFlags returns the -gcflags that apply to all packages.
+// compilerFlags returns the -gcflags that apply to all packages, or to all in the main modules.
 func compilerFlags(flags []string) (forAll string) {
 	for _, f := range append(strings.Fields(os.Getenv("GOFLAGS")), flags...) {
-		if value, ok := strings.CutPrefix(f, "-gcflags=all="); ok {
-			forAll = value
+		for _, prefix := range []string{"-gcflags=all=", "-gcflags=work="} {
+			if value, ok := strings.CutPrefix(f, prefix); ok {
+				forAll = value
+			}
 		}
 	}
 	return forAll

@@ -121,7 +121,9 @@ func buildSettings(info *debug.BuildInfo) (flags, env []string) {
 		switch s.Key {
 		case "-race", "-msan", "-asan", "-trimpath": // recorded if set
 			flags = append(flags, s.Key)
-		case "-tags", "-gcflags", "-asmflags", "-pgo":
+		case "-gcflags":
+			flags = append(append(flags, s.Key+"="+s.Value), optimizeLibrary(s.Value)...)
+		case "-tags", "-asmflags", "-pgo":
 			flags = append(flags, s.Key+"="+s.Value)
 		case "-buildmode":
 			if s.Value != "exe" {
@@ -140,8 +142,13 @@ func buildSettings(info *debug.BuildInfo) (flags, env []string) {
 }
 
 // linkerFlags returns -ldflags with those of the user. The simulation needs the symbol table, but
-// no debug information.
-func linkerFlags(user string) string { return "-ldflags=" + strings.TrimSpace(user+" -s=false -w") }
+// no debug information, unless the user asks for it with -w=false.
+func linkerFlags(user string) string {
+	if slices.Contains(strings.Fields(user), "-w=false") {
+		return "-ldflags=" + user + " -s=false"
+	}
+	return "-ldflags=" + strings.TrimSpace(user+" -s=false -w")
+}
 
 // addCoverage adds the flags for coverage. Which packages are covered is not recorded in
 // the binary, but in what it writes about them.

@@ -35,9 +35,17 @@ var linkerEdits = []struct{ file, old, new string }{
 	{"src/cmd/link/internal/loader/loader.go", "pkg := r.Pkg(i)", "pkg := Imported(r.unit.Lib.Pkg, r.Pkg(i))"},
 	{"src/cmd/link/internal/loader/loader.go", "st.addSym(name, v, r, i, kind, osym)", "st.addSym(defined(r, name), v, r, i, kind, osym)"},
 	{"src/cmd/link/internal/loader/loader.go", "h = r.Hash(li - uint32(r.ndef+r.nhashed64def))", "h = salted(r, li, r.Hash(li-uint32(r.ndef+r.nhashed64def)))"},
+	// Debug information finds types and packages by name. Those of a release need their own.
+	{linkerDebugInfo, "d.ldr.SymName(gotype)\n\tif !strings.HasPrefix(sn", "d.ldr.ScopedName(gotype)\n\tif !strings.HasPrefix(sn"},
+	{linkerDebugInfo, "d.ldr.SymName(gotype)\n\tname := sn[", "d.ldr.ScopedName(gotype)\n\tname := sn["},
+	{linkerDebugInfo, `"producer."+unit.Lib.Pkg`, `"producer."+loader.Unscoped(unit.Lib.Pkg)`},
+	{linkerDebugInfo, `"packagename."+unit.Lib.Pkg`, `"packagename."+loader.Unscoped(unit.Lib.Pkg)`},
 }
 
-const linkerSymbols = "src/cmd/link/internal/ld/symtab.go"
+const (
+	linkerSymbols   = "src/cmd/link/internal/ld/symtab.go"
+	linkerDebugInfo = "src/cmd/link/internal/ld/dwarf.go"
+)
 
 //go:embed _linker
 var linkerFiles embed.FS

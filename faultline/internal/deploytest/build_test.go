@@ -24,6 +24,10 @@ func newApp(t *testing.T) app {
 	if os.Getenv("COMMAND_BUILDS") == "" {
 		t.Skip("builds another module in many ways; COMMAND_BUILDS=1 runs it")
 	}
+	return copyApp(t)
+}
+
+func copyApp(t *testing.T) app {
 	a := app{t, t.TempDir()}
 	a.must("git", "init")
 	for i, tag := range []string{"v1", "v2", "v3"} {
@@ -96,6 +100,16 @@ func (a app) prints(pattern string, args ...string) {
 	}
 }
 
+// buildTool builds the command faultline and returns its path.
+func (a app) buildTool() string {
+	a.Helper()
+	tool := filepath.Join(a.TempDir(), "faultline")
+	if out, err := exec.Command("go", "build", "-o", tool, "github.com/hmdsefi/faultline/cmd-faultline/faultline").CombinedOutput(); err != nil {
+		a.Fatalf("%v\n%s", err, out)
+	}
+	return tool
+}
+
 const setVersion = "-ldflags=-X main.version=1.2.3 -X app/model.Label=1.2.3"
 
 // Three releases in one binary behave as their own binaries do, however they are built.
@@ -141,10 +155,7 @@ func TestCoverageOfCommands(t *testing.T) {
 // faultline warm and faultline sweep build binaries that contain the commands.
 func TestBinariesForOtherMachines(t *testing.T) {
 	a := newApp(t)
-	tool := filepath.Join(t.TempDir(), "faultline")
-	if out, err := exec.Command("go", "build", "-o", tool, "github.com/hmdsefi/faultline/cmd-faultline/faultline").CombinedOutput(); err != nil {
-		t.Fatalf("%v\n%s", err, out)
-	}
+	tool := a.buildTool()
 	warmed := []string{"-C", "sim", "PATH=/nowhere", "../sim.test"}
 	a.must(tool, "warm", "-o", "sim.test", "./sim")
 	a.must(warmed...)

@@ -6,6 +6,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/logs"
 	"github.com/hmdsefi/faultline/faultline/internal/origin"
+	"github.com/hmdsefi/faultline/faultline/internal/stops"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -26,6 +27,7 @@ type Config struct {
 	IdleHooks  bool            // call empty hooks in place of those of Origins
 	Silent     bool            // drop the output of programs, because the run repeats another run
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
+	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 }
 
 // Executor builds a test's system and runs it once. It abandons the run at the deadline, unless

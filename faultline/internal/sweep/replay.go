@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/faultline/internal/pins"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/debugging"
 )
 
 // replayCommand returns the shell command that replays a job.
@@ -80,7 +81,9 @@ func (s *Sweep) planReplay(dir string) (jobs, error) {
 	}
 	s.warnIfChanged("the version of faultline", r.Faultline, s.opt.Version)
 	s.warnIfChanged("the version of Go", minorOf(r.Go), minorOf(runtime.Version()))
-	s.warnIfChanged("the test binary", short(r.Binary), short(gotest.BinaryHash()))
+	if debugging.Requested == nil { // a binary for the debugger always differs
+		s.warnIfChanged("the test binary", short(r.Binary), short(gotest.BinaryHash()))
+	}
 	s.warnIfChanged("the package", r.Package, s.test.Package)
 	now := map[string]string{}
 	for _, setting := range s.opt.Settings {

@@ -18,6 +18,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/pins"
 	"github.com/hmdsefi/faultline/faultline/internal/report"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/debugging"
 	"github.com/hmdsefi/faultline/internal/human"
 )
 
@@ -142,6 +143,10 @@ func (s *Sweep) Run() {
 	}
 	if s.env.CoverageMerge != "" {
 		s.mergeCoverage(s.t)
+		return
+	}
+	if debugging.Requested != nil {
+		s.debug(*debugging.Requested)
 		return
 	}
 	s.continueWithPrograms()

@@ -19,6 +19,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/simgo/debugger"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -82,7 +83,7 @@ func (s *Sweep) startWorkers(i int) {
 		width = runtime.GOMAXPROCS(0)
 	}
 	if s.workers != nil || s.jobs.guide != nil || width < 2 || s.env.FullTrace || seeds < max(s.opt.InProcessSeeds, inProcessSeeds) ||
-		took < workersAfter || took/time.Duration(seeds)*time.Duration(left) < workersAfter {
+		took < workersAfter || took/time.Duration(seeds)*time.Duration(left) < workersAfter || debugger.Attached() {
 		return
 	}
 	w := &workers{t: s.t, run: func(i int) artifact.Run { return s.jobs.at(i).run }, repeat: s.lead.repeat(), next: i, end: s.jobs.len(), turn: i,

@@ -3,6 +3,7 @@ package tracediff
 
 import (
 	"fmt"
+	"hash/fnv"
 	"iter"
 	"slices"
 	"strings"
@@ -58,6 +59,16 @@ func FormatRecord(r kernel.Record, ok bool) string {
 func same(a, b *kernel.Record) bool {
 	return a.Time == b.Time && a.Event == b.Event && a.Cause == b.Cause && a.Node == b.Node && a.Boot == b.Boot && a.Kind == b.Kind &&
 		slices.Equal(hashed(a), hashed(b))
+}
+
+// Digest returns a number that is equal for records that say the same, whatever their notes are.
+func Digest(r *kernel.Record) uint64 {
+	h := fnv.New64a()
+	_, _ = fmt.Fprintln(h, int64(r.Time), r.Event, r.Cause, r.Node, r.Boot, r.Kind) // a hash accepts everything
+	for _, a := range hashed(r) {
+		_, _ = fmt.Fprintln(h, a.Key, a.Num, strings.ToValidUTF8(strings.ReplaceAll(a.Text, "\ufffd", ""), "")) // JSON replaces other bytes
+	}
+	return h.Sum64()
 }
 
 // hashed returns the attributes that the hash of the trace covers. Notes come behind them.

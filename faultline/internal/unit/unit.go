@@ -39,6 +39,7 @@ type Test struct {
 	Body      func(t *testing.T) // nil for the test of this name, with TestMain; see Suite
 	Run, Skip string             // select subtests, as the flags of go test do
 	Limit     time.Duration      // virtual time that it may take
+	OnFail    func(why string)   // is called where the test first fails; may be nil
 
 	sim     *kernel.Sim
 	runtime *simgo.Runtime
@@ -100,6 +101,9 @@ func (u *Test) report(test string, event int, text string) {
 		u.first = entry{test, "the test called Fail or FailNow"}
 		if n := len(u.log); n > 0 && u.log[n-1].test == test {
 			u.first = u.log[n-1]
+		}
+		if u.OnFail != nil {
+			u.OnFail(headline(u.first.text))
 		}
 	}
 }

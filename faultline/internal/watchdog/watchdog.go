@@ -7,6 +7,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"time"
+
+	"github.com/hmdsefi/faultline/simgo/debugger"
 )
 
 // checkerTimeouts is how many times the timeout of an event a checker of the module check may
@@ -51,7 +53,7 @@ func (s *stopwatch) tick(now time.Time) {
 
 // Watch waits for a run to end. If it abandons the run, it returns why: an event or a check took
 // longer than timeout, or the deadline of the test is near. progress counts the events that have
-// begun, and finalCheck names the final check that is running.
+// begun, and finalCheck names the final check that is running. No time counts under a debugger.
 func Watch(done <-chan struct{}, progress *atomic.Uint64, finalCheck *atomic.Pointer[string], timeout time.Duration, deadline time.Time) string {
 	watch := stopwatch{interval: min(max(timeout/16, 5*time.Millisecond), 50*time.Millisecond), last: time.Now()}
 	tick := time.NewTicker(watch.interval)
@@ -65,6 +67,9 @@ func Watch(done <-chan struct{}, progress *atomic.Uint64, finalCheck *atomic.Poi
 			watch.tick(now)
 			if p := (position{progress.Load(), finalCheck.Load()}); p != at {
 				at, watch.elapsed, limit = p, 0, timeout
+			}
+			if watch.elapsed > 0 && debugger.Attached() { // an event may stand at a breakpoint
+				watch.elapsed = 0
 			}
 			if watch.elapsed > limit && at.final != Preparing {
 				checker := runningChecker(StuckStacks())

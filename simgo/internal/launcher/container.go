@@ -79,6 +79,9 @@ func ask(engine string, input []byte, args ...string) ([]byte, error) {
 func (l *Launcher) inContainer(p process) *exec.Cmd {
 	args := []string{"run", "--rm", "--interactive", "--pull=never", "--network=none", "--read-only", "--log-driver=none", "--shm-size=1g",
 		"--security-opt=label=disable", "--label=faultline", "--workdir=" + p.dir, "--entrypoint=" + p.args[0]}
+	if p.traces {
+		args = append(args, "--cap-add=SYS_PTRACE")
+	}
 	if l.user != "" {
 		args = append(args, "--user="+l.user)
 	}

@@ -103,12 +103,27 @@ func checkCommandLine(line string) error {
 // dirs are directories that the process needs, besides those that cmd names. The process ends when this
 // process does. Run returns what it wrote to [Notices], and an [exec.ExitError] if it failed.
 func (l *Launcher) Run(cmd *exec.Cmd, dirs ...string) (notices []byte, err error) {
+	err = l.launch(cmd, dirs, func(*process) {}, func(outer *exec.Cmd, temp string) error {
+		// Nothing is written to this pipe. The process ends when the pipe closes, see endWithInput.
+		if _, err := outer.StdinPipe(); err != nil {
+			return err
+		}
+		err := outer.Run()
+		notices, _ = os.ReadFile(noticesIn(temp)) // most runs have none
+		return err
+	})
+	return notices, err
+}
+
+// launch translates cmd, lets adjust change the result, and calls run with the command of the host.
+func (l *Launcher) launch(cmd *exec.Cmd, dirs []string, adjust func(*process), run func(outer *exec.Cmd, temp string) error) (err error) {
 	temp, err := os.MkdirTemp("", "faultline-launch-")
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
 	p := describe(cmd, runtime.GOOS == "windows", temp, dirs)
+	adjust(&p)
 	var outer *exec.Cmd
 	if l.image != "" {
 		if zones, ok := copyZones(temp); ok {
@@ -116,14 +131,8 @@ func (l *Launcher) Run(cmd *exec.Cmd, dirs ...string) (notices []byte, err error
 		}
 		outer = l.inContainer(p)
 	} else if outer, err = l.inShell(p, temp); err != nil {
-		return nil, err
+		return err
 	}
 	outer.Stdout, outer.Stderr, outer.WaitDelay = cmd.Stdout, cmd.Stderr, cmd.WaitDelay
-	// Nothing is written to this pipe. The process ends when the pipe closes, see endWithInput.
-	if _, err := outer.StdinPipe(); err != nil {
-		return nil, err
-	}
-	err = outer.Run()
-	notices, _ = os.ReadFile(noticesIn(temp)) // most runs have none
-	return notices, err
+	return run(outer, temp)
 }

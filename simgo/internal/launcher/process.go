@@ -16,6 +16,7 @@ type process struct {
 	inherited []string // variables of the user, as NAME=value
 	settings  []string // variables of faultline
 	mounts    []mount  // none is inside another one
+	traces    bool     // it is a debugger
 	windows   bool     // the host has paths with drive letters
 }
 

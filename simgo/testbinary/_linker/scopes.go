@@ -47,11 +47,30 @@ func defined(r *oReader, name string) string {
 
 // referenced returns the name of the symbol that an object file refers to.
 func (l *Loader) referenced(r *oReader, name string, version int) string {
-	if own := defined(r, name); own != name && l.Lookup(own, version) != 0 {
+	own := defined(r, name)
+	if own == name || l.Lookup(own, version) != 0 {
+		return own
+	}
+	// The linker makes the debug information of a type later, from the type of the same name.
+	if typ, ok := strings.CutPrefix(own, "go:info."); ok && l.Lookup("type:"+typ, 0) != 0 {
 		return own
 	}
 	return name
 }
+
+// ScopedName returns the name under which a symbol is looked up.
+func (l *Loader) ScopedName(s Sym) string {
+	name := l.SymName(s)
+	for suffix := range scopes {
+		if l.Lookup(name+suffix, 0) == s {
+			return name + suffix
+		}
+	}
+	return name
+}
+
+// Unscoped returns the import path of a package.
+func Unscoped(pkg string) string { return strings.TrimSuffix(pkg, suffixOf(pkg)) }
 
 // salted keeps symbols apart that the linker merges by a hash of their content. That hash covers
 // only the names of the symbols that they point at.

@@ -1,0 +1,5 @@
+//go:build !linux && !darwin && !windows
+
+package debugger
+
+func attached() bool { return false }
