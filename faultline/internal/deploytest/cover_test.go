@@ -1,0 +1,66 @@
+//go:build linux
+
+package deploytest
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// Each block of code is counted as often on nodes as on the real machine. The nodes' processes are
+// killed, and most seeds run in workers.
+func TestCoverageAsOnRealMachine(t *testing.T) {
+	a := newApp(t)
+	cover, binary, counters := []string{"-covermode=count", "-coverpkg=./tally/..."}, filepath.Join(t.TempDir(), "cmd"), t.TempDir()
+	a.must(slices.Concat([]string{"go", "build", "-o", binary}, cover, []string{"./tally/cmd"})...)
+	disks := map[string]string{"steady": t.TempDir(), "restarted": t.TempDir()}
+	for _, role := range []string{"steady", "restarted", "restarted"} {
+		a.must("-C", disks[role], "GOCOVERDIR="+counters, binary, role, "0s")
+	}
+	a.must("go", "tool", "covdata", "textfmt", "-i="+counters, "-o=real.out")
+
+	for pkg, files := range map[string][]string{"ascommand": {"app/tally/tally.go", "app/tally/cmd/main.go"}, "asfunction": {"app/tally/tally.go"}} {
+		runs := filepath.Join(t.TempDir(), "runs")
+		a.must(slices.Concat([]string{"RUNS=" + runs, "FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "go", "test", "-coverprofile=nodes.out"}, cover, []string{"./tally/" + pkg})...)
+		text, err := os.ReadFile(runs)
+		if err != nil {
+			t.Fatal(err)
+		}
+		processes := strings.Fields(string(text)) // of each run
+		want, got := a.counts("real.out", files), a.counts("nodes.out", files)
+		for block := range want {
+			want[block] *= len(processes)
+		}
+		different := len(slices.Compact(slices.Sorted(slices.Values(processes))))
+		t.Logf("%s: %d blocks, %d runs in %d processes", pkg, len(want), len(processes), different)
+		if different < 3 || len(want) < 10 || !maps.Equal(got, want) {
+			t.Errorf("%s: the counts are\n%v\nwant\n%v\nfrom the test's process and two workers", pkg, got, want)
+		}
+	}
+}
+
+// counts returns how often a coverage profile counts each block of some files.
+func (a app) counts(profile string, files []string) map[string]int {
+	a.Helper()
+	text, err := os.ReadFile(filepath.Join(a.dir, profile))
+	if err != nil {
+		a.Fatal(err)
+	}
+	counts := map[string]int{}
+	for line := range strings.Lines(string(text)) {
+		if file, _, _ := strings.Cut(line, ":"); slices.Contains(files, file) {
+			fields := strings.Fields(line)
+			n, err := strconv.Atoi(fields[2])
+			if err != nil {
+				a.Fatal(err)
+			}
+			counts[fields[0]] += n
+		}
+	}
+	return counts
+}
