@@ -109,7 +109,7 @@ func (b *builder) compile(from source, commands []*planCommand, testFlags []stri
 			continue
 		}
 		paths = append(paths, main.ImportPath)
-		flags = append(flags, fmt.Sprintf("-gcflags=%s=%s -p=%[1]s", main.ImportPath, compilerFlags(testFlags)))
+		flags = append(flags, fmt.Sprintf("-gcflags=%s=%s -p=%[1]s", main.ImportPath, compilerFlags(testFlags, main.ImportPath)))
 		if main.Module != nil {
 			covered = append(covered, main.Module.Path+"/...")
 		}
@@ -142,10 +142,10 @@ func isSimulator(path string) bool {
 	return ours && !strings.HasPrefix(rest, "docs/") && !strings.HasPrefix(rest, "simgo/internal/testprogram")
 }
 
-// compilerFlags returns the -gcflags that apply to all packages, or to all in the main modules.
-func compilerFlags(flags []string) (forAll string) {
+// compilerFlags returns the -gcflags that are for all packages, for the main modules, or for this one by name.
+func compilerFlags(flags []string, pkg string) (forAll string) {
 	for _, f := range append(strings.Fields(os.Getenv("GOFLAGS")), flags...) {
-		for _, prefix := range []string{"-gcflags=all=", "-gcflags=work="} {
+		for _, prefix := range []string{"-gcflags=all=", "-gcflags=work=", "-gcflags=" + pkg + "="} {
 			if value, ok := strings.CutPrefix(f, prefix); ok {
 				forAll = value
 			}

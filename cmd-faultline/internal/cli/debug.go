@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -168,7 +170,7 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 	if d.Dir, err = testedDir(a.original, o.within); err != nil {
 		return err
 	}
-	if d.Simulated, err = needsSimulatedRuntime(a.Artifact); err != nil {
+	if err := describePrograms(d, a.Artifact); err != nil {
 		return err
 	}
 	command := a.original.Replay.Command
@@ -209,15 +211,24 @@ func (s *session) describeExisting(d *delve.Session, recorded []string) error {
 	return nil
 }
 
-// needsSimulatedRuntime reports whether a run may have ordinary Go programs. A run that ends at time 0
-// may not have started them yet.
-func needsSimulatedRuntime(a *artifact.Artifact) (bool, error) {
+var stallPlace = regexp.MustCompile(`stalls for \S+ at (\S+\.go):(\d+)`)
+
+// describePrograms tells a session whether a run has ordinary Go programs, and where they stall.
+func describePrograms(d *delve.Session, a *artifact.Artifact) error {
 	timePassed := false
 	for r, err := range a.Records() {
-		if err != nil || strings.HasPrefix(r.Kind, "go/") {
-			return true, err
+		if err != nil {
+			return err
 		}
-		timePassed = r.Time > 0
+		d.Simulated, timePassed = d.Simulated || strings.HasPrefix(r.Kind, "go/"), r.Time > 0
+		note, _ := r.Get("interleaving")
+		for _, found := range stallPlace.FindAllStringSubmatch(note.Text, -1) {
+			line, _ := strconv.Atoi(found[2]) // a wrong number is in no file
+			if place := (delve.Place{File: found[1], Line: line}); !slices.Contains(d.Stalls, place) {
+				d.Stalls = append(d.Stalls, place)
+			}
+		}
 	}
-	return !timePassed, nil
+	d.Simulated = d.Simulated || !timePassed // programs may not have started yet
+	return nil
 }

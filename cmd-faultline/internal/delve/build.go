@@ -25,6 +25,11 @@ func (s *Session) build(ctx context.Context) (target []string, err error) {
 	for _, pattern := range s.Debugged {
 		flags = append(flags, "-gcflags="+pattern+"=-N -l")
 	}
+	exempt, err := s.stayOptimized(ctx)
+	if err != nil {
+		return nil, err
+	}
+	flags = append(flags, exempt...)
 	for _, name := range simulator {
 		flags = append(flags, "-gcflags=github.com/hmdsefi/faultline/"+name+"/...=")
 	}

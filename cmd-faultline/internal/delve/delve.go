@@ -34,6 +34,7 @@ type Session struct {
 	Args      []string // of the test binary
 	Simulated bool     // the test needs the simulated runtime
 	Debugged  []string // patterns of the packages that are compiled without optimization
+	Stalls    []Place  // where goroutines of the recorded run stall
 
 	Listen   string   // address for an IDE, see Address; empty for Delve's terminal
 	Commands []string // for the terminal, before the test starts

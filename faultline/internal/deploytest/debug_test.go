@@ -147,6 +147,7 @@ func (d debugged) unit() {
 	if hits := strings.Count(out, "> [Breakpoint 1]"); hits != 1 {
 		d.Errorf("the body runs %d times", hits)
 	}
+	d.session(d.debug(d.artifact("TestDeferred")), "continue", "app/debugged stays optimized", "time has passed", sameRun)
 }
 
 func (d debugged) existing() {

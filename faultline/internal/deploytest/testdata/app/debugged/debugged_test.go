@@ -2,6 +2,7 @@
 package debugged
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log"
@@ -69,6 +70,26 @@ func TestReleases(t *testing.T) {
 			panic("both have answered")
 		})
 	})
+}
+
+// TestDeferred fails when a goroutine stalls in its deferred call.
+func TestDeferred(t *testing.T) {
+	opt := planted(t)
+	opt.Seeds = 100
+	faultline.TestWith(t, opt, func(t *testing.T) {
+		began := time.Now()
+		for range 20 {
+			cancelLater()
+		}
+		if time.Since(began) > time.Microsecond {
+			t.Error("time has passed")
+		}
+	})
+}
+
+func cancelLater() {
+	_, cancel := context.WithCancel(context.Background())
+	defer cancel()
 }
 
 func TestUnit(t *testing.T) {
