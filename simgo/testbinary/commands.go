@@ -119,6 +119,7 @@ func (b *builder) compile(from source, commands []*planCommand, testFlags []stri
 	}
 	if !from.release && covered != nil && coverMode(testFlags) != "" {
 		flags = append(flags, "-covermode="+coverMode(testFlags), "-coverpkg="+strings.Join(covered, ","))
+		b.warnIfUncounted(paths)
 	}
 	packages, err := b.list(from, slices.Concat(flags, []string{"-export", "-deps", "--"}, paths))
 	if err != nil {

@@ -1,10 +1,12 @@
 package testbinary
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -31,6 +33,20 @@ func adoptCoverage() error {
 		}
 	}
 	return err
+}
+
+// warnIfUncounted tells the user of commands that go test -coverpkg leaves out of its profile. It reports
+// only packages that are on its command line or imported, and no package imports a command.
+func (b *builder) warnIfUncounted(commands []string) {
+	dir := flagValue("gocoverdir")
+	text, err := os.ReadFile(filepath.Join(dir, "metafiles.txt")) // go test writes it for -coverpkg
+	var counted struct{ ImportPaths []string }
+	if dir == "" || err != nil || json.Unmarshal(text, &counted) != nil {
+		return
+	}
+	if missing := slices.DeleteFunc(slices.Clone(commands), func(c string) bool { return slices.Contains(counted.ImportPaths, c) }); len(missing) > 0 {
+		b.say("the coverage leaves out %s; to count commands, name them as packages too: go test -coverpkg=./... ./...", strings.Join(missing, ", "))
+	}
 }
 
 // writeCoverageMeta writes to dir which packages this binary covers. A test binary tells that only

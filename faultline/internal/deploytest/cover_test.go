@@ -26,7 +26,10 @@ func TestCoverageAsOnRealMachine(t *testing.T) {
 
 	for pkg, files := range map[string][]string{"ascommand": {"app/tally/tally.go", "app/tally/cmd/main.go"}, "asfunction": {"app/tally/tally.go"}} {
 		runs := filepath.Join(t.TempDir(), "runs")
-		a.must(slices.Concat([]string{"RUNS=" + runs, "FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "go", "test", "-coverprofile=nodes.out"}, cover, []string{"./tally/" + pkg})...)
+		out := a.must(slices.Concat([]string{"RUNS=" + runs, "FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "go", "test", "-coverprofile=nodes.out"}, cover, []string{"-v", "./tally/" + pkg, "./tally/cmd"})...)
+		if strings.Contains(out, "leaves out") {
+			t.Errorf("%s: there is a warning:\n%s", pkg, out)
+		}
 		text, err := os.ReadFile(runs)
 		if err != nil {
 			t.Fatal(err)
@@ -42,6 +45,7 @@ func TestCoverageAsOnRealMachine(t *testing.T) {
 			t.Errorf("%s: the counts are\n%v\nwant\n%v\nfrom the test's process and two workers", pkg, got, want)
 		}
 	}
+	a.prints("coverage leaves out app/tally/cmd", slices.Concat([]string{"RUNS=" + os.DevNull, "FAULTLINE_SEEDS=1", "go", "test", "-v"}, cover, []string{"./tally/ascommand"})...)
 }
 
 // counts returns how often a coverage profile counts each block of some files.

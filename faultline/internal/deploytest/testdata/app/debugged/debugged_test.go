@@ -77,12 +77,12 @@ func TestDeferred(t *testing.T) {
 	opt := planted(t)
 	opt.Seeds = 100
 	faultline.TestWith(t, opt, func(t *testing.T) {
-		began := time.Now()
-		for range 20 {
-			cancelLater()
-		}
-		if time.Since(began) > time.Microsecond {
-			t.Error("time has passed")
+		for range 200 {
+			time.Sleep(10 * time.Millisecond)
+			began := time.Now()
+			if cancelLater(); time.Since(began) > 0 {
+				t.Fatal("time has passed")
+			}
 		}
 	})
 }
