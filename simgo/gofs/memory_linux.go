@@ -227,8 +227,9 @@ func (c call) collect() {
 
 // free gives everything back.
 func (m *memory) free() {
-	for _, r := range m.regions {
-		_, _, _ = syscall.Syscall(syscall.SYS_MUNMAP, hostFloor(r.at), r.end-hostFloor(r.at), 0)
+	for ; len(m.regions) > 0; m.regions = m.regions[1:] {
+		own, _ := m.split(span{m.regions[0].at, m.regions[0].end})
+		_ = own.onHost(syscall.SYS_MUNMAP, 0)
 	}
 	for _, x := range m.images {
 		_ = syscall.Close(x.fd)
@@ -259,7 +260,7 @@ func (c call) mmap() (int, syscall.Errno) {
 			r.file, fd, r.image.written = f, uintptr(r.image.fd), r.image.written || writes
 		}
 	}
-	at, errno := c.hostMap(flags, fd)
+	at, errno := c.hostMap(flags, fd, r.image)
 	if errno == 0 {
 		r.at, r.end = at, at+pages(c.Args[1])
 		c.memory.add(r)

@@ -71,8 +71,8 @@ func (c call) refusePartialPage() syscall.Errno {
 	return c.Refuse(syscall.EINVAL, c.Name+" of a part of a host page", "run the test on a machine with 4 KiB pages")
 }
 
-// hostMap maps from the start of the host page that has the offset.
-func (c call) hostMap(flags, fd uintptr) (uintptr, syscall.Errno) {
+// hostMap maps from the start of the host page that has the offset. x is nil without a file.
+func (c call) hostMap(flags, fd uintptr, x *image) (uintptr, syscall.Errno) {
 	const fixed = syscall.MAP_FIXED | 0x100000 // MAP_FIXED_NOREPLACE
 	at, size, off := c.Args[0], c.Args[1], c.Args[5]
 	slack := (off % hostPage) &^ (pageSize - 1)
@@ -87,6 +87,10 @@ func (c call) hostMap(flags, fd uintptr) (uintptr, syscall.Errno) {
 	}
 	if size != 0 {
 		size += slack
+	}
+	if x != nil && hostPage != pageSize { // when QEMU emulates such pages, it maps nothing beyond the end of a file
+		defer func(size int64) { _ = x.resize(size) }(x.size)
+		_ = x.resize(max(x.size, int64(off+size)))
 	}
 	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, at, size, c.Args[2], flags, fd, off-slack)
 	if errno != 0 {

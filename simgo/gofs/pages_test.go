@@ -13,6 +13,7 @@ import (
 // Programs have pages of 4 KiB on every host. The lane processors runs this test with larger pages.
 func TestPages(t *testing.T) {
 	simulated(t)
+	t.Logf("the host has pages of %d bytes", os.Getpagesize())
 	const page, readWrite = 4096, syscall.PROT_READ | syscall.PROT_WRITE
 	must := func(err error) {
 		if err != nil {
@@ -57,6 +58,6 @@ func TestPages(t *testing.T) {
 	})
 	want := []string{"page size 4096", "yxzefghix", "0 y zefghix", "yxz-----x", "0 y z-----x", "0 defghi", "invalid argument"}
 	if !slices.Equal(w.lines, want) {
-		t.Errorf("with host pages of %d bytes the program sees\n%q, want\n%q", os.Getpagesize(), w.lines, want)
+		t.Errorf("the program sees\n%q, want\n%q", w.lines, want)
 	}
 }
