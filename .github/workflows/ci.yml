@@ -46,3 +46,22 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - run: scripts/test
       - run: GOWORK=off go run -C scripts ./golden -check
+
+  # The runners above cannot run Linux containers, so they skip ordinary programs.
+  launcher:
+    name: examples in a container, ${{ matrix.os }}
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 30
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [ubuntu-latest, ubuntu-24.04-arm]
+    env:
+      FAULTLINE_LAUNCHER: docker
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/go.sum"
+      - run: go test ./docs/examples/accounts ./docs/examples/shop

@@ -36,3 +36,19 @@ jobs:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
       - run: .ci/run ${{ matrix.lane }}
+
+  # Of the macOS runners, only those with Intel processors can start a virtual machine.
+  macos:
+    name: examples in a container, macOS
+    runs-on: macos-15-intel
+    timeout-minutes: 60
+    env:
+      FAULTLINE_PROGRAMS: required
+    steps:
+      - uses: actions/checkout@v4
+      - uses: actions/setup-go@v5
+        with:
+          go-version: "1.26"
+          cache-dependency-path: "**/go.sum"
+      - run: brew install colima docker && colima start --cpu 3 --memory 6
+      - run: TMPDIR=$RUNNER_TEMP go test -timeout=40m ./docs/examples/accounts ./docs/examples/shop # Colima shares the home directory only
