@@ -30,6 +30,7 @@ type Report struct {
 	Signature string    `json:"signature,omitempty"`   // what repeats of one failure have in common
 	Options   []Setting `json:"options,omitempty"`     // the test's options, in their order
 	Env       []Setting `json:"environment,omitempty"` // environment variables that had an effect
+	Host      Host      `json:"host,omitzero"`         // what the run may have taken from its machine
 
 	Groups []Group `json:"groups,omitempty"` // which nodes belong together; a node can be in several
 
@@ -121,6 +122,13 @@ type Group struct {
 type Replay struct {
 	Command string `json:"command"`       // shell command
 	Dir     string `json:"dir,omitempty"` // directory to run it in
+}
+
+// Host is what can make a run differ between machines. It has nothing of the values of environment
+// variables, not even a hash, because they can be secrets.
+type Host struct {
+	Arch      string   `json:"arch"`                // GOARCH of the test binary
+	Variables []string `json:"variables,omitempty"` // sorted names of the variables that were set, and that the test or its programs had read
 }
 
 // Setting is a named value.

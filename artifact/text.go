@@ -30,6 +30,8 @@ func (r *Report) Text() []byte {
 	p.field("trace hash", r.TraceHash)
 	p.field("signature", r.Signature)
 	p.field("faultline", r.Faultline+", "+r.Go)
+	p.field("processor", r.Host.Arch)
+	p.field("variables", strings.Join(r.Host.Variables, ", "))
 	if r.Failure != nil {
 		p.block("more", r.Failure.Detail)
 		p.block("stack", r.Failure.Stack)

@@ -166,7 +166,7 @@ func skipPrograms(t *testing.T, why string) {
 		t.Fatal("faultline: " + why)
 	}
 	first, _, _ := strings.Cut(why, "\n")
-	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s is SKIPPED: %s\n", t.Name(), first)
+	testbinary.AnnounceSkip(t, first)
 	// faultline sweep recognizes this skip by its last sentence.
 	t.Skipf("faultline: %s\nSet %sPROGRAMS=%s to make this a failure.", why, env.Prefix, env.ProgramsRequired)
 }

@@ -1,4 +1,4 @@
-// Package suite is how the command faultline test talks to the test binaries that it runs.
+// Package suite is how the commands faultline test and faultline replay talk to the test binaries that it runs.
 package suite
 
 import (
@@ -14,9 +14,15 @@ import (
 // Variable is the environment variable that holds the Settings.
 const Variable = "SIMGO_SUITE"
 
+// outcomesVariable holds Settings.Outcomes. A launcher translates a path that has a variable to itself.
+const outcomesVariable = Variable + "_OUTCOMES"
+
+// ReplayedVariable names the artifact directory whose seed is replayed, for the test to compare.
+const ReplayedVariable = Variable + "_REPLAYED"
+
 // Settings say how to run the existing tests of a binary.
 type Settings struct {
-	Outcomes    string   // file to which each test appends its Outcome
+	Outcomes    string   `json:"-"` // file to which each test appends its Outcome
 	Run, Skip   string   // the patterns of go test, for subtests
 	WarnOnLeaks bool     // a leak does not fail a test
 	Command     []string // what replays a test, up to its -run flag
@@ -24,15 +30,15 @@ type Settings struct {
 	Work        string   // GOWORK as the user had set it
 }
 
-// Environment returns the entry of the environment that passes the settings on.
-func (s *Settings) Environment() string {
+// Environment returns the entries of the environment that pass the settings on.
+func (s *Settings) Environment() []string {
 	text, _ := json.Marshal(s) // it has only strings and booleans
-	return Variable + "=" + string(text)
+	return []string{Variable + "=" + string(text), outcomesVariable + "=" + s.Outcomes}
 }
 
 // Current returns the settings of this process, or nil if faultline test has not started it.
 var Current = sync.OnceValue(func() *Settings {
-	var s Settings
+	s := Settings{Outcomes: os.Getenv(outcomesVariable)}
 	if json.Unmarshal([]byte(os.Getenv(Variable)), &s) != nil {
 		return nil
 	}

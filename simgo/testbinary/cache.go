@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
 // CacheVariable names the environment variable for the directory that test binaries are
@@ -96,7 +98,7 @@ func CachedFile(testBinary string) (string, error) {
 		return "", err
 	}
 	if UsesLauncher() {
-		id += "-linux"
+		id += "-linux-" + launcher.Arch()
 	}
 	dir, err := cacheDir()
 	return filepath.Join(dir, id+".test"), err

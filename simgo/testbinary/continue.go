@@ -28,14 +28,20 @@ const childVariable = "SIMGO_CHILD"
 // do not inherit it. starter is the process that has started this one or, for a child, its
 // parent: usually the go command.
 var isChild, starter = func() (isChild bool, starter int) {
-	value := os.Getenv(childVariable)
+	value := takeVariable(childVariable)
 	if value == "" {
 		return false, os.Getppid()
 	}
-	_ = os.Unsetenv(childVariable)
 	starter, _ = strconv.Atoi(value)
 	return true, starter
 }()
+
+// takeVariable returns an environment variable that is meant for this process alone, and removes it.
+func takeVariable(name string) string {
+	value := os.Getenv(name)
+	_ = os.Unsetenv(name)
+	return value
+}
 
 // Starter returns the number of the process that has started this one. In a process that
 // [Continue] has started, it is the one that has started the first binary.
@@ -56,6 +62,10 @@ func Continue(t *testing.T, simulated bool) {
 		announce(t)
 		return
 	case simulated:
+		if err := launcher.CheckArch(); err != nil {
+			t.Fatalf("faultline: %v", err)
+		}
+		listOwnInputs()
 		return
 	case isChild:
 		t.Fatal("faultline: this binary was built for the simulation but has no simulated runtime; " +

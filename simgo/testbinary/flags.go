@@ -26,6 +26,12 @@ import (
 // commands: this binary does not contain them.
 var simulatedBinary = sync.OnceValues(findBinary)
 
+// BinaryVariable names the environment variable for a binary with the simulated runtime that [Build] has
+// built. A test continues in that binary, even if its sources have changed since.
+const BinaryVariable = "SIMGO_BINARY"
+
+var givenBinary = takeVariable(BinaryVariable)
+
 // ownCommands returns the commands of this test.
 var ownCommands = sync.OnceValue(func() []string { return Commands(startDir) })
 
@@ -50,6 +56,9 @@ func findBinary() (string, error) {
 	if err != nil {
 		doNotCacheResult() // go test does not know whether an engine is running
 		return "", err
+	}
+	if givenBinary != "" {
+		return givenBinary, nil
 	}
 	if len(ownCommands()) > 0 {
 		doNotCacheResult() // go test does not know their sources
@@ -195,7 +204,12 @@ func coverageDir() (string, error) {
 // CommandFlags returns those flags on the command line of the go test that started this
 // process that change the binary and are recorded nowhere else: -mod, -modfile and -overlay,
 // with absolute paths. Where the system does not tell, there are none.
-func CommandFlags() []string { return commandLineFlags("mod", "modfile", "overlay") }
+func CommandFlags() []string {
+	if launchedFlags != "" {
+		return strings.Split(launchedFlags, "\n")
+	}
+	return commandLineFlags("mod", "modfile", "overlay")
+}
 
 // commandLineFlags returns some flags of the go command that started this process.
 func commandLineFlags(names ...string) []string {

@@ -1,11 +1,14 @@
 package testbinary
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
+	"sync/atomic"
 	_ "unsafe" // for go:linkname
 )
 
@@ -24,11 +27,10 @@ var inputsDescriptor uintptr //faultline:allow package-var there is one list in 
 
 // inputs is the list of this process, or nil. Simulated programs do not see the variable.
 var inputs = func() *os.File { //faultline:allow package-var there is one list in a process
-	name := os.Getenv(InputsVariable)
+	name := takeVariable(InputsVariable)
 	if name == "" {
 		return nil
 	}
-	_ = os.Unsetenv(InputsVariable)
 	f, err := os.OpenFile(name, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		panic(fmt.Sprintf("faultline: %s: %v", InputsVariable, err))
@@ -36,6 +38,21 @@ var inputs = func() *os.File { //faultline:allow package-var there is one list i
 	inputsDescriptor = f.Fd()
 	return f
 }()
+
+// ownInputs is the list of a simulated binary that nobody has given one, or nil. It has no name.
+var ownInputs atomic.Pointer[os.File] //faultline:allow package-var there is one list in a process
+
+// listOwnInputs starts a list for [VariablesRead], unless there is one.
+var listOwnInputs = sync.OnceFunc(func() {
+	if inputs != nil {
+		return
+	}
+	if f, err := os.CreateTemp("", "faultline-inputs-"); err == nil {
+		_ = os.Remove(f.Name())
+		inputsDescriptor = f.Fd()
+		ownInputs.Store(f)
+	}
+})
 
 // inputsEnv returns the variable with which another process adds to the list of this one.
 func inputsEnv() []string {
@@ -71,15 +88,16 @@ func InputFiles(file string) (names []string, err error) {
 }
 
 // commonVariable matches variables that the standard library and faultline read, and that do not decide a run.
-var commonVariable = regexp.MustCompile(`^(?i:(GO|FAULTLINE_|SIMGO_|XDG_|LC_|SSL_CERT_)\w*|\w+_PROXY|HOME|PATH|PWD|TMPDIR|USER|LANG|TERM|TZ|ZONEINFO|CC)$`)
+var commonVariable = regexp.MustCompile(`^(?i:GO[A-Z0-9]+|(FAULTLINE|SIMGO_|XDG_|LC_|SSL_CERT_)\w*|\w+_PROXY|HOME|PATH|PWD|TMPDIR|USER|LANG|TERM|TZ|ZONEINFO|CC)$`)
 
 // VariablesRead returns the sorted names of the environment variables that are set, and that the test or
 // its programs have read. Only a binary with the simulated runtime knows them.
 func VariablesRead() (names []string) {
-	if inputs == nil {
+	f := cmp.Or(inputs, ownInputs.Load())
+	if f == nil {
 		return nil
 	}
-	list, _ := readInputs(inputs.Name()) // the names are only a hint
+	list, _ := readInputs(fmt.Sprint("/proc/self/fd/", f.Fd())) // the names are only a hint
 	for _, in := range list {
 		if in.op == "getenv" && !commonVariable.MatchString(in.name) && os.Getenv(in.name) != "" {
 			names = append(names, in.name)
@@ -117,7 +135,7 @@ func (in input) repeat() {
 	switch in.op {
 	case "getenv":
 		_ = os.Getenv(in.name)
-	case "environ": // any new variable could matter
+	case "environ", "unknown": // any new variable could matter, or anything else
 		doNotCacheResult()
 	default:
 		info, err := os.Stat(in.name)
@@ -135,5 +153,8 @@ func (in input) repeat() {
 func doNotCacheResult() {
 	if log := flagValue("testlogfile"); log != "" {
 		_ = os.Remove(log)
+	}
+	if inputs != nil { // for the parent
+		_, _ = inputs.WriteString("unknown \x00")
 	}
 }

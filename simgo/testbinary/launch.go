@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"strings"
 	"sync"
 
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
@@ -14,13 +15,20 @@ import (
 // launcher, such as Docker. That is the default on other systems.
 func UsesLauncher() bool { return launcher.Wanted() }
 
+// ArchVariable names the environment variable for the architecture that tests run on.
+const ArchVariable = launcher.ArchVariable
+
+// OtherArch reports whether [ArchVariable] asks for another architecture than this process has. Then
+// every simulation has to [Continue] in a second binary.
+func OtherArch() bool { return launcher.OtherArch() }
+
 var findLauncher = sync.OnceValues(launcher.Find)
 
 // targetEnv returns what the go command needs to build for the launcher, if there is one. The error says why
 // a binary with these flags could not run.
 func targetEnv(flags []string) ([]string, error) {
 	if !launcher.Wanted() {
-		return nil, nil
+		return nil, launcher.CheckArch()
 	}
 	if err := launcher.CheckFlags(flags); err != nil {
 		return nil, err
@@ -42,11 +50,19 @@ func runSimulated(cmd *exec.Cmd) error {
 	if err != nil {
 		return err
 	}
-	cmd.Env = append(cmd.Environ(), CacheVariable+"="+cache, "XDG_CACHE_HOME="+cache)
+	if os.Getenv(launcher.ImageVariable) != "" {
+		doNotCacheResult() // go test does not know what is in the image
+	}
+	cmd.Env = append(cmd.Environ(), CacheVariable+"="+cache, "XDG_CACHE_HOME="+cache, flagsVariable+"="+strings.Join(CommandFlags(), "\n"))
 	notices, err := l.Run(cmd, cache)
 	_, _ = Terminal().Write(notices)
 	return err
 }
+
+// flagsVariable passes [CommandFlags] to a launched process, which cannot see the go command.
+const flagsVariable = "SIMGO_FLAGS"
+
+var launchedFlags = takeVariable(flagsVariable)
 
 // execVariable is set when go test -exec starts this program to launch a test binary.
 const execVariable = "SIMGO_EXEC"
@@ -54,7 +70,7 @@ const execVariable = "SIMGO_EXEC"
 // ServeExec launches a test binary and ends the process, if [Test] has made go test start this program for
 // that. A program that calls Test calls ServeExec first.
 func ServeExec() {
-	if os.Getenv(execVariable) == "" {
+	if takeVariable(execVariable) == "" {
 		return
 	}
 	cmd := exec.Command(os.Args[1], os.Args[2:]...)

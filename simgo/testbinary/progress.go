@@ -8,6 +8,7 @@ import (
 	"runtime"
 	"strings"
 	"sync"
+	"testing"
 
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
@@ -25,22 +26,15 @@ var terminal = sync.OnceValue(func() io.Writer {
 	if runtime.GOOS != "linux" {
 		return console()
 	}
-	parent := fmt.Sprintf("/proc/%d/", starter)
-	command, err := os.ReadFile(parent + "cmdline")
+	command, err := os.ReadFile(fmt.Sprintf("/proc/%d/cmdline", starter))
 	name, _, _ := strings.Cut(string(command), "\x00")
 	if err != nil || filepath.Base(name) != "go" {
 		return os.Stderr
 	}
-	// A file would have another position there.
-	info, err := os.Stat(parent + "fd/2")
-	if err != nil || info.Mode()&(os.ModeCharDevice|os.ModeNamedPipe) == 0 {
-		return os.Stderr
+	if f := standardErrorOf(starter); f != nil {
+		return f // left open: there is one in a process
 	}
-	f, err := os.OpenFile(parent+"fd/2", os.O_WRONLY|os.O_APPEND, 0)
-	if err != nil {
-		return os.Stderr
-	}
-	return f // left open: there is one in a process
+	return console()
 })
 
 // console returns the terminal of this process, or its standard error if it has none.
@@ -53,4 +47,17 @@ func console() io.Writer {
 		return f // left open: there is one in a process
 	}
 	return os.Stderr
+}
+
+// AnnounceSkip tells the user why t is about to be skipped, although go test hides the output of a package
+// that passes. go test does not reuse the result, which would be silent. A workflow of GitHub has no
+// terminal, so the summary of its job gets the line too.
+func AnnounceSkip(t *testing.T, why string) {
+	doNotCacheResult()
+	line := fmt.Sprintf("faultline: %s is SKIPPED: %s\n", t.Name(), why)
+	_, _ = io.WriteString(Terminal(), line)
+	if f, err := os.OpenFile(os.Getenv("GITHUB_STEP_SUMMARY"), os.O_WRONLY|os.O_APPEND, 0); err == nil {
+		_, _ = f.WriteString("\n    " + line) // a code block of Markdown
+		_ = f.Close()
+	}
 }

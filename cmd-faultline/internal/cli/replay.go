@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/suite"
 )
 
 func replayCommand(s *session) *cobra.Command {
@@ -74,6 +75,9 @@ func (s *session) replay(dir string, o replayOptions) error {
 		return nil
 	}
 	fmt.Fprintln(s.Err, text)
+	if full, err := filepath.Abs(dir); err == nil {
+		run.Env = append(run.Environ(), suite.ReplayedVariable+"="+full)
+	}
 	w, err := watch(run, a.Report, of)
 	if err != nil {
 		return err

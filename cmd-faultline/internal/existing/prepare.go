@@ -28,7 +28,7 @@ func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, err
 	b := &Binary{
 		Flags: slices.Concat([]string{"-mod=readonly"}, r.build(), []string{"-overlay=" + overlay}),
 		Work:  work,
-		Env:   []string{r.settings(filepath.Join(dir, "outcomes.jsonl")).Environment()},
+		Env:   r.settings(filepath.Join(dir, "outcomes.jsonl")).Environment(),
 	}
 	if slices.Contains(r.Flags, "-short") {
 		b.Args = append(b.Args, "-test.short")

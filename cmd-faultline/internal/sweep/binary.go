@@ -32,6 +32,7 @@ type Binary struct {
 
 	bundle string // name of what workers elsewhere get
 	cache  string // directory of binaries with the simulated runtime; empty for the user's
+	linux  string // binary with the commands, which File runs through a launcher; empty for none
 }
 
 // library is the package that runs seeds.
@@ -68,7 +69,7 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 		if err := b.build(ctx, flags); err != nil {
 			return nil, err
 		}
-		if b.Code, err = hashFile(b.File); err != nil {
+		if b.Code, err = b.hash(); err != nil {
 			return nil, err
 		}
 		b.Revision = revision(ctx, b.Dir)
@@ -78,20 +79,40 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 
 // build builds the binary. A test with commands gets the simulated runtime at once: its plain binary
 // does not contain the commands, so it would neither change with them nor run on a worker. So does
-// a test with -trimpath and -ldflags, whose plain binary does not know its flags.
+// a test with -trimpath and -ldflags, whose plain binary does not know its flags. With a launcher,
+// the plain binary is needed too, to launch the other.
 func (b *Binary) build(ctx context.Context, flags []string) error {
 	has := func(flag string) bool {
 		return slices.ContainsFunc(flags, func(f string) bool { return strings.HasPrefix(f, flag) })
 	}
-	canSimulate := runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64") && !testbinary.UsesLauncher()
+	launched := testbinary.UsesLauncher()
+	canSimulate := launched || runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64")
 	if canSimulate && (len(testbinary.Commands(b.Dir)) > 0 || has("-trimpath") && has("-ldflags")) {
-		err := testbinary.Build(ctx, testbinary.Options{Packages: []string{b.Package}, Flags: flags, Output: b.File})
-		if unfit := new(*overlay.UnfitError); !errors.As(err, unfit) { // otherwise the tests say that they are skipped
+		output := b.File
+		if launched {
+			output += ".linux"
+		}
+		err := testbinary.Build(ctx, testbinary.Options{Packages: []string{b.Package}, Flags: flags, Output: output})
+		switch unfit := new(*overlay.UnfitError); {
+		case errors.As(err, unfit): // the tests say that they are skipped
+		case err != nil || !launched:
 			return err
+		default:
+			b.linux = output
 		}
 	}
 	_, err := goCommand(ctx, slices.Concat([]string{"test", "-c", "-o", b.File}, flags, []string{b.Package})...)
 	return err
+}
+
+// hash returns a hash of all the code.
+func (b *Binary) hash() (string, error) {
+	own, err := hashFile(b.File)
+	if err != nil || b.linux == "" {
+		return own, err
+	}
+	linux, err := hashFile(b.linux)
+	return fmt.Sprintf("%x", sha256.Sum256([]byte(own+linux))), err
 }
 
 func goCommand(ctx context.Context, args ...string) ([]byte, error) {

@@ -20,7 +20,8 @@ import (
 // binary, the one with the simulated runtime if there is one, and the files of the package.
 const (
 	bundledBinary = "binary.test"
-	bundledCache  = "cache" // has the simulated one, as the cache of test binaries has it
+	bundledCache  = "cache"      // has the simulated one, as the cache of test binaries has it
+	bundledLinux  = "linux.test" // see Binary.linux
 	bundledFiles  = "package"
 	bundledDir    = "dir" // says where below bundledFiles the package is, if it has files beside it
 )
@@ -55,6 +56,11 @@ func writeBundle(w io.Writer, b *Binary, root string) error {
 	}
 	if err := addRealFile(z, path.Join(bundledCache, filepath.Base(simulated)), simulated, 0o755); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
+	}
+	if b.linux != "" {
+		if err := addRealFile(z, bundledLinux, b.linux, 0o755); err != nil {
+			return err
+		}
 	}
 	inputs, err := b.moreInputs(root)
 	if err != nil {
@@ -106,6 +112,9 @@ func download(j *queue.Job, name, dir string) (*Binary, error) {
 		return nil, err
 	}
 	b := &Binary{Dir: filepath.Join(files, bundledFiles), File: filepath.Join(files, bundledBinary), cache: filepath.Join(files, bundledCache)}
+	if _, err := fs.Stat(z, bundledLinux); err == nil {
+		b.linux = filepath.Join(files, bundledLinux)
+	}
 	if dir, err := fs.ReadFile(z, bundledDir); err == nil && filepath.IsLocal(string(dir)) {
 		b.Dir = filepath.Join(b.Dir, string(dir))
 	}

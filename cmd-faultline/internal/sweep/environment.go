@@ -10,7 +10,9 @@ const checkDeterminism = "FAULTLINE_CHECK_DETERMINISM"
 
 // inherited are the FAULTLINE_ variables that tests get from the environment of a sweep or a
 // worker. The others say what to run and where to report it, which the sweep decides.
-var inherited = []string{"FAULTLINE_CACHE", checkDeterminism, "FAULTLINE_PROGRAMS", "FAULTLINE_TIMEOUT"}
+var inherited = []string{
+	"FAULTLINE_ARCH", "FAULTLINE_CACHE", checkDeterminism, "FAULTLINE_IMAGE", "FAULTLINE_LAUNCHER", "FAULTLINE_PROGRAMS", "FAULTLINE_TIMEOUT",
+}
 
 func isIgnored(variable string) bool {
 	name, _, _ := strings.Cut(variable, "=")

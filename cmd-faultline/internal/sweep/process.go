@@ -67,6 +67,9 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 	if b.cache != "" {
 		cmd.Env = append(cmd.Env, testbinary.CacheVariable+"="+b.cache)
 	}
+	if b.linux != "" {
+		cmd.Env = append(cmd.Env, testbinary.BinaryVariable+"="+b.linux)
+	}
 	cmd.Env = append(cmd.Env, vars...)
 	cmd.WaitDelay = 5 * time.Second // for processes that it leaves behind
 	out := &testproc.Output{}

@@ -3,6 +3,7 @@
 package deploytest
 
 import (
+	"errors"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -16,17 +17,22 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 )
 
-// launched is a test binary of testdata/launched, in a directory whose path has a space.
+// launched is a test binary in a directory whose path has a space.
 type launched struct {
 	*testing.T
 	binary, home string
 }
 
-func newLaunched(t *testing.T) launched {
+func needsEngine(t *testing.T) {
 	t.Helper()
 	if os.Getenv("LAUNCHER_TESTS") == "" {
 		t.Skip("needs a Docker Engine; LAUNCHER_TESTS=1 runs it")
 	}
+}
+
+func newLaunched(t *testing.T, pkg string) launched {
+	t.Helper()
+	needsEngine(t)
 	home, err := os.MkdirTemp("", "launch test ") // another user could not enter t.TempDir
 	if err != nil {
 		t.Fatal(err)
@@ -36,7 +42,7 @@ func newLaunched(t *testing.T) launched {
 	if err := os.Chmod(home, 0o777); err != nil {
 		t.Fatal(err)
 	}
-	if out, err := exec.Command("go", "test", "-c", "-o", l.binary, "./testdata/launched").CombinedOutput(); err != nil {
+	if out, err := exec.Command("go", "test", "-c", "-o", l.binary, pkg).CombinedOutput(); err != nil {
 		t.Fatalf("%v\n%s", err, out)
 	}
 	return l
@@ -70,7 +76,7 @@ func (l launched) hashes(name string) (hashes []string) {
 }
 
 func TestLauncher(t *testing.T) {
-	l := newLaunched(t)
+	l := newLaunched(t, "./testdata/launched")
 	t.Run("runs are as they are natively", func(t *testing.T) { launched{t, l.binary, l.home}.compare() })
 	t.Run("files belong to the user", func(t *testing.T) { launched{t, l.binary, l.home}.asAnotherUser() })
 	for _, signal := range []syscall.Signal{syscall.SIGINT, syscall.SIGKILL} {
@@ -100,19 +106,30 @@ func (l launched) compare() {
 	}
 }
 
-// asAnotherUser runs the test as a member of the engine's group. The binary for Linux is already in the cache.
-func (l launched) asAnotherUser() {
-	const nobody = 65534
+// stranger is a user whom no /etc/passwd knows.
+const stranger = 54321
+
+// becomeStranger runs a command as another member of the engine's group. The binary for Linux must be in the cache.
+func (l launched) becomeStranger(cmd *exec.Cmd) {
 	socket, err := os.Stat("/var/run/docker.sock")
 	if os.Getuid() != 0 || err != nil {
 		l.Skip("only root can become another user")
 	}
-	cmd := l.command("docker", "other", "FAULTLINE_TRACE=full", "HOME="+l.home)
-	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: socket.Sys().(*syscall.Stat_t).Gid}}
+	cache := filepath.Join(l.home, "cache")
+	if err := errors.Join(os.RemoveAll(filepath.Join(cache, "faultline")), os.Chmod(cache, 0o777)); err != nil { // root's empty cluster of PostgreSQL
+		l.Fatal(err)
+	}
+	cmd.Env = append(cmd.Env, "HOME="+l.home)
+	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: stranger, Gid: socket.Sys().(*syscall.Stat_t).Gid}}
+}
+
+func (l launched) asAnotherUser() {
+	cmd := l.command("docker", "other", "FAULTLINE_TRACE=full")
+	l.becomeStranger(cmd)
 	if out, err := cmd.CombinedOutput(); err != nil {
 		l.Fatalf("%v\n%s", err, out)
 	}
-	if info, err := os.Stat(filepath.Join(l.home, "other")); err != nil || info.Sys().(*syscall.Stat_t).Uid != nobody {
+	if info, err := os.Stat(filepath.Join(l.home, "other")); err != nil || info.Sys().(*syscall.Stat_t).Uid != stranger {
 		l.Errorf("the artifacts are missing or belong to another user: %v", err)
 	}
 }

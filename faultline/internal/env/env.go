@@ -193,6 +193,12 @@ func effortVariables() []variable {
 		{"LAUNCHER", "off, container, or a command", func(*Settings, string) error {
 			return nil // package testbinary reads it
 		}},
+		{"ARCH", "amd64 or arm64", func(_ *Settings, v string) error {
+			if v != "amd64" && v != "arm64" { // package testbinary reads it
+				return fmt.Errorf("neither")
+			}
+			return nil
+		}},
 		{"IMAGE", "the name of a container image", func(*Settings, string) error {
 			return nil // package testbinary reads it
 		}},

@@ -22,6 +22,7 @@ type Test struct {
 	Name    string   // full name
 	Flags   []string // build flags of go test that change the test, such as -race
 	Work    string   // GOWORK, if it is set: another workspace than that of Dir, or off
+	Arch    string   // FAULTLINE_ARCH, if it is set
 }
 
 // startDir is the directory in which go test started the program; tests can leave it.
@@ -30,6 +31,7 @@ var startDir, _ = os.Getwd()
 // Find describes the test of that name from the build information of the test binary.
 func Find(test string) Test {
 	p := Test{Name: test, Package: "unknown", Dir: startDir, Work: os.Getenv("GOWORK"), Flags: append(moduleFlags(os.Getenv("GOFLAGS")), commandFlags()...)}
+	p.Arch = strings.TrimSpace(os.Getenv(testbinary.ArchVariable))
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return p
@@ -96,6 +98,9 @@ func (p Test) Command(settings ...string) string {
 	}
 	if p.Work != "" {
 		b.WriteString("GOWORK=" + human.ShellQuote(p.Work) + " ")
+	}
+	if p.Arch != "" {
+		b.WriteString(testbinary.ArchVariable + "=" + human.ShellQuote(p.Arch) + " ")
 	}
 	for _, s := range settings {
 		name, value, _ := strings.Cut(s, "=")

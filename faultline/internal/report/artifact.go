@@ -23,6 +23,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 	"github.com/hmdsefi/faultline/timeline"
 )
 
@@ -217,6 +218,7 @@ func (rep *Reporter) report(j Job, x *run.Result, f *kernel.Failure) *artifact.R
 		Test: rep.Test.Name, Package: rep.Test.Package, Seed: artifact.Hex64(j.Run.Seed), Variant: j.Variant,
 		Replay:  artifact.Replay{Command: j.ReplayCommand},
 		Options: slices.Clone(rep.Options),
+		Host:    artifact.Host{Arch: runtime.GOARCH, Variables: testbinary.VariablesRead()},
 	}
 	if j.Run.Guided() != "" {
 		r.Guided = &j.Run

@@ -159,6 +159,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 		s.results(t, j, &run.Result{Failure: s.summary.AddWrongSetup(j.name, j.pinned, x.SetupErr)})
 		t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
 	}
+	s.compareHosts(t, j, x)
 	if a.disputed() {
 		s.disagree(t, r, x, a.verdict)
 	}

@@ -100,6 +100,17 @@ func (l *Launcher) inContainer(p process) *exec.Cmd {
 	return cmd
 }
 
+// addUser gives the user an entry in /etc/passwd of an image that has programs. PostgreSQL does not
+// start without one.
+func (l *Launcher) addUser(p *process, temp string) error {
+	if l.image == emptyImage || l.user == "" || strings.HasPrefix(l.user, "0:") {
+		return nil
+	}
+	file := filepath.Join(temp, "passwd")
+	p.mounts = append(p.mounts, mount{file, "/etc/passwd"})
+	return os.WriteFile(file, []byte("root:x:0:0::/root:/bin/sh\nuser:x:"+l.user+"::/:/bin/sh\n"), 0o644)
+}
+
 // copyZones copies the time zones of the Go installation into dir, because the image has none. An engine may not
 // be allowed to share the installation. Nodes can read a file of that name.
 func copyZones(dir string) (path string, ok bool) {

@@ -3,6 +3,7 @@
 package launcher
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -18,20 +19,36 @@ const (
 	Variable = "FAULTLINE_LAUNCHER"
 	// ImageVariable names the environment variable for an image in place of the empty image.
 	ImageVariable = "FAULTLINE_IMAGE"
+	// ArchVariable names the environment variable for the architecture of the test binary.
+	ArchVariable = "FAULTLINE_ARCH"
 )
 
 // engines are the commands that run containers with the flags of docker.
 var engines = []string{"docker", "podman", "nerdctl", "finch"}
 
 // Wanted reports whether test binaries run through a launcher here.
-func Wanted() bool { return wanted(runtime.GOOS, setting()) }
+func Wanted() bool { return wanted(runtime.GOOS == "linux" && !OtherArch(), setting()) }
 
-// Forced reports whether the user has named a launcher.
-func Forced() bool { return setting() != "" && setting() != "off" }
+// Forced reports whether the user has named a launcher, or an architecture that needs one.
+func Forced() bool { return setting() != "" && setting() != "off" || OtherArch() }
+
+// OtherArch reports whether the user asks for another architecture than this process has.
+func OtherArch() bool { return Arch() != runtime.GOARCH }
+
+// CheckArch returns an error if a test that runs natively would have the wrong architecture.
+func CheckArch() error {
+	if !OtherArch() {
+		return nil
+	}
+	return fmt.Errorf("%s=%s, but this test runs on %s without a launcher; run it with go test and without %s=off", ArchVariable, Arch(), runtime.GOARCH, Variable)
+}
+
+// Arch returns the architecture that the user asks for, or else that of this process.
+func Arch() string { return cmp.Or(strings.TrimSpace(os.Getenv(ArchVariable)), runtime.GOARCH) }
 
 func setting() string { return strings.TrimSpace(os.Getenv(Variable)) }
 
-func wanted(goos, setting string) bool { return setting != "off" && (setting != "" || goos != "linux") }
+func wanted(native bool, setting string) bool { return setting != "off" && (setting != "" || !native) }
 
 // UnavailableError says why a test cannot be launched. Its first line says what to do.
 type UnavailableError struct{ Why string }
@@ -62,7 +79,7 @@ func Find() (*Launcher, error) {
 
 // BuildEnv returns the environment in which the go command builds a binary for a launcher. The binary is
 // static, so that an empty image can run it.
-func BuildEnv() []string { return buildEnv(runtime.GOARCH) }
+func BuildEnv() []string { return buildEnv(Arch()) }
 
 func buildEnv(goarch string) []string {
 	if goarch != "arm64" {
@@ -109,7 +126,11 @@ func (l *Launcher) Run(cmd *exec.Cmd, dirs ...string) (notices []byte, err error
 			return err
 		}
 		err := outer.Run()
-		notices, _ = os.ReadFile(noticesIn(temp)) // most runs have none
+		var notStarted error // the process creates the file
+		if notices, notStarted = os.ReadFile(noticesIn(temp)); err != nil && notStarted != nil && OtherArch() {
+			notices = fmt.Appendf(nil, "faultline: %s has not started the binary for %s; "+
+				"it needs an emulator, such as Docker Desktop has, or the package qemu-user-static on Linux\n", l.command[0], Arch())
+		}
 		return err
 	})
 	return notices, err
@@ -128,6 +149,9 @@ func (l *Launcher) launch(cmd *exec.Cmd, dirs []string, adjust func(*process), r
 	if l.image != "" {
 		if zones, ok := copyZones(temp); ok {
 			p.settings = append(p.settings, "ZONEINFO="+p.guestPath(zones))
+		}
+		if err := l.addUser(&p, temp); err != nil {
+			return err
 		}
 		outer = l.inContainer(p)
 	} else if outer, err = l.inShell(p, temp); err != nil {

@@ -16,7 +16,7 @@ func TestWanted(t *testing.T) {
 		goos, setting string
 		want          bool
 	}{{"linux", "", false}, {"linux", "docker", true}, {"darwin", "", true}, {"windows", "", true}, {"darwin", "off", false}} {
-		if got := wanted(c.goos, c.setting); got != c.want {
+		if got := wanted(c.goos == "linux", c.setting); got != c.want {
 			t.Errorf("%+v: got %v", c, got)
 		}
 	}

@@ -24,7 +24,7 @@ type process struct {
 type mount struct{ host, guest string }
 
 // ownVariables describe the host, and would be wrong on Linux.
-var ownVariables = []string{"PATH", "HOME", "PWD", "OLDPWD", "TMPDIR", "SHELL", "_"}
+var ownVariables = []string{"PATH", "HOME", "PWD", "OLDPWD", "TMPDIR", "SHELL", "CC", "_"}
 
 var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
