@@ -74,6 +74,7 @@ type Runtime struct {
 	shared    bool          // programs have shared a variable
 	choices   choices
 	watchdog  watchdog
+	races     races
 	records   records
 	places    places
 	exits     []Exit
@@ -154,6 +155,7 @@ func (r *Runtime) Run(f func()) {
 	runs.Lock()
 	defer runs.Unlock()
 	defer r.bequeath()()
+	defer r.watchRaces()()
 	returned := false
 	stop := r.watchdog.start(r.StepLimit)
 	door.run(&r.options, func() {
@@ -255,6 +257,7 @@ func (r *Runtime) settle() bool {
 	door.settle()
 	r.watchdog.step.Add(1)
 	r.checkLoop()
+	r.checkRaces()
 	r.bury()
 	turns, digest, realIO := door.stats()
 	r.checkIO(realIO)

@@ -35,6 +35,10 @@ type table struct {
 	findLeaks  func()                                    // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                  // how many are set, including those of sleeping goroutines
 
+	// The race detector. Both are nil without it.
+	races         func() int   // how many it has reported
+	reportRacesTo func(fd int) // its reports go to that descriptor from now on
+
 	// Clocks, in nanoseconds.
 	setClock     func(process uint32, monotonic, wall int64)
 	nextTimer    func(process uint32) (monotonic int64) // when its first timer is due, 0 for none
@@ -166,4 +170,4 @@ type variable struct {
 	constant bool // it is as the linker made it, and is expected to stay so; package simgo says the latter
 }
 
-const tableVersion uint64 = 0xe92c6cb2e234dca9
+const tableVersion uint64 = 0x42db279e0c52271c

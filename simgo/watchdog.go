@@ -17,6 +17,7 @@ const (
 	KindRealIO   = "real I/O"     // a goroutine waits for input or output that is not simulated
 	KindDeadlock = "deadlock"     // a goroutine waits for a lock, or a main goroutine for anything, and can never continue
 	KindLeak     = "leak"         // another goroutine can never continue
+	KindRace     = "data race"    // the race detector has found a data race
 )
 
 const defaultStepLimit = 10 * time.Second

@@ -118,7 +118,7 @@ func runChild(t *testing.T, binary string) error {
 	cmd.Dir = startDir
 	env, reportInputs := followInputs()
 	defer reportInputs()
-	cmd.Env = slices.Concat(os.Environ(), env, []string{fmt.Sprintf("%s=%d", childVariable, starter)})
+	cmd.Env = slices.Concat(os.Environ(), env, []string{fmt.Sprintf("%s=%d", childVariable, starter), RepeatRaces()})
 	cmd.Stdout, cmd.Stderr = out, out // one pipe, which keeps their order
 	cmd.WaitDelay = 5 * time.Second   // for processes that the child leaves behind with the pipe
 
@@ -133,6 +133,12 @@ func runChild(t *testing.T, binary string) error {
 		}
 	}
 	return out.close(exit)
+}
+
+// RepeatRaces returns the environment variable that makes the race detector report a race in each
+// run that has it. By default it reports a race once in a process, and a replay would pass.
+func RepeatRaces() string {
+	return "GORACE=" + strings.TrimSpace("suppress_equal_stacks=0 "+os.Getenv("GORACE"))
 }
 
 // describeExit says how a process ended that did not report a result.

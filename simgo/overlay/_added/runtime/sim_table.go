@@ -36,6 +36,10 @@ type simTable struct {
 	findLeaks  func()                                       // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                     // how many are set, including those of sleeping goroutines
 
+	// The race detector. Both are nil without it.
+	races         func() int   // how many it has reported
+	reportRacesTo func(fd int) // its reports go to that descriptor from now on
+
 	// Clocks, in nanoseconds.
 	setClock     func(process uint32, monotonic, wall int64)
 	nextTimer    func(process uint32) (monotonic int64) // when its first timer is due, 0 for none
