@@ -90,7 +90,7 @@ type Failure struct {
 // "timeout", or `panic in "one leader"`. It is not escaped.
 func (f *Failure) What() string {
 	switch f.Kind {
-	case "panic", "fatal", "misuse", "error", "timeout", "limit", "determinism", "deadlock", "leak", "endless loop": // the run could not go on, or means nothing
+	case "panic", "fatal", "misuse", "error", "timeout", "limit", "determinism", "deadlock", "leak", "data race", "endless loop": // the run could not go on, or means nothing
 		if f.Check == "" || f.Check == f.Kind {
 			return f.Kind
 		}

@@ -26,6 +26,7 @@ const (
 	KindTimeout     = failure.KindTimeout     // an event did not end in real time
 	KindDeadlock    = failure.KindDeadlock    // a goroutine of a program waits for a lock, or a client for anything, and can never continue
 	KindLeak        = simgo.KindLeak          // another goroutine can never continue, see Options.Leaks
+	KindRace        = simgo.KindRace          // the race detector has found a data race in an ordinary program
 	KindLimit       = failure.KindLimit       // the run needed too many events
 	KindCoverage    = failure.KindCoverage    // a property was never true in the sweep
 	KindAlways      = failure.KindAlways      // what World.Always demands did not hold

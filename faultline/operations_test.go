@@ -82,7 +82,7 @@ func shrinkOf(r runConfig, x *runResult) (*shrinker.Result, string) {
 
 func shrinkConfig(r runConfig, x *runResult) shrinker.Config {
 	return shrinker.Config{Run: r.runner(time.Time{}), Schedule: x.world.schedule(), Failure: x.Failure,
-		Unrestricted: r.opt.Unrestricted, Budget: func() time.Duration { return time.Hour }}
+		Unrestricted: r.opt.Unrestricted, Budget: time.Hour}
 }
 
 // A recorded schedule lists the operations, and gives the same trace.

@@ -73,7 +73,8 @@ type Options struct {
 	// Timeout is the real time after which an event or a check is reported as hanging. 0 means 20 seconds. The checkers of the module check may
 	// take 15 times as long.
 	Timeout time.Duration
-	// ShrinkBudget is the real time for shrinking a failure. 0 means 20 seconds; negative
+	// ShrinkBudget is the most real time for shrinking a failure. Shrinking does simulated work worth
+	// half of it, so that its result is the same on every machine. 0 means 40 seconds; negative
 	// means no shrinking.
 	ShrinkBudget time.Duration
 	// Artifacts is the directory for the artifact directories of failing seeds. Empty means [artifact.DefaultRoot], which is

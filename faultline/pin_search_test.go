@@ -41,8 +41,8 @@ func TestReplaysAreNotShrunkAgain(t *testing.T) {
 	first := runScenario(t, "nth-message", "FAULTLINE_SHRINK=5s", "FAULTLINE_SEEDS=30")
 	dir := first.dir(t)
 	small := filepath.Join(dir, artifact.MinimalFile)
-	const left = "not shrunk: this schedule is shrunk already; FAULTLINE_SHRINK=20s shrinks it again"
-	before := "not shrunk: it was shrunk before, to 0 faults, 1 choice in " + small + "; FAULTLINE_SHRINK=20s shrinks it again"
+	const left = "not shrunk: this schedule is shrunk already; FAULTLINE_SHRINK=40s shrinks it again"
+	before := "not shrunk: it was shrunk before, to 0 faults, 1 choice in " + small + "; FAULTLINE_SHRINK=40s shrinks it again"
 	pins := pinIn(t, first, artifact.MinimalFile)
 	seed := "FAULTLINE_SEED=" + first.report(t).Seed.String()
 	for _, c := range []struct{ env, want string }{

@@ -335,7 +335,7 @@ func (p *programs) remark(quiet kernel.Time) {
 	}
 	for _, e := range p.runtime.Exits() {
 		if e.Code != 0 && e.Started >= quiet {
-			p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live and -v show it); it did so without any fault, too"})
+			p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live and -v show it); it did so after the faults had ended, too"})
 		}
 	}
 }

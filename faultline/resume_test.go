@@ -5,22 +5,13 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/describe"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/failure"
-	"github.com/hmdsefi/faultline/faultline/internal/gotest"
-	"github.com/hmdsefi/faultline/faultline/internal/pins"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
-	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/shrink"
 )
 
 // shrunkToTwo matches the result of shrinking "crash-and-loss", with the number of runs.
@@ -205,42 +196,32 @@ func TestShards(t *testing.T) {
 	runScenario(t, "pass", "FAULTLINE_SHARD=2/2").wants(t, `FAULTLINE_SHARD="2/2" is not valid (out of range); it takes k/n with k from 0 to n-1`)
 }
 
-// Several candidates at once, in processes, lead to a smaller schedule that fails
-// in the same way.
+// Worker processes run candidates, and the result is the same as without them.
 func TestShrinksInParallel(t *testing.T) {
 	t.Parallel()
-	o := runScenario(t, "slow-crash-and-loss", "FAULTLINE_SHRINK=3s", "FAULTLINE_PARALLEL=2")
-	whole, err := pins.LoadSchedule(filepath.Join(o.dir(t), artifact.ScheduleFile))
-	if err != nil {
-		t.Fatal(err)
+	shrunk := func(processes string) (schedule string, ran int) {
+		log := filepath.Join(t.TempDir(), "processes")
+		o := runScenario(t, "slow-crash-and-loss", "FAULTLINE_SHRINK=5m", "FAULTLINE_PARALLEL="+processes, "SCENARIO_LOG="+log)
+		o.wants(t, `faultline: shrinking TestScenario/#00/seed=`)
+		small, err := os.ReadFile(filepath.Join(o.dir(t), artifact.MinimalFile))
+		if err != nil {
+			t.Fatalf("%v\n%s", err, o.text)
+		}
+		pids, err := os.ReadFile(log)
+		if err != nil {
+			t.Fatal(err)
+		}
+		runs := map[string]int{}
+		for pid := range strings.Lines(string(pids)) {
+			if runs[pid]++; runs[pid] == 2 { // the first run of a worker is the failure itself
+				ran++
+			}
+		}
+		return string(small), ran
 	}
-	small, err := pins.LoadSchedule(filepath.Join(o.dir(t), artifact.MinimalFile))
-	if err != nil {
-		t.Fatalf("%v\n%s", err, o.text)
-	}
-	if describe.Count(small).Total() >= describe.Count(whole).Total() || small.Expect.Check != whole.Expect.Check {
-		t.Errorf("%v became %v, which fails %q", describe.Count(whole), describe.Count(small), small.Expect.Check)
-	}
-	runScenario(t, "slow-crash-and-loss", "FAULTLINE_SHRINK=off", "FAULTLINE_SCHEDULE="+filepath.Join(o.dir(t), artifact.MinimalFile)).
-		wants(t, `invariant "no loss after a crash" failed`)
-}
-
-// A process says of a schedule what a run in this one does.
-func TestCrew(t *testing.T) {
-	first := runScenario(t, "crash-and-loss", "FAULTLINE_SHRINK=off")
-	whole, err := pins.LoadSchedule(filepath.Join(first.dir(t), artifact.ScheduleFile))
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Setenv("SCENARIO", "crash-and-loss")
-	w := &shrinker.Workers{Of: gotest.Test{Name: "TestScenario/#00", Dir: "."}, Width: 2, Dir: t.TempDir()}
-	lost := failure.Signature(&kernel.Failure{Kind: whole.Expect.Kind, Check: whole.Expect.Check, Message: "n2 is in boot 2 and a message was lost"})
-	none := *whole
-	none.Faults, none.Choices = nil, nil
-	broken := *whole
-	broken.Faults = []fault.Fault{{Kind: "meteor"}}
-	out, ok := w.Test(lost, []*fault.Schedule{whole, &none, &broken})
-	if !slices.Equal(out, []shrink.Verdict{shrink.Same, shrink.Gone, shrink.Gone}) || !slices.Equal(ok, []bool{true, true, false}) {
-		t.Errorf("verdicts %v, %v", out, ok)
+	want, alone := shrunk("1")
+	got, together := shrunk("3")
+	if got != want || alone != 1 || together < 2 {
+		t.Errorf("%d processes leave %s\n%d leave %s", together, got, alone, want)
 	}
 }

@@ -408,12 +408,13 @@ func TestEditedSchedules(t *testing.T) {
 // when it is replayed.
 func TestShrinks(t *testing.T) {
 	o := runScenario(t, "crash-and-loss")
-	o.wants(t, "replay the shrunk run: cd ", "the shrunk run fails in the same way with only 1 of ", "kill on n2", " is lost\n", " it fails on n2: n2 is in boot 2 and a message was lost\n")
+	o.wants(t, "replay the shrunk run: cd ", "the shrunk run fails in the same way with only 1 of ", "kill on n2", " is lost\n", " failed on n2: n2 is in boot 2 and a message was lost\n")
 	dir := o.dir(t)
 	r := o.report(t)
 	if s := r.Shrunk; s == nil || len(s.Story) == 0 || len(s.Takes) < 3 || !strings.Contains(strings.Join(s.Takes, "\n"), "kill on n2") {
-		t.Errorf("report.json says of the shrunk run %+v", s)
+		t.Fatalf("report.json says of the shrunk run %+v", s)
 	}
+	o.wants(t, r.Shrunk.Story...) // the terminal tells the same story
 	if story := strings.Join(r.Story, "\n"); !regexp.MustCompile(` kill on n2 .*also in the shrunk run`).MatchString(story) {
 		t.Errorf("the story of the original run does not name the fault that the failure needs:\n%s", story)
 	}

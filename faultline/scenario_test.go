@@ -265,7 +265,11 @@ func checkScenarios() map[string]scenario {
 		"crash-and-loss": {opt: Options{Duration: 12 * time.Second}, setup: with(crashAndLoss)},
 		// The same, and each run takes a while.
 		"slow-crash-and-loss": {opt: Options{Duration: 3 * time.Second}, setup: with(func(t *testing.T, w *World) {
-			time.Sleep(25 * time.Millisecond)
+			time.Sleep(10 * time.Millisecond)
+			if log, err := os.OpenFile(os.Getenv("SCENARIO_LOG"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600); err == nil {
+				_, _ = fmt.Fprintln(log, os.Getpid())
+				_ = log.Close()
+			}
 			crashAndLoss(t, w)
 		})},
 		"reproduce":                 {},

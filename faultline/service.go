@@ -3,6 +3,7 @@ package faultline
 import (
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -23,6 +24,9 @@ type Service struct {
 	NewHandler func(n *Node) kernel.Handler
 	// Faults are added to the random faults of a world that has any, see [fault.Dependency].
 	Faults fault.Rules
+	// Work estimates the CPU time that a real server has used in the run. It must count what the server did
+	// and measure nothing, because it decides how many seeds run and how far a failure shrinks. It may be nil.
+	Work func() time.Duration
 	// Close is called outside the simulation when the run is over. It may be nil.
 	Close func()
 }
@@ -68,6 +72,16 @@ func (w *World) closeServices() {
 			s.Close()
 		}
 	}
+}
+
+// serviceWork estimates the CPU time of the services' real servers.
+func (w *World) serviceWork() (work time.Duration) {
+	for _, s := range w.services {
+		if s.Work != nil {
+			work += s.Work()
+		}
+	}
+	return work
 }
 
 // serviceVersions returns the products and versions of the services.

@@ -85,7 +85,7 @@ func TestDeadlineEndsShrinking(t *testing.T) {
 	end := time.Now().Add(500 * time.Millisecond)
 	s := shrinker.New(shrinker.Config{Run: r.runner(end), Schedule: before, Deadline: end, Unrestricted: true,
 		Failure: &kernel.Failure{Kind: KindFinal, Check: "never restarted", Message: "it was restarted"},
-		Budget:  func() time.Duration { return time.Minute }})
+		Budget:  time.Minute})
 	small, note := s.Shrink()
 	if small == nil || s.Abandoned != "" {
 		t.Fatalf("nothing is left of the search: hung is %q, note %q", s.Abandoned, note)
@@ -105,7 +105,7 @@ func withoutTime(t *testing.T) (*shrinker.Result, *shrinker.Shrinker) {
 		t.Fatal(note)
 	}
 	c := shrinkConfig(r, x)
-	c.Budget, c.Fallback = func() time.Duration { return 0 }, first.After
+	c.Budget, c.Fallback = 0, first.After
 	return first, shrinker.New(c)
 }
 
@@ -208,7 +208,7 @@ func TestExplains(t *testing.T) {
 	if small == nil {
 		t.Fatal(note)
 	}
-	why := s.Explain(small, time.Hour)
+	why := s.Explain(small)
 	left := 0
 	for _, reason := range why.Reasons {
 		if reason.Outcome != "it passes" {
@@ -241,23 +241,14 @@ func TestExplains(t *testing.T) {
 // Where time has ended before all parts were tried, nothing is said of the others.
 func TestSaysHowManyPartsWereTried(t *testing.T) {
 	r, x := failing(t, shop(sevens))
-	c, runs, from := shrinkConfig(r, x), 0, -1
-	inner := c.Run
-	c.Run = func(s *fault.Schedule, o shrinker.RunOptions) *run.Result { runs++; return inner(s, o) }
-	c.Budget = func() time.Duration {
-		if from < 0 {
-			return time.Hour
-		}
-		return time.Duration(from-runs) * 2 * time.Hour // enough for one run
-	}
-	s := shrinker.New(c)
+	s := shrinker.New(shrinkConfig(r, x))
 	small, note := s.Shrink()
 	if small == nil {
 		t.Fatal(note)
 	}
-	all := len(s.Explain(small, time.Hour).Reasons)
-	from = runs
-	why := s.Explain(small, time.Hour)
+	all := len(s.Explain(small).Reasons)
+	s.Run = withWork(s.Run, time.Hour) // the budget is enough for one run
+	why := s.Explain(small)
 	if len(why.Reasons) != 1 || why.Untried != all-1 {
 		t.Fatalf("%d of %d parts were tried, and %d not", len(why.Reasons), all, why.Untried)
 	}
@@ -408,10 +399,8 @@ func TestGoesOnWithWhatWasCutShort(t *testing.T) {
 		})
 	}, 1)
 	x := r.execute(time.Time{})
-	c, runs := shrinkConfig(r, x), 0
-	inner := c.Run
-	c.Run = func(s *fault.Schedule, o shrinker.RunOptions) *run.Result { runs++; return inner(s, o) }
-	c.Budget = func() time.Duration { return time.Duration(240-runs) * time.Hour }
+	c := shrinkConfig(r, x)
+	c.Run, c.Budget = withWork(c.Run, time.Hour), 480*time.Hour
 	small, note := shrinker.New(c).Shrink()
 	if small == nil || describe.Count(small.After) != (describe.Counts{Operations: 10}) {
 		t.Errorf("left are %v: %s", describe.Count(small.After), note)
@@ -440,5 +429,14 @@ func TestCandidateEndsEarly(t *testing.T) {
 		if x.End.Time != c.end || checked != c.checked || (x.Failure != nil) != (c.checked > 0) {
 			t.Errorf("until %v: it ends at %v with %d checks and %v", c.until, x.End.Time, checked, x.Failure)
 		}
+	}
+}
+
+// withWork returns a runner whose runs count as that much more work.
+func withWork(inner shrinker.Runner, work time.Duration) shrinker.Runner {
+	return func(s *fault.Schedule, o shrinker.RunOptions) *run.Result {
+		x := inner(s, o)
+		x.System.ProgramWork += work
+		return x
 	}
 }

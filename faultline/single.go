@@ -137,9 +137,8 @@ func Shrink(t *testing.T, opt Options, s *fault.Schedule, setup func(w *World)) 
 		return Small{Note: "the run does not fail, or not because of its schedule"}, nil
 	}
 	began := time.Now()
-	sh := shrinker.New(shrinker.Config{Run: shrinker.NewRunner(executor(opt, setup), r.Config, prepare, time.Time{}), Schedule: x.System.Schedule(), Failure: x.Failure, Operations: x.System.Operations,
-		Rules: x.System.Rules, Unrestricted: opt.Unrestricted,
-		Budget: func() time.Duration { return opt.ShrinkBudget - time.Since(began) }})
+	runner := shrinker.NewRunner(executor(opt, setup), r.Config, prepare, time.Time{})
+	sh := shrinker.New(shrinker.Config{Run: runner, Unrestricted: opt.Unrestricted, Budget: opt.ShrinkBudget}.For(&x.Result, x.Failure))
 	small, note := sh.Shrink()
 	if small == nil {
 		return Small{Note: note, Runs: sh.Runs, Took: time.Since(began)}, nil

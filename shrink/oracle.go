@@ -86,7 +86,11 @@ func (s *search[T]) ahead(from, to int, candidate func(n int) []T) {
 	for i := from; i < to; i++ {
 		list := candidate(i)
 		key := s.key(list)
-		if _, known := s.memory[key]; !known && !slices.Contains(keys, key) {
+		v, known := s.memory[key]
+		if known && v == Same {
+			break // the search takes this list if it gets that far
+		}
+		if !known && !slices.Contains(keys, key) {
 			keys, lists = append(keys, key), append(lists, list)
 		}
 	}

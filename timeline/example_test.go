@@ -32,7 +32,6 @@ func ExampleStory() {
 		fmt.Println(line)
 	}
 	// Output:
-	// 0s door starts (boot 1)
 	// 1s door: opened by=wind
 	// 1s invariant "the door is closed" failed: the door is open, and nobody is at home
 }

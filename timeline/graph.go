@@ -116,9 +116,15 @@ func Routine(kind string) bool {
 // routine is [Routine] for a record: turns of goroutines are more if one of them stood still.
 func routine(r *kernel.Record) bool { return Routine(r.Kind) && !interleaves(r) }
 
-// Minor reports whether a record says little beside others: that something ran, or that a
-// TCP segment without data was sent or delivered.
+// Minor reports whether a record says little beside others: that something ran, that a connection
+// was opened or closed, or that a TCP segment without data was sent or delivered.
 func Minor(r *kernel.Record) bool {
+	switch r.Kind {
+	case "stream/open", "stream/accept", "stream/close", "stream/close-write":
+		return true
+	case "stream/reset":
+		return get(r, "by") == "unwanted bytes" // they came after the close
+	}
 	if !strings.HasPrefix(r.Kind, "net/") || get(r, "type") != "*stream.segment" {
 		return routine(r) || r.Kind == "sql/reply"
 	}

@@ -10,12 +10,14 @@ import (
 
 // keySteps collects the records of a run that say most about a failure.
 type keySteps struct {
-	said   sayings
-	matter map[string]bool // nodes that it has to do with
-	within span            // what is looked at
-	list   []keyStep
-	taken  map[uint64]bool // records in list, by index
-	exits  map[uint64]bool // events in which programs exited by themselves
+	said     sayings
+	matter   map[string]bool // nodes that it has to do with
+	within   span            // what is looked at
+	most     int             // steps that are told
+	list     []keyStep
+	taken    map[uint64]bool // records in list, by index
+	exits    map[uint64]bool // events in which programs exited by themselves
+	signaled map[string]bool // nodes whose programs have got a signal
 }
 
 type keyStep struct {
@@ -25,16 +27,25 @@ type keyStep struct {
 
 // add takes a record of the trace, if it says much.
 func (k *keySteps) add(r *kernel.Record) {
-	if r.Kind == "go/exit" {
+	switch r.Kind {
+	case "go/exit":
 		k.exits[r.Event] = true
+	case "go/signal":
+		k.signaled[r.Node] = true
 	}
-	if weight(r) >= tellsMuch && !isFault(r) {
+	if weight(r) >= tellsMuch && !isFault(r) || k.endsShutdown(r) {
 		k.take(r)
 	}
 }
 
+// endsShutdown reports whether a record is the exit of a program that has got a signal.
+func (k *keySteps) endsShutdown(r *kernel.Record) bool {
+	return r.Kind == "go/exit" && k.signaled[r.Node]
+}
+
 func (k *keySteps) take(r *kernel.Record) {
-	if k.taken[r.Index] || r.Event == 0 || !k.within.has(r.Event) {
+	startsUp := r.Time == 0 && weight(r) < tellsMuch
+	if k.taken[r.Index] || r.Event == 0 || startsUp || !k.within.has(r.Event) {
 		return
 	}
 	if r.Kind == "node/kill" && k.exits[r.Cause] { // the exit is told
@@ -53,6 +64,12 @@ func (k *keySteps) take(r *kernel.Record) {
 // node that matters, and if the failure's message has words of it.
 func (k *keySteps) weight(r *kernel.Record) int {
 	n := 2 * weight(r)
+	if k.endsShutdown(r) {
+		n = 2 * tellsMuch
+	}
+	if changesState(r) {
+		n++
+	}
 	if k.matter[r.Node] {
 		n += 4
 	}
@@ -62,12 +79,20 @@ func (k *keySteps) weight(r *kernel.Record) int {
 	return n
 }
 
+// changesState reports whether a record is the arrival of an HTTP request, or a change to a file by a program.
+func changesState(r *kernel.Record) bool {
+	if http := get(r, "http"); r.Kind == "net/deliver" && http != "" {
+		return http[0] < '0' || http[0] > '9' // a response begins with its status
+	}
+	return (r.Kind == "disk/write" || r.Kind == "disk/rename") && get(r, "by") != ""
+}
+
 // prune keeps those that weigh most, the later ones of equals.
 func (k *keySteps) prune() {
 	slices.SortFunc(k.list, func(a, b keyStep) int {
 		return cmp.Or(cmp.Compare(b.weight, a.weight), cmp.Compare(b.record.Index, a.record.Index))
 	})
-	k.list = k.list[:min(len(k.list), maxKeySteps)]
+	k.list = k.list[:min(len(k.list), k.most)]
 	clear(k.taken)
 	for i := range k.list {
 		k.taken[k.list[i].record.Index] = true
@@ -110,11 +135,18 @@ const tellsMuch = 4
 
 func isFault(r *kernel.Record) bool { return strings.HasPrefix(r.Kind, "fault/") }
 
+// belowApplication reports whether a record is about TCP or timers, of which a program knows nothing.
+// A segment counts as the request or response that begins in it.
+func belowApplication(r *kernel.Record) bool {
+	segment := get(r, "type") == "*stream.segment"
+	return segment && get(r, "http") == "" || r.Kind == "stream/reset" || r.Kind == "stream/short" || r.Kind == "clock/timers"
+}
+
 // weight says how much a record tells.
 func weight(r *kernel.Record) int {
 	module, _, ok := strings.Cut(r.Kind, "/")
 	switch {
-	case Minor(r), r.Kind == "fail", r.Kind == "fault/skip":
+	case Minor(r), belowApplication(r), r.Kind == "fail", r.Kind == "fault/skip":
 		return 0
 	case r.Kind == "fault/end", r.Kind == "fault/quiet":
 		return 2

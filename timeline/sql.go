@@ -25,19 +25,39 @@ func (s *sqlSteps) add(r *kernel.Record) {
 }
 
 // last returns the last records of the transactions that have written, waited or failed. Transactions
-// that only read are mostly polls and health checks.
-func (s *sqlSteps) last() []kernel.Record {
+// that only read are mostly polls and health checks. If some of them use a table that the failure's
+// message names, the others are left out.
+func (s *sqlSteps) last(said sayings) []kernel.Record {
 	type transaction struct{ node, number string }
 	of := func(r *kernel.Record) transaction { return transaction{r.Node, get(r, "transaction")} }
-	matters := map[transaction]bool{}
+	matters, named := map[transaction]bool{}, map[transaction]bool{}
 	for i := range s.records {
 		if r := &s.records[i]; r.Kind != "sql/statement" {
 			matters[of(r)] = true
 		}
 	}
+	for i := range s.records {
+		if r := &s.records[i]; matters[of(r)] && namesTable(said, get(r, "text")) {
+			named[of(r)] = true
+		}
+	}
+	if len(named) > 0 {
+		matters = named
+	}
 	list := slices.DeleteFunc(slices.Clone(s.records), func(r kernel.Record) bool {
 		text := strings.ToLower(get(&r, "text")) // the numbers and sql/commit already say these
-		return !matters[of(&r)] || text == "begin" || text == "commit"
+		return !matters[of(&r)] || text == "begin" || text == "begin isolation level read committed" || text == "commit"
 	})
 	return list[max(len(list)-maxSQLSteps, 0):]
+}
+
+// namesTable reports whether a message has the name of a table that a statement uses.
+func namesTable(said sayings, statement string) bool {
+	words := wordsOf(statement)
+	for i := 1; i < len(words); i++ {
+		if slices.Contains([]string{"from", "into", "join", "update"}, strings.ToLower(words[i-1])) && said.words[words[i]] {
+			return true
+		}
+	}
+	return false
 }

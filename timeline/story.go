@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -19,12 +20,15 @@ const (
 	maxHits     = 4   // faults that are named
 	maxKept     = 12  // the same, if the shrunk run has more of them
 	maxKeySteps = 6   // steps that are named
+	moreSteps   = 9   // the same in a shrunk run of programs, whose steps have source lines
+	maxCalls    = 6   // operations of a shrunk run that the failure is not about
+	maxLines    = 18  // before the failure, unless faults and operations take more
 )
 
 // Story returns what happened in a run, in the order of time: the operations that the
-// failure is about, the faults that probably matter and what they did, the interleavings of
-// goroutines that a run was shrunk to, the last log lines and SQL statements, the decisive steps, and
-// the failure. The story of a shrunk run has all its faults. Each line begins with its virtual time.
+// failure is about, the faults that probably matter and what they did, the random
+// decisions that a run was shrunk to, the last log lines and SQL statements, the decisive steps, and
+// the failure. The story of a shrunk run has all its faults, and its last operations. Each line begins with its virtual time.
 // If the trace cannot be read, the story is shorter.
 func Story(a *artifact.Artifact) []string { return StoryWith(a, StoryOptions{}) }
 
@@ -33,6 +37,15 @@ type StoryOptions struct {
 	// Kept are the IDs of the faults that are also in the shrunk run. The story prefers them
 	// to all others, and says which they are.
 	Kept []string
+	// Decisions are the random decisions that a shrunk run needs, such as a lost message or a stall.
+	// Without them, the story has the decisions that it finds in the trace.
+	Decisions []Decision
+}
+
+// Decision is a random decision of a run, in words.
+type Decision struct {
+	Time kernel.Time // when it takes effect
+	Text string      // such as "message 19 from c2 to n2 is lost"
 }
 
 // StoryWith is [Story] with options.
@@ -46,18 +59,6 @@ func StoryWith(a *artifact.Artifact, o StoryOptions) []string {
 		lines = append(lines, f.line())
 	}
 	return append(lines, human.Shorten(artifact.Visible(s.verdict()), maxSentence))
-}
-
-// LastWords returns the lines of the [Story] that programs and databases have written: the last log
-// lines and SQL statements before the failure.
-func LastWords(a *artifact.Artifact) []string {
-	var lines []string
-	for _, f := range tell(a, StoryOptions{}).facts {
-		if f.quoted {
-			lines = append(lines, f.line())
-		}
-	}
-	return lines
 }
 
 // tell collects the facts of a run, in order of time.
@@ -75,12 +76,13 @@ func tell(a *artifact.Artifact, o StoryOptions) *story {
 	s.read()
 	s.operations()
 	s.faults()
-	s.interleavings()
-	for _, r := range s.sql.last() {
-		s.facts = append(s.facts, fact{r.Time, r.Event, Sentence(&r), true})
+	s.decisions(o.Decisions)
+	for _, r := range s.sql.last(s.said) {
+		s.facts = append(s.facts, fact{r.Time, r.Event, Sentence(&r), fromSQL})
 	}
-	s.steps()
+	s.steps(len(o.Decisions) > 0)
 	s.logs()
+	s.shorten()
 	slices.SortStableFunc(s.facts, func(a, b fact) int { return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.event, b.event)) })
 	return s
 }
@@ -94,8 +96,9 @@ type story struct {
 	said   sayings              // words of the failure's message
 	matter map[string]bool      // nodes that the failure has to do with
 	deeds  deeds
-	fired  int // faults
-	named  int // those of them that the story has
+	fired  int    // faults
+	quiet  uint64 // event in which the quiet phase began; 0 if it has not
+	named  int    // those of them that the story has
 	key    keySteps
 	sql    sqlSteps
 	facts  []fact
@@ -103,11 +106,45 @@ type story struct {
 
 // fact is a line of the story.
 type fact struct {
-	time  kernel.Time
-	event uint64
-	text  string
+	time   kernel.Time
+	event  uint64
+	text   string
+	source source
+}
 
-	quoted bool // a program or a database wrote it
+// source says where a fact comes from.
+type source int
+
+const (
+	fromSchedule source = iota // an operation, a fault or a decision; it is never left out
+	fromSteps
+	fromSQL
+	fromLogs
+)
+
+// shorten leaves out facts until the story fits on a screen: first steps, then statements or log
+// lines, whichever are more. The earliest go first.
+func (s *story) shorten() {
+	var counts [fromLogs + 1]int
+	for _, f := range s.facts {
+		counts[f.source]++
+	}
+	const least = 2 // statements, and log lines
+	for len(s.facts) > maxLines {
+		from := fromSteps
+		switch {
+		case counts[fromSteps] > 0:
+		case counts[fromSQL] > max(counts[fromLogs], least):
+			from = fromSQL
+		case counts[fromLogs] > least:
+			from = fromLogs
+		default:
+			return
+		}
+		first := slices.IndexFunc(s.facts, func(f fact) bool { return f.source == from })
+		s.facts = slices.Delete(s.facts, first, first+1)
+		counts[from]--
+	}
 }
 
 func (f fact) line() string {
@@ -115,7 +152,7 @@ func (f fact) line() string {
 }
 
 func (s *story) add(time kernel.Time, event uint64, text string) {
-	s.facts = append(s.facts, fact{time, event, text, false})
+	s.facts = append(s.facts, fact{time, event, text, fromSchedule})
 }
 
 // focus finds what the failure is about: operations, and nodes.
@@ -146,7 +183,8 @@ func (s *story) focus() {
 
 // read collects faults and decisive steps from the trace.
 func (s *story) read() {
-	s.key = keySteps{said: s.said, matter: s.matter, within: s.within, taken: map[uint64]bool{}, exits: map[uint64]bool{}}
+	s.key = keySteps{said: s.said, matter: s.matter, within: s.within, taken: map[uint64]bool{}, exits: map[uint64]bool{}, signaled: map[string]bool{}}
+	s.key.most = maxKeySteps
 	s.deeds.clients, s.deeds.since = map[string]bool{}, s.within.since
 	for _, op := range s.about {
 		s.deeds.clients[op.Process] = true
@@ -158,8 +196,13 @@ func (s *story) read() {
 		if r.Node != "" && s.said.words[r.Node] {
 			s.matter[r.Node] = true
 		}
-		if r.Kind == "fault/fire" {
+		switch {
+		case r.Kind == "fault/fire":
 			s.fired++
+		case r.Kind == "fault/quiet":
+			s.quiet = r.Event
+		case r.Kind == "go/turns" && s.a.Report.Variant == artifact.ShrunkVariant:
+			s.key.most = moreSteps
 		}
 		s.deeds.add(&r)
 		s.key.add(&r)
@@ -168,15 +211,38 @@ func (s *story) read() {
 }
 
 // operations adds the operations that the failure is about, or the one that a client of
-// the failing event was waiting for.
+// the failing event was waiting for. A shrunk run needs its other operations too.
 func (s *story) operations() {
-	list := s.about
+	list := slices.Clone(s.about)
 	if op := s.waiting(); op != nil && len(list) == 0 {
 		list = append(list, op)
+	}
+	if s.a.Report.Variant == artifact.ShrunkVariant {
+		others := s.needed(list)
+		if more := len(others) - maxCalls; more > 0 {
+			s.add(kernel.Time(others[0].Invoke.Time), others[0].Invoke.Event, "clients call "+human.Plural(more, "operation")+", which are left out here")
+			others = others[more:]
+		}
+		list = append(list, others...)
 	}
 	for _, op := range list {
 		s.add(kernel.Time(op.Invoke.Time), op.Invoke.Event, operation(op))
 	}
+}
+
+// needed returns the operations of a shrunk run, except for those that are told already. In the quiet
+// phase of a liveness failure, clients call whatever they like.
+func (s *story) needed(told []*history.Operation) (others []*history.Operation) {
+	until := s.last
+	if f := s.a.Report.Failure; f != nil && f.Kind == "liveness" && s.quiet > 0 {
+		until = s.quiet
+	}
+	for i := range s.a.Operations {
+		if op := &s.a.Operations[i]; op.Invoke.Event <= until && !slices.Contains(told, op) {
+			others = append(others, op)
+		}
+	}
+	return others
 }
 
 // operation is like "c1 calls put(a=1), operation 3; n2 is asked; it ends at 0.4s: ok".
@@ -199,8 +265,7 @@ func operation(op *history.Operation) string {
 	return text
 }
 
-// faults adds the faults that probably matter, and messages that had a fate without one,
-// as in a shrunk run.
+// faults adds the faults that probably matter.
 func (s *story) faults() {
 	chosen := s.deeds.all
 	if s.a.Report.Variant != artifact.ShrunkVariant {
@@ -213,6 +278,17 @@ func (s *story) faults() {
 			s.add(f.ended, f.until, "the upgrade on "+strings.Join(f.nodes, ", ")+" is rolled back")
 		}
 	}
+}
+
+// decisions adds the given decisions. Without any, it adds the messages that had a fate without a
+// fault, and the interleavings of goroutines, as in the replay of a shrunk run.
+func (s *story) decisions(given []Decision) {
+	for _, d := range given {
+		s.add(d.Time, math.MaxUint64, d.Text)
+	}
+	if len(given) > 0 {
+		return
+	}
 	for _, m := range s.deeds.strays {
 		text := m.last + " is " + m.what
 		if m.count > 1 {
@@ -220,10 +296,6 @@ func (s *story) faults() {
 		}
 		s.add(m.time, m.event, text)
 	}
-}
-
-// interleavings adds those that a run was shrunk to.
-func (s *story) interleavings() {
 	list, err := interleavings(s.a, s.last)
 	if err != nil {
 		return
@@ -234,21 +306,41 @@ func (s *story) interleavings() {
 }
 
 // steps adds the decisive steps before the failure, and what happened in its event.
-func (s *story) steps() {
+func (s *story) steps(hasDecisions bool) {
 	told := map[uint64]bool{s.last: true}
 	for _, f := range s.facts {
 		told[f.event] = true
 	}
+	repeats := func(r *kernel.Record) bool { return hasDecisions && interleaves(r) || s.endsTest(r) || s.repeatsCall(r) }
 	best := s.key.best(s.causes, func(r *kernel.Record) bool {
-		return told[r.Event] || strings.HasPrefix(r.Kind, "op/")
+		return told[r.Event] || strings.HasPrefix(r.Kind, "op/") || repeats(r)
 	})
-	if r := s.lastRecord(); r != nil {
+	if r := s.lastRecord(); r != nil && !repeats(r) {
 		best = append(best, *r)
 	}
 	for i := range best {
 		r := &best[i]
-		s.add(r.Time, r.Event, human.Shorten(Sentence(r), maxFact))
+		text := human.Shorten(Sentence(r), maxFact)
+		if retransmitted := i > 0 && r.Kind == "net/drop" && s.facts[len(s.facts)-1].text == text; !retransmitted {
+			s.facts = append(s.facts, fact{r.Time, r.Event, text, fromSteps})
+		}
 	}
+}
+
+// repeatsCall reports whether a record only says what the line of an operation does: that a client sent a
+// request, got the response, or was done. The story of a shrunk run has these lines.
+func (s *story) repeatsCall(r *kernel.Record) bool {
+	exchange := (r.Kind == "net/send" || r.Kind == "net/deliver") && get(r, "http") != ""
+	done := r.Kind == "op/return" || r.Kind == "go/exit" && count(r, "code") == 0
+	return (exchange || done) && s.a.Report.Variant == artifact.ShrunkVariant &&
+		slices.ContainsFunc(s.a.Operations, func(op history.Operation) bool { return op.Process == r.Node })
+}
+
+// endsTest reports whether a record is the end of the only process, at the moment of the failure. That is
+// how an ordinary test ends.
+func (s *story) endsTest(r *kernel.Record) bool {
+	f := s.a.Report.Failure
+	return f != nil && s.a.Report.Run.Nodes == 1 && r.Time == kernel.Time(f.Time) && (r.Kind == "go/exit" || r.Kind == "node/kill")
 }
 
 // lastRecord returns the record of the failing event that says most; nil if that event
@@ -264,7 +356,7 @@ func (s *story) lastRecord() *kernel.Record {
 	}
 	var best *kernel.Record
 	for i := range last.Records {
-		if r := &last.Records[i]; r.Kind != "fail" && !Minor(r) && !isFault(r) && (best == nil || weight(r) > weight(best)) {
+		if r := &last.Records[i]; weight(r) > 0 && !isFault(r) && (best == nil || weight(r) > weight(best)) {
 			best = r
 		}
 	}
@@ -300,7 +392,11 @@ func (s *story) verdict() string {
 	if f.Node != "" {
 		where = " on " + f.Node
 	}
-	return fmt.Sprintf("%v %s%s: %s", kernel.Time(f.Time), f.What(), where, oneLine(f.Message))
+	message := f.Message
+	if f.Kind == "deadlock" || f.Kind == "leak" {
+		message, _, _ = strings.Cut(message, "\n\n") // stacks follow
+	}
+	return fmt.Sprintf("%v %s%s: %s", kernel.Time(f.Time), f.What(), where, oneLine(strings.TrimPrefix(message, f.What()+": ")))
 }
 
 // oneLine puts the lines of a text into one, with a semicolon where nothing else ends a line.

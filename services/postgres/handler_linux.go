@@ -30,7 +30,15 @@ type handler struct {
 	sessions     []*session      // that have a running backend
 	inspector    *server.Backend // runs the queries of checks; nil before the first query
 	transactions int64           // how many have begun
+	work         time.Duration   // estimated CPU time of the real server
 }
+
+// Typical CPU times of the real server.
+const (
+	resetWork   = 40 * time.Millisecond
+	connectWork = 5 * time.Millisecond
+	turnWork    = 300 * time.Microsecond
+)
 
 // on returns the handler for an incarnation of the node.
 func (h *handler) on(n *faultline.Node) *handler {
@@ -70,6 +78,7 @@ func (h *handler) NodeChanged(n *kernel.Node, _ kernel.Change) {
 
 // turn returns a turn with the node's clocks.
 func (h *handler) turn(signal syscall.Signal) server.Turn {
+	h.work += turnWork
 	t := server.Turn{Wall: h.world.Sim().Start().UnixNano(), Signal: int64(signal)}
 	if h.node != nil { // else the node has not started yet
 		t.Wall, t.Monotonic = h.node.Now().UnixNano(), h.node.Monotonic()

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"slices"
 	"sync"
+	"time"
 	"unsafe"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -28,11 +29,12 @@ func (db *DB) open(opt Options) (faultline.Service, error) {
 	if err != nil {
 		return faultline.Service{}, err
 	}
-	h := &handler{world: db.world, opt: opt, server: srv}
+	h := &handler{world: db.world, opt: opt, server: srv, work: resetWork}
 	db.query = h.query
 	return faultline.Service{
 		Product: "PostgreSQL", Version: cluster.version,
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
+		Work:       func() time.Duration { return h.work },
 		Close: func() {
 			mu.Lock()
 			defer mu.Unlock()

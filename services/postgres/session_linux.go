@@ -90,6 +90,7 @@ func (s *session) connect(startup []byte) {
 		s.closing = true
 		return
 	}
+	s.db.work += connectWork
 	s.conn.SetKeepAlive(s.db.keepAlive(wire.StartupParameters(startup)))
 	s.db.sessions = append(s.db.sessions, s)
 	s.run(0)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/spf13/cobra"
+
+	"github.com/hmdsefi/faultline/internal/human"
 )
 
 // usageError is an error in how the command was called.
@@ -56,7 +58,7 @@ func exactly(n int, what string) cobra.PositionalArgs { return between(n, n, wha
 func between(least, most int, what string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if n := len(args); n < least || most >= 0 && n > most {
-			return usagef("%s takes %s, not %d arguments", c.Name(), what, n)
+			return usagef("%s takes %s, not %s", c.Name(), what, human.Plural(n, "argument"))
 		}
 		return nil
 	}

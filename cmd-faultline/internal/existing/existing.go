@@ -44,7 +44,7 @@ func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writ
 		return nil, err
 	}
 	settings := r.settings(filepath.Join(dir, "outcomes.jsonl"))
-	env := append(settings.Environment(), "GOWORK="+work, "FAULTLINE_PROGRAMS=required")
+	env := append(settings.Environment(), "GOWORK="+work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces())
 	if r.Seeds > 0 {
 		env = append(env, fmt.Sprint("FAULTLINE_SEEDS=", r.Seeds))
 	}

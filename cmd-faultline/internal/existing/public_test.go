@@ -24,9 +24,13 @@ var publicSuites = []struct {
 		"TestContextPool", "TestErrorPool", "TestPool", "TestResultContextPool", "TestResultErrorGroup", "TestResultGroup"}},
 	// These tests sleep for milliseconds in place of waiting.
 	{module: "github.com/gammazero/workerpool@v1.1.3", known: []string{"TestOverflow", "TestReuseWorkers", "TestStop"}},
-	// Many tests expect the other side of a join, or a timeout of milliseconds, to be done. Which of them
-	// fail depends on the seeds.
-	{module: "github.com/hashicorp/memberlist@v0.5.1", known: []string{"*"}},
+	{module: "github.com/hashicorp/memberlist@v0.5.1", known: []string{
+		// These tests expect the other side to be done when Join returns, but it replies before it merges.
+		"TestMemberlist_Join_with_Labels", "TestMemberlist_JoinDifferentNetworksMultiMasks", "TestMemberlist_Join_Cancel",
+		"TestMemberlist_Join_Protocol_Compatibility",
+		// These tests rely on a margin of at most 20 ms in a sleep or a timeout.
+		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Awareness_OldProtocol",
+		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode"}},
 }
 
 // TestPublicSuites runs the unmodified tests of public modules. At least 90% of them must run.
@@ -50,7 +54,7 @@ func TestPublicSuites(t *testing.T) {
 			counts := map[string]int{}
 			for _, o := range result.Outcomes {
 				counts[verdictOf(o)]++
-				if o.Failed && !slices.Contains(s.known, o.Test) && !slices.Contains(s.known, "*") {
+				if o.Failed && !slices.Contains(s.known, o.Test) {
 					t.Errorf("%s fails", o.Test)
 				}
 			}

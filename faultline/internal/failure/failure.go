@@ -60,6 +60,17 @@ func Headline(f *kernel.Failure) string {
 	return what
 }
 
+const maxOneLine = 160 // bytes of the message in OneLine
+
+// OneLine returns the headline of a failure and the beginning of its message.
+func OneLine(f *kernel.Failure) string {
+	line, _, _ := strings.Cut(strings.TrimPrefix(f.Message, f.Kind+": "), "\n")
+	if len(line) > maxOneLine {
+		line = strings.ToValidUTF8(line[:maxOneLine], "") + "…"
+	}
+	return Headline(f) + ": " + line
+}
+
 // Signature identifies a failure: repeats of it have the same signature.
 func Signature(f *kernel.Failure) string { return f.Kind + " | " + f.Check + " | " + Site(f) }
 

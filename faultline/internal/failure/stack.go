@@ -1,6 +1,8 @@
 package failure
 
 import (
+	"fmt"
+	"path"
 	"runtime"
 	"slices"
 	"strings"
@@ -15,31 +17,76 @@ var ownModules = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "hist
 
 // culprit returns the function in the stack of a failure that identifies it, or "".
 func culprit(f *kernel.Failure) string {
+	if f.Kind == simgo.KindRace {
+		return racingFunctions(f.Stack)
+	}
 	if f.Kind != simgo.KindLoop && f.Kind != simgo.KindRealIO {
 		return userFrame(f.Stack)
 	}
-	functions := programFrames(f.Stack)
+	frames, _ := underTest(f.Stack)
 	switch {
-	case len(functions) == 0:
+	case len(frames) == 0:
 		return ""
 	case f.Kind == simgo.KindLoop: // the inner ones depend on when the watchdog has stopped it
-		return functions[len(functions)-1]
+		return frames[len(frames)-1].Function
 	}
-	return functions[0]
+	return frames[0].Function
 }
 
-// programFrames returns the functions under test in the stack of a [simgo.Goroutine], the
-// innermost first. Such a stack has no arguments.
-func programFrames(stack string) (functions []string) {
-	lines := strings.Split(stack, "\n")
-	for ; len(lines) >= 2; lines = lines[2:] {
-		place := strings.TrimSpace(lines[1])
-		file := place[:max(strings.LastIndexByte(place, ':'), 0)]
-		if simgo.UnderTest(runtime.Frame{Function: lines[0], File: file}) {
-			functions = append(functions, lines[0])
+// racingFunctions names the function of each access of a data race. It sorts them, because either
+// access can come first.
+func racingFunctions(stacks string) string {
+	var names []string
+	for access := range strings.SplitSeq(stacks, "\n\n") {
+		_, stack, _ := strings.Cut(access, "\n")
+		if frames, _ := underTest(stack); len(frames) > 0 {
+			names = append(names, frames[0].Function)
 		}
 	}
-	return functions
+	slices.Sort(names)
+	return strings.Join(names, " and ")
+}
+
+// underTest returns the frames under test in the stack of a [simgo.Goroutine], the innermost first, and
+// the lines after the stack. Such a stack has no arguments.
+func underTest(stack string) (frames []runtime.Frame, rest []string) {
+	lines := strings.Split(strings.TrimRight(stack, "\n"), "\n")
+	for ; len(lines) >= 2 && strings.HasPrefix(lines[1], "\t"); lines = lines[2:] {
+		place := strings.TrimSpace(lines[1])
+		colon := max(strings.LastIndexByte(place, ':'), 0)
+		f := runtime.Frame{Function: lines[0], File: place[:colon]}
+		if _, _ = fmt.Sscanf(place[colon:], ":%d", &f.Line); simgo.UnderTest(f) {
+			frames = append(frames, f)
+		}
+	}
+	return frames, lines
+}
+
+// SplitWaits splits the message of a deadlock or a leak into its text and its stacks. Each stack becomes
+// one line with the places in the code under test. Other messages have no stacks.
+func SplitWaits(f *kernel.Failure) (text string, waits []string) {
+	if f.Kind != KindDeadlock && f.Kind != simgo.KindLeak {
+		return f.Message, nil
+	}
+	paragraphs := strings.Split(f.Message, "\n\n")
+	text = paragraphs[0]
+	for _, p := range paragraphs[1:] {
+		who, stack, _ := strings.Cut(p, "\n")
+		frames, rest := underTest(stack)
+		if len(frames) == 0 {
+			text += "\n\n" + p
+			continue
+		}
+		var places []string
+		for _, f := range frames {
+			places = append(places, fmt.Sprintf("%s:%d", path.Base(f.File), f.Line))
+		}
+		if line := who + " " + strings.Join(places, " ← "); !slices.Contains(waits, line) {
+			waits = append(waits, line)
+		}
+		text = strings.Join(append([]string{text}, rest...), "\n")
+	}
+	return text, waits
 }
 
 // userFrame returns the first function in a stack that is neither the standard

@@ -34,7 +34,7 @@ type Saved struct {
 	beside string // the failure's artifact, which is kept beside that of a pass
 	small  bool   // the shrunk run is in it
 
-	lastWords []string // of the programs and databases, in the shrunk run if there is one
+	story []string // of the shrunk run if there is one
 }
 
 // OrPrevious returns the artifact that is there after a second attempt to write it: the first one,
@@ -85,18 +85,18 @@ func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 			kept = append(kept, small.After.Faults[i].ID)
 		}
 	}
-	a := rep.newArtifact(j, x, f, kept)
+	a := rep.newArtifact(j, x, f, timeline.StoryOptions{Kept: kept})
 	left := &Saved{}
 	var b *artifact.Artifact
 	if small != nil {
 		other := j
 		other.Run = artifact.RunOf(small.After)
 		other.Variant = artifact.ShrunkVariant
-		b = rep.newArtifact(other, small.Run, small.Run.Failure, nil)
+		b = rep.newArtifact(other, small.Run, small.Run.Failure, timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)})
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
-	left.lastWords = timeline.LastWords(cmp.Or(b, a))
+	left.story = cmp.Or(b, a).Report.Story
 	if rep.Artifacts == "off" {
 		return left
 	}
@@ -134,9 +134,11 @@ func keyOf(r *artifact.Report) artifact.Key {
 	return artifact.Key{Package: r.Package, Test: r.Test, Seed: uint64(r.Seed), Variant: r.Variant}
 }
 
-// newArtifact returns the artifact of a run, in memory. Its story prefers the faults that
-// shrinking kept, which are given by their IDs.
-func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, kept []string) *artifact.Artifact {
+// maxDecisions is how many random decisions the story of a shrunk run has.
+const maxDecisions = 8
+
+// newArtifact returns the artifact of a run, in memory.
+func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story timeline.StoryOptions) *artifact.Artifact {
 	a := artifact.InMemory(rep.report(j, x, f), nil, nil, nil)
 	if x.System != nil {
 		s := x.System.Schedule()
@@ -144,7 +146,7 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, kept [
 		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
 		a.Logs = x.System.Logs
 	}
-	a.Report.Story = timeline.StoryWith(a, timeline.StoryOptions{Kept: kept})
+	a.Report.Story = timeline.StoryWith(a, story)
 	return a
 }
 

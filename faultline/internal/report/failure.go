@@ -19,12 +19,16 @@ import (
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
-// FailureText is what a failing seed prints: what failed and when, the few faults that caused
-// it, how to replay it, and where the artifact is.
+// FailureText is what a failing seed prints: what failed and when, the story of the
+// run, how to replay it, and where the artifact is.
 func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result, note string) string {
 	var b strings.Builder
 	b.WriteString("faultline: " + failure.Headline(f) + "\n")
-	writeIndented(&b, f.Message)
+	message, waits := failure.SplitWaits(f)
+	if small != nil && len(waits) > 0 { // the shrunk run has fewer goroutines
+		message, _, _ = strings.Cut(message, "\n")
+	}
+	writeIndented(&b, message)
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
 	}
@@ -34,16 +38,13 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	}
 	switch {
 	case small != nil:
-		writeShrunk(&b, small)
-	case x.System != nil:
-		writeLastFaults(&b, x.System, f)
-	}
-	if len(a.lastWords) > 0 {
-		b.WriteString("\nbefore the failure:\n  " + strings.Join(a.lastWords, "\n  ") + "\n")
-	}
-	if small != nil {
-		writeStuck(&b, small.Run, f)
-	} else {
+		writeShrunk(&b, small, a.story)
+		writeStuck(&b, small.Run, small.Run.Failure)
+	case len(a.story) > 1: // the last line is the failure
+		b.WriteString("\nwhat happened:\n")
+		writeIndented(&b, strings.Join(a.story, "\n"))
+		fallthrough
+	default:
 		writeStuck(&b, x, f)
 	}
 	if needsNoFault(x, small) && x.System.HasPrograms && x.System.Sim.Start().Equal(kernel.Time(0).UTC()) && !blamesGoroutines(f) {
@@ -78,7 +79,7 @@ func needsNoFault(x *run.Result, small *shrinker.Result) bool {
 
 // blamesGoroutines reports whether the cause of a failure is known to be no date.
 func blamesGoroutines(f *kernel.Failure) bool {
-	return slices.Contains([]string{failure.KindDeadlock, simgo.KindLeak, simgo.KindRealIO, failure.KindDeterminism}, f.Kind)
+	return slices.Contains([]string{failure.KindDeadlock, simgo.KindLeak, simgo.KindRace, simgo.KindRealIO, failure.KindDeterminism}, f.Kind)
 }
 
 // writeArtifact says where the artifact is, and what can be done with it.
@@ -101,40 +102,25 @@ func (rep *Reporter) writeArtifact(b *strings.Builder, j Job, x *run.Result, a *
 	if x.System != nil && len(x.System.Logs) > 0 {
 		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
 	}
-	if x.System != nil {
-		pin := j.PinFile
+	if pin := j.PinFile; x.System != nil && pin != "" {
 		fmt.Fprintf(b, "pin it as a regression test: mkdir -p %s && cp %s %s\n", human.ShellQuote(filepath.Dir(pin)), human.ShellQuote(schedule), human.ShellQuote(pin))
 	}
 }
 
-// maxShown is how many events or faults are listed.
+// maxShown is how many entries of a shrunk schedule a report lists.
 const maxShown = 12
 
-// writeShrunk lists what the failure needs, in order of time, up to the failure itself.
-func writeShrunk(b *strings.Builder, small *shrinker.Result) {
-	f := small.Run.Failure
-	events, left := small.Events(maxShown)
-	if len(events) == 0 {
-		b.WriteString("\nit fails in the same way without faults\n")
-		return
-	}
-	if after := describe.Count(small.After); !small.Complete && after == describe.Count(small.Before) {
+// writeShrunk says how much the failure needs, and tells the story of the shrunk run.
+func writeShrunk(b *strings.Builder, small *shrinker.Result, story []string) {
+	switch after := describe.Count(small.After); {
+	case after.Total() == 0:
+		b.WriteString("\nit fails in the same way without faults:\n")
+	case !small.Complete && after == describe.Count(small.Before):
 		fmt.Fprintf(b, "\nshrinking has removed nothing from %v:\n", after)
-	} else {
+	default:
 		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with only %s:\n", small.Reduction())
 	}
-	for _, line := range events {
-		b.WriteString("  " + line + "\n")
-	}
-	if left > 0 {
-		fmt.Fprintf(b, "  … %d more in %s\n", left, artifact.MinimalFile)
-	}
-	message, _, _ := strings.Cut(f.Message, "\n")
-	node := ""
-	if f.Node != "" {
-		node = " on " + f.Node
-	}
-	fmt.Fprintf(b, "  %v it fails%s: %s\n", f.Time, node, message)
+	writeIndented(b, strings.Join(story, "\n"))
 	if w := small.Why; w != nil && w.Decided > 0 && !w.Open() {
 		fmt.Fprintf(b, "point of no return: %v (at least 9 of 10 runs fail even if everything after it is random)\n", kernel.Time(w.Decided))
 	}
@@ -143,23 +129,6 @@ func writeShrunk(b *strings.Builder, small *shrinker.Result) {
 	}
 	if len(small.Others) > 0 {
 		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))
-	}
-}
-
-// writeLastFaults lists the last faults before a failure that was not shrunk.
-func writeLastFaults(b *strings.Builder, sys *run.System, f *kernel.Failure) {
-	hit := slices.DeleteFunc(slices.Clone(sys.Injector.Faults()), func(e fault.Fault) bool { return e.Outcome != fault.Fired || kernel.Time(e.At) > f.Time })
-	if len(hit) == 0 {
-		return
-	}
-	b.WriteString("\nfaults before the failure")
-	if more := len(hit) - maxShown; more > 0 {
-		fmt.Fprintf(b, ", the last %d of %d", maxShown, len(hit))
-		hit = hit[more:]
-	}
-	b.WriteString(":\n")
-	for i := range hit {
-		b.WriteString("  " + sys.DescribeFault(&hit[i]) + "\n")
 	}
 }
 

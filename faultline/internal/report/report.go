@@ -24,7 +24,7 @@ type Job struct {
 	Variant       string // distinguishes runs of the same seed
 	ReplayCommand string
 	PinMismatch   string // how the failure differs from the pinned failure; empty if it does not
-	PinFile       string // where to pin the failure
+	PinFile       string // where to pin the failure; empty if it is pinned
 }
 
 // File returns the path of a file in the artifact of a seed.

@@ -78,7 +78,7 @@ func TestUnfinishedShrinkingIsTold(t *testing.T) {
 		{one, 2 * time.Minute, "with only 1 of 2 faults:", "FAULTLINE_SHRINK=8m"},
 	} {
 		var b strings.Builder
-		writeShrunk(&b, &shrinker.Result{Before: two, After: c.after, Took: c.took, Run: &run.Result{Failure: &kernel.Failure{}}})
+		writeShrunk(&b, &shrinker.Result{Before: two, After: c.after, Took: c.took, Run: &run.Result{Failure: &kernel.Failure{}}}, nil)
 		if text := b.String(); !strings.Contains(text, c.says) || !strings.Contains(text, c.advice) {
 			t.Errorf("want %q and %q in:%s", c.says, c.advice, text)
 		}

@@ -74,6 +74,10 @@ func diskFiles(disks *simdisk.Disks) []artifact.DiskFile {
 
 // writeStuck lists the goroutines that may keep a system from making progress.
 func writeStuck(b *strings.Builder, x *run.Result, f *kernel.Failure) {
+	if _, waits := failure.SplitWaits(f); len(waits) > 0 {
+		b.WriteString("\nwhere goroutines wait:\n")
+		writeIndented(b, strings.Join(waits, "\n"))
+	}
 	if x.System == nil || f.Kind != failure.KindLiveness {
 		return
 	}

@@ -26,16 +26,13 @@ type Totals struct {
 	Restarts []run.RestartsCheck
 }
 
-// eventWork is the typical CPU time of an event.
-const eventWork = 2 * time.Microsecond
-
 // TotalsOf returns what one run did. It is empty for a run that was abandoned.
 func TotalsOf(x *run.Result) Totals {
 	if x.System == nil {
 		return Totals{}
 	}
 	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Coverage, Remarks: x.System.Remarks}
-	did.Work = time.Duration(x.End.Events)*eventWork + x.System.ProgramWork
+	did.Work = x.Work()
 	did.Restarts = x.System.Restarts
 	did.Faults.add(x.System)
 	for _, e := range x.System.Exceptions {
@@ -174,5 +171,5 @@ func (s *faultStats) warnings(seeds int) []string {
 	if seeds < manySeeds || len(idle) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("rules without effect in %d seeds: %s", seeds, strings.Join(idle, ", "))}
+	return []string{fmt.Sprintf("rules without effect in %d seeds: %s; check their targets and triggers, or remove them", seeds, strings.Join(idle, ", "))}
 }

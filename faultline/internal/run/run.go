@@ -36,6 +36,19 @@ func (r *Result) Sim() *kernel.Sim {
 	return r.System.Sim
 }
 
+// eventWork is the typical CPU time of an event.
+const eventWork = 2 * time.Microsecond
+
+// Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
+// machine.
+func (r *Result) Work() time.Duration {
+	work := time.Duration(r.End.Events) * eventWork
+	if r.System != nil {
+		work += r.System.ProgramWork
+	}
+	return work
+}
+
 // SkipError is a setup error that skips the test, because the machine lacks something that it needs.
 type SkipError struct{ Why string }
 

@@ -11,34 +11,33 @@ import (
 	"github.com/hmdsefi/faultline/shrink"
 )
 
-// fewRuns is how many runs must fit into the budget for the other strategies to get far.
-const fewRuns = 200
+// isSlow reports whether a search must begin with big steps: the other strategies need hundreds of
+// runs to get far. The work of programs is only a rough estimate, so their runs always count as slow.
+func isSlow(c Config) bool {
+	const fewRuns = 200
+	return c.Programs || c.Budget/workShare < fewRuns*c.Work
+}
 
-// shrinkInBigSteps reduces the best outcome so far if only few runs fit into the budget. It keeps
+// shrinkInBigSteps reduces the best outcome so far with few runs. It keeps
 // the last faults and operations before the failure, which are mostly its cause, and then removes
 // what it can of them, half by half. Clients carry out only the recorded operations, and the run
 // is moved forward in time. Both make the next runs shorter.
 func (s *Shrinker) shrinkInBigSteps(best outcome) outcome {
 	b := s.sorted(scheduleOf(best.before, best.entries), best.failure)
-	if !b.fails() || !s.fewRunsFit() {
+	if !b.fails() {
 		return outcome{complete: true}
 	}
 	b.try(func(b *bigSteps) { b.choices = nil })
-	if s.slow = s.fewRunsFit(); !s.slow { // something else has held up the first run
-		return outcome{complete: true}
-	}
 	b.reduce(func(b *bigSteps) *[]item { return &b.faults })
 	if len(b.choices) > 0 {
 		b.record()
 	}
 	b.reduce(func(b *bigSteps) *[]item { return &b.operations })
+	s.budget.reserve = s.budget.left * 2 / 3 // a restart does better if each of hundreds of choices matters
 	b.reduce(func(b *bigSteps) *[]item { return &b.choices })
 	b.try(func(b *bigSteps) { b.setup = nil })
 	return b.outcome()
 }
-
-// fewRunsFit reports whether runs are slow compared with the time that is left.
-func (s *Shrinker) fewRunsFit() bool { return s.remaining() < fewRuns*s.shortest }
 
 // bigSteps is what is left of a schedule, by sort.
 type bigSteps struct {
@@ -73,32 +72,35 @@ func (b *bigSteps) outcome() outcome {
 	return outcome{entries: slices.Concat(b.faults, b.setup, b.choices, b.operations, []item{b.shape}), before: b.before, failure: b.failure}
 }
 
+func (b *bigSteps) schedule() *fault.Schedule { return scheduleOf(b.before, b.outcome().entries) }
+
 // fails reports whether the run with these items fails in the same way, and remembers how.
 func (b *bigSteps) fails() bool {
-	if b.s.test(scheduleOf(b.before, b.outcome().entries)) != shrink.Same {
+	if b.s.test(b.schedule()) != shrink.Same {
 		return false
 	}
 	b.failure = b.s.last
 	return true
 }
 
-// try changes what is left if it still fails then.
-func (b *bigSteps) try(change func(*bigSteps)) bool {
+// try changes what is left if the budget allows a run, and the run still fails.
+func (b *bigSteps) try(change func(*bigSteps)) bool { return b.s.mayRun() && b.take(change) }
+
+// take changes what is left if it still fails then.
+func (b *bigSteps) take(change func(*bigSteps)) bool {
 	next := *b
 	change(&next)
-	if b.s.Abandoned != "" || !b.s.hasTime() || !next.fails() {
+	if !next.fails() {
 		return false
 	}
 	*b = next
-	if b.s.Cache != nil {
-		b.s.logProgress(b.outcome())
-	}
+	b.s.logProgress(b.outcome())
 	return true
 }
 
 // record replaces the items by what happened in their run, which leaves out those without effect.
 func (b *bigSteps) record() {
-	x := b.s.execute(scheduleOf(b.before, b.outcome().entries), RunOptions{Full: true})
+	x := b.s.execute(b.schedule(), RunOptions{Full: true})
 	if x.System == nil || x.Failure == nil || !b.s.same(x.Failure) {
 		return
 	}
@@ -122,12 +124,26 @@ func (b *bigSteps) reduce(sort func(*bigSteps) *[]item) {
 	}
 	b.moveForward()
 	shrink.Minimize(shrink.Problem[item]{
-		Items: slices.Clone(*sort(b)), Key: item.key, Quick: true, Continue: b.s.hasTime,
+		Items: slices.Clone(*sort(b)), Key: item.key, Quick: true, Continue: b.s.mayRun,
 		Test: func(items []item) shrink.Verdict {
 			if fails(items) {
 				return shrink.Same
 			}
 			return shrink.Gone
+		},
+		Width: b.s.width(),
+		TestAll: func(lists [][]item) []shrink.Verdict {
+			schedules := make([]*fault.Schedule, len(lists))
+			for i, items := range lists {
+				next := *b
+				*sort(&next) = items
+				schedules[i] = next.schedule()
+			}
+			verdicts := b.s.testAll(schedules)
+			if last := len(verdicts) - 1; verdicts[last] == shrink.Same {
+				b.take(func(b *bigSteps) { *sort(b) = lists[last] })
+			}
+			return verdicts
 		},
 	})
 	b.moveForward()

@@ -3,7 +3,6 @@ package shrinker
 import (
 	"fmt"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -28,59 +27,53 @@ func TestBigSteps(t *testing.T) {
 		{"two early faults", []int{5, 40}, 3},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				schedule := &fault.Schedule{Duration: 100 * time.Second, Choices: []kernel.Choice{
-					{Point: choice.Clients, Value: int64(choice.LoadListedThenFree)}}}
-				for i := range 100 {
-					at := time.Duration(i) * time.Second
-					schedule.Faults = append(schedule.Faults, power(fmt.Sprint("power#", i), at, "n1"))
-					schedule.Choices = append(schedule.Choices,
-						kernel.Choice{Point: "work/c/op", N: uint64(i), Value: int64(at), Time: kernel.Time(at)},
-						kernel.Choice{Point: "net/a>b/drop", N: uint64(i), Value: 1, Time: kernel.Time(at)})
+			schedule := &fault.Schedule{Duration: 100 * time.Second, Choices: []kernel.Choice{
+				{Point: choice.Clients, Value: int64(choice.LoadListedThenFree)}}}
+			for i := range 100 {
+				at := time.Duration(i) * time.Second
+				schedule.Faults = append(schedule.Faults, power(fmt.Sprint("power#", i), at, "n1"))
+				schedule.Choices = append(schedule.Choices,
+					kernel.Choice{Point: "work/c/op", N: uint64(i), Value: int64(at), Time: kernel.Time(at)},
+					kernel.Choice{Point: "net/a>b/drop", N: uint64(i), Value: 1, Time: kernel.Time(at)})
+			}
+			longest := kernel.Time(0)
+			s := New(Config{Schedule: schedule, Failure: failure, Work: time.Second, Budget: forRuns(40)})
+			s.Run = func(schedule *fault.Schedule, o RunOptions) *run.Result {
+				longest = max(longest, o.Until)
+				there := map[string]bool{}
+				for _, f := range schedule.Faults {
+					there[f.ID] = true
 				}
-				longest := kernel.Time(0)
-				s := New(Config{Schedule: schedule, Failure: failure, Budget: budget(40 * time.Second)})
-				s.Run = func(schedule *fault.Schedule, o RunOptions) *run.Result {
-					time.Sleep(time.Second)
-					longest = max(longest, o.Until)
-					there := map[string]bool{}
-					for _, f := range schedule.Faults {
-						there[f.ID] = true
+				for _, n := range c.needed {
+					if !there[fmt.Sprint("power#", n)] {
+						return working(nil)
 					}
-					for _, n := range c.needed {
-						if !there[fmt.Sprint("power#", n)] {
-							return &run.Result{}
-						}
-					}
-					return &run.Result{Failure: failure}
 				}
-				small := s.search()
-				if n := small.left(); n.Faults > c.most || n.Choices > 0 {
-					t.Errorf("%v are left after %d runs, want at most %d faults", n, s.Runs, c.most)
-				}
-				if longest == 0 {
-					t.Error("no run ends after the time of the failure")
-				}
-			})
+				return working(failure)
+			}
+			small := s.search()
+			if n := small.left(); n.Faults > c.most || n.Choices > 0 {
+				t.Errorf("%v are left after %d runs, want at most %d faults", n, s.Runs, c.most)
+			}
+			if longest == 0 {
+				t.Error("no run ends after the time of the failure")
+			}
 		})
 	}
 }
 
 // TestMoveForward shrinks a failure that a fault causes one second later.
-func TestMoveForward(t *testing.T) { synctest.Test(t, testMoveForward) }
-
-func testMoveForward(t *testing.T) {
+func TestMoveForward(t *testing.T) {
 	failed := func(after time.Duration) *kernel.Failure {
 		return &kernel.Failure{Kind: "user", Check: "balance", Message: "it is wrong", Time: kernel.Time(after + time.Second)}
 	}
 	schedule := &fault.Schedule{Duration: time.Minute, Quiet: 40 * time.Second, Choices: []kernel.Choice{}, Faults: []fault.Fault{power("a", 32*time.Second, "n1")}}
-	s := New(Config{Schedule: schedule, Failure: failed(32 * time.Second), Budget: budget(time.Minute)})
+	s := New(Config{Schedule: schedule, Failure: failed(32 * time.Second), Budget: forRuns(60)})
 	s.Run = func(schedule *fault.Schedule, _ RunOptions) *run.Result {
-		time.Sleep(time.Second)
 		if len(schedule.Faults) == 0 || schedule.Faults[0].At < 10*time.Second {
-			return &run.Result{}
+			return working(nil)
 		}
-		return &run.Result{Failure: failed(schedule.Faults[0].At)}
+		return working(failed(schedule.Faults[0].At))
 	}
 	small := s.shrinkInBigSteps(outcome{entries: itemsOf(schedule), before: schedule, failure: s.Failure})
 	after := scheduleOf(small.before, small.entries)
@@ -90,23 +83,6 @@ func testMoveForward(t *testing.T) {
 	if small.failure.Time != kernel.Time(17*time.Second) {
 		t.Errorf("the run fails at %v", small.failure.Time)
 	}
-}
-
-// A single run that takes long does not make all of them slow.
-func TestOneSlowRunIsNotAll(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		schedule := &fault.Schedule{Duration: time.Second, Choices: []kernel.Choice{{Point: "net/a>b/drop", N: 1, Value: 1}}}
-		s := New(Config{Schedule: schedule, Failure: broken, Budget: budget(time.Minute)})
-		s.Run = func(*fault.Schedule, RunOptions) *run.Result {
-			if s.Runs == 0 {
-				time.Sleep(time.Second)
-			}
-			return &run.Result{Failure: broken}
-		}
-		if small := s.shrinkInBigSteps(outcome{entries: itemsOf(schedule), before: schedule, failure: broken}); small.entries != nil || s.slow {
-			t.Error("runs are taken for slow")
-		}
-	})
 }
 
 // A slow run ends soon after the time at which it can fail, however much of it is gone.
@@ -136,8 +112,10 @@ func TestLastChance(t *testing.T) {
 	}
 }
 
-// budget returns what is left of a time that begins now.
-func budget(whole time.Duration) func() time.Duration {
-	start := time.Now()
-	return func() time.Duration { return whole - time.Since(start) }
+// working returns a run that has done a second of work.
+func working(f *kernel.Failure) *run.Result {
+	return &run.Result{Failure: f, System: &run.System{ProgramWork: time.Second, Schedule: func() *fault.Schedule { return &fault.Schedule{} }}}
 }
+
+// forRuns returns the budget for that many such runs.
+func forRuns(n time.Duration) time.Duration { return n * time.Second * workShare }

@@ -22,7 +22,7 @@ func TestMemoryTellsSeedsApart(t *testing.T) {
 		}
 		return &run.Result{}
 	}
-	s := New(Config{Run: run, Failure: lost, Cache: NewCache(failure.Signature(lost)), Budget: func() time.Duration { return time.Hour }})
+	s := New(Config{Run: run, Failure: lost, Cache: NewCache(failure.Signature(lost)), Budget: time.Hour})
 	for seed := range uint64(2) {
 		seed, flaky := 7+seed, seed == 0 // the first does not fail
 		before := &fault.Schedule{Seed: seed, Duration: time.Second, Quiet: 750 * time.Millisecond, Choices: []kernel.Choice{}}

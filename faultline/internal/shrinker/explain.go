@@ -11,8 +11,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// ExplainShare is the part of the shrink budget that explaining may take: one in that many.
-const ExplainShare = 4
+// explainShare is how much explaining may take after shrinking: one part in that many of the budget.
+const explainShare = 4
 
 const (
 	maxReasons    = 40 // items that are removed one at a time
@@ -23,17 +23,16 @@ const (
 // Explain finds out what the items of the shrunk schedule are for: how the run ends without each
 // of them, from when on the failure is almost certain, and where the run diverges from the most
 // similar one that passes.
-func (s *Shrinker) Explain(small *Result, budget time.Duration) *artifact.Why {
-	until := time.Now().Add(budget)
-	may := func() bool {
-		return s.Abandoned == "" && s.inTime() && time.Now().Add(s.longest).Before(until) && s.remaining() > -budget
-	}
+func (s *Shrinker) Explain(small *Result) *artifact.Why {
+	longest := s.budget.longest
+	s.budget = newBudget(s.Budget/explainShare, s.Deadline)
+	s.budget.longest = longest
 	why := &artifact.Why{}
 	alike := -1
 	all := itemsOf(small.After)
 	parts := slices.DeleteFunc(slices.Clone(all), func(e item) bool { return e.shape != nil && !e.shape.noJitter })
 	for _, e := range parts {
-		if len(why.Reasons) == maxReasons || !may() {
+		if len(why.Reasons) == maxReasons || !s.mayRun() {
 			break
 		}
 		what := e.describe(small.Run.System)
@@ -48,7 +47,7 @@ func (s *Shrinker) Explain(small *Result, budget time.Duration) *artifact.Why {
 		}
 	}
 	why.Untried = len(parts) - len(why.Reasons)
-	why.Moments = s.continueFrom(small, may)
+	why.Moments = s.continueFrom(small)
 	why.Decided = pointOfNoReturn(why.Moments)
 	if len(why.Reasons)+len(why.Moments) == 0 {
 		return nil
@@ -89,17 +88,20 @@ func divergence(failing, passes *kernel.Sim, n int, without string) *artifact.Ne
 
 // continueFrom continues the run from several times on, with new seeds. It counts the runs in
 // which the same check fails; the message may be about other operations.
-func (s *Shrinker) continueFrom(small *Result, may func() bool) []artifact.Moment {
+func (s *Shrinker) continueFrom(small *Result) []artifact.Moment {
 	var out []artifact.Moment
 	for _, at := range continuationTimes(small) {
 		m := artifact.Moment{Time: artifact.Duration(at)}
+		var candidates []Candidate
 		for salt := range uint64(continuations) {
-			if !may() {
+			candidates = append(candidates, Candidate{small.After, RunOptions{Reseed: kernel.Redraw{At: kernel.Time(at), Salt: salt + 1}}})
+		}
+		for _, trial := range s.ahead(slices.Values(candidates), nil) {
+			if !s.mayRun() {
 				return out
 			}
-			x := s.execute(small.After, RunOptions{Reseed: kernel.Redraw{At: kernel.Time(at), Salt: salt + 1}})
 			m.Runs++
-			if f := x.Failure; f != nil && f.Kind == s.Failure.Kind && f.Check == s.Failure.Check {
+			if f := trial().Failure; f != nil && f.Kind == s.Failure.Kind && f.Check == s.Failure.Check {
 				m.Failed++
 			}
 		}

@@ -42,11 +42,11 @@ func TestExplainLongSchedule(t *testing.T) {
 	s := New(Config{
 		Schedule: long, Failure: failing.Failure,
 		Run:    func(*fault.Schedule, RunOptions) *run.Result { return failing },
-		Budget: func() time.Duration { return time.Hour },
+		Budget: time.Hour,
 	})
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	why := s.Explain(&Result{Before: long, After: long, Run: failing}, time.Hour)
+	why := s.Explain(&Result{Before: long, After: long, Run: failing})
 	runtime.ReadMemStats(&after)
 	if len(why.Reasons) != maxReasons || why.Untried != choices-maxReasons {
 		t.Errorf("%d reasons and %d untried items, want %d and %d", len(why.Reasons), why.Untried, maxReasons, choices-maxReasons)

@@ -37,6 +37,7 @@ func (s *Shrinker) restart(best outcome, deep bool) outcome {
 			return f
 		}
 		if f.entries != nil {
+			s.budget.reserve = 0 // what fails with fewer faults is worth finishing
 			return s.minimize(f.before, f.failure, f.entries, strategy{})
 		}
 	}
@@ -48,19 +49,26 @@ const maxHits = 4 // failing candidates, of which the smallest is reduced furthe
 // tryCandidates runs candidates until one fails in the same way, and then about as many again,
 // because one failing run may need ten operations and the next one hundreds. It returns the
 // smallest. ok is false if the budget is used up and none has failed.
-func (s *Shrinker) tryCandidates(candidates iter.Seq[*fault.Schedule]) (best outcome, ok bool) {
+func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule]) (best outcome, ok bool) {
+	candidates := func(yield func(Candidate) bool) {
+		for schedule := range schedules {
+			if !yield(Candidate{schedule, RunOptions{FaultsOnly: true, Until: s.lastChance(schedule)}}) {
+				return
+			}
+		}
+	}
 	tries, enough, hits := 0, 0, 0
-	for schedule := range candidates {
-		if s.Abandoned != "" || !s.hasTime() {
+	for c, trial := range s.ahead(candidates, s.isCached) {
+		if !s.mayRun() {
 			return best, hits > 0
 		}
 		if tries++; hits == maxHits || hits > 0 && tries > enough {
 			break
 		}
-		if s.testCandidate(schedule) != shrink.Same {
+		if s.testCandidate(c, trial) != shrink.Same {
 			continue
 		}
-		run := s.execute(schedule, RunOptions{Full: true, FaultsOnly: true})
+		run := s.execute(c.Schedule, RunOptions{Full: true, FaultsOnly: true})
 		if run.System == nil || run.Failure == nil || !s.same(run.Failure) {
 			return outcome{flaky: true}, true
 		}
@@ -76,16 +84,27 @@ func (s *Shrinker) tryCandidates(candidates iter.Seq[*fault.Schedule]) (best out
 	return best, true
 }
 
-// testCandidate returns the verdict on a candidate, from the cache if it has one.
-func (s *Shrinker) testCandidate(candidate *fault.Schedule) shrink.Verdict {
-	sum := sha256.Sum256(candidate.Encode())
-	key := "guess-" + hex.EncodeToString(sum[:])
+// cacheKey identifies the candidate of a restart in the cache.
+func cacheKey(c Candidate) string {
+	sum := sha256.Sum256(c.Schedule.Encode())
+	return "guess-" + hex.EncodeToString(sum[:])
+}
+
+// isCached reports whether the cache has the verdict on the candidate of a restart.
+func (s *Shrinker) isCached(c Candidate) (known bool) {
 	if s.Cache != nil {
-		if v, known := s.Cache.verdicts[key]; known {
-			return v
-		}
+		_, known = s.Cache.verdicts[cacheKey(c)]
 	}
-	v := s.verdict(s.execute(candidate, RunOptions{FaultsOnly: true, Until: s.lastChance(candidate)}))
+	return known
+}
+
+// testCandidate returns the verdict on a candidate, from the cache if it has one.
+func (s *Shrinker) testCandidate(c Candidate, trial func() Trial) shrink.Verdict {
+	key := cacheKey(c)
+	if s.isCached(c) {
+		return s.Cache.verdicts[key]
+	}
+	v := s.verdict(trial().Failure)
 	if s.Cache != nil && s.Abandoned == "" {
 		s.Cache.verdicts[key] = v
 		s.Cache.learn(key, v)
@@ -114,12 +133,15 @@ func (s *Shrinker) candidateSets(best outcome, more uint64) []iter.Seq[*fault.Sc
 // each set gets its chance when time is short.
 func (s *Shrinker) withNewDraws(sets [][]fault.Fault, rounds uint64, bare *fault.Schedule) iter.Seq[*fault.Schedule] {
 	draws := kernel.NewStream(s.Schedule.Seed, "guess")
+	first := s.restarts // it must not matter how far workers have looked ahead
+	s.restarts += rounds * uint64(len(sets))
 	return func(yield func(*fault.Schedule) bool) {
+		n := first
 		for round := range rounds {
 			for _, faults := range sets {
-				s.restarts++
+				n++
 				c := *bare
-				c.Seed = draws.At(s.restarts)
+				c.Seed = draws.At(n)
 				c.Faults = s.perturb(faults, round, c.Seed, runShapeOf(bare).faultsEnd())
 				if !yield(&c) {
 					return
@@ -308,11 +330,6 @@ func firstAndLastOfSort(faults []fault.Fault) (first, last []fault.Fault) {
 		last[i] = f
 	}
 	return first, last
-}
-
-// hasTime reports whether the current strategy may make another run.
-func (s *Shrinker) hasTime() bool {
-	return s.remaining()-s.usual > s.reserve
 }
 
 // Retarget makes each fault draw its target nodes again.

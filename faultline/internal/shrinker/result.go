@@ -12,9 +12,11 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/choice"
 	"github.com/hmdsefi/faultline/faultline/internal/describe"
+	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline"
 )
 
 // Result is the result of shrinking.
@@ -24,7 +26,7 @@ type Result struct {
 	Run      *run.Result       // recorded run of the shrunk schedule
 	Runs     int               // number of runs that it took
 	Took     time.Duration     // real time
-	Complete bool              // the budget was enough
+	Complete bool              // no single step makes it smaller, and real time did not end the search
 	Others   []*kernel.Failure // other failures that came up, one of each signature
 	Cache    *Cache            // verdicts of this search; may be nil
 	Why      *artifact.Why     // what the entries are needed for; may be nil
@@ -51,11 +53,11 @@ func reduction(from, to *fault.Schedule) string {
 		switch {
 		case n.after > n.before: // clients have run others with fewer faults
 			parts = append(parts, human.Plural(n.after, n.what))
-		case n.before > 0:
+		case n.after > 0:
 			parts = append(parts, fmt.Sprintf("%d of %s", n.after, human.Plural(n.before, n.what)))
 		}
 	}
-	return strings.Join(parts, ", ")
+	return cmp.Or(strings.Join(parts, ", "), "no fault, random decision or client operation")
 }
 
 // Events describes what is left, in order of time. It leaves out the jitter of the network, which
@@ -66,6 +68,22 @@ func (s *Result) Events(n int) (lines []string, left int) {
 	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.time(), b.time()) })
 	shown := mostTelling(items, n)
 	return append(describeItems(shown, s.Run.System), freeClients(s.After)...), len(items) - len(shown)
+}
+
+// Decisions describes the last n random decisions that are left, in order of time, and how many are
+// before them.
+func (s *Result) Decisions(n int) (decisions []timeline.Decision) {
+	for _, e := range itemsOf(s.After) {
+		if e.choice != nil && !e.isOperation() {
+			decisions = append(decisions, timeline.Decision{Time: e.choice.Time, Text: s.Run.System.DescribeChoice(*e.choice)})
+		}
+	}
+	slices.SortStableFunc(decisions, func(a, b timeline.Decision) int { return cmp.Compare(a.Time, b.Time) })
+	if more := len(decisions) - n; more > 1 {
+		decisions[0].Text = fmt.Sprintf("%s follow, which only %s lists", human.Plural(more, "random decision"), artifact.MinimalFile)
+		decisions = slices.Delete(decisions, 1, more)
+	}
+	return decisions
 }
 
 // mostTelling returns n of the items, which are in order of time: faults first, then operations,
@@ -133,7 +151,7 @@ func (s *Result) Text() string {
 		b.WriteString("\n          " + line)
 	}
 	for _, f := range s.Others {
-		b.WriteString("\n          another failure: " + oneLine(f))
+		b.WriteString("\n          another failure: " + failure.OneLine(f))
 	}
 	return b.String() + "\n"
 }

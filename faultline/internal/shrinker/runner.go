@@ -11,9 +11,6 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
-// DefaultBudget is the real time for shrinking a failure, unless the test sets another budget.
-const DefaultBudget = 20 * time.Second
-
 // Shrinkable reports whether a failure depends on a schedule that can be reduced.
 func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 	switch f.Kind {
@@ -27,7 +24,7 @@ func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 // NewRunner returns a Runner that runs schedules as variations of base. It calls prepare with the
 // seed before each run.
 func NewRunner(execute run.Executor, base run.Config, prepare func(seed uint64), deadline time.Time) Runner {
-	base.Measure, base.Limit, base.Silent = false, 0, true
+	base.Measure, base.Goroutines, base.Limit, base.Silent = false, false, 0, true
 	return func(s *fault.Schedule, o RunOptions) *run.Result {
 		c := base
 		c.Replay, c.Seed, c.Level = s, s.Seed, kernel.LevelHash

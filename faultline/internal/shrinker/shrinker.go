@@ -7,10 +7,12 @@
 // (bigsteps.go). Random restarts (restart.go) pick small sets of faults and draw everything else
 // from new seeds. A candidate is accepted if it fails with the same signature.
 // [Shrinker.Explain] then finds out what each remaining item is needed for.
+//
+// The budget is an amount of simulated work (budget.go), and worker processes only run ahead of
+// the search (trial.go). So the result is the same on every machine.
 package shrinker
 
 import (
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -39,32 +41,39 @@ type Config struct {
 	Schedule     *fault.Schedule      // schedule of the run that failed
 	Failure      *kernel.Failure      // failure to be kept
 	Operations   operationTexts       // what the operations of that run were about; may be nil
+	Work         time.Duration        // of that run
+	Programs     bool                 // that run had ordinary programs
 	Rules        fault.Rules          // rules of the test, which limit the faults that may be tried
 	Unrestricted bool                 // the test has no limits for faults
-	Budget       func() time.Duration // returns the real time that is left
+	Budget       time.Duration        // real time that the search may take, which also sets its work
 	Deadline     time.Time            // when runs must be abandoned; zero means never
-	Workers      *Workers             // tests several candidates at once; may be nil
+	Workers      Workers              // run candidates ahead of the search; may be nil
+	Progress     func(summary string) // is told of each smaller schedule; may be nil
 
 	Cache    *Cache          // verdicts of earlier searches; may be nil
 	Start    *fault.Schedule // result of an earlier search, from which this one continues; may be nil
 	Fallback *fault.Schedule // result of an earlier search, returned if nothing smaller is found; may be nil
 }
 
+// For returns the configuration with the fields set that describe a recorded run and its failure.
+func (c Config) For(x *run.Result, f *kernel.Failure) Config {
+	c.Schedule, c.Failure, c.Operations, c.Rules = x.System.Schedule(), f, x.System.Operations, x.System.Rules
+	c.Work, c.Programs = x.Work(), x.System.HasPrograms
+	return c
+}
+
 // Shrinker is a search for a smaller schedule that still fails in the same way.
 type Shrinker struct {
 	Config
 
-	Runs      int           // Runs counts the runs so far.
-	shortest  time.Duration // real time of the shortest run
-	longest   time.Duration // real time of the longest run
-	usual     time.Duration // real time of the longest but one: a busy machine can hold up any single run
-	reserve   time.Duration // part of the budget that is left to later strategies
+	Runs      int // Runs counts the runs so far.
+	budget    budget
 	start     time.Time
 	leastCost int    // smallest cost so far
-	restarts  uint64 // number of random restarts
+	restarts  uint64 // seeds that random restarts have reserved
 	Abandoned string // Abandoned says why a run did not end, which ends the search.
 
-	slow   bool                      // only few runs fit into the budget
+	slow   bool                      // see isSlow
 	last   *kernel.Failure           // of the last run that failed in the same way
 	known  map[string]shrink.Verdict // by encoded schedule
 	texts  map[*fault.Schedule]operationTexts
@@ -75,14 +84,14 @@ type Shrinker struct {
 
 // New prepares a search.
 func New(c Config) *Shrinker {
-	return &Shrinker{Config: c, known: map[string]shrink.Verdict{}, seen: map[string]bool{},
+	return &Shrinker{Config: c, budget: newBudget(c.Budget, c.Deadline), start: time.Now(), slow: isSlow(c),
+		known: map[string]shrink.Verdict{}, seen: map[string]bool{},
 		texts: map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
 }
 
 // Shrink returns the smallest schedule that it finds, with a recorded run of it. If there is none,
 // the note says why.
 func (s *Shrinker) Shrink() (*Result, string) {
-	s.start = time.Now()
 	best := s.search()
 	if s.Abandoned != "" {
 		return nil, s.abandonedNote()
@@ -128,18 +137,35 @@ func (s *Shrinker) same(f *kernel.Failure) bool {
 
 // test returns the verdict on a schedule. It runs each schedule once.
 func (s *Shrinker) test(schedule *fault.Schedule) shrink.Verdict {
-	key := string(schedule.Encode())
-	v, known := s.known[key]
-	if !known {
-		v = s.verdict(s.execute(schedule, RunOptions{Until: s.lastChance(schedule)}))
-		s.known[key] = v
-	}
-	return v
+	return s.testAll([]*fault.Schedule{schedule})[0]
 }
 
-// verdict classifies the end of a run, and remembers other failures.
-func (s *Shrinker) verdict(x *run.Result) shrink.Verdict {
-	f := x.Failure
+// testAll returns the verdicts on schedules, up to the first that fails in the same way or to the
+// end of the budget. It always has the verdict on the first schedule.
+func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdict) {
+	keys := make([]string, len(schedules))
+	trials := make([]func() Trial, len(schedules))
+	local := true
+	for i, schedule := range schedules {
+		keys[i] = string(schedule.Encode())
+		if _, known := s.known[keys[i]]; !known {
+			trials[i], local = s.begin(Candidate{schedule, RunOptions{Until: s.lastChance(schedule)}}, local), false
+		}
+	}
+	for i, key := range keys {
+		if i > 0 && (verdicts[i-1] == shrink.Same || !s.mayRun()) {
+			break
+		}
+		if _, known := s.known[key]; !known {
+			s.known[key] = s.verdict(trials[i]().Failure)
+		}
+		verdicts = append(verdicts, s.known[key])
+	}
+	return verdicts
+}
+
+// verdict classifies the failure of a run, which is nil if it passed. It remembers other failures.
+func (s *Shrinker) verdict(f *kernel.Failure) shrink.Verdict {
 	switch {
 	case f == nil:
 		return shrink.Gone
@@ -154,48 +180,6 @@ func (s *Shrinker) verdict(x *run.Result) shrink.Verdict {
 		s.others = append(s.others, f)
 	}
 	return shrink.Other
-}
-
-const maxOneLine = 160 // bytes of the message of another failure
-
-// oneLine describes a failure in a line.
-func oneLine(f *kernel.Failure) string {
-	line, _, _ := strings.Cut(f.Message, "\n")
-	if len(line) > maxOneLine {
-		line = strings.ToValidUTF8(line[:maxOneLine], "") + "…"
-	}
-	return failure.Headline(f) + ": " + line
-}
-
-// execute runs a schedule.
-func (s *Shrinker) execute(schedule *fault.Schedule, o RunOptions) *run.Result {
-	began := time.Now()
-	x := s.Run(schedule, o)
-	s.Runs++
-	took := time.Since(began)
-	if s.Runs == 1 || took < s.shortest {
-		s.shortest = took
-	}
-	s.usual = max(s.usual, min(s.longest, took))
-	s.longest = max(s.longest, took)
-	if s.Abandoned == "" {
-		s.Abandoned = x.TimeoutReason
-	}
-	return x
-}
-
-// inTime reports whether there is time before the deadline of the test for another run, and for
-// recording the result.
-func (s *Shrinker) inTime() bool {
-	return s.Deadline.IsZero() || time.Now().Add(3*s.longest).Before(s.Deadline)
-}
-
-// remaining returns the real time that is left, 0 when the deadline of the test is near.
-func (s *Shrinker) remaining() time.Duration {
-	if !s.inTime() {
-		return 0
-	}
-	return s.Budget()
 }
 
 // explainFlaky says why a schedule failed and then passed.

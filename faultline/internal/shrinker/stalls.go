@@ -30,7 +30,7 @@ func (s *Shrinker) shrinkNamed() outcome {
 			return e.isOperation() && !slices.Contains(named, e.index)
 		})
 		for _, entries := range [][]item{entries, longStalls(entries)} {
-			if s.hasTime() && s.test(scheduleOf(s.Schedule, entries)) == shrink.Same {
+			if s.mayRun() && s.test(scheduleOf(s.Schedule, entries)) == shrink.Same {
 				return s.minimize(s.Schedule, s.Failure, entries, strategy{})
 			}
 		}

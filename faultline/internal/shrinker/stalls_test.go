@@ -26,7 +26,7 @@ func TestShrinkNamed(t *testing.T) {
 		schedule.Choices = append(schedule.Choices, kernel.Choice{Point: "go/n1/stall", N: 5<<20 | n, Of: n, Value: 3, Time: at(n)})
 	}
 	operations, racing := 0, func(c kernel.Choice) bool { return c.Time == at(70) || c.Time == at(71) }
-	s := New(Config{Failure: f, Schedule: schedule, Budget: func() time.Duration { return time.Minute }, Run: func(s *fault.Schedule, _ RunOptions) *run.Result {
+	s := New(Config{Failure: f, Schedule: schedule, Budget: time.Hour, Run: func(s *fault.Schedule, _ RunOptions) *run.Result {
 		listed, stalled := 0, false
 		operations = 0
 		for _, c := range s.Choices {

@@ -17,6 +17,8 @@ import (
 // leads further, and their minima differ.
 type strategy struct {
 	namedFirst  bool // begin with the operations that the failure names, if it needs no others
+	bigSteps    bool // cut much with few runs, see bigsteps.go
+	finish      bool // reduce what big steps have left, if that is little
 	freeClients bool // remove faults first, while clients run whatever operations they like
 	lastFirst   bool // begin with the last items of the schedule
 	keepJitter  bool // do not remove the network jitter
@@ -25,10 +27,10 @@ type strategy struct {
 }
 
 // strategies returns the strategies in the order in which they are tried while the budget
-// lasts. After big steps, random restarts come first: few other runs fit in.
+// lasts. If runs are slow, the largest cuts come first.
 func strategies(slow bool) []strategy {
 	if slow {
-		return []strategy{{restart: true}, {}, {restart: true, exhaustive: true}}
+		return []strategy{{namedFirst: true}, {bigSteps: true}, {finish: true}, {restart: true}, {}, {restart: true, exhaustive: true}}
 	}
 	return []strategy{{namedFirst: true}, {freeClients: true}, {restart: true}, {}, {keepJitter: true}, {lastFirst: true, keepJitter: true}, {lastFirst: true}, {restart: true, exhaustive: true}}
 }
@@ -62,16 +64,14 @@ func (f outcome) smallEnough() bool {
 // search runs the strategies and returns the smallest outcome.
 func (s *Shrinker) search() outcome {
 	best := outcome{entries: itemsOf(s.Schedule), before: s.Schedule, failure: s.Failure, complete: true}
-	whole, cut, guessed := best.cost(), false, false
+	whole, guessed := best.cost(), false
+	cut, minimal := false, false // a strategy was stopped; no single step makes best smaller
 	if small := s.Start; small != nil && s.test(small) == shrink.Same {
 		best, guessed = s.outcomeOf(small), true
 	}
-	if f := s.shrinkInBigSteps(best); f.entries != nil && f.cost() < best.cost() {
-		best, cut = f, true
-	}
 	all := strategies(s.slow)
 	small := func() bool {
-		return best.smallEnough() && best.cost() < whole && (guessed || best.cost() == 0)
+		return best.smallEnough() && best.cost() < whole && best.complete && (guessed || best.cost() == 0)
 	}
 	for i := 0; i < len(all) && !small() && s.Abandoned == ""; i++ {
 		f := s.runStrategy(all[i], best)
@@ -81,19 +81,19 @@ func (s *Shrinker) search() outcome {
 			best.flaky = true
 			return best
 		case f.entries != nil && f.cost() < best.cost():
-			if best = f; all[i].restart {
+			if best, minimal = f, f.complete; all[i].restart {
 				i-- // restart again, from what is left now
 			}
 		case f.entries != nil && f.cost() == best.cost() && f.complete && !best.complete:
-			best = f // its items are as weak as they can be
+			best, minimal = f, true // its items are as weak as they can be
 		}
 	}
-	best.complete = !cut
+	finished := (minimal || !cut) && !s.budget.capped
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
-	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.verdict(s.execute(small, RunOptions{})) == shrink.Same {
+	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.verdict(s.execute(small, RunOptions{}).Failure) == shrink.Same {
 		best = s.outcomeOf(small)
-		best.complete = !cut // it is not the outcome of this search
 	}
+	best.complete = finished
 	return best
 }
 
@@ -102,23 +102,33 @@ func (s *Shrinker) outcomeOf(small *fault.Schedule) outcome {
 	return outcome{entries: itemsOf(small), before: small, failure: s.Failure, complete: true}
 }
 
+// fewEntries is up to how many entries are quicker to remove one by one than by a restart.
+const fewEntries = 24
+
 // runStrategy runs one strategy with a share of the remaining budget. While the best outcome is
 // incomplete, it is reduced further instead: no other order would get further in that time.
 func (s *Shrinker) runStrategy(w strategy, best outcome) outcome {
-	left := s.remaining()
-	switch {
+	switch left := s.budget.left; {
 	case w.exhaustive:
-		s.reserve = 0
+		s.budget.reserve = left / 3 // for reducing what it finds
+	case w.bigSteps:
+		s.budget.reserve = 0
 	case w.freeClients, w.restart, w.namedFirst:
-		s.reserve = left - left/3
+		s.budget.reserve = left - left/3
+	case !best.complete:
+		s.budget.reserve = 0
 	default:
-		s.reserve = left / 2
+		s.budget.reserve = left / 2
 	}
 	switch {
 	case w.namedFirst:
 		return s.shrinkNamed()
 	case w.restart:
 		return s.restart(best, w.exhaustive)
+	case w.bigSteps && !best.smallEnough():
+		return s.shrinkInBigSteps(best)
+	case w.bigSteps, w.finish && (best.complete || len(best.entries) > fewEntries):
+		return outcome{complete: true}
 	case !best.complete:
 		return s.minimize(best.before, best.failure, best.entries, strategy{})
 	case w.freeClients:
@@ -202,23 +212,19 @@ func (s *Shrinker) minimize(before *fault.Schedule, failure *kernel.Failure, ent
 		Follow: func(gone, rest []item) [][]item {
 			return slices.Concat(renumberLater(gone, rest), s.atOtherTimes(before, gone, rest))
 		},
-		Continue: func() bool { return s.Abandoned == "" && s.hasTime() },
-	}
-	if s.Cache != nil {
-		p.Memory, p.Learn = s.Cache.verdicts, s.Cache.learn
-		p.Progress = func(entries []item, _ int) {
-			s.logProgress(outcome{entries: entries, before: before})
-		}
-	}
-	if s.Workers != nil {
-		p.Width = s.Workers.Width
-		p.TestAll = func(lists [][]item) []shrink.Verdict {
+		Continue: s.mayRun,
+		Progress: func(entries []item, _ int) { s.logProgress(outcome{entries: entries, before: before}) },
+		Width:    s.width(),
+		TestAll: func(lists [][]item) []shrink.Verdict {
 			schedules := make([]*fault.Schedule, len(lists))
 			for i, l := range lists {
 				schedules[i] = scheduleOf(before, l)
 			}
 			return s.testAll(schedules)
-		}
+		},
+	}
+	if s.Cache != nil {
+		p.Memory, p.Learn = s.Cache.verdicts, s.Cache.learn
 	}
 	r := shrink.Minimize(p)
 	return outcome{entries: r.Items, before: before, failure: failure, complete: r.Complete, flaky: r.Flaky}
@@ -235,8 +241,16 @@ func keyForSeed(seed uint64, e item) string {
 
 // logProgress logs an outcome that is smaller than all before.
 func (s *Shrinker) logProgress(f outcome) {
-	if c := f.cost(); s.leastCost == 0 || c < s.leastCost {
-		s.leastCost = c
-		s.Cache.Log(summaryLine(s.Schedule, scheduleOf(f.before, f.entries), time.Since(s.start), s.Runs))
+	c := f.cost()
+	if s.leastCost != 0 && c >= s.leastCost {
+		return
+	}
+	s.leastCost = c
+	summary := summaryLine(s.Schedule, scheduleOf(f.before, f.entries), time.Since(s.start), s.Runs)
+	if s.Cache != nil {
+		s.Cache.Log(summary)
+	}
+	if s.Progress != nil {
+		s.Progress(summary)
 	}
 }

@@ -45,47 +45,24 @@ func TestFaultsWeighMost(t *testing.T) {
 
 // What was gained while clients did as they like is kept when time is over.
 func TestFreedKeepsItsGain(t *testing.T) {
-	before, runs := &fault.Schedule{Duration: time.Second, Choices: []kernel.Choice{
-		{Point: choice.Clients, Value: int64(choice.LoadListedThenFree)}, {Point: "work/c/op", N: 1, Value: 1}}}, 0
+	before := &fault.Schedule{Duration: time.Second, Choices: []kernel.Choice{
+		{Point: choice.Clients, Value: int64(choice.LoadListedThenFree)}, {Point: "work/c/op", N: 1, Value: 1}}}
 	for i := range 8 {
 		before.Faults = append(before.Faults, power(fmt.Sprint("power#", i), time.Duration(i+1), "n1"))
 	}
 	run := func(s *fault.Schedule, _ RunOptions) *run.Result { // it takes the first fault
-		runs++
-		x := &run.Result{System: &run.System{Schedule: func() *fault.Schedule { return s }}}
+		x := &run.Result{System: &run.System{ProgramWork: time.Second, Schedule: func() *fault.Schedule { return s }}}
 		if len(s.Faults) > 0 && s.Faults[0].ID == "power#0" {
 			x.Failure = broken
 		}
 		return x
 	}
-	s := New(Config{Run: run, Schedule: before, Failure: broken, Budget: func() time.Duration { return time.Duration(4-runs) * time.Hour }})
+	s := New(Config{Run: run, Schedule: before, Failure: broken, Budget: forRuns(4)})
 	f := s.shrinkWithFreeClients(strategy{freeClients: true})
 	if f.entries == nil {
 		t.Fatal("all is lost")
 	}
 	if f.complete || f.left().Faults >= len(before.Faults) {
 		t.Errorf("of %v there are %v left, complete %v", describe.Count(before), f.left(), f.complete)
-	}
-}
-
-// A run that takes much longer than all others does not end the search.
-func TestOneSlowRun(t *testing.T) {
-	before, runs := &fault.Schedule{Duration: time.Second}, 0
-	for i := range 8 {
-		before.Faults = append(before.Faults, power(fmt.Sprint("power#", i), time.Duration(i+1), "n1"))
-	}
-	run := func(s *fault.Schedule, _ RunOptions) *run.Result { // it takes the first fault
-		if runs++; runs == 1 {
-			time.Sleep(100 * time.Millisecond)
-		}
-		x := &run.Result{System: &run.System{Schedule: func() *fault.Schedule { return s }}}
-		if len(s.Faults) > 0 && s.Faults[0].ID == "power#0" {
-			x.Failure = broken
-		}
-		return x
-	}
-	s := New(Config{Run: run, Schedule: before, Failure: broken, Budget: func() time.Duration { return 60 * time.Millisecond }})
-	if f := s.search(); f.left().Faults != 1 {
-		t.Errorf("%v are left after %d runs", f.left(), runs)
 	}
 }

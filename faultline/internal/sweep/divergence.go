@@ -205,6 +205,10 @@ func (s *Sweep) noteLead(j job, x *run.Result) {
 // disagree makes a run that has passed here, and was another one in a worker, a failure.
 func (s *Sweep) disagree(t *testing.T, r run.Config, x *run.Result, v *verdict) {
 	t.Helper()
+	if v.Race != nil {
+		x.Failure, x.Begun = v.Race, v.Begun
+		return
+	}
 	s.undetermined(t, r, x)
 	if v.Failure != "" {
 		x.Failure.Message = fmt.Sprintf("this seed passes here, but failed in another process of this test: %s\n%s", v.Failure, x.Failure.Message)

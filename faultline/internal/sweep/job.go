@@ -120,9 +120,11 @@ func (s *Sweep) describe(j job, f *kernel.Failure) report.Job {
 	if j.pinned {
 		d.PinMismatch = pins.Mismatch(j.source, j.expect, f, j.nearPin)
 	}
-	d.PinFile = j.source
-	if !j.pinned || j.replay == nil || d.PinMismatch != "" {
+	switch {
+	case !j.pinned || j.replay == nil || d.PinMismatch != "":
 		d.PinFile = pins.FileFor(s.test, j.run, f)
+	case j.nearPin || !j.replay.Shrunk: // a better schedule replaces it
+		d.PinFile = j.source
 	}
 	return d
 }

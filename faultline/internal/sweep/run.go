@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"testing/cryptotest"
@@ -15,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // recipe returns how to run a job.
@@ -40,16 +42,26 @@ func (s *Sweep) try(t *testing.T, r run.Config, again bool) *run.Result {
 		s.failureMasked = true
 		x.Failure = &kernel.Failure{Kind: failure.KindError, Check: failure.KindError, Time: x.End.Time, Event: x.End.Events,
 			Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test"}
+		if slices.Contains(s.test.Flags, "-race") {
+			x.Failure.Message += "\na data race outside of ordinary programs has the same effect"
+		}
 	}
 	if x.Failure == nil && x.SetupErr == nil && again {
 		s.seedCrypto(t, r.Seed)
 		r.Silent = true
-		if again := s.execute(r); again.System == nil || again.End.Hash != x.End.Hash {
+		switch again := s.execute(r); {
+		case isRace(again.Failure):
+			return again
+		case again.System == nil || again.End.Hash != x.End.Hash:
 			s.undetermined(t, r, x)
 		}
 	}
 	return x
 }
+
+// isRace reports whether a failure is a data race. The race detector forgets some accesses, so it can
+// miss a race in one run of a seed and find it in the next. That is no lack of determinism.
+func isRace(f *kernel.Failure) bool { return f != nil && f.Kind == simgo.KindRace }
 
 // seedCrypto seeds crypto/rand for one run.
 func (s *Sweep) seedCrypto(t *testing.T, seed uint64) {
@@ -103,10 +115,10 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	var note string
 	if first := s.summary.Found(x.Failure, j.name); first != "" {
 		note = "it is the same failure as that of " + first
-	} else if note = s.shrunkBefore(j, x.Failure); note == "" {
+	} else if note = s.shrunkBefore(j, x.Failure); note == "" && s.canShrink(full, x.Failure) {
 		memory := shrinker.NewCache(failure.Signature(x.Failure))
 		defer memory.KeepIn(left.Dir)()
-		small, note = s.shrinkFailure(t, r, full, x.Failure, shrinker.Config{Cache: memory, Fallback: earlierMinimal(left)})
+		small, note = s.shrinkFailure(t, r, full, x.Failure, shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: announce(t, x.Failure)})
 	}
 	if small != nil {
 		small.Cache = nil // a search that is resumed begins with the shrunk schedule
@@ -127,7 +139,7 @@ func (s *Sweep) record(t *testing.T, r run.Config, x *run.Result) *run.Result {
 	}
 	r.Level, r.Measure, r.Contents, r.Silent = kernel.LevelFull, true, true, true
 	switch {
-	case x.InFinalCheck:
+	case x.InFinalCheck, isRace(x.Failure):
 		r.Limit = x.Begun
 	case hung:
 		r.Limit = x.Begun - 1
@@ -147,7 +159,9 @@ func (s *Sweep) record(t *testing.T, r run.Config, x *run.Result) *run.Result {
 				x.Failure.Message = strings.Replace(x.Failure.Message, event, event+fmt.Sprintf("in the proc %q ", n.Proc), 1)
 			}
 		}
-	case x.Failure.Kind == failure.KindError && full.End.Hash == x.End.Hash:
+	case isRace(full.Failure):
+		x.Failure = full.Failure
+	case isRace(x.Failure) && full.Failure == nil, x.Failure.Kind == failure.KindError && full.End.Hash == x.End.Hash:
 		full.Failure = x.Failure
 	case full.End.Hash != x.End.Hash && sameButForText(x, full):
 		x.Failure.Message += "\n(two runs of this seed differ in this text only: it holds an address, or something else that is not simulated)"

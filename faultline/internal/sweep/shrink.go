@@ -19,42 +19,53 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // shrinkFailure shrinks the schedule of a recorded failure within the budget. It returns nil if
 // there is nothing to shrink; the note says why if that is unexpected.
 func (s *Sweep) shrinkFailure(t *testing.T, r run.Config, x *run.Result, f *kernel.Failure, from shrinker.Config) (*shrinker.Result, string) {
 	t.Helper()
-	budget := s.opt.ShrinkBudget
-	if budget < 0 || s.leakedGoroutine || !shrinker.Shrinkable(x, f) {
+	if !s.canShrink(x, f) {
 		return nil, ""
 	}
-	began := time.Now()
 	from.Run = shrinker.NewRunner(s.opt.Execute, r, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)
-	from.Schedule, from.Failure, from.Rules, from.Unrestricted = x.System.Schedule(), f, x.System.Rules, s.opt.Unrestricted
-	from.Operations = x.System.Operations
-	from.Deadline, from.Workers = s.deadline, s.newWorkers(t)
-	from.Budget = func() time.Duration {
-		if s.outOfTime() {
-			return 0
-		}
-		return budget - time.Since(began)
+	from.Unrestricted, from.Budget, from.Deadline = s.opt.Unrestricted, s.opt.ShrinkBudget, s.deadline
+	from = from.For(x, f)
+	if n := s.width() - 1; n > 0 {
+		workers := newShrinkWorkers(s.t, n, from.Schedule, x.End.Hash)
+		defer workers.close()
+		from.Workers = workers
 	}
 	search := shrinker.New(from)
 	small, note := search.Shrink()
 	if small != nil {
-		small.Why = search.Explain(small, budget/shrinker.ExplainShare)
+		small.Why = search.Explain(small)
 	}
 	s.leakedGoroutine = s.leakedGoroutine || search.Abandoned != ""
 	return small, note
 }
 
-// newWorkers returns the processes that FAULTLINE_PARALLEL asks for; nil without it.
-func (s *Sweep) newWorkers(t *testing.T) *shrinker.Workers {
-	if s.env.Parallel < 2 {
-		return nil
+// canShrink reports whether shrinkFailure will search.
+func (s *Sweep) canShrink(x *run.Result, f *kernel.Failure) bool {
+	return s.opt.ShrinkBudget >= 0 && !s.leakedGoroutine && shrinker.Shrinkable(x, f)
+}
+
+// progressEvery is the least real time between two lines about the progress of shrinking.
+const progressEvery = 2 * time.Second
+
+// announce prints a failure on the terminal, because go test prints nothing before shrinking has
+// ended. It returns the function that prints the progress of shrinking.
+func announce(t *testing.T, f *kernel.Failure) (progress func(summary string)) {
+	t.Helper()
+	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", t.Name(), artifact.Visible(failure.OneLine(f)))
+	last := time.Now()
+	return func(summary string) {
+		if time.Since(last) >= progressEvery {
+			last = time.Now()
+			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: down to %s\n", t.Name(), summary)
+		}
 	}
-	return &shrinker.Workers{Of: s.test, Width: s.env.Parallel, Dir: t.TempDir()}
 }
 
 // shrunkBefore says where the result of earlier shrinking is, because a replay does not shrink

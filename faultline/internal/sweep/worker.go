@@ -4,6 +4,7 @@ import (
 	"bufio"
 	"encoding/json"
 	"fmt"
+	"math"
 	"os"
 	"strings"
 	"testing"
@@ -27,8 +28,9 @@ const (
 
 // verdict is what a worker says about a seed.
 type verdict struct {
-	Failure string // headline of the failure; empty if the run passed
-	Timeout bool   // the run took too much real time, which says little about the seed
+	Failure string          // headline of the failure; empty if the run passed
+	Timeout bool            // the run took too much real time, which says little about the seed
+	Race    *kernel.Failure // the failure, if it is a data race
 	End     kernel.Result
 	Begun   uint64
 	Took    time.Duration // real time
@@ -37,13 +39,19 @@ type verdict struct {
 	output []byte // what the run printed
 }
 
-// serve runs the seeds that it reads from the standard input until that ends. It stops
-// early where it could not see further failures.
+// serve runs the seeds, and the candidates for shrinking, that it reads from the standard input
+// until that ends. It stops early where it could not see further failures.
 func (s *Sweep) serve() {
 	out := os.Stdout // the code under test may replace it
 	defer run.RelaxGC()()
 	_, _ = fmt.Fprintln(out, readyMark)
-	for in := bufio.NewScanner(os.Stdin); in.Scan() && s.reasonToStop() == "" && !s.t.Failed(); {
+	in := bufio.NewScanner(os.Stdin)
+	in.Buffer(nil, math.MaxInt)
+	for in.Scan() && s.reasonToStop() == "" && !s.t.Failed() {
+		if request, ok := strings.CutPrefix(in.Text(), candidateMark); ok {
+			_, _ = fmt.Fprintf(out, "%s%s\n", verdictMark, s.tryCandidate(request))
+			continue
+		}
 		name, traceFile, _ := strings.Cut(in.Text(), " ")
 		of, err := artifact.ParseRun(name)
 		if err != nil {
@@ -77,6 +85,9 @@ func (s *Sweep) judge(t *testing.T, j job) verdict {
 	case x.Failure != nil:
 		v.Failure = failure.Headline(x.Failure)
 		s.leakedGoroutine = v.Timeout
+		if isRace(x.Failure) {
+			v.Race = x.Failure
+		}
 	default:
 		v.Did = report.TotalsOf(x)
 		// The test's process knows all rules from the seeds that it has run itself.

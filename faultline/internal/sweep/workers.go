@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -74,14 +75,14 @@ type worker struct {
 	useful  bool   // it has run a seed
 }
 
+// width returns how many processes may run simulations at the same time.
+func (s *Sweep) width() int { return cmp.Or(s.env.Parallel, runtime.GOMAXPROCS(0)) }
+
 // startWorkers starts processes for the jobs from i on, if that pays off.
 func (s *Sweep) startWorkers(i int) {
 	s.t.Helper()
 	seeds, left, took := i-len(s.jobs.first), s.jobs.len()-i, time.Since(s.seedsStart)
-	width := s.env.Parallel
-	if width == 0 {
-		width = runtime.GOMAXPROCS(0)
-	}
+	width := s.width()
 	if s.workers != nil || s.jobs.guide != nil || width < 2 || s.env.FullTrace || seeds < max(s.opt.InProcessSeeds, inProcessSeeds) ||
 		took < workersAfter || took/time.Duration(seeds)*time.Duration(left) < workersAfter || debugger.Attached() {
 		return

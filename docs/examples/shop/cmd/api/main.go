@@ -23,6 +23,7 @@ func main() {
 	client := &http.Client{Transport: &http.Transport{DialContext: new(dialer).dial}}
 	http.HandleFunc("POST /orders/{id}", func(w http.ResponseWriter, r *http.Request) {
 		if _, err := service.Post(r.Context(), client, ledger+"/orders/"+url.PathEscape(r.PathValue("id")), ""); err != nil {
+			log.Print(err)
 			http.Error(w, "try again later", http.StatusServiceUnavailable)
 		}
 	})

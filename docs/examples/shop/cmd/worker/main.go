@@ -49,6 +49,9 @@ func work(ctx context.Context, receipt *template.Template) bool {
 		log.Fatal(err)
 	}
 	_, err = service.Post(ctx, http.DefaultClient, *mailURL+"/"+url.PathEscape(order), text.String())
+	if err != nil {
+		log.Print(err)
+	}
 	if planted.LoseJob.On() && ctx.Err() != nil {
 		err = nil // an error during the shutdown is expected, after all
 	}

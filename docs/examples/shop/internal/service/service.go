@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"os"
 	"os/signal"
@@ -14,6 +15,8 @@ import (
 
 	"github.com/hmdsefi/faultline/docs/examples/shop/internal/planted"
 )
+
+func init() { log.SetFlags(log.Lshortfile) }
 
 // UntilSignal returns a context that is canceled when the process is asked to stop.
 func UntilSignal() (context.Context, context.CancelFunc) {
@@ -33,6 +36,7 @@ func Serve(address string) error {
 		return err
 	case <-ctx.Done():
 	}
+	log.Print("shutting down")
 	if planted.DropRequests.On() {
 		return server.Close()
 	}
