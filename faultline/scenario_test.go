@@ -266,10 +266,7 @@ func checkScenarios() map[string]scenario {
 		// The same, and each run takes a while.
 		"slow-crash-and-loss": {opt: Options{Duration: 3 * time.Second}, setup: with(func(t *testing.T, w *World) {
 			time.Sleep(10 * time.Millisecond)
-			if log, err := os.OpenFile(os.Getenv("SCENARIO_LOG"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600); err == nil {
-				_, _ = fmt.Fprintln(log, os.Getpid())
-				_ = log.Close()
-			}
+			logProcess()
 			crashAndLoss(t, w)
 		})},
 		"reproduce":                 {},
@@ -445,6 +442,14 @@ func workerScenarios() map[string]scenario {
 				time.Sleep(time.Minute)
 			}
 		})},
+	}
+}
+
+// logProcess appends the number of this process to the file that SCENARIO_LOG names, if any.
+func logProcess() {
+	if log, err := os.OpenFile(os.Getenv("SCENARIO_LOG"), os.O_APPEND|os.O_CREATE|os.O_WRONLY, 0o600); err == nil {
+		_, _ = fmt.Fprintln(log, os.Getpid())
+		_ = log.Close()
 	}
 }
 
