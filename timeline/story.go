@@ -311,7 +311,9 @@ func (s *story) steps(hasDecisions bool) {
 	for _, f := range s.facts {
 		told[f.event] = true
 	}
-	repeats := func(r *kernel.Record) bool { return hasDecisions && interleaves(r) || s.endsTest(r) || s.repeatsCall(r) }
+	repeats := func(r *kernel.Record) bool {
+		return hasDecisions && interleaves(r) || s.endsTest(r) || s.repeatsCall(r)
+	}
 	best := s.key.best(s.causes, func(r *kernel.Record) bool {
 		return told[r.Event] || strings.HasPrefix(r.Kind, "op/") || repeats(r)
 	})
