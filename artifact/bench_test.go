@@ -4,8 +4,10 @@ import (
 	"encoding/json"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -24,6 +26,7 @@ func BenchmarkPair(b *testing.B) {
 	r := typical()
 	b.Run("jsonl-line/ours", func(b *testing.B) {
 		b.ReportAllocs()
+		defer reportCPU(b, cputime.Used())
 		var line []byte
 		for b.Loop() {
 			line = artifact.AppendRecord(line[:0], &r)
@@ -46,6 +49,7 @@ func BenchmarkPair(b *testing.B) {
 	}
 	b.Run("jsonl-line/base", func(b *testing.B) {
 		b.ReportAllocs()
+		defer reportCPU(b, cputime.Used())
 		for b.Loop() {
 			line, err := json.Marshal(&record{
 				r.Index, int64(r.Time), r.Event, r.Cause, r.Node, r.Boot, r.Kind,
@@ -56,6 +60,10 @@ func BenchmarkPair(b *testing.B) {
 			}
 		}
 	})
+}
+
+func reportCPU(b *testing.B, before time.Duration) {
+	b.ReportMetric(float64(cputime.Used()-before)/float64(b.N), "cpu-ns/op")
 }
 
 func BenchmarkScanTrace(b *testing.B) {

@@ -37,15 +37,8 @@ func BenchmarkPair(b *testing.B) {
 		b.Run("ours", func(b *testing.B) { perMessage(b, floorRound) })
 		b.Run("base", func(b *testing.B) { perMessage(b, bareRound) })
 	})
-	b.Run("raft-allocs", func(b *testing.B) {
-		b.Run("ours", func(b *testing.B) { perMessage(b, harnessRound) })
-		b.Run("base", func(b *testing.B) { perMessage(b, bareRound) })
-	})
-	b.Run("raft-speed", func(b *testing.B) {
-		b.Run("ours", func(b *testing.B) { perVirtualSecond(b, "cpu-ns/op") })
-	})
 	b.Run("raft-faults", func(b *testing.B) {
-		b.Run("ours", func(b *testing.B) { perVirtualSecond(b, "ns/op") })
+		b.Run("ours", perVirtualSecond)
 		b.Run("base", func(b *testing.B) { perMessage(b, bareRound) })
 	})
 	b.Run("guards", guards)
@@ -114,7 +107,7 @@ func fasterHalf(seeds [][]time.Duration) float64 {
 // five nodes as users run them: drawn modes, default faults, all checks. Each
 // round is another seed. There are always three clients, so that the load is that
 // of earlier versions; without a number, the seed draws three to twelve.
-func perVirtualSecond(b *testing.B, unit string) {
+func perVirtualSecond(b *testing.B) {
 	const duration = 20 * time.Second
 	defer debug.SetGCPercent(debug.SetGCPercent(400)) // as faultline does for its runs
 	// The run replaces a reader that is not the system's by choices of its seed.
@@ -131,7 +124,7 @@ func perVirtualSecond(b *testing.B, unit string) {
 			b.Fatal(err, out.Failure)
 		}
 	}
-	b.ReportMetric(float64((cputime.Used()-began).Nanoseconds())/(float64(seed)*duration.Seconds()), unit)
+	b.ReportMetric(float64((cputime.Used()-began).Nanoseconds())/(float64(seed)*duration.Seconds()), "cpu-ns/op")
 }
 
 // perMessage reports what round costs for a thousand messages of raft that it
@@ -148,7 +141,7 @@ func perMessage(b *testing.B, round func(b *testing.B) (messages int)) {
 	used := cputime.Used() - began
 	runtime.ReadMemStats(&after)
 	thousands := float64(total) / 1000
-	b.ReportMetric(float64(used.Nanoseconds())/thousands, "ns/op")
+	b.ReportMetric(float64(used.Nanoseconds())/thousands, "cpu-ns/op")
 	b.ReportMetric(float64(after.Mallocs-before.Mallocs)/thousands, "allocs/op")
 }
 

@@ -31,7 +31,8 @@ func BenchmarkPair(b *testing.B) {
 		b.Run(p.name+"/ours", func(b *testing.B) { onCPU(b, p.ours) })
 		b.Run(p.name+"/base", func(b *testing.B) { onCPU(b, p.base) })
 	}
-	b.Run("idle-topology/ours", benchIdleTopology)
+	b.Run("idle-topology/ours", func(b *testing.B) { benchIdleTopology(b, 1000) })
+	b.Run("idle-topology/base", func(b *testing.B) { benchIdleTopology(b, 100) })
 }
 
 // onCPU also reports the CPU time of the whole process for each operation:
@@ -340,11 +341,11 @@ func (g *gossiper) Timer(*kernel.Timer) {
 	g.port.Send(g.names[g.order.Below(g.turn, uint64(len(g.names)))], g.turn)
 }
 
-// benchIdleTopology is a thousand nodes over 60 virtual seconds, each
+// benchIdleTopology measures a message of nodes over 60 virtual seconds, each
 // sending one message in 100 ms to a random other, so that most links that
 // there could be are used at most once.
-func benchIdleTopology(b *testing.B) {
-	const nodes = 1000
+func benchIdleTopology(b *testing.B, nodes int) {
+	before := cpuTime()
 	for range b.N {
 		sim := kernel.New(kernel.Config{Seed: 1, MaxTime: 60 * time.Second})
 		net, _ := New(sim, Config{})
@@ -358,10 +359,10 @@ func benchIdleTopology(b *testing.B) {
 			g.port, _ = net.Attach(g.node)
 		}
 		sim.Run()
-		if got := net.Stats().Sent; got < nodes*590 {
+		if got := net.Stats().Sent; int(got) < nodes*590 {
 			b.Fatalf("only %d messages were sent", got)
 		}
 		b.ReportMetric(float64(len(net.links)), "links")
 	}
-	b.ReportMetric(b.Elapsed().Seconds()/float64(b.N), "cpu-s")
+	b.ReportMetric(float64(cpuTime()-before)/float64(b.N*nodes*600), "cpu-ns/op")
 }

@@ -1,36 +1,42 @@
-// Command pairs measures the repository against itself and against the plain
-// ways to do the same work. It runs the benchmarks BenchmarkPair/<row>/ours and
-// BenchmarkPair/<row>/base in one process, several processes in turn, takes the
-// median of each side, and prints their ratios beside the gates and goals of
-// the table in rows.go. Only ratios taken in one run count: the machine is the
-// same for both sides.
+// Command pairs measures the repository against itself and against the plain ways to do the same
+// work. Each row of the table in rows.go is a ratio of two measurements from one run, so its gate
+// holds on any machine. Most rows compare CPU time, which other work on the machine changes little.
 //
-// A row whose gate is broken is measured once more, for longer, before it counts.
-// It exits with 1 if a gate is broken, or with -strict if a row has no
-// benchmark. -row selects rows by name, -count sets the number of processes.
-// -busy leaves out what needs an idle machine. -profile says where the time goes instead.
+// A row that is a little above its gate is measured again before it counts. The command exits with
+// 1 if a gate is broken, or with -strict if a row has no benchmark.
 package main
 
 import (
 	"flag"
 	"fmt"
-	"maps"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
+type options struct {
+	strict, profile, update bool
+	count                   int
+}
+
 func main() {
-	strict := flag.Bool("strict", false, "fail if a row of the table has no benchmark")
-	count := flag.Int("count", 5, "how often to run each pair, at least 1")
+	var o options
+	flag.BoolVar(&o.strict, "strict", false, "fail if a row of the table has no benchmark")
+	flag.IntVar(&o.count, "count", 0, "how often to measure each row; 0 leaves it to the row")
+	flag.BoolVar(&o.profile, "profile", false, "say where our side spends its time, instead of measuring")
+	flag.BoolVar(&o.update, "update", false, "write the results into "+measurementsFile)
 	only := flag.String("row", "", "comma-separated names of the rows to run; empty runs all")
-	profile := flag.Bool("profile", false, "say where our side spends its time, instead of measuring")
-	busy := flag.Bool("busy", false, "leave out "+twoProcesses+", which needs two idle cores")
+	busy := flag.Bool("busy", false, "leave out the rows of real time, which need two idle cores")
 	flag.Parse()
-	all := slices.DeleteFunc(slices.Clone(rows), func(r row) bool { return *busy && r.name == twoProcesses })
-	ok, err := run(all, *strict, *profile, *count, *only)
+	chosen, err := choose(rows, *only)
+	ok := false
+	if err == nil {
+		ok, err = run(slices.DeleteFunc(slices.Clone(chosen), func(r row) bool { return *busy && r.needsIdleCores() }), o)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "pairs:", err)
 		os.Exit(2)
@@ -40,50 +46,51 @@ func main() {
 	}
 }
 
-// retries is how often rows are measured again before they count as broken. Rows close to their gate
-// need more than one.
-const retries = 4
+// retries is how often rows are measured again before they count as broken.
+const retries = 2
 
-func run(rows []row, strict, profile bool, count int, only string) (ok bool, err error) {
-	if count < 1 {
-		return false, fmt.Errorf("-count %d: run each pair at least once", count)
-	}
-	chosen, err := choose(rows, only)
-	if err != nil {
-		return false, err
+func run(rows []row, o options) (ok bool, err error) {
+	if o.count < 0 {
+		return false, fmt.Errorf("-count %d: it must not be negative", o.count)
 	}
 	w, err := workspace.Open(".")
 	if err != nil {
 		return false, err
 	}
-	if profile {
-		text, err := profiles(w, chosen)
-		fmt.Print(text)
-		return err == nil, err
-	}
-	results, err := measure(w, chosen, count)
+	dir, err := os.MkdirTemp("", "faultline-pairs-")
 	if err != nil {
 		return false, err
 	}
-	text, ok := table(chosen, results, strict)
-	fmt.Print(text)
+	defer os.RemoveAll(dir)
+	b, began := &bench{w: w, dir: dir}, time.Now()
+	if err := b.build(jobsOf(rows)); err != nil {
+		return false, err
+	}
+	built := time.Now()
+	if o.profile {
+		text, err := b.profiles(jobsOf(rows))
+		fmt.Print(text)
+		return err == nil, err
+	}
+	results := samples{}
+	if err := b.measure(jobsOf(rows), o.count, results); err != nil {
+		return false, err
+	}
 	for range retries {
-		again := broken(chosen, results)
+		again := nearMisses(rows, results)
 		if len(again) == 0 {
 			break
 		}
-		fmt.Println("\nthe broken rows once more, three times as often: a regression stays, a bad minute of the machine does not")
-		for _, r := range again {
-			results.forget(r.name)
-		}
-		more, err := measure(w, again, 3*count)
-		if err != nil {
+		text, _ := table(again, results, false)
+		fmt.Printf("%smeasuring these again: a regression stays, a bad minute of the machine does not\n\n", text)
+		if err := b.measure(jobsOf(again), o.count, results); err != nil {
 			return false, err
 		}
-		text, _ = table(again, more, strict)
-		fmt.Print(text)
-		maps.Copy(results, more)
-		_, ok = table(chosen, results, strict)
+	}
+	text, ok := table(rows, results, o.strict)
+	fmt.Printf("%sbuilt in %v, measured in %v\n", text, built.Sub(began).Round(time.Second), time.Since(built).Round(time.Second))
+	if o.update {
+		return ok, update(filepath.Join(w.Root, measurementsFile), rows, results)
 	}
 	return ok, nil
 }
@@ -95,15 +102,21 @@ func choose(rows []row, only string) ([]row, error) {
 	}
 	var chosen []row
 	for name := range strings.SplitSeq(only, ",") {
-		found := false
-		for _, r := range rows {
-			if r.name == name {
-				chosen, found = append(chosen, r), true
-			}
-		}
-		if !found {
+		i := slices.IndexFunc(rows, func(r row) bool { return r.name == name })
+		if i < 0 {
 			return nil, fmt.Errorf("no row is called %q; the names are in scripts/pairs/rows.go", name)
 		}
+		chosen = append(chosen, rows[i])
 	}
 	return chosen, nil
+}
+
+// jobsOf returns the jobs of the rows, each once.
+func jobsOf(rows []row) (jobs []job) {
+	for _, r := range rows {
+		if !slices.Contains(jobs, r.job) {
+			jobs = append(jobs, r.job)
+		}
+	}
+	return jobs
 }

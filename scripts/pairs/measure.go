@@ -1,91 +1,125 @@
 package main
 
 import (
-	"errors"
+	"cmp"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
-// measure builds each module's test binary once and runs the benchmark of each
-// row count times, all rows in turn, so that a slow minute of the machine
-// touches every row and both sides.
-func measure(w *workspace.Workspace, rows []row, count int) (samples, error) {
-	dir, err := os.MkdirTemp("", "faultline-pairs-")
-	if err != nil {
-		return nil, err
-	}
-	defer os.RemoveAll(dir)
-	binaries := map[string]string{}
-	for _, r := range rows {
-		if _, ok := binaries[r.module]; ok {
-			continue
-		}
-		if binaries[r.module], err = build(w, r.module, dir); err != nil {
-			return nil, err
-		}
-	}
-	results := samples{}
-	for range count {
-		for _, r := range rows {
-			if binaries[r.module] == "" {
-				continue
-			}
-			if err := runOnce(w, r, binaries[r.module], results); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return results, nil
+// bench builds and runs the jobs of a workspace.
+type bench struct {
+	w   *workspace.Workspace
+	dir string // for binaries, profiles and copies
 }
 
-// build builds the test binary of a package in dir. It returns its path, or "" if there are no tests.
-func build(w *workspace.Workspace, pkg, dir string) (string, error) {
-	binary := filepath.Join(dir, strings.ReplaceAll(pkg, "/", "_")+".test")
-	cmd := exec.Command("go", "test", "-c", "-o", binary, "./"+pkg)
-	if pkg == speed {
-		cmd = exec.Command("go", "run", "./cmd-faultline/faultline", "warm", "-o", binary, "./"+pkg)
+// command returns a command that no FAULTLINE_ variable of the caller changes. dir may be relative
+// to the workspace.
+func (b *bench) command(dir string, env []string, args ...string) *exec.Cmd {
+	cmd := exec.Command(args[0], args[1:]...)
+	if cmd.Dir = dir; !filepath.IsAbs(dir) {
+		cmd.Dir = filepath.Join(b.w.Root, dir)
 	}
-	cmd.Dir, cmd.Env = w.Root, w.Env()
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return "", fmt.Errorf("build the benchmarks of %s: %w\n%s", pkg, err, out)
-	}
-	_, err := os.Stat(binary)
-	if errors.Is(err, fs.ErrNotExist) {
-		return "", nil
-	}
-	return binary, err
+	inherited := slices.DeleteFunc(b.w.Env(), func(pair string) bool {
+		return strings.HasPrefix(pair, "FAULTLINE_") && !strings.HasPrefix(pair, "FAULTLINE_CACHE=")
+	})
+	cmd.Env = slices.Concat(inherited, []string{"FAULTLINE_PROGRAMS=required"}, env)
+	return cmd
 }
 
-// runOnce runs both sides of a row in one process.
-func runOnce(w *workspace.Workspace, r row, binary string, results samples) error {
-	cmd := exec.Command(binary,
-		"-test.run=^$",
-		"-test.bench=^BenchmarkPair$/^"+regexp.QuoteMeta(r.name)+"$",
-		"-test.benchtime="+r.time,
-		"-test.benchmem",
-		"-test.timeout=10m",
-	)
-	cmd.Dir = filepath.Join(w.Root, r.module)
+// output runs a command, and returns what it prints and the CPU time of it and its children.
+func output(cmd *exec.Cmd) (string, time.Duration, error) {
 	out, err := cmd.CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("%s: %w\n%s", strings.Join(cmd.Args, " "), err, out)
+		return "", 0, fmt.Errorf("%s: %w\n%s", strings.Join(cmd.Args, " "), err, out)
 	}
-	if err := results.read(string(out)); err != nil {
-		return err
-	}
-	// Processor time is that of the whole process; a benchmark need not report it.
-	ran := key{r.name, "ours", nanoseconds}
-	if r.metric == cpuSeconds && len(results[ran]) > 0 {
-		used := cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime()
-		k := key{r.name, "ours", cpuSeconds}
-		results[k] = append(results[k], used.Seconds())
+	return string(out), cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), nil
+}
+
+// binary returns the path of a job's test binary. A package without tests has no such file.
+func (b *bench) binary(j job) string {
+	return filepath.Join(b.dir, strings.ReplaceAll(j.pkg, "/", "_")+".test")
+}
+
+// build builds all that the jobs need, so that no measurement includes it.
+func (b *bench) build(jobs []job) error {
+	var built []string
+	for _, j := range jobs {
+		var err error
+		switch binary := b.binary(j); {
+		case j.method == edited:
+			err = b.prepareEdits(j)
+		case slices.Contains(built, binary):
+		case j.simulated:
+			built = append(built, binary)
+			_, _, err = output(b.command(".", nil, "go", "run", "./cmd-faultline/faultline", "warm", "-o", binary, "./"+j.pkg))
+		default:
+			built = append(built, binary)
+			_, _, err = output(b.command(".", nil, "go", "test", "-c", "-vet=off", "-o", binary, "./"+j.pkg))
+		}
+		if err != nil {
+			return fmt.Errorf("build %s: %w", j.name, err)
+		}
 	}
 	return nil
+}
+
+// measure replaces the results of the jobs. They take turns, so that a slow minute of the machine
+// touches only one round of each. count is the number of rounds, or 0 for that of each job.
+func (b *bench) measure(jobs []job, count int, results samples) error {
+	for _, j := range jobs {
+		results.forget(j.name)
+	}
+	for round, more := 0, true; more; round++ {
+		more = false
+		for _, j := range jobs {
+			if round >= cmp.Or(count, j.rounds) {
+				continue
+			}
+			more = true
+			if err := b.runOnce(j, results); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (b *bench) runOnce(j job, results samples) error {
+	if j.method == edited {
+		return b.editLoop(j, results)
+	}
+	if _, err := os.Stat(b.binary(j)); err != nil {
+		return nil // the table names the rows without a benchmark
+	}
+	if j.method == profiled {
+		return b.simulatorShare(j, results)
+	}
+	sides := []string{""}
+	if j.method == apart {
+		sides = []string{"/^ours$", "/^base$"}
+	}
+	for _, side := range sides {
+		out, _, err := output(b.benchmark(j, side, "-test.benchmem"))
+		if err == nil {
+			err = results.read(out)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// benchmark returns the command that runs the benchmark of a job. side ends its pattern.
+func (b *bench) benchmark(j job, side string, flags ...string) *exec.Cmd {
+	return b.command(j.pkg, nil, append([]string{b.binary(j), "-test.run=^$", "-test.timeout=10m",
+		"-test.bench=^BenchmarkPair$/^" + regexp.QuoteMeta(j.name) + "$" + side, "-test.benchtime=" + j.work}, flags...)...)
 }

@@ -1,14 +1,18 @@
 package main
 
 import (
-	"math"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/scripts/internal/testtree"
 )
 
-const output = `goos: linux
+const printed = `goos: linux
 BenchmarkPair/queue/ours-2   	1000	 20.0 ns/op	 0 B/op	 0 allocs/op
 BenchmarkPair/queue/base-2   	1000	 100 ns/op	 16 B/op	 1 allocs/op
 BenchmarkPair/queue/ours-2   	1000	 900 ns/op	 0 B/op	 2 allocs/op
@@ -55,30 +59,36 @@ func BenchmarkPair(b *testing.B) {
 }
 `)
 	rows := []row{
-		{name: "sleep", module: "kernel", metric: nanoseconds, paired: true, gate: 0.9, goal: 0.9, time: "1x"},
-		{name: "busy", module: "kernel", metric: cpuSeconds, gate: 10, time: "1x"},
-		{name: "absent", module: "kernel", metric: cpuSeconds, time: "1x"},
-		{name: "nothing", module: "simdisk", metric: nanoseconds, time: "1x"},
+		{name: "sleep", job: pair("sleep", "kernel", "1x", 2), metric: realTime, gate: 1000},
+		{name: "shares the job", job: pair("sleep", "kernel", "1x", 2), metric: allocations, gate: reported},
+		{name: "busy", job: job{name: "busy", pkg: "kernel", method: apart, work: "1x", rounds: 1}, metric: realTime, gate: 1000},
+		{name: "absent", job: pair("absent", "kernel", "1x", 1), metric: realTime},
+		{name: "nothing", job: pair("nothing", "simdisk", "1x", 1), metric: realTime},
 	}
-	results, err := measure(w, rows, 2)
-	if err != nil {
+	b, results := &bench{w, t.TempDir()}, samples{{"sleep", "ours", realTime}: {1}} // of an earlier try
+	if err := errors.Join(b.build(jobsOf(rows)), b.measure(jobsOf(rows), 0, results)); err != nil {
 		t.Fatal(err)
 	}
-	for _, k := range []key{{"sleep", "ours", nanoseconds}, {"sleep", "base", nanoseconds}, {"busy", "ours", cpuSeconds}, {"sleep", "ours", allocations}} {
-		if len(results[k]) != 2 {
-			t.Errorf("%v has values %v, want two", k, results[k])
+	for k, want := range map[key]int{
+		{"sleep", "ours", realTime}: 2, {"sleep", "base", realTime}: 2, {"sleep", "ours", allocations}: 2,
+		{"busy", "ours", realTime}: 1, {"busy", "base", realTime}: 1, {"sleep-longer", "ours", realTime}: 0,
+	} {
+		if len(results[k]) != want {
+			t.Errorf("%v has the values %v, want %d", k, results[k], want)
 		}
 	}
-	if len(results[key{"sleep-longer", "ours", nanoseconds}]) > 0 {
-		t.Error("a row that was not asked for has run")
-	}
-	if text, ok := table(rows, results, false); !ok || !strings.Contains(text, "2 of 4 rows have no benchmark") {
+	if text, ok := table(rows, results, false); !ok || strings.Count(text, "MISSING") != 2 {
 		t.Errorf("ok is %v:\n%s", ok, text)
 	}
 }
 
+// of returns a row that is named after its job.
+func of(name string, m metric, gate, goal float64) row {
+	return row{name: name, job: job{name: name}, metric: m, gate: gate, goal: goal}
+}
+
 func TestTable(t *testing.T) {
-	results := read(t, output)
+	results := read(t, printed+"BenchmarkPair/none/ours 1 0 allocs/op\nBenchmarkPair/none/base 1 0 allocs/op\n")
 	for _, test := range []struct {
 		name   string
 		row    row
@@ -86,17 +96,16 @@ func TestTable(t *testing.T) {
 		want   string
 		ok     bool
 	}{
-		{"median ratio", row{name: "queue", metric: nanoseconds, paired: true, gate: 0.25, goal: 0.1}, false, "0.220", true},
-		{"goal", row{name: "queue", metric: nanoseconds, paired: true, gate: 0.25, goal: 0.22}, false, "goal", true},
-		{"broken gate", row{name: "queue", metric: nanoseconds, paired: true, gate: 0.219, goal: 0.1}, false, "BROKEN", false},
-		{"gate not met yet", row{name: "queue", metric: nanoseconds, paired: true, gate: 0.219, unmet: 0.3}, false, "UNMET", true},
-		{"worse than what was reached", row{name: "queue", metric: nanoseconds, paired: true, gate: 0.1, unmet: 0.219}, false, "BROKEN", false},
-		{"zero gate met", row{name: "queue", metric: allocations}, false, "goal", true},
-		{"absolute", row{name: "memory", metric: liveBytes, gate: 1000, goal: 10}, false, "BROKEN", false},
-		{"missing", row{name: "other", metric: nanoseconds, gate: 1}, false, "MISSING", true},
-		{"missing, strict", row{name: "other", metric: nanoseconds, gate: 1}, true, "MISSING", false},
-		{"no base", row{name: "memory", metric: liveBytes, paired: true, gate: 1}, true, "MISSING", false},
-		{"no such metric", row{name: "queue", metric: cpuSeconds, gate: 1}, true, "MISSING", false},
+		{"median ratio", of("queue", realTime, 0.25, 0.1), false, " 0.22 ", true},
+		{"goal", of("queue", realTime, 0.25, 0.22), false, "0.22  goal", true},
+		{"broken gate", of("queue", realTime, 0.219, 0.1), false, "BROKEN", false},
+		{"zero gate met", of("queue", allocations, 0, 0), false, "0  goal", true},
+		{"nothing by nothing", of("none", allocations, 1, 0), false, "BROKEN", false},
+		{"reported", of("memory", liveBytes, reported, 0), true, "1200", true},
+		{"missing", of("other", realTime, 1, 0), false, "MISSING", true},
+		{"missing, strict", of("other", realTime, 1, 0), true, "MISSING", false},
+		{"no base", of("memory", liveBytes, 1, 0), true, "MISSING", false},
+		{"no such metric", of("queue", peakBytes, 1, 0), true, "MISSING", false},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			text, ok := table([]row{test.row}, results, test.strict)
@@ -107,17 +116,29 @@ func TestTable(t *testing.T) {
 	}
 }
 
-// TestNotANumber sees that a ratio of nothing to nothing breaks its gate.
-func TestNotANumber(t *testing.T) {
-	results := samples{
-		{"x", "ours", allocations}: {0},
-		{"x", "base", allocations}: {0},
+func TestUpdate(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "page.md")
+	const before, after = "`queue` is fast.\n| `queue` | a / b |", "\n| `other` | c / d | 1 | 2 |\n"
+	if err := os.WriteFile(path, []byte(before+" 9 | 9 |"+after), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	if !math.IsNaN(0 / results[key{"x", "base", allocations}][0]) {
-		t.Fatal("this test needs 0/0")
+	err := update(path, []row{of("queue", realTime, 0.25, 0), of("other", realTime, 3, 0)}, read(t, printed))
+	if got, _ := os.ReadFile(path); err != nil || string(got) != before+" 0.22 | 0.25 |"+after {
+		t.Errorf("%v\n%s", err, got)
 	}
-	if text, ok := table([]row{{name: "x", metric: allocations, paired: true, gate: 1}}, results, false); ok {
-		t.Errorf("0/0 passes:\n%s", text)
+}
+
+// The published table has only rows that exist, with their gates.
+func TestMeasurementsPage(t *testing.T) {
+	text, err := os.ReadFile("../../" + measurementsFile)
+	lines := regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|.*\\| ([\\d.]+) \\|$").FindAllStringSubmatch(string(text), -1)
+	if len(lines) == 0 {
+		t.Fatal("there is no table:", err)
+	}
+	for _, line := range lines {
+		if r, err := choose(rows, line[1]); err != nil || fmt.Sprint(r[0].gate) != line[2] {
+			t.Errorf("%s: the gate differs from rows.go, or %v", line[0], err)
+		}
 	}
 }
 
@@ -154,26 +175,27 @@ func TestChoose(t *testing.T) {
 	}
 }
 
-func TestBrokenRowsAreMeasuredAgain(t *testing.T) {
-	results := samples{}
-	for k, v := range map[key]float64{
-		{"good", "ours", nanoseconds}: 1, {"good", "base", nanoseconds}: 10,
-		{"bad", "ours", nanoseconds}: 9, {"bad", "base", nanoseconds}: 10,
+func TestOnlyNearMissesAreMeasuredAgain(t *testing.T) {
+	results := read(t, printed)
+	for gate, want := range map[float64]int{0.22: 0, 0.2: 1, 0.1: 0, reported: 0} {
+		if again := nearMisses([]row{of("queue", realTime, gate, 0), of("missing", realTime, gate, 0)}, results); len(again) != want {
+			t.Errorf("with the gate %v, 0.22 gives %v", gate, again)
+		}
+	}
+}
+
+func TestSimulatorsTime(t *testing.T) {
+	for stack, want := range map[string]bool{
+		"runtime.memmove runtime.(*simVariables).exchange runtime.execute":         true,
+		"crypto/sha256.block " + ours + "kernel.(*tracer).flush main.serve":        true,
+		"runtime.simInterleave sync.(*Mutex).Lock example.com/app.(*Store).Add":    true,
+		"runtime.mallocgc net/http.readRequest " + ours + "simgo.(*Process).Start": false,
+		ours + "docs/examples/accounts.(*Store).Add " + ours + "faultline.Run":     false,
+		"runtime.scanobject gcWriteBarrier runtime.gcBgMarkWorker":                 false,
 	} {
-		results[k] = []float64{v}
-	}
-	rows := []row{
-		{name: "good", metric: nanoseconds, paired: true, gate: 0.5},
-		{name: "bad", metric: nanoseconds, paired: true, gate: 0.5},
-		{name: "missing", metric: nanoseconds, paired: true, gate: 0.5},
-	}
-	again := broken(rows, results)
-	if len(again) != 1 || again[0].name != "bad" {
-		t.Errorf("to be measured again: %v, want bad alone", again)
-	}
-	results.forget("bad")
-	if len(results) != 2 || len(broken(rows, results)) != 0 {
-		t.Errorf("after forgetting: %v", results)
+		if got := isSimulators(strings.Fields(stack)); got != want {
+			t.Errorf("%s: %v", stack, got)
+		}
 	}
 }
 
@@ -184,11 +206,11 @@ func TestShares(t *testing.T) {
 		"      50ms   runtime.mallocgc\n             go.etcd.io/raft/v3/tracker.(*Progress).String (inline)\n             github.com/hmdsefi/faultline/kernel.(*Sim).Run\n" + line +
 		"      20ms   crypto/internal/fips140/sha256.blockSHANI\n             github.com/hmdsefi/faultline/kernel.(*Sim).Run\n" + line +
 		"      18ms   github.com/hmdsefi/faultline/harness-etcdraft/wal.(*WAL).Save\n" + line +
-		"      10ms   runtime.gcBgMarkWorker\n" + line +
+		"      role:  worker\n      10ms   runtime.gcBgMarkWorker\n" + line +
 		"      15ms   runtime.memmove\n             github.com/hmdsefi/faultline/kernel.(*queue).insert\n" + line +
 		"       5ms   github.com/hmdsefi/faultline/kernel.putLarge (inline)\n" + line +
 		"       2ms   runtime.coroswitch_m\n             github.com/hmdsefi/faultline/kernel.(*Sim).Run\n"
-	if got, want := shares(traces, "kernel"), "go.etcd.io/raft/v3 42 %, SHA-256 17 %, harness-etcdraft/wal 15 %, kernel.queue 12 %, Go's runtime 8 %, kernel.putLarge 4 %"; got != want {
+	if got, want := shares(readTraces(traces), "kernel"), "go.etcd.io/raft/v3 42 %, SHA-256 17 %, harness-etcdraft/wal 15 %, kernel.queue 12 %, Go's runtime 8 %, kernel.putLarge 4 %"; got != want {
 		t.Errorf("the shares are %s; want %s", got, want)
 	}
 }

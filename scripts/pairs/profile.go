@@ -4,71 +4,86 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
-// profiles says where our side of each row spends its time, as a table in Markdown.
-func profiles(w *workspace.Workspace, rows []row) (string, error) {
-	dir, err := os.MkdirTemp("", "faultline-profile-")
-	if err != nil {
-		return "", err
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	samples := filepath.Join(dir, "cpu")
-	text := "| row | where the time goes |\n|---|---|\n"
-	for _, r := range rows {
-		if r.name == twoProcesses {
-			text += fmt.Sprintf("| %s | other processes, which the profile does not cover |\n", r.name)
+// profiles says where our side of each job spends its time, as a table in Markdown.
+func (b *bench) profiles(jobs []job) (string, error) {
+	text := "| job | where the time goes |\n|---|---|\n"
+	for _, j := range jobs {
+		if j.method == edited || strings.HasPrefix(j.name, "two-") {
+			text += fmt.Sprintf("| %s | other processes, which the profile does not cover |\n", j.name)
 			continue
 		}
-		binary, err := build(w, r.module, dir)
+		stacks, err := b.profile(j)
 		if err != nil {
 			return "", err
 		}
-		test := exec.Command(binary, "-test.run=^$", "-test.bench=^BenchmarkPair$/^"+regexp.QuoteMeta(r.name)+"$/^ours$",
-			"-test.benchtime=3s", "-test.cpuprofile="+samples)
-		test.Dir = filepath.Join(w.Root, r.module)
-		// Preemption would be seen where much of the time goes, on a busy machine.
-		test.Env = append(w.Env(), "GODEBUG=asyncpreemptoff=1")
-		if out, err := test.CombinedOutput(); err != nil {
-			return "", fmt.Errorf("profile %s: %w\n%s", r.name, err, out)
-		}
-		traces, err := exec.Command("go", "tool", "pprof", "-traces", "-unit=ms", binary, samples).Output()
-		if err != nil {
-			return "", fmt.Errorf("read the profile of %s: %w", r.name, err)
-		}
-		text += fmt.Sprintf("| %s | %s |\n", r.name, shares(string(traces), r.module))
+		text += fmt.Sprintf("| %s | %s |\n", j.name, shares(stacks, j.pkg))
 	}
 	return text, nil
+}
+
+// stack is the time that a profile has found in a chain of calls.
+type stack struct {
+	ms        float64
+	functions []string // the innermost first
+}
+
+// profile runs our side of a job with a CPU profile.
+func (b *bench) profile(j job) ([]stack, error) {
+	file := filepath.Join(b.dir, "cpu")
+	run := b.benchmark(j, "/^ours$", "-test.benchtime=3s", "-test.cpuprofile="+file)
+	run.Env = append(run.Env, "GODEBUG=asyncpreemptoff=1") // a busy machine would show preemption as a hot spot
+	if j.method == profiled {
+		env := []string{"FAULTLINE_SEEDS=" + j.work, "FAULTLINE_PARALLEL=1", "FAULTLINE_CHECK_DETERMINISM=0"}
+		run = b.command(j.pkg, env, b.binary(j), "-test.run=^"+j.test+"$", "-test.cpuprofile="+file)
+	}
+	if _, _, err := output(run); err != nil {
+		return nil, err
+	}
+	traces, _, err := output(b.command(".", nil, "go", "tool", "pprof", "-traces", "-unit=ms", b.binary(j), file))
+	stacks := readTraces(traces)
+	if err == nil && len(stacks) == 0 {
+		err = fmt.Errorf("the profile of %s is empty", j.name)
+	}
+	return stacks, err
 }
 
 // ours is what the paths of the repository's packages begin with.
 const ours = "github.com/hmdsefi/faultline/"
 
-// sample matches the first line of a stack in the output of pprof -traces.
-var sample = regexp.MustCompile(`^\s*([\d.]+)ms\s+(\S.*)$`)
+// sample matches the start of a stack in the output of pprof -traces. Labels may precede it.
+var sample = regexp.MustCompile(`(?m)^\s*([\d.]+)ms\s+`)
 
-// shares adds up the stacks that pprof -traces lists, by the part that the time belongs to.
-func shares(traces, module string) string {
-	spent, total := map[string]float64{}, 0.0
-	for stack := range strings.SplitSeq(traces, "-----------+") {
-		_, stack, _ = strings.Cut(stack, "\n")
-		first, callers, _ := strings.Cut(stack, "\n")
-		m := sample.FindStringSubmatch(first)
-		if m == nil {
-			continue // the head of the output
+// readTraces reads the output of pprof -traces.
+func readTraces(traces string) (stacks []stack) {
+	for _, block := range strings.Split(traces, "-----------+")[1:] {
+		at := sample.FindStringSubmatchIndex(block)
+		if at == nil {
+			continue // the end of the output
 		}
-		ms, _ := strconv.ParseFloat(m[1], 64) // the pattern allows nothing else
-		spent[part(append([]string{m[2]}, strings.Split(callers, "\n")...), module)] += ms
-		total += ms
+		var s stack
+		s.ms, _ = strconv.ParseFloat(block[at[2]:at[3]], 64) // the pattern allows nothing else
+		for line := range strings.Lines(block[at[1]:]) {
+			function, _, _ := strings.Cut(strings.TrimSpace(line), " ") // without "(inline)"
+			s.functions = append(s.functions, function)
+		}
+		stacks = append(stacks, s)
+	}
+	return stacks
+}
+
+// shares adds up stacks by the part that their time belongs to.
+func shares(stacks []stack, module string) string {
+	spent, total := map[string]float64{}, 0.0
+	for _, s := range stacks {
+		spent[part(s.functions, module)] += s.ms
+		total += s.ms
 	}
 	var out []string
 	for _, name := range slices.SortedFunc(maps.Keys(spent), func(a, b string) int { return cmp.Compare(spent[b], spent[a]) }) {
@@ -84,7 +99,6 @@ func shares(traces, module string) string {
 // switches between coroutines are parts of their own.
 func part(stack []string, module string) string {
 	for _, function := range stack {
-		function, _, _ = strings.Cut(strings.TrimSpace(function), " ") // without "(inline)"
 		slash := strings.LastIndexByte(function, '/') + 1
 		name, in, _ := strings.Cut(function[slash:], ".")
 		name = function[:slash] + name

@@ -9,7 +9,7 @@ import (
 
 // key names one number that a benchmark reports.
 type key struct {
-	row    string
+	job    string
 	side   string // "ours" or "base"
 	metric metric
 }
@@ -17,10 +17,12 @@ type key struct {
 // samples holds every value of each number, in the order of the runs.
 type samples map[key][]float64
 
-// forget drops the values of a row.
-func (s samples) forget(row string) {
+func (s samples) add(k key, value float64) { s[k] = append(s[k], value) }
+
+// forget drops the values of a job.
+func (s samples) forget(job string) {
 	for k := range s {
-		if k.row == row {
+		if k.job == job {
 			delete(s, k)
 		}
 	}
@@ -49,8 +51,7 @@ func (s samples) read(output string) error {
 			if err != nil {
 				return fmt.Errorf("benchmark line %q: %w", strings.TrimSpace(line), err)
 			}
-			k := key{name, side, metric(fields[i+1])}
-			s[k] = append(s[k], value)
+			s.add(key{name, side, metric(fields[i+1])}, value)
 		}
 	}
 	return nil

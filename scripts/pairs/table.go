@@ -2,19 +2,30 @@ package main
 
 import (
 	"fmt"
+	"os"
 	"strings"
 )
 
-// broken returns the rows that were measured and break their gate.
-func broken(rows []row, results samples) []row {
-	var out []row
+// value returns the ratio of a row, or ours alone if the row is only reported. ok is false if the
+// row has no benchmark.
+func (r row) value(results samples) (value float64, ok bool) {
+	ours, haveOurs := median(results[key{r.job.name, "ours", r.metric}])
+	if r.gate == reported {
+		return ours, haveOurs
+	}
+	base, haveBase := median(results[key{r.job.name, "base", r.metric}])
+	return ours / base, haveOurs && haveBase
+}
+
+// nearMisses returns the rows that break their gate by so little that the machine may be the cause.
+func nearMisses(rows []row, results samples) (near []row) {
+	const noise = 1.25
 	for _, r := range rows {
-		_, measured := median(results[key{r.name, "ours", r.metric}])
-		if _, ok := table([]row{r}, results, false); measured && !ok {
-			out = append(out, r)
+		if value, ok := r.value(results); ok && value > r.gate && value <= noise*r.gate {
+			near = append(near, r)
 		}
 	}
-	return out
+	return near
 }
 
 // table renders the verdict of each row and reports whether all rows pass. A
@@ -22,35 +33,49 @@ func broken(rows []row, results samples) []row {
 func table(rows []row, results samples, strict bool) (text string, ok bool) {
 	var b strings.Builder
 	ok = true
-	missing := 0
-	fmt.Fprintf(&b, "%-14s %12s %12s %8s %6s %6s  %-8s %s\n", "row", "ours", "base", "value", "gate", "goal", "", "what")
+	line := func(cells ...any) { fmt.Fprintf(&b, "%-15s %10.4v %10.4v %9.4v %6v %6v  %-8s %s\n", cells...) }
+	fmt.Fprintf(&b, "%-15s %10s %10s %9s %6s %6s  %-8s %s\n", "row", "ours", "base", "value", "gate", "goal", "", "what")
 	for _, r := range rows {
-		ours, haveOurs := median(results[key{r.name, "ours", r.metric}])
-		base, haveBase := median(results[key{r.name, "base", r.metric}])
-		if !haveOurs || r.paired && !haveBase {
-			missing++
-			ok = ok && !strict
-			fmt.Fprintf(&b, "%-14s %12s %12s %8s %6g %6g  %-8s %s: no BenchmarkPair/%s with %s in %s\n", r.name, "-", "-", "-", r.gate, r.goal, "MISSING", r.about, r.name, r.metric, r.module)
-			continue
-		}
-		value, other := ours, "-"
-		if r.paired {
-			value, other = ours/base, fmt.Sprintf("%.4g", base)
-		}
+		value, measured := r.value(results)
 		verdict := "ok"
 		switch {
-		case value > r.gate && value <= r.unmet:
-			verdict = "UNMET"
+		case !measured:
+			ok = ok && !strict
+			line(r.name, "-", "-", "-", "-", "-", "MISSING", fmt.Sprintf("no BenchmarkPair/%s with %s in %s", r.job.name, r.metric, r.job.pkg))
+			continue
+		case r.gate == reported:
+			line(r.name, value, "-", value, "-", "-", "reported", r.about)
+			continue
 		case !(value <= r.gate): // also a value that is not a number
-			verdict = "BROKEN"
-			ok = false
+			verdict, ok = "BROKEN", false
 		case value <= r.goal:
 			verdict = "goal"
 		}
-		fmt.Fprintf(&b, "%-14s %12.4g %12s %8.3f %6g %6g  %-8s %s\n", r.name, ours, other, value, r.gate, r.goal, verdict, r.about)
-	}
-	if missing > 0 {
-		fmt.Fprintf(&b, "%d of %d rows have no benchmark yet\n", missing, len(rows))
+		ours, _ := median(results[key{r.job.name, "ours", r.metric}])
+		base, _ := median(results[key{r.job.name, "base", r.metric}])
+		line(r.name, ours, base, value, r.gate, r.goal, verdict, r.about)
 	}
 	return b.String(), ok
+}
+
+const measurementsFile = "docs/measurements.md"
+
+// update writes the value and the gate of each row into the last two cells of its line in a Markdown
+// table. The first cell of that line is the name of the row. Rows without a line are left out.
+func update(path string, rows []row, results samples) error {
+	text, err := os.ReadFile(path)
+	if err != nil {
+		return err
+	}
+	lines := strings.Split(string(text), "\n")
+	for _, r := range rows {
+		value, measured := r.value(results)
+		for i, line := range lines {
+			if cells := strings.Split(line, "|"); measured && len(cells) > 4 && strings.TrimSpace(cells[1]) == "`"+r.name+"`" {
+				cells[len(cells)-3], cells[len(cells)-2] = fmt.Sprintf(" %.3g ", value), fmt.Sprintf(" %g ", r.gate)
+				lines[i] = strings.Join(cells, "|")
+			}
+		}
+	}
+	return os.WriteFile(path, []byte(strings.Join(lines, "\n")), 0o644)
 }

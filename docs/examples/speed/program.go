@@ -14,18 +14,23 @@ type counter struct {
 	mu   sync.Mutex
 	file *os.File
 	sum  int
+
+	before func(*http.Request)
 }
 
-// serve runs a server until it fails.
-func serve() {
+// serve runs a server until it fails. It calls before, which may be nil, for each request.
+func serve(before func(*http.Request)) {
 	f, err := os.OpenFile("/sum", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o644)
 	if err != nil {
 		log.Fatal(err)
 	}
-	log.Fatal(http.ListenAndServe(":80", &counter{file: f}))
+	log.Fatal(http.ListenAndServe(":80", &counter{file: f, before: before}))
 }
 
-func (c *counter) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
+func (c *counter) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if c.before != nil {
+		c.before(r)
+	}
 	sum, err := c.add()
 	if err != nil {
 		log.Fatal(err)

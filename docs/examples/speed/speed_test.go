@@ -27,8 +27,13 @@ func think(c *faultline.Client) { c.Sleep(time.Duration(c.Rand().IntN(40)) * tim
 func ordinary(w *faultline.World) {
 	w.GoServers(3, func(*faultline.Node) {
 		log.SetOutput(io.Discard)
-		serve()
+		serve(nil)
 	})
+	addClients(w)
+}
+
+// addClients adds the clients of the service on net/http.
+func addClients(w *faultline.World) {
 	for i := range clients {
 		w.GoClient(fmt.Sprint("c", i+1), func(c *faultline.Client) {
 			client := &http.Client{Timeout: time.Second}
@@ -114,6 +119,16 @@ func BenchmarkPair(b *testing.B) {
 	b.Run("http-request", func(b *testing.B) {
 		b.Run("ours", func(b *testing.B) { measure(b, simulated) })
 		b.Run("base", func(b *testing.B) { measure(b, bubble) })
+	})
+	b.Run("many-nodes/ours", mesh{nodes: 500, duration: 10 * time.Second}.perEvent)
+	b.Run("many-nodes/base", mesh{nodes: 50, duration: 100 * time.Second}.perEvent)
+	b.Run("long-run/ours", mesh{nodes: 5, duration: 1000 * time.Second}.perRun)
+	b.Run("long-run/base", mesh{nodes: 5, duration: 100 * time.Second}.perRun)
+	b.Run("file-memory", fileMemory)
+	b.Run("log-capture", logCapture)
+	b.Run("two-workers/ours", func(b *testing.B) { sweeps(b, []string{"FAULTLINE_PARALLEL=2"}) })
+	b.Run("two-workers/base", func(b *testing.B) {
+		sweeps(b, []string{"FAULTLINE_PARALLEL=1", "FAULTLINE_SHARD=0/2"}, []string{"FAULTLINE_PARALLEL=1", "FAULTLINE_SHARD=1/2"})
 	})
 }
 
@@ -207,11 +222,14 @@ func bubble(b *testing.B, requests int) {
 	})
 }
 
-// inBubble runs f in a synctest bubble, which wants a test.
+// inBubble runs f in a synctest bubble.
 func inBubble(b *testing.B, f func()) {
-	ok := testing.RunTests(func(string, string) (bool, error) { return true, nil },
-		[]testing.InternalTest{{Name: "bubble", F: func(t *testing.T) { synctest.Test(t, func(*testing.T) { f() }) }}})
-	if !ok {
-		b.Fatal("the bubble failed")
+	asTest(b, func(t *testing.T) { synctest.Test(t, func(*testing.T) { f() }) })
+}
+
+// asTest runs what needs a test from a benchmark.
+func asTest(b *testing.B, f func(t *testing.T)) {
+	if !testing.RunTests(func(string, string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "TestPair", F: f}}) {
+		b.Fatal("the test has failed")
 	}
 }

@@ -1,0 +1,51 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"time"
+)
+
+// prepareEdits copies the package of a job into a module of its own, as a user has it, and fills
+// the caches of the build.
+func (b *bench) prepareEdits(j job) error {
+	dir := filepath.Join(b.dir, j.name)
+	work, err := os.ReadFile(filepath.Join(b.w.Root, "go.work"))
+	if err != nil {
+		return err
+	}
+	work = []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(b.w.Root)+"/") + "\nuse .\n")
+	err = errors.Join(
+		os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))),
+		os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.com/edited\n\ngo 1.26.0\n"), 0o600),
+		os.WriteFile(filepath.Join(dir, "go.work"), work, 0o600))
+	if err != nil {
+		return err
+	}
+	return b.editLoop(j, samples{})
+}
+
+// editLoop changes a line of the program and takes the CPU time of go test. Ours runs one seed. Base
+// runs no test, so it builds what plain Go builds.
+func (b *bench) editLoop(j job, results samples) error {
+	dir := filepath.Join(b.dir, j.name)
+	for _, side := range []struct{ name, tests string }{{"ours", "^" + j.test + "$"}, {"base", "^$"}} {
+		edit := fmt.Appendf(nil, "package %s\n\nvar edit int64\n\nfunc init() { edit = %d }\n", filepath.Base(j.pkg), time.Now().UnixNano()) // no cache has it
+		if err := os.WriteFile(filepath.Join(dir, "edit.go"), edit, 0o600); err != nil {
+			return err
+		}
+		env := []string{"GOWORK=" + filepath.Join(dir, "go.work"), "FAULTLINE_SEED=1"}
+		out, used, err := output(b.command(dir, env, "go", "test", "-count=1", "-run="+side.tests, "."))
+		if err != nil {
+			return err
+		}
+		if side.name == "ours" && strings.Contains(out, "no tests to run") {
+			return fmt.Errorf("%s has no test %s", j.pkg, j.test)
+		}
+		results.add(key{j.name, side.name, cpuTime}, float64(used))
+	}
+	return nil
+}
