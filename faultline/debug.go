@@ -4,6 +4,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hmdsefi/faultline/faultline/internal/stops"
 	"github.com/hmdsefi/faultline/internal/debugging"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -12,6 +13,8 @@ import (
 
 // Conditions of breakpoints name these variables, as in faultline.node == "n2". They are set only
 // under a debugger.
+//
+//nolint:unused // the debugger reads them
 var (
 	node  string // whose event is running; empty during checks and events of the world
 	event uint64 // number of that event
@@ -19,6 +22,16 @@ var (
 
 // startedInDebugger reports whether a debugger was there when the first run began.
 var startedInDebugger = sync.OnceValue(func() bool { return debugging.Requested != nil || debugger.Attached() })
+
+// newSim makes the simulation of the world, with the hooks that a debugger needs. session may be nil.
+func (w *World) newSim(cfg kernel.Config, session *stops.Session) {
+	if startedInDebugger() {
+		w.showPosition(&cfg)
+	}
+	session.Hook(&cfg)
+	w.sim, w.debugger = kernel.New(cfg), session
+	session.Begin(w.sim)
+}
 
 // showPosition keeps node and event up to date in the run that cfg configures.
 func (w *World) showPosition(cfg *kernel.Config) {

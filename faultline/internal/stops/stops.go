@@ -24,6 +24,8 @@ import (
 )
 
 // The Delve script of faultline debug reads these variables at a stop.
+//
+//nolint:unused // the script reads them
 var (
 	caller  string // the innermost line of the code under test on the stack, as path:line; empty if there is none
 	callee  string // the check that is about to fail, as a location for Delve; empty at other stops
@@ -125,9 +127,9 @@ func (s *Session) Output(n *kernel.Node, number int, b []byte) {
 	}
 	from, text := stream{n, n.Boot(), number}, []byte(s.request.Log)
 	for part := range bytes.Lines(b) {
-		before := s.lines[from]
-		line := append(before, part...)
-		if bytes.Contains(line, text) && !bytes.Contains(before, text) {
+		line := s.lines[from]
+		stopped := bytes.Contains(line, text)
+		if line = append(line, part...); !stopped && bytes.Contains(line, text) {
 			s.stop(fmt.Sprintf("a log line of %s: %s", n.Name(), bytes.TrimSuffix(line, []byte("\n"))))
 		}
 		if s.lines[from] = line; bytes.HasSuffix(line, []byte("\n")) {
