@@ -61,7 +61,7 @@ func run(rows []row, o options) (ok bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	defer os.RemoveAll(dir)
+	defer func() { _ = os.RemoveAll(dir) }()
 	b, began := &bench{w: w, dir: dir}, time.Now()
 	if err := b.build(jobsOf(rows)); err != nil {
 		return false, err
