@@ -48,7 +48,7 @@ func (a *aftermath) advance(x *inode, op *dataOp) {
 	if op.resize {
 		a.cache.resize(op.off)
 	} else {
-		a.cache.write(op.off, x.bytes(op))
+		a.cache.write(op.off, op.data)
 	}
 }
 

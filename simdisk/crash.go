@@ -156,7 +156,7 @@ func (d *disk) reload(j *judge, dir *inode, at string) {
 			d.drawData(j, x, at+name)
 		}
 		x.own()
-		x.data.become(&x.disk)
+		x.data = x.disk.clone()
 		d.used += x.data.size
 	}
 }

@@ -9,12 +9,14 @@ import (
 
 // Disks are the disks of one run.
 type Disks struct {
-	sim    *kernel.Sim
-	cfg    Config
-	syms   *symbols
-	list   []*Volume
-	byNode map[*kernel.Node]*Volume
-	namer  kernel.Namer
+	sim     *kernel.Sim
+	cfg     Config
+	syms    *symbols
+	list    []*Volume
+	byNode  map[*kernel.Node]*Volume
+	namer   kernel.Namer
+	memory  memory
+	digests digests
 }
 
 // New makes the disks of a run. The error names a wrong value in cfg.
@@ -60,6 +62,7 @@ func (d *Disks) Volumes() []*Volume { return d.list }
 // disk is the disk of one machine and the page cache in front of it.
 type disk struct {
 	sim  *kernel.Sim
+	all  *Disks
 	node *kernel.Node
 	cfg  Config
 	syms *symbols
@@ -103,7 +106,7 @@ type disk struct {
 
 func newDisk(ds *Disks, n *kernel.Node) *disk {
 	d := &disk{
-		sim: ds.sim, node: n, cfg: ds.cfg, syms: ds.syms,
+		sim: ds.sim, all: ds, node: n, cfg: ds.cfg, syms: ds.syms,
 		namer: &ds.namer, key: kernel.KeyOf(n.Name()), ids: map[string]*identity{}, profile: ds.cfg.Crash,
 	}
 	base := "disk/" + n.Name() + "/"

@@ -140,7 +140,7 @@ func (x *inode) own() {
 	if x.shared {
 		x.shared = false
 		x.data, x.disk = x.data.clone(), x.disk.clone()
-		x.pending, x.payload = slices.Clone(x.pending), slices.Clone(x.payload)
+		x.pending, x.payload = slices.Clone(x.pending), nil
 	}
 }
 

@@ -43,7 +43,7 @@ type inode struct {
 	data    sparse
 	disk    sparse
 	pending []dataOp
-	payload []byte // bytes of the pending writes
+	payload []byte // holds the bytes of the latest pending writes, see keep
 	dirtyAt int    // place in disk.dirty, when pending is not empty
 	errs    uint64 // failed write-backs so far
 	owed    bool   // a sync has hidden an error, which the next one tells
@@ -61,9 +61,9 @@ type dataOp struct {
 	seq    uint64 // place in the order of the volume
 	num    uint64 // number within the file's identity
 	off    int64
-	n      int64 // length of a write
-	at     int   // where in payload its bytes are
-	resize bool  // sets the size to off instead
+	n      int64  // length of a write
+	data   []byte // what it wrote
+	resize bool   // sets the size to off instead
 }
 
 func newDir() *inode {
@@ -110,10 +110,26 @@ func (d *disk) write(x *inode, off int64, p []byte) {
 	x.own()
 	d.touch(x)
 	d.used += max(off+int64(len(p))-x.data.size, 0)
+	pages := len(x.data.pieces)
 	x.data.write(off, p)
+	d.all.memory.bound += int64(len(x.data.pieces)-pages)*pageSize + int64(len(p))
 	x.allocated = min(x.allocated+int64(len(p)), x.data.size)
-	d.push(x, dataOp{off: off, n: int64(len(p)), at: len(x.payload)})
+	d.push(x, dataOp{off: off, n: int64(len(p)), data: x.keep(p)})
+}
+
+// maxPayload is the size in bytes up to which the buffer for pending writes grows.
+const maxPayload = 1 << 16
+
+// keep returns a copy of the bytes of a write. Short writes share a buffer, which is used again after a sync.
+func (x *inode) keep(p []byte) []byte {
+	if len(p) > cap(x.payload)-len(x.payload) {
+		if len(p) > maxPayload/4 {
+			return slices.Clone(p)
+		}
+		x.payload = make([]byte, 0, min(2*cap(x.payload)+len(p), maxPayload))
+	}
 	x.payload = append(x.payload, p...)
+	return x.payload[len(x.payload)-len(p):]
 }
 
 // resize sets the size in the page cache.
@@ -139,9 +155,6 @@ func (x *inode) before(seq uint64) int {
 	return n
 }
 
-// bytes returns what a pending write wrote.
-func (x *inode) bytes(op *dataOp) []byte { return x.payload[op.at : op.at+int(op.n)] }
-
 // harden makes the first n pending operations durable.
 func (d *disk) harden(x *inode, n int) {
 	x.own()
@@ -164,7 +177,7 @@ func (d *disk) hardenOp(x *inode, op *dataOp) {
 		if d.keepsOld {
 			x.remember(span{op.off, op.n}, int64(d.cfg.SectorSize))
 		}
-		x.disk.write(op.off, x.bytes(op))
+		x.disk.writeLike(&x.data, op.off, op.data)
 		x.heal(span{op.off, op.n})
 	}
 }
@@ -193,7 +206,6 @@ func (d *disk) hardenRange(x *inode, n int, from, to int64) {
 		kept = append(kept, op)
 	}
 	if x.pending = kept; len(kept) == 0 {
-		x.payload = x.payload[:0]
 		d.clean(x)
 	}
 }
@@ -204,29 +216,14 @@ func (d *disk) forget(x *inode, n int) {
 		return
 	}
 	x.own()
-	if n == len(x.pending) {
-		x.pending, x.payload = x.pending[:0], x.payload[:0]
+	if x.pending = slices.Delete(x.pending, 0, n); len(x.pending) == 0 {
 		d.clean(x)
-		return
 	}
-	from := len(x.payload)
-	for _, op := range x.pending[n:] {
-		if !op.resize {
-			from = op.at
-			break
-		}
-	}
-	x.pending = x.pending[:copy(x.pending, x.pending[n:])]
-	for i := range x.pending {
-		if !x.pending[i].resize {
-			x.pending[i].at -= from
-		}
-	}
-	x.payload = x.payload[:copy(x.payload, x.payload[from:])]
 }
 
-// clean takes a file off the list of dirty ones.
+// clean takes a file without pending operations off the list of dirty ones.
 func (d *disk) clean(x *inode) {
+	x.payload = x.payload[:0]
 	last := d.dirty[len(d.dirty)-1]
 	d.dirty[x.dirtyAt], last.dirtyAt = last, x.dirtyAt
 	d.dirty[len(d.dirty)-1] = nil

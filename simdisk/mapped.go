@@ -9,7 +9,7 @@ func (f *File) Path() string { return f.ino.path() }
 func (f *File) Removed() bool { return f.ino.links == 0 && f.ino != f.v.d.root }
 
 // Pieces returns the parts of a file that something was written to, with their
-// offsets. The rest of it are zeros. It is for programs that map the file into memory:
+// offsets, page by page. The rest of it are zeros. It is for programs that map the file into memory:
 // it takes no time, no fault applies, and nothing is recorded. The bytes must not be
 // kept or changed.
 func (f *File) Pieces() iter.Seq2[int64, []byte] {
@@ -48,5 +48,5 @@ func (f *File) Store(off int64, p []byte) {
 	p = p[:min(int64(len(p)), x.data.size-off)]
 	d.write(x, off, p)
 	y := d.syms
-	d.sim.Emit(d.word("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, digest(p)).Done()
+	d.sim.Emit(d.word("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, d.all.digests.of(p)).Done()
 }

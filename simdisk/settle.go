@@ -134,7 +134,6 @@ func (d *disk) dropDirty(x *inode, n int) {
 	}
 	x.pending = kept
 	if len(kept) == 0 {
-		x.payload = x.payload[:0]
 		d.clean(x)
 	}
 }

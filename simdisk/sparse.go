@@ -1,30 +1,47 @@
 package simdisk
 
 import (
+	"bytes"
 	"encoding/binary"
 	"io"
 	"slices"
+	"sort"
 )
 
 // minHole is the shortest stretch without content that is kept as a hole, in
-// bytes. Shorter ones are filled with zeros, so that ordinary files are in one
-// piece.
+// bytes. Shorter ones are filled with zeros, so that ordinary files have no holes.
 const minHole = 1 << 16
+
+// pageSize is the unit in which copies of a file share memory, in bytes.
+const pageSize = 1 << 12
 
 // sparse is the content of a file. What no write has reached is a hole, which
 // reads as zeros and takes no memory.
 type sparse struct {
 	size   int64
-	pieces []piece // by offset, at least minHole apart
+	pieces []piece // by offset, at most one in a page; neighbors touch or are at least minHole apart
 }
 
-// piece is a stretch of a file that has bytes.
+// piece is the bytes that a file has in one page.
 type piece struct {
-	off int64
-	b   []byte
+	off    int64
+	b      []byte
+	shared bool // another file may have b too, so a write copies it first
 }
 
 func (p *piece) end() int64 { return p.off + int64(len(p.b)) }
+
+// pageEnd returns where the page of an offset ends.
+func pageEnd(off int64) int64 { return off&^(pageSize-1) + pageSize }
+
+// find returns the index of the first piece that is in the page of off or in a later page.
+func (s *sparse) find(off int64) int {
+	start := off &^ (pageSize - 1)
+	if i := off / pageSize; i < int64(len(s.pieces)) && s.pieces[i].off == start { // in a file without holes
+		return int(i)
+	}
+	return sort.Search(len(s.pieces), func(i int) bool { return s.pieces[i].off >= start })
+}
 
 // read fills p with what is at off, up to the end of the file, and returns how
 // much that is.
@@ -34,7 +51,7 @@ func (s *sparse) read(p []byte, off int64) int {
 	}
 	n := int(min(int64(len(p)), s.size-off))
 	p = p[:n]
-	for i := range s.pieces {
+	for i := s.find(off); i < len(s.pieces); i++ {
 		q := &s.pieces[i]
 		if q.end() <= off {
 			continue
@@ -78,128 +95,160 @@ func (s *sparse) at(off int64) byte {
 }
 
 // write puts p at off and makes the file longer as needed.
-func (s *sparse) write(off int64, p []byte) {
+func (s *sparse) write(off int64, p []byte) { s.writeLike(nil, off, p) }
+
+// writeLike is write for bytes that o probably has too. A page that the write completes shares
+// its memory with o if both are equal. So a synced file takes memory only once. o may be nil.
+func (s *sparse) writeLike(o *sparse, off int64, p []byte) {
 	if len(p) == 0 {
 		return
 	}
 	end := off + int64(len(p))
 	s.size = max(s.size, end)
-	// The pieces from i up to j are so near that they become one with p.
-	i := 0
-	for i < len(s.pieces) && s.pieces[i].end()+minHole <= off {
-		i++
+	from, to := s.widen(off, end)
+	i := s.find(from)
+	s.addPieces(i, from, to)
+	for ; from < to; i++ {
+		q, next := &s.pieces[i], min(pageEnd(from), to)
+		at := min(max(from, off), next)
+		part := p[min(max(at, off), end)-off : min(max(next, off), end)-off]
+		twin := o.pageBefore(next)
+		same := twin != nil && bytes.Equal(part, twin.b)
+		if !same {
+			q.cover(from, next)
+			copy(q.b[at-q.off:], part)
+			same = twin != nil && bytes.Equal(q.b, twin.b)
+		}
+		if same {
+			twin.shared = true
+			*q = *twin
+		}
+		from = next
 	}
-	j := i
-	for j < len(s.pieces) && s.pieces[j].off < end+minHole {
-		j++
-	}
-	if i == j {
-		s.pieces = slices.Insert(s.pieces, i, piece{off, slices.Clone(p)})
-		return
-	}
-	first := &s.pieces[i]
-	if off < first.off {
-		first.b = slices.Concat(make([]byte, first.off-off), first.b)
-		first.off = off
-	}
-	for _, q := range s.pieces[i+1 : j] {
-		first.put(q.off, q.b)
-	}
-	first.put(off, p)
-	s.pieces = slices.Delete(s.pieces, i+1, j)
 }
 
-// put writes b into a piece, or behind it. A piece that is full doubles its room:
-// logs grow by many short writes.
-func (p *piece) put(off int64, b []byte) {
-	at, n := int(off-p.off), len(p.b)
-	if end := at + len(b); end > n {
-		if end > cap(p.b) {
-			p.b = slices.Grow(p.b, max(end-n, n))
+// widen adds to a range the gaps at its ends that are too short for a hole.
+func (s *sparse) widen(from, to int64) (int64, int64) {
+	i := s.find(from)
+	if i < len(s.pieces) && s.pieces[i].off <= from {
+		i++
+	}
+	if i > 0 && s.pieces[i-1].end()+minHole > from {
+		from = min(from, s.pieces[i-1].end())
+	}
+	for i < len(s.pieces) && s.pieces[i].end() < to {
+		i++
+	}
+	inside := i > 0 && s.pieces[i-1].end() >= to
+	if !inside && i < len(s.pieces) && s.pieces[i].off < to+minHole {
+		to = max(to, s.pieces[i].off)
+	}
+	return from, to
+}
+
+// addPieces adds an empty piece for each page of a range that has none. i is the result of find.
+func (s *sparse) addPieces(i int, from, to int64) {
+	for from < to {
+		next := pageEnd(from)
+		if i < len(s.pieces) && s.pieces[i].off < next {
+			i, from = i+1, next
+			continue
 		}
-		p.b = p.b[:end]
-		if at > n {
-			clear(p.b[n:at])
+		stop := to
+		if i < len(s.pieces) {
+			stop = min(to, s.pieces[i].off&^(pageSize-1))
+		}
+		n, had := int((stop-1)/pageSize-from/pageSize+1), len(s.pieces)
+		s.pieces = slices.Grow(s.pieces, n)[:had+n]
+		copy(s.pieces[i+n:], s.pieces[i:had])
+		for range n {
+			s.pieces[i] = piece{off: from}
+			i, from = i+1, pageEnd(from)
 		}
 	}
-	copy(p.b[at:], b)
+}
+
+// pageBefore returns the whole page that ends at an offset, or nil. s may be nil.
+func (s *sparse) pageBefore(end int64) *piece {
+	if s == nil || end%pageSize != 0 {
+		return nil
+	}
+	if i := s.find(end - 1); i < len(s.pieces) && s.pieces[i].off == end-pageSize && len(s.pieces[i].b) == pageSize {
+		return &s.pieces[i]
+	}
+	return nil
+}
+
+// cover makes a piece writable between two offsets of its page. New bytes are zeros.
+func (p *piece) cover(from, to int64) {
+	from = min(from, p.off)
+	size := int(max(to, p.end()) - from)
+	if p.shared || from < p.off || size > cap(p.b) {
+		room := pageSize - int(from%pageSize)
+		if from < pageSize { // most files are small
+			room = min(room, max(size, 2*len(p.b)))
+		}
+		b := make([]byte, size, room)
+		copy(b[p.off-from:], p.b)
+		*p = piece{off: from, b: b}
+	} else if had := len(p.b); size > had {
+		p.b = p.b[:size]
+		clear(p.b[had:])
+	}
 }
 
 // resize sets the size. What is new is a hole.
 func (s *sparse) resize(size int64) {
-	for i := range s.pieces {
-		if p := &s.pieces[i]; p.end() > size {
-			if p.off < size || p.off == 0 { // an emptied file keeps its memory
-				p.b = p.b[:size-p.off]
-				i++
-			}
-			clear(s.pieces[i:])
-			s.pieces = s.pieces[:i]
-			break
+	i := s.find(size)
+	if i < len(s.pieces) {
+		if p := &s.pieces[i]; p.off < size || p.off == 0 { // an emptied file keeps its first page
+			p.b = p.b[:min(size, p.end())-p.off]
+			i++
 		}
 	}
-	s.size = size
+	clear(s.pieces[i:])
+	s.pieces, s.size = s.pieces[:i], size
+}
+
+// within calls f for the part of each piece between two offsets.
+func (s *sparse) within(from, to int64, f func(p *piece, from, to int64)) {
+	for i := s.find(from); i < len(s.pieces) && s.pieces[i].off < to; i++ {
+		p := &s.pieces[i]
+		if a, b := max(from, p.off), min(to, p.end()); a < b {
+			f(p, a, b)
+		}
+	}
 }
 
 // take copies what o has between two offsets, which both files reach.
 func (s *sparse) take(o *sparse, from, to int64) {
-	for i := range s.pieces {
-		p := &s.pieces[i]
-		if a, b := max(from, p.off), min(to, p.end()); a < b {
-			clear(p.b[a-p.off : b-p.off])
-		}
-	}
-	for i := range o.pieces {
-		p := &o.pieces[i]
-		if a, b := max(from, p.off), min(to, p.end()); a < b {
-			s.write(a, p.b[a-p.off:b-p.off])
-		}
-	}
+	s.within(from, to, func(p *piece, from, to int64) {
+		p.cover(from, to)
+		clear(p.b[from-p.off : to-p.off])
+	})
+	o.within(from, to, func(p *piece, from, to int64) { s.writeLike(o, from, p.b[from-p.off:to-p.off]) })
 }
 
-// clone returns a copy that shares nothing.
+// clone returns a copy. The two share each page until one of them writes to it.
 func (s *sparse) clone() sparse {
-	c := sparse{s.size, slices.Clone(s.pieces)}
-	for i := range c.pieces {
-		c.pieces[i].b = slices.Clone(c.pieces[i].b)
+	for i := range s.pieces {
+		s.pieces[i].shared = true
 	}
-	return c
-}
-
-// become makes s a copy of o, in the memory that it has.
-func (s *sparse) become(o *sparse) {
-	if len(s.pieces) != len(o.pieces) {
-		*s = o.clone()
-		return
-	}
-	s.size = o.size
-	for i := range o.pieces {
-		s.pieces[i].off, s.pieces[i].b = o.pieces[i].off, append(s.pieces[i].b[:0], o.pieces[i].b...)
-	}
+	return sparse{s.size, slices.Clone(s.pieces)}
 }
 
 // key returns a string that two files share if they have the same content,
 // wherever their holes are.
 func (s *sparse) key() string {
-	const block = 4096 // smaller than a hole, so no block has bytes of two pieces
 	out := binary.AppendVarint(nil, s.size)
 	for i := range s.pieces {
 		p := &s.pieces[i]
-		for off := p.off; off < p.end(); {
-			end := min((off/block+1)*block, p.end())
-			from, to := off-p.off, end-p.off
-			off = end
-			for from < to && p.b[from] == 0 {
-				from++
-			}
-			for from < to && p.b[to-1] == 0 {
-				to--
-			}
-			if from < to {
-				out = binary.AppendVarint(out, p.off+from)
-				out = binary.AppendVarint(out, to-from)
-				out = append(out, p.b[from:to]...)
-			}
+		b := bytes.TrimLeft(p.b, "\x00")
+		off := p.end() - int64(len(b))
+		if b = bytes.TrimRight(b, "\x00"); len(b) > 0 {
+			out = binary.AppendVarint(out, off)
+			out = binary.AppendVarint(out, int64(len(b)))
+			out = append(out, b...)
 		}
 	}
 	return string(out)

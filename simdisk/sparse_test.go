@@ -16,6 +16,7 @@ func TestSparse(t *testing.T) {
 		var plain []byte
 		for i := range 12 {
 			off := int64(r.IntN(most))
+			before, was := s.clone(), bytes.Clone(plain)
 			switch r.IntN(4) {
 			case 0:
 				s.resize(off)
@@ -38,16 +39,19 @@ func TestSparse(t *testing.T) {
 			if got := s.slice(0, s.size); !bytes.Equal(got, plain) {
 				t.Fatalf("after %d steps the file differs from a plain one", i+1)
 			}
+			if !bytes.Equal(before.slice(0, before.size), was) {
+				t.Fatalf("step %d has changed a copy of the file", i+1)
+			}
 			for k := 1; k < len(s.pieces); k++ {
-				if s.pieces[k-1].end()+minHole > s.pieces[k].off {
+				if gap := s.pieces[k].off - s.pieces[k-1].end(); gap != 0 && gap < minHole {
 					t.Fatalf("pieces end at %d and start at %d: nearer than a hole", s.pieces[k-1].end(), s.pieces[k].off)
 				}
 			}
 		}
-		var whole, copied sparse
+		var whole sparse
 		whole.write(0, plain)
 		whole.resize(int64(len(plain)))
-		if copied.become(&s); whole.key() != s.key() || copied.key() != s.key() {
+		if copied := s.clone(); whole.key() != s.key() || copied.key() != s.key() {
 			t.Fatal("equal contents have different keys")
 		}
 		if len(plain) > 0 {

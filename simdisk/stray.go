@@ -67,7 +67,7 @@ func (d *disk) lead(x *inode, op *Op, mode WriteMode, n uint64) {
 // goAstray does on the device what became of a write. The pristine bytes are
 // remembered, and what is there instead is damage.
 func (x *inode) goAstray(op *dataOp, s *stray) {
-	p := x.bytes(op)
+	p := op.data
 	was := make([]byte, op.n)
 	if op.off < x.disk.size {
 		x.disk.read(was, op.off)

@@ -311,9 +311,15 @@ func (c call) zero(f *file, from, to int64) syscall.Errno {
 	c.memory.saveFile(f)
 	var writes []simdisk.Op
 	for off, piece := range f.disk.Pieces() {
-		if start, end := max(off, from), min(off+int64(len(piece)), to); start < end {
-			writes = append(writes, simdisk.Op{Kind: simdisk.Write, File: f.disk, Off: start, Data: make([]byte, end-start)})
+		start, end := max(off, from), min(off+int64(len(piece)), to)
+		if start >= end {
+			continue
 		}
+		if n := len(writes); n == 0 || writes[n-1].Off+int64(len(writes[n-1].Data)) < start {
+			writes = append(writes, simdisk.Op{Kind: simdisk.Write, File: f.disk, Off: start})
+		}
+		last := &writes[len(writes)-1]
+		last.Data = append(last.Data, make([]byte, end-start)...)
 	}
 	for _, op := range writes {
 		if _, errno := c.do(op); errno != 0 {

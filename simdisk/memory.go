@@ -1,0 +1,49 @@
+package simdisk
+
+import (
+	"cmp"
+	"fmt"
+)
+
+// maxMemory is how many bytes the files of a run may take. All of them are in real memory.
+const maxMemory = 4 << 30
+
+// memory limits what the files of a run take. Counting visits every file, so it waits until
+// enough has been written to reach the limit.
+type memory struct {
+	limit int64 // 0 means maxMemory
+	bound int64 // the last count, and all that writes have taken since
+}
+
+// fitsInMemory reports whether n more bytes can be written to a file. If not, it fails the run.
+func (d *disk) fitsInMemory(x *inode, n int) bool {
+	m := &d.all.memory
+	limit := cmp.Or(m.limit, maxMemory)
+	most := limit - 2*int64(n) // a write is kept twice until it is synced
+	if m.bound > most {
+		m.bound = d.all.taken()
+	}
+	if m.bound <= most {
+		return true
+	}
+	d.sim.Misuse(fmt.Errorf("simdisk: %s cannot write %d more bytes to %s: the files of a run may take %d MiB of memory, "+
+		"and unsynced writes count twice; write less, sync or remove files sooner, or shorten the run", d.node.Name(), n, x.path(), limit>>20))
+	return false
+}
+
+// taken returns how many bytes the pages and the pending writes of all files take.
+func (d *Disks) taken() (bytes int64) {
+	count := func(x *inode) {
+		bytes += int64(len(x.data.pieces)) * pageSize
+		for i := range x.pending {
+			bytes += x.pending[i].n
+		}
+	}
+	for _, v := range d.list {
+		v.d.root.each(count)
+		for _, x := range v.d.open {
+			count(x)
+		}
+	}
+	return bytes
+}
