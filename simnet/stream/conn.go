@@ -2,6 +2,7 @@ package stream
 
 import (
 	"io"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -167,6 +168,9 @@ func (c *Conn) read(b []byte) (int, error) {
 	return 0, WouldBlock
 }
 
+// minSendMemory is how many bytes a send buffer grows at least, so that short writes share an allocation.
+const minSendMemory = 1024
+
 func (c *Conn) write(b []byte) (int, error) {
 	switch {
 	case !c.alive() || c.closed || c.out.ends:
@@ -184,6 +188,9 @@ func (c *Conn) write(b []byte) (int, error) {
 	}
 	n := c.short("write", min(len(b), room))
 	c.noteSent(b[:n])
+	if n > cap(c.out.bytes)-len(c.out.bytes) {
+		c.out.bytes = slices.Grow(c.out.bytes, max(n, minSendMemory))
+	}
 	c.out.bytes = append(c.out.bytes, b[:n]...)
 	c.pump()
 	return n, nil

@@ -22,7 +22,8 @@ type Host struct {
 	tokens    uint64 // drawn so far
 	listeners []*Listener
 	conns     map[identity]*Conn
-	list      []*Conn // in the order in which they were made
+	recent    [16]*Conn // that received a segment, found faster than in the map
+	list      []*Conn   // in the order in which they were made
 	effects   []*Effect
 
 	packetPorts []*PacketPort
@@ -150,7 +151,7 @@ func (h *Host) add(id identity, service string) *Conn {
 	if h.node.Sim().Level() == kernel.LevelFull {
 		c.http = &exchange.End{}
 	}
-	h.conns[id] = c
+	h.conns[id], *h.slot(id) = c, c
 	h.list = append(h.list, c)
 	return c
 }
@@ -158,7 +159,22 @@ func (h *Host) add(id identity, service string) *Conn {
 // forget takes a connection off the host.
 func (h *Host) forget(c *Conn) {
 	delete(h.conns, c.identity)
+	*h.slot(c.identity) = nil
 	h.list = slices.DeleteFunc(h.list, func(o *Conn) bool { return o == c })
+}
+
+// find returns a connection, or nil.
+func (h *Host) find(id identity) *Conn {
+	slot := h.slot(id)
+	if *slot == nil || (*slot).identity != id {
+		*slot = h.conns[id]
+	}
+	return *slot
+}
+
+// slot returns the place of a connection among the recent ones.
+func (h *Host) slot(id identity) **Conn {
+	return &h.recent[(id.number+5*uint64(id.peer[len(id.peer)-1]))%uint64(len(h.recent))]
 }
 
 // Arrive takes a segment from the network.
@@ -171,7 +187,7 @@ func (h *Host) Arrive(from string, m simnet.Segment) {
 	if !ok {
 		return
 	}
-	c := h.conns[identity{from, s.Number, !s.Accepted}]
+	c := h.find(identity{from, s.Number, !s.Accepted})
 	switch {
 	case c != nil:
 		c.arrive(s)

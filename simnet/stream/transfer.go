@@ -48,7 +48,7 @@ func (c *Conn) emit(at, limit uint64) uint64 {
 	s := &segment{What: kindData, Seq: at}
 	size := uint64(0)
 	if to > at {
-		s.Data = slices.Clone(o.bytes[at-o.acked : to-o.acked])
+		s.Data = slices.Clip(o.bytes[at-o.acked : to-o.acked])
 		size = to - at
 		s.HTTP = o.notesIn(at, to)
 	}
@@ -189,7 +189,7 @@ func (c *Conn) acked(s *segment) {
 	switch {
 	case s.Ack > o.acked && s.Ack <= o.next:
 		n := min(s.Ack-o.acked, uint64(len(o.bytes)))
-		o.bytes = drop(o.bytes, int(n))
+		o.bytes = o.bytes[n:] // segments in transit share these bytes, so their memory is not used again
 		o.ended = o.ended || s.Ack-o.acked > n
 		o.acked = s.Ack
 		for len(o.notes) > 0 && o.notes[0].at < o.acked {
