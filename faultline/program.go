@@ -340,9 +340,6 @@ func (p *programs) remark(quiet kernel.Time) {
 	}
 }
 
-// mustRepeat reports whether the run that has ended does not count.
-func (p *programs) mustRepeat() bool { return p.runtime != nil && p.runtime.MustRepeat() }
-
 // describeChoice describes a choice of a program's scheduler, such as a goroutine that
 // stalls. It returns "" for other choices.
 func (p *programs) describeChoice(c kernel.Choice) string {

@@ -1,15 +1,30 @@
 package simgo
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // epoch is when the clocks of the runtime begin: at the start of the year 2000.
 const epoch = 946_684_800 * int64(time.Second)
 
 func (p *Process) monotonic() int64 { return max(epoch+int64(p.node.Monotonic()), p.fired) }
 
-// setClock tells the runtime what the node's clocks show.
-func (p *Process) setClock() {
-	door.setClock(p.number, p.monotonic(), p.node.Now().UnixNano())
+// clocks tells the runtime what the clocks of a process show.
+func (r *Runtime) clocks(process uint32) (monotonic, wall int64) {
+	p := r.processes[process]
+	return p.monotonic(), p.node.Now().UnixNano()
+}
+
+// setTimers arms the timers of the processes that have run, in the order in which they started.
+func (r *Runtime) setTimers() {
+	r.active = door.takeActive(r.active[:0])
+	slices.Sort(r.active)
+	for _, number := range r.active {
+		if p := r.processes[number]; p != nil {
+			p.setTimer()
+		}
+	}
 }
 
 // setTimer arms the node's timer for the first timer of the program.
@@ -56,6 +71,5 @@ func (p *Process) fire() {
 		p.fired = due
 	}
 	p.due, p.runtime.changed = 0, true
-	p.setClock()
 	door.fireTimers(p.number, due)
 }

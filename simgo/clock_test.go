@@ -45,3 +45,30 @@ func TestSpinning(t *testing.T) {
 		}
 	}
 }
+
+// TestWokenByAnotherProcess wakes a process that has been idle, and resets its timer from another
+// process. The runtime must bring the clocks and the timers of the idle process up to date.
+func TestWokenByAnotherProcess(t *testing.T) {
+	var waited [2]time.Duration
+	simulate(t, kernel.Config{}, func(w *world) {
+		timers, wake := make(chan *time.Timer), make(chan bool)
+		w.AddNode("idle", w.rt.Main(func() {
+			began, timer := time.Now(), time.NewTimer(time.Hour)
+			timers <- timer
+			<-wake
+			waited[0] = time.Since(began)
+			<-timer.C
+			waited[1] = time.Since(began)
+		}))
+		w.AddNode("busy", w.rt.Main(func() {
+			timer := <-timers
+			time.Sleep(time.Second)
+			wake <- true
+			time.Sleep(time.Second)
+			timer.Reset(time.Second)
+		}))
+	}, runFor(time.Minute)).mustPass(t)
+	if want := [2]time.Duration{time.Second, 3 * time.Second}; waited != want {
+		t.Errorf("the idle process has waited %v, want %v", waited, want)
+	}
+}

@@ -64,8 +64,13 @@ func (p *Process) Start() {
 		n.Sim().Misuse(fmt.Errorf("simgo: the program of node %s cannot start outside of Runtime.Run", n.Name()))
 		return
 	}
+	m := r.machine(n)
+	if m.number > maxNodes {
+		n.Sim().Misuse(fmt.Errorf("simgo: node %s cannot start: at most %d nodes of a run can run programs; use fewer nodes, or callbacks for some of them", n.Name(), maxNodes))
+		return
+	}
 	silentTest = r.Silent
-	p.number, p.started = door.newProcess(r.machine(n).stalls), n.Sim().Now()
+	p.number, p.started = door.newProcess(m.stalls), n.Sim().Now()
 	if p.forked || isolateTests {
 		// Tests have short timeouts, so repeated stalls at one place become rarer. Tests that were
 		// written for a real clock also expect it to move between two readings.
@@ -181,16 +186,21 @@ func (r *Runtime) exited(code int) {
 type machine struct {
 	runtime *Runtime
 	node    *kernel.Node
+	number  int     // from 1, in the order in which machines first start
 	changes int     // of the node's state
 	stalls  []stall // of a replay, that are found by their place
 }
 
 // machine returns the machine of a node.
 func (r *Runtime) machine(n *kernel.Node) *machine {
-	m := r.machines[n]
+	for len(r.machines) <= n.Index() {
+		r.machines = append(r.machines, nil)
+	}
+	m := r.machines[n.Index()]
 	if m == nil {
-		m = &machine{runtime: r, node: n, stalls: r.choices.stalls[n.Name()]}
-		r.machines[n] = m
+		r.machineCount++
+		m = &machine{runtime: r, node: n, number: r.machineCount, stalls: r.choices.stalls[n.Name()]}
+		r.machines[n.Index()] = m
 		n.Watch(m)
 	}
 	return m

@@ -226,3 +226,17 @@ func TestEndsWithinCall(t *testing.T) {
 		}))
 	}, runFor(time.Second)).mustPass(t)
 }
+
+func TestTooManyNodes(t *testing.T) {
+	if os.Getenv("THOROUGH") == "" {
+		t.Skip("starts thousands of processes; set THOROUGH=1")
+	}
+	w := simulate(t, kernel.Config{}, func(w *world) {
+		for i := range 4097 {
+			w.AddNode(fmt.Sprint("n", i), w.rt.Fork(func() { select {} }))
+		}
+	}, runFor(time.Second))
+	if f := w.Failure(); f == nil || !strings.Contains(f.Message, "at most 4096 nodes of a run can run programs") {
+		t.Errorf("the run ends with %v", f)
+	}
+}

@@ -55,32 +55,33 @@ type Runtime struct {
 	// repeats another one. It can be set until the first program starts.
 	Silent bool
 
-	sim       *kernel.Sim // nil until the first program starts
-	options   runOptions
-	given     []choice
-	misuse    error    // of what was given
-	packages  []int    // that a process initializes
-	env       []string // of a process when it starts
-	inherited inheritance
-	machines  map[*kernel.Node]*machine
-	processes []*Process     // by their number in the runtime; those that have ended are nil
-	nodes     []*kernel.Node // of all processes, by the same numbers
-	live      []*Process     // in the order in which they started
-	turns     uint64
-	realIO    uint64
-	changed   bool          // timers of programs have fired, or a process has ended, since the last settle
-	ended     bool          // a process has, and is among the live ones
-	redraws   []kernel.Time // moments to come from which on the run draws something else
-	shared    bool          // programs have shared a variable
-	choices   choices
-	watchdog  watchdog
-	races     races
-	records   records
-	places    places
-	exits     []Exit
-	warnings  []Warning
-	naps      uint64 // of busy goroutines
-	collected bool   // a program has called runtime.GC
+	sim          *kernel.Sim // nil until the first program starts
+	options      runOptions
+	given        []choice
+	misuse       error    // of what was given
+	packages     []int    // that a process initializes
+	env          []string // of a process when it starts
+	inherited    inheritance
+	machines     []*machine // by the index of the node; nil for a node that has run no program
+	machineCount int
+	processes    []*Process     // by their number in the runtime; those that have ended are nil
+	nodes        []*kernel.Node // of all processes, by the same numbers
+	live         []*Process     // in the order in which they started
+	active       []uint32       // a buffer for setTimers
+	turns        uint64
+	realIO       uint64
+	changed      bool          // timers of programs have fired, or a process has ended, since the last settle
+	ended        bool          // a process has, and is among the live ones
+	redraws      []kernel.Time // moments to come from which on the run draws something else
+	choices      choices
+	watchdog     watchdog
+	races        races
+	records      records
+	places       places
+	exits        []Exit
+	warnings     []Warning
+	naps         uint64 // of busy goroutines
+	collected    bool   // a program has called runtime.GC
 }
 
 // records are what a runtime adds to the trace.
@@ -123,11 +124,11 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull, odds: odds(cfg.Seed)},
 		packages:  packages,
 		env:       programEnv(os.Environ()),
-		machines:  map[*kernel.Node]*machine{},
 		processes: make([]*Process, 1),
 		nodes:     make([]*kernel.Node, 1),
 		places:    places{},
 	}
+	r.options.clocks = r.clocks
 	for _, b := range cfg.Branches {
 		r.redraws = append(r.redraws, b.At)
 	}
@@ -166,7 +167,6 @@ func (r *Runtime) Run(f func()) {
 		returned = true
 	})
 	stop()
-	r.shared = door.mustRepeat() // before the next runtime can run
 	if !returned {
 		runtime.Goexit()
 	}
@@ -193,10 +193,10 @@ func (r *Runtime) close() {
 	running, silentTest = nil, false
 }
 
-// MustRepeat reports whether the run that has ended does not count: its programs have
-// shared a variable that looked like a constant. They will not do so in a second run,
-// which has to replace the first one.
-func (r *Runtime) MustRepeat() bool { return r.shared }
+// MustRepeat returns false.
+//
+// Deprecated: Programs never share a variable by mistake, so every run counts.
+func (r *Runtime) MustRepeat() bool { return false }
 
 // Typical CPU times, for [Runtime.Work].
 const (
@@ -243,16 +243,10 @@ func (r *Runtime) settle() bool {
 	if len(r.redraws) > 0 && r.sim.Now() >= r.redraws[0] {
 		r.redraw()
 	}
-	ready := door.ready()
-	if !ready && !r.changed {
+	if !r.changed && !door.ready() {
 		return false // as after most events
 	}
 	r.changed = false
-	if ready {
-		for _, p := range r.live {
-			p.setClock()
-		}
-	}
 	r.watchdog.step.Add(1)
 	door.settle()
 	r.watchdog.step.Add(1)
@@ -268,9 +262,7 @@ func (r *Runtime) settle() bool {
 		r.nameTurns(turns)
 		r.turns = turns
 	}
-	for _, p := range r.live {
-		p.setTimer()
-	}
+	r.setTimers()
 	r.recordChoices()
 	return ran
 }
@@ -315,7 +307,7 @@ func (r *Runtime) switchTo(n *kernel.Node) {
 		return
 	}
 	door.setTestClock(epoch+int64(r.sim.Now()), r.sim.Start().UnixNano()+int64(r.sim.Now()))
-	if n == nil || r.machines[n] == nil {
+	if n == nil || n.Index() >= len(r.machines) || r.machines[n.Index()] == nil {
 		door.useTestVariables()
 	}
 }

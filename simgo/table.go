@@ -40,7 +40,7 @@ type table struct {
 	reportRacesTo func(fd int) // its reports go to that descriptor from now on
 
 	// Clocks, in nanoseconds.
-	setClock     func(process uint32, monotonic, wall int64)
+	takeActive   func(to []uint32) []uint32             // appends the processes whose timers may have changed since the last call
 	nextTimer    func(process uint32) (monotonic int64) // when its first timer is due, 0 for none
 	fireTimers   func(process uint32, monotonic int64)  // runs the timers that are due then
 	setTestClock func(now, wall int64)                  // of the goroutines of no process
@@ -50,15 +50,13 @@ type table struct {
 	giveChoices func([]choice)        // those to make in a replay
 
 	// Package variables.
-	moduleData       func() uintptr                      // the address of runtime.firstmoduledata
-	separate         func(programs, tests []variable)    // gives each process its own
-	packages         func() []string                     // those that have something to initialize, in order
-	initPackage      func(i int)                         // initializes one, for the process that runs
-	initDone         func()                              // they all are
-	copyVariables    func(process uint32)                // gives a new process a copy of the variables of the test
-	useTestVariables func()                              // puts those of the test in place
-	mustRepeat       func() bool                         // whether processes have shared a variable that looked like a constant
-	exchanges        func() (count, size, places uint64) // how often variables were exchanged, and how much
+	moduleData       func() uintptr                   // the address of runtime.firstmoduledata
+	separate         func(programs, tests []variable) // gives each process its own
+	packages         func() []string                  // those that have something to initialize, in order
+	initPackage      func(i int)                      // initializes one, for the process that runs
+	initDone         func()                           // they all are
+	copyVariables    func(process uint32)             // gives a new process a copy of the variables of the test
+	useTestVariables func()                           // puts those of the test in place
 
 	// Set by the simulator. The first two end the simulated process and do not return.
 	panicked func(v any) // a panic that nothing has recovered
@@ -72,6 +70,10 @@ type runOptions struct {
 	replay bool                // choices are given, not drawn
 	stacks bool                // choices are recorded with their stacks, which is slow
 	odds   [choiceKinds]uint32 // how often a choice is not the default, of 65,536
+
+	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
+	// not allocate or wait.
+	clocks func(process uint32) (monotonic, wall int64)
 }
 
 // The kinds of choice that a simulation makes for goroutines. The default is always 0.
@@ -81,6 +83,9 @@ const (
 	choosePick          // how many goroutines that have waited for longer do not get the turn
 	choiceKinds
 )
+
+// maxNodes is how many nodes can run programs.
+const maxNodes = 4096
 
 // longestStall is the longest stall: 16 ms.
 const longestStall = 14
@@ -167,7 +172,6 @@ const fewMutexes = 4
 type variable struct {
 	at, size uintptr
 	joined   bool // nothing but padding is between it and the one before
-	constant bool // it is as the linker made it, and is expected to stay so; package simgo says the latter
 }
 
-const tableVersion uint64 = 0x42db279e0c52271c
+const tableVersion uint64 = 0x89d7f77944a576a

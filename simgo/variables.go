@@ -17,8 +17,6 @@ import (
 	"sync"
 	"testing"
 	"unsafe"
-
-	"github.com/hmdsefi/faultline/simgo/debugger"
 )
 
 // separateVariables gives every process package variables of its own, once for the
@@ -37,11 +35,7 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	if err != nil {
 		return nil, err
 	}
-	programs, shared := list.divide(tests)
-	if debugger.Attached() { // a repeated run would hit breakpoints twice
-		programs = withoutConstants(programs)
-	}
-	door.separate(programs, shared)
+	door.separate(list.divide(tests))
 	for i, name := range door.packages() {
 		if isProgram(importPath(name)) {
 			packages = append(packages, i)
@@ -49,18 +43,6 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	}
 	return packages, nil
 })
-
-// withoutConstants cuts variables into pieces that are too small for the runtime to take them for
-// constant tables.
-func withoutConstants(list []variable) (pieces []variable) {
-	const most = 128
-	for _, v := range list {
-		for at := uintptr(0); at < v.size; at += most {
-			pieces = append(pieces, variable{at: v.at + at, size: min(most, v.size-at), joined: v.joined || at > 0})
-		}
-	}
-	return pieces
-}
 
 var isolateTests bool //faultline:allow package-var the variables of a binary are separated once
 
@@ -141,10 +123,7 @@ func (list symbols) divide(tests map[string]bool) (programs, shared []variable) 
 	ofTests := list.follow(tests)
 	add := func(to []variable, i int) []variable {
 		v := list[i].variable
-		if n := len(to); n > 0 {
-			last := to[n-1]
-			v.joined = list[i-1].at == last.at && v.at-last.at-last.size < 64
-		}
+		v.joined = len(to) > 0 && list[i-1].at == to[len(to)-1].at
 		return append(to, v)
 	}
 	for i, s := range list {
@@ -153,7 +132,6 @@ func (list symbols) divide(tests map[string]bool) (programs, shared []variable) 
 			shared = add(shared, i)
 		case isProgramVariable(s.name):
 			programs = add(programs, i)
-			programs[len(programs)-1].constant = s.isConstant()
 		}
 	}
 	return programs, shared
@@ -266,16 +244,6 @@ var sharedState = map[string]bool{
 	"archive/zip": true, "database/sql": true, "encoding/gob": true, "expvar": true, "flag": true, "image": true,
 	"log": true, "log/internal": true, "log/slog": true, "math/rand": true, "mime": true, "net/http": true, "net/http/cookiejar": true,
 	"net/http/pprof": true, "net/rpc": true, "net/smtp": true,
-}
-
-// isConstant reports whether nobody writes to a variable with an initial value. It is one of the
-// standard library, which keeps what changes in variables that begin with zero, and programs do
-// not reach it; or it is an error or a literal, but for a pool. Nodes share those that are as the
-// linker made them when the first run begins.
-func (s *symbol) isConstant() bool {
-	pkg, rest := packageOfSymbol(s.name)
-	literal := strings.HasPrefix(rest, ".") && s.size != unsafe.Sizeof(sync.Pool{}) // the compiler has named it
-	return sharedState[pkg] && (rest[0] >= 'a' && rest[0] <= 'z' || strings.HasPrefix(rest, "Err") || literal)
 }
 
 // isProgram reports whether every process has the variables of a package for itself: it

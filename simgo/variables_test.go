@@ -2,6 +2,8 @@ package simgo_test
 
 import (
 	"fmt"
+	"os"
+	"runtime"
 	"testing"
 	"time"
 
@@ -44,25 +46,14 @@ func TestVariables(t *testing.T) {
 	}
 }
 
-// TestTable changes a large variable with an initial value. The first run takes it for a
-// constant and does not count; the second one does not.
+// TestTable changes a variable in a page that processes share until then.
 func TestTable(t *testing.T) {
-	for run := range 3 {
-		w := simulate(t, kernel.Config{Seed: 1}, func(w *world) {
+	for range 2 {
+		simulate(t, kernel.Config{Seed: 1}, func(w *world) {
 			w.AddNode("n1", w.rt.Main(testprogram.Table))
 			w.AddNode("n2", w.rt.Main(testprogram.Table))
-		}, runFor(time.Second))
-		other := simulate(t, kernel.Config{Seed: 1}, func(*world) {}, runFor(time.Second))
-		if other.rt.MustRepeat() {
-			t.Fatal("another run does not count")
-		}
-		if w.rt.MustRepeat() {
-			if run > 0 {
-				t.Fatal("the second run does not count either")
-			}
-			continue
-		}
-		w.mustPass(t)
+			w.After(50*time.Millisecond, runtime.GC)
+		}, runFor(time.Second)).mustPass(t)
 	}
 }
 
@@ -89,9 +80,19 @@ func TestTableOfTest(t *testing.T) {
 			})
 		}, runFor(time.Second))
 		w.mustPass(t)
-		if w.rt.MustRepeat() {
-			t.Error("only the test has changed the table, and the run does not count")
-		}
+	}
+}
+
+// TestReadIntoSharedPage lets the real system write to such a variable.
+func TestReadIntoSharedPage(t *testing.T) {
+	simulate(t, kernel.Config{}, func(*world) {}, runFor(time.Second))
+	zeros, err := os.Open("/dev/zero")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = zeros.Close() }() // it was only read
+	if _, err := zeros.Read(testprogram.Buffer()); err != nil {
+		t.Error(err)
 	}
 }
 

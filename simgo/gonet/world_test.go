@@ -86,9 +86,6 @@ func (w *world) run(d time.Duration) string {
 	if f := w.sim.Failure(); f != nil {
 		w.t.Errorf("%v\n%s", f, f.Stack)
 	}
-	if rt.MustRepeat() {
-		w.t.Error("the nodes have shared a variable of the standard library, and the run does not count")
-	}
 	return hash
 }
 

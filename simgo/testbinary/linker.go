@@ -22,6 +22,7 @@ var linkerEdits = []struct{ file, old, new string }{
 	// It sorts variables by their size. When another node runs, those of programs change
 	// places, which is faster if they are side by side.
 	{"src/cmd/link/internal/ld/data.go", "sl[k] = symNameSize{sz: ss, sym: s}", "sl[k] = symNameSize{sz: sortedSize(ldr, s), sym: s}"},
+	{"src/cmd/link/internal/ld/data.go", "func (ctxt *Link) dodata(symGroupType []sym.SymKind) {", "func (ctxt *Link) dodata(symGroupType []sym.SymKind) { ctxt.groupVariables()"},
 	// It takes the larger one of two functions with the same name. With -race only some of them
 	// are instrumented.
 	{"src/cmd/link/internal/loader/loader.go", "if oldsz < sz {", "if l.replaces(oldi, r, li, oldsz < sz) {"},

@@ -41,7 +41,7 @@ type System struct {
 
 	sim       *kernel.Sim
 	processes map[*simgo.Process]*Process
-	last      *Process // that made a call
+	recent    [512]*Process // that made a call, by the index of the node; faster than the map
 	idle      []*Call
 	refused   []Refusal
 	limits    []*FileLimit
@@ -91,12 +91,13 @@ type Process struct {
 func Enter() *Process {
 	caller := simgo.Enter()
 	s := For(caller.Node().Sim())
-	if s.last == nil || s.last.of != caller {
-		if s.last = s.processes[caller]; s.last == nil {
-			s.last = s.start(caller)
+	recent := &s.recent[caller.Node().Index()%len(s.recent)]
+	if *recent == nil || (*recent).of != caller {
+		if *recent = s.processes[caller]; *recent == nil {
+			*recent = s.start(caller)
 		}
 	}
-	return s.last
+	return *recent
 }
 
 // Leave ends what [Enter] has begun.
@@ -130,9 +131,7 @@ func (s *System) start(of *simgo.Process) *Process {
 // have done that.
 func (p *Process) end() {
 	delete(p.System.processes, p.of)
-	if p.System.last == p {
-		p.System.last = nil
-	}
+	p.System.recent[p.Node.Index()%len(p.System.recent)] = nil
 	if len(p.table.slots) > standardStreams {
 		p.Later(p.closeAll)
 	}

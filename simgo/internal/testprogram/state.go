@@ -28,9 +28,10 @@ var (
 	ticks    int
 	name     string
 	started  = time.Now()
-	big      = [64]int{1, 2, 3} // looks like a table that nobody writes to
-	lazy     = [64]int{1, 2, 3} // the same
-	filled   bool               // lazy is
+	big      = [4096]*int{&boots} // has pages of its own, which processes share until one writes to them
+	lazy     = [4096]int{1, 2, 3} // the same
+	buffer   = [1 << 15]byte{1}   // the same
+	filled   bool                 // lazy is
 )
 
 type entry struct {
@@ -100,20 +101,25 @@ func State() {
 // Lazy fills a table when it is first called, and returns a number from it.
 func Lazy() int {
 	if !filled {
-		filled, lazy[9] = true, 9
+		filled, lazy[len(lazy)/2] = true, 9
 	}
-	return lazy[9]
+	return lazy[len(lazy)/2]
 }
 
 // Fresh reports whether nobody has filled the table.
-func Fresh() bool { return !filled && lazy[9] == 0 }
+func Fresh() bool { return !filled && lazy[len(lazy)/2] == 0 }
 
-// Table changes a variable that looks like a constant, and panics when another process
-// does so too. It returns after a while.
+// Table changes a variable that looks like a constant, and undoes the change. It panics when it
+// sees the change of another process, or loses its own.
 func Table() {
-	check(big[9] == 0, "another process has changed the table")
+	entry, pid := &big[len(big)/2], os.Getpid()
+	time.Sleep(time.Millisecond) // until all processes have started
+	check(*entry == nil && big[0] == &boots, "another process has changed the table")
+	*entry = new(pid)
 	time.Sleep(100 * time.Millisecond)
-	big[9]++
-	time.Sleep(100 * time.Millisecond)
-	check(big[9] == 1, "the table is shared")
+	check(**entry == pid, "the table is shared")
+	*entry = nil
 }
+
+// Buffer returns a part of a variable that no Go code writes to.
+func Buffer() []byte { return buffer[len(buffer)/2:] }

@@ -23,6 +23,10 @@ type simBubble struct {
 	byTurns    bool        // they alone tell when all goroutines are at rest, see sim_settle.go
 	settling   guintptr    // the simulator, while it waits for that
 
+	clocks func(process uint32) (monotonic, wall int64)
+	step   uint64 // how often the simulator has let programs run
+	active uint32 // the first process of a list, see simActivate
+
 	interrupted bool // the goroutine that had the turn when simInterrupt was called has stopped
 
 	// Choices, see sim_choice.go.
@@ -61,6 +65,7 @@ func simStart(bubble *synctestBubble, root *g) {
 	b := &bubble.sim
 	lockInit(&b.mu, lockRankSynctest)
 	b.draw(o)
+	b.clocks = o.clocks
 	b.mapSeed = uintptr(simMix(b.seed, simSeedOfMaps))
 	b.log = new([1 << 10]simChoice)
 	b.processes = make([]*simProcess, 1, 16)

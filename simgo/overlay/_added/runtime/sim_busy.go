@@ -77,7 +77,7 @@ func simStayBusy(gp *g) {
 
 // simYields is called before the function at pc yields.
 func simYields(pc uintptr) {
-	if gp := simInProgram(); gp != nil && !simCodeAt(pc).trusted {
+	if gp := simInProgram(); gp != nil && !simSiteAt(pc).trusted {
 		simSpend(gp, simCostOfYield, simDidPoll)
 	}
 }
@@ -86,7 +86,7 @@ func simYields(pc uintptr) {
 //
 //go:linkname simReadsClock
 func simReadsClock(pc uintptr) {
-	if gp := simInProgram(); gp != nil && !simCodeAt(pc).trusted {
+	if gp := simInProgram(); gp != nil && !simSiteAt(pc).trusted {
 		if p := gp.bubble.simProcess(gp.sim.process); p.ticks {
 			p.ahead++
 		}

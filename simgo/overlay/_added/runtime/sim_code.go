@@ -12,7 +12,6 @@ type simCode struct {
 	pc      uintptr
 	place   uint64  // its name, see simPlaceAt
 	trusted bool    // the innermost function is trusted
-	inSync  bool    // the outermost function is of package sync or runtime
 	caller  uintptr // the innermost address that is not in package sync or runtime; 0 for none
 	program uintptr // the innermost address in code that is not trusted; 0 for none
 }
@@ -47,22 +46,47 @@ func simCodeAt(pc uintptr) *simCode {
 	return c
 }
 
-// simPlain has return addresses in the standard library, outside of package sync, by their lower
-// half. Goroutines pass these most, and simCodes does not fit into the fastest cache.
-var simPlain [1 << 11]uint32
-
-// simIsPlain reports whether an address is such a one. It is inlined.
-func simIsPlain(pc uintptr) bool {
-	return simPlain[uint32(pc)%uint32(len(simPlain))] == uint32(pc) || simFindPlain(pc)
+// simSite is the part of simCode that each interleaving point needs.
+type simSite struct {
+	pc      uint32 // the lower half
+	trusted bool
+	place   uint64
 }
 
-func simFindPlain(pc uintptr) bool {
-	c := simCodeAt(pc)
-	if c.place != 0 || c.inSync {
-		return false
+// simSites is a cache in front of simCodes. Its list is in the order of first use, so the sites of one
+// path through a program are in few lines of the processor's cache.
+var simSites struct {
+	index [1 << simSiteBits]uint16 // into list, by the hash of an address
+	list  [1<<simSiteBits + 1]simSite
+	used  uint16
+}
+
+const simSiteBits = 14
+
+func simIndexOf(pc uintptr) *uint16 {
+	return &simSites.index[uint32(pc)*0x9e3779b1>>(32-simSiteBits)]
+}
+
+// simSlotOf returns the site of an address if it is in the cache, and otherwise another site.
+func simSlotOf(pc uintptr) *simSite { return &simSites.list[*simIndexOf(pc)] }
+
+// simSiteAt returns the site of a return address.
+func simSiteAt(pc uintptr) *simSite {
+	if s := simSlotOf(pc); s.pc == uint32(pc) {
+		return s
 	}
-	simPlain[uint32(pc)%uint32(len(simPlain))] = uint32(pc)
-	return true
+	return simFindSite(pc)
+}
+
+func simFindSite(pc uintptr) *simSite {
+	c, index := simCodeAt(pc), simIndexOf(pc)
+	if *index == 0 {
+		simSites.used++
+		*index = simSites.used
+	}
+	s := &simSites.list[*index]
+	*s = simSite{uint32(pc), c.trusted, c.place}
+	return s
 }
 
 // find asks the symbol table. It writes the answer as a whole, since the goroutine may be
@@ -80,7 +104,7 @@ func simFindCode(pc uintptr) simCode {
 		f := u.srcFunc(uf)
 		file, line := u.fileLine(uf)
 		inSync, trusted := simWrittenBy(file, f.name())
-		c.inSync, c.trusted = inSync, c.trusted || first && trusted
+		c.trusted = c.trusted || first && trusted
 		if c.caller == 0 && !inSync {
 			c.caller, c.place = uf.pc+1, 0
 			if !trusted {
@@ -100,13 +124,12 @@ const simPlaceOfCaller = 2
 
 // simPlaceAt names the place of an operation in the same way in every build. It returns 0 for
 // the standard library, where goroutines do not stall: what it does only once in a real process
-// must not change anything.
-func simPlaceAt(pc uintptr) uint64 {
-	c := simCodeAt(pc)
-	if c.place == simPlaceOfCaller {
-		c = simCodeAt(simCallerOfSync(pc))
+// must not change anything. at is pc, or where the caller of package sync returns to.
+func simPlaceAt(pc uintptr) (place uint64, at uintptr) {
+	if s := simSlotOf(pc); s.pc == uint32(pc) && s.place != simPlaceOfCaller {
+		return s.place, pc
 	}
-	return c.place
+	return simFindPlace(pc)
 }
 
 // simPlace makes the name of a place: the source file, the function as it was declared, and
@@ -176,18 +199,27 @@ func simLastIndex(s string, c byte) int {
 	return -1
 }
 
-// simCallerOfSync returns where package sync was called from, if pc is in it. Methods such as
-// RWMutex.Lock call those of Mutex, and with the race detector none is inlined.
-func simCallerOfSync(pc uintptr) uintptr {
-	var pcs [16]uintptr
-	for _, x := range pcs[:fpTracebackPCs(unsafe.Pointer(getfp()), pcs[:])] {
-		if at := simCodeAt(x).caller; at > simNowhere {
-			return at
-		} else if at == simNowhere {
-			break
+// simFindPlace is the slow path of simPlaceAt. It follows the frame pointers out of package sync.
+// Methods such as RWMutex.Lock call those of Mutex, and with the race detector none is inlined.
+func simFindPlace(pc uintptr) (place uint64, at uintptr) {
+	type frame struct {
+		caller *frame
+		pc     uintptr
+	}
+	f := (*frame)(unsafe.Pointer(getfp()))
+	for f != nil && f.pc != pc {
+		f = f.caller
+	}
+	for ; f != nil; f = f.caller {
+		s := simSlotOf(f.pc)
+		if s.pc != uint32(f.pc) {
+			s = simFindSite(f.pc)
+		}
+		if s.place != simPlaceOfCaller {
+			return s.place, f.pc
 		}
 	}
-	return pc
+	return simSiteAt(pc).place, pc
 }
 
 // simProgramCaller returns the innermost return address on the stack that is not in trusted

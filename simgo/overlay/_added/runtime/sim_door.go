@@ -47,7 +47,7 @@ var simgoDoor = &simTable{
 	findLeaks:  simFindLeaks,
 	timers:     simCountTimers,
 
-	setClock:     simSetClock,
+	takeActive:   simTakeActive,
 	nextTimer:    simNextTimer,
 	fireTimers:   simFireTimers,
 	setTestClock: simSetTestClock,
@@ -62,8 +62,6 @@ var simgoDoor = &simTable{
 	initDone:         simInitDone,
 	copyVariables:    simCopyVariables,
 	useTestVariables: simUseTestVariables,
-	mustRepeat:       func() bool { return simVars.mustRepeat() },
-	exchanges:        func() (count, size, places uint64) { return simVars.exchangeStats() },
 }
 
 // simRun calls f in a deterministic bubble.

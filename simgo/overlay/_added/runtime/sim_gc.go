@@ -8,6 +8,7 @@ import "internal/runtime/atomic"
 // between two events, and is done before the next one.
 var simGC struct {
 	active atomic.Bool // a simulation runs
+	used   atomic.Bool // a simulation has run
 	due    atomic.Bool
 }
 
@@ -40,10 +41,20 @@ func simCollect() {
 	gcWaitOnMark(n + 1)
 }
 
+// simPacedHeap returns the size of the heap to which GOGC applies. Memory without pointers costs the
+// collector little, and can be the contents of large files. So beyond 16 MiB only a small part counts.
+func (c *gcControllerState) simPacedHeap() uint64 {
+	if !simGC.used.Load() {
+		return c.heapMarked
+	}
+	return min(c.heapMarked, c.lastHeapScan+16<<20+c.heapMarked/32)
+}
+
 // simBeginGC keeps garbage collections out of the events from now on, and waits for the
 // end of one that has begun.
 func simBeginGC() {
 	simGC.active.Store(true)
+	simGC.used.Store(true)
 	gcWaitOnMark(work.cycles.Load())
 }
 

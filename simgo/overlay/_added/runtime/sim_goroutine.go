@@ -10,30 +10,30 @@ type simGoroutine struct {
 	process        uint32
 	inSimulator    int32 // calls into the simulator that it is in
 	id             uint64
+	locks          uint32 // mutexes that it holds
+	locking        int    // the one in mutexes that it has tried to lock last
+	stallSpan      uint64 // of virtual time, to which stalls belongs
+	stalls         int    // how often it has stood still in that span
+	activity       simActivity
+	mutexes        simMutexes            // that it holds or waits for
 	span           uint64                // of virtual time, to which the counts belong
 	counts         [simCountKinds]uint64 // of what it has done in this span
-	stallSpan      uint64                // to which stalls belongs
-	stalls         int                   // how often it has stood still in that span
-	stalled        [simMostStalls]uint64 // where that was
-	locks          uint32                // mutexes that it holds
-	raceContext    uintptr               // its own, while it is in the simulator
 	waitsSince     int64                 // when it has stopped running, by the clock of the test
-	activity       simActivity
-	delayed        bool           // it stalls or naps
-	main, fromMain bool           // it is the main goroutine of its process, or the main goroutine started it
-	deadline       *bool          // whether its last wait for a descriptor has one
-	leaked         bool           // see sim_leak.go
-	waitReason     waitReason     // its own, during a search for leaks
-	interrupted    bool           // it was in an endless loop
-	ended          bool           // it was killed, and has yet to go
-	mutexes        simMutexes     // that it holds or waits for
-	locking        int            // the one in mutexes that it has tried to lock last
-	poller         uintptr        // where the network poller keeps it while it waits for real input or output
-	fromInit       bool           // a package started it, before main
-	woken          bool           // it comes from a wait of the program; only for those from init
-	frozen         bool           // until the simulation has ended
-	inRuntime      bool           // it waits for something of the runtime
-	options        *simRunOptions // of the bubble that it is about to run
+	stalled        [simMostStalls]uint64 // where it has stood still
+	raceContext    uintptr               // its own, while it is in the simulator
+	delayed        bool                  // it stalls or naps
+	main, fromMain bool                  // it is the main goroutine of its process, or the main goroutine started it
+	deadline       *bool                 // whether its last wait for a descriptor has one
+	leaked         bool                  // see sim_leak.go
+	waitReason     waitReason            // its own, during a search for leaks
+	interrupted    bool                  // it was in an endless loop
+	ended          bool                  // it was killed, and has yet to go
+	poller         uintptr               // where the network poller keeps it while it waits for real input or output
+	fromInit       bool                  // a package started it, before main
+	woken          bool                  // it comes from a wait of the program; only for those from init
+	frozen         bool                  // until the simulation has ended
+	inRuntime      bool                  // it waits for something of the runtime
+	options        *simRunOptions        // of the bubble that it is about to run
 }
 
 // What goroutines count. The kinds of choice come first.
@@ -92,7 +92,7 @@ func simMix(a, b uint64) uint64 {
 // the place is meant where the program calls that.
 func simGoStatement(pc uintptr) uintptr {
 	gp := getg()
-	if gp.sim.process == 0 || gp.sim.inSimulator != 0 || gp.m.curg != gp || !simOn(gp.bubble) || !simCodeAt(pc).trusted {
+	if gp.sim.process == 0 || gp.sim.inSimulator != 0 || gp.m.curg != gp || !simOn(gp.bubble) || !simSiteAt(pc).trusted {
 		return pc
 	}
 	if at := simProgramCaller(); at != 0 {

@@ -49,7 +49,8 @@ func simCopyVariables(process uint32) {
 	v, m := &simVars, getg().bubble.simProcess(process).variables
 	systemstack(func() {
 		v.load(nil)
-		for _, r := range v.all {
+		v.ownWrittenPages()
+		for _, r := range v.own {
 			memmove(unsafe.Pointer(m.base+r.at-v.low), unsafe.Pointer(r.at), r.size)
 		}
 		m.dropTests()
@@ -65,7 +66,7 @@ func (v *simVariables) newImage() *simImage {
 	} else {
 		m = &simImage{base: uintptr(sysAlloc(simImageSize(v.high-v.low), &memstats.other_sys, "simulated variables"))}
 	}
-	for _, list := range [...][]simVariable{v.all, v.tests} {
+	for _, list := range [...][]simVariable{v.own, v.tests} {
 		for _, r := range list {
 			to := unsafe.Pointer(m.base + r.at - v.low)
 			if r.at < v.endOfInitial {

@@ -53,8 +53,8 @@ func (v *simVariables) begin() {
 	if v.initGoroutineRuns() {
 		startTheWorld(stopTheWorld(stwGOMAXPROCS)) // to schedule it anew
 	}
-	v.findWritten(true)
-	v.findOwn()
+	v.ownWrittenPages()
+	v.findOwn() // to join them
 }
 
 // Which goroutines of packages stop.

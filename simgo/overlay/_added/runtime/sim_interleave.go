@@ -36,14 +36,15 @@ func simInProgram() *g {
 // if another program had the processor. pc is a return address in the function that
 // does the operation, and blocks says whether the operation can wait.
 func simInterleave(pc uintptr, blocks bool) {
-	gp := simInProgram()
-	if gp == nil || simIsPlain(pc) {
-		return
+	if gp := simInProgram(); gp != nil {
+		if place, _ := simPlaceAt(pc); place != 0 {
+			simInterleaveAt(gp, place, blocks)
+		}
 	}
-	place := simPlaceAt(pc)
-	if place == 0 {
-		return
-	}
+}
+
+// simInterleaveAt is simInterleave for a place in the code under test.
+func simInterleaveAt(gp *g, place uint64, blocks bool) {
 	simSpend(gp, simCostOfOperation, simPollsIf(!blocks))
 	b := &gp.bubble.sim
 	if b.waiting > 0 {
@@ -59,8 +60,17 @@ func simInterleave(pc uintptr, blocks bool) {
 
 // simMayStall lets a goroutine stall at a place, with odds of 65,536.
 func simMayStall(gp *g, place uint64, odds uint32) {
+	b, span := &gp.bubble.sim, simSpan(gp)
+	who := simMix(place, gp.sim.id)
+	// Nearly always the draw says no, and simChooseToStall could only lower the odds.
+	if gp.sim.stalls != 0 || b.replay || simHits(simMix(b.seed, simMix(who, span<<24)), odds) {
+		simChooseToStall(gp, place, who, span, odds)
+	}
+}
+
+// simChooseToStall is the slow path of simMayStall. who stands for the goroutine at the place.
+func simChooseToStall(gp *g, place, who, span uint64, odds uint32) {
 	b := &gp.bubble.sim
-	span := simSpan(gp)
 	if span != gp.sim.stallSpan {
 		gp.sim.stallSpan, gp.sim.stalls = span, 0
 	}
@@ -78,7 +88,7 @@ func simMayStall(gp *g, place uint64, odds uint32) {
 		here = &counts[place>>8%uint64(len(counts))]
 		odds >>= *here / 2
 	}
-	key, given := simMix(simMix(place, gp.sim.id), span<<24^before), uint64(0)
+	key, given := simMix(who, span<<24^before), uint64(0)
 	v := b.choose(odds>>(gp.sim.activity.stalls/simFreeStalls), key, simLongestStall+1)
 	if v == 0 && b.replay && b.logged < len(b.log) {
 		v, given = simFindStall(gp, place)

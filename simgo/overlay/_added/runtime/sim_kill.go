@@ -11,7 +11,7 @@ import (
 // finalizer runs. It returns how many it has ended.
 //
 // A goroutine ends as others do, by returning to goexit, but from where it waits. The Go
-// scheduler does the rest, beside the simulation.
+// scheduler does the rest, between two turns.
 func simKill(process uint32) (goroutines uint64) {
 	me := getg()
 	bubble := me.bubble
@@ -74,8 +74,7 @@ func simEnd(gp *g) bool {
 	if status == _Gwaiting {
 		casgstatus(gp, _Gwaiting, _Grunnable)
 	}
-	runqput(getg().m.p.ptr(), gp, false)
-	wakep()
+	runqput(getg().m.p.ptr(), gp, false) // it is not worth waking another thread
 	return true
 }
 

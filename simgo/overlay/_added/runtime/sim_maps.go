@@ -60,7 +60,7 @@ type simNumber struct {
 }
 
 // simNumbers is a hash table of them: a key is looked up at least twice.
-var simNumbers [1 << 8]simNumber
+var simNumbers [1 << 10]simNumber
 
 // simObject returns a number for what p points at, which does not depend on addresses.
 // Objects on the heap get one when they are hashed for the first time.
@@ -71,7 +71,7 @@ func simObject(p uintptr) uint64 {
 	if !simOn(getg().bubble) {
 		return simNumberObject(p)
 	}
-	known, cycle := &simNumbers[uint32(p>>3)*0x9e3779b1>>24], work.cycles.Load()
+	known, cycle := &simNumbers[uint32(p>>3)*0x9e3779b1>>22], work.cycles.Load()
 	if known.object == p && known.cycle == cycle {
 		return known.id
 	}
@@ -95,7 +95,7 @@ func simNumberObject(p uintptr) uint64 {
 	span.ensureSwept()
 	offset := p - span.base()
 	lock(&span.speciallock)
-	at, exists := span.specialFindSplicePoint(offset, _KindSpecialSim)
+	at, exists := simSplicePoint(span, offset)
 	if !exists {
 		*counter++
 		lock(&mheap_.speciallock)
@@ -109,7 +109,31 @@ func simNumberObject(p uintptr) uint64 {
 		spanHasSpecials(span)
 	}
 	id := (*specialBubble)(unsafe.Pointer(*at)).bubbleid
+	if simOn(getg().bubble) {
+		simLastNumbered[span.spanclass] = simNumbered{span, *at, mheap_.sweepgen}
+	}
 	unlock(&span.speciallock)
 	releasem(mp)
 	return id
+}
+
+// simNumbered is the record with the number of an object. It lasts at least until the next sweep begins.
+type simNumbered struct {
+	span     *mspan
+	record   *special
+	sweepgen uint32
+}
+
+// simLastNumbered has the latest record for each class of spans. The records of a span are a list by
+// address, and objects are mostly numbered in that order.
+var simLastNumbered [numSpanClasses]simNumbered
+
+// simSplicePoint is specialFindSplicePoint for the number of an object.
+func simSplicePoint(span *mspan, offset uintptr) (at **special, exists bool) {
+	if last := &simLastNumbered[span.spanclass]; simOn(getg().bubble) && last.span == span && last.sweepgen == mheap_.sweepgen {
+		if s := last.record; s.offset < offset && (s.next == nil || s.next.offset > offset) {
+			return &s.next, false
+		}
+	}
+	return span.specialFindSplicePoint(offset, _KindSpecialSim)
 }

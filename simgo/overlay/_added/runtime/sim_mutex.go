@@ -84,10 +84,9 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
 		return simOutside()
 	}
-	if !simIsPlain(pc) {
-		simInterleave(pc, true)
-		simHoldsLock(mutex, pc, how)
-		return 0
+	place, pc := simPlaceAt(pc)
+	if place != 0 && simInProgram() != nil {
+		simInterleaveAt(gp, place, true)
 	}
 	gp.sim.locks++
 	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
@@ -103,9 +102,7 @@ func simHoldsLock(mutex unsafe.Pointer, pc uintptr, how uint8) {
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
 		return
 	}
-	if !simIsPlain(pc) && simCodeAt(pc).inSync {
-		pc = simCallerOfSync(pc) // of Cond.Wait, or in a build that inlines nothing
-	}
+	_, pc = simPlaceAt(pc)
 	gp.sim.locks++
 	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
 }
@@ -119,8 +116,8 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool)
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
 		return !simOn(gp.bubble)
 	}
-	if !simIsPlain(pc) {
-		simInterleave(pc, true)
+	if place, _ := simPlaceAt(pc); place != 0 && simInProgram() != nil {
+		simInterleaveAt(gp, place, true)
 	}
 	m := &gp.sim.mutexes.few[0]
 	if m.mutex != mutex || m.how != how {

@@ -2,8 +2,8 @@ package runtime
 
 import "unsafe"
 
-// simProcess is a simulated process. The simulator sets its clocks before its
-// goroutines run, and they stand still while these do.
+// simProcess is a simulated process. Its clocks are set before its goroutines
+// run, and they stand still while these do.
 type simProcess struct {
 	timers    timers
 	next      int64 // when the first of them was due the last time that somebody asked
@@ -15,6 +15,11 @@ type simProcess struct {
 	variables *simImage // its package variables
 	pools     []simPool
 	stalls    []simStall // of a replay; the next process of the node goes on with them
+
+	// See simActivate.
+	step       uint64 // in which its clocks were set
+	active     bool   // it is on the list of the bubble
+	nextActive uint32
 
 	stalled    *[1 << 9]uint8 // stalls by place; nil unless it runs a test
 	ticks      bool           // each reading of a clock adds to ahead
@@ -50,6 +55,7 @@ func simMarkTest(process uint32, ticks bool) {
 func simEnterProcess(process uint32, id uint64) {
 	gp := getg()
 	gp.sim = simGoroutine{process: process, id: id, main: true}
+	gp.bubble.simProcess(process).activate(gp.bubble, process, true)
 	systemstack(func() { simLoadVariables(gp) })
 }
 

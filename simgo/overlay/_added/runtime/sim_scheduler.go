@@ -81,6 +81,13 @@ func simParkEnd(bubble *synctestBubble) (next *g) {
 	lock(&b.mu)
 	if simulator := b.settling.ptr(); b.waiting == 0 && simulator != nil {
 		b.settling = 0
+		if !traceEnabled() { // it is the only one, so it needs no queue
+			b.passed = 0
+			b.turn.set(simulator)
+			unlock(&b.mu)
+			casgstatus(simulator, _Gwaiting, _Grunnable)
+			return simulator
+		}
 		unlock(&b.mu)
 		goready(simulator, 0) // only now does it wait for its turn
 		lock(&b.mu)
@@ -194,12 +201,13 @@ func (b *simBubble) pick() *g {
 	}
 	gp, v := b.head.ptr(), uint32(0)
 	if b.waiting > 1 {
+		gp.bubble.simActivate(gp.sim.process) // the choice depends on its clock
 		v = b.choosePick(gp)
 		for range v {
 			gp = gp.schedlink.ptr()
 		}
 	}
-	if p := gp.bubble.simProcess(gp.sim.process); p != nil {
+	if p := gp.bubble.simActivate(gp.sim.process); p != nil {
 		p.ran = true
 		b.lastTurns[b.turns%uint64(len(b.lastTurns))] = gp.gopc
 		b.turns++

@@ -21,6 +21,7 @@ func simSettle() {
 	if b.waiting == 0 {
 		return
 	}
+	b.step++
 	if b.byTurns {
 		b.settling.set(gp)
 		gopark(nil, nil, waitReasonSynctestWait, traceBlockSynctest, 0)

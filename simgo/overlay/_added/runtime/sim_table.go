@@ -41,7 +41,7 @@ type simTable struct {
 	reportRacesTo func(fd int) // its reports go to that descriptor from now on
 
 	// Clocks, in nanoseconds.
-	setClock     func(process uint32, monotonic, wall int64)
+	takeActive   func(to []uint32) []uint32             // appends the processes whose timers may have changed since the last call
 	nextTimer    func(process uint32) (monotonic int64) // when its first timer is due, 0 for none
 	fireTimers   func(process uint32, monotonic int64)  // runs the timers that are due then
 	setTestClock func(now, wall int64)                  // of the goroutines of no process
@@ -58,8 +58,6 @@ type simTable struct {
 	initDone         func()                              // they all are
 	copyVariables    func(process uint32)                // gives a new process a copy of the variables of the test
 	useTestVariables func()                              // puts those of the test in place
-	mustRepeat       func() bool                         // whether processes have shared a variable that looked like a constant
-	exchanges        func() (count, size, places uint64) // how often variables were exchanged, and how much
 
 	// Set by the simulator. The first two end the simulated process and do not return.
 	panicked func(v any) // a panic that nothing has recovered
@@ -73,6 +71,10 @@ type simRunOptions struct {
 	replay bool                   // choices are given, not drawn
 	stacks bool                   // choices are recorded with their stacks, which is slow
 	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
+
+	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
+	// not allocate or wait.
+	clocks func(process uint32) (monotonic, wall int64)
 }
 
 // The kinds of choice that a simulation makes for goroutines. The default is always 0.
@@ -82,6 +84,9 @@ const (
 	simChoosePick          // how many goroutines that have waited for longer do not get the turn
 	simChoiceKinds
 )
+
+// simMaxNodes is how many nodes can run programs.
+const simMaxNodes = 4096
 
 // simLongestStall is the longest stall: 16 ms.
 const simLongestStall = 14
@@ -168,5 +173,4 @@ const simFewMutexes = 4
 type simVariable struct {
 	at, size uintptr
 	joined   bool // nothing but padding is between it and the one before
-	constant bool // it is as the linker made it, and is expected to stay so; package simgo says the latter
 }

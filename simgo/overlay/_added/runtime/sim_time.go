@@ -34,10 +34,17 @@ func (p *simProcess) now() (sec int64, nsec int32, monotonic int64) {
 
 // simTimers returns the heap that a timer belongs to.
 func (bubble *synctestBubble) simTimers(t *timer) *timers {
-	if p := bubble.simProcess(t.sim.process); p != nil {
+	if p := bubble.simActivate(t.sim.process); p != nil {
 		return &p.timers
 	}
 	return &bubble.timers
+}
+
+// simUse is called before a timer is set or read. It can belong to another process than the caller.
+func (t *timer) simUse() {
+	if bubble := getg().bubble; t.sim.process != 0 && bubble != nil {
+		bubble.simActivate(t.sim.process)
+	}
 }
 
 // simAdopt makes a timer one of the process of a goroutine.
@@ -68,17 +75,58 @@ func (t *timer) simIdentify(gp *g, id uint64) {
 // simUnheard reports whether the timer of a simulation has a channel that nobody waits for.
 func (t *timer) simUnheard() bool { return t.sim.tie != 0 && t.isChan && t.blocked == 0 }
 
+// simWakePoller is wakeNetPoller for a timer outside of simulations.
+func (t *timer) simWakePoller(when int64) {
+	if t.sim.tie == 0 {
+		wakeNetPoller(when)
+	}
+}
+
 // simTie orders timers that are due at the same time. It must not depend on when they came
 // into the heap: the runtime takes out those that nobody waits for at times of its own.
 func (tw timerWhen) simTie() uint64 { return simMix(tw.timer.sim.tie, uint64(tw.when)) }
 
-func simSetClock(process uint32, monotonic, wall int64) {
-	if p := getg().bubble.simProcess(process); p != nil {
+// simActivate is called before a process runs, or before one of its timers is used. It sets the
+// clocks of the process once in each step, and returns the process or nil. So an event costs
+// nothing for the processes that it does not concern.
+func (bubble *synctestBubble) simActivate(process uint32) *simProcess {
+	p := bubble.simProcess(process)
+	if p != nil && (p.step != bubble.sim.step || !p.active) {
+		p.activate(bubble, process, p.step != bubble.sim.step)
+	}
+	return p
+}
+
+// activate adds a process to the active ones. If its clocks are stale, it asks the simulator for them.
+func (p *simProcess) activate(bubble *synctestBubble, process uint32, stale bool) {
+	b := &bubble.sim
+	if !p.active {
+		p.active, p.nextActive, b.active = true, b.active, process
+	}
+	if p.step = b.step; !stale || p.ended {
+		return
+	}
+	systemstack(func() {
+		g0 := getg()
+		own := g0.racectx
+		g0.racectx = bubble.main.racectx // this is the simulator's work, see sim_race.go
+		monotonic, wall := b.clocks(process)
+		g0.racectx = own
 		if monotonic != p.monotonic {
 			p.spent = 0
 		}
 		p.monotonic, p.wall = monotonic, wall
+	})
+}
+
+func simTakeActive(to []uint32) []uint32 {
+	b := &getg().bubble.sim
+	for b.active != 0 {
+		p := b.processes[b.active]
+		to = append(to, b.active)
+		p.active, b.active = false, p.nextActive
 	}
+	return to
 }
 
 func simNextTimer(process uint32) (monotonic int64) {
@@ -90,13 +138,20 @@ func simNextTimer(process uint32) (monotonic int64) {
 		return p.next
 	}
 	p.ran = false
-	p.timers.lock()
-	p.timers.adjust(maxWhen, false)
-	p.timers.cleanHead()
-	p.timers.updateMinWhenHeap() // cleanHead does not when it takes the last one
-	p.timers.unlock()
+	if !p.timers.simIsClean() {
+		p.timers.lock()
+		p.timers.adjust(maxWhen, false)
+		p.timers.cleanHead()
+		p.timers.updateMinWhenHeap() // cleanHead does not when it takes the last one
+		p.timers.unlock()
+	}
 	p.next = p.timers.wakeTime()
 	return p.next
+}
+
+// simIsClean reports whether no timer in the heap has been stopped or moved.
+func (ts *timers) simIsClean() bool {
+	return ts.zombies.Load() == 0 && ts.minWhenModified.Load() == 0 && len(ts.heap) > 0 && ts.heap[0].when == ts.minWhenHeap.Load()
 }
 
 func simFireTimers(process uint32, monotonic int64) {
@@ -107,6 +162,7 @@ func simFireTimers(process uint32, monotonic int64) {
 		return
 	}
 	p.ran = true
+	p.activate(bubble, process, true)
 	systemstack(func() {
 		simVars.load(p.variables)
 		curg := gp.m.curg

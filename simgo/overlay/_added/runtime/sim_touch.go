@@ -9,13 +9,13 @@ import "unsafe"
 // simTouches are the objects that a process has used last. Holding them keeps their addresses from
 // being used again, so the garbage collector has no influence on what is found here.
 type simTouches struct {
-	list [16]simTouched
-	next uint32
+	objects [16]unsafe.Pointer
+	list    [16]simTouched
+	next    uint32
 }
 
 type simTouched struct {
-	object unsafe.Pointer
-	hidden uintptr // object, during a search for leaks
+	hidden uintptr // the object, during a search for leaks
 	by     uint64  // the goroutine that has used it last
 	read   bool    // that goroutine only read it
 	shared bool    // two goroutines have used it
@@ -30,11 +30,11 @@ const (
 
 // note records a use of an object and returns how rare a stall before it is.
 func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare uint32) {
-	for i := range l.list {
-		t := &l.list[i]
-		if t.object != object {
+	for i := range l.objects {
+		if l.objects[i] != object {
 			continue
 		}
+		t := &l.list[i]
 		checked := writes && t.read && t.by == by
 		t.by, t.read, t.shared = by, !writes, t.shared || t.by != by
 		switch {
@@ -45,7 +45,8 @@ func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare u
 		}
 		return simRareIfPrivate
 	}
-	l.list[l.next%uint32(len(l.list))] = simTouched{object: object, by: by, read: !writes}
+	i := l.next % uint32(len(l.list))
+	l.objects[i], l.list[i] = object, simTouched{by: by, read: !writes}
 	l.next++
 	return simRareIfPrivate
 }
@@ -56,8 +57,12 @@ func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare u
 //go:linkname simTouch
 func simTouch(object unsafe.Pointer, pc uintptr, writes bool) {
 	if gp := simInProgram(); gp != nil {
-		if c := simCodeAt(pc); !c.trusted {
-			simTouchAt(gp, object, c.place, writes)
+		s := simSlotOf(pc)
+		if s.pc != uint32(pc) { // simSiteAt is too large to be inlined
+			s = simFindSite(pc)
+		}
+		if !s.trusted {
+			simTouchAt(gp, object, s.place, writes)
 		}
 	}
 }
@@ -67,8 +72,8 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) {
 //
 //go:linkname simTouchSync
 func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) {
-	if gp := simInProgram(); gp != nil && !simIsPlain(pc) {
-		if place := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
+	if gp := simInProgram(); gp != nil {
+		if place, _ := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
 			simTouchAt(gp, object, place, writes)
 		}
 	}

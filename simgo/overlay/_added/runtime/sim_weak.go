@@ -17,7 +17,7 @@ func simKeepWeak(target unsafe.Pointer) {
 // simKeepFinalized keeps an object for which the code under test has set a finalizer or a cleanup
 // at pc. These never run, so the goroutines that they would stop must not count as leaked.
 func simKeepFinalized(object any, pc uintptr) {
-	if gp := getg(); !simCodeAt(pc).trusted {
+	if gp := getg(); !simSiteAt(pc).trusted {
 		p := gp.bubble.simProcess(gp.sim.process)
 		p.weaklyHeld = append(p.weaklyHeld, efaceOf(&object).data)
 	}

@@ -22,6 +22,10 @@ var simOutputHook func(stream int, b []byte)
 //go:nosplit
 func runtime_simStackBounds() (low, high uintptr)
 
+//go:linkname runtime_simAllowAllWrites runtime.simAllowAllWrites
+//go:nosplit
+func runtime_simAllowAllWrites() bool
+
 //go:linkname runtime_simPID runtime.simPID
 func runtime_simPID() int
 
@@ -121,5 +125,8 @@ func simSyscallNoError(trap, a1, a2, a3 uintptr) (r1, r2 uintptr) {
 //go:norace
 func simRealSyscall(trap, a1, a2, a3, a4, a5, a6 uintptr) (r1, r2 uintptr, err Errno) {
 	r1, r2, errno := linux.Syscall6(trap, a1, a2, a3, a4, a5, a6)
+	if Errno(errno) == EFAULT && runtime_simAllowAllWrites() {
+		r1, r2, errno = linux.Syscall6(trap, a1, a2, a3, a4, a5, a6)
+	}
 	return r1, r2, Errno(errno)
 }

@@ -15,10 +15,10 @@ func simRunTest(test func()) {
 		return
 	}
 	ended, returned := false, false
-	door.run(&runOptions{seed: 1, odds: [3]uint32{30000, 2000, 10000}}, func() {
+	s := &simulation{now: epoch}
+	door.run(&runOptions{seed: 1, odds: [3]uint32{30000, 2000, 10000}, clocks: s.clocks}, func() {
 		defer door.end()
 		door.enterSimulator()
-		s := &simulation{now: epoch}
 		s.start(10, func() {
 			defer func() { ended = true }()
 			test()

@@ -114,11 +114,11 @@ var waits = []struct {
 // kill ends goroutines in every kind of wait, and looks whether their memory was
 // reused too early. It returns how many were killed.
 func kill(seed uint64) (goroutines uint64, err error) {
-	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}}
+	s := &simulation{now: epoch}
+	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}, clocks: s.clocks}
 	door.run(&o, func() {
 		defer door.end()
 		door.enterSimulator()
-		s := &simulation{now: epoch}
 		for i := range uint64(4) {
 			s.start(i+10, func() {
 				for _, w := range waits {

@@ -20,11 +20,11 @@ type simulation struct {
 // simulate runs each function as the main function of a process, for up to some
 // virtual time, and returns a digest of who ran when.
 func simulate(seed uint64, limit int64, mains ...func()) (turns, digest uint64) {
-	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}}
+	s := &simulation{now: epoch}
+	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}, clocks: s.clocks}
 	door.run(&o, func() {
 		defer door.end()
 		door.enterSimulator()
-		s := &simulation{now: epoch}
 		for i, f := range mains {
 			s.start(uint64(i)+10, f)
 		}
@@ -51,7 +51,6 @@ func (s *simulation) start(id uint64, main func()) {
 // step lets goroutines run and goes to the next timer. It reports false if there is
 // none.
 func (s *simulation) step() bool {
-	s.setClocks()
 	door.settle()
 	next := int64(0)
 	for _, p := range s.processes {
@@ -63,15 +62,10 @@ func (s *simulation) step() bool {
 		return false
 	}
 	s.now = max(s.now, next)
-	s.setClocks()
 	for _, p := range s.processes {
 		door.fireTimers(p, s.now)
 	}
 	return true
 }
 
-func (s *simulation) setClocks() {
-	for _, p := range s.processes {
-		door.setClock(p, s.now, s.now)
-	}
-}
+func (s *simulation) clocks(uint32) (monotonic, wall int64) { return s.now, s.now }

@@ -20,7 +20,7 @@ func simRand() uint64
 // simHashKey returns the hash of a key. If it holds pointers it is hashed by the
 // objects that they point at, not by addresses.
 func simHashKey(typ *abi.MapType, key unsafe.Pointer, seed uintptr) uintptr {
-	if simHoldsNoPointer(typ.Key) {
+	if k := typ.Key; k.PtrBytes == 0 || k.Kind() == abi.String || k.Kind() == abi.Struct && simHoldsNoPointer(k) {
 		return typ.Hasher(key, seed)
 	}
 	return simHash(typ.Key, key, seed)
