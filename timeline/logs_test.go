@@ -34,10 +34,10 @@ func TestShrunkStoryHasAllFaultsAndTheirKills(t *testing.T) {
 
 func TestLogLinesAreOfInvolvedNodes(t *testing.T) {
 	a := stepDowns(1)
-	a.Logs = []artifact.LogLine{{Event: 2, Node: "n1", Text: "retry"}, {Event: 3, Node: "n1", Text: "cannot open \x1b"}, {Time: 1e9, Event: 4, Node: "n1", Text: "retry"},
-		{Time: 1e9, Event: 5, Node: "bystander", Text: "healthy"}, {Time: 2e9, Event: 101, Node: "n1", Text: "after the failure"}}
+	a.Logs = []artifact.LogLine{{Node: "bystander", Text: "healthy"}, {Event: 2, Node: "n1", Text: "retry"}, {Event: 3, Node: "n1", Text: "cannot open \x1b"}, {Time: 1e9, Event: 4, Node: "n1", Text: "retry"},
+		{Time: 1e9, Event: 5, Node: "caller", Text: "n1 is gone"}, {Time: 2e9, Event: 101, Node: "n1", Text: "after the failure"}}
 	got := slices.DeleteFunc(Story(a), func(line string) bool { return !strings.Contains(line, " logs: ") })
-	if want := []string{`0s n1 logs: cannot open \x1b`, "1s n1 logs: retry"}; !slices.Equal(got, want) {
+	if want := []string{`0s n1 logs: cannot open \x1b`, "1s n1 logs: retry", "1s caller logs: n1 is gone"}; !slices.Equal(got, want) {
 		t.Errorf("the log lines are %q, want %q", got, want)
 	}
 }

@@ -320,11 +320,14 @@ func (s *story) steps(hasDecisions bool) {
 	if r := s.lastRecord(); r != nil && !repeats(r) {
 		best = append(best, *r)
 	}
+	type step struct{ kind, node, http string }
+	times := map[step]int{}
 	for i := range best {
 		r := &best[i]
-		text := human.Shorten(Sentence(r), maxFact)
-		if retransmitted := i > 0 && r.Kind == "net/drop" && s.facts[len(s.facts)-1].text == text; !retransmitted {
-			s.facts = append(s.facts, fact{r.Time, r.Event, text, fromSteps})
+		like := step{r.Kind, r.Node, get(r, "http")}
+		// A request that arrives twice is news. More are polls, and a segment is lost with each retransmission.
+		if times[like]++; like.http == "" || times[like] == 1 || times[like] == 2 && r.Kind != "net/drop" {
+			s.facts = append(s.facts, fact{r.Time, r.Event, human.Shorten(Sentence(r), maxFact), fromSteps})
 		}
 	}
 }
