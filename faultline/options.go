@@ -74,7 +74,8 @@ type Options struct {
 	// take 15 times as long.
 	Timeout time.Duration
 	// ShrinkBudget is the most real time for shrinking a failure. Shrinking does simulated work worth
-	// half of it, so that its result is the same on every machine. 0 means 40 seconds; negative
+	// half of it, so that its result is the same on every machine. Explaining the result can take another
+	// quarter. 0 means 40 seconds; negative
 	// means no shrinking.
 	ShrinkBudget time.Duration
 	// Artifacts is the directory for the artifact directories of failing seeds. Empty means [artifact.DefaultRoot], which is

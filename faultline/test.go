@@ -103,6 +103,7 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 		}
 	}
 	s.Run()
+	s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
 	return ""
 }
 

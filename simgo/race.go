@@ -36,18 +36,19 @@ func (r *Runtime) watchRaces() (stop func()) {
 	door.reportRacesTo(descriptorOf(file))
 	return func() {
 		door.reportRacesTo(2)
-		writeAll(2, []byte(r.races.unread())) // those that no failure has
+		if rest := r.races.unread(); !r.Silent || r.races.read == 0 { // those that no failure has
+			writeAll(2, []byte(rest))
+		}
 		_ = file.Close()
 	}
 }
 
-// unread returns the reports since the last call.
+// unread returns the reports that no failure has.
 func (d *races) unread() string {
 	if d.file == nil {
 		return ""
 	}
 	text, _ := io.ReadAll(io.NewSectionReader(d.file, d.read, 1<<30))
-	d.read += int64(len(text))
 	return string(text)
 }
 
@@ -57,15 +58,19 @@ func (r *Runtime) checkRaces() {
 		return
 	}
 	r.races.count = door.races()
-	r.sim.Fail(raceFailure(r.races.unread()))
+	first, _, _ := strings.Cut(r.races.unread(), reportEnd)
+	r.races.read += int64(len(first) + len(reportEnd))
+	r.sim.Fail(raceFailure(first))
 }
 
-// raceFailure describes the first race of the detector's reports. It leaves out addresses and the
+// reportEnd is the last line of a report.
+const reportEnd = "\n==================\n"
+
+// raceFailure describes a report of the detector. It leaves out addresses and the
 // numbers of goroutines, which differ from run to run.
-func raceFailure(reports string) kernel.Failure {
+func raceFailure(report string) kernel.Failure {
 	f := kernel.Failure{Kind: KindRace, Check: KindRace}
-	_, report, _ := strings.Cut(reports, "WARNING: DATA RACE\n")
-	report, _, _ = strings.Cut(report, "\n====")
+	_, report, _ = strings.Cut(report, "WARNING: DATA RACE\n")
 	sections := strings.Split(report, "\n\n")
 	if len(sections) < 2 {
 		f.Message = "the race detector has found a data race; its report is in the output of the test, or where GORACE sends it"

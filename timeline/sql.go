@@ -24,6 +24,11 @@ func (s *sqlSteps) add(r *kernel.Record) {
 	}
 }
 
+// repeats reports whether a record is a point around a database's commit, which has its own record.
+func (s *sqlSteps) repeats(r *kernel.Record) bool {
+	return r.Kind == "point" && slices.ContainsFunc(s.records, func(sql kernel.Record) bool { return sql.Node == r.Node })
+}
+
 // last returns the last records of the transactions that have written, waited or failed. Transactions
 // that only read are mostly polls and health checks. If some of them use a table that the failure's
 // message names, the others are left out.

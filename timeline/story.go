@@ -312,7 +312,7 @@ func (s *story) steps(hasDecisions bool) {
 		told[f.event] = true
 	}
 	repeats := func(r *kernel.Record) bool {
-		return hasDecisions && interleaves(r) || s.endsTest(r) || s.repeatsCall(r)
+		return hasDecisions && interleaves(r) || s.endsTest(r) || s.repeatsCall(r) || s.sql.repeats(r)
 	}
 	best := s.key.best(s.causes, func(r *kernel.Record) bool {
 		return told[r.Event] || strings.HasPrefix(r.Kind, "op/") || repeats(r)

@@ -25,8 +25,8 @@ func shrinkCommand(s *session) *cobra.Command {
 		Args: exactly(1, "the artifact directory"),
 		RunE: func(_ *cobra.Command, args []string) error { return s.shrink(args[0], o) },
 	}
-	c.Flags().DurationVar(&o.budget, "budget", time.Minute, "`TIME`: real time to spend")
-	c.Flags().IntVar(&o.parallel, "parallel", 1, "`N`: test up to N candidates at once, each in a process of its own")
+	c.Flags().DurationVar(&o.budget, "budget", time.Minute, "`TIME`: the most real time to spend")
+	c.Flags().IntVar(&o.parallel, "parallel", 0, "`N`: use N processes; by default one for each processor")
 	c.Flags().BoolVar(&o.quiet, "quiet", false, "do not print the progress")
 	withinFlag(c, &o.within)
 	return c
@@ -40,7 +40,7 @@ type shrinkOptions struct {
 }
 
 func (s *session) shrink(dir string, o shrinkOptions) error {
-	if o.budget <= 0 || o.parallel < 1 {
+	if o.budget <= 0 || o.parallel < 0 {
 		return usagef("--budget and --parallel must be positive")
 	}
 	a, err := artifact.Read(dir)
@@ -58,8 +58,10 @@ func (s *session) shrink(dir string, o shrinkOptions) error {
 	if run.Env == nil {
 		run.Env = os.Environ()
 	}
-	run.Env = append(run.Env, "FAULTLINE_SHRINK_DIR="+dir, "FAULTLINE_SHRINK="+o.budget.String(),
-		fmt.Sprintf("FAULTLINE_PARALLEL=%d", o.parallel))
+	run.Env = append(run.Env, "FAULTLINE_SHRINK_DIR="+dir, "FAULTLINE_SHRINK="+o.budget.String())
+	if o.parallel > 0 {
+		run.Env = append(run.Env, fmt.Sprintf("FAULTLINE_PARALLEL=%d", o.parallel))
+	}
 	var out bytes.Buffer
 	run.Stdout, run.Stderr = &out, &out
 	progress := io.Discard

@@ -30,6 +30,14 @@ func (m *module) require(from string) error {
 	if _, err := run(m.ctx, m.root, "go", "get", repository+"faultline@"+version, repository+"fault@"+version); err != nil {
 		return fmt.Errorf("%w\n--from takes a version, the directory of a clone, or a git URL", err)
 	}
+	// The test imports both modules, but go get marks them as indirect.
+	direct, err := run(m.ctx, m.root, "go", "list", "-mod=mod", "-m", "-f", "-droprequire={{.Path}} -require={{.Path}}@{{.Version}}", repository+"faultline", repository+"fault")
+	if err == nil {
+		_, err = run(m.ctx, m.root, "go", append([]string{"mod", "edit"}, strings.Fields(direct)...)...)
+	}
+	if err != nil {
+		return err
+	}
 	m.note("go.mod requires %sfaultline %s", repository, version)
 	return nil
 }

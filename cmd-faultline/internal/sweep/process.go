@@ -63,7 +63,7 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 	results, coverage := filepath.Join(dir, "results.jsonl"), filepath.Join(dir, "coverage.jsonl")
 	cmd := exec.CommandContext(ctx, b.File, "-test.run="+pattern, "-test.count=1", "-test.timeout=0", "-test.paniconexit0")
 	cmd.Dir = b.Dir
-	cmd.Env = append(environment(), "FAULTLINE_RESULTS="+results, "FAULTLINE_COVERAGE="+coverage, "FAULTLINE_PARALLEL=1", nested.Exclude(dir))
+	cmd.Env = append(environment(), "FAULTLINE_RESULTS="+results, "FAULTLINE_COVERAGE="+coverage, "FAULTLINE_PARALLEL=1", nested.Exclude(dir), testbinary.RepeatRaces())
 	if b.cache != "" {
 		cmd.Env = append(cmd.Env, testbinary.CacheVariable+"="+b.cache)
 	}

@@ -132,8 +132,13 @@ func writeShrunk(b *strings.Builder, small *shrinker.Result, story []string) {
 	}
 }
 
+// writeIndented writes lines, and escapes what a terminal would act on.
 func writeIndented(b *strings.Builder, text string) {
 	for line := range strings.Lines(strings.TrimRight(text, "\n") + "\n") {
-		b.WriteString("  " + line)
+		fields := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		for i := range fields {
+			fields[i] = artifact.Visible(fields[i])
+		}
+		b.WriteString("  " + strings.Join(fields, "\t") + "\n")
 	}
 }

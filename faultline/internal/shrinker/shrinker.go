@@ -21,6 +21,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Runner runs a schedule of the test whose failure is shrunk.
@@ -184,6 +185,9 @@ func (s *Shrinker) verdict(f *kernel.Failure) shrink.Verdict {
 
 // explainFlaky says why a schedule failed and then passed.
 func (s *Shrinker) explainFlaky(schedule *fault.Schedule) string {
+	if s.Failure.Kind == simgo.KindRace {
+		return "shrinking stopped: the race detector does not find this race in each run of a schedule"
+	}
 	var ends [3]*run.Result
 	for i := range ends {
 		ends[i] = s.execute(schedule, RunOptions{Full: true})

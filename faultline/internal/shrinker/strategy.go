@@ -75,7 +75,7 @@ func (s *Shrinker) search() outcome {
 	}
 	for i := 0; i < len(all) && !small() && s.Abandoned == ""; i++ {
 		f := s.runStrategy(all[i], best)
-		cut, guessed = cut || !f.complete, guessed || all[i].restart
+		cut, guessed = cut || !f.complete && !all[i].bigSteps, guessed || all[i].restart
 		switch {
 		case f.flaky:
 			best.flaky = true
@@ -91,7 +91,7 @@ func (s *Shrinker) search() outcome {
 	finished := (minimal || !cut) && !s.budget.capped
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
 	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.verdict(s.execute(small, RunOptions{}).Failure) == shrink.Same {
-		best = s.outcomeOf(small)
+		best, finished = s.outcomeOf(small), false // a longer search has found it
 	}
 	best.complete = finished
 	return best

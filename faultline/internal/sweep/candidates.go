@@ -79,6 +79,7 @@ type shrinkWorker struct {
 	requests chan []byte
 	pending  chan chan []byte // for the replies that are still to come, in their order
 	replay   chan []byte      // for the reply to the failure itself
+	last     chan []byte      // for the reply to the last request
 	trusted  bool             // it has replayed the failure, and answered since
 }
 
@@ -113,6 +114,9 @@ func (w *shrinkWorkers) Start(c shrinker.Candidate) func() (shrinker.Trial, bool
 	}
 	answer := free.send(c)
 	return func() (shrinker.Trial, bool) {
+		if free.last == answer && len(free.pending) > 1 { // the candidate before it may never end
+			return shrinker.Trial{}, false
+		}
 		data, alive := <-answer
 		free.trusted = free.trusted && alive
 		if reply := decodeReply(data); reply != nil {
@@ -152,6 +156,9 @@ func (w *shrinkWorkers) launch() {
 	}
 }
 
+// cleanupTime is how long a worker may take to finish its run and the cleanup of its test.
+const cleanupTime = 5 * time.Second
+
 // close ends the processes and waits for them.
 func (w *shrinkWorkers) close() {
 	if w.stop == nil {
@@ -162,7 +169,7 @@ func (w *shrinkWorkers) close() {
 		close(p.pending)
 	}
 	defer w.stop()
-	defer time.AfterFunc(leaveTime, w.stop).Stop()
+	defer time.AfterFunc(cleanupTime, w.stop).Stop()
 	w.ended.Wait()
 }
 
@@ -185,6 +192,7 @@ func (p *shrinkWorker) read(output io.Reader) {
 func (p *shrinkWorker) send(c shrinker.Candidate) chan []byte {
 	data, _ := json.Marshal(candidateRequest{c.Schedule.Encode(), c.Options}) // Encode returns JSON
 	answer := make(chan []byte, 1)
+	p.last = answer
 	p.pending <- answer
 	p.requests <- append(append([]byte(candidateMark), data...), '\n')
 	return answer

@@ -19,6 +19,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/debugger"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -32,7 +33,7 @@ func (s *Sweep) shrinkFailure(t *testing.T, r run.Config, x *run.Result, f *kern
 	from.Run = shrinker.NewRunner(s.opt.Execute, r, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)
 	from.Unrestricted, from.Budget, from.Deadline = s.opt.Unrestricted, s.opt.ShrinkBudget, s.deadline
 	from = from.For(x, f)
-	if n := s.width() - 1; n > 0 {
+	if n := s.width() - 1; n > 0 && s.mayRepeatTest(x) {
 		workers := newShrinkWorkers(s.t, n, from.Schedule, x.End.Hash)
 		defer workers.close()
 		from.Workers = workers
@@ -44,6 +45,12 @@ func (s *Sweep) shrinkFailure(t *testing.T, r run.Config, x *run.Result, f *kern
 	}
 	s.leakedGoroutine = s.leakedGoroutine || search.Abandoned != ""
 	return small, note
+}
+
+// mayRepeatTest reports whether other processes may run the test function for shrinking. Options.Seeds
+// keeps a test in one process, but a test with programs runs in a second process anyway.
+func (s *Sweep) mayRepeatTest(x *run.Result) bool {
+	return (s.opt.InProcessSeeds == 0 || s.env.Parallel > 0 || x.System.HasPrograms) && !debugger.Attached()
 }
 
 // canShrink reports whether shrinkFailure will search.

@@ -14,12 +14,14 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/faultline/internal/env"
+	"github.com/hmdsefi/faultline/faultline/internal/failure"
 	"github.com/hmdsefi/faultline/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/faultline/internal/pins"
 	"github.com/hmdsefi/faultline/faultline/internal/report"
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/debugging"
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Sweep is one call of Run: all seeds and pinned failures of a test.
@@ -167,6 +169,15 @@ func (s *Sweep) Run() {
 	s.saveCoverage(s.t)
 }
 
+// ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.
+// Package testing would fail the test too, but without the stacks. It ignores other failures.
+func (s *Sweep) ReportRace(f *kernel.Failure) {
+	s.t.Helper()
+	if isRace(f) && s.summary.Failed == 0 {
+		s.t.Errorf("faultline: %s\n%s", failure.OneLine(f), f.Stack)
+	}
+}
+
 // continueWithPrograms returns only in a binary that can run the system of the first job.
 func (s *Sweep) continueWithPrograms() {
 	if s.jobs.len() > 0 {
@@ -206,6 +217,9 @@ func (s *Sweep) Find(check string) uint64 {
 		case f.Check == check:
 			s.t.Logf("faultline: %q fails at number %d of %s: %s\n\treplay: %s", check, i+1, human.Plural(s.jobs.len(), "seed"), f.Message, s.replayCommand(j))
 			return j.run.Seed
+		case isRace(f) && !seen[f.Check]:
+			s.ReportRace(f)
+			fallthrough
 		case !seen[f.Check]:
 			seen[f.Check] = true
 			fmt.Fprintf(&others, "\n\t%q fails: %s\n\t\treplay: %s", f.Check, f.Message, s.replayCommand(j))
