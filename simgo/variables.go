@@ -15,8 +15,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"unsafe"
+
+	"github.com/hmdsefi/faultline/simgo/debugger"
 )
 
 // separateVariables gives every process package variables of its own, once for the
@@ -35,7 +38,11 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	if err != nil {
 		return nil, err
 	}
-	door.separate(list.divide(tests))
+	programs, shared := list.divide(tests)
+	door.separate(programs, shared)
+	if debugger.Attached() {
+		unsharePages(programs)
+	}
 	for i, name := range door.packages() {
 		if isProgram(importPath(name)) {
 			packages = append(packages, i)
@@ -43,6 +50,17 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 	}
 	return packages, nil
 })
+
+// unsharePages writes to each page of the variables, which ends its protection. Later, a first write
+// would be repeated after its signal, and hit a breakpoint twice.
+func unsharePages(list []variable) {
+	page := uintptr(os.Getpagesize())
+	for _, v := range list {
+		for at := v.at &^ (page - 1); at < v.at+v.size; at += page {
+			atomic.AddUint32((*uint32)(pointer(at)), 0)
+		}
+	}
+}
 
 var isolateTests bool //faultline:allow package-var the variables of a binary are separated once
 

@@ -91,6 +91,7 @@ func (d debugged) servers() {
 	if hits := strings.Count(out, "> [Breakpoint 1]"); hits != 3 {
 		d.Errorf("the breakpoint is hit %d times, and n2 serves 3 requests", hits)
 	}
+	d.session(d.debug("--break", d.line("first write"), dir), "next; print table[2000]; continue; print table[2000]", `\(dlv\) 1\n`, `\(dlv\) 0\n`)
 	d.session(d.debug("--log", "serving n1/1", dir), "print request", "stopped at a log line of n1", `\(dlv\) "n1/1"`)
 	d.session(d.debug("--event", "7", dir), "print faultline.event", "stopped at the start of the event", `\(dlv\) 7\n`)
 	d.session(append([]string{"LATER=1"}, d.debug(dir)...), "continue; continue", "DIFFERS from the recorded run", "DIFFERENT from", "NOT the recorded run")

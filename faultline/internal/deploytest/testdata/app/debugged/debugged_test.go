@@ -38,10 +38,10 @@ func TestServers(t *testing.T) {
 			_ = http.ListenAndServe(":80", http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 				mu.Lock()
 				defer mu.Unlock()
-				table[99]++
+				table[2000]++ // first write
 				request := fmt.Sprint(n.Name(), r.URL.Path)
 				log.Println("serving", request) // handler
-				if served.Add(1) == 3 && table[99] == 3 && n.Name() == "n2" {
+				if served.Add(1) == 3 && table[2000] == 3 && n.Name() == "n2" {
 					w.Fail("third request", "%s is one too many", request)
 				}
 			}))

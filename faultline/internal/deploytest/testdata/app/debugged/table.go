@@ -1,4 +1,4 @@
 package debugged
 
-// table looks like a constant, so a run that writes to it is usually repeated.
-var table = [100]int{1}
+// table fills whole pages, which nodes share until one of them writes there.
+var table = [4096]int{1}
