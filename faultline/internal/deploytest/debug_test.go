@@ -13,7 +13,6 @@ import (
 	"regexp"
 	"strings"
 	"testing"
-	"time"
 )
 
 // debugged is an app whose failures are debugged with a real Delve.
@@ -165,19 +164,6 @@ func (d debugged) callbacks() {
 	d.session(d.debug("--break", d.line("callback")+" if *c.ticks%20 == 3", "--node", "n2", dir), "print c.node.Node.name; print *c.ticks%20", `"n2"`, `\(dlv\) 3\n`)
 }
 
-// slowly is input that takes a while for each line.
-type slowly []string
-
-func (s *slowly) Read(b []byte) (int, error) {
-	if len(*s) == 0 {
-		return 0, io.EOF
-	}
-	time.Sleep(150 * time.Millisecond)
-	n := copy(b, (*s)[0]+"\n")
-	*s = (*s)[1:]
-	return n, nil
-}
-
 func (d debugged) dlvTest() {
 	dlv := []string{"dlv", "test", "--allow-non-terminal-interactive", "--output", filepath.Join(d.TempDir(), "test"), "./debugged", "--"}
 	out := d.session(append(dlv, "-test.run=TestServers"), "continue", "breakpoints would never be hit", "faultline debug DIR")
@@ -186,12 +172,17 @@ func (d debugged) dlvTest() {
 	}
 
 	// One event stands at breakpoints for three times its timeout.
-	cmd := d.command(append([]string{"PLANTED=1", "TERM=dumb", "FAULTLINE_SHRINK=off"}, append(dlv, "-test.run=TestCallbacks")...)...)
-	typed := slowly(strings.Split("break "+d.line("callback")+` if faultline.node == "n2"`+strings.Repeat("\ncontinue", 20)+"\nclearall\ncontinue\nquit", "\n"))
-	cmd.Stdin = &typed
-	text, err := cmd.CombinedOutput()
-	if out := string(text); err != nil || strings.Count(out, "> [Breakpoint 1]") != 20 || !strings.Contains(out, `invariant "few ticks" failed`) || strings.Contains(out, "has not ended") {
-		d.Errorf("%v\n%s", err, out)
+	d.write("debugged/wait.star", `def main():
+    end = time.now() + 150 * time.millisecond
+    for _ in range(1 << 30): # Starlark cannot sleep
+        if time.now() > end:
+            return
+`)
+	wait := "; continue; source " + filepath.Join(d.dir, "debugged", "wait.star")
+	out = d.session(append(dlv, "-test.run=TestCallbacks"), "break "+d.line("callback")+` if faultline.node == "n2"`+strings.Repeat(wait, 20)+"; clearall; continue",
+		"total:20", `invariant "few ticks" failed`)
+	if strings.Contains(out, "has not ended") || strings.Contains(out, "Command failed") {
+		d.Error("the watchdog has fired, or Delve has not waited")
 	}
 }
 

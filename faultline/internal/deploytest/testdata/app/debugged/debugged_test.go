@@ -121,7 +121,8 @@ func (c *ticker) Start() { c.node.AfterFunc(time.Second, c.tick) }
 
 func (c *ticker) tick() {
 	for range 20 {
-		*c.ticks++ // callback
+		*c.ticks++                       // callback
+		time.Sleep(2 * time.Millisecond) // of real time, in which the watchdog can look
 	}
 	c.Start()
 }
