@@ -14,6 +14,7 @@ import (
 // Conditions of breakpoints name these variables, as in faultline.node == "n2". They are set only
 // under a debugger.
 //
+//faultline:allow package-var a debugger has no other way to the run
 //nolint:unused // the debugger reads them
 var (
 	node  string // whose event is running; empty during checks and events of the world

@@ -5,13 +5,14 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 )
 
 // StackGroup is the goroutines of a node that wait at the same place for the same reason.
 type StackGroup struct {
 	Summary string // such as "2 goroutines of n1 wait at store.go:88 (chan receive, since 1.2s)"
 	Stack   string // as in a Go stack trace
-	Stuck   bool   // they wait in the program's own code, and not for a timer or a new connection
+	Stuck   bool   // they have waited long in the program's own code, and not for a timer or a new connection
 }
 
 // Stacks returns the stacks of all goroutines of programs. The groups that may be stuck come first, then
@@ -37,7 +38,8 @@ func (r *Runtime) Stacks() []StackGroup {
 			who = fmt.Sprintf("%d goroutines of %s wait", n, g.Node.Name())
 		}
 		summary := fmt.Sprintf("%s at %s (%s, since %v)", who, g.blocked(), g.Reason, g.Since)
-		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits})
+		long := r.sim.Now().Sub(g.Since) >= min(time.Second, r.sim.Now().Sub(0)/4)
+		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits && long})
 	}
 	return groups
 }

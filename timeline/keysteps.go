@@ -84,7 +84,7 @@ func changesState(r *kernel.Record) bool {
 	if http := get(r, "http"); r.Kind == "net/deliver" && http != "" {
 		return http[0] < '0' || http[0] > '9' // a response begins with its status
 	}
-	return (r.Kind == "disk/write" || r.Kind == "disk/rename") && get(r, "by") != ""
+	return (r.Kind == "disk/write" || r.Kind == "disk/sync" || r.Kind == "disk/rename") && get(r, "by") != ""
 }
 
 // prune keeps those that weigh most, the later ones of equals.

@@ -10,6 +10,8 @@ import (
 )
 
 // CallsFail reports whether a test file of the package has a call that looks like World.Fail.
+//
+//faultline:allow package-var it is only called
 var CallsFail = sync.OnceValue(func() bool {
 	files, _ := filepath.Glob(filepath.Join(startDir, "*_test.go"))
 	return slices.ContainsFunc(files, func(name string) bool { return callsFail(name, nil) })

@@ -128,6 +128,8 @@ func (p Test) Pattern() string {
 
 // Directories returns the root of the module under test, and the directory of the package. Without a
 // go.mod file both are the same.
+//
+//faultline:allow package-var it is only called
 var Directories = sync.OnceValues(func() (module, pkg string) {
 	for dir := startDir; dir != filepath.Dir(dir); dir = filepath.Dir(dir) {
 		if _, err := os.Stat(filepath.Join(dir, "go.mod")); err == nil {

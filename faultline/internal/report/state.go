@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 const (
@@ -81,10 +82,8 @@ func writeStuck(b *strings.Builder, x *run.Result, f *kernel.Failure) {
 	if x.System == nil || f.Kind != failure.KindLiveness {
 		return
 	}
-	for i, g := range x.System.Stacks[:min(len(x.System.Stacks), maxStuck)] {
-		if !g.Stuck {
-			return
-		}
+	stuck := slices.DeleteFunc(slices.Clone(x.System.Stacks), func(g simgo.StackGroup) bool { return !g.Stuck })
+	for i, g := range stuck[:min(len(stuck), maxStuck)] {
 		if i == 0 {
 			b.WriteString("\ngoroutines that may be stuck:\n")
 		}

@@ -25,6 +25,7 @@ import (
 
 // The Delve script of faultline debug reads these variables at a stop.
 //
+//faultline:allow package-var a debugger has no other way to the run
 //nolint:unused // the script reads them
 var (
 	caller  string // the innermost line of the code under test on the stack, as path:line; empty if there is none

@@ -13,12 +13,12 @@ import (
 // eachTest, if set, runs in place of each test of the binary.
 //
 //go:linkname eachTest testing.simEachTest
-var eachTest func(t *testing.T)
+var eachTest func(t *testing.T) //faultline:allow package-var it is set once, before any run
 
 // runMain runs in place of M.Run in a simulated process.
 //
 //go:linkname runMain testing.simRunMain
-var runMain func(tests []testing.InternalTest) int
+var runMain func(tests []testing.InternalTest) int //faultline:allow package-var it is set once, before any run
 
 // binaryMain is the main function that the go command has generated for the test binary.
 //
@@ -26,7 +26,7 @@ var runMain func(tests []testing.InternalTest) int
 func binaryMain()
 
 // flags are those that the test binary was given.
-var flags [][2]string
+var flags [][2]string //faultline:allow package-var it is set once, before any run
 
 // Suite makes the test binary call each in place of every test. Call it before main. Every run of a
 // [Test] without a Body is then a new process of this binary that runs only this test: it
