@@ -9,14 +9,13 @@ import (
 
 // Disks are the disks of one run.
 type Disks struct {
-	sim     *kernel.Sim
-	cfg     Config
-	syms    *symbols
-	list    []*Volume
-	byNode  map[*kernel.Node]*Volume
-	namer   kernel.Namer
-	memory  memory
-	digests digests
+	sim    *kernel.Sim
+	cfg    Config
+	syms   *symbols
+	list   []*Volume
+	byNode map[*kernel.Node]*Volume
+	namer  kernel.Namer
+	memory memory
 }
 
 // New makes the disks of a run. The error names a wrong value in cfg.

@@ -48,5 +48,5 @@ func (f *File) Store(off int64, p []byte) {
 	p = p[:min(int64(len(p)), x.data.size-off)]
 	d.write(x, off, p)
 	y := d.syms
-	d.sim.Emit(d.word("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, d.all.digests.of(p)).Done()
+	d.sim.Emit(d.word("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, digest(p)).Done()
 }

@@ -1,6 +1,11 @@
 package simdisk
 
-import "github.com/hmdsefi/faultline/kernel"
+import (
+	"encoding/binary"
+	"math/bits"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
 
 // symbols are this package's words in the trace.
 type symbols struct {
@@ -83,7 +88,7 @@ func (c *call) record() {
 	case Rename, Link, Symlink:
 		e = e.Str(y.to, op.To)
 	case Read, Write, Append:
-		e = e.Int(y.off, op.Off).Int(y.n, int64(c.res.N)).Hash(y.digest, d.all.digests.of(op.Data[:c.res.N]))
+		e = e.Int(y.off, op.Off).Int(y.n, int64(c.res.N)).Hash(y.digest, digest(op.Data[:c.res.N]))
 	case Truncate, Allocate:
 		e = e.Int(y.size, op.Size)
 	case Open:
@@ -106,4 +111,25 @@ func (c *call) record() {
 func (d *disk) recordInert(op *Op) {
 	d.stats.Inert++
 	d.sim.Emit(d.syms.inert).On(d.node).Sym(d.syms.what, d.kindSym(op.Kind)).Str(d.syms.file, op.Path).Done()
+}
+
+// digest is a 64-bit hash of bytes for the trace: multiply and fold over words
+// in little-endian order, the same on every machine. It is not for secrets.
+func digest(p []byte) uint64 {
+	const k = 0x9E3779B97F4A7C15
+	h := uint64(len(p)) * k
+	for len(p) >= 8 {
+		h = fold(h^binary.LittleEndian.Uint64(p), k)
+		p = p[8:]
+	}
+	var tail uint64
+	for i, b := range p {
+		tail |= uint64(b) << (8 * i)
+	}
+	return fold(h^tail, 0xD6E8FEB86659FD93)
+}
+
+func fold(a, b uint64) uint64 {
+	hi, lo := bits.Mul64(a, b)
+	return hi ^ lo ^ a<<32
 }
