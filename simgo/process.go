@@ -96,6 +96,7 @@ func (p *Process) Start() {
 			p.failed(kernel.KindFatal, "the main function called t.FailNow, t.Fatal or runtime.Goexit")
 		}()
 		p.initialize()
+		door.beginMain()
 		p.main()
 		returned = true
 		r.exited(0)

@@ -39,6 +39,7 @@ var separateVariables = sync.OnceValues(func() (packages []int, err error) {
 		return nil, err
 	}
 	programs, shared := list.divide(tests)
+	noteUses(programs)
 	door.separate(programs, shared)
 	if debugger.Attached() {
 		unsharePages(programs)
@@ -58,6 +59,19 @@ func unsharePages(list []variable) {
 	for _, v := range list {
 		for at := v.at &^ (page - 1); at < v.at+v.size; at += page {
 			atomic.AddUint32((*uint32)(pointer(at)), 0)
+		}
+	}
+}
+
+// linkedUses are the variables that only init functions can change, with what other functions can
+// do. The linker of package testbinary fills the list in, see simgo/testbinary/_linker/uses.go.
+var linkedUses []struct{ at, use uintptr } //faultline:allow package-var it is only read
+
+// noteUses adds to variables, which are in order, what the linker has proved about them.
+func noteUses(list []variable) {
+	for _, u := range linkedUses {
+		if i, ok := slices.BinarySearchFunc(list, u.at, func(v variable, at uintptr) int { return cmp.Compare(v.at, at) }); ok {
+			list[i].use = uint8(u.use)
 		}
 	}
 }

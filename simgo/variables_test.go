@@ -46,6 +46,16 @@ func TestVariables(t *testing.T) {
 	}
 }
 
+// TestInitialized runs processes side by side whose variables the runtime may save less often.
+func TestInitialized(t *testing.T) {
+	t.Setenv("SLOW_INIT", "1")
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) {
+		for _, name := range []string{"n1", "n2", "n3"} {
+			w.AddNode(name, w.rt.Main(testprogram.Initialized))
+		}
+	}, runFor(time.Second)).mustPass(t)
+}
+
 // TestTable changes a variable in a page that processes share until then.
 func TestTable(t *testing.T) {
 	for range 2 {

@@ -57,6 +57,7 @@ var addedToLinker = map[string]string{
 	"_linker/commands.go":   "src/cmd/link/internal/ld/faultline_commands.go",
 	"_linker/scopes.go":     "src/cmd/link/internal/loader/faultline_scopes.go",
 	"_linker/rewrite.go":    "src/cmd/link/faultline_rewrite.go",
+	"_linker/uses.go":       "src/cmd/link/internal/ld/faultline_uses.go",
 	"_linker/order.go":      "src/cmd/link/internal/ld/faultline_order.go",
 	"_linker/duplicates.go": "src/cmd/link/internal/loader/faultline_duplicates.go",
 	"_linker/syscalls.go":   "src/cmd/link/internal/loader/faultline_syscalls.go",

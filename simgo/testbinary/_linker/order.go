@@ -18,7 +18,7 @@ const (
 	notOfProgram = iota
 	onlyRead
 	addressTaken
-	written
+	written // and the next two numbers, see listUses
 )
 
 // pageSize is the smallest page size of the supported systems.
@@ -75,6 +75,7 @@ func (ctxt *Link) groupVariables() {
 			ldr.SetSymAlign(s, max(pageSize, ldr.SymAlign(s)))
 		}
 	}
+	ctxt.listUses()
 }
 
 // noteUses raises the groups of the variables that a function or a variable refers to.

@@ -60,6 +60,7 @@ var simgoDoor = &simTable{
 	packages:         simPackages,
 	initPackage:      simInitPackage,
 	initDone:         simInitDone,
+	beginMain:        simBeginMain,
 	copyVariables:    simCopyVariables,
 	useTestVariables: simUseTestVariables,
 }

@@ -13,6 +13,9 @@ type simImage struct {
 	slot     int     // in simVars.images
 	epoch    uint32  // of the race detector, see simShadow
 	hasTests bool    // the process has its own variables of the test, for now
+
+	inMain  bool // the process has initialized its packages
+	settled bool // and the image has been saved since
 }
 
 // forTests returns the image that has the variables of the test for a process.
@@ -79,7 +82,7 @@ func (v *simVariables) newImage() *simImage {
 	for m.slot = 0; v.images[m.slot] != nil; m.slot++ {
 	}
 	v.images[m.slot] = m
-	m.epoch = 0
+	m.epoch, m.inMain, m.settled = 0, false, false
 	v.used = max(v.used, m.slot+1)
 	return m
 }

@@ -34,6 +34,12 @@ func simInitDone() {
 	}
 }
 
+func simBeginMain() {
+	if m := simVars.current; m != nil {
+		m.inMain = true
+	}
+}
+
 // begin begins a simulation. It stops goroutines that packages have started before
 // main: these belong to the real process, and would run beside the simulation.
 //

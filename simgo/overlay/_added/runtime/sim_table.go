@@ -56,6 +56,7 @@ type simTable struct {
 	packages         func() []string                     // those that have something to initialize, in order
 	initPackage      func(i int)                         // initializes one, for the process that runs
 	initDone         func()                              // they all are
+	beginMain        func()                              // the process that runs will initialize no more packages
 	copyVariables    func(process uint32)                // gives a new process a copy of the variables of the test
 	useTestVariables func()                              // puts those of the test in place
 
@@ -172,5 +173,13 @@ const simFewMutexes = 4
 // simVariable is a part of the data segments. Package simgo fills it in.
 type simVariable struct {
 	at, size uintptr
-	joined   bool // nothing but padding is between it and the one before
+	joined   bool  // nothing but padding is between it and the one before
+	use      uint8 // what code can do with it once the packages are initialized
 }
+
+// The uses of a variable after initialization. The linker of package testbinary has a copy.
+const (
+	simUseAny = iota
+	simUseRead
+	simUseNone
+)

@@ -64,7 +64,7 @@ func (v *simVariables) separate(programs, tests []simVariable) {
 			v.share(run)
 			run = simVariable{at: r.at}
 		}
-		if run.size != 0 && r.at-run.end() < simNearby {
+		if run.size != 0 && r.at-run.end() < simNearby && r.use == v.all[len(v.all)-1].use {
 			last := &v.all[len(v.all)-1]
 			last.size = r.end() - last.at
 		} else {
@@ -102,7 +102,7 @@ func (v *simVariables) findOwn() {
 			case at > r.at && n > 0 && v.own[n-1].end() == at:
 				v.own[n-1].size += end - at
 			default:
-				v.own = append(v.own, simVariable{at: at, size: end - at})
+				v.own = append(v.own, simVariable{at: at, size: end - at, use: r.use})
 			}
 			at = end
 		}
@@ -128,23 +128,32 @@ func (v *simVariables) load(to *simImage) {
 	if from.hasTests || to.hasTests {
 		v.exchangeTests(from.forTests(), to.forTests())
 	}
+	from.settled = from.inMain
 	v.current = to
 }
 
 // exchange moves variables out of place into one image, and puts those of another one
-// in place.
+// in place. It saves no variable that cannot have changed, and loads none that nobody can read.
 func (v *simVariables) exchange(list []simVariable, from, to *simImage) {
 	marking := writeBarrier.enabled
 	for i := range list {
 		r := &list[i]
-		if marking && (v.withPointers[0].contains(r.at) || v.withPointers[1].contains(r.at)) {
+		save, load := r.use == simUseAny || !from.settled, r.use != simUseNone || !to.settled
+		if !save && !load {
+			continue
+		}
+		if load && marking && (v.withPointers[0].contains(r.at) || v.withPointers[1].contains(r.at)) {
 			bulkBarrierPreWrite(r.at, to.base+r.at-v.low, r.size, nil)
 		}
 		for at := r.at; at < r.end(); {
 			const chunk = 4096 // stays in the fastest cache between the two copies
 			size := min(chunk-at%chunk, r.end()-at)
-			memmove(unsafe.Pointer(from.base+at-v.low), unsafe.Pointer(at), size)
-			memmove(unsafe.Pointer(at), unsafe.Pointer(to.base+at-v.low), size)
+			if save {
+				memmove(unsafe.Pointer(from.base+at-v.low), unsafe.Pointer(at), size)
+			}
+			if load {
+				memmove(unsafe.Pointer(at), unsafe.Pointer(to.base+at-v.low), size)
+			}
 			at += size
 		}
 	}

@@ -55,6 +55,7 @@ type table struct {
 	packages         func() []string                  // those that have something to initialize, in order
 	initPackage      func(i int)                      // initializes one, for the process that runs
 	initDone         func()                           // they all are
+	beginMain        func()                           // the process that runs will initialize no more packages
 	copyVariables    func(process uint32)             // gives a new process a copy of the variables of the test
 	useTestVariables func()                           // puts those of the test in place
 
@@ -171,7 +172,15 @@ const fewMutexes = 4
 // variable is a part of the data segments. Package simgo fills it in.
 type variable struct {
 	at, size uintptr
-	joined   bool // nothing but padding is between it and the one before
+	joined   bool  // nothing but padding is between it and the one before
+	use      uint8 // what code can do with it once the packages are initialized
 }
 
-const tableVersion uint64 = 0x89d7f77944a576a
+// The uses of a variable after initialization. The linker of package testbinary has a copy.
+const (
+	useAny = iota
+	useRead
+	useNone
+)
+
+const tableVersion uint64 = 0x86e04b10d17fa97a
