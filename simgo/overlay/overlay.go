@@ -9,6 +9,7 @@
 package overlay
 
 import (
+	"crypto/sha256"
 	"embed"
 	"encoding/json"
 	"errors"
@@ -43,6 +44,20 @@ func Write(goroot, dir string) (string, error) {
 		return "", fmt.Errorf("overlay: cannot write the patched files: %w; choose a directory that can be written to", err)
 	}
 	return file, nil
+}
+
+// Checksum returns a hash of the patches and the added files. Overlays with different checksums need
+// different directories.
+func Checksum() string {
+	h := sha256.New()
+	for _, files := range []embed.FS{patches, added} {
+		_ = fs.WalkDir(files, ".", func(name string, _ fs.DirEntry, _ error) error { // embedded files can be read
+			text, _ := files.ReadFile(name) // empty for a directory
+			_, _ = fmt.Fprintf(h, "%s %d\n%s", name, len(text), text)
+			return nil
+		})
+	}
+	return fmt.Sprintf("%x", h.Sum(nil))
 }
 
 // patched returns the contents of all files that differ from those of the release, or

@@ -49,7 +49,8 @@ func Build(ctx context.Context, o Options) error {
 	if strings.HasSuffix(o.Output, "/") {
 		output += "/"
 	}
-	return b.withOverlay(o.Flags, func(flags []string) error { return b.buildAll(output, flags, o.Packages) })
+	flags := append(slices.Clip(o.Flags), linkerFlags(flagOf(o.Flags, "ldflags")))
+	return b.withOverlay(flags, func(flags []string) error { return b.buildAll(output, flags, o.Packages) })
 }
 
 // buildAll builds the tests of the packages. A test with commands is linked by itself.
@@ -91,7 +92,6 @@ func (b *builder) buildWithCommands(output string, flags []string, p listedPacka
 	if err != nil {
 		return err
 	}
-	flags = append(slices.Clone(flags), linkerFlags(flagOf(flags, "ldflags")))
 	if output == os.DevNull {
 		return b.link(output, flags, []string{p.ImportPath}, plan)
 	}
@@ -107,16 +107,18 @@ func (b *builder) buildWithCommands(output string, flags []string, p listedPacka
 
 // builder runs the go command with the overlay.
 type builder struct {
-	ctx     context.Context
-	dir     string   // for the go command
-	env     []string // of the go command, beside that of this process
-	log     io.Writer
-	cache   string
-	temp    string // directory for this build
-	command string // path of the go command
-	goroot  string
-	version string
-	fixed   bool // GOTOOLCHAIN does not let the go command use another toolchain
+	ctx      context.Context
+	dir      string   // for the go command
+	env      []string // of the go command, beside that of this process
+	log      io.Writer
+	cache    string
+	temp     string // directory for this build
+	overlay  string // directory of the simulated runtime's files
+	toolexec string // path of the patched linker
+	command  string // path of the go command
+	goroot   string
+	version  string
+	fixed    bool // GOTOOLCHAIN does not let the go command use another toolchain
 }
 
 func newBuilder(ctx context.Context, dir string, env []string, log io.Writer) (*builder, error) {
@@ -151,6 +153,9 @@ func (b *builder) say(format string, args ...any) {
 
 func (b *builder) close() { _ = os.RemoveAll(b.temp) }
 
+// dwarfVariable tells the compiler's wrapper to keep debug information.
+const dwarfVariable = "SIMGO_DWARF"
+
 // withOverlay calls build with the flags that make the go command use the simulated runtime.
 func (b *builder) withOverlay(flags []string, build func(flags []string) error) error {
 	file, err := b.writeOverlay()
@@ -160,16 +165,18 @@ func (b *builder) withOverlay(flags []string, build func(flags []string) error) 
 	if file, err = b.addUserOverlay(file, flags); err != nil {
 		return err
 	}
-	steps, err := b.startLog(file, flags)
+	if slices.Contains(strings.Fields(flagOf(flags, "ldflags")), "-w=false") {
+		b.env = append(b.env, dwarfVariable+"=-dwarf")
+	}
+	steps, err := b.startLog(flags)
 	if err != nil {
 		return err
 	}
 	defer steps.close()
-	linker, err := b.linker()
-	if err != nil {
+	if b.toolexec, err = b.linker(); err != nil {
 		return err
 	}
-	all := slices.Concat([]string{"-toolexec='" + linker + "'"}, flags, []string{"-overlay=" + file, tagsFlag(flagOf(flags, "tags"))})
+	all := slices.Concat([]string{"-toolexec='" + b.toolexec + "'"}, flags, []string{"-overlay=" + file, tagsFlag(flagOf(flags, "tags"))})
 	if race := flagOf(flags, "race"); race == "true" {
 		all = append(all, raceFlags()...)
 	}
@@ -182,7 +189,7 @@ func (b *builder) withOverlay(flags []string, build func(flags []string) error) 
 // link runs go test -c for the packages. plan is the file of their commands, or "".
 func (b *builder) link(output string, flags, packages []string, plan string) error {
 	args := slices.Concat([]string{"test", "-c", "-vet=off", "-o", output}, flags, packages)
-	env := []string{buildLog + "=" + filepath.Join(b.temp, stepsFile), planVariable + "=" + plan}
+	env := []string{buildLog + "=" + filepath.Join(b.temp, stepsFile), overlayVariable + "=" + b.overlay, planVariable + "=" + plan}
 	if err := b.goCommand(b.dir, env, args...); err != nil {
 		return fmt.Errorf("cannot build the test with the simulated runtime: %w", err)
 	}
@@ -267,6 +274,6 @@ func (b *builder) addUserOverlay(ours string, flags []string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	both := filepath.Join(filepath.Dir(ours), "both.json")
+	both := filepath.Join(b.temp, "both.json")
 	return both, os.WriteFile(both, text, 0o600)
 }

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-// Commands are linked, not imported. The go command compiles each main package under its import
+// Commands are linked, not imported. The compiler's wrapper compiles each main package under its import
 // path, and the linker of this package adds the archives to the test binary. No source changes.
 
 const (
@@ -96,37 +96,28 @@ func (b *builder) compile(from source, commands []*planCommand, testFlags []stri
 	flags := from.flags(testFlags)
 	var patterns []string
 	for _, c := range commands {
-		patterns = append(patterns, c.pattern)
-	}
-	found, err := b.list(from, slices.Concat(flags, []string{"-find", "--"}, patterns))
-	if err != nil {
-		return nil, err
-	}
-	var paths, covered []string
-	for _, c := range commands {
-		main := c.find(found)
-		if main == nil {
-			continue
-		}
-		paths = append(paths, main.ImportPath)
-		flags = append(flags, fmt.Sprintf("-gcflags=%s=%s -p=%[1]s", main.ImportPath, compilerFlags(testFlags, main.ImportPath)))
-		if main.Module != nil {
-			covered = append(covered, main.Module.Path+"/...")
+		if strings.Contains(c.pattern, "...") || slices.Contains([]string{"all", "cmd", "std", "tool", "work"}, c.pattern) {
+			c.Problem = notOnePackage
+		} else {
+			patterns = append(patterns, c.pattern)
 		}
 	}
-	if paths == nil {
+	if patterns == nil {
 		return nil, nil
 	}
-	if !from.release && covered != nil && coverMode(testFlags) != "" {
-		flags = append(flags, "-covermode="+coverMode(testFlags), "-coverpkg="+strings.Join(covered, ","))
-		b.warnIfUncounted(paths)
+	if mode := coverMode(testFlags); mode != "" && !from.release {
+		cover, err := b.coverCommands(from, flags, patterns, mode)
+		if err != nil {
+			return nil, err
+		}
+		flags = append(flags, cover...)
 	}
-	packages, err := b.list(from, slices.Concat(flags, []string{"-export", "-deps", "--"}, paths))
+	packages, err := b.list(from, slices.Concat(flags, []string{"-export", "-deps", "--"}, patterns))
 	if err != nil {
 		return nil, err
 	}
 	for _, c := range commands {
-		if c.Problem == "" {
+		if c.Problem == "" && c.find(packages) {
 			c.check(packages)
 		}
 	}
@@ -143,16 +134,20 @@ func isSimulator(path string) bool {
 	return ours && !strings.HasPrefix(rest, "docs/") && !strings.HasPrefix(rest, "simgo/internal/testprogram")
 }
 
-// compilerFlags returns the -gcflags that are for all packages, for the main modules, or for this one by name.
-func compilerFlags(flags []string, pkg string) (forAll string) {
-	for _, f := range append(strings.Fields(os.Getenv("GOFLAGS")), flags...) {
-		for _, prefix := range []string{"-gcflags=all=", "-gcflags=work=", "-gcflags=" + pkg + "="} {
-			if value, ok := strings.CutPrefix(f, prefix); ok {
-				forAll = value
-			}
+// coverCommands returns the flags that cover the modules of main packages.
+func (b *builder) coverCommands(from source, flags, patterns []string, mode string) ([]string, error) {
+	found, err := b.list(from, slices.Concat(flags, []string{"-find", "--"}, patterns))
+	var paths, modules []string
+	for _, p := range found {
+		if p.Name == "main" && p.Error == nil && p.Module != nil {
+			paths, modules = append(paths, p.ImportPath), append(modules, p.Module.Path+"/...")
 		}
 	}
-	return forAll
+	if paths == nil {
+		return nil, err
+	}
+	b.warnIfUncounted(paths)
+	return []string{"-covermode=" + mode, "-coverpkg=" + strings.Join(modules, ",")}, nil
 }
 
 // coverMode returns the mode of coverage that flags of go test ask for, or "".
@@ -168,24 +163,25 @@ func coverMode(flags []string) string {
 	return "set"
 }
 
-// find returns the main package of a command among those that go list has found. If it returns
-// nil, the command has a problem.
-func (c *planCommand) find(found []listedPackage) *listedPackage {
+const notOnePackage = "it does not name one package; write a directory, such as ../cmd/api, or an import path"
+
+// find looks for the main package of a command among those that go list has found. If it reports
+// false, the command has a problem.
+func (c *planCommand) find(found []listedPackage) bool {
 	i := slices.IndexFunc(found, func(p listedPackage) bool {
 		return p.ImportPath == c.pattern || slices.ContainsFunc(p.Match, func(m string) bool { return filepath.Clean(m) == filepath.Clean(c.pattern) })
 	})
 	switch {
-	case i < 0 || strings.Contains(c.pattern, "..."):
-		c.Problem = "it does not name one package; write a directory, such as ../cmd/api, or an import path"
-	case found[i].Error != nil:
+	case i < 0:
+		c.Problem = notOnePackage
+	case found[i].Error != nil && found[i].Name != "main":
 		c.Problem = found[i].Error.Err
 	case found[i].Name != "main":
 		c.Problem = fmt.Sprintf("%s is package %s; name a main package", found[i].ImportPath, found[i].Name)
 	default:
 		c.Path = found[i].ImportPath
-		return &found[i]
 	}
-	return nil
+	return c.Problem == ""
 }
 
 // check notes what the compiled packages say about a command.

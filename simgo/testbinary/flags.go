@@ -74,7 +74,7 @@ func findBinary() (string, error) {
 		return "", err
 	}
 	err = b.withOverlay(append(flags, CommandFlags()...), func(flags []string) (err error) {
-		plan := ""
+		plan, record := "", strings.TrimSuffix(binary, ".test")+".link"
 		if len(ownCommands()) > 0 {
 			var id string
 			if plan, id, err = b.compileCommands(startDir, ownCommands(), flags); err != nil {
@@ -83,8 +83,15 @@ func findBinary() (string, error) {
 			if binary = strings.TrimSuffix(binary, ".test") + "-" + id + ".test"; touch(binary) {
 				return nil
 			}
+			if made := filepath.Join(b.temp, "relinked"); b.relink(record, made, plan) {
+				return b.keep(made, binary)
+			}
 		}
-		return b.buildLike(self, binary, flags, packagePath(info), plan)
+		if err := b.buildLike(self, binary, flags, packagePath(info), plan); err != nil || plan == "" {
+			return err
+		}
+		_ = os.Rename(plan+".link", record) // without it the next build is only slower
+		return nil
 	})
 	return binary, err
 }
@@ -106,6 +113,11 @@ func (b *builder) buildLike(self, binary string, flags []string, pkg, plan strin
 	if name := b.changedSince(info.ModTime()); name != "" {
 		return fmt.Errorf("%s has changed since this test was built; run go test again", name)
 	}
+	return b.keep(made, binary)
+}
+
+// keep moves a new binary into the cache.
+func (b *builder) keep(made, binary string) error {
 	if err := os.Rename(made, binary); err != nil {
 		return err
 	}

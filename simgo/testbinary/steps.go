@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,6 +17,8 @@ const (
 	// buildLog names the environment variable for the file that toolexec logs to.
 	buildLog  = "SIMGO_BUILD_LOG"
 	stepsFile = "steps" // below builder.temp
+	// overlayVariable tells toolexec the directory of the overlay, whose files are not the user's.
+	overlayVariable = "SIMGO_OVERLAY"
 	// firstProgress is how long a build takes before it says that it goes on.
 	firstProgress = 20 * time.Second
 )
@@ -34,16 +35,12 @@ type steps struct {
 
 // startLog begins to follow a build. Builds that compile the same standard library
 // wait for each other, so that go test ./... does not compile it once for each package.
-func (b *builder) startLog(overlay string, flags []string) (*steps, error) {
+func (b *builder) startLog(flags []string) (*steps, error) {
 	s := &steps{b: b, file: filepath.Join(b.temp, stepsFile), stop: make(chan struct{})}
 	if err := os.WriteFile(s.file, nil, 0o600); err != nil {
 		return nil, err
 	}
-	id, err := b.runtimeID(overlay, flags)
-	if err != nil {
-		return nil, err
-	}
-	s.runtime = filepath.Join(b.cache, "runtime-"+id)
+	s.runtime = filepath.Join(b.cache, "runtime-"+b.runtimeID(flags))
 	if !touch(s.runtime) {
 		if err := s.lock(); err != nil {
 			return nil, err
@@ -137,19 +134,11 @@ func (b *builder) changedSince(t time.Time) string {
 }
 
 // runtimeID names a standard library: the overlay, and what it is compiled with.
-func (b *builder) runtimeID(overlay string, flags []string) (string, error) {
+func (b *builder) runtimeID(flags []string) string {
 	h := sha256.New()
-	err := filepath.WalkDir(filepath.Dir(overlay), func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() || filepath.Ext(name) == ".json" { // which has the path of this build
-			return err
-		}
-		text, err := os.ReadFile(name)
-		_, _ = fmt.Fprintf(h, "%s %x\n", filepath.Base(name), sha256.Sum256(text))
-		return err
-	})
-	_, _ = fmt.Fprintln(h, b.goroot, b.version, slices.Sorted(slices.Values(b.env)))
+	_, _ = fmt.Fprintln(h, b.overlay, slices.Sorted(slices.Values(b.env)))
 	for _, name := range []string{"race", "asan", "msan", "gcflags", "asmflags", "trimpath"} {
 		_, _ = fmt.Fprintf(h, "%s=%s\n", name, flagOf(flags, name))
 	}
-	return fmt.Sprintf("%x", h.Sum(nil)[:8]), err
+	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }

@@ -2,6 +2,7 @@ package testbinary
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -67,8 +68,7 @@ func (b *builder) leaveModuleCache() error {
 // fit that toolchain, the build goes on with one that they were tested with, which the go
 // command gets, unless GOTOOLCHAIN=local forbids it.
 func (b *builder) writeOverlay() (string, error) {
-	dir := filepath.Join(b.temp, "overlay")
-	file, err := overlay.Write(b.goroot, dir)
+	file, err := b.updateOverlay()
 	var unfit *overlay.UnfitError
 	if !errors.As(err, &unfit) || b.fixed {
 		return file, err
@@ -82,10 +82,19 @@ func (b *builder) writeOverlay() (string, error) {
 		other = b.leaveModuleCache()
 	}
 	if other == nil {
-		file, other = overlay.Write(b.goroot, dir)
+		file, other = b.updateOverlay()
 	}
 	if other != nil {
 		return "", fmt.Errorf("%w\n%s cannot be used instead: %w", err, version, other)
 	}
 	return file, nil
+}
+
+// updateOverlay keeps the overlay in the cache. The go command does not index packages with new
+// files, so it would parse the runtime for each build.
+func (b *builder) updateOverlay() (string, error) {
+	id := sha256.Sum256(fmt.Appendln(nil, overlay.Checksum(), b.goroot, b.version, os.Getuid()))
+	b.overlay = filepath.Join(b.cache, fmt.Sprintf("overlay-%x", id[:8]))
+	touch(b.overlay)
+	return overlay.Write(b.goroot, b.overlay)
 }

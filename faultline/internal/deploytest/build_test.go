@@ -139,8 +139,10 @@ func TestNoStaleResults(t *testing.T) {
 	a.prints("the variable is bad", append([]string{"APP_BUG=1"}, test...)...)
 
 	a.must("go", "test", "./sim")
-	a.write("dep/bug.go", "package dep\n\nfunc init() { panic(\"planted\") }\n") // only the command imports it
-	a.prints("planted", "go", "test", "./sim")
+	for _, bug := range []string{"first bug", "second bug"} { // the second is linked without the go command
+		a.write("dep/bug.go", "package dep\n\nfunc init() { panic(\""+bug+"\") }\n") // only the command imports it
+		a.prints(bug, "go", "test", "./sim")
+	}
 
 	a.write("config/motd", "edited")
 	a.prints("the file is bad", test...)

@@ -20,7 +20,10 @@ import (
 
 // rewriteVersion becomes part of the compiler's version, which keeps the results apart in the build
 // cache. Change it whenever the rewriting changes.
-const rewriteVersion = "faultline-rewrite-1"
+var rewriteVersion = "faultline-rewrite-2" + dwarf
+
+// dwarf is empty unless the binary is for a debugger. Debug information costs time.
+var dwarf = os.Getenv("SIMGO_DWARF")
 
 var (
 	atomicFunction = regexp.MustCompile(`^(Load|Store|Swap|CompareAndSwap|Add|And|Or)(Int32|Int64|Uint32|Uint64|Uintptr|Pointer)$`)
@@ -34,6 +37,19 @@ var (
 		"time.now":          "runtime.simTimeNow",
 	}
 )
+
+// rewriteFlags returns the compiler's arguments without debug information, and with the import path
+// as the name of a main package, so that the linker can add it to a test.
+func rewriteFlags(args []string) []string {
+	isTestMain := slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(filepath.Base(arg), "_testmain.") })
+	if i := slices.Index(args, "-p"); i >= 0 && args[i+1] == "main" && !isTestMain {
+		args[i+1], _, _ = strings.Cut(os.Getenv("TOOLEXEC_IMPORTPATH"), " ")
+	}
+	if dwarf == "" {
+		return slices.Insert(args, 1, "-dwarf=false")
+	}
+	return args
+}
 
 // rewriteSources replaces the source files among the compiler's arguments that need it. If the go
 // command asks for the compiler's version, it answers and exits.

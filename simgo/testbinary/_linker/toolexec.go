@@ -1,11 +1,13 @@
 package main
 
 import (
+	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -19,12 +21,14 @@ func init() {
 	tool := strings.TrimSuffix(filepath.Base(os.Args[1]), ".exe")
 	if tool == "link" {
 		os.Args = os.Args[1:]
+		recordLink()
 		return
 	}
 	if log := os.Getenv("SIMGO_BUILD_LOG"); log != "" && (tool == "compile" || tool == "cover") {
 		logStep(log)
 	}
 	if tool == "compile" {
+		os.Args = append(os.Args[:1:1], rewriteFlags(os.Args[1:])...)
 		rewriteSources(os.Args[1:])
 	}
 	cmd := exec.Command(os.Args[1], os.Args[2:]...)
@@ -39,13 +43,30 @@ func init() {
 	os.Exit(cmd.ProcessState.ExitCode())
 }
 
+// recordLink writes how the go command links a test with commands. See linkRecord in package testbinary.
+func recordLink() {
+	plan, i := os.Getenv("SIMGO_COMMANDS"), slices.Index(os.Args, "-importcfg")
+	if plan == "" || i < 0 {
+		return
+	}
+	var env []string
+	for _, name := range []string{"GOROOT", "GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOEXPERIMENT", "GOFIPS140", "GO_EXTLINK_ENABLED"} {
+		env = append(env, name+"="+os.Getenv(name))
+	}
+	imports, err := os.ReadFile(os.Args[i+1])
+	exitOn(err)
+	text, err := json.Marshal(map[string]any{"Args": os.Args, "Env": env, "Imports": imports})
+	exitOn(err)
+	exitOn(os.WriteFile(plan+".link", text, 0o600))
+}
+
 // logStep adds a line to the log for a package that is compiled: when the last of its
 // source files was changed, in nanoseconds, and which one it is.
 func logStep(log string) {
 	if os.Args[len(os.Args)-1] == "-V=full" {
 		return
 	}
-	made := []string{filepath.Dir(log)} // where files are that the user has not written
+	made := []string{filepath.Dir(log), os.Getenv("SIMGO_OVERLAY")} // where files are that the user has not written
 	for i, arg := range os.Args[:len(os.Args)-1] {
 		if arg == "-o" || arg == "-outfilelist" {
 			made = append(made, filepath.Dir(os.Args[i+1]))
@@ -75,7 +96,7 @@ func logStep(log string) {
 // isBelow reports whether a file is in one of the directories or below it.
 func isBelow(file string, dirs []string) bool {
 	for _, dir := range dirs {
-		if strings.HasPrefix(file, dir+string(filepath.Separator)) {
+		if dir != "" && strings.HasPrefix(file, dir+string(filepath.Separator)) {
 			return true
 		}
 	}
