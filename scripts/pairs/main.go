@@ -2,7 +2,7 @@
 // work. Each row of the table in rows.go is a ratio of two measurements from one run, so its gate
 // holds on any machine. Most rows compare CPU time, which other work on the machine changes little.
 //
-// A row that is a little above its gate is measured again before it counts. The command exits with
+// A row that is a little above its gate is measured once more before it counts. The command exits with
 // 1 if a gate is broken, or with -strict if a row has no benchmark.
 package main
 
@@ -46,9 +46,6 @@ func main() {
 	}
 }
 
-// retries is how often rows are measured again before they count as broken.
-const retries = 2
-
 func run(rows []row, o options) (ok bool, err error) {
 	if o.count < 0 {
 		return false, fmt.Errorf("-count %d: it must not be negative", o.count)
@@ -76,11 +73,7 @@ func run(rows []row, o options) (ok bool, err error) {
 	if err := b.measure(jobsOf(rows), o.count, results); err != nil {
 		return false, err
 	}
-	for range retries {
-		again := nearMisses(rows, results)
-		if len(again) == 0 {
-			break
-		}
+	if again := nearMisses(rows, results); len(again) > 0 {
 		text, _ := table(again, results, false)
 		fmt.Printf("%smeasuring these again: a regression stays, a bad minute of the machine does not\n\n", text)
 		if err := b.measure(jobsOf(again), o.count, results); err != nil {

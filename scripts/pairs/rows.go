@@ -75,8 +75,8 @@ func server(name, pkg, test, seeds string) job {
 
 // The jobs of several rows.
 var (
-	etcd     = server("etcd", "harness-etcd", "TestCluster", "10")
-	nats     = server("nats", "harness-nats", "TestCluster", "16")
+	etcd     = server("etcd", "harness-etcd", "TestCluster", "12")
+	nats     = server("nats", "harness-nats", "TestCluster", "40")
 	longRun  = programs("long-run", apart, "1x", 2)
 	workers  = programs("two-workers", together, "1x", 1)
 	raftCost = pair("raft-cpu", raft, "20x", 5)
@@ -105,9 +105,9 @@ var rows = []row{
 	{"two-processes", pair("two-processes", "docs/examples/kv", "1x", 1), realTime, 0.555, 0.526, "real time of 3,000 seeds in two processes / in one"},
 
 	{"etcd-share", etcd, inSimulator, 0.30, 0.15, "etcd: CPU of the simulator / all CPU"},
-	{"hashicorp-share", server("hashicorpraft", "harness-hashicorpraft", "TestCluster", "20"), inSimulator, 0.30, 0.15, "hashicorp/raft: the same"},
+	{"hashicorp-share", server("hashicorpraft", "harness-hashicorpraft", "TestCluster", "36"), inSimulator, 0.30, 0.15, "hashicorp/raft: the same"},
 	{"nats-share", nats, inSimulator, 0.30, 0.15, "NATS: the same"},
-	{"accounts-share", server("accounts", accounts, "TestAccounts", "200"), inSimulator, 0.30, 0.15, "the accounts example: the same"},
+	{"accounts-share", server("accounts", accounts, "TestAccounts", "300"), inSimulator, 0.30, 0.15, "the accounts example: the same"},
 	{"etcd-variables", etcd, inVariables, 0.05, 0.01, "etcd: CPU for swapping package variables / all CPU"},
 	{"nats-variables", nats, inVariables, 0.05, 0.01, "NATS: the same"},
 	{"http-request", programs("http-request", together, "5x", 5), cpuTime, 1.11, 0.83, "CPU per HTTP request / plain synctest, same load"},
