@@ -11,7 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Budget is how much real time the shrinking of a failure is given.
+// Budget is the Options.ShrinkBudget of each failure.
 const Budget = 60 * time.Second
 
 // Case is a system with a bug.
