@@ -37,15 +37,18 @@ func (f *File) Peek(p []byte, off int64) {
 }
 
 // Store writes to the page cache what a program has changed in memory that the file is
-// mapped into, as far as the file reaches. It takes no time and does not fail. After the
-// process was killed it still works, because the pages outlive it, but not after a power
-// loss.
+// mapped into, as far as the file reaches. It takes no time. Above the limit of memory it fails
+// the run. After the process was killed it still works, because the pages outlive it, but not
+// after a power loss.
 func (f *File) Store(off int64, p []byte) {
 	d, x := f.v.d, f.ino
 	if f.cycle != d.cycle || off >= x.data.size {
 		return
 	}
 	p = p[:min(int64(len(p)), x.data.size-off)]
+	if !d.fitsInMemory(x, len(p)) {
+		return
+	}
 	d.write(x, off, p)
 	y := d.syms
 	d.sim.Emit(d.word("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, digest(p)).Done()

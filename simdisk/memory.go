@@ -3,6 +3,7 @@ package simdisk
 import (
 	"cmp"
 	"fmt"
+	"slices"
 )
 
 // maxMemory is how many bytes the files of a run may take. All of them are in real memory.
@@ -27,7 +28,7 @@ func (d *disk) fitsInMemory(x *inode, n int) bool {
 		return true
 	}
 	d.sim.Misuse(fmt.Errorf("simdisk: %s cannot write %d more bytes to %s: the files of a run may take %d MiB of memory, "+
-		"and unsynced writes count twice; write less, sync or remove files sooner, or shorten the run", d.node.Name(), n, x.path(), limit>>20))
+		"and unsynced writes count twice; write less, sync sooner, remove files and sync their directory, or shorten the run", d.node.Name(), n, x.path(), limit>>20))
 	return false
 }
 
@@ -43,6 +44,11 @@ func (d *Disks) taken() (bytes int64) {
 		v.d.root.each(count)
 		for _, x := range v.d.open {
 			count(x)
+		}
+		for i := range v.d.names { // a power loss can bring back a removed file
+			if x := v.d.names[i].gone; x != nil && !slices.Contains(v.d.open, x) {
+				count(x)
+			}
 		}
 	}
 	return bytes

@@ -56,3 +56,30 @@ func TestMemoryLimit(t *testing.T) {
 		t.Errorf("the run has the error %v, want %q", err, want)
 	}
 }
+
+// A removed file takes memory until its removal is durable, and so does what is stored in mapped memory.
+func TestMemoryLimitCountsEverything(t *testing.T) {
+	const limit, size = 1 << 20, 1 << 14
+	data := []byte(strings.Repeat("a", size))
+	for name, step := range map[string]func(v *Volume, log *File, i int64){
+		"removed files": func(v *Volume, _ *File, _ int64) {
+			if f, err := v.Create("temporary"); err == nil {
+				_, _ = f.Write(data)
+				_ = f.Close()
+				_ = v.Remove("temporary")
+			}
+		},
+		"mapped memory": func(_ *Volume, log *File, i int64) {
+			_ = log.Truncate((i + 1) * size)
+			log.Store(i*size, data)
+		},
+	} {
+		v, log, _ := appendAndSync(t, limit, 0, 0)
+		for i := range int64(2 * limit / size) {
+			step(v, log, i)
+		}
+		if err := v.d.sim.Err(); err == nil || !strings.Contains(err.Error(), "may take 1 MiB of memory") {
+			t.Errorf("%s: the run has the error %v", name, err)
+		}
+	}
+}

@@ -83,7 +83,9 @@ func tell(a *artifact.Artifact, o StoryOptions) *story {
 	s.steps(len(o.Decisions) > 0)
 	s.logs()
 	s.shorten()
-	slices.SortStableFunc(s.facts, func(a, b fact) int { return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.event, b.event)) })
+	slices.SortStableFunc(s.facts, func(a, b fact) int {
+		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.event, b.event), a.turn()-b.turn())
+	})
 	return s
 }
 
@@ -112,22 +114,40 @@ type fact struct {
 	source source
 }
 
+// turn orders the facts of one event. Log lines have no place in the trace. A program logs after something has
+// woken it, and before it writes, sends or exits.
+func (f fact) turn() int { return map[source]int{fromLogs: 1, fromActions: 2}[f.source] }
+
+// isAction reports whether a program has caused a record in the same event.
+func isAction(r *kernel.Record) bool {
+	return slices.Contains([]string{"go/exit", "net/send", "disk/open", "disk/write", "disk/rename"}, r.Kind)
+}
+
 // source says where a fact comes from.
 type source int
 
 const (
 	fromSchedule source = iota // an operation, a fault or a decision; it is never left out
 	fromSteps
+	fromActions // a step that a program takes itself
 	fromSQL
 	fromLogs
 )
+
+// group returns the source of a fact, and counts actions as steps.
+func (f fact) group() source {
+	if f.source == fromActions {
+		return fromSteps
+	}
+	return f.source
+}
 
 // shorten leaves out facts until the story fits on a screen: first steps, then statements or log
 // lines, whichever are more. The earliest go first.
 func (s *story) shorten() {
 	var counts [fromLogs + 1]int
 	for _, f := range s.facts {
-		counts[f.source]++
+		counts[f.group()]++
 	}
 	const least = 2 // statements, and log lines
 	for len(s.facts) > maxLines {
@@ -141,7 +161,7 @@ func (s *story) shorten() {
 		default:
 			return
 		}
-		first := slices.IndexFunc(s.facts, func(f fact) bool { return f.source == from })
+		first := slices.IndexFunc(s.facts, func(f fact) bool { return f.group() == from })
 		s.facts = slices.Delete(s.facts, first, first+1)
 		counts[from]--
 	}
@@ -327,7 +347,11 @@ func (s *story) steps(hasDecisions bool) {
 		like := step{r.Kind, r.Node, get(r, "http")}
 		// A request that arrives twice is news. More are polls, and a segment is lost with each retransmission.
 		if times[like]++; like.http == "" || times[like] == 1 || times[like] == 2 && r.Kind != "net/drop" {
-			s.facts = append(s.facts, fact{r.Time, r.Event, human.Shorten(Sentence(r), maxFact), fromSteps})
+			from := fromSteps
+			if isAction(r) && len(s.a.Logs) > 0 {
+				from = fromActions
+			}
+			s.facts = append(s.facts, fact{r.Time, r.Event, human.Shorten(Sentence(r), maxFact), from})
 		}
 	}
 }

@@ -97,11 +97,9 @@ var script string
 // terminal runs a command of Delve that opens its terminal.
 func (s *Session) terminal(ctx context.Context, command string, args ...string) error {
 	star, first := filepath.Join(s.Temp, "stops.star"), filepath.Join(s.Temp, "init")
-	text := script + "\nfirst_commands = [\n"
-	for _, c := range s.Commands {
-		text += "    " + strconv.Quote(c) + ",\n"
-	}
-	if err := errors.Join(os.WriteFile(star, []byte(text+"]\n"), 0o600), os.WriteFile(first, []byte("source "+star+"\n"), 0o600)); err != nil {
+	// Delve reports a line of this file that fails, and goes on with the next line.
+	lines := strings.Join(append(slices.Clip(s.Commands), "source "+star), "\n") + "\n"
+	if err := errors.Join(os.WriteFile(star, []byte(script), 0o600), os.WriteFile(first, []byte(lines), 0o600)); err != nil {
 		return err
 	}
 	return s.delve(ctx, s.In, slices.Concat([]string{command, "--allow-non-terminal-interactive", "--init=" + first}, args)...)

@@ -16,6 +16,8 @@ It selects the innermost frame of the code under test. If a check is about to fa
         dlv_command("continue " + stop_variable("callee"))
     elif stop_variable("hanging"):
         select_hanging(thread.GoroutineID)
+    elif stop_variable("caller") == "":
+        print("None of your code is running at this stop. 'goroutines -t' shows where it waits; a breakpoint and 'restart' stop in it.")
     else:
         select_frame(thread.GoroutineID, stop_variable("caller"))
 
@@ -38,9 +40,6 @@ def select_hanging(watcher):
         dlv_command("goroutine %d" % chosen.ID)
         dlv_command("stack")
 
-# The command faultline appends first_commands. If one fails, the test does not start.
 def main():
-    for command in first_commands:
-        dlv_command(command)
     dlv_command("continue")
     command_mine("")

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"errors"
 	"strings"
 	"testing"
@@ -89,5 +90,16 @@ func TestMessagesStayText(t *testing.T) {
 	var b strings.Builder
 	if writeIndented(&b, "a\x1b[2J\n\tb"); b.String() != "  a\\x1b[2J\n  \tb\n" {
 		t.Errorf("%q", b.String())
+	}
+}
+
+// Nobody can mend a default rule that finds nothing to hit.
+func TestIdleDefaultRulesAreNoWarning(t *testing.T) {
+	s := faultStats{Rules: []ruleStats{{"mine", 10, 0}}}
+	for _, r := range fault.Default() {
+		s.Rules = append(s.Rules, ruleStats{cmp.Or(r.Name, string(r.Kind)), 10, 0})
+	}
+	if got := s.warnings(20); len(got) != 1 || !strings.Contains(got[0], "seeds: mine (10 faults);") {
+		t.Errorf("the warnings are %q", got)
 	}
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -153,6 +154,18 @@ func (s *faultStats) write(b *strings.Builder) {
 // test. A few faults hit nothing by chance.
 const manySeeds, manyFaults = 10, 10
 
+// defaultRules returns the names of the rules of fault.Default if the test has all of them, and else nil.
+func (s *faultStats) defaultRules() (names []string) {
+	for _, d := range fault.Default() {
+		name := cmp.Or(d.Name, string(d.Kind))
+		if !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
+			return nil
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
 // warnings says which faults changed nothing in that many seeds.
 func (s *faultStats) warnings(seeds int) []string {
 	fired, inert := 0, 0
@@ -163,8 +176,9 @@ func (s *faultStats) warnings(seeds int) []string {
 		return []string{"no fault had an effect, so nothing was tested"}
 	}
 	var idle []string
+	defaults := s.defaultRules() // they are for every system, so some of them find nothing to hit
 	for _, r := range s.Rules {
-		if r.Planned >= manyFaults && r.Fired == 0 {
+		if r.Planned >= manyFaults && r.Fired == 0 && !slices.Contains(defaults, r.Name) {
 			idle = append(idle, fmt.Sprintf("%s (%s)", r.Name, human.Plural(r.Planned, "fault")))
 		}
 	}

@@ -244,5 +244,5 @@ func innermostCaller() string {
 func trap() {
 	runtime.Breakpoint()
 	// faultline has stopped the replay, and the output of the test says why.
-	// Your code is further up the stack. In a terminal, the command "mine" goes there.
+	// If your code is running, it is further up the stack. In a terminal, the command "mine" goes there.
 }

@@ -14,7 +14,7 @@ import (
 // simPages has the state of each page of the variables with an initial value.
 type simPages struct {
 	start   uintptr
-	states  []atomic.Uint8
+	states  []atomic.Uint32
 	written atomic.Bool // a page may be in the state simPageWritten
 }
 
@@ -27,7 +27,7 @@ const (
 
 func (l *simPages) init(low, high uintptr) {
 	l.start = alignDown(low, physPageSize)
-	l.states = make([]atomic.Uint8, (high-l.start)/physPageSize)
+	l.states = make([]atomic.Uint32, (high-l.start)/physPageSize)
 }
 
 // isExchanged reports whether the variables in the page of an address are exchanged.
@@ -69,13 +69,11 @@ func (l *simPages) allowWrites(at uintptr) bool {
 	if i >= uintptr(len(l.states)) {
 		return false
 	}
-	switch l.states[i].Load() {
-	case simPageNeverShared:
+	if l.states[i].Load() == simPageNeverShared {
 		return false
-	case simPageShared:
-		l.states[i].Store(simPageWritten)
-		l.written.Store(true)
 	}
+	l.states[i].CompareAndSwap(simPageShared, simPageWritten)
+	l.written.Store(true) // also if another thread has changed the state, and has not come this far
 	return simProtect(l.start+i*physPageSize, physPageSize, _PROT_READ|_PROT_WRITE)
 }
 
@@ -86,19 +84,20 @@ func simIsWriteToSharedPage(info *siginfo) bool {
 	return info != nil && info.si_code == _SEGV_ACCERR && simVars.pages.allowWrites(uintptr(info.si_addr))
 }
 
-// simAllowAllWrites ends the protection of all pages, and reports whether there was any. The real
-// system raises no signal when it cannot write a result: the system call fails with EFAULT.
+// simAllowAllWrites ends the protection of all pages, and reports whether a failed call is worth
+// repeating. The real system raises no signal when it cannot write a result: the system call fails
+// with EFAULT.
 //
 //go:linkname simAllowAllWrites
 //go:nosplit
-func simAllowAllWrites() (allowed bool) {
+func simAllowAllWrites() bool {
 	l := &simVars.pages
 	for i := range l.states {
 		if l.states[i].Load() == simPageShared {
-			allowed = l.allowWrites(l.start + uintptr(i)*physPageSize)
+			l.allowWrites(l.start + uintptr(i)*physPageSize)
 		}
 	}
-	return allowed
+	return len(l.states) > 0 // another thread may just have ended the protection
 }
 
 // ownWrittenPages exchanges the pages from now on that have lost their protection. All processes that
