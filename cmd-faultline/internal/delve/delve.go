@@ -99,7 +99,8 @@ func (s *Session) terminal(ctx context.Context, command string, args ...string) 
 	star, first := filepath.Join(s.Temp, "stops.star"), filepath.Join(s.Temp, "init")
 	// Delve reports a line of this file that fails, and goes on with the next line.
 	lines := strings.Join(append(slices.Clip(s.Commands), "source "+star), "\n") + "\n"
-	if err := errors.Join(os.WriteFile(star, []byte(script), 0o600), os.WriteFile(first, []byte(lines), 0o600)); err != nil {
+	text := script + "\nwanted_breakpoints = " + strconv.Itoa(len(s.Commands)) + "\n"
+	if err := errors.Join(os.WriteFile(star, []byte(text), 0o600), os.WriteFile(first, []byte(lines), 0o600)); err != nil {
 		return err
 	}
 	return s.delve(ctx, s.In, slices.Concat([]string{command, "--allow-non-terminal-interactive", "--init=" + first}, args)...)

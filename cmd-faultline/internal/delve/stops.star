@@ -40,6 +40,10 @@ def select_hanging(watcher):
         dlv_command("goroutine %d" % chosen.ID)
         dlv_command("stack")
 
+# The command faultline appends wanted_breakpoints. If one of them is missing, the test does not start.
 def main():
+    if len([b for b in breakpoints().Breakpoints if b.ID > 0]) < wanted_breakpoints:
+        print("A breakpoint could not be set. The others are set; 'continue' starts the test.")
+        return
     dlv_command("continue")
     command_mine("")

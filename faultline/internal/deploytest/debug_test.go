@@ -97,6 +97,7 @@ func (d debugged) servers() {
 	if out := d.session(d.debug("--break", "nowhere.go:1", dir), "", "not found"); strings.Contains(out, "=== RUN") {
 		d.Error("the test starts without its breakpoint")
 	}
+	d.session(d.debug("--break", "nowhere.go:1", "--break", handler, dir), "continue", "not found", "could not be set", `> \[Breakpoint \d\]`)
 	d.attach(d.debug("--listen", "0", dir))
 }
 
