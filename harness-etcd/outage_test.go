@@ -40,7 +40,9 @@ func TestOutage(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if survives := out.Failure == nil; survives != c.survives || !survives && out.Failure.Check != revision.Monotonic {
+		// The schedule decides which of these checks notices the loss first.
+		lost := out.Failure != nil && (out.Failure.Check == revision.Monotonic || out.Failure.Check == revision.Agree)
+		if c.survives && out.Failure != nil || !c.survives && !lost {
 			t.Errorf("crash profile %v: %v", c.profile, out.Failure)
 		}
 	}

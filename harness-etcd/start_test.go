@@ -9,12 +9,13 @@ import (
 	"github.com/hmdsefi/faultline/check/revision"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // TestInterruptedFirstStart kills a single member after it has created its log, and before the log
 // has the entry that makes it a member. It never elects itself after that.
 func TestInterruptedFirstStart(t *testing.T) {
-	needsPrepare(t, 1, progress, fault.Fault{
+	needsPrepare(t, progress, fault.Fault{
 		Kind: fault.Kill, For: 10 * time.Millisecond,
 		When: fault.Trigger{Op: "rename", After: true},
 	})
@@ -26,24 +27,24 @@ func TestSameStartTime(t *testing.T) {
 	const ms = time.Millisecond
 	n1 := fault.Target{Nodes: []string{"n1"}}
 	logged := fault.Trigger{Op: "sync", After: true, File: "data/etcd/member/wal/*.wal", Nth: 3} // the client's first request
-	// The order of goroutines matters too: about one seed in 40 has the right one.
-	needsPrepare(t, 42, revision.Agree,
+	// The order of goroutines matters too, so only some seeds fail.
+	needsPrepare(t, revision.Agree,
 		fault.Fault{Kind: fault.ClockFreeze, Target: n1, At: 1500 * ms, For: 2000 * ms},
 		fault.Fault{Kind: fault.Kill, Target: n1, At: 1500 * ms, For: 10 * ms},
 		fault.Fault{Kind: fault.Kill, When: logged, At: 1500 * ms, For: 10 * ms},
 	)
 }
 
-// needsPrepare demands that the faults make a single member fail a check, unless prepare runs
-// before each start.
-func needsPrepare(t *testing.T, seed uint64, check string, faults ...fault.Fault) {
+// needsPrepare demands that the faults make a single member fail a check at some seed, unless prepare
+// runs before each start.
+func needsPrepare(t *testing.T, check string, faults ...fault.Fault) {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
 	faultline.ContinueSimulated(t)
 	drawn := settings{Members: 1, SnapshotCount: 100, CatchUp: 100, Heartbeat: 100, BatchInterval: 100, BatchLimit: 100}
-	for _, prepared := range []bool{false, true} {
+	failure := func(seed uint64, prepared bool) *kernel.Failure {
 		out, err := faultline.Once(faultline.Options{Duration: 7 * time.Second, QuietFor: 3 * time.Second}, seed, func(w *faultline.World) {
 			audit := newAudit(w)
 			w.GoServer("n1", func(n *faultline.Node) {
@@ -69,9 +70,17 @@ func needsPrepare(t *testing.T, seed uint64, check string, faults ...fault.Fault
 		if err != nil {
 			t.Fatal(err)
 		}
-		if passes := out.Failure == nil; passes != prepared || !passes && out.Failure.Check != check {
-			t.Errorf("with prepare %t the failure is %v; want one of %q only without it", prepared, out.Failure, check)
-		}
-		t.Logf("with prepare %t: %v", prepared, out.Failure)
+		return out.Failure
 	}
+	const seeds = 500
+	for seed := range uint64(seeds) {
+		if f := failure(seed, false); f != nil && f.Check == check {
+			t.Logf("seed %d: %v", seed, f)
+			if f := failure(seed, true); f != nil {
+				t.Errorf("seed %d also fails with prepare: %v", seed, f)
+			}
+			return
+		}
+	}
+	t.Errorf("%q fails in none of %d seeds", check, seeds)
 }
