@@ -30,7 +30,7 @@ func (s *story) logs() {
 	slices.Sort(chosen)
 	for _, i := range chosen {
 		l := &s.a.Logs[i]
-		s.facts = append(s.facts, fact{l.Time, l.Event, fmt.Sprintf("%s logs: %s", l.Node, human.Shorten(l.Shown(), maxFact)), fromLogs})
+		s.facts = append(s.facts, fact{l.Time, l.Event, fmt.Sprintf("%s logs: %s", l.Node, human.Shorten(l.Shown(), maxFact)), fromLogs, logging})
 	}
 }
 

@@ -91,3 +91,12 @@ func TestStoryPrefersTablesOfTheFailure(t *testing.T) {
 		t.Errorf("without a table in the message, the story has %d records", len(got))
 	}
 }
+
+func TestLogLineIsBetweenSignalAndExit(t *testing.T) {
+	records := []kernel.Record{{Index: 1, Event: 1, Time: 1, Kind: "go/signal", Node: "n1"}, {Index: 2, Event: 1, Time: 1, Kind: "go/exit", Node: "n1"}}
+	a := artifact.InMemory(&artifact.Report{Failure: &artifact.Failure{Kind: "final", Check: "c", Event: 2}}, nil, nil, slices.Values(records))
+	a.Logs = []artifact.LogLine{{Time: 1, Event: 1, Node: "n1", Text: "shutting down"}}
+	if story := Story(a); len(story) != 4 || !strings.Contains(story[1], "shutting down") || !strings.Contains(story[2], "exits") {
+		t.Errorf("the story is %q", story)
+	}
+}

@@ -47,6 +47,9 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 	case "op/return":
 		return "op {op}: {status}[, {output}]", "operation {op} of {@node} ends: {status}[, {output}]"
 	case "fail":
+		if get(r, "kind") == get(r, "check") { // no check of the user, such as a data race
+			return "FAILED: {kind}: {message}", "the run fails ({kind}): {message}"
+		}
 		return `FAILED: {kind} "{check}": {message}`, `{kind} "{check}" fails: {message}`
 	case "inert":
 		return "no effect: {what}{* what}", ""

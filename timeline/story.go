@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -78,14 +77,12 @@ func tell(a *artifact.Artifact, o StoryOptions) *story {
 	s.faults()
 	s.decisions(o.Decisions)
 	for _, r := range s.sql.last(s.said) {
-		s.facts = append(s.facts, fact{r.Time, r.Event, Sentence(&r), fromSQL})
+		s.facts = append(s.facts, fact{r.Time, r.Event, Sentence(&r), fromSQL, waking})
 	}
 	s.steps(len(o.Decisions) > 0)
 	s.logs()
 	s.shorten()
-	slices.SortStableFunc(s.facts, func(a, b fact) int {
-		return cmp.Or(cmp.Compare(a.time, b.time), cmp.Compare(a.event, b.event), a.turn()-b.turn())
-	})
+	slices.SortStableFunc(s.facts, compareFacts)
 	return s
 }
 
@@ -106,73 +103,8 @@ type story struct {
 	facts  []fact
 }
 
-// fact is a line of the story.
-type fact struct {
-	time   kernel.Time
-	event  uint64
-	text   string
-	source source
-}
-
-// turn orders the facts of one event. Log lines have no place in the trace. A program logs after something has
-// woken it, and before it writes, sends or exits.
-func (f fact) turn() int { return map[source]int{fromLogs: 1, fromActions: 2}[f.source] }
-
-// isAction reports whether a program has caused a record in the same event.
-func isAction(r *kernel.Record) bool {
-	return slices.Contains([]string{"go/exit", "net/send", "disk/open", "disk/write", "disk/rename"}, r.Kind)
-}
-
-// source says where a fact comes from.
-type source int
-
-const (
-	fromSchedule source = iota // an operation, a fault or a decision; it is never left out
-	fromSteps
-	fromActions // a step that a program takes itself
-	fromSQL
-	fromLogs
-)
-
-// group returns the source of a fact, and counts actions as steps.
-func (f fact) group() source {
-	if f.source == fromActions {
-		return fromSteps
-	}
-	return f.source
-}
-
-// shorten leaves out facts until the story fits on a screen: first steps, then statements or log
-// lines, whichever are more. The earliest go first.
-func (s *story) shorten() {
-	var counts [fromLogs + 1]int
-	for _, f := range s.facts {
-		counts[f.group()]++
-	}
-	const least = 2 // statements, and log lines
-	for len(s.facts) > maxLines {
-		from := fromSteps
-		switch {
-		case counts[fromSteps] > 0:
-		case counts[fromSQL] > max(counts[fromLogs], least):
-			from = fromSQL
-		case counts[fromLogs] > least:
-			from = fromLogs
-		default:
-			return
-		}
-		first := slices.IndexFunc(s.facts, func(f fact) bool { return f.group() == from })
-		s.facts = slices.Delete(s.facts, first, first+1)
-		counts[from]--
-	}
-}
-
-func (f fact) line() string {
-	return human.Shorten(artifact.Visible(fmt.Sprintf("%v %s", f.time, f.text)), maxSentence)
-}
-
 func (s *story) add(time kernel.Time, event uint64, text string) {
-	s.facts = append(s.facts, fact{time, event, text, fromSchedule})
+	s.facts = append(s.facts, fact{time, event, text, fromSchedule, waking})
 }
 
 // focus finds what the failure is about: operations, and nodes.
@@ -240,7 +172,7 @@ func (s *story) operations() {
 	if s.a.Report.Variant == artifact.ShrunkVariant {
 		others := s.needed(list)
 		if more := len(others) - maxCalls; more > 0 {
-			s.add(kernel.Time(others[0].Invoke.Time), others[0].Invoke.Event, "clients call "+human.Plural(more, "operation")+", which are left out here")
+			s.add(kernel.Time(others[0].Invoke.Time), others[0].Invoke.Event, "the story leaves out "+human.Plural(more, "client operation")+" from here on")
 			others = others[more:]
 		}
 		list = append(list, others...)
@@ -345,13 +277,9 @@ func (s *story) steps(hasDecisions bool) {
 	for i := range best {
 		r := &best[i]
 		like := step{r.Kind, r.Node, get(r, "http")}
-		// A request that arrives twice is news. More are polls, and a segment is lost with each retransmission.
+		// A request is told twice at most, because more are polls. Its loss is told once, not for each retransmission.
 		if times[like]++; like.http == "" || times[like] == 1 || times[like] == 2 && r.Kind != "net/drop" {
-			from := fromSteps
-			if isAction(r) && len(s.a.Logs) > 0 {
-				from = fromActions
-			}
-			s.facts = append(s.facts, fact{r.Time, r.Event, human.Shorten(Sentence(r), maxFact), from})
+			s.facts = append(s.facts, fact{r.Time, r.Event, human.Shorten(Sentence(r), maxFact), fromSteps, phaseOf(r)})
 		}
 	}
 }
