@@ -124,7 +124,7 @@ func (d *disk) slotPath(s slot) string {
 	if s.dir == d.root {
 		return s.name
 	}
-	return s.dir.path() + "/" + s.name
+	return s.dir.pathOf(s.name)
 }
 
 func (d *disk) tally(f fate) {

@@ -85,10 +85,24 @@ func (x *inode) path() string {
 	if x.parent == nil {
 		return "."
 	}
-	if x.parent.parent == nil {
-		return x.name
+	return x.parent.pathOf(x.name)
+}
+
+// pathOf returns the path of a name in a directory.
+func (x *inode) pathOf(name string) string {
+	if x.parent == nil {
+		return name
 	}
-	return x.parent.path() + "/" + x.name
+	var room [128]byte
+	return string(append(x.appendPath(room[:0]), name...))
+}
+
+// appendPath appends the path of a directory, and a slash. The root has neither.
+func (x *inode) appendPath(b []byte) []byte {
+	if x.parent == nil {
+		return b
+	}
+	return append(append(x.parent.appendPath(b), x.name...), '/')
 }
 
 // push makes an operation pending.
@@ -111,10 +125,16 @@ func (d *disk) write(x *inode, off int64, p []byte) {
 	d.touch(x)
 	d.used += max(off+int64(len(p))-x.data.size, 0)
 	pages := len(x.data.pieces)
-	x.data.write(off, p)
+	if len(p) == pageSize && off%pageSize == 0 { // as databases write
+		p = slices.Clone(p)
+		x.data.share(off, p)
+	} else {
+		x.data.write(off, p)
+		p = x.keep(p)
+	}
 	d.all.memory.bound += int64(len(x.data.pieces)-pages)*pageSize + int64(len(p))
 	x.allocated = min(x.allocated+int64(len(p)), x.data.size)
-	d.push(x, dataOp{off: off, n: int64(len(p)), data: x.keep(p)})
+	d.push(x, dataOp{off: off, n: int64(len(p)), data: p})
 }
 
 // maxPayload is the size in bytes up to which the buffer for pending writes grows.

@@ -118,6 +118,10 @@ func (d *disk) recordInert(op *Op) {
 func digest(p []byte) uint64 {
 	const k = 0x9E3779B97F4A7C15
 	h := uint64(len(p)) * k
+	if len(p) >= longData {
+		whole := len(p) &^ 63
+		h, p = digestLanes(h, p[:whole]), p[whole:]
+	}
 	for len(p) >= 8 {
 		h = fold(h^binary.LittleEndian.Uint64(p), k)
 		p = p[8:]
@@ -127,6 +131,22 @@ func digest(p []byte) uint64 {
 		tail |= uint64(b) << (8 * i)
 	}
 	return fold(h^tail, 0xD6E8FEB86659FD93)
+}
+
+// longData is the number of bytes from which on a digest is worth several lanes.
+const longData = pageSize
+
+// digestLanes adds blocks of 64 bytes to a hash. It has four lanes, which a processor computes side by side.
+func digestLanes(h uint64, p []byte) uint64 {
+	const ka, kb, kc, kd = 0xA0761D6478BD642F, 0xE7037ED1A0B428DB, 0x8EBC6AF09C88C6E3, 0x589965CC75374CC3
+	a, b, c, d := h, h, h, h
+	for le := binary.LittleEndian; len(p) >= 64; p = p[64:] {
+		a = fold(a^le.Uint64(p), le.Uint64(p[8:])^ka)
+		b = fold(b^le.Uint64(p[16:]), le.Uint64(p[24:])^kb)
+		c = fold(c^le.Uint64(p[32:]), le.Uint64(p[40:])^kc)
+		d = fold(d^le.Uint64(p[48:]), le.Uint64(p[56:])^kd)
+	}
+	return fold(fold(a^b, ka)^c, kb) ^ d
 }
 
 func fold(a, b uint64) uint64 {

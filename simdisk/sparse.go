@@ -97,6 +97,15 @@ func (s *sparse) at(off int64) byte {
 // write puts p at off and makes the file longer as needed.
 func (s *sparse) write(off int64, p []byte) { s.writeLike(nil, off, p) }
 
+// share makes a whole page part of the file, without a copy. Nobody may change the page.
+func (s *sparse) share(off int64, page []byte) {
+	if i := s.find(off); i < len(s.pieces) && s.pieces[i].off == off && len(s.pieces[i].b) == pageSize {
+		s.pieces[i] = piece{off, page, true}
+		return
+	}
+	s.writeLike(&sparse{pieces: []piece{{off, page, true}}}, off, page)
+}
+
 // writeLike is write for bytes that o probably has too. A page that the write completes shares
 // its memory with o if both are equal. So a synced file takes memory only once. o may be nil.
 func (s *sparse) writeLike(o *sparse, off int64, p []byte) {

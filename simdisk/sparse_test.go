@@ -17,7 +17,7 @@ func TestSparse(t *testing.T) {
 		for i := range 12 {
 			off := int64(r.IntN(most))
 			before, was := s.clone(), bytes.Clone(plain)
-			switch r.IntN(4) {
+			switch r.IntN(5) {
 			case 0:
 				s.resize(off)
 				plain = append(plain[:min(int64(len(plain)), off):min(int64(len(plain)), off)], make([]byte, max(off-int64(len(plain)), 0))...)
@@ -28,6 +28,16 @@ func TestSparse(t *testing.T) {
 				from := max(to-int64(r.IntN(minHole)), 0)
 				s.take(&o, from, to)
 				copy(plain[from:to], o.slice(from, to))
+			case 2:
+				off -= off % pageSize
+				page := bytes.Repeat([]byte{byte(i)}, pageSize)
+				s.share(off, page)
+				plain = append(plain, make([]byte, max(off+pageSize-int64(len(plain)), 0))...)
+				copy(plain[off:], page)
+				s.write(off+1, []byte{0xff})
+				if plain[off+1] = 0xff; page[1] != byte(i) {
+					t.Fatalf("step %d has changed the page that it was given", i+1)
+				}
 			default:
 				p := bytes.Repeat([]byte{byte(i)}, 1+r.IntN(9000)) // the first ones are zeros
 				s.write(off, p)
