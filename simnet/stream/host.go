@@ -3,6 +3,7 @@ package stream
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -144,7 +145,7 @@ func (h *Host) add(id identity, service string) *Conn {
 		dialer, other = other, dialer
 	}
 	c := &Conn{host: h, identity: id, service: service, boot: h.node.Boot()}
-	name := fmt.Sprintf("stream/%s>%s/%d/%v", dialer, other, id.number, id.accepted)
+	name := "stream/" + dialer + ">" + other + "/" + strconv.FormatUint(id.number, 10) + "/" + strconv.FormatBool(id.accepted)
 	c.draws = h.node.Sim().Stream(name)
 	c.began = h.node.Sim().Now()
 	c.since, c.stuck = c.began, c.began

@@ -1,5 +1,7 @@
 package stream
 
+import "github.com/hmdsefi/faultline/simnet/internal/digest"
+
 // kind says what a segment is for.
 type kind uint8
 
@@ -56,3 +58,9 @@ func (s *segment) Note() (key, text string) { return "http", s.HTTP }
 
 // Size returns its size on the line, with headers.
 func (s *segment) Size() int { return 40 + len(s.Service) + len(s.Data) }
+
+// Digest implements [simnet.Digester]. It returns what the network would compute by reflection.
+func (s *segment) Digest() uint64 {
+	sum := digest.Sum(0).Bool(true).Uint(s.Number).Bool(s.Accepted).Uint(s.Token).Uint(uint64(s.What)).Text(s.Service)
+	return uint64(sum.Uint(s.Seq).Bytes(s.Data).Bool(s.End).Uint(s.Ack).Uint(s.Window).Bool(s.Probe))
+}
