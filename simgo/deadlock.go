@@ -153,7 +153,7 @@ func (w *waitGraph) takesTurn(g *Goroutine) bool {
 // is none. A wait is no deadlock if a timer, a message or another goroutine can end it.
 func (r *Runtime) Deadlock(since kernel.Time) error {
 	long := func(i goroutineInfo) bool { return i.waitsForLock() && i.since <= epoch+int64(since) }
-	if r != running || !slices.ContainsFunc(goroutineInfos(false), long) {
+	if r != running || !slices.ContainsFunc(goroutineInfos(0, false), long) {
 		return nil // nearly always, and describing the goroutines is slow
 	}
 	door.findLeaks()

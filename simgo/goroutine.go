@@ -53,7 +53,7 @@ func (r *Runtime) goroutines() []Goroutine {
 	if r != running {
 		return nil
 	}
-	infos := goroutineInfos(true)
+	infos := goroutineInfos(0, true)
 	slices.SortStableFunc(infos, func(a, b goroutineInfo) int {
 		return cmp.Or(cmp.Compare(a.process, b.process), cmp.Compare(a.since, b.since), cmp.Compare(a.id, b.id))
 	})
@@ -86,12 +86,12 @@ func (r *Runtime) goroutines() []Goroutine {
 	return out
 }
 
-// goroutineInfos returns what the runtime knows of all goroutines of programs, in no
-// particular order.
-func goroutineInfos(stacks bool) []goroutineInfo {
-	infos := make([]goroutineInfo, 64)
+// goroutineInfos returns what the runtime knows of the goroutines of a process, or of all processes
+// for 0, in no particular order.
+func goroutineInfos(process uint32, stacks bool) []goroutineInfo {
+	infos := make([]goroutineInfo, door.goroutines(nil, process, false))
 	for {
-		n := door.goroutines(infos, stacks)
+		n := door.goroutines(infos, process, stacks)
 		if n <= len(infos) {
 			return infos[:n]
 		}

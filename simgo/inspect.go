@@ -54,7 +54,11 @@ func (in *inspection) run() {
 	if !r.FailOnLeaks || in.exiting != nil {
 		in.age = settled
 	}
-	suspect, decisive, sample := in.plan(goroutineInfos(false))
+	judged := uint32(0)
+	if in.exiting != nil {
+		judged = in.exiting.number
+	}
+	suspect, decisive, sample := in.plan(goroutineInfos(judged, false))
 	if decisive || sample {
 		door.findLeaks()
 	} else if !suspect {

@@ -47,7 +47,7 @@ func (r *Runtime) Leaks(since kernel.Time, n int) []Leak {
 // moment. Without them there is no leak, and describing all goroutines is slow.
 func manyWait(since kernel.Time, n int) bool {
 	counts := map[uint32]int{}
-	for _, i := range goroutineInfos(false) {
+	for _, i := range goroutineInfos(0, false) {
 		if i.since <= epoch+int64(since) {
 			if counts[i.process]++; counts[i.process] >= n {
 				return true

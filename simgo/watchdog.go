@@ -91,7 +91,7 @@ func (c *stepClock) tick(step uint64, now time.Time) time.Duration {
 
 // checkLoop fails the run when the watchdog has stopped a goroutine.
 func (r *Runtime) checkLoop() {
-	if !r.watchdog.fired.Swap(false) {
+	if !r.watchdog.fired.Load() || !r.watchdog.fired.Swap(false) {
 		return
 	}
 	for _, g := range r.Goroutines() {

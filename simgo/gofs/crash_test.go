@@ -176,6 +176,59 @@ func TestLargeMap(t *testing.T) {
 	}
 }
 
+// TestMapShowsWrites: a map agrees with its file while writes change it, and while it grows and shrinks.
+func TestMapShowsWrites(t *testing.T) {
+	simulated(t)
+	w, _ := run(t, 1, func(w *world) { w.say("%v", compareMap()) })
+	if got := strings.Join(w.lines, "\n"); got != "<nil>" {
+		t.Error(got)
+	}
+}
+
+func compareMap() error {
+	const most = 1 << 18
+	f, err := os.Create("/db")
+	if err != nil {
+		return err
+	}
+	mapped, err := syscall.Mmap(int(f.Fd()), 0, 2*most, syscall.PROT_READ, syscall.MAP_SHARED)
+	if err != nil {
+		return err
+	}
+	for step := range 500 {
+		off := rand.Int64N(most * int64(step+1) / 500)
+		if step%20 == 0 {
+			err = f.Truncate(off)
+		} else {
+			_, err = f.WriteAt(bytes.Repeat([]byte{byte(step)}, 1+rand.IntN(9000)), off)
+		}
+		content, readErr := os.ReadFile("/db")
+		if err := errors.Join(err, readErr); err != nil {
+			return err
+		}
+		if !bytes.Equal(mapped[:len(content)], content) {
+			return fmt.Errorf("after step %d the map differs from the file", step)
+		}
+	}
+	return nil
+}
+
+// TestExitDuringSync: the disk completes a call whose goroutine is gone. That must wake nobody else.
+func TestExitDuringSync(t *testing.T) {
+	simulated(t)
+	w, _ := run(t, 1, func(w *world) {
+		f, err := os.Create("/log")
+		for range 100 {
+			go func() { w.say("synced: %v", f.Sync()) }()
+		}
+		time.Sleep(time.Microsecond)
+		w.say("exits: %v", err)
+	})
+	if got := strings.Join(w.lines, "\n"); got != "exits: <nil>" {
+		t.Error(got)
+	}
+}
+
 // sharedMemory returns how much shared memory this process has, in KiB.
 func sharedMemory(t *testing.T) (size int) {
 	t.Helper()

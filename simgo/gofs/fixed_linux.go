@@ -142,16 +142,18 @@ func (p *process) fixedNames(dir string) (names []string) {
 	}
 	dir = p.ownPath(dir)
 	add := func(name string) {
-		if path.Dir(name) == dir {
+		if strings.HasPrefix(name, dir) && path.Dir(name) == dir {
 			names = append(names, path.Base(name))
 		}
 	}
 	for name := range generated {
 		add(name)
 	}
-	for _, name := range append([]string{p.procDir(), p.executable()}, visible...) {
+	for _, name := range visible {
 		add(name)
 	}
+	add(p.procDir())
+	add(p.executable())
 	if dir == "/proc/self/fd" {
 		for fd := range p.of.Descriptors() {
 			names = append(names, strconv.Itoa(fd))

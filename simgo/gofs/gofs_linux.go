@@ -143,16 +143,16 @@ func callOf(c *linux.Call) call { return call{c, c.Files.(*process)} }
 
 // waiting is how a call waits for the disk.
 type waiting struct {
-	done   chan struct{}
+	linux.Waiter
 	result simdisk.Result
 	end    func(simdisk.Result)
 }
 
 func newWaiting() *waiting {
-	w := &waiting{done: make(chan struct{}, 1)}
+	w := new(waiting)
 	w.end = func(r simdisk.Result) {
 		w.result = r
-		w.done <- struct{}{}
+		w.Wake()
 	}
 	return w
 }
@@ -168,7 +168,7 @@ func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 		c.Scratch = w
 	}
 	c.volume.Submit(op, w.end)
-	<-w.done
+	w.Wait()
 	result := w.result
 	w.result = simdisk.Result{}
 	return result, errnoOf(result.Err)
@@ -185,11 +185,10 @@ func errnoOf(err error) syscall.Errno {
 	if err == nil {
 		return 0
 	}
-	var n syscall.Errno
-	switch {
-	case errors.As(err, &n):
+	if n, ok := errors.AsType[syscall.Errno](err); ok {
 		return n
-	case errors.Is(err, simdisk.ErrStale):
+	}
+	if errors.Is(err, simdisk.ErrStale) {
 		return syscall.EIO
 	}
 	return syscall.EBADF

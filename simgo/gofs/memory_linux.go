@@ -42,6 +42,7 @@ type image struct {
 	fd      int // real
 	size    int64
 	written bool // a program may change it through a map
+	view    span // the simulator's own map, which can be shorter or longer than the file
 }
 
 // image returns the image of a file, which it makes at first.
@@ -102,6 +103,40 @@ func (x *image) put(p []byte, off int64) syscall.Errno {
 	return 0
 }
 
+// update shows a write. Databases rewrite the same pages, and a copy to the view saves a system call
+// for each. The view is made anew when the file has doubled.
+//
+//go:nocheckptr
+func (x *image) update(p []byte, off int64) {
+	if len(p) == 0 {
+		return
+	}
+	if uintptr(x.size) >= 2*(x.view.end-x.view.at) {
+		x.remap()
+	}
+	at := x.view.at + uintptr(off)
+	if at+uintptr(len(p)) > x.view.end {
+		_ = x.put(p, off) // fails only if the real machine is out of memory
+		return
+	}
+	copy(unsafe.Slice(*(**byte)(unsafe.Pointer(&at)), len(p)), p)
+}
+
+// remap maps the whole image for the simulator. If that fails, the view is empty.
+func (x *image) remap() {
+	_ = x.view.onHost(syscall.SYS_MUNMAP, 0)
+	x.view = span{}
+	at, _, errno := syscall.Syscall6(syscall.SYS_MMAP, 0, uintptr(x.size), syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_SHARED, uintptr(x.fd), 0)
+	if errno == 0 {
+		x.view = span{at, at + uintptr(x.size)}
+	}
+}
+
+func (x *image) close() {
+	_ = x.view.onHost(syscall.SYS_MUNMAP, 0)
+	_ = syscall.Close(x.fd)
+}
+
 // of returns the image of a file, or nil.
 func (m *memory) of(inode uint64) *image {
 	for _, x := range m.images {
@@ -116,7 +151,7 @@ func (m *memory) of(inode uint64) *image {
 func (m *memory) changed(c simdisk.Change) {
 	if x := m.of(c.Inode); x != nil {
 		_ = x.resize(c.Size) // fails only if the real machine is out of memory
-		_ = x.put(c.Data, c.Off)
+		x.update(c.Data, c.Off)
 	}
 }
 
@@ -209,7 +244,7 @@ func (c call) collect() {
 			return false
 		}
 		x.save()
-		_ = syscall.Close(x.fd)
+		x.close()
 		return true
 	})
 	for {
@@ -232,7 +267,7 @@ func (m *memory) free() {
 		_ = own.onHost(syscall.SYS_MUNMAP, 0)
 	}
 	for _, x := range m.images {
-		_ = syscall.Close(x.fd)
+		x.close()
 	}
 	*m = memory{}
 }

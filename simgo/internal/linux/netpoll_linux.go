@@ -37,8 +37,7 @@ type poller struct {
 type pollSide struct {
 	changed bool
 	passed  bool // the deadline
-	waiting bool
-	wake    chan struct{}
+	waiter  Waiter
 	timer   *kernel.Timer
 }
 
@@ -82,10 +81,7 @@ func (p *poller) side(mode int) *pollSide {
 
 func (s *pollSide) notify() {
 	s.changed = true
-	if s.waiting {
-		s.waiting = false
-		s.wake <- struct{}{}
-	}
+	s.waiter.Wake()
 }
 
 // What package internal/poll is told.
@@ -126,11 +122,7 @@ func (p *poller) Wait(mode int) int {
 			s.changed = false
 			return pollReady
 		}
-		if s.wake == nil {
-			s.wake = make(chan struct{}, 1)
-		}
-		s.waiting = true
-		<-s.wake
+		s.waiter.Wait()
 	}
 }
 
@@ -166,7 +158,7 @@ func (p *poller) limit(s *pollSide, d time.Duration) {
 // pass is called when a deadline has passed. That somebody has waited in vain is part of
 // the run's trace.
 func (p *poller) pass(s *pollSide) {
-	if socket, ok := p.file.File.(Socket); ok && s.waiting {
+	if socket, ok := p.file.File.(Socket); ok && s.waiter.Waiting() {
 		what := "read"
 		if s == &p.write {
 			what = "write"

@@ -2,6 +2,7 @@ package ld
 
 import (
 	"internal/abi"
+	"slices"
 	"strings"
 
 	"cmd/internal/objabi"
@@ -18,7 +19,8 @@ const (
 	notOfProgram = iota
 	onlyRead
 	addressTaken
-	written // and the next two numbers, see listUses
+	besideTests // its package has test files, whose variables keep a page from being shared
+	written     // and the next two numbers, see listUses
 )
 
 // pageSize is the smallest page size of the supported systems.
@@ -46,6 +48,12 @@ func (ctxt *Link) groupVariables() {
 	ldr := ctxt.loader
 	groups = make([]uint8, ldr.NSym())
 	var initialized []loader.Sym
+	tested := map[*sym.CompilationUnit]bool{}
+	for _, lib := range ctxt.Library {
+		for _, unit := range lib.Units {
+			tested[unit] = slices.ContainsFunc(unit.FileTable, func(file string) bool { return strings.HasSuffix(file, "_test.go") })
+		}
+	}
 	for s := loader.Sym(1); int(s) < len(groups); s++ {
 		if !ldr.AttrReachable(s) {
 			continue
@@ -56,7 +64,9 @@ func (ctxt *Link) groupVariables() {
 			continue
 		}
 		if groups[s] = written; hasValue && !ctxt.holdsLock(ldr.SymGoType(s)) {
-			groups[s] = onlyRead
+			if groups[s] = onlyRead; tested[ldr.SymUnit(s)] {
+				groups[s] = besideTests
+			}
 		}
 		if hasValue {
 			initialized = append(initialized, s)

@@ -1,6 +1,9 @@
 package runtime
 
-import _ "unsafe" // for linkname
+import (
+	"internal/runtime/atomic"
+	_ "unsafe" // for linkname
+)
 
 // simBubble makes a synctest bubble deterministic. At most one goroutine of the bubble
 // is runnable for the Go scheduler: it has the turn. The other runnable ones wait in
@@ -10,9 +13,8 @@ type simBubble struct {
 	on   bool
 	seed uint64 // of all choices and random numbers
 
-	// The turn, see sim_scheduler.go.
-	mu         mutex
-	turn       guintptr // who has it; only that goroutine gives it away, without the lock
+	// The turn, see sim_scheduler.go. Only the thread that has it uses these fields.
+	turn       guintptr // who has it; changes from and to nobody need mu
 	head, tail guintptr // who waits for it
 	waiting    uint32   // how many these are
 	turns      uint64
@@ -22,6 +24,11 @@ type simBubble struct {
 	passed     uint32      // interleaving points within this turn
 	byTurns    bool        // they alone tell when all goroutines are at rest, see sim_settle.go
 	settling   guintptr    // the simulator, while it waits for that
+
+	// Goroutines that another thread has made runnable. The thread that has the turn adds them to the queue.
+	mu       mutex
+	inbox    gQueue
+	hasInbox atomic.Bool
 
 	clocks func(process uint32) (monotonic, wall int64)
 	step   uint64 // how often the simulator has let programs run
@@ -35,7 +42,7 @@ type simBubble struct {
 	logged int
 	replay bool
 	stacks bool        // the log has them
-	given  []simChoice // a hash table by key
+	given  []simChoice // a hash table by key; its size is a power of two
 
 	naps       uint64 // see sim_busy.go
 	collected  bool   // a program has called runtime.GC
@@ -43,7 +50,7 @@ type simBubble struct {
 
 	mapSeed   uintptr
 	objects   uint64 // those with a number, see sim_maps.go
-	pools     []simPool
+	pools     simPools
 	processes []*simProcess // by number; there is none at 0
 }
 

@@ -60,7 +60,7 @@ func (b *simBubble) takeChoices(to []simChoice) int {
 
 // giveChoices sets the choices of a replay.
 func (b *simBubble) giveChoices(list []simChoice) {
-	b.given = make([]simChoice, 2*len(list)+1)
+	b.given = make([]simChoice, round2(int32(2*len(list)+1)))
 	for _, c := range list {
 		*b.slot(c.key) = c
 	}
@@ -77,7 +77,7 @@ func (b *simBubble) findGiven(key uint64) uint32 {
 // slot returns where a choice is in the hash table, or where it would be.
 func (b *simBubble) slot(key uint64) *simChoice {
 	for i := key; ; i++ {
-		if c := &b.given[i%uint64(len(b.given))]; c.value == 0 || c.key == key {
+		if c := &b.given[i&uint64(len(b.given)-1)]; c.value == 0 || c.key == key {
 			return c
 		}
 	}

@@ -64,7 +64,7 @@ var simSites struct {
 const simSiteBits = 14
 
 func simIndexOf(pc uintptr) *uint16 {
-	return &simSites.index[uint32(pc)*0x9e3779b1>>(32-simSiteBits)]
+	return &simSites.index[(pc>>3^pc>>(3+simSiteBits))%(1<<simSiteBits)] // neighbors share a line of the cache
 }
 
 // simSlotOf returns the site of an address if it is in the cache, and otherwise another site.

@@ -19,7 +19,7 @@ var simgoDoor = &simTable{
 
 	run:    simRun,
 	end:    simCountWaiting,
-	ready:  func() bool { return getg().bubble.sim.waiting > 0 },
+	ready:  func() bool { return getg().bubble.sim.anyWaits() },
 	settle: simSettle,
 	reseed: func(o *simRunOptions) { getg().bubble.sim.draw(o) },
 	stats: func() (turns, digest, realIO uint64) {

@@ -10,10 +10,11 @@ type simGoroutine struct {
 	process        uint32
 	inSimulator    int32 // calls into the simulator that it is in
 	id             uint64
-	locks          uint32 // mutexes that it holds
-	locking        int    // the one in mutexes that it has tried to lock last
-	stallSpan      uint64 // of virtual time, to which stalls belongs
-	stalls         int    // how often it has stood still in that span
+	before, after  guintptr // in the list of its process
+	locks          uint32   // mutexes that it holds
+	locking        int      // the one in mutexes that it has tried to lock last
+	stallSpan      uint64   // of virtual time, to which stalls belongs
+	stalls         int      // how often it has stood still in that span
 	activity       simActivity
 	mutexes        simMutexes            // that it holds or waits for
 	span           uint64                // of virtual time, to which the counts belong
@@ -23,6 +24,7 @@ type simGoroutine struct {
 	raceContext    uintptr               // its own, while it is in the simulator
 	delayed        bool                  // it stalls or naps
 	main, fromMain bool                  // it is the main goroutine of its process, or the main goroutine started it
+	waiter         *uintptr              // see simWait
 	deadline       *bool                 // whether its last wait for a descriptor has one
 	leaked         bool                  // see sim_leak.go
 	waitReason     waitReason            // its own, during a search for leaks
@@ -55,6 +57,7 @@ func simInherit(newg, parent *g) {
 		newg.sim.fromMain = parent.sim.main
 		newg.sim.activity = parent.sim.activity // or a chain of goroutines would never let time pass
 		newg.sim.activity.stalls = 0
+		simJoin(newg)
 	}
 }
 

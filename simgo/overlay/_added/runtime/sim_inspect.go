@@ -2,26 +2,30 @@ package runtime
 
 import "internal/runtime/atomic"
 
-// simGoroutines describes the goroutines of all simulated processes, in no particular
-// order, as far as there is room. It returns how much room it takes. Their stacks and mutexes
-// are left out unless stacks is set, since they take most of the time.
-func simGoroutines(to []simGoroutineInfo, stacks bool) (n int) {
+// simGoroutines describes the goroutines of a process, or of all processes for 0, as far as there is
+// room. It returns how much room it takes. Their stacks and mutexes are left out unless stacks is
+// set, since they take most of the time.
+func simGoroutines(to []simGoroutineInfo, of uint32, stacks bool) (n int) {
 	me := getg()
-	stw := stopTheWorld(stwAllGoroutinesStack) // the garbage collector moves stacks
+	if stacks {
+		stw := stopTheWorld(stwAllGoroutinesStack) // the garbage collector moves stacks
+		defer startTheWorld(stw)
+	}
 	systemstack(func() {
-		forEachGRace(func(gp *g) {
-			if gp == me || gp.bubble != me.bubble || gp.sim.process == 0 || readgstatus(gp)&^_Gscan == _Gdead {
-				return
-			}
-			n += simDescribe(to[min(n, len(to)):], gp, stacks)
-		})
 		for k, p := range me.bubble.sim.processes {
-			if stacks && p != nil && !p.ended {
+			if p == nil || of != 0 && of != uint32(k) {
+				continue
+			}
+			for gp := range p.goroutines {
+				if gp != me {
+					n += simDescribe(to[min(n, len(to)):], gp, stacks)
+				}
+			}
+			if stacks && !p.ended {
 				n += p.describeLeft(to[min(n, len(to)):], uint32(k))
 			}
 		}
 	})
-	startTheWorld(stw)
 	return n
 }
 

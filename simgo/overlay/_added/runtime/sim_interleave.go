@@ -61,35 +61,36 @@ func simInterleaveAt(gp *g, place uint64, blocks bool) {
 // simMayStall lets a goroutine stall at a place, with odds of 65,536.
 func simMayStall(gp *g, place uint64, odds uint32) {
 	b, span := &gp.bubble.sim, simSpan(gp)
-	who := simMix(place, gp.sim.id)
+	before := uint64(0) // stalls at this place in this span
+	if gp.sim.stalls != 0 {
+		if span != gp.sim.stallSpan {
+			gp.sim.stalls = 0
+		}
+		for _, p := range gp.sim.stalled[:gp.sim.stalls] {
+			if p == place {
+				before++
+			}
+		}
+	}
 	// Nearly always the draw says no, and simChooseToStall could only lower the odds.
-	if gp.sim.stalls != 0 || b.replay || simHits(simMix(b.seed, simMix(who, span<<24)), odds) {
-		simChooseToStall(gp, place, who, span, odds)
+	if key := simMix(simMix(place, gp.sim.id), span<<24^before); b.replay || simHits(simMix(b.seed, key), odds) {
+		gp.sim.stallSpan = span
+		simChooseToStall(gp, place, key, odds)
 	}
 }
 
-// simChooseToStall is the slow path of simMayStall. who stands for the goroutine at the place.
-func simChooseToStall(gp *g, place, who, span uint64, odds uint32) {
+// simChooseToStall is the slow path of simMayStall. key names the choice.
+func simChooseToStall(gp *g, place, key uint64, odds uint32) {
 	b := &gp.bubble.sim
-	if span != gp.sim.stallSpan {
-		gp.sim.stallSpan, gp.sim.stalls = span, 0
-	}
 	if gp.sim.stalls == simMostStalls {
 		return
-	}
-	before := uint64(0)
-	for _, p := range gp.sim.stalled[:gp.sim.stalls] {
-		if p == place {
-			before++
-		}
 	}
 	var here *uint8 // stalls of a test at this place, which become rarer so that hot places do not slow it down
 	if counts := gp.bubble.simProcess(gp.sim.process).stalled; counts != nil {
 		here = &counts[place>>8%uint64(len(counts))]
 		odds >>= *here / 2
 	}
-	key, given := simMix(who, span<<24^before), uint64(0)
-	v := b.choose(odds>>(gp.sim.activity.stalls/simFreeStalls), key, simLongestStall+1)
+	v, given := b.choose(odds>>(gp.sim.activity.stalls/simFreeStalls), key, simLongestStall+1), uint64(0)
 	if v == 0 && b.replay && b.logged < len(b.log) {
 		v, given = simFindStall(gp, place)
 	}

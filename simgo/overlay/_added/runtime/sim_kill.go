@@ -19,16 +19,17 @@ func simKill(process uint32) (goroutines uint64) {
 		return 0
 	}
 	p := bubble.simProcess(process)
-	if p != nil {
-		p.ended = true
-		systemstack(func() { simVars.load(p.variables) }) // queues that goroutines are in
+	if p == nil {
+		return 0
 	}
+	p.ended = true
+	systemstack(func() { simVars.load(p.variables) }) // queues that goroutines are in
 	var list []*g
-	forEachG(func(gp *g) {
-		if gp != me && gp.bubble == bubble && gp.sim.process == process && gp != bubble.main && gp != bubble.root {
+	for gp := range p.goroutines {
+		if gp != me {
 			list = append(list, gp)
 		}
-	})
+	}
 	var abandoned []simAbandoned
 	for _, gp := range list {
 		mutexes := simOutlives(abandoned, gp)
@@ -41,9 +42,9 @@ func simKill(process uint32) (goroutines uint64) {
 	}
 	simAbandonAll(abandoned)
 	systemstack(func() { simLoadVariables(me) })
-	if p != nil && me.sim.process != process {
+	if me.sim.process != process {
 		simVars.drop(p.variables)
-		p.variables, p.pools, p.weaklyHeld, p.touched = nil, nil, nil, simTouches{}
+		p.variables, p.pools, p.weaklyHeld, p.touched = nil, simPools{}, nil, simTouches{}
 	}
 	return goroutines
 }
@@ -91,6 +92,7 @@ func simReturnToExit(gp *g) {
 	if raceenabled && gp.sim.inSimulator != 0 {
 		gp.racectx = gp.sim.raceContext
 	}
+	simLeave(gp)
 	gp.sim = simGoroutine{ended: true}
 	gp._defer, gp._panic = nil, nil
 	gp.param = nil
@@ -120,10 +122,7 @@ func simNothing() {}
 // simLeaveTurns takes a goroutine out of the queue of those that wait for their turn.
 func simLeaveTurns(gp *g) bool {
 	b := &gp.bubble.sim
-	lock(&b.mu)
-	ok := b.remove(gp)
-	unlock(&b.mu)
-	if !ok {
+	if b.admit(); !b.remove(gp) {
 		return false
 	}
 	// It was woken, but has not left the other queues that it was in.

@@ -2,6 +2,7 @@ package runtime
 
 import (
 	"internal/abi"
+	"internal/runtime/sys"
 	"unsafe"
 )
 
@@ -100,6 +101,7 @@ func simNumberObject(p uintptr) uint64 {
 		*counter++
 		lock(&mheap_.speciallock)
 		s := (*specialBubble)(mheap_.specialBubbleAlloc.alloc())
+		sys.Prefetch(uintptr(unsafe.Pointer(mheap_.specialBubbleAlloc.list))) // the next record was freed long ago
 		unlock(&mheap_.speciallock)
 		s.bubbleid = *counter
 		s.special.kind = _KindSpecialSim

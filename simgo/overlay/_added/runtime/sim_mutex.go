@@ -136,24 +136,23 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool)
 
 // simLockedElsewhere returns another goroutine of the process that has locked a mutex, and its
 // record of that. The goroutine is nil if it has ended. Both are nil if there was none: the test
-// can have locked the mutex. Of several readers it takes the one with the lowest ID, because the
-// order of the runtime's list depends on earlier runs.
+// can have locked the mutex. Of several readers it takes the one with the lowest ID.
 func simLockedElsewhere(mutex unsafe.Pointer, how uint8) (owner *g, m *simMutex) {
-	me := getg()
-	if m = me.bubble.simProcess(me.sim.process).left.find(mutex, how); m != nil {
+	p := getg().bubble.simProcess(getg().sim.process)
+	if m = p.left.find(mutex, how); m != nil {
 		return nil, m
 	}
-	forEachGRace(func(gp *g) {
-		if gp.bubble != me.bubble || gp.sim.process != me.sim.process || owner != nil && owner.sim.id < gp.sim.id {
-			return
+	for gp := range p.goroutines {
+		if gp.sim.locks == 0 || owner != nil && owner.sim.id < gp.sim.id {
+			continue
 		}
 		for i := 0; gp.sim.mutexes.at(i) != nil; i++ {
 			if x := gp.sim.mutexes.at(i); x.mutex == mutex && x.how == how && !gp.simWaitsForMutex(i) {
 				owner, m = gp, x
-				return
+				break
 			}
 		}
-	})
+	}
 	return owner, m
 }
 
@@ -269,7 +268,7 @@ func simOutlives(list []simAbandoned, gp *g) []simAbandoned {
 // that is done. Who waited for a mutex leaves it before who had it, or the mutex would be handed
 // to somebody who is gone.
 func simAbandonAll(list []simAbandoned) {
-	// The order decides who wakes up first, and that of the runtime's list depends on earlier runs.
+	// The order decides who wakes up first.
 	for i := range list {
 		for k := i; k > 0 && list[k].owner < list[k-1].owner; k-- {
 			list[k], list[k-1] = list[k-1], list[k]

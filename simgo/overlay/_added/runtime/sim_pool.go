@@ -9,29 +9,48 @@ type simPool struct {
 	objects []any
 }
 
+// simPools is a hash table of the pools that a process has used.
+type simPools struct {
+	slots []simPool // a power of two, at most half full
+	used  int
+}
+
 // simPoolOf returns the objects of a pool for the process that runs.
 func simPoolOf(pool unsafe.Pointer) *simPool {
 	gp := getg()
-	list := &gp.bubble.sim.pools
+	t := &gp.bubble.sim.pools
 	if p := gp.bubble.simProcess(gp.sim.process); p != nil {
-		list = &p.pools
+		t = &p.pools
 	}
-	hint := &simPoolHints[uint32(uintptr(pool)>>3)*0x9e3779b1>>26]
-	if i := int(*hint); i < len(*list) && (*list)[i].pool == pool {
-		return &(*list)[i]
+	if 2*t.used >= len(t.slots) {
+		t.grow()
 	}
-	for i := range *list {
-		if (*list)[i].pool == pool {
-			*hint = uint16(i)
-			return &(*list)[i]
-		}
+	s := t.slot(pool)
+	if s.pool == nil {
+		s.pool = pool
+		t.used++
 	}
-	*list = append(*list, simPool{pool: pool})
-	return &(*list)[len(*list)-1]
+	return s
 }
 
-// simPoolHints says where in a list a pool was found last, by the hash of its address.
-var simPoolHints [1 << 6]uint16
+// slot returns where a pool is, or where it would be.
+func (t *simPools) slot(pool unsafe.Pointer) *simPool {
+	for i := int(uint32(uintptr(pool)>>3) * 0x9e3779b1 >> 8); ; i++ {
+		if s := &t.slots[i&(len(t.slots)-1)]; s.pool == pool || s.pool == nil {
+			return s
+		}
+	}
+}
+
+func (t *simPools) grow() {
+	old := t.slots
+	t.slots = make([]simPool, max(2*len(old), 32))
+	for _, s := range old {
+		if s.pool != nil {
+			*t.slot(s.pool) = s
+		}
+	}
+}
 
 //go:linkname simPoolPut
 func simPoolPut(pool unsafe.Pointer, x any) {

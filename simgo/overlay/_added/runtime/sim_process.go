@@ -12,8 +12,9 @@ type simProcess struct {
 	wall      int64
 	spent     int64 // nanoseconds of work since its clock last moved, see sim_busy.go
 	ended     bool
+	first     guintptr  // of the list of its goroutines
 	variables *simImage // its package variables
-	pools     []simPool
+	pools     simPools
 	stalls    []simStall // of a replay; the next process of the node goes on with them
 
 	// See simActivate.
@@ -54,9 +55,43 @@ func simMarkTest(process uint32, ticks bool) {
 
 func simEnterProcess(process uint32, id uint64) {
 	gp := getg()
+	simLeave(gp)
 	gp.sim = simGoroutine{process: process, id: id, main: true}
+	simJoin(gp)
 	gp.bubble.simProcess(process).activate(gp.bubble, process, true)
 	systemstack(func() { simLoadVariables(gp) })
+}
+
+// simJoin adds a goroutine to the list of its process, if it has one.
+func simJoin(gp *g) {
+	if p := gp.bubble.simProcess(gp.sim.process); p != nil {
+		if gp.sim.after = p.first; p.first != 0 {
+			p.first.ptr().sim.before.set(gp)
+		}
+		p.first.set(gp)
+	}
+}
+
+// simLeave removes a goroutine from the list of its process, if it has one.
+func simLeave(gp *g) {
+	if gp.sim.process == 0 || !simOn(gp.bubble) {
+		return
+	}
+	before, after := gp.sim.before, gp.sim.after
+	if before != 0 {
+		before.ptr().sim.after = after
+	} else {
+		gp.bubble.simProcess(gp.sim.process).first = after
+	}
+	if after != 0 {
+		after.ptr().sim.before = before
+	}
+}
+
+// goroutines yields those of the process, the youngest first.
+func (p *simProcess) goroutines(yield func(*g) bool) {
+	for gp := p.first.ptr(); gp != nil && yield(gp); gp = gp.sim.after.ptr() {
+	}
 }
 
 // simPanicked and simExit end the simulated process of the calling goroutine, and do

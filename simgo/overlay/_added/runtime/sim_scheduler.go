@@ -1,5 +1,7 @@
 package runtime
 
+import "internal/runtime/sys"
+
 // simInTransit has the turn while it passes from one goroutine to the next.
 const simInTransit = guintptr(1)
 
@@ -30,15 +32,44 @@ func simMayRun(gp *g) bool {
 	if b.turn.ptr() == gp {
 		return true // nobody else takes it away
 	}
+	// The caller has the turn, or fires a timer for the goroutine that has it.
+	if me := getg(); me.m.curg != nil && me.m.curg == b.turn.ptr() || me == me.m.g0 && me.bubble == gp.bubble {
+		b.admit()
+		b.push(gp)
+		return false
+	}
 	lock(&b.mu)
 	mayRun := b.turn == 0
 	if mayRun {
 		b.turn.set(gp)
 	} else {
-		b.push(gp)
+		b.inbox.pushBack(gp)
+		b.hasInbox.Store(true)
 	}
 	unlock(&b.mu)
 	return mayRun
+}
+
+// admit moves the goroutines from the inbox to the queue.
+func (b *simBubble) admit() {
+	if b.hasInbox.Load() {
+		b.emptyInbox()
+	}
+}
+
+func (b *simBubble) emptyInbox() {
+	lock(&b.mu)
+	for !b.inbox.empty() {
+		b.push(b.inbox.pop())
+	}
+	b.hasInbox.Store(false)
+	unlock(&b.mu)
+}
+
+// anyWaits reports whether a goroutine waits for its turn.
+func (b *simBubble) anyWaits() bool {
+	b.admit()
+	return b.waiting > 0
 }
 
 // simParkBegin is called before a goroutine stops running, for this reason. It reports
@@ -78,23 +109,29 @@ func simParkAbort(bubble *synctestBubble, gp *g) {
 // run.
 func simParkEnd(bubble *synctestBubble) (next *g) {
 	b := &bubble.sim
-	lock(&b.mu)
-	if simulator := b.settling.ptr(); b.waiting == 0 && simulator != nil {
+	if simulator := b.settling.ptr(); !b.anyWaits() && simulator != nil {
 		b.settling = 0
 		if !traceEnabled() { // it is the only one, so it needs no queue
 			b.passed = 0
 			b.turn.set(simulator)
-			unlock(&b.mu)
 			casgstatus(simulator, _Gwaiting, _Grunnable)
 			return simulator
 		}
-		unlock(&b.mu)
 		goready(simulator, 0) // only now does it wait for its turn
+	}
+	for !b.anyWaits() {
 		lock(&b.mu)
+		idle := b.inbox.empty()
+		if idle {
+			b.turn = 0
+		}
+		unlock(&b.mu)
+		if idle {
+			return nil
+		}
 	}
 	next = b.pick()
 	b.turn.set(next)
-	unlock(&b.mu)
 	return next
 }
 
@@ -123,15 +160,14 @@ func simYield(gp *g) *g {
 		return gp
 	}
 	b := &gp.bubble.sim
-	lock(&b.mu)
-	next := gp
-	if b.turn.ptr() == gp {
-		gp.waitreason = waitReasonZero // it has not been woken from anything
-		b.push(gp)
-		next = b.pick()
-		b.turn.set(next)
+	if b.turn.ptr() != gp {
+		return gp
 	}
-	unlock(&b.mu)
+	gp.waitreason = waitReasonZero // it has not been woken from anything
+	b.admit()
+	b.push(gp)
+	next := b.pick()
+	b.turn.set(next)
 	return next
 }
 
@@ -141,14 +177,11 @@ func simCoroSwitch(bubble *synctestBubble, from, to *g) {
 	if !simOn(bubble) {
 		return
 	}
-	b := &bubble.sim
-	lock(&b.mu)
-	if to != nil {
+	if b := &bubble.sim; to != nil {
 		b.turn.set(to)
 	} else {
 		b.turn = simInTransit
 	}
-	unlock(&b.mu)
 }
 
 // simGoschedInternal is Gosched for what the runtime does for itself. The goroutine
@@ -158,8 +191,15 @@ func simGoschedInternal() {
 	mcall(gopreempt_m)
 }
 
+// simWarmStack is how many bytes of its stack are prefetched for a goroutine that is about to run.
+const simWarmStack = 1024
+
 // push adds a goroutine to those that wait for their turn.
 func (b *simBubble) push(gp *g) {
+	// Its stack has probably left the cache, and it will return through several frames.
+	for at := gp.sched.sp; at < gp.sched.sp+simWarmStack; at += 64 {
+		sys.Prefetch(at)
+	}
 	gp.schedlink = 0
 	if b.tail == 0 {
 		b.head.set(gp)
@@ -194,11 +234,8 @@ func (b *simBubble) remove(gp *g) bool {
 }
 
 // pick removes the goroutine whose turn it is now: the one that has waited for longest,
-// unless the seed says otherwise. It returns nil if none waits.
+// unless the seed says otherwise. At least one waits.
 func (b *simBubble) pick() *g {
-	if b.waiting == 0 {
-		return nil
-	}
 	gp, v := b.head.ptr(), uint32(0)
 	if b.waiting > 1 {
 		gp.bubble.simActivate(gp.sim.process) // the choice depends on its clock

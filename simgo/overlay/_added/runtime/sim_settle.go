@@ -18,7 +18,7 @@ func (b *simBubble) uncounted(from, to uint32) bool {
 func simSettle() {
 	gp := getg()
 	b := &gp.bubble.sim
-	if b.waiting == 0 {
+	if !b.anyWaits() {
 		return
 	}
 	b.step++

@@ -24,12 +24,9 @@ func simMemStats() MemStats {
 // simNumGoroutine returns how many goroutines the process of the calling one has.
 func simNumGoroutine() int {
 	me, n := getg(), 0
-	forEachG(func(gp *g) {
-		if gp.bubble != me.bubble || gp.sim.process != me.sim.process || gp.sim.ended || readgstatus(gp)&^_Gscan == _Gdead || isSystemGoroutine(gp, false) {
-			return
-		}
+	for range me.bubble.simProcess(me.sim.process).goroutines {
 		n++
-	})
+	}
 	return n
 }
 

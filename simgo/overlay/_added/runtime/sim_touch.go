@@ -1,6 +1,10 @@
 package runtime
 
-import "unsafe"
+import (
+	"internal/byteorder"
+	"internal/runtime/sys"
+	"unsafe"
+)
 
 // Goroutines also interleave at atomic operations, close, len of a channel, WaitGroup, Cond,
 // sync.Map, TryLock, timers and contexts. Most of these are harmless, such as those on counters, so
@@ -9,12 +13,13 @@ import "unsafe"
 // simTouches are the objects that a process has used last. Holding them keeps their addresses from
 // being used again, so the garbage collector has no influence on what is found here.
 type simTouches struct {
-	objects [16]unsafe.Pointer
-	list    [16]simTouched
-	next    uint32
+	tags [16]byte // a hash of each object
+	next uint32
+	list [16]simTouched
 }
 
 type simTouched struct {
+	object unsafe.Pointer
 	hidden uintptr // the object, during a search for leaks
 	by     uint64  // the goroutine that has used it last
 	read   bool    // that goroutine only read it
@@ -30,11 +35,12 @@ const (
 
 // note records a use of an object and returns how rare a stall before it is.
 func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare uint32) {
-	for i := range l.objects {
-		if l.objects[i] != object {
+	tag := byte(uint32(uintptr(object)) * 0x9e3779b1 >> 24)
+	for slots := simMatches(l.tags[:8], tag) | simMatches(l.tags[8:], tag)<<8; slots != 0; slots &= slots - 1 {
+		t := &l.list[sys.TrailingZeros32(slots)%len(l.list)]
+		if t.object != object {
 			continue
 		}
-		t := &l.list[i]
 		checked := writes && t.read && t.by == by
 		t.by, t.read, t.shared = by, !writes, t.shared || t.by != by
 		switch {
@@ -46,9 +52,16 @@ func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare u
 		return simRareIfPrivate
 	}
 	i := l.next % uint32(len(l.list))
-	l.objects[i], l.list[i] = object, simTouched{by: by, read: !writes}
+	l.tags[i], l.list[i] = tag, simTouched{object: object, by: by, read: !writes}
 	l.next++
 	return simRareIfPrivate
+}
+
+// simMatches compares eight tags at once. The result has a bit for each equal tag, and rarely for another tag.
+func simMatches(tags []byte, tag byte) uint32 {
+	const ones, gather = 0x0101010101010101, 0x0102040810204080
+	v := byteorder.LEUint64(tags) ^ uint64(tag)*ones
+	return uint32((v - ones) &^ v >> 7 & ones * gather >> 56)
 }
 
 // simTouch is called before the function at pc reads or changes an object. Only direct calls from

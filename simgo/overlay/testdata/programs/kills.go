@@ -136,7 +136,7 @@ func kill(seed uint64) (goroutines uint64, err error) {
 				s.processes = s.processes[1:]
 			}
 		}
-		if n := door.goroutines(nil, false); n > 0 && len(s.processes) == 0 {
+		if n := door.goroutines(nil, 0, false); n > 0 && len(s.processes) == 0 {
 			err = fmt.Errorf("%d goroutines survived", n)
 		}
 	})

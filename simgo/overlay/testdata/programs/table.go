@@ -30,10 +30,10 @@ type table struct {
 	leaveSimulator func() // ends the last enterSimulator
 
 	// What goes wrong.
-	goroutines func(to []goroutineInfo, stacks bool) int // describes them, and returns how much room that takes
-	interrupt  func()                                    // stops those in an endless loop; from outside of the simulation
-	findLeaks  func()                                    // sets leaked in what goroutines returns; takes a garbage collection
-	timers     func(process uint32) int                  // how many are set, including those of sleeping goroutines
+	goroutines func(to []goroutineInfo, of uint32, stacks bool) int // describes those of a process, or all for 0, and returns how much room that takes
+	interrupt  func()                                               // stops those in an endless loop; from outside of the simulation
+	findLeaks  func()                                               // sets leaked in what goroutines returns; takes a garbage collection
+	timers     func(process uint32) int                             // how many are set, including those of sleeping goroutines
 
 	// The race detector. Both are nil without it.
 	races         func() int   // how many it has reported
@@ -183,4 +183,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x86e04b10d17fa97a
+const tableVersion uint64 = 0x33b6747ca26b955d

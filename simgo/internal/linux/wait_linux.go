@@ -1,0 +1,29 @@
+//go:build amd64 || arm64
+
+package linux
+
+import _ "unsafe" // for go:linkname
+
+var (
+	//go:linkname wait runtime.simWaitHook
+	wait func(*uintptr) //faultline:allow package-var there is one runtime in a process
+
+	//go:linkname wake runtime.simWakeHook
+	wake func(*uintptr) //faultline:allow package-var see above
+)
+
+// Waiter lets one goroutine of a program wait for the simulator. The zero value is ready to use.
+type Waiter struct{ goroutine uintptr }
+
+// Wait returns after the next call of [Waiter.Wake].
+func (w *Waiter) Wait() { wait(&w.goroutine) }
+
+// Wake ends the wait, if there is one.
+func (w *Waiter) Wake() {
+	if w.Waiting() {
+		wake(&w.goroutine)
+	}
+}
+
+// Waiting reports whether a goroutine waits, or was killed while it waited.
+func (w *Waiter) Waiting() bool { return w.goroutine != 0 }
