@@ -6,6 +6,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -435,6 +436,11 @@ func workerScenarios() map[string]scenario {
 		})},
 		"slow-process-state": {setup: slow(func(w *World, _ uint64) {
 			w.Sim().Log("process", kernel.Int("id", int64(os.Getpid())))
+		})},
+		"slow-prints-processors": {setup: slow(func(*World, uint64) { fmt.Println("processors:", runtime.GOMAXPROCS(0)) })},
+		"slow-traces-processors": {setup: slow(func(w *World, _ uint64) {
+			fmt.Println("processors:", runtime.GOMAXPROCS(0))
+			w.Sim().Log("processors", kernel.Int("count", int64(runtime.GOMAXPROCS(0))))
 		})},
 		"slow-hangs": {setup: slow(func(*World, uint64) {
 			if env.WorkerOf != "" {

@@ -78,6 +78,17 @@ func TestProcessesDiffer(t *testing.T) {
 	}
 }
 
+// Workers use one processor each, but not if the system can tell.
+func TestWorkersShareProcessors(t *testing.T) {
+	t.Parallel()
+	settings := []string{"FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "GOMAXPROCS=2"}
+	runScenario(t, "slow-prints-processors", settings...).wants(t, "processors: 2", "processors: 1")
+	o := runScenario(t, "slow-traces-processors", settings...)
+	if last := o.text[strings.LastIndex(o.text, "processors: "):]; o.failed || !strings.HasPrefix(last, "processors: 2") {
+		t.Errorf("the limit was not lifted:\n%s", o.text)
+	}
+}
+
 // A seed that fails in one process and passes in another is reported.
 func TestWorkersDisagree(t *testing.T) {
 	t.Parallel()

@@ -158,6 +158,7 @@ func (s *Sweep) Run() {
 	s.runJobs()
 	s.skipIf(s.unavailable)
 	if !s.t.Failed() {
+		s.workers.awaitLead()
 		s.checkWorkerHash()
 	}
 	s.workers.close()

@@ -48,6 +48,9 @@ func (s *Sweep) serve() {
 	in := bufio.NewScanner(os.Stdin)
 	in.Buffer(nil, math.MaxInt)
 	for in.Scan() && s.reasonToStop() == "" && !s.t.Failed() {
+		if setProcessors(in.Text()) {
+			continue
+		}
 		if request, ok := strings.CutPrefix(in.Text(), candidateMark); ok {
 			_, _ = fmt.Fprintf(out, "%s%s\n", verdictMark, s.tryCandidate(request))
 			continue

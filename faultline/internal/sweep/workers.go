@@ -44,22 +44,24 @@ const (
 // Either the workers run seeds, or the test's process does. While a simulation runs ordinary
 // Go programs, the package variables are theirs, so nothing else may happen in its process.
 type workers struct {
-	t   *testing.T
-	run func(i int) artifact.Run
+	t    *testing.T
+	run  func(i int) artifact.Run
+	lead *leadRun
 
-	mu      sync.Mutex
-	changed sync.Cond
-	repeat  int // job of the test's process that a worker does again first; -1 for none
-	next    int // first job that nobody has
-	end     int // first job that is not there
-	turn    int // job whose turn it is
-	all     []*worker
-	taken   map[int]*worker
-	done    map[int]*verdict
-	resting bool
-	closed  bool
-	lost    []string // why workers ended early
-	ended   sync.WaitGroup
+	mu         sync.Mutex
+	changed    sync.Cond
+	processors int // that each may use; 0 for all
+	repeat     int // job of the test's process that a worker does again first; -1 for none
+	next       int // first job that nobody has
+	end        int // first job that is not there
+	turn       int // job whose turn it is
+	all        []*worker
+	taken      map[int]*worker
+	done       map[int]*verdict
+	resting    bool
+	closed     bool
+	lost       []string // why workers ended early
+	ended      sync.WaitGroup
 }
 
 // worker is one process.
@@ -88,7 +90,7 @@ func (s *Sweep) startWorkers(i int) {
 		return
 	}
 	w := &workers{t: s.t, run: func(i int) artifact.Run { return s.jobs.at(i).run }, repeat: s.lead.repeat(), next: i, end: s.jobs.len(), turn: i,
-		taken: map[int]*worker{}, done: map[int]*verdict{}}
+		lead: s.lead, processors: shareOfProcessors(width, s.lead), taken: map[int]*worker{}, done: map[int]*verdict{}}
 	w.changed.L = &w.mu
 	s.workers = w
 	for range width {
@@ -215,6 +217,18 @@ func (w *workers) verdictOn(i int) *verdict {
 	return w.done[i]
 }
 
+// awaitLead waits while a worker has the first seed.
+func (w *workers) awaitLead() {
+	if w == nil {
+		return
+	}
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for w.taken[w.lead.repeat()] != nil {
+		w.changed.Wait()
+	}
+}
+
 // await returns the verdict on job i, whose turn it is. If there is none, or if it is a
 // failure, the caller has to do the job, and the workers rest until the next call.
 func (w *workers) await(i int) *verdict {
@@ -277,10 +291,14 @@ func (p *worker) take(line string) {
 		if err := json.Unmarshal([]byte(data), v); err != nil || len(p.jobs) == 0 {
 			return // it is not from the worker
 		}
-		delete(w.taken, p.jobs[0])
-		w.done[p.jobs[0]], p.jobs, p.useful = v, p.jobs[1:], true
+		i := p.jobs[0]
+		delete(w.taken, i)
+		if p.jobs, p.useful = p.jobs[1:], true; !p.liftsLimit(i, v) {
+			w.done[i] = v
+		}
 	} else {
 		p.ready = true
+		p.limit(w.processors)
 	}
 	p.printed = nil
 	w.feed()
