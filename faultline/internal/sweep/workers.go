@@ -31,8 +31,9 @@ const (
 	// workersAfter is how much real time a sweep must have taken, and still have to take,
 	// before processes of their own pay off.
 	workersAfter = 200 * time.Millisecond
-	// seedsPerWorker is how many seeds a worker has, so that it need not wait for the next one.
-	seedsPerWorker = 2
+	// A worker has seeds for queueTime, so that it need not wait for the next one.
+	queueTime               = 60 * time.Millisecond
+	leastQueued, mostQueued = 2, 16
 	// seedsAhead is how many seeds may be run ahead of the one whose turn it is.
 	seedsAhead = 256
 )
@@ -44,9 +45,11 @@ const (
 // Either the workers run seeds, or the test's process does. While a simulation runs ordinary
 // Go programs, the package variables are theirs, so nothing else may happen in its process.
 type workers struct {
-	t    *testing.T
-	run  func(i int) artifact.Run
-	lead *leadRun
+	t      *testing.T
+	run    func(i int) artifact.Run
+	lead   *leadRun
+	queued int           // how many seeds each has
+	pause  time.Duration // between two reads of its output
 
 	mu         sync.Mutex
 	changed    sync.Cond
@@ -91,6 +94,7 @@ func (s *Sweep) startWorkers(i int) {
 	}
 	w := &workers{t: s.t, run: func(i int) artifact.Run { return s.jobs.at(i).run }, repeat: s.lead.repeat(), next: i, end: s.jobs.len(), turn: i,
 		lead: s.lead, processors: shareOfProcessors(width, s.lead), taken: map[int]*worker{}, done: map[int]*verdict{}}
+	w.queued, w.pause = queueFor(took/time.Duration(seeds), width)
 	w.changed.L = &w.mu
 	s.workers = w
 	for range width {
@@ -98,6 +102,14 @@ func (s *Sweep) startWorkers(i int) {
 		w.all = append(w.all, p)
 		w.ended.Go(p.run)
 	}
+}
+
+// queueFor returns how many seeds each worker has, and how long its output may wait meanwhile.
+func queueFor(perSeed time.Duration, workers int) (seeds int, pause time.Duration) {
+	if seeds = min(int(queueTime/perSeed), mostQueued, seedsAhead/workers); seeds <= leastQueued {
+		return leastQueued, 0
+	}
+	return seeds, time.Duration(seeds) * perSeed / 3
 }
 
 // run runs a worker, and others after it as long as they get something done.
@@ -189,7 +201,7 @@ func (w *workers) feed() {
 			w.repeat = -1
 		}
 	}
-	for n := range seedsPerWorker {
+	for n := range w.queued {
 		for _, p := range w.all {
 			if !p.ready || len(p.jobs) > n || w.next >= min(w.end, w.turn+seedsAhead) {
 				continue
@@ -257,8 +269,12 @@ func (w *workers) await(i int) *verdict {
 	return v
 }
 
-// Write takes output of the process.
+// Write takes output of the process. Then it pauses, unless much is printed: waking up for each
+// verdict would slow down short seeds.
 func (p *worker) Write(b []byte) (int, error) {
+	if len(b) < 16<<10 {
+		defer time.Sleep(p.of.pause)
+	}
 	p.line = append(p.line, b...)
 	for {
 		line, rest, whole := bytes.Cut(p.line, []byte("\n"))
