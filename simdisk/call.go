@@ -1,6 +1,10 @@
 package simdisk
 
-import "github.com/hmdsefi/faultline/kernel"
+import (
+	"errors"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
 
 // call is an operation on its way. Calls are pooled.
 //
@@ -11,10 +15,11 @@ type call struct {
 	d       *disk
 	op      Op
 	res     Result
-	created bool // Open made the file
-	failed  bool // decided, with an error
-	dead    bool // a hook crashed the node before it
-	covered int  // pending operations that a sync was about
+	reason  error // that the caller is told beside the outcome; a volume outside of a run has no other way
+	created bool  // Open made the file
+	failed  bool  // decided, with an error
+	dead    bool  // a hook crashed the node before it
+	covered int   // pending operations that a sync was about
 	upto    uint64
 	number  uint64 // of the sync
 	dir     *inode // of a SyncDir
@@ -143,7 +148,9 @@ func (d *disk) decide(c *call, err error) {
 		d.stats.Failures++
 	}
 	c.failed = err != nil
-	c.res.Err = wrap(&c.op, err)
+	if c.res.Err = wrap(&c.op, err); c.reason != nil {
+		c.res.Err = errors.Join(c.res.Err, c.reason)
+	}
 }
 
 // cut ends an operation when a hook has crashed its node.

@@ -46,7 +46,7 @@ func (f *File) Store(off int64, p []byte) {
 		return
 	}
 	p = p[:min(int64(len(p)), x.data.size-off)]
-	if !d.fitsInMemory(x, len(p)) {
+	if d.checkMemory(x, len(p)) != nil {
 		return
 	}
 	d.write(x, off, p)

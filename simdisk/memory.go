@@ -16,8 +16,8 @@ type memory struct {
 	bound int64 // the last count, and all that writes have taken since
 }
 
-// fitsInMemory reports whether n more bytes can be written to a file. If not, it fails the run.
-func (d *disk) fitsInMemory(x *inode, n int) bool {
+// checkMemory returns an error if n more bytes cannot be written to a file, and fails the run with it.
+func (d *disk) checkMemory(x *inode, n int) error {
 	m := &d.all.memory
 	limit := cmp.Or(m.limit, maxMemory)
 	most := limit - 2*int64(n) // a write is kept twice until it is synced
@@ -25,11 +25,12 @@ func (d *disk) fitsInMemory(x *inode, n int) bool {
 		m.bound = d.all.taken()
 	}
 	if m.bound <= most {
-		return true
+		return nil
 	}
-	d.sim.Misuse(fmt.Errorf("simdisk: %s cannot write %d more bytes to %s: the files of a run may take %d MiB of memory, "+
-		"and unsynced writes count twice; write less, sync sooner, remove files and sync their directory, or shorten the run", d.node.Name(), n, x.path(), limit>>20))
-	return false
+	err := fmt.Errorf("simdisk: %s cannot write %d more bytes to %s: the files of a run may take %d MiB of memory, "+
+		"and unsynced writes count twice; write less, sync sooner, remove files and sync their directory, or shorten the run", d.node.Name(), n, x.path(), limit>>20)
+	d.sim.Misuse(err)
+	return err
 }
 
 // taken returns how many bytes the pages and the pending writes of all files take.

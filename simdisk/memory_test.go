@@ -48,10 +48,10 @@ func TestMemoryLimit(t *testing.T) {
 		t.Fatalf("below the limit: %v, %v", err, v.d.sim.Err())
 	}
 	v, _, err := appendAndSync(t, limit, limit/size+1, size)
-	if !errors.Is(err, syscall.ENOSPC) {
-		t.Errorf("the write above the limit returns %v, want ENOSPC", err)
-	}
 	const want = "volume cannot write 16384 more bytes to log: the files of a run may take 1 MiB of memory"
+	if !errors.Is(err, syscall.ENOSPC) || !strings.Contains(err.Error(), want) {
+		t.Errorf("the write above the limit returns %v, want ENOSPC and %q", err, want)
+	}
 	if err := v.d.sim.Err(); err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("the run has the error %v, want %q", err, want)
 	}

@@ -174,7 +174,8 @@ func (d *disk) writeAt(c *call) error {
 		return syscall.EBADF
 	case op.Off > maxFile-int64(len(op.Data)):
 		return syscall.EFBIG
-	case !d.fitsInMemory(x, len(op.Data)):
+	}
+	if c.reason = d.checkMemory(x, len(op.Data)); c.reason != nil {
 		return syscall.ENOSPC
 	}
 	n := d.count(writeFault)

@@ -4,8 +4,10 @@ import (
 	"fmt"
 	"os"
 	"runtime"
+	"runtime/debug"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/internal/testprogram"
@@ -104,6 +106,22 @@ func TestReadIntoSharedPage(t *testing.T) {
 	if _, err := zeros.Read(testprogram.Buffer()); err != nil {
 		t.Error(err)
 	}
+}
+
+// TestJumpIntoSharedPage calls such a variable as if it were code. That must panic, as it does without
+// the simulation.
+func TestJumpIntoSharedPage(t *testing.T) {
+	simulate(t, kernel.Config{}, func(*world) {}, runFor(time.Second))
+	code := &testprogram.Buffer()[0]
+	closure := &code
+	jump := *(*func())(unsafe.Pointer(&closure))
+	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
+	defer func() {
+		if _, ok := recover().(runtime.Error); !ok {
+			t.Error("the jump has not panicked")
+		}
+	}()
+	jump()
 }
 
 // TestGuarded runs a program without a race on nodes that overlap. With -race, what one does

@@ -77,11 +77,13 @@ func (l *simPages) allowWrites(at uintptr) bool {
 	return simProtect(l.start+i*physPageSize, physPageSize, _PROT_READ|_PROT_WRITE)
 }
 
-// simIsWriteToSharedPage handles a SIGSEGV that the protection of a page has caused.
+// simIsWriteToSharedPage handles a SIGSEGV that the protection of a page has caused. A jump
+// into the page would fail again and again, so it is left to the usual handler.
 //
 //go:nosplit
-func simIsWriteToSharedPage(info *siginfo) bool {
-	return info != nil && info.si_code == _SEGV_ACCERR && simVars.pages.allowWrites(uintptr(info.si_addr))
+func simIsWriteToSharedPage(c *sigctxt) bool {
+	info := c.info
+	return info != nil && info.si_code == _SEGV_ACCERR && uintptr(info.si_addr) != c.sigpc() && simVars.pages.allowWrites(uintptr(info.si_addr))
 }
 
 // simAllowAllWrites ends the protection of all pages, and reports whether a failed call is worth
