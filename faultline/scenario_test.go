@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"runtime"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -404,6 +405,7 @@ func stateScenarios() map[string]scenario {
 // workerScenarios are sweeps that are slow enough for workers. f is called at the end of each
 // run with a number that the seed decides.
 func workerScenarios() map[string]scenario {
+	var cold sync.Once
 	slow := func(f func(w *World, n uint64)) func(*testing.T, *World) {
 		return func(_ *testing.T, w *World) {
 			w.Server("n1", func(n *Node) kernel.Handler { return &echo{n: n} })
@@ -441,6 +443,11 @@ func workerScenarios() map[string]scenario {
 		"slow-traces-processors": {setup: slow(func(w *World, _ uint64) {
 			fmt.Println("processors:", runtime.GOMAXPROCS(0))
 			w.Sim().Log("processors", kernel.Int("count", int64(runtime.GOMAXPROCS(0))))
+		})},
+		"slow-cold-worker": {setup: slow(func(w *World, _ uint64) {
+			if env.WorkerOf != "" {
+				cold.Do(func() { w.Sim().Log("cold") })
+			}
 		})},
 		"slow-hangs": {setup: slow(func(*World, uint64) {
 			if env.WorkerOf != "" {

@@ -81,12 +81,18 @@ func TestProcessesDiffer(t *testing.T) {
 // Workers use one processor each, but not if the system can tell.
 func TestWorkersShareProcessors(t *testing.T) {
 	t.Parallel()
-	settings := []string{"FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "GOMAXPROCS=2"}
+	settings := []string{"FAULTLINE_SEEDS=300", "FAULTLINE_PARALLEL=2", "GOMAXPROCS=2"}
 	runScenario(t, "slow-prints-processors", settings...).wants(t, "processors: 2", "processors: 1")
 	o := runScenario(t, "slow-traces-processors", settings...)
-	if last := o.text[strings.LastIndex(o.text, "processors: "):]; o.failed || !strings.HasPrefix(last, "processors: 2") {
-		t.Errorf("the limit was not lifted:\n%s", o.text)
+	if o.failed || strings.Contains(o.text, "processors: 1") {
+		t.Errorf("seeds have run with the limit:\n%s", o.text)
 	}
+}
+
+// The first run of a process is compared, because a replay is one.
+func TestFirstRunOfWorkerDiffers(t *testing.T) {
+	t.Parallel()
+	runScenario(t, "slow-cold-worker", "FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "GOMAXPROCS=2").wants(t, "--- FAIL", "first_seed_in_another_process")
 }
 
 // A seed that fails in one process and passes in another is reported.

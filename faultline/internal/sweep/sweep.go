@@ -158,7 +158,6 @@ func (s *Sweep) Run() {
 	s.runJobs()
 	s.skipIf(s.unavailable)
 	if !s.t.Failed() {
-		s.workers.awaitLead()
 		s.checkWorkerHash()
 	}
 	s.workers.close()

@@ -93,7 +93,7 @@ func (s *Sweep) startWorkers(i int) {
 		return
 	}
 	w := &workers{t: s.t, run: func(i int) artifact.Run { return s.jobs.at(i).run }, repeat: s.lead.repeat(), next: i, end: s.jobs.len(), turn: i,
-		lead: s.lead, processors: shareOfProcessors(width, s.lead), taken: map[int]*worker{}, done: map[int]*verdict{}}
+		lead: s.lead, taken: map[int]*worker{}, done: map[int]*verdict{}}
 	w.queued, w.pause = queueFor(took/time.Duration(seeds), width)
 	w.changed.L = &w.mu
 	s.workers = w
@@ -229,18 +229,6 @@ func (w *workers) verdictOn(i int) *verdict {
 	return w.done[i]
 }
 
-// awaitLead waits while a worker has the first seed.
-func (w *workers) awaitLead() {
-	if w == nil {
-		return
-	}
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	for w.taken[w.lead.repeat()] != nil {
-		w.changed.Wait()
-	}
-}
-
 // await returns the verdict on job i, whose turn it is. If there is none, or if it is a
 // failure, the caller has to do the job, and the workers rest until the next call.
 func (w *workers) await(i int) *verdict {
@@ -309,9 +297,8 @@ func (p *worker) take(line string) {
 		}
 		i := p.jobs[0]
 		delete(w.taken, i)
-		if p.jobs, p.useful = p.jobs[1:], true; !p.liftsLimit(i, v) {
-			w.done[i] = v
-		}
+		w.done[i], p.jobs, p.useful = v, p.jobs[1:], true
+		p.considerLimit(i, v)
 	} else {
 		p.ready = true
 		p.limit(w.processors)
