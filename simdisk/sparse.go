@@ -26,7 +26,7 @@ type sparse struct {
 type piece struct {
 	off    int64
 	b      []byte
-	shared bool // another file may have b too, so a write copies it first
+	shared bool // another file or a pending write may have b too, so a write copies it first
 }
 
 func (p *piece) end() int64 { return p.off + int64(len(p.b)) }

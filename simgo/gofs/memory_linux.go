@@ -88,8 +88,11 @@ func (x *image) resize(size int64) syscall.Errno {
 	if size == x.size {
 		return 0
 	}
-	x.size = size
-	return errnoOf(syscall.Ftruncate(x.fd, size))
+	err := syscall.Ftruncate(x.fd, size)
+	if err == nil {
+		x.size = size
+	}
+	return errnoOf(err)
 }
 
 func (x *image) put(p []byte, off int64) syscall.Errno {
@@ -115,7 +118,7 @@ func (x *image) update(p []byte, off int64) {
 		x.remap()
 	}
 	at := x.view.at + uintptr(off)
-	if at+uintptr(len(p)) > x.view.end {
+	if at+uintptr(len(p)) > x.view.end || off+int64(len(p)) > x.size {
 		_ = x.put(p, off) // fails only if the real machine is out of memory
 		return
 	}

@@ -18,7 +18,7 @@ type Waiter struct{ goroutine uintptr }
 // Wait returns after the next call of [Waiter.Wake].
 func (w *Waiter) Wait() { wait(&w.goroutine) }
 
-// Wake ends the wait, if there is one.
+// Wake ends the wait. It has no effect on a wait that begins later.
 func (w *Waiter) Wake() {
 	if w.Waiting() {
 		wake(&w.goroutine)

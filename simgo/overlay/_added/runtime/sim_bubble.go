@@ -13,8 +13,8 @@ type simBubble struct {
 	on   bool
 	seed uint64 // of all choices and random numbers
 
-	// The turn, see sim_scheduler.go. Only the thread that has it uses these fields.
-	turn       guintptr // who has it; changes from and to nobody need mu
+	// The turn, see sim_scheduler.go. Only the thread that has it changes these fields.
+	turn       guintptr // who has it; any thread can take it from nobody, with mu
 	head, tail guintptr // who waits for it
 	waiting    uint32   // how many these are
 	turns      uint64
@@ -25,7 +25,8 @@ type simBubble struct {
 	byTurns    bool        // they alone tell when all goroutines are at rest, see sim_settle.go
 	settling   guintptr    // the simulator, while it waits for that
 
-	// Goroutines that another thread has made runnable. The thread that has the turn adds them to the queue.
+	// Goroutines that were made runnable by another thread, or while the turn was in transit. The thread
+	// that has the turn adds them to the queue.
 	mu       mutex
 	inbox    gQueue
 	hasInbox atomic.Bool

@@ -130,7 +130,7 @@ func simInterrupt() { simInterrupted.Store(true) }
 // simStopInterrupted stops a goroutine that is about to run if simInterrupt has been
 // called. It reports whether it has. It runs on the system stack.
 func simStopInterrupted(gp *g) bool {
-	if !simInterrupted.Load() || gp.sim.process == 0 || gp.sim.inSimulator != 0 {
+	if !simInterrupted.Load() || gp.sim.process == 0 || gp.sim.inSimulator != 0 || !simOn(gp.bubble) {
 		return false
 	}
 	bubble := gp.bubble

@@ -47,7 +47,7 @@ func simInterleave(pc uintptr, blocks bool) {
 func simInterleaveAt(gp *g, place uint64, blocks bool) {
 	simSpend(gp, simCostOfOperation, simPollsIf(!blocks))
 	b := &gp.bubble.sim
-	if b.waiting > 0 {
+	if b.anyWaits() {
 		if b.passed++; b.passed > simPatience && (gp.sim.locks == 0 || b.passed > simPatienceLocked) {
 			Gosched()
 			return

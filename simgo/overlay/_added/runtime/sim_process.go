@@ -80,12 +80,13 @@ func simLeave(gp *g) {
 	before, after := gp.sim.before, gp.sim.after
 	if before != 0 {
 		before.ptr().sim.after = after
-	} else {
-		gp.bubble.simProcess(gp.sim.process).first = after
+	} else if p := gp.bubble.simProcess(gp.sim.process); p != nil && p.first.ptr() == gp {
+		p.first = after
 	}
 	if after != 0 {
 		after.ptr().sim.before = before
 	}
+	gp.sim.process = 0 // a goroutine of the runtime can get this g, and does not reset it
 }
 
 // goroutines yields those of the process, the youngest first.

@@ -5,7 +5,7 @@ import "unsafe"
 // A system call that waits for the simulator parks its goroutine directly. A channel would add two
 // locks and a record to each read and write.
 
-// simWait parks the calling goroutine until simWake is called with the same word, which holds it meanwhile.
+// simWait parks the calling goroutine until simWake is called with the same w. Meanwhile *w is the goroutine.
 func simWait(w *uintptr) {
 	gp := getg()
 	*w, gp.sim.waiter = uintptr(unsafe.Pointer(gp)), w
