@@ -6,6 +6,7 @@
 //	GOWORK=off go run -C scripts ./consumers    each module as its users get it
 //	GOWORK=off go run -C scripts ./compat       programs and files of an earlier commit
 //	GOWORK=off go run -C scripts ./pairs        the performance gates
+//	GOWORK=off go run -C scripts ./shrinks      shrinking finishes for the planted bugs
 //	GOWORK=off go run -C scripts ./golden       regenerate, or -check, the goldens
 //	GOWORK=off go run -C scripts ./bundle       the script and style of timeline.html
 //	GOWORK=off go run -C scripts ./tidy         go.mod and go.sum of each module

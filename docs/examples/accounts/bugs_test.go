@@ -39,7 +39,8 @@ func TestFindsPlantedBugs(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	for _, p := range planted {
 		t.Run(p.name, func(t *testing.T) {
-			if p.seeds > fewSeeds && os.Getenv("ACCOUNTS_RACES") == "" {
+			replay := os.Getenv("FAULTLINE_SEED") + os.Getenv("FAULTLINE_SCHEDULE") + os.Getenv("FAULTLINE_REPLAY")
+			if p.seeds > fewSeeds && os.Getenv("ACCOUNTS_RACES")+replay == "" {
 				t.Skip("needs many seeds; ACCOUNTS_RACES=1 runs it")
 			}
 			seed := faultline.ExpectFailure(t, faultline.Options{Seeds: p.seeds}, p.check, deployment(p.bugs))
