@@ -68,15 +68,15 @@ func programs(name string, m method, work string, rounds int) job {
 	return job{name: name, pkg: speed, simulated: true, method: m, work: work, rounds: rounds}
 }
 
-// server is the profile of a test, with enough seeds for about a thousand samples.
+// server is the profile of a test, with enough seeds for a thousand samples or more.
 func server(name, pkg, test, seeds string) job {
 	return job{name: name, pkg: pkg, simulated: true, method: profiled, work: seeds, test: test, rounds: 1}
 }
 
 // The jobs of several rows.
 var (
-	etcd     = server("etcd", "harness-etcd", "TestCluster", "12")
-	nats     = server("nats", "harness-nats", "TestCluster", "40")
+	etcd     = server("etcd", "harness-etcd", "TestCluster", "30")
+	nats     = server("nats", "harness-nats", "TestCluster", "80")
 	longRun  = programs("long-run", apart, "1x", 2)
 	workers  = programs("two-workers", together, "1x", 1)
 	raftCost = pair("raft-cpu", raft, "20x", 5)
