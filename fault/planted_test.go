@@ -13,7 +13,7 @@ import (
 )
 
 // plantedFile is what the sweep has found. UPDATE_GOLDEN=1 writes it, with
-// -planted=100.
+// -planted=500.
 var plantedFile = filepath.Join("testdata", "planted.txt")
 
 // The bugs were fitted, where needed, on the first seeds, and are judged by those
@@ -57,7 +57,13 @@ func kitRules() Rules {
 			disks = append(disks, t.Kind)
 		}
 	}
-	return append(Default().ForPrograms().Without(disks...).Without(Terminate), extras()...)
+	rules := Default().ForPrograms().Without(disks...).Without(Terminate)
+	for i := range rules {
+		if rules[i].Kind == TimerError { // the timers of callback nodes can also be early
+			rules[i].Profiles = Default().Only(TimerError)[0].Profiles
+		}
+	}
+	return append(rules, extras()...)
 }
 
 // run is one seed under rules; it returns the bugs that it met.
@@ -72,9 +78,9 @@ func run(t testing.TB, seed uint64, rules Rules) (found map[string]bool, on map[
 		t.Fatal(err)
 	}
 	on = map[Kind]bool{}
-	for i, d := range drawn {
-		if d.Percent > 0 {
-			on[rules[i].Kind] = true
+	for _, r := range rules {
+		if slices.ContainsFunc(drawn, func(d Intensity) bool { return d.Rule == r.name() && d.Percent > 0 }) {
+			on[r.Kind] = true
 		}
 	}
 	if err := in.Arm(faults, Options{Quiet: kitPhase, Budget: true}); err != nil {
