@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 )
 
 // buildTests is the environment variable that enables the tests that build binaries. The
@@ -212,6 +214,13 @@ func TestPlainGoTest(t *testing.T) {
 
 func TestResultsAreCached(t *testing.T) {
 	m := newModule(t, nil)
+	// The go command keeps no result if the test has read a file that is less than two seconds old.
+	old := time.Now().Add(-time.Minute)
+	if err := filepath.WalkDir(m.dir, func(name string, _ fs.DirEntry, err error) error {
+		return errors.Join(err, os.Chtimes(name, old, old))
+	}); err != nil {
+		t.Fatal(err)
+	}
 	out, status := m.run("go", "test", "./...")
 	m.check(out, status, 0, "ok  \texample.com/store\t")
 	out, status = m.run("go", "test", "./...")
