@@ -6,10 +6,10 @@ import _ "unsafe" // for go:linkname
 
 var (
 	//go:linkname wait runtime.simWaitHook
-	wait func(*uintptr) //faultline:allow package-var there is one runtime in a process
+	wait func(*uintptr)
 
 	//go:linkname wake runtime.simWakeHook
-	wake func(*uintptr) //faultline:allow package-var see above
+	wake func(*uintptr)
 )
 
 // Waiter lets one goroutine of a program wait for the simulator. The zero value is ready to use.
