@@ -56,8 +56,12 @@ func TestFindsPlantedBugs(t *testing.T) {
 				t.Fatal(err, small.Note)
 			}
 			t.Logf("found by seed %d: %v\n%s", seed, found.Failure, small.Text)
-			if faults, choices, operations := small.Schedule.Count(); faults+choices+operations > 3 {
-				t.Errorf("%d faults, %d other entries and %d operations are left, want 3 at most", faults, choices, operations)
+			most := 3
+			if p.bugs.LostWakeup { // it needs two changes in one gap, and through another server these outlast the longest stall
+				most = 5
+			}
+			if faults, choices, operations := small.Schedule.Count(); faults+choices+operations > most {
+				t.Errorf("%d faults, %d other entries and %d operations are left, want %d at most", faults, choices, operations, most)
 			}
 		})
 	}

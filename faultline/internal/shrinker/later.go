@@ -87,7 +87,7 @@ var shortly = [...]time.Duration{time.Millisecond, 2 * time.Millisecond, 4 * tim
 // callTogether returns variants of rest, the items that are left without those gone, in which one
 // operation calls at the same time as another one, or shortly before: one of them stalls.
 func (s *Shrinker) callTogether(before *fault.Schedule, gone, rest []item) (out [][]item) {
-	if countOperations(gone) == 0 || countOperations(rest) > maxAimed || !slices.ContainsFunc(rest, item.isAnyStall) {
+	if len(gone) == 0 || countOperations(rest) > maxAimed || !slices.ContainsFunc(rest, item.isAnyStall) {
 		return nil
 	}
 	called := s.timesOf(before, gone, rest).called

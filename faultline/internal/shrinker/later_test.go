@@ -98,6 +98,9 @@ func TestMoveToTimesOfRun(t *testing.T) {
 	if want := []time.Duration{together, together - 1e6, together - 2e6, together - 4e6, together - 8e6}; !slices.Equal(begins, want) {
 		t.Errorf("to call together, operations begin at %v, want %v", begins, want)
 	}
+	if lists := s.callTogether(recorded, []item{crash}, []item{second, third, stall}); len(lists) != len(begins) {
+		t.Errorf("%d ways to call together without a fault, and %d without an operation", len(lists), len(begins))
+	}
 	waits := item{fault: &fault.Fault{When: fault.Trigger{Op: "sync", Nth: 1}}}
 	if s.beginAsBefore(recorded, []item{crash}, []item{first, second}) != nil || s.hitCalls(recorded, []item{first}, []item{waits, second}) != nil {
 		t.Error("something else is moved too")
