@@ -57,10 +57,11 @@ func (m *member) main() {
 	if known, err := snapshots.List(); m.bugs.newPort && err == nil && len(known) > 0 {
 		port = ":7001"
 	}
-	transport, err := raft.NewTCPTransport(m.name+port, nil, 3, time.Second, io.Discard)
+	tcp, err := raft.NewTCPTransport(m.name+port, nil, 3, time.Second, io.Discard)
 	check(err)
+	network := &transport{NetworkTransport: tcp}
 	m.machine = &registers{member: m.name, bugs: m.bugs, audit: m.audit, state: state{Values: map[string]string{}}}
-	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, store, store, snapshots, transport)
+	m.raft, err = raft.NewRaft(m.settings.config(m.name), m.machine, store, store, snapshots, network)
 	check(err)
 	var cluster raft.Configuration
 	for _, p := range peers {
@@ -74,6 +75,7 @@ func (m *member) main() {
 	}
 	http.HandleFunc("POST /{$}", m.serve)
 	http.HandleFunc("POST /{what}/{member}", m.administer)
+	http.HandleFunc("POST /missed-votes", network.serveMissedVotes)
 	check(http.ListenAndServe(":80", nil))
 }
 

@@ -6,6 +6,7 @@ import (
 	"io"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -46,10 +47,16 @@ func (o *operator) main() {
 			continue
 		}
 		calm := time.Duration(o.Sim().Now()) > quiet+settled // faults can take the leadership away again
-		if leader := o.do("transfer", target); calm && leader != "" && leader != target {
+		if leader := o.do("transfer", target); calm && leader != "" && leader != target && !o.missedVotes(target) {
 			o.world.Fail(transferred, "the transfer to %s has succeeded, and %s is the next leader", target, leader)
 		}
 	}
+}
+
+// missedVotes reports whether a member has lately failed to ask another one for its vote.
+func (o *operator) missedVotes(member string) bool {
+	body, err := o.post("/missed-votes", nil, member)
+	return err == nil && strings.TrimSpace(string(body)) == "true"
 }
 
 // do has the leader do something with a member. It returns who leads then, or "" after an error.
