@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// Optimized code makes a deferred call, such as that of a context's cancel function, from the line
-// that returns, and a goroutine can stall there. Without optimization the runtime makes the call, and
+// Optimized code calls a deferred method value, such as unlock := mu.Unlock, from the line that
+// returns, and a goroutine can stall there. Without optimization the runtime makes the call, and
 // that place does not exist. So a package in which the recorded run stalls at such a line must stay
-// optimized. Inlining has no effect on a run.
+// optimized. Inlining has no effect on a run, and neither has the line that cancels a context.
 
 // Place is a line of a source file, which is named without its directory.
 type Place struct {
@@ -88,6 +88,8 @@ func mayCallValue(call *ast.CallExpr) bool {
 	switch f := call.Fun.(type) {
 	case *ast.FuncLit:
 		return false
+	case *ast.Ident:
+		return len(call.Args) == 0 && f.Name != "cancel"
 	case *ast.SelectorExpr: // the usual methods are called through a wrapper
 		return len(call.Args) == 0 && !slices.Contains([]string{"Unlock", "RUnlock", "Done", "Close"}, f.Sel.Name)
 	}

@@ -18,12 +18,12 @@ func TestAddressIsLoopbackByDefault(t *testing.T) {
 func TestRunsDeferredValue(t *testing.T) {
 	const source = `package p
 func value(s S) int {
-	defer s.cancel()
+	defer s.unlock()
 	if <-s.c {
 		return 1 // yes
 	}
 	go func() {
-		defer cancel()
+		defer unlock()
 		s.c <- true
 	}() // yes
 } // yes
@@ -31,7 +31,7 @@ func method(s S) bool {
 	defer s.mu.Unlock()
 	defer close(s.c)
 	defer func() {
-		cancel()
+		unlock()
 	}()
 	return <-s.c
 }`

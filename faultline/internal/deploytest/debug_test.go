@@ -149,6 +149,9 @@ func (d debugged) unit() {
 		d.Errorf("the body runs %d times", hits)
 	}
 	d.session(d.debug(d.artifact("TestDeferred")), "continue", "app/debugged stays optimized", "time has passed", sameRun)
+	if out := d.session(d.debug(d.artifact("TestCanceled")), "continue", "time has passed", sameRun); strings.Contains(out, "stays optimized") {
+		d.Errorf("a stall in a deferred cancel keeps the package optimized:\n%s", out)
+	}
 }
 
 func (d debugged) existing() {

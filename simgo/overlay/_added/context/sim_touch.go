@@ -4,3 +4,6 @@ import "unsafe"
 
 //go:linkname runtime_simTouch runtime.simTouch
 func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool)
+
+//go:linkname runtime_simBeforeCancel runtime.simBeforeCancel
+func runtime_simBeforeCancel(object unsafe.Pointer, pc uintptr)

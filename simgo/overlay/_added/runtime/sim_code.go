@@ -9,11 +9,12 @@ import (
 // simCode is what the symbol table says of a return address. Functions that are inlined there
 // are looked at one by one, from the inside.
 type simCode struct {
-	pc      uintptr
-	place   uint64  // its name, see simPlaceAt
-	trusted bool    // the innermost function is trusted
-	caller  uintptr // the innermost address that is not in package sync or runtime; 0 for none
-	program uintptr // the innermost address in code that is not trusted; 0 for none
+	pc       uintptr
+	place    uint64  // its name, see simPlaceAt
+	function uint64  // the name of the function that has the place
+	trusted  bool    // the innermost function is trusted
+	caller   uintptr // the innermost address that is not in package sync or runtime; 0 for none
+	program  uintptr // the innermost address in code that is not trusted; 0 for none
 }
 
 // simNowhere stands for an address outside of all functions.
@@ -109,6 +110,7 @@ func simFindCode(pc uintptr) simCode {
 			c.caller, c.place = uf.pc+1, 0
 			if !trusted {
 				c.place = simPlace(file, f.name(), uint64(line)-uint64(f.startLine))
+				c.function = simPlace(file, f.name(), 0)
 			}
 		}
 		if c.program == 0 && !trusted {

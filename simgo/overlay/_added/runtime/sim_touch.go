@@ -96,6 +96,19 @@ func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) {
 // it has no history that could tell whether a stall is worth it.
 func simBeforeClose(pc uintptr) { simTouchSync(nil, pc, true) }
 
+// simBeforeCancel is called before the function at pc cancels a context. The place is that whole
+// function, because the line of a deferred call depends on the build: optimized code makes the call
+// from the line that returns, and with the race detector the runtime makes it from the last line.
+//
+//go:linkname simBeforeCancel
+func simBeforeCancel(object unsafe.Pointer, pc uintptr) {
+	if gp := simInProgram(); gp != nil {
+		if place, at := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
+			simTouchAt(gp, object, simCodeAt(at).function, true)
+		}
+	}
+}
+
 // simTouchAt lets a goroutine stall at a place. A nil object gets the full odds.
 func simTouchAt(gp *g, object unsafe.Pointer, place uint64, writes bool) {
 	simSpend(gp, simCostOfOperation, simPollsIf(!writes))

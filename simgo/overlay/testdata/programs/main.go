@@ -34,6 +34,7 @@ var programs = []struct {
 	{"static keys", staticKeys},
 	{"closures", closures},
 	{"variable keys", variableKeys},
+	{"deferred cancels", deferredCancels},
 }
 
 var (
@@ -185,6 +186,24 @@ func timers(w io.Writer) {
 			fmt.Fprintln(w, ctx.Err(), time.Since(start))
 			return
 		}
+	}
+}
+
+// deferredCancels stalls in deferred calls, which the compiler makes in another way for the race detector.
+func deferredCancels(w io.Writer) {
+	request := func(n int) int {
+		_, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		if n%2 == 0 {
+			return 0
+		}
+		return n
+	}
+	for n := range 2000 {
+		began := time.Now()
+		request(n)
+		fmt.Fprintln(w, time.Since(began))
+		time.Sleep(4 * time.Millisecond)
 	}
 }
 

@@ -72,24 +72,38 @@ func TestReleases(t *testing.T) {
 	})
 }
 
-// TestDeferred fails when a goroutine stalls in its deferred call.
+// TestDeferred fails when a goroutine stalls in the deferred call of a method value.
 func TestDeferred(t *testing.T) {
+	failOnStall(t, func() time.Time {
+		var mu sync.Mutex
+		unlock := mu.Unlock
+		mu.Lock()
+		defer unlock()
+		return time.Now()
+	})
+}
+
+// TestCanceled fails when a goroutine stalls in the deferred call that cancels a context.
+func TestCanceled(t *testing.T) {
+	failOnStall(t, func() time.Time {
+		_, cancel := context.WithCancel(context.Background())
+		defer cancel()
+		return time.Now()
+	})
+}
+
+// failOnStall fails when f takes time after it has read the clock.
+func failOnStall(t *testing.T, f func() time.Time) {
 	opt := planted(t)
 	opt.Seeds = 100
 	faultline.TestWith(t, opt, func(t *testing.T) {
 		for range 200 {
 			time.Sleep(10 * time.Millisecond)
-			began := time.Now()
-			if cancelLater(); time.Since(began) > 0 {
+			if time.Since(f()) > 0 {
 				t.Fatal("time has passed")
 			}
 		}
 	})
-}
-
-func cancelLater() {
-	_, cancel := context.WithCancel(context.Background())
-	defer cancel()
 }
 
 func TestUnit(t *testing.T) {
