@@ -162,6 +162,26 @@ func TestBranches(t *testing.T) {
 	}
 }
 
+// TestReplayWithRisingOdds checks that a replay makes no stall earlier than the recorded run, in
+// which the stall became more likely only after the goroutine had passed its place once.
+func TestReplayWithRisingOdds(t *testing.T) {
+	run := func(cfg kernel.Config) *world {
+		return simulate(t, cfg, func(w *world) { w.AddNode("n1", w.rt.Main(testprogram.SharedCounters)) }, runFor(time.Second))
+	}
+	stalled := false
+	for seed := range uint64(20) {
+		w := run(kernel.Config{Seed: seed, Level: kernel.LevelFull})
+		choices := append([]kernel.Choice{}, w.Choices()...)
+		stalled = stalled || slices.ContainsFunc(choices, simgo.IsStall)
+		if again := run(kernel.Config{Seed: seed, Level: kernel.LevelFull, Replay: choices}); again.Hash() != w.Hash() {
+			t.Errorf("the choices of seed %d lead to another trace", seed)
+		}
+	}
+	if !stalled {
+		t.Error("no goroutine has stalled")
+	}
+}
+
 // TestFairSelect runs a loop that ends when its select takes a certain one of two cases that
 // are both ready. Real selects do so soon, and net/http relies on it.
 func TestFairSelect(t *testing.T) {

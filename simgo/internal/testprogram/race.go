@@ -59,3 +59,19 @@ func Guarded(wait time.Duration) {
 	}
 	check(stored == 1, "the variable was set before")
 }
+
+// SharedCounters lets two goroutines pass one place several times within a millisecond. Each
+// counter is private at first, and shared later.
+func SharedCounters() {
+	for range time.Tick(20 * time.Millisecond) {
+		var counter atomic.Int64
+		for range 2 {
+			go func() {
+				for range 3 {
+					counter.Add(1)
+					time.Sleep(100 * time.Microsecond)
+				}
+			}()
+		}
+	}
+}

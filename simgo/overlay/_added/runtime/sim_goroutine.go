@@ -21,6 +21,7 @@ type simGoroutine struct {
 	counts         [simCountKinds]uint64 // of what it has done in this span
 	waitsSince     int64                 // when it has stopped running, by the clock of the test
 	stalled        [simMostStalls]uint64 // where it has stood still
+	declined       simDeclined           // in stallSpan
 	raceContext    uintptr               // its own, while it is in the simulator
 	delayed        bool                  // it stalls or naps
 	main, fromMain bool                  // it is the main goroutine of its process, or the main goroutine started it

@@ -54,12 +54,12 @@ func simInterleaveAt(gp *g, place uint64, blocks bool) {
 		}
 	}
 	if b.odds[simChooseStall] != 0 || b.replay {
-		simMayStall(gp, place, b.odds[simChooseStall])
+		simMayStall(gp, place, 0)
 	}
 }
 
-// simMayStall lets a goroutine stall at a place, with odds of 65,536.
-func simMayStall(gp *g, place uint64, odds uint32) {
+// simMayStall lets a goroutine stall at a place. The odds of the run are halved rare times.
+func simMayStall(gp *g, place uint64, rare uint32) {
 	b, span := &gp.bubble.sim, simSpan(gp)
 	before := uint64(0) // stalls at this place in this span
 	if gp.sim.stalls != 0 {
@@ -73,16 +73,18 @@ func simMayStall(gp *g, place uint64, odds uint32) {
 		}
 	}
 	// Nearly always the draw says no, and simChooseToStall could only lower the odds.
-	if key := simMix(simMix(place, gp.sim.id), span<<24^before); b.replay || simHits(simMix(b.seed, key), odds) {
-		gp.sim.stallSpan = span
-		simChooseToStall(gp, place, key, odds)
+	if key := simMix(simMix(place, gp.sim.id), span<<24^before); b.replay || simHits(simMix(b.seed, key), b.odds[simChooseStall]) {
+		if span != gp.sim.stallSpan {
+			gp.sim.stallSpan, gp.sim.declined.n = span, 0
+		}
+		simChooseToStall(gp, place, key, b.odds[simChooseStall]>>rare)
 	}
 }
 
 // simChooseToStall is the slow path of simMayStall. key names the choice.
 func simChooseToStall(gp *g, place, key uint64, odds uint32) {
 	b := &gp.bubble.sim
-	if gp.sim.stalls == simMostStalls {
+	if gp.sim.stalls == simMostStalls || !b.replay && gp.sim.declined.has(key) {
 		return
 	}
 	var here *uint8 // stalls of a test at this place, which become rarer so that hot places do not slow it down
@@ -105,7 +107,31 @@ func simChooseToStall(gp *g, place, key uint64, odds uint32) {
 		c.stack()
 		gp.sim.activity.stalls = min(gp.sim.activity.stalls+1, 200)
 		simDelay(gp, 1000<<v)
+	} else if !b.replay {
+		gp.sim.declined.add(key)
 	}
+}
+
+// simDeclined has the stalls of one span that a goroutine did not make because the odds were lowered.
+// The odds can rise again, but the answer must stay: a replay makes a stall at its first chance.
+type simDeclined struct {
+	n    int
+	keys [16]uint32
+}
+
+// has reports whether a stall is declined. All stalls are when the list is full.
+func (d *simDeclined) has(key uint64) bool {
+	for _, k := range d.keys[:d.n] {
+		if k == uint32(key) {
+			return true
+		}
+	}
+	return d.n == len(d.keys)
+}
+
+func (d *simDeclined) add(key uint64) {
+	d.keys[d.n] = uint32(key)
+	d.n++
 }
 
 // simFindStall returns the value and the number of the stall that a goroutine which comes by

@@ -113,13 +113,13 @@ func simBeforeCancel(object unsafe.Pointer, pc uintptr) {
 func simTouchAt(gp *g, object unsafe.Pointer, place uint64, writes bool) {
 	simSpend(gp, simCostOfOperation, simPollsIf(!writes))
 	b := &gp.bubble.sim
-	odds := b.odds[simChooseStall]
-	if odds == 0 && !b.replay {
+	if b.odds[simChooseStall] == 0 && !b.replay {
 		return
 	}
+	rare := uint32(0)
 	if object != nil && !b.replay {
-		odds >>= gp.bubble.simProcess(gp.sim.process).touched.note(object, gp.sim.id, writes)
+		rare = gp.bubble.simProcess(gp.sim.process).touched.note(object, gp.sim.id, writes)
 	}
 	// A line can have a read, a write and a channel operation. Each is a place of its own.
-	simMayStall(gp, simMix(place, uint64(simPollsIf(!writes)))|1, odds)
+	simMayStall(gp, simMix(place, uint64(simPollsIf(!writes)))|1, rare)
 }
