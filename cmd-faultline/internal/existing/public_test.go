@@ -27,7 +27,7 @@ var publicSuites = []struct {
 	{module: "github.com/hashicorp/memberlist@v0.5.1", known: []string{
 		// These tests expect the other side to be done when Join returns, but it replies before it merges.
 		"TestMemberlist_Join_with_Labels", "TestMemberlist_JoinDifferentNetworksMultiMasks", "TestMemberlist_Join_Cancel",
-		"TestMemberlist_Join_Protocol_Compatibility",
+		"TestMemberlist_Join_Protocol_Compatibility", "TestMemberlist_Join_IPv6",
 		// These tests rely on a margin of at most 20 ms in a sleep or a timeout.
 		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Awareness_OldProtocol",
 		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode"}},
