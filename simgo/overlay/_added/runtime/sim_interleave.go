@@ -58,7 +58,7 @@ func simInterleaveAt(gp *g, place uint64, blocks bool) {
 	}
 }
 
-// simMayStall lets a goroutine stall at a place. The odds of the run are halved rare times.
+// simMayStall lets a goroutine stall at a place. rare is how many times the odds of the run are halved.
 func simMayStall(gp *g, place uint64, rare uint32) {
 	b, span := &gp.bubble.sim, simSpan(gp)
 	before := uint64(0) // stalls at this place in this span
@@ -119,7 +119,7 @@ type simDeclined struct {
 	keys [16]uint32
 }
 
-// has reports whether a stall is declined. All stalls are when the list is full.
+// has reports whether a stall is declined. A full list declines every stall.
 func (d *simDeclined) has(key uint64) bool {
 	for _, k := range d.keys[:d.n] {
 		if k == uint32(key) {
