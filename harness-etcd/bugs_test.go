@@ -25,7 +25,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		check string
 		slow  bool // only THOROUGH=1 looks for it
 	}{
-		{"NoSync", bugs{noSync: true}, 18, revision.Monotonic, false},
+		{"NoSync", bugs{noSync: true}, 43, revision.Monotonic, false},
 		{"Alone", bugs{alone: true}, 37, revision.Agree, true},
 		{"NewPort", bugs{newPort: true}, 1, progress, true},
 		{"LocalReads", bugs{localReads: true}, 8, linearizable, true},

@@ -22,7 +22,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		{"NoID", bugs{noID: true}, 1, once},
 		{"NoConfirm", bugs{noConfirm: true}, 1, done},
 		{"OnlyNew", bugs{onlyNew: true}, 1, delivered},
-		{"NewCluster", bugs{newCluster: true}, 3, progress},
+		{"NewCluster", bugs{newCluster: true}, 43, progress},
 		{"NoStore", bugs{noStore: true}, 1, "panic"},
 	} {
 		t.Run(p.name, func(t *testing.T) {

@@ -75,3 +75,12 @@ func SharedCounters() {
 		}
 	}
 }
+
+// CountOnce uses each of 200 counters once, each on a goroutine of its own.
+func CountOnce(counter func(i int) *atomic.Int32) {
+	for i := range 200 {
+		var wg sync.WaitGroup
+		wg.Go(func() { counter(i).Add(1) })
+		wg.Wait()
+	}
+}

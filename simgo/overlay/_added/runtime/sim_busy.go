@@ -49,12 +49,16 @@ func simSpend(gp *g, cost int64, did uint8) {
 	}
 }
 
-// simPollsIf returns simDidPoll for an operation with which a goroutine can poll.
-func simPollsIf(polls bool) (did uint8) {
-	if polls {
-		return simDidPoll
+// spendLittle is simSpend for an operation that is not the first in its turn and cannot lead to a nap.
+// It reports false for other operations.
+func (a *simActivity) spendLittle(p *simProcess, turn uint64, did uint8) bool {
+	if a.turn != turn || a.cost >= simNap-simCostOfOperation || p.spent >= simCrowded-simCostOfOperation {
+		return false
 	}
-	return 0
+	a.did |= did
+	a.cost += simCostOfOperation
+	p.spent += simCostOfOperation
+	return true
 }
 
 // simDelay puts a goroutine to sleep that has not asked for it.

@@ -9,14 +9,14 @@ func (b *simBubble) choose(odds uint32, key uint64, n uint32) uint32 {
 	if b.replay {
 		return min(b.findGiven(key), n-1)
 	}
-	if r := simMix(b.seed, key); simHits(r, odds) {
+	if r := simMix(b.seed, key); uint32(r%simCertain) < odds {
 		return 1 + uint32(r>>32)%(n-1)
 	}
 	return 0
 }
 
-// simHits reports whether a random number is against the default, with odds of 65,536.
-func simHits(r uint64, odds uint32) bool { return uint32(r&0xffff) < odds }
+// simCertain is the odds of a choice that is never the default.
+const simCertain = 1 << 16
 
 // chooseCounted makes the next choice of this kind for a goroutine.
 func (b *simBubble) chooseCounted(gp *g, kind, n uint32) (v uint32, c *simChoice) {

@@ -13,15 +13,12 @@ type simGoroutine struct {
 	before, after  guintptr // in the list of its process
 	locks          uint32   // mutexes that it holds
 	locking        int      // the one in mutexes that it has tried to lock last
-	stallSpan      uint64   // of virtual time, to which stalls belongs
-	stalls         int      // how often it has stood still in that span
 	activity       simActivity
+	stalls         simStalls
 	mutexes        simMutexes            // that it holds or waits for
 	span           uint64                // of virtual time, to which the counts belong
 	counts         [simCountKinds]uint64 // of what it has done in this span
 	waitsSince     int64                 // when it has stopped running, by the clock of the test
-	stalled        [simMostStalls]uint64 // where it has stood still
-	declined       simDeclined           // in stallSpan
 	raceContext    uintptr               // its own, while it is in the simulator
 	delayed        bool                  // it stalls or naps
 	main, fromMain bool                  // it is the main goroutine of its process, or the main goroutine started it
@@ -76,10 +73,13 @@ func simCount(gp *g, kind uint32) uint64 {
 	return gp.sim.span<<24 ^ gp.sim.counts[kind]
 }
 
-// simSpan returns the number of the current span of virtual time. One takes 8.4 ms.
+// simSpanBits makes a span of virtual time 8.4 ms long.
+const simSpanBits = 23
+
+// simSpan returns the number of the current span of virtual time.
 //
 //go:nosplit
-func simSpan(gp *g) uint64 { return uint64(gp.bubble.simNow(gp.sim.process)) >> 23 }
+func simSpan(gp *g) uint64 { return uint64(gp.bubble.simNow(gp.sim.process)) >> simSpanBits }
 
 // simMix makes one well-mixed number of two.
 //

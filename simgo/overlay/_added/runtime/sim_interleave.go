@@ -1,5 +1,7 @@
 package runtime
 
+import "unsafe"
+
 // simPatience is how many interleaving points a goroutine passes in one turn, while
 // others can run, before it has to let them: it may be waiting for one in a loop. While
 // it holds a lock it gets simPatienceLocked, since whoever is killed with a lock that
@@ -37,68 +39,101 @@ func simInProgram() *g {
 // does the operation, and blocks says whether the operation can wait.
 func simInterleave(pc uintptr, blocks bool) {
 	if gp := simInProgram(); gp != nil {
+		op := simPolling
+		if blocks {
+			op = simBlocking
+		}
 		if place, _ := simPlaceAt(pc); place != 0 {
-			simInterleaveAt(gp, place, blocks)
+			simInterleaveAt(gp, place, op, nil)
 		}
 	}
 }
 
-// simInterleaveAt is simInterleave for a place in the code under test.
-func simInterleaveAt(gp *g, place uint64, blocks bool) {
-	simSpend(gp, simCostOfOperation, simPollsIf(!blocks))
-	b := &gp.bubble.sim
-	if b.anyWaits() {
+// simOperation is the kind of an interleaving point. The odd ones are those with which a goroutine can poll.
+type simOperation uint8
+
+const (
+	simBlocking simOperation = iota // on a channel or a mutex
+	simPolling
+	simWriting // see sim_touch.go
+	simReading
+)
+
+// simInterleaveAt is simInterleave for a place in the code under test. Servers come here
+// millions of times a second, so the common case makes no call and multiplies once.
+func simInterleaveAt(gp *g, place uint64, op simOperation, object unsafe.Pointer) {
+	b, p := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process)
+	if did := uint8(op&1) * simDidPoll; !gp.sim.activity.spendLittle(p, b.turns, did) {
+		simSpend(gp, simCostOfOperation, did)
+	}
+	if op < simWriting && b.anyWaits() {
 		if b.passed++; b.passed > simPatience && (gp.sim.locks == 0 || b.passed > simPatienceLocked) {
 			Gosched()
 			return
 		}
 	}
-	if b.odds[simChooseStall] != 0 || b.replay {
-		simMayStall(gp, place, 0)
-	}
-}
-
-// simMayStall lets a goroutine stall at a place. rare is how many times the odds of the run are halved.
-func simMayStall(gp *g, place uint64, rare uint32) {
-	b, span := &gp.bubble.sim, simSpan(gp)
-	before := uint64(0) // stalls at this place in this span
-	if gp.sim.stalls != 0 {
-		if span != gp.sim.stallSpan {
-			gp.sim.stalls = 0
-		}
-		for _, p := range gp.sim.stalled[:gp.sim.stalls] {
-			if p == place {
-				before++
-			}
-		}
-	}
-	// Nearly always the draw says no, and simChooseToStall could only lower the odds.
-	if key := simMix(simMix(place, gp.sim.id), span<<24^before); b.replay || simHits(simMix(b.seed, key), b.odds[simChooseStall]) {
-		if span != gp.sim.stallSpan {
-			gp.sim.stallSpan, gp.sim.declined.n = span, 0
-		}
-		simChooseToStall(gp, place, key, b.odds[simChooseStall]>>rare)
-	}
-}
-
-// simChooseToStall is the slow path of simMayStall. key names the choice.
-func simChooseToStall(gp *g, place, key uint64, odds uint32) {
-	b := &gp.bubble.sim
-	if gp.sim.stalls == simMostStalls || !b.replay && gp.sim.declined.has(key) {
+	odds, s := b.odds[simChooseStall], &gp.sim.stalls
+	if odds == 0 && !b.replay {
 		return
 	}
+	if object != nil {
+		p.touched.add(object, gp.sim.id, op == simWriting)
+	}
+	if span := uint64(p.monotonic) >> simSpanBits; span != s.span {
+		s.span, s.salt, s.made, s.declined.n = span, simMix(gp.sim.id, span)|1, 0, 0
+	}
+	if op >= simWriting {
+		place += uint64(op) << 1 // a line can have a read, a write and a channel operation
+	}
+	chance, before := place, uint64(0) // stalls at this place in this span
+	for _, at := range s.places[:s.made] {
+		if at == place {
+			before++
+			chance = simMix(place, before) | 1
+		}
+	}
+	if b.replay || uint32((chance^b.seed<<1)*s.salt>>48) < odds {
+		simChooseToStall(gp, place, before, op, object != nil)
+	}
+}
+
+// simStalls are those of a goroutine in one span of virtual time.
+type simStalls struct {
+	span     uint64
+	salt     uint64 // odd; a place times the salt is a random number
+	made     int
+	places   [simMostStalls]uint64 // of those that it has made
+	declined simDeclined
+}
+
+// simChooseToStall lets a goroutine stall at a place that the odds of the run have picked, unless the
+// odds are lower for this goroutine, place or object. A replay calls it for every place.
+func simChooseToStall(gp *g, at, before uint64, op simOperation, touches bool) {
+	b, p, s := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process), &gp.sim.stalls
+	place := at // as schedules name it
+	if op >= simWriting {
+		place = simMix(at-uint64(op)<<1, uint64(op&1)) | 1
+	}
+	key := simMix(simMix(place, gp.sim.id), s.span<<24^before)
+	if s.made == simMostStalls || !b.replay && s.declined.has(key) {
+		return
+	}
+	odds := uint32(simCertain) >> (gp.sim.activity.stalls / simFreeStalls)
+	if touches && !b.replay {
+		odds >>= p.touched.rarity()
+	}
 	var here *uint8 // stalls of a test at this place, which become rarer so that hot places do not slow it down
-	if counts := gp.bubble.simProcess(gp.sim.process).stalled; counts != nil {
-		here = &counts[place>>8%uint64(len(counts))]
+	if p.stalled != nil {
+		here = &p.stalled[place>>8%uint64(len(p.stalled))]
 		odds >>= *here / 2
 	}
-	v, given := b.choose(odds>>(gp.sim.activity.stalls/simFreeStalls), key, simLongestStall+1), uint64(0)
+	v, given := b.choose(odds, key, simLongestStall+1), uint64(0)
 	if v == 0 && b.replay && b.logged < len(b.log) {
 		v, given = simFindStall(gp, place)
 	}
 	if v != 0 {
-		gp.sim.stalled[gp.sim.stalls] = place
-		gp.sim.stalls++
+		s.places[s.made] = at
+		s.made++
 		if here != nil {
 			*here = min(*here+1, 200)
 		}
@@ -108,7 +143,7 @@ func simChooseToStall(gp *g, place, key uint64, odds uint32) {
 		gp.sim.activity.stalls = min(gp.sim.activity.stalls+1, 200)
 		simDelay(gp, 1000<<v)
 	} else if !b.replay {
-		gp.sim.declined.add(key)
+		s.declined.add(key)
 	}
 }
 

@@ -93,7 +93,7 @@ func simEachRecord(f func(object *unsafe.Pointer, hidden *uintptr)) {
 	for _, p := range simLeakSearch.sim.processes[1:] {
 		each(&p.left)
 		for i := range p.touched.list {
-			f(&p.touched.list[i].object, &p.touched.list[i].hidden)
+			f(&p.touched.list[i].object, &p.touched.hidden[i])
 		}
 	}
 }

@@ -86,7 +86,7 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 	}
 	place, pc := simPlaceAt(pc)
 	if place != 0 && simInProgram() != nil {
-		simInterleaveAt(gp, place, true)
+		simInterleaveAt(gp, place, simBlocking, nil)
 	}
 	gp.sim.locks++
 	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
@@ -117,7 +117,7 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool)
 		return !simOn(gp.bubble)
 	}
 	if place, _ := simPlaceAt(pc); place != 0 && simInProgram() != nil {
-		simInterleaveAt(gp, place, true)
+		simInterleaveAt(gp, place, simBlocking, nil)
 	}
 	m := &gp.sim.mutexes.few[0]
 	if m.mutex != mutex || m.how != how {

@@ -22,12 +22,12 @@ type simProcess struct {
 	active     bool   // it is on the list of the bubble
 	nextActive uint32
 
-	stalled    *[1 << 9]uint8 // stalls by place; nil unless it runs a test
-	ticks      bool           // each reading of a clock adds to ahead
-	ahead      int64          // how far readings are ahead of monotonic and wall
-	touched    simTouches
+	stalled    *[1 << 9]uint8   // stalls by place; nil unless it runs a test
+	ticks      bool             // each reading of a clock adds to ahead
+	ahead      int64            // how far readings are ahead of monotonic and wall
 	weaklyHeld []unsafe.Pointer // see simKeepWeak and simKeepFinalized
 	left       simMutexes       // that goroutines had locked when they ended, see simLeaveLocked
+	touched    simTouches
 }
 
 // simProcess returns a process by its number, or nil.

@@ -1,29 +1,25 @@
 package runtime
 
-import (
-	"internal/byteorder"
-	"internal/runtime/sys"
-	"unsafe"
-)
+import "unsafe"
 
 // Goroutines also interleave at atomic operations, close, len of a channel, WaitGroup, Cond,
 // sync.Map, TryLock, timers and contexts. Most of these are harmless, such as those on counters, so
 // a stall there is likely only if the recent history of the object makes a race plausible.
 
-// simTouches are the objects that a process has used last. Holding them keeps their addresses from
+// simTouches are the latest uses of objects by a process. Holding the objects keeps their addresses from
 // being used again, so the garbage collector has no influence on what is found here.
 type simTouches struct {
-	tags [16]byte // a hash of each object
-	next uint32
-	list [16]simTouched
+	last   uint8 // index of the latest
+	list   [simHistory]simTouched
+	hidden [simHistory]uintptr // the objects, during a search for leaks
 }
+
+const simHistory = 64
 
 type simTouched struct {
 	object unsafe.Pointer
-	hidden uintptr // the object, during a search for leaks
-	by     uint64  // the goroutine that has used it last
-	read   bool    // that goroutine only read it
-	shared bool    // two goroutines have used it
+	by     uint32 // the goroutine
+	writes bool
 }
 
 // How much less likely a stall is than at a mutex, as a shift.
@@ -33,35 +29,30 @@ const (
 	simRareIfPrivate = 4
 )
 
-// note records a use of an object and returns how rare a stall before it is.
-func (l *simTouches) note(object unsafe.Pointer, by uint64, writes bool) (rare uint32) {
-	tag := byte(uint32(uintptr(object)) * 0x9e3779b1 >> 24)
-	for slots := simMatches(l.tags[:8], tag) | simMatches(l.tags[8:], tag)<<8; slots != 0; slots &= slots - 1 {
-		t := &l.list[sys.TrailingZeros32(slots)%len(l.list)]
-		if t.object != object {
-			continue
-		}
-		checked := writes && t.read && t.by == by
-		t.by, t.read, t.shared = by, !writes, t.shared || t.by != by
-		switch {
-		case checked:
-			return simRareIfChecked
-		case t.shared:
-			return simRareIfShared
-		}
-		return simRareIfPrivate
-	}
-	i := l.next % uint32(len(l.list))
-	l.tags[i], l.list[i] = tag, simTouched{object: object, by: by, read: !writes}
-	l.next++
-	return simRareIfPrivate
+func (l *simTouches) add(object unsafe.Pointer, by uint64, writes bool) {
+	l.last++
+	l.list[l.last%simHistory] = simTouched{object, uint32(by), writes}
 }
 
-// simMatches compares eight tags at once. The result has a bit for each equal tag, and rarely for another tag.
-func simMatches(tags []byte, tag byte) uint32 {
-	const ones, gather = 0x0101010101010101, 0x0102040810204080
-	v := byteorder.LEUint64(tags) ^ uint64(tag)*ones
-	return uint32((v - ones) &^ v >> 7 & ones * gather >> 56)
+// rarity returns how rare a stall is before the latest use.
+func (l *simTouches) rarity() uint32 {
+	now := l.list[l.last%simHistory]
+	if spanOfHeap(uintptr(now.object)) == nil && !isGoPointerWithoutSpan(now.object) {
+		return simRareIfShared // malloc and mmap reuse addresses at times of their own, so the history means nothing
+	}
+	mayCheck := now.writes
+	for age := uint8(1); age < simHistory; age++ {
+		switch t := &l.list[(l.last-age)%simHistory]; {
+		case t.object != now.object:
+		case t.by != now.by:
+			return simRareIfShared
+		case mayCheck && !t.writes:
+			return simRareIfChecked
+		default:
+			mayCheck = false
+		}
+	}
+	return simRareIfPrivate
 }
 
 // simTouch is called before the function at pc reads or changes an object. Only direct calls from
@@ -75,7 +66,7 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) {
 			s = simFindSite(pc)
 		}
 		if !s.trusted {
-			simTouchAt(gp, object, s.place, writes)
+			simInterleaveAt(gp, s.place, simAccess(writes), object)
 		}
 	}
 }
@@ -87,13 +78,13 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) {
 func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) {
 	if gp := simInProgram(); gp != nil {
 		if place, _ := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
-			simTouchAt(gp, object, place, writes)
+			simInterleaveAt(gp, place, simAccess(writes), object)
 		}
 	}
 }
 
 // simBeforeClose is called before the function at pc closes a channel. A channel is closed once, so
-// it has no history that could tell whether a stall is worth it.
+// it has no history that could tell whether a stall is worth it, and gets the full odds.
 func simBeforeClose(pc uintptr) { simTouchSync(nil, pc, true) }
 
 // simBeforeCancel is called before the function at pc cancels a context. The place is that whole
@@ -104,22 +95,15 @@ func simBeforeClose(pc uintptr) { simTouchSync(nil, pc, true) }
 func simBeforeCancel(object unsafe.Pointer, pc uintptr) {
 	if gp := simInProgram(); gp != nil {
 		if place, at := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
-			simTouchAt(gp, object, simCodeAt(at).function, true)
+			simInterleaveAt(gp, simCodeAt(at).function, simWriting, object)
 		}
 	}
 }
 
-// simTouchAt lets a goroutine stall at a place. A nil object gets the full odds.
-func simTouchAt(gp *g, object unsafe.Pointer, place uint64, writes bool) {
-	simSpend(gp, simCostOfOperation, simPollsIf(!writes))
-	b := &gp.bubble.sim
-	if b.odds[simChooseStall] == 0 && !b.replay {
-		return
+// simAccess returns the operation that reads or writes an object.
+func simAccess(writes bool) simOperation {
+	if writes {
+		return simWriting
 	}
-	rare := uint32(0)
-	if object != nil && !b.replay {
-		rare = gp.bubble.simProcess(gp.sim.process).touched.note(object, gp.sim.id, writes)
-	}
-	// A line can have a read, a write and a channel operation. Each is a place of its own.
-	simMayStall(gp, simMix(place, uint64(simPollsIf(!writes)))|1, rare)
+	return simReading
 }
