@@ -183,7 +183,7 @@ func (x *image) save() {
 		return
 	}
 	size := x.size
-	now, was := make([]byte, 1<<16), make([]byte, 1<<16)
+	now, was := make([]byte, min(size, 1<<16)), make([]byte, min(size, 1<<16)) // not on the program's stack
 	for off := int64(0); off < size; {
 		from, err := syscall.Seek(x.fd, off, seekData)
 		if err != nil {
