@@ -111,7 +111,7 @@ func TestExit(t *testing.T) {
 
 // TestExitsAreCounted tells where programs have ended by themselves, and how often.
 func TestExitsAreCounted(t *testing.T) {
-	w := simulate(t, kernel.Config{}, func(w *world) {
+	w := simulate(t, kernel.Config{Replay: []kernel.Choice{}}, func(w *world) { // without stalls
 		w.AddNode("n1", w.rt.Main(func() { os.Exit(7) }))
 		w.AddNode("n2", w.rt.Main(func() { time.Sleep(time.Second) }))
 		crashing := w.AddNode("n3", w.rt.Main(func() { select {} }))
