@@ -113,6 +113,7 @@ var rows = []row{
 	{"http-request", programs("http-request", together, "5x", 5), cpuTime, 1.11, 0.83, "CPU per HTTP request / plain synctest, same load"},
 	{"http-seed", programs("http-seed", together, "20x", 3), cpuTime, 6, 4, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
 	{"many-nodes", programs("many-nodes", apart, "1x", 3), cpuTime, 1.4, 1.1, "CPU per event with 500 nodes / with 50"},
+	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, 1.4, 1.1, "the same, with as many clients and connections on the 50 nodes as on the 500"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},
 	{"long-memory", longRun, peakBytes, 1.2, 1, "peak memory of 1,000 virtual seconds / of 100"},
 	{"file-memory", programs("file-memory", together, "1x", 1), peakBytes, 2.5, 1.5, "peak memory / the 320 MB in simulated files"},

@@ -16,10 +16,13 @@ import (
 
 // mesh is a cluster in which each server asks one of three peers ten times a second.
 type mesh struct {
-	nodes    int
-	duration time.Duration
-	appended int // bytes that a server adds to its file for each request
+	nodes        int
+	duration     time.Duration
+	appended     int // bytes that a server adds to its file for each request
+	extraClients int // on each server, with peers and connections of their own
 }
+
+const interval = 100 * time.Millisecond
 
 // run runs the cluster, and returns its events and the bytes in its files.
 func (m mesh) run(b *testing.B) (events uint64, stored int) {
@@ -27,20 +30,28 @@ func (m mesh) run(b *testing.B) (events uint64, stored int) {
 	out, err := faultline.Once(faultline.Options{Duration: m.duration}, 1, func(w *faultline.World) {
 		w.GoServers(m.nodes, func(*faultline.Node) {
 			go m.serve(&stored)
-			peers := []int{rand.IntN(m.nodes) + 1, rand.IntN(m.nodes) + 1, rand.IntN(m.nodes) + 1}
-			for range time.Tick(100 * time.Millisecond) {
-				if resp, err := http.Get(fmt.Sprintf("http://n%d/", peers[rand.IntN(len(peers))])); err == nil {
-					_, _ = io.Copy(io.Discard, resp.Body)
-					_ = resp.Body.Close()
-					answered++
-				}
+			for range m.extraClients {
+				client := &http.Client{Transport: http.DefaultTransport.(*http.Transport).Clone()}
+				time.AfterFunc(rand.N(interval), func() { m.ask(client, &answered) })
 			}
+			m.ask(http.DefaultClient, &answered)
 		})
 	})
-	if err != nil || out.Failure != nil || answered < m.nodes*8*int(m.duration.Seconds()) {
+	if err != nil || out.Failure != nil || answered < m.nodes*(1+m.extraClients)*8*int(m.duration.Seconds()) {
 		b.Fatal(err, out.Failure, answered, "answers")
 	}
 	return out.Result.Events, stored
+}
+
+func (m mesh) ask(client *http.Client, answered *int) {
+	peers := []int{rand.IntN(m.nodes) + 1, rand.IntN(m.nodes) + 1, rand.IntN(m.nodes) + 1}
+	for range time.Tick(interval) {
+		if resp, err := client.Get(fmt.Sprintf("http://n%d/", peers[rand.IntN(len(peers))])); err == nil {
+			_, _ = io.Copy(io.Discard, resp.Body)
+			_ = resp.Body.Close()
+			*answered++
+		}
+	}
 }
 
 func (m mesh) serve(stored *int) {
@@ -88,7 +99,7 @@ func fileMemory(b *testing.B) {
 	stored := 0
 	b.Run("ours", func(b *testing.B) {
 		for b.Loop() {
-			_, stored = mesh{5, 100 * time.Second, 64 << 10}.run(b)
+			_, stored = mesh{nodes: 5, duration: 100 * time.Second, appended: 64 << 10}.run(b)
 		}
 		b.ReportMetric(peakMemory(b), "peak-B")
 	})

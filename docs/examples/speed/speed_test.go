@@ -122,6 +122,8 @@ func BenchmarkPair(b *testing.B) {
 	})
 	b.Run("many-nodes/ours", mesh{nodes: 500, duration: 20 * time.Second}.perEvent)
 	b.Run("many-nodes/base", mesh{nodes: 50, duration: 20 * time.Second}.perEvent)
+	b.Run("equal-load/ours", mesh{nodes: 500, duration: 20 * time.Second}.perEvent)
+	b.Run("equal-load/base", mesh{nodes: 50, duration: 20 * time.Second, extraClients: 9}.perEvent)
 	b.Run("long-run/ours", mesh{nodes: 5, duration: 1000 * time.Second}.perRun)
 	b.Run("long-run/base", mesh{nodes: 5, duration: 100 * time.Second}.perRun)
 	b.Run("file-memory", fileMemory)
