@@ -67,7 +67,7 @@
 //   - go/<node>/stall: a goroutine stands still for 2^v microseconds, before a
 //     synchronizing operation or behind a go statement. This is how requests overlap although
 //     code takes no time. At an atomic value, a stall is most likely between a read and a
-//     write of the same goroutine, and least likely if no other goroutine has used the value.
+//     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
 //   - go/<node>/select: a select takes ready case v+1: of those that send in the order of
 //     the source, and then of those that receive, the last first. In a loop without end the

@@ -18,13 +18,13 @@ var etcdBugs = []bug{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "disagrees with n", Setting: "Defragment:false",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Seeds: 78, Size: "1 fault, 47 requests", Passed: 1000,
+		Seeds: 313, Size: "1 fault, 47 requests", Passed: 1000,
 	},
 	{
 		Name: "etcd-defragmentation", What: "a member that crashes while it is defragmented differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "disagrees with n", Setting: "Defragment:true",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Seeds: 181, Size: "1 fault, 5 requests", Passed: 1000,
+		Seeds: 270, Size: "1 fault, 5 requests", Passed: 1000,
 	},
 	{
 		Name: "etcd-stale-read", What: "a leader that was replaced answers a read with an old value",

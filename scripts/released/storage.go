@@ -18,13 +18,13 @@ var storageBugs = []bug{
 		Name: "buntdb-rollback", What: "a rollback deletes existing data",
 		Harness: "harness-storage/buntdb", Test: "TestTransactions", Failure: "no transaction is partial",
 		Module: "github.com/tidwall/buntdb", With: "v1.1.5", Without: "v1.1.7", Clean: "v1.4.0",
-		Seeds: 1, Size: "2 faults", Passed: 1000,
+		Seeds: 2, Size: "2 faults", Passed: 1000,
 	},
 	{
 		Name: "buntdb-torn-tail", What: "a database whose last command is half written does not open",
 		Harness: "harness-storage/buntdb", Test: "TestTransactions", Failure: "in a row have failed: unexpected EOF",
 		Module: "github.com/tidwall/buntdb", With: "v1.2.0", Without: "v1.2.1", Clean: "v1.4.0",
-		Seeds: 16, Size: "1 fault", Passed: 1000,
+		Seeds: 10, Size: "1 fault", Passed: 1000,
 	},
 	{
 		Name: "buntdb-long-lives", What: "keys live longer after each restart",
