@@ -137,7 +137,7 @@ func example(t *testing.T) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := regexp.MustCompile(`\./[\w-]+`).ReplaceAllStringFunc(string(work), func(name string) string {
+	text := regexp.MustCompile(`\./[\w/-]+`).ReplaceAllStringFunc(string(work), func(name string) string {
 		if name == "./docs" {
 			return name
 		}
