@@ -12,7 +12,8 @@ var publicSuites = []struct {
 	module string
 	known  []string
 }{
-	{module: "golang.org/x/sync@v0.24.0"},
+	// This test relies on a timeout of 10 ms.
+	{module: "golang.org/x/sync@v0.24.0", known: []string{"TestWeightedAcquire"}},
 	{module: "golang.org/x/time@v0.15.0"},
 	{module: "github.com/gorilla/websocket@v1.5.3"},
 	{module: "github.com/oklog/run@v1.1.0"},
@@ -30,7 +31,7 @@ var publicSuites = []struct {
 		"TestMemberlist_Join_Protocol_Compatibility", "TestMemberlist_Join_IPv6",
 		// These tests rely on a margin of at most 20 ms in a sleep or a timeout.
 		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Awareness_OldProtocol",
-		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode"}},
+		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode", "TestMemberList_setAckHandler"}},
 }
 
 // TestPublicSuites runs the unmodified tests of public modules. At least 90% of them must run.
