@@ -155,7 +155,7 @@ func TestLoop(t *testing.T) {
 			continue // it could be polling what the package's ticker changes
 		}
 		if f == nil {
-			t.Fatalf("%s: not found", name)
+			t.Fatalf("%s: not found; warnings: %+v", name, w.rt.Warnings())
 		}
 		if f.Kind != simgo.KindLoop || f.Node != "n1" || !strings.Contains(f.Stack, "loop.go:") || !strings.Contains(f.Message, "wait for a timer in this loop") {
 			t.Errorf("%s: %v\n%s", name, f, f.Stack)

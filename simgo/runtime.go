@@ -248,9 +248,11 @@ func (r *Runtime) settle() bool {
 	}
 	r.changed = false
 	r.watchdog.step.Add(1)
-	door.settle()
+	interrupted := door.settle()
 	r.watchdog.step.Add(1)
-	r.checkLoop()
+	if interrupted {
+		r.failEndlessStep()
+	}
 	r.checkRaces()
 	r.bury()
 	turns, digest, realIO := door.stats()

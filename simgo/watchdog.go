@@ -26,7 +26,6 @@ const defaultStepLimit = 10 * time.Second
 type watchdog struct {
 	step  atomic.Uint64 // odd while programs run
 	limit atomic.Int64  // a time.Duration
-	fired atomic.Bool
 }
 
 // setLimit sets the time that programs may take, see [Runtime.StepLimit].
@@ -63,7 +62,6 @@ func (w *watchdog) watch(done chan struct{}) {
 				clock.elapsed, clock.last = 0, now
 			}
 			if clock.tick(step, now) > time.Duration(w.limit.Load()) && step%2 == 1 {
-				w.fired.Store(true)
 				door.interrupt()
 			}
 		}
@@ -89,11 +87,8 @@ func (c *stepClock) tick(step uint64, now time.Time) time.Duration {
 	return c.elapsed
 }
 
-// checkLoop fails the run when the watchdog has stopped a goroutine.
-func (r *Runtime) checkLoop() {
-	if !r.watchdog.fired.Load() || !r.watchdog.fired.Swap(false) {
-		return
-	}
+// failEndlessStep fails the run for the goroutine that the watchdog has stopped.
+func (r *Runtime) failEndlessStep() {
 	for _, g := range r.Goroutines() {
 		if g.info.interrupted {
 			r.sim.Fail(kernel.Failure{Kind: KindLoop, Check: KindLoop, Node: g.Node.Name(), Stack: g.Stack, Message: fmt.Sprintf(

@@ -3,6 +3,8 @@ package simgo
 import (
 	"testing"
 	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Ctrl-Z, or a laptop that sleeps, must not make a step look like an endless loop.
@@ -22,5 +24,25 @@ func TestSuspendedProcess(t *testing.T) {
 		if got := clock.tick(tick.step, now); got != tick.want {
 			t.Errorf("after another %v, step %d has run for %v, want %v", tick.after, tick.step, got, tick.want)
 		}
+	}
+}
+
+// TestLateInterrupt lets the watchdog fire when its step has just ended. That must not stop the
+// goroutines of a later step.
+func TestLateInterrupt(t *testing.T) {
+	cfg := kernel.Config{}
+	rt, err := New(&cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	sim, ran := kernel.New(cfg), false
+	sim.AddNode("n1", rt.Main(func() {
+		time.Sleep(time.Second)
+		ran = true
+	}))
+	sim.After(time.Second/2, door.interrupt)
+	rt.Run(func() { sim.RunFor(2 * time.Second) })
+	if f := sim.Failure(); !ran || f != nil {
+		t.Errorf("the program has finished: %v; failure: %v", ran, f)
 	}
 }

@@ -14,12 +14,15 @@ func (b *simBubble) uncounted(from, to uint32) bool {
 }
 
 // simSettle returns when all other goroutines of the bubble wait, and collects the garbage that
-// they have left.
-func simSettle() {
+// they have left. It reports whether simInterrupt has stopped a goroutine.
+func simSettle() (interrupted bool) {
 	gp := getg()
 	b := &gp.bubble.sim
 	if !b.anyWaits() {
-		return
+		return false
+	}
+	if simInterrupted.Load() { // it came too late for an earlier step, maybe of another simulation
+		simInterrupted.Store(false)
 	}
 	b.step++
 	if b.byTurns {
@@ -29,10 +32,11 @@ func simSettle() {
 		synctestWait()
 	}
 	simInterrupted.Store(false)
-	b.interrupted = false
+	interrupted, b.interrupted = b.interrupted, false
 	if simGC.due.Load() {
 		simCollect()
 	}
+	return interrupted
 }
 
 // simCountWaiting lets the bubble count as usual again. The simulator calls it at the end.

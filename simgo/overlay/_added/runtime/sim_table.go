@@ -11,7 +11,7 @@ type simTable struct {
 	run    func(o *simRunOptions, f func())      // calls f in a deterministic bubble
 	end    func()                                // f calls it last
 	ready  func() bool                           // whether another goroutine is to run
-	settle func()                                // returns when all other goroutines wait
+	settle func() (interrupted bool)             // returns when all other goroutines wait
 	reseed func(o *simRunOptions)                // draws what comes from now on as these say
 	stats  func() (turns, digest, realIO uint64) // how often a goroutine got its turn, which ones, and how often one waited for the real world
 

@@ -10,7 +10,7 @@ type table struct {
 	run    func(o *runOptions, f func())         // calls f in a deterministic bubble
 	end    func()                                // f calls it last
 	ready  func() bool                           // whether another goroutine is to run
-	settle func()                                // returns when all other goroutines wait
+	settle func() (interrupted bool)             // returns when all other goroutines wait
 	reseed func(o *runOptions)                   // draws what comes from now on as these say
 	stats  func() (turns, digest, realIO uint64) // how often a goroutine got its turn, which ones, and how often one waited for the real world
 
@@ -183,4 +183,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x33b6747ca26b955d
+const tableVersion uint64 = 0x3a9154c43f5f35d8
