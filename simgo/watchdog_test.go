@@ -36,7 +36,7 @@ func TestLateInterrupt(t *testing.T) {
 		t.Fatal(err)
 	}
 	sim, ran := kernel.New(cfg), false
-	sim.AddNode("n1", rt.Main(func() {
+	sim.AddNode("n1", rt.Fork(func() { // no package starts a goroutine that would be stopped first
 		time.Sleep(time.Second)
 		ran = true
 	}))
