@@ -126,11 +126,11 @@
 // # Trace
 //
 // Each operation leaves a record disk/<kind> with file, offset, length, a
-// digest of the bytes, and its outcome when that is not success; a sync shows
-// how many pending operations it was about. A power loss leaves a disk/fate
-// for each pending operation and a disk/crash with the sums. Operations of an
-// incarnation that has crashed leave inert. disk/corrupt, disk/wipe and disk/swap
-// say what was done to what is at rest.
+// digest of the bytes (of the first 4 KiB for a read), and its outcome when that
+// is not success; a sync shows how many pending operations it was about. A power
+// loss leaves a disk/fate for each pending operation and a disk/crash with the
+// sums. Operations of an incarnation that has crashed leave inert. disk/corrupt,
+// disk/wipe and disk/swap say what was done to what is at rest.
 //
 // # Limits
 //

@@ -88,7 +88,11 @@ func (c *call) record() {
 	case Rename, Link, Symlink:
 		e = e.Str(y.to, op.To)
 	case Read, Write, Append:
-		e = e.Int(y.off, op.Off).Int(y.n, int64(c.res.N)).Hash(y.digest, digest(op.Data[:c.res.N]))
+		data := op.Data[:c.res.N]
+		if op.Kind == Read { // earlier records decide the rest, and buffered readers read far ahead
+			data = data[:min(len(data), pageSize)]
+		}
+		e = e.Int(y.off, op.Off).Int(y.n, int64(c.res.N)).Hash(y.digest, digest(data))
 	case Truncate, Allocate:
 		e = e.Int(y.size, op.Size)
 	case Open:

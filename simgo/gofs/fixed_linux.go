@@ -106,7 +106,7 @@ func (p *process) lookFixed(name string) *fixedFile {
 		return p.lookMachine(name)
 	}
 	f.path, f.modified = name, p.bootTime()
-	return &f
+	return new(f) // &f would allocate for each missing file too
 }
 
 // bootTime returns when the node's monotonic clock was 0, by its wall clock.
