@@ -21,11 +21,16 @@ type tcp struct {
 	over      bool             // it has failed, and somebody was told
 	noWrites  bool             // after shutdown
 	noReads   bool
+
+	// What waiters know already, see newEvents.
+	told      linux.Events
+	announced int // unread bytes
 }
 
 func (t *tcp) attach(s *socket) {
 	if t.socket = s; t.conn != nil {
 		t.conn.OnReady(t.changed)
+		t.newEvents() // nobody waits yet
 		t.configure()
 	}
 }
@@ -39,6 +44,7 @@ func (t *tcp) configure() {
 		return
 	}
 	t.conn.SetOptions(t.socket.streamOptions())
+	t.noteFull()
 	if k := t.socket.keepAlive(); k != t.keepAlive {
 		t.keepAlive = k
 		t.conn.SetKeepAlive(k)
@@ -116,8 +122,28 @@ func (t *tcp) connect(_ *linux.Call, to address) syscall.Errno {
 	return syscall.EINPROGRESS
 }
 
-// changed is called when the connection has changed.
-func (t *tcp) changed() { t.socket.Notify(t.Ready()) }
+// changed is called when the connection has changed. Waiters hear only of what is new. An edge that
+// Linux does not give would hide the bug of an epoll loop that stops reading too early.
+func (t *tcp) changed() { t.socket.Notify(t.newEvents()) }
+
+// newEvents returns the events since its last call. An end or a failure brings all events that hold.
+func (t *tcp) newEvents() linux.Events {
+	now := t.Ready()
+	unread, _ := t.Queued()
+	events := now&^t.told | when(unread > t.announced, linux.In)
+	t.told, t.announced = now, unread
+	if events&^(linux.In|linux.Out) != 0 {
+		return now
+	}
+	return events
+}
+
+// noteFull makes room in the send buffer an event again if there is none now.
+func (t *tcp) noteFull() {
+	if !t.conn.Writable() {
+		t.told &^= linux.Out
+	}
+}
 
 func (t *tcp) Ready() linux.Events {
 	switch {
@@ -168,7 +194,7 @@ func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from ad
 		if n, err = t.conn.Read(b); n < min(unread, len(b)) {
 			t.socket.Notify(linux.In) // a fault has cut the read short, and epoll needs another edge
 		}
-		errno = errnoOf(err)
+		t.announced, errno = max(t.announced-n, 0), errnoOf(err)
 	case t.conn.Ended():
 	case t.conn.Err() != nil:
 		errno = t.failure()
@@ -189,6 +215,7 @@ func (t *tcp) send(_ *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 		return 0, 0
 	}
 	n, err := t.conn.Write(b)
+	t.noteFull()
 	if n < len(b) && t.conn.Writable() {
 		t.socket.Notify(linux.Out) // as for a short read
 	}
@@ -204,6 +231,7 @@ func (t *tcp) shutdown(how int) syscall.Errno {
 	case t.conn == nil || !t.conn.Connected() || t.noWrites && t.conn.Ended():
 		return syscall.ENOTCONN
 	}
+	t.told = 0 // Linux wakes all waiters
 	defer t.changed()
 	t.noReads = t.noReads || how != syscall.SHUT_WR
 	if how != syscall.SHUT_RD && !t.noWrites {

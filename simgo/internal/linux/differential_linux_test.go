@@ -77,6 +77,13 @@ func (p *program) poll(slot int) {
 	p.note("poll", slot, fmt.Sprintf("%#x", request.result), int(errno))
 }
 
+func (p *program) epollWait(fd int) {
+	ready := make([]syscall.EpollEvent, 4)
+	ready = ready[:must(syscall.EpollWait(fd, ready, 0))]
+	slices.SortFunc(ready, func(a, b syscall.EpollEvent) int { return int(a.Fd - b.Fd) })
+	p.note("epoll_wait", ready)
+}
+
 // name returns a path below the directory. No link leads out of it.
 func (p *program) name() (short, full string) {
 	short = pick(p, "a", "b", "d", "l", "a", "b", "d/a", "d/d", "l/a", "a/", "d/", "l/", "d/.")
@@ -202,18 +209,15 @@ func (p *program) events() {
 			event := syscall.EpollEvent{Events: pick[uint32](p, syscall.EPOLLIN, syscall.EPOLLIN|1<<31, syscall.EPOLLOUT, syscall.EPOLLIN|syscall.EPOLLONESHOT), Fd: int32(slot)}
 			p.note("epoll_ctl", slot, op, fmt.Sprintf("%#x", event.Events), syscall.EpollCtl(p.fds[2], op, p.fds[slot], &event))
 		case 4:
-			ready := make([]syscall.EpollEvent, 4)
-			ready = ready[:must(syscall.EpollWait(p.fds[2], ready, 0))]
-			slices.SortFunc(ready, func(a, b syscall.EpollEvent) int { return int(a.Fd - b.Fd) })
-			p.note("epoll_wait", ready)
+			p.epollWait(p.fds[2])
 		default:
 			p.set(slot, -1)
 		}
 	}
 }
 
-// connection uses both ends of a TCP connection.
-func (p *program) connection() {
+// connect puts both ends of a TCP connection into the first two slots.
+func (p *program) connect() {
 	p.fds[2], p.fds[0] = must(syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0)), must(syscall.Socket(syscall.AF_INET, syscall.SOCK_STREAM, 0))
 	check(syscall.Bind(p.fds[2], &syscall.SockaddrInet4{Addr: [4]byte{127, 0, 0, 1}}))
 	check(syscall.Listen(p.fds[2], 1))
@@ -224,6 +228,28 @@ func (p *program) connection() {
 		check(syscall.SetNonblock(fd, true))
 		check(syscall.SetsockoptInt(fd, syscall.IPPROTO_TCP, syscall.TCP_NODELAY, 1))
 	}
+}
+
+// edges watches a TCP connection with edge-triggered epoll. An event too many would hide the bug of a
+// program that stops reading too early.
+func (p *program) edges() {
+	p.connect()
+	time.Sleep(p.pause)
+	p.fds[3] = must(syscall.EpollCreate1(0))
+	for slot, fd := range p.fds[:2] {
+		event := syscall.EpollEvent{Events: pick[uint32](p, syscall.EPOLLIN, syscall.EPOLLOUT, syscall.EPOLLIN|syscall.EPOLLOUT) | 1<<31, Fd: int32(slot)}
+		check(syscall.EpollCtl(p.fds[3], syscall.EPOLL_CTL_ADD, fd, &event))
+	}
+	for range 15 {
+		pick(p, p.read, p.write)(p.IntN(2))
+		time.Sleep(p.pause)
+		p.epollWait(p.fds[3])
+	}
+}
+
+// connection uses both ends of a TCP connection.
+func (p *program) connection() {
+	p.connect()
 	for range 25 {
 		switch slot := p.IntN(2); p.IntN(14) {
 		case 0, 1, 2, 3:
@@ -260,7 +286,9 @@ func transcript(run func(*program), seed uint64, dir string, pause time.Duration
 // Random programs see the same on a node as on the real machine.
 func TestAsOnTheRealMachine(t *testing.T) {
 	simulated(t)
-	for name, run := range map[string]func(*program){"files": (*program).files, "inotify": (*program).watches, "events": (*program).events, "tcp": (*program).connection} {
+	for name, run := range map[string]func(*program){
+		"files": (*program).files, "inotify": (*program).watches, "events": (*program).events, "tcp": (*program).connection, "edges": (*program).edges,
+	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range *seeds {
 				var got []string
