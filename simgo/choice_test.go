@@ -182,6 +182,22 @@ func TestReplayWithRisingOdds(t *testing.T) {
 	}
 }
 
+// TestReplayOfBranch replays branches that begin between two visits of a place. A stall at the second
+// visit must not move to the first visit.
+func TestReplayOfBranch(t *testing.T) {
+	const moment = kernel.Time(20*time.Millisecond + 150*time.Microsecond)
+	run := func(cfg kernel.Config) *world {
+		return simulate(t, cfg, func(w *world) { w.AddNode("n1", w.rt.Main(testprogram.SharedCounters)) }, runFor(50*time.Millisecond))
+	}
+	for seed := range uint64(300) {
+		cfg := kernel.Config{Seed: seed, Level: kernel.LevelFull, Branches: []kernel.Branch{{At: moment, Seed: seed + 1000}}}
+		w := run(cfg)
+		if cfg.Replay = append([]kernel.Choice{}, w.Choices()...); run(cfg).Hash() != w.Hash() {
+			t.Errorf("the choices of seed %d and its branch lead to another trace", seed)
+		}
+	}
+}
+
 // TestFairSelect runs a loop that ends when its select takes a certain one of two cases that
 // are both ready. Real selects do so soon, and net/http relies on it.
 func TestFairSelect(t *testing.T) {

@@ -247,10 +247,7 @@ func (r *Runtime) settle() bool {
 		return false // as after most events
 	}
 	r.changed = false
-	r.watchdog.step.Add(1)
-	interrupted := door.settle()
-	r.watchdog.step.Add(1)
-	if interrupted {
+	if interrupted := door.settle(); interrupted {
 		r.failEndlessStep()
 	}
 	r.checkRaces()

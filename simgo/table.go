@@ -31,7 +31,8 @@ type table struct {
 
 	// What goes wrong.
 	goroutines func(to []goroutineInfo, of uint32, stacks bool) int // describes those of a process, or all for 0, and returns how much room that takes
-	interrupt  func()                                               // stops those in an endless loop; from outside of the simulation
+	step       func() uint64                                        // counts when a call of settle begins or ends, so it is odd while programs run
+	interrupt  func(step uint64)                                    // stops the goroutines of that step; both are for outside of the simulation
 	findLeaks  func()                                               // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                             // how many are set, including those of sleeping goroutines
 
@@ -183,4 +184,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x3a9154c43f5f35d8
+const tableVersion uint64 = 0x48f160434995c8aa

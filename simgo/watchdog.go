@@ -24,8 +24,7 @@ const defaultStepLimit = 10 * time.Second
 
 // watchdog looks from outside of the simulation whether programs let it go on.
 type watchdog struct {
-	step  atomic.Uint64 // odd while programs run
-	limit atomic.Int64  // a time.Duration
+	limit atomic.Int64 // a time.Duration
 }
 
 // setLimit sets the time that programs may take, see [Runtime.StepLimit].
@@ -57,12 +56,12 @@ func (w *watchdog) watch(done chan struct{}) {
 		case <-done:
 			return
 		case now := <-tick.C:
-			step := w.step.Load()
+			step := door.step()
 			if clock.elapsed > 0 && debugger.Attached() { // a step may stand at a breakpoint
 				clock.elapsed, clock.last = 0, now
 			}
 			if clock.tick(step, now) > time.Duration(w.limit.Load()) && step%2 == 1 {
-				door.interrupt()
+				door.interrupt(step)
 			}
 		}
 	}

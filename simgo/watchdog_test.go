@@ -1,6 +1,7 @@
 package simgo
 
 import (
+	"runtime"
 	"testing"
 	"time"
 
@@ -37,10 +38,12 @@ func TestLateInterrupt(t *testing.T) {
 	}
 	sim, ran := kernel.New(cfg), false
 	sim.AddNode("n1", rt.Fork(func() { // no package starts a goroutine that would be stopped first
+		step := door.step()
 		time.Sleep(time.Second)
+		door.interrupt(step)
+		runtime.Gosched()
 		ran = true
 	}))
-	sim.After(time.Second/2, door.interrupt)
 	rt.Run(func() { sim.RunFor(2 * time.Second) })
 	if f := sim.Failure(); !ran || f != nil {
 		t.Errorf("the program has finished: %v; failure: %v", ran, f)

@@ -88,6 +88,18 @@ func (b *simBubble) draw(o *simRunOptions) {
 	b.odds, b.replay, b.stacks = o.odds, o.replay, o.stacks
 }
 
+// simRedraw changes the seed in the middle of a run. Goroutines make no more stalls in their current
+// span. The new seed could pick a place that they have passed already, and a replay would stall there too early.
+func simRedraw(o *simRunOptions) {
+	b := &getg().bubble.sim
+	b.draw(o)
+	for _, p := range b.processes[1:] {
+		for gp := range p.goroutines {
+			gp.sim.stalls.declined.addAll()
+		}
+	}
+}
+
 // simOn reports whether a bubble is deterministic. It may be nil.
 //
 //go:nosplit

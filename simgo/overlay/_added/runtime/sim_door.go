@@ -1,6 +1,9 @@
 package runtime
 
-import "unsafe"
+import (
+	"internal/runtime/atomic"
+	"unsafe"
+)
 
 // This file and the others whose name begins with sim_ are added to package runtime by
 // an overlay, for simulations of package github.com/hmdsefi/faultline/simgo. What they
@@ -21,7 +24,7 @@ var simgoDoor = &simTable{
 	end:    simCountWaiting,
 	ready:  func() bool { return getg().bubble.sim.anyWaits() },
 	settle: simSettle,
-	reseed: func(o *simRunOptions) { getg().bubble.sim.draw(o) },
+	reseed: simRedraw,
 	stats: func() (turns, digest, realIO uint64) {
 		b := &getg().bubble.sim
 		return b.turns, b.digest, b.realIO
@@ -43,6 +46,7 @@ var simgoDoor = &simTable{
 	leaveSimulator: simLeaveSimulator,
 
 	goroutines: simGoroutines,
+	step:       func() uint64 { return atomic.Load64(&simSteps.current) },
 	interrupt:  simInterrupt,
 	findLeaks:  simFindLeaks,
 	timers:     simCountTimers,

@@ -119,18 +119,26 @@ func simFileLine(pc uintptr) (file string, line int) {
 	return u.fileLine(uf)
 }
 
-// simInterrupted is set while every simulated goroutine is to stop for good instead of
-// running on.
-var simInterrupted atomic.Bool
+// simSteps numbers the steps of all simulations. A step is one call of simSettle.
+var simSteps struct {
+	current     uint64 // odd during a step; only the simulator writes it
+	interrupted atomic.Uint64
+}
 
-// simInterrupt stops the goroutines that run at present, so that settle returns. It is
-// for those in an endless loop, and is called from outside of the bubble.
-func simInterrupt() { simInterrupted.Store(true) }
+// simInterrupt stops the goroutines of a step, so that simSettle returns. It is for an endless loop,
+// and is called from outside of the bubble. If the step is over by then, it has no effect.
+func simInterrupt(step uint64) { simSteps.interrupted.Store(step) }
+
+// simInterrupted reports whether every simulated goroutine is to stop for good instead of running on.
+func simInterrupted() bool {
+	step := simSteps.interrupted.Load()
+	return step != 0 && step == simSteps.current
+}
 
 // simStopInterrupted stops a goroutine that is about to run if simInterrupt has been
 // called. It reports whether it has. It runs on the system stack.
 func simStopInterrupted(gp *g) bool {
-	if !simInterrupted.Load() || gp.sim.process == 0 || gp.sim.inSimulator != 0 || !simOn(gp.bubble) {
+	if !simInterrupted() || gp.sim.process == 0 || gp.sim.inSimulator != 0 || !simOn(gp.bubble) {
 		return false
 	}
 	bubble := gp.bubble

@@ -73,14 +73,14 @@ func simInterleaveAt(gp *g, place uint64, op simOperation, object unsafe.Pointer
 		}
 	}
 	odds, s := b.odds[simChooseStall], &gp.sim.stalls
+	if span := uint64(p.monotonic) >> simSpanBits; span != s.span { // also without odds, see simRedraw
+		s.span, s.salt, s.made, s.declined.n = span, simMix(gp.sim.id, span)|1, 0, 0
+	}
 	if odds == 0 && !b.replay {
 		return
 	}
 	if object != nil {
 		p.touched.add(object, gp.sim.id, op == simWriting)
-	}
-	if span := uint64(p.monotonic) >> simSpanBits; span != s.span {
-		s.span, s.salt, s.made, s.declined.n = span, simMix(gp.sim.id, span)|1, 0, 0
 	}
 	if op >= simWriting {
 		place += uint64(op) << 1 // a line can have a read, a write and a channel operation
@@ -168,6 +168,8 @@ func (d *simDeclined) add(key uint64) {
 	d.keys[d.n] = uint32(key)
 	d.n++
 }
+
+func (d *simDeclined) addAll() { d.n = len(d.keys) }
 
 // simFindStall returns the value and the number of the stall that a goroutine which comes by
 // a place has to make, or 0.

@@ -146,7 +146,7 @@ func simRunNext(next *g) {
 	pp := mp.p.ptr()
 	others := pp.schedtick%61 == 0 // get their time now
 	if others || mp.locks != 0 || mp.lockedg != 0 || next.lockedm != 0 || mp.spinning || pp.runSafePointFn != 0 || gcBlackenEnabled != 0 ||
-		sched.gcwaiting.Load() || sched.disable.user || simInterrupted.Load() || traceEnabled() {
+		sched.gcwaiting.Load() || sched.disable.user || simInterrupted() || traceEnabled() {
 		runqput(pp, next, !others)
 		return // to schedule
 	}

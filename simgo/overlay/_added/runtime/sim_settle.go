@@ -21,9 +21,7 @@ func simSettle() (interrupted bool) {
 	if !b.anyWaits() {
 		return false
 	}
-	if simInterrupted.Load() { // it came too late for an earlier step, maybe of another simulation
-		simInterrupted.Store(false)
-	}
+	simSteps.current++
 	b.step++
 	if b.byTurns {
 		b.settling.set(gp)
@@ -31,7 +29,7 @@ func simSettle() (interrupted bool) {
 	} else {
 		synctestWait()
 	}
-	simInterrupted.Store(false)
+	simSteps.current++
 	interrupted, b.interrupted = b.interrupted, false
 	if simGC.due.Load() {
 		simCollect()

@@ -32,7 +32,8 @@ type simTable struct {
 
 	// What goes wrong.
 	goroutines func(to []simGoroutineInfo, of uint32, stacks bool) int // describes those of a process, or all for 0, and returns how much room that takes
-	interrupt  func()                                                  // stops those in an endless loop; from outside of the simulation
+	step       func() uint64                                           // counts when a call of settle begins or ends, so it is odd while programs run
+	interrupt  func(step uint64)                                       // stops the goroutines of that step; both are for outside of the simulation
 	findLeaks  func()                                                  // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                                // how many are set, including those of sleeping goroutines
 
