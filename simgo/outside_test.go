@@ -2,6 +2,7 @@ package simgo_test
 
 import (
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -91,6 +92,40 @@ func TestLockNeverFree(t *testing.T) {
 		if name == "readers" && !mu.TryRLock() {
 			t.Error("the writer is gone, and still keeps readers out")
 		}
+	}
+}
+
+// TestStoppedAfterRealWait lets the watchdog stop a goroutine that has come back from a wait in real
+// time, and has no processor yet. Later goroutines get its record, and the garbage collector must
+// be able to scan them.
+func TestStoppedAfterRealWait(t *testing.T) {
+	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	var over atomic.Bool
+	defer over.Store(true)
+	go func() { // takes the processor during each wait
+		for !over.Load() {
+			runtime.Gosched()
+		}
+	}()
+	var mu sync.Mutex
+	mu.Lock()
+	for range 10 {
+		w := simulate(t, kernel.Config{}, func(w *world) {
+			w.rt.StepLimit = 5 * time.Millisecond
+			w.AddNode("n1", w.rt.Fork(mu.Lock))
+		}, runFor(time.Second))
+		if f := w.Failure(); f == nil || f.Kind != simgo.KindLoop {
+			t.Fatalf("got %v, want an endless loop", f)
+		}
+		runtime.GC()
+		var started, ended sync.WaitGroup
+		started.Add(1)
+		for range 100 {
+			ended.Go(started.Wait)
+		}
+		runtime.GC()
+		started.Done()
+		ended.Wait()
 	}
 }
 

@@ -98,6 +98,7 @@ func simReturnToExit(gp *g) {
 	gp.param = nil
 	gp.coroarg = nil
 	gp.asyncSafePoint = false
+	gp.syscallsp, gp.throwsplit = 0, false // simInterrupt can stop it before exitsyscall resets these
 	simFreeRegisters(gp)
 	gp.activeStackChans = false
 	gp.parkingOnChan.Store(false)
