@@ -27,6 +27,7 @@ type simGoroutine struct {
 	leaked         bool                  // see sim_leak.go
 	waitReason     waitReason            // its own, during a search for leaks
 	interrupted    bool                  // it was in an endless loop
+	wokenFrom      waitReason            // the wait that it had not left when simInterrupt stopped it
 	ended          bool                  // it was killed, and has yet to go
 	poller         uintptr               // where the network poller keeps it while it waits for real input or output
 	fromInit       bool                  // a package started it, before main

@@ -144,6 +144,9 @@ func simStopInterrupted(gp *g) bool {
 	bubble := gp.bubble
 	gp.sim.interrupted = !bubble.sim.interrupted // the others only come next
 	bubble.sim.interrupted = true
+	if !gp.asyncSafePoint && !gp.syncSafePoint { // or the reason is that of an earlier wait
+		gp.sim.wokenFrom = gp.waitreason
+	}
 	gp.waitreason = waitReasonSelectNoCases
 	bubble.incActive()
 	passesTurn := simParkBegin(bubble, gp, gp.waitreason)

@@ -256,6 +256,8 @@ func simOutlives(list []simAbandoned, gp *g) []simAbandoned {
 			if readgstatus(gp)&^_Gscan == _Grunnable {
 				state = simWoken
 			}
+		} else if i == gp.sim.locking && gp.sim.wokenFrom == simWaitsFor[m.how] {
+			state = simWoken
 		}
 		if raceenabled && state == simHeld {
 			racereleasemergeg(gp, add(m.mutex, simReleases[m.how]))
