@@ -189,12 +189,18 @@ func TestReplayOfBranch(t *testing.T) {
 	run := func(cfg kernel.Config) *world {
 		return simulate(t, cfg, func(w *world) { w.AddNode("n1", w.rt.Main(testprogram.SharedCounters)) }, runFor(50*time.Millisecond))
 	}
+	stalled := false
 	for seed := range uint64(300) {
 		cfg := kernel.Config{Seed: seed, Level: kernel.LevelFull, Branches: []kernel.Branch{{At: moment, Seed: seed + 1000}}}
 		w := run(cfg)
-		if cfg.Replay = append([]kernel.Choice{}, w.Choices()...); run(cfg).Hash() != w.Hash() {
+		cfg.Replay = append([]kernel.Choice{}, w.Choices()...)
+		stalled = stalled || slices.ContainsFunc(cfg.Replay, simgo.IsStall)
+		if run(cfg).Hash() != w.Hash() {
 			t.Errorf("the choices of seed %d and its branch lead to another trace", seed)
 		}
+	}
+	if !stalled {
+		t.Error("no goroutine has stalled")
 	}
 }
 

@@ -96,8 +96,8 @@ func TestLockNeverFree(t *testing.T) {
 }
 
 // TestStoppedAfterRealWait lets the watchdog stop a goroutine that has come back from a wait in real
-// time, and has no processor yet. Later goroutines get its record, and the garbage collector must
-// be able to scan them.
+// time, and has no processor yet. The runtime reuses its g for a later goroutine, which the
+// garbage collector must be able to scan.
 func TestStoppedAfterRealWait(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	var over atomic.Bool

@@ -22,9 +22,8 @@ type tcp struct {
 	noWrites  bool             // after shutdown
 	noReads   bool
 
-	// What waiters know already, see newEvents.
-	told      linux.Events
-	announced int // unread bytes
+	reported      linux.Events // that waiters know of, see newEvents
+	reportedBytes int          // unread bytes that they know of
 }
 
 func (t *tcp) attach(s *socket) {
@@ -44,7 +43,7 @@ func (t *tcp) configure() {
 		return
 	}
 	t.conn.SetOptions(t.socket.streamOptions())
-	t.noteFull()
+	t.rearmWrite()
 	if k := t.socket.keepAlive(); k != t.keepAlive {
 		t.keepAlive = k
 		t.conn.SetKeepAlive(k)
@@ -122,26 +121,26 @@ func (t *tcp) connect(_ *linux.Call, to address) syscall.Errno {
 	return syscall.EINPROGRESS
 }
 
-// changed is called when the connection has changed. Waiters hear only of what is new. An edge that
-// Linux does not give would hide the bug of an epoll loop that stops reading too early.
+// changed is called when the connection has changed. It reports only new events, as Linux does. An
+// extra edge would hide the bug of an epoll loop that stops reading too early.
 func (t *tcp) changed() { t.socket.Notify(t.newEvents()) }
 
-// newEvents returns the events since its last call. An end or a failure brings all events that hold.
+// newEvents returns the events since its last call. After a shutdown or a failure it returns all current events.
 func (t *tcp) newEvents() linux.Events {
 	now := t.Ready()
 	unread, _ := t.Queued()
-	events := now&^t.told | when(unread > t.announced, linux.In)
-	t.told, t.announced = now, unread
+	events := now&^t.reported | when(unread > t.reportedBytes, linux.In)
+	t.reported, t.reportedBytes = now, unread
 	if events&^(linux.In|linux.Out) != 0 {
 		return now
 	}
 	return events
 }
 
-// noteFull makes room in the send buffer an event again if there is none now.
-func (t *tcp) noteFull() {
+// rearmWrite is called when the send buffer may be full. If it is, waiters are woken once it has room.
+func (t *tcp) rearmWrite() {
 	if !t.conn.Writable() {
-		t.told &^= linux.Out
+		t.reported &^= linux.Out
 	}
 }
 
@@ -194,7 +193,7 @@ func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from ad
 		if n, err = t.conn.Read(b); n < min(unread, len(b)) {
 			t.socket.Notify(linux.In) // a fault has cut the read short, and epoll needs another edge
 		}
-		t.announced, errno = max(t.announced-n, 0), errnoOf(err)
+		t.reportedBytes, errno = max(t.reportedBytes-n, 0), errnoOf(err)
 	case t.conn.Ended():
 	case t.conn.Err() != nil:
 		errno = t.failure()
@@ -215,7 +214,7 @@ func (t *tcp) send(_ *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 		return 0, 0
 	}
 	n, err := t.conn.Write(b)
-	t.noteFull()
+	t.rearmWrite()
 	if n < len(b) && t.conn.Writable() {
 		t.socket.Notify(linux.Out) // as for a short read
 	}
@@ -231,7 +230,7 @@ func (t *tcp) shutdown(how int) syscall.Errno {
 	case t.conn == nil || !t.conn.Connected() || t.noWrites && t.conn.Ended():
 		return syscall.ENOTCONN
 	}
-	t.told = 0 // Linux wakes all waiters
+	t.reported = 0 // Linux wakes all waiters
 	defer t.changed()
 	t.noReads = t.noReads || how != syscall.SHUT_WR
 	if how != syscall.SHUT_RD && !t.noWrites {

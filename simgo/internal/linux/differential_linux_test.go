@@ -230,7 +230,7 @@ func (p *program) connect() {
 	}
 }
 
-// edges watches a TCP connection with edge-triggered epoll. An event too many would hide the bug of a
+// edges watches a TCP connection with edge-triggered epoll. An extra event would hide the bug of a
 // program that stops reading too early.
 func (p *program) edges() {
 	p.connect()
