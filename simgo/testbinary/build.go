@@ -134,7 +134,7 @@ func newBuilder(ctx context.Context, dir string, env []string, log io.Writer) (*
 		return nil, err
 	}
 	if err = os.MkdirAll(b.cache, 0o755); err == nil {
-		b.temp, err = os.MkdirTemp(b.cache, "build-")
+		b.temp, err = os.MkdirTemp(b.cache, tempPrefix)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot write to the cache of test binaries: %w; set %s to a directory that can be written to", err, CacheVariable)

@@ -192,7 +192,7 @@ func (m *module) check(out string, got, status int, want ...string) {
 
 // binaries returns how many test binaries are in the cache.
 func (m *module) binaries() int {
-	files, _ := filepath.Glob(filepath.Join(m.cache, "*.test"))
+	files, _ := filepath.Glob(filepath.Join(m.cache, "faultline", "*.test"))
 	return len(files)
 }
 
@@ -207,7 +207,7 @@ func TestPlainGoTest(t *testing.T) {
 	if out := m.expect(0, "", "kinds: 20, edited"); strings.Contains(out, "first build") || m.binaries() != 2 {
 		t.Errorf("one file has changed, and there are %d binaries; output:\n%s", m.binaries(), out)
 	}
-	if left, _ := filepath.Glob(filepath.Join(m.cache, "build-*")); len(left) > 0 {
+	if left, _ := filepath.Glob(filepath.Join(m.cache, "faultline", tempPrefix+"*")); len(left) > 0 {
 		t.Errorf("temporary directories are left: %v", left)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -15,8 +16,8 @@ import (
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
-// CacheVariable names the environment variable for the directory that test binaries are
-// kept in. Without it, they are in the user's cache directory.
+// CacheVariable names the environment variable that replaces the user's cache directory. Test
+// binaries are kept in its subdirectory "faultline".
 const CacheVariable = "FAULTLINE_CACHE"
 
 const (
@@ -31,7 +32,7 @@ const (
 // cacheDir returns the directory for test binaries.
 func cacheDir() (string, error) {
 	if dir := os.Getenv(CacheVariable); dir != "" {
-		return filepath.Abs(dir)
+		return filepath.Abs(filepath.Join(dir, "faultline"))
 	}
 	dir, err := os.UserCacheDir()
 	if err != nil {
@@ -50,7 +51,19 @@ func touch(file string) bool {
 	return true
 }
 
-// prune removes from the cache what was not used for long.
+// tempPrefix begins the names of temporary directories in the cache.
+const tempPrefix = "faultline-temp-"
+
+// cacheEntry matches the names that this package creates in the cache, except for links to toolchains.
+var cacheEntry = regexp.MustCompile(`^(` + strings.Join([]string{
+	`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
+	`link-go.+-[0-9a-f]{12}(\.exe)?`,
+	`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
+	`revision-[0-9a-f]{40,64}`,
+	tempPrefix + `[0-9]+`,
+}, "|") + `)$`)
+
+// prune removes cache entries that were not used for long. Everything else in dir belongs to the user.
 func prune(dir string) {
 	type entry struct {
 		path string
@@ -61,7 +74,7 @@ func prune(dir string) {
 	names, _ := os.ReadDir(dir)
 	for _, e := range names {
 		info, err := e.Info()
-		if err != nil || strings.HasPrefix(e.Name(), gorootPrefix) {
+		if err != nil || !cacheEntry.MatchString(e.Name()) || e.Type()&os.ModeSymlink != 0 {
 			continue
 		}
 		all = append(all, entry{filepath.Join(dir, e.Name()), info.ModTime(), info.Size()})

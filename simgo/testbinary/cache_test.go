@@ -26,11 +26,17 @@ func TestPrune(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	file(gorootPrefix+"go1.27.3", 0, 2*cacheAge) // a link, whose time does not change
-	file("new.test", cacheSize, time.Minute)
-	file("about to start.test", cacheSize, cacheGrace/2)
-	file("too much.test", 1, 2*cacheGrace)
-	file("old.test", 1, cacheAge+time.Hour)
+	binary := func(digit string) string { return strings.Repeat(digit, 32) + ".test" }
+	file(binary("1"), cacheSize, time.Minute)
+	file(binary("2"), cacheSize, cacheGrace/2) // about to start
+	file(binary("3"), 1, 2*cacheGrace)         // too much
+	for _, name := range []string{binary("4"), "link-go1.26.8-0123456789ab", "runtime-0123456789abcdef.lock", tempPrefix + "17"} {
+		file(name, 1, cacheAge+time.Hour)
+	}
+	others := []string{"build-2024", gorootPrefix + "go1.27.3", "link-list", "notes.txt", "old.test", "overlay-1", "postgres"}
+	for _, name := range others {
+		file(name, 1, 2*cacheAge)
+	}
 	prune(dir)
 	var left []string
 	entries, err := os.ReadDir(dir)
@@ -40,13 +46,13 @@ func TestPrune(t *testing.T) {
 	for _, e := range entries {
 		left = append(left, e.Name())
 	}
-	if want := []string{"about to start.test", gorootPrefix + "go1.27.3", "new.test"}; !slices.Equal(left, want) {
+	if want := append([]string{binary("1"), binary("2")}, others...); !slices.Equal(left, want) {
 		t.Errorf("left are %q, want %q", left, want)
 	}
 }
 
 func TestFilesInUseAreKept(t *testing.T) {
-	name := filepath.Join(t.TempDir(), "x.test")
+	name := filepath.Join(t.TempDir(), strings.Repeat("a", 32)+".test")
 	if touch(name) {
 		t.Error("a missing file is there")
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"strings"
 	"sync"
 
@@ -53,7 +54,7 @@ func runSimulated(cmd *exec.Cmd) error {
 	if os.Getenv(launcher.ImageVariable) != "" {
 		doNotCacheResult() // go test does not know what is in the image
 	}
-	cmd.Env = append(cmd.Environ(), CacheVariable+"="+cache, "XDG_CACHE_HOME="+cache, flagsVariable+"="+strings.Join(CommandFlags(), "\n"))
+	cmd.Env = append(cmd.Environ(), CacheVariable+"="+filepath.Dir(cache), "XDG_CACHE_HOME="+cache, flagsVariable+"="+strings.Join(CommandFlags(), "\n"))
 	notices, err := l.Run(cmd, cache)
 	_, _ = Terminal().Write(notices)
 	return err

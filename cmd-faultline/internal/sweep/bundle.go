@@ -20,7 +20,7 @@ import (
 // binary, the one with the simulated runtime if there is one, and the files of the package.
 const (
 	bundledBinary = "binary.test"
-	bundledCache  = "cache"      // has the simulated one, as the cache of test binaries has it
+	bundledCache  = "cache"      // FAULTLINE_CACHE of the worker, with the simulated binary
 	bundledLinux  = "linux.test" // see Binary.linux
 	bundledFiles  = "package"
 	bundledDir    = "dir" // says where below bundledFiles the package is, if it has files beside it
@@ -54,7 +54,7 @@ func writeBundle(w io.Writer, b *Binary, root string) error {
 	if err := addRealFile(z, bundledBinary, b.File, 0o755); err != nil {
 		return err
 	}
-	if err := addRealFile(z, path.Join(bundledCache, filepath.Base(simulated)), simulated, 0o755); err != nil && !errors.Is(err, fs.ErrNotExist) {
+	if err := addRealFile(z, path.Join(bundledCache, inCache(simulated)), simulated, 0o755); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
 	if b.linux != "" {
@@ -80,6 +80,11 @@ func writeBundle(w io.Writer, b *Binary, root string) error {
 	return z.Close()
 }
 
+// inCache returns the path of a cached binary relative to FAULTLINE_CACHE.
+func inCache(file string) string {
+	return path.Join(filepath.Base(filepath.Dir(file)), filepath.Base(file))
+}
+
 func addRealFile(z *zip.Writer, name, file string, mode fs.FileMode) error {
 	f, err := os.Open(file)
 	if err != nil {
@@ -91,6 +96,9 @@ func addRealFile(z *zip.Writer, name, file string, mode fs.FileMode) error {
 
 // download gets a bundle, and unpacks it in dir.
 func download(j *queue.Job, name, dir string) (*Binary, error) {
+	if !filepath.IsLocal(name) {
+		return nil, fmt.Errorf("the job names the bundle %q, which is not a file name", name)
+	}
 	f, err := os.CreateTemp(dir, "bundle-")
 	if err != nil {
 		return nil, err

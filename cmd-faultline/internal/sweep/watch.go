@@ -59,7 +59,7 @@ func (w *watch) left() time.Duration {
 		return 0
 	}
 	if w.binary.cache != "" {
-		built = filepath.Join(w.binary.cache, filepath.Base(built))
+		built = filepath.Join(w.binary.cache, inCache(built))
 	}
 	info, err := os.Stat(built)
 	if err != nil {
