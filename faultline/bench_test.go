@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

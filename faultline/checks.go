@@ -7,11 +7,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline/internal/choice"
-	"github.com/hmdsefi/faultline/faultline/internal/failure"
-	"github.com/hmdsefi/faultline/faultline/internal/gotest"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/gotest"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run/choice"
+	"github.com/hmdsefi/faultline/internal/run/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )

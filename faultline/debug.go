@@ -4,8 +4,8 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hmdsefi/faultline/faultline/internal/stops"
 	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/run/stops"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/debugger"

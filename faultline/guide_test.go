@@ -12,9 +12,9 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/report"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/report"
+	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

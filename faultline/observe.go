@@ -4,8 +4,8 @@ import (
 	"fmt"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

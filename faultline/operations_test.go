@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/choice"
-	"github.com/hmdsefi/faultline/faultline/internal/describe"
-	"github.com/hmdsefi/faultline/faultline/internal/failure"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
-	"github.com/hmdsefi/faultline/faultline/internal/tracediff"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run/choice"
+	"github.com/hmdsefi/faultline/internal/run/describe"
+	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/internal/run/tracediff"
+	"github.com/hmdsefi/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

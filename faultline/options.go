@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"

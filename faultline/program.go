@@ -12,10 +12,10 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/logs"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run/logs"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"

@@ -6,7 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/faultline/internal/antithesis"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/describe"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
-	"github.com/hmdsefi/faultline/faultline/internal/tracediff"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run/describe"
+	"github.com/hmdsefi/faultline/internal/run/tracediff"
+	"github.com/hmdsefi/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

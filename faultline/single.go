@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/failure"
-	"github.com/hmdsefi/faultline/faultline/internal/report"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
-	"github.com/hmdsefi/faultline/faultline/internal/shrinker"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
 	"github.com/hmdsefi/faultline/internal/guard"
+	"github.com/hmdsefi/faultline/internal/report"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

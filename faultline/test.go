@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/env"
-	"github.com/hmdsefi/faultline/faultline/internal/gotest"
-	"github.com/hmdsefi/faultline/faultline/internal/logs"
-	"github.com/hmdsefi/faultline/faultline/internal/run"
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
 	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/gotest"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/run/logs"
 	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo"
 )

@@ -10,6 +10,14 @@ require (
 )
 
 require (
+	github.com/hmdsefi/faultline/internal/gotest v0.1.0 // indirect
+	github.com/hmdsefi/faultline/internal/report v0.1.0 // indirect
+	github.com/hmdsefi/faultline/internal/run v0.1.0 // indirect
+	github.com/hmdsefi/faultline/internal/shrinker v0.1.0 // indirect
+	github.com/hmdsefi/faultline/internal/sweep v0.1.0 // indirect
+)
+
+require (
 	github.com/antithesishq/antithesis-sdk-go v0.7.2-default-no-op // indirect
 	github.com/google/go-tpm v0.9.8 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect

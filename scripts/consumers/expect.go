@@ -24,30 +24,36 @@ var brings = map[string][]string{
 	"timeline":   {"timeline", "internal", "artifact", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
 	"shrink":     {"shrink"},
 	"simgo":      {"simgo", "simnet", "simdisk", "kernel", gograph},
-	"faultline":  {"faultline", "internal", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph},
-	"harness-etcdraft": {"harness-etcdraft", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph,
+	"faultline":  withFaultline(),
+	"harness-etcdraft": withFaultline("harness-etcdraft",
 		"go.etcd.io/raft/v3", "google.golang.org/protobuf",
 		// What the tests of the harness and of raft need is in the module graph;
 		// nothing of it is built.
 		"check", porcupine,
 		"github.com/cockroachdb/datadriven", "github.com/davecgh/go-spew", "github.com/golang/protobuf", "github.com/google/go-cmp",
-		"github.com/pmezard/go-difflib", "github.com/stretchr/testify", "gopkg.in/yaml.v3"},
+		"github.com/pmezard/go-difflib", "github.com/stretchr/testify", "gopkg.in/yaml.v3"),
 	"detvet": {"detvet", "github.com/golangci/plugin-module-register", "golang.org/x/tools", "golang.org/x/mod", "golang.org/x/sync",
 		// What the tests of x/tools need is in the module graph; nothing of it is built.
 		"github.com/google/go-cmp", "github.com/yuin/goldmark", "golang.org/x/net", "golang.org/x/sys", "golang.org/x/telemetry"},
-	"harness-clients": {"harness-clients", "internal", "check", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
-	"harness-etcd": {"harness-etcd", "internal", "check", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, porcupine,
-		"go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", others},
-	"harness-hashicorpraft": {"harness-hashicorpraft", "internal", "check", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, porcupine,
-		"github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal", others},
-	"harness-nats": {"harness-nats", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph,
-		"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", others},
-	"harness-storage":   {"harness-storage", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
-	"services/postgres": {"services/postgres", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph},
-	"services/redis":    {"services/redis", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
-	"services/kafka":    {"services/kafka", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
-	"services/s3":       {"services/s3", "internal", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, others},
-	"docs":              {"docs", "internal", "check", "faultline", "shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph, porcupine},
+	"harness-clients": withFaultline("harness-clients", "check", others),
+	"harness-etcd": withFaultline("harness-etcd", "check", porcupine,
+		"go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", others),
+	"harness-hashicorpraft": withFaultline("harness-hashicorpraft", "check", porcupine,
+		"github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal", others),
+	"harness-nats": withFaultline("harness-nats",
+		"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", others),
+	"harness-storage":   withFaultline("harness-storage", others),
+	"services/postgres": withFaultline("services/postgres"),
+	"services/redis":    withFaultline("services/redis", others),
+	"services/kafka":    withFaultline("services/kafka", others),
+	"services/s3":       withFaultline("services/s3", others),
+	"docs":              withFaultline("docs", "check", porcupine),
+}
+
+// withFaultline returns the modules that come with the module faultline, and more modules.
+func withFaultline(more ...string) []string {
+	return append(more, "faultline", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep",
+		"shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph)
 }
 
 // commands maps each module that is got with go install to its main package,
@@ -61,6 +67,11 @@ var commands = map[string]string{
 var testsOnly = map[string]bool{
 	"docs/examples/services": true,
 	"internal":               true,
+	"internal/gotest":        true,
+	"internal/report":        true,
+	"internal/run":           true,
+	"internal/shrinker":      true,
+	"internal/sweep":         true,
 	"simgo/grpctest":         true,
 	"timeline/browsertest":   true,
 }

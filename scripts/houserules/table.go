@@ -69,8 +69,28 @@ var table = map[string]moduleRule{
 		siblings: []string{"fault", "history", "check", "faultline"},
 		external: []string{"golang.org/x/sys", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
+	"internal/gotest": {
+		siblings: []string{"internal", "simgo", "artifact"},
+		library:  true,
+	},
+	"internal/run": {
+		siblings: []string{"internal", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact"},
+		library:  true,
+	},
+	"internal/shrinker": {
+		siblings: []string{"internal", "internal/gotest", "internal/run", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		library:  true,
+	},
+	"internal/report": {
+		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		library:  true,
+	},
+	"internal/sweep": {
+		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "kernel", "simgo", "fault", "artifact"},
+		library:  true,
+	},
 	"faultline": {
-		siblings: []string{"internal", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 		library:  true,
 	},
 	"cmd-faultline": {

@@ -11,7 +11,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
-	"github.com/hmdsefi/faultline/faultline/internal/failure"
+	"github.com/hmdsefi/faultline/internal/run/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
