@@ -17,8 +17,9 @@ import (
 var ErrKept = errors.New("artifact: the artifact that is there says more, and is kept")
 
 // Commit finishes the artifact and puts it at its place, where it replaces an
-// earlier one of the same run, and returns the directory. After an error
-// nothing of it is left, and what was there before still is.
+// earlier one of the same run, and returns the directory. Files that a user has
+// put into the earlier one stay. After an error nothing of the new one is left,
+// and what was there before still is.
 func (w *Writer) Commit() (dir string, err error) {
 	defer w.Abort() // removes what has not been renamed
 	if w.err != nil || w.done {
@@ -118,7 +119,7 @@ func (w *Writer) tryPlace() error {
 	w.tmp = ""
 	if backup != "" {
 		// The artifact is in place: what is left of the old one does no harm.
-		_ = w.root.RemoveAll(backup)
+		_ = discard(w.root, backup, w.dir)
 	}
 	return nil
 }

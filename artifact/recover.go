@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"time"
 )
 
@@ -53,7 +54,7 @@ func Recover(root *os.Root, dir string, now time.Time) error {
 func restore(root *os.Root, old, place string) error {
 	switch _, err := root.Lstat(place); {
 	case err == nil:
-		return root.RemoveAll(old)
+		return discard(root, old, place)
 	case !errors.Is(err, fs.ErrNotExist):
 		return err
 	case !intact(root, old): // it was replaced, and being removed
@@ -66,22 +67,51 @@ func restore(root *os.Root, old, place string) error {
 	return err
 }
 
-// intact reports whether a directory has a report and all that it lists.
-func intact(root *os.Root, dir string) bool {
+// addedLater are the files that commands add to an artifact without listing them in its report.
+var addedLater = []string{TextFile, MinimalFile, ShrinkFile, DecidedFile, TimelineFile, PageFile, CausesFile, SpaceFile, PlotsFile, PerfettoFile}
+
+// discard removes a replaced artifact. It first moves the user's files to the new artifact at place.
+func discard(root *os.Root, old, place string) error {
+	ours, _ := listed(root, old)
+	list, _ := fs.ReadDir(root.FS(), filepath.ToSlash(old)) // another process may have removed it
+	for _, e := range list {
+		name := e.Name()
+		if slices.Contains(ours, name) || slices.Contains(addedLater, strings.Replace(name, ".full.", ".", 1)) {
+			continue
+		}
+		if _, err := root.Lstat(filepath.Join(place, name)); err == nil { // the new artifact has written it
+			continue
+		}
+		if err := root.Rename(filepath.Join(old, name), filepath.Join(place, name)); err != nil {
+			return err
+		}
+	}
+	return root.RemoveAll(old)
+}
+
+// listed returns the files that the report in a directory lists. It reports false without a report.
+func listed(root *os.Root, dir string) (names []string, ok bool) {
 	var r struct {
 		Format string
 		Files  []struct{ Name string }
 	}
 	data, err := readFile(root, filepath.Join(dir, ReportFile), MaxReport)
 	if err != nil || json.Unmarshal(data, &r) != nil || r.Format != reportFormat {
-		return false
+		return nil, false
 	}
 	for _, f := range r.Files {
-		if _, err := root.Lstat(filepath.Join(dir, f.Name)); err != nil {
-			return false
-		}
+		names = append(names, f.Name)
 	}
-	return true
+	return names, true
+}
+
+// intact reports whether a directory has a report and all that it lists.
+func intact(root *os.Root, dir string) bool {
+	names, ok := listed(root, dir)
+	return ok && !slices.ContainsFunc(names, func(name string) bool {
+		_, err := root.Lstat(filepath.Join(dir, name))
+		return err != nil
+	})
 }
 
 // touched reports whether a directory or a file in it has changed since then.

@@ -227,3 +227,24 @@ func link(t *testing.T, target, name string) {
 		t.Skip(err)
 	}
 }
+
+func TestReplacingKeepsFilesOfTheUser(t *testing.T) {
+	root := t.TempDir()
+	dir, err := attempt(root, passed())
+	if err != nil {
+		t.Fatal(err)
+	}
+	mkdir(t, filepath.Join(dir, "extracted"))
+	kept := map[string]bool{"notes.txt": true, "extracted/wal": true, "timeline.full.html": false, artifact.ShrinkFile: false}
+	for name := range kept {
+		write(t, filepath.Join(dir, name), "text")
+	}
+	if _, err := attempt(root, fullReport()); err != nil {
+		t.Fatal(err)
+	}
+	for name, want := range kept {
+		if _, err := os.Stat(filepath.Join(dir, name)); (err == nil) != want {
+			t.Errorf("%s: want kept = %v, got %v", name, want, err)
+		}
+	}
+}

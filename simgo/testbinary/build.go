@@ -95,6 +95,9 @@ func (b *builder) buildWithCommands(output string, flags []string, p listedPacka
 	if output == os.DevNull {
 		return b.link(output, flags, []string{p.ImportPath}, plan)
 	}
+	if old, err := os.ReadFile(output); err == nil && len(old) > 0 && !bytes.HasPrefix(old, []byte("\x7fELF")) {
+		return fmt.Errorf("%s exists and is not a binary; name another output file", output)
+	}
 	made := fmt.Sprintf("%s.%d.tmp", output, os.Getpid())
 	if err := b.link(made, flags, []string{p.ImportPath}, plan); err != nil {
 		return err

@@ -9,6 +9,8 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+
+	"github.com/hmdsefi/faultline/artifact"
 )
 
 // pack writes the files of a directory, and of those below it, to a zip file. The same files
@@ -59,29 +61,43 @@ func addFile(z *zip.Writer, name string, r io.Reader, mode fs.FileMode) error {
 	return err
 }
 
-// unpackArtifact writes a packed artifact to dir, in which there may be an older one. In its
-// files, the paths of the machine that has made it are replaced.
+// unpackArtifact writes a packed artifact to dir, which is below ours.Artifacts. It replaces the files of an
+// older artifact there and leaves other files alone. The paths of the machine that made it are replaced.
 func unpackArtifact(packed []byte, dir string, theirs, ours paths) error {
 	z, err := zip.NewReader(bytes.NewReader(packed), int64(len(packed)))
 	if err != nil {
 		return err
 	}
-	if err := os.RemoveAll(dir); err != nil {
+	if err := os.MkdirAll(ours.Artifacts, 0o755); err != nil {
 		return err
 	}
-	if err := os.CopyFS(dir, z); err != nil { // which writes to no other directory
+	root, err := os.OpenRoot(ours.Artifacts) // no link leads out of it
+	if err != nil {
 		return err
 	}
-	return filepath.WalkDir(dir, func(name string, d fs.DirEntry, err error) error {
-		if err != nil || d.IsDir() {
-			return err
+	defer func() { _ = root.Close() }()
+	rel, err := filepath.Rel(ours.Artifacts, dir)
+	if err == nil {
+		err = root.MkdirAll(rel, 0o755)
+	}
+	if err != nil {
+		return err
+	}
+	if old, err := artifact.Read(dir); err == nil {
+		for _, f := range old.Report.Files {
+			_ = root.Remove(filepath.Join(rel, f.Name)) // the new report does not list what is left
 		}
-		text, err := os.ReadFile(name)
+	}
+	for _, f := range z.File {
+		text, err := fs.ReadFile(z, f.Name)
 		if err != nil {
 			return err
 		}
 		text = bytes.ReplaceAll(text, []byte(theirs.Artifacts), []byte(ours.Artifacts))
 		text = bytes.ReplaceAll(text, []byte(theirs.Tests), []byte(ours.Tests))
-		return os.WriteFile(name, text, 0o644)
-	})
+		if err := root.WriteFile(filepath.Join(rel, path.Base(f.Name)), text, 0o644); err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -5,6 +5,7 @@ package sweep
 import (
 	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"os"
@@ -396,5 +397,26 @@ func TestArtifactMoves(t *testing.T) {
 	text, err := os.ReadFile(filepath.Join(here, "p", "7", "report.txt"))
 	if want := "cd /here/kv && FAULTLINE_REPLAY=" + here + "/p/7 go test ."; err != nil || string(text) != want {
 		t.Errorf("the report says %q, want %q (%v)", text, want, err)
+	}
+}
+
+func TestUnpackingHarmsNoOtherFile(t *testing.T) {
+	root, outside, packed := t.TempDir(), t.TempDir(), &bytes.Buffer{}
+	notes := filepath.Join(root, "7", "notes.txt")
+	if err := errors.Join(pack(packed, fstest.MapFS{"report.txt": {}}, "."), os.Mkdir(filepath.Dir(notes), 0o755), os.WriteFile(notes, nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	ours := paths{"/kv", root}
+	if err := unpackArtifact(packed.Bytes(), filepath.Dir(notes), ours, ours); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := os.Stat(notes); err != nil {
+		t.Error(err)
+	}
+	if err := os.Symlink(outside, filepath.Join(root, "link")); err != nil {
+		t.Skip(err)
+	}
+	if unpackArtifact(packed.Bytes(), filepath.Join(root, "link", "7"), ours, ours) == nil {
+		t.Error("a link out of the artifact directory was followed")
 	}
 }
