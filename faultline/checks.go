@@ -88,7 +88,7 @@ func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node
 // hasChecks reports whether something in the world can fail a run that goes wrong without a panic.
 // Programs often judge their results themselves, with World.Fail, which a passing run does not show.
 func (w *World) hasChecks() bool {
-	if w.programs.files != nil && gotest.CallsFail() {
+	if w.programs.files != nil && !w.checked && gotest.CallsFail(w.setup) {
 		return true
 	}
 	return w.checked || slices.ContainsFunc(w.sim.InvariantStats(), func(v kernel.InvariantStats) bool { return !w.names[v.Name] })

@@ -27,6 +27,9 @@ type Options struct {
 	// means midnight UTC on January 1, 2000, or on January 1, 2026 for [Test] and for a world
 	// with a command.
 	Start time.Time
+	// VaryStart lets each seed begin at another moment in the month after Start, often just before
+	// a full second, minute or hour, or midnight UTC. The command faultline test sets it.
+	VaryStart bool
 	// Seeds is how many seeds are run, one after another in the test's own process. 0 means
 	// up to 200: after the first 20 they share all processors, and stop at an amount of simulated
 	// work that takes about ten CPU seconds. Under go test -short it means 5.
@@ -169,12 +172,5 @@ func (o Options) settings() []artifact.Setting {
 		{Name: "Unrestricted", Value: strconv.FormatBool(o.Unrestricted)},
 		{Name: "NoCryptoSeed", Value: strconv.FormatBool(o.NoCryptoSeed)},
 		{Name: "MaxEvents", Value: strconv.FormatUint(o.MaxEvents, 10)},
-	}
-}
-
-// startIn2026 makes January 1, 2026 the default of Options.Start.
-func (w *World) startIn2026() {
-	if w.opt.Start.IsZero() {
-		w.sim.SetStart(time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC))
 	}
 }

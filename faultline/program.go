@@ -255,6 +255,9 @@ func (p *programs) run(f func()) {
 	}
 	defer p.explainFailure()
 	p.runtime.Run(f)
+	for _, pkg := range p.runtime.CPackages() {
+		p.remarks = append(p.remarks, run.Remark{Runs: 1, Text: "C code of " + pkg + " ran; its clock, its random numbers and the files that it reads are real"})
+	}
 }
 
 // explainFailure adds to the failure of a run how programs have ended by themselves, and what

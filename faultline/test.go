@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"os"
-	"strings"
 	"testing"
 	"time"
 
@@ -44,6 +43,7 @@ func Test(t *testing.T, f func(t *testing.T)) {
 }
 
 // TestWith is [Test] with options. Duration is the most virtual time that f may take, by default a year.
+// With that default, f also fails if it waits for long while other goroutines keep working.
 // No faults are injected, so QuietFor has no effect.
 func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	t.Helper()
@@ -54,10 +54,14 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 }
 
 // runTest sweeps a test. It first runs the test once with the default schedule, to see whether the test
-// skips itself. For a test without a Body it returns what the test needs that is not simulated.
-func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
+// skips itself. For a test without a Body it returns what the test needs that is not simulated,
+// and how it has failed without that.
+func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated, failure string) {
 	t.Helper()
 	ContinueSimulated(t)
+	if opt.Duration == 0 && test.Body != nil {
+		test.Patience = unit.DefaultPatience
+	}
 	opt.Duration = cmp.Or(opt.Duration, 365*24*time.Hour)
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
@@ -78,22 +82,22 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 	s := newSweep(t, opt, setup, env.Environ())
 	if debugging.Requested != nil { // breakpoints are for the replay alone
 		s.Run()
-		return ""
+		return "", ""
 	}
 	opt, _ = opt.overriddenBy(set).complete()
-	x := runConfig{run.Config{Replay: &fault.Schedule{}, Silent: true}, opt, setup}.execute(time.Time{})
+	x := runConfig{run.Config{Replay: &fault.Schedule{}, Silent: true}, opt, setup}.execute(s.Deadline())
 	switch {
 	case x.world == nil:
 		t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)
 	case x.SetupErr != nil:
 		t.Fatal(x.SetupErr)
 	case x.Failure != nil && test.Body == nil:
-		if why := x.world.programs.whyNotSimulated(); why != "" {
-			return why
+		if why := x.world.test.NotSimulated(); why != "" {
+			return why, x.Failure.Message
 		}
 	case x.Failure != nil:
-	case x.world.test.Skipped() && test.Body == nil && refusalIn(x.world.test.Log(nil)) != "":
-		return refusalIn(x.world.test.Log(nil))
+	case x.world.test.Skipped() && test.Body == nil && x.world.test.NotSimulated() != "":
+		return x.world.test.NotSimulated(), ""
 	case x.world.test.Skipped():
 		_, _ = fmt.Fprintln(t.Output(), x.world.test.Log(nil))
 		t.SkipNow()
@@ -104,7 +108,7 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated string) {
 	}
 	s.Run()
 	s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
-	return ""
+	return "", ""
 }
 
 // addTest adds the node that runs a test.
@@ -118,33 +122,6 @@ func (w *World) addTest(test unit.Test) {
 	test.OnFail = w.debugger.Fail
 	w.test, w.programs.test, w.checked = &test, true, true
 	w.attach(&Node{world: w}, w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime)))
-}
-
-// whyNotSimulated says what the programs of a failed run needed that is not simulated, or returns "".
-func (p *programs) whyNotSimulated() string {
-	f := p.sim.Failure()
-	first, _, _ := strings.Cut(f.Message, "\n")
-	switch {
-	case refusalIn(f.Message) != "":
-		return refusalIn(f.Message)
-	case f.Kind == simgo.KindRealIO:
-		return first
-	case strings.Contains(first, "from within a synctest bubble"):
-		return "it uses testing/synctest, which has a virtual clock of its own"
-	case p.runtime.Collected():
-		return "it calls runtime.GC; finalizers do not run, and memory statistics are made up"
-	}
-	return ""
-}
-
-// refusalIn returns what an error in a text says is not simulated, or "".
-func refusalIn(text string) string {
-	if strings.Contains(text, "cannot start a real process") || strings.Contains(text, "executable file not found") {
-		return "it starts a child process"
-	}
-	_, refusal, _ := strings.Cut(text, "not simulated: ")
-	refusal, _, _ = strings.Cut(refusal, "\n")
-	return refusal
 }
 
 // The command faultline test links this package into the test binaries of any module.
@@ -165,11 +142,12 @@ func runExisting(t *testing.T, s *suite.Settings) {
 			}
 		}
 	}()
-	var opt Options
+	opt := Options{VaryStart: true}
 	if s.WarnOnLeaks {
 		opt.Leaks = WarnOnLeaks
 	}
-	if outcome.NotSimulated = runTest(t, opt, unit.Test{Name: t.Name(), Run: s.Run, Skip: s.Skip}); outcome.NotSimulated != "" {
+	test := unit.Test{Name: t.Name(), Run: s.Run, Skip: s.Skip, Patience: max(s.Timeout, unit.DefaultPatience)}
+	if outcome.NotSimulated, outcome.Failure = runTest(t, opt, test); outcome.NotSimulated != "" {
 		t.Skip("not simulated: " + outcome.NotSimulated)
 	}
 }

@@ -156,7 +156,7 @@ func (r *Runtime) Deadlock(since kernel.Time) error {
 	if r != running || !slices.ContainsFunc(goroutineInfos(0, false), long) {
 		return nil // nearly always, and describing the goroutines is slow
 	}
-	door.findLeaks()
+	door.findLeaks(false)
 	w := waitGraph{runtime: r, since: since, searched: true}
 	w.load()
 	if stuck := w.deadlocked(func(g *Goroutine) bool { return long(g.info) }); len(stuck) > 0 {

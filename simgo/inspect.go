@@ -60,7 +60,7 @@ func (in *inspection) run() {
 	}
 	suspect, decisive, sample := in.plan(goroutineInfos(judged, false))
 	if decisive || sample {
-		door.findLeaks()
+		door.findLeaks(in.final)
 	} else if !suspect {
 		return
 	}
@@ -268,6 +268,13 @@ func (g *Goroutine) origin() string {
 func (r *Runtime) Waiting(headline string) string {
 	in := inspection{waitGraph: waitGraph{runtime: r, all: r.goroutines()}}
 	return describeWaits(headline, in.filter(func(*Goroutine) bool { return true }))
+}
+
+// TestsWait reports whether every test function has waited since a moment, and without a timer.
+func (r *Runtime) TestsWait(since kernel.Time) bool {
+	return !slices.ContainsFunc(r.Goroutines(), func(g Goroutine) bool {
+		return strings.Contains(g.Stack, "testing.tRunner\n") && (g.Since > since || g.info.timed || g.Reason == "sleep")
+	})
 }
 
 func describeWaits(headline string, list []*Goroutine) string {

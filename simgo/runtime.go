@@ -80,8 +80,11 @@ type Runtime struct {
 	places       places
 	exits        []Exit
 	warnings     []Warning
-	naps         uint64 // of busy goroutines
-	collected    bool   // a program has called runtime.GC
+	memoryUse    memoryUse
+	naps         uint64           // of busy goroutines
+	alive        int              // goroutines of programs
+	cCallers     map[uintptr]bool // Go functions that have called C code
+	cPackages    []string         // and their packages
 }
 
 // records are what a runtime adds to the trace.
@@ -127,6 +130,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		processes: make([]*Process, 1),
 		nodes:     make([]*kernel.Node, 1),
 		places:    places{},
+		cCallers:  map[uintptr]bool{},
 	}
 	r.options.clocks = r.clocks
 	for _, b := range cfg.Branches {
@@ -175,7 +179,7 @@ func (r *Runtime) Run(f func()) {
 // open begins the simulation, on the goroutine of the simulator.
 func (r *Runtime) open() {
 	door.enterSimulator()
-	door.panicked, door.exited = r.panicked, r.exited
+	door.panicked, door.exited, door.calledC = r.panicked, r.exited, r.calledC
 	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }
 	if r.options.replay {
@@ -213,7 +217,20 @@ func (r *Runtime) Work() time.Duration {
 
 // Collected reports whether a program has called [runtime.GC]. It may be waiting for a finalizer,
 // which never runs.
-func (r *Runtime) Collected() bool { return r.collected }
+func (r *Runtime) Collected() bool { return r.memoryUse.collected != 0 }
+
+// MemoryUse returns where programs have last called [runtime.GC], set a finalizer, a cleanup or a weak
+// pointer, and read memory statistics, such as store.go:88. A place is empty if they have not.
+func (r *Runtime) MemoryUse() (collected, finalizer, statistics string) {
+	m := r.memoryUse
+	if r == running {
+		m = door.memoryUse()
+	}
+	return place(m.collected), place(m.finalizer), place(m.statistics)
+}
+
+// NumGoroutine returns how many goroutines all programs had after the last event.
+func (r *Runtime) NumGoroutine() int { return r.alive }
 
 // bind adds to the trace what the first program needs. Runs without programs have the
 // trace that they have without a runtime.
@@ -254,7 +271,9 @@ func (r *Runtime) settle() bool {
 	r.bury()
 	turns, digest, realIO := door.stats()
 	r.checkIO(realIO)
-	r.naps, r.collected = door.usage()
+	door.checkC(0)
+	r.naps, r.alive = door.usage()
+	r.memoryUse = door.memoryUse()
 	ran := turns != r.turns
 	if ran {
 		r.records.turns.Emit(r.sim.Current(), turns-r.turns, digest)

@@ -5,31 +5,76 @@ import (
 	"go/parser"
 	"go/token"
 	"path/filepath"
+	"reflect"
+	"runtime"
 	"slices"
+	"strings"
 	"sync"
 )
 
-// CallsFail reports whether a test file of the package has a call that looks like World.Fail.
-//
+// CallsFail reports whether a setup function calls World.Fail, by itself or through other functions of
+// the package's test files. A passing run cannot show that.
+func CallsFail(setup any) bool {
+	name := runtime.FuncForPC(reflect.ValueOf(setup).Pointer()).Name() // such as example.com/bank.TestBank.func1
+	parts := strings.Split(name[strings.LastIndexByte(name, '/')+1:], ".")
+	return slices.ContainsFunc(parts[1:], func(part string) bool { return failing()[strings.TrimSuffix(part, "-fm")] })
+}
+
 //faultline:allow package-var it is only called
-var CallsFail = sync.OnceValue(func() bool {
-	files, _ := filepath.Glob(filepath.Join(startDir, "*_test.go"))
-	return slices.ContainsFunc(files, func(name string) bool { return callsFail(name, nil) })
+var failing = sync.OnceValue(func() map[string]bool {
+	var files []*ast.File
+	names, _ := filepath.Glob(filepath.Join(startDir, "*_test.go"))
+	for _, name := range names {
+		if file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution); err == nil {
+			files = append(files, file)
+		}
+	}
+	return failingFunctions(files)
 })
 
-// callsFail looks for a method Fail with a name and a message. Other methods of this name, such as
-// that of an operation, have fewer arguments.
-func callsFail(name string, source any) bool {
-	file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
-	if err != nil {
-		return false
-	}
-	for n := range ast.Preorder(file) {
-		if call, ok := n.(*ast.CallExpr); ok && len(call.Args) >= 2 {
-			if s, ok := call.Fun.(*ast.SelectorExpr); ok && s.Sel.Name == "Fail" {
-				return true
+// failingFunctions returns the names of the functions that call Fail on a parameter of type *World, and
+// of the functions that use those.
+func failingFunctions(files []*ast.File) map[string]bool {
+	users := map[string][]string{} // by the name that they use
+	var queue []string
+	for _, file := range files {
+		for _, decl := range file.Decls {
+			f, ok := decl.(*ast.FuncDecl)
+			if !ok {
+				continue
+			}
+			worlds := map[string]bool{}
+			for n := range ast.Preorder(f) {
+				switch n := n.(type) {
+				case *ast.Ident:
+					users[n.Name] = append(users[n.Name], f.Name.Name)
+				case *ast.Field:
+					for _, name := range n.Names {
+						worlds[name.Name] = worlds[name.Name] || lastName(n.Type) == "World"
+					}
+				case *ast.SelectorExpr:
+					if n.Sel.Name == "Fail" && worlds[lastName(n.X)] {
+						queue = append(queue, f.Name.Name)
+					}
+				}
 			}
 		}
 	}
-	return false
+	found := map[string]bool{}
+	for ; len(queue) > 0; queue = queue[1:] {
+		if name := queue[0]; !found[name] {
+			found[name], queue = true, append(queue, users[name]...)
+		}
+	}
+	return found
+}
+
+// lastName returns World for an expression such as *faultline.World.
+func lastName(e ast.Expr) (name string) {
+	for n := range ast.Preorder(e) {
+		if id, ok := n.(*ast.Ident); ok {
+			name = id.Name
+		}
+	}
+	return name
 }

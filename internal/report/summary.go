@@ -155,7 +155,7 @@ func (s *Summary) alarms() []string {
 		out = append(out, "no client operation succeeded, so there was nothing that faults could break")
 	}
 	if s.Unchecked && s.Failed == 0 {
-		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually")
+		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually, or replace World.Fail with World.Always")
 	}
 	out = append(out, s.Unused...)
 	for _, c := range s.Restarts {

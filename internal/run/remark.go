@@ -17,6 +17,9 @@ type Remark struct {
 
 // String is like "n1 was refused the system call chroot (40 times in 3 runs)".
 func (r Remark) String() string {
+	if r.Times == 0 {
+		return fmt.Sprintf("%s (in %s)", r.Text, human.Plural(r.Runs, "run"))
+	}
 	times := human.Plural(r.Times, "time")
 	if r.Most {
 		times = fmt.Sprintf("up to %d", r.Times)

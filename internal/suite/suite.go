@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"os"
 	"sync"
+	"time"
 )
 
 // Variable is the environment variable that holds the Settings.
@@ -22,17 +23,18 @@ const ReplayedVariable = Variable + "_REPLAYED"
 
 // Settings say how to run the existing tests of a binary.
 type Settings struct {
-	Outcomes    string   `json:"-"` // file to which each test appends its Outcome
-	Run, Skip   string   // the patterns of go test, for subtests
-	WarnOnLeaks bool     // a leak does not fail a test
-	Command     []string // what replays a test, up to its -run flag
-	Args        []string // -args and what follows it
-	Work        string   // GOWORK as the user had set it
+	Outcomes    string        `json:"-"` // file to which each test appends its Outcome
+	Run, Skip   string        // the patterns of go test, for subtests
+	WarnOnLeaks bool          // a leak does not fail a test
+	Timeout     time.Duration // of go test, or 0
+	Command     []string      // what replays a test, up to its -run flag
+	Args        []string      // -args and what follows it
+	Work        string        // GOWORK as the user had set it
 }
 
 // Environment returns the entries of the environment that pass the settings on.
 func (s *Settings) Environment() []string {
-	text, _ := json.Marshal(s) // it has only strings and booleans
+	text, _ := json.Marshal(s) // it has only plain values
 	return []string{Variable + "=" + string(text), outcomesVariable + "=" + s.Outcomes}
 }
 
@@ -50,6 +52,7 @@ type Outcome struct {
 	Package, Test   string
 	Failed, Skipped bool
 	NotSimulated    string // why the test cannot run in a simulation; empty if it can
+	Failure         string // how it has failed for that reason
 }
 
 // Record appends an outcome to the file. Several binaries can do so at once.

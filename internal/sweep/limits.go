@@ -19,6 +19,9 @@ func abandonTime(t *testing.T) time.Time {
 	return d.Add(-min(time.Until(d)/5, 5*time.Second))
 }
 
+// Deadline returns when runs must be given up, or the zero time.
+func (s *Sweep) Deadline() time.Time { return s.deadline }
+
 // deadlineMessage says that the deadline has come after n jobs.
 func (s *Sweep) deadlineMessage(n int) string {
 	if s.endless() {

@@ -2,6 +2,7 @@ package testbinary
 
 import (
 	"context"
+	"errors"
 	"io"
 	"os"
 	"os/exec"
@@ -37,7 +38,7 @@ func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer
 		return b.goCommand(b.dir, env, slices.Concat([]string{"build"}, first, []string{"testing"})...)
 	})
 	if err != nil {
-		return err
+		return errors.New(err.Error()) // no ExitError: no test has run, and nothing was printed
 	}
 	cmd := exec.CommandContext(ctx, b.command, command...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = b.dir, slices.Concat(os.Environ(), b.env, env), stdout, stderr

@@ -31,6 +31,8 @@ var linkerEdits = []struct{ file, old, new string }{
 	// It links what main imports, and initializes all of that. Commands come on top, see plan.
 	{"src/cmd/link/internal/ld/lib.go", "// load internal packages, if not already", "ctxt.addCommands()"},
 	{"src/cmd/link/internal/ld/inittask.go", `[]string{"main..inittask"}`, `append(ctxt.linkCommands(), "main..inittask")`},
+	// C code would reach the real machine, see guard.c.
+	{"src/cmd/link/internal/ld/lib.go", "\thostlinksetup(ctxt)", "\thostlinksetup(ctxt); ctxt.guardC()"},
 	// It knows one package for each import path. A release of a command has its own packages.
 	{"src/cmd/link/internal/ld/link.go", "addlib(ctxt, pkg, pn, imp.Pkg,", "addlib(ctxt, pkg, pn, loader.Imported(l.Pkg, imp.Pkg),"},
 	{"src/cmd/link/internal/loader/loader.go", "pkg := r.Pkg(i)", "pkg := Imported(r.unit.Lib.Pkg, r.Pkg(i))"},
@@ -55,6 +57,8 @@ var linkerFiles embed.FS
 var addedToLinker = map[string]string{
 	"_linker/toolexec.go":   "src/cmd/link/faultline_toolexec.go",
 	"_linker/commands.go":   "src/cmd/link/internal/ld/faultline_commands.go",
+	"_linker/guard.go":      "src/cmd/link/internal/ld/faultline_guard.go",
+	"_linker/guard.c":       "src/cmd/link/internal/ld/faultline_guard.txt",
 	"_linker/scopes.go":     "src/cmd/link/internal/loader/faultline_scopes.go",
 	"_linker/rewrite.go":    "src/cmd/link/faultline_rewrite.go",
 	"_linker/uses.go":       "src/cmd/link/internal/ld/faultline_uses.go",

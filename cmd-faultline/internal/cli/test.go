@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -50,7 +51,7 @@ func (s *session) test(args []string) error {
 	return nil
 }
 
-// writeOutcomes lists the tests that are not simulated, and counts all tests.
+// writeOutcomes lists the tests that are not simulated with their failures, and counts all tests.
 func writeOutcomes(w io.Writer, outcomes []suite.Outcome) {
 	var passed, failed, skipped, refused int
 	for _, o := range outcomes {
@@ -58,6 +59,10 @@ func writeOutcomes(w io.Writer, outcomes []suite.Outcome) {
 		case o.NotSimulated != "":
 			refused++
 			fmt.Fprintln(w, artifact.Visible(fmt.Sprintf("not simulated: %s %s: %s", o.Package, o.Test, o.NotSimulated)))
+			failure, _, _ := strings.Cut(o.Failure, "\n\n") // stacks and the log follow
+			for line := range strings.Lines(failure) {
+				fmt.Fprintln(w, "    "+artifact.Visible(strings.TrimSpace(line)))
+			}
 		case o.Failed:
 			failed++
 		case o.Skipped:

@@ -5,15 +5,17 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 // Request is a command line of faultline test.
 type Request struct {
 	Packages    []string
-	Flags       []string // for go test, each with its value after an equals sign
-	Args        []string // -args and what follows it
-	Run, Skip   string   // patterns of go test
-	Seeds       int      // 0 for the default
+	Flags       []string      // for go test, each with its value after an equals sign
+	Args        []string      // -args and what follows it
+	Run, Skip   string        // patterns of go test
+	Seeds       int           // 0 for the default
+	Timeout     time.Duration // 0 for none
 	WarnOnLeaks bool
 }
 
@@ -78,6 +80,11 @@ func (r *Request) set(name, value string, hasValue bool) error {
 		var err error
 		if r.Seeds, err = strconv.Atoi(value); err != nil || r.Seeds < 1 {
 			return fmt.Errorf("--seeds is %q; it must be a positive number", value)
+		}
+	case name == "timeout":
+		var err error
+		if r.Timeout, err = time.ParseDuration(value); err != nil {
+			return fmt.Errorf("-timeout is %q; it must be a duration such as 30s", value)
 		}
 	case name == "leaks":
 		if value != "warn" && value != "fail" {

@@ -50,7 +50,7 @@ func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writ
 	}
 	err = testbinary.Test(ctx, testbinary.Options{
 		// Runs have a watchdog of their own, and the go command does not know what simulated tests read.
-		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=0", "-count=1"}, r.Flags, r.selection(), []string{"-overlay=" + overlay}),
+		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + r.Timeout.String(), "-count=1"}, r.Flags, r.selection(), []string{"-overlay=" + overlay}),
 		Packages: slices.Concat(r.Packages, r.Args),
 		Log:      stderr,
 	}, env, stdout, stderr)
@@ -67,13 +67,16 @@ func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writ
 
 // settings returns what the test binaries need to know.
 func (r *Request) settings(outcomes string) *suite.Settings {
-	s := &suite.Settings{Outcomes: outcomes, Run: r.Run, Skip: r.Skip, WarnOnLeaks: r.WarnOnLeaks, Work: os.Getenv("GOWORK"), Args: r.Args}
+	s := &suite.Settings{Outcomes: outcomes, Run: r.Run, Skip: r.Skip, Timeout: r.Timeout, WarnOnLeaks: r.WarnOnLeaks, Work: os.Getenv("GOWORK"), Args: r.Args}
 	s.Command = append([]string{"faultline", "test"}, r.build()...)
 	if slices.Contains(r.Flags, "-short") {
 		s.Command = append(s.Command, "-short")
 	}
 	if r.WarnOnLeaks {
 		s.Command = append(s.Command, "--leaks=warn")
+	}
+	if r.Timeout > 0 {
+		s.Command = append(s.Command, "-timeout="+r.Timeout.String())
 	}
 	if r.Skip != "" {
 		s.Command = append(s.Command, "-skip="+r.Skip)

@@ -39,6 +39,7 @@ type Test struct {
 	Body      func(t *testing.T) // nil for the test of this name, with TestMain; see Suite
 	Run, Skip string             // select subtests, as the flags of go test do
 	Limit     time.Duration      // virtual time that it may take
+	Patience  time.Duration      // virtual time after which its work is limited; 0 for no limit
 	OnFail    func(why string)   // is called where the test first fails; may be nil
 
 	sim     *kernel.Sim
@@ -46,11 +47,14 @@ type Test struct {
 	log     []entry
 	failed  []string // names of the tests that have failed
 	first   entry    // what the first of them logged last
+	causes  []cause  // of their failures
 	began   bool
 	skipped bool
 	ended   bool // the test and its cleanups have
 	late    bool // a real test binary would have exited by now
 	exited  bool
+
+	allowance allowance
 }
 
 // entry is something that a test has logged.
@@ -95,14 +99,15 @@ func (u *Test) report(test string, event int, text string) {
 	case event == skipped:
 		u.skipped = true
 	case !slices.Contains(u.failed, test):
+		last := entry{test, "the test called Fail or FailNow"}
+		if n := len(u.log); n > 0 && u.log[n-1].test == test {
+			last = u.log[n-1]
+		}
+		u.noteCause(last)
 		if u.failed = append(u.failed, test); len(u.failed) > 1 {
 			return
 		}
-		u.first = entry{test, "the test called Fail or FailNow"}
-		if n := len(u.log); n > 0 && u.log[n-1].test == test {
-			u.first = u.log[n-1]
-		}
-		if u.OnFail != nil {
+		if u.first = last; u.OnFail != nil {
 			u.OnFail(headline(u.first.text))
 		}
 	}
@@ -180,6 +185,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 			if result = u.sim.RunUntil(next); result.Reason != kernel.StopTime {
 				return result
 			}
+			u.checkHang()
 		}
 	}
 	return result

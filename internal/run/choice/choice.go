@@ -16,6 +16,8 @@ const (
 	Clients = "run/clients"
 	// Jitter is 1 if every message takes exactly the latency of its link.
 	Jitter = "run/jitter"
+	// Start holds the nanoseconds from midnight before Options.Start to the start of the wall clocks.
+	Start = "clock/start"
 	// OperationPrefix begins the names of a client's choices: work/<client>/op and
 	// work/<client>/plain.
 	OperationPrefix = "work/"

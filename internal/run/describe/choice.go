@@ -35,6 +35,8 @@ func Choice(c kernel.Choice, http string) string {
 		text = fmt.Sprintf("a statement on %s takes %v longer", parts[1], time.Duration(c.Value))
 	case parts[0] == "sql" && len(parts) == 3:
 		text = parts[1] + " refuses a connection: too many clients"
+	case c.Point == choice.Start:
+		text = time.Unix(0, c.Value).UTC().Format("the clock starts at 15:04:05.999999999 UTC on day ") + fmt.Sprint(c.Value/int64(24*time.Hour)+1)
 	case parts[0] == "setup":
 		text = fmt.Sprintf("the setup draws the minimum plus %d for %q", c.Value, strings.Join(parts[1:], "/"))
 	}

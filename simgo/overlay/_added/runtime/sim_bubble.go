@@ -46,8 +46,9 @@ type simBubble struct {
 	given  []simChoice // a hash table by key; its size is a power of two
 
 	naps       uint64 // see sim_busy.go
-	collected  bool   // a program has called runtime.GC
-	wallOffset int64  // of the test's wall clock from its monotonic clock
+	goroutines int    // of all processes
+	memoryUse  simMemoryUse
+	wallOffset int64 // of the test's wall clock from its monotonic clock
 
 	mapSeed   uintptr
 	objects   uint64 // those with a number, see sim_maps.go

@@ -32,10 +32,12 @@ var simgoDoor = &simTable{
 
 	lastTurns: func() *[64]uintptr { return &getg().bubble.sim.lastTurns },
 
-	usage: func() (naps uint64, collected bool) {
+	usage: func() (naps uint64, goroutines int) {
 		b := &getg().bubble.sim
-		return b.naps, b.collected
+		return b.naps, b.goroutines
 	},
+	memoryUse: func() simMemoryUse { return getg().bubble.sim.memoryUse },
+	checkC:    func(pc uintptr) { simCheckC(pc) },
 
 	newProcess:     simNewProcess,
 	enterProcess:   simEnterProcess,

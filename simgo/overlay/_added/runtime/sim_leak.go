@@ -1,6 +1,9 @@
 package runtime
 
-import "unsafe"
+import (
+	"internal/abi"
+	"unsafe"
+)
 
 // The search for leaks is the garbage collection behind Go's goroutine leak profile. It marks from
 // goroutines that can run, adds those that wait for something marked, and repeats. The goroutines
@@ -10,18 +13,52 @@ import "unsafe"
 // simLeakSearch is the bubble that searches for leaks, or nil.
 var simLeakSearch *synctestBubble
 
+// simLeakPass says what a search is for.
+var simLeakPass struct {
+	finalizers bool // it only finds the objects whose finalizers would run; every goroutine is a root
+	final      bool // the run is over, so nobody will follow a weak pointer
+}
+
 // simFindLeaks sets leaked in the goroutines of all simulated processes.
-func simFindLeaks() {
+func simFindLeaks(final bool) {
 	simLeakSearch = getg().bubble
+	simLeakPass.final = final
+	for _, p := range simLeakSearch.sim.processes[1:] {
+		p.hiddenTimers = make([]uintptr, len(p.timers.heap))
+		for i := range p.weaklyHeld {
+			simLeakPass.finalizers = simLeakPass.finalizers || !p.weaklyHeld[i].weak
+		}
+	}
+	if simLeakPass.finalizers {
+		simSearch()
+		simLeakPass.finalizers = false
+	}
+	simSearch()
+	simLeakSearch = nil
+}
+
+func simSearch() {
 	for work.goroutineLeak.pending.Store(true); work.goroutineLeak.pending.Load(); {
 		simCollect()
 	}
-	simLeakSearch = nil
 }
 
 // simIsLeakRoot reports whether the search must take a goroutine for one that can run.
 func simIsLeakRoot(gp *g) bool {
-	return simLeakSearch != nil && (gp.bubble != simLeakSearch || gp.sim.process == 0 || gp.sim.inSimulator != 0 || gp.sim.inRuntime)
+	return simLeakSearch != nil &&
+		(simLeakPass.finalizers || gp.bubble != simLeakSearch || gp.sim.process == 0 || gp.sim.inSimulator != 0 || gp.sim.inRuntime)
+}
+
+// simTinySize returns the size to allocate for a small object without pointers. Such objects share
+// blocks, and a block is marked as a whole. A lock gets its own block, or its neighbors would decide
+// whether it is reachable.
+//
+//go:nosplit
+func simTinySize(size uintptr, typ *_type) uintptr {
+	if size >= 8 && getg().sim.process != 0 && typ != nil && (typ.Kind() == abi.Struct || typ.Kind() == abi.Array) {
+		return maxTinySize
+	}
+	return size
 }
 
 // simSetLeaked marks a goroutine that the search has not reached.
@@ -56,6 +93,15 @@ func simBeginLeakSearch() {
 func simEndLeakSearch() {
 	if simLeakSearch == nil {
 		return
+	}
+	if simLeakPass.finalizers {
+		for _, p := range simLeakSearch.sim.processes[1:] {
+			for i := range p.weaklyHeld {
+				k := &p.weaklyHeld[i]
+				span := spanOfHeap(k.hidden[0]) // a tiny object is marked with its neighbors
+				k.reached = span != nil && span.spanclass != tinySpanClass && isMarkedOrNotInHeap(unsafe.Pointer(k.hidden[0]))
+			}
+		}
 	}
 	simEachRecord(func(object *unsafe.Pointer, hidden *uintptr) {
 		if *hidden != 0 {
@@ -94,6 +140,19 @@ func simEachRecord(f func(object *unsafe.Pointer, hidden *uintptr)) {
 		each(&p.left)
 		for i := range p.touched.list {
 			f(&p.touched.list[i].object, &p.touched.hidden[i])
+		}
+		f((*unsafe.Pointer)(unsafe.Pointer(&p.pools.slots)), &p.pools.hidden) // a real collector empties pools
+		for i := range p.timers.heap {
+			if t := &p.timers.heap[i].timer; *t == nil || (*t).state&timerZombie != 0 {
+				f((*unsafe.Pointer)(unsafe.Pointer(t)), &p.hiddenTimers[i])
+			}
+		}
+		for i := range p.weaklyHeld {
+			if k := &p.weaklyHeld[i]; simLeakPass.finalizers || k.weak && simLeakPass.final || !k.weak && k.reached {
+				for j := range k.pointers {
+					f(&k.pointers[j], &k.hidden[j])
+				}
+			}
 		}
 	}
 }

@@ -167,15 +167,12 @@ func simLeaveLocked() {
 		return
 	}
 	left := &gp.bubble.simProcess(gp.sim.process).left
-	for i := 0; left.at(simMostLeft) == nil; i++ {
-		m := gp.sim.mutexes.at(i)
-		if m == nil {
-			return
-		}
-		if m.mutex != nil {
+	for i := 0; left.at(simMostLeft) == nil && gp.sim.mutexes.at(i) != nil; i++ {
+		if m := gp.sim.mutexes.at(i); m.mutex != nil {
 			left.add(*m)
 		}
 	}
+	gp.sim.mutexes = simMutexes{} // the g lives on, and would keep them reachable
 }
 
 // simWaitsForMutex reports whether a goroutine waits for the mutex at a place in its mutexes.

@@ -11,8 +11,9 @@ type simPool struct {
 
 // simPools is a hash table of the pools that a process has used.
 type simPools struct {
-	slots []simPool // a power of two, at most half full
-	used  int
+	slots  []simPool // a power of two, at most half full
+	used   int
+	hidden uintptr // slots, during a search for leaks
 }
 
 // simPoolOf returns the objects of a pool for the process that runs.

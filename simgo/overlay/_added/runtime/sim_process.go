@@ -1,6 +1,6 @@
 package runtime
 
-import "unsafe"
+import _ "unsafe" // for linkname
 
 // simProcess is a simulated process. Its clocks are set before its goroutines
 // run, and they stand still while these do.
@@ -22,12 +22,13 @@ type simProcess struct {
 	active     bool   // it is on the list of the bubble
 	nextActive uint32
 
-	stalled    *[1 << 9]uint8   // stalls by place; nil unless it runs a test
-	ticks      bool             // each reading of a clock adds to ahead
-	ahead      int64            // how far readings are ahead of monotonic and wall
-	weaklyHeld []unsafe.Pointer // see simKeepWeak and simKeepFinalized
-	left       simMutexes       // that goroutines had locked when they ended, see simLeaveLocked
-	touched    simTouches
+	stalled      *[1 << 9]uint8 // stalls by place; nil unless it runs a test
+	ticks        bool           // each reading of a clock adds to ahead
+	ahead        int64          // how far readings are ahead of monotonic and wall
+	weaklyHeld   []simKept      // see sim_weak.go
+	hiddenTimers []uintptr      // stopped timers, during a search for leaks
+	left         simMutexes     // that goroutines had locked when they ended, see simLeaveLocked
+	touched      simTouches
 }
 
 // simProcess returns a process by its number, or nil.
@@ -69,6 +70,7 @@ func simJoin(gp *g) {
 			p.first.ptr().sim.before.set(gp)
 		}
 		p.first.set(gp)
+		gp.bubble.sim.goroutines++
 	}
 }
 
@@ -77,6 +79,7 @@ func simLeave(gp *g) {
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
 		return
 	}
+	gp.bubble.sim.goroutines--
 	before, after := gp.sim.before, gp.sim.after
 	if before != 0 {
 		before.ptr().sim.after = after

@@ -12,6 +12,9 @@ const (
 	simObjectSize = 64      // average size of an object
 )
 
+// simReadsStatistics notes where the program reads what is made up here.
+func simReadsStatistics() { getg().bubble.sim.memoryUse.statistics = simProgramCaller() }
+
 func simMemStats() MemStats {
 	return MemStats{
 		Alloc: simHeap, TotalAlloc: simHeap, Mallocs: simHeap / simObjectSize, Sys: 2*simHeap + 5*simMemory,

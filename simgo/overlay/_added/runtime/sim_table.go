@@ -19,7 +19,9 @@ type simTable struct {
 	// modulo their count.
 	lastTurns func() *[64]uintptr
 
-	usage func() (naps uint64, collected bool) // how often a busy goroutine had to sleep, and whether a program called runtime.GC
+	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
+	memoryUse func() simMemoryUse
+	checkC    func(pc uintptr) // with 0, calls calledC if a thread of C code was refused something
 
 	// Processes.
 	newProcess     func(stalls []simStall) (process uint32)
@@ -34,7 +36,7 @@ type simTable struct {
 	goroutines func(to []simGoroutineInfo, of uint32, stacks bool) int // describes those of a process, or all for 0, and returns how much room that takes
 	step       func() uint64                                           // counts when a call of settle begins or ends, so it is odd while programs run
 	interrupt  func(step uint64)                                       // stops the goroutines of that step; both are for outside of the simulation
-	findLeaks  func()                                                  // sets leaked in what goroutines returns; takes a garbage collection
+	findLeaks  func(final bool)                                        // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                                // how many are set, including those of sleeping goroutines
 
 	// The race detector. Both are nil without it.
@@ -65,6 +67,14 @@ type simTable struct {
 	panicked func(v any) // a panic that nothing has recovered
 	exited   func(code int)
 	hostname func() string
+	calledC  func(pc uintptr, refused string)
+}
+
+// simMemoryUse says where programs have last relied on the real garbage collector, or 0.
+type simMemoryUse struct {
+	collected  uintptr // runtime.GC
+	finalizer  uintptr // a finalizer, a cleanup or a weak pointer
+	statistics uintptr // runtime.ReadMemStats and the like
 }
 
 // simRunOptions are those of one simulation.

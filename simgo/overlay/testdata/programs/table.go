@@ -18,7 +18,9 @@ type table struct {
 	// modulo their count.
 	lastTurns func() *[64]uintptr
 
-	usage func() (naps uint64, collected bool) // how often a busy goroutine had to sleep, and whether a program called runtime.GC
+	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
+	memoryUse func() memoryUse
+	checkC    func(pc uintptr) // with 0, calls calledC if a thread of C code was refused something
 
 	// Processes.
 	newProcess     func(stalls []stall) (process uint32)
@@ -33,7 +35,7 @@ type table struct {
 	goroutines func(to []goroutineInfo, of uint32, stacks bool) int // describes those of a process, or all for 0, and returns how much room that takes
 	step       func() uint64                                        // counts when a call of settle begins or ends, so it is odd while programs run
 	interrupt  func(step uint64)                                    // stops the goroutines of that step; both are for outside of the simulation
-	findLeaks  func()                                               // sets leaked in what goroutines returns; takes a garbage collection
+	findLeaks  func(final bool)                                     // sets leaked in what goroutines returns; takes a garbage collection
 	timers     func(process uint32) int                             // how many are set, including those of sleeping goroutines
 
 	// The race detector. Both are nil without it.
@@ -64,6 +66,14 @@ type table struct {
 	panicked func(v any) // a panic that nothing has recovered
 	exited   func(code int)
 	hostname func() string
+	calledC  func(pc uintptr, refused string)
+}
+
+// memoryUse says where programs have last relied on the real garbage collector, or 0.
+type memoryUse struct {
+	collected  uintptr // runtime.GC
+	finalizer  uintptr // a finalizer, a cleanup or a weak pointer
+	statistics uintptr // runtime.ReadMemStats and the like
 }
 
 // runOptions are those of one simulation.
@@ -184,4 +194,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x48f160434995c8aa
+const tableVersion uint64 = 0x2abb692e89efc1d7

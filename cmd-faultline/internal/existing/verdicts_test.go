@@ -1,0 +1,54 @@
+package existing
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestVerdicts runs tests whose names say how they must end.
+func TestVerdicts(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/verdicts")); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	result, out := run(t, dir, "--seeds=60", "-v")
+	fails := regexp.MustCompile(`^Test(Leak|Hang|Deadlock|Fails|SameDay)`)
+	var aside strings.Builder
+	for _, o := range result.Outcomes {
+		want := "passed"
+		if fails.MatchString(o.Test) {
+			want = "failed"
+		} else if strings.HasPrefix(o.Test, "TestNeeds") {
+			want = "not simulated"
+		}
+		if verdictOf(o) != want {
+			t.Errorf("%s: %s, want %s", o.Test, verdictOf(o), want)
+		}
+		aside.WriteString(o.NotSimulated + "\n" + o.Failure + "\n")
+	}
+	for _, text := range []string{
+		"the clock starts at 23:59:59.99", "timers keep firing", "has waited at verdicts_test.go:30", "C code of example.com/verdicts ran",
+		`C code of example.com/verdicts called open("by-c")`, `called fopen("by-c")`, "no collection was counted", "calls runtime.GC at verdicts_test.go:",
+	} {
+		if !strings.Contains(out+aside.String(), text) {
+			t.Errorf("the output does not have %q", text)
+		}
+	}
+	if _, err := os.Stat(filepath.Join(dir, "by-c")); err == nil {
+		t.Error("C code has written a real file")
+	}
+	if t.Failed() || len(result.Outcomes) == 0 {
+		t.Fatal(out, &aside)
+	}
+
+	t.Setenv("FAULTLINE_KEEP_GOING", "1")
+	t.Setenv("FAULTLINE_SHRINK", "off")
+	if _, out := run(t, dir, "--seeds=30", "-run=Deadlock"); strings.Contains(out, "determinism") {
+		t.Errorf("a deadlock is reported as nondeterminism:\n%s", out)
+	}
+}
