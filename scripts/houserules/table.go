@@ -137,15 +137,15 @@ var table = map[string]moduleRule{
 		library:  true,
 	},
 	"services/redis": {
-		siblings: []string{"fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
+		siblings: []string{"internal", "kernel", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
 		library: true,
 	},
 	"services/kafka": {
-		siblings: []string{"fault", "faultline"}, external: []string{"github.com/twmb/franz-go/pkg/kfake"},
+		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/twmb/franz-go/pkg/kfake"},
 		library: true,
 	},
 	"services/s3": {
-		siblings: []string{"fault", "faultline"}, external: []string{"github.com/johannesboyne/gofakes3"},
+		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/johannesboyne/gofakes3"},
 		library: true,
 	},
 	"docs/examples/services": {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/relay"
 	"github.com/twmb/franz-go/pkg/kfake"
 )
 
@@ -28,10 +29,11 @@ type Options struct {
 	Reliable bool
 }
 
-// Add adds a node with a broker on port 9092.
+// Add adds a node with a broker on port 9092. A second node, <name>-storage, holds what survives a crash.
 func Add(w *faultline.World, name string, opt Options) *faultline.Node {
-	return w.AddService(name, func() (faultline.Service, error) {
-		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("kafka: %s: %w", name, serve(name, opt))) }}
+	r := relay.New(name + ":9092")
+	node := w.AddService(name, func() (faultline.Service, error) {
+		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("kafka: %s: %w", name, r.Forward())) }}
 		if opt.Partitions < 0 || opt.Partitions > math.MaxInt32 {
 			return s, fmt.Errorf("kafka.Options.Partitions is %d; give a number from 1 to %d", opt.Partitions, math.MaxInt32)
 		}
@@ -40,34 +42,21 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 		}
 		return s, nil
 	})
+	storage := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("kafka: %s: %w", name, r.Serve(opt.serve))) }}
+	w.AddService(name+relay.StorageSuffix, func() (faultline.Service, error) { return storage, nil })
+	return node
 }
 
-// serve returns only if the broker cannot start.
-func serve(name string, opt Options) error {
-	partitions := cmp.Or(opt.Partitions, 1)
-	_, err := kfake.NewCluster(
-		kfake.Ports(9092), kfake.DataDir("/var/lib/kafka"), kfake.SyncWrites(),
-		kfake.SeedTopics(int32(partitions), opt.Topics...), kfake.AllowAutoTopicCreation(), kfake.DefaultNumPartitions(partitions),
-		kfake.ListenFn(func(network, _ string) (net.Listener, error) {
-			l, err := net.Listen(network, ":9092")
-			return advertised{l, address(name + ":9092")}, err
-		}))
+// serve runs a broker until its disk is wiped.
+func (o Options) serve(l *relay.Listener) error {
+	partitions := cmp.Or(o.Partitions, 1)
+	broker, err := kfake.NewCluster(
+		kfake.Ports(9092), kfake.ListenFn(func(_, _ string) (net.Listener, error) { return l, nil }),
+		kfake.SeedTopics(int32(partitions), o.Topics...), kfake.AllowAutoTopicCreation(), kfake.DefaultNumPartitions(partitions))
 	if err != nil {
 		return err
 	}
-	select {}
+	<-l.Wiped
+	broker.Close()
+	return nil
 }
-
-// advertised is a listener that reports the node's name as its address. The broker sends that address
-// to its clients.
-type advertised struct {
-	net.Listener
-	address address
-}
-
-func (l advertised) Addr() net.Addr { return l.address }
-
-type address string
-
-func (address) Network() string  { return "tcp" }
-func (a address) String() string { return string(a) }

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -109,29 +111,35 @@ func (h *handler) deliver(from *session, signals []server.Signal) {
 		case sent.Signal == syscall.SIGURG: // it only wakes a process, such as the WAL writer
 		case h.inspector != nil && sent.PID == h.inspector.PID: // it handles the signal before its next query
 		default:
-			h.fail(fmt.Errorf("not simulated: %q needs a background process of the server, as CHECKPOINT, "+
-				"DROP DATABASE and pg_reload_conf do; leave the statement out in the test", from.statement))
+			h.refuseBackgroundWork(from)
 		}
 	}
 }
 
+func (h *handler) refuseBackgroundWork(s *session) {
+	h.fail(fmt.Errorf("not simulated: %q needs a background process of the server, as CHECKPOINT, "+
+		"DROP DATABASE and pg_reload_conf do; leave the statement out in the test", s.statement))
+}
+
 // keepAlive returns how the server probes a silent client: as Linux does, unless a setting says otherwise.
-func (h *handler) keepAlive(startup map[string]string) stream.KeepAlive {
-	setting := func(name string, linux int) int {
-		n, _ := strconv.Atoi(cmp.Or(startup[name], h.opt.Settings[name])) // the server reports bad values
-		return cmp.Or(max(n, 0), linux)
-	}
+func keepAlive(tcp server.TCPSettings) stream.KeepAlive {
 	return stream.KeepAlive{
-		Idle:     time.Duration(setting("tcp_keepalives_idle", 7200)) * time.Second,
-		Interval: time.Duration(setting("tcp_keepalives_interval", 75)) * time.Second,
-		Count:    setting("tcp_keepalives_count", 9),
+		Idle:     time.Duration(cmp.Or(tcp.IdleSeconds, 7200)) * time.Second,
+		Interval: time.Duration(cmp.Or(tcp.IntervalSeconds, 75)) * time.Second,
+		Count:    int(cmp.Or(tcp.Count, 9)),
 	}
 }
 
 // maxConnections returns how many connections programs may have. If the setting is no number, the server says so.
 func (o Options) maxConnections() (n int, ok bool) {
-	n, err := strconv.Atoi(cmp.Or(o.Settings["max_connections"], "100"))
-	return n, err == nil
+	text := "100"
+	for _, name := range slices.Sorted(maps.Keys(o.Settings)) {
+		if server.SettingName(name) == "max_connections" {
+			text = strings.TrimSpace(o.Settings[name])
+		}
+	}
+	number, err := strconv.ParseInt(text, 0, 32)
+	return int(number), err == nil
 }
 
 // reserveInspector gives the server's extra connection to the inspector before a program can take it. So

@@ -58,11 +58,14 @@ func sortKey(name string) string {
 	return number.ReplaceAllStringFunc(name, func(digits string) string { return fmt.Sprintf("%024s", digits) })
 }
 
-// place returns the source and the line of a character of the script, counted from 1. 0 is no character.
-func (s script) place(position int) string {
-	characters := []rune(s.sql)
+// place returns the source and the line of a character of a query, counted from 1. 0 is no character.
+func (s script) place(q query, position int) string {
+	characters := []rune(q.sql)
 	if position < 1 || position > len(characters) {
-		return s.source
+		if q.sql == s.sql {
+			return s.source
+		}
+		position = len(characters) // a statement's last line is better than none
 	}
-	return fmt.Sprintf("%s:%d", s.source, 1+strings.Count(string(characters[:position-1]), "\n"))
+	return fmt.Sprintf("%s:%d", s.source, 1+strings.Count(s.sql[:q.offset]+string(characters[:position-1]), "\n"))
 }

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -63,8 +64,8 @@ const maxClusters = 4
 
 var (
 	mu            sync.Mutex
-	installations = map[string]*server.Installation{} // by Options.Bin
-	clusters      []*cluster                          // the most recently used is last
+	installations = map[[2]string]*server.Installation{} // by Options.Bin and Options.Locale
+	clusters      []*cluster                             // the most recently used is last
 )
 
 // clusterFor returns the cluster of the options. It applies their schema unless that was done before.
@@ -83,18 +84,19 @@ func clusterFor(opt Options) (*cluster, error) {
 	if n, ok := opt.maxConnections(); ok {
 		settings = append(settings, fmt.Sprint("max_connections=", n+1)) // see reserveInspector
 	}
-	key := clusterKey{fmt.Sprintf("%q", []any{opt.Bin, opt.database(), opt.User, settings, scripts}), *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
+	key := clusterKey{fmt.Sprintf("%q", []any{opt.Bin, opt.Locale, opt.database(), opt.User, settings, scripts}), *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
 	if i := slices.IndexFunc(clusters, func(c *cluster) bool { return c.key == key }); i >= 0 {
 		c := clusters[i]
 		clusters = append(slices.Delete(clusters, i, i+1), c)
 		return c, nil
 	}
-	in := installations[opt.Bin]
+	where := [2]string{opt.Bin, opt.Locale}
+	in := installations[where]
 	if in == nil {
-		if in, err = server.Find(opt.Bin); err != nil {
+		if in, err = server.Find(opt.Bin, cmp.Or(opt.Locale, "C")); err != nil {
 			return nil, err
 		}
-		installations[opt.Bin] = in
+		installations[where] = in
 	}
 	image, err := in.Prepare(opt.database(), settings, func(socketDir string) error { return applySchema(opt, scripts, socketDir) })
 	if err != nil {
@@ -116,11 +118,8 @@ func applySchema(opt Options, scripts []script, socketDir string) error {
 		users += "CREATE USER " + server.QuoteIdentifier(opt.User) + " SUPERUSER"
 	}
 	for _, s := range append([]script{{"Options.User", users}}, scripts...) {
-		err := server.Exec(socketDir, opt.database(), s.sql)
-		if sqlErr, ok := errors.AsType[*wire.Error](err); ok {
-			return fmt.Errorf("%s: %w", s.place(sqlErr.Position), err)
-		} else if err != nil {
-			return fmt.Errorf("%s: %w", s.source, err)
+		if err := s.apply(socketDir, opt.database()); err != nil {
+			return err
 		}
 	}
 	if opt.Migrate == nil {
@@ -132,6 +131,24 @@ func applySchema(opt Options, scripts []script, socketDir string) error {
 	defer cancel()
 	if err := opt.Migrate(ctx, address.String()); err != nil {
 		return fmt.Errorf("Options.Migrate: %w", err)
+	}
+	return nil
+}
+
+// apply runs the script in a session of its own.
+func (s script) apply(socketDir, database string) error {
+	session, err := server.Dial(socketDir, database)
+	if err != nil {
+		return fmt.Errorf("%s: %w", s.source, err)
+	}
+	defer func() { _ = session.Close() }()
+	for _, q := range s.queries() {
+		err := session.Exec(q.sql, q.rows)
+		if sqlErr, ok := errors.AsType[*wire.Error](err); ok {
+			return fmt.Errorf("%s: %w", s.place(q, sqlErr.Position), err)
+		} else if err != nil {
+			return fmt.Errorf("%s: %w", s.source, err)
+		}
 	}
 	return nil
 }

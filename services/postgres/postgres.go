@@ -39,12 +39,16 @@ type Options struct {
 	// User is a superuser to create. The superusers postgres and root always exist. The server accepts
 	// every password.
 	User string
+	// Locale decides how text sorts and changes case, such as "en_US.UTF-8", the default of the Docker image.
+	// The machine must have it. Empty means "C", which sorts by bytes and knows only the case of ASCII letters.
+	Locale string
 
 	// Schema is a script of SQL statements.
 	Schema string
 	// Migrations is a directory whose .sql files are applied in the order of their numbers, and then of
 	// their names. Files that end in .down.sql are left out, and so are the down sections of goose,
 	// dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.
+	// A file is one transaction, unless it has the no-transaction marker of such a tool or comes from pg_dump.
 	Migrations string
 	// Migrate runs the program's own migration code. url is a connection URL for the superuser postgres.
 	// It must not store the real time or random values, or seeds differ between processes. A closure that

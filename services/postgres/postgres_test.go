@@ -80,12 +80,46 @@ func TestMigrations(t *testing.T) {
 	}
 }
 
+// These files run statement by statement. Semicolons in other places end no statement.
+func TestMigrationsWithoutTransaction(t *testing.T) {
+	const statements = `
+CREATE TABLE t (s text); /* a; /* nested; */ comment; */ CREATE INDEX CONCURRENTLY ON t (s); -- it's; here
+INSERT INTO t VALUES ('a;''b'), (E'c\';'), ($x$d;$$;$x$);
+CREATE FUNCTION "f;"() RETURNS text BEGIN ATOMIC SELECT 1; SELECT CASE WHEN true THEN 'e' END; END;
+CREATE RULE r AS ON UPDATE TO t DO (NOTIFY a; NOTIFY b);
+BEGIN; INSERT INTO t SELECT "f;"(); END; VACUUM t`
+	for _, marker := range []string{"-- +goose NO TRANSACTION", "-- migrate:up transaction:false", "-- +migrate Up notransaction", "---- tern: disable-tx ----"} {
+		got, err := query(t, postgres.Options{Migrations: directory(t, "1.sql", marker+statements)}, "SELECT s FROM t ORDER BY s")
+		if want := "[[a;'b] [c';] [d;$$;] [e]]"; err != nil || got != want {
+			t.Errorf("%s: got %s, %v, want %s", marker, got, err, want)
+		}
+	}
+}
+
+func TestDump(t *testing.T) {
+	const dump = "--\n-- PostgreSQL database dump\n--\n\n\\restrict k3y\n\nSET transaction_timeout = 0;\n" +
+		"SELECT pg_catalog.set_config('search_path', '', false);\nCREATE TABLE public.t (n int, s text);\n" +
+		"COPY public.t (n, s) FROM stdin;\n1\tit's;\n2\t\\N\n\\.\n\nCOPY public.t (n, s) FROM stdin;\n\\.\n\n\\unrestrict k3y\n\n"
+	if got, err := query(t, postgres.Options{Schema: dump}, "SELECT * FROM t"); err != nil || got != "[[1 it's;] [2 ]]" {
+		t.Errorf("got %s, %v", got, err)
+	}
+}
+
+func TestLocale(t *testing.T) {
+	for locale, want := range map[string]string{"": "[[f]]", "C.UTF-8": "[[t]]"} {
+		if got, err := query(t, postgres.Options{Locale: locale}, "SELECT 'É' ILIKE 'é'"); err != nil || got != want {
+			t.Errorf("locale %q: got %s, %v, want %s", locale, got, err, want)
+		}
+	}
+}
+
 // The schema is applied once, and what it stores is the same each time that it is applied.
 func TestSchemaIsAppliedOnce(t *testing.T) {
 	calls, answers := 0, map[string]bool{}
 	for range 2 {
 		opt := postgres.Options{
-			Schema:  "CREATE TABLE t AS SELECT now(), random(), gen_random_uuid(), pg_backend_pid()",
+			Schema: `CREATE EXTENSION "uuid-ossp"; CREATE TABLE t AS SELECT now(), random(), gen_random_uuid(), pg_backend_pid(),
+				uuid_generate_v1(), uuid_generate_v1mc(), uuid_generate_v4()`,
 			Migrate: func(context.Context, string) error { calls++; return nil },
 		}
 		for range 2 {
@@ -104,14 +138,16 @@ func TestSchemaIsAppliedOnce(t *testing.T) {
 func TestWrongOptions(t *testing.T) {
 	for want, opt := range map[string]postgres.Options{
 		`1_a.sql:3: syntax error at or near "TABEL" (SQLSTATE 42601)`: {Migrations: directory(t, "1_a.sql", "SELECT 'ä';\n\nCREATE TABEL t ()")},
-		"has no .sql files; ":                            {Migrations: directory(t)},
-		"no such file or directory; name a directory":    {Migrations: "missing"},
-		"Options.Schema: COPY FROM STDIN has no input":   {Schema: "CREATE TABLE t (n int); COPY t FROM STDIN"},
-		"Options.Migrate: dirty":                         {Migrate: func(context.Context, string) error { return errors.New("dirty") }},
-		"Options.Settings has Data-Directory, which":     {Settings: map[string]string{"Data-Directory": "/x"}},
-		"Options.Settings has autovacuum, which":         {Settings: map[string]string{"autovacuum": "on"}},
-		`unrecognized configuration parameter "no_such"`: {Settings: map[string]string{"no_such": "1"}},
-		"no programs postgres and initdb in Options.Bin": {Bin: directory(t)},
+		`1_a.sql:4: division by zero`:                                 {Migrations: directory(t, "1_a.sql", "-- +goose NO TRANSACTION\nSELECT 1;\n\nSELECT 1/0;\nSELECT 2;")},
+		"Options.Locale must be a UTF-8 locale":                       {Locale: "xx_YY.UTF-8"},
+		"has no .sql files; ":                                         {Migrations: directory(t)},
+		"no such file or directory; name a directory":                 {Migrations: "missing"},
+		"Options.Schema: COPY FROM STDIN has no input":                {Schema: "CREATE TABLE t (n int); COPY t FROM STDIN"},
+		"Options.Migrate: dirty":                                      {Migrate: func(context.Context, string) error { return errors.New("dirty") }},
+		"Options.Settings has Data-Directory, which":                  {Settings: map[string]string{"Data-Directory": "/x"}},
+		"Options.Settings has autovacuum, which":                      {Settings: map[string]string{"autovacuum": "on"}},
+		`unrecognized configuration parameter "no_such"`:              {Settings: map[string]string{"no_such": "1"}},
+		"no programs postgres and initdb in Options.Bin":              {Bin: directory(t)},
 	} {
 		if _, err := query(t, opt, ""); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("the error is %v, want %s", err, want)

@@ -91,7 +91,6 @@ func (s *session) connect(startup []byte) {
 		return
 	}
 	s.db.work += connectWork
-	s.conn.SetKeepAlive(s.db.keepAlive(wire.StartupParameters(startup)))
 	s.db.sessions = append(s.db.sessions, s)
 	s.run(0)
 }
@@ -133,6 +132,13 @@ func (s *session) run(signal syscall.Signal) {
 	turn.Hold, turn.Seed = s.work.Armed(), db.world.Sim().Stream("postgres/"+db.node.Name()).At(uint64(b.PID))
 	effects := b.Run(turn)
 	db.deliver(s, effects.Signals)
+	if effects.Background {
+		db.refuseBackgroundWork(s)
+	}
+	if effects.TCP != nil {
+		s.conn.SetKeepAlive(keepAlive(*effects.TCP))
+		s.conn.SetOptions(stream.Options{UserTimeout: time.Duration(effects.TCP.UserTimeoutMillis) * time.Millisecond})
+	}
 	if effects.Committed {
 		db.trace.committed(s)
 	}
@@ -191,6 +197,10 @@ func (s *session) takeOutput() {
 		switch s.statements.FromServer(m); m.Type() {
 		case wire.BackendKeyData:
 			clear(m[9:]) // the secret for canceling, which the server draws outside the simulation
+		case wire.CommandComplete:
+			if m.Body().Text() == "CHECKPOINT" { // the real checkpointer was so fast that the backend did not wait
+				s.db.refuseBackgroundWork(s)
+			}
 		case wire.ErrorResponse:
 			s.db.trace.failed(s, wire.DecodeError(m))
 		case wire.ReadyForQuery:

@@ -9,45 +9,43 @@ package redis
 
 import (
 	"fmt"
+	"time"
 
-	"github.com/alicebob/miniredis/v2"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/relay"
 )
 
-// Options configures a server. The zero value is a cache without a password.
+// Options configures a server. The zero value is a cache without a password, which loses all keys at a restart.
 type Options struct {
 	// Password is the password that clients must send. Empty means none.
 	Password string
-	// Persistent stands for a server that syncs every write: random faults never restart it, so it keeps
-	// its keys. Its clients still lose their connections. By default a restart loses all keys.
+	// Persistent stands for a server that syncs every write, so a restart keeps all keys.
 	Persistent bool
+	// ReplicationLag makes each restart a failover to a replica that lags by up to this time. The failover
+	// loses the latest acknowledged writes, unless WAIT has followed them. 0 means that there is no replica.
+	ReplicationLag time.Duration
 	// Reliable turns off the node's random faults, see [fault.Dependency].
 	Reliable bool
 }
 
-// Add adds a node with a server on port 6379.
+// Add adds a node with a server on port 6379. A second node, <name>-storage, holds what survives a crash.
 func Add(w *faultline.World, name string, opt Options) *faultline.Node {
-	s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, serve(opt))) }}
-	switch {
-	case opt.Reliable:
-	case opt.Persistent:
-		s.Faults = fault.Dependency(name).Without(fault.Kill)
-	default:
-		s.Faults = fault.Dependency(name)
-	}
-	return w.AddService(name, func() (faultline.Service, error) { return s, nil })
-}
-
-// serve returns only if the server cannot start.
-func serve(opt Options) error {
-	server := miniredis.NewMiniRedis()
-	server.ClockTTL(true)
-	if opt.Password != "" {
-		server.RequireAuth(opt.Password)
-	}
-	if err := server.StartAddr(":6379"); err != nil {
-		return err
-	}
-	select {}
+	r := relay.New(name + ":6379")
+	node := w.AddService(name, func() (faultline.Service, error) {
+		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, r.Forward())) }}
+		if opt.ReplicationLag < 0 {
+			return s, fmt.Errorf("redis.Options.ReplicationLag is %v; it must not be negative", opt.ReplicationLag)
+		}
+		if !opt.Reliable {
+			s.Faults = fault.Dependency(name)
+		}
+		return s, nil
+	})
+	replica := &replica{sim: w.Sim(), lag: opt.ReplicationLag}
+	node.Watch(replica)
+	run := func(l *relay.Listener) error { return serve(l, opt, replica) }
+	storage := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, r.Serve(run))) }}
+	w.AddService(name+relay.StorageSuffix, func() (faultline.Service, error) { return storage, nil })
+	return node
 }

@@ -13,8 +13,8 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/relay"
 	"github.com/johannesboyne/gofakes3"
-	"github.com/johannesboyne/gofakes3/backend/s3bolt"
 )
 
 // Options configures an object store. The zero value has no buckets.
@@ -25,10 +25,12 @@ type Options struct {
 	Reliable bool
 }
 
-// Add adds a node that serves HTTP on port 80. It accepts all credentials.
+// Add adds a node that serves HTTP on port 80. It accepts all credentials. A second node, <name>-storage,
+// holds what survives a crash.
 func Add(w *faultline.World, name string, opt Options) *faultline.Node {
-	return w.AddService(name, func() (faultline.Service, error) {
-		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("s3: %s: %w", name, serve(opt))) }}
+	r := relay.New(name + ":80")
+	node := w.AddService(name, func() (faultline.Service, error) {
+		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("s3: %s: %w", name, r.Forward())) }}
 		for _, bucket := range opt.Buckets {
 			if err := gofakes3.ValidateBucketName(bucket); err != nil {
 				return s, fmt.Errorf("s3.Options.Buckets has %q: %w", bucket, err)
@@ -39,18 +41,18 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 		}
 		return s, nil
 	})
+	storage := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("s3: %s: %w", name, r.Serve(opt.serve))) }}
+	w.AddService(name+relay.StorageSuffix, func() (faultline.Service, error) { return storage, nil })
+	return node
 }
 
-// serve returns only if the server cannot run.
-func serve(opt Options) error {
-	store, err := s3bolt.NewFile("/var/lib/s3.db")
-	if err != nil {
-		return err
-	}
-	for _, bucket := range opt.Buckets {
-		if err := store.CreateBucket(bucket); err != nil && !gofakes3.IsAlreadyExists(err) {
+// serve runs an object store until its disk is wiped.
+func (o Options) serve(l *relay.Listener) error {
+	s := newStore(l)
+	for _, bucket := range o.Buckets {
+		if err := s.CreateBucket(bucket); err != nil && !gofakes3.IsAlreadyExists(err) {
 			return err
 		}
 	}
-	return http.ListenAndServe(":80", gofakes3.New(store).Server())
+	return http.Serve(l, s)
 }

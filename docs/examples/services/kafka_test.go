@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/services/kafka"
 	kafkago "github.com/segmentio/kafka-go"
@@ -76,4 +77,37 @@ func TestKafkaKeepsRecords(t *testing.T) {
 			})
 		})
 	}
+}
+
+// Restarts and random faults neither duplicate the records of an idempotent producer nor abort a transaction.
+func TestKafkaExactlyOnce(t *testing.T) {
+	deterministic(t)
+	const records = 100
+	faultline.Run(t, faultline.Options{Duration: 3 * time.Minute, QuietFor: 175 * time.Second, Seeds: 4}, func(w *faultline.World) {
+		kafka.Add(w, "kafka", kafka.Options{Topics: []string{"orders"}})
+		networkFaults(w)
+		for i := range 5 { // the broker stores a batch, and dies before its answer arrives
+			at := time.Duration(i+1) * 700 * time.Millisecond
+			w.Script(fault.Fault{Kind: fault.Clog, Profile: "out", At: at - 200*time.Millisecond, For: 250 * time.Millisecond, Target: fault.Target{Nodes: []string{"kafka"}}},
+				fault.Fault{Kind: fault.PowerLoss, At: at, For: 100 * time.Millisecond, Target: fault.Target{Nodes: []string{"kafka"}}})
+		}
+		client(w, "c1", func(*faultline.Client) {
+			producer := must(kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.DefaultProduceTopic("orders"), kgo.TransactionalID("tx"), kgo.TransactionTimeout(2*time.Minute)))
+			check(producer.BeginTransaction())
+			for n := range records {
+				check(producer.ProduceSync(ctx, kgo.StringRecord(fmt.Sprint(n))).FirstErr())
+				time.Sleep(50 * time.Millisecond)
+			}
+			check(producer.EndTransaction(ctx, kgo.TryCommit))
+			consumer := must(kgo.NewClient(kgo.SeedBrokers("kafka:9092"), kgo.ConsumeTopics("orders"), kgo.FetchIsolationLevel(kgo.ReadCommitted())))
+			for n := 0; n < records; {
+				consumer.PollFetches(ctx).EachRecord(func(r *kgo.Record) {
+					if string(r.Value) != fmt.Sprint(n) {
+						w.Fail("each record is stored once", "record %d is %s", n, r.Value)
+					}
+					n++
+				})
+			}
+		})
+	})
 }

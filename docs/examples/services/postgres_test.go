@@ -241,6 +241,28 @@ func once(t *testing.T, f func(db *postgres.DB)) faultline.Outcome {
 	return out
 }
 
+// The server ends the session of a client that is cut off, wherever the settings come from.
+func TestPostgresKeepAlive(t *testing.T) {
+	faultline.Run(t, faultline.Options{Duration: time.Minute, Seeds: 1}, func(w *faultline.World) {
+		db := postgres.Add(w, "db", postgres.Options{Settings: map[string]string{"tcp_keepalives_interval": "1s"}})
+		w.Script(fault.Fault{Kind: fault.Isolate, At: time.Second, For: 50 * time.Second, Target: fault.Target{Nodes: []string{"c1"}}})
+		client(w, "c1", func(c *faultline.Client) {
+			a, b := connect(), connect()
+			exec(a, "SET tcp_keepalives_idle = '0.25min'")
+			exec(b, "SET tcp_keepalives_idle = 5; SET tcp_user_timeout = '30s'")
+			for _, step := range []struct {
+				at       time.Duration
+				sessions int
+			}{{20 * time.Second, 2}, {27 * time.Second, 1}, {33 * time.Second, 0}} {
+				sleepUntil(c, step.at)
+				if n := len(must(db.Query("SELECT pid FROM pg_stat_activity WHERE usename IS NOT NULL AND application_name <> 'faultline'"))); n != step.sessions {
+					w.Fail("silent sessions end", "there are %d sessions at %v, want %d", n, step.at, step.sessions)
+				}
+			}
+		})
+	})
+}
+
 func TestPostgresRefusesBackgroundWork(t *testing.T) {
 	for _, statement := range []string{"CHECKPOINT", "SELECT pg_reload_conf()"} {
 		out := once(t, func(*postgres.DB) { _, _ = connect().Exec(ctx, statement) })

@@ -55,8 +55,15 @@ type Turn struct {
 
 // Effects are what a turn did outside of its session.
 type Effects struct {
-	Signals   []Signal
-	Committed bool // a transaction that had written has committed
+	Signals    []Signal
+	Committed  bool         // a transaction that had written has committed
+	Background bool         // the statement needs a process of the server that runs in real time
+	TCP        *TCPSettings // nil unless they have changed
+}
+
+// TCPSettings say when a session gives up on a silent client. 0 is the system's default.
+type TCPSettings struct {
+	IdleSeconds, IntervalSeconds, Count, UserTimeoutMillis int32
 }
 
 // Signal is a signal that a backend has sent to another process of the server.
@@ -115,6 +122,11 @@ func (b *Backend) Run(t Turn) (e Effects) {
 			e.Signals = append(e.Signals, Signal{f.Value, syscall.Signal(f.Detail)})
 		case 'C':
 			e.Committed = true
+		case 'T':
+			e.TCP = &TCPSettings{}
+			err = binary.Read(b.frames, binary.NativeEndian, e.TCP)
+		case 'U':
+			e.Background = true
 		default:
 			b.State, b.Deadline = f.state(), time.Duration(f.Value)
 			return e

@@ -1,6 +1,7 @@
 package server
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"strings"
@@ -8,18 +9,26 @@ import (
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 )
 
-// Exec runs scripts one after another in a session of the superuser, in real time.
-func Exec(socketDir, database string, scripts ...string) error {
+// Session is a session of the superuser that runs in real time.
+type Session struct{ net.Conn }
+
+// Dial opens a session.
+func Dial(socketDir, database string) (Session, error) {
 	conn, err := net.Dial("unix", socketIn(socketDir))
 	if err != nil {
-		return err
+		return Session{}, err
 	}
-	defer func() { _ = conn.Close() }()
-	err = exchange(conn, wire.Startup("user", "postgres", "database", database))
-	for _, sql := range scripts {
-		if err == nil {
-			err = exchange(conn, wire.Script(sql))
-		}
+	if err := exchange(conn, wire.Startup("user", "postgres", "database", database)); err != nil {
+		return Session{}, errors.Join(err, conn.Close())
+	}
+	return Session{conn}, nil
+}
+
+// Exec runs statements as one query. rows are the input of COPY FROM STDIN; nil means none.
+func (s Session) Exec(sql string, rows []byte) error {
+	err := exchange(s, wire.Script(sql))
+	if rows != nil && errors.Is(err, wire.ErrNeedsInput) {
+		return exchange(s, wire.CopyInput(rows))
 	}
 	return err
 }

@@ -26,10 +26,11 @@ const oldestMajor = 14
 type Installation struct {
 	Version string // such as "15.18"
 
-	bin   string
-	major int
-	gate  *os.File // the compiled library
-	empty *Image
+	bin    string
+	locale string // of the empty cluster
+	major  int
+	gate   *os.File // the compiled library
+	empty  *Image
 }
 
 // notInstalled is the error for a missing program. It matches [errors.ErrUnsupported].
@@ -43,7 +44,7 @@ const howToInstall = "install PostgreSQL 14 or later and a C compiler, such as w
 
 // Find returns the installation whose programs are in bin. If bin is empty, it searches the machine.
 // The error matches [errors.ErrUnsupported] if the server or a C compiler is not installed.
-func Find(bin string) (*Installation, error) {
+func Find(bin, locale string) (*Installation, error) {
 	if bin == "" {
 		if bin = searchBin(); bin == "" {
 			return nil, notInstalled("the PostgreSQL server was not found; " + howToInstall + ", or set Options.Bin")
@@ -59,11 +60,11 @@ func Find(bin string) (*Installation, error) {
 	if err != nil {
 		return nil, err
 	}
-	in := &Installation{bin: bin, Version: versionPattern.FindString(banner)}
+	in := &Installation{bin: bin, locale: locale, Version: versionPattern.FindString(banner)}
 	if in.major = majorOf(in.Version); in.major < oldestMajor {
 		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, howToInstall))
 	}
-	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, gateSource, initdbFlags, dropTemplates)))[:16])
+	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, locale, gateSource, initdbFlags, dropTemplates)))[:16])
 }
 
 var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
@@ -165,7 +166,7 @@ func (in *Installation) build(dir string) error {
 	return nil
 }
 
-var initdbFlags = []string{"--username=postgres", "--auth=trust", "--encoding=UTF8", "--locale=C", "--no-sync", "--wal-segsize=1"}
+var initdbFlags = []string{"--username=postgres", "--auth=trust", "--encoding=UTF8", "--lc-messages=C", "--no-sync", "--wal-segsize=1"}
 
 // dropTemplates leaves the cluster with one database, which makes it a third of the size.
 const dropTemplates = "UPDATE pg_database SET datistemplate = false\nDROP DATABASE template0\nDROP DATABASE template1\n"
@@ -177,7 +178,10 @@ func (in *Installation) initdb() (*Image, error) {
 		return nil, err
 	}
 	defer scratch.remove()
-	if _, err := output(in.command(scratch, "initdb", initdbFlags...)); err != nil {
+	if _, err := output(in.command(scratch, "initdb", append(initdbFlags, "--locale="+in.locale)...)); err != nil {
+		if strings.Contains(err.Error(), "locale") {
+			err = fmt.Errorf("%w\nOptions.Locale must be a UTF-8 locale that locale -a lists; on Debian, install locales-all", err)
+		}
 		return nil, err
 	}
 	single := in.command(scratch, "postgres", "--single", "-F", "-c", "exit_on_error=on", "postgres")

@@ -25,9 +25,12 @@ var fixedSettings = []string{
 // pathSettings could point a server at the files of another cluster.
 var pathSettings = []string{"data_directory", "config_file", "hba_file", "ident_file", "external_pid_file"}
 
+// SettingName returns the canonical spelling of a setting's name.
+func SettingName(name string) string { return strings.ReplaceAll(strings.ToLower(name), "-", "_") }
+
 // IsFixed reports whether a test must leave a setting alone.
 func IsFixed(name string) bool {
-	name = strings.ReplaceAll(strings.ToLower(name), "-", "_")
+	name = SettingName(name)
 	return slices.Contains(pathSettings, name) || slices.ContainsFunc(fixedSettings, func(s string) bool { return strings.HasPrefix(s, name+"=") })
 }
 
@@ -51,8 +54,12 @@ func (in *Installation) Prepare(database string, settings []string, apply func(s
 	if err := s.Start(); err != nil {
 		return nil, err
 	}
+	session, err := Dial(s.scratch.dir, "postgres")
+	if err != nil {
+		return nil, err
+	}
 	// ALTER DATABASE cannot rename the only database.
-	if err := Exec(s.scratch.dir, "postgres", "UPDATE pg_database SET datname = "+QuoteLiteral(database)); err != nil {
+	if err := errors.Join(session.Exec("UPDATE pg_database SET datname = "+QuoteLiteral(database), nil), session.Close()); err != nil {
 		return nil, err
 	}
 	if err := apply(s.scratch.dir); err != nil {

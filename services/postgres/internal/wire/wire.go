@@ -12,6 +12,8 @@ import (
 // Types of messages from the client.
 const (
 	Bind     = 'B'
+	CopyData = 'd'
+	CopyDone = 'c'
 	Describe = 'D'
 	Execute  = 'E'
 	Parse    = 'P'
@@ -22,6 +24,7 @@ const (
 // Types of messages from the server.
 const (
 	BackendKeyData       = 'K'
+	CommandComplete      = 'C'
 	CopyInResponse       = 'G'
 	DataRow              = 'D'
 	ErrorResponse        = 'E'
@@ -132,19 +135,11 @@ func Startup(parameters ...string) []byte {
 	return encode(0, append(fields, "")...)[1:]
 }
 
-// StartupParameters returns the parameters of the message that opens a session.
-func StartupParameters(startup []byte) map[string]string {
-	r := Reader{startup}
-	r.Bytes(8)
-	parameters := map[string]string{}
-	for name := r.Text(); name != ""; name = r.Text() {
-		parameters[name] = r.Text()
-	}
-	return parameters
-}
-
 // Script returns the message that runs any number of statements.
 func Script(sql string) []byte { return encode(Query, sql) }
+
+// CopyInput returns the messages that carry all input of COPY FROM STDIN.
+func CopyInput(rows []byte) []byte { return append(encode(CopyData, rows), encode(CopyDone)...) }
 
 // Statement returns the messages that run one statement with parameters, and return its rows as text.
 func Statement(sql string, parameters []string) []byte {
@@ -187,6 +182,9 @@ func (e *Error) Fatal() Message {
 	return encode(ErrorResponse, "SFATAL", "VFATAL", "C"+e.Code, "M"+e.Message, "")
 }
 
+// ErrNeedsInput is the result of a statement that waits for [CopyInput].
+var ErrNeedsInput = errors.New("COPY FROM STDIN has no input here; use INSERT, or the output of pg_dump")
+
 // Result collects the answer to a script or a statement.
 type Result struct {
 	Rows [][]string // NULL is an empty string
@@ -207,7 +205,7 @@ func (r *Result) Read(buffer *[]byte) {
 		case ErrorResponse:
 			r.Err = DecodeError(m)
 		case CopyInResponse:
-			r.Err, r.Done = errors.New("COPY FROM STDIN has no input here; use INSERT, as pg_dump --inserts does"), true
+			r.Err, r.Done = ErrNeedsInput, true
 		case ReadyForQuery:
 			r.Done = true
 		}

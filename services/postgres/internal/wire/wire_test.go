@@ -18,7 +18,6 @@ func FuzzMessages(f *testing.F) {
 	f.Add(Statement("SELECT $1", []string{"x"}))
 	f.Add([]byte("P\x00\x00\x00\x04B\xff\xff\xff\xffB\x00\x00\x00\x0a\x00\x00\x7f\xff\x7f\xffE\x00\x00\x00\x00"))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		StartupParameters(data)
 		var s Statements
 		size := len(data)
 		for m := Cut(&data); m != nil; m = Cut(&data) {

@@ -42,6 +42,8 @@ enum {
 	COMMITTED = 'C',     // that transaction has committed
 	DATA = 'D',          // value: the number of bytes for the client that follow
 	SIGNALED = 'K',      // value: the process; detail: the signal
+	KEEPALIVE = 'T',     // the session's TCP settings follow, because they have changed
+	UNSIMULATED = 'U',   // the backend waits for a process that runs in real time
 };
 
 static struct { int64_t wall, monotonic, signal, hold, seed; } turn;
@@ -56,6 +58,8 @@ static volatile sig_atomic_t *interrupt_pending;
 static void (*process_interrupts)(void);
 static uint32_t (*transaction_id)(void);
 static void (*start_executor)(void *, int);
+static const char *(*wait_event_name)(uint32_t);
+static int *tcp_settings[4];
 
 static void *symbol(const char *name) {
 	void *address = dlsym(RTLD_DEFAULT, name);
@@ -103,12 +107,23 @@ static void say(int64_t kind, int64_t value, int64_t detail, const void *data, s
 	sigprocmask(SIG_SETMASK, &old, NULL);
 }
 
+// report_tcp_settings sends the values that the server has parsed, from whatever source.
+static void report_tcp_settings(void) {
+	static int32_t reported[4] = {-1};
+	int32_t current[4];
+	for (int i = 0; i < 4; i++) current[i] = *tcp_settings[i];
+	if (memcmp(current, reported, sizeof current) == 0) return;
+	memcpy(reported, current, sizeof current);
+	say(KEEPALIVE, 0, 0, current, sizeof current);
+}
+
 // yield ends the turn and waits for the next one. Signal handlers run only during a turn.
 static void yield(int64_t kind, int64_t value, int64_t detail) {
 	sigset_t all, old;
 	sigfillset(&all);
 	sigdelset(&all, SIGQUIT);
 	sigprocmask(SIG_BLOCK, &all, &old);
+	if (kind != ATTACHED) report_tcp_settings();
 	say(kind, value, detail, NULL, 0);
 	if (recvfrom(gate, &turn, sizeof turn, MSG_WAITALL, NULL, NULL) != sizeof turn) _exit(2);
 	sigprocmask(SIG_SETMASK, &old, NULL);
@@ -156,6 +171,23 @@ int RAND_bytes(unsigned char *bytes, int size) {
 	return 1;
 }
 
+// The extension uuid-ossp takes its UUIDs from libuuid, which reads the machine's entropy and clock.
+void uuid_generate_random(unsigned char uuid[16]) {
+	RAND_bytes(uuid, 16);
+	uuid[6] = (uuid[6] & 0x0f) | 0x40; // version
+	uuid[8] = (uuid[8] & 0x3f) | 0x80; // variant
+}
+
+void uuid_generate_time(unsigned char uuid[16]) {
+	static const int shifts[8] = {24, 16, 8, 0, 40, 32, 56, 48};
+	static uint64_t last;
+	uint64_t now = turn.wall / 100 + 0x01b21dd213814000; // in 100 ns since October 15, 1582
+	last = now > last ? now : last + 1;
+	uuid_generate_random(uuid);
+	for (int i = 0; i < 8; i++) uuid[i] = last >> shifts[i];
+	uuid[6] |= 0x10; // version
+}
+
 // simulate replaces what the backend has taken from the machine before its first message.
 static void simulate(uint64_t seed) {
 	simulated = true;
@@ -171,6 +203,9 @@ static void simulate(uint64_t seed) {
 static void attach(int socket) {
 	setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL); // the timeout for authentication
 	wait_event = symbol("my_wait_event_info");
+	wait_event_name = symbol("pgstat_get_wait_event");
+	const char *names[4] = {"tcp_keepalives_idle", "tcp_keepalives_interval", "tcp_keepalives_count", "tcp_user_timeout"};
+	for (int i = 0; i < 4; i++) tcp_settings[i] = symbol(names[i]);
 	interrupt_pending = symbol("InterruptPending");
 	process_interrupts = symbol("ProcessInterrupts");
 	transaction_id = symbol("GetTopTransactionIdIfAny");
@@ -223,6 +258,8 @@ int epoll_wait(int fd, struct epoll_event *events, int most, int milliseconds) {
 		return ready;
 	}
 	int64_t until = timeout < 0 ? NEVER : turn.monotonic + timeout;
+	const char *event = wait_event_name(**wait_event);
+	if (event && (strncmp(event, "Checkpoint", 10) == 0 || strcmp(event, "ProcSignalBarrier") == 0)) say(UNSIMULATED, 0, 0, NULL, 0);
 	for (;;) {
 		int ready = REAL(epoll_wait)(fd, events, most, 0);
 		if (ready != 0 || turn.monotonic >= until) return ready;
@@ -238,6 +275,10 @@ int kill(pid_t pid, int signal) {
 	if (gate >= 0 && result == 0 && signal && target != own_pid) say(SIGNALED, target, signal, NULL, 0);
 	return result;
 }
+
+#ifndef __GLIBC__
+typedef int __itimer_which_t;
+#endif
 
 int setitimer(__itimer_which_t which, const struct itimerval *to, struct itimerval *old) {
 	if (gate < 0) return REAL(setitimer)(which, to, old);

@@ -1,0 +1,95 @@
+package postgres
+
+import (
+	"regexp"
+	"strings"
+)
+
+// query is a part of a script that the server gets at once.
+type query struct {
+	sql    string
+	offset int    // in the script
+	rows   []byte // input of COPY FROM STDIN; nil for other statements
+}
+
+var (
+	// noTransaction matches the markers of goose, sql-migrate, dbmate, tern and Atlas, and the output of pg_dump.
+	noTransaction = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+no transaction|\+migrate\s+up\s+notransaction|migrate:up\s+transaction:false|` +
+		`atlas:txmode\s+none|PostgreSQL database dump)|---- tern: disable-tx ----|\\restrict )`)
+
+	// token matches what can hide or end a statement: comments, strings, quoted names, words and punctuation.
+	token = regexp.MustCompile(`(?s)--[^\n]*|/\*|[eE]'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|\$(?:[\pL_][\pL\d_]*)?\$|[\pL_][\pL\d_$]*|\\(?:un)?restrict [^\n]*|[();]`)
+
+	commentEdge = regexp.MustCompile(`/\*|\*/`)
+	copyEnd     = regexp.MustCompile(`(?m)^\\\.\r?$`)
+)
+
+// queries returns the whole script, or its statements if it must run outside a transaction.
+func (s script) queries() (list []query) {
+	if !noTransaction.MatchString(s.sql) {
+		return []query{{sql: s.sql}}
+	}
+	for start := 0; start < len(s.sql); {
+		begin, end, copies := nextStatement(s.sql[start:])
+		q := query{sql: s.sql[start+begin : start+end], offset: start + begin}
+		start += end
+		if at := copyEnd.FindStringIndex(s.sql[start:]); copies && at != nil {
+			_, rows, _ := strings.Cut(s.sql[start:start+at[0]], "\n")
+			q.rows, start = append([]byte{}, rows...), start+at[1]
+		}
+		// pg_dump 17 and later write this default, which older servers do not know.
+		if !strings.HasSuffix(q.sql, "SET transaction_timeout = 0;") {
+			list = append(list, q)
+		}
+	}
+	return list
+}
+
+// nextStatement returns where the first statement of a text begins and ends, and whether it is COPY FROM STDIN.
+// It skips the commands \restrict and \unrestrict of psql.
+func nextStatement(text string) (begin, end int, copies bool) {
+	depth, previous := 0, "" // depth counts parentheses, BEGIN ATOMIC and CASE
+	for {
+		at := token.FindStringIndex(text[end:])
+		if at == nil {
+			return begin, len(text), false
+		}
+		word := text[end+at[0] : end+at[1]]
+		end += at[1]
+		switch upper := strings.ToUpper(word); {
+		case word == ";" && depth == 0:
+			return begin, end, copies
+		case word == "/*":
+			end += commentLength(text[end:])
+		case word[0] == '$':
+			body, _, _ := strings.Cut(text[end:], word)
+			end = min(end+len(body)+len(word), len(text))
+		case word[0] == '\\':
+			begin = end
+		case word == "(", upper == "CASE" && depth > 0, upper == "ATOMIC" && previous == "BEGIN":
+			depth++
+		case word == ")", upper == "END":
+			depth = max(depth-1, 0)
+		case upper == "STDIN" && previous == "FROM":
+			copies = true
+		}
+		previous = strings.ToUpper(word)
+	}
+}
+
+// commentLength returns the length of the rest of a block comment. Such comments nest.
+func commentLength(text string) (length int) {
+	for depth := 1; depth > 0; {
+		at := commentEdge.FindStringIndex(text[length:])
+		if at == nil {
+			return len(text)
+		}
+		if text[length+at[0]] == '/' {
+			depth++
+		} else {
+			depth--
+		}
+		length += at[1]
+	}
+	return length
+}

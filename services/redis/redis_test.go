@@ -1,0 +1,189 @@
+package redis_test
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/services/redis"
+)
+
+// A script has these lines:
+//
+//	[TIMES] CONNECTION COMMAND [=> START OF THE REPLY]
+//	sleep    waits for half a second
+//	crash    kills the server, and waits until it is back
+type server struct {
+	dial  func() (net.Conn, error)
+	crash func()
+}
+
+func (s server) run(script string) error {
+	conns := map[string]*bufio.ReadWriter{}
+	for line := range strings.Lines(script) {
+		command, want, _ := strings.Cut(strings.TrimSpace(line), " => ")
+		words := strings.Fields(strings.ReplaceAll(command, "MEBIBYTE", strings.Repeat("x", 1<<20)))
+		switch {
+		case len(words) == 0 || words[0] == "#":
+			continue
+		case command == "sleep":
+			time.Sleep(500 * time.Millisecond)
+			continue
+		case command == "crash":
+			s.crash()
+			clear(conns)
+			continue
+		}
+		times, err := strconv.Atoi(words[0])
+		if err == nil {
+			words = words[1:]
+		}
+		if conns[words[0]] == nil {
+			conn, err := s.dial()
+			if err != nil {
+				return err
+			}
+			defer conn.Close()
+			conns[words[0]] = bufio.NewReadWriter(bufio.NewReader(conn), bufio.NewWriter(conn))
+		}
+		for range max(times, 1) {
+			if got, err := ask(conns[words[0]], words[1:], want != ""); err != nil || !strings.HasPrefix(got, want) {
+				return fmt.Errorf("%s: got %s, %v, want %s", command, got, err, want)
+			}
+		}
+	}
+	return nil
+}
+
+func ask(conn *bufio.ReadWriter, words []string, wait bool) (string, error) {
+	fmt.Fprintf(conn, "*%d\r\n", len(words))
+	for _, word := range words {
+		fmt.Fprintf(conn, "$%d\r\n%s\r\n", len(word), word)
+	}
+	if err := conn.Flush(); err != nil || !wait {
+		return "", err
+	}
+	return readReply(conn.Reader)
+}
+
+func readReply(r *bufio.Reader) (string, error) {
+	line, err := r.ReadString('\n')
+	if err != nil {
+		return "", err
+	}
+	line = strings.TrimSpace(line)
+	switch n, _ := strconv.Atoi(line[1:]); {
+	case line[0] != '$' && line[0] != '*':
+		return line, nil
+	case n < 0:
+		return "nil", nil
+	case line[0] == '$':
+		text := make([]byte, n+2)
+		_, err := io.ReadFull(r, text)
+		return string(text[:n]), err
+	default:
+		items := make([]string, n)
+		for i := 0; i < n && err == nil; i++ {
+			items[i], err = readReply(r)
+		}
+		return fmt.Sprint(items), err
+	}
+}
+
+// simulate runs a script against the stand-in. The script's crash is a fault of that kind.
+func simulate(t *testing.T, opt redis.Options, kind fault.Kind, script string) {
+	t.Helper()
+	faultline.Run(t, faultline.Options{Seeds: 2, Duration: time.Minute}, func(w *faultline.World) {
+		redis.Add(w, "cache", opt)
+		w.Script(fault.Fault{Kind: kind, When: fault.Trigger{Point: "crash"}, For: time.Second, Target: fault.Target{Nodes: []string{"cache"}}})
+		result := errors.New("the script has not ended")
+		var client *faultline.Node
+		client = w.GoClient("client", func(*faultline.Client) {
+			time.Sleep(time.Second)
+			result = server{
+				dial:  func() (net.Conn, error) { return net.Dial("tcp", "cache:6379") },
+				crash: func() { client.Point("crash"); time.Sleep(3 * time.Second) },
+			}.run(script)
+		})
+		w.Final("the replies are right", func() error { return result })
+	})
+}
+
+// forScripts runs the scripts that the stand-in and Redis must both pass.
+func forScripts(t *testing.T, run func(t *testing.T, persistent bool, script string)) {
+	t.Helper()
+	for _, name := range []string{"cache", "persistent"} {
+		script, err := os.ReadFile(filepath.Join("testdata", name+".txt"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Run(name, func(t *testing.T) { run(t, name == "persistent", string(script)) })
+	}
+}
+
+func TestScripts(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	forScripts(t, func(t *testing.T, persistent bool, script string) {
+		t.Helper()
+		simulate(t, redis.Options{Persistent: persistent}, fault.Kill, script)
+	})
+}
+
+func TestScriptsOnRealRedis(t *testing.T) {
+	if os.Getenv("REAL_REDIS") == "" {
+		t.Skip("set REAL_REDIS=1 to start redis-server")
+	}
+	forScripts(t, func(t *testing.T, persistent bool, script string) {
+		t.Helper()
+		dir := t.TempDir()
+		dial := func() (net.Conn, error) { return net.Dial("unix", filepath.Join(dir, "s")) }
+		var process *exec.Cmd
+		start := func() {
+			process = exec.Command("redis-server", "--port", "0", "--unixsocket", "s", "--save", "", "--appendfsync", "always",
+				"--appendonly", map[bool]string{false: "no", true: "yes"}[persistent])
+			if process.Dir = dir; process.Start() != nil {
+				t.Fatal("redis-server does not start")
+			}
+			for deadline := time.Now().Add(time.Minute); (server{dial: dial}).run("a PING => +PONG") != nil && time.Now().Before(deadline); {
+				time.Sleep(10 * time.Millisecond)
+			}
+		}
+		kill := func() { _ = errors.Join(process.Process.Kill(), process.Wait()) }
+		start()
+		defer kill()
+		if err := (server{dial, func() { kill(); time.Sleep(time.Second); start() }}).run(script); err != nil {
+			t.Error(err)
+		}
+	})
+}
+
+func TestCrashes(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	const old = "a SET old v => +OK\na RPUSH l x => :1\nsleep\nsleep\nsleep\na SET lock a NX => +OK\na RPUSH l y => :2\n"
+	failover := redis.Options{ReplicationLag: time.Second}
+	for _, c := range []struct {
+		name   string
+		opt    redis.Options
+		kind   fault.Kind
+		script string
+	}{
+		{"a failover loses the latest writes", failover, fault.Kill, old + "crash\nb GET old => v\nb LLEN l => :1\nb SET lock b NX => +OK"},
+		{"WAIT keeps them", failover, fault.Kill, old + "a WAIT 1 100 => :1\ncrash\nb GET lock => a"},
+		{"time keeps them", failover, fault.PowerLoss, old + "sleep\nsleep\ncrash\nb GET lock => a"},
+		{"password", redis.Options{ReplicationLag: time.Second, Password: "p"}, fault.Kill, "a AUTH p => +OK\n" + old + "crash\nb GET old => -NOAUTH"},
+		{"a wiped disk is empty", redis.Options{Persistent: true}, fault.WipeDisk, old + "crash\nb DBSIZE => :0"},
+	} {
+		t.Run(c.name, func(t *testing.T) { simulate(t, c.opt, c.kind, c.script) })
+	}
+}

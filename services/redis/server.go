@@ -1,0 +1,168 @@
+package redis
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"fmt"
+	"net"
+	"regexp"
+	"strconv"
+	"sync"
+
+	"github.com/alicebob/miniredis/v2"
+	"github.com/alicebob/miniredis/v2/server"
+	"github.com/hmdsefi/faultline/internal/relay"
+)
+
+// databases is the number of databases of Redis. The replica uses the numbers above them.
+const databases = 16
+
+// instance is a miniredis server with the behavior that it lacks.
+type instance struct {
+	*miniredis.Miniredis
+	opt     Options
+	replica *replica
+}
+
+// serve runs a server until its disk is wiped.
+func serve(l *relay.Listener, opt Options, replica *replica) error {
+	s := &instance{miniredis.NewMiniRedis(), opt, replica}
+	s.SetTime(l.Now())
+	s.ClockTTL(true)
+	s.RequireAuth(opt.Password)
+	first, err := s.Dial() // starts the server without a listener
+	if err != nil {
+		return err
+	}
+	_ = first.Close()
+	s.Server().SetPreHook(s.intercept)
+	replica.promote(s) // forgets the snapshot of a wiped disk
+	l.OnRestart = s.restart
+	for {
+		client, err := l.Accept()
+		if err != nil {
+			s.CtxCancel()
+			return err
+		}
+		s.Server().ServeConn(newConn(client, func() {
+			s.SetTime(l.Now())
+			replica.beforeCommands(s)
+		}))
+	}
+}
+
+// restart leaves what a server has after a crash.
+func (s *instance) restart() {
+	s.CtxCancel()      // ends blocking commands
+	s.Server().Close() // waits for the last commands of the old connections
+	s.Ctx, s.CtxCancel = context.WithCancel(context.Background())
+	s.run("SCRIPT", "FLUSH")
+	switch {
+	case s.opt.ReplicationLag > 0:
+		s.replica.promote(s)
+	case !s.opt.Persistent:
+		s.FlushAll()
+	}
+}
+
+// intercept answers the commands that miniredis would answer wrongly. It reports whether it has.
+func (s *instance) intercept(c *server.Peer, command string, args ...string) bool {
+	switch {
+	case command == "WAIT" && len(args) == 2 && s.opt.ReplicationLag > 0:
+		s.replica.catchUp()
+		c.WriteInt(1)
+		return true
+	case command == "SELECT" && len(args) == 1:
+		if n, _ := strconv.Atoi(args[0]); n >= databases { // miniredis reports bad numbers
+			c.WriteError("ERR DB index is out of range")
+			return true
+		}
+	}
+	return false
+}
+
+// run runs a command of the stand-in itself, which must succeed.
+func (s *instance) run(command ...string) {
+	var reply bytes.Buffer
+	peer := server.NewPeer(bufio.NewWriter(&reply))
+	if s.opt.Password != "" {
+		s.Server().Dispatch(peer, []string{"AUTH", s.opt.Password})
+	}
+	s.Server().Dispatch(peer, command)
+	if peer.Flush(); bytes.Contains(reply.Bytes(), []byte("-ERR")) {
+		panic(fmt.Sprintf("redis: %s: %s", command[0], &reply))
+	}
+}
+
+// maxSubscriberOutput is the unread output at which Redis disconnects a subscriber.
+const maxSubscriberOutput = 32 << 20
+
+// subscribed matches the reply to SUBSCRIBE and PSUBSCRIBE.
+var subscribed = regexp.MustCompile(`^[*>]3\r\n\$(9\r\n|10\r\np)subscribe\r\n`)
+
+// conn is a connection whose writes never wait, so that a client that does not read holds up nobody.
+type conn struct {
+	net.Conn
+	received func() // called when commands have arrived
+
+	mu         sync.Mutex
+	changed    sync.Cond
+	output     bytes.Buffer
+	subscriber bool
+	closed     bool
+}
+
+func newConn(client net.Conn, received func()) *conn {
+	c := &conn{Conn: client, received: received}
+	c.changed.L = &c.mu
+	go c.send()
+	return c
+}
+
+func (c *conn) Read(b []byte) (int, error) {
+	n, err := c.Conn.Read(b)
+	if n > 0 {
+		c.received()
+	}
+	return n, err
+}
+
+func (c *conn) Write(b []byte) (int, error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.subscriber = c.subscriber || subscribed.Match(b); c.subscriber && c.output.Len() > maxSubscriberOutput {
+		_ = c.Conn.Close()
+		return 0, net.ErrClosed
+	}
+	c.changed.Signal()
+	return c.output.Write(b)
+}
+
+// Close closes the connection after its output is sent.
+func (c *conn) Close() error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.closed = true
+	c.changed.Signal()
+	return nil
+}
+
+// send sends the output as fast as the client reads it.
+func (c *conn) send() {
+	defer func() { _ = c.Conn.Close() }()
+	for {
+		c.mu.Lock()
+		for c.output.Len() == 0 && !c.closed {
+			c.changed.Wait()
+		}
+		next := bytes.Clone(c.output.Next(32 << 10))
+		c.mu.Unlock()
+		if len(next) == 0 {
+			return
+		}
+		if _, err := c.Conn.Write(next); err != nil {
+			return
+		}
+	}
+}
