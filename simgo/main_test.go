@@ -64,7 +64,7 @@ func simulatedBinary() (binary string, err error) {
 	if err := os.MkdirAll(filepath.Dir(binary), 0o755); err != nil {
 		return "", err
 	}
-	dir, err := os.MkdirTemp(filepath.Dir(binary), "build-")
+	dir, err := os.MkdirTemp(filepath.Dir(binary), "faultline-temp-")
 	if err != nil {
 		return "", err
 	}

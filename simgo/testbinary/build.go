@@ -13,6 +13,7 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
@@ -49,8 +50,7 @@ func Build(ctx context.Context, o Options) error {
 	if strings.HasSuffix(o.Output, "/") {
 		output += "/"
 	}
-	flags := append(slices.Clip(o.Flags), linkerFlags(flagOf(o.Flags, "ldflags")))
-	return b.withOverlay(flags, func(flags []string) error { return b.buildAll(output, flags, o.Packages) })
+	return b.withOverlay(o.Flags, func(flags []string) error { return b.buildAll(output, flags, o.Packages) })
 }
 
 // buildAll builds the tests of the packages. A test with commands is linked by itself.
@@ -115,10 +115,11 @@ type builder struct {
 	env      []string // of the go command, beside that of this process
 	log      io.Writer
 	cache    string
-	temp     string // directory for this build
-	overlay  string // directory of the simulated runtime's files
-	toolexec string // path of the patched linker
-	command  string // path of the go command
+	temp     string   // directory for this build
+	overlay  string   // directory of the simulated runtime's files
+	toolexec string   // path of the patched linker
+	command  string   // path of the go command
+	goFlags  []string // see GoFlags
 	goroot   string
 	version  string
 	fixed    bool // GOTOOLCHAIN does not let the go command use another toolchain
@@ -137,7 +138,7 @@ func newBuilder(ctx context.Context, dir string, env []string, log io.Writer) (*
 		return nil, err
 	}
 	if err = os.MkdirAll(b.cache, 0o755); err == nil {
-		b.temp, err = os.MkdirTemp(b.cache, tempPrefix)
+		b.temp, err = os.MkdirTemp(b.cache, launcher.TempPrefix)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("cannot write to the cache of test binaries: %w; set %s to a directory that can be written to", err, CacheVariable)
@@ -168,7 +169,7 @@ func (b *builder) withOverlay(flags []string, build func(flags []string) error) 
 	if file, err = b.addUserOverlay(file, flags); err != nil {
 		return err
 	}
-	if slices.Contains(strings.Fields(flagOf(flags, "ldflags")), "-w=false") {
+	if slices.Contains(strings.Fields(b.flag(flags, "ldflags")), "-w=false") {
 		b.env = append(b.env, dwarfVariable+"=-dwarf")
 	}
 	steps, err := b.startLog(flags)
@@ -179,8 +180,13 @@ func (b *builder) withOverlay(flags []string, build func(flags []string) error) 
 	if b.toolexec, err = b.linker(); err != nil {
 		return err
 	}
-	all := slices.Concat([]string{"-toolexec='" + b.toolexec + "'"}, flags, []string{"-overlay=" + file, tagsFlag(flagOf(flags, "tags"))})
-	if race := flagOf(flags, "race"); race == "true" {
+	if tool := b.flag(flags, "toolexec"); tool != "" {
+		b.say("the simulated runtime needs -toolexec itself, so this build does not use %s", tool)
+	}
+	// A profile would change the standard library, which the test shares with its commands.
+	all := slices.Concat(flags, []string{"-toolexec='" + b.toolexec + "'", "-overlay=" + file, "-pgo=off",
+		tagsFlag(b.flag(flags, "tags")), linkerFlags(b.flag(flags, "ldflags"))})
+	if race, _ := strconv.ParseBool(b.flag(flags, "race")); race {
 		all = append(all, raceFlags()...)
 	}
 	if err := build(all); err != nil {
@@ -241,10 +247,10 @@ func (b *builder) goCommand(dir string, env []string, args ...string) error {
 	return fmt.Errorf("go %s: %w\n%s", args[0], err, text)
 }
 
-// flagOf returns the value of a flag of the go command, which GOFLAGS may set too.
-func flagOf(flags []string, name string) string {
+// flag returns the value of a flag of the go command, which GOFLAGS may set too.
+func (b *builder) flag(flags []string, name string) string {
 	value := ""
-	for _, f := range append(strings.Fields(os.Getenv("GOFLAGS")), flags...) {
+	for _, f := range slices.Concat(b.goFlags, flags) {
 		if n, v, ok := strings.Cut(strings.TrimLeft(f, "-"), "="); n == name && ok {
 			value = v
 		} else if n == name {
@@ -256,7 +262,7 @@ func flagOf(flags []string, name string) string {
 
 // addUserOverlay adds the files of an -overlay among the flags to ours.
 func (b *builder) addUserOverlay(ours string, flags []string) (string, error) {
-	theirs := flagOf(flags, "overlay")
+	theirs := b.flag(flags, "overlay")
 	if theirs == "" {
 		return ours, nil
 	}

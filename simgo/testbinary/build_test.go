@@ -207,7 +207,7 @@ func TestPlainGoTest(t *testing.T) {
 	if out := m.expect(0, "", "kinds: 20, edited"); strings.Contains(out, "first build") || m.binaries() != 2 {
 		t.Errorf("one file has changed, and there are %d binaries; output:\n%s", m.binaries(), out)
 	}
-	if left, _ := filepath.Glob(filepath.Join(m.cache, "faultline", tempPrefix+"*")); len(left) > 0 {
+	if left, _ := filepath.Glob(filepath.Join(m.cache, "faultline", "faultline-temp-*")); len(left) > 0 {
 		t.Errorf("temporary directories are left: %v", left)
 	}
 }
@@ -418,5 +418,16 @@ func TestUnknownToolchain(t *testing.T) {
 	}
 	if _, err := b.linker(); err == nil || !strings.Contains(err.Error(), "0 times, not once; use a Go release that faultline supports") {
 		t.Errorf("another linker: %v", err)
+	}
+}
+
+// The launched binary is built without cgo, so it has a file that the first binary has not.
+func TestLaunchedBinaryFollowsItsOwnFiles(t *testing.T) {
+	m := newModule(t, nil)
+	m.env = []string{"FAULTLINE_LAUNCHER=env", "CGO_ENABLED=1"}
+	for _, text := range []string{"first", "second"} {
+		m.write("launched_test.go", "//go:build !cgo\n\npackage store_test\n\nfunc init() { setting = \""+text+"\" }\n")
+		out, status := m.run("go", "test", "-v")
+		m.check(out, status, 0, "kinds: 20, "+text)
 	}
 }

@@ -51,16 +51,13 @@ func touch(file string) bool {
 	return true
 }
 
-// tempPrefix begins the names of temporary directories in the cache.
-const tempPrefix = "faultline-temp-"
-
 // cacheEntry matches the names that this package creates in the cache, except for links to toolchains.
 var cacheEntry = regexp.MustCompile(`^(` + strings.Join([]string{
 	`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
 	`link-go.+-[0-9a-f]{12}(\.exe)?`,
 	`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
 	`revision-[0-9a-f]{40,64}`,
-	tempPrefix + `[0-9]+`,
+	launcher.TempPrefix + `[0-9]+`,
 }, "|") + `)$`)
 
 // prune removes cache entries that were not used for long. Everything else in dir belongs to the user.

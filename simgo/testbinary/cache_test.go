@@ -30,7 +30,7 @@ func TestPrune(t *testing.T) {
 	file(binary("1"), cacheSize, time.Minute)
 	file(binary("2"), cacheSize, cacheGrace/2) // about to start
 	file(binary("3"), 1, 2*cacheGrace)         // too much
-	for _, name := range []string{binary("4"), "link-go1.26.8-0123456789ab", "runtime-0123456789abcdef.lock", tempPrefix + "17"} {
+	for _, name := range []string{binary("4"), "link-go1.26.8-0123456789ab", "runtime-0123456789abcdef.lock", "faultline-temp-17"} {
 		file(name, 1, cacheAge+time.Hour)
 	}
 	others := []string{"build-2024", gorootPrefix + "go1.27.3", "link-list", "notes.txt", "old.test", "overlay-1", "postgres"}

@@ -105,7 +105,7 @@ func (b *builder) compile(from source, commands []*planCommand, testFlags []stri
 	if patterns == nil {
 		return nil, nil
 	}
-	if mode := coverMode(testFlags); mode != "" && !from.release {
+	if mode := b.coverMode(testFlags); mode != "" && !from.release {
 		cover, err := b.coverCommands(from, flags, patterns, mode)
 		if err != nil {
 			return nil, err
@@ -151,13 +151,13 @@ func (b *builder) coverCommands(from source, flags, patterns []string, mode stri
 }
 
 // coverMode returns the mode of coverage that flags of go test ask for, or "".
-func coverMode(flags []string) string {
+func (b *builder) coverMode(flags []string) string {
 	switch {
-	case flagOf(flags, "covermode") != "":
-		return flagOf(flags, "covermode")
-	case flagOf(flags, "cover") != "true" && flagOf(flags, "coverpkg") == "":
+	case b.flag(flags, "covermode") != "":
+		return b.flag(flags, "covermode")
+	case b.flag(flags, "cover") != "true" && b.flag(flags, "coverpkg") == "":
 		return ""
-	case flagOf(flags, "race") == "true":
+	case b.flag(flags, "race") == "true":
 		return "atomic"
 	}
 	return "set"
@@ -212,7 +212,7 @@ func (b *builder) list(from source, args []string) (packages []listedPackage, er
 	if slices.Contains(args, "-export") {
 		list[2] += ",Export,BuildID,Imports,Deps"
 	}
-	env := append(from.env(), buildLog+"="+filepath.Join(b.temp, stepsFile))
+	env := append(from.env(b.goFlags), buildLog+"="+filepath.Join(b.temp, stepsFile))
 	out, err := b.output(from.dir, env, b.command, append(list, args...)...)
 	if err != nil {
 		return nil, err

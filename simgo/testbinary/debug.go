@@ -19,7 +19,11 @@ func LaunchDebugger(cmd *exec.Cmd) error {
 	if err != nil {
 		return err
 	}
-	return l.RunDebugger(cmd)
+	cache, err := cacheDir()
+	if err != nil {
+		return err
+	}
+	return l.RunDebugger(cmd, cache)
 }
 
 // optimizeLibrary returns the flag that exempts the standard library from the -N and -l in a value

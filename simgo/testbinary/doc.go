@@ -7,12 +7,12 @@
 // had run in the first binary.
 //
 // Binaries are built with the flags of the first one: -race, -cover, -tags, -ldflags,
-// -mod and the others that change a binary, except -toolexec, which is needed here.
+// -mod and the others that change a binary, except -toolexec, which is needed here, and -pgo.
 //
 // On other systems than Linux the second binary is cross-compiled, and runs through a launcher,
 // see [UsesLauncher].
 //
 // The second binary also has the main packages that the test's sources name, see [Commands].
-// go test never reuses the result of such a test. It reuses other results until a file or an
+// go test never reuses the result of such a test, or of a launched one. It reuses other results until a file or an
 // environment variable changes that either process has read.
 package testbinary

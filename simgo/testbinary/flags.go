@@ -3,6 +3,8 @@ package testbinary
 import (
 	"bytes"
 	"context"
+	"crypto/sha256"
+	"errors"
 	"flag"
 	"fmt"
 	"os"
@@ -23,7 +25,7 @@ import (
 //
 // A binary is found by the contents of that of this process, which depend on everything
 // that it was built from. So nothing has to be asked of the go command, unless the test has
-// commands: this binary does not contain them.
+// commands or runs through a launcher: this binary contains neither commands nor the files for Linux.
 var simulatedBinary = sync.OnceValues(findBinary)
 
 // BinaryVariable names the environment variable for a binary with the simulated runtime that [Build] has
@@ -60,12 +62,15 @@ func findBinary() (string, error) {
 	if givenBinary != "" {
 		return givenBinary, nil
 	}
-	if len(ownCommands()) > 0 {
-		doNotCacheResult() // go test does not know their sources
+	if len(ownCommands()) > 0 || UsesLauncher() {
+		doNotCacheResult() // go test does not know all sources
 	} else if touch(binary) {
 		return binary, nil
 	}
 	b, err := newBuilder(context.Background(), startDir, append(env, target...), Terminal())
+	if errors.Is(err, errNoGo) && len(ownCommands()) == 0 && touch(binary) { // see CachedFile
+		return binary, nil
+	}
 	if err != nil {
 		return "", err
 	}
@@ -74,26 +79,58 @@ func findBinary() (string, error) {
 		return "", err
 	}
 	err = b.withOverlay(append(flags, CommandFlags()...), func(flags []string) (err error) {
-		plan, record := "", strings.TrimSuffix(binary, ".test")+".link"
-		if len(ownCommands()) > 0 {
-			var id string
-			if plan, id, err = b.compileCommands(startDir, ownCommands(), flags); err != nil {
-				return err
-			}
-			if binary = strings.TrimSuffix(binary, ".test") + "-" + id + ".test"; touch(binary) {
-				return nil
-			}
-			if made := filepath.Join(b.temp, "relinked"); b.relink(record, made, plan) {
-				return b.keep(made, binary)
-			}
-		}
-		if err := b.buildLike(self, binary, flags, packagePath(info), plan); err != nil || plan == "" {
-			return err
-		}
-		_ = os.Rename(plan+".link", record) // without it the next build is only slower
-		return nil
+		binary, err = b.provide(self, binary, flags, packagePath(info))
+		return err
 	})
 	return binary, err
+}
+
+// provide returns the binary that belongs to the test binary self, and builds it if necessary. Its name is
+// that of cached, with a hash of the inputs that self does not have.
+func (b *builder) provide(self, cached string, flags []string, pkg string) (binary string, err error) {
+	var plan, inputs, commands string
+	if UsesLauncher() {
+		if inputs, err = b.inputsOf(flags, pkg); err != nil {
+			return "", err
+		}
+	}
+	if len(ownCommands()) > 0 {
+		if plan, commands, err = b.compileCommands(startDir, ownCommands(), flags); err != nil {
+			return "", err
+		}
+	}
+	name := func(id, extension string) string {
+		if id != "" {
+			id = fmt.Sprintf("-%.8x", sha256.Sum256([]byte(id)))
+		}
+		return strings.TrimSuffix(cached, ".test") + id + extension
+	}
+	binary, record := name(inputs+commands, ".test"), name(inputs, ".link")
+	if touch(binary) {
+		return binary, nil
+	}
+	if made := filepath.Join(b.temp, "relinked"); plan != "" && b.relink(record, made, plan) {
+		return binary, b.keep(made, binary)
+	}
+	if err := b.buildLike(self, binary, flags, pkg, plan); err != nil {
+		return "", err
+	}
+	if plan != "" {
+		_ = os.Rename(plan+".link", record) // without it the next build is only slower
+	} else if latest := filepath.Join(b.temp, "latest"); binary != cached && os.Link(binary, latest) == nil {
+		_ = os.Rename(latest, cached) // only machines without Go need it
+	}
+	return binary, nil
+}
+
+// inputsOf compiles the test of a package, and returns a text that changes with any of its inputs.
+func (b *builder) inputsOf(flags []string, pkg string) (string, error) {
+	packages, err := b.list(source{dir: b.dir}, slices.Concat(flags, []string{"-export", "-deps", "-test", "--", pkg}))
+	var ids strings.Builder
+	for _, p := range packages {
+		ids.WriteString(p.ImportPath + " " + p.BuildID + "\n")
+	}
+	return ids.String(), err
 }
 
 // buildLike builds the package of the test binary self.
@@ -137,21 +174,24 @@ func packagePath(info *debug.BuildInfo) string {
 // buildSettings returns the flags and the environment of the go command that built this
 // binary, as far as they are recorded and matter.
 func buildSettings(info *debug.BuildInfo) (flags, env []string) {
-	ldflags := flagOf(commandLineFlags("ldflags"), "ldflags") // with -trimpath they are not recorded
+	for _, f := range commandLineFlags("ldflags", "gcflags", "asmflags") { // at most the last of each is recorded
+		flags = append(flags, f)
+		if value, ok := strings.CutPrefix(f, "-gcflags="); ok {
+			flags = append(flags, optimizeLibrary(value)...)
+		}
+	}
 	for _, s := range info.Settings {
 		switch s.Key {
 		case "-race", "-msan", "-asan", "-trimpath": // recorded if set
 			flags = append(flags, s.Key)
 		case "-gcflags":
 			flags = append(append(flags, s.Key+"="+s.Value), optimizeLibrary(s.Value)...)
-		case "-tags", "-asmflags", "-pgo":
+		case "-tags", "-asmflags", "-ldflags":
 			flags = append(flags, s.Key+"="+s.Value)
 		case "-buildmode":
 			if s.Value != "exe" {
 				flags = append(flags, s.Key+"="+s.Value)
 			}
-		case "-ldflags":
-			ldflags = s.Value
 		case "-compiler", "DefaultGODEBUG":
 		default:
 			if !strings.HasPrefix(s.Key, "-") && !strings.HasPrefix(s.Key, "vcs") {
@@ -159,7 +199,7 @@ func buildSettings(info *debug.BuildInfo) (flags, env []string) {
 			}
 		}
 	}
-	return append(flags, linkerFlags(ldflags)), env
+	return flags, env
 }
 
 // linkerFlags returns -ldflags with those of the user. The simulation needs the symbol table, but

@@ -29,9 +29,8 @@ func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer
 		return err
 	}
 	defer b.close()
-	ldflags := "-ldflags=" + flagOf(o.Flags, "ldflags") + " -s=false -w" // the simulation needs the symbol table
 	var command []string
-	err = b.withOverlay(append(slices.Clip(o.Flags), ldflags), func(flags []string) error {
+	err = b.withOverlay(o.Flags, func(flags []string) error {
 		command = slices.Concat([]string{"test", "-vet=off"}, flags, o.Packages)
 		// Tests can take long, so only this first step is followed as a build.
 		first := slices.DeleteFunc(slices.Clone(flags), func(f string) bool { return !isBuildFlag(f) })

@@ -113,6 +113,9 @@ func followInputs() (env []string, done func()) {
 	if flagValue("testlogfile") == "" && inputs != nil { // go test will not keep the result
 		return inputsEnv(), func() {}
 	}
+	if UsesLauncher() { // nor that of a launched test
+		return nil, doNotCacheResult
+	}
 	f, err := os.CreateTemp("", "faultline-inputs-")
 	if err != nil {
 		return nil, doNotCacheResult

@@ -51,9 +51,6 @@ func runSimulated(cmd *exec.Cmd) error {
 	if err != nil {
 		return err
 	}
-	if os.Getenv(launcher.ImageVariable) != "" {
-		doNotCacheResult() // go test does not know what is in the image
-	}
 	cmd.Env = append(cmd.Environ(), CacheVariable+"="+filepath.Dir(cache), "XDG_CACHE_HOME="+cache, flagsVariable+"="+strings.Join(CommandFlags(), "\n"))
 	notices, err := l.Run(cmd, cache)
 	_, _ = Terminal().Write(notices)

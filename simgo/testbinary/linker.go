@@ -11,6 +11,8 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
+
+	"github.com/hmdsefi/faultline/simgo/internal/words"
 )
 
 // linkerEdits change the installation's own linker, with which test binaries are linked.
@@ -132,7 +134,7 @@ func (b *builder) linker() (string, error) {
 	}
 	built := filepath.Join(b.temp, "link")
 	// It runs on this machine and depends on nothing of the user's module.
-	host := []string{"GOFLAGS=", "GOWORK=off", "GOOS=", "GOARCH=", "CGO_ENABLED=0"}
+	host := []string{"GOFLAGS=" + words.Join(nil), "GOWORK=off", "GOOS=", "GOARCH=", "CGO_ENABLED=0"}
 	if err := b.goCommand(b.temp, host, "build", "-overlay="+overlay, "-o", built, "cmd/link"); err != nil {
 		return "", fmt.Errorf("cannot build the linker: %w", err)
 	}

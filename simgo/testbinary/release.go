@@ -10,6 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/simgo/internal/words"
 )
 
 // source is a place where the go command compiles commands.
@@ -20,16 +22,16 @@ type source struct {
 }
 
 // env returns the environment of the go command. A release is compiled by the test's toolchain.
-func (s source) env() []string {
+func (s source) env(goFlags []string) []string {
 	if !s.release {
 		return nil
 	}
-	return []string{"GOWORK=" + s.work, "GOTOOLCHAIN=local", "GOFLAGS=" + strings.Join(s.keep(strings.Fields(os.Getenv("GOFLAGS"))), " ")}
+	return []string{"GOWORK=" + s.work, "GOTOOLCHAIN=local", "GOFLAGS=" + words.Join(s.keep(goFlags))}
 }
 
 // flags returns the flags of the go command, given those of the test.
 func (s source) flags(test []string) []string {
-	flags := append(s.keep(test), "-pgo=off", "-buildvcs=false") // a default.pgo would change the standard library
+	flags := append(s.keep(test), "-buildvcs=false")
 	if _, err := os.Stat(filepath.Join(s.dir, "vendor")); s.release && err == nil && strings.Contains(s.dir, "@") {
 		flags = append(flags, "-mod=readonly") // the zip of a module has only a part of that directory
 	}
@@ -39,6 +41,7 @@ func (s source) flags(test []string) []string {
 // keep returns those flags of a test that apply to commands.
 func (s source) keep(flags []string) []string {
 	return slices.DeleteFunc(slices.Clone(flags), func(f string) bool {
+		f = "-" + strings.TrimLeft(f, "-")
 		return strings.HasPrefix(f, "-cover") || strings.HasPrefix(f, "-ldflags") || s.release && strings.HasPrefix(f, "-mod")
 	})
 }
@@ -145,7 +148,7 @@ func (b *builder) locateModule(pkg, version string) (source, string, error) {
 	for _, proxy := range [][]string{{"GOPROXY=off"}, nil} {
 		problems = nil
 		for module := pkg; strings.Contains(module, "/"); module = path.Dir(module) {
-			out, err := b.output("/", append(proxy, "GOWORK=off", "GOFLAGS="), b.command, "mod", "download", "-json", module+"@"+version)
+			out, err := b.output("/", append(proxy, "GOWORK=off", "GOFLAGS="+words.Join(nil)), b.command, "mod", "download", "-json", module+"@"+version)
 			found, _ := decodeAll[struct{ Dir, Error string }](out) // without an answer, err says why
 			if len(found) == 0 {
 				return source{}, "", fmt.Errorf("cannot download %s@%s: %w", module, version, err)

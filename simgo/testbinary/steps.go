@@ -138,7 +138,7 @@ func (b *builder) runtimeID(flags []string) string {
 	h := sha256.New()
 	_, _ = fmt.Fprintln(h, b.overlay, slices.Sorted(slices.Values(b.env)))
 	for _, name := range []string{"race", "asan", "msan", "gcflags", "asmflags", "trimpath"} {
-		_, _ = fmt.Fprintf(h, "%s=%s\n", name, flagOf(flags, name))
+		_, _ = fmt.Fprintf(h, "%s=%s\n", name, b.flag(flags, name))
 	}
 	return fmt.Sprintf("%x", h.Sum(nil)[:8])
 }

@@ -2,6 +2,7 @@ package testbinary
 
 import (
 	"bytes"
+	"context"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -12,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/simgo/internal/words"
 	"github.com/hmdsefi/faultline/simgo/overlay"
 )
 
@@ -21,10 +23,10 @@ func (b *builder) findToolchain() error {
 	if b.command, err = exec.LookPath("go"); err != nil {
 		return errNoGo
 	}
-	cmd := exec.CommandContext(b.ctx, b.command, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN")
+	cmd := exec.CommandContext(b.ctx, b.command, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOFLAGS")
 	cmd.Dir, cmd.Env = b.dir, append(os.Environ(), b.env...)
 	out, err := cmd.Output()
-	var settings struct{ GOROOT, GOVERSION, GOTOOLCHAIN string }
+	var settings struct{ GOROOT, GOVERSION, GOTOOLCHAIN, GOFLAGS string }
 	if err == nil {
 		err = json.Unmarshal(out, &settings)
 	}
@@ -36,7 +38,16 @@ func (b *builder) findToolchain() error {
 		return fmt.Errorf("%s env does not work: %w", b.command, err)
 	}
 	b.goroot, b.version, b.fixed = settings.GOROOT, settings.GOVERSION, settings.GOTOOLCHAIN == "local"
+	b.goFlags = words.Split(settings.GOFLAGS)
 	return nil
+}
+
+// GoFlags returns the flags that the go command adds to its command line in a directory: those of the
+// variable GOFLAGS, or else those that go env -w has stored.
+func GoFlags(ctx context.Context, dir string) ([]string, error) {
+	b := &builder{ctx: ctx, dir: dir}
+	err := b.findToolchain()
+	return b.goFlags, err
 }
 
 // errNoGo is what tests report where there is nothing to build them with.

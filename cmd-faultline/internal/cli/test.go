@@ -32,6 +32,10 @@ func testCommand(s *session) *cobra.Command {
 }
 
 func (s *session) test(args []string) error {
+	args, err := existing.WithGoFlags(s.context(), args)
+	if err != nil {
+		return err
+	}
 	request, err := existing.Parse(args)
 	if err != nil {
 		return usageError{err}

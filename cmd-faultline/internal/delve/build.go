@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -21,7 +20,11 @@ func (s *Session) binary() string { return filepath.Join(s.Temp, "test.exe") } /
 // build builds the test binary. If it is for a launcher, build returns the environment of the go
 // command that makes it so.
 func (s *Session) build(ctx context.Context) (target []string, err error) {
-	flags := append(slices.Clone(s.Flags), "-trimpath=false", "-ldflags="+strings.TrimSpace(userLinkerFlags(s.Flags)+" -s=false -w=false"))
+	goFlags, err := testbinary.GoFlags(ctx, s.Dir)
+	if err != nil {
+		return nil, err
+	}
+	flags := append(slices.Clone(s.Flags), "-trimpath=false", "-ldflags="+strings.TrimSpace(userLinkerFlags(append(goFlags, s.Flags...))+" -s=false -w=false"))
 	for _, pattern := range s.Debugged {
 		flags = append(flags, "-gcflags="+pattern+"=-N -l")
 	}
@@ -46,10 +49,10 @@ func (s *Session) build(ctx context.Context) (target []string, err error) {
 	return target, testbinary.Build(ctx, testbinary.Options{Dir: s.Dir, Packages: []string{"."}, Flags: flags, Env: s.BuildEnv, Output: s.binary(), Log: s.Err})
 }
 
-// userLinkerFlags returns the value of -ldflags among the flags, or in GOFLAGS.
+// userLinkerFlags returns the value of -ldflags among the flags.
 func userLinkerFlags(flags []string) (value string) {
-	for _, f := range append(strings.Fields(os.Getenv("GOFLAGS")), flags...) {
-		if v, ok := strings.CutPrefix(f, "-ldflags="); ok {
+	for _, f := range flags {
+		if v, ok := strings.CutPrefix(strings.TrimLeft(f, "-"), "ldflags="); ok {
 			value = v
 		}
 	}

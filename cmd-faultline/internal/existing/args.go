@@ -1,11 +1,14 @@
 package existing
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Request is a command line of faultline test.
@@ -36,6 +39,17 @@ var (
 		"modfile":  "it builds in a temporary workspace, from the go.mod file of each module",
 	}
 )
+
+// WithGoFlags puts those flags of GOFLAGS before the arguments that faultline test must know of. The go
+// command applies the others by itself.
+func WithGoFlags(ctx context.Context, args []string) ([]string, error) {
+	flags, err := testbinary.GoFlags(ctx, "")
+	known := slices.Concat(buildFlags, []string{"run", "skip", "timeout", "short", "json"})
+	return append(slices.DeleteFunc(flags, func(flag string) bool {
+		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimLeft(flag, "-"), "test."), "=")
+		return !slices.Contains(known, name) && !slices.Contains(known, name+"=")
+	}), args...), err
+}
 
 // Parse reads the arguments of faultline test.
 func Parse(args []string) (*Request, error) {

@@ -39,6 +39,19 @@ func TestParse(t *testing.T) {
 	}
 }
 
+func TestStoredGoFlags(t *testing.T) {
+	stored := filepath.Join(t.TempDir(), "env")
+	if err := os.WriteFile(stored, []byte("GOFLAGS=-mod=mod '-tags=a b' -run=A/b -timeout=1h\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("GOENV", stored)
+	t.Setenv("GOFLAGS", "")
+	got, err := WithGoFlags(t.Context(), []string{"./a"})
+	if want := []string{"-tags=a b", "-run=A/b", "-timeout=1h", "./a"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q (%v), want %q", got, err, want)
+	}
+}
+
 // needs skips a test unless an environment variable asks for it.
 func needs(t *testing.T, variable string) {
 	t.Helper()

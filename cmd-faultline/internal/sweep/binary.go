@@ -32,7 +32,7 @@ type Binary struct {
 
 	bundle string // name of what workers elsewhere get
 	cache  string // directory of binaries with the simulated runtime; empty for the user's
-	linux  string // binary with the commands, which File runs through a launcher; empty for none
+	linux  string // binary for Linux, which File runs through a launcher; empty for none
 }
 
 // library is the package that runs seeds.
@@ -80,14 +80,15 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 // build builds the binary. A test with commands gets the simulated runtime at once: its plain binary
 // does not contain the commands, so it would neither change with them nor run on a worker. So does
 // a test with -trimpath and -ldflags, whose plain binary does not know its flags. With a launcher,
-// the plain binary is needed too, to launch the other.
+// the plain binary lacks the files for Linux, and is needed only to launch the other.
 func (b *Binary) build(ctx context.Context, flags []string) error {
 	has := func(flag string) bool {
 		return slices.ContainsFunc(flags, func(f string) bool { return strings.HasPrefix(f, flag) })
 	}
 	launched := testbinary.UsesLauncher()
 	canSimulate := launched || runtime.GOOS == "linux" && (runtime.GOARCH == "amd64" || runtime.GOARCH == "arm64")
-	if canSimulate && (len(testbinary.Commands(b.Dir)) > 0 || has("-trimpath") && has("-ldflags")) {
+	needed := len(testbinary.Commands(b.Dir)) > 0 || has("-trimpath") && has("-ldflags")
+	if canSimulate && needed || launched {
 		output := b.File
 		if launched {
 			output += ".linux"
@@ -95,6 +96,7 @@ func (b *Binary) build(ctx context.Context, flags []string) error {
 		err := testbinary.Build(ctx, testbinary.Options{Packages: []string{b.Package}, Flags: flags, Output: output})
 		switch unfit := new(*overlay.UnfitError); {
 		case errors.As(err, unfit): // the tests say that they are skipped
+		case err != nil && !needed: // only tests with programs report that
 		case err != nil || !launched:
 			return err
 		default:

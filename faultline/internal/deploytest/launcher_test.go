@@ -115,11 +115,15 @@ func (l launched) becomeStranger(cmd *exec.Cmd) {
 	if os.Getuid() != 0 || err != nil {
 		l.Skip("only root can become another user")
 	}
-	cache := filepath.Join(l.home, "cache")
+	cache := filepath.Join(l.home, "cache", "faultline")
+	binaries, _ := filepath.Glob(filepath.Join(cache, "*-linux-*-*.test")) // the pattern is valid
+	if len(binaries) != 1 {
+		l.Fatalf("the cache has %q, want one binary for Linux", binaries)
+	}
 	if err := errors.Join(os.RemoveAll(filepath.Join(cache, "faultline")), os.Chmod(cache, 0o777)); err != nil { // root's empty cluster of PostgreSQL
 		l.Fatal(err)
 	}
-	cmd.Env = append(cmd.Env, "HOME="+l.home)
+	cmd.Env = append(cmd.Env, "HOME="+l.home, "SIMGO_BINARY="+binaries[0])
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: stranger, Gid: socket.Sys().(*syscall.Stat_t).Gid}}
 }
 

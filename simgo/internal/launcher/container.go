@@ -22,6 +22,9 @@ const engineTimeout = time.Minute
 // rootless matches what docker info and podman info print if root in a container is the user.
 var rootless = regexp.MustCompile(`(?m)^\s*rootless(: true)?\s*$`)
 
+// inLima matches what docker info prints of a virtual machine of Colima or Lima. That of Finch shares more.
+var inLima = regexp.MustCompile(`(?m)^\s*Name: (colima|lima-)`)
+
 // findEngine returns the first of the engines that is running.
 func findEngine(names []string) (*Launcher, error) {
 	why := "ordinary Go programs run in a Linux container here, and " + strings.Join(names[:min(len(names), 2)], " or ") + " is not in PATH; " +
@@ -35,7 +38,7 @@ func findEngine(names []string) (*Launcher, error) {
 			why = fmt.Sprintf("ordinary Go programs run in a Linux container here, and %s does not answer; start it, and run the test again\n%v", name, err)
 			continue
 		}
-		l := &Launcher{command: []string{name}, image: cmp.Or(os.Getenv(ImageVariable), emptyImage)}
+		l := &Launcher{command: []string{name}, image: cmp.Or(os.Getenv(ImageVariable), emptyImage), lima: nameOf(name) != "finch" && inLima.Match(info)}
 		if os.Getuid() >= 0 && !rootless.Match(info) {
 			l.user = fmt.Sprintf("%d:%d", os.Getuid(), os.Getgid())
 		}
@@ -76,7 +79,7 @@ func ask(engine string, input []byte, args ...string) ([]byte, error) {
 
 // inContainer returns the command that runs a process in a container without a network. The root is
 // read-only, so that a file outside the mounts is an error and does not vanish with the container.
-func (l *Launcher) inContainer(p process) *exec.Cmd {
+func (l *Launcher) inContainer(p process) (*exec.Cmd, error) {
 	args := []string{"run", "--rm", "--interactive", "--pull=never", "--network=none", "--read-only", "--log-driver=none", "--shm-size=1g",
 		"--security-opt=label=disable", "--label=faultline", "--workdir=" + p.dir, "--entrypoint=" + p.args[0]}
 	if p.traces {
@@ -86,7 +89,13 @@ func (l *Launcher) inContainer(p process) *exec.Cmd {
 		args = append(args, "--user="+l.user)
 	}
 	for _, m := range p.mounts {
-		args = append(args, "--mount=type=bind,"+csvField("source="+m.host)+","+csvField("target="+m.guest))
+		source, target := "source="+m.host, "target="+m.guest
+		if engine := nameOf(l.command[0]); engine != "nerdctl" && engine != "finch" {
+			source, target = csvField(source), csvField(target)
+		} else if strings.Contains(m.host, ",") { // they split at commas, and know no quotes
+			return nil, fmt.Errorf("%s cannot share %s, because the path has a comma; rename the directory, or use docker or podman", engine, m.host)
+		}
+		args = append(args, "--mount=type=bind,"+source+","+target)
 	}
 	for _, pair := range p.inherited { // only the name, because other users can read a command line
 		name, _, _ := strings.Cut(pair, "=")
@@ -97,7 +106,7 @@ func (l *Launcher) inContainer(p process) *exec.Cmd {
 	}
 	cmd := exec.Command(l.command[0], append(append(args, l.image), p.args[1:]...)...)
 	cmd.Env = append(os.Environ(), p.inherited...)
-	return cmd
+	return cmd, nil
 }
 
 // addUser gives the user an entry in /etc/passwd of an image that has programs. PostgreSQL does not
@@ -123,5 +132,10 @@ func copyZones(dir string) (path string, ok bool) {
 	return filepath.Join(dir, zones, "zoneinfo.zip"), err == nil
 }
 
-// csvField quotes a part of --mount.
-func csvField(s string) string { return `"` + strings.ReplaceAll(s, `"`, `""`) + `"` }
+// csvField quotes a part of --mount if that is necessary. The command docker may be nerdctl by another name.
+func csvField(s string) string {
+	if !strings.ContainsAny(s, ",\"\n") {
+		return s
+	}
+	return `"` + strings.ReplaceAll(s, `"`, `""`) + `"`
+}

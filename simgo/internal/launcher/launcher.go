@@ -8,10 +8,13 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"runtime"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/simgo/internal/words"
 )
 
 const (
@@ -21,6 +24,8 @@ const (
 	ImageVariable = "FAULTLINE_IMAGE"
 	// ArchVariable names the environment variable for the architecture of the test binary.
 	ArchVariable = "FAULTLINE_ARCH"
+	// TempPrefix begins the names of temporary directories in the cache of test binaries.
+	TempPrefix = "faultline-temp-"
 )
 
 // engines are the commands that run containers with the flags of docker.
@@ -60,21 +65,28 @@ type Launcher struct {
 	command []string // the engine, or the user's command with its arguments
 	image   string   // empty if command is no engine
 	user    string   // for --user; empty if the engine already gives files to the user
+	lima    bool     // Linux is a virtual machine of Lima or Colima, which shares only the home directory by default
 }
+
+// nameOf returns docker for a command such as /usr/bin/docker or docker.exe.
+func nameOf(command string) string { return strings.TrimSuffix(filepath.Base(command), ".exe") }
 
 // Find returns the launcher that the environment asks for. The error is an [UnavailableError].
 func Find() (*Launcher, error) {
-	command := strings.Fields(setting())
+	command := words.Split(setting())
+	if _, err := exec.LookPath(setting()); err == nil { // a path with spaces needs no quotes
+		command = []string{setting()}
+	}
 	switch {
 	case len(command) == 0 || setting() == "container":
 		return findEngine(engines)
-	case len(command) == 1 && slices.Contains(engines, command[0]):
+	case len(command) == 1 && slices.Contains(engines, nameOf(command[0])):
 		return findEngine(command)
 	}
 	if _, err := exec.LookPath(command[0]); err != nil {
 		return nil, &UnavailableError{fmt.Sprintf("%s=%q names no command in PATH; use off, container, docker, podman, or a command that runs its arguments on Linux", Variable, setting())}
 	}
-	return &Launcher{command: command}, nil
+	return &Launcher{command: command, lima: strings.Contains(nameOf(command[0]), "lima")}, nil
 }
 
 // BuildEnv returns the environment in which the go command builds a binary for a launcher. The binary is
@@ -117,33 +129,59 @@ func checkCommandLine(line string) error {
 }
 
 // Run runs cmd on Linux, with its arguments, directory and environment. Both its streams go to cmd.Stdout.
-// dirs are directories that the process needs, besides those that cmd names. The process ends when this
+// It also sees cache, the directory of test binaries. The process ends when this
 // process does. Run returns what it wrote to [Notices], and an [exec.ExitError] if it failed.
-func (l *Launcher) Run(cmd *exec.Cmd, dirs ...string) (notices []byte, err error) {
-	err = l.launch(cmd, dirs, func(*process) {}, func(outer *exec.Cmd, temp string) error {
+func (l *Launcher) Run(cmd *exec.Cmd, cache string) (notices []byte, err error) {
+	var shared []mount
+	err = l.launch(cmd, cache, func(p *process) { shared = p.mounts }, func(outer *exec.Cmd, temp string) error {
 		// Nothing is written to this pipe. The process ends when the pipe closes, see endWithInput.
 		if _, err := outer.StdinPipe(); err != nil {
 			return err
 		}
 		err := outer.Run()
 		var notStarted error // the process creates the file
-		if notices, notStarted = os.ReadFile(noticesIn(temp)); err != nil && notStarted != nil && OtherArch() {
-			notices = fmt.Appendf(nil, "faultline: %s has not started the binary for %s; "+
-				"it needs an emulator, such as Docker Desktop has, or the package qemu-user-static on Linux\n", l.command[0], Arch())
+		if notices, notStarted = os.ReadFile(noticesIn(temp)); notStarted != nil && (err != nil || l.lima) {
+			notices = l.adviceFor(shared)
 		}
 		return err
 	})
 	return notices, err
 }
 
+// adviceFor says what a launcher needs that has not started a process, or has not let it write.
+func (l *Launcher) adviceFor(shared []mount) []byte {
+	text := fmt.Appendf(nil, "faultline: %s must share these directories with Linux, and allow writing:\n", l.command[0])
+	for _, m := range shared {
+		text = fmt.Appendf(text, "\t%s\n", m.host)
+	}
+	if l.lima {
+		text = append(text, "Lima and Colima share only your home directory, and Lima needs writable: true for it; set TMPDIR to a directory there\n"...)
+	}
+	if OtherArch() {
+		text = fmt.Appendf(text, "it also needs an emulator for %s, such as Docker Desktop has, or the package qemu-user-static on Linux\n", Arch())
+	}
+	return text
+}
+
 // launch translates cmd, lets adjust change the result, and calls run with the command of the host.
-func (l *Launcher) launch(cmd *exec.Cmd, dirs []string, adjust func(*process), run func(outer *exec.Cmd, temp string) error) (err error) {
-	temp, err := os.MkdirTemp("", "faultline-launch-")
+func (l *Launcher) launch(cmd *exec.Cmd, cache string, adjust func(*process), run func(outer *exec.Cmd, temp string) error) (err error) {
+	guestTemp := os.TempDir() // the default artifact directory is there
+	if home, _ := os.UserHomeDir(); l.lima && !inside(guestTemp, home) {
+		guestTemp = filepath.Join(cache, "tmp")
+		_ = os.MkdirAll(guestTemp, 0o755) // the process reports what it cannot write
+	}
+	temp, err := os.MkdirTemp(cache, TempPrefix)
+	if err != nil { // a cache that was filled ahead may be read-only
+		temp, err = os.MkdirTemp("", TempPrefix)
+	}
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
-	p := describe(cmd, runtime.GOOS == "windows", temp, dirs)
+	p := describe(cmd, runtime.GOOS == "windows", temp, guestTemp, cache)
+	if p.err != nil {
+		return p.err
+	}
 	adjust(&p)
 	var outer *exec.Cmd
 	if l.image != "" {
@@ -153,8 +191,11 @@ func (l *Launcher) launch(cmd *exec.Cmd, dirs []string, adjust func(*process), r
 		if err := l.addUser(&p, temp); err != nil {
 			return err
 		}
-		outer = l.inContainer(p)
-	} else if outer, err = l.inShell(p, temp); err != nil {
+		outer, err = l.inContainer(p)
+	} else {
+		outer, err = l.inShell(p, temp)
+	}
+	if err != nil {
 		return err
 	}
 	outer.Stdout, outer.Stderr, outer.WaitDelay = cmd.Stdout, cmd.Stderr, cmd.WaitDelay
