@@ -63,7 +63,7 @@ func checkFallback(t *testing.T, why, remedy string, settings ...string) {
 	}
 	fallback := func(more ...string) (string, error) {
 		cmd := exec.Command(self, "-test.run=^TestFallback$", "-test.v")
-		cmd.Env = slices.Concat(cleanEnv(), []string{"FALLBACK=1", "FAULTLINE_ARTIFACTS=off"}, settings, more)
+		cmd.Env = slices.Concat(cleanEnv(), []string{"FALLBACK=1", "CI=", "FAULTLINE_ARTIFACTS=off"}, settings, more)
 		out, err := cmd.CombinedOutput()
 		return string(out), err
 	}
@@ -82,6 +82,11 @@ func checkFallback(t *testing.T, why, remedy string, settings ...string) {
 	}
 	if out, err = fallback("FAULTLINE_PROGRAMS=required"); err == nil || !strings.Contains(out, "--- FAIL: TestFallback/programs ") || strings.Count(out, why) != 1 {
 		t.Errorf("with FAULTLINE_PROGRAMS=required it ends with %v:\n%.3000s", err, out)
+	}
+	for setting, fails := range map[string]bool{"": runtime.GOOS == "linux", "optional": false} {
+		if out, err = fallback("CI=true", "FAULTLINE_PROGRAMS="+setting); (err != nil) != fails {
+			t.Errorf("with CI=true and FAULTLINE_PROGRAMS=%s it ends with %v:\n%.3000s", setting, err, out)
+		}
 	}
 }
 

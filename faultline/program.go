@@ -132,7 +132,7 @@ func (w *World) program(n *Node, main func(n *Node)) kernel.Factory {
 // Such programs run on Linux, on amd64 and arm64, and with the Go releases that package
 // simgo/overlay supports. On other systems the test runs in a Linux container. If that is not
 // possible either, the test is skipped, and says so on the terminal. It fails if the environment asks for a certain seed or schedule, or has
-// FAULTLINE_PROGRAMS=required.
+// FAULTLINE_PROGRAMS=required, which is the default on Linux with CI=true.
 func ContinueSimulated(t *testing.T) {
 	t.Helper()
 	refuseNesting()
@@ -162,8 +162,11 @@ func skipPrograms(t *testing.T, why string) {
 	if slices.ContainsFunc([]string{"SEED", "SCHEDULE", "REPLAY"}, func(name string) bool { return os.Getenv(env.Prefix+name) != "" }) {
 		t.Fatal("faultline: nothing was replayed: " + why)
 	}
-	if os.Getenv(env.Prefix+"PROGRAMS") == env.ProgramsRequired {
+	switch setting := os.Getenv(env.Prefix + "PROGRAMS"); {
+	case setting == env.ProgramsRequired:
 		t.Fatal("faultline: " + why)
+	case setting == "" && runtime.GOOS == "linux" && os.Getenv("CI") == "true":
+		t.Fatalf("faultline: %s\nThis is a failure because CI=true. Set %sPROGRAMS=%s to skip the test.", why, env.Prefix, env.ProgramsOptional)
 	}
 	first, _, _ := strings.Cut(why, "\n")
 	testbinary.AnnounceSkip(t, first)

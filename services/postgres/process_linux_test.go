@@ -111,7 +111,7 @@ func awaitRemoval(t *testing.T, path string) {
 // Without a C compiler the test is skipped with advice, unless programs are required.
 func TestMissingInstallation(t *testing.T) {
 	const advice = "the C compiler missing-cc was not found; install PostgreSQL 14 or later and a C compiler"
-	for _, c := range []struct{ programs, verdict string }{{"", "--- SKIP: TestChild "}, {"required", "--- FAIL: TestChild "}} {
+	for _, c := range []struct{ programs, verdict string }{{"optional", "--- SKIP: TestChild "}, {"required", "--- FAIL: TestChild "}} {
 		out, _ := child(t, "SCENARIO=pass", "CC=missing-cc", "XDG_CACHE_HOME="+t.TempDir(), "FAULTLINE_PROGRAMS="+c.programs).CombinedOutput()
 		if !strings.Contains(string(out), advice) || !strings.Contains(string(out), c.verdict) {
 			t.Errorf("with FAULTLINE_PROGRAMS=%s the output lacks the advice or %q:\n%s", c.programs, c.verdict, out)

@@ -27,11 +27,11 @@ type edit struct {
 	place    string // of the edit itself, for errors
 }
 
-// editsFor returns the edits for a release, in the order in which they apply.
-func editsFor(r release) ([]edit, error) {
+// editsIn returns the edits in some folders of patches, in the order in which they apply.
+func editsIn(folders ...string) ([]edit, error) {
 	var edits []edit
-	for _, pattern := range []string{"patches/*.patch", "patches/" + r.minor + "/*.patch"} {
-		names, err := fs.Glob(patches, pattern)
+	for _, folder := range folders {
+		names, err := fs.Glob(patches, path.Join("patches", folder, "*.patch"))
 		if err != nil {
 			return nil, err
 		}

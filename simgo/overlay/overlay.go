@@ -4,7 +4,7 @@
 // maps, random numbers and the time. The installed toolchain stays as it is.
 //
 // The edits are in patches, one file for each area, and in patches/go1.N for what one
-// release needs alone. The code that they call is in _added, in the folders of the
+// release needs alone, and in patches/linker. The code that they call is in _added, in the folders of the
 // packages that it becomes part of.
 package overlay
 
@@ -60,10 +60,32 @@ func Checksum() string {
 	return fmt.Sprintf("%x", h.Sum(nil))
 }
 
+// Linker returns the patched files of the linker of the toolchain at goroot, by their path below
+// GOROOT/src. They are no part of the overlay.
+func Linker(goroot string) (map[string]string, error) {
+	return edited(os.DirFS(filepath.Join(goroot, "src")), "linker")
+}
+
 // patched returns the contents of all files that differ from those of the release, or
-// are new, by their path below GOROOT/src.
+// are new, by their path below GOROOT/src. An [UnfitError] lists every edit that does not fit,
+// of the linker too. A new minor release is unfit in any case, and is tried with the newest edits.
 func patched(r release, src fs.FS) (map[string]string, error) {
-	edits, err := editsFor(r)
+	folder, problem := r.minor, r.version+" differs from the release that the patches were written for"
+	if _, err := fs.Stat(patches, "patches/"+folder); err != nil {
+		folder, problem = minorOf(tested[0]), fmt.Sprintf("Go version %q is not supported", r.version)
+	}
+	files, err := edited(src, ".", folder)
+	_, linkerErr := edited(src, "linker")
+	if err = errors.Join(err, linkerErr); err != nil || folder != r.minor {
+		advice := fmt.Errorf("overlay: %s; use %s, for example with GOTOOLCHAIN=%s", problem, strings.Join(tested, " or "), tested[0])
+		return nil, &UnfitError{r.version, errors.Join(advice, err)}
+	}
+	return files, addFiles(files)
+}
+
+// edited returns the files that the edits in some folders of patches change.
+func edited(src fs.FS, folders ...string) (map[string]string, error) {
+	edits, err := editsIn(folders...)
 	if err != nil {
 		return nil, err
 	}
@@ -83,11 +105,7 @@ func patched(r release, src fs.FS) (map[string]string, error) {
 			errs = append(errs, err)
 		}
 	}
-	if len(errs) > 0 {
-		return nil, &UnfitError{r.version, fmt.Errorf("overlay: %s differs from the release that the patches were written for; use %s, for example with GOTOOLCHAIN=%s\n%w",
-			r.version, strings.Join(tested, " or "), tested[0], errors.Join(errs...))}
-	}
-	return files, addFiles(files)
+	return files, errors.Join(errs...)
 }
 
 // addFiles adds the files that are new.

@@ -104,7 +104,7 @@ func TestWriteErrors(t *testing.T) {
 		want              []string
 	}{
 		{"no toolchain", noVersion, t.TempDir(), []string{noVersion, "VERSION", "go env GOROOT"}},
-		{"unsupported version", old, t.TempDir(), []string{`"go1.25.3" is not supported`, "go1.26", "GOTOOLCHAIN"}},
+		{"unsupported version", old, t.TempDir(), []string{`"go1.25.3" is not supported`, "go1.26", "GOTOOLCHAIN", "scheduler.patch:", "linker.patch:"}},
 		{"changed file", changed, t.TempDir(), []string{"go1.26.99", "process.patch:", "runtime/debug.go", "0 times, not once", "func NumCPU() int {"}},
 		{"directory cannot be written", goroot(t), filepath.Join(occupied, "overlay"), []string{occupied, "choose a directory"}},
 	} {

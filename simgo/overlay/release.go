@@ -62,14 +62,5 @@ func releaseOf(goroot string) (release, error) {
 		return release{}, fmt.Errorf("overlay: cannot tell the Go version: %w", err)
 	}
 	version, _, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
-	return parseRelease(version)
-}
-
-// parseRelease returns the release with this version, if there are patches for it.
-func parseRelease(version string) (release, error) {
-	r := release{version: version, minor: minorOf(version)}
-	if _, err := fs.Stat(patches, "patches/"+r.minor); err != nil {
-		return release{}, &UnfitError{version, fmt.Errorf("overlay: Go version %q is not supported; use %s, for example with GOTOOLCHAIN=%s", version, strings.Join(tested, " or "), tested[0])}
-	}
-	return r, nil
+	return release{version: version, minor: minorOf(version)}, nil
 }

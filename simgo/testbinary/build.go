@@ -162,7 +162,11 @@ const dwarfVariable = "SIMGO_DWARF"
 
 // withOverlay calls build with the flags that make the go command use the simulated runtime.
 func (b *builder) withOverlay(flags []string, build func(flags []string) error) error {
-	file, err := b.writeOverlay()
+	return b.withFittingToolchain(func() error { return b.buildWithOverlay(flags, build) })
+}
+
+func (b *builder) buildWithOverlay(flags []string, build func(flags []string) error) error {
+	file, err := b.updateOverlay()
 	if err != nil {
 		return err
 	}

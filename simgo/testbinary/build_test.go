@@ -9,7 +9,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -405,20 +404,6 @@ func TestErrorsNameTheRemedy(t *testing.T) {
 	m.write("store.go", "package store\n\nfunc Kinds(deep bool) int { return \"two\" }\n")
 	out, status = m.run(binary)
 	m.check(out, status, 1, "cannot build the test with the simulated runtime", "store.go:3:")
-}
-
-func TestUnknownToolchain(t *testing.T) {
-	b := &builder{ctx: context.Background(), goroot: t.TempDir(), temp: t.TempDir(), cache: t.TempDir(), version: runtime.Version()}
-	if _, err := b.linker(); err == nil || !strings.Contains(err.Error(), "install Go from https://go.dev/dl") {
-		t.Errorf("no source of the linker: %v", err)
-	}
-	file := filepath.Join(b.goroot, linkerSymbols)
-	if err := errors.Join(os.MkdirAll(filepath.Dir(file), 0o755), os.WriteFile(file, []byte("package ld\n"), 0o644)); err != nil {
-		t.Fatal(err)
-	}
-	if _, err := b.linker(); err == nil || !strings.Contains(err.Error(), "0 times, not once; use a Go release that faultline supports") {
-		t.Errorf("another linker: %v", err)
-	}
 }
 
 // The launched binary is built without cgo, so it has a file that the first binary has not.

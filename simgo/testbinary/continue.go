@@ -59,6 +59,7 @@ func Continue(t *testing.T, simulated bool) {
 	t.Helper()
 	switch {
 	case simulated && isChild:
+		noteToolchain()
 		announce(t)
 		return
 	case simulated:
@@ -118,7 +119,7 @@ func runChild(t *testing.T, binary string) error {
 	cmd.Dir = startDir
 	env, reportInputs := followInputs()
 	defer reportInputs()
-	cmd.Env = slices.Concat(os.Environ(), env, []string{fmt.Sprintf("%s=%d", childVariable, starter), RepeatRaces()})
+	cmd.Env = slices.Concat(os.Environ(), env, []string{fmt.Sprintf("%s=%d", childVariable, starter), versionVariable + "=" + runtime.Version(), RepeatRaces()})
 	cmd.Stdout, cmd.Stderr = out, out // one pipe, which keeps their order
 	cmd.WaitDelay = 5 * time.Second   // for processes that the child leaves behind with the pipe
 

@@ -78,8 +78,9 @@ func findBinary() (string, error) {
 	if flags, err = b.addCoverage(flags, packagePath(info)); err != nil {
 		return "", err
 	}
+	cached := binary
 	err = b.withOverlay(append(flags, CommandFlags()...), func(flags []string) (err error) {
-		binary, err = b.provide(self, binary, flags, packagePath(info))
+		binary, err = b.provide(self, cached, flags, packagePath(info))
 		return err
 	})
 	return binary, err

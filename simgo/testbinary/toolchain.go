@@ -10,8 +10,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
+	"runtime"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/hmdsefi/faultline/simgo/internal/words"
 	"github.com/hmdsefi/faultline/simgo/overlay"
@@ -75,14 +78,18 @@ func (b *builder) leaveModuleCache() error {
 	return nil
 }
 
-// writeOverlay writes the overlay for the toolchain and returns its file. If the patches do not
-// fit that toolchain, the build goes on with one that they were tested with, which the go
-// command gets, unless GOTOOLCHAIN=local forbids it.
-func (b *builder) writeOverlay() (string, error) {
-	file, err := b.updateOverlay()
-	var unfit *overlay.UnfitError
+// withFittingToolchain calls build. If the patches do not fit the toolchain, or do not compile with it, it
+// calls build again with a toolchain that they were tested with. The go command gets that one, unless
+// GOTOOLCHAIN=local forbids it.
+func (b *builder) withFittingToolchain(build func() error) error {
+	err := build()
+	unfit := &overlay.UnfitError{Version: b.version}
+	if err != nil && b.version != unfit.Fitting() && ourCompileError.MatchString(err.Error()) {
+		unfit.Err = fmt.Errorf("the simulated runtime does not compile with %s; use GOTOOLCHAIN=%s\n%w", b.version, unfit.Fitting(), err)
+		err = unfit
+	}
 	if !errors.As(err, &unfit) || b.fixed {
-		return file, err
+		return err
 	}
 	version := unfit.Fitting()
 	b.say("the simulated runtime does not support %s; building this test with %s", unfit.Version, version)
@@ -92,14 +99,25 @@ func (b *builder) writeOverlay() (string, error) {
 	if other == nil {
 		other = b.leaveModuleCache()
 	}
-	if other == nil {
-		file, other = b.updateOverlay()
-	}
 	if other != nil {
-		return "", fmt.Errorf("%w\n%s cannot be used instead: %w", err, version, other)
+		return fmt.Errorf("%w\n%s cannot be used instead: %w", err, version, other)
 	}
-	return file, nil
+	return build()
 }
+
+// ourCompileError matches an error of the compiler in a file of the overlay or of the patched linker.
+var ourCompileError = regexp.MustCompile(`(?m)overlay-[0-9a-f]{16}\S*\.go:\d+|^# cmd/link`)
+
+// versionVariable tells a child process the Go version of the binary that has started it.
+const versionVariable = "SIMGO_GO_VERSION"
+
+// noteToolchain says once that this binary was built by another toolchain than the user's.
+var noteToolchain = sync.OnceFunc(func() {
+	if theirs := takeVariable(versionVariable); theirs != "" && theirs != runtime.Version() {
+		doNotCacheResult() // a cached result would not say it
+		_, _ = fmt.Fprintf(Terminal(), "faultline: this test runs with %s and its standard library, not with your %s\n", runtime.Version(), theirs)
+	}
+})
 
 // updateOverlay keeps the overlay in the cache. The go command does not index packages with new
 // files, so it would parse the runtime for each build.

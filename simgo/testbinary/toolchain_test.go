@@ -3,6 +3,7 @@ package testbinary
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -48,7 +49,11 @@ func TestUnfitToolchain(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer b.close()
-			file, err := b.writeOverlay()
+			var file string
+			err = b.withFittingToolchain(func() (err error) {
+				file, err = b.updateOverlay()
+				return err
+			})
 			if !strings.Contains(log.String(), c.log) || c.log == "" && log.Len() > 0 {
 				t.Errorf("the user is told %q, want %q", log.String(), c.log)
 			}
@@ -65,6 +70,20 @@ func TestUnfitToolchain(t *testing.T) {
 				t.Error(err)
 			}
 		})
+	}
+}
+
+func TestAddedCodeThatDoesNotCompileIsUnfit(t *testing.T) {
+	for text, want := range map[string]bool{
+		"# runtime\n../cache/overlay-0123456789abcdef/runtime/sim_gc.go:7:2: undefined: work": true,
+		"# cmd/link/internal/ld\n./guard.go:9:1: undefined: ldflag":                           true,
+		"# example.com/store\n./store.go:3:1: undefined: x":                                   false,
+	} {
+		b := &builder{version: "go1.26.99", fixed: true}
+		err := b.withFittingToolchain(func() error { return errors.New(text) })
+		if _, unfit := errors.AsType[*overlay.UnfitError](err); unfit != want {
+			t.Errorf("%q gives %v", text, err)
+		}
 	}
 }
 

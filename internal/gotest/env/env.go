@@ -57,8 +57,11 @@ type variable struct {
 // Prefix begins the names of all variables.
 const Prefix = "FAULTLINE_"
 
-// ProgramsRequired is the value of FAULTLINE_PROGRAMS.
-const ProgramsRequired = "required"
+// The values of FAULTLINE_PROGRAMS.
+const (
+	ProgramsRequired = "required"
+	ProgramsOptional = "optional"
+)
 
 // MaxSeeds is how many seeds of a test's list can be run.
 const MaxSeeds = 100_000_000
@@ -184,8 +187,8 @@ func effortVariables() []variable {
 			}
 			return err
 		}},
-		{"PROGRAMS", "required", func(_ *Settings, v string) error {
-			if v != ProgramsRequired { // ContinueSimulated reads it
+		{"PROGRAMS", "required or optional", func(_ *Settings, v string) error {
+			if v != ProgramsRequired && v != ProgramsOptional { // ContinueSimulated reads it
 				return fmt.Errorf("unknown")
 			}
 			return nil

@@ -2,6 +2,8 @@
 // file for the -overlay flag:
 //
 //	go test -overlay "$(go run ./simgo/overlay/mkoverlay -o /tmp/overlay)" ./store
+//
+// If the patches do not fit the toolchain, it lists every misfit, of the linker too.
 package main
 
 import (
