@@ -32,8 +32,12 @@ type Options struct {
 	VaryStart bool
 	// Seeds is how many seeds are run, one after another in the test's own process. 0 means
 	// up to 200: after the first 20 they share all processors, and stop at an amount of simulated
-	// work that takes about ten CPU seconds. Under go test -short it means 5.
+	// work that takes about ten CPU seconds. For [Test] it means a systematic search, and then seeds up to about two
+	// CPU seconds. Under go test -short it means 5.
 	Seeds int
+	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
+	// possible. 0 means as many as the budget of work allows. [Run] does not take it.
+	Preemptions int
 	// BaseSeed determines the list of seeds. 0 means that the test's name does.
 	BaseSeed uint64
 	// KeepGoing continues with the remaining seeds after a failure. Later calls of t.Error
@@ -125,6 +129,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("faultline: Options.Duration is %v; it must not be negative", o.Duration)
 	case o.Seeds < 0:
 		return o, fmt.Errorf("faultline: Options.Seeds is %d; it must not be negative", o.Seeds)
+	case o.Preemptions != 0: // TestWith has taken it out
+		return o, fmt.Errorf("faultline: Options.Preemptions is %d, but only faultline.TestWith can enumerate schedules; remove it", o.Preemptions)
 	case !o.Start.IsZero() && (o.Start.Year() < 1970 || o.Start.Year() > 2150):
 		return o, fmt.Errorf("faultline: Options.Start is %v; it must be in the years 1970 to 2150", o.Start)
 	case o.Leaks > FailOnLeaks:

@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/logs"
 	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/sweep"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -25,7 +26,10 @@ import (
 //		faultline.Test(t, func(t *testing.T) { … })
 //	}
 //
-// For each seed, f runs to its end on a node of its own, with virtual time from January 1, 2026, a
+// Test enumerates the schedules of f in order of their number of preemptions, and then runs random
+// schedules, for simulated work worth about two CPU seconds. A pass logs how far it came.
+//
+// In each run, f runs to its end on a node of its own, with virtual time from January 1, 2026, a
 // private disk and a loopback network. It can read the files of its module, such as testdata. Its
 // [testing.T] is new in each run, and has subtests, cleanups and everything else.
 //
@@ -50,13 +54,16 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	if f == nil {
 		t.Fatal("faultline: Test is given no function")
 	}
-	runTest(t, opt, unit.Test{Name: t.Name(), Body: f})
+	if opt.Preemptions < 0 {
+		t.Fatalf("faultline: Options.Preemptions is %d; it must not be negative", opt.Preemptions)
+	}
+	runTest(t, opt, unit.Test{Name: t.Name(), Body: f}, new(suite.Outcome))
 }
 
 // runTest sweeps a test. It first runs the test once with the default schedule, to see whether the test
 // skips itself. For a test without a Body it returns what the test needs that is not simulated,
-// and how it has failed without that.
-func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated, failure string) {
+// and how it has failed without that. It notes in outcome what a test that passes has covered.
+func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) (notSimulated, failure string) {
 	t.Helper()
 	ContinueSimulated(t)
 	if opt.Duration == 0 && test.Body != nil {
@@ -79,7 +86,9 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated, failure s
 		}
 		first = false
 	}
-	s := newSweep(t, opt, setup, env.Environ())
+	ordinary := &sweep.Ordinary{Preemptions: opt.Preemptions}
+	opt.Preemptions = 0
+	s := newSweep(t, opt, setup, env.Environ(), ordinary)
 	if debugging.Requested != nil { // breakpoints are for the replay alone
 		s.Run()
 		return "", ""
@@ -106,8 +115,10 @@ func runTest(t *testing.T, opt Options, test unit.Test) (notSimulated, failure s
 			_, _ = fmt.Fprintln(t.Output(), log)
 		}
 	}
+	s.Charge(&x.Result)
 	s.Run()
 	s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
+	outcome.Schedules = s.Schedules()
 	return "", ""
 }
 
@@ -147,7 +158,7 @@ func runExisting(t *testing.T, s *suite.Settings) {
 		opt.Leaks = WarnOnLeaks
 	}
 	test := unit.Test{Name: t.Name(), Run: s.Run, Skip: s.Skip, Patience: max(s.Timeout, unit.DefaultPatience)}
-	if outcome.NotSimulated, outcome.Failure = runTest(t, opt, test); outcome.NotSimulated != "" {
+	if outcome.NotSimulated, outcome.Failure = runTest(t, opt, test, &outcome); outcome.NotSimulated != "" {
 		t.Skip("not simulated: " + outcome.NotSimulated)
 	}
 }

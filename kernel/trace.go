@@ -108,6 +108,7 @@ const (
 	hashBatch    = 4096
 	markInterval = 4096
 	maxMarks     = 1024
+	usualSyms    = 192 // the simulator defines about so many symbols before a run with programs begins
 	maxKept      = 1 << 30
 )
 
@@ -119,13 +120,13 @@ type Checkpoint struct {
 }
 
 func (t *tracer) init(s *Sim, level Level) {
-	t.sim, t.level, t.sum, t.syms = s, level, sha256.New(), map[string]Sym{}
+	t.sim, t.level, t.sum, t.syms = s, level, sha256.New(), make(map[string]Sym, usualSyms)
+	t.names = make([]string, 0, usualSyms)
 	t.off = level == LevelOff
 	if s.cfg.Wrote == nil {
 		t.batch = hashBatch
 	}
 	t.open.start = -1
-	t.marks = make([]Checkpoint, 0, maxMarks) // at once, so that memory does not grow with the run
 	t.buf = make([]byte, 2*hashBatch)
 	t.interval, t.due, t.limit = markInterval, markInterval, maxKept
 }
@@ -146,7 +147,7 @@ func (t *tracer) define(name string) Sym {
 	if t.off {
 		return id
 	}
-	def := binary.AppendUvarint([]byte{entrySym}, uint64(len(name)))
+	def := binary.AppendUvarint(append(make([]byte, 0, 64), entrySym), uint64(len(name)))
 	t.insert(append(def, name...))
 	return id
 }
@@ -362,6 +363,9 @@ func (t *tracer) flush() {
 func (t *tracer) mark() {
 	t.flush()
 	sum := t.digest()
+	if t.marks == nil {
+		t.marks = make([]Checkpoint, 0, maxMarks) // at once, so that memory does not grow with the run
+	}
 	t.marks = append(t.marks, Checkpoint{t.records, binary.BigEndian.Uint64(sum[:])})
 	if len(t.marks) == maxMarks {
 		for i := range maxMarks / 2 {

@@ -3,7 +3,9 @@ package simgo
 import (
 	"cmp"
 	"fmt"
-	"runtime"
+	"math"
+	"path"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,30 +13,31 @@ import (
 )
 
 // choiceNames end the names of choice points.
-var choiceNames = [choiceKinds]string{"select", "stall", "pick"}
+var choiceNames = [choiceKinds]string{"select", "stall", "pick", "switch"}
 
-// placeShift is where the name of the place begins in the number of a stall. The bits below
-// tell apart the stalls of a place. JSON can hold such numbers.
-const placeShift = 20
+// placeShift and visitShift are where the name of a place or of a visit begins in the number of a choice.
+// The bits below tell apart the choices with the same name. JSON can hold such numbers.
+const placeShift, visitShift = 20, 8
 
-// number returns the N of a choice. For a stall that is enough to find it again.
+// number returns the N of a choice. For a stall and a switch that is enough to find it again.
 func (d *choice) number() uint64 {
 	switch {
 	case d.given != 0:
 		return d.given
+	case d.visit != 0:
+		return d.visit<<visitShift | d.key>>(64-visitShift)
 	case d.kind == chooseStall:
 		return d.place>>32<<placeShift | d.key>>(64-placeShift)
 	}
 	return 0
 }
 
-// odds draws how wild the scheduler of a run is: some bugs need many unusual choices,
-// others a single one among many usual ones.
-func odds(seed uint64) [choiceKinds]uint32 {
-	s := kernel.NewStream(seed, "go/policy")
-	stall := [...]uint32{0, 300, 2000, 10000}[s.Below(0, 4)]
-	pick := [...]uint32{0, 300, 3000, 20000}[s.Below(1, 4)]
-	return [choiceKinds]uint32{chooseSelect: 32768, chooseStall: stall, choosePick: pick}
+// placeIn returns the name of the place or of the visit in the number of a choice.
+func placeIn(number uint64) uint64 {
+	if visit := number >> visitShift; visit >= visitMark {
+		return visit
+	}
+	return number >> placeShift
 }
 
 // MaxChoice returns the largest value that a choice of a program's scheduler can have.
@@ -50,6 +53,8 @@ func MaxChoice(point string) (most int64, ok bool) {
 		return longestStall, true
 	case choiceNames[chooseSelect], choiceNames[choosePick]:
 		return 1<<16 - 1, true
+	case choiceNames[chooseSwitch]:
+		return math.MaxInt32, true
 	}
 	return 0, false
 }
@@ -64,19 +69,20 @@ func givenChoices(list []kernel.Choice) (given []choice, stalls map[string][]sta
 			continue
 		}
 		most, ok := MaxChoice(c.Point)
+		kind := uint16(slices.Index(choiceNames[:], path.Base(c.Point)))
 		switch {
 		case !ok:
-			return nil, nil, fmt.Errorf("simgo: the schedule has a choice at %q; programs choose at go/<node>/select, stall and pick", c.Point)
+			return nil, nil, fmt.Errorf("simgo: the schedule has a choice at %q; programs choose at go/<node>/select, stall, pick and switch", c.Point)
 		case c.Value < 1 || c.Value > most:
 			return nil, nil, fmt.Errorf("simgo: the schedule has the choice %d at %s; it must be between 1 and %d", c.Value, c.Point, most)
-		case c.Of == 0 && IsStall(c) && c.N>>placeShift != 0:
+		case c.Of == 0 && (IsStall(c) || IsSwitch(c)) && placeIn(c.N) != 0:
 			node := nodeOf(c)
-			stalls[node] = append(stalls[node], stall{place: c.N >> placeShift, number: c.N, from: epoch + int64(c.Time), value: uint32(c.Value)})
+			stalls[node] = append(stalls[node], stall{place: placeIn(c.N), kind: kind, number: c.N, from: epoch + int64(c.Time), value: uint32(c.Value)})
 			continue
 		case c.Of == 0:
 			return nil, nil, fmt.Errorf("simgo: the schedule has a choice at %s that does not say what it is about; such choices are found by that alone", c.Point)
 		}
-		given = append(given, choice{key: c.Of, value: uint16(c.Value)})
+		given = append(given, choice{key: c.Of, kind: kind, value: uint32(c.Value)})
 	}
 	return given, stalls, nil
 }
@@ -86,6 +92,12 @@ func givenChoices(list []kernel.Choice) (given []choice, stalls map[string][]sta
 // choice on.
 func IsStall(c kernel.Choice) bool {
 	return strings.HasPrefix(c.Point, "go/") && strings.HasSuffix(c.Point, "/"+choiceNames[chooseStall])
+}
+
+// IsSwitch reports whether a choice preempted a goroutine in favor of another runnable goroutine. A switch
+// without Of applies as a stall without Of does.
+func IsSwitch(c kernel.Choice) bool {
+	return strings.HasPrefix(c.Point, "go/") && strings.HasSuffix(c.Point, "/"+choiceNames[chooseSwitch])
 }
 
 // StallTime returns how long a stall takes.
@@ -102,7 +114,6 @@ func nodeOf(c kernel.Choice) string {
 // choices makes those of the scheduler choices of the run.
 type choices struct {
 	sim     *kernel.Sim
-	taken   []choice
 	stalls  map[string][]stall // of a replay, by node
 	points  map[point]*kernel.ChoicePoint
 	origins map[uint64]Origin // by what they are about; nil unless they are kept
@@ -118,7 +129,6 @@ type point struct {
 
 func (c *choices) init(s *kernel.Sim, replay bool) {
 	c.sim, c.replay = s, replay
-	c.taken = make([]choice, 1<<10)
 	c.points = map[point]*kernel.ChoicePoint{}
 	if s.Level() == kernel.LevelFull {
 		c.origins = map[uint64]Origin{}
@@ -127,12 +137,12 @@ func (c *choices) init(s *kernel.Sim, replay bool) {
 
 // recordChoices tells the simulator what the scheduler has chosen.
 func (r *Runtime) recordChoices() {
-	n := door.takeChoices(r.choices.taken)
-	if r.choices.origins == nil && !r.options.replay {
+	taken := door.takeChoices()
+	if r.choices.origins == nil && (!r.options.replay || r.options.explores) {
 		return
 	}
-	for i := range r.choices.taken[:n] {
-		d := &r.choices.taken[i]
+	for i := range taken {
+		d := &taken[i]
 		r.choices.record(r.nodes[d.process], d) // also of a process that has just exited
 	}
 	r.choices.annotate()
@@ -171,75 +181,3 @@ func (c *choices) annotate() {
 // pointName returns the name of the point at which the scheduler of a node's program makes choices
 // of a kind.
 func pointName(n *kernel.Node, kind uint16) string { return "go/" + n.Name() + "/" + choiceNames[kind] }
-
-// Origin says where in a program its scheduler made a choice. Places are a file and a
-// line, such as store.go:139.
-type Origin struct {
-	// Func is the function that was running: one of the program itself where there
-	// is one on the stack, and not of the standard library.
-	Func string `json:"func,omitempty"`
-	// At is the place in that function.
-	At string `json:"at,omitempty"`
-	// Started is the go statement that started the goroutine, or the call that led to
-	// one in the standard library. It is empty for the main goroutine.
-	Started string `json:"started,omitempty"`
-	// Before is the go statement of the goroutine that could have run earlier, when
-	// the choice was which one runs next.
-	Before string `json:"before,omitempty"`
-}
-
-// Origin returns where in a program a choice was made. ok is false when that is not
-// known: it is for choices of programs, in runs that keep the whole trace.
-func (r *Runtime) Origin(c kernel.Choice) (o Origin, ok bool) {
-	o, ok = r.choices.origins[cmp.Or(c.Of, c.N)]
-	return o, ok && strings.HasPrefix(c.Point, "go/")
-}
-
-func (d *choice) origin() Origin {
-	if d.kind == choosePick {
-		return Origin{Before: place(d.pcs[0]), Started: place(d.pcs[1])}
-	}
-	o := Origin{Started: place(d.started)}
-	frames := runtime.CallersFrames(d.pcs[:])
-	for more := true; more; {
-		var f runtime.Frame
-		if f, more = frames.Next(); f.Function == "" {
-			break
-		}
-		if o.At == "" || UnderTest(f) {
-			o.Func, o.At = f.Function, placeOf(f)
-		}
-		if UnderTest(f) {
-			break
-		}
-	}
-	return o
-}
-
-// Describe says in words what a choice of a program's scheduler did. It is empty for
-// choices of other modules.
-func Describe(c kernel.Choice, o Origin) string {
-	rest, _ := strings.CutPrefix(c.Point, "go/")
-	node, kind, _ := strings.Cut(rest, "/")
-	who := "a goroutine of " + node
-	if o.Started != "" {
-		who = fmt.Sprintf("the goroutine of %s started at %s", node, o.Started)
-	}
-	at := ""
-	if o.At != "" {
-		at = " at " + o.At
-	}
-	switch kind {
-	case choiceNames[chooseStall]:
-		return fmt.Sprintf("%s stalls for %v%s", who, StallTime(c), at)
-	case choiceNames[chooseSelect]:
-		return fmt.Sprintf("%s takes ready case %d of its select%s", who, c.Value+1, at)
-	case choiceNames[choosePick]:
-		text := fmt.Sprintf("%s runs before %d that waited for longer", who, c.Value)
-		if o.Before != "" {
-			text += ", the first of them started at " + o.Before
-		}
-		return text
-	}
-	return ""
-}

@@ -62,11 +62,13 @@
 //
 // # Choices
 //
-// Three things are choices in the sense of [kernel.Choice], with the default 0:
+// Four things are choices in the sense of [kernel.Choice], with the default 0:
 //
-//   - go/<node>/stall: a goroutine stands still for 2^v microseconds, before a
-//     synchronizing operation or behind a go statement. This is how requests overlap although
-//     code takes no time. At an atomic value, a stall is most likely between a read and a
+//   - go/<node>/switch: a goroutine is preempted before or after a synchronizing operation, or after
+//     a go statement, and no virtual time passes. v identifies the goroutine that runs instead. If that
+//     goroutine is stalled, its stall ends.
+//   - go/<node>/stall: a goroutine stands still at such a point for 2^v microseconds. This is how requests
+//     overlap although code takes no time. At an atomic value, a stall is most likely between a read and a
 //     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
 //   - go/<node>/select: a select takes ready case v+1: of those that send in the order of
@@ -74,10 +76,13 @@
 //     default changes, so that each case is taken at some time.
 //
 // What they do is found again by the goroutine, the place in the code and about the
-// time, so that a schedule stays valid when other choices are taken away. A stall whose
+// time, so that a schedule stays valid when other choices are taken away. A stall or switch whose
 // [kernel.Choice] has no Of is that of the first goroutine of the node which comes by the
 // place, from the time of the choice on.
 // [Runtime.Origin] says where in the program a choice was made.
+//
+// Each seed draws the algorithm that makes these choices: stalls at random places, a random walk, PCT or POS.
+// [Runtime.ListAlternatives] serves a systematic search.
 //
 // # What is the same each time
 //

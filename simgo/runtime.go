@@ -74,6 +74,7 @@ type Runtime struct {
 	ended        bool          // a process has, and is among the live ones
 	redraws      []kernel.Time // moments to come from which on the run draws something else
 	choices      choices
+	alternatives *Alternatives // nil unless they are listed
 	watchdog     watchdog
 	races        races
 	records      records
@@ -124,7 +125,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		return nil, err
 	}
 	r := &Runtime{
-		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull, odds: odds(cfg.Seed)},
+		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull},
 		packages:  packages,
 		env:       programEnv(os.Environ()),
 		processes: make([]*Process, 1),
@@ -140,6 +141,8 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 		r.redraws = append(r.redraws, cfg.Redraw.At)
 		slices.Sort(r.redraws)
 	}
+	r.options.drawSearch(cfg.Seed)
+	r.options.counts = r.options.counts || len(r.redraws) > 0 // counting cannot begin later
 	r.given, r.choices.stalls, r.misuse = givenChoices(cfg.Replay)
 	cfg.Settle, cfg.Switch = r.settle, r.switchTo
 	return r, nil
@@ -194,6 +197,7 @@ func (r *Runtime) close() {
 		p.end()
 	}
 	r.live = nil
+	r.keepAlternatives()
 	running, silentTest = nil, false
 }
 
@@ -293,7 +297,7 @@ func (r *Runtime) redraw() {
 	}
 	seed, redrawn := r.sim.Stream("go").At(0), r.sim.Redrawn()
 	if !redrawn {
-		r.options.odds = odds(seed)
+		r.options.drawSearch(seed)
 	}
 	o := r.options
 	o.seed, o.replay = seed, o.replay && !redrawn

@@ -15,7 +15,8 @@ func interleaves(r *kernel.Record) bool {
 	return ok && r.Kind == "go/turns"
 }
 
-var goroutineDoes = regexp.MustCompile(`^(?:the|a) goroutine of \S+(?: started at (\S+))? (.+)$`)
+// goroutineDoes matches a choice of a scheduler. In older artifacts goroutines have no numbers.
+var goroutineDoes = regexp.MustCompile(`^(?:the |a )?(goroutine(?: \d+)?) of \S+(?: \(?started at ([^\s)]+)\)?)? (.+)$`)
 
 // verbFirst turns "the goroutine of n1 started at server.go:42 stalls for 2ms at store.go:139"
 // around, so that what is cut off in a narrow column matters least.
@@ -25,10 +26,10 @@ func verbFirst(interleaving string) string {
 		m := goroutineDoes.FindStringSubmatch(part)
 		switch {
 		case m == nil:
-		case m[1] == "":
-			parts[i] = m[2]
+		case m[2] != "":
+			parts[i] = m[3] + " (" + m[1] + " started at " + m[2] + ")"
 		default:
-			parts[i] = m[2] + " (goroutine started at " + m[1] + ")"
+			parts[i] = m[3]
 		}
 	}
 	return strings.Join(parts, "; ")

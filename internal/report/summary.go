@@ -1,6 +1,7 @@
 package report
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"testing"
@@ -24,9 +25,10 @@ type Summary struct {
 	Pins         int
 	Longest      time.Duration // real time of a seed
 	findings     []finding
-	Unchecked    bool     // the test has no check
-	Unused       []string // warnings of what the setup has and no fault uses
-	More         string   // how to run more seeds; empty if that was decided
+	Unchecked    bool             // the test has no check
+	Unused       []string         // warnings of what the setup has and no fault uses
+	Schedules    *suite.Schedules // what an ordinary test has covered; nil for other tests and after a failure
+	More         string           // how to run more seeds; empty if that was decided
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
 	NewlyMet bool              // one of these runs was the first to meet a property
@@ -92,8 +94,12 @@ func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.
 // show, unless that is left to a merge of coverage files.
 func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	t.Helper()
-	if s.Runs == s.wrongSetups {
+	if s.Runs == s.wrongSetups && s.Schedules == nil {
 		return
+	}
+	if s.Schedules != nil {
+		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
+		t.Attr("faultline.schedules", string(text))
 	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))
 	if !testing.Verbose() && !t.Failed() { // go test shows no log then
@@ -117,6 +123,12 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 
 // line returns a line about the whole sweep.
 func (s *Summary) line() string {
+	if s.Schedules != nil && s.Pins > 0 {
+		return fmt.Sprintf("%v, and %s", s.Schedules, human.Plural(s.Pins, "pin"))
+	}
+	if s.Schedules != nil {
+		return s.Schedules.String()
+	}
 	text := human.Plural(s.Runs, "run")
 	if s.Pins > 0 {
 		text += fmt.Sprintf(" (%d of pinned failures)", s.Pins)

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/run/origin"
 	"github.com/hmdsefi/faultline/internal/run/stops"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Config configures one run of a test's system.
@@ -28,6 +29,8 @@ type Config struct {
 	Silent     bool            // drop the output of programs, because the run repeats another run
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
+
+	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
 }
 
 // Executor builds a test's system and runs it once. It abandons the run at the deadline, unless

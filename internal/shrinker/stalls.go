@@ -87,9 +87,9 @@ func (e item) isOperation() bool { _, is := e.operationOf(); return is }
 // isAnyStall reports whether an item is a goroutine that stalls.
 func (e item) isAnyStall() bool { return e.choice != nil && simgo.IsStall(*e.choice) }
 
-// isStall reports whether an item is a goroutine that stalls, and says which one.
+// isStall reports whether an item is a goroutine that stalls or is preempted, and says which one.
 func (e item) isStall() bool {
-	return e.isAnyStall() && e.choice.Of != 0 && e.choice.N != 0
+	return e.choice != nil && (simgo.IsStall(*e.choice) || simgo.IsSwitch(*e.choice)) && e.choice.Of != 0 && e.choice.N != 0
 }
 
 // findStallsByPlace returns the items with stalls that do not say which goroutine stalls, if it

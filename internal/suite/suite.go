@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strconv"
 	"sync"
 	"time"
 )
@@ -47,12 +48,22 @@ var Current = sync.OnceValue(func() *Settings {
 	return &s
 })
 
+// TestsVariable holds the number of tests that faultline test runs in this package.
+const TestsVariable = Variable + "_TESTS"
+
+// Tests returns that number, or 0 outside of faultline test.
+func Tests() int {
+	n, _ := strconv.Atoi(os.Getenv(TestsVariable))
+	return n
+}
+
 // Outcome says how a test has ended.
 type Outcome struct {
 	Package, Test   string
 	Failed, Skipped bool
-	NotSimulated    string // why the test cannot run in a simulation; empty if it can
-	Failure         string // how it has failed for that reason
+	Schedules       *Schedules // what a test that passes has covered; may be nil
+	NotSimulated    string     // why the test cannot run in a simulation; empty if it can
+	Failure         string     // how it has failed for that reason
 }
 
 // Record appends an outcome to the file. Several binaries can do so at once.

@@ -47,6 +47,8 @@ func (s *Sweep) timeIsUp(i int) bool {
 	switch seeds := i - len(s.jobs.first); {
 	case s.timed():
 		return seeds >= 1 && time.Since(s.start) >= s.env.SweepTime
+	case s.byDefault && s.budget != nil:
+		return s.budgetIsUsed(seeds)
 	case s.byDefault:
 		return seeds >= defaultLeast && s.summary.Work >= defaultWork
 	}
@@ -70,7 +72,7 @@ func (s *Sweep) logSeedCount() {
 // choose.
 func (s *Sweep) howToRunMore() string {
 	n := s.summary.Runs - s.summary.Pins
-	if !s.byDefault || s.summary.Failed > 0 || n < defaultLeast {
+	if !s.byDefault || s.summary.Failed > 0 || n < defaultLeast || s.budget != nil {
 		return ""
 	}
 	stopped := ""

@@ -22,6 +22,8 @@ func (s *Sweep) plan() (jobs, error) {
 		return s.planReplay(e.Replay)
 	case e.Schedule != "":
 		return s.planSchedule(e.Schedule)
+	case e.Run != nil && s.budget != nil && e.Run.Seed == searchSeed && e.Run.Guided() == "":
+		return jobs{first: []job{searchJob()}}, nil
 	case e.Run != nil:
 		return jobs{seeds: 1, run: func(int) artifact.Run { return *e.Run }}, nil
 	case e.SeedList != nil:
@@ -57,6 +59,9 @@ func (s *Sweep) plan() (jobs, error) {
 		return jobs{}, err
 	}
 	pinned = append(pinned, selected...)
+	if s.budget != nil && first == 0 && e.From == nil && (s.byDefault || s.bound >= 0) {
+		pinned = append(pinned, searchJob())
+	}
 	if len(pinned) == 0 {
 		s.skipEmpty(count, s.opt.Seeds)
 	}

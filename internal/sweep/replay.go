@@ -29,6 +29,9 @@ func (s *Sweep) replayCommand(j job) string {
 	if j.nearPin { // only its artifact has the schedule
 		return s.test.Command(env.Prefix + "SCHEDULE=" + s.reporter.File(j.replay.Seed, j.variant(), artifact.ScheduleFile))
 	}
+	if j.search {
+		return s.test.Command(s.searchSettings(j)...)
+	}
 	if j.source == "" {
 		return s.test.Command(env.Prefix + "SEED=" + j.run.String())
 	}

@@ -102,7 +102,7 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
 	full := s.record(t, r, x)
-	if j.replay != nil && full.System != nil && !j.nearPin {
+	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}
 	s.summary.Add(j.pinned, false, report.TotalsOf(full))

@@ -26,10 +26,15 @@ func (s *Sweep) runJobs() {
 			}
 		}
 		passed = s.t.Run(s.jobs.at(i).name, func(t *testing.T) {
-			if begun == nil {
+			switch {
+			case s.jobs.at(i).search:
+				begun = s.searchInOrder(t)
+			case begun == nil:
 				begun = s.begin(t, i)
 			}
-			s.finish(t, begun)
+			if begun != nil {
+				s.finish(t, begun)
+			}
 		})
 		if why := s.reasonToStop(); !passed && (!s.opt.KeepGoing || why != "") {
 			if left := s.jobs.len() - i - 1; left > 0 && !s.endless() && s.opt.KeepGoing {

@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"runtime"
 	"strings"
 	"sync"
 	"testing"
@@ -20,6 +21,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/report"
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/internal/sweep/pins"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -37,6 +39,10 @@ type Sweep struct {
 	start           time.Time // when the first job began
 	seedsStart      time.Time // when the first job that is no pin began
 	byDefault       bool      // nobody has said how many seeds to run
+	budget          *budget   // nil unless the test is an ordinary test
+	bound           int       // the preemptions that its systematic search must complete; -1 for none
+	enumerated      int       // runs of the systematic search
+	processors      int       // that the process had before the sweep
 	workers         *workers  // nil until they pay off
 	lead            *leadRun  // the first seed, once it has passed
 	summary         report.Summary
@@ -58,6 +64,8 @@ type Options struct {
 	// Skip skips the test, or fails it, because its system cannot run on this machine.
 	Skip func(why string)
 
+	Ordinary *Ordinary // nil unless the system is an ordinary test
+
 	Seeds            int // 0 means the default, which depends on the cost of a seed
 	InProcessSeeds   int // how many seeds must run in the test's own process
 	BaseSeed         uint64
@@ -75,6 +83,11 @@ type Options struct {
 	Settings []artifact.Setting // options that affect a run, for reports
 }
 
+// Ordinary has the options of an ordinary test, which has a budget of work and a systematic search.
+type Ordinary struct {
+	Preemptions int // the bound that the search must complete; 0 for none
+}
+
 // DefaultSeeds is the largest number of seeds that a sweep runs by default.
 const DefaultSeeds = 200
 
@@ -88,13 +101,21 @@ const (
 func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	t.Helper()
 	leaveToStarter(set)
-	s := &Sweep{t: t, test: gotest.Find(t.Name()), function: pins.FunctionOf(t), opt: opt, env: set, deadline: abandonTime(t)}
+	s := &Sweep{t: t, test: gotest.Find(t.Name()), function: pins.FunctionOf(t), opt: opt, env: set, deadline: abandonTime(t), processors: runtime.GOMAXPROCS(0)}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():
 		s.opt.Seeds = shortSeeds
 	default:
 		s.opt.Seeds, s.byDefault = DefaultSeeds, true
+	}
+	if opt.Ordinary != nil {
+		if s.bound = cmp.Or(opt.Ordinary.Preemptions, -1); set.Preemptions != nil {
+			s.bound = *set.Preemptions
+		}
+		if s.budget = s.newBudget(); s.byDefault {
+			s.opt.Seeds = int(min(s.budget.total/leastRunWork+1, env.MaxSeeds))
+		}
 	}
 	s.reporter = report.Reporter{Test: s.test, Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()), Version: opt.Version, Options: opt.Settings, Env: set.Used}
 	for _, w := range set.Warnings {
@@ -137,6 +158,9 @@ func firstCall(t *testing.T, seed uint64) bool {
 // process it runs the seeds that the test's process sends.
 func (s *Sweep) Run() {
 	s.t.Helper()
+	if s.budget != nil { // a program cannot notice it, and short runs are faster when no other thread wakes up
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	}
 	if env.WorkerOf != "" {
 		if env.WorkerOf == s.t.Name() { // else the worker is on its way to another test
 			s.serve()
@@ -163,10 +187,30 @@ func (s *Sweep) Run() {
 	s.workers.close()
 	s.workers.reportLost(s.t)
 	s.logSeedCount()
+	s.noteSchedules()
 	s.summary.More = s.howToRunMore()
 	s.reportStalePins()
 	s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
 	s.saveCoverage(s.t)
+}
+
+// Charge counts the run that precedes the sweep of an ordinary test toward its budget.
+func (s *Sweep) Charge(x *run.Result) { s.budget.searched += x.Work() }
+
+// Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
+func (s *Sweep) Schedules() *suite.Schedules { return s.summary.Schedules }
+
+// noteSchedules completes the claim of an ordinary test, or takes it back if the test has failed.
+func (s *Sweep) noteSchedules() {
+	if s.budget == nil {
+		return
+	}
+	packageWork.Add(int64(s.spent()))
+	covered := cmp.Or(s.summary.Schedules, &suite.Schedules{})
+	covered.Random = s.summary.Runs - s.summary.Pins
+	if s.summary.Schedules = covered; s.t.Failed() || covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds()) {
+		s.summary.Schedules = nil
+	}
 }
 
 // ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.

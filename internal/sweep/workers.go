@@ -10,7 +10,6 @@ import (
 	"io"
 	"os"
 	"os/exec"
-	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -20,6 +19,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo/debugger"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -80,8 +80,11 @@ type worker struct {
 	useful  bool   // it has run a seed
 }
 
-// width returns how many processes may run simulations at the same time.
-func (s *Sweep) width() int { return cmp.Or(s.env.Parallel, runtime.GOMAXPROCS(0)) }
+// width returns how many processes may run simulations at the same time. The tests of
+// faultline test run side by side, and share the processors.
+func (s *Sweep) width() int {
+	return cmp.Or(s.env.Parallel, max(s.processors/max(suite.Tests(), 1), 1))
+}
 
 // startWorkers starts processes for the jobs from i on, if that pays off.
 func (s *Sweep) startWorkers(i int) {

@@ -79,6 +79,21 @@ func Continue(t *testing.T, simulated bool) {
 	continueIn(t, binary)
 }
 
+// InParallel runs t as a parallel test in a child process of this binary, and ends t with the child's
+// result. In the child it returns, and t must then call [Continue].
+func InParallel(t *testing.T) {
+	t.Helper()
+	if isChild {
+		return
+	}
+	self, err := os.Executable()
+	if err != nil {
+		t.Fatalf("faultline: %v", err)
+	}
+	t.Parallel()
+	continueIn(t, self)
+}
+
 // Unsupported returns an error if the Go release here cannot build a binary with the simulated
 // runtime and no other one is allowed or to be had, or if the default launcher cannot run the
 // binary. Its first line says what to do. It is nil when [Continue] has a binary, or fails for another reason.

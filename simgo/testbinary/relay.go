@@ -25,6 +25,8 @@ var (
 	// startLine matches what is printed when a test starts, pauses or goes on, or before
 	// output of another test than the last.
 	startLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME) +(\S*)$`)
+	// attrLine matches what T.Attr prints.
+	attrLine = regexp.MustCompile(`^=== ATTR +(\S+) (\S+) (.*)$`)
 	// resultLine matches the result of a test.
 	resultLine = regexp.MustCompile(`^( *)--- (PASS|FAIL|SKIP): (\S+) \(\d+\.\d+s\)$`)
 	// summaryLine matches what a test binary prints last, which the parent prints too.
@@ -124,6 +126,10 @@ func (r *relay) takeMarked(line string) {
 		if m[1] == "RUN" && r.reached && strings.HasPrefix(m[2], r.t.Name()+"/") {
 			r.startSubtest(m[2])
 		}
+	} else if m := attrLine.FindStringSubmatch(event); m != nil && r.reached {
+		r.current = m[1]
+		t, _ := r.owner(m[1])
+		t.Attr(m[2], m[3])
 	} else if m := resultLine.FindStringSubmatch(event); m != nil {
 		r.current = m[3]
 		r.setResult(m[3], m[2])

@@ -5,6 +5,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -26,7 +27,9 @@ func testCommand(s *session) *cobra.Command {
 			return s.test(args)
 		},
 	}
-	c.Flags().Int("seeds", 0, "`N`: run this many seeds of each test; the default is up to 200")
+	c.Flags().Duration("budget", 2*time.Second, "`TIME`: the simulated work of each test, as CPU time")
+	c.Flags().Int("preemptions", 0, "`N`: run all schedules with up to N preemptions, or fail")
+	c.Flags().Int("seeds", 0, "`N`: run this many random schedules of each test, in place of a budget")
 	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
 	return c
 }
@@ -47,6 +50,9 @@ func (s *session) test(args []string) error {
 	out := s.Out
 	if slices.Contains(request.Flags, "-json") {
 		out = s.Err
+	}
+	if slices.Contains(request.Flags, "-v") {
+		writeSchedules(out, result.Outcomes)
 	}
 	writeOutcomes(out, result.Outcomes)
 	if result.Failed {
@@ -75,5 +81,6 @@ func writeOutcomes(w io.Writer, outcomes []suite.Outcome) {
 			passed++
 		}
 	}
+	fmt.Fprint(w, coverageLine(outcomes))
 	fmt.Fprintf(w, "faultline: %s: %d passed, %d failed, %d skipped, %d not simulated\n", human.Plural(len(outcomes), "test"), passed, failed, skipped, refused)
 }

@@ -17,7 +17,7 @@ type Request struct {
 	Flags       []string      // for go test, each with its value after an equals sign
 	Args        []string      // -args and what follows it
 	Run, Skip   string        // patterns of go test
-	Seeds       int           // 0 for the default
+	Settings    []string      // FAULTLINE_ variables that flags stand for, as NAME=value
 	Timeout     time.Duration // 0 for none
 	WarnOnLeaks bool
 }
@@ -26,7 +26,7 @@ var (
 	// buildFlags change which code is built. Those with a value are followed by an equals sign.
 	buildFlags = strings.Fields("race msan asan trimpath tags= overlay= ldflags= gcflags= asmflags= pgo= buildmode= compiler= gccgoflags= installsuffix= pkgdir=")
 	// valueFlags are the other flags whose value can be the next argument.
-	valueFlags = strings.Fields("run skip seeds leaks count timeout parallel cpu shuffle list p o vet exec covermode coverpkg coverprofile outputdir " +
+	valueFlags = strings.Fields("run skip seeds budget preemptions leaks count timeout parallel cpu shuffle list p o vet exec covermode coverpkg coverprofile outputdir " +
 		"cpuprofile memprofile memprofilerate blockprofile blockprofilerate mutexprofile mutexprofilefraction trace")
 	// refusedFlags say what to do in place of a flag.
 	refusedFlags = map[string]string{
@@ -91,10 +91,20 @@ func (r *Request) set(name, value string, hasValue bool) error {
 	case name == "skip":
 		r.Skip = value
 	case name == "seeds":
-		var err error
-		if r.Seeds, err = strconv.Atoi(value); err != nil || r.Seeds < 1 {
+		if n, err := strconv.Atoi(value); err != nil || n < 1 {
 			return fmt.Errorf("--seeds is %q; it must be a positive number", value)
 		}
+		r.Settings = append(r.Settings, "FAULTLINE_SEEDS="+value)
+	case name == "budget":
+		if d, err := time.ParseDuration(value); err != nil || d < time.Millisecond || d > 1000*time.Hour {
+			return fmt.Errorf("--budget is %q; it must be a duration from 1ms to 1000h, such as 1m", value)
+		}
+		r.Settings = append(r.Settings, "FAULTLINE_BUDGET="+value)
+	case name == "preemptions":
+		if n, err := strconv.Atoi(value); err != nil || n < 0 {
+			return fmt.Errorf("--preemptions is %q; it must be a number from 0 on, such as 2", value)
+		}
+		r.Settings = append(r.Settings, "FAULTLINE_PREEMPTIONS="+value)
 	case name == "timeout":
 		var err error
 		if r.Timeout, err = time.ParseDuration(value); err != nil {

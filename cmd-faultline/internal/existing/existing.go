@@ -45,9 +45,7 @@ func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writ
 	}
 	settings := r.settings(filepath.Join(dir, "outcomes.jsonl"))
 	env := append(settings.Environment(), "GOWORK="+work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces())
-	if r.Seeds > 0 {
-		env = append(env, fmt.Sprint("FAULTLINE_SEEDS=", r.Seeds))
-	}
+	env = append(env, r.Settings...)
 	err = testbinary.Test(ctx, testbinary.Options{
 		// Runs have a watchdog of their own, and the go command does not know what simulated tests read.
 		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + r.Timeout.String(), "-count=1"}, r.Flags, r.selection(), []string{"-overlay=" + overlay}),

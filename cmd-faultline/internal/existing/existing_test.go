@@ -29,10 +29,10 @@ func TestParse(t *testing.T) {
 			t.Errorf("%s: got %q, want %q", what, lists[0], lists[1])
 		}
 	}
-	if r.Seeds != 7 || !r.WarnOnLeaks {
+	if !slices.Equal(r.Settings, []string{"FAULTLINE_SEEDS=7"}) || !r.WarnOnLeaks {
 		t.Errorf("got %+v", r)
 	}
-	for args, want := range map[string]string{"-seeds=0": "positive", "-leaks=no": "fail or warn", "-run": "needs a value", "-bench=.": "with go test"} {
+	for args, want := range map[string]string{"-seeds=0": "positive", "-budget=2": "duration", "-preemptions=-1": "from 0 on", "-leaks=no": "fail or warn", "-run": "needs a value", "-bench=.": "with go test"} {
 		if _, err := Parse([]string{args}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", args, err, want)
 		}
@@ -115,7 +115,7 @@ func TestModule(t *testing.T) {
 	if got := verdicts(result); !maps.Equal(got, want) || !result.Failed {
 		t.Fatalf("got %v, want %v\n%s", got, want, out)
 	}
-	for _, text := range []string{"sold 2 of 1", "stalls for", "at main.go:", "faultline test -skip=TestSubtests/broken -run '^TestLastItem$' . -args -shelf=7"} {
+	for _, text := range []string{"sold 2 of 1", "goroutine ", "at main.go:", "faultline test -skip=TestSubtests/broken -run '^TestLastItem$' . -args -shelf=7"} {
 		if !strings.Contains(out, text) {
 			t.Errorf("the output does not have %q:\n%s", text, out)
 		}

@@ -9,7 +9,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 	"testing"
 )
 
@@ -86,25 +85,19 @@ func TestGoKer(t *testing.T) {
 		missed[test] = true
 	}
 	report := regexp.MustCompile(`--- FAIL: (\w+)/seed=.*\n.*faultline: (deadlock|leak) at`)
-	for _, goal := range []struct{ seeds, found int }{{20, 0}, {200, 55}, {1000, 60}} {
-		left := slices.Sorted(maps.Keys(missed))
-		result, out := run(t, dir, fmt.Sprint("--seeds=", goal.seeds), "-run=^("+strings.Join(left, "|")+")$")
-		for _, m := range report.FindAllStringSubmatch(out, -1) {
-			delete(missed, m[1])
+	result, out := run(t, dir, "--seeds=20")
+	for _, m := range report.FindAllStringSubmatch(out, -1) {
+		delete(missed, m[1])
+	}
+	for test, verdict := range verdicts(result) {
+		if missed[test] && verdict != "passed" {
+			t.Logf("%s is %s for another reason", test, verdict)
 		}
-		for test, verdict := range verdicts(result) {
-			if missed[test] && verdict != "passed" {
-				t.Logf("%s is %s for another reason", test, verdict)
-			}
-		}
-		found := len(tests) - len(missed)
-		t.Logf("%d of %d within %d seeds; missed: %v", found, len(tests), goal.seeds, slices.Sorted(maps.Keys(missed)))
-		if found < goal.found {
-			t.Errorf("want at least %d", goal.found)
-		}
-		if found >= 60 {
-			break // a seed of some kernels takes seconds
-		}
+	}
+	found := len(tests) - len(missed)
+	t.Logf("%d of %d within 20 seeds; missed: %v", found, len(tests), slices.Sorted(maps.Keys(missed)))
+	if found < 60 {
+		t.Error("want at least 60")
 	}
 }
 

@@ -101,7 +101,7 @@ func replayPlanted(t *testing.T, bug, schedule string) string {
 // and the write.
 func stallIn(t *testing.T, printed string) string {
 	t.Helper()
-	found := regexp.MustCompile(`the goroutine of n1 started at server\.go:(\d+) stalls for \S+ at store\.go:(\d+)`).FindStringSubmatch(printed)
+	found := regexp.MustCompile(`goroutine \d+ of n1 \(started at server\.go:(\d+)\) stalls for \S+ at store\.go:(\d+)`).FindStringSubmatch(printed)
 	if found == nil {
 		t.Fatalf("the output names no stall:\n%s", printed)
 	}
@@ -127,7 +127,7 @@ func checkQuote(t *testing.T, printed string) {
 	}
 	for line := range strings.Lines(block) {
 		if !strings.Contains(printed, " "+line) {
-			t.Errorf("%s is out of date: the output has no line %q", page, line)
+			t.Errorf("%s is out of date: the output has no line %q:\n%s", page, line, printed)
 		}
 	}
 }

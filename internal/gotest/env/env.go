@@ -27,6 +27,9 @@ type Settings struct {
 	Shard     int            // share of the seeds that this process runs, from 0
 	Shards    int            // number of shares
 
+	Budget      time.Duration // simulated work of an ordinary test
+	Preemptions *int          // bound that the systematic search must complete; nil leaves it to the options
+
 	Schedule string // path of a schedule to replay
 	Replay   string // path of an artifact directory to replay
 
@@ -185,6 +188,21 @@ func effortVariables() []variable {
 			if err == nil && e.Shrink <= 0 {
 				err = fmt.Errorf("not positive")
 			}
+			return err
+		}},
+		{"BUDGET", "a duration from 1ms to 1000h, such as 1m", func(e *Settings, v string) (err error) {
+			e.Budget, err = time.ParseDuration(v)
+			if err == nil && (e.Budget < time.Millisecond || e.Budget > 1000*time.Hour) {
+				err = fmt.Errorf("out of range")
+			}
+			return err
+		}},
+		{"PREEMPTIONS", "a number from 0 on, such as 2", func(e *Settings, v string) error {
+			bound, err := strconv.Atoi(v)
+			if err == nil && bound < 0 {
+				err = fmt.Errorf("negative")
+			}
+			e.Preemptions = &bound
 			return err
 		}},
 		{"PROGRAMS", "required or optional", func(_ *Settings, v string) error {

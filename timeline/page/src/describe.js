@@ -47,8 +47,8 @@ function value(trace, row, key, get) {
 // verbFirst turns "the goroutine of n1 started at server.go:42 stalls for 2ms at store.go:139" around.
 function verbFirst(interleaving) {
   return interleaving.split("; ").map((part) => {
-    const [, started, does] = part.match(/^(?:the|a) goroutine of \S+(?: started at (\S+))? (.+)$/) ?? [];
-    return does ? does + (started ? ` (goroutine started at ${started})` : "") : part;
+    const [, who, started, does] = part.match(/^(?:the |a )?(goroutine(?: \d+)?) of \S+(?: \(?started at ([^\s)]+)\)?)? (.+)$/) ?? [];
+    return does ? does + (started ? ` (${who} started at ${started})` : "") : part;
   }).join("; ");
 }
 

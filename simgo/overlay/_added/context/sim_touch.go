@@ -3,7 +3,10 @@ package context
 import "unsafe"
 
 //go:linkname runtime_simTouch runtime.simTouch
-func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool)
+func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool)
 
 //go:linkname runtime_simBeforeCancel runtime.simBeforeCancel
-func runtime_simBeforeCancel(object unsafe.Pointer, pc uintptr)
+func runtime_simBeforeCancel(object unsafe.Pointer, pc uintptr) (again bool)
+
+//go:linkname runtime_simAfter runtime.simAfter
+func runtime_simAfter()

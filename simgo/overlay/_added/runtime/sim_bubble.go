@@ -22,6 +22,9 @@ type simBubble struct {
 	lastTurns  [64]uintptr // the go statements of those that had the last ones, by number
 	realIO     uint64      // how often a goroutine has waited for real input or output, which no seed decides
 	passed     uint32      // interleaving points within this turn
+	switchTo   uint32      // the tag of the goroutine that preempts, or 0
+	yielding   bool        // the goroutine that has the turn is last in the queue
+	impatient  bool        // it yields because of simPatience
 	byTurns    bool        // they alone tell when all goroutines are at rest, see sim_settle.go
 	settling   guintptr    // the simulator, while it waits for that
 
@@ -39,11 +42,15 @@ type simBubble struct {
 
 	// Choices, see sim_choice.go.
 	odds   [simChoiceKinds]uint32
-	log    *[1 << 10]simChoice // those that were not the default
-	logged int
+	logged int // entries of simLog
 	replay bool
 	stacks bool        // the log has them
 	given  []simChoice // a hash table by key; its size is a power of two
+
+	// See simRunOptions and sim_random_search.go.
+	algorithm                      uint8
+	after, wakes, counts, explores bool
+	visitStalls, demotions         uint32
 
 	naps       uint64 // see sim_busy.go
 	goroutines int    // of all processes
@@ -58,9 +65,10 @@ type simBubble struct {
 
 // The seeds of a bubble are made from that of the run and one of these.
 const (
-	simSeedOfChoices = 77
-	simSeedOfMaps    = 5
-	simSeedOfTimers  = 100
+	simSeedOfChoices  = 77
+	simSeedOfMaps     = 5
+	simSeedOfTimers   = 100
+	simSeedOfSwitches = 200
 )
 
 // simStart makes the bubble that root is about to run deterministic, if root comes from
@@ -76,7 +84,6 @@ func simStart(bubble *synctestBubble, root *g) {
 	b.draw(o)
 	b.clocks = o.clocks
 	b.mapSeed = uintptr(simMix(b.seed, simSeedOfMaps))
-	b.log = new([1 << 10]simChoice)
 	b.processes = make([]*simProcess, 1, 16)
 	b.digest = simDigestSeed
 	b.turn.set(root)
@@ -87,6 +94,8 @@ func simStart(bubble *synctestBubble, root *g) {
 func (b *simBubble) draw(o *simRunOptions) {
 	b.seed = simMix(o.seed, simSeedOfChoices)
 	b.odds, b.replay, b.stacks = o.odds, o.replay, o.stacks
+	b.algorithm, b.visitStalls, b.counts, b.explores = o.algorithm, o.visitStalls, o.counts || o.replay, o.explores
+	b.after, b.wakes = (o.after || o.replay) && !o.explores, o.wakes
 }
 
 // simRedraw changes the seed in the middle of a run. Goroutines make no more stalls in their current

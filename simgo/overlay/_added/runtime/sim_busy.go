@@ -83,6 +83,7 @@ func simStayBusy(gp *g) {
 func simYields(pc uintptr) {
 	if gp := simInProgram(); gp != nil && !simSiteAt(pc).trusted {
 		simSpend(gp, simCostOfYield, simDidPoll)
+		gp.bubble.sim.demote(gp)
 	}
 }
 

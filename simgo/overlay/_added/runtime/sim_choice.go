@@ -1,13 +1,25 @@
 package runtime
 
+// simLog has the choices of the current event that were not the default. There is one simulation at a time.
+var simLog [1 << 12]simChoice
+
+// hasRoom reports whether another choice can be recorded.
+func (b *simBubble) hasRoom() bool {
+	if b.logged < len(simLog) {
+		return true
+	}
+	simExplored.partial = true
+	return false
+}
+
 // choose makes the choice with this key, below n, with odds of 65,536 against the default. When there is no room to record one
 // it is the default, since a replay could not repeat another.
 func (b *simBubble) choose(odds uint32, key uint64, n uint32) uint32 {
-	if b.logged == len(b.log) {
+	if !b.hasRoom() {
 		return 0
 	}
 	if b.replay {
-		return min(b.findGiven(key), n-1)
+		return min(b.slot(key).value, n-1)
 	}
 	if r := simMix(b.seed, key); uint32(r%simCertain) < odds {
 		return 1 + uint32(r>>32)%(n-1)
@@ -21,10 +33,19 @@ const simCertain = 1 << 16
 // chooseCounted makes the next choice of this kind for a goroutine.
 func (b *simBubble) chooseCounted(gp *g, kind, n uint32) (v uint32, c *simChoice) {
 	if gp.sim.process == 0 {
+		simExplored.partial = true
 		return 0, nil
 	}
 	key := simMix(simMix(uint64(kind)+1, gp.sim.id), simCount(gp, kind))
-	if v = b.choose(b.odds[kind], key, n); v != 0 {
+	if kind == simChoosePick && b.algorithm != simInOrder && !b.replay && b.hasRoom() {
+		v = b.drawPick(key)
+	} else {
+		v = b.choose(b.odds[kind], key, n)
+	}
+	if b.explores && b.hasRoom() {
+		v = simExplored.choice(gp, key, kind, n, v)
+	}
+	if v != 0 {
 		c = b.record(gp, key, kind, v)
 	}
 	return v, c
@@ -32,30 +53,32 @@ func (b *simBubble) chooseCounted(gp *g, kind, n uint32) (v uint32, c *simChoice
 
 // choosePick chooses how many goroutines are passed over. first has waited for longest.
 func (b *simBubble) choosePick(first *g) uint32 {
+	if b.switchTo != 0 {
+		return b.indexOf(b.switchTo)
+	}
 	v, c := b.chooseCounted(first, simChoosePick, b.waiting)
 	if c != nil {
-		next := first
-		for range v {
-			next = next.schedlink.ptr()
-		}
-		c.pcs = [4]uintptr{first.gopc, next.gopc}
+		c.setNext(b.waitingAt(v))
 	}
 	return v
 }
 
+// setNext notes the goroutine that a choice lets run.
+func (c *simChoice) setNext(gp *g) { c.next, c.nextOrdinal = gp.gopc, gp.sim.ordinal }
+
 // record adds a choice to those that the simulator takes.
 func (b *simBubble) record(gp *g, key uint64, kind, v uint32) *simChoice {
-	c := &b.log[b.logged]
+	c := &simLog[b.logged]
 	b.logged++
-	*c = simChoice{key: key, process: gp.sim.process, kind: uint16(kind), value: uint16(v), started: gp.gopc}
+	*c = simChoice{key: key, process: gp.sim.process, kind: uint16(kind), value: v, started: gp.gopc, ordinal: gp.sim.ordinal}
 	return c
 }
 
-// takeChoices moves the recorded choices to a buffer.
-func (b *simBubble) takeChoices(to []simChoice) int {
-	n := copy(to, b.log[:b.logged])
+// takeChoices empties the log and returns what was in it.
+func (b *simBubble) takeChoices() []simChoice {
+	list := simLog[:b.logged]
 	b.logged = 0
-	return n
+	return list
 }
 
 // giveChoices sets the choices of a replay.
@@ -64,14 +87,7 @@ func (b *simBubble) giveChoices(list []simChoice) {
 	for _, c := range list {
 		*b.slot(c.key) = c
 	}
-}
-
-// findGiven returns the value of a choice in a replay.
-func (b *simBubble) findGiven(key uint64) uint32 {
-	if len(b.given) == 0 {
-		return 0
-	}
-	return uint32(b.slot(key).value)
+	simExplored.begin(len(list))
 }
 
 // slot returns where a choice is in the hash table, or where it would be.

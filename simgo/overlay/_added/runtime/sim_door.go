@@ -58,8 +58,9 @@ var simgoDoor = &simTable{
 	fireTimers:   simFireTimers,
 	setTestClock: simSetTestClock,
 
-	takeChoices: func(to []simChoice) int { return getg().bubble.sim.takeChoices(to) },
-	giveChoices: func(list []simChoice) { getg().bubble.sim.giveChoices(list) },
+	takeChoices:  func() []simChoice { return getg().bubble.sim.takeChoices() },
+	giveChoices:  func(list []simChoice) { getg().bubble.sim.giveChoices(list) },
+	alternatives: simAlternatives,
 
 	moduleData:       func() uintptr { return uintptr(unsafe.Pointer(&firstmoduledata)) },
 	separate:         func(programs, tests []simVariable) { simVars.separate(programs, tests) },

@@ -10,11 +10,17 @@ type simGoroutine struct {
 	process        uint32
 	inSimulator    int32 // calls into the simulator that it is in
 	id             uint64
+	ordinal        uint32   // in its process, from 1; only reports use it
 	before, after  guintptr // in the list of its process
 	locks          uint32   // mutexes that it holds
 	locking        int      // the one in mutexes that it has tried to lock last
 	activity       simActivity
 	stalls         simStalls
+	visits         simVisits
+	priority       uint32                // see sim_random_search.go; 0 until it is drawn
+	pending        uintptr               // the object of the operation before which it was preempted, or 0
+	pendingRead    bool                  // that operation only reads
+	hooks          uint32                // operations that the runtime has seen begin since the last choice, see sim_explore.go
 	mutexes        simMutexes            // that it holds or waits for
 	span           uint64                // of virtual time, to which the counts belong
 	counts         [simCountKinds]uint64 // of what it has done in this span
@@ -37,11 +43,12 @@ type simGoroutine struct {
 	options        *simRunOptions        // of the bubble that it is about to run
 }
 
-// What goroutines count. The kinds of choice come first.
+// What goroutines count. Selects and picks come first. Random numbers depend on these values.
 const (
-	simDrawsOfProgram = simChoiceKinds + iota // random numbers for programs
-	simDrawsOfRuntime                         // random numbers for the runtime
-	simChildren                               // goroutines and timers
+	simDrawsOfProgram = simChoosePick + 1 + iota // random numbers for programs
+	simDrawsOfRuntime                            // random numbers for the runtime
+	simChildren                                  // goroutines and timers
+	simBursts                                    // see sim_visit.go
 	simCountKinds
 )
 

@@ -29,22 +29,35 @@ func simInProgram() *g {
 	if gp.sim.process == 0 || !simOn(gp.bubble) || gp.sim.inSimulator != 0 || gp.m.curg != gp || gp.m.locks != 0 || gp.m.mallocing != 0 {
 		return nil
 	}
+	gp.sim.hooks++
 	return gp
 }
 
-// simInterleave is called where goroutines may interleave: before operations on
-// channels and mutexes, and behind go statements. Code takes no virtual time, so what
-// two requests do would never overlap. Here a goroutine can stand still for a while, as
-// if another program had the processor. pc is a return address in the function that
-// does the operation, and blocks says whether the operation can wait.
-func simInterleave(pc uintptr, blocks bool) {
+// simInterleave is called before the function at pc uses a channel, which is nil for a select. blocks says
+// whether the operation can wait. Here another goroutine can go first. The goroutine can also stall, as if
+// another program had the processor: code takes no virtual time, so two requests would otherwise never overlap.
+//
+// Like the other interleaving points, it reports whether simAfter is to be called after the operation.
+func simInterleave(c *hchan, pc uintptr, blocks bool) (again bool) {
 	if gp := simInProgram(); gp != nil {
 		op := simPolling
 		if blocks {
 			op = simBlocking
 		}
-		if place, _ := simPlaceAt(pc); place != 0 {
-			simInterleaveAt(gp, place, op, nil)
+		if place, at := simPlaceAt(pc); place != 0 {
+			return simInterleaveAt(gp, place, at, op, unsafe.Pointer(c))
+		}
+	}
+	return false
+}
+
+// simAfterGo is the interleaving point after the go statement at pc.
+func simAfterGo(pc uintptr) {
+	if gp := simInProgram(); gp != nil {
+		if place, at := simPlaceAt(pc); place != 0 {
+			gp.sim.hooks++ // the statement has run
+			simInterleaveAt(gp, place, at, simBlocking, nil)
+			gp.sim.hooks = 0
 		}
 	}
 }
@@ -59,27 +72,33 @@ const (
 	simReading
 )
 
-// simInterleaveAt is simInterleave for a place in the code under test. Servers come here
+// simInterleaveAt is an interleaving point in the code under test. Servers come here
 // millions of times a second, so the common case makes no call and multiplies once.
-func simInterleaveAt(gp *g, place uint64, op simOperation, object unsafe.Pointer) {
+func simInterleaveAt(gp *g, place uint64, pc uintptr, op simOperation, object unsafe.Pointer) (again bool) {
 	b, p := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process)
 	if did := uint8(op&1) * simDidPoll; !gp.sim.activity.spendLittle(p, b.turns, did) {
 		simSpend(gp, simCostOfOperation, did)
 	}
+	if b.counts {
+		simVisit(gp, p, place, pc, op, object)
+		gp.sim.hooks = 1 // the operation follows
+	}
 	if op < simWriting && b.anyWaits() {
 		if b.passed++; b.passed > simPatience && (gp.sim.locks == 0 || b.passed > simPatienceLocked) {
+			b.impatient = true
 			Gosched()
-			return
+			return b.after
 		}
 	}
 	odds, s := b.odds[simChooseStall], &gp.sim.stalls
 	if span := uint64(p.monotonic) >> simSpanBits; span != s.span { // also without odds, see simRedraw
 		s.span, s.salt, s.made, s.declined.n = span, simMix(gp.sim.id, span)|1, 0, 0
 	}
-	if odds == 0 && !b.replay {
-		return
+	if odds == 0 && !b.replay || b.explores {
+		return b.after
 	}
-	if object != nil {
+	touches := op >= simWriting && object != nil
+	if touches {
 		p.touched.add(object, gp.sim.id, op == simWriting)
 	}
 	if op >= simWriting {
@@ -93,8 +112,9 @@ func simInterleaveAt(gp *g, place uint64, op simOperation, object unsafe.Pointer
 		}
 	}
 	if b.replay || uint32((chance^b.seed<<1)*s.salt>>48) < odds {
-		simChooseToStall(gp, place, before, op, object != nil)
+		simChooseToStall(gp, place, before, op, touches)
 	}
+	return b.after
 }
 
 // simStalls are those of a goroutine in one span of virtual time.
@@ -118,33 +138,46 @@ func simChooseToStall(gp *g, at, before uint64, op simOperation, touches bool) {
 	if s.made == simMostStalls || !b.replay && s.declined.has(key) {
 		return
 	}
-	odds := uint32(simCertain) >> (gp.sim.activity.stalls / simFreeStalls)
-	if touches && !b.replay {
-		odds >>= p.touched.rarity()
+	c := simChoice{value: b.choose(simStallOdds(gp, p, place, touches), key, simLongestStall+1)}
+	if c.value == 0 && b.replay && b.hasRoom() {
+		c = simFindPlaced(gp, p, place>>32, false)
 	}
-	var here *uint8 // stalls of a test at this place, which become rarer so that hot places do not slow it down
-	if p.stalled != nil {
-		here = &p.stalled[place>>8%uint64(len(p.stalled))]
-		odds >>= *here / 2
-	}
-	v, given := b.choose(odds, key, simLongestStall+1), uint64(0)
-	if v == 0 && b.replay && b.logged < len(b.log) {
-		v, given = simFindStall(gp, place)
-	}
-	if v != 0 {
+	if c.value != 0 {
 		s.places[s.made] = at
 		s.made++
-		if here != nil {
-			*here = min(*here+1, 200)
-		}
-		c := b.record(gp, key, simChooseStall, v)
-		c.place, c.given = place, given
-		c.stack()
-		gp.sim.activity.stalls = min(gp.sim.activity.stalls+1, 200)
-		simDelay(gp, 1000<<v)
+		made := b.record(gp, key, simChooseStall, c.value)
+		made.place, made.given = place, c.given
+		made.stack()
+		simStallFor(gp, p, place, c.value)
 	} else if !b.replay {
 		s.declined.add(key)
 	}
+}
+
+// simStallOdds returns the odds that a stall which the seed has picked takes place. touches says that
+// the operation is the latest in p.touched.
+func simStallOdds(gp *g, p *simProcess, place uint64, touches bool) uint32 {
+	odds := uint32(simCertain) >> (gp.sim.activity.stalls / simFreeStalls)
+	if touches && !gp.bubble.sim.replay {
+		odds >>= p.touched.rarity()
+	}
+	if p.stalled != nil { // stalls of a test become rarer at each place, so that hot places do not slow it down
+		odds >>= *p.stallsAt(place) / 2
+	}
+	return odds
+}
+
+func (p *simProcess) stallsAt(place uint64) *uint8 {
+	return &p.stalled[place>>8%uint64(len(p.stalled))]
+}
+
+// simStallFor stalls a goroutine for 2^v microseconds.
+func simStallFor(gp *g, p *simProcess, place uint64, v uint32) {
+	if p.stalled != nil {
+		*p.stallsAt(place) = min(*p.stallsAt(place)+1, 200)
+	}
+	gp.sim.activity.stalls = min(gp.sim.activity.stalls+1, 200)
+	simDelay(gp, 1000<<v)
 }
 
 // simDeclined has the stalls of one span that a goroutine did not make because the odds were lowered.
@@ -171,15 +204,14 @@ func (d *simDeclined) add(key uint64) {
 
 func (d *simDeclined) addAll() { d.n = len(d.keys) }
 
-// simFindStall returns the value and the number of the stall that a goroutine which comes by
-// a place has to make, or 0.
-func simFindStall(gp *g, place uint64) (value uint32, number uint64) {
-	list := gp.bubble.simProcess(gp.sim.process).stalls
-	for i := range list {
-		if s := &list[i]; !s.met && s.place == place>>32 && s.from <= gp.bubble.now {
+// simFindPlaced returns the choice of a replay for the first goroutine that comes by a place. Its value is 0 if
+// there is none. A switch applies only if the turn is contested.
+func simFindPlaced(gp *g, p *simProcess, place uint64, contested bool) simChoice {
+	for i := range p.stalls {
+		if s := &p.stalls[i]; !s.met && s.place == place && s.from <= gp.bubble.now && (s.kind == simChooseStall || contested) {
 			s.met = true
-			return s.value, s.number
+			return simChoice{kind: s.kind, value: s.value, given: s.number}
 		}
 	}
-	return 0, 0
+	return simChoice{}
 }

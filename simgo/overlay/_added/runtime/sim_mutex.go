@@ -85,8 +85,8 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 		return simOutside()
 	}
 	place, pc := simPlaceAt(pc)
-	if place != 0 && simInProgram() != nil {
-		simInterleaveAt(gp, place, simBlocking, nil)
+	if simInProgram() != nil && place != 0 {
+		simInterleaveAt(gp, place, pc, simBlocking, mutex)
 	}
 	gp.sim.locks++
 	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
@@ -107,17 +107,17 @@ func simHoldsLock(mutex unsafe.Pointer, pc uintptr, how uint8) {
 	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
 }
 
-// simBeforeUnlock is called before a goroutine unlocks a mutex. It reports whether that can have
+// simBeforeUnlock is called before a goroutine unlocks a mutex. outside says that the mutex may have
 // been locked from outside of the simulation.
 //
 //go:linkname simBeforeUnlock
-func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool) {
+func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside, again bool) {
 	gp := getg()
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
-		return !simOn(gp.bubble)
+		return !simOn(gp.bubble), false
 	}
-	if place, _ := simPlaceAt(pc); place != 0 && simInProgram() != nil {
-		simInterleaveAt(gp, place, simBlocking, nil)
+	if place, at := simPlaceAt(pc); simInProgram() != nil && place != 0 {
+		again = simInterleaveAt(gp, place, at, simBlocking, mutex)
 	}
 	m := &gp.sim.mutexes.few[0]
 	if m.mutex != mutex || m.how != how {
@@ -131,7 +131,7 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside bool)
 	if gp != nil {
 		gp.sim.locks--
 	}
-	return m == nil
+	return m == nil, again
 }
 
 // simLockedElsewhere returns another goroutine of the process that has locked a mutex, and its

@@ -19,6 +19,7 @@ type simPools struct {
 // simPoolOf returns the objects of a pool for the process that runs.
 func simPoolOf(pool unsafe.Pointer) *simPool {
 	gp := getg()
+	gp.sim.hooks++
 	t := &gp.bubble.sim.pools
 	if p := gp.bubble.simProcess(gp.sim.process); p != nil {
 		t = &p.pools

@@ -13,6 +13,8 @@ type simProcess struct {
 	spent     int64 // nanoseconds of work since its clock last moved, see sim_busy.go
 	ended     bool
 	first     guintptr  // of the list of its goroutines
+	sleeper   guintptr  // the goroutine that has last stalled at a visit, until it goes on
+	started   uint32    // goroutines so far
 	variables *simImage // its package variables
 	pools     simPools
 	stalls    []simStall // of a replay; the next process of the node goes on with them
@@ -71,6 +73,8 @@ func simJoin(gp *g) {
 		}
 		p.first.set(gp)
 		gp.bubble.sim.goroutines++
+		p.started++
+		gp.sim.ordinal = p.started
 	}
 }
 

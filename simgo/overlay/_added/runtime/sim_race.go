@@ -20,6 +20,7 @@ func simEnterSimulator() {
 func simLeaveSimulator() {
 	gp := getg()
 	gp.sim.inSimulator--
+	gp.sim.hooks++
 	if _, ok := gp.simChangesThread(); ok && gp.sim.inSimulator == 0 {
 		gp.racectx = gp.sim.raceContext
 	}

@@ -166,6 +166,7 @@ func simYield(gp *g) *g {
 	gp.waitreason = waitReasonZero // it has not been woken from anything
 	b.admit()
 	b.push(gp)
+	b.yielding = true
 	next := b.pick()
 	b.turn.set(next)
 	return next
@@ -240,9 +241,10 @@ func (b *simBubble) pick() *g {
 	if b.waiting > 1 {
 		gp.bubble.simActivate(gp.sim.process) // the choice depends on its clock
 		v = b.choosePick(gp)
-		for range v {
-			gp = gp.schedlink.ptr()
-		}
+		gp = b.waitingAt(v)
+	}
+	if b.explores && simResumesIdle(gp) {
+		gp.sim.hooks = 0
 	}
 	if p := gp.bubble.simActivate(gp.sim.process); p != nil {
 		p.ran = true
@@ -250,8 +252,17 @@ func (b *simBubble) pick() *g {
 		b.turns++
 		b.digest = (b.digest ^ (uint64(v)<<48 | uint64(b.waiting)<<32 | gp.sim.id&0xffffffff)) * simDigestFactor
 	}
-	b.passed = 0
+	b.passed, b.switchTo, b.yielding, b.impatient = 0, 0, false, false
 	b.remove(gp)
+	return gp
+}
+
+// waitingAt returns the goroutine at a position in the run queue.
+func (b *simBubble) waitingAt(i uint32) *g {
+	gp := b.head.ptr()
+	for range i {
+		gp = gp.schedlink.ptr()
+	}
 	return gp
 }
 

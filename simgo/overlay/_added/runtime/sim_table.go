@@ -50,8 +50,12 @@ type simTable struct {
 	setTestClock func(now, wall int64)                  // of the goroutines of no process
 
 	// Choices that were not the default.
-	takeChoices func(to []simChoice) int // those made since the last call
-	giveChoices func([]simChoice)        // those to make in a replay
+	takeChoices func() []simChoice // those made since the last call; valid until programs run again
+	giveChoices func([]simChoice)  // those to make in a replay
+
+	// alternatives returns what a run with the option explores could have chosen. arrived is the path at its last
+	// given choice. partial says that the list lacks some alternatives.
+	alternatives func() (list []simAlternative, arrived, visits uint64, partial bool)
 
 	// Package variables.
 	moduleData       func() uintptr                      // the address of runtime.firstmoduledata
@@ -84,6 +88,13 @@ type simRunOptions struct {
 	stacks bool                   // choices are recorded with their stacks, which is slow
 	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
 
+	algorithm   uint8  // of random search
+	visitStalls uint32 // the odds of a stall at each visit; the stalls in odds are drawn once for a place
+	after       bool   // goroutines also interleave after operations
+	wakes       bool   // a stalled goroutine can preempt
+	counts      bool   // visits are counted, which all of the above need; a replay counts them anyway
+	explores    bool   // a replay lists its alternatives
+
 	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
 	// not allocate or wait.
 	clocks func(process uint32) (monotonic, wall int64)
@@ -94,7 +105,33 @@ const (
 	simChooseSelect = iota // which ready case of a select: those that send, then those that receive, the last first
 	simChooseStall         // how long a goroutine stands still: not, or 2^v microseconds
 	simChoosePick          // how many goroutines that have waited for longer do not get the turn
+	simChooseSwitch        // the tag of the goroutine that preempts the running goroutine
 	simChoiceKinds
+)
+
+// The algorithms of random search, see sim_random_search.go.
+const (
+	simInOrder = iota // the default scheduler, with the odds of a pick
+	simRandomWalk
+	simPriorities          // PCT
+	simOperationPriorities // POS
+)
+
+// simVisitMark is set in the name of a visit, and is above the names of places.
+const simVisitMark = 1 << 44
+
+// simAlternative is a choice that a run could have made.
+type simAlternative struct {
+	key, path      uint64 // the path is a hash of the run's decisions up to this choice
+	process, value uint32
+	kind, cost     uint8
+}
+
+// The costs of an alternative.
+const (
+	simCostsNothing = iota // it preempts no goroutine
+	simPreempts            // it counts toward the bound of the search
+	simImplied             // the run has made this choice, and an ordinary replay must be given it
 )
 
 // simMaxNodes is how many nodes can run programs.
@@ -107,24 +144,26 @@ const simLongestStall = 14
 type simChoice struct {
 	key     uint64 // what it is about, and about when
 	process uint32
+	value   uint32
 	kind    uint16
-	value   uint16
 
-	// For a stall, the name of its place, and the number of the simStall that it was, or 0.
-	place, given uint64
+	// For a stall and a switch: the name of its place or of its visit, and the number of the simStall
+	// that it was, or 0.
+	place, visit, given uint64
 
-	// For a select and a stall, the stack of the goroutine. For a pick, the go
-	// statements of the one that had waited for longest and of the one that got the
-	// turn.
-	pcs [4]uintptr
+	pcs     [4]uintptr // the stack of the goroutine, except for a pick
+	started uintptr    // the go statement of the goroutine; for a pick, of the first in the run queue
 
-	started uintptr // the go statement of the goroutine that chooses
+	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
+
+	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
 }
 
-// simStall is a stall of a replay that does not say which goroutine stalls: it is the first
-// of its node that comes by the place from some time on.
+// simStall is a stall or a switch of a replay that does not name its goroutine. It applies to the first
+// goroutine of its node that comes by the place from some time on.
 type simStall struct {
-	place  uint64 // the upper half of its name
+	place  uint64 // the upper half of the name of a place, or the name of a visit
+	kind   uint16
 	number uint64 // not 0
 	from   int64  // by the clock of the test
 	value  uint32

@@ -59,45 +59,48 @@ func (l *simTouches) rarity() uint32 {
 // the code under test count.
 //
 //go:linkname simTouch
-func simTouch(object unsafe.Pointer, pc uintptr, writes bool) {
+func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 	if gp := simInProgram(); gp != nil {
 		s := simSlotOf(pc)
 		if s.pc != uint32(pc) { // simSiteAt is too large to be inlined
 			s = simFindSite(pc)
 		}
 		if !s.trusted {
-			simInterleaveAt(gp, s.place, simAccess(writes), object)
+			return simInterleaveAt(gp, s.place, pc, simAccess(writes), object)
 		}
 	}
+	return false
 }
 
 // simTouchSync is simTouch for operations that package sync may call for the code under test, as
 // WaitGroup.Done calls Add.
 //
 //go:linkname simTouchSync
-func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) {
+func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 	if gp := simInProgram(); gp != nil {
-		if place, _ := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
-			simInterleaveAt(gp, place, simAccess(writes), object)
+		if place, at := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
+			return simInterleaveAt(gp, place, at, simAccess(writes), object)
 		}
 	}
+	return false
 }
 
 // simBeforeClose is called before the function at pc closes a channel. A channel is closed once, so
 // it has no history that could tell whether a stall is worth it, and gets the full odds.
-func simBeforeClose(pc uintptr) { simTouchSync(nil, pc, true) }
+func simBeforeClose(pc uintptr) (again bool) { return simTouchSync(nil, pc, true) }
 
 // simBeforeCancel is called before the function at pc cancels a context. The place is that whole
 // function, because the line of a deferred call depends on the build: optimized code makes the call
 // from the line that returns, and with the race detector the runtime makes it from the last line.
 //
 //go:linkname simBeforeCancel
-func simBeforeCancel(object unsafe.Pointer, pc uintptr) {
+func simBeforeCancel(object unsafe.Pointer, pc uintptr) (again bool) {
 	if gp := simInProgram(); gp != nil {
 		if place, at := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
-			simInterleaveAt(gp, simCodeAt(at).function, simWriting, object)
+			return simInterleaveAt(gp, simCodeAt(at).function, at, simWriting, object)
 		}
 	}
+	return false
 }
 
 // simAccess returns the operation that reads or writes an object.

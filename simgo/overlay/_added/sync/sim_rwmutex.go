@@ -19,7 +19,7 @@ const (
 func runtime_simBeforeLock(rw *RWMutex, pc uintptr, how uint8) (outside int32)
 
 //go:linkname runtime_simBeforeUnlock runtime.simBeforeUnlock
-func runtime_simBeforeUnlock(rw *RWMutex, pc uintptr, how uint8) (outside bool)
+func runtime_simBeforeUnlock(rw *RWMutex, pc uintptr, how uint8) (outside, again bool)
 
 //go:linkname runtime_simHoldsLock runtime.simHoldsLock
 func runtime_simHoldsLock(rw *RWMutex, pc uintptr, how uint8)

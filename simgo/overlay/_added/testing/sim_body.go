@@ -97,7 +97,7 @@ func simRefuse(what string) {
 // fuzz tests do not run then.
 //
 //go:linkname simEachTest
-var simEachTest func(t *T)
+var simEachTest func(t *T, all []InternalTest)
 
 // simRunMain runs in place of M.Run in a simulated process, and returns the exit code.
 //
@@ -116,7 +116,7 @@ func simMainStart(deps testDeps, tests []InternalTest) *M {
 	simEachTest = nil
 	var list []InternalTest
 	for _, test := range tests {
-		list = append(list, InternalTest{test.Name, each})
+		list = append(list, InternalTest{test.Name, func(t *T) { each(t, tests) }})
 	}
 	os.Exit(MainStart(deps, list, nil, nil, nil).Run())
 	return nil

@@ -49,8 +49,12 @@ type table struct {
 	setTestClock func(now, wall int64)                  // of the goroutines of no process
 
 	// Choices that were not the default.
-	takeChoices func(to []choice) int // those made since the last call
-	giveChoices func([]choice)        // those to make in a replay
+	takeChoices func() []choice // those made since the last call; valid until programs run again
+	giveChoices func([]choice)  // those to make in a replay
+
+	// alternatives returns what a run with the option explores could have chosen. arrived is the path at its last
+	// given choice. partial says that the list lacks some alternatives.
+	alternatives func() (list []alternative, arrived, visits uint64, partial bool)
 
 	// Package variables.
 	moduleData       func() uintptr                   // the address of runtime.firstmoduledata
@@ -83,6 +87,13 @@ type runOptions struct {
 	stacks bool                // choices are recorded with their stacks, which is slow
 	odds   [choiceKinds]uint32 // how often a choice is not the default, of 65,536
 
+	algorithm   uint8  // of random search
+	visitStalls uint32 // the odds of a stall at each visit; the stalls in odds are drawn once for a place
+	after       bool   // goroutines also interleave after operations
+	wakes       bool   // a stalled goroutine can preempt
+	counts      bool   // visits are counted, which all of the above need; a replay counts them anyway
+	explores    bool   // a replay lists its alternatives
+
 	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
 	// not allocate or wait.
 	clocks func(process uint32) (monotonic, wall int64)
@@ -93,7 +104,33 @@ const (
 	chooseSelect = iota // which ready case of a select: those that send, then those that receive, the last first
 	chooseStall         // how long a goroutine stands still: not, or 2^v microseconds
 	choosePick          // how many goroutines that have waited for longer do not get the turn
+	chooseSwitch        // the tag of the goroutine that preempts the running goroutine
 	choiceKinds
+)
+
+// The algorithms of random search, see sim_random_search.go.
+const (
+	inOrder = iota // the default scheduler, with the odds of a pick
+	randomWalk
+	priorities          // PCT
+	operationPriorities // POS
+)
+
+// visitMark is set in the name of a visit, and is above the names of places.
+const visitMark = 1 << 44
+
+// alternative is a choice that a run could have made.
+type alternative struct {
+	key, path      uint64 // the path is a hash of the run's decisions up to this choice
+	process, value uint32
+	kind, cost     uint8
+}
+
+// The costs of an alternative.
+const (
+	costsNothing = iota // it preempts no goroutine
+	preempts            // it counts toward the bound of the search
+	implied             // the run has made this choice, and an ordinary replay must be given it
 )
 
 // maxNodes is how many nodes can run programs.
@@ -106,24 +143,26 @@ const longestStall = 14
 type choice struct {
 	key     uint64 // what it is about, and about when
 	process uint32
+	value   uint32
 	kind    uint16
-	value   uint16
 
-	// For a stall, the name of its place, and the number of the stall that it was, or 0.
-	place, given uint64
+	// For a stall and a switch: the name of its place or of its visit, and the number of the stall
+	// that it was, or 0.
+	place, visit, given uint64
 
-	// For a select and a stall, the stack of the goroutine. For a pick, the go
-	// statements of the one that had waited for longest and of the one that got the
-	// turn.
-	pcs [4]uintptr
+	pcs     [4]uintptr // the stack of the goroutine, except for a pick
+	started uintptr    // the go statement of the goroutine; for a pick, of the first in the run queue
 
-	started uintptr // the go statement of the goroutine that chooses
+	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
+
+	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
 }
 
-// stall is a stall of a replay that does not say which goroutine stalls: it is the first
-// of its node that comes by the place from some time on.
+// stall is a stall or a switch of a replay that does not name its goroutine. It applies to the first
+// goroutine of its node that comes by the place from some time on.
 type stall struct {
-	place  uint64 // the upper half of its name
+	place  uint64 // the upper half of the name of a place, or the name of a visit
+	kind   uint16
 	number uint64 // not 0
 	from   int64  // by the clock of the test
 	value  uint32
@@ -194,4 +233,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x2abb692e89efc1d7
+const tableVersion uint64 = 0x75ff316c55a49267

@@ -1,0 +1,61 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/suite"
+)
+
+// writeSchedules says in a line for each test that passed what it has covered.
+func writeSchedules(w io.Writer, outcomes []suite.Outcome) {
+	table, last := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0), ""
+	for _, o := range outcomes {
+		if o.Schedules == nil || o.Failed {
+			continue
+		}
+		if o.Package != last {
+			last = o.Package
+			fmt.Fprintln(table, artifact.Visible(o.Package))
+		}
+		fmt.Fprintf(table, "  %s\t%v\n", artifact.Visible(o.Test), o.Schedules)
+	}
+	_ = table.Flush() // to the terminal
+}
+
+// coverageLine counts the tests that passed by how far their schedules were enumerated. It is empty if none passed.
+func coverageLine(outcomes []suite.Outcome) string {
+	var exhaustive, random int
+	bounds := map[int]int{}
+	for _, o := range outcomes {
+		switch s := o.Schedules; {
+		case s == nil || o.Failed:
+		case s.Exhaustive:
+			exhaustive++
+		case s.Enumerated > 0:
+			bounds[s.Preemptions]++
+		default:
+			random++
+		}
+	}
+	var parts []string
+	if exhaustive > 0 {
+		parts = append(parts, fmt.Sprintf("all schedules of %s", human.Plural(exhaustive, "test")))
+	}
+	for _, bound := range slices.Backward(slices.Sorted(maps.Keys(bounds))) {
+		parts = append(parts, fmt.Sprintf("up to %s in %s", human.Plural(bound, "preemption"), human.Plural(bounds[bound], "test")))
+	}
+	if random > 0 {
+		parts = append(parts, fmt.Sprintf("only random schedules of %s", human.Plural(random, "test")))
+	}
+	if len(parts) == 0 {
+		return ""
+	}
+	return "faultline: covered " + strings.Join(parts, ", ") + "\n"
+}

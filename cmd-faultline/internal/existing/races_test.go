@@ -1,0 +1,76 @@
+package existing
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// racesModule returns a copy of the module with small concurrency bugs.
+func racesModule(t *testing.T) string {
+	t.Helper()
+	needs(t, "EXISTING_TESTS")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/races")); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+const races = 13
+
+func TestFindsRaces(t *testing.T) {
+	dir := racesModule(t)
+	t.Setenv("FAULTLINE_SHRINK", "off")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	for base := 1; base <= 5; base++ {
+		t.Setenv("FAULTLINE_BASE_SEED", fmt.Sprint(base))
+		if _, out := run(t, dir); strings.Count(out, " FAULTLINE_SEED=") != races {
+			t.Errorf("base seed %d: not all %d bugs are found:\n%s", base, races, out)
+		}
+	}
+}
+
+func TestFixedRacesPass(t *testing.T) {
+	result, out := run(t, racesModule(t), "-args", "-fixed")
+	if result.Failed || len(result.Outcomes) != races {
+		t.Fatal(out)
+	}
+	for _, o := range result.Outcomes {
+		if s := o.Schedules; (s.Preemptions >= 2 || s.Exhaustive) == (o.Test == "TestOneAmongMany") || s.Random < 200 {
+			t.Errorf("%s: %v", o.Test, s)
+		}
+	}
+}
+
+// Pins of switches still apply after lines have moved and another function has been added.
+func TestPinsSurviveAnEdit(t *testing.T) {
+	dir, artifacts := racesModule(t), t.TempDir()
+	t.Setenv("FAULTLINE_ARTIFACTS", artifacts)
+	run(t, dir)
+	shrunk, _ := filepath.Glob(filepath.Join(artifacts, "*", "*", "*", "schedule.min.json"))
+	for _, schedule := range shrunk {
+		pins := filepath.Join(dir, "testdata", "faultline", filepath.Base(filepath.Dir(filepath.Dir(schedule))))
+		if err := os.MkdirAll(pins, 0o755); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Rename(schedule, filepath.Join(pins, "race.json")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	file := filepath.Join(dir, "races_test.go")
+	source, err := os.ReadFile(file)
+	if err != nil {
+		t.Fatal(err)
+	}
+	edited := strings.NewReplacer("\tvar wg sync.WaitGroup\n", "\tvar wg sync.WaitGroup\n\tcount()\n", "*fixed {\n", "*fixed {\n// a comment\n").Replace(string(source))
+	if err := os.WriteFile(file, []byte(edited+"\nfunc count() { new(atomic.Int32).Add(1) }\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("FAULTLINE_SHRINK", "off") // which also turns off the search near a pin
+	if _, out := run(t, dir, "--seeds=1"); strings.Count(out, "/pin=race (") != races {
+		t.Errorf("not all %d pins fail:\n%s", races, out)
+	}
+}

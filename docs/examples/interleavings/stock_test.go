@@ -1,0 +1,137 @@
+//go:build linux
+
+package interleavings
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+// sellOut lets two goroutines take all items.
+func sellOut(take func(*Stock) bool) func(*testing.T) {
+	return func(t *testing.T) {
+		stock := NewStock(3)
+		var wg sync.WaitGroup
+		for range 2 {
+			wg.Go(func() {
+				for take(stock) {
+					continue
+				}
+			})
+		}
+		if wg.Wait(); stock.Left() != 0 {
+			t.Fatalf("%d items are left", stock.Left())
+		}
+	}
+}
+
+// TestInner runs the body that INNER names. TestVerdicts starts it, and reads its output.
+func TestInner(t *testing.T) {
+	runs := 0
+	body := map[string]func(*testing.T){
+		"right": sellOut((*Stock).Take),
+		"racy":  sellOut((*Stock).TakeRacy),
+		"alone": func(*testing.T) { NewStock(1).Take() },
+		"spins": func(*testing.T) {
+			var done atomic.Bool
+			go done.Store(true)
+			for !done.Load() {
+				continue
+			}
+		},
+		"differs": func(*testing.T) { // by a variable that outlives a run
+			runs++
+			var wg sync.WaitGroup
+			for stock := NewStock(int32(runs)); stock.Take() && stock.Left() > int32(runs-2-runs%2); {
+				wg.Go(func() { stock.Left() })
+			}
+			wg.Wait()
+		},
+		"long": func(t *testing.T) { // the default scheduler does not let a goroutine run so long
+			var mu sync.Mutex
+			n := 0
+			var wg sync.WaitGroup
+			wg.Go(func() {
+				for range 200 {
+					mu.Lock()
+					n++
+					mu.Unlock()
+				}
+			})
+			wg.Go(func() {
+				mu.Lock()
+				defer mu.Unlock()
+				if n == 170 {
+					t.Error("the reader saw 170")
+				}
+			})
+			wg.Wait()
+		},
+	}[os.Getenv("INNER")]
+	if body == nil {
+		t.Skip("TestVerdicts runs it")
+	}
+	faultline.Test(t, body)
+}
+
+// inner returns the output of TestInner.
+func inner(t *testing.T, body string, settings ...string) string {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestInner$", "-test.v")
+	cmd.Env = append(os.Environ(), "INNER="+body, "FAULTLINE_SEEDS=", "FAULTLINE_BUDGET=150ms", "FAULTLINE_PARALLEL=1", "FAULTLINE_ARTIFACTS=off")
+	cmd.Env = append(cmd.Env, settings...)
+	out, _ := cmd.CombinedOutput() // the output has the verdict
+	return string(out)
+}
+
+func TestVerdicts(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for _, c := range []struct{ body, settings, want string }{
+		{"right", "", `(?s)faultline.schedules \{"enumerated":\d+,"preemptions":2,.*all \d+ schedules with up to 2 preemptions pass, and \d+ random ones.*\nPASS`},
+		{"right", "FAULTLINE_PREEMPTIONS=3", `(?s)all [\d,]+ schedules with up to 3 preemptions pass.*\nPASS`},
+		{"right", "FAULTLINE_PREEMPTIONS=9 FAULTLINE_BUDGET=1ms", `(?s)up to 9 preemptions cannot all be run: they need more than 30ms.*\nFAIL`},
+		{"right", "FAULTLINE_SEEDS=7", `faultline: 7 random schedules pass`},
+		{"alone", "", `the only schedule with any number of preemptions passes, and 200 random ones`},
+		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
+		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},
+		{"differs", "FAULTLINE_CHECK_DETERMINISM=0", `not enumerated, because its runs do not repeat exactly`},
+		{"racy", "", `(?s)is preempted at stock.go:\d+ by goroutine \d.*FAULTLINE_SEED=0x0+ FAULTLINE_PREEMPTIONS=1 `},
+		{"racy", "FAULTLINE_SEED=0 FAULTLINE_PREEMPTIONS=1", `-1 items are left`},
+		{"racy", "FAULTLINE_SEED=0 FAULTLINE_PREEMPTIONS=0", `all 2 schedules without a preemption pass\n`},
+		{"long", "FAULTLINE_SEED=0 FAULTLINE_PREEMPTIONS=1", `(?s)the reader saw 170.*fails in the same way`},
+	} {
+		if out := inner(t, c.body, strings.Fields(c.settings)...); !regexp.MustCompile(c.want).MatchString(out) {
+			t.Errorf("%s with %q: the output does not match %s:\n%s", c.body, c.settings, c.want, out)
+		}
+	}
+}
+
+func TestBudgetIsTheSameEachTime(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	claim := regexp.MustCompile(`faultline: all .*`)
+	first, second := claim.FindString(inner(t, "right")), claim.FindString(inner(t, "right", "GOMAXPROCS=1", "GOGC=20"))
+	if first == "" || first != second {
+		t.Errorf("got %q, and then %q", first, second)
+	}
+}
+
+func TestShrunkScheduleReplays(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	dir := t.TempDir()
+	inner(t, "racy", "FAULTLINE_ARTIFACTS="+dir)
+	shrunk, _ := filepath.Glob(filepath.Join(dir, "*", "*", "*", "schedule.min.json"))
+	if len(shrunk) != 1 {
+		t.Fatalf("got the schedules %q", shrunk)
+	}
+	if out := inner(t, "racy", "FAULTLINE_SCHEDULE="+shrunk[0]); !strings.Contains(out, "replayed 1 of 1 entries") || !strings.Contains(out, "-1 items are left") {
+		t.Errorf("the schedule does not replay:\n%s", out)
+	}
+}

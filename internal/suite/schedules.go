@@ -1,0 +1,50 @@
+package suite
+
+import (
+	"fmt"
+
+	"github.com/hmdsefi/faultline/internal/human"
+)
+
+// Schedules says which schedules of a test have passed.
+type Schedules struct {
+	// Enumerated counts all schedules with at most Preemptions preemptions. 0 means that there is no such claim.
+	Enumerated  int `json:"enumerated"`
+	Preemptions int `json:"preemptions"`
+	// Exhaustive says that no schedule has more preemptions.
+	Exhaustive bool `json:"exhaustive"`
+	Random     int  `json:"random"`
+	// Why says why no schedules are enumerated. It is empty if nobody has asked for them.
+	Why string `json:"why,omitempty"`
+}
+
+func (s Schedules) String() string {
+	if s.Enumerated == 0 {
+		random := human.Grouped(s.Random) + " random schedules pass"
+		if s.Random == 1 {
+			random = "1 random schedule passes"
+		}
+		if s.Why != "" {
+			return s.Why + ": " + random
+		}
+		return random
+	}
+	which := " with up to " + human.Plural(s.Preemptions, "preemption")
+	switch {
+	case s.Exhaustive:
+		which = " with any number of preemptions"
+	case s.Preemptions == 0:
+		which = " without a preemption"
+	}
+	text := fmt.Sprintf("all %s schedules%s pass", human.Grouped(s.Enumerated), which)
+	if s.Enumerated == 1 {
+		text = "the only schedule" + which + " passes"
+	}
+	switch s.Random {
+	case 0:
+		return text
+	case 1:
+		return text + ", and 1 random one"
+	}
+	return fmt.Sprintf("%s, and %s random ones", text, human.Grouped(s.Random))
+}

@@ -1,0 +1,100 @@
+package simgo
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Origin says where in a program its scheduler made a choice. Places are a file and a
+// line, such as store.go:139.
+type Origin struct {
+	// Func is the function that was running: one of the program itself where there
+	// is one on the stack, and not of the standard library.
+	Func string `json:"func,omitempty"`
+	// At is the place in that function.
+	At string `json:"at,omitempty"`
+	// After says that a stall or a switch came after the operation at At, and not before it.
+	After bool `json:"after,omitempty"`
+	// Goroutine is the number of the goroutine in its process, from 1.
+	Goroutine int `json:"goroutine,omitempty"`
+	// Started is the go statement that started the goroutine, or the call that led to
+	// one in the standard library. It is empty for the main goroutine.
+	Started string `json:"started,omitempty"`
+	// Other is the number of the goroutine that a switch lets run, or that a pick passes over.
+	Other int `json:"other,omitempty"`
+	// Before is the go statement of that goroutine.
+	Before string `json:"before,omitempty"`
+}
+
+// Origin returns where in a program a choice was made. ok is false when that is not
+// known: it is for choices of programs, in runs that keep the whole trace.
+func (r *Runtime) Origin(c kernel.Choice) (o Origin, ok bool) {
+	o, ok = r.choices.origins[cmp.Or(c.Of, c.N)]
+	return o, ok && strings.HasPrefix(c.Point, "go/")
+}
+
+func (d *choice) origin() Origin {
+	if d.kind == choosePick {
+		return Origin{Goroutine: int(d.nextOrdinal), Started: place(d.next), Other: int(d.ordinal), Before: place(d.started)}
+	}
+	o := Origin{Goroutine: int(d.ordinal), Started: place(d.started), Other: int(d.nextOrdinal), Before: place(d.next), After: d.visit&1 != 0}
+	frames := runtime.CallersFrames(d.pcs[:])
+	for more := true; more; {
+		var f runtime.Frame
+		if f, more = frames.Next(); f.Function == "" {
+			break
+		}
+		if o.At == "" || UnderTest(f) {
+			o.Func, o.At = f.Function, placeOf(f)
+		}
+		if UnderTest(f) {
+			break
+		}
+	}
+	return o
+}
+
+// Describe says in words what a choice of a program's scheduler did. It is empty for
+// choices of other modules.
+func Describe(c kernel.Choice, o Origin) string {
+	rest, _ := strings.CutPrefix(c.Point, "go/")
+	node, kind, _ := strings.Cut(rest, "/")
+	who, other := "a goroutine of "+node, "another goroutine"
+	if o.Goroutine != 0 {
+		who = fmt.Sprintf("goroutine %d of %s", o.Goroutine, node)
+	}
+	if o.Other != 0 {
+		other = fmt.Sprint("goroutine ", o.Other)
+	}
+	who, other = who+startedAt(o.Started), other+startedAt(o.Before)
+	at := ""
+	switch {
+	case o.At != "" && o.After:
+		at = " after " + o.At
+	case o.At != "":
+		at = " at " + o.At
+	}
+	switch kind {
+	case choiceNames[chooseStall]:
+		return fmt.Sprintf("%s stalls for %v%s", who, StallTime(c), at)
+	case choiceNames[chooseSwitch]:
+		return fmt.Sprintf("%s is preempted%s by %s", who, at, other)
+	case choiceNames[chooseSelect]:
+		return fmt.Sprintf("%s takes ready case %d of its select%s", who, c.Value+1, at)
+	case choiceNames[choosePick]:
+		return fmt.Sprintf("%s runs before %s", who, other)
+	}
+	return ""
+}
+
+// startedAt names the go statement of a goroutine, if it is known.
+func startedAt(place string) string {
+	if place == "" {
+		return ""
+	}
+	return " (started at " + place + ")"
+}

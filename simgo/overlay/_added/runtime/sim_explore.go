@@ -1,0 +1,102 @@
+package runtime
+
+// A run of a systematic search is a replay that also lists its alternatives: the choices that it could have
+// made after the last given choice. The search adds one alternative to the given choices, and runs again.
+//
+// One reduction applies. A goroutine is not preempted if it has done nothing since the scheduler last
+// had a choice. The other goroutine could have run at that earlier choice, with no more
+// preemptions and, in a program without data races, with the same result.
+
+// simExplored is what the current run has listed. There is one simulation at a time.
+var simExplored simExploration
+
+type simExploration struct {
+	unmet   int    // given choices that have not come up yet
+	path    uint64 // a hash of all decisions so far
+	arrived uint64 // the path at the last given choice
+	yields  int    // forced yields that were undone
+	partial bool   // some alternatives are not listed
+	visits  uint64
+	listed  int
+	list    [1 << 14]simAlternative
+}
+
+// simMostYields is how often a run lets a goroutine go on that has used up its patience. Beyond that it
+// probably spins, and has endlessly many schedules.
+const simMostYields = 50
+
+func (e *simExploration) begin(given int) {
+	e.unmet, e.path, e.arrived, e.yields, e.partial, e.visits, e.listed = given, 0, 0, 0, false, 0, 0
+}
+
+func simAlternatives() (list []simAlternative, arrived, visits uint64, partial bool) {
+	e := &simExplored
+	return e.list[:e.listed], e.arrived, e.visits, e.partial
+}
+
+// reach notes a decision among n alternatives, and reports whether they are to be listed.
+func (e *simExploration) reach(key uint64, n uint32, given bool) bool {
+	e.path = simMix(e.path+uint64(n), key)
+	if !given {
+		return e.unmet == 0
+	}
+	if e.unmet--; e.unmet == 0 {
+		e.arrived = e.path
+	}
+	return false
+}
+
+func (e *simExploration) add(gp *g, key uint64, kind, value uint32, cost uint8) {
+	if e.listed == len(e.list) {
+		e.partial = true
+		return
+	}
+	e.list[e.listed] = simAlternative{key: key, path: e.path, process: gp.sim.process, value: value, kind: uint8(kind), cost: cost}
+	e.listed++
+}
+
+// visit lists the preemptions of the running goroutine at its current visit.
+func (e *simExploration) visit(gp *g, given bool) {
+	b, key := &gp.bubble.sim, gp.sim.visits.key
+	if !e.reach(key, b.waiting, given) || gp.sim.hooks <= 1 {
+		return
+	}
+	for x := b.head.ptr(); x != nil; x = x.schedlink.ptr() {
+		e.add(gp, key, simChooseSwitch, x.simTag(), simPreempts)
+	}
+}
+
+// choice lists the alternatives of a select or a pick. v is the given value. It returns the value to use.
+func (e *simExploration) choice(gp *g, key uint64, kind, n, v uint32) uint32 {
+	b := &gp.bubble.sim
+	yields := kind == simChoosePick && b.yielding // the last of the n goroutines has the turn now
+	if yields && b.impatient {
+		if e.yields++; e.yields > simMostYields {
+			e.partial = true
+			return 0
+		}
+		e.add(gp, key, kind, n-1, simImplied)
+		return n - 1
+	}
+	if e.reach(key, n, v != 0) {
+		for i := uint32(1); i < n; i++ {
+			cost := uint8(simCostsNothing)
+			if yields && i == n-1 {
+				cost = simPreempts // or a loop around runtime.Gosched would have endlessly many free schedules
+			}
+			e.add(gp, key, kind, i, cost)
+		}
+	}
+	return v
+}
+
+// simResumesIdle reports whether a goroutine that gets the turn has nothing left to do of the operation in
+// which it waited. A goroutine that waited for a lock has yet to take it.
+func simResumesIdle(gp *g) bool {
+	switch gp.waitreason {
+	case waitReasonChanReceive, waitReasonChanSend, waitReasonSelect, waitReasonSleep,
+		waitReasonSynctestChanReceive, waitReasonSynctestChanSend, waitReasonSynctestSelect:
+		return true
+	}
+	return false
+}

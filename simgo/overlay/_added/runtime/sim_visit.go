@@ -1,0 +1,151 @@
+package runtime
+
+import "unsafe"
+
+// A visit is one execution of an interleaving point. At each visit a goroutine can be preempted in
+// favor of another runnable goroutine, or it can stall. A stalled goroutine only lacks a processor, so it can
+// preempt too, which ends its stall. This is how two requests that arrive apart come to take turns.
+//
+// A visit is named by its goroutine, its function, and the number of earlier visits to that function
+// in the current burst. A burst ends when the goroutine waits for virtual time to pass. So a schedule
+// stays valid when lines move, when other functions change, and when other choices are removed.
+
+// simVisits counts the visits of a goroutine in its current burst.
+type simVisits struct {
+	since     int64  // when the burst began, as in simActivity
+	burst     uint64 // identifies the goroutine and the burst
+	key, name uint64 // of the latest visit; the name leaves out the goroutine and the burst
+	counts    [12]simVisitCount
+}
+
+// simVisitCount is the number of visits to a function. The last entry of a full list counts all further functions.
+type simVisitCount struct{ function, count uint32 }
+
+// next counts a visit to a function.
+func (v *simVisits) next(gp *g, pc uintptr) {
+	if v.since != gp.sim.activity.since {
+		*v = simVisits{since: gp.sim.activity.since, burst: simMix(gp.sim.id, simCount(gp, simBursts))}
+	}
+	function, i := uint32(simCodeAt(pc).function>>32), 0
+	for i < len(v.counts)-1 && v.counts[i].count != 0 && v.counts[i].function != function {
+		i++
+	}
+	c := &v.counts[i]
+	c.function = function
+	c.count++
+	v.key = simMix(v.burst, uint64(function)<<32|uint64(c.count))
+	v.name = simVisitMark | uint64(function)<<12 | uint64(c.count)%(1<<11)<<1
+}
+
+// simVisit is called before an operation, or after a go statement.
+func simVisit(gp *g, p *simProcess, place uint64, pc uintptr, op simOperation, object unsafe.Pointer) {
+	b := &gp.bubble.sim
+	gp.sim.visits.next(gp, pc)
+	touches := op >= simWriting && object != nil
+	if touches && b.visitStalls != 0 && !b.replay {
+		p.touched.add(object, gp.sim.id, op == simWriting)
+	}
+	gp.sim.pending, gp.sim.pendingRead = uintptr(object), op == simReading
+	simDecideVisit(gp, p, place, touches)
+	if b.algorithm == simOperationPriorities && !b.replay {
+		b.redrawRivals(gp)
+	}
+	gp.sim.pending = 0
+}
+
+// simAfter is called after an operation whose interleaving point has asked for it. A switch here matters
+// when the goroutine goes on to use plain memory that the operation has published.
+//
+//go:linkname simAfter
+func simAfter() {
+	if gp := simInProgram(); gp != nil {
+		v := &gp.sim.visits
+		v.key, v.name = simMix(v.key, 1), v.name|1
+		simDecideVisit(gp, gp.bubble.simProcess(gp.sim.process), v.name>>4, false)
+	}
+}
+
+// simDecideVisit stalls or preempts a goroutine if the seed or the replayed schedule says so.
+func simDecideVisit(gp *g, p *simProcess, place uint64, touches bool) {
+	b, v := &gp.bubble.sim, &gp.sim.visits
+	if !b.hasRoom() {
+		return
+	}
+	var c simChoice
+	if b.replay {
+		c = b.givenAtVisit(gp, p)
+	} else if c.value = b.drawStall(gp, p, place, touches); c.value != 0 {
+		c.kind = simChooseStall
+	} else if next := b.drawSwitch(gp, p); next != nil {
+		c.kind, c.value = simChooseSwitch, next.simTag()
+	}
+	if c.value == 0 || c.kind == simChooseSwitch && !b.prepareSwitch(p, c.value) {
+		return
+	}
+	made := b.record(gp, v.key, uint32(c.kind), c.value)
+	made.visit, made.given = v.name, c.given
+	made.stack()
+	if c.kind == simChooseStall {
+		p.sleeper.set(gp)
+		simStallFor(gp, p, place, c.value)
+		if p.sleeper.ptr() == gp {
+			p.sleeper = 0
+		}
+		return
+	}
+	made.setNext(b.waitingAt(b.indexOf(c.value)))
+	b.switchTo = c.value
+	Gosched()
+}
+
+// prepareSwitch ends the stall of the goroutine with this tag. It reports whether any goroutine can take the turn.
+func (b *simBubble) prepareSwitch(p *simProcess, tag uint32) bool {
+	if s := p.sleeper.ptr(); s != nil && (s.simTag() == tag || !b.anyWaits()) && s.timer.stop() {
+		p.sleeper = 0
+		goready(s, 0)
+	}
+	return b.anyWaits()
+}
+
+// simMeetingStall is the shortest stall that another goroutine may end: 2 ms, in which another request can arrive.
+const simMeetingStall = 11
+
+// drawStall returns the length of a stall at the current visit, or 0.
+func (b *simBubble) drawStall(gp *g, p *simProcess, place uint64, touches bool) uint32 {
+	key := gp.sim.visits.key
+	if uint32((key^b.seed)*simDigestFactor>>24)%simCertain >= b.visitStalls {
+		return 0
+	}
+	v := b.choose(simStallOdds(gp, p, place, touches), key, simLongestStall+1)
+	if v != 0 && b.wakes {
+		return max(v, simMeetingStall)
+	}
+	return v
+}
+
+// givenAtVisit returns the choice that a replay has for the current visit. Its value is 0 if there is none.
+func (b *simBubble) givenAtVisit(gp *g, p *simProcess) simChoice {
+	v, contested := &gp.sim.visits, b.anyWaits() || p.sleeper != 0
+	c := *b.slot(v.key)
+	if simExplored.visits++; b.explores && contested {
+		simExplored.visit(gp, c.value != 0)
+	}
+	if c.value != 0 && (c.kind == simChooseStall || contested) {
+		return c
+	}
+	return simFindPlaced(gp, p, v.name, contested)
+}
+
+// simTag is the value of a switch to a goroutine. It is never 0.
+func (gp *g) simTag() uint32 { return uint32(simMix(gp.sim.id, 0)>>33) | 1 }
+
+// indexOf returns the position of a goroutine in the run queue. If a replay names a goroutine that is not
+// runnable, the first goroutine stands in for it.
+func (b *simBubble) indexOf(tag uint32) uint32 {
+	for i, gp := uint32(0), b.head.ptr(); gp != nil; i, gp = i+1, gp.schedlink.ptr() {
+		if gp.simTag() == tag {
+			return i
+		}
+	}
+	return 0
+}

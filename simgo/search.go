@@ -1,0 +1,78 @@
+package simgo
+
+import "github.com/hmdsefi/faultline/kernel"
+
+// drawSearch draws how a seed schedules goroutines. No algorithm is best for every bug: some bugs need
+// many unusual choices, and others a single one among many usual ones.
+//
+// Half of the seeds keep the order of the run queue, with some exceptions, and let goroutines stall at
+// a random set of places. The other half use an algorithm that can preempt at every operation. Half of those
+// can also stall at every operation.
+func (o *runOptions) drawSearch(seed uint64) {
+	s := kernel.NewStream(seed, "go/policy")
+	o.odds = [choiceKinds]uint32{chooseSelect: 32768}
+	o.algorithm, o.visitStalls, o.after = inOrder, 0, false
+	switch family := s.Below(0, 4); family {
+	case 2, 3:
+		o.odds[chooseStall] = [...]uint32{2000, 10000}[family-2]
+		o.odds[choosePick] = [...]uint32{0, 300, 3000, 20000}[s.Below(1, 4)]
+		return
+	case 1:
+		o.visitStalls = [...]uint32{300, 2000, 8000}[s.Below(2, 3)]
+	}
+	o.algorithm = [...]uint8{randomWalk, priorities, priorities, operationPriorities}[s.Below(3, 4)]
+	o.odds[chooseSwitch] = 32768 >> [...]uint{0, 1, 2, 2, 3, 3, 4, 5, 7, 9}[s.Below(4, 10)]
+	o.after, o.wakes, o.counts = s.Below(5, 4) == 0, s.Below(6, 2) == 0, true
+}
+
+// Alternative is a choice that a run could have made. A systematic search adds it to the choices that
+// the run was given.
+type Alternative struct {
+	Choice   kernel.Choice
+	Preempts bool   // the choice takes the turn from a goroutine that could go on
+	Path     uint64 // identifies the run's decisions up to this choice
+}
+
+// Alternatives are the ways in which a replay could have gone on after its last given choice.
+type Alternatives struct {
+	// List has the alternatives in the order in which they came up.
+	List []Alternative
+	// Partial says that the list lacks alternatives, because the run is too long or a goroutine spins.
+	Partial bool
+	// Path identifies the decisions up to the last given choice. It equals the Path of that choice's
+	// Alternative if the run has repeated the earlier run. It is 0 if no choice was given, or one did not come up.
+	Path uint64
+	// Operations is how many synchronizing operations the code under test has executed.
+	Operations uint64
+	// Implied are the further choices that an ordinary replay needs to repeat the run. The default
+	// scheduler makes a busy goroutine yield, and a run that lists its alternatives does not.
+	Implied []kernel.Choice
+}
+
+// ListAlternatives makes a replay fill in b when it ends. Call it before [Runtime.Run].
+func (r *Runtime) ListAlternatives(b *Alternatives) {
+	*b = Alternatives{List: b.List[:0]}
+	r.alternatives, r.options.explores = b, r.options.replay
+}
+
+// keepAlternatives copies the alternatives out of the runtime.
+func (r *Runtime) keepAlternatives() {
+	if !r.options.explores {
+		return
+	}
+	list, path, visits, partial := door.alternatives()
+	b := r.alternatives
+	b.Path, b.Operations, b.Partial = path, visits, partial
+	var point string
+	for i, x := range list {
+		if i == 0 || x.kind != list[i-1].kind || x.process != list[i-1].process {
+			point = pointName(r.nodes[x.process], uint16(x.kind))
+		}
+		c := kernel.Choice{Point: point, Of: x.key, Value: int64(x.value)}
+		if x.cost == implied {
+			b.Implied = append(b.Implied, c)
+		} else {
+			b.List = append(b.List, Alternative{Choice: c, Preempts: x.cost == preempts, Path: x.path})
+		}
+	}
+}
