@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
 )
 
 // job is a job of a workflow, in terms that all CI services share.
@@ -102,7 +104,7 @@ func (r *runner) path(elements ...string) string {
 
 // TestWorkflows runs every job of every workflow in the docs for a small module of a user: on a
 // day when its test passes, and on the next one, when it fails. Actions are replaced by what
-// they do. No version is published yet, so that jobs begin with what the docs say for that.
+// they do. Jobs take faultline from a clone, because its version may not be published yet.
 func TestWorkflows(t *testing.T) {
 	if os.Getenv("DOCS_RUN") == "" {
 		t.Skip("DOCS_RUN=1 clones this repository and builds the command")
@@ -142,7 +144,7 @@ func (r *runner) job(j job) bool {
 		case s.action != "":
 			r.action(s.action, s.with)
 		default:
-			if !prepared && !r.shell(commandsBeforeRelease(r.t)) {
+			if !prepared && !r.shell(outsideAClone(r.t)) {
 				r.t.FailNow()
 			}
 			prepared = true
@@ -152,19 +154,8 @@ func (r *runner) job(j job) bool {
 	return passed
 }
 
-// commandsBeforeRelease returns what a job runs first, in place of go install, while no version
-// is published.
-func commandsBeforeRelease(t *testing.T) string {
-	t.Helper()
-	const heading = "In your module, before v0.1.0 is published"
-	if !strings.Contains(read(t, "ci.md"), "](README.md#"+anchors("## " + heading)[0]+")") {
-		t.Fatalf("ci.md does not link to %q", heading)
-	}
-	return outsideAClone(t)
-}
-
-// installs is the step that the commands before the release are in place of.
-const installs = "go install github.com/hmdsefi/faultline/cmd-faultline/faultline@v0.1.0"
+// installs is the step that the commands for a clone replace.
+const installs = "go install github.com/hmdsefi/faultline/cmd-faultline/faultline@" + faultline.Version
 
 // shorter makes seconds of what takes hours.
 var shorter = strings.NewReplacer("--for 90m", "--for 1s", "20000", "8")

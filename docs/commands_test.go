@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
 )
 
 // everyPage returns the Markdown files of the whole workspace, and llms.txt.
@@ -234,7 +236,7 @@ func (w *world) module(path string) bool {
 	path, version, released := strings.Cut(path, "@")
 	path, _, _ = strings.Cut(path, ".")
 	_, err := os.Stat(filepath.Join(w.root, filepath.FromSlash(path)))
-	return err == nil && (!released || version == "v0.1.0")
+	return err == nil && (!released || version == faultline.Version)
 }
 
 var testFunc = regexp.MustCompile(`(?m)^func ((?:Test|Example)\w*)\(`)
@@ -269,11 +271,11 @@ func TestWrongCommands(t *testing.T) {
 		"go test -run '^TestKV$' ./docs/example/kv":          "there is no folder ./docs/example/kv",
 		"go test ./harness-etcdraft -raft.sweeps=3":          "no test has a flag raft.sweeps",
 		"go get github.com/hmdsefi/faultline/kernels@v0.1.0": "there is no github.com/hmdsefi/faultline/kernels@v0.1.0",
-		"go get github.com/hmdsefi/faultline/kernel@v0.2.0":  "there is no github.com/hmdsefi/faultline/kernel@v0.2.0",
+		"go get github.com/hmdsefi/faultline/kernel@v0.0.2":  "there is no github.com/hmdsefi/faultline/kernel@v0.0.2",
 		"GOWORK=off go run -C scripts ./houserule":           "there is no folder ./houserule",
 		".ci/run rule":      "there is no lane rule",
 		"faultine show DIR": "what is faultine?",
-		"go install github.com/hmdsefi/faultline/faultline@v0.1.0": "",
+		"go install github.com/hmdsefi/faultline/faultline@" + faultline.Version: "",
 	} {
 		if got := w.wrong(command); got != want {
 			t.Errorf("%s: %q, want %q", command, got, want)

@@ -60,14 +60,13 @@ func TestGetStarted(t *testing.T) {
 	}
 	f := follow(t)
 	list := steps(read(t, "get-started.md"))
-	skipped := "release"
-	if *released {
-		skipped = "clone"
-	}
 	ran := 0
 	for i, s := range list {
 		switch {
-		case s.key == "with" && s.value == skipped:
+		case s.key == "with" && s.value == "clone": // scripts/release removes this block
+		case s.key == "with" && !*released:
+			s.text = "go work use .\n"
+			f.run(s, step{})
 		case s.lang == "sh":
 			ran++
 			var shown step

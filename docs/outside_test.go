@@ -9,8 +9,8 @@ import (
 	"testing/fstest"
 )
 
-// outsideAClone returns the commands of README.md for a module of a user while no version is
-// published. They clone this checkout.
+// outsideAClone returns the commands of README.md for a module of a user that takes
+// faultline from a clone. They clone this checkout.
 func outsideAClone(t *testing.T) string {
 	t.Helper()
 	checkout, err := filepath.Abs(root(t))
@@ -39,7 +39,7 @@ func TestOutsideAClone(t *testing.T) {
 faultline init --from "file://$(dirname "$PWD")/faultline"
 rm -rf ../faultline` + check
 	if *released {
-		commands = "go install github.com/hmdsefi/faultline/cmd-faultline/faultline@v0.1.0\nfaultline init\ntest ! -e third_party" + check
+		commands = installs + "\nfaultline init\ntest ! -e third_party" + check
 	}
 	dir := filepath.Join(t.TempDir(), "my services", "shop")
 	err := os.CopyFS(dir, fstest.MapFS{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -15,9 +16,7 @@ import (
 )
 
 // Version is the version of this module and of all of faultline's modules.
-// Test binaries carry no list of their dependencies, so it is a constant; a
-// test holds it against the workspace.
-const Version = "v0.1.0"
+const Version = release.Version
 
 // Options says how the seeds of a test are run. The zero value is useful.
 type Options struct {

@@ -33,6 +33,7 @@ type baseline struct {
 var baselines = []baseline{
 	{"dbf4330", openOldFiles},
 	{"8f4229a2", openOldProgramFiles},
+	{"cac72d79", openOldProgramFiles},
 }
 
 func main() {

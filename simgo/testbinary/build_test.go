@@ -138,7 +138,7 @@ func requirements(t *testing.T) string {
 		if err != nil {
 			t.Fatal(err)
 		}
-		fmt.Fprintf(&b, "replace github.com/hmdsefi/faultline/%s v0.1.0 => %q\n", filepath.Base(dir), dir)
+		fmt.Fprintf(&b, "replace github.com/hmdsefi/faultline/%s => %q\n", filepath.Base(dir), dir)
 	}
 	return b.String()
 }

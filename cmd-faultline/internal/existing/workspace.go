@@ -13,13 +13,12 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/release"
 )
 
 // library is the package that runs tests in a simulation, and the path of its module.
 const library = "github.com/hmdsefi/faultline/faultline"
-
-// release is the version at which faultline's modules require each other.
-const release = "v0.1.0"
 
 // moduleFile is a go.mod or go.work file, as the go command prints it.
 type moduleFile struct {
@@ -114,7 +113,7 @@ func (f *moduleFile) addLibrary(ctx context.Context, own string) (string, error)
 	clone := filepath.Join(self, "..", "..", "..", "..", "go.work")
 	if _, err := os.Stat(clone); err != nil || !filepath.IsAbs(clone) {
 		if !strings.HasPrefix(own, "v") || strings.Contains(own, "+") {
-			own = release
+			own = release.Version
 		}
 		return own, nil
 	}
@@ -127,7 +126,7 @@ func (f *moduleFile) addLibrary(ctx context.Context, own string) (string, error)
 			f.Replace = append(f.Replace, r)
 		}
 	}
-	return release, nil
+	return release.Version, nil
 }
 
 // leastGo is the Go version that faultline needs.
