@@ -73,6 +73,9 @@ func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule]) (best outc
 			return outcome{flaky: true}, true
 		}
 		before := run.System.Schedule()
+		if !s.hadTime(before) {
+			continue
+		}
 		s.texts[before] = run.System.Operations
 		f := outcome{entries: itemsOf(before), before: before, failure: run.Failure}
 		if hits++; hits == 1 {

@@ -5,7 +5,8 @@
 // them hand the items of the schedule (item.go) to shrink.Minimize, which picks the next
 // candidate by removing, weakening or joining items. If runs are slow, it begins with big steps
 // (bigsteps.go). Random restarts (restart.go) pick small sets of faults and draw everything else
-// from new seeds. A candidate is accepted if it fails with the same signature.
+// from new seeds. Aiming (aim.go) moves one or two faults to the requests that they hit. A candidate
+// is accepted if it fails with the same signature, and not only for lack of time (patience.go).
 // [Shrinker.Explain] then finds out what each remaining item is needed for.
 //
 // The budget is an amount of simulated work (budget.go), and worker processes only run ahead of
@@ -74,13 +75,14 @@ type Shrinker struct {
 	restarts  uint64 // seeds that random restarts have reserved
 	Abandoned string // Abandoned says why a run did not end, which ends the search.
 
-	slow   bool                      // see isSlow
-	last   *kernel.Failure           // of the last run that failed in the same way
-	known  map[string]shrink.Verdict // by encoded schedule
-	texts  map[*fault.Schedule]operationTexts
-	others []*kernel.Failure
-	seen   map[string]bool // signatures of others
-	times  times           // of one run, see timesOf
+	slow     bool                      // see isSlow
+	last     *kernel.Failure           // of the last run that failed in the same way
+	known    map[string]shrink.Verdict // by encoded schedule
+	texts    map[*fault.Schedule]operationTexts
+	others   []*kernel.Failure
+	seen     map[string]bool // signatures of others
+	patience time.Duration   // when the quiet phase begins in the runs of hadTime; 0 until it is known
+	times    times           // of one run, see timesOf
 }
 
 // New prepares a search.
@@ -158,11 +160,19 @@ func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdi
 			break
 		}
 		if _, known := s.known[key]; !known {
-			s.known[key] = s.verdict(trials[i]().Failure)
+			s.known[key] = s.judge(schedules[i], trials[i]().Failure)
 		}
 		verdicts = append(verdicts, s.known[key])
 	}
 	return verdicts
+}
+
+// judge is verdict for the run of a schedule, which must also fail for the same reason.
+func (s *Shrinker) judge(schedule *fault.Schedule, f *kernel.Failure) shrink.Verdict {
+	if f != nil && s.same(f) && !s.hadTime(schedule) {
+		return shrink.Gone
+	}
+	return s.verdict(f)
 }
 
 // verdict classifies the failure of a run, which is nil if it passed. It remembers other failures.

@@ -18,6 +18,7 @@ import (
 type strategy struct {
 	namedFirst  bool // begin with the operations that the failure names, if it needs no others
 	bigSteps    bool // cut much with few runs, see bigsteps.go
+	aim         bool // move one or two faults to the requests that they hit, see aim.go
 	finish      bool // reduce what big steps have left, if that is little
 	freeClients bool // remove faults first, while clients run whatever operations they like
 	lastFirst   bool // begin with the last items of the schedule
@@ -30,7 +31,7 @@ type strategy struct {
 // lasts. If runs are slow, the largest cuts come first.
 func strategies(slow bool) []strategy {
 	if slow {
-		return []strategy{{namedFirst: true}, {bigSteps: true}, {finish: true}, {restart: true}, {}, {restart: true, exhaustive: true}}
+		return []strategy{{namedFirst: true}, {bigSteps: true}, {aim: true}, {finish: true}, {aim: true}, {restart: true}, {}, {restart: true, exhaustive: true}}
 	}
 	return []strategy{{namedFirst: true}, {freeClients: true}, {restart: true}, {}, {keepJitter: true}, {lastFirst: true, keepJitter: true}, {lastFirst: true}, {restart: true, exhaustive: true}}
 }
@@ -90,7 +91,7 @@ func (s *Shrinker) search() outcome {
 	}
 	finished := (minimal || !cut) && !s.budget.capped
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
-	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.verdict(s.execute(small, RunOptions{}).Failure) == shrink.Same {
+	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.judge(small, s.execute(small, RunOptions{}).Failure) == shrink.Same {
 		best, finished = s.outcomeOf(small), false // a longer search has found it
 	}
 	best.complete = finished
@@ -113,7 +114,7 @@ func (s *Shrinker) runStrategy(w strategy, best outcome) outcome {
 		s.budget.reserve = left / 3 // for reducing what it finds
 	case w.bigSteps:
 		s.budget.reserve = 0
-	case w.freeClients, w.restart, w.namedFirst:
+	case w.freeClients, w.restart, w.namedFirst, w.aim:
 		s.budget.reserve = left - left/3
 	case !best.complete:
 		s.budget.reserve = 0
@@ -123,6 +124,8 @@ func (s *Shrinker) runStrategy(w strategy, best outcome) outcome {
 	switch {
 	case w.namedFirst:
 		return s.shrinkNamed()
+	case w.aim:
+		return s.aim(best)
 	case w.restart:
 		return s.restart(best, w.exhaustive)
 	case w.bigSteps && !best.smallEnough():
