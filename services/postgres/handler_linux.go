@@ -152,7 +152,7 @@ func (h *handler) reserveInspector() (err error) {
 }
 
 // query runs a statement in the inspector's session, without letting virtual time pass.
-func (h *handler) query(sql string, parameters []string) ([][]string, error) {
+func (h *handler) query(sql string, parameters []string) (*wire.Result, error) {
 	if h.inspector != nil { // a program may have terminated it
 		h.inspector.Run(h.turn(0))
 	}
@@ -172,7 +172,7 @@ func (h *handler) query(sql string, parameters []string) ([][]string, error) {
 var errQueryWaits = errors.New("postgres: the query has to wait, such as for a lock on a table; query later, or another table")
 
 // inspect sends a request to the inspector and runs it until it has answered.
-func (h *handler) inspect(request []byte) ([][]string, error) {
+func (h *handler) inspect(request []byte) (*wire.Result, error) {
 	b := h.inspector
 	b.Input, b.Output = request, nil
 	var result wire.Result
@@ -192,5 +192,5 @@ func (h *handler) inspect(request []byte) ([][]string, error) {
 	case !result.Done:
 		return nil, fmt.Errorf("postgres: the backend of the query has exited: %s", h.server.Log())
 	}
-	return result.Rows, nil
+	return &result, nil
 }

@@ -26,6 +26,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -89,7 +90,7 @@ type DB struct {
 	Node *faultline.Node
 
 	world *faultline.World
-	query func(sql string, parameters []string) ([][]string, error) // nil until the server is ready
+	query func(sql string, parameters []string) (*wire.Result, error) // nil until the server is ready
 }
 
 // Add adds a node with a PostgreSQL server. Programs reach it at postgres://<name>/app.
@@ -121,6 +122,15 @@ func defaultFaults(name string) fault.Rules {
 // The query sees committed data. It takes no virtual time and bypasses the network, so it also works
 // while the node is down. It fails if it has to wait for a lock.
 func (db *DB) Query(sql string, args ...any) (rows [][]string, err error) {
+	result, err := db.result(sql, args...)
+	if err != nil {
+		return nil, err
+	}
+	return result.Rows, nil
+}
+
+// result is [DB.Query] with the names of the columns.
+func (db *DB) result(sql string, args ...any) (result *wire.Result, err error) {
 	parameters := make([]string, len(args))
 	for i, arg := range args {
 		parameters[i] = fmt.Sprint(arg)
@@ -136,20 +146,24 @@ func (db *DB) Query(sql string, args ...any) (rows [][]string, err error) {
 	defer p.Leave()
 	done := make(chan struct{})
 	db.world.Sim().After(0, func() {
-		rows, err = db.query(sql, parameters)
+		result, err = db.query(sql, parameters)
 		close(done)
 	})
 	<-done
-	return rows, err
+	return result, err
 }
 
 // ExpectNoRows adds a final check that fails if a query returns rows. The failure shows the first row.
 func (db *DB) ExpectNoRows(check, sql string) {
 	db.world.Final(check, func() error {
-		rows, err := db.Query(sql)
-		if err != nil || len(rows) == 0 {
+		result, err := db.result(sql)
+		if err != nil || len(result.Rows) == 0 {
 			return err
 		}
-		return fmt.Errorf("the query returns the row %q\n%s", strings.Join(rows[0], ", "), sql)
+		var row []string
+		for i, column := range result.Columns {
+			row = append(row, fmt.Sprintf("%s=%q", strings.Join(strings.Fields(column), "_"), result.Rows[0][i]))
+		}
+		return fmt.Errorf("the query returns the row %s\n%s", strings.Join(row, ", "), sql)
 	})
 }

@@ -179,9 +179,11 @@ func (s *session) enter(before server.State) {
 
 // blockers returns the sessions that hold, or wait ahead for, the lock that the session waits for.
 func (s *session) blockers() (list []*session) {
-	// If the query fails, the trace only lacks their names.
-	rows, _ := s.db.query("SELECT unnest(pg_blocking_pids($1)) ORDER BY 1", []string{strconv.FormatInt(s.backend.PID, 10)})
-	for _, row := range rows {
+	result, err := s.db.query("SELECT unnest(pg_blocking_pids($1)) ORDER BY 1", []string{strconv.FormatInt(s.backend.PID, 10)})
+	if err != nil {
+		return nil // the trace only lacks their names
+	}
+	for _, row := range result.Rows {
 		pid, _ := strconv.ParseInt(row[0], 10, 64)
 		if other := s.db.sessionOf(pid); other != nil {
 			list = append(list, other)

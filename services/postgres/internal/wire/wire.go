@@ -30,6 +30,7 @@ const (
 	ErrorResponse        = 'E'
 	ParameterDescription = 't'
 	ReadyForQuery        = 'Z'
+	RowDescription       = 'T'
 )
 
 // Codes of the messages that open a connection.
@@ -148,7 +149,7 @@ func Statement(sql string, parameters []string) []byte {
 		bind = append(bind, int32(len(p)), []byte(p))
 	}
 	return bytes.Join([][]byte{
-		encode(Parse, "", sql, int16(0)), encode(Bind, append(bind, int16(0))...), encode(Execute, "", int32(0)), encode(Sync),
+		encode(Parse, "", sql, int16(0)), encode(Bind, append(bind, int16(0))...), encode(Describe, "P"), encode(Execute, "", int32(0)), encode(Sync),
 	}, nil)
 }
 
@@ -187,15 +188,23 @@ var ErrNeedsInput = errors.New("COPY FROM STDIN has no input here; use INSERT, o
 
 // Result collects the answer to a script or a statement.
 type Result struct {
-	Rows [][]string // NULL is an empty string
-	Err  error
-	Done bool // the server is ready for the next query
+	Columns []string   // their names
+	Rows    [][]string // NULL is an empty string
+	Err     error
+	Done    bool // the server is ready for the next query
 }
 
 // Read removes the complete messages from a buffer and adds them to the result.
 func (r *Result) Read(buffer *[]byte) {
 	for m := Cut(buffer); m != nil; m = Cut(buffer) {
 		switch m.Type() {
+		case RowDescription:
+			body := m.Body()
+			r.Columns = make([]string, body.Int(2))
+			for i := range r.Columns {
+				r.Columns[i] = body.Text()
+				body.Bytes(18) // its table, type and format
+			}
 		case DataRow:
 			var row []string
 			for _, value := range m.Body().Values() {
