@@ -18,10 +18,10 @@ const (
 	MinimalFile  = "schedule.min.json" // a smaller schedule with the same failure
 	HistoryFile  = "history.jsonl"     // what the clients did
 	TimelineFile = "timeline.txt"      // the run, event by event
-	CausesFile   = "causes.mmd"        // what led to the failure, a Mermaid diagram
+	CausesFile   = "causes.mmd"        // the story as a sequence diagram, in Mermaid
 	PageFile     = "timeline.html"     // the same to click
 	PlotsFile    = "plots.svg"         // rate and latency of the clients' operations
-	SpaceFile    = "spacetime.svg"     // what led to the failure, a space-time diagram
+	SpaceFile    = "spacetime.svg"     // the story as a sequence diagram
 	PerfettoFile = "perfetto.json"     // the run for Perfetto and Chrome's trace viewer
 	DecidedFile  = "decided.svg"       // when the failure became unavoidable, see [Why]
 	ShrinkFile   = "shrink.jsonl"      // what shrinking has learnt, to go on from

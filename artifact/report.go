@@ -22,7 +22,8 @@ type Report struct {
 	Seed      Hex64     `json:"seed"`                  // seed of the run
 	Guided    *Run      `json:"guided,omitzero"`       // of a guided run: all of its name, which begins with the seed; else nil
 	Variant   string    `json:"variant,omitempty"`     // empty for the run that the seed leads to; [ShrunkVariant], or the name of a replayed schedule
-	Story     []string  `json:"story,omitempty"`       // what happened, one fact per line
+	Story     []string  `json:"story,omitempty"`       // Steps as lines of text
+	Steps     []Step    `json:"steps,omitempty"`       // what happened; earlier releases wrote only Story
 	Failure   *Failure  `json:"failure,omitzero"`      // why it failed; nil when it passed
 	Shrunk    *Shrunk   `json:"shrunk,omitzero"`       // the smaller run with the same failure; nil if there is none
 	Replay    Replay    `json:"replay,omitzero"`       // how to see it again

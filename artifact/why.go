@@ -3,6 +3,7 @@ package artifact
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -41,11 +42,11 @@ type Nearest struct {
 	Passes  string   `json:"passes"`  // the record of the other
 }
 
-// Open reports that there is no point of no return before the failure itself. The last of
-// the moments is that of the failure.
+// Open reports that there is no point of no return before the failure itself, or only in its last
+// millisecond. The last of the moments is that of the failure.
 func (w *Why) Open() bool {
 	n := len(w.Moments)
-	return n > 0 && w.Decided > 0 && w.Decided == w.Moments[n-1].Time
+	return n > 0 && w.Decided > 0 && w.Moments[n-1].Time-w.Decided < Duration(time.Millisecond)
 }
 
 // Text returns it for people.

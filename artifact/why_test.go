@@ -60,3 +60,12 @@ func TestWhyForPeople(t *testing.T) {
 		t.Errorf("a plot of one moment: %s", plot)
 	}
 }
+
+// A moment just before the failure is no point of no return.
+func TestNoPointOfNoReturnInTheLastMillisecond(t *testing.T) {
+	why := reasons()
+	why.Moments[2].Time = why.Decided + 2000
+	if text := string(why.Text()); !strings.Contains(text, "there is no point of no return") {
+		t.Error(text)
+	}
+}

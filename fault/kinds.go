@@ -198,9 +198,9 @@ func (f *Fault) Strength() string {
 	if strings.Contains(info.rate, "%s") {
 		add(f.Rate != 0, info.rate, percent(f.Rate))
 	} else {
-		add(f.Rate != 0, info.rate, f.Rate)
+		add(f.Rate != 0 && (f.Kind != SlowDisk || f.Rate != 1), info.rate, f.Rate)
 	}
-	add(f.Count != 0, info.count, f.Count)
+	add(f.Count != 0 && (f.Kind != CrashLoop || f.Count != 1), info.count, f.Count)
 	add(f.Amount != 0, info.amount, f.Amount)
 	add(f.Grace > 0 && f.Grace != DefaultGrace, "grace period %v", f.Grace)
 	add(f.Grace < 0, "%s", "no grace period")

@@ -179,8 +179,8 @@ func ExampleOutcome() {
 	again, err := faultline.Replay(opt, first.Schedule, setup)
 	fmt.Println(first.Result.Hash == again.Result.Hash, err)
 	story, err := first.Story()
-	fmt.Println(story[len(story)-1], err)
+	fmt.Println(story[0], err)
 	// Output:
 	// true <nil>
-	// 3s check "example" failed: three seconds are over <nil>
+	// 3.000s  check "example" failed: <nil>
 }

@@ -20,7 +20,7 @@ func TestPinFindsItsFailureNearBy(t *testing.T) {
 	o.wants(t, "/pin=it", "replayed 1 of 1 entries", `invariant "the fourth" failed`)
 	// All later, too: it is looked for by its number.
 	o = runScenarioArgs(t, "nth-message-edited", nil, "SCENARIO_DIR="+pins, "FAULTLINE_SEEDS=1")
-	o.wants(t, "/pin=it", "the pin no longer reproduces its failure: replayed 0 of 1 entries", "with fates 2 later it fails (similar schedule ", `invariant "the fourth" failed`, "/it.json")
+	o.wants(t, "/pin=it", "the pin no longer reproduces its failure: replayed 0 of 1 entries", "with fates 2 later it fails (similar schedule ", `invariant "the fourth" failed`, "faultline pin --name it --force ")
 	if !o.failed || strings.Contains(o.text, "passes now") {
 		t.Errorf("the pin has passed:\n%s", o.text)
 	}

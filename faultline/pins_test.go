@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -22,7 +23,7 @@ func TestPinLineReplacesNoOtherPin(t *testing.T) {
 	first := runScenario(t, "nth-message", "FAULTLINE_SHRINK=off", "FAULTLINE_SEEDS=30", "SCENARIO_DIR="+dir)
 	seed := first.report(t).Seed
 	name := artifact.PinName("the fourth", uint64(seed))
-	from, to := first.pinLine(t)
+	from, to := first.pinLine(t, pins)
 	if want := filepath.Join(pins, name+".json"); to != want {
 		t.Errorf("the failure is to be pinned as %s, want %s", to, want)
 	}
@@ -37,17 +38,17 @@ func TestPinLineReplacesNoOtherPin(t *testing.T) {
 		t.Fatal(err)
 	}
 	again := []string{"FAULTLINE_SHRINK=off", "FAULTLINE_SEED=" + seed.String(), "SCENARIO_DIR=" + dir}
-	if _, same := runScenario(t, "nth-message", again...).pinLine(t); same != to {
+	if _, same := runScenario(t, "nth-message", again...).pinLine(t, pins); same != to {
 		t.Errorf("the same failure is to be pinned as %s, want %s", same, to)
 	}
 	other := filepath.Join(pins, name+"-2.json")
-	if _, got := runScenario(t, "nth-message-other", again...).pinLine(t); got != other {
+	if _, got := runScenario(t, "nth-message-other", again...).pinLine(t, pins); got != other {
 		t.Errorf("another failure is to be pinned as %s, want %s", got, other)
 	}
 	if err := os.WriteFile(other, []byte("no schedule"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if _, got := runScenario(t, "nth-message-other", again...).pinLine(t); got != filepath.Join(pins, name+"-3.json") {
+	if _, got := runScenario(t, "nth-message-other", again...).pinLine(t, pins); got != filepath.Join(pins, name+"-3.json") {
 		t.Errorf("a file that cannot be read is to be replaced: %s", got)
 	}
 }
@@ -64,7 +65,7 @@ func TestPinFailsOtherwise(t *testing.T) {
 	if got := o.report(t).Failure.Detail; !strings.Contains(got, not) || !strings.Contains(got, expects) || !strings.Contains(got, is) {
 		t.Errorf("the report says %q of the pin", got)
 	}
-	if _, to := o.pinLine(t); filepath.Base(to) == "it.json" {
+	if _, to := o.pinLine(t, t.TempDir()); filepath.Base(to) == "it.json" {
 		t.Error("the pin command replaces the pin of the other failure")
 	}
 	o = runScenario(t, "nth-message", env...)
@@ -73,14 +74,20 @@ func TestPinFailsOtherwise(t *testing.T) {
 	}
 }
 
-// pinLine returns what the pin command of the output copies where.
-func (o *outcome) pinLine(t *testing.T) (from, to string) {
+// pinLine returns the schedule that the pin command of the output takes, and the file in the directory
+// pins that it writes. The command must have --force if and only if that file exists.
+func (o *outcome) pinLine(t *testing.T, pins string) (from, to string) {
 	t.Helper()
-	m := regexp.MustCompile(`(?m)^ *pin it as a regression test: mkdir -p '?[^']*?'? && cp '?([^']*?)'? '?([^']*?)'?$`).FindStringSubmatch(o.text)
+	m := regexp.MustCompile(`(?m)^ *pin: +faultline pin(?: --name (\S+))?( --force)? '?([^']*?)'?$`).FindStringSubmatch(o.text)
 	if m == nil {
 		t.Fatalf("the output has no pin command:\n%s", o.text)
 	}
-	return m[1], m[2]
+	r := o.report(t)
+	to = filepath.Join(pins, cmp.Or(m[1], artifact.PinName(r.Failure.Check, uint64(r.Seed)))+".json")
+	if _, err := os.Stat(to); (err == nil) != (m[2] != "") {
+		t.Errorf("%s does not fit the file: %v", m[0], err)
+	}
+	return filepath.Join(m[3], artifact.ScheduleFile), to
 }
 
 // A schedule file that is too large is refused by its size, without reading it.

@@ -64,7 +64,7 @@ func TestFailureKeepsLogsStacksAndFiles(t *testing.T) {
 	needsPrograms(t)
 	o := runScenario(t, "program-stuck", "FAULTLINE_SHRINK=off")
 	const stuck = "3 goroutines of n1 wait at program_state_test.go:26 (chan send, since "
-	o.wants(t, `n1 logs: the queue is \x1b[2Jfull`, "noisy logs: line 99", "goroutines that may be stuck:", stuck, "faultline logs ", "the test read SCENARIO from the environment")
+	o.wants(t, `n1     logs: the queue is \x1b[2Jfull`, "noisy  logs: line 99", "goroutines that may be stuck:", stuck, "faultline logs ", "the test read SCENARIO from the environment")
 	if strings.Contains(o.text, "line 50") {
 		t.Errorf("the failure prints more than the last lines:\n%s", o.text)
 	}

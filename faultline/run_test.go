@@ -408,7 +408,7 @@ func TestEditedSchedules(t *testing.T) {
 // when it is replayed.
 func TestShrinks(t *testing.T) {
 	o := runScenario(t, "crash-and-loss")
-	o.wants(t, "replay the shrunk run: cd ", "the shrunk run fails in the same way with only 1 of ", "kill on n2", " is lost\n", " failed on n2: n2 is in boot 2 and a message was lost\n")
+	o.wants(t, "pin:      faultline pin ", "the shrunk run fails in the same way with only 1 of ", "kill on n2", " [lost]\n", " failed on n2:\n")
 	dir := o.dir(t)
 	r := o.report(t)
 	if s := r.Shrunk; s == nil || len(s.Story) == 0 || len(s.Takes) < 3 || !strings.Contains(strings.Join(s.Takes, "\n"), "kill on n2") {
@@ -421,8 +421,8 @@ func TestShrinks(t *testing.T) {
 	if g := r.Groups; len(g) != 2 || g[0].Name != "servers" || !slices.Equal(g[0].Nodes, []string{"n1", "n2", "n3"}) || g[1].Name != "clients" || !slices.Equal(g[1].Nodes, []string{"c1"}) {
 		t.Errorf("report.json says that the groups are %+v", g)
 	}
-	files := []string{"history.jsonl", "history.min.jsonl", "report.json", "report.min.json", "report.txt", "schedule.json", "schedule.min.json",
-		"timeline.html", "trace.jsonl", "trace.min.jsonl"}
+	files := []string{"causes.mmd", "history.jsonl", "history.min.jsonl", "report.json", "report.min.json", "report.txt", "schedule.json", "schedule.min.json",
+		"spacetime.svg", "timeline.html", "trace.jsonl", "trace.min.jsonl"}
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)

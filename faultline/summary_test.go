@@ -41,7 +41,7 @@ func TestTallyAddsUp(t *testing.T) {
 func TestKeepGoing(t *testing.T) {
 	o := runScenario(t, "keep-going")
 	o.wants(t, "faultline: 5 runs, 5 failed", `failed in 5 of 5: invariant "few messages" failed at `, "(first: seed=0x")
-	if n := strings.Count(o.text, "replay the shrunk run: "); n > 1 {
+	if n := strings.Count(o.text, "the shrunk run fails in the same way"); n > 1 {
 		t.Errorf("%d failures were made small, want the first only", n)
 	}
 	if n := strings.Count(o.text, "artifact: "); n != 5 {

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -92,4 +93,9 @@ func (w *window) withArrival(i int) []int {
 		out = append(out, j)
 	}
 	return out[:1]
+}
+
+// passage names a message with its ends.
+func passage(r *kernel.Record) string {
+	return message(r) + " " + cmp.Or(get(r, "from"), r.Node) + "→" + get(r, "to")
 }

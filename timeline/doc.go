@@ -1,9 +1,10 @@
 // Package timeline shows what happened in a run and what led to its failure.
 //
-//   - [Story] lists the important facts in the order of time.
+//   - [StorySteps] chooses the steps that have to do with the failure. [Story] is their text,
+//     and [SpaceTime] and [Mermaid] draw them as a sequence diagram.
 //   - [Text] is a timeline for the terminal: one column per node, or one line per record
 //     if there are many nodes.
-//   - [Slice] finds the causes of the failure; [Mermaid] and [SpaceTime] draw them.
+//   - [Slice] finds the causes of the failure.
 //   - [Page] is the whole run as one HTML file.
 //   - [Plots] draws rate and latency of the clients' operations.
 //   - [Perfetto] exports the run for other viewers.
@@ -17,7 +18,7 @@
 //
 // The slice consists of the nearest causes of the failing event. A step to the scheduling
 // event counts as one, a step to an earlier event on the same node as two. If an event was
-// caused by a delivery, the delivery is included. Diagrams show the transitive reduction:
+// caused by a delivery, the delivery is included. The edges are the transitive reduction:
 // an edge is left out if a longer path connects the same events.
 //
 // An invariant often notices a loss long after it happened. If the failure message mentions
@@ -26,18 +27,29 @@
 // text, or by a word with a digit, such as a key or a value. The slice also has late and
 // duplicate messages: up to four in the whole run, or the last four that were sent for the
 // mentioned operations. If a run has at most six events in which goroutines interleaved in an
-// unusual way, as a shrunk run has, the slice and the story have them all.
+// unusual way, as a shrunk run has, the slice has them all.
 //
 // # The story
 //
-// Each fault is listed with its consequences: which disk operations a power loss undid,
-// which syncs failed, how many messages were dropped. If there are many faults and records,
-// the story has those that concern the nodes that matter: the failing one, those in the
-// message, and those that served the mentioned operations. Faults that lost or refused data
-// rank above those that lost messages, and these above mere delays. Faults that are also in
-// the shrunk run come before all others. Records that the code under test writes with
-// Node.Log come first, above all those with an attribute that the message mentions, as
-// "term 2" mentions term=2. So logging important state changes improves the story.
+// A flow is the work that one operation, request, timer or boot leads to, on all nodes. The story
+// has the flows with the most evidence, in about 36 steps at most:
+//
+//   - the failure's message is about the flow's operation, or shares a value with one of its steps,
+//     as "order 2" does with ?order=2 or with the record order=2 of Node.Log;
+//   - the run failed in it;
+//   - a fault hit it, it shares a rare value with such a flow as a retry does, or it recovers from a crash;
+//   - shrinking has kept its operation.
+//
+// The story also has the last log lines and records of each node, and each exit of a server with its
+// last output. A boot is one step, requests that timers repeat are one summary, and equal steps are
+// counted. A power loss strikes out the lost writes that were made for a client.
+//
+// The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
+// at most six faults. Of more faults it has those that hit one of its steps, and claims nothing more.
+//
+// The trace does not say which goroutine sent a request. So a request that follows a timer counts toward
+// the last request that its node was serving. Only HTTP, gRPC, SQL and the messages of callback nodes have
+// words; other protocols appear as "TCP data".
 //
 // # Records
 //
@@ -48,7 +60,7 @@
 // # The page
 //
 // timeline.html needs no other file and loads nothing: its Content-Security-Policy allows
-// only its own script and style. The story, the replay command and the diagrams are plain
+// only its own script and style. The story, the replay command and the plots are plain
 // HTML and SVG. The records are compressed columns, which a script draws on a canvas. Each
 // node has a lane, group by group: servers first, clients last. The page opens at the
 // failure and the last steps of its slice; other records are pale. A view with more than

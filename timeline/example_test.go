@@ -32,6 +32,7 @@ func ExampleStory() {
 		fmt.Println(line)
 	}
 	// Output:
-	// 1s door: opened by=wind
-	// 1s invariant "the door is closed" failed: the door is open, and nobody is at home
+	// 1.000s  door  opened by=wind
+	// 1.000s  invariant "the door is closed" failed:
+	//         the door is open, and nobody is at home
 }

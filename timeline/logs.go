@@ -1,56 +1,61 @@
 package timeline
 
 import (
-	"fmt"
-	"slices"
+	"regexp"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
-const (
-	maxLogLines   = 8 // of a story
-	maxOtherLines = 3 // of them, from nodes that do not seem to be involved
+// lastOutput is how many lines the story has of a program that exits.
+const lastOutput = 3
+
+// outputState is what the story follows of a program's output.
+type outputState struct {
+	last    []*entry       // lines of this boot
+	banners map[string]int // the first boot that has printed a line while it started, by topic
+}
+
+var (
+	// logDate begins a line of package log or log/slog. A step has its own time.
+	logDate = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)?|time=\S+) `)
+	digits  = regexp.MustCompile(`\d+`)
 )
 
-// logs adds the last lines of the nodes that are involved in the failure, or of all nodes if those have
-// printed nothing. If there is room, it adds what other nodes have printed since the last fault, because
-// a fault often shows on the nodes that depend on its target.
-func (s *story) logs() {
-	involved := func(l artifact.LogLine) bool {
-		return s.matter[l.Node] || slices.ContainsFunc(s.deeds.all, func(f *deed) bool { return slices.Contains(f.nodes, l.Node) })
-	}
-	everyone := !slices.ContainsFunc(s.a.Logs, involved)
-	chosen := s.lastLines(maxLogLines, func(l artifact.LogLine) bool { return everyone || involved(l) })
-	if faults := s.deeds.all; !everyone && len(faults) > 0 {
-		chosen = append(chosen, s.lastLines(min(maxLogLines-len(chosen), maxOtherLines), func(l artifact.LogLine) bool {
-			return !involved(l) && l.Event >= faults[len(faults)-1].event
-		})...)
-	}
-	slices.Sort(chosen)
-	for _, i := range chosen {
-		l := &s.a.Logs[i]
-		s.facts = append(s.facts, fact{l.Time, l.Event, fmt.Sprintf("%s logs: %s", l.Node, human.Shorten(l.Shown(), maxFact)), fromLogs, logging})
+// readLogs adds the log lines up to an event. A line that a program prints at each boot, or during its first
+// boot, belongs to that boot: the story has it only as the last output of the program.
+func (s *story) readLogs(event uint64) {
+	for ; len(s.logs) > 0 && s.logs[0].Event <= event; s.logs = s.logs[1:] {
+		l := &s.logs[0]
+		if l.Text == "" {
+			continue
+		}
+		text := human.Shorten(logDate.ReplaceAllString(l.Shown(), ""), maxValue)
+		e := s.add(&kernel.Record{Time: l.Time, Event: l.Event, Node: l.Node}, artifact.StepLog, remark, text)
+		e.topic = digits.ReplaceAllString(text, "0")
+		n := s.node(l.Node)
+		o := &n.output
+		if !n.serving && o.banners[e.topic] == 0 && len(o.banners) < maxChanges {
+			o.banners[e.topic] = l.Boot
+		}
+		repeated := !n.serving && o.banners[e.topic] < l.Boot
+		if repeated || e.flow != nil && e.flow.boot == 1 && s.a.Report.Run.Nodes != 1 && !e.named {
+			e.role = attached
+		}
+		o.last = append(o.last[max(len(o.last)-lastOutput+1, 0):], e)
 	}
 }
 
-// lastLines returns the indexes of the last distinct log lines that count, at most that many. Each node
-// gets its turn, so that a noisy node does not hide the others.
-func (s *story) lastLines(most int, counts func(artifact.LogLine) bool) []int {
-	turns := make([][]int, most) // the last line of each node, the line before that, and so on
-	taken := map[string]int{}    // by node
-	type printed struct{ node, text string }
-	seen := map[printed]bool{}
-	for i, l := range slices.Backward(s.a.Logs) {
-		n := taken[l.Node]
-		if l.Event > s.last || n == most || l.Text == "" || seen[printed{l.Node, l.Text}] || !counts(l) {
-			continue
+// finishLogs gives the story the last output of the programs that never get to serve a request.
+func (s *story) finishLogs() {
+	for _, n := range s.nodes {
+		for _, e := range n.output.last {
+			if !n.serving && n.crashed == 0 {
+				e.role = remark
+			}
 		}
-		turns[n] = append(turns[n], i)
-		taken[l.Node], seen[printed{l.Node, l.Text}] = n+1, true
 	}
-	chosen := slices.Concat(turns...)
-	return chosen[:min(len(chosen), most)]
 }
 
 // pageLog is a log line in the page.

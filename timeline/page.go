@@ -49,12 +49,8 @@ func Page(a *artifact.Artifact, o PageOptions) ([]byte, error) {
 		return nil, err
 	}
 	head := headOf(a, c, causes, p, skip)
-	doc := document{report: a.Report, story: a.Report.Story, chronicle: c, causes: causes, skipped: skip, cut: p.text.cut,
-		operations: len(a.Operations)}
-	if len(doc.story) == 0 {
-		doc.story = Story(a)
-	}
-	doc.plots, doc.spacetime = plotsOf(a, c), spacetimeOf(causes, c)
+	doc := document{report: a.Report, steps: stepsOf(a, 0), logs: a.Logs, chronicle: c, causes: causes, plots: plotsOf(a, c),
+		skipped: skip, cut: p.text.cut, operations: len(a.Operations)}
 	var out bytes.Buffer
 	if err := doc.write(&out, func() error { return p.write(&out, head) }); err != nil {
 		return nil, err

@@ -7,7 +7,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/human"
@@ -30,11 +29,11 @@ const maxPageMessage = 4000 // characters of the failure's message
 // document is the page's own text: what is there before any script runs.
 type document struct {
 	report     *artifact.Report
-	story      []string
+	steps      []artifact.Step
+	logs       []artifact.LogLine
 	chronicle  *chronicle
 	causes     *Causes
 	plots      *svg
-	spacetime  *svg
 	skipped    int // records
 	cut        int // texts
 	operations int
@@ -66,7 +65,7 @@ func (d *document) slot(name string) string {
 	case "policy":
 		return `<meta http-equiv="Content-Security-Policy" content="` + policy() + `">`
 	case "style":
-		return "<style>" + pageStyle + "</style>"
+		return "<style>" + pageStyle + sequenceStyle + "</style>"
 	case "script":
 		return `<script type="module">` + pageScript + "</script>"
 	case "title":
@@ -80,7 +79,11 @@ func (d *document) slot(name string) string {
 	case "verdict":
 		return d.verdict()
 	case "story":
-		return d.storyRows()
+		return paragraphs(strings.Join(StoryLines(d.steps), "\n"))
+	case "sequence":
+		return drawSequence(d.steps, r.Failure == nil, true).inline("sequence-picture", "group", "The story as a sequence diagram")
+	case "details":
+		return stepDetails(d.steps, d.logs)
 	case "command":
 		return safe(r.Replay.Command)
 	case "facts":
@@ -88,16 +91,14 @@ func (d *document) slot(name string) string {
 	case "notes":
 		return items(d.notes())
 	case "plots":
-		return d.plots.inline("plots-picture", "Operations of clients per second by outcome, and their latency, over virtual time")
-	case "spacetime":
-		return d.spacetime.inline("causes-picture", "What led to the failure: a column for each node, time from top to bottom")
+		return d.plots.inline("plots-picture", "img", "Operations of clients per second by outcome, and their latency, over virtual time")
 	}
 	return ""
 }
 
 // policy lets the page's own script and style run, and nothing else.
 func policy() string {
-	return fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; base-uri 'none'; form-action 'none'", hashOf(pageScript), hashOf(pageStyle))
+	return fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; base-uri 'none'; form-action 'none'", hashOf(pageScript), hashOf(pageStyle+sequenceStyle))
 }
 
 func hashOf(s string) string {
@@ -138,24 +139,6 @@ func items(list []string) string {
 	var b strings.Builder
 	for _, s := range list {
 		b.WriteString("<li>" + safe(s) + "</li>\n")
-	}
-	return b.String()
-}
-
-// storyRows splits each line of the story into the columns time, node and event.
-func (d *document) storyRows() string {
-	var b strings.Builder
-	for _, line := range d.story {
-		when, text, _ := strings.Cut(line, " ")
-		if _, err := time.ParseDuration(when); err != nil {
-			b.WriteString("<li><span>" + safe(line) + "</span></li>\n")
-			continue
-		}
-		node, rest, _ := strings.Cut(text, " ")
-		if _, ok := d.chronicle.place[strings.TrimSuffix(node, ":")]; !ok {
-			node, rest = "", text
-		}
-		fmt.Fprintf(&b, "<li><span>%s</span> <span>%s</span> <span>%s</span></li>\n", safe(when), safe(strings.TrimSuffix(node, ":")), safe(rest))
 	}
 	return b.String()
 }

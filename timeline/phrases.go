@@ -36,7 +36,7 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 	case "node/pause":
 		return "PAUSED", "{@node} is paused"
 	case "node/resume":
-		return "RESUMED", "{@node} goes on"
+		return "RESUMED", "{@node} resumes"
 	case "op/invoke":
 		if isNil(r, "input") {
 			return "op {op}: {function}()", "{@node} calls {function}(), operation {op}"
@@ -49,6 +49,9 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 	case "fail":
 		if get(r, "kind") == get(r, "check") { // no check of the user, such as a data race
 			return "FAILED: {kind}: {message}", "the run fails ({kind}): {message}"
+		}
+		if get(r, "kind") == "user" { // World.Fail was called
+			return `FAILED: check "{check}": {message}`, `check "{check}" fails: {message}`
 		}
 		return `FAILED: {kind} "{check}": {message}`, `{kind} "{check}" fails: {message}`
 	case "inert":

@@ -21,7 +21,7 @@ func Plots(a *artifact.Artifact) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return plotsOf(a, c).file("Operations of clients over virtual time"), nil
+	return plotsOf(a, c).file("Operations of clients over virtual time", plotStyle), nil
 }
 
 const (

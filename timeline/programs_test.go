@@ -38,9 +38,8 @@ func TestViewsOfPrograms(t *testing.T) {
 			"stalls for 8.192ms at store.go:170 (goroutine started at server.go:42)",
 		}},
 		"the story": {strings.Join(timeline.Story(a), "\n"), []string{
-			"n1 receives POST /accounts/n1.watched?amount=1&id=c3-5a from n3",
-			"n1 writes 59 bytes to data/accounts/log.new at 0 (store.go:137)",
-			"0.200388997s the goroutine of n1 started at server.go:42 stalls for 8.192ms at store.go:170",
+			"n3 → n1  POST /accounts/n1.watched?amount=1&id=c3-5a",
+			"0.200s  n1       goroutine A (server.go:42) stalls for 8.19ms at store.go:170",
 		}},
 		"the causes": {strings.Join(sentences, "\n"), []string{
 			"n1 receives POST /accounts/n1.watched?amount=1&id=c1-4a from n2",

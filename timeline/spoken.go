@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"maps"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,7 +10,6 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/kernel"
 )
 
 const (
@@ -29,12 +29,12 @@ func spokenOf(a *artifact.Artifact) map[int]int {
 		return out
 	}
 	message := a.Report.Failure.Message
-	words, said := telling(message), sayingsOf(message)
+	words, values := telling(message), valuesOf(message)
 	given := map[string]bool{}
 	var named []int
 	for i := range a.Operations {
 		op := &a.Operations[i]
-		byName := said.pairs["op "+strconv.Itoa(op.ID)] || strings.Contains(message, op.String())
+		byName := values["op "+strconv.Itoa(op.ID)] || strings.Contains(message, op.String())
 		if byName {
 			named = append(named, op.ID)
 		}
@@ -102,28 +102,29 @@ func wordsOf(text string) []string {
 	})
 }
 
-// sayings are the words of a failure's message.
-type sayings struct {
-	words map[string]bool // each of them
-	pairs map[string]bool // two that follow each other, with a space between
-}
-
-func sayingsOf(message string) sayings {
-	s := sayings{map[string]bool{}, map[string]bool{}}
-	before := ""
-	for _, word := range wordsOf(message) {
-		s.words[word] = true
-		s.pairs[before+" "+word] = true
+// valuesOf returns what can identify a thing in a text: the words that telling returns, names with dots such as
+// n1.alice, and numbers with the word before them. So "order 2" and "?order=2" have a value in common.
+func valuesOf(text string) map[string]bool {
+	values, before := telling(text), ""
+	for _, word := range wordsOf(text) {
+		if before != "" && strings.ContainsFunc(word, unicode.IsDigit) {
+			values[before+" "+word] = true
+		}
 		before = word
 	}
-	return s
+	for _, name := range dottedName.FindAllString(text, -1) {
+		values[name] = true
+	}
+	return values
 }
 
-// of reports whether the message has an attribute of a record, as "term 2" has
-// term=2.
-func (s sayings) of(r *kernel.Record) bool {
-	for i := range r.Attrs {
-		if a := &r.Attrs[i]; s.pairs[a.Key+" "+a.Value()] {
+var dottedName = regexp.MustCompile(`\pL[\pL\d_-]*(\.\pL[\pL\d_-]*)+`)
+
+// shares reports whether a text has one of the values.
+func shares(values map[string]bool, text string) bool {
+	for value := range values {
+		first, _, _ := strings.Cut(value, " ")
+		if strings.Contains(text, first) && strings.Contains(text, value[strings.IndexByte(value, ' ')+1:]) && valuesOf(text)[value] {
 			return true
 		}
 	}

@@ -2,24 +2,28 @@ package timeline_test
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/timeline"
 )
 
 // tale makes an artifact of records, one event each unless they have a number.
-type tale struct{ records []kernel.Record }
+type tale struct {
+	records []kernel.Record
+	logs    []artifact.LogLine
+	shrunk  bool
+}
 
 func (t *tale) say(node, kind string, attrs ...kernel.Attr) {
 	n := uint64(len(t.records))
-	t.records = append(t.records, kernel.Record{Index: n, Event: n + 1, Time: kernel.Time(n) * kernel.Time(time.Millisecond), Node: node, Boot: 1, Kind: kind, Attrs: attrs})
+	t.records = append(t.records, kernel.Record{Index: n, Event: n + 1, Cause: n, Time: kernel.Time(n) * kernel.Time(time.Millisecond), Node: node, Boot: 1, Kind: kind, Attrs: attrs})
 }
 
 // also says something in the same event.
@@ -33,334 +37,345 @@ func (t *tale) fault(id, kind, nodes string) {
 	t.say("", "fault/fire", kernel.Str("fault", id), kernel.Str("kind", kind), kernel.Str("nodes", nodes))
 }
 
-func (t *tale) story(node, message string, ops ...history.Operation) []string {
-	return timeline.Story(t.artifact(node, message, ops...))
+// log prints a line in the last event.
+func (t *tale) log(node string, boot int, text string) {
+	last := t.records[len(t.records)-1]
+	t.logs = append(t.logs, artifact.LogLine{Time: last.Time, Event: last.Event, Node: node, Boot: boot, Text: text})
+}
+
+func (t *tale) boot(node string, number int) {
+	t.say(node, "node/boot")
+	t.records[len(t.records)-1].Boot = number
+}
+
+// send sends a segment with HTTP in it. It arrives, unless there is a reason to drop it.
+func (t *tale) send(from, to, http string, reason ...string) {
+	segment := []kernel.Attr{str("from", from), str("to", to), num("id", int64(len(t.records))), str("type", "*stream.segment"), str("kind", "data"), str("http", http)}
+	t.say(from, "net/send", segment...)
+	t.also(from, "go/turns")
+	if len(reason) > 0 {
+		t.also(from, "net/drop", append(segment, str("reason", reason[0]))...)
+		return
+	}
+	t.say(to, "net/deliver", segment...)
+}
+
+// ask sends a request after a timer, and its response.
+func (t *tale) ask(from, to, request string, reason ...string) {
+	t.say(from, "timer")
+	t.send(from, to, request)
+	t.send(to, from, "200 OK to "+request, reason...)
+}
+
+// story returns the story without its times and its alignment, in one line.
+func (t *tale) story(node, message string, ops ...history.Operation) string {
+	return words(timeline.Story(t.artifact(node, message, ops...)))
+}
+
+func words(lines []string) string {
+	return strings.Join(strings.Fields(times.ReplaceAllString(strings.Join(lines, "\n"), "| ")), " ")
+}
+
+var (
+	times    = regexp.MustCompile(`(?m)^ ?\d+\.\d+s `)
+	str, num = kernel.Str, kernel.Int
+)
+
+// has demands that a story has these parts in this order. It must lack a part that begins with "!".
+func has(t *testing.T, story string, parts ...string) {
+	t.Helper()
+	rest := story
+	for _, part := range parts {
+		if unwanted, ok := strings.CutPrefix(part, "!"); ok {
+			if strings.Contains(story, unwanted) {
+				t.Errorf("the story has %q:\n%s", unwanted, story)
+			}
+			continue
+		}
+		var found bool
+		if _, rest, found = strings.Cut(rest, part); !found {
+			t.Fatalf("the story lacks %q, or has it too early:\n%s", part, story)
+		}
+	}
 }
 
 func (t *tale) artifact(node, message string, ops ...history.Operation) *artifact.Artifact {
 	last := t.records[len(t.records)-1].Event
 	r := &artifact.Report{Result: artifact.Failed, Test: "T", Failure: &artifact.Failure{Kind: "invariant", Check: "c", Message: message, Event: last, Node: node}}
-	return artifact.InMemory(r, nil, ops, slices.Values(t.records))
+	if r.Failure.Time = artifact.Duration(t.records[len(t.records)-1].Time); node == "" {
+		r.Failure.Kind = "final"
+	}
+	if t.shrunk {
+		r.Variant = artifact.ShrunkVariant
+	}
+	r.Groups = []artifact.Group{{Name: "clients", Nodes: []string{"c1"}}}
+	a := artifact.InMemory(r, nil, ops, slices.Values(t.records))
+	a.Logs = t.logs
+	return a
 }
 
-// What each kind of fault is seen to have done is told with it, and nothing that
-// it has not.
+// refund is a run in which the response to a refund is lost among health checks and other orders.
+func refund() *tale {
+	l := &tale{shrunk: true}
+	health := func() {
+		for range 20 {
+			l.ask("shop", "bank", "GET /health")
+			l.ask("shop", "stock", "GET /health")
+		}
+	}
+	health()
+	l.ask("shop", "bank", "POST /charge?order=1")
+	l.fault("cut", "isolate", "bank")
+	l.ask("shop", "bank", "GET /health", "cut")
+	l.ask("shop", "bank", "POST /refund?order=2&key=a", "cut")
+	l.say("", "fault/end", str("fault", "cut"))
+	l.ask("shop", "bank", "POST /refund?order=2&key=b")
+	health()
+	l.ask("shop", "bank", "POST /charge?order=3")
+	return l
+}
+
+// The retry is found by a value of the message, or else by a value of the request that the fault hit.
+func TestStoryFollowsRequests(t *testing.T) {
+	for _, message := range []string{"order 2 is refunded twice", "the books do not balance"} {
+		story := refund().story("", message)
+		has(t, story, "shop polls bank, stock every ", "81 times: GET /health", "isolate on bank: drops 2 messages",
+			"shop → bank POST /refund?order=2&key=a → 200 OK [lost: the link is cut]", "POST /refund?order=2&key=b → 200 OK", message, "!/charge")
+		if strings.Count(story, "health") != 1 {
+			t.Errorf("health checks are not folded into one line:\n%s", story)
+		}
+	}
+	has(t, refund().story("", "order 3 is not paid"), "POST /charge?order=3", "!order=1")
+}
+
+// Requests that clients cause are no polls, however alike they are.
+func TestStoryDoesNotTakeWorkForPolls(t *testing.T) {
+	l := &tale{}
+	for range 10 {
+		l.say("c1", "timer")
+		l.send("c1", "shop", "POST /orders")
+		l.send("shop", "bank", "POST /charge")
+		l.send("bank", "shop", "200 OK to POST /charge")
+		l.send("shop", "c1", "200 OK to POST /orders")
+	}
+	has(t, l.story("c1", "it is paid twice"), "c1 → shop POST /orders", "shop → bank POST /charge", "!polls")
+}
+
+// A segment that TCP sends again is no retry.
+func TestStoryTellsRetransmissionsOnce(t *testing.T) {
+	l := &tale{}
+	l.send("c1", "n1", "PUT /k7", "loss")
+	again := slices.Clone(l.records[0].Attrs)
+	again[2] = num("id", 99)
+	l.say("c1", "net/send", again...)
+	l.say("n1", "net/deliver", again...)
+	if story := l.story("n1", "k7 is wrong"); strings.Count(story, "PUT") != 1 || strings.Contains(story, "lost") {
+		t.Error(story)
+	}
+}
+
+func TestStoryStrikesOutLostWrites(t *testing.T) {
+	file := func(name string, more ...kernel.Attr) []kernel.Attr { return append(more, str("file", name)) }
+	write := file("journal", num("off", 7), num("len", 5))
+	for fate, want := range map[string][]string{
+		"write": {"writes 5 bytes to journal [not synced, lost]", "200 OK", "n1 loses unsynced changes to journal, scratch", "!does not find"},
+		"link":  {"creates journal [not synced, lost]", "writes 5 bytes to journal [lost with its file]", "200 OK", "starts (boot 2)", "does not find journal"},
+	} {
+		l := &tale{shrunk: true}
+		l.boot("n1", 1)
+		l.say("n1", "disk/open", file("scratch", str("created", "true"))...)
+		l.say("n1", "disk/open", file("journal", str("created", "true"))...)
+		l.say("n1", "disk/write", file("journal", num("off", 0), num("len", 7))...)
+		l.log("n1", 1, "version 1.0 starts")
+		l.say("c1", "timer")
+		l.send("c1", "n1", "POST /")
+		l.say("n1", "disk/write", write...)
+		l.send("n1", "c1", "200 OK to POST /")
+		l.fault("f", "power-loss", "n1")
+		l.also("n1", "node/power-loss")
+		lost := file("journal")
+		if fate == "write" {
+			lost = slices.Clone(write)
+		}
+		l.also("n1", "disk/fate", append(lost, str("op", fate), str("outcome", "lost"))...)
+		l.also("n1", "disk/fate", file("scratch", str("op", "link"), str("outcome", "lost"))...)
+		l.also("n1", "disk/crash")
+		l.boot("n1", 2)
+		l.log("n1", 2, "version 1.0 starts")
+		l.say("n1", "disk/open", file("journal", str("outcome", "not-exist"))...)
+		l.say("n1", "disk/write", file("scratch", num("len", 1))...)
+		has(t, l.story("", "it is gone"), append(want, "!version 1.0", "!7 bytes", "!to scratch")...)
+	}
+}
+
+// Without shrinking, the story has the faults that it has seen hit something, and says so.
+func TestStoryDoesNotGuessFaults(t *testing.T) {
+	l := &tale{}
+	l.boot("app", 1)
+	for i := range 9 {
+		l.fault(fmt.Sprint("slow", i), "slow-disk", "other")
+		l.fault(fmt.Sprint("reset", i), "stream-reset", "db")
+		l.also("db", "stream/reset", str("from", "app"), str("to", "db"), str("by", "fault"))
+		l.say("app", "go/exit", num("code", 1))
+		l.log("app", i+1, fmt.Sprintf("2000/01/01 00:00:0%d migration: port %d: connection reset", i, 4000+i))
+		l.say("app", "node/kill")
+		l.boot("app", i+2)
+	}
+	story := l.story("", "it never starts")
+	has(t, story, "18 faults fired", "stream-reset on db: resets 1 connection; 9 times", "app logs: migration: port 4000: connection reset [9 times",
+		"app exits with code 1 [9 times", "!slow-disk", "!killed", "!probably")
+	kept := timeline.StoryWith(l.artifact("", "it never starts"), timeline.StoryOptions{Kept: []string{"slow3"}})
+	has(t, words(kept), "slow-disk on other, also in the shrunk run")
+}
+
+// A fault is told with what it is seen to have done, and with nothing else.
 func TestStoryTellsWhatFaultsDid(t *testing.T) {
-	str, num := kernel.Str, kernel.Int
-	message := []kernel.Attr{str("from", "n1"), str("to", "n2"), num("id", 7), str("type", "vote")}
-	conn := []kernel.Attr{str("from", "c1"), str("to", "n1"), num("id", 7), str("service", "jobs")}
-	drop := func(reason string) []kernel.Attr { return append(slices.Clone(message), str("reason", reason)) }
+	message := func(more ...kernel.Attr) []kernel.Attr { return append(more, str("from", "n1"), str("to", "n2")) }
 	for _, c := range []struct {
-		kind, want string
-		follows    func(*tale)
+		kind, want, record string
+		attrs              []kernel.Attr
 	}{
-		{"power-loss", "n1 lost 1 and tore 1 of 3 unsynced disk operations (first: 20 bytes of log); n2 lost 2 of 2 unsynced disk operations", func(l *tale) {
-			l.also("n1", "disk/fate", str("op", "write"), str("file", "log"), num("len", 10), str("outcome", "kept"))
-			l.also("n1", "disk/fate", str("op", "write"), str("file", "log"), num("len", 20), str("outcome", "lost"))
-			l.also("n1", "disk/crash", num("kept", 1), num("lost", 1), num("torn", 1))
-			l.also("n2", "disk/crash", num("kept", 0), num("lost", 2), num("torn", 0))
-			l.also("n3", "disk/crash", num("kept", 4), num("lost", 0), num("torn", 0))
-		}},
-		{"power-loss", "", func(l *tale) { l.say("n1", "disk/crash", num("lost", 1)) }}, // of another event
-		{"sync-fail", "n1's sync of log failed at 0.002s", func(l *tale) {
-			l.say("n1", "disk/sync", str("file", "log"), str("outcome", "io"))
-			l.say("n1", "disk/sync", str("file", "log"))
-			l.say("n9", "disk/sync", str("file", "log"), str("outcome", "io"))
-		}},
-		{"isolate", "2 messages dropped (first: vote #7 n1→n2)", func(l *tale) {
-			l.say("n1", "net/drop", drop("cut")...)
-			l.say("n1", "net/drop", drop("cut")...)
-			l.say("n1", "net/drop", drop("loss")...)
-		}},
-		{"loss", "1 message lost (first: vote #7 n1→n2)", func(l *tale) { l.say("n1", "net/drop", drop("loss")...) }},
-		{"duplicate", "1 message duplicated (first: vote #7 n1→n2)", func(l *tale) { l.say("n1", "net/dup", message[1:]...) }},
-		{"delay", "1 message delayed (first: vote #7 n1→n2)", func(l *tale) { l.say("n1", "net/delay", message[1:]...) }},
-		{"clock-step", "n1's wall clock moved by 2s", func(l *tale) { l.also("n1", "clock/step", kernel.Dur("by", 2*time.Second)) }},
-		{"corrupt", "a bit of n1's log was flipped", func(l *tale) { l.also("n1", "disk/corrupt", str("file", "log")) }},
-		{"outage", "n1 lost 1 of 1 unsynced disk operation", func(l *tale) { l.also("n1", "disk/crash", num("lost", 1)) }},
-		{"crash-recovery", "n2 lost 2 of 2 unsynced disk operations", func(l *tale) { l.say("n2", "disk/crash", num("lost", 2)) }},
-		{"crash-loop", "", func(l *tale) { l.say("n2", "disk/crash", num("lost", 2)) }}, // it kills the process
-		{"leave", "", func(l *tale) { l.also("n1", "disk/crash", num("lost", 1)) }},
-		{"clock-step-down", "n1's wall clock moved by 2s", func(l *tale) {
-			l.also("n1", "disk/crash", num("lost", 1))
-			l.also("n1", "clock/step", kernel.Dur("by", 2*time.Second))
-		}},
-		{"write-fail", "n1's write of log failed at 0.002s", func(l *tale) { l.say("n1", "disk/append", str("file", "log"), str("outcome", "io")) }},
-		{"read-fail", "n1's read of log failed at 0.002s", func(l *tale) { l.say("n1", "disk/read", str("file", "log"), str("outcome", "io")) }},
-		{"wipe-disk", "n1's disk was emptied", func(l *tale) { l.also("n1", "disk/wipe") }},
-		{"swap-disks", "n1 got the disk of n2", func(l *tale) { l.also("n1", "disk/swap", str("to", "n2")) }},
-		{"corrupt", "n1's log was damaged: zeros", func(l *tale) { l.also("n1", "disk/corrupt", str("file", "log"), str("what", "zeros")) }},
-		{"lose-reply", "1 message lost (first: vote #7 n1→n2)", func(l *tale) { l.say("n1", "net/drop", drop("aimed")...) }},
-		{"corrupt-message", "1 message corrupted (first: vote #7 n1→n2)", func(l *tale) { l.say("n1", "net/corrupt", message[1:]...) }},
-		{"clock-strobe", "n1's wall clock moved by 2s", func(l *tale) { l.say("n1", "clock/step", kernel.Dur("by", 2*time.Second)) }},
-		{"stream-reset", "2 connections of n1 reset (first: connection c1→n1:jobs #7)", func(l *tale) {
-			l.also("n1", "stream/reset", conn...)
-			l.also("n1", "stream/reset", conn...)
-			l.say("n1", "stream/reset", conn...) // of another event
-			l.also("n9", "stream/reset", conn...)
-		}},
-		{"stream-half-open", "1 connection of n2 forgotten (first: connection c1→n1:jobs #7)", func(l *tale) {
-			l.also("n2", "stream/lost", conn...)
-			l.say("n2", "stream/lost", conn...)
-		}},
-		{"stream-refuse", "1 connection of n1 refused (first: connection c1→n1:jobs #7)", func(l *tale) { l.say("c1", "stream/refuse", conn...) }},
-		{"stream-short", "1 call of n1 cut short (first: a read on connection c1→n1:jobs #7)", func(l *tale) {
-			l.say("n1", "stream/short", append(conn, str("what", "read"))...)
-		}},
-		{"stream-hang", "", func(l *tale) { l.say("c1", "stream/refuse", conn...) }},
-		{"kill", "", func(l *tale) { l.also("n1", "node/kill") }},
-		{"from-the-future", "", func(l *tale) { l.say("n1", "net/drop", drop("cut")...) }},
-		{"loss", "", func(l *tale) { // it is over
-			l.say("", "fault/end", str("fault", "f1"))
-			l.say("n1", "net/drop", drop("loss")...)
-		}},
+		{"isolate", ": drops 1 message |", "net/drop", message(str("reason", "cut"))},
+		{"isolate", " |", "net/drop", message(str("reason", "loss"))},
+		{"lose-reply", ": drops 1 message |", "net/drop", message(str("reason", "aimed"))},
+		{"duplicate", ": duplicates 1 message |", "net/dup", message()},
+		{"delay", ": delays 1 message |", "net/delay", message()},
+		{"corrupt-message", ": corrupts 1 message |", "net/corrupt", message()},
+		{"stream-reset", ": resets 1 connection |", "stream/reset", message()},
+		{"stream-hang", " |", "stream/refuse", message()},
+		{"sync-fail", ": fails 1 disk operation | n1 syncs log, which fails: io", "disk/sync", []kernel.Attr{str("file", "log"), str("outcome", "io")}},
+		{"sync-fail", " |", "disk/sync", []kernel.Attr{str("file", "log")}},
+		{"corrupt", " | n1 disk: a bit of log flips", "disk/corrupt", []kernel.Attr{str("file", "log"), num("bit", 1)}},
+		{"clock-step-down", ": kills n1 |", "node/kill", nil},
+		{"kill", " | final", "node/kill", nil},
+		{"from-the-future", " |", "net/drop", message(str("reason", "cut"))},
 	} {
 		l := &tale{}
-		l.say("n1", "node/boot")
-		l.fault("f1", c.kind, "n1 n2 n3")
-		c.follows(l)
-		want := fmt.Sprintf("0.001s %s on n1, n2, n3", fault.Kind(c.kind).Text())
-		if c.want != "" {
-			want += ": " + c.want
-		}
-		if got := l.story("n1", "m"); !slices.Contains(got, want) {
-			t.Errorf("%s: it lacks %q:\n%s", c.kind, want, strings.Join(got, "\n"))
-		}
+		l.fault("f1", c.kind, "n1")
+		l.also("n1", c.record, c.attrs...)
+		has(t, l.story("", "m"), c.kind+" on n1"+c.want)
 	}
 }
 
 // A shrunk schedule may have no fault left, and the fates of single messages.
 func TestStoryTellsFatesWithoutFaults(t *testing.T) {
-	l := &tale{}
-	l.say("n1", "node/boot")
-	for id := range int64(2) {
-		l.say("n1", "net/dup", kernel.Str("to", "n2"), kernel.Int("id", id), kernel.Str("type", "vote"))
-	}
-	l.say("n1", "net/drop", kernel.Str("from", "n1"), kernel.Str("to", "n3"), kernel.Int("id", 1), kernel.Str("reason", "loss"))
-	l.say("n1", "net/drop", kernel.Str("from", "n1"), kernel.Str("to", "n3"), kernel.Int("id", 2), kernel.Str("reason", "node-down"))
-	got := l.story("n1", "m")
-	for _, want := range []string{"0.002s vote #1 n1→n2 is duplicated, the last of 2 such messages", "0.003s #1 n1→n3 is lost"} {
-		if !slices.Contains(got, want) {
-			t.Errorf("it lacks %q:\n%s", want, strings.Join(got, "\n"))
+	l := &tale{shrunk: true}
+	for id, fate := range []string{"net/drop", "net/dup"} {
+		vote := []kernel.Attr{str("from", "n1"), str("to", "n2"), num("id", int64(id)), str("type", "raft.vote"), str("reason", "loss")}
+		l.say("n1", "net/send", vote...)
+		l.also("n1", fate, vote[:5-id]...)
+		for range 2 * id {
+			l.say("n2", "net/deliver", vote[:4]...)
 		}
 	}
+	story := timeline.StoryWith(l.artifact("", "m"), timeline.StoryOptions{Decisions: []timeline.Decision{{Text: "write 2 survives"}}})
+	has(t, words(story), "n1 → n2 vote [lost]", "write 2 survives", "n1 → n2 vote |", "vote [a duplicate]")
 }
 
-// Of many faults those are named that did something to the nodes concerned, in
-// the time concerned.
-func TestStoryChoosesFaults(t *testing.T) {
+// Of many records, the story has those that share a value with the message, and the last ones.
+func TestStoryChoosesRecords(t *testing.T) {
 	l := &tale{}
-	for i := range 10 {
-		l.fault(fmt.Sprint("e", i), "power-loss", "n2") // nobody speaks of n2
-		l.also("n2", "disk/crash", kernel.Int("lost", 1))
+	vote := func(term int64, whom string) {
+		l.say("n1", "timer")
+		l.also("n1", "votes", num("term", term), str("for", whom))
 	}
-	l.fault("hit", "power-loss", "n1")
-	l.also("n1", "disk/crash", kernel.Int("lost", 3))
-	for i := range 10 {
-		l.fault(fmt.Sprint("l", i), "latency", "")
+	vote(2, "n3")
+	for i := range int64(40) {
+		vote(10+i, "n4")
 	}
-	l.say("n1", "leads")
-	got := strings.Join(l.story("n1", "n1 is wrong"), "\n")
-	if !strings.HasPrefix(got, "21 faults hit; the 4 that probably matter are listed.\n") || !strings.Contains(got, " power-loss on n1: n1 lost 3 of 3") ||
-		strings.Count(got, "s power-loss on ")+strings.Count(got, "s latency") != 4 {
-		t.Error(got)
-	}
+	has(t, l.story("", "n2 leads in term 2, and so did n3"), "n1 votes term=2 for=n3", "term=49", "!term=20")
 }
 
-// Faults that lost or refused data come before later ones that only delayed messages.
-func TestStoryPrefersHarmToDelays(t *testing.T) {
-	str := kernel.Str
-	for kind, harm := range map[string]func(*tale){
-		"power-loss": func(l *tale) { l.also("n1", "disk/crash", kernel.Int("lost", 1)) },
-		"sync-fail":  func(l *tale) { l.say("n1", "disk/sync", str("file", "log"), str("outcome", "io")) },
-		"loss":       func(l *tale) { l.say("n1", "net/drop", str("from", "n1"), str("to", "n2"), str("reason", "loss")) },
-	} {
-		l := &tale{}
-		l.fault("harm", kind, "n1")
-		harm(l)
-		l.say("", "fault/end", str("fault", "harm"))
-		for i := range 5 {
-			id := fmt.Sprint("d", i)
-			l.fault(id, "delay", "n1")
-			l.say("n1", "net/delay", str("to", "n2"), str("type", "vote"))
-			l.say("", "fault/end", str("fault", id))
-		}
-		l.say("n1", "leads")
-		got := strings.Join(l.story("n1", "n1 is wrong"), "\n")
-		if !strings.Contains(got, "\n0s "+kind+" on n1: ") || strings.Count(got, "s delay on n1: 1 message delayed") != 3 {
-			t.Errorf("%s:\n%s", kind, got)
-		}
-	}
-}
-
-// A fault counts for what it did, not for its kind: power losses that lost nothing do not hide a
-// failed sync, nor a pause.
-func TestStoryWeighsDeeds(t *testing.T) {
-	l := &tale{}
-	l.fault("sync", "sync-fail", "n1")
-	l.say("n1", "disk/sync", kernel.Str("file", "log"), kernel.Str("outcome", "io"))
-	l.fault("loss", "power-loss", "n1")
-	l.also("n1", "disk/crash", kernel.Int("lost", 1))
-	l.fault("pause", "pause", "n1")
-	for i := range 6 {
-		l.fault(fmt.Sprint("p", i), "power-loss", "n1")
-		l.also("n1", "node/power-loss")
-		l.fault(fmt.Sprint("s", i), "sync-fail", "n1")
-	}
-	l.say("n1", "leads")
-	got := strings.Join(l.story("n1", "n1 is wrong"), "\n")
-	for _, want := range []string{"s sync-fail on n1: n1's sync of log failed", "s power-loss on n1: n1 lost 1 of 1", "s pause on n1\n", "s power-loss on n1\n"} {
-		if strings.Count(got, want) != 1 {
-			t.Errorf("it lacks %q:\n%s", want, got)
-		}
-	}
-}
-
-// The faults that are also in the shrunk run are named whatever they did, and marked.
-func TestStoryNamesKeptFaults(t *testing.T) {
-	l := &tale{}
-	for i := range 6 {
-		l.fault(fmt.Sprint("k", i), "kill", "n9") // nobody speaks of n9
-	}
-	for i := range 6 {
-		l.fault(fmt.Sprint("p", i), "power-loss", "n1")
-		l.also("n1", "disk/crash", kernel.Int("lost", 1))
-	}
-	l.say("n1", "leads")
-	a := l.artifact("n1", "n1 is wrong")
-	for _, c := range []struct {
-		kept          []string
-		kills, losses int
-	}{
-		{nil, 0, 4},
-		{[]string{"k1"}, 1, 3},
-		{[]string{"k0", "k1", "k2", "k3", "k4", "absent"}, 5, 0},
-	} {
-		got := strings.Join(timeline.StoryWith(a, timeline.StoryOptions{Kept: c.kept}), "\n")
-		if strings.Count(got, "s kill on n9, also in the shrunk run\n") != c.kills || strings.Count(got, "s power-loss on n1: ") != c.losses ||
-			!strings.HasPrefix(got, fmt.Sprintf("12 faults hit; the %d that probably matter are listed.\n", c.kills+c.losses)) {
-			t.Errorf("with %v:\n%s", c.kept, got)
-		}
-	}
-}
-
-// A power loss takes what is in memory, also when nothing on the disk was unsynced: it
-// is among the faults that are likely to matter.
-func TestStoryNamesCrashesThatLostNothing(t *testing.T) {
-	l := &tale{}
-	l.fault("crash", "power-loss", "n1")
-	l.also("n1", "node/power-loss")
-	for i := range 10 {
-		l.fault(fmt.Sprint("s", i), "sync-fail", "n2") // nobody speaks of n2
-		l.say("n2", "disk/sync", kernel.Str("file", "log"), kernel.Str("outcome", "failed"))
-	}
-	l.say("n1", "leads")
-	if got := l.story("n1", "n1 is wrong"); !slices.Contains(got, "0s power-loss on n1") {
-		t.Error(strings.Join(got, "\n"))
-	}
-}
-
-// The steps that are told are those that the message has words of, on the nodes
-// that it names.
-func TestStoryChoosesSteps(t *testing.T) {
-	l := &tale{}
-	vote := func(node string, term int64, whom string) {
-		l.say(node, "votes", kernel.Int("term", term), kernel.Str("for", whom))
-	}
-	vote("n1", 2, "n3")
-	for i := range int64(20) {
-		vote("n4", 3+i, "n4")
-	}
-	vote("n1", 2, "n2")
-	vote("n4", 40, "n4")
-	l.say("n2", "leads", kernel.Int("term", 2))
-	got := strings.Join(l.story("n2", "n2 leads in term 2, and so did n3"), "\n")
-	for _, want := range []string{"0s n1: votes term=2 for=n3\n", "\n0.021s n1: votes term=2 for=n2\n", "\n0.023s n2: leads term=2\n"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("it lacks %q:\n%s", want, got)
-		}
-	}
-}
-
-// An operation is found by its number, by how it prints, and by whose value it
-// was first; whom the client has asked is told.
+// An operation is found by its number, by how it prints, and by whose value it was first.
 func TestStoryFindsOperations(t *testing.T) {
-	op := func(id int, process, function, input, output string, event uint64, targets ...string) history.Operation {
-		o := history.Operation{ID: id, Process: process, Function: function, Input: input, Output: output, Status: history.OK,
-			Invoke: history.Point{Event: event}, Return: history.Point{Time: time.Duration(id) * time.Second, Event: event}}
-		for _, target := range targets {
-			o.Attempts = append(o.Attempts, history.Attempt{Target: target})
-		}
-		return o
-	}
-	ops := []history.Operation{
-		op(0, "c1", "put", "a", "", 1, "n1", "n2"), op(1, "c1", "put", "b=v1", "", 1, "n1"), op(2, "c2", "get", "b", "v1", 2, "n3"), op(3, "c3", "get", "a", "", 3),
-	}
-	first, second := "0s c1 calls put(a), operation 0, in 2 attempts, the last one on n2; it returns ok at 0s", "0s c1 calls put(b=v1), operation 1, on n1; it returns ok at 1s"
-	third, fourth := "0s c2 calls get(b), operation 2, on n3; it returns ok at 2s: v1", "0s c3 calls get(a), operation 3; it returns ok at 3s"
-	for message, want := range map[string][]string{
-		"op 0 was lost":                       {first},
-		"c3 get(a) ok [0s, 3s] should see it": {fourth},
-		"v1 is lost":                          {second, third},
-		"T1: op 0, T2: op 3; v1 is not it":    {first, fourth},
-		"there was nothing to be found of it": {},
-	} {
-		l := &tale{}
-		for range 5 {
-			l.say("n1", "timer")
-		}
-		got := l.story("", message, ops...)
-		got = slices.DeleteFunc(got, func(line string) bool { return !strings.Contains(line, " calls ") })
-		if !slices.Equal(got, want) {
-			t.Errorf("%q:\n%s\nwant\n%s", message, strings.Join(got, "\n"), strings.Join(want, "\n"))
-		}
-	}
-}
-
-// The operation that a client of the failing event waits for is named.
-func TestStoryNamesWhoWaits(t *testing.T) {
 	l := &tale{}
-	l.say("n1", "net/deliver", kernel.Str("from", "c1"), kernel.Int("id", 1))
-	waits := history.Operation{ID: 0, Process: "c1", Function: "get", Input: "a", Status: history.Pending, Invoke: history.Point{Event: 1}}
-	got := l.story("n1", "it answers too early", waits)
-	if want := "0s c1 calls get(a), operation 0; it does not return"; got[0] != want {
-		t.Errorf("%s\nwant %s first", strings.Join(got, "\n"), want)
+	var ops []history.Operation
+	for id, call := range [][3]string{{"put", "a", ""}, {"put", "b=v1", ""}, {"get", "b", "v1"}, {"get", "a", ""}} {
+		l.say("c1", "op/invoke", num("op", int64(id)), str("function", call[0]), str("input", call[1]))
+		l.say("c1", "op/return", num("op", int64(id)), str("status", "ok"), str("output", call[2]))
+		ops = append(ops, history.Operation{ID: id, Process: "c1", Function: call[0], Input: call[1], Output: call[2], Status: history.OK})
+	}
+	has(t, l.story("", "op 0 was lost", ops...), "c1 calls put(a)", "put(a) returns ok", "!get(")
+	has(t, l.story("", ops[3].String()+" should see it", ops...), "c1 calls get(a)", "!put(")
+	has(t, l.story("", "v1 is lost", ops...), "put(b=v1)", "get(b) returns v1", "!(a)")
+}
+
+// Statements show their arguments. The transactions that change a table of the message are evidence.
+func TestStoryOfTransactions(t *testing.T) {
+	l := &tale{}
+	for i, table := range []string{"receipts", "sessions"} {
+		about := []kernel.Attr{str("client", "app"), num("transaction", int64(i+1))}
+		l.say("app", "timer")
+		l.say("db", "sql/statement", append(about, str("text", "begin"))...)
+		l.say("db", "sql/statement", append(about, str("text", "INSERT INTO "+table+"\n\tVALUES ($2, $1) ['it''s, so', 7]"))...)
+		l.say("db", "sql/wait", append(about, str("holder", "transaction 9 of app"))...)
+		l.say("db", "sql/commit", about...)
+	}
+	has(t, l.story("", "receipts has two rows"), "app → db T1: INSERT INTO receipts VALUES (7, 'it''s, so') [waits for a lock held by T9; committed]", "!begin", "!sessions")
+}
+
+// In a race, goroutines are lifelines, and each switch has its source line.
+func TestStoryOfARace(t *testing.T) {
+	for decision, want := range map[string][]string{
+		"stalls for 1ms at a.go:7":                                     {"goroutine 3 (a.go:3) stalls for 1ms at a.go:7", "goroutine (b.go:5) runs", "goroutine 3 (a.go:3) continues"},
+		"is preempted after a.go:7 by goroutine 4 (started at b.go:5)": {"goroutine 3 (a.go:3) is preempted after a.go:7 by goroutine 4 |"},
+	} {
+		l := &tale{shrunk: true}
+		l.say("n1", "go/turns", str("goroutines", "main, a.go:3, b.go:5"), str("interleaving", "goroutine 3 of n1 (started at a.go:3) "+decision))
+		l.say("n1", "timer")
+		has(t, l.story("n1", "m"), want...)
+		a := l.artifact("n1", "m")
+		if step := timeline.StorySteps(a, timeline.StoryOptions{})[0]; step.Source == nil || step.Source.Place != "a.go:7" {
+			t.Errorf("the first step is %+v", step)
+		}
+		text, err := timeline.Mermaid(a, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		has(t, string(text), "p0 as n1<br/>goroutine 3<br/>a.go:3", "p1 as n1<br/>goroutine", "<br/>b.go:5")
 	}
 }
 
-// An upgrade is told with its end, at which the old version is back, and a program that exits by
-// itself is not said to be killed.
+// An upgrade is told with its end, at which the old version is back.
 func TestStoryOfARollback(t *testing.T) {
 	l := &tale{}
-	l.say("", "fault/fire", kernel.Str("fault", "u"), kernel.Str("kind", "upgrade"), kernel.Str("nodes", "n1 n2"), kernel.Dur("for", time.Millisecond), kernel.Str("profile", "v2"))
-	l.say("", "fault/end", kernel.Str("fault", "u"), kernel.Str("kind", "upgrade"), kernel.Str("nodes", "n1 n2"))
-	l.also("n1", "node/kill")
-	l.say("n1", "go/exit", kernel.Int("code", 1))
-	l.say("n1", "node/kill")
-	l.records[4].Cause = l.records[3].Event
-	l.say("n2", "timer")
-	got := strings.Join(l.story("n2", "it does not work"), "\n")
-	for _, want := range []string{`0s upgrade on n1, n2 for 1ms (version "v2")` + "\n", "0.001s the upgrade on n1, n2 is rolled back\n", "0.003s the program of n1 exits with code 1\n"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("it lacks %q:\n%s", want, got)
-		}
+	l.say("", "fault/fire", str("fault", "u"), str("kind", "upgrade"), str("nodes", "n1 n2"), kernel.Dur("for", time.Millisecond), str("profile", "v2"))
+	l.say("", "fault/end", str("fault", "u"))
+	has(t, l.story("", "m"), `upgrade on n1, n2 for 1ms (version "v2")`, "the upgrade on n1, n2 is rolled back")
+}
+
+func TestStoryLinesAreCalm(t *testing.T) {
+	step := func(at time.Duration, node, text string) artifact.Step {
+		return artifact.Step{Kind: artifact.StepAction, Time: artifact.Duration(at), Node: node, Text: text}
 	}
-	if strings.Contains(got, "killed") {
-		t.Errorf("a program that exited was killed:\n%s", got)
+	got := timeline.StoryLines([]artifact.Step{step(392267427, "shop", "a"), step(12*time.Second, "n1", "b")})
+	if want := []string{" 0.392s  shop  a", "12.000s  n1    b"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	var near []artifact.Step
+	for i := range time.Duration(8) {
+		near = append(near, step(i*10*time.Microsecond, strings.Repeat("節", 40), strings.Repeat("word/", 200)))
+	}
+	lines := timeline.StoryLines(near)
+	has(t, strings.Join(lines, "\n"), "0.00000s", "0.00007s")
+	for _, line := range lines {
+		if n := len([]rune(line)) + strings.Count(line, "節"); n > 86 {
+			t.Errorf("%d columns: %s", n, line)
+		}
 	}
 }
 
-// The verdict is one line, in which the lines of the message stay apart.
-func TestVerdictIsOneLine(t *testing.T) {
-	for message, want := range map[string]string{
-		"v1 is lost": "v1 is lost",
-		"connection refused\nthe program of n2 exited  with code 1\n": "connection refused; the program of n2 exited with code 1",
-		"reads differ:\n\n\tn1 has 1,\n\tn2 has 2":                    "reads differ: n1 has 1, n2 has 2",
-	} {
-		l := &tale{}
-		l.fault("f1", "kill", "n1")
-		if story := l.story("n1", message); !strings.HasSuffix(story[len(story)-1], " on n1: "+want) {
-			t.Errorf("%q ends as %q, want %q", message, story[len(story)-1], want)
-		}
+// The story has the last lines of each node, so a noisy node does not hide the others.
+func TestStoryHasTheLastOutput(t *testing.T) {
+	l := &tale{}
+	l.say("n1", "timer")
+	l.log("n1", 1, "cannot open \x1b")
+	for i := range 50 {
+		l.say("noisy", "timer")
+		l.log("noisy", 1, "line "+strings.Repeat("i", i)+".")
 	}
+	l.say("n1", "go/signal", str("signal", "terminated"))
+	l.also("n1", "go/exit", num("code", 0))
+	l.log("n1", 1, "shutting down")
+	has(t, l.story("", "m"), `n1 logs: cannot open \x1b`, strings.Repeat("i", 49), "gets a signal", "logs: shutting down", "exits with code 0", "!line i.")
 }

@@ -32,21 +32,3 @@ func endsBadly(kind string) bool {
 	}
 	return false
 }
-
-// toStreams takes what became of a connection.
-func (f *deed) toStreams(r *kernel.Record) bool {
-	node, did := r.Node, map[string]string{"stream/reset": "reset", "stream/lost": "forgotten", "stream/refuse": "refused", "stream/short": "cut short"}[r.Kind]
-	if r.Kind == "stream/refuse" {
-		node = get(r, "to")
-	}
-	if !f.hits(node) {
-		return false
-	}
-	said, things := connection(r), "connection"
-	if r.Kind == "stream/short" {
-		said, things = "a "+get(r, "what")+" on "+said, "call"
-	}
-	f.note(node, said)
-	f.sum[node] = human.Plural(f.done[node], things) + " of " + node + " " + did
-	return true
-}

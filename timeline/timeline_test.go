@@ -48,22 +48,15 @@ func TestNoTextMovesTheCursor(t *testing.T) {
 }
 
 // mermaidLine is the part of Mermaid's grammar that causes.mmd uses.
-var mermaidLine = regexp.MustCompile(`^(%% .*|flowchart TD|    e\d+\["[^"\\<>&;` + "`" + `]*(<br/>|#\d+;|[^"\\<>&;` + "`" + `])*"\]|    e\d+ (-->|-\.->) e\d+|    classDef \w+ [\w#:,]+|    class e\d+ \w+|    none\["There is no trace to draw\."\])$`)
+var mermaidLine = regexp.MustCompile(`^(sequenceDiagram|    (participant p\d+ as|p\d+--?(>>|x)p\d+:|Note over p\d+(,p\d+)?:) (<br/>|#\d+;|[^"\\<>&;#%$` + "`" + `])+)$`)
 
 func TestMermaidIsWellFormed(t *testing.T) {
 	for _, name := range []string{"n1", `n"]`, "a-->b", "<script>", "%%", "`md`", "#quot;", "end", "a|b", "{x}", "日本", "&amp;", "\\"} {
 		_, mermaid := render(t, lostWriteNamed(name, name+"2", name+"3", "c1"))
-		boxes := map[string]bool{}
 		for line := range strings.Lines(mermaid) {
 			line = strings.TrimSuffix(line, "\n")
 			if !mermaidLine.MatchString(line) {
 				t.Errorf("%q makes the line %s", name, line)
-			}
-			f := strings.Fields(line)
-			if id, _, ok := strings.Cut(f[0], "["); ok {
-				boxes[id] = true
-			} else if len(f) == 3 && strings.HasSuffix(f[1], "->") && (!boxes[f[0]] || !boxes[f[2]]) {
-				t.Errorf("%s connects a box that is not there", line)
 			}
 		}
 	}

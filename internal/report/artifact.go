@@ -35,6 +35,7 @@ type Saved struct {
 	small  bool   // the shrunk run is in it
 
 	story []string // of the shrunk run if there is one
+	steps int      // of that story
 }
 
 // OrPrevious returns the artifact that is there after a second attempt to write it: the first one,
@@ -96,10 +97,11 @@ func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
-	left.story = cmp.Or(b, a).Report.Story
+	left.story, left.steps = cmp.Or(b, a).Report.Story, len(cmp.Or(b, a).Report.Steps)
 	if rep.Artifacts == "off" {
 		return left
 	}
+	addSources(cmp.Or(b, a).Report.Steps)
 	left.Dir, left.Err = rep.write(a, b, x, small)
 	if errors.Is(left.Err, artifact.ErrKept) { // a pass beside the failure
 		left.beside = filepath.Join(rep.root(), keyOf(a.Report).Dir())
@@ -146,7 +148,8 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
 		a.Logs = x.System.Logs
 	}
-	a.Report.Story = timeline.StoryWith(a, story)
+	a.Report.Steps = timeline.StorySteps(a, story)
+	a.Report.Story = timeline.StoryLines(a.Report.Steps)
 	return a
 }
 
@@ -179,7 +182,7 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 	}
 	writeCheckFiles(w, x)
 	_ = w.Report(a.Report)
-	lacks := writePage(w, shown) // last, so that only it is lost when the disk is full
+	lacks := writeViews(w, shown) // last, so that only they are lost when the disk is full
 	dir, err := w.Commit()
 	switch {
 	case errors.Is(err, artifact.ErrKept) && x.Failure != nil: // the same one, with its shrunk schedule
@@ -204,13 +207,24 @@ func shrunkReport(s *shrinker.Result, r *artifact.Report) *artifact.Shrunk {
 	return out
 }
 
-// writePage adds the timeline as a page. The error says why it is missing.
-func writePage(w *artifact.Writer, a *artifact.Artifact) error {
-	page, err := timeline.Page(a, timeline.PageOptions{})
-	if err != nil {
+// writeViews adds the page, and the story as a sequence diagram. The error says why one is missing.
+func writeViews(w *artifact.Writer, a *artifact.Artifact) error {
+	write := func(name string, data []byte, err error) error {
+		if err != nil {
+			return err
+		}
+		return w.View(name, data)
+	}
+	picture, err := timeline.SpaceTime(a, 0)
+	if err = write(artifact.SpaceFile, picture, err); err != nil {
 		return err
 	}
-	return w.View(artifact.PageFile, page)
+	text, err := timeline.Mermaid(a, 0)
+	if err = write(artifact.CausesFile, text, err); err != nil {
+		return err
+	}
+	page, err := timeline.Page(a, timeline.PageOptions{})
+	return write(artifact.PageFile, page, err)
 }
 
 // report fills in report.json.
@@ -307,7 +321,7 @@ func writeCheckFiles(w *artifact.Writer, x *run.Result) {
 	}
 }
 
-// Story returns what happened in a recorded run, one fact per line, as in report.txt.
+// Story returns what happened in a recorded run, as in report.txt.
 func Story(seed uint64, x *run.Result) []string {
 	r := &artifact.Report{Seed: artifact.Hex64(seed), Failure: reported(x.Failure)}
 	fillReport(r, x)

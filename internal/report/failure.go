@@ -2,6 +2,7 @@ package report
 
 import (
 	"fmt"
+	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -40,7 +41,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	case small != nil:
 		writeShrunk(&b, small, a.story)
 		writeStuck(&b, small.Run, small.Run.Failure)
-	case len(a.story) > 1: // the last line is the failure
+	case a.steps > 1: // the last step is the failure
 		b.WriteString("\nwhat happened:\n")
 		writeIndented(&b, strings.Join(a.story, "\n"))
 		fallthrough
@@ -61,7 +62,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	if names := testbinary.VariablesRead(); len(names) > 0 {
 		fmt.Fprintf(&b, "          the test read %s from the environment; a replay needs the same values\n", artifact.Visible(human.List(names, 10)))
 	}
-	rep.writeArtifact(&b, j, x, a, small)
+	writeArtifact(&b, j, x, f, a, small)
 	return b.String()
 }
 
@@ -83,7 +84,7 @@ func blamesGoroutines(f *kernel.Failure) bool {
 }
 
 // writeArtifact says where the artifact is, and what can be done with it.
-func (rep *Reporter) writeArtifact(b *strings.Builder, j Job, x *run.Result, a *Saved, small *shrinker.Result) {
+func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result) {
 	switch {
 	case a.Dir == "" && a.Err != nil:
 		fmt.Fprintf(b, "artifact: none: %v\n", a.Err)
@@ -92,19 +93,25 @@ func (rep *Reporter) writeArtifact(b *strings.Builder, j Job, x *run.Result, a *
 		b.WriteString("artifact: none (turned off)\n")
 		return
 	}
-	schedule := filepath.Join(a.Dir, artifact.ScheduleFile)
-	if a.small {
-		schedule = filepath.Join(a.Dir, artifact.MinimalFile)
-		fmt.Fprintf(b, "replay the shrunk run: %s\n", rep.Test.Command(env.Prefix+"SCHEDULE="+schedule))
-	}
 	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
-	fmt.Fprintf(b, "          read %s, or open %s in a browser\n", artifact.TextFile, artifact.PageFile)
+	fmt.Fprintf(b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
 	if x.System != nil && len(x.System.Logs) > 0 {
 		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
 	}
-	if pin := j.PinFile; x.System != nil && pin != "" {
-		fmt.Fprintf(b, "pin it as a regression test: mkdir -p %s && cp %s %s\n", human.ShellQuote(filepath.Dir(pin)), human.ShellQuote(schedule), human.ShellQuote(pin))
+	if x.System != nil && j.PinFile != "" {
+		fmt.Fprintf(b, "pin:      faultline pin%s %s\n", pinFlags(j, f), human.ShellQuote(a.Dir))
 	}
+}
+
+// pinFlags returns the flags that make faultline pin write the job's pin file.
+func pinFlags(j Job, f *kernel.Failure) (flags string) {
+	if name := strings.TrimSuffix(filepath.Base(j.PinFile), ".json"); name != artifact.PinName(f.Check, j.Run.Last()) {
+		flags = " --name " + human.ShellQuote(name)
+	}
+	if _, err := os.Stat(j.PinFile); err == nil {
+		flags += " --force"
+	}
+	return flags
 }
 
 // maxShown is how many entries of a shrunk schedule a report lists.
@@ -121,9 +128,6 @@ func writeShrunk(b *strings.Builder, small *shrinker.Result, story []string) {
 		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with only %s:\n", small.Reduction())
 	}
 	writeIndented(b, strings.Join(story, "\n"))
-	if w := small.Why; w != nil && w.Decided > 0 && !w.Open() {
-		fmt.Fprintf(b, "point of no return: %v (at least 9 of 10 runs fail even if everything after it is random)\n", kernel.Time(w.Decided))
-	}
 	if !small.Complete {
 		fmt.Fprintf(b, "shrinking ran out of time; %sSHRINK=%dm may leave less\n", env.Prefix, max(2, int(4*small.Took.Minutes())))
 	}

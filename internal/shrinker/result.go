@@ -71,10 +71,10 @@ func (s *Result) Events(n int) (lines []string, left int) {
 }
 
 // Decisions describes the last n random decisions that are left, in order of time, and how many are
-// before them.
+// before them. It leaves out the fates of messages and the scheduler's decisions, which the trace has.
 func (s *Result) Decisions(n int) (decisions []timeline.Decision) {
 	for _, e := range itemsOf(s.After) {
-		if e.choice != nil && !e.isOperation() {
+		if e.choice != nil && !e.isOperation() && !strings.HasPrefix(e.choice.Point, "net/") && !strings.HasPrefix(e.choice.Point, "go/") {
 			decisions = append(decisions, timeline.Decision{Time: e.choice.Time, Text: s.Run.System.DescribeChoice(*e.choice)})
 		}
 	}

@@ -68,7 +68,7 @@ func TestOpensOnTheFailure(t *testing.T) {
 	for _, dark := range []bool{false, true} {
 		b := look(t, options{dark: dark})
 		b.expect("document.querySelector('h1').textContent.trim()", "Failed invariant “acknowledged writes survive”")
-		b.expect("document.querySelectorAll('.story li').length > 3", "true")
+		b.expect("document.querySelectorAll('.sequence .step').length > 3", "true")
 		b.expect(visible, "true")
 		b.expect(selected, "FAILED: invariant \"acknowledged writes survive\": x=7 was acknowledged and is lost")
 		b.expect("document.querySelector('#panel-record h3').textContent", "FAILED: invariant “acknowledged writes survive”")
@@ -366,9 +366,10 @@ func TestSmallScreenAndPaper(t *testing.T) {
 // and of a raft cluster, open, and so do those below the directory that
 // FAULTLINE_BROWSER_ARTIFACTS names. Their pictures are for the eye.
 func TestRealArtifacts(t *testing.T) {
-	found, err := filepath.Glob(filepath.Join("..", "timeline", "testdata", "artifacts", "*", artifact.ReportFile))
+	slow(t)
+	found, err := filepath.Glob(filepath.Join("..", "testdata", "artifacts", "*", artifact.ReportFile))
 	if err != nil || len(found) < 2 {
-		t.Skipf("the recorded artifacts are part of the repository: %d are here, %v", len(found), err)
+		t.Fatalf("the recorded artifacts are part of the repository: %d are here, %v", len(found), err)
 	}
 	if root := os.Getenv("FAULTLINE_BROWSER_ARTIFACTS"); root != "" {
 		more, err := filepath.Glob(filepath.Join(root, "*", "*", "*", artifact.ReportFile))
@@ -385,6 +386,7 @@ func TestRealArtifacts(t *testing.T) {
 		b := open(t, pageOf(t, a), options{dark: i%2 == 1})
 		b.expect("faultline.trace.failureRow >= 0", "true")
 		b.expect("faultline.layout.groups.map((g) => g.name).join()", "servers,clients")
+		b.expect(misplaced, "")
 		b.picture("real-" + a.Report.Seed.String())
 		b.key("0")
 		b.key("a")

@@ -12,9 +12,9 @@ import (
 // fails much later, and has the requests, connections, files and goroutines of the run.
 func TestServersInOrdinaryGo(t *testing.T) {
 	slow(t)
-	a, err := artifact.Read(filepath.Join("..", "timeline", "testdata", "artifacts", "accounts"))
+	a, err := artifact.Read(filepath.Join("..", "testdata", "artifacts", "accounts"))
 	if err != nil {
-		t.Skipf("the recorded artifacts are part of the repository: %v", err)
+		t.Fatal(err)
 	}
 	b := open(t, pageOf(t, a), options{})
 	b.expect("faultline.view.from > 0.17e9 && faultline.view.to < 0.23e9", "true")

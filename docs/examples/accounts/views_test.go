@@ -49,13 +49,17 @@ func TestViews(t *testing.T) {
 		}
 	}
 
+	if picture := read(t, filepath.Join(found[1], artifact.SpaceFile)); !strings.Contains(picture, "(*Store).Add: a.mu.Lock()") {
+		t.Errorf("the diagram lacks the source line of the stall:\n%s", picture)
+	}
+
 	listen, write := "server.go:"+lineOf(t, "server.go", "ListenAndServe"), "store.go:"+lineOf(t, "store.go", "Fprintf(s.log")
 	request := "POST /accounts/n1.watched?amount=1&id=c1-"
 	missing := map[string]string{ // part of a sentence about a record, and what is gone without it
-		stall:                             "the stall",
-		"n1 receives " + request:          "the request",
-		"n1 sends 200 OK to " + request:   "the answer",
-		"connection n2→n1:80 #1 accepted": "the connection",
+		stall[strings.LastIndex(stall, " at "):]:              "the stall",
+		"n1 receives " + request:                              "the request",
+		"n1 sends 200 OK to " + request:                       "the answer",
+		"connection n2→n1:80 #1 accepted":                     "the connection",
 		"bytes to data/accounts/log.new at 0 (" + write + ")": "the file and the line that writes it",
 		"goroutines of n1 run: " + listen:                     "where the goroutine of a request was started",
 	}
@@ -101,7 +105,7 @@ func replayPlanted(t *testing.T, bug, schedule string) string {
 // and the write.
 func stallIn(t *testing.T, printed string) string {
 	t.Helper()
-	found := regexp.MustCompile(`goroutine \d+ of n1 \(started at server\.go:(\d+)\) stalls for \S+ at store\.go:(\d+)`).FindStringSubmatch(printed)
+	found := regexp.MustCompile(`goroutine \d+ \(server\.go:(\d+)\) stalls for \S+ at store\.go:(\d+)`).FindStringSubmatch(printed)
 	if found == nil {
 		t.Fatalf("the output names no stall:\n%s", printed)
 	}

@@ -1,10 +1,12 @@
 package main
 
 import (
+	"bytes"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,12 +39,37 @@ func TestFindsBug(t *testing.T) {
 	if err == nil {
 		t.Fatal("the bug was not found")
 	}
+	if bytes.Contains(out, []byte("WARNING")) {
+		t.Error("the demo warns")
+	}
 	for _, line := range quotedOutput(t) {
 		if !regexp.MustCompile(strings.ReplaceAll(regexp.QuoteMeta(line), "…", ".*")).Match(out) {
 			t.Errorf("the README quotes a line that the output lacks: %s", line)
 		}
 	}
+	if os.Getenv("DOCS_RUN") != "" {
+		comparePicture(t, out)
+	}
 	fmt.Println("The bug was found. The replay command above makes it happen again, every time.")
+}
+
+// comparePicture demands that the README's picture is the diagram of this failure. With DOCS_RUN=update, it
+// replaces the picture.
+func comparePicture(t *testing.T, output []byte) {
+	t.Helper()
+	const picture = "../../failure.svg"
+	_, dir, _ := strings.Cut(string(output), "artifact: ")
+	dir, _, _ = strings.Cut(dir, "\n")
+	drawn, err := os.ReadFile(filepath.Join(dir, "spacetime.svg"))
+	if err == nil && os.Getenv("DOCS_RUN") == "update" {
+		err = os.WriteFile(picture, drawn, 0o644)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	if shown, err := os.ReadFile(picture); err != nil || !bytes.Equal(shown, drawn) {
+		t.Errorf("docs/failure.svg is not the diagram of this failure (%v); DOCS_RUN=update replaces it", err)
+	}
 }
 
 // quotedOutput returns the lines of the failure in the README, in which … stands for any text.
@@ -52,7 +79,7 @@ func quotedOutput(t *testing.T) (lines []string) {
 	if err != nil || os.Getenv("DOCS_RUN") == "" { // a busy machine shrinks less
 		return []string{`"each coupon is redeemed once" failed`, "replay:"}
 	}
-	_, quote, _ := strings.Cut(string(page), "```text\n")
+	_, quote, _ := strings.Cut(string(page), "## Its failure\n\n```text\n")
 	quote, _, _ = strings.Cut(quote, "```")
 	for line := range strings.Lines(quote) {
 		lines = append(lines, strings.TrimSpace(line))

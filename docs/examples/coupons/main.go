@@ -43,7 +43,7 @@ func redeem(w http.ResponseWriter, r *http.Request) {
 
 func load() error {
 	data, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
+	if errors.Is(err, fs.ErrNotExist) || err == nil && len(data) == 0 {
 		return nil
 	}
 	if err != nil {

@@ -92,7 +92,7 @@ func checkFailure(t *testing.T, out faultline.Outcome) {
 		t.Fatal(err)
 	}
 	text := strings.Join(story, "\n")
-	if short := "cut short (first: a read on connection"; !strings.Contains(text, short) {
+	if short := "a read is cut short: "; !strings.Contains(text, short) {
 		t.Errorf("the story does not name the short read:\n%s", text)
 	}
 }

@@ -16,37 +16,37 @@ type evidence struct{ node, fault, operation string }
 
 const (
 	put     = `c\d calls put\(\w=c\d-\d+\)`
-	get     = `c\d calls get\(\w\)[^\n]* returns ok`
-	asked   = `calls (put|get)[^\n]* on n\d; it returns`
+	get     = `c\d get\(\w\) returns`
+	asked   = `c\d → n\d request.*\) returns`
 	noPower = `(power-loss|power outage) on n\d`
-	lost    = noPower + `[^\n]* n\d lost \d+ of \d+ unsynced disk operations? \(first: `
-	apart   = `((isolate|partition|ring|bridge|partial|flap) on n\d|one-way cut n\d→)[^\n]*: \d+ messages? dropped`
+	lost    = noPower + `.* n\d loses unsynced changes to log`
+	apart   = `((isolate|partition|ring|bridge|partial|flap) on n\d|one-way cut n\d→)[^\n]*: drops \d+ message`
 )
 
 // toRead holds for each planted bug what must be read.
 var toRead = map[string]evidence{
 	// The server that answered, or the one that leads now, lost what it had
 	// not synced, and has few entries since.
-	"AckBeforeSync": {`n\d: recovered entries=\d+`, lost + `\d+ bytes of log`, put},
+	"AckBeforeSync": {`n\d recovered entries=\d+`, `bytes to log \[not synced, lost.*` + lost, put},
 	// The new name of the log was lost, and the old file is back; or the server leads so.
-	"NoDirSync": {`n\d: (recovered entries|leads term)=\d+`, lost + `(rename|link|unlink) of log`, put},
+	"NoDirSync": {`n\d (recovered entries|leads term)=\d+`, `to log \[lost with its file.*` + lost, put},
 	// The sync failed, the second was believed, and the power loss took the data.
-	"RetryFailedSync": {`n\d: recovered entries=\d+`, `sync-fail on n\d.*n\d's sync of log(\.new)? failed at .*` + noPower, put},
+	"RetryFailedSync": {`n\d recovered entries=\d+`, `sync-fail on n\d.*n\d syncs log.* fails.*` + noPower, put},
 	// A server came back with fewer entries than it had acknowledged, or leads so.
-	"AppendAfterTear": {`n\d: (recovered entries|leads term)=\d+`, noPower + `[^\n]*: n\d lost`, put},
+	"AppendAfterTear": {`n\d (recovered entries|leads term)=\d+`, lost, put},
 	// A server voted, lost its power, and voted for another one in the term.
-	"ForgetVote": {`n\d: leads term=\d+.*n\d: leads term=\d+`, noPower, `n\d: votes term=\d+ for=n\d`},
+	"ForgetVote": {`n\d leads term=\d+.*n\d leads term=\d+`, noPower, `n\d votes term=\d+ for=n\d`},
 	// All stand for election together, again and again; no fault is needed.
-	"SameTimeout": {`n1: stands term=\d+.*n2: stands term=\d+.*n3: stands term=\d+`, ``, `the last put that succeeded was called at`},
+	"SameTimeout": {`n1 stands term=\d+.*n2 stands term=\d+.*n3 stands term=\d+`, ``, `the last put that succeeded was called at`},
 	// A server that was cut off kept what the new leader never had: a write, or a
 	// read that only the check itself names.
-	"KeepConflict": {`n\d: leads term=\d+`, apart, put + `|entry \d+ is "get \w of term`},
+	"KeepConflict": {`n\d leads term=\d+`, apart, put + `|entry \d+ is "get \w of term`},
 	// The client asked again, or the network repeated what it asked.
-	"ApplyTwice": {asked, `in \d+ attempts|messages? duplicated`, put},
-	// A server that led once answered a read by itself.
-	"StaleReads": {asked, apart, get},
-	// The clock of a leader was wrong.
-	"ClockOrder": {asked, `clock-step on n\d[^\n]*: n\d's wall clock moved by`, put},
+	"ApplyTwice": {asked, `earlier\]|a duplicate`, put},
+	// A server that led once answered a read by itself. Only shrinking shows which cut that takes.
+	"StaleReads": {asked, ``, get},
+	// The clock of a leader was wrong. Only shrinking shows which step of the clock that takes.
+	"ClockOrder": {asked, ``, put},
 }
 
 // checkReport demands that the report of the failure that a bug's check has found
@@ -63,7 +63,7 @@ func checkReport(t *testing.T, out string, p plant) {
 		t.Fatalf("nobody has said what a reader must see of %s", p.name)
 	}
 	for what, expr := range map[string]string{"the node": want.node, "the fault": want.fault, "the operation": want.operation} {
-		if !regexp.MustCompile("(?s)" + expr).MatchString(story) {
+		if !regexp.MustCompile("(?s)" + expr).MatchString(strings.Join(strings.Fields(story), " ")) {
 			t.Errorf("report.txt does not name %s, as %s:\n%s", what, expr, story)
 		}
 	}

@@ -286,12 +286,12 @@ func TestPostgresStory(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"db: c1, transaction 1: UPDATE counters SET note = $1 WHERE id = $2 ['mine', 3]",
-		"db: c1, transaction 2: waits for a lock held by transaction 1 of c1",
-		"db: c1, transaction 1: is committed",
-		"db: c1, transaction 2: ERROR: division by zero (SQLSTATE 22012)",
+		"c1 → db T1: UPDATE counters SET note = 'mine' WHERE id = 3",
+		"[waits for a lock held by T1]",
+		"T1: COMMIT [committed]",
+		"c1 ← db T2: ERROR: division by zero (SQLSTATE 22012)",
 	} {
-		if !slices.ContainsFunc(story, func(line string) bool { return strings.HasSuffix(line, want) }) {
+		if !strings.Contains(strings.Join(strings.Fields(strings.Join(story, " ")), " "), want) {
 			t.Errorf("the story lacks %q:\n%s", want, strings.Join(story, "\n"))
 		}
 	}

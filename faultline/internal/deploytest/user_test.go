@@ -119,7 +119,7 @@ func TestLauncherFails(t *testing.T) {
 	s.same(func(launcher string) string {
 		s.must("rm", "-rf", "artifacts")
 		out = s.fails(s.with(launcher, append([]string{bug, "FAULTLINE_SHRINK=10m"}, test...)...)...)
-		return realTime.ReplaceAllString(s.find(`(?s)faultline: [^\n]*`+failure+`.*pin it[^\n]*`, out), "")
+		return realTime.ReplaceAllString(s.find(`(?s)faultline: [^\n]*`+failure+`.*pin: [^\n]*`, out), "")
 	})
 	dir := s.find(`artifact: (.*)`, out)
 	replay := func(args ...string) []string {
@@ -127,9 +127,8 @@ func TestLauncherFails(t *testing.T) {
 	}
 	s.prints(`which are not recorded: ACCOUNTS_BUG\n`, replay("ACCOUNTS_BUG=LockOrder", s.tool, "replay", dir)...)
 	s.prints(failure, replay(bug, s.tool, "replay", dir)...)
-	s.prints(failure, replay(bug, "sh", "-c", s.find(`replay the shrunk run: (.*)`, out))...)
 	s.prints(failure, replay(bug, "sh", "-c", s.find(`replay: +(.*)`, out))...)
-	s.must("sh", "-c", s.find(`regression test: (.*)`, out))
+	s.must("sh", "-c", s.tool+s.find(`pin: +faultline( .*)`, out))
 	s.prints(`--- FAIL: TestPlanted/pin`, replay(append([]string{bug}, test...)...)...)
 }
 

@@ -12,6 +12,7 @@ import { chain, consequences, recordPanel } from "./panel-record.js";
 import { unpack } from "./payload.js";
 import { startPointer } from "./pointer.js";
 import { drawSigns } from "./signs.js";
+import { startSteps } from "./steps.js";
 import { startTabs } from "./tabs.js";
 import { Trace } from "./trace.js";
 
@@ -48,7 +49,7 @@ async function start() {
   startKeys(app, actions);
   startButtons(app, actions);
   startPointer(app, app.canvas, $("tip"));
-  startPictures(app);
+  startSteps(app, tabs.show);
   resize(app);
   new ResizeObserver(() => resize(app)).observe(document.body);
   startPrinting(app);
@@ -152,19 +153,6 @@ function startButtons(app, actions) {
     if (event.key !== "Enter") return;
     find(app);
     actions[event.shiftKey ? "shift+n" : "n"]();
-  });
-}
-
-// startPictures makes the static pictures lead into the timeline.
-function startPictures(app) {
-  const scroll = $("causes-picture").parentElement;
-  scroll.scrollTop = scroll.scrollHeight; // the failure is at the bottom
-  $("causes-picture").addEventListener("click", (event) => {
-    const group = event.target.closest("[data-event]");
-    const row = group ? app.firstOf(Number(group.dataset.event)) : -1;
-    if (row < 0) return;
-    app.select(row);
-    app.canvas.scrollIntoView({ block: "center" });
   });
 }
 

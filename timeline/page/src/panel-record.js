@@ -15,7 +15,7 @@ export function recordPanel(app, panel) {
     panel.append(el("p", { class: "quiet" }, trace.rows ? "Select a record in the timeline, or step with the arrow keys." : "There are no records: the run left no trace."));
     return;
   }
-  const title = trace.kind(row) === "fail" ? `FAILED: ${trace.get(row, "kind")} “${trace.get(row, "check")}”` : describe(trace, row);
+  const title = trace.kind(row) === "fail" ? `FAILED: ${trace.get(row, "kind").replace(/^user$/, "check")} “${trace.get(row, "check")}”` : describe(trace, row);
   panel.append(el("h3", {}, short(title, 600)));
   panel.append(facts(app, row));
   const values = trace.attributes(row);

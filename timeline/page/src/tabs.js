@@ -27,5 +27,6 @@ export function startTabs(app) {
       show(next);
     });
   }
+  tabs.show = show;
   return tabs;
 }

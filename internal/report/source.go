@@ -1,0 +1,106 @@
+package report
+
+import (
+	"debug/elf"
+	"debug/gosym"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+const (
+	sourceContext = 3   // lines before and after the line of a step
+	maxSourceLine = 160 // characters
+)
+
+// lineTable returns the table of source lines in this binary, or nil if it cannot be read.
+var lineTable = sync.OnceValue(func() *gosym.Table {
+	path, _ := os.Executable() // without it, Open fails
+	binary, err := elf.Open(path)
+	if err != nil {
+		return nil
+	}
+	defer func() { _ = binary.Close() }()
+	lines, text := binary.Section(".gopclntab"), binary.Section(".text")
+	if lines == nil || text == nil {
+		return nil
+	}
+	data, err := lines.Data()
+	if err != nil {
+		return nil
+	}
+	table, _ := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr)) // nil after an error
+	return table
+})
+
+// addSources adds the code of their source lines to steps. The trace names a file only by its base name.
+// A step gets no code if several files fit.
+func addSources(steps []artifact.Step) {
+	found := map[string]*artifact.Source{}
+	for i, step := range steps {
+		if step.Source == nil {
+			continue
+		}
+		place := step.Source.Place
+		if found[place] == nil {
+			found[place] = readSource(place)
+		}
+		steps[i].Source = found[place]
+	}
+}
+
+// readSource returns what is known of a place such as store.go:170.
+func readSource(place string) *artifact.Source {
+	source := &artifact.Source{Place: place}
+	name, number, _ := strings.Cut(place, ":")
+	line, _ := strconv.Atoi(number) // no file has line 0
+	frames := framesAt(name, line)
+	if dir, err := os.Getwd(); err == nil && len(frames) > 1 { // the test's own code before its dependencies
+		frames = slices.DeleteFunc(frames, func(f runtime.Frame) bool { return !strings.HasPrefix(f.File, dir+"/") })
+	}
+	if len(frames) != 1 {
+		return source
+	}
+	data, err := os.ReadFile(frames[0].File)
+	lines := strings.Split(string(data), "\n")
+	if err != nil || line > len(lines) {
+		return source
+	}
+	excerpt := func(from, to int) (out []string) {
+		for _, text := range lines[max(from, 0):min(to, len(lines))] {
+			out = append(out, human.Shorten(strings.ToValidUTF8(strings.TrimRight(text, "\r"), "?"), maxSourceLine))
+		}
+		return out
+	}
+	source.File = frames[0].File
+	_, source.Function, _ = strings.Cut(filepath.Base(frames[0].Function), ".")
+	source.Before, source.Code, source.After = excerpt(line-1-sourceContext, line-1), excerpt(line-1, line)[0], excerpt(line, line+sourceContext)
+	return source
+}
+
+// framesAt returns the functions under test that have code in that line of a file with that base name.
+func framesAt(name string, line int) (frames []runtime.Frame) {
+	table := lineTable()
+	if table == nil {
+		return nil
+	}
+	for file := range table.Files {
+		if filepath.Base(file) != name || !simgo.UnderTest(runtime.Frame{File: file}) {
+			continue
+		}
+		if _, function, err := table.LineToPC(file, line); err == nil {
+			if f := (runtime.Frame{File: file, Function: function.Name}); simgo.UnderTest(f) {
+				frames = append(frames, f)
+			}
+		}
+	}
+	return frames
+}

@@ -1,0 +1,199 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// maxChanges is how many of the last changes to a disk a power loss is compared with.
+const maxChanges = 4096
+
+// diskState is what the story follows of a node's disk.
+type diskState struct {
+	files   map[string]*file // by each name that they have had
+	changes []change         // since the last power loss
+	write   *entry           // the last entry, if it is a write: further writes are added to it
+	written int              // bytes of that entry
+	fates   []*kernel.Record // of the power loss in this event
+}
+
+// file is a file or a directory.
+type file struct {
+	name   string
+	served *flow  // the last flow that has changed it for a client
+	lostBy *entry // the fault that has undone its creation
+}
+
+// change is a change to a disk, in the terms of the record disk/fate.
+type change struct {
+	*entry
+	op, name string // "write", "link", "unlink" or "rename", and the name of the file at that time
+	file     *file
+	offset   int
+}
+
+func (d *diskState) file(name string) *file {
+	if d.files == nil || len(d.files) > maxEntries {
+		d.files = map[string]*file{}
+	}
+	if d.files[name] == nil {
+		d.files[name] = &file{name: name}
+	}
+	return d.files[name]
+}
+
+// diskOps maps the kinds of records to what disk/fate calls them.
+var diskOps = map[string]string{"disk/write": "write", "disk/append": "write", "disk/open": "link", "disk/mkdir": "link",
+	"disk/remove": "unlink", "disk/rename": "rename", "disk/truncate": "resize"}
+
+func (s *story) readDisk(r *kernel.Record) {
+	d, name, outcome := &s.node(r.Node).disk, get(r, "file"), get(r, "outcome")
+	switch f := d.file(name); {
+	case r.Kind == "disk/fate":
+		d.fates = append(d.fates, r)
+	case r.Kind == "disk/crash":
+		s.losePower(r, d)
+	case outcome == "not-exist":
+		if f.lostBy != nil && f.served != nil {
+			f.lostBy.with = append(f.lostBy.with, s.addDisk(r, attached, "does not find "+name))
+			f.lostBy = nil
+		}
+	case outcome == "eof", outcome == "exist":
+	case outcome != "", r.Kind == "disk/corrupt", r.Kind == "disk/wipe", r.Kind == "disk/swap":
+		e := s.addDisk(r, detail, strings.Replace(diskText(r), "has synced", "syncs", 1))
+		if by := cmp.Or(s.blame(r), s.latest(fault.AreaDisk, e.Node)); by != nil {
+			e.role = remark
+			e.struck(by)
+		}
+	case r.Kind == "disk/sync", r.Kind == "disk/sync-dir":
+		if count(r, "len") > 0 {
+			s.addDisk(r, detail, "has synced "+f.name)
+		}
+	case diskOps[r.Kind] != "" && (r.Kind != "disk/open" || get(r, "created") != ""):
+		s.change(r, d, f)
+	}
+}
+
+// diskText describes an operation on a file, without its source line.
+func diskText(r *kernel.Record) string {
+	if by := get(r, "by"); by != "" {
+		return strings.TrimSuffix(describe(r), " ("+by+")")
+	}
+	return describe(r)
+}
+
+func (s *story) addDisk(r *kernel.Record, role role, text string) *entry {
+	e := s.add(r, artifact.StepAction, role, text)
+	if by := get(r, "by"); by != "" {
+		e.Source = &artifact.Source{Place: by}
+	}
+	if role == detail && e.flow.boot > 0 {
+		e.role = attached // a boot is one step
+	}
+	if slows := s.latest(fault.AreaDisk, e.Node); slows != nil && e.role == detail && e.flow.served {
+		e.struck(slows)
+	}
+	s.node(r.Node).disk.write = nil
+	return e
+}
+
+// change adds a change to a file. Writes that follow each other are one entry.
+func (s *story) change(r *kernel.Record, d *diskState, f *file) {
+	c := change{op: diskOps[r.Kind], name: get(r, "file"), file: f, offset: count(r, "off")}
+	switch {
+	case c.op == "write" && count(r, "len") == 0:
+		return
+	case c.op == "write":
+		if c.entry = d.write; c.entry == nil || c.flow != s.now.flow || d.changes[len(d.changes)-1].file != f {
+			c.entry, d.written = s.addDisk(r, detail, ""), 0
+		}
+		d.write, d.written = c.entry, d.written+count(r, "len")
+		c.Text, c.topic = "writes "+human.Plural(d.written, "byte")+" to "+f.name, "write "+f.name
+	case c.op == "link":
+		c.file = &file{name: c.name}
+		d.files[c.name] = c.file
+		fallthrough
+	default:
+		c.entry = s.addDisk(r, detail, diskText(r))
+	}
+	if c.op == "rename" {
+		f.name = get(r, "to")
+		d.files[f.name] = f
+	}
+	switch {
+	case c.flow.served:
+		c.file.served = c.flow
+	case c.flow.boot > 0 && f.served != nil && (c.op == "unlink" || c.op == "resize"): // recovery discards it
+		c.role = primary
+	}
+	d.changes = append(d.changes[max(len(d.changes)-maxChanges, 0):], c)
+}
+
+// losePower strikes out the changes that a power loss has undone, and lists their files in its fault. The
+// files that were changed for a client come first.
+func (s *story) losePower(r *kernel.Record, d *diskState) {
+	by := s.blame(r)
+	var files []*file
+	for _, fate := range slices.Backward(d.fates) {
+		op, name, outcome := get(fate, "op"), get(fate, "file"), get(fate, "outcome")
+		f := d.file(name)
+		for i, c := range slices.Backward(d.changes) {
+			if c.op == op && (c.name == name || c.file == f) && c.offset == count(fate, "off") {
+				f, d.changes[i].op = c.file, ""
+				c.undo(outcome, by)
+				break
+			}
+		}
+		if outcome == "kept" {
+			continue
+		}
+		if op == "link" || op == "rename" {
+			f.lostBy = by
+		}
+		for _, c := range d.changes {
+			if op == "link" && c.op == "write" && c.file == f {
+				c.undo("lost with its file", by)
+			}
+		}
+		if !slices.ContainsFunc(files, func(other *file) bool { return other.name == f.name }) {
+			files = append(files, f)
+		}
+	}
+	var served, others []string
+	for _, f := range files {
+		if f.served != nil {
+			served = append(served, f.name)
+		} else {
+			others = append(others, f.name)
+		}
+	}
+	if by != nil && len(files) > 0 {
+		by.note(shown(r.Node) + " loses unsynced changes to " + human.List(append(served, others...), maxNames))
+	}
+	d.changes, d.fates, d.write = nil, nil, nil
+}
+
+// undo applies the outcome of a power loss to a change. The loss is evidence if a client may rely on the change.
+func (c change) undo(outcome string, by *entry) {
+	if outcome == "kept" || c.Lost {
+		return
+	}
+	c.Lost, c.Note = true, outcome
+	if outcome == "lost" {
+		c.Note = "not synced, lost"
+	}
+	switch {
+	case c.flow.served:
+		c.role = primary
+		c.struck(by)
+	case c.file.served != nil && c.op != "write": // the name of a file that has such a change
+		c.role, c.flow = primary, c.file.served
+		c.struck(by)
+	}
+}

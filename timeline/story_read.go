@@ -1,0 +1,294 @@
+package timeline
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// maxEntries is how many of the last entries of a run a story is chosen from. Of earlier entries it keeps
+// those with evidence.
+const maxEntries = 40_000
+
+// entry is a step that the story may have, with the evidence for it.
+type entry struct {
+	artifact.Step
+	order int // place in the story
+	role  role
+	flow  *flow
+	with  []*entry // what the story has too if it has this entry, such as the response to a request
+
+	named bool   // it shares a value with the failure's message
+	final bool   // it is the last output of a program that has exited
+	hit   bool   // it was lost, held up or interrupted
+	by    *entry // the fault that did so; nil for a random decision
+
+	exchange        // of a message
+	number   string // of its goroutine, if the trace has it
+
+	weight int // see story.weigh
+	chosen bool
+}
+
+// role says when a story has an entry.
+type role int
+
+const (
+	primary  role = iota // if there is evidence for its flow
+	detail               // the same, if there is room
+	remark               // a log line or a record of the program: also if it is one of the last
+	attached             // only with another entry
+	required             // always
+)
+
+// flow is the work that one operation, request, timer, fault or boot leads to, on all nodes.
+type flow struct {
+	timed     bool // a timer of a server began it
+	boot      int  // number of the boot that began it
+	operation bool // a client recorded it as an operation
+	served    bool // it began with an operation, or a client's request
+	failed    bool // its operation has failed, or has no result
+	hit       bool // by a fault or a decision that the story has
+	about     bool // the failure's message is about its operation
+	evidence  int  // see story.weighFlows
+}
+
+// thread says what an event continues.
+type thread struct {
+	flow  *flow
+	timed bool // a timer woke it, and no message has arrived since
+}
+
+// actorState is what the story follows of a node.
+type actorState struct {
+	client, database bool
+	last             *flow  // of its last event
+	boot             *entry // its last boot after a crash
+	down             *entry // its last crash or exit
+	crashed          int    // order of that entry, also after the next boot
+	troubled         *entry // last fault that hit it since it started
+	signaled, exited bool
+	serving          bool    // it has got a request since it started
+	calls            []*call // operations in progress
+	disk             diskState
+	output           outputState
+}
+
+// story turns the records of a run into entries, and then chooses among them.
+type story struct {
+	a       *artifact.Artifact
+	shrunk  bool
+	values  map[string]bool // of the failure's message
+	about   []int           // operations that the message is about
+	entries []*entry
+	added   int // entries so far
+	nodes   map[string]*actorState
+	logs    []artifact.LogLine // those that are not entries yet
+
+	event   []kernel.Record // being read
+	now     thread          // of that event
+	threads recent[uint64, thread]
+	failing *flow // in which the run failed
+
+	traffic
+	faults
+	races
+}
+
+// recent is a map that forgets the keys that were not set lately, so that a long trace takes little memory.
+type recent[K comparable, V any] struct{ young, old map[K]V }
+
+func (m *recent[K, V]) set(key K, value V) {
+	if m.young == nil || len(m.young) >= maxEntries {
+		m.young, m.old = map[K]V{}, m.young
+	}
+	m.young[key] = value
+}
+
+func (m *recent[K, V]) get(key K) V {
+	if value, ok := m.young[key]; ok {
+		return value
+	}
+	return m.old[key]
+}
+
+// read follows a run up to its failure.
+func read(a *artifact.Artifact, o StoryOptions) *story {
+	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant, nodes: map[string]*actorState{}, logs: a.Logs}
+	s.kept, s.spoken = o.Kept, map[route]bool{}
+	for _, g := range a.Report.Groups {
+		for _, name := range g.Nodes {
+			s.node(name).client = s.node(name).client || g.Name == groupClients
+		}
+	}
+	last := uint64(math.MaxUint64)
+	if f := a.Report.Failure; f != nil {
+		last, s.about, s.waits = f.Event, mostSpokenOf(a, maxAbout), waitsIn(f)
+		s.values = valuesOf(withoutStacks(f))
+		for name := range s.nodes {
+			delete(s.values, name)
+		}
+	}
+	for r, err := range a.Records() {
+		if err != nil || r.Event > last {
+			break
+		}
+		if len(s.event) > 0 && (r.Event != s.event[0].Event || len(s.event) == maxEntries) {
+			s.readEvent()
+		}
+		r.Attrs = slices.Clone(r.Attrs)
+		s.event = append(s.event, r)
+	}
+	if len(s.event) > 0 {
+		s.readEvent()
+	}
+	if f := a.Report.Failure; f != nil && !late(f) {
+		s.failing = s.now.flow
+	}
+	s.readLogs(last)
+	s.finishLogs()
+	s.finishTraffic()
+	s.finishFaults()
+	slices.SortFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
+	for _, d := range o.Decisions {
+		e := &entry{Step: artifact.Step{Kind: artifact.StepFault, Time: artifact.Duration(d.Time), Text: shown(d.Text)}, role: required}
+		i, _ := slices.BinarySearchFunc(s.entries, e.Time+1, func(e *entry, t artifact.Duration) int { return cmp.Compare(e.Time, t) })
+		s.entries = slices.Insert(s.entries, i, e)
+	}
+	return s
+}
+
+func (s *story) node(name string) *actorState {
+	if s.nodes[name] == nil {
+		s.nodes[name] = &actorState{output: outputState{banners: map[string]int{}}}
+	}
+	return s.nodes[name]
+}
+
+// has reports whether the event has a record of that kind.
+func (s *story) has(kind string) bool {
+	return slices.ContainsFunc(s.event, func(r kernel.Record) bool { return r.Kind == kind })
+}
+
+// readEvent makes the entries of an event, and empties it.
+func (s *story) readEvent() {
+	first := &s.event[0]
+	if first.Event > 0 {
+		s.readLogs(first.Event - 1)
+	}
+	s.now = s.threadOf(first)
+	for i := range s.event {
+		r := &s.event[i]
+		// Log lines have no place in the trace. A program usually logs after something has woken it, and
+		// before it writes, sends or exits.
+		if r.Kind == "go/exit" || r.Kind == "go/turns" || r.Kind == "net/send" || strings.HasPrefix(r.Kind, "disk/") {
+			s.readLogs(r.Event)
+		}
+		s.readRecord(r)
+	}
+	s.readLogs(first.Event)
+	s.threads.set(first.Event, s.now)
+	s.node(first.Node).last = s.now.flow
+	s.event = s.event[:0]
+	if old := len(s.entries) - maxEntries; old > 2*maxEntries {
+		kept := slices.DeleteFunc(s.entries[:old], func(e *entry) bool {
+			return !e.named && e.role != required && e.role != attached && (e.flow == nil || !e.flow.about)
+		})
+		s.entries = slices.Concat(kept[max(len(kept)-maxEntries, 0):], s.entries[old:])
+	}
+}
+
+// threadOf returns what an event continues, given its first record. Usually that is the thread of its cause.
+// But a program has one timer in the trace for all its goroutines, so the cause of a timer says nothing.
+func (s *story) threadOf(r *kernel.Record) thread {
+	n := s.node(r.Node)
+	switch {
+	case r.Kind == "node/boot":
+		return thread{flow: &flow{boot: max(r.Boot, 1)}}
+	case r.Kind == "timer" && !n.database:
+		if f := s.resume(r); f != nil {
+			return thread{flow: f}
+		}
+		return thread{cmp.Or(s.busyWith(r.Node), &flow{timed: !n.client, served: n.client}), true}
+	case r.Node == "":
+		return thread{flow: &flow{}}
+	}
+	if t := s.threads.get(r.Cause); t.flow != nil {
+		return t
+	}
+	return thread{flow: cmp.Or(n.last, &flow{})} // its cause has no record, such as the end of a write
+}
+
+func (s *story) readRecord(r *kernel.Record) {
+	switch module, _, ours := strings.Cut(r.Kind, "/"); {
+	case module == "net":
+		s.readMessage(r)
+	case module == "stream":
+		s.readConnection(r)
+	case module == "sql":
+		s.readSQL(r)
+	case module == "op":
+		s.readOperation(r)
+	case module == "disk":
+		s.readDisk(r)
+	case module == "fault":
+		s.readFault(r)
+	case r.Kind == "go/turns":
+		s.readTurns(r)
+	case module == "node", module == "go", module == "dns", r.Kind == "clock/step":
+		s.readProcess(r)
+	case Routine(r.Kind), r.Kind == "fail", r.Kind == "point", module == "clock", module == "socket":
+	case !ours: // of Node.Log
+		s.readRemark(r)
+	default:
+		s.add(r, artifact.StepAction, remark, predicate(r))
+	}
+}
+
+// readRemark adds a record of the program's own. The first one of a boot says what the node has recovered.
+func (s *story) readRemark(r *kernel.Record) {
+	e, n := s.add(r, artifact.StepAction, remark, describe(r)), s.node(r.Node)
+	e.flow.timed = false
+	if n.boot != nil && e.flow == n.boot.flow && len(n.boot.with) == 0 {
+		n.boot.join(e)
+	}
+	if e.flow.boot == 1 && !e.named && s.a.Report.Run.Nodes > 1 {
+		e.role = attached
+	}
+}
+
+// add adds an entry for a record to the current flow.
+func (s *story) add(r *kernel.Record, kind artifact.StepKind, role role, text string) *entry {
+	s.added++
+	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: shown(r.Node), Text: text},
+		order: s.added, role: role, flow: s.now.flow, named: shares(s.values, text)}
+	s.entries = append(s.entries, e)
+	return e
+}
+
+// predicate returns the sentence of a record without its node.
+func predicate(r *kernel.Record) string {
+	text := strings.TrimPrefix(strings.TrimPrefix(Sentence(r), "the program of "), shown(r.Node))
+	return strings.TrimLeft(text, ": ")
+}
+
+// note adds to the note of an entry.
+func (e *entry) note(text string) {
+	if e.Note != "" {
+		text = e.Note + "; " + text
+	}
+	e.Note = text
+}
+
+// struck records that a fault has hit an entry. The fault is nil for a random decision.
+func (e *entry) struck(fault *entry) {
+	e.hit, e.by = true, cmp.Or(e.by, fault)
+}
+
+func (e *entry) join(other *entry) {
+	e.with, other.with = append(e.with, other), append(other.with, e)
+}

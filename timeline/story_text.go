@@ -1,0 +1,174 @@
+package timeline
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/human"
+)
+
+const (
+	storyWidth = 86 // columns of a line; go test indents it by 14 more
+	maxActor   = 30 // columns for who acts
+	maxWrapped = 4  // lines of one text
+)
+
+// StoryLines returns steps as aligned lines of at most 86 columns: the time, who acts, and what happens. A
+// long step continues on indented lines. Times are rounded to the digits that tell most steps apart.
+func StoryLines(steps []artifact.Step) []string {
+	steps = slices.DeleteFunc(slices.Clone(steps), impliedIn(steps))
+	clock, timeWidth, actorWidth := clockOf(steps), 0, 0
+	actor := actor
+	if lines := lifelinesOf(steps); len(lines) > 0 && lines[0].goroutine != "" && lines[0].node == lines[len(lines)-1].node {
+		actor = func(artifact.Step) string { return "" } // a race within one node, as in a unit test
+	}
+	for _, s := range steps {
+		timeWidth, actorWidth = max(timeWidth, len(clock(s))), max(actorWidth, columns(actor(s)))
+	}
+	var lines []string
+	for i := 0; i < len(steps); i++ {
+		s := steps[i]
+		head, text := fmt.Sprintf("%*s  ", timeWidth, clock(s)), sentenceOf(s)
+		if who := actor(s); who != "" {
+			head += who + strings.Repeat(" ", actorWidth-columns(who)+2)
+		}
+		if i+1 < len(steps) && answers(steps[i+1], s) {
+			i++
+			text += " → " + sentenceOf(steps[i])
+		}
+		for paragraph := range strings.SplitSeq(text, "\n") {
+			for _, line := range wrapWords(artifact.Visible(paragraph), storyWidth-columns(head), maxWrapped) {
+				lines = append(lines, head+line)
+				head = strings.Repeat(" ", columns(head))
+			}
+		}
+	}
+	return lines
+}
+
+// impliedIn returns a function that reports whether a step is a crash that the step of its fault already tells.
+func impliedIn(steps []artifact.Step) func(artifact.Step) bool {
+	return func(s artifact.Step) bool {
+		return s.Kind == artifact.StepCrash && slices.ContainsFunc(steps, func(f artifact.Step) bool {
+			return f.Kind == artifact.StepFault && f.Event == s.Event
+		})
+	}
+}
+
+// answers reports whether a response fits on the line of a request.
+func answers(response, request artifact.Step) bool {
+	const soon = artifact.Duration(lateAfter)
+	return request.Kind == artifact.StepRequest && response.Kind == artifact.StepResponse && !request.Lost && request.Flow == response.Flow &&
+		response.Node == request.To && response.To == request.Node && response.Time-request.Time < soon
+}
+
+// actor returns the second column of a step. Faults, summaries and the verdict have none.
+func actor(s artifact.Step) string {
+	name := func(node string) string { return human.Shorten(artifact.Visible(node), maxActor/2-1) }
+	switch s.Kind {
+	case artifact.StepRequest:
+		return name(s.Node) + " → " + name(s.To)
+	case artifact.StepResponse:
+		return name(s.To) + " ← " + name(s.Node)
+	case artifact.StepFault, artifact.StepSummary, artifact.StepVerdict:
+		return ""
+	}
+	return human.Shorten(artifact.Visible(s.Node), maxActor)
+}
+
+// sentenceOf returns a step without its time and its nodes.
+func sentenceOf(s artifact.Step) string {
+	text := labelOf(s)
+	if s.Goroutine != "" && s.Kind != artifact.StepRequest && s.Kind != artifact.StepResponse && s.Kind != artifact.StepLog {
+		text = "goroutine " + s.Goroutine + " " + text
+	}
+	switch {
+	case s.Note == "":
+		return text
+	case s.Kind == artifact.StepVerdict:
+		return text + ":\n" + s.Note
+	case s.Kind == artifact.StepFault:
+		return text + ": " + s.Note
+	}
+	return text + " [" + s.Note + "]"
+}
+
+// labelOf returns the text of a step with its source line.
+func labelOf(s artifact.Step) string {
+	switch {
+	case s.Kind == artifact.StepLog:
+		return "logs: " + s.Text
+	case s.Source != nil && !strings.Contains(s.Text, s.Source.Place):
+		return s.Text + " (" + s.Source.Place + ")"
+	}
+	return s.Text
+}
+
+// clockOf returns a function that writes the time of a step: in milliseconds, or with as many more digits
+// as it takes to tell a third of the times apart.
+func clockOf(steps []artifact.Step) func(artifact.Step) string {
+	distinct := func(unit time.Duration) int {
+		times := map[time.Duration]bool{}
+		for _, s := range steps {
+			if s.Kind != artifact.StepSummary {
+				times[time.Duration(s.Time)/unit] = true
+			}
+		}
+		return len(times)
+	}
+	digits, unit := 3, time.Millisecond
+	for all := distinct(1); 3*distinct(unit) < all; digits++ {
+		unit /= 10
+	}
+	return func(s artifact.Step) string {
+		if s.Kind == artifact.StepSummary {
+			return ""
+		}
+		t := time.Duration(s.Time)
+		return fmt.Sprintf("%d.%0*ds", t/time.Second, digits, t%time.Second/unit)
+	}
+}
+
+// columns returns how wide a text is in a monospace font.
+func columns(text string) (n int) {
+	for _, r := range text {
+		n++
+		if unicode.In(r, unicode.Han, unicode.Hangul, unicode.Hiragana, unicode.Katakana) || r >= 0xff00 {
+			n++
+		}
+	}
+	return n
+}
+
+// wrapWords breaks a text into lines of that many columns, between words if it can. If that takes more than
+// most lines, the last one ends in an ellipsis.
+func wrapWords(text string, width, most int) (lines []string) {
+	width = max(width, 4)
+	for columns(text) > width {
+		end, space, used := 0, 0, 0
+		for i, r := range text {
+			if r == ' ' || r == '&' || r == '?' { // a URL breaks before a parameter
+				space = i
+			}
+			if used += columns(string(r)); used > width {
+				break
+			}
+			end = i
+		}
+		if len(lines) == most-1 {
+			return append(lines, text[:end]+"…")
+		}
+		if note := strings.LastIndex(text[:end], " ["); note > 0 && !strings.Contains(text[note:end+1], "]") && columns(text[note:]) <= width {
+			space = note // a note stays in one piece
+		}
+		if space > end/3 {
+			end = space
+		}
+		lines, text = append(lines, text[:end]), strings.TrimLeft(text[end:], " ")
+	}
+	return append(lines, text)
+}
