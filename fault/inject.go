@@ -206,6 +206,7 @@ func (in *Injector) Active() []Fault {
 // Arm schedules the faults. The error names the first fault that makes no
 // sense: an unknown kind, node, group or role, a time that is negative or never
 // comes, a missing target, an ID that another one has; nothing is armed then.
+// A call without triggers and without a quiet phase may be followed by another, also during the run.
 func (in *Injector) Arm(faults []Fault, opt Options) error {
 	if opt.Quiet < 0 {
 		return fmt.Errorf("fault: the quiet phase begins at %v; it must not be negative", opt.Quiet)
@@ -239,7 +240,7 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 			in.keepOld()
 		}
 	}
-	in.planned, in.quietAt = list, opt.Quiet
+	in.planned, in.quietAt = append(in.planned, list...), opt.Quiet
 	if len(in.points) > 0 {
 		in.sys.Sim.OnPoint(in.onPoint)
 	}

@@ -43,6 +43,9 @@ func (s *Schedule) Encode() []byte {
 		b.WriteString(",\n")
 	}
 	fmt.Fprintf(&b, "  \"duration\": %q,\n", s.Duration)
+	if s.Ready != 0 {
+		fmt.Fprintf(&b, "  \"ready\": %q,\n", s.Ready)
+	}
 	if s.Quiet != 0 {
 		fmt.Fprintf(&b, "  \"quiet\": %q,\n", s.Quiet)
 	}
@@ -144,6 +147,8 @@ func (w *wireSchedule) check(d strictjson.Document) error {
 		return d.Errorf("duration", "%v is negative; use 0s or more", time.Duration(w.Duration))
 	case kernel.Time(w.Duration) > kernel.MaxTime:
 		return d.Errorf("duration", "%v is more than 100 years; shorten it", time.Duration(w.Duration))
+	case w.Ready < 0 || time.Duration(w.Ready) > 24*time.Hour:
+		return d.Errorf("ready", "%v is out of range; use 0s to 24h", time.Duration(w.Ready))
 	case w.Quiet < 0:
 		return d.Errorf("quiet", "%v is negative; use 0s or more", time.Duration(w.Quiet))
 	}

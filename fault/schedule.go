@@ -22,6 +22,9 @@ type Schedule struct {
 	Seed uint64
 	// Branches are the moments from which on the run draws from other seeds.
 	Branches []kernel.Branch
+	// Ready is when the start-up phase ended; 0 means that there was none. If a replay is ready
+	// later, its faults, operations, quiet phase and end come later by as much.
+	Ready time.Duration
 	// Duration is the virtual time that the run was to last.
 	Duration time.Duration
 	// Quiet is when the quiet phase began; 0 means that there was none.

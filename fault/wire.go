@@ -17,6 +17,7 @@ type (
 		Package  string       `json:"package,omitempty"`
 		Seed     wireSeed     `json:"seed"`
 		Branches []wireBranch `json:"branches,omitempty"`
+		Ready    wireDuration `json:"ready,omitzero"`
 		Duration wireDuration `json:"duration"`
 		Quiet    wireDuration `json:"quiet,omitzero"`
 		Shrunk   bool         `json:"shrunk,omitempty"`
@@ -159,7 +160,7 @@ func (w *wireFault) fault() Fault {
 
 func (w *wireSchedule) schedule() *Schedule {
 	s := &Schedule{
-		Test: w.Test, Package: w.Package, Seed: uint64(w.Seed), Duration: time.Duration(w.Duration), Quiet: time.Duration(w.Quiet), Shrunk: w.Shrunk,
+		Test: w.Test, Package: w.Package, Seed: uint64(w.Seed), Ready: time.Duration(w.Ready), Duration: time.Duration(w.Duration), Quiet: time.Duration(w.Quiet), Shrunk: w.Shrunk,
 		Choices: make([]kernel.Choice, 0, len(w.Choices)),
 	}
 	for _, b := range w.Branches {

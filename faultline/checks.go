@@ -20,6 +20,7 @@ import (
 const (
 	KindFinal       = failure.KindFinal       // a check after the run did not hold
 	KindLiveness    = failure.KindLiveness    // something did not happen in time
+	KindStartup     = failure.KindStartup     // the system did not become ready, see World.Ready
 	KindUser        = failure.KindUser        // World.Fail was called
 	KindError       = failure.KindError       // t.Error or t.Fail was called in the code under test
 	KindDeterminism = failure.KindDeterminism // two runs of one seed differed

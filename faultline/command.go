@@ -183,6 +183,20 @@ func (c *Command) Alias(names ...string) *Command {
 	return c
 }
 
+// Ready says when each server of the command is ready, see [World.Ready].
+func (c *Command) Ready(probe Probe) *Command {
+	c.world.Ready(probe, c.nodes...)
+	return c
+}
+
+// StartAfter delays the first start of the command until nodes are ready, see [World.StartAfter].
+func (c *Command) StartAfter(nodes ...*Node) *Command {
+	for _, n := range c.nodes {
+		c.world.StartAfter(n, nodes...)
+	}
+	return c
+}
+
 // NeverRestart keeps random faults from ending the processes of the command, see
 // [World.NeverRestart].
 func (c *Command) NeverRestart() *Command {

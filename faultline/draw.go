@@ -16,6 +16,7 @@ import (
 // the same.
 func (w *World) Draw(name string, least, most int) int {
 	early := w.before("Draw")
+	w.usesSeed = true
 	if name == "" || most < least {
 		w.sim.Misuse(fmt.Errorf("faultline: Draw(%q, %d, %d): it needs a name, and bounds of which the second is not smaller", name, least, most))
 		return least
@@ -53,7 +54,7 @@ func (w *World) replayedChoice(point string) int64 {
 // choices returns the choices that were not the default, in the order in which
 // they were made.
 func (w *World) choices() []kernel.Choice {
-	made := w.sim.Choices()
+	made := w.laterOperations(w.sim.Choices())
 	if len(w.unscheduled) == 0 {
 		return made
 	}

@@ -166,7 +166,7 @@ func (n *Node) Buggify(name string, ppm uint32) bool {
 	p := n.buggifyPoint(name)
 	p.asked++
 	drawn := int64(0)
-	if p.active && (w.quiet == 0 || w.sim.Now() < kernel.Time(w.quiet)) && p.point.Stream().PPM(p.asked, ppm) {
+	if p.active && !w.startingUp() && (w.quiet == 0 || w.sim.Now() < kernel.Time(w.quiet)) && p.point.Stream().PPM(p.asked, ppm) {
 		drawn = 1
 	}
 	if p.point.SettleWithin(p.asked, drawn, 1) == 0 {

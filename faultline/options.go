@@ -51,6 +51,11 @@ type Options struct {
 	// QuietFor is the length of the quiet phase at the end of each run, when all faults are
 	// over and all nodes run. 0 means a quarter of Duration; negative means none.
 	QuietFor time.Duration
+	// ReadyWithin is the virtual time that start-up may take, see [World.Ready]. 0 means a minute.
+	ReadyWithin time.Duration
+	// ColdStarts is the percentage of seeds that start from empty disks and crash a server before the system
+	// is ready, see [World.Ready]. The crash follows a rule of [World.Faults]. 0 means 20; negative means none.
+	ColdStarts int
 	// Unrestricted removes the budget of random faults, which leaves a majority of the
 	// servers up and connected.
 	Unrestricted bool
@@ -134,6 +139,10 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("faultline: Options.Start is %v; it must be in the years 1970 to 2150", o.Start)
 	case o.Leaks > FailOnLeaks:
 		return o, fmt.Errorf("faultline: Options.Leaks is %d; use WarnOnLeaks or FailOnLeaks", o.Leaks)
+	case o.ReadyWithin < 0 || o.ReadyWithin > 24*time.Hour:
+		return o, fmt.Errorf("faultline: Options.ReadyWithin is %v; it must be from 0 to 24h", o.ReadyWithin)
+	case o.ColdStarts > 100:
+		return o, fmt.Errorf("faultline: Options.ColdStarts is %d; it must not be more than 100 percent", o.ColdStarts)
 	case o.Timeout < 0:
 		return o, fmt.Errorf("faultline: Options.Timeout is %v; it must not be negative", o.Timeout)
 	}
@@ -149,6 +158,7 @@ func (o Options) complete() (Options, error) {
 	if o.QuietFor == 0 {
 		o.QuietFor = o.Duration / 4
 	}
+	o.ReadyWithin, o.ColdStarts = cmp.Or(o.ReadyWithin, time.Minute), cmp.Or(o.ColdStarts, 20)
 	if o.MaxEvents == 0 {
 		o.MaxEvents = defaultMaxEvents
 	}

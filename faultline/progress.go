@@ -27,7 +27,7 @@ func (w *World) Progress(name string, within time.Duration, check func(since tim
 	}
 	p := &progress{w: w, name: name, within: within, check: check}
 	w.sim.Invariant(name, func(n *kernel.Node) error {
-		if !w.leftOut {
+		if !w.leftOut && !w.startingUp() {
 			p.after(n)
 		}
 		return nil
@@ -96,7 +96,7 @@ func (p *progress) after(n *kernel.Node) {
 	if p.changed(n) {
 		p.look()
 	}
-	now, since := p.w.sim.Now(), max(p.enough.since, p.asked)
+	now, since := p.w.sim.Now(), max(p.enough.since, p.asked, kernel.Time(p.w.readyAt()))
 	if p.enough.disturbed || now < since.Add(p.within) {
 		return
 	}
@@ -110,12 +110,8 @@ func (p *progress) after(n *kernel.Node) {
 // begin finds the servers and the clients.
 func (p *progress) begin() {
 	for _, group := range []string{"servers", "clients"} {
-		for _, g := range p.w.groups {
-			for _, name := range g.Nodes {
-				if g.Name == group {
-					p.peers = append(p.peers, &peer{node: p.w.sim.Node(name)})
-				}
-			}
+		for _, n := range p.w.group(group) {
+			p.peers = append(p.peers, &peer{node: n.Node})
 		}
 		if group == "servers" {
 			p.servers = len(p.peers)

@@ -29,6 +29,11 @@ type Service struct {
 	Work func() time.Duration
 	// Close is called outside the simulation when the run is over. It may be nil.
 	Close func()
+	// Save returns the service's data, so that later runs can begin from it, see [World.Saved]. It is called
+	// outside the simulation at the end of a run. If it is nil, every run makes its own first start.
+	Save func() (any, error)
+
+	name string
 }
 
 // AddService adds a node for the service that open starts. The node is in no group. open runs outside the
@@ -38,9 +43,11 @@ func (w *World) AddService(name string, open func() (Service, error)) *Node {
 	newHandler := func(*Node) kernel.Handler { return kernel.Idle{} }
 	if w.before("AddService") && w.simulatePrograms() {
 		s, err := Service{}, errors.New("its preparation has called t.Fatal; return an error instead")
+		w.Saved(name) // draws within the simulation what open may ask for
 		w.phase.Store(watchdog.Preparing)
 		w.outside.call(func() { s, err = open() })
 		w.phase.Store(nil)
+		s.name = name
 		switch {
 		case errors.Is(err, errors.ErrUnsupported):
 			w.sim.Misuse(&run.SkipError{Why: fmt.Sprintf("%s cannot run here: %v", name, err)})

@@ -94,7 +94,7 @@ func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) 
 		return "", ""
 	}
 	opt, _ = opt.overriddenBy(set).complete()
-	x := runConfig{run.Config{Replay: &fault.Schedule{}, Silent: true}, opt, setup}.execute(s.Deadline())
+	x := runConfig{Config: run.Config{Replay: &fault.Schedule{}, Silent: true}, opt: opt, setup: setup}.execute(s.Deadline())
 	switch {
 	case x.world == nil:
 		t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)

@@ -57,7 +57,13 @@ func (n *Node) Start() {
 	n.sim.Schedule(n.sim.now, n, Device, Func(n.startNow))
 }
 
+// CancelStart takes back a start that has not happened yet, such as the start by [Sim.AddNode].
+func (n *Node) CancelStart() { n.starting = false }
+
 func (n *Node) startNow() {
+	if !n.starting {
+		return
+	}
 	n.starting = false
 	s := n.sim
 	n.boot++

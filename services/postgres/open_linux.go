@@ -19,12 +19,15 @@ import (
 )
 
 // open starts a server with the schema of the options.
-func (db *DB) open(opt Options) (faultline.Service, error) {
+func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	mu.Lock()
 	defer mu.Unlock()
 	cluster, err := clusterFor(opt)
 	if err != nil {
 		return faultline.Service{}, err
+	}
+	if saved, ok := db.world.Saved(name).(*server.Image); ok {
+		cluster = clusterOf(saved, cluster.version)
 	}
 	srv, err := cluster.start()
 	if err != nil {
@@ -36,6 +39,7 @@ func (db *DB) open(opt Options) (faultline.Service, error) {
 		Product: "PostgreSQL", Version: cluster.version,
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
 		Work:       func() time.Duration { return h.work },
+		Save:       func() (any, error) { return srv.Save() },
 		Close: func() {
 			mu.Lock()
 			defer mu.Unlock()
@@ -56,6 +60,7 @@ type cluster struct {
 // clusterKey is everything that the files of a cluster depend on.
 type clusterKey struct {
 	options string
+	saved   *server.Image  // in place of the other fields
 	migrate unsafe.Pointer // identity of the function, with its captured variables
 }
 
@@ -84,10 +89,8 @@ func clusterFor(opt Options) (*cluster, error) {
 	if n, ok := opt.maxConnections(); ok {
 		settings = append(settings, fmt.Sprint("max_connections=", n+1)) // see reserveInspector
 	}
-	key := clusterKey{fmt.Sprintf("%q", []any{opt.Bin, opt.Locale, opt.database(), opt.User, settings, scripts}), *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
-	if i := slices.IndexFunc(clusters, func(c *cluster) bool { return c.key == key }); i >= 0 {
-		c := clusters[i]
-		clusters = append(slices.Delete(clusters, i, i+1), c)
+	key := clusterKey{options: fmt.Sprintf("%q", []any{opt.Bin, opt.Locale, opt.database(), opt.User, settings, scripts}), migrate: *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
+	if c := findCluster(key); c != nil {
 		return c, nil
 	}
 	where := [2]string{opt.Bin, opt.Locale}
@@ -102,14 +105,38 @@ func clusterFor(opt Options) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	return addCluster(&cluster{key: key, version: in.Version, image: image}), nil
+}
+
+// clusterOf returns the cluster of files that a run has saved.
+func clusterOf(saved *server.Image, version string) *cluster {
+	if c := findCluster(clusterKey{saved: saved}); c != nil {
+		return c
+	}
+	return addCluster(&cluster{key: clusterKey{saved: saved}, version: version, image: saved})
+}
+
+// findCluster returns a cluster and marks it as recently used, or returns nil.
+func findCluster(key clusterKey) *cluster {
+	i := slices.IndexFunc(clusters, func(c *cluster) bool { return c.key == key })
+	if i < 0 {
+		return nil
+	}
+	c := clusters[i]
+	clusters = append(slices.Delete(clusters, i, i+1), c)
+	return c
+}
+
+// addCluster keeps a cluster, in place of the least recently used.
+func addCluster(c *cluster) *cluster {
 	if len(clusters) == maxClusters {
 		for _, srv := range clusters[0].idle {
 			srv.Remove()
 		}
 		clusters = slices.Delete(clusters, 0, 1)
 	}
-	clusters = append(clusters, &cluster{key: key, version: in.Version, image: image})
-	return clusters[len(clusters)-1], nil
+	clusters = append(clusters, c)
+	return c
 }
 
 func applySchema(opt Options, scripts []script, socketDir string) error {

@@ -9,6 +9,6 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-func (db *DB) open(Options) (faultline.Service, error) {
+func (db *DB) open(string, Options) (faultline.Service, error) {
 	return faultline.Service{}, fmt.Errorf("PostgreSQL is simulated on Linux only: %w", errors.ErrUnsupported)
 }

@@ -97,7 +97,7 @@ type DB struct {
 func Add(w *faultline.World, name string, opt Options) *DB {
 	db := &DB{world: w}
 	db.Node = w.AddService(name, func() (faultline.Service, error) {
-		service, err := db.open(opt)
+		service, err := db.open(name, opt)
 		if !opt.Reliable {
 			service.Faults = defaultFaults(name)
 		}

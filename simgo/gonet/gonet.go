@@ -4,6 +4,8 @@ package gonet
 
 import (
 	"errors"
+	"net/netip"
+	"slices"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -15,7 +17,8 @@ import (
 type Net struct {
 	sim     *kernel.Sim
 	streams *stream.Streams
-	ports   map[string]int // ports that were chosen for programs so far, by node
+	ports   map[string]int            // ports that were chosen for programs so far, by node
+	latest  map[*kernel.Node]*process // the last process of each node that has used the network
 	refused []Refusal
 	names   nameServer
 	outside map[uint16]bool // whether somebody listens at a port of the real machine, once that was asked
@@ -24,6 +27,23 @@ type Net struct {
 // Refused returns what programs have asked of the network that the simulation does not have,
 // in the order in which it was first asked for.
 func (n *Net) Refused() []Refusal { return n.refused }
+
+// Listening returns the addresses at which the program of a node listens for TCP connections, in order.
+func (n *Net) Listening(node *kernel.Node) (addresses []netip.AddrPort) {
+	p := n.latest[node]
+	if p == nil || !node.Alive() {
+		return nil
+	}
+	for _, endpoints := range p.bound {
+		for _, e := range endpoints {
+			if e.socket.listening() {
+				addresses = append(addresses, e.here)
+			}
+		}
+	}
+	slices.SortFunc(addresses, netip.AddrPort.Compare)
+	return addresses
+}
 
 // Install makes package net use the streams of a run, for the goroutines of simulated
 // programs. It takes the place of what an earlier run has installed.
@@ -38,7 +58,7 @@ func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 
 // newNet gives a run its network. streams is nil for a run that has installed none.
 func newNet(sim *kernel.Sim, streams *stream.Streams) *Net {
-	n := &Net{sim: sim, streams: streams, ports: map[string]int{}, outside: map[uint16]bool{}}
+	n := &Net{sim: sim, streams: streams, ports: map[string]int{}, latest: map[*kernel.Node]*process{}, outside: map[uint16]bool{}}
 	system := linux.For(sim)
 	system.Network, system.Address = n, n.addressOf
 	return n
@@ -77,5 +97,6 @@ func processOf(of *linux.Process) *process {
 		p.host.UseSockets(p)
 	}
 	of.Network = p
+	n.latest[p.node] = p
 	return p
 }

@@ -4,6 +4,7 @@ package gonet
 
 import (
 	"fmt"
+	"net/netip"
 	"runtime"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -20,6 +21,9 @@ func Install(*kernel.Sim, *stream.Streams) (*Net, error) {
 
 // Refused returns nothing.
 func (*Net) Refused() []Refusal { return nil }
+
+// Listening returns nothing.
+func (*Net) Listening(*kernel.Node) []netip.AddrPort { return nil }
 
 // AddName does nothing.
 func (*Net) AddName(string, *kernel.Node, uint16) error { return nil }

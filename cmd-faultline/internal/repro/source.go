@@ -44,6 +44,9 @@ func (x *Test) Source() ([]byte, error) {
 		body.line("},")
 	}
 	body.line("Duration: %s,", body.duration(s.Duration))
+	if s.Ready > 0 {
+		body.line("Ready: %s,", body.duration(s.Ready))
+	}
 	if s.Quiet > 0 {
 		body.line("Quiet: %s,", body.duration(s.Quiet))
 	}

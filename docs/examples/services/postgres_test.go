@@ -336,3 +336,22 @@ func TestChecksHaveTheirOwnConnection(t *testing.T) {
 		})
 	})
 }
+
+// A seed that skips the first start finds what that start has committed, and nothing of other seeds.
+func TestPostgresFirstStart(t *testing.T) {
+	deterministic(t)
+	starts := map[string]int{} // by the ID that the first start has drawn
+	faultline.Run(t, faultline.Options{Seeds: 3, Duration: time.Second, ColdStarts: -1}, func(w *faultline.World) {
+		db := postgres.Add(w, "db", postgres.Options{})
+		w.Ready(func(string) error {
+			exec(connect(), "CREATE TABLE IF NOT EXISTS t AS SELECT gen_random_uuid()::text id")
+			return nil
+		}, db.Node)
+		client(w, "c1", func(*faultline.Client) {
+			starts[scan[string](connect(), "DELETE FROM t RETURNING id")]++
+		})
+	})
+	if len(starts) != 1 {
+		t.Errorf("the seeds have found the IDs %v", starts)
+	}
+}

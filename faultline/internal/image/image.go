@@ -45,7 +45,8 @@ type Files []file
 type file struct {
 	name string // on the volume, without a leading slash
 	mode fs.FileMode
-	data []byte
+	data []byte // or the target of a symbolic link
+	size int64  // if a hole follows the data
 }
 
 // volumeName returns what a volume calls a path of a program.
@@ -59,7 +60,7 @@ func volumeName(name string) (string, error) {
 // File returns one file.
 func File(name, content string) (Files, error) {
 	name, err := volumeName(name)
-	return Files{{name, 0o644, []byte(content)}}, err
+	return Files{{name: name, mode: 0o644, data: []byte(content)}}, err
 }
 
 // Dir returns one empty directory.
@@ -82,9 +83,9 @@ func Copy(from, to string) (Files, error) {
 	case info.Mode().IsRegular():
 		data, err := os.ReadFile(from)
 		if info.Mode()&0o100 != 0 {
-			return Files{{to, 0o755, data}}, err
+			return Files{{name: to, mode: 0o755, data: data}}, err
 		}
-		return Files{{to, 0o644, data}}, err
+		return Files{{name: to, mode: 0o644, data: data}}, err
 	case !info.IsDir():
 		return nil, fmt.Errorf("%s is neither a file nor a directory", from)
 	}
@@ -101,6 +102,35 @@ func Copy(from, to string) (Files, error) {
 		files = append(files, more...)
 	}
 	return files, nil
+}
+
+// maxFile is the most data of one file that [Read] keeps.
+const maxFile = 64 << 20
+
+// Read returns what is on a volume, with the writes that are not synced.
+func Read(v *simdisk.Volume) (Files, error) {
+	var files Files
+	err := fs.WalkDir(v.FS(), ".", func(name string, _ fs.DirEntry, err error) error {
+		if err != nil || name == "." {
+			return err
+		}
+		info, err := v.Lstat(name)
+		if err != nil || info.Mode().IsRegular() {
+			return err
+		}
+		target, _ := v.Readlink(name) // a directory has none
+		files = append(files, file{name: name, mode: info.Mode(), data: []byte(target)})
+		return nil
+	})
+	for _, c := range v.Contents() {
+		info, statErr := v.Lstat(c.Path)
+		data, ok := c.Bytes(maxFile)
+		if statErr != nil || !ok {
+			return nil, fmt.Errorf("%s is unreadable or too large", c.Path)
+		}
+		files = append(files, file{c.Path, info.Mode(), data, c.Size})
+	}
+	return files, err
 }
 
 // Write writes the files durably, at once in virtual time.
@@ -128,6 +158,10 @@ func (files Files) Restore(v *simdisk.Volume) error {
 
 // write renames a file into place, so that a fault at a disk operation cannot leave a part of it.
 func (f *file) write(v *simdisk.Volume) error {
+	if f.mode&fs.ModeSymlink != 0 || f.mode.IsDir() && f.mode.Perm() != 0 { // from Read
+		v.Preinstall(f.name, f.mode&^fs.ModeType, string(f.data))
+		return nil
+	}
 	dir := f.name
 	if !f.mode.IsDir() {
 		dir = path.Dir(dir)
@@ -142,6 +176,9 @@ func (f *file) write(v *simdisk.Volume) error {
 			return err
 		}
 		_, err = out.Write(f.data)
+		if f.size > int64(len(f.data)) {
+			err = errors.Join(err, out.Truncate(f.size))
+		}
 		if err := errors.Join(err, out.Sync(), out.Close()); err != nil {
 			return err
 		}

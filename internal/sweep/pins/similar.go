@@ -57,8 +57,10 @@ func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*faul
 func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Schedule {
 	s := *pin
 	s.Expect, s.Shrunk = nil, false
-	if duration > s.Duration {
-		s.Duration, s.Quiet = duration, quiet
+	if duration+s.Ready > s.Duration {
+		if s.Duration, s.Quiet = duration+s.Ready, quiet; quiet > 0 {
+			s.Quiet += s.Ready
+		}
 	}
 	s.Choices = []kernel.Choice{}
 	for _, c := range pin.Choices {

@@ -65,9 +65,19 @@ func (in *Installation) Prepare(database string, settings []string, apply func(s
 	if err := apply(s.scratch.dir); err != nil {
 		return nil, err
 	}
+	return s.Save()
+}
+
+// Save ends all sessions, stops the server cleanly and returns its files.
+func (s *Server) Save() (*Image, error) {
+	for _, b := range s.backends {
+		for b.State != Exited {
+			b.Run(Turn{Signal: int64(syscall.SIGTERM)})
+		}
+	}
 	s.stop(syscall.SIGINT) // with a checkpoint
-	image, err := in.readImage(s.scratch.data())
-	image.settings = settings
+	image, err := s.image.in.readImage(s.scratch.data())
+	image.settings = s.image.settings
 	return image, err
 }
 

@@ -1,0 +1,140 @@
+package faultline
+
+import (
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/cryptotest"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/image"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// firstStart is one start-up phase from empty disks, without faults. Each process of a test runs it once, with
+// the same seed, and keeps the result in memory. So all processes agree, and changed code never meets old disks.
+type firstStart struct {
+	done     bool
+	took     time.Duration          // until the system was ready
+	failure  *kernel.Failure        // if it was not
+	disks    map[string]image.Files // by node; nil if seeds cannot begin from them
+	services map[string]any         // see Service.Save
+}
+
+const (
+	firstStartSeed = 0x5747_0000_0000_0001
+	startupCrashID = "start-up#1"
+)
+
+func isStartupCrash(f fault.Fault) bool { return strings.HasSuffix(f.ID, startupCrashID) }
+
+// executeAfterFirstStart performs the first start, and then the run that has asked for it.
+func (r runConfig) executeAfterFirstStart(deadline time.Time) *runResult {
+	seedCrypto := func(seed uint64) {
+		if !r.opt.NoCryptoSeed && rand.Reader != systemRandom {
+			cryptotest.SetGlobalRandom(new(testing.T), seed) // the test that has seeded it restores it
+		}
+	}
+	first := r
+	first.Config, first.isFirstStart = run.Config{Seed: firstStartSeed, Silent: true}, true
+	seedCrypto(firstStartSeed)
+	x := first.execute(deadline)
+	if x.TimeoutReason != "" || x.SetupErr != nil {
+		return x
+	}
+	r.first.done, r.first.failure = true, x.Failure
+	seedCrypto(r.Seed)
+	return r.execute(deadline)
+}
+
+// ready notes how long the first start has taken.
+func (f *firstStart) ready(w *World) {
+	if !f.done {
+		f.took = w.sim.Now().Sub(0)
+	}
+}
+
+// save keeps what the first start has left, if seeds can begin from it. The function of a server may keep
+// state in the test's variables, so only commands and services that can save themselves qualify.
+func (f *firstStart) save(w *World) {
+	if w.usesSeed || slices.ContainsFunc(w.services, func(s Service) bool { return s.Save == nil }) {
+		return
+	}
+	disks, services := map[string]image.Files{}, map[string]any{}
+	var err error
+	for _, n := range w.nodes {
+		i := slices.IndexFunc(w.services, func(s Service) bool { return n != nil && s.name == n.Name() })
+		switch {
+		case n == nil || n.Boot() == 0 || n.madeBy == "Ready":
+		case i >= 0:
+			w.outside.call(func() { services[n.Name()], err = w.services[i].Save() })
+		case n.madeBy == "Command":
+			disks[n.Name()], err = image.Read(n.disk)
+		default:
+			return
+		}
+		if err != nil {
+			return // every seed then starts from empty disks
+		}
+	}
+	f.disks, f.services = disks, services
+}
+
+// coldStart reports whether the run begins with empty disks and has a crash in its start-up phase.
+func (w *World) coldStart() bool {
+	if _, drawn := w.numbers[coldStartName]; !drawn {
+		p, cold := w.sim.ChoicePoint("setup/"+coldStartName), int64(0)
+		if w.first.failure == nil && p.Stream().Between(0, 0, 99) < int64(w.opt.ColdStarts) {
+			cold = 1
+		}
+		w.numbers[coldStartName] = int(p.SettleWithin(0, cold, 1))
+	}
+	return w.numbers[coldStartName] == 1
+}
+
+const coldStartName = "cold start"
+
+// Saved returns what [Service.Save] of a service has returned, if this run begins from there, and otherwise nil.
+func (w *World) Saved(service string) any {
+	if w.first == nil || w.first.services == nil || w.coldStart() {
+		return nil
+	}
+	return w.first.services[service]
+}
+
+// armFirstStart gives the run the disks of the first start, or a crash during its own.
+func (w *World) armFirstStart() {
+	f, s := w.first, w.startup
+	if !f.done {
+		return
+	}
+	if f.failure != nil {
+		w.programs.remarks = run.AddRemark(w.programs.remarks, run.Remark{Runs: 1, Times: 1, Text: fmt.Sprintf(
+			"no seed has a crash during start-up, because a start without faults failed; %sSEED=%s shows it", env.Prefix, env.FormatSeed(firstStartSeed))})
+	}
+	if f.disks != nil && !w.coldStart() {
+		w.sim.SetStart(w.sim.Start().Add(f.took.Truncate(time.Second) + time.Second))
+		for _, n := range w.group("servers") {
+			if err := f.disks[n.Name()].Write(n.disk); err != nil {
+				w.sim.Misuse(fmt.Errorf("faultline: cannot restore the disk of %s: %w", n.Name(), err))
+			}
+		}
+	}
+	crashes := slices.DeleteFunc(w.rules.Only(fault.Kill, fault.PowerLoss), func(r fault.Rule) bool { return len(r.Whens) > 0 })
+	switch draws := w.sim.Stream("start-up"); {
+	case w.replay != nil:
+		s.crash = keepFaults(w.replay.Faults, isStartupCrash)
+	case len(crashes) > 0 && w.coldStart():
+		rule := crashes[draws.Between(0, 0, int64(len(crashes)-1))]
+		s.crash = []fault.Fault{{ID: startupCrashID, Kind: rule.Kind, Target: rule.Target, For: 100 * time.Millisecond,
+			At: time.Duration(draws.Between(1, 0, int64(f.took)))}}
+	}
+	if err := w.injector.Arm(s.crash, fault.Options{}); err != nil {
+		w.sim.Misuse(err)
+	}
+}

@@ -1,0 +1,30 @@
+// Command migrator takes five seconds to migrate its files at its first start. With the argument bug, it cannot
+// resume a migration.
+package main
+
+import (
+	"crypto/ed25519"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"time"
+)
+
+func main() {
+	_, err := os.Stat("/data/version")
+	migrates := err != nil
+	if migrates {
+		if err := os.Mkdir("/data", 0o700); err != nil && len(os.Args) > 1 {
+			log.Fatal("the migration fails: ", err)
+		}
+		time.Sleep(5 * time.Second)
+		key, _, _ := ed25519.GenerateKey(nil)
+		_ = os.WriteFile("/data/key", key, 0o600)
+		_ = os.Symlink("key", "/data/version")
+	}
+	key, _ := os.ReadFile("/data/version")
+	log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, "%t %x", migrates, key)
+	})))
+}
