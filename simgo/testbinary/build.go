@@ -184,6 +184,7 @@ func (b *builder) buildWithOverlay(flags []string, build func(flags []string) er
 	if b.toolexec, err = b.linker(); err != nil {
 		return err
 	}
+	steps.hasLinker.Store(true)
 	if tool := b.flag(flags, "toolexec"); tool != "" {
 		b.say("the simulated runtime needs -toolexec itself, so this build does not use %s", tool)
 	}

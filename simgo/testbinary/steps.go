@@ -1,7 +1,6 @@
 package testbinary
 
 import (
-	"bytes"
 	"crypto/sha256"
 	"fmt"
 	"os"
@@ -10,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -31,6 +31,8 @@ type steps struct {
 	locked  *os.File
 	stop    chan struct{}
 	stopped sync.WaitGroup
+
+	hasLinker atomic.Bool
 }
 
 // startLog begins to follow a build. Builds that compile the same standard library
@@ -86,15 +88,35 @@ func (s *steps) report() {
 		case <-s.stop:
 			return
 		case <-time.After(wait):
-			text, _ := os.ReadFile(s.file)
-			after := time.Since(start).Round(time.Second)
-			if n := bytes.Count(text, []byte("\n")); n > 0 {
-				s.b.say("still building after %v: %d packages compiled%s", after, n, deadlineNote(after, limit))
-			} else {
-				s.b.say("still building after %v: the linker is first%s", after, deadlineNote(after, limit))
+			tools, _ := os.ReadFile(s.file + ".tools") // missing until a tool has run
+			after, step := time.Since(start).Round(time.Second), "building the linker, once for each Go release"
+			if s.hasLinker.Load() {
+				step = currentStep(string(tools))
 			}
+			s.b.say("still building after %v: %s%s", after, step, deadlineNote(after, limit))
 		}
 	}
+}
+
+// currentStep says what a build is doing. tools has a line for each tool that has begun to work on a package.
+func currentStep(tools string) string {
+	var inC []string // packages between cgo and the compiler
+	step, compiled := "loading packages", 0
+	for line := range strings.Lines(tools) {
+		switch tool, pkg, _ := strings.Cut(strings.TrimSpace(line), " "); {
+		case tool == "cgo" && !slices.Contains(inC, pkg):
+			inC = append(inC, pkg)
+		case tool == "compile":
+			compiled++
+			step, inC = fmt.Sprintf("compiling package %d, %s", compiled, pkg), slices.DeleteFunc(inC, func(p string) bool { return p == pkg })
+		case tool == "link":
+			step = "linking"
+		}
+	}
+	if len(inC) > 0 {
+		return "compiling the C code of " + strings.Join(inC, ", ")
+	}
+	return step
 }
 
 // deadlineNote says what to do when a build may take longer than the test, whose limit is 0 for

@@ -22,3 +22,16 @@ func TestDeadlineNote(t *testing.T) {
 		}
 	}
 }
+
+func TestCurrentStep(t *testing.T) {
+	for tools, want := range map[string]string{
+		"":                                     "loading packages",
+		"cgo sqlite\ncompile a\nasm a\n":       "compiling the C code of sqlite",
+		"cgo b\ncgo b\ncompile a\ncompile b\n": "compiling package 2, b",
+		"compile a\nlink a.test\n":             "linking",
+	} {
+		if got := currentStep(tools); got != want {
+			t.Errorf("after %q: got %q, want %q", tools, got, want)
+		}
+	}
+}

@@ -19,6 +19,7 @@ func init() {
 		return
 	}
 	tool := strings.TrimSuffix(filepath.Base(os.Args[1]), ".exe")
+	logTool(tool)
 	if tool == "link" {
 		os.Args = os.Args[1:]
 		recordLink()
@@ -58,6 +59,18 @@ func recordLink() {
 	text, err := json.Marshal(map[string]any{"Args": os.Args, "Env": env, "Imports": imports})
 	exitOn(err)
 	exitOn(os.WriteFile(plan+".link", text, 0o600))
+}
+
+// logTool notes that a tool begins to work on a package. See currentStep in package testbinary.
+func logTool(tool string) {
+	log, pkg := os.Getenv("SIMGO_BUILD_LOG"), os.Getenv("TOOLEXEC_IMPORTPATH")
+	if log == "" || pkg == "" {
+		return
+	}
+	if f, err := os.OpenFile(log+".tools", os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600); err == nil {
+		fmt.Fprintln(f, tool, pkg)
+		f.Close()
+	}
 }
 
 // logStep adds a line to the log for a package that is compiled: when the last of its
