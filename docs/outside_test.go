@@ -34,7 +34,7 @@ func TestOutsideAClone(t *testing.T) {
 	if os.Getenv("DOCS_RUN") == "" && !*released {
 		t.Skip("DOCS_RUN=1 clones this repository and builds the command")
 	}
-	const check = "\ngo vet ./...\nFAULTLINE_SEEDS=5 FAULTLINE_PROGRAMS=required go test -count=1 ./...\n"
+	const check = "\ngo vet -C simtest\nFAULTLINE_SEEDS=5 FAULTLINE_PROGRAMS=required go test -C simtest -count=1\n"
 	commands := outsideAClone(t) + check + `rm -r third_party simtest
 faultline init --from "file://$(dirname "$PWD")/faultline"
 rm -rf ../faultline` + check
@@ -55,7 +55,7 @@ func main() { panic(http.ListenAndServe(":9090", nil)) }
 		t.Fatal(err)
 	}
 	bin := t.TempDir()
-	cmd := exec.Command("sh", "-ec", commands+"go list -m all")
+	cmd := exec.Command("sh", "-ec", commands+"go list -C simtest -m all")
 	cmd.Dir = dir
 	cmd.Env = append(os.Environ(), "GOWORK=", "GOBIN="+bin, "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"))
 	out, err := cmd.CombinedOutput()

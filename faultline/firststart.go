@@ -113,10 +113,6 @@ func (w *World) armFirstStart() {
 	if !f.done {
 		return
 	}
-	if f.failure != nil {
-		w.programs.remarks = run.AddRemark(w.programs.remarks, run.Remark{Runs: 1, Times: 1, Text: fmt.Sprintf(
-			"no seed has a crash during start-up, because a start without faults failed; %sSEED=%s shows it", env.Prefix, env.FormatSeed(firstStartSeed))})
-	}
 	if f.disks != nil && !w.coldStart() {
 		w.sim.SetStart(w.sim.Start().Add(f.took.Truncate(time.Second) + time.Second))
 		for _, n := range w.group("servers") {
@@ -136,5 +132,13 @@ func (w *World) armFirstStart() {
 	}
 	if err := w.injector.Arm(s.crash, fault.Options{}); err != nil {
 		w.sim.Misuse(err)
+	}
+}
+
+// warn mentions a failed first start in a run whose own start has succeeded.
+func (f *firstStart) warn(w *World) {
+	if f.failure != nil {
+		w.programs.remarks = run.AddRemark(w.programs.remarks, run.Remark{Runs: 1, Times: 1, Text: fmt.Sprintf(
+			"no seed has a crash during start-up, because a start without faults failed; %sSEED=%s shows it", env.Prefix, env.FormatSeed(firstStartSeed))})
 	}
 }

@@ -67,6 +67,13 @@ type nodeProbe struct {
 	err   error // why it has not succeeded
 }
 
+func (p *nodeProbe) run(name string, boot int) {
+	p.err = cmp.Or(p.err, errors.New("its probe has not returned"))
+	if p.err = p.probe(name); p.err == nil {
+		p.boot = boot
+	}
+}
+
 // Ready says when nodes are ready. Without nodes the probe is for the whole system: it gets an empty name,
 // and runs after the probes of nodes.
 //
@@ -88,7 +95,7 @@ func (w *World) Ready(probe Probe, nodes ...*Node) {
 		nodes = []*Node{nil}
 	}
 	for _, n := range nodes {
-		w.startup.probes = append(w.startup.probes, &nodeProbe{node: n, probe: probe, err: errors.New("its probe has not returned")})
+		w.startup.probes = append(w.startup.probes, &nodeProbe{node: n, probe: probe})
 	}
 }
 
@@ -152,20 +159,17 @@ func (w *World) probe() {
 		time.Sleep(pause) //faultline:allow wall-clock ordinary Go sleeps in virtual time
 		for _, p := range s.probes {
 			if p.node != nil && p.node.Alive() && p.boot != p.node.Boot() {
-				boot := p.node.Boot()
-				if p.err = p.probe(p.node.Name()); p.err == nil {
-					p.boot = boot
-				}
+				p.run(p.node.Name(), p.node.Boot())
 			}
 		}
 		if !w.startWaiting() {
 			continue
 		}
 		s.ready = !slices.ContainsFunc(s.probes, func(p *nodeProbe) bool {
-			if p.node == nil && p.err != nil {
-				p.err = p.probe("")
+			if p.node == nil && p.boot == 0 {
+				p.run("", 1)
 			}
-			return p.err != nil
+			return p.boot == 0
 		})
 	}
 	w.first.ready(w)
@@ -212,6 +216,7 @@ func (w *World) runStartup(until kernel.Time) {
 		w.first.save(w)
 		return
 	}
+	w.first.warn(w)
 	w.armFaults()
 	for _, n := range w.group("clients") {
 		n.Start()

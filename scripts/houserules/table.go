@@ -95,7 +95,7 @@ var table = map[string]moduleRule{
 	},
 	"cmd-faultline": {
 		siblings: []string{"internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
-		external: []string{"github.com/modelcontextprotocol/go-sdk", "github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/tools", "modernc.org/sqlite"},
+		external: []string{"github.com/compose-spec/compose-go/v2", "github.com/mattn/go-shellwords", "github.com/modelcontextprotocol/go-sdk", "github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/tools", "modernc.org/sqlite"},
 		tests:    []string{"github.com/rogpeppe/go-internal"},
 	},
 	"detvet": {

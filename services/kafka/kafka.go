@@ -25,13 +25,15 @@ type Options struct {
 	Topics []string
 	// Partitions is the number of partitions of a topic. 0 means 1.
 	Partitions int
+	// Port is the port that clients use. 0 means 9092.
+	Port uint16
 	// Reliable turns off the node's random faults, see [fault.Dependency].
 	Reliable bool
 }
 
-// Add adds a node with a broker on port 9092. A second node, <name>-storage, holds what survives a crash.
+// Add adds a node with a broker. A second node, <name>-storage, holds what survives a crash.
 func Add(w *faultline.World, name string, opt Options) *faultline.Node {
-	r := relay.New(name + ":9092")
+	r := relay.New(fmt.Sprint(name, ":", cmp.Or(opt.Port, 9092)))
 	node := w.AddService(name, func() (faultline.Service, error) {
 		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("kafka: %s: %w", name, r.Forward())) }}
 		if opt.Partitions < 0 || opt.Partitions > math.MaxInt32 {

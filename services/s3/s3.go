@@ -8,6 +8,7 @@
 package s3
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 
@@ -21,14 +22,16 @@ import (
 type Options struct {
 	// Buckets exist from the start.
 	Buckets []string
+	// Port is the port that clients use. 0 means 80.
+	Port uint16
 	// Reliable turns off the node's random faults, see [fault.Dependency].
 	Reliable bool
 }
 
-// Add adds a node that serves HTTP on port 80. It accepts all credentials. A second node, <name>-storage,
+// Add adds a node that serves HTTP. It accepts all credentials. A second node, <name>-storage,
 // holds what survives a crash.
 func Add(w *faultline.World, name string, opt Options) *faultline.Node {
-	r := relay.New(name + ":80")
+	r := relay.New(fmt.Sprint(name, ":", cmp.Or(opt.Port, 80)))
 	node := w.AddService(name, func() (faultline.Service, error) {
 		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("s3: %s: %w", name, r.Forward())) }}
 		for _, bucket := range opt.Buckets {

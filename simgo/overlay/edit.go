@@ -54,7 +54,7 @@ func editsIn(folders ...string) ([]edit, error) {
 func parseEdits(name, text string) ([]edit, error) {
 	var edits []edit
 	blank := 0 // lines, which belong to an edit only if it goes on behind them
-	for i, line := range strings.Split(text, "\n") {
+	for i, line := range strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n") {
 		place := fmt.Sprintf("%s:%d", name, i+1)
 		switch {
 		case line == "":

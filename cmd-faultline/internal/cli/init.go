@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -17,16 +18,27 @@ func initCommand(s *session) *cobra.Command {
 	o := setup.Options{Say: func(text string) { _, _ = fmt.Fprintln(s.Out, artifact.Visible(text)) }}
 	c := &cobra.Command{
 		Use: "init", Short: "add faultline and a first test to a Go module",
-		Args: exactly(0, "no argument"),
-		RunE: func(*cobra.Command, []string) error {
+		RunE: func(c *cobra.Command, args []string) error {
+			switch {
+			case len(args) > 0 && c.ArgsLenAtDash() != 0:
+				return usagef("init takes a command line only after --, as in faultline init -- ./cmd/api -listen=:80")
+			case len(args) > 0 && o.Compose != "":
+				return usagef("init takes --compose or a command line, not both")
+			}
 			if o.From == "" {
 				o.From = ownSource(version(s.Env).Version)
 			}
-			return withOutput(setup.Init(s.context(), o))
+			o.Command, o.Progress = args, s.Err
+			err := setup.Init(s.context(), o)
+			if errors.Is(err, setup.ErrTestFails) {
+				return exit(1)
+			}
+			return withOutput(err)
 		},
 	}
 	c.Flags().StringVar(&o.From, "from", "", "`SOURCE`: a version, the directory of a clone, or a git URL with an optional #revision")
 	c.Flags().StringVar(&o.TestDir, "dir", "simtest", "`DIR`: where to write the test, relative to the module")
+	c.Flags().StringVar(&o.Compose, "compose", "", "`FILE`: a compose file; by default the one in the root of the module")
 	return c
 }
 

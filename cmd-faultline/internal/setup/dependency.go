@@ -3,9 +3,11 @@ package setup
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -18,27 +20,156 @@ const copyDir = "third_party/faultline"
 
 var isVersion = regexp.MustCompile(`^(latest|v\d+\.\d+\.\d+\S*)$`).MatchString
 
-// require makes the module depend on faultline.
-func (m *module) require(from string) error {
+// modFile is a go.mod or go.work file as the go command prints it.
+type modFile struct {
+	Module  struct{ Path string }
+	Go      string
+	Require []version
+	Replace []struct{ Old, New version }
+	Use     []struct{ DiskPath string }
+}
+
+type version struct{ Path, Version string }
+
+// readModFile reads a go.mod or go.work file. kind is "mod" or "work".
+func (m *module) readModFile(kind, name string) (file modFile, err error) {
+	text, err := m.run(m.root, "go", kind, "edit", "-json", name)
+	if err != nil {
+		return file, err
+	}
+	return file, json.Unmarshal([]byte(text), &file)
+}
+
+// createTestModule gives the test a go.mod of its own, so that the application's go.mod stays as it is. The
+// test sees the application, its workspace and its replacements as the application's own build does.
+func (m *module) createTestModule(from string) error {
+	app, err := m.readModFile("mod", filepath.Join(m.root, "go.mod"))
+	if err != nil {
+		return err
+	}
+	text := fmt.Sprintf("module %q\n\ngo 1.26.0\n", path.Join(app.Module.Path, m.fromRoot(m.testDir)))
+	if err := m.create(filepath.Join(m.testDir, "go.mod"), []byte(text)); err != nil {
+		return err
+	}
+	sums, _ := os.ReadFile(filepath.Join(m.root, "go.sum")) // a module without dependencies has none
+	if err := m.keep(filepath.Join(m.testDir, "go.sum")); err != nil {
+		return err
+	}
+	if err := os.WriteFile(filepath.Join(m.testDir, "go.sum"), sums, 0o644); err != nil {
+		return err
+	}
+	modules, workEdits, err := m.workspace()
+	if err != nil {
+		return err
+	}
+	var edits, local []string // a later edit wins
+	for _, dir := range modules {
+		file, err := m.readModFile("mod", filepath.Join(dir, "go.mod"))
+		if err != nil {
+			return err
+		}
+		edits, local = append(edits, m.replacements(dir, file)...), append(local, "-replace="+file.Module.Path+"="+m.fromTest(dir))
+	}
+	if _, err := m.run(m.testDir, "go", slices.Concat([]string{"mod", "edit"}, edits, workEdits, local)...); err != nil {
+		return err
+	}
+	return m.require(from)
+}
+
+// workspace returns the directories of the modules that are built with the application, and the
+// replacements of its go.work. The test's module is not in that workspace, so it gets a go.work of its own.
+func (m *module) workspace() (modules, edits []string, err error) {
+	name, err := m.run(m.root, "go", "env", "GOWORK")
+	if err != nil || name == "" || name == "off" {
+		return []string{m.root}, nil, err
+	}
+	work, err := m.readModFile("work", name)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, use := range work.Use {
+		modules = append(modules, absolute(filepath.Dir(name), use.DiskPath))
+	}
+	m.inWorkspace = true
+	return modules, m.replacements(filepath.Dir(name), work), nil
+}
+
+// replacements returns the flags of go mod edit that copy the replacements of a file in dir to the test.
+func (m *module) replacements(dir string, file modFile) (flags []string) {
+	for _, r := range file.Replace {
+		to := r.New.Path + "@" + r.New.Version
+		if r.New.Version == "" {
+			to = m.fromTest(absolute(dir, r.New.Path))
+		}
+		flags = append(flags, "-replace="+strings.TrimSuffix(r.Old.Path+"@"+r.Old.Version, "@")+"="+to)
+	}
+	return flags
+}
+
+// tidy makes the commands tools of the test's module, which keeps their dependencies, and tidies it.
+func (m *module) tidy() error {
+	edit := []string{"mod", "edit", "-fmt"}
+	for _, p := range m.mains {
+		flag := "-droptool="
+		if slices.ContainsFunc(m.Commands, func(c *command) bool { return c.main == p }) {
+			flag = "-tool="
+		}
+		edit = append(edit, flag+p.ImportPath)
+	}
+	for _, args := range [][]string{edit, {"mod", "tidy"}} {
+		if _, err := m.run(m.testDir, "go", args...); err != nil {
+			return err
+		}
+	}
+	if !m.inWorkspace {
+		return nil
+	}
+	m.inWorkspace = false // once is enough
+	goLine, err := m.run(m.testDir, "go", "list", "-m", "-f", "{{.GoVersion}}")
+	if err != nil {
+		return err
+	}
+	return m.create(filepath.Join(m.testDir, "go.work"), []byte("// This file keeps the test out of the surrounding workspace.\ngo "+goLine+"\n\nuse .\n"))
+}
+
+// update points an existing test at another faultline. A test from an earlier release is in the application's module.
+func (m *module) update(from string) error {
+	dir := m.testDir
+	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err != nil {
+		dir, m.testDir = m.root, m.root
+	}
+	if err := errors.Join(m.keep(filepath.Join(dir, "go.mod")), m.keep(filepath.Join(dir, "go.sum"))); err != nil {
+		return err
+	}
+	before, err := m.readModFile("mod", filepath.Join(dir, "go.mod"))
+	if err != nil {
+		return err
+	}
+	if err := m.require(from); err != nil {
+		return err
+	}
+	after, err := m.readModFile("mod", filepath.Join(dir, "go.mod"))
+	if after.Go != before.Go {
+		m.note("raised the go line of %s from %s to %s, which faultline needs", m.fromRoot(filepath.Join(dir, "go.mod")), before.Go, after.Go)
+	}
+	return err
+}
+
+// require makes the test's module depend on faultline.
+func (m *module) require(from string) (err error) {
 	version := from
 	if !isVersion(from) {
-		var err error
 		if version, err = m.replace(from); err != nil {
 			return err
 		}
 	}
-	if _, err := run(m.ctx, m.root, "go", "get", repository+"faultline@"+version, repository+"fault@"+version); err != nil {
+	get := []string{"get", repository + "faultline@" + version, repository + "fault@" + version}
+	for _, name := range m.Modules() {
+		get = append(get, repository+"services/"+name+"@"+version)
+	}
+	if _, err := m.run(m.testDir, "go", get...); err != nil {
 		return fmt.Errorf("%w\n--from takes a version, the directory of a clone, or a git URL", err)
 	}
-	// The test imports both modules, but go get marks them as indirect.
-	direct, err := run(m.ctx, m.root, "go", "list", "-mod=mod", "-m", "-f", "-droprequire={{.Path}} -require={{.Path}}@{{.Version}}", repository+"faultline", repository+"fault")
-	if err == nil {
-		_, err = run(m.ctx, m.root, "go", append([]string{"mod", "edit"}, strings.Fields(direct)...)...)
-	}
-	if err != nil {
-		return err
-	}
-	m.note("go.mod requires %sfaultline %s", repository, version)
 	return nil
 }
 
@@ -63,14 +194,14 @@ func (m *module) replace(from string) (version string, err error) {
 	}
 	edit := []string{"mod", "edit"}
 	for _, name := range modules {
-		edit = append(edit, "-replace="+repository+name+"=./"+copyDir+"/"+name)
+		edit = append(edit, "-replace="+repository+name+"="+m.fromTest(filepath.Join(copied, name)))
 	}
 	if exists {
 		m.note("kept %s; to update it, remove it and run faultline init again", copyDir)
 	} else if err := m.copyLibrary(clone, copied, modules); err != nil {
 		return "", err
 	}
-	_, err = run(m.ctx, m.root, "go", edit...)
+	_, err = m.run(m.testDir, "go", edit...)
 	return version, err
 }
 
@@ -89,7 +220,7 @@ func (m *module) fetch(from string) (dir string, remove func(), err error) {
 		url, _ = filepath.Abs(url) // the working directory exists
 	}
 	for _, args := range [][]string{{"init", "--quiet"}, {"fetch", "--quiet", "--depth=1", "--", url, cmp.Or(revision, "HEAD")}, {"checkout", "--quiet", "FETCH_HEAD"}} {
-		if _, err := run(m.ctx, dir, "git", args...); err != nil {
+		if _, err := m.run(dir, "git", args...); err != nil {
 			remove()
 			return "", nil, fmt.Errorf("%q is no version, no clone of faultline and no git URL that works: %w", from, err)
 		}
@@ -105,14 +236,8 @@ func (m *module) library(clone string) (modules []string, version string, err er
 		modules = append(modules, strings.TrimSuffix(name, "/go.mod"))
 	}
 	for i := 0; i < len(modules); i++ {
-		text, err := run(m.ctx, m.root, "go", "mod", "edit", "-json", filepath.Join(clone, modules[i], "go.mod"))
+		file, err := m.readModFile("mod", filepath.Join(clone, modules[i], "go.mod"))
 		if err != nil {
-			return nil, "", err
-		}
-		var file struct {
-			Require []struct{ Path, Version string }
-		}
-		if err := json.Unmarshal([]byte(text), &file); err != nil {
 			return nil, "", err
 		}
 		for _, r := range file.Require {
@@ -150,5 +275,5 @@ func (m *module) copyLibrary(clone, to string, modules []string) error {
 		}
 	}
 	m.note("copied the library to %s; commit it, so that colleagues and CI have it", copyDir)
-	return nil
+	return m.create(filepath.Join(to, ".gitattributes"), []byte("* -text\n")) // git must keep the line endings
 }

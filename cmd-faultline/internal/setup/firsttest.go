@@ -3,135 +3,190 @@ package setup
 import (
 	"bytes"
 	"cmp"
-	_ "embed"
+	"embed"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"go/format"
 	"os"
-	"path"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"text/template"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
 )
 
-//go:embed first_test.go.tmpl
-var firstTestText string
+//go:embed *.tmpl
+var templates embed.FS
 
 const testFile = "faultline_test.go"
 
-// test is the first test of a module.
-type test struct {
-	dir      string // relative to the module, with slashes
-	exists   bool
-	Commands []command
-	URL      string // that the client gets
-	Guessed  bool   // no command seems to listen
+// ErrTestFails says that the test is written and needs an edit.
+var ErrTestFails = errors.New("the first test fails")
+
+// Modules returns the packages of the services, in order.
+func (d *deployment) Modules() (names []string) {
+	for _, s := range d.Services {
+		names = append(names, s.Package)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names)))
 }
 
-// command is a main package.
-type command struct {
-	Name string // of its node
-	Dir  string // relative to the test
+// UsesHTTP reports whether the test has an HTTP client.
+func (d *deployment) UsesHTTP() bool {
+	return len(d.Commands) == 0 || slices.ContainsFunc(d.Commands, func(c *command) bool { return c.HTTP })
 }
 
-// firstTest finds the main packages, and plans their test.
-func (m *module) firstTest(dir string) (*test, error) {
-	t := &test{dir: path.Clean(filepath.ToSlash(dir)), Guessed: true}
-	dir = filepath.Join(m.root, dir)
-	if _, err := os.Lstat(filepath.Join(dir, testFile)); err == nil {
-		t.exists = true
-		return t, nil
+// UsesTCP reports whether the test has a client that only connects.
+func (d *deployment) UsesTCP() bool {
+	return slices.ContainsFunc(d.Commands, func(c *command) bool { return c.Port != 0 && !c.HTTP })
+}
+
+// writeTest writes the test file from a template, and returns its text.
+func (m *module) writeTest(name string) (string, error) {
+	var text bytes.Buffer
+	t := template.Must(template.New("").Funcs(template.FuncMap{"quote": strconv.Quote}).ParseFS(templates, "*.tmpl"))
+	if err := t.ExecuteTemplate(&text, name, &m.deployment); err != nil {
+		return "", err
 	}
-	entries, _ := os.ReadDir(dir) // it need not exist
-	if slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.HasSuffix(e.Name(), ".go") }) {
-		return nil, fmt.Errorf("%s has Go files already; name a new directory for the test with --dir", dir)
-	}
-	text, err := run(m.ctx, m.root, "go", "list", "-e", "-find", "-json=Name,ImportPath,Dir,GoFiles", "./...")
+	source, err := format.Source(text.Bytes())
 	if err != nil {
-		return nil, err
+		return "", fmt.Errorf("the generated test is no Go code: %w", err)
 	}
-	for d := json.NewDecoder(strings.NewReader(text)); d.More(); {
-		var p struct {
-			Name, ImportPath, Dir string
-			GoFiles               []string
-		}
-		if err := d.Decode(&p); err != nil {
-			return nil, fmt.Errorf("go list: %w", err)
-		}
-		if p.Name != "main" || len(p.GoFiles) == 0 {
-			continue
-		}
-		rel, err := filepath.Rel(dir, p.Dir)
-		if err != nil {
-			return nil, err
-		}
-		if rel = filepath.ToSlash(rel); rel != ".." && !strings.HasPrefix(rel, "../") {
-			rel = "./" + rel
-		}
-		c := command{t.nodeName(p.ImportPath), rel}
-		t.Commands = append(t.Commands, c)
-		if port := findPort(p.Dir, p.GoFiles); t.URL == "" || t.Guessed && port != "" {
-			t.URL, t.Guessed = "http://"+c.Name+":"+cmp.Or(port, "8080")+"/", port == ""
-		}
-	}
-	return t, nil
+	return string(source), os.WriteFile(filepath.Join(m.testDir, testFile), source, 0o644)
+}
+
+// goTest runs the test once, and returns its output. The progress of the build goes to the user.
+func (m *module) goTest(settings ...string) (output string, passed bool) {
+	cmd := exec.CommandContext(m.ctx, "go", "test", "-count=1", "-v", "-timeout=30m", "-vet=off", ".")
+	cmd.Dir, cmd.Stderr = m.testDir, m.progress
+	cmd.Env = slices.Concat(os.Environ(), []string{"GOWORK=off", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off"}, settings)
+	out, err := cmd.Output()
+	return string(out), err == nil
+}
+
+// finding is what the survey has seen of a command. survey_test.go.tmpl has the same types.
+type finding struct {
+	Restarts bool
+	Ports    []port
+}
+
+type port struct {
+	Number         int
+	Loopback, HTTP bool
+	Paths          []string
 }
 
 var (
-	notInHostName = regexp.MustCompile(`[^a-z0-9]+`)
-	majorVersion  = regexp.MustCompile(`/v\d+$`)
-	listenAddress = regexp.MustCompile(`"(?:0\.0\.0\.0)?:([1-9]\d{1,4})"`)
+	usualPaths = strings.Fields("/readyz /-/ready /ready /healthz /health /healthcheck /api/health /ping /status / /metrics")
+	route      = regexp.MustCompile(`(?:"GET |\.(?:Get|GET|Handle|HandleFunc)\(")(/[\w/.-]*)"`)
+	// unsafePath matches what may change a server, take long, or not work in a simulation.
+	unsafePath = regexp.MustCompile(`(?i)debug|pprof|quit|exit|stop|shutdown|restart|reload|logout|events|stream`)
+	surveyLine = regexp.MustCompile(`(?m)^survey: (.*)$`)
 )
 
-// nodeName returns a host name for a main package that no other node has.
-func (t *test) nodeName(importPath string) string {
-	base := path.Base(majorVersion.ReplaceAllString(importPath, ""))
-	base = cmp.Or(strings.Trim(notInHostName.ReplaceAllString(strings.ToLower(base), "-"), "-"), "server")
-	name := base
-	for i := 2; name == "client" || name == "localhost" || slices.ContainsFunc(t.Commands, func(c command) bool { return c.Name == name }); i++ {
-		name = fmt.Sprint(base, "-", i)
-	}
-	return name
-}
+const maxRoutes, maxPaths = 100, 6 // that the survey tries, and that the client gets
 
-// findPort returns the port of the first address to listen on in the files of a package, or "".
-func findPort(dir string, files []string) string {
-	for _, name := range files {
-		text, _ := os.ReadFile(filepath.Join(dir, name)) // the port is only a guess
-		if m := listenAddress.FindSubmatch(text); m != nil {
-			return string(m[1])
+// survey starts the commands in a simulation to see where they listen and which paths they answer. If it
+// cannot tell, the run of the real test says why.
+func (m *module) survey() error {
+	for _, c := range m.Commands {
+		routes := slices.DeleteFunc(m.search(c.main, route), unsafePath.MatchString)
+		for _, path := range slices.Concat(usualPaths, routes[:min(len(routes), maxRoutes)]) {
+			if !slices.Contains(c.Paths, path) {
+				c.Paths = append(c.Paths, path)
+			}
 		}
 	}
-	return ""
+	if _, err := m.writeTest("survey_test.go.tmpl"); err != nil {
+		return err
+	}
+	m.note("starting the application in a simulation, to see where it listens")
+	output, _ := m.goTest("FAULTLINE_SEEDS=1", "FAULTLINE_CHECK_DETERMINISM=0")
+	findings := make([]finding, len(m.Commands))
+	if match := surveyLine.FindStringSubmatch(output); match != nil {
+		_ = json.Unmarshal([]byte(match[1]), &findings) // the survey has written it
+	}
+	anyListens := slices.ContainsFunc(findings, func(f finding) bool { return len(f.Ports) > 0 })
+	var kept []*command
+	for i, c := range m.Commands {
+		if c.guessed && anyListens && len(findings[i].Ports) == 0 {
+			m.note("skipped ./%s: it does not listen when it starts without arguments", m.fromRoot(c.main.Dir))
+			continue
+		}
+		m.learn(c, findings[i], anyListens)
+		kept = append(kept, c)
+	}
+	m.Commands = kept
+	return m.ctx.Err()
 }
 
-// write writes the test, unless there is one or nothing to test.
-func (m *module) write(t *test) error {
-	name := path.Join(t.dir, testFile)
+// learn chooses the port and the paths of a command. A command that should listen and does not gets a probe
+// anyway, so that the test reports it.
+func (m *module) learn(c *command, f finding, anyListens bool) {
+	if c.Paths = nil; len(f.Ports) == 0 {
+		if f.Restarts || !anyListens {
+			c.Port = cmp.Or(c.Port, defaultPort)
+		}
+		c.HTTP = c.Port != 0
+		return
+	}
+	rank := func(p port) (score int) {
+		for _, good := range []bool{!p.Loopback, p.HTTP && p.Number == c.Port, len(p.Paths) > 0, p.HTTP, p.Number == c.Port} {
+			if score *= 2; good {
+				score++
+			}
+		}
+		return score
+	}
+	best := slices.MaxFunc(f.Ports, func(a, b port) int { return rank(a) - rank(b) })
+	c.Port, c.HTTP, c.Paths = best.Number, best.HTTP, best.Paths
+	if len(c.Paths) > maxPaths { // keep the probe, the root and the application's own routes, which come last
+		own := c.Paths[len(c.Paths)-maxPaths+2:]
+		c.Paths = append(slices.DeleteFunc(c.Paths[:len(c.Paths)-len(own)], func(path string) bool { return path != best.Paths[0] && path != "/" }), own...)
+	}
+	if best.Loopback {
+		m.note("%s listens only on localhost, which other nodes cannot reach; make it listen on 0.0.0.0:%d", c.Name, c.Port)
+	}
+}
+
+// bookkeeping matches the lines of a failed test that do not say what went wrong.
+var bookkeeping = regexp.MustCompile(`^\s*(===|---|FAIL|exit status|seed:|artifact:)|faultline: (replayed|settings|1 run)`)
+
+// try runs the test without faults. If it fails, try shows why and which lines to edit.
+func (m *module) try(source string) error {
+	schedule := filepath.Join(m.testDir, "no-faults.json")
+	if err := m.create(schedule, (&fault.Schedule{Seed: 1, Duration: 20 * time.Second, Quiet: 10 * time.Second}).Encode()); err != nil {
+		return err
+	}
+	output, passed := m.goTest("FAULTLINE_SCHEDULE=" + schedule)
+	if err := cmp.Or(m.ctx.Err(), os.Remove(schedule)); err != nil {
+		return err
+	}
 	switch {
-	case t.exists:
-		m.note("kept %s", name)
-		return nil
-	case len(t.Commands) == 0:
-		m.note("found no main package to write a first test for; World.GoServer runs any function as a server")
-		return nil
+	case passed && strings.Contains(output, "--- SKIP"):
+		m.note("the test cannot run on this machine, so its ports are guesses")
+	case passed:
+		m.note("the test passes without faults")
+	default:
+		m.note("the test fails without any fault:")
+		for line := range strings.Lines(output) {
+			if !bookkeeping.MatchString(line) && !strings.Contains(line, schedule) {
+				m.note("%s", strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "  "))
+			}
+		}
+		for _, c := range m.Commands {
+			before, _, _ := strings.Cut(source, fmt.Sprintf("%q, %q", c.Name, c.Dir))
+			if len(m.Commands) == 1 || regexp.MustCompile(regexp.QuoteMeta(c.Name)+`(-\d+)? (is not ready|exited|answers again)`).MatchString(output) {
+				m.note("edit %s:%d to give %s the arguments, variables and files that it needs", m.fromRoot(filepath.Join(m.testDir, testFile)), 1+strings.Count(before, "\n"), c.Name)
+			}
+		}
+		return ErrTestFails
 	}
-	var text bytes.Buffer
-	if err := template.Must(template.New("").Parse(firstTestText)).Execute(&text, t); err != nil {
-		return err
-	}
-	if err := m.create(filepath.Join(m.root, name), text.Bytes()); err != nil {
-		return err
-	}
-	var names []string
-	for _, c := range t.Commands {
-		names = append(names, c.Name)
-	}
-	m.note("wrote %s, which runs %s and gets %s", name, strings.Join(names, ", "), t.URL)
-	if t.Guessed {
-		m.note("that address is a guess: correct it in the test")
-	}
-	m.note("next, in %s: go test ./%s", m.root, t.dir)
 	return nil
 }

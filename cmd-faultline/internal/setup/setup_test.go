@@ -1,7 +1,7 @@
 package setup
 
 import (
-	"go/format"
+	"errors"
 	"io/fs"
 	"maps"
 	"os"
@@ -52,41 +52,43 @@ func clone() map[string]string {
 	return files
 }
 
-func shop(t *testing.T) string {
+const listener = "package main\n\nimport \"net\"\n\nfunc main() { net.Listen(\"tcp\", \":80\") }\n"
+
+func shop(t *testing.T, more ...string) string {
+	t.Helper()
 	t.Setenv("GOWORK", "off")
 	t.Setenv("GOPROXY", "off")
-	return tree(t, map[string]string{
-		"go.mod":              "module example.com/shop/v2\n\ngo 1.26.0\n",
-		"main.go":             "package main\n",
-		"cmd/client/main.go":  "package main\n",
-		"cmd/web_api/main.go": "package main\n\nconst peer, own = \"db:5432\", \":9090\"\n",
-		"store/store.go":      "package store\n",
-	})
+	files := map[string]string{"go.mod": "module example.com/shop/v2\n\ngo 1.21\n", "main.go": "package main\n", "store/store.go": "package store\n"}
+	for ; len(more) > 0; more = more[2:] {
+		files[more[0]] = more[1]
+	}
+	return tree(t, files)
+}
+
+func wantAll(t *testing.T, text string, wants ...string) {
+	t.Helper()
+	for _, want := range wants {
+		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+			t.Errorf("%s is missing in:\n%s", want, text)
+		}
+	}
 }
 
 func TestInit(t *testing.T) {
 	dir := shop(t)
 	o := Options{Dir: filepath.Join(dir, "store"), From: tree(t, clone()), TestDir: "simtest", Say: func(string) {}}
+	before := contents(t, dir)
 	if err := Init(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
 	got := contents(t, dir)
-	test := got["simtest/faultline_test.go"]
-	for _, want := range []string{`"shop", "..")`, `"client-2", "../cmd/client")`, `"web-api", "../cmd/web_api")`, `"http://web-api:9090/"`} {
-		if !strings.Contains(test, want) {
-			t.Errorf("the test lacks %s:\n%s", want, test)
-		}
-	}
-	if formatted, err := format.Source([]byte(test)); err != nil || string(formatted) != test {
-		t.Errorf("the test is not formatted: %v", err)
-	}
-	for _, want := range []string{"fault => ./third_party/faultline/fault\n", "faultline/faultline v0.1.0"} {
-		if !strings.Contains(got["go.mod"], want) {
-			t.Errorf("go.mod lacks %q:\n%s", want, got["go.mod"])
-		}
+	wantAll(t, got["simtest/faultline_test.go"], `w.GoServer("app"`)
+	wantAll(t, got["simtest/go.mod"], "fault => ../third_party/faultline/fault ", "faultline/faultline v0.1.0", "example.com/shop/v2 => ..")
+	if mustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff"); got["go.mod"] != before["go.mod"] {
+		t.Errorf("go.mod has become %s", got["go.mod"])
 	}
 	for name, want := range map[string]bool{
-		"LICENSE": true, "fault/a.go": true, "faultline/a_test.go": false, "faultline/testdata": false, "faultline/nested": false, "harness-etcd": false,
+		"LICENSE": true, ".gitattributes": true, "fault/a.go": true, "faultline/a_test.go": false, "faultline/testdata": false, "faultline/nested": false, "harness-etcd": false,
 	} {
 		if _, copied := got[copyDir+"/"+name]; copied != want {
 			t.Errorf("%s was copied: %t", name, copied)
@@ -104,6 +106,86 @@ func TestInit(t *testing.T) {
 	}
 }
 
+// A test from an earlier release is in the application's module, whose go line must then rise.
+func TestRaisedGoLineIsNamed(t *testing.T) {
+	said := ""
+	o := Options{Dir: shop(t, "simtest/"+testFile, "package simtest\n"), From: tree(t, clone()), TestDir: "simtest", Say: func(line string) { said += line }}
+	if err := Init(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, said, "raised the go line of go.mod from 1.21 to 1.26.0")
+}
+
+// planned returns the test that Init would try first, and what Init says.
+func planned(t *testing.T, o Options) (test, said string) {
+	t.Helper()
+	m := &module{ctx: t.Context(), root: o.Dir, testDir: filepath.Join(o.Dir, "simtest"), say: func(line string) { said += line + "\n" }}
+	if err := errors.Join(m.mkdir(m.testDir), m.plan(o)); err != nil {
+		t.Fatal(err)
+	}
+	test, err := m.writeTest("first_test.go.tmpl")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return test, said
+}
+
+func TestChoosesServers(t *testing.T) {
+	test, said := planned(t, Options{Dir: shop(t, "cmd/web_api/main.go", listener, "examples/chat/main.go", listener, "cmd/shopctl/main.go", listener)})
+	wantAll(t, test, `w.Command("web-api", "../cmd/web_api")`)
+	wantAll(t, said, "skipped ./examples/chat: its name", "skipped ./cmd/shopctl: its name", "skipped ./.: its code does not listen")
+	if strings.Count(test, "w.Command(") != 1 {
+		t.Error(test)
+	}
+}
+
+func TestCommandLine(t *testing.T) {
+	test, _ := planned(t, Options{Dir: shop(t, "conf/a.yml", "", "compose.yaml", "not read"), Command: []string{".", "--config=conf/a.yml", `"quoted"`}})
+	wantAll(t, test, `w.Command("shop", "..", "--config=conf/a.yml", "\"quoted\""). Copy("../conf/a.yml", "/conf/a.yml"). Ready(`)
+}
+
+func TestCompose(t *testing.T) {
+	t.Setenv("TOKEN", "from the shell")
+	test, said := planned(t, Options{Dir: shop(t, "cmd/api/main.go", listener, "cmd/worker/main.go", "package main\n", "conf/api.yml", "", "static/a", "", "sql/1.sql", "",
+		"Dockerfile", "FROM golang AS build\nENV CGO_ENABLED=0\nRUN go build -o /server \\\n ./cmd/api\nFROM scratch\nENV MODE=image ADDR=\":80\"\nCOPY static /static\nENTRYPOINT [\"/server\"]\nCMD [\"help\"]\n",
+		"compose.yaml", `
+services:
+  web:
+    build: .
+    command: serve --name "a b"
+    environment: {MODE: compose, BROKER: "broker:29092", TOKEN: "${TOKEN:-none}"}
+    env_file: missing.env
+    deploy: {replicas: 2}
+    ports: ["8000:80"]
+    volumes: ["./conf/api.yml:/etc/api.yml:ro", "data:/data", ".:/src"]
+    configs: [greeting]
+    cap_add: [NET_ADMIN]
+    depends_on: [worker, db]
+  worker:
+    image: example.com/shop/worker:1
+    hostname: jobs
+    entrypoint: [sh, -c, "sleep 1 && exec worker -v"]
+  db: {image: "postgres:17", environment: [POSTGRES_USER=shop], volumes: ["./sql:/docker-entrypoint-initdb.d"]}
+  cache: {image: redis, command: redis-server --requirepass s3cret --appendonly yes, container_name: shop-cache}
+  broker: {image: apache/kafka}
+  files: {image: quay.io/minio/minio, environment: ["MINIO_DEFAULT_BUCKETS=one:public,two"]}
+  proxy: {image: nginx}
+  debug: {image: busybox, profiles: [debug]}
+volumes: {data: {}}
+configs: {greeting: {content: hello}}
+`)})
+	wantAll(t, test,
+		`postgres.Add(w, "db", postgres.Options{User: "shop", Database: "shop", Migrations: "../sql"})`,
+		`redis.Add(w, "cache", redis.Options{Password: "s3cret", Persistent: true}) w.Alias("shop-cache", `,
+		`kafka.Add(w, "broker", kafka.Options{Port: 29092})`,
+		`s3.Add(w, "files", s3.Options{Port: 9000, Buckets: []string{"one", "two"}})`,
+		`workerCmd := w.Command("jobs", "../cmd/worker", "-v"). Alias("worker") w.Commands(2, "web", "../cmd/api", "serve", "--name", "a b").`,
+		`Env( "ADDR=:80", "BROKER=broker:29092", "MODE=compose", "TOKEN=none", ). Copy("../static", "/static"). Copy("../conf/api.yml", "/etc/api.yml"). Dir("/data"). `+
+			`File("/greeting", "hello"). StartAfter(workerCmd.Nodes()...). Ready(faultline.Listens(80))`)
+	wantAll(t, said, "left out the service proxy", "left out the service debug", "left out of web: missing.env", "left out of web: the mount at /src",
+		"left out of web: cap_add", "left out of worker: the shell")
+}
+
 func TestFailureChangesNothing(t *testing.T) {
 	broken := clone()
 	broken["fault/a.go"] += "\nimport _ \"example.invalid/absent\"\n" // go get fails after the copy
@@ -112,6 +194,8 @@ func TestFailureChangesNothing(t *testing.T) {
 		"no git URL that works":  {From: filepath.Join(t.TempDir(), "absent"), TestDir: "simtest"},
 		"--from takes":           {From: "v0.0.99", TestDir: "simtest"},
 		"has Go files already":   {From: "v0.1.0", TestDir: "store"},
+		"no main package":        {From: "v0.1.0", TestDir: "simtest", Command: []string{"./store"}},
+		"correct the file":       {From: "v0.1.0", TestDir: "simtest", Compose: "main.go"},
 		"is not in the module":   {From: "v0.1.0", TestDir: "../simtest"},
 	} {
 		o.Dir, o.Say = shop(t), func(string) {}

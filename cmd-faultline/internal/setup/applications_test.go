@@ -1,0 +1,194 @@
+package setup
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+)
+
+// The tests of this file build applications, which takes minutes.
+
+func needsBuilds(t *testing.T) {
+	t.Helper()
+	if os.Getenv("INIT_BUILDS") == "" {
+		t.Skip("INIT_BUILDS=1 builds applications with the simulated runtime")
+	}
+	t.Setenv("GOWORK", "")
+	t.Setenv("FAULTLINE_PROGRAMS", "required")
+}
+
+// initWithClone runs Init with the library of this repository, and returns what it says.
+func initWithClone(t *testing.T, o Options) (said string, err error) {
+	t.Helper()
+	o.From, o.TestDir, o.Say = absolute(".", "../../.."), "simtest", func(line string) { said += line + "\n" }
+	err = Init(t.Context(), o)
+	t.Log(said)
+	return said, err
+}
+
+func output(dir, program string, args ...string) (string, error) {
+	cmd := exec.Command(program, args...)
+	cmd.Dir = dir
+	out, err := cmd.CombinedOutput()
+	return string(out), err
+}
+
+func mustRun(t *testing.T, dir, program string, args ...string) string {
+	t.Helper()
+	out, err := output(dir, program, args...)
+	if err != nil {
+		t.Fatalf("%s %s: %v\n%s", program, args, err, out)
+	}
+	return out
+}
+
+// passes checks that the test in a module is tidy and passes, and that most of its operations succeed.
+func passes(t *testing.T, dir string) {
+	t.Helper()
+	mustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff")
+	out := mustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m")
+	match := regexp.MustCompile(`operations: \d+ ok \((\d+)%\).*`).FindStringSubmatch(out)
+	if match == nil {
+		t.Fatal(out)
+	}
+	if percent, _ := strconv.Atoi(match[1]); percent <= 50 {
+		t.Error(out)
+	}
+	t.Log(match[0])
+}
+
+const server = `package main
+
+import (
+	"log"
+	"net/http"
+	"os"
+
+	"example.com/lib"
+)
+
+func main() {
+	if len(os.Args) > 1 {
+		log.Fatal("no database was given")
+	}
+	http.HandleFunc("GET /orders", func(http.ResponseWriter, *http.Request) {})
+	log.Fatal(http.ListenAndServe(lib.Address, nil))
+}
+`
+
+func oldWorkspace(t *testing.T) string {
+	t.Helper()
+	return tree(t, map[string]string{
+		"go.work":     "go 1.22\n\nuse ./app\nuse ./lib\n",
+		"app/go.mod":  "module example.com/app\r\n\r\ngo 1.22\r\n",
+		"app/main.go": server,
+		"lib/go.mod":  "module example.com/lib\n\ngo 1.22\n",
+		"lib/lib.go":  "package lib\n\nconst Address = \":7070\"\n",
+	})
+}
+
+// The test passes for a colleague who checks the workspace out as Git for Windows does.
+func TestWorkspaceAndCRLF(t *testing.T) {
+	needsBuilds(t)
+	dir, colleague := oldWorkspace(t), t.TempDir()
+	before := contents(t, dir)
+	if said, err := initWithClone(t, Options{Dir: filepath.Join(dir, "app")}); err != nil || !strings.Contains(said, "gets /orders on port 7070") {
+		t.Fatal(err)
+	}
+	after := contents(t, dir)
+	for name, text := range before {
+		if after[name] != text {
+			t.Errorf("%s has changed", name)
+		}
+	}
+	mustRun(t, filepath.Join(dir, "app"), "go", "mod", "tidy", "-C", "simtest", "-diff")
+	mustRun(t, dir, "sh", "-ec", `git init -q; git add -A; git -c core.autocrlf=true checkout-index -a --prefix="$0/"`, colleague)
+	mustRun(t, filepath.Join(colleague, "app"), "go", "test", "-C", "simtest", "-short")
+}
+
+func TestCommandThatExits(t *testing.T) {
+	needsBuilds(t)
+	dir := filepath.Join(oldWorkspace(t), "app")
+	said, err := initWithClone(t, Options{Dir: dir, Command: []string{".", "serve"}})
+	match := regexp.MustCompile(`(?s)no database was given.*edit simtest/faultline_test.go:(\d+)`).FindStringSubmatch(said)
+	if !errors.Is(err, ErrTestFails) || match == nil {
+		t.Fatal(err)
+	}
+	line, _ := strconv.Atoi(match[1])
+	if got := strings.Split(contents(t, dir)["simtest/"+testFile], "\n")[line-1]; !strings.Contains(got, `w.Command("app", "..", "serve")`) {
+		t.Errorf("the line to edit is %s", got)
+	}
+}
+
+// application returns a copy of a public module. INIT_DIR names a place for it, so that a second run can use the build cache.
+func application(t *testing.T, name, module string) string {
+	t.Helper()
+	needsBuilds(t)
+	var downloaded struct{ Dir string }
+	if err := json.Unmarshal([]byte(mustRun(t, t.TempDir(), "go", "mod", "download", "-json", module)), &downloaded); err != nil {
+		t.Fatal(err)
+	}
+	parent := os.Getenv("INIT_DIR")
+	if parent == "" {
+		parent = t.TempDir()
+	}
+	dir := filepath.Join(parent, name)
+	if err := os.CopyFS(dir, os.DirFS(downloaded.Dir)); err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// edit replaces the matches of patterns in the generated test. pairs are patterns and replacements in turn.
+func edit(t *testing.T, dir string, pairs ...string) {
+	t.Helper()
+	name := filepath.Join(dir, "simtest", testFile)
+	text, err := os.ReadFile(name)
+	for ; err == nil && len(pairs) > 0; pairs = pairs[2:] {
+		text = regexp.MustCompile(pairs[0]).ReplaceAll(text, []byte(pairs[1]))
+	}
+	if err := errors.Join(err, os.WriteFile(name, text, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestMiniflux(t *testing.T) {
+	dir := application(t, "miniflux", "miniflux.app/v2@v2.3.6")
+	if _, err := initWithClone(t, Options{Dir: dir, Compose: "contrib/docker-compose/basic.yml"}); err != nil {
+		t.Fatal(err)
+	}
+	passes(t, dir)
+	edit(t, dir, `(?s)(w\.Command\(.*?)\.\s+Ready\(`, "ready($1, ", `lastAnswered = sent`, "$0; answered++", `"testing"`, `"syscall"; $0`,
+		`Options{Duration`, "Options{Seeds: 30, Duration", `(?s)w\.Eventually\(.*?\n\t}\)`, "_, _ = lastAnswered, lastProblem", `\z`, contents(t, "testdata")["miniflux.txt"])
+	t.Log(regexp.MustCompile(`throughput: .*`).FindString(mustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m", "-run=TestThroughput")))
+}
+
+func TestPocketBase(t *testing.T) {
+	dir := application(t, "pocketbase", "github.com/pocketbase/pocketbase@v0.36.8")
+	if _, err := initWithClone(t, Options{Dir: dir, Command: []string{"./examples/base", "serve", "--http=:8090"}}); err != nil {
+		t.Fatal(err)
+	}
+	passes(t, dir)
+	edit(t, dir, `\t\tw\.Faults\(`, contents(t, "testdata")["pocketbase.txt"]+"$0")
+	out, _ := output(dir, "go", "test", "-C", "simtest", "-timeout=30m")
+	if t.Log(out); !regexp.MustCompile(`(?s)"acknowledged records are kept" failed.*(power-loss|outage) on base`).MatchString(out) {
+		t.Error("no power loss has lost a record")
+	}
+}
+
+func TestAlertmanager(t *testing.T) {
+	dir := application(t, "alertmanager", "github.com/prometheus/alertmanager@v0.35.1")
+	// The module lacks the web assets that the project builds.
+	mustRun(t, dir, "sh", "-ec", `mkdir -p ui/app/dist; echo placeholder >ui/app/dist/index.html
+		[ -f template/email.tmpl ] || echo '{{ define "email.default.subject" }}{{ end }}{{ define "email.default.html" }}{{ end }}' >template/email.tmpl`)
+	if _, err := initWithClone(t, Options{Dir: dir, Command: []string{"./cmd/alertmanager", "--config.file=examples/ha/alertmanager.yml"}}); err != nil {
+		t.Fatal(err)
+	}
+	passes(t, dir)
+}
