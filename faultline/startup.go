@@ -4,15 +4,12 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net"
-	"net/http"
 	"net/netip"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/choice"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -21,33 +18,14 @@ import (
 // and again until it succeeds. It may create what clients need, but must accept that this exists already.
 type Probe func(node string) error
 
-const probeTimeout = 2 * time.Second
-
 // Listens returns a probe that connects to a TCP port.
 func Listens(port int) Probe {
-	return func(node string) error {
-		conn, err := net.DialTimeout("tcp", net.JoinHostPort(node, strconv.Itoa(port)), probeTimeout)
-		if err != nil {
-			return err
-		}
-		return conn.Close()
-	}
+	return func(node string) error { return run.ProbeTCP(node, port) }
 }
 
 // Answers returns a probe that gets an HTTP path, such as "/healthz", and needs a status below 400.
 func Answers(port int, path string) Probe {
-	return func(node string) error {
-		client := http.Client{Timeout: probeTimeout, Transport: &http.Transport{DisableKeepAlives: true},
-			CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-		resp, err := client.Get("http://" + net.JoinHostPort(node, strconv.Itoa(port)) + "/" + strings.TrimPrefix(path, "/"))
-		if err != nil {
-			return err
-		}
-		if _ = resp.Body.Close(); resp.StatusCode >= http.StatusBadRequest {
-			return fmt.Errorf("GET %s: %s", resp.Request.URL, resp.Status)
-		}
-		return nil
-	}
+	return func(node string) error { return run.ProbeHTTP(node, port, path) }
 }
 
 // startup is the phase before the system is ready.

@@ -15,7 +15,7 @@ import (
 const (
 	KindFinal       = "final"       // a check after the run failed
 	KindLiveness    = "liveness"    // something did not happen in time
-	KindStartup     = "start-up"    // the system did not become ready
+	KindStartup     = "startup"     // the system did not become ready
 	KindUser        = "user"        // World.Fail was called
 	KindError       = "error"       // the code under test called t.Error
 	KindDeterminism = "determinism" // two runs of a seed differed
