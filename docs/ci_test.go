@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/hmdsefi/faultline/faultline"
 )
 
@@ -37,7 +39,10 @@ func workflows(t *testing.T) (jobs []job) {
 	t.Helper()
 	for _, page := range everyPage(t) {
 		for _, m := range yamlBlock.FindAllStringSubmatch(read(t, page), -1) {
-			all, _ := parseYAML(t, m[1]).(map[string]any)
+			var all map[string]any
+			if err := yaml.Unmarshal([]byte(m[1]), &all); err != nil {
+				t.Fatalf("%s: %v", page, err)
+			}
 			github, _ := all["jobs"].(map[string]any)
 			for _, name := range slices.Sorted(maps.Keys(github)) {
 				jobs = append(jobs, githubJob(t, name, github[name].(map[string]any)))

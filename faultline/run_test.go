@@ -202,7 +202,7 @@ func TestNondeterminismIsFound(t *testing.T) {
 	t.Parallel()
 	o := runScenario(t, "map-order", "FAULTLINE_CHECK_DETERMINISM=1")
 	o.wants(t, "faultline: determinism at ", "each run of this seed differs, also within a process", "is the first that differs, in its attribute k:", " k=",
-		"written by:", "suspects, the likeliest first:\n", "scenario_test.go:", "a range over a map")
+		"written by:", "scenario_test.go:", "a range over a map", "faultline vet")
 	if r := o.report(t); r.Failure.Kind != "determinism" {
 		t.Errorf("report.json says %+v", r.Failure)
 	}

@@ -11,12 +11,10 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/failure"
 	"github.com/hmdsefi/faultline/internal/run/origin"
 	"github.com/hmdsefi/faultline/internal/run/tracediff"
-	"github.com/hmdsefi/faultline/internal/sweep/suspect"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -86,7 +84,6 @@ type divergence struct {
 	between *tracediff.Difference // of two first runs in new processes
 	unknown error                 // why there is no such run
 
-	class suspect.Class
 	when  string                // runs differ
 	names [2]string             // of the runs that are shown
 	shown *tracediff.Difference // nil: these runs happen to be the same
@@ -96,13 +93,13 @@ type divergence struct {
 func (d *divergence) classify(last iter.Seq[kernel.Record]) {
 	switch {
 	case d.fresh == nil || d.unknown != nil:
-		d.class, d.when, d.names, d.shown = suspect.Unknown, "two runs of this seed differ", [2]string{"one run", "another"}, d.within
+		d.when, d.names, d.shown = "two runs of this seed differ", [2]string{"one run", "another"}, d.within
 	case d.between != nil && d.within != nil:
-		d.class, d.when, d.names, d.shown = suspect.EachRun, "each run of this seed differs, also within a process", [2]string{"one run", "another"}, d.within
+		d.when, d.names, d.shown = "each run of this seed differs, also within a process", [2]string{"one run", "another"}, d.within
 	case d.between != nil:
-		d.class, d.when, d.names, d.shown = suspect.EachBuild, "runs of this seed differ between processes, and are the same within one", [2]string{"one process", "another"}, d.between
+		d.when, d.names, d.shown = "runs of this seed differ between processes, and are the same within one", [2]string{"one process", "another"}, d.between
 	default:
-		d.class, d.when, d.names = suspect.Later, "this seed runs the same in each new process, and differs after other runs: something outlives a run", [2]string{"first run", "later run"}
+		d.when, d.names = "this seed runs the same in each new process, and differs after other runs: something outlives a run", [2]string{"first run", "later run"}
 		if d.shown = tracediff.First(d.fresh, last); d.shown == nil {
 			d.shown = d.within
 		}
@@ -125,26 +122,14 @@ func (d *divergence) text() string {
 			fmt.Fprintf(&b, "\t%s %s:%d\n", filepath.Base(f.Func), nearby(f.File), f.Line)
 		}
 	}
-	suspects := suspect.Rank(suspect.Question{Stacks: stacks, Fields: d.shown.Fields, Class: d.class})
-	if len(suspects) == 0 {
-		b.WriteString(tracediff.LikelyCauses)
-		return b.String()
-	}
-	b.WriteString("suspects, the likeliest first:")
-	for _, s := range suspects[:min(len(suspects), maxSuspects)] {
-		s.File = nearby(s.File)
-		fmt.Fprintf(&b, "\n\t%v", s)
-	}
-	if more := len(suspects) - maxSuspects; more > 0 {
-		fmt.Fprintf(&b, "\n\tand %s", human.Plural(more, "other place"))
+	b.WriteString(tracediff.LikelyCauses)
+	if !simgo.Available() {
+		b.WriteString("\nfaultline vet finds such places in callbacks and procs")
 	}
 	return b.String()
 }
 
-const (
-	maxFrames   = 8
-	maxSuspects = 5
-)
+const maxFrames = 8
 
 // stacks returns the code that wrote the record. If it was the simulator, that is the code
 // that planned the event; if it was in another process, the code that ran in the event here.

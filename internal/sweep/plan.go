@@ -48,8 +48,8 @@ func (s *Sweep) plan() (jobs, error) {
 	first, every, count := e.Share(s.seeds())
 	if first > 0 || e.From != nil {
 		pinned, orphans = nil, nil // they are the first shard's
-	} else if s.function.ExpectPins(s.test) {
-		pins.ExpectCallers(s.t, s.test)
+	} else {
+		s.function.ExpectPins(s.test)
 	}
 	if e.From != nil {
 		first += *e.From

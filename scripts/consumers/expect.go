@@ -47,7 +47,7 @@ var brings = map[string][]string{
 	"services/redis":    withFaultline("services/redis", others),
 	"services/kafka":    withFaultline("services/kafka", others),
 	"services/s3":       withFaultline("services/s3", others),
-	"docs":              withFaultline("docs", "check", porcupine),
+	"docs":              withFaultline("docs", "check", porcupine, "go.yaml.in/yaml/v3"),
 }
 
 // withFaultline returns the modules that come with the module faultline, and more modules.

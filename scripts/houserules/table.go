@@ -155,6 +155,7 @@ var table = map[string]moduleRule{
 	},
 	"docs": {
 		siblings: []string{"kernel", "simnet", "simdisk", "fault", "history", "check", "artifact", "timeline", "faultline"},
+		tests:    []string{"go.yaml.in/yaml/v3"},
 	},
 	"scripts": {
 		external: []string{"golang.org/x/mod", "golang.org/x/tools", "golang.org/x/exp", "github.com/evanw/esbuild"},

@@ -16,6 +16,8 @@ func Again(ctx context.Context, t *testing.T) (*exec.Cmd, error) {
 
 // Results returns a command as [Again] does, but for another test than t. It prints the results of
 // that test and of its subtests as go test -v does.
+//
+// Deprecated: faultline no longer runs other tests. Use [Again].
 func Results(ctx context.Context, t *testing.T, test string) (*exec.Cmd, error) {
 	return again(ctx, t, test, "v=true")
 }

@@ -50,7 +50,6 @@ func FunctionOf(t *testing.T) *Function {
 	if top == nil || env.WorkerOf != "" || !strings.HasPrefix(top.Name(), "Test") {
 		return nil
 	}
-	callers.Store(top.Name(), true)
 	found, again := functions.LoadOrStore(top.Name(), &Function{})
 	f := found.(*Function)
 	if !again {
@@ -76,8 +75,7 @@ func topOf(t *testing.T) functionTest {
 	return at
 }
 
-// parentOf returns the test that a test is a subtest of. That of a function is the one of the whole
-// package. It returns nil if this release of Go keeps it elsewhere.
+// parentOf returns the test that a test is a subtest of. It returns nil if this release of Go keeps it elsewhere.
 func parentOf(t functionTest) functionTest {
 	parent := reflect.ValueOf(t).Elem().FieldByName("parent")
 	if !parent.IsValid() || parent.Kind() != reflect.Pointer || parent.IsNil() {
@@ -113,10 +111,10 @@ func (f *Function) ended(top functionTest) {
 }
 
 // ExpectPins notes that the tests of the function run with their pins, unless the flags of go test
-// leave some out. It reports whether they do.
-func (f *Function) ExpectPins(of gotest.Test) bool {
+// leave some out.
+func (f *Function) ExpectPins(of gotest.Test) {
 	if f == nil {
-		return false
+		return
 	}
 	of.Name, _, _ = strings.Cut(of.Name, "/")
 	failFast := flag.Lookup("test.failfast")
@@ -124,7 +122,6 @@ func (f *Function) ExpectPins(of gotest.Test) bool {
 	defer f.mu.Unlock()
 	f.pins = !testing.Short() && !of.SelectsSubtests() && (failFast == nil || failFast.Value.String() != "true") &&
 		testbinary.Starter() == os.Getppid() // else the process that has started this one sees all tests
-	return f.pins
 }
 
 const untestedPins = "WARNING: pinned failures were not tested, because the test of their name has not called faultline.Run: "
