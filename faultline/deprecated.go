@@ -5,6 +5,11 @@ package faultline
 // Deprecated: use [World.CheckHistory].
 func (w *World) Judge(name string, by HistoryCheck) { w.CheckHistory(name, by) }
 
+// Observe does nothing.
+//
+// Deprecated: it named states for Options.Guide. Remove the call.
+func (w *World) Observe(string) {}
+
 // Verdicts of a [Ledger] under their old names.
 const (
 	// Kept is the old name of VerdictKept.

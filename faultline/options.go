@@ -42,11 +42,9 @@ type Options struct {
 	// KeepGoing continues with the remaining seeds after a failure. Later calls of t.Error
 	// are not detected, because the test is already marked as failed.
 	KeepGoing bool
-	// Guide is experimental, and has shown no significant gain. It makes two thirds of the runs after the first 20 go on from rare states of
-	// earlier ones, see [World.Observe]. With go test -cover, code that runs for the first
-	// time is such a state. The runs follow one another in the test's own process, and a
-	// part of a list of seeds (FAULTLINE_FROM, FAULTLINE_SHARD) is not guided.
-	// With -cover, select the test with -run: code that an earlier test has run is not new.
+	// Guide has no effect. The pins of guided runs still reproduce.
+	//
+	// Deprecated: guided sweeps found bugs no sooner than plain sweeps. Remove it.
 	Guide bool
 	// QuietFor is the length of the quiet phase at the end of each run, when all faults are
 	// over and all nodes run. 0 means a quarter of Duration; negative means none.
@@ -119,9 +117,6 @@ func (o Options) overriddenBy(set *env.Settings) Options {
 	o.BaseSeed = cmp.Or(set.BaseSeed, o.BaseSeed)
 	if set.KeepGoing != nil {
 		o.KeepGoing = *set.KeepGoing
-	}
-	if set.Guide != nil {
-		o.Guide = *set.Guide
 	}
 	return o
 }

@@ -40,7 +40,6 @@ func (w *World) Sometimes(name string, holds func() bool) {
 			return nil
 		}
 		p.met = true
-		w.Observe(name)
 		return kernel.HoldsUntil(kernel.MaxTime)
 	})
 }
@@ -52,7 +51,6 @@ func (w *World) Reachable(name string) (reached func()) {
 	return func() {
 		defer leave(w.enter())
 		p.met = p.met || !w.sim.Unwinding()
-		w.Observe(name)
 	}
 }
 

@@ -257,12 +257,8 @@ type Coverage [features]uint64
 // Coverage returns what the run has met so far.
 func (c *Cluster) Coverage() *Coverage { return &c.met }
 
-// meet counts a feature. The first time is a state for a guided sweep.
-func (c *Cluster) meet(f Feature) {
-	if c.met[f]++; c.met[f] == 1 {
-		c.world.Observe(f.String())
-	}
-}
+// meet counts a feature.
+func (c *Cluster) meet(f Feature) { c.met[f]++ }
 
 // meetIf counts a feature that is met when a condition holds.
 func (c *Cluster) meetIf(holds bool, f Feature) {

@@ -37,9 +37,6 @@ type Config struct {
 // the deadline is zero.
 type Executor func(c Config, deadline time.Time) *Result
 
-// MaxStates is how many observed states a run, and a sweep, remember.
-const MaxStates = 1000
-
 // Kinds of properties that are collected over all seeds of a test.
 const (
 	PropertySometimes = "sometimes"

@@ -65,13 +65,6 @@ type Next struct {
 	Known bool        // there is such an event
 }
 
-// Observation is a state that a run was in, and when it came to it first.
-type Observation struct {
-	State   string
-	At      kernel.Time
-	NewCode bool // the state is that code has run for the first time in this process
-}
-
 // RestartsCheck is a check of World.Restarts, and how often it has run.
 type RestartsCheck struct {
 	Name  string
@@ -91,7 +84,6 @@ type System struct {
 	Groups       []artifact.Group            // groups of nodes
 	Versions     []artifact.Setting          // of the real servers that took part
 	Coverage     artifact.Coverage           // properties that held
-	Observed     []Observation               // states that the run was in
 	Checked      bool                        // there are checks that can fail
 	Unused       []string                    // warnings of what the setup has and no fault uses
 	Restarts     []RestartsCheck             // checks that run only at certain moments

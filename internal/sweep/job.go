@@ -55,8 +55,7 @@ type jobs struct {
 	first []job
 	seeds int
 	run   func(i int) artifact.Run
-	guide *guide // nil: every job is a seed of its own
-	whole bool   // the list is the whole one, from its first seed on
+	whole bool // the list is the whole one, from its first seed on
 
 	orphans []string // pinned failures that belong to no test of the package
 }
@@ -69,7 +68,7 @@ func (l jobs) at(i int) job {
 	}
 	own := seedJob(l.run(i - len(l.first)))
 	own.leadSeed = l.whole && i == len(l.first)
-	return l.guide.direct(i-len(l.first), own)
+	return own
 }
 
 // seedJob makes the job of a run that is replayed from its name.

@@ -65,12 +65,8 @@ func (s *Sweep) plan() (jobs, error) {
 	if len(pinned) == 0 {
 		s.skipEmpty(count, s.opt.Seeds)
 	}
-	var guide *guide
-	if s.opt.Guide && selected == nil && e.From == nil && e.Shards == 0 { // else the runs before are not known
-		guide = newGuide(s.opt, from)
-	}
 	return jobs{
-		first: pinned, seeds: count, guide: guide, whole: first == 0, orphans: orphans,
+		first: pinned, seeds: count, whole: first == 0, orphans: orphans,
 		run: func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(first + i*every))} },
 	}, nil
 }
@@ -97,8 +93,7 @@ func exploreBase() uint64 { return uint64(time.Now().UnixNano()) | 1 }
 var guidedSubtest = regexp.MustCompile(`seed=(0x[0-9a-f]{16}(?:@[0-9a-zµ.]+\+0x[0-9a-f]{16})+)`)
 
 // selectedRuns makes the jobs of the guided runs that go test -run names among the subtests,
-// as editors do to run a failure again. The sweep would not come to them, because the runs
-// before them are not selected.
+// as editors do to run a failure again. No list of seeds has them.
 func selectedRuns(expressions []string) ([]job, error) {
 	var selected []job
 	for _, expr := range expressions {

@@ -85,7 +85,6 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 	t.Helper()
 	s.summary.Add(j.pinned, true, report.TotalsOf(x))
 	s.summary.Unchecked, s.summary.Unused = !x.System.Checked, x.System.Unused
-	s.jobs.guide.note(j, x.System.Observed)
 	if j.replay != nil {
 		t.Log("faultline: " + replayed(j.replay, x))
 	}

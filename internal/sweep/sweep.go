@@ -70,7 +70,6 @@ type Options struct {
 	InProcessSeeds   int // how many seeds must run in the test's own process
 	BaseSeed         uint64
 	KeepGoing        bool
-	Guide            bool
 	RequireSometimes bool
 	NoCryptoSeed     bool
 	Unrestricted     bool

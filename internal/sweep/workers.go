@@ -91,7 +91,7 @@ func (s *Sweep) startWorkers(i int) {
 	s.t.Helper()
 	seeds, left, took := i-len(s.jobs.first), s.jobs.len()-i, time.Since(s.seedsStart)
 	width := s.width()
-	if s.workers != nil || s.jobs.guide != nil || width < 2 || s.env.FullTrace || seeds < max(s.opt.InProcessSeeds, inProcessSeeds) ||
+	if s.workers != nil || width < 2 || s.env.FullTrace || seeds < max(s.opt.InProcessSeeds, inProcessSeeds) ||
 		took < workersAfter || took/time.Duration(seeds)*time.Duration(left) < workersAfter || debugger.Attached() {
 		return
 	}

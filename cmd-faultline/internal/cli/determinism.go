@@ -182,13 +182,12 @@ func (d *doubleRun) tryOne() error {
 	return nil
 }
 
-// env is what all processes have in common. A slow machine must not make a difference, and
-// a guided run is not known without those before it.
+// env is what all processes have in common. A slow machine must not make a difference.
 func (d *doubleRun) env() []string {
 	env := slices.DeleteFunc(withoutSeeds(os.Environ()), func(e string) bool {
 		return strings.HasPrefix(e, "FAULTLINE_SHARD=") || strings.HasPrefix(e, "FAULTLINE_COVERAGE=") || strings.HasPrefix(e, "FAULTLINE_TRACE=")
 	})
-	return append(env, "FAULTLINE_CHECK_DETERMINISM=0", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_TIMEOUT=1h", "FAULTLINE_PARALLEL=1", "FAULTLINE_GUIDE=0", "FAULTLINE_KEEP_GOING=1")
+	return append(env, "FAULTLINE_CHECK_DETERMINISM=0", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_TIMEOUT=1h", "FAULTLINE_PARALLEL=1", "FAULTLINE_KEEP_GOING=1")
 }
 
 // compare runs both sides once. name is that of a directory for what they leave.

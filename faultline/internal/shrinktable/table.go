@@ -31,14 +31,9 @@ type Table struct {
 // tables share. Seeds are taken in order; the first is that of SHRINK_TABLE.
 //
 // FIND_SEEDS=500 shrinks nothing. It runs so many seeds of each case, and writes into the
-// file "seeds" beside this one how many it takes to find the bug. GUIDED_LISTS=20
-// compares guided sweeps with plain ones, and prints the rows.
+// file "seeds" beside this one how many it takes to find the bug.
 func (tab Table) Measure(t *testing.T, cases ...Case) {
 	t.Helper()
-	if n := seedsFrom(t, "GUIDED_LISTS"); n > 0 {
-		tab.measureGuided(t, n, cases...)
-		return
-	}
 	if n := seedsFrom(t, "FIND_SEEDS"); n > 0 {
 		tab.measureFinds(t, n, cases...)
 		return

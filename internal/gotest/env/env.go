@@ -15,7 +15,6 @@ import (
 // Settings holds the values of the variables. Zero values mean that a variable is not set.
 type Settings struct {
 	Run       *artifact.Run  // the only run; nil means all
-	Guide     *bool          // guide the sweep; nil leaves it to the options
 	Seeds     int            // number of seeds
 	From      *int           // first seed of the list to run, without pins; nil means all
 	KeepGoing *bool          // run the remaining seeds after a failure; nil leaves it to the options
@@ -246,9 +245,8 @@ func effortVariables() []variable {
 			e.KeepGoing = &on
 			return err
 		}},
-		{"GUIDE", "1 or 0", func(e *Settings, v string) error {
-			on, err := parseSwitch(v)
-			e.Guide = &on
+		{"GUIDE", "1 or 0", func(_ *Settings, v string) error {
+			_, err := parseSwitch(v) // it is deprecated, and has no effect
 			return err
 		}},
 		{"PARALLEL", "a number from 1 to 64", func(e *Settings, v string) (err error) {

@@ -2,7 +2,6 @@ package catchupcommit
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/docs/examples/bugs"
@@ -44,7 +43,7 @@ func Case() bugs.Case {
 
 func setup(w *faultline.World, fixed bool) {
 	names := []string{"n1", "n2", "n3"}
-	servers := w.Servers(3, func(n *faultline.Node) kernel.Handler { return newServer(n, bugs.Others(names, n.Name()), fixed) })
+	w.Servers(3, func(n *faultline.Node) kernel.Handler { return newServer(n, bugs.Others(names, n.Name()), fixed) })
 	w.Role("leader", func(n *faultline.Node) bool {
 		s, ok := faultline.Program[*server](n)
 		return ok && s.leads
@@ -62,7 +61,6 @@ func setup(w *faultline.World, fixed bool) {
 			return nil
 		}
 		judged = s.Term
-		w.Observe(lastTerms(servers))
 		has := map[string]bool{}
 		for _, e := range s.Log {
 			has[e.Value] = true
@@ -109,21 +107,4 @@ func putValues(c *faultline.Client) {
 			}
 		}
 	}
-}
-
-// lastTerms says which servers end their log in an older term than others.
-func lastTerms(servers []*faultline.Node) string {
-	var terms []int
-	for _, n := range servers {
-		term := 0 // of a server that is down
-		if s, ok := faultline.Program[*server](n); ok {
-			_, term = s.last()
-		}
-		terms = append(terms, term)
-	}
-	text := "logs end in the terms"
-	for _, t := range terms {
-		text += fmt.Sprint(" ", t-slices.Min(terms))
-	}
-	return text
 }

@@ -55,7 +55,6 @@ func setup(w *faultline.World, fixed bool) {
 			leader, times, puts = n.Name(), 0, u.puts
 		}
 		term, times = s.term, times+1
-		w.Observe(fmt.Sprint("elected in a row: ", times))
 		if times > most {
 			return fmt.Errorf("%s is elected for the %dth time in a row, and none has succeeded in between; c1 put(%s) is the one that waits", leader, times, u.value)
 		}

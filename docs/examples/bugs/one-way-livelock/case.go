@@ -47,7 +47,6 @@ func setup(w *faultline.World, fixed bool) {
 	w.Points("elected")
 	value := ""     // what is put
 	var stuck spell // since when it could have been done
-	vain := 0       // proposals in that time, as observed last
 	c1 := w.Client("c1", func(c *faultline.Client) {
 		for i := 1; ; i++ {
 			c.Sleep(10 * time.Millisecond)
@@ -79,10 +78,6 @@ func setup(w *faultline.World, fixed bool) {
 			stuck = spell{s.term, s.leader, now, s.asked}
 		}
 		asked := s.asked - stuck.asked
-		if asked != vain {
-			w.Observe(fmt.Sprint("proposals in vain: ", asked))
-			vain = asked
-		}
 		if s.leader != "" && asked > most && now-stuck.since > bound {
 			return fmt.Errorf("%s, which reaches a majority, has proposed in vain to %s %d times since %v; c1 put(%s) is the one that waits", holder, s.leader, asked, stuck.since, value)
 		}

@@ -1,0 +1,36 @@
+package faultline
+
+import (
+	"fmt"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/gotest/env"
+)
+
+// planBranches replans the faults after each branch of the run, with the seed of that branch. Pins of
+// guided runs have branches.
+func (w *World) planBranches(faults []fault.Fault) ([]fault.Fault, error) {
+	for _, b := range w.branches {
+		seed, at := env.FormatSeed(b.Seed), b.At.Sub(0)
+		planned, _, err := w.plan(w.sim.Stream("plan").Derive(seed))
+		if err != nil {
+			return nil, fmt.Errorf("from %v on: %w", at, err)
+		}
+		faults = keepFaults(faults, func(f fault.Fault) bool { return f.At < at })
+		for _, f := range keepFaults(planned, func(f fault.Fault) bool { return f.At >= at }) {
+			f.ID = seed + "/" + f.ID
+			faults = append(faults, f)
+		}
+	}
+	return faults, nil
+}
+
+func keepFaults(list []fault.Fault, keep func(fault.Fault) bool) []fault.Fault {
+	var out []fault.Fault
+	for _, f := range list {
+		if keep(f) {
+			out = append(out, f)
+		}
+	}
+	return out
+}
