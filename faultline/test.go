@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/internal/sweep"
 	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Test runs an ordinary test under many schedules of its goroutines. It is used like
@@ -27,7 +28,7 @@ import (
 //	}
 //
 // Test enumerates the schedules of f in order of their number of preemptions, and then runs random
-// schedules, for simulated work worth about two CPU seconds. A pass logs how far it came.
+// schedules, for simulated work worth about two CPU seconds. A pass logs how far it got.
 //
 // In each run, f runs to its end on a node of its own, with virtual time from January 1, 2026, a
 // private disk and a loopback network. It can read the files of its module, such as testdata. Its
@@ -65,6 +66,9 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 // and how it has failed without that. It notes in outcome what a test that passes has covered.
 func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) (notSimulated, failure string) {
 	t.Helper()
+	if testbinary.Starter() == os.Getppid() { // else the process that has started this one has counted it
+		sweep.CountOrdinary()
+	}
 	ContinueSimulated(t)
 	if opt.Duration == 0 && test.Body != nil {
 		test.Patience = unit.DefaultPatience

@@ -82,6 +82,7 @@
 // [Runtime.Origin] says where in the program a choice was made.
 //
 // Each seed draws the algorithm that makes these choices: stalls at random places, a random walk, PCT or POS.
+// After 16,384 choices within one event, the rest of that event takes the defaults.
 // [Runtime.ListAlternatives] serves a systematic search.
 //
 // # What is the same each time

@@ -14,11 +14,17 @@ type Schedules struct {
 	// Exhaustive says that no schedule has more preemptions.
 	Exhaustive bool `json:"exhaustive"`
 	Random     int  `json:"random"`
+	// Stopped says that the watchdog has ended the random schedules early, so their number depends on the machine.
+	Stopped bool `json:"stopped,omitempty"`
 	// Why says why no schedules are enumerated. It is empty if nobody has asked for them.
 	Why string `json:"why,omitempty"`
 }
 
 func (s Schedules) String() string {
+	if s.Stopped {
+		s.Stopped = false
+		return s.String() + " (stopped by the limit on CPU time)"
+	}
 	if s.Enumerated == 0 {
 		random := human.Grouped(s.Random) + " random schedules pass"
 		if s.Random == 1 {
@@ -37,8 +43,11 @@ func (s Schedules) String() string {
 		which = " without a preemption"
 	}
 	text := fmt.Sprintf("all %s schedules%s pass", human.Grouped(s.Enumerated), which)
-	if s.Enumerated == 1 {
-		text = "the only schedule" + which + " passes"
+	switch {
+	case s.Enumerated == 1 && s.Exhaustive:
+		text = "its only schedule passes"
+	case s.Enumerated == 1:
+		text = "its only schedule" + which + " passes"
 	}
 	switch s.Random {
 	case 0:

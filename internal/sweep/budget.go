@@ -3,10 +3,13 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"os"
 	"slices"
-	"sync/atomic"
+	"strconv"
+	"sync"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
 	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/internal/suite"
@@ -22,13 +25,28 @@ const (
 	raceCost      = 5  // how much slower runs are with the race detector
 	leastRunWork  = 100 * time.Microsecond
 
-	// A test that computes much does work that is not counted. The watchdog ends its search after this many
-	// times the default budget of a test, in real time.
-	budgetWatchdog = 10
+	// A test that computes much does work that is not counted. The watchdog ends its search when it has
+	// used this many times its budget of CPU time, and at least a second.
+	budgetWatchdog = 5
 )
 
-// packageWork is the work of all ordinary tests of this process, in nanoseconds.
-var packageWork atomic.Int64 //faultline:allow package-var it changes no run, and is about the whole process
+// ordinalVariable holds how many ordinary tests have begun in a package. Each continues in a process of its own.
+const ordinalVariable = suite.Variable + "_ORDINAL"
+
+// counting guards that variable.
+var counting sync.Mutex
+
+// CountOrdinary counts an ordinary test. Call it before the test continues in another process.
+func CountOrdinary() {
+	counting.Lock()
+	defer counting.Unlock()
+	_ = os.Setenv(ordinalVariable, strconv.Itoa(ordinal()+1)) // the name is valid
+}
+
+func ordinal() int {
+	n, _ := strconv.Atoi(os.Getenv(ordinalVariable))
+	return n
+}
 
 // budget is the work that an ordinary test may do.
 type budget struct {
@@ -37,21 +55,30 @@ type budget struct {
 	searched time.Duration // work besides that of the seeds
 	perRun   time.Duration // work of each run that its Work does not count
 	seeds    int           // more random schedules are not worth their time; 0 means no limit
+	watchdog time.Duration // the most CPU time
+	began    time.Duration // CPU time of the process before the test
+	runCPU   time.Duration // of a run in this process
 	shown    time.Time     // when progress was last shown
 }
 
 // newBudget gives a test its share of the budget of its package. faultline test knows how many tests
-// share it. Otherwise the earlier tests have their whole budget, and the later tests get the rest.
+// share it. Otherwise the earlier tests have their whole budget, and the shares of later tests fall so
+// fast that they add up to the other half of the package's budget.
 func (s *Sweep) newBudget() *budget {
 	whole := cmp.Or(s.env.Budget, defaultBudget)
-	if slices.Contains(s.test.Flags, "-race") {
-		whole /= raceCost
+	share := whole
+	if n := time.Duration(ordinal()); n > packageShare/2 {
+		share = whole * (packageShare / 2) / n * (packageShare / 2) / n
 	}
-	share := packageShare*whole - time.Duration(packageWork.Load())
 	if tests := suite.Tests(); tests > 0 {
 		share = packageShare * whole / time.Duration(tests)
 	}
-	return &budget{whole: whole, total: min(max(share, whole/leastShare), whole), shown: time.Now()}
+	share = min(max(share, whole/leastShare), whole)
+	b := &budget{whole: whole, total: share, watchdog: max(budgetWatchdog*share, time.Second), began: cputime.Used(), shown: time.Now()}
+	if slices.Contains(s.test.Flags, "-race") {
+		b.whole, b.total = whole/raceCost, share/raceCost
+	}
+	return b
 }
 
 // spent returns the work of the test so far.
@@ -63,17 +90,27 @@ func (s *Sweep) spent() time.Duration {
 func (s *Sweep) budgetIsUsed(seeds int) bool {
 	b := s.budget
 	s.showProgress(seeds)
-	return seeds > 0 && (s.spent() >= b.total || seeds == b.seeds || s.summary.Failed > 0 && seeds >= DefaultSeeds || s.overtime())
+	switch {
+	case seeds == 0:
+		return false
+	case s.spent() >= b.total, seeds == b.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
+		return true
+	}
+	s.stopped = s.overtime()
+	return s.stopped
 }
 
-// overtime reports whether the watchdog ends the search of an ordinary test, and takes back its claim if so.
+// overtime reports whether the watchdog ends the search of an ordinary test. Runs in workers count as much as
+// the runs before them.
 func (s *Sweep) overtime() bool {
-	limit := budgetWatchdog * max(s.budget.total, defaultBudget)
-	if s.bound >= 0 || time.Since(s.start) < limit {
-		return false
+	b, runs := s.budget, time.Duration(s.enumerated+s.summary.Runs)
+	if s.workers == nil {
+		b.runCPU = (cputime.Used() - b.began) / max(runs, 1)
 	}
-	s.summary.Schedules = &suite.Schedules{Why: fmt.Sprintf("stopped after %v of real time", limit)}
-	return true
+	if s.bound >= 0 { // that search has its own limit
+		runs = time.Duration(s.summary.Runs)
+	}
+	return runs*b.runCPU >= b.watchdog
 }
 
 // showProgress says on the terminal how far a long search has come.

@@ -28,8 +28,7 @@ type job struct {
 	nearPin  bool               // its schedule is not that of its file, but one near it
 	leadSeed bool               // the first of the seeds that the test's name decides
 
-	search      bool // it stands for the systematic search, or is the schedule that has failed in it
-	preemptions int  // of that schedule
+	search bool // it stands for the systematic search, or is the schedule that has failed in it
 }
 
 // variant distinguishes runs of the same seed, so that the replay of a schedule does not replace

@@ -41,6 +41,8 @@ type Sweep struct {
 	byDefault       bool      // nobody has said how many seeds to run
 	budget          *budget   // nil unless the test is an ordinary test
 	bound           int       // the preemptions that its systematic search must complete; -1 for none
+	stopped         bool      // the watchdog has ended its seeds
+	defaultFailed   bool      // the default schedule has failed before the sweep
 	enumerated      int       // runs of the systematic search
 	processors      int       // that the process had before the sweep
 	workers         *workers  // nil until they pay off
@@ -185,6 +187,7 @@ func (s *Sweep) Run() {
 	}
 	s.workers.close()
 	s.workers.reportLost(s.t)
+	s.repeatDefault()
 	s.logSeedCount()
 	s.noteSchedules()
 	s.summary.More = s.howToRunMore()
@@ -193,8 +196,11 @@ func (s *Sweep) Run() {
 	s.saveCoverage(s.t)
 }
 
-// Charge counts the run that precedes the sweep of an ordinary test toward its budget.
-func (s *Sweep) Charge(x *run.Result) { s.budget.searched += x.Work() }
+// Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
+func (s *Sweep) Charge(x *run.Result) {
+	s.budget.searched += x.Work()
+	s.defaultFailed = x.Failure != nil
+}
 
 // Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
 func (s *Sweep) Schedules() *suite.Schedules { return s.summary.Schedules }
@@ -204,9 +210,8 @@ func (s *Sweep) noteSchedules() {
 	if s.budget == nil {
 		return
 	}
-	packageWork.Add(int64(s.spent()))
 	covered := cmp.Or(s.summary.Schedules, &suite.Schedules{})
-	covered.Random = s.summary.Runs - s.summary.Pins
+	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
 	if s.summary.Schedules = covered; s.t.Failed() || covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds()) {
 		s.summary.Schedules = nil
 	}

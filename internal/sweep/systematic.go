@@ -16,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/internal/sweep/enumerate"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -44,9 +45,10 @@ const (
 // systematic is the systematic search of one test.
 type systematic struct {
 	*Sweep
-	search *enumerate.Search
-	found  simgo.Alternatives // of the latest run
-	limit  time.Duration      // the most work
+	search  *enumerate.Search
+	found   simgo.Alternatives // of the latest run
+	limit   time.Duration      // the most work
+	partial bool               // the last run of the search had too many alternatives
 }
 
 // searchInOrder runs the schedules of an ordinary test in order of their number of preemptions. It returns the
@@ -64,9 +66,7 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 	}
 	covered := &suite.Schedules{}
 	switch {
-	case errors.Is(err, errCutShort):
-		return nil
-	case errors.Is(err, enumerate.ErrNotRepeated), e.search == nil, e.search.Bound < 0:
+	case errors.Is(err, errCutShort), errors.Is(err, enumerate.ErrNotRepeated), e.search == nil, e.search.Bound < 0:
 		covered.Why = err.Error()
 	default:
 		covered.Enumerated, covered.Preemptions, covered.Exhaustive = e.search.Schedules, e.search.Bound, e.search.Done()
@@ -75,14 +75,14 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 		s.budget.seeds = seedsPerSchedule * covered.Enumerated
 	}
 	s.summary.Schedules = covered
-	if s.bound >= 0 && err != nil {
+	if s.bound >= 0 && err != nil && !s.late {
 		t.Error(e.incomplete(covered, err))
 	}
 	return nil
 }
 
 // errCutShort says that real time has ended a search.
-var errCutShort = errors.New("cut short")
+var errCutShort = errors.New("too slow to enumerate")
 
 // run runs schedules until one fails, the bound is complete, or the error says why the search has ended.
 func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
@@ -94,7 +94,7 @@ func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 	e.search = enumerate.New(int(hopeless * e.limit / (first.Work() + e.budget.perRun)))
 	for x := first; ; x = e.runSchedule(&fault.Schedule{Choices: e.search.Next()}) {
 		if x.Failure != nil || x.SetupErr != nil {
-			return e.failed(t, x), nil
+			return e.failed(t, x, e.search.Next()), nil
 		}
 		err = e.search.Record(&e.found)
 		if e.search.Done() || e.bound >= 0 && e.search.Bound == e.bound {
@@ -110,12 +110,16 @@ func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 		if e.late = e.outOfTime(); e.late {
 			t.Errorf("faultline: only %s schedules were run: the test's deadline is near; raise go test -timeout", human.Grouped(e.enumerated))
 		}
-		if e.showProgress(0); e.late || e.overtime() {
+		if e.showProgress(0); e.late || e.bound < 0 && e.overtime() {
 			return nil, errCutShort
 		}
 	}
-	if e.runSchedule(&fault.Schedule{}).End != first.End { // something outlives a run
-		err = enumerate.ErrNotRepeated
+	e.partial = e.found.Partial
+	switch again := e.runSchedule(&fault.Schedule{}); {
+	case again.Failure != nil:
+		return e.failed(t, again, nil), nil
+	case again.End != first.End: // something outlives a run
+		return nil, enumerate.ErrNotRepeated
 	}
 	return nil, err
 }
@@ -151,16 +155,30 @@ func (e *systematic) calibrate() *run.Result {
 }
 
 // failed turns the schedule that has just failed into a job, which is an ordinary replay.
-func (e *systematic) failed(t *testing.T, x *run.Result) *attempt {
+func (e *systematic) failed(t *testing.T, x *run.Result, choices []kernel.Choice) *attempt {
 	t.Helper()
 	a := &attempt{job: searchJob(), run: x}
-	a.job.replay = &fault.Schedule{Seed: searchSeed, Choices: slices.Concat(e.search.Next(), e.found.Implied)}
-	a.job.preemptions = e.search.Bound + 1
+	a.job.replay = &fault.Schedule{Seed: searchSeed, Choices: slices.Concat(choices, e.found.Implied)}
 	a.recipe = e.recipe(a.job)
 	if x.TimeoutReason == "" && !e.env.OwnSeeds() { // a replay shows what the test prints
 		e.try(t, a.recipe, false)
 	}
 	return a
+}
+
+// repeatDefault reports that the default schedule of an ordinary test fails, if nothing else has failed.
+// A failure that does not come again belongs to the first run of a process.
+func (s *Sweep) repeatDefault() {
+	s.t.Helper()
+	if !s.defaultFailed || s.t.Failed() || !s.env.OwnSeeds() && !s.jobs.at(0).search {
+		return
+	}
+	a := &attempt{job: searchJob()}
+	a.job.replay = &fault.Schedule{}
+	a.recipe = s.recipe(a.job)
+	if a.run = s.try(s.t, a.recipe, false); !a.passed() {
+		s.t.Run(a.job.name, func(t *testing.T) { s.finish(t, a) })
+	}
 }
 
 // incomplete says why the bound that the user has asked for is not complete.
@@ -169,7 +187,7 @@ func (e *systematic) incomplete(covered *suite.Schedules, err error) string {
 	switch {
 	case errors.Is(err, enumerate.ErrNotRepeated):
 		return text + "the runs of the test do not repeat exactly; create everything that the test changes inside its body"
-	case e.found.Partial:
+	case e.partial:
 		return text + "a run has too many synchronizing operations, or a goroutine spins; make the test smaller, and wait on a channel or a lock"
 	}
 	text += fmt.Sprintf("they need more than %v of simulated work", e.limit)
@@ -181,7 +199,10 @@ func (e *systematic) incomplete(covered *suite.Schedules, err error) string {
 
 // searchSettings returns the variables that repeat the search up to the failing schedule of a job.
 func (s *Sweep) searchSettings(j job) []string {
-	settings := []string{env.Prefix + "SEED=" + j.run.String(), fmt.Sprintf("%sPREEMPTIONS=%d", env.Prefix, j.preemptions)}
+	settings := []string{env.Prefix + "SEED=" + j.run.String()}
+	if s.env.Preemptions != nil {
+		settings = append(settings, fmt.Sprintf("%sPREEMPTIONS=%d", env.Prefix, s.bound))
+	}
 	if s.env.Budget > defaultBudget {
 		settings = append(settings, fmt.Sprintf("%sBUDGET=%v", env.Prefix, s.env.Budget))
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -91,8 +92,15 @@ func InParallel(t *testing.T) {
 		t.Fatalf("faultline: %v", err)
 	}
 	t.Parallel()
+	if parallelFailed.Load() && flagValue("failfast") == "true" { // package testing looks only before t.Parallel
+		t.Skip("an earlier test has failed")
+	}
+	defer func() { parallelFailed.CompareAndSwap(false, t.Failed()) }()
 	continueIn(t, self)
 }
+
+// parallelFailed says that a test of InParallel has failed.
+var parallelFailed atomic.Bool //faultline:allow package-var it changes no run, and is about the whole process
 
 // Unsupported returns an error if the Go release here cannot build a binary with the simulated
 // runtime and no other one is allowed or to be had, or if the default launcher cannot run the

@@ -102,7 +102,7 @@ func (r *Request) set(name, value string, hasValue bool) error {
 		r.Settings = append(r.Settings, "FAULTLINE_BUDGET="+value)
 	case name == "preemptions":
 		if n, err := strconv.Atoi(value); err != nil || n < 0 {
-			return fmt.Errorf("--preemptions is %q; it must be a number from 0 on, such as 2", value)
+			return fmt.Errorf("--preemptions is %q; it must be 0 or a positive number", value)
 		}
 		r.Settings = append(r.Settings, "FAULTLINE_PREEMPTIONS="+value)
 	case name == "timeout":

@@ -55,6 +55,22 @@ func TestInner(t *testing.T) {
 			}
 			wg.Wait()
 		},
+		"default": func(t *testing.T) { // only the default schedule fails
+			a, b, taken := make(chan int), make(chan int), map[bool]int{}
+			close(a)
+			close(b)
+			for range 40 {
+				select {
+				case <-a:
+					taken[true]++
+				case <-b:
+					taken[false]++
+				}
+			}
+			if taken[false] == 40 {
+				t.Error("the select took the same case each time")
+			}
+		},
 		"long": func(t *testing.T) { // the default scheduler does not let a goroutine run so long
 			var mu sync.Mutex
 			n := 0
@@ -86,7 +102,7 @@ func TestInner(t *testing.T) {
 func inner(t *testing.T, body string, settings ...string) string {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), os.Args[0], "-test.run=^TestInner$", "-test.v")
-	cmd.Env = append(os.Environ(), "INNER="+body, "FAULTLINE_SEEDS=", "FAULTLINE_BUDGET=150ms", "FAULTLINE_PARALLEL=1", "FAULTLINE_ARTIFACTS=off")
+	cmd.Env = append(os.Environ(), "INNER="+body, "FAULTLINE_SEEDS=", "SIMGO_SUITE_ORDINAL=", "FAULTLINE_BUDGET=150ms", "FAULTLINE_PARALLEL=1", "FAULTLINE_ARTIFACTS=off")
 	cmd.Env = append(cmd.Env, settings...)
 	out, _ := cmd.CombinedOutput() // the output has the verdict
 	return string(out)
@@ -99,13 +115,14 @@ func TestVerdicts(t *testing.T) {
 		{"right", "FAULTLINE_PREEMPTIONS=3", `(?s)all [\d,]+ schedules with up to 3 preemptions pass.*\nPASS`},
 		{"right", "FAULTLINE_PREEMPTIONS=9 FAULTLINE_BUDGET=1ms", `(?s)up to 9 preemptions cannot all be run: they need more than 30ms.*\nFAIL`},
 		{"right", "FAULTLINE_SEEDS=7", `faultline: 7 random schedules pass`},
-		{"alone", "", `the only schedule with any number of preemptions passes, and 200 random ones`},
+		{"alone", "", `its only schedule passes, and 200 random ones`},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
 		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},
 		{"differs", "FAULTLINE_CHECK_DETERMINISM=0", `not enumerated, because its runs do not repeat exactly`},
-		{"racy", "", `(?s)is preempted at stock.go:\d+ by goroutine \d.*FAULTLINE_SEED=0x0+ FAULTLINE_PREEMPTIONS=1 `},
-		{"racy", "FAULTLINE_SEED=0 FAULTLINE_PREEMPTIONS=1", `-1 items are left`},
+		{"racy", "", `(?s)is preempted at stock.go:\d+ by goroutine \d.*FAULTLINE_SEED=0x0+ go test`},
+		{"racy", "FAULTLINE_SEED=0", `-1 items are left`},
 		{"racy", "FAULTLINE_SEED=0 FAULTLINE_PREEMPTIONS=0", `all 2 schedules without a preemption pass\n`},
+		{"default", "FAULTLINE_SEEDS=1", `(?s)took the same case each time.*FAULTLINE_SEED=0x0+ `},
 		{"long", "FAULTLINE_SEED=0 FAULTLINE_PREEMPTIONS=1", `(?s)the reader saw 170.*fails in the same way`},
 	} {
 		if out := inner(t, c.body, strings.Fields(c.settings)...); !regexp.MustCompile(c.want).MatchString(out) {

@@ -196,7 +196,7 @@ func effortVariables() []variable {
 			}
 			return err
 		}},
-		{"PREEMPTIONS", "a number from 0 on, such as 2", func(e *Settings, v string) error {
+		{"PREEMPTIONS", "0 or a positive number", func(e *Settings, v string) error {
 			bound, err := strconv.Atoi(v)
 			if err == nil && bound < 0 {
 				err = fmt.Errorf("negative")

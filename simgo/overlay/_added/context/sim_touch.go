@@ -10,3 +10,6 @@ func runtime_simBeforeCancel(object unsafe.Pointer, pc uintptr) (again bool)
 
 //go:linkname runtime_simAfter runtime.simAfter
 func runtime_simAfter()
+
+//go:linkname runtime_simOnlyVisit runtime.simOnlyVisit
+func runtime_simOnlyVisit(object unsafe.Pointer, pc uintptr, writes bool) (again bool)

@@ -45,6 +45,9 @@ func simSpend(gp *g, cost int64, did uint8) {
 		a.cost, a.spent, a.napped = 0, a.spent+a.cost, a.napped+nap
 		a.did, a.didBefore = 0, a.did // what it did before the loop says nothing about the loop
 		bubble.sim.naps++
+		if bubble.sim.anyWaits() || p.timers.len.Load() > 0 {
+			simExplored.partial = true // it cannot go first any more
+		}
 		simDelay(gp, nap)
 	}
 }

@@ -1,7 +1,7 @@
 package runtime
 
 // simLog has the choices of the current event that were not the default. There is one simulation at a time.
-var simLog [1 << 12]simChoice
+var simLog [1 << 14]simChoice
 
 // hasRoom reports whether another choice can be recorded.
 func (b *simBubble) hasRoom() bool {

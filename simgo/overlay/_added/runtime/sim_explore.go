@@ -22,7 +22,7 @@ type simExploration struct {
 }
 
 // simMostYields is how often a run lets a goroutine go on that has used up its patience. Beyond that it
-// probably spins, and has endlessly many schedules.
+// probably spins, and has infinitely many schedules.
 const simMostYields = 50
 
 func (e *simExploration) begin(given int) {
@@ -71,7 +71,7 @@ func (e *simExploration) choice(gp *g, key uint64, kind, n, v uint32) uint32 {
 	b := &gp.bubble.sim
 	yields := kind == simChoosePick && b.yielding // the last of the n goroutines has the turn now
 	if yields && b.impatient {
-		if e.yields++; e.yields > simMostYields {
+		if e.yields++; e.yields > simMostYields || e.listed == len(e.list) {
 			e.partial = true
 			return 0
 		}
@@ -82,7 +82,7 @@ func (e *simExploration) choice(gp *g, key uint64, kind, n, v uint32) uint32 {
 		for i := uint32(1); i < n; i++ {
 			cost := uint8(simCostsNothing)
 			if yields && i == n-1 {
-				cost = simPreempts // or a loop around runtime.Gosched would have endlessly many free schedules
+				cost = simPreempts // or a loop around runtime.Gosched would have infinitely many free schedules
 			}
 			e.add(gp, key, kind, i, cost)
 		}

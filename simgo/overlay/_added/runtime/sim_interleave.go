@@ -81,7 +81,6 @@ func simInterleaveAt(gp *g, place uint64, pc uintptr, op simOperation, object un
 	}
 	if b.counts {
 		simVisit(gp, p, place, pc, op, object)
-		gp.sim.hooks = 1 // the operation follows
 	}
 	if op < simWriting && b.anyWaits() {
 		if b.passed++; b.passed > simPatience && (gp.sim.locks == 0 || b.passed > simPatienceLocked) {

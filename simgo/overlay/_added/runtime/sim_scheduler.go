@@ -180,6 +180,7 @@ func simCoroSwitch(bubble *synctestBubble, from, to *g) {
 	}
 	if b := &bubble.sim; to != nil {
 		b.turn.set(to)
+		to.sim.hooks++ // the turn goes on, and it has done something
 	} else {
 		b.turn = simInTransit
 	}

@@ -49,6 +49,7 @@ func (t *timer) simUse() {
 
 // simAdopt makes a timer one of the process of a goroutine.
 func (t *timer) simAdopt(gp *g) {
+	gp.sim.hooks++ // a timer that is due fires at once
 	t.simIdentify(gp, simMix(gp.sim.id, simCount(gp, simChildren)))
 }
 

@@ -68,6 +68,9 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 		if !s.trusted {
 			return simInterleaveAt(gp, s.place, pc, simAccess(writes), object)
 		}
+		if s.wrapper {
+			return simOnlyVisit(object, pc, writes)
+		}
 	}
 	return false
 }

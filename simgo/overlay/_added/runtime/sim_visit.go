@@ -23,7 +23,7 @@ type simVisitCount struct{ function, count uint32 }
 
 // next counts a visit to a function.
 func (v *simVisits) next(gp *g, pc uintptr) {
-	if v.since != gp.sim.activity.since {
+	if v.since != gp.sim.activity.since || v.burst == 0 {
 		*v = simVisits{since: gp.sim.activity.since, burst: simMix(gp.sim.id, simCount(gp, simBursts))}
 	}
 	function, i := uint32(simCodeAt(pc).function>>32), 0
@@ -50,7 +50,24 @@ func simVisit(gp *g, p *simProcess, place uint64, pc uintptr, op simOperation, o
 	if b.algorithm == simOperationPriorities && !b.replay {
 		b.redrawRivals(gp)
 	}
-	gp.sim.pending = 0
+	gp.sim.pending, gp.sim.hooks = 0, 1 // the operation follows
+}
+
+// simOnlyVisit is an interleaving point that costs no work and does not count toward simPatience. So a
+// schedule that was recorded without this point keeps its meaning.
+//
+//go:linkname simOnlyVisit
+func simOnlyVisit(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
+	gp := simInProgram()
+	if gp == nil || !gp.bubble.sim.counts {
+		return false
+	}
+	place, at := simPlaceAt(pc)
+	if place == 0 || place == simPlaceOfCaller {
+		return false
+	}
+	simVisit(gp, gp.bubble.simProcess(gp.sim.process), place, at, simAccess(writes), object)
+	return gp.bubble.sim.after
 }
 
 // simAfter is called after an operation whose interleaving point has asked for it. A switch here matters

@@ -6,4 +6,4 @@ import "unsafe"
 func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool)
 
 //go:linkname runtime_simReadsClock runtime.simReadsClock
-func runtime_simReadsClock(pc uintptr) (again bool)
+func runtime_simReadsClock(pc uintptr)

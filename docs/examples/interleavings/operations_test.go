@@ -1,0 +1,104 @@
+package interleavings
+
+import (
+	"context"
+	"iter"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+// beside runs f and g at the same time, and returns the result of g.
+func beside(f func(), g func() bool) (result bool) {
+	var wg sync.WaitGroup
+	wg.Go(f)
+	wg.Go(func() { result = g() })
+	wg.Wait()
+	return result
+}
+
+type key struct{}
+
+// windows use operations that the model lacks. Each returns true only with one preemption at a particular place.
+var windows = map[string]func() bool{
+	"at the start of an iterator": func() bool {
+		var x atomic.Int32
+		return beside(func() {
+			next, stop := iter.Pull(func(func(int) bool) { x.Store(0) })
+			defer stop()
+			x.Store(1)
+			next()
+		}, func() bool { return x.Load() == 1 })
+	},
+	"before the unlock of a writer": func() bool {
+		var rw sync.RWMutex
+		held := false
+		return beside(func() { rw.Lock(); held = true; rw.Unlock() }, func() bool {
+			if !rw.TryRLock() {
+				return held
+			}
+			rw.RUnlock()
+			return false
+		})
+	},
+	"between two looks at a context with a value": func() bool {
+		parent, cancel := context.WithCancel(context.Background())
+		ctx := context.WithValue(parent, key{}, 1)
+		return beside(func() { cancel() }, func() bool { first := ctx.Err(); return first == nil && ctx.Err() != nil })
+	},
+	"before the cause of a context": func() bool {
+		ctx, cancel := context.WithCancel(context.Background())
+		return beside(func() { cancel() }, func() bool { return ctx.Err() == nil && context.Cause(ctx) != nil })
+	},
+	"after a timer that fires at once": func() bool {
+		var x atomic.Int32
+		saw := make(chan int32, 1)
+		go func() {
+			time.AfterFunc(0, func() { saw <- x.Load() })
+			x.Store(1)
+		}()
+		return <-saw == 0
+	},
+	"between a check and the wait for a condition": func() bool {
+		var ready atomic.Bool
+		c := sync.NewCond(new(sync.Mutex))
+		late := false
+		time.AfterFunc(time.Second, func() { late = true; c.Broadcast() })
+		return beside(func() { ready.Store(true); c.Broadcast() }, func() bool {
+			c.L.Lock()
+			defer c.L.Unlock()
+			if !ready.Load() {
+				c.Wait()
+			}
+			return late
+		})
+	},
+	"between a load and a store of a map": func() bool {
+		var m sync.Map
+		var stores atomic.Int32
+		once := func() {
+			if _, ok := m.Load(1); !ok {
+				m.Store(1, stores.Add(1))
+			}
+		}
+		beside(once, func() bool { once(); return true })
+		return stores.Load() == 2
+	},
+}
+
+func TestOnePreemptionReachesEachWindow(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
+	for name, window := range windows {
+		t.Run(name, func(t *testing.T) {
+			seen := map[bool]bool{}
+			faultline.TestWith(t, faultline.Options{Preemptions: 1}, func(*testing.T) { seen[window()] = true })
+			if len(seen) != 2 {
+				t.Errorf("the only result is %v", seen)
+			}
+		})
+	}
+}
