@@ -209,7 +209,7 @@ func TestNondeterminismIsFound(t *testing.T) {
 	o = runScenario(t, "t-error-map-order")
 	o.wants(t, "faultline: determinism at ", "the run failed (error ", "planted error")
 	o = runScenario(t, "package-state", "FAULTLINE_CHECK_DETERMINISM=1")
-	o.wants(t, "faultline: determinism at ", "this seed runs the same in each new process", "count n=", "package variable packageState is written")
+	o.wants(t, "faultline: determinism at ", "this seed runs the same in each new process", "count n=", "something outlives a run")
 	if o := runScenario(t, "pass", "FAULTLINE_CHECK_DETERMINISM=1"); o.failed {
 		t.Errorf("a deterministic system failed:\n%s", o.text)
 	}

@@ -23,6 +23,7 @@ type simBubble struct {
 	realIO     uint64      // how often a goroutine has waited for real input or output, which no seed decides
 	passed     uint32      // interleaving points within this turn
 	switchTo   uint32      // the tag of the goroutine that preempts, or 0
+	pushed     bool        // the queue has grown since priorities were last compared
 	yielding   bool        // the goroutine that has the turn is last in the queue
 	impatient  bool        // it yields because of simPatience
 	byTurns    bool        // they alone tell when all goroutines are at rest, see sim_settle.go

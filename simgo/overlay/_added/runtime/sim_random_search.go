@@ -11,8 +11,9 @@ package runtime
 //   - POS (Yuan, Yang and Gu, CAV 2018) gives each operation a random priority. When an operation
 //     runs, the operations that race with it get new priorities.
 
-// simMostCompared is how many runnable goroutines have their priorities compared at a visit.
-const simMostCompared = 128
+// simWindow is from how many goroutines at the front of the run queue the algorithms choose. The others
+// move up in time. A decision would otherwise be slow when thousands of goroutines are runnable.
+const simWindow = 64
 
 // drawSwitch returns the goroutine that preempts the running goroutine at its current visit, or nil.
 func (b *simBubble) drawSwitch(gp *g, p *simProcess) *g {
@@ -29,13 +30,15 @@ func (b *simBubble) drawSwitch(gp *g, p *simProcess) *g {
 	case b.waiting == 0:
 		return nil
 	case b.algorithm == simRandomWalk && hit:
-		return b.waitingAt(uint32(r>>32) % b.waiting)
+		return b.waitingAt(uint32(r>>32) % min(b.waiting, simWindow))
 	case b.algorithm == simRandomWalk:
 		return nil
 	case b.algorithm == simOperationPriorities:
 		gp.sim.priority = simPriority(r)
 	case hit:
 		b.demote(gp)
+	case !b.pushed: // it still has the highest priority
+		return nil
 	}
 	if best, _ := b.highest(); b.priorityOf(best) > b.priorityOf(gp) {
 		return best
@@ -46,7 +49,7 @@ func (b *simBubble) drawSwitch(gp *g, p *simProcess) *g {
 // drawPick returns the position in the run queue of the goroutine that runs next.
 func (b *simBubble) drawPick(key uint64) uint32 {
 	if b.algorithm == simRandomWalk {
-		return uint32(simMix(b.seed, key)>>32) % b.waiting
+		return uint32(simMix(b.seed, key)>>32) % min(b.waiting, simWindow)
 	}
 	_, i := b.highest()
 	return i
@@ -54,7 +57,8 @@ func (b *simBubble) drawPick(key uint64) uint32 {
 
 // highest returns the runnable goroutine with the highest priority, and its position in the run queue.
 func (b *simBubble) highest() (best *g, index uint32) {
-	for i, gp := uint32(0), b.head.ptr(); gp != nil && i < simMostCompared; i, gp = i+1, gp.schedlink.ptr() {
+	b.pushed = false
+	for i, gp := uint32(0), b.head.ptr(); gp != nil && i < simWindow; i, gp = i+1, gp.schedlink.ptr() {
 		if priority := b.priorityOf(gp); best == nil || priority > best.sim.priority {
 			best, index = gp, i
 		}
@@ -81,10 +85,10 @@ func (b *simBubble) demote(gp *g) {
 
 // redrawRivals gives new priorities to the pending operations that race with the operation of gp.
 func (b *simBubble) redrawRivals(gp *g) {
-	if gp.sim.pending == 0 {
+	if gp.sim.pending == 0 || b.logged == len(simLog) {
 		return
 	}
-	for i, x := 0, b.head.ptr(); x != nil && i < simMostCompared; i, x = i+1, x.schedlink.ptr() {
+	for i, x := 0, b.head.ptr(); x != nil && i < simWindow; i, x = i+1, x.schedlink.ptr() {
 		if x.sim.pending == gp.sim.pending && !(x.sim.pendingRead && gp.sim.pendingRead) {
 			x.sim.priority = simPriority(simMix(b.seed+x.sim.id, gp.sim.visits.key))
 		}

@@ -210,6 +210,7 @@ func (b *simBubble) push(gp *g) {
 	}
 	b.tail.set(gp)
 	b.waiting++
+	b.pushed = true
 }
 
 // remove removes a goroutine from those that wait for their turn, and reports whether
