@@ -23,6 +23,7 @@ type ciRun struct {
 	lane   string // the lane that does not pass
 	status int    // its exit status
 	args   []string
+	action string // the value of GITHUB_ACTIONS
 }
 
 // do returns the lanes that were started, the output and the exit code.
@@ -43,7 +44,7 @@ func (r ciRun) do(t *testing.T) (lanes []string, out string, code int) {
 	}
 	cmd := exec.Command(bash, append([]string{script}, r.args...)...)
 	cmd.Env = append(os.Environ(), "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"),
-		"LANE="+r.lane, fmt.Sprint("STATUS=", r.status))
+		"GITHUB_ACTIONS="+r.action, "LANE="+r.lane, fmt.Sprint("STATUS=", r.status))
 	text, err := cmd.CombinedOutput()
 	if exit := (*exec.ExitError)(nil); err != nil && !errors.As(err, &exit) {
 		t.Fatal(err)
@@ -78,6 +79,7 @@ func TestLanesThatRun(t *testing.T) {
 		{"-all", ciRun{args: []string{"-all"}}, slices.Concat(required, nightly), 0},
 		{"named lanes", ciRun{args: []string{"race", "vet"}}, []string{"race", "vet"}, 0},
 		{"a failure does not stop the others", ciRun{lane: "vet", status: 1}, required, 1},
+		{"a skip fails a workflow", ciRun{lane: "vet", status: 77, action: "true"}, required, 1},
 		{"a wrong name runs nothing", ciRun{args: []string{"vet", "tset"}}, nil, 2},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -106,7 +108,7 @@ func TestEveryLaneRunsInAJob(t *testing.T) {
 }
 
 func TestSkippedLaneIsNotOK(t *testing.T) {
-	_, out, code := ciRun{lane: "histories", status: 77, args: []string{"histories"}}.do(t)
+	_, out, code := ciRun{lane: "launcher", status: 77, args: []string{"launcher"}}.do(t)
 	if code != 0 || !strings.Contains(out, " s  skipped\n") || strings.Contains(out, " ok") {
 		t.Errorf("exit code %d, with the output:\n%s", code, out)
 	}
