@@ -52,7 +52,8 @@ func TestPinsSurviveAnEdit(t *testing.T) {
 	run(t, dir)
 	shrunk, _ := filepath.Glob(filepath.Join(artifacts, "*", "*", "*", "schedule.min.json"))
 	for _, schedule := range shrunk {
-		pins := filepath.Join(dir, "testdata", "faultline", filepath.Base(filepath.Dir(filepath.Dir(schedule))))
+		test, _, _ := strings.Cut(filepath.Base(filepath.Dir(filepath.Dir(schedule))), "~")
+		pins := filepath.Join(dir, "testdata", "faultline", test)
 		if err := os.MkdirAll(pins, 0o755); err != nil {
 			t.Fatal(err)
 		}
