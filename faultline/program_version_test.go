@@ -16,15 +16,15 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// release is a version of a server in ordinary Go that keeps a number in a file.
-type release struct {
+// serverRelease is a version of a server in ordinary Go that keeps a number in a file.
+type serverRelease struct {
 	label   string   // before the number in files that it writes
 	reads   []string // labels of files that it can read
 	lenient bool     // it begins at 0 if it cannot read its file
 }
 
 // serve is the main function of the release.
-func (r release) serve(*Node) {
+func (r serverRelease) serve(*Node) {
 	const file = "/data/total"
 	total := 0
 	if text, err := os.ReadFile(file); err == nil {
@@ -43,7 +43,7 @@ func (r release) serve(*Node) {
 	panic(http.ListenAndServe(":80", nil))
 }
 
-func (r release) parse(text string) (int, error) {
+func (r serverRelease) parse(text string) (int, error) {
 	for _, label := range r.reads {
 		if number, ok := strings.CutPrefix(text, label); ok {
 			if n, err := strconv.Atoi(number); err == nil {
@@ -61,7 +61,7 @@ const (
 
 // upgrades has a server that is upgraded from one release to another under the default faults,
 // and back after a while if the upgrade has an end.
-func upgrades(from, to release, end fault.Span) func(w *World) {
+func upgrades(from, to serverRelease, end fault.Span) func(w *World) {
 	return func(w *World) {
 		servers := w.GoServers(1, from.serve)
 		w.GoVersion("v2", to.serve, servers...)
@@ -87,8 +87,8 @@ func TestUpgradeOfProgram(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
-	v1, v2 := release{label: "", reads: []string{"", "total="}}, release{label: "total=", reads: []string{"", "total="}}
-	narrow1, narrow2 := release{label: "", reads: []string{""}, lenient: true}, release{label: "total=", reads: []string{"total="}}
+	v1, v2 := serverRelease{label: "", reads: []string{"", "total="}}, serverRelease{label: "total=", reads: []string{"", "total="}}
+	narrow1, narrow2 := serverRelease{label: "", reads: []string{""}, lenient: true}, serverRelease{label: "total=", reads: []string{"total="}}
 	back := fault.Span{Min: 200 * time.Millisecond, Max: time.Second}
 	opt := Options{Seeds: 5, Duration: 8 * time.Second}
 	t.Run("sound", func(t *testing.T) { Run(t, opt, upgrades(v1, v2, back)) })
@@ -103,7 +103,7 @@ func TestUpgradeOfProgramRepeats(t *testing.T) {
 	}
 	ContinueSimulated(t)
 	opt := Options{Duration: 8 * time.Second}
-	setup := upgrades(release{reads: []string{""}, lenient: true}, release{label: "total=", reads: []string{"", "total="}}, fault.Span{Min: 200 * time.Millisecond, Max: time.Second})
+	setup := upgrades(serverRelease{reads: []string{""}, lenient: true}, serverRelease{label: "total=", reads: []string{"", "total="}}, fault.Span{Min: 200 * time.Millisecond, Max: time.Second})
 	var out Outcome
 	for seed := uint64(1); out.Failure == nil; seed++ {
 		var err error
