@@ -52,6 +52,36 @@ func TestShrinkingKeepsTheCauseOfALivenessFailure(t *testing.T) {
 	}
 }
 
+// A shorter run fails without the kill, because it ends before the job is done.
+func TestShrinkingKeepsTheCauseOfAFinalFailure(t *testing.T) {
+	left := faultsLeft(t, Options{Duration: 20 * time.Second, QuietFor: 5 * time.Second}, func(w *World) {
+		jobs := 0
+		var server *Node
+		w.Server("n1", func(n *Node) kernel.Handler {
+			server = n
+			return kernel.Idle{}
+		})
+		w.Client("c1", func(c *Client) {
+			for n := range c.Operations() {
+				if c.Sleep(time.Second); n == 3 {
+					jobs++
+					server.AfterFunc(3*time.Second, func() { jobs-- })
+				}
+			}
+		})
+		w.Script(faultOnN1(fault.Kill, 5*time.Second, time.Second))
+		w.Final("all jobs are done", func() error {
+			if jobs > 0 {
+				return errors.New("one is not")
+			}
+			return nil
+		})
+	})
+	if len(left) != 1 {
+		t.Errorf("the faults %v are left, want the kill", left)
+	}
+}
+
 // The pause only moves the second request to where the kill hits it.
 func TestShrinkingRemovesAFaultThatOnlyMovesARequest(t *testing.T) {
 	if testing.Short() {

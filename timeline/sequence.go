@@ -84,6 +84,7 @@ const (
 	lineHigh    = 16.0
 	margin      = 16.0
 	labelInset  = 12.0 // between a lifeline and a label
+	downHigh    = 24.0 // the least gap in the lifeline of a node that crashes
 	headHigh    = 28.0
 	minGap      = 130.0 // between lifelines
 	idealWide   = 1200.0
@@ -118,6 +119,7 @@ func drawSequence(steps []artifact.Step, passed, inPage bool) *svg {
 	for i, s := range steps {
 		if implied(s) {
 			d.stop(s.Node, d.y+4)
+			d.y += downHigh
 			continue
 		}
 		top, button := d.y, ""
@@ -274,7 +276,9 @@ func (d *sequence) arrow(s artifact.Step, from, to int) float64 {
 	d.y += 4
 	d.write(start(s.Text), right, "label", s.Text, true)
 	d.write(start(codeOf(s)), right, "code", codeOf(s), true)
-	d.y += 4
+	if d.y += 4; s.Lost {
+		d.y += 3 // for its cross
+	}
 	y, back := d.y, 8*float64(cmp.Compare(x1, x2))
 	d.proceed(from, y)
 	if s.Lost {
@@ -337,7 +341,9 @@ func (d *sequence) local(s artifact.Step, i int) float64 {
 	d.write(x+labelInset, right, label, labelOf(s), true)
 	d.write(x+labelInset, right, "code", codeOf(s), true)
 	d.write(x+labelInset, right, note, s.Note, true)
-	d.y += 2
+	if d.y += 2; s.Kind == artifact.StepCrash {
+		d.y += downHigh / 2
+	}
 	return y
 }
 
@@ -366,7 +372,6 @@ func (d *sequence) stop(node string, y float64) {
 			d.cross(d.x[i], y)
 		}
 	}
-	d.y = max(d.y, y+20)
 }
 
 // sequenceColors are the variables of page.css that sequenceStyle uses, for a diagram that stands alone.

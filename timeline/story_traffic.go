@@ -115,7 +115,7 @@ func (s *story) send(r *kernel.Record, l route) (list []*entry) {
 	}
 	repeats := s.repeats()
 	words, _ := r.Get("http")
-	if get(r, "kind") == "syn" && !repeats && (!s.now.timed || s.node(r.Node).client) {
+	if get(r, "kind") == "syn" && !repeats && (!s.now.timed && !s.now.flow.timed || s.node(r.Node).client) {
 		e := s.addMessage(r, l, attached, "connect") // a step only if it is lost
 		e.segment = true
 		return []*entry{e}

@@ -9,35 +9,67 @@ import (
 )
 
 // hadTime reports whether a schedule that fails in the same way does so for the same reason. A liveness
-// check also fails if a healthy system gets too little time, and shrinking makes runs shorter. So the
-// schedule must still fail if the check begins as late as in the original run. If more time does not
-// help the original run, it must not help this one either.
+// check or a final check also fails if a healthy system gets too little time, and shrinking makes runs
+// shorter. So if more time does not help the original run, it must not help this one either.
 func (s *Shrinker) hadTime(schedule *fault.Schedule) bool {
 	original := s.Schedule
-	if s.Failure.Kind != failure.KindLiveness || original.Quiet == 0 {
-		return true
-	}
-	if s.patience == 0 {
-		s.patience = original.Quiet
-		if s.failsLater(original, original.Duration) {
-			s.patience = original.Duration
+	switch kind := s.Failure.Kind; {
+	case original.Quiet == 0:
+	case kind == failure.KindLiveness:
+		quiet := original.Quiet // the check must not begin earlier in any case
+		if s.persists(func() bool { return s.failsLater(original, original.Duration) }) {
+			quiet = original.Duration
 		}
+		return schedule.Quiet >= quiet || s.failsLater(schedule, quiet)
+	case kind == failure.KindFinal && schedule.Duration < original.Duration && worksInQuietPhase(schedule):
+		return !s.persists(func() bool { return s.failsLonger(original) }) || s.failsLonger(schedule)
 	}
-	return schedule.Quiet >= s.patience || s.failsLater(schedule, s.patience)
+	return true
+}
+
+// persists reports whether the original run also fails with more time. It calls test only once.
+func (s *Shrinker) persists(test func() bool) bool {
+	if s.persistent == nil {
+		s.persistent = new(test())
+	}
+	return *s.persistent
+}
+
+// worksInQuietPhase reports whether a schedule lists an operation after its faults have ended.
+func worksInQuietPhase(schedule *fault.Schedule) bool {
+	return slices.ContainsFunc(itemsOf(schedule), func(e item) bool { return e.isOperation() && e.time().Sub(0) > schedule.Quiet })
+}
+
+// failsLonger reports whether a schedule fails in the same way if its quiet phase is twice as long.
+func (s *Shrinker) failsLonger(schedule *fault.Schedule) bool {
+	longer := *schedule
+	longer.Duration += schedule.Duration - schedule.Quiet
+	return s.fails(&longer)
 }
 
 // failsLater reports whether a schedule fails in the same way if its faults end as they do, but its quiet
 // phase begins later.
 func (s *Shrinker) failsLater(schedule *fault.Schedule, quiet time.Duration) bool {
 	later := *schedule
-	later.Quiet, later.Duration, later.Expect = quiet, schedule.Duration+quiet-schedule.Quiet, nil
+	later.Quiet, later.Duration = quiet, schedule.Duration+quiet-schedule.Quiet
 	later.Faults = slices.Clone(schedule.Faults)
+	if slices.ContainsFunc(later.Faults, func(f fault.Fault) bool { return f.When != (fault.Trigger{}) }) {
+		// A fault that has waited for its trigger in vain must not get it now.
+		if x := s.execute(schedule, RunOptions{Full: true}); x.System != nil {
+			later.Faults = slices.DeleteFunc(x.System.Schedule().Faults, func(f fault.Fault) bool { return f.Outcome != fault.Fired })
+		}
+	}
 	for i := range later.Faults {
 		f := &later.Faults[i]
 		if info, _ := f.Kind.Info(); !info.Instant && f.At < schedule.Quiet && (f.For == 0 || f.At+f.For > schedule.Quiet) {
 			f.For = schedule.Quiet - f.At
 		}
 	}
-	f := s.execute(&later, RunOptions{}).Failure
+	return s.fails(&later)
+}
+
+func (s *Shrinker) fails(schedule *fault.Schedule) bool {
+	schedule.Expect = nil
+	f := s.execute(schedule, RunOptions{}).Failure
 	return f != nil && s.same(f)
 }

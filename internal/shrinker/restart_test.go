@@ -186,7 +186,7 @@ func TestPicksTheSmallestGuess(t *testing.T) {
 		}
 		return &run.Result{Failure: broken, System: &run.System{Schedule: func() *fault.Schedule { return &drawn }}}
 	}
-	s := New(Config{Run: run, Failure: broken, Budget: time.Hour})
+	s := New(Config{Schedule: &fault.Schedule{}, Run: run, Failure: broken, Budget: time.Hour})
 	f, ok := s.tryCandidates(func(yield func(*fault.Schedule) bool) {
 		for yield(&fault.Schedule{Seed: uint64(made), Duration: 8 * time.Second, Choices: []kernel.Choice{}}) {
 			made++

@@ -75,14 +75,14 @@ type Shrinker struct {
 	restarts  uint64 // seeds that random restarts have reserved
 	Abandoned string // Abandoned says why a run did not end, which ends the search.
 
-	slow     bool                      // see isSlow
-	last     *kernel.Failure           // of the last run that failed in the same way
-	known    map[string]shrink.Verdict // by encoded schedule
-	texts    map[*fault.Schedule]operationTexts
-	others   []*kernel.Failure
-	seen     map[string]bool // signatures of others
-	patience time.Duration   // when the quiet phase begins in the runs of hadTime; 0 until it is known
-	times    times           // of one run, see timesOf
+	slow       bool                      // see isSlow
+	last       *kernel.Failure           // of the last run that failed in the same way
+	known      map[string]shrink.Verdict // by encoded schedule
+	texts      map[*fault.Schedule]operationTexts
+	others     []*kernel.Failure
+	seen       map[string]bool // signatures of others
+	persistent *bool           // more time does not help the original run; nil until that is known
+	times      times           // of one run, see timesOf
 }
 
 // New prepares a search.
