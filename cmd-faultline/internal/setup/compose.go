@@ -176,6 +176,11 @@ func (m *module) addContainer(project *types.Project, s types.ServiceConfig, mai
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		c.Env = append(c.Env, name+"="+env[name])
 	}
+	for _, other := range slices.Sorted(maps.Keys(s.DependsOn)) {
+		if s.DependsOn[other].Condition == types.ServiceConditionCompletedSuccessfully {
+			m.note("left out of %s: waiting until %s has completed", s.Name, other)
+		}
+	}
 	if len(s.Ports) > 0 {
 		c.Port = int(s.Ports[0].Target)
 	}

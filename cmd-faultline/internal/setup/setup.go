@@ -104,7 +104,7 @@ func (m *module) init(o Options) error {
 	for _, c := range m.Commands {
 		m.note("%s runs %s%s", c.Name, c.main.ImportPath, c.describeClient())
 	}
-	m.note("wrote %s, in a module of its own", m.fromRoot(name))
+	m.note("wrote %s, in a module of its own; go test ./... does not include it", m.fromRoot(name))
 	if err := m.try(source); err != nil {
 		return err
 	}
@@ -144,7 +144,7 @@ func (m *module) create(name string, text []byte) error {
 	if err != nil {
 		return err
 	}
-	m.undo = append(m.undo, func() error { return os.Remove(name) })
+	m.undo = append(m.undo, func() error { return os.RemoveAll(name) }) // it may be gone already
 	_, err = f.Write(text)
 	return errors.Join(err, f.Close())
 }

@@ -160,7 +160,7 @@ services:
     volumes: ["./conf/api.yml:/etc/api.yml:ro", "data:/data", ".:/src"]
     configs: [greeting]
     cap_add: [NET_ADMIN]
-    depends_on: [worker, db]
+    depends_on: {worker: {condition: service_completed_successfully}, db: {condition: service_started}}
   worker:
     image: example.com/shop/worker:1
     hostname: jobs
@@ -183,7 +183,7 @@ configs: {greeting: {content: hello}}
 		`Env( "ADDR=:80", "BROKER=broker:29092", "MODE=compose", "TOKEN=none", ). Copy("../static", "/static"). Copy("../conf/api.yml", "/etc/api.yml"). Dir("/data"). `+
 			`File("/greeting", "hello"). StartAfter(workerCmd.Nodes()...). Ready(faultline.Listens(80))`)
 	wantAll(t, said, "left out the service proxy", "left out the service debug", "left out of web: missing.env", "left out of web: the mount at /src",
-		"left out of web: cap_add", "left out of worker: the shell")
+		"left out of web: cap_add", "waiting until worker has completed", "left out of worker: the shell")
 }
 
 func TestFailureChangesNothing(t *testing.T) {
