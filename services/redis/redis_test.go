@@ -54,12 +54,12 @@ func (s server) run(script string) error {
 			if err != nil {
 				return err
 			}
-			defer conn.Close()
+			defer func() { _ = conn.Close() }()
 			conns[words[0]] = bufio.NewReadWriter(bufio.NewReader(conn), bufio.NewWriter(conn))
 		}
 		for range max(times, 1) {
 			if got, err := ask(conns[words[0]], words[1:], want != ""); err != nil || !strings.HasPrefix(got, want) {
-				return fmt.Errorf("%s: got %s, %v, want %s", command, got, err, want)
+				return fmt.Errorf("%s: got %s, %w, want %s", command, got, err, want)
 			}
 		}
 	}
@@ -67,9 +67,9 @@ func (s server) run(script string) error {
 }
 
 func ask(conn *bufio.ReadWriter, words []string, wait bool) (string, error) {
-	fmt.Fprintf(conn, "*%d\r\n", len(words))
+	_, _ = fmt.Fprintf(conn, "*%d\r\n", len(words))
 	for _, word := range words {
-		fmt.Fprintf(conn, "$%d\r\n%s\r\n", len(word), word)
+		_, _ = fmt.Fprintf(conn, "$%d\r\n%s\r\n", len(word), word)
 	}
 	if err := conn.Flush(); err != nil || !wait {
 		return "", err

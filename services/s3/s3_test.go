@@ -35,7 +35,7 @@ func call(method, key, body string, headers ...string) answer {
 	if err != nil {
 		panic(err)
 	}
-	defer resp.Body.Close()
+	defer func() { _ = resp.Body.Close() }()
 	text, _ := io.ReadAll(resp.Body)
 	return answer{resp.StatusCode, resp.Header.Get("ETag"), string(text)}
 }
