@@ -65,6 +65,7 @@ func TestGetStarted(t *testing.T) {
 		switch {
 		case s.key == "with" && s.value == "clone": // scripts/release removes this block
 		case s.key == "with" && !*released:
+			ran++
 			s.text = "go work use .\n"
 			f.run(s, step{})
 		case s.lang == "sh":
