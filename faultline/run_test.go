@@ -223,6 +223,14 @@ func TestNondeterminismIsFound(t *testing.T) {
 	}
 }
 
+func TestScheduleThatDoesNotReplayIsNoPin(t *testing.T) {
+	t.Parallel()
+	o := runScenario(t, "no-replay", "FAULTLINE_SHRINK=off")
+	if o.wants(t, "the recorded schedule does not reproduce this failure"); strings.Contains(o.text, "faultline pin") {
+		t.Errorf("a pin is offered:\n%s", o.text)
+	}
+}
+
 func TestSweep(t *testing.T) {
 	o := runScenario(t, "pass", "FAULTLINE_SEEDS=3")
 	if o.failed {

@@ -386,6 +386,11 @@ func stateScenarios() map[string]scenario {
 			packageState++
 			e.n.Log("count", kernel.Int("n", int64(packageState)))
 		})},
+		"no-replay": {setup: plain(func(_ *testing.T, w *World, _ *echo) {
+			if !w.Sim().ChoicePoint("any").Replaying() && w.Sim().Now() > kernel.Time(time.Second) {
+				w.Fail("drawn", "only a run from a seed fails")
+			}
+		})},
 		"t-error-map-order": {setup: plain(func(t *testing.T, _ *World, e *echo) {
 			for k := range map[string]int{"a": 1, "b": 2, "c": 3, "d": 4, "e": 5, "f": 6, "g": 7, "h": 8} {
 				e.n.Log("key", kernel.Str("k", k))

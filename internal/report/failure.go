@@ -98,6 +98,9 @@ func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, 
 	if x.System != nil && len(x.System.Logs) > 0 {
 		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
 	}
+	if j.NoReplay {
+		b.WriteString("pin:      none: the recorded schedule does not reproduce this failure; pin the seed in a .seed file, and report this as a bug of faultline\n")
+	}
 	if x.System != nil && j.PinFile != "" {
 		fmt.Fprintf(b, "pin:      faultline pin%s %s\n", pinFlags(j, f), human.ShellQuote(a.Dir))
 	}

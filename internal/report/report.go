@@ -25,6 +25,7 @@ type Job struct {
 	ReplayCommand string
 	PinMismatch   string // how the failure differs from the pinned failure; empty if it does not
 	PinFile       string // where to pin the failure; empty if it is pinned
+	NoReplay      bool   // the recorded schedule does not reproduce the failure
 }
 
 // File returns the path of a file in the artifact of a seed.

@@ -123,8 +123,26 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		small.Cache = nil // a search that is resumed begins with the shrunk schedule
 		left = s.save(j, full, x.Failure, small).OrPrevious(left)
 	}
-	t.Error(s.reporter.FailureText(s.describe(j, x.Failure), full, x.Failure, left, small, note))
+	described := s.describe(j, x.Failure)
+	if small == nil && left.Dir != "" && !s.scheduleReplays(t, r, full, x.Failure) { // the shrinker checks its own result
+		described.PinFile, described.NoReplay = "", true
+	}
+	t.Error(s.reporter.FailureText(described, full, x.Failure, left, small, note))
 	s.results(t, j, x)
+}
+
+// scheduleReplays reports whether the schedule of a recorded run fails in the same way. It does not try failures
+// that a replay need not show, such as data races and hangs.
+func (s *Sweep) scheduleReplays(t *testing.T, r run.Config, full *run.Result, f *kernel.Failure) bool {
+	t.Helper()
+	if s.leakedGoroutine || isRace(f) || !shrinker.Shrinkable(full, f) {
+		return true
+	}
+	r.Replay, r.Silent = full.System.Schedule(), true
+	s.seedCrypto(t, r.Seed)
+	again := s.execute(r)
+	s.leakedGoroutine = again.System == nil
+	return again.Failure != nil && failure.Signature(again.Failure) == failure.Signature(f)
 }
 
 // record runs a failing seed again with a full trace. A run that hangs is recorded up to the event
