@@ -25,6 +25,25 @@ var publicSuites = []struct {
 		"TestContextPool", "TestErrorPool", "TestPool", "TestResultContextPool", "TestResultErrorGroup", "TestResultGroup"}},
 	// These tests sleep for milliseconds in place of waiting.
 	{module: "github.com/gammazero/workerpool@v1.1.3", known: []string{"TestOverflow", "TestReuseWorkers", "TestStop"}},
+	// These tests rely on a margin of at most 10 ms, or lose a value to a check that assert.Never has left running.
+	{module: "github.com/jellydator/ttlcache/v3@v3.4.1", known: []string{"Test_Cache_set", "Test_Cache_OnUpdate", "Test_Cache_OnInsertion", "Test_Cache_OnEviction"}},
+	{module: "github.com/alitto/pond@v1.9.2", known: []string{
+		// The library leaks a goroutine that sends to a channel without a buffer.
+		"TestGroupContextWithError", "TestGroupContextWithCanceledContext", "TestSubmitAndStopWaitFor",
+		// These tests rely on tasks that sleep for at most 10 ms.
+		"TestSubmitAndStopWithoutWaiting", "TestTrySubmit", "TestStopWithPurging", "TestPoolWithCustomStrategy", "TestMetricsAndGetters"}},
+	{module: "github.com/robfig/cron/v3@v3.0.1", known: []string{
+		// These tests fail if they start just before a full second.
+		"TestAddWhileRunningWithDelay", "TestMultipleEntries", "TestLocalTimezone", "TestNonLocalTimezone", "TestJobWithZeroTimeDoesNotRun",
+		// These tests leave a goroutine that waits for a job that never runs.
+		"TestStopCausesJobsToNotRun", "TestRemoveBeforeRunning", "TestRemoveWhileRunning",
+		// These tests rely on a margin of a few milliseconds.
+		"TestChainDelayIfStillRunning", "TestChainSkipIfStillRunning", "TestStopAndWait"}},
+	// These tests rely on a margin of at most 10 ms.
+	{module: "github.com/eapache/go-resiliency@v1.7.0", known: []string{
+		"TestShutdownSuccess", "TestBatcherMultipleBatches", "TestBreakerErrorExpiry", "TestBreakerAsyncStateTransitions"}},
+	// One test leaves a sleeper on a fake clock. In the other, the clock can run out before the test reads its ticker.
+	{module: "github.com/jonboulle/clockwork@v0.5.0", known: []string{"TestFakeClockRace", "TestFakeTicker_DeliveryOrder"}},
 	{module: "github.com/hashicorp/memberlist@v0.5.1", known: []string{
 		// These tests expect the other side to be done when Join returns, but it replies before it merges.
 		"TestMemberlist_Join_with_Labels", "TestMemberlist_JoinDifferentNetworksMultiMasks", "TestMemberlist_Join_Cancel",
