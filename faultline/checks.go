@@ -145,12 +145,10 @@ type eventually struct {
 	done   bool
 }
 
-// Eventually demands that check holds (returns nil) at least once within that
-// virtual time from the beginning of the quiet phase, when every fault is over.
-// It is asked after each event from then on, until it holds; its last error is
-// in the failure's message, so it should say what has not happened and what
-// the cluster is doing instead. It is not asked in the replay of a schedule in
-// which operations are left out.
+// Eventually requires check to return nil at least once, within the given virtual time after the
+// quiet phase begins. check runs after each event until it passes. The failure shows its last
+// error, so that error should say what is missing and what the cluster is doing. A replay that
+// leaves out operations skips the check.
 func (w *World) Eventually(name string, within time.Duration, check func() error) {
 	if !w.reserveCheck("Eventually", name, check != nil) {
 		return
@@ -189,8 +187,8 @@ func (w *World) armEventually() {
 	}
 }
 
-// HistoryCheck judges what the clients did and saw. The checkers of the module
-// check, such as linear.Map(…), are some.
+// HistoryCheck judges what the clients did and saw. The checkers of the module check, such as
+// linear.Map(…), implement it.
 //
 // The error says what is wrong. If it, or one that it wraps, has a method
 // Artifacts() map[string][]byte, the files that this returns are put into the
@@ -220,10 +218,9 @@ func (w *World) finalFiles() map[string][]byte {
 	return shows.Artifacts()
 }
 
-// ExcusingCheck is a [HistoryCheck] that does not hold everything against the
-// system: what a fault of the device explains, or what its limits left
-// undecided. The checkers of the module check are some. The summary of a sweep
-// says how often a check did so, that nothing passes in silence.
+// ExcusingCheck is a [HistoryCheck] that tolerates some results, such as a loss that a disk fault
+// explains or a search that ended undecided. The checkers of the module check implement it. The
+// summary of a sweep counts the tolerated results.
 type ExcusingCheck interface {
 	HistoryCheck
 	// CheckExcusing is Check, and calls excused with the reason for each result

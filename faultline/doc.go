@@ -71,8 +71,9 @@
 //
 // # Limits
 //
-// Ordinary programs need Linux. Tests that call Run must not be parallel, because crypto/rand is seeded
-// for the whole process. The virtual time of a run is at most 100 years.
+// Ordinary programs run on Linux. On macOS and Windows, which are experimental, they run in a container.
+// Tests that call Run must not be parallel, because crypto/rand is seeded for the whole process.
+// The virtual time of a run is at most 100 years.
 //
 // [reference]: https://github.com/hmdsefi/faultline/blob/main/docs/reference/environment.md
 package faultline

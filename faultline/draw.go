@@ -8,12 +8,9 @@ import (
 	"github.com/hmdsefi/faultline/simnet"
 )
 
-// Draw returns a number from least to most for the setup's own random
-// decisions, such as how many servers and clients there are. Unlike what
-// [World.Rand] gives it is part of the schedule, and shrinking makes it as small
-// as it can: a failure that five servers have and three as well is shown with
-// three. The name says what it is; a second call with the same name returns
-// the same.
+// Draw returns a random number from least to most, for decisions of the setup such as the number
+// of servers. Unlike the values of [World.Rand], it is part of the schedule, so shrinking reduces
+// it as far as the failure allows. Calls with the same name return the same number.
 func (w *World) Draw(name string, least, most int) int {
 	early := w.before("Draw")
 	w.usesSeed = true

@@ -99,7 +99,8 @@ func (w *World) coldStart() bool {
 
 const coldStartName = "cold start"
 
-// Saved returns what [Service.Save] of a service has returned, if this run begins from there, and otherwise nil.
+// Saved returns the result of a service's [Service.Save] if this run starts from that saved state,
+// and nil otherwise.
 func (w *World) Saved(service string) any {
 	if w.first == nil || w.first.services == nil || w.coldStart() {
 		return nil

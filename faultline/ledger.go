@@ -9,9 +9,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Ledger tells lost data that no disk has any more, which unrestricted faults can cause, from
-// data that the system has lost by a bug. It knows what the system has acknowledged, and on
-// which disks each item can still be read.
+// Ledger distinguishes data that faults destroyed on every disk from data that a bug lost. It
+// tracks which items the system has acknowledged, and which disks still hold each item.
 type Ledger struct {
 	world    *World
 	nodes    []*Node

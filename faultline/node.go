@@ -51,9 +51,9 @@ func (n *Node) Log(kind string, attrs ...kernel.Attr) {
 	n.Node.Log(kind, attrs...)
 }
 
-// Program returns the running program as type H, and false while the node is
-// down or runs another type, and for a nil node, which an invariant is given for
-// events of the world. Checks look into nodes with it.
+// Program returns the node's running program as type H, so that checks can inspect it. It returns
+// false if the node is down, runs another type, or is nil, as it is in an invariant for events of
+// the world.
 func Program[H kernel.Handler](n *Node) (H, bool) {
 	if n == nil || n.Node == nil {
 		var none H

@@ -9,11 +9,11 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Progress demands that the system makes progress during faults that leave enough of it alone.
-// Enough is a server that is up, with others a majority of the group "servers", links between it
-// and them, and a client with links to all of these. Once no fault has touched them for the time
-// within, check is called with the virtual time at which that time began. It returns an error
-// if nothing has succeeded since, such as no write. After that, the next such time begins.
+// Progress requires the system to make progress while faults spare a majority of the group
+// "servers", a client, and the links that connect one of these servers and the client to the
+// rest. Once these have been free of faults for the time within, check is called with the
+// virtual time at which that period began. It must return an error if nothing has succeeded since.
+// Then the next period begins.
 //
 // Clients must try all the time, and find the servers that work: choose within for the timeouts
 // of both. A replay stops asking at the first operation that its schedule leaves out.

@@ -25,10 +25,9 @@ func (w *World) property(call, kind, name string) *property {
 	return p
 }
 
-// Sometimes adds a property that should be true, after some event of some
-// seed: it shows that the test gets the system to where it can break. The
-// properties of a sweep are listed at its end, see also
-// [Options.RequireSometimes].
+// Sometimes adds a property that should be true after at least one event of one seed. It shows
+// that the test reaches the states where the system can break. A sweep lists its properties at the
+// end; see also [Options.RequireSometimes].
 func (w *World) Sometimes(name string, holds func() bool) {
 	if !w.reserveCheck("Sometimes", name, holds != nil) {
 		return
@@ -44,8 +43,8 @@ func (w *World) Sometimes(name string, holds func() bool) {
 	})
 }
 
-// Reachable says that a place in the code should be reached in some seed, as
-// [World.Sometimes] does of a state. Call the function that it returns there.
+// Reachable returns a function to call at a place in the code that some seed should reach. It is
+// reported like a property of [World.Sometimes].
 func (w *World) Reachable(name string) (reached func()) {
 	p := w.property("Reachable", run.PropertyReachable, name)
 	return func() {
@@ -54,9 +53,8 @@ func (w *World) Reachable(name string) (reached func()) {
 	}
 }
 
-// Unreachable says that a place in the code must never be reached. Call the
-// function that it returns there, with what is wrong: it fails the run after the
-// current event.
+// Unreachable returns a function to call at a place in the code that must never be reached. A call
+// fails the run with its message after the current event.
 func (w *World) Unreachable(name string) (reached func(format string, args ...any)) {
 	w.reserveCheck("Unreachable", name, true)
 	return func(format string, args ...any) {
@@ -65,10 +63,8 @@ func (w *World) Unreachable(name string) (reached func(format string, args ...an
 	}
 }
 
-// Always says that a condition must hold wherever the code asks for it, and that
-// it should be asked for in some seed. Call the function that it returns with the
-// condition, and with what is wrong if it does not hold: then the run fails after
-// the current event.
+// Always returns an assertion for the code to call with a condition and a message. A false
+// condition fails the run after the current event. Some seed should reach the assertion.
 func (w *World) Always(name string) (holds func(ok bool, format string, args ...any)) {
 	p := w.property("Always", run.PropertyAlways, name)
 	return func(ok bool, format string, args ...any) {

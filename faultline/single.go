@@ -95,11 +95,11 @@ func runSingle(opt Options, r runConfig) (Outcome, error) {
 	return out, x.SetupErr
 }
 
-// Signature returns what repeats of a failure have in common: its kind, its
-// check, and the place of a panic or the message without its values.
+// Signature identifies a failure across runs. It consists of the kind, the check, and either the
+// place of a panic or the message without its values.
 func Signature(f *kernel.Failure) string { return failure.Signature(f) }
 
-// Small is a schedule that was made small.
+// Small is a shrunk schedule, the result of [Shrink].
 type Small struct {
 	Schedule *fault.Schedule // what is left; nil when Note says why there is nothing
 	Note     string          // why there is nothing

@@ -26,9 +26,9 @@ func (w *World) FailStop(deliberate func(n *Node, message string) bool) {
 	}
 }
 
-// Supervise starts nodes again that exit by themselves, by [kernel.Node.Kill] or by a panic that
-// [World.FailStop] accepts, when delay has passed. Without nodes it is for all that the world has
-// so far. A node that a fault has taken down comes back when the fault ends.
+// Supervise restarts nodes after delay when they exit on their own, through [kernel.Node.Kill] or
+// a panic that [World.FailStop] accepts. Without nodes, it applies to all nodes added so far. A
+// node that a fault took down comes back when the fault ends.
 func (w *World) Supervise(delay time.Duration, nodes ...*Node) {
 	if !w.before("Supervise") {
 		return

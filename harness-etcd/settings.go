@@ -25,7 +25,7 @@ type settings struct {
 	Defragment    bool // databases are rewritten now and then
 }
 
-// draw draws options. The numbers are choices, so shrinking makes them small.
+// draw picks random settings that shrinking can reduce.
 func draw(w *faultline.World) settings {
 	return settings{
 		Members:       []int{1, 3, 3}[w.Draw("members", 0, 2)],

@@ -87,7 +87,7 @@ func (s *KV) Describe(command []byte) string {
 }
 
 // Apply carries out a put, a cas or a delete. The result is the value of the
-// key afterwards; of a cas, it begins with "ok" or "no" and a space.
+// key afterward. The result of a compare-and-swap begins with "ok" or "no" and a space.
 func (s *KV) Apply(command []byte) []byte {
 	c, ok := decodeKV(command)
 	if !ok {

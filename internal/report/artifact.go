@@ -67,7 +67,7 @@ func (a *Saved) missingParts(small *shrinker.Result) string {
 func (a *Saved) LogPass(t *testing.T) {
 	t.Helper()
 	if a.Err != nil {
-		t.Errorf("faultline: the artifact of a passing seed cannot be written, or not all of it: %v", a.Err)
+		t.Errorf("faultline: cannot write the complete artifact of a passing seed: %v", a.Err)
 	}
 	if a.Dir != "" {
 		t.Logf("faultline: artifact: %s", a.Dir)

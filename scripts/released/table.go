@@ -26,7 +26,6 @@ type bug struct {
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
 	Seeds   int    // that find it
 	Size    string // what is left after shrinking
-	Passed  int    // seeds of the clean version that were run, all of which passed
 }
 
 func (b bug) test() string { return "^" + cmp.Or(b.Test, "TestStore") + "$" }
@@ -39,14 +38,10 @@ var bugs = slices.Concat(storageBugs, raftBugs, clientBugs, etcdBugs, natsBugs)
 // table returns the table for the docs.
 func table() string {
 	var t strings.Builder
-	t.WriteString("| what happens | release with the bug | fixed in | seeds to find it | shrunk to | passes | name |\n|---|---|---|---|---|---|---|\n")
+	t.WriteString("| what happens | release with the bug | fixed in | seeds to find it | shrunk to | name |\n|---|---|---|---|---|---|\n")
 	for _, b := range bugs {
-		passes := "not measured"
-		if b.Passed > 0 {
-			passes = fmt.Sprintf("%d seeds of %s", b.Passed, b.clean())
-		}
 		module := strings.TrimPrefix(b.Module, "github.com/")
-		fmt.Fprintf(&t, "| %s | %s %s | %s | %d | %s | %s | `%s` |\n", b.What, module, b.With, b.Without, b.Seeds, cmp.Or(b.Size, "not measured"), passes, b.Name)
+		fmt.Fprintf(&t, "| %s | %s %s | %s | %d | %s | `%s` |\n", b.What, module, b.With, b.Without, b.Seeds, cmp.Or(b.Size, "not measured"), b.Name)
 	}
 	return t.String()
 }

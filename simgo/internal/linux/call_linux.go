@@ -160,7 +160,7 @@ func (v Vector) Join(file *Description) []byte {
 	return all
 }
 
-// Split fills the buffers with what was read into the result of [Vector.Join].
+// Split copies b, the result of [Vector.Join], back into the buffers.
 func (v Vector) Split(b []byte) {
 	if len(v) == 1 {
 		return
