@@ -72,7 +72,7 @@ func TestProcessesDiffer(t *testing.T) {
 	t.Parallel()
 	o := runScenario(t, "slow-process-state", "FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2")
 	o.wants(t, "--- FAIL", "runs of this seed differ between processes, and are the same within one", "in its attribute id:", "one process: ",
-		"written by:", "likeliest first:\n", "os.Getpid differs in each process", " 1 failed")
+		"written by:", "faultline vet", " 1 failed")
 	if o := runScenario(t, "slow-process-state", "FAULTLINE_SEEDS=150", "FAULTLINE_PARALLEL=2", "FAULTLINE_CHECK_DETERMINISM=0"); o.failed {
 		t.Errorf("the check ran although it is off:\n%s", o.text)
 	}

@@ -155,6 +155,23 @@ func (m *module) update(from string) error {
 	return err
 }
 
+// requireInApplication makes the application's module depend on faultline too, if its own tests import
+// faultline and its go.mod lacks it.
+func (m *module) requireInApplication(from string) error {
+	imports, err := m.run(m.root, "go", "list", "-e", "-f", "{{.TestImports}} {{.XTestImports}}", "./...")
+	if err != nil || !strings.Contains(imports, repository) {
+		return err
+	}
+	if text, err := os.ReadFile(filepath.Join(m.root, "go.mod")); err != nil || strings.Contains(string(text), repository) {
+		return err
+	}
+	testDir := m.testDir
+	defer func() { m.testDir = testDir }()
+	m.testDir = m.root
+	m.note("added faultline to go.mod, because tests of this module import it")
+	return m.update(from)
+}
+
 // require makes the test's module depend on faultline.
 func (m *module) require(from string) (err error) {
 	version := from

@@ -90,6 +90,9 @@ func (m *module) init(o Options) error {
 	if _, err := m.finishTest(); err != nil {
 		return err
 	}
+	if err := m.requireInApplication(o.From); err != nil {
+		return err
+	}
 	if len(m.Commands) == 0 {
 		m.note("found no server, so the test has a placeholder; to name one, remove %s and run faultline init -- ./cmd/NAME ARGUMENTS", m.fromRoot(m.testDir))
 		return nil

@@ -115,7 +115,7 @@ var waits = []struct {
 // reused too early. It returns how many were killed.
 func kill(seed uint64) (goroutines uint64, err error) {
 	s := &simulation{now: epoch}
-	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}, clocks: s.clocks}
+	o := runOptions{seed: seed, odds: [choiceKinds]uint32{30000, 2000, 10000}, clocks: s.clocks}
 	door.run(&o, func() {
 		defer door.end()
 		door.enterSimulator()

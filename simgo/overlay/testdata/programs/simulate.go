@@ -21,7 +21,7 @@ type simulation struct {
 // virtual time, and returns a digest of who ran when.
 func simulate(seed uint64, limit int64, mains ...func()) (turns, digest uint64) {
 	s := &simulation{now: epoch}
-	o := runOptions{seed: seed, odds: [3]uint32{30000, 2000, 10000}, clocks: s.clocks}
+	o := runOptions{seed: seed, odds: [choiceKinds]uint32{30000, 2000, 10000}, clocks: s.clocks}
 	door.run(&o, func() {
 		defer door.end()
 		door.enterSimulator()
