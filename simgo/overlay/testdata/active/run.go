@@ -16,7 +16,7 @@ func simRunTest(test func()) {
 	}
 	ended, returned := false, false
 	s := &simulation{now: epoch}
-	door.run(&runOptions{seed: 1, odds: [3]uint32{30000, 2000, 10000}, clocks: s.clocks}, func() {
+	door.run(&runOptions{seed: 1, odds: [4]uint32{30000, 2000, 10000}, clocks: s.clocks}, func() {
 		defer door.end()
 		door.enterSimulator()
 		s.start(10, func() {
