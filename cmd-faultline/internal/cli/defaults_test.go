@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-var defaultRow = regexp.MustCompile("(?m)^\\| (?:`-[a-z]`, )?`--([a-z-]+)[^|]*\\|.*?([0-9]+[a-z]*) if not given")
+var defaultRow = regexp.MustCompile("(?m)^\\| (?:`-[a-z]`, )?`--([a-z-]+)[^|]*\\|.*?; default ([0-9]+[a-z]*)")
 
 // What the page calls the default of an option is its default.
 func TestReferenceNamesDefaults(t *testing.T) {
