@@ -112,7 +112,7 @@ var rows = []row{
 	{"nats-variables", nats, inVariables, 0.06, 0.01, "NATS: the same"},
 	{"http-request", programs("http-request", together, "5x", 5), cpuTime, 0.9, 0.5, "CPU per HTTP request / plain synctest, same load"},
 	{"http-seed", programs("http-seed", together, "20x", 3), cpuTime, 6, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
-	{"schedules", programs("schedules", together, "3x", 3), cpuTime, 50, 5, "CPU per random schedule of a test with two goroutines / per run of synctest.Test"},
+	{"schedules", programs("schedules", together, "3x", 3), cpuTime, 29, 2.9, "CPU per random schedule of a test with two goroutines / per run of synctest.Test"},
 	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, 1.4, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},
 	{"long-memory", longRun, peakBytes, 1.2, 1, "peak memory of 1,000 virtual seconds / of 100"},

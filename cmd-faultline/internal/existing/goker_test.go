@@ -85,7 +85,8 @@ func TestGoKer(t *testing.T) {
 		missed[test] = true
 	}
 	report := regexp.MustCompile(`--- FAIL: (\w+)/seed=.*\n.*faultline: (deadlock|leak) at`)
-	result, out := run(t, dir, "--seeds=20")
+	// One kernel takes many minutes for 20 seeds. It counts as missed.
+	result, out := run(t, dir, "--seeds=20", "-skip=Kubernetes58107")
 	for _, m := range report.FindAllStringSubmatch(out, -1) {
 		delete(missed, m[1])
 	}
