@@ -5,24 +5,23 @@ import (
 	"unicode/utf8"
 )
 
-// Choice is one random decision that did not take its default: a message
-// dropped, a sync failed, a write torn. Together with the planned faults the
-// choices of a run are its schedule; a run given the same choices does the
-// same, whatever its probabilities say.
+// Choice is one random decision that did not take its default: a message dropped, a sync failed, a
+// write torn. A run's schedule is its planned faults and its choices. A run with the same choices
+// does the same, whatever the probabilities are.
 type Choice struct {
 	Point string // who chose what, such as "net/n1>n2/drop"
 	N     uint64 // which occurrence at that point
 	Value int64  // what was chosen; never 0, which is the default
 	Time  Time   // when it was made; not part of its identity
 
-	// Of names what the choice is about, where a component does that: a message by
-	// its link and sort and about when it is sent, see [Namer]. Then a given choice is
-	// found by it alone, also when N is another by now. 0 means that it is found by N.
+	// Of is an optional key for the subject of the choice, such as a message's link, kind and
+	// approximate send time; see [Namer]. A replay finds the choice by this key, even if N has
+	// changed. With 0, it finds the choice by N.
 	Of uint64
 }
 
-// Identity returns what a choice is found by when it is given, to compare it with
-// others: its Point, and Of or, when that is 0, N. All else is zero.
+// Identity returns the fields by which a replay finds the choice: Point, and Of or, if Of is 0, N.
+// The other fields are zero.
 func (c Choice) Identity() Choice {
 	if c.Of != 0 {
 		return Choice{Point: c.Point, Of: c.Of}
@@ -30,8 +29,8 @@ func (c Choice) Identity() Choice {
 	return Choice{Point: c.Point, N: c.N}
 }
 
-// ChoicePoint is a place where choices with the default 0 are made. Components
-// keep one for each thing they decide; see [Sim.ChoicePoint].
+// ChoicePoint is a place where choices with the default 0 are made. A component keeps a point for
+// each thing it decides; see [Sim.ChoicePoint].
 type ChoicePoint struct {
 	sim    *Sim
 	name   string
@@ -60,9 +59,9 @@ type replayed struct {
 	met bool
 }
 
-// ChoicePoint returns the choice point with that name; equal names give
-// points that decide alike. Keep it: making one is slow. A name that is not valid
-// UTF-8 is a misuse, because a schedule could not say it.
+// ChoicePoint returns the choice point with that name; equal names give points that decide alike.
+// Creating a point is slow, so keep it. A name that is not valid UTF-8 is a misuse, because a
+// schedule cannot store it.
 func (s *Sim) ChoicePoint(name string) *ChoicePoint {
 	if !utf8.ValidString(name) {
 		s.Misuse(fmt.Errorf("kernel: a choice point cannot be called %q: it is not valid UTF-8", name))
@@ -77,19 +76,17 @@ func (s *Sim) ChoicePoint(name string) *ChoicePoint {
 // Stream returns the stream of the same name, to draw from.
 func (p *ChoicePoint) Stream() Stream { return p.sim.Again(p.stream) }
 
-// Replaying reports whether choices are given. Then the drawn values do not
-// count, and a component must ask at every occurrence, also where its
-// probabilities say that nothing can happen.
+// Replaying reports whether the run replays given choices. Drawn values are then ignored, and a
+// component must ask at every occurrence, even if its probability is 0.
 func (p *ChoicePoint) Replaying() bool { return p.sim.replay != nil && !p.sim.Redrawn() }
 
-// Settle decides occurrence n. drawn is what the seed says: it is the answer,
-// unless choices were given to the run, which then decide alone. An answer
-// other than the default 0 is recorded.
+// Settle decides occurrence n. It returns drawn, the value from the seed, unless the run replays
+// given choices, which then decide alone. An answer other than the default 0 is recorded.
 func (p *ChoicePoint) Settle(n uint64, drawn int64) int64 { return p.SettleOf(n, 0, drawn) }
 
-// SettleOf is [ChoicePoint.Settle] for an occurrence that is about something with
-// a name of its own, see [Choice.Of]. No two occurrences of a run may have the
-// same name; 0 is none. A choice that is given by name goes before one by number.
+// SettleOf is [ChoicePoint.Settle] for an occurrence with a key; see [Choice.Of]. Keys must be
+// unique in a run, and 0 means no key. A choice given by key takes precedence over a choice given
+// by number.
 func (p *ChoicePoint) SettleOf(n, of uint64, drawn int64) int64 {
 	s := p.sim
 	if s.replay != nil && !s.Redrawn() {
@@ -109,10 +106,9 @@ func (p *ChoicePoint) SettleOf(n, of uint64, drawn int64) int64 {
 	return drawn
 }
 
-// SettleRenamed decides an occurrence for which [ChoicePoint.SettleOf] has found no
-// given choice. It takes the one that was recorded for occurrence n under another
-// name, if that has not come up and isGone reports that nothing in this run can have
-// the name: what the choice is about was renamed in the program since.
+// SettleRenamed decides an occurrence for which [ChoicePoint.SettleOf] has found no given choice.
+// It handles renames in the program. It uses the choice recorded for occurrence n under another
+// key, if that key has not come up and isGone reports that it cannot occur in this run.
 func (p *ChoicePoint) SettleRenamed(n, of uint64, isGone func(Choice) bool) int64 {
 	g := p.given[occurrence{n: n, named: true}]
 	if g == nil || g.met || !isGone(g.Choice) {

@@ -99,9 +99,8 @@ func (s *Sim) SetStart(t time.Time) {
 	s.start = t.UTC()
 }
 
-// Monotonic returns the node's monotonic clock: the time since the machine was
-// switched on, at the node's own rate. It never goes backwards, not even over
-// a restart; it starts at 0.
+// Monotonic returns the node's monotonic clock: the time since the machine was switched on, at the
+// node's own rate. It starts at 0 and never goes backwards, even across a restart.
 func (n *Node) Monotonic() time.Duration {
 	d := n.mono.read(n.sim.now)
 	if n.odd.tick > 0 {

@@ -21,26 +21,23 @@
 //
 // # Order
 //
-// Events run in the order of their times. Events of one instant run in an order
-// that is a choice of the seed: each node draws the places of its own events
-// from a stream of its own, so that an event more or less on one node leaves
-// the order among the others as it was. [Sim.ScheduleKeyed] gives the place
-// explicitly. What is scheduled for the past runs now.
+// Events run in the order of their times. The seed decides the order of events at the same instant. Each
+// node draws its events' positions from its own stream, so an extra event on one node does not reorder
+// the other nodes' events. [Sim.ScheduleKeyed] sets the position explicitly. An event scheduled in the
+// past runs now.
 //
 // After the work of an event come, in this order: [Config.Settle], the
 // deferred calls of procs that it ended, and the invariants.
 //
 // # Choices
 //
-// Every decision is a pure function of the seed, the name of a [Stream] and a
-// number. Nothing is consumed, so that a decision that is no longer made
-// changes no other. A [ChoicePoint] is for decisions that mostly take a default
-// (a message is delivered, a sync succeeds): what was decided otherwise can be
-// listed, edited, and given to a later run with [Config.Replay].
+// Every decision is a pure function of the seed, the name of a [Stream] and a number. Nothing is
+// consumed, so removing a decision changes no other decision. A [ChoicePoint] is for decisions that
+// mostly take a default (a message is delivered, a sync succeeds): the exceptions can be listed,
+// edited, and given to a later run with [Config.Replay].
 //
-// A number that counts moves when something comes in between. What comes up often,
-// such as messages, is numbered by a [Namer] instead, which goes by what it is and about
-// when it happens, so that one more or less leaves the others as they were.
+// A counter would shift whenever something is inserted. A [Namer] therefore keys frequent occurrences,
+// such as messages, by kind and approximate time, so an extra message does not affect the others.
 //
 // # Nodes
 //
@@ -51,13 +48,11 @@
 //
 //   - [Node.Kill] ends the process; [Node.PowerLoss] also tells the machine's
 //     modules that memory is lost.
-//   - From the crash on, nothing happens in the name of that incarnation: its
-//     timers and procs are dead, its events vanish, and what it still asks
-//     for, also later in the event that crashed it, is inert. Inert calls
-//     change nothing, and leave a record.
-//   - [Node.Pause] makes what comes up for the node wait. [Node.Resume] runs
-//     it, at the instant of the call, in the order in which it was due, before
-//     everything else of that instant. [Device] events do not wait.
+//   - After a crash the incarnation does nothing: its timers and procs end, and its events are dropped.
+//     Its further calls are inert, even in the event that crashed it. Inert calls change nothing, and
+//     leave a record.
+//   - [Node.Pause] holds the node's events. [Node.Resume] runs them at once, in the order in which they
+//     were due, before the other events of that instant. [Device] events do not wait.
 //   - [Node.Start] is an event of its own at the current time.
 //   - [Node.SetCost] makes a node slow: each of its events takes virtual time.
 //
@@ -65,10 +60,9 @@
 //
 // # Timers
 //
-// A [Timer] runs on its node's monotonic clock, fires once, and can be armed
-// again at any time. Its place among the events of one instant is drawn when it
-// is armed. A timer that is put off time and again, or used for long and short
-// waits in turn, occupies the queue with two keys at most.
+// A [Timer] runs on its node's monotonic clock, fires once, and can be armed again at any time. Its
+// place among the events of one instant is drawn when it is armed. A timer that is postponed
+// repeatedly, or alternates between long and short waits, has at most two queue entries.
 //
 // # Clocks
 //
@@ -82,14 +76,12 @@
 //
 // # Procs
 //
-// A [Proc] is a coroutine. It runs until it waits by one of its own methods,
-// and it is never interrupted in between. If its node crashes, or at the end of
-// the run, its function does not return from the wait: deferred calls run, and
-// all that they ask of the node or the proc is inert and returns at once. What
-// they do is never a failure of the run: not a panic, and not a call of [Sim.Fail].
-// A recover in the program does not see this. Deferred calls run right after the
-// event that crashed the node. A message and a timeout of one instant come in
-// an order that the seed chooses; the message is not lost.
+// A [Proc] is a coroutine. It runs until it waits by one of its own methods, and it is never interrupted
+// in between. If its node crashes, or at the end of the run, its function does not return from the wait:
+// deferred calls run, and all that they ask of the node or the proc is inert and returns at once. They
+// cannot fail the run, by a panic or by [Sim.Fail]. A recover in the program does not see the unwinding.
+// Deferred calls run right after the event that crashed the node. A message and a timeout of one instant
+// come in an order that the seed chooses; the message is not lost.
 //
 // # Failures
 //
@@ -108,16 +100,15 @@
 // 1 GiB. The hash is the same at both. Each record has its event, and each
 // event the event that scheduled it, its cause.
 //
-// The trace shows that two runs did the same as far as their records tell:
-// state that is never logged, and never reaches an event, is not compared.
+// Equal traces mean only equal records: state that is never logged, and never reaches an event, is not
+// compared.
 //
 // # Driving a run from outside
 //
-// [Sim.Run], [Sim.RunFor] and [Sim.RunUntil] run many events. [Sim.Next],
-// [Sim.Step] and [Sim.AdvanceTo] run them one by one, and [Sim.Enter] is the
-// way in for code beside the simulator. Cutting a run into parts does not change
-// it. Any goroutine may drive, one at a time; a second one, or a call of these
-// methods from inside the run, is turned away and fails the run.
+// [Sim.Run], [Sim.RunFor] and [Sim.RunUntil] run many events. [Sim.Next], [Sim.Step] and
+// [Sim.AdvanceTo] run them one by one, and [Sim.Enter] is the entry point for code outside the
+// simulator. Splitting a run into parts does not change it. Any goroutine may drive, one at a time; a
+// concurrent call, or a call from inside the run, is refused and fails the run.
 //
 // # Limits
 //
@@ -128,12 +119,11 @@
 //     [Config.Progress].
 //   - State outside a node's program (a package variable) survives its crash.
 //   - Messages are handed over by reference.
-//   - A stopped timer's key stays in the queue until it comes up: memory grows
-//     with the number of different timers armed per longest duration.
-//   - A timer that is armed again and again for an ever earlier instant, without
-//     firing, queues a key each time.
+//   - A stopped timer stays in the queue until it is due, so memory grows with the number of timers
+//     armed within the longest timeout.
+//   - A timer that is reset to ever earlier deadlines adds a queue entry each time.
 //   - A node's clocks stay within 292 years of the epoch, and drift between
 //     half and twice the true rate.
-//   - What a deferred call of a dead proc does outside its node and proc (to
-//     other nodes, to shared signals) is not inert, unless the run is over.
+//   - A dead proc's deferred calls can still affect other nodes and shared signals, unless the run is
+//     over.
 package kernel

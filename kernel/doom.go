@@ -24,8 +24,8 @@ func (s *Sim) unwind() {
 	}
 }
 
-// Unwinding reports whether the deferred calls of a proc run whose time is over. They are
-// no actions of the system under test: no process is left that could act.
+// Unwinding reports whether a dead proc's deferred calls are running. They are not actions of the
+// system under test, because the process is gone.
 func (s *Sim) Unwinding() bool { return s.unwound != nil }
 
 // refuse reports whether a dead proc's deferred call asks for something, which then is inert.
@@ -68,10 +68,9 @@ func (p *Proc) end() {
 	p.done = true
 }
 
-// Close ends every proc that still runs. The run's results stay readable;
-// going on with it is inert, and so is everything that the procs' deferred
-// calls ask. [Sim.Run] closes by itself. From inside the run it must not be
-// called: use [Sim.Stop].
+// Close ends every proc that still runs. The run's results stay readable. Further calls are inert,
+// including the procs' deferred calls. [Sim.Run] calls Close itself. From inside the run, use
+// [Sim.Stop] instead.
 func (s *Sim) Close() {
 	if !s.enter() {
 		return

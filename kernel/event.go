@@ -72,11 +72,10 @@ func (b *slab) release(i uint32) {
 	b.free = append(b.free, i)
 }
 
-// Schedule runs ev at the virtual time at, which is moved up to now when it
-// has passed; one at [MaxTime] never runs. The event belongs to node on, or to the world when on is nil,
-// and scope says what becomes of it when that node crashes or is paused. A
-// [ThisBoot] event of a node that is not running is inert at once. Among
-// events of one instant the order is a choice of the node's own stream.
+// Schedule runs ev at virtual time at, or now if that time has passed. An event at [MaxTime] never runs.
+// The event belongs to node on, or to the world when on is nil, and scope says what becomes of it when
+// that node crashes or is paused. A [ThisBoot] event of a node that is not running is inert at once.
+// Among events of one instant the order is a choice of the node's own stream.
 func (s *Sim) Schedule(at Time, on *Node, scope Scope, ev Event) {
 	if s.Unwinding() && s.refuseEvent(ev, on) { // before it draws
 		return
@@ -84,10 +83,9 @@ func (s *Sim) Schedule(at Time, on *Node, scope Scope, ev Event) {
 	s.ScheduleKeyed(at, on, scope, s.tie(on), ev)
 }
 
-// ScheduleKeyed is [Sim.Schedule] with the place among events of the same
-// instant given by the caller: the smaller tie first. Components that give
-// each choice an identity of its own (a message on a link, a planned fault)
-// draw it from their own stream.
+// ScheduleKeyed is [Sim.Schedule] with an explicit order among events of the same instant: the
+// smaller tie runs first. Components that key their choices (a message on a link, a planned fault)
+// draw tie from their own stream.
 func (s *Sim) ScheduleKeyed(at Time, on *Node, scope Scope, tie uint32, ev Event) {
 	if s.Unwinding() && s.refuseEvent(ev, on) {
 		return

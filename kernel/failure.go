@@ -29,9 +29,9 @@ func (f *Failure) Error() string {
 	return fmt.Sprintf("%s %q failed at %v, event %d: %s", f.Kind, f.Check, f.Time, f.Event, f.Message)
 }
 
-// Fail ends the run with f after the current event; time, event and node are
-// filled in. Only the first failure of a run counts, and what a dead proc's deferred
-// calls do, such as a panic, is none.
+// Fail ends the run with f after the current event; time, event and node are filled in. Only the
+// first failure of a run counts. Failures in a dead proc's deferred calls, such as panics, are
+// ignored.
 func (s *Sim) Fail(f Failure) {
 	if s.failure != nil || s.Unwinding() {
 		return

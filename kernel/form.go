@@ -7,10 +7,9 @@ import (
 	"slices"
 )
 
-// Form is the shape of a record that is written often: its kind, and the key
-// and type of each attribute. What a form writes is read like any record, and
-// takes about half of the time and space. Make forms once, at setup, with
-// [Sim.Form].
+// Form is the shape of a record that is written often: its kind, and the key and type of each
+// attribute. Its records read like any others, and take about half the time and space. Make forms
+// once, at setup, with [Sim.Form].
 type Form struct {
 	sim    *Sim
 	kind   Sym
@@ -22,7 +21,7 @@ type Form struct {
 
 // Field is an attribute of a [Form].
 type Field struct {
-	Key  Sym      // what it is called
+	Key  Sym      // its name
 	Type AttrType // of its value; AttrString is an interned text
 }
 
@@ -64,11 +63,10 @@ func (t AttrType) code() uint64 {
 	return [...]uint64{AttrInt: attrInt, AttrUint: attrUint, AttrDur: attrDur, AttrBool: attrBool, AttrString: attrSym, AttrHash: attrHash}[t]
 }
 
-// Emit writes a record about node on, which may be nil, at the current time
-// and event. There must be one value for each of the form's attributes, in
-// their order: signed numbers and durations converted to uint64, a truth value
-// as 0 or 1, a [Sym] as its number. Another number of values is a misuse, see
-// [Sim.Misuse], and writes nothing.
+// Emit writes a record about node on, which may be nil, at the current time and event. There must
+// be one value for each of the form's attributes, in their order: signed numbers and durations
+// converted to uint64, a bool as 0 or 1, a [Sym] as its number. A wrong number of values is a
+// misuse, see [Sim.Misuse], and writes nothing.
 func (f *Form) Emit(on *Node, values ...uint64) {
 	s, types := f.sim, f.types
 	t := &s.trace

@@ -1,9 +1,8 @@
 package kernel
 
-// Handler is a node's program, written as callbacks. The simulator calls them
-// one at a time; each must return without blocking. A handler belongs to one
-// incarnation of its node: after a crash the node's [Factory] makes a new one,
-// and what is to survive must be on the node's disk.
+// Handler is a node's program, written as callbacks. The simulator calls them one at a time; each
+// must return without blocking. A handler belongs to one incarnation of its node: after a crash the
+// node's [Factory] makes a new handler, and only the node's disk survives.
 type Handler interface {
 	// Start is called once, when the incarnation starts.
 	Start()

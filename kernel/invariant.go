@@ -5,11 +5,11 @@ import (
 	"fmt"
 )
 
-// HoldsUntil is what a check of [Sim.Invariant] returns if it holds now and cannot
-// fail before that time: it is not called until then. [MaxTime] means never again.
+// HoldsUntil is returned by an invariant that holds and cannot fail before the given time.
+// [Sim.Invariant] skips the check until then. [MaxTime] means never again.
 type HoldsUntil Time
 
-// Error says so, for code that takes it for a failure.
+// Error describes the value, for code that treats it as an error.
 func (h HoldsUntil) Error() string { return "the check holds until " + Time(h).String() }
 
 // invariant is a check that must hold after every event.
@@ -30,12 +30,11 @@ type InvariantStats struct {
 	Cost int64  // in units of Config.Stopwatch, 0 without one
 }
 
-// Invariant adds a check that is called after every event, in the order in
-// which invariants were added. n is the node that the event ran on, nil for
-// events of the world, so that a check can look only at what may have changed.
-// An error other than [HoldsUntil] ends the run; its text is the failure's message.
-// With nodes given, it is called only after events on those. Names that [CheckName]
-// does not take and repeated ones are setup errors, and so is a check that is nil.
+// Invariant adds a check that is called after every event, in the order in which invariants were
+// added. n is the node that the event ran on, nil for events of the world, so that a check can look
+// only at what may have changed. An error other than [HoldsUntil] ends the run; its text is the
+// failure's message. If nodes are given, the check runs only after their events. An invalid name
+// (see [CheckName]), a duplicate name and a nil check are setup errors.
 func (s *Sim) Invariant(name string, check func(n *Node) error, nodes ...*Node) {
 	if s.refuse("invariant", nil) {
 		return
@@ -122,8 +121,8 @@ func (s *Sim) judge(n *Node) {
 	s.judging = 0
 }
 
-// Guard calls check in the name of a check outside the run's events: a panic
-// in it fails the run under that name, with its stack.
+// Guard calls check outside the run's events. A panic in check fails the run under the given name,
+// with its stack.
 func (s *Sim) Guard(name string, check func() error) (err error) {
 	s.guard = name
 	s.guarded(func() { err = check() })

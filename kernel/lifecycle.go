@@ -23,12 +23,11 @@ const (
 	Resumed
 )
 
-// Lifecycle hears of the changes of a node's process. Modules that keep state
-// for a machine (its disk, its network port) implement it.
+// Lifecycle is notified when a node's process changes. Modules that keep state for a machine (its
+// disk, its network port) implement it.
 type Lifecycle interface {
-	// NodeChanged is called on the simulator's stack, when the node's State
-	// and Boot are already the new ones. For [Started] it comes before the
-	// program is made.
+	// NodeChanged is called on the simulator's stack, after the node's State and Boot have changed.
+	// For [Started] it is called before the program is created.
 	NodeChanged(n *Node, c Change)
 }
 
@@ -57,7 +56,7 @@ func (n *Node) Start() {
 	n.sim.Schedule(n.sim.now, n, Device, Func(n.startNow))
 }
 
-// CancelStart takes back a start that has not happened yet, such as the start by [Sim.AddNode].
+// CancelStart cancels a pending start, such as the start by [Sim.AddNode].
 func (n *Node) CancelStart() { n.starting = false }
 
 func (n *Node) startNow() {
@@ -89,13 +88,12 @@ func (n *Node) startNow() {
 // Kill ends the node's process; its machine stays on. What the process wrote
 // to files is still in the page cache. On a node that is down it is inert.
 //
-// A node may crash itself: from that call on, all that the running event asks
-// of the simulator in the node's name is inert, and the event ends as usual.
+// A node may crash itself: the event then runs to its end, but its further calls for the node are
+// inert.
 func (n *Node) Kill() { n.crash(Killed, n.sim.syms.kill) }
 
-// PowerLoss takes the power from the node's machine: the process ends and
-// everything in memory is lost, see [Node.Kill] for the rest. It also works on
-// a machine whose process is down, because its page cache is lost then.
+// PowerLoss cuts the machine's power: the process ends as in [Node.Kill], and all memory is lost.
+// It also works while the process is down, and then loses the page cache.
 func (n *Node) PowerLoss() { n.crash(PowerLost, n.sim.syms.powerLoss) }
 
 func (n *Node) crash(c Change, kind Sym) {
@@ -148,9 +146,9 @@ func (n *Node) Pause() {
 // it is inert.
 func (n *Node) Resume() { n.resume(func() []uint32 { return nil }) }
 
-// ResumeTimersLast is [Node.Resume], but timers that have expired fire after
-// everything else that waited, as in a process that reads its sockets first. It
-// can serve a request for which a timer was to end its lease.
+// ResumeTimersLast is [Node.Resume], but timers that have expired fire after everything else that
+// waited, as in a process that reads its sockets first. The node may then serve a request before
+// the timer that ends its lease.
 func (n *Node) ResumeTimersLast() {
 	n.resume(func() []uint32 {
 		n.moveTimersBack()

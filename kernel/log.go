@@ -11,7 +11,7 @@ func Str(key, v string) Attr { return Attr{Key: key, Type: AttrString, Text: v} 
 // Dur makes a duration attribute for [Node.Log].
 func Dur(key string, v time.Duration) Attr { return Attr{Key: key, Type: AttrDur, Num: int64(v)} }
 
-// Bool makes a truth-value attribute for [Node.Log].
+// Bool makes a boolean attribute for [Node.Log].
 func Bool(key string, v bool) Attr {
 	a := Attr{Key: key, Type: AttrBool}
 	if v {
@@ -20,8 +20,7 @@ func Bool(key string, v bool) Attr {
 	return a
 }
 
-// Log adds a record of the user's own kind that is about no node; see
-// [Node.Log].
+// Log adds a user-defined record that belongs to no node; see [Node.Log].
 func (s *Sim) Log(kind string, attrs ...Attr) { s.log(nil, kind, attrs) }
 
 func (s *Sim) log(n *Node, kind string, attrs []Attr) {

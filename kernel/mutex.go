@@ -38,7 +38,7 @@ func (m *Mutex) Unlock() {
 	m.locked = m.line.next()
 }
 
-// Cond is a condition that procs wait for, like [sync.Cond]: what it is about is guarded by L.
+// Cond is a condition variable for procs, like [sync.Cond]. L guards the condition.
 type Cond struct {
 	L    *Mutex
 	line waitLine
@@ -52,8 +52,8 @@ func (c *Cond) Wait(p *Proc) {
 	c.L.Lock(p)
 }
 
-// WaitTimeout is [Cond.Wait] that gives up when d has passed on the node's monotonic clock. It
-// reports whether it was woken before.
+// WaitTimeout is like [Cond.Wait] with a timeout of d on the node's monotonic clock. It reports
+// whether the proc was woken in time.
 func (c *Cond) WaitTimeout(p *Proc, d time.Duration) bool {
 	c.L.Unlock()
 	woken := c.line.waitTimeout(p, d)

@@ -8,11 +8,9 @@ import (
 	"unicode/utf8"
 )
 
-// CheckName returns nil if a name, of a node, a check or a role for example, can
-// be written to a file, read back as it was, and shown in a line: it is not
-// empty, is valid UTF-8, and has no control character, no separator of lines, and
-// none of the characters that turn the direction of the text after them (U+202A to
-// U+202E, U+2066 to U+2069). Otherwise the error says what is wrong with it.
+// CheckName returns an error unless the name of a node, check or role is safe to store in a file
+// and to print on one line. A valid name is nonempty UTF-8 without control characters, line
+// separators or bidirectional controls (U+202A to U+202E, U+2066 to U+2069).
 func CheckName(name string) error {
 	if name == "" {
 		return errors.New("it is empty")

@@ -49,10 +49,9 @@ type Node struct {
 	watch    []Lifecycle
 }
 
-// AddNode adds a node that starts at once, as an event of its own: factory
-// makes its program and [Handler.Start] is called. A name that [CheckName] does
-// not take, that has white space, '/', '>' or '*' in it, or that is already used is
-// a setup error, see [Sim.Err]; the node returned then is never started.
+// AddNode adds a node that starts at once, as an event of its own: factory makes its program and
+// [Handler.Start] is called. The name must pass [CheckName], be unique, and contain no white space,
+// '/', '>' or '*'. Any other name is a setup error (see [Sim.Err]), and the node never starts.
 func (s *Sim) AddNode(name string, factory Factory) *Node {
 	n := s.AddMachine(name, factory)
 	if s.byName[name] == n && factory != nil {
@@ -124,7 +123,7 @@ func (n *Node) Boot() int { return int(n.boot) }
 // use it to look into the node's state.
 func (n *Node) Handler() Handler { return n.handler }
 
-// Factory returns what makes the node's program at its next start.
+// Factory returns the factory for the node's next start.
 func (n *Node) Factory() Factory { return n.factory }
 
 // SetFactory replaces the node's program from its next start on, for example
@@ -154,16 +153,14 @@ func (n *Node) Rand() *rand.Rand {
 	return n.rng
 }
 
-// Log adds a record of the user's own kind to the trace. kind should be short
-// and without a slash; kinds with one belong to faultline's modules. attrs are
-// made by [Int], [Str], [Dur] and [Bool].
+// Log adds a record of a user-defined kind to the trace. kind should be short and have no slash;
+// kinds with a slash are reserved for faultline. attrs are made by [Int], [Str], [Dur] and [Bool].
 func (n *Node) Log(kind string, attrs ...Attr) {
 	n.sim.log(n, kind, attrs)
 }
 
-// Point marks a named place in the node's code. It is traced, and faults can
-// be aimed at it: if one crashes the node here, everything that this event
-// still asks of the simulator is inert.
+// Point marks a named place in the node's code. It is traced, and faults can target it. If a fault
+// crashes the node here, the event's further calls are inert.
 func (n *Node) Point(name string) {
 	s := n.sim
 	if s.Unwinding() || !n.Alive() {
@@ -182,8 +179,8 @@ func (s *Sim) OnPoint(f func(n *Node, point string)) {
 	}
 }
 
-// Deliver hands a message to the node's program, within the current event. It
-// reports whether there was one; network modules call it.
+// Deliver hands a message to the node's program, within the current event. It reports whether a
+// program was running. Network modules call it.
 func (n *Node) Deliver(from string, msg any) bool {
 	if n.state != Up || n.handler == nil || n.sim.refuse("deliver", n) {
 		return false

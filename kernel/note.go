@@ -9,10 +9,8 @@ type note struct {
 	attr  Attr
 }
 
-// Annotate adds a text to the record that was written last, which
-// [Sim.Records] shows as an attribute after the others. It is no part of the
-// trace, and so not of the hash: a run with texts is the same run without.
-// A run keeps such texts at [LevelFull] only, and up to 64 MiB of them.
+// Annotate adds text to the last record, which [Sim.Records] shows as its last attribute. The text
+// changes neither the run nor its hash. A run keeps annotations only at [LevelFull], up to 64 MiB.
 func (s *Sim) Annotate(key, text string) {
 	t := &s.trace
 	if t.off || t.level != LevelFull || t.cut || t.records == 0 || t.noted+len(text) > maxNotes {

@@ -23,11 +23,10 @@ type timerError struct {
 	draws       Seq
 }
 
-// StopClocks says which of the node's clocks stand still from now on; those
-// that do not, run on from where they are, so that a clock that stood is behind
-// by as much (see [Node.StepClock]). While the monotonic clock stands, no timer of the node fires: together
-// with [Node.Pause] it is a machine that is suspended, whose timers keep what
-// they had left. It also works while the node is down.
+// StopClocks sets which of the node's clocks are stopped. A restarted clock continues from its last
+// reading, so it lags by the time it was stopped (see [Node.StepClock]). No timer fires while the monotonic
+// clock is stopped. With [Node.Pause], this models a suspended machine, whose timers keep their remaining
+// time. It also works while the node is down.
 func (n *Node) StopClocks(wall, monotonic bool) {
 	s := n.sim
 	if s.refuse("clock", n) {
@@ -41,11 +40,10 @@ func (n *Node) StopClocks(wall, monotonic bool) {
 // ClocksStopped returns which of the node's clocks stand still.
 func (n *Node) ClocksStopped() (wall, monotonic bool) { return n.odd.stopWall, n.odd.stopMono }
 
-// SetTick makes the node's clocks coarse: [Node.Now] and [Node.Monotonic] show
-// whole multiples of d, rounded down, so that events within one tick have equal
-// timestamps. The monotonic clock waits for the first one that is not before what
-// it has shown. Timers stay exact. 0 makes the clocks fine again. The error says
-// when d is negative; nothing changes then.
+// SetTick makes the node's clocks coarse: [Node.Now] and [Node.Monotonic] show whole multiples of
+// d, rounded down, so that events within one tick have equal timestamps. The monotonic clock still
+// never goes backwards. Timers stay exact. 0 makes the clocks fine again. The error says when d is
+// negative; nothing changes then.
 func (n *Node) SetTick(d time.Duration) error {
 	if d < 0 {
 		return fmt.Errorf("kernel: the tick of node %s is %v; it must not be negative", n.name, d)
@@ -75,11 +73,9 @@ func (o *oddClock) round(d time.Duration) time.Duration {
 	return d - rest
 }
 
-// SetTimerError makes timers that are armed from now on fire up to early too
-// early, but not in the first half of their time, or up to late too late on the
-// node's monotonic clock, each by an amount drawn from the stream. So code that
-// waits until a clock shows a time, and then for what is left, gets there. Zeros make them exact again. The error says when one is
-// negative; nothing changes then.
+// SetTimerError makes timers armed from now on inexact, by amounts drawn from the stream. A timer fires up to early before its
+// deadline or up to late after it, on the node's monotonic clock. It never fires in the first half of its duration, so a loop that
+// waits for the remaining time ends. Zeros make timers exact again. A negative value is an error and changes nothing.
 func (n *Node) SetTimerError(early, late time.Duration, from Stream) error {
 	if early < 0 || late < 0 {
 		return fmt.Errorf("kernel: the timers of node %s are to be %v early and %v late; neither may be negative", n.name, early, late)

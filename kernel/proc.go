@@ -8,10 +8,9 @@ import (
 	"time"
 )
 
-// Proc is a sequential program that looks as if it blocked: a coroutine that
-// the simulator resumes. It runs on one stack with everything else, so it
-// needs no locks. It must wait only through its own methods: a real channel,
-// mutex or sleep stops the whole simulation.
+// Proc is a sequential program that appears to block: a coroutine that the simulator resumes. It
+// runs on one stack with everything else, so it needs no locks. It must wait only through its own
+// methods: a real channel, mutex or sleep stops the whole simulation.
 //
 // A proc ends when its function returns, when its node crashes or at the end
 // of the run. In the last two cases the function does not return: its deferred
@@ -266,8 +265,8 @@ func (p *Proc) Recv() (from string, msg any) {
 	return from, msg
 }
 
-// RecvTimeout is [Proc.Recv] that gives up when d has passed on the node's
-// monotonic clock; ok says whether there was a message.
+// RecvTimeout is like [Proc.Recv] with a timeout of d on the node's monotonic clock; ok reports
+// whether there was a message.
 func (p *Proc) RecvTimeout(d time.Duration) (from string, msg any, ok bool) {
 	if p.inbox.empty() && p.mayWait() {
 		p.timer.Reset(d)
@@ -275,10 +274,9 @@ func (p *Proc) RecvTimeout(d time.Duration) (from string, msg any, ok bool) {
 	return p.recv()
 }
 
-// Await waits for a message that accept takes, until d has passed on the node's
-// monotonic clock, and reports whether there was one. It is how a client waits
-// for the answer to one request: messages that accept does not take, such as
-// late answers to earlier requests, are lost.
+// Await waits for a message for which accept returns true, and reports whether it came within d on
+// the node's monotonic clock. A client uses it to wait for a reply. Other messages, such as late
+// replies to earlier requests, are discarded.
 func (p *Proc) Await(d time.Duration, accept func(from string, msg any) bool) bool {
 	until := p.node.Monotonic() + d
 	for {

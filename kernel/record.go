@@ -22,7 +22,7 @@ type Record struct {
 
 // Attr is one attribute of a record.
 type Attr struct {
-	Key  string   // what it is called
+	Key  string   // its name
 	Type AttrType // says which of the next two holds the value
 	Num  int64    // all types but AttrString; unsigned ones are reinterpreted
 	Text string   // AttrString
@@ -69,10 +69,9 @@ func (r *Record) Get(key string) (Attr, bool) {
 	return Attr{}, false
 }
 
-// Records returns the trace in order; it is empty unless the run's level is
-// [LevelFull]. The records' Attrs are valid until the next one. Beyond 1 GiB
-// of encoded trace nothing more is kept, and [Sim.TraceCut] says so. It must
-// not be called while a record is being written.
+// Records returns the trace in order; it is empty unless the run's level is [LevelFull]. A record's
+// Attrs are valid until the next iteration. Beyond 1 GiB of encoded trace nothing more is kept, and
+// [Sim.TraceCut] says so. It must not be called while a record is being written.
 func (s *Sim) Records() iter.Seq[Record] {
 	s.trace.flush()
 	return func(yield func(Record) bool) {

@@ -2,21 +2,19 @@ package kernel
 
 import "slices"
 
-// Redraw is a moment from which on a run draws anew. Up to it the run is the
-// one of its seed and its given choices; from it on the choice points are as if
-// nothing were given, and they and [Sim.Stream] draw something else for each
-// salt. It is for asking how the run could have gone on. Generators that were
-// made before go on as they were.
+// Redraw makes a run diverge at a given time, to explore how else it could have continued. Until
+// then the run follows its seed and given choices. Afterward, choice points ignore the given
+// choices, and they and [Sim.Stream] draw different values for each salt. Generators created
+// earlier are unaffected.
 type Redraw struct {
 	At   Time   // the moment
-	Salt uint64 // tells continuations apart; 0 means that there is none
+	Salt uint64 // selects the continuation; 0 means no redraw
 }
 
 // Redrawn reports whether the moment of [Config.Redraw] has come.
 func (s *Sim) Redrawn() bool { return s.cfg.Redraw.Salt != 0 && s.now >= s.cfg.Redraw.At }
 
-// Again returns the stream to draw from in place of st: st itself, unless the
-// run draws anew.
+// Again returns the stream that replaces st after a redraw, and st itself before.
 func (s *Sim) Again(st Stream) Stream {
 	if s.redraws {
 		return s.redrawn(st)
@@ -39,8 +37,7 @@ func (s *Sim) redrawn(st Stream) Stream {
 
 func (s Stream) salted(salt uint64) Stream { return Stream{mix64(s.key ^ mix64(salt+golden))} }
 
-// Branch is a moment from which on a run draws from another seed, see
-// [Config.Branches].
+// Branch switches a run to another seed at a given time, see [Config.Branches].
 type Branch struct {
 	At   Time
 	Seed uint64

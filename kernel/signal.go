@@ -2,17 +2,16 @@ package kernel
 
 import "time"
 
-// Signal wakes procs that wait for something to be done: the proc's side of an
-// operation that completes later. The zero value is ready and not set. A
-// signal is set once; waiting for a set one returns at once.
+// Signal lets procs wait for an operation that completes later. The zero value is ready and not
+// set. A signal is set once; after that, waits return at once.
 type Signal struct {
 	set     bool
 	waiters []*Proc
 	one     [1]*Proc // room for the usual number of them
 }
 
-// Set marks the signal and wakes, each by an event at the current time, the
-// procs that wait for it. Further calls do nothing.
+// Set sets the signal, and wakes each waiting proc in an event at the current time. Further calls
+// do nothing.
 func (g *Signal) Set() {
 	if g.set {
 		return
@@ -56,8 +55,8 @@ func (p *Proc) Wait(g *Signal) {
 	}
 }
 
-// WaitTimeout is [Proc.Wait] that gives up when d has passed on the node's
-// monotonic clock; it reports whether the signal is set.
+// WaitTimeout is like [Proc.Wait] with a timeout of d on the node's monotonic clock; it reports
+// whether the signal is set.
 func (p *Proc) WaitTimeout(g *Signal, d time.Duration) bool {
 	if !g.set && p.mayWait() {
 		p.timer.Reset(d)

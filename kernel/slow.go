@@ -14,11 +14,10 @@ type slow struct {
 	served  uint64        // events so far
 }
 
-// SetCost makes the node slow: each of its events (a message, a timer, a turn
-// of a proc) keeps it busy for d, and what comes up meanwhile waits in order.
-// Code takes no virtual time otherwise. 0 makes it fast again, and what waits
-// runs at once. It lasts over crashes, and events of the machine are not slow.
-// The error says when d is negative; nothing changes then.
+// SetCost makes the node slow: each of its events (a message, a timer, a turn of a proc) keeps it
+// busy for d, and other events wait in order. Otherwise code takes no virtual time. 0 makes the
+// node fast again, and waiting events run at once. The cost survives crashes, and does not apply to
+// [Device] events. A negative d is an error and changes nothing.
 func (n *Node) SetCost(d time.Duration) error {
 	if d < 0 {
 		return fmt.Errorf("kernel: the cost of an event of node %s is %v; it must not be negative", n.name, d)

@@ -7,16 +7,13 @@ import (
 	"time"
 )
 
-// Stream is a named source of choices. A choice is a pure function of the
-// run's seed, the stream's name and the number of the choice; nothing is
-// shared between streams and nothing is consumed, so a choice that is no
-// longer made leaves every other choice as it was.
+// Stream is a named source of choices. A choice is a pure function of the run's seed, the stream's
+// name and the number of the choice; nothing is shared between streams and nothing is consumed, so
+// removing a choice changes no other choice.
 //
-// The generator is SplitMix64 (Steele, Lea, Flood: Fast Splittable
-// Pseudorandom Number Generators, OOPSLA 2014) used as a counter-based
-// function: choice n is the finaliser of key + n*golden ratio. It is for
-// simulation, not for secrets. The zero value is a valid stream of seed 0
-// without a name.
+// The generator is SplitMix64 (Steele, Lea, Flood: Fast Splittable Pseudorandom Number Generators,
+// OOPSLA 2014) used as a counter-based function: choice n is the finalizer of key + n*golden ratio.
+// It is for simulation, not for secrets. The zero value is a valid stream of seed 0 without a name.
 type Stream struct{ key uint64 }
 
 const golden = 0x9E3779B97F4A7C15
@@ -74,8 +71,8 @@ func (s Stream) PPM(n uint64, ppm uint32) bool {
 	return s.Below(n, 1_000_000) < uint64(ppm)
 }
 
-// Rand returns a generator for user code, seeded from the stream. Every call
-// returns one that starts at the same point.
+// Rand returns a generator for user code, seeded from the stream. Every call returns the same
+// sequence.
 func (s Stream) Rand() *rand.Rand {
 	return rand.New(rand.NewPCG(s.At(0), s.At(1)))
 }

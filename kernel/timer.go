@@ -134,8 +134,8 @@ func (t *Timer) settle() {
 	}
 }
 
-// Stop disarms the timer and reports whether it was armed. Its queued key
-// stays until it comes up or serves a later deadline.
+// Stop disarms the timer and reports whether it was armed. Its queue entry stays until it is due or
+// reused.
 func (t *Timer) Stop() bool {
 	was := t.armed
 	if !was || t.sim.refuse("timer", t.node) {

@@ -266,7 +266,7 @@ func (e Emit) Dur(key Sym, v time.Duration) Emit {
 	return e
 }
 
-// Bool adds a truth value.
+// Bool adds a boolean.
 func (e Emit) Bool(key Sym, v bool) Emit {
 	if e.t != nil {
 		b := uint64(0)
@@ -278,7 +278,7 @@ func (e Emit) Bool(key Sym, v bool) Emit {
 	return e
 }
 
-// Str adds a text. For one that recurs, [Emit.Sym] is cheaper.
+// Str adds a string. For a recurring string, [Emit.Sym] is cheaper.
 func (e Emit) Str(key Sym, v string) Emit {
 	if t := e.t; t != nil {
 		t.attr(key, attrStr, uint64(len(v)))
@@ -388,8 +388,8 @@ func (t *tracer) digest() [sha256.Size]byte {
 	return [sha256.Size]byte(t.room)
 }
 
-// Checkpoints returns the checkpoints taken so far. Their number is bounded:
-// with length of the run they grow sparse.
+// Checkpoints returns the checkpoints taken so far. Their number is bounded: they grow sparser in a
+// long run.
 func (s *Sim) Checkpoints() []Checkpoint { return s.trace.marks }
 
 // RecordCount returns the number of records written so far.

@@ -33,7 +33,7 @@ func (q *Queue[T]) Put(p *Proc, v T) {
 	}
 }
 
-// Take returns the first value, and waits for one.
+// Take returns the first value, waiting if there is none.
 func (q *Queue[T]) Take(p *Proc) T {
 	for len(q.values) == 0 && p.mayWait() {
 		q.takers.wait(p)
@@ -42,8 +42,8 @@ func (q *Queue[T]) Take(p *Proc) T {
 	return v
 }
 
-// TakeTimeout is [Queue.Take] that gives up when d has passed on the node's monotonic clock. ok
-// says whether there was a value.
+// TakeTimeout is like [Queue.Take] with a timeout of d on the node's monotonic clock. ok reports
+// whether there was a value.
 func (q *Queue[T]) TakeTimeout(p *Proc, d time.Duration) (v T, ok bool) {
 	for until := p.clock() + d; len(q.values) == 0 && p.mayWait(); {
 		if !q.takers.waitTimeout(p, until-p.clock()) {

@@ -49,12 +49,11 @@ func (d *disk) put(c *call) {
 	d.free = append(d.free, c)
 }
 
-// Submit starts an operation. It takes the device's time, and then done is
-// called on the simulator's stack, in the incarnation that asked: if that
-// crashes first, done is never called and a record is left; while it is paused
-// done waits, but the device works on. done is called exactly once otherwise,
-// also for errors, and never before Submit returns. op.Data may be reused once
-// Submit has returned, unless it is a Read.
+// Submit starts an operation. After the device's latency, done is called on the simulator's stack,
+// in the calling incarnation. It is called exactly once, also for errors, and never before Submit
+// returns. While the node is paused, done waits but the device keeps working. If the incarnation
+// crashes first, done is never called and a record is left. op.Data may be reused once Submit has
+// returned, unless it is a Read.
 func (v *Volume) Submit(op Op, done func(Result)) {
 	d := v.d
 	if !v.alive() {
@@ -66,8 +65,8 @@ func (v *Volume) Submit(op Op, done func(Result)) {
 	d.start(v, c)
 }
 
-// Do runs an operation on the front that v is: at once, or blocking its proc. The
-// other methods are short for it.
+// Do runs an operation, at once or blocking the proc of [Volume.In]. The other methods are
+// shorthands for Do.
 func (v *Volume) Do(op Op) Result {
 	d := v.d
 	if !v.alive() {
@@ -197,11 +196,10 @@ func (d *disk) drop(c *call) {
 	}
 }
 
-// OnOp calls f before and after every operation on the volume, in the order in
-// which hooks were added. A hook may crash the node: before an operation, it
-// then does not take place; after, it has taken effect and its caller never
-// knows. For an operation that takes time, before is when it is asked for and
-// after is when it completes; the Data of a write may be another's by then.
+// OnOp calls f before and after every operation on the volume, in the order in which hooks were
+// added. A hook may crash the node. A crash before an operation prevents it. After it, the
+// operation has taken effect, but its caller never learns that. If an operation takes time, the
+// hooks run at its start and at its completion, when the Data of a write may have been reused.
 func (v *Volume) OnOp(f func(op Op, when When)) {
 	if !v.d.sim.Unwinding() {
 		v.d.hooks = append(v.d.hooks, f)

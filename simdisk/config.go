@@ -9,12 +9,10 @@ import (
 
 // Config says how the disks of a run behave. The zero value is valid.
 type Config struct {
-	// Latency is how long operations take. It does not apply to the instant
-	// front, whose operations take no time.
+	// Latency is how long operations take. It does not apply to instant operations; see [Volume].
 	Latency Latency
-	// SectorSize is the grain at which writes can be torn, in bytes: a power
-	// of two from 16 to 65536. 0 means 512. With [DrawnSectors], each seed has
-	// another one.
+	// SectorSize is the unit in which writes can be torn, in bytes: a power of two from 16 to 65536. 0
+	// means 512. With [DrawnSectors], the seed picks the size.
 	SectorSize int
 	// Capacity is the size of each volume in bytes, 0 means without limit.
 	// The content of every file that has a name or an open handle counts;
@@ -28,9 +26,9 @@ type Config struct {
 	Crash Profile
 }
 
-// DrawnSectors is a [Config.SectorSize] that the seed decides: a power of two from 16 to 4096.
-// It is for programs that do not rely on sectors of 512 bytes. Small ones tear short writes,
-// and large ones lose neighbors of what is written.
+// DrawnSectors is a [Config.SectorSize] that the seed decides: a power of two from 16 to 4096. It
+// is for programs that do not rely on sectors of 512 bytes. Small sectors tear short writes, and
+// large sectors lose neighboring data.
 const DrawnSectors = -1
 
 // Latency holds the delays of the kinds of operation. A delay that is zero

@@ -40,8 +40,8 @@ type Damage struct {
 	File string     // its path
 	Off  int64      // start of the region
 	Len  int64      // length of the region; 0 means up to the end of the file
-	Bits int        // of FlipBits: how many, 1 to 1024
-	// Sticky damage, of FlipBits, is there again after the bytes were written.
+	Bits int        // how many bits FlipBits flips, 1 to 1024
+	// Sticky makes the damage of FlipBits survive a rewrite of the bytes.
 	Sticky bool
 }
 
@@ -50,15 +50,12 @@ func (v *Volume) Corrupt(name string, off, n int64, bits int) (*Effect, error) {
 	return v.Damage(Damage{Kind: FlipBits, File: name, Off: off, Len: n, Bits: bits})
 }
 
-// Damage harms a file's bytes at rest. Where in the region is a choice at
-// disk/<node>/corrupt: of FlipBits one for each bit, its value 1 + the place of
-// the bit; of a sector 1 + its number in the region; of CutTail 1 + the offset
-// in it; of StaleSector 1 + its number among those that have been overwritten. What
-// is dirty in the page cache hides the damage, and writing the bytes
-// again repairs it, unless it is sticky. The pristine bytes are remembered: Undo
-// brings back what is still damaged. Met counts the reads that saw damage. Where
-// the region is empty on the device nothing happens. The error names a missing
-// file or a wrong value.
+// Damage corrupts a file on the device. A choice at disk/<node>/corrupt picks the position in the
+// region. Its value is 1 plus an index: the bit for FlipBits (one choice per bit), the offset for
+// CutTail, the overwritten sector for StaleSector, and otherwise the sector. Dirty pages in the
+// cache hide the damage, and a rewrite repairs it unless it is sticky. [Effect.Undo] restores the
+// bytes that are still damaged, and [Effect.Affected] counts the reads that saw damage. Nothing
+// happens if the region is empty on the device. The error names a missing file or a wrong value.
 func (v *Volume) Damage(dm Damage) (*Effect, error) {
 	d := v.d
 	_, x, err := d.find(dm.File, true)

@@ -8,37 +8,32 @@ import (
 	"strings"
 )
 
-// CrashTest tries out on code that keeps files what power losses and kills may
-// do to it, without a run: a write-ahead log, a storage engine, a config file
-// that is replaced. It runs Run once. Before each operation that changes
-// something on the volume, and at the end, it looks at all that a crash there
-// may leave, and lets Recover have each: the state of every legal power loss,
-// and that of a kill, where the page cache has stayed. While Recover works,
-// crashes happen to it in the same way.
+// CrashTest tests storage code against power losses and kills, without a simulation run. It suits a
+// write-ahead log, a storage engine, or a config file that is replaced. It calls Run once. Before
+// each operation that changes the volume, and at the end, it calls Recover on each state that a
+// crash could leave: every legal result of a power loss, and a kill, which keeps the page cache.
+// Recover itself is crashed in the same way.
 //
 // Run and Recover work on the volume that they are given, at once and from one
 // goroutine. They may share variables, such as the list of what was tried.
 type CrashTest struct {
-	// Config is that of the volumes.
+	// Config configures the volumes.
 	Config Config
-	// Profile says which power losses are tried. The zero value stands for
-	// Posix, which has all that are legal.
+	// Profile says which power losses are tried. The zero value means Posix, which covers every legal
+	// state.
 	Profile Profile
-	// States is how many states of one moment of Run are tried at most; moments of
-	// Recover and the states there, four times as many for each moment of Run.
-	// Where there are more, a sample of them is. 0 means 256; code with much to
-	// recover is tested faster with less.
+	// States limits the states tried at each crash point of Run; beyond it, they are sampled. Crashes
+	// during Recover get four times as many for each crash point of Run. 0 means 256. Lower it if
+	// recovery is slow.
 	States int
-	// Crashes is how many crashes there are at most from the start of Run to the
-	// last Recover. 0 means 2: one, and another while Recover works. Only
-	// the first one can be a kill.
+	// Crashes limits the crashes from the start of Run to the last Recover. 0 means 2: one in Run and
+	// one in Recover. Only the first crash can be a kill.
 	Crashes int
 	// Run is the work that is interrupted. An error means that the test itself
 	// is wrong, and ends it.
 	Run func(l *Life) error
-	// Recover starts after a crash and judges what it finds: at least that all
-	// of [Life.Promised] is there. It may go on with the work. An error, or a
-	// panic, is a finding.
+	// Recover runs after a crash and checks the files: at least, that everything in [Life.Promised] is
+	// there. It may continue the work. An error or a panic is a finding.
 	Recover func(l *Life) error
 }
 
@@ -55,9 +50,8 @@ type Life struct {
 	deep     bool // crashes may happen to it
 }
 
-// Promise says that somebody relies on something from now on: a write that was
-// acknowledged, or a value that was served. Lives after this one find it in
-// Promised.
+// Promise records something that must survive from now on, such as an acknowledged write or a value
+// that was served. Later lives find it in Promised.
 func (l *Life) Promise(what string) { l.promises = append(slices.Clip(l.promises), what) }
 
 // Promised returns what this life and those before it have promised, in order.
@@ -65,31 +59,31 @@ func (l *Life) Promised() []string { return slices.Clone(l.promises) }
 
 // Crash is one crash on the way to a finding.
 type Crash struct {
-	// Op is the number of the operation of that life that the crash came before,
-	// counting those that change something, from 1; 0 means after the last one.
+	// Op numbers the operation that the crash preceded, counting this life's modifying operations from
+	// 1. 0 means after the last operation.
 	Op int
 	// Before is that operation in words, such as "sync log"; or "the end".
 	Before string
 	// Kill says that the process was killed and the page cache stayed. Otherwise
 	// it was a power loss.
 	Kill bool
-	// Fates are those of the pending operations in a power loss.
+	// Fates says what a power loss did to each pending operation.
 	Fates []Fate
 }
 
 // CrashReport says what a [CrashTest] has tried.
 type CrashReport struct {
 	Ops       int // operations of Run that a crash came before
-	States    int // states that Recover had
-	Sampled   int // moments of Run and of Recover at which not all states were tried
-	Recovered int // of the states, those after more than one crash
+	States    int // states passed to Recover
+	Sampled   int // crash points in Run and Recover whose states were sampled
+	Recovered int // states that followed more than one crash
 }
 
-// CrashError is a finding: a state that Recover cannot live with.
+// CrashError is a finding: a state for which Recover failed.
 type CrashError struct {
 	Crashes  []Crash  // that lead to it
 	Promised []string // at that time
-	Err      error    // what Recover said
+	Err      error    // Recover's error
 }
 
 // Error tells what happened, over several lines.
@@ -122,11 +116,11 @@ func (e *CrashError) Error() string {
 	return b.String()
 }
 
-// Unwrap returns what Recover said.
+// Unwrap returns Recover's error.
 func (e *CrashError) Unwrap() error { return e.Err }
 
-// Check runs the test. The error is a [*CrashError] for a finding, one
-// with as few crashes as any that was met; otherwise it says what is wrong with the test.
+// Check runs the test. It returns a [*CrashError] for the finding with the fewest crashes. Any
+// other error means that the test itself is wrong.
 func (c CrashTest) Check() (CrashReport, error) {
 	switch {
 	case c.Run == nil || c.Recover == nil:

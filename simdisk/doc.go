@@ -1,7 +1,5 @@
-// Package simdisk simulates the disks of the nodes of a kernel.Sim: a file
-// system for each node, with the page cache in front of the device, the
-// promises that syncs make, and what a crash may leave when they were not
-// asked for.
+// Package simdisk simulates the disks of the nodes of a kernel.Sim: a file system for each node, with a
+// page cache, the guarantees of syncs, and the states that a crash may leave of unsynced data.
 //
 // # Use
 //
@@ -11,14 +9,12 @@
 //	f, err := vol.In(p).Create("log") // takes time, for a proc
 //	f.SyncThen(func(err error) { … }) // takes time, calls back
 //
-// A [Volume] looks like an os.Root, a [File] like an os.File, and their errors
-// are those of package os. Where a method of os.Root and the function of the same name
-// return different errors, as Link and MkdirAll do when a file is in the place of a
-// directory, the error is that of the function. All fronts are the same operations on the same
-// files. An operation does what it does to the page cache when it is asked for
-// and is answered when its latency is over; a sync has its effect then, on the
-// device. Operations of the instant front take no time, so nothing can happen
-// while they run, but faults and hooks apply to them as well.
+// A [Volume] looks like an os.Root, a [File] like an os.File, and their errors are those of package os.
+// Where os.Root and the function of the same name return different errors, as Link and MkdirAll do when a
+// file is in the place of a directory, a volume returns the function's error. All three calling styles
+// reach the same files. An operation changes the page cache when it starts, and returns after its latency.
+// A sync changes the device when it returns. Instant operations take no time, so nothing can happen while
+// they run, but faults and hooks still apply.
 //
 // # What is durable
 //
@@ -29,50 +25,41 @@
 //     one directory durable: files made, renamed and removed in it. It makes neither
 //     their content durable nor the directory's own name in the directory above.
 //   - Close makes nothing durable. Nothing is written back in the background.
-//   - Nothing orders what happens to different files but a sync that has
-//     returned before the next operation was asked for.
+//   - Changes to different files are unordered, unless a sync returned between them.
 //
-// This is the least that a program can rely on with POSIX, which leaves it open
-// what a sync that was not asked for would have done, and says of one that
-// failed that its operations may not have been completed (IEEE Std 1003.1,
-// fsync). Real file systems do more, each something else (Pillai et al., All
-// File Systems Are Not Created Equal, OSDI 2014).
+// This is the minimum that POSIX guarantees. It promises nothing about unsynced data, and says that the
+// operations of a failed sync may be incomplete (IEEE Std 1003.1, fsync). Real file systems guarantee more,
+// each in its own way (Pillai et al., All File Systems Are Not Created Equal, OSDI 2014).
 //
 // # Crashes
 //
-// When a node is killed its handles die and everything written stays in the
-// page cache; a sync in flight is finished by the device. When it loses power,
-// whether its process is up or not, the page cache is lost. What is left is
-// the durable state and a legal subset of the pending operations, chosen as the
-// [Profile] says. By all of them:
+// When a node is killed its handles die and everything written stays in the page cache; a sync in
+// flight is finished by the device. When it loses power, whether its process is up or not, the page
+// cache is lost. What is left is the durable state and a legal subset of the pending operations,
+// chosen as the [Profile] says. In every profile:
 //
-//   - Directory operations are atomic. One is kept only if those that it builds
-//     on are: all earlier ones on the same names; for the removal of a directory
-//     those in it; for a move into another directory those on the names of that
-//     directory and of the ones above. So a name goes through a prefix of its
-//     history, different names do so independently, and moving something that
-//     is durable never loses it. File systems with a journal leave less, see
-//     [Ordered]; in the study above ext2 and btrfs were seen to reorder
-//     directory operations.
-//   - Writes reach the device in sectors. A write that is kept brings its
-//     sectors as the page cache held them when it was made, with what earlier
-//     writes had put there. So each sector goes through its history without
-//     gaps, and is never torn itself, but sectors of one write can be apart.
-//     What is missing reads as it did before, or as zeros.
+//   - Directory operations are atomic. An operation is kept only if its dependencies are kept. These are
+//     all earlier operations on the same names; for the removal of a directory, the operations in it; and
+//     for a move into another directory, the operations on the names of that directory and its ancestors.
+//     So a name goes through a prefix of its history, different names do so independently, and moving
+//     something that is durable never loses it. File systems with a journal leave less, see [Ordered]; in
+//     the study above ext2 and btrfs were seen to reorder directory operations.
+//   - Writes reach the device in sectors. A write that is kept brings its sectors as the page cache
+//     held them when it was made, with what earlier writes had put there. So each sector goes
+//     through its history without gaps, and is never torn itself, but sectors of one write can be
+//     apart. Missing sectors have their old content, or zeros.
 //   - Files and directories do not depend on each other: a name may be kept
 //     without the content, and the content without the name, in which case it
 //     cannot be reached and is gone.
 //
-// All profiles but [Posix], [Ordered] and [Adversary] also keep to this: a torn
-// write leaves the sectors at its start, and the file ends there unless
-// something else makes it longer; and a change of size that is lost takes with
-// it everything that was done to the file afterwards.
+// All profiles but [Posix], [Ordered] and [Adversary] follow two more rules. A torn write keeps its first
+// sectors, and the file ends there unless something else extends it. If a change of size is lost, so are
+// all later changes to the file.
 //
-// [Volume.SetJournaled] makes a volume keep what the file systems of most machines keep,
-// and released programs rely on: names with the next sync of anything, in their order.
+// [Volume.SetJournaled] adds a guarantee that most file systems give and released programs rely on: any
+// sync makes earlier directory operations durable, in order.
 //
-// A sync in flight at a power loss promises nothing yet: what it was to write
-// is decided like everything that is pending.
+// A sync in flight at a power loss promises nothing yet: its data is still pending.
 //
 // # Choices
 //
@@ -87,28 +74,24 @@
 //	disk/<node>/read-fail          a read: 1 failed
 //	disk/<node>/corrupt            a bit, sector or end of Damage: 1 + its place in the region
 //
-// The path is the one that an operation on a name ends at (of a rename, the
-// new name), or the one that the file was made at; occurrences are counted for
-// each path over the whole run. So one more file, or one more operation on
-// another, leaves all other fates as they were. How long an operation takes is
-// drawn by its kind and file and about when it is asked for, see [kernel.Namer]. Faults are numbered by the
-// operations of their sort on the volume. A scattered write is 1<<40, and 1<<39
-// if the file is as long as it made it, 1<<38 if what is missing at the end
-// reads as the stale byte 0xDB and not as zeros, and a bit for each sector that is there,
-// from its first one on; of more than 30 sectors, a bit for each of 30 runs of
-// them. An illegal combination of given choices is made legal by losing what
-// builds on something lost.
+// The path is the target of a directory operation (a rename's new name), or the path at which the file was
+// created. Occurrences are counted per path over the whole run, so operations on one file do not change the
+// fates of another. An operation's latency is keyed by its kind, file and approximate time; see
+// [kernel.Namer]. Faults are numbered by the volume's operations of that kind. The value of a scattered
+// write has bit 40 set. Bit 39 means that the file has its new length. Bit 38 means that missing bytes at
+// the end read as the stale byte 0xDB instead of zeros. The low bits mark the surviving sectors, from the
+// first; a write of more than 30 sectors is divided into 30 groups. If given choices are inconsistent,
+// operations that depend on a lost operation are lost too.
 //
 // # Without a run
 //
-// [Volume.CrashStates] lists what a power loss may leave at some moment.
-// [CrashTest] tests code that keeps files, alone: it lets it recover from every
-// such state, at every step of its work, and from crashes during recovery.
+// [Volume.CrashStates] lists what a power loss may leave at some moment. [CrashTest] tests storage code
+// alone: the code must recover from every such state, at every step of its work, and from crashes during
+// recovery.
 //
 // # Faults and checks
 //
-// These put an [Effect] on the volume that can be taken back and counts what it
-// changed:
+// These put an [Effect] on the volume that can be undone and counts what it changed:
 //
 //   - [Volume.FailSync]: syncs fail, in each of the ways of [FailMode];
 //   - [Volume.FailWritesAs]: writes fail, are cut short, or are answered and never
@@ -125,22 +108,19 @@
 //
 // # Trace
 //
-// Each operation leaves a record disk/<kind> with file, offset, length, a
-// digest of the bytes (of the first 4 KiB for a read), and its outcome when that
-// is not success; a sync shows how many pending operations it was about. A power
-// loss leaves a disk/fate for each pending operation and a disk/crash with the
-// sums. Operations of an incarnation that has crashed leave inert. disk/corrupt,
-// disk/wipe and disk/swap say what was done to what is at rest.
+// Each operation leaves a record disk/<kind> with file, offset, length, a digest of the bytes (of
+// the first 4 KiB for a read), and its outcome when that is not success; a sync shows how many
+// pending operations it covered. A power loss leaves a disk/fate for each pending operation and a
+// disk/crash with the sums. Operations of an incarnation that has crashed leave inert.
+// disk/corrupt, disk/wipe and disk/swap record changes to data at rest.
 //
 // # Limits
 //
-// Permissions are shown and not enforced, locks are advisory. Permissions and times
-// outlive a power loss without a sync; reads do not change the time of access.
-// Files end at 512 GiB. A hole in a file costs no memory, but counts as used
-// space. The content of a file is held twice, in the cache and on
-// the device, and what is pending once more: a program that never syncs uses
-// memory for each operation. Syncs of directories cannot drop names. Of a failed
-// sync that drops pages, none of them reaches the device. Writes on the device
-// never overtake a sync. A write that goes astray stays within its file, and
-// counts as an ordinary one in [Volume.CrashStates].
+// Permissions are shown and not enforced, locks are advisory. Permissions and times outlive a power loss
+// without a sync; reads do not change the time of access. Files end at 512 GiB. A hole in a file costs no
+// memory, but counts as used space. The content of a file is held twice, in the cache and on the device,
+// and pending writes a third time: a program that never syncs uses memory for each operation. Syncs of
+// directories cannot drop names. If a failed sync drops pages, it drops all of them. Writes on the device
+// never overtake a sync. A misdirected write stays within its file, and counts as an ordinary write in
+// [Volume.CrashStates].
 package simdisk

@@ -8,7 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Effect is a fault that is on. Effects add up; each is taken back by itself.
+// Effect is an active fault. Effects add up, and each is undone separately.
 type Effect struct {
 	d        *disk
 	kind     effectKind
@@ -45,8 +45,8 @@ const (
 	stallEffect
 )
 
-// Undo takes the effect back. What it has done to files stays, apart from
-// [Volume.Corrupt]. A second call does nothing.
+// Undo ends the effect. Its changes to files remain, except for [Volume.Corrupt]. A second call
+// does nothing.
 func (e *Effect) Undo() {
 	if e.undone || e.d.sim.Unwinding() {
 		return
@@ -69,44 +69,39 @@ func (e *Effect) Undo() {
 	e.d.restrictions()
 }
 
-// Affected returns how many operations the effect has changed so far. A sync with
-// nothing to write, for example, is not changed by a fault of syncs. An effect
-// that has met nothing was inert.
+// Affected returns how many operations the effect has changed so far. A sync with nothing to write,
+// for example, is not changed by a fault of syncs. An effect that changed nothing was inert.
 func (e *Effect) Affected() uint64 { return e.affected }
 
 // FailMode is what a failed sync does with the pages that it did not write.
 type FailMode uint8
 
 const (
-	// DropDirty marks the pages clean without having written them, as ext4, XFS
-	// and Btrfs were all found to do (Rebello et al., Can Applications Recover
-	// from fsync Failures?, USENIX ATC 2020). Reads still see the new bytes until
-	// the power is lost, the next sync succeeds without writing them, and what
-	// is written later is written without them. File systems differ in what
-	// reads see; that none of the dropped bytes reaches the device is the worst
-	// that may happen. Every handle that was open is told once, as on Linux
-	// since 4.13.
+	// DropDirty marks the pages clean without having written them, as ext4, XFS and Btrfs were all
+	// found to do (Rebello et al., Can Applications Recover from fsync Failures?, USENIX ATC 2020).
+	// Reads still see the new bytes until the power is lost, the next sync succeeds without writing
+	// them, and what is written later is written without them. File systems differ in what reads see.
+	// The worst case is simulated: no dropped byte reaches the device. Every open handle gets the
+	// error once, as on Linux since 4.13.
 	DropDirty FailMode = 1 + iota
 	// KeepDirty leaves the pages dirty, so that the next sync writes them: what
 	// programs wrongly expect, and FreeBSD has done since 1999 (PostgreSQL wiki,
 	// Fsync Errors).
 	KeepDirty
-	// NextHandle is DropDirty of which the sync says nothing: the next sync of
-	// the file on any other handle is told, and nobody after that. Before Linux
-	// 4.13 an error of the page cache was told to whoever synced first.
+	// NextHandle is like DropDirty, but the sync succeeds. Only the file's next sync on another handle
+	// gets the error. Before Linux 4.13, a writeback error went to whoever synced first.
 	NextHandle
-	// LateError is DropDirty of which the sync says nothing: the next sync of the
-	// file is told, on whatever handle. Rebello et al. saw it with ext4 in
-	// data=journal mode.
+	// LateError is like DropDirty, but the sync succeeds. The file's next sync, on any handle, gets
+	// the error. Rebello et al. saw it with ext4 in data=journal mode.
 	LateError
-	// Lie is a device that answers and writes nothing. What it has is lost with
-	// the power, unless an honest sync comes before.
+	// Lie reports success and writes nothing. A power loss loses the data, unless a real sync comes
+	// first.
 	Lie
-	// NoSpace is a sync that fails with syscall.ENOSPC and leaves the pages dirty:
-	// space that is allocated when pages are written back, and is not there.
+	// NoSpace is a sync that fails with syscall.ENOSPC and leaves the pages dirty, as when delayed
+	// allocation finds no space.
 	NoSpace
-	// GoReadOnly is KeepDirty after which the volume is read-only, until the
-	// effect is taken back or the power is lost; see [Volume.ReadOnly].
+	// GoReadOnly is like KeepDirty, and makes the volume read-only until the effect is undone or the
+	// power is lost; see [Volume.ReadOnly].
 	GoReadOnly
 )
 
@@ -136,8 +131,7 @@ type Fail struct {
 	// the file, without one for its last element. "/data/log" is "data/log". Empty
 	// matches every path.
 	Match string
-	// Times is after how many failed operations the effect has no more
-	// effect. 0 means until it is undone.
+	// Times limits the number of failed operations. 0 means no limit.
 	Times uint64
 	// PPM is the share of operations that fail, in millionths, decided for
 	// each by a choice of its own: disk/<node>/sync-fail, write-fail or
@@ -155,12 +149,10 @@ type FailSync struct {
 	Mode FailMode // what becomes of the unwritten pages
 }
 
-// FailSync makes syncs fail, with syscall.EIO where the mode does not say
-// otherwise. Failed syncs of directories keep the pending names in every mode,
-// because those are in the journal and not in pages. A sync with nothing to
-// write does not fail. The choice that is made for each sync when f has a PPM has
-// the number of the mode as its value. The error returned here names a wrong
-// value.
+// FailSync makes syncs fail, with syscall.EIO where the mode does not say otherwise. Failed syncs
+// of directories keep the pending names in every mode, because those are in the journal and not in
+// pages. A sync with nothing to write does not fail. If f has a PPM, the value of each sync's
+// choice is the mode's number. The returned error names a wrong value.
 func (v *Volume) FailSync(f FailSync) (*Effect, error) {
 	if f.Mode < DropDirty || f.Mode > GoReadOnly {
 		return nil, fmt.Errorf("simdisk: FailSync.Mode is %d; use one of the FailMode constants", f.Mode)

@@ -7,10 +7,9 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// File is an open file or directory. It belongs to the incarnation of the node
-// that opened it, and to the front that it was opened on: its operations are
-// instant or block a proc as those of its [Volume] do. After a crash all its
-// methods return [ErrStale].
+// File is an open file or directory. It belongs to the incarnation of the node that opened it, and
+// to the [Volume] that it was opened on, which decides whether its operations are instant or block
+// a proc. After a crash all its methods return [ErrStale].
 type File struct {
 	v      *Volume
 	ino    *inode
@@ -51,9 +50,9 @@ func (f *File) ReadAt(p []byte, off int64) (int, error) {
 	return r.N, r.Err
 }
 
-// Write writes at the handle's position, or at the end of a file opened with
-// O_APPEND, and moves the position behind what it wrote. When the volume is full
-// it writes what fits and returns syscall.ENOSPC.
+// Write writes at the handle's position, or at the end of a file opened with O_APPEND, and moves
+// the position past the written bytes. When the volume is full it writes what fits and returns
+// syscall.ENOSPC.
 func (f *File) Write(p []byte) (int, error) {
 	if f.append {
 		r := f.v.Do(Op{Kind: Append, File: f, Data: p})
@@ -104,7 +103,7 @@ func (f *File) Seek(offset int64, whence int) (int64, error) {
 	return offset, nil
 }
 
-// Truncate sets the file's size. What is new reads as zeros.
+// Truncate sets the file's size. Added bytes read as zeros.
 func (f *File) Truncate(size int64) error {
 	return f.v.Do(Op{Kind: Truncate, File: f, Size: size}).Err
 }
@@ -115,9 +114,8 @@ func (f *File) Allocate(size int64) error {
 	return f.v.Do(Op{Kind: Allocate, File: f, Size: size}).Err
 }
 
-// Sync makes the file's data and size durable, not its name: that is
-// [Volume.SyncDir]'s. What is written while it runs is not part of it. Of an open
-// directory it makes the entries durable, as SyncDir does.
+// Sync makes the file's data and size durable, but not its name; see [Volume.SyncDir]. It does not
+// cover writes made while it runs. On an open directory it acts like SyncDir.
 func (f *File) Sync() error { return f.v.Do(Op{Kind: Sync, File: f}).Err }
 
 // SyncThen starts a [File.Sync] and calls done when it is over, see

@@ -23,9 +23,9 @@ func newBay(cfg Config) *bay {
 
 func (b *bay) disk() *disk { return newDisk(b.disks, b.node) }
 
-// NewVolume returns a volume outside of any run, to test code that works on
-// files without a cluster: empty, with all operations at once, without faults
-// unless they are asked for. The error names a wrong value in cfg.
+// NewVolume returns a volume outside of any run, to test storage code without a cluster. The volume
+// is empty, its operations are instant, and it starts without faults. The error names a wrong value
+// in cfg.
 func NewVolume(cfg Config) (*Volume, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, err

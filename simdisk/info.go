@@ -83,7 +83,7 @@ func (v *Volume) Chmod(name string, mode fs.FileMode) error {
 	return v.Do(Op{Kind: Chmod, Path: name, Mode: mode}).Err
 }
 
-// Chtimes sets the times of access and modification of a file. Reads do not change the first.
+// Chtimes sets the times of access and modification of a file. Reads do not change the access time.
 func (v *Volume) Chtimes(name string, atime, mtime time.Time) error {
 	return v.Do(Op{Kind: Chtimes, Path: name, Time: mtime, AccessTime: atime}).Err
 }

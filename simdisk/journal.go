@@ -2,11 +2,10 @@ package simdisk
 
 import "slices"
 
-// SetJournaled makes the volume one of a journaling file system such as ext4, XFS
-// or btrfs, or of the weaker kind that it is at first. With a journal
+// SetJournaled sets whether the volume behaves like a journaling file system such as ext4, XFS or
+// btrfs. A new volume does not. With a journal:
 //
-//   - a sync of anything makes all names durable that were given, changed and
-//     removed before it was asked for, a new file's own among them;
+//   - any sync makes all earlier directory operations durable, including the creation of the file;
 //   - power losses leave what [Ordered] can leave, whichever profile is asked for.
 //
 // Most released programs rely on that, often without knowing.

@@ -74,11 +74,9 @@ func (x *inode) found(cycle uint64, s slot) (first bool) {
 	return first
 }
 
-// TryLock locks the file for this handle alone, or, when shared is true, for all
-// handles that share it: an advisory lock, as flock gives. It is given up by
-// Unlock or Close, and gone when the process is. The error is
-// syscall.EWOULDBLOCK when another handle is in the way. A handle that has a lock
-// of the other sort loses it even then, as with flock.
+// TryLock takes an advisory lock like flock: exclusive, or shared if shared is true. Unlock, Close
+// and the end of the process release it. The error is syscall.EWOULDBLOCK if another handle holds a
+// conflicting lock. As with flock, a failed conversion releases the handle's old lock.
 func (f *File) TryLock(shared bool) error {
 	return f.v.Do(Op{Kind: Lock, File: f, Shared: shared}).Err
 }

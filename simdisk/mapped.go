@@ -2,16 +2,15 @@ package simdisk
 
 import "iter"
 
-// Path returns where the file is now; of one that was removed, where it was.
+// Path returns the file's current path, or its last path if it was removed.
 func (f *File) Path() string { return f.ino.path() }
 
 // Removed reports whether the file has lost its last name.
 func (f *File) Removed() bool { return f.ino.links == 0 && f.ino != f.v.d.root }
 
-// Pieces returns the parts of a file that something was written to, with their
-// offsets, page by page. The rest of it are zeros. It is for programs that map the file into memory:
-// it takes no time, no fault applies, and nothing is recorded. The bytes must not be
-// kept or changed.
+// Pieces returns the parts of a file that something was written to, with their offsets, page by
+// page. The rest of the file is zeros. It is for programs that map the file into memory: it takes no
+// time, no fault applies, and nothing is recorded. The bytes must not be kept or changed.
 func (f *File) Pieces() iter.Seq2[int64, []byte] {
 	return func(yield func(int64, []byte) bool) {
 		x := f.ino
@@ -36,10 +35,9 @@ func (f *File) Peek(p []byte, off int64) {
 	clear(p[n:])
 }
 
-// Store writes to the page cache what a program has changed in memory that the file is
-// mapped into, as far as the file reaches. It takes no time. Above the limit of memory it fails
-// the run. After the process was killed it still works, because the pages outlive it, but not
-// after a power loss.
+// Store copies changes from a memory mapping to the page cache, up to the end of the file. It takes
+// no time. Above the limit of memory it fails the run. After the process was killed it still works,
+// because the pages outlive it, but not after a power loss.
 func (f *File) Store(off int64, p []byte) {
 	d, x := f.v.d, f.ino
 	if f.cycle != d.cycle || off >= x.data.size {

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// Observer is the operating system of a node's running process. It hears of all that happens to
-// the page cache, whoever causes it.
+// Observer is the operating system of a node's running process. It is notified of every change to
+// the page cache, from any source.
 type Observer interface {
 	// Changed is called when something has happened. It must not change the volume.
 	Changed(c Change)
@@ -42,7 +42,7 @@ type Change struct {
 	Gone  bool   // it has no name and no handle any more
 	Size  int64  // in bytes, after the change
 	Off   int64  // where Data was written
-	Data  []byte // that a write has written; it must not be kept
+	Data  []byte // the written bytes; they must not be kept
 }
 
 // Observe sets the observer, until the node crashes or starts again.

@@ -106,9 +106,9 @@ type Op struct {
 	Time time.Time   // for Chtimes; the zero time changes nothing
 
 	AccessTime time.Time // the same for the time of access
-	// Owner is the owner of what Open, Mkdir and Symlink make. With it, Mode counts exactly, and
-	// can make a socket or a named pipe. A Chmod with an Owner sets that instead of the permissions.
-	// With one, Chmod and Chtimes do not follow a symbolic link.
+	// Owner is the owner of the file that Open, Mkdir or Symlink creates. With an Owner, Mode is used
+	// exactly and can create a socket or a named pipe, Chmod sets the owner instead of the
+	// permissions, and Chmod and Chtimes do not follow a symbolic link.
 	Owner *Owner
 
 	All bool // lets a SyncDir make everything on the volume durable
@@ -118,8 +118,7 @@ type Op struct {
 	// os.Rename refuses that.
 	Replace bool
 
-	// By is the place in the program that asks, such as store.go:139. It is kept beside
-	// the trace, for people.
+	// By is the call site, such as store.go:139. It annotates the trace and is not hashed.
 	By string
 }
 
@@ -133,7 +132,7 @@ type Result struct {
 	Err     error         // nil, io.EOF of a Read, an *fs.PathError, or an *os.LinkError of a Rename or Link
 }
 
-// When says at which side of an operation a hook is called.
+// When says whether a hook runs before or after an operation.
 type When uint8
 
 // The two sides.

@@ -7,10 +7,9 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Slow makes operations that take time take factor times as long: those that
-// share the latency of one of the kinds, or all when none is given. The
-// strongest of several that are on counts. The error says when factor is not
-// from 1 to 1,000,000.
+// Slow multiplies latencies by factor. It affects the operations that share a [Latency] field with
+// one of the kinds, or all if no kind is given. The largest active factor applies. The error says
+// when factor is not from 1 to 1,000,000.
 func (v *Volume) Slow(factor int, of ...Kind) (*Effect, error) {
 	if factor < 1 || factor > 1_000_000 {
 		return nil, fmt.Errorf("simdisk: Slow factor is %d; use 1 to 1000000", factor)
@@ -27,10 +26,9 @@ func (v *Volume) Slow(factor int, of ...Kind) (*Effect, error) {
 
 const allClasses = 1<<classes - 1
 
-// Jitter adds a time of its own to every operation that takes time, up to most,
-// so that of operations that are on their way at once later ones complete first.
-// What they do keeps the order in which they were asked for. The largest of
-// several that are on counts. The error says when most is negative.
+// Jitter adds a random delay, up to most, to every operation that takes time. Concurrent operations
+// can then complete out of order, but they still take effect in order. The largest active jitter
+// applies. The error says when most is negative.
 func (v *Volume) Jitter(most time.Duration) (*Effect, error) {
 	if most < 0 {
 		return nil, fmt.Errorf("simdisk: Jitter is %v; it must not be negative", most)
@@ -38,8 +36,8 @@ func (v *Volume) Jitter(most time.Duration) (*Effect, error) {
 	return v.d.add(&Effect{kind: jitterEffect, lag: int64(most)}), nil
 }
 
-// Stall keeps every operation that takes time from completing, syncs from having
-// their effect, until it is undone. Then they all complete, in any order.
+// Stall blocks every operation that takes time, and the effect of syncs, until it is undone. Then
+// they all complete, in any order.
 func (v *Volume) Stall() *Effect { return v.d.add(&Effect{kind: stallEffect}) }
 
 // latency returns how long an operation takes. Of the effects that are

@@ -12,8 +12,8 @@ import (
 //	                   KeepPrefix ⊂ Ordered ⊂ Posix
 //	                                Adversary ⊂ Posix
 //
-// A profile steers what is drawn. Given choices, as in a replay, can be any of
-// those of Posix, which has every state that counts as legal.
+// A profile affects only random draws. Given choices, as in a replay, can produce any state of
+// Posix, which covers every legal state.
 type Profile uint8
 
 const (
@@ -24,8 +24,7 @@ const (
 	LoseAll
 	// KeepAll keeps everything, as if all had just been synced.
 	KeepAll
-	// KeepPrefix keeps the operations up to a drawn one, in the order in which
-	// they were made on the whole volume.
+	// KeepPrefix keeps the operations up to a random point, in their order on the whole volume.
 	KeepPrefix
 	// KeepSubset keeps or loses each operation by itself, across files too. The
 	// share that is kept is drawn for each crash.
@@ -33,26 +32,21 @@ const (
 	// Torn is KeepSubset in which writes of more than one sector may end after
 	// some of them.
 	Torn
-	// Posix promises nothing that no sync has asked for: names, sizes and data
-	// are independent of each other. Any sectors of a write may be there
-	// without the others, a file may be longer and have zeros or stale bytes
-	// where its content should be, and a change of size may be lost while later
-	// writes are there. POSIX leaves all that open (IEEE Std 1003.1, fsync()),
-	// and each file system that Pillai et al. tested does some of it (All File
-	// Systems Are Not Created Equal, OSDI 2014).
+	// Posix guarantees only what was synced: names, sizes and data are independent of each other. Any
+	// sectors of a write may be there without the others, a file may be longer and have zeros or stale
+	// bytes where its content should be, and a change of size may be lost while later writes are
+	// there. POSIX leaves all that open (IEEE Std 1003.1, fsync()), and each file system that Pillai
+	// et al. tested does some of it (All File Systems Are Not Created Equal, OSDI 2014).
 	Posix
-	// Ordered is a journaling file system that writes data before the metadata
-	// that refers to it, as ext4 does by default (data=ordered, Linux
-	// Documentation/filesystems/ext4). Directory operations are there up to a
-	// drawn one, in their order. The sizes of each file are too, and a file that
-	// is longer has the content. Sectors that are written over, and the sizes of
-	// other files, may be there or not: allocation is delayed, so a rename may be
-	// there before what was written to the file.
+	// Ordered is a journaling file system that writes data before the metadata that refers to it, as
+	// ext4 does by default (data=ordered, Linux Documentation/filesystems/ext4). A prefix of the
+	// directory operations survives, and a prefix of each file's size changes. A file that has grown
+	// has its content. Overwritten sectors and the sizes of other files may or may not survive.
+	// Allocation is delayed, so a rename may survive without the file's data.
 	Ordered
-	// Adversary is one step away from losing or keeping all, where recovery
-	// code tends to go wrong: one operation missing, one present, one write
-	// without its first or its last sectors, all names without any content, all
-	// sizes without it, all content without the names.
+	// Adversary is one step away from losing or keeping all, where recovery code tends to go wrong:
+	// one operation missing, one present, one write without its first or its last sectors, all names
+	// without any content, all sizes without content, all content without the names.
 	Adversary
 	profiles
 )

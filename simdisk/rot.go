@@ -11,7 +11,7 @@ type rot struct {
 	by     *Effect
 }
 
-// heal says that a range was written on the device.
+// heal clears the damage in a rewritten range.
 func (x *inode) heal(s span) {
 	if len(x.doubt) > 0 {
 		x.doubt = without(x.doubt, s)

@@ -29,7 +29,7 @@ func (d *disk) settle(c *call) error {
 		if d.journaled {
 			d.commit(c.upto)
 		}
-		return x.answer(f)
+		return x.pendingError(f)
 	case DropDirty, NextHandle, LateError:
 		d.dropDirty(x, n)
 	default: // the pages stay dirty, and nobody knows what is on the device
@@ -53,9 +53,8 @@ func (d *disk) settle(c *call) error {
 	return syscall.EIO
 }
 
-// answer is what a sync that has worked says: nothing, or the error of one that
-// failed before.
-func (x *inode) answer(f *File) error {
+// pendingError returns an earlier sync's unreported error, if there is one.
+func (x *inode) pendingError(f *File) error {
 	switch {
 	case x.owed && x.owedBy != f:
 		x.owed, x.owedBy = false, nil

@@ -5,9 +5,8 @@ import (
 	"slices"
 )
 
-// KeepOld makes the volume keep, from now on, what each sector of its files held
-// before it was last written on the device: what StaleSector brings back. It
-// costs up to the size of the files once more.
+// KeepOld makes the volume keep, from now on, what each sector of its files held before it was last
+// written on the device. StaleSector needs it. It costs up to another copy of the files.
 func (v *Volume) KeepOld() {
 	if !v.d.sim.Unwinding() {
 		v.d.keepsOld = true

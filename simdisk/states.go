@@ -30,12 +30,12 @@ func (s *CrashState) FS() fs.FS { return s.Volume().FS() }
 // Fate is what a power loss does to one pending operation.
 type Fate struct {
 	Op      string // "link", "unlink" or "rename"; or "write" or "resize"
-	Path    string // of a rename, the old path
+	Path    string // the old path for a rename
 	To      string // the new path of a rename
-	Off     int64  // of a write; of a resize, the size
+	Off     int64  // offset of a write, or the new size of a resize
 	Len     int64  // of a write
 	Outcome string // "lost", "kept", "torn" or "scattered"
-	Left    int64  // bytes of a write that are there
+	Left    int64  // bytes of a write that survive
 }
 
 // String returns the fate in words, such as "lost: write of 5 bytes at 0 to log".
@@ -97,15 +97,14 @@ func (s *CrashState) Fates() []Fate {
 	return out
 }
 
-// CrashStates lists the different states that a power loss now may leave by a
-// profile; Drawn stands for Posix, which has all that are legal. It changes
-// nothing and can be asked at any moment of a run, also from a hook of
-// [Volume.OnOp].
+// CrashStates lists the distinct states that a power loss could leave now under a profile. Drawn
+// means Posix, which covers every legal state. It changes nothing and can be asked at any moment of
+// a run, also from a hook of [Volume.OnOp].
 //
-// There can be very many. If there are more than limit (0: 1000), all is false,
-// and the list is a sample that is the same every time: the extremes, the states
-// next to them, and others picked evenly. The first state is always the one that
-// loses all that the profile may lose. The error names a wrong value.
+// There can be very many. If there are more than limit (0: 1000), all is false, and the list is a
+// sample that is the same every time: the extremes, the states next to them, and others picked
+// evenly. The first state always loses as much as the profile allows. The error names a wrong
+// value.
 func (v *Volume) CrashStates(p Profile, limit int) (states []*CrashState, all bool, err error) {
 	if !p.valid() {
 		return nil, false, fmt.Errorf("simdisk: crash profile is %d; use one of the Profile constants", p)

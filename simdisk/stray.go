@@ -18,8 +18,8 @@ const (
 	// the bytes: they read as they did before. Until the write is synced the page
 	// cache hides it.
 	PhantomWrite
-	// MisdirectedWrite is a PhantomWrite whose bytes the device puts somewhere
-	// else in the file, at another sector. In a file without one they are lost.
+	// MisdirectedWrite is a PhantomWrite whose bytes the device puts somewhere else in the file, at
+	// another sector. If the file has no other sector, they are lost.
 	MisdirectedWrite
 )
 
@@ -31,9 +31,8 @@ func (m WriteMode) String() string {
 	return [...]string{"error", "short", "phantom", "misdirected"}[m-1]
 }
 
-// FailWritesAs makes writes go wrong in a way. The choice that is made for each
-// write when f has a PPM has the number of the mode as its value. The error
-// returned here names a wrong value.
+// FailWritesAs makes writes fail in the given mode. If f has a PPM, the value of each write's
+// choice is the mode's number. The returned error names a wrong value.
 func (v *Volume) FailWritesAs(mode WriteMode, f Fail) (*Effect, error) {
 	if mode < WriteError || mode > MisdirectedWrite {
 		return nil, fmt.Errorf("simdisk: write mode is %d; use WriteError, ShortWrite, PhantomWrite or MisdirectedWrite", mode)

@@ -7,8 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Wipe empties the volume, on the device too, as if the machine had got a new
-// disk. Handles are dead from then on. What is on keeps on.
+// Wipe empties the volume, on the device too, as if the disk had been replaced. Open handles become
+// stale. Active effects continue.
 func (v *Volume) Wipe() {
 	d := v.d
 	if d.sim.Unwinding() {
@@ -23,8 +23,8 @@ func (v *Volume) Wipe() {
 	d.sim.Emit(d.word("disk/wipe")).On(d.node).Done()
 }
 
-// Swap exchanges the disks of two machines, with all that is on them, damage
-// included; it cannot be undone any more. Both must have lost power; the error names one that has not, or a volume of another run.
+// Swap exchanges the disks of two machines, with all their content. Damage moves too, and can no longer be undone. Both machines
+// must have lost power. The error names a machine that has not, or a volume of another run.
 func (ds *Disks) Swap(a, b *Volume) error {
 	for _, v := range []*Volume{a, b} {
 		switch {

@@ -11,8 +11,8 @@ import (
 // maxLinks is how many symbolic links a path may lead through, as on Linux.
 const maxLinks = 40
 
-// Symlink makes a symbolic link that leads to target. What that is need not exist;
-// a target that starts with a slash is looked for from the root of the volume.
+// Symlink makes a symbolic link to target, which need not exist. A target that starts with a slash
+// is resolved from the volume's root.
 func (v *Volume) Symlink(target, name string) error {
 	return v.Do(Op{Kind: Symlink, Path: name, To: target}).Err
 }
@@ -40,11 +40,10 @@ func (v *Volume) Lstat(name string) (fs.FileInfo, error) {
 	return x.info(name), nil
 }
 
-// Resolve returns the path of what a name leads to, without symbolic links, and
-// describes it. info is nil if nothing is there but the directory that it would be
-// in. The name may start with a slash and have "." and ".." in it, as system calls
-// take them. With last set, a link in the last element is followed too. Resolve
-// takes no time and leaves no record.
+// Resolve follows the symbolic links in a name, and returns the resulting path and its description.
+// info is nil if only the parent directory exists. The name may start with a slash and have "." and
+// ".." in it, as system calls take them. With last set, a link in the last element is followed too.
+// Resolve takes no time and leaves no record.
 func (v *Volume) Resolve(name string, last bool) (at string, info fs.FileInfo, err error) {
 	s, x, err := v.d.root.lookup(name, last, false)
 	switch {

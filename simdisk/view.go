@@ -34,16 +34,16 @@ func (v *Volume) Stats() Stats { return v.d.stats }
 // Used returns how many bytes the files take, see [Config] for what counts.
 func (v *Volume) Used() int64 { return v.d.used }
 
-// Pending returns how many operations a power loss would decide about.
+// Pending returns the number of unsynced operations.
 func (v *Volume) Pending() int { return len(v.d.pendingOrder()) }
 
-// PendingNames returns how many of these are changes of directories, such as a
-// new or another name of a file, for which [Volume.SyncDir] has to be called.
+// PendingNames returns how many pending operations change directories, such as a creation or a
+// rename. These need [Volume.SyncDir].
 func (v *Volume) PendingNames() int { return len(v.d.names) }
 
-// Indeterminate returns the ranges of files whose sync failed, or lied, and that no
-// sync has written since: whether they are on the device is not for the program
-// to know. The list is sorted by path.
+// Indeterminate returns the ranges of files whose sync failed, or lied, and that no sync has
+// written since: the program cannot know whether they are on the device. The list is sorted by
+// path.
 func (v *Volume) Indeterminate() []Range {
 	var out []Range
 	v.d.eachFile(func(x *inode) {
@@ -54,11 +54,10 @@ func (v *Volume) Indeterminate() []Range {
 	return out
 }
 
-// Injected returns the bytes that [Volume.Damage] or a write that went astray has
-// damaged and that were not written since, sorted by path, so that a check can
-// tell an injected loss from a bug. Files that were removed, and that a power
-// loss would bring back, come after the others, with the names that they have on
-// the device.
+// Injected returns the bytes that [Volume.Damage] or a phantom or misdirected write has damaged and
+// that were not written since, sorted by path, so that a check can tell an injected loss from a
+// bug. Files that were removed, and that a power loss would bring back, come after the others, with
+// the names that they have on the device.
 func (v *Volume) Injected() []Range {
 	var out []Range
 	v.d.eachFile(func(x *inode) {
@@ -111,8 +110,8 @@ func (x *inode) each(f func(*inode)) {
 	}
 }
 
-// FS returns the volume as an [fs.FS] for library code that reads. It reads on
-// the same front as v, and faults of reads apply.
+// FS returns the volume as an [fs.FS] for library code that reads. Its reads block if v's reads do,
+// and read faults apply.
 func (v *Volume) FS() fs.FS { return reader{v} }
 
 // reader implements fs.ReadDirFS, fs.ReadFileFS, fs.StatFS and fs.ReadLinkFS.
@@ -132,10 +131,9 @@ func (r reader) Stat(name string) (fs.FileInfo, error)      { return r.v.Stat(na
 func (r reader) Lstat(name string) (fs.FileInfo, error)     { return r.v.Lstat(name) }
 func (r reader) ReadLink(name string) (string, error)       { return r.v.Readlink(name) }
 
-// Durable returns what is on the device as an [fs.FS]: exactly what a power
-// loss that loses all leaves. It is for checks: it costs no time, no fault
-// applies, and nothing is recorded. An open file shows the content that was
-// durable when it was opened.
+// Durable returns what is on the device as an [fs.FS]: exactly what a power loss with [LoseAll]
+// leaves. It is for checks: it costs no time, no fault applies, and nothing is recorded. An open
+// file shows the content that was durable when it was opened.
 func (v *Volume) Durable() fs.FS { return image{v.d} }
 
 type image struct{ d *disk }

@@ -10,10 +10,9 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Volume is the file system of one node, and a front to it: the operations of
-// the volume that [Disks.Attach] returns happen at once and take no time; those
-// of [Volume.In] block a proc for as long as they take; [Volume.Submit] calls
-// back. All three reach the same files.
+// Volume is the file system of one node. It has three calling styles, which reach the same files.
+// On the volume from [Disks.Attach], operations are instant. On the volume from [Volume.In], they
+// block a proc for their latency. [Volume.Submit] calls back.
 //
 // Paths are slash-separated and follow [fs.ValidPath]; "." is the root. The
 // methods are those of [os.Root] where that has them. While the node is down
@@ -25,8 +24,8 @@ type Volume struct {
 	epoch uint64 // of d, when proc is set
 }
 
-// In returns the front for a proc of the volume's node. It dies with the
-// node's incarnation.
+// In returns a view whose operations block a proc of the volume's node. It dies with the node's
+// incarnation.
 func (v *Volume) In(p *kernel.Proc) *Volume {
 	return &Volume{d: v.d, proc: p, epoch: v.d.epoch}
 }
@@ -44,10 +43,9 @@ func (v *Volume) alive() bool {
 	return d.node.Alive() || d.sim.Current() != d.node
 }
 
-// OpenFile opens a file, making it first when flag says so. The flags are
-// those of package os, apart from O_SYNC, which is an error. perm is there for the
-// likeness to os and is ignored; see [Volume.Chmod]. A directory can be opened to
-// be read.
+// OpenFile opens a file, making it first when flag says so. The flags are those of package os,
+// apart from O_SYNC, which is an error. perm is ignored; see [Volume.Chmod]. A directory can be
+// opened to be read.
 func (v *Volume) OpenFile(name string, flag int, perm fs.FileMode) (*File, error) {
 	_ = perm
 	r := v.Do(Op{Kind: Open, Path: name, Flag: flag})
@@ -88,20 +86,18 @@ func (v *Volume) MkdirAll(name string, perm fs.FileMode) error {
 	return v.Mkdir(name, perm)
 }
 
-// Remove removes a file or an empty directory. Open handles of the file go on.
+// Remove removes a file or an empty directory. Open handles stay valid.
 func (v *Volume) Remove(name string) error { return v.Do(Op{Kind: Remove, Path: name}).Err }
 
-// Rename gives a file or directory another name. It replaces a file that has it;
-// where a directory has it the error is [fs.ErrExist], as with os.Rename. It is
-// atomic, also in a crash, and it is durable once one of the directories
-// involved has been synced.
+// Rename gives a file or directory another name. It replaces an existing file. If the target is a
+// directory, the error is [fs.ErrExist], as with os.Rename. It is atomic, also in a crash, and it
+// is durable once one of the directories involved has been synced.
 func (v *Volume) Rename(from, to string) error {
 	return v.Do(Op{Kind: Rename, Path: from, To: to}).Err
 }
 
-// SyncDir makes the entries of a directory durable: everything made, renamed
-// and removed in it so far. Neither the contents of the files nor the
-// directory's own name are its concern.
+// SyncDir makes the entries of a directory durable: everything made, renamed and removed in it so
+// far. It covers neither the files' contents nor the directory's own name.
 func (v *Volume) SyncDir(name string) error { return v.Do(Op{Kind: SyncDir, Path: name}).Err }
 
 // ReadDir lists a directory, sorted by name.

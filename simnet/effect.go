@@ -36,12 +36,10 @@ func (n *Network) Isolate(name string) (*Effect, error) {
 	return n.Cut(Outbound(name), Inbound(name)), nil
 }
 
-// Partition cuts all links between nodes that are in different groups. A node
-// may be in several groups: it talks with all of them and so makes a bridge.
-// Nodes that are in no group keep all their links; a client that is to share
-// its servers' fate belongs in a group. The error names a node that is not
-// attached, or says that fewer than two groups were given; nothing changes
-// then.
+// Partition cuts all links between nodes that are in different groups. A node may be in several
+// groups: it talks with all of them and so makes a bridge. Nodes that are in no group keep all
+// their links; to partition a client too, put it in a group. The error names a node that is not
+// attached, or says that fewer than two groups were given; nothing changes then.
 func (n *Network) Partition(groups ...[]string) (*Effect, error) {
 	if len(groups) < 2 {
 		return nil, fmt.Errorf("simnet: Partition was given %d groups; it needs at least 2", len(groups))
@@ -135,10 +133,10 @@ func (n *Network) Heal() {
 	}
 }
 
-// Affected returns how many messages the effect has changed. A cut counts the
-// messages that it stops. A degradation counts those that it slows down, and every
-// message that is lost, duplicated or delayed by chance while it raises that chance. A
-// limit of the bandwidth counts what waited or was dropped, a tail every message.
+// Affected returns how many messages the effect has changed. A cut counts the messages that it
+// stops. A degradation counts those that it slows down, and every message that is lost, duplicated
+// or delayed by chance while it raises that chance. A bandwidth limit counts the messages that
+// waited or were dropped. A slow tail counts every message.
 func (e *Effect) Affected() uint64 { return e.affected }
 
 // String returns what the effect does, as the trace shows it.

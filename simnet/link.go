@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	// DefaultLatency and DefaultJitter are those of a [Link] with neither.
+	// DefaultLatency is the latency of a [Link] with no latency and no jitter.
 	DefaultLatency = time.Millisecond
 	// DefaultJitter is the jitter of a [Link] with no latency and no jitter.
 	DefaultJitter = 4 * time.Millisecond

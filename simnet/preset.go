@@ -14,9 +14,8 @@ func WAN() Link {
 	return Link{Latency: 30 * time.Millisecond, Jitter: 10 * time.Millisecond, Shape: Bimodal, Tail: 1000, TailLatency: 300 * time.Millisecond, Loss: 100}
 }
 
-// Lossy returns a bad link, such as radio: 20 ms and up to 40 ms more, losses
-// of up to 8 messages in a row that begin with one in 100, one message in 200
-// twice, and one in 100 up to 500 ms late.
+// Lossy returns a bad link, such as radio: 20 ms and up to 40 ms more. 1% of messages start a burst
+// of up to 8 losses, 0.5% are duplicated, and 1% are up to 500 ms late.
 func Lossy() Link {
 	return Link{
 		Latency: 20 * time.Millisecond, Jitter: 40 * time.Millisecond,
@@ -39,10 +38,10 @@ type Distance struct {
 // Geography says how nodes in several regions are linked; see [Geo]. Nodes in
 // no region keep the network's default link.
 type Geography struct {
-	Regions   []Region   // where which nodes are
+	Regions   []Region   // the nodes of each region
 	Inside    Link       // within a region
 	Between   Link       // between two regions, with the latency of their distance
-	Distances []Distance // of pairs of regions; the others have Between as it is
+	Distances []Distance // for pairs of regions; other pairs use Between unchanged
 }
 
 // Geo returns a geography of regions: [LAN] within each and [WAN] between them.

@@ -44,10 +44,9 @@ func (n *Network) SetLink(from, to string, l Link) error {
 	return nil
 }
 
-// SetGeography places nodes in regions, for messages sent from now on, in place
-// of what was set before. Links that have settings of their own keep them. The
-// error names the region, node or field that makes no sense; nothing changes
-// then.
+// SetGeography places nodes in regions, for messages sent from now on, in place of what was set
+// before. Links that have settings of their own keep them. The error names the region, node or
+// field that is invalid; nothing changes then.
 func (n *Network) SetGeography(g Geography) error {
 	const place = "SetGeography"
 	if err := g.Inside.validate(place + ", Inside: "); err != nil {
@@ -117,11 +116,10 @@ func (n *Network) SetExtra(from, to string, extra time.Duration) error {
 	return nil
 }
 
-// DrainBy makes delayed messages that are sent before at arrive by then: late copies,
-// long delays, holds and queues for a bandwidth. Without this, stale messages could
-// break liveness checks: heartbeats from a crashed leader, queued for seconds, would
-// keep followers from electing a new one. The records of delays show the original
-// delay. 0, the default, changes nothing.
+// DrainBy sets a deadline: messages sent before it arrive by then, despite late copies, long
+// delays, holds and bandwidth queues. Without this, stale messages could break liveness checks:
+// heartbeats from a crashed leader, queued for seconds, would keep followers from electing a new
+// one. The records of delays show the original delay. 0, the default, changes nothing.
 func (n *Network) DrainBy(at kernel.Time) {
 	if !n.sim.Unwinding() {
 		n.drainBy = at

@@ -8,8 +8,8 @@ type Segment interface {
 	Segment()
 }
 
-// Noted is implemented by segments that say what is in them to people who read the
-// trace. The text is kept beside the trace, see [Config.Contents].
+// Noted is implemented by segments that describe their content for readers of the trace. The text
+// is not hashed; see [Config.Contents].
 type Noted interface {
 	// Note returns the attribute that is added to the segment's records. An empty text
 	// adds none.

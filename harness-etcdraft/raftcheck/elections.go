@@ -210,7 +210,7 @@ func (n *Node) Stepped(m *raftpb.Message, s Status) error {
 func (n *Node) hearsInTerm(m *raftpb.Message, s *Status) error {
 	switch kind := m.GetType(); kind {
 	case raftpb.MsgTransferLeader:
-		return n.takesUp(m.GetFrom(), s)
+		return n.checkTransfer(m.GetFrom(), s)
 	case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
 		if s.Role != raft.StateFollower || s.Lead != m.GetFrom() {
 			return n.fail(ElectionRules, "gets a %v of node %d, which leads its term, and is %v and follows node %d", kind, m.GetFrom(), s.Role, s.Lead)

@@ -20,11 +20,11 @@ func (n *Node) Transferred(to uint64, s Status) error {
 	if err := n.observe(s, callOther); err != nil {
 		return err
 	}
-	return n.takesUp(to, &s)
+	return n.checkTransfer(to, &s)
 }
 
-// takesUp is P22 on a leader that was asked to hand leadership over.
-func (n *Node) takesUp(to uint64, s *Status) error {
+// checkTransfer checks that the leader starts a requested transfer (P22).
+func (n *Node) checkTransfer(to uint64, s *Status) error {
 	if s.Role != raft.StateLeader || to == n.id || s.Transferee == to || !n.conf.voter(to) {
 		return nil
 	}

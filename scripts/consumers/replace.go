@@ -49,7 +49,7 @@ func (p *prover) replaced(dir string, m mistake) error {
 		return err
 	}
 	if n := strings.Count(string(text), m.old); n != 1 {
-		return fmt.Errorf("%s of %s holds %d times %q, want 1: fix scripts/consumers/replace.go", m.file, m.library, n, m.old)
+		return fmt.Errorf("%s of %s contains %q %d times, want 1: fix scripts/consumers/replace.go", m.file, m.library, m.old, n)
 	}
 	if err := os.WriteFile(name, []byte(strings.Replace(string(text), m.old, m.new, 1)), 0o666); err != nil {
 		return err

@@ -20,8 +20,8 @@ const (
 	gone                   // it has failed, or nobody remembers it
 )
 
-// Conn is one end of a connection. It belongs to the incarnation that dialed or
-// accepted it, and is of no use to a later one.
+// Conn is one end of a connection. It belongs to the incarnation that dialed or accepted it, and a
+// later incarnation cannot use it.
 type Conn struct {
 	identity
 	host    *Host

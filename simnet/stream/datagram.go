@@ -8,8 +8,8 @@ import (
 	"github.com/hmdsefi/faultline/simnet"
 )
 
-// Datagram is a message between ports of two machines, as UDP carries it: it is lost,
-// late, doubled or overtaken as the links say.
+// Datagram is a message between ports of two machines, as UDP carries it: the links may lose,
+// delay, duplicate or reorder it.
 type Datagram struct {
 	Node string // the machine at the other end
 	Port string // the port there
@@ -56,8 +56,8 @@ func (p *packet) Size() int { return 28 + len(p.Data) }
 
 var _ simnet.Segment = (*packet)(nil)
 
-// ListenPacket opens a port for datagrams. The error is [InUse], or [Closed] when no
-// process runs. A name of a port that [kernel.CheckName] does not take is a misuse.
+// ListenPacket opens a port for datagrams. The error is [InUse], or [Closed] when no process runs.
+// A port name that fails [kernel.CheckName] is a misuse.
 func (h *Host) ListenPacket(port string) (*PacketPort, error) {
 	switch {
 	case !h.alive():
@@ -83,9 +83,8 @@ func (h *Host) packetPort(name string) *PacketPort {
 	return nil
 }
 
-// Send sends data to a port of a machine, without waiting. That nobody receives it is no
-// error, but see [PacketPort.Refusal]. The error says that there is no such machine, or
-// [Closed].
+// Send sends data to a port of a machine, without waiting. A lost datagram is not an error, but see
+// [PacketPort.Refusal]. The error says that there is no such machine, or [Closed].
 func (p *PacketPort) Send(to, port string, data []byte) error {
 	if !p.alive() {
 		return Closed
@@ -108,8 +107,8 @@ func (p *PacketPort) Receive() (Datagram, error) {
 	return d, nil
 }
 
-// Refusal returns a machine and a port there that something was sent to, and that nobody
-// has: the machine has said so. Each answer is returned once.
+// Refusal returns a machine and port that refused a datagram because the port was closed. Each
+// refusal is returned once.
 func (p *PacketPort) Refusal() (node, port string, ok bool) {
 	if len(p.refused) == 0 {
 		return "", "", false

@@ -21,19 +21,16 @@ func (c *Conn) SetDeadline(t time.Time) error {
 	return c.SetWriteDeadline(t)
 }
 
-// SetReadDeadline makes reads fail with [DeadlineExceeded] from t on, those that
-// wait and later ones, even if there is something to read. The connection stays
-// as it is: with a later deadline, or with none, reads go on where they were. A
-// zero t is no deadline; one that is not after now has passed.
+// SetReadDeadline makes reads fail with [DeadlineExceeded] from t on, including waiting reads, even
+// if data is available. The connection stays usable, and reads continue once the deadline is
+// extended or removed. A zero t means no deadline.
 //
-// What counts is how long it is from the node's wall clock to t at the time of the
-// call, as in package net; from then on the node's monotonic clock. While the node
-// is paused a deadline waits like every timer. The error is [Closed], or how the
-// connection failed.
+// As in package net, t is converted to a duration at the time of the call. The node's monotonic
+// clock then measures it. While the node is paused a deadline waits like every timer. The error is
+// [Closed], or how the connection failed.
 func (c *Conn) SetReadDeadline(t time.Time) error { return c.limit(&c.reads, "read", t) }
 
-// SetWriteDeadline is the same for writes. What a write that failed had handed over
-// by then is sent nevertheless.
+// SetWriteDeadline is the same for writes. Bytes accepted before the deadline are still sent.
 func (c *Conn) SetWriteDeadline(t time.Time) error { return c.limit(&c.writes, "write", t) }
 
 func (c *Conn) limit(which **deadline, what string, t time.Time) error {

@@ -9,12 +9,11 @@
 //
 // # What the network does to it
 //
-// A small transport runs below, with segments, acknowledgements, windows and
-// retransmission. It is no model of TCP's congestion control. Links do to its
-// segments what they do to every message: one that is lost, late, doubled or
-// overtaken shows as delay, never as a hole. A segment whose bits flip is lost. A
-// partition stalls connections, and they go on after it; [Config.Timeout] ends
-// those that make no progress for so long.
+// A small transport runs below, with segments, acknowledgements, windows and retransmission. It
+// does not model TCP's congestion control. Links treat segments like any message. A lost, late,
+// duplicated or reordered segment causes a delay, never a gap. A segment whose bits flip is lost. A
+// partition stalls connections, and they go on after it; [Config.Timeout] ends those that make no
+// progress for so long.
 //
 // # Reading messages
 //
@@ -27,10 +26,9 @@
 //
 // # Deadlines
 //
-// [Conn.SetReadDeadline], [Conn.SetWriteDeadline] and [Host.DialTimeout] limit how
-// long a program waits, in virtual time on its node's clock. What they end returns
-// [DeadlineExceeded], and the connection can be used on. [Timeout] is another thing:
-// the transport has given the connection up.
+// [Conn.SetReadDeadline], [Conn.SetWriteDeadline] and [Host.DialTimeout] limit how long a program
+// waits, in virtual time on its node's clock. An expired call returns [DeadlineExceeded], and the
+// connection stays usable. [Timeout] is different: the transport has given up on the connection.
 //
 // # Ends of connections
 //
@@ -38,15 +36,13 @@
 //     last byte, and can still write.
 //   - [Conn.Close] ends both. What was written before still arrives. What the
 //     other end sends from then on is answered with a reset.
-//   - [Conn.Reset], and an answer to nobody, end a connection at once: the other end sees
-//     [Reset], and bytes on their way are lost.
-//   - A process that is killed leaves its machine to send what it had written,
-//     and the end; if it had not read all that had come, the machine sends a reset. Dials
-//     to it are refused.
-//   - A machine that loses power says nothing. The other end has a half-open
-//     connection: it learns of it when it sends something to the machine's next
-//     incarnation, or by the timeout. One that only reads learns of it with
-//     [Conn.SetKeepAlive].
+//   - [Conn.Reset] ends a connection at once, as does a segment for an end that is gone: the other
+//     end sees [Reset], and bytes on their way are lost.
+//   - When a process is killed, its machine sends the buffered data and closes the connection. If
+//     there was unread data, the machine sends a reset. Dials to it are refused.
+//   - A machine that loses power sends nothing, which leaves the peer with a half-open connection.
+//     The peer notices when it sends to the machine's next incarnation, or by the timeout. A peer
+//     that only reads needs [Conn.SetKeepAlive].
 //
 // # Datagrams
 //
@@ -65,18 +61,15 @@
 //
 // # Trace
 //
-// The records stream/open and stream/accept tell of both ends of a connection,
-// stream/refuse of a dial, stream/deadline of what was waited for in vain,
-// stream/short of what [Short] did, stream/overflow of a datagram that a full buffer
-// has lost;
-// stream/close, stream/close-write, stream/reset, stream/timeout and stream/lost say
-// how an end ended, who did it, and what was unread and unacknowledged by then.
+// stream/open and stream/accept record the two ends of a connection, stream/refuse a refused dial,
+// stream/deadline an expired deadline, stream/short the effect of [Short], and stream/overflow a
+// datagram lost to a full buffer. stream/close, stream/close-write, stream/reset, stream/timeout
+// and stream/lost record how an end closed, who closed it, and what was unread and unacknowledged.
 //
 // # Guarantee
 //
-// The bytes that one end of a connection reads are a prefix of those that the
-// other has written, whatever happens. Ends belong to an incarnation: no byte
-// reaches another one.
+// The bytes that one end of a connection reads are a prefix of those that the other has written,
+// whatever happens. Ends belong to an incarnation: no byte reaches a later incarnation.
 //
 // The guide docs/callbacks.md has a service with its test.
 //

@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// Trouble is what an [Effect] makes of a host's streams.
+// Trouble is the kind of fault that an [Effect] injects.
 type Trouble uint8
 
 const (
@@ -74,9 +74,8 @@ func (h *Host) hit(t Trouble) bool {
 // ends see [Reset].
 func (h *Host) ResetAll() int { return h.endAll("reset", func(c *Conn) { c.abort(Reset, byFault) }) }
 
-// Forget makes the host lose its connections without a word to the other ends,
-// which are half-open then; it returns how many there were. Its own program sees
-// [Reset].
+// Forget silently drops the host's connections and returns their number. The peers are left
+// half-open, and the host's own program sees [Reset].
 func (h *Host) Forget() int { return h.endAll("forget", func(c *Conn) { c.vanish(Reset, byOblivion) }) }
 
 func (h *Host) endAll(what string, end func(c *Conn)) int {

@@ -35,11 +35,9 @@ func (e Error) Is(target error) bool {
 	return false
 }
 
-// Timeout reports whether it took too long: for the connection, which has failed,
-// or for the program, whose deadline has passed. With it and Temporary an Error is a
-// net.Error.
+// Timeout reports whether the connection timed out or a deadline passed. With Temporary, it makes
+// Error a net.Error.
 func (e Error) Timeout() bool { return e == Timeout || e == DeadlineExceeded }
 
-// Temporary reports whether the connection can be used after it: what is late may
-// still come.
+// Temporary reports whether the connection is still usable after the error.
 func (e Error) Temporary() bool { return e == WouldBlock || e == DeadlineExceeded }

@@ -6,10 +6,9 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// KeepAlive says when a machine asks whether the other end of a silent connection is still
-// there.
+// KeepAlive configures the probes of an idle connection.
 type KeepAlive struct {
-	Idle     time.Duration // of silence before the first probe; 0 asks never
+	Idle     time.Duration // of silence before the first probe; 0 disables probes
 	Interval time.Duration // between probes that nobody answers
 	Count    int           // of unanswered probes that end the connection with [Timeout]
 }
@@ -22,8 +21,8 @@ type keeper struct {
 	asked int           // probes since then
 }
 
-// SetKeepAlive makes the machine look after a connection that says nothing. Without it a
-// program that only reads never learns that the other machine has lost its power.
+// SetKeepAlive makes the machine probe an idle connection. Without probes, a program that only
+// reads never learns that the other machine has lost its power.
 func (c *Conn) SetKeepAlive(k KeepAlive) {
 	if !c.alive() || c.closed || c.state == gone {
 		return

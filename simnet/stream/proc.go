@@ -36,8 +36,8 @@ func (c ProcConn) Read(b []byte) (int, error) {
 // Write is [Conn.WriteWait]: it writes all of b, or returns an error.
 func (c ProcConn) Write(b []byte) (int, error) { return c.WriteWait(c.proc, b) }
 
-// Close is [Conn.Close]. The error is nil always: what was written still arrives
-// unless the connection fails later, which only an answer can tell.
+// Close is [Conn.Close]. It always returns nil. Written data still arrives unless the connection
+// fails later, so only a reply confirms delivery.
 func (c ProcConn) Close() error {
 	c.Conn.Close()
 	return nil

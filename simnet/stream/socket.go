@@ -15,7 +15,7 @@ type Sockets interface {
 	// Receive takes a datagram for a port, and reports whether a socket has that port. The data
 	// must not be changed.
 	Receive(port string, d Datagram) bool
-	// Unreachable says that a datagram from a local port has found nobody at a port of a node.
+	// Unreachable reports that a datagram from a local port reached a closed port on a node.
 	Unreachable(local, node, port string)
 }
 

@@ -16,11 +16,11 @@ type Config struct {
 	// Buffer is how many bytes each end holds for its reader, and for its
 	// writer; 0 is 65,536. A writer that is ahead by both must wait.
 	Buffer int
-	// Retransmit is after how long without an answer a segment is sent again; it
-	// doubles each time, up to 16 times as much. 0 is 200 ms.
+	// Retransmit is the retransmission timeout. It doubles with each attempt, up to a factor of 16. 0
+	// is 200 ms.
 	Retransmit time.Duration
-	// Timeout is after how long without any progress a connection or a dial is
-	// given up; 0 is one minute, or Linux's times for ordinary Go programs.
+	// Timeout ends a connection or a dial that makes no progress for this long; 0 is one minute, or
+	// Linux's times for ordinary Go programs.
 	Timeout time.Duration
 	// Backlog is how many connections a listener holds that nobody has accepted;
 	// more are not answered. 0 is 16, or what an ordinary Go program asks for.
@@ -38,10 +38,10 @@ const (
 	Timeout                     // no answer for too long (ETIMEDOUT)
 	Closed                      // this end was closed, or its program has ended (EPIPE, fs.ErrClosed)
 	WouldBlock                  // nothing to read, or no room to write, at the moment (EAGAIN)
-	InUse                       // another one listens for that service (EADDRINUSE)
+	InUse                       // the service already has a listener (EADDRINUSE)
 
-	// DeadlineExceeded: what the program has set has passed; the connection is as it
-	// was (os.ErrDeadlineExceeded).
+	// DeadlineExceeded means that a deadline has passed; the connection stays usable
+	// (os.ErrDeadlineExceeded).
 	DeadlineExceeded
 )
 
@@ -102,10 +102,9 @@ func (s *Streams) Attach(port *simnet.Port) (*Host, error) {
 // Host returns the streams of the machine of that name, or nil.
 func (s *Streams) Host(name string) *Host { return s.of[name] }
 
-// Listen makes the running incarnation listen for a service. accept is called,
-// in an event of it, for each connection; if it is nil, [Listener.Accept] returns
-// them. The error is [InUse], or [Closed] when no process runs. A name of a service
-// that is not empty and that [kernel.CheckName] does not take is a misuse.
+// Listen makes the running incarnation listen for a service. accept is called, in an event of it,
+// for each connection; if it is nil, [Listener.Accept] returns them. The error is [InUse], or
+// [Closed] when no process runs. A nonempty service name that fails [kernel.CheckName] is a misuse.
 func (h *Host) Listen(service string, accept func(c *Conn)) (*Listener, error) {
 	switch {
 	case !h.alive():
@@ -122,10 +121,9 @@ func (h *Host) Listen(service string, accept func(c *Conn)) (*Listener, error) {
 	return l, nil
 }
 
-// Dial asks for a connection. done is called, in an event of the running
-// incarnation, with the connection, or with [Refused], [Timeout] or [Reset]. The
-// error says that there is no such machine, or [Closed] that no process runs;
-// done is not called then.
+// Dial asks for a connection. done is called, in an event of the running incarnation, with the
+// connection, or with [Refused], [Timeout] or [Reset]. If there is no such machine, or no process
+// runs ([Closed]), Dial returns an error and does not call done.
 func (h *Host) Dial(to, service string, done func(c *Conn, err error)) error {
 	_, err := h.dial(to, service, "", Options{}, done)
 	return err
@@ -141,11 +139,10 @@ func (h *Host) DialTimeout(to, service string, d time.Duration, done func(c *Con
 	return err
 }
 
-// Connect is Dial for programs that have what they dial in hand before there is an answer,
-// as with a socket. Until [Conn.Connected] the connection reads and writes nothing; what
-// [Conn.OnReady] was given is called when it has been answered, or when it has failed, see
-// [Conn.Err]. origin is what this end is called, such as the number of a port, for
-// [Conn.Origin]; it may be empty.
+// Connect is a nonblocking Dial that returns the connection at once, like a socket. The connection
+// reads and writes nothing until [Conn.Connected]. The function given to [Conn.OnReady] is called
+// when the dial succeeds or fails; see [Conn.Err]. origin, which may be empty, names this end for
+// [Conn.Origin], for example by its port.
 func (h *Host) Connect(to, service, origin string) (*Conn, error) {
 	return h.dial(to, service, origin, Options{}, nil)
 }
@@ -298,7 +295,7 @@ func (c *Conn) Reset() {
 	}
 }
 
-// Local and Remote return the names of the machines at this end and the other.
+// Local returns the name of the machine at this end.
 func (c *Conn) Local() string { return c.host.name }
 
 // Remote returns the name of the machine at the other end.
@@ -310,7 +307,7 @@ func (c *Conn) Service() string { return c.service }
 // Origin returns what the dialer called its end with [Host.Connect], at both ends.
 func (c *Conn) Origin() string { return c.origin }
 
-// Readable reports whether [Conn.Read] has something to say: bytes, an end or a failure.
+// Readable reports whether [Conn.Read] would return bytes, io.EOF or a failure.
 func (c *Conn) Readable() bool { return len(c.in.bytes) > 0 || c.in.ended || c.err != 0 }
 
 // Writable reports whether [Conn.Write] has room, or an error to return.
@@ -318,7 +315,7 @@ func (c *Conn) Writable() bool {
 	return c.err != 0 || c.out.ends || c.state != dialing && len(c.out.bytes) < c.sendBuffer()
 }
 
-// Ended reports whether the other end has ended what it writes, and all of it has come.
+// Ended reports whether the other end has finished writing, and all its data has arrived.
 func (c *Conn) Ended() bool { return c.in.ended }
 
 // Connected reports whether the connection was answered and has not failed.

@@ -80,7 +80,7 @@ func (s *server) run(_ *faultline.Node, p *kernel.Proc) {
 		return
 	}
 	s.log = log
-	s.wait()
+	s.resetDeadline()
 	for {
 		from, msg, ok := p.RecvTimeout(s.deadline - s.node.Monotonic())
 		switch {
@@ -95,8 +95,8 @@ func (s *server) run(_ *faultline.Node, p *kernel.Proc) {
 	}
 }
 
-// wait gives a leader, or an election, some time.
-func (s *server) wait() {
+// resetDeadline sets a random election timeout.
+func (s *server) resetDeadline() {
 	s.deadline = s.node.Monotonic() + patience + time.Duration(s.node.Rand().Int64N(int64(patience)))
 }
 
@@ -115,7 +115,7 @@ func (s *server) write() bool {
 }
 
 func (s *server) stand() {
-	s.wait()
+	s.resetDeadline()
 	if s.fixed && !s.write() {
 		return
 	}
@@ -131,12 +131,12 @@ func (s *server) receive(from string, msg any) {
 	case beat:
 		if m.Term >= s.term {
 			s.term, s.leader = m.Term, from
-			s.wait()
+			s.resetDeadline()
 		}
 	case vote:
 		if m.Term > s.term {
 			s.term, s.leader, s.votes = m.Term, "", nil
-			s.wait()
+			s.resetDeadline()
 			s.node.Send(from, yes{m.Term})
 		}
 	case yes:
