@@ -126,7 +126,7 @@ func Writable(root string) error {
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("faultline: artifacts cannot be written below %s (%sARTIFACTS or Options.Artifacts): %w; name a directory that is Writable, or off", root, env.Prefix, err)
+		return fmt.Errorf("faultline: artifacts cannot be written below %s (%sARTIFACTS or Options.Artifacts): %w; name a directory that is writable, or off", root, env.Prefix, err)
 	}
 	return nil
 }
