@@ -10,16 +10,14 @@ import (
 	"slices"
 )
 
-// ErrKept is what [Writer.Commit] returns when the place holds an artifact that
-// says more, which is kept: that of a failure, and the new one is of a pass; or
-// the same run, by its trace hash, with a shrunk schedule, and the new one has
-// none.
+// ErrKept is returned by [Writer.Commit] when it keeps an existing, more informative artifact. A
+// pass never replaces a failure, and an unshrunk run never replaces a shrunk run with the same
+// trace hash.
 var ErrKept = errors.New("artifact: the artifact that is there says more, and is kept")
 
-// Commit finishes the artifact and puts it at its place, where it replaces an
-// earlier one of the same run, and returns the directory. Files that a user has
-// put into the earlier one stay. After an error nothing of the new one is left,
-// and what was there before still is.
+// Commit moves the finished artifact into place and returns its directory. It replaces an earlier
+// artifact of the same run, but keeps files that a user added. After an error the earlier artifact
+// is unchanged, and nothing of the new artifact remains.
 func (w *Writer) Commit() (dir string, err error) {
 	defer w.Abort() // removes what has not been renamed
 	if w.err != nil || w.done {

@@ -13,9 +13,8 @@ import (
 // coverageFormat is the format of a line of a coverage file.
 const coverageFormat = "faultline/coverage"
 
-// Coverage is what a sweep of a test has covered: a line of a coverage file. Each
-// line names its format, so that files of several processes can be put one
-// behind the other.
+// Coverage is what a sweep of a test has covered: a line of a coverage file. Each line names its
+// format, so that files of several processes can be concatenated.
 type Coverage struct {
 	Format     string      `json:"format"`     // filled in when written
 	Version    int         `json:"version"`    // filled in when written
@@ -33,7 +32,7 @@ type Coverable struct {
 	Max  int64  `json:"max,omitzero"`  // of a watermark: the largest value
 	Seed Hex64  `json:"seed,omitzero"` // of a watermark: the seed that had it; otherwise the first that met the property
 
-	// Guided is all of the name of that run if it is a guided one, see [Run].
+	// Guided is the full name of that run if it is a guided run; see [Run].
 	Guided string `json:"guided,omitzero"`
 }
 
@@ -56,7 +55,7 @@ func (c Coverage) Append(dst []byte) ([]byte, error) {
 	return append(append(dst, data...), '\n'), nil
 }
 
-// ReadCoverage reads a coverage file; name is what messages call it.
+// ReadCoverage reads a coverage file; name is the file name for errors.
 func ReadCoverage(r io.Reader, name string) ([]Coverage, error) {
 	var out []Coverage
 	s := bufio.NewScanner(strictjson.NewReader(r))

@@ -12,10 +12,9 @@
 //	schedule.min.json  a smaller schedule with the same failure
 //	*.min.json[l]      report, trace and history of its run
 //	history.jsonl      what the clients did and saw
-//	shrink.jsonl       what shrinking has learnt so far, for faultline's own use
+//	shrink.jsonl       what shrinking has learned so far, for faultline's own use
 //	timeline.html      the run to look at in a browser, in one file
 //	timeline.txt       the run, event by event
-//	decided.svg        when the failure became unavoidable
 //	causes.mmd, spacetime.svg, plots.svg, perfetto.json, and files that a check adds
 //
 // schedule.json is the format of package fault, history.jsonl that of package
@@ -24,15 +23,11 @@
 //
 // # Writing
 //
-// A [Writer] writes aside, in a hidden directory beside the final one, and
-// renames the whole at [Writer.Commit]: readers see all of it or nothing. An
-// error leaves nothing behind, and what was there before stays. A later
-// artifact of the same run replaces an earlier one, but a pass never replaces
-// a failure, nor does a run with the same trace hash that was not shrunk replace
-// one that was. A view that cannot be written, [Writer.View], is left out, and the
-// rest is there. What a killed program leaves is put right by the next one that
-// writes, reads or lists, see [Recover]. Symbolic links below the root, and directories that are no
-// artifact of the same run, are refused.
+// A [Writer] writes to a hidden sibling directory, and renames it at [Writer.Commit]: readers see all of it or
+// nothing. An error leaves nothing behind, and what was there before stays. A later artifact of the same run
+// replaces the earlier artifact, except as [ErrKept] says. A view that cannot be written is left out; see
+// [Writer.View]. The next program that writes, reads or lists cleans up after a killed writer; see [Recover].
+// Symbolic links below the root, and directories that are no artifact of the same run, are refused.
 //
 // # Reading
 //
@@ -50,11 +45,10 @@
 //
 //	{"index":7,"time":1500000,"event":4,"cause":2,"node":"n1","boot":1,"kind":"net/send","attrs":{"to":"n2","wait":{"ns":1000}}}
 //
-// Attributes are text, integers or truth values as JSON has them; durations
-// are {"ns":…} and digests {"hash":"…"} with 16 hexadecimal digits. Of a key
-// that a record has twice, the second is written as key#2. The fields
-// goroutine (a number) and sched (16 hexadecimal digits) are reserved for
-// later versions of faultline; readers of version 1 accept and ignore them.
+// Attributes are text, integers or booleans; durations are {"ns":…} and digests {"hash":"…"} with 16 hexadecimal
+// digits. If a record repeats a key, the second is written as key#2. The fields goroutine (a number) and sched
+// (16 hexadecimal digits) are reserved for later versions of faultline; readers of version 1 accept and ignore
+// them.
 //
 // # Limits
 //

@@ -36,8 +36,8 @@ func (r *Report) Encode() ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// ParseReport reads the text of report.json; name is what messages call it.
-// Every error names the file, the line, the field and what to do.
+// ParseReport reads the text of report.json; name is the file name for errors. Every error names
+// the file, the line, the field and what to do.
 func ParseReport(data []byte, name string) (*Report, error) {
 	if len(data) > MaxReport {
 		return nil, fmt.Errorf("%s: it is larger than %d bytes, the most that is read; make it smaller", name, MaxReport)

@@ -23,8 +23,8 @@ const (
 	PlotsFile    = "plots.svg"         // rate and latency of the clients' operations
 	SpaceFile    = "spacetime.svg"     // the story as a sequence diagram
 	PerfettoFile = "perfetto.json"     // the run for Perfetto and Chrome's trace viewer
-	DecidedFile  = "decided.svg"       // when the failure became unavoidable, see [Why]
-	ShrinkFile   = "shrink.jsonl"      // what shrinking has learnt, to go on from
+	DecidedFile  = "decided.svg"       // written by earlier releases, see [Why.Plot]
+	ShrinkFile   = "shrink.jsonl"      // the progress of shrinking, for resuming it
 
 	LogsFile       = "logs.jsonl"     // what programs printed, see [LogLine]
 	GoroutinesFile = "goroutines.txt" // the stacks of their goroutines at the failure

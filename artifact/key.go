@@ -15,10 +15,9 @@ type Key struct {
 	Variant string // of several runs of the seed, see [Report]
 }
 
-// Dir returns the directory of the key's artifact below the root:
-// <package>/<test>/<seed>, each one element, with "-" and the variant after the
-// seed if there is one. Elements of different names differ, also where letter
-// case does not count, and are valid on Windows.
+// Dir returns the directory of the key's artifact below the root: <package>/<test>/<seed>, each one
+// element, with "-" and the variant after the seed if there is one. The elements are encoded by
+// [SafeName].
 func (k Key) Dir() string {
 	run := Hex64(k.Seed).String()
 	if k.Variant != "" {
@@ -38,12 +37,11 @@ func (k Key) String() string {
 
 const maxElement = 100
 
-// SafeName makes any text a file name that is valid on all systems. Letters,
-// digits, '.', '-', '_' and ',' stand for themselves, '/' becomes '+', and each
-// other byte '=' and two hexadecimal digits. If there are capital letters, '~'
-// and the places of them among the letters follow, as a hexadecimal number, so
-// that names that differ only in case are not the same file. A long name is
-// cut, and marked with "~~" and the beginning of its SHA-256.
+// SafeName encodes any text as a portable file name. Letters, digits, '.', '-', '_' and ',' stay,
+// '/' becomes '+', and other bytes become '=' and two hexadecimal digits. A name with capital
+// letters ends in '~' and a hexadecimal mask of their positions, for file systems that ignore case.
+// Leading and trailing dots, a leading '-' and names that Windows reserves are escaped too. A long
+// name is cut, and ends in "~~" and a prefix of its SHA-256.
 func SafeName(name string) string {
 	if name == "" {
 		return "="
@@ -135,9 +133,9 @@ func PinDir(test string) string {
 
 const maxPinCheck = 40 // bytes of a check in the name of a pin
 
-// PinName returns the name of the pinned failure of a check in the run of a seed,
-// without .json, such as "one-leader-0000000000000007": what letters and digits
-// the check has, in lower case, and the seed.
+// PinName returns the name of the pinned failure of a check in the run of a seed, without .json,
+// such as "one-leader-0000000000000007": the check's letters and digits in lower case, and the
+// seed.
 func PinName(check string, seed uint64) string {
 	var b strings.Builder
 	for _, c := range strings.ToLower(check) {

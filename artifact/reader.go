@@ -134,8 +134,8 @@ func (a *Artifact) readHistory(root *os.Root) error {
 	return a.counted(name, uint64(len(a.Operations)))
 }
 
-// Records returns the trace in order; it is empty if there is none. A record
-// is valid until the next one. An error is the last thing that comes.
+// Records returns the trace in order; it is empty if there is none. A record is valid until the
+// next iteration. An error ends the sequence.
 func (a *Artifact) Records() iter.Seq2[kernel.Record, error] { return a.records }
 
 func (a *Artifact) scan(yield func(kernel.Record, error) bool) {

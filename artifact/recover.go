@@ -20,13 +20,11 @@ var unfinished = regexp.MustCompile(`^\.(0x[0-9a-f]{16}(?:-.+)?)\.tmp[0-9]+(\.ol
 // for one whose writer was killed.
 const abandoned = time.Hour
 
-// Recover puts right what a killed [Writer] has left in a directory below root
-// that holds the artifacts of a test. An artifact that was to be replaced, and
-// was not yet, is back at its place; what was replaced, and what has been
-// half-written for an hour before now, is removed. It leaves alone what a live
-// writer needs and what is not of a writer; with the zero time, all that is
-// half-written. [Create] does it, and [Read] when nothing is at its place; what
-// lists artifacts can.
+// Recover cleans up after a killed [Writer] in a test's directory below root. It restores an
+// artifact whose replacement was interrupted. It removes replaced artifacts, and partial artifacts
+// that are an hour older than now; the zero time keeps all partial artifacts. It leaves other
+// files, and the files of live writers, alone. [Create] calls it, and so does [Read] for a missing
+// artifact. Code that lists artifacts may call it too.
 func Recover(root *os.Root, dir string, now time.Time) error {
 	list, err := fs.ReadDir(root.FS(), filepath.ToSlash(dir))
 	if err != nil {

@@ -10,8 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Run names a run as FAULTLINE_SEED takes it: by its seed and, if it is one of a guided
-// sweep, by the moments from which on it draws from other seeds.
+// Run names a run as FAULTLINE_SEED takes it: by its seed and, for a guided run, by the times at
+// which it switches to other seeds.
 type Run struct {
 	Seed     uint64
 	Branches []kernel.Branch // in the order of time

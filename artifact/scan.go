@@ -11,10 +11,10 @@ import (
 	"github.com/hmdsefi/faultline/strictjson"
 )
 
-// ScanTrace reads a trace.jsonl one record at a time; name is what messages
-// call it. A record is valid until the next one. An error names the file, the
-// line, the field and what to do, and is the last thing that comes. Files that an
-// editor or a shell has saved in its own way are read as well, see [strictjson.NewReader].
+// ScanTrace reads a trace.jsonl one record at a time; name is the file name for errors. A record is
+// valid until the next iteration. An error names the file, the line, the field and what to do, and
+// ends the sequence. Files that an editor or a shell has saved in its own way are read as well, see
+// [strictjson.NewReader].
 func ScanTrace(r io.Reader, name string) iter.Seq2[kernel.Record, error] {
 	return func(yield func(kernel.Record, error) bool) {
 		l := lines{r: bufio.NewReaderSize(strictjson.NewReader(io.LimitReader(r, MaxTrace+1)), 64<<10), name: name}

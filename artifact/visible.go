@@ -6,10 +6,8 @@ import (
 	"unicode"
 )
 
-// Visible returns s with everything replaced by its escape that a terminal
-// would act on, or that would change the order of what is shown: control
-// characters, bytes that are no UTF-8, and the invisible formatting characters
-// of Unicode, those for right-to-left text among them.
+// Visible escapes everything in s that a terminal would act on or that would reorder text: control
+// characters, invalid UTF-8, and Unicode formatting characters, including bidirectional controls.
 func Visible(s string) string {
 	if !strings.ContainsFunc(s, hidden) {
 		return s

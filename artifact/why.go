@@ -24,15 +24,15 @@ type Reason struct {
 	Outcome string `json:"outcome"` // how the run ends without it, in words
 }
 
-// Moment is a time from which on the run was continued, each time with other
-// faults, fates and operations.
+// Moment is a time from which the run was continued repeatedly, with different faults, fates and
+// operations.
 type Moment struct {
 	Time   Duration `json:"time"`   // virtual time up to which it was the same
 	Runs   int      `json:"runs"`   // number of continuations
 	Failed int      `json:"failed"` // those that failed in the same way
 }
 
-// Nearest is where the failing run and the nearest one that passes part.
+// Nearest is where the failing run diverges from the closest passing run.
 type Nearest struct {
 	Without string   `json:"without"` // the part that the passing run lacks
 	Time    Duration `json:"time"`    // virtual time

@@ -20,10 +20,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Writer writes one artifact directory. Its files are written aside, and
-// appear at their place all at once with [Writer.Commit], or not at all. The
-// first error stays: later calls return it too, so that it is enough to look
-// at that of Commit.
+// Writer writes one artifact directory. Its files appear atomically at [Writer.Commit], or not at
+// all. Errors are sticky, so it is enough to check Commit's error.
 type Writer struct {
 	root   *os.Root
 	path   string // of root, for messages
@@ -321,10 +319,9 @@ func (w *Writer) history(name string, ops iter.Seq[*history.Operation]) error {
 	})
 }
 
-// View writes a file as [Writer.File] does, but one that the artifact can do
-// without, because it is made of the others: if it cannot be written it is left
-// out, and the error does not stay. After that Commit takes away other views too
-// if the report needs their room.
+// View is like [Writer.File] for an optional file that can be derived from the others. If it cannot
+// be written, it is left out and the error is not sticky. Commit then also removes other views if
+// the report needs their space.
 func (w *Writer) View(name string, data []byte) error {
 	err := w.free(name)
 	if err == nil {

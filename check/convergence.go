@@ -10,15 +10,14 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Convergence checks that all replicas have the same state at the end, as those
-// of a replicated data type have once they have heard of everything (Shapiro et
-// al.: Conflict-Free Replicated Data Types, SSS 2011).
+// Convergence checks that all replicas have the same state at the end, as a replicated data type
+// does after all updates have arrived (Shapiro et al.: Conflict-Free Replicated Data Types, SSS
+// 2011).
 type Convergence struct {
 	// States returns the state of each replica at the end, by name. Required.
 	States func() map[string]any
-	// Has, if not nil, reports whether a state contains the effect of an
-	// operation. Every state must have those of operations that are OK, and of
-	// none that failed.
+	// Has, if not nil, reports whether a state contains the effect of an operation. Every state must
+	// contain all OK operations, and no failed operation.
 	Has func(state any, op *history.Operation) bool
 	// Changes says which operations change the state. Nil means all.
 	Changes func(op *history.Operation) bool

@@ -8,10 +8,9 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Counter checks that every value that is read from a counter lies between what
-// had been added for certain before the read began, and what can have been added
-// before it ended. It is weaker than linearizability, which relates reads to each
-// other, and never takes longer than n log n.
+// Counter checks the bounds of every read of a counter. A read must include all additions that
+// certainly ended before it began, and only additions that began before it ended. This is weaker
+// than linearizability, which also relates reads to each other, and takes n log n time.
 type Counter struct {
 	// Add returns what an operation adds, and false for others. Required.
 	Add func(op *history.Operation) (delta int64, ok bool)

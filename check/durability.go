@@ -15,8 +15,8 @@ type Durability struct {
 	// Saw returns the items that an operation that is OK was served. Nil means
 	// that nothing is read.
 	Saw func(op *history.Operation) []any
-	// Kept reports whether an item is in the state at the end, or has been
-	// replaced there by a later one. Required.
+	// Kept reports whether an item is in the state at the end, or was overwritten by a later item.
+	// Required.
 	Kept func(item any) bool
 	// Excuse, if not nil, returns a reason why the loss of an item is not held
 	// against the system, such as "an injected corruption of the log at 3s" or "the

@@ -10,12 +10,11 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Lock checks locks and leases: no two owners hold one at a moment, and fencing
-// tokens grow from one owner to the next.
+// Lock checks locks and leases: no two owners hold a lock at once, and fencing tokens grow from one
+// owner to the next.
 //
-// An owner that acquires what it holds renews it: the lock is its own until the
-// latest end of all its holds, and may keep its token. One release ends them all; a
-// lock that has to be released as often as it was acquired is not modelled.
+// An owner that acquires a lock again renews it. It then holds the lock until the latest end of its
+// holds, and may keep its token. One release ends all holds; counting locks are not modeled.
 type Lock struct {
 	// Acquired returns what an operation that is OK acquired or renewed, and false
 	// for others. Required.
@@ -23,9 +22,8 @@ type Lock struct {
 	// Released returns which lock of which owner an operation gives back, and
 	// false for others. Required, unless all are leases.
 	Released func(op *history.Operation) (key, owner string, ok bool)
-	// Used returns the token with which an operation that is OK used what the
-	// lock protects, and false for others. If not nil, a use with a smaller token
-	// must not succeed after one with a larger one has.
+	// Used returns the token with which an operation that is OK used what the lock protects, and false
+	// for others. If not nil, a use must not succeed after a use with a larger token has.
 	Used func(op *history.Operation) (key string, token int64, ok bool)
 	// Skew is by how much the clocks of a lease's server and of its owner may
 	// differ while it lasts.

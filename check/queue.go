@@ -7,9 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Queue checks queues, in whatever order, to which each element is put once:
-// nothing is taken that was not put, nothing is taken twice, and, if the queue
-// was drained, all that was put is taken.
+// Queue checks queues in which each element is put once. It ignores order. Nothing may be taken
+// twice or without being put, and a drained queue must have delivered every element.
 type Queue struct {
 	// Put returns the element that an operation puts, and false for others.
 	// Required.
@@ -17,9 +16,8 @@ type Queue struct {
 	// Take returns what an operation that is OK took, none if the queue was
 	// empty, and false for operations that do not take. Required.
 	Take func(op *history.Operation) (elements []any, ok bool)
-	// Drained says that at the end the queue was taken from until it was empty,
-	// so that whatever was put for certain must have been taken. An operation
-	// that takes and whose outcome is unknown may have taken one element.
+	// Drained says that the queue was emptied at the end, so every element that was certainly put must
+	// have been taken. A take with an unknown outcome may have taken one element.
 	Drained bool
 	// AtLeastOnce allows that an element is taken more than once.
 	AtLeastOnce bool

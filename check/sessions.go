@@ -6,26 +6,23 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Sessions checks the four session guarantees of each process (Terry et al.:
-// Session Guarantees for Weakly Consistent Replicated Data, PDIS 1994), by the
-// versions that operations read and wrote. Zero values of the fields but Versions
-// check all four. Each key is judged alone, and each process by what it saw itself:
-// that others see its writes to several keys in their order is not.
+// Sessions checks the four session guarantees of each process (Terry et al.: Session Guarantees for
+// Weakly Consistent Replicated Data, PDIS 1994), by the versions that operations read and wrote. By
+// default it checks all four. It judges each key and each process separately, so it does not check
+// that others see a process's writes to several keys in order.
 type Sessions struct {
 	// Versions returns which versions of which keys an operation that is OK read
 	// and wrote, in this order. Later versions have larger numbers. Required.
 	Versions func(op *history.Operation) []Version
 
-	// NotReadYourWrites leaves out that a process sees what it wrote.
+	// NotReadYourWrites skips the check that a process sees what it wrote.
 	NotReadYourWrites bool
-	// NotMonotonicReads leaves out that a process does not see older versions
-	// than before.
+	// NotMonotonicReads skips the check that a process's reads never go back.
 	NotMonotonicReads bool
-	// NotMonotonicWrites leaves out that the writes of a process to a key are in
-	// their order.
+	// NotMonotonicWrites skips the check that a process's writes to a key stay in order.
 	NotMonotonicWrites bool
-	// NotWritesFollowReads leaves out that a write of a process comes after the
-	// versions of the key that it has read.
+	// NotWritesFollowReads skips the check that a write follows the versions that its process has
+	// read.
 	NotWritesFollowReads bool
 }
 

@@ -6,9 +6,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Set checks sets to which elements are added, each once, and that are read as a
-// whole: every read has all elements whose additions had ended well before it
-// began, and none that nobody added by then.
+// Set checks sets that are read whole, and to which each element is added once. A read must contain
+// every element whose addition ended before it began, and no element that nobody had added yet.
 type Set struct {
 	// Add returns the element that an operation adds, and false for others.
 	// Required.

@@ -9,8 +9,8 @@ import (
 )
 
 // BadDisks returns rules for disks that damage files, cannot read some, or are full. In each run
-// they hit the same minority of the servers, so that a majority keeps all of its data. They are
-// not among those of [Default]: add them to these if your system survives damage.
+// they hit the same minority of the servers, so that a majority keeps all of its data. Append them
+// to [Default] if your system survives damage.
 func BadDisks() Rules {
 	servers := Target{Group: "servers", Pick: SameMinority}
 	lasts := Span{100 * ms, 3 * sec}

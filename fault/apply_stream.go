@@ -30,9 +30,8 @@ func (p *planned) applyStream(n *kernel.Node) {
 	}
 }
 
-// Streams returns rules for systems whose nodes talk by connections of package
-// stream. For ordinary Go programs, name lookups fail and hang too. They are not
-// among those of [Default]: add them to these.
+// Streams returns rules for systems whose nodes talk by connections of package stream. For ordinary
+// Go programs, name lookups fail and hang too. Append them to [Default].
 func Streams() Rules {
 	servers := Target{Group: "servers"}
 	lasts := Span{100 * time.Millisecond, 3 * time.Second}
@@ -47,6 +46,5 @@ func Streams() Rules {
 	}
 }
 
-// SetStreams gives the system its connections, in place of [System.Streams]: for
-// those that are made after the injector.
+// SetStreams replaces [System.Streams], for streams that are created after the injector.
 func (in *Injector) SetStreams(s *stream.Streams) { in.sys.Streams = s }

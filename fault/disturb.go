@@ -27,13 +27,12 @@ func (p *planned) disturb(begins bool) {
 	}
 }
 
-// Disturbed returns when a fault of the node itself has last begun or ended, and whether one
-// goes on. Damage to a file goes on. Faults of the network are not among them: see
-// [simnet.Network.Disturbed].
+// Disturbed returns when a fault on the node last began or ended, and whether a fault is active.
+// File damage stays active. For network faults, see [simnet.Network.Disturbed].
 func (in *Injector) Disturbed(n *kernel.Node) (last kernel.Time, now bool) {
 	d := in.disturbed[n]
 	return d.last, d.active > 0
 }
 
-// Changes counts what Disturbed has changed.
+// Changes counts the changes to the results of [Injector.Disturbed].
 func (in *Injector) Changes() uint64 { return in.changes }

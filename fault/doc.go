@@ -1,26 +1,21 @@
 // Package fault describes faults as data, plans them at random, and makes them
 // happen in a simulated system.
 //
-// A [Fault] says what happens, to whom, when and for how long. Faults come
-// from three places: a script written by hand, random [Rules] planned for a
-// seed by [Plan], or a recorded [Schedule]. An [Injector] arms a list of them
-// in a run; from there on all three are alike, which is why a schedule can be
-// edited and replayed.
+// A [Fault] says what happens, to whom, when and for how long. Faults come from three places: a
+// script written by hand, random [Rules] planned for a seed by [Plan], or a recorded [Schedule]. An
+// [Injector] arms a list of them in a run; it treats all three alike, so a schedule can be edited
+// and replayed.
 //
 // # Rules
 //
-// [Plan] draws, for each seed, which rules are on and how strongly (swarm
-// testing), and then every fault of the run, before its first event. What a
-// rule draws depends on its name and the seed only; what a fault draws, on its
-// identity and the seed only. Taking a rule or a fault away leaves all others
-// as they were.
+// [Plan] draws, for each seed, which rules are on and how strongly (swarm testing), and then every
+// fault of the run, before its first event. A rule's draws depend only on its name and the seed,
+// and a fault's draws only on its ID and the seed. Removing a rule or a fault changes no other.
 //
-// The rules of [Default] are what a replicated system should survive, and those
-// of [Streams] are for one whose nodes talk by connections. With
-// [Options.Budget] a fault that would leave no majority of the group "servers"
-// up and connected is skipped. At [Options.Quiet] every fault ends, every node
-// comes back, and what faults hold up on the network has arrived, so that
-// liveness can be asked for.
+// The rules of [Default] are what a replicated system should survive, and [Streams] adds rules for
+// connections. With [Options.Budget] a fault that would leave no majority of the group "servers" up
+// and connected is skipped. At [Options.Quiet] every fault ends, every node comes back, and delayed
+// messages have arrived, so liveness can be checked.
 //
 // # Targets
 //
@@ -45,16 +40,14 @@
 //
 // # Replay
 //
-// A [Schedule] holds the faults with what became of them, and the choices that
-// the network and the disks made against their default: drops, copies, delays,
-// failed syncs, what a crash kept. A run that is given the unedited schedule of
-// another run of the same code, with its seed, has the same trace hash. In an
-// edited one everything that is left happens as it did, as far as the system
-// still gets there.
+// A [Schedule] holds the faults with what became of them, and the non-default choices of the
+// network and the disks: drops, copies, delays, failed syncs, what a crash kept. A run that is
+// given the unedited schedule of another run of the same code, with its seed, has the same trace
+// hash. In an edited schedule the remaining entries still apply, as far as the system reaches them.
 //
 // # Limits
 //
-// Triggers do not repeat: a fault fires once. The budget knows the servers
-// that faults took out, not those that crashed by themselves. Faults on the
-// memory or the processor of a node are not modelled, but that it is slow.
+// Triggers do not repeat: a fault fires once. The budget knows the servers that faults took out,
+// not those that crashed by themselves. Memory and processor faults are not modeled, except for
+// slowness.
 package fault

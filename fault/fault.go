@@ -5,9 +5,8 @@ import "time"
 // Kind names what a fault does. The names are those of schedule.json.
 type Kind string
 
-// The kinds of faults. The comment says which fields of [Fault] a kind reads
-// beside its trigger, target and window, and when the fault was inert, that
-// is, changed nothing.
+// The kinds of faults. Each comment says which fields of [Fault] the kind reads besides its
+// trigger, target and window, and when the fault was inert, that is, changed nothing.
 const (
 	// Kill ends the process of each node; it starts again after For (never,
 	// when For is 0 and the run has no quiet phase). Inert: all were down.
@@ -46,11 +45,10 @@ const (
 	// LoseNode takes the power from each node for good: not even the quiet phase
 	// brings it back. Inert: never.
 	LoseNode Kind = "lose-node"
-	// Leave kills each node for good, until a [Join]; the quiet phase leaves it
-	// away. Inert: all were down.
+	// Leave kills each node for good, until a [Join]; the quiet phase does not restart it. Inert: all
+	// were down.
 	Leave Kind = "leave"
-	// Join starts each node that has left or was never started. Inert: there was
-	// none.
+	// Join starts each node that has left or was never started. Inert: there was none.
 	Join Kind = "join"
 	// Upgrade restarts the nodes one after another, every Amount (0: 100 ms),
 	// with the version of their program called Profile, see [Injector.Version]. At
@@ -64,23 +62,20 @@ const (
 	// Isolate cuts each node from Peers (empty: from all others), both ways, for
 	// For. Inert: no message met the cut.
 	Isolate Kind = "isolate"
-	// Partition cuts the nodes from those of Peers (empty: of all) that are not
-	// among them, both ways, for For. Inert: no message met the cut.
+	// Partition cuts the nodes, as a group, from Peers (empty: from all others), both ways, for For.
+	// Inert: no message met the cut.
 	Partition Kind = "partition"
-	// OneWay cuts what the nodes send to Peers (empty: to all others), or with a
-	// Count to so many of Peers, drawn for each node, for For. Inert: no message
-	// met the cut.
+	// OneWay cuts what the nodes send to Peers (empty: to all others), for For. A Count limits it to
+	// that many peers, drawn for each node. Inert: no message met the cut.
 	OneWay Kind = "one-way"
-	// Ring lets each of the nodes reach a majority of them, no two the same (of
-	// three nodes, two lose each other), for For. The order in the ring is drawn.
-	// Inert: no message met a cut.
+	// Ring lets each of the nodes reach a different majority (with three nodes, two lose each other),
+	// for For. The order in the ring is drawn. Inert: no message met a cut.
 	Ring Kind = "ring"
-	// Bridge cuts the nodes into two halves that only one node still reaches
-	// both of, for For. Who is where is drawn. Inert: no message met the cut.
+	// Bridge cuts the nodes into two halves for For, and one node reaches both. The halves are random.
+	// Inert: no message met the cut.
 	Bridge Kind = "bridge"
-	// Partial cuts Rate parts per million (0: a third) of the pairs among the
-	// nodes, at least one, both ways, for For: who reaches whom is not transitive.
-	// Inert: no message met a cut.
+	// Partial cuts Rate parts per million (0: a third) of the pairs among the nodes, at least one,
+	// both ways, for For: reachability is not transitive. Inert: no message met a cut.
 	Partial Kind = "partial"
 	// Flap isolates each node from Peers (empty: from all others) again and
 	// again: each spell, cut or not, lasts around Amount (0: 100 ms), over For.
@@ -89,9 +84,8 @@ const (
 	// ClientsCut cuts the nodes from all nodes outside the group "servers", both
 	// ways, for For. Inert: no message met the cut.
 	ClientsCut Kind = "clients-cut"
-	// Clog makes what each node sends to Peers (empty: to all others) and receives from
-	// them wait for For and arrive then; Profile is "in" or "out" for one direction
-	// only. Inert: no message waited.
+	// Clog holds the messages between each node and Peers (empty: all others) for For, and then
+	// delivers them. Profile "in" or "out" limits it to one direction. Inert: no message waited.
 	Clog Kind = "clog"
 	// SwizzleClog clogs the nodes one by one in the first half of For, and lets
 	// them go in another order in the second. Inert: no message waited.
@@ -108,9 +102,9 @@ const (
 	Delay Kind = "delay"
 	// Latency adds Amount to the latency of every message, see [Loss].
 	Latency Kind = "latency"
-	// LongTail makes Rate parts per million of the messages take up to Amount
-	// longer, see [Loss]; unlike those of [Delay] they are part of the link's
-	// latency and no choices of the schedule. Inert: no message was sent.
+	// LongTail makes Rate parts per million of the messages take up to Amount longer, see [Loss];
+	// unlike [Delay], it is part of the link's latency and adds no choices to the schedule. Inert: no
+	// message was sent.
 	LongTail Kind = "long-tail"
 	// LossBurst drops up to Count (0: 8) messages in a row, and a burst begins
 	// at Rate parts per million of the messages, see [Loss].
@@ -122,19 +116,18 @@ const (
 	// the messages, see [Loss]. They are dropped, as by a checksum, or with the
 	// Profile "deliver" delivered. Inert: no message was hit.
 	CorruptMessage Kind = "corrupt-message"
-	// Bandwidth limits each link to Rate bytes a second, with a queue of Count
-	// bytes (0: no limit), see [Loss]. What does not fit is lost; with the
-	// Profile "early" some is before the queue is full. Inert: no message had to
-	// wait.
+	// Bandwidth limits each link to Rate bytes a second, with a queue of Count bytes (0: no limit),
+	// see [Loss]. Messages that do not fit are lost. The Profile "early" drops some before the queue
+	// is full. Inert: no message had to wait.
 	Bandwidth Kind = "bandwidth"
-	// DropMessage drops one message that each node sends to Peers (empty: to all
-	// others): the one of number Count (0: the first) from the start of the fault
-	// on that is called as Message says, if it comes within For. Inert: none came.
+	// DropMessage drops one message that each node sends to Peers (empty: to all others). It drops
+	// match number Count (0: the first) of the pattern Message, if that comes within For. Inert: none
+	// came.
 	DropMessage Kind = "drop-message"
 	// HoldMessage holds one message up by Amount, see [DropMessage].
 	HoldMessage Kind = "hold-message"
-	// LoseReply is [DropMessage] for what nodes send to those outside the group
-	// "servers": the answer to a client whose request is done.
+	// LoseReply is [DropMessage] for messages to nodes outside the group "servers", such as the reply
+	// to a completed request.
 	LoseReply Kind = "lose-reply"
 	// StreamRefuse makes each node answer dials as if nobody listened, for For.
 	// Inert: nobody dialed what it listens for.
@@ -143,8 +136,8 @@ const (
 	StreamHang Kind = "stream-hang"
 	// StreamReset resets all connections of each node. Inert: it had none.
 	StreamReset Kind = "stream-reset"
-	// StreamHalfOpen makes each node lose its connections without a word to their
-	// other ends. Inert: it had none.
+	// StreamHalfOpen makes each node lose its connections without telling the peers. Inert: it had
+	// none.
 	StreamHalfOpen Kind = "stream-half-open"
 	// StreamShort makes reads and writes of each node's connections move fewer
 	// bytes than they could, for For. Inert: there was none.
@@ -164,17 +157,14 @@ const (
 	// Outage takes the power from all nodes at one instant, see [PowerLoss]. The
 	// budget does not count it, since all come back together. Inert: never.
 	Outage Kind = "outage"
-	// SyncFail makes Rate parts per million (0: all) of the syncs of File (empty:
-	// all) on each node's disk fail for For; Profile is the way, see
-	// simdisk.FailMode: "drop-dirty" (the default: the unsynced data is gone from
-	// the disk's point of view), "keep-dirty", "next-handle", "late-error", "lie",
-	// "no-space" or "go-read-only". Inert: no sync that had something to write
-	// failed.
+	// SyncFail makes Rate parts per million (0: all) of the syncs of File (empty: all) on each node's
+	// disk fail for For; Profile is a simdisk.FailMode: "drop-dirty" (the default: the unsynced data
+	// is gone from the disk's point of view), "keep-dirty", "next-handle", "late-error", "lie",
+	// "no-space" or "go-read-only". Inert: no sync that had something to write failed.
 	SyncFail Kind = "sync-fail"
-	// WriteFail makes Rate parts per million (0: all) of the writes to File (empty:
-	// all) on each node's disk go wrong for For; Profile is the way, see
-	// simdisk.WriteMode: "error" (the default), "short", "phantom" or
-	// "misdirected". Inert: there was no such write.
+	// WriteFail makes Rate parts per million (0: all) of the writes to File (empty: all) on each
+	// node's disk go wrong for For; Profile is a simdisk.WriteMode: "error" (the default), "short",
+	// "phantom" or "misdirected". Inert: there was no such write.
 	WriteFail Kind = "write-fail"
 	// ReadFail makes Rate parts per million (0: all) of the reads of File (empty:
 	// all) on each node's disk fail for For. Inert: there was no such read.
@@ -184,23 +174,21 @@ const (
 	// complete out of order. Profile restricts the factor to "read", "write",
 	// "sync" or "meta" operations. Inert: there was no operation.
 	SlowDisk Kind = "slow-disk"
-	// StallDisk keeps disk operations on each node from completing for For.
-	// Inert: none was to complete.
+	// StallDisk keeps disk operations on each node from completing for For. Inert: no operation
+	// waited.
 	StallDisk Kind = "stall-disk"
 	// FullDisk leaves Rate bytes free on each node's disk for For; with the
 	// Profile "inodes", Rate more files and directories. Inert: no operation
 	// failed.
 	FullDisk Kind = "full-disk"
-	// ReadOnlyDisk makes each node's disk refuse every change for For. Inert: none
-	// was asked for.
+	// ReadOnlyDisk makes each node's disk refuse every change for For. Inert: no change was tried.
 	ReadOnlyDisk Kind = "read-only-disk"
-	// Corrupt damages what each node's disk holds durably, at a random place in the
-	// files that match File (empty: all). Profile is the way: "flip" (the default)
-	// flips Rate random bits (0: one); "sticky" does, and they stay flipped when
-	// they are written; "zero" makes a sector read as zeros; "dead" makes reads of
-	// a sector fail until it is written; "cut" takes the end of a file away; "stale"
-	// makes a sector read as it was before it was last written. It is not undone.
-	// Inert: there was nothing to corrupt.
+	// Corrupt damages what each node's disk holds durably, at a random place in the files that match
+	// File (empty: all). Profile says how: "flip" (the default) flips Rate random bits (0: one);
+	// "sticky" flips bits that survive a rewrite; "zero" makes a sector read as zeros; "dead" makes
+	// reads of a sector fail until it is written; "cut" takes the end of a file away; "stale" makes a
+	// sector read as it was before it was last written. It is not undone. Inert: there was nothing to
+	// corrupt.
 	Corrupt Kind = "corrupt"
 	// WipeDisk takes the power from each node and empties its disk; the process
 	// starts again after For. Inert: never.
@@ -221,29 +209,28 @@ const (
 	// ClockStrobe moves each node's wall clock by Amount and back, over and over
 	// within For. Inert: never.
 	ClockStrobe Kind = "clock-strobe"
-	// ClockFreeze stops each node's wall clock for For; it then jumps to where it
-	// would be. With the Profile "all" the monotonic clock stops too: no timer
-	// fires, and it is behind for good. Inert: they stood already.
+	// ClockFreeze stops each node's wall clock for For; it then jumps to where it would be. With the
+	// Profile "all" the monotonic clock stops too: no timer fires, and it is behind for good. Inert:
+	// they were already stopped.
 	ClockFreeze Kind = "clock-freeze"
-	// ClockTick makes each node's clocks show whole multiples of Amount for For:
-	// timestamps are equal. Inert: they did already.
+	// ClockTick makes each node's clocks show whole multiples of Amount for For: timestamps are equal.
+	// Inert: the tick is unchanged.
 	ClockTick Kind = "clock-tick"
-	// TimerError makes the timers that each node arms within For fire up to
-	// Amount too early, but not in the first half of their time, or too late;
-	// Profile is "early" or "late" for one of both. Inert: no timer was armed.
+	// TimerError makes the timers that each node arms within For fire up to Amount too early, but not
+	// in the first half of their time, or too late; Profile is "early" or "late" for one direction.
+	// Inert: no timer was armed.
 	TimerError Kind = "timer-error"
 	// ClockDrift makes each node's clocks run Rate parts per million fast
 	// (negative: slow) for For. Inert: the rate was that already.
 	ClockDrift Kind = "clock-drift"
 )
 
-// Fault is one fault as data: what happens, to whom, when and for how long.
-// It is what a script is made of, what random rules are planned into, and what
-// schedule.json holds.
+// Fault is one fault as data: what happens, to whom, when and for how long. Scripts, plans and
+// schedule.json all consist of faults.
 type Fault struct {
-	// ID is the fault's identity: all its random decisions depend on it and on
-	// the seed only. Planned faults are called after their rule and their
-	// count in it ("kill#3"). Empty in a script: made from kind and place.
+	// ID is the fault's identity: all its random decisions depend on it and on the seed only. Planned
+	// faults are called after their rule and their count in it ("kill#3"). In a script, an empty ID is
+	// derived from the kind and position.
 	ID string
 	// Kind says what the fault does.
 	Kind Kind
@@ -270,30 +257,27 @@ type Fault struct {
 	Rate int64
 	// Amount is the strength as a duration: see the kinds.
 	Amount time.Duration
-	// Grace is how long a process may take from SIGTERM to its exit, for [Terminate],
-	// [NewAddress] and [Upgrade]. 0 means [DefaultGrace], and a negative value that the
-	// process is killed at once. At most half a second of it reaches into the quiet
-	// phase. An upgrade with 0 kills at once, unless a world of ordinary Go programs
-	// has planned it or has it in its script.
+	// Grace is how long a process may take from SIGTERM to its exit, for [Terminate], [NewAddress] and
+	// [Upgrade]. 0 means [DefaultGrace], and a negative value kills at once. At most half a second of
+	// it extends into the quiet phase. For an upgrade, 0 kills at once, except in the rules and
+	// scripts of a world with ordinary Go programs.
 	Grace time.Duration
 	// Count is the strength as a number of times, bits or bytes: see the kinds.
 	Count int64
-	// Message is a pattern of path.Match for what a message is called: see
-	// simnet.Intercept. Empty is any. Only [DropMessage], [HoldMessage] and [LoseReply]
-	// read it.
+	// Message is a pattern of path.Match for the message's name; see simnet.Intercept. Empty matches
+	// all. Only [DropMessage], [HoldMessage] and [LoseReply] read it.
 	Message string
 	// Profile is the variant of a fault: see the kinds.
 	Profile string
 
-	// Nodes are the names that the fault hit in a recorded run. When it is
-	// replayed they rule over Target.
+	// Nodes are the names that the fault hit in a recorded run. In a replay they override Target.
 	Nodes []string
 	// Outcome is what became of the fault in a recorded run. One that was
 	// skipped or had no target is skipped again in a replay.
 	Outcome Outcome
-	// Aim is a checksum of the Target in a recorded run. It tells [Schedule.Validate]
-	// that the target was edited, while Nodes and Outcome still rule over it. A copy of
-	// the target would not: replacing a name in the whole file would change both.
+	// Aim is a checksum of the Target in a recorded run. It lets [Schedule.Validate] detect an edited
+	// target that Nodes and Outcome would override. A copy of the target would not work, because a
+	// search and replace would change both.
 	Aim string
 }
 
@@ -323,8 +307,8 @@ type Trigger struct {
 	// File restricts Op to the files whose whole path matches this pattern of
 	// path.Match.
 	File string
-	// Message restricts "send" and "receive" to messages that are called as this
-	// pattern of path.Match says, see simnet.Intercept.
+	// Message restricts "send" and "receive" to messages whose name matches this pattern of
+	// path.Match; see simnet.Intercept.
 	Message string
 	// State is the name of a predicate over the cluster, see [Injector.State]: it
 	// matches after each event that makes it true.
@@ -363,7 +347,7 @@ const (
 	// Self is the node on which the trigger matched; matches on nodes outside the
 	// group, or without the role, do not count.
 	Self Pick = "self"
-	// SameMinority is one of a minority that is the same for all faults of a run. The
-	// others never have such a fault. A group of one or two has no minority.
+	// SameMinority picks one node from a minority that is fixed for the whole run. A group of one or
+	// two has no minority.
 	SameMinority Pick = "same-minority"
 )

@@ -132,8 +132,8 @@ func (in *Injector) canName(what, name string) bool {
 	return err == nil
 }
 
-// Group adds nodes to the group of that name, which targets can name. Here and
-// below a name that [kernel.CheckName] does not take is a setup error.
+// Group adds nodes to the group of that name, which targets can name. For all methods of Injector,
+// a name that fails [kernel.CheckName] is a setup error.
 func (in *Injector) Group(name string, nodes ...*kernel.Node) {
 	if !in.canName("a group", name) {
 		return
@@ -141,8 +141,8 @@ func (in *Injector) Group(name string, nodes ...*kernel.Node) {
 	in.groups[name] = append(in.groups[name], nodes...)
 }
 
-// Role names a role that a node has while has returns true, such as being the
-// leader. It is asked when a fault fires. Node is up then.
+// Role names a role that a node has while has returns true, such as being the leader. has is called
+// when a fault fires, and only for nodes that are up.
 func (in *Injector) Role(name string, has func(n *kernel.Node) bool) {
 	if !in.canName("a role", name) {
 		return
@@ -154,8 +154,8 @@ func (in *Injector) Role(name string, has func(n *kernel.Node) bool) {
 	in.roles = append(in.roles, role{name: name, has: has})
 }
 
-// Side is [Injector.Role] for what only faults that name it aim at, such as the
-// nodes on one side of a partition: rules do not draw from it.
+// Side is like [Injector.Role], but only faults that name it use it, and rules never draw it. An
+// example is one side of a partition.
 func (in *Injector) Side(name string, has func(n *kernel.Node) bool) {
 	before := len(in.roles)
 	in.Role(name, has)
@@ -178,8 +178,8 @@ func (in *Injector) roleNames(sides bool) []string {
 	return out
 }
 
-// Points names points in the nodes' code, see kernel.Node.Point, for rules that
-// draw from them. When some are named, a trigger at another one is an error.
+// Points names points in the nodes' code, see kernel.Node.Point, for rules that draw from them.
+// Once points are named, a trigger at an unnamed point is an error.
 func (in *Injector) Points(names ...string) {
 	for _, name := range names {
 		if in.canName("a point", name) && !slices.Contains(in.named, name) {
@@ -203,10 +203,10 @@ func (in *Injector) Active() []Fault {
 	return out
 }
 
-// Arm schedules the faults. The error names the first fault that makes no
-// sense: an unknown kind, node, group or role, a time that is negative or never
-// comes, a missing target, an ID that another one has; nothing is armed then.
-// A call without triggers and without a quiet phase may be followed by another, also during the run.
+// Arm schedules the faults. The error names the first fault that is invalid: an unknown kind, node,
+// group or role, a time that is negative or never comes, a missing target, a duplicate ID; nothing
+// is armed then. A call without triggers and without a quiet phase may be followed by another, also
+// during the run.
 func (in *Injector) Arm(faults []Fault, opt Options) error {
 	if opt.Quiet < 0 {
 		return fmt.Errorf("fault: the quiet phase begins at %v; it must not be negative", opt.Quiet)

@@ -96,15 +96,13 @@ func compact(v any) []byte {
 	return bytes.TrimSuffix(b.Bytes(), []byte("\n"))
 }
 
-// ParseSchedule reads the text of schedule.json, version 1; name is what
-// messages call it. It is strict: an unknown, repeated or missing field, a
-// wrong type, an unknown word, a value out of range, text after the end and a
-// newer version are errors that name the file, the line, the field and what to
-// do. It does not know the run: whether nodes and groups exist, the run says.
+// ParseSchedule reads the text of schedule.json, version 1; name is the file name for errors. It is
+// strict: an unknown, repeated or missing field, a wrong type, an unknown word, a value out of
+// range, text after the end and a newer version are errors that name the file, the line, the field
+// and what to do. Only a run can check that nodes and groups exist.
 //
-// Of version 1 the names "goroutines", "streams" and "reserved" at the top
-// level are reserved for choices of a later version; a schedule that has them
-// is refused as one that this version cannot replay.
+// The top-level names "goroutines", "streams" and "reserved" are reserved for a later version. A
+// schedule that has them is refused.
 func ParseSchedule(data []byte, name string) (*Schedule, error) {
 	if len(data) > MaxSchedule {
 		return nil, fmt.Errorf("%s: it is larger than %d bytes, the most that is read; remove choices or shorten the run", name, MaxSchedule)

@@ -32,8 +32,7 @@ func (p *planned) disturbLookups(n *kernel.Node) {
 
 // NewAddresses returns rules for ordinary Go programs that run under a scheduler such as
 // Kubernetes: servers come back under another address, and lookups sometimes still return the
-// previous one. They find addresses that are resolved once and kept. They are not among the rules
-// of [Default]: add them to these.
+// previous one. They find addresses that are resolved once and kept. Append them to [Default].
 func NewAddresses() Rules {
 	servers := Target{Group: "servers"}
 	return Rules{

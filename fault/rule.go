@@ -19,7 +19,7 @@ type Rule struct {
 	Name string
 	// Kind of the faults.
 	Kind Kind
-	// Weight is in how many of 100 seeds the rule is on. 0 means 100.
+	// Weight is the percentage of seeds in which the rule is on. 0 means 100.
 	Weight int
 	// Every is the mean time between two faults, at middle intensity. The
 	// intensity drawn for a seed makes it up to three times longer or shorter.
@@ -27,9 +27,9 @@ type Rule struct {
 	Every time.Duration
 	// For is how long each lasts.
 	For Span
-	// Brief makes most of the faults short, and half as many again: from a tenth of
-	// For.Min to For.Max, each doubling of the length is equally likely. A system gets
-	// more done between short faults, and so meets more of its bugs.
+	// Brief makes faults 50% more frequent, and most of them short. Lengths are log-uniform from a
+	// tenth of For.Min to For.Max. A system gets more done between short faults, and so reaches more
+	// of its bugs.
 	Brief bool
 	// Target says whom they hit.
 	Target Target
@@ -53,10 +53,9 @@ type Rule struct {
 	// Profiles are the variants that are drawn from, see the kinds. Empty
 	// means the default.
 	Profiles []string
-	// Whens are triggers, one of which is drawn for each fault: it then fires not
-	// at its time but at a match of that after it. Empty means at its time. A
-	// trigger at [AnyPoint] is one at a point that is drawn from those that the run
-	// has named; where it has named none, such a rule draws nothing.
+	// Whens lists triggers. Each fault draws a trigger, and fires at a match after its planned time.
+	// Empty means at the planned time. [AnyPoint] draws one of the run's named points; without named
+	// points, the rule draws nothing.
 	Whens []Trigger
 	// Nth is drawn for each fault with a trigger, see [Trigger].
 	Nth Range
@@ -83,20 +82,16 @@ type Rules []Rule
 // None returns the empty set of rules: a run without faults.
 func None() Rules { return nil }
 
-// Default returns the rules that a system should survive: crashes, power
-// losses and pauses of a minority, partitions of all sorts (with clients on
-// both sides, too), outages of all, bad links, lost replies, failing, slow and
-// stalled disks, slow nodes, and clocks that are off.
-// Some make the monotonic clock untrue, so that leases break: see
-// docs/leases.md and [Rules.WithoutRules]. Ordinary Go programs are spared failing
-// syncs and writes, and get SIGTERM, see [Rules.ForPrograms].
-// It needs a group called "servers".
-// Disks that lie, lose, damage or refuse what they are given, or are full, and
-// corrupt messages that are delivered are not in it, because few systems promise
-// to survive them; nor are nodes that leave, join, are lost for good or are
-// upgraded, because a test has to be made for those; nor are the crash profiles
-// posix and adversary, after which the end of a log can look like a damaged
-// middle. Add such rules where yours survives them.
+// Default returns the rules that a system should survive: crashes, power losses and pauses of a
+// minority, partitions of all sorts (with clients on both sides, too), outages of all, bad links,
+// lost replies, failing, slow and stalled disks, slow nodes, and clocks that are off. Some make the
+// monotonic clock untrue, so that leases break: see docs/leases.md and [Rules.WithoutRules].
+// Ordinary Go programs are spared failing syncs and writes, and get SIGTERM, see
+// [Rules.ForPrograms]. It needs a group called "servers". Default leaves out what few systems
+// survive: disks that lie, lose, damage or refuse data, full disks, and delivered corrupt messages.
+// It leaves out the crash profiles posix and adversary, after which the end of a log can look like
+// damage in the middle. It also leaves out nodes that leave, join, are lost or are upgraded,
+// because a test must prepare for them. Add the rules that your system should survive.
 func Default() Rules {
 	servers, among := Target{Group: "servers"}, []string{"@servers"}
 	cut := Span{100 * time.Millisecond, 3 * time.Second}
@@ -137,16 +132,16 @@ func Default() Rules {
 	return rules
 }
 
-// ForPrograms returns the rules without those of [Default] that make syncs and writes fail:
-// released software usually does not survive that. World.Faults uses them for ordinary Go
-// programs. Name the kinds to have them nevertheless:
+// ForPrograms returns the rules without [Default]'s failing syncs and writes, which released
+// software usually does not survive. World.Faults uses them for ordinary Go programs. Name the
+// kinds to keep them:
 //
 //	w.Faults(fault.Default())
 //	w.Faults(fault.Default().Only(fault.SyncFail, fault.WriteFail))
 //
-// Nor are the rules of [Default] then [Rule.Brief]: what such programs do about a fault
-// takes them seconds. Rules for signals and name lookups are on only in the result, and
-// upgrades have a grace period. Their timers are never early, because Go guarantees that.
+// It also turns off [Rule.Brief] for the rules of [Default], because such programs take seconds to
+// react. Rules for signals and name lookups are on only in the result, and upgrades have a grace
+// period. Timers are never early, because Go guarantees that.
 func (r Rules) ForPrograms() Rules {
 	out := r.keep(func(rule *Rule) bool { return !rule.callbacks })
 	for i := range out {
@@ -182,10 +177,9 @@ type Intensity struct {
 	Percent int64  // frequency of its faults relative to the rule's; 0: off
 }
 
-// Plan draws the faults of a run from rules: a pure function of the run's
-// stream, the rules, the length of the fault phase and the names that the run
-// knows: a third of the faults that hit nodes of a group aim at one of the roles.
-// The error names a rule that makes no sense.
+// Plan draws the faults of a run from rules. It is a pure function of the stream, the rules, the
+// length of the fault phase and the known names. A third of the faults that hit a group target a
+// role. The error names an invalid rule.
 func Plan(from kernel.Stream, rules Rules, phase time.Duration, known Known) ([]Fault, []Intensity, error) {
 	var faults []Fault
 	var drawn []Intensity

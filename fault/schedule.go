@@ -20,16 +20,16 @@ type Schedule struct {
 	Test, Package string
 	// Seed is the seed of the run.
 	Seed uint64
-	// Branches are the moments from which on the run draws from other seeds.
+	// Branches lists the times at which the run switches to other seeds.
 	Branches []kernel.Branch
-	// Ready is when the start-up phase ended; 0 means that there was none. If a replay is ready
-	// later, its faults, operations, quiet phase and end come later by as much.
+	// Ready is when the start-up phase ended; 0 means that there was none. If a replay is ready later,
+	// its faults, operations, quiet phase and end shift by the same amount.
 	Ready time.Duration
 	// Duration is the virtual time that the run was to last.
 	Duration time.Duration
 	// Quiet is when the quiet phase began; 0 means that there was none.
 	Quiet time.Duration
-	// Shrunk says that this is what shrinking has left of a longer one.
+	// Shrunk marks the result of shrinking.
 	Shrunk bool
 	// Faults are the planned faults, in the order of their times.
 	Faults []Fault
@@ -47,9 +47,8 @@ const (
 	work, operation, plain, shared = "work/", "/op", "/plain", "run/"
 )
 
-// Count counts the entries of a schedule as people see them: faults, choices that
-// are the fate of a message, of a disk operation or of the setup, and operations
-// of clients. What the whole run shares is no entry.
+// Count counts a schedule's entries as reports show them: faults, choices (about messages, disk
+// operations or the setup) and client operations. Settings of the whole run do not count.
 func (s *Schedule) Count() (faults, choices, operations int) {
 	for _, c := range s.Choices {
 		_, client := strings.CutPrefix(c.Point, work)
@@ -68,7 +67,7 @@ func (s *Schedule) Count() (faults, choices, operations int) {
 type Expect struct {
 	Kind  string        // kind of failure
 	Check string        // name of the check
-	Site  string        // normalised place or message, see the signature of a failure
+	Site  string        // normalized place or message, see the signature of a failure
 	Time  time.Duration // virtual time
 	Event uint64        // number of the event
 	Hash  string        // hash of the whole trace, in hexadecimal; empty if no recording reached the failure

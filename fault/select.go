@@ -28,10 +28,9 @@ func (r Rules) Without(kinds ...Kind) Rules {
 	return r.keep(func(rule *Rule) bool { return !slices.Contains(kinds, rule.Kind) })
 }
 
-// WithoutRules returns the rules that are not called by these names: [Rule.Name],
-// or the kind of a rule that has none. It leaves one rule out where [Rules.Without]
-// leaves out all of its kind. The faults of the other rules stay where they are. A
-// name that no rule has is an error of the setup, see [Plan], which names it.
+// WithoutRules removes rules by name. A rule's name is [Rule.Name], or its kind if that is empty.
+// [Rules.Without], in contrast, removes all rules of a kind. The other rules draw the same faults
+// as before. [Plan] reports an unknown name as an error.
 func (r Rules) WithoutRules(names ...string) Rules {
 	out := r.keep(func(rule *Rule) bool { return !slices.Contains(names, rule.name()) })
 	for _, name := range names {

@@ -80,9 +80,8 @@ type state struct {
 	holds func() bool
 }
 
-// State names a predicate over the cluster, such as "two leaders", for triggers.
-// It is asked after every event while a fault waits for it, so it should be
-// cheap, and it must only look.
+// State names a predicate over the cluster, such as "two leaders", for triggers. It is called after
+// every event while a fault waits for it, so it should be cheap. It must have no side effects.
 func (in *Injector) State(name string, holds func() bool) {
 	switch {
 	case !in.canName("a state", name):

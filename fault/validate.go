@@ -12,13 +12,12 @@ import (
 	"github.com/hmdsefi/faultline/simnet"
 )
 
-// Validate reports the first thing that no run could do: a quiet phase that
-// begins after the end; a fault whose time is negative or in the quiet phase, one
-// without a target that its kind needs, or one with a strength that its kind
-// cannot use; a choice with a value that its choice point cannot have. It also
-// reports a target that was edited, and that a replay would ignore for the recorded
-// nodes. The error names it, the value and the fix. It does not know the run:
-// whether nodes, groups and roles exist, the run says.
+// Validate reports the first thing that no run could do: a quiet phase that begins after the end; a
+// fault whose time is negative or in the quiet phase, one without a target that its kind needs, or
+// one with a strength that its kind cannot use; a choice with a value that its choice point cannot
+// have. It also reports a target that was edited, which a replay would ignore in favor of the
+// recorded nodes. The error names it, the value and the fix. Only a run can check that nodes,
+// groups and roles exist.
 func (s *Schedule) Validate() error {
 	if s.Duration > 0 && s.Quiet > s.Duration {
 		return fmt.Errorf("quiet is %v, after the end of the run at %v; the quiet phase begins before, or 0s for none", s.Quiet, s.Duration)

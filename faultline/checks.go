@@ -16,7 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
-// Kinds of failure beside those of the kernel.
+// Kinds of failure in addition to the kernel's.
 const (
 	KindFinal       = failure.KindFinal       // a check after the run did not hold
 	KindLiveness    = failure.KindLiveness    // something did not happen in time
@@ -63,10 +63,9 @@ func (w *World) reserveCheck(call, name string, given bool) bool {
 	return false
 }
 
-// Invariant adds a check that must hold after every event. n is the node that
-// the event ran on; it is nil for events of the world, such as a fault. Look
-// only at what the event can have changed: the check runs often. With nodes
-// given, it runs only after events on those.
+// Invariant adds a check that must hold after every event. n is the node that the event ran on; it
+// is nil for events of the world, such as a fault. Look only at what the event can have changed:
+// the check runs often. With nodes given, it runs only after their events.
 func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node) {
 	if !w.reserveCheck("Invariant", name, check != nil) {
 		return
@@ -190,12 +189,11 @@ func (w *World) armEventually() {
 // HistoryCheck judges what the clients did and saw. The checkers of the module check, such as
 // linear.Map(…), implement it.
 //
-// The error says what is wrong. If it, or one that it wraps, has a method
-// Artifacts() map[string][]byte, the files that this returns are put into the
-// artifact directory; the keys are their names.
+// The error says what is wrong. It, or an error that it wraps, may have a method Artifacts()
+// map[string][]byte. Those files, keyed by name, are added to the artifact directory.
 type HistoryCheck interface {
-	// Check returns nil if the history is as it must be. The operations come in
-	// the order of invocation, and must not be changed.
+	// Check returns nil if the history is valid. The operations come in the order of invocation, and
+	// must not be changed.
 	Check(ops iter.Seq[*history.Operation]) error
 }
 
@@ -223,8 +221,7 @@ func (w *World) finalFiles() map[string][]byte {
 // summary of a sweep counts the tolerated results.
 type ExcusingCheck interface {
 	HistoryCheck
-	// CheckExcusing is Check, and calls excused with the reason for each result
-	// that is not held against the system.
+	// CheckExcusing is like Check, and calls excused with the reason for each tolerated result.
 	CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error
 }
 

@@ -29,7 +29,7 @@ type Command struct {
 // pkg is one of these:
 //
 //	"../cmd/api"                          a directory, relative to the test
-//	"example.com/shop/cmd/api"            an import path, also that of a tool line in go.mod
+//	"example.com/shop/cmd/api"            an import path, including a tool line of go.mod
 //	"../cmd/api@v1.4.0"                   a git revision, with the go.mod that it had
 //	"github.com/nsqio/nsq/apps/nsqd@v1.3.0"  a version of another module, with its own go.mod
 //

@@ -10,9 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
-// Node is what a program sees of the machine it runs on: clocks, timers,
-// randomness and log of the kernel's node, a network port and a disk. The same
-// Node is handed to every incarnation of the program.
+// Node is a program's view of its machine: the kernel node's clocks, timers, randomness and log,
+// plus a network port and a disk. The same Node is handed to every incarnation of the program.
 type Node struct {
 	*kernel.Node
 	world *World
@@ -25,10 +24,9 @@ type Node struct {
 	buggifyPoints map[string]*buggifyPoint // at which it may misbehave
 }
 
-// Send sends a message to another node by name. The message is handed over by
-// reference: neither side may change it afterwards, and doing so fails the
-// run. Sending to a name that no node has fails the run too; what happens on
-// the way is no error.
+// Send sends a message to another node by name. The message is handed over by reference: neither
+// side may change it afterwards, and doing so fails the run. An unknown name fails the run too. A
+// lost message is not an error.
 func (n *Node) Send(to string, msg any) {
 	if err := n.net.Send(to, msg); err != nil {
 		n.world.sim.Misuse(err)
@@ -38,8 +36,8 @@ func (n *Node) Send(to string, msg any) {
 // Disk returns the machine's disk.
 func (n *Node) Disk() *simdisk.Volume { return n.disk }
 
-// Point marks a named place in the node's code, see [kernel.Node.Point]. An ordinary Go
-// program that a fault crashes there does not go on behind it.
+// Point marks a named place in the node's code, see [kernel.Node.Point]. An ordinary Go program
+// that a fault crashes there does not return from Point.
 func (n *Node) Point(name string) {
 	defer leave(n.world.enter())
 	n.Node.Point(name)
@@ -83,9 +81,9 @@ func (n *Node) factory(newHandler func(n *Node) kernel.Handler) kernel.Factory {
 	return func(*kernel.Node) kernel.Handler { return newHandler(n) }
 }
 
-// Streams gives all nodes byte streams, see [Node.Streams], those that were added
-// before too. Random faults hit them only with rules for it, such as
-// [fault.Streams]. The guide docs/callbacks.md shows a service and its test.
+// Streams gives byte streams to all nodes, including nodes added earlier; see [Node.Streams].
+// Random faults hit streams only with rules such as [fault.Streams]. The guide docs/callbacks.md
+// shows a service and its test.
 func (w *World) Streams(cfg stream.Config) {
 	if !w.before("Streams") {
 		return
@@ -142,14 +140,11 @@ type buggifyPoint struct {
 	asked  uint64
 }
 
-// Buggify lets the code under test do what is legal and rare: flush at once, give
-// a smaller batch, answer late, take the slow path, fail with an error that a
-// caller must expect. It reports whether to do so here and now. The name says
-// what is done; ppm is how often, in parts per million of the calls (0 to
-// 1,000,000), in the quarter of the runs in which that name is active, which is
-// the same for all nodes. In the quiet phase, before the start, and on a node
-// that is down it reports false. What it has answered is part of the schedule:
-// it is replayed, and shrinking takes away what a failure does not need.
+// Buggify reports whether the code under test should take a legal but rare path now, such as an
+// early flush, a smaller batch or an expected error. name identifies the path. Each name is active
+// in a quarter of the runs, on all nodes alike. Buggify then returns true for ppm of a million
+// calls. It returns false before the start, in the quiet phase, and on a node that is down. Its
+// answers are part of the schedule, so they replay and shrink.
 //
 // Give the code under test a function, which is nil or returns false outside of
 // the simulation. It is the BUGGIFY of FoundationDB (Zhou et al., SIGMOD 2021).

@@ -65,22 +65,19 @@ func (w *World) recordUnscheduled(point string, n uint64, value int64) {
 	}
 }
 
-// Operations is what the program of a client ranges over: the numbers of its
-// operations, from 1. An operation is one round of the loop, with the pause
-// before or after it:
+// Operations yields the numbers of a client's operations, from 1. An operation is one round of the
+// loop, with the pause before or after it:
 //
 //	for n := range c.Operations() {
 //		c.Sleep(time.Duration(c.Rand().Int64N(int64(time.Second))))
 //		put(c, fmt.Sprint("value ", n))
 //	}
 //
-// In a failing run operations are left out, to see which of them matter. The
-// others keep their numbers, the times at which they begin, and what
-// [Client.Rand] draws in them, which comes from the client's name and the
-// number. Make values from the number, not from a counter, and nothing that a
-// round needs in the one before. Numbers go on when the client restarts. The
-// loop ends when a schedule lists no more operations; clients that loop
-// otherwise are not shrunk.
+// Shrinking leaves operations out to see which matter. The others keep their numbers, their start
+// times, and their values from [Client.Rand], which depend on the client's name and the number. So
+// derive values from the number, not from a counter, and keep the rounds independent. Numbering
+// continues after a restart. The loop ends when a replayed schedule lists no more operations.
+// Clients with other loops are not shrunk.
 func (c *Client) Operations() iter.Seq[int] {
 	return func(yield func(int) bool) {
 		k := c.world.opsOf(c.node.Name())

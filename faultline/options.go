@@ -29,15 +29,14 @@ type Options struct {
 	// VaryStart lets each seed begin at another moment in the month after Start, often just before
 	// a full second, minute or hour, or midnight UTC. The command faultline test sets it.
 	VaryStart bool
-	// Seeds is how many seeds are run, one after another in the test's own process. 0 means
-	// up to 200: after the first 20 they share all processors, and stop at an amount of simulated
-	// work that takes about ten CPU seconds. For [Test] it means a systematic search, and then seeds up to about two
-	// CPU seconds. Under go test -short it means 5.
+	// Seeds is the number of seeds, which then all run in the test's own process. 0 means 20 to 200, as many as fit
+	// into about ten CPU seconds of simulated work; after the first 20 they use all processors. For [Test], 0 means
+	// a systematic search and then random seeds, for about two CPU seconds. Under go test -short, 0 means 5.
 	Seeds int
 	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
-	// possible. 0 means as many as the budget of work allows. [Run] does not take it.
+	// possible. 0 means as many as the budget of work allows. [Run] rejects it.
 	Preemptions int
-	// BaseSeed determines the list of seeds. 0 means that the test's name does.
+	// BaseSeed determines the list of seeds. 0 derives it from the test's name.
 	BaseSeed uint64
 	// KeepGoing continues with the remaining seeds after a failure. Later calls of t.Error
 	// are not detected, because the test is already marked as failed.
@@ -57,17 +56,16 @@ type Options struct {
 	// Unrestricted removes the budget of random faults, which leaves a majority of the
 	// servers up and connected.
 	Unrestricted bool
-	// RequireSometimes fails the test if a [World.Sometimes] property was true in no seed, or
-	// if a [World.Reachable], [World.Always] or [World.Watermark] one was never reached.
-	// Otherwise they are only listed.
+	// RequireSometimes fails the test if a [World.Sometimes] property was true in no seed, or if a
+	// [World.Reachable], [World.Always] or [World.Watermark] property was never reached. Otherwise
+	// they are only listed.
 	RequireSometimes bool
 	// NoCryptoSeed leaves crypto/rand as it is. By default it is seeded for each run with
 	// testing/cryptotest, which forbids t.Parallel.
 	NoCryptoSeed bool
-	// AllowGoroutines lets callbacks and procs start goroutines, which are not
-	// simulated. Set it if a library needs one and no node waits for what it does.
-	// By default the first seed fails when it finds one. Programs of
-	// [World.GoServer] may always start them.
+	// AllowGoroutines lets callbacks and procs start goroutines, which are not simulated. Set it if a
+	// library needs a goroutine whose work no node waits for. By default such a goroutine fails the
+	// first seed. Programs of [World.GoServer] may always start goroutines.
 	AllowGoroutines bool
 	// Leaks says what happens when a goroutine of an ordinary Go program waits for something that no
 	// other goroutine can reach. By default [Run] warns and [Test] fails.
@@ -82,10 +80,9 @@ type Options struct {
 	// Timeout is the real time after which an event or a check is reported as hanging. 0 means 20 seconds. The checkers of the module check may
 	// take 15 times as long.
 	Timeout time.Duration
-	// ShrinkBudget is the most real time for shrinking a failure. Shrinking does simulated work worth
-	// half of it, so that its result is the same on every machine. Explaining the result can take another
-	// quarter. 0 means 40 seconds; negative
-	// means no shrinking.
+	// ShrinkBudget limits the real time for shrinking a failure. Shrinking does simulated work worth half
+	// that time, so its result is the same on every machine. Explaining the result can take another
+	// quarter. 0 means 40 seconds; negative means no shrinking.
 	ShrinkBudget time.Duration
 	// Artifacts is the directory for the artifact directories of failing seeds. Empty means [artifact.DefaultRoot], which is
 	// "faultline" in the system's directory for temporary files unless that

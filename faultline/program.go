@@ -54,12 +54,11 @@ func (w *World) GoServers(count int, main func(n *Node)) []*Node {
 	return nodes
 }
 
-// GoServer adds a server whose program is ordinary Go, written for production: main
-// runs as the main function of a process of its own each time the node starts. All
-// that it does with goroutines, package time, package net and package os happens on
-// the node: it reaches other nodes by their names, such as http://n2:80, and its files
-// are on the node's disk. A crash ends it without deferred calls, and only its files are
-// left. Package simgo says what a program can rely on.
+// GoServer adds a server whose program is ordinary Go, written for production: each start of the
+// node runs main in a new process. Its goroutines and its use of time, net and os are simulated. It
+// reaches other nodes by name, such as http://n2:80, and its files are on the node's disk. A crash
+// ends it without deferred calls, and only its files are left. Package simgo says what a program
+// can rely on.
 //
 // A test with such nodes runs in a binary of its own, which Run builds: the first time
 // takes about a minute. The setup is called once more for that, on a world that is
@@ -71,10 +70,9 @@ func (w *World) GoServer(name string, main func(n *Node)) *Node {
 	return n
 }
 
-// GoClient adds a client whose program is ordinary Go, see [World.GoServer] and
-// [World.Client]. It uses the network with package net and waits with package time;
-// the methods that Client has from [kernel.Proc] are for clients of [World.Client],
-// except for Sleep, Node, Name and Sim.
+// GoClient adds a client whose program is ordinary Go, see [World.GoServer] and [World.Client]. It
+// uses packages net and time. Of the methods that Client has from [kernel.Proc], it may call only
+// Sleep, Node, Name and Sim.
 func (w *World) GoClient(name string, f func(c *Client)) *Node {
 	var main func(n *Node)
 	if f != nil {
@@ -85,10 +83,10 @@ func (w *World) GoClient(name string, f func(c *Client)) *Node {
 	return n
 }
 
-// CrashProfile says what a power loss leaves on the disks of nodes that run ordinary Go.
-// The default is [simdisk.Ordered], a file system with a journal, on which most released
-// software relies. With any other profile a new or renamed file is durable only after a
-// sync of its directory, as POSIX has it.
+// CrashProfile says what a power loss leaves on the disks of nodes that run ordinary Go. The
+// default is [simdisk.Ordered], a file system with a journal, on which most released software
+// relies. With any other profile a new or renamed file is durable only after a sync of its
+// directory, as in POSIX.
 func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
 	if !w.before("CrashProfile") {
 		return
@@ -129,10 +127,9 @@ func (w *World) program(n *Node, main func(n *Node)) kernel.Factory {
 // first in tests that give such programs to [Once], [Record], [Replay] or [Shrink]. [Run]
 // does it by itself.
 //
-// Such programs run on Linux, on amd64 and arm64, and with the Go releases that package
-// simgo/overlay supports. On other systems the test runs in a Linux container. If that is not
-// possible either, the test is skipped, and says so on the terminal. It fails if the environment asks for a certain seed or schedule, or has
-// FAULTLINE_PROGRAMS=required, which is the default on Linux with CI=true.
+// Such programs run on Linux, on amd64 and arm64, and with the Go releases that package simgo/overlay supports. On macOS and Windows, which
+// are experimental, the test runs in a Linux container. If programs cannot run, the test is skipped with a message on the terminal. It fails
+// instead during a replay, or with FAULTLINE_PROGRAMS=required, which is the default on Linux with CI=true.
 func ContinueSimulated(t *testing.T) {
 	t.Helper()
 	refuseNesting()

@@ -17,11 +17,10 @@ func (w *World) GoSpare(name string, main func(n *Node)) *Node {
 	return n
 }
 
-// GoVersion names another version of the program of servers that run ordinary Go, such as
-// "v2" or "small batches", for faults of kind [fault.Upgrade]. main is the main function of
-// that version. It starts with the files that the version before has left, and with fresh
-// package variables. Nodes of [World.GoServer], [World.GoServers] and [World.GoSpare] have
-// such versions; callback nodes have those of [World.Version].
+// GoVersion names another version of the program of servers that run ordinary Go, such as "v2" or
+// "small batches", for faults of kind [fault.Upgrade]. main is the main function of that version.
+// It starts with the previous version's files and fresh package variables. Use it for nodes of
+// [World.GoServer], [World.GoServers] and [World.GoSpare], and [World.Version] for callback nodes.
 func (w *World) GoVersion(name string, main func(n *Node), nodes ...*Node) {
 	if !w.before("GoVersion") {
 		return

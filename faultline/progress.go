@@ -10,13 +10,12 @@ import (
 )
 
 // Progress requires the system to make progress while faults spare a majority of the group
-// "servers", a client, and the links that connect one of these servers and the client to the
-// rest. Once these have been free of faults for the time within, check is called with the
-// virtual time at which that period began. It must return an error if nothing has succeeded since.
-// Then the next period begins.
+// "servers", a client, and the links that connect one of these servers and the client to the rest.
+// After a period of length within without such a fault, check is called with the period's start
+// time. It must return an error if nothing has succeeded since. Then the next period begins.
 //
-// Clients must try all the time, and find the servers that work: choose within for the timeouts
-// of both. A replay stops asking at the first operation that its schedule leaves out.
+// Clients must keep trying, and find the servers that work. Choose within to cover the timeouts of
+// clients and servers. A replay stops checking at the first operation that its schedule leaves out.
 func (w *World) Progress(name string, within time.Duration, check func(since time.Duration) error) {
 	if !w.reserveCheck("Progress", name, check != nil) {
 		return

@@ -76,9 +76,8 @@ func (w *World) Always(name string) (holds func(ok bool, format string, args ...
 	}
 }
 
-// Watermark collects a number, such as the length of a queue: the largest one of
-// all seeds is listed at the end of the test, with its seed. Call the function
-// that it returns with each value.
+// Watermark tracks a maximum, such as the length of a queue. Call the returned function with each
+// value. The test's summary lists the largest value and its seed.
 func (w *World) Watermark(name string) (reached func(value int64)) {
 	p := w.property("Watermark", run.PropertyWatermark, name)
 	return func(value int64) {

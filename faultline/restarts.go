@@ -10,14 +10,14 @@ import (
 	"github.com/hmdsefi/faultline/simnet"
 )
 
-// Restarts checks that nodes could lose power at any moment and keep what others rely on. It
-// finds a missing sync without a power loss that hits the right moment.
+// Restarts checks that nodes could lose power at any moment and keep what others rely on. It finds
+// a missing sync without waiting for a power loss at the right moment.
 //
-// Again and again, after an event in which a node has sent something, restart is called with
-// a disk as a power loss at that moment can leave it. It should read the disk as the program
-// does when it starts, and return an error if something is missing that the node has promised.
-// It may write to that disk: nothing of it reaches the run. With nodes given, only these are
-// checked; otherwise all that use their disk are. The summary warns if the check never ran.
+// After events in which a node sends a message, restart is called with a copy of the disk as a
+// power loss could leave it. It should read the disk as the program does when it starts, and return
+// an error if something is missing that the node has promised. Writes to the copy do not affect the
+// run. Only the given nodes are checked, or by default all nodes that use their disk. The summary
+// warns if the check never ran.
 func (w *World) Restarts(name string, restart func(n *Node, disk *simdisk.Volume) error, nodes ...*Node) {
 	if !w.reserveCheck("Restarts", name, restart != nil) {
 		return

@@ -24,8 +24,9 @@ type Service struct {
 	NewHandler func(n *Node) kernel.Handler
 	// Faults are added to the random faults of a world that has any, see [fault.Dependency].
 	Faults fault.Rules
-	// Work estimates the CPU time that a real server has used in the run. It must count what the server did
-	// and measure nothing, because it decides how many seeds run and how far a failure shrinks. It may be nil.
+	// Work estimates the CPU time that a real server has used in the run. It must count the server's work
+	// instead of timing it, because it decides how many seeds run and how far a failure shrinks. It may be
+	// nil.
 	Work func() time.Duration
 	// Close is called outside the simulation when the run is over. It may be nil.
 	Close func()

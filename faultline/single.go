@@ -46,11 +46,10 @@ func (o Outcome) Story() ([]string, error) {
 	return report.Story(r.Seed, &x.Result), nil
 }
 
-// Once makes one run of one seed and returns how it ended: for benchmarks, and
-// for tests that are about the outcome, such as whether a planted bug is found.
-// Nothing is repeated, shrunk or written, and the FAULTLINE_ variables do not
-// count. crypto/rand is left as it is, unless testing/cryptotest has seeded it before:
-// code that draws from it needs that. The error is a wrong option or setup.
+// Once makes one run of one seed and returns how it ended: for benchmarks, and for tests that are
+// about the outcome, such as whether a planted bug is found. Nothing is repeated, shrunk or
+// written, and the FAULTLINE_ variables do not count. Once does not seed crypto/rand; if the code
+// uses it, seed it first with testing/cryptotest. The error is a wrong option or setup.
 func Once(opt Options, seed uint64, setup func(w *World)) (Outcome, error) {
 	opt, err := opt.complete()
 	if err != nil {
@@ -101,17 +100,17 @@ func Signature(f *kernel.Failure) string { return failure.Signature(f) }
 
 // Small is a shrunk schedule, the result of [Shrink].
 type Small struct {
-	Schedule *fault.Schedule // what is left; nil when Note says why there is nothing
-	Note     string          // why there is nothing
-	Runs     int             // that it took
-	Took     time.Duration   // of real time
+	Schedule *fault.Schedule // the shrunk schedule; nil if there is none
+	Note     string          // why there is no schedule
+	Runs     int             // runs that shrinking took
+	Took     time.Duration   // real time
 	Complete bool            // the budget was enough
 	Text     string          // what was gained and what is left, for people
 }
 
-// Shrink makes the schedule of a failing run small, within opt.ShrinkBudget, as
-// [Run] does. Nothing is written. crypto/rand is seeded for the runs unless
-// opt says otherwise. The error is a wrong option or setup, or a nil schedule.
+// Shrink shrinks the schedule of a failing run within opt.ShrinkBudget, as [Run] does. Nothing is
+// written. crypto/rand is seeded for the runs unless opt says otherwise. The error is a wrong
+// option or setup, or a nil schedule.
 func Shrink(t *testing.T, opt Options, s *fault.Schedule, setup func(w *World)) (Small, error) {
 	t.Helper()
 	opt, err := opt.complete()

@@ -14,8 +14,8 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Probe returns nil if the node with that name is ready. It runs as ordinary Go on a node of its own, again
-// and again until it succeeds. It may create what clients need, but must accept that this exists already.
+// Probe returns nil if the node with that name is ready. It runs repeatedly, as ordinary Go on its own
+// node, until it succeeds. It may create what clients need, but must be idempotent.
 type Probe func(node string) error
 
 // Listens returns a probe that connects to a TCP port.

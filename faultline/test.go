@@ -32,7 +32,7 @@ import (
 //
 // In each run, f runs to its end on a node of its own, with virtual time from January 1, 2026, a
 // private disk and a loopback network. It can read the files of its module, such as testdata. Its
-// [testing.T] is new in each run, and has subtests, cleanups and everything else.
+// [testing.T] is new in each run, and supports subtests and cleanups.
 //
 // A run fails if f does, if f can never continue, or if it leaves a goroutine that waits for something
 // that no other goroutine can reach. Failures shrink, replay and pin like those of [Run].
@@ -40,16 +40,16 @@ import (
 // What f prints and logs is shown for one run with -v, and for a replay. A failure shows its log.
 //
 // Each run begins with a copy of the package variables as they are when Test is called. It shares what
-// they point at, the variables of test files, and the variables that f captures. So create what f
-// changes inside f, above all channels, timers and goroutines.
+// they point at, the variables of test files, and the variables that f captures. So create all mutable
+// state inside f, especially channels, timers and goroutines.
 func Test(t *testing.T, f func(t *testing.T)) {
 	t.Helper()
 	TestWith(t, Options{}, f)
 }
 
-// TestWith is [Test] with options. Duration is the most virtual time that f may take, by default a year.
-// With that default, f also fails if it waits for long while other goroutines keep working.
-// No faults are injected, so QuietFor has no effect.
+// TestWith is [Test] with options. Duration limits the virtual time of f, by default to a year. With
+// that default, f also fails if it waits ten minutes while other goroutines keep working. No faults are
+// injected, so QuietFor has no effect.
 func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	t.Helper()
 	if f == nil {

@@ -12,9 +12,9 @@
 //   - [Pending]: the run ended before the operation did. For a checker that is
 //     the same as unknown.
 //
-// Each end of an operation is a [Point]: a time since the start of the run and
-// the number of the event in which it happened. Both come from the [Clock]
-// that was given to [New]; times may be equal, events tell the order then.
+// Each end of an operation is a [Point]: a time since the start of the run and the number of the
+// event in which it happened. Both come from the [Clock] that was given to [New]; if times are
+// equal, the events give the order.
 //
 // The tries that a client library makes on behalf of one operation are its
 // attempts; they are kept apart, because a retry is not a new operation. The
@@ -27,10 +27,9 @@
 //
 // # Values
 //
-// Inputs, outputs and the values of accesses are kept as they are given, not
-// copied: do not change them afterwards. A checker that runs in the same
-// program gets them back with their types. In a file they are JSON; see
-// [Value] for what a reader makes of them.
+// Inputs, outputs and the values of accesses are kept as they are given, not copied: do not change
+// them afterwards. A checker that runs in the same program gets them back with their types. In a
+// file they are JSON; [Read] returns them as [Value].
 //
 // # Files
 //

@@ -63,9 +63,9 @@ func (o *Op) access(t AccessType, key string, value any) {
 	o.rec.Txn = append(o.rec.Txn, Access{t, key, value})
 }
 
-// Attempt starts a try of the operation at a target, such as a request to a
-// server. End it with [Try.End]; the last one ends with the operation, and
-// takes its status as outcome, if it has none by then.
+// Attempt starts a try of the operation at a target, such as a request to a server. End it with
+// [Try.End]; otherwise the last attempt ends with the operation, and takes its status as the
+// outcome.
 func (o *Op) Attempt(target string) Try {
 	if o.h.ignoring() {
 		return Try{}

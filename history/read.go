@@ -12,7 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/strictjson"
 )
 
-// Read reads a whole file; name is what messages call it. See [Scan].
+// Read reads a whole file; name is the file name for errors. See [Scan].
 func Read(r io.Reader, name string) ([]Operation, error) {
 	var out []Operation
 	for op, err := range Scan(r, name) {
@@ -24,11 +24,10 @@ func Read(r io.Reader, name string) ([]Operation, error) {
 	return out, nil
 }
 
-// Scan reads a file one operation at a time; name is what messages call it. An
-// error names the file, the line, the field and what to do, and is the last
-// thing that comes. Inputs, outputs and values are of type [Value]. A file that an
-// editor or a shell saved with a byte-order mark, with CRLF at the ends of lines or
-// in UTF-16 is read as well.
+// Scan reads a file one operation at a time; name is the file name for errors. An error names the
+// file, the line, the field and what to do, and ends the sequence. Inputs, outputs and values are
+// of type [Value]. A file that an editor or a shell saved with a byte-order mark, with CRLF at the
+// ends of lines or in UTF-16 is read as well.
 func Scan(r io.Reader, name string) iter.Seq2[Operation, error] {
 	return func(yield func(Operation, error) bool) {
 		s := scanner{r: bufio.NewReaderSize(strictjson.NewReader(io.LimitReader(r, MaxBytes+1)), 64<<10), name: name}

@@ -34,12 +34,11 @@ func New(clock Clock) *History { return &History{clock: clock} }
 // need that; call it before the first operation.
 func (h *History) RequireSequential() { h.sequential, h.open = true, map[string]*Op{} }
 
-// OnMisuse calls f at each wrong use of the recorder, beside keeping it for
-// [History.Err].
+// OnMisuse calls f at each wrong use of the recorder, and still keeps the error for [History.Err].
 func (h *History) OnMisuse(f func(error)) { h.onMisuse = f }
 
-// IgnoreWhile makes the history ignore what it is told while ignore returns true: operations that
-// are invoked then are not in it, and the others stay as they are. It is for callers that are dead.
+// IgnoreWhile makes the history ignore all calls while ignore returns true. It is for callers that
+// have crashed.
 func (h *History) IgnoreWhile(ignore func() bool) { h.ignores = ignore }
 
 func (h *History) ignoring() bool { return h.ignores != nil && h.ignores() }

@@ -9,8 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/strictjson"
 )
 
-// Value is what a reader knows of an input, an output or the value of an
-// access: the operations that [Read] returns hold values of this type.
+// Value is an input, an output or an accessed value, as [Read] returns it.
 type Value struct {
 	JSON json.RawMessage // compact; as written; nil when the value is no JSON
 	Text string          // its text, see [Text]; empty when JSON tells all

@@ -1,5 +1,5 @@
-// Package shrink makes a list of choices that leads to a failure small: which
-// of them matter, and how strong each has to be.
+// Package shrink minimizes a list of choices that leads to a failure. It finds which choices
+// matter, and how strong each must be.
 //
 // [Minimize] is given the list and a test that says whether a smaller list
 // still fails in the same way. It works in passes, from what gains most to
@@ -12,8 +12,8 @@
 //     IEEE TSE 28(2), 2002);
 //  4. items one by one, until none can be taken away alone; of a list of up to
 //     16 items also two at once;
-//  5. halves, quarters and so on down to single items, where what is left
-//     follows what is gone, see [Problem.Follow];
+//  5. halves, quarters and so on down to single items, while adjusting the remaining items; see
+//     [Problem.Follow];
 //  6. one item in the place of two, again in a list of up to 16;
 //  7. weaker variants of each item that is left.
 //
@@ -23,12 +23,10 @@
 // to 7, and pairs. A test that fails in another way is a finding of its own
 // and is kept apart, see [Result.Others].
 //
-// The same problem gives the same result, in the same number of tests. A test
-// of a list that was tested before is answered from memory. When
-// [Problem.Continue] says stop, the best list so far is the result. A search
-// for the same list with the memory of the first goes the same way without a
-// test, to where that was stopped, and on from there. With [Problem.TestAll]
-// several tests are made at once, ahead of the one that is asked for.
+// The same problem gives the same result, in the same number of tests. A test of a list that was
+// tested before is answered from memory. When [Problem.Continue] says stop, the best list so far is
+// the result. A search that is given an earlier search's memory resumes where that search stopped.
+// With [Problem.TestAll] several tests run at once, speculatively.
 //
 // # Limits
 //

@@ -26,19 +26,16 @@ type Problem[T any] struct {
 	// settings that the whole list shares. They are weakened first of all. Nil
 	// means that there are none.
 	Fixed func(item T) bool
-	// Weaker returns variants of an item that are weaker, the weakest first.
-	// Each must be different from the item itself, and its own variants must
-	// come to an end. Nil means that items have no variants.
+	// Weaker returns variants of an item that are weaker, the weakest first. Each must be different
+	// from the item itself, and repeated weakening must end. Nil means that items have no variants.
 	Weaker func(item T) []T
-	// Join returns items each of which may do what two items of the list do
-	// together; one takes the place of the first. It is asked for every two of a
-	// list of up to 16 items, in their order. Nil means that no items can be
+	// Join returns candidates that may replace two items; a candidate takes the first item's place. It
+	// is called for every pair, in order, in lists of up to 16 items. Nil means that no items can be
 	// joined.
 	Join func(a, b T) []T
-	// Follow returns lists like rest, which is the list without the items gone, in
-	// which other items were changed because those are gone: what named the
-	// fifth of something may have to name the fourth. It is asked for when
-	// nothing can be taken away otherwise. Nil means that no items follow others.
+	// Follow returns variants of rest, the list without the items gone, adjusted for that removal. For
+	// example, a reference to the fifth message may have to become the fourth. It is called when
+	// nothing else can be removed. Nil means that no items follow others.
 	Follow func(gone, rest []T) [][]T
 	// Quick only takes items away, many at once and then one by one: the other
 	// passes gain little for each test. It is for slow tests.
@@ -46,14 +43,13 @@ type Problem[T any] struct {
 	// Continue is asked before each test. False ends the search with the best
 	// list so far. Nil means that the search is never stopped.
 	Continue func() bool
-	// Memory holds the verdicts of tests by the keys of their lists. Nil means
-	// an empty one; give that of an earlier result to go on from it.
+	// Memory holds the verdicts of tests by the keys of their lists. Nil starts empty; pass an earlier
+	// result's Memory to resume.
 	Memory Memory
-	// TestAll, if not nil, tests several lists at once and returns their
-	// verdicts in order. It is given those that come next, up to Width, if
-	// none of them fails in the same way; what is learnt too much is kept in
-	// memory. It may return fewer verdicts than it was given lists. The result is
-	// the same as without it.
+	// TestAll, if not nil, tests several lists at once and returns their verdicts in order. It gets up
+	// to Width lists that the search would test next if none failed in the same way. Unused verdicts
+	// are kept in memory. It may return fewer verdicts than it was given lists. The result is the same
+	// as without it.
 	TestAll func(lists [][]T) []Verdict
 	// Width is how many lists TestAll is given at most.
 	Width int
@@ -73,8 +69,7 @@ type Memory map[string]Verdict
 type Result[T any] struct {
 	// Items is the smallest list found that fails in the same way.
 	Items []T
-	// Tests is how many lists were run, Remembered how many were answered from
-	// memory.
+	// Tests is how many lists were run.
 	Tests int
 	// Remembered is how many tests were answered from memory.
 	Remembered int
@@ -86,6 +81,6 @@ type Result[T any] struct {
 	Flaky bool
 	// Others are lists that failed in another way, at most 16 of them.
 	Others [][]T
-	// Memory is what was learnt, to go on from.
+	// Memory holds the verdicts, for resuming the search.
 	Memory Memory
 }

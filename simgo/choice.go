@@ -87,9 +87,8 @@ func givenChoices(list []kernel.Choice) (given []choice, stalls map[string][]sta
 	return given, stalls, nil
 }
 
-// IsStall reports whether a choice made a goroutine stall. A stall without Of does not say
-// which one: it is the first of the node that comes by the same place, from the Time of the
-// choice on.
+// IsStall reports whether a choice made a goroutine stall. A stall without Of applies to the node's
+// first goroutine that reaches the same place at or after the choice's Time.
 func IsStall(c kernel.Choice) bool {
 	return strings.HasPrefix(c.Point, "go/") && strings.HasSuffix(c.Point, "/"+choiceNames[chooseStall])
 }

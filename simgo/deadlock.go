@@ -148,9 +148,9 @@ func (w *waitGraph) takesTurn(g *Goroutine) bool {
 	return strings.HasPrefix(g.waitsIn(), "crypto/tls.") && slices.ContainsFunc(w.awaited(g), (*Goroutine).usesDescriptor)
 }
 
-// Deadlock returns an error that names every goroutine that has waited for a lock since before a
-// moment and can never continue, with who holds the lock and with the stacks. It returns nil if there
-// is none. A wait is no deadlock if a timer, a message or another goroutine can end it.
+// Deadlock returns an error for the goroutines that have waited for a lock since before a given time
+// and can never continue. It names them and the lock holders, with stacks. It returns nil if there is
+// none. A wait is no deadlock if a timer, a message or another goroutine can end it.
 func (r *Runtime) Deadlock(since kernel.Time) error {
 	long := func(i goroutineInfo) bool { return i.waitsForLock() && i.since <= epoch+int64(since) }
 	if r != running || !slices.ContainsFunc(goroutineInfos(0, false), long) {

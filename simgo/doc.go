@@ -16,9 +16,9 @@
 //	sim.AddNode("n1", rt.Main(server.Main))
 //	rt.Run(func() { sim.RunFor(10 * time.Second) })
 //
-// After the work of each event of the simulator, the goroutines that it has woken run,
-// one at a time, until all of them wait. So all that a program does belongs to an event
-// of its node, and invariants are checked behind it. Code takes no virtual time.
+// After the work of each event of the simulator, the goroutines that it has woken run, one at a
+// time, until all of them wait. So all that a program does belongs to an event of its node, and
+// invariants are checked after it. Code takes no virtual time.
 //
 // # Processes
 //
@@ -32,26 +32,25 @@
 //     The panic fails the run with its stack, unless [Runtime.FailStop] accepts it.
 //     After an exit with another code than 0 the node starts again, see
 //     [Runtime.RestartDelay].
-//   - When its node is killed or loses power, its goroutines are gone where they are:
-//     no deferred call and no finalizer runs. What it has locked of package sync is free again
-//     if the test or other nodes use it too.
+//   - When its node is killed or loses power, its goroutines are gone where they are: no deferred call and no
+//     finalizer runs. Its sync locks are released if the test or other nodes use them too.
 //   - While its node is paused it does not run.
-//   - Its signal handlers are its own. It gets signals from [Process.Signal] and from
-//     itself, and reacts to those without a handler as a Go program does.
-//   - Its environment is that of the test without what describes the real machine and its
-//     user, such as TMPDIR, HOME and HTTP_PROXY. Set such a variable with os.Setenv in the
-//     function that is given to [Runtime.Main].
+//   - Its signal handlers are its own. It gets signals from [Process.Signal] and from itself, and
+//     reacts to unhandled signals as a Go program does.
+//   - Its environment is the test's, without variables that describe the real machine and its user,
+//     such as TMPDIR, HOME and HTTP_PROXY. Set such a variable with os.Setenv in the function that
+//     is given to [Runtime.Main].
 //   - Its only argument and its host name are the name of its node, and it sees four
 //     processors.
-//   - What packages runtime and runtime/metrics tell of memory is made up: a small heap
-//     that stands still. It counts the goroutines of the process only.
+//   - Packages runtime and runtime/metrics report a small, constant heap, and count only the process's
+//     goroutines.
 //
 // # Time
 //
-// [time.Now] is the wall clock of the node. Timers, tickers, sleeps and deadlines go by
-// its monotonic clock. So clocks that drift, step, stand still or are coarse, and timers
-// that are early or late, need nothing in the program. The local time zone is UTC, unless
-// the test sets [time.Local].
+// [time.Now] is the wall clock of the node. Timers, tickers, sleeps and deadlines go by its
+// monotonic clock. So clocks that drift, step, stand still or are coarse, and timers that are early
+// or late, need no change to the program. The local time zone is UTC, unless the test sets
+// [time.Local].
 //
 // A goroutine that polls lets virtual time pass. Each synchronizing operation, yield and clock
 // reading of the code under test counts about what it costs on a real machine, and the goroutine
@@ -71,15 +70,13 @@
 //     overlap although code takes no time. At an atomic value, a stall is most likely between a read and a
 //     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
-//   - go/<node>/select: a select takes ready case v+1: of those that send in the order of
-//     the source, and then of those that receive, the last first. In a loop without end the
-//     default changes, so that each case is taken at some time.
+//   - go/<node>/select: a select takes ready case v+1. Sends count first, in source order, and then receives,
+//     in reverse order. In an endless loop the default rotates, so each case is eventually taken.
 //
-// What they do is found again by the goroutine, the place in the code and about the
-// time, so that a schedule stays valid when other choices are taken away. A stall or switch whose
-// [kernel.Choice] has no Of is that of the first goroutine of the node which comes by the
-// place, from the time of the choice on.
-// [Runtime.Origin] says where in the program a choice was made.
+// A choice is identified by its goroutine, code location and approximate time, so a schedule stays valid when
+// other choices are removed. A stall or switch whose [kernel.Choice] has no Of applies to the node's first
+// goroutine that reaches the location at or after the choice's time. [Runtime.Origin] says where in the
+// program a choice was made.
 //
 // Each seed draws the algorithm that makes these choices: stalls at random places, a random walk, PCT or POS.
 // After 16,384 choices within one event, the rest of that event takes the defaults.
@@ -98,7 +95,8 @@
 //
 // # Limits
 //
-//   - Programs run on Linux. On other systems, package testbinary runs them in a container.
+//   - Programs run on Linux. On macOS and Windows, which are experimental, package testbinary runs them in a
+//     container.
 //   - One simulation runs at a time. Other tests must not run beside it with
 //     t.Parallel: they would see the package variables of a node.
 //   - Caches of the standard library, such as those of encoding/json, are shared between the

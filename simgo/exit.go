@@ -2,14 +2,14 @@ package simgo
 
 import "github.com/hmdsefi/faultline/kernel"
 
-// Exit is how a program has ended by itself, not by a crash of its node.
+// Exit describes a program that ended by itself, without a crash of its node.
 type Exit struct {
 	Node    string      // whose program it was
 	Code    int         // exit code; 0 when the main function has returned
 	At      string      // the place in the program that ended it, such as main.go:40; empty when the main function has returned
 	Times   int         // how often that happened
 	First   kernel.Time // when it happened first
-	Started kernel.Time // when the last process had started that ended so
+	Started kernel.Time // start time of the last process with this exit
 }
 
 // Exits returns how programs have ended by themselves, in the order in which it first happened.

@@ -41,8 +41,8 @@ const (
 	waitsOnPurpose = "select (no cases)"
 )
 
-// Goroutines returns the goroutines of all programs that wait, in the order of their
-// nodes and of when they began to. It is for reports, and slow.
+// Goroutines returns the goroutines of all programs that wait, sorted by node and by when the wait
+// began. It is for reports, and slow.
 func (r *Runtime) Goroutines() []Goroutine {
 	return slices.DeleteFunc(r.goroutines(), func(g Goroutine) bool { return g.info.ended })
 }
@@ -199,8 +199,8 @@ type Count struct {
 	N       int          // how many there are
 }
 
-// Census counts the goroutines by where they were started. More of them after each
-// quiet time are a leak.
+// Census counts the goroutines by where they were started. A count that grows after each quiet
+// period indicates a leak.
 func (r *Runtime) Census() []Count {
 	var out []Count
 	for _, g := range r.Goroutines() {

@@ -264,7 +264,7 @@ func (g *Goroutine) origin() string {
 	return "a goroutine started at " + g.Started
 }
 
-// Waiting says after a headline where the goroutines of all programs wait, with their stacks.
+// Waiting returns the headline, followed by the stacks of all programs' waiting goroutines.
 func (r *Runtime) Waiting(headline string) string {
 	in := inspection{waitGraph: waitGraph{runtime: r, all: r.goroutines()}}
 	return describeWaits(headline, in.filter(func(*Goroutine) bool { return true }))

@@ -12,8 +12,8 @@ import (
 // Origin says where in a program its scheduler made a choice. Places are a file and a
 // line, such as store.go:139.
 type Origin struct {
-	// Func is the function that was running: one of the program itself where there
-	// is one on the stack, and not of the standard library.
+	// Func is the function that was running: the program's own if the stack has one, instead of the
+	// standard library's.
 	Func string `json:"func,omitempty"`
 	// At is the place in that function.
 	At string `json:"at,omitempty"`
@@ -30,8 +30,8 @@ type Origin struct {
 	Before string `json:"before,omitempty"`
 }
 
-// Origin returns where in a program a choice was made. ok is false when that is not
-// known: it is for choices of programs, in runs that keep the whole trace.
+// Origin returns where in a program a choice was made. ok is true only for choices of programs, in
+// runs that keep the whole trace.
 func (r *Runtime) Origin(c kernel.Choice) (o Origin, ok bool) {
 	o, ok = r.choices.origins[cmp.Or(c.Of, c.N)]
 	return o, ok && strings.HasPrefix(c.Point, "go/")

@@ -53,8 +53,8 @@ func (r *Runtime) Fork(main func()) kernel.Factory {
 // Node returns the node that the process runs on.
 func (p *Process) Node() *kernel.Node { return p.node }
 
-// OnEnd calls f when the process has ended, in whatever way, and has no goroutines any
-// more. What an operating system takes back from a process is to be taken back there.
+// OnEnd calls f when the process has ended, in whatever way, and has no goroutines any more. Use it
+// to release the process's operating system resources.
 func (p *Process) OnEnd(f func()) { p.onEnd = append(p.onEnd, f) }
 
 // Start starts the process. The simulator calls it.
@@ -260,10 +260,9 @@ var errOutside = errors.New("simgo: Enter was called by a goroutine that belongs
 //	p := simgo.Enter()
 //	defer p.Leave()
 //
-// In between the goroutine may use the simulator, as the code of its node. It does not
-// stall there, and the race detector does not look. Calls may contain others. A
-// goroutine may wait on a channel within a call, for a callback of the simulator that
-// closes it.
+// In between the goroutine may use the simulator, as the code of its node. It does not stall there,
+// and the race detector does not look. Calls may nest. A goroutine may wait on a channel within a
+// call, for a callback of the simulator that closes it.
 func Enter() *Process {
 	p := Current()
 	if p == nil {

@@ -19,9 +19,8 @@ type Runtime struct {
 	// that nothing recovers fails the run.
 	FailStop func(n *kernel.Node, message string) bool
 
-	// RestartDelay is when a program starts again that has exited with another code
-	// than 0, as a supervisor would do it. 0 means one second, and a negative value
-	// never.
+	// RestartDelay is the time until a program restarts after a nonzero exit, as under a supervisor. 0
+	// means one second, and a negative value never.
 	RestartDelay time.Duration
 
 	// Supervise, if set, is called when a program has exited with another code than 0. The
@@ -29,14 +28,13 @@ type Runtime struct {
 	// program may start again.
 	Supervise func(n *kernel.Node) (mayStart func() bool)
 
-	// StepLimit is the real time that programs may take within one event. One that
-	// takes longer is in an endless loop, and fails the run. 0 means ten seconds,
-	// and a negative value that there is no limit. It can be set until the first program
-	// starts.
+	// StepLimit is the real time that programs may take within one event. Exceeding it fails the run
+	// as an endless loop. 0 means ten seconds, and a negative value that there is no limit. It can be
+	// set until the first program starts.
 	StepLimit time.Duration
 
-	// MustFinish, if set, reports whether it fails the run that the main goroutine of a node can
-	// never continue, as it should for a client. A select without cases is always allowed.
+	// MustFinish, if set, reports whether the run fails if a node's main goroutine can never continue,
+	// as it should for a client. A select without cases is always allowed.
 	MustFinish func(n *kernel.Node) bool
 
 	// FailOnLeaks fails the run, in place of a warning, when a goroutine waits for something that
@@ -155,10 +153,9 @@ var (
 	runs    sync.Mutex // keeps them apart
 )
 
-// Run calls f in the simulated runtime. All that the simulator does has to happen
-// within: programs run only there. Afterwards nothing of them is left. Runtimes of
-// other goroutines wait for their turn. If f leaves by [runtime.Goexit], such as by
-// t.FailNow, Run does too.
+// Run calls f in the simulated runtime. Drive the simulator only inside f, because programs run
+// only there and end with it. Runtimes of other goroutines wait for their turn. If f leaves by
+// [runtime.Goexit], such as by t.FailNow, Run does too.
 func (r *Runtime) Run(f func()) {
 	runs.Lock()
 	defer runs.Unlock()

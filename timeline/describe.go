@@ -14,9 +14,8 @@ import (
 
 const maxValue = 200 // characters that are shown of one attribute
 
-// Describe tells a record in words, without its time and node, in one line
-// that is safe to show on a terminal: see the package's text. Each attribute
-// is cut to 200 characters. Of a message it has the content, if that is known.
+// Describe describes a record in one line, without its time and node. The line is safe to show on a
+// terminal. Each attribute is cut to 200 characters. It includes a message's content, if known.
 func Describe(r *kernel.Record) string {
 	text := describe(r)
 	if strings.HasPrefix(r.Kind, "net/") {
@@ -33,8 +32,8 @@ func describe(r *kernel.Record) string {
 	return shown(r.Kind) + attrs(r)
 }
 
-// Sentence tells a record as a clause with its node, such as "n1 sends ack #1 to c1",
-// that is safe to show on a terminal. Each attribute is cut to 200 characters.
+// Sentence describes a record as a clause with its node, such as "n1 sends ack #1 to c1", that is
+// safe to show on a terminal. Each attribute is cut to 200 characters.
 func Sentence(r *kernel.Record) string {
 	if _, sentence := phrases(r); sentence != "" {
 		return fill(sentence, r, exact)

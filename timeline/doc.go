@@ -45,11 +45,11 @@
 // counted. A power loss strikes out the lost writes that were made for a client.
 //
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
-// at most six faults. Of more faults it has those that hit one of its steps, and claims nothing more.
+// at most six faults. Otherwise the story has only the faults that hit its steps.
 //
 // The trace does not say which goroutine sent a request. So a request that follows a timer counts toward
-// the last request that its node was serving. Only HTTP, gRPC, SQL and the messages of callback nodes have
-// words; other protocols appear as "TCP data".
+// the last request that its node was serving. Only HTTP, gRPC, SQL and the messages of callback nodes are
+// decoded; other protocols appear as "TCP data".
 //
 // # Records
 //

@@ -104,7 +104,7 @@ func (w *window) settle() {
 	}
 }
 
-// Routine reports whether records of a kind say only that something ran.
+// Routine reports whether records of a kind only note that something ran.
 func Routine(kind string) bool {
 	switch kind {
 	case "timer", "proc", "call", "enter", "inert", "go/turns":

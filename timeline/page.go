@@ -14,8 +14,8 @@ import (
 
 // PageOptions say what [Page] holds. The zero value is the default.
 type PageOptions struct {
-	// MaxRecords is how many records of the trace the page holds at most: the
-	// last ones. 0, and more than [MaxPageRecords], mean that.
+	// MaxRecords is how many records of the trace the page holds at most: it keeps the last records.
+	// [MaxPageRecords] is the default and the limit.
 	MaxRecords int
 	// MaxSteps is how many events the causal slice has at most, see [Slice].
 	MaxSteps int

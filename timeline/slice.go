@@ -48,12 +48,10 @@ type Edge struct {
 	Order bool   // only because From came before on the same node, not because From scheduled To
 }
 
-// Slice returns the causal slice of the artifact's failure, of at most
-// maxSteps noteworthy events (0 means 200, more than [MaxSteps] means that), and
-// [MaxSteps] with those that lie between them. Of a failure
-// at the end of a run that speaks of operations it is the slice of those, see
-// the package's text; of a run that passed, of the last event. Without a trace
-// it is empty. An error comes from reading the trace.
+// Slice returns the causal slice of the artifact's failure. It has at most maxSteps noteworthy
+// events (0 means 200), and at most [MaxSteps] events in all. If a failure at the end of a run
+// mentions operations, it slices those; see the package documentation. For a passing run it slices
+// the last event. Without a trace it is empty. An error comes from reading the trace.
 func Slice(a *artifact.Artifact, maxSteps int) (*Causes, error) {
 	if maxSteps <= 0 {
 		maxSteps = defaultSteps

@@ -6,20 +6,19 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Anomaly is a sort of thing that isolated transactions do not show.
+// Anomaly is a kind of isolation violation.
 type Anomaly string
 
-// The anomalies, worse ones first. G0 to G2-item are those of Adya (Weak
-// Consistency, thesis, MIT 1999), G-nonadjacent that of Cerone and Gotsman
-// (Analysing Snapshot Isolation, PODC 2016) under the name of the Elle paper
-// (Kingsbury, Alvaro: Elle, VLDB 2020).
+// The anomalies, worse ones first. G0 to G2-item are from Adya (Weak Consistency, thesis, MIT
+// 1999), and G-nonadjacent is from Cerone and Gotsman (Analysing Snapshot Isolation, PODC 2016)
+// under the name of the Elle paper (Kingsbury, Alvaro: Elle, VLDB 2020).
 const (
 	// GarbageRead: a value that nobody wrote was read.
 	GarbageRead Anomaly = "garbage read"
-	// Duplicate: a value that was appended once is in a list twice, or one that
-	// was written once in the given order of versions.
+	// Duplicate: a value that was appended or written once appears twice in a list or in the
+	// given version order.
 	Duplicate Anomaly = "duplicate"
-	// IncompatibleOrder: two reads of a list cannot be of one list that grows.
+	// IncompatibleOrder: of two reads of a list, neither is a prefix of the other.
 	IncompatibleOrder Anomaly = "incompatible order"
 	// Internal: a transaction did not see what it had written itself, or saw what
 	// it wrote only later.
@@ -39,11 +38,11 @@ const (
 	GSingle Anomaly = "G-single"
 	// LongFork: two transactions saw two writes in opposite orders.
 	LongFork Anomaly = "long fork"
-	// GNonadjacent: a cycle in which several did, but no two in a row.
+	// GNonadjacent: a cycle with several read-write edges, no two adjacent.
 	GNonadjacent Anomaly = "G-nonadjacent"
 	// WriteSkew: two transactions each read what the other one overwrote.
 	WriteSkew Anomaly = "write skew"
-	// G2Item: a cycle in which several in a row did.
+	// G2Item: a cycle with adjacent read-write edges.
 	G2Item Anomaly = "G2-item"
 )
 
@@ -77,7 +76,7 @@ func (k Kind) String() string {
 // Found is an anomaly that a history shows.
 type Found struct {
 	Kind   Kind                 // which
-	Places int                  // in how many places; this is one of them, the smallest
+	Places int                  // how often it occurs; this is the smallest instance
 	Txns   []*history.Operation // the transactions of the cycle in order, or those concerned
 	Why    []string             // for each transaction of a cycle, why it is before the next; otherwise what was seen
 }

@@ -14,20 +14,17 @@ import (
 type Checker struct {
 	// Level is what the store promises; required for Check.
 	Level Level
-	// Versions, if not nil, returns the values that the store installed for a
-	// key that is written (not appended to), from the first one on; nil for a key
-	// of which it does not know. A simulation can know them, for example from the
-	// log. A value that was written and is not there counts as later than all that
-	// are, so that a write that the store lost is found. Without Versions, only
-	// what transactions read tells which version came first.
+	// Versions, if not nil, returns the values that the store installed for a register key, oldest
+	// first, or nil if it does not know. A simulation can take them from the log. A written value that
+	// is missing counts as later than all listed values, which exposes lost writes. Without Versions,
+	// only reads reveal the order.
 	Versions func(key string) []any
 	// Excuse, if not nil, returns a reason why what a transaction read is not
 	// held against the store, such as an injected corruption, or the empty
 	// string. It matters only if the level does not hold otherwise.
 	Excuse func(op *history.Operation) (reason string)
-	// Resent says that the client library sends transactions again without
-	// asking the store to tell copies apart: a value that was appended by one
-	// with several attempts may be in a list more than once.
+	// Resent says that the client library retries transactions without deduplication. A value that was
+	// appended in several attempts may then appear more than once.
 	Resent bool
 	// Steps is how many steps the search for an order of the versions of registers
 	// may take, over all levels. 0 means [DefaultSteps].
@@ -39,7 +36,7 @@ type Checker struct {
 
 // Excused is a transaction that is not held against the store.
 type Excused struct {
-	Op     *history.Operation // it
+	Op     *history.Operation // the operation
 	Reason string             // why, in words
 }
 
@@ -47,15 +44,12 @@ type Excused struct {
 type Result struct {
 	Transactions int     // that have accesses, whatever their outcome
 	Found        []Found // anomalies, worse ones first
-	// Incomplete says that a search ended early: there are so many cycles that not
-	// all sorts could be looked for, or some levels are Undecided. Levels that
-	// nothing was found against may not hold.
+	// Incomplete says that a search ended early, because of too many cycles or an Undecided level. A
+	// level may then be violated although no anomaly was found.
 	Incomplete bool
-	// Undecided are levels that nothing was found against, and for which no order
-	// of the versions of registers was found either.
+	// Undecided lists the levels for which neither an anomaly nor a valid version order was found.
 	Undecided []Level
-	// Excused are transactions that were left out of account, because the level
-	// does not hold otherwise.
+	// Excused are transactions that were ignored, because the level does not hold otherwise.
 	Excused []Excused
 
 	spent bool // there are too many cycles
@@ -86,8 +80,8 @@ func (c Checker) Check(ops iter.Seq[*history.Operation]) error {
 	return &Violation{Level: c.Level, Result: r}
 }
 
-// Run looks for all anomalies. The error is about the workload: nothing can be
-// said of values that are written twice.
+// Run looks for all anomalies. An error means that the workload cannot be checked, as when it
+// writes a value twice.
 func (c Checker) Run(ops iter.Seq[*history.Operation]) (*Result, error) {
 	strict := c
 	strict.Excuse, strict.Resent = nil, false
@@ -154,8 +148,7 @@ type Violation struct {
 	*Result       // what was found
 }
 
-// Error tells the anomalies that the level forbids, and the levels that are
-// left.
+// Error lists the anomalies that the level forbids, and the levels that are left.
 func (v *Violation) Error() string {
 	var b strings.Builder
 	against := v.against(v.Level)

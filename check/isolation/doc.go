@@ -10,9 +10,8 @@
 //
 // # How it works
 //
-// The method is that of Kingsbury and Alvaro (Elle: Inferring Isolation Anomalies
-// from Experimental Observations, VLDB 2020). From what transactions read follows
-// which one must come before which other one:
+// The method is that of Kingsbury and Alvaro (Elle: Inferring Isolation Anomalies from Experimental
+// Observations, VLDB 2020). The reads reveal which transaction must precede which:
 //
 //   - ww: it wrote a version, and the other one the next version.
 //   - wr: it wrote a version that the other one read.
@@ -23,19 +22,17 @@
 // The versions of a list are in the order in which the longest read shows them;
 // values that nobody saw come after those.
 //
-// Reads of a single value do not show which version came first, unless
-// [Checker.Versions] tells. A level holds if it holds under one order of the
-// versions. So that order is derived from what the level promises: of two
-// transactions that wrote a key the one that must come first wrote the earlier
-// version, and a transaction that comes before a reader wrote before the version
-// that was read. Sessions count for the levels that keep their order, and real
-// time for the strong and strict ones. Where the order of two versions stays open,
-// both are tried.
+// Reads of a single value do not show which version came first, unless [Checker.Versions] tells. A
+// level holds if it holds under some version order, so the checker derives that order from the
+// level. If one writer of a key must precede another, it wrote the earlier version. A writer that
+// precedes a reader wrote no later than the version that was read. Sessions count for the levels
+// that keep their order, and real time for the strong and strict ones. Where the order of two
+// versions stays open, both are tried.
 //
-// A cycle is an anomaly, whose sort depends on the kinds of its edges. Of each
-// set of transactions that are in cycles together the worst sort is reported,
-// with a smallest cycle, and for each edge the reason. A variant with session or
-// real-time order is reported only if it refutes a level that is not refuted yet.
+// A cycle is an anomaly, whose sort depends on the kinds of its edges. For each strongly connected
+// set of transactions, the worst anomaly is reported, with a shortest cycle and a reason for each
+// edge. A variant with session or real-time order is reported only if it refutes a level that is
+// not refuted yet.
 //
 // # Outcomes
 //
@@ -46,18 +43,17 @@
 //
 // # Limits
 //
-// For lists that a last transaction reads as a whole and for registers, for
-// serializable and snapshot isolation, also strict and strong, the verdict is exact;
-// tests compare it with a search through all orders, and with the definitions.
-// Predicates are not judged: no phantoms, no G2 beyond items.
+// The verdict is exact for serializable and snapshot isolation, including their strict and strong
+// variants, on registers and on lists that a final transaction reads whole. Tests compare it with a
+// search through all orders, and with the definitions. Predicates are not judged: no phantoms, no
+// G2 beyond items.
 //
-// To find an order of the versions of registers is NP-hard. The search takes a
-// bounded number of steps, the same on every machine. If it ends before it has found
-// an order or a contradiction, or if the transactions write so many registers
-// without an order of their own that it takes more than 128 MB, the level is
-// [Result.Undecided], and a check of it is an error that says so. The search for the
-// smallest cycles of very many transactions is bounded too. In both cases the result
-// is [Result.Incomplete].
+// Finding an order of the versions of registers is NP-hard. The search takes a bounded number of
+// steps, the same on every machine. If it ends before it has found an order or a contradiction, or
+// if the transactions write so many registers without an order of their own that it takes more than
+// 128 MB, the level is [Result.Undecided], and a check of it is an error that says so. The search
+// for the smallest cycles of very many transactions is bounded too. In both cases the result is
+// [Result.Incomplete].
 //
 // A million transactions of two to four accesses on lists of up to 50 values take
 // 3.8 to 4.4 s of processor time, garbage collection included, and 0.96 GB, of which

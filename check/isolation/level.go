@@ -7,16 +7,14 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Level is an isolation level: a set of anomalies that a store promises not to
-// show. The names without an author are those of Adya, Liskov and O'Neil
-// (Generalized Isolation Level Definitions, ICDE 2000), whose levels they are,
-// as far as the items that transactions read and write can tell.
+// Level is an isolation level: a set of anomalies that a store promises not to show. Levels without
+// a cited author are from Adya, Liskov and O'Neil (Generalized Isolation Level Definitions, ICDE
+// 2000), restricted to items.
 type Level string
 
-// The levels. Each one but the first forbids all that one before it does: a
-// session level adds to the plain one that transactions of one process appear
-// in their order, a strong or strict level that transactions that do not
-// overlap appear in theirs.
+// The levels. Each level after the first strengthens an earlier level. A session level also keeps
+// the order of each process's transactions. A strong or strict level also keeps the order of
+// transactions that do not overlap.
 const (
 	ReadUncommitted           Level = "read uncommitted"            // PL-1
 	ReadCommitted             Level = "read committed"              // PL-2

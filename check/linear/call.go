@@ -6,17 +6,16 @@ import (
 	"github.com/hmdsefi/faultline/check/internal/value"
 )
 
-// Call is an operation in the words of a ready model. Make it with one of the
-// functions below; the zero value leaves the operation out.
+// Call is an operation of a built-in model. Make it with one of the functions below; the zero value
+// leaves the operation out.
 //
-// Values are compared with ==, and those that it cannot be used on part by part:
-// the elements of slices and maps, the fields of structs, unexported ones too.
-// Values of two types are never equal, nor nil and an empty slice, and pointers
-// are equal if they point to the same variable: give what they point to. A
-// value with a function in it cannot be compared; it ends the check with an error.
+// Values are compared with == where possible. Otherwise they are compared by their elements or
+// fields, including unexported fields. Values of different types are never equal, and nil differs
+// from an empty slice. Pointers are compared by address, so pass their targets. A value with a
+// function in it cannot be compared; it ends the check with an error.
 //
-// The result in a call (what was read, whether a swap happened) counts only if the
-// operation is OK, so that it may be given always.
+// The result in a call (what was read, whether a swap happened) counts only if the operation is OK,
+// so it is always safe to pass.
 type Call struct {
 	kind   kind
 	key    string

@@ -6,11 +6,9 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Order proposes an order in which operations took effect, such as the index of
-// an operation's entry in the log of a replicated system: place says where, and
-// ok whether the operation is in the order at all. Operations that only look
-// need no place; operations whose outcome is unknown and that have none count
-// as without effect.
+// Order proposes an order in which operations took effect, such as their index in a replicated log.
+// place is the position, and ok reports whether the operation has one. Reads need no position. An
+// unknown operation without a position counts as having no effect.
 type Order func(op *history.Operation) (place int64, ok bool)
 
 // Retries says what a request that a client library sent again may do.
@@ -21,9 +19,8 @@ const (
 	// ExactlyOnce: the system promises that an operation takes effect once,
 	// however often it is sent.
 	ExactlyOnce Retries = iota
-	// AtLeastOnce: the client library sends again without asking the system to
-	// tell copies apart. An operation with n attempts may take effect n times,
-	// and the system is not blamed for it.
+	// AtLeastOnce: the client library retries without deduplication. An operation with n attempts may
+	// take effect n times, and the system is not blamed for it.
 	AtLeastOnce
 )
 

@@ -8,17 +8,15 @@
 //     simulation knows, is followed in near-linear time.
 //   - Reads and writes of a register to which each value is written once are
 //     decided exactly in n log n time, without a search.
-//   - Everything else is searched for, within [Checker.Steps] steps of the model
-//     and [Checker.Memory] bytes. A search that is ended by its limits is
-//     [Unknown], with the longest part of the run that can be put in an order,
-//     and the operation that no place was found for.
+//   - Everything else is searched for, within [Checker.Steps] steps of the model and
+//     [Checker.Memory] bytes. A search that hits these limits is [Unknown]. It reports the longest
+//     linearizable prefix and the operation that it could not place.
 //
-// Each key gets a small share of the steps first, and the rest goes to those that
-// are still undecided, so that a key which is hard to decide hides no violation of
-// another one. Queues, logs and counters that only grow are tried in an order that what
-// clients saw suggests, before anything is searched. A counter that also shrinks is
-// searched: it can stay undecided if dozens of additions by many clients have an
-// unknown outcome.
+// Each key gets a small share of the steps first, and the rest goes to those that are still
+// undecided, so a hard key does not hide another key's violation. Queues, logs and counters that
+// only grow are tried in an order that what clients saw suggests, before anything is searched. A
+// counter that also decreases is searched: it can stay undecided if dozens of additions by many
+// clients have an unknown outcome.
 //
 // The limits count steps and not seconds, so that the same history has the same
 // verdict on every machine.
@@ -29,24 +27,21 @@
 //
 // # Models
 //
-// [Register] (with compare-and-swap), [Map], [Counter], [Set], [Queue], [Lock]
-// and [Log] are ready; a function translates the user's operations into calls
-// such as [Read]. A [Model] of one's own needs three functions. Models of
-// porcupine can be used, see [FromPorcupine].
+// [Register] (with compare-and-swap), [Map], [Counter], [Set], [Queue], [Lock] and [Log] are ready;
+// a function translates the user's operations into calls such as [Read]. A custom [Model] needs
+// three functions. Models of porcupine can be used, see [FromPorcupine].
 //
 // # What is not held against the system
 //
-// [Checker.Excuse] and [Checker.Retries] name operations that the system is not
-// to blame for: one that read what a fault has corrupted, one that a client
-// library has sent twice. They are judged as all others first. Only if that
-// fails, and leaving them out of account helps, they are excused, and
+// [Checker.Excuse] and [Checker.Retries] name operations that the system is not to blame for: one
+// that read what a fault has corrupted, one that a client library has sent twice. They are first
+// checked like all others. They are excused only if that fails and ignoring them helps;
 // [Result.Excused] says why.
 //
 // # Limits
 //
-// The memory of the search keeps 128-bit hashes of sets of operations; two that
-// collide, with a probability below 1e-20 for a check that fills 256 MiB, could
-// hide an order. Memory is estimated from the number of entries; states of a
-// model of one's own that are large are not counted. porcupine draws the page of
-// a violation ([Result.Picture]) and takes at most two seconds for it.
+// The memory of the search keeps 128-bit hashes of sets of operations; two that collide, with a
+// probability below 1e-20 for a check that fills 256 MiB, could hide an order. Memory is estimated
+// from the number of entries; large states of a custom model are not counted. porcupine draws the
+// page of a violation ([Result.Picture]) and takes at most two seconds for it.
 package linear

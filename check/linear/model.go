@@ -7,10 +7,9 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Model is a sequential specification: what a system answers if it does one
-// operation at a time. Call, Init and Step are required. The functions must be
-// pure: a state is never changed, a step makes another one. A Model made by
-// this package is for one check at a time.
+// Model is a sequential specification: what a system answers if it does one operation at a time.
+// Call, Init and Step are required. The functions must be pure: a state is never changed, a step
+// returns a new state. A Model made by this package is for one check at a time.
 type Model struct {
 	// Name says what it is a model of, such as "register".
 	Name string
@@ -25,12 +24,11 @@ type Model struct {
 	// state that it leaves.
 	Step func(state, call any) (next any, ok bool)
 
-	// ReadOnly reports that a call never changes any state. It only makes the
-	// search faster; nil means that none is known to.
+	// ReadOnly reports that a call never changes the state. It is an optional hint that speeds up the
+	// search.
 	ReadOnly func(call any) bool
-	// Blind reports that a call is possible in every state and leaves the same
-	// one in all, as a write does. It only makes the search faster; nil means
-	// that none is known to.
+	// Blind reports that a call is legal in every state and always leaves the same state, as a write
+	// does. It is an optional hint that speeds up the search.
 	Blind func(call any) bool
 	// Equal compares states. Nil means that states are comparable with ==.
 	Equal func(a, b any) bool

@@ -15,9 +15,8 @@ const (
 	drawTime = 2 * time.Second
 )
 
-// Picture returns the page on which porcupine shows what can be put in an order
-// and what cannot; nil if the verdict is ok. It shows the operations of the key
-// up to the one that cannot be placed, of many only the last ones.
+// Picture returns porcupine's visualization, or nil if the verdict is ok. It shows the key's last
+// operations up to the first that cannot be placed.
 func (r *Result) Picture() ([]byte, error) {
 	if r.Verdict == OK {
 		return nil, nil

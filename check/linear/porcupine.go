@@ -11,11 +11,10 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// FromPorcupine makes a Model of a porcupine model. The input and the output of
-// an operation are what the history has; the output of one whose outcome is
-// unknown is nil, which the model's Step must take for any. Operations that failed
-// are left out. key, which may be nil, says which operations belong together, in
-// place of the model's own Partition or PartitionEvent.
+// FromPorcupine makes a Model of a porcupine model. The input and the output of an operation are
+// what the history has; an unknown operation has a nil output, which the model's Step must accept
+// as any result. Operations that failed are left out. key, which may be nil, says which operations
+// belong together, in place of the model's own Partition or PartitionEvent.
 func FromPorcupine(name string, m porcupine.Model, key func(op *history.Operation) string) Model {
 	type call struct{ in, out any }
 	model := Model{

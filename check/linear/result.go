@@ -9,7 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/human"
 )
 
-// Verdict is what a check came to.
+// Verdict is the outcome of a check.
 type Verdict string
 
 // The verdicts.
@@ -21,11 +21,11 @@ const (
 
 // Excused is an operation whose result is not held against the system.
 type Excused struct {
-	Op     *history.Operation // it
+	Op     *history.Operation // the operation
 	Reason string             // why, in words
 }
 
-// Result says what a check came to.
+// Result describes the outcome of a check.
 type Result struct {
 	Verdict    Verdict   // what it came to
 	Model      string    // name of the model
@@ -157,7 +157,7 @@ func retried(op *history.Operation) string {
 	return fmt.Sprintf("the client library sent it %d times (to %s), and each copy may have taken effect", len(targets), strings.Join(targets, ", "))
 }
 
-// String says what the check came to, in a few lines.
+// String describes the result in a few lines.
 func (r *Result) String() string {
 	var b strings.Builder
 	switch r.Verdict {
@@ -195,8 +195,7 @@ func (r *Result) key() string {
 	return "key " + r.Key + ": "
 }
 
-// Violation is the error for a history that is not linearizable, or of which
-// that is not known.
+// Violation is the error for a history that is not linearizable, or is undecided.
 type Violation struct{ *Result }
 
 // Error returns what [Result.String] does.

@@ -75,9 +75,9 @@ func (c *Checker) Latest() int64 {
 	return c.latest
 }
 
-// Value notes that, according to a member, a key got this value at this revision. That is the
-// key's own revision, ModRevision in etcd, and not that of the answer. Do not call it for a key
-// that a read has not found.
+// Value notes that, according to a member, a key got this value at this revision. That is the key's
+// own revision, ModRevision in etcd, not the answer's revision. Do not call it for a key that a
+// read has not found.
 func (c *Checker) Value(member string, revision int64, key, value string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

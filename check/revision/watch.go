@@ -52,8 +52,9 @@ func (w *Watch) Delivered(revision int64, key, value string) {
 }
 
 // Next returns the revision at which a client that reconnects starts its next watch, unless the
-// store has compacted it. That is the one after the last delivered revision, or the start of this
-// watch if there was none. Call it between responses: the last revision must be complete by then.
+// store has compacted it. That is the revision after the last delivered revision, or the start of
+// this watch if there was none. Call it between responses: the last revision must be complete by
+// then.
 func (w *Watch) Next() int64 {
 	w.checker.mu.Lock()
 	defer w.checker.mu.Unlock()

@@ -1,19 +1,17 @@
-// Package gofs gives the programs of simgo the package os: the files that they open with
-// os.OpenFile, and that databases lock, sync and map into memory, are on the simulated disk
-// of their node. [Install] it once for each run.
+// Package gofs simulates package os for the programs of simgo. The files that they open, lock, sync
+// and map into memory are on their node's simulated disk. [Install] it once for each run.
 //
 // # How
 //
-// Package os runs unchanged down to the system calls, and those are answered here, for
-// Linux, from package simdisk. golang.org/x/sys/unix and libraries with a libc of their
-// own, such as SQLite without cgo, arrive at the same place. Errors are those of a real
-// system: a syscall.Errno within an *fs.PathError.
+// Package os runs unchanged down to the system calls, and those are answered here, for Linux, from
+// package simdisk. golang.org/x/sys/unix and libraries with a libc of their own, such as SQLite
+// without cgo, arrive at the same place. Errors match a real system's: a syscall.Errno within an
+// *fs.PathError.
 //
-// A file that is mapped into memory is copied into an anonymous file of the real machine's
-// memory, which is then mapped. So maps agree with each other and with what is written to
-// the file, a large map of a small file costs little, and memory that a program changes
-// belongs to the page cache. It outlives a kill, and a power loss keeps or loses each sector that
-// no msync or fsync has covered.
+// A file that is mapped into memory is copied into an anonymous in-memory file, which is then
+// mapped. So mappings agree with each other and with writes, a large mapping of a small file costs
+// little, and memory that a program changes belongs to the page cache. It outlives a kill, and a
+// power loss keeps or loses each sector that no msync or fsync has covered.
 //
 // # What programs find
 //
@@ -37,11 +35,11 @@
 //	simdisk.Posix      everything that POSIX leaves open: holes, stale bytes, lost sizes
 //	simdisk.Adversary  one step away from losing or keeping everything
 //
-// A program that survives these works on every file system. What they find most is a
-// directory that was not synced after a file was made or renamed in it.
+// A program that survives these works on every file system. They most often find a directory that
+// was not synced after a file was made or renamed in it.
 //
 // # Limits
 //
-// Linux on amd64 and arm64. Permissions are shown and not enforced. Reading a map takes no time,
-// and no fault of the disk hits it.
+// Linux on amd64 and arm64. Permissions are shown and not enforced. Reading a mapping takes no
+// time, and no fault of the disk hits it.
 package gofs

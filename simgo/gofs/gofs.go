@@ -7,7 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/simdisk"
 )
 
-// FS are the files of one run as package os shows them.
+// FS is one run's file system, as package os sees it.
 type FS struct {
 	// OnAssertion, if set, is called with each write of a program to [simgo.AssertionsFile].
 	OnAssertion func(line []byte)
@@ -20,8 +20,8 @@ type FS struct {
 	shown, dir string // see Show
 }
 
-// Install makes package os use the disks of a run, for the goroutines of simulated
-// programs. It takes the place of what an earlier run has installed.
+// Install makes package os use the disks of a run, for the goroutines of simulated programs. It
+// replaces an earlier run's installation.
 func Install(sim *kernel.Sim, disks *simdisk.Disks) (*FS, error) {
 	if sim == nil || disks == nil {
 		return nil, errors.New("gofs: Install needs a simulator and its disks, not nil; make them with kernel.New and simdisk.New")

@@ -1,6 +1,5 @@
-// Package gonet gives the programs of simgo the package net: what they dial and listen for
-// with net.Dial, net.Listen, net/http, gRPC and the like happens between the nodes of the
-// simulation. [Install] it once for each run.
+// Package gonet simulates package net for the programs of simgo. net.Dial, net.Listen, net/http and
+// gRPC connect the nodes of the simulation. [Install] it once for each run.
 //
 // # How
 //
@@ -20,15 +19,14 @@
 //
 // # What is refused
 //
-// No simulated program reaches the real network. A socket, an address or a name that the
-// simulation does not have is refused with the error of a real system, which also says why
-// and what to do. Refused are raw and netlink sockets, multicast, and the socket options
-// that docs/reference/syscalls.md does not list.
+// No simulated program reaches the real network. A socket, an address or a name that the simulation
+// does not have is refused with the error of a real system, which also says why and what to do.
+// This applies to raw and netlink sockets, multicast, and the socket options that
+// docs/reference/syscalls.md does not list.
 //
 // # Crashes
 //
-// What becomes of the connections of a process that is killed, or of a machine that loses
-// power, says package stream.
+// Package stream describes what happens to connections at a kill or a power loss.
 //
 // # Trace
 //

@@ -24,8 +24,8 @@ type Net struct {
 	outside map[uint16]bool // whether somebody listens at a port of the real machine, once that was asked
 }
 
-// Refused returns what programs have asked of the network that the simulation does not have,
-// in the order in which it was first asked for.
+// Refused returns the network features that programs used and the simulation lacks, in order of
+// first use.
 func (n *Net) Refused() []Refusal { return n.refused }
 
 // Listening returns the addresses at which the program of a node listens for TCP connections, in order.
@@ -45,8 +45,8 @@ func (n *Net) Listening(node *kernel.Node) (addresses []netip.AddrPort) {
 	return addresses
 }
 
-// Install makes package net use the streams of a run, for the goroutines of simulated
-// programs. It takes the place of what an earlier run has installed.
+// Install makes package net use the streams of a run, for the goroutines of simulated programs. It
+// replaces an earlier run's installation.
 func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 	if sim == nil || streams == nil {
 		return nil, errors.New("gonet: Install needs a simulator and its streams, not nil; make them with kernel.New and stream.New")
