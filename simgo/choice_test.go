@@ -37,10 +37,6 @@ func TestChoices(t *testing.T) {
 			t.Fatal("no seed finds it")
 		}
 		found = findLostUpdate(t, kernel.Config{Seed: seed, Level: kernel.LevelFull})
-		// A stall at a visit is named by its function, and here the parent goroutine is in the same function.
-		if found != nil && slices.ContainsFunc(found.Choices(), func(c kernel.Choice) bool { return c.N >= 1<<52 }) {
-			found = nil
-		}
 	}
 	choices := found.Choices()
 	t.Logf("seed %d, %d choices", seed-1, len(choices))

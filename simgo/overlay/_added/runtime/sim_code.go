@@ -58,9 +58,10 @@ type simSite struct {
 // simSites is a cache in front of simCodes. Its list is in the order of first use, so the sites of one
 // path through a program are in few lines of the processor's cache.
 var simSites struct {
-	index [1 << simSiteBits]uint16 // into list, by the hash of an address
-	list  [1<<simSiteBits + 1]simSite
-	used  uint16
+	index     [1 << simSiteBits]uint16 // into list, by the hash of an address
+	list      [1<<simSiteBits + 1]simSite
+	functions [1<<simSiteBits + 1]uint32 // beside list, since only visits need them
+	used      uint16
 }
 
 const simSiteBits = 14
@@ -87,8 +88,17 @@ func simFindSite(pc uintptr) *simSite {
 		*index = simSites.used
 	}
 	s := &simSites.list[*index]
+	simSites.functions[*index] = uint32(c.function >> 32)
 	*s = simSite{uint32(pc), c.trusted, c.wrapper, c.place}
 	return s
+}
+
+// simFunctionAt returns a short name of the function that has the place of a return address.
+func simFunctionAt(pc uintptr) uint32 {
+	if simSlotOf(pc).pc != uint32(pc) {
+		simFindSite(pc)
+	}
+	return simSites.functions[*simIndexOf(pc)]
 }
 
 // find asks the symbol table. It writes the answer as a whole, since the goroutine may be

@@ -2,25 +2,23 @@ package runtime
 
 import "unsafe"
 
-// simRaceShadow exchanges what the race detector knows of package variables together
-// with the variables: who has used them, for which it keeps simShadowSize bytes for each
-// byte of memory, and the mutexes and atomic variables there, half a byte for each. Each
-// process needs its own of these: who unlocks a mutex tells the next one that locks it what
-// has happened before, and makes the detector forget what others have told.
+// simRaceShadow swaps the race detector's metadata together with the package variables. For each byte of
+// memory the detector keeps simShadowSize bytes of access history, and half a byte for mutexes and
+// atomic variables. Each process needs its own copy. Otherwise an unlock in one process would
+// overwrite the happens-before edges that an unlock in another process has left.
 type simRaceShadow struct {
-	base  uintptr // what it knows of address 0, or 0 without the race detector
+	base  uintptr // the access history of address 0, or 0 without the race detector
 	syncs uintptr // the same for mutexes and atomic variables
 
-	// The detector forgets everything from time to time. What it knows of canary is
-	// zero then, and a new epoch begins.
+	// The detector resets its metadata from time to time. That clears the history of canary,
+	// and a new epoch begins.
 	canary [2]uint64
 	epoch  uint32
 }
 
 const simShadowSize = 2
 
-// simImageSize returns how much memory holds variables of that size with what the race
-// detector knows.
+// simImageSize returns the memory needed for variables of this size, including race detector metadata.
 func simImageSize(variables uintptr) uintptr {
 	if raceenabled {
 		return variables*(1+simShadowSize) + variables/2
@@ -72,7 +70,7 @@ func (s *simRaceShadow) exchange(list []simVariable, from, to *simImage) {
 	}
 }
 
-// forget makes the race detector forget what it knows of variables.
+// forget clears the access history of variables.
 func (s *simRaceShadow) forget(list []simVariable) {
 	if s.base == 0 {
 		return

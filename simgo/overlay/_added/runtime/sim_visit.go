@@ -15,26 +15,37 @@ type simVisits struct {
 	since     int64  // when the burst began, as in simActivity
 	burst     uint64 // identifies the goroutine and the burst
 	key, name uint64 // of the latest visit; the name leaves out the goroutine and the burst
-	counts    [12]simVisitCount
+	counts    [16]simVisitCount
+	others    uint32 // visits to the functions that found no slot
 }
 
-// simVisitCount is the number of visits to a function. The last entry of a full list counts all further functions.
+// simVisitCount is the number of visits to a function.
 type simVisitCount struct{ function, count uint32 }
 
-// next counts a visit to a function.
+// simVisitProbes is how many slots in a row a function can be in.
+const simVisitProbes = 4
+
+// next counts a visit to the function at pc.
 func (v *simVisits) next(gp *g, pc uintptr) {
 	if v.since != gp.sim.activity.since || v.burst == 0 {
 		*v = simVisits{since: gp.sim.activity.since, burst: simMix(gp.sim.id, simCount(gp, simBursts))}
 	}
-	function, i := uint32(simCodeAt(pc).function>>32), 0
-	for i < len(v.counts)-1 && v.counts[i].count != 0 && v.counts[i].function != function {
-		i++
+	function, count := simFunctionAt(pc), &v.others
+	for i := range uint32(simVisitProbes) {
+		if c := &v.counts[(function+i)%uint32(len(v.counts))]; c.function == function || c.count == 0 {
+			c.function, count = function, &c.count
+			break
+		}
 	}
-	c := &v.counts[i]
-	c.function = function
-	c.count++
-	v.key = simMix(v.burst, uint64(function)<<32|uint64(c.count))
-	v.name = simVisitMark | uint64(function)<<12 | uint64(c.count)%(1<<11)<<1
+	*count++
+	v.key = simMix(v.burst, uint64(function)<<32|uint64(*count))
+	v.name = simVisitMark | uint64(function)<<12 | uint64(*count)%(1<<11)<<1
+}
+
+// simVisitName names the latest visit for a schedule that does not say which goroutine it means. The name
+// includes the function with the go statement, because a closure counts as the function around it.
+func (gp *g) simVisitName() uint64 {
+	return gp.sim.visits.name ^ simCodeAt(gp.gopc).function>>32<<12
 }
 
 // simVisit is called before an operation, or after a go statement.
@@ -45,10 +56,12 @@ func simVisit(gp *g, p *simProcess, place uint64, pc uintptr, op simOperation, o
 	if touches && b.visitStalls != 0 && !b.replay {
 		p.touched.add(object, gp.sim.id, op == simWriting)
 	}
-	gp.sim.pending, gp.sim.pendingRead = uintptr(object), op == simReading
-	simDecideVisit(gp, p, place, touches)
-	if b.algorithm == simOperationPriorities && !b.replay {
-		b.redrawRivals(gp)
+	if b.replay || b.visitStalls != 0 || p.sleeper != 0 || b.anyWaits() {
+		gp.sim.pending, gp.sim.pendingRead = uintptr(object), op == simReading
+		simDecideVisit(gp, p, place, touches)
+		if b.algorithm == simOperationPriorities && !b.replay {
+			b.redrawRivals(gp)
+		}
 	}
 	gp.sim.pending, gp.sim.hooks = 0, 1 // the operation follows
 }
@@ -100,7 +113,7 @@ func simDecideVisit(gp *g, p *simProcess, place uint64, touches bool) {
 		return
 	}
 	made := b.record(gp, v.key, uint32(c.kind), c.value)
-	made.visit, made.given = v.name, c.given
+	made.visit, made.given = gp.simVisitName(), c.given
 	made.stack()
 	if c.kind == simChooseStall {
 		p.sleeper.set(gp)
@@ -150,7 +163,10 @@ func (b *simBubble) givenAtVisit(gp *g, p *simProcess) simChoice {
 	if c.value != 0 && (c.kind == simChooseStall || contested) {
 		return c
 	}
-	return simFindPlaced(gp, p, v.name, contested)
+	if len(p.stalls) == 0 {
+		return simChoice{}
+	}
+	return simFindPlaced(gp, p, gp.simVisitName(), contested)
 }
 
 // simTag is the value of a switch to a goroutine. It is never 0.
