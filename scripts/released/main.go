@@ -26,15 +26,9 @@ func main() {
 	list := flag.Bool("list", false, "list the bugs")
 	docs := flag.Bool("docs", false, "print the tables for the docs")
 	flag.IntVar(&r.find, "find", 2000, "run so many seeds at most to find a bug; 0 runs none")
-	flag.IntVar(&r.pass, "pass", 200, "run the seeds up to this one of the fixed releases; 0 runs none")
-	flag.IntVar(&r.first, "first", 1, "begin with this seed of the fixed releases, to go on after a break")
-	flag.BoolVar(&r.later, "later", true, "also run the later release, if the one with the fix has other bugs")
+	flag.IntVar(&r.pass, "pass", 200, "run so many seeds of the fixed releases; 0 runs none")
 	flag.DurationVar(&r.shrink, "shrink", 0, "shrink a failure for so long")
 	flag.Parse()
-	if r.pass > 0 && (r.first < 1 || r.first > r.pass) {
-		fmt.Fprintf(os.Stderr, "released: -first %d must be between 1 and the last seed, which -pass says is %d\n", r.first, r.pass)
-		os.Exit(2)
-	}
 	switch {
 	case *list:
 		for _, b := range bugs {

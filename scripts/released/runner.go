@@ -11,13 +11,12 @@ import (
 
 // runner runs tests of harnesses with other versions of what they test.
 type runner struct {
-	workspace   *workspace.Workspace
-	faultline   string // path of the command
-	find        int    // seeds at most with the bug
-	first, pass int    // first and last seed without it
-	later       bool   // run bug.Clean, too
-	shrink      time.Duration
-	passed      map[string]bool // releases that have passed
+	workspace *workspace.Workspace
+	faultline string // path of the command
+	find      int    // seeds at most with the bug
+	pass      int    // seeds without it
+	shrink    time.Duration
+	passed    map[string]bool // releases that have passed
 }
 
 // prove runs a test with the bug and without it, and describes the results.
@@ -38,11 +37,11 @@ func (r *runner) prove(b bug) (string, error) {
 		}
 		results = append(results, result)
 	}
-	if r.pass > 0 && (r.later || b.Clean == "") {
+	if r.pass > 0 {
 		if err := r.passes(b); err != nil {
 			return "", err
 		}
-		results = append(results, fmt.Sprintf("%s passes seeds %d to %d", b.clean(), r.first, r.pass))
+		results = append(results, fmt.Sprintf("%s passes %d seeds", b.clean(), r.pass))
 	}
 	return strings.Join(results, "; ") + small, nil
 }
@@ -63,9 +62,6 @@ func (r *runner) finds(b bug) (result, small string, err error) {
 		return "", "", fmt.Errorf("%s %s does not fail with %q in %d seeds, but otherwise in %d: %s", b.Module, b.With, b.Failure, r.find, len(others), summarize(others))
 	}
 	result = fmt.Sprintf("%s fails at seed %d", b.With, found.seed)
-	if found.seed != b.Seeds {
-		result += fmt.Sprintf(" (the table says %d)", b.Seeds)
-	}
 	if len(others) > 0 {
 		result += fmt.Sprintf(" (before it, other bugs fail seeds %s)", seedsOf(others))
 	}
@@ -84,14 +80,14 @@ func (r *runner) fixed(b bug) (string, error) {
 		return "", err
 	}
 	defer without.remove()
-	failures, err := without.run(r.first, r.pass, 0)
+	failures, err := without.run(1, r.pass, 0)
 	if err != nil {
 		return "", err
 	}
 	if same := slices.DeleteFunc(slices.Clone(failures), func(f failure) bool { return !f.is(b) }); len(same) > 0 {
 		return "", fmt.Errorf("%s fails in the same way at seeds %s:\n%s", b.Without, seedsOf(same), same[0].out)
 	}
-	return fmt.Sprintf("%s does not show it in seeds %d to %d (%d fail otherwise)", b.Without, r.first, r.pass, len(failures)), nil
+	return fmt.Sprintf("%s does not show it in %d seeds (%d fail otherwise)", b.Without, r.pass, len(failures)), nil
 }
 
 // passes demands that a release without known bugs does not fail. It runs each release once.
@@ -105,12 +101,12 @@ func (r *runner) passes(b bug) error {
 		return err
 	}
 	defer clean.remove()
-	failures, err := clean.run(r.first, r.pass, 0)
+	failures, err := clean.run(1, r.pass, 0)
 	if err != nil {
 		return err
 	}
 	if len(failures) > 0 {
-		return fmt.Errorf("%s fails in %d of %d seeds: %s", b.clean(), len(failures), r.pass-r.first+1, summarize(failures))
+		return fmt.Errorf("%s fails in %d of %d seeds: %s", b.clean(), len(failures), r.pass, summarize(failures))
 	}
 	if r.passed == nil {
 		r.passed = map[string]bool{}

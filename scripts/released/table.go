@@ -24,7 +24,6 @@ type bug struct {
 
 	Failure string // part of the output with the bug
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
-	Seeds   int    // that find it
 	Size    string // what is left after shrinking
 }
 
@@ -38,10 +37,10 @@ var bugs = slices.Concat(storageBugs, raftBugs, clientBugs, etcdBugs, natsBugs)
 // table returns the table for the docs.
 func table() string {
 	var t strings.Builder
-	t.WriteString("| what happens | release with the bug | fixed in | seeds to find it | shrunk to | name |\n|---|---|---|---|---|---|\n")
+	t.WriteString("| what happens | release with the bug | fixed in | shrunk to | name |\n|---|---|---|---|---|\n")
 	for _, b := range bugs {
 		module := strings.TrimPrefix(b.Module, "github.com/")
-		fmt.Fprintf(&t, "| %s | %s %s | %s | %d | %s | `%s` |\n", b.What, module, b.With, b.Without, b.Seeds, cmp.Or(b.Size, "not measured"), b.Name)
+		fmt.Fprintf(&t, "| %s | %s %s | %s | %s | `%s` |\n", b.What, module, b.With, b.Without, cmp.Or(b.Size, "not measured"), b.Name)
 	}
 	return t.String()
 }
@@ -49,10 +48,10 @@ func table() string {
 // headlines returns the table for the README, with the bugs that say most.
 func headlines() string {
 	var t strings.Builder
-	t.WriteString("| bug | fixed in | seeds to find it | shrunk to |\n|---|---|---|---|\n")
+	t.WriteString("| bug | fixed in | shrunk to |\n|---|---|---|\n")
 	for _, b := range bugs {
 		if b.Short != "" {
-			fmt.Fprintf(&t, "| %s | %s | %d | %s |\n", b.Short, b.Without, b.Seeds, cmp.Or(b.Size, "not measured"))
+			fmt.Fprintf(&t, "| %s | %s | %s |\n", b.Short, b.Without, cmp.Or(b.Size, "not measured"))
 		}
 	}
 	return t.String()
