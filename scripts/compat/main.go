@@ -10,11 +10,11 @@
 package main
 
 import (
-	"archive/tar"
+	"archive/zip"
+	"bytes"
 	"errors"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -94,45 +94,17 @@ func checkout(repository, commit, dir string) error {
 	if err := exec.Command("git", "-C", repository, "cat-file", "-e", commit+"^{commit}").Run(); err != nil {
 		return fmt.Errorf("commit %s is not in this clone: run `git fetch --unshallow` if the clone is shallow", commit)
 	}
-	cmd := exec.Command("git", "-C", repository, "archive", "--format=tar", commit)
+	cmd := exec.Command("git", "-C", repository, "archive", "--format=zip", "-0", commit)
 	cmd.Stderr = os.Stderr
-	out, err := cmd.StdoutPipe()
+	data, err := cmd.Output()
 	if err != nil {
 		return err
 	}
-	if err := cmd.Start(); err != nil {
+	files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
+	if err != nil {
 		return err
 	}
-	return errors.Join(extract(tar.NewReader(out), dir), cmd.Wait())
-}
-
-func extract(archive *tar.Reader, dir string) error {
-	for {
-		h, err := archive.Next()
-		if errors.Is(err, io.EOF) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		if h.Typeflag != tar.TypeReg {
-			continue
-		}
-		if !filepath.IsLocal(h.Name) {
-			return fmt.Errorf("the archive has a file outside of the repository: %q", h.Name)
-		}
-		data, err := io.ReadAll(archive)
-		if err != nil {
-			return err
-		}
-		name := filepath.Join(dir, filepath.FromSlash(h.Name))
-		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-			return err
-		}
-		if err := os.WriteFile(name, data, 0o644); err != nil {
-			return err
-		}
-	}
+	return os.CopyFS(dir, files)
 }
 
 // command is a process without settings of faultline or of the workspace, except env.

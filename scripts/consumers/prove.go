@@ -103,7 +103,7 @@ func (p *prover) install(m workspace.Module, program string) error {
 	if _, err := p.goCommand(p.dir, "install", m.Path+"/"+program+"@"+p.workspace.Version); err != nil {
 		return err
 	}
-	name := filepath.Join(p.binaries(), program)
+	name := filepath.Join(p.proxy.Bin(), program)
 	if runtime.GOOS == "windows" {
 		name += ".exe"
 	}
@@ -115,15 +115,6 @@ func (p *prover) install(m workspace.Module, program string) error {
 		return fmt.Errorf("%s version prints %q, which does not name %s", program, out, p.workspace.Version)
 	}
 	return nil
-}
-
-func (p *prover) binaries() string {
-	for _, v := range slices.Backward(p.proxy.Env("")) {
-		if bin, ok := strings.CutPrefix(v, "GOBIN="); ok {
-			return bin
-		}
-	}
-	return ""
 }
 
 func (p *prover) goCommand(dir string, args ...string) (string, error) {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"fmt"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"strings"
@@ -40,7 +39,7 @@ func (p *prover) replaced(dir string, m mistake) error {
 		return err
 	}
 	copied := filepath.Join(filepath.Dir(dir), "changed")
-	if err := copyTree(strings.TrimSpace(from), copied); err != nil {
+	if err := os.CopyFS(copied, os.DirFS(strings.TrimSpace(from))); err != nil {
 		return err
 	}
 	name := filepath.Join(copied, filepath.FromSlash(m.file))
@@ -64,25 +63,4 @@ func (p *prover) replaced(dir string, m mistake) error {
 		return fmt.Errorf("with a mistake in %s the test of the user does not say %q: %w", m.library, m.says, err)
 	}
 	return nil
-}
-
-// copyTree copies a folder; what it copies can be written.
-func copyTree(from, to string) error {
-	return filepath.WalkDir(from, func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		rel, err := filepath.Rel(from, path)
-		if err != nil {
-			return err
-		}
-		if d.IsDir() {
-			return os.MkdirAll(filepath.Join(to, rel), 0o777)
-		}
-		data, err := os.ReadFile(path)
-		if err != nil {
-			return err
-		}
-		return os.WriteFile(filepath.Join(to, rel), data, 0o666)
-	})
 }

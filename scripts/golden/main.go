@@ -29,15 +29,14 @@ import (
 
 func main() {
 	check := flag.Bool("check", false, "compare only, regenerate nothing")
-	list := flag.Bool("list", false, "print the packages that have golden files and exit")
 	flag.Parse()
-	if err := run(*check, *list, flag.Args()); err != nil {
+	if err := run(*check, flag.Args()); err != nil {
 		fmt.Fprintln(os.Stderr, "golden:", err)
 		os.Exit(1)
 	}
 }
 
-func run(check, list bool, flags []string) error {
+func run(check bool, flags []string) error {
 	w, err := workspace.Open(".")
 	if err != nil {
 		return err
@@ -49,12 +48,6 @@ func run(check, list bool, flags []string) error {
 	packages, err := withGoldens(w.Root, files)
 	if err != nil {
 		return err
-	}
-	if list {
-		for _, p := range packages {
-			fmt.Println(p)
-		}
-		return nil
 	}
 	if len(packages) == 0 {
 		return fmt.Errorf("no package has testdata/golden or a golden test")

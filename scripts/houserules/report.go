@@ -1,11 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"fmt"
 	"go/token"
 	"path/filepath"
 	"slices"
-	"strings"
 )
 
 // finding is one place that breaks one rule.
@@ -49,13 +49,7 @@ func (r *report) add(file string, line int, rule, format string, args ...any) {
 // sorted returns the findings in order of place, each once.
 func (r *report) sorted() []finding {
 	slices.SortFunc(r.findings, func(a, b finding) int {
-		if c := strings.Compare(a.file, b.file); c != 0 {
-			return c
-		}
-		if a.line != b.line {
-			return a.line - b.line
-		}
-		return strings.Compare(a.rule+a.text, b.rule+b.text)
+		return cmp.Or(cmp.Compare(a.file, b.file), cmp.Compare(a.line, b.line), cmp.Compare(a.rule+a.text, b.rule+b.text))
 	})
 	return slices.Compact(r.findings)
 }

@@ -7,7 +7,6 @@ type moduleRule struct {
 	siblings []string // folder names of other modules
 	external []string // module paths; a package below one is allowed too
 	tests    []string // module paths that only test files may import
-	library  bool     // users import it
 }
 
 const gograph = "github.com/hmdsefi/gograph"
@@ -17,53 +16,37 @@ var pinned = map[string]string{gograph: "v0.7.0"}
 
 // table is the module table: arrows point down only.
 var table = map[string]moduleRule{
-	"internal": {
-		library: true,
-	},
-	"kernel": {
-		library: true,
-	},
-	"strictjson": {
-		library: true,
-	},
+	"internal":   {},
+	"kernel":     {},
+	"strictjson": {},
 	"simnet": {
 		siblings: []string{"kernel"}, external: []string{gograph},
-		library: true,
 	},
 	"simdisk": {
 		siblings: []string{"kernel"},
-		library:  true,
 	},
 	"fault": {
 		siblings: []string{"kernel", "simnet", "simdisk", "strictjson"},
-		library:  true,
 	},
 	"history": {
 		siblings: []string{"strictjson"},
-		library:  true,
 	},
 	"check": {
 		siblings: []string{"internal", "history"}, external: []string{gograph, "github.com/anishathalye/porcupine"},
-		library: true,
 	},
 	"artifact": {
 		siblings: []string{"internal", "kernel", "fault", "history", "strictjson"},
-		library:  true,
 	},
 	"timeline": {
 		siblings: []string{"internal", "artifact", "kernel", "fault", "history"}, external: []string{gograph},
-		library: true,
 	},
-	"shrink": {
-		library: true,
-	},
+	"shrink": {},
 	"timeline/browsertest": {
 		siblings: []string{"kernel", "history", "check", "artifact", "timeline"},
 		external: []string{"github.com/chromedp/cdproto", "github.com/chromedp/chromedp"},
 	},
 	"simgo": {
 		siblings: []string{"kernel", "simnet", "simdisk"},
-		library:  true,
 	},
 	"simgo/grpctest": {
 		siblings: []string{"fault", "history", "check", "faultline"},
@@ -71,27 +54,21 @@ var table = map[string]moduleRule{
 	},
 	"internal/gotest": {
 		siblings: []string{"internal", "simgo", "artifact"},
-		library:  true,
 	},
 	"internal/run": {
 		siblings: []string{"internal", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact"},
-		library:  true,
 	},
 	"internal/shrinker": {
 		siblings: []string{"internal", "internal/gotest", "internal/run", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
-		library:  true,
 	},
 	"internal/report": {
 		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
-		library:  true,
 	},
 	"internal/sweep": {
 		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "kernel", "simgo", "fault", "artifact"},
-		library:  true,
 	},
 	"faultline": {
 		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
-		library:  true,
 	},
 	"cmd-faultline": {
 		siblings: []string{"internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
@@ -100,53 +77,42 @@ var table = map[string]moduleRule{
 	},
 	"detvet": {
 		external: []string{"golang.org/x/tools", "github.com/golangci/plugin-module-register"},
-		library:  true,
 	},
 	"harness-clients": {
 		siblings: []string{"kernel", "fault", "check", "faultline"},
 		external: []string{"github.com/ThreeDotsLabs/watermill", "github.com/alicebob/miniredis/v2", "github.com/go-redsync/redsync/v4", "github.com/go-sql-driver/mysql", "github.com/jackc/pgx/v5", "github.com/redis/go-redis/v9", "golang.org/x/net", "google.golang.org/grpc", "google.golang.org/protobuf"},
-		library:  true,
 	},
 	"harness-etcd": {
 		siblings: []string{"kernel", "simdisk", "fault", "check", "faultline"},
 		external: []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", "go.uber.org/zap", "google.golang.org/grpc"},
-		library:  true,
 	},
 	"harness-etcdraft": {
 		siblings: []string{"internal", "kernel", "simnet", "simdisk", "fault", "history", "check", "faultline"},
 		external: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"},
-		library:  true,
 	},
 	"harness-hashicorpraft": {
 		siblings: []string{"fault", "check", "faultline"},
 		external: []string{"github.com/hashicorp/go-hclog", "github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal"},
-		library:  true,
 	},
 	"harness-nats": {
 		siblings: []string{"kernel", "fault", "history", "faultline"},
 		external: []string{"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go"},
-		library:  true,
 	},
 	"harness-storage": {
 		siblings: []string{"fault", "faultline"},
 		external: []string{"github.com/cockroachdb/pebble/v2", "github.com/dgraph-io/badger/v4", "github.com/tidwall/buntdb", "go.etcd.io/bbolt", "modernc.org/sqlite"},
-		library:  true,
 	},
 	"services/postgres": {
 		siblings: []string{"kernel", "simnet", "simgo", "fault", "faultline"},
-		library:  true,
 	},
 	"services/redis": {
 		siblings: []string{"internal", "kernel", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
-		library: true,
 	},
 	"services/kafka": {
 		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/twmb/franz-go/pkg/kfake"},
-		library: true,
 	},
 	"services/s3": {
 		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/johannesboyne/gofakes3"},
-		library: true,
 	},
 	"docs/examples/services": {
 		siblings: []string{"artifact", "fault", "faultline", "services/postgres", "services/redis", "services/kafka", "services/s3"},

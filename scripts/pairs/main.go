@@ -19,15 +19,14 @@ import (
 )
 
 type options struct {
-	strict, profile, update bool
-	count                   int
+	strict, update bool
+	count          int
 }
 
 func main() {
 	var o options
 	flag.BoolVar(&o.strict, "strict", false, "fail if a row of the table has no benchmark")
 	flag.IntVar(&o.count, "count", 0, "how often to measure each row; 0 leaves it to the row")
-	flag.BoolVar(&o.profile, "profile", false, "say where our side spends its time, instead of measuring")
 	flag.BoolVar(&o.update, "update", false, "write the results into "+measurementsFile)
 	only := flag.String("row", "", "comma-separated names of the rows to run; empty runs all")
 	busy := flag.Bool("busy", false, "leave out the rows of real time, which need two idle cores")
@@ -64,11 +63,6 @@ func run(rows []row, o options) (ok bool, err error) {
 		return false, err
 	}
 	built := time.Now()
-	if o.profile {
-		text, err := b.profiles(jobsOf(rows))
-		fmt.Print(text)
-		return err == nil, err
-	}
 	results := samples{}
 	if err := b.measure(jobsOf(rows), o.count, results); err != nil {
 		return false, err

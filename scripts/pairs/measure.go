@@ -107,7 +107,8 @@ func (b *bench) runOnce(j job, results samples) error {
 		sides = []string{"/^ours$", "/^base$"}
 	}
 	for _, side := range sides {
-		out, _, err := output(b.benchmark(j, side, "-test.benchmem"))
+		out, _, err := output(b.command(j.pkg, nil, b.binary(j), "-test.run=^$", "-test.timeout=10m", "-test.benchmem",
+			"-test.bench=^BenchmarkPair$/^"+regexp.QuoteMeta(j.name)+"$"+side, "-test.benchtime="+j.work))
 		if err == nil {
 			err = results.read(out)
 		}
@@ -116,10 +117,4 @@ func (b *bench) runOnce(j job, results samples) error {
 		}
 	}
 	return nil
-}
-
-// benchmark returns the command that runs the benchmark of a job. side ends its pattern.
-func (b *bench) benchmark(j job, side string, flags ...string) *exec.Cmd {
-	return b.command(j.pkg, nil, append([]string{b.binary(j), "-test.run=^$", "-test.timeout=10m",
-		"-test.bench=^BenchmarkPair$/^" + regexp.QuoteMeta(j.name) + "$" + side, "-test.benchtime=" + j.work}, flags...)...)
 }

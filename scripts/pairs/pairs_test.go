@@ -185,6 +185,7 @@ func TestOnlyNearMissesAreMeasuredAgain(t *testing.T) {
 }
 
 func TestSimulatorsTime(t *testing.T) {
+	const ours = "github.com/hmdsefi/faultline/"
 	for stack, want := range map[string]bool{
 		"runtime.memmove runtime.(*simVariables).exchange runtime.execute":         true,
 		"crypto/sha256.block " + ours + "kernel.(*tracer).flush main.serve":        true,
@@ -199,28 +200,13 @@ func TestSimulatorsTime(t *testing.T) {
 	}
 }
 
-// The time of a stack belongs to the innermost package that is not Go's own.
-func TestShares(t *testing.T) {
+func TestReadTraces(t *testing.T) {
 	const line = "-----------+-------------------------------------------------------\n"
 	traces := "Type: cpu\nDuration: 1s, Total samples = 100ms\n" + line +
 		"      50ms   runtime.mallocgc\n             go.etcd.io/raft/v3/tracker.(*Progress).String (inline)\n             github.com/hmdsefi/faultline/kernel.(*Sim).Run\n" + line +
-		"      20ms   crypto/internal/fips140/sha256.blockSHANI\n             github.com/hmdsefi/faultline/kernel.(*Sim).Run\n" + line +
-		"      18ms   github.com/hmdsefi/faultline/harness-etcdraft/wal.(*WAL).Save\n" + line +
-		"      role:  worker\n      10ms   runtime.gcBgMarkWorker\n" + line +
-		"      15ms   runtime.memmove\n             github.com/hmdsefi/faultline/kernel.(*queue).insert\n" + line +
-		"       5ms   github.com/hmdsefi/faultline/kernel.putLarge (inline)\n" + line +
-		"       2ms   runtime.coroswitch_m\n             github.com/hmdsefi/faultline/kernel.(*Sim).Run\n"
-	if got, want := shares(readTraces(traces), "kernel"), "go.etcd.io/raft/v3 42 %, SHA-256 17 %, harness-etcdraft/wal 15 %, kernel.queue 12 %, Go's runtime 8 %, kernel.putLarge 4 %"; got != want {
-		t.Errorf("the shares are %s; want %s", got, want)
-	}
-}
-
-// The time of net/http is its own, unless it has called the simulated network.
-func TestPartOfHTTP(t *testing.T) {
-	stack := []string{ours + "simgo/gonet.(*Net).call", "syscall.write", "net/http.(*Client).Post", ours + speed + ".post"}
-	for inner, want := range []string{"simgo/gonet", "net/http", "net/http", speed + ".post"} {
-		if got := part(stack[inner:], speed); got != want {
-			t.Errorf("the time of %s goes to %s, want %s", stack[inner], got, want)
-		}
+		"      role:  worker\n      10ms   runtime.gcBgMarkWorker\n" + line
+	want := "[{50 [runtime.mallocgc go.etcd.io/raft/v3/tracker.(*Progress).String github.com/hmdsefi/faultline/kernel.(*Sim).Run]} {10 [runtime.gcBgMarkWorker]}]"
+	if got := fmt.Sprint(readTraces(traces)); got != want {
+		t.Errorf("the stacks are %s; want %s", got, want)
 	}
 }

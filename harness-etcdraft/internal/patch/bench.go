@@ -31,7 +31,7 @@ func Open(dir string) (*Bench, error) {
 		return nil, err
 	}
 	b := &Bench{library: filepath.Join(dir, "raft")}
-	if err := copyLibrary(from, b.library); err != nil {
+	if err := os.CopyFS(b.library, os.DirFS(from)); err != nil {
 		return nil, err
 	}
 	work, err := goCommand(nil, "env", "GOWORK")
@@ -46,29 +46,6 @@ func Open(dir string) (*Bench, error) {
 		return nil, err
 	}
 	return b, b.useModule(dir, mod)
-}
-
-// copyLibrary copies the Go files of a module, without its tests.
-func copyLibrary(from, to string) error {
-	return filepath.WalkDir(from, func(path string, d fs.DirEntry, err error) error {
-		if err != nil {
-			return err
-		}
-		rel, err := filepath.Rel(from, path)
-		if err != nil {
-			return err
-		}
-		base := d.Name()
-		switch {
-		case d.IsDir() && (base == "testdata" || base == "rafttest"):
-			return filepath.SkipDir
-		case d.IsDir():
-			return os.MkdirAll(filepath.Join(to, rel), 0o755)
-		case base != "go.mod" && (!strings.HasSuffix(base, ".go") || strings.HasSuffix(base, "_test.go")):
-			return nil
-		}
-		return copyFile(path, filepath.Join(to, rel))
-	})
 }
 
 func copyFile(from, to string) error {

@@ -58,9 +58,12 @@ func (p *Proxy) Env(flags string) []string {
 		"GONOSUMDB=*",
 		"GOMODCACHE="+filepath.Join(p.dir, "cache"),
 		"GOFLAGS=-modcacherw "+flags,
-		"GOBIN="+filepath.Join(p.dir, "bin"),
+		"GOBIN="+p.Bin(),
 	)
 }
+
+// Bin returns the folder in which go install puts programs.
+func (p *Proxy) Bin() string { return filepath.Join(p.dir, "bin") }
 
 // slashed turns a path into that of a file URL, on Windows too.
 func slashed(name string) string {
