@@ -87,10 +87,18 @@ func (c Case) measure(t *testing.T, after int) (row, string) {
 	if err != nil || again.Failure == nil || faultline.Signature(again.Failure) != faultline.Signature(whole.Failure) {
 		t.Errorf("%s: the small schedule fails with %v (%v), the whole one with %v", c.Name, again.Failure, err, whole.Failure)
 	}
-	r := row{name: c.Name, check: whole.Failure.Check, byHand: len(c.ByHand), runs: small.Runs, seconds: small.Took.Seconds()}
-	r.before[0], r.before[1], r.before[2] = whole.Schedule.Count()
-	r.after[0], r.after[1], r.after[2] = small.Schedule.Count()
-	return r, small.Text
+	before, all := entries(whole.Schedule)
+	rest, left := entries(small.Schedule)
+	return row{
+		"bug": c.Name, "check": whole.Failure.Check, "before": before, "after": rest, "by hand": fmt.Sprint(len(c.ByHand)),
+		"removed": fmt.Sprintf("%.1f %%", 100-100*left/max(all, 1)), "runs": fmt.Sprint(small.Runs), "seconds": fmt.Sprintf("%.1f", small.Took.Seconds()),
+	}, small.Text
+}
+
+// entries counts the faults, choices and operations of a schedule.
+func entries(s *fault.Schedule) (each string, total float64) {
+	faults, choices, operations := s.Count()
+	return fmt.Sprintf("%d, %d, %d", faults, choices, operations), float64(faults + choices + operations)
 }
 
 // ProveByHand demands that the faults by hand break the check of the case in one of the

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -21,18 +20,19 @@ func (tab Table) seedsPage() string {
 // measureFinds runs so many seeds of each case, and writes how many of them it takes to find
 // the bug.
 func (tab Table) measureFinds(t *testing.T, seeds int, cases ...Case) {
-	page := Table{Page: tab.seedsPage(), Name: "finds"}
+	table := layout{[]string{"bug", "seeds", withRestarts}, findSummary}
 	for _, c := range cases {
 		t.Run(c.Name, func(t *testing.T) {
-			f := find{name: tab.Name + " " + c.Name, plain: c.needs(t, seeds, c.random)}
-			f.restarts = f.plain
+			plain := c.needs(t, seeds, c.random)
+			restarts := plain
 			if c.Restarts != nil {
-				f.restarts = c.needs(t, seeds, func(w *faultline.World) {
+				restarts = c.needs(t, seeds, func(w *faultline.World) {
 					c.random(w)
 					c.Restarts(w)
 				})
 			}
-			if err := page.putFind(f); err != nil {
+			r := row{"bug": tab.Name + " " + c.Name, "seeds": seedCount(plain), withRestarts: seedCount(restarts)}
+			if _, err := table.put(tab.seedsPage(), "finds", r); err != nil {
 				t.Fatal(err)
 			}
 		})
@@ -68,44 +68,13 @@ func needed(found, of int) int {
 	return int(math.Ceil(math.Log(0.05) / math.Log(1-float64(found)/float64(of))))
 }
 
-// find is how many seeds it takes to find a bug; 0 means more than were run.
-type find struct {
-	name            string
-	plain, restarts int // without and with World.Restarts
-}
-
-const findHead = "| bug | seeds | with World.Restarts |\n|---|--:|--:|\n"
-
-func (f find) line() string {
-	return fmt.Sprintf("| %s | %s | %s |", f.name, seedCount(f.plain), seedCount(f.restarts))
-}
+const withRestarts = "with World.Restarts" // the title of a column
 
 func seedCount(n int) string {
 	if n == 0 {
 		return "–"
 	}
 	return strconv.Itoa(n)
-}
-
-var findPattern = regexp.MustCompile(`(?m)^\| ([^|]+) \| (?:(?:\d+|–) \| )?(\d+|–) \| (\d+|–) \|$`)
-
-func parseFinds(table string) (rows []find) {
-	for _, m := range findPattern.FindAllStringSubmatch(table, -1) {
-		f := find{name: m[1]}
-		for i, to := range []*int{&f.plain, &f.restarts} {
-			*to, _ = strconv.Atoi(m[2+i]) // a dash is 0
-		}
-		rows = append(rows, f)
-	}
-	return rows
-}
-
-func (f find) title() string { return f.name }
-
-// putFind writes a row, and the sentence below the rows.
-func (tab Table) putFind(f find) error {
-	parse := func(table string) ([]find, error) { return parseFinds(table), nil }
-	return putSorted(tab, f, findHead, parse, findSummary)
 }
 
 // The rows of patches are a sample: the page has one for every patchesPerRow mistakes in the raft library.
@@ -115,15 +84,15 @@ const (
 )
 
 // findSummary gives the medians of the rows. If some rows are a sample, it also estimates the medians of all bugs.
-func findSummary(rows []find) string {
+func findSummary(rows []row) string {
 	summary := fmt.Sprintf("Median of the %d bugs: %s.", len(rows), medians(rows))
-	var all []find
+	var all []row
 	for _, r := range rows {
 		weight := 1
-		if strings.HasPrefix(r.name, patchPrefix) {
+		if strings.HasPrefix(r["bug"], patchPrefix) {
 			weight = patchesPerRow
 		}
-		all = append(all, slices.Repeat([]find{r}, weight)...)
+		all = append(all, slices.Repeat([]row{r}, weight)...)
 	}
 	if len(all) > len(rows) {
 		summary += fmt.Sprintf("\n\nEach `patches` row stands for %d mistakes. With that weight, the median is %s.", patchesPerRow, medians(all))
@@ -132,16 +101,14 @@ func findSummary(rows []find) string {
 }
 
 // medians gives the median of each column.
-func medians(rows []find) string {
-	return fmt.Sprintf("%s seeds, or %s with World.Restarts",
-		medianOf(rows, func(f find) int { return f.plain }),
-		medianOf(rows, func(f find) int { return f.restarts }))
+func medians(rows []row) string {
+	return fmt.Sprintf("%s seeds, or %s with World.Restarts", medianOf(rows, "seeds"), medianOf(rows, withRestarts))
 }
 
-func medianOf(rows []find, column func(find) int) string {
+func medianOf(rows []row, column string) string {
 	var list []int
 	for _, r := range rows {
-		if n := column(r); n > 0 {
+		if n := int(r.number(column)); n > 0 {
 			list = append(list, n)
 		} else {
 			list = append(list, math.MaxInt32) // it takes more than were run

@@ -13,7 +13,7 @@ import (
 func TestFinds(t *testing.T) {
 	tab := page(t)
 	file := tab.seedsPage()
-	if err := os.WriteFile(file, []byte("<!-- rows: finds -->\n| x third boot | 40 | 7 | 7 |\n<!-- end: finds -->\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte("<!-- rows: finds -->\n| x third boot | 7 | 7 |\n<!-- end: finds -->\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	quiet := twice()
@@ -24,7 +24,7 @@ func TestFinds(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := findHead + "| x quiet | – | 1 |\n| x third boot | 1 | 1 |\n\nMedian of the 2 bugs: – seeds, or 1 with World.Restarts.\n"
+	want := "| bug | seeds | with World.Restarts |\n|---|---|---|\n| x third boot | 1 | 1 |\n| x quiet | – | 1 |\n\nMedian of the 2 bugs: – seeds, or 1 with World.Restarts.\n"
 	if !strings.Contains(string(data), want) {
 		t.Errorf("the page is\n%s\nwant\n%s", data, want)
 	}
@@ -32,7 +32,11 @@ func TestFinds(t *testing.T) {
 
 // A row of the sampled patches stands for several bugs, so it can outweigh the others.
 func TestSummaryWeighsPatches(t *testing.T) {
-	got := findSummary([]find{{"kv a", 1, 1}, {"kv b", 3, 1}, {"patches c", 20, 10}})
+	got := findSummary([]row{
+		{"bug": "kv a", "seeds": "1", withRestarts: "1"},
+		{"bug": "kv b", "seeds": "3", withRestarts: "1"},
+		{"bug": "patches c", "seeds": "20", withRestarts: "10"},
+	})
 	want := "Median of the 3 bugs: 3 seeds, or 1 with World.Restarts.\n\n" +
 		"Each `patches` row stands for 14 mistakes. With that weight, the median is 20 seeds, or 10 with World.Restarts."
 	if got != want {

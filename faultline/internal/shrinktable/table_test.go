@@ -14,85 +14,41 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// A row is put in the place of the one of its name, and the sentence below is
-// that of all rows.
+// A row replaces the row of its bug, and the summary is about all rows.
 func TestRows(t *testing.T) {
 	tab := page(t)
-	one := row{name: "a", check: "c d", before: [3]int{10, 20, 70}, after: [3]int{3, 0, 2}, byHand: 2, runs: 7, seconds: 1.5}
-	two := row{name: "b", check: "e", before: [3]int{1, 0, 3}, after: [3]int{1, 0, 1}, runs: 9, seconds: 2}
-	for _, r := range []row{one, two, one} {
-		if err := tab.put(r); err != nil {
+	table := layout{[]string{"bug", "after", "by hand", "removed", "seconds"}, tab.summary}
+	for _, r := range []row{
+		{"bug": "a", "after": "9, 9, 9", "by hand": "2", "removed": "1.0 %", "seconds": "9.0"},
+		{"bug": "b", "after": "1, 0, 1", "by hand": "0", "removed": "50.0 %", "seconds": "2.0"},
+		{"bug": "a", "after": "3, 0, 2", "by hand": "2", "removed": "95.0 %", "seconds": "1.5"},
+	} {
+		if _, err := table.put(tab.Page, tab.Name, r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	data, err := os.ReadFile(tab.Page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := "text\n<!-- rows: x -->\n" + head +
-		"| a | c d | 10, 20, 70 | 3, 0, 2 | 2 | 95.0 % | 7 | 1.5 |\n| b | e | 1, 0, 3 | 1, 0, 1 | 0 | 50.0 % | 9 | 2.0 |\n" +
+	want := "text\n<!-- rows: x -->\n| bug | after | by hand | removed | seconds |\n|---|---|---|---|---|\n" +
+		"| a | 3, 0, 2 | 2 | 95.0 % | 1.5 |\n| b | 1, 0, 1 | 0 | 50.0 % | 2.0 |\n" +
 		"\n1 of 2 rows have at most 1.5 times the faults by hand; in the median 50.0 % of the entries are gone; the longest took 2.0 seconds.\n<!-- end: x -->\nmore\n"
-	if string(data) != want {
-		t.Errorf("the page is\n%s\nwant\n%s", data, want)
+	if got := read(t, tab); got != want {
+		t.Errorf("the page is\n%s\nwant\n%s", got, want)
 	}
-	if rows, err := tab.rows(); err != nil || len(rows) != 2 || rows[0] != one || rows[1] != two {
-		t.Errorf("read %v, %v", rows, err)
-	}
-	if err := (Table{Page: tab.Page, Name: "y"}).put(one); err == nil || !strings.Contains(err.Error(), "<!-- rows: y -->") {
+	if _, err := table.put(tab.Page, "y", row{}); err == nil || !strings.Contains(err.Error(), "<!-- rows: y -->") {
 		t.Errorf("a table that is not there: %v", err)
 	}
+	table.columns = table.columns[:2]
+	if _, err := table.put(tab.Page, tab.Name, row{}); err == nil || read(t, tab) != want {
+		t.Errorf("a table with other columns: %v", err)
+	}
 }
 
-// A table without scripts has no column for them, and another sentence.
-func TestRowsWithoutScripts(t *testing.T) {
-	tab := page(t)
-	tab.NoScripts = true
-	one := row{name: "a", check: "c d", before: [3]int{10, 20, 70}, after: [3]int{3, 0, 2}, runs: 7, seconds: 1.5}
-	if err := tab.put(one); err != nil {
-		t.Fatal(err)
-	}
+func read(t *testing.T, tab Table) string {
+	t.Helper()
 	data, err := os.ReadFile(tab.Page)
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "text\n<!-- rows: x -->\n| bug | check | before | after | removed | runs | seconds |\n|---|---|---|---|---|---|---|\n" +
-		"| a | c d | 10, 20, 70 | 3, 0, 2 | 95.0 % | 7 | 1.5 |\n" +
-		"\n1 of 1 rows have lost at least 90 % of their entries; in the median 95.0 % of the entries are gone; the longest took 1.5 seconds.\n<!-- end: x -->\nmore\n"
-	if string(data) != want {
-		t.Errorf("the page is\n%s\nwant\n%s", data, want)
-	}
-	if rows, err := tab.rows(); err != nil || len(rows) != 1 || rows[0] != one {
-		t.Errorf("read %v, %v", rows, err)
-	}
-}
-
-// Several seeds of a bug have a row, which says what is left of each.
-func TestSeeds(t *testing.T) {
-	tab := page(t)
-	data, err := os.ReadFile(tab.Page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := os.WriteFile(tab.Page, append(data, "<!-- rows: seeds -->\n<!-- end: seeds -->\n"...), 0o600); err != nil {
-		t.Fatal(err)
-	}
-	tab.measureSeeds(t, 2, twice())
-	tab.Name = "seeds"
-	if err := tab.putSpread(spread{name: "other", byHand: 1, left: []int{1, 2}, seconds: 3}); err != nil {
-		t.Fatal(err)
-	}
-	_, table, _, err := tab.parts()
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := regexp.QuoteMeta(spreadHead) + `\| other \| 1 \| 1, 2 \| 1 of 2 \| 3\.0 \|
-\| x third boot \| 2 \| 2, 2 \| 2 of 2 \| [\d.]+ \|
-
-3 of 4 seeds have at most 1\.5 times the faults by hand\.
-`
-	if !regexp.MustCompile("^" + want + "$").MatchString(table) {
-		t.Errorf("the table is\n%s", table)
-	}
+	return string(data)
 }
 
 func page(t *testing.T) Table {
@@ -133,16 +89,18 @@ func twice() Case {
 		}}
 }
 
-// Of many kills two are left, as by hand, and the row says so.
+// Of many kills two are left, as by hand. A table without scripts has no column for them.
 func TestMeasure(t *testing.T) {
-	tab := page(t)
-	tab.measureRows(t, twice())
-	rows, err := tab.rows()
-	if err != nil || len(rows) != 1 {
-		t.Fatal(rows, err)
-	}
-	if r := rows[0]; r.check != "boots" || r.before[0] < 10 || r.after != [3]int{2, 0, 0} || r.byHand != 2 || !r.small() {
-		t.Errorf("the row is %s", tab.line(r))
+	for noScripts, want := range map[bool]string{
+		false: `\| third boot \| boots \| \d\d+, 0, 0 \| 2, 0, 0 \| 2 \| 9\d\.\d % \|.*\n\n1 of 1 rows have at most 1\.5 times`,
+		true:  `\| third boot \| boots \| \d\d+, 0, 0 \| 2, 0, 0 \| 9\d\.\d % \|.*\n\n1 of 1 rows have lost at least 90 %`,
+	} {
+		tab := page(t)
+		tab.NoScripts = noScripts
+		tab.measureRows(t, twice())
+		if got := read(t, tab); !regexp.MustCompile(want).MatchString(got) {
+			t.Errorf("the page is\n%s\nwant %s", got, want)
+		}
 	}
 }
 
