@@ -88,7 +88,7 @@ func (c Case) Test(t *testing.T) {
 		if c.Within > quickSearch && os.Getenv("THOROUGH") == "" {
 			t.Skip("searches many seeds; THOROUGH=1 runs it")
 		}
-		if first, _ := c.search(t, c.Within, true); first == 0 {
+		if !c.finds(t) {
 			t.Errorf("no seed from 1 to %d fails the check %q", c.Within, c.Check)
 		}
 	})
@@ -160,23 +160,15 @@ func (c Case) findsByScript(t *testing.T, seed uint64) {
 	}
 }
 
-// search runs the buggy system with random faults and the seeds 1 to n. It
-// returns the first seed that fails the check, 0 if none does, and how many do;
-// with stop it ends at the first.
-func (c Case) search(t *testing.T, n int, stop bool) (first, found int) {
+// finds reports whether random faults bring the bug out within the seeds of the case.
+func (c Case) finds(t *testing.T) bool {
 	t.Helper()
-	for i := 1; i <= n; i++ {
-		if !c.found(c.once(t, uint64(i), c.random(false))) {
-			continue
-		}
-		if found++; first == 0 {
-			first = i
-		}
-		if stop {
-			break
+	for seed := range uint64(c.Within) {
+		if c.found(c.once(t, seed+1, c.random(false))) {
+			return true
 		}
 	}
-	return first, found
+	return false
 }
 
 func (c Case) once(t *testing.T, seed uint64, setup func(w *faultline.World)) faultline.Outcome {

@@ -3,7 +3,6 @@ package bugs_test
 import (
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -45,31 +44,18 @@ func TestBug(t *testing.T) {
 	}
 }
 
-const page = "README.md"
-
-// TestIndex holds the table of the page against the cases, one row after another.
-// BUGS_INDEX=5000 measures the rows anew, with so many seeds of each fixed
-// system, and writes them.
+// TestIndex checks that README.md has a row for each case, and no other row.
 func TestIndex(t *testing.T) {
-	n, _ := strconv.Atoi(os.Getenv("BUGS_INDEX"))
-	for i, c := range cases() {
-		t.Run(c.Name, func(t *testing.T) {
-			row := ""
-			if n > 0 {
-				row = c.Row(t, n) // takes its time: what is on the page is read only then
-			}
-			before, rows, after := readPage(t)
-			if n > 0 {
-				rows[i] = row
-				text := before + bugs.Head + strings.Join(rows, "\n") + after
-				if err := os.WriteFile(page, []byte(text), 0o644); err != nil {
-					t.Fatal(err)
-				}
-			}
-			if !strings.HasPrefix(rows[i], c.About()) {
-				t.Errorf("%s has the row\n%s\nand the case says\n%s", page, rows[i], c.About())
-			}
-		})
+	page, err := os.ReadFile("README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := "|---|\n"
+	for _, c := range cases() {
+		want += c.About() + "\n"
+	}
+	if !strings.Contains(string(page), want+"\n") {
+		t.Errorf("README.md needs these rows:\n%s", want)
 	}
 }
 
@@ -81,25 +67,6 @@ func TestShrinkTable(t *testing.T) {
 		all = append(all, c.Shrinks())
 	}
 	shrinktable.Table{Page: filepath.Join("..", "..", "testdata", "shrinking.txt"), Name: "bugs"}.Measure(t, all...)
-}
-
-// readPage returns the rows of the table, and what is before and after it.
-func readPage(t *testing.T) (before string, rows []string, after string) {
-	t.Helper()
-	data, err := os.ReadFile(page)
-	if err != nil {
-		t.Fatal(err)
-	}
-	before, rest, ok := strings.Cut(string(data), bugs.Head)
-	if !ok {
-		t.Fatalf("%s has no table that begins with\n%s", page, bugs.Head)
-	}
-	end := strings.Index(rest, "\n\n")
-	rows = strings.Split(rest[:end], "\n")
-	if len(rows) != len(cases()) {
-		t.Fatalf("%s has %d rows, and there are %d cases; add an empty row where one is missing", page, len(rows), len(cases()))
-	}
-	return before, rows, rest[end:]
 }
 
 // Every folder is a case, and a case is in the folder of its name.
