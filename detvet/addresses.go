@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/constant"
 	"go/types"
+	"slices"
 	"strings"
 )
 
@@ -129,10 +130,5 @@ func holdsAddress(t types.Type, depth int, exported bool, seen []types.Type) boo
 // describesItself reports whether package fmt calls a method of the type to print it.
 func describesItself(t types.Type) bool {
 	methods := types.NewMethodSet(t)
-	for _, name := range []string{"String", "Error", "Format"} {
-		if methods.Lookup(nil, name) != nil {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc([]string{"String", "Error", "Format"}, func(name string) bool { return methods.Lookup(nil, name) != nil })
 }

@@ -282,14 +282,7 @@ const maxVoters = 7
 // drawChange draws what to do with one node. At least one voter stays, or two, see
 // Hazards.LastVoter.
 func (c *Cluster) drawChange(r *rand.Rand, conf *raftpb.ConfState, id uint64, voters *int) *raftpb.ConfChangeSingle {
-	is := func(set []uint64) bool {
-		for _, x := range set {
-			if x == id {
-				return true
-			}
-		}
-		return false
-	}
+	is := func(set []uint64) bool { return slices.Contains(set, id) }
 	t := raftpb.ConfChangeAddNode
 	switch voter, learner := is(conf.GetVoters()), is(conf.GetLearners()); {
 	case voter && *voters <= 2 && c.mode.Async && !c.mode.Hazards.LastVoter:

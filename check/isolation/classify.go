@@ -153,12 +153,7 @@ func (a *analysis) note(k Kind, s []step) {
 // adds reports whether a kind would tell more about the levels than what was
 // found so far.
 func (a *analysis) adds(k Kind) bool {
-	for _, l := range Levels() {
-		if l.Forbids(k) && a.holds(l) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(Levels(), func(l Level) bool { return l.Forbids(k) && a.holds(l) })
 }
 
 // holds reports that nothing was found that a level forbids.

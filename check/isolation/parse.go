@@ -3,6 +3,7 @@ package isolation
 import (
 	"fmt"
 	"iter"
+	"slices"
 
 	"github.com/hmdsefi/faultline/history"
 )
@@ -199,12 +200,7 @@ func (p *parsed) addWrites(t int32) error {
 
 // writesLater reports whether some accesses write a key.
 func writesLater(rest []history.Access, key string) bool {
-	for _, a := range rest {
-		if a.Type != history.AccessRead && a.Key == key {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(rest, func(a history.Access) bool { return a.Type != history.AccessRead && a.Key == key })
 }
 
 // find notes an anomaly that is no cycle.

@@ -1,6 +1,7 @@
 package vettool
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -54,13 +55,7 @@ func read(out string) ([]Finding, error) {
 		}
 	}
 	slices.SortFunc(found, func(a, b Finding) int {
-		if c := strings.Compare(a.File, b.File); c != 0 {
-			return c
-		}
-		if a.Line != b.Line {
-			return a.Line - b.Line
-		}
-		return a.Column - b.Column
+		return cmp.Or(cmp.Compare(a.File, b.File), a.Line-b.Line, a.Column-b.Column)
 	})
 	return slices.Compact(found), nil // a file can be in several packages
 }

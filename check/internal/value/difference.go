@@ -5,6 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/human"
 )
 
 // Difference is the first place where two values differ.
@@ -164,12 +166,7 @@ func set(v reflect.Value) string {
 	return "a " + v.Type().String()
 }
 
-func elements(n int) string {
-	if n == 1 {
-		return "1 element"
-	}
-	return fmt.Sprintf("%d elements", n)
-}
+func elements(n int) string { return human.Plural(n, "element") }
 
 // kindOf returns the text of a value with its type.
 func kindOf(v reflect.Value) string {

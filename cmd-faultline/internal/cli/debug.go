@@ -14,6 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/delve"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/internal/debugging"
 )
 
@@ -185,7 +186,7 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 		}
 	}
 	d.Env = append(d.Env, "FAULTLINE_REPLAY="+dir, o.Environment())
-	d.BuildEnv, d.Flags, d.Args = settings.environment(nil), settings.flags, []string{"-test.v", "-test.run=" + runPattern(a.original.Test)}
+	d.BuildEnv, d.Flags, d.Args = settings.environment(nil), settings.flags, []string{"-test.v", "-test.run=" + testproc.Pattern(a.original.Test)}
 	if _, args, ok := strings.Cut(command, " faultline test "); ok {
 		return s.describeExisting(d, shellWords(args))
 	}

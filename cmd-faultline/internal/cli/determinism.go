@@ -18,6 +18,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/diff"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/shelf"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/twice"
 	"github.com/hmdsefi/faultline/internal/human"
 )
@@ -227,7 +228,7 @@ func (d *doubleRun) explain(out *twice.Outcome) error {
 	for _, n := range []int{1, 1 + before} {
 		list := seeds[max(len(seeds)-n, 0):]
 		name := fmt.Sprintf("last%d", n)
-		again, err := d.compare(name, runPattern(at.Test), []string{"FAULTLINE_SEED_LIST=" + strings.Join(list, ",")}, func(int) {})
+		again, err := d.compare(name, testproc.Pattern(at.Test), []string{"FAULTLINE_SEED_LIST=" + strings.Join(list, ",")}, func(int) {})
 		if err != nil {
 			return err
 		}
@@ -265,7 +266,7 @@ func (d *doubleRun) explainResults(runs *[2]twice.Run) error {
 		race = "-race "
 	}
 	return answerNo{fmt.Errorf("to see why, run: %s FAULTLINE_SEED=%s go test %s-count=1 -run %s %s",
-		strings.Join(conditions[1], " "), at.Name(), race, human.ShellQuote(runPattern(at.Test)), human.ShellQuote(d.pkg))}
+		strings.Join(conditions[1], " "), at.Name(), race, human.ShellQuote(testproc.Pattern(at.Test)), human.ShellQuote(d.pkg))}
 }
 
 // artifacts returns the artifacts that both sides have left of a seed.

@@ -176,14 +176,10 @@ func chance(estimate, bound float64) string {
 
 // count is like "1 seed" or "12,000 seeds".
 func count(n int64, what string) string {
-	digits := strconv.FormatInt(n, 10)
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
 	if n != 1 {
 		what = human.PluralOf(what)
 	}
-	return digits + " " + what
+	return human.Grouped(int(n)) + " " + what
 }
 
 func hours(d findings.VirtualTime) string { return fmt.Sprintf("%.1f hours", d.Hours()) }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"strings"
+	"text/tabwriter"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -124,27 +125,18 @@ func outcome(f *fault.Fault) string {
 }
 
 // columns lines up rows of cells; the last one is not padded.
-func columns(rows [][]string) []string {
-	var widths []int
+func columns(rows [][]string) (out []string) {
+	var b strings.Builder
+	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	for _, row := range rows {
 		for i, cell := range row {
 			row[i] = artifact.Visible(cell)
-			if i == len(widths) {
-				widths = append(widths, 0)
-			}
-			widths[i] = max(widths[i], len([]rune(row[i])))
 		}
+		fmt.Fprintln(table, strings.Join(row, "\t"))
 	}
-	out := make([]string, len(rows))
-	for n, row := range rows {
-		var b strings.Builder
-		for i, cell := range row {
-			b.WriteString(cell)
-			if i < len(row)-1 {
-				b.WriteString(strings.Repeat(" ", widths[i]-len([]rune(cell))+2))
-			}
-		}
-		out[n] = strings.TrimRight(b.String(), " ")
+	_ = table.Flush() // to memory
+	for line := range strings.Lines(b.String()) {
+		out = append(out, strings.TrimRight(line, " \n"))
 	}
 	return out
 }

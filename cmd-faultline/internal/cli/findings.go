@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strconv"
@@ -125,13 +126,7 @@ func (s *session) compareFindings(a, b string, json bool) error {
 			out.print(compactJSON(c))
 			continue
 		}
-		state := func(s findings.State) string {
-			if s == "" {
-				return "absent"
-			}
-			return string(s)
-		}
-		out.print(fmt.Sprintf("%s → %s: %s", state(c.Before), state(c.After), s.findingLine(c.Finding)))
+		out.print(fmt.Sprintf("%s → %s: %s", cmp.Or(c.Before, "absent"), cmp.Or(c.After, "absent"), s.findingLine(c.Finding)))
 	}
 	if err := out.flush(); err != nil || len(changes) == 0 {
 		return err

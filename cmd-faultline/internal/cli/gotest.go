@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/internal/human"
 )
 
@@ -53,7 +53,7 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 		}
 		name, value = "FAULTLINE_SCHEDULE", full
 	}
-	pattern := runPattern(a.Report.Test)
+	pattern := testproc.Pattern(a.Report.Test)
 	settings := origin{dir, pkg, within != ""}.settings(a.Report.Replay.Command)
 	args := append(append([]string{"test"}, settings.flags...), "-count=1", "-run", pattern)
 	if end, ok := s.context().Deadline(); ok { // the test ends by itself, not only go
@@ -118,15 +118,6 @@ func (s *session) context() context.Context {
 		return context.Background()
 	}
 	return s.Context
-}
-
-// runPattern returns the pattern of go test -run for a test and nothing else.
-func runPattern(test string) string {
-	parts := strings.Split(test, "/")
-	for i, p := range parts {
-		parts[i] = "^" + regexp.QuoteMeta(p) + "$"
-	}
-	return strings.Join(parts, "/")
 }
 
 // withoutSeeds takes away the variables that say which seeds are run.

@@ -8,7 +8,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -119,8 +118,7 @@ func pinned(a *artifact.Artifact, o pinOptions) (data []byte, ext string, err er
 // chosen returns the smaller schedule of an artifact if there is one, and a whole one
 // is not asked for.
 func chosen(a *artifact.Artifact, full bool) (*fault.Schedule, error) {
-	small := slices.ContainsFunc(a.Report.Files, func(f artifact.File) bool { return f.Name == artifact.MinimalFile })
-	if !small || full {
+	if !hasFile(a, artifact.MinimalFile) || full {
 		return a.Schedule, nil
 	}
 	data, err := a.File(artifact.MinimalFile)

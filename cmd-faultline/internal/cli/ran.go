@@ -46,10 +46,7 @@ func watch(run *exec.Cmd, r *artifact.Report, of artifact.Run) (*witness, error)
 		return nil, err
 	}
 	w.file, w.temporary = f.Name(), true
-	if run.Env == nil {
-		run.Env = os.Environ()
-	}
-	run.Env = append(run.Env, resultsVariable+"="+w.file)
+	run.Env = append(run.Environ(), resultsVariable+"="+w.file)
 	return w, f.Close()
 }
 
@@ -62,7 +59,9 @@ func (w *witness) close() {
 // saw reports whether the command has made the run.
 func (w *witness) saw() (bool, error) {
 	f, err := os.Open(w.file)
-	if err != nil {
+	if errors.Is(err, os.ErrNotExist) {
+		return false, nil
+	} else if err != nil {
 		return false, err
 	}
 	defer f.Close()
@@ -90,12 +89,8 @@ func (w *witness) saw() (bool, error) {
 func (s *session) nothingRun(run *exec.Cmd, test, otherwise string) error {
 	again := exec.CommandContext(s.context(), run.Args[0], run.Args[1:]...)
 	again.WaitDelay, again.Dir = run.WaitDelay, run.Dir
-	env := run.Env
-	if env == nil {
-		env = os.Environ()
-	}
 	flags, _ := exec.CommandContext(s.context(), "go", "env", "GOFLAGS").Output()
-	again.Env = append(env[:len(env):len(env)], strings.TrimSpace("GOFLAGS="+strings.TrimSpace(string(flags))+" -v"))
+	again.Env = append(run.Environ(), strings.TrimSpace("GOFLAGS="+strings.TrimSpace(string(flags))+" -v"))
 	var out bytes.Buffer
 	again.Stdout, again.Stderr = &out, &out
 	_ = again.Run() // what it says counts

@@ -6,12 +6,14 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/repro"
+	"github.com/hmdsefi/faultline/internal/human"
 )
 
 func reproCommand(s *session) *cobra.Command {
@@ -45,7 +47,7 @@ func (s *session) repro(dir string, o reproOptions) error {
 	if a.Report.Failure == nil || a.Schedule == nil {
 		return fmt.Errorf("%s has no failure with a schedule, so there is nothing to reproduce", dir)
 	}
-	if o.name != "" && !isTestName(o.name) {
+	if o.name != "" && !testName.MatchString(o.name) {
 		return usagef("--name %q is no name of a test function; write one like TestLostWrite", o.name)
 	}
 	if strings.HasSuffix(o.output, ".go") && !strings.HasSuffix(o.output, "_test.go") {
@@ -96,10 +98,7 @@ func writeNew(path string, data []byte) error {
 		return err
 	}
 	_, err = f.Write(data)
-	if closing := f.Close(); err == nil {
-		err = closing
-	}
-	if err != nil {
+	if err = errors.Join(err, f.Close()); err != nil {
 		_ = os.Remove(path)
 	}
 	return err
@@ -117,37 +116,19 @@ func freeName(files *repro.Dir, r *artifact.Report, given string) (string, error
 	return given, nil
 }
 
+var asciiWord = regexp.MustCompile(`[a-zA-Z0-9]+`)
+
 // reproName makes a name of a test function from that of a check.
 func reproName(check string) string {
 	name := "TestRepro"
-	up := true
-	for _, c := range check {
-		letter := c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9'
-		switch {
-		case !letter:
-			up = true
-			continue
-		case up && c >= 'a' && c <= 'z':
-			c -= 'a' - 'A'
-		}
-		up = false
-		if name += string(c); len(name) >= 60 {
-			break
-		}
+	for _, w := range asciiWord.FindAllString(check, -1) {
+		name += strings.ToUpper(w[:1]) + w[1:]
 	}
-	return name
+	return name[:min(len(name), 60)]
 }
 
-// isTestName reports whether go test runs a function of that name.
-func isTestName(name string) bool {
-	rest, ok := strings.CutPrefix(name, "Test")
-	if !ok || rest == "" || rest[0] >= 'a' && rest[0] <= 'z' {
-		return false
-	}
-	return strings.IndexFunc(rest, func(c rune) bool {
-		return !(c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= '0' && c <= '9' || c == '_')
-	}) < 0
-}
+// testName matches the names of the functions that go test runs.
+var testName = regexp.MustCompile(`^Test[A-Z0-9_]\w*$`)
 
 // aboutRepro says what failed and what it takes.
 func aboutRepro(r *artifact.Report) []string {
@@ -162,8 +143,5 @@ func aboutRepro(r *artifact.Report) []string {
 
 func firstLine(text string) string {
 	line, _, _ := strings.Cut(text, "\n")
-	if short := []rune(line); len(short) > 200 {
-		line = string(short[:200]) + "…"
-	}
-	return line
+	return human.Shorten(line, 200)
 }

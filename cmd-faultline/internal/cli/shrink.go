@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -55,10 +54,7 @@ func (s *session) shrink(dir string, o shrinkOptions) error {
 	if dir, err = filepath.Abs(dir); err != nil {
 		return err
 	}
-	if run.Env == nil {
-		run.Env = os.Environ()
-	}
-	run.Env = append(run.Env, "FAULTLINE_SHRINK_DIR="+dir, "FAULTLINE_SHRINK="+o.budget.String())
+	run.Env = append(run.Environ(), "FAULTLINE_SHRINK_DIR="+dir, "FAULTLINE_SHRINK="+o.budget.String())
 	if o.parallel > 0 {
 		run.Env = append(run.Env, fmt.Sprintf("FAULTLINE_PARALLEL=%d", o.parallel))
 	}
@@ -131,12 +127,11 @@ func (t *talk) listen() {
 	if len(lines) < t.lines {
 		t.lines = 0
 	}
-	scan := bufio.NewScanner(bytes.NewReader(bytes.Join(lines[t.lines:], []byte("\n"))))
-	scan.Buffer(nil, artifact.MaxLine)
+	fresh := lines[t.lines:]
 	t.lines = len(lines)
-	for scan.Scan() {
+	for _, line := range fresh {
 		var l struct{ Say string }
-		if json.Unmarshal(scan.Bytes(), &l) != nil || l.Say == "" {
+		if json.Unmarshal(line, &l) != nil || l.Say == "" {
 			continue
 		}
 		if t.last != "" {

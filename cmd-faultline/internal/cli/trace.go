@@ -1,7 +1,9 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -168,13 +170,7 @@ func (n numbers) events(a *artifact.Artifact, o traceOptions) (map[uint64]bool, 
 			out = set
 			return nil
 		}
-		both := map[uint64]bool{}
-		for e := range set {
-			if out[e] {
-				both[e] = true
-			}
-		}
-		out = both
+		maps.DeleteFunc(out, func(event uint64, _ bool) bool { return !set[event] })
 		return nil
 	}
 	if n.causes > 0 {
@@ -267,13 +263,7 @@ func (s *session) countKinds(a *artifact.Artifact, filter *query.Filter, asJSON 
 		list = append(list, countJSON{kind, n})
 	}
 	slices.SortFunc(list, func(a, b countJSON) int {
-		if a.Count != b.Count {
-			if a.Count > b.Count {
-				return -1
-			}
-			return 1
-		}
-		return human.Natural(a.Kind, b.Kind)
+		return cmp.Or(cmp.Compare(b.Count, a.Count), human.Natural(a.Kind, b.Kind))
 	})
 	if asJSON {
 		return printJSON(s.Out, list)

@@ -31,16 +31,10 @@ func replace(dir, name string, data []byte) (err error) {
 		}
 	}()
 	_, err = f.Write(data)
-	if closeErr := f.Close(); err == nil {
-		err = closeErr
+	if err := errors.Join(err, f.Close(), os.Chmod(f.Name(), 0o644)); err != nil {
+		return err
 	}
-	if err == nil {
-		err = os.Chmod(f.Name(), 0o644)
-	}
-	if err == nil {
-		err = os.Rename(f.Name(), filepath.Join(dir, name))
-	}
-	return err
+	return os.Rename(f.Name(), filepath.Join(dir, name))
 }
 
 // printJSON writes a value for programs, indented for people.

@@ -126,11 +126,7 @@ func value(r *kernel.Record, field string) string {
 	if !ok {
 		return "absent"
 	}
-	text := artifact.Visible(a.Value())
-	if runes := []rune(text); len(runes) > 100 {
-		text = string(runes[:99]) + "…"
-	}
-	return fmt.Sprintf("%q", text)
+	return fmt.Sprintf("%q", human.Shorten(artifact.Visible(a.Value()), 100))
 }
 
 // Scheduler says what scheduled the event of a record: the first telling

@@ -2,10 +2,10 @@ package diff
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -66,24 +66,13 @@ func only(list, other []entry, what, name string) []string {
 		has[e.identity] = true
 	}
 	var names []string
-	count := 0
 	for _, e := range list {
-		if has[e.identity] {
-			continue
-		}
-		if count++; count <= maxNamed {
+		if !has[e.identity] {
 			names = append(names, e.name)
 		}
 	}
-	switch {
-	case count == 0:
+	if len(names) == 0 {
 		return nil
-	case count > maxNamed:
-		names = append(names, fmt.Sprintf("and %d more", count-maxNamed))
 	}
-	plural := "s"
-	if count == 1 {
-		plural = ""
-	}
-	return []string{fmt.Sprintf("%d %s%s only in %s: %s.", count, what, plural, name, strings.Join(names, ", "))}
+	return []string{fmt.Sprintf("%s only in %s: %s.", human.Plural(len(names), what), name, human.List(names, maxNamed))}
 }

@@ -146,9 +146,6 @@ func (f *File) Close() error {
 	return err
 }
 
-// Path returns the name that the file was opened with.
-func (f *File) Path() string { return f.path }
-
 // change makes a change that is either whole in the file or not at all.
 func (f *File) change(do func(tx *sql.Tx) error) error {
 	tx, err := f.db.BeginTx(context.Background(), nil)

@@ -1,6 +1,9 @@
 package query
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 // Wild reports whether a text matches a pattern, in which '*' stands for any
 // number of any characters, slashes too. Everything else stands for itself.
@@ -26,10 +29,5 @@ func Wild(pattern, text string) bool {
 
 // anyWild reports whether a text matches one of the patterns.
 func anyWild(patterns []string, text string) bool {
-	for _, p := range patterns {
-		if Wild(p, text) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(patterns, func(p string) bool { return Wild(p, text) })
 }

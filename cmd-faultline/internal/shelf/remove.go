@@ -18,7 +18,7 @@ func Foreign(root *os.Root, e *Entry, views []string) error {
 	if e.Err != nil {
 		return fmt.Errorf("its report does not read (%w)", e.Err)
 	}
-	list, err := entries(root, e.Path)
+	list, err := fs.ReadDir(root.FS(), filepath.ToSlash(e.Path))
 	if err != nil {
 		return err
 	}
@@ -53,7 +53,7 @@ func Remove(root *os.Root, e *Entry, views []string) error {
 	if err := Foreign(root, e, views); err != nil {
 		return fmt.Errorf("%s stays: %w", filepath.Join(root.Name(), e.Path), err)
 	}
-	list, err := entries(root, e.Path)
+	list, err := fs.ReadDir(root.FS(), filepath.ToSlash(e.Path))
 	if err != nil {
 		return err
 	}
@@ -73,13 +73,4 @@ func Remove(root *os.Root, e *Entry, views []string) error {
 		}
 	}
 	return nil
-}
-
-func entries(root *os.Root, dir string) ([]fs.DirEntry, error) {
-	f, err := root.Open(dir)
-	if err != nil {
-		return nil, err
-	}
-	defer f.Close()
-	return f.ReadDir(-1)
 }

@@ -10,7 +10,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -45,7 +44,7 @@ type resultLine struct {
 // run runs a test in a process of its own. vars say what to run. An error means that there is
 // nothing to judge. The results of subtests are dropped, since each of them is a test of its own.
 func run(ctx context.Context, b *Binary, test string, vars ...string) (*process, error) {
-	p, err := runWatched(ctx, b, pattern(test), nil, vars...)
+	p, err := runWatched(ctx, b, testproc.Pattern(test), nil, vars...)
 	if p != nil {
 		p.lines = slices.DeleteFunc(p.lines, func(l resultLine) bool { return l.Test != test })
 		p.coverage = slices.DeleteFunc(p.coverage, func(c artifact.Coverage) bool { return c.Test != test })
@@ -124,12 +123,3 @@ func readResults(path string) ([]resultLine, error) {
 
 // crash says how the process ended if it was not the test's decision; otherwise it returns "".
 func (p *process) crash() string { return testproc.Crash(p.state, p.output) }
-
-// pattern returns the pattern of -test.run for a test and nothing else.
-func pattern(test string) string {
-	parts := strings.Split(test, "/")
-	for i, part := range parts {
-		parts[i] = "^" + regexp.QuoteMeta(part) + "$"
-	}
-	return strings.Join(parts, "/")
-}

@@ -1,9 +1,10 @@
-// Package testproc judges how test processes have ended.
+// Package testproc selects the tests of a test process, and judges how the process has ended.
 package testproc
 
 import (
 	"fmt"
 	"os"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -34,4 +35,9 @@ func finished(output string) bool {
 		line = strings.TrimSuffix(line, "\r")
 		return line == "FAIL" || line == "PASS"
 	})
+}
+
+// Pattern returns the pattern of go test -run for a test and nothing else.
+func Pattern(test string) string {
+	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }

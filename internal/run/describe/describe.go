@@ -39,11 +39,3 @@ func WasOrWere(n int) string {
 	}
 	return "were"
 }
-
-// IsOrAre returns the verb that goes with n things.
-func IsOrAre(n int) string {
-	if n == 1 {
-		return "is"
-	}
-	return "are"
-}
