@@ -24,7 +24,8 @@ type Table struct {
 // Measure measures cases, one subtest each, if the environment asks for it; otherwise
 // the test is skipped. SHRINK_TABLE=1 shrinks a failing seed of each and writes its row.
 // Rows of other cases stay; one that is new goes to the end, and the sentence below the
-// rows is written anew. In the median of all rows 90 % of the entries must be gone.
+// rows is written anew. In the median of all rows 90 % of the entries must be gone,
+// and two thirds of the rows must have at most 1.5 times the faults by hand.
 // SHRINK_SEEDS=5 shrinks five failing seeds of each, because one may be lucky, and
 // logs how many faults are left of each. Seeds are taken in order; the first is that of SHRINK_TABLE.
 //
@@ -89,6 +90,9 @@ func (tab Table) measureRows(t *testing.T, cases ...Case) {
 	t.Log(tab.summary(rows))
 	if m := medianRemoved(rows); m < 90 {
 		t.Errorf("in the median %.1f %% of the entries are gone, want 90", m)
+	}
+	if large := slices.DeleteFunc(slices.Clone(rows), isSmall); !tab.NoScripts && 3*len(large) > len(rows) {
+		t.Errorf("%d of %d rows have more than 1.5 times the faults by hand, want at most a third", len(large), len(rows))
 	}
 }
 
