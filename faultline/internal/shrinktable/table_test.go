@@ -75,7 +75,7 @@ func twice() Case {
 	return Case{Name: "third boot", Check: "boots", Options: faultline.Options{Duration: 3 * time.Second},
 		ByHand: []fault.Fault{kill(time.Second), kill(2 * time.Second)},
 		Setup: func(w *faultline.World, random bool) {
-			n1 := w.Server("n1", func(n *faultline.Node) kernel.Handler { return &boots{n: int(n.Boot())} })
+			n1 := w.Server("n1", func(n *faultline.Node) kernel.Handler { return &boots{n: n.Boot()} })
 			w.Final("boots", func() error {
 				if b, ok := faultline.Program[*boots](n1); ok && b.n > 2 {
 					return fmt.Errorf("n1 has started %d times", b.n)
