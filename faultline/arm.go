@@ -19,7 +19,7 @@ func (w *World) arm() {
 // armFaults plans the faults and the deadlines. Everything it draws is fixed by the seed.
 func (w *World) armFaults() {
 	w.started, w.armed = true, true
-	w.addServiceFaults()
+	w.rules = append(w.rules, w.serviceRules()...)
 	faults, script := []fault.Fault(nil), w.graceful(w.script)
 	var err error
 	switch {

@@ -64,14 +64,15 @@ func (w *World) AddService(name string, open func() (Service, error)) *Node {
 	return w.Node(name, newHandler)
 }
 
-// addServiceFaults adds the rules of the services, unless the world has no random faults.
-func (w *World) addServiceFaults() {
+// serviceRules returns the rules of the services, unless the world has no random faults.
+func (w *World) serviceRules() (rules fault.Rules) {
 	if len(w.rules) == 0 {
-		return
+		return nil
 	}
 	for _, s := range w.services {
-		w.rules = append(w.rules, s.Faults...)
+		rules = append(rules, s.Faults...)
 	}
+	return rules
 }
 
 func (w *World) closeServices() {

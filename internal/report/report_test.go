@@ -35,6 +35,19 @@ func TestSummaryAccounts(t *testing.T) {
 	}
 }
 
+// The default rules are for every system, so those that find nothing to hit get no warning.
+func TestIdleDefaultRules(t *testing.T) {
+	for _, rules := range []fault.Rules{fault.Default(), fault.Default().ForPrograms()} {
+		var s faultStats
+		for _, r := range rules {
+			s.addRule(ruleStats{Name: cmp.Or(r.Name, string(r.Kind)), Planned: manyFaults})
+		}
+		if got := s.warnings(manySeeds); got != nil {
+			t.Error(got)
+		}
+	}
+}
+
 // Unless the details are asked for, the summary of a sweep that passes is one line.
 func TestSummaryIsOneLine(t *testing.T) {
 	s := Summary{Runs: 20, Totals: Totals{Virtual: time.Minute, Events: 7, Ops: history.Counts{OK: 60, Unknown: 30},

@@ -91,7 +91,8 @@ func (s *faultStats) add(w *run.System) {
 	o := faultStats{Kinds: w.Injector.Tally()}
 	place := map[string]int{}
 	for _, d := range w.Intensities {
-		if _, known := place[d.Rule]; !known {
+		ofService := slices.ContainsFunc(w.ServiceRules, func(r fault.Rule) bool { return r.Name == d.Rule }) // the user has not chosen it
+		if _, known := place[d.Rule]; !known && !ofService {
 			place[d.Rule] = len(o.Rules)
 			o.Rules = append(o.Rules, ruleStats{Name: d.Rule})
 		}
@@ -155,10 +156,11 @@ func (s *faultStats) write(b *strings.Builder) {
 const manySeeds, manyFaults = 10, 10
 
 // defaultRules returns the names of the rules of fault.Default if the test has all of them, and else nil.
+// Tests of ordinary programs lack the rules that fault.Rules.ForPrograms removes.
 func (s *faultStats) defaultRules() (names []string) {
 	for _, d := range fault.Default() {
 		name := cmp.Or(d.Name, string(d.Kind))
-		if !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
+		if len(fault.Rules{d}.ForPrograms()) > 0 && !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
 			return nil
 		}
 		names = append(names, name)

@@ -79,6 +79,7 @@ type System struct {
 	Schedule     func() *fault.Schedule      // returns everything random that happened
 	Files        func() map[string][]byte    // returns the files of the final check that failed
 	Rules        fault.Rules                 // rules from which faults are drawn
+	ServiceRules fault.Rules                 // those that services have added
 	Intensities  []fault.Intensity           // strength of each rule in this seed
 	Descriptions []string                    // texts of World.Describe
 	Groups       []artifact.Group            // groups of nodes
