@@ -20,6 +20,7 @@ type Command struct {
 	nodes []*Node
 	args  []string
 	env   []string
+	dir   string
 	files image.Files
 }
 
@@ -70,6 +71,7 @@ func (w *World) Commands(count int, name, pkg string, args ...string) *Command {
 func (c *Command) add(name, pkg string) {
 	w := c.world
 	w.startIn2026()
+	w.commands = append(w.commands, c)
 	n := &Node{world: w, madeBy: "Command"}
 	w.attach(n, w.sim.AddNode(name, c.program("Command", pkg, n, c.args)))
 	w.programs.servers = append(w.programs.servers, name)
@@ -86,7 +88,7 @@ func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Facto
 	}
 	program, err := w.programs.runtime.Command(pkg, func() simgo.Launch {
 		launch := image.Launch(n.Name(), args, c.env)
-		launch.Prepare = func() error { return c.files.Restore(n.disk) }
+		launch.Dir, launch.Prepare = c.dir, func() error { return c.files.Restore(n.disk) }
 		return launch
 	})
 	if errors.Is(err, simgo.ErrNotLinked) {
@@ -119,8 +121,8 @@ func (c *Command) Env(variables ...string) *Command {
 	return c
 }
 
-// File puts a file on the disk of each server, at a path such as "/etc/api/config.yaml". The
-// working directory is "/". The file is durable, and a program may change it. If it is missing when
+// File puts a file on the disk of each server, at a path such as "/etc/api/config.yaml". A relative
+// path starts at "/". The file is durable, and a program may change it. If it is missing when
 // a process starts, such as after the fault wipe-disk, it is written again.
 func (c *Command) File(path, content string) *Command {
 	files, err := image.File(path, content)
@@ -132,6 +134,12 @@ func (c *Command) File(path, content string) *Command {
 func (c *Command) Dir(path string) *Command {
 	files, err := image.Dir(path)
 	return c.install(fmt.Sprintf("Dir(%q)", path), files, err)
+}
+
+// WorkDir makes a directory, and starts the command's processes in it. By default they start in "/".
+func (c *Command) WorkDir(path string) *Command {
+	c.dir = path
+	return c.Dir(path)
 }
 
 // Copy copies a real file or directory, relative to the test, to a path on the disk of each
@@ -189,6 +197,22 @@ func (c *Command) Ready(probe Probe) *Command {
 	return c
 }
 
+// Job declares that the command runs to completion, as a migration does. It is ready once it has exited
+// with code 0, see [World.Ready]. It runs again when its node restarts.
+func (c *Command) Job() *Command {
+	w := c.world
+	w.programs.servers = slices.DeleteFunc(w.programs.servers, func(name string) bool {
+		return slices.ContainsFunc(c.nodes, func(n *Node) bool { return n.Name() == name })
+	})
+	return c.Ready(func(node string) error {
+		defer leave(w.enter())
+		if !slices.ContainsFunc(w.programs.runtime.Exits(), func(e simgo.Exit) bool { return e.Node == node && e.Code == 0 }) {
+			return errors.New("it has not exited with code 0")
+		}
+		return nil
+	})
+}
+
 // StartAfter delays the first start of the command until nodes are ready, see [World.StartAfter].
 func (c *Command) StartAfter(nodes ...*Node) *Command {
 	for _, n := range c.nodes {
@@ -214,6 +238,7 @@ func (w *World) NeverRestart(nodes ...*Node) {
 	for _, n := range nodes {
 		if w.made("NeverRestart", "", n) {
 			w.injector.NeverRestart(n.Node)
+			w.keptUp = true
 		}
 	}
 }

@@ -3,6 +3,7 @@ package faultline
 import (
 	"crypto/rand"
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -48,8 +49,24 @@ func (r runConfig) executeAfterFirstStart(deadline time.Time) *runResult {
 		return x
 	}
 	r.first.done, r.first.failure = true, x.Failure
+	if r.first.disks != nil { // another seed must configure the same system, and must be able to start from the disks
+		first.Seed, first.opt.ColdStarts = firstStartSeed+1, -1
+		seedCrypto(first.Seed)
+		again := first.execute(deadline)
+		if again.TimeoutReason != "" {
+			*r.first = firstStart{}
+			return again
+		}
+		if again.SetupErr != nil || again.Failure != nil || !slices.EqualFunc(x.world.commands, again.world.commands, sameConfiguration) {
+			r.first.disks, r.first.services = nil, nil
+		}
+	}
 	seedCrypto(r.Seed)
 	return r.execute(deadline)
+}
+
+func sameConfiguration(a, b *Command) bool {
+	return slices.Equal(a.args, b.args) && slices.Equal(a.env, b.env) && reflect.DeepEqual(a.files, b.files)
 }
 
 // ready notes how long the first start has taken.
@@ -62,7 +79,7 @@ func (f *firstStart) ready(w *World) {
 // save keeps what the first start has left, if seeds can begin from it. The function of a server may keep
 // state in the test's variables, so only commands and services that can save themselves qualify.
 func (f *firstStart) save(w *World) {
-	if w.usesSeed || slices.ContainsFunc(w.services, func(s Service) bool { return s.Save == nil }) {
+	if w.usesSeed || w.keptUp || w.opt.VaryStart || slices.ContainsFunc(w.services, func(s Service) bool { return s.Save == nil }) {
 		return
 	}
 	disks, services := map[string]image.Files{}, map[string]any{}
@@ -123,23 +140,24 @@ func (w *World) armFirstStart() {
 		}
 	}
 	crashes := slices.DeleteFunc(w.rules.Only(fault.Kill, fault.PowerLoss), func(r fault.Rule) bool { return len(r.Whens) > 0 })
-	switch draws := w.sim.Stream("start-up"); {
+	switch draws, cold := w.sim.Stream("start-up"), len(crashes) > 0 && w.coldStart(); {
 	case w.replay != nil:
 		s.crash = keepFaults(w.replay.Faults, isStartupCrash)
-	case len(crashes) > 0 && w.coldStart():
+	case cold:
 		rule := crashes[draws.Between(0, 0, int64(len(crashes)-1))]
 		s.crash = []fault.Fault{{ID: startupCrashID, Kind: rule.Kind, Target: rule.Target, For: 100 * time.Millisecond,
 			At: time.Duration(draws.Between(1, 0, int64(f.took)))}}
+		if n := int64(len(rule.Profiles)); n > 0 {
+			s.crash[0].Profile = rule.Profiles[draws.Between(2, 0, n-1)]
+		}
 	}
 	if err := w.injector.Arm(s.crash, fault.Options{}); err != nil {
 		w.sim.Misuse(err)
 	}
 }
 
-// warn mentions a failed first start in a run whose own start has succeeded.
-func (f *firstStart) warn(w *World) {
-	if f.failure != nil {
-		w.programs.remarks = run.AddRemark(w.programs.remarks, run.Remark{Runs: 1, Times: 1, Text: fmt.Sprintf(
-			"no seed has a crash during start-up, because a start without faults failed; %sSEED=%s shows it", env.Prefix, env.FormatSeed(firstStartSeed))})
-	}
+// problem describes the failure of the first start, for a run whose own start has succeeded.
+func (f *firstStart) problem() string {
+	return fmt.Sprintf("this start succeeded, but another start without faults failed; %sSEED=%s shows it\n%s: %s",
+		env.Prefix, env.FormatSeed(firstStartSeed), f.failure.Check, f.failure.Message)
 }

@@ -61,7 +61,8 @@ func (p *nodeProbe) run(name string, boot int) {
 //
 // Options.ColdStarts percent of the seeds crash a server during the phase. The other seeds skip the work of a
 // first start where that is sound: they begin from the disks and the PostgreSQL data of one earlier start.
-// It is sound if every server is a [Command], there is no stand-in, and the setup does not use the seed.
+// It is sound if every server is a [Command] that may restart, there is no stand-in, and the setup and the
+// start time are the same in all seeds. Saved files get new modification times.
 func (w *World) Ready(probe Probe, nodes ...*Node) {
 	if !w.beginStartup("Ready", nodes) {
 		return
@@ -173,13 +174,19 @@ func (s *startup) notReady(n *Node) bool {
 	return !n.Alive() || slices.ContainsFunc(s.probes, func(p *nodeProbe) bool { return p.node == n && p.boot != n.Boot() })
 }
 
+const readyCheck = "the system becomes ready"
+
 // runStartup runs the start-up phase, and then arms the faults and starts the clients. It stops early at until, unless that is 0.
 func (w *World) runStartup(until kernel.Time) {
 	s, earliest := w.startup, time.Duration(0)
 	if w.replay != nil { // waiting keeps the times of the schedule
 		earliest = w.replay.Ready
 	}
-	for s.end == 0 || s.end < earliest || !s.ready && s.end < w.opt.ReadyWithin {
+	limit := w.opt.ReadyWithin
+	for _, f := range s.crash { // the start begins again after it
+		limit = max(limit, f.At+f.For+w.opt.ReadyWithin)
+	}
+	for s.end == 0 || s.end < earliest || !s.ready && s.end < limit {
 		s.end += time.Second
 		if end := kernel.Time(s.end); w.sim.RunUntil(min(end, cmp.Or(until, end))).Reason != kernel.StopTime || w.sim.Now() < end {
 			w.postpone(max(s.end, earliest), earliest)
@@ -187,14 +194,17 @@ func (w *World) runStartup(until kernel.Time) {
 		}
 	}
 	if w.postpone(s.end, earliest); !s.ready {
-		w.sim.Fail(kernel.Failure{Kind: KindStartup, Check: "the system becomes ready", Message: w.whyNotReady()})
+		w.sim.Fail(kernel.Failure{Kind: KindStartup, Check: readyCheck, Message: w.whyNotReady()})
+		return
+	}
+	if w.first.failure != nil {
+		w.sim.Fail(kernel.Failure{Kind: KindStartup, Check: readyCheck, Message: w.first.problem()})
 		return
 	}
 	if !w.first.done {
 		w.first.save(w)
 		return
 	}
-	w.first.warn(w)
 	w.armFaults()
 	for _, n := range w.group("clients") {
 		n.Start()

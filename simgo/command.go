@@ -49,6 +49,7 @@ func isCommandRoot(first string) bool {
 type Launch struct {
 	Args []string // without the name of the program
 	Env  []string // NAME=value; these replace variables of the test's environment
+	Dir  string   // the working directory; empty means "/"
 
 	// Prepare, if set, is called by the simulator before the packages are initialized. After an
 	// error the process exits with code 1.
@@ -82,14 +83,18 @@ func (r *Runtime) Command(name string, launch func() Launch) (kernel.Factory, er
 func (p *Process) initializeCommand() {
 	os.Args = append(os.Args, p.launch.Args...)
 	door.initDone() // the test's package is not among them
+	var err error
 	if p.launch.Prepare != nil {
 		p.Enter()
-		err := p.launch.Prepare()
+		err = p.launch.Prepare()
 		p.Leave()
-		if err != nil {
-			_, _ = fmt.Fprintln(os.Stderr, "faultline:", err)
-			p.runtime.exited(1)
-		}
+	}
+	if err == nil && p.launch.Dir != "" {
+		err = os.Chdir(p.launch.Dir)
+	}
+	if err != nil {
+		_, _ = fmt.Fprintln(os.Stderr, "faultline:", err)
+		p.runtime.exited(1)
 	}
 	for _, pkg := range p.command.packages {
 		if !isProgram(importPath(pkg.path)) {

@@ -3,6 +3,7 @@
 package deploytest
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io"
@@ -83,6 +84,56 @@ func TestFirstStartIsReused(t *testing.T) {
 			t.Errorf("draws %t: the answers by whether the process has migrated are %v, with %d reused keys", draws, migrated, len(keys))
 		}
 	}
+}
+
+// Seeds begin from empty disks where the disks of the first start would change what they test.
+func TestFirstStartIsNotReused(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for name, change := range map[string]func(*faultline.Command){
+		"random file":  func(c *faultline.Command) { c.File("/token", rand.Text()) },
+		"no restart":   func(c *faultline.Command) { c.NeverRestart() },
+		"starts once":  func(c *faultline.Command) { c.Env("MODE=once") },
+		"varied start": func(*faultline.Command) {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			faultline.Run(t, faultline.Options{Seeds: 2, Duration: time.Second, ColdStarts: -1, VaryStart: name == "varied start"}, func(w *faultline.World) {
+				change(migrator(w, "a"))
+				asker(w, func(answer string) {
+					if !strings.HasPrefix(answer, "true") {
+						w.Fail("each seed migrates", "the answer is %s", answer)
+					}
+				})
+			})
+		})
+	}
+}
+
+// A failure of the shared first start fails the seeds whose own start succeeds.
+func TestFailedFirstStart(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	out, err := faultline.Once(faultline.Options{}, 1, func(w *faultline.World) {
+		if w.GoServer("a", func(*faultline.Node) { select {} }); w.Seed() != 1 {
+			w.GoServer("b", func(*faultline.Node) { panic("a rare race") })
+		}
+		w.Ready(func(string) error { return nil })
+	})
+	if err != nil || out.Failure == nil || !strings.Contains(out.Failure.Message, "a rare race") {
+		t.Error(err, out.Failure)
+	}
+}
+
+// The limit counts from the crash, and a job delays the commands that wait for it.
+func TestJobAndLateCrash(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 10, Duration: time.Second, ColdStarts: 100, ReadyWithin: 11 * time.Second}, func(w *faultline.World) {
+		job := w.Command("job", "./testdata/migrator").Env("MODE=job").Job()
+		migrator(w, "a").StartAfter(job.Nodes()...)
+		w.Faults(fault.Default().Only(fault.Kill))
+		w.GoClient("client", func(*faultline.Client) {
+			if now := w.Sim().Now().Sub(0); now < 10*time.Second {
+				w.Fail("a starts after the job", "it is ready at %v", now)
+			}
+		})
+	})
 }
 
 func TestCrashInFirstStart(t *testing.T) {

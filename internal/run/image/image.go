@@ -125,8 +125,8 @@ func Read(v *simdisk.Volume) (Files, error) {
 	for _, c := range v.Contents() {
 		info, statErr := v.Lstat(c.Path)
 		data, ok := c.Bytes(maxFile)
-		if statErr != nil || !ok {
-			return nil, fmt.Errorf("%s is unreadable or too large", c.Path)
+		if statErr != nil || !ok || info.Sys().(simdisk.Inode).Links > 1 {
+			return nil, fmt.Errorf("%s is unreadable, too large or a hard link", c.Path)
 		}
 		files = append(files, file{c.Path, info.Mode(), data, c.Size})
 	}
@@ -160,6 +160,9 @@ func (files Files) Restore(v *simdisk.Volume) error {
 func (f *file) write(v *simdisk.Volume) error {
 	if f.mode&fs.ModeSymlink != 0 || f.mode.IsDir() && f.mode.Perm() != 0 { // from Read
 		v.Preinstall(f.name, f.mode&^fs.ModeType, string(f.data))
+		if info, err := v.Lstat(f.name); err == nil && info.IsDir() && info.Mode() != f.mode { // the setup has made it
+			return errors.Join(v.Chmod(f.name, f.mode&^fs.ModeType), v.SyncDir(f.name))
+		}
 		return nil
 	}
 	dir := f.name

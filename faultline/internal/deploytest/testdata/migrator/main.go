@@ -1,5 +1,5 @@
 // Command migrator takes five seconds to migrate its files at its first start. With the argument bug, it cannot
-// resume a migration.
+// resume a migration. With $MODE it can also be a job, or refuse to start a second time.
 package main
 
 import (
@@ -22,6 +22,11 @@ func main() {
 		key, _, _ := ed25519.GenerateKey(nil)
 		_ = os.WriteFile("/data/key", key, 0o600)
 		_ = os.Symlink("key", "/data/version")
+	}
+	if mode := os.Getenv("MODE"); mode == "job" {
+		return
+	} else if mode == "once" && !migrates {
+		log.Fatal("it has run before")
 	}
 	key, _ := os.ReadFile("/data/version")
 	log.Fatal(http.ListenAndServe(":8080", http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
