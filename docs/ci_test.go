@@ -253,8 +253,9 @@ func (r *runner) copy(from, to string, paths []string) {
 // checkout writes the user's repository.
 func (r *runner) checkout() {
 	for name, text := range map[string]string{
-		"go.mod": "module example.com/shop\n\ngo 1.26.0\n",
-		"kv/kv_test.go": fmt.Sprintf(`package kv
+		"go.mod":         "module example.com/shop\n\ngo 1.26.0\n",
+		"simtest/go.mod": "module example.com/shop/simtest\n\ngo 1.26.0\n",
+		"simtest/faultline_test.go": fmt.Sprintf(`package simtest
 
 import (
 	"errors"
