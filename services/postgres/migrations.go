@@ -3,6 +3,7 @@ package postgres
 import (
 	"cmp"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -25,7 +26,11 @@ func (o Options) scripts() ([]script, error) {
 	if o.Migrations == "" {
 		return list, nil
 	}
-	entries, err := os.ReadDir(o.Migrations)
+	dir := o.Migrations
+	entries, err := os.ReadDir(dir)
+	if info, _ := os.Stat(dir); info != nil && !info.IsDir() {
+		dir, entries, err = filepath.Dir(dir), []os.DirEntry{fs.FileInfoToDirEntry(info)}, nil
+	}
 	if err != nil {
 		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package", err)
 	}
@@ -37,7 +42,7 @@ func (o Options) scripts() ([]script, error) {
 	}
 	slices.SortStableFunc(entries, func(a, b os.DirEntry) int { return cmp.Compare(sortKey(a.Name()), sortKey(b.Name())) })
 	for _, e := range entries {
-		path := filepath.Join(o.Migrations, e.Name())
+		path := filepath.Join(dir, e.Name())
 		sql, err := os.ReadFile(path)
 		if err != nil {
 			return nil, fmt.Errorf("Options.Migrations: %w", err)

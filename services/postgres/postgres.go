@@ -46,7 +46,7 @@ type Options struct {
 
 	// Schema is a script of SQL statements.
 	Schema string
-	// Migrations is a directory whose .sql files are applied in the order of their numbers, and then of
+	// Migrations is a .sql file, or a directory whose .sql files are applied in the order of their numbers, and then of
 	// their names. Files that end in .down.sql are left out, and so are the down sections of goose,
 	// dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.
 	// A file is one transaction, unless it has the no-transaction marker of such a tool or comes from pg_dump.

@@ -48,7 +48,7 @@ func mustRun(t *testing.T, dir, program string, args ...string) string {
 	return out
 }
 
-// passes checks that the test in a module is tidy and passes, and that most of its operations succeed.
+// passes checks that the test in a module is tidy and passes without warnings, and that most of its operations succeed.
 func passes(t *testing.T, dir string) {
 	t.Helper()
 	mustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff")
@@ -57,7 +57,7 @@ func passes(t *testing.T, dir string) {
 	if match == nil {
 		t.Fatal(out)
 	}
-	if percent, _ := strconv.Atoi(match[1]); percent <= 50 {
+	if percent, _ := strconv.Atoi(match[1]); percent <= 50 || strings.Contains(out, "WARNING") {
 		t.Error(out)
 	}
 	t.Log(match[0])
@@ -124,6 +124,20 @@ func TestCommandThatExits(t *testing.T) {
 	if got := strings.Split(contents(t, dir)["simtest/"+testFile], "\n")[line-1]; !strings.Contains(got, `w.Command("app", "..", "serve")`) {
 		t.Errorf("the line to edit is %s", got)
 	}
+}
+
+// The application needs Kafka, MinIO, Redis, a job, a working directory, and templates that only its source names.
+func TestStandIns(t *testing.T) {
+	needsBuilds(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/orders")); err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, dir, "go", "mod", "tidy")
+	if said, err := initWithClone(t, Options{Dir: dir}); err != nil || !strings.Contains(said, "gets /order on port 7000") {
+		t.Fatal(err)
+	}
+	passes(t, dir)
 }
 
 // application returns a copy of a public module. INIT_DIR names a place for it, so that a second run can use the build cache.

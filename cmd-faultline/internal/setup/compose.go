@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"go/token"
+	"io/fs"
 	"maps"
 	"os"
 	"path"
@@ -58,24 +59,37 @@ func (m *module) loadCompose(file string) (*types.Project, error) {
 // addCompose adds the services of a compose file, and names what it leaves out.
 func (m *module) addCompose(file string) error {
 	m.note("reading %s", m.fromRoot(file))
+	if filepath.IsLocal(relative(filepath.Dir(file), m.top)) {
+		m.top = filepath.Dir(file)
+	}
 	project, err := m.loadCompose(file)
 	if err != nil {
 		return fmt.Errorf("%s: %w\ncorrect the file, name another with --compose, or give a command line after --", file, err)
 	}
+	overrides, _ := fs.Glob(os.DirFS(filepath.Dir(file)), "*compose.override.y*ml") // the pattern is valid
+	for _, name := range overrides {
+		m.note("left out the file %s", name)
+	}
 	for _, name := range slices.Sorted(maps.Keys(project.DisabledServices)) {
 		m.note("left out the service %s: it needs a profile", name)
 	}
-	commands := map[string]*command{}
+	commands, broker := map[string]*command{}, (*service)(nil)
 	for _, name := range project.ServiceNames() {
-		s, used := project.Services[name], []string{"command", "environment"}
+		s, used := project.Services[name], []string{"command", "environment", "hostname"}
 		main, im := m.mainOf(s)
 		switch dependency := m.dependencyOf(project, s); {
+		case dependency != nil && dependency.Package == "kafka" && broker != nil:
+			broker.Aliases = slices.Concat(broker.Aliases, []string{name}, dependency.Aliases)
+			m.note("%s is another name of %s, because services/kafka has one broker", name, broker.Name)
 		case dependency != nil:
+			if dependency.Package == "kafka" {
+				broker = dependency
+			}
 			m.Services = append(m.Services, dependency)
 			m.note("%s is services/%s with the options {%s}; it ignores the image's other arguments and variables", name, dependency.Package, dependency.Options)
 		case main != nil && s.GetScale() > 0:
 			commands[name] = m.addContainer(project, s, main, im)
-			used = append(used, "entrypoint", "hostname", "volumes", "configs", "secrets", "deploy", "scale")
+			used = append(used, "entrypoint", "volumes", "configs", "secrets", "deploy", "scale", "working_dir")
 		default:
 			m.note("left out the service %s: it runs no main package of this module, and no image that faultline provides", name)
 			continue
@@ -162,24 +176,25 @@ var healthPath = regexp.MustCompile(`(?:localhost|127\.0\.0\.1)(?::\d+)?(/[\w/.-
 // addContainer adds the command of a service.
 func (m *module) addContainer(project *types.Project, s types.ServiceConfig, main *pkg, im *image) *command {
 	c := m.addCommand(cmp.Or(s.Hostname, s.Name), main)
-	c.Replicas, c.Aliases, c.Args = s.GetScale(), aliases(s, c.Name), m.arguments(s, main, im)
+	c.Replicas, c.Aliases, c.WorkDir = s.GetScale(), aliases(s, c.Name), cmp.Or(s.WorkingDir, im.workDir)
 	if im.file != "" {
 		m.note("%s has the command and the variables of %s as defaults", s.Name, m.fromRoot(im.file))
 	}
 	env := maps.Clone(im.env)
 	delete(env, "PATH")
-	for name, value := range s.Environment {
-		if value != nil {
+	for _, name := range slices.Sorted(maps.Keys(s.Environment)) {
+		if value := s.Environment[name]; value != nil {
 			env[name] = *value
+		} else {
+			m.note("left out of %s: the variable %s, which has no value", s.Name, name)
 		}
 	}
+	c.Args = m.arguments(s, main, im, env)
 	for _, name := range slices.Sorted(maps.Keys(env)) {
 		c.Env = append(c.Env, name+"="+env[name])
 	}
-	for _, other := range slices.Sorted(maps.Keys(s.DependsOn)) {
-		if s.DependsOn[other].Condition == types.ServiceConditionCompletedSuccessfully {
-			m.note("left out of %s: waiting until %s has completed", s.Name, other)
-		}
+	for _, other := range project.Services {
+		c.Job = c.Job || other.DependsOn[s.Name].Condition == types.ServiceConditionCompletedSuccessfully
 	}
 	if len(s.Ports) > 0 {
 		c.Port = int(s.Ports[0].Target)
@@ -207,19 +222,24 @@ func aliases(s types.ServiceConfig, node string) []string {
 }
 
 // arguments returns the arguments with which a service starts its program.
-func (m *module) arguments(s types.ServiceConfig, main *pkg, im *image) []string {
+func (m *module) arguments(s types.ServiceConfig, main *pkg, im *image, env map[string]string) []string {
 	line := slices.Concat(im.entrypoint, im.cmd)
 	if s.Entrypoint != nil {
 		line = slices.Concat(s.Entrypoint, s.Command)
 	} else if s.Command != nil {
 		line = slices.Concat(im.entrypoint, s.Command)
 	}
-	if i := slices.Index(line, "-c"); i == 1 && len(line) == 3 && strings.HasSuffix(line[0], "sh") {
-		m.note("left out of %s: the shell; the test runs only the last command of %q", s.Name, line[2])
-		line, _ = shellwords.Parse(strings.TrimPrefix(strings.TrimSpace(line[2][strings.LastIndexAny(strings.TrimSpace(line[2]), ";&\n")+1:]), "exec "))
-		return line[min(len(line), 1):]
+	if len(line) >= 3 && strings.HasSuffix(line[0], "sh") && isFlag(line[1]) && strings.HasSuffix(line[1], "c") {
+		words, count := lastCommand(line[2], env)
+		if count != 1 {
+			m.note("left out of %s: the shell; the test runs only the last command of %q", s.Name, line[2])
+		}
+		line = words
+		if i := programIndex(line, main); i < 0 {
+			return line[min(len(line), 1):]
+		}
 	}
-	if i := slices.IndexFunc(line, func(word string) bool { return path.Base(word) == main.program() }); i >= 0 {
+	if i := programIndex(line, main); i >= 0 {
 		return line[i+1:]
 	}
 	if len(line) == 0 || im.file == "" && s.Entrypoint == nil && !strings.Contains(line[0], "/") || strings.HasPrefix(line[0], "-") {
@@ -231,6 +251,36 @@ func (m *module) arguments(s types.ServiceConfig, main *pkg, im *image) []string
 	return line[1:]
 }
 
+// programIndex returns where a command line names a program, other than as the value of a flag, or -1.
+func programIndex(line []string, main *pkg) int {
+	for i, word := range line {
+		if path.Base(word) == main.program() && !isFlag(word) && (i == 0 || !isFlag(line[i-1])) {
+			return i
+		}
+	}
+	return -1
+}
+
+var redirection = regexp.MustCompile(`\s\d?>>?\s*&?[\w/.-]+`)
+
+// lastCommand returns the words of the last command of a shell script, and the number of its commands.
+func lastCommand(script string, env map[string]string) (last []string, count int) {
+	script = strings.ReplaceAll(redirection.ReplaceAllString(continuation.ReplaceAllString(script, " "), ""), "\n", ";")
+	for parser := new(shellwords.Parser); parser.Position >= 0; script = string([]rune(script)[parser.Position+1:]) {
+		words, err := parser.Parse(script)
+		if err != nil {
+			return nil, 0
+		}
+		if len(words) > 0 {
+			last, count = slices.DeleteFunc(words, func(word string) bool { return word == "exec" }), count+1
+		}
+	}
+	for i, word := range last {
+		last[i] = expand(word, env, nil)
+	}
+	return last, count
+}
+
 // addImageFiles adds the volumes of an image, and the files that it copies from the module.
 func (m *module) addImageFiles(c *command, s types.ServiceConfig, im *image) {
 	context := m.root
@@ -240,22 +290,32 @@ func (m *module) addImageFiles(c *command, s types.ServiceConfig, im *image) {
 	for _, dir := range im.volumes {
 		c.Files = append(c.Files, fmt.Sprintf("Dir(%q)", dir))
 	}
-	for _, pair := range im.copies {
-		from, to := absolute(context, pair[0]), pair[1]
-		if info, err := os.Stat(from); err == nil && m.isConfiguration(from) {
-			if !info.IsDir() && (to == "." || strings.HasSuffix(to, "/")) {
-				to = path.Join(to, info.Name())
-			}
+	for _, cp := range im.copies {
+		from, to := absolute(context, cp.from), cp.to
+		if info, err := os.Stat(from); cp.intoDir && (err != nil || !info.IsDir()) {
+			to = path.Join(to, path.Base(cp.from))
+		}
+		switch {
+		case im.runs(path.Base(to)) && !cp.intoDir || im.runs(path.Base(cp.from)): // the program
+		case m.isConfiguration(from):
 			m.copyTo(c, from, to)
+		default:
+			m.note("left out of %s: the image's copy of %s", s.Name, cp.from)
 		}
 	}
 }
 
-// isConfiguration reports whether a path is in the repository or next to it, and is not the source code.
+// isConfiguration reports whether a path is in the repository, and is neither the source code nor a directory of local data.
 func (m *module) isConfiguration(name string) bool {
 	info, err := os.Stat(name)
-	return err == nil && (info.IsDir() || info.Mode().IsRegular()) && filepath.IsLocal(relative(filepath.Dir(m.root), name)) &&
+	return err == nil && (info.IsDir() && !m.ignored(name) || info.Mode().IsRegular()) && filepath.IsLocal(relative(m.top, name)) &&
 		!slices.ContainsFunc(m.mains, func(p *pkg) bool { return filepath.IsLocal(relative(name, p.Dir)) })
+}
+
+// ignored reports whether git ignores a path.
+func (m *module) ignored(name string) bool {
+	_, err := m.run(m.root, "git", "check-ignore", "--quiet", name)
+	return err == nil
 }
 
 // addMounts adds the volumes, configs and secrets of a service.
@@ -271,9 +331,12 @@ func (m *module) addMounts(c *command, project *types.Project, s types.ServiceCo
 		}
 	}
 	for _, v := range s.Volumes {
-		if _, err := os.Stat(v.Source); v.Type != types.VolumeTypeBind || err != nil && path.Ext(v.Target) == "" {
+		info, err := os.Stat(v.Source)
+		bound := v.Type == types.VolumeTypeBind && (err == nil || path.Ext(v.Target) != "")
+		if !bound || err == nil && info.IsDir() && !m.isConfiguration(v.Source) {
 			c.Files = append(c.Files, fmt.Sprintf("Dir(%q)", v.Target))
-		} else {
+		}
+		if bound {
 			mount(types.FileObjectConfig{File: v.Source}, v.Target)
 		}
 	}

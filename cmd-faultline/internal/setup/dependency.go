@@ -41,7 +41,8 @@ func (m *module) readModFile(kind, name string) (file modFile, err error) {
 }
 
 // createTestModule gives the test a go.mod of its own, so that the application's go.mod stays as it is. The
-// test sees the application, its workspace and its replacements as the application's own build does.
+// test sees the application, its workspace and its replacements as the application's own build does,
+// but not its vendor directory.
 func (m *module) createTestModule(from string) error {
 	app, err := m.readModFile("mod", filepath.Join(m.root, "go.mod"))
 	if err != nil {
@@ -132,6 +133,18 @@ func (m *module) tidy() error {
 	return m.create(filepath.Join(m.testDir, "go.work"), []byte("// This file keeps the test out of the surrounding workspace.\ngo "+goLine+"\n\nuse .\n"))
 }
 
+// noteUpgrades names the dependencies that the test builds in a newer version than production does.
+func (m *module) noteUpgrades() error {
+	app, err := m.readModFile("mod", filepath.Join(m.root, "go.mod"))
+	test, testErr := m.readModFile("mod", filepath.Join(m.testDir, "go.mod"))
+	for _, own := range app.Require {
+		if i := slices.IndexFunc(test.Require, func(v version) bool { return v.Path == own.Path && v != own }); i >= 0 {
+			m.note("the test builds with %s %s, and your go.mod has %s", own.Path, test.Require[i].Version, own.Version)
+		}
+	}
+	return errors.Join(err, testErr)
+}
+
 // update points an existing test at another faultline. A test from an earlier release is in the application's module.
 func (m *module) update(from string) error {
 	dir := m.testDir
@@ -145,12 +158,17 @@ func (m *module) update(from string) error {
 	if err != nil {
 		return err
 	}
+	for _, r := range before.Require { // so that they move to the same version
+		if name, ok := strings.CutPrefix(r.Path, repository+"services/"); ok && !strings.Contains(name, "/") {
+			m.Services = append(m.Services, &service{Package: name})
+		}
+	}
 	if err := m.require(from); err != nil {
 		return err
 	}
 	after, err := m.readModFile("mod", filepath.Join(dir, "go.mod"))
 	if after.Go != before.Go {
-		m.note("raised the go line of %s from %s to %s, which faultline needs", m.fromRoot(filepath.Join(dir, "go.mod")), before.Go, after.Go)
+		m.note("raised the go line of %s from %s to %s, which faultline needs; in a workspace, run go work use", m.fromRoot(filepath.Join(dir, "go.mod")), before.Go, after.Go)
 	}
 	return err
 }

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -33,6 +34,8 @@ type command struct {
 	Replicas int
 	Args     []string
 	Env      []string
+	WorkDir  string // empty for the root
+	Job      bool   // it runs to completion
 	Aliases  []string
 	Files    []string   // calls of Copy, File and Dir, as Go
 	After    []*command // start before it
@@ -94,6 +97,8 @@ func (m *module) plan(o Options) (err error) {
 	if err := m.loadPackages(); err != nil {
 		return err
 	}
+	up, _ := m.run(m.root, "git", "rev-parse", "--show-cdup") // empty outside a repository
+	m.top = filepath.Join(m.root, up)
 	if len(o.Command) > 0 {
 		return m.addCommandLine(o.Dir, o.Command)
 	}
@@ -125,15 +130,19 @@ func (m *module) addCommand(name string, main *pkg) *command {
 	return c
 }
 
-// addCommandLine adds a main package with arguments. Files that the arguments name are copied to its disk.
+// addCommandLine adds a main package with variables and arguments. Files that they name are copied to its disk.
 func (m *module) addCommandLine(dir string, line []string) error {
+	var env []string
+	for len(line) > 1 && strings.Contains(line[0], "=") {
+		env, line = append(env, line[0]), line[1:]
+	}
 	i := slices.IndexFunc(m.mains, func(p *pkg) bool { return p.Dir == absolute(dir, line[0]) || p.ImportPath == line[0] })
 	if i < 0 {
 		return fmt.Errorf("%s is no main package of this module; begin the command line with its directory, such as ./cmd/api", line[0])
 	}
 	c := m.addCommand("", m.mains[i])
-	c.Args, c.Port = line[1:], defaultPort
-	for _, arg := range c.Args {
+	c.Env, c.Args, c.Port = env, line[1:], defaultPort
+	for _, arg := range slices.Concat(c.Env, c.Args) {
 		name := arg[strings.IndexByte(arg, '=')+1:]
 		if info, err := os.Stat(absolute(dir, name)); err == nil && info.Mode().IsRegular() && !filepath.IsAbs(name) {
 			m.copyTo(c, absolute(dir, name), filepath.ToSlash(name))
@@ -142,9 +151,39 @@ func (m *module) addCommandLine(dir string, line []string) error {
 	return nil
 }
 
-// copyTo puts a file or directory on the disk of a command, whose working directory is the root.
+// copyTo puts a file or directory on the disk of a command.
 func (m *module) copyTo(c *command, from, to string) {
-	c.Files = append(c.Files, fmt.Sprintf("Copy(%q, %q)", m.fromTest(from), path.Join("/", to)))
+	if m.ignored(from) {
+		m.note("%s needs %s, which git ignores; give colleagues and CI a copy", c.Name, m.fromRoot(from))
+	}
+	c.Files = append(c.Files, fmt.Sprintf("Copy(%q, %q)", m.fromTest(from), inDir(c.WorkDir, to)))
+}
+
+var (
+	literal = regexp.MustCompile(`"([\w./*:-]+)"`)
+	// fileName finds the path in a flag, a variable, a URL or a pattern.
+	fileName = regexp.MustCompile(`^(?:.*=)?(?:file://)?([\w./-]+?)(?:/[^/]*\*.*)?$`)
+)
+
+// addNamedFiles copies the files and directories of the module that a command's arguments, variables or
+// source code name. It reports whether there are any.
+func (m *module) addNamedFiles(c *command) bool {
+	had := len(c.Files)
+	for _, text := range slices.Concat(c.Args, c.Env, m.search(c.main, literal)) {
+		match := fileName.FindStringSubmatch(text)
+		if match == nil {
+			continue
+		}
+		for _, extension := range []string{"", ".yaml", ".yml", ".toml", ".json", ".env"} { // libraries such as viper add one
+			to := inDir(c.WorkDir, match[1]+extension)
+			from := filepath.Join(m.root, strings.TrimPrefix(to, c.WorkDir+"/"))
+			has := slices.ContainsFunc(c.Files, func(call string) bool { return strings.Contains(call, strconv.Quote(to)) })
+			if !has && from != m.testDir && filepath.Base(from) != ".git" && m.isConfiguration(from) {
+				m.copyTo(c, from, to)
+			}
+		}
+	}
+	return len(c.Files) > had
 }
 
 // defaultPort stands for the port of a server that has not been seen to listen.
@@ -196,11 +235,24 @@ func relative(dir, name string) string {
 	return filepath.ToSlash(name)
 }
 
+// Hosts returns the names of a command's nodes.
+func (c *command) Hosts() (names []string) {
+	if c.Replicas == 1 {
+		return []string{c.Name}
+	}
+	for i := range c.Replicas {
+		names = append(names, fmt.Sprint(c.Name, "-", i))
+	}
+	return names
+}
+
 // describeClient says what the test's client does with a command.
 func (c *command) describeClient() string {
 	switch {
+	case c.HTTP && c.Paths == nil:
+		return fmt.Sprintf("; no known path on port %d succeeds over plain HTTP, so give its client a request that does", c.Port)
 	case c.HTTP:
-		return fmt.Sprintf("; its client gets %s on port %d", cmp.Or(strings.Join(c.Paths, ", "), "/"), c.Port)
+		return fmt.Sprintf("; its client gets %s on port %d", strings.Join(c.Paths, ", "), c.Port)
 	case c.Port != 0:
 		return fmt.Sprintf("; its client connects to port %d", c.Port)
 	}

@@ -42,6 +42,11 @@ func (d *deployment) UsesHTTP() bool {
 	return len(d.Commands) == 0 || slices.ContainsFunc(d.Commands, func(c *command) bool { return c.HTTP })
 }
 
+// KnowsPaths reports whether every HTTP client has paths that have succeeded.
+func (d *deployment) KnowsPaths() bool {
+	return len(d.Commands) > 0 && !slices.ContainsFunc(d.Commands, func(c *command) bool { return c.HTTP && c.Paths == nil })
+}
+
 // UsesTCP reports whether the test has a client that only connects.
 func (d *deployment) UsesTCP() bool {
 	return slices.ContainsFunc(d.Commands, func(c *command) bool { return c.Port != 0 && !c.HTTP })
@@ -76,6 +81,11 @@ type finding struct {
 	Ports    []port
 }
 
+// broken reports whether the command has failed to start. A worker need not listen if another command does.
+func (f finding) broken(anyListens bool) bool {
+	return len(f.Ports) == 0 && (f.Restarts || !anyListens)
+}
+
 type port struct {
 	Number         int
 	Loopback, HTTP bool
@@ -103,16 +113,21 @@ func (m *module) survey() error {
 			}
 		}
 	}
-	if _, err := m.writeTest("survey_test.go.tmpl"); err != nil {
+	m.note("starting the application in a simulation, to see where it listens")
+	findings, anyListens, err := m.observe()
+	again := false
+	for i, c := range m.Commands {
+		if err == nil && findings[i].broken(anyListens) && m.addNamedFiles(c) {
+			m.note("%s does not start; trying again with the files that it names", c.Name)
+			again = true
+		}
+	}
+	if again {
+		findings, anyListens, err = m.observe()
+	}
+	if err != nil {
 		return err
 	}
-	m.note("starting the application in a simulation, to see where it listens")
-	output, _ := m.goTest("FAULTLINE_SEEDS=1", "FAULTLINE_CHECK_DETERMINISM=0")
-	findings := make([]finding, len(m.Commands))
-	if match := surveyLine.FindStringSubmatch(output); match != nil {
-		_ = json.Unmarshal([]byte(match[1]), &findings) // the survey has written it
-	}
-	anyListens := slices.ContainsFunc(findings, func(f finding) bool { return len(f.Ports) > 0 })
 	var kept []*command
 	for i, c := range m.Commands {
 		if c.guessed && anyListens && len(findings[i].Ports) == 0 {
@@ -123,14 +138,27 @@ func (m *module) survey() error {
 		kept = append(kept, c)
 	}
 	m.Commands = kept
-	return m.ctx.Err()
+	return nil
+}
+
+// observe runs the survey once. It returns a finding for each command, and whether any command listens.
+func (m *module) observe() ([]finding, bool, error) {
+	if _, err := m.writeTest("survey_test.go.tmpl"); err != nil {
+		return nil, false, err
+	}
+	output, _ := m.goTest("FAULTLINE_SEEDS=1", "FAULTLINE_CHECK_DETERMINISM=0")
+	findings := make([]finding, len(m.Commands))
+	if match := surveyLine.FindStringSubmatch(output); match != nil {
+		_ = json.Unmarshal([]byte(match[1]), &findings) // the survey has written it
+	}
+	return findings, slices.ContainsFunc(findings, func(f finding) bool { return len(f.Ports) > 0 }), m.ctx.Err()
 }
 
 // learn chooses the port and the paths of a command. A command that should listen and does not gets a probe
 // anyway, so that the test reports it.
 func (m *module) learn(c *command, f finding, anyListens bool) {
 	if c.Paths = nil; len(f.Ports) == 0 {
-		if f.Restarts || !anyListens {
+		if f.broken(anyListens) && !c.Job {
 			c.Port = cmp.Or(c.Port, defaultPort)
 		}
 		c.HTTP = c.Port != 0

@@ -34,6 +34,7 @@ type module struct {
 	deployment
 	ctx      context.Context
 	root     string
+	top      string // of the repository; the test copies no file from outside
 	testDir  string
 	packages []*pkg
 	mains    []*pkg
@@ -71,6 +72,9 @@ func Init(ctx context.Context, o Options) error {
 func (m *module) init(o Options) error {
 	name := filepath.Join(m.testDir, testFile)
 	if _, err := os.Lstat(name); err == nil {
+		if o.Compose != "" || len(o.Command) > 0 {
+			return fmt.Errorf("%s exists; remove %s, or name another directory with --dir", m.fromRoot(name), m.fromRoot(m.testDir))
+		}
 		m.note("kept %s", m.fromRoot(name))
 		return m.update(o.From)
 	}
@@ -104,10 +108,13 @@ func (m *module) init(o Options) error {
 	if err != nil {
 		return err
 	}
+	if err := m.noteUpgrades(); err != nil {
+		return err
+	}
 	for _, c := range m.Commands {
 		m.note("%s runs %s%s", c.Name, c.main.ImportPath, c.describeClient())
 	}
-	m.note("wrote %s, in a module of its own; go test ./... does not include it", m.fromRoot(name))
+	m.note("wrote %s, in a module of its own; go test ./... does not include it, so add go test -C %s to your CI", m.fromRoot(name), m.fromRoot(m.testDir))
 	if err := m.try(source); err != nil {
 		return err
 	}

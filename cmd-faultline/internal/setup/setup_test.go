@@ -140,8 +140,8 @@ func TestChoosesServers(t *testing.T) {
 }
 
 func TestCommandLine(t *testing.T) {
-	test, _ := planned(t, Options{Dir: shop(t, "conf/a.yml", "", "compose.yaml", "not read"), Command: []string{".", "--config=conf/a.yml", `"quoted"`}})
-	wantAll(t, test, `w.Command("shop", "..", "--config=conf/a.yml", "\"quoted\""). Copy("../conf/a.yml", "/conf/a.yml"). Ready(`)
+	test, _ := planned(t, Options{Dir: shop(t, "conf/a.yml", "", "compose.yaml", "not read"), Command: []string{"A=1", ".", "--config=conf/a.yml", `"quoted"`}})
+	wantAll(t, test, `w.Command("shop", "..", "--config=conf/a.yml", "\"quoted\""). Env( "A=1", ). Copy("../conf/a.yml", "/conf/a.yml"). Ready(`)
 }
 
 func TestCompose(t *testing.T) {
@@ -168,6 +168,7 @@ services:
   db: {image: "postgres:17", environment: [POSTGRES_USER=shop], volumes: ["./sql:/docker-entrypoint-initdb.d"]}
   cache: {image: redis, command: redis-server --requirepass s3cret --appendonly yes, container_name: shop-cache}
   broker: {image: apache/kafka}
+  broker2: {image: apache/kafka}
   files: {image: quay.io/minio/minio, environment: ["MINIO_DEFAULT_BUCKETS=one:public,two"]}
   proxy: {image: nginx}
   debug: {image: busybox, profiles: [debug]}
@@ -177,13 +178,36 @@ configs: {greeting: {content: hello}}
 	wantAll(t, test,
 		`postgres.Add(w, "db", postgres.Options{User: "shop", Database: "shop", Migrations: "../sql"})`,
 		`redis.Add(w, "cache", redis.Options{Password: "s3cret", Persistent: true}) w.Alias("shop-cache", `,
-		`kafka.Add(w, "broker", kafka.Options{Port: 29092})`,
+		`kafka.Add(w, "broker", kafka.Options{Port: 29092}) w.Alias("broker2", `,
 		`s3.Add(w, "files", s3.Options{Port: 9000, Buckets: []string{"one", "two"}})`,
-		`workerCmd := w.Command("jobs", "../cmd/worker", "-v"). Alias("worker") w.Commands(2, "web", "../cmd/api", "serve", "--name", "a b").`,
-		`Env( "ADDR=:80", "BROKER=broker:29092", "MODE=compose", "TOKEN=none", ). Copy("../static", "/static"). Copy("../conf/api.yml", "/etc/api.yml"). Dir("/data"). `+
-			`File("/greeting", "hello"). StartAfter(workerCmd.Nodes()...). Ready(faultline.Listens(80))`)
+		`workerCmd := w.Command("jobs", "../cmd/worker", "-v"). Alias("worker"). Job() w.Commands(2, "web", "../cmd/api", "serve", "--name", "a b").`,
+		`Env( "ADDR=:80", "BROKER=broker:29092", "MODE=compose", "TOKEN=none", ). Copy("../static", "/static"). Copy("../conf/api.yml", "/etc/api.yml"). Dir("/data"). Dir("/src"). `+
+			`File("/greeting", "hello"). StartAfter(workerCmd.Nodes()...). Ready(faultline.Listens(80))`, `addClient(w, "web-1", dial, "web-1:80")`)
 	wantAll(t, said, "left out the service proxy", "left out the service debug", "left out of web: missing.env", "left out of web: the mount at /src",
-		"left out of web: cap_add", "waiting until worker has completed", "left out of worker: the shell")
+		"left out of web: cap_add", "left out of worker: the shell")
+}
+
+func TestComposeDetails(t *testing.T) {
+	const stages = "FROM golang AS build\nWORKDIR /src\nFROM debian AS base\nARG P=81\nENV PORT=$P\nWORKDIR /app\nFROM --platform=linux/amd64 base AS last\n"
+	for _, c := range []struct{ dockerfile, settings, others, want string }{
+		{dockerfile: "CMD exec ./shop -p $PORT -h ${HOST:-any}", want: `"..", "-p", "81", "-h", "any"). Env( "PORT=81", ). WorkDir("/app")`},
+		{dockerfile: "COPY --chown=1 a.yml sql/1.sql ./", want: `Copy("../a.yml", "/app/a.yml"). Copy("../sql/1.sql", "/app/1.sql")`},
+		{dockerfile: "COPY --from=build /src/sql db", want: `Copy("../sql", "/app/db")`},
+		{dockerfile: "COPY . .", want: "left out of shop: the image's copy of ."},
+		{dockerfile: `ENTRYPOINT ["/server"]`, settings: "command: --data /var/lib/shop -v", want: `"..", "--data", "/var/lib/shop", "-v")`},
+		{settings: `command: [sh, -ec, " echo é && shop 'a?b&c' $$PORT 2>&1"]`, want: `"..", "a?b&c", "81")`},
+		{settings: "environment: [KEY]", want: "the variable KEY, which has no value"},
+		{settings: `volumes: ["./data:/data"]`, want: `Dir("/data")`},
+		{settings: `volumes: ["..:/all", "/etc/passwd:/etc/users"]`, want: "left out of shop: the mount at /etc/users"},
+		{others: `db: {image: postgres, volumes: ["./sql/1.sql:/docker-entrypoint-initdb.d/1.sql"]}`, want: `Migrations: "../sql/1.sql"`},
+		{others: `db: {image: postgres}, up: {image: migrate/migrate, depends_on: [db], volumes: ["./sql:/m"]}`, want: `Migrations: "../sql"`},
+	} {
+		dir := shop(t, "a.yml", "", "sql/1.sql", "", "data/live.db", "", ".gitignore", "data", "Dockerfile", stages+c.dockerfile,
+			"compose.yaml", "services: {shop: {build: ., "+c.settings+"}, "+c.others+"}")
+		mustRun(t, dir, "git", "init", "--quiet")
+		test, said := planned(t, Options{Dir: dir})
+		wantAll(t, test+said, c.want)
+	}
 }
 
 func TestFailureChangesNothing(t *testing.T) {
