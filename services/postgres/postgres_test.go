@@ -140,6 +140,7 @@ func TestWrongOptions(t *testing.T) {
 		`1_a.sql:3: syntax error at or near "TABEL" (SQLSTATE 42601)`: {Migrations: directory(t, "1_a.sql", "SELECT 'ä';\n\nCREATE TABEL t ()")},
 		`1_a.sql:4: division by zero`:                                 {Migrations: directory(t, "1_a.sql", "-- +goose NO TRANSACTION\nSELECT 1;\n\nSELECT 1/0;\nSELECT 2;")},
 		"Options.Locale must be a UTF-8 locale":                       {Locale: "xx_YY.UTF-8"},
+		`2.sql: division by zero`:                                     {Migrations: directory(t, "1.sql", "no SQL", "2.sql", "SELECT 1/0") + "/2.sql"},
 		"has no .sql files; ":                                         {Migrations: directory(t)},
 		"no such file or directory; name a directory":                 {Migrations: "missing"},
 		"Options.Schema: COPY FROM STDIN has no input":                {Schema: "CREATE TABLE t (n int); COPY t FROM STDIN"},
