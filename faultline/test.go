@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -123,6 +124,9 @@ func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) 
 	s.Run()
 	s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
 	outcome.Schedules = s.Schedules()
+	for _, r := range slices.Concat(x.System.Remarks, s.Remarks()) {
+		outcome.Warnings = append(outcome.Warnings, r.Text)
+	}
 	return "", ""
 }
 
@@ -150,12 +154,19 @@ func init() {
 func runExisting(t *testing.T, s *suite.Settings) {
 	t.Helper()
 	outcome := suite.Outcome{Package: gotest.Find(t.Name()).Package, Test: t.Name()}
-	defer func() {
-		if outcome.Failed, outcome.Skipped = t.Failed(), t.Skipped(); env.WorkerOf == "" {
-			if err := s.Record(outcome); err != nil {
-				fmt.Fprintln(os.Stderr, "faultline:", err)
-			}
+	record := func(o suite.Outcome) {
+		if env.WorkerOf != "" {
+			return
 		}
+		if err := s.Record(o); err != nil {
+			fmt.Fprintln(os.Stderr, "faultline:", err)
+		}
+	}
+	record(suite.Outcome{Package: outcome.Package, Test: outcome.Test, Failed: true, Unfinished: true})
+	returned := false // or else it has panicked, failed or been skipped
+	defer func() {
+		outcome.Failed, outcome.Skipped = t.Failed() || !returned && !t.Skipped(), t.Skipped()
+		record(outcome)
 	}()
 	opt := Options{VaryStart: true}
 	if s.WarnOnLeaks {
@@ -165,4 +176,5 @@ func runExisting(t *testing.T, s *suite.Settings) {
 	if outcome.NotSimulated, outcome.Failure = runTest(t, opt, test, &outcome); outcome.NotSimulated != "" {
 		t.Skip("not simulated: " + outcome.NotSimulated)
 	}
+	returned = true
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -27,7 +28,7 @@ type Settings struct {
 	Outcomes    string        `json:"-"` // file to which each test appends its Outcome
 	Run, Skip   string        // the patterns of go test, for subtests
 	WarnOnLeaks bool          // a leak does not fail a test
-	Timeout     time.Duration // of go test, or 0
+	Timeout     time.Duration // of go test; 0 if it is not given, and negative for none
 	Command     []string      // what replays a test, up to its -run flag
 	Args        []string      // -args and what follows it
 	Work        string        // GOWORK as the user had set it
@@ -61,7 +62,9 @@ func Tests() int {
 type Outcome struct {
 	Package, Test   string
 	Failed, Skipped bool
+	Unfinished      bool       // it has begun; its next outcome replaces this one, unless its process dies
 	Schedules       *Schedules // what a test that passes has covered; may be nil
+	Warnings        []string   // about its runs, which go test shows only with -v
 	NotSimulated    string     // why the test cannot run in a simulation; empty if it can
 	Failure         string     // how it has failed for that reason
 }
@@ -86,6 +89,9 @@ func (s *Settings) Recorded() (list []Outcome, err error) {
 		if err := json.Unmarshal(line, &o); err != nil {
 			return nil, fmt.Errorf("%s: %w", s.Outcomes, err)
 		}
+		list = slices.DeleteFunc(list, func(old Outcome) bool {
+			return old.Unfinished && !o.Unfinished && old.Package == o.Package && old.Test == o.Test
+		})
 		list = append(list, o)
 	}
 	return list, nil

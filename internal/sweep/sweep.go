@@ -205,6 +205,9 @@ func (s *Sweep) Charge(x *run.Result) {
 // Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
 func (s *Sweep) Schedules() *suite.Schedules { return s.summary.Schedules }
 
+// Remarks returns what the summary says about the programs.
+func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
+
 // noteSchedules completes the claim of an ordinary test, or takes it back if the test has failed.
 func (s *Sweep) noteSchedules() {
 	if s.budget == nil {

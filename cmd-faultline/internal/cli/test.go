@@ -61,17 +61,27 @@ func (s *session) test(args []string) error {
 	return nil
 }
 
-// writeOutcomes lists the tests that are not simulated with their failures, and counts all tests.
+// writeOutcomes lists warnings, and the tests that are not simulated with their failures. It counts all tests.
 func writeOutcomes(w io.Writer, outcomes []suite.Outcome) {
 	var passed, failed, skipped, refused int
+	warned := map[string]bool{}
 	for _, o := range outcomes {
+		for _, text := range o.Warnings {
+			if !warned[text] {
+				warned[text] = true
+				fmt.Fprintln(w, artifact.Visible(fmt.Sprintf("warning, first in %s %s: %s", o.Package, o.Test, text)))
+			}
+		}
 		switch {
 		case o.NotSimulated != "":
 			refused++
 			fmt.Fprintln(w, artifact.Visible(fmt.Sprintf("not simulated: %s %s: %s", o.Package, o.Test, o.NotSimulated)))
-			failure, _, _ := strings.Cut(o.Failure, "\n\n") // stacks and the log follow
+			failure, _, _ := strings.Cut(o.Failure, "\n\n") // stacks follow
+			if _, log, ok := strings.Cut(o.Failure, "\nthe test has logged:\n"); ok {
+				failure += "\n" + strings.TrimPrefix(log, failure+"\n")
+			}
 			for line := range strings.Lines(failure) {
-				fmt.Fprintln(w, "    "+artifact.Visible(strings.TrimSpace(line)))
+				fmt.Fprintln(w, "    "+artifact.Visible(strings.Join(strings.Fields(line), " ")))
 			}
 		case o.Failed:
 			failed++

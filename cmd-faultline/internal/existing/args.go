@@ -1,6 +1,7 @@
 package existing
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -18,7 +19,7 @@ type Request struct {
 	Args        []string      // -args and what follows it
 	Run, Skip   string        // patterns of go test
 	Settings    []string      // FAULTLINE_ variables that flags stand for, as NAME=value
-	Timeout     time.Duration // 0 for none
+	Timeout     time.Duration // 0 if it is not given, and negative for none
 	WarnOnLeaks bool
 }
 
@@ -110,6 +111,7 @@ func (r *Request) set(name, value string, hasValue bool) error {
 		if r.Timeout, err = time.ParseDuration(value); err != nil {
 			return fmt.Errorf("-timeout is %q; it must be a duration such as 30s", value)
 		}
+		r.Timeout = cmp.Or(r.Timeout, -1)
 	case name == "leaks":
 		if value != "warn" && value != "fail" {
 			return fmt.Errorf("--leaks is %q; use fail or warn", value)

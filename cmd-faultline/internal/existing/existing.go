@@ -48,7 +48,7 @@ func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writ
 	env = append(env, r.Settings...)
 	err = testbinary.Test(ctx, testbinary.Options{
 		// Runs have a watchdog of their own, and the go command does not know what simulated tests read.
-		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + r.Timeout.String(), "-count=1"}, r.Flags, r.selection(), []string{"-overlay=" + overlay}),
+		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + max(r.Timeout, 0).String(), "-count=1"}, r.Flags, r.selection(), []string{"-overlay=" + overlay}),
 		Packages: slices.Concat(r.Packages, r.Args),
 		Log:      stderr,
 	}, env, stdout, stderr)

@@ -29,11 +29,11 @@ func TestVerdicts(t *testing.T) {
 		if verdictOf(o) != want {
 			t.Errorf("%s: %s, want %s", o.Test, verdictOf(o), want)
 		}
-		aside.WriteString(o.NotSimulated + "\n" + o.Failure + "\n")
+		aside.WriteString(o.NotSimulated + "\n" + o.Failure + "\nwarning: " + strings.Join(o.Warnings, "\nwarning: "))
 	}
 	for _, text := range []string{
-		"the clock starts at 23:59:59.99", "timers keep firing", "has waited at verdicts_test.go:30", "C code of example.com/verdicts ran",
-		`C code of example.com/verdicts called open("by-c")`, `called fopen("by-c")`, "no collection was counted", "calls runtime.GC at verdicts_test.go:",
+		"the clock starts at 23:59:59.99", "timers keep firing", "has waited at verdicts_test.go:31", "warning: C code of example.com/verdicts ran",
+		`C code of example.com/verdicts called open("by-c")`, `called fopen("by-c")`, "no allocation was counted", "calls runtime.GC at memory_test.go:",
 	} {
 		if !strings.Contains(out+aside.String(), text) {
 			t.Errorf("the output does not have %q", text)
@@ -42,8 +42,15 @@ func TestVerdicts(t *testing.T) {
 	if _, err := os.Stat(filepath.Join(dir, "by-c")); err == nil {
 		t.Error("C code has written a real file")
 	}
+	if verdicts(result)["TestFailsWithItsProcess"] == "" {
+		t.Error("a test whose process dies has no verdict")
+	}
 	if t.Failed() || len(result.Outcomes) == 0 {
 		t.Fatal(out, &aside)
+	}
+
+	if result, out := run(t, dir, "-timeout=3s", "-tags=slow", "-run=TestOutlastsTimeout"); !result.Failed || !strings.Contains(out, "slow_test.go:17") {
+		t.Errorf("the timeout does not name the line that waits:\n%s", out)
 	}
 
 	t.Setenv("FAULTLINE_KEEP_GOING", "1")

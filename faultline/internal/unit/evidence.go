@@ -1,11 +1,14 @@
 package unit
 
 import (
-	"cmp"
 	"os/exec"
+	"path"
 	"regexp"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/hmdsefi/faultline/internal/run/failure"
 	"github.com/hmdsefi/faultline/kernel"
@@ -19,58 +22,107 @@ func (u *Test) NotSimulated() string {
 	if f == nil {
 		return refusalIn(u.Log(nil))
 	}
-	causes := u.causes
-	if f.Kind == kernel.KindPanic && len(causes) > 0 { // package testing marks the test as failed, too
-		causes = causes[:len(causes)-1]
-	}
-	for _, c := range causes {
-		if cmp.Or(refusalIn(c.logged), c.memory) == "" {
-			return ""
+	statistics, collector := sync.OnceValue(statisticsFlow), sync.OnceValue(collectorFlow)
+	explain := func(c cause) string {
+		switch {
+		case c.refusal != "":
+			return c.refusal
+		case c.statistics != "" && slices.ContainsFunc(c.places, statistics().reaches):
+			return c.statistics
+		case c.collector != "" && slices.ContainsFunc(c.places, collector().reaches):
+			return c.collector
 		}
+		return ""
+	}
+	if slices.ContainsFunc(u.causes, func(c cause) bool { return explain(c) == "" }) {
+		return ""
 	}
 	first, _, _ := strings.Cut(f.Message, "\n")
 	switch {
 	case f.Kind == failure.KindUser && len(u.causes) > 0:
-		return cmp.Or(refusalIn(u.causes[0].logged), u.causes[0].memory)
-	case f.Kind == simgo.KindRealIO:
+		return explain(u.causes[0])
+	case f.Kind == simgo.KindRealIO && !strings.HasPrefix(first, "C code of "): // C code would lose data in silence
 		return first
-	case f.Kind == kernel.KindFatal: // the reason for an exit is not known, so any refusal of the run counts
-		return refusalIn(f.Message)
+	case f.Kind == kernel.KindFatal:
+		return refusalIn(u.printed)
 	case f.Kind == kernel.KindPanic && strings.Contains(first, "from within a synctest bubble"):
 		return "it uses testing/synctest, which has a virtual clock of its own"
 	case f.Kind == kernel.KindPanic:
 		return refusalIn(first)
 	case f.Kind == simgo.KindDeadlock || f.Kind == failure.KindLimit:
-		return u.awaitedCollector()
+		return explain(u.memoryCause(placesIn(f.Message)))
 	}
 	return ""
 }
 
-// cause is what was known when a test failed for a reason of its own, and not because a subtest did.
+// cause is what was known when a check of a test failed. Its texts are empty if they do not apply.
 type cause struct {
-	logged string // last
-	memory string // how it had relied on the real garbage collector, or ""
+	test                  string
+	places                []place // of the check and its callers
+	refusal               string  // what the test has asked for in vain
+	statistics, collector string  // how the run has relied on real memory
 }
 
-// noteCause is called when a test fails, with what it has logged last.
+// place is a line of a test file.
+type place struct {
+	file string
+	line int
+}
+
+// noteCause is called on the goroutine that fails a test, with what the test has logged last.
 func (u *Test) noteCause(e entry) {
-	if e.test == "" || slices.ContainsFunc(u.failed, func(name string) bool { return strings.HasPrefix(name, e.test+"/") }) {
-		return
+	var pcs [64]uintptr
+	var places []place
+	for frames, fails := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])]), false; ; {
+		f, more := frames.Next()
+		if fails && (f.Function == fail || strings.HasPrefix(f.Function, "testing.tRunner")) {
+			return // package testing passes on the failure of a subtest, or a panic
+		}
+		if fails = f.Function == fail; strings.HasSuffix(f.File, "_test.go") {
+			places = append(places, place{path.Base(f.File), f.Line})
+		}
+		if !more {
+			break
+		}
 	}
-	c := cause{e.text, u.awaitedCollector()}
-	if _, _, at := u.runtime.MemoryUse(); strings.Contains(at, "_test.go:") { // libraries read them for their metrics
-		c.memory = "it reads memory statistics at " + at + ", and those are made up"
+	c := u.memoryCause(places)
+	c.test, c.refusal = e.test, refusalIn(e.text)
+	// After a refused call the same test goes on without its result, so its later checks fail too.
+	if !slices.ContainsFunc(u.causes, func(old cause) bool {
+		return old.test == c.test && (old.refusal != "" || slices.Equal(old.places, places))
+	}) {
+		u.causes = append(u.causes, c)
 	}
-	u.causes = append(u.causes, c)
 }
 
-// awaitedCollector returns the evidence that the test has expected a finalizer to run, or "".
-func (u *Test) awaitedCollector() string {
-	collected, finalizer, _ := u.runtime.MemoryUse()
-	if collected == "" || finalizer == "" {
-		return ""
+const fail = "testing.(*common).Fail"
+
+// memoryCause returns a cause that says how the run has relied on real memory so far.
+func (u *Test) memoryCause(places []place) cause {
+	c := cause{places: places}
+	collected, finalizer, statistics := u.runtime.MemoryUse()
+	if strings.Contains(statistics, "_test.go:") { // libraries read them for their metrics
+		c.statistics = "it reads memory statistics at " + statistics + ", and those are made up"
 	}
-	return "it calls runtime.GC at " + collected + ", but the finalizer, cleanup or weak pointer from " + finalizer + " is never collected"
+	if collected != "" && finalizer != "" {
+		c.collector = "it calls runtime.GC at " + collected + ", but the finalizer, cleanup or weak pointer from " + finalizer + " is never collected"
+	}
+	return c
+}
+
+var placePattern = regexp.MustCompile(`([^\s/]+_test\.go):(\d+)`)
+
+// placesIn returns the places in the stacks of the test functions that a message lists, or else in all its stacks.
+func placesIn(message string) (places []place) {
+	stacks := strings.Split(message, "\n\n")
+	if tests := slices.DeleteFunc(slices.Clone(stacks), func(s string) bool { return !strings.Contains(s, "testing.tRunner") }); len(tests) > 0 {
+		stacks = tests
+	}
+	for _, m := range placePattern.FindAllStringSubmatch(strings.Join(stacks, "\n"), -1) {
+		line, _ := strconv.Atoi(m[2]) // the pattern has only digits
+		places = append(places, place{m[1], line})
+	}
+	return places
 }
 
 // missingProgram matches the error of package os/exec for a program that is not on the node.

@@ -2,6 +2,7 @@
 package unit
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"runtime"
@@ -48,6 +49,7 @@ type Test struct {
 	failed  []string // names of the tests that have failed
 	first   entry    // what the first of them logged last
 	causes  []cause  // of their failures
+	printed string   // last, by the program
 	began   bool
 	skipped bool
 	ended   bool // the test and its cleanups have
@@ -66,6 +68,11 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 	rt.RestartDelay = -1
 	rt.MustFinish = func(*kernel.Node) bool { return true }
 	rt.FailStop = func(*kernel.Node, string) bool { return u.late }
+	show := rt.OnOutput
+	rt.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
+		u.printed = string(b)
+		return show(n, stream, b)
+	}
 	start, main := rt.Fork, func() { u.run(u.Body) }
 	if u.Body == nil {
 		start, main = rt.Main, u.testMain
@@ -98,12 +105,14 @@ func (u *Test) report(test string, event int, text string) {
 		u.log = append(u.log, entry{test, text})
 	case event == skipped:
 		u.skipped = true
-	case !slices.Contains(u.failed, test):
+	default:
 		last := entry{test, "the test called Fail or FailNow"}
 		if n := len(u.log); n > 0 && u.log[n-1].test == test {
 			last = u.log[n-1]
 		}
-		u.noteCause(last)
+		if u.noteCause(last); slices.Contains(u.failed, test) {
+			return
+		}
 		if u.failed = append(u.failed, test); len(u.failed) > 1 {
 			return
 		}
@@ -161,7 +170,14 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	if f.Kind == simgo.KindLeak {
 		f.Message += "\n\nend them before the test ends, or allow leaks with Options.Leaks or faultline test --leaks=warn"
 	}
-	if log := u.Log(u.failed); log != "" && log != f.Message {
+	log := u.Log(u.failed)
+	if log == f.Message {
+		log = ""
+	}
+	if c := u.memoryCause(nil); c.collector+c.statistics != "" {
+		f.Message += "\n\nperhaps the test needs real memory: " + cmp.Or(c.collector, c.statistics)
+	}
+	if log != "" {
 		f.Message += "\n\nthe test has logged:\n" + log
 	}
 	return result
@@ -201,6 +217,9 @@ func (u *Test) judge() {
 	case u.late:
 	case len(exits) > 0 && (exits[0].Code != 0 || u.began && !u.ended):
 		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
+		if u.printed != "" {
+			u.sim.Failure().Message += "\nit printed last: " + strings.TrimSpace(u.printed)
+		}
 	case u.exited:
 		u.skipped = u.skipped || !u.began
 	case more:

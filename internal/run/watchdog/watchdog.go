@@ -101,16 +101,23 @@ func runningChecker(stack string) string {
 	return ""
 }
 
-// StuckStacks returns the stacks of the goroutines that run the simulation and
-// are not just waiting to be resumed.
+// StuckStacks returns the stacks of the goroutines that run the simulation and are not just waiting to
+// be resumed. If the simulation runs the body of a test, it returns the stacks of the body and its subtests.
 func StuckStacks() string {
-	var out []string
-	for _, g := range strings.Split(allStacks(new([]byte)), "\n\n") {
-		head, body, _ := strings.Cut(g, "\n")
-		ours := strings.Contains(body, "faultline.runConfig.simulate(") || strings.Contains(body, "kernel.(*Proc).run(")
-		if ours && !strings.Contains(head, "[coroutine") {
-			out = append(out, g)
+	var simulator, body []string
+	all := allStacks(new([]byte))
+	for _, g := range strings.Split(all, "\n\n") {
+		head, frames, _ := strings.Cut(g, "\n")
+		switch {
+		case strings.Contains(head, "[coroutine"):
+		case strings.Contains(frames, "faultline.runConfig.simulate(") || strings.Contains(frames, "kernel.(*Proc).run("):
+			simulator = append(simulator, g)
+		case strings.Contains(frames, "testing.tRunner(") && !strings.HasPrefix(frames, "testing.") && !strings.Contains(frames, "faultline.runConfig."):
+			body = append(body, g)
 		}
 	}
-	return strings.Join(out, "\n\n")
+	if len(body) > 0 && strings.Contains(all, "unit.(*Test).Simulate(") {
+		return strings.Join(body, "\n\n")
+	}
+	return strings.Join(simulator, "\n\n")
 }

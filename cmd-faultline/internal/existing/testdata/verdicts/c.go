@@ -15,6 +15,7 @@ static int act(int what) {
 	case 1: return open("by-c", O_WRONLY | O_CREAT, 0600);
 	case 2: return socket(AF_UNIX, SOCK_STREAM, 0);
 	case 3: return unlink("go.mod");
+	case 5: _exit(3);
 	case 4: return pthread_create(&thread, 0, create, "by-c") || pthread_join(thread, 0);
 	}
 	return close(open("go.mod", O_RDONLY));

@@ -8,7 +8,8 @@ func TestCReads(t *testing.T) {
 	}
 }
 
-func TestNeedsCFile(*testing.T)   { act(1) }
-func TestNeedsCSocket(*testing.T) { act(2) }
-func TestNeedsCUnlink(*testing.T) { act(3) }
-func TestNeedsCThread(*testing.T) { act(4) }
+func TestFailsWithCFile(*testing.T)      { act(1) }
+func TestFailsWithCSocket(*testing.T)    { act(2) }
+func TestFailsWithCUnlink(*testing.T)    { act(3) }
+func TestFailsWithCThread(*testing.T)    { act(4) }
+func TestFailsWithItsProcess(*testing.T) { act(5) }

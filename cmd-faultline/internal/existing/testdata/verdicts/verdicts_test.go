@@ -1,6 +1,7 @@
 package verdicts
 
 import (
+	"log"
 	"os/exec"
 	"runtime"
 	"strings"
@@ -93,17 +94,19 @@ func TestNeedsSyscall(t *testing.T) {
 	t.Run("refused", func(t *testing.T) { t.Fatal(syscall.Chroot("/")) })
 }
 
-func TestNeedsFinalizer(*testing.T) {
-	done := make(chan int)
-	runtime.AddCleanup(new([4]int), func(int) { close(done) }, 0)
-	runtime.GC()
-	<-done
+func TestFailsAfterRefusedSubtest(t *testing.T) {
+	t.Run("refused", func(t *testing.T) { t.Fatal(syscall.Chroot("/")) })
+	t.Fatal("a real bug")
 }
 
-func TestNeedsStatistics(t *testing.T) {
-	var m runtime.MemStats
-	runtime.GC()
-	if runtime.ReadMemStats(&m); m.NumGC == 0 {
-		t.Fatal("no collection was counted")
-	}
+func TestFailsBeforeRefusal(t *testing.T) {
+	t.Error("a real bug")
+	testing.AllocsPerRun(1, func() {})
 }
+
+func TestFailsByExit(*testing.T) {
+	_ = syscall.Chroot("/")
+	log.Fatal("a real bug")
+}
+
+func TestNeedsSyscallAndExits(*testing.T) { log.Fatal(syscall.Chroot("/")) }
