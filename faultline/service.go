@@ -3,6 +3,7 @@ package faultline
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -24,6 +25,9 @@ type Service struct {
 	NewHandler func(n *Node) kernel.Handler
 	// Faults are added to the random faults of a world that has any, see [fault.Dependency].
 	Faults fault.Rules
+	// Ignores reports the kinds of faults that do not reach the service. If such a fault hits the node, the
+	// summary warns. It may be nil.
+	Ignores func(fault.KindInfo) bool
 	// Work estimates the CPU time that a real server has used in the run. It must count the server's work
 	// instead of timing it, because it decides how many seeds run and how far a failure shrinks. It may be
 	// nil.
@@ -73,6 +77,20 @@ func (w *World) serviceRules() (rules fault.Rules) {
 		rules = append(rules, s.Faults...)
 	}
 	return rules
+}
+
+// remarkOnServices notes the faults that have hit a service in vain.
+func (w *World) remarkOnServices() {
+	for _, s := range w.services {
+		var kinds []fault.Kind
+		for _, f := range w.injector.Faults() {
+			if info, _ := f.Kind.Info(); s.Ignores != nil && s.Ignores(info) && slices.Contains(f.Nodes, s.name) && !slices.Contains(kinds, f.Kind) {
+				kinds = append(kinds, f.Kind)
+				w.programs.remarks = append(w.programs.remarks, run.Remark{Runs: 1, Text: fmt.Sprintf(
+					"not simulated: the effect of %s on the data of %s; aim that fault at another node", f.Kind, s.name)})
+			}
+		}
+	}
 }
 
 func (w *World) closeServices() {

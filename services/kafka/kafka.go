@@ -36,6 +36,9 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 	r := relay.New(fmt.Sprint(name, ":", cmp.Or(opt.Port, 9092)))
 	node := w.AddService(name, func() (faultline.Service, error) {
 		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("kafka: %s: %w", name, r.Forward())) }}
+		s.Ignores = func(k fault.KindInfo) bool {
+			return k.Area == fault.AreaClock || k.Area == fault.AreaDisk && k.Kind != fault.WipeDisk
+		}
 		if opt.Partitions < 0 || opt.Partitions > math.MaxInt32 {
 			return s, fmt.Errorf("kafka.Options.Partitions is %d; give a number from 1 to %d", opt.Partitions, math.MaxInt32)
 		}

@@ -22,12 +22,9 @@ import (
 func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	mu.Lock()
 	defer mu.Unlock()
-	cluster, err := clusterFor(opt)
+	cluster, err := clusterFor(opt, db.world.Saved(name))
 	if err != nil {
 		return faultline.Service{}, err
-	}
-	if saved, ok := db.world.Saved(name).(*server.Image); ok {
-		cluster = clusterOf(saved, cluster.version)
 	}
 	srv, err := cluster.start()
 	if err != nil {
@@ -39,7 +36,10 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 		Product: "PostgreSQL", Version: cluster.version,
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
 		Work:       func() time.Duration { return h.work },
-		Save:       func() (any, error) { return srv.Save() },
+		Save: func() (any, error) {
+			image, err := srv.Save()
+			return savedCluster{image, cluster.version}, err
+		},
 		Close: func() {
 			mu.Lock()
 			defer mu.Unlock()
@@ -73,8 +73,15 @@ var (
 	clusters      []*cluster                             // the most recently used is last
 )
 
-// clusterFor returns the cluster of the options. It applies their schema unless that was done before.
-func clusterFor(opt Options) (*cluster, error) {
+// clusterFor returns the cluster that a run has saved, or else the cluster of the options. It applies their
+// schema unless that was done before.
+func clusterFor(opt Options, saved any) (*cluster, error) {
+	if s, ok := saved.(savedCluster); ok {
+		if c := findCluster(clusterKey{saved: s.image}); c != nil {
+			return c, nil
+		}
+		return addCluster(&cluster{key: clusterKey{saved: s.image}, version: s.version, image: s.image}), nil
+	}
 	scripts, err := opt.scripts()
 	if err != nil {
 		return nil, err
@@ -108,12 +115,10 @@ func clusterFor(opt Options) (*cluster, error) {
 	return addCluster(&cluster{key: key, version: in.Version, image: image}), nil
 }
 
-// clusterOf returns the cluster of files that a run has saved.
-func clusterOf(saved *server.Image, version string) *cluster {
-	if c := findCluster(clusterKey{saved: saved}); c != nil {
-		return c
-	}
-	return addCluster(&cluster{key: clusterKey{saved: saved}, version: version, image: saved})
+// savedCluster is the files that a run has saved, and the version of their server.
+type savedCluster struct {
+	image   *server.Image
+	version string
 }
 
 // findCluster returns a cluster and marks it as recently used, or returns nil.

@@ -98,6 +98,7 @@ func Add(w *faultline.World, name string, opt Options) *DB {
 	db := &DB{world: w}
 	db.Node = w.AddService(name, func() (faultline.Service, error) {
 		service, err := db.open(name, opt)
+		service.Ignores = func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk }
 		if !opt.Reliable {
 			service.Faults = defaultFaults(name)
 		}

@@ -33,7 +33,11 @@ func (s script) queries() (list []query) {
 		begin, end, copies := nextStatement(s.sql[start:])
 		q := query{sql: s.sql[start+begin : start+end], offset: start + begin}
 		start += end
-		if at := copyEnd.FindStringIndex(s.sql[start:]); copies && at != nil {
+		var at []int
+		if copies { // otherwise each statement would search the rest of the script
+			at = copyEnd.FindStringIndex(s.sql[start:])
+		}
+		if at != nil {
 			_, rows, _ := strings.Cut(s.sql[start:start+at[0]], "\n")
 			q.rows, start = append([]byte{}, rows...), start+at[1]
 		}

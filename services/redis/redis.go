@@ -34,6 +34,7 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 	r := relay.New(name + ":6379")
 	node := w.AddService(name, func() (faultline.Service, error) {
 		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, r.Forward())) }}
+		s.Ignores = func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk && k.Kind != fault.WipeDisk }
 		if opt.ReplicationLag < 0 {
 			return s, fmt.Errorf("redis.Options.ReplicationLag is %v; it must not be negative", opt.ReplicationLag)
 		}

@@ -102,11 +102,15 @@ func readReply(r *bufio.Reader) (string, error) {
 }
 
 // simulate runs a script against the stand-in. The script's crash is a fault of that kind.
-func simulate(t *testing.T, opt redis.Options, kind fault.Kind, script string) {
+func simulate(t *testing.T, opt redis.Options, kind fault.Kind, script string, others ...fault.Fault) {
 	t.Helper()
 	faultline.Run(t, faultline.Options{Seeds: 2, Duration: time.Minute}, func(w *faultline.World) {
 		redis.Add(w, "cache", opt)
 		w.Script(fault.Fault{Kind: kind, When: fault.Trigger{Point: "crash"}, For: time.Second, Target: fault.Target{Nodes: []string{"cache"}}})
+		for _, f := range others {
+			f.Target.Nodes = []string{"cache"}
+			w.Script(f)
+		}
 		result := errors.New("the script has not ended")
 		var client *faultline.Node
 		client = w.GoClient("client", func(*faultline.Client) {
@@ -185,5 +189,26 @@ func TestCrashes(t *testing.T) {
 		{"a wiped disk is empty", redis.Options{Persistent: true}, fault.WipeDisk, old + "crash\nb DBSIZE => :0"},
 	} {
 		t.Run(c.name, func(t *testing.T) { simulate(t, c.opt, c.kind, c.script) })
+	}
+}
+
+// Scripts begin at 1s.
+func TestOtherFaults(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	const ms = time.Millisecond
+	for script, f := range map[string]fault.Fault{
+		"a SET lock a PX 1300 => +OK\nsleep\na GET lock => a\nsleep\na GET lock => a\nsleep\na GET lock => nil": {
+			Kind: fault.ClockOffset, At: 1400 * ms, For: 300 * ms, Amount: -5 * time.Second},
+		"a SET k v => +OK\ncrash\na GET k => v":                                                           {Kind: fault.SyncFail, At: 900 * ms, For: 2 * time.Second, Rate: 1e6},
+		"a BLPOP jobs 2\nsleep\na SET k v\nsleep\na SET k v\nsleep\nsleep\nsleep\ncrash\nb PING => +PONG": {Kind: fault.Pause, At: 2200 * ms, For: 2 * time.Second},
+	} {
+		t.Run(string(f.Kind), func(t *testing.T) { simulate(t, redis.Options{Persistent: true}, fault.Kill, script, f) })
+	}
+}
+
+func TestIgnoredFaultIsNamed(t *testing.T) {
+	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=TestOtherFaults/sync-fail").CombinedOutput()
+	if !strings.Contains(string(out), "not simulated: the effect of sync-fail on the data of cache") && !strings.Contains(string(out), "--- SKIP") {
+		t.Errorf("%v:\n%s", err, out)
 	}
 }

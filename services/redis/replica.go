@@ -38,11 +38,11 @@ func (r *replica) beforeCommands(s *instance) {
 	if int64(now) < r.behindUntil.Load() || r.lost.Load() {
 		return
 	}
+	r.behindUntil.Store(int64(now.Add(r.lag))) // first, so that it cannot undo a concurrent WAIT
 	for db := range databases {
 		s.DB(databases + db).FlushDB()
 	}
 	s.run("EVAL", snapshotScript, "0", strconv.Itoa(databases))
-	r.behindUntil.Store(int64(now.Add(r.lag)))
 }
 
 // catchUp gives the replica all writes so far.

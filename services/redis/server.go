@@ -9,6 +9,7 @@ import (
 	"regexp"
 	"strconv"
 	"sync"
+	"time"
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/alicebob/miniredis/v2/server"
@@ -23,12 +24,20 @@ type instance struct {
 	*miniredis.Miniredis
 	opt     Options
 	replica *replica
+
+	clock sync.Mutex // held while now changes
+	now   time.Time
+
+	mu      sync.Mutex
+	boot    int
+	blocked map[*server.Peer]int // in which boot a client has sent a command that can block
+	inMulti map[*server.Peer]bool
 }
 
 // serve runs a server until its disk is wiped.
 func serve(l *relay.Listener, opt Options, replica *replica) error {
-	s := &instance{miniredis.NewMiniRedis(), opt, replica}
-	s.SetTime(l.Now())
+	s := &instance{Miniredis: miniredis.NewMiniRedis(), opt: opt, replica: replica, blocked: map[*server.Peer]int{}, inMulti: map[*server.Peer]bool{}}
+	s.readClock(l)
 	s.ClockTTL(true)
 	s.RequireAuth(opt.Password)
 	first, err := s.Dial() // starts the server without a listener
@@ -46,16 +55,35 @@ func serve(l *relay.Listener, opt Options, replica *replica) error {
 			return err
 		}
 		s.Server().ServeConn(newConn(client, func() {
-			s.SetTime(l.Now())
+			s.readClock(l)
 			replica.beforeCommands(s)
 		}))
 	}
 }
 
+// readClock sets the server's time. Redis knows when a key expires, and miniredis how long it has left.
+// So a step back must add to what is left.
+func (s *instance) readClock(l *relay.Listener) {
+	s.clock.Lock()
+	defer s.clock.Unlock()
+	now := l.Now()
+	if now.Before(s.now) {
+		s.DB(0) // charges the keys for the time up to s.now
+		s.FastForward(now.Sub(s.now))
+	}
+	s.now = now
+	s.SetTime(now)
+}
+
 // restart leaves what a server has after a crash.
 func (s *instance) restart() {
+	s.mu.Lock()
+	s.boot++
+	s.mu.Unlock()
 	s.CtxCancel()      // ends blocking commands
 	s.Server().Close() // waits for the last commands of the old connections
+	clear(s.blocked)
+	clear(s.inMulti)
 	s.Ctx, s.CtxCancel = context.WithCancel(context.Background())
 	s.run("SCRIPT", "FLUSH")
 	switch {
@@ -68,10 +96,16 @@ func (s *instance) restart() {
 
 // intercept answers the commands that miniredis would answer wrongly. It reports whether it has.
 func (s *instance) intercept(c *server.Peer, command string, args ...string) bool {
+	cutOff, inMulti := s.follow(c, command)
 	switch {
+	case cutOff:
+		return true
+	case command == "WAIT" && len(args) == 2 && inMulti: // it is queued, and does not wait
+		s.Server().Dispatch(c, []string{"EVAL", "return 0", "0"})
+		return true
 	case command == "WAIT" && len(args) == 2 && s.opt.ReplicationLag > 0:
 		s.replica.catchUp()
-		c.WriteInt(1)
+		s.Server().Dispatch(c, []string{"EVAL", "return 1", "0"}) // checks the password
 		return true
 	case command == "SELECT" && len(args) == 1:
 		if n, _ := strconv.Atoi(args[0]); n >= databases { // miniredis reports bad numbers
@@ -80,6 +114,25 @@ func (s *instance) intercept(c *server.Peer, command string, args ...string) boo
 		}
 	}
 	return false
+}
+
+// follow notes a client's command. It reports whether the command was pipelined behind a command that a
+// crash has cut off, and whether it is part of a transaction.
+func (s *instance) follow(c *server.Peer, command string) (cutOff, inMulti bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if boot, ok := s.blocked[c]; ok && boot < s.boot {
+		return true, false
+	}
+	switch command {
+	case "BLPOP", "BRPOP", "BLMOVE", "BLMPOP", "BRPOPLPUSH", "BZPOPMIN", "BZPOPMAX", "BZMPOP", "XREAD", "XREADGROUP":
+		s.blocked[c] = s.boot
+	case "MULTI":
+		s.inMulti[c] = true
+	case "EXEC", "DISCARD":
+		delete(s.inMulti, c)
+	}
+	return false, s.inMulti[c]
 }
 
 // run runs a command of the stand-in itself, which must succeed.

@@ -20,9 +20,14 @@ func refuse(code gofakes3.ErrorCode) *refusal { return &refusal{Code: code, Mess
 // refuseUnsupported refuses by name what gofakes3 would ignore or misread.
 func refuseUnsupported(r *request) *refusal {
 	query, what := r.URL.Query(), ""
+	header := slices.IndexFunc(unsupportedHeaders, func(name string) bool { return r.Header.Get(name) != "" })
 	switch i := slices.IndexFunc(unsupported, query.Has); {
 	case i >= 0:
 		what = "the subresource " + unsupported[i]
+	case header >= 0:
+		what = "the header " + unsupportedHeaders[header]
+	case r.reads() && query.Has("partNumber"):
+		what = "reading one part of an object; use Range"
 	case r.upload != "" && r.Header.Get("X-Amz-Copy-Source") != "":
 		what = "UploadPartCopy"
 	case query.Has("delete") && bytes.Contains(r.body, []byte("<ETag>")):

@@ -34,6 +34,7 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 	r := relay.New(fmt.Sprint(name, ":", cmp.Or(opt.Port, 80)))
 	node := w.AddService(name, func() (faultline.Service, error) {
 		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("s3: %s: %w", name, r.Forward())) }}
+		s.Ignores = func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk && k.Kind != fault.WipeDisk }
 		for _, bucket := range opt.Buckets {
 			if err := gofakes3.ValidateBucketName(bucket); err != nil {
 				return s, fmt.Errorf("s3.Options.Buckets has %q: %w", bucket, err)

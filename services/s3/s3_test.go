@@ -81,7 +81,7 @@ func TestAsS3(t *testing.T) {
 			return []int{call("DELETE", "k", "", "If-Match", etag).status, call("GET", "k", "").status}
 		}},
 		{"stale get", "412", func() any { return call("GET", "k", "", "If-Match", stale).status }},
-		{"unchanged get", "304", func() any { return call("GET", "k", "", "If-None-Match", etag).status }},
+		{"unchanged get", "304" + etag, func() any { a := call("GET", "k", "", "If-None-Match", etag); return fmt.Sprint(a.status, a.etag) }},
 		{"changed since", "412", func() any {
 			return call("HEAD", "k", "", "If-Unmodified-Since", "Fri, 01 Jan 1999 00:00:00 GMT").status
 		}},
@@ -106,6 +106,17 @@ func TestAsS3(t *testing.T) {
 		{"small parts", "400 EntityTooSmall", func() any { a := upload("k", "a", "b")(); return fmt.Sprint(a.status, " ", a.field("Code")) }},
 		{"small last part", "200", func() any { return upload("k", strings.Repeat("a", 5<<20), "b")().status }},
 		{"upload across a restart", "200", func() any { complete := upload("k", "v"); time.Sleep(40 * time.Second); return complete().status }},
+		{"upload completed twice", multipartETag, func() any { complete := upload("k", "v"); complete(); return complete().field("ETag") }},
+		{"upload after a conflict", "[409 404]", func() any {
+			complete := upload("k", "v")
+			go call("PUT", "k", "v")
+			time.Sleep(2 * time.Millisecond)
+			return []int{complete("If-Match", etag).status, complete("If-Match", etag).status}
+		}},
+		{"locks, appends and parts are refused", "[501 501 501]", func() any {
+			return []int{call("PUT", "k", "w", "X-Amz-Object-Lock-Mode", "COMPLIANCE").status,
+				call("PUT", "k", "w", "X-Amz-Write-Offset-Bytes", "1").status, call("GET", "k?partNumber=2", "").status}
+		}},
 		{"pages", "true", func() any {
 			call("PUT", "l", "v")
 			return call("GET", "?list-type=2&max-keys=1", "").field("IsTruncated")

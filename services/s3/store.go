@@ -27,6 +27,10 @@ var unsupported = strings.Fields(`accelerate analytics attributes cors encryptio
 	metrics notification object-lock ownershipControls policy policyStatus publicAccessBlock renameObject replication requestPayment restore
 	retention select torrent website`)
 
+// unsupportedHeaders are those that gofakes3 would ignore, or keep as metadata.
+var unsupportedHeaders = strings.Fields(`X-Amz-Object-Lock-Mode X-Amz-Object-Lock-Legal-Hold X-Amz-Bucket-Object-Lock-Enabled
+	X-Amz-Write-Offset-Bytes X-Amz-If-Match-Size X-Amz-If-Match-Last-Modified-Time`)
+
 // store is gofakes3 with the conditions, ETags and limits of S3.
 type store struct {
 	*s3mem.Backend
@@ -43,7 +47,10 @@ type object struct{ bucket, key string }
 type part struct{ upload, number string }
 
 // multipart has the ETag of a multipart object, and the MD5 hash that gofakes3 takes for its ETag.
-type multipart struct{ etag, hash string }
+type multipart struct {
+	etag, hash     string
+	upload, result string // the ID of its upload, and the answer to the request that has completed it
+}
 
 // request is a request with its whole body.
 type request struct {
@@ -88,8 +95,21 @@ func (s *store) answer(r *request, writesBefore int) *httptest.ResponseRecorder 
 	defer s.mu.Unlock()
 	w := httptest.NewRecorder()
 	if err := cmp.Or(refuseUnsupported(r), s.checkPartSizes(r), s.checkConditions(r, writesBefore)); err != nil {
+		if etag, modified := s.stat(r.object); err.Code == gofakes3.ErrNotModified {
+			w.Header().Set("ETag", etag)
+			w.Header().Set("Last-Modified", modified.Format(http.TimeFormat))
+		}
+		if r.completesUpload() && err.Code == gofakes3.ErrConditionalRequestConflict { // the client must upload everything again
+			abort := r.Clone(r.Context())
+			abort.Method = http.MethodDelete
+			s.next.ServeHTTP(httptest.NewRecorder(), abort)
+		}
 		w.WriteHeader(status(err.Code))
 		_ = xml.NewEncoder(w).Encode(err)
+		return w
+	}
+	if m := s.multiparts[r.object]; r.completesUpload() && m != nil && m.upload == r.upload { // a retry after a lost reply
+		_, _ = w.WriteString(m.result)
 		return w
 	}
 	if s.next.ServeHTTP(w, r.Request); w.Code >= http.StatusMultipleChoices && w.Code != http.StatusNotModified {
@@ -105,7 +125,7 @@ func (s *store) answer(r *request, writesBefore int) *httptest.ResponseRecorder 
 		_ = xml.Unmarshal(w.Body.Bytes(), &result) // gofakes3 has written it
 		s.wrote(r.object)
 		hash, _ := s.stat(r.object)
-		s.multiparts[r.object] = &multipart{result.ETag, hash}
+		s.multiparts[r.object] = &multipart{result.ETag, hash, r.upload, w.Body.String()}
 	case r.upload != "":
 		size, err := strconv.Atoi(r.Header.Get("X-Amz-Decoded-Content-Length"))
 		if err != nil {

@@ -65,6 +65,10 @@ func run(t *testing.T, dir string, args ...string) (*Result, string) {
 	t.Helper()
 	t.Chdir(dir)
 	t.Setenv("GOWORK", "off")
+	args, err := WithGoFlags(t.Context(), args)
+	if err != nil {
+		t.Fatal(err)
+	}
 	r, err := Parse(args)
 	if err != nil {
 		t.Fatal(err)

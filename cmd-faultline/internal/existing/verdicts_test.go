@@ -49,7 +49,8 @@ func TestVerdicts(t *testing.T) {
 		t.Fatal(out, &aside)
 	}
 
-	if result, out := run(t, dir, "-timeout=3s", "-tags=slow", "-run=TestOutlastsTimeout"); !result.Failed || !strings.Contains(out, "slow_test.go:17") {
+	t.Setenv("GOFLAGS", "'-tags=slow other'")
+	if result, out := run(t, dir, "-timeout=3s", "-run=TestOutlastsTimeout"); !result.Failed || !strings.Contains(out, "slow_test.go:17") {
 		t.Errorf("the timeout does not name the line that waits:\n%s", out)
 	}
 
