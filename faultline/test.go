@@ -139,6 +139,7 @@ func (w *World) addTest(test unit.Test) {
 	w.opt.Duration = test.Limit // shrinking must not shorten it
 	w.programs.files.Show(gotest.Directories())
 	test.OnFail = w.debugger.Fail
+	test.Refused = func() bool { return len(w.programs.files.Refused())+len(w.programs.net.Refused()) > 0 }
 	w.test, w.programs.test, w.checked = &test, true, true
 	w.attach(&Node{world: w}, w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime)))
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/internal/suite"
 )
 
 var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)[\pL\pN_]*)[(\[]`)
@@ -69,9 +70,9 @@ func (p Test) WhyNotRun(test string) string {
 // SelectsSubtests reports whether the flags of go test select among the subtests of the test.
 func (p Test) SelectsSubtests() bool {
 	depth := strings.Count(p.Name, "/") + 1
-	deeper := func(alternative string) bool { return len(splitOutside(alternative, '/')) > depth }
-	return slices.ContainsFunc(splitOutside(flagValue("test.run"), '|'), deeper) ||
-		slices.ContainsFunc(splitOutside(flagValue("test.skip"), '|'), deeper)
+	deeper := func(alternative string) bool { return len(suite.Split(alternative, '/')) > depth }
+	return slices.ContainsFunc(suite.Split(flagValue("test.run"), '|'), deeper) ||
+		slices.ContainsFunc(suite.Split(flagValue("test.skip"), '|'), deeper)
 }
 
 // SelectedSubtests returns the expressions by which go test -run selects among the subtests
@@ -81,8 +82,8 @@ func (p Test) SelectedSubtests() []string { return p.selectedBy(flagValue("test.
 func (p Test) selectedBy(pattern string) []string {
 	var expressions []string
 	names := strings.Split(p.Name, "/")
-	for _, alternative := range splitOutside(pattern, '|') {
-		if levels := splitOutside(alternative, '/'); len(levels) > len(names) && matchEach(levels, names) {
+	for _, alternative := range suite.Split(pattern, '|') {
+		if levels := suite.Split(alternative, '/'); len(levels) > len(names) && matchEach(levels, names) {
 			expressions = append(expressions, levels[len(names)])
 		}
 	}
@@ -109,8 +110,8 @@ func flagValue(name string) string {
 // selects reports whether a pattern of -run or -skip matches a test function. With whole, it must
 // match all subtests too. The pattern has alternatives, and these have an expression for each level.
 func selects(pattern, function string, whole bool) bool {
-	for _, alternative := range splitOutside(pattern, '|') {
-		levels := splitOutside(alternative, '/')
+	for _, alternative := range suite.Split(pattern, '|') {
+		levels := suite.Split(alternative, '/')
 		if whole && len(levels) > 1 {
 			continue
 		}
@@ -119,28 +120,4 @@ func selects(pattern, function string, whole bool) bool {
 		}
 	}
 	return false
-}
-
-// splitOutside splits a regular expression at a character that is not escaped and not in brackets.
-func splitOutside(expr string, at byte) []string {
-	var parts []string
-	start, square, round := 0, 0, 0
-	for i := 0; i < len(expr); i++ {
-		switch c := expr[i]; {
-		case c == '\\':
-			i++
-		case c == '[':
-			square++
-		case c == ']':
-			square = max(square-1, 0)
-		case square > 0:
-		case c == '(':
-			round++
-		case c == ')':
-			round--
-		case c == at && round == 0:
-			parts, start = append(parts, expr[start:i]), i+1
-		}
-	}
-	return append(parts, expr[start:])
 }

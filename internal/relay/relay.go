@@ -4,9 +4,8 @@
 package relay
 
 import (
-	"bytes"
-	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"net"
 	"os"
@@ -66,25 +65,30 @@ func markDisk() error {
 	return errors.Join(root.Sync(), root.Close())
 }
 
-// forward relays a connection. A client can close only its own direction.
+// forward relays a connection. It has a pipe for each direction, so that a client can close only one.
 func (r *Relay) forward(client net.Conn) {
-	c := &conn{requests: make(chan []byte), replies: make(chan []byte), remote: client.RemoteAddr()}
-	c.open, c.cancel = context.WithCancel(context.Background())
-	r.events <- event{conn: c}
+	requests, requestsEnd := net.Pipe()
+	replies, repliesEnd := net.Pipe()
+	r.events <- event{conn: &conn{Conn: requestsEnd, replies: repliesEnd, remote: client.RemoteAddr()}}
 	go func() {
-		defer close(c.requests)
-		for b := make([]byte, 32<<10); ; {
-			n, err := client.Read(b)
-			r.clock.Store(time.Now().UnixNano())
-			if err != nil || c.send(c.requests, b[:n]) != nil {
-				return
-			}
-		}
+		_, _ = io.Copy(clockWriter{requests, r}, client)
+		_ = requests.Close()
 	}()
 	go func() {
-		c.copy(client, c.replies)
-		c.cancel()
+		_, _ = io.Copy(client, replies)
+		_ = errors.Join(client.Close(), replies.Close())
 	}()
+}
+
+// clockWriter notes the front node's clock at each write.
+type clockWriter struct {
+	io.Writer
+	relay *Relay
+}
+
+func (w clockWriter) Write(b []byte) (int, error) {
+	w.relay.clock.Store(time.Now().UnixNano())
+	return w.Writer.Write(b)
 }
 
 // Serve is the program of the storage node. It calls serve for the first disk of the front node, and again
@@ -116,9 +120,6 @@ func (l *Listener) Accept() (net.Conn, error) {
 	for {
 		e := <-l.relay.events
 		if e.conn != nil {
-			var requests net.Conn
-			e.conn.Conn, requests = net.Pipe()
-			go e.conn.copy(requests, e.conn.requests)
 			l.conns = append(l.conns, e.conn)
 			return e.conn, nil
 		}
@@ -152,49 +153,13 @@ type address string
 func (address) Network() string  { return "tcp" }
 func (a address) String() string { return string(a) }
 
-// conn is the stand-in's end of a connection. Only channels join the nodes: an end of a pipe waits for
-// the other end to acknowledge each transfer, which a killed node never does.
+// conn is the stand-in's end of a connection. The embedded pipe carries the requests.
 type conn struct {
-	net.Conn          // a pipe on the storage node, which gives reads their deadlines
-	requests, replies chan []byte
-	open              context.Context
-	cancel            func()
-	remote            net.Addr
+	net.Conn
+	replies net.Conn
+	remote  net.Addr
 }
 
-func (c *conn) Write(b []byte) (int, error) {
-	if err := c.send(c.replies, b); err != nil {
-		return 0, err
-	}
-	return len(b), nil
-}
-
-func (c *conn) Close() error         { c.cancel(); return c.Conn.Close() }
-func (c *conn) RemoteAddr() net.Addr { return c.remote }
-
-func (c *conn) send(to chan []byte, b []byte) error {
-	select {
-	case to <- bytes.Clone(b):
-		return nil
-	case <-c.open.Done():
-		return net.ErrClosed
-	}
-}
-
-// copy writes what a channel delivers until either side ends, and then closes the destination.
-func (c *conn) copy(to net.Conn, from chan []byte) {
-	defer func() { _ = to.Close() }()
-	for {
-		select {
-		case b, ok := <-from:
-			if !ok {
-				return
-			}
-			if _, err := to.Write(b); err != nil {
-				return
-			}
-		case <-c.open.Done():
-			return
-		}
-	}
-}
+func (c *conn) Write(b []byte) (int, error) { return c.replies.Write(b) }
+func (c *conn) Close() error                { return errors.Join(c.Conn.Close(), c.replies.Close()) }
+func (c *conn) RemoteAddr() net.Addr        { return c.remote }

@@ -96,3 +96,26 @@ func (s *Settings) Recorded() (list []Outcome, err error) {
 	}
 	return list, nil
 }
+
+// Split splits a pattern of -run or -skip at a character outside of brackets and parentheses, as go test does.
+func Split(pattern string, at byte) (parts []string) {
+	brackets, parentheses, start := 0, 0, 0
+	for i := 0; i < len(pattern); i++ {
+		switch c := pattern[i]; {
+		case c == '\\':
+			i++
+		case c == '[':
+			brackets++
+		case c == ']':
+			brackets = max(brackets-1, 0)
+		case brackets > 0:
+		case c == '(':
+			parentheses++
+		case c == ')':
+			parentheses--
+		case c == at && parentheses == 0:
+			parts, start = append(parts, pattern[start:i]), i+1
+		}
+	}
+	return append(parts, pattern[start:])
+}

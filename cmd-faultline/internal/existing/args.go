@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -149,33 +150,10 @@ func (r *Request) selection() (flags []string) {
 // that name subtests, unless parents is set.
 func topLevel(pattern string, parents bool) string {
 	var kept []string
-	for _, alternative := range split(pattern, '|') {
-		if levels := split(alternative, '/'); parents || len(levels) == 1 {
+	for _, alternative := range suite.Split(pattern, '|') {
+		if levels := suite.Split(alternative, '/'); parents || len(levels) == 1 {
 			kept = append(kept, levels[0])
 		}
 	}
 	return strings.Join(kept, "|")
-}
-
-// split splits a regular expression at a character outside of brackets and parentheses, as go test does.
-func split(pattern string, at byte) (parts []string) {
-	brackets, parentheses, start := 0, 0, 0
-	for i := 0; i < len(pattern); i++ {
-		switch c := pattern[i]; {
-		case c == '\\':
-			i++
-		case c == '[':
-			brackets++
-		case c == ']':
-			brackets = max(brackets-1, 0)
-		case brackets > 0:
-		case c == '(':
-			parentheses++
-		case c == ')':
-			parentheses--
-		case c == at && parentheses == 0:
-			parts, start = append(parts, pattern[start:i]), i+1
-		}
-	}
-	return append(parts, pattern[start:])
 }

@@ -32,7 +32,7 @@ func TestVerdicts(t *testing.T) {
 		aside.WriteString(o.NotSimulated + "\n" + o.Failure + "\nwarning: " + strings.Join(o.Warnings, "\nwarning: "))
 	}
 	for _, text := range []string{
-		"the clock starts at 23:59:59.99", "timers keep firing", "has waited at verdicts_test.go:31", "warning: C code of example.com/verdicts ran",
+		"the clock starts at 23:59:59.99", "timers keep firing", "has waited at verdicts_test.go:32", "warning: C code of example.com/verdicts ran",
 		`C code of example.com/verdicts called open("by-c")`, `called fopen("by-c")`, "no allocation was counted", "calls runtime.GC at memory_test.go:",
 	} {
 		if !strings.Contains(out+aside.String(), text) {

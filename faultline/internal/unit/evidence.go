@@ -20,7 +20,7 @@ import (
 func (u *Test) NotSimulated() string {
 	f := u.sim.Failure()
 	if f == nil {
-		return refusalIn(u.Log(nil))
+		return u.refusalIn(u.Log(nil))
 	}
 	statistics, collector := sync.OnceValue(statisticsFlow), sync.OnceValue(collectorFlow)
 	explain := func(c cause) string {
@@ -44,11 +44,11 @@ func (u *Test) NotSimulated() string {
 	case f.Kind == simgo.KindRealIO && !strings.HasPrefix(first, "C code of "): // C code would lose data in silence
 		return first
 	case f.Kind == kernel.KindFatal:
-		return refusalIn(u.printed)
+		return u.refusalIn(u.printed)
 	case f.Kind == kernel.KindPanic && strings.Contains(first, "from within a synctest bubble"):
 		return "it uses testing/synctest, which has a virtual clock of its own"
 	case f.Kind == kernel.KindPanic:
-		return refusalIn(first)
+		return u.refusalIn(first)
 	case f.Kind == simgo.KindDeadlock || f.Kind == failure.KindLimit:
 		return explain(u.memoryCause(placesIn(f.Message)))
 	}
@@ -86,7 +86,7 @@ func (u *Test) noteCause(e entry) {
 		}
 	}
 	c := u.memoryCause(places)
-	c.test, c.refusal = e.test, refusalIn(e.text)
+	c.test, c.refusal = e.test, u.refusalIn(e.text)
 	// After a refused call the same test goes on without its result, so its later checks fail too.
 	if !slices.ContainsFunc(u.causes, func(old cause) bool {
 		return old.test == c.test && (old.refusal != "" || slices.Equal(old.places, places))
@@ -128,9 +128,12 @@ func placesIn(message string) (places []place) {
 // missingProgram matches the error of package os/exec for a program that is not on the node.
 var missingProgram = regexp.MustCompile(`exec: "([^"]+)": executable file not found`)
 
+// uncounted matches the refusals that Test.Refused does not know of: measurements, and lookups of real hosts.
+var uncounted = regexp.MustCompile(`^(testing\.|the execution tracer|no (node|SRV) )`)
+
 // refusalIn returns what an error in a text says is not simulated, or "".
-func refusalIn(text string) string {
-	if strings.Contains(text, "cannot start a real process") {
+func (u *Test) refusalIn(text string) string {
+	if strings.Contains(text, "a simulated program cannot start a real process") {
 		return "it starts a child process"
 	}
 	if m := missingProgram.FindStringSubmatch(text); m != nil {
@@ -139,6 +142,9 @@ func refusalIn(text string) string {
 		}
 	}
 	_, refusal, _ := strings.Cut(text, "not simulated: ")
+	if !u.Refused() && !uncounted.MatchString(refusal) { // the words are the test's own
+		return ""
+	}
 	refusal, _, _ = strings.Cut(refusal, "\n")
 	return refusal
 }

@@ -48,7 +48,7 @@ func newFlow(pattern string, begin func(*flow, *ast.CallExpr)) *flow {
 	names, _ := filepath.Glob(pattern) // the pattern is valid
 	for _, name := range names {
 		if file, err := parser.ParseFile(f.lines, name, nil, 0); err == nil {
-			for _, global := range file.Scope.Objects { //nolint:staticcheck // package types would need all imports
+			for _, global := range file.Scope.Objects { // other files know them only by name
 				global.Kind = ast.Bad
 			}
 			f.files = append(f.files, file)

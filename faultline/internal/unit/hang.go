@@ -34,6 +34,8 @@ func (u *Test) checkHang() {
 	a, now, work := &u.allowance, u.sim.Now(), u.runtime.Work()
 	if n := u.runtime.NumGoroutine(); n > a.peak {
 		a.peak, a.piled = n, a.piled+1
+	} else if a.late && u.runtime.Collected() { // a loop may call runtime.GC, which is slow and counts as no work
+		a.piled++
 	}
 	renewed := allowance{now, work, 0, a.peak, now > kernel.Time(u.Patience)}
 	switch spent := a.piled >= int(u.Patience/pileRate) || a.late && work-a.work+time.Duration(a.piled)*pileWork >= overtimeWork; {

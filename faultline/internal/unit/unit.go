@@ -41,6 +41,7 @@ type Test struct {
 	Run, Skip string             // select subtests, as the flags of go test do
 	Limit     time.Duration      // virtual time that it may take
 	Patience  time.Duration      // virtual time after which its work is limited; 0 for no limit
+	Refused   func() bool        // reports whether the run has asked for something that is not simulated
 	OnFail    func(why string)   // is called where the test first fails; may be nil
 
 	sim     *kernel.Sim

@@ -2,6 +2,7 @@ package verdicts
 
 import (
 	"log"
+	"net"
 	"os/exec"
 	"runtime"
 	"strings"
@@ -103,6 +104,10 @@ func TestFailsBeforeRefusal(t *testing.T) {
 	t.Error("a real bug")
 	testing.AllocsPerRun(1, func() {})
 }
+
+func TestFailsInOurWords(t *testing.T) { t.Fatal("not simulated: says a mock") }
+
+func TestNeedsNetwork(t *testing.T) { t.Fatal(net.LookupHost("elsewhere.invalid")) }
 
 func TestFailsByExit(*testing.T) {
 	_ = syscall.Chroot("/")
