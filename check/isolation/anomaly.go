@@ -10,7 +10,7 @@ import (
 type Anomaly string
 
 // The anomalies, worse ones first. G0 to G2-item are from Adya (Weak Consistency, thesis, MIT
-// 1999), and G-nonadjacent is from Cerone and Gotsman (Analysing Snapshot Isolation, PODC 2016)
+// 1999), and G-nonadjacent is from the paper on snapshot isolation by Cerone and Gotsman (PODC 2016)
 // under the name of the Elle paper (Kingsbury, Alvaro: Elle, VLDB 2020).
 const (
 	// GarbageRead: a value that nobody wrote was read.
