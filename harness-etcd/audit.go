@@ -28,7 +28,7 @@ type audit struct {
 // start describes a process of a member.
 type start struct {
 	wallTime int64       // in Unix milliseconds
-	leads    func() bool // whether it takes itself for the leader; needs no lock, and may be nil
+	leads    func() bool // whether it takes itself for the leader; needs no lock
 }
 
 func newAudit(w *faultline.World) *audit {
@@ -74,14 +74,10 @@ func (a *audit) answered(member string) {
 	a.served[member] = a.Sim().Now()
 }
 
-// servesAgain returns a check that every member has answered a client since then.
-func (a *audit) servesAgain(members []string, since time.Duration) func() error {
-	return func() error {
-		for _, member := range members {
-			if a.served[member] <= kernel.Time(since) {
-				return fmt.Errorf("%s has not answered any client", member)
-			}
-		}
-		return nil
+// serves returns an error unless a member has answered a client since a given time.
+func (a *audit) serves(member string, since time.Duration) error {
+	if a.served[member] <= kernel.Time(since) {
+		return fmt.Errorf("%s has not answered any client", member)
 	}
+	return nil
 }

@@ -17,6 +17,7 @@ const (
 	alive        = "leases live as long as they are renewed"
 	exclusive    = "locks exclude each other"
 	progress     = "all members serve again"
+	streams      = "members notice dead streams"
 )
 
 // Liveness is the time without faults within which all members must serve clients.
@@ -66,8 +67,7 @@ func setup(w *faultline.World, config func(settings, string) map[string]any, dia
 		n.Watch(audit)
 	}
 	w.Role("leader", audit.leader)
-	quiet, _ := w.QuietAt()
-	w.Eventually(progress, Liveness, audit.servesAgain(names, quiet))
+	audit.checkProgress(members)
 	w.CheckHistory(linearizable, register.Model())
 	w.Final(revision.Complete, audit.revisions.CheckWatches)
 	return members

@@ -3,9 +3,9 @@ package etcd
 import (
 	"encoding/json"
 	"os"
-	"slices"
 	"time"
 
+	"go.etcd.io/etcd/client/pkg/v3/types"
 	"go.etcd.io/etcd/server/v3/embed"
 )
 
@@ -38,12 +38,16 @@ func serve(name string, config map[string]any, a *audit) {
 	check(err)
 	server, err := embed.StartEtcd(cfg)
 	check(err)
-	var leads func() bool
-	for _, m := range server.Server.Cluster().Members() {
-		if slices.Contains(m.PeerURLs, peer(name)) {
-			leads = func() bool { return server.Server.Lead() == uint64(m.ID) }
-		}
-	}
+	id := memberID(server.Server)
+	leads := func() bool { return server.Server.Leader() == id }
 	a.started(name, start{time.Now().UnixMilli(), leads})
 	check(<-server.Err())
+}
+
+// memberID returns the ID of a server. The method was called ID until v3.5.
+func memberID(server any) types.ID {
+	if old, ok := server.(interface{ ID() types.ID }); ok {
+		return old.ID()
+	}
+	return server.(interface{ MemberID() types.ID }).MemberID()
 }

@@ -61,7 +61,7 @@ func (s settings) config(name string) map[string]any {
 		"data-dir":                    dir,
 		"log-level":                   "fatal",
 		"listen-client-urls":          "http://0.0.0.0:2379",
-		"listen-peer-urls":            "http://0.0.0.0:2380",
+		"listen-peer-urls":            "http://0.0.0.0:" + peerPort,
 		"advertise-client-urls":       endpoint(name),
 		"initial-advertise-peer-urls": peer(name),
 		"initial-cluster":             strings.Join(cluster, ","),
@@ -80,5 +80,7 @@ func (s settings) config(name string) map[string]any {
 // endpoint is where a member serves clients.
 func endpoint(member string) string { return fmt.Sprintf("http://%s:2379", member) }
 
+const peerPort = "2380"
+
 // peer is where the other members find it.
-func peer(member string) string { return fmt.Sprintf("http://%s:2380", member) }
+func peer(member string) string { return "http://" + member + ":" + peerPort }

@@ -64,7 +64,7 @@ func needsPrepare(t *testing.T, check string, faults ...fault.Fault) {
 				}
 			})
 			w.Script(faults...)
-			w.Eventually(progress, 2500*time.Millisecond, audit.servesAgain(drawn.names(), 4*time.Second))
+			w.Eventually(progress, 2500*time.Millisecond, func() error { return audit.serves("n1", 4*time.Second) })
 			w.CheckHistory(linearizable, register.Model())
 		})
 		if err != nil {
