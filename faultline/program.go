@@ -272,7 +272,7 @@ func (p *programs) explainFailure() {
 			f.Message += fmt.Sprintf("\n%s (%s, first at %v)", text, human.Plural(e.Times, "time"), e.First)
 		}
 	}
-	for _, r := range p.files.Refused() {
+	for _, r := range mergeRefusals(p.files.Refused()) {
 		said := strings.Contains(f.Message, r.Do) // by the text of the error
 		did := "made the system call " + r.Call + ", which failed with ENOSYS"
 		if r.What != "" {
@@ -288,6 +288,20 @@ func (p *programs) explainFailure() {
 			f.Message += fmt.Sprintf("\nnot simulated: %s (%s%s)", r.Why, human.Plural(r.Times, "time"), firstAt(r.At))
 		}
 	}
+}
+
+// mergeRefusals joins the refusals that differ only in their node.
+func mergeRefusals(list []gofs.Refusal) (merged []gofs.Refusal) {
+	for _, r := range list {
+		i := slices.IndexFunc(merged, func(m gofs.Refusal) bool { return m.Call == r.Call && m.What == r.What && m.At == r.At })
+		if i < 0 {
+			merged = append(merged, r)
+			continue
+		}
+		merged[i].Node += ", " + r.Node
+		merged[i].Times += r.Times
+	}
+	return merged
 }
 
 // describeExit says how a program has ended by itself, or nothing if that is no surprise.
