@@ -91,7 +91,7 @@ func (s *Sweep) budgetIsUsed(seeds int) bool {
 	b := s.budget
 	s.showProgress(seeds)
 	switch {
-	case seeds == 0:
+	case seeds <= 0: // the pins and one seed always run
 		return false
 	case s.spent() >= b.total, seeds == b.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
 		return true
