@@ -27,7 +27,7 @@ func (w *waitGraph) leaked(g *Goroutine) bool {
 }
 
 // isolated reports whether nothing outside can wake a process: it has no timer, and all of its
-// goroutines wait for each other or are busy.
+// goroutines wait for each other or have been busy for long.
 func (w *waitGraph) isolated(process uint32) bool {
 	result, known := w.isolation[process]
 	if !known {
@@ -42,6 +42,8 @@ func (w *waitGraph) findIsolated(process uint32) bool {
 	for i := range w.all {
 		switch g := &w.all[i].info; {
 		case g.process != process || g.ended:
+		case g.delayed && g.activity.napped < int64(longSpin): // it only stalls or computes, and may unlock a mutex next
+			return false
 		case g.delayed:
 			timers--
 		case !g.waitsForGoroutine() || g.foreign && !g.waitsForLock():
