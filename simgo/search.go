@@ -47,6 +47,9 @@ type Alternatives struct {
 	// Implied are the further choices that an ordinary replay needs to repeat the run. The default
 	// scheduler makes a busy goroutine yield, and a run that lists its alternatives does not.
 	Implied []kernel.Choice
+
+	ended  bool // by [Runtime.EndAlternatives]
+	listed int  // how many entries the runtime had listed then
 }
 
 // ListAlternatives makes a replay fill in b when it ends. Call it before [Runtime.Run].
@@ -55,14 +58,23 @@ func (r *Runtime) ListAlternatives(b *Alternatives) {
 	r.alternatives, r.options.explores = b, r.options.replay
 }
 
+// EndAlternatives leaves the rest of the run out of the alternatives. Only its first call counts.
+func (r *Runtime) EndAlternatives() {
+	if b := r.alternatives; r.options.explores && !b.ended {
+		list, _, _, partial := door.alternatives()
+		b.ended, b.listed, b.Partial = true, len(list), partial
+	}
+}
+
 // keepAlternatives copies the alternatives out of the runtime.
 func (r *Runtime) keepAlternatives() {
 	if !r.options.explores {
 		return
 	}
-	list, path, visits, partial := door.alternatives()
+	r.EndAlternatives()
+	list, path, visits, _ := door.alternatives()
 	b := r.alternatives
-	b.Path, b.Operations, b.Partial = path, visits, partial
+	b.Path, b.Operations = path, visits
 	var point string
 	for i, x := range list {
 		if i == 0 || x.kind != list[i-1].kind || x.process != list[i-1].process {
@@ -71,7 +83,7 @@ func (r *Runtime) keepAlternatives() {
 		c := kernel.Choice{Point: point, Of: x.key, Value: int64(x.value)}
 		if x.cost == implied {
 			b.Implied = append(b.Implied, c)
-		} else {
+		} else if i < b.listed {
 			b.List = append(b.List, Alternative{Choice: c, Preempts: x.cost == preempts, Path: x.path})
 		}
 	}

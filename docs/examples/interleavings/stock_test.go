@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
 )
@@ -40,6 +41,30 @@ func TestInner(t *testing.T) {
 		"right": sellOut((*Stock).Take),
 		"racy":  sellOut((*Stock).TakeRacy),
 		"alone": func(*testing.T) { NewStock(1).Take() },
+		"heavy": func(*testing.T) {
+			for range 3000 {
+				time.Sleep(time.Millisecond)
+			}
+		},
+		"ticking": func(*testing.T) { // the goroutines outlive the test
+			for range 2 {
+				go func() {
+					for range time.Tick(time.Second) {
+						continue
+					}
+				}()
+			}
+		},
+		"handoff": func(*testing.T) { // one goroutine unlocks what another has locked
+			var mu sync.Mutex
+			mu.Lock()
+			go func() {
+				time.Sleep(time.Second) // when deadlocks are first looked for
+				mu.Unlock()
+			}()
+			mu.Lock()
+			defer mu.Unlock()
+		},
 		"spins": func(*testing.T) {
 			var done atomic.Bool
 			go done.Store(true)
@@ -116,6 +141,9 @@ func TestVerdicts(t *testing.T) {
 		{"right", "FAULTLINE_PREEMPTIONS=9 FAULTLINE_BUDGET=1ms", `(?s)up to 9 preemptions cannot all be run: they need more than 30ms.*\nFAIL`},
 		{"right", "FAULTLINE_SEEDS=7", `faultline: 7 random schedules pass`},
 		{"alone", "", `its only schedule passes, and 200 random ones`},
+		{"heavy", "FAULTLINE_BUDGET=1ms", `too large to enumerate: 1 random schedule passes`},
+		{"ticking", "", `all \d+ schedules with any number of preemptions pass`},
+		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
 		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},
 		{"differs", "FAULTLINE_CHECK_DETERMINISM=0", `not enumerated, because its runs do not repeat exactly`},

@@ -143,6 +143,7 @@ func (u *Test) linger() {
 			time.Sleep(d)
 		}
 		p.Enter()
+		u.runtime.EndAlternatives() // or each tick of two background goroutines would double the schedules
 		if !left {
 			break
 		}
