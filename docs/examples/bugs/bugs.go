@@ -10,13 +10,13 @@
 // projects long ago.
 //
 //	go test ./docs/examples/bugs                                        # finds all of them
-//	BUGGY=1 go test -run 'Bug/rollover-sync/buggy' ./docs/examples/bugs # shows what finding it looks like
-//	FAULTLINE_SEEDS=5000 go test -run 'Bug/rollover-sync/fixed' ./docs/examples/bugs
+//	BUGGY=1 go test -run 'Bug/wal-dir-fsync/buggy' ./docs/examples/bugs # shows what finding it looks like
+//	FAULTLINE_SEEDS=5000 go test -run 'Bug/wal-dir-fsync/fixed' ./docs/examples/bugs
 //
 // A [Case] is what a folder has to say about its bug, and how it is tested.
 // The few words that the examples share are a request and its answer ([Call],
-// [Lost]), a value in a file ([Save], [Load]), a log of records ([Records]),
-// and what comes after a crash ([ServeAgain], [AfterRecovery]).
+// [PutEach], [Lost]), a value in a file ([Save], [Load]), a log of records ([Log],
+// [Records]), and what comes after a crash ([ServeAgain], [AfterRecovery]).
 package bugs
 
 import (

@@ -7,14 +7,21 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/docs/examples/bugs"
+	ackbeforewal "github.com/hmdsefi/faultline/docs/examples/bugs/ack-before-wal"
+	appliedindex "github.com/hmdsefi/faultline/docs/examples/bugs/applied-index"
 	catchupcommit "github.com/hmdsefi/faultline/docs/examples/bugs/catchup-commit"
 	clockbackids "github.com/hmdsefi/faultline/docs/examples/bugs/clock-back-ids"
 	deadforever "github.com/hmdsefi/faultline/docs/examples/bugs/dead-forever"
 	faileddiskleader "github.com/hmdsefi/faultline/docs/examples/bugs/failed-disk-leader"
+	fsyncretry "github.com/hmdsefi/faultline/docs/examples/bugs/fsync-retry"
 	latecatchup "github.com/hmdsefi/faultline/docs/examples/bugs/late-catchup"
+	lazysyncquorum "github.com/hmdsefi/faultline/docs/examples/bugs/lazy-sync-quorum"
 	onewaylivelock "github.com/hmdsefi/faultline/docs/examples/bugs/one-way-livelock"
+	onewaytakeover "github.com/hmdsefi/faultline/docs/examples/bugs/one-way-takeover"
+	retrytwice "github.com/hmdsefi/faultline/docs/examples/bugs/retry-twice"
 	revivedreplica "github.com/hmdsefi/faultline/docs/examples/bugs/revived-replica"
 	rolloversync "github.com/hmdsefi/faultline/docs/examples/bugs/rollover-sync"
+	waldirfsync "github.com/hmdsefi/faultline/docs/examples/bugs/wal-dir-fsync"
 	zombieleaserevoke "github.com/hmdsefi/faultline/docs/examples/bugs/zombie-lease-revoke"
 	"github.com/hmdsefi/faultline/faultline/shrinktable"
 )
@@ -23,8 +30,10 @@ import (
 // clocks, networks, groups.
 func cases() []bugs.Case {
 	return []bugs.Case{
-		rolloversync.Case(), zombieleaserevoke.Case(), faileddiskleader.Case(), clockbackids.Case(),
-		latecatchup.Case(), revivedreplica.Case(), onewaylivelock.Case(), catchupcommit.Case(), deadforever.Case(),
+		waldirfsync.Case(), rolloversync.Case(), fsyncretry.Case(), ackbeforewal.Case(), lazysyncquorum.Case(),
+		appliedindex.Case(), zombieleaserevoke.Case(), faileddiskleader.Case(), clockbackids.Case(),
+		retrytwice.Case(), latecatchup.Case(), revivedreplica.Case(),
+		onewaytakeover.Case(), onewaylivelock.Case(), catchupcommit.Case(), deadforever.Case(),
 	}
 }
 
