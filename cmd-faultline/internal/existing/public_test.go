@@ -30,11 +30,15 @@ var publicSuites = []struct {
 	{module: "github.com/alitto/pond@v1.9.2", known: []string{
 		// The library leaks a goroutine that sends to a channel without a buffer.
 		"TestGroupContextWithError", "TestGroupContextWithCanceledContext", "TestSubmitAndStopWaitFor",
+		// A queued task can start after Stop has returned.
+		"TestSubmitAndStopWithoutWaiting",
 		// These tests rely on tasks that sleep for at most 10 ms.
-		"TestSubmitAndStopWithoutWaiting", "TestTrySubmit", "TestStopWithPurging", "TestPoolWithCustomStrategy", "TestMetricsAndGetters"}},
+		"TestTrySubmit", "TestStopWithPurging", "TestPoolWithCustomStrategy", "TestMetricsAndGetters"}},
 	{module: "github.com/robfig/cron/v3@v3.0.1", known: []string{
 		// These tests fail if they start just before a full second.
 		"TestAddWhileRunningWithDelay", "TestMultipleEntries", "TestLocalTimezone", "TestNonLocalTimezone", "TestJobWithZeroTimeDoesNotRun",
+		// This test fails in the first second of a year, where the default schedule starts.
+		"TestJob",
 		// These tests leave a goroutine that waits for a job that never runs.
 		"TestStopCausesJobsToNotRun", "TestRemoveBeforeRunning", "TestRemoveWhileRunning",
 		// These tests rely on a margin of a few milliseconds.
