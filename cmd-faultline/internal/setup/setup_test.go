@@ -104,16 +104,24 @@ func TestInit(t *testing.T) {
 	if err := Init(t.Context(), o); err != nil || !maps.Equal(contents(t, dir), got) {
 		t.Errorf("a second run has changed something: %v", err)
 	}
+	if o.Command = []string{".."}; Init(t.Context(), o) == nil {
+		t.Error("a second run ignores its command line")
+	}
 }
 
-// A test from an earlier release is in the application's module, whose go line must then rise.
+// The go line must rise if the application's module has a test from an earlier release, or a test that imports faultline.
 func TestRaisedGoLineIsNamed(t *testing.T) {
-	said := ""
-	o := Options{Dir: shop(t, "simtest/"+testFile, "package simtest\n"), From: tree(t, clone()), TestDir: "simtest", Say: func(line string) { said += line }}
-	if err := Init(t.Context(), o); err != nil {
-		t.Fatal(err)
+	for name, text := range map[string]string{
+		"simtest/" + testFile: "package simtest\n",
+		"store/store_test.go": "package store\n\nimport _ \"" + repository + "faultline\"\n",
+	} {
+		said := ""
+		o := Options{Dir: shop(t, name, text), From: tree(t, clone()), TestDir: "simtest", Say: func(line string) { said += line }}
+		if err := Init(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		wantAll(t, said, "raised the go line of go.mod from 1.21 to 1.26.0")
 	}
-	wantAll(t, said, "raised the go line of go.mod from 1.21 to 1.26.0")
 }
 
 // planned returns the test that Init would try first, and what Init says.
