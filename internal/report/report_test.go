@@ -35,19 +35,6 @@ func TestSummaryAccounts(t *testing.T) {
 	}
 }
 
-// The default rules are for every system, so those that find nothing to hit get no warning.
-func TestIdleDefaultRules(t *testing.T) {
-	for _, rules := range []fault.Rules{fault.Default(), fault.Default().ForPrograms()} {
-		var s faultStats
-		for _, r := range rules {
-			s.addRule(ruleStats{Name: cmp.Or(r.Name, string(r.Kind)), Planned: manyFaults})
-		}
-		if got := s.warnings(manySeeds); got != nil {
-			t.Error(got)
-		}
-	}
-}
-
 // Unless the details are asked for, the summary of a sweep that passes is one line.
 func TestSummaryIsOneLine(t *testing.T) {
 	s := Summary{Runs: 20, Totals: Totals{Virtual: time.Minute, Events: 7, Ops: history.Counts{OK: 60, Unknown: 30},
@@ -108,11 +95,13 @@ func TestMessagesStayText(t *testing.T) {
 
 // Nobody can mend a default rule that finds nothing to hit.
 func TestIdleDefaultRulesAreNoWarning(t *testing.T) {
-	s := faultStats{Rules: []ruleStats{{"mine", 10, 0}}}
-	for _, r := range fault.Default() {
-		s.Rules = append(s.Rules, ruleStats{cmp.Or(r.Name, string(r.Kind)), 10, 0})
-	}
-	if got := s.warnings(20); len(got) != 1 || !strings.Contains(got[0], "seeds: mine (10 faults);") {
-		t.Errorf("the warnings are %q", got)
+	for _, rules := range []fault.Rules{fault.Default(), fault.Default().ForPrograms()} {
+		s := faultStats{Rules: []ruleStats{{"mine", 10, 0}}}
+		for _, r := range rules {
+			s.Rules = append(s.Rules, ruleStats{cmp.Or(r.Name, string(r.Kind)), 10, 0})
+		}
+		if got := s.warnings(20); len(got) != 1 || !strings.Contains(got[0], "seeds: mine (10 faults);") {
+			t.Errorf("the warnings are %q", got)
+		}
 	}
 }
