@@ -86,16 +86,20 @@ func (s *Sweep) spent() time.Duration {
 	return s.budget.searched + s.summary.Work + time.Duration(s.summary.Runs)*s.budget.perRun
 }
 
+// overBudget reports whether an ordinary test has used the budget that decides its number of seeds.
+func (s *Sweep) overBudget() bool {
+	return s.budget != nil && s.byDefault && s.spent() >= s.budget.total
+}
+
 // budgetIsUsed reports whether an ordinary test has run enough seeds.
 func (s *Sweep) budgetIsUsed(seeds int) bool {
-	b := s.budget
-	s.showProgress(seeds)
 	switch {
 	case seeds <= 0: // the pins and one seed always run
 		return false
-	case s.spent() >= b.total, seeds == b.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
+	case s.overBudget(), seeds == s.budget.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
 		return true
 	}
+	s.showProgress(seeds)
 	s.stopped = s.overtime()
 	return s.stopped
 }

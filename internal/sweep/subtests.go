@@ -131,6 +131,9 @@ func (s *Sweep) begin(t *testing.T, i int) *attempt {
 		a.late = s.deadlineMessage(i)
 		return a
 	}
+	if s.overBudget() && s.env.Rerun == env.RerunFirst { // it cannot afford to run the seed again
+		a.job.leadSeed = false
+	}
 	began := time.Now()
 	a.recipe = s.recipe(a.job)
 	a.recipe.Goroutines = s.summary.Runs == 0
