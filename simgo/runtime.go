@@ -163,7 +163,7 @@ func (r *Runtime) Run(f func()) {
 	defer r.watchRaces()()
 	returned := false
 	stop := r.watchdog.start(r.StepLimit)
-	door.run(&r.options, func() {
+	door.run(r.firstOptions(), func() {
 		defer door.end()
 		defer r.close()
 		r.open()

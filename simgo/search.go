@@ -25,6 +25,17 @@ func (o *runOptions) drawSearch(seed uint64) {
 	o.after, o.wakes, o.counts = s.Below(5, 4) == 0, s.Below(6, 2) == 0, true
 }
 
+// firstOptions returns the options with which the run begins. A replay looks for a given choice at each
+// operation. If none is given, a run without odds has the same schedule and is faster.
+func (r *Runtime) firstOptions() *runOptions {
+	o := r.options
+	if o.replay && !o.explores && len(r.given)+len(r.choices.stalls)+len(r.redraws) == 0 {
+		o.replay, o.odds, o.algorithm, o.visitStalls = false, [choiceKinds]uint32{}, inOrder, 0
+		o.after, o.wakes, o.counts = false, false, false
+	}
+	return &o
+}
+
 // Alternative is a choice that a run could have made. A systematic search adds it to the choices that
 // the run was given.
 type Alternative struct {
