@@ -10,6 +10,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/hmdsefi/faultline/internal/gotest/flow"
 	"github.com/hmdsefi/faultline/internal/run/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -22,14 +23,14 @@ func (u *Test) NotSimulated() string {
 	if f == nil {
 		return u.refusalIn(u.Log(nil))
 	}
-	statistics, collector := sync.OnceValue(statisticsFlow), sync.OnceValue(collectorFlow)
+	statistics, collector := sync.OnceValue(flow.Statistics), sync.OnceValue(flow.Collector)
 	explain := func(c cause) string {
 		switch {
 		case c.refusal != "":
 			return c.refusal
-		case c.statistics != "" && slices.ContainsFunc(c.places, statistics().reaches):
+		case c.statistics != "" && slices.ContainsFunc(c.places, statistics().Reaches):
 			return c.statistics
-		case c.collector != "" && slices.ContainsFunc(c.places, collector().reaches):
+		case c.collector != "" && slices.ContainsFunc(c.places, collector().Reaches):
 			return c.collector
 		}
 		return ""
@@ -58,28 +59,22 @@ func (u *Test) NotSimulated() string {
 // cause is what was known when a check of a test failed. Its texts are empty if they do not apply.
 type cause struct {
 	test                  string
-	places                []place // of the check and its callers
-	refusal               string  // what the test has asked for in vain
-	statistics, collector string  // how the run has relied on real memory
-}
-
-// place is a line of a test file.
-type place struct {
-	file string
-	line int
+	places                []flow.Place // of the check and its callers
+	refusal               string       // what the test has asked for in vain
+	statistics, collector string       // how the run has relied on real memory
 }
 
 // noteCause is called on the goroutine that fails a test, with what the test has logged last.
 func (u *Test) noteCause(e entry) {
 	var pcs [64]uintptr
-	var places []place
+	var places []flow.Place
 	for frames, fails := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])]), false; ; {
 		f, more := frames.Next()
 		if fails && (f.Function == fail || strings.HasPrefix(f.Function, "testing.tRunner")) {
 			return // package testing passes on the failure of a subtest, or a panic
 		}
 		if fails = f.Function == fail; strings.HasSuffix(f.File, "_test.go") {
-			places = append(places, place{path.Base(f.File), f.Line})
+			places = append(places, flow.Place{File: path.Base(f.File), Line: f.Line})
 		}
 		if !more {
 			break
@@ -98,7 +93,7 @@ func (u *Test) noteCause(e entry) {
 const fail = "testing.(*common).Fail"
 
 // memoryCause returns a cause that says how the run has relied on real memory so far.
-func (u *Test) memoryCause(places []place) cause {
+func (u *Test) memoryCause(places []flow.Place) cause {
 	c := cause{places: places}
 	collected, finalizer, statistics := u.runtime.MemoryUse()
 	if strings.Contains(statistics, "_test.go:") { // libraries read them for their metrics
@@ -113,14 +108,14 @@ func (u *Test) memoryCause(places []place) cause {
 var placePattern = regexp.MustCompile(`([^\s/]+_test\.go):(\d+)`)
 
 // placesIn returns the places in the stacks of the test functions that a message lists, or else in all its stacks.
-func placesIn(message string) (places []place) {
+func placesIn(message string) (places []flow.Place) {
 	stacks := strings.Split(message, "\n\n")
 	if tests := slices.DeleteFunc(slices.Clone(stacks), func(s string) bool { return !strings.Contains(s, "testing.tRunner") }); len(tests) > 0 {
 		stacks = tests
 	}
 	for _, m := range placePattern.FindAllStringSubmatch(strings.Join(stacks, "\n"), -1) {
 		line, _ := strconv.Atoi(m[2]) // the pattern has only digits
-		places = append(places, place{m[1], line})
+		places = append(places, flow.Place{File: m[1], Line: line})
 	}
 	return places
 }

@@ -1,4 +1,6 @@
-package unit
+// Package flow follows values through the source of the package under test, to tell whether a failed check has
+// looked at something that is not simulated.
+package flow
 
 import (
 	"go/ast"
@@ -8,26 +10,31 @@ import (
 	"slices"
 )
 
-// flow follows values through the source of the package under test, to tell whether a failed check has
-// looked at something that is not simulated. It knows local variables exactly, and all else by name.
-type flow struct {
+// Place is a line of a test file.
+type Place struct {
+	File string // without its directory
+	Line int
+}
+
+// Flow has the values that come from one source. It knows local variables exactly, and all else by name.
+type Flow struct {
 	files  []*ast.File
 	lines  *token.FileSet
 	values map[any]bool // keys of the variables, fields and functions that have such a value
 }
 
-// statisticsFlow follows the memory statistics that test files read. Libraries read them for their metrics.
-func statisticsFlow() *flow {
-	return newFlow("*_test.go", func(f *flow, call *ast.CallExpr) {
+// Statistics follows the memory statistics that test files read. Libraries read them for their metrics.
+func Statistics() *Flow {
+	return newFlow("*_test.go", func(f *Flow, call *ast.CallExpr) {
 		if name := nameOf(call.Fun); name == "ReadMemStats" || name == "ReadGCStats" || name == "Read" && receiverOf(call) == "metrics" {
 			f.add(call.Args...)
 		}
 	})
 }
 
-// collectorFlow follows weak pointers, and what finalizers and cleanups change.
-func collectorFlow() *flow {
-	return newFlow("*.go", func(f *flow, call *ast.CallExpr) {
+// Collector follows weak pointers, and what finalizers and cleanups change.
+func Collector() *Flow {
+	return newFlow("*.go", func(f *Flow, call *ast.CallExpr) {
 		f.values["weak"], f.values["NumGoroutine"] = true, true // finalizers often stop goroutines
 		if name := nameOf(call.Fun); name != "SetFinalizer" && name != "AddCleanup" || len(call.Args) < 2 {
 			return
@@ -43,8 +50,8 @@ func collectorFlow() *flow {
 }
 
 // newFlow reads the files that match a pattern. begin sees each call, and adds the first values.
-func newFlow(pattern string, begin func(*flow, *ast.CallExpr)) *flow {
-	f := &flow{lines: token.NewFileSet(), values: map[any]bool{}}
+func newFlow(pattern string, begin func(*Flow, *ast.CallExpr)) *Flow {
+	f := &Flow{lines: token.NewFileSet(), values: map[any]bool{}}
 	names, _ := filepath.Glob(pattern) // the pattern is valid
 	for _, name := range names {
 		if file, err := parser.ParseFile(f.lines, name, nil, 0); err == nil {
@@ -74,7 +81,7 @@ func newFlow(pattern string, begin func(*flow, *ast.CallExpr)) *flow {
 	return f
 }
 
-func (f *flow) each(visit func(ast.Node)) {
+func (f *Flow) each(visit func(ast.Node)) {
 	for _, file := range f.files {
 		for n := range ast.Preorder(file) {
 			visit(n)
@@ -82,11 +89,11 @@ func (f *flow) each(visit func(ast.Node)) {
 	}
 }
 
-// reaches reports whether one of the values decides a check or a wait at a place.
-func (f *flow) reaches(at place) (found bool) {
+// Reaches reports whether one of the values decides a check or a wait at a place.
+func (f *Flow) Reaches(at Place) (found bool) {
 	spans := func(n ast.Node) bool {
 		start := f.lines.Position(n.Pos())
-		return start.Filename == at.file && start.Line <= at.line && at.line <= f.lines.Position(n.End()).Line
+		return start.Filename == at.File && start.Line <= at.Line && at.Line <= f.lines.Position(n.End()).Line
 	}
 	f.each(func(n ast.Node) {
 		if !spans(n) {
@@ -94,7 +101,7 @@ func (f *flow) reaches(at place) (found bool) {
 		}
 		switch n := n.(type) {
 		case *ast.FuncLit: // the statement around it is not the check
-			found = found && f.lines.Position(n.Pos()).Line == at.line
+			found = found && f.lines.Position(n.Pos()).Line == at.Line
 		case *ast.ExprStmt:
 			found = found || f.uses(n.X) && !slices.Contains([]string{"Error", "Errorf", "Fatal", "Fatalf"}, nameOf(n.X)) // those only print it
 		case *ast.AssignStmt:
@@ -112,7 +119,7 @@ func (f *flow) reaches(at place) (found bool) {
 }
 
 // decides reports whether one of the values chooses the branch of a statement.
-func (f *flow) decides(n ast.Node) bool {
+func (f *Flow) decides(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.IfStmt:
 		return f.uses(n.Cond)
@@ -127,7 +134,7 @@ func (f *flow) decides(n ast.Node) bool {
 }
 
 // endsLoop reports whether n is a loop that one of the values ends.
-func (f *flow) endsLoop(n ast.Node) bool {
+func (f *Flow) endsLoop(n ast.Node) bool {
 	switch n := n.(type) {
 	case *ast.ForStmt:
 		return f.uses(n.Cond) || f.leaves(n)
@@ -138,7 +145,7 @@ func (f *flow) endsLoop(n ast.Node) bool {
 }
 
 // leaves reports whether a function or a loop returns one of the values, or is left because of one.
-func (f *flow) leaves(outer ast.Node) (found bool) {
+func (f *Flow) leaves(outer ast.Node) (found bool) {
 	ast.PreorderStack(outer, nil, func(n ast.Node, around []ast.Node) bool {
 		switch n := n.(type) {
 		case *ast.ReturnStmt:
@@ -153,10 +160,10 @@ func (f *flow) leaves(outer ast.Node) (found bool) {
 	return found
 }
 
-func (f *flow) uses(e ast.Expr) bool { return f.mentions(e) }
+func (f *Flow) uses(e ast.Expr) bool { return f.mentions(e) }
 
 // mentions reports whether n has one of the values, or a function literal that returns one. n may be nil.
-func (f *flow) mentions(n ast.Node) (found bool) {
+func (f *Flow) mentions(n ast.Node) (found bool) {
 	if n == nil {
 		return false
 	}
@@ -174,7 +181,7 @@ func (f *flow) mentions(n ast.Node) (found bool) {
 }
 
 // addChanges adds what a function changes.
-func (f *flow) addChanges(function ast.Node) {
+func (f *Flow) addChanges(function ast.Node) {
 	for n := range ast.Preorder(function) {
 		switch n := n.(type) {
 		case *ast.AssignStmt:
@@ -194,9 +201,9 @@ func (f *flow) addChanges(function ast.Node) {
 	}
 }
 
-func (f *flow) add(targets ...ast.Expr) { f.addIf(true, targets...) }
+func (f *Flow) add(targets ...ast.Expr) { f.addIf(true, targets...) }
 
-func (f *flow) addIf(condition bool, targets ...ast.Expr) {
+func (f *Flow) addIf(condition bool, targets ...ast.Expr) {
 	for _, e := range targets {
 		if id := identOf(e); condition && id != nil && id.Name != "_" {
 			f.values[keyOf(id)] = true
