@@ -160,11 +160,19 @@ func (s *Summary) warnings() []string {
 	return append(s.alarms(), s.Faults.warnings(s.Runs-s.Pins)...)
 }
 
+// manyCalls is how often an operation must have failed before that says something about the test.
+const manyCalls = 100
+
 // alarms are the warnings that a user should see although the test passes.
 func (s *Summary) alarms() []string {
 	var out []string
 	if s.Ops.OK == 0 && s.operations() > 0 {
 		out = append(out, "no client operation succeeded, so there was nothing that faults could break")
+	}
+	for _, c := range s.Calls {
+		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 {
+			out = append(out, fmt.Sprintf("none of the %s operations %q succeeded, so they tested nothing; check the client that calls them", human.Grouped(c.Calls), c.Function))
+		}
 	}
 	if s.Unchecked && s.Failed == 0 {
 		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually, or replace World.Fail with World.Always")

@@ -21,6 +21,7 @@ type Totals struct {
 	Work     time.Duration // estimated CPU time, the same on every machine
 	Faults   faultStats
 	Ops      history.Counts
+	Calls    []callStats // by function
 	Coverage artifact.Coverage
 	Excused  []run.Exception
 	Remarks  []run.Remark
@@ -36,6 +37,9 @@ func TotalsOf(x *run.Result) Totals {
 	did.Work = x.Work()
 	did.Restarts = x.System.Restarts
 	did.Faults.add(x.System)
+	for op := range x.System.History.All() {
+		did.addCalls(callStats{op.Function, 1, op.Status == history.OK})
+	}
 	for _, e := range x.System.Exceptions {
 		e.Runs = 1
 		did.Excused = run.AddException(did.Excused, e)
@@ -53,6 +57,9 @@ func (s *Totals) merge(o Totals) {
 	s.Ops.Fail += o.Ops.Fail
 	s.Ops.Unknown += o.Ops.Unknown
 	s.Ops.Pending += o.Ops.Pending
+	for _, c := range o.Calls {
+		s.addCalls(c)
+	}
 	s.Coverage.Merge(o.Coverage)
 	for _, e := range o.Excused {
 		s.Excused = run.AddException(s.Excused, e)
@@ -66,6 +73,25 @@ func (s *Totals) merge(o Totals) {
 		} else {
 			s.Restarts = append(s.Restarts, c)
 		}
+	}
+}
+
+// callStats counts the operations of one function.
+type callStats struct {
+	Function  string
+	Calls     int
+	Succeeded bool // at least once
+}
+
+// mostFunctions is how many functions are counted. A test may put values into their names.
+const mostFunctions = 32
+
+func (s *Totals) addCalls(c callStats) {
+	if i := slices.IndexFunc(s.Calls, func(own callStats) bool { return own.Function == c.Function }); i >= 0 {
+		s.Calls[i].Calls += c.Calls
+		s.Calls[i].Succeeded = s.Calls[i].Succeeded || c.Succeeded
+	} else if len(s.Calls) < mostFunctions {
+		s.Calls = append(s.Calls, c)
 	}
 }
 
