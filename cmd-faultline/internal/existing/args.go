@@ -70,6 +70,11 @@ func Parse(args []string) (*Request, error) {
 		if why := refusedFlags[name]; why != "" {
 			return nil, fmt.Errorf("faultline test does not take -%s: %s", name, why)
 		}
+		for _, own := range []string{"budget", "preemptions", "seeds", "leaks"} {
+			if !hasValue && (name+"s" == own || name == own+"s") { // its value would be taken for a package
+				return nil, fmt.Errorf("faultline test has no flag %s; use --%s", args[i], own)
+			}
+		}
 		if !hasValue && (slices.Contains(valueFlags, name) || slices.Contains(buildFlags, name+"=")) {
 			if i++; i == len(args) {
 				return nil, fmt.Errorf("-%s needs a value", name)

@@ -32,7 +32,7 @@ func TestParse(t *testing.T) {
 	if !slices.Equal(r.Settings, []string{"FAULTLINE_SEEDS=7"}) || !r.WarnOnLeaks {
 		t.Errorf("got %+v", r)
 	}
-	for args, want := range map[string]string{"-seeds=0": "positive", "-budget=2": "duration", "-preemptions=-1": "0 or a positive", "-leaks=no": "fail or warn", "-run": "needs a value", "-bench=.": "with go test"} {
+	for args, want := range map[string]string{"-seeds=0": "positive", "-budget=2": "duration", "-preemptions=-1": "0 or a positive", "-leaks=no": "fail or warn", "-run": "needs a value", "--preemption": "use --preemptions", "-bench=.": "with go test"} {
 		if _, err := Parse([]string{args}); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", args, err, want)
 		}

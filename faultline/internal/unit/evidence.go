@@ -123,8 +123,8 @@ func placesIn(message string) (places []flow.Place) {
 // missingProgram matches the error of package os/exec for a program that is not on the node.
 var missingProgram = regexp.MustCompile(`exec: "([^"]+)": executable file not found`)
 
-// uncounted matches the refusals that Test.Refused does not know of: measurements, and lookups of real hosts.
-var uncounted = regexp.MustCompile(`^(testing\.|the execution tracer|no (node|SRV) )`)
+// uncounted matches the refusals that Test.Refused does not know of: measurements, nested simulations, and lookups of real hosts.
+var uncounted = regexp.MustCompile(`^(testing\.|the execution tracer|it starts a simulation|no (node|SRV) )`)
 
 // refusalIn returns what an error in a text says is not simulated, or "".
 func (u *Test) refusalIn(text string) string {
