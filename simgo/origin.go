@@ -39,9 +39,9 @@ func (r *Runtime) Origin(c kernel.Choice) (o Origin, ok bool) {
 
 func (d *choice) origin() Origin {
 	if d.kind == choosePick {
-		return Origin{Goroutine: int(d.nextOrdinal), Started: place(d.next), Other: int(d.ordinal), Before: place(d.started)}
+		return Origin{Goroutine: int(d.nextOrdinal), Started: starter(d.next), Other: int(d.ordinal), Before: starter(d.started)}
 	}
-	o := Origin{Goroutine: int(d.ordinal), Started: place(d.started), Other: int(d.nextOrdinal), Before: place(d.next), After: d.visit&1 != 0}
+	o := Origin{Goroutine: int(d.ordinal), Started: starter(d.started), Other: int(d.nextOrdinal), Before: starter(d.next), After: d.visit&1 != 0}
 	frames := runtime.CallersFrames(d.pcs[:])
 	for more := true; more; {
 		var f runtime.Frame

@@ -52,6 +52,14 @@ func standsForC(function string) bool {
 // code that is tested, such as for the main goroutine.
 func place(pc uintptr) string { return innermost([]uintptr{pc}) }
 
+// starter is place for a go statement. It also names the goroutine of a timer.
+func starter(pc uintptr) string {
+	if f, _ := runtime.CallersFrames([]uintptr{pc}).Next(); f.Function == "time.goFunc" {
+		return "time.AfterFunc"
+	}
+	return place(pc)
+}
+
 func placeOf(f runtime.Frame) string { return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line) }
 
 // places remembers the places of go statements, for records.
@@ -62,7 +70,7 @@ type places map[uintptr]string
 func (p places) of(pc uintptr) string {
 	text, ok := p[pc]
 	if !ok {
-		if text = place(pc); text == "" {
+		if text = starter(pc); text == "" {
 			text = "main"
 			if f, _ := runtime.CallersFrames([]uintptr{pc}).Next(); inLibrary(f.File) {
 				text = f.Function
