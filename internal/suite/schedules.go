@@ -14,16 +14,25 @@ type Schedules struct {
 	// Exhaustive says that no schedule has more preemptions.
 	Exhaustive bool `json:"exhaustive"`
 	Random     int  `json:"random"`
+	// Timers says that the test waits for virtual time. Enumerated schedules never let a timer overtake a goroutine.
+	Timers bool `json:"timers,omitempty"`
 	// Stopped says that the watchdog has ended the random schedules early, so their number depends on the machine.
 	Stopped bool `json:"stopped,omitempty"`
 	// Why says why no schedules are enumerated. It is empty if nobody has asked for them.
 	Why string `json:"why,omitempty"`
 }
 
+// TimersNote qualifies a claim about a test with timers.
+const TimersNote = "only random schedules let timers overtake goroutines"
+
 func (s Schedules) String() string {
 	if s.Stopped {
 		s.Stopped = false
 		return s.String() + " (stopped by the limit on CPU time)"
+	}
+	if s.Timers {
+		s.Timers = false
+		return s.String() + "; " + TimersNote
 	}
 	if s.Enumerated == 0 {
 		random := human.Grouped(s.Random) + " random schedules pass"

@@ -37,8 +37,8 @@ const (
 	// hopeless is how many times the affordable number of schedules must wait before a bound is given up.
 	// Up to there, a part of a bound finds more bugs than as many random schedules.
 	hopeless = 4
-	// seedsPerSchedule limits the seeds of a test whose schedules have all run. Seeds still vary
-	// stalls, random numbers and the order of maps.
+	// seedsPerSchedule limits the seeds of a test whose schedules have all run, and that waits for no timer.
+	// Seeds still vary stalls, random numbers and the order of maps.
 	seedsPerSchedule = DefaultSeeds
 )
 
@@ -48,6 +48,7 @@ type systematic struct {
 	search  *enumerate.Search
 	found   simgo.Alternatives // of the latest run
 	limit   time.Duration      // the most work
+	timed   bool               // a stall can reorder the timers of some run
 	partial bool               // the last run of the search had too many alternatives
 }
 
@@ -70,9 +71,10 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 		covered.Why = err.Error()
 	default:
 		covered.Enumerated, covered.Preemptions, covered.Exhaustive = e.search.Schedules, e.search.Bound, e.search.Done()
+		covered.Timers = e.timed
 	}
-	if covered.Exhaustive {
-		s.budget.seeds = seedsPerSchedule * covered.Enumerated
+	if covered.Exhaustive && !covered.Timers {
+		s.budget.seeds = seedsPerSchedule * covered.Enumerated * int(max(s.budget.whole/defaultBudget, 1))
 	}
 	s.summary.Schedules = covered
 	if s.bound >= 0 && err != nil && !s.late {
@@ -129,6 +131,7 @@ func (e *systematic) runSchedule(schedule *fault.Schedule) *run.Result {
 	x := e.execute(run.Config{Seed: searchSeed, Replay: schedule, Silent: true, Alternatives: &e.found})
 	e.budget.searched += x.Work() + e.budget.perRun
 	e.enumerated++
+	e.timed = e.timed || e.found.Timed && e.found.Operations > 0
 	return x
 }
 

@@ -57,5 +57,9 @@ func coverageLine(outcomes []suite.Outcome) string {
 	if len(parts) == 0 {
 		return ""
 	}
-	return "faultline: covered " + strings.Join(parts, ", ") + "\n"
+	line := "faultline: covered " + strings.Join(parts, ", ")
+	if slices.ContainsFunc(outcomes, func(o suite.Outcome) bool { return o.Schedules != nil && o.Schedules.Timers }) {
+		line += "; " + suite.TimersNote
+	}
+	return line + "\n"
 }

@@ -65,6 +65,13 @@ func TestInner(t *testing.T) {
 			mu.Lock()
 			defer mu.Unlock()
 		},
+		"timer": func(t *testing.T) { // only a stall lets the sleep end first
+			var fired atomic.Bool
+			time.AfterFunc(time.Millisecond, func() { fired.Store(true) })
+			if time.Sleep(5 * time.Millisecond); !fired.Load() {
+				t.Error("too late")
+			}
+		},
 		"spins": func(*testing.T) {
 			var done atomic.Bool
 			go done.Store(true)
@@ -144,6 +151,9 @@ func TestVerdicts(t *testing.T) {
 		{"heavy", "FAULTLINE_BUDGET=1ms", `too large to enumerate: 1 random schedule passes`},
 		{"ticking", "", `all \d+ schedules with any number of preemptions pass`},
 		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
+		{"handoff", "", `pass, and \d+ random ones; only random schedules let timers overtake goroutines`},
+		{"alone", "FAULTLINE_BUDGET=4s", `its only schedule passes, and 400 random ones\n`},
+		{"timer", "", `goroutine \d \(time.AfterFunc\) stalls`},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
 		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},
 		{"differs", "FAULTLINE_CHECK_DETERMINISM=0", `not enumerated, because its runs do not repeat exactly`},

@@ -134,7 +134,7 @@ const (
 func (u *Test) linger() {
 	p := simgo.Enter()
 	u.ended = true
-	limit, passed := u.runtime.Work()+lingerWork, len(u.failed) == 0
+	limit, passed, timed := u.runtime.Work()+lingerWork, len(u.failed) == 0, u.sim.Now() > 0
 	for d := time.Millisecond; passed && d < lingerTime && u.runtime.Work() < limit; d *= 2 {
 		u.late = d > lingerLate
 		p.Leave()
@@ -143,7 +143,7 @@ func (u *Test) linger() {
 			time.Sleep(d)
 		}
 		p.Enter()
-		u.runtime.EndAlternatives() // or each tick of two background goroutines would double the schedules
+		u.runtime.EndAlternatives(timed) // or each tick of two background goroutines would double the schedules
 		if !left {
 			break
 		}
