@@ -53,7 +53,7 @@ var publicSuites = []struct {
 		"TestMemberlist_Join_with_Labels", "TestMemberlist_JoinDifferentNetworksMultiMasks", "TestMemberlist_Join_Cancel",
 		"TestMemberlist_Join_Protocol_Compatibility", "TestMemberlist_Join_IPv6",
 		// These tests rely on a margin of at most 20 ms in a sleep or a timeout.
-		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Awareness_OldProtocol",
+		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Suspect", "TestMemberList_ProbeNode_Awareness_OldProtocol",
 		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode", "TestMemberList_setAckHandler"}},
 }
 
