@@ -19,10 +19,10 @@ type evidence struct {
 const (
 	ofLog   = `n\d (has synced|writes \d+ bytes? to) wal/`
 	ofSnap  = `n\d (has synced|writes \d+ bytes? to|opens|creates|removes|renames) (snap|wal)/`
-	ofMsg   = `n\d (\(.*\) )?(sends a|receives) Msg\w+`
-	toApply = `n\d receives MsgApp` // what the entry came with
-	toSend  = `n\d sends snapshot-piece`
-	ofRead  = `c\d+ calls get\(\w\)`
+	ofMsg   = `n\d → n\d Msg\w+`
+	toApply = `n\d → n\d MsgApp` // what the entry came with
+	toSend  = `n\d → n\d snapshot-piece`
+	ofRead  = `c\d+ calls get\(\w\)|answers a read .* n\d → c\d+ answer`
 	ofWrite = `request \d+ of session \d+`
 	ofConf  = `n\d conf-(proposed|applied)|configuration change that n\d has applied in this boot is entry \d+`
 )
@@ -31,9 +31,9 @@ var toRead = map[string]evidence{
 	"SendBeforePersist":  {"", ofMsg},
 	"SkipSync":           {"", ofLog + `|It is written and not synced`},
 	"SkipDirSync":        {"", ofLog},
-	"RetryFailedSync":    {`sync-fail on n\d[^\n]*: n\d's sync of wal/\d+ failed at`, ofLog + `|It is written and not synced`},
-	"AcceptTornTail":     {`(power-loss|outage) on n\d[^\n]*: n\d lost \d+ and tore \d+ of|write-fail on n\d[^\n]*: n\d's write of wal/\d+ failed at`, ofLog + `|wal/\d+ is corrupt at offset`},
-	"ForgetHardState":    {"", ofLog},
+	"RetryFailedSync":    {`sync-fail on n\d.* n\d syncs wal/\d+ \(operations: \d+\), which fails`, ofLog + `|It is written and not synced`},
+	"AcceptTornTail":     {`(power-loss|outage) on n\d for \S+: n\d loses unsynced changes to wal/|write-fail on n\d.* wal/\d+.*, which fails`, ofLog + `|wal/\d+ is corrupt at offset`},
+	"ForgetHardState":    {"", `Nor do the files`}, // nothing is written
 	"ApplyBeforeDurable": {"", ofLog + `|` + toApply},
 	"SnapshotOffByOne":   {"", ofSnap + `|` + toSend},
 	"SnapshotBeforeSync": {"", ofSnap},
@@ -50,8 +50,9 @@ var toRead = map[string]evidence{
 func (e evidence) judge(t *testing.T, report string) {
 	t.Helper()
 	story, _, _ := strings.Cut(report, "\nreplay:")
-	for what, expr := range map[string]string{"the node": ` failed on n\d: `, "the fault": e.fault, "the operation": e.operation} {
-		if !regexp.MustCompile("(?s)" + expr).MatchString(story) {
+	words := strings.Join(strings.Fields(story), " ") // without columns and line breaks
+	for what, expr := range map[string]string{"the node": ` failed on n\d:`, "the fault": e.fault, "the operation": e.operation} {
+		if !regexp.MustCompile(expr).MatchString(words) {
 			t.Errorf("report.txt does not name %s, as %s:\n%s", what, expr, story)
 		}
 	}

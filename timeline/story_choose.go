@@ -20,6 +20,7 @@ const (
 	minRepeats = 3  // equal steps that are folded into one
 	maxOwn     = 10 // records of Node.Log that come before most other steps
 	maxLast    = 3  // flows that stand in if there is no evidence
+	maxDisk    = 3  // last disk operations of the node on which an invariant fails
 	maxRelated = 4  // flows that a value can be in and still relate them
 )
 
@@ -106,6 +107,7 @@ func describePolls(list []*entry) string {
 		senders[e.Node], receivers[e.To], last[l] = true, true, e.Time
 	}
 	slices.Sort(gaps)
+	gaps = gaps[max(slices.IndexFunc(gaps, func(gap time.Duration) bool { return gap > 0 }), 0):] // a burst is one poll
 	names := func(set map[string]bool) string {
 		return human.List(slices.SortedFunc(maps.Keys(set), human.Natural), maxNames)
 	}
@@ -270,6 +272,7 @@ func (s *story) weigh() {
 		races[e.Node] = e.role == required
 	}
 	remarks, own := map[string]int{}, 0 // later ones, by node; and those with weightOwn
+	failure, disk := s.a.Report.Failure, 0
 	for _, e := range slices.Backward(s.entries) {
 		evidence := 0
 		if e.flow != nil {
@@ -289,6 +292,9 @@ func (s *story) weigh() {
 			if remarks[e.Node]++; evidence > 0 && (e.Kind != artifact.StepLog || e.flow.boot == 0) {
 				e.weight = max(e.weight, min(2*evidence, weightEvident))
 			}
+		case e.role == detail && e.To == "" && disk < maxDisk && e.flow == s.failing && failure != nil && failure.Kind == "invariant" && e.Node == failure.Node:
+			e.weight = weightOwn // the invariant may be about what is durable
+			disk++
 		case evidence == 0:
 		case e.role == detail && e.To == "" && (!e.flow.hit || races[e.Node]): // the disk matters only where a fault hits
 		case e.transaction != nil && e.timed && !e.transaction.changes:

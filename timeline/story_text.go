@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -59,9 +60,14 @@ func impliedIn(steps []artifact.Step) func(artifact.Step) bool {
 	}
 }
 
+var transactionLabel = regexp.MustCompile(`^T\d+: `)
+
 // answers reports whether a response fits on the line of a request.
 func answers(response, request artifact.Step) bool {
 	const soon = artifact.Duration(lateAfter)
+	if label := transactionLabel.FindString(response.Text); !strings.HasPrefix(request.Text, label) {
+		return false // the request has released a lock that another transaction waited for
+	}
 	return request.Kind == artifact.StepRequest && response.Kind == artifact.StepResponse && !request.Lost && request.Flow == response.Flow &&
 		response.Node == request.To && response.To == request.Node && response.Time-request.Time < soon
 }
