@@ -45,7 +45,7 @@ func (v *simVisits) next(gp *g, pc uintptr) {
 // simVisitName names the latest visit for a schedule that does not say which goroutine it means. The name
 // includes the function with the go statement, because a closure counts as the function around it.
 func (gp *g) simVisitName() uint64 {
-	return gp.sim.visits.name ^ simCodeAt(gp.gopc).function>>32<<12
+	return gp.sim.visits.name ^ simMix(simCodeAt(gp.gopc).function, 1)>>32<<12 // mixed, or equal functions would cancel out
 }
 
 // simVisit is called before an operation, or after a go statement.
