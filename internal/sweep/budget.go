@@ -54,6 +54,7 @@ type budget struct {
 	total    time.Duration // of this test
 	searched time.Duration // work besides that of the seeds
 	perRun   time.Duration // work of each run that its Work does not count
+	heavy    bool          // one run takes the whole budget
 	seeds    int           // more random schedules are not worth their time; 0 means no limit
 	watchdog time.Duration // the most CPU time
 	began    time.Duration // CPU time of the process before the test
@@ -86,17 +87,12 @@ func (s *Sweep) spent() time.Duration {
 	return s.budget.searched + s.summary.Work + time.Duration(s.summary.Runs)*s.budget.perRun
 }
 
-// overBudget reports whether an ordinary test has used the budget that decides its number of seeds.
-func (s *Sweep) overBudget() bool {
-	return s.budget != nil && s.byDefault && s.spent() >= s.budget.total
-}
-
 // budgetIsUsed reports whether an ordinary test has run enough seeds.
 func (s *Sweep) budgetIsUsed(seeds int) bool {
 	switch {
 	case seeds <= 0: // the pins and one seed always run
 		return false
-	case s.overBudget(), seeds == s.budget.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
+	case s.spent() >= s.budget.total, seeds == s.budget.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
 		return true
 	}
 	s.showProgress(seeds)

@@ -131,7 +131,7 @@ func (s *Sweep) begin(t *testing.T, i int) *attempt {
 		a.late = s.deadlineMessage(i)
 		return a
 	}
-	if s.overBudget() && s.env.Rerun == env.RerunFirst { // it cannot afford to run the seed again
+	if s.budget != nil && s.budget.heavy && s.env.Rerun == env.RerunFirst { // it cannot afford to run the seed again
 		a.job.leadSeed = false
 	}
 	began := time.Now()

@@ -199,6 +199,7 @@ func (s *Sweep) Run() {
 // Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
 func (s *Sweep) Charge(x *run.Result) {
 	s.budget.searched += x.Work()
+	s.budget.heavy = s.byDefault && x.Work() >= s.budget.total
 	s.defaultFailed = x.Failure != nil
 }
 

@@ -34,100 +34,107 @@ func sellOut(take func(*Stock) bool) func(*testing.T) {
 	}
 }
 
-// TestInner runs the body that INNER names. TestVerdicts starts it, and reads its output.
-func TestInner(t *testing.T) {
-	runs := 0
-	body := map[string]func(*testing.T){
-		"right": sellOut((*Stock).Take),
-		"racy":  sellOut((*Stock).TakeRacy),
-		"alone": func(*testing.T) { NewStock(1).Take() },
-		"heavy": func(*testing.T) {
-			for range 3000 {
-				time.Sleep(time.Millisecond)
-			}
-		},
-		"ticking": func(*testing.T) { // the goroutines outlive the test
-			for range 2 {
-				go func() {
-					for range time.Tick(time.Second) {
-						continue
-					}
-				}()
-			}
-		},
-		"handoff": func(*testing.T) { // one goroutine unlocks what another has locked
-			var mu sync.Mutex
-			mu.Lock()
+// runs is shared by all runs, because a test file declares it.
+var runs int
+
+// bodies are the tests that TestInner can run.
+var bodies = map[string]func(*testing.T){
+	"right": sellOut((*Stock).Take),
+	"racy":  sellOut((*Stock).TakeRacy),
+	"alone": func(*testing.T) { NewStock(1).Take() },
+	"heavy": func(*testing.T) {
+		for range 3000 {
+			time.Sleep(time.Millisecond)
+		}
+		runs++
+	},
+	"ticking": func(*testing.T) { // the goroutines outlive the test
+		for range 2 {
 			go func() {
-				time.Sleep(time.Second) // when deadlocks are first looked for
-				mu.Unlock()
+				for range time.Tick(time.Second) {
+					continue
+				}
 			}()
+		}
+	},
+	"handoff": func(*testing.T) { // one goroutine unlocks what another has locked
+		var mu sync.Mutex
+		mu.Lock()
+		go func() {
+			time.Sleep(time.Second) // when deadlocks are first looked for
+			mu.Unlock()
+		}()
+		mu.Lock()
+		defer mu.Unlock()
+	},
+	"timer": func(t *testing.T) { // only a stall lets the sleep end first
+		var fired atomic.Bool
+		time.AfterFunc(time.Millisecond, func() { fired.Store(true) })
+		if time.Sleep(5 * time.Millisecond); !fired.Load() {
+			t.Error("too late")
+		}
+	},
+	"spins": func(*testing.T) {
+		var done atomic.Bool
+		go done.Store(true)
+		for !done.Load() {
+			continue
+		}
+	},
+	"differs": func(*testing.T) { // by a variable that outlives a run
+		runs++
+		var wg sync.WaitGroup
+		for stock := NewStock(int32(runs)); stock.Take() && stock.Left() > int32(runs-2-runs%2); {
+			wg.Go(func() { stock.Left() })
+		}
+		wg.Wait()
+	},
+	"default": func(t *testing.T) { // only the default schedule fails
+		a, b, taken := make(chan int), make(chan int), map[bool]int{}
+		close(a)
+		close(b)
+		for range 40 {
+			select {
+			case <-a:
+				taken[true]++
+			case <-b:
+				taken[false]++
+			}
+		}
+		if taken[false] == 40 {
+			t.Error("the select took the same case each time")
+		}
+	},
+	"long": func(t *testing.T) { // the default scheduler does not let a goroutine run so long
+		var mu sync.Mutex
+		n := 0
+		var wg sync.WaitGroup
+		wg.Go(func() {
+			for range 200 {
+				mu.Lock()
+				n++
+				mu.Unlock()
+			}
+		})
+		wg.Go(func() {
 			mu.Lock()
 			defer mu.Unlock()
-		},
-		"timer": func(t *testing.T) { // only a stall lets the sleep end first
-			var fired atomic.Bool
-			time.AfterFunc(time.Millisecond, func() { fired.Store(true) })
-			if time.Sleep(5 * time.Millisecond); !fired.Load() {
-				t.Error("too late")
+			if n == 170 {
+				t.Error("the reader saw 170")
 			}
-		},
-		"spins": func(*testing.T) {
-			var done atomic.Bool
-			go done.Store(true)
-			for !done.Load() {
-				continue
-			}
-		},
-		"differs": func(*testing.T) { // by a variable that outlives a run
-			runs++
-			var wg sync.WaitGroup
-			for stock := NewStock(int32(runs)); stock.Take() && stock.Left() > int32(runs-2-runs%2); {
-				wg.Go(func() { stock.Left() })
-			}
-			wg.Wait()
-		},
-		"default": func(t *testing.T) { // only the default schedule fails
-			a, b, taken := make(chan int), make(chan int), map[bool]int{}
-			close(a)
-			close(b)
-			for range 40 {
-				select {
-				case <-a:
-					taken[true]++
-				case <-b:
-					taken[false]++
-				}
-			}
-			if taken[false] == 40 {
-				t.Error("the select took the same case each time")
-			}
-		},
-		"long": func(t *testing.T) { // the default scheduler does not let a goroutine run so long
-			var mu sync.Mutex
-			n := 0
-			var wg sync.WaitGroup
-			wg.Go(func() {
-				for range 200 {
-					mu.Lock()
-					n++
-					mu.Unlock()
-				}
-			})
-			wg.Go(func() {
-				mu.Lock()
-				defer mu.Unlock()
-				if n == 170 {
-					t.Error("the reader saw 170")
-				}
-			})
-			wg.Wait()
-		},
-	}[os.Getenv("INNER")]
+		})
+		wg.Wait()
+	},
+}
+
+// TestInner runs the body that INNER names. TestVerdicts starts it, and reads its output.
+func TestInner(t *testing.T) {
+	body := bodies[os.Getenv("INNER")]
 	if body == nil {
 		t.Skip("TestVerdicts runs it")
 	}
 	faultline.Test(t, body)
+	t.Log("counted", runs)
 }
 
 // inner returns the output of TestInner.
@@ -148,7 +155,7 @@ func TestVerdicts(t *testing.T) {
 		{"right", "FAULTLINE_PREEMPTIONS=9 FAULTLINE_BUDGET=1ms", `(?s)up to 9 preemptions cannot all be run: they need more than 30ms.*\nFAIL`},
 		{"right", "FAULTLINE_SEEDS=7", `faultline: 7 random schedules pass`},
 		{"alone", "", `its only schedule passes, and 200 random ones`},
-		{"heavy", "FAULTLINE_BUDGET=1ms", `too large to enumerate: 1 random schedule passes`},
+		{"heavy", "FAULTLINE_BUDGET=1ms", `(?s)too large to enumerate: 1 random schedule passes.*counted 2\n`},
 		{"ticking", "", `all \d+ schedules with any number of preemptions pass`},
 		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
 		{"handoff", "", `pass, and \d+ random ones; only random schedules let timers overtake goroutines`},
