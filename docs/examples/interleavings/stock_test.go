@@ -68,9 +68,9 @@ var bodies = map[string]func(*testing.T){
 		defer mu.Unlock()
 	},
 	"timer": func(t *testing.T) { // only a stall lets the sleep end first
-		var fired atomic.Bool
-		time.AfterFunc(time.Millisecond, func() { fired.Store(true) })
-		if time.Sleep(5 * time.Millisecond); !fired.Load() {
+		fired := make(chan bool, 1)
+		time.AfterFunc(time.Millisecond, func() { fired <- true })
+		if time.Sleep(5 * time.Millisecond); len(fired) == 0 {
 			t.Error("too late")
 		}
 	},
