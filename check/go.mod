@@ -9,4 +9,7 @@ require (
 	github.com/hmdsefi/gograph v0.7.0
 )
 
-require github.com/hmdsefi/faultline/strictjson v0.1.0 // indirect
+require (
+	github.com/hmdsefi/faultline/human v0.1.0
+	github.com/hmdsefi/faultline/strictjson v0.1.0 // indirect
+)

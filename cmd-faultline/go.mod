@@ -32,6 +32,7 @@ require (
 	github.com/google/jsonschema-go v0.4.3 // indirect
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/hmdsefi/faultline/history v0.1.0 // indirect
+	github.com/hmdsefi/faultline/human v0.1.0
 	github.com/hmdsefi/faultline/simdisk v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simnet v0.1.0 // indirect
 	github.com/hmdsefi/faultline/strictjson v0.1.0 // indirect

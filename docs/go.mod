@@ -17,6 +17,7 @@ require (
 
 require (
 	github.com/anishathalye/porcupine v1.3.1 // indirect
+	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/gotest v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/report v0.1.0 // indirect

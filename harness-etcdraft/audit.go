@@ -5,7 +5,7 @@ import (
 
 	"github.com/hmdsefi/faultline/harness-etcdraft/raftcheck"
 	"github.com/hmdsefi/faultline/harness-etcdraft/wal"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/simdisk"
 )
 

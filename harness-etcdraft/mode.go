@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Mode is how raft and the application around it are set up in one run. It is

@@ -36,6 +36,7 @@ require (
 	github.com/google/uuid v1.6.0 // indirect
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
 	github.com/hmdsefi/faultline/history v0.1.0 // indirect
+	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/gotest v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal/report v0.1.0 // indirect

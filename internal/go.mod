@@ -1,3 +1,5 @@
 module github.com/hmdsefi/faultline/internal
 
 go 1.26.0
+
+require github.com/hmdsefi/faultline/human v0.1.0

@@ -4,7 +4,7 @@ import (
 	"regexp"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

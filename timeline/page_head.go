@@ -3,7 +3,7 @@ package timeline
 import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // SpaceTime returns spacetime.svg: the story as a sequence diagram. Each node has a lifeline, or each of its

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 const (

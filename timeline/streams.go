@@ -3,7 +3,7 @@ package timeline
 import (
 	"github.com/hmdsefi/faultline/kernel"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // connection names the connection of a record.

@@ -5,7 +5,7 @@ import (
 	"iter"
 
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // CheckExcusing is [Checker.Check], and calls excused with the reason for each

@@ -6,7 +6,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Verdict is the outcome of a check.

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/suite"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )

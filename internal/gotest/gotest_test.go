@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 func TestPlaceOfThisTest(t *testing.T) {

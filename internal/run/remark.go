@@ -3,7 +3,7 @@ package run
 import (
 	"fmt"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Remark is something about the programs of runs that does not fail them, and that the user

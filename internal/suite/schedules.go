@@ -3,7 +3,7 @@ package suite
 import (
 	"fmt"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Schedules says which schedules of a test have passed.

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/human"
 )
 
 // abandonTime returns when runs must be given up so that they can still be reported

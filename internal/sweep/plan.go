@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/internal/sweep/pins"
 )
 

@@ -11,8 +11,8 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/internal/nested"
 	"github.com/hmdsefi/faultline/internal/report"
 	"github.com/hmdsefi/faultline/internal/run"

@@ -5,8 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/describe"
 )

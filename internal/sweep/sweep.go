@@ -14,10 +14,10 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/debugging"
 	"github.com/hmdsefi/faultline/internal/gotest"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/human"
 	"github.com/hmdsefi/faultline/internal/report"
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/failure"

@@ -13,15 +13,16 @@ const others = "others"
 // names for those of this repository, paths for others. It is exact: a user
 // who gets more, or less, fails the proof.
 var brings = map[string][]string{
+	"human":      {"human"},
 	"kernel":     {"kernel"},
 	"strictjson": {"strictjson"},
 	"history":    {"history", "strictjson"},
-	"check":      {"check", "internal", "history", "strictjson", gograph, porcupine},
+	"check":      {"check", "human", "internal", "history", "strictjson", gograph, porcupine},
 	"simnet":     {"simnet", "kernel", gograph},
 	"simdisk":    {"simdisk", "kernel"},
 	"fault":      {"fault", "simnet", "simdisk", "kernel", "strictjson", gograph},
-	"artifact":   {"artifact", "internal", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
-	"timeline":   {"timeline", "internal", "artifact", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
+	"artifact":   {"artifact", "human", "internal", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
+	"timeline":   {"timeline", "human", "internal", "artifact", "fault", "simnet", "simdisk", "kernel", "history", "strictjson", gograph},
 	"shrink":     {"shrink"},
 	"simgo":      {"simgo", "simnet", "simdisk", "kernel", gograph},
 	"faultline":  withFaultline(),
@@ -52,7 +53,7 @@ var brings = map[string][]string{
 
 // withFaultline returns the modules that come with the module faultline, and more modules.
 func withFaultline(more ...string) []string {
-	return append(more, "faultline", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep",
+	return append(more, "faultline", "human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep",
 		"shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph)
 }
 

@@ -16,7 +16,8 @@ var pinned = map[string]string{gograph: "v0.7.0"}
 
 // table is the module table: arrows point down only.
 var table = map[string]moduleRule{
-	"internal":   {},
+	"human":      {},
+	"internal":   {siblings: []string{"human"}},
 	"kernel":     {},
 	"strictjson": {},
 	"simnet": {
@@ -32,13 +33,13 @@ var table = map[string]moduleRule{
 		siblings: []string{"strictjson"},
 	},
 	"check": {
-		siblings: []string{"internal", "history"}, external: []string{gograph, "github.com/anishathalye/porcupine"},
+		siblings: []string{"human", "internal", "history"}, external: []string{gograph, "github.com/anishathalye/porcupine"},
 	},
 	"artifact": {
-		siblings: []string{"internal", "kernel", "fault", "history", "strictjson"},
+		siblings: []string{"human", "internal", "kernel", "fault", "history", "strictjson"},
 	},
 	"timeline": {
-		siblings: []string{"internal", "artifact", "kernel", "fault", "history"}, external: []string{gograph},
+		siblings: []string{"human", "artifact", "kernel", "fault", "history"}, external: []string{gograph},
 	},
 	"shrink": {},
 	"timeline/browsertest": {
@@ -53,25 +54,25 @@ var table = map[string]moduleRule{
 		external: []string{"golang.org/x/sys", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
 	"internal/gotest": {
-		siblings: []string{"internal", "simgo", "artifact"},
+		siblings: []string{"human", "internal", "simgo", "artifact"},
 	},
 	"internal/run": {
-		siblings: []string{"internal", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact"},
+		siblings: []string{"human", "internal", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact"},
 	},
 	"internal/shrinker": {
-		siblings: []string{"internal", "internal/gotest", "internal/run", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"internal/report": {
-		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"internal/sweep": {
-		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "kernel", "simgo", "fault", "artifact"},
+		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "kernel", "simgo", "fault", "artifact"},
 	},
 	"faultline": {
-		siblings: []string{"internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"cmd-faultline": {
-		siblings: []string{"internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
+		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
 		external: []string{"github.com/compose-spec/compose-go/v2", "github.com/mattn/go-shellwords", "github.com/modelcontextprotocol/go-sdk", "github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/tools", "modernc.org/sqlite"},
 		tests:    []string{"github.com/rogpeppe/go-internal"},
 	},
@@ -87,7 +88,7 @@ var table = map[string]moduleRule{
 		external: []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/pkg/v3", "go.etcd.io/etcd/client/v3", "go.etcd.io/etcd/server/v3", "go.uber.org/zap", "google.golang.org/grpc"},
 	},
 	"harness-etcdraft": {
-		siblings: []string{"internal", "kernel", "simnet", "simdisk", "fault", "history", "check", "faultline"},
+		siblings: []string{"human", "internal", "kernel", "simnet", "simdisk", "fault", "history", "check", "faultline"},
 		external: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"},
 	},
 	"harness-hashicorpraft": {

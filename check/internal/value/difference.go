@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Difference is the first place where two values differ.

@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // buildSettings are the settings of a go test that change what is in the test.

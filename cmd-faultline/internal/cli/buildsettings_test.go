@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // A replay that is not the recorded command builds the same test, as far as the files are there.

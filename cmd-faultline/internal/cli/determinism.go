@@ -20,7 +20,7 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/shelf"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/twice"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 func determinismCommand(s *session) *cobra.Command {

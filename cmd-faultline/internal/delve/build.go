@@ -13,7 +13,7 @@ import (
 )
 
 // simulator lists the modules that stay optimized, also where they are in the workspace.
-var simulator = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "history", "faultline", "artifact", "timeline", "shrink", "strictjson", "internal"}
+var simulator = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "history", "faultline", "artifact", "timeline", "shrink", "strictjson", "human", "internal"}
 
 func (s *Session) binary() string { return filepath.Join(s.Temp, "test.exe") } // Windows needs the extension
 

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // TestMain lets this binary play the test binary of a package with simulation tests.

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Side is one of the two processes.

@@ -3,7 +3,7 @@ package describe
 
 import (
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/human"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // Counts counts the entries of a schedule as they are shown to people.
