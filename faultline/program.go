@@ -256,7 +256,7 @@ func (p *programs) run(f func()) {
 	defer p.explainFailure()
 	p.runtime.Run(f)
 	for _, pkg := range p.runtime.CPackages() {
-		p.remarks = append(p.remarks, run.Remark{Runs: 1, Text: "C code of " + pkg + " ran; its clock, its random numbers and the files that it reads are real"})
+		p.addRemark(run.Remark{Text: "C code of " + pkg + " ran; its clock, its random numbers and the files that it reads are real"})
 	}
 }
 
@@ -339,22 +339,30 @@ func (p *programs) remark(quiet kernel.Time) {
 		if r.What != "" {
 			text = fmt.Sprintf("not simulated: %s%s; %s", r.What, firstAt(r.At), r.Do)
 		}
-		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: r.Times, Text: text})
+		p.addRemark(run.Remark{Times: r.Times, Text: text})
 	}
 	for _, r := range p.net.Refused() {
-		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: r.Times, Text: fmt.Sprintf("not simulated%s: %s", firstAt(r.At), r.Why)})
+		p.addRemark(run.Remark{Times: r.Times, Text: fmt.Sprintf("not simulated%s: %s", firstAt(r.At), r.Why)})
 	}
 	for _, w := range p.runtime.Warnings() {
-		p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: w.Goroutines, Most: true, Text: w.Text})
+		p.addRemark(run.Remark{Times: w.Goroutines, Most: true, Text: w.Text})
 	}
 	if quiet == 0 {
 		return
 	}
 	for _, e := range p.runtime.Exits() {
 		if e.Code != 0 && e.Started >= quiet {
-			p.remarks = run.AddRemark(p.remarks, run.Remark{Runs: 1, Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live and -v show it); it did so after the faults had ended, too"})
+			p.addRemark(run.Remark{Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live and -v show it); it did so after the faults had ended, too"})
 		}
 	}
+}
+
+// addRemark notes a remark. The run counts once, however many nodes cause the same remark.
+func (p *programs) addRemark(r run.Remark) {
+	if !slices.ContainsFunc(p.remarks, func(earlier run.Remark) bool { return earlier.Text == r.Text }) {
+		r.Runs = 1
+	}
+	p.remarks = run.AddRemark(p.remarks, r)
 }
 
 // describeChoice describes a choice of a program's scheduler, such as a goroutine that

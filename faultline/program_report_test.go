@@ -64,7 +64,7 @@ func TestRemarksOnPassingRun(t *testing.T) {
 	var s report.Summary
 	for seed := range uint64(2) {
 		out, err := Once(Options{Duration: 5 * time.Second}, seed, func(w *World) {
-			w.GoServer("n1", func(*Node) {
+			w.GoServers(3, func(*Node) {
 				if err := syscall.Chroot("/tmp"); err != syscall.ENOSYS {
 					panic(fmt.Sprint("chroot returns ", err))
 				}
@@ -89,14 +89,14 @@ func TestRemarksOnPassingRun(t *testing.T) {
 	text := s.Text(false)
 	for _, want := range []string{
 		"WARNING: not simulated: the system call chroot, first at program_report_test.go:",
-		"; it failed with ENOSYS; leave it out in the test, or replace what makes it (2 times in 2 runs)",
+		"; it failed with ENOSYS; leave it out in the test, or replace what makes it (6 times in 2 runs)",
 		"WARNING: not simulated: the file /sys/block, first at program_report_test.go:",
-		"; if the program needs it, create it in the function of the node (2 times in 2 runs)",
+		"; if the program needs it, create it in the function of the node (6 times in 2 runs)",
 		"WARNING: not simulated, first at program_report_test.go:",
-		": sockets of address family 17; use TCP, UDP or Unix sockets (2 times in 2 runs)",
+		": sockets of address family 17; use TCP, UDP or Unix sockets (6 times in 2 runs)",
 		"WARNING: leak: a goroutine started at program_report_test.go:",
 		" waits at program_report_test.go:",
-		" forever (chan send) (up to 30 in 2 runs)",
+		" forever (chan send) (up to 90 in 2 runs)",
 	} {
 		if strings.Count(text, want) != 1 {
 			t.Errorf("the summary does not say once: %s\n%s", want, text)

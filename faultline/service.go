@@ -86,7 +86,7 @@ func (w *World) remarkOnServices() {
 		for _, f := range w.injector.Faults() {
 			if info, _ := f.Kind.Info(); s.Ignores != nil && s.Ignores(info) && slices.Contains(f.Nodes, s.name) && !slices.Contains(kinds, f.Kind) {
 				kinds = append(kinds, f.Kind)
-				w.programs.remarks = append(w.programs.remarks, run.Remark{Runs: 1, Text: fmt.Sprintf(
+				w.programs.addRemark(run.Remark{Text: fmt.Sprintf(
 					"not simulated: the effect of %s on the data of %s; aim that fault at another node", f.Kind, s.name)})
 			}
 		}
