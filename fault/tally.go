@@ -45,6 +45,9 @@ func (p *planned) outcome() Outcome {
 // Tally counts the outcomes so far for each kind that was armed, in the order
 // of [Kinds].
 func (in *Injector) Tally() []Tally {
+	if len(in.planned) == 0 {
+		return nil
+	}
 	var out []Tally
 	for _, k := range Kinds() {
 		t := Tally{Kind: k}

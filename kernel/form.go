@@ -34,6 +34,7 @@ func (s *Sim) Form(kind Sym, fields ...Field) *Form {
 		sim:    s,
 		kind:   kind,
 		fields: slices.Clone(fields),
+		types:  make([]uint8, 0, len(fields)),
 		head:   uint64(len(t.forms))<<2 | headForm,
 		room:   attrRoom + binary.MaxVarintLen64*len(fields),
 	}
@@ -44,7 +45,7 @@ func (s *Sim) Form(kind Sym, fields ...Field) *Form {
 			f.fields[i].Type = AttrUint
 		}
 	}
-	def := binary.AppendUvarint([]byte{entryForm}, uint64(kind))
+	def := binary.AppendUvarint(append(make([]byte, 0, 64), entryForm), uint64(kind))
 	def = binary.AppendUvarint(def, uint64(len(fields)))
 	for _, a := range f.fields {
 		code := a.Type.code()

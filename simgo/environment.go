@@ -6,7 +6,9 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 )
 
@@ -49,15 +51,25 @@ const AssertionsFile = "/dev/assertions"
 // assertionsVariable tells the SDK where to write.
 const assertionsVariable = "ANTITHESIS_SDK_LOCAL_OUTPUT"
 
+// filtered is an environment of the test, and what programs find of it.
+type filtered struct{ test, programs []string }
+
+// lastFiltered saves the runs of a small test a twentieth of their time.
+var lastFiltered atomic.Pointer[filtered] //faultline:allow package-var it is a cache
+
 // programEnv returns what programs find of the environment of the test: everything except
-// for variables that describe the real machine.
+// for variables that describe the real machine. Callers must not change the result.
 func programEnv(environ []string) []string {
+	if last := lastFiltered.Load(); last != nil && slices.Equal(last.test, environ) {
+		return last.programs
+	}
 	env := []string{"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root", assertionsVariable + "=" + AssertionsFile}
 	for _, pair := range environ {
 		if name, _, _ := strings.Cut(pair, "="); !describesHost(name) {
 			env = append(env, pair)
 		}
 	}
+	lastFiltered.Store(&filtered{environ, env})
 	return env
 }
 

@@ -17,7 +17,10 @@ func (r *Runtime) Exits() []Exit { return r.exits }
 
 // noteExit counts an exit of the calling program.
 func (r *Runtime) noteExit(p *Process, code int) {
-	e := Exit{Node: p.node.Name(), Code: code, At: Caller(), Times: 1, First: r.sim.Now(), Started: p.started}
+	e := Exit{Node: p.node.Name(), Code: code, Times: 1, First: r.sim.Now(), Started: p.started}
+	if !p.returned {
+		e.At = Caller()
+	}
 	for i := range r.exits {
 		if x := &r.exits[i]; x.Node == e.Node && x.Code == code && x.At == e.At {
 			x.Times, x.Started = x.Times+1, e.Started

@@ -14,21 +14,22 @@ import (
 // Process is one incarnation of a node whose program is ordinary Go.
 type Process struct {
 	kernel.Idle
-	runtime *Runtime
-	node    *kernel.Node
-	main    func()
-	number  uint32 // in the runtime
-	timer   *kernel.Timer
-	due     int64 // when the first timer of the program is, by the runtime's count
-	spins   int   // very short waits in a row, see throttle
-	started kernel.Time
-	fired   int64 // the monotonic clock shows at least this, see fire
-	forked  bool  // see Runtime.Fork
-	over    bool  // it has crashed or exited
-	onEnd   []func()
-	signals signals
-	command *linkedCommand // nil for a process of Runtime.Main
-	launch  Launch
+	runtime  *Runtime
+	node     *kernel.Node
+	main     func()
+	number   uint32 // in the runtime
+	timer    *kernel.Timer
+	due      int64 // when the first timer of the program is, by the runtime's count
+	spins    int   // very short waits in a row, see throttle
+	started  kernel.Time
+	fired    int64 // the monotonic clock shows at least this, see fire
+	forked   bool  // see Runtime.Fork
+	over     bool  // it has crashed or exited
+	returned bool  // its main function has returned
+	onEnd    []func()
+	signals  signals
+	command  *linkedCommand // nil for a process of Runtime.Main
+	launch   Launch
 }
 
 // Main makes the program of a node from a function like main: it runs on a goroutine
@@ -85,9 +86,8 @@ func (p *Process) Start() {
 	identity := kernel.KeyOf(n.Name()) + uint64(n.Boot())
 	go func() {
 		door.enterProcess(p.number, identity)
-		returned := false
 		defer func() {
-			if returned {
+			if p.returned {
 				return
 			}
 			if v := recover(); v != nil {
@@ -98,7 +98,7 @@ func (p *Process) Start() {
 		p.initialize()
 		door.beginMain()
 		p.main()
-		returned = true
+		p.returned = true
 		r.exited(0)
 	}()
 }

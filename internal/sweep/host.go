@@ -20,11 +20,11 @@ import (
 // compareHosts says how this machine differs from the recorded one, if a replay has another trace
 // than its artifact.
 func (s *Sweep) compareHosts(t *testing.T, j job, x *run.Result) {
-	t.Helper()
 	was, hash := s.recordedRun(j)
 	if was.Arch == "" || hash == "" || hash == hex.EncodeToString(x.End.Hash[:]) {
 		return
 	}
+	t.Helper()
 	causes := variableDifferences(was.Variables, testbinary.VariablesRead())
 	if was.Arch != runtime.GOARCH {
 		causes = append(causes, fmt.Sprintf("it was recorded on %s, and this is %s; floating-point results can differ", artifact.Visible(was.Arch), runtime.GOARCH))

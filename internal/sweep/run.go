@@ -65,10 +65,10 @@ func isRace(f *kernel.Failure) bool { return f != nil && f.Kind == simgo.KindRac
 
 // seedCrypto seeds crypto/rand for one run.
 func (s *Sweep) seedCrypto(t *testing.T, seed uint64) {
-	t.Helper()
 	if s.opt.NoCryptoSeed {
 		return
 	}
+	t.Helper()
 	defer func() {
 		if v := recover(); v != nil {
 			t.Fatalf("faultline: crypto/rand cannot be seeded (%v); do not call t.Parallel in this test or above it, or set Options.NoCryptoSeed", v)

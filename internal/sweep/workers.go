@@ -88,7 +88,6 @@ func (s *Sweep) width() int {
 
 // startWorkers starts processes for the jobs from i on, if that pays off.
 func (s *Sweep) startWorkers(i int) {
-	s.t.Helper()
 	seeds, left, took := i-len(s.jobs.first), s.jobs.len()-i, time.Since(s.seedsStart)
 	width := s.width()
 	if s.workers != nil || width < 2 || s.env.FullTrace || seeds < max(s.opt.InProcessSeeds, inProcessSeeds) ||

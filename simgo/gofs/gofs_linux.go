@@ -46,16 +46,16 @@ func (s *system) limitFiles(n *kernel.Node, spare int) (hits func() uint64, end 
 // process has the files of a process. It implements [simdisk.Observer].
 type process struct {
 	*system
-	of       *linux.Process
-	volume   *simdisk.Volume
-	dir      *file // the working directory; nil for the root
-	umask    uint32
-	hasTemp  bool // the directory that TMPDIR names was made
-	memory   memory
-	ranges   ranges
-	freed    chan struct{} // closed when a lock is given up
-	fifos    map[uint64]*linux.Pipe
-	watchers []*inotify
+	of        *linux.Process
+	volume    *simdisk.Volume
+	dir       *file // the working directory; nil for the root
+	umask     uint32
+	usesPaths bool // see beginPaths
+	memory    memory
+	ranges    ranges
+	freed     chan struct{} // closed when a lock is given up
+	fifos     map[uint64]*linux.Pipe
+	watchers  []*inotify
 }
 
 // Start gives a new process the disk of its node.
@@ -67,9 +67,9 @@ func (s *system) Start(of *linux.Process) {
 	}
 	p := &process{system: s, of: of, volume: v, umask: 0o022}
 	of.Files = p
-	p.furnish()
-	if s.fs.shown != "" {
-		v.Preinstall(s.fs.shown[1:], 0o755, "")
+	if s.fs.shown == "" {
+		p.furnish()
+	} else { // most tests use no file, so beginPaths furnishes their disk
 		p.dir = p.newFile(syscall.O_DIRECTORY, nil, &fixedFile{path: s.fs.dir, mode: fs.ModeDir | 0o755})
 	}
 	v.Observe(p)
@@ -93,9 +93,13 @@ func (p *process) furnish() {
 	p.volume.Preinstall("var/run", 0, "../run")
 }
 
-// makeTempDir makes the directory that TMPDIR names when the program first uses a path.
-func (p *process) makeTempDir() {
-	p.hasTemp = true
+// beginPaths is called when the program first uses a path. It makes the directory that TMPDIR names.
+func (p *process) beginPaths() {
+	p.usesPaths = true
+	if p.fs.shown != "" {
+		p.furnish()
+		p.volume.Preinstall(p.fs.shown[1:], 0o755, "")
+	}
 	if dir := absolute(os.TempDir()); dir != "/tmp" && dir != "/" {
 		p.volume.Preinstall(dir[1:], 0o755, "")
 	}

@@ -41,8 +41,8 @@ func (c call) find(dir int, name string, follow bool) (found, syscall.Errno) {
 	if errno != 0 {
 		return found{}, errno
 	}
-	if !c.hasTemp {
-		c.makeTempDir()
+	if !c.usesPaths {
+		c.beginPaths()
 	}
 	bare := strings.TrimRight(name, "/")
 	x := found{slash: bare != name && bare != "", last: bare[strings.LastIndexByte(bare, '/')+1:]}

@@ -37,7 +37,7 @@ func runtime_simExit(code int)
 //go:linkname simSetEnvironment
 var simSetEnvironment = func(list []string) {
 	copyenv() // not later
-	envs, env = append([]string(nil), list...), map[string]int{}
+	envs, env = append([]string(nil), list...), make(map[string]int, len(list))
 	for i, s := range envs {
 		for j := range len(s) {
 			if s[j] == '=' {
