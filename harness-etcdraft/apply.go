@@ -2,6 +2,7 @@ package etcdraft
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"go.etcd.io/raft/v3"
@@ -121,16 +122,7 @@ func confText(c *raftpb.ConfState) string {
 	return text
 }
 
-func idsText(ids []uint64) string {
-	text := ""
-	for i, id := range ids {
-		if i > 0 {
-			text += " "
-		}
-		text += fmt.Sprint(id)
-	}
-	return text
-}
+func idsText(ids []uint64) string { return strings.Trim(fmt.Sprint(ids), "[]") }
 
 // afterApply does what waits for entries to be applied.
 func (r *Replica) afterApply() {

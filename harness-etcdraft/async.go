@@ -20,13 +20,8 @@ type worker struct {
 	start func()
 }
 
-func (w *worker) init(r *Replica, delay time.Duration, start func()) {
-	w.r, w.delay, w.start = r, delay, start
-	w.timer = r.node.NewTimerFunc(func() {
-		defer r.guard()
-		start()
-		r.pump()
-	})
+func newWorker(r *Replica, delay time.Duration, start func()) worker {
+	return worker{r: r, delay: delay, start: start, timer: r.node.NewTimerFunc(r.callback(start))}
 }
 
 // put adds a message, which is worked on now or after a while, with all that

@@ -25,17 +25,15 @@ type audit struct {
 
 // promise is what a node's store has called durable.
 type promise struct {
-	boot      int
-	count     int // of the batches
-	next      int // which is looked at
-	failures  uint64
-	started   simdisk.Stats // of the disk, at the start
-	term      uint64
-	vote      uint64
-	last      uint64 // index and term of the last entry
-	lastTerm  uint64
-	snapshot  uint64 // index of the newest snapshot
-	compacted uint64
+	count    int // of the batches
+	next     int // which is looked at
+	failures uint64
+	started  simdisk.Stats // of the disk, at the start
+	term     uint64
+	vote     uint64
+	last     uint64 // index and term of the last entry
+	lastTerm uint64
+	snapshot uint64 // index of the newest snapshot
 }
 
 const (
@@ -70,7 +68,6 @@ func (a *audit) Observe(e *Event) {
 		if e.Index > p.snapshot {
 			a.c.Violated(checkCompact, e.Replica, "%s deletes its entries up to %d, and its newest durable snapshot is at %d", e.Replica.node.Name(), e.Index, p.snapshot)
 		}
-		p.compacted = max(p.compacted, e.Index)
 	}
 }
 
@@ -78,7 +75,7 @@ func (a *audit) Observe(e *Event) {
 func (p *promise) start(e *Event) {
 	rec := e.Recovered
 	*p = promise{
-		boot: e.Replica.boot, next: auditEvery, term: rec.State.GetTerm(), vote: rec.State.GetVote(),
+		next: auditEvery, term: rec.State.GetTerm(), vote: rec.State.GetVote(),
 		failures: e.Replica.node.Disk().Stats().Failures, started: e.Replica.node.Disk().Stats(),
 		snapshot: rec.Snapshot.GetMetadata().GetIndex(),
 	}

@@ -23,14 +23,6 @@ type proposal struct {
 	from        string
 }
 
-func (b *batch) init(r *Replica) {
-	b.timer = r.node.NewTimerFunc(func() {
-		defer r.guard()
-		b.flush(r)
-		r.pump()
-	})
-}
-
 // add lets a proposal wait for others.
 func (b *batch) add(r *Replica, p proposal) {
 	b.held = append(b.held, p)

@@ -187,12 +187,7 @@ func (c *Cluster) NodeChanged(n *kernel.Node, change kernel.Change) {
 		c.meetIf(len(r.append.queue)+len(r.saving) > 0, crashWithAppends)
 		c.meetIf(len(r.apply.queue) > 0, crashWithApplies)
 	}
-	for _, other := range c.nodes {
-		if other.Alive() {
-			return
-		}
-	}
-	c.meet(allDown)
+	c.meetIf(!slices.ContainsFunc(c.nodes, (*faultline.Node).Alive), allDown)
 }
 
 // confChanged hears of every configuration that a node has applied.

@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"cmp"
 	"fmt"
 	"time"
 
@@ -69,17 +70,13 @@ const (
 
 // complete fills in the defaults and reports what makes no sense.
 func (c Config) complete() (Config, error) {
-	if c.Nodes == 0 {
-		c.Nodes = defaultNodes
-	}
+	c.Nodes = cmp.Or(c.Nodes, defaultNodes)
+	c.Liveness = cmp.Or(c.Liveness, defaultLiveness)
 	if c.Spares == 0 && c.Membership {
 		c.Spares = defaultSpares
 	}
 	if c.Clients == 0 && c.Workload != nil && !c.rests {
 		c.Clients = minClients
-	}
-	if c.Liveness == 0 {
-		c.Liveness = defaultLiveness
 	}
 	switch {
 	case c.Nodes < 1 || c.Nodes > maxNodes:
@@ -95,7 +92,7 @@ func (c Config) complete() (Config, error) {
 		c.Machine = func() StateMachine { return NewKV() }
 	}
 	if c.Workload == nil {
-		c.Workload, c.rests = func(s *Session) { kvWorkload(s) }, c.Clients >= 0
+		c.Workload, c.rests = kvWorkload, c.Clients >= 0
 	}
 	if c.Faults == nil {
 		c.Faults = Faults()

@@ -47,6 +47,15 @@ func (r *Replica) guard() {
 	})
 }
 
+// callback returns a function for a timer: it calls f under guard, and then takes what raft has to do.
+func (r *Replica) callback(f func()) func() {
+	return func() {
+		defer r.guard()
+		f()
+		r.pump()
+	}
+}
+
 // byRaft reports whether the innermost code of the panic is raft's.
 func byRaft(v any, stack string) bool {
 	if _, is := v.(contractBroken); is {

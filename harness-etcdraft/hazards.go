@@ -112,44 +112,27 @@ type Hazards struct {
 // names lists what is on.
 func (h Hazards) names() []string {
 	var out []string
-	if h.EagerSnapshots {
-		out = append(out, "hazard: eager snapshots")
-	}
-	if h.BareElections {
-		out = append(out, "hazard: bare elections")
-	}
-	if h.StepDown {
-		out = append(out, "hazard: step down")
-	}
-	if h.RemoveLeader {
-		out = append(out, "hazard: remove leader")
-	}
-	if h.SingleVoterReads {
-		out = append(out, "hazard: single-voter reads")
-	}
-	if h.ForgottenReads {
-		out = append(out, "hazard: forgotten reads")
-	}
-	if h.LastVoter {
-		out = append(out, "hazard: last voter")
-	}
-	if h.LostAutoLeave {
-		out = append(out, "hazard: lost auto leave")
-	}
-	if h.MixedOptions {
-		out = append(out, "hazard: mixed options")
-	}
-	if h.LongLease {
-		out = append(out, "hazard: long lease")
-	}
-	if h.LateTimeoutNow {
-		out = append(out, "hazard: late MsgTimeoutNow")
-	}
-	if h.EarlyCandidate {
-		out = append(out, "hazard: early candidate")
-	}
-	if h.LateCommit {
-		out = append(out, "hazard: late commit index")
+	for _, hazard := range []struct {
+		on   bool
+		name string
+	}{
+		{h.EagerSnapshots, "eager snapshots"},
+		{h.BareElections, "bare elections"},
+		{h.StepDown, "step down"},
+		{h.RemoveLeader, "remove leader"},
+		{h.SingleVoterReads, "single-voter reads"},
+		{h.ForgottenReads, "forgotten reads"},
+		{h.LastVoter, "last voter"},
+		{h.LostAutoLeave, "lost auto leave"},
+		{h.MixedOptions, "mixed options"},
+		{h.LongLease, "long lease"},
+		{h.LateTimeoutNow, "late MsgTimeoutNow"},
+		{h.EarlyCandidate, "early candidate"},
+		{h.LateCommit, "late commit index"},
+	} {
+		if hazard.on {
+			out = append(out, "hazard: "+hazard.name)
+		}
 	}
 	return out
 }

@@ -5,6 +5,8 @@ import (
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
+
+	"github.com/hmdsefi/faultline/harness-etcdraft/internal/wire"
 )
 
 // memory is the raft.Storage of a node: what is durable, kept in memory.
@@ -61,7 +63,7 @@ func (m *memory) Entries(lo, hi, most uint64) ([]*raftpb.Entry, error) {
 	list := m.entries[lo-m.before() : hi-m.before()]
 	total := uint64(0)
 	for i, e := range list {
-		total += entrySize(e)
+		total += wire.EntrySize(e)
 		if total > most && i > 0 {
 			list = list[:i]
 			break
@@ -113,32 +115,4 @@ func (m *memory) compact(index uint64) bool {
 	kept = append(kept, standIn(index, m.entries[n].GetTerm()))
 	m.entries = append(kept, m.entries[n+1:]...)
 	return true
-}
-
-// entrySize returns the encoded size of an entry, as raft counts it, without
-// encoding it: each number that is set takes a tag and a varint, and so do the
-// length of the data and the data.
-func entrySize(e *raftpb.Entry) uint64 {
-	n := uint64(0)
-	if e.Type != nil {
-		n += 1 + varintSize(uint64(e.GetType()))
-	}
-	if e.Term != nil {
-		n += 1 + varintSize(e.GetTerm())
-	}
-	if e.Index != nil {
-		n += 1 + varintSize(e.GetIndex())
-	}
-	if e.Data != nil {
-		n += 1 + varintSize(uint64(len(e.GetData()))) + uint64(len(e.GetData()))
-	}
-	return n
-}
-
-func varintSize(v uint64) uint64 {
-	n := uint64(1)
-	for ; v >= 0x80; v >>= 7 {
-		n++
-	}
-	return n
 }

@@ -7,6 +7,8 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/hmdsefi/faultline/harness-etcdraft/internal/wire"
 )
 
 func entries(r *rand.Rand, first, term uint64, n int) []*raftpb.Entry {
@@ -94,7 +96,7 @@ func TestEntrySize(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for range 2000 {
 		e := entries(r, r.Uint64()>>r.IntN(64), r.Uint64()>>r.IntN(64), 1)[0]
-		if got, want := entrySize(e), uint64(proto.Size(e)); got != want {
+		if got, want := wire.EntrySize(e), uint64(proto.Size(e)); got != want {
 			t.Fatalf("%v: size %d, want %d", e, got, want)
 		}
 	}

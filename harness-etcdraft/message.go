@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"encoding/binary"
 	"math/bits"
 	"slices"
 	"strings"
@@ -89,22 +90,15 @@ func (d digest) add(v uint64) digest {
 func (d digest) bytes(b []byte) digest {
 	d = d.add(uint64(len(b)))
 	for len(b) >= 8 {
-		d = d.add(word(b))
+		d = d.add(binary.LittleEndian.Uint64(b))
 		b = b[8:]
 	}
 	if len(b) > 0 {
 		var rest [8]byte
 		copy(rest[:], b)
-		d = d.add(word(rest[:]))
+		d = d.add(binary.LittleEndian.Uint64(rest[:]))
 	}
 	return d
-}
-
-// word returns eight bytes as a number, the lowest first.
-func word(b []byte) uint64 {
-	_ = b[7]
-	return uint64(b[0]) | uint64(b[1])<<8 | uint64(b[2])<<16 | uint64(b[3])<<24 |
-		uint64(b[4])<<32 | uint64(b[5])<<40 | uint64(b[6])<<48 | uint64(b[7])<<56
 }
 
 func (d digest) entry(e *raftpb.Entry) digest {

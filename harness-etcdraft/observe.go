@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"github.com/hmdsefi/faultline/harness-etcdraft/raftcheck"
 	"github.com/hmdsefi/faultline/harness-etcdraft/wal"
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -100,30 +101,11 @@ func (k EventKind) String() string { return eventNames[k] }
 // isCall reports whether this is a call into raft, not what the application did.
 func (k EventKind) isCall() bool { return k < Sent || k == BatchProposed }
 
-// Status is raft's BasicStatus without pointers.
-type Status struct {
-	Term       uint64         // current term
-	Vote       uint64         // raft ID of whom the node has voted for in it, or 0
-	Commit     uint64         // commit index
-	Applied    uint64         // applied index, as raft has been told
-	Role       raft.StateType // follower, candidate, pre-candidate or leader
-	Lead       uint64         // raft ID of the leader, 0 if it is not known
-	Transferee uint64         // raft ID of whom leadership is handed to, or 0
-}
+// Status is raft's BasicStatus without pointers. See [raftcheck.Status] for its fields.
+type Status raftcheck.Status
 
 // Status returns what raft says of itself.
-func (r *Replica) Status() Status {
-	var s Status
-	s.read(r.rn)
-	return s
-}
-
-// read takes over raft's BasicStatus, each part at once: then neither allocates.
-func (s *Status) read(rn *raft.RawNode) {
-	b := rn.BasicStatus()
-	s.Term, s.Vote, s.Commit, s.Applied = b.GetTerm(), b.GetVote(), b.GetCommit(), b.Applied
-	s.Role, s.Lead, s.Transferee = b.RaftState, b.Lead, b.LeadTransferee
-}
+func (r *Replica) Status() Status { return Status(raftcheck.StatusOf(r.rn)) }
 
 // Event is one thing that happened on a node.
 type Event struct {
@@ -179,7 +161,7 @@ func (r *Replica) tell(d *Event, k EventKind) {
 		return
 	}
 	if k.isCall() && k != Readied { // it may have changed raft
-		r.status.read(r.rn)
+		r.status = r.Status()
 		if r.status.Transferee != raft.None {
 			r.lease.moved = r.status.Term
 		}

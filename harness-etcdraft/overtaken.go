@@ -48,10 +48,8 @@ func (r *Replica) noteLeader(m *raftpb.Message) {
 
 // repeat gives raft a message again.
 func (r *Replica) repeat(m *raftpb.Message, after time.Duration) {
-	r.node.NewTimerFunc(func() {
-		defer r.guard()
+	r.node.NewTimerFunc(r.callback(func() {
 		r.c.meet(messageOvertaken)
 		r.step(m)
-		r.pump()
-	}).Reset(after)
+	})).Reset(after)
 }

@@ -117,12 +117,7 @@ func (r *Replica) readWaits() bool {
 	if r.mode.ReadRetry == 0 || !r.mayReadIndex() {
 		return false
 	}
-	for _, x := range r.reads.list {
-		if !x.ready {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(r.reads.list, func(x *read) bool { return !x.ready })
 }
 
 // takeReadStates takes in raft's answers.

@@ -15,11 +15,6 @@ type ready struct {
 	later   *kernel.Timer
 }
 
-func (q *ready) init(r *Replica) {
-	q.saved = r.saved
-	q.later = r.node.NewTimerFunc(r.advanceLater)
-}
-
 // takeSync takes a Ready and makes it durable.
 func (r *Replica) takeSync() {
 	q := &r.ready
@@ -94,13 +89,6 @@ func (r *Replica) finishReady() {
 		return
 	}
 	r.advance()
-}
-
-// advanceLater is advance after a while.
-func (r *Replica) advanceLater() {
-	defer r.guard()
-	r.advance()
-	r.pump()
 }
 
 // advance tells raft that the Ready is done.

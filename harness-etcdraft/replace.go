@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -28,12 +29,10 @@ func (c *Cluster) address(id uint64) (string, bool) {
 // addsRetired reports whether a change adds a raft ID that no server has any more. The
 // request may have been on its way for long, or have been repeated by the network.
 func (c *Cluster) addsRetired(cc *raftpb.ConfChangeV2) bool {
-	for _, ch := range cc.GetChanges() {
-		if _, known := c.address(ch.GetNodeId()); !known && ch.GetType() != raftpb.ConfChangeRemoveNode {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(cc.GetChanges(), func(ch *raftpb.ConfChangeSingle) bool {
+		_, known := c.address(ch.GetNodeId())
+		return !known && ch.GetType() != raftpb.ConfChangeRemoveNode
+	})
 }
 
 // forwardsRetired does the same for a proposal that another node has passed on.

@@ -63,7 +63,7 @@ type Replica struct {
 
 // newReplica makes the program of a server for its next incarnation.
 func newReplica(c *Cluster, n *faultline.Node, at int) *Replica {
-	r := &Replica{c: c, node: n, at: at, id: c.raftIDs[at], boot: n.Boot(), mode: *c.mode}
+	r := &Replica{c: c, node: n, at: at, id: c.raftIDs[at], boot: n.Boot(), mode: *c.mode, requests: requests{}, in: incoming{}}
 	r.drawn = kernel.Seq{Stream: n.Stream("raft")}
 	if r.mode.Rolling {
 		r.mode.PreVote = r.draws().PPM(500_000) || r.mode.KeepPreVote
@@ -72,15 +72,12 @@ func newReplica(c *Cluster, n *faultline.Node, at int) *Replica {
 	c.noteOptions(r)
 	c.programs[at] = r
 	r.tick = n.NewTimer()
-	r.out.init(r)
-	r.append.init(r, r.mode.AppendDelay, r.startAppend)
-	r.apply.init(r, r.mode.ApplyDelay, r.startApply)
-	r.soon = r.node.NewTimerFunc(func() {
-		defer r.guard()
-		r.pump()
-	})
-	r.ready.init(r)
-	r.batch.init(r)
+	r.out = outgoing{r: r, timer: n.NewTimerFunc(r.callback(r.out.again))}
+	r.append = newWorker(r, r.mode.AppendDelay, r.startAppend)
+	r.apply = newWorker(r, r.mode.ApplyDelay, r.startApply)
+	r.soon = n.NewTimerFunc(r.callback(func() {}))
+	r.ready = ready{saved: r.saved, later: n.NewTimerFunc(r.callback(r.advance))}
+	r.batch.timer = n.NewTimerFunc(r.callback(func() { r.batch.flush(r) }))
 	return r
 }
 

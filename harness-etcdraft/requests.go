@@ -50,7 +50,7 @@ func (Answer) Kind() string { return "answer" }
 
 // requests are the commands and reads that wait in a node for their entry to
 // be applied: the newest of each client.
-type requests struct{ waiting map[uint64]waiting }
+type requests map[uint64]waiting
 
 type waiting struct {
 	seq  uint64
@@ -86,11 +86,8 @@ func (r *Replica) proposed(client, seq uint64, from string, err error) {
 		r.turnAway(from, seq)
 		return
 	}
-	if r.requests.waiting == nil {
-		r.requests.waiting = map[uint64]waiting{}
-	}
-	if r.requests.waiting[client].seq <= seq {
-		r.requests.waiting[client] = waiting{seq, from}
+	if r.requests[client].seq <= seq {
+		r.requests[client] = waiting{seq, from}
 	}
 }
 
@@ -116,11 +113,11 @@ func (r *Replica) leaderName() string {
 }
 
 // answer tells the client whose command was applied, if it waits at this node.
-func (q *requests) answer(r *Replica, cmd *Command, result []byte) {
-	w, ok := q.waiting[cmd.Client]
+func (q requests) answer(r *Replica, cmd *Command, result []byte) {
+	w, ok := q[cmd.Client]
 	if !ok || w.seq != cmd.Seq {
 		return
 	}
-	delete(q.waiting, cmd.Client)
+	delete(q, cmd.Client)
 	r.node.Send(w.from, Answer{Seq: cmd.Seq, Done: true, Result: string(result), Leader: r.leaderName()})
 }

@@ -1,6 +1,7 @@
 package etcdraft
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -63,11 +64,6 @@ type stream struct {
 	quiet  int // rounds without an acknowledgement
 }
 
-func (o *outgoing) init(r *Replica) {
-	o.r = r
-	o.timer = r.node.NewTimerFunc(o.again)
-}
-
 // start cuts the snapshot of a MsgSnap into pieces and sends the first ones. A
 // newer snapshot for the same follower replaces the one on its way.
 func (o *outgoing) start(m *raftpb.Message) {
@@ -105,8 +101,7 @@ func (o *outgoing) push(s *stream) {
 // again repeats what was not acknowledged, and gives up followers that are
 // silent.
 func (o *outgoing) again() {
-	defer o.r.guard()
-	for _, s := range append([]*stream(nil), o.streams...) {
+	for _, s := range slices.Clone(o.streams) {
 		if s.quiet++; s.quiet > pieceTries {
 			o.end(s, raft.SnapshotFailure)
 			continue
@@ -116,7 +111,6 @@ func (o *outgoing) again() {
 	if len(o.streams) > 0 {
 		o.timer.Reset(pieceEvery)
 	}
-	o.r.pump()
 }
 
 // end takes a stream off the list and tells raft how it went.
@@ -129,12 +123,7 @@ func (o *outgoing) end(s *stream, how raft.SnapshotStatus) {
 }
 
 func (o *outgoing) drop(to uint64) {
-	for i, s := range o.streams {
-		if s.to == to {
-			o.streams = append(o.streams[:i], o.streams[i+1:]...)
-			return
-		}
-	}
+	o.streams = slices.DeleteFunc(o.streams, func(s *stream) bool { return s.to == to })
 }
 
 // onPieceAck takes in an acknowledgement.
@@ -159,12 +148,11 @@ func (r *Replica) onPieceAck(from string, a pieceAck) {
 	}
 }
 
-// incoming are the snapshots that come in, one from each sender.
-type incoming struct{ parts []*assembly }
+// incoming are the snapshots that come in, by the name of their sender.
+type incoming map[string]*assembly
 
 // assembly is a snapshot of which some pieces have come.
 type assembly struct {
-	from   string
 	boot   int
 	stream uint64
 	pieces []*piece
@@ -203,13 +191,7 @@ func (r *Replica) takeSnapshot(h *raftpb.Message, data []byte) {
 			Snapshot: &raftpb.Snapshot{Metadata: h.GetSnapshot().GetMetadata(), Data: data},
 		})
 	}
-	later := func(most time.Duration) {
-		r.node.AfterFunc(r.delay(most), func() {
-			defer r.guard()
-			give()
-			r.pump()
-		})
-	}
+	later := func(most time.Duration) { r.node.AfterFunc(r.delay(most), r.callback(give)) }
 	if r.mode.SnapshotTwice > 0 && r.draws().PPM(r.mode.SnapshotTwice) {
 		r.c.meet(snapshotAgain)
 		later(time.Second)
@@ -224,20 +206,12 @@ func (r *Replica) takeSnapshot(h *raftpb.Message, data []byte) {
 
 // find returns the assembly that a piece belongs to; nil if it is of an older
 // stream.
-func (in *incoming) find(from string, p *piece) *assembly {
-	for _, a := range in.parts {
-		if a.from != from {
-			continue
-		}
-		switch {
-		case p.boot < a.boot || p.boot == a.boot && p.stream < a.stream:
-			return nil
-		case p.boot > a.boot || p.stream > a.stream:
-			*a = assembly{from, p.boot, p.stream, make([]*piece, p.of), p.of}
-		}
-		return a
+func (in incoming) find(from string, p *piece) *assembly {
+	switch a := in[from]; {
+	case a == nil || p.boot > a.boot || p.boot == a.boot && p.stream > a.stream:
+		in[from] = &assembly{p.boot, p.stream, make([]*piece, p.of), p.of}
+	case p.boot < a.boot || p.stream < a.stream:
+		return nil
 	}
-	a := &assembly{from, p.boot, p.stream, make([]*piece, p.of), p.of}
-	in.parts = append(in.parts, a)
-	return a
+	return in[from]
 }

@@ -1,6 +1,8 @@
 package raftcheck
 
 import (
+	"slices"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -138,12 +140,7 @@ func (n *Node) survived(b *Boot, log *shadow) error {
 
 // pendingVote reports whether a vote was being written.
 func (n *Node) pendingVote(vote uint64) bool {
-	for k := range n.writes {
-		if w := &n.writes[k]; w.hasState && w.term == n.dur.term && w.vote == vote {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(n.writes, func(w write) bool { return w.hasState && w.term == n.dur.term && w.vote == vote })
 }
 
 // bootState checks the rest of what the incarnation begins with.

@@ -1,7 +1,9 @@
 package raftcheck
 
 import (
+	"cmp"
 	"fmt"
+	"maps"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
@@ -44,6 +46,7 @@ func New(cfg Config) *Checker {
 	return &Checker{
 		cfg: cfg, nodes: map[uint64]*Node{}, leaders: map[uint64]leader{},
 		snapshots: map[uint64]hash{}, confs: []placed{{0, &conf{}}}, unbound: true,
+		clients: clients{writes: map[WriteID]*clientWrite{}},
 	}
 }
 
@@ -121,23 +124,14 @@ type limits struct {
 }
 
 func newLimits(c *raft.Config) limits {
-	l := limits{
+	return limits{
 		async: c.AsyncStorageWrites, preVote: c.PreVote, checkQuorum: c.CheckQuorum,
 		noForwarding: c.DisableProposalForwarding,
 		stepDown:     c.StepDownOnRemoval, unguarded: c.DisableConfChangeValidation, election: c.ElectionTick,
-		message: c.MaxSizePerMsg, committed: c.MaxCommittedSizePerReady,
-		uncommitted: c.MaxUncommittedEntriesSize, inflightBytes: c.MaxInflightBytes, inflight: c.MaxInflightMsgs,
+		message: c.MaxSizePerMsg, committed: cmp.Or(c.MaxCommittedSizePerReady, c.MaxSizePerMsg),
+		uncommitted:   cmp.Or(c.MaxUncommittedEntriesSize, noLimit),
+		inflightBytes: cmp.Or(c.MaxInflightBytes, noLimit), inflight: c.MaxInflightMsgs,
 	}
-	if l.committed == 0 {
-		l.committed = l.message
-	}
-	if l.uncommitted == 0 {
-		l.uncommitted = noLimit
-	}
-	if l.inflightBytes == 0 {
-		l.inflightBytes = noLimit
-	}
-	return l
 }
 
 const noLimit = ^uint64(0)
@@ -196,11 +190,7 @@ func (c *Checker) trim() {
 	}
 	c.canon.trim(low)
 	c.known.trim(low)
-	for i := range c.snapshots {
-		if i < low {
-			delete(c.snapshots, i)
-		}
-	}
+	maps.DeleteFunc(c.snapshots, func(i uint64, _ hash) bool { return i < low })
 }
 
 // quorum reports whether a majority of each half of a configuration says yes.

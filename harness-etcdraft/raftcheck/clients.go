@@ -20,9 +20,6 @@ type clientWrite struct {
 
 // Invoked tells that a client asks for a write, before anything is sent.
 func (c *Checker) Invoked(id WriteID) {
-	if c.clients.writes == nil {
-		c.clients.writes = map[WriteID]*clientWrite{}
-	}
 	if c.clients.writes[id] == nil {
 		c.clients.writes[id] = &clientWrite{after: c.clients.floor}
 	}

@@ -73,10 +73,8 @@ func (c *conf) String() string {
 // change returns the configuration after a change, by the rules of the library
 // written down anew.
 func (c *conf) change(cc *raftpb.ConfChangeV2) (*conf, error) {
-	auto, enter := true, cc.GetTransition() != raftpb.ConfChangeTransitionAuto || len(cc.GetChanges()) > 1
-	if cc.GetTransition() == raftpb.ConfChangeTransitionJointExplicit {
-		auto = false
-	}
+	auto := cc.GetTransition() != raftpb.ConfChangeTransitionJointExplicit
+	enter := cc.GetTransition() != raftpb.ConfChangeTransitionAuto || len(cc.GetChanges()) > 1
 	if !enter && len(cc.GetChanges()) == 0 {
 		return c.leave()
 	}

@@ -1,13 +1,11 @@
 package raftcheck
 
 import (
-	"fmt"
+	"maps"
 
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 )
-
-func sprintf(format string, args ...any) string { return fmt.Sprintf(format, args...) }
 
 // durable is what a node cannot lose.
 type durable struct {
@@ -138,18 +136,10 @@ func (n *Node) castVote(term, candidate uint64, sent bool) error {
 func (n *Node) forgetVotes() {
 	const most, recent = 256, 128
 	if len(n.votes) > most {
-		for t := range n.votes {
-			if t+recent < n.last.Term {
-				delete(n.votes, t)
-			}
-		}
+		maps.DeleteFunc(n.votes, func(term uint64, _ vote) bool { return term+recent < n.last.Term })
 	}
 	if len(n.preVotes) > most {
-		for p := range n.preVotes {
-			if p.term+recent < n.last.Term {
-				delete(n.preVotes, p)
-			}
-		}
+		maps.DeleteFunc(n.preVotes, func(p preVote, _ struct{}) bool { return p.term+recent < n.last.Term })
 	}
 }
 

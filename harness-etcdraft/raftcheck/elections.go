@@ -27,9 +27,6 @@ type request struct {
 	refused    bool // the node was in its leader's lease
 }
 
-// lead begins a leadership.
-func (e *elections) lead() { e.grace = e.ticks }
-
 // flow is what a leader has to do with a follower.
 type flow struct {
 	id      uint64
@@ -161,7 +158,7 @@ func (n *Node) Stepped(m *raftpb.Message, s Status) error {
 			n.elections.rest = rest{true, n.elections.ticks, s.Vote}
 		}
 	case raftpb.MsgProp:
-		n.takesProposal(m)
+		n.asksForChanges(m.GetEntries())
 	case raftpb.MsgTimeoutNow:
 		if m.GetTerm() >= n.last.Term { // others are ignored
 			by = callTimeoutNow
@@ -277,10 +274,7 @@ func (n *Node) inLease(s *Status) bool {
 	if s.Lead == raft.None {
 		return false
 	}
-	if s.Role == raft.StateLeader {
-		return true
-	}
-	return n.elections.quiet >= 0 && n.elections.ticks-n.elections.quiet < n.cfg.election
+	return s.Role == raft.StateLeader || n.elections.quiet >= 0 && n.elections.ticks-n.elections.quiet < n.cfg.election
 }
 
 // grants is P19 on a vote that a Ready hands out.

@@ -4,6 +4,8 @@ import (
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
+
+	"github.com/hmdsefi/faultline/harness-etcdraft/internal/wire"
 )
 
 // quota follows the sizes that raft limits.
@@ -137,35 +139,7 @@ func (n *Node) settleFlows() {
 func entriesSize(entries []*raftpb.Entry) uint64 {
 	total := uint64(0)
 	for _, e := range entries {
-		total += entrySize(e)
+		total += wire.EntrySize(e)
 	}
 	return total
-}
-
-// entrySize returns the size of an encoded entry without encoding it: each
-// field that is set takes a tag and its value.
-func entrySize(e *raftpb.Entry) uint64 {
-	size := uint64(0)
-	if e.Type != nil {
-		size += 1 + varintSize(uint64(e.GetType()))
-	}
-	if e.Term != nil {
-		size += 1 + varintSize(e.GetTerm())
-	}
-	if e.Index != nil {
-		size += 1 + varintSize(e.GetIndex())
-	}
-	if e.Data != nil {
-		k := uint64(len(e.Data))
-		size += 1 + varintSize(k) + k
-	}
-	return size
-}
-
-func varintSize(v uint64) uint64 {
-	size := uint64(1)
-	for ; v >= 0x80; v >>= 7 {
-		size++
-	}
-	return size
 }

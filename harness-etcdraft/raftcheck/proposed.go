@@ -32,11 +32,7 @@ func (n *Node) ChangeProposed(s Status) error {
 // Other than with [Node.Proposed] and [Node.ChangeProposed], it is checked that what a
 // leader accepts is in its next Ready. The data must not change until then.
 func (n *Node) EntriesProposed(entries []*raftpb.Entry, err error, s Status) error {
-	for _, e := range entries {
-		if isChange(e) {
-			n.asksForChange()
-		}
-	}
+	n.asksForChanges(entries)
 	n.takes(entries, err, &s)
 	return n.Proposed(err, s)
 }
@@ -91,10 +87,10 @@ func (t *taken) in(e *raftpb.Entry) bool {
 	return t.kind != raftpb.EntryNormal && e.GetType() == raftpb.EntryNormal && len(e.GetData()) == 0
 }
 
-// takesProposal notes the changes in a proposal of another node. Raft has put
+// asksForChanges notes the changes among proposed entries. Raft has put
 // something else in the place of those that it turned down.
-func (n *Node) takesProposal(m *raftpb.Message) {
-	for _, e := range m.GetEntries() {
+func (n *Node) asksForChanges(entries []*raftpb.Entry) {
+	for _, e := range entries {
 		if isChange(e) {
 			n.asksForChange()
 		}

@@ -1,6 +1,8 @@
 package raftcheck
 
 import (
+	"slices"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -93,12 +95,7 @@ func (n *Node) handOut(rd *raft.Ready) error {
 
 // isStored reports whether the Ready has a message to the append worker.
 func isStored(rd *raft.Ready) bool {
-	for _, m := range rd.Messages {
-		if m.GetTo() == raft.LocalAppendThread {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(rd.Messages, func(m *raftpb.Message) bool { return m.GetTo() == raft.LocalAppendThread })
 }
 
 // takesEntries is P5, and P6 and P7 on new entries.

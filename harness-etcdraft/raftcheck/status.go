@@ -1,6 +1,9 @@
 package raftcheck
 
 import (
+	"fmt"
+	"slices"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/tracker"
 )
@@ -18,12 +21,9 @@ func (n *Node) Called(s Status) error {
 
 // Advanced tells of a call of Advance.
 func (n *Node) Advanced(s Status) error {
-	for k := range n.writes {
-		if n.writes[k].sync {
-			if err := n.fail(PersistBeforeSend, "calls Advance before everything of the Ready is durable"); err != nil {
-				return err
-			}
-			break
+	if slices.ContainsFunc(n.writes, func(w write) bool { return w.sync }) {
+		if err := n.fail(PersistBeforeSend, "calls Advance before everything of the Ready is durable"); err != nil {
+			return err
 		}
 	}
 	n.quota.advance()
@@ -164,7 +164,7 @@ func (n *Node) becomesLeader(s *Status) error {
 	n.fresh, n.leave = true, leave{}
 	n.quota.uncommitted = 0
 	n.flows = n.flows[:0]
-	n.elections.lead()
+	n.elections.grace = n.elections.ticks
 	if l := n.c.leaders[s.Term]; l.node != 0 && (l.node != n.id || l.boot != 0 && l.boot != n.boot) {
 		if err := n.fail(ElectionSafety, "becomes leader; node %d (boot %d) leads this term", l.node, l.boot); err != nil {
 			return err
@@ -264,9 +264,9 @@ func (n *Node) advanceCommit() error {
 func (c *Checker) committed(i uint64) string {
 	d, ok := c.canon.get(i)
 	if !ok {
-		return sprintf("what is known to be committed ends at %d", c.canon.last())
+		return fmt.Sprintf("what is known to be committed ends at %d", c.canon.last())
 	}
-	return sprintf("term %d and digest %x is committed", d.term, d.hash)
+	return fmt.Sprintf("term %d and digest %x is committed", d.term, d.hash)
 }
 
 // hasChange reports whether a configuration change is committed here and raft

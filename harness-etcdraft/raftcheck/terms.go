@@ -1,6 +1,8 @@
 package raftcheck
 
 import (
+	"fmt"
+
 	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 )
@@ -51,12 +53,12 @@ func (n *Node) mayKeepTerm(m *raftpb.Message, old *Status) bool {
 
 // String describes the status in a few words.
 func (s *Status) String() string {
-	text := sprintf("(%v, term %d, vote %d, commit %d, applied %d", roles[s.Role], s.Term, s.Vote, s.Commit, s.Applied)
+	text := fmt.Sprintf("(%v, term %d, vote %d, commit %d, applied %d", roles[s.Role], s.Term, s.Vote, s.Commit, s.Applied)
 	if s.Lead != raft.None {
-		text += sprintf(", leader %d", s.Lead)
+		text += fmt.Sprintf(", leader %d", s.Lead)
 	}
 	if s.Transferee != raft.None {
-		text += sprintf(", handing over to %d", s.Transferee)
+		text += fmt.Sprintf(", handing over to %d", s.Transferee)
 	}
 	return text + ")"
 }

@@ -143,14 +143,6 @@ type replay struct {
 	seen     [][]byte // what is good of each segment, see Inspector
 }
 
-// read reads everything.
-func (r *replay) read(files fs.FS) (*Recovered, error) {
-	if err := r.segments(files); err != nil {
-		return nil, err
-	}
-	return r.result(files)
-}
-
 // segments reads all segments of the newest run without gaps in the numbers.
 // Older ones are left over from a compaction.
 func (r *replay) segments(from fs.FS) error {
@@ -270,8 +262,11 @@ func (r *replay) entry(e logged, wrong func(string, ...any) error) error {
 	return nil
 }
 
-// result puts together what was found.
-func (r *replay) result(files fs.FS) (*Recovered, error) {
+// read reads everything, and puts together what was found.
+func (r *replay) read(files fs.FS) (*Recovered, error) {
+	if err := r.segments(files); err != nil {
+		return nil, err
+	}
 	saved, snapshot, err := r.finish(files)
 	if err != nil {
 		return nil, err

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/crc32"
+	"slices"
 )
 
 // CorruptError says that something was changed that had been durable.
@@ -69,14 +70,7 @@ func read(data []byte, off int64) (record, verdict) {
 }
 
 // blank reports whether there are only zeros.
-func blank(b []byte) bool {
-	for _, c := range b {
-		if c != 0 {
-			return false
-		}
-	}
-	return true
-}
+func blank(b []byte) bool { return !slices.ContainsFunc(b, func(c byte) bool { return c != 0 }) }
 
 // scan calls f for each record of a segment from an offset on, and returns where the
 // good part of it ends. Only the last segment may have a torn tail.

@@ -1,9 +1,9 @@
 package wal
 
 import (
+	"cmp"
 	"encoding/binary"
 	"encoding/hex"
-	"os"
 	"strconv"
 
 	"github.com/hmdsefi/faultline/simdisk"
@@ -52,10 +52,7 @@ func (s *segments) drop(index uint64) []string {
 
 // full reports whether the first n jobs should go to a new segment.
 func (w *WAL) full(n int) bool {
-	limit := w.opt.SegmentSize
-	if limit == 0 {
-		limit = defaultSegmentSize
-	}
+	limit := cmp.Or(w.opt.SegmentSize, defaultSegmentSize)
 	more := int64(0)
 	for i := range w.queue[:n] {
 		for _, e := range w.queue[i].Entries {
@@ -112,7 +109,7 @@ func (w *WAL) head(s segment) []byte {
 
 // create makes the file of a segment.
 func create(vol *simdisk.Volume, s segment, head []byte) (*simdisk.File, error) {
-	f, err := vol.OpenFile(s.name(), os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0)
+	f, err := vol.Create(s.name())
 	if err == nil {
 		_, err = f.Append(head)
 	}

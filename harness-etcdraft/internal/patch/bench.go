@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
@@ -39,13 +40,20 @@ func Open(dir string) (*Bench, error) {
 		return nil, err
 	}
 	if work != "" && work != "off" {
-		return b, b.useWorkspace(dir, work)
+		to := filepath.Join(dir, "go.work")
+		b.env = append(os.Environ(), "GOWORK="+to)
+		return b, b.copyReplacing("work", work, to)
 	}
 	mod, err := goCommand(nil, "env", "GOMOD")
 	if err != nil {
 		return nil, err
 	}
-	return b, b.useModule(dir, mod)
+	if filepath.Base(mod) != "go.mod" {
+		return nil, errors.New("there is no go.mod here: run this in a module that requires the harness")
+	}
+	to := filepath.Join(dir, "go.mod")
+	b.env, b.flags = os.Environ(), []string{"-modfile=" + to, "-mod=mod"}
+	return b, b.copyReplacing("mod", mod, to)
 }
 
 func copyFile(from, to string) error {
@@ -98,50 +106,24 @@ func (b *Bench) edits(kind, file string) ([]string, error) {
 	return append(flags, "-replace="+raft+"="+b.library), nil
 }
 
-// useWorkspace makes a copy of the workspace in which the library is replaced.
-func (b *Bench) useWorkspace(dir, work string) error {
-	to := filepath.Join(dir, "go.work")
-	flags, err := b.edits("work", work)
-	if err == nil {
-		err = copyFile(work, to)
+// copyReplacing copies a go.work or go.mod with its checksums, if it has any, and replaces the
+// library in the copy. kind is "work" or "mod".
+func (b *Bench) copyReplacing(kind, from, to string) error {
+	flags, err := b.edits(kind, from)
+	if err != nil {
+		return err
 	}
-	if err == nil {
-		_, err = goCommand(nil, append(append([]string{"work", "edit"}, flags...), to)...)
+	if err := copyFile(from, to); err != nil {
+		return err
 	}
-	if err == nil {
-		err = copySums(work+".sum", to+".sum")
+	if _, err := goCommand(nil, slices.Concat([]string{kind, "edit"}, flags, []string{to})...); err != nil {
+		return err
 	}
-	b.env = append(os.Environ(), "GOWORK="+to)
-	return err
-}
-
-// useModule makes a copy of the go.mod in which the library is replaced.
-func (b *Bench) useModule(dir, mod string) error {
-	if filepath.Base(mod) != "go.mod" {
-		return errors.New("there is no go.mod here: run this in a module that requires the harness")
+	sums := func(file string) string { return strings.TrimSuffix(file, ".mod") + ".sum" }
+	if err := copyFile(sums(from), sums(to)); !errors.Is(err, fs.ErrNotExist) {
+		return err
 	}
-	to := filepath.Join(dir, "go.mod")
-	flags, err := b.edits("mod", mod)
-	if err == nil {
-		err = copyFile(mod, to)
-	}
-	if err == nil {
-		_, err = goCommand(nil, append(append([]string{"mod", "edit"}, flags...), to)...)
-	}
-	if err == nil {
-		err = copySums(strings.TrimSuffix(mod, "mod")+"sum", strings.TrimSuffix(to, "mod")+"sum")
-	}
-	b.env, b.flags = os.Environ(), []string{"-modfile=" + to, "-mod=mod"}
-	return err
-}
-
-// copySums copies a file of checksums, if there is one.
-func copySums(from, to string) error {
-	err := copyFile(from, to)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
-	}
-	return err
+	return nil
 }
 
 // Build builds the test binary of a package with a patch in the library, or
