@@ -88,9 +88,12 @@ func (c Case) Test(t *testing.T) {
 		if c.Within > quickSearch && os.Getenv("THOROUGH") == "" {
 			t.Skip("searches many seeds; THOROUGH=1 runs it")
 		}
-		if !c.finds(t) {
-			t.Errorf("no seed from 1 to %d fails the check %q", c.Within, c.Check)
+		for seed := range uint64(c.Within) {
+			if c.found(c.once(t, seed+1, c.random(false))) {
+				return
+			}
 		}
+		t.Errorf("no seed from 1 to %d fails the check %q", c.Within, c.Check)
 	})
 	t.Run("fixed", func(t *testing.T) {
 		opt := c.Options
@@ -158,17 +161,6 @@ func (c Case) findsByScript(t *testing.T, seed uint64) {
 	if out := c.once(t, seed, c.scripted(true)); out.Failure != nil {
 		t.Errorf("seed %d: the fixed system fails: %v", seed, out.Failure)
 	}
-}
-
-// finds reports whether random faults bring the bug out within the seeds of the case.
-func (c Case) finds(t *testing.T) bool {
-	t.Helper()
-	for seed := range uint64(c.Within) {
-		if c.found(c.once(t, seed+1, c.random(false))) {
-			return true
-		}
-	}
-	return false
 }
 
 func (c Case) once(t *testing.T, seed uint64, setup func(w *faultline.World)) faultline.Outcome {

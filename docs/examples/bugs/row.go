@@ -10,22 +10,17 @@ import (
 
 // Shrinks is the case for the table of what shrinking comes to.
 func (c Case) Shrinks() shrinktable.Case {
-	return shrinktable.Case{Name: c.Name, Options: c.Options, Check: c.Check, ByHand: c.Script,
-		Restarts: c.buggyRestarts(),
-		Setup: func(w *faultline.World, random bool) {
-			c.Setup(w, false)
-			if random {
-				w.Faults(fault.Default())
-			}
-		}}
-}
-
-// buggyRestarts is Restarts for the system with the mistake.
-func (c Case) buggyRestarts() func(w *faultline.World) {
-	if c.Restarts == nil {
-		return nil
+	row := shrinktable.Case{Name: c.Name, Options: c.Options, Check: c.Check, ByHand: c.Script}
+	row.Setup = func(w *faultline.World, random bool) {
+		c.Setup(w, false)
+		if random {
+			w.Faults(fault.Default())
+		}
 	}
-	return func(w *faultline.World) { c.Restarts(w, false) }
+	if c.Restarts != nil {
+		row.Restarts = func(w *faultline.World) { c.Restarts(w, false) }
+	}
+	return row
 }
 
 // About returns the row of the case in README.md.

@@ -2,6 +2,7 @@ package txn
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -61,12 +62,7 @@ func (l *Workload) Client(c *faultline.Client) {
 }
 
 func writes(plan []access) bool {
-	for _, a := range plan {
-		if a.append {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(plan, func(a access) bool { return a.append })
 }
 
 // session is a transaction of a client.

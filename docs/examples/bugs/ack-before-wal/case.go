@@ -45,14 +45,10 @@ func setup(w *faultline.World, fixed bool) {
 
 // restarts looks at the last write that a server has applied too: it has just been answered.
 func restarts(w *faultline.World, _ bool) {
-	bugs.Restarts(w, func(_ *faultline.Node, disk *simdisk.Volume) ([]string, error) {
-		wal, err := bugs.OpenLog(disk)
-		if err != nil {
-			return nil, err
-		}
-		return wal.Records, nil
-	}, func(n *faultline.Node, records []string) error {
-		has := func(v string) bool { return slices.Contains(records, v) }
+	bugs.Restarts(w, func(_ *faultline.Node, disk *simdisk.Volume) (*bugs.Log, error) {
+		return bugs.OpenLog(disk)
+	}, func(n *faultline.Node, wal *bugs.Log) error {
+		has := func(v string) bool { return slices.Contains(wal.Records, v) }
 		if s, ok := faultline.Program[*server](n); ok && len(s.applied) > 0 && !has(s.applied[len(s.applied)-1]) {
 			return fmt.Errorf("%s has just answered the put of %s, which is not on its disk", n.Name(), s.applied[len(s.applied)-1])
 		}

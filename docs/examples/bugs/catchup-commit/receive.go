@@ -1,10 +1,6 @@
 package catchupcommit
 
-import (
-	"slices"
-
-	"github.com/hmdsefi/faultline/docs/examples/bugs"
-)
+import "github.com/hmdsefi/faultline/docs/examples/bugs"
 
 func (s *server) receive(from string, msg any) {
 	switch m := msg.(type) {
@@ -21,7 +17,7 @@ func (s *server) receive(from string, msg any) {
 		s.onVoteRequest(from, m)
 	case voteReply:
 		s.observe(m.Term)
-		if s.stands && m.Granted && m.Term == s.Term && !slices.Contains(s.votes, from) {
+		if s.stands && m.Granted && m.Term == s.Term {
 			s.lead() // with its own vote it has two of three
 		}
 	case appendRequest:

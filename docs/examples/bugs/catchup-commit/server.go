@@ -49,7 +49,6 @@ type server struct {
 	commit   int
 	leads    bool
 	stands   bool
-	votes    []string
 	next     map[string]int // as leader: what to send to a peer
 	match    map[string]int // as leader: what a peer has
 	deadline time.Duration  // of the patience, or of the next beat
@@ -115,7 +114,7 @@ func (s *server) stand() {
 	s.Term++
 	s.Vote = s.node.Name()
 	s.save()
-	s.stands, s.votes = true, []string{s.node.Name()}
+	s.stands = true
 	s.wait()
 	index, term := s.last()
 	for _, peer := range s.peers {

@@ -30,7 +30,10 @@ func Case() bugs.Case {
 }
 
 func setup(w *faultline.World, fixed bool) {
-	w.Server("n1", func(n *faultline.Node) kernel.Handler { return newSource(n, fixed) })
+	w.Server("n1", faultline.Main(func(n *faultline.Node, p *kernel.Proc) {
+		s := &source{node: n, fixed: fixed}
+		s.run(p)
+	}))
 	w.Client("c1", take)
 	w.Final("identifiers are unique", func() error {
 		taken := map[string]*history.Operation{}

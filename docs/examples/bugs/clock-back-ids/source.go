@@ -29,7 +29,6 @@ const ahead = 1000
 
 // source is the program of the server. Times are in milliseconds.
 type source struct {
-	kernel.Handler
 	node  *faultline.Node
 	fixed bool // begin after what may have been given out
 
@@ -38,13 +37,7 @@ type source struct {
 	allowed int64 // if fixed: identifiers of this time and earlier may be given out
 }
 
-func newSource(n *faultline.Node, fixed bool) *source {
-	s := &source{node: n, fixed: fixed}
-	s.Handler = faultline.Main(s.run)(n)
-	return s
-}
-
-func (s *source) run(_ *faultline.Node, p *kernel.Proc) {
+func (s *source) run(p *kernel.Proc) {
 	began, started := s.node.Now().UnixMilli(), s.node.Monotonic()
 	if s.fixed {
 		allowed := began

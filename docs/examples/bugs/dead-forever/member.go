@@ -20,6 +20,7 @@ package deadforever
 import (
 	"time"
 
+	"github.com/hmdsefi/faultline/docs/examples/bugs"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -56,10 +57,8 @@ type member struct {
 
 func newMember(n *faultline.Node, names []string, fixed bool) *member {
 	m := &member{node: n, fixed: fixed, incarnation: 1}
-	for _, name := range names {
-		if name != n.Name() {
-			m.others = append(m.others, fact{Name: name})
-		}
+	for _, name := range bugs.Others(names, n.Name()) {
+		m.others = append(m.others, fact{Name: name})
 	}
 	m.Handler = faultline.Main(m.run)(n)
 	return m

@@ -38,22 +38,21 @@ func Case() bugs.Case {
 }
 
 func setup(w *faultline.World, fixed bool) {
-	w.Servers(5, func(n *faultline.Node) kernel.Handler { return newReplica(n, fixed) })
+	w.Servers(5, faultline.Main(func(n *faultline.Node, p *kernel.Proc) {
+		r := &replica{node: n, fixed: fixed}
+		bugs.ServeAgain(n, p, r.serve)
+	}))
 	w.Client("c1", write)
 	w.Client("c2", read)
 	w.Final("reads see acknowledged writes", func() error { return judge(w.History()) })
 }
 
 func restarts(w *faultline.World, _ bool) {
-	bugs.Restarts(w, func(_ *faultline.Node, disk *simdisk.Volume) ([]string, error) {
-		log, err := bugs.OpenLog(disk)
-		if err != nil {
-			return nil, err
-		}
-		return log.Records, nil
-	}, func(n *faultline.Node, records []string) error {
+	bugs.Restarts(w, func(_ *faultline.Node, disk *simdisk.Volume) (*bugs.Log, error) {
+		return bugs.OpenLog(disk)
+	}, func(n *faultline.Node, log *bugs.Log) error {
 		for put := range w.History().All() {
-			if put.Function == "put" && put.Status == history.OK && strings.Contains(put.Output.(string), n.Name()) && !slices.Contains(records, put.Input.(string)) {
+			if put.Function == "put" && put.Status == history.OK && strings.Contains(put.Output.(string), n.Name()) && !slices.Contains(log.Records, put.Input.(string)) {
 				return fmt.Errorf("%v, and %s does not have it any more", put, n.Name())
 			}
 		}

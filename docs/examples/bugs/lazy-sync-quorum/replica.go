@@ -37,19 +37,10 @@ type (
 
 // replica is the program of a server.
 type replica struct {
-	kernel.Handler
 	node   *faultline.Node
 	fixed  bool // sync before the answer
 	synced time.Duration
 }
-
-func newReplica(n *faultline.Node, fixed bool) *replica {
-	r := &replica{node: n, fixed: fixed}
-	r.Handler = faultline.Main(r.run)(n)
-	return r
-}
-
-func (r *replica) run(_ *faultline.Node, p *kernel.Proc) { bugs.ServeAgain(r.node, p, r.serve) }
 
 func (r *replica) serve(p *kernel.Proc, disk *simdisk.Volume) error {
 	log, err := bugs.OpenLog(disk)

@@ -1,6 +1,7 @@
 package zombieleaserevoke
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -51,13 +52,8 @@ func (r *raft) Receive(from string, msg any) {
 		}
 		r.node.Send(from, lead{r.term, r.leader, m.Round})
 	case revoke:
-		if m.Term != 0 && m.Term != r.term {
+		if m.Term != 0 && m.Term != r.term || slices.Contains(r.revoked, m.Lease) {
 			return
-		}
-		for _, lease := range r.revoked {
-			if lease == m.Lease {
-				return
-			}
 		}
 		r.revoked, r.by = append(r.revoked, m.Lease), from
 		r.node.Point("revoked")
