@@ -246,7 +246,8 @@ func (rep *Reporter) report(j Job, x *run.Result, f *kernel.Failure) *artifact.R
 		r.Signature = failure.Signature(f)
 	}
 	for _, s := range rep.Env {
-		r.Env = append(r.Env, splitSetting(s))
+		name, value, _ := strings.Cut(s, "=")
+		r.Env = append(r.Env, artifact.Setting{Name: name, Value: value})
 	}
 	if x.System != nil {
 		fillReport(r, x)
@@ -303,11 +304,6 @@ func Expectation(x *run.Result, f *kernel.Failure) *fault.Expect {
 		e.Hash = hex.EncodeToString(x.End.Hash[:])
 	}
 	return e
-}
-
-func splitSetting(s string) artifact.Setting {
-	i := slices.Index([]byte(s), '=')
-	return artifact.Setting{Name: s[:i], Value: s[i+1:]}
 }
 
 // writeCheckFiles adds the files of the final check that failed in a run.

@@ -138,32 +138,20 @@ func (s *faultStats) add(w *run.System) {
 // merge adds the faults of other runs.
 func (s *faultStats) merge(o faultStats) {
 	for _, t := range o.Kinds {
-		s.addKind(t)
+		if i := slices.IndexFunc(s.Kinds, func(own fault.Tally) bool { return own.Kind == t.Kind }); i >= 0 {
+			s.Kinds[i].Add(t)
+		} else {
+			s.Kinds = append(s.Kinds, t)
+		}
 	}
 	for _, r := range o.Rules {
-		s.addRule(r)
-	}
-}
-
-func (s *faultStats) addKind(t fault.Tally) {
-	for i := range s.Kinds {
-		if s.Kinds[i].Kind == t.Kind {
-			s.Kinds[i].Add(t)
-			return
-		}
-	}
-	s.Kinds = append(s.Kinds, t)
-}
-
-func (s *faultStats) addRule(r ruleStats) {
-	for i := range s.Rules {
-		if s.Rules[i].Name == r.Name {
+		if i := slices.IndexFunc(s.Rules, func(own ruleStats) bool { return own.Name == r.Name }); i >= 0 {
 			s.Rules[i].Planned += r.Planned
 			s.Rules[i].Fired += r.Fired
-			return
+		} else {
+			s.Rules = append(s.Rules, r)
 		}
 	}
-	s.Rules = append(s.Rules, r)
 }
 
 // write says for each kind of fault how many took effect, had no effect, and did not start.

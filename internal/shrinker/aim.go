@@ -73,7 +73,7 @@ func (s *Shrinker) aim(best outcome) outcome {
 	if a.marks = a.record(best.entries); len(a.marks) == 0 {
 		return outcome{complete: true}
 	}
-	slices.SortStableFunc(faults, func(x, y item) int { return cmp.Compare(x.time(), y.time()) })
+	slices.SortStableFunc(faults, byTime)
 	var sets [][]item
 	for _, e := range slices.Backward(faults) {
 		sets = append(sets, []item{e})

@@ -1,7 +1,6 @@
 package shrinker
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -100,13 +99,11 @@ func (b *bigSteps) take(change func(*bigSteps)) bool {
 
 // record replaces the items by what happened in their run, which leaves out those without effect.
 func (b *bigSteps) record() {
-	x := b.s.execute(b.schedule(), RunOptions{Full: true})
-	if x.System == nil || x.Failure == nil || !b.s.same(x.Failure) {
+	f := b.s.record(b.schedule(), false)
+	if f.flaky {
 		return
 	}
-	before := x.System.Schedule()
-	b.s.texts[before] = x.System.Operations
-	if next := b.s.sorted(before, x.Failure); next.fails() {
+	if next := b.s.sorted(f.before, f.failure); next.fails() {
 		*b = *next
 	}
 }
@@ -152,15 +149,13 @@ func (b *bigSteps) reduce(sort func(*bigSteps) *[]item) {
 // effective returns the items that can matter, in order of time: not faults without effect, and
 // nothing that comes after the failure.
 func (b *bigSteps) effective(items []item) []item {
-	return slices.SortedStableFunc(func(yield func(item) bool) {
-		for _, e := range items {
-			idle := e.fault != nil && e.fault.Outcome != fault.Fired
-			late := inRun(b.failure) && e.time() > b.failure.Time
-			if !idle && !late && !yield(e) {
-				return
-			}
-		}
-	}, func(x, y item) int { return cmp.Compare(x.time(), y.time()) })
+	items = slices.DeleteFunc(slices.Clone(items), func(e item) bool {
+		idle := e.fault != nil && e.fault.Outcome != fault.Fired
+		late := inRun(b.failure) && e.time() > b.failure.Time
+		return idle || late
+	})
+	slices.SortStableFunc(items, byTime)
+	return items
 }
 
 // keepLast tries the last 0, 1, 4, 16, … items.

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/gotest"
@@ -67,11 +68,9 @@ func ReadCache(dir, signature string) *Cache {
 		if json.Unmarshal(scan.Bytes(), &l) != nil {
 			continue
 		}
-		for v, name := range verdictNames {
-			if l.List != "" && l.Verdict == name {
-				m.learn(l.List, shrink.Verdict(v))
-				m.verdicts[l.List] = shrink.Verdict(v)
-			}
+		if v := slices.Index(verdictNames[:], l.Verdict); l.List != "" && v >= 0 {
+			m.learn(l.List, shrink.Verdict(v))
+			m.verdicts[l.List] = shrink.Verdict(v)
 		}
 	}
 	return m

@@ -134,14 +134,12 @@ func continuationTimes(small *Result) []time.Duration {
 
 // pointOfNoReturn returns the time from which on at least nine of ten continuations fail; 0 if
 // there is none.
-func pointOfNoReturn(moments []artifact.Moment) artifact.Duration {
-	for i := len(moments); i > 0; i-- {
-		if m := moments[i-1]; m.Failed*10 < m.Runs*9 {
-			if i < len(moments) {
-				return moments[i].Time
-			}
-			return 0
+func pointOfNoReturn(moments []artifact.Moment) (certain artifact.Duration) {
+	for _, m := range slices.Backward(moments) {
+		if m.Failed*10 < m.Runs*9 {
+			return certain
 		}
+		certain = m.Time
 	}
 	return 0
 }

@@ -102,8 +102,7 @@ func (e item) kind() string {
 		return "idle"
 	case e.fault != nil:
 		return "fault " + string(e.fault.Kind)
-	}
-	if _, is := choice.IsOperation(*e.choice); is {
+	case e.isOperation():
 		return "operations"
 	}
 	parts := strings.Split(e.choice.Point, "/")

@@ -70,6 +70,5 @@ func (s *Shrinker) failsLater(schedule *fault.Schedule, quiet time.Duration) boo
 
 func (s *Shrinker) fails(schedule *fault.Schedule) bool {
 	schedule.Expect = nil
-	f := s.execute(schedule, RunOptions{}).Failure
-	return f != nil && s.same(f)
+	return s.same(s.execute(schedule, RunOptions{}).Failure)
 }

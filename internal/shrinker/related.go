@@ -23,17 +23,11 @@ func (s *Shrinker) keepRelated(before *fault.Schedule, f *kernel.Failure, entrie
 	if texts == nil {
 		return entries
 	}
-	operations := 0
 	related := slices.DeleteFunc(slices.Clone(entries), func(e item) bool {
-		if e.choice == nil {
+		if !e.isOperation() {
 			return false
 		}
-		client, is := choice.IsOperation(*e.choice)
-		if !is {
-			return false
-		}
-		operations++
-		_, input, _ := strings.Cut(texts[choice.Operation{Client: client, N: e.choice.N}], " ") // behind the function
+		_, input, _ := strings.Cut(texts[e.operation()], " ") // behind the function
 		return !slices.ContainsFunc(words(input), func(w string) bool { return slices.Contains(said, w) })
 	})
 	for i, e := range related {
@@ -41,7 +35,7 @@ func (s *Shrinker) keepRelated(before *fault.Schedule, f *kernel.Failure, entrie
 			related[i].shape = e.shape.listed(f)
 		}
 	}
-	if gone := len(entries) - len(related); gone == 0 || gone == operations || s.test(scheduleOf(before, related)) != shrink.Same {
+	if gone := len(entries) - len(related); gone == 0 || gone == countOperations(entries) || s.test(scheduleOf(before, related)) != shrink.Same {
 		return entries
 	}
 	return related

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/run/choice"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -20,10 +19,7 @@ const (
 func renumberLater(gone, rest []item) (out [][]item) {
 	first := kernel.Time(math.MaxInt64)
 	for _, e := range gone {
-		if e.choice == nil {
-			return nil
-		}
-		if _, is := choice.IsOperation(*e.choice); !is {
+		if !e.isOperation() {
 			return nil
 		}
 		first = min(first, e.choice.Time)
@@ -93,9 +89,8 @@ func (e item) hasNumber() bool {
 	switch {
 	case e.fault != nil:
 		return e.fault.When.Nth > 1
-	case e.choice == nil:
+	case e.choice == nil || e.isOperation():
 		return false
 	}
-	_, is := choice.IsOperation(*e.choice)
-	return !is && !strings.HasPrefix(e.choice.Point, "setup/") && !strings.HasPrefix(e.choice.Point, "go/")
+	return !strings.HasPrefix(e.choice.Point, "setup/") && !strings.HasPrefix(e.choice.Point, "go/")
 }

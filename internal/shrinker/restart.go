@@ -68,16 +68,13 @@ func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule]) (best outc
 		if s.testCandidate(c, trial) != shrink.Same {
 			continue
 		}
-		run := s.execute(c.Schedule, RunOptions{Full: true, FaultsOnly: true})
-		if run.System == nil || run.Failure == nil || !s.same(run.Failure) {
-			return outcome{flaky: true}, true
+		f := s.record(c.Schedule, true)
+		if f.flaky {
+			return f, true
 		}
-		before := run.System.Schedule()
-		if !s.hadTime(before) {
+		if !s.hadTime(f.before) {
 			continue
 		}
-		s.texts[before] = run.System.Operations
-		f := outcome{entries: itemsOf(before), before: before, failure: run.Failure}
 		if hits++; hits == 1 {
 			best, enough = f, 2*tries+8
 		} else if f.cost() < best.cost() {

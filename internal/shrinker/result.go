@@ -65,7 +65,7 @@ func reduction(from, to *fault.Schedule) string {
 // out.
 func (s *Result) Events(n int) (lines []string, left int) {
 	items := slices.DeleteFunc(itemsOf(s.After), func(e item) bool { return e.shape != nil })
-	slices.SortStableFunc(items, func(a, b item) int { return cmp.Compare(a.time(), b.time()) })
+	slices.SortStableFunc(items, byTime)
 	shown := mostTelling(items, n)
 	return append(describeItems(shown, s.Run.System), freeClients(s.After)...), len(items) - len(shown)
 }
@@ -95,7 +95,7 @@ func mostTelling(items []item, n int) []item {
 		switch {
 		case e.fault != nil:
 			faults = append(faults, e)
-		case isOperation(e):
+		case e.isOperation():
 			operations = append(operations, e)
 		default:
 			disturbances = append(disturbances, e)
@@ -107,16 +107,8 @@ func mostTelling(items []item, n int) []item {
 	operations = last(operations, n-some-len(faults))
 	disturbances = last(disturbances, n-len(faults)-len(operations))
 	shown := slices.Concat(faults, operations, disturbances)
-	slices.SortStableFunc(shown, func(a, b item) int { return cmp.Compare(a.time(), b.time()) })
+	slices.SortStableFunc(shown, byTime)
 	return shown
-}
-
-func isOperation(e item) bool {
-	if e.choice == nil {
-		return false
-	}
-	_, is := choice.IsOperation(*e.choice)
-	return is
 }
 
 // OtherChecks names the checks of the other failures. Those of the same check have another message.
@@ -191,12 +183,13 @@ func (e item) time() kernel.Time {
 		return kernel.Time(e.fault.At)
 	case e.choice == nil:
 		return 0
-	}
-	if _, is := choice.IsOperation(*e.choice); is {
+	case e.isOperation():
 		return kernel.Time(e.choice.Value)
 	}
 	return e.choice.Time
 }
+
+func byTime(a, b item) int { return cmp.Compare(a.time(), b.time()) }
 
 func (e item) describe(sys *run.System) string {
 	switch {

@@ -14,6 +14,7 @@
 package shrinker
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -80,15 +81,14 @@ type Shrinker struct {
 	known      map[string]shrink.Verdict // by encoded schedule
 	texts      map[*fault.Schedule]operationTexts
 	others     []*kernel.Failure
-	seen       map[string]bool // signatures of others
-	persistent *bool           // more time does not help the original run; nil until that is known
-	times      times           // of one run, see timesOf
+	persistent *bool // more time does not help the original run; nil until that is known
+	times      times // of one run, see timesOf
 }
 
 // New prepares a search.
 func New(c Config) *Shrinker {
 	return &Shrinker{Config: c, budget: newBudget(c.Budget, c.Deadline), start: time.Now(), slow: isSlow(c),
-		known: map[string]shrink.Verdict{}, seen: map[string]bool{},
+		known: map[string]shrink.Verdict{},
 		texts: map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
 }
 
@@ -102,7 +102,7 @@ func (s *Shrinker) Shrink() (*Result, string) {
 	after := scheduleOf(best.before, best.entries)
 	after.Shrunk = true
 	run := s.execute(after, RunOptions{Full: true, Contents: true})
-	if best.flaky || run.Failure == nil || run.System == nil || !s.same(run.Failure) {
+	if best.flaky || run.System == nil || !s.same(run.Failure) {
 		return nil, s.explainFlaky(after)
 	}
 	recorded, ok := s.replayable(after, run)
@@ -126,16 +126,28 @@ func (s *Shrinker) abandonedNote() string {
 func (s *Shrinker) replayable(given *fault.Schedule, run *run.Result) (replays *fault.Schedule, ok bool) {
 	for _, schedule := range []*fault.Schedule{run.System.Schedule(), given} {
 		again := s.execute(schedule, RunOptions{})
-		if again.System != nil && again.Failure != nil && s.same(again.Failure) && again.End.Hash == run.End.Hash {
+		if again.System != nil && s.same(again.Failure) && again.End.Hash == run.End.Hash {
 			return schedule, true
 		}
 	}
 	return nil, false
 }
 
-// same reports whether f is the failure that shrinking keeps.
+// same reports whether f is the failure that shrinking keeps. f is nil for a run that passed.
 func (s *Shrinker) same(f *kernel.Failure) bool {
-	return failure.Signature(f) == failure.Signature(s.Failure)
+	return f != nil && failure.Signature(f) == failure.Signature(s.Failure)
+}
+
+// record runs a schedule, and returns all that happened in the run as an outcome. The outcome is
+// flaky if the run does not fail in the same way.
+func (s *Shrinker) record(schedule *fault.Schedule, faultsOnly bool) outcome {
+	x := s.execute(schedule, RunOptions{Full: true, FaultsOnly: faultsOnly})
+	if x.System == nil || !s.same(x.Failure) {
+		return outcome{flaky: true}
+	}
+	before := x.System.Schedule()
+	s.texts[before] = x.System.Operations
+	return outcome{entries: itemsOf(before), before: before, failure: x.Failure}
 }
 
 // test returns the verdict on a schedule. It runs each schedule once.
@@ -169,7 +181,7 @@ func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdi
 
 // judge is verdict for the run of a schedule, which must also fail for the same reason.
 func (s *Shrinker) judge(schedule *fault.Schedule, f *kernel.Failure) shrink.Verdict {
-	if f != nil && s.same(f) && !s.hadTime(schedule) {
+	if s.same(f) && !s.hadTime(schedule) {
 		return shrink.Gone
 	}
 	return s.verdict(f)
@@ -186,8 +198,8 @@ func (s *Shrinker) verdict(f *kernel.Failure) shrink.Verdict {
 	case f.Kind == kernel.KindMisuse: // the schedule does not fit the setup
 		return shrink.Gone
 	}
-	if id := failure.Signature(f); len(s.others) < 3 && !s.seen[id] {
-		s.seen[id] = true
+	alike := func(other *kernel.Failure) bool { return failure.Signature(other) == failure.Signature(f) }
+	if len(s.others) < 3 && !slices.ContainsFunc(s.others, alike) {
 		s.others = append(s.others, f)
 	}
 	return shrink.Other

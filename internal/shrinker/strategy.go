@@ -158,13 +158,10 @@ func (s *Shrinker) shrinkWithFreeClients(w strategy) outcome {
 		return outcome{flaky: f.flaky}
 	}
 	// That run has other operations, which are reduced now.
-	run := s.execute(scheduleOf(s.Schedule, f.entries), RunOptions{Full: true})
-	if run.System == nil || run.Failure == nil || !s.same(run.Failure) {
-		return outcome{flaky: true}
+	if f = s.record(scheduleOf(s.Schedule, f.entries), false); f.flaky {
+		return f
 	}
-	before := run.System.Schedule()
-	s.texts[before] = run.System.Operations
-	return s.minimize(before, run.Failure, itemsOf(before), strategy{})
+	return s.minimize(f.before, f.failure, f.entries, strategy{})
 }
 
 // withoutOperations returns the items of a schedule except for its operations.
