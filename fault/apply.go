@@ -53,14 +53,15 @@ func (p *planned) after(d time.Duration, f func()) {
 // onEnd runs f when the fault is over.
 func (p *planned) onEnd(f func()) { p.undo = append(p.undo, f) }
 
+// countUntilEnd lets a counter say what the fault has changed. What it counts after the end of the
+// fault is left out.
+func (p *planned) countUntilEnd(count func() uint64) {
+	p.met = append(p.met, func() uint64 { return count() })
+	p.onEnd(func() {
+		last := count()
+		count = func() uint64 { return last }
+	})
+}
+
 // draws returns the numbers of one decision of the fault.
 func (p *planned) draws(what string) kernel.Seq { return kernel.Seq{Stream: p.stream.Derive(what)} }
-
-// or returns d, or what it stands for when it is 0.
-func or[T comparable](d, other T) T {
-	var zero T
-	if d == zero {
-		return other
-	}
-	return d
-}

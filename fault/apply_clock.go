@@ -98,15 +98,6 @@ func (p *planned) timerError(n *kernel.Node) {
 		early = 0
 	}
 	p.must(n.SetTimerError(early, late, p.stream.Derive("timers/"+n.Name())))
-	over, armed := false, uint64(0)
-	p.met = append(p.met, func() uint64 {
-		if over {
-			return armed
-		}
-		return n.TimerErrors()
-	})
-	p.onEnd(func() {
-		over, armed = true, n.TimerErrors()
-		p.must(n.SetTimerError(0, 0, kernel.Stream{}))
-	})
+	p.countUntilEnd(n.TimerErrors)
+	p.onEnd(func() { p.must(n.SetTimerError(0, 0, kernel.Stream{})) })
 }

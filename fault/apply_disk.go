@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -140,12 +141,7 @@ func (p *planned) pair(drawn, group []*kernel.Node) []*kernel.Node {
 	if p.Kind != SwapDisks || len(drawn) != 1 {
 		return drawn
 	}
-	var others []*kernel.Node
-	for _, n := range group {
-		if n != drawn[0] && n.Alive() {
-			others = append(others, n)
-		}
-	}
+	others := slices.DeleteFunc(without(group, drawn), func(n *kernel.Node) bool { return !n.Alive() })
 	if len(others) == 0 {
 		return drawn
 	}

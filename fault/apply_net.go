@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -66,14 +67,8 @@ func (p *planned) split(nodes []*kernel.Node) {
 	if len(p.Peers) > 0 {
 		others = p.peers()
 	}
-	var rest []string
-	for _, n := range others {
-		if !slices.Contains(nodes, n) {
-			rest = append(rest, n.Name())
-		}
-	}
-	if len(rest) > 0 {
-		e, err := p.in.sys.Net.Partition(names(nodes), rest)
+	if rest := without(others, nodes); len(rest) > 0 {
+		e, err := p.in.sys.Net.Partition(names(nodes), names(rest))
 		p.must(err)
 		p.follow(e)
 	}
@@ -98,12 +93,7 @@ func (p *planned) some(n *kernel.Node) []*kernel.Node {
 	if p.Count == 0 || p.Count >= int64(len(peers)) {
 		return peers
 	}
-	q := p.draws("peers/" + n.Name())
-	for i := range int(p.Count) {
-		j := i + int(q.Below(uint64(len(peers)-i)))
-		peers[i], peers[j] = peers[j], peers[i]
-	}
-	return peers[:p.Count]
+	return sample(peers, int(p.Count), p.draws("peers/"+n.Name()))
 }
 
 // links returns the links of the nodes in both directions, or all links.
@@ -129,7 +119,7 @@ func (p *planned) change() simnet.Degradation {
 	case LongTail:
 		return simnet.Degradation{Tail: uint32(p.Rate), TailLatency: p.Amount}
 	case LossBurst:
-		return simnet.Degradation{Loss: uint32(p.Rate), Burst: int(or(p.Count, 8))}
+		return simnet.Degradation{Loss: uint32(p.Rate), Burst: int(cmp.Or(p.Count, 8))}
 	case LateDuplicate:
 		return simnet.Degradation{Late: uint32(p.Rate), LateBy: p.Amount}
 	case CorruptMessage:

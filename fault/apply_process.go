@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -157,10 +158,10 @@ func (p *planned) crashLoop(n *kernel.Node) {
 		}
 		p.later(time.Duration(q.Between(1, int64(soon))), func() {
 			p.in.restart(n)
-			p.later(time.Duration(q.Between(1, int64(or(p.Amount, 50*time.Millisecond)))), func() { crash(left - 1) })
+			p.later(time.Duration(q.Between(1, int64(cmp.Or(p.Amount, 50*time.Millisecond)))), func() { crash(left - 1) })
 		})
 	}
-	crash(or(p.Count, 3))
+	crash(cmp.Or(p.Count, 3))
 	p.restartAtEnd(n)
 }
 
@@ -179,7 +180,7 @@ func (p *planned) crashRecovery(n *kernel.Node) {
 		if again || !p.active || n.Boot() != boot || when == simdisk.After {
 			return
 		}
-		if ops++; ops == or(p.Count, 1) {
+		if ops++; ops == cmp.Or(p.Count, 1) {
 			again, p.changed = true, true
 			p.losePower(n)
 		}
@@ -194,15 +195,6 @@ func (p *planned) slow(n *kernel.Node) {
 	}
 	p.must(n.SetCost(p.Amount))
 	before := n.Served()
-	over, served := false, uint64(0)
-	p.met = append(p.met, func() uint64 {
-		if over {
-			return served
-		}
-		return n.Served() - before
-	})
-	p.onEnd(func() {
-		over, served = true, n.Served()-before
-		p.must(n.SetCost(0))
-	})
+	p.countUntilEnd(func() uint64 { return n.Served() - before })
+	p.onEnd(func() { p.must(n.SetCost(0)) })
 }

@@ -1,6 +1,8 @@
 package fault
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -14,13 +16,7 @@ func (p *planned) cutPairs(pairs []simnet.Pair) { p.follow(p.in.sys.Net.Cut(pair
 
 // shuffled returns the nodes in an order that the fault draws.
 func (p *planned) shuffled(nodes []*kernel.Node) []*kernel.Node {
-	out := append([]*kernel.Node(nil), nodes...)
-	q := p.draws("order")
-	for i := range out {
-		j := i + int(q.Below(uint64(len(out)-i)))
-		out[i], out[j] = out[j], out[i]
-	}
-	return out
+	return sample(slices.Clone(nodes), len(nodes), p.draws("order"))
 }
 
 // ring leaves to each node its neighbours in a ring, as many as make a majority
@@ -68,7 +64,7 @@ func (p *planned) partial(nodes []*kernel.Node) {
 		for j := range i {
 			both := simnet.Both(nodes[i].Name(), nodes[j].Name())
 			all = append(all, both...)
-			if q.PPM(uint32(or(p.Rate, 333_333))) {
+			if q.PPM(uint32(cmp.Or(p.Rate, 333_333))) {
 				pairs = append(pairs, both...)
 			}
 		}
@@ -98,7 +94,7 @@ func (p *planned) around(nodes []*kernel.Node) []simnet.Pair {
 
 // flap cuts and heals the nodes in turn.
 func (p *planned) flap(nodes []*kernel.Node) {
-	spell := int64(or(p.Amount, 100*time.Millisecond))
+	spell := int64(cmp.Or(p.Amount, 100*time.Millisecond))
 	q := p.draws("spells")
 	var e *simnet.Effect
 	var turn func()
@@ -122,23 +118,19 @@ func (p *planned) flap(nodes []*kernel.Node) {
 
 // outside returns the nodes that are no servers.
 func (in *Injector) outside() []*kernel.Node {
-	servers := map[*kernel.Node]bool{}
-	for _, n := range in.groups["servers"] {
-		servers[n] = true
-	}
-	var out []*kernel.Node
-	for _, n := range in.sys.Sim.Nodes() {
-		if !servers[n] {
-			out = append(out, n)
-		}
-	}
-	return out
+	return without(in.sys.Sim.Nodes(), in.groups["servers"])
+}
+
+// without returns the nodes that are not among some others.
+func without(nodes, others []*kernel.Node) []*kernel.Node {
+	return slices.DeleteFunc(slices.Clone(nodes), func(n *kernel.Node) bool { return slices.Contains(others, n) })
 }
 
 func (p *planned) cutClients(nodes []*kernel.Node) {
 	var pairs []simnet.Pair
+	clients := p.in.outside()
 	for _, n := range nodes {
-		for _, c := range p.in.outside() {
+		for _, c := range clients {
 			if c != n {
 				pairs = append(pairs, simnet.Both(n.Name(), c.Name())...)
 			}
@@ -168,7 +160,7 @@ func (p *planned) ways(n *kernel.Node) []simnet.Pair {
 
 // swizzle clogs the nodes one by one, and lets them go in another order.
 func (p *planned) swizzle(nodes []*kernel.Node) {
-	half := int64(or(p.For, time.Second)) / 2
+	half := int64(cmp.Or(p.For, time.Second)) / 2
 	for _, n := range nodes {
 		q := p.draws("swizzle/" + n.Name())
 		begin, end := q.Between(0, half), half+q.Between(0, half)

@@ -43,10 +43,7 @@ func (p *planned) corrupt(v *simdisk.Volume) error {
 		return err
 	}
 	at := int64(p.stream.Derive("file/"+v.Node().Name()).Below(0, uint64(total)))
-	i := 0
-	for ends[i] <= at {
-		i++
-	}
+	i := slices.IndexFunc(ends, func(end int64) bool { return end > at })
 	damage := corruptions[p.Profile]
 	damage.File, damage.Bits = files[i], int(max(p.Rate, 1))
 	before := v.Injected()
@@ -77,7 +74,7 @@ func (f Fault) validateDisk() error {
 		return fmt.Errorf("File is %q, which is no pattern of path.Match", f.File)
 	}
 	least, most, takes := int64(0), int64(1_000_000), "parts per million, 0 to 1000000, 0 meaning all"
-	profiles := []string{""}
+	var profiles []string
 	switch f.Kind {
 	case SyncFail:
 		profiles = failModes()
@@ -87,9 +84,6 @@ func (f Fault) validateDisk() error {
 	case SlowDisk:
 		least, takes = 1, "a factor, 1 to 1000000"
 		profiles = []string{"read", "write", "sync", "meta"}
-		if f.Amount < 0 {
-			return fmt.Errorf("Amount is %v; it must not be negative", f.Amount)
-		}
 	case FullDisk:
 		most, takes = 1<<40, "what is left, 0 to 1099511627776 bytes or inodes"
 		profiles = []string{"inodes"}
@@ -102,15 +96,10 @@ func (f Fault) validateDisk() error {
 	if f.Rate < least || f.Rate > most {
 		return fmt.Errorf("Rate is %d; a %s fault takes %s", f.Rate, f.Kind, takes)
 	}
-	for _, p := range profiles {
-		if p == f.Profile {
-			return nil
-		}
-	}
-	if f.Profile == "" {
+	if f.Profile == "" || slices.Contains(profiles, f.Profile) {
 		return nil
 	}
-	if profiles[0] == "" {
+	if len(profiles) == 0 {
 		return fmt.Errorf("Profile is %q; a %s fault takes none", f.Profile, f.Kind)
 	}
 	return fmt.Errorf("Profile is %q; a %s fault takes %s", f.Profile, f.Kind, strings.Join(profiles, ", "))

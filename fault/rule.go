@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -148,7 +149,7 @@ func (r Rules) ForPrograms() Rules {
 		out[i].Brief = out[i].Brief && !out[i].preset
 		out[i].programs = false
 		if out[i].Kind == Upgrade {
-			out[i].Grace = or(out[i].Grace, DefaultGrace)
+			out[i].Grace = cmp.Or(out[i].Grace, DefaultGrace)
 		}
 		if out[i].preset && out[i].Kind == TimerError {
 			out[i].Profiles = []string{"late"}
@@ -238,11 +239,7 @@ func (r *Rule) plan(from kernel.Stream, phase time.Duration, known Known) ([]Fau
 		return nil, 0
 	}
 	q := kernel.Seq{Stream: from}
-	weight := r.Weight
-	if weight == 0 {
-		weight = 100
-	}
-	if int(q.Below(100)) >= weight {
+	if int(q.Below(100)) >= cmp.Or(r.Weight, 100) {
 		return nil, 0
 	}
 	percent := q.Between(33, 300)
@@ -255,7 +252,7 @@ func (r *Rule) plan(from kernel.Stream, phase time.Duration, known Known) ([]Fau
 	at := q.Exponential(mean)
 	last := phase
 	if r.Kind == Terminate || r.Kind == NewAddress { // leave time to shut down before the quiet phase
-		last -= min(max(or(r.Grace, DefaultGrace), 0), phase/5)
+		last -= min(max(cmp.Or(r.Grace, DefaultGrace), 0), phase/5)
 	}
 	for n := 1; at < last && n <= maxPlanned+1; n++ {
 		id := fmt.Sprintf("%s#%d", r.Name, n)

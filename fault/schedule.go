@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -75,13 +76,5 @@ type Expect struct {
 
 // sortByTime orders faults by time, those of one time by identity.
 func sortByTime(faults []Fault) {
-	slices.SortStableFunc(faults, func(a, b Fault) int {
-		if a.At != b.At {
-			if a.At < b.At {
-				return -1
-			}
-			return 1
-		}
-		return strings.Compare(a.ID, b.ID)
-	})
+	slices.SortStableFunc(faults, func(a, b Fault) int { return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.ID, b.ID)) })
 }

@@ -1,18 +1,14 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
 )
 
 // name is what a rule is called: by its own name, or by its kind.
-func (r *Rule) name() string {
-	if r.Name == "" {
-		return string(r.Kind)
-	}
-	return r.Name
-}
+func (r *Rule) name() string { return cmp.Or(r.Name, string(r.Kind)) }
 
 // Only returns the rules of these kinds.
 func (r Rules) Only(kinds ...Kind) Rules {

@@ -18,14 +18,7 @@ func (f Fault) validateStrength() error {
 		if f.Rate < 0 || f.Rate > 1_000_000 {
 			return fmt.Errorf("Rate is %d; a %s fault takes parts per million, 0 to 1000000", f.Rate, f.Kind)
 		}
-		if f.Amount < 0 {
-			return fmt.Errorf("Amount is %v; it must not be negative", f.Amount)
-		}
 		return f.validateVariant()
-	case Latency:
-		if f.Amount < 0 {
-			return fmt.Errorf("Amount is %v; it must not be negative", f.Amount)
-		}
 	case ClockDrift:
 		if f.Rate < kernel.MinDrift || f.Rate > kernel.MaxDrift {
 			return fmt.Errorf("Rate is %d; a clock-drift fault takes parts per million, %d to %d", f.Rate, kernel.MinDrift, kernel.MaxDrift)

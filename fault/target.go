@@ -56,39 +56,8 @@ func (in *Injector) sameMinority(group string) []*kernel.Node {
 // eligible reports whether a random fault may hit n: it must be in a state in
 // which the fault would change something, and have the role.
 func (in *Injector) eligible(p *planned, n *kernel.Node) bool {
-	switch p.Kind {
-	case Kill, PowerLoss, Outage, CrashLoop, CrashRecovery, LoseNode, Leave, ClockStepDown, WipeDisk, SwapDisks, Terminate, Signal, NewAddress:
-		if !n.Alive() {
-			return false
-		}
-	case Join:
-		if n.Alive() || n.Boot() > 0 && in.gone[n] != left {
-			return false
-		}
-	case SlowNode:
-		if n.Cost() > 0 {
-			return false
-		}
-	case ClockFreeze:
-		if wall, _ := n.ClocksStopped(); wall {
-			return false
-		}
-	case ClockTick:
-		if n.Tick() > 0 {
-			return false
-		}
-	case TimerError:
-		if n.TimerErrorSet() {
-			return false
-		}
-	case Pause:
-		if n.State() != kernel.Up {
-			return false
-		}
-	case ClockDrift:
-		if n.Drift() != 0 {
-			return false
-		}
+	if !p.canChange(n) {
+		return false
 	}
 	if p.Target.Role == "" {
 		return true
@@ -101,6 +70,30 @@ func (in *Injector) eligible(p *planned, n *kernel.Node) bool {
 	return false
 }
 
+// canChange reports whether a node is in a state in which the fault would change something.
+func (p *planned) canChange(n *kernel.Node) bool {
+	switch p.Kind {
+	case Join:
+		return !n.Alive() && (n.Boot() == 0 || p.in.gone[n] == left)
+	case SlowNode:
+		return n.Cost() == 0
+	case ClockFreeze:
+		wall, _ := n.ClocksStopped()
+		return !wall
+	case ClockTick:
+		return n.Tick() == 0
+	case TimerError:
+		return !n.TimerErrorSet()
+	case Pause:
+		return n.State() == kernel.Up
+	case ClockDrift:
+		return n.Drift() == 0
+	case Upgrade: // a node that is down has the version when it comes back
+		return true
+	}
+	return n.Alive() || !p.Kind.restarts()
+}
+
 // pick draws as many of the candidates as the fault asks for.
 func (p *planned) pick(from []*kernel.Node, group int) []*kernel.Node {
 	q := kernel.Seq{Stream: p.stream.Derive("pick")}
@@ -111,13 +104,18 @@ func (p *planned) pick(from []*kernel.Node, group int) []*kernel.Node {
 	if want >= len(from) {
 		return from
 	}
-	for i := range want {
-		j := i + int(q.Below(uint64(len(from)-i)))
-		from[i], from[j] = from[j], from[i]
-	}
-	from = from[:want]
+	from = sample(from, want, q)
 	slices.SortFunc(from, func(a, b *kernel.Node) int { return a.Index() - b.Index() })
 	return from
+}
+
+// sample draws n of the nodes. It reorders them in place.
+func sample(nodes []*kernel.Node, n int, q kernel.Seq) []*kernel.Node {
+	for i := range n {
+		j := i + int(q.Below(uint64(len(nodes)-i)))
+		nodes[i], nodes[j] = nodes[j], nodes[i]
+	}
+	return nodes[:n]
 }
 
 // count draws how many nodes of a group of n a pick means.
@@ -147,15 +145,8 @@ func (in *Injector) taken(p *planned, nodes []*kernel.Node) []*kernel.Node {
 	case p.Kind != Partition:
 		return nodes
 	}
-	var inside, outside []*kernel.Node
-	for _, n := range in.groups["servers"] {
-		if slices.Contains(nodes, n) {
-			inside = append(inside, n)
-		} else {
-			outside = append(outside, n)
-		}
-	}
-	if len(outside) < len(inside) {
+	servers := in.groups["servers"]
+	if outside := without(servers, nodes); 2*len(outside) < len(servers) {
 		return outside
 	}
 	return nodes

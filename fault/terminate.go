@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -112,7 +113,7 @@ func (p *planned) terminate(nodes []*kernel.Node) {
 		}
 		left++
 		p.changed = true
-		p.stop(n, or(p.Grace, DefaultGrace), func() {
+		p.stop(n, cmp.Or(p.Grace, DefaultGrace), func() {
 			if p.Kind == NewAddress && !n.Alive() {
 				p.in.resolver.Move(n)
 			}

@@ -124,6 +124,11 @@ func (p *planned) due(n *kernel.Node) bool {
 	case p.Target.Pick == Self && len(p.Fault.Nodes) == 0:
 		return p.dueOn(n)
 	}
+	return p.match()
+}
+
+// match counts a match, and reports whether it is the one that the trigger waits for.
+func (p *planned) match() bool {
 	p.matches++
 	if p.When.Chance > 0 {
 		return p.stream.Derive("chance").PPM(uint64(p.matches), uint32(p.When.Chance))
@@ -142,16 +147,9 @@ func (p *planned) dueOn(n *kernel.Node) bool {
 		p.seen = map[*kernel.Node]int{}
 	}
 	p.seen[n]++
-	if !slices.Contains(p.in.groups[p.Target.Group], n) || !p.in.eligible(p, n) {
+	if !slices.Contains(p.in.groups[p.Target.Group], n) || !p.in.eligible(p, n) || !p.match() {
 		return false
 	}
-	p.matches++
-	due := p.matches == max(p.When.Nth, 1)
-	if p.When.Chance > 0 {
-		due = p.stream.Derive("chance").PPM(uint64(p.matches), uint32(p.When.Chance))
-	}
-	if due {
-		p.When.Node, p.When.Nth, p.When.Chance = n.Name(), p.seen[n], 0
-	}
-	return due
+	p.When.Node, p.When.Nth, p.When.Chance = n.Name(), p.seen[n], 0
+	return true
 }

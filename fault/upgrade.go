@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -55,7 +56,7 @@ type installed struct {
 // upgrade restarts the nodes one after another as another version.
 func (p *planned) upgrade(nodes []*kernel.Node) {
 	var upgraded []*kernel.Node
-	pause := or(p.Amount, 100*time.Millisecond)
+	pause := cmp.Or(p.Amount, 100*time.Millisecond)
 	install := func(n *kernel.Node, restarted func()) {
 		p.changed = true
 		upgraded = append(upgraded, n)

@@ -54,12 +54,7 @@ func inRange(c kernel.Choice) error {
 }
 
 // name is what messages call a fault.
-func (f *Fault) name() string {
-	if f.ID != "" {
-		return f.ID
-	}
-	return string(f.Kind)
-}
+func (f *Fault) name() string { return cmp.Or(f.ID, string(f.Kind)) }
 
 func (f *Fault) possible(s *Schedule) error {
 	t, ok := f.Kind.Info()

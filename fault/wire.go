@@ -138,7 +138,7 @@ func toWire(f *Fault) wireFault {
 	if f.When != (Trigger{}) {
 		w.When = (*wireTrigger)(&f.When)
 	}
-	if t := f.Target; len(t.Nodes) > 0 || t.Group != "" || t.Role != "" || t.Pick != "" {
+	if !f.Target.isZero() {
 		w.Target = (*wireTarget)(&f.Target)
 	}
 	return w
