@@ -1,6 +1,9 @@
 package simdisk
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // adversaries lists what the profile Adversary can leave, without making each.
 type adversaries struct {
@@ -26,12 +29,7 @@ func (d *disk) refs() []pendingRef {
 			list = append(list, pendingRef{x.pending[i].seq, x, i})
 		}
 	}
-	slices.SortFunc(list, func(a, b pendingRef) int {
-		if a.seq < b.seq {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(list, func(a, b pendingRef) int { return cmp.Compare(a.seq, b.seq) })
 	return list
 }
 

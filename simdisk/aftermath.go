@@ -44,7 +44,7 @@ func (d *disk) newAftermath(x *inode) *aftermath {
 }
 
 // advance brings the page cache to where it was after op.
-func (a *aftermath) advance(x *inode, op *dataOp) {
+func (a *aftermath) advance(op *dataOp) {
 	if op.resize {
 		a.cache.resize(op.off)
 	} else {

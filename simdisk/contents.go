@@ -19,23 +19,21 @@ type fileState struct {
 func (e *enumeration) contents(x *inode) []verdicts {
 	d := e.base
 	first := d.newAftermath(x)
-	cache := first.cache
 	states := []*fileState{{aftermath: *first, values: verdicts{}, intact: true, every: true}}
 	open := d.orderedOps(x)
 	for i := range x.pending {
 		op := &x.pending[i]
-		first.advance(x, op)
-		cache = first.cache
+		first.advance(op)
 		var next []*fileState
-		seen := map[string]bool{}
+		seen := map[stateKey]bool{}
 		for _, s := range states {
 			options := e.options(s, op, open[i], d.sectors(op))
 			if len(states)*len(options) > 4*e.limit {
 				return e.sampled(x, open)
 			}
 			for _, v := range options {
-				n := s.after(op, v, cache, open[i])
-				if key := n.key(); !seen[key] || n.every {
+				n := s.after(op, v, first.cache, open[i])
+				if key := (stateKey{n.whole, n.intact, n.disk.key()}); !seen[key] || n.every {
 					seen[key] = true
 					next = append(next, n)
 				}
@@ -66,15 +64,10 @@ func (s *fileState) rank() int {
 	return 2
 }
 
-func (s *fileState) key() string {
-	flags := "00"
-	if s.whole {
-		flags = "1" + flags[1:]
-	}
-	if s.intact {
-		flags = flags[:1] + "1"
-	}
-	return flags + s.disk.key()
+// stateKey is equal for two states of a file that later operations treat alike.
+type stateKey struct {
+	whole, intact bool
+	content       string
 }
 
 // after returns the state with one more operation decided.
@@ -152,7 +145,7 @@ func (e *enumeration) walk(x *inode, open []openness, choose func(i int, options
 		if !slices.Contains(options, v) {
 			v = lostValue
 		}
-		s.advance(x, op)
+		s.advance(op)
 		s.decide(op, v, open[i])
 	}
 	return s

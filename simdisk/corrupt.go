@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"math"
+	"slices"
 )
 
 // DamageKind is what happens to bytes at rest.
@@ -170,13 +171,5 @@ func (x *inode) flip(at int64, mask byte, sticky bool, e *Effect) {
 
 // unrot takes back the damage of an effect.
 func (d *disk) unrot(e *Effect) {
-	d.eachFile(func(x *inode) {
-		kept := x.rot[:0]
-		for _, r := range x.rot {
-			if r.by != e {
-				kept = append(kept, r)
-			}
-		}
-		x.rot = kept
-	})
+	d.root.each(func(x *inode) { x.rot = slices.DeleteFunc(x.rot, func(r rot) bool { return r.by == e }) })
 }

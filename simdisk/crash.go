@@ -2,7 +2,6 @@ package simdisk
 
 import (
 	"maps"
-	"slices"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -33,7 +32,14 @@ func (d *disk) powerLoss() {
 	clear(d.dirty)
 	d.dirty = d.dirty[:0]
 	d.used = 0
-	d.reload(&j, d.root, "")
+	d.reload(d.root, "", func(x *inode, path string) {
+		if len(x.pending) > 0 {
+			d.drawData(&j, x, path)
+		}
+		x.own()
+		x.data = x.disk.clone()
+		d.used += x.data.size
+	})
 	d.remount()
 	y := d.syms
 	d.sim.Emit(y.crash).On(d.node).
@@ -41,21 +47,6 @@ func (d *disk) powerLoss() {
 		Uint(y.lost, d.stats.Lost-was.Lost).
 		Uint(y.torn, d.stats.Torn-was.Torn).
 		Int(y.bytes, d.used).Done()
-}
-
-// pendingOrder returns the places of all pending operations, in order.
-func (d *disk) pendingOrder() []uint64 {
-	var order []uint64
-	for i := range d.names {
-		order = append(order, d.names[i].seq)
-	}
-	for _, x := range d.dirty {
-		for i := range x.pending {
-			order = append(order, x.pending[i].seq)
-		}
-	}
-	slices.Sort(order)
-	return order
 }
 
 // drawNames decides the pending directory operations. One that builds on a
@@ -138,26 +129,18 @@ func (d *disk) tally(f fate) {
 	}
 }
 
-// reload makes the page cache show what is on the device, below a directory
-// whose entries have been decided.
-func (d *disk) reload(j *judge, dir *inode, at string) {
+// reload makes the page cache show the names on the device, below a directory whose entries have
+// been decided. It calls file once for each file, to decide its data.
+func (d *disk) reload(dir *inode, at string, file func(x *inode, path string)) {
 	dir.cur = maps.Clone(dir.dur)
 	for _, name := range sortedNames(dir.dur) {
 		x := dir.dur[name]
-		first := x.found(d.cycle, slot{dir, name})
-		if x.isDir() {
-			d.reload(j, x, at+name+"/")
-			continue
+		switch first := x.found(d.cycle, slot{dir, name}); {
+		case x.isDir():
+			d.reload(x, at+name+"/", file)
+		case first:
+			file(x, at+name)
 		}
-		if !first {
-			continue
-		}
-		if len(x.pending) > 0 {
-			d.drawData(j, x, at+name)
-		}
-		x.own()
-		x.data = x.disk.clone()
-		d.used += x.data.size
 	}
 }
 
@@ -173,7 +156,7 @@ func (d *disk) drawData(j *judge, x *inode, path string) {
 		if len(d.strays) > 0 && d.strays[op.seq] != nil && v != lostValue {
 			v = scattered | sizeKept // the device has not written it
 		}
-		a.advance(x, op)
+		a.advance(op)
 		f, n := a.settle(op, v)
 		d.compare(operationID{x.id.name, op.num}, chosen, f)
 		d.recordFate(op, path, f, n)

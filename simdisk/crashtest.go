@@ -1,6 +1,7 @@
 package simdisk
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"runtime/debug"
@@ -136,15 +137,8 @@ func (c CrashTest) Check() (CrashReport, error) {
 		return CrashReport{}, err
 	}
 	t := &crashTest{CrashTest: c, bay: newBay(c.Config)}
-	if t.States == 0 {
-		t.States = 256
-	}
-	if t.Crashes == 0 {
-		t.Crashes = 2
-	}
-	if t.Profile == Drawn {
-		t.Profile = Posix
-	}
+	t.States = cmp.Or(t.States, 256)
+	t.Crashes = cmp.Or(t.Crashes, 2)
 	err := t.live(t.bay.disk(), &Life{}, c.Run)
 	t.report.Sampled += t.cut
 	switch {
@@ -284,8 +278,7 @@ func (t *crashTest) kill(d *disk, l *Life, at Crash, deep bool) {
 		return
 	}
 	at.Kill = true
-	killed, _ := d.fork(t.bay)
-	t.recover(killed, l, at, deep)
+	t.recover(d.fork(t.bay), l, at, deep)
 }
 
 // recover starts the next life.

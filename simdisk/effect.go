@@ -3,6 +3,7 @@ package simdisk
 import (
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -52,13 +53,7 @@ func (e *Effect) Undo() {
 		return
 	}
 	e.undone = true
-	list := e.d.effects
-	for i, o := range list {
-		if o == e {
-			e.d.effects = append(list[:i], list[i+1:]...)
-			break
-		}
-	}
+	e.d.effects = slices.DeleteFunc(e.d.effects, func(o *Effect) bool { return o == e })
 	switch e.kind {
 	case rotEffect:
 		e.d.unrot(e)
@@ -117,10 +112,8 @@ func (m FailMode) String() string {
 
 // ParseFailMode reads what [FailMode.String] writes. The error lists the names.
 func ParseFailMode(name string) (FailMode, error) {
-	for m := DropDirty; m <= GoReadOnly; m++ {
-		if m.String() == name {
-			return m, nil
-		}
+	if i := slices.Index(failModeNames[:], name); i >= 0 {
+		return DropDirty + FailMode(i), nil
 	}
 	return 0, fmt.Errorf("simdisk: mode of a failed sync is %q; use %s", name, strings.Join(failModeNames[:], ", "))
 }

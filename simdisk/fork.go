@@ -1,7 +1,6 @@
 package simdisk
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -36,8 +35,8 @@ func NewVolume(cfg Config) (*Volume, error) {
 
 // fork copies the volume into another bay, with what is pending and what is
 // damaged, without faults, hooks and handles. Contents are shared until one of
-// the two changes them. The map leads from the old inodes to the new ones.
-func (d *disk) fork(b *bay) (*disk, map[*inode]*inode) {
+// the two changes them.
+func (d *disk) fork(b *bay) *disk {
 	f := b.disk()
 	f.seq, f.inodes, f.profile, f.journaled = d.seq, d.inodes, d.profile, d.journaled
 	to := map[*inode]*inode{nil: nil, d.root: f.root}
@@ -104,7 +103,7 @@ func (d *disk) fork(b *bay) (*disk, map[*inode]*inode) {
 		}
 	}
 	f.root.each(func(x *inode) { f.used += x.data.size })
-	return f, to
+	return f
 }
 
 // twin copies an inode without its entries.
@@ -147,7 +146,7 @@ func (x *inode) own() {
 // crashed makes a fork of the volume what a power loss with these fates leaves.
 // It is pure in d.
 func (d *disk) crashed(b *bay, names []bool, values verdicts) *disk {
-	f, _ := d.fork(b)
+	f := d.fork(b)
 	f.cycle = d.cycle + 1
 	for i := range f.names {
 		if names[i] {
@@ -155,37 +154,25 @@ func (d *disk) crashed(b *bay, names []bool, values verdicts) *disk {
 		}
 	}
 	f.names = nil
-	f.crashTree(f.root, values)
+	f.reload(f.root, "", func(x *inode, _ string) { f.crashFile(x, values) })
 	clear(f.dirty)
 	f.dirty, f.used = nil, 0
 	f.root.each(func(x *inode) { f.used += x.data.size })
 	return f
 }
 
-// crashTree decides the data of all files that have a name on the device.
-func (d *disk) crashTree(dir *inode, values verdicts) {
-	dir.cur = maps.Clone(dir.dur)
-	for _, name := range sortedNames(dir.dur) {
-		x := dir.dur[name]
-		first := x.found(d.cycle, slot{dir, name})
-		if x.isDir() {
-			d.crashTree(x, values)
-			continue
+// crashFile gives a file of a fork the data that these fates leave.
+func (d *disk) crashFile(x *inode, values verdicts) {
+	if len(x.pending) > 0 {
+		a := d.newAftermath(x)
+		for i := range x.pending {
+			a.advance(&x.pending[i])
+			a.settle(&x.pending[i], values[x.pending[i].seq])
 		}
-		if !first {
-			continue
+		x.disk, x.pending, x.payload = a.disk, nil, nil
+		for _, s := range a.kept {
+			x.heal(s)
 		}
-		if len(x.pending) > 0 {
-			a := d.newAftermath(x)
-			for i := range x.pending {
-				a.advance(x, &x.pending[i])
-				a.settle(&x.pending[i], values[x.pending[i].seq])
-			}
-			x.disk, x.pending, x.payload = a.disk, nil, nil
-			for _, s := range a.kept {
-				x.heal(s)
-			}
-		}
-		x.data, x.shared = x.disk, true // own takes them apart
 	}
+	x.data, x.shared = x.disk, true // own takes them apart
 }

@@ -49,5 +49,5 @@ func (f *File) Store(off int64, p []byte) {
 	}
 	d.write(x, off, p)
 	y := d.syms
-	d.sim.Emit(d.word("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, digest(p)).Done()
+	d.sim.Emit(d.sim.Sym("disk/store")).On(d.node).Sym(y.file, f.sym).Int(y.off, off).Int(y.n, int64(len(p))).Hash(y.digest, digest(p)).Done()
 }

@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash"
+	"maps"
 	"slices"
 )
 
@@ -81,11 +82,7 @@ func (p *picker) pick(t int, digits []int) {
 	p.seen[key] = true
 	values := verdicts{}
 	for i, x := range p.trees[t].dirty {
-		for _, op := range x.pending {
-			if v := p.files[x][digits[i]][op.seq]; v != lostValue {
-				values[op.seq] = v
-			}
-		}
+		maps.Copy(values, p.files[x][digits[i]])
 	}
 	p.e.add(p.trees[t].names, values)
 }
@@ -153,17 +150,13 @@ func (e *enumeration) trees() []tree {
 
 // tree looks at what a set of directory operations gives, and describes it.
 func (e *enumeration) tree(set []bool) (tree, string) {
-	f, to := e.base.fork(e.bay)
+	f := e.base.fork(e.bay)
 	for i := range f.names {
 		if set[i] {
 			f.names[i].apply()
 		}
 	}
-	from := map[*inode]*inode{}
-	for x, y := range to {
-		from[y] = x
-	}
-	there := map[*inode]bool{}
+	there := map[uint64]bool{} // by the number of the file, which a fork keeps
 	h := hasher{}
 	var walk func(dir *inode)
 	walk = func(dir *inode) {
@@ -176,28 +169,18 @@ func (e *enumeration) tree(set []bool) (tree, string) {
 				h.num(-2)
 				continue
 			}
-			there[from[x]] = true
-			h.num(e.number(from[x]))
+			there[x.number] = true
+			h.num(int64(x.number))
 		}
 	}
 	t := tree{names: set}
 	walk(f.root)
 	for _, x := range e.base.dirty {
-		if there[x] {
+		if there[x.number] {
 			t.dirty = append(t.dirty, x)
 		}
 	}
 	return t, h.text()
-}
-
-// number tells files apart, also those made at the same path.
-func (e *enumeration) number(x *inode) int64 {
-	n, ok := e.numbers[x]
-	if !ok {
-		n = int64(len(e.numbers))
-		e.numbers[x] = n
-	}
-	return n
 }
 
 // legalSets lists the legal sets of directory operations, or some of them.

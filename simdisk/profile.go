@@ -2,6 +2,7 @@ package simdisk
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 )
 
@@ -67,10 +68,8 @@ func (p Profile) String() string {
 
 // ParseProfile reads what [Profile.String] writes. The error lists the names.
 func ParseProfile(name string) (Profile, error) {
-	for p := range profiles {
-		if profileNames[p] == name {
-			return p, nil
-		}
+	if i := slices.Index(profileNames[:], name); i >= 0 {
+		return Profile(i), nil
 	}
 	return 0, fmt.Errorf("simdisk: crash profile is %q; use %s", name, strings.Join(profileNames[:], ", "))
 }
@@ -120,25 +119,14 @@ func (d *disk) newJudge() judge {
 	j.profile = d.allowed(j.profile)
 	n := d.stats.Crashes
 	if j.profile == Drawn {
-		const weights = "LLLAPPSSTT" // of ten
-		switch weights[d.crash.Below(n, uint64(len(weights)))] {
-		case 'L':
-			j.profile = LoseAll
-		case 'A':
-			j.profile = KeepAll
-		case 'P':
-			j.profile = KeepPrefix
-		case 'S':
-			j.profile = KeepSubset
-		default:
-			j.profile = Torn
-		}
+		weighted := [...]Profile{LoseAll, LoseAll, LoseAll, KeepAll, KeepPrefix, KeepPrefix, KeepSubset, KeepSubset, Torn, Torn}
+		j.profile = weighted[d.crash.Below(n, uint64(len(weighted)))]
 	}
 	switch j.profile {
 	case KeepPrefix:
-		order := d.pendingOrder()
+		order := d.refs()
 		if i := d.crash.Derive("cut").Below(n, uint64(len(order))+1); i < uint64(len(order)) {
-			j.cut = order[i]
+			j.cut = order[i].seq
 		} else {
 			j.cut = d.seq + 1
 		}

@@ -1,6 +1,9 @@
 package simdisk
 
-import "slices"
+import (
+	"cmp"
+	"slices"
+)
 
 // span is a range of a file.
 type span struct{ off, n int64 }
@@ -19,12 +22,7 @@ func union(list []span, s span) []span {
 		s = span{off, max(o.end(), s.end()) - off}
 	}
 	out = append(out, s)
-	slices.SortFunc(out, func(a, b span) int {
-		if a.off < b.off {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(out, func(a, b span) int { return cmp.Compare(a.off, b.off) })
 	return out
 }
 

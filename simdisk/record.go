@@ -20,7 +20,7 @@ type symbols struct {
 
 // newSymbols defines the words that every run has. A word is part of the trace
 // from its definition on, so those of rarer things are defined when they are
-// used, see [disk.word].
+// used.
 func newSymbols(s *kernel.Sim) *symbols {
 	y := &symbols{}
 	for i, name := range kindNames[:rareKinds] {
@@ -49,21 +49,18 @@ func newSymbols(s *kernel.Sim) *symbols {
 	return y
 }
 
-// word returns the symbol of a word that only some runs have.
-func (d *disk) word(name string) kernel.Sym { return d.sim.Sym(name) }
-
 func (d *disk) kindSym(k Kind) kernel.Sym {
 	if k < rareKinds {
 		return d.syms.kinds[k]
 	}
-	return d.word("disk/" + kindNames[k])
+	return d.sim.Sym("disk/" + kindNames[k])
 }
 
 func (d *disk) outcomeSym(i int) kernel.Sym {
 	if !outcomes[i].rare {
 		return d.syms.outcomes[i]
 	}
-	return d.word(outcomes[i].word)
+	return d.sim.Sym(outcomes[i].word)
 }
 
 // fateSym returns the symbol of a fate.
@@ -71,7 +68,7 @@ func (d *disk) fateSym(f fate) kernel.Sym {
 	if int(f) < len(d.syms.fates) {
 		return d.syms.fates[f]
 	}
-	return d.word(fateNames[f])
+	return d.sim.Sym(fateNames[f])
 }
 
 // record writes the trace record of an operation that has been decided.

@@ -122,17 +122,9 @@ func (d *disk) settleDir(c *call) error {
 // Changes of size are not pages; they stay pending.
 func (d *disk) dropDirty(x *inode, n int) {
 	x.own()
-	kept := x.pending[:0]
-	for i := range x.pending {
-		op := x.pending[i]
-		if i < n && !op.resize {
-			x.doubt = union(x.doubt, span{op.off, op.n})
-			continue
-		}
-		kept = append(kept, op)
-	}
-	x.pending = kept
-	if len(kept) == 0 {
+	x.suspect(n)
+	resizes := slices.DeleteFunc(x.pending[:n], func(op dataOp) bool { return !op.resize })
+	if x.pending = append(resizes, x.pending[n:]...); len(x.pending) == 0 {
 		d.clean(x)
 	}
 }

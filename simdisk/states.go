@@ -80,7 +80,7 @@ func (s *CrashState) Fates() []Fate {
 		a := s.base.newAftermath(x)
 		for i := range x.pending {
 			op := &x.pending[i]
-			a.advance(x, op)
+			a.advance(op)
 			fate, left := a.settle(op, s.values[op.seq])
 			f := Fate{Op: "write", Path: x.path(), Off: op.off, Len: op.n, Outcome: fateNames[fate], Left: left}
 			if op.resize {
@@ -112,23 +112,17 @@ func (v *Volume) CrashStates(p Profile, limit int) (states []*CrashState, all bo
 	if limit < 0 {
 		return nil, false, fmt.Errorf("simdisk: CrashStates limit is %d; use 1 or more, or 0 for 1000", limit)
 	}
-	if limit == 0 {
-		limit = 1000
-	}
-	states, all = v.d.crashStates(newBay(v.d.cfg), p, limit)
+	states, all = v.d.crashStates(newBay(v.d.cfg), p, cmp.Or(limit, 1000))
 	return states, all, nil
 }
 
 func (d *disk) crashStates(b *bay, p Profile, limit int) ([]*CrashState, bool) {
-	p = d.allowed(p)
-	base, _ := d.fork(b)
-	e := &enumeration{bay: b, base: base, profile: p, limit: limit, all: true, seen: map[string]bool{}, numbers: map[*inode]int64{}, stream: kernel.NewStream(0, "crash-states")}
+	p = cmp.Or(d.allowed(p), Posix)
+	base := d.fork(b)
+	e := &enumeration{bay: b, base: base, profile: p, limit: limit, all: true, seen: map[string]bool{}, stream: kernel.NewStream(0, "crash-states")}
 	switch p {
 	case LoseAll, KeepAll, KeepPrefix, Adversary:
 		e.listed()
-	case Drawn:
-		e.profile = Posix
-		e.product()
 	default:
 		e.product()
 	}
@@ -144,8 +138,7 @@ type enumeration struct {
 	all     bool // nothing has been left out
 	stream  kernel.Stream
 	out     []*CrashState
-	seen    map[string]bool  // digests of the states in out
-	numbers map[*inode]int64 // see number
+	seen    map[string]bool // digests of the states in out
 }
 
 // listed is for profiles that decide about all operations at once.

@@ -20,7 +20,7 @@ func (v *Volume) Wipe() {
 	d.names, d.used, d.strays = nil, 0, nil
 	clear(d.dirty)
 	d.dirty = d.dirty[:0]
-	d.sim.Emit(d.word("disk/wipe")).On(d.node).Done()
+	d.sim.Emit(d.sim.Sym("disk/wipe")).On(d.node).Done()
 }
 
 // Swap exchanges the disks of two machines, with all their content. Damage moves too, and can no longer be undone. Both machines

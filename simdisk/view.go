@@ -35,7 +35,7 @@ func (v *Volume) Stats() Stats { return v.d.stats }
 func (v *Volume) Used() int64 { return v.d.used }
 
 // Pending returns the number of unsynced operations.
-func (v *Volume) Pending() int { return len(v.d.pendingOrder()) }
+func (v *Volume) Pending() int { return v.d.pendingCount() }
 
 // PendingNames returns how many pending operations change directories, such as a creation or a
 // rename. These need [Volume.SyncDir].
@@ -46,7 +46,7 @@ func (v *Volume) PendingNames() int { return len(v.d.names) }
 // path.
 func (v *Volume) Indeterminate() []Range {
 	var out []Range
-	v.d.eachFile(func(x *inode) {
+	v.d.root.each(func(x *inode) {
 		for _, s := range x.doubt {
 			out = append(out, Range{x.path(), s.off, s.n})
 		}
@@ -60,17 +60,7 @@ func (v *Volume) Indeterminate() []Range {
 // the names that they have on the device.
 func (v *Volume) Injected() []Range {
 	var out []Range
-	v.d.eachFile(func(x *inode) {
-		for _, r := range x.rot {
-			if r.off < x.disk.size {
-				out = append(out, Range{x.path(), r.off, 1})
-			}
-		}
-		for _, s := range x.cuts {
-			out = append(out, Range{x.path(), s.off, s.n})
-		}
-	})
-	v.d.root.eachGone("", func(name string, x *inode) {
+	add := func(name string, x *inode) {
 		for _, r := range x.rot {
 			if r.off < x.disk.size {
 				out = append(out, Range{name, r.off, 1})
@@ -79,7 +69,13 @@ func (v *Volume) Injected() []Range {
 		for _, s := range x.cuts {
 			out = append(out, Range{name, s.off, s.n})
 		}
+	}
+	v.d.root.each(func(x *inode) {
+		if len(x.rot)+len(x.cuts) > 0 {
+			add(x.path(), x)
+		}
 	})
+	v.d.root.eachGone("", add)
 	return out
 }
 
@@ -96,9 +92,7 @@ func (x *inode) eachGone(dir string, f func(name string, x *inode)) {
 	}
 }
 
-// eachFile calls f for every file that has a name, sorted by path.
-func (d *disk) eachFile(f func(*inode)) { d.root.each(f) }
-
+// each calls f for every file below a directory that has a name, sorted by path.
 func (x *inode) each(f func(*inode)) {
 	for _, name := range sortedNames(x.cur) {
 		switch c := x.cur[name]; {
@@ -143,14 +137,12 @@ func (m image) Open(name string) (fs.File, error) {
 	if err != nil {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: err}
 	}
-	s := &still{name: name}
+	s := &still{name: name, info: x.durable(name)}
 	if !x.isDir() {
 		disk := x.onDisk()
-		s.info = x.durable(name)
 		s.SectionReader = io.NewSectionReader(&disk, 0, disk.size)
 		return s, nil
 	}
-	s.info = x.durable(name)
 	for _, elem := range sortedNames(x.dur) {
 		s.list = append(s.list, fs.FileInfoToDirEntry(x.dur[elem].durable(elem)))
 	}
