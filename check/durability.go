@@ -67,17 +67,10 @@ func (c Durability) item(p *problems, w mapped, reader *history.Operation) {
 	case kept, w.op.Status != history.OK && reader == nil:
 		return
 	case !possible(w.op): // being served was reported
+	case excused(w, c.Excuse, c.Report):
+	case w.op.Status == history.OK:
+		p.add("%s is lost, and had been acknowledged: %v", text, w.op)
 	default:
-		if reason := excused(c.Excuse, w); reason != "" {
-			if c.Report != nil {
-				c.Report(w.element, reason)
-			}
-			return
-		}
-		if w.op.Status == history.OK {
-			p.add("%s is lost, and had been acknowledged: %v", text, w.op)
-		} else {
-			p.add("%s is lost, and had been served to a reader: %v, written by %v", text, reader, w.op)
-		}
+		p.add("%s is lost, and had been served to a reader: %v, written by %v", text, reader, w.op)
 	}
 }

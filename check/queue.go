@@ -93,16 +93,9 @@ func (c Queue) Check(ops iter.Seq[*history.Operation]) error {
 func (c Queue) lost(p *problems, put []mapped, taken map[any]*history.Operation, unsure int) {
 	var lost []mapped
 	for _, a := range put {
-		if a.op.Status != history.OK || taken[a.key] != nil {
-			continue
+		if a.op.Status == history.OK && taken[a.key] == nil && !excused(a, c.Excuse, c.Report) {
+			lost = append(lost, a)
 		}
-		if reason := excused(c.Excuse, a); reason != "" {
-			if c.Report != nil {
-				c.Report(a.element, reason)
-			}
-			continue
-		}
-		lost = append(lost, a)
 	}
 	if len(lost) <= unsure {
 		for _, a := range lost {

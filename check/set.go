@@ -73,19 +73,20 @@ func (c Set) read(p *problems, op *history.Operation, elements []any, added []ma
 			continue
 		}
 		lost[a.key] = true
-		if reason := excused(c.Excuse, a); reason != "" {
-			if c.Report != nil {
-				c.Report(a.element, reason)
-			}
-			continue
+		if !excused(a, c.Excuse, c.Report) {
+			p.add("%v lacks %s, which had been added: %v", op, history.Text(a.element), a.op)
 		}
-		p.add("%v lacks %s, which had been added: %v", op, history.Text(a.element), a.op)
 	}
 }
 
-func excused(excuse func(element any, op *history.Operation) string, a mapped) string {
+// excused reports whether the loss of an element is excused, and tells report why. Both functions may be nil.
+func excused(a mapped, excuse func(any, *history.Operation) string, report func(any, string)) bool {
 	if excuse == nil {
-		return ""
+		return false
 	}
-	return excuse(a.element, a.op)
+	reason := excuse(a.element, a.op)
+	if reason != "" && report != nil {
+		report(a.element, reason)
+	}
+	return reason != ""
 }

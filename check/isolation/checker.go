@@ -133,13 +133,7 @@ func (r *Result) Satisfied() []Level {
 }
 
 func (r *Result) against(l Level) []Found {
-	var out []Found
-	for _, f := range r.Found {
-		if l.Forbids(f.Kind) {
-			out = append(out, f)
-		}
-	}
-	return out
+	return slices.DeleteFunc(slices.Clone(r.Found), func(f Found) bool { return !l.Forbids(f.Kind) })
 }
 
 // Violation is the error for a history that shows what its level forbids.

@@ -132,13 +132,9 @@ func (c class) noRW() kind {
 	return 0
 }
 
+// sourceOf returns the node that an edge leaves.
 func sourceOf(g *graph, edge int32) int32 {
-	n, ok := slices.BinarySearch(g.head, edge+1)
-	if ok {
-		for n > 0 && g.head[n-1] == g.head[n] {
-			n--
-		}
-	}
+	n, _ := slices.BinarySearch(g.head, edge+1)
 	return int32(n) - 1
 }
 
@@ -213,12 +209,11 @@ func (a *analysis) keyOf(s step) int32 {
 // lostUpdates finds transactions that read the same version of a key and wrote
 // the key.
 func (p *parsed) lostUpdates() map[[2]int32][2]int32 {
-	b := &builder{parsed: p}
 	first := map[[2]int32]int32{} // key and version to transaction
 	out := map[[2]int32][2]int32{}
 	for i := range p.reads {
 		r := &p.reads[i]
-		if r.bad || b.wrote(r.txn, r.key) < 0 {
+		if r.bad || p.wrote(r.txn, r.key) < 0 {
 			continue
 		}
 		at := [2]int32{r.key, r.write}
@@ -247,12 +242,11 @@ func (a *analysis) lostIn(nodes []int32) ([]step, bool) {
 	if !found {
 		return nil, false
 	}
-	b := &builder{parsed: a.parsed}
 	at := a.lost[best]
 	var out []step
 	for i := range 2 {
 		from, to := best[i], best[1-i]
-		out = append(out, step{from, to, rw, at[1], b.wrote(to, at[0])})
+		out = append(out, step{from, to, rw, at[1], a.wrote(to, at[0])})
 	}
 	return out, true
 }

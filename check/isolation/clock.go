@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"container/heap"
 	"slices"
+	"sort"
 )
 
 // clocks tell which writers come before a node. Writers are arranged in chains,
@@ -118,22 +119,6 @@ func (s *solver) arrange() bool {
 	return c.chains*nodes <= mostClocks
 }
 
-// tails are the last transactions of chains, by their return.
-type tails struct {
-	txns []int32
-	less func(x, y int32) bool
-}
-
-func (t *tails) Len() int           { return len(t.txns) }
-func (t *tails) Less(i, j int) bool { return t.less(t.txns[i], t.txns[j]) }
-func (t *tails) Swap(i, j int)      { t.txns[i], t.txns[j] = t.txns[j], t.txns[i] }
-func (t *tails) Push(x any)         { t.txns = append(t.txns, x.(int32)) }
-func (t *tails) Pop() any {
-	last := t.txns[len(t.txns)-1]
-	t.txns = t.txns[:len(t.txns)-1]
-	return last
-}
-
 // chainByTime makes chains of writers that do not overlap.
 func (s *solver) chainByTime() {
 	c := &s.clocks
@@ -144,11 +129,10 @@ func (s *solver) chainByTime() {
 		}
 	}
 	slices.SortStableFunc(called, func(x, y int32) int { return comparePoints(s.txns[x].op.Invoke, s.txns[y].op.Invoke) })
-	open := &tails{less: func(x, y int32) bool {
-		return comparePoints(s.txns[x].op.Return, s.txns[y].op.Return) < 0
-	}}
+	// open holds the last transactions of the chains, by their return.
+	open := &urgent{compare: func(x, y int32) int { return comparePoints(s.txns[x].op.Return, s.txns[y].op.Return) }}
 	for _, t := range called {
-		if open.Len() > 0 && comparePoints(s.txns[open.txns[0]].op.Return, s.txns[t].op.Invoke) < 0 {
+		if open.Len() > 0 && comparePoints(s.txns[open.nodes[0]].op.Return, s.txns[t].op.Invoke) < 0 {
 			last := heap.Pop(open).(int32)
 			c.chain[t], c.place[t] = c.chain[last], c.place[last]+1
 		} else {
@@ -237,12 +221,7 @@ func (c *clocks) committed(x, y int32) bool { return c.of(y)[c.chain[x]] >= 2*c.
 // transaction starts, or -1.
 func (c *clocks) lastBefore(s *solver, row row, t int32) int32 {
 	now := c.of(t)[row.chain]
-	n, _ := slices.BinarySearchFunc(row.writes, now, func(w, now int32) int {
-		if 2*c.place[s.writes[w].txn]+2 <= now {
-			return -1
-		}
-		return 1
-	})
+	n := sort.Search(len(row.writes), func(i int) bool { return 2*c.place[s.writes[row.writes[i]].txn]+2 > now })
 	if n > 0 && s.writes[row.writes[n-1]].txn == t { // its own node
 		n--
 	}
@@ -256,13 +235,8 @@ func (c *clocks) lastBefore(s *solver, row row, t int32) int32 {
 // after the writer of a version has started: of that version at the latest, if it
 // is in the row.
 func (c *clocks) firstStarted(s *solver, row row, v int32) int {
-	n, _ := slices.BinarySearchFunc(row.writes, s.writes[v].txn, func(w, from int32) int {
-		if c.started(s, from, s.writes[w].txn) {
-			return 1
-		}
-		return -1
-	})
-	return n
+	from := s.writes[v].txn
+	return sort.Search(len(row.writes), func(i int) bool { return c.started(s, from, s.writes[row.writes[i]].txn) })
 }
 
 // firstOther returns the first write of a row, from a place on, that is of none of

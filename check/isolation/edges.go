@@ -185,11 +185,11 @@ func (b *builder) inferred(k int32, readers []int32) {
 }
 
 // wrote returns the last write of a transaction to a key, or -1.
-func (b *builder) wrote(t, k int32) int32 {
-	op := b.txns[t].op
+func (p *parsed) wrote(t, k int32) int32 {
+	op := p.txns[t].op
 	for i := len(op.Txn) - 1; i >= 0; i-- {
-		if a := &op.Txn[i]; a.Type != "read" && a.Key == b.keys[k].name {
-			w, _ := b.index.find(version{k, plain(a.Value)})
+		if a := &op.Txn[i]; a.Type != "read" && a.Key == p.keys[k].name {
+			w, _ := p.index.find(version{k, plain(a.Value)})
 			return w
 		}
 	}

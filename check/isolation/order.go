@@ -137,9 +137,7 @@ func (p *parsed) vanished(a *list, n int, b *list, m int, k int32) (int32, bool)
 			return 0, false
 		}
 		w, ok := p.index.find(version{k, x.at(at)})
-		for i := range m {
-			ok = ok && y.at(i) != x.at(at)
-		}
+		ok = ok && !y.has(x.at(at), m)
 		return p.writes[w].txn, ok && !known(p.txns[p.writes[w].txn].op)
 	}
 	if t, ok := only(a, n, b, m); ok {

@@ -109,10 +109,8 @@ func (p *parsed) readList(r read, l list, own []any) {
 	if n > 0 {
 		r.write = p.seen(&r, l.at(n-1))
 	}
-	if key.longest < 0 || p.reads[key.longest].n < r.n {
-		if !r.bad {
-			key.longest = int32(len(p.reads))
-		}
+	if !r.bad && (key.longest < 0 || p.reads[key.longest].n < r.n) {
+		key.longest = int32(len(p.reads))
 	}
 	p.reads = append(p.reads, r)
 }

@@ -47,8 +47,6 @@ func (a *analysis) why(k Kind, e step, from, to int) string {
 	return head + fmt.Sprintf("T%d had returned at %v, and T%d was called at %v", from, a.txns[e.from].op.Return.Time, to, a.txns[e.to].op.Invoke.Time)
 }
 
-func (a *analysis) wrote(t, k int32) int32 { return (&builder{parsed: a.parsed}).wrote(t, k) }
-
 func (a *analysis) value(w int32) string {
 	if w < 0 {
 		return "nothing"
@@ -89,23 +87,15 @@ func (a *analysis) list() []Found {
 	order := []Anomaly{GarbageRead, Duplicate, IncompatibleOrder, Internal, G0, G1a, G1b, G1c, LostUpdate, GSingle,
 		LongFork, GNonadjacent, WriteSkew, G2Item}
 	var out []Found
-	for _, x := range order {
-		if f := a.found[x]; f != nil {
-			out = append(out, *f)
-		}
-	}
 	for _, o := range []Order{Plain, Session, Realtime} {
 		for _, x := range order {
+			if f := a.found[x]; f != nil && o == Plain {
+				out = append(out, *f)
+			}
 			if s, ok := a.cycles[Kind{x, o}]; ok {
 				out = append(out, a.tell(Kind{x, o}, s))
 			}
 		}
 	}
-	slices.SortStableFunc(out, func(x, y Found) int {
-		if x.Kind.Order != y.Kind.Order {
-			return int(x.Kind.Order) - int(y.Kind.Order)
-		}
-		return slices.Index(order, x.Kind.Anomaly) - slices.Index(order, y.Kind.Anomaly)
-	})
 	return out
 }

@@ -18,19 +18,12 @@ const (
 // conflict names the operation that the one which cannot be placed disagrees with:
 // without it, or without it and what returned later, there is an order.
 func (r *Result) conflict(m *Model) string {
-	var run []item
+	run := r.called()
 	var suspects []int32 // places in run, the last to return first
-	for _, it := range r.items {
-		if it.inv > r.until {
-			continue
-		}
-		if it.ret > r.until {
-			it.optional = true
-		}
+	for i, it := range run {
 		if !it.optional && it.ret < r.until {
-			suspects = append(suspects, int32(len(run)))
+			suspects = append(suspects, int32(i))
 		}
-		run = append(run, it)
 	}
 	slices.SortFunc(suspects, func(a, b int32) int { return cmp.Compare(run[b].ret, run[a].ret) })
 	suspects = suspects[:min(len(suspects), mostSuspects)]

@@ -3,6 +3,7 @@ package linear
 import (
 	"cmp"
 	"slices"
+	"sort"
 )
 
 // element is a value in a queue: how it came in and went out, and the bounds of
@@ -184,12 +185,7 @@ func (q *fifo) play() bool {
 		}
 		q.take()
 		for ; passed < len(q.empty) && q.empty[passed].at <= q.now; passed++ {
-			n, _ := slices.BinarySearchFunc(q.elements, int32(passed), func(e *element, era int32) int {
-				if e.era <= era {
-					return -1
-				}
-				return 1
-			})
+			n := sort.Search(len(q.elements), func(i int) bool { return q.elements[i].era > int32(passed) })
 			if !q.put(n-1) || q.head < q.tail {
 				return false
 			}

@@ -13,7 +13,6 @@ const askEvery = 1024
 type limits struct {
 	steps, most int
 	memory      int
-	forgot      int
 	stop        func() bool
 	stopped     bool
 	ask         int // at which step to ask stop

@@ -52,16 +52,7 @@ func (v *Violation) Artifacts() map[string][]byte {
 
 // window returns the items to draw, and the state before them.
 func (r *Result) window() ([]item, any) {
-	var all []item
-	for _, it := range r.items {
-		if it.inv > r.until {
-			continue
-		}
-		if !it.optional && it.ret > r.until { // it was still running
-			it.optional = true
-		}
-		all = append(all, it)
-	}
+	all := r.called()
 	if len(all) <= mostDrawn {
 		return all, r.model.Init()
 	}

@@ -3,6 +3,7 @@ package linear
 import (
 	"fmt"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/hmdsefi/faultline/history"
@@ -256,16 +257,7 @@ func (n *interner) text(s string) string {
 
 // search finds a code in the sorted code of a set, or where it belongs.
 func search(s, code string) (int, bool) {
-	lo, hi := 0, len(s)/codeLen
-	for lo < hi {
-		mid := (lo + hi) / 2
-		if s[mid*codeLen:(mid+1)*codeLen] < code {
-			lo = mid + 1
-		} else {
-			hi = mid
-		}
-	}
-	i := lo * codeLen
+	i := codeLen * sort.Search(len(s)/codeLen, func(n int) bool { return s[n*codeLen:(n+1)*codeLen] >= code })
 	return i, i < len(s) && s[i:i+codeLen] == code
 }
 

@@ -110,6 +110,19 @@ func (r *Result) stuck(v Verdict, items []item, until int32) {
 	}
 }
 
+// called returns the items that were called before Op returned. Those that were still running then
+// are optional.
+func (r *Result) called() []item {
+	var out []item
+	for _, it := range r.items {
+		if it.inv <= r.until {
+			it.optional = it.optional || it.ret > r.until
+			out = append(out, it)
+		}
+	}
+	return out
+}
+
 // why says in which states an operation was tried.
 func (s *searcher) why() string {
 	var states []string

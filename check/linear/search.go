@@ -1,5 +1,7 @@
 package linear
 
+import "slices"
+
 // entryCost is about how many bytes a remembered configuration takes.
 const entryCost = 160
 
@@ -137,7 +139,7 @@ func (s *searcher) run() outcome {
 // start begins a search with nothing placed.
 func (s *searcher) start() {
 	init := s.m.Init()
-	s.push(-1, 0, node{state: init, id: s.id(init)})
+	s.push(-1, 0, node{state: init, id: s.states.id(init)})
 }
 
 // widen begins the search again, with more optional operations allowed.
@@ -174,7 +176,7 @@ func (s *searcher) place(f *frame) bool {
 		if !ok {
 			continue
 		}
-		next := node{state: state, id: s.id(state), used: n.used}
+		next := node{state: state, id: s.states.id(state), used: n.used}
 		if s.remember(s.with(c), &next) {
 			s.lift(c)
 			s.push(c, f.node, next)
@@ -205,7 +207,7 @@ func (s *searcher) look(f *frame) bool {
 			continue
 		}
 		f.advance()
-		next := node{state: n.state, id: s.id(n.state), used: n.used}
+		next := node{state: n.state, id: s.states.id(n.state), used: n.used}
 		if s.remember(s.with(c), &next) {
 			s.lift(c)
 			s.push(c, at, next)
@@ -226,7 +228,7 @@ func (s *searcher) remember(set [2]uint64, n *node) bool {
 	s.cost += entryCost
 	if s.held() > s.limits.memory {
 		s.forget()
-		n.id = s.id(n.state)
+		n.id = s.states.id(n.state)
 		key.state, before = n.id, nil
 	}
 	s.seen[key] = append(before, n.used)
@@ -238,7 +240,6 @@ func (s *searcher) held() int { return s.cost + s.states.cost }
 
 // forget drops what is remembered: the search goes on, only slower.
 func (s *searcher) forget() {
-	s.limits.forgot++
 	s.seen = map[config][]*used{}
 	s.states.init(s.m)
 	s.cost = entryCost
@@ -297,7 +298,7 @@ func (s *searcher) expand(f *frame) {
 		if !ok {
 			continue
 		}
-		next := node{state: state, id: s.id(state), used: &used{n.used, i, n.used.size() + 1}, fresh: true}
+		next := node{state: state, id: s.states.id(state), used: &used{n.used, i, n.used.size() + 1}, fresh: true}
 		if s.remember(s.set, &next) {
 			f.nodes = append(f.nodes, next)
 			s.try(bound, state)
@@ -335,8 +336,6 @@ func mix(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-func (s *searcher) id(state any) int32 { return s.states.id(state) }
-
 // path returns the items in the order that was found.
 func (s *searcher) path() []int32 {
 	var out []int32
@@ -360,8 +359,6 @@ func (s *searcher) since(a, b *used) []int32 {
 	for ; a != b && a != nil; a = a.before {
 		out = append(out, a.item)
 	}
-	for i, j := 0, len(out)-1; i < j; i, j = i+1, j-1 {
-		out[i], out[j] = out[j], out[i]
-	}
+	slices.Reverse(out)
 	return out
 }

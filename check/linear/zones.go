@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"sort"
 
 	"github.com/hmdsefi/faultline/history"
 )
@@ -144,14 +145,6 @@ func (z *zones) first() (at int32, why string) {
 		}
 	}
 	slices.Sort(ends)
-	lo, hi := 0, len(ends)-1 // the first bad one is in between
-	for lo < hi {
-		mid := (lo + hi) / 2
-		if z.hold(ends[mid]) != "" {
-			hi = mid
-		} else {
-			lo = mid + 1
-		}
-	}
-	return ends[lo], z.hold(ends[lo])
+	at = ends[sort.Search(len(ends)-1, func(i int) bool { return z.hold(ends[i]) != "" })] // the last one is bad
+	return at, z.hold(at)
 }
