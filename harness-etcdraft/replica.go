@@ -215,7 +215,7 @@ func (r *Replica) Receive(from string, msg any) {
 	case *piece:
 		r.onPiece(from, m)
 	case pieceAck:
-		r.onPieceAck(from, m)
+		r.onPieceAck(m)
 	case AdminRequest:
 		r.onAdmin(from, m)
 	}

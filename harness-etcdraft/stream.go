@@ -127,7 +127,7 @@ func (o *outgoing) drop(to uint64) {
 }
 
 // onPieceAck takes in an acknowledgement.
-func (r *Replica) onPieceAck(from string, a pieceAck) {
+func (r *Replica) onPieceAck(a pieceAck) {
 	for _, s := range r.out.streams {
 		switch {
 		case s.id != a.Stream || a.From != r.boot || a.Of != s.to || a.N >= len(s.acked):

@@ -93,7 +93,7 @@ func (n *Node) observe(s Status, by call) error {
 		}
 	}
 	if s.Lead != old.Lead || s.Term != old.Term {
-		if err := n.newLead(&old, &s); err != nil {
+		if err := n.newLead(&s); err != nil {
 			return err
 		}
 	}
@@ -129,7 +129,7 @@ func (n *Node) monotonic(old, s *Status) error {
 }
 
 // newLead is P1 as the nodes see it.
-func (n *Node) newLead(old, s *Status) error {
+func (n *Node) newLead(s *Status) error {
 	if s.Role == raft.StateLeader && s.Lead != n.id {
 		return n.fail(ElectionSafety, "is leader and believes that node %d is", s.Lead)
 	}
