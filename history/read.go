@@ -1,9 +1,7 @@
 package history
 
 import (
-	"bufio"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"iter"
@@ -29,82 +27,20 @@ func Read(r io.Reader, name string) ([]Operation, error) {
 // of type [Value]. A file that an editor or a shell saved with a byte-order mark, with CRLF at the
 // ends of lines or in UTF-16 is read as well.
 func Scan(r io.Reader, name string) iter.Seq2[Operation, error] {
+	lines := strictjson.LineFormat{Name: format, Version: Version, MaxLine: MaxLine, MaxBytes: MaxBytes, What: "a history", Writer: "this package"}
 	return func(yield func(Operation, error) bool) {
-		s := scanner{r: bufio.NewReaderSize(strictjson.NewReader(io.LimitReader(r, MaxBytes+1)), 64<<10), name: name}
-		if err := s.header(); err != nil {
-			yield(Operation{}, err)
-			return
-		}
-		for id := 0; ; id++ {
-			op, err := s.operation(id)
-			if err == io.EOF || !yield(op, err) || err != nil {
+		id := 0
+		for line, err := range lines.Scan(r, name) {
+			var op Operation
+			if err == nil {
+				op, err = parseOperation(line, id)
+			}
+			if !yield(op, err) || err != nil {
 				return
 			}
+			id++
 		}
 	}
-}
-
-type scanner struct {
-	r    *bufio.Reader
-	name string
-	n    int   // number of the last line
-	read int64 // bytes so far
-	buf  []byte
-}
-
-// line returns the next line without its newline, or io.EOF.
-func (s *scanner) line() ([]byte, error) {
-	s.buf = s.buf[:0]
-	for {
-		part, err := s.r.ReadSlice('\n')
-		s.buf = append(s.buf, part...)
-		s.read += int64(len(part))
-		switch {
-		case s.read > MaxBytes:
-			return nil, s.errorf("the file is larger than %d bytes; read it with other tools, in parts", MaxBytes)
-		case len(s.buf) > MaxLine+1:
-			s.n++
-			return nil, s.errorf("the line is longer than %d bytes; it was not written by this package", MaxLine)
-		case err == nil:
-			s.n++
-			return s.buf[:len(s.buf)-1], nil
-		case errors.Is(err, bufio.ErrBufferFull):
-		case errors.Is(err, io.EOF) && len(s.buf) == 0:
-			return nil, io.EOF
-		case errors.Is(err, io.EOF):
-			s.n++
-			return nil, s.errorf("the last line has no end; the file was truncated, get it again in whole")
-		default:
-			return nil, s.errorf("%w", err)
-		}
-	}
-}
-
-func (s *scanner) errorf(msg string, args ...any) error {
-	return fmt.Errorf("%s:%d: %w", s.name, s.n, fmt.Errorf(msg, args...))
-}
-
-func (s *scanner) document(line []byte) strictjson.Document {
-	return strictjson.Document{File: s.name, Line: s.n, Data: line}
-}
-
-func (s *scanner) header() error {
-	line, err := s.line()
-	if err == io.EOF {
-		s.n = 1
-		return s.errorf("the file is empty; a history starts with a line with format and version")
-	}
-	if err != nil {
-		return err
-	}
-	if err := s.document(line).Header(format, Version); err != nil {
-		return err
-	}
-	var head struct {
-		Format  string `json:"format"`
-		Version int    `json:"version"`
-	}
-	return s.document(line).Decode(&head)
 }
 
 // The shape of a line.
@@ -142,17 +78,13 @@ type (
 	}
 )
 
-func (s *scanner) operation(id int) (Operation, error) {
-	line, err := s.line()
-	if err != nil {
-		return Operation{}, err
-	}
+func parseOperation(line strictjson.Document, id int) (Operation, error) {
 	var w wireOperation
-	if err := s.document(line).Decode(&w); err != nil {
+	if err := line.Decode(&w); err != nil {
 		return Operation{}, err
 	}
 	if err := w.check(id); err != nil {
-		return Operation{}, s.errorf("%w", err)
+		return Operation{}, fmt.Errorf("%s:%d: %w", line.File, line.Line, err)
 	}
 	op := Operation{
 		ID: w.ID, Process: w.Process, Function: w.Function,
