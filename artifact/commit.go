@@ -30,8 +30,8 @@ func (w *Writer) Commit() (dir string, err error) {
 	for err != nil && w.short && len(w.views) > 0 {
 		w.remove(TextFile)
 		w.remove(ReportFile)
-		w.remove(w.views[len(w.views)-1])
-		w.views, w.err = w.views[:len(w.views)-1], nil
+		w.makeRoom()
+		w.err = nil
 		err = w.finish()
 	}
 	if err != nil {
@@ -49,11 +49,7 @@ func (w *Writer) Commit() (dir string, err error) {
 
 // finish writes the report, which lists all other files.
 func (w *Writer) finish() error {
-	err := w.write(TextFile, func(out io.Writer) (uint64, error) {
-		_, err := out.Write(w.report.Text())
-		return 0, err
-	})
-	if err != nil {
+	if err := w.write(TextFile, bytesOf(w.report.Text())); err != nil {
 		return err
 	}
 	return w.write(ReportFile, func(out io.Writer) (uint64, error) {

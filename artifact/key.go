@@ -1,8 +1,10 @@
 package artifact
 
 import (
+	"cmp"
 	"crypto/sha256"
 	"fmt"
+	"math/big"
 	"path/filepath"
 	"strings"
 )
@@ -75,34 +77,21 @@ func plain(c byte) bool {
 // capitals returns the places of the capital letters, the first letter being
 // the lowest bit of the last digit.
 func capitals(name string) string {
-	var digits []byte
-	any, letters := false, 0
-	for i := range len(name) {
-		c := name[i] | 0x20
-		if c < 'a' || c > 'z' {
-			continue
+	var mask big.Int
+	letters := 0
+	for _, c := range name {
+		switch {
+		case c >= 'A' && c <= 'Z':
+			mask.SetBit(&mask, letters, 1)
+			letters++
+		case c >= 'a' && c <= 'z':
+			letters++
 		}
-		if letters%4 == 0 {
-			digits = append(digits, 0)
-		}
-		if name[i] != c {
-			any = true
-			digits[letters/4] |= 1 << (letters % 4)
-		}
-		letters++
 	}
-	if !any {
+	if mask.Sign() == 0 {
 		return ""
 	}
-	var b strings.Builder
-	b.WriteByte('~')
-	started := false
-	for i := len(digits) - 1; i >= 0; i-- {
-		if started = started || digits[i] != 0; started {
-			b.WriteByte("0123456789abcdef"[digits[i]])
-		}
-	}
-	return b.String()
+	return "~" + mask.Text(16)
 }
 
 // reserved reports whether Windows takes the name for a device.
@@ -149,9 +138,5 @@ func PinName(check string, seed uint64) string {
 			b.WriteByte('-')
 		}
 	}
-	name := strings.Trim(b.String(), "-")
-	if name == "" {
-		name = "seed"
-	}
-	return fmt.Sprintf("%s-%016x", name, seed)
+	return fmt.Sprintf("%s-%016x", cmp.Or(strings.Trim(b.String(), "-"), "seed"), seed)
 }

@@ -284,10 +284,7 @@ func (w *Writer) MinimalRun(r *Report, records iter.Seq[kernel.Record], ops iter
 	if err != nil {
 		return w.fail(fmt.Errorf("%s: %w", MinimalReportFile, err))
 	}
-	err = w.write(MinimalReportFile, func(out io.Writer) (uint64, error) {
-		_, err := out.Write(data)
-		return 0, err
-	})
+	err = w.write(MinimalReportFile, bytesOf(data))
 	err = errors.Join(err, w.trace(MinimalTraceFile, records))
 	if ops != nil {
 		err = errors.Join(err, w.history(MinimalHistoryFile, ops))
@@ -296,10 +293,7 @@ func (w *Writer) MinimalRun(r *Report, records iter.Seq[kernel.Record], ops iter
 }
 
 func (w *Writer) schedule(name string, s *fault.Schedule) error {
-	return w.write(name, func(out io.Writer) (uint64, error) {
-		_, err := out.Write(s.Encode())
-		return 0, err
-	})
+	return w.write(name, bytesOf(s.Encode()))
 }
 
 // History writes history.jsonl.

@@ -1,6 +1,9 @@
 package history
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+)
 
 // Op is an operation that is being recorded. End it once, with [Op.OK],
 // [Op.Fail] or [Op.Unknown]; one that is never ended stays pending.
@@ -92,9 +95,7 @@ func (t Try) End(outcome string) {
 	if t.op == nil || t.op.h.ignoring() {
 		return
 	}
-	if outcome == "" {
-		outcome = "done"
-	}
+	outcome = cmp.Or(outcome, "done")
 	a := &t.op.rec.Attempts[t.i]
 	if a.Outcome != "" {
 		t.op.h.wrong("attempt %d of %s ends as %q but has ended as %q; end an attempt once",

@@ -1,9 +1,10 @@
 package history
 
 import (
+	"errors"
 	"fmt"
 	"iter"
-	"strings"
+	"slices"
 	"time"
 )
 
@@ -45,17 +46,11 @@ func (h *History) ignoring() bool { return h.ignores != nil && h.ignores() }
 
 // Err returns what was done wrong with the recorder, or nil.
 func (h *History) Err() error {
-	if h.misused == 0 {
-		return nil
+	errs := slices.Clone(h.misuse)
+	if more := h.misused - len(errs); more > 0 {
+		errs = append(errs, fmt.Errorf("and %d more", more))
 	}
-	lines := make([]string, 0, len(h.misuse)+1)
-	for _, err := range h.misuse {
-		lines = append(lines, err.Error())
-	}
-	if more := h.misused - len(h.misuse); more > 0 {
-		lines = append(lines, fmt.Sprintf("and %d more", more))
-	}
-	return fmt.Errorf("%s", strings.Join(lines, "\n"))
+	return errors.Join(errs...)
 }
 
 func (h *History) wrong(format string, args ...any) {
