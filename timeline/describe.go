@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -101,11 +102,7 @@ func value(key string, r *kernel.Record, get func(*kernel.Record, string) string
 	case "@what": // the HTTP request or answer in a message, or the message
 		return cmp.Or(get(r, "http"), value("@a message", r, get))
 	case "@a message":
-		name, id := cmp.Or(get(r, "kind"), get(r, "type"), "a message"), get(r, "id")
-		if id != "" {
-			name += " #" + id
-		}
-		return name
+		return cmp.Or(get(r, "kind"), get(r, "type"), "a message") + suffix(r, "id", " #")
 	case "@connection":
 		return connection(r)
 	case "@interleaving":
@@ -140,28 +137,16 @@ func value(key string, r *kernel.Record, get func(*kernel.Record, string) string
 
 // message names the message of a record.
 func message(r *kernel.Record) string {
-	s := get(r, "kind")
-	if s == "" {
-		s = get(r, "type")
-	}
-	if id := get(r, "id"); id != "" {
-		s += " #" + id
-	}
-	return strings.TrimSpace(s)
+	return strings.TrimSpace(cmp.Or(get(r, "kind"), get(r, "type")) + suffix(r, "id", " #"))
 }
 
 // attrs renders the attributes of a record, but for some keys.
 func attrs(r *kernel.Record, but ...string) string {
 	var b strings.Builder
-next:
-	for i := range r.Attrs {
-		a := &r.Attrs[i]
-		for _, key := range but {
-			if a.Key == key {
-				continue next
-			}
+	for _, a := range r.Attrs {
+		if !slices.Contains(but, a.Key) {
+			fmt.Fprintf(&b, " %s=%s", shown(a.Key), shown(a.Value()))
 		}
-		fmt.Fprintf(&b, " %s=%s", shown(a.Key), shown(a.Value()))
 	}
 	return b.String()
 }

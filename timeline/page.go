@@ -1,12 +1,12 @@
 package timeline
 
 import (
-	"bytes"
 	"compress/flate"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"io"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
@@ -51,11 +51,10 @@ func Page(a *artifact.Artifact, o PageOptions) ([]byte, error) {
 	head := headOf(a, c, causes, p, skip)
 	doc := document{report: a.Report, steps: stepsOf(a, 0), logs: a.Logs, chronicle: c, causes: causes, plots: plotsOf(a, c),
 		skipped: skip, cut: p.text.cut, operations: len(a.Operations)}
-	var out bytes.Buffer
-	if err := doc.write(&out, func() error { return p.write(&out, head) }); err != nil {
+	if err := p.write(&doc.payload, head); err != nil {
 		return nil, err
 	}
-	return out.Bytes(), nil
+	return doc.html(), nil
 }
 
 // trace fills the columns.
@@ -74,7 +73,7 @@ func (p *payload) trace(a *artifact.Artifact, skip int) error {
 
 // write appends head and columns: deflated, in base64. The plain form starts
 // with the length of the head as 32 bits, little end first.
-func (p *payload) write(out *bytes.Buffer, head *pageHead) error {
+func (p *payload) write(out io.Writer, head *pageHead) error {
 	encoded := base64.NewEncoder(base64.StdEncoding, out)
 	squeezed, err := flate.NewWriter(encoded, flate.DefaultCompression)
 	if err != nil {

@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"bytes"
 	"crypto/sha256"
 	_ "embed" // the page's parts
 	"encoding/base64"
@@ -37,31 +36,25 @@ type document struct {
 	skipped    int // records
 	cut        int // texts
 	operations int
+	payload    strings.Builder // what the script reads
 }
 
-// write fills the skeleton. A slot of it is a comment with the slot's name.
-func (d *document) write(out *bytes.Buffer, payload func() error) error {
-	for i, part := range strings.Split(pageSkeleton, "<!--=") {
-		if i == 0 {
-			out.WriteString(part)
-			continue
-		}
+// html fills the skeleton. A slot of it is a comment with the slot's name.
+func (d *document) html() []byte {
+	parts := strings.Split(pageSkeleton, "<!--=")
+	out := []byte(parts[0])
+	for _, part := range parts[1:] {
 		name, rest, _ := strings.Cut(part, "-->")
-		if name == "payload" {
-			if err := payload(); err != nil {
-				return err
-			}
-		} else {
-			out.WriteString(d.slot(name))
-		}
-		out.WriteString(rest)
+		out = append(append(out, d.slot(name)...), rest...)
 	}
-	return nil
+	return out
 }
 
 func (d *document) slot(name string) string {
 	r := d.report
 	switch name {
+	case "payload":
+		return d.payload.String()
 	case "policy":
 		return `<meta http-equiv="Content-Security-Policy" content="` + policy() + `">`
 	case "style":

@@ -1,6 +1,8 @@
 package timeline
 
 import (
+	"cmp"
+
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
@@ -96,10 +98,7 @@ func (h *pageHead) operations(ops []history.Operation, c *chronicle, t *texts) {
 		if !op.Done() {
 			until = c.end
 		}
-		result := history.Text(op.Output)
-		if op.Reason != "" {
-			result = op.Reason
-		}
+		result := cmp.Or(op.Reason, history.Text(op.Output))
 		h.Ops = append(h.Ops, pageOp{ID: op.ID, Node: node, Status: string(op.Status), Result: t.fit(result),
 			Text: t.fit(op.Function + "(" + history.Text(op.Input) + ")"),
 			From: kernel.Time(op.Invoke.Time), Until: until, Start: op.Invoke.Event, Stop: op.Return.Event})

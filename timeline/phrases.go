@@ -11,41 +11,33 @@ import (
 // node and time stand before it, and as a sentence. It is the one place for the words of
 // each kind of record. An empty phrase lists the attributes.
 func phrases(r *kernel.Record) (terse, sentence string) {
-	module, _, _ := strings.Cut(r.Kind, "/")
-	switch module {
-	case "net":
-		return networkPhrases(r.Kind)
-	case "stream":
-		return streamPhrase(r.Kind), ""
+	if p, ok := fixedPhrases[r.Kind]; ok {
+		return p.terse, p.sentence
+	}
+	switch module, _, _ := strings.Cut(r.Kind, "/"); module {
 	case "disk":
 		return diskPhrases(r)
-	case "go", "socket", "file", "dns":
-		return programPhrases(r)
 	case "sql":
 		return sqlPhrases(r.Kind)
-	case "fault":
-		return faultPhrases(r)
 	}
 	switch r.Kind {
-	case "node/boot":
-		return "STARTED, boot {@boot}", "{@node} starts (boot {@boot})"
-	case "node/kill":
-		return "KILLED", "{@node} is killed"
-	case "node/power-loss":
-		return "POWER LOST", "{@node} loses power"
-	case "node/pause":
-		return "PAUSED", "{@node} is paused"
-	case "node/resume":
-		return "RESUMED", "{@node} resumes"
 	case "op/invoke":
 		if isNil(r, "input") {
 			return "op {op}: {function}()", "{@node} calls {function}(), operation {op}"
 		}
 		return "op {op}: {function}({input})", "{@node} calls {function}({input}), operation {op}"
-	case "op/attempt":
-		return "op {op}: tries {target}", "{@node} tries {target} for operation {op}"
-	case "op/return":
-		return "op {op}: {status}[, {output}]", "operation {op} of {@node} ends: {status}[, {output}]"
+	case "fault/fire":
+		if get(r, "kind") == string(fault.OneWay) && get(r, "nodes") != "" {
+			return "FAULT {@hit}{* fault kind nodes peers}", "the fault {@fault} cuts what {nodes} sends[ to {peers}][ for {for}]"
+		}
+		return "FAULT {@hit}{* fault kind nodes peers}", "the fault {@fault}[ hits {nodes}][ for {for}]"
+	case "go/turns":
+		switch {
+		case interleaves(r):
+			return "{@interleaving}", "{interleaving}"
+		case get(r, "goroutines") != "":
+			return "goroutines run: {goroutines}", "goroutines of {@node} run: {goroutines}"
+		}
 	case "fail":
 		if get(r, "kind") == get(r, "check") { // no check of the user, such as a data race
 			return "FAILED: {kind}: {message}", "the run fails ({kind}): {message}"
@@ -54,50 +46,70 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 			return `FAILED: check "{check}": {message}`, `check "{check}" fails: {message}`
 		}
 		return `FAILED: {kind} "{check}": {message}`, `{kind} "{check}" fails: {message}`
-	case "inert":
-		return "no effect: {what}{* what}", ""
-	case "point":
-		return "point {name}", "{@node} reaches the point {name}"
-	case "proc":
-		return "proc {name}", "the proc {name} of {@node} runs"
-	case "timer":
-		return "", "a timer of {@node} fires"
 	}
 	return "", ""
+}
+
+// fixedPhrases are the phrases that depend only on the kind of a record.
+var fixedPhrases = map[string]struct{ terse, sentence string }{
+	"node/boot":       {"STARTED, boot {@boot}", "{@node} starts (boot {@boot})"},
+	"node/kill":       {"KILLED", "{@node} is killed"},
+	"node/power-loss": {"POWER LOST", "{@node} loses power"},
+	"node/pause":      {"PAUSED", "{@node} is paused"},
+	"node/resume":     {"RESUMED", "{@node} resumes"},
+
+	"op/attempt": {"op {op}: tries {target}", "{@node} tries {target} for operation {op}"},
+	"op/return":  {"op {op}: {status}[, {output}]", "operation {op} of {@node} ends: {status}[, {output}]"},
+
+	"inert": {terse: "no effect: {what}{* what}"},
+	"point": {"point {name}", "{@node} reaches the point {name}"},
+	"proc":  {"proc {name}", "the proc {name} of {@node} runs"},
+	"timer": {sentence: "a timer of {@node} fires"},
+
+	"net/send":    {"→ {to} {@message}[: {http}]", "{@node} sends {@what} to {to}[: {content}]"},
+	"net/deliver": {"← {from} {@copy}{@message}[ after {took}][: {http}]", "{@node} receives {@copy}{@what} from {from}[, sent {took} before][: {content}]"},
+	"net/drop":    {"✗ {from}→{to} {@message}[ ({http})] dropped[: {reason}]", "{@what} from {from} to {to} is lost[ ({reason})]"},
+	"net/dup":     {"→ {to} {@message}[ ({http})] a second time", "{@what} from {@node} to {to} is delivered once more"},
+	"net/delay":   {"→ {to} {@message}[ ({http})] delayed[ by {by}]", "{@what} from {@node} to {to} is held up[ by {by}]"},
+	"net/corrupt": {"→ {to} {@message} corrupted[; bits: {bits}]", "{@a message} from {@node} to {to} is corrupted[ ({bits} bits)]"},
+	"net/cut":     {"network: {what}", "the network is cut: {what}"},
+	"net/clog":    {"network: {what}", "the network stalls: {what}"},
+	"net/aim":     {"network: {what}", "messages are aimed at: {what}"},
+	"net/degrade": {"network: {what}", "the network gets worse: {what}"},
+	"net/heal":    {"network: effect {effect} is over[; messages met: {met}]", "network effect {effect} is over[, having met {met} messages]"},
+
+	"fault/end":   {"end of {kind}[ on {nodes}]", "the fault {@fault} is over[ on {nodes}]"},
+	"fault/skip":  {"fault {kind}[ on {nodes}] skipped[: {why}]", "the fault {@fault} does not happen[ ({why})]"},
+	"fault/quiet": {"QUIET: no more faults, everything is healed and started", "the quiet phase begins: everything is healed and started"},
+
+	"stream/trouble":     {terse: "connections: {what}"},
+	"stream/open":        {terse: "{@connection} OPEN[ after {took}]"},
+	"stream/accept":      {terse: "{@connection} accepted"},
+	"stream/refuse":      {terse: "{@connection} REFUSED[ after {took}]"},
+	"stream/close-write": {terse: "{@connection} has no more to write"},
+	"stream/close":       {terse: "{@connection} CLOSED[ by {by}]{@left}"},
+	"stream/reset":       {terse: "{@connection} RESET[ by {by}]{@left}"},
+	"stream/timeout":     {terse: "{@connection} TIMED OUT{@left}"},
+	"stream/lost":        {terse: "{@connection} LOST[ by {by}]{@left}"},
+	"stream/short":       {terse: "{@connection} {what} cut short: {moved} of {@of bytes}"},
+	"stream/deadline":    {terse: "{@connection} deadline passed[: {what}]"},
+
+	"go/exit":          {"EXITS with code {code}", "the program of {@node} exits with code {code}"},
+	"go/signal":        {"SIGNAL: {signal}", "the program of {@node} gets a signal: {signal}"},
+	"dns/fail":         {"lookup of {name} FAILS", "a lookup of {name} fails on {@node}"},
+	"dns/hang":         {"lookup of {name} HANGS", "a lookup of {name} gets no answer on {@node}"},
+	"dns/stale":        {"lookup of {name} is STALE", "a lookup of {name} gives {@node} an old address"},
+	"dns/move":         {"MOVES to {address}", "{@node} gets the new address {address}"},
+	"go/grace-expired": {"still runs {grace} after SIGTERM", "the program of {@node} still runs {grace} after SIGTERM"},
+	"socket/refused":   {"REFUSED, {why}", "{@node} is refused a call, {why}"},
+	"socket/deadline":  {"{what} waited until its deadline", "a {what} of {@node} has waited until its deadline"},
+	"file/refused":     {"REFUSED, not simulated: system call {call}", "{@node} is refused the system call {call}, which is not simulated"},
 }
 
 // isNil reports whether an attribute is nil as package fmt prints it.
 func isNil(r *kernel.Record, key string) bool {
 	a, ok := r.Get(key)
 	return ok && a.Text == "<nil>"
-}
-
-func networkPhrases(kind string) (terse, sentence string) {
-	switch kind {
-	case "net/send":
-		return "→ {to} {@message}[: {http}]", "{@node} sends {@what} to {to}[: {content}]"
-	case "net/deliver":
-		return "← {from} {@copy}{@message}[ after {took}][: {http}]", "{@node} receives {@copy}{@what} from {from}[, sent {took} before][: {content}]"
-	case "net/drop":
-		return "✗ {from}→{to} {@message}[ ({http})] dropped[: {reason}]", "{@what} from {from} to {to} is lost[ ({reason})]"
-	case "net/dup":
-		return "→ {to} {@message}[ ({http})] a second time", "{@what} from {@node} to {to} is delivered once more"
-	case "net/delay":
-		return "→ {to} {@message}[ ({http})] delayed[ by {by}]", "{@what} from {@node} to {to} is held up[ by {by}]"
-	case "net/corrupt":
-		return "→ {to} {@message} corrupted[; bits: {bits}]", "{@a message} from {@node} to {to} is corrupted[ ({bits} bits)]"
-	case "net/cut":
-		return "network: {what}", "the network is cut: {what}"
-	case "net/clog":
-		return "network: {what}", "the network stalls: {what}"
-	case "net/aim":
-		return "network: {what}", "messages are aimed at: {what}"
-	case "net/degrade":
-		return "network: {what}", "the network gets worse: {what}"
-	case "net/heal":
-		return "network: effect {effect} is over[; messages met: {met}]", "network effect {effect} is over[, having met {met} messages]"
-	}
-	return "", ""
 }
 
 func sqlPhrases(kind string) (terse, sentence string) {
@@ -115,51 +127,6 @@ func sqlPhrases(kind string) (terse, sentence string) {
 		terse = "replies"
 	}
 	return terse, "{@node}: " + terse
-}
-
-func faultPhrases(r *kernel.Record) (terse, sentence string) {
-	switch r.Kind {
-	case "fault/fire":
-		if get(r, "kind") == string(fault.OneWay) && get(r, "nodes") != "" {
-			return "FAULT {@hit}{* fault kind nodes peers}", "the fault {@fault} cuts what {nodes} sends[ to {peers}][ for {for}]"
-		}
-		return "FAULT {@hit}{* fault kind nodes peers}", "the fault {@fault}[ hits {nodes}][ for {for}]"
-	case "fault/end":
-		return "end of {kind}[ on {nodes}]", "the fault {@fault} is over[ on {nodes}]"
-	case "fault/skip":
-		return "fault {kind}[ on {nodes}] skipped[: {why}]", "the fault {@fault} does not happen[ ({why})]"
-	case "fault/quiet":
-		return "QUIET: no more faults, everything is healed and started", "the quiet phase begins: everything is healed and started"
-	}
-	return "", ""
-}
-
-func streamPhrase(kind string) string {
-	switch kind {
-	case "stream/trouble":
-		return "connections: {what}"
-	case "stream/open":
-		return "{@connection} OPEN[ after {took}]"
-	case "stream/accept":
-		return "{@connection} accepted"
-	case "stream/refuse":
-		return "{@connection} REFUSED[ after {took}]"
-	case "stream/close-write":
-		return "{@connection} has no more to write"
-	case "stream/close":
-		return "{@connection} CLOSED[ by {by}]{@left}"
-	case "stream/reset":
-		return "{@connection} RESET[ by {by}]{@left}"
-	case "stream/timeout":
-		return "{@connection} TIMED OUT{@left}"
-	case "stream/lost":
-		return "{@connection} LOST[ by {by}]{@left}"
-	case "stream/short":
-		return "{@connection} {what} cut short: {moved} of {@of bytes}"
-	case "stream/deadline":
-		return "{@connection} deadline passed[: {what}]"
-	}
-	return ""
 }
 
 // diskPhrases tells an operation on a file. Both styles have the same words.
@@ -214,38 +181,4 @@ func diskPhrases(r *kernel.Record) (terse, sentence string) {
 	}
 	did += "[, which fails: {outcome}][ ({by})]"
 	return did, "{@node} " + did
-}
-
-// programPhrases tells what only ordinary Go programs do.
-func programPhrases(r *kernel.Record) (terse, sentence string) {
-	switch r.Kind {
-	case "go/turns":
-		switch {
-		case interleaves(r):
-			return "{@interleaving}", "{interleaving}"
-		case get(r, "goroutines") != "":
-			return "goroutines run: {goroutines}", "goroutines of {@node} run: {goroutines}"
-		}
-	case "go/exit":
-		return "EXITS with code {code}", "the program of {@node} exits with code {code}"
-	case "go/signal":
-		return "SIGNAL: {signal}", "the program of {@node} gets a signal: {signal}"
-	case "dns/fail":
-		return "lookup of {name} FAILS", "a lookup of {name} fails on {@node}"
-	case "dns/hang":
-		return "lookup of {name} HANGS", "a lookup of {name} gets no answer on {@node}"
-	case "dns/stale":
-		return "lookup of {name} is STALE", "a lookup of {name} gives {@node} an old address"
-	case "dns/move":
-		return "MOVES to {address}", "{@node} gets the new address {address}"
-	case "go/grace-expired":
-		return "still runs {grace} after SIGTERM", "the program of {@node} still runs {grace} after SIGTERM"
-	case "socket/refused":
-		return "REFUSED, {why}", "{@node} is refused a call, {why}"
-	case "socket/deadline":
-		return "{what} waited until its deadline", "a {what} of {@node} has waited until its deadline"
-	case "file/refused":
-		return "REFUSED, not simulated: system call {call}", "{@node} is refused the system call {call}, which is not simulated"
-	}
-	return "", ""
 }

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -57,14 +58,11 @@ func (v *view) table(b *strings.Builder) {
 // nodes returns the names of the nodes on the lines, in human.Natural order.
 func (v *view) nodes() []string {
 	seen := map[string]bool{}
-	var out []string
 	for _, l := range v.lines {
-		if l.node != "" && !seen[l.node] {
-			seen[l.node] = true
-			out = append(out, l.node)
-		}
+		seen[l.node] = true
 	}
-	slices.SortFunc(out, human.Natural)
+	delete(seen, "")
+	out := slices.SortedFunc(maps.Keys(seen), human.Natural)
 	for i := range out {
 		out[i] = shown(out[i])
 	}

@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -27,10 +28,7 @@ type Options struct {
 }
 
 func (o Options) defaults() Options {
-	if o.Width == 0 {
-		o.Width = 120
-	}
-	o.Width = max(o.Width, 40)
+	o.Width = max(cmp.Or(o.Width, 120), 40)
 	if o.MaxLines <= 0 {
 		o.MaxLines = 2000
 		if o.All {
@@ -149,14 +147,7 @@ func opNumber(r *kernel.Record) int {
 
 // flight names a message: links count their messages each for itself.
 func flight(r *kernel.Record) string {
-	from, to := get(r, "from"), get(r, "to")
-	if from == "" {
-		from = r.Node
-	}
-	if to == "" {
-		to = r.Node
-	}
-	return from + "\x00" + to + "\x00" + get(r, "id")
+	return cmp.Or(get(r, "from"), r.Node) + "\x00" + cmp.Or(get(r, "to"), r.Node) + "\x00" + get(r, "id")
 }
 
 // fate adds to the line of a message's send what became of it.
@@ -245,15 +236,11 @@ func operations(b *strings.Builder, ops []history.Operation, v *view) {
 	if len(shownOps) == 0 {
 		return
 	}
+	which, limit := "operations that the failure message is about", maxOperations
 	if v.o.All {
-		b.WriteString("\noperations, with the times of call and return:\n")
-	} else {
-		b.WriteString("\noperations that the failure message is about, with the times of call and return:\n")
+		which, limit = "operations", v.o.MaxLines
 	}
-	limit := maxOperations
-	if v.o.All {
-		limit = v.o.MaxLines
-	}
+	fmt.Fprintf(b, "\n%s, with the times of call and return:\n", which)
 	if n := len(shownOps) - limit; n > 0 {
 		fmt.Fprintf(b, "  (%d earlier ones are left out)\n", n)
 		shownOps = shownOps[n:]
