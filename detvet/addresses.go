@@ -94,10 +94,8 @@ func holdsAddress(t types.Type, depth int, exported bool, seen []types.Type) boo
 	if t == nil || depth > 8 || isNamed(t, "time", "Time") || exported && describesItself(t) {
 		return false
 	}
-	for _, s := range seen {
-		if types.Identical(s, t) {
-			return false
-		}
+	if slices.ContainsFunc(seen, func(s types.Type) bool { return types.Identical(s, t) }) {
+		return false
 	}
 	seen = append(seen, t)
 	switch u := t.Underlying().(type) {

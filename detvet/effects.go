@@ -135,15 +135,7 @@ func (c *checker) keepsOrder(decl *ast.FuncDecl, s *ast.AssignStmt) bool {
 		return ok && id.Name == "append" && c.source(call.Args[0]) == c.source(s.Lhs[0])
 	}
 	id, ok := s.Rhs[0].(*ast.Ident)
-	if !ok {
-		return false
-	}
-	for v := range decl.Type.Params.List {
-		for _, name := range decl.Type.Params.List[v].Names {
-			if c.TypesInfo.Uses[id] == c.TypesInfo.Defs[name] {
-				return true
-			}
-		}
-	}
-	return false
+	return ok && slices.ContainsFunc(decl.Type.Params.List, func(param *ast.Field) bool {
+		return slices.ContainsFunc(param.Names, func(name *ast.Ident) bool { return c.TypesInfo.Uses[id] == c.TypesInfo.Defs[name] })
+	})
 }

@@ -95,18 +95,12 @@ func (c *checker) operand(e ast.Expr) string {
 // calledBy returns the call of the function that the last identifier of stack names, and
 // the node around the call.
 func calledBy(stack []ast.Node) (call *ast.CallExpr, parent ast.Node) {
-	fun := stack[len(stack)-1]
-	for i := len(stack) - 2; i >= 0; i-- {
-		switch n := stack[i].(type) {
-		case *ast.SelectorExpr:
-			fun = n
-		case *ast.CallExpr:
-			if n.Fun == fun && i > 0 {
-				return n, stack[i-1]
-			}
-			return nil, nil
-		default:
-			return nil, nil
+	for i := len(stack) - 2; i > 0; i-- {
+		if call, ok := stack[i].(*ast.CallExpr); ok && call.Fun == stack[i+1] {
+			return call, stack[i-1]
+		}
+		if _, ok := stack[i].(*ast.SelectorExpr); !ok {
+			break
 		}
 	}
 	return nil, nil

@@ -108,31 +108,20 @@ func (l *loop) indexed(e ast.Expr) bool {
 // compared reports whether a guard orders the variable against the entry, as for the
 // largest value. A second variable set under the same guard is a choice among equals.
 func (l *loop) compared(name string, guards []ast.Expr) bool {
-	found := false
 	holds := func(n ast.Node) bool {
-		same := false
-		ast.Inspect(n, func(n ast.Node) bool {
-			if e, ok := n.(ast.Expr); ok && l.source(e) == name {
-				same = true
-			}
-			return !same
-		})
-		return same
+		return contains(n, func(e ast.Expr) bool { return l.source(e) == name })
 	}
-	for _, guard := range guards {
-		ast.Inspect(guard, func(n ast.Node) bool {
-			switch n := n.(type) {
-			case *ast.BinaryExpr:
-				if slices.Contains([]token.Token{token.LSS, token.GTR, token.LEQ, token.GEQ}, n.Op) {
-					found = found || holds(n.X) && l.own(n.Y) || holds(n.Y) && l.own(n.X)
-				}
-			case *ast.CallExpr: // a.Before(b), less(a, b)
-				found = found || holds(n) && l.own(n)
-			}
-			return !found
-		})
+	orders := func(e ast.Expr) bool {
+		switch e := e.(type) {
+		case *ast.BinaryExpr:
+			return slices.Contains([]token.Token{token.LSS, token.GTR, token.LEQ, token.GEQ}, e.Op) &&
+				(holds(e.X) && l.own(e.Y) || holds(e.Y) && l.own(e.X))
+		case *ast.CallExpr: // a.Before(b), less(a, b)
+			return holds(e) && l.own(e)
+		}
+		return false
 	}
-	return found
+	return slices.ContainsFunc(guards, func(guard ast.Expr) bool { return contains(guard, orders) })
 }
 
 // fold judges to = to op x. Integers and bits can be combined in any order.

@@ -5,6 +5,7 @@ import (
 	"go/token"
 	"go/types"
 	"slices"
+	"strings"
 )
 
 // checkWrites reports where node code writes a package variable.
@@ -101,24 +102,12 @@ func (c *checker) assigns(decl *ast.FuncDecl) bool {
 		return false
 	}
 	recv := c.TypesInfo.Defs[decl.Recv.List[0].Names[0]]
-	found := false
-	is := func(e ast.Expr) {
-		if id := c.rootOf(e); id != nil && recv != nil && c.TypesInfo.Uses[id] == recv {
-			found = true
-		}
+	is := func(e ast.Expr) bool {
+		id := c.rootOf(e)
+		return id != nil && recv != nil && c.TypesInfo.Uses[id] == recv
 	}
-	ast.Inspect(decl.Body, func(n ast.Node) bool {
-		switch n := n.(type) {
-		case *ast.AssignStmt:
-			for _, e := range n.Lhs {
-				is(e)
-			}
-		case *ast.IncDecStmt:
-			is(n.X)
-		}
-		return !found
-	})
-	return found
+	return contains(decl.Body, func(s *ast.AssignStmt) bool { return slices.ContainsFunc(s.Lhs, is) }) ||
+		contains(decl.Body, func(s *ast.IncDecStmt) bool { return is(s.X) })
 }
 
 // fillsPointer reports the functions of the standard library that write behind a
@@ -129,7 +118,7 @@ func fillsPointer(fn *types.Func) bool {
 	}
 	switch fn.Pkg().Path() {
 	case "sync/atomic":
-		return len(fn.Name()) < 4 || fn.Name()[:4] != "Load"
+		return !strings.HasPrefix(fn.Name(), "Load")
 	case "encoding/json", "encoding/xml", "encoding/gob":
 		return fn.Name() == "Unmarshal" || fn.Name() == "Decode"
 	}

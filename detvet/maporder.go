@@ -180,16 +180,10 @@ func (c *checker) ignoresOrder(call *ast.CallExpr) bool {
 
 // sortsElements recognizes a loop that sorts each element, as for slices in a map.
 func (c *checker) sortsElements(loop *ast.RangeStmt) bool {
-	found := false
-	ast.Inspect(loop.Body, func(n ast.Node) bool {
-		if call, ok := n.(*ast.CallExpr); ok {
-			if fn := c.callee(call); fn != nil && strings.Contains(strings.ToLower(fn.FullName()), "sort") {
-				found = true
-			}
-		}
-		return !found
+	return contains(loop.Body, func(call *ast.CallExpr) bool {
+		fn := c.callee(call)
+		return fn != nil && strings.Contains(strings.ToLower(fn.FullName()), "sort")
 	})
-	return found
 }
 
 // sortLoop returns the fix that loops over the sorted keys, if the keys have an order
@@ -254,14 +248,7 @@ func isOrdered(t types.Type) bool {
 }
 
 func deletes(body *ast.BlockStmt) bool {
-	found := false
-	ast.Inspect(body, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && (id.Name == "delete" || id.Name == "clear") {
-			found = true
-		}
-		return !found
-	})
-	return found
+	return contains(body, func(id *ast.Ident) bool { return id.Name == "delete" || id.Name == "clear" })
 }
 
 // importOf returns the edit that imports a package of the standard library.

@@ -52,15 +52,7 @@ func (l *loop) out(where string) {
 
 // own reports whether an expression holds something that belongs to one entry.
 func (l *loop) own(n ast.Node) bool {
-	found := false
-	ast.Inspect(n, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok {
-			obj := l.TypesInfo.ObjectOf(id)
-			found = found || l.declares(obj)
-		}
-		return !found
-	})
-	return found
+	return contains(n, func(id *ast.Ident) bool { return l.declares(l.TypesInfo.ObjectOf(id)) })
 }
 
 func (l *loop) declares(obj types.Object) bool {
@@ -133,13 +125,7 @@ func (l *loop) happensOnce(list []ast.Stmt, guards []ast.Expr) bool {
 	}
 	changed, endsToo := l.elsewhere(list)
 	depends := func(n ast.Node) bool {
-		found := false
-		ast.Inspect(n, func(n ast.Node) bool {
-			id, ok := n.(*ast.Ident)
-			found = found || ok && changed[l.TypesInfo.Uses[id]]
-			return !found
-		})
-		return found
+		return contains(n, func(id *ast.Ident) bool { return changed[l.TypesInfo.Uses[id]] })
 	}
 	// A count reaches its limit in any order, as for a majority.
 	return !endsToo && !depends(body) && (!depends(conditions) || !l.own(conditions))

@@ -1,12 +1,15 @@
 package detvet
 
 import (
+	"cmp"
 	"go/ast"
 	"go/types"
+	"maps"
 	"slices"
 	"strings"
 
 	"golang.org/x/tools/go/analysis"
+	"golang.org/x/tools/go/types/typeutil"
 )
 
 const (
@@ -89,12 +92,7 @@ func (s *scope) nodeCode(all bool) []ast.Node {
 			}
 		}
 	}
-	var code []ast.Node
-	for n := range reached {
-		code = append(code, n)
-	}
-	slices.SortFunc(code, func(a, b ast.Node) int { return int(a.Pos()) - int(b.Pos()) })
-	return code
+	return slices.SortedFunc(maps.Keys(reached), func(a, b ast.Node) int { return cmp.Compare(a.Pos(), b.Pos()) })
 }
 
 // marked reports whether the package has the comment //faultline:sim.
@@ -304,19 +302,13 @@ func (s *scope) implementations(made map[*types.Named]bool, dynamic map[*types.F
 // inspect walks code with the path of nodes that leads to each: the last element of
 // stack is the node itself. It leaves out what runs as ordinary Go.
 func (s *scope) inspect(root ast.Node, visit func(stack []ast.Node)) {
-	var stack []ast.Node
-	ast.Inspect(root, func(n ast.Node) bool {
-		if n == nil {
-			stack = stack[:len(stack)-1]
-			return true
-		}
+	ast.PreorderStack(root, nil, func(n ast.Node, stack []ast.Node) bool {
 		if len(stack) > 0 {
 			if call, ok := stack[len(stack)-1].(*ast.CallExpr); ok && n != call.Fun && s.calls(call, ordinaryGo) {
 				return false
 			}
 		}
-		stack = append(stack, n)
-		visit(stack)
+		visit(append(stack, n))
 		return true
 	})
 }
@@ -324,22 +316,16 @@ func (s *scope) inspect(root ast.Node, visit func(stack []ast.Node)) {
 // callee returns the function or method that a call names, or nil for a call of a
 // value, a conversion or a builtin.
 func (s *scope) callee(call *ast.CallExpr) *types.Func {
-	fun := ast.Unparen(call.Fun)
-	switch f := fun.(type) {
-	case *ast.IndexExpr:
-		fun = f.X
-	case *ast.IndexListExpr:
-		fun = f.X
-	}
-	var id *ast.Ident
-	switch f := fun.(type) {
-	case *ast.Ident:
-		id = f
-	case *ast.SelectorExpr:
-		id = f.Sel
-	default:
-		return nil
-	}
-	fn, _ := s.pass.TypesInfo.Uses[id].(*types.Func)
+	fn, _ := typeutil.Callee(s.pass.TypesInfo, call).(*types.Func)
 	return fn
+}
+
+// contains reports whether a syntax tree has a node of type N that fits.
+func contains[N ast.Node](root ast.Node, fits func(N) bool) bool {
+	for node := range ast.Preorder(root) {
+		if n, ok := node.(N); ok && fits(n) {
+			return true
+		}
+	}
+	return false
 }

@@ -101,10 +101,8 @@ func dropsResult(parent ast.Node) bool {
 // isFile reports a type that writes bytes, or is of package simdisk: other things have
 // a method Sync too, such as loggers.
 func isFile(t types.Type) bool {
-	for _, name := range []string{"File", "Volume"} {
-		if isNamed(t, repository+"simdisk", name) {
-			return true
-		}
+	if isNamed(t, repository+"simdisk", "File") || isNamed(t, repository+"simdisk", "Volume") {
+		return true
 	}
 	for _, name := range []string{"Write", "WriteAt", "Append"} {
 		obj, _, _ := types.LookupFieldOrMethod(t, true, nil, name)
@@ -127,12 +125,5 @@ func (c *checker) ignoresFirst(fn *ast.FuncLit) bool {
 }
 
 func (c *checker) mentions(n ast.Node, obj types.Object) bool {
-	found := false
-	ast.Inspect(n, func(n ast.Node) bool {
-		if id, ok := n.(*ast.Ident); ok && obj != nil && c.TypesInfo.Uses[id] == obj {
-			found = true
-		}
-		return !found
-	})
-	return found
+	return obj != nil && contains(n, func(id *ast.Ident) bool { return c.TypesInfo.Uses[id] == obj })
 }
