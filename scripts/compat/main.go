@@ -45,25 +45,16 @@ func main() {
 	} else if *base != "" {
 		chosen = []baseline{{*base, openOldFiles}}
 	}
-	var errs []error
-	for _, b := range chosen {
-		errs = append(errs, b.check())
-	}
-	if err := errors.Join(errs...); err != nil {
-		fmt.Fprintln(os.Stderr, "compat:", err)
-		os.Exit(1)
-	}
+	workspace.Main("compat", func(today *workspace.Workspace, temp string) error {
+		var errs []error
+		for i, b := range chosen {
+			errs = append(errs, b.check(today, filepath.Join(temp, fmt.Sprint(i))))
+		}
+		return errors.Join(errs...)
+	})
 }
 
-func (b baseline) check() (err error) {
-	today, err := workspace.Open(".")
-	if err != nil {
-		return err
-	}
-	dir, err := os.MkdirTemp("", "faultline-compat-")
-	if err != nil {
-		return err
-	}
+func (b baseline) check(today *workspace.Workspace, dir string) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	root := filepath.Join(dir, "base")
 	if err := checkout(today.Root, b.commit, root); err != nil {

@@ -24,27 +24,15 @@ import (
 )
 
 func main() {
-	if err := run(os.Args[1:]); err != nil {
-		fmt.Fprintln(os.Stderr, "consumers:", err)
-		os.Exit(1)
-	}
+	workspace.Main("consumers", func(w *workspace.Workspace, temp string) error { return run(w, temp, os.Args[1:]) })
 }
 
 // run proves the modules of these names, or all.
-func run(names []string) error {
-	w, err := workspace.Open(".")
-	if err != nil {
-		return err
-	}
+func run(w *workspace.Workspace, dir string, names []string) error {
 	next, err := fileproxy.Upstream()
 	if err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "faultline-consumers-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
 	proxy, err := fileproxy.Publish(w, dir, next)
 	if err != nil {
 		return err

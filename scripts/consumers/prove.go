@@ -77,21 +77,15 @@ func (p *prover) user(m workspace.Module) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	dir := filepath.Join(p.dir, m.Name)
-	if err := os.MkdirAll(dir, 0o777); err != nil {
-		return "", err
-	}
-	tests := false
-	for _, f := range archive.Files {
-		tests = tests || strings.HasSuffix(f.Name, "_test.go")
-		if err := os.WriteFile(filepath.Join(dir, f.Name), f.Data, 0o666); err != nil {
-			return "", err
-		}
-	}
-	if !tests {
+	if !slices.ContainsFunc(archive.Files, func(f txtar.File) bool { return strings.HasSuffix(f.Name, "_test.go") }) {
 		return "", fmt.Errorf("%s.txtar has no test file", m.Name)
 	}
-	return dir, nil
+	files, err := txtar.FS(archive)
+	if err != nil {
+		return "", err
+	}
+	dir := filepath.Join(p.dir, m.Name)
+	return dir, os.CopyFS(dir, files)
 }
 
 // install gets the program of a module as its README says and asks for its

@@ -30,17 +30,10 @@ import (
 func main() {
 	check := flag.Bool("check", false, "compare only, regenerate nothing")
 	flag.Parse()
-	if err := run(*check, flag.Args()); err != nil {
-		fmt.Fprintln(os.Stderr, "golden:", err)
-		os.Exit(1)
-	}
+	workspace.Main("golden", func(w *workspace.Workspace, _ string) error { return run(w, *check, flag.Args()) })
 }
 
-func run(check bool, flags []string) error {
-	w, err := workspace.Open(".")
-	if err != nil {
-		return err
-	}
+func run(w *workspace.Workspace, check bool, flags []string) error {
 	files, err := w.Files()
 	if err != nil {
 		return err

@@ -52,7 +52,7 @@ func check(w *workspace.Workspace) ([]finding, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &report{root: w.Root}
+	r := &report{}
 	tree, err := parseTree(w, files, r)
 	if err != nil {
 		return nil, err

@@ -43,16 +43,7 @@ func checkModules(w *workspace.Workspace, files []string, r *report) {
 }
 
 func checkWork(w *workspace.Workspace, r *report) {
-	data, err := os.ReadFile(filepath.Join(w.Root, "go.work"))
-	if err != nil {
-		r.add("go.work", 0, "go-mod", "%v", err)
-		return
-	}
-	file, err := modfile.ParseWork("go.work", data, nil)
-	if err != nil {
-		r.add("go.work", 0, "go-mod", "%v", err)
-		return
-	}
+	file := w.File
 	if file.Go == nil || file.Go.Version != goVersion {
 		r.add("go.work", 0, "go-mod", "must say go %s", goVersion)
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"go/token"
-	"path/filepath"
 	"slices"
 )
 
@@ -25,20 +24,13 @@ func (f finding) String() string {
 
 // report collects findings.
 type report struct {
-	root     string
 	findings []finding
 }
 
 // at reports rule at a position of a parsed file.
 func (r *report) at(fset *token.FileSet, pos token.Pos, rule, format string, args ...any) {
 	p := fset.Position(pos)
-	name := p.Filename
-	if filepath.IsAbs(name) {
-		if rel, err := filepath.Rel(r.root, name); err == nil {
-			name = filepath.ToSlash(rel)
-		}
-	}
-	r.add(name, p.Line, rule, format, args...)
+	r.add(p.Filename, p.Line, rule, format, args...)
 }
 
 // add reports rule at a line of a file.

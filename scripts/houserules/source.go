@@ -44,7 +44,7 @@ func parseTree(w *workspace.Workspace, files []string, r *report) ([]source, err
 		if err != nil {
 			return nil, err
 		}
-		file, err := parser.ParseFile(fset, filepath.Join(w.Root, name), data, parser.ParseComments)
+		file, err := parser.ParseFile(fset, name, data, parser.ParseComments)
 		if err != nil {
 			return nil, err
 		}

@@ -12,7 +12,6 @@ package main
 import (
 	"flag"
 	"fmt"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
@@ -39,28 +38,20 @@ func main() {
 		fmt.Printf("docs/found-bugs.md:\n\n%s\nREADME.md:\n\n%s", table(), headlines())
 		return
 	}
-	if err := run(&r, flag.Args()); err != nil {
-		fmt.Fprintln(os.Stderr, "released:", err)
-		os.Exit(1)
-	}
+	workspace.Main("released", func(w *workspace.Workspace, temp string) error {
+		r.workspace = w
+		return run(&r, temp, flag.Args())
+	})
 }
 
-func run(r *runner, names []string) error {
+func run(r *runner, dir string, names []string) error {
 	for _, name := range names {
 		if !slices.ContainsFunc(bugs, func(b bug) bool { return b.Name == name }) {
 			return fmt.Errorf("no bug is called %q; -list names them", name)
 		}
 	}
 	var err error
-	if r.workspace, err = workspace.Open("."); err != nil {
-		return err
-	}
-	dir, err := os.MkdirTemp("", "faultline-released-")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	if r.faultline, err = buildCommand(r.workspace.Root, dir); err != nil {
+	if r.faultline, err = buildCommand(r.workspace, dir); err != nil {
 		return err
 	}
 	failed := 0
@@ -82,11 +73,11 @@ func run(r *runner, names []string) error {
 	return nil
 }
 
-// buildCommand builds the command faultline of the workspace at root into dir, and returns its path.
-func buildCommand(root, dir string) (string, error) {
+// buildCommand builds the command faultline of the workspace into dir, and returns its path.
+func buildCommand(w *workspace.Workspace, dir string) (string, error) {
 	path := filepath.Join(dir, "faultline")
 	cmd := exec.Command("go", "build", "-o", path, "./cmd-faultline/faultline")
-	cmd.Dir, cmd.Env = root, append(os.Environ(), "GOWORK="+filepath.Join(root, "go.work"))
+	cmd.Dir, cmd.Env = w.Root, w.Env()
 	if out, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("the command faultline does not compile: %w\n%s", err, out)
 	}

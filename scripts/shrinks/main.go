@@ -5,7 +5,6 @@ package main
 import (
 	"errors"
 	"fmt"
-	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -18,22 +17,11 @@ import (
 var examples = []string{"accounts", "coupons", "shop", "services/bank"}
 
 func main() {
-	if err := run(); err != nil {
-		fmt.Fprintln(os.Stderr, "shrinks:", err)
-		os.Exit(1)
-	}
+	workspace.Main("shrinks", run)
 }
 
-func run() error {
-	w, err := workspace.Open(".")
-	if err != nil {
-		return err
-	}
-	artifacts, err := os.MkdirTemp("", "faultline-shrinks-") // an earlier artifact would spare the search
-	if err != nil {
-		return err
-	}
-	defer func() { _ = os.RemoveAll(artifacts) }()
+// run needs an empty folder for artifacts, because an earlier artifact would spare the search.
+func run(w *workspace.Workspace, artifacts string) error {
 	env := slices.DeleteFunc(w.Env(), func(pair string) bool {
 		return strings.HasPrefix(pair, "FAULTLINE_") && !strings.HasPrefix(pair, "FAULTLINE_CACHE=")
 	})

@@ -22,26 +22,14 @@ import (
 func main() {
 	check := flag.Bool("check", false, "change nothing; fail if a module is not tidy")
 	flag.Parse()
-	if err := run(*check); err != nil {
-		fmt.Fprintln(os.Stderr, "tidy:", err)
-		os.Exit(1)
-	}
+	workspace.Main("tidy", func(w *workspace.Workspace, temp string) error { return run(w, temp, *check) })
 }
 
-func run(check bool) error {
-	w, err := workspace.Open(".")
-	if err != nil {
-		return err
-	}
+func run(w *workspace.Workspace, dir string, check bool) error {
 	next, err := fileproxy.Upstream()
 	if err != nil {
 		return err
 	}
-	dir, err := os.MkdirTemp("", "faultline-tidy-")
-	if err != nil {
-		return err
-	}
-	defer os.RemoveAll(dir)
 	changed, err := tidyAll(w, dir, next, check)
 	if err != nil {
 		return err

@@ -9,7 +9,6 @@ import (
 	"net/url"
 	"os"
 	"os/exec"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -108,20 +107,13 @@ func publish(w *workspace.Workspace, m workspace.Module, files []string, tree st
 	return out.Close()
 }
 
-// Contents lists what the zip of a module holds: those of files that are in
-// its folder and not in a module nested there, and the license of the root.
+// Contents lists those of files that are in the folder of a module, and the license of the root.
+// Package zip and the go command leave out the modules that are nested there.
 func Contents(w *workspace.Workspace, m workspace.Module, files []string) []zip.File {
 	inside := m.Name + "/"
-	var nested []string
-	for _, f := range files {
-		if strings.HasPrefix(f, inside) && path.Base(f) == "go.mod" && path.Dir(f) != m.Name {
-			nested = append(nested, path.Dir(f)+"/")
-		}
-	}
 	var contents []zip.File
 	for _, f := range files {
-		isNested := func(dir string) bool { return strings.HasPrefix(f, dir) }
-		if rel, ok := strings.CutPrefix(f, inside); ok && !slices.ContainsFunc(nested, isNested) {
+		if rel, ok := strings.CutPrefix(f, inside); ok {
 			contents = append(contents, file{rel, filepath.Join(w.Root, filepath.FromSlash(f))})
 		}
 	}

@@ -28,9 +28,32 @@ type Module struct {
 
 // Workspace is a parsed go.work and the folder that holds it.
 type Workspace struct {
-	Root    string   // absolute folder of go.work
-	Version string   // the version that all modules share, read from the replaces
-	Modules []Module // in the order of go.work
+	Root    string            // absolute folder of go.work
+	Version string            // the version that all modules share, read from the replaces
+	Modules []Module          // in the order of go.work
+	File    *modfile.WorkFile // go.work itself
+}
+
+// Main runs the script of that name in the workspace of the current folder. The script gets an
+// empty folder, which is removed afterward. After an error Main prints it and exits with 1.
+func Main(name string, script func(w *Workspace, temp string) error) {
+	if err := run(name, script); err != nil {
+		fmt.Fprintf(os.Stderr, "%s: %v\n", name, err)
+		os.Exit(1)
+	}
+}
+
+func run(name string, script func(*Workspace, string) error) error {
+	w, err := Open(".")
+	if err != nil {
+		return err
+	}
+	temp, err := os.MkdirTemp("", "faultline-"+name+"-")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = os.RemoveAll(temp) }()
+	return script(w, temp)
 }
 
 // Open finds go.work in dir or the nearest folder above it and parses it.
@@ -49,7 +72,7 @@ func Open(dir string) (*Workspace, error) {
 	if err != nil {
 		return nil, err
 	}
-	w := &Workspace{Root: root}
+	w := &Workspace{Root: root, File: file}
 	for _, use := range file.Use {
 		folder := path.Clean(filepath.ToSlash(use.Path))
 		w.Modules = append(w.Modules, Module{
