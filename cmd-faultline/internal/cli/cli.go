@@ -55,21 +55,18 @@ func Run(args []string, env Env) int {
 	root := newRoot(&session{Env: env})
 	root.SetArgs(args)
 	command, err := root.ExecuteC()
-	var code exit
-	switch {
-	case err == nil:
+	if err == nil {
 		return ExitOK
-	case errors.As(err, &code):
+	}
+	if code, ok := errors.AsType[exit](err); ok {
 		return int(code)
 	}
 	text := errorText(err)
-	var usage usageError
-	if errors.As(err, &usage) {
+	if _, ok := errors.AsType[usageError](err); ok {
 		text += "; see '" + strings.Replace(command.CommandPath(), "faultline", "faultline help", 1) + "'"
 	}
 	fmt.Fprintf(env.Err, "faultline: %s\n", text)
-	var no answerNo
-	if errors.As(err, &no) {
+	if _, ok := errors.AsType[answerNo](err); ok {
 		return ExitNo
 	}
 	return ExitUsage
@@ -77,8 +74,7 @@ func Run(args []string, env Env) int {
 
 // errorText returns the text of an error, with what is hidden in it made visible.
 func errorText(err error) string {
-	var output outputError
-	if !errors.As(err, &output) {
+	if _, ok := errors.AsType[outputError](err); !ok {
 		return artifact.Visible(err.Error())
 	}
 	lines := strings.Split(strings.ReplaceAll(err.Error(), "\t", "    "), "\n")

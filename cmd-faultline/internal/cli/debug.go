@@ -78,9 +78,6 @@ func (o *debugOptions) checkStops(a *failedRun) error {
 	if last := lastEvent(a.Report); o.Event > last {
 		return fmt.Errorf("--event is %d, and the run ends with event %d. %s", o.Event, last, a.note())
 	}
-	if slices.ContainsFunc(o.breaks, func(b string) bool { return strings.ContainsAny(b, "\r\n") }) {
-		return usagef("--break takes one line, such as store.go:42")
-	}
 	if strings.Contains(o.Node, "*") {
 		return usagef("--node takes one name, not the pattern %q", o.Node)
 	} else if o.Node != "" {

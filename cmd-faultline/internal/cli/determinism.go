@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -34,7 +35,7 @@ func determinismCommand(s *session) *cobra.Command {
 			if len(args) > 1 {
 				return usagef("determinism takes one package, not %d; put flags of go test behind --", len(args))
 			}
-			return withOutput(s.determinism(strings.Join(args, ""), o))
+			return withOutput(s.determinism(cmp.Or(strings.Join(args, ""), "."), o))
 		},
 	}
 	c.Flags().StringVar(&o.run, "run", ".", "`REGEXP`: run these tests, as go test does")
@@ -54,9 +55,6 @@ type determinismOptions struct {
 func (s *session) determinism(pkg string, o determinismOptions) error {
 	if o.seeds < 1 {
 		return usagef("--seeds %d: give 1 or more", o.seeds)
-	}
-	if pkg == "" {
-		pkg = "."
 	}
 	dir := listedDir(pkg, "")
 	if dir == "" {

@@ -30,10 +30,9 @@ func (s *session) newDisplay(silent bool) *display {
 	if silent {
 		d.out = io.Discard
 	}
-	if columns, ok := s.Lookup("COLUMNS"); ok {
-		if n, err := strconv.Atoi(columns); err == nil && n > 20 {
-			d.width = n
-		}
+	columns, _ := s.Lookup("COLUMNS")
+	if n, err := strconv.Atoi(columns); err == nil && n > 20 {
+		d.width = n
 	}
 	return d
 }
@@ -136,29 +135,22 @@ func (d *display) erase() {
 	d.painted = 0
 }
 
-// line prints a line that stays.
-func (d *display) line(text string) {
+// print prints a line that stays, in place of the painted lines.
+func (d *display) print(w io.Writer, text string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.erase()
-	_, _ = fmt.Fprintln(d.out, artifact.Visible(text))
+	_, _ = fmt.Fprintln(w, text)
 }
+
+// line prints a line, unless the display is silent.
+func (d *display) line(text string) { d.print(d.out, artifact.Visible(text)) }
 
 // warn prints a line on standard error, even if the display is silent.
-func (d *display) warn(text string) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.erase()
-	_, _ = fmt.Fprintln(d.s.Err, artifact.Visible(text))
-}
+func (d *display) warn(text string) { d.print(d.s.Err, artifact.Visible(text)) }
 
 // news tells of a finding at once.
-func (d *display) news(f findings.Finding) {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	d.erase()
-	_, _ = fmt.Fprintln(d.out, d.s.findingLine(newFindingJSON(f)))
-}
+func (d *display) news(f findings.Finding) { d.print(d.out, d.s.findingLine(newFindingJSON(f))) }
 
 // chance says how likely a new failure is.
 func chance(estimate, bound float64) string {

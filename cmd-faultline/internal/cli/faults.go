@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strings"
@@ -11,16 +12,24 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 )
 
-// faultTable returns faults as rows under a heading; the places are those of
-// the schedule, from 1. The texts are safe to show.
-func faultTable(list []fault.Fault, places []int) []string {
+// faultTable returns the faults that hit, or all, as rows under a heading; nil if there are none.
+// The numbers are the places in the list, from 1. The texts are safe to show.
+func (s *session) faultTable(list []fault.Fault, all bool) []string {
 	rows := [][]string{{"#", "at", "for", "kind", "hits", "strength", "outcome", "id"}}
 	for i := range list {
-		f := &list[i]
-		rows = append(rows, []string{fmt.Sprint(places[i]), when(f), span(f.For), string(f.Kind), hits(f), strength(f), outcome(f), f.ID})
+		if f := &list[i]; all || hasHit(f) {
+			rows = append(rows, []string{fmt.Sprint(i + 1), when(f), span(f.For), string(f.Kind), hits(f), strength(f), cmp.Or(string(f.Outcome), "-"), f.ID})
+		}
 	}
-	return columns(rows)
+	if len(rows) == 1 {
+		return nil
+	}
+	table := columns(rows)
+	table[0] = s.paint(dim, table[0])
+	return table
 }
+
+func hasHit(f *fault.Fault) bool { return f.Outcome == fault.Fired || f.Outcome == fault.Inert }
 
 // when says when a fault comes: its time, or what triggers it after that.
 func when(f *fault.Fault) string {
@@ -64,23 +73,17 @@ func span(d time.Duration) string {
 // hits says whom a fault hit, or whom it is to hit.
 func hits(f *fault.Fault) string {
 	t := f.Target
-	text := ""
+	text := "-"
 	switch {
 	case len(f.Nodes) > 0:
 		text = strings.Join(f.Nodes, " ")
 	case len(t.Nodes) > 0:
 		text = strings.Join(t.Nodes, " ")
 	case t.Group != "":
-		text = string(t.Pick)
-		if text == "" {
-			text = string(fault.One)
-		}
-		text += " of " + t.Group
+		text = string(cmp.Or(t.Pick, fault.One)) + " of " + t.Group
 		if t.Role != "" {
 			text += ", " + t.Role
 		}
-	default:
-		text = "-"
 	}
 	if len(f.Peers) > 0 {
 		text += " to " + strings.Join(f.Peers, " ")
@@ -111,17 +114,7 @@ func strength(f *fault.Fault) string {
 	if f.Profile != "" {
 		out = append(out, f.Profile)
 	}
-	if len(out) == 0 {
-		return "-"
-	}
-	return strings.Join(out, ", ")
-}
-
-func outcome(f *fault.Fault) string {
-	if f.Outcome == "" {
-		return "-"
-	}
-	return string(f.Outcome)
+	return cmp.Or(strings.Join(out, ", "), "-")
 }
 
 // columns lines up rows of cells; the last one is not padded.

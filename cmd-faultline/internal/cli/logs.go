@@ -40,10 +40,8 @@ func (s *session) logs(dir string, o traceOptions) error {
 	if err != nil {
 		return err
 	}
-	if len(o.nodes) > 0 {
-		if err := checkNodes(a.Artifact, o.nodes); err != nil {
-			return err
-		}
+	if err := checkNodes(a.Artifact, o.nodes); err != nil {
+		return err
 	}
 	out := &lines{w: s.Out}
 	if note := a.note(); note != "" {

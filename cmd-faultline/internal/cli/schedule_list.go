@@ -59,16 +59,8 @@ func (s *session) listSchedule(sch *fault.Schedule, choices bool) error {
 	out.print(counted(sch))
 	if len(sch.Faults) > 0 {
 		out.print()
-		places := make([]int, len(sch.Faults))
-		for i := range places {
-			places[i] = i + 1
-		}
-		for i, row := range faultTable(sch.Faults, places) {
-			color := ""
-			if i == 0 {
-				color = dim
-			}
-			out.print(s.paint(color, row))
+		for _, row := range s.faultTable(sch.Faults, true) {
+			out.print(row)
 		}
 	}
 	if choices && len(sch.Choices) > 0 {

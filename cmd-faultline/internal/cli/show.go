@@ -208,31 +208,18 @@ func (s *session) verdict(out *lines, a *failedRun) {
 
 // faults prints those that hit, or all.
 func (s *session) faults(out *lines, list []fault.Fault, all bool) {
-	var chosen []fault.Fault
-	var places []int
 	hit := 0
-	for i, f := range list {
-		met := f.Outcome == fault.Fired || f.Outcome == fault.Inert
-		if met {
+	for i := range list {
+		if hasHit(&list[i]) {
 			hit++
-		}
-		if met || all {
-			chosen, places = append(chosen, f), append(places, i+1)
 		}
 	}
 	title := fmt.Sprintf("Faults: %d of %d hit", hit, len(list))
-	if len(chosen) < len(list) {
+	if !all && hit < len(list) {
 		title += "; --all-faults lists the others too"
 	}
 	out.print("\n", s.paint(bold, title))
-	if len(chosen) == 0 {
-		return
-	}
-	for i, row := range faultTable(chosen, places) {
-		color := dim
-		if i > 0 {
-			color = ""
-		}
-		out.print("  ", s.paint(color, row))
+	for _, row := range s.faultTable(list, all) {
+		out.print("  ", row)
 	}
 }

@@ -73,16 +73,14 @@ func (s *session) shrink(dir string, o shrinkOptions) error {
 	go func() { ended <- run.Wait() }()
 	tick := time.NewTicker(200 * time.Millisecond)
 	defer tick.Stop()
-	for {
+	for running := true; running; {
 		select {
 		case <-tick.C:
-			talk.listen()
-			continue
 		case err = <-ended:
+			running = false
 		}
-		break
+		talk.listen()
 	}
-	talk.listen()
 	var failed *exec.ExitError
 	switch {
 	case errors.As(err, &failed):

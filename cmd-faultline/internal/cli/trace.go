@@ -73,6 +73,9 @@ func (o *traceOptions) check(given func(flag string) bool) error {
 
 // checkNodes reports a name that fits no node of the trace.
 func checkNodes(a *artifact.Artifact, patterns []string) error {
+	if len(patterns) == 0 {
+		return nil
+	}
 	var names []string
 	for r, err := range a.Records() {
 		if err != nil {
@@ -111,16 +114,10 @@ func (s *session) trace(dir string, o traceOptions) error {
 		return err
 	}
 	a := run.Artifact
-	if len(o.nodes) > 0 {
-		if err := checkNodes(a, o.nodes); err != nil {
-			return err
-		}
+	if err := checkNodes(a, o.nodes); err != nil {
+		return err
 	}
-	filter := query.Filter{Kinds: o.kinds, From: o.from, To: o.to, Text: o.text}
-	for _, n := range o.nodes {
-		filter.World = filter.World || n == world
-		filter.Nodes = append(filter.Nodes, n)
-	}
+	filter := query.Filter{Nodes: o.nodes, World: slices.Contains(o.nodes, world), Kinds: o.kinds, From: o.from, To: o.to, Text: o.text}
 	if filter.Events, err = sets.events(a, o); err != nil {
 		return err
 	}
@@ -240,10 +237,7 @@ func (s *session) traceLine(r *kernel.Record, asJSON bool) string {
 
 // recordLine returns a record as a line under traceHead.
 func recordLine(r *kernel.Record) string {
-	node := artifact.Visible(r.Node)
-	if node == "" {
-		node = "-"
-	}
+	node := cmp.Or(artifact.Visible(r.Node), "-")
 	return fmt.Sprintf("%-13v %6d  %-8s %-16s %s", r.Time, r.Event, node, artifact.Visible(r.Kind), timeline.Describe(r))
 }
 

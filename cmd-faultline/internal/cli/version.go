@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 
@@ -42,9 +43,7 @@ func version(env Env) versionJSON {
 	if b == nil {
 		return v
 	}
-	if b.Main.Version != "" {
-		v.Version = b.Main.Version
-	}
+	v.Version = cmp.Or(b.Main.Version, v.Version)
 	v.Go = b.GoVersion
 	for _, s := range b.Settings {
 		switch s.Key {

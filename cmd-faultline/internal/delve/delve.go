@@ -3,6 +3,7 @@
 package delve
 
 import (
+	"cmp"
 	"context"
 	_ "embed" // for the script
 	"errors"
@@ -69,9 +70,7 @@ func Address(text string) (address string, loopback bool, err error) {
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
 		return "", false, fmt.Errorf("%q is no address; give a port, such as 2345, or a host and a port", text)
 	}
-	if host == "" {
-		host = "127.0.0.1"
-	}
+	host = cmp.Or(host, "127.0.0.1")
 	return net.JoinHostPort(host, port), host == "localhost" || net.ParseIP(host).IsLoopback(), nil
 }
 

@@ -1,6 +1,7 @@
 package diff
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -37,10 +38,7 @@ type entry struct{ identity, name string }
 func faults(s *fault.Schedule) []entry {
 	var out []entry
 	for _, f := range s.Faults {
-		name := f.ID
-		if name == "" {
-			name = string(f.Kind)
-		}
+		name := cmp.Or(f.ID, string(f.Kind))
 		f.Nodes, f.Outcome, f.Aim = nil, "", ""
 		out = append(out, entry{fmt.Sprintf("%+v", f), fmt.Sprintf("%s at %v", artifact.Visible(name), f.At)})
 	}

@@ -1,6 +1,7 @@
 package edit
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 
@@ -51,12 +52,7 @@ func known(s *fault.Schedule) string {
 }
 
 // Name is what a fault is called in messages: its id, or its kind.
-func Name(f *fault.Fault) string {
-	if f.ID != "" {
-		return artifact.Visible(f.ID)
-	}
-	return string(f.Kind)
-}
+func Name(f *fault.Fault) string { return cmp.Or(artifact.Visible(f.ID), string(f.Kind)) }
 
 // pickChoices marks the choices that the points mean.
 func pickChoices(s *fault.Schedule, points []string) ([]bool, error) {

@@ -88,18 +88,14 @@ func (f *File) Finding(id int64) (Finding, error) {
 // SetSchedule keeps the shrunk schedule and the artifact of a finding. A schedule that is empty,
 // but not nil, records that the failure leaves none.
 func (f *File) SetSchedule(id int64, schedule []byte, artifact string) error {
-	return f.change(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`UPDATE findings SET schedule = ?, artifact = ? WHERE id = ?`, schedule, artifact, id)
-		return err
-	})
+	_, err := f.db.Exec(`UPDATE findings SET schedule = ?, artifact = ? WHERE id = ?`, schedule, artifact, id)
+	return f.fail(err)
 }
 
 // SetSite changes the site of a finding, unless another finding already has that signature.
 func (f *File) SetSite(id int64, site string) error {
-	return f.change(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`UPDATE OR IGNORE findings SET site = ? WHERE id = ?`, site, id)
-		return err
-	})
+	_, err := f.db.Exec(`UPDATE OR IGNORE findings SET site = ? WHERE id = ?`, site, id)
+	return f.fail(err)
 }
 
 // Unchecked returns the findings of a test whose state is about another version of the code

@@ -50,10 +50,8 @@ type Result struct {
 
 // BeginSweep makes known what earlier sweeps have reported as news.
 func (f *File) BeginSweep() error {
-	return f.change(func(tx *sql.Tx) error {
-		_, err := tx.Exec(`UPDATE findings SET state = 'known' WHERE reported AND state IN ('new', 'regressed')`)
-		return err
-	})
+	_, err := f.db.Exec(`UPDATE findings SET state = 'known' WHERE reported AND state IN ('new', 'regressed')`)
+	return f.fail(err)
 }
 
 // EndSweep records which findings the sweep has reported in their present state. What is news

@@ -1,7 +1,6 @@
 package mcp
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -91,15 +90,11 @@ func (b *bridge) run(ctx context.Context, args []string) *sdk.CallToolResult {
 	out := &bounded{limit: b.cfg.MaxBytes}
 	errs := &bounded{limit: b.cfg.MaxBytes / 4}
 	code := b.cfg.Run(ctx, args, out, errs)
-	var text bytes.Buffer
-	text.WriteString(out.text())
-	if errs.Len() > 0 {
-		fmt.Fprintf(&text, "%s", errs.text())
-	}
+	text := out.text() + errs.text()
 	if ctx.Err() != nil {
-		fmt.Fprintf(&text, "\nended after %v, the time that a command may take\n", b.cfg.Timeout)
+		text += fmt.Sprintf("\nended after %v, the time that a command may take\n", b.cfg.Timeout)
 	} else if code != 0 {
-		fmt.Fprintf(&text, "\nexit code %d\n", code)
+		text += fmt.Sprintf("\nexit code %d\n", code)
 	}
-	return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text.String()}}, IsError: code >= 2}
+	return &sdk.CallToolResult{Content: []sdk.Content{&sdk.TextContent{Text: text}}, IsError: code >= 2}
 }

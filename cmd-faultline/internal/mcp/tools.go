@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -71,10 +72,7 @@ type listFailures struct {
 func (t listFailures) command(z zone) ([]string, error) {
 	a := args{"list", "--failed", "--json"}
 	a.text("--test", t.Test)
-	if t.Limit == 0 {
-		t.Limit = 20
-	}
-	a.number("--limit", t.Limit)
+	a.number("--limit", cmp.Or(t.Limit, 20))
 	return append(a, "--", z.artifacts), nil
 }
 

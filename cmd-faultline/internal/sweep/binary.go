@@ -46,14 +46,12 @@ func Build(ctx context.Context, packages, flags []string, into string) ([]*Binar
 		return nil, err
 	}
 	var list []*Binary
-	for d := json.NewDecoder(bytes.NewReader(out)); ; {
+	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
 		var p struct {
 			ImportPath, Dir string
 			Deps            []string
 		}
-		if err := d.Decode(&p); errors.Is(err, io.EOF) {
-			break
-		} else if err != nil {
+		if err := d.Decode(&p); err != nil {
 			return nil, fmt.Errorf("go list: %w", err)
 		}
 		name, isTest := strings.CutSuffix(p.ImportPath, ".test")

@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -56,12 +57,7 @@ func (w *Worker) Run(ctx context.Context) error {
 		})
 	}
 	all.Wait()
-	for _, err := range failed {
-		if err != nil {
-			return err
-		}
-	}
-	return nil
+	return cmp.Or(failed...)
 }
 
 // maxWorkers is how many workers may end while they do a job, before it is given up.
@@ -161,8 +157,7 @@ func (w *Worker) removeUnused(since time.Time) error {
 func (w *Worker) cannotLoad(ctx context.Context, q *queue.Job, j *job, err error) error {
 	q.GiveBack()
 	err = fmt.Errorf("cannot get the tests of %s: %w", j.Test.Package, err)
-	var local *fs.PathError
-	if errors.As(err, &local) && w.own == nil { // a campaign still needs its own worker
+	if _, local := errors.AsType[*fs.PathError](err); local && w.own == nil { // a campaign still needs its own worker
 		return err
 	}
 	w.Say(err.Error())
