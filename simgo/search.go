@@ -55,7 +55,7 @@ type Alternatives struct {
 	Path uint64
 	// Operations is how many synchronizing operations the code under test has executed.
 	Operations uint64
-	// Timed says that the code under test has waited for virtual time, so a stall could reorder its timers.
+	// Timed says that the code under test has made a timer or waited for virtual time, so a stall could reorder its timers.
 	Timed bool
 	// Implied are the further choices that an ordinary replay needs to repeat the run. The default
 	// scheduler makes a busy goroutine yield, and a run that lists its alternatives does not.
@@ -72,11 +72,11 @@ func (r *Runtime) ListAlternatives(b *Alternatives) {
 }
 
 // EndAlternatives leaves the rest of the run out of the alternatives. Only its first call counts.
-// timed is for [Alternatives.Timed].
+// timed says that virtual time has passed, see [Alternatives.Timed].
 func (r *Runtime) EndAlternatives(timed bool) {
 	if b := r.alternatives; r.options.explores && !b.ended {
-		list, _, _, partial := door.alternatives()
-		b.ended, b.listed, b.Partial, b.Timed = true, len(list), partial, timed
+		list, _, _, partial, timers := door.alternatives()
+		b.ended, b.listed, b.Partial, b.Timed = true, len(list), partial, timed || timers
 	}
 }
 
@@ -86,7 +86,7 @@ func (r *Runtime) keepAlternatives() {
 		return
 	}
 	r.EndAlternatives(true) // unless the test has ended
-	list, path, visits, _ := door.alternatives()
+	list, path, visits, _, _ := door.alternatives()
 	b := r.alternatives
 	b.Path, b.Operations = path, visits
 	var point string

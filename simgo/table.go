@@ -53,8 +53,8 @@ type table struct {
 	giveChoices func([]choice)  // those to make in a replay
 
 	// alternatives returns what a run with the option explores could have chosen. arrived is the path at its last
-	// given choice. partial says that the list lacks some alternatives.
-	alternatives func() (list []alternative, arrived, visits uint64, partial bool)
+	// given choice. partial says that the list lacks some alternatives. timers says that a program has made a timer.
+	alternatives func() (list []alternative, arrived, visits uint64, partial, timers bool)
 
 	// Package variables.
 	moduleData       func() uintptr                   // the address of runtime.firstmoduledata
@@ -233,4 +233,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x75ff316c55a49267
+const tableVersion uint64 = 0x249c72bf727143f6

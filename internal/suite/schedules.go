@@ -14,7 +14,7 @@ type Schedules struct {
 	// Exhaustive says that no schedule has more preemptions.
 	Exhaustive bool `json:"exhaustive"`
 	Random     int  `json:"random"`
-	// Timers says that the test waits for virtual time. Enumerated schedules never let a timer overtake a goroutine.
+	// Timers says that the test has a timer or waits for virtual time. Enumerated schedules never let a timer overtake a goroutine.
 	Timers bool `json:"timers,omitempty"`
 	// Stopped says that the watchdog has ended the random schedules early, so their number depends on the machine.
 	Stopped bool `json:"stopped,omitempty"`

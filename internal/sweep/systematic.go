@@ -37,7 +37,7 @@ const (
 	// hopeless is how many times the affordable number of schedules must wait before a bound is given up.
 	// Up to there, a part of a bound finds more bugs than as many random schedules.
 	hopeless = 4
-	// seedsPerSchedule limits the seeds of a test whose schedules have all run, and in which no time passes.
+	// seedsPerSchedule limits the seeds of a test whose schedules have all run, and which has no timers.
 	// Seeds still vary stalls, random numbers and the order of maps.
 	seedsPerSchedule = DefaultSeeds
 )

@@ -74,6 +74,14 @@ var bodies = map[string]func(*testing.T){
 			t.Error("too late")
 		}
 	},
+	"timeout": func(*testing.T) { // no time passes, because the timeout never fires
+		done := make(chan bool, 1)
+		go func() { done <- true }()
+		select {
+		case <-done:
+		case <-time.After(time.Minute):
+		}
+	},
 	"spins": func(*testing.T) {
 		var done atomic.Bool
 		go done.Store(true)
@@ -159,6 +167,7 @@ func TestVerdicts(t *testing.T) {
 		{"ticking", "", `all \d+ schedules with any number of preemptions pass`},
 		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
 		{"handoff", "", `pass, and \d+ random ones; only random schedules let timers overtake goroutines`},
+		{"timeout", "", `any number of preemptions pass, and \d+ random ones; only random schedules let timers overtake goroutines`},
 		{"alone", "FAULTLINE_BUDGET=4s", `its only schedule passes, and 400 random ones\n`},
 		{"timer", "", `goroutine \d \(time.AfterFunc\) stalls`},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},

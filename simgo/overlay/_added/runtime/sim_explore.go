@@ -16,6 +16,7 @@ type simExploration struct {
 	arrived uint64 // the path at the last given choice
 	yields  int    // forced yields that were undone
 	partial bool   // some alternatives are not listed
+	timers  bool   // a program has made a timer
 	visits  uint64
 	listed  int
 	list    [1 << 14]simAlternative
@@ -26,12 +27,13 @@ type simExploration struct {
 const simMostYields = 50
 
 func (e *simExploration) begin(given int) {
-	e.unmet, e.path, e.arrived, e.yields, e.partial, e.visits, e.listed = given, 0, 0, 0, false, 0, 0
+	e.unmet, e.path, e.arrived, e.yields, e.visits, e.listed = given, 0, 0, 0, 0, 0
+	e.partial, e.timers = false, false
 }
 
-func simAlternatives() (list []simAlternative, arrived, visits uint64, partial bool) {
+func simAlternatives() (list []simAlternative, arrived, visits uint64, partial, timers bool) {
 	e := &simExplored
-	return e.list[:e.listed], e.arrived, e.visits, e.partial
+	return e.list[:e.listed], e.arrived, e.visits, e.partial, e.timers
 }
 
 // reach notes a decision among n alternatives, and reports whether they are to be listed.

@@ -54,8 +54,8 @@ type simTable struct {
 	giveChoices func([]simChoice)  // those to make in a replay
 
 	// alternatives returns what a run with the option explores could have chosen. arrived is the path at its last
-	// given choice. partial says that the list lacks some alternatives.
-	alternatives func() (list []simAlternative, arrived, visits uint64, partial bool)
+	// given choice. partial says that the list lacks some alternatives. timers says that a program has made a timer.
+	alternatives func() (list []simAlternative, arrived, visits uint64, partial, timers bool)
 
 	// Package variables.
 	moduleData       func() uintptr                      // the address of runtime.firstmoduledata

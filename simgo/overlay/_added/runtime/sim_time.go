@@ -50,6 +50,9 @@ func (t *timer) simUse() {
 // simAdopt makes a timer one of the process of a goroutine.
 func (t *timer) simAdopt(gp *g) {
 	gp.sim.hooks++ // a timer that is due fires at once
+	if gp.sim.process != 0 {
+		simExplored.timers = true
+	}
 	t.simIdentify(gp, simMix(gp.sim.id, simCount(gp, simChildren)))
 }
 
