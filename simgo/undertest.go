@@ -8,7 +8,7 @@ import (
 )
 
 // simulatorModules are the modules of this repository that simulate or check.
-var simulatorModules = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "faultline", "history", "check"}
+var simulatorModules = []string{"kernel", "simnet", "simdisk", "simgo", "fault", "faultline", "internal", "history", "check"}
 
 // UnderTest reports whether a call is in the code under test or in the test itself, and not in
 // the simulator or the standard library.
