@@ -1,7 +1,7 @@
 package main
 
 // etcdModules have the versions of the server.
-var etcdModules = []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/v3"}
+var etcdModules = []string{"go.etcd.io/etcd/api/v3", "go.etcd.io/etcd/client/pkg/v3", "go.etcd.io/etcd/client/v3"}
 
 // etcdUnpinned are imported by the harness, and too new for old servers.
 var etcdUnpinned = []string{"google.golang.org/grpc"}
