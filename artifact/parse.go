@@ -2,26 +2,14 @@ package artifact
 
 import (
 	"math"
+	"slices"
 	"strconv"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Fields of a record, as bits.
-const (
-	hasIndex = 1 << iota
-	hasTime
-	hasEvent
-	hasCause
-	hasNode
-	hasBoot
-	hasKind
-	hasAttrs
-	hasGoroutine
-	hasSched
-
-	hasRequired = hasIndex | hasTime | hasEvent | hasCause | hasKind
-)
+// requiredFields are the fields that every record has.
+var requiredFields = []string{"index", "time", "event", "cause", "kind"}
 
 // parseRecord reads a line of trace.jsonl into r, whose Attrs are reused.
 // Unsigned attributes that fit become signed ones: JSON does not tell them
@@ -29,95 +17,58 @@ const (
 func parseRecord(line []byte, r *kernel.Record) error {
 	c := cursor{b: line}
 	*r = kernel.Record{Attrs: r.Attrs[:0]}
-	seen := 0
+	seen := make([]string, 0, 10) // room for all fields
 	c.object(func(key string) {
 		c.path = key
-		bit := field(key)
-		switch {
-		case bit == 0:
-			c.fail("it is not part of the format; correct or remove it")
-		case seen&bit != 0:
+		if slices.Contains(seen, key) {
 			c.fail("it is there twice; keep one")
+			return
 		}
-		seen |= bit
-		if c.err == nil {
-			c.field(bit, r)
-		}
+		seen = append(seen, key)
+		c.field(key, r)
 	})
 	c.end()
-	c.path = ""
-	switch {
-	case c.err != nil:
-	case seen&hasRequired != hasRequired:
-		c.path = firstMissing(seen)
-		c.fail("it is missing; add it")
-	case seen&hasNode != 0 && seen&hasBoot == 0:
+	for _, key := range requiredFields {
+		if !slices.Contains(seen, key) {
+			c.path = key
+			c.fail("it is missing; add it")
+		}
+	}
+	if slices.Contains(seen, "node") && !slices.Contains(seen, "boot") {
 		c.path = "boot"
 		c.fail("it is missing, but there is a node; add it")
 	}
 	return c.err
 }
 
-func field(key string) int {
-	switch key {
+// field reads the value of a field into r.
+func (c *cursor) field(name string, r *kernel.Record) {
+	switch name {
 	case "index":
-		return hasIndex
-	case "time":
-		return hasTime
-	case "event":
-		return hasEvent
-	case "cause":
-		return hasCause
-	case "node":
-		return hasNode
-	case "boot":
-		return hasBoot
-	case "kind":
-		return hasKind
-	case "attrs":
-		return hasAttrs
-	case "goroutine":
-		return hasGoroutine
-	case "sched":
-		return hasSched
-	}
-	return 0
-}
-
-func firstMissing(seen int) string {
-	for i, name := range []string{"index", "time", "event", "cause", "", "", "kind"} {
-		if name != "" && seen&(1<<i) == 0 {
-			return name
-		}
-	}
-	return ""
-}
-
-func (c *cursor) field(bit int, r *kernel.Record) {
-	switch bit {
-	case hasIndex:
 		r.Index = c.unsigned()
-	case hasTime:
+	case "time":
 		r.Time = kernel.Time(c.natural(int64(kernel.MaxTime)))
-	case hasEvent:
+	case "event":
 		r.Event = c.unsigned()
-	case hasCause:
+	case "cause":
 		r.Cause = c.unsigned()
-	case hasNode:
+	case "node":
 		r.Node = c.text()
-	case hasBoot:
+	case "boot":
 		r.Boot = int(c.natural(math.MaxInt32))
-	case hasKind:
+	case "kind":
 		r.Kind = c.text()
-	case hasGoroutine:
+	case "goroutine":
 		c.unsigned()
-	case hasSched:
+	case "sched":
 		c.hash()
-	case hasAttrs:
+	case "attrs":
 		c.object(func(key string) {
 			c.path = "attrs." + key
 			r.Attrs = append(r.Attrs, c.attr(key))
 		})
+	default:
+		c.fail("it is not part of the format; correct or remove it")
 	}
 }
 
