@@ -23,15 +23,17 @@ func oddArrivals(a *artifact.Artifact, operations []int, to uint64) ([]uint64, e
 	held := map[string]bool{} // messages that are held up, by their ends and number
 	var odd, ofOperations []uint64
 	for r, err := range a.Records() {
-		switch {
-		case err != nil:
+		if err != nil {
 			return nil, err
-		case r.Event > to:
-			return either(odd, ofOperations), nil
-		case r.Kind == "net/delay":
+		}
+		if r.Event > to {
+			break
+		}
+		switch r.Kind {
+		case "net/delay":
 			held[passage(&r)] = true
-		case r.Kind == "net/deliver":
-			name := arrived(&r)
+		case "net/deliver":
+			name := passage(&r)
 			if !held[name] && get(&r, "copy") == "" {
 				continue
 			}
@@ -44,16 +46,10 @@ func oddArrivals(a *artifact.Artifact, operations []int, to uint64) ([]uint64, e
 			}
 		}
 	}
-	return either(odd, ofOperations), nil
-}
-
-// either returns all odd arrivals if they are few, and otherwise the last of
-// those of the operations.
-func either(odd, ofOperations []uint64) []uint64 {
 	if len(odd) <= maxLate {
-		return odd
+		return odd, nil
 	}
-	return ofOperations[max(len(ofOperations)-maxLate, 0):]
+	return ofOperations[max(len(ofOperations)-maxLate, 0):], nil
 }
 
 // askedIn returns the events in which clients sent something for operations.
@@ -68,11 +64,6 @@ func askedIn(a *artifact.Artifact, operations []int) map[uint64]bool {
 		}
 	}
 	return out
-}
-
-// arrived names the message of a delivery as passage does that of a send.
-func arrived(r *kernel.Record) string {
-	return message(r) + " " + get(r, "from") + "→" + r.Node
 }
 
 // withArrival returns an event and those between it and the arrival that it
@@ -95,7 +86,7 @@ func (w *window) withArrival(i int) []int {
 	return out[:1]
 }
 
-// passage names a message with its ends.
+// passage names a message with its ends. A record leaves out the end that it is on.
 func passage(r *kernel.Record) string {
-	return message(r) + " " + cmp.Or(get(r, "from"), r.Node) + "→" + get(r, "to")
+	return message(r) + " " + cmp.Or(get(r, "from"), r.Node) + "→" + cmp.Or(get(r, "to"), r.Node)
 }

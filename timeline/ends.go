@@ -39,10 +39,7 @@ func (c *Causes) ends(a *artifact.Artifact) ([]uint64, error) {
 	}
 	unusual, err := interleavings(a, f.Event)
 	c.Interleavings = len(unusual)
-	for i := range unusual {
-		odd = append(odd, unusual[i].Event)
-	}
-	return append(out, odd...), err
+	return slices.Concat(out, odd, unusual), err
 }
 
 // spoken returns the ends of the operations that the failure seems to speak of,

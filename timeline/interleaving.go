@@ -39,10 +39,10 @@ func verbFirst(interleaving string) string {
 // Other runs have hundreds, and most of them change nothing.
 const maxInterleavings = 6
 
-// interleavings returns the records up to an event that tell an interleaving, or none if they
+// interleavings returns the events of the records up to an event that tell an interleaving, or none if they
 // are too many to matter each.
-func interleavings(a *artifact.Artifact, to uint64) ([]kernel.Record, error) {
-	var out []kernel.Record
+func interleavings(a *artifact.Artifact, to uint64) ([]uint64, error) {
+	var out []uint64
 	for r, err := range a.Records() {
 		switch {
 		case err != nil:
@@ -53,9 +53,7 @@ func interleavings(a *artifact.Artifact, to uint64) ([]kernel.Record, error) {
 		case len(out) == maxInterleavings:
 			return nil, nil
 		default:
-			keep := r
-			keep.Attrs = append([]kernel.Attr{}, r.Attrs...)
-			out = append(out, keep)
+			out = append(out, r.Event)
 		}
 	}
 	return out, nil
