@@ -1,12 +1,12 @@
 package timeline
 
 import (
+	"bytes"
 	"compress/flate"
 	"encoding/base64"
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
-	"io"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
@@ -51,7 +51,7 @@ func Page(a *artifact.Artifact, o PageOptions) ([]byte, error) {
 	head := headOf(a, c, causes, p, skip)
 	doc := document{report: a.Report, steps: stepsOf(a, 0), logs: a.Logs, chronicle: c, causes: causes, plots: plotsOf(a, c),
 		skipped: skip, cut: p.text.cut, operations: len(a.Operations)}
-	if err := p.write(&doc.payload, head); err != nil {
+	if doc.payload, err = p.encode(head); err != nil {
 		return nil, err
 	}
 	return doc.html(), nil
@@ -71,29 +71,24 @@ func (p *payload) trace(a *artifact.Artifact, skip int) error {
 	return nil
 }
 
-// write appends head and columns: deflated, in base64. The plain form starts
+// encode returns head and columns: deflated, in base64. The plain form starts
 // with the length of the head as 32 bits, little end first.
-func (p *payload) write(out io.Writer, head *pageHead) error {
-	encoded := base64.NewEncoder(base64.StdEncoding, out)
-	squeezed, err := flate.NewWriter(encoded, flate.DefaultCompression)
-	if err != nil {
-		return fmt.Errorf("timeline: %w", err)
+func (p *payload) encode(head *pageHead) (string, error) {
+	columns := p.columns()
+	for _, c := range columns {
+		head.Columns = append(head.Columns, len(c))
 	}
-	head.Columns = p.lengths()
 	text, err := json.Marshal(head)
 	if err != nil {
-		return fmt.Errorf("timeline: the head of the page: %w", err)
+		return "", fmt.Errorf("timeline: the head of the page: %w", err)
 	}
-	parts := append([][]byte{binary.LittleEndian.AppendUint32(nil, uint32(len(text))), text}, p.columns()...)
-	for _, part := range parts {
-		if _, err := squeezed.Write(part); err != nil {
-			return fmt.Errorf("timeline: %w", err)
-		}
+	var b bytes.Buffer
+	w, _ := flate.NewWriter(&b, flate.DefaultCompression) // the level is valid, and a buffer takes everything
+	for _, part := range append([][]byte{binary.LittleEndian.AppendUint32(nil, uint32(len(text))), text}, columns...) {
+		_, _ = w.Write(part)
 	}
-	if err := squeezed.Close(); err != nil {
-		return fmt.Errorf("timeline: %w", err)
-	}
-	return encoded.Close()
+	_ = w.Close()
+	return base64.StdEncoding.EncodeToString(b.Bytes()), nil
 }
 
 // pageHead is what the page's script reads before the columns.

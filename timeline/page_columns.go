@@ -179,14 +179,6 @@ func (p *payload) columns() [][]byte {
 	return out
 }
 
-func (p *payload) lengths() []int {
-	var out []int
-	for _, c := range p.columns() {
-		out = append(out, len(c))
-	}
-	return out
-}
-
 // matcher finds, for a record that ends or follows something, the record that
 // began it: the send of a delivery, the call of a return.
 type matcher struct {
@@ -244,15 +236,9 @@ func (m *matcher) name(r *kernel.Record) {
 }
 
 func appendAttr(k []byte, r *kernel.Record, key string) []byte {
-	for i := range r.Attrs {
-		a := &r.Attrs[i]
-		switch {
-		case a.Key != key:
-		case a.Type == kernel.AttrString:
-			return append(k, a.Text...)
-		default:
-			return strconv.AppendInt(k, a.Num, 10)
-		}
+	a, ok := r.Get(key)
+	if !ok || a.Type == kernel.AttrString {
+		return append(k, a.Text...)
 	}
-	return k
+	return strconv.AppendInt(k, a.Num, 10)
 }

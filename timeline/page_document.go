@@ -36,7 +36,7 @@ type document struct {
 	skipped    int // records
 	cut        int // texts
 	operations int
-	payload    strings.Builder // what the script reads
+	payload    string // what the script reads
 }
 
 // html fills the skeleton. A slot of it is a comment with the slot's name.
@@ -54,7 +54,7 @@ func (d *document) slot(name string) string {
 	r := d.report
 	switch name {
 	case "payload":
-		return d.payload.String()
+		return d.payload
 	case "policy":
 		return `<meta http-equiv="Content-Security-Policy" content="` + policy() + `">`
 	case "style":

@@ -1,6 +1,9 @@
 package timeline
 
-import "strings"
+import (
+	"slices"
+	"strings"
+)
 
 const (
 	maxEffectNodes = 100    // nodes whose links an effect shades
@@ -66,28 +69,22 @@ func cross(from, to []int) [][2]int {
 
 // between returns the links between nodes that share no group.
 func (c *chronicle) between(groups []string) (out [][2]int, all bool) {
-	member := map[int]map[int]bool{}
+	groupsOf := map[int][]int{}
 	var nodes []int
 	for g, names := range groups {
 		for _, i := range c.placesOf(names) {
-			if member[i] == nil {
-				member[i] = map[int]bool{}
+			if groupsOf[i] == nil {
 				nodes = append(nodes, i)
 			}
-			member[i][g] = true
+			groupsOf[i] = append(groupsOf[i], g)
 		}
 	}
-	together := func(i, j int) bool {
-		for g := range groups {
-			if member[i][g] && member[j][g] {
-				return true
-			}
-		}
-		return false
+	together := func(pair [2]int) bool {
+		return slices.ContainsFunc(groupsOf[pair[0]], func(g int) bool { return slices.Contains(groupsOf[pair[1]], g) })
 	}
 	few := nodes[:min(len(nodes), maxEffectNodes)]
 	for _, pair := range cross(few, few) {
-		if !together(pair[0], pair[1]) {
+		if !together(pair) {
 			out = append(out, pair)
 		}
 	}

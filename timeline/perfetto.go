@@ -79,10 +79,7 @@ func micros(t kernel.Time) string {
 
 // quote writes a text as JSON.
 func quote(s string) string {
-	b, err := json.Marshal(s)
-	if err != nil { // strings always have a form
-		return `""`
-	}
+	b, _ := json.Marshal(s) // strings always have a form
 	return string(b)
 }
 
