@@ -18,7 +18,11 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 	case "disk":
 		return diskPhrases(r)
 	case "sql":
-		return sqlPhrases(r.Kind)
+		terse = "replies"
+		if event, ok := sqlEvents[r.Kind]; ok {
+			terse = "{client}[, transaction {transaction}]: " + event
+		}
+		return terse, "{@node}: " + terse
 	}
 	switch r.Kind {
 	case "op/invoke":
@@ -112,56 +116,36 @@ func isNil(r *kernel.Record, key string) bool {
 	return ok && a.Text == "<nil>"
 }
 
-func sqlPhrases(kind string) (terse, sentence string) {
-	const who = "{client}[, transaction {transaction}]"
-	switch kind {
-	case "sql/statement":
-		terse = who + ": {text}"
-	case "sql/wait":
-		terse = who + ": waits for a lock[ held by {holder}]"
-	case "sql/commit":
-		terse = who + ": is committed"
-	case "sql/error":
-		terse = who + ": ERROR: {text}"
-	default:
-		terse = "replies"
-	}
-	return terse, "{@node}: " + terse
+// sqlEvents say what happens in the session of a client. Other records of a database are replies.
+var sqlEvents = map[string]string{
+	"sql/statement": "{text}",
+	"sql/wait":      "waits for a lock[ held by {holder}]",
+	"sql/commit":    "is committed",
+	"sql/error":     "ERROR: {text}",
+}
+
+// diskOperations say what a node does with a file.
+var diskOperations = map[string]string{
+	"disk/write":    "writes {@bytes} to {file}[ at {off}]",
+	"disk/append":   "writes {@bytes} to {file}[ at {off}]",
+	"disk/read":     "reads {@bytes} of {file}[ at {off}]",
+	"disk/sync":     "has synced {file}[ (operations: {len})]",
+	"disk/sync-dir": "has synced the directory {file}[ (operations: {len})]",
+	"disk/open":     "opens {file}",
+	"disk/close":    "closes {file}",
+	"disk/stat":     "looks for {file}",
+	"disk/mkdir":    "makes the directory {file}",
+	"disk/read-dir": "lists the directory {file}",
+	"disk/rename":   "renames {file} to {to}",
+	"disk/link":     "links {file} to {to}",
+	"disk/remove":   "removes {file}",
+	"disk/truncate": "sets the size of {file} to {size}",
+	"disk/allocate": "sets the size of {file} to {size}",
 }
 
 // diskPhrases tells an operation on a file. Both styles have the same words.
 func diskPhrases(r *kernel.Record) (terse, sentence string) {
-	did := ""
 	switch r.Kind {
-	case "disk/write", "disk/append":
-		did = "writes {@bytes} to {file}[ at {off}]"
-	case "disk/read":
-		did = "reads {@bytes} of {file}[ at {off}]"
-	case "disk/sync":
-		did = "has synced {file}[ (operations: {len})]"
-	case "disk/sync-dir":
-		did = "has synced the directory {file}[ (operations: {len})]"
-	case "disk/open":
-		did = "opens {file}"
-		if get(r, "created") != "" {
-			did = "creates {file}"
-		}
-	case "disk/close":
-		did = "closes {file}"
-	case "disk/stat":
-		did = "looks for {file}"
-	case "disk/mkdir":
-		did = "makes the directory {file}"
-	case "disk/read-dir":
-		did = "lists the directory {file}"
-	case "disk/rename":
-		did = "renames {file} to {to}"
-	case "disk/link":
-		did = "links {file} to {to}"
-	case "disk/remove":
-		did = "removes {file}"
-	case "disk/truncate", "disk/allocate":
-		did = "sets the size of {file} to {size}"
 	case "disk/fate":
 		length := ""
 		if get(r, "len") != "" {
@@ -175,9 +159,13 @@ func diskPhrases(r *kernel.Record) (terse, sentence string) {
 		if get(r, "bit") != "" {
 			return "disk: a bit of {file} flips, at {off}", "a bit of {file} on the disk of {@node} flips, at {off}"
 		}
+	}
+	did, ok := diskOperations[r.Kind]
+	if !ok {
 		return "disk {@operation}{* digest}", ""
-	default:
-		return "disk {@operation}{* digest}", ""
+	}
+	if r.Kind == "disk/open" && get(r, "created") != "" {
+		did = "creates {file}"
 	}
 	did += "[, which fails: {outcome}][ ({by})]"
 	return did, "{@node} " + did
