@@ -78,14 +78,7 @@ func (f *file) Close(c *linux.Call) (errno syscall.Errno) {
 
 // file returns the file of the descriptor in argument i. otherwise is the error for a pipe or a socket.
 func (c call) file(i int, otherwise syscall.Errno) (*file, syscall.Errno) {
-	d, errno := c.Descriptor(i)
-	if errno != 0 {
-		return nil, errno
-	}
-	if f, ok := d.File.(*file); ok {
-		return f, 0
-	}
-	return nil, otherwise
+	return linux.FileArg[*file](c.Call, i, otherwise)
 }
 
 // onDisk returns the file of the first argument if it is on the disk.

@@ -182,21 +182,9 @@ func (c call) inotifyInit() (int, syscall.Errno) {
 	return c.Install(&n.Description, flags), 0
 }
 
-// inotify returns the instance in the first argument.
-func (c call) inotify() (*inotify, syscall.Errno) {
-	d, errno := c.Descriptor(0)
-	if errno != 0 {
-		return nil, errno
-	}
-	if n, ok := d.File.(*inotify); ok {
-		return n, 0
-	}
-	return nil, syscall.EINVAL
-}
-
 func (c call) addWatch() (int, syscall.Errno) {
 	const createOnly = 0x10000000
-	n, errno := c.inotify()
+	n, errno := linux.FileArg[*inotify](c.Call, 0, syscall.EINVAL)
 	if errno != 0 {
 		return 0, errno
 	}
@@ -226,7 +214,7 @@ func (c call) addWatch() (int, syscall.Errno) {
 }
 
 func (c call) removeWatch() (int, syscall.Errno) {
-	n, errno := c.inotify()
+	n, errno := linux.FileArg[*inotify](c.Call, 0, syscall.EINVAL)
 	if errno != 0 {
 		return 0, errno
 	}

@@ -49,13 +49,9 @@ type call struct {
 
 func onSocket(f func(call) (int, syscall.Errno)) linux.Handler {
 	return func(c *linux.Call) (int, syscall.Errno) {
-		d, errno := c.Descriptor(0)
+		s, errno := linux.FileArg[*socket](c, 0, syscall.ENOTSOCK)
 		if errno != 0 {
 			return 0, errno
-		}
-		s, ok := d.File.(*socket)
-		if !ok {
-			return 0, syscall.ENOTSOCK
 		}
 		return f(call{c, s})
 	}

@@ -153,6 +153,19 @@ func (c *Call) Descriptor(i int) (*Description, syscall.Errno) {
 	return nil, syscall.EBADF
 }
 
+// FileArg returns the file of the descriptor in argument i. otherwise is the error if that is no F.
+func FileArg[F File](c *Call, i int, otherwise syscall.Errno) (f F, errno syscall.Errno) {
+	d, errno := c.Descriptor(i)
+	if errno != 0 {
+		return f, errno
+	}
+	f, ok := d.File.(F)
+	if !ok {
+		return f, otherwise
+	}
+	return f, 0
+}
+
 // Room returns EMFILE unless the process can open count more descriptors.
 func (p *Process) Room(count int) syscall.Errno {
 	i := -1

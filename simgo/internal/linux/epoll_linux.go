@@ -127,20 +127,8 @@ func (c *Call) epollCreate() (int, syscall.Errno) {
 	return c.Install(&e.Description, flags), 0
 }
 
-// epoll returns the instance in the first argument.
-func (c *Call) epoll() (*epoll, syscall.Errno) {
-	d, errno := c.Descriptor(0)
-	if errno != 0 {
-		return nil, errno
-	}
-	if e, ok := d.File.(*epoll); ok {
-		return e, 0
-	}
-	return nil, syscall.EINVAL
-}
-
 func (c *Call) epollControl() (int, syscall.Errno) {
-	e, errno := c.epoll()
+	e, errno := FileArg[*epoll](c, 0, syscall.EINVAL)
 	if errno != 0 {
 		return 0, errno
 	}
@@ -180,7 +168,7 @@ func (c *Call) epollControl() (int, syscall.Errno) {
 
 // epollWait answers epoll_wait, epoll_pwait and epoll_pwait2. No signal interrupts them.
 func (c *Call) epollWait() (n int, errno syscall.Errno) {
-	e, errno := c.epoll()
+	e, errno := FileArg[*epoll](c, 0, syscall.EINVAL)
 	if errno != 0 {
 		return 0, errno
 	}
