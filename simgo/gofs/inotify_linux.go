@@ -146,12 +146,7 @@ func (n *inotify) Read(_ *linux.Call, b []byte) (done int, _ syscall.Errno) {
 	return done, 0
 }
 
-func (n *inotify) Ready() linux.Events {
-	if len(n.queue) > 0 {
-		return linux.In
-	}
-	return 0
-}
+func (n *inotify) Ready() linux.Events { return linux.When(len(n.queue) > 0, linux.In) }
 
 func (n *inotify) Queued() (unread, unsent int) {
 	for _, e := range n.queue {

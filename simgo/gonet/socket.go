@@ -72,11 +72,3 @@ func (s *socket) Close(*linux.Call) syscall.Errno {
 	s.close()
 	return 0
 }
-
-// when returns events if they hold.
-func when(holds bool, events linux.Events) linux.Events {
-	if holds {
-		return events
-	}
-	return 0
-}

@@ -129,7 +129,7 @@ func (t *tcp) changed() { t.socket.Notify(t.newEvents()) }
 func (t *tcp) newEvents() linux.Events {
 	now := t.Ready()
 	unread, _ := t.Queued()
-	events := now&^t.reported | when(unread > t.reportedBytes, linux.In)
+	events := now&^t.reported | linux.When(unread > t.reportedBytes, linux.In)
 	t.reported, t.reportedBytes = now, unread
 	if events&^(linux.In|linux.Out) != 0 {
 		return now
@@ -147,14 +147,14 @@ func (t *tcp) rearmWrite() {
 func (t *tcp) Ready() linux.Events {
 	switch {
 	case t.listener != nil:
-		return when(t.listener.Waiting() > 0, linux.In)
+		return linux.When(t.listener.Waiting() > 0, linux.In)
 	case t.conn == nil:
 		return linux.Out | linux.HungUp
 	}
 	failed := t.conn.Err() != nil
 	ended := failed || t.noReads || t.conn.Ended()
-	return when(ended || t.conn.Readable(), linux.In) | when(ended, linux.PeerClosed) | when(t.conn.Writable(), linux.Out) |
-		when(failed && !t.over, linux.Failed) | when(failed || ended && t.noWrites, linux.HungUp)
+	return linux.When(ended || t.conn.Readable(), linux.In) | linux.When(ended, linux.PeerClosed) | linux.When(t.conn.Writable(), linux.Out) |
+		linux.When(failed && !t.over, linux.Failed) | linux.When(failed || ended && t.noWrites, linux.HungUp)
 }
 
 func (t *tcp) Queued() (unread, unsent int) {

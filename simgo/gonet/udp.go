@@ -85,7 +85,7 @@ func (u *udp) changed() {
 	u.noticed = true
 	u.socket.process.kernel.Later(func() {
 		u.noticed = false
-		u.socket.Notify(linux.In | when(u.refused, linux.Failed))
+		u.socket.Notify(linux.In | linux.When(u.refused, linux.Failed))
 	})
 }
 
@@ -121,7 +121,7 @@ func (u *udp) shutdown(how int) syscall.Errno {
 }
 
 func (u *udp) Ready() linux.Events {
-	return linux.Out | when(len(u.queue) > 0 || u.noReads, linux.In) | when(u.refused, linux.Failed)
+	return linux.Out | linux.When(len(u.queue) > 0 || u.noReads, linux.In) | linux.When(u.refused, linux.Failed)
 }
 
 func (u *udp) Queued() (unread, unsent int) {

@@ -262,14 +262,14 @@ func (u *unixSocket) close() {
 
 func (u *unixSocket) Ready() linux.Events {
 	if u.listening() {
-		return when(len(u.waiting) > 0, linux.In)
+		return linux.When(len(u.waiting) > 0, linux.In)
 	}
 	room := u.peer == nil || u.peer.closed || u.peer.size < u.socket.buffer(sendBuffer)
 	if !room {
 		_ = u.peer.block(u) // so that epoll hears when there is room
 	}
-	return when(len(u.queue) > 0 || u.ended, linux.In) | when(u.ended, linux.PeerClosed) | when(room, linux.Out) |
-		when(u.reset, linux.Failed) | when(u.ended && u.muted, linux.HungUp)
+	return linux.When(len(u.queue) > 0 || u.ended, linux.In) | linux.When(u.ended, linux.PeerClosed) | linux.When(room, linux.Out) |
+		linux.When(u.reset, linux.Failed) | linux.When(u.ended && u.muted, linux.HungUp)
 }
 
 func (u *unixSocket) Queued() (unread, unsent int) {

@@ -70,10 +70,7 @@ func (e *epoll) Close(*Call) syscall.Errno {
 }
 
 func (e *epoll) Ready() Events {
-	if slices.ContainsFunc(e.ready, func(i *epollItem) bool { return i.pending() != 0 }) {
-		return In
-	}
-	return 0
+	return When(slices.ContainsFunc(e.ready, func(i *epollItem) bool { return i.pending() != 0 }), In)
 }
 
 // reaches reports whether the instance watches a file, directly or through other instances.

@@ -107,20 +107,10 @@ func (e *pipeEnd) Write(c *Call, b []byte) (int, syscall.Errno) {
 	return n, 0
 }
 
-func (e *pipeEnd) Ready() (events Events) {
-	if e.desc.CanRead() && len(e.bytes) > 0 {
-		events |= In
-	}
-	if e.desc.CanRead() && e.writers == 0 && e.written {
-		events |= HungUp
-	}
-	if e.desc.CanWrite() && e.capacity-len(e.bytes) >= atomicWrite {
-		events |= Out
-	}
-	if e.desc.CanWrite() && e.readers == 0 {
-		events |= Failed
-	}
-	return events
+func (e *pipeEnd) Ready() Events {
+	reader := When(len(e.bytes) > 0, In) | When(e.writers == 0 && e.written, HungUp)
+	writer := When(e.capacity-len(e.bytes) >= atomicWrite, Out) | When(e.readers == 0, Failed)
+	return When(e.desc.CanRead(), reader) | When(e.desc.CanWrite(), writer)
 }
 
 func (e *pipeEnd) Queued() (unread, unsent int) { return len(e.bytes), 0 }
@@ -246,15 +236,7 @@ func (f *counter) Write(c *Call, b []byte) (int, syscall.Errno) {
 	return counterSize, 0
 }
 
-func (f *counter) Ready() (events Events) {
-	if f.value > 0 {
-		events |= In
-	}
-	if f.value < maxCounter {
-		events |= Out
-	}
-	return events
-}
+func (f *counter) Ready() Events { return When(f.value > 0, In) | When(f.value < maxCounter, Out) }
 
 func (f *counter) Stat() syscall.Stat_t    { return f.stat }
 func (*counter) Close(*Call) syscall.Errno { return 0 }

@@ -20,6 +20,14 @@ const (
 	PeerClosed Events = syscall.EPOLLRDHUP
 )
 
+// When returns events if they hold, and otherwise none.
+func When(holds bool, events Events) Events {
+	if holds {
+		return events
+	}
+	return 0
+}
+
 // Pollable is a file that a program can wait for. It calls [Description.Notify] when it changes.
 type Pollable interface {
 	// Ready returns the events that hold now.
