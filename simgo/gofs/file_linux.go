@@ -172,15 +172,6 @@ func (f *file) writeAt(c call, p []byte, off int64) (n int, end int64, errno sys
 	return r.N, off + int64(r.N), errno
 }
 
-// vector returns the buffers of pread64, preadv and their like.
-func (c call) vector(f *file) (linux.Vector, []byte) {
-	if c.Name == "preadv" || c.Name == "pwritev" {
-		v := linux.Vector(linux.Slice[syscall.Iovec](c.Call, 1, 2))
-		return v, v.Join(&f.Description)
-	}
-	return nil, c.Bytes(1)
-}
-
 func (c call) readAt() (int, syscall.Errno) {
 	f, errno := c.file(0, syscall.ESPIPE)
 	switch {
@@ -189,7 +180,7 @@ func (c call) readAt() (int, syscall.Errno) {
 	case !f.CanRead():
 		return 0, syscall.EBADF
 	}
-	v, b := c.vector(f)
+	v, b := c.Buffer(&f.Description)
 	n, errno := f.readAt(c, b, int64(c.Args[3]))
 	v.Split(b[:n])
 	return n, errno
@@ -203,7 +194,7 @@ func (c call) writeAt() (int, syscall.Errno) {
 	case !f.CanWrite():
 		return 0, syscall.EBADF
 	}
-	_, b := c.vector(f)
+	_, b := c.Buffer(&f.Description)
 	n, _, errno := f.writeAt(c, b, int64(c.Args[3]))
 	return n, errno
 }

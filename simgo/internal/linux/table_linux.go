@@ -87,10 +87,8 @@ func lookup(number uintptr) *Syscall {
 
 func init() {
 	Register(
-		Row("read", Full, (*Call).read),
-		Row("readv", Full, (*Call).readv),
-		Row("write", Full, (*Call).write),
-		Row("writev", Full, (*Call).writev),
+		Row("read readv", Full, (*Call).read),
+		Row("write writev", Full, (*Call).write),
 		Row("close", Full, (*Call).close),
 		Row("fstat", Full, (*Call).fstat),
 		Row("dup", Full, (*Call).dup),

@@ -4,6 +4,7 @@ package linux
 
 import (
 	"slices"
+	"strings"
 	"syscall"
 	"time"
 )
@@ -132,64 +133,54 @@ func (c *Call) Send(d *Description, b []byte, write func([]byte) (int, syscall.E
 	}
 }
 
+// Buffer returns what a read or a write of a file is given as one buffer. If the call takes a list of
+// buffers, such as readv, it also returns that list.
+func (c *Call) Buffer(d *Description) (Vector, []byte) {
+	if !c.takesVector() {
+		return nil, c.Bytes(1)
+	}
+	v := Vector(Slice[syscall.Iovec](c, 1, 2))
+	return v, v.Join(d)
+}
+
+// takesVector reports whether a read or a write is readv, writev, preadv or pwritev.
+func (c *Call) takesVector() bool { return strings.HasSuffix(c.Name, "v") }
+
 // transfer returns the file of a read or a write. The count of readv and writev is bounded by IOV_MAX.
-func (c *Call) transfer(allowed func(*Description) bool, vector bool) (*Description, syscall.Errno) {
+func (c *Call) transfer(allowed func(*Description) bool) (*Description, syscall.Errno) {
 	const maxVector = 1024
 	d, errno := c.Descriptor(0)
 	switch {
 	case errno != 0 || !allowed(d):
 		return nil, syscall.EBADF
-	case vector && c.Args[2] > maxVector:
+	case c.takesVector() && c.Args[2] > maxVector:
 		return nil, syscall.EINVAL
 	}
 	return d, 0
 }
 
-func (c *Call) read() (int, syscall.Errno) {
-	d, errno := c.transfer((*Description).CanRead, false)
+// read answers read and readv.
+func (c *Call) read() (n int, errno syscall.Errno) {
+	d, errno := c.transfer((*Description).CanRead)
 	if errno != 0 {
 		return 0, errno
 	}
-	return c.readInto(d, c.Bytes(1))
-}
-
-func (c *Call) readv() (int, syscall.Errno) {
-	d, errno := c.transfer((*Description).CanRead, true)
-	if errno != 0 {
-		return 0, errno
-	}
-	v := Vector(Slice[syscall.Iovec](c, 1, 2))
-	b := v.Join(d)
-	n, errno := c.readInto(d, b)
-	v.Split(b[:n])
-	return n, errno
-}
-
-func (c *Call) readInto(d *Description, b []byte) (n int, errno syscall.Errno) {
+	v, b := c.Buffer(d)
 	errno = c.Block(d, In, func() (errno syscall.Errno) {
 		n, errno = d.File.Read(c, b)
 		return errno
 	})
+	v.Split(b[:n])
 	return n, errno
 }
 
+// write answers write and writev.
 func (c *Call) write() (int, syscall.Errno) {
-	d, errno := c.transfer((*Description).CanWrite, false)
+	d, errno := c.transfer((*Description).CanWrite)
 	if errno != 0 {
 		return 0, errno
 	}
-	return c.writeFrom(d, c.Bytes(1))
-}
-
-func (c *Call) writev() (int, syscall.Errno) {
-	d, errno := c.transfer((*Description).CanWrite, true)
-	if errno != 0 {
-		return 0, errno
-	}
-	return c.writeFrom(d, Vector(Slice[syscall.Iovec](c, 1, 2)).Join(d))
-}
-
-func (c *Call) writeFrom(d *Description, b []byte) (int, syscall.Errno) {
+	_, b := c.Buffer(d)
 	if _, waits := d.File.(Pollable); !waits {
 		return d.File.Write(c, b)
 	}
