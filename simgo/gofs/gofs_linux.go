@@ -39,8 +39,7 @@ func (s *system) refusals() []Refusal {
 }
 
 func (s *system) limitFiles(n *kernel.Node, spare int) (hits func() uint64, end func()) {
-	limit := s.kernel.LimitFiles(n, spare)
-	return limit.Affected, limit.Undo
+	return s.kernel.LimitFiles(n, spare)
 }
 
 // process has the files of a process. It implements [simdisk.Observer].

@@ -16,11 +16,6 @@ var lookupHook func(recordType, name string) answer //faultline:allow package-va
 //go:linkname reasonHook net.simReasonHook
 var reasonHook func(errno uintptr) string //faultline:allow package-var the standard library has no other way to the run
 
-// hook makes the standard library ask this network.
-func (n *Net) hook() {
-	lookupHook, reasonHook = n.lookup, reason
-}
-
 func init() {
 	linux.Register(
 		linux.Row("socket", linux.Partial, newSocket, "TCP, UDP and Unix sockets. No raw sockets, netlink or multicast."),

@@ -52,7 +52,7 @@ func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 		return nil, errors.New("gonet: Install needs a simulator and its streams, not nil; make them with kernel.New and stream.New")
 	}
 	n := newNet(sim, streams)
-	n.hook()
+	lookupHook, reasonHook = n.lookup, reason // the standard library asks this network now
 	return n, nil
 }
 

@@ -69,16 +69,16 @@ func Linker(goroot string) (map[string]string, error) {
 // patched returns the contents of all files that differ from those of the release, or
 // are new, by their path below GOROOT/src. An [UnfitError] lists every edit that does not fit,
 // of the linker too. A new minor release is unfit in any case, and is tried with the newest edits.
-func patched(r release, src fs.FS) (map[string]string, error) {
-	folder, problem := r.minor, r.version+" differs from the release that the patches were written for"
+func patched(version string, src fs.FS) (map[string]string, error) {
+	folder, problem := minorOf(version), version+" differs from the release that the patches were written for"
 	if _, err := fs.Stat(patches, "patches/"+folder); err != nil {
-		folder, problem = minorOf(tested[0]), fmt.Sprintf("Go version %q is not supported", r.version)
+		folder, problem = minorOf(tested[0]), fmt.Sprintf("Go version %q is not supported", version)
 	}
 	files, err := edited(src, ".", folder)
 	_, linkerErr := edited(src, "linker")
-	if err = errors.Join(err, linkerErr); err != nil || folder != r.minor {
+	if err = errors.Join(err, linkerErr); err != nil || folder != minorOf(version) {
 		advice := fmt.Errorf("overlay: %s; use %s, for example with GOTOOLCHAIN=%s", problem, strings.Join(tested, " or "), tested[0])
-		return nil, &UnfitError{r.version, errors.Join(advice, err)}
+		return nil, &UnfitError{version, errors.Join(advice, err)}
 	}
 	return files, addFiles(files)
 }

@@ -46,21 +46,15 @@ func minorOf(version string) string {
 	return major + "." + rest[:end]
 }
 
-// release is a Go release.
-type release struct {
-	version string // such as go1.26.8
-	minor   string // such as go1.26
-}
-
-// releaseOf returns the release of an installed toolchain.
-func releaseOf(goroot string) (release, error) {
+// releaseOf returns the version of an installed toolchain, such as go1.26.8.
+func releaseOf(goroot string) (string, error) {
 	text, err := os.ReadFile(filepath.Join(goroot, "VERSION"))
 	if errors.Is(err, fs.ErrNotExist) {
-		return release{}, fmt.Errorf("overlay: no Go toolchain at GOROOT %q: it has no file VERSION; pass what go env GOROOT prints", goroot)
+		return "", fmt.Errorf("overlay: no Go toolchain at GOROOT %q: it has no file VERSION; pass what go env GOROOT prints", goroot)
 	}
 	if err != nil {
-		return release{}, fmt.Errorf("overlay: cannot tell the Go version: %w", err)
+		return "", fmt.Errorf("overlay: cannot tell the Go version: %w", err)
 	}
 	version, _, _ := strings.Cut(strings.TrimSpace(string(text)), "\n")
-	return release{version: version, minor: minorOf(version)}, nil
+	return version, nil
 }

@@ -6,11 +6,6 @@ import (
 	"strings"
 )
 
-// LauncherEnv returns what the go command needs in its environment to build a program for the
-// launcher, or nil if there is no launcher. The error says why a binary that is built with these
-// flags could not run.
-func LauncherEnv(flags []string) ([]string, error) { return targetEnv(flags) }
-
 // LaunchDebugger runs a Linux program through the launcher, with the permission to trace its
 // children. The program sees the directories that a test does. It must end when its standard input
 // does, because Ctrl-C does not reach it.

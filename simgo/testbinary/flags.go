@@ -51,7 +51,7 @@ func findBinary() (string, error) {
 		return "", fmt.Errorf("this test binary does not say how it was built; run it with go test")
 	}
 	flags, env := buildSettings(info)
-	target, err := targetEnv(flags)
+	target, err := LauncherEnv(flags)
 	if err == nil && runtime.GOOS != "linux" {
 		err = launcher.CheckCommandLine(starter)
 	}

@@ -13,7 +13,7 @@ import (
 // Test runs go test with the simulated runtime. env is added to the environment of the go command, and
 // Output is not used. If tests fail, the error is an [exec.ExitError]. See [ServeExec].
 func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer) error {
-	target, err := targetEnv(o.Flags)
+	target, err := LauncherEnv(o.Flags)
 	if err != nil {
 		return err
 	}

@@ -25,9 +25,10 @@ func OtherArch() bool { return launcher.OtherArch() }
 
 var findLauncher = sync.OnceValues(launcher.Find)
 
-// targetEnv returns what the go command needs to build for the launcher, if there is one. The error says why
-// a binary with these flags could not run.
-func targetEnv(flags []string) ([]string, error) {
+// LauncherEnv returns what the go command needs in its environment to build a program for the
+// launcher, or nil if there is no launcher. The error says why a binary that is built with these
+// flags could not run.
+func LauncherEnv(flags []string) ([]string, error) {
 	if !launcher.Wanted() {
 		return nil, launcher.CheckArch()
 	}

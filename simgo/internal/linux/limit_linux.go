@@ -85,17 +85,17 @@ func (c *Call) setLimit() (int, syscall.Errno) {
 	return 0, 0
 }
 
-// FileLimit is a fault that lowers RLIMIT_NOFILE for the processes of a node.
-type FileLimit struct {
-	system   *System
+// fileLimit is a fault that lowers RLIMIT_NOFILE for the processes of a node.
+type fileLimit struct {
 	node     *kernel.Node
 	slots    int
 	affected uint64
 }
 
 // LimitFiles lowers RLIMIT_NOFILE on a node to the number of descriptors that are open now, plus
-// spare. The program cannot raise it, and it outlasts restarts.
-func (s *System) LimitFiles(n *kernel.Node, spare int) *FileLimit {
+// spare. The program cannot raise it, and it outlasts restarts. It lasts until end is called; hits
+// counts the calls that have failed because of it.
+func (s *System) LimitFiles(n *kernel.Node, spare int) (hits func() uint64, end func()) {
 	open := standardStreams
 	for _, p := range s.processes { //faultline:allow map-range a node has one running process
 		if p.Node == n && p.Running() {
@@ -105,15 +105,9 @@ func (s *System) LimitFiles(n *kernel.Node, spare int) *FileLimit {
 			}
 		}
 	}
-	l := &FileLimit{system: s, node: n, slots: open + spare}
+	l := &fileLimit{node: n, slots: open + spare}
 	s.limits = append(s.limits, l)
-	return l
+	return func() uint64 { return l.affected }, func() {
+		s.limits = slices.DeleteFunc(s.limits, func(other *fileLimit) bool { return other == l })
+	}
 }
-
-// Undo ends the fault.
-func (l *FileLimit) Undo() {
-	l.system.limits = slices.DeleteFunc(l.system.limits, func(other *FileLimit) bool { return other == l })
-}
-
-// Affected returns how many calls have failed because of the fault.
-func (l *FileLimit) Affected() uint64 { return l.affected }

@@ -44,7 +44,7 @@ type System struct {
 	recent    [512]*Process // that made a call, by the index of the node; faster than the map
 	idle      []*Call
 	refused   []Refusal
-	limits    []*FileLimit
+	limits    []*fileLimit
 }
 
 // FileSystem is the files of a run.
