@@ -34,15 +34,7 @@ var hostPrefixes = []string{"DBUS_", "FAULTLINE_", "LC_", "SIMGO_SUITE", "SSH_",
 // describesHost reports whether a variable describes the real machine.
 func describesHost(name string) bool {
 	name = strings.ToUpper(name) // proxies have both spellings
-	if hostVariables[name] {
-		return true
-	}
-	for _, prefix := range hostPrefixes {
-		if strings.HasPrefix(name, prefix) {
-			return true
-		}
-	}
-	return false
+	return hostVariables[name] || slices.ContainsFunc(hostPrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
 // AssertionsFile is the device to which the Antithesis SDK in a program writes its assertions.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -40,12 +41,8 @@ func innermost(stack []uintptr) string {
 // standsForC reports whether a function is of a module that makes system calls for others, or
 // that was translated from C. Its lines tell a reader nothing.
 func standsForC(function string) bool {
-	for _, module := range []string{"golang.org/x/sys/", "github.com/fsnotify/fsnotify.", "modernc.org/"} {
-		if strings.HasPrefix(function, module) {
-			return true
-		}
-	}
-	return false
+	modules := []string{"golang.org/x/sys/", "github.com/fsnotify/fsnotify.", "modernc.org/"}
+	return slices.ContainsFunc(modules, func(module string) bool { return strings.HasPrefix(function, module) })
 }
 
 // place returns the file and the line of a return address. It is empty outside of the

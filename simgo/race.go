@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"runtime"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -133,15 +134,12 @@ func sectionOf(section string) (head string, frames []runtime.Frame) {
 // spanUnderTest returns the first and the last frame in the code under test. If there is none, it
 // returns the whole stack.
 func spanUnderTest(frames []runtime.Frame) (first, last int) {
-	first, last = 0, len(frames)-1
-	found := false
-	for i, f := range frames {
-		if UnderTest(f) {
-			if !found {
-				first, found = i, true
-			}
-			last = i
-		}
+	first, last = slices.IndexFunc(frames, UnderTest), len(frames)-1
+	if first < 0 {
+		return 0, last
+	}
+	for !UnderTest(frames[last]) {
+		last--
 	}
 	return first, last
 }

@@ -1,6 +1,7 @@
 package debugger
 
 import (
+	"slices"
 	"strings"
 	"syscall"
 )
@@ -12,12 +13,7 @@ func attached() bool {
 		return false
 	}
 	name := field(status(tracer), "Name")
-	for _, debugger := range []string{"dlv", "delve", "gdb", "lldb"} {
-		if strings.Contains(name, debugger) {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc([]string{"dlv", "delve", "gdb", "lldb"}, func(debugger string) bool { return strings.Contains(name, debugger) })
 }
 
 // status returns the start of the status of a process, or "". Package os would note the file as an

@@ -59,7 +59,7 @@ func listeners(family byte) (ports []uint16, err error) {
 		_                               [48]byte // which addresses: all
 	}{family: family, protocol: syscall.IPPROTO_TCP, states: 1 << tcpListen}
 	question.NlMsghdr = syscall.NlMsghdr{Len: uint32(unsafe.Sizeof(question)), Type: sockDiagByFamily, Flags: syscall.NLM_F_REQUEST | syscall.NLM_F_DUMP}
-	if _, err := syscall.Write(int(fd), unsafe.Slice((*byte)(unsafe.Pointer(&question)), unsafe.Sizeof(question))); err != nil {
+	if _, err := syscall.Write(int(fd), bytesOf(&question)); err != nil {
 		return nil, err
 	}
 	for buffer := make([]byte, 32<<10); ; {

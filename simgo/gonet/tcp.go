@@ -282,14 +282,13 @@ func errnoOf(err error) syscall.Errno {
 	if err == nil {
 		return 0
 	}
-	if errors.Is(err, stream.WouldBlock) {
-		return syscall.EAGAIN // before errors.As, which is slow
-	}
-	var e stream.Error
-	if !errors.As(err, &e) {
+	e, ok := errors.AsType[stream.Error](err)
+	if !ok {
 		return syscall.EHOSTUNREACH
 	}
 	switch e {
+	case stream.WouldBlock:
+		return syscall.EAGAIN
 	case stream.Refused:
 		return syscall.ECONNREFUSED
 	case stream.Reset:

@@ -2,10 +2,13 @@ package testbinary
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 	"io"
+	"maps"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -97,11 +100,13 @@ func (r *relay) take(line string) {
 		r.summary = nil
 		r.print(before)
 	}
-	if r.verbose {
+	switch {
+	case r.takeMark(line):
+	case r.verbose:
 		r.takeMarked(line)
-		return
+	default:
+		r.takeReport(line)
 	}
-	r.takeReport(line)
 }
 
 // takeMarked takes a line of a child that runs with -test.v=test2json.
@@ -109,9 +114,6 @@ func (r *relay) takeMarked(line string) {
 	before, event, marked := strings.Cut(line, marker)
 	if !marked {
 		r.takeLog(line)
-		return
-	}
-	if r.takeMark(line) {
 		return
 	}
 	if before != "" { // printed without a line end
@@ -195,9 +197,6 @@ func (r *relay) mark(mark string) {
 
 // takeReport takes a line of a child that runs without -v.
 func (r *relay) takeReport(line string) {
-	if r.takeMark(line) {
-		return
-	}
 	if m := resultLine.FindStringSubmatch(strings.TrimSuffix(line, "\n")); m != nil && r.setResult(m[3], m[2]) {
 		if m[3] == r.t.Name() {
 			r.report = m[1] + indent
@@ -293,15 +292,9 @@ func (r *relay) close(exit *exec.ExitError) error {
 		r.take(string(r.line))
 	}
 	r.endReport()
-	for len(r.subtests) > 0 { // the innermost first
-		last := ""
-		for name := range r.subtests {
-			if len(name) > len(last) {
-				last = name
-			}
-		}
-		r.subtests[last].end("FAIL")
-		delete(r.subtests, last)
+	innermostFirst := func(a, b string) int { return cmp.Compare(len(b), len(a)) }
+	for _, name := range slices.SortedFunc(maps.Keys(r.subtests), innermostFirst) {
+		r.subtests[name].end("FAIL")
 	}
 	unexplained := exit != nil && r.result != "FAIL" && !r.outer
 	if !r.reached || unexplained || exit != nil && exit.ExitCode() != 1 { // it may say what went wrong

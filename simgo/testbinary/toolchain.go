@@ -34,8 +34,7 @@ func (b *builder) findToolchain() error {
 		err = json.Unmarshal(out, &settings)
 	}
 	if err != nil {
-		var exit *exec.ExitError
-		if errors.As(err, &exit) {
+		if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 			err = fmt.Errorf("%w: %s", err, bytes.TrimSpace(exit.Stderr))
 		}
 		return fmt.Errorf("%s env does not work: %w", b.command, err)
