@@ -36,11 +36,7 @@ func (s *Statements) FromClient(m Message) (text string, runs bool) {
 		return oneLine(r.Text()), true
 	case Parse:
 		name := r.Text()
-		p := &prepared{sql: oneLine(r.Text())}
-		for range r.Int(2) {
-			p.types = append(p.types, r.Int(4))
-		}
-		s.prepared[name] = p
+		s.prepared[name] = &prepared{sql: oneLine(r.Text()), types: r.ints(4)}
 	case Describe:
 		if kind, p := r.Int(1), s.prepared[r.Text()]; kind == 'S' && p != nil {
 			s.described = append(s.described, p)
@@ -61,20 +57,14 @@ func (s *Statements) FromServer(m Message) {
 	case m.Type() == ErrorResponse: // the server skips the rest of the batch
 		s.described = nil
 	case m.Type() == ParameterDescription && len(s.described) > 0:
-		p, r := s.described[0], m.Body()
-		s.described, p.types = s.described[1:], nil
-		for range r.Int(2) {
-			p.types = append(p.types, r.Int(4))
-		}
+		s.described[0].types = m.Body().ints(4)
+		s.described = s.described[1:]
 	}
 }
 
 // bind describes the statement with the parameters of a Bind message.
 func (p *prepared) bind(r *Reader) string {
-	var formats []int64
-	for range r.Int(2) {
-		formats = append(formats, r.Int(2))
-	}
+	formats := r.ints(2)
 	var values []string
 	for i, value := range r.Values() {
 		binary := len(formats) > 0 && formats[min(i, len(formats)-1)] == 1

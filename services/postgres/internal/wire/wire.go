@@ -91,6 +91,14 @@ func (r *Reader) Int(size int) int64 {
 	return v
 }
 
+// ints reads a count, and that many integers of a size.
+func (r *Reader) ints(size int) (list []int64) {
+	for range r.Int(2) {
+		list = append(list, r.Int(size))
+	}
+	return list
+}
+
 // Text reads a string that ends with a zero byte.
 func (r *Reader) Text() string {
 	text, rest, _ := bytes.Cut(r.Rest, []byte{0})
