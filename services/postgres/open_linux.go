@@ -33,13 +33,10 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	h := &handler{world: db.world, opt: opt, server: srv, work: resetWork}
 	db.query = h.query
 	return faultline.Service{
-		Product: "PostgreSQL", Version: cluster.version,
+		Product: "PostgreSQL", Version: cluster.image.Version(),
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
 		Work:       func() time.Duration { return h.work },
-		Save: func() (any, error) {
-			image, err := srv.Save()
-			return savedCluster{image, cluster.version}, err
-		},
+		Save:       func() (any, error) { return srv.Save() },
 		Close: func() {
 			mu.Lock()
 			defer mu.Unlock()
@@ -51,10 +48,9 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 
 // cluster is a schema that was applied, with the stopped servers that have its files.
 type cluster struct {
-	key     clusterKey
-	version string
-	image   *server.Image
-	idle    []*server.Server
+	key   clusterKey
+	image *server.Image
+	idle  []*server.Server
 }
 
 // clusterKey is everything that the files of a cluster depend on.
@@ -76,11 +72,11 @@ var (
 // clusterFor returns the cluster that a run has saved, or else the cluster of the options. It applies their
 // schema unless that was done before.
 func clusterFor(opt Options, saved any) (*cluster, error) {
-	if s, ok := saved.(savedCluster); ok {
-		if c := findCluster(clusterKey{saved: s.image}); c != nil {
+	if image, ok := saved.(*server.Image); ok {
+		if c := findCluster(clusterKey{saved: image}); c != nil {
 			return c, nil
 		}
-		return addCluster(&cluster{key: clusterKey{saved: s.image}, version: s.version, image: s.image}), nil
+		return addCluster(&cluster{key: clusterKey{saved: image}, image: image}), nil
 	}
 	scripts, err := opt.scripts()
 	if err != nil {
@@ -112,13 +108,7 @@ func clusterFor(opt Options, saved any) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
-	return addCluster(&cluster{key: key, version: in.Version, image: image}), nil
-}
-
-// savedCluster is the files that a run has saved, and the version of their server.
-type savedCluster struct {
-	image   *server.Image
-	version string
+	return addCluster(&cluster{key: key, image: image}), nil
 }
 
 // findCluster returns a cluster and marks it as recently used, or returns nil.

@@ -18,6 +18,9 @@ type Image struct {
 	files    map[string][]byte // by relative path; nil for a directory
 }
 
+// Version returns the version of the server that has written the files.
+func (image *Image) Version() string { return image.in.Version }
+
 func (in *Installation) readImage(dir string) (*Image, error) {
 	image := &Image{in: in, files: map[string][]byte{}}
 	return image, fs.WalkDir(os.DirFS(dir), ".", func(name string, d fs.DirEntry, err error) error {
