@@ -47,8 +47,7 @@ func (s *Sweep) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure)
 			d.origins[i] = &origin.Log{}
 			r.Origins = d.origins[i]
 		}
-		s.seedCrypto(t, r.Seed)
-		x := s.execute(r)
+		x := s.execute(t, r)
 		if x.System == nil {
 			f.Message = "one of two runs of this seed did not end\n" + tracediff.LikelyCauses
 			return

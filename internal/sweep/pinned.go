@@ -60,8 +60,7 @@ func (s *Sweep) driftOf(t *testing.T, r run.Config, x *run.Result) string {
 		return fmt.Sprintf("%d of its %d entries did not apply", len(missed), describe.Count(r.Replay).Total())
 	}
 	r.Level, r.Silent = kernel.LevelFull, true
-	s.seedCrypto(t, r.Seed)
-	full := s.execute(r)
+	full := s.execute(t, r)
 	if full.System == nil {
 		s.leakedGoroutine = true
 		return ""
@@ -115,10 +114,9 @@ func (s *Sweep) searchNearby(t *testing.T, j job, r run.Config, where iter.Seq2[
 		}
 		tries++
 		r.Replay, r.Seed = schedule, schedule.Seed
-		s.seedCrypto(t, r.Seed)
 		silent := r
 		silent.Silent = true
-		x := s.execute(silent)
+		x := s.execute(t, silent)
 		if x.TimeoutReason != "" {
 			s.leakedGoroutine = true
 			return nil, tries
@@ -162,8 +160,7 @@ func (s *Sweep) skipStalePin(t *testing.T, j job, r run.Config, wrong error) {
 		return
 	}
 	r.Replay, r.Limit = nil, 1
-	s.seedCrypto(t, r.Seed)
-	alone := s.execute(r)
+	alone := s.execute(t, r)
 	if alone.System == nil {
 		s.leakedGoroutine = true
 		return

@@ -35,9 +35,8 @@ func (s *Sweep) recipe(j job) run.Config {
 // try makes one run, and with again a second one to see whether it is the same.
 func (s *Sweep) try(t *testing.T, r run.Config, again bool) *run.Result {
 	t.Helper()
-	s.seedCrypto(t, r.Seed)
 	failedBefore := s.t.Failed()
-	x := s.execute(r)
+	x := s.execute(t, r)
 	if x.Failure == nil && x.SetupErr == nil && s.t.Failed() && !failedBefore {
 		s.failureMasked = true
 		x.Failure = &kernel.Failure{Kind: failure.KindError, Check: failure.KindError, Time: x.End.Time, Event: x.End.Events,
@@ -47,9 +46,8 @@ func (s *Sweep) try(t *testing.T, r run.Config, again bool) *run.Result {
 		}
 	}
 	if x.Failure == nil && x.SetupErr == nil && again {
-		s.seedCrypto(t, r.Seed)
 		r.Silent = true
-		switch again := s.execute(r); {
+		switch again := s.execute(t, r); {
 		case isRace(again.Failure):
 			return again
 		case again.System == nil || again.End.Hash != x.End.Hash:
@@ -77,8 +75,12 @@ func (s *Sweep) seedCrypto(t *testing.T, seed uint64) {
 	cryptotest.SetGlobalRandom(t, seed)
 }
 
-// execute makes one run.
-func (s *Sweep) execute(r run.Config) *run.Result { return s.opt.Execute(r, s.deadline) }
+// execute makes one run, with crypto/rand seeded for it.
+func (s *Sweep) execute(t *testing.T, r run.Config) *run.Result {
+	t.Helper()
+	s.seedCrypto(t, r.Seed)
+	return s.opt.Execute(r, s.deadline)
+}
 
 // pass reports a run that passed.
 func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
@@ -139,8 +141,7 @@ func (s *Sweep) scheduleReplays(t *testing.T, r run.Config, full *run.Result, f 
 		return true
 	}
 	r.Replay, r.Silent = full.System.Schedule(), true
-	s.seedCrypto(t, r.Seed)
-	again := s.execute(r)
+	again := s.execute(t, r)
 	s.leakedGoroutine = again.System == nil
 	return again.Failure != nil && failure.Signature(again.Failure) == failure.Signature(f)
 }
@@ -163,8 +164,7 @@ func (s *Sweep) record(t *testing.T, r run.Config, x *run.Result) *run.Result {
 	case x.Failure.Kind == failure.KindLimit:
 		r.Limit = min(x.Begun, limitTrace) // the beginning shows what multiplies
 	}
-	s.seedCrypto(t, r.Seed)
-	full := s.execute(r)
+	full := s.execute(t, r)
 	switch {
 	case full.TimeoutReason != "" || x.Failure.Kind == failure.KindDeterminism || x.Failure.Kind == failure.KindLimit:
 	case hung:

@@ -128,7 +128,7 @@ func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 
 // runSchedule runs a schedule, and lists its alternatives.
 func (e *systematic) runSchedule(schedule *fault.Schedule) *run.Result {
-	x := e.execute(run.Config{Seed: searchSeed, Replay: schedule, Silent: true, Alternatives: &e.found})
+	x := e.opt.Execute(run.Config{Seed: searchSeed, Replay: schedule, Silent: true, Alternatives: &e.found}, e.deadline)
 	e.budget.searched += x.Work() + e.budget.perRun
 	e.enumerated++
 	e.timed = e.timed || e.found.Timed && e.found.Operations > 0
