@@ -35,7 +35,7 @@ type candidateReply struct {
 }
 
 // tryCandidate runs a candidate in a worker, and returns the reply.
-func (s *Sweep) tryCandidate(line string) []byte {
+func (s *Sweep) tryCandidate(line string) *candidateReply {
 	var request candidateRequest
 	if err := json.Unmarshal([]byte(line), &request); err != nil {
 		s.t.Fatal(err)
@@ -50,11 +50,7 @@ func (s *Sweep) tryCandidate(line string) []byte {
 			}
 		})
 	}
-	data, err := json.Marshal(reply)
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	return data
+	return reply
 }
 
 // shrinkWorkers are processes of this test binary that run candidates for the shrinker. They start
@@ -85,11 +81,6 @@ type shrinkWorker struct {
 
 // candidatesPerWorker lets a worker take a candidate while it runs one that nobody waits for.
 const candidatesPerWorker = 2
-
-func newShrinkWorkers(t *testing.T, count int, failing *fault.Schedule, hash [32]byte) *shrinkWorkers {
-	t.Helper()
-	return &shrinkWorkers{t: t, count: count, failing: failing, hash: hash, began: time.Now()}
-}
 
 // Count implements [shrinker.Workers].
 func (w *shrinkWorkers) Count() int { return w.count }

@@ -114,10 +114,7 @@ func (d *divergence) text() string {
 	stacks := d.stacks()
 	if len(stacks) > 0 {
 		b.WriteString("written by:\n")
-		for i, f := range stacks[0] {
-			if i == maxFrames {
-				break
-			}
+		for _, f := range stacks[0][:min(len(stacks[0]), maxFrames)] {
 			fmt.Fprintf(&b, "\t%s %s:%d\n", filepath.Base(f.Func), nearby(f.File), f.Line)
 		}
 	}

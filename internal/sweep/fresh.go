@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -84,8 +83,7 @@ func encodeTrace(w io.Writer, records iter.Seq[kernel.Record]) error {
 		}
 		trace = append(trace, r)
 	}
-	b := bufio.NewWriter(w)
-	return errors.Join(json.NewEncoder(b).Encode(trace), b.Flush())
+	return json.NewEncoder(w).Encode(trace)
 }
 
 func decodeTrace(r io.Reader) (trace []kernel.Record, err error) {

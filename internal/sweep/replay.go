@@ -32,15 +32,12 @@ func (s *Sweep) replayCommand(j job) string {
 	if j.search {
 		return s.test.Command(s.searchSettings(j)...)
 	}
-	if j.source == "" {
+	if j.source == "" || j.replay == nil {
 		return s.test.Command(env.Prefix + "SEED=" + j.run.String())
 	}
 	from, err := filepath.Abs(j.source)
 	if err != nil {
 		from = j.source
-	}
-	if j.replay == nil {
-		return s.test.Command(env.Prefix + "SEED=" + j.run.String())
 	}
 	if s.env.Replay != "" {
 		return s.test.Command(env.Prefix + "REPLAY=" + from)

@@ -8,6 +8,7 @@ import (
 	"testing/cryptotest"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/report"
 	"github.com/hmdsefi/faultline/internal/run"
 	"github.com/hmdsefi/faultline/internal/run/choice"
@@ -223,11 +224,5 @@ func replayed(s *fault.Schedule, x *run.Result) string {
 	if len(missed) == 0 {
 		return text
 	}
-	const most = 10
-	shown := missed[:min(len(missed), most)]
-	text += fmt.Sprintf("; %d did not apply: %s", len(missed), strings.Join(shown, ", "))
-	if len(missed) > most {
-		text += fmt.Sprintf(" and %d more", len(missed)-most)
-	}
-	return text
+	return fmt.Sprintf("%s; %d did not apply: %s", text, len(missed), human.List(missed, 10))
 }

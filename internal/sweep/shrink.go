@@ -1,6 +1,7 @@
 package sweep
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -34,7 +35,7 @@ func (s *Sweep) shrinkFailure(t *testing.T, r run.Config, x *run.Result, f *kern
 	from.Unrestricted, from.Budget, from.Deadline = s.opt.Unrestricted, s.opt.ShrinkBudget, s.deadline
 	from = from.For(x, f)
 	if n := s.width() - 1; n > 0 && s.mayRepeatTest(x) {
-		workers := newShrinkWorkers(s.t, n, from.Schedule, x.End.Hash)
+		workers := &shrinkWorkers{t: s.t, count: n, failing: from.Schedule, hash: x.End.Hash, began: time.Now()}
 		defer workers.close()
 		from.Workers = workers
 	}
@@ -156,9 +157,7 @@ func (s *Sweep) resumeShrink(t *testing.T, j job, r run.Config, full *run.Result
 	defer memory.KeepIn(j.resume.dir)()
 	small, note := s.shrinkFailure(t, r, full, f, shrinker.Config{Cache: memory, Start: j.resume.small})
 	if small == nil {
-		if note == "" {
-			note = "there is nothing to gain"
-		}
+		note = cmp.Or(note, "there is nothing to gain")
 		memory.Log(note)
 		t.Error("faultline: shrunk: " + note)
 		return

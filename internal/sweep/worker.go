@@ -43,6 +43,13 @@ type verdict struct {
 // until that ends. It stops early where it could not see further failures.
 func (s *Sweep) serve() {
 	out := os.Stdout // the code under test may replace it
+	answer := func(v any) {
+		data, err := json.Marshal(v)
+		if err != nil {
+			s.t.Fatal(err)
+		}
+		_, _ = fmt.Fprintf(out, "%s%s\n", verdictMark, data)
+	}
 	defer run.RelaxGC()()
 	_, _ = fmt.Fprintln(out, readyMark)
 	in := bufio.NewScanner(os.Stdin)
@@ -52,7 +59,7 @@ func (s *Sweep) serve() {
 			continue
 		}
 		if request, ok := strings.CutPrefix(in.Text(), candidateMark); ok {
-			_, _ = fmt.Fprintf(out, "%s%s\n", verdictMark, s.tryCandidate(request))
+			answer(s.tryCandidate(request))
 			continue
 		}
 		name, traceFile, _ := strings.Cut(in.Text(), " ")
@@ -68,11 +75,7 @@ func (s *Sweep) serve() {
 				s.t.Fatal(err)
 			}
 		})
-		data, err := json.Marshal(v)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		_, _ = fmt.Fprintf(out, "%s%s\n", verdictMark, data)
+		answer(v)
 	}
 }
 

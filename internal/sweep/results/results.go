@@ -1,7 +1,10 @@
 // Package results has the lines of the file that FAULTLINE_RESULTS names.
 package results
 
-import "os"
+import (
+	"cmp"
+	"os"
+)
 
 // Line is one line of the FAULTLINE_RESULTS file.
 type Line struct {
@@ -27,8 +30,5 @@ func Append(path string, data []byte) error {
 		return err
 	}
 	_, err = f.Write(data)
-	if closing := f.Close(); err == nil {
-		err = closing
-	}
-	return err
+	return cmp.Or(err, f.Close())
 }
