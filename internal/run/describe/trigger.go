@@ -1,6 +1,7 @@
 package describe
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -11,10 +12,7 @@ import (
 // message since 0.052772s".
 func describeTrigger(f *fault.Fault) string {
 	w := f.When
-	node := w.Node
-	if node == "" {
-		node = "a node"
-	}
+	node := cmp.Or(w.Node, "a node")
 	text := ""
 	switch {
 	case w.Op != "":

@@ -1,6 +1,7 @@
 package failure
 
 import (
+	"cmp"
 	"fmt"
 	"path"
 	"runtime"
@@ -98,18 +99,14 @@ func userFrame(stack string) string {
 	lines := strings.Split(stack, "\n")
 	for n, line := range lines {
 		line = strings.TrimSpace(line)
-		name, _, isCall := strings.Cut(line, "(")
-		if i := strings.LastIndex(line, "("); isCall && i > 0 {
-			name = line[:i]
-		}
+		arguments := strings.LastIndex(line, "(")
+		name := line[:max(arguments, 0)]
 		switch {
-		case !isCall, strings.HasPrefix(line, "goroutine "), strings.HasPrefix(line, "created by"),
+		case arguments < 0, strings.HasPrefix(line, "goroutine "), strings.HasPrefix(line, "created by"),
 			strings.HasPrefix(line, "runtime"), strings.HasPrefix(line, "panic("), strings.HasPrefix(line, "testing."):
 			continue
 		case std != "" && n+1 < len(lines) && strings.HasPrefix(strings.TrimSpace(lines[n+1]), std):
-			if first == "" {
-				first = name
-			}
+			first = cmp.Or(first, name)
 			continue
 		}
 		if rest, is := strings.CutPrefix(name, ours); is {

@@ -1,6 +1,7 @@
 package tracediff
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -144,9 +145,7 @@ const maxCauses = 3
 func causes(trace iter.Seq[kernel.Record], events []step, r kernel.Record) []string {
 	at := map[uint64]int{}
 	for cause := r.Cause; cause > 0 && len(at) < maxCauses; {
-		i, ok := slices.BinarySearchFunc(events, cause, func(s step, event uint64) int {
-			return int(min(max(int64(s.event)-int64(event), -1), 1))
-		})
+		i, ok := slices.BinarySearchFunc(events, cause, func(s step, event uint64) int { return cmp.Compare(s.event, event) })
 		at[cause] = len(at)
 		if !ok {
 			break // it left no record

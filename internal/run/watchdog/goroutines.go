@@ -12,17 +12,13 @@ import (
 )
 
 // errGoroutine says that a callback or proc has started a goroutine. Then parts of the system run
-// beside the simulation, and a run may pass because nothing of them is tested.
-type errGoroutine struct {
-	by    string // who started it
-	place string // go statement, and its file and line
-}
-
-func (e *errGoroutine) Error() string {
-	return fmt.Sprintf(`%s starts a goroutine, and what that does is not simulated
+// beside the simulation, and a run may pass because nothing of them is tested. by is who started it,
+// and place is the go statement with its file and line.
+func errGoroutine(by, place string) error {
+	return fmt.Errorf(`%s starts a goroutine, and what that does is not simulated
   started in %s
 run ordinary Go with World.GoServer or World.GoClient; in callbacks and procs use timers and Node.Go;
-if a library needs the goroutine and no node waits for it, set Options.AllowGoroutines`, e.by, e.place)
+if a library needs the goroutine and no node waits for it, set Options.AllowGoroutines`, by, place)
 }
 
 // Goroutines looks for goroutines that the simulated code starts. Those that end within their
@@ -89,7 +85,7 @@ func (g *Goroutines) more() bool { return createdGoroutines() > g.created }
 func (g *Goroutines) look(by string) {
 	for _, started := range g.started() {
 		if g.found == nil && !g.ofSetup[started.id] && g.outlives(started) {
-			g.found = &errGoroutine{by, started.place}
+			g.found = errGoroutine(by, started.place)
 			g.sim.Stop()
 		}
 	}
