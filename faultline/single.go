@@ -51,21 +51,14 @@ func (o Outcome) Story() ([]string, error) {
 // written, and the FAULTLINE_ variables do not count. Once does not seed crypto/rand; if the code
 // uses it, seed it first with testing/cryptotest. The error is a wrong option or setup.
 func Once(opt Options, seed uint64, setup func(w *World)) (Outcome, error) {
-	opt, err := opt.complete()
-	if err != nil {
-		return Outcome{}, err
-	}
-	defer run.RelaxGC()()
-	r := runConfig{Config: run.Config{Seed: seed, Goroutines: guard.InOnce, IdleHooks: guard.InOnce}, opt: opt, setup: setup}
-	x := r.execute(time.Time{})
-	return Outcome{World: x.world, Failure: x.Failure, Result: x.End, recipe: r}, x.SetupErr
+	return runSingle(opt, run.Config{Seed: seed, Goroutines: guard.InOnce, IdleHooks: guard.InOnce}, setup)
 }
 
 var errNoSchedule = errors.New("faultline: the schedule is nil; an Outcome has one if Record made the run and its last event has ended")
 
 // Record is [Once] that keeps the schedule of the run, in Outcome.Schedule.
 func Record(opt Options, seed uint64, setup func(w *World)) (Outcome, error) {
-	return runSingle(opt, runConfig{Config: run.Config{Seed: seed, Level: kernel.LevelFull}, setup: setup})
+	return runSingle(opt, run.Config{Seed: seed, Level: kernel.LevelFull}, setup)
 }
 
 // Replay is [Record] for a schedule and its seed. A nil schedule is an error.
@@ -75,19 +68,20 @@ func Replay(opt Options, s *fault.Schedule, setup func(w *World)) (Outcome, erro
 	if s == nil {
 		return Outcome{}, errNoSchedule
 	}
-	return runSingle(opt, runConfig{Config: run.Config{Seed: s.Seed, Level: kernel.LevelFull, Replay: s}, setup: setup})
+	return runSingle(opt, run.Config{Seed: s.Seed, Level: kernel.LevelFull, Replay: s}, setup)
 }
 
-func runSingle(opt Options, r runConfig) (Outcome, error) {
+// runSingle makes one run. Only a run with a full trace has a schedule.
+func runSingle(opt Options, c run.Config, setup func(w *World)) (Outcome, error) {
 	opt, err := opt.complete()
 	if err != nil {
 		return Outcome{}, err
 	}
 	defer run.RelaxGC()()
-	r.opt = opt
+	r := runConfig{Config: c, opt: opt, setup: setup}
 	x := r.execute(time.Time{})
 	out := Outcome{World: x.world, Failure: x.Failure, Result: x.End, recipe: r}
-	if x.System != nil {
+	if x.System != nil && c.Level == kernel.LevelFull {
 		out.Schedule = x.System.Schedule()
 		out.Schedule.Expect = report.Expectation(&x.Result, x.Failure)
 	}
