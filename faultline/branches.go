@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/gotest/env"
@@ -16,21 +17,13 @@ func (w *World) planBranches(faults []fault.Fault) ([]fault.Fault, error) {
 		if err != nil {
 			return nil, fmt.Errorf("from %v on: %w", at, err)
 		}
-		faults = keepFaults(faults, func(f fault.Fault) bool { return f.At < at })
-		for _, f := range keepFaults(planned, func(f fault.Fault) bool { return f.At >= at }) {
-			f.ID = seed + "/" + f.ID
-			faults = append(faults, f)
+		faults = slices.DeleteFunc(faults, func(f fault.Fault) bool { return f.At >= at })
+		for _, f := range planned {
+			if f.At >= at {
+				f.ID = seed + "/" + f.ID
+				faults = append(faults, f)
+			}
 		}
 	}
 	return faults, nil
-}
-
-func keepFaults(list []fault.Fault, keep func(fault.Fault) bool) []fault.Fault {
-	var out []fault.Fault
-	for _, f := range list {
-		if keep(f) {
-			out = append(out, f)
-		}
-	}
-	return out
 }

@@ -142,7 +142,7 @@ func (w *World) armFirstStart() {
 	crashes := slices.DeleteFunc(w.rules.Only(fault.Kill, fault.PowerLoss), func(r fault.Rule) bool { return len(r.Whens) > 0 })
 	switch draws, cold := w.sim.Stream("start-up"), len(crashes) > 0 && w.coldStart(); {
 	case w.replay != nil:
-		s.crash = keepFaults(w.replay.Faults, isStartupCrash)
+		s.crash = slices.DeleteFunc(slices.Clone(w.replay.Faults), func(f fault.Fault) bool { return !isStartupCrash(f) })
 	case cold:
 		rule := crashes[draws.Between(0, 0, int64(len(crashes)-1))]
 		s.crash = []fault.Fault{{ID: startupCrashID, Kind: rule.Kind, Target: rule.Target, For: 100 * time.Millisecond,

@@ -138,28 +138,18 @@ func (o Options) complete() (Options, error) {
 	case o.Timeout < 0:
 		return o, fmt.Errorf("faultline: Options.Timeout is %v; it must not be negative", o.Timeout)
 	}
-	if o.Duration == 0 {
-		o.Duration = defaultDuration
-	}
+	o.Duration = cmp.Or(o.Duration, defaultDuration)
 	if o.Duration > kernel.MaxTime.Sub(0) {
 		return o, fmt.Errorf("faultline: Options.Duration is %v; it must not be longer than 100 years", o.Duration)
 	}
 	if o.QuietFor >= o.Duration {
 		return o, fmt.Errorf("faultline: Options.QuietFor is %v; it must be shorter than Duration, which is %v", o.QuietFor, o.Duration)
 	}
-	if o.QuietFor == 0 {
-		o.QuietFor = o.Duration / 4
-	}
+	o.QuietFor = cmp.Or(o.QuietFor, o.Duration/4)
 	o.ReadyWithin, o.ColdStarts = cmp.Or(o.ReadyWithin, time.Minute), cmp.Or(o.ColdStarts, 20)
-	if o.MaxEvents == 0 {
-		o.MaxEvents = defaultMaxEvents
-	}
-	if o.ShrinkBudget == 0 {
-		o.ShrinkBudget = shrinker.DefaultBudget
-	}
-	if o.Timeout == 0 {
-		o.Timeout = defaultTimeout
-	}
+	o.MaxEvents = cmp.Or(o.MaxEvents, defaultMaxEvents)
+	o.ShrinkBudget = cmp.Or(o.ShrinkBudget, shrinker.DefaultBudget)
+	o.Timeout = cmp.Or(o.Timeout, defaultTimeout)
 	return o, nil
 }
 

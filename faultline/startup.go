@@ -223,7 +223,7 @@ func (w *World) postpone(end, assumed time.Duration) {
 	w.script = w.later(w.script, end)
 	if w.replay != nil {
 		replay := *w.replay
-		replay.Faults, replay.Choices = w.later(keepFaults(replay.Faults, func(f fault.Fault) bool { return !isStartupCrash(f) }), s.shift), w.laterOperations(replay.Choices)
+		replay.Faults, replay.Choices = w.later(slices.DeleteFunc(slices.Clone(replay.Faults), isStartupCrash), s.shift), w.laterOperations(replay.Choices)
 		w.replay = &replay
 	}
 }
