@@ -43,11 +43,6 @@ func withoutJitter(l simnet.Link) simnet.Link {
 	return l
 }
 
-// replayedChoice returns the value that the replayed schedule has for a choice; 0 if it has none.
-func (w *World) replayedChoice(point string) int64 {
-	return w.sim.ChoicePoint(point).SettleWithin(0, 0, 1)
-}
-
 // choices returns the choices that were not the default, in the order in which
 // they were made.
 func (w *World) choices() []kernel.Choice {

@@ -44,14 +44,7 @@ type programs struct {
 // GoServers adds count servers called n1, n2, … that run ordinary Go, see
 // [World.GoServer].
 func (w *World) GoServers(count int, main func(n *Node)) []*Node {
-	if count < 1 {
-		w.sim.Misuse(fmt.Errorf("faultline: GoServers(%d): the number of servers must be at least 1", count))
-	}
-	nodes := make([]*Node, 0, max(count, 0))
-	for i := range count {
-		nodes = append(nodes, w.GoServer(fmt.Sprintf("n%d", i+1), main))
-	}
-	return nodes
+	return w.numbered("GoServers", count, func(name string) *Node { return w.GoServer(name, main) })
 }
 
 // GoServer adds a server whose program is ordinary Go, written for production: each start of the
@@ -88,10 +81,7 @@ func (w *World) GoClient(name string, f func(c *Client)) *Node {
 // relies. With any other profile a new or renamed file is durable only after a sync of its
 // directory, as in POSIX.
 func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
-	if !w.before("CrashProfile") {
-		return
-	}
-	if !w.simulatePrograms() {
+	if !w.before("CrashProfile") || !w.simulatePrograms() {
 		return
 	}
 	for _, n := range nodes {

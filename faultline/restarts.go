@@ -116,19 +116,17 @@ func (r *restarts) check(n *Node) error {
 // describeLosses lists what a crash state has not kept, a line each.
 func describeLosses(s *simdisk.CrashState) string {
 	var b strings.Builder
-	left := 0
+	lost := 0
 	for _, f := range s.Fates() {
-		switch {
-		case f.Outcome == "kept":
-		case left < maxFilesShown:
+		if f.Outcome == "kept" {
+			continue
+		}
+		if lost++; lost <= maxFilesShown {
 			b.WriteString("\n  " + f.String())
-			left++
-		default:
-			left++
 		}
 	}
-	if left > maxFilesShown {
-		fmt.Fprintf(&b, "\n  … %d more", left-maxFilesShown)
+	if lost > maxFilesShown {
+		fmt.Fprintf(&b, "\n  … %d more", lost-maxFilesShown)
 	}
 	return b.String()
 }

@@ -13,10 +13,7 @@ import (
 // fails. Their process exits. Ordinary Go programs start again after a second, other nodes if
 // [World.Supervise] says so. Every other panic that nothing recovers fails the run.
 func (w *World) FailStop(deliberate func(n *Node, message string) bool) {
-	if !w.before("FailStop") {
-		return
-	}
-	if deliberate == nil {
+	if !w.before("FailStop") || deliberate == nil {
 		return
 	}
 	w.failStop = func(n *kernel.Node, message string) bool { return deliberate(w.node(n), message) }
