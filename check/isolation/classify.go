@@ -84,7 +84,7 @@ func (a *analysis) component(g *graph, c, nodes []int32, order Order, extra kind
 		if order != Plain && !a.adds(Kind{class.anomaly, order}) {
 			continue
 		}
-		kinds := class.first | class.rest | extra
+		kinds := class.rest | extra
 		if order == Realtime {
 			kinds |= session
 		}
@@ -94,7 +94,7 @@ func (a *analysis) component(g *graph, c, nodes []int32, order Order, extra kind
 				return
 			}
 		}
-		w := want{class.first, kinds &^ class.noRW(), extra, class.apart}
+		w := want{class.first, kinds, extra, class.apart}
 		if s := a.smallest(part, numbers, w); s != nil {
 			a.note(Kind{rename(class.anomaly, s, a), order}, s)
 			return
@@ -122,14 +122,6 @@ func (a *analysis) smallest(g *graph, nodes []int32, w want) []step {
 		}
 	}
 	return best
-}
-
-// noRW returns rw for a class whose cycles have it only once.
-func (c class) noRW() kind {
-	if c.anomaly == GSingle {
-		return rw
-	}
-	return 0
 }
 
 // sourceOf returns the node that an edge leaves.

@@ -177,9 +177,7 @@ func (b *builder) inferred(k int32, readers []int32) {
 			b.add(b.parsed.reads[i].txn, begin, rw, -1, -1)
 		}
 		for _, w := range b.unseen[k] {
-			if b.took(b.writes[w].txn) {
-				b.arcs = append(b.arcs, arc{begin, edge{to: b.writes[w].txn, a: -1, b: w, kind: passing}})
-			}
+			b.arcs = append(b.arcs, arc{begin, edge{to: b.writes[w].txn, a: -1, b: w, kind: passing}})
 		}
 	}
 }

@@ -131,24 +131,16 @@ func (g *graph) compact(kinds kind) [][]int32 {
 				index[v], low[v] = count, count
 				stack = append(stack, v)
 			}
-			deeper := false
-			for next[v] < g.head[v+1] {
-				e := &g.edges[next[v]]
-				if e.kind&kinds == 0 {
+			if next[v] < g.head[v+1] {
+				switch e := &g.edges[next[v]]; {
+				case e.kind&kinds == 0:
 					next[v]++
-					continue
-				}
-				if index[e.to] == 0 {
+				case index[e.to] == 0: // the edge comes up again after this call
 					calls = append(calls, e.to)
-					deeper = true
-					break
-				}
-				if low[e.to] != over {
+				default:
 					low[v] = min(low[v], low[e.to])
+					next[v]++
 				}
-				next[v]++
-			}
-			if deeper {
 				continue
 			}
 			calls = calls[:len(calls)-1]

@@ -92,7 +92,7 @@ func (a *analysis) refute(l Level, s *solver) {
 		}
 		for _, nodes := range g.components(kinds | passing) {
 			part := g.part(nodes, kinds|passing)
-			steps := a.smallest(part, nodes, want{c.first, (c.rest | session | rt) &^ c.noRW(), 0, c.apart})
+			steps := a.smallest(part, nodes, want{c.first, c.rest | session | rt, 0, c.apart})
 			if steps == nil {
 				continue
 			}

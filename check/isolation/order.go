@@ -43,18 +43,19 @@ func (p *parsed) orderGiven(k int32, values []any) error {
 			return nil
 		}
 		p.install(key, w)
-		if t := &p.txns[p.writes[w].txn]; t.state == open {
-			t.state = committed
-		}
 	}
 	key.orderOK = values != nil
 	return nil
 }
 
-// install puts a version at the end of the order of its key.
+// install puts a version at the end of the order of its key. Its transaction has taken effect, unless
+// it is known to have failed.
 func (p *parsed) install(key *key, w int32) {
 	key.order = append(key.order, w)
 	p.writes[w].place = int32(len(key.order))
+	if t := &p.txns[p.writes[w].txn]; t.state == open {
+		t.state = committed
+	}
 }
 
 func (p *parsed) orderList(k int32) {
@@ -82,10 +83,6 @@ func (p *parsed) orderList(k int32) {
 			return
 		}
 		p.install(key, w)
-		t := &p.txns[p.writes[w].txn]
-		if t.state == open {
-			t.state = committed
-		}
 	}
 }
 
