@@ -61,16 +61,8 @@ func (s *solver) layout() *graph {
 // cycle.
 func (c *clocks) sort() bool {
 	n := c.graph.nodes()
-	before := make([]int32, n)
-	for _, e := range c.graph.edges {
-		before[e.to]++
-	}
-	c.topological = make([]int32, 0, n)
-	for v := range int32(n) {
-		if before[v] == 0 {
-			c.topological = append(c.topological, v)
-		}
-	}
+	before, roots := c.graph.incoming()
+	c.topological = append(make([]int32, 0, n), roots...)
 	for i := 0; i < len(c.topological); i++ {
 		for _, e := range c.graph.out(c.topological[i]) {
 			if before[e.to]--; before[e.to] == 0 {
@@ -85,10 +77,7 @@ func (c *clocks) sort() bool {
 // the clocks take too much memory.
 func (s *solver) arrange() bool {
 	c := &s.clocks
-	c.chain, c.place = make([]int32, len(s.txns)), make([]int32, len(s.txns))
-	for t := range c.chain {
-		c.chain[t] = -1
-	}
+	c.chain, c.place = slices.Repeat([]int32{-1}, len(s.txns)), make([]int32, len(s.txns))
 	if s.order == Realtime {
 		s.chainByTime()
 	} else {

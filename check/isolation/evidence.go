@@ -40,10 +40,7 @@ func (s *solver) evidence(v, w int32) string {
 func (s *solver) path(x, y int32, arcs []arc) string {
 	s.arcs = arcs
 	g := s.layout()
-	from := make([]int32, g.nodes())
-	for i := range from {
-		from[i] = -1
-	}
+	from := slices.Repeat([]int32{-1}, g.nodes())
 	from[x] = x
 	for queue := []int32{x}; len(queue) > 0 && from[s.commit(y)] < 0; queue = queue[1:] {
 		for _, e := range g.out(queue[0]) {

@@ -61,6 +61,20 @@ func (g *graph) nodes() int { return len(g.head) - 1 }
 
 func (g *graph) out(n int32) []edge { return g.edges[g.head[n]:g.head[n+1]] }
 
+// incoming returns how many edges lead to each node, and the nodes that have none.
+func (g *graph) incoming() (counts, roots []int32) {
+	counts = make([]int32, g.nodes())
+	for _, e := range g.edges {
+		counts[e.to]++
+	}
+	for n, edges := range counts {
+		if edges == 0 {
+			roots = append(roots, int32(n))
+		}
+	}
+	return counts, roots
+}
+
 // smallGraph is up to how many nodes gograph finds the components. Beyond, the
 // compact search below is used: of 10,000 nodes and 40,000 edges it takes 1.3 ms
 // and 0.4 MB, where gograph takes 540 ms and 12 MB (BenchmarkComponents).

@@ -88,7 +88,7 @@ func (s *solver) replayed() *replay {
 
 func (s *solver) newReplay() *replay {
 	r := &replay{solver: s, keys: make([]replayed, len(s.keys)), readers: make([]int32, len(s.writes)),
-		reads: make([][]int32, len(s.txns)), deadline: make([]history.Point, len(s.txns)), before: make([]int32, s.clocks.graph.nodes())}
+		reads: make([][]int32, len(s.txns)), deadline: make([]history.Point, len(s.txns))}
 	for k := range r.keys {
 		r.keys[k] = replayed{now: -1, holder: -1, waiting: urgent{compare: r.compare}}
 	}
@@ -111,14 +111,8 @@ func (s *solver) newReplay() *replay {
 			r.deadline[by] = r.deadline[x.txn]
 		}
 	}
-	for _, e := range s.clocks.graph.edges {
-		r.before[e.to]++
-	}
-	for n, edges := range r.before {
-		if edges == 0 {
-			heap.Push(&r.ready, int32(n))
-		}
-	}
+	r.before, r.ready.nodes = s.clocks.graph.incoming()
+	heap.Init(&r.ready)
 	return r
 }
 
@@ -270,10 +264,7 @@ func (s *solver) open(v, w int32) bool {
 // anyOpen returns two versions of a key that may be in either order; done if
 // there are none.
 func (s *solver) anyOpen() (v, w int32, done bool) {
-	last := make([]int32, len(s.keys))
-	for k := range last {
-		last[k] = -1
-	}
+	last := slices.Repeat([]int32{-1}, len(s.keys))
 	for _, n := range s.clocks.topological {
 		t := s.txnOf(n)
 		if t < 0 || n != s.commit(t) {
@@ -316,10 +307,7 @@ func (s *solver) guess() (v, w int32, done bool) {
 // byReturn sorts the nodes by their return, as far as the edges allow it.
 func (s *solver) byReturn() []int32 {
 	g := s.clocks.graph
-	before := make([]int32, g.nodes())
-	for _, e := range g.edges {
-		before[e.to]++
-	}
+	before, roots := g.incoming()
 	ready := urgent{compare: func(x, y int32) int {
 		t, u := s.txnOf(x), s.txnOf(y)
 		if t < 0 || u < 0 {
@@ -327,10 +315,8 @@ func (s *solver) byReturn() []int32 {
 		}
 		return cmp.Or(comparePoints(returned(s.txns[t].op), returned(s.txns[u].op)), cmp.Compare(x, y))
 	}}
-	for n, edges := range before {
-		if edges == 0 {
-			heap.Push(&ready, int32(n))
-		}
+	for _, n := range roots {
+		heap.Push(&ready, n)
 	}
 	out := make([]int32, 0, g.nodes())
 	for ready.Len() > 0 {
