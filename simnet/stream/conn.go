@@ -146,7 +146,12 @@ func (c *Conn) now() kernel.Time { return c.host.node.Sim().Now() }
 // alive reports whether the program of this end still runs.
 func (c *Conn) alive() bool { return c.host.alive() && c.host.node.Boot() == c.boot }
 
-func (c *Conn) read(b []byte) (int, error) {
+// Read reads what is there, without waiting: up to len(b) bytes, often fewer. It
+// returns [io.EOF] after the last byte of a direction that has ended,
+// [WouldBlock] when nothing is there, [DeadlineExceeded], and how the connection
+// failed. Where one read ends and the next begins says nothing about how the bytes
+// were written: it can be at any byte.
+func (c *Conn) Read(b []byte) (int, error) {
 	switch {
 	case !c.alive() || c.closed:
 		return 0, Closed
@@ -171,7 +176,10 @@ func (c *Conn) read(b []byte) (int, error) {
 // minSendMemory is how many bytes a send buffer grows at least, so that short writes share an allocation.
 const minSendMemory = 1024
 
-func (c *Conn) write(b []byte) (int, error) {
+// Write hands over as much of b as there is room for, without waiting; it is not
+// an error to take less. It returns [WouldBlock] when there is no room,
+// [DeadlineExceeded], and how the connection failed.
+func (c *Conn) Write(b []byte) (int, error) {
 	switch {
 	case !c.alive() || c.closed || c.out.ends:
 		return 0, Closed
@@ -196,7 +204,8 @@ func (c *Conn) write(b []byte) (int, error) {
 	return n, nil
 }
 
-func (c *Conn) closeWrite() error {
+// CloseWrite ends what this end writes. The error is how the connection failed.
+func (c *Conn) CloseWrite() error {
 	switch {
 	case !c.alive() || c.closed:
 		return Closed
@@ -211,7 +220,9 @@ func (c *Conn) closeWrite() error {
 	return nil
 }
 
-func (c *Conn) close() {
+// Close ends both directions, after what was written. Reads and writes that wait
+// return [Closed]. Closing again does nothing.
+func (c *Conn) Close() {
 	if c.closed || !c.alive() {
 		return
 	}

@@ -103,19 +103,6 @@ func (h *Host) listenerFor(service, from, origin string) *Listener {
 	return h.listener(service)
 }
 
-func (h *Host) unlisten(l *Listener) {
-	if l.closed || h.node.Sim().Unwinding() {
-		return
-	}
-	l.closed = true
-	h.listeners = slices.DeleteFunc(h.listeners, func(o *Listener) bool { return o == l })
-	for _, c := range l.queue {
-		c.abort(Closed, byListener)
-	}
-	l.queue = nil
-	l.wake()
-}
-
 func (l *Listener) wake() {
 	for _, g := range l.waiters {
 		g.Set()

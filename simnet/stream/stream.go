@@ -3,6 +3,7 @@ package stream
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -228,7 +229,19 @@ func (l *Listener) AcceptWait(p *kernel.Proc) (*Conn, error) {
 }
 
 // Close ends the listener. Connections that nobody has taken are reset.
-func (l *Listener) Close() { l.host.unlisten(l) }
+func (l *Listener) Close() {
+	h := l.host
+	if l.closed || h.node.Sim().Unwinding() {
+		return
+	}
+	l.closed = true
+	h.listeners = slices.DeleteFunc(h.listeners, func(o *Listener) bool { return o == l })
+	for _, c := range l.queue {
+		c.abort(Closed, byListener)
+	}
+	l.queue = nil
+	l.wake()
+}
 
 // OnReady sets the function that is called, in an event of its own, whenever
 // more can be read or written than before, a deadline has passed, or the connection
@@ -239,22 +252,10 @@ func (c *Conn) OnReady(f func()) {
 	c.notify()
 }
 
-// Read reads what is there, without waiting: up to len(b) bytes, often fewer. It
-// returns [io.EOF] after the last byte of a direction that has ended,
-// [WouldBlock] when nothing is there, [DeadlineExceeded], and how the connection
-// failed. Where one read ends and the next begins says nothing about how the bytes
-// were written: it can be at any byte.
-func (c *Conn) Read(b []byte) (int, error) { return c.read(b) }
-
-// Write hands over as much of b as there is room for, without waiting; it is not
-// an error to take less. It returns [WouldBlock] when there is no room,
-// [DeadlineExceeded], and how the connection failed.
-func (c *Conn) Write(b []byte) (int, error) { return c.write(b) }
-
 // ReadWait is Read for a proc, which waits until something is there.
 func (c *Conn) ReadWait(p *kernel.Proc, b []byte) (int, error) {
 	for {
-		n, err := c.read(b)
+		n, err := c.Read(b)
 		if err != WouldBlock {
 			return n, err
 		}
@@ -269,7 +270,7 @@ func (c *Conn) ReadWait(p *kernel.Proc, b []byte) (int, error) {
 func (c *Conn) WriteWait(p *kernel.Proc, b []byte) (int, error) {
 	done := 0
 	for done < len(b) {
-		n, err := c.write(b[done:])
+		n, err := c.Write(b[done:])
 		done += n
 		switch {
 		case err == WouldBlock && !c.wait(p):
@@ -280,13 +281,6 @@ func (c *Conn) WriteWait(p *kernel.Proc, b []byte) (int, error) {
 	}
 	return done, nil
 }
-
-// CloseWrite ends what this end writes. The error is how the connection failed.
-func (c *Conn) CloseWrite() error { return c.closeWrite() }
-
-// Close ends both directions, after what was written. Reads and writes that wait
-// return [Closed]. Closing again does nothing.
-func (c *Conn) Close() { c.close() }
 
 // Reset ends the connection at once, for both ends.
 func (c *Conn) Reset() {
