@@ -1,6 +1,7 @@
 package simnet
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 	"time"
@@ -138,11 +139,9 @@ func (l Link) withDefaults() Link {
 	if l.Latency == 0 && l.Jitter == 0 {
 		l.Latency, l.Jitter = DefaultLatency, DefaultJitter
 	}
-	for _, d := range []*time.Duration{&l.LongDelay, &l.TailLatency, &l.LateBy} {
-		if *d == 0 {
-			*d = DefaultLongDelay
-		}
-	}
+	l.LongDelay = cmp.Or(l.LongDelay, DefaultLongDelay)
+	l.TailLatency = cmp.Or(l.TailLatency, DefaultLongDelay)
+	l.LateBy = cmp.Or(l.LateBy, DefaultLongDelay)
 	return l
 }
 

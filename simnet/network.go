@@ -72,6 +72,7 @@ func New(sim *kernel.Sim, cfg Config) (*Network, error) {
 		replaying: sim.ChoicePoint("net").Replaying(),
 		link:      cfg.Link.withDefaults(),
 		own:       map[pair]Link{},
+		extra:     map[pair]time.Duration{},
 		ports:     map[string]*Port{},
 		version:   1,
 	}

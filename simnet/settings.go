@@ -107,9 +107,6 @@ func (n *Network) SetExtra(from, to string, extra time.Duration) error {
 		return nil
 	}
 	f, t := n.ports[from], n.ports[to]
-	if n.extra == nil {
-		n.extra = map[pair]time.Duration{}
-	}
 	n.extra[pair{f.index, t.index}] = extra
 	n.version++
 	n.sim.Emit(n.syms.link).Sym(n.syms.from, f.sym).Sym(n.syms.to, t.sym).Str(n.syms.what, "extra="+extra.String()).Done()
@@ -129,18 +126,14 @@ func (n *Network) DrainBy(at kernel.Time) {
 // setting returns what a link without effects does.
 func (n *Network) setting(p pair) Link {
 	l := n.baseLink(p)
-	if len(n.extra) > 0 {
-		l.Latency = min(l.Latency+n.extra[p], MaxDelay)
-	}
+	l.Latency = min(l.Latency+n.extra[p], MaxDelay)
 	return l
 }
 
 // baseLink is the setting without what SetExtra adds.
 func (n *Network) baseLink(p pair) Link {
-	if len(n.own) > 0 {
-		if l, ok := n.own[p]; ok {
-			return l
-		}
+	if l, ok := n.own[p]; ok {
+		return l
 	}
 	l := n.link
 	if n.geography != nil {

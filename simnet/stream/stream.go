@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -48,7 +49,6 @@ const (
 
 // Streams are the connections of one network.
 type Streams struct {
-	net   *simnet.Network
 	cfg   Config
 	given Config // cfg without the defaults
 	hosts []*Host
@@ -67,21 +67,12 @@ func New(net *simnet.Network, cfg Config) (*Streams, error) {
 		return nil, fmt.Errorf("stream: Config is %+v; no field may be negative", cfg)
 	}
 	given := cfg
-	for _, f := range []struct {
-		field *int
-		value int
-	}{{&cfg.Segment, 1400}, {&cfg.Buffer, 65536}, {&cfg.Backlog, 16}} {
-		if *f.field == 0 {
-			*f.field = f.value
-		}
-	}
-	if cfg.Retransmit == 0 {
-		cfg.Retransmit = 200 * time.Millisecond
-	}
-	if cfg.Timeout == 0 {
-		cfg.Timeout = time.Minute
-	}
-	return &Streams{net: net, cfg: cfg, given: given, of: map[string]*Host{}}, nil
+	cfg.Segment = cmp.Or(cfg.Segment, 1400)
+	cfg.Buffer = cmp.Or(cfg.Buffer, 65536)
+	cfg.Backlog = cmp.Or(cfg.Backlog, 16)
+	cfg.Retransmit = cmp.Or(cfg.Retransmit, 200*time.Millisecond)
+	cfg.Timeout = cmp.Or(cfg.Timeout, time.Minute)
+	return &Streams{cfg: cfg, given: given, of: map[string]*Host{}}, nil
 }
 
 // Attach gives a machine streams, for the whole run. The error says when its

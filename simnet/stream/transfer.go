@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -239,15 +240,7 @@ func (c *Conn) store(s *segment) {
 		c.join(s) // as nearly always
 		return
 	}
-	at, _ := slices.BinarySearchFunc(in.early, s.Seq, func(e *segment, seq uint64) int {
-		switch {
-		case e.Seq < seq:
-			return -1
-		case e.Seq > seq:
-			return 1
-		}
-		return 0
-	})
+	at, _ := slices.BinarySearchFunc(in.early, s.Seq, func(e *segment, seq uint64) int { return cmp.Compare(e.Seq, seq) })
 	in.early = slices.Insert(in.early, at, s)
 	for len(in.early) > 0 && in.early[0].Seq <= in.next {
 		e := in.early[0]
