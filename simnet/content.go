@@ -3,7 +3,8 @@ package simnet
 import (
 	"fmt"
 	"reflect"
-	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/simnet/internal/exchange"
 )
 
 // MaxContent is how many bytes of a message's content are kept, see
@@ -16,15 +17,7 @@ const contentKey = "content"
 // contentOf returns what is in a message, up to [MaxContent] bytes in whole
 // characters.
 func contentOf(msg any) string {
-	s := fmt.Sprintf("%+v", msg)
-	if len(s) <= MaxContent {
-		return s
-	}
-	end := MaxContent
-	for end > 0 && !utf8.RuneStart(s[end]) {
-		end--
-	}
-	return s[:end] + "…"
+	return exchange.Shorten(fmt.Sprintf("%+v", msg), MaxContent)
 }
 
 // readable reports whether package fmt writes a message of a type as the same

@@ -60,17 +60,17 @@ func (c *copier) copy(v reflect.Value) reflect.Value {
 	return out
 }
 
+// into sets out to a deep copy of v.
 func (c *copier) into(out, v reflect.Value) {
+	out.Set(v)
 	switch v.Kind() {
 	case reflect.Struct:
-		out.Set(v)
 		for i := range v.NumField() {
 			if f := v.Type().Field(i); !digest.Skipped(v.Type(), f) {
 				c.into(settable(out.Field(i)), settable(out.Field(i)))
 			}
 		}
 	case reflect.Array:
-		out.Set(v)
 		for i := range v.Len() {
 			c.into(out.Index(i), out.Index(i))
 		}
@@ -79,21 +79,17 @@ func (c *copier) into(out, v reflect.Value) {
 	case reflect.Pointer:
 		c.pointer(out, v)
 	case reflect.Interface:
-		out.Set(v)
 		if !v.IsNil() { // what it holds cannot be set in place
 			c.boxes = append(c.boxes, box{out, c.copy(v.Elem())})
 		}
-	case reflect.Map, reflect.Func, reflect.Chan, reflect.UnsafePointer:
-		out.Set(v)
+	case reflect.Map, reflect.Func, reflect.Chan, reflect.UnsafePointer: // they stay shared
 	default:
-		out.Set(v)
 		c.leaf(out)
 	}
 }
 
 func (c *copier) slice(out, v reflect.Value) {
 	if v.IsNil() {
-		out.SetZero()
 		return
 	}
 	made := reflect.MakeSlice(v.Type(), v.Len(), v.Len())
@@ -105,7 +101,6 @@ func (c *copier) slice(out, v reflect.Value) {
 
 func (c *copier) pointer(out, v reflect.Value) {
 	if v.IsNil() {
-		out.SetZero()
 		return
 	}
 	at := pointer{uintptr(v.UnsafePointer()), v.Type()} //faultline:allow address it is only looked up

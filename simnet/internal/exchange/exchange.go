@@ -88,7 +88,7 @@ func request(b []byte) string {
 		}
 		line, _, _ := bytes.Cut(b, []byte("\r\n"))
 		if path, version, whole := bytes.Cut(line[len(m):], []byte(" ")); whole && bytes.HasPrefix(version, []byte("HTTP/1.")) || len(b) > MaxText && !whole {
-			return shorten(string(m) + string(path))
+			return Shorten(string(m)+string(path), MaxText)
 		}
 	}
 	return ""
@@ -101,15 +101,15 @@ func response(b []byte) string {
 	if !whole || !bytes.HasPrefix(version, []byte("HTTP/1.")) {
 		return ""
 	}
-	return shorten(string(bytes.TrimSpace(status)))
+	return Shorten(string(bytes.TrimSpace(status)), MaxText)
 }
 
-// shorten cuts a text to MaxText bytes, in whole characters.
-func shorten(s string) string {
-	if len(s) <= MaxText {
+// Shorten cuts a text to most bytes, in whole characters, and marks the cut with "…".
+func Shorten(s string, most int) string {
+	if len(s) <= most {
 		return s
 	}
-	end := MaxText
+	end := most
 	for end > 0 && !utf8.RuneStart(s[end]) {
 		end--
 	}

@@ -117,13 +117,13 @@ func (m *message) request() string {
 	if m.fields[":method"] == "" {
 		return ""
 	}
-	return shorten(m.fields[":method"] + " " + m.fields[":path"])
+	return Shorten(m.fields[":method"]+" "+m.fields[":path"], MaxText)
 }
 
 // status returns the status of a response. That of gRPC comes last; until then there is none.
 func (m *message) status() string {
 	if status := m.fields["grpc-status"]; status != "" {
-		return shorten(strings.TrimSpace("gRPC status " + status + " " + m.fields["grpc-message"]))
+		return Shorten(strings.TrimSpace("gRPC status "+status+" "+m.fields["grpc-message"]), MaxText)
 	}
 	if strings.HasPrefix(m.fields["content-type"], "application/grpc") {
 		return ""
