@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
@@ -76,10 +77,7 @@ func (s *Sim) failExit(stack []byte, n *Node) {
 
 func (s *Sim) failStack(kind, message string, stack []byte, n *Node) {
 	s.trace.abandon()
-	f := Failure{Kind: kind, Check: kind, Message: message, Stack: string(stack)}
-	if name := s.checking(); name != "" {
-		f.Check = name
-	}
+	f := Failure{Kind: kind, Check: cmp.Or(s.checking(), kind), Message: message, Stack: string(stack)}
 	if n != nil {
 		f.Node = n.name
 	}

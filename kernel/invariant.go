@@ -3,6 +3,7 @@ package kernel
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // HoldsUntil is returned by an invariant that holds and cannot fail before the given time.
@@ -39,23 +40,20 @@ func (s *Sim) Invariant(name string, check func(n *Node) error, nodes ...*Node) 
 	if s.refuse("invariant", nil) {
 		return
 	}
-	if name == "" {
-		s.Misuse(fmt.Errorf("kernel: an invariant has an empty name; give each check one"))
-		return
+	err := CheckName(name)
+	switch {
+	case name == "":
+		err = errors.New("kernel: an invariant has an empty name; give each check one")
+	case err != nil:
+		err = fmt.Errorf("kernel: an invariant cannot be called %q: %w", name, err)
+	case check == nil:
+		err = fmt.Errorf("kernel: the invariant %q has no check", name)
+	case slices.ContainsFunc(s.invariants, func(v *invariant) bool { return v.name == name }):
+		err = fmt.Errorf("kernel: two invariants are called %q; names must be unique", name)
 	}
-	if err := CheckName(name); err != nil {
-		s.Misuse(fmt.Errorf("kernel: an invariant cannot be called %q: %w", name, err))
+	if err != nil {
+		s.Misuse(err)
 		return
-	}
-	if check == nil {
-		s.Misuse(fmt.Errorf("kernel: the invariant %q has no check", name))
-		return
-	}
-	for _, v := range s.invariants {
-		if v.name == name {
-			s.Misuse(fmt.Errorf("kernel: two invariants are called %q; names must be unique", name))
-			return
-		}
 	}
 	v := &invariant{name: name, check: check}
 	if len(nodes) > 0 {
@@ -111,8 +109,8 @@ func (s *Sim) judge(n *Node) {
 		if err == nil {
 			continue
 		}
-		var until HoldsUntil
-		if !errors.As(err, &until) {
+		until, holds := errors.AsType[HoldsUntil](err)
+		if !holds {
 			s.Fail(Failure{Kind: KindInvariant, Check: v.name, Message: err.Error()})
 			break
 		}

@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"errors"
+	"slices"
 	"time"
 )
 
@@ -93,12 +94,7 @@ func (l *waitLine) waitTimeout(p *Proc, d time.Duration) bool {
 	if p.WaitTimeout(&at.turn, d) {
 		return true
 	}
-	for i, other := range l.places {
-		if other == at {
-			l.places = append(l.places[:i], l.places[i+1:]...)
-			break
-		}
-	}
+	l.places = slices.DeleteFunc(l.places, func(other *place) bool { return other == at })
 	return false
 }
 

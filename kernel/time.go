@@ -1,6 +1,7 @@
 package kernel
 
 import (
+	"bytes"
 	"math"
 	"strconv"
 	"time"
@@ -51,10 +52,7 @@ func (t Time) String() string {
 	}
 	b = strconv.AppendUint(b, ns/1e9, 10)
 	if frac := ns % 1e9; frac != 0 {
-		digits := strconv.AppendUint(nil, 1e9+frac, 10)[1:]
-		for digits[len(digits)-1] == '0' {
-			digits = digits[:len(digits)-1]
-		}
+		digits := bytes.TrimRight(strconv.AppendUint(nil, 1e9+frac, 10)[1:], "0")
 		b = append(append(b, '.'), digits...)
 	}
 	return string(append(b, 's'))
