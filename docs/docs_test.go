@@ -165,7 +165,7 @@ func TestEnvironmentTable(t *testing.T) {
 		if lit, ok := n.(*ast.CompositeLit); ok && len(lit.Elts) == 3 {
 			name, nameOK := text(lit.Elts[0])
 			takes, takesOK := text(lit.Elts[1])
-			if _, apply := lit.Elts[2].(*ast.FuncLit); nameOK && takesOK && apply {
+			if nameOK && takesOK {
 				want = append(want, "FAULTLINE_"+name+": "+takes)
 			}
 		}

@@ -2,6 +2,7 @@
 package env
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"slices"
@@ -53,7 +54,7 @@ type Settings struct {
 type variable struct {
 	name  string
 	takes string
-	apply func(e *Settings, value string) error
+	apply func(value string) error
 }
 
 // Prefix begins the names of all variables.
@@ -81,58 +82,25 @@ func Environ() []string {
 // Names returns the full names of all variables.
 func Names() []string {
 	var names []string
-	for _, s := range variables() {
+	for _, s := range new(Settings).variables() {
 		names = append(names, Prefix+s.name)
 	}
 	return names
 }
 
-func variables() []variable {
-	return append([]variable{
-		{"SEED", "a seed", func(e *Settings, v string) error {
-			only, err := artifact.ParseRun(v)
-			e.Run = &only
-			return err
-		}},
-		{"SEEDS", "a number of seeds from 1 to 100000000", func(e *Settings, v string) (err error) {
-			e.Seeds, err = strconv.Atoi(v)
-			if err == nil && (e.Seeds < 1 || e.Seeds > MaxSeeds) {
-				err = fmt.Errorf("out of range")
-			}
-			return err
-		}},
-		{"FOR", "a positive duration such as 10m", func(e *Settings, v string) (err error) {
-			e.SweepTime, err = time.ParseDuration(v)
-			if err == nil && e.SweepTime <= 0 {
-				err = fmt.Errorf("not positive")
-			}
-			return err
-		}},
-		{"SEED_LIST", "seeds separated by commas, or @file", func(e *Settings, v string) (err error) {
-			e.SeedList, err = ParseSeedList(v)
-			return err
-		}},
-		{"BASE_SEED", "a seed other than 0", func(e *Settings, v string) (err error) {
-			e.BaseSeed, err = parseBaseSeed(v)
-			return err
-		}},
-		{"EXPLORE", "1 or 0", func(e *Settings, v string) (err error) {
-			e.Explore, err = parseSwitch(v)
-			return err
-		}},
-		{"SCHEDULE", "the path of a schedule.json", func(e *Settings, v string) error {
-			e.Schedule = v
-			return nil
-		}},
-		{"REPLAY", "the path of an artifact directory", func(e *Settings, v string) error {
-			e.Replay = v
-			return nil
-		}},
-		{"ARTIFACTS", "a directory, or off", func(e *Settings, v string) error {
-			e.Artifacts = v
-			return nil
-		}},
-		{"CHECK_DETERMINISM", "1 or 0", func(e *Settings, v string) error {
+// variables returns all variables. They store their values in e.
+func (e *Settings) variables() []variable {
+	return []variable{
+		{"SEED", "a seed", optional(&e.Run, artifact.ParseRun)},
+		{"SEEDS", "a number of seeds from 1 to 100000000", into(&e.Seeds, within(strconv.Atoi, 1, MaxSeeds))},
+		{"FOR", "a positive duration such as 10m", into(&e.SweepTime, parsePositive)},
+		{"SEED_LIST", "seeds separated by commas, or @file", into(&e.SeedList, ParseSeedList)},
+		{"BASE_SEED", "a seed other than 0", into(&e.BaseSeed, parseBaseSeed)},
+		{"EXPLORE", "1 or 0", into(&e.Explore, parseSwitch)},
+		{"SCHEDULE", "the path of a schedule.json", into(&e.Schedule, anyText)},
+		{"REPLAY", "the path of an artifact directory", into(&e.Replay, anyText)},
+		{"ARTIFACTS", "a directory, or off", into(&e.Artifacts, anyText)},
+		{"CHECK_DETERMINISM", "1 or 0", func(v string) error {
 			all, err := parseSwitch(v)
 			e.Rerun = RerunNone
 			if all {
@@ -140,63 +108,34 @@ func variables() []variable {
 			}
 			return err
 		}},
-		{"TRACE", "hash or full", func(e *Settings, v string) error {
+		{"TRACE", "hash or full", func(v string) error {
 			e.FullTrace = v == "full"
 			if v != "full" && v != "hash" {
 				return fmt.Errorf("neither")
 			}
 			return nil
 		}},
-		{"RESULTS", "the path of a file to append one JSON line per seed to", func(e *Settings, v string) error {
-			e.Results = v
-			return nil
-		}},
-		{"COVERAGE", "the path of a file to append JSON lines to", func(e *Settings, v string) error {
-			e.Coverage = v
-			return nil
-		}},
-		{"COVERAGE_MERGE", "the paths of such files, separated by commas", func(e *Settings, v string) error {
+		{"RESULTS", "the path of a file to append one JSON line per seed to", into(&e.Results, anyText)},
+		{"COVERAGE", "the path of a file to append JSON lines to", into(&e.Coverage, anyText)},
+		{"COVERAGE_MERGE", "the paths of such files, separated by commas", func(v string) error {
 			if strings.Trim(v, ", ") == "" {
 				return fmt.Errorf("no path in it")
 			}
 			e.CoverageMerge = v
 			return nil
 		}},
-		{"CACHE", "a directory for test binaries", func(*Settings, string) error {
-			return nil // package testbinary reads it
-		}},
-		{"TIMEOUT", "a positive duration such as 30s", func(e *Settings, v string) (err error) {
-			e.Timeout, err = time.ParseDuration(v)
-			if err == nil && e.Timeout <= 0 {
-				err = fmt.Errorf("not positive")
-			}
-			return err
-		}},
-	}, effortVariables()...)
-}
-
-// effortVariables are about how much is run, and where.
-func effortVariables() []variable {
-	return []variable{
-		{"SHRINK", "off, or a positive duration such as 30s", func(e *Settings, v string) (err error) {
+		{"CACHE", "a directory for test binaries", forTestBinary},
+		{"TIMEOUT", "a positive duration such as 30s", into(&e.Timeout, parsePositive)},
+		{"SHRINK", "off, or a positive duration such as 30s", func(v string) (err error) {
 			if v == "off" {
 				e.Shrink = -1
 				return nil
 			}
-			e.Shrink, err = time.ParseDuration(v)
-			if err == nil && e.Shrink <= 0 {
-				err = fmt.Errorf("not positive")
-			}
+			e.Shrink, err = parsePositive(v)
 			return err
 		}},
-		{"BUDGET", "a duration from 1ms to 1000h, such as 1m", func(e *Settings, v string) (err error) {
-			e.Budget, err = time.ParseDuration(v)
-			if err == nil && (e.Budget < time.Millisecond || e.Budget > 1000*time.Hour) {
-				err = fmt.Errorf("out of range")
-			}
-			return err
-		}},
-		{"PREEMPTIONS", "0 or a positive number", func(e *Settings, v string) error {
+		{"BUDGET", "a duration from 1ms to 1000h, such as 1m", into(&e.Budget, within(time.ParseDuration, time.Millisecond, 1000*time.Hour))},
+		{"PREEMPTIONS", "0 or a positive number", func(v string) error {
 			bound, err := strconv.Atoi(v)
 			if err == nil && bound < 0 {
 				err = fmt.Errorf("negative")
@@ -204,63 +143,77 @@ func effortVariables() []variable {
 			e.Preemptions = &bound
 			return err
 		}},
-		{"PROGRAMS", "required or optional", func(_ *Settings, v string) error {
+		{"PROGRAMS", "required or optional", func(v string) error {
 			if v != ProgramsRequired && v != ProgramsOptional { // ContinueSimulated reads it
 				return fmt.Errorf("unknown")
 			}
 			return nil
 		}},
-		{"LAUNCHER", "off, container, or a command", func(*Settings, string) error {
-			return nil // package testbinary reads it
-		}},
-		{"ARCH", "amd64 or arm64", func(_ *Settings, v string) error {
+		{"LAUNCHER", "off, container, or a command", forTestBinary},
+		{"ARCH", "amd64 or arm64", func(v string) error {
 			if v != "amd64" && v != "arm64" { // package testbinary reads it
 				return fmt.Errorf("neither")
 			}
 			return nil
 		}},
-		{"IMAGE", "the name of a container image", func(*Settings, string) error {
-			return nil // package testbinary reads it
-		}},
-		{"LOGS", "live", func(e *Settings, v string) error {
+		{"IMAGE", "the name of a container image", forTestBinary},
+		{"LOGS", "live", func(v string) error {
 			if e.LiveLogs = v == "live"; !e.LiveLogs {
 				return fmt.Errorf("unknown")
 			}
 			return nil
 		}},
-		{"SHRINK_DIR", "the path of an artifact directory", func(e *Settings, v string) error {
-			e.ShrinkDir = v
-			return nil
-		}},
-		{"FROM", "a number of seeds from 0 to 100000000", func(e *Settings, v string) error {
-			from, err := strconv.Atoi(v)
-			if err == nil && (from < 0 || from > MaxSeeds) {
-				err = fmt.Errorf("out of range")
-			}
-			e.From = &from
-			return err
-		}},
-		{"KEEP_GOING", "1 or 0", func(e *Settings, v string) error {
-			on, err := parseSwitch(v)
-			e.KeepGoing = &on
-			return err
-		}},
-		{"GUIDE", "1 or 0", func(_ *Settings, v string) error {
-			_, err := parseSwitch(v) // it is deprecated, and has no effect
-			return err
-		}},
-		{"PARALLEL", "a number from 1 to 64", func(e *Settings, v string) (err error) {
-			e.Parallel, err = strconv.Atoi(v)
-			if err == nil && (e.Parallel < 1 || e.Parallel > 64) {
-				err = fmt.Errorf("out of range")
-			}
-			return err
-		}},
-		{"SHARD", "k/n with k from 0 to n-1 and n up to 1048576, such as 0/4", func(e *Settings, v string) (err error) {
+		{"SHRINK_DIR", "the path of an artifact directory", into(&e.ShrinkDir, anyText)},
+		{"FROM", "a number of seeds from 0 to 100000000", optional(&e.From, within(strconv.Atoi, 0, MaxSeeds))},
+		{"KEEP_GOING", "1 or 0", optional(&e.KeepGoing, parseSwitch)},
+		{"GUIDE", "1 or 0", into(new(bool), parseSwitch)}, // it is deprecated, and has no effect
+		{"PARALLEL", "a number from 1 to 64", into(&e.Parallel, within(strconv.Atoi, 1, 64))},
+		{"SHARD", "k/n with k from 0 to n-1 and n up to 1048576, such as 0/4", func(v string) (err error) {
 			e.Shard, e.Shards, err = parseShard(v)
 			return err
 		}},
 	}
+}
+
+// into stores a parsed value in a field.
+func into[T any](field *T, parse func(string) (T, error)) func(string) error {
+	return func(v string) (err error) {
+		*field, err = parse(v)
+		return err
+	}
+}
+
+// optional is into for a field that is nil unless its variable is set.
+func optional[T any](field **T, parse func(string) (T, error)) func(string) error {
+	return func(v string) error {
+		value, err := parse(v)
+		*field = &value
+		return err
+	}
+}
+
+// forTestBinary accepts any value of a variable that package testbinary reads.
+func forTestBinary(string) error { return nil }
+
+func anyText(v string) (string, error) { return v, nil }
+
+// within limits a parser to the values from least to most.
+func within[T cmp.Ordered](parse func(string) (T, error), least, most T) func(string) (T, error) {
+	return func(v string) (T, error) {
+		n, err := parse(v)
+		if err == nil && (n < least || n > most) {
+			err = fmt.Errorf("out of range")
+		}
+		return n, err
+	}
+}
+
+func parsePositive(v string) (time.Duration, error) {
+	d, err := time.ParseDuration(v)
+	if err == nil && d <= 0 {
+		err = fmt.Errorf("not positive")
+	}
+	return d, err
 }
 
 func parseBaseSeed(v string) (uint64, error) {
@@ -319,17 +272,17 @@ func Read(vars []string) (*Settings, error) {
 }
 
 func (e *Settings) set(short, value string) error {
-	for _, s := range variables() {
+	for _, s := range e.variables() {
 		if s.name != short {
 			continue
 		}
-		if err := s.apply(e, value); err != nil {
+		if err := s.apply(value); err != nil {
 			return fmt.Errorf("faultline: %s%s=%q is not valid (%w); it takes %s", Prefix, short, value, err, s.takes)
 		}
 		e.Used = append(e.Used, Prefix+short+"="+value)
 		return nil
 	}
-	e.Warnings = append(e.Warnings, fmt.Sprintf("%s%s is not known and has no effect; did you mean %s%s?", Prefix, short, Prefix, closestName(short)))
+	e.Warnings = append(e.Warnings, fmt.Sprintf("%s%s is not known and has no effect; did you mean %s%s?", Prefix, short, Prefix, e.closestName(short)))
 	return nil
 }
 
@@ -370,9 +323,9 @@ func (e *Settings) OwnSeeds() bool {
 }
 
 // closestName returns the known name with the smallest edit distance.
-func closestName(name string) string {
+func (e *Settings) closestName(name string) string {
 	best, least := "", 1<<30
-	for _, s := range variables() {
+	for _, s := range e.variables() {
 		if d := editDistance(name, s.name); d < least {
 			best, least = s.name, d
 		}
