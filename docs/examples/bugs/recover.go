@@ -58,3 +58,33 @@ func ServeAgain(n *faultline.Node, p *kernel.Proc, serve func(p *kernel.Proc, di
 		p.Sleep(retryDisk)
 	}
 }
+
+// Server is the part of a program that recovers from the disk and then handles one request after
+// another. When either fails it begins again, see [ServeAgain]. It implements [Recoverer].
+type Server struct {
+	kernel.Handler
+	since time.Duration
+}
+
+// NewServer makes the server of a node. restore recovers from the disk, and handle answers a request.
+func NewServer(n *faultline.Node, restore func(disk *simdisk.Volume) error, handle func(p *kernel.Proc, from string, r Request) error) *Server {
+	s := &Server{}
+	serve := func(p *kernel.Proc, disk *simdisk.Volume) error {
+		s.since = 0
+		if err := restore(disk); err != nil {
+			return err
+		}
+		s.since = n.Monotonic()
+		for {
+			from, msg := p.Recv()
+			if err := handle(p, from, msg.(Request)); err != nil {
+				return err
+			}
+		}
+	}
+	s.Handler = faultline.Main(func(n *faultline.Node, p *kernel.Proc) { ServeAgain(n, p, serve) })(n)
+	return s
+}
+
+// Since returns when the server has recovered; 0 while it has not.
+func (s *Server) Since() time.Duration { return s.since }

@@ -15,8 +15,6 @@
 package ackbeforewal
 
 import (
-	"time"
-
 	"github.com/hmdsefi/faultline/docs/examples/bugs"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/kernel"
@@ -25,48 +23,42 @@ import (
 
 // server is the program of the only member.
 type server struct {
-	kernel.Handler
+	*bugs.Server
 	node  *faultline.Node
 	fixed bool // answer after the write
 
-	since   time.Duration // when it has recovered; 0 while it has not
+	wal     *bugs.Log
 	applied []string
 }
 
 func newServer(n *faultline.Node, fixed bool) *server {
 	s := &server{node: n, fixed: fixed}
-	s.Handler = faultline.Main(s.run)(n)
+	s.Server = bugs.NewServer(n, s.recover, s.handle)
 	return s
 }
 
-// Since implements bugs.Recoverer.
-func (s *server) Since() time.Duration { return s.since }
-
-func (s *server) run(_ *faultline.Node, p *kernel.Proc) { bugs.ServeAgain(s.node, p, s.serve) }
-
-func (s *server) serve(p *kernel.Proc, disk *simdisk.Volume) error {
-	s.since = 0
-	wal, err := bugs.OpenLog(disk)
-	if err != nil {
+func (s *server) recover(disk *simdisk.Volume) (err error) {
+	if s.wal, err = bugs.OpenLog(disk); err != nil {
 		return err
 	}
-	s.applied, s.since = wal.Records, s.node.Monotonic()
-	for {
-		from, msg := p.Recv()
-		r := msg.(bugs.Request)
-		if !s.fixed {
-			s.apply(from, r)
-		}
-		if err := wal.Append(r.Body.(string)); err != nil {
-			return err
-		}
-		if err := wal.Sync(); err != nil {
-			return err
-		}
-		if s.fixed {
-			s.apply(from, r)
-		}
+	s.applied = s.wal.Records
+	return nil
+}
+
+func (s *server) handle(_ *kernel.Proc, from string, r bugs.Request) error {
+	if !s.fixed {
+		s.apply(from, r)
 	}
+	if err := s.wal.Append(r.Body.(string)); err != nil {
+		return err
+	}
+	if err := s.wal.Sync(); err != nil {
+		return err
+	}
+	if s.fixed {
+		s.apply(from, r)
+	}
+	return nil
 }
 
 // apply gives an entry its effect, which the client may rely on.

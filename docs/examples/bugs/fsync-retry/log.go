@@ -39,44 +39,32 @@ type (
 
 // log is the program of the server.
 type log struct {
-	kernel.Handler
+	*bugs.Server
 	node  *faultline.Node
 	fixed bool // stop at a failed sync, and recover to a new file
 
-	since   time.Duration // when it has recovered; 0 while it has not
-	records []string      // recovered or acknowledged
+	records []string // recovered or acknowledged
 	file    *simdisk.File
 }
 
 func newLog(n *faultline.Node, fixed bool) *log {
 	l := &log{node: n, fixed: fixed}
-	l.Handler = faultline.Main(l.run)(n)
+	l.Server = bugs.NewServer(n, l.recover, l.handle)
 	return l
 }
 
-// Since implements bugs.Recoverer.
-func (l *log) Since() time.Duration { return l.since }
-
-func (l *log) run(_ *faultline.Node, p *kernel.Proc) { bugs.ServeAgain(l.node, p, l.serve) }
-
-func (l *log) serve(p *kernel.Proc, disk *simdisk.Volume) error {
-	if err := l.recover(disk); err != nil {
-		return err
-	}
-	for {
-		from, msg := p.Recv()
-		r := msg.(bugs.Request)
-		switch m := r.Body.(type) {
-		case put:
-			if err := l.append(p, m.Record); err != nil {
-				return err
-			}
-			l.node.Send(from, bugs.Reply{ID: r.ID})
-			l.node.Point("acknowledged")
-		case get:
-			l.node.Send(from, bugs.Reply{ID: r.ID, Body: slices.Clone(l.records)})
+func (l *log) handle(p *kernel.Proc, from string, r bugs.Request) error {
+	switch m := r.Body.(type) {
+	case put:
+		if err := l.append(p, m.Record); err != nil {
+			return err
 		}
+		l.node.Send(from, bugs.Reply{ID: r.ID})
+		l.node.Point("acknowledged")
+	case get:
+		l.node.Send(from, bugs.Reply{ID: r.ID, Body: slices.Clone(l.records)})
 	}
+	return nil
 }
 
 func (l *log) append(p *kernel.Proc, record string) error {
@@ -97,7 +85,7 @@ func (l *log) append(p *kernel.Proc, record string) error {
 
 // recover reads the newest file up to its first unfinished record.
 func (l *log) recover(disk *simdisk.Volume) error {
-	l.since, l.records = 0, nil
+	l.records = nil
 	newest := 0
 	files, err := disk.ReadDir(".")
 	if err != nil {
@@ -114,14 +102,9 @@ func (l *log) recover(disk *simdisk.Volume) error {
 		l.records = bugs.Records(data)
 	}
 	if newest == 0 || l.fixed {
-		err = l.rewrite(disk, newest+1)
-	} else {
-		err = l.goOn(disk, newest)
+		return l.rewrite(disk, newest+1)
 	}
-	if err == nil {
-		l.since = l.node.Monotonic()
-	}
-	return err
+	return l.goOn(disk, newest)
 }
 
 func name(number int) string { return fmt.Sprintf("log-%06d", number) }

@@ -15,7 +15,6 @@ package rolloversync
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/hmdsefi/faultline/docs/examples/bugs"
 	"github.com/hmdsefi/faultline/faultline"
@@ -33,11 +32,10 @@ type (
 
 // store is the program of the server.
 type store struct {
-	kernel.Handler
+	*bugs.Server
 	node  *faultline.Node
 	fixed bool // sync a full file before the next one is made
 
-	since time.Duration // when it has recovered; 0 while it has not
 	count int           // records
 	last  int           // number of the newest file
 	file  *simdisk.File // the newest file
@@ -46,37 +44,25 @@ type store struct {
 
 func newStore(n *faultline.Node, fixed bool) *store {
 	s := &store{node: n, fixed: fixed}
-	s.Handler = faultline.Main(s.run)(n)
+	s.Server = bugs.NewServer(n, s.recover, s.handle)
 	return s
 }
 
-// Since implements bugs.Recoverer.
-func (s *store) Since() time.Duration { return s.since }
-
-func (s *store) run(_ *faultline.Node, p *kernel.Proc) { bugs.ServeAgain(s.node, p, s.serve) }
-
-func (s *store) serve(p *kernel.Proc, disk *simdisk.Volume) error {
-	if err := s.recover(disk); err != nil {
-		return err
-	}
-	s.since = s.node.Monotonic()
-	for {
-		from, msg := p.Recv()
-		r := msg.(bugs.Request)
-		switch m := r.Body.(type) {
-		case put:
-			if err := s.append(disk, m.Value); err != nil {
-				return err
-			}
-			s.node.Send(from, bugs.Reply{ID: r.ID})
-		case flush:
-			if err := s.file.Sync(); err != nil {
-				return err
-			}
-			s.node.Send(from, bugs.Reply{ID: r.ID, Body: s.count})
-			s.node.Point("flushed")
+func (s *store) handle(p *kernel.Proc, from string, r bugs.Request) error {
+	switch m := r.Body.(type) {
+	case put:
+		if err := s.append(s.node.Disk().In(p), m.Value); err != nil {
+			return err
 		}
+		s.node.Send(from, bugs.Reply{ID: r.ID})
+	case flush:
+		if err := s.file.Sync(); err != nil {
+			return err
+		}
+		s.node.Send(from, bugs.Reply{ID: r.ID, Body: s.count})
+		s.node.Point("flushed")
 	}
+	return nil
 }
 
 func (s *store) append(disk *simdisk.Volume, value string) error {
@@ -122,7 +108,7 @@ func (s *store) next(disk *simdisk.Volume, text string) (err error) {
 // what it has read to a new file that begins from the first record again. So
 // all that it has read is durable.
 func (s *store) recover(disk *simdisk.Volume) error {
-	s.since, s.count, s.last = 0, 0, 0
+	s.count, s.last = 0, 0
 	text := ""
 	files, err := disk.ReadDir(".")
 	if err != nil {

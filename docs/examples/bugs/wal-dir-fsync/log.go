@@ -15,7 +15,6 @@ package waldirfsync
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/hmdsefi/faultline/docs/examples/bugs"
 	"github.com/hmdsefi/faultline/faultline"
@@ -27,47 +26,35 @@ const perSegment = 2 // records in a segment
 
 // log is the program of the server.
 type log struct {
-	kernel.Handler
+	*bugs.Server
 	node  *faultline.Node
 	fixed bool // sync the directory after the rename
 
-	since   time.Duration // when it has recovered; 0 while it has not
-	records []string      // recovered or acknowledged
-	last    int           // number of the newest segment
+	records []string // recovered or acknowledged
+	last    int      // number of the newest segment
 	file    *simdisk.File
 	used    int // records in file
 }
 
 func newLog(n *faultline.Node, fixed bool) *log {
 	l := &log{node: n, fixed: fixed}
-	l.Handler = faultline.Main(l.run)(n)
+	l.Server = bugs.NewServer(n, l.recover, l.handle)
 	return l
 }
 
-// Since implements bugs.Recoverer.
-func (l *log) Since() time.Duration { return l.since }
-
-func (l *log) run(_ *faultline.Node, p *kernel.Proc) { bugs.ServeAgain(l.node, p, l.serve) }
-
-func (l *log) serve(p *kernel.Proc, disk *simdisk.Volume) error {
-	if err := l.recover(disk); err != nil {
+func (l *log) handle(p *kernel.Proc, from string, r bugs.Request) error {
+	if err := l.append(l.node.Disk().In(p), r.Body.(string)); err != nil {
 		return err
 	}
-	for {
-		from, msg := p.Recv()
-		r := msg.(bugs.Request)
-		if err := l.append(disk, r.Body.(string)); err != nil {
-			return err
-		}
-		l.node.Send(from, bugs.Reply{ID: r.ID})
-		l.node.Point("acknowledged")
-	}
+	l.node.Send(from, bugs.Reply{ID: r.ID})
+	l.node.Point("acknowledged")
+	return nil
 }
 
 // recover reads all segments, each up to its first unfinished record, and
 // begins a new one: a segment is never added to by a later incarnation.
 func (l *log) recover(disk *simdisk.Volume) error {
-	l.since, l.records, l.last = 0, nil, 0
+	l.records, l.last = nil, 0
 	files, err := disk.ReadDir(".")
 	if err != nil {
 		return err
@@ -85,11 +72,7 @@ func (l *log) recover(disk *simdisk.Volume) error {
 	if err := l.cut(disk); err != nil {
 		return err
 	}
-	if err := disk.SyncDir("."); err != nil {
-		return err
-	}
-	l.since = l.node.Monotonic()
-	return nil
+	return disk.SyncDir(".")
 }
 
 // cut begins a new segment.
