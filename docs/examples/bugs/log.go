@@ -19,21 +19,11 @@ type Log struct {
 // OpenLog reads what there is and begins a new file: after the last, not after as
 // many as there are, since a power loss may have taken the name of one in between.
 func OpenLog(disk *simdisk.Volume) (*Log, error) {
-	l, last := &Log{}, 0
-	files, err := disk.ReadDir(".")
+	records, last, err := ReadSeries(disk, "log")
 	if err != nil {
 		return nil, err
 	}
-	for _, f := range files { // in the order of their names
-		data, err := disk.ReadFile(f.Name())
-		if err != nil {
-			return nil, err
-		}
-		l.Records = append(l.Records, Records(data)...)
-		if _, err := fmt.Sscanf(f.Name(), "log-%d", &last); err != nil {
-			return nil, err
-		}
-	}
+	l := &Log{Records: records}
 	if l.file, err = disk.Create(fmt.Sprintf("log-%06d", last+1)); err != nil {
 		return nil, err
 	}

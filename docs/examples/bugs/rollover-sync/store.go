@@ -108,33 +108,24 @@ func (s *store) next(disk *simdisk.Volume, text string) (err error) {
 // what it has read to a new file that begins from the first record again. So
 // all that it has read is durable.
 func (s *store) recover(disk *simdisk.Volume) error {
-	s.count, s.last = 0, 0
-	text := ""
-	files, err := disk.ReadDir(".")
+	records, last, err := bugs.ReadSeries(disk, "vlog")
 	if err != nil {
 		return err
 	}
-	for _, f := range files { // in the order of their names
-		if _, err := fmt.Sscanf(f.Name(), "vlog-%d", &s.last); err != nil {
-			continue
-		}
-		data, err := disk.ReadFile(f.Name())
-		if err != nil {
+	s.count, s.last = 0, last
+	text := ""
+	for _, r := range records {
+		var number int
+		var value string
+		if _, err := fmt.Sscan(r, &number, &value); err != nil {
 			return err
 		}
-		for _, r := range bugs.Records(data) {
-			var number int
-			var value string
-			if _, err := fmt.Sscan(r, &number, &value); err != nil {
-				return err
-			}
-			if number == 1 {
-				s.count, text = 0, ""
-			}
-			if number == s.count+1 {
-				s.count++
-				text += line(number, value)
-			}
+		if number == 1 {
+			s.count, text = 0, ""
+		}
+		if number == s.count+1 {
+			s.count++
+			text += line(number, value)
 		}
 	}
 	return s.next(disk, text)

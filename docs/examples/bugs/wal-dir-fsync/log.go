@@ -53,21 +53,9 @@ func (l *log) handle(p *kernel.Proc, from string, r bugs.Request) error {
 
 // recover reads all segments, each up to its first unfinished record, and
 // begins a new one: a segment is never added to by a later incarnation.
-func (l *log) recover(disk *simdisk.Volume) error {
-	l.records, l.last = nil, 0
-	files, err := disk.ReadDir(".")
-	if err != nil {
+func (l *log) recover(disk *simdisk.Volume) (err error) {
+	if l.records, l.last, err = bugs.ReadSeries(disk, "segment"); err != nil {
 		return err
-	}
-	for _, f := range files { // in the order of their names
-		if _, err := fmt.Sscanf(f.Name(), "segment-%d", &l.last); err != nil {
-			continue
-		}
-		data, err := disk.ReadFile(f.Name())
-		if err != nil {
-			return err
-		}
-		l.records = append(l.records, bugs.Records(data)...)
 	}
 	if err := l.cut(disk); err != nil {
 		return err
