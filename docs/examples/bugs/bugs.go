@@ -15,8 +15,8 @@
 //
 // A [Case] is what a folder has to say about its bug, and how it is tested.
 // The few words that the examples share are a request and its answer ([Call],
-// [PutEach], [Lost]), a value in a file ([Save], [Load]), a log of records ([Log],
-// [Records]), and what comes after a crash ([Server], [AfterRecovery]).
+// [Finish], [PutEach], [Lost]), a value in a file ([Save], [Load]), a log of records
+// ([Log], [Records]), and what comes after a crash ([Server], [AfterRecovery]).
 package bugs
 
 import (

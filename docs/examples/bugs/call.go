@@ -34,6 +34,18 @@ func Call(c *faultline.Client, to string, id int, body any, patience time.Durati
 	return answer.Body, ok
 }
 
+// Finish makes one [Call] for an operation and ends it: with the answer, or as unknown if none
+// came. It reports whether one came.
+func Finish(c *faultline.Client, op *faultline.Op, to string, id int, body any, patience time.Duration) bool {
+	answer, ok := Call(c, to, id, body, patience)
+	if ok {
+		op.OK(answer)
+	} else {
+		op.Unknown("no answer")
+	}
+	return ok
+}
+
 // PutEach is a client that puts records called after a prefix (r1, r2, …) at a
 // server, one after another.
 func PutEach(c *faultline.Client, server, prefix string) {
@@ -41,11 +53,7 @@ func PutEach(c *faultline.Client, server, prefix string) {
 		c.Sleep(20 * time.Millisecond)
 		record := fmt.Sprint(prefix, i)
 		op := c.Invoke("put", record)
-		if _, ok := Call(c, server, i, record, 200*time.Millisecond); ok {
-			op.OK(nil)
-		} else {
-			op.Unknown("no answer")
-		}
+		Finish(c, op, server, i, record, 200*time.Millisecond)
 	}
 }
 

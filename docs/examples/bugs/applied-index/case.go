@@ -80,11 +80,8 @@ func putEntries(c *faultline.Client) {
 		c.Sleep(5 * time.Millisecond)
 		value := fmt.Sprint("e", i)
 		op := c.Invoke("put", value)
-		if _, ok := bugs.Call(c, "log", i, value, 50*time.Millisecond); ok {
-			op.OK(nil)
+		if bugs.Finish(c, op, "log", i, value, 50*time.Millisecond) {
 			i++
-		} else {
-			op.Unknown("no answer")
 		}
 	}
 }

@@ -54,10 +54,6 @@ func setup(w *faultline.World, fixed bool) {
 func take(c *faultline.Client) {
 	for i := 1; ; i++ {
 		op := c.Invoke("take", fmt.Sprint("#", i))
-		if id, ok := bugs.Call(c, "n1", i, nil, 50*time.Millisecond); ok {
-			op.OK(id)
-		} else {
-			op.Unknown("no answer")
-		}
+		bugs.Finish(c, op, "n1", i, nil, 50*time.Millisecond)
 	}
 }

@@ -78,10 +78,6 @@ func useLog(c *faultline.Client) {
 			name, input, ask = "get", "all", get{}
 		}
 		op := c.Invoke(name, input)
-		if answer, ok := bugs.Call(c, "n1", i, ask, 100*time.Millisecond); ok {
-			op.OK(answer)
-		} else {
-			op.Unknown("no answer")
-		}
+		bugs.Finish(c, op, "n1", i, ask, 100*time.Millisecond)
 	}
 }

@@ -68,10 +68,6 @@ func useStore(c *faultline.Client) {
 			name, input, ask = "flush", "", flush{}
 		}
 		op := c.Invoke(name, input)
-		if answer, ok := bugs.Call(c, "n1", i, ask, 100*time.Millisecond); ok {
-			op.OK(answer)
-		} else {
-			op.Unknown("no answer")
-		}
+		bugs.Finish(c, op, "n1", i, ask, 100*time.Millisecond)
 	}
 }
