@@ -62,6 +62,13 @@ func Others(names []string, without string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name == without })
 }
 
+// Tell sends a message to each of the peers.
+func Tell(n *faultline.Node, peers []string, msg any) {
+	for _, peer := range peers {
+		n.Send(peer, msg)
+	}
+}
+
 // Lost reports the first put in a history that was acknowledged and whose value
 // a server, or whoever is meant by who, does not have.
 func Lost(h *history.History, who string, has func(value string) bool) error {

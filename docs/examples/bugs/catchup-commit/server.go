@@ -117,9 +117,7 @@ func (s *server) stand() {
 	s.stands = true
 	s.wait()
 	index, term := s.last()
-	for _, peer := range s.peers {
-		s.node.Send(peer, voteRequest{s.Term, index, term})
-	}
+	bugs.Tell(s.node, s.peers, voteRequest{s.Term, index, term})
 }
 
 func (s *server) lead() {

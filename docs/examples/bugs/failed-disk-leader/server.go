@@ -87,7 +87,7 @@ func (s *server) run(_ *faultline.Node, p *kernel.Proc) {
 		case ok:
 			s.receive(from, msg)
 		case s.leader == s.node.Name():
-			s.tell(beat{s.term})
+			bugs.Tell(s.node, s.peers, beat{s.term})
 			s.deadline = s.node.Monotonic() + beatEvery
 		default:
 			s.stand()
@@ -98,12 +98,6 @@ func (s *server) run(_ *faultline.Node, p *kernel.Proc) {
 // resetDeadline sets a random election timeout.
 func (s *server) resetDeadline() {
 	s.deadline = s.node.Monotonic() + patience + time.Duration(s.node.Rand().Int64N(int64(patience)))
-}
-
-func (s *server) tell(msg any) {
-	for _, peer := range s.peers {
-		s.node.Send(peer, msg)
-	}
 }
 
 // write stores something on the disk, and reports whether that worked.
@@ -121,7 +115,7 @@ func (s *server) stand() {
 	}
 	s.term++
 	s.leader, s.votes = "", []string{s.node.Name()}
-	s.tell(vote{s.term})
+	bugs.Tell(s.node, s.peers, vote{s.term})
 }
 
 func (s *server) receive(from string, msg any) {
@@ -169,5 +163,5 @@ func (s *server) onRequest(from string, r bugs.Request) {
 		return
 	}
 	s.waiting = append(s.waiting, put{from, r.ID})
-	s.tell(store{s.term, put{from, r.ID}})
+	bugs.Tell(s.node, s.peers, store{s.term, put{from, r.ID}})
 }

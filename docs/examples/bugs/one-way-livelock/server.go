@@ -93,17 +93,11 @@ func (s *server) wait() {
 	s.deadline = s.node.Monotonic() + patience + time.Duration(s.node.Rand().Int64N(int64(patience)))
 }
 
-func (s *server) tell(msg any) {
-	for _, peer := range s.peers {
-		s.node.Send(peer, msg)
-	}
-}
-
 func (s *server) stand() {
 	s.wait()
 	s.term++
 	s.leader, s.votes = "", []string{s.node.Name()}
-	s.tell(vote{s.term})
+	bugs.Tell(s.node, s.peers, vote{s.term})
 }
 
 // beat keeps the others quiet. A leader that does not hear one of them has no
@@ -125,7 +119,7 @@ func (s *server) beat() {
 	case s.fixed && s.node.Name() != holder && !slices.Contains(present, holder):
 		s.node.Send(present[0], leadNow{s.term})
 	}
-	s.tell(beat{s.term})
+	bugs.Tell(s.node, s.peers, beat{s.term})
 }
 
 func (s *server) receive(from string, msg any) {
@@ -164,7 +158,7 @@ func (s *server) propose(id int) {
 
 func (s *server) onPropose(m propose) {
 	if s.leads() {
-		s.tell(store{s.term, m.Put})
+		bugs.Tell(s.node, s.peers, store{s.term, m.Put})
 	}
 }
 

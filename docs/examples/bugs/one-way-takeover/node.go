@@ -102,12 +102,6 @@ func (s *node) run(_ *faultline.Node, p *kernel.Proc) {
 
 func (s *node) save() { bugs.Save(s.proc, s.node.Disk(), "state", s.stored) }
 
-func (s *node) send(msg any) {
-	for _, to := range s.others {
-		s.node.Send(to, msg)
-	}
-}
-
 // tick does what is due.
 func (s *node) tick() {
 	now := s.node.Monotonic()
@@ -122,7 +116,7 @@ func (s *node) tick() {
 	case s.stands && now-s.heard > s.silence && now-s.asked > silence/2:
 		s.asked = now
 		if s.fixed {
-			s.send(ask{s.stored.Epoch + 1})
+			bugs.Tell(s.node, s.others, ask{s.stored.Epoch + 1})
 			return
 		}
 		s.stored.Epoch++
@@ -134,7 +128,7 @@ func (s *node) tick() {
 func (s *node) beat() {
 	s.round++
 	s.beatAt = s.node.Monotonic() + beatEvery
-	s.send(beat{s.stored.Epoch, s.round, s.stored.Cell})
+	bugs.Tell(s.node, s.others, beat{s.stored.Epoch, s.round, s.stored.Cell})
 }
 
 // lead makes the node the primary of its epoch. It stores its value again, so

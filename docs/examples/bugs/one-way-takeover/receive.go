@@ -93,6 +93,6 @@ func (s *node) onAskAck(m askAck) {
 	case m.OK && m.Epoch == s.stored.Epoch+1 && s.node.Monotonic()-s.heard > s.silence:
 		s.follow(m.Epoch)
 		s.standing = true
-		s.send(vote{m.Epoch})
+		bugs.Tell(s.node, s.others, vote{m.Epoch})
 	}
 }
