@@ -21,9 +21,6 @@ type Recoverer interface {
 func AfterRecovery[P Recoverer](w *faultline.World, name string, check func(n *faultline.Node, p P) error) {
 	judged := map[*faultline.Node]time.Duration{} // the last recovery of each
 	w.Invariant(name, func(n *faultline.Node) error {
-		if n == nil {
-			return nil
-		}
 		p, ok := faultline.Program[P](n)
 		if !ok || p.Since() == 0 || p.Since() == judged[n] {
 			return nil

@@ -29,9 +29,6 @@ func NewJudge(servers []*faultline.Node, h *history.History, load *Workload) *Ju
 
 // running returns the program of a server, unless it is down or recovers.
 func running(n *faultline.Node) (*Server, bool) {
-	if n == nil {
-		return nil, false
-	}
 	s, ok := faultline.Program[*Server](n)
 	return s, ok && s.log != nil
 }

@@ -53,9 +53,6 @@ func setup(w *faultline.World, fixed bool) {
 
 	judged := 0 // the newest term whose leader was looked at
 	w.Invariant("committed entries survive", func(n *faultline.Node) error {
-		if n == nil {
-			return nil
-		}
 		s, ok := faultline.Program[*server](n)
 		if !ok || !s.leads || s.Term <= judged {
 			return nil

@@ -44,9 +44,6 @@ func setup(w *faultline.World, fixed bool) {
 	w.Client("c1", u.run)
 	term, leader, times, puts := 0, "", 0, 0 // who was elected last, how often in a row, and the puts before
 	w.Invariant("puts go on", func(n *faultline.Node) error {
-		if n == nil {
-			return nil
-		}
 		s, ok := faultline.Program[*server](n)
 		if !ok || s.leader != n.Name() || s.term == term && n.Name() == leader {
 			return nil

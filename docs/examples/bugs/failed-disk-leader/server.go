@@ -61,8 +61,8 @@ type server struct {
 
 	log      *simdisk.File
 	term     int
-	leader   string // of the term, if it is known
-	votes    []string
+	leader   string        // of the term, if it is known
+	stood    bool          // for election in the term
 	waiting  []put         // as leader: those that are not stored by another
 	deadline time.Duration // of the patience, or of the next beat
 }
@@ -114,7 +114,7 @@ func (s *server) stand() {
 		return
 	}
 	s.term++
-	s.leader, s.votes = "", []string{s.node.Name()}
+	s.leader, s.stood = "", true
 	bugs.Tell(s.node, s.peers, vote{s.term})
 }
 
@@ -129,12 +129,12 @@ func (s *server) receive(from string, msg any) {
 		}
 	case vote:
 		if m.Term > s.term {
-			s.term, s.leader, s.votes = m.Term, "", nil
+			s.term, s.leader, s.stood = m.Term, "", false
 			s.resetDeadline()
 			s.node.Send(from, yes{m.Term})
 		}
 	case yes:
-		if m.Term == s.term && s.votes != nil && s.leader == "" && !slices.Contains(s.votes, from) {
+		if m.Term == s.term && s.stood && s.leader == "" {
 			s.node.Point("elected") // with its own vote it has two of three
 			s.leader, s.deadline, s.waiting = s.node.Name(), 0, nil
 		}
@@ -159,7 +159,7 @@ func (s *server) onRequest(from string, r bugs.Request) {
 	}
 	if !s.write() {
 		s.node.Log("steps-down", kernel.Int("term", int64(s.term)))
-		s.leader, s.votes, s.deadline = "", nil, 0
+		s.leader, s.stood, s.deadline = "", false, 0
 		return
 	}
 	s.waiting = append(s.waiting, put{from, r.ID})

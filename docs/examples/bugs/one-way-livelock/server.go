@@ -54,8 +54,8 @@ type server struct {
 	fixed bool // do not lead without the holder
 
 	term     int
-	leader   string // of the term, if it is known
-	votes    []string
+	leader   string                   // of the term, if it is known
+	stood    bool                     // for election in the term
 	heard    map[string]time.Duration // as leader: of each peer
 	deadline time.Duration            // of the patience, or of the next beat
 	client   string                   // as holder: who asks
@@ -96,7 +96,7 @@ func (s *server) wait() {
 func (s *server) stand() {
 	s.wait()
 	s.term++
-	s.leader, s.votes = "", []string{s.node.Name()}
+	s.leader, s.stood = "", true
 	bugs.Tell(s.node, s.peers, vote{s.term})
 }
 
@@ -182,12 +182,12 @@ func (s *server) onElection(from string, msg any) {
 		}
 	case vote:
 		if m.Term > s.term {
-			s.term, s.leader, s.votes = m.Term, "", nil
+			s.term, s.leader, s.stood = m.Term, "", false
 			s.wait()
 			s.node.Send(from, yes{m.Term})
 		}
 	case yes:
-		if m.Term == s.term && s.leader == "" && s.votes != nil && !slices.Contains(s.votes, from) {
+		if m.Term == s.term && s.leader == "" && s.stood {
 			s.node.Point("elected") // with its own vote it has two of three
 			s.leader, s.deadline, s.heard = s.node.Name(), 0, map[string]time.Duration{}
 			for _, peer := range s.peers {
