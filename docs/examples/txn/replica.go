@@ -72,9 +72,6 @@ func NewReplica(n *faultline.Node) *Replica {
 	return &Replica{node: n, lists: map[string][]int{}, has: map[int]bool{}}
 }
 
-// Start starts the replica.
-func (r *Replica) Start() {}
-
 // Receive takes in a commit, or answers a read.
 func (r *Replica) Receive(from string, msg any) {
 	switch m := msg.(type) {
