@@ -37,21 +37,17 @@ func (l *loop) assign(s *ast.AssignStmt, guards []ast.Expr) {
 // set judges to = from.
 func (l *loop) set(to, from ast.Expr, guards []ast.Expr) {
 	name := l.source(to)
-	if call, ok := ast.Unparen(from).(*ast.CallExpr); ok {
-		if id, ok := call.Fun.(*ast.Ident); ok && len(call.Args) > 0 {
-			b, _ := l.TypesInfo.Uses[id].(*types.Builtin)
-			same := slices.ContainsFunc(call.Args, func(e ast.Expr) bool { return l.source(e) == name })
-			switch {
-			case b == nil || !same:
-			case b.Name() == "append":
-				l.collect(to, call)
-				return
-			case b.Name() == "min" || b.Name() == "max":
-				return
-			}
+	isTo := func(e ast.Expr) bool { return l.source(e) == name }
+	if call, ok := ast.Unparen(from).(*ast.CallExpr); ok && slices.ContainsFunc(call.Args, isTo) {
+		switch l.builtin(call) {
+		case "append":
+			l.collect(to, call)
+			return
+		case "min", "max":
+			return
 		}
 	}
-	if b, ok := ast.Unparen(from).(*ast.BinaryExpr); ok && (l.source(b.X) == name || l.source(b.Y) == name) {
+	if b, ok := ast.Unparen(from).(*ast.BinaryExpr); ok && (isTo(b.X) || isTo(b.Y)) {
 		l.fold(to, b.Op)
 		return
 	}

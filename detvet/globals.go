@@ -38,10 +38,8 @@ func (c *checker) eachWrite(stack []ast.Node, found func(n ast.Node, v *types.Va
 			written(n, n.Value)
 		}
 	case *ast.CallExpr:
-		if id, ok := ast.Unparen(n.Fun).(*ast.Ident); ok && len(n.Args) > 0 {
-			if b, ok := c.TypesInfo.Uses[id].(*types.Builtin); ok && slices.Contains([]string{"delete", "clear", "copy"}, b.Name()) {
-				written(n, n.Args[0])
-			}
+		if slices.Contains([]string{"delete", "clear", "copy"}, c.builtin(n)) && len(n.Args) > 0 {
+			written(n, n.Args[0])
 		}
 		fn := c.callee(n)
 		if fn == nil {

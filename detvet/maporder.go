@@ -132,17 +132,16 @@ func (c *checker) useOfSlice(slice types.Object, stack []ast.Node, root ast.Node
 
 // passedOn judges a call that is given a slice in map order.
 func (c *checker) passedOn(call *ast.CallExpr, arg ast.Node, stack []ast.Node, slice types.Object, depth int) (leak string, done bool) {
-	if id, ok := ast.Unparen(call.Fun).(*ast.Ident); ok {
-		if b, ok := c.TypesInfo.Uses[id].(*types.Builtin); ok {
-			if b.Name() == "append" && len(stack) > 1 {
-				assign, ok := stack[len(stack)-2].(*ast.AssignStmt)
-				if ok && c.mentions(assign.Lhs[0], slice) {
-					return "", false
-				}
-				return "another slice", true
-			}
-			return "", false // len, cap, clear
+	builtin := c.builtin(call)
+	if builtin == "append" && len(stack) > 1 {
+		assign, ok := stack[len(stack)-2].(*ast.AssignStmt)
+		if ok && c.mentions(assign.Lhs[0], slice) {
+			return "", false
 		}
+		return "another slice", true
+	}
+	if builtin != "" {
+		return "", false // len, cap, clear
 	}
 	fn := c.callee(call)
 	if fn == nil {
@@ -169,10 +168,8 @@ func (c *checker) passedOn(call *ast.CallExpr, arg ast.Node, stack []ast.Node, s
 
 // ignoresOrder recognizes calls whose result does not depend on the order of a slice.
 func (c *checker) ignoresOrder(call *ast.CallExpr) bool {
-	if id, ok := ast.Unparen(call.Fun).(*ast.Ident); ok {
-		if b, ok := c.TypesInfo.Uses[id].(*types.Builtin); ok {
-			return b.Name() == "len"
-		}
+	if c.builtin(call) == "len" {
+		return true
 	}
 	fn := c.callee(call)
 	return fn != nil && slices.Contains([]string{"slices.Contains", "slices.ContainsFunc", "slices.Max", "slices.Min", "slices.Sorted"}, fn.FullName())

@@ -294,26 +294,22 @@ func (l *loop) call(call *ast.CallExpr, statement bool) {
 	if l.TypesInfo.Types[call.Fun].IsType() {
 		return
 	}
-	switch fun := ast.Unparen(call.Fun).(type) {
-	case *ast.FuncLit:
+	if fun, ok := ast.Unparen(call.Fun).(*ast.FuncLit); ok {
 		l.inner++
 		l.called++
 		l.block(fun.Body.List, nil)
 		l.inner--
 		l.called--
 		return
-	case *ast.Ident:
-		if b, ok := l.TypesInfo.Uses[fun].(*types.Builtin); ok {
-			switch {
-			case b.Name() == "delete":
-				if !l.declares(l.object(call.Args[0])) {
-					l.changes()
-				}
-			case b.Name() == "panic" && l.own(call.Args[0]):
-				l.out("a panic")
-			}
-			return
+	}
+	if name := l.builtin(call); name != "" {
+		switch {
+		case name == "delete" && !l.declares(l.object(call.Args[0])):
+			l.changes()
+		case name == "panic" && l.own(call.Args[0]):
+			l.out("a panic")
 		}
+		return
 	}
 	fn := l.callee(call)
 	if fn == nil {

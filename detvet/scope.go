@@ -320,6 +320,14 @@ func (s *scope) callee(call *ast.CallExpr) *types.Func {
 	return fn
 }
 
+// builtin returns the name of the built-in function that a call names, or "" for any other call.
+func (s *scope) builtin(call *ast.CallExpr) string {
+	if b, ok := typeutil.Callee(s.pass.TypesInfo, call).(*types.Builtin); ok && b.Pkg() == nil { // not of package unsafe
+		return b.Name()
+	}
+	return ""
+}
+
 // contains reports whether a syntax tree has a node of type N that fits.
 func contains[N ast.Node](root ast.Node, fits func(N) bool) bool {
 	for node := range ast.Preorder(root) {
