@@ -46,7 +46,7 @@ func (p *planned) applyNetwork(nodes []*kernel.Node) {
 	case Flap:
 		p.flap(nodes)
 	case ClientsCut:
-		p.cutClients(nodes)
+		p.cutPairs(between(nodes, p.in.outside()))
 	case Clog:
 		for _, n := range nodes {
 			p.follow(net.Clog(p.ways(n)...))
@@ -101,11 +101,7 @@ func (p *planned) links(nodes []*kernel.Node) []simnet.Pair {
 	if p.everywhere() {
 		return []simnet.Pair{{From: simnet.Any, To: simnet.Any}}
 	}
-	var pairs []simnet.Pair
-	for _, n := range nodes {
-		pairs = append(pairs, simnet.Outbound(n.Name()), simnet.Inbound(n.Name()))
-	}
-	return pairs
+	return linksOf(nodes)
 }
 
 func (p *planned) change() simnet.Degradation {

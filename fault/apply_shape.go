@@ -78,14 +78,28 @@ func (p *planned) partial(nodes []*kernel.Node) {
 
 // around returns the links between the nodes and Peers, or all others.
 func (p *planned) around(nodes []*kernel.Node) []simnet.Pair {
+	if len(p.Peers) == 0 {
+		return linksOf(nodes)
+	}
+	return between(nodes, p.peers())
+}
+
+// linksOf returns all links of the nodes, in both directions.
+func linksOf(nodes []*kernel.Node) []simnet.Pair {
 	var pairs []simnet.Pair
 	for _, n := range nodes {
-		if len(p.Peers) == 0 {
-			pairs = append(pairs, simnet.Outbound(n.Name()), simnet.Inbound(n.Name()))
-		}
-		for _, peer := range p.peers() {
-			if peer != n {
-				pairs = append(pairs, simnet.Both(n.Name(), peer.Name())...)
+		pairs = append(pairs, simnet.Outbound(n.Name()), simnet.Inbound(n.Name()))
+	}
+	return pairs
+}
+
+// between returns the links between the nodes and some others, in both directions.
+func between(nodes, others []*kernel.Node) []simnet.Pair {
+	var pairs []simnet.Pair
+	for _, n := range nodes {
+		for _, other := range others {
+			if other != n {
+				pairs = append(pairs, simnet.Both(n.Name(), other.Name())...)
 			}
 		}
 	}
@@ -124,19 +138,6 @@ func (in *Injector) outside() []*kernel.Node {
 // without returns the nodes that are not among some others.
 func without(nodes, others []*kernel.Node) []*kernel.Node {
 	return slices.DeleteFunc(slices.Clone(nodes), func(n *kernel.Node) bool { return slices.Contains(others, n) })
-}
-
-func (p *planned) cutClients(nodes []*kernel.Node) {
-	var pairs []simnet.Pair
-	clients := p.in.outside()
-	for _, n := range nodes {
-		for _, c := range clients {
-			if c != n {
-				pairs = append(pairs, simnet.Both(n.Name(), c.Name())...)
-			}
-		}
-	}
-	p.cutPairs(pairs)
 }
 
 // ways returns the links of a node with Peers, or with all others, in the directions that Profile
