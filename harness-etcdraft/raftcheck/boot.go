@@ -95,7 +95,7 @@ func (n *Node) bind(b *Boot, base, term uint64) {
 		return
 	}
 	c.unbound = false
-	c.canon = canon{base: base, at: beginning(base, term)}
+	c.canon = canon{shadow: shadow{base: base, at: beginning(base, term)}}
 	c.known.base = base
 	c.confs = append(c.confs, placed{base, newConf(b.Conf)})
 }

@@ -1,50 +1,32 @@
 package raftcheck
 
-import "sort"
+import (
+	"slices"
+	"sort"
+)
 
-// commit is a committed entry: its identity, and the term of the node on which
-// it was seen to be committed first.
-type commit struct {
-	ident
-	term uint64
-}
-
-// canon is the log on which all nodes must agree: the committed entries behind
-// base, by index.
+// canon is the log on which all nodes must agree: the committed entries.
 type canon struct {
-	base uint64
-	at   ident
-	list []commit
+	shadow
+	terms []uint64 // for each entry of list: the term of the node on which it was first seen to be committed
 }
 
-func (c *canon) last() uint64 { return c.base + uint64(len(c.list)) }
-
-// get returns what is committed at an index, if that is known.
-func (c *canon) get(i uint64) (ident, bool) {
-	switch {
-	case i > c.base && i <= c.last():
-		return c.list[i-c.base-1].ident, true
-	case i == c.base:
-		return c.at, true
-	}
-	return ident{}, false
+// add appends an entry that a node has committed in a term.
+func (c *canon) add(d ident, term uint64) {
+	c.list, c.terms = append(c.list, d), append(c.terms, term)
 }
 
 // before returns the last index that was committed in a term before the given
 // one.
 func (c *canon) before(term uint64) uint64 {
-	n := sort.Search(len(c.list), func(k int) bool { return c.list[k].term >= term })
+	n := sort.Search(len(c.terms), func(k int) bool { return c.terms[k] >= term })
 	return c.base + uint64(n)
 }
 
 // trim forgets the entries up to an index.
 func (c *canon) trim(i uint64) {
-	if i <= c.base || i > c.last() {
-		return
-	}
-	n := i - c.base
-	c.base, c.at = i, c.list[n-1].ident
-	c.list = append([]commit(nil), c.list[n:]...)
+	c.compact(i)
+	c.terms = slices.Delete(c.terms, 0, len(c.terms)-len(c.list))
 }
 
 // identities are all entries that any log has ever held, by index: usually one

@@ -253,7 +253,7 @@ func (n *Node) advanceCommit() error {
 					return err
 				}
 			}
-			c.list = append(c.list, commit{d, n.last.Term})
+			c.add(d, n.last.Term)
 		}
 	}
 	n.checked = max(n.checked, to)
