@@ -94,9 +94,6 @@ func (c *conf) change(cc *raftpb.ConfChangeV2) (*conf, error) {
 	if len(d.voters) == 0 {
 		return nil, errors.New("no voter is left")
 	}
-	if moved := distance(c.voters, d.voters); !enter && moved > 1 {
-		return nil, fmt.Errorf("a simple change moves %d voters", moved)
-	}
 	return d, nil
 }
 
@@ -148,19 +145,6 @@ func without(ids []uint64, id uint64) []uint64 {
 		return slices.Delete(ids, k, k+1)
 	}
 	return ids
-}
-
-// distance returns how many IDs are in one of the sets only.
-func distance(a, b []uint64) int {
-	n := len(b)
-	for _, id := range a {
-		if slices.Contains(b, id) {
-			n--
-		} else {
-			n++
-		}
-	}
-	return n
 }
 
 // valid reports what is wrong with a configuration in itself.
