@@ -39,10 +39,7 @@ func (q *quota) append(n *Node, entries []*raftpb.Entry) error {
 
 // handOut is P21 on committed entries.
 func (q *quota) handOut(n *Node, entries []*raftpb.Entry) error {
-	data, size := uint64(0), uint64(0)
-	for _, e := range entries {
-		data += uint64(len(e.GetData()))
-	}
+	size := uint64(0)
 	if most := n.cfg.committed; most != noLimit {
 		size = entriesSize(entries)
 		over := size > most-min(most, q.outstanding)
@@ -55,7 +52,7 @@ func (q *quota) handOut(n *Node, entries []*raftpb.Entry) error {
 	q.outstanding += size
 	q.more = n.cfg.async && entries[len(entries)-1].GetIndex() < min(n.last.Commit, q.stable)
 	if !n.cfg.async {
-		q.syncSize, q.syncData = size, data
+		q.syncSize, q.syncData = size, dataSize(entries)
 	}
 	return nil
 }
@@ -81,9 +78,7 @@ func (q *quota) saves(n *Node, m *raftpb.Message, s *Status) {
 // release takes back what the apply worker has acknowledged.
 func (q *quota) release(n *Node, entries []*raftpb.Entry) {
 	q.more = false
-	for _, e := range entries {
-		q.released += uint64(len(e.GetData()))
-	}
+	q.released += dataSize(entries)
 	if n.cfg.committed != noLimit {
 		q.outstanding -= min(q.outstanding, entriesSize(entries))
 	}
@@ -134,6 +129,14 @@ func (n *Node) settleFlows() {
 		}
 		f.moved, f.beat, f.known = false, false, min(f.match, n.last.Commit)
 	}
+}
+
+// dataSize returns the bytes of data in entries.
+func dataSize(entries []*raftpb.Entry) (total uint64) {
+	for _, e := range entries {
+		total += uint64(len(e.GetData()))
+	}
+	return total
 }
 
 func entriesSize(entries []*raftpb.Entry) uint64 {

@@ -44,10 +44,7 @@ func (w *window) add(entries []*raftpb.Entry) {
 	if !w.open || end <= w.acked {
 		return
 	}
-	size := uint64(0)
-	for _, e := range entries {
-		size += uint64(len(e.GetData()))
-	}
+	size := dataSize(entries)
 	w.ends, w.sizes, w.bytes = append(w.ends, end), append(w.sizes, size), w.bytes+size
 }
 
