@@ -156,7 +156,7 @@ func (c *Cluster) describe() string {
 			text += "recovers, or refuses to start"
 		default:
 			s := r.rn.BasicStatus()
-			text += fmt.Sprintf("is a %s of term %d, commit %d, applied %d", roleName(s.RaftState), s.GetTerm(), s.GetCommit(), r.applied)
+			text += fmt.Sprintf("is a %s of term %d, commit %d, applied %d", roleNames[s.RaftState], s.GetTerm(), s.GetCommit(), r.applied)
 			if s.Lead != raft.None && s.RaftState != raft.StateLeader {
 				text += fmt.Sprintf(", follows %d", s.Lead)
 			}

@@ -14,26 +14,10 @@ import (
 // conversion from [raftpb.Message] costs nothing.
 type message raftpb.Message
 
-// messageKinds are the names of raft's message types, by number.
-var messageKinds = [...]string{
-	"MsgHup", "MsgBeat", "MsgProp", "MsgApp", "MsgAppResp", "MsgVote", "MsgVoteResp", "MsgSnap",
-	"MsgHeartbeat", "MsgHeartbeatResp", "MsgUnreachable", "MsgSnapStatus", "MsgCheckQuorum",
-	"MsgTransferLeader", "MsgTimeoutNow", "MsgReadIndex", "MsgReadIndexResp", "MsgPreVote", "MsgPreVoteResp",
-	"MsgStorageAppend", "MsgStorageAppendResp", "MsgStorageApply", "MsgStorageApplyResp", "MsgForgetLeader",
-}
-
-// kindName returns the name of a message type.
-func kindName(t raftpb.MessageType) string {
-	if i := int(t); i >= 0 && i < len(messageKinds) {
-		return messageKinds[i]
-	}
-	return t.String()
-}
-
 func (m *message) raft() *raftpb.Message { return (*raftpb.Message)(m) }
 
-// Kind returns the type of the message, for the trace.
-func (m *message) Kind() string { return kindName(m.raft().GetType()) }
+// Kind returns the type of the message, for the trace. The String method of the type is much slower.
+func (m *message) Kind() string { return raftpb.MessageType_name[int32(m.raft().GetType())] }
 
 // String returns what is in the message, in one line, for people.
 func (m *message) String() string {

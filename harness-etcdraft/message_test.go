@@ -69,7 +69,7 @@ func someValue(f protoreflect.FieldDescriptor) protoreflect.Value {
 // The names of the types are those of raft.
 func TestKindNames(t *testing.T) {
 	for n, name := range raftpb.MessageType_name {
-		if got := kindName(raftpb.MessageType(n)); got != name {
+		if got := (&message{Type: raftpb.MessageType(n).Enum()}).Kind(); got != name {
 			t.Errorf("type %d is called %q, want %q", n, got, name)
 		}
 	}

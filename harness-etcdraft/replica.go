@@ -283,7 +283,7 @@ func (r *Replica) send(m *raftpb.Message) {
 	to, known := r.c.address(m.GetTo())
 	if !known {
 		if i := serverOf(m.GetTo()); i < 0 || i >= len(r.c.names) || m.GetTo() > r.c.raftIDs[i] {
-			r.c.Violated(checkMembers, r, "raft sends a %s to %d, which no server is", kindName(m.GetType()), m.GetTo())
+			r.c.Violated(checkMembers, r, "raft sends a %s to %d, which no server is", m.GetType(), m.GetTo())
 		}
 		return // it is gone for good
 	}
@@ -306,7 +306,7 @@ func (r *Replica) noteRole(s *raft.SoftState) {
 			r.c.elections++
 		}
 		r.c.meetIf(s.RaftState != raft.StateFollower && !isMember(r.c.conf, r.id), nonMemberStands)
-		r.node.Log("raft-"+roleName(s.RaftState), kernel.Int("term", int64(r.rn.BasicStatus().GetTerm())))
+		r.node.Log("raft-"+roleNames[s.RaftState], kernel.Int("term", int64(r.rn.BasicStatus().GetTerm())))
 	}
 	r.role, r.lead = s.RaftState, s.Lead
 	if r.role != raft.StateLeader {
@@ -314,16 +314,8 @@ func (r *Replica) noteRole(s *raft.SoftState) {
 	}
 }
 
-func roleName(s raft.StateType) string {
-	switch s {
-	case raft.StateLeader:
-		return "leader"
-	case raft.StateCandidate:
-		return "candidate"
-	case raft.StatePreCandidate:
-		return "pre-candidate"
-	}
-	return "follower"
+var roleNames = [...]string{
+	raft.StateFollower: "follower", raft.StatePreCandidate: "pre-candidate", raft.StateCandidate: "candidate", raft.StateLeader: "leader",
 }
 
 // crash ends the process after an error of its disk: what the page cache holds
