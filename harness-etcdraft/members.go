@@ -10,15 +10,10 @@ import (
 // noteOptions counts what an incarnation is configured with.
 func (c *Cluster) noteOptions(r *Replica) {
 	m := &r.mode
-	pair := [...]Feature{noPreVoteNoCheckQuorum, preVoteOnly, checkQuorumOnly, preVoteAndCheckQuorum}
-	n := 0
-	if m.PreVote {
-		n++
-	}
-	if m.CheckQuorum {
-		n += 2
-	}
-	c.meet(pair[n])
+	c.meetIf(!m.PreVote && !m.CheckQuorum, noPreVoteNoCheckQuorum)
+	c.meetIf(m.PreVote && !m.CheckQuorum, preVoteOnly)
+	c.meetIf(!m.PreVote && m.CheckQuorum, checkQuorumOnly)
+	c.meetIf(m.PreVote && m.CheckQuorum, preVoteAndCheckQuorum)
 	if was := c.programs[r.at]; was != nil {
 		c.meetIf(was.mode.PreVote != m.PreVote || was.mode.CheckQuorum != m.CheckQuorum, modeRolled)
 	}

@@ -262,22 +262,21 @@ func (m *Mode) String() string {
 	} else if m.ApplyDelay > 0 {
 		parts[0] = fmt.Sprintf("sync (advance after %v)", m.ApplyDelay)
 	}
-	for _, flag := range []struct {
-		on   bool
-		name string
-	}{
-		{m.PreVote, "pre-vote"}, {m.CheckQuorum, "check-quorum"}, {m.Rolling, "both redrawn per start"},
-		{m.LeaseReads, "lease reads"}, {m.StepDownOnRemoval, "step down on removal"},
-		{m.DisableProposalForwarding, "no forwarding"}, {m.DisableConfChangeValidation, "no validation of changes"},
-		{m.Updates, "changes that change nothing"}, {m.Silent, "clients stop with the faults"},
-	} {
-		if flag.on {
-			parts = append(parts, flag.name)
+	add := func(on bool, format string, args ...any) {
+		if on {
+			parts = append(parts, fmt.Sprintf(format, args...))
 		}
 	}
-	if m.Clients > 0 {
-		parts = append(parts, human.Plural(m.Clients, "client"))
-	}
+	add(m.PreVote, "pre-vote")
+	add(m.CheckQuorum, "check-quorum")
+	add(m.Rolling, "both redrawn per start")
+	add(m.LeaseReads, "lease reads")
+	add(m.StepDownOnRemoval, "step down on removal")
+	add(m.DisableProposalForwarding, "no forwarding")
+	add(m.DisableConfChangeValidation, "no validation of changes")
+	add(m.Updates, "changes that change nothing")
+	add(m.Silent, "clients stop with the faults")
+	add(m.Clients > 0, "%s", human.Plural(m.Clients, "client"))
 	parts = append(parts,
 		fmt.Sprintf("tick %v, election %d, heartbeat %d", m.TickEvery, m.ElectionTick, m.HeartbeatTick),
 		fmt.Sprintf("message %s, in flight %d or %s", size(m.MaxSizePerMsg), m.MaxInflightMsgs, size(m.MaxInflightBytes)),
@@ -286,30 +285,14 @@ func (m *Mode) String() string {
 		fmt.Sprintf("segments of %d B", m.SegmentSize),
 		fmt.Sprintf("checkpoint every %d", m.CheckpointEvery),
 		fmt.Sprintf("ReadIndex again after %d ticks", m.ReadRetry))
-	if m.LongValues > 0 {
-		parts = append(parts, fmt.Sprintf("values of up to %d B more", m.LongValues))
-	}
-	if m.Batch > 0 {
-		parts = append(parts, fmt.Sprintf("proposals of %v together", m.Batch))
-	}
-	if m.ReadyDelay > 0 {
-		parts = append(parts, fmt.Sprintf("Ready late by %v", m.ReadyDelay))
-	}
-	if m.SnapshotLate > 0 {
-		parts = append(parts, fmt.Sprintf("snapshots late by %v", m.SnapshotLate))
-	}
-	if m.SnapshotTwice > 0 {
-		parts = append(parts, fmt.Sprintf("%d%% of snapshots twice", m.SnapshotTwice/10_000))
-	}
-	if m.Overtaken > 0 {
-		parts = append(parts, fmt.Sprintf("%d%% of leaders overtaken by their own older messages", m.Overtaken/10_000))
-	}
-	if m.Missing > 0 {
-		parts = append(parts, fmt.Sprintf("%d missing at the end", m.Missing))
-	}
-	if m.SafetyOnly {
-		parts = append(parts, "liveness not checked")
-	}
+	add(m.LongValues > 0, "values of up to %d B more", m.LongValues)
+	add(m.Batch > 0, "proposals of %v together", m.Batch)
+	add(m.ReadyDelay > 0, "Ready late by %v", m.ReadyDelay)
+	add(m.SnapshotLate > 0, "snapshots late by %v", m.SnapshotLate)
+	add(m.SnapshotTwice > 0, "%d%% of snapshots twice", m.SnapshotTwice/10_000)
+	add(m.Overtaken > 0, "%d%% of leaders overtaken by their own older messages", m.Overtaken/10_000)
+	add(m.Missing > 0, "%d missing at the end", m.Missing)
+	add(m.SafetyOnly, "liveness not checked")
 	return strings.Join(append(parts, m.Hazards.names()...), ", ")
 }
 
