@@ -134,7 +134,7 @@ func (r *Replica) startAppend() {
 			r.respondOthers(m)
 		}
 		r.saving = append(r.saving, m)
-		r.store.Save(b, r.appended)
+		r.store.Save(b, r.stored)
 	}
 }
 
@@ -147,32 +147,17 @@ func hardStateOf(m *raftpb.Message) *raftpb.HardState {
 }
 
 // appended goes on when the oldest batch that the store has is done.
-func (r *Replica) appended(err error) {
-	defer r.guard()
-	if err != nil {
-		r.crash(err)
-		return
-	}
+func (r *Replica) appended() {
 	m := r.saving[0]
 	r.saving = r.saving[1:]
-	kind := Written
-	if len(m.GetResponses()) > 0 || !raft.IsEmptySnap(m.GetSnapshot()) {
-		kind = Durable
-	}
+	s := m.GetSnapshot()
+	durable := len(m.GetResponses()) > 0 || !raft.IsEmptySnap(s)
 	r.votes.stored++
-	if kind == Durable {
+	if durable {
 		r.votes.durable = r.votes.stored
 	}
-	state := hardStateOf(m)
-	if state != nil {
-		r.log.state = state
-	}
-	if kind == Durable {
-		r.sure = r.log.state.GetCommit()
-	}
-	r.observe(&Event{Kind: kind, State: state, Entries: m.GetEntries(), Snapshot: m.GetSnapshot()})
-	if s := m.GetSnapshot(); !raft.IsEmptySnap(s) {
-		r.log.reset(s)
+	r.noteStored(hardStateOf(m), m.GetEntries(), s, durable)
+	if !raft.IsEmptySnap(s) {
 		r.install(s)
 	}
 	if err := r.log.append(m.GetEntries()); err != nil {

@@ -56,6 +56,18 @@ func (r *Replica) callback(f func()) func() {
 	}
 }
 
+// whenStored returns a function for the store: it calls f under guard, or crashes the node after an error.
+func (r *Replica) whenStored(f func()) func(error) {
+	return func(err error) {
+		defer r.guard()
+		if err != nil {
+			r.crash(err)
+			return
+		}
+		f()
+	}
+}
+
 // byRaft reports whether the innermost code of the panic is raft's.
 func byRaft(v any, stack string) bool {
 	if _, is := v.(contractBroken); is {

@@ -4,6 +4,7 @@ import (
 	"github.com/hmdsefi/faultline/harness-etcdraft/wal"
 	"github.com/hmdsefi/faultline/kernel"
 	"go.etcd.io/raft/v3"
+	"go.etcd.io/raft/v3/raftpb"
 )
 
 // ready is the Ready that is being worked on in the sync mode. Steps, ticks and
@@ -11,7 +12,6 @@ import (
 type ready struct {
 	busy    bool
 	current raft.Ready
-	saved   func(error) // r.saved, made once
 	later   *kernel.Timer
 }
 
@@ -41,34 +41,34 @@ func (r *Replica) takeSync() {
 	if !raft.IsEmptySnap(rd.Snapshot) {
 		b.Snapshot, b.Sync = rd.Snapshot, true
 	}
-	r.store.Save(b, q.saved)
+	r.store.Save(b, r.stored)
 }
 
 // saved goes on when the Ready is durable, or written if that is enough.
-func (r *Replica) saved(err error) {
-	defer r.guard()
-	if err != nil {
-		r.crash(err)
-		return
-	}
+func (r *Replica) saved() {
 	rd := &r.ready.current
-	if !raft.IsEmptyHardState(rd.HardState) {
-		r.log.state = rd.HardState
-	}
-	kind := Written
-	if rd.MustSync || !raft.IsEmptySnap(rd.Snapshot) {
-		kind, r.sure = Durable, r.log.state.GetCommit()
-	}
-	r.observe(&Event{Kind: kind, State: rd.HardState, Entries: rd.Entries, Snapshot: rd.Snapshot})
-	if !raft.IsEmptySnap(rd.Snapshot) {
-		r.log.reset(rd.Snapshot)
-	}
+	r.noteStored(rd.HardState, rd.Entries, rd.Snapshot, rd.MustSync || !raft.IsEmptySnap(rd.Snapshot))
 	if err := r.log.append(rd.Entries); err != nil {
 		r.contract(checkStorage, r.check().StorageFailed(err))
 		return
 	}
 	r.finishReady()
 	r.pump()
+}
+
+// noteStored tells of a batch that the store has done, and takes its state and its snapshot into the log.
+func (r *Replica) noteStored(state *raftpb.HardState, entries []*raftpb.Entry, s *raftpb.Snapshot, durable bool) {
+	if !raft.IsEmptyHardState(state) {
+		r.log.state = state
+	}
+	kind := Written
+	if durable {
+		kind, r.sure = Durable, r.log.state.GetCommit()
+	}
+	r.observe(&Event{Kind: kind, State: state, Entries: entries, Snapshot: s})
+	if !raft.IsEmptySnap(s) {
+		r.log.reset(s)
+	}
 }
 
 // finishReady does what may be done when everything is durable.

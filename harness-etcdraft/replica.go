@@ -27,6 +27,7 @@ type Replica struct {
 	rn       *raft.RawNode // nil while it recovers, and when it refuses to start
 	log      *memory
 	store    Store
+	stored   func(error) // goes on when the store has done a batch; made once
 	state    *replicated
 	applied  uint64            // raft's entries up to here were applied
 	skip     uint64            // those up to here need not be: raft has accepted a snapshot
@@ -76,7 +77,11 @@ func newReplica(c *Cluster, n *faultline.Node, at int) *Replica {
 	r.append = newWorker(r, r.mode.AppendDelay, r.startAppend)
 	r.apply = newWorker(r, r.mode.ApplyDelay, r.startApply)
 	r.soon = n.NewTimerFunc(r.callback(func() {}))
-	r.ready = ready{saved: r.saved, later: n.NewTimerFunc(r.callback(r.advance))}
+	r.ready.later = n.NewTimerFunc(r.callback(r.advance))
+	r.stored = r.whenStored(r.saved)
+	if r.mode.Async {
+		r.stored = r.whenStored(r.appended)
+	}
 	r.batch.timer = n.NewTimerFunc(r.callback(func() { r.batch.flush(r) }))
 	return r
 }

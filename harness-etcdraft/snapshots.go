@@ -76,19 +76,14 @@ func (r *Replica) maybeSnapshot() {
 	if r.c.cfg.Bugs.CompactEarly {
 		r.compact(s)
 	}
-	r.store.SaveSnapshot(s, func(err error) {
-		defer r.guard()
-		if err != nil {
-			r.crash(err)
-			return
-		}
+	r.store.SaveSnapshot(s, r.whenStored(func() {
 		r.making.busy = false
 		r.c.meet(snapshotKept)
 		r.observe(&Event{Kind: SnapshotSaved, Snapshot: s})
 		r.making.index = max(r.making.index, s.GetMetadata().GetIndex())
 		r.compact(s)
 		r.pump()
-	})
+	}))
 }
 
 // compact forgets the entries that a snapshot covers, apart from the newest.
@@ -137,14 +132,7 @@ func (r *Replica) maybeCheckpoint() {
 		return // just compacted: the next one will do
 	}
 	r.making.checking, r.making.checked = true, r.applied
-	r.store.SaveCheckpoint(s, func(err error) {
-		defer r.guard()
-		if err != nil {
-			r.crash(err)
-			return
-		}
-		r.making.checking = false
-	})
+	r.store.SaveCheckpoint(s, r.whenStored(func() { r.making.checking = false }))
 }
 
 // restoreAtStart loads what the state machine begins with. With a checkpoint
