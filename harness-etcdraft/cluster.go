@@ -38,7 +38,7 @@ type Cluster struct {
 	programs  []*Replica // the newest
 	members   []bool     // it has been one, with the ID that it has
 	blank     []bool     // its disk is being replaced
-	missing   []bool     // stays down; nil while none does
+	missing   []bool     // it stays down
 }
 
 // Setup adds a cluster to a world: servers called n1, n2, …, clients c1, c2, …
@@ -93,7 +93,7 @@ func firstSnapshot(voters int, m StateMachine) *raftpb.Snapshot {
 
 func (c *Cluster) addServers() {
 	c.programs, c.members = make([]*Replica, len(c.names)), make([]bool, len(c.names))
-	c.blank = make([]bool, len(c.names))
+	c.blank, c.missing = make([]bool, len(c.names)), make([]bool, len(c.names))
 	for i, name := range c.names {
 		c.members[i] = i < c.cfg.Nodes
 		n := c.world.Server(name, func(n *faultline.Node) kernel.Handler { return newReplica(c, n, i) })

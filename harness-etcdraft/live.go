@@ -123,7 +123,7 @@ func (c *Cluster) caughtUp(target *uint64) error {
 		}
 	}
 	for i := range c.nodes {
-		if !isMember(c.conf, c.raftIDs[i]) || c.isMissing(i) || c.programs[i] != nil && c.programs[i].refused {
+		if !isMember(c.conf, c.raftIDs[i]) || c.missing[i] || c.programs[i] != nil && c.programs[i].refused {
 			continue
 		}
 		if r, ok := c.server(i); !ok || r.applied < *target {

@@ -13,7 +13,6 @@ func (c *Cluster) leaveOut(quiet time.Duration) {
 	if c.mode.Missing == 0 {
 		return
 	}
-	c.missing = make([]bool, len(c.nodes))
 	gone := c.world.Rand("raft-missing").Perm(c.cfg.Nodes)[:c.mode.Missing]
 	c.world.Sim().At(kernel.Time(quiet), func() {
 		for _, n := range c.nodes {
@@ -30,6 +29,3 @@ func (c *Cluster) leaveOut(quiet time.Duration) {
 		}
 	})
 }
-
-// isMissing reports whether a server stays down.
-func (c *Cluster) isMissing(i int) bool { return c.missing != nil && c.missing[i] }

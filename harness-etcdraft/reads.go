@@ -73,24 +73,14 @@ func (r *Replica) readIndex(x *read) {
 // client can be waiting for any more.
 func (r *Replica) retryReads() {
 	const giveUp = 200 // ticks
-	if len(r.reads.list) == 0 {
-		return
-	}
-	kept := r.reads.list[:0]
+	r.reads.list = slices.DeleteFunc(r.reads.list, func(x *read) bool { return r.ticks-x.asked > giveUp })
 	for _, x := range r.reads.list {
-		waited := r.ticks - x.asked
-		if waited > giveUp {
-			continue
-		}
-		kept = append(kept, x)
-		if !x.ready && r.mode.ReadRetry > 0 && waited >= r.mode.ReadRetry && r.mayReadIndex() {
+		if !x.ready && r.mode.ReadRetry > 0 && r.ticks-x.asked >= r.mode.ReadRetry && r.mayReadIndex() {
 			r.c.meetIf(r.mode.ReuseContext, readAgainSameContext)
 			r.c.meetIf(!r.mode.ReuseContext, readAgainNewContext)
 			r.readIndex(x)
 		}
 	}
-	clear(r.reads.list[len(kept):])
-	r.reads.list = kept
 }
 
 // askAlone asks again for what raft has forgotten because the node has become

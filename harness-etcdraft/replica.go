@@ -112,7 +112,7 @@ func (r *Replica) Machine() StateMachine { return r.state.machine }
 
 // Start recovers and then runs.
 func (r *Replica) Start() {
-	if r.c.isMissing(r.at) || r.c.blank[r.at] {
+	if r.c.missing[r.at] || r.c.blank[r.at] {
 		return
 	}
 	r.node.Go("recover", func(p *kernel.Proc) {

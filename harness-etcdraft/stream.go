@@ -57,11 +57,9 @@ type outgoing struct {
 type stream struct {
 	id     uint64
 	to     uint64
-	pieces []*piece
-	acked  []bool
-	left   int
-	boot   int // of the receiver, 0 before its first acknowledgement
-	quiet  int // rounds without an acknowledgement
+	pieces []*piece // nil once acknowledged
+	boot   int      // of the receiver, 0 before its first acknowledgement
+	quiet  int      // rounds without an acknowledgement
 }
 
 // start cuts the snapshot of a MsgSnap into pieces and sends the first ones. A
@@ -74,12 +72,11 @@ func (o *outgoing) start(m *raftpb.Message) {
 	head := &raftpb.Message{Type: m.Type, To: m.To, From: m.From, Term: m.Term, Snapshot: &raftpb.Snapshot{Metadata: snap.GetMetadata()}}
 	data := snap.GetData()
 	size := max(o.r.mode.PieceSize, 1)
-	s.left = max((len(data)+size-1)/size, 1)
-	for i := range s.left {
+	count := max((len(data)+size-1)/size, 1)
+	for i := range count {
 		part := data[i*size : min((i+1)*size, len(data))]
-		s.pieces = append(s.pieces, &piece{stream: s.id, boot: o.r.boot, n: i, of: s.left, head: head, data: part})
+		s.pieces = append(s.pieces, &piece{stream: s.id, boot: o.r.boot, n: i, of: count, head: head, data: part})
 	}
-	s.acked = make([]bool, s.left)
 	o.streams = append(o.streams, s)
 	o.push(s)
 	if !o.timer.Armed() {
@@ -90,8 +87,8 @@ func (o *outgoing) start(m *raftpb.Message) {
 // push sends the first pieces that are not acknowledged.
 func (o *outgoing) push(s *stream) {
 	sent := 0
-	for i, p := range s.pieces {
-		if !s.acked[i] && sent < pieceWindow {
+	for _, p := range s.pieces {
+		if p != nil && sent < pieceWindow {
 			sent++
 			o.r.node.Send(o.r.c.names[serverOf(s.to)], p)
 		}
@@ -130,18 +127,15 @@ func (o *outgoing) drop(to uint64) {
 func (r *Replica) onPieceAck(a pieceAck) {
 	for _, s := range r.out.streams {
 		switch {
-		case s.id != a.Stream || a.From != r.boot || a.Of != s.to || a.N >= len(s.acked):
+		case s.id != a.Stream || a.From != r.boot || a.Of != s.to || a.N >= len(s.pieces):
 			continue
 		case s.boot != 0 && s.boot != a.Boot: // it has crashed meanwhile
 			r.out.end(s, raft.SnapshotFailure)
 			return
 		}
 		s.boot, s.quiet = a.Boot, 0
-		if !s.acked[a.N] {
-			s.acked[a.N] = true
-			s.left--
-		}
-		if s.left == 0 {
+		s.pieces[a.N] = nil
+		if !slices.ContainsFunc(s.pieces, func(p *piece) bool { return p != nil }) {
 			r.out.end(s, raft.SnapshotFinish)
 		}
 		return
@@ -155,8 +149,7 @@ type incoming map[string]*assembly
 type assembly struct {
 	boot   int
 	stream uint64
-	pieces []*piece
-	left   int
+	pieces []*piece // nil until it comes
 }
 
 // onPiece takes in a piece, acknowledges it, and gives raft the message when it
@@ -171,7 +164,7 @@ func (r *Replica) onPiece(from string, p *piece) {
 		return
 	}
 	a.pieces[p.n] = p
-	if a.left--; a.left > 0 {
+	if slices.Contains(a.pieces, nil) {
 		return
 	}
 	var data []byte
@@ -209,7 +202,7 @@ func (r *Replica) takeSnapshot(h *raftpb.Message, data []byte) {
 func (in incoming) find(from string, p *piece) *assembly {
 	switch a := in[from]; {
 	case a == nil || p.boot > a.boot || p.boot == a.boot && p.stream > a.stream:
-		in[from] = &assembly{p.boot, p.stream, make([]*piece, p.of), p.of}
+		in[from] = &assembly{p.boot, p.stream, make([]*piece, p.of)}
 	case p.boot < a.boot || p.stream < a.stream:
 		return nil
 	}
