@@ -47,11 +47,11 @@ func Format(vol *simdisk.Volume, s *raftpb.Snapshot) error {
 		w.vote[0], w.commit, w.snapshot = term, index, [2]uint64{index, term}
 		var b []byte
 		if b, err = encodeSnapshot(s); err == nil {
-			err = putFile(vol, snapshotName(index, term), b)
+			err = w.putFile(snapshotName(index, term), b)
 		}
 	}
 	if err == nil {
-		err = putFile(vol, w.segs[0].name(), w.head(w.segs[0]))
+		err = w.putFile(w.segs[0].name(), w.head(w.segs[0]))
 	}
 	if err != nil {
 		return err
@@ -60,12 +60,11 @@ func Format(vol *simdisk.Volume, s *raftpb.Snapshot) error {
 }
 
 // putFile writes and syncs a file.
-func putFile(vol *simdisk.Volume, name string, data []byte) error {
-	f, err := vol.Create(name)
-	if err != nil {
+func (w *WAL) putFile(name string, data []byte) error {
+	f, err := w.create(name, data)
+	if f == nil {
 		return err
 	}
-	_, err = f.Append(data)
 	return errors.Join(err, f.Sync(), f.Close())
 }
 

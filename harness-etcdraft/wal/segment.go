@@ -66,37 +66,25 @@ func (w *WAL) full(n int) bool {
 // before the new one exists, and the new one before it is used.
 func (w *WAL) roll() {
 	w.busy = true
-	old := w.file
-	fail := func(err error) { w.queue[0].done(err) } // and the log stays busy for good
-	w.sync(old, func(err error) {
-		next := segment{number: w.segs[len(w.segs)-1].number + 1}
-		var f *simdisk.File
-		if err == nil {
-			_ = old.Close()
-			f, err = create(w.vol, next, w.head(next))
-		}
+	next := segment{number: w.segs[len(w.segs)-1].number + 1}
+	w.sync(w.file, w.thenForFirst(func() {
+		_ = w.file.Close()
+		head := w.head(next)
+		f, err := w.create(next.name(), head)
 		if err != nil {
-			fail(err)
+			w.queue[0].done(err)
 			return
 		}
-		w.sync(f, func(err error) {
-			if err != nil {
-				fail(err)
-				return
-			}
-			w.syncDir(walDir, func(err error) {
-				if err != nil {
-					fail(err)
-					return
-				}
+		w.sync(f, w.thenForFirst(func() {
+			w.syncDir(walDir, w.thenForFirst(func() {
 				w.file, w.busy = f, false
-				w.size = int64(len(w.head(next)))
+				w.size = int64(len(head))
 				w.safe = w.size
 				w.segs = append(w.segs, next)
 				w.work()
-			})
-		})
-	})
+			}))
+		}))
+	}))
 }
 
 // head returns the records that a segment begins with.
@@ -107,11 +95,11 @@ func (w *WAL) head(s segment) []byte {
 	return appendNumbers(b, kindSnapshot, int64(len(b)), w.snapshot[0], w.snapshot[1])
 }
 
-// create makes the file of a segment.
-func create(vol *simdisk.Volume, s segment, head []byte) (*simdisk.File, error) {
-	f, err := vol.Create(s.name())
+// create makes a file with that content, and leaves it open.
+func (w *WAL) create(name string, data []byte) (*simdisk.File, error) {
+	f, err := w.vol.Create(name)
 	if err == nil {
-		_, err = f.Append(head)
+		_, err = f.Append(data)
 	}
 	return f, err
 }

@@ -76,10 +76,7 @@ func (w *WAL) put(name string, s *raftpb.Snapshot, done func(error)) {
 	b, err := encodeSnapshot(s)
 	var f *simdisk.File
 	if err == nil {
-		f, err = w.vol.Create(name + unfinish)
-	}
-	if err == nil {
-		_, err = f.Append(b)
+		f, err = w.create(name+unfinish, b)
 	}
 	if err != nil {
 		done(err)

@@ -142,14 +142,22 @@ func (w *WAL) fileFirst() {
 		return
 	}
 	w.busy = true
-	w.writeSnapshot(first.Snapshot, func(err error) {
+	w.writeSnapshot(first.Snapshot, w.thenForFirst(func() {
+		w.busy, w.queue[0].filed = false, true
+		w.work()
+	}))
+}
+
+// thenForFirst returns a callback for a step that the first job waits for. An error goes to that
+// job in place of calling next, and the log stays busy for good.
+func (w *WAL) thenForFirst(next func()) func(error) {
+	return func(err error) {
 		if err != nil {
 			w.queue[0].done(err)
 			return
 		}
-		w.busy, w.queue[0].filed = false, true
-		w.work()
-	})
+		next()
+	}
 }
 
 // write writes the first n jobs and finishes them.
