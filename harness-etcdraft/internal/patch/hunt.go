@@ -1,7 +1,6 @@
 package patch
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
 	"errors"
@@ -20,11 +19,6 @@ type Found struct {
 	Seeds   int    // that were run, with the one that failed
 	Check   string // that failed; empty if all seeds passed
 	Message string // what it said, or the output of the test if no seed was reported
-}
-
-// result is a line of the file that FAULTLINE_RESULTS names.
-type result struct {
-	Result, Kind, Check, Message string
 }
 
 // Hunt runs a test binary with these arguments in the folder of its package,
@@ -58,7 +52,7 @@ func Hunt(binary, dir string, args []string, seeds int, limit time.Duration) (*F
 	return found, nil
 }
 
-// readResults reads up to the first failure.
+// readResults reads the file that FAULTLINE_RESULTS names, up to the first failure.
 func readResults(name string) (*Found, error) {
 	f, err := os.Open(name)
 	if errors.Is(err, os.ErrNotExist) {
@@ -69,11 +63,9 @@ func readResults(name string) (*Found, error) {
 	}
 	defer f.Close()
 	found := &Found{}
-	lines := bufio.NewScanner(f)
-	lines.Buffer(nil, 16<<20)
-	for lines.Scan() {
-		var r result
-		if err := json.Unmarshal(lines.Bytes(), &r); err != nil {
+	for lines := json.NewDecoder(f); lines.More(); {
+		var r struct{ Result, Check, Message string }
+		if err := lines.Decode(&r); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 		found.Seeds++
@@ -82,5 +74,5 @@ func readResults(name string) (*Found, error) {
 			break
 		}
 	}
-	return found, lines.Err()
+	return found, nil
 }
