@@ -62,7 +62,7 @@ func (s *session) clean(args []string, o cleanOptions) error {
 	if err != nil {
 		return err
 	}
-	out := &lines{w: s.Out}
+	out := s.lines()
 	var failed error
 	for i := range found {
 		e := &found[i]
@@ -80,7 +80,7 @@ func (s *session) clean(args []string, o cleanOptions) error {
 		}
 		out.print(row.text(o))
 	}
-	return errors.Join(out.flush(), failed)
+	return errors.Join(out.Flush(), failed)
 }
 
 func (c cleanJSON) text(o cleanOptions) string {

@@ -159,12 +159,12 @@ func (s *session) diffJSON(a, b *failedRun, res *diff.Result, text []string) err
 }
 
 func (s *session) diffText(res *diff.Result, text []string) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	for _, line := range text {
 		out.print(line)
 	}
 	if res.Same() {
-		return out.flush()
+		return out.Flush()
 	}
 	out.print("\n", s.paint(dim, "  "+traceHead))
 	for i := range res.Before {
@@ -183,5 +183,5 @@ func (s *session) diffText(res *diff.Result, text []string) error {
 		}
 	}
 	out.print("\n", s.paint(dim, "- only in A, + only in B, ~ the same at another time; numbers of events are those of A"))
-	return out.flush()
+	return out.Flush()
 }

@@ -68,7 +68,7 @@ func (s *session) explain(dir string, o explainOptions) error {
 	if o.json {
 		return printJSON(s.Out, explained(c))
 	}
-	out := &lines{w: s.Out}
+	out := s.lines()
 	if o.event == 0 {
 		s.verdict(out, a)
 		out.print()
@@ -82,7 +82,7 @@ func (s *session) explain(dir string, o explainOptions) error {
 	steps := tell.Chain(c)
 	if len(steps) == 0 {
 		out.print("The artifact has no trace: there is nothing to explain.")
-		return out.flush()
+		return out.Flush()
 	}
 	if left := leftOut(c); left != "" {
 		out.print(left)
@@ -96,7 +96,7 @@ func (s *session) explain(dir string, o explainOptions) error {
 		}
 		out.print(text)
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 // failing returns the number of the event that is explained.

@@ -42,7 +42,7 @@ func (s *session) files(a *failedRun, node, output string) error {
 			return err
 		}
 	}
-	out := &lines{w: s.Out}
+	out := s.lines()
 	if note := a.note(); note != "" {
 		out.print(s.paint(dim, note))
 	}
@@ -53,7 +53,7 @@ func (s *session) files(a *failedRun, node, output string) error {
 		}
 		out.print(line)
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 // filesOf returns the files of a node. It is an error if there are none.

@@ -79,7 +79,7 @@ func (s *session) listFindings(path string, json bool) error {
 	if err != nil {
 		return err
 	}
-	out := &lines{w: s.Out}
+	out := s.lines()
 	for _, f := range list {
 		if json {
 			out.print(compactJSON(newFindingJSON(f)))
@@ -90,7 +90,7 @@ func (s *session) listFindings(path string, json bool) error {
 	if len(list) == 0 && !json {
 		out.print("Nothing was found.")
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 func compareFindingsCommand(s *session) *cobra.Command {
@@ -120,7 +120,7 @@ func (s *session) compareFindings(a, b string, json bool) error {
 	if err != nil {
 		return err
 	}
-	out, changes := &lines{w: s.Out}, compareFindings(before, after)
+	out, changes := s.lines(), compareFindings(before, after)
 	for _, c := range changes {
 		if json {
 			out.print(compactJSON(c))
@@ -128,7 +128,7 @@ func (s *session) compareFindings(a, b string, json bool) error {
 		}
 		out.print(fmt.Sprintf("%s → %s: %s", cmp.Or(c.Before, "absent"), cmp.Or(c.After, "absent"), s.findingLine(c.Finding)))
 	}
-	if err := out.flush(); err != nil || len(changes) == 0 {
+	if err := out.Flush(); err != nil || len(changes) == 0 {
 		return err
 	}
 	return exit(ExitNo)
@@ -204,7 +204,7 @@ func (s *session) openFinding(number string, o openFindingOptions) error {
 
 // printCrash shows a finding that ended its test process, and so has no artifact.
 func (s *session) printCrash(f findings.Finding) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	out.print(s.findingLine(newFindingJSON(f)))
 	if _, output, _ := strings.Cut(f.Message, "\n"); output != "" {
 		out.print("\nThe output of the test process ends with:")
@@ -213,5 +213,5 @@ func (s *session) printCrash(f findings.Finding) error {
 		}
 	}
 	out.print("\nA crash leaves no artifact. Replay it with:\n    ", artifact.Visible(sweep.ReplayCommand(f)))
-	return out.flush()
+	return out.Flush()
 }

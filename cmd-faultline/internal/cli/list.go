@@ -122,15 +122,15 @@ func listed(dir string, e *shelf.Entry) listJSON {
 }
 
 func (s *session) listJSON(rows []listJSON) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	for _, r := range rows {
 		out.print(compactJSON(r))
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 func (s *session) listText(dir string, rows []listJSON) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	if len(rows) == 0 {
 		out.print("No artifacts below ", artifact.Visible(dir), ".")
 	}
@@ -157,5 +157,5 @@ func (s *session) listText(dir string, rows []listJSON) error {
 		out.print(s.paint(color, line))
 		out.print("    ", artifact.Visible(rows[i].Path))
 	}
-	return out.flush()
+	return out.Flush()
 }

@@ -43,7 +43,7 @@ func (s *session) logs(dir string, o traceOptions) error {
 	if err := checkNodes(a.Artifact, o.nodes); err != nil {
 		return err
 	}
-	out := &lines{w: s.Out}
+	out := s.lines()
 	if note := a.note(); note != "" {
 		out.print(s.paint(dim, note))
 	}
@@ -69,7 +69,7 @@ func (s *session) logs(dir string, o traceOptions) error {
 	for _, l := range list {
 		out.print(s.paint(dim, fmt.Sprintf("%-13v %-*s", l.Time, width, process(l))), "  ", l.Shown())
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 // process names the node and the incarnation that printed a line, such as "n1#2".

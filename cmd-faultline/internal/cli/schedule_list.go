@@ -47,7 +47,7 @@ func counted(sch *fault.Schedule) string {
 }
 
 func (s *session) listSchedule(sch *fault.Schedule, choices bool) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	quiet := ""
 	if sch.Quiet > 0 {
 		quiet = fmt.Sprintf(", quiet from %v on", sch.Quiet)
@@ -73,5 +73,5 @@ func (s *session) listSchedule(sch *fault.Schedule, choices bool) error {
 			out.print(row)
 		}
 	}
-	return out.flush()
+	return out.Flush()
 }

@@ -128,7 +128,7 @@ func (s *session) showJSON(a *artifact.Artifact, last []ending) error {
 }
 
 func (s *session) showText(a *failedRun, last []ending, o showOptions) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	s.verdict(out, a)
 	if small := a.original.Shrunk; small != nil && a.shrunk {
 		s.block(out, "What the failure needs", strings.Join(small.Takes, "\n"))
@@ -160,7 +160,7 @@ func (s *session) showText(a *failedRun, last []ending, o showOptions) error {
 	if a.Report.Failure != nil {
 		out.print("\n", s.paint(bold, "What led to it, step by step"), "\n  faultline explain ", o.flag(), artifact.Visible(human.ShellQuote(a.Dir)))
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 // maxBlock is how many lines of a longer text are shown.

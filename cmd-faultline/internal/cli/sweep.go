@@ -139,13 +139,13 @@ func (s *session) endSweep(ctx context.Context, c *sweep.Campaign, o sweepOption
 		return err
 	}
 	report := newSweepJSON(status, all)
-	out := &lines{w: s.Out}
+	out := s.lines()
 	if o.json {
 		out.print(compactJSON(report))
 	} else {
 		s.printSweep(out, report, ctx.Err() != nil)
 	}
-	if err := out.flush(); err != nil {
+	if err := out.Flush(); err != nil {
 		return err
 	}
 	if o.junit != "" {

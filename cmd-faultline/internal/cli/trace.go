@@ -195,7 +195,7 @@ func (n numbers) events(a *artifact.Artifact, o traceOptions) (map[uint64]bool, 
 }
 
 func (s *session) printTrace(a *failedRun, filter *query.Filter, o traceOptions) error {
-	out := &lines{w: s.Out}
+	out := s.lines()
 	if !o.json {
 		if note := a.note(); note != "" {
 			out.print(s.paint(dim, note))
@@ -206,7 +206,7 @@ func (s *session) printTrace(a *failedRun, filter *query.Filter, o traceOptions)
 	for r, err := range a.Records() {
 		switch {
 		case err != nil:
-			_ = out.flush() // what was read is shown
+			_ = out.Flush() // what was read is shown
 			return err
 		case !filter.Fits(&r):
 		case o.last == 0:
@@ -222,7 +222,7 @@ func (s *session) printTrace(a *failedRun, filter *query.Filter, o traceOptions)
 	for i := range last {
 		out.print(s.traceLine(&last[i], o.json))
 	}
-	return out.flush()
+	return out.Flush()
 }
 
 const traceHead = "time           event  node     kind             what"
@@ -262,9 +262,9 @@ func (s *session) countKinds(a *artifact.Artifact, filter *query.Filter, asJSON 
 	if asJSON {
 		return printJSON(s.Out, list)
 	}
-	out := &lines{w: s.Out}
+	out := s.lines()
 	for _, c := range list {
 		out.print(fmt.Sprintf("%9d  %s", c.Count, artifact.Visible(c.Kind)))
 	}
-	return out.flush()
+	return out.Flush()
 }

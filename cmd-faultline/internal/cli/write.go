@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -9,6 +10,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
@@ -60,30 +62,12 @@ func rawRecords(list []kernel.Record) []json.RawMessage {
 	return out
 }
 
-// lines writes whole lines and remembers the first error.
-type lines struct {
-	w   io.Writer
-	buf bytes.Buffer
-	err error
-}
+// lines writes lines. Flush returns the first error.
+type lines struct{ *bufio.Writer }
 
-func (l *lines) print(parts ...string) {
-	for _, p := range parts {
-		l.buf.WriteString(p)
-	}
-	l.buf.WriteByte('\n')
-	if l.buf.Len() > 64<<10 {
-		_ = l.flush()
-	}
-}
+func (s *session) lines() *lines { return &lines{bufio.NewWriterSize(s.Out, 64<<10)} }
 
-func (l *lines) flush() error {
-	if l.err == nil {
-		_, l.err = l.w.Write(l.buf.Bytes())
-	}
-	l.buf.Reset()
-	return l.err
-}
+func (l *lines) print(parts ...string) { _, _ = l.WriteString(strings.Join(parts, "") + "\n") }
 
 // compactJSON returns a value as one line.
 func compactJSON(v any) string {
