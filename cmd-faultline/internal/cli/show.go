@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/query"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
@@ -90,16 +91,9 @@ func lastOf(a *artifact.Artifact, n int) ([]ending, error) {
 		if err != nil {
 			return nil, err
 		}
-		if r.Node == "" || timeline.Minor(&r) || n == 0 {
-			continue
+		if r.Node != "" && !timeline.Minor(&r) && n > 0 {
+			by[r.Node] = query.KeepLast(by[r.Node], r, n)
 		}
-		keep := r
-		keep.Attrs = slices.Clone(r.Attrs)
-		list := append(by[r.Node], keep)
-		if len(list) > n {
-			list = slices.Delete(list, 0, 1)
-		}
-		by[r.Node] = list
 	}
 	var out []ending
 	for node, records := range by {

@@ -212,11 +212,7 @@ func (s *session) printTrace(a *failedRun, filter *query.Filter, o traceOptions)
 		case o.last == 0:
 			out.print(s.traceLine(&r, o.json))
 		default:
-			if len(last) == o.last {
-				last = slices.Delete(last, 0, 1)
-			}
-			r.Attrs = slices.Clone(r.Attrs)
-			last = append(last, r)
+			last = query.KeepLast(last, r, o.last)
 		}
 	}
 	for i := range last {

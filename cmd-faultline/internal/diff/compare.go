@@ -58,7 +58,7 @@ func Compare(a, b query.Records, o Options) (*Result, error) {
 			res.Equal++
 			res.Until = ra
 			res.Until.Attrs = nil
-			res.before(&ra, o.Before)
+			res.Before = query.KeepLast(res.Before, ra, o.Before)
 			continue
 		}
 		if okA && okB {
@@ -72,16 +72,6 @@ func Compare(a, b query.Records, o Options) (*Result, error) {
 	}
 }
 
-func (r *Result) before(rec *kernel.Record, n int) {
-	if n == 0 {
-		return
-	}
-	if len(r.Before) == n {
-		r.Before = slices.Delete(r.Before, 0, 1)
-	}
-	r.Before = append(r.Before, keep(rec))
-}
-
 // rest reads what is left of a trace, from the first record that differs.
 func (r *Result) rest(i int, rec kernel.Record, ok bool, next func() (kernel.Record, error, bool), n int) error {
 	for err := error(nil); ok; rec, err, ok = next() {
@@ -90,17 +80,10 @@ func (r *Result) rest(i int, rec kernel.Record, ok bool, next func() (kernel.Rec
 		}
 		r.Counts[i]++
 		if len(r.After[i]) < n {
-			r.After[i] = append(r.After[i], keep(&rec))
+			r.After[i] = query.KeepLast(r.After[i], rec, n)
 		}
 	}
 	return nil
-}
-
-// keep copies a record that is valid until the next one only.
-func keep(r *kernel.Record) kernel.Record {
-	out := *r
-	out.Attrs = slices.Clone(r.Attrs)
-	return out
 }
 
 func equal(a, b *kernel.Record) bool {

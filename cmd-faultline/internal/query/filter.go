@@ -1,6 +1,7 @@
 package query
 
 import (
+	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +19,14 @@ type Filter struct {
 	To     time.Duration   // virtual time of the last one; negative: to the end
 	Events map[uint64]bool // numbers of events; nil: all
 	Text   string          // what the record's words contain; empty: anything
+}
+
+// KeepLast appends a copy of a record to a list, and returns the last n of them. A record of a trace
+// is valid only until the next one is read.
+func KeepLast(list []kernel.Record, r kernel.Record, n int) []kernel.Record {
+	r.Attrs = slices.Clone(r.Attrs)
+	list = append(list, r)
+	return list[max(len(list)-n, 0):]
 }
 
 // Fits reports whether the record is wanted.
