@@ -196,7 +196,7 @@ func (s *session) openFinding(number string, o openFindingOptions) error {
 		return fmt.Errorf("finding %d has no schedule or artifact; replay it with: %s", id, sweep.ReplayCommand(f))
 	case o.schedule != "":
 		return os.WriteFile(o.schedule, f.Schedule, 0o644)
-	case f.Artifact == "" || !isDir(f.Artifact):
+	case !isDir(f.Artifact):
 		return fmt.Errorf("the artifact of finding %d is not here; 'faultline findings open --schedule FILE %d' writes its schedule, which FAULTLINE_SCHEDULE replays", id, id)
 	}
 	return s.open(f.Artifact, false, o.print)

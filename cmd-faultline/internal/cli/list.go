@@ -92,10 +92,14 @@ func (s *session) list(args []string, o listOptions) error {
 			rows = append(rows, listed(dir, &found[i]))
 		}
 	}
-	if o.json {
-		return s.listJSON(rows)
+	if !o.json {
+		return s.listText(dir, rows)
 	}
-	return s.listText(dir, rows)
+	out := s.lines()
+	for _, r := range rows {
+		out.print(compactJSON(r))
+	}
+	return out.Flush()
 }
 
 func (o *listOptions) wants(e *shelf.Entry) bool {
@@ -119,14 +123,6 @@ func listed(dir string, e *shelf.Entry) listJSON {
 		out.Kind, out.Check, out.Message = f.Kind, f.Check, f.Message
 	}
 	return out
-}
-
-func (s *session) listJSON(rows []listJSON) error {
-	out := s.lines()
-	for _, r := range rows {
-		out.print(compactJSON(r))
-	}
-	return out.Flush()
 }
 
 func (s *session) listText(dir string, rows []listJSON) error {

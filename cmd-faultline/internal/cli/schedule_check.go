@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/spf13/cobra"
@@ -47,14 +48,10 @@ func (s *session) checkSchedule(arg string, full, asJSON bool) error {
 		out.Valid, out.Error = false, err.Error()
 	}
 	switch {
+	case asJSON && err != nil:
+		return cmp.Or[error](printJSON(s.Out, out), exit(ExitNo))
 	case asJSON:
-		if printErr := printJSON(s.Out, out); printErr != nil {
-			return printErr
-		}
-		if err != nil {
-			return exit(ExitNo)
-		}
-		return nil
+		return printJSON(s.Out, out)
 	case err != nil:
 		return answerNo{err}
 	}

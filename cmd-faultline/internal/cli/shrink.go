@@ -60,12 +60,12 @@ func (s *session) shrink(dir string, o shrinkOptions) error {
 	}
 	var out bytes.Buffer
 	run.Stdout, run.Stderr = &out, &out
-	progress := io.Discard
+	talk := &talk{path: filepath.Join(dir, artifact.ShrinkFile), out: io.Discard}
+	talk.listen() // leaves out what an earlier search has said
+	talk.last = ""
 	if !o.quiet {
-		progress = s.Err
+		talk.out = s.Err
 	}
-	talk := &talk{path: filepath.Join(dir, artifact.ShrinkFile), out: progress}
-	talk.skip()
 	if err := run.Start(); err != nil {
 		return err
 	}
@@ -88,7 +88,7 @@ func (s *session) shrink(dir string, o shrinkOptions) error {
 		return answerNo{fmt.Errorf("%s was not made smaller", dir)}
 	case err != nil:
 		return err
-	case !talk.heard:
+	case talk.last == "":
 		fmt.Fprint(s.Err, out.String())
 		return s.nothingRun(run, a.Report.Test, "the command has run no shrinking; is the test's faultline as new as this program?")
 	}
@@ -102,17 +102,8 @@ func (s *session) shrink(dir string, o shrinkOptions) error {
 type talk struct {
 	path  string
 	out   io.Writer
-	lines int // that were read
-	last  string
-	heard bool
-}
-
-// skip leaves out what an earlier search has said.
-func (t *talk) skip() {
-	out := t.out
-	t.out = io.Discard
-	t.listen()
-	t.out, t.last, t.heard = out, "", false
+	lines int    // that were read
+	last  string // what the search has said last; empty if it has said nothing
 }
 
 // listen passes on what is new. A file that has become shorter is another one.
@@ -135,6 +126,6 @@ func (t *talk) listen() {
 		if t.last != "" {
 			fmt.Fprintln(t.out, artifact.Visible(t.last))
 		}
-		t.last, t.heard = l.Say, true
+		t.last = l.Say
 	}
 }

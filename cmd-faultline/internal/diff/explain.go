@@ -132,22 +132,20 @@ func value(r *kernel.Record, field string) string {
 // Scheduler says what scheduled the event of a record: the first telling
 // record of its cause. It is empty if it has none that is recorded.
 func Scheduler(records query.Records, r *kernel.Record) (string, error) {
-	text := ""
 	if r.Cause == 0 {
 		return "", nil
 	}
+	text := ""
 	for c, err := range records {
-		if err != nil {
-			return "", err
-		}
 		switch {
+		case err != nil:
+			return "", err
 		case c.Event > r.Cause:
 			return text, nil
-		case c.Event == r.Cause && (text == "" || !timeline.Routine(c.Kind)):
+		case c.Event == r.Cause && !timeline.Routine(c.Kind):
+			return moment(&c), nil
+		case c.Event == r.Cause && text == "":
 			text = moment(&c)
-			if !timeline.Routine(c.Kind) {
-				return text, nil
-			}
 		}
 	}
 	return text, nil
