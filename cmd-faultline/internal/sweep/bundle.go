@@ -107,14 +107,11 @@ func download(j *queue.Job, name, dir string) (*Binary, error) {
 	if err := j.File(name, f); err != nil {
 		return nil, err
 	}
-	size, err := f.Seek(0, io.SeekEnd)
+	z, err := zip.OpenReader(f.Name())
 	if err != nil {
 		return nil, err
 	}
-	z, err := zip.NewReader(f, size)
-	if err != nil {
-		return nil, err
-	}
+	defer func() { _ = z.Close() }()
 	files := filepath.Join(dir, name)
 	if err := errors.Join(os.RemoveAll(files), os.CopyFS(files, z)); err != nil {
 		return nil, err

@@ -14,7 +14,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/queue"
 	"github.com/hmdsefi/faultline/human"
@@ -81,11 +80,11 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 			return err
 		}
 	}
-	if len(c.targets) == 0 && ctx.Err() == nil {
-		return errors.New("none of these tests calls faultline.Run; say which do with --run")
-	}
 	if ctx.Err() != nil {
 		return nil
+	}
+	if len(c.targets) == 0 {
+		return errors.New("none of these tests calls faultline.Run; say which do with --run")
 	}
 	if c.Queue.Shared() {
 		c.enter("sending the tests to the queue")
@@ -106,7 +105,7 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 	}
 	go c.watchWorkers(ctx, limited, giveUp)
 	c.enter("checking what earlier sweeps have found")
-	if err := c.each(c.targets, func(t *target) error { return errors.Join(c.recheck(ctx, limited, t), c.shrinkRest(ctx, limited, t)) }); err != nil {
+	if err := c.each(func(t *target) error { return errors.Join(c.recheck(ctx, limited, t), c.shrinkRest(ctx, limited, t)) }); err != nil {
 		return err
 	}
 	c.enter("")
@@ -155,16 +154,15 @@ func (c *Campaign) openQueue(ctx context.Context, binaries []*Binary) (end func(
 		}
 	}
 	working, stop := context.WithCancel(context.WithoutCancel(ctx)) // jobs end before the worker does
-	ended := make(chan struct{})
-	go func() {
-		defer close(ended)
+	var worker sync.WaitGroup
+	worker.Go(func() {
 		if err := w.Run(working); err != nil {
 			c.Say(err.Error())
 		}
-	}()
+	})
 	return func() {
 		stop()
-		<-ended
+		worker.Wait()
 		closeAll()
 	}, nil
 }
@@ -234,11 +232,11 @@ func (c *Campaign) runAll(ctx, limited context.Context) {
 }
 
 // each calls f for all targets, as many at the same time as there are processes.
-func (c *Campaign) each(targets []*target, f func(*target) error) error {
+func (c *Campaign) each(f func(*target) error) error {
 	var all sync.WaitGroup
 	slots := make(chan struct{}, max(c.Processes, 1))
-	failed := make([]error, len(targets))
-	for i, t := range targets {
+	failed := make([]error, len(c.targets))
+	for i, t := range c.targets {
 		slots <- struct{}{}
 		all.Go(func() {
 			defer func() { <-slots }()
@@ -381,11 +379,10 @@ func (c *Campaign) shrink(ctx context.Context, t *target, f findings.Finding) er
 		if o.Schedule == nil { // later sweeps need not try again
 			return c.File.SetSchedule(f.ID, []byte{}, "")
 		}
-		seed, err := strconv.ParseUint(f.Last, 0, 64)
+		dir, err := artifactDir(root, t.test, f)
 		if err != nil {
 			return err
 		}
-		dir := filepath.Join(root, artifact.Key{Package: t.test.Package, Test: t.test.Name, Seed: seed}.Dir())
 		if err := unpackArtifact(o.Artifact, dir, o.Paths, paths{t.binary.Dir, root}); err != nil {
 			return err
 		}

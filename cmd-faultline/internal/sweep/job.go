@@ -7,8 +7,10 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 )
 
@@ -87,7 +89,7 @@ func (j *job) perform(ctx context.Context, b *Binary) (o outcome, err error) {
 	return o, err
 }
 
-// shrink leaves a finding's shrunk schedule and its artifact.
+// shrink runs the last seed of a finding once more, and leaves its shrunk schedule and its artifact.
 func (o *outcome) shrink(ctx context.Context, b *Binary, j *job) error {
 	root, err := tempDir()
 	if err != nil {
@@ -95,9 +97,19 @@ func (o *outcome) shrink(ctx context.Context, b *Binary, j *job) error {
 	}
 	defer func() { _ = os.RemoveAll(root) }()
 	o.Paths = paths{b.Dir, root}
-	schedule, dir, err := shrink(ctx, b, j.Test, *j.Shrink, root)
-	if err != nil || schedule == nil {
+	if _, err := run(ctx, b, j.Test.Name, append(variablesFor(*j.Shrink), "FAULTLINE_SEED="+j.Shrink.Last, "FAULTLINE_ARTIFACTS="+root)...); err != nil {
 		return err
+	}
+	dir, err := artifactDir(root, j.Test, *j.Shrink)
+	if err != nil {
+		return err
+	}
+	schedule, err := os.ReadFile(filepath.Join(dir, artifact.MinimalFile))
+	if err != nil {
+		schedule, err = os.ReadFile(filepath.Join(dir, artifact.ScheduleFile))
+	}
+	if err != nil {
+		return nil // it hangs before there is anything to record, say
 	}
 	var packed bytes.Buffer
 	if err := pack(&packed, os.DirFS(dir), "."); err != nil {

@@ -82,21 +82,8 @@ func replay(ctx context.Context, b *Binary, t findings.Test, vars []string) ([]r
 	}
 }
 
-// shrink runs the last seed of a finding once more, to leave its artifact below root, and returns
-// the shrunk schedule and the artifact's directory.
-func shrink(ctx context.Context, b *Binary, t findings.Test, f findings.Finding, root string) (schedule []byte, dir string, err error) {
-	if _, err := run(ctx, b, t.Name, append(variablesFor(f), "FAULTLINE_SEED="+f.Last, "FAULTLINE_ARTIFACTS="+root)...); err != nil {
-		return nil, "", err
-	}
+// artifactDir returns where the last seed of a finding leaves its artifact below root.
+func artifactDir(root string, t findings.Test, f findings.Finding) (string, error) {
 	seed, err := strconv.ParseUint(f.Last, 0, 64)
-	if err != nil {
-		return nil, "", err
-	}
-	dir = filepath.Join(root, artifact.Key{Package: t.Package, Test: t.Name, Seed: seed}.Dir())
-	for _, name := range []string{artifact.MinimalFile, artifact.ScheduleFile} {
-		if schedule, err = os.ReadFile(filepath.Join(dir, name)); err == nil {
-			return schedule, dir, nil
-		}
-	}
-	return nil, "", nil // it hangs before there is anything to record, say
+	return filepath.Join(root, artifact.Key{Package: t.Package, Test: t.Name, Seed: seed}.Dir()), err
 }
