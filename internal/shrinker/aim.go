@@ -107,9 +107,7 @@ func (a *aiming) place(placed, next []item) bool {
 		return true
 	}
 	return slices.ContainsFunc(timesFor(next[0].fault, a.marks, a.record(entries)), func(at time.Duration) bool {
-		f := *next[0].fault
-		f.At = at
-		return a.place(append(slices.Clip(placed), item{fault: &f, index: next[0].index}), next[1:])
+		return a.place(append(slices.Clip(placed), next[0].moved(at-next[0].fault.At)), next[1:])
 	})
 }
 

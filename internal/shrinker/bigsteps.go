@@ -199,15 +199,10 @@ func (b *bigSteps) move(by time.Duration) {
 	shape.resize(max(shape.faultsEnd()-by, 0))
 	b.shape.shape = &shape
 	b.faults, b.operations = slices.Clone(b.faults), slices.Clone(b.operations)
-	for i, e := range b.faults {
-		f := *e.fault
-		f.At -= by
-		b.faults[i].fault = &f
-	}
-	for i, e := range b.operations {
-		c := *e.choice
-		c.Value, c.Time = c.Value-int64(by), c.Time.Add(-by)
-		b.operations[i].choice = &c
+	for _, items := range [][]item{b.faults, b.operations} {
+		for i, e := range items {
+			items[i] = e.moved(-by)
+		}
 	}
 }
 

@@ -84,10 +84,7 @@ func (m *Cache) learn(key string, v shrink.Verdict) {
 func (m *Cache) Log(text string) { m.write(cacheLine{Say: text}) }
 
 func (m *Cache) write(line any) {
-	data, err := json.Marshal(line)
-	if err != nil {
-		return
-	}
+	data, _ := json.Marshal(line) // it has only strings and numbers
 	data = append(data, '\n')
 	m.Lines.Write(data)
 	if m.file != nil {

@@ -43,18 +43,28 @@ func beginLater(gone, rest []item) (out [][]item) {
 	}
 	for i, e := range rest {
 		if e.isOperation() {
-			out = append(out, moveOperation(rest, i, by))
+			out = append(out, moveItem(rest, i, by))
 		}
 	}
 	return out
 }
 
-// moveOperation returns the items with the operation at that position begun later.
-func moveOperation(entries []item, i int, by time.Duration) []item {
+// moved returns a fault or an operation that begins later by that much.
+func (e item) moved(by time.Duration) item {
+	if e.fault != nil {
+		e.fault = new(*e.fault)
+		e.fault.At += by
+		return e
+	}
+	e.choice = new(*e.choice)
+	e.choice.Value, e.choice.Time = e.choice.Value+int64(by), e.choice.Time.Add(by)
+	return e
+}
+
+// moveItem returns the items with the one at that position begun later.
+func moveItem(entries []item, i int, by time.Duration) []item {
 	out := slices.Clone(entries)
-	c := *out[i].choice
-	c.Value, c.Time = c.Value+int64(by), c.Time.Add(by)
-	out[i].choice = &c
+	out[i] = out[i].moved(by)
 	return out
 }
 
@@ -69,7 +79,7 @@ func (s *Shrinker) beginAsBefore(before *fault.Schedule, gone, rest []item) [][]
 	out := slices.Clone(rest)
 	for i, e := range rest {
 		if at, did := began[e.operation()]; did && at > kernel.Time(e.choice.Value) {
-			out, late = moveOperation(out, i, at.Sub(kernel.Time(e.choice.Value))), true
+			out, late = moveItem(out, i, at.Sub(kernel.Time(e.choice.Value))), true
 		}
 	}
 	if !late {
@@ -100,7 +110,7 @@ func (s *Shrinker) callTogether(before *fault.Schedule, gone, rest []item) (out 
 			}
 			for _, sooner := range append([]time.Duration{0}, shortly[:]...) {
 				if by := to - from - sooner; e.choice.Value+int64(by) > 0 {
-					out = append(out, moveOperation(rest, i, by))
+					out = append(out, moveItem(rest, i, by))
 				}
 			}
 		}
@@ -124,11 +134,7 @@ func (s *Shrinker) hitCalls(before *fault.Schedule, gone, rest []item) (out [][]
 	for _, i := range faults {
 		for _, call := range s.timesOf(before, gone, rest).calls {
 			for _, after := range shortly {
-				f := *rest[i].fault
-				f.At = call + after
-				list := slices.Clone(rest)
-				list[i].fault = &f
-				out = append(out, list)
+				out = append(out, moveItem(rest, i, call+after-rest[i].fault.At))
 			}
 		}
 	}
