@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/harness-etcdraft/wal"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/simdisk"
+	"go.etcd.io/raft/v3/raftpb"
 )
 
 // Names of the checks in this file.
@@ -55,7 +56,8 @@ func (a *audit) Observe(e *Event) {
 	case Started:
 		p.start(e)
 	case Durable:
-		p.take(e)
+		p.count++
+		p.take(e.State, e.Snapshot, e.Entries)
 		failures := e.Replica.node.Disk().Stats().Failures
 		if e.Snapshot != nil || p.count <= auditFirst || p.count >= p.next || failures != p.failures {
 			p.failures = failures
@@ -73,29 +75,21 @@ func (a *audit) Observe(e *Event) {
 
 // start begins with what was recovered.
 func (p *promise) start(e *Event) {
-	rec := e.Recovered
-	*p = promise{
-		next: auditEvery, term: rec.State.GetTerm(), vote: rec.State.GetVote(),
-		failures: e.Replica.node.Disk().Stats().Failures, started: e.Replica.node.Disk().Stats(),
-		snapshot: rec.Snapshot.GetMetadata().GetIndex(),
-	}
-	p.last, p.lastTerm = p.snapshot, rec.Snapshot.GetMetadata().GetTerm()
-	if n := len(rec.Entries); n > 0 {
-		p.last, p.lastTerm = rec.Entries[n-1].GetIndex(), rec.Entries[n-1].GetTerm()
-	}
+	stats := e.Replica.node.Disk().Stats()
+	*p = promise{next: auditEvery, failures: stats.Failures, started: stats}
+	p.take(e.Recovered.State, e.Recovered.Snapshot, e.Recovered.Entries)
 }
 
-// take adds a batch.
-func (p *promise) take(e *Event) {
-	p.count++
-	if term := e.State.GetTerm(); term > 0 {
-		p.term, p.vote = term, e.State.GetVote()
+// take adds what is durable now.
+func (p *promise) take(state *raftpb.HardState, snapshot *raftpb.Snapshot, entries []*raftpb.Entry) {
+	if term := state.GetTerm(); term > 0 {
+		p.term, p.vote = term, state.GetVote()
 	}
-	if s := e.Snapshot.GetMetadata(); s.GetIndex() > 0 {
+	if s := snapshot.GetMetadata(); s.GetIndex() > 0 {
 		p.snapshot, p.last, p.lastTerm = s.GetIndex(), s.GetIndex(), s.GetTerm()
 	}
-	if n := len(e.Entries); n > 0 {
-		p.last, p.lastTerm = e.Entries[n-1].GetIndex(), e.Entries[n-1].GetTerm()
+	if n := len(entries); n > 0 {
+		p.last, p.lastTerm = entries[n-1].GetIndex(), entries[n-1].GetTerm()
 	}
 }
 

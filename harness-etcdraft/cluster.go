@@ -54,10 +54,11 @@ func Setup(w *faultline.World, cfg Config) *Cluster {
 		cfg.Store = walOpener{map[fs.FS]*wal.Inspector{}} // for each run, since it remembers the disks
 	}
 	c := &Cluster{
-		cfg: cfg, world: w, names: cfg.nodes(),
+		cfg: cfg, world: w,
 		restarts: kernel.Seq{Stream: w.Sim().Stream("raft/restart")},
 	}
-	for i := range c.names {
+	for i := range cfg.Nodes + cfg.Spares {
+		c.names = append(c.names, fmt.Sprintf("n%d", i+1))
 		c.raftIDs = append(c.raftIDs, uint64(i+1))
 	}
 	c.mode = drawMode(w.Rand("raft-mode"), &cfg)

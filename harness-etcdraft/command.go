@@ -5,12 +5,10 @@ import (
 	"fmt"
 )
 
-// commandKind says what an entry of the log asks for.
-type commandKind uint8
-
+// The first byte of an entry of the log says what it asks for.
 const (
-	commandWrite commandKind = 1 + iota // apply the payload
-	commandRead                         // query with the payload, at this place of the log
+	commandWrite = 1 + iota // apply the payload
+	commandRead             // query with the payload, at this place of the log
 )
 
 // Command is the content of a normal entry of the log: a request of a client.
@@ -23,12 +21,10 @@ type Command struct {
 
 // encode returns the data of the entry.
 func (c *Command) encode() []byte {
-	b := make([]byte, 0, 1+2*binary.MaxVarintLen64+len(c.Data))
-	k := commandWrite
+	b := append(make([]byte, 0, 1+2*binary.MaxVarintLen64+len(c.Data)), commandWrite)
 	if c.Read {
-		k = commandRead
+		b[0] = commandRead
 	}
-	b = append(b, byte(k))
 	b = binary.AppendUvarint(b, c.Client)
 	b = binary.AppendUvarint(b, c.Seq)
 	return append(b, c.Data...)
@@ -36,7 +32,7 @@ func (c *Command) encode() []byte {
 
 // decodeCommand reads the data of an entry.
 func decodeCommand(b []byte) (Command, error) {
-	if len(b) == 0 || commandKind(b[0]) != commandWrite && commandKind(b[0]) != commandRead {
+	if len(b) == 0 || b[0] != commandWrite && b[0] != commandRead {
 		return Command{}, fmt.Errorf("an entry of the log holds %x, which is no command", b)
 	}
 	client, n := binary.Uvarint(b[1:])
@@ -44,5 +40,5 @@ func decodeCommand(b []byte) (Command, error) {
 	if n <= 0 || m <= 0 {
 		return Command{}, fmt.Errorf("an entry of the log holds %x, which is no command", b)
 	}
-	return Command{Client: client, Seq: seq, Read: commandKind(b[0]) == commandRead, Data: b[1+n+m:]}, nil
+	return Command{Client: client, Seq: seq, Read: b[0] == commandRead, Data: b[1+n+m:]}, nil
 }

@@ -99,12 +99,3 @@ func (c Config) complete() (Config, error) {
 	}
 	return c, nil
 }
-
-// nodes returns the names of all servers; server i has the raft ID i+1.
-func (c Config) nodes() []string {
-	var names []string
-	for i := range c.Nodes + c.Spares {
-		names = append(names, fmt.Sprintf("n%d", i+1))
-	}
-	return names
-}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/hmdsefi/faultline/harness-etcdraft/raftcheck"
 )
 
 // Names of the checks in this file.
@@ -23,17 +25,15 @@ const (
 type ledger struct {
 	c        *Cluster
 	entries  []booked // by index of the log, from firstIndex
-	writes   map[requestID]*write
+	writes   map[raftcheck.WriteID]*write
 	order    []*write // as issued
 	lastDone time.Duration
 	began    []uint64 // by server: index of the snapshot that its state was made from last
 }
 
-type requestID struct{ client, seq uint64 }
-
 // write is a command of a client.
 type write struct {
-	id       requestID
+	id       raftcheck.WriteID
 	client   string
 	data     []byte
 	tries    []string // whom the client has asked
@@ -52,27 +52,27 @@ type booked struct {
 }
 
 func newLedger(c *Cluster) *ledger {
-	return &ledger{c: c, writes: map[requestID]*write{}, began: make([]uint64, len(c.names))}
+	return &ledger{c: c, writes: map[raftcheck.WriteID]*write{}, began: make([]uint64, len(c.names))}
 }
 
 func (l *ledger) now() time.Duration { return time.Duration(l.c.world.Sim().Now()) }
 
 // issued notes that a client asks for a write.
-func (l *ledger) issued(client string, id requestID, data []byte) {
+func (l *ledger) issued(client string, id raftcheck.WriteID, data []byte) {
 	w := &write{id: id, client: client, data: bytes.Clone(data), called: l.now()}
 	l.writes[w.id] = w
 	l.order = append(l.order, w)
 }
 
 // tried notes that a server was asked.
-func (l *ledger) tried(id requestID, server string) {
+func (l *ledger) tried(id raftcheck.WriteID, server string) {
 	if w := l.writes[id]; w != nil {
 		w.tries = append(w.tries, server)
 	}
 }
 
 // acknowledged notes that it was answered.
-func (l *ledger) acknowledged(id requestID) {
+func (l *ledger) acknowledged(id raftcheck.WriteID) {
 	w := l.writes[id]
 	w.returned = l.now()
 	l.lastDone = max(l.lastDone, w.called)
@@ -123,7 +123,7 @@ func (l *ledger) Observe(e *Event) {
 
 // carriedOut finds the write that an entry has carried out.
 func (l *ledger) carriedOut(e *Event) *write {
-	w := l.writes[requestID{e.Command.Client, e.Command.Seq}]
+	w := l.writes[raftcheck.WriteID{Client: e.Command.Client, Seq: e.Command.Seq}]
 	switch {
 	case w == nil || !bytes.Equal(w.data, e.Command.Data):
 		l.c.Violated(checkNowhere, e.Replica, "entry %d holds request %d of session %d, which no client has made", e.Index, e.Command.Seq, e.Command.Client)
@@ -139,7 +139,7 @@ func (l *ledger) carriedOut(e *Event) *write {
 // describe tells a write: the session and its number, and the command in words
 // if the state machine can say it.
 func (l *ledger) describe(w *write) string {
-	text := fmt.Sprintf("request %d of session %d (%s)", w.id.seq, w.id.client, w.client)
+	text := fmt.Sprintf("request %d of session %d (%s)", w.id.Seq, w.id.Client, w.client)
 	if m, ok := l.c.cfg.Machine().(interface{ Describe(command []byte) string }); ok {
 		text += fmt.Sprintf(", %q,", m.Describe(w.data)) // in quotes: which one it is does not tell failures apart
 	}

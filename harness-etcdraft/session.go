@@ -41,15 +41,15 @@ func (s *Session) Cluster() *Cluster { return s.c }
 // is unknown: the command may have been carried out, or may be later.
 func (s *Session) Write(call *faultline.Op, command []byte) (result []byte, ok bool) {
 	s.seq++
-	id := requestID{s.id, s.seq}
+	id := raftcheck.WriteID{Client: s.id, Seq: s.seq}
 	s.c.ledger.issued(s.Node().Name(), id, command)
-	s.c.raft.checker.Invoked(raftcheck.WriteID{Client: s.id, Seq: s.seq})
+	s.c.raft.checker.Invoked(id)
 	s.echo()
 	s.was = Request{Client: s.id, Seq: s.seq, Data: string(command)}
 	result, ok = s.try(call, s.was)
 	if ok {
 		s.c.ledger.acknowledged(id)
-		s.c.raft.report(nil, s.c.raft.checker.Acknowledged(raftcheck.WriteID{Client: s.id, Seq: s.seq}))
+		s.c.raft.report(nil, s.c.raft.checker.Acknowledged(id))
 	}
 	return result, ok
 }
@@ -66,7 +66,7 @@ func (s *Session) Read(call *faultline.Op, query []byte, by Path) (result []byte
 func (s *Session) echo() {
 	if s.was.Seq > 0 && s.Rand().IntN(10) == 0 {
 		at := s.anyone()
-		s.c.ledger.tried(requestID{s.id, s.was.Seq}, at)
+		s.c.ledger.tried(raftcheck.WriteID{Client: s.id, Seq: s.was.Seq}, at)
 		s.Send(at, s.was)
 	}
 }
@@ -75,7 +75,7 @@ func (s *Session) echo() {
 func (s *Session) try(call *faultline.Op, q Request) ([]byte, bool) {
 	for range maxTries {
 		attempt := call.Attempt(s.at)
-		s.c.ledger.tried(requestID{s.id, q.Seq}, s.at)
+		s.c.ledger.tried(raftcheck.WriteID{Client: s.id, Seq: q.Seq}, s.at)
 		s.Send(s.at, q)
 		answer, ok := s.await()
 		switch {
