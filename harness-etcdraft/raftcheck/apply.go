@@ -119,17 +119,11 @@ func decodeChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
 // other nodes have there.
 func (n *Node) place(index uint64, f *conf) error {
 	c := n.c
-	last := c.confs[len(c.confs)-1]
-	if index > last.index {
+	n.conf = f
+	if index > c.confs[len(c.confs)-1].index {
 		c.confs = append(c.confs, placed{index, f})
-		n.conf = f
-		return nil
-	}
-	n.conf = c.confAsOf(index)
-	if !n.conf.equal(f) {
-		was := n.conf
-		n.conf = f
-		return n.fail(Configuration, "has %v as of index %d; another node has %v there", f, index, was)
+	} else if other := c.confAsOf(index); !other.equal(f) {
+		return n.fail(Configuration, "has %v as of index %d; another node has %v there", f, index, other)
 	}
 	return nil
 }

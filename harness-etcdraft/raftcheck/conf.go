@@ -78,13 +78,10 @@ func (c *conf) change(cc *raftpb.ConfChangeV2) (*conf, error) {
 	if !enter && len(cc.GetChanges()) == 0 {
 		return c.leave()
 	}
-	d := &conf{
-		voters: slices.Clone(c.voters), outgoing: slices.Clone(c.outgoing),
-		learners: slices.Clone(c.learners), next: slices.Clone(c.next), autoLeave: c.autoLeave,
-	}
 	if c.joint() {
 		return nil, errors.New("a joint configuration can only be left")
 	}
+	d := &conf{voters: slices.Clone(c.voters), learners: slices.Clone(c.learners), next: slices.Clone(c.next), autoLeave: c.autoLeave}
 	if enter {
 		d.outgoing, d.autoLeave = slices.Clone(c.voters), auto
 	}

@@ -150,9 +150,7 @@ func (n *Node) newRole(old, s *Status, by call) error {
 	clear(n.reads.open)
 	switch s.Role {
 	case raft.StateLeader:
-		if old.Role != raft.StateLeader || old.Term != s.Term {
-			return n.becomesLeader(s)
-		}
+		return n.becomesLeader(s)
 	case raft.StateCandidate, raft.StatePreCandidate:
 		return n.campaigns(old, s, by)
 	}
