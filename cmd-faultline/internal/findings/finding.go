@@ -1,8 +1,8 @@
 package findings
 
 import (
+	"cmp"
 	"database/sql"
-	"errors"
 	"fmt"
 )
 
@@ -61,28 +61,32 @@ type Finding struct {
 const findingColumns = `id, package, test, kind, "check", site, message, state, first, first_in, last, last_in, last_code, schedule, artifact,
 	(SELECT coalesce(sum(seeds), 0) FROM hits WHERE finding = findings.id)`
 
-func (f *File) scanFinding(row interface{ Scan(...any) error }) (Finding, error) {
-	var x Finding
-	err := row.Scan(&x.ID, &x.Package, &x.Test, &x.Kind, &x.Check, &x.Site, &x.Message, &x.State, &x.First, &x.FirstIn,
-		&x.Last, &x.LastIn, &x.code, &x.Schedule, &x.Artifact, &x.Seeds)
-	x.Artifact = f.locate(x.ID, x.Artifact)
-	return x, err
+func (x *Finding) columns() []any {
+	return []any{&x.ID, &x.Package, &x.Test, &x.Kind, &x.Check, &x.Site, &x.Message, &x.State, &x.First, &x.FirstIn,
+		&x.Last, &x.LastIn, &x.code, &x.Schedule, &x.Artifact, &x.Seeds}
+}
+
+// selectFindings returns the findings that the clauses of a query select.
+func (f *File) selectFindings(clauses string, args ...any) ([]Finding, error) {
+	list, err := queryAll(f.db, (*Finding).columns, `SELECT `+findingColumns+` FROM findings `+clauses, args...)
+	for i, x := range list {
+		list[i].Artifact = f.locate(x.ID, x.Artifact)
+	}
+	return list, f.fail(err)
 }
 
 // Findings returns all findings, new findings first, then by age.
 func (f *File) Findings() ([]Finding, error) {
-	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings
-		ORDER BY CASE state WHEN 'new' THEN 0 WHEN 'regressed' THEN 1 WHEN 'known' THEN 2 ELSE 3 END, id`)
-	return list, f.fail(err)
+	return f.selectFindings(`ORDER BY CASE state WHEN 'new' THEN 0 WHEN 'regressed' THEN 1 WHEN 'known' THEN 2 ELSE 3 END, id`)
 }
 
 // Finding returns the finding with that number.
 func (f *File) Finding(id int64) (Finding, error) {
-	found, err := f.scanFinding(f.db.QueryRow(`SELECT `+findingColumns+` FROM findings WHERE id = ?`, id))
-	if errors.Is(err, sql.ErrNoRows) {
-		return found, fmt.Errorf("%s has no finding %d; faultline findings lists them", f.path, id)
+	list, err := f.selectFindings(`WHERE id = ?`, id)
+	if len(list) == 0 {
+		return Finding{}, cmp.Or(err, fmt.Errorf("%s has no finding %d; faultline findings lists them", f.path, id))
 	}
-	return found, f.fail(err)
+	return list[0], err
 }
 
 // SetSchedule keeps the shrunk schedule and the artifact of a finding. A schedule that is empty,
@@ -101,17 +105,13 @@ func (f *File) SetSite(id int64, site string) error {
 // Unchecked returns the findings of a test whose state is about another version of the code
 // than that of t.
 func (f *File) Unchecked(t Test) ([]Finding, error) {
-	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings WHERE package = ? AND test = ? AND last_code <> ? ORDER BY id`,
-		t.Package, t.Name, t.Code)
-	return list, f.fail(err)
+	return f.selectFindings(`WHERE package = ? AND test = ? AND last_code <> ? ORDER BY id`, t.Package, t.Name, t.Code)
 }
 
 // Unshrunk returns the findings of a test that are there in the version of t, and that no sweep
 // has finished shrinking.
 func (f *File) Unshrunk(t Test) ([]Finding, error) {
-	list, err := queryAll(f.db, f.scanFinding, `SELECT `+findingColumns+` FROM findings
-		WHERE package = ? AND test = ? AND last_code = ? AND schedule IS NULL AND state <> 'gone' ORDER BY id`, t.Package, t.Name, t.Code)
-	return list, f.fail(err)
+	return f.selectFindings(`WHERE package = ? AND test = ? AND last_code = ? AND schedule IS NULL AND state <> 'gone' ORDER BY id`, t.Package, t.Name, t.Code)
 }
 
 // Recheck records whether a finding is still there in the version of t.
@@ -139,10 +139,10 @@ func (f *File) seeAgain(tx *sql.Tx, id int64, t Test) error {
 	return err
 }
 
-// queryAll returns the rows of a query.
+// queryAll returns the rows of a query. columns says which fields of a value take the columns of a row.
 func queryAll[T any](db interface {
 	Query(string, ...any) (*sql.Rows, error)
-}, scan func(interface{ Scan(...any) error }) (T, error), query string, args ...any) ([]T, error) {
+}, columns func(*T) []any, query string, args ...any) ([]T, error) {
 	rows, err := db.Query(query, args...)
 	if err != nil {
 		return nil, err
@@ -150,8 +150,8 @@ func queryAll[T any](db interface {
 	defer func() { _ = rows.Close() }()
 	var list []T
 	for rows.Next() {
-		v, err := scan(rows)
-		if err != nil {
+		var v T
+		if err := rows.Scan(columns(&v)...); err != nil {
 			return nil, err
 		}
 		list = append(list, v)

@@ -80,7 +80,7 @@ func (f *File) AddTest(t *Test) error {
 
 // Done returns the parts of a test's list that were run, in order.
 func (f *File) Done(t Test) ([]Part, error) {
-	list, err := queryAll(f.db, scanPart, `SELECT first, after FROM parts WHERE test = ? ORDER BY first`, t.ID)
+	list, err := queryAll(f.db, (*Part).columns, `SELECT first, after FROM parts WHERE test = ? ORDER BY first`, t.ID)
 	return list, f.fail(err)
 }
 
@@ -92,11 +92,7 @@ func (f *File) Reached(t Test) (int64, error) {
 	return after, f.fail(err)
 }
 
-func scanPart(row interface{ Scan(...any) error }) (Part, error) {
-	var p Part
-	err := row.Scan(&p.First, &p.After)
-	return p, err
-}
+func (p *Part) columns() []any { return []any{&p.First, &p.After} }
 
 // errTwice is a mistake of the sweep, which must not count a seed twice.
 var errTwice = errors.New("some of these seeds are counted already")
@@ -148,7 +144,7 @@ func (f *File) Save(t Test, r Result) ([]Finding, error) {
 
 // addPart adds a part, and joins it with those that it touches.
 func addPart(tx *sql.Tx, t Test, p Part) error {
-	near, err := queryAll(tx, scanPart, `SELECT first, after FROM parts WHERE test = ? AND first <= ? AND after >= ?`, t.ID, p.After, p.First)
+	near, err := queryAll(tx, (*Part).columns, `SELECT first, after FROM parts WHERE test = ? AND first <= ? AND after >= ?`, t.ID, p.After, p.First)
 	if err != nil {
 		return err
 	}
@@ -187,12 +183,10 @@ func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, unshrunk, fi
 	if err != nil {
 		return 0, false, false, err
 	}
-	var before int64
-	err = tx.QueryRow(`SELECT coalesce(sum(seeds), 0) FROM hits WHERE finding = ? AND test = ?`, id, t.ID).Scan(&before)
-	if err == nil {
-		_, err = tx.Exec(`INSERT INTO hits (finding, test, seeds) VALUES (?, ?, ?) ON CONFLICT DO UPDATE SET seeds = seeds + excluded.seeds`, id, t.ID, x.Seeds)
-	}
-	return id, unshrunk, before == 0, err
+	var total int64
+	err = tx.QueryRow(`INSERT INTO hits (finding, test, seeds) VALUES (?, ?, ?)
+		ON CONFLICT DO UPDATE SET seeds = seeds + excluded.seeds RETURNING seeds`, id, t.ID, x.Seeds).Scan(&total)
+	return id, unshrunk, total == x.Seeds, err
 }
 
 // Totals are what a version of a test has run so far.
@@ -220,18 +214,12 @@ func (f *File) Totals(t Test) (Totals, error) {
 	if err != nil {
 		return sum, f.fail(err)
 	}
-	sum.Failing, err = queryAll(f.db, func(row interface{ Scan(...any) error }) (Count, error) {
-		c := Count{Signature: Signature{Package: t.Package, Test: t.Name}}
-		err := row.Scan(&c.Kind, &c.Check, &c.Site, &c.Seeds)
-		return c, err
-	}, `SELECT kind, "check", site, seeds FROM hits JOIN findings ON id = finding WHERE hits.test = ? ORDER BY id DESC`, t.ID)
+	sum.Failing, err = queryAll(f.db, func(c *Count) []any { return []any{&c.Package, &c.Test, &c.Kind, &c.Check, &c.Site, &c.Seeds} },
+		`SELECT package, findings.test, kind, "check", site, seeds FROM hits JOIN findings ON id = finding WHERE hits.test = ? ORDER BY id DESC`, t.ID)
 	if err != nil {
 		return sum, f.fail(err)
 	}
-	sum.Unmet, err = queryAll(f.db, func(row interface{ Scan(...any) error }) (Property, error) {
-		var p Property
-		err := row.Scan(&p.Kind, &p.Name)
-		return p, err
-	}, `SELECT kind, name FROM properties WHERE test = ? AND seen = 0 ORDER BY kind, name`, t.ID)
+	sum.Unmet, err = queryAll(f.db, func(p *Property) []any { return []any{&p.Kind, &p.Name} },
+		`SELECT kind, name FROM properties WHERE test = ? AND seen = 0 ORDER BY kind, name`, t.ID)
 	return sum, f.fail(err)
 }
