@@ -75,8 +75,8 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 	cmd.Stdout, cmd.Stderr = out, out
 	if w != nil {
 		cmd.Args = append(cmd.Args, "-test.v=test2json")
-		followed := &watched{out: out, watch: w}
-		cmd.Stdout, cmd.Stderr = followed, followed
+		w.out = out
+		cmd.Stdout, cmd.Stderr = w, w
 	}
 	if err := testbinary.Run(cmd); cmd.ProcessState == nil {
 		if ctx.Err() != nil {

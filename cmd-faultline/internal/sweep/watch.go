@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"bytes"
-	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -20,8 +20,9 @@ type watch struct {
 	limit  time.Duration
 	began  func(test string) // is called with the name of each test as it begins
 	end    func()
-
-	mu     sync.Mutex // guards what follows from the timer
+	out    *testproc.Output // of the process
+	line   []byte           // the last one, which has no end yet
+	mu     sync.Mutex       // guards what follows from the timer
 	timer  *time.Timer
 	last   string // test that has begun
 	builds bool   // whether the process has said so
@@ -97,25 +98,14 @@ func (w *watch) hear(line string) {
 	}
 }
 
-// watched passes on the output of a test process, without marks, and lets a watch hear it.
-type watched struct {
-	out   io.Writer
-	watch *watch
-	line  []byte // the last one, which has no end yet
-}
-
-// Write returns the error of the output.
-func (o *watched) Write(p []byte) (int, error) {
+// Write hears the output of the process, and passes it on without marks.
+func (w *watch) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
-		o.line = append(o.line, part...)
-		if !bytes.HasSuffix(part, []byte("\n")) {
-			break
+		if w.line = append(w.line, part...); bytes.HasSuffix(part, []byte("\n")) {
+			w.hear(string(w.line))
+			w.line = w.line[:0]
 		}
-		o.watch.hear(string(o.line))
-		o.line = o.line[:0]
 	}
-	if _, err := o.out.Write(bytes.ReplaceAll(p, []byte(mark), nil)); err != nil {
-		return 0, err
-	}
+	_, _ = w.out.Write(bytes.ReplaceAll(p, []byte(mark), nil)) // it never fails
 	return len(p), nil
 }
