@@ -109,30 +109,19 @@ type Hazards struct {
 	LateCommit bool
 }
 
-// names lists what is on.
-func (h Hazards) names() []string {
-	var out []string
-	for _, hazard := range []struct {
-		on   bool
-		name string
-	}{
-		{h.EagerSnapshots, "eager snapshots"},
-		{h.BareElections, "bare elections"},
-		{h.StepDown, "step down"},
-		{h.RemoveLeader, "remove leader"},
-		{h.SingleVoterReads, "single-voter reads"},
-		{h.ForgottenReads, "forgotten reads"},
-		{h.LastVoter, "last voter"},
-		{h.LostAutoLeave, "lost auto leave"},
-		{h.MixedOptions, "mixed options"},
-		{h.LongLease, "long lease"},
-		{h.LateTimeoutNow, "late MsgTimeoutNow"},
-		{h.EarlyCandidate, "early candidate"},
-		{h.LateCommit, "late commit index"},
-	} {
-		if hazard.on {
-			out = append(out, "hazard: "+hazard.name)
-		}
-	}
-	return out
+// describe adds the hazards that are on to the description of a mode.
+func (h Hazards) describe(add func(on bool, format string, args ...any)) {
+	add(h.EagerSnapshots, "hazard: eager snapshots")
+	add(h.BareElections, "hazard: bare elections")
+	add(h.StepDown, "hazard: step down")
+	add(h.RemoveLeader, "hazard: remove leader")
+	add(h.SingleVoterReads, "hazard: single-voter reads")
+	add(h.ForgottenReads, "hazard: forgotten reads")
+	add(h.LastVoter, "hazard: last voter")
+	add(h.LostAutoLeave, "hazard: lost auto leave")
+	add(h.MixedOptions, "hazard: mixed options")
+	add(h.LongLease, "hazard: long lease")
+	add(h.LateTimeoutNow, "hazard: late MsgTimeoutNow")
+	add(h.EarlyCandidate, "hazard: early candidate")
+	add(h.LateCommit, "hazard: late commit index")
 }

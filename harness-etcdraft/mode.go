@@ -293,7 +293,8 @@ func (m *Mode) String() string {
 	add(m.Overtaken > 0, "%d%% of leaders overtaken by their own older messages", m.Overtaken/10_000)
 	add(m.Missing > 0, "%d missing at the end", m.Missing)
 	add(m.SafetyOnly, "liveness not checked")
-	return strings.Join(append(parts, m.Hazards.names()...), ", ")
+	m.Hazards.describe(add)
+	return strings.Join(parts, ", ")
 }
 
 func size(n uint64) string {
