@@ -72,8 +72,10 @@ func replay(ctx context.Context, b *Binary, t findings.Test, vars []string) ([]r
 	for again := false; ; again = true {
 		p, err := run(ctx, b, t.Name, append(vars, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off")...)
 		switch {
-		case err != nil || len(p.lines) > 0:
-			return p.lines, err
+		case err != nil:
+			return nil, err
+		case len(p.lines) > 0:
+			return p.lines, nil
 		case p.state == nil || stopped(ctx, p):
 			return nil, nil // nobody wants the answer any more
 		case again:
