@@ -1,15 +1,15 @@
 // Command pairs measures the repository against itself and against the plain ways to do the same
-// work. Each row of the table in rows.go is a ratio of two measurements from one run, so its gate
-// holds on any machine. Most rows compare CPU time, which other work on the machine changes little.
+// work. Each row of the table in rows.go is a ratio of two measurements from one run, so it depends
+// on the machine less than a time does. Most rows compare CPU time, which other work changes little.
 //
 // A row that is a little above its gate is measured once more before it counts. The command exits with
 // 1 if a gate is broken, or with -strict if a row has no benchmark.
 package main
 
 import (
+	"errors"
 	"flag"
 	"fmt"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -31,55 +31,46 @@ func main() {
 	only := flag.String("row", "", "comma-separated names of the rows to run; empty runs all")
 	busy := flag.Bool("busy", false, "leave out the rows of real time, which need two idle cores")
 	flag.Parse()
-	chosen, err := choose(rows, *only)
-	ok := false
-	if err == nil {
-		ok, err = run(slices.DeleteFunc(slices.Clone(chosen), func(r row) bool { return *busy && r.needsIdleCores() }), o)
-	}
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "pairs:", err)
-		os.Exit(2)
-	}
-	if !ok {
-		os.Exit(1)
-	}
+	workspace.Main("pairs", func(w *workspace.Workspace, temp string) error {
+		chosen, err := choose(rows, *only)
+		if err != nil {
+			return err
+		}
+		return run(&bench{w: w, dir: temp}, slices.DeleteFunc(slices.Clone(chosen), func(r row) bool { return *busy && r.needsIdleCores() }), o)
+	})
 }
 
-func run(rows []row, o options) (ok bool, err error) {
+func run(b *bench, rows []row, o options) error {
 	if o.count < 0 {
-		return false, fmt.Errorf("-count %d: it must not be negative", o.count)
+		return fmt.Errorf("-count %d: it must not be negative", o.count)
 	}
-	w, err := workspace.Open(".")
-	if err != nil {
-		return false, err
-	}
-	dir, err := os.MkdirTemp("", "faultline-pairs-")
-	if err != nil {
-		return false, err
-	}
-	defer func() { _ = os.RemoveAll(dir) }()
-	b, began := &bench{w: w, dir: dir}, time.Now()
+	began := time.Now()
 	if err := b.build(jobsOf(rows)); err != nil {
-		return false, err
+		return err
 	}
 	built := time.Now()
 	results := samples{}
 	if err := b.measure(jobsOf(rows), o.count, results); err != nil {
-		return false, err
+		return err
 	}
 	if again := nearMisses(rows, results); len(again) > 0 {
 		text, _ := table(again, results, false)
 		fmt.Printf("%smeasuring these again: a regression stays, a bad minute of the machine does not\n\n", text)
 		if err := b.measure(jobsOf(again), o.count, results); err != nil {
-			return false, err
+			return err
 		}
 	}
 	text, ok := table(rows, results, o.strict)
 	fmt.Printf("%sbuilt in %v, measured in %v\n", text, built.Sub(began).Round(time.Second), time.Since(built).Round(time.Second))
 	if o.update {
-		return ok, update(filepath.Join(w.Root, measurementsFile), rows, results)
+		if err := update(filepath.Join(b.w.Root, measurementsFile), rows, results); err != nil {
+			return err
+		}
 	}
-	return ok, nil
+	if !ok {
+		return errors.New("the rows marked BROKEN or MISSING fail")
+	}
+	return nil
 }
 
 // choose returns the rows that the comma-separated list names, or all.
