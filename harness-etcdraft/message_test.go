@@ -68,9 +68,10 @@ func someValue(f protoreflect.FieldDescriptor) protoreflect.Value {
 
 // The names of the types are those of raft.
 func TestKindNames(t *testing.T) {
-	for n, name := range raftpb.MessageType_name {
-		if got := (&message{Type: raftpb.MessageType(n).Enum()}).Kind(); got != name {
-			t.Errorf("type %d is called %q, want %q", n, got, name)
+	for n := range raftpb.MessageType_name {
+		kind := raftpb.MessageType(n)
+		if got := (&message{Type: &kind}).Kind(); got != kind.String() {
+			t.Errorf("type %d is called %q, want %q", n, got, kind)
 		}
 	}
 }
