@@ -90,6 +90,7 @@ var windows = map[string]func() bool{
 }
 
 func TestOnePreemptionReachesEachWindow(t *testing.T) {
+	skipWithRaceDetector(t, "some windows are observed through plain variables, which add no place to switch")
 	faultline.ContinueSimulated(t)
 	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
 	for name, window := range windows {

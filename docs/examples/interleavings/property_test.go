@@ -119,6 +119,7 @@ func (s *shared) do(o operation, message int, holds *bool) (result int) {
 
 // The systematic search finds exactly the outcomes that the model lists for the same bound.
 func TestSearchFindsAllOutcomes(t *testing.T) {
+	skipWithRaceDetector(t, "the results are read without synchronization, which the model lacks")
 	faultline.ContinueSimulated(t)
 	programs, largest := 24, 1
 	if os.Getenv("THOROUGH") != "" {

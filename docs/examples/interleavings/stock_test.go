@@ -156,6 +156,7 @@ func inner(t *testing.T, body string, settings ...string) string {
 }
 
 func TestVerdicts(t *testing.T) {
+	skipWithRaceDetector(t, "the budget is smaller with the race detector, so the counts differ")
 	faultline.ContinueSimulated(t)
 	for _, c := range []struct{ body, settings, want string }{
 		{"right", "", `(?s)faultline.schedules \{"enumerated":\d+,"preemptions":2,.*all \d+ schedules with up to 2 preemptions pass, and \d+ random ones.*\nPASS`},
