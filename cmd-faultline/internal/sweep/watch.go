@@ -3,6 +3,7 @@ package sweep
 import (
 	"bytes"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -57,6 +58,9 @@ func (w *watch) left() time.Duration {
 	built, err := testbinary.CachedFile(w.binary.File)
 	if err != nil {
 		return 0
+	}
+	if w.binary.cache != "" {
+		built = filepath.Join(w.binary.cache, inCache(built))
 	}
 	info, err := os.Stat(built)
 	if err != nil {
