@@ -34,7 +34,7 @@ linters:
   exclusions:
     generated: strict
     rules:
-      - text: "shrinktable.Table is deprecated" # for users; the tests of this repository keep using it
+      - text: "shrinktable.(Case|Table) is deprecated" # for users; the tests of this repository keep using it
         linters: [staticcheck]
       - path: ^(cmd-faultline/internal/cli|detvet/cmd)/
         linters: [errcheck]
