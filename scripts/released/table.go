@@ -24,7 +24,7 @@ type bug struct {
 
 	Failure string // part of the output with the bug
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
-	Seed    int    // that has shown a rare bug, and is tried first; 0 for none
+	Seed    int    // known to find a rare bug, so the search tries it first; 0 for none
 	Size    string // what is left after shrinking
 }
 
