@@ -6,12 +6,15 @@ import (
 	"math/rand/v2"
 	"reflect"
 	"runtime"
+	"slices"
 	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/gograph"
+	"github.com/hmdsefi/gograph/connectivity"
 )
 
 var big = flag.Int("transactions", 1_000_000, "transactions of BenchmarkList")
@@ -136,13 +139,13 @@ func BenchmarkComponents(b *testing.B) {
 		b.Run(fmt.Sprintf("gograph/nodes=%d", n), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				g.byGograph(data)
+				gographComponents(g, data)
 			}
 		})
 		b.Run(fmt.Sprintf("compact/nodes=%d", n), func(b *testing.B) {
 			b.ReportAllocs()
 			for b.Loop() {
-				g.compact(data)
+				g.components(data)
 			}
 		})
 	}
@@ -162,14 +165,35 @@ func TestComponents(t *testing.T) {
 	for seed := range uint64(200) {
 		g := randomGraph(2+int(seed), 2*int(seed), seed)
 		for _, kinds := range []kind{ww, ww | wr, data} {
-			a, b := g.components(kinds), g.compact(kinds)
-			big := &graph{head: append(append([]int32{}, g.head...), make([]int32, smallGraph)...), edges: g.edges}
-			for i := len(g.head); i < len(big.head); i++ {
-				big.head[i] = int32(len(g.edges))
-			}
-			if c := big.components(kinds); len(a) != len(b) || !reflect.DeepEqual(a, c) {
-				t.Fatalf("seed %d: %v, %v, %v", seed, a, b, c)
+			if got, want := g.components(kinds), gographComponents(g, kinds); !reflect.DeepEqual(got, want) {
+				t.Fatalf("seed %d: the components are %v, want %v", seed, got, want)
 			}
 		}
 	}
+}
+
+// gographComponents is the reference for graph.components.
+func gographComponents(g *graph, kinds kind) (out [][]int32) {
+	gg := gograph.New[int32](gograph.Directed())
+	for n := range int32(g.nodes()) {
+		gg.AddVertexByLabel(n)
+	}
+	for n := range int32(g.nodes()) {
+		for _, e := range g.out(n) {
+			if e.kind&kinds != 0 {
+				_, _ = gg.AddEdge(gg.GetVertexByID(n), gg.GetVertexByID(e.to)) // it fails only for a duplicate
+			}
+		}
+	}
+	for _, vertices := range connectivity.Tarjan(gg) {
+		var nodes []int32
+		for _, v := range vertices {
+			nodes = append(nodes, v.Label())
+		}
+		if slices.Sort(nodes); len(nodes) > 1 {
+			out = append(out, nodes)
+		}
+	}
+	slices.SortFunc(out, slices.Compare)
+	return out
 }

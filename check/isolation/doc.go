@@ -57,6 +57,5 @@
 //
 // A million transactions of two to four accesses on lists of up to 50 values take
 // 3.8 to 4.4 s of processor time, garbage collection included, and 0.96 GB, of which
-// the history itself is 0.42 GB. Graphs of up to 200 nodes are searched by gograph,
-// larger ones by a compact graph.
+// the history itself is 0.42 GB.
 package isolation

@@ -1,11 +1,6 @@
 package isolation
 
-import (
-	"slices"
-
-	"github.com/hmdsefi/gograph"
-	"github.com/hmdsefi/gograph/connectivity"
-)
+import "slices"
 
 // kind is a kind of edge, as a bit.
 type kind uint8
@@ -75,57 +70,12 @@ func (g *graph) incoming() (counts, roots []int32) {
 	return counts, roots
 }
 
-// smallGraph is up to how many nodes gograph finds the components. Beyond, the
-// compact search below is used: of 10,000 nodes and 40,000 edges it takes 1.3 ms
-// and 0.4 MB, where gograph takes 540 ms and 12 MB (BenchmarkComponents).
-const smallGraph = 200
-
 // components returns the strongly connected components of two nodes or more
 // that the edges of some kinds make, each sorted, by their first node.
+//
+// It is the algorithm of Tarjan (Depth-First Search and Linear Graph Algorithms, SIAM J. Comput. 1,
+// 1972) without recursion. gograph has the algorithm too, but is too slow for long histories (BenchmarkComponents).
 func (g *graph) components(kinds kind) [][]int32 {
-	var out [][]int32
-	if g.nodes() <= smallGraph {
-		out = g.byGograph(kinds)
-	} else {
-		out = g.compact(kinds)
-	}
-	for _, c := range out {
-		slices.Sort(c)
-	}
-	slices.SortFunc(out, func(a, b []int32) int { return int(a[0]) - int(b[0]) })
-	return out
-}
-
-func (g *graph) byGograph(kinds kind) [][]int32 {
-	gg := gograph.New[int32](gograph.Directed())
-	vertices := make([]*gograph.Vertex[int32], g.nodes())
-	for i := range vertices {
-		vertices[i] = gg.AddVertexByLabel(int32(i))
-	}
-	for i := range vertices {
-		for _, e := range g.out(int32(i)) {
-			if e.kind&kinds != 0 {
-				_, _ = gg.AddEdge(vertices[i], vertices[e.to]) // the error is that it is there
-			}
-		}
-	}
-	var out [][]int32
-	for _, c := range connectivity.Tarjan(gg) {
-		if len(c) < 2 {
-			continue
-		}
-		nodes := make([]int32, len(c))
-		for i, v := range c {
-			nodes[i] = v.Label()
-		}
-		out = append(out, nodes)
-	}
-	return out
-}
-
-// compact is the algorithm of Tarjan (Depth-First Search and Linear Graph
-// Algorithms, SIAM J. Comput. 1, 1972) without recursion.
-func (g *graph) compact(kinds kind) [][]int32 {
 	n := g.nodes()
 	index, low := make([]int32, n), make([]int32, n) // from 1; low is done when it is over
 	const over = int32(1<<31 - 1)
@@ -166,7 +116,7 @@ func (g *graph) compact(kinds kind) [][]int32 {
 				at--
 			}
 			if len(stack)-at > 1 {
-				out = append(out, slices.Clone(stack[at:]))
+				out = append(out, slices.Sorted(slices.Values(stack[at:])))
 			}
 			for _, u := range stack[at:] {
 				low[u] = over
@@ -174,6 +124,7 @@ func (g *graph) compact(kinds kind) [][]int32 {
 			stack = stack[:at]
 		}
 	}
+	slices.SortFunc(out, func(a, b []int32) int { return int(a[0]) - int(b[0]) })
 	return out
 }
 

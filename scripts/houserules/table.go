@@ -33,7 +33,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"strictjson"},
 	},
 	"check": {
-		siblings: []string{"human", "internal", "history"}, external: []string{gograph, "github.com/anishathalye/porcupine"},
+		siblings: []string{"human", "internal", "history"}, external: []string{"github.com/anishathalye/porcupine"}, tests: []string{gograph},
 	},
 	"artifact": {
 		siblings: []string{"human", "internal", "kernel", "fault", "history", "strictjson"},
