@@ -89,6 +89,30 @@ var windows = map[string]func() bool{
 	},
 }
 
+// A select that waits for one channel in three cases can take each of them.
+func TestWaitingSelectTakesEachTwin(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
+	var taken [3]bool
+	faultline.TestWith(t, faultline.Options{Preemptions: 1}, func(*testing.T) {
+		c, other := make(chan int), make(chan int)
+		time.AfterFunc(time.Second, func() { close(c) })
+		select {
+		case <-c:
+			taken[0] = true
+		case <-other:
+		case <-c:
+			taken[1] = true
+		case <-other:
+		case <-c:
+			taken[2] = true
+		}
+	})
+	if taken != [3]bool{true, true, true} {
+		t.Errorf("the cases taken are %v", taken)
+	}
+}
+
 func TestOnePreemptionReachesEachWindow(t *testing.T) {
 	skipWithRaceDetector(t, "some windows are observed through plain variables, which add no place to switch")
 	faultline.ContinueSimulated(t)

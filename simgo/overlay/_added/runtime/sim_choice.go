@@ -30,13 +30,13 @@ func (b *simBubble) choose(odds uint32, key uint64, n uint32) uint32 {
 // simCertain is the odds of a choice that is never the default.
 const simCertain = 1 << 16
 
-// chooseCounted makes the next choice of this kind for a goroutine.
-func (b *simBubble) chooseCounted(gp *g, kind, n uint32) (v uint32, c *simChoice) {
+// chooseCounted makes a choice of this kind for a goroutine. The goroutine's counter names the choice.
+func (b *simBubble) chooseCounted(gp *g, kind, counter, n uint32) (v uint32, c *simChoice) {
 	if gp.sim.process == 0 {
 		simExplored.partial = true
 		return 0, nil
 	}
-	key := simMix(simMix(uint64(kind)+1, gp.sim.id), simCount(gp, kind))
+	key := simMix(simMix(uint64(counter)+1, gp.sim.id), simCount(gp, counter))
 	if kind == simChoosePick && b.algorithm != simInOrder && !b.replay && b.hasRoom() {
 		v = b.drawPick(key)
 	} else {
@@ -56,7 +56,7 @@ func (b *simBubble) choosePick(first *g) uint32 {
 	if b.switchTo != 0 {
 		return b.indexOf(b.switchTo)
 	}
-	v, c := b.chooseCounted(first, simChoosePick, b.waiting)
+	v, c := b.chooseCounted(first, simChoosePick, simChoosePick, b.waiting)
 	if c != nil {
 		c.setNext(b.waitingAt(v))
 	}

@@ -49,6 +49,7 @@ const (
 	simDrawsOfRuntime                            // random numbers for the runtime
 	simChildren                                  // goroutines and timers
 	simBursts                                    // see sim_visit.go
+	simTwinSelects                               // see sim_select.go
 	simCountKinds
 )
 

@@ -32,11 +32,7 @@ func simOrderSelect(gp *g, scases []scase, pollorder []uint16, nsends int) {
 	if ready < 2 {
 		return
 	}
-	v, choice := gp.bubble.sim.chooseCounted(gp, simChooseSelect, ready)
-	if choice != nil {
-		choice.stack()
-	}
-	v = (v + uint32(gp.sim.counts[simChooseSelect]/simFairSelects)) % ready
+	v := simChooseCase(gp, simChooseSelect, ready)
 	for at, i := range pollorder {
 		if !simCaseReady(scases[i].c, int(i) < nsends) {
 			continue
@@ -48,6 +44,37 @@ func simOrderSelect(gp *g, scases []scase, pollorder []uint16, nsends int) {
 		}
 		v--
 	}
+}
+
+// simOrderTwins orders the cases of a select that is about to wait more than once for the same channel.
+// The first twin in lockorder will proceed. The sort by address has left the twins side by side, in
+// an order that depends on the addresses of the other channels.
+func simOrderTwins(gp *g, scases []scase, lockorder []uint16) {
+	most := 1
+	for i := range lockorder {
+		for j := i; j > 0 && scases[lockorder[j-1]].c == scases[lockorder[j]].c; j-- {
+			lockorder[j-1], lockorder[j] = min(lockorder[j-1], lockorder[j]), max(lockorder[j-1], lockorder[j])
+			most = max(most, i-j+2)
+		}
+	}
+	if most == 1 {
+		return
+	}
+	v := int(simChooseCase(gp, simTwinSelects, uint32(most)))
+	for i := len(lockorder) - 1 - v; i >= 0; i-- { // twin v of each channel goes first
+		if c := scases[lockorder[i]].c; c == scases[lockorder[i+v]].c && (i == 0 || c != scases[lockorder[i-1]].c) {
+			lockorder[i], lockorder[i+v] = lockorder[i+v], lockorder[i]
+		}
+	}
+}
+
+// simChooseCase chooses among n cases of a select.
+func simChooseCase(gp *g, counter, n uint32) uint32 {
+	v, choice := gp.bubble.sim.chooseCounted(gp, simChooseSelect, counter, n)
+	if choice != nil {
+		choice.stack()
+	}
+	return (v + uint32(gp.sim.counts[counter]/simFairSelects)) % n
 }
 
 // simCaseReady reports whether a case could proceed.
