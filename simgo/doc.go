@@ -71,7 +71,8 @@
 //     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
 //   - go/<node>/select: a select takes ready case v+1. Sends count first, in source order, and then receives,
-//     in reverse order. In an endless loop the default rotates, so each case is eventually taken.
+//     in reverse order. In an endless loop the default rotates, so each case is eventually taken. A select
+//     that waits for one channel in several cases chooses among those cases too.
 //
 // A choice is identified by its goroutine, code location and approximate time, so a schedule stays valid when
 // other choices are removed. A stall or switch whose [kernel.Choice] has no Of applies to the node's first
@@ -106,7 +107,8 @@
 //   - What a test sets in a package of the program does not reach the nodes. Set it in
 //     the function that is given to [Runtime.Main].
 //   - Maps whose keys are addresses of functions, of type uintptr, have another order in
-//     another build, such as one with the race detector.
+//     another build, such as one with the race detector. So do maps, in another run, whose keys point at objects
+//     that outlive the run. Packages fmt and text/template sort pointer keys by address.
 //   - Goroutines do not interleave between plain memory accesses; use the race detector.
 //   - Finalizers and cleanups of programs do not happen, and weak pointers keep
 //     their targets until the process ends.

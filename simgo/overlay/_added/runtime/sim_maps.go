@@ -2,7 +2,9 @@ package runtime
 
 import (
 	"internal/abi"
+	"internal/goarch"
 	"internal/runtime/sys"
+	"internal/stringslite"
 	"unsafe"
 )
 
@@ -47,6 +49,19 @@ func simHashPointer(t *_type, p unsafe.Pointer, seed uintptr) uintptr {
 	}
 	id := simObject(*(*uintptr)(p))
 	return memhash64(noescape(unsafe.Pointer(&id)), seed)
+}
+
+// simInterned returns the value behind the unique.Handle at p, or nil if t is another type. The value is
+// hashed instead of its number, because it outlives runs and processes. Every netip.Addr has a handle.
+func simInterned(t *_type, p unsafe.Pointer) (elem *_type, value unsafe.Pointer) {
+	if t.Kind() != abi.Struct || t.Size_ != goarch.PtrSize || !stringslite.HasPrefix(toRType(t).string(), "unique.Handle[") || toRType(t).pkgpath() != "unique" {
+		return nil, nil
+	}
+	elem, value = (*structtype)(unsafe.Pointer(t)).Fields[0].Typ.Elem(), *(*unsafe.Pointer)(p)
+	if value == nil || !elem.Equal(value, value) { // a NaN has a random hash
+		return nil, nil
+	}
+	return elem, value
 }
 
 // simObjects counts the objects outside of simulations that have a number.

@@ -46,14 +46,16 @@ func simOrderSelect(gp *g, scases []scase, pollorder []uint16, nsends int) {
 	}
 }
 
-// simOrderTwins orders the cases of a select that is about to wait more than once for the same channel.
-// The first twin in lockorder will proceed. The sort by address has left the twins side by side, in
-// an order that depends on the addresses of the other channels.
-func simOrderTwins(gp *g, scases []scase, lockorder []uint16) {
-	most := 1
+// simBeforeSelectWaits does what would otherwise depend on lockorder, which is sorted by address. It adds
+// the timers to their heap. It also orders twins, which are cases with the same channel: the first twin will proceed.
+func simBeforeSelectWaits(gp *g, scases []scase, pollorder, lockorder []uint16) {
+	most := 1 // twins of one channel
 	for i := range lockorder {
+		if c := scases[pollorder[i]].c; c.timer != nil {
+			blockTimerChan(c)
+		}
 		for j := i; j > 0 && scases[lockorder[j-1]].c == scases[lockorder[j]].c; j-- {
-			lockorder[j-1], lockorder[j] = min(lockorder[j-1], lockorder[j]), max(lockorder[j-1], lockorder[j])
+			lockorder[j-1], lockorder[j] = max(lockorder[j-1], lockorder[j]), min(lockorder[j-1], lockorder[j])
 			most = max(most, i-j+2)
 		}
 	}

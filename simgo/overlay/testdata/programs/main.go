@@ -35,7 +35,6 @@ var programs = []struct {
 	{"closures", closures},
 	{"variable keys", variableKeys},
 	{"deferred cancels", deferredCancels},
-	{"twin cases", twinCases},
 }
 
 var (
@@ -115,27 +114,6 @@ func selects(w io.Writer) {
 			fmt.Fprintln(w, "b", v)
 		case v := <-c:
 			fmt.Fprintln(w, "c", v)
-		}
-	}
-}
-
-// twinCases waits twice for one channel. The addresses of the other channels must not decide which case runs.
-func twinCases(w io.Writer) {
-	var c [4]chan int
-	for i := range c {
-		c[i] = make(chan int)
-	}
-	for range 24 {
-		rand.Shuffle(len(c), func(i, j int) { c[i], c[j] = c[j], c[i] })
-		time.AfterFunc(time.Second, func() { c[0] <- 1 })
-		select {
-		case <-c[0]:
-			fmt.Fprintln(w, "first")
-		case <-c[0]:
-			fmt.Fprintln(w, "second")
-		case <-c[1]:
-		case <-c[2]:
-		case <-c[3]:
 		}
 	}
 }

@@ -18,7 +18,9 @@ func simMapSeed() uintptr
 func simRand() uint64
 
 // simHashKey returns the hash of a key. If it holds pointers it is hashed by the
-// objects that they point at, not by addresses.
+// objects that they point at, not by addresses. Package maphash uses it too.
+//
+//go:linkname simHashKey
 func simHashKey(typ *abi.MapType, key unsafe.Pointer, seed uintptr) uintptr {
 	if k := typ.Key; k.PtrBytes == 0 || k.Kind() == abi.String || k.Kind() == abi.Struct && simHoldsNoPointer(k) {
 		return typ.Hasher(key, seed)
