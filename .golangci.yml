@@ -3,7 +3,7 @@
 version: "2"
 
 run:
-  timeout: 20m
+  timeout: 80m # .ci/run lets it wait for the other lanes
   allow-parallel-runners: true
 
 linters:

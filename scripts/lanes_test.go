@@ -37,12 +37,7 @@ func (r ciRun) do(t *testing.T) (lanes []string, out string, code int) {
 	if err := os.WriteFile(filepath.Join(bin, "bash"), []byte(fakeLane), 0o755); err != nil {
 		t.Fatal(err)
 	}
-	// Reading the script makes the go command run the test again after a change to it.
-	script := filepath.Join("..", ".ci", "run")
-	if _, err := os.ReadFile(script); err != nil {
-		t.Fatal(err)
-	}
-	cmd := exec.Command(bash, append([]string{script}, r.args...)...)
+	cmd := exec.Command(bash, append([]string{filepath.Join("..", ".ci", "run")}, r.args...)...)
 	cmd.Env = append(os.Environ(), "PATH="+bin+string(filepath.ListSeparator)+os.Getenv("PATH"),
 		"GITHUB_ACTIONS="+r.action, "LANE="+r.lane, fmt.Sprint("STATUS=", r.status))
 	text, err := cmd.CombinedOutput()
@@ -79,6 +74,7 @@ func TestLanesThatRun(t *testing.T) {
 		{"-all", ciRun{args: []string{"-all"}}, slices.Concat(required, nightly), 0},
 		{"named lanes", ciRun{args: []string{"race", "vet"}}, []string{"race", "vet"}, 0},
 		{"a failure does not stop the others", ciRun{lane: "vet", status: 1}, required, 1},
+		{"a failure in the background counts", ciRun{lane: "lint", status: 1}, required, 1},
 		{"a skip fails a workflow", ciRun{lane: "vet", status: 77, action: "true"}, required, 1},
 		{"a wrong name runs nothing", ciRun{args: []string{"vet", "tset"}}, nil, 2},
 	} {

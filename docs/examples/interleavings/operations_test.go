@@ -97,6 +97,7 @@ func TestWaitingSelectTakesEachTwin(t *testing.T) {
 	faultline.TestWith(t, faultline.Options{Preemptions: 1}, func(*testing.T) {
 		c, other := make(chan int), make(chan int)
 		time.AfterFunc(time.Second, func() { close(c) })
+		//nolint:gocritic // the duplicate cases are the subject
 		select {
 		case <-c:
 			taken[0] = true
