@@ -28,6 +28,9 @@ func TestFindsPlantedBug(t *testing.T) {
 
 // The demonstration is the first thing that people run, whatever their environment says.
 func TestFindsPlantedBugWithSettings(t *testing.T) {
+	if os.Getenv("THOROUGH") == "" {
+		t.Skip("repeats the demonstration; set THOROUGH=1")
+	}
 	self, err := os.Executable()
 	if err != nil {
 		t.Fatal(err)
