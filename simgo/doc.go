@@ -107,8 +107,9 @@
 //   - What a test sets in a package of the program does not reach the nodes. Set it in
 //     the function that is given to [Runtime.Main].
 //   - Maps whose keys are addresses of functions, of type uintptr, have another order in
-//     another build, such as one with the race detector. So do maps, in another run, whose keys point at objects
-//     that outlive the run. Packages fmt and text/template sort pointer keys by address.
+//     another build, such as one with the race detector.
+//   - Map order can differ between runs of one seed if a key points at an object that outlives the run.
+//     Packages fmt and text/template sort pointer keys by address, so their output can differ too.
 //   - Goroutines do not interleave between plain memory accesses; use the race detector.
 //   - Finalizers and cleanups of programs do not happen, and weak pointers keep
 //     their targets until the process ends.
