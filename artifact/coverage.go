@@ -29,8 +29,8 @@ type Coverable struct {
 	Kind string `json:"kind"`          // "sometimes", "reachable", "always" or "watermark"
 	Name string `json:"name"`          // name of the property
 	Seen uint64 `json:"seen"`          // in how many seeds it was met
-	Max  int64  `json:"max,omitzero"`  // of a watermark: the largest value
-	Seed Hex64  `json:"seed,omitzero"` // of a watermark: the seed that had it; otherwise the first that met the property
+	Max  int64  `json:"max,omitzero"`  // a watermark's largest value
+	Seed Hex64  `json:"seed,omitzero"` // the seed that reached a watermark's Max, or else the first seed that met the property
 
 	// Guided is the full name of that run if it is a guided run; see [Run].
 	Guided string `json:"guided,omitzero"`
@@ -39,7 +39,7 @@ type Coverable struct {
 // Run names the run that had the largest value, or the first that met the property.
 func (c *Coverable) Run() string { return cmp.Or(c.Guided, c.Seed.String()) }
 
-// Append returns the line of a coverage file, with its newline.
+// Append appends c to dst as one line of a coverage file, including the newline.
 func (c Coverage) Append(dst []byte) ([]byte, error) {
 	c.Format, c.Version = coverageFormat, Version
 	if c.Properties == nil {
@@ -92,7 +92,7 @@ func ReadCoverage(r io.Reader, name string) ([]Coverage, error) {
 	return out, nil
 }
 
-// Merge adds up what two sweeps of one test have covered.
+// Merge adds the coverage of another sweep of the same test to c.
 func (c *Coverage) Merge(o Coverage) {
 	c.Runs += o.Runs
 	for _, p := range o.Properties {

@@ -6,9 +6,9 @@ import (
 	"strconv"
 )
 
-// DefaultRoot returns the directory below which artifacts are left if nobody names another
-// one: "faultline" in the directory for temporary files. If that belongs to another user of
-// the machine, it is "faultline-" and the user's ID.
+// DefaultRoot returns the default root directory for artifacts: "faultline" in the
+// temporary directory. If another user owns that directory, the name is "faultline-"
+// followed by the current user's ID.
 func DefaultRoot() string { return defaultRoot(os.TempDir(), os.Getuid()) }
 
 func defaultRoot(temp string, user int) string {

@@ -2,8 +2,8 @@
 // reads and writes them.
 //
 // An artifact is a directory, <root>/<package>/<test>/<seed>, with names made
-// safe by [SafeName]; that of a replayed schedule has a part of the schedule's
-// hash after the seed. Its files:
+// safe by [SafeName]. For a replayed schedule, part of the schedule's hash
+// follows the seed. The directory holds these files:
 //
 //	report.json        what happened, for programs; lists the other files
 //	report.txt         the same for people; begins with what failed and what happened
@@ -17,9 +17,9 @@
 //	timeline.txt       the run, event by event
 //	causes.mmd, spacetime.svg, plots.svg, perfetto.json, and files that a check adds
 //
-// schedule.json is the format of package fault, history.jsonl that of package
-// history; the others are of this package, at version [Version]. All of them
-// have a JSON Schema in the docs of faultline.
+// Package fault defines the format of schedule.json, and package history
+// defines history.jsonl. This package defines the other formats, at version
+// [Version]. All of them have a JSON Schema in the docs of faultline.
 //
 // # Writing
 //

@@ -19,7 +19,7 @@ const (
 	HistoryFile  = "history.jsonl"     // what the clients did
 	TimelineFile = "timeline.txt"      // the run, event by event
 	CausesFile   = "causes.mmd"        // the story as a sequence diagram, in Mermaid
-	PageFile     = "timeline.html"     // the same to click
+	PageFile     = "timeline.html"     // the run as an interactive page
 	PlotsFile    = "plots.svg"         // rate and latency of the clients' operations
 	SpaceFile    = "spacetime.svg"     // the story as a sequence diagram
 	PerfettoFile = "perfetto.json"     // the run for Perfetto and Chrome's trace viewer

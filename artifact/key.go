@@ -9,12 +9,12 @@ import (
 	"strings"
 )
 
-// Key says which run an artifact is of.
+// Key identifies the run that an artifact belongs to.
 type Key struct {
 	Package string // import path of the test's package
 	Test    string // full name of the test, slashes and all
 	Seed    uint64 // seed of the run
-	Variant string // of several runs of the seed, see [Report]
+	Variant string // distinguishes runs of the same seed, see [Report]
 }
 
 // Dir returns the directory of the key's artifact below the root: <package>/<test>/<seed>, each one
@@ -105,9 +105,9 @@ func reserved(name string) bool {
 }
 
 // PinDir returns the directory of the pinned failures of a test, relative to
-// the directory of its package: testdata/faultline/<test>. A test's name that
-// is not only letters, digits and '_', such as that of a subtest, is made a
-// file name by [SafeName].
+// the directory of its package: testdata/faultline/<test>. [SafeName] encodes
+// the test's name if it has characters other than letters, digits and '_', as
+// a subtest's name does.
 func PinDir(test string) string {
 	simple := test != ""
 	for i := range len(test) {

@@ -9,9 +9,9 @@ import (
 )
 
 // AppendRecord appends a record as one line of trace.jsonl, without the
-// newline, and returns the extended slice. In a line that would be longer than
-// [MaxLine] texts are cut, and then attributes left out; an attribute
-// "cut" tells it.
+// newline, and returns the extended slice. If the line would exceed [MaxLine],
+// strings are truncated first, and then attributes are omitted. The attribute
+// "cut" marks such a line.
 func AppendRecord(dst []byte, r *kernel.Record) []byte {
 	start := len(dst)
 	dst = appendRecord(dst, r, -1)

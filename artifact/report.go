@@ -20,7 +20,7 @@ type Report struct {
 	Test      string    `json:"test"`                  // full name of the test, without the subtest of the seed
 	Package   string    `json:"package"`               // import path of the test's package
 	Seed      Hex64     `json:"seed"`                  // seed of the run
-	Guided    *Run      `json:"guided,omitzero"`       // of a guided run: all of its name, which begins with the seed; else nil
+	Guided    *Run      `json:"guided,omitzero"`       // a guided run's full name, which begins with the seed; otherwise nil
 	Variant   string    `json:"variant,omitempty"`     // empty for the run that the seed leads to; [ShrunkVariant], or the name of a replayed schedule
 	Story     []string  `json:"story,omitempty"`       // Steps as lines of text
 	Steps     []Step    `json:"steps,omitempty"`       // what happened; earlier releases wrote only Story
@@ -50,7 +50,7 @@ type Report struct {
 // ShrunkVariant is the variant of a shrunk run. Its seed alone does not lead to it.
 const ShrunkVariant = "shrunk"
 
-// Named returns the run that FAULTLINE_SEED has to name for this one.
+// Named returns the value of FAULTLINE_SEED that selects this run.
 func (r *Report) Named() Run {
 	if r.Guided != nil {
 		return *r.Guided
@@ -58,7 +58,7 @@ func (r *Report) Named() Run {
 	return Run{Seed: uint64(r.Seed)}
 }
 
-// RunName returns what texts call the run, such as "seed 0x0000000000000007" or "shrunk run".
+// RunName returns the run's display name, such as "seed 0x0000000000000007" or "shrunk run".
 func (r *Report) RunName() string {
 	if r.Variant == ShrunkVariant {
 		return "shrunk run"
@@ -125,8 +125,8 @@ type Replay struct {
 	Dir     string `json:"dir,omitempty"` // directory to run it in
 }
 
-// Host is what can make a run differ between machines. It has nothing of the values of environment
-// variables, not even a hash, because they can be secrets.
+// Host describes what can make a run differ between machines. It omits the values of environment
+// variables, and even their hashes, because the values can be secrets.
 type Host struct {
 	Arch      string   `json:"arch"`                // GOARCH of the test binary
 	Variables []string `json:"variables,omitempty"` // sorted names of the variables that were set, and that the test or its programs had read
@@ -177,7 +177,7 @@ type FunctionCount struct {
 	Pending  int    `json:"pending"`  // had not ended
 }
 
-// CountOperations makes the counts of a report from those of a history.
+// CountOperations converts a history's counts to a report's counts.
 func CountOperations(c history.Counts) *Operations {
 	out := &Operations{OK: c.OK, Fail: c.Fail, Unknown: c.Unknown, Pending: c.Pending}
 	for _, f := range c.Each {

@@ -30,7 +30,7 @@ func (r Run) String() string {
 	return text
 }
 
-// Guided returns the name of a run that its seed alone does not lead to, and "" for others.
+// Guided returns the full name of a guided run, or "" if the seed alone identifies the run.
 func (r Run) Guided() string {
 	if len(r.Branches) == 0 {
 		return ""

@@ -12,10 +12,10 @@ import (
 // of schedule.min.json.
 type Why struct {
 	Reasons []Reason `json:"reasons,omitempty"` // what becomes of the run without each part
-	Untried int      `json:"untried,omitempty"` // parts that it was not run without, for want of time
-	Moments []Moment `json:"moments,omitempty"` // how often it fails when all from a moment on is drawn anew
-	Decided Duration `json:"decided,omitzero"`  // the first moment from which on nine of ten continuations fail; 0 if not known
-	Nearest *Nearest `json:"nearest,omitzero"`  // the run that passes and stays the same for longest
+	Untried int      `json:"untried,omitempty"` // parts whose removal was not tested, for lack of time
+	Moments []Moment `json:"moments,omitempty"` // how often the run fails when everything after a moment is redrawn
+	Decided Duration `json:"decided,omitzero"`  // the moment from which nine in ten continuations fail; 0 if unknown
+	Nearest *Nearest `json:"nearest,omitzero"`  // the passing run that diverges last
 }
 
 // Reason is what becomes of the run without one part of its schedule.
@@ -39,17 +39,17 @@ type Nearest struct {
 	Event   uint64   `json:"event"`   // number of the event
 	Record  uint64   `json:"record"`  // number of the record, from 0
 	Fails   string   `json:"fails"`   // the record of the failing run
-	Passes  string   `json:"passes"`  // the record of the other
+	Passes  string   `json:"passes"`  // the record of the passing run
 }
 
-// Open reports that there is no point of no return before the failure itself, or only in its last
-// millisecond. The last of the moments is that of the failure.
+// Open reports whether the point of no return is the failure itself, or less than a millisecond
+// before it. The last element of Moments is the moment of the failure.
 func (w *Why) Open() bool {
 	n := len(w.Moments)
 	return n > 0 && w.Decided > 0 && w.Moments[n-1].Time-w.Decided < Duration(time.Millisecond)
 }
 
-// Text returns it for people.
+// Text returns the explanation as human-readable text.
 func (w *Why) Text() []byte {
 	p := &page{}
 	if len(w.Reasons) > 0 {

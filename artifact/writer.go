@@ -250,8 +250,8 @@ func (w *Writer) Report(r *Report) error {
 	return nil
 }
 
-// Trace writes trace.jsonl. On a full disk traces and histories are left out, or removed
-// again, so that there is room for the schedules and reports, from which a replay makes them.
+// Trace writes trace.jsonl. On a full disk, traces and histories are skipped or removed to
+// make room for the schedules and reports. A replay can recreate them from those files.
 func (w *Writer) Trace(records iter.Seq[kernel.Record]) error { return w.trace(TraceFile, records) }
 
 func (w *Writer) trace(name string, records iter.Seq[kernel.Record]) error {

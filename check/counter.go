@@ -14,8 +14,8 @@ import (
 type Counter struct {
 	// Add returns what an operation adds, and false for others. Required.
 	Add func(op *history.Operation) (delta int64, ok bool)
-	// Read returns what an operation that is OK read, and false for others.
-	// Required.
+	// Read returns the value that a successful operation read, and false for
+	// other operations. Required.
 	Read func(op *history.Operation) (value int64, ok bool)
 	// Initial is the value at the start.
 	Initial int64

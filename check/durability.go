@@ -6,14 +6,14 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// Durability checks that what was acknowledged, or served to a reader, is there
-// at the end, and that what failed is not.
+// Durability checks that every item that was acknowledged or served to a reader
+// exists at the end, and that no item from a failed write exists.
 type Durability struct {
 	// Wrote returns the item that an operation writes, such as a value that is
 	// written once, and false for others. Required.
 	Wrote func(op *history.Operation) (item any, ok bool)
-	// Saw returns the items that an operation that is OK was served. Nil means
-	// that nothing is read.
+	// Saw returns the items that a successful operation read. Nil means that
+	// nothing is read.
 	Saw func(op *history.Operation) []any
 	// Kept reports whether an item is in the state at the end, or was overwritten by a later item.
 	// Required.

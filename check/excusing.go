@@ -6,22 +6,22 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// CheckExcusing is [Durability.Check], and calls excused with the reason for each lost
-// item that is excused, beside Report.
+// CheckExcusing is like [Durability.Check], but also calls excused with the reason for
+// each excused lost item. Report is still called.
 func (c Durability) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
 	c.Report = also(c.Report, excused)
 	return c.Check(ops)
 }
 
-// CheckExcusing is [Queue.Check], and calls excused with the reason for each
-// element that is excused, beside Report.
+// CheckExcusing is like [Queue.Check], but also calls excused with the
+// reason for each excused element. Report is still called.
 func (c Queue) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
 	c.Report = also(c.Report, excused)
 	return c.Check(ops)
 }
 
-// CheckExcusing is [Set.Check], and calls excused with the reason for each
-// element that is excused, beside Report.
+// CheckExcusing is like [Set.Check], but also calls excused with the reason
+// for each excused element. Report is still called.
 func (c Set) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
 	c.Report = also(c.Report, excused)
 	return c.Check(ops)

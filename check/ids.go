@@ -8,8 +8,8 @@ import (
 
 // UniqueIDs checks that no identifier is given out twice.
 type UniqueIDs struct {
-	// ID returns what an operation that is OK got, and false for operations that
-	// get none. Required.
+	// ID returns the identifier that a successful operation received, and false
+	// for operations that receive none. Required.
 	ID func(op *history.Operation) (id any, ok bool)
 }
 

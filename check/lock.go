@@ -16,17 +16,17 @@ import (
 // An owner that acquires a lock again renews it. It then holds the lock until the latest end of its
 // holds, and may keep its token. One release ends all holds; counting locks are not modeled.
 type Lock struct {
-	// Acquired returns what an operation that is OK acquired or renewed, and false
-	// for others. Required.
+	// Acquired returns the hold that a successful operation acquired or renewed,
+	// and false for other operations. Required.
 	Acquired func(op *history.Operation) (Hold, bool)
-	// Released returns which lock of which owner an operation gives back, and
-	// false for others. Required, unless all are leases.
+	// Released returns the lock that an operation releases and its owner, and
+	// false for other operations. Required, unless all locks are leases.
 	Released func(op *history.Operation) (key, owner string, ok bool)
-	// Used returns the token with which an operation that is OK used what the lock protects, and false
-	// for others. If not nil, a use must not succeed after a use with a larger token has.
+	// Used returns the token with which a successful operation used the protected resource, and false
+	// for other operations. If Used is set, no use may succeed after a use with a larger token has.
 	Used func(op *history.Operation) (key string, token int64, ok bool)
-	// Skew is by how much the clocks of a lease's server and of its owner may
-	// differ while it lasts.
+	// Skew is how far the server's clock and the owner's clock may differ during
+	// a lease.
 	Skew time.Duration
 }
 

@@ -13,17 +13,17 @@ type Queue struct {
 	// Put returns the element that an operation puts, and false for others.
 	// Required.
 	Put func(op *history.Operation) (element any, ok bool)
-	// Take returns what an operation that is OK took, none if the queue was
-	// empty, and false for operations that do not take. Required.
+	// Take returns the elements that a successful operation took, or none if the
+	// queue was empty. It returns false for operations that do not take. Required.
 	Take func(op *history.Operation) (elements []any, ok bool)
 	// Drained says that the queue was emptied at the end, so every element that was certainly put must
 	// have been taken. A take with an unknown outcome may have taken one element.
 	Drained bool
-	// AtLeastOnce allows that an element is taken more than once.
+	// AtLeastOnce allows an element to be taken more than once.
 	AtLeastOnce bool
-	// Resent allows that an element is taken once for each attempt of the
-	// operation that put it: the client library sends again, and the queue cannot
-	// tell copies apart. Report gets what is taken again.
+	// Resent allows an element to be taken once for each attempt to put it. Use
+	// it when the client library retries and the queue cannot detect duplicates.
+	// Report receives the elements that are taken again.
 	Resent bool
 	// Excuse, if not nil, returns a reason why a lost element is not held against
 	// the system, or "".

@@ -11,8 +11,8 @@ import (
 // default it checks all four. It judges each key and each process separately, so it does not check
 // that others see a process's writes to several keys in order.
 type Sessions struct {
-	// Versions returns which versions of which keys an operation that is OK read
-	// and wrote, in this order. Later versions have larger numbers. Required.
+	// Versions returns the key versions that a successful operation read and
+	// wrote, in this order. Later versions have larger numbers. Required.
 	Versions func(op *history.Operation) []Version
 
 	// NotReadYourWrites skips the check that a process sees what it wrote.
@@ -28,7 +28,7 @@ type Sessions struct {
 
 // Version is a version of a key that an operation read or wrote.
 type Version struct {
-	Key    string // of what
+	Key    string // the key that was read or written
 	Number int64  // larger ones are later
 	Write  bool   // it was written
 }

@@ -12,8 +12,8 @@ type Set struct {
 	// Add returns the element that an operation adds, and false for others.
 	// Required.
 	Add func(op *history.Operation) (element any, ok bool)
-	// Read returns what an operation that is OK read, and false for others.
-	// Required.
+	// Read returns the elements that a successful operation read, and false for
+	// other operations. Required.
 	Read func(op *history.Operation) (elements []any, ok bool)
 	// Excuse, if not nil, returns a reason why a missing element is not held
 	// against the system, such as a failed sync of its range, or "".

@@ -37,8 +37,8 @@ type Settings struct {
 	Rules []string `json:"rules"` // names of rules, "all", or names after a minus; empty: the rules that are not strict
 }
 
-// New returns an analyzer with other settings than [Analyzer] has. Its flags -sim and
-// -rules change them.
+// New returns an analyzer like [Analyzer], but with the given settings. The
+// analyzer's -sim and -rules flags override them.
 func New(s Settings) *analysis.Analyzer {
 	a := &analysis.Analyzer{
 		Name: "detvet",

@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// Rule is a sort of hazard.
+// Rule describes one kind of hazard.
 type Rule struct {
-	Name   string // that findings, settings and allow comments carry
+	Name   string // the name used in findings, settings and allow comments
 	About  string // what it reports
 	Strict bool   // for code that must never differ; checked only if the settings name it
 }
@@ -37,8 +37,8 @@ func knownRule(name string) bool {
 	return slices.ContainsFunc(rules, func(r Rule) bool { return r.Name == name })
 }
 
-// Chosen returns the names of the rules that the settings select. The error names one that
-// does not exist.
+// Chosen returns the names of the rules that the settings select. If a rule does not
+// exist, the error names it.
 func (s Settings) Chosen() (map[string]bool, error) {
 	list := s.Rules
 	chosen := map[string]bool{}

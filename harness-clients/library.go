@@ -17,9 +17,9 @@ type Library struct {
 
 // Client is an open client. Many goroutines call it, also while another one closes it.
 type Client interface {
-	// Call sends a text to a server, which returns it. Without a deadline it is meant to wait
+	// Call sends a string to a server, which echoes it. Without a deadline, Call should wait
 	// as long as the connection lasts.
 	Call(ctx context.Context, text string) (answer string, err error)
-	// Close ends the client, and the calls that are on their way.
+	// Close closes the client and ends the calls in flight.
 	Close() error
 }

@@ -19,8 +19,8 @@ const (
 	own     = "answers belong to their calls"
 )
 
-// Liveness is the time without faults within which calls must succeed. It is a little longer
-// than patience, so that a call that hangs is reported as such.
+// Liveness is how soon calls must succeed after the faults end. It is a little longer than
+// the time that one call may take, so that a hanging call is reported as a hang.
 const Liveness = patience + 2*time.Second
 
 // patience is how long a call may take without faults. gRPC takes eleven seconds to notice that
@@ -31,9 +31,9 @@ func options() faultline.Options {
 	return faultline.Options{Duration: 37 * time.Second, QuietFor: Liveness + time.Second, Seeds: 3}
 }
 
-// Test runs programs that use a library under random faults, once for each seed. draw draws
-// the options of the library. The test fails if a call or Close never returns, a call gets the
-// answer of another, or calls go on failing when the faults are over.
+// Test runs programs that use a library under random faults, once for each seed. draw picks
+// the library's options. The test fails if a call or Close never returns, a call gets another
+// call's response, or calls keep failing after the faults end.
 func Test(t *testing.T, draw func(w *faultline.World) Library) {
 	t.Helper()
 	faultline.Run(t, options(), func(w *faultline.World) {
@@ -45,8 +45,8 @@ func Test(t *testing.T, draw func(w *faultline.World) Library) {
 	})
 }
 
-// Faults returns the default faults, those of connections, and one more: a server can be lost
-// for good. The others go on, and a client has to find them.
+// Faults returns the default faults, the connection faults, and the permanent loss of a
+// server. After such a loss, a client has to find the remaining servers.
 func Faults() fault.Rules {
 	return append(append(fault.Default(), fault.Streams()...),
 		fault.Rule{Kind: fault.LoseNode, Weight: 40, Every: 15 * time.Second, Target: fault.Target{Group: "servers"}})

@@ -20,7 +20,7 @@ const (
 	streams      = "members notice dead streams"
 )
 
-// Liveness is the time without faults within which all members must serve clients.
+// Liveness is how soon all members must serve clients after the faults end.
 const Liveness = 14 * time.Second
 
 // Test runs clusters under random faults, one for each seed.

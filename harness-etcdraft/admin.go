@@ -12,15 +12,15 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// AdminRequest is what the administrator asks a node. There is no answer.
+// AdminRequest is a request from the administrator to a node. The node does not reply.
 type AdminRequest struct {
 	What   string               // transfer, forget, campaign or change
-	Target uint64               // of a transfer
-	Change *raftpb.ConfChangeV2 // of a change; empty leaves a joint configuration
+	Target uint64               // the target of a transfer
+	Change *raftpb.ConfChangeV2 // the change to propose; an empty change leaves a joint configuration
 	Simple bool                 // propose the one change in the old format
 }
 
-// Kind returns the word for the trace.
+// Kind returns the message's name in the trace, such as "admin-transfer".
 func (a AdminRequest) Kind() string { return "admin-" + a.What }
 
 // Digest returns a digest of the content.

@@ -41,14 +41,13 @@ var aims = [...]aim{
 		fault.Span{Min: 20 * time.Millisecond, Max: 500 * time.Millisecond}},
 }
 
-// AimFaults adds faults that wait for operations of the stores: a sync of the
-// log that fails once, and losses of power right after the log was written,
-// after a snapshot was named, after a segment was begun or deleted. Where members
-// change, the network parts between a majority of the old voters and one of the
-// new. Which, when
-// and on which server is drawn from the seed. Like those of a script they are
-// in the schedule, and outside of the budget of random faults. Call it in the
-// setup; [Test] does when Config.Faults is nil.
+// AimFaults adds faults that store operations trigger. A log sync fails once, or
+// the power fails right after a log write, a snapshot rename, or the creation or
+// deletion of a segment. During membership changes, a partition separates a
+// majority of the old voters from a majority of the new voters. The seed decides
+// which faults happen, when, and on which server. Like scripted faults, they are
+// in the schedule and do not count against the budget of random faults. Call
+// AimFaults during setup. [Test] calls it when Config.Faults is nil.
 func (c *Cluster) AimFaults() {
 	quiet, ok := c.world.QuietAt()
 	if !ok {

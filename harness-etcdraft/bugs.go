@@ -16,16 +16,16 @@ type Bugs struct {
 	// RetryFailedSync tries a failed sync again and believes the second answer,
 	// although the first has dropped the data.
 	RetryFailedSync bool
-	// AcceptTornTail appends to the log as a crash has left it, behind the
-	// record that is torn.
+	// AcceptTornTail keeps a record that a crash has torn, and appends new
+	// records to the log after it.
 	AcceptTornTail bool
 	// ForgetHardState does not write term and vote.
 	ForgetHardState bool
 	// ApplyBeforeDurable applies committed entries, and answers clients,
 	// before the node itself has them on disk.
 	ApplyBeforeDurable bool
-	// SnapshotOffByOne says of a snapshot that it covers the entry after the
-	// last one that was applied.
+	// SnapshotOffByOne makes a snapshot claim to cover the entry after the last
+	// applied entry.
 	SnapshotOffByOne bool
 	// SnapshotBeforeSync marks a snapshot as usable in the log before its file
 	// is durable.
@@ -44,8 +44,8 @@ type Bugs struct {
 	NoSessions bool
 	// ForgetSessions leaves the table of sessions out of snapshots.
 	ForgetSessions bool
-	// StaleReads lets a node that believes to be the leader answer reads at
-	// once.
+	// StaleReads lets a node answer reads immediately if it believes that it is
+	// the leader.
 	StaleReads bool
 	// ReadBeforeApplied answers a read when its ReadIndex is known, without
 	// waiting until the node has applied that much.

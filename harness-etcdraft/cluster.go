@@ -13,7 +13,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Cluster is the servers of one run, and what is known about all of them.
+// Cluster holds the servers of one run and the cluster-wide state.
 type Cluster struct {
 	cfg   Config
 	world *faultline.World
@@ -114,8 +114,8 @@ func (c *Cluster) addServers() {
 	})
 }
 
-// Names returns the names of the servers. The first raft ID of the one at i is i+1;
-// when it is added again after it was removed, it gets one that is a thousand higher.
+// Names returns the names of the servers. The server at index i starts with raft ID
+// i+1. Its ID grows by 1,000 when it is removed and added again.
 func (c *Cluster) Names() []string { return c.names }
 
 // Nodes returns the servers, in the order of [Cluster.Names].
@@ -127,8 +127,8 @@ func (c *Cluster) Mode() *Mode { return c.mode }
 // World returns the world that the cluster is in.
 func (c *Cluster) World() *faultline.World { return c.world }
 
-// Replica returns the running program of the server that has a raft ID or had it;
-// false while it is down, recovers or refuses to start.
+// Replica returns the running program of the server that has or had the given raft
+// ID. It returns false while the server is down, is recovering or refuses to start.
 func (c *Cluster) Replica(id uint64) (*Replica, bool) { return c.server(serverOf(id)) }
 
 // server does the same for the index of a server.
@@ -155,8 +155,8 @@ func (c *Cluster) Leader() (*Replica, bool) {
 // Conf returns the newest configuration that was applied anywhere.
 func (c *Cluster) Conf() *raftpb.ConfState { return c.conf }
 
-// Violated fails the run in the name of a check. Observers report with it; r is
-// the replica where it was seen, and may be nil.
+// Violated fails the run with a violation of the named check. Observers use it to
+// report errors. r is the replica where the violation was seen, and may be nil.
 func (c *Cluster) Violated(check string, r *Replica, format string, args ...any) {
 	f := kernel.Failure{Kind: kernel.KindInvariant, Check: check, Message: fmt.Sprintf(format, args...)}
 	if r != nil {
@@ -176,7 +176,7 @@ func (c *Cluster) restartLater(n *faultline.Node) {
 	})
 }
 
-// NodeChanged hears of starts and stops of the servers.
+// NodeChanged is called when a server starts or stops. It records crashes.
 func (c *Cluster) NodeChanged(n *kernel.Node, change kernel.Change) {
 	if change != kernel.Killed && change != kernel.PowerLost {
 		return

@@ -9,8 +9,8 @@ import (
 	"github.com/hmdsefi/faultline/harness-etcdraft/raftcheck"
 )
 
-// Config says what cluster is built and what is done with it. The zero value
-// is three voters and a few clients of a key-value store.
+// Config describes the cluster and its workload. The zero value is three
+// voters and a few clients of a key-value store.
 type Config struct {
 	// Nodes is the number of voters that the cluster begins with. 0 means 3.
 	Nodes int
@@ -20,11 +20,11 @@ type Config struct {
 	// Membership makes the administrator change the configuration: learners,
 	// voters, simple and joint changes, replacements.
 	Membership bool
-	// NoAdmin leaves the administrator out, who otherwise transfers leadership,
+	// NoAdmin disables the administrator, which otherwise transfers leadership,
 	// makes nodes forget their leader, and starts elections.
 	NoAdmin bool
-	// Clients is the number of clients, negative for none. 0 means 3 to 12 of the
-	// built-in ones, as the seed says, and 3 with a Workload.
+	// Clients is the number of clients, negative for none. 0 means 3 to 12
+	// built-in clients, depending on the seed, or 3 clients with a Workload.
 	Clients int
 	// Workload is the program of the clients. Nil means puts, gets,
 	// compare-and-swaps and deletes of a few keys, which needs the key-value
@@ -34,19 +34,19 @@ type Config struct {
 	Machine func() StateMachine
 	// Store opens what a node keeps on its disk. Nil means the package wal.
 	Store StoreOpener
-	// LeaseReads lets seeds draw raft's ReadOnlyLeaseBased. Such reads are
-	// stale when clocks drift or processes pause, as the default faults make
-	// them; at other times a stale read fails the run.
+	// LeaseReads lets seeds draw raft's ReadOnlyLeaseBased. Lease reads can be
+	// stale when clocks drift or processes pause, and the default faults cause
+	// both. At other times, a stale read fails the run.
 	LeaseReads bool
-	// Tune, if not nil, changes the mode that was drawn from the seed. The
-	// mode is shown as it is afterwards.
+	// Tune, if not nil, changes the mode that was drawn from the seed. Reports
+	// show the changed mode.
 	Tune func(m *Mode)
 	// Faults are the random faults of [Test]. Nil means those of [Faults] and of
 	// [Cluster.AimFaults].
 	Faults fault.Rules
-	// Liveness is how long after the faults are over a leader must be there,
-	// writes must succeed and every member must be up to date. 0 means 2
-	// seconds. The quiet phase of the run must be that long.
+	// Liveness is how soon after the faults end a leader must exist, writes must
+	// succeed and every member must be up to date. 0 means 2 seconds. The quiet
+	// phase of the run must be at least that long.
 	Liveness time.Duration
 	// Off switches checks of raft's properties off. The zero value checks them
 	// all.

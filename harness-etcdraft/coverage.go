@@ -7,8 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/human"
 )
 
-// Feature is something that raft or the application around it can do, and that
-// a sweep should have met.
+// Feature is a behavior of raft, or of the application around it, that a sweep
+// should cover.
 type Feature uint8
 
 // The features, in the order in which they are reported.
@@ -251,10 +251,10 @@ var featureTexts = [...]struct {
 // String returns the feature in words.
 func (f Feature) String() string { return featureTexts[f].text }
 
-// Coverage says how often each [Feature] was met in one run.
+// Coverage counts how often each [Feature] occurred in one run.
 type Coverage [features]uint64
 
-// Coverage returns what the run has met so far.
+// Coverage returns the run's coverage so far.
 func (c *Cluster) Coverage() *Coverage { return &c.met }
 
 // meet counts a feature.
@@ -306,8 +306,8 @@ func (s *CoverageSum) Add(c *Coverage) {
 	}
 }
 
-// Never returns the features that no run has met although the configuration
-// makes them possible.
+// Never returns the features that the configuration allows but that no run
+// has covered.
 func (s *CoverageSum) Never(cfg Config) []Feature {
 	var out []Feature
 	for f := range features {
@@ -318,8 +318,8 @@ func (s *CoverageSum) Never(cfg Config) []Feature {
 	return out
 }
 
-// Text lists in how many runs each feature was met, and how often; and loudly
-// those that never were.
+// Text lists how many runs covered each feature and how often the feature
+// occurred. It highlights the features that were never covered.
 func (s *CoverageSum) Text(cfg Config) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "features of raft met in %s (runs, times):", human.Plural(s.runs, "run"))

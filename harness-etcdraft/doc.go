@@ -39,9 +39,9 @@
 //
 // # Checks
 //
-// Checks are an [Observer]: they are told of every call into raft and of
-// everything the application does with the result, at once, and look only at
-// that. In this version:
+// Each check is an [Observer]. It is notified immediately of every call into
+// raft and of everything the application does with the result, and it
+// examines only that event. This version checks:
 //
 //   - P4, P23: what the store calls durable is on the device, and only what a
 //     durable snapshot covers is compacted.
@@ -61,7 +61,7 @@
 //
 // # Limits
 //
-// Raft IDs are those of the servers n1, n2, … and are never given to another
-// disk: a server that was removed gets a new ID and an empty one. [Hazards] lists uses of the library that are left out, because they
-// break the unmodified library. The state machines must be deterministic.
+// Raft IDs belong to the servers n1, n2, … and are never reused with another disk: a removed
+// server gets a new ID and an empty disk. [Hazards] lists uses of the library that are left out
+// because they break the unmodified library. The state machines must be deterministic.
 package etcdraft

@@ -6,8 +6,8 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 )
 
-// Faults returns the random faults of [Test]: those of fault.Default, and
-// trouble that hits all servers at once, which raft must survive as well.
+// Faults returns the random faults of [Test]: fault.Default plus faults that
+// hit all servers at once, which raft must also survive.
 func Faults() fault.Rules {
 	servers := fault.Target{Group: "servers"}
 	everyone := []fault.Pick{fault.All, fault.Majority}

@@ -1,9 +1,9 @@
 package etcdraft
 
-// Hazards are uses of raft v3.7.0 that its documentation does not forbid and
-// that go wrong. Config.Tune turns them on; no seed draws them, but for those
-// that stop a cluster, which seeds draw that do not check liveness
-// ([Mode].SafetyOnly): BareElections, StepDown, RemoveLeader and LastVoter. Each comment
+// Hazards are uses of raft v3.7.0 that go wrong although its documentation does not
+// forbid them. Config.Tune turns them on. Only seeds that do not check liveness
+// ([Mode].SafetyOnly) draw hazards. Those seeds draw only the hazards that stall a
+// cluster: BareElections, StepDown, RemoveLeader and LastVoter. Each field's comment
 // says what happens.
 type Hazards struct {
 	// EagerSnapshots gives raft a snapshot while entries that it has handed out
@@ -14,21 +14,21 @@ type Hazards struct {
 	// TestDefectSnapshotBeforeApply of the package raftcheck shows it with the
 	// library alone.
 	EagerSnapshots bool
-	// BareElections lets members change without PreVote. A node that has missed
-	// the changes and whose term is ahead then never learns of a voter that
-	// needs its vote, nor that voter of the higher term: raft does not answer a
-	// MsgVote of a lower term, so each stands for election alone. Without
-	// CheckQuorum as well, a learner whose term a removed node has raised
-	// ignores its leader for ever, never says so, and cannot stand. The tests
-	// TestDefectLowerTermUnanswered and TestDefectLearnerLeftBehind of the package
-	// raftcheck show it with the library alone.
+	// BareElections allows membership changes without PreVote. A node that missed
+	// the changes and has a higher term then never learns of a voter that needs
+	// its vote. That voter never learns of the higher term, because raft does not
+	// answer a MsgVote of a lower term. Each node therefore campaigns alone. If
+	// CheckQuorum is also off, a removed node can raise a learner's term. The
+	// learner then silently ignores its leader forever, and cannot campaign.
+	// TestDefectLowerTermUnanswered and TestDefectLearnerLeftBehind in package
+	// raftcheck show this with the library alone.
 	BareElections bool
-	// StepDown lets members change while StepDownOnRemoval is on. A leader that
-	// removes or demotes itself steps down when it has applied that, and tells
-	// nobody. The others still have the configuration before, and may need its
-	// vote, which it refuses when its log goes on behind the change: nobody can
-	// lead. The test TestDefectStepDownTellsNobody of the package raftcheck shows
-	// it with the library alone.
+	// StepDown allows membership changes while StepDownOnRemoval is on. A leader
+	// that removes or demotes itself steps down once it has applied the change,
+	// and tells nobody. The other nodes still have the old configuration and may
+	// need its vote. It refuses that vote if its log extends past the change, so
+	// no node can become leader. TestDefectStepDownTellsNobody in package
+	// raftcheck shows this with the library alone.
 	StepDown bool
 	// RemoveLeader lets the administrator remove or demote the leader without
 	// handing leadership over before. If the leader crashes when it has applied
@@ -44,68 +44,67 @@ type Hazards struct {
 	// test TestDefectSingleVoterReads of the package raftcheck shows it with the
 	// library alone.
 	SingleVoterReads bool
-	// ForgottenReads leaves reads to raft that wait for an answer to a heartbeat
-	// when their leader becomes the only member: nobody is left to answer, and
-	// raft does not look at them again. Without the hazard such a leader asks
-	// again with the same contexts, and is answered at once. The test
-	// TestDefectReadsLeftBehind of the package raftcheck shows it with the library
+	// ForgottenReads does not retry reads that are waiting for a heartbeat
+	// response when their leader becomes the only member. No node is left to
+	// respond, and raft never revisits the reads. Without the hazard, the leader
+	// retries with the same contexts and gets an immediate answer.
+	// TestDefectReadsLeftBehind in package raftcheck shows this with the library
 	// alone.
 	ForgottenReads bool
-	// LastVoter lets the administrator leave one voter with asynchronous writes. It
-	// then replicates to learners what is not durable with itself, and when it
-	// loses power, and the commit index of the change with it, it needs the vote of
-	// a node that is no voter any more and has the longer log: nobody can lead. The
-	// test TestDefectLastVoterForgets of the package raftcheck shows it with the
-	// library alone.
+	// LastVoter lets the administrator shrink a cluster with asynchronous writes to
+	// one voter. That voter then replicates entries to learners before they are
+	// durable on its own disk. A power loss can erase the commit index of the
+	// change. The voter then needs the vote of a former voter that has a longer
+	// log, so no node can become leader. TestDefectLastVoterForgets in package
+	// raftcheck shows this with the library alone.
 	LastVoter bool
-	// LostAutoLeave leaves a joint configuration to itself that is to leave by
-	// itself. If it is applied during a transfer of leadership, raft's attempt
-	// to leave is dropped, and raft tries again only when another entry is
-	// applied: without writes the configuration stays joint. Without the hazard
-	// the leader proposes an empty entry every election timeout while that lasts.
-	// The test TestDefectAutoLeaveLost of the package raftcheck shows it with
-	// the library alone.
+	// LostAutoLeave relies on raft alone to leave a joint configuration that has
+	// AutoLeave set. If the configuration is applied during a leadership
+	// transfer, raft's attempt to leave is dropped. Raft retries only when
+	// another entry is applied, so without writes the configuration stays joint.
+	// Without the hazard, the leader proposes an empty entry every election
+	// timeout while the configuration is joint. TestDefectAutoLeaveLost in
+	// package raftcheck shows this with the library alone.
 	LostAutoLeave bool
-	// MixedOptions lets Mode.Rolling draw neither PreVote nor CheckQuorum. Such
-	// a node, when its term is ahead, is refused by nodes with CheckQuorum as
-	// long as they hear from their leader, and ignores that leader without
-	// answering: it stays out. The test TestDefectMixedOptions of the package
-	// raftcheck shows it with the library alone.
+	// MixedOptions lets Mode.Rolling start a node with neither PreVote nor
+	// CheckQuorum. If that node's term is ahead, nodes with CheckQuorum refuse
+	// it as long as they hear from their leader. The node silently ignores that
+	// leader, so it never rejoins. TestDefectMixedOptions in package raftcheck
+	// shows this with the library alone.
 	MixedOptions bool
-	// LongLease trusts raft's own lease with Mode.LeaseReads. A leader looks once per
-	// election timeout whether it has heard from a quorum since it looked last, so it
-	// answers reads for up to two timeouts after it was cut off; and a late answer
-	// counts like a new one. The others may elect a leader after one timeout, or at
-	// once when they have restarted or were told to campaign. The read is stale with
-	// clocks that are right. Without the hazard the application keeps account of what
-	// was answered when, and lets raft read by lease only as long as that lasts. The
-	// test TestDefectLeaseOutlivesElection of the package raftcheck shows it with the library
-	// alone.
+	// LongLease trusts raft's own lease with Mode.LeaseReads. Once per election timeout, a
+	// leader checks whether it has heard from a quorum since the last check. It therefore
+	// answers reads for up to two timeouts after it is partitioned. A late response also
+	// counts as a fresh response. The other nodes may elect a leader after one timeout, or
+	// immediately if they have restarted or were told to campaign. Reads are then stale even
+	// with correct clocks. Without the hazard, the application tracks which messages were
+	// answered and when, and allows lease reads only while that lease lasts.
+	// TestDefectLeaseOutlivesElection in package raftcheck shows this with the library alone.
 	LongLease bool
-	// LateTimeoutNow reads by lease again when a transfer of leadership has not ended
-	// in time and raft has given it up. Its MsgTimeoutNow may still be on the way:
-	// the target is then elected whatever lease the others are in, and the read is
-	// stale. Without the hazard there is no lease for the rest of the term. The test
-	// TestDefectLateTimeoutNow of the package raftcheck shows it with the library
+	// LateTimeoutNow resumes lease reads after raft has abandoned a leadership
+	// transfer that timed out. The transfer's MsgTimeoutNow may still be in flight.
+	// The target is then elected regardless of any lease, and reads are stale.
+	// Without the hazard, there is no lease for the rest of the term.
+	// TestDefectLateTimeoutNow in package raftcheck shows this with the library
 	// alone.
 	LateTimeoutNow bool
-	// EarlyCandidate sends vote requests in the async mode at once, as raft hands
-	// them out, before the candidate's own term and vote are durable. It can then
-	// lead with the votes of others, crash, and lead again in the same term
-	// without knowing of it: two entries have one index and one term, and nodes
-	// apply different commands. Without the hazard vote requests wait until the
-	// storage has what was handed out before them; where the others cannot elect
-	// the candidate without its own vote, until its log is durable. The test
-	// TestDefectVoteNotDurable of the package raftcheck shows it with the library
-	// alone.
-	EarlyCandidate bool
-	// LateCommit writes the commit index behind the entries of a Ready, as raft's
-	// documentation says. A crash can then keep both entries of a joint change, and lose
-	// that the first one is committed. The node restarts as a member of the configuration
-	// before, and leads with the votes of former members, without what the new ones have
-	// committed. Without the hazard the commit index comes before an entry that changes the
-	// members. The test TestDefectCommitIndexBehind of the package raftcheck shows it with the
+	// EarlyCandidate sends vote requests in async mode as soon as raft hands them
+	// out, before the candidate's own term and vote are durable. The candidate
+	// can then win with the votes of other nodes, crash, and unknowingly lead
+	// again in the same term. Two entries then have the same index and term, and
+	// nodes apply different commands. Without the hazard, vote requests wait
+	// until the storage has everything that raft handed out before them. If the
+	// candidate cannot win without its own vote, they wait until its log is
+	// durable. TestDefectVoteNotDurable in package raftcheck shows this with the
 	// library alone.
+	EarlyCandidate bool
+	// LateCommit writes the commit index after the entries of a Ready, as raft's documentation
+	// says. A crash can then keep both entries of a joint change but lose the commit index
+	// that covers the first entry. The node restarts in the old configuration and wins with
+	// the votes of former members. It lacks the entries that the new members have committed.
+	// Without the hazard, the commit index is written before an entry that changes the
+	// membership. TestDefectCommitIndexBehind in package raftcheck shows this with the library
+	// alone.
 	LateCommit bool
 }
 

@@ -19,8 +19,8 @@ func NewKV() *KV { return &KV{values: map[string]string{}} }
 type KVOp struct {
 	Kind  string // put, get, cas or delete
 	Key   string // which key
-	Value string // of a put; the new value of a cas
-	Old   string // of a cas: the value that the key must have
+	Value string // the value that a put or a cas writes
+	Old   string // the value that a cas expects the key to have
 }
 
 // String returns the operation in a few characters, such as "x=c1-7".

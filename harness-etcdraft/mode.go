@@ -17,17 +17,17 @@ type Mode struct {
 	// Async uses raft's AsyncStorageWrites: entries are appended and applied by
 	// workers of their own. Otherwise Ready and Advance are used.
 	Async bool
-	// PreVote and CheckQuorum are raft's options. With Rolling each start of a
-	// node draws them anew, as in a change of the configuration node by node. At
-	// least one of them is on then: a node with neither, whose term is ahead, is
-	// ignored for ever by nodes with CheckQuorum, and ignores them.
+	// PreVote and CheckQuorum are raft's options. With Rolling, a node draws
+	// them again at each start, as in a rolling configuration update. At least
+	// one option is then on. Otherwise a node whose term is ahead and the nodes
+	// with CheckQuorum would ignore each other forever.
 	PreVote, CheckQuorum, Rolling bool
 	// KeepPreVote leaves PreVote out of Rolling; see Hazards.BareElections.
 	KeepPreVote bool
 	// LeaseReads uses ReadOnlyLeaseBased; it implies CheckQuorum on every node.
 	LeaseReads bool
-	// Clients is the number of clients: that of Config.Clients, if it is set. A Tune
-	// that leaves 0 behind does not change it.
+	// Clients is the number of clients. It comes from Config.Clients, if that is
+	// set. If Tune sets it to 0, it keeps its earlier value.
 	Clients int
 	// TickEvery is the time between two ticks on a node's own clock.
 	TickEvery     time.Duration
@@ -41,85 +41,84 @@ type Mode struct {
 	MaxUncommittedEntriesSize uint64 // raft's limit on proposals not committed, in bytes; 0: none
 	// StepDownOnRemoval and DisableProposalForwarding are raft's options.
 	StepDownOnRemoval, DisableProposalForwarding bool
-	// AppendDelay and ApplyDelay are how long the workers of Async wait at most
-	// before they take up their work; what has come until then is done
-	// together. When the faults are over it is 30 ms at most. In
-	// the other mode ApplyDelay is the time between the sync and Advance.
+	// AppendDelay and ApplyDelay are the longest times that the Async workers
+	// wait before they start work. Everything that arrives meanwhile is handled
+	// as one batch. After the faults end, the wait is at most 30 ms. Without
+	// Async, ApplyDelay is the time between the sync and Advance.
 	AppendDelay, ApplyDelay time.Duration
-	// ApplyOne makes the apply worker of Async wait before each message, not
-	// before all that have come: raft hears that the first is applied while it
-	// has handed out later ones. When the faults are over it is as without.
+	// ApplyOne makes the Async apply worker wait before each message instead of
+	// each batch. Raft then learns that the first message is applied while later
+	// messages are outstanding. ApplyOne has no effect after the faults end.
 	ApplyOne bool
-	// ReadyDelay is how long a message from the network waits at most before
-	// raft's Ready is taken, so that one Ready holds the outcome of several; 0
-	// means not at all. A tick, and what the disk has done, do not wait. When the
-	// faults are over nothing does.
+	// ReadyDelay is the longest wait between a message from the network and the
+	// next Ready, so that one Ready covers several messages. 0 means no wait.
+	// Ticks and completed disk operations do not wait. After the faults end,
+	// nothing waits.
 	ReadyDelay time.Duration
-	// Batch is how long a proposal waits at most for others, which raft then gets in
-	// one message, a change of the configuration among them; 0: each goes by itself.
+	// Batch is the longest time that a proposal waits for more proposals. Raft gets them
+	// in one message, which may include a configuration change. 0 disables batching.
 	Batch time.Duration
-	// SnapshotEvery is after how many applied entries a node makes a snapshot
-	// and compacts its log, 0 for never; Retain is how many entries before the
-	// snapshot stay in the log for slow followers.
+	// SnapshotEvery is the number of applied entries after which a node takes a
+	// snapshot and compacts its log; 0 means never. Retain is how many entries
+	// before the snapshot stay in the log for slow followers.
 	SnapshotEvery, Retain uint64
-	// SnapshotBusy is in how many of a million cases raft is told that a
-	// snapshot is temporarily unavailable.
+	// SnapshotBusy is the probability, in parts per million, that raft is told
+	// that a snapshot is temporarily unavailable.
 	SnapshotBusy uint32
-	// SnapshotTwice is in how many of a million cases a snapshot that has
-	// arrived is given to raft a second time, up to a second later.
+	// SnapshotTwice is the probability, in parts per million, that a received
+	// snapshot is passed to raft again, up to a second later.
 	SnapshotTwice uint32
 	// PieceSize is how many bytes of a snapshot go in one message.
 	PieceSize int
 	// SegmentSize is the size in bytes of the segments of the log.
 	SegmentSize int64
-	// CheckpointEvery is after how many applied entries the state machine is
-	// made durable by itself, so that a restart begins at a later index than
-	// the newest snapshot's; 0 for never.
+	// CheckpointEvery is the number of applied entries after which the state
+	// machine is saved in a checkpoint; 0 means never. A checkpoint lets a
+	// restart begin at a later index than the newest snapshot.
 	CheckpointEvery uint64
-	// ReadRetry is after how many ticks a ReadIndex without an answer is asked
-	// again, 0 for never.
+	// ReadRetry is the number of ticks after which an unanswered ReadIndex is
+	// retried; 0 means never.
 	ReadRetry    int
-	ReuseContext bool // ask again under the context that it had
-	// Unreachable is in how many of a million heartbeats a leader reports a
-	// follower that it has not heard of as unreachable.
+	ReuseContext bool // retry a ReadIndex with its original context
+	// Unreachable is the probability, in parts per million, that a leader reports a random
+	// follower in StateReplicate as unreachable. It is drawn once per election timeout.
 	Unreachable uint32
-	// SnapshotLate is how long a snapshot that has come in waits at most before
-	// raft is given it.
+	// SnapshotLate is the longest time that a received snapshot waits before it
+	// is passed to raft.
 	SnapshotLate time.Duration
-	// DisableConfChangeValidation is raft's option. The application then sees to
-	// it that there is one change of the configuration at a time.
+	// DisableConfChangeValidation is raft's option. The application then ensures
+	// that only one configuration change is pending at a time.
 	DisableConfChangeValidation bool
-	// Updates makes the administrator of a cluster whose members do not change
-	// propose changes that change nothing, and ask for another or for an election
-	// before they are applied.
+	// Updates makes the administrator propose no-op configuration changes in a
+	// cluster with fixed membership. Before a change is applied, the
+	// administrator requests another change or an election.
 	Updates bool
-	// Overtaken is in how many of a million cases a node that hears of a new term
-	// from a leader of an earlier one gets the last message of that leadership
-	// once more, soon after, as from a connection that was given up.
+	// Overtaken is the probability, in parts per million, that a node receives a
+	// former leader's last message again, as if from an abandoned connection. The
+	// copy arrives soon after the node hears of a newer term from the same sender.
 	Overtaken uint32
-	// Silent makes the built-in clients stop when the faults are over: the
-	// cluster must come to rest, in order, without any of their writes.
+	// Silent makes the built-in clients stop when the faults end. The cluster
+	// must then settle into a correct state without further writes from them.
 	Silent bool
-	// LongValues is how many bytes more a value of the built-in clients has at
-	// most, every third one; 0: all are short. Raft's limits in bytes are met
-	// sooner with long ones.
+	// LongValues is the maximum number of extra bytes in every third value that
+	// the built-in clients write. 0 keeps all values short. Long values reach
+	// raft's byte limits sooner.
 	LongValues int
-	// Missing is how many voters stay down when the faults are over; fewer than
-	// half, and none where members change. Without PreVote it is one less:
-	// when every vote that is left is needed, perhaps only one node can win, and
-	// each time that another one stands first, its timer begins
-	// anew. With two chances in three to be late that goes on for longer than
-	// twenty timeouts in one of a thousand runs. With Rolling it is none: a node
-	// with PreVote or CheckQuorum does not answer the vote request of a lower
-	// term, so one without them whose vote and log are needed has to count its
-	// term up to that of the others, one timeout for each, see the hazard
-	// MixedOptions.
+	// Missing is how many voters stay down after the faults end. It is fewer
+	// than half, and 0 if the membership changes. Without PreVote, the limit is
+	// one lower. When every remaining vote is needed, perhaps only one node can
+	// win, and its timer restarts whenever another node campaigns first. If it
+	// is late two times in three, the election takes more than twenty timeouts
+	// in one run in a thousand. With Rolling, Missing is 0, because a node with
+	// PreVote or CheckQuorum does not answer a vote request of a lower term. A
+	// node without these options, whose vote and log are needed, must then catch
+	// up with the other nodes at one term per timeout. See Hazards.MixedOptions.
 	Missing int
 	// Hazards are drawn only together with SafetyOnly.
 	Hazards Hazards
-	// SafetyOnly leaves out what must happen when the faults are over. One seed
-	// in eight of those that change members has it, and then draws the hazards
-	// that stop a cluster and do not make it wrong.
+	// SafetyOnly skips the liveness checks after the faults end. One in eight
+	// seeds with membership changes sets it. Those seeds then draw the hazards
+	// that stall a cluster without violating safety.
 	SafetyOnly bool
 }
 

@@ -17,12 +17,12 @@ type Observer interface {
 	Observe(e *Event)
 }
 
-// Selective is an [Observer] that looks at some kinds of events only, and is
-// told of no others. Most events of a run are of four kinds: an observer that
-// can do without them costs nothing.
+// Selective is an [Observer] that receives only some kinds of events. Four
+// kinds account for most events of a run, so an observer that skips those
+// kinds costs nothing.
 type Selective interface {
 	Observer
-	// Kinds returns the kinds. It is asked once, at the setup.
+	// Kinds returns the kinds of events to receive. It is called once, during setup.
 	Kinds() []EventKind
 }
 
@@ -104,29 +104,29 @@ func (k EventKind) isCall() bool { return k < Sent || k == BatchProposed }
 // Status is raft's BasicStatus without pointers. See [raftcheck.Status] for its fields.
 type Status raftcheck.Status
 
-// Status returns what raft says of itself.
+// Status returns raft's current status.
 func (r *Replica) Status() Status { return Status(raftcheck.StatusOf(r.rn)) }
 
 // Event is one thing that happened on a node.
 type Event struct {
 	Kind    EventKind // what happened; it says which of the fields below are set
-	Replica *Replica  // where; its Node, ID and Boot say who
-	Status  *Status   // of raft, after the last call into it; it changes with the next one
+	Replica *Replica  // the replica where it happened, identified by Node, ID and Boot
+	Status  *Status   // raft's status after the last call into raft; the next call changes it
 
-	Message   *raftpb.Message    // that raft was given, or that is sent
+	Message   *raftpb.Message    // the message that was passed to raft or sent
 	Ready     *raft.Ready        // what raft has handed out
-	State     *raftpb.HardState  // that was written; nil or empty if it has not changed
-	Entries   []*raftpb.Entry    // that were written, or proposed
-	Entry     *raftpb.Entry      // that was applied
-	Snapshot  *raftpb.Snapshot   // that was made, saved or installed
-	Change    raftpb.ConfChangeI // that was proposed or applied
+	State     *raftpb.HardState  // the hard state that was written; nil or empty if unchanged
+	Entries   []*raftpb.Entry    // the entries that were written or proposed
+	Entry     *raftpb.Entry      // the entry that was applied
+	Snapshot  *raftpb.Snapshot   // the snapshot that was made, saved or installed
+	Change    raftpb.ConfChangeI // the change that was proposed or applied
 	Conf      *raftpb.ConfState  // the configuration from then on
 	Recovered *wal.Recovered     // what was on the disk at a start
-	Command   *Command           // in the entry, nil if it holds none
-	Executed  bool               // the command was no repetition
+	Command   *Command           // the entry's command, or nil
+	Executed  bool               // the command was not a duplicate
 	Index     uint64             // an index of the log, or a raft ID, see the kinds
 	Data      []byte             // a proposal, a context or a result, see the kinds
-	Err       error              // what raft has answered
+	Err       error              // the error that raft returned
 }
 
 // observe tells the observers of an event. The one that they see is reused.

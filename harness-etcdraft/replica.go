@@ -98,7 +98,7 @@ func (r *Replica) Boot() int { return r.boot }
 // Mode returns the mode of this incarnation.
 func (r *Replica) Mode() *Mode { return &r.mode }
 
-// Raft returns the node of raft; nil while the replica recovers.
+// Raft returns the RawNode, or nil while the replica recovers.
 func (r *Replica) Raft() *raft.RawNode { return r.rn }
 
 // Applied returns the index up to which raft's entries were applied.
@@ -110,7 +110,7 @@ func (r *Replica) Conf() *raftpb.ConfState { return r.conf }
 // Machine returns the state machine.
 func (r *Replica) Machine() StateMachine { return r.state.machine }
 
-// Start recovers and then runs.
+// Start recovers the replica's state and then runs the replica.
 func (r *Replica) Start() {
 	if r.c.missing[r.at] || r.c.blank[r.at] {
 		return
@@ -186,7 +186,7 @@ func (r *Replica) raftConfig() *raft.Config {
 	return cfg
 }
 
-// Timer is the tick.
+// Timer advances raft by one tick.
 func (r *Replica) Timer(*kernel.Timer) {
 	defer r.guard()
 	r.tick.Reset(r.mode.TickEvery)
@@ -201,7 +201,7 @@ func (r *Replica) Timer(*kernel.Timer) {
 	r.pump()
 }
 
-// Receive handles a message. One that comes while the replica recovers is lost.
+// Receive handles a message. Messages that arrive during recovery are dropped.
 func (r *Replica) Receive(from string, msg any) {
 	if r.rn == nil {
 		return

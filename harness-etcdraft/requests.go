@@ -11,22 +11,22 @@ type Path uint8
 const (
 	// ByLog proposes the read and answers it when it is applied.
 	ByLog Path = iota
-	// ByReadIndex asks raft's ReadIndex, and answers when the node has applied
-	// that much. It is as the mode says: safe, or by the leader's lease.
+	// ByReadIndex calls raft's ReadIndex, and answers once the node has applied
+	// that index. The mode decides whether the read is safe or lease-based.
 	ByReadIndex
 )
 
-// Request is what a client asks a node. It is sent again, to this node or
-// another, until there is an answer.
+// Request is a client's request to a node. The client resends it, to the
+// same node or another node, until it gets an answer.
 type Request struct {
 	Client uint64 // number of the session
 	Seq    uint64 // number of the request in the session
 	Read   bool   // a query; else a command
-	Path   Path   // of a query
+	Path   Path   // how a query is answered
 	Data   string // for the state machine
 }
 
-// Kind returns the word for the trace.
+// Kind returns the message's name in the trace: "request", "read-by-log" or "read-index".
 func (q Request) Kind() string {
 	switch {
 	case !q.Read:
@@ -37,15 +37,15 @@ func (q Request) Kind() string {
 	return "read-index"
 }
 
-// Answer is what the node says.
+// Answer is a node's response to a [Request].
 type Answer struct {
-	Seq    uint64 // of the request
-	Done   bool   // it was carried out; else it was not taken up, try elsewhere
-	Result string // what the state machine said
+	Seq    uint64 // the request's sequence number
+	Done   bool   // the request was executed; if false, it was not accepted, so try another node
+	Result string // the state machine's result
 	Leader string // who leads, as far as the node knows
 }
 
-// Kind returns the word for the trace.
+// Kind returns "answer", the message's name in the trace.
 func (Answer) Kind() string { return "answer" }
 
 // requests are the commands and reads that wait in a node for their entry to

@@ -36,9 +36,9 @@ func (c *Cluster) NewSession(cl *faultline.Client) *Session {
 // Cluster returns the cluster that the session is with.
 func (s *Session) Cluster() *Cluster { return s.c }
 
-// Write has a command carried out and returns the result. call is the
-// operation in the history; it is not ended here. ok is false when the outcome
-// is unknown: the command may have been carried out, or may be later.
+// Write sends a command to the cluster and returns the result. call is the
+// operation in the history; Write does not end it. ok is false if the outcome
+// is unknown: the command may have been executed, or may be executed later.
 func (s *Session) Write(call *faultline.Op, command []byte) (result []byte, ok bool) {
 	s.seq++
 	id := raftcheck.WriteID{Client: s.id, Seq: s.seq}
@@ -54,7 +54,7 @@ func (s *Session) Write(call *faultline.Op, command []byte) (result []byte, ok b
 	return result, ok
 }
 
-// Read has a query answered, see [Session.Write].
+// Read sends a query to the cluster and returns the result; see [Session.Write].
 func (s *Session) Read(call *faultline.Op, query []byte, by Path) (result []byte, ok bool) {
 	s.seq++
 	return s.try(call, Request{Client: s.id, Seq: s.seq, Read: true, Path: by, Data: string(query)})

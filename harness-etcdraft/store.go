@@ -9,19 +9,19 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Store keeps what a node must not forget. [wal.WAL] is one; to test another,
-// set Config.Store. All methods return at once and answer later, on the
-// simulator's stack; an answer that is an error crashes the node.
+// Store holds a node's persistent state. [wal.WAL] implements it; set
+// Config.Store to test another implementation. All methods return immediately and
+// report their result later, on the simulator's stack. An error crashes the node.
 type Store interface {
-	// Save writes a batch and calls done when it is written, or durable if the
-	// batch asks for that, in the order of the calls. Its snapshot, if it has
-	// one, must be durable before anything that tells of it.
+	// Save writes a batch and calls done when the batch is written, or durable
+	// if it asks for that. Batches complete in call order. A batch's snapshot
+	// must be durable before anything that refers to it.
 	Save(b wal.Batch, done func(error))
 	// SaveSnapshot makes a snapshot of the node's own state durable. The log is
 	// not changed.
 	SaveSnapshot(s *raftpb.Snapshot, done func(error))
-	// SaveCheckpoint makes a state of the state machine durable from which a
-	// restart may go on, see [wal.Recovered]. The log is not changed.
+	// SaveCheckpoint durably saves a checkpoint of the state machine, from which
+	// a restart may resume; see [wal.Recovered]. The log is not changed.
 	SaveCheckpoint(s *raftpb.Snapshot, done func(error))
 	// Compact may forget the entries up to index; a durable snapshot covers
 	// them.
@@ -30,17 +30,17 @@ type Store interface {
 
 // StoreOpener prepares and opens stores.
 type StoreOpener interface {
-	// Format makes a node's store on an empty disk, durable, with the snapshot that
-	// the cluster begins with, or empty when that is nil. It is called at the setup of
-	// the run, and when a server that was removed gets a new disk.
+	// Format durably creates a node's store on an empty disk. The store holds the
+	// cluster's initial snapshot, or is empty if the snapshot is nil. Format is called
+	// during setup, and when a removed server gets a new disk.
 	Format(n *faultline.Node, first *raftpb.Snapshot) error
 	// Open recovers the store of a node that starts, in a proc of the node. What
 	// it returns must be durable. A [wal.CorruptError] keeps the node down;
 	// after any other error the node crashes and tries again.
 	Open(p *kernel.Proc, n *faultline.Node, m *Mode, b Bugs) (Store, *wal.Recovered, error)
-	// Inspect says what Open would recover from these files, which are what is
-	// on the device at that moment. It is asked now and then, to see that what
-	// was called durable is.
+	// Inspect returns what Open would recover from the files, which are the
+	// current contents of the device. It is called occasionally to verify that
+	// data reported as durable really is durable.
 	Inspect(files fs.FS) (*wal.Summary, error)
 }
 

@@ -11,9 +11,9 @@ import (
 // faults or checks of your own use [Setup] inside [faultline.Run]. Faults may
 // hit all servers at once, as if opt.Unrestricted were set, and the sectors of
 // the disks are 16 bytes by default, so that short writes can be torn.
-// At the end it logs which features of raft the passing runs have met, and which
-// never. Unless opt.QuietFor says otherwise, the quiet phase is long enough for
-// Config.Liveness.
+// At the end, Test logs which features of raft the passing runs covered and
+// which they missed. Unless opt.QuietFor says otherwise, the quiet phase is long
+// enough for Config.Liveness.
 func Test(t *testing.T, cfg Config, opt faultline.Options) {
 	t.Helper()
 	aimed := cfg.Faults == nil

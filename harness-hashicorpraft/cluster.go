@@ -19,8 +19,8 @@ const (
 	transferred  = "a leadership transfer reaches its target"
 )
 
-// Liveness is the time without faults within which all members must have caught up. Raft
-// waits for up to ten seconds between attempts to reach a member that was away.
+// Liveness is how soon all members must catch up after the faults end. Raft waits up to
+// ten seconds between attempts to contact a member that was unreachable.
 const Liveness = 14 * time.Second
 
 // Test runs clusters under random faults, one for each seed. It fails if an acknowledged

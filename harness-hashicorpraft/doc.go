@@ -2,6 +2,6 @@
 // simulation: three members that talk over TCP, keep their log in raft-wal or BoltDB and
 // their snapshots in files, and serve clients over HTTP.
 //
-// [Test] is a ready test. [Setup] adds the cluster to a test with faults and checks of its
-// own.
+// [Test] is a complete test. [Setup] adds the cluster to a test that has its own faults
+// and checks.
 package hashicorpraft

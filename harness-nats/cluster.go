@@ -19,9 +19,9 @@ const (
 	membership = "the metadata leader is a member"
 )
 
-// Liveness is the time without faults within which streams can be read and all messages have
-// been delivered. An election can begin nine seconds after the last sign of a leader, and
-// streams wait for the election of the cluster.
+// Liveness is how soon after the faults end streams must be readable and all messages
+// delivered. An election can begin nine seconds after the last contact with a leader, and
+// streams wait for the cluster's election.
 const Liveness = 30 * time.Second
 
 // Test runs clusters under random faults, one for each seed.

@@ -2,6 +2,6 @@
 // simulation: three servers with replicated JetStream streams and consumers, used through the
 // client that applications use.
 //
-// [Test] is a ready test. [Setup] adds the cluster to a test with faults and checks of its
-// own.
+// [Test] is a complete test. [Setup] adds the cluster to a test that has its own faults
+// and checks.
 package nats

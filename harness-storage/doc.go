@@ -1,6 +1,6 @@
-// Package storage tests embedded stores, unmodified, in the simulation: one contract for
-// everything that keeps transactions in files of the program that uses it.
+// Package storage tests unmodified embedded stores in the simulation. One contract
+// covers any store that keeps transactions in the files of the program that uses it.
 //
-// [Test] is a ready test for an [Engine]. [Setup] adds the store to a test with faults and
-// checks of its own. The packages below this one have engines for some stores.
+// [Test] is a complete test for an [Engine]. [Setup] adds the store to a test that has its
+// own faults and checks. The subpackages provide engines for several stores.
 package storage

@@ -9,7 +9,7 @@ const Dir = "/data/store"
 type Engine struct {
 	// Options describes the options for the report of a failing seed.
 	Options string
-	// Open opens the store in [Dir], also after a crash.
+	// Open opens the store in [Dir], recovering it after a crash.
 	Open func() (Store, error)
 	// Lazy says that transactions need not be durable before the next sync of the store,
 	// which must be a [Syncer].
@@ -17,7 +17,7 @@ type Engine struct {
 	// Torn says that a crash during a commit can leave a part of the transaction, because the log
 	// of the store does not say where a transaction ends.
 	Torn bool
-	// FailStop says that the program must end after an error of the store, and open it anew.
+	// FailStop says that the program must exit after a store error, and then reopen the store.
 	FailStop bool
 	// Expires says that keys can have a time to live.
 	Expires bool
@@ -29,7 +29,7 @@ type Store interface {
 	Commit(changes []Change) error
 	// Load reads everything in one transaction.
 	Load() (map[string]string, error)
-	// Verify looks for damage, with what the store has for it.
+	// Verify runs the store's own integrity checks.
 	Verify() error
 }
 
@@ -49,7 +49,7 @@ type Syncer interface {
 	Sync() error
 }
 
-// Aborter is a store that can take a transaction back.
+// Aborter is a store that can roll back a transaction.
 type Aborter interface {
 	// Abort makes all changes in one transaction, and rolls it back.
 	Abort(changes []Change) error

@@ -19,14 +19,14 @@ type usage struct {
 	Leases  int           // keys with a time to live
 }
 
-// Liveness is the time without faults within which each writer must make a transaction.
+// Liveness is how soon each writer must commit a transaction after the faults end.
 const Liveness = 4 * time.Second
 
 var options = faultline.Options{Duration: 20 * time.Second, QuietFor: Liveness + time.Second, Seeds: 1}
 
-// Test runs a program with a store under random faults, once for each seed. draw draws the
-// options of the store. The test fails if an acknowledged transaction is lost, one is there
-// in part, the store does not open after a crash, or it finds itself damaged.
+// Test runs a program with a store under random faults, once for each seed. draw picks the
+// store's options. The test fails if an acknowledged transaction is lost, a transaction is
+// partly applied, the store does not open after a crash, or the store reports corruption.
 func Test(t *testing.T, draw func(w *faultline.World) Engine) {
 	t.Helper()
 	faultline.Run(t, options, func(w *faultline.World) {

@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// Counts says how many operations ended in which way.
+// Counts holds the number of operations with each status.
 type Counts struct {
 	OK      int             // operations that are [OK]
 	Fail    int             // operations that are [Fail]

@@ -45,13 +45,13 @@ func (o *Op) end(s Status, reason string) bool {
 	return true
 }
 
-// Read adds a key that the operation saw with a value, nil for no value.
+// Read records that the operation read a value from a key; nil means no value.
 func (o *Op) Read(key string, value any) { o.access(AccessRead, key, value) }
 
-// Write adds a key that the operation set to a value.
+// Write records that the operation set a key to a value.
 func (o *Op) Write(key string, value any) { o.access(AccessWrite, key, value) }
 
-// Append adds a key to whose list the operation appended a value.
+// Append records that the operation appended a value to a key's list.
 func (o *Op) Append(key string, value any) { o.access(AccessAppend, key, value) }
 
 func (o *Op) access(t AccessType, key string, value any) {

@@ -44,7 +44,7 @@ func (h *History) IgnoreWhile(ignore func() bool) { h.ignores = ignore }
 
 func (h *History) ignoring() bool { return h.ignores != nil && h.ignores() }
 
-// Err returns what was done wrong with the recorder, or nil.
+// Err returns an error if the recorder was misused, and nil otherwise.
 func (h *History) Err() error {
 	errs := slices.Clone(h.misuse)
 	if more := h.misused - len(errs); more > 0 {

@@ -11,12 +11,12 @@ import (
 
 // Value is an input, an output or an accessed value, as [Read] returns it.
 type Value struct {
-	JSON json.RawMessage // compact; as written; nil when the value is no JSON
-	Text string          // its text, see [Text]; empty when JSON tells all
+	JSON json.RawMessage // compact JSON, as written; nil if the value has no JSON form
+	Text string          // the value's text, see [Text]; empty if the JSON is sufficient
 }
 
-// String returns the value as people read it: its text if it has one, what a
-// JSON string says, other JSON as it is.
+// String returns the value in human-readable form. It returns Text if that is
+// set. Otherwise it returns a JSON string unquoted, and other JSON unchanged.
 func (v Value) String() string {
 	if v.Text != "" {
 		return v.Text
@@ -36,10 +36,10 @@ func (v Value) MarshalJSON() ([]byte, error) {
 	return v.JSON, nil
 }
 
-// Text renders a value as people read it: what its String or Error method
-// says, a string as it is, nil as nothing, everything else as JSON. A value that
-// JSON leaves parts out of, such as unexported fields, is shown with them, as
-// {name:"a" list:[1 2]}.
+// Text formats a value in human-readable form, using its String or Error method
+// if it has one. Strings are unchanged, nil is empty, and all other values
+// become JSON. If JSON would omit parts of a value, such as unexported fields,
+// Text includes them, as in {name:"a" list:[1 2]}.
 func Text(v any) string {
 	if text, ok := ownText(v); ok {
 		return text

@@ -1,6 +1,6 @@
 package shrink
 
-// Verdict is what became of a run with some of the choices.
+// Verdict is the outcome of a run with a subset of the choices.
 type Verdict uint8
 
 // The verdicts of a test.
@@ -10,7 +10,7 @@ const (
 	Other                // it failed in another way
 )
 
-// Problem is a list that fails, and how to test shorter ones.
+// Problem holds a failing list and the functions that test shorter lists.
 type Problem[T any] struct {
 	// Items is the list. The order is kept.
 	Items []T
@@ -76,8 +76,8 @@ type Result[T any] struct {
 	// Complete reports whether the search came to its end. Otherwise
 	// Problem.Continue stopped it.
 	Complete bool
-	// Flaky reports that a list was seen to fail and not to fail: the test
-	// does not depend on the list alone.
+	// Flaky reports that the same list both failed and did not fail, so the test
+	// depends on more than the list.
 	Flaky bool
 	// Others are lists that failed in another way, at most 16 of them.
 	Others [][]T

@@ -13,19 +13,19 @@ type Degradation struct {
 	Loss      uint32        // added to Link.Loss
 	Duplicate uint32        // added to Link.Duplicate
 	Delay     uint32        // added to Link.Delay
-	LongDelay time.Duration // as Link.LongDelay; the largest of those that have a Delay counts
+	LongDelay time.Duration // as Link.LongDelay; the largest among degradations with a Delay applies
 
 	Burst       int           // as Link.Burst; the largest counts
 	Tail        uint32        // added to Link.Tail; the link is then [Bimodal]
-	TailLatency time.Duration // as Link.TailLatency; the largest of those that have a Tail counts
+	TailLatency time.Duration // as Link.TailLatency; the largest among degradations with a Tail applies
 	Late        uint32        // added to Link.Late
-	LateBy      time.Duration // as Link.LateBy; the largest of those that have a Late counts
+	LateBy      time.Duration // as Link.LateBy; the largest among degradations with Late set applies
 	Corrupt     uint32        // added to Link.Corrupt
-	CorruptBits int           // as Link.CorruptBits; the largest of those that have a Corrupt counts
-	Checksum    bool          // as Link.Checksum, for those that have a Corrupt
+	CorruptBits int           // as Link.CorruptBits; the largest among degradations with Corrupt set applies
+	Checksum    bool          // as Link.Checksum, if Corrupt is set
 	Bandwidth   int64         // as Link.Bandwidth; the smallest counts
-	Queue       int64         // as Link.Queue, for those that have a Bandwidth; the smallest counts
-	Policy      Policy        // as Link.Policy, for those that have a Queue
+	Queue       int64         // as Link.Queue, if Bandwidth is set; the smallest applies
+	Policy      Policy        // as Link.Policy, if Queue is set
 }
 
 // String returns the degradation as text, such as "latency+=20ms loss=1000ppm".

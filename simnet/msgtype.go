@@ -23,7 +23,7 @@ type Digester interface {
 // for requests of all kinds. The kind is part of the trace and its hash; use a small set
 // of words.
 type Kinder interface {
-	// Kind returns the word, such as "vote-request".
+	// Kind returns the message's name in the trace, such as "vote-request".
 	Kind() string
 }
 

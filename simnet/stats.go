@@ -61,11 +61,11 @@ func (s Stats) Lost() uint64 {
 	return sum
 }
 
-// InFlight returns the number of copies on their way, those that wait for a
-// paused node among them.
+// InFlight returns the number of copies in flight, including copies that
+// wait for a paused node.
 func (s Stats) InFlight() uint64 { return s.Sent + s.Duplicated - s.Delivered - s.Lost() }
 
-// LinkStats is the count of one link.
+// LinkStats holds the message counts of one link.
 type LinkStats struct {
 	From string // the sender
 	To   string // the receiver

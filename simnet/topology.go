@@ -46,7 +46,7 @@ func (n *Network) anyCut() bool {
 
 // Components returns the connected components of the network, where two nodes are
 // connected if the links between them are open both ways. Nodes are in the order of
-// their attachment, and groups in that of their first node.
+// their attachment, and components are ordered by their first node.
 func (n *Network) Components() [][]string {
 	g := n.graph(false)
 	var out [][]string

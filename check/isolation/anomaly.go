@@ -58,8 +58,8 @@ const (
 
 // Kind is an anomaly, in its plain, session or real-time variant.
 type Kind struct {
-	Anomaly Anomaly // what
-	Order   Order   // what it needs besides
+	Anomaly Anomaly // the type of anomaly
+	Order   Order   // the additional ordering that the cycle needs
 }
 
 // String returns the name, such as "G-single" or "G-single-realtime".
@@ -75,13 +75,13 @@ func (k Kind) String() string {
 
 // Found is an anomaly that a history shows.
 type Found struct {
-	Kind   Kind                 // which
+	Kind   Kind                 // the anomaly and its variant
 	Places int                  // how often it occurs; this is the smallest instance
 	Txns   []*history.Operation // the transactions of the cycle in order, or those concerned
 	Why    []string             // for each transaction of a cycle, why it is before the next; otherwise what was seen
 }
 
-// String tells the anomaly in words.
+// String describes the anomaly.
 func (f *Found) String() string {
 	s := f.Kind.String()
 	for i, op := range f.Txns {

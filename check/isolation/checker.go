@@ -29,8 +29,8 @@ type Checker struct {
 	// Steps is how many steps the search for an order of the versions of registers
 	// may take, over all levels. 0 means [DefaultSteps].
 	Steps int
-	// Report, if not nil, gets the result of each Check, for what it excuses and
-	// for the levels that hold.
+	// Report, if not nil, receives the result of each Check, which shows the
+	// excused transactions and the levels that hold.
 	Report func(r *Result)
 }
 
@@ -42,7 +42,7 @@ type Excused struct {
 
 // Result says what a history shows.
 type Result struct {
-	Transactions int     // that have accesses, whatever their outcome
+	Transactions int     // number of transactions with accesses, whatever their outcome
 	Found        []Found // anomalies, worse ones first
 	// Incomplete says that a search ended early, because of too many cycles or an Undecided level. A
 	// level may then be violated although no anomaly was found.
@@ -55,8 +55,8 @@ type Result struct {
 	spent bool // there are too many cycles
 }
 
-// Check returns nil if a history shows no anomaly that the level forbids, and
-// otherwise an error of type [*Violation], or one about the workload.
+// Check returns nil if a history shows no anomaly that the level forbids.
+// Otherwise it returns a [*Violation], or an error about the workload.
 func (c Checker) Check(ops iter.Seq[*history.Operation]) error {
 	if !c.Level.known() {
 		return fmt.Errorf("isolation: Checker.Level is %q; use one of %q", c.Level, Levels())
@@ -120,8 +120,8 @@ func (c Checker) run(ops iter.Seq[*history.Operation]) (*Result, error) {
 // Holds reports whether nothing was found that a level forbids.
 func (r *Result) Holds(l Level) bool { return len(r.against(l)) == 0 }
 
-// Satisfied returns the levels that nothing was found against and that are not
-// undecided, weaker ones first.
+// Satisfied returns the levels that are neither violated nor undecided, with
+// weaker levels first.
 func (r *Result) Satisfied() []Level {
 	var out []Level
 	for _, l := range Levels() {

@@ -6,8 +6,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 )
 
-// CheckExcusing is [Checker.Check], and calls excused with the reason for each
-// transaction that is left out of account.
+// CheckExcusing is like [Checker.Check], but also calls excused with the
+// reason for each excused transaction.
 func (c Checker) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
 	report := c.Report
 	c.Report = func(r *Result) {

@@ -46,79 +46,79 @@ const (
 	readList
 )
 
-// Read saw a value under a key; nil for none.
+// Read describes a read of key that returned seen; nil means that the key had no value.
 func Read(key string, seen any) Call { return Call{kind: read, key: key, result: comparable(seen)} }
 
-// Write set the value of a key; nil deletes it.
+// Write describes a write of value to key; nil deletes the key.
 func Write(key string, value any) Call { return Call{kind: write, key: key, value: comparable(value)} }
 
-// CompareAndSwap replaced the value of a key by another one if it was old, and
-// said whether it did.
+// CompareAndSwap describes an operation that sets key to new if its value is
+// old. swapped says whether the swap happened.
 func CompareAndSwap(key string, old, new any, swapped bool) Call {
 	return Call{kind: swap, key: key, value: comparable(new), old: comparable(old), result: swapped}
 }
 
-// Add added to a counter.
+// Add describes adding delta to a counter.
 func Add(key string, delta int64) Call { return Call{kind: add, key: key, value: delta} }
 
-// AddAndGet added to a counter and saw the sum.
+// AddAndGet describes adding delta to a counter and reading the resulting sum.
 func AddAndGet(key string, delta, sum int64) Call {
 	return Call{kind: add, key: key, value: delta, result: sum}
 }
 
-// Count saw the value of a counter.
+// Count describes a read of a counter that returned seen.
 func Count(key string, seen int64) Call { return Call{kind: read, key: key, result: seen} }
 
-// Insert put an element into a set, and said whether it is new there. Give
-// [Whatever] as isNew if the client does not learn it.
+// Insert describes adding an element to a set. isNew says whether the
+// element was new. Pass [Whatever] as isNew if the client does not know.
 func Insert(key string, element, isNew any) Call {
 	return Call{kind: insert, key: key, value: comparable(element), result: isNew}
 }
 
-// Remove took an element out of a set, and said whether it was there. Give
-// [Whatever] as was if the client does not learn it.
+// Remove describes removing an element from a set. The argument was says
+// whether the element was present. Pass [Whatever] if the client does not know.
 func Remove(key string, element, was any) Call {
 	return Call{kind: remove, key: key, value: comparable(element), result: was}
 }
 
-// Contains saw whether an element is in a set.
+// Contains describes a test of whether an element is in a set. The last argument is the test's result.
 func Contains(key string, element any, is bool) Call {
 	return Call{kind: contains, key: key, value: comparable(element), result: is}
 }
 
-// Members saw all elements of a set, in any order. A set that is read like that
-// cannot be judged element by element, which takes longer.
+// Members describes a read of all elements of a set, in any order. Such a set
+// takes longer to check, because its elements cannot be checked separately.
 func Members[E any](key string, seen []E) Call {
 	return Call{kind: members, key: key, list: comparables(seen)}
 }
 
-// Enqueue put a value at the end of a queue.
+// Enqueue describes adding a value to the end of a queue.
 func Enqueue(key string, value any) Call {
 	return Call{kind: enqueue, key: key, value: comparable(value)}
 }
 
-// Dequeue took the first value of a queue; nil means that it was empty.
+// Dequeue describes removing the first value of a queue; nil means that the queue was empty.
 func Dequeue(key string, seen any) Call {
 	return Call{kind: dequeue, key: key, result: comparable(seen)}
 }
 
-// Acquire took a lock for an owner, and said whether it got it.
+// Acquire describes an owner's attempt to take a lock. got says whether the attempt succeeded.
 func Acquire(key string, owner any, got bool) Call {
 	return Call{kind: acquire, key: key, value: comparable(owner), result: got}
 }
 
-// Release gave a lock back that the owner held.
+// Release describes releasing a lock that the owner held.
 func Release(key string, owner any) Call {
 	return Call{kind: release, key: key, value: comparable(owner)}
 }
 
-// Append put a value at the end of a log, and saw at which place, from 0. Give
-// [Whatever] as place if the client does not learn it.
+// Append describes adding a value to the end of a log. place is the value's
+// index, from 0. Pass [Whatever] as place if the client does not know.
 func Append(key string, value, place any) Call {
 	return Call{kind: appendTo, key: key, value: comparable(value), result: place}
 }
 
-// List saw all of a log.
+// List describes a read of a whole log.
 func List[E any](key string, seen []E) Call {
 	return Call{kind: readList, key: key, list: comparables(seen)}
 }

@@ -41,7 +41,7 @@ type Checker struct {
 	// Stop, if not nil, is asked now and then; true ends the search. With it
 	// the outcome can depend on the machine.
 	Stop func() bool
-	// Retries says what attempts may do.
+	// Retries says how often a retried operation may take effect.
 	Retries Retries
 	// Excuse, if not nil, returns a reason why an operation's result is not held
 	// against the system, such as an injected corruption of what it read, or
@@ -50,8 +50,8 @@ type Checker struct {
 	// AllowUnknown lets [Checker.Check] pass when the limits ended the search.
 	// Without it that is an error, because nothing was shown.
 	AllowUnknown bool
-	// Report, if not nil, gets the result of each Check, for what it excuses and
-	// for what the order lacks.
+	// Report, if not nil, receives the result of each Check, which shows the
+	// excused operations and why Order does not explain the history.
 	Report func(r *Result)
 }
 

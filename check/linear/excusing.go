@@ -8,9 +8,9 @@ import (
 	"github.com/hmdsefi/faultline/human"
 )
 
-// CheckExcusing is [Checker.Check], and calls excused with the reason for each
-// operation whose result is excused, and for a search that the limits ended and
-// AllowUnknown lets pass.
+// CheckExcusing is like [Checker.Check], but also calls excused with the reason
+// for each excused operation. It calls excused too when a search reaches its
+// limits and AllowUnknown lets it pass.
 func (c Checker) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
 	report := c.Report
 	c.Report = func(r *Result) {

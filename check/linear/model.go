@@ -20,8 +20,8 @@ type Model struct {
 	Call func(op *history.Operation) (key string, call any)
 	// Init returns the state that every key begins with.
 	Init func() any
-	// Step reports whether a call can have had its result in a state, and the
-	// state that it leaves.
+	// Step reports whether a call's result is legal in a state, and returns the
+	// state after the call.
 	Step func(state, call any) (next any, ok bool)
 
 	// ReadOnly reports that a call never changes the state. It is an optional hint that speeds up the

@@ -31,7 +31,7 @@ func Register(call func(op *history.Operation) Call) Model {
 	return m
 }
 
-// Map is [Register] under the name of a map.
+// Map is the [Register] model under the name "map".
 func Map(call func(op *history.Operation) Call) Model {
 	m := Register(call)
 	m.Name = "map"

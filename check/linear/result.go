@@ -27,12 +27,12 @@ type Excused struct {
 
 // Result describes the outcome of a check.
 type Result struct {
-	Verdict    Verdict   // what it came to
+	Verdict    Verdict   // the outcome
 	Model      string    // name of the model
-	Operations int       // that were judged, also those known to have failed
-	Keys       int       // that were judged, each alone
-	Steps      int       // of the model
-	Excused    []Excused // what the verdict leaves out of account; ok only
+	Operations int       // number of operations checked, including failed operations
+	Keys       int       // number of keys, each checked separately
+	Steps      int       // number of model steps taken
+	Excused    []Excused // operations that the verdict ignores; set only if it is OK
 
 	// Order says why [Checker.Order] does not explain the history; empty if it
 	// does, or there is none.
@@ -40,7 +40,7 @@ type Result struct {
 
 	// The rest is for verdicts that are not ok.
 
-	Key    string             // whose operations it is about
+	Key    string             // the key that the verdict is about
 	Op     *history.Operation // the operation that cannot be placed, or could not up to then
 	Prefix int                // how many operations of the key have returned before that
 	Why    string             // what is wrong with it
@@ -211,7 +211,7 @@ func (r *Result) key() string {
 // Violation is the error for a history that is not linearizable, or is undecided.
 type Violation struct{ *Result }
 
-// Error returns what [Result.String] does.
+// Error returns the same text as [Result.String].
 func (v *Violation) Error() string { return v.String() }
 
 // before says what is known of the operations before the one that does not fit.

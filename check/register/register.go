@@ -1,5 +1,5 @@
-// Package register has what tests of key-value stores have in common: commands that read and
-// write registers, what they are answered with, and the check that all of it is linearizable.
+// Package register provides the common parts of key-value store tests: commands that read and
+// write registers, their answers, and a linearizability check.
 //
 //	op := client.Invoke(cmd.Do, cmd)
 //	…

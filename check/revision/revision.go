@@ -35,8 +35,8 @@ const (
 	Complete = "watches leave nothing out"
 )
 
-// Reporter fails a run in the name of a check. A *faultline.World is one. Fail must not call the
-// checker.
+// Reporter fails a run with a violation of a named check. *faultline.World implements it. Fail
+// must not call the checker.
 type Reporter interface {
 	Fail(check, format string, args ...any)
 }

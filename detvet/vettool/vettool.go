@@ -21,7 +21,7 @@ import (
 	"github.com/hmdsefi/faultline/detvet"
 )
 
-// Serve checks one package and ends the process, if go vet has started it for that.
+// Serve checks one package and exits if go vet started the process as its tool.
 func Serve() {
 	args := os.Args[1:]
 	switch {
@@ -71,7 +71,7 @@ func isTool(args []string) bool {
 
 // Config says what is checked, and what becomes of the findings.
 type Config struct {
-	Packages []string // as for go vet; empty: that of the working directory
+	Packages []string // as for go vet; empty means the package in the working directory
 	Settings detvet.Settings
 	Format   Format
 	Fix      bool      // apply the fixes first, and print what is left
@@ -90,8 +90,8 @@ const (
 	SARIF Format = "sarif" // SARIF 2.1.0, for code scanning
 )
 
-// Run checks packages, prints what it finds, and returns how much that is. The error says
-// why some package could not be checked.
+// Run checks packages, prints the findings, and returns their number. The error says why
+// a package could not be checked.
 func Run(ctx context.Context, c Config) (findings int, err error) {
 	if _, err := c.Settings.Chosen(); err != nil {
 		return 0, err

@@ -1,6 +1,6 @@
-// Package database tests database drivers, unmodified, in the simulation: programs with a pool of
-// connections make transactions on a server that is killed, cut off and slow.
+// Package database tests unmodified database drivers in the simulation. Programs with a
+// connection pool run transactions on a server that gets killed, partitioned and slowed down.
 //
-// [Test] is a ready test for a [Driver]. [Table] and [Session] are what a small server needs beside
-// its protocol. The packages postgres and mysql have both.
+// [Test] is a complete test for a [Driver]. [Table] and [Session] provide everything that a small
+// server needs except its protocol. Packages postgres and mysql each have a driver and a server.
 package database

@@ -16,16 +16,16 @@ type Driver struct {
 	Open func(server string) (DB, error)
 	// Statements are written for the driver's database.
 	Statements Statements
-	// Refused reports whether an error says that the request has certainly changed nothing.
+	// Refused reports whether an error guarantees that the request changed nothing.
 	Refused func(err error) bool
-	// Late is how long a call may go on after its time limit.
+	// Late is how long a call may keep running after its time limit.
 	Late time.Duration
-	// Unlimited is how long COMMIT and ROLLBACK may go on beyond that, because the driver limits
-	// them in another way.
+	// Unlimited is the extra time, beyond Late, that COMMIT and ROLLBACK may take because the
+	// driver limits them in another way.
 	Unlimited time.Duration
 }
 
-// Statements work with the table lists, which has a key k and a text v.
+// Statements holds the SQL for the table "lists", which has a key column k and a text column v.
 type Statements struct {
 	// Read is a SELECT of v, whose argument is k.
 	Read string
@@ -46,7 +46,7 @@ type Queries interface {
 // DB is a pool of connections. Many goroutines use it.
 type DB interface {
 	Queries
-	// Begin begins a transaction that ends with ctx, if not before.
+	// Begin starts a transaction that ends at the latest when ctx is done.
 	Begin(ctx context.Context) (Tx, error)
 	Close() error
 }
@@ -58,7 +58,7 @@ type Tx interface {
 	Rollback(ctx context.Context) error
 }
 
-// Standard returns a pool of the standard library as a [DB].
+// Standard wraps a database/sql pool as a [DB].
 func Standard(db *sql.DB) DB { return standard{queries{db}, db} }
 
 type queries struct {

@@ -14,7 +14,7 @@ const (
 	idle = time.Second
 )
 
-// The errors of statements. The transaction has been rolled back after each.
+// These errors come from failed statements. After each error, the transaction has been rolled back.
 var (
 	ErrLocked   = errors.New("another transaction has locked the row")
 	ErrCanceled = errors.New("the client has canceled the statement")
@@ -22,7 +22,7 @@ var (
 	ErrSyntax   = errors.New("this server does not know the statement")
 )
 
-// Session is what a server knows of a connection.
+// Session is the server's state for one connection.
 type Session struct {
 	table    *Table
 	open     bool // between BEGIN and its end
@@ -32,12 +32,12 @@ type Session struct {
 	canceled chan struct{}
 }
 
-// Result is what a statement has done.
+// Result is the outcome of a statement.
 type Result struct {
-	// Command is the first word of the statement, but ROLLBACK for the COMMIT of a transaction that
-	// had failed.
+	// Command is the first word of the statement. For the COMMIT of a failed transaction, Command
+	// is ROLLBACK.
 	Command string
-	// Rows are those of a SELECT, which has one column.
+	// Rows holds the rows that a SELECT returned. Each row has one column.
 	Rows []string
 	// Changed is how many rows an INSERT or UPDATE has changed.
 	Changed int
@@ -51,8 +51,8 @@ func (t *Table) Session() *Session {
 // Status tells whether a transaction is open, and whether it has failed.
 func (s *Session) Status() (open, failed bool) { return s.open, s.failed }
 
-// Deadline returns when the server must close the connection unless the client sends a statement
-// before. It is zero outside of a transaction, where a client may rest for as long as it likes.
+// Deadline returns when the server must close the connection if no statement has arrived by
+// then. The deadline is zero outside a transaction, where a client may stay idle indefinitely.
 func (s *Session) Deadline() time.Time {
 	if !s.open {
 		return time.Time{}
@@ -60,7 +60,7 @@ func (s *Session) Deadline() time.Time {
 	return time.Now().Add(idle)
 }
 
-// Cancel ends the statement that runs, if it waits for a row. Any goroutine may call it.
+// Cancel cancels the running statement if it is waiting for a row lock. Any goroutine may call Cancel.
 func (s *Session) Cancel() {
 	select {
 	case s.canceled <- struct{}{}:
@@ -71,8 +71,8 @@ func (s *Session) Cancel() {
 // Close rolls back what is not committed.
 func (s *Session) Close() { s.end() }
 
-// Run runs a statement. It knows [Statements] by their first words, so that they may be of any
-// database, the statements that begin and end transactions, and a SELECT of its argument.
+// Run executes one of the [Statements], a statement that begins or ends a transaction, or a SELECT
+// of its own argument. It recognizes statements by their first words, so any SQL dialect works.
 func (s *Session) Run(statement string, args []string) (Result, error) {
 	select {
 	case <-s.canceled: // too late for the statement before
@@ -183,8 +183,8 @@ func (s *Session) end() {
 	t.freed = make(chan struct{})
 }
 
-// Literals returns the texts in quotes of a statement. Drivers can put arguments there; those of
-// the tests have no quotes in them.
+// Literals returns the quoted strings in a statement, where drivers may inline arguments. The
+// arguments that the tests use contain no quotes.
 func Literals(statement string) []string {
 	var list []string
 	for i, part := range strings.Split(statement, "'") {

@@ -25,10 +25,10 @@ func options() faultline.Options {
 	return faultline.Options{Duration: 35 * time.Second, QuietFor: clients.Liveness + time.Second, Seeds: 3}
 }
 
-// Test runs programs that make transactions under random faults, once for each seed. draw draws
-// the options of the driver. The test fails if an acknowledged transaction is lost, one that has
-// failed has an effect, a statement is carried out twice, a call goes on after its time limit, or
-// transactions go on failing when the faults are over.
+// Test runs programs that execute transactions under random faults, once for each seed. draw
+// picks the driver's options. The test fails if an acknowledged transaction is lost, a failed
+// transaction takes effect, a statement runs twice, a call exceeds its time limit, or
+// transactions keep failing after the faults end.
 func Test(t *testing.T, draw func(w *faultline.World) Driver) {
 	t.Helper()
 	faultline.Run(t, options(), func(w *faultline.World) {
@@ -37,7 +37,7 @@ func Test(t *testing.T, draw func(w *faultline.World) Driver) {
 	})
 }
 
-// Faults returns the faults of package clients, but for those that need more than one server.
+// Faults returns [clients.Faults] without the faults that need more than one server.
 func Faults() fault.Rules {
 	return clients.Faults().Without(fault.LoseNode, fault.Ring, fault.Bridge, fault.Partial, fault.Flap).
 		WithoutRules("isolate-among", "partition-among", "one-way-among", "one-way-link")

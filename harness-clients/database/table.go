@@ -11,8 +11,8 @@ import (
 	"sync"
 )
 
-// Table is the table lists, in memory and in a log. Sessions lock the rows that they use until
-// their transaction ends, so that transactions are strictly serializable.
+// Table stores the table "lists" in memory and in a log. Sessions lock the rows that they use
+// until their transaction ends, so transactions are strictly serializable.
 type Table struct {
 	writing sync.Mutex // guards the log
 	log     *os.File
@@ -23,7 +23,7 @@ type Table struct {
 	freed  chan struct{}       // closed when rows are unlocked
 }
 
-// OpenTable opens the table of a server, also after a crash.
+// OpenTable opens a server's table, recovering it after a crash.
 func OpenTable() (*Table, error) {
 	const dir = "/data"
 	if err := os.MkdirAll(dir, 0o755); err != nil {

@@ -23,7 +23,7 @@ type options struct {
 	addresses int  // of how many servers a client learns at a time
 }
 
-// Library draws the options of servers and clients.
+// Library returns the gRPC library, with server and client options drawn from the seed.
 func Library(w *faultline.World) clients.Library {
 	o := options{
 		balancer:  []string{"pick_first", "round_robin"}[w.Draw("round robin", 0, 1)],

@@ -21,7 +21,7 @@ import (
 	"golang.org/x/net/http2"
 )
 
-// Library draws the options of servers and clients.
+// Library returns the HTTP/2 library, with server and client options drawn from the seed.
 func Library(w *faultline.World) clients.Library {
 	streams := w.Draw("streams on a connection", 1, 8)
 	pings := w.Draw("pings", 0, 1) == 1

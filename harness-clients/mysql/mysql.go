@@ -40,7 +40,7 @@ func (o options) String() string {
 	return text
 }
 
-// Library draws the options of a pool that can use any of three servers.
+// Library returns a library whose pool can use any of three servers. Its options are drawn from the seed.
 func Library(w *faultline.World) clients.Library {
 	o := draw(w)
 	return clients.Library{Options: o.String(), Serve: serve, Open: func(servers []string) (clients.Client, error) {
@@ -56,7 +56,7 @@ func (c client) Call(ctx context.Context, text string) (string, error) {
 	return c.Read(ctx, "SELECT ?", text)
 }
 
-// Driver draws the options of a pool for transactions.
+// Driver returns the driver for transaction tests, with pool options drawn from the seed.
 func Driver(w *faultline.World) database.Driver { return draw(w).driver() }
 
 func (o options) driver() database.Driver {

@@ -1,5 +1,5 @@
 // Package postgres runs the contracts of the packages clients and database with
-// [github.com/jackc/pgx/v5]: its own pool, and that of database/sql.
+// [github.com/jackc/pgx/v5], using either the pgx pool or the database/sql pool.
 package postgres
 
 import (
@@ -48,7 +48,7 @@ func (o options) String() string {
 	return text
 }
 
-// Library draws the options of a pool that can use any of three servers.
+// Library returns a library whose pool can use any of three servers. Its options are drawn from the seed.
 func Library(w *faultline.World) clients.Library {
 	o := draw(w)
 	return clients.Library{Options: o.String(), Serve: serve, Open: func(servers []string) (clients.Client, error) {
@@ -64,7 +64,7 @@ func (c client) Call(ctx context.Context, text string) (string, error) {
 	return c.Read(ctx, "SELECT $1::text", text)
 }
 
-// Driver draws the options of a pool for transactions.
+// Driver returns the driver for transaction tests, with pool options drawn from the seed.
 func Driver(w *faultline.World) database.Driver {
 	o := draw(w)
 	o.cancel = time.Duration(w.Draw("cancel statements", 0, 1)) * 200 * time.Millisecond

@@ -42,8 +42,8 @@ func Test(t *testing.T) {
 	})
 }
 
-// Faults returns the faults of package clients, but for those of clocks: the algorithm relies
-// on clocks that run at nearly the same speed.
+// Faults returns [clients.Faults] without the clock faults, because the algorithm relies on
+// clocks that run at nearly the same speed.
 func Faults() fault.Rules {
 	return slices.DeleteFunc(clients.Faults(), func(r fault.Rule) bool {
 		kind, _ := r.Kind.Info()

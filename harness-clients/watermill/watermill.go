@@ -13,7 +13,7 @@ import (
 	clients "github.com/hmdsefi/faultline/harness-clients"
 )
 
-// Library draws the options of a channel.
+// Library returns the Watermill library, with channel options drawn from the seed.
 func Library(w *faultline.World) clients.Library {
 	cfg := gochannel.Config{
 		OutputChannelBuffer:            int64(w.Draw("messages in a buffer", 0, 10)),

@@ -95,7 +95,7 @@ func (n *Node) passesOn(kind raftpb.MessageType) {
 	}
 }
 
-// Proposed tells of a call of Propose that has returned err.
+// Proposed records a call to Propose that returned err.
 func (n *Node) Proposed(err error, s Status) error {
 	if err == nil {
 		n.passesOn(raftpb.MsgProp)

@@ -8,8 +8,8 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// Applied tells that an entry has gone into the state machine. Configuration
-// changes go in too, after [Node.ConfApplied].
+// Applied records that an entry was applied to the state machine. Call it
+// for configuration changes too, after [Node.ConfApplied].
 func (n *Node) Applied(e *raftpb.Entry) error {
 	i := e.GetIndex()
 	if i != n.applied+1 {
@@ -35,9 +35,9 @@ func (n *Node) Applied(e *raftpb.Entry) error {
 	return nil
 }
 
-// ConfApplied tells of a call of ApplyConfChange for an entry, and of its
-// result. A nil result says that the application has turned the change down
-// and made no such call; all nodes must do the same.
+// ConfApplied records a call to ApplyConfChange for an entry, and its
+// result. A nil result means that the application rejected the change and
+// did not make the call. All nodes must make the same decision.
 func (n *Node) ConfApplied(e *raftpb.Entry, result *raftpb.ConfState, s Status) error {
 	i := e.GetIndex()
 	if i != n.applied+1 {
@@ -179,7 +179,7 @@ func (n *Node) prefix(s *raftpb.Snapshot) error {
 	return nil
 }
 
-// SnapshotMade tells that a snapshot of the node's state machine was made.
+// SnapshotMade records that the node took a snapshot of its state machine.
 func (n *Node) SnapshotMade(s *raftpb.Snapshot) error {
 	i := s.GetMetadata().GetIndex()
 	switch {
@@ -198,7 +198,7 @@ func (n *Node) SnapshotMade(s *raftpb.Snapshot) error {
 	return n.content(s, true)
 }
 
-// SnapshotSaved tells that a snapshot of the node's own state machine is
+// SnapshotSaved records that a snapshot of the node's own state machine is
 // durable.
 func (n *Node) SnapshotSaved(index uint64) { n.dur.snapshot = max(n.dur.snapshot, index) }
 
@@ -229,7 +229,7 @@ func (n *Node) takesSnapshot(s *raftpb.Snapshot) error {
 	return n.sameConf("after the snapshot at", i)
 }
 
-// Installed tells that the state machine was replaced by a snapshot.
+// Installed records that a snapshot replaced the state machine.
 func (n *Node) Installed(s *raftpb.Snapshot) error {
 	i := s.GetMetadata().GetIndex()
 	was := n.applied
@@ -243,7 +243,7 @@ func (n *Node) Installed(s *raftpb.Snapshot) error {
 	return nil
 }
 
-// Compacted tells that the entries up to an index were taken out of the log.
+// Compacted records that the entries up to an index were removed from the log.
 func (n *Node) Compacted(index uint64) error {
 	if index > n.applied || index > n.dur.snapshot {
 		if err := n.fail(Contract, "compacts its log up to %d; the applied index is %d and the durable snapshot is at %d", index, n.applied, n.dur.snapshot); err != nil {

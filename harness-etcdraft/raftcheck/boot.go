@@ -7,12 +7,12 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Boot is how an incarnation of a node begins.
+// Boot is the initial state of an incarnation of a node.
 type Boot struct {
-	Number  uint64            // of the incarnation, from 1
-	Config  *raft.Config      // what raft was made with
+	Number  uint64            // the incarnation's number, from 1
+	Config  *raft.Config      // the configuration of the RawNode
 	Raft    Raft              // the RawNode
-	Status  Status            // of it
+	Status  Status            // the status of the RawNode
 	Conf    *raftpb.ConfState // as of Applied, given to raft
 	Applied uint64            // given to raft
 
@@ -25,8 +25,8 @@ type Boot struct {
 	Entries []*raftpb.Entry
 }
 
-// Boot tells that an incarnation has recovered and has made its RawNode.
-// Everything that was durable must be there.
+// Boot records that an incarnation has recovered and created its RawNode.
+// The node must have recovered everything that was durable.
 func (n *Node) Boot(b *Boot) error {
 	n.boot, n.up, n.raft, n.cfg = b.Number, true, b.Raft, newLimits(b.Config)
 	n.last = b.Status

@@ -62,7 +62,7 @@ func (c *Checker) Node(id uint64) *Node {
 	return n
 }
 
-// Raft is what the checker asks a RawNode for. Both methods are called rarely.
+// Raft is the part of a RawNode that the checker uses. Both methods are called rarely.
 type Raft interface {
 	// Status returns the configuration that raft uses.
 	Status() raft.Status
@@ -70,8 +70,8 @@ type Raft interface {
 	WithProgress(visit func(id uint64, kind raft.ProgressType, p tracker.Progress))
 }
 
-// Node checks one node. Its methods are told what has happened there, in the
-// order in which it happened, and return a [*Violation] or nil.
+// Node checks one node. Call its methods to record the node's events in the
+// order in which they happened. The methods return a [*Violation] or nil.
 type Node struct {
 	c    *Checker
 	id   uint64
@@ -136,15 +136,15 @@ func newLimits(c *raft.Config) limits {
 
 const noLimit = ^uint64(0)
 
-// Status is what raft says of itself: its BasicStatus without pointers.
+// Status is raft's BasicStatus without pointers.
 type Status struct {
 	Term       uint64         // the current term
-	Vote       uint64         // raft ID of whom it has voted for in this term, or 0
+	Vote       uint64         // raft ID of the node that got this term's vote, or 0
 	Commit     uint64         // the commit index
 	Applied    uint64         // the applied index, as raft has been told
 	Role       raft.StateType // follower, pre-candidate, candidate or leader
 	Lead       uint64         // raft ID of the leader, 0 if it is not known
-	Transferee uint64         // raft ID of whom leadership is handed to, or 0
+	Transferee uint64         // raft ID of the target of a leadership transfer, or 0
 }
 
 // StatusOf returns the status of a RawNode.
@@ -172,8 +172,8 @@ func (c *Checker) fail(k Check, format string, args ...any) error {
 	return &Violation{Check: k, Text: fmt.Sprintf(format, args...)}
 }
 
-// Crashed tells that the process has ended. Nothing is asked of its raft any
-// more.
+// Crashed records that the process has ended. The checker makes no more
+// calls to its RawNode.
 func (n *Node) Crashed() { n.up, n.raft = false, nil }
 
 // trim forgets what no log can hold any more.

@@ -7,10 +7,10 @@ type clients struct {
 	floor  uint64 // highest index of an acknowledged write
 }
 
-// WriteID names a write of a client. Repetitions have the same.
+// WriteID identifies a client's write. Retries have the same ID.
 type WriteID struct {
 	Client uint64 // number of the client
-	Seq    uint64 // number of the write among those of the client
+	Seq    uint64 // the client's sequence number for the write
 }
 
 type clientWrite struct {
@@ -18,15 +18,15 @@ type clientWrite struct {
 	index uint64 // where it was executed; 0 while it was not
 }
 
-// Invoked tells that a client asks for a write, before anything is sent.
+// Invoked records that a client starts a write. Call it before anything is sent.
 func (c *Checker) Invoked(id WriteID) {
 	if c.clients.writes[id] == nil {
 		c.clients.writes[id] = &clientWrite{after: c.clients.floor}
 	}
 }
 
-// Executed tells that the state machine of a node has carried out a write, at
-// the entry of that index. Repetitions that it has recognised are not told of.
+// Executed records that the node's state machine executed a write at the given
+// log index. Do not call it for duplicates that the state machine has recognized.
 func (n *Node) Executed(id WriteID, index uint64) error {
 	w := n.c.clients.writes[id]
 	switch {
@@ -41,7 +41,7 @@ func (n *Node) Executed(id WriteID, index uint64) error {
 	return nil
 }
 
-// Acknowledged tells that a client was told of the success of a write.
+// Acknowledged records that a client learned that its write succeeded.
 func (c *Checker) Acknowledged(id WriteID) error {
 	w := c.clients.writes[id]
 	switch {

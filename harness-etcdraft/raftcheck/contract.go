@@ -31,8 +31,8 @@ var contracts = [...]struct{ text, found string }{
 // can panic because of it.
 var promises = SetOf(PersistBeforeSend, Monotonic, ApplyOrder, Snapshots, Configuration)
 
-// Panicked is P23 on a panic of raft. The error says what raft has found, if its text
-// is known, and whether there is reason to suspect the application.
+// Panicked reports a panic in raft as a violation of [Contract] (P23). The error explains the
+// panic if its text is known, and says whether there is reason to suspect the application.
 func (n *Node) Panicked(text string) error {
 	found := ""
 	for _, c := range contracts {
@@ -54,14 +54,14 @@ func (n *Node) Panicked(text string) error {
 	return n.fail(Contract, "panics in raft: %s.%s %s", strings.TrimSuffix(text, "."), found, whose)
 }
 
-// StorageFailed is P23 on an error that raft's Storage has met: a gap in what
-// it was given to append, an index that it no longer has.
+// StorageFailed reports an error from raft's Storage as a violation of [Contract] (P23).
+// Examples are a gap in appended entries and an index that the Storage no longer has.
 func (n *Node) StorageFailed(err error) error {
 	return n.fail(Contract, "breaks the contract of its storage: %v", err)
 }
 
-// Refused is P23 on a node that does not start with what it has recovered,
-// although nothing that was durable has been corrupted.
+// Refused reports a violation of [Contract] (P23): the node cannot start
+// from its recovered state, although no durable data was corrupted.
 func (n *Node) Refused(err error) error {
 	return n.fail(Contract, "cannot start with what was durable: %v", err)
 }

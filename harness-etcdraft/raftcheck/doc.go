@@ -1,7 +1,7 @@
 // Package raftcheck checks the properties of a Raft cluster that runs
-// go.etcd.io/raft/v3, while it runs. It knows nothing of where the cluster
-// runs: it is told what happens on each node, and answers with an error, in
-// Raft's own terms, at the first thing that must not be.
+// go.etcd.io/raft/v3, while it runs. It does not depend on where the cluster
+// runs. The caller records what happens on each node, and the checker
+// returns an error, in Raft's own terms, at the first violation.
 //
 //	c := raftcheck.New(raftcheck.Config{})
 //	n := c.Node(1)
@@ -15,7 +15,7 @@
 //
 // # What it must be told
 //
-// Every method is called right after what it tells of.
+// Call each method right after the event that it records.
 //
 //   - Each call into raft: [Node.Ticked], [Node.Stepped], [Node.Accepted]
 //     (Ready), [Node.Advanced], [Node.ConfApplied], [Node.Reported],

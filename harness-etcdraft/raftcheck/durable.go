@@ -47,10 +47,10 @@ func (n *Node) push() *write {
 	return &n.writes[len(n.writes)-1]
 }
 
-// Written tells that the oldest write that was handed out and is not written
-// yet has been written, without being durable. In the sync mode each Ready with
-// a hard state, entries or a snapshot is one write; with AsyncStorageWrites
-// each MsgStorageAppend is one.
+// Written records that the oldest outstanding write has been written but is not
+// yet durable. In sync mode, each Ready with a hard state, entries or a
+// snapshot is one write. With AsyncStorageWrites, each MsgStorageAppend is one
+// write.
 func (n *Node) Written() error {
 	if n.written == len(n.writes) {
 		return n.fail(Contract, "writes what raft has not handed out")
@@ -59,8 +59,8 @@ func (n *Node) Written() error {
 	return nil
 }
 
-// Durable tells the same as [Node.Written], and that this write and all before
-// it are durable.
+// Durable is like [Node.Written], but also records that this write and all
+// earlier writes are durable.
 func (n *Node) Durable() error {
 	if err := n.Written(); err != nil || n.written == 0 {
 		return err
@@ -143,8 +143,8 @@ func (n *Node) forgetVotes() {
 	}
 }
 
-// Sent tells that a message leaves for another node. It is P4, and notes the
-// votes of P2 and P3.
+// Sent records a message that is sent to another node. It checks [PersistBeforeSend]
+// (P4), and records votes for [OneVote] (P2) and [ElectionCertificate] (P3).
 func (n *Node) Sent(m *raftpb.Message) error {
 	kind, term := m.GetType(), m.GetTerm()
 	switch kind {

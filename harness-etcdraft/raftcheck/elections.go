@@ -52,7 +52,7 @@ func (n *Node) flow(id uint64) *flow {
 	return &n.flows[len(n.flows)-1]
 }
 
-// Ticked tells of a call of Tick.
+// Ticked records a call to Tick.
 func (n *Node) Ticked(s Status) error {
 	e := &n.elections
 	e.ticks++
@@ -138,7 +138,7 @@ func termOf(m *raftpb.Message) uint64 {
 	return m.GetTerm()
 }
 
-// Stepped tells of a call of Step. m is the message as it was given to raft,
+// Stepped records a call to Step. m is the message as it was passed to raft,
 // from the network or from one of the node's own storage workers.
 func (n *Node) Stepped(m *raftpb.Message, s Status) error {
 	by, old := callStep, n.last

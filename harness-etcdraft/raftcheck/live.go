@@ -5,10 +5,10 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// Live is P22 on the state of the cluster: it returns what is missing until
-// every running member is up to date behind one leader, and nil when nothing
-// is. Ask it in a phase without faults, with a majority up, and demand that it
-// holds within a bound. It needs no traffic of clients.
+// Live checks [Liveness] (P22) for the whole cluster. It returns nil if every
+// running member is up to date with one leader. Otherwise the error says what
+// is missing. Call Live in a phase without faults, with a majority up, and
+// require it to succeed within a time limit. It needs no client traffic.
 func (c *Checker) Live() error {
 	var l *Node
 	for _, n := range c.order {

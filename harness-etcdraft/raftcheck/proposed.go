@@ -21,25 +21,25 @@ type taken struct {
 	data []byte
 }
 
-// ChangeProposed tells of a call of ProposeConfChange.
+// ChangeProposed records a call to ProposeConfChange.
 func (n *Node) ChangeProposed(s Status) error {
 	n.asksForChange()
 	return n.observe(s, callOther)
 }
 
-// EntriesProposed tells of entries that raft was asked to append in one step, by a
-// call of Propose or by a MsgProp of the node itself, and of what it has answered.
-// Other than with [Node.Proposed] and [Node.ChangeProposed], it is checked that what a
-// leader accepts is in its next Ready. The data must not change until then.
+// EntriesProposed records entries that were proposed in one step, and raft's result.
+// The step is a call to Propose or the node's own MsgProp. Unlike [Node.Proposed] and
+// [Node.ChangeProposed], it also checks that a leader's next Ready contains the
+// accepted entries. The data must not change until then.
 func (n *Node) EntriesProposed(entries []*raftpb.Entry, err error, s Status) error {
 	n.asksForChanges(entries)
 	n.takes(entries, err, &s)
 	return n.Proposed(err, s)
 }
 
-// ForwardedProposed tells of a call of Step with the MsgProp of another node, and of what raft
-// has answered. Unlike [Node.Stepped], it also checks that the next Ready of a leader has what the
-// leader has accepted. The data must not change until then.
+// ForwardedProposed records a call to Step with another node's MsgProp, and raft's result. Unlike
+// [Node.Stepped], it also checks that a leader's next Ready contains the accepted entries. The
+// data must not change until then.
 func (n *Node) ForwardedProposed(m *raftpb.Message, err error, s Status) error {
 	n.takes(m.GetEntries(), err, &s)
 	return n.Stepped(m, s)

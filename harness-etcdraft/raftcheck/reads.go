@@ -35,8 +35,8 @@ type lease struct {
 	stale int
 }
 
-// ReadRequested tells of a call of ReadIndex. Contexts that are used again
-// stand for the first question.
+// ReadRequested records a call to ReadIndex. A reused context refers to the
+// first request with that context.
 func (n *Node) ReadRequested(context []byte) {
 	r, key := &n.reads, hash(0).bytes(context)
 	if r.asked == nil {
@@ -116,8 +116,8 @@ func (n *Node) beatOf(leader uint64) *beat {
 	return &n.beats[len(n.beats)-1]
 }
 
-// ReadServed tells that a read was answered from the state machine, for which
-// raft had named an index.
+// ReadServed records that a read was served from the state machine. index is
+// the read index that raft returned.
 func (n *Node) ReadServed(index uint64) error {
 	if n.applied < index {
 		return n.fail(ReadIndex, "answers a read for index %d; the applied index is %d", index, n.applied)
@@ -125,8 +125,8 @@ func (n *Node) ReadServed(index uint64) error {
 	return nil
 }
 
-// ReadUnasked tells that a read was answered from the state machine without a
-// question to raft: it must not miss what any node has committed.
+// ReadUnasked records that a read was served from the state machine without
+// asking raft. The read must include everything that any node has committed.
 func (n *Node) ReadUnasked() error {
 	if n.applied < n.c.maxCommit {
 		return n.fail(ReadIndex, "answers a read without asking; the applied index is %d, and %d is committed", n.applied, n.c.maxCommit)
@@ -134,12 +134,12 @@ func (n *Node) ReadUnasked() error {
 	return nil
 }
 
-// LeaseWindow declares whether stale lease reads are to be expected from now
-// on, as while clocks drift, after a restart, and in a transfer of leadership.
-// They are counted then.
+// LeaseWindow opens or closes a window in which stale lease reads are
+// expected, such as during clock drift, after a restart, or during a
+// leadership transfer. Stale reads in a window are only counted.
 func (c *Checker) LeaseWindow(open bool) { c.lease.open = open }
 
-// StaleLeaseReads returns how many stale reads there were in such windows.
+// StaleLeaseReads returns the number of stale reads in the windows of [Checker.LeaseWindow].
 func (c *Checker) StaleLeaseReads() int { return c.lease.stale }
 
 // confirms is P22 on the heartbeats of a Ready: as long as a leader has not

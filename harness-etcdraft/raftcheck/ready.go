@@ -7,7 +7,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 )
 
-// Accepted tells of a call of Ready, before anything is done with it.
+// Accepted records a call to Ready. Call it before processing the Ready.
 func (n *Node) Accepted(rd *raft.Ready, s Status) error {
 	if err := n.observe(s, callOther); err != nil {
 		return err

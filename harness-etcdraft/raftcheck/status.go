@@ -8,9 +8,9 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 )
 
-// Called tells of a call into raft for which there is no method of its own:
-// Campaign, ForgetLeader. It is P18 on the last: a leader
-// reads by the lease that its followers know of.
+// Called records a call into raft that has no method of its own: Campaign or
+// ForgetLeader. With lease reads, it checks that a follower does not forget
+// its leader (P18), because the leader's lease depends on its followers.
 func (n *Node) Called(s Status) error {
 	if n.c.cfg.LeaseReads && n.last.Lead != raft.None && s.Lead == raft.None && s.Role == raft.StateFollower {
 		return n.fail(LeaseReads, "is asked to forget its leader, node %d, and does; reads rely on the lease", n.last.Lead)
@@ -19,7 +19,7 @@ func (n *Node) Called(s Status) error {
 	return n.observe(s, callOther)
 }
 
-// Advanced tells of a call of Advance.
+// Advanced records a call to Advance.
 func (n *Node) Advanced(s Status) error {
 	if slices.ContainsFunc(n.writes, func(w write) bool { return w.sync }) {
 		if err := n.fail(PersistBeforeSend, "calls Advance before everything of the Ready is durable"); err != nil {
@@ -30,8 +30,8 @@ func (n *Node) Advanced(s Status) error {
 	return n.observe(s, callOther)
 }
 
-// Reported tells of a call of ReportUnreachable for a peer. It is P16 on a
-// leader: what it sends next is behind what is known to match.
+// Reported records a call to ReportUnreachable for a peer. On a leader, it
+// checks that the peer's Next index is greater than its Match index (P16).
 func (n *Node) Reported(peer uint64, s Status) error {
 	f := n.flow(peer)
 	f.moved = true
@@ -45,8 +45,8 @@ func (n *Node) Reported(peer uint64, s Status) error {
 	return nil
 }
 
-// SnapshotReported tells of a call of ReportSnapshot for a peer. It is P22 on
-// a leader: it waits for that snapshot no more.
+// SnapshotReported records a call to ReportSnapshot for a peer. It checks
+// that a leader stops waiting for that snapshot (P22).
 func (n *Node) SnapshotReported(peer uint64, s Status) error {
 	if err := n.Reported(peer, s); err != nil {
 		return err

@@ -13,8 +13,8 @@ type transfer struct {
 	told    bool   // the target was told to stand for election
 }
 
-// Transferred tells of a call of TransferLeader. It is P22 on a leader: it
-// takes up a transfer to another voter.
+// Transferred records a call to TransferLeader. It checks that a leader
+// starts a requested transfer to another voter (P22).
 func (n *Node) Transferred(to uint64, s Status) error {
 	n.passesOn(raftpb.MsgTransferLeader)
 	if err := n.observe(s, callOther); err != nil {

@@ -10,9 +10,9 @@ import (
 // checkpointName is the file of the checkpoint. The log does not need it.
 const checkpointName = "machine"
 
-// SaveCheckpoint makes a state of the state machine durable that is not a
-// snapshot of the log: a node that restarts can go on from it, and nothing is
-// compacted because of it. It replaces the one before. Ask for one at a time.
+// SaveCheckpoint durably saves a checkpoint of the state machine, from which a
+// restarted node can resume. Unlike a snapshot, a checkpoint causes no compaction.
+// It replaces the previous checkpoint. Save only one checkpoint at a time.
 func (w *WAL) SaveCheckpoint(s *raftpb.Snapshot, done func(error)) { w.put(checkpointName, s, done) }
 
 // readCheckpoint reads the file of the newest checkpoint; nil if there is none. One

@@ -25,12 +25,12 @@
 //
 // # A torn tail and corruption
 //
-// Segments are written at their end only, so what a crash took away reads as
-// zeros or is beyond the end of the file. A record that is damaged in another
-// way was changed after it had been written: that is corruption. So is a hole
-// before a record that was written when the place of the hole was durable.
-// [Open] refuses corruption with a [CorruptError]. Everything else can only be
-// the end of what was not yet synced, in the last segment; it is cut off.
+// Segments are append-only, so data lost in a crash reads as zeros or lies
+// beyond the end of the file. Any other damage to a record happened after the
+// write, and is corruption. A hole is also corruption if a later record was
+// written when the hole's range was already durable. [Open] refuses corruption
+// with a [CorruptError]. All remaining damage can only be the unsynced tail of
+// the last segment, which Open truncates.
 //
 // # Recovery
 //

@@ -7,21 +7,21 @@ import (
 
 // Summary is what a log holds, without the entries themselves.
 type Summary struct {
-	Term     uint64   // of the hard state
-	Vote     uint64   // of the hard state, 0 without one
-	Commit   uint64   // of the hard state
+	Term     uint64   // the hard state's term
+	Vote     uint64   // the hard state's vote, 0 for none
+	Commit   uint64   // the hard state's commit index
 	Snapshot uint64   // index of the newest durable snapshot, 0 without one
 	First    uint64   // index of the first entry
 	Terms    []uint64 // terms of the entries from First on
 	Torn     int64    // bytes at the end that recovery would cut off
 }
 
-// Inspect reads a log and changes nothing. Given what is on the device
-// (simdisk.Volume.Durable), it says what a power loss would leave at least.
+// Inspect reads a log without changing it. Given the contents of the device
+// (simdisk.Volume.Durable), it returns the minimum that would survive a power loss.
 func Inspect(files fs.FS) (*Summary, error) { return new(Inspector).Inspect(files) }
 
-// Inspector is [Inspect] for one log that is looked at again and again. It goes on
-// behind what it has read before, if the files still begin with that.
+// Inspector runs [Inspect] repeatedly on one log. It resumes where it stopped,
+// provided that the files still begin with the data that it has read.
 type Inspector struct{ read replay }
 
 // Inspect says what a log holds, see [Inspect].

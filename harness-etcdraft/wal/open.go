@@ -21,24 +21,24 @@ type Recovered struct {
 	// Entries are without gaps. They may begin before the snapshot's index;
 	// without a snapshot they begin at 1.
 	Entries []*raftpb.Entry
-	// Checkpoint is the newest state of the state machine that was saved by
-	// itself, nil without one. It can be behind the snapshot, and ahead of the
+	// Checkpoint is the newest checkpoint of the state machine, or nil if there
+	// is none. It can be older than the snapshot, and it can be ahead of the
 	// commit index.
 	Checkpoint *raftpb.Snapshot
 	// Torn is how many bytes of an unfinished batch were cut off.
 	Torn int64
 }
 
-// Exists reports whether the volume holds a log. It asks at once, without
-// taking time.
+// Exists reports whether the volume holds a log. The call takes no virtual
+// time.
 func Exists(vol *simdisk.Volume) bool {
 	_, err := vol.Stat(walDir)
 	return err == nil
 }
 
-// Format makes a log on an empty volume, at once and durable, that begins with
-// a snapshot; nil begins empty. It is for the setup of a run, before the node
-// starts.
+// Format creates a durable log on an empty volume, taking no virtual time. The
+// log begins with the snapshot, or is empty if the snapshot is nil. Call
+// Format during setup, before the node starts.
 func Format(vol *simdisk.Volume, s *raftpb.Snapshot) error {
 	w := &WAL{vol: vol, segs: segments{{number: 1}}}
 	err := errors.Join(vol.Mkdir(walDir, 0), vol.Mkdir(snapDir, 0))

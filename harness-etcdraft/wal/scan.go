@@ -7,7 +7,7 @@ import (
 	"slices"
 )
 
-// CorruptError says that something was changed that had been durable.
+// CorruptError reports that durable data was changed.
 type CorruptError struct {
 	File string // path on the volume
 	Off  int64  // where it was noticed

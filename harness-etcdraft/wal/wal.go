@@ -10,8 +10,8 @@ type Options struct {
 	// SegmentSize is the size in bytes at which a segment is closed and the
 	// next one begun; single batches may be larger. 0 means 64 KiB.
 	SegmentSize int64
-	// CommitLast writes the commit index behind all entries of a batch, also behind
-	// those that change the members.
+	// CommitLast writes the commit index after all entries of a batch, including
+	// entries that change the membership.
 	CommitLast bool
 	// Flaws plants mistakes; the zero value has none.
 	Flaws Flaws
@@ -22,15 +22,15 @@ type Flaws struct {
 	SkipSync        bool // answers when the bytes are written, and never syncs
 	SkipDirSync     bool // never syncs a folder
 	RetryFailedSync bool // syncs once more after a failure and believes the answer
-	KeepTornTail    bool // goes on behind what a crash has left of an unfinished batch
+	KeepTornTail    bool // appends after the torn remains of an unfinished batch
 	ForgetVote      bool // never writes term and vote
 	MarkBeforeSync  bool // writes the marker of a snapshot before the snapshot is durable
 }
 
-// Batch is what becomes durable together. Of a torn batch recovery finds a
-// prefix: the vote, the entries in order, the commit index. An entry that changes the
-// members comes after the commit index of those before it: a node that has it must know
-// whether an earlier change is committed, or it stands for election among former members.
+// Batch is a set of changes that become durable together. Recovery finds a prefix of a torn
+// batch: the vote, the entries in order, then the commit index. A membership change is
+// written after the commit index of the earlier entries. A node that has the change must
+// know whether an earlier change is committed, or it would campaign among former members.
 type Batch struct {
 	// State is the new hard state, nil or empty when it has not changed.
 	State *raftpb.HardState
@@ -94,8 +94,8 @@ func (w *WAL) Save(b Batch, done func(error)) {
 	w.work()
 }
 
-// SaveSnapshot makes a snapshot of this node's own state durable, beside what
-// is saved meanwhile. The log stays as it is, see [WAL.Compact].
+// SaveSnapshot makes a snapshot of this node's own state durable,
+// concurrently with other saves. The log is not changed; see [WAL.Compact].
 func (w *WAL) SaveSnapshot(s *raftpb.Snapshot, done func(error)) {
 	marker := job{Batch: Batch{Snapshot: s, Sync: true}, own: true, filed: true, done: done}
 	if w.opt.Flaws.MarkBeforeSync {

@@ -13,7 +13,7 @@ import (
 	storage "github.com/hmdsefi/faultline/harness-storage"
 )
 
-// Engine draws the options of a database.
+// Engine returns a Badger engine with options drawn from the seed.
 func Engine(w *faultline.World) storage.Engine {
 	memory := int64(w.Draw("KiB in a table in memory", 64, 1024)) << 10
 	threshold := int64(w.Draw("least value in the value log", 64, 1024))

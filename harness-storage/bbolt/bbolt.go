@@ -15,7 +15,7 @@ import (
 
 var bucket = []byte("bucket")
 
-// Engine draws the options of a database.
+// Engine returns a bbolt engine with options drawn from the seed.
 func Engine(w *faultline.World) storage.Engine {
 	opt := *bbolt.DefaultOptions
 	opt.Timeout = time.Second

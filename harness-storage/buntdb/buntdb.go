@@ -11,7 +11,7 @@ import (
 	"github.com/tidwall/buntdb"
 )
 
-// Engine draws the options of a database.
+// Engine returns a BuntDB engine with options drawn from the seed.
 func Engine(w *faultline.World) storage.Engine {
 	shrink := w.Draw("KiB before the file is rewritten", 4, 256) << 10
 	return storage.Engine{Options: "buntdb", Expires: true, Torn: true, Open: func() (storage.Store, error) {

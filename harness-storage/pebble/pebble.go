@@ -10,8 +10,8 @@ import (
 	storage "github.com/hmdsefi/faultline/harness-storage"
 )
 
-// Engine draws the options of a database. It keeps no values in blob files, because v2.1.7 cannot
-// write these when the disk is full.
+// Engine returns a Pebble engine with options drawn from the seed. The engine keeps no values in
+// blob files, because v2.1.7 cannot write blob files when the disk is full.
 func Engine(w *faultline.World) storage.Engine { return engine(w, false) }
 
 func engine(w *faultline.World, blobs bool) storage.Engine {

@@ -14,7 +14,7 @@ import (
 	_ "modernc.org/sqlite" // the driver
 )
 
-// Engine draws the options of a database.
+// Engine returns a SQLite engine with options drawn from the seed.
 func Engine(w *faultline.World) storage.Engine {
 	mode := []string{"delete", "truncate", "persist", "wal"}[w.Draw("journal", 0, 3)]
 	page := 512 << w.Draw("size of pages", 0, 5)

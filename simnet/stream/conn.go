@@ -146,11 +146,10 @@ func (c *Conn) now() kernel.Time { return c.host.node.Sim().Now() }
 // alive reports whether the program of this end still runs.
 func (c *Conn) alive() bool { return c.host.alive() && c.host.node.Boot() == c.boot }
 
-// Read reads what is there, without waiting: up to len(b) bytes, often fewer. It
-// returns [io.EOF] after the last byte of a direction that has ended,
-// [WouldBlock] when nothing is there, [DeadlineExceeded], and how the connection
-// failed. Where one read ends and the next begins says nothing about how the bytes
-// were written: it can be at any byte.
+// Read reads up to len(b) available bytes, often fewer, without waiting. It
+// returns [io.EOF] after the peer's last byte, and [WouldBlock] if no data is
+// available. It can also return [DeadlineExceeded] or the connection's error. A
+// read can end at any byte, regardless of how the data was split into writes.
 func (c *Conn) Read(b []byte) (int, error) {
 	switch {
 	case !c.alive() || c.closed:
@@ -176,9 +175,9 @@ func (c *Conn) Read(b []byte) (int, error) {
 // minSendMemory is how many bytes a send buffer grows at least, so that short writes share an allocation.
 const minSendMemory = 1024
 
-// Write hands over as much of b as there is room for, without waiting; it is not
-// an error to take less. It returns [WouldBlock] when there is no room,
-// [DeadlineExceeded], and how the connection failed.
+// Write buffers as much of b as fits, without waiting. A short write is not an
+// error. Write returns [WouldBlock] if the buffer is full. It can also return
+// [DeadlineExceeded] or the connection's error.
 func (c *Conn) Write(b []byte) (int, error) {
 	switch {
 	case !c.alive() || c.closed || c.out.ends:
@@ -204,7 +203,7 @@ func (c *Conn) Write(b []byte) (int, error) {
 	return n, nil
 }
 
-// CloseWrite ends what this end writes. The error is how the connection failed.
+// CloseWrite shuts down the writing side of the connection. It returns the connection's error, if any.
 func (c *Conn) CloseWrite() error {
 	switch {
 	case !c.alive() || c.closed:

@@ -25,15 +25,15 @@ func (t Trouble) String() string {
 	return [...]string{"refuse", "hang", "short"}[t]
 }
 
-// Effect is a trouble that lasts until it is undone.
+// Effect is an injected fault that lasts until it is undone.
 type Effect struct {
 	host     *Host
 	trouble  Trouble
 	affected uint64
 }
 
-// Begin begins a trouble. An unknown one is a misuse, see [kernel.Sim.Misuse], and
-// does nothing.
+// Begin starts injecting a fault. An unknown [Trouble] is a misuse and has no
+// effect; see [kernel.Sim.Misuse].
 func (h *Host) Begin(t Trouble) *Effect {
 	e := &Effect{host: h, trouble: t}
 	if t > Short {

@@ -14,7 +14,7 @@ func (e Error) Error() string {
 	return "stream: " + [...]string{"connection refused", "connection reset by peer", "connection timed out", "use of closed connection", "would block", "service already in use", "deadline exceeded"}[e-1]
 }
 
-// Is reports whether target is the system's error for the same thing.
+// Is reports whether target is the equivalent system error.
 func (e Error) Is(target error) bool {
 	switch e {
 	case Refused:

@@ -11,8 +11,8 @@ import (
 	"github.com/hmdsefi/faultline/simnet/internal/exchange"
 )
 
-// Host is a machine's part of the streams. It lasts for the whole run; its
-// listeners and connections end with the incarnation that made them.
+// Host is the network stack of one machine. It lasts for the whole run, but
+// its listeners and connections end with the incarnation that created them.
 type Host struct {
 	streams   *Streams
 	port      *simnet.Port
@@ -64,7 +64,7 @@ func (h *Host) Conns() []*Conn {
 // Powered reports whether the machine is on.
 func (h *Host) Powered() bool { return !h.off }
 
-// NodeChanged follows the machine's process.
+// NodeChanged updates the host when its node starts, is killed or loses power.
 func (h *Host) NodeChanged(_ *kernel.Node, c kernel.Change) {
 	switch c {
 	case kernel.Started:

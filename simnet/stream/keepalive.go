@@ -8,9 +8,9 @@ import (
 
 // KeepAlive configures the probes of an idle connection.
 type KeepAlive struct {
-	Idle     time.Duration // of silence before the first probe; 0 disables probes
-	Interval time.Duration // between probes that nobody answers
-	Count    int           // of unanswered probes that end the connection with [Timeout]
+	Idle     time.Duration // idle time before the first probe; 0 disables probes
+	Interval time.Duration // time between unanswered probes
+	Count    int           // number of unanswered probes that end the connection with [Timeout]
 }
 
 // keeper asks for the other end of one connection.

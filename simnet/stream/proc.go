@@ -10,10 +10,10 @@ import (
 // wait, so that bufio, encoding/binary, encoding/json and the like work on it. It has
 // the rest of [Conn] too, deadlines among it. Make it with [Conn.In].
 //
-// A stream has no messages. A read returns what is there, which can end at any byte
-// of what was written: within a number, within a line. Take [io.ReadFull], a
-// [bufio.Reader] or a decoder to read a whole one. Their buffers hold bytes that
-// they have read ahead, so use one of them for the whole connection.
+// A stream has no message boundaries. A read returns the available data, which can
+// end at any byte, even within a number or a line. Use [io.ReadFull], a
+// [bufio.Reader] or a decoder to read a whole message. Buffered readers read ahead,
+// so use the same reader for the whole connection.
 type ProcConn struct {
 	*Conn
 	proc *kernel.Proc
@@ -21,8 +21,8 @@ type ProcConn struct {
 
 var _ io.ReadWriteCloser = ProcConn{}
 
-// In returns the connection for a proc, whose reads and writes wait. Several procs
-// of the incarnation can each have their own, one that reads and one that writes.
+// In returns a [ProcConn], whose reads and writes block the given proc. Several procs
+// of the incarnation can each have their own ProcConn, such as a reader and a writer.
 func (c *Conn) In(p *kernel.Proc) ProcConn { return ProcConn{c, p} }
 
 // Read is [Conn.ReadWait]; with no room in b it returns 0 at once.

@@ -15,8 +15,8 @@ import (
 type Config struct {
 	// Segment is how many bytes one message carries at most; 0 is 1,400.
 	Segment int
-	// Buffer is how many bytes each end holds for its reader, and for its
-	// writer; 0 is 65,536. A writer that is ahead by both must wait.
+	// Buffer is the size in bytes of each end's receive buffer and of its send buffer; 0 is
+	// 65,536. A writer must wait when its send buffer and the peer's receive buffer are full.
 	Buffer int
 	// Retransmit is the retransmission timeout. It doubles with each attempt, up to a factor of 16. 0
 	// is 200 ms.
@@ -29,8 +29,8 @@ type Config struct {
 	Backlog int
 }
 
-// Error is how a connection or a call failed. With errors.Is it equals the
-// error of package syscall that it stands for.
+// Error is the reason why a connection or a call failed. errors.Is matches
+// it with the corresponding error of package syscall.
 type Error uint8
 
 // The errors.
@@ -75,8 +75,8 @@ func New(net *simnet.Network, cfg Config) (*Streams, error) {
 	return &Streams{cfg: cfg, given: given, of: map[string]*Host{}}, nil
 }
 
-// Attach gives a machine streams, for the whole run. The error says when its
-// port has a transport already.
+// Attach creates a machine's [Host], which lasts for the whole run. It fails
+// if the machine's port already has a transport.
 func (s *Streams) Attach(port *simnet.Port) (*Host, error) {
 	h := newHost(s, port)
 	if err := port.SetTransport(h); err != nil {
@@ -91,7 +91,7 @@ func (s *Streams) Attach(port *simnet.Port) (*Host, error) {
 	return h, nil
 }
 
-// Host returns the streams of the machine of that name, or nil.
+// Host returns the host of the named machine, or nil.
 func (s *Streams) Host(name string) *Host { return s.of[name] }
 
 // Listen makes the running incarnation listen for a service. accept is called, in an event of it,
@@ -243,7 +243,7 @@ func (c *Conn) OnReady(f func()) {
 	c.notify()
 }
 
-// ReadWait is Read for a proc, which waits until something is there.
+// ReadWait is like Read, but blocks the proc until there is something to return.
 func (c *Conn) ReadWait(p *kernel.Proc, b []byte) (int, error) {
 	for {
 		n, err := c.Read(b)
@@ -256,8 +256,8 @@ func (c *Conn) ReadWait(p *kernel.Proc, b []byte) (int, error) {
 	}
 }
 
-// WriteWait writes all of b for a proc, which waits for room. After an error it
-// says how much was taken.
+// WriteWait writes all of b, blocking the proc while the buffer is full. After
+// an error, it returns the number of bytes that were accepted.
 func (c *Conn) WriteWait(p *kernel.Proc, b []byte) (int, error) {
 	done := 0
 	for done < len(b) {
@@ -289,7 +289,7 @@ func (c *Conn) Remote() string { return c.peer }
 // Service returns the name of the service that was dialed.
 func (c *Conn) Service() string { return c.service }
 
-// Origin returns what the dialer called its end with [Host.Connect], at both ends.
+// Origin returns the name that the dialer gave its end in [Host.Connect]. Both ends return the same name.
 func (c *Conn) Origin() string { return c.origin }
 
 // Readable reports whether [Conn.Read] would return bytes, io.EOF or a failure.
@@ -306,7 +306,7 @@ func (c *Conn) Ended() bool { return c.in.ended }
 // Connected reports whether the connection was answered and has not failed.
 func (c *Conn) Connected() bool { return c.state > dialing && c.err == 0 }
 
-// Err returns how the connection has failed, or nil.
+// Err returns the error with which the connection failed, or nil.
 func (c *Conn) Err() error {
 	if c.err == 0 {
 		return nil
