@@ -278,9 +278,9 @@ func (p *Proc) RecvTimeout(d time.Duration) (from string, msg any, ok bool) {
 // the node's monotonic clock. A client uses it to wait for a reply. Other messages, such as late
 // replies to earlier requests, are discarded.
 func (p *Proc) Await(d time.Duration, accept func(from string, msg any) bool) bool {
-	until := p.node.Monotonic() + d
+	until := p.clock() + d
 	for {
-		from, msg, ok := p.RecvTimeout(until - p.node.Monotonic())
+		from, msg, ok := p.RecvTimeout(until - p.clock())
 		if !ok || accept(from, msg) {
 			return ok
 		}

@@ -50,6 +50,19 @@ func TestAwait(t *testing.T) {
 	mustBeEmpty(t, s)
 }
 
+// A proc without a node has no monotonic clock, so its timeout follows virtual time.
+func TestAwaitWithoutNode(t *testing.T) {
+	s := New(Config{})
+	var got string
+	p := s.Go("world", func(p *Proc) {
+		ok := p.Await(2*sec, func(string, any) bool { return false })
+		got = fmt.Sprint(s.Now(), " ", ok)
+	})
+	s.After(sec, func() { p.Deliver("a", 1) })
+	mustStop(t, s.Run(), StopIdle)
+	want(t, "answer", got, "2s false")
+}
+
 // TestRacesAtOneInstant lets a timeout and what is waited for come at the same
 // instant. The order is seeded; both ways must be seen, and nothing is lost.
 func TestRacesAtOneInstant(t *testing.T) {
