@@ -91,9 +91,12 @@ func (r *Reader) Int(size int) int64 {
 	return v
 }
 
+// count reads the length of a list. It is unsigned: a statement can have 65,535 parameters.
+func (r *Reader) count() uint16 { return uint16(r.Int(2)) }
+
 // ints reads a count, and that many integers of a size.
 func (r *Reader) ints(size int) (list []int64) {
-	for range r.Int(2) {
+	for range r.count() {
 		list = append(list, r.Int(size))
 	}
 	return list
@@ -109,7 +112,7 @@ func (r *Reader) Text() string {
 // Values reads the values of a row, or the parameters of a statement. NULL is nil.
 func (r *Reader) Values() [][]byte {
 	var values [][]byte
-	for range r.Int(2) {
+	for range r.count() {
 		var value []byte
 		if size := r.Int(4); size >= 0 {
 			value = r.Bytes(int(size))
@@ -208,7 +211,7 @@ func (r *Result) Read(buffer *[]byte) {
 		switch m.Type() {
 		case RowDescription:
 			body := m.Body()
-			r.Columns = make([]string, body.Int(2))
+			r.Columns = make([]string, body.count())
 			for i := range r.Columns {
 				r.Columns[i] = body.Text()
 				body.Bytes(18) // its table, type and format

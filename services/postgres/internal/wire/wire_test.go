@@ -1,6 +1,10 @@
 package wire
 
-import "testing"
+import (
+	"slices"
+	"strings"
+	"testing"
+)
 
 func TestStatementsDescribeParameters(t *testing.T) {
 	var s Statements
@@ -10,6 +14,21 @@ func TestStatementsDescribeParameters(t *testing.T) {
 	s.FromClient(encode(Bind, "", "s1", int16(1), int16(1), int16(4), int32(4), int32(-7), int32(1), true, int32(-1), int32(2), []byte{0x1b, 0xff}))
 	if got, runs := s.FromClient(encode(Execute, "", int32(0))); !runs || got != `SELECT $1, $2, $3, $4 [-7, true, NULL, \x1bff]` {
 		t.Errorf("the statement is %q (%v)", got, runs)
+	}
+}
+
+// A bulk insert can have more parameters than a signed count holds.
+func TestStatementWithManyParameters(t *testing.T) {
+	var s Statements
+	var got string
+	data := Statement("INSERT", slices.Repeat([]string{"x"}, 40_000))
+	for m := Cut(&data); m != nil; m = Cut(&data) {
+		if text, runs := s.FromClient(m); runs {
+			got = text
+		}
+	}
+	if !strings.HasPrefix(got, "INSERT ['x', 'x', ") {
+		t.Errorf("the statement is %q, want its parameters too", got)
 	}
 }
 
