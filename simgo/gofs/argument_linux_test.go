@@ -3,12 +3,16 @@
 package gofs_test
 
 import (
+	"fmt"
 	"os"
+	"path/filepath"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"syscall"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/hmdsefi/faultline/simgo/internal/testprogram"
 )
@@ -55,4 +59,30 @@ func TestStackMoves(t *testing.T) {
 // TestStackMovesUnderVector does the same with a system call that reads into two places of it.
 func TestStackMovesUnderVector(t *testing.T) {
 	readWhileStackMoves(t, func(fd int) bool { return testprogram.ReadVector(syscall.SYS_PREADV, uintptr(fd)) })
+}
+
+// A node accepts as many buffers in one call as the real machine does.
+func TestVectorLimit(t *testing.T) {
+	simulated(t)
+	try := func(path string) (results []string) {
+		fd, err := syscall.Open(path, syscall.O_RDWR|syscall.O_CREAT, 0o600)
+		if err != nil {
+			return []string{err.Error()}
+		}
+		defer func() { _ = syscall.Close(fd) }()
+		buffers := slices.Repeat([]syscall.Iovec{{Base: new(byte), Len: 1}}, 1025)
+		for _, call := range []uintptr{syscall.SYS_PWRITEV, syscall.SYS_PREADV, syscall.SYS_READV, syscall.SYS_WRITEV} {
+			for _, count := range []uintptr{1024, 1025} {
+				n, _, errno := syscall.Syscall6(call, uintptr(fd), uintptr(unsafe.Pointer(&buffers[0])), count, 0, 0, 0)
+				results = append(results, fmt.Sprint(int(n), errno))
+			}
+		}
+		return results
+	}
+	want := try(filepath.Join(t.TempDir(), "data"))
+	var got []string
+	run(t, 1, func(*world) { got = try("/data") })
+	if !slices.Equal(got, want) {
+		t.Errorf("a node answers %q, and the real machine %q", got, want)
+	}
 }

@@ -174,11 +174,11 @@ func (f *file) writeAt(c call, p []byte, off int64) (n int, end int64, errno sys
 
 func (c call) readAt() (int, syscall.Errno) {
 	f, errno := c.file(0, syscall.ESPIPE)
-	switch {
-	case errno != 0:
+	if errno != 0 {
 		return 0, errno
-	case !f.CanRead():
-		return 0, syscall.EBADF
+	}
+	if _, errno := c.Transfer((*linux.Description).CanRead); errno != 0 {
+		return 0, errno
 	}
 	v, b := c.Buffer(&f.Description)
 	n, errno := f.readAt(c, b, int64(c.Args[3]))
@@ -188,11 +188,11 @@ func (c call) readAt() (int, syscall.Errno) {
 
 func (c call) writeAt() (int, syscall.Errno) {
 	f, errno := c.file(0, syscall.ESPIPE)
-	switch {
-	case errno != 0:
+	if errno != 0 {
 		return 0, errno
-	case !f.CanWrite():
-		return 0, syscall.EBADF
+	}
+	if _, errno := c.Transfer((*linux.Description).CanWrite); errno != 0 {
+		return 0, errno
 	}
 	_, b := c.Buffer(&f.Description)
 	n, _, errno := f.writeAt(c, b, int64(c.Args[3]))

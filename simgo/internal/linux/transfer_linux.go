@@ -146,8 +146,8 @@ func (c *Call) Buffer(d *Description) (Vector, []byte) {
 // takesVector reports whether a read or a write is readv, writev, preadv or pwritev.
 func (c *Call) takesVector() bool { return strings.HasSuffix(c.Name, "v") }
 
-// transfer returns the file of a read or a write. The count of readv and writev is bounded by IOV_MAX.
-func (c *Call) transfer(allowed func(*Description) bool) (*Description, syscall.Errno) {
+// Transfer returns the file of a read or a write. It checks the access mode, and the limit IOV_MAX for buffers.
+func (c *Call) Transfer(allowed func(*Description) bool) (*Description, syscall.Errno) {
 	const maxVector = 1024
 	d, errno := c.Descriptor(0)
 	switch {
@@ -161,7 +161,7 @@ func (c *Call) transfer(allowed func(*Description) bool) (*Description, syscall.
 
 // read answers read and readv.
 func (c *Call) read() (n int, errno syscall.Errno) {
-	d, errno := c.transfer((*Description).CanRead)
+	d, errno := c.Transfer((*Description).CanRead)
 	if errno != 0 {
 		return 0, errno
 	}
@@ -176,7 +176,7 @@ func (c *Call) read() (n int, errno syscall.Errno) {
 
 // write answers write and writev.
 func (c *Call) write() (int, syscall.Errno) {
-	d, errno := c.transfer((*Description).CanWrite)
+	d, errno := c.Transfer((*Description).CanWrite)
 	if errno != 0 {
 		return 0, errno
 	}
