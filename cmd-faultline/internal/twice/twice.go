@@ -67,6 +67,7 @@ func Compare(ctx context.Context, sides [2]Side, dir string, env []string, temp 
 		if err != nil {
 			return nil, err
 		}
+		defer func() { _ = sides[i].results.file.Close() }()
 		running++
 		go func() {
 			sides[i].err = run.Wait()
