@@ -21,7 +21,7 @@ import (
 )
 
 func main() {
-	var r runner
+	r := runner{passed: map[string]bool{}}
 	list := flag.Bool("list", false, "list the bugs")
 	docs := flag.Bool("docs", false, "print the tables for the docs")
 	flag.IntVar(&r.find, "find", 2000, "run so many seeds at most to find a bug; 0 runs none")
@@ -39,19 +39,19 @@ func main() {
 		return
 	}
 	workspace.Main("released", func(w *workspace.Workspace, temp string) error {
-		r.workspace = w
-		return run(&r, temp, flag.Args())
+		r.workspace, r.dir = w, temp
+		return run(&r, flag.Args())
 	})
 }
 
-func run(r *runner, dir string, names []string) error {
+func run(r *runner, names []string) error {
 	for _, name := range names {
 		if !slices.ContainsFunc(bugs, func(b bug) bool { return b.Name == name }) {
 			return fmt.Errorf("no bug is called %q; -list names them", name)
 		}
 	}
 	var err error
-	if r.faultline, err = buildCommand(r.workspace, dir); err != nil {
+	if r.faultline, err = buildCommand(r.workspace, r.dir); err != nil {
 		return err
 	}
 	failed := 0

@@ -12,6 +12,7 @@ import (
 // runner runs tests of harnesses with other versions of what they test.
 type runner struct {
 	workspace *workspace.Workspace
+	dir       string // temporary
 	faultline string // path of the command
 	find      int    // seeds at most with the bug
 	pass      int    // seeds without it
@@ -53,7 +54,6 @@ func (r *runner) finds(b bug) (result, small string, err error) {
 	if err != nil {
 		return "", "", err
 	}
-	defer with.remove()
 	found, others, err := with.search(r.find)
 	if err != nil {
 		return "", "", err
@@ -79,7 +79,6 @@ func (r *runner) fixed(b bug) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	defer without.remove()
 	failures, err := without.run(1, r.pass, 0)
 	if err != nil {
 		return "", err
@@ -100,16 +99,12 @@ func (r *runner) passes(b bug) error {
 	if err != nil {
 		return err
 	}
-	defer clean.remove()
 	failures, err := clean.run(1, r.pass, 0)
 	if err != nil {
 		return err
 	}
 	if len(failures) > 0 {
 		return fmt.Errorf("%s fails in %d of %d seeds: %s", b.clean(), len(failures), r.pass, summarize(failures))
-	}
-	if r.passed == nil {
-		r.passed = map[string]bool{}
 	}
 	r.passed[key] = true
 	return nil

@@ -40,7 +40,11 @@ type trial struct {
 func (t *trial) search(last int) (found *failure, others []failure, err error) {
 	if seed := t.bug.Seed; seed > 0 {
 		// A seed can come to mean another run. Then the search below finds a new one.
-		if failures, err := t.run(seed, seed, 0); err == nil && len(failures) > 0 && failures[0].is(t.bug) {
+		failures, err := t.run(seed, seed, 0)
+		if err != nil {
+			return nil, nil, err
+		}
+		if len(failures) > 0 && failures[0].is(t.bug) {
 			return &failures[0], nil, nil
 		}
 	}
@@ -76,29 +80,21 @@ func (t *trial) shrink(seed int, budget time.Duration) (string, error) {
 	return "\n  " + small[1], nil
 }
 
+// prepare builds the test of a bug with one version. Its files replace the files of the previous trial.
 func (r *runner) prepare(b bug, version string) (*trial, error) {
-	dir, err := os.MkdirTemp("", "faultline-released-")
-	if err != nil {
-		return nil, err
-	}
-	t := &trial{bug: b, dir: dir, environment: environment(), harness: filepath.Join(r.workspace.Root, b.Harness)}
+	t := &trial{bug: b, dir: r.dir, environment: environment(), harness: filepath.Join(r.workspace.Root, b.Harness)}
 	if err := r.write(t.mod(), b, version); err != nil {
-		t.remove()
 		return nil, err
 	}
 	if out, err := t.command(nil, "go", "list", "-mod=mod", "-modfile="+t.mod(), "-deps", "-test", "."); err != nil { // completes go.mod and go.sum
-		t.remove()
 		return nil, fmt.Errorf("%s %s does not fit the harness: %w\n%s", b.Module, version, err, out)
 	}
 	// go test would compile the release twice, with the simulated runtime and without it.
 	if out, err := t.command(nil, r.faultline, "warm", "-o", t.binary(), ".", "-modfile="+t.mod()); err != nil {
-		t.remove()
 		return nil, fmt.Errorf("%s %s does not compile with the harness: %w\n%s", b.Module, version, err, out)
 	}
 	return t, nil
 }
-
-func (t *trial) remove() { _ = os.RemoveAll(t.dir) }
 
 func (t *trial) mod() string { return filepath.Join(t.dir, "go.mod") }
 
