@@ -15,6 +15,7 @@ import (
 // fakeLane takes the place of the shell that .ci/run starts for each lane.
 const fakeLane = `#!/bin/sh
 echo "ran $3"
+echo "CI=$CI FAULTLINE_PROGRAMS=$FAULTLINE_PROGRAMS."
 [ "$3" != "$LANE" ] || exit "$STATUS"
 `
 
@@ -107,5 +108,14 @@ func TestSkippedLaneIsNotOK(t *testing.T) {
 	_, out, code := ciRun{lane: "launcher", status: 77, args: []string{"launcher"}}.do(t)
 	if code != 0 || !strings.Contains(out, " s  skipped\n") || strings.Contains(out, " ok") {
 		t.Errorf("exit code %d, with the output:\n%s", code, out)
+	}
+}
+
+// A lane whose programs cannot run must fail, whatever the caller's environment says.
+func TestLanesRequirePrograms(t *testing.T) {
+	t.Setenv("CI", "")
+	t.Setenv("FAULTLINE_PROGRAMS", "optional")
+	if _, out, _ := (ciRun{args: []string{"accounts"}}).do(t); !strings.Contains(out, "CI=true FAULTLINE_PROGRAMS=.") {
+		t.Errorf("the lane can skip its programs:\n%s", out)
 	}
 }

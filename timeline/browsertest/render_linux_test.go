@@ -19,7 +19,7 @@ func TestRenderOfAMillionRecords(t *testing.T) {
 	slow(t)
 	command := filepath.Join(t.TempDir(), "faultline")
 	if out, err := exec.Command("go", "build", "-o", command, "github.com/hmdsefi/faultline/cmd-faultline/faultline").CombinedOutput(); err != nil {
-		t.Skipf("the command is not there to be built: %v\n%s", err, out)
+		t.Fatalf("the command does not build: %v\n%s", err, out)
 	}
 	little, _ := render(t, command, 250_000)
 	much, memory := render(t, command, 1_000_000)

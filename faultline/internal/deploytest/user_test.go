@@ -226,7 +226,7 @@ func TestDB(t *testing.T) {
 	for _, launcher := range []string{"off", "docker"} {
 		for _, output := range []string{"| cat >log", ">>log"} {
 			s.write("summary", "")
-			s.must(s.with(launcher, "FAULTLINE_PROGRAMS=", "GITHUB_STEP_SUMMARY="+filepath.Join(s.dir, "summary"), "sh", "-c", "{ go test ./db/... 2>&1; } "+output)...)
+			s.must(s.with(launcher, "FAULTLINE_PROGRAMS=", "CI=", "GITHUB_STEP_SUMMARY="+filepath.Join(s.dir, "summary"), "sh", "-c", "{ go test ./db/... 2>&1; } "+output)...)
 			s.find(skipped+`.*\nok `, s.take("log"))
 			s.find(skipped, s.take("summary"))
 		}
