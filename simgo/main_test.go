@@ -6,6 +6,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"runtime/debug"
 	"strings"
 	"testing"
@@ -19,6 +20,10 @@ import (
 func TestMain(m *testing.M) {
 	if simgo.Available() {
 		os.Exit(m.Run())
+	}
+	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
+		fmt.Println("skipped: the simulated runtime needs Linux on amd64 or arm64")
+		return
 	}
 	code, err := runSimulated()
 	if err != nil {
