@@ -24,7 +24,7 @@ func sweeps() map[string]Config {
 	}
 }
 
-// TestSweep runs many seeds of four clusters under the default faults. It fails
+// TestSweep runs many seeds of five clusters under the default faults. It fails
 // as well when a feature was never met in a thousand seeds or more.
 func TestSweep(t *testing.T) {
 	asked := *sweepFlag > 0

@@ -25,7 +25,7 @@ type settings struct {
 	HeartbeatTimeout time.Duration // without a leader, before an election
 }
 
-// draw draws options. The numbers are choices, so shrinking makes them small.
+// draw picks random settings that shrinking can reduce.
 func draw(w *faultline.World) settings {
 	return settings{
 		WAL:               w.Draw("raft-wal", 0, 1) == 1,

@@ -17,7 +17,7 @@ type settings struct {
 	Compression   jetstream.StoreCompression
 }
 
-// draw draws options. The numbers are choices, so shrinking makes them small.
+// draw picks random settings that shrinking can reduce.
 func draw(w *faultline.World) settings {
 	return settings{
 		Streams:       w.Draw("streams", 1, 3),

@@ -237,9 +237,9 @@ func (n *Node) hearsInTerm(m *raftpb.Message, s *Status) error {
 	return nil
 }
 
-// takesUpSnapshot is P22 on a follower that gets a snapshot of its leader. One
-// that is behind what is committed, or of a time at which the node was no
-// member, is ignored.
+// takesUpSnapshot checks that a follower accepts its leader's snapshot (P22).
+// The follower ignores a snapshot that is not ahead of its commit index, or
+// that does not list it as a member.
 func (n *Node) takesUpSnapshot(meta *raftpb.SnapshotMetadata, s *Status) error {
 	if s.Commit >= meta.GetIndex() || !newConf(meta.GetConfState()).member(n.id) {
 		return nil

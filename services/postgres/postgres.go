@@ -10,8 +10,8 @@
 // PostgreSQL. Each run starts with the database as the schema left it.
 //
 // The test needs Linux, PostgreSQL 14 or later, and a C compiler. Without them it is skipped with a
-// message, or fails if FAULTLINE_PROGRAMS=required is set. The server is private: it has a temporary
-// directory and a Unix socket of its own, and it ends with the test.
+// message, or fails where [faultline.ContinueSimulated] would, such as in CI. The server is private: it has
+// a temporary directory and a Unix socket of its own, and it ends with the test.
 //
 // The guide docs/postgres.md has an example, the faults and the limits.
 package postgres

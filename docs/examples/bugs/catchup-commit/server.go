@@ -81,7 +81,7 @@ func (s *server) run(_ *faultline.Node, p *kernel.Proc) {
 	}
 }
 
-// wait gives a leader, or an election, some time.
+// wait sets a random election timeout.
 func (s *server) wait() {
 	s.deadline = s.node.Monotonic() + patience + time.Duration(s.node.Rand().Int64N(int64(patience)))
 }
