@@ -62,6 +62,6 @@ func TestCall(t *testing.T) {
 func TestThread(t *testing.T) { run(t, thread.Start) }
 `,
 	})
-	out, status := m.run("go", "test", "-count=1", "-v", "./thread")
+	out, status := m.run("go", "test", "-mod=mod", "-count=1", "-v", "./thread") // simgo may require a later kernel
 	m.check(out, status, 1, "--- PASS: TestCall", "--- FAIL: TestThread", "fatal error: faultline: C code has called Go on a thread that it has started itself", "replace the C code in the test")
 }
