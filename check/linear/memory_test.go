@@ -11,7 +11,7 @@ import (
 
 // TestMemory: a search that would remember very much stays near its limit.
 func TestMemory(t *testing.T) {
-	const limit = 32 << 20
+	const limit = 4 << 20 // without a limit, this search takes 12 MiB
 	h := hard(40)
 	heap := func() uint64 {
 		runtime.GC()
@@ -23,7 +23,7 @@ func TestMemory(t *testing.T) {
 	r, err := linear.Checker{
 		Model: linear.Counter(words), Memory: limit, Steps: 800_000,
 		Stop: func() bool { // called every 1024 steps
-			if asked++; asked%128 == 0 {
+			if asked++; asked%32 == 0 {
 				top = max(top, heap())
 			}
 			return false
@@ -39,7 +39,7 @@ func TestMemory(t *testing.T) {
 	if used < limit/4 {
 		t.Errorf("it used only %d MiB of %d: this test shows nothing", used>>20, limit>>20)
 	}
-	t.Logf("%d MiB of %d", used>>20, limit>>20)
+	t.Logf("%d KiB of %d", used>>10, limit>>10)
 }
 
 // TestUnknownsAreCheap is a shape on which a search without rules of its own takes time
