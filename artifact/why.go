@@ -14,7 +14,7 @@ type Why struct {
 	Reasons []Reason `json:"reasons,omitempty"` // what becomes of the run without each part
 	Untried int      `json:"untried,omitempty"` // parts whose removal was not tested, for lack of time
 	Moments []Moment `json:"moments,omitempty"` // how often the run fails when everything after a moment is redrawn
-	Decided Duration `json:"decided,omitzero"`  // the moment from which nine in ten continuations fail; 0 if unknown
+	Decided Duration `json:"decided,omitzero"`  // the first moment from which at least nine in ten continuations fail; 0 if unknown
 	Nearest *Nearest `json:"nearest,omitzero"`  // the passing run that diverges last
 }
 

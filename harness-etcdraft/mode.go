@@ -44,7 +44,7 @@ type Mode struct {
 	// AppendDelay and ApplyDelay are the longest times that the Async workers
 	// wait before they start work. Everything that arrives meanwhile is handled
 	// as one batch. After the faults end, the wait is at most 30 ms. Without
-	// Async, ApplyDelay is the time between the sync and Advance.
+	// Async, ApplyDelay is the longest time between the sync and Advance.
 	AppendDelay, ApplyDelay time.Duration
 	// ApplyOne makes the Async apply worker wait before each message instead of
 	// each batch. Raft then learns that the first message is applied while later

@@ -9,8 +9,8 @@ import (
 )
 
 // CheckExcusing is like [Checker.Check], but also calls excused with the reason
-// for each excused operation. It calls excused too when a search reaches its
-// limits and AllowUnknown lets it pass.
+// for each operation whose result or retry is excused. It calls excused too when
+// a search reaches its limits and AllowUnknown lets it pass.
 func (c Checker) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
 	report := c.Report
 	c.Report = func(r *Result) {

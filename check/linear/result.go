@@ -32,7 +32,7 @@ type Result struct {
 	Operations int       // number of operations checked, including failed operations
 	Keys       int       // number of keys, each checked separately
 	Steps      int       // number of model steps taken
-	Excused    []Excused // operations that the verdict ignores; set only if it is OK
+	Excused    []Excused // operations whose result or retry is excused; set only if the verdict is OK
 
 	// Order says why [Checker.Order] does not explain the history; empty if it
 	// does, or there is none.

@@ -47,8 +47,8 @@ func (n *Node) push() *write {
 	return &n.writes[len(n.writes)-1]
 }
 
-// Written records that the oldest outstanding write has been written but is not
-// yet durable. In sync mode, each Ready with a hard state, entries or a
+// Written records that the oldest write not yet recorded has been written but is
+// not durable. In sync mode, each Ready with a hard state, entries or a
 // snapshot is one write. With AsyncStorageWrites, each MsgStorageAppend is one
 // write.
 func (n *Node) Written() error {

@@ -176,8 +176,8 @@ func (c *Conn) Read(b []byte) (int, error) {
 const minSendMemory = 1024
 
 // Write buffers as much of b as fits, without waiting. A short write is not an
-// error. Write returns [WouldBlock] if the buffer is full. It can also return
-// [DeadlineExceeded] or the connection's error.
+// error. Write returns [WouldBlock] while dialing or if the buffer is full. It can
+// also return [DeadlineExceeded] or the connection's error.
 func (c *Conn) Write(b []byte) (int, error) {
 	switch {
 	case !c.alive() || c.closed || c.out.ends:

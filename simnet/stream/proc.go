@@ -12,8 +12,8 @@ import (
 //
 // A stream has no message boundaries. A read returns the available data, which can
 // end at any byte, even within a number or a line. Use [io.ReadFull], a
-// [bufio.Reader] or a decoder to read a whole message. Buffered readers read ahead,
-// so use the same reader for the whole connection.
+// [bufio.Reader] or a decoder to read a whole message. Buffered readers and decoders
+// read ahead, so use the same reader or decoder for the whole connection.
 type ProcConn struct {
 	*Conn
 	proc *kernel.Proc

@@ -16,7 +16,7 @@ type Config struct {
 	// Segment is how many bytes one message carries at most; 0 is 1,400.
 	Segment int
 	// Buffer is the size in bytes of each end's receive buffer and of its send buffer; 0 is
-	// 65,536. A writer must wait when its send buffer and the peer's receive buffer are full.
+	// 65,536. A writer waits while its send buffer is full of unacknowledged data.
 	Buffer int
 	// Retransmit is the retransmission timeout. It doubles with each attempt, up to a factor of 16. 0
 	// is 200 ms.
