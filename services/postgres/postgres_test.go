@@ -30,7 +30,7 @@ func query(t *testing.T, opt postgres.Options, sql string, args ...any) (answer 
 			return nil
 		})
 	})
-	if errors.Is(err, errors.ErrUnsupported) && os.Getenv("FAULTLINE_PROGRAMS") != "required" {
+	if errors.Is(err, errors.ErrUnsupported) && os.Getenv("FAULTLINE_PROGRAMS") != "required" && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	}
 	if out.Failure != nil {

@@ -4,6 +4,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -232,7 +233,7 @@ func once(t *testing.T, f func(db *postgres.DB)) faultline.Outcome {
 		db := postgres.Add(w, "db", postgres.Options{Schema: counters})
 		client(w, "c1", func(*faultline.Client) { f(db) })
 	})
-	if errors.Is(err, errors.ErrUnsupported) {
+	if errors.Is(err, errors.ErrUnsupported) && os.Getenv("FAULTLINE_PROGRAMS") != "required" && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	} else if err != nil {
 		t.Fatal(err)
