@@ -204,12 +204,12 @@ func (c call) rename() (int, syscall.Errno) {
 	switch {
 	case errno != 0:
 		return 0, errno
+	case flags == noReplace && !from.dots() && (to.dots() || to.info != nil && from.info != nil):
+		return 0, syscall.EEXIST
 	case from.dots() || to.dots():
 		return 0, syscall.EBUSY
 	case from.info != nil && !from.info.IsDir() && (from.slash || to.slash):
 		return 0, syscall.ENOTDIR
-	case flags == noReplace && to.info != nil && from.info != nil:
-		return 0, syscall.EEXIST
 	case from.fixed != nil || to.fixed != nil && to.fixed.generate == nil:
 		return 0, syscall.EROFS
 	}

@@ -10,6 +10,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -93,7 +94,7 @@ func (p *program) name() (short, full string) {
 func (p *program) changeName() {
 	a, pathA := p.name()
 	b, pathB := p.name()
-	switch p.IntN(9) {
+	switch p.IntN(10) {
 	case 0:
 		p.note("mkdir", a, syscall.Mkdir(pathA, 0o750))
 	case 1:
@@ -101,7 +102,7 @@ func (p *program) changeName() {
 	case 2:
 		p.note("unlink", a, syscall.Unlink(pathA))
 	case 3:
-		p.note("rename", a, b, syscall.Rename(pathA, pathB))
+		p.note("rename", a, b, rename(pathA, pathB))
 	case 4:
 		p.note("link", a, b, syscall.Link(pathA, pathB))
 	case 5:
@@ -118,7 +119,29 @@ func (p *program) changeName() {
 			st.Size, st.Nlink = 0, 0
 		}
 		p.note("lstat", a, fmt.Sprintf("%o", st.Mode), st.Size, st.Nlink, err)
+	case 9:
+		p.note("rename without replacing", a, b, renameNoReplace(pathA, pathB))
 	}
+}
+
+// rename hides one difference between kernels. Two errors apply when a file is renamed to its own
+// directory and the new path ends with a slash. Linux 7.3 returns ENOTEMPTY, but older kernels
+// and nodes return ENOTDIR.
+func rename(from, to string) error {
+	err := syscall.Rename(from, to)
+	if errors.Is(err, syscall.ENOTEMPTY) && strings.HasSuffix(to, "/") && !must(os.Lstat(from)).IsDir() {
+		return syscall.ENOTDIR
+	}
+	return err
+}
+
+// renameNoReplace calls renameat2 with RENAME_NOREPLACE. Both paths must be absolute.
+func renameNoReplace(from, to string) syscall.Errno {
+	const noReplace = 1
+	renameat2 := map[string]uintptr{"amd64": 316, "arm64": 276}[runtime.GOARCH]
+	a, b := must(syscall.BytePtrFromString(from)), must(syscall.BytePtrFromString(to))
+	_, _, errno := syscall.Syscall6(renameat2, 0, uintptr(unsafe.Pointer(a)), 0, uintptr(unsafe.Pointer(b)), noReplace, 0)
+	return errno
 }
 
 func (p *program) files() {
