@@ -310,7 +310,8 @@ func transcript(run func(*program), seed uint64, dir string, pause time.Duration
 func TestAsOnTheRealMachine(t *testing.T) {
 	simulated(t)
 	for name, run := range map[string]func(*program){
-		"files": (*program).files, "inotify": (*program).watches, "events": (*program).events, "tcp": (*program).connection, "edges": (*program).edges,
+		"files": (*program).files, "contents": (*program).contents, "inotify": (*program).watches,
+		"events": (*program).events, "tcp": (*program).connection, "edges": (*program).edges,
 	} {
 		t.Run(name, func(t *testing.T) {
 			for seed := range *seeds {
