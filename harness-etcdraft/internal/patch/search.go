@@ -63,23 +63,25 @@ func (s *Search) Run(list []*Patch) ([]*Found, error) {
 	if err != nil {
 		return nil, err
 	}
-	found := make([]*Found, len(list))
-	errs := make([]error, len(list))
-	next := make(chan int)
-	var benches sync.WaitGroup
-	var lines sync.Mutex
-	for n := range max(s.Jobs, 1) {
+	benches := make([]*Bench, max(s.Jobs, 1))
+	for n := range benches {
 		at := filepath.Join(dir, strconv.Itoa(n))
 		if err := os.Mkdir(at, 0o755); err != nil {
 			return nil, err
 		}
-		b, err := Open(at)
-		if err != nil {
+		if benches[n], err = Open(at); err != nil {
 			return nil, err
 		}
-		benches.Go(func() {
+	}
+	found := make([]*Found, len(list))
+	errs := make([]error, len(list))
+	next := make(chan int)
+	var workers sync.WaitGroup
+	var lines sync.Mutex
+	for n, b := range benches {
+		workers.Go(func() {
 			for k := range next {
-				found[k], errs[k] = s.try(b, list[k], filepath.Join(at, "patched.test"), where)
+				found[k], errs[k] = s.try(b, list[k], filepath.Join(dir, strconv.Itoa(n), "patched.test"), where)
 				lines.Lock()
 				s.report(list[k], found[k], errs[k])
 				if s.Done != nil && errs[k] == nil {
@@ -93,7 +95,7 @@ func (s *Search) Run(list []*Patch) ([]*Found, error) {
 		next <- k
 	}
 	close(next)
-	benches.Wait()
+	workers.Wait()
 	return found, errors.Join(errs...)
 }
 
