@@ -201,6 +201,7 @@ func (c call) rename() (int, syscall.Errno) {
 		return 0, errno
 	}
 	to, errno := c.find(c.Int(2), c.String(3), false)
+	// Several errors can apply at once. The cases are in the order in which Linux checks them.
 	switch {
 	case errno != 0:
 		return 0, errno

@@ -10,7 +10,6 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
-	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -21,7 +20,7 @@ import (
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
-var seeds = flag.Uint64("linux.seeds", 20, "how many random programs of each kind to compare with the real machine")
+var seeds = flag.Uint64("linux.seeds", 50, "how many random programs of each kind to compare with the real machine")
 
 // program makes random system calls. It uses only its directory and its own loopback listener.
 type program struct {
@@ -124,13 +123,16 @@ func (p *program) changeName() {
 	}
 }
 
-// rename hides one difference between kernels. Two errors apply when a file is renamed to its own
-// directory and the new path ends with a slash. Linux 7.3 returns ENOTEMPTY, but older kernels
-// and nodes return ENOTDIR.
+// rename hides one difference between kernels. Two errors apply when a file is renamed to a
+// directory above it and the new path ends with a slash. Linux 7.3 returns ENOTEMPTY, but older
+// kernels and nodes return ENOTDIR.
 func rename(from, to string) error {
 	err := syscall.Rename(from, to)
 	if errors.Is(err, syscall.ENOTEMPTY) && strings.HasSuffix(to, "/") && !must(os.Lstat(from)).IsDir() {
-		return syscall.ENOTDIR
+		parent, target := must(filepath.EvalSymlinks(filepath.Dir(from))), must(filepath.EvalSymlinks(to))
+		if strings.HasPrefix(parent+"/", target+"/") {
+			return syscall.ENOTDIR
+		}
 	}
 	return err
 }
@@ -138,9 +140,8 @@ func rename(from, to string) error {
 // renameNoReplace calls renameat2 with RENAME_NOREPLACE. Both paths must be absolute.
 func renameNoReplace(from, to string) syscall.Errno {
 	const noReplace = 1
-	renameat2 := map[string]uintptr{"amd64": 316, "arm64": 276}[runtime.GOARCH]
 	a, b := must(syscall.BytePtrFromString(from)), must(syscall.BytePtrFromString(to))
-	_, _, errno := syscall.Syscall6(renameat2, 0, uintptr(unsafe.Pointer(a)), 0, uintptr(unsafe.Pointer(b)), noReplace, 0)
+	_, _, errno := syscall.Syscall6(linux.Number("renameat2"), 0, uintptr(unsafe.Pointer(a)), 0, uintptr(unsafe.Pointer(b)), noReplace, 0)
 	return errno
 }
 
