@@ -3,6 +3,7 @@ package strictjson
 import (
 	"encoding/binary"
 	"io"
+	"regexp"
 	"runtime"
 	"strings"
 	"testing"
@@ -69,7 +70,8 @@ func TestDeep(t *testing.T) {
 	runtime.ReadMemStats(&before)
 	err := nested(400_000).Decode(&outer{})
 	runtime.ReadMemStats(&after)
-	if err == nil || !strings.Contains(err.Error(), "more than 10000 deep") || len(err.Error()) > maxPath+120 {
+	tooDeep := regexp.MustCompile("more than 10000 deep|exceeded max depth") // the decoder of Go 1.27 notices it first
+	if err == nil || !tooDeep.MatchString(err.Error()) || len(err.Error()) > maxPath+120 {
 		t.Errorf("got %v", err)
 	}
 	if mb := (after.TotalAlloc - before.TotalAlloc) >> 20; mb > 20 {

@@ -43,13 +43,14 @@ func (w *walker) shownPath() string {
 
 func (w *walker) token() (json.Token, error) {
 	tok, err := w.dec.Token()
-	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+	if err == nil {
+		return tok, nil
+	}
+	// After a call of More, Go 1.27 reports the end of the text as a syntax error.
+	if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || err.Error() == "unexpected end of JSON input" {
 		return nil, w.errorf(int64(len(w.Data)), w.shownPath(), "the text ends too early; the file was truncated, get it again in whole")
 	}
-	if err != nil {
-		return nil, w.at("%s; correct the JSON", strings.TrimPrefix(err.Error(), "json: "))
-	}
-	return tok, nil
+	return nil, w.at("%s; correct the JSON", strings.TrimPrefix(err.Error(), "json: "))
 }
 
 func (w *walker) value(t reflect.Type) error {

@@ -10,7 +10,7 @@ import (
 )
 
 // tested are the Go releases that the patches were tested with last, the newest first.
-var tested = []string{"go1.27.3", "go1.26.8"}
+var tested = []string{"go1.27.5", "go1.26.8"}
 
 // UnfitError says that the patches do not fit a Go release.
 type UnfitError struct {

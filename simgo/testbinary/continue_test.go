@@ -49,7 +49,7 @@ func TestScenarioPass(t *testing.T) {
 	t.Cleanup(func() { fmt.Println("printed by a function registered before") })
 	fmt.Print("no line end")
 	run()
-	t.Log("two\nlines")
+	t.Log("two\n\x1b[1mlines\x1b[0m")
 	fmt.Println("printed")
 	t.Run("seed=1", func(t *testing.T) {
 		t.Log("in a subtest")
@@ -150,6 +150,7 @@ func TestOutputIsThatOfOneProcess(t *testing.T) {
 			t.Run(name+flags, func(t *testing.T) {
 				want, wantStatus := runScenario(t, "direct", name, strings.Fields(flags)...)
 				got, status := runScenario(t, "child", name, strings.Fields(flags)...)
+				want = strings.NewReplacer("\x0f", "", "\x0e", "").Replace(want) // T.Output cannot mark a line as an error
 				if got != want || status != wantStatus {
 					t.Errorf("status %d, want %d; output:\n%s\nwant:\n%s", status, wantStatus, got, want)
 				}

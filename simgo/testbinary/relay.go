@@ -34,6 +34,8 @@ var (
 	resultLine = regexp.MustCompile(`^( *)--- (PASS|FAIL|SKIP): (\S+) \(\d+\.\d+s\)$`)
 	// summaryLine matches what a test binary prints last, which the parent prints too.
 	summaryLine = regexp.MustCompile(`^(PASS|FAIL|coverage: .*|testing: warning: no tests to run)$`)
+	// unescape undoes what Go 1.27 adds to a marked log: ^O and ^N around an error, and ESC before these control bytes.
+	unescape = strings.NewReplacer("\x0f", "", "\x0e", "", "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e", "\x1b\x1b", "\x1b", "\x1b"+marker, marker)
 )
 
 // relay passes on the output of a child process as if the test had run in this process:
@@ -77,20 +79,21 @@ func newRelay(t *testing.T, stdout io.Writer) *relay {
 
 // Write takes output of the child.
 func (r *relay) Write(p []byte) (int, error) {
-	r.line = append(r.line, p...)
-	for {
-		i := bytes.IndexByte(r.line, '\n')
-		if i < 0 {
-			return len(p), nil
+	for part := range bytes.Lines(p) {
+		r.line = append(r.line, part...)
+		if bytes.HasSuffix(part, []byte("\n")) {
+			r.take(string(r.line))
+			r.line = r.line[:0]
 		}
-		line := string(r.line[:i+1])
-		r.line = r.line[i+1:]
-		r.take(line)
 	}
+	return len(p), nil
 }
 
 // take takes a line, with its end.
 func (r *relay) take(line string) {
+	if r.verbose {
+		line = unescape.Replace(line)
+	}
 	text := strings.TrimSuffix(line, "\n")
 	if summaryLine.MatchString(text) {
 		r.summary = append(r.summary, line...)

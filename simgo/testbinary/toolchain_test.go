@@ -63,7 +63,8 @@ func TestUnfitToolchain(t *testing.T) {
 				}
 				return
 			}
-			if err != nil || b.goroot != c.other {
+			linked, _ := os.Readlink(b.goroot) // a downloaded toolchain is used through a link
+			if err != nil || b.goroot != c.other && linked != c.other {
 				t.Fatalf("got the toolchain %s and error %v, want %s", b.goroot, err, c.other)
 			}
 			if _, err := os.Stat(file); err != nil {

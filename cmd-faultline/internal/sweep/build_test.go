@@ -19,14 +19,16 @@ import (
 // what a test with the simulated runtime does, and then runs a command.
 const slowGo = `#!/bin/sh
 case $1 in
-env) exec %s "$@" ;;
+env) # The builder would bypass this script for a toolchain in the module cache.
+	ln -sfn "$(%[1]s env GOROOT)" "$0.root"
+	GOROOT=$0.root GOTOOLCHAIN=local exec %[1]s "$@" ;;
 test) sleep 3 ;;
 esac
 while [ "$1" != -o ]; do shift; done
 cat >"$2" <<'END'
 #!/bin/sh
 printf '\026=== REACHED TestSimulated\n'
-%s
+%[2]s
 printf '\026--- PASS: TestSimulated (0.00s)\n'
 END
 chmod +x "$2"

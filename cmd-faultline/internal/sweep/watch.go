@@ -102,7 +102,8 @@ func (w *watch) hear(line string) {
 	}
 }
 
-// Write hears the output of the process, and passes it on without marks.
+// Write hears the output of the process, and passes it on without marks. Go 1.27 also puts ^O and ^N
+// around an error, and doubles ESC.
 func (w *watch) Write(p []byte) (int, error) {
 	for part := range bytes.Lines(p) {
 		if w.line = append(w.line, part...); bytes.HasSuffix(part, []byte("\n")) {
@@ -110,6 +111,6 @@ func (w *watch) Write(p []byte) (int, error) {
 			w.line = w.line[:0]
 		}
 	}
-	_, _ = w.out.Write(bytes.ReplaceAll(p, []byte(mark), nil)) // it never fails
+	_, _ = strings.NewReplacer(mark, "", "\x0f", "", "\x0e", "", "\x1b\x1b", "\x1b").WriteString(w.out, string(p)) // it never fails
 	return len(p), nil
 }
