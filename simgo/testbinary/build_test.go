@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -311,8 +312,9 @@ func TestCoverage(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, line := range []string{"store.go:6.10,8.3 1 1", "store.go:9.2,9.19 1 0"} {
-		if !strings.Contains(string(text), line) {
+	// Go 1.26 counts the braces as part of a block, and Go 1.27 does not.
+	for _, line := range []string{`store.go:(6.10,8.3|7.3,8.1) 1 1`, `store.go:9.2,9.19 1 0`} {
+		if !regexp.MustCompile(line).Match(text) {
 			t.Errorf("the profile does not contain %q:\n%s", line, text)
 		}
 	}
