@@ -157,7 +157,7 @@ func TestEnvironmentTable(t *testing.T) {
 			got = append(got, r[0]+": "+r[1])
 		}
 	}
-	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root(t), "internal", "gotest", "env", "env.go"), nil, 0)
+	file, err := parser.ParseFile(token.NewFileSet(), filepath.Join(root(t), "internal", "runner", "env", "env.go"), nil, 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -172,7 +172,7 @@ func TestEnvironmentTable(t *testing.T) {
 		return true
 	})
 	if len(want) == 0 {
-		t.Fatal("no settings found in internal/gotest/env/env.go")
+		t.Fatal("no settings found in internal/runner/env/env.go")
 	}
 	compare(t, "reference/environment.md", got, want)
 }
@@ -326,7 +326,7 @@ var kindConstant = regexp.MustCompile(`\tKind[A-Za-z]* += "([a-zA-Z/ ]+)"`)
 // The page about failures has every kind that there is, and no other.
 func TestKindsOfFailure(t *testing.T) {
 	var want, got []string
-	for _, file := range []string{"kernel/failure.go", "internal/run/failure/failure.go", "simgo/watchdog.go"} {
+	for _, file := range []string{"kernel/failure.go", "internal/runner/failure/failure.go", "simgo/watchdog.go"} {
 		for _, m := range kindConstant.FindAllStringSubmatch(read(t, filepath.Join(root(t), filepath.FromSlash(file))), -1) {
 			want = append(want, m[1])
 		}

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 )
 
 // planBranches replans the faults after each branch of the run, with the seed of that branch. Pins of

@@ -12,8 +12,8 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/report"
-	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

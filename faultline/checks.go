@@ -8,10 +8,10 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/gotest"
-	"github.com/hmdsefi/faultline/internal/run"
-	"github.com/hmdsefi/faultline/internal/run/choice"
-	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )

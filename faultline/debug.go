@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/debugging"
-	"github.com/hmdsefi/faultline/internal/run/stops"
+	"github.com/hmdsefi/faultline/internal/runner/stops"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/debugger"

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/run"
-	"github.com/hmdsefi/faultline/internal/run/image"
+	"github.com/hmdsefi/faultline/faultline/internal/image"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -9,8 +9,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/run/describe"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )

@@ -8,12 +8,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/run"
-	"github.com/hmdsefi/faultline/internal/run/choice"
-	"github.com/hmdsefi/faultline/internal/run/describe"
-	"github.com/hmdsefi/faultline/internal/run/failure"
-	"github.com/hmdsefi/faultline/internal/run/tracediff"
-	"github.com/hmdsefi/faultline/internal/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

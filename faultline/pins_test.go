@@ -12,7 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/sweep/pins"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
 )
 
 // The pin command of a failure names the file that faultline pin would, and never one

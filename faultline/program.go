@@ -13,9 +13,9 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/run"
-	"github.com/hmdsefi/faultline/internal/run/logs"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"

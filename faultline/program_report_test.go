@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/report"
-	"github.com/hmdsefi/faultline/internal/run"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/sweep/pins"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
 )
 
 // A fault whose target was edited hits the new target, or the replay says what is in the way.

@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 )
 
 // shrunkToTwo matches the result of shrinking "crash-and-loss", with the number of runs.

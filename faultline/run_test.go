@@ -10,8 +10,8 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/sweep/pins"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
 )
 
 // outcome is what a scenario's process left.

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/gotest/env"
-	"github.com/hmdsefi/faultline/internal/sweep"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet"
 )

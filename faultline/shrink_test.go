@@ -12,10 +12,10 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/run"
-	"github.com/hmdsefi/faultline/internal/run/describe"
-	"github.com/hmdsefi/faultline/internal/run/tracediff"
-	"github.com/hmdsefi/faultline/internal/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -4,7 +4,7 @@ import (
 	"math/bits"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/run/choice"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 )
 
 const day = 24 * time.Hour

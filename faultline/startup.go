@@ -9,8 +9,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/run"
-	"github.com/hmdsefi/faultline/internal/run/choice"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -20,12 +19,12 @@ type Probe func(node string) error
 
 // Listens returns a probe that connects to a TCP port.
 func Listens(port int) Probe {
-	return func(node string) error { return run.ProbeTCP(node, port) }
+	return func(node string) error { return probeTCP(node, port) }
 }
 
 // Answers returns a probe that gets an HTTP path, such as "/healthz", and needs a status below 400.
 func Answers(port int, path string) Probe {
-	return func(node string) error { return run.ProbeHTTP(node, port, path) }
+	return func(node string) error { return probeHTTP(node, port, path) }
 }
 
 // startup is the phase before the system is ready.

@@ -29,11 +29,7 @@ require (
 	github.com/hmdsefi/faultline/history v0.1.0 // indirect
 	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal/gotest v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal/report v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal/run v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal/shrinker v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal/sweep v0.1.0 // indirect
+	github.com/hmdsefi/faultline/internal/runner v0.1.0 // indirect
 	github.com/hmdsefi/faultline/kernel v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simdisk v0.1.0 // indirect

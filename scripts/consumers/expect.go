@@ -53,7 +53,7 @@ var brings = map[string][]string{
 
 // withFaultline returns the modules that come with the module faultline, and more modules.
 func withFaultline(more ...string) []string {
-	return append(more, "faultline", "human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep",
+	return append(more, "faultline", "human", "internal", "internal/runner",
 		"shrink", "timeline", "artifact", "fault", "simnet", "simdisk", "simgo", "kernel", "history", "strictjson", gograph)
 }
 
@@ -68,11 +68,7 @@ var commands = map[string]string{
 var testsOnly = map[string]bool{
 	"docs/examples/services": true,
 	"internal":               true,
-	"internal/gotest":        true,
-	"internal/report":        true,
-	"internal/run":           true,
-	"internal/shrinker":      true,
-	"internal/sweep":         true,
+	"internal/runner":        true,
 	"simgo/grpctest":         true,
 	"timeline/browsertest":   true,
 }

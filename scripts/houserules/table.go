@@ -53,23 +53,11 @@ var table = map[string]moduleRule{
 		siblings: []string{"fault", "history", "check", "faultline"},
 		external: []string{"golang.org/x/sys", "google.golang.org/grpc", "google.golang.org/protobuf"},
 	},
-	"internal/gotest": {
-		siblings: []string{"human", "internal", "simgo", "artifact"},
-	},
-	"internal/run": {
-		siblings: []string{"human", "internal", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact"},
-	},
-	"internal/shrinker": {
-		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
-	},
-	"internal/report": {
-		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "kernel", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
-	},
-	"internal/sweep": {
-		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "kernel", "simgo", "fault", "artifact"},
+	"internal/runner": {
+		siblings: []string{"human", "internal", "kernel", "shrink", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"faultline": {
-		siblings: []string{"human", "internal", "internal/gotest", "internal/run", "internal/shrinker", "internal/report", "internal/sweep", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
+		siblings: []string{"human", "internal", "internal/runner", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},

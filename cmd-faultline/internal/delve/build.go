@@ -37,7 +37,7 @@ func (s *Session) build(ctx context.Context) (target []string, err error) {
 		flags = append(flags, "-gcflags=github.com/hmdsefi/faultline/"+name+"/...=")
 	}
 	// Delve would warn at each stop of faultline that the function is optimized.
-	flags = append(flags, "-gcflags=std=", "-gcflags=github.com/hmdsefi/faultline/internal/run/stops=-N -l")
+	flags = append(flags, "-gcflags=std=", "-gcflags=github.com/hmdsefi/faultline/internal/runner/stops=-N -l")
 	_, _ = fmt.Fprintln(s.Err, "faultline: building the test for the debugger")
 	if !s.Simulated {
 		_, err := goCommand(ctx, s.Dir, s.BuildEnv, slices.Concat([]string{"test", "-c", "-vet=off", "-o", s.binary()}, flags, []string{"."})...)

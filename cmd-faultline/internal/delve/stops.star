@@ -1,7 +1,7 @@
 # Delve runs this script, which is in Starlark, at the start of faultline debug.
 
 def stop_variable(name):
-    return eval(None, '"github.com/hmdsefi/faultline/internal/run/stops".' + name, {"MaxStringLen": 4096}).Variable.Value
+    return eval(None, '"github.com/hmdsefi/faultline/internal/runner/stops".' + name, {"MaxStringLen": 4096}).Variable.Value
 
 def command_mine(args):
     """Goes from a stop of faultline to your code.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hmdsefi/faultline/internal/gotest/flow"
-	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/faultline/internal/unit/flow"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

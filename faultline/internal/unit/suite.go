@@ -10,7 +10,7 @@ import (
 	"testing"
 	_ "unsafe" // for go:linkname
 
-	"github.com/hmdsefi/faultline/internal/gotest/env"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"

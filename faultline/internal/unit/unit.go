@@ -12,7 +12,7 @@ import (
 	"time"
 	_ "unsafe" // for go:linkname
 
-	"github.com/hmdsefi/faultline/internal/run/failure"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )

@@ -1,0 +1,88 @@
+package pins
+
+import (
+	"fmt"
+	"iter"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// maxPinSearch is how many schedules similar to a pin are tried.
+const maxPinSearch = 48
+
+// Similar returns schedules with the faults of a pin, and how each differs from the pin. duration
+// and quiet are the length of a full run and the start of its quiet phase. The first has full length and
+// clients that run whatever they like; the others move the fates of messages and writes to
+// neighboring ones, or draw everything else from new seeds.
+func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*fault.Schedule, string] {
+	return func(yield func(*fault.Schedule, string) bool) {
+		whole := fullLength(pin, duration, quiet)
+		if !yield(whole, "in a run of full length in which clients go on") {
+			return
+		}
+		for n := range maxPinSearch - 1 {
+			s, how := *whole, ""
+			by, kind := int64(n/4), n%4
+			if len(whole.Choices) == 0 {
+				kind |= 2 // there are no fates
+			}
+			switch kind {
+			case 0:
+				s.Choices, how = moveToOccurrence(whole.Choices, by), fmt.Sprintf("with fates %d later", by)
+				if by == 0 {
+					how = "with fates found by their numbers"
+				}
+			case 1:
+				s.Choices, how = moveToOccurrence(whole.Choices, -by-1), fmt.Sprintf("with fates %d earlier", by+1)
+			case 2:
+				s.Seed, how = kernel.NewStream(pin.Seed, "near").At(uint64(n)), "with other draws"
+			default:
+				s.Seed = kernel.NewStream(pin.Seed, "near").At(uint64(n))
+				s.Faults, how = shrinker.Retarget(s.Faults), "with other draws and targets"
+			}
+			if !yield(&s, how) {
+				return
+			}
+		}
+	}
+}
+
+// fullLength undoes what shrinking does to a whole run: its length, its load, and the missing
+// jitter.
+func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Schedule {
+	s := *pin
+	s.Expect, s.Shrunk = nil, false
+	if duration+s.Ready > s.Duration {
+		if s.Duration, s.Quiet = duration+s.Ready, quiet; quiet > 0 {
+			s.Quiet += s.Ready
+		}
+	}
+	s.Choices = []kernel.Choice{}
+	for _, c := range pin.Choices {
+		if !choice.IsShared(c) && !strings.HasPrefix(c.Point, choice.OperationPrefix) {
+			s.Choices = append(s.Choices, c)
+		}
+	}
+	return &s
+}
+
+// moveToOccurrence moves the fates of messages and writes to later or earlier ones on the same link
+// or file. It leaves what the setup drew.
+func moveToOccurrence(choices []kernel.Choice, by int64) []kernel.Choice {
+	out := []kernel.Choice{}
+	for _, c := range choices {
+		if !strings.HasPrefix(c.Point, "setup/") {
+			if by < 0 && c.N < uint64(-by) {
+				continue
+			}
+			c.N, c.Of = c.N+uint64(by), 0
+		}
+		out = append(out, c)
+	}
+	return out
+}

@@ -1,0 +1,327 @@
+package report
+
+import (
+	"cmp"
+	"encoding/hex"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+	"github.com/hmdsefi/faultline/timeline"
+)
+
+// Saved is the artifact directory of a run, as far as it could be written.
+type Saved struct {
+	Dir    string // empty if there is none
+	Err    error  // why it, or a part of it, could not be written
+	beside string // the failure's artifact, which is kept beside that of a pass
+	small  bool   // the shrunk run is in it
+
+	story []string // of the shrunk run if there is one
+	steps int      // of that story
+}
+
+// OrPrevious returns the artifact that is there after a second attempt to write it: the first one,
+// if the disk was full.
+func (a *Saved) OrPrevious(first *Saved) *Saved {
+	if a.Dir == "" && a.Err != nil {
+		a.Dir = first.Dir
+	}
+	return a
+}
+
+// missingParts says which parts of an artifact could not be written.
+func (a *Saved) missingParts(small *shrinker.Result) string {
+	if a.Err == nil {
+		return ""
+	}
+	what := artifact.PageFile
+	if small != nil && !a.small {
+		what = "the shrunk run"
+	}
+	first, rest, _ := strings.Cut(a.Err.Error(), "\n")
+	if rest != "" {
+		first += "; and " + human.Plural(strings.Count(rest, "\n")+1, "such error") + " more"
+	}
+	return fmt.Sprintf("          without %s: %s\n", what, first)
+}
+
+// LogPass logs where the artifact of a passing run is.
+func (a *Saved) LogPass(t *testing.T) {
+	t.Helper()
+	if a.Err != nil {
+		t.Errorf("faultline: cannot write the complete artifact of a passing seed: %v", a.Err)
+	}
+	if a.Dir != "" {
+		t.Logf("faultline: artifact: %s", a.Dir)
+	}
+	if a.beside != "" {
+		t.Logf("faultline: the artifact of its failure is kept, %s; what has changed:\n\tfaultline diff %s %s", a.beside, human.ShellQuote(a.beside), human.ShellQuote(a.Dir))
+	}
+}
+
+// Save writes the artifact directory of a run. f is nil if it passed, small if it was not
+// shrunk. Errors become part of the failure's text and never hide it.
+func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *Saved {
+	var kept []string // faults
+	if small != nil {
+		for i := range small.After.Faults {
+			kept = append(kept, small.After.Faults[i].ID)
+		}
+	}
+	a := rep.newArtifact(j, x, f, timeline.StoryOptions{Kept: kept})
+	left := &Saved{}
+	var b *artifact.Artifact
+	if small != nil {
+		other := j
+		other.Run = artifact.RunOf(small.After)
+		other.Variant = artifact.ShrunkVariant
+		b = rep.newArtifact(other, small.Run, small.Run.Failure, timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)})
+		a.Report.Why, b.Report.Why = small.Why, small.Why
+		a.Report.Shrunk = shrunkReport(small, b.Report)
+	}
+	left.story, left.steps = cmp.Or(b, a).Report.Story, len(cmp.Or(b, a).Report.Steps)
+	if rep.Artifacts == "off" {
+		return left
+	}
+	addSources(cmp.Or(b, a).Report.Steps)
+	left.Dir, left.Err = rep.write(a, b, x, small)
+	if errors.Is(left.Err, artifact.ErrKept) { // a pass beside the failure
+		left.beside = filepath.Join(rep.root(), keyOf(a.Report).Dir())
+		a.Report.Variant = strings.TrimPrefix(a.Report.Variant+"-pass", "-")
+		left.Dir, left.Err = rep.write(a, b, x, small)
+	}
+	left.small = left.Dir != "" && small != nil
+	return left
+}
+
+// Writable returns an error if artifacts cannot be written below root, before the failures of a
+// long sweep are lost. It does not try the default directory.
+func Writable(root string) error {
+	if root == "" || root == "off" {
+		return nil
+	}
+	err := os.MkdirAll(root, 0o777)
+	if err == nil {
+		var f *os.File
+		if f, err = os.CreateTemp(root, ".try-*"); err == nil {
+			err = errors.Join(f.Close(), os.Remove(f.Name()))
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("faultline: artifacts cannot be written below %s (%sARTIFACTS or Options.Artifacts): %w; name a directory that is writable, or off", root, env.Prefix, err)
+	}
+	return nil
+}
+
+// keyOf returns the key that determines the artifact's directory.
+func keyOf(r *artifact.Report) artifact.Key {
+	return artifact.Key{Package: r.Package, Test: r.Test, Seed: uint64(r.Seed), Variant: r.Variant}
+}
+
+// maxDecisions is how many random decisions the story of a shrunk run has.
+const maxDecisions = 8
+
+// newArtifact returns the artifact of a run, in memory.
+func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story timeline.StoryOptions) *artifact.Artifact {
+	a := artifact.InMemory(rep.report(j, x, f), nil, nil, nil)
+	if x.System != nil {
+		s := x.System.Schedule()
+		s.Test, s.Package, s.Expect = rep.Test.Name, rep.Test.Package, Expectation(x, f)
+		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
+		a.Logs = x.System.Logs
+	}
+	a.Report.Steps = timeline.StorySteps(a, story)
+	a.Report.Story = timeline.StoryLines(a.Report.Steps)
+	return a
+}
+
+// write makes the directory of run x with its artifact a. If the run was shrunk, b is the
+// artifact of the shrunk run; the views show that one, because it is smaller. All other views
+// can be made later, by faultline render. The error of a directory that was made is about views
+// that it lacks.
+func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrinker.Result) (string, error) {
+	key := keyOf(a.Report)
+	w, err := artifact.Create(rep.root(), key)
+	if err != nil {
+		return "", err
+	}
+	if x.System != nil { // the writer keeps the first error for Commit
+		_ = w.Schedule(a.Schedule)
+		_ = w.Trace(x.System.Sim.Records())
+		_ = w.History(x.System.History.All())
+	}
+	writeState(w, x, stateFiles{artifact.LogsFile, artifact.GoroutinesFile, artifact.DisksFile})
+	shown := a
+	if b != nil {
+		b.Report.Replay.Command = rep.Test.Command(env.Prefix + "SCHEDULE=" + filepath.Join(rep.root(), key.Dir(), artifact.MinimalFile))
+		_ = w.Minimal(b.Schedule)
+		_ = w.MinimalRun(b.Report, small.Run.System.Sim.Records(), small.Run.System.History.All())
+		writeState(w, small.Run, stateFiles{artifact.MinimalLogsFile, artifact.MinimalGoroutinesFile, artifact.MinimalDisksFile})
+		shown, x = b, small.Run
+	}
+	if small != nil && small.Cache != nil {
+		_ = w.File(artifact.ShrinkFile, small.Cache.Lines.Bytes())
+	}
+	writeCheckFiles(w, x)
+	_ = w.Report(a.Report)
+	lacks := writeViews(w, shown) // last, so that only they are lost when the disk is full
+	dir, err := w.Commit()
+	switch {
+	case errors.Is(err, artifact.ErrKept) && x.Failure != nil: // the same one, with its shrunk schedule
+		return filepath.Join(rep.root(), key.Dir()), nil
+	case err != nil:
+		return "", err
+	}
+	return dir, lacks
+}
+
+// shrunkReport summarizes the shrunk run, whose report is r, for the report of the whole run.
+func shrunkReport(s *shrinker.Result, r *artifact.Report) *artifact.Shrunk {
+	out := &artifact.Shrunk{Story: r.Story, Time: r.Failure.Time, Event: r.Failure.Event, Node: r.Failure.Node}
+	events, left := s.Events(maxShown)
+	if left > 0 {
+		events = append(events, fmt.Sprintf("%d more in %s", left, artifact.MinimalFile))
+	}
+	out.Takes = append([]string{s.Reduction()}, events...)
+	if len(s.Others) > 0 {
+		out.Takes = append(out.Takes, "other failures met while shrinking: "+strings.Join(s.OtherChecks(), ", "))
+	}
+	return out
+}
+
+// writeViews adds the page, and the story as a sequence diagram. The error says why one is missing.
+func writeViews(w *artifact.Writer, a *artifact.Artifact) error {
+	write := func(name string, data []byte, err error) error {
+		if err != nil {
+			return err
+		}
+		return w.View(name, data)
+	}
+	picture, err := timeline.SpaceTime(a, 0)
+	if err = write(artifact.SpaceFile, picture, err); err != nil {
+		return err
+	}
+	text, err := timeline.Mermaid(a, 0)
+	if err = write(artifact.CausesFile, text, err); err != nil {
+		return err
+	}
+	page, err := timeline.Page(a, timeline.PageOptions{})
+	return write(artifact.PageFile, page, err)
+}
+
+// report fills in report.json.
+func (rep *Reporter) report(j Job, x *run.Result, f *kernel.Failure) *artifact.Report {
+	r := &artifact.Report{
+		Result: artifact.Passed, Faultline: rep.Version, Go: runtime.Version(), Binary: gotest.BinaryHash(),
+		Test: rep.Test.Name, Package: rep.Test.Package, Seed: artifact.Hex64(j.Run.Seed), Variant: j.Variant,
+		Replay:  artifact.Replay{Command: j.ReplayCommand},
+		Options: slices.Clone(rep.Options),
+		Host:    artifact.Host{Arch: runtime.GOARCH, Variables: testbinary.VariablesRead()},
+	}
+	if j.Run.Guided() != "" {
+		r.Guided = &j.Run
+	}
+	if f != nil {
+		r.Result = artifact.Failed
+		r.Failure = reported(f)
+		r.Failure.Detail = j.PinMismatch
+		r.Signature = failure.Signature(f)
+	}
+	for _, s := range rep.Env {
+		name, value, _ := strings.Cut(s, "=")
+		r.Env = append(r.Env, artifact.Setting{Name: name, Value: value})
+	}
+	if x.System != nil {
+		fillReport(r, x)
+	}
+	return r
+}
+
+// reported converts a failure for a report; nil stays nil.
+func reported(f *kernel.Failure) *artifact.Failure {
+	if f == nil {
+		return nil
+	}
+	return &artifact.Failure{Kind: f.Kind, Check: f.Check, Message: f.Message,
+		Time: artifact.Duration(f.Time), Event: f.Event, Node: f.Node, Stack: failure.TrimInternalFrames(f.Stack)}
+}
+
+// fillReport adds the statistics of the run.
+func fillReport(r *artifact.Report, x *run.Result) {
+	w := x.System
+	r.TraceHash = hex.EncodeToString(x.End.Hash[:])
+	r.Run = artifact.RunStats{Time: artifact.Duration(x.End.Time), Events: x.End.Events,
+		Records: w.Sim.RecordCount(), TraceCut: w.Sim.TraceCut(), Nodes: len(w.Sim.Nodes())}
+	r.Groups = w.Groups
+	for _, t := range w.Injector.Tally() {
+		r.Faults = append(r.Faults, artifact.FaultStat{Kind: string(t.Kind), Planned: t.Planned,
+			Fired: t.Fired, Inert: t.Inert, NoTarget: t.NoTarget, Skipped: t.Skipped})
+	}
+	for _, d := range w.Intensities {
+		r.Intensities = append(r.Intensities, artifact.Setting{Name: d.Rule, Value: strconv.FormatInt(d.Percent, 10) + "%"})
+	}
+	r.Options = append(r.Options, w.Versions...)
+	for _, text := range w.Descriptions {
+		r.Options = append(r.Options, artifact.Setting{Name: "Setup", Value: text})
+	}
+	if w.History.Len() > 0 {
+		r.History = artifact.CountOperations(w.History.Counts())
+	}
+	for _, v := range w.Sim.InvariantStats() {
+		r.Invariants = append(r.Invariants, artifact.CheckStat{Name: v.Name, Runs: v.Runs, Cost: artifact.Duration(v.Cost)})
+	}
+	for _, p := range w.Coverage.Properties {
+		r.Coverage = append(r.Coverage, artifact.Property{Name: p.Name, Seen: p.Seen})
+	}
+}
+
+// Expectation returns the failure that a schedule leads to. It has no hash if the recording does
+// not reach the failure, because the run hangs or needs too many events.
+func Expectation(x *run.Result, f *kernel.Failure) *fault.Expect {
+	if f == nil {
+		return nil
+	}
+	e := &fault.Expect{Kind: f.Kind, Check: f.Check, Site: failure.Site(f), Time: f.Time.Sub(0), Event: f.Event}
+	if x.Failure != nil {
+		e.Hash = hex.EncodeToString(x.End.Hash[:])
+	}
+	return e
+}
+
+// writeCheckFiles adds the files of the final check that failed in a run.
+func writeCheckFiles(w *artifact.Writer, x *run.Result) {
+	if x.System == nil {
+		return
+	}
+	files := x.System.Files()
+	for _, name := range slices.Sorted(maps.Keys(files)) {
+		_ = w.File(name, files[name])
+	}
+}
+
+// Story returns what happened in a recorded run, as in report.txt.
+func Story(seed uint64, x *run.Result) []string {
+	r := &artifact.Report{Seed: artifact.Hex64(seed), Failure: reported(x.Failure)}
+	fillReport(r, x)
+	a := artifact.InMemory(r, x.System.Schedule(), x.System.History.Operations(), x.System.Sim.Records())
+	a.Logs = x.System.Logs
+	return timeline.Story(a)
+}

@@ -1,0 +1,42 @@
+// Package report describes runs to the user: the text of a failure, its artifact directory, and the
+// summary of a sweep.
+package report
+
+import (
+	"path/filepath"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+)
+
+// Reporter reports the runs of one test.
+type Reporter struct {
+	Test      gotest.Test
+	Artifacts string             // directory for artifacts, or "off"
+	Version   string             // version of faultline
+	Options   []artifact.Setting // options that affect a run
+	Env       []string           // FAULTLINE_ variables that are set, as NAME=value
+}
+
+// Job says which run a report is about, and how to repeat it.
+type Job struct {
+	Run           artifact.Run
+	Variant       string // distinguishes runs of the same seed
+	ReplayCommand string
+	PinMismatch   string // how the failure differs from the pinned failure; empty if it does not
+	PinFile       string // where to pin the failure; empty if it is pinned
+	NoReplay      bool   // the recorded schedule does not reproduce the failure
+}
+
+// File returns the path of a file in the artifact of a seed.
+func (rep *Reporter) File(seed uint64, variant, name string) string {
+	key := artifact.Key{Package: rep.Test.Package, Test: rep.Test.Name, Seed: seed, Variant: variant}
+	return filepath.Join(rep.root(), key.Dir(), name)
+}
+
+func (rep *Reporter) root() string {
+	if abs, err := filepath.Abs(rep.Artifacts); err == nil {
+		return abs
+	}
+	return rep.Artifacts
+}

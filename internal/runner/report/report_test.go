@@ -1,0 +1,118 @@
+package report
+
+import (
+	"cmp"
+	"errors"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// The summary says what became of the faults and the operations, and is loud
+// when they show nothing.
+func TestSummaryAccounts(t *testing.T) {
+	s := Summary{Runs: 20, Totals: Totals{Ops: history.Counts{OK: 60, Fail: 10, Unknown: 30},
+		Faults: faultStats{Kinds: []fault.Tally{{Kind: fault.Kill, Planned: 9, Fired: 3, Inert: 1, Skipped: 2, NoTarget: 2, Pending: 1}, {Kind: fault.Loss, Planned: 2, Inert: 2}},
+			Rules: []ruleStats{{"kill", 9, 3}, {"loss", 10, 0}, {"flap", 9, 0}, {"loss-among", 20, 0}}}}}
+	const idle = "\n\tWARNING: rules without effect in 20 seeds: loss (10 faults), loss-among (20 faults)"
+	for _, want := range []string{"60 ok (60%), 10 failed (10%), 30 unknown (30%), 0 pending",
+		"\n\tfaults (took effect/had no effect/did not start): kill 3/1/5 loss 0/2/0", idle} {
+		if text := s.Text(true); !strings.Contains(text, want) {
+			t.Errorf("%q lacks %q", text, want)
+		}
+	}
+	s.Ops, s.Faults.Kinds, s.Runs = history.Counts{Unknown: 3}, s.Faults.Kinds[1:], 1
+	for _, want := range []string{"WARNING: no client operation succeeded", "WARNING: no fault had an effect"} {
+		if text := s.Text(false); !strings.Contains(text, want) {
+			t.Errorf("%q lacks %q", text, want)
+		}
+	}
+}
+
+// Unless the details are asked for, the summary of a sweep that passes is one line.
+func TestSummaryIsOneLine(t *testing.T) {
+	s := Summary{Runs: 20, Totals: Totals{Virtual: time.Minute, Events: 7, Ops: history.Counts{OK: 60, Unknown: 30},
+		Faults: faultStats{Kinds: []fault.Tally{{Kind: fault.Kill, Planned: 9, Fired: 9}}, Rules: []ruleStats{{"kill", 9, 9}}}}}
+	if text := s.Text(false); text != "20 runs, 0 failed; 1m0s of virtual time, 7 events" {
+		t.Errorf("the summary is %q", text)
+	}
+}
+
+// A second artifact for which there is no room does not hide the first.
+func TestNoRoomForTheShrunkRun(t *testing.T) {
+	full := errors.New("no space left on device")
+	first := &Saved{Dir: "/a/0x1"}
+	small := &shrinker.Result{}
+	second := (&Saved{Err: full}).OrPrevious(first)
+	if second.Dir != first.Dir || second.missingParts(small) != "          without the shrunk run: no space left on device\n" {
+		t.Errorf("left %+v: %s", second, second.missingParts(small))
+	}
+	views := (&Saved{Dir: "/a/0x1", small: true, Err: full}).OrPrevious(first)
+	if got := views.missingParts(small); got != "          without timeline.html: no space left on device\n" {
+		t.Error(got)
+	}
+	views.Err = errors.Join(full, full, full)
+	if got := views.missingParts(small); got != "          without timeline.html: no space left on device; and 2 such errors more\n" {
+		t.Error(got)
+	}
+	if none := (&Saved{}).OrPrevious(first); none.Dir != "" || none.missingParts(small) != "" {
+		t.Errorf("they are off, and %+v is left", none)
+	}
+}
+
+// Shrinking that ran out of time claims no more than it has done, and advises a longer budget.
+func TestUnfinishedShrinkingIsTold(t *testing.T) {
+	kill := fault.Fault{Kind: fault.Kill, Nodes: []string{"n1"}, Outcome: fault.Fired}
+	one, two := &fault.Schedule{Faults: []fault.Fault{kill}}, &fault.Schedule{Faults: []fault.Fault{kill, kill}}
+	for _, c := range []struct {
+		after        *fault.Schedule
+		took         time.Duration
+		says, advice string
+	}{
+		{two, 2 * time.Second, "shrinking has removed nothing from 2 faults, 0 choices:", "FAULTLINE_SHRINK=2m"},
+		{one, 2 * time.Minute, "with only 1 of 2 faults:", "FAULTLINE_SHRINK=8m"},
+	} {
+		var b strings.Builder
+		writeShrunk(&b, &shrinker.Result{Before: two, After: c.after, Took: c.took, Run: &run.Result{Failure: &kernel.Failure{}}}, nil)
+		if text := b.String(); !strings.Contains(text, c.says) || !strings.Contains(text, c.advice) {
+			t.Errorf("want %q and %q in:%s", c.says, c.advice, text)
+		}
+	}
+}
+
+func TestMessagesStayText(t *testing.T) {
+	var b strings.Builder
+	if writeIndented(&b, "a\x1b[2J\n\tb"); b.String() != "  a\\x1b[2J\n  \tb\n" {
+		t.Errorf("%q", b.String())
+	}
+}
+
+// Nobody can mend a default rule that finds nothing to hit.
+func TestIdleDefaultRulesAreNoWarning(t *testing.T) {
+	for _, rules := range []fault.Rules{fault.Default(), fault.Default().ForPrograms()} {
+		s := faultStats{Rules: []ruleStats{{"mine", 10, 0}}}
+		for _, r := range rules {
+			s.Rules = append(s.Rules, ruleStats{cmp.Or(r.Name, string(r.Kind)), 10, 0})
+		}
+		if got := s.warnings(20); len(got) != 1 || !strings.Contains(got[0], "seeds: mine (10 faults);") {
+			t.Errorf("the warnings are %q", got)
+		}
+	}
+}
+
+// Other clients succeed, so the totals look healthy.
+func TestOperationThatNeverSucceeds(t *testing.T) {
+	var s Summary
+	s.Ops.OK = 1
+	s.merge(Totals{Calls: []callStats{{"put", 60, false}, {"get", 60, false}, {"rare", 3, false}}})
+	s.merge(Totals{Calls: []callStats{{"put", 60, false}, {"get", 60, true}}})
+	if got := s.alarms(); len(got) != 1 || !strings.Contains(got[0], `none of the 120 operations "put" succeeded`) {
+		t.Errorf("got %q", got)
+	}
+}

@@ -1,0 +1,209 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// Summary adds up the runs of a test.
+type Summary struct {
+	Totals
+	Runs, Failed int
+	wrongSetups  int // number of failed runs that did not start
+	Pins         int
+	Longest      time.Duration // real time of a seed
+	findings     []finding
+	Unchecked    bool             // the test has no check
+	Unused       []string         // warnings of what the setup has and no fault uses
+	Schedules    *suite.Schedules // what an ordinary test has covered; nil for other tests and after a failure
+	More         string           // how to run more seeds; empty if that was decided
+
+	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
+	NewlyMet bool              // one of these runs was the first to meet a property
+}
+
+// finding is a failure and how often the sweep met it.
+type finding struct {
+	signature string
+	what      string // of the first one
+	first     string // name of its subtest
+	seeds     int
+}
+
+// Found counts a failure. It returns the subtest that had the same failure before, or "".
+func (s *Summary) Found(f *kernel.Failure, subtest string) (first string) {
+	sig := failure.Signature(f)
+	for i := range s.findings {
+		if s.findings[i].signature == sig {
+			s.findings[i].seeds++
+			return s.findings[i].first
+		}
+	}
+	s.findings = append(s.findings, finding{sig, failure.Headline(f), subtest, 1})
+	return ""
+}
+
+// Add counts a run.
+func (s *Summary) Add(pinned, passed bool, did Totals) {
+	s.Runs++
+	if !passed {
+		s.Failed++
+	}
+	if pinned {
+		s.Pins++
+	}
+	met := countMet(s.Coverage)
+	s.merge(did)
+	s.Unsaved.Merge(did.Coverage)
+	s.NewlyMet = s.NewlyMet || countMet(s.Coverage) > met
+}
+
+// countMet returns how many properties were met at least once.
+func countMet(c artifact.Coverage) int {
+	n := 0
+	for _, p := range c.Properties {
+		if p.Seen > 0 {
+			n++
+		}
+	}
+	return n
+}
+
+// AddWrongSetup counts a run that did not start, and returns its failure.
+func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.Failure {
+	f := &kernel.Failure{Kind: failure.KindWrongSetup, Check: failure.KindWrongSetup, Message: err.Error()}
+	s.wrongSetups++
+	s.Add(pinned, false, Totals{})
+	s.Found(f, subtest)
+	return f
+}
+
+// Log logs the summary, and fails the test for what only a whole sweep can
+// show, unless that is left to a merge of coverage files.
+func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
+	t.Helper()
+	if s.Runs == s.wrongSetups && s.Schedules == nil {
+		return
+	}
+	if s.Schedules != nil {
+		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
+		t.Attr("faultline.schedules", string(text))
+	}
+	t.Log("faultline: " + s.Text(testing.Verbose()))
+	if !testing.Verbose() && !t.Failed() { // go test shows no log then
+		if suite.Current() == nil { // faultline test prints one line for all tests
+			_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
+		}
+		for _, w := range s.alarms() {
+			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
+		}
+	}
+	if s.Failed > 0 || !requireSometimes || set.Coverage != "" {
+		return
+	}
+	for _, text := range Shortfalls(s.Coverage) {
+		if set.Shards > 1 {
+			text += fmt.Sprintf("; or judge all %d shards together, by %[2]sCOVERAGE in each and %[2]sCOVERAGE_MERGE after", set.Shards, env.Prefix)
+		}
+		t.Error(text)
+	}
+}
+
+// line returns a line about the whole sweep.
+func (s *Summary) line() string {
+	if s.Schedules != nil && s.Pins > 0 {
+		return fmt.Sprintf("%v, and %s", s.Schedules, human.Plural(s.Pins, "pin"))
+	}
+	if s.Schedules != nil {
+		return s.Schedules.String()
+	}
+	text := human.Plural(s.Runs, "run")
+	if s.Pins > 0 {
+		text += fmt.Sprintf(" (%d of pinned failures)", s.Pins)
+	}
+	return text + fmt.Sprintf(", %d failed; %v of virtual time, %s", s.Failed, s.Virtual.Round(time.Millisecond), human.Plural(int(s.Events), "event"))
+}
+
+// Text returns a line about the whole sweep, then distinct failures and warnings if there are
+// any, and the details if asked for.
+func (s *Summary) Text(details bool) string {
+	var b strings.Builder
+	b.WriteString(s.line() + s.More)
+	if s.Failed > 1 {
+		for _, f := range s.findings {
+			fmt.Fprintf(&b, "\n\tfailed in %d of %d: %s (first: %s)", f.seeds, s.Runs, f.what, f.first)
+		}
+	}
+	for _, w := range s.warnings() {
+		b.WriteString("\n\tWARNING: " + w)
+	}
+	if details {
+		s.writeDetails(&b)
+	}
+	return b.String()
+}
+
+// warnings says why the sweep may have tested less than it seems.
+func (s *Summary) warnings() []string {
+	return append(s.alarms(), s.Faults.warnings(s.Runs-s.Pins)...)
+}
+
+// manyCalls is how often an operation must have failed before that says something about the test.
+const manyCalls = 100
+
+// alarms are the warnings that a user should see although the test passes.
+func (s *Summary) alarms() []string {
+	var out []string
+	if s.Ops.OK == 0 && s.operations() > 0 {
+		out = append(out, "no client operation succeeded, so there was nothing that faults could break")
+	}
+	for _, c := range s.Calls {
+		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 {
+			out = append(out, fmt.Sprintf("none of the %s operations %q succeeded, so they tested nothing; check the client that calls them", human.Grouped(c.Calls), c.Function))
+		}
+	}
+	if s.Unchecked && s.Failed == 0 {
+		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually, or replace World.Fail with World.Always")
+	}
+	out = append(out, s.Unused...)
+	for _, c := range s.Restarts {
+		if c.Calls == 0 {
+			out = append(out, fmt.Sprintf("the Restarts check %q never ran; it runs only after a node that uses its disk sends a message", c.Name))
+		}
+	}
+	for _, r := range s.Remarks {
+		out = append(out, r.String())
+	}
+	return out
+}
+
+func (s *Summary) operations() int {
+	return s.Ops.OK + s.Ops.Fail + s.Ops.Unknown + s.Ops.Pending
+}
+
+func (s *Summary) writeDetails(b *strings.Builder) {
+	if total := s.operations(); total > 0 {
+		share := func(n int) int { return (n*100 + total/2) / total }
+		fmt.Fprintf(b, "\n\toperations: %d ok (%d%%), %d failed (%d%%), %d unknown (%d%%), %d pending",
+			s.Ops.OK, share(s.Ops.OK), s.Ops.Fail, share(s.Ops.Fail), s.Ops.Unknown, share(s.Ops.Unknown), s.Ops.Pending)
+	}
+	s.Faults.write(b)
+	for _, e := range s.Excused {
+		b.WriteString("\n\ttolerated: " + e.String())
+	}
+	for _, line := range DescribeCoverage(s.Coverage) {
+		b.WriteString("\n\t" + line)
+	}
+}

@@ -1,0 +1,205 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+)
+
+// Totals adds up what runs did. Processes that share a sweep send it to each other as JSON.
+type Totals struct {
+	Virtual  time.Duration
+	Events   uint64
+	Work     time.Duration // estimated CPU time, the same on every machine
+	Faults   faultStats
+	Ops      history.Counts
+	Calls    []callStats // by function
+	Coverage artifact.Coverage
+	Excused  []run.Exception
+	Remarks  []run.Remark
+	Restarts []run.RestartsCheck
+}
+
+// TotalsOf returns what one run did. It is empty for a run that was abandoned.
+func TotalsOf(x *run.Result) Totals {
+	if x.System == nil {
+		return Totals{}
+	}
+	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Coverage, Remarks: x.System.Remarks}
+	did.Work = x.Work()
+	did.Restarts = x.System.Restarts
+	did.Faults.add(x.System)
+	for op := range x.System.History.All() {
+		did.addCalls(callStats{op.Function, 1, op.Status == history.OK})
+	}
+	for _, e := range x.System.Exceptions {
+		e.Runs = 1
+		did.Excused = run.AddException(did.Excused, e)
+	}
+	return did
+}
+
+// merge adds what other runs did.
+func (s *Totals) merge(o Totals) {
+	s.Virtual += o.Virtual
+	s.Events += o.Events
+	s.Work += o.Work
+	s.Faults.merge(o.Faults)
+	s.Ops.OK += o.Ops.OK
+	s.Ops.Fail += o.Ops.Fail
+	s.Ops.Unknown += o.Ops.Unknown
+	s.Ops.Pending += o.Ops.Pending
+	for _, c := range o.Calls {
+		s.addCalls(c)
+	}
+	s.Coverage.Merge(o.Coverage)
+	for _, e := range o.Excused {
+		s.Excused = run.AddException(s.Excused, e)
+	}
+	for _, r := range o.Remarks {
+		s.Remarks = run.AddRemark(s.Remarks, r)
+	}
+	for _, c := range o.Restarts {
+		if i := slices.IndexFunc(s.Restarts, func(own run.RestartsCheck) bool { return own.Name == c.Name }); i >= 0 {
+			s.Restarts[i].Calls += c.Calls
+		} else {
+			s.Restarts = append(s.Restarts, c)
+		}
+	}
+}
+
+// callStats counts the operations of one function.
+type callStats struct {
+	Function  string
+	Calls     int
+	Succeeded bool // at least once
+}
+
+// mostFunctions is how many functions are counted. A test may put values into their names.
+const mostFunctions = 32
+
+func (s *Totals) addCalls(c callStats) {
+	if i := slices.IndexFunc(s.Calls, func(own callStats) bool { return own.Function == c.Function }); i >= 0 {
+		s.Calls[i].Calls += c.Calls
+		s.Calls[i].Succeeded = s.Calls[i].Succeeded || c.Succeeded
+	} else if len(s.Calls) < mostFunctions {
+		s.Calls = append(s.Calls, c)
+	}
+}
+
+// DropIdleRules removes the rules that planned no fault, to make the JSON smaller.
+func (s *Totals) DropIdleRules() {
+	s.Faults.Rules = slices.DeleteFunc(s.Faults.Rules, func(r ruleStats) bool { return r.Planned == 0 })
+}
+
+// faultStats adds up what became of the faults of a sweep.
+type faultStats struct {
+	Kinds []fault.Tally
+	Rules []ruleStats
+}
+
+// ruleStats counts the faults of a rule.
+type ruleStats struct {
+	Name           string
+	Planned, Fired int
+}
+
+// add adds the faults of a run.
+func (s *faultStats) add(w *run.System) {
+	o := faultStats{Kinds: w.Injector.Tally()}
+	place := map[string]int{}
+	for _, d := range w.Intensities {
+		ofService := slices.ContainsFunc(w.ServiceRules, func(r fault.Rule) bool { return r.Name == d.Rule }) // the user has not chosen it
+		if _, known := place[d.Rule]; !known && !ofService {
+			place[d.Rule] = len(o.Rules)
+			o.Rules = append(o.Rules, ruleStats{Name: d.Rule})
+		}
+	}
+	for _, f := range w.Injector.Faults() {
+		name, _, _ := strings.Cut(f.ID, "#")
+		if i, ok := place[name]; ok {
+			o.Rules[i].Planned++
+			if f.Outcome == fault.Fired {
+				o.Rules[i].Fired++
+			}
+		}
+	}
+	s.merge(o)
+}
+
+// merge adds the faults of other runs.
+func (s *faultStats) merge(o faultStats) {
+	for _, t := range o.Kinds {
+		if i := slices.IndexFunc(s.Kinds, func(own fault.Tally) bool { return own.Kind == t.Kind }); i >= 0 {
+			s.Kinds[i].Add(t)
+		} else {
+			s.Kinds = append(s.Kinds, t)
+		}
+	}
+	for _, r := range o.Rules {
+		if i := slices.IndexFunc(s.Rules, func(own ruleStats) bool { return own.Name == r.Name }); i >= 0 {
+			s.Rules[i].Planned += r.Planned
+			s.Rules[i].Fired += r.Fired
+		} else {
+			s.Rules = append(s.Rules, r)
+		}
+	}
+}
+
+// write says for each kind of fault how many took effect, had no effect, and did not start.
+func (s *faultStats) write(b *strings.Builder) {
+	if len(s.Kinds) == 0 {
+		return
+	}
+	b.WriteString("\n\tfaults (took effect/had no effect/did not start):")
+	for _, t := range s.Kinds {
+		fmt.Fprintf(b, " %s %d/%d/%d", t.Kind, t.Fired, t.Inert, t.NoTarget+t.Skipped+t.Pending)
+	}
+}
+
+// manySeeds and manyFaults are how many of them an idle rule needs to say something about the
+// test. A few faults hit nothing by chance.
+const manySeeds, manyFaults = 10, 10
+
+// defaultRules returns the names of the rules of fault.Default if the test has all of them, and else nil.
+// Tests of ordinary programs lack the rules that fault.Rules.ForPrograms removes.
+func (s *faultStats) defaultRules() (names []string) {
+	for _, d := range fault.Default() {
+		name := cmp.Or(d.Name, string(d.Kind))
+		if len(fault.Rules{d}.ForPrograms()) > 0 && !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
+			return nil
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+// warnings says which faults changed nothing in that many seeds.
+func (s *faultStats) warnings(seeds int) []string {
+	fired, inert := 0, 0
+	for _, t := range s.Kinds {
+		fired, inert = fired+t.Fired, inert+t.Inert
+	}
+	if fired == 0 && inert > 0 {
+		return []string{"no fault had an effect, so nothing was tested"}
+	}
+	var idle []string
+	defaults := s.defaultRules() // they are for every system, so some of them find nothing to hit
+	for _, r := range s.Rules {
+		if r.Planned >= manyFaults && r.Fired == 0 && !slices.Contains(defaults, r.Name) {
+			idle = append(idle, fmt.Sprintf("%s (%s)", r.Name, human.Plural(r.Planned, "fault")))
+		}
+	}
+	if seeds < manySeeds || len(idle) == 0 {
+		return nil
+	}
+	return []string{fmt.Sprintf("rules without effect in %d seeds: %s; check their targets and triggers, or remove them", seeds, strings.Join(idle, ", "))}
+}

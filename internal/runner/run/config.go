@@ -1,0 +1,46 @@
+package run
+
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/origin"
+	"github.com/hmdsefi/faultline/internal/runner/stops"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Config configures one run of a test's system.
+type Config struct {
+	Seed       uint64
+	Branches   []kernel.Branch // ignored in a replay, whose schedule has its own
+	Level      kernel.Level
+	Replay     *fault.Schedule // schedule to replay; nil to draw from the seed
+	Limit      uint64          // stop after that many events; 0 leaves it to the options
+	Until      kernel.Time     // stop then, without the final checks; 0 runs for the whole duration
+	Measure    bool            // time the checks
+	Reseed     kernel.Redraw   // when the run starts to draw from another seed
+	Contents   bool            // keep the contents of messages, for reports
+	Origins    *origin.Log     // records which code did what; may be nil
+	FaultsOnly bool            // replay only the faults; the seed decides the rest
+	Goroutines bool            // fail if a callback or proc starts a goroutine
+	IdleHooks  bool            // call empty hooks in place of those of Origins
+	Silent     bool            // drop the output of programs, because the run repeats another run
+	Display    logs.Display    // how the output of programs appears, unless the run is silent
+	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
+
+	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
+}
+
+// Executor builds a test's system and runs it once. It abandons the run at the deadline, unless
+// the deadline is zero.
+type Executor func(c Config, deadline time.Time) *Result
+
+// Kinds of properties that are collected over all seeds of a test.
+const (
+	PropertySometimes = "sometimes"
+	PropertyReachable = "reachable"
+	PropertyAlways    = "always"
+	PropertyWatermark = "watermark"
+)

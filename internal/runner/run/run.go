@@ -1,0 +1,128 @@
+// Package run describes how a run ended, without the World in which it took place. Reports,
+// replays and shrinking need no more.
+package run
+
+import (
+	"errors"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Result is how one run of one seed ended.
+type Result struct {
+	Failure       *kernel.Failure // nil if the run passed
+	SetupErr      error           // what is wrong with the setup; nothing ran
+	End           kernel.Result   // virtual time, events and trace hash
+	TimeoutReason string          // why the run was abandoned; empty if it ended
+	Begun         uint64          // events that have begun
+	InFinalCheck  bool            // the run was abandoned in a final check, after its events
+	Next          Next            // event before which a run with a limit has stopped
+	System        *System         // what the run has left; nil if it was abandoned
+}
+
+// Sim returns the simulator of the run; nil if the run was abandoned.
+func (r *Result) Sim() *kernel.Sim {
+	if r.System == nil {
+		return nil
+	}
+	return r.System.Sim
+}
+
+// eventWork is the typical CPU time of an event.
+const eventWork = 2 * time.Microsecond
+
+// Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
+// machine.
+func (r *Result) Work() time.Duration {
+	work := time.Duration(r.End.Events) * eventWork
+	if r.System != nil {
+		work += r.System.ProgramWork
+	}
+	return work
+}
+
+// SkipError is a setup error that skips the test, because the machine lacks something that it needs.
+type SkipError struct{ Why string }
+
+func (e *SkipError) Error() string { return "faultline: " + e.Why }
+
+// Unwrap makes the error match [errors.ErrUnsupported].
+func (*SkipError) Unwrap() error { return errors.ErrUnsupported }
+
+// Next describes an event that has not run yet.
+type Next struct {
+	At    kernel.Time // virtual time
+	Node  string      // name of the node; empty for the world
+	Proc  string      // name of the proc; empty for a handler
+	Known bool        // there is such an event
+}
+
+// RestartsCheck is a check of World.Restarts, and how often it has run.
+type RestartsCheck struct {
+	Name  string
+	Calls int
+}
+
+// System is what a run has left behind.
+type System struct {
+	Sim          *kernel.Sim                 // simulator, with the trace
+	History      *history.History            // what the clients did
+	Injector     *fault.Injector             // faults and what became of them
+	Schedule     func() *fault.Schedule      // returns everything random that happened
+	Files        func() map[string][]byte    // returns the files of the final check that failed
+	Rules        fault.Rules                 // rules from which faults are drawn
+	ServiceRules fault.Rules                 // those that services have added
+	Intensities  []fault.Intensity           // strength of each rule in this seed
+	Descriptions []string                    // texts of World.Describe
+	Groups       []artifact.Group            // groups of nodes
+	Versions     []artifact.Setting          // of the real servers that took part
+	Coverage     artifact.Coverage           // properties that held
+	Checked      bool                        // there are checks that can fail
+	Unused       []string                    // warnings of what the setup has and no fault uses
+	Restarts     []RestartsCheck             // checks that run only at certain moments
+	Exceptions   []Exception                 // results that checks have tolerated
+	Remarks      []Remark                    // what is to be said about the programs
+	Operations   map[choice.Operation]string // what the operations were about
+
+	Logs   []artifact.LogLine // what programs printed; only of a run with a full trace
+	Stacks []simgo.StackGroup // of the programs' goroutines at a failure; only of a run for a report
+	Disks  *simdisk.Disks     // as the run has left them
+
+	HasPrograms   bool                       // nodes run ordinary Go
+	ProgramWork   time.Duration              // estimated CPU time of those programs, the same on every machine
+	ProgramChoice func(kernel.Choice) string // describes the choices of programs' schedulers; "" for others
+
+	http map[sent]string // see httpIn
+}
+
+// DescribeChoice describes a choice of the run, such as "message 19 from c2 to n2 is lost".
+func (s *System) DescribeChoice(c kernel.Choice) string {
+	if s == nil {
+		return describe.Choice(c, "")
+	}
+	if s.ProgramChoice != nil {
+		if text := s.ProgramChoice(c); text != "" {
+			return text
+		}
+	}
+	if s.Disks != nil {
+		c = describe.AsApplied(c, s.Disks.Overruled(c))
+	}
+	return describe.Choice(c, s.httpIn(c))
+}
+
+// DescribeOperation describes an operation of a client.
+func (s *System) DescribeOperation(client string, c kernel.Choice) string {
+	if s == nil {
+		return describe.Operation(client, c, nil)
+	}
+	return describe.Operation(client, c, s.Operations)
+}

@@ -1,0 +1,121 @@
+package shrinker
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// TestBigSteps shrinks runs of which only 40 fit into the budget.
+func TestBigSteps(t *testing.T) {
+	const last = 99 * time.Second
+	failure := &kernel.Failure{Kind: "user", Check: "balance", Message: "it is wrong", Time: kernel.Time(last)}
+	for _, c := range []struct {
+		name   string
+		needed []int // the faults that must be there
+		most   int   // faults that may be left
+	}{
+		{"no fault", nil, 0},
+		{"a late fault", []int{97}, 1},
+		{"two late faults", []int{90, 95}, 2},
+		{"an early fault", []int{21}, 1},
+		{"two early faults", []int{5, 40}, 3},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			schedule := &fault.Schedule{Duration: 100 * time.Second, Choices: []kernel.Choice{
+				{Point: choice.Clients, Value: int64(choice.LoadListedThenFree)}}}
+			for i := range 100 {
+				at := time.Duration(i) * time.Second
+				schedule.Faults = append(schedule.Faults, power(fmt.Sprint("power#", i), at, "n1"))
+				schedule.Choices = append(schedule.Choices,
+					kernel.Choice{Point: "work/c/op", N: uint64(i), Value: int64(at), Time: kernel.Time(at)},
+					kernel.Choice{Point: "net/a>b/drop", N: uint64(i), Value: 1, Time: kernel.Time(at)})
+			}
+			longest := kernel.Time(0)
+			s := New(Config{Schedule: schedule, Failure: failure, Work: time.Second, Budget: forRuns(40)})
+			s.Run = func(schedule *fault.Schedule, o RunOptions) *run.Result {
+				longest = max(longest, o.Until)
+				there := map[string]bool{}
+				for _, f := range schedule.Faults {
+					there[f.ID] = true
+				}
+				for _, n := range c.needed {
+					if !there[fmt.Sprint("power#", n)] {
+						return working(nil)
+					}
+				}
+				return working(failure)
+			}
+			small := s.search()
+			if n := small.left(); n.Faults > c.most || n.Choices > 0 {
+				t.Errorf("%v are left after %d runs, want at most %d faults", n, s.Runs, c.most)
+			}
+			if longest == 0 {
+				t.Error("no run ends after the time of the failure")
+			}
+		})
+	}
+}
+
+// TestMoveForward shrinks a failure that a fault causes one second later.
+func TestMoveForward(t *testing.T) {
+	failed := func(after time.Duration) *kernel.Failure {
+		return &kernel.Failure{Kind: "user", Check: "balance", Message: "it is wrong", Time: kernel.Time(after + time.Second)}
+	}
+	schedule := &fault.Schedule{Duration: time.Minute, Quiet: 40 * time.Second, Choices: []kernel.Choice{}, Faults: []fault.Fault{power("a", 32*time.Second, "n1")}}
+	s := New(Config{Schedule: schedule, Failure: failed(32 * time.Second), Budget: forRuns(60)})
+	s.Run = func(schedule *fault.Schedule, _ RunOptions) *run.Result {
+		if len(schedule.Faults) == 0 || schedule.Faults[0].At < 10*time.Second {
+			return working(nil)
+		}
+		return working(failed(schedule.Faults[0].At))
+	}
+	small := s.shrinkInBigSteps(outcome{entries: itemsOf(schedule), before: schedule, failure: s.Failure})
+	after := scheduleOf(small.before, small.entries)
+	if len(after.Faults) != 1 || after.Faults[0].At != 16*time.Second || after.Quiet != 24*time.Second || after.Duration != 44*time.Second {
+		t.Errorf("the fault is at %v, the quiet phase from %v to %v", after.Faults, after.Quiet, after.Duration)
+	}
+	if small.failure.Time != kernel.Time(17*time.Second) {
+		t.Errorf("the run fails at %v", small.failure.Time)
+	}
+}
+
+// A slow run ends soon after the time at which it can fail, however much of it is gone.
+func TestLastChance(t *testing.T) {
+	whole := func(failed time.Duration) *Shrinker {
+		s := New(Config{Schedule: &fault.Schedule{Quiet: 20 * time.Second, Duration: 40 * time.Second},
+			Failure: &kernel.Failure{Kind: "user", Time: kernel.Time(failed)}})
+		s.slow = true
+		return s
+	}
+	for _, c := range []struct{ failed, quiet, duration, want time.Duration }{
+		{8 * time.Second, 20 * time.Second, 40 * time.Second, 22 * time.Second},
+		{8 * time.Second, 5 * time.Second, 25 * time.Second, 7 * time.Second},
+		{24 * time.Second, 20 * time.Second, 40 * time.Second, 30 * time.Second},
+		{24 * time.Second, 10 * time.Second, 30 * time.Second, 20 * time.Second},
+		{40 * time.Second, 5 * time.Second, 25 * time.Second, 35 * time.Second}, // it fails at its end
+	} {
+		s := whole(c.failed)
+		s.last = &kernel.Failure{Kind: "user", Time: 1} // what was tested before does not matter
+		if got := s.lastChance(&fault.Schedule{Quiet: c.quiet, Duration: c.duration}); got != kernel.Time(c.want) {
+			t.Errorf("failed at %v; a run of %v ends at %v, want %v", c.failed, c.duration, got, c.want)
+		}
+	}
+	s := whole(time.Second)
+	if s.slow = false; s.lastChance(s.Schedule) != 0 {
+		t.Error("a fast run ends early")
+	}
+}
+
+// working returns a run that has done a second of work.
+func working(f *kernel.Failure) *run.Result {
+	return &run.Result{Failure: f, System: &run.System{ProgramWork: time.Second, Schedule: func() *fault.Schedule { return &fault.Schedule{} }}}
+}
+
+// forRuns returns the budget for that many such runs.
+func forRuns(n time.Duration) time.Duration { return n * time.Second * workShare }

@@ -1,0 +1,38 @@
+package shrinker
+
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Shrinkable reports whether a failure depends on a schedule that can be reduced.
+func Shrinkable(x *run.Result, f *kernel.Failure) bool {
+	switch f.Kind {
+	case failure.KindDeterminism, failure.KindError, failure.KindLimit, failure.KindTimeout,
+		simgo.KindLoop: // each run of which takes seconds of real time
+		return false
+	}
+	return x.System != nil && f.Check != failure.SetupCheck && describe.Count(x.System.Schedule()).Total() > 0
+}
+
+// NewRunner returns a Runner that runs schedules as variations of base. It calls prepare with the
+// seed before each run.
+func NewRunner(execute run.Executor, base run.Config, prepare func(seed uint64), deadline time.Time) Runner {
+	base.Measure, base.Goroutines, base.Limit, base.Silent = false, false, 0, true
+	return func(s *fault.Schedule, o RunOptions) *run.Result {
+		c := base
+		c.Replay, c.Seed, c.Level = s, s.Seed, kernel.LevelHash
+		if o.Full {
+			c.Level = kernel.LevelFull
+		}
+		c.Contents, c.FaultsOnly, c.Reseed, c.Until = o.Contents, o.FaultsOnly, o.Reseed, o.Until
+		prepare(c.Seed)
+		return execute(c, deadline)
+	}
+}

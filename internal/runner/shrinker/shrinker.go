@@ -1,0 +1,228 @@
+// Package shrinker reduces the schedule of a failing run to the few faults, message fates and
+// client operations that the failure needs.
+//
+// [Shrinker.Shrink] tries several strategies (strategy.go) until the budget is used up. Most of
+// them hand the items of the schedule (item.go) to shrink.Minimize, which picks the next
+// candidate by removing, weakening or joining items. If runs are slow, it begins with big steps
+// (bigsteps.go). Random restarts (restart.go) pick small sets of faults and draw everything else
+// from new seeds. Aiming (aim.go) moves one or two faults to the requests that they hit. A candidate
+// is accepted if it fails with the same signature, and not only for lack of time (patience.go).
+// [Shrinker.Explain] then finds out what each remaining item is needed for.
+//
+// The budget is an amount of simulated work (budget.go), and worker processes only run ahead of
+// the search (trial.go). So the result is the same on every machine.
+package shrinker
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/tracediff"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/shrink"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Runner runs a schedule of the test whose failure is shrunk.
+type Runner func(s *fault.Schedule, o RunOptions) *run.Result
+
+// RunOptions say how a schedule is run. The zero value replays it and keeps only its hash.
+type RunOptions struct {
+	Full       bool          // keep all records, and the schedule
+	Contents   bool          // keep what is in messages
+	FaultsOnly bool          // take only the faults from the schedule; the seed decides the rest
+	Reseed     kernel.Redraw // from when on the run draws from another seed
+	Until      kernel.Time   // when the run ends, without its final checks; 0 means after its duration
+}
+
+// Config says what to shrink, and how.
+type Config struct {
+	Run          Runner               // runs the candidates
+	Schedule     *fault.Schedule      // schedule of the run that failed
+	Failure      *kernel.Failure      // failure to be kept
+	Operations   operationTexts       // what the operations of that run were about; may be nil
+	Work         time.Duration        // of that run
+	Programs     bool                 // that run had ordinary programs
+	Rules        fault.Rules          // rules of the test, which limit the faults that may be tried
+	Unrestricted bool                 // the test has no limits for faults
+	Budget       time.Duration        // real time that the search may take, which also sets its work
+	Deadline     time.Time            // when runs must be abandoned; zero means never
+	Workers      Workers              // run candidates ahead of the search; may be nil
+	Progress     func(summary string) // is told of each smaller schedule; may be nil
+
+	Cache    *Cache          // verdicts of earlier searches; may be nil
+	Start    *fault.Schedule // result of an earlier search, from which this one continues; may be nil
+	Fallback *fault.Schedule // result of an earlier search, returned if nothing smaller is found; may be nil
+}
+
+// For returns the configuration with the fields set that describe a recorded run and its failure.
+func (c Config) For(x *run.Result, f *kernel.Failure) Config {
+	c.Schedule, c.Failure, c.Operations, c.Rules = x.System.Schedule(), f, x.System.Operations, x.System.Rules
+	c.Work, c.Programs = x.Work(), x.System.HasPrograms
+	return c
+}
+
+// Shrinker is a search for a smaller schedule that still fails in the same way.
+type Shrinker struct {
+	Config
+
+	Runs      int // Runs counts the runs so far.
+	budget    budget
+	start     time.Time
+	leastCost int    // smallest cost so far
+	restarts  uint64 // seeds that random restarts have reserved
+	Abandoned string // Abandoned says why a run did not end, which ends the search.
+
+	slow       bool                      // see isSlow
+	last       *kernel.Failure           // of the last run that failed in the same way
+	known      map[string]shrink.Verdict // by encoded schedule
+	texts      map[*fault.Schedule]operationTexts
+	others     []*kernel.Failure
+	persistent *bool // more time does not help the original run; nil until that is known
+	times      times // of one run, see timesOf
+}
+
+// New prepares a search.
+func New(c Config) *Shrinker {
+	return &Shrinker{Config: c, budget: newBudget(c.Budget, c.Deadline), start: time.Now(), slow: isSlow(c),
+		known: map[string]shrink.Verdict{},
+		texts: map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
+}
+
+// Shrink returns the smallest schedule that it finds, with a recorded run of it. If there is none,
+// the note says why.
+func (s *Shrinker) Shrink() (*Result, string) {
+	best := s.search()
+	if s.Abandoned != "" {
+		return nil, s.abandonedNote()
+	}
+	after := scheduleOf(best.before, best.entries)
+	after.Shrunk = true
+	run := s.execute(after, RunOptions{Full: true, Contents: true})
+	if best.flaky || run.System == nil || !s.same(run.Failure) {
+		return nil, s.explainFlaky(after)
+	}
+	recorded, ok := s.replayable(after, run)
+	switch {
+	case s.Abandoned != "":
+		return nil, s.abandonedNote()
+	case !ok:
+		return nil, s.explainFlaky(after)
+	}
+	return &Result{Before: s.Schedule, After: recorded, Run: run, Runs: s.Runs,
+		Took: time.Since(s.start), Complete: best.complete, Others: s.others, Cache: s.Cache}, ""
+}
+
+// abandonedNote says that the search stopped because a run did not end.
+func (s *Shrinker) abandonedNote() string {
+	return "shrinking stopped: with another part of the schedule, " + s.Abandoned
+}
+
+// replayable returns a schedule that replays a run exactly: the one that the run recorded or, if
+// that does not, the given one. ok is false if neither does.
+func (s *Shrinker) replayable(given *fault.Schedule, run *run.Result) (replays *fault.Schedule, ok bool) {
+	for _, schedule := range []*fault.Schedule{run.System.Schedule(), given} {
+		again := s.execute(schedule, RunOptions{})
+		if again.System != nil && s.same(again.Failure) && again.End.Hash == run.End.Hash {
+			return schedule, true
+		}
+	}
+	return nil, false
+}
+
+// same reports whether f is the failure that shrinking keeps. f is nil for a run that passed.
+func (s *Shrinker) same(f *kernel.Failure) bool {
+	return f != nil && failure.Signature(f) == failure.Signature(s.Failure)
+}
+
+// record runs a schedule, and returns all that happened in the run as an outcome. The outcome is
+// flaky if the run does not fail in the same way.
+func (s *Shrinker) record(schedule *fault.Schedule, faultsOnly bool) outcome {
+	x := s.execute(schedule, RunOptions{Full: true, FaultsOnly: faultsOnly})
+	if x.System == nil || !s.same(x.Failure) {
+		return outcome{flaky: true}
+	}
+	before := x.System.Schedule()
+	s.texts[before] = x.System.Operations
+	return outcome{entries: itemsOf(before), before: before, failure: x.Failure}
+}
+
+// test returns the verdict on a schedule. It runs each schedule once.
+func (s *Shrinker) test(schedule *fault.Schedule) shrink.Verdict {
+	return s.testAll([]*fault.Schedule{schedule})[0]
+}
+
+// testAll returns the verdicts on schedules, up to the first that fails in the same way or to the
+// end of the budget. It always has the verdict on the first schedule.
+func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdict) {
+	keys := make([]string, len(schedules))
+	trials := make([]func() Trial, len(schedules))
+	local := true
+	for i, schedule := range schedules {
+		keys[i] = string(schedule.Encode())
+		if _, known := s.known[keys[i]]; !known {
+			trials[i], local = s.begin(Candidate{schedule, RunOptions{Until: s.lastChance(schedule)}}, local), false
+		}
+	}
+	for i, key := range keys {
+		if i > 0 && (verdicts[i-1] == shrink.Same || !s.mayRun()) {
+			break
+		}
+		if _, known := s.known[key]; !known {
+			s.known[key] = s.judge(schedules[i], trials[i]().Failure)
+		}
+		verdicts = append(verdicts, s.known[key])
+	}
+	return verdicts
+}
+
+// judge is verdict for the run of a schedule, which must also fail for the same reason.
+func (s *Shrinker) judge(schedule *fault.Schedule, f *kernel.Failure) shrink.Verdict {
+	if s.same(f) && !s.hadTime(schedule) {
+		return shrink.Gone
+	}
+	return s.verdict(f)
+}
+
+// verdict classifies the failure of a run, which is nil if it passed. It remembers other failures.
+func (s *Shrinker) verdict(f *kernel.Failure) shrink.Verdict {
+	switch {
+	case f == nil:
+		return shrink.Gone
+	case s.same(f):
+		s.last = f
+		return shrink.Same
+	case f.Kind == kernel.KindMisuse: // the schedule does not fit the setup
+		return shrink.Gone
+	}
+	alike := func(other *kernel.Failure) bool { return failure.Signature(other) == failure.Signature(f) }
+	if len(s.others) < 3 && !slices.ContainsFunc(s.others, alike) {
+		s.others = append(s.others, f)
+	}
+	return shrink.Other
+}
+
+// explainFlaky says why a schedule failed and then passed.
+func (s *Shrinker) explainFlaky(schedule *fault.Schedule) string {
+	if s.Failure.Kind == simgo.KindRace {
+		return "shrinking stopped: the race detector does not find this race in each run of a schedule"
+	}
+	var ends [3]*run.Result
+	for i := range ends {
+		ends[i] = s.execute(schedule, RunOptions{Full: true})
+	}
+	text := "shrinking stopped: the same schedule first failed and then passed"
+	for i := 1; i < len(ends); i++ {
+		if ends[i].System == nil || ends[0].System == nil || ends[i].End.Hash != ends[0].End.Hash {
+			return text + "; " + tracediff.Explain(ends[0].Sim(), ends[i].Sim())
+		}
+	}
+	how := "passes"
+	if f := ends[0].Failure; f != nil {
+		how = "ends with " + failure.Headline(f)
+	}
+	return text + "; replayed three more times, it " + how + "; the likely cause is state that outlives a run"
+}

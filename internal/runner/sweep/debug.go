@@ -1,0 +1,47 @@
+package sweep
+
+import (
+	"encoding/hex"
+	"fmt"
+	"os"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/stops"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// debug makes the one run of faultline debug. It repeats, shrinks and saves nothing.
+func (s *Sweep) debug(request debugging.Request) {
+	s.t.Helper()
+	a, err := artifact.Read(s.env.Replay)
+	if err == nil && request.Shrunk {
+		a, err = a.Minimal()
+	}
+	if err != nil {
+		s.t.Fatalf("faultline: %v", err)
+	}
+	j := seedJob(a.Report.Named())
+	if partial := a.Report.Failure != nil && a.Schedule != nil && (a.Schedule.Expect == nil || a.Schedule.Expect.Hash == ""); !partial || a.Report.Variant != "" {
+		j.replay = a.Schedule
+	}
+	r := s.recipe(j)
+	r.Level, r.Display = kernel.LevelFull, logs.Labeled
+	if r.Debugger, err = stops.New(request, a, os.Stderr); err != nil {
+		s.t.Fatalf("faultline: %v", err)
+	}
+	x := s.try(s.t, r, false)
+	if x.SetupErr != nil {
+		s.skipIf(x.SetupErr)
+		s.t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
+	}
+	if x.System != nil {
+		r.Debugger.End(x.Failure)
+		fmt.Fprintln(os.Stderr, "faultline:", r.Debugger.Verdict(hex.EncodeToString(x.End.Hash[:])))
+	}
+	if x.Failure != nil {
+		s.t.Errorf("faultline: %s\n%s", failure.Headline(x.Failure), x.Failure.Message)
+	}
+}

@@ -1,0 +1,136 @@
+package sweep
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// job is a seed, or a schedule with its seed.
+type job struct {
+	name     string // of its subtest
+	run      artifact.Run
+	replay   *fault.Schedule
+	source   string // file that the schedule comes from
+	pinned   bool
+	expect   *fault.Expect      // the failure that was recorded, if any
+	recorded []artifact.Setting // options of the artifact that is replayed
+	resume   *resumed           // shrinking goes on from an artifact
+	nearPin  bool               // its schedule is not that of its file, but one near it
+	leadSeed bool               // the first of the seeds that the test's name decides
+
+	search bool // it stands for the systematic search, or is the schedule that has failed in it
+}
+
+// variant distinguishes runs of the same seed, so that the replay of a schedule does not replace
+// the artifact of the seed.
+func (j job) variant() string {
+	switch {
+	case j.resume != nil:
+		return j.resume.variant
+	case j.replay == nil && j.run.Guided() == "":
+		return ""
+	}
+	id := []byte(j.run.Guided())
+	if j.replay != nil {
+		id = j.replay.Encode()
+	}
+	sum := sha256.Sum256(id)
+	return hex.EncodeToString(sum[:4])
+}
+
+// jobs is the list of jobs: pinned failures, then seeds, which are computed one at a time
+// because there can be very many.
+type jobs struct {
+	first []job
+	seeds int
+	run   func(i int) artifact.Run
+	whole bool // the list is the whole one, from its first seed on
+
+	orphans []string // pinned failures that belong to no test of the package
+}
+
+func (l jobs) len() int { return len(l.first) + l.seeds }
+
+func (l jobs) at(i int) job {
+	if i < len(l.first) {
+		return l.first[i]
+	}
+	own := seedJob(l.run(i - len(l.first)))
+	own.leadSeed = l.whole && i == len(l.first)
+	return own
+}
+
+// seedJob makes the job of a run that is replayed from its name.
+func seedJob(r artifact.Run) job { return job{name: "seed=" + r.String(), run: r} }
+
+// scheduleJob makes the job that replays a schedule from a file.
+func scheduleJob(kind string, s *fault.Schedule, source string) job {
+	return job{name: kind + "=" + env.FormatSeed(s.Seed), run: artifact.RunOf(s), replay: s, source: source, expect: s.Expect}
+}
+
+// Seeds returns the list of seeds that belongs to a test, the same on
+// every machine, or to a base seed if that is not 0.
+func Seeds(test string, base uint64) kernel.Stream {
+	from := kernel.NewStream(base, "seeds")
+	if base == 0 {
+		from = from.Derive(test)
+	}
+	return from
+}
+
+// resumed is an artifact whose shrinking is resumed.
+type resumed struct {
+	dir       string
+	variant   string          // of its run
+	signature string          // of the failure
+	command   string          // that replays it
+	small     *fault.Schedule // found before, nil if there is none
+	why       *artifact.Why   // what is known of it, may be nil
+}
+
+// pinJobs makes the jobs of a test's pinned failures.
+func pinJobs(test gotest.Test) ([]job, error) {
+	all, err := pins.Load(test)
+	var list []job
+	for _, p := range all {
+		j := job{name: p.Name, run: p.Run, replay: p.Schedule, source: p.File, pinned: true}
+		if p.Schedule != nil {
+			j.expect = p.Schedule.Expect
+		}
+		list = append(list, j)
+	}
+	return list, err
+}
+
+// describe returns what a report needs to know of a job. f is its failure; nil if it passed.
+func (s *Sweep) describe(j job, f *kernel.Failure) report.Job {
+	d := report.Job{Run: j.run, Variant: j.variant(), ReplayCommand: s.replayCommand(j)}
+	if f == nil {
+		return d
+	}
+	if j.pinned {
+		d.PinMismatch = pins.Mismatch(j.source, j.expect, f, j.nearPin)
+	}
+	switch {
+	case !j.pinned || j.replay == nil || d.PinMismatch != "":
+		d.PinFile = pins.FileFor(s.test, j.run, f)
+	case j.nearPin || !j.replay.Shrunk: // a better schedule replaces it
+		d.PinFile = j.source
+	}
+	return d
+}
+
+// save writes the artifact of a run. f is nil if the run passed, small if it was not shrunk.
+func (s *Sweep) save(j job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *report.Saved {
+	return s.reporter.Save(s.describe(j, f), x, f, small)
+}

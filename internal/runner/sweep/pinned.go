@@ -1,0 +1,187 @@
+package sweep
+
+import (
+	"fmt"
+	"iter"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// pinned reports a pin that passes: either the bug is fixed, or the code has changed so much that
+// the schedule no longer leads to the failure. If all entries of the pin applied as recorded, the
+// bug counts as fixed. Otherwise similar schedules are tried, and the pin fails if one of them
+// does.
+func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
+	t.Helper()
+	moved := s.driftOf(t, r, x)
+	if moved == "" {
+		s.pass(t, j, x)
+		return
+	}
+	near, tries := s.searchNearby(t, j, r, pins.Similar(j.replay, s.opt.Duration, s.opt.Quiet))
+	if near != nil {
+		s.failNearby(t, j, x, near)
+		return
+	}
+	text := "the pin passes, but " + moved + "; the code around it has changed. If the bug is not fixed, record a new pin"
+	if tries > 0 {
+		text += fmt.Sprintf(". Similar schedules pass too (%s)", human.Plural(tries, "run"))
+	}
+	t.Log("faultline: " + text)
+	s.pass(t, j, x)
+}
+
+// failNearby fails a pin because of a similar schedule that fails.
+func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *nearMiss) {
+	t.Helper()
+	t.Logf("faultline: the pin no longer reproduces its failure: %s%s\n\tbut %s it fails (similar schedule %d): %s\n\tthe code around the bug has changed; record a new pin",
+		replayed(j.replay, x), replayProgress(j.replay, x), near.how, near.tries, failure.Headline(near.run.Failure))
+	j.replay, j.run, j.nearPin = near.recipe.Replay, artifact.RunOf(near.recipe.Replay), true
+	s.fail(t, j, near.recipe, near.run)
+}
+
+// driftOf says how many entries of a pin did not apply as recorded. It returns "" if all did, at
+// the same virtual times. To see the times it runs the pin again with a full trace.
+func (s *Sweep) driftOf(t *testing.T, r run.Config, x *run.Result) string {
+	t.Helper()
+	if missed := missed(r.Replay, x); len(missed) > 0 {
+		return fmt.Sprintf("%d of its %d entries did not apply", len(missed), describe.Count(r.Replay).Total())
+	}
+	r.Level, r.Silent = kernel.LevelFull, true
+	full := s.execute(t, r)
+	if full.System == nil {
+		s.leakedGoroutine = true
+		return ""
+	}
+	at := map[kernel.Choice]kernel.Time{}
+	for _, made := range full.System.Sim.Choices() {
+		at[made.Identity()] = made.Time
+	}
+	n := 0
+	for _, was := range r.Replay.Choices {
+		if is, ok := at[was.Identity()]; ok && was.Time != 0 && is != was.Time && !choice.IsShared(was) {
+			n++
+		}
+	}
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprintf("%d of its %d entries came up at other times", n, describe.Count(r.Replay).Total())
+}
+
+// pinSearchTime is the real time that all pins of a test may take to search similar schedules.
+const pinSearchTime = 3 * time.Second
+
+// pinSearchShare returns the real time for searching near the next pin. All pins share one budget,
+// so that many cost no more than one.
+func (s *Sweep) pinSearchShare() time.Duration {
+	left := max(len(s.jobs.first)-s.summary.Pins, 1) // with this one
+	return (min(pinSearchTime, s.opt.ShrinkBudget) - s.pinSearchTime) / time.Duration(left)
+}
+
+// nearMiss is a run of a schedule similar to a pin that fails like the pin did.
+type nearMiss struct {
+	run    *run.Result
+	recipe run.Config
+	how    string // what differs from the pin
+	tries  int
+}
+
+// searchNearby runs similar schedules until one fails in the same check.
+func (s *Sweep) searchNearby(t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string]) (*nearMiss, int) {
+	t.Helper()
+	if s.opt.ShrinkBudget < 0 || j.expect == nil || s.leakedGoroutine {
+		return nil, 0
+	}
+	began, share := time.Now(), s.pinSearchShare()
+	defer func() { s.pinSearchTime += time.Since(began) }()
+	tries := 0
+	for schedule, how := range where {
+		if time.Since(began) > share || s.outOfTime() {
+			break
+		}
+		tries++
+		r.Replay, r.Seed = schedule, schedule.Seed
+		silent := r
+		silent.Silent = true
+		x := s.execute(t, silent)
+		if x.TimeoutReason != "" {
+			s.leakedGoroutine = true
+			return nil, tries
+		}
+		if f := x.Failure; f != nil && f.Kind == j.expect.Kind && f.Check == j.expect.Check {
+			return &nearMiss{x, r, how, tries}, tries
+		}
+	}
+	return nil, tries
+}
+
+// replayProgress says when the last entry of a schedule applied.
+func replayProgress(s *fault.Schedule, x *run.Result) string {
+	last := time.Duration(-1)
+	unmet := map[kernel.Choice]bool{}
+	for _, c := range x.System.Sim.UnmetChoices() {
+		unmet[c.Identity()] = true
+	}
+	for _, c := range s.Choices {
+		if !unmet[c.Identity()] && !choice.IsShared(c) {
+			last = max(last, time.Duration(c.Time))
+		}
+	}
+	for i, f := range x.System.Injector.Faults() {
+		if f.Outcome == fault.Fired && s.Faults[i].Outcome == fault.Fired {
+			last = max(last, f.At)
+		}
+	}
+	if last < 0 || s.Expect == nil {
+		return ""
+	}
+	return fmt.Sprintf("; the last one applied at %v, and the failure was at %v", last, s.Expect.Time)
+}
+
+// skipStalePin skips a pin that no longer matches the setup, for example because a node was
+// renamed, so that the other pins and the seeds run; the test fails at the end. It returns if the
+// setup is wrong without the pin, too.
+func (s *Sweep) skipStalePin(t *testing.T, j job, r run.Config, wrong error) {
+	t.Helper()
+	if !j.pinned || r.Replay == nil {
+		return
+	}
+	r.Replay, r.Limit = nil, 1
+	alone := s.execute(t, r)
+	if alone.System == nil {
+		s.leakedGoroutine = true
+		return
+	}
+	if alone.SetupErr != nil {
+		return
+	}
+	s.stalePins = append(s.stalePins, filepath.Base(j.source)+": "+wrong.Error())
+	t.Skipf("faultline: skipped %s, which is stale: it no longer matches the setup: %v", j.source, wrong)
+}
+
+// reportStalePins fails the test for stale pins, and for those that belong to no test:
+// they would never find anything.
+func (s *Sweep) reportStalePins() {
+	s.t.Helper()
+	if n := len(s.jobs.orphans); n > 0 {
+		s.t.Errorf("faultline: pinned failures are never tested; rename the folder to its test's name, or remove it\n\t%s",
+			strings.Join(s.jobs.orphans, "\n\t"))
+	}
+	if n := len(s.stalePins); n > 0 {
+		s.t.Errorf("faultline: %s %s not run; edit the file to match the setup, record a new pin, or remove the file\n\t%s",
+			human.Plural(n, "stale pin"), describe.WasOrWere(n), strings.Join(s.stalePins, "\n\t"))
+	}
+}

@@ -1,0 +1,174 @@
+package sweep
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/nested"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/sweep/results"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// results appends the line of a run to the file that FAULTLINE_RESULTS names,
+// and tells Reproduce.
+func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
+	t.Helper()
+	noteReproduced(t, j.source)
+	if s.env.From != nil && s.summary.NewlyMet { // a campaign may kill this process and still count its seeds
+		s.saveCoverage(t)
+	}
+	if s.env.Results == "" {
+		return
+	}
+	line := results.Line{
+		Test: s.test.Name, Package: s.test.Package, Seed: env.FormatSeed(j.run.Seed), Guided: j.run.Guided(), Result: "pass",
+		TimeNs: int64(x.End.Time), Event: x.Begun,
+	}
+	if x.End.Hash != (kernel.Result{}).Hash { // it is not known of a run that was abandoned
+		line.Hash = hex.EncodeToString(x.End.Hash[:])
+	}
+	if f := x.Failure; f != nil {
+		line.Result, line.Kind, line.Check, line.Site, line.Message = "fail", f.Kind, f.Check, failure.Site(f), f.Message
+		line.TimeNs, line.Event = int64(f.Time), f.Event
+	}
+	data, err := json.Marshal(line)
+	if err != nil {
+		t.Errorf("faultline: %sRESULTS: %v", env.Prefix, err)
+		return
+	}
+	if err := results.Append(s.env.Results, append(data, '\n')); err != nil {
+		t.Error(notAppendable("RESULTS", err))
+	}
+}
+
+// leaveToStarter clears the files that are for the tests of the process that has started this one.
+func leaveToStarter(e *env.Settings) {
+	for _, path := range []*string{&e.Results, &e.Coverage} {
+		if nested.Excludes(*path, testbinary.Starter()) {
+			*path = ""
+		}
+	}
+}
+
+// appendable reports files that the environment names and that cannot be
+// appended to, before anything is run. It makes those that are not there, and their directories.
+func appendable(e *env.Settings) error {
+	for _, f := range []struct{ name, path string }{{"RESULTS", e.Results}, {"COVERAGE", e.Coverage}} {
+		if f.path == "" {
+			continue
+		}
+		err := os.MkdirAll(filepath.Dir(f.path), 0o777)
+		if err == nil {
+			err = results.Append(f.path, nil)
+		}
+		if err != nil {
+			return notAppendable(f.name, err)
+		}
+	}
+	return nil
+}
+
+func notAppendable(name string, err error) error {
+	return fmt.Errorf("faultline: %s%s: %w; name a file that can be appended to", env.Prefix, name, err)
+}
+
+// saveCoverage appends what the sweep has covered since the last call to the file that
+// FAULTLINE_COVERAGE names.
+func (s *Sweep) saveCoverage(t *testing.T) {
+	t.Helper()
+	cover := s.summary.Unsaved
+	s.summary.Unsaved, s.summary.NewlyMet = artifact.Coverage{}, false
+	if s.env.Coverage == "" || cover.Runs == 0 {
+		return
+	}
+	cover.Package, cover.Test = s.test.Package, s.test.Name
+	data, err := cover.Append(nil)
+	if err == nil {
+		err = results.Append(s.env.Coverage, data)
+	}
+	if err != nil {
+		t.Error(notAppendable("COVERAGE", err))
+	}
+}
+
+// mergeCoverage judges what several processes have covered of this test, and
+// runs nothing.
+func (s *Sweep) mergeCoverage(t *testing.T) {
+	t.Helper()
+	sum := artifact.Coverage{Package: s.test.Package, Test: s.test.Name}
+	files := coverageFiles(s.env.CoverageMerge)
+	for _, name := range files {
+		if err := addCoverage(&sum, name); err != nil {
+			t.Fatalf("faultline: %sCOVERAGE_MERGE: %v", env.Prefix, err)
+		}
+	}
+	if sum.Runs == 0 {
+		t.Skipf("faultline: %sCOVERAGE_MERGE: none of %s has a sweep of this test", env.Prefix, human.Plural(len(files), "file"))
+	}
+	lines := append([]string{human.Plural(int(sum.Runs), "run") + " in " + human.Plural(len(files), "file")}, report.DescribeCoverage(sum)...)
+	t.Log("faultline: " + strings.Join(lines, "\n\t"))
+	if s.opt.RequireSometimes {
+		for _, text := range report.Shortfalls(sum) {
+			t.Error(text)
+		}
+	}
+}
+
+// coverageFiles are the files of a list, each once: what is in one does not
+// count twice.
+func coverageFiles(list string) []string {
+	var names []string
+	var infos []os.FileInfo
+	for name := range strings.SplitSeq(list, ",") {
+		if name = strings.TrimSpace(name); name == "" {
+			continue
+		}
+		if info, err := os.Stat(name); err == nil {
+			if slices.ContainsFunc(infos, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {
+				continue
+			}
+			infos = append(infos, info)
+		}
+		names = append(names, name)
+	}
+	return names
+}
+
+// addCoverage adds the lines of a file that are of one test.
+func addCoverage(sum *artifact.Coverage, name string) error {
+	info, err := os.Stat(name)
+	if err != nil {
+		return err
+	}
+	if !info.Mode().IsRegular() {
+		return fmt.Errorf("%s is not a regular file; name files that %sCOVERAGE has named", name, env.Prefix)
+	}
+	f, err := os.Open(name)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = f.Close() }()
+	list, err := artifact.ReadCoverage(f, name)
+	if err != nil {
+		return err
+	}
+	for _, o := range list {
+		if o.Package == sum.Package && o.Test == sum.Test {
+			sum.Merge(o)
+		}
+	}
+	return nil
+}

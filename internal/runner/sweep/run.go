@@ -1,0 +1,228 @@
+package sweep
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"testing/cryptotest"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// recipe returns how to run a job.
+func (s *Sweep) recipe(j job) run.Config {
+	level := kernel.LevelHash
+	if s.env.FullTrace {
+		level = kernel.LevelFull
+	}
+	display := logs.Hidden
+	if s.env.LiveLogs {
+		display = logs.Labeled
+	}
+	return run.Config{Seed: j.run.Seed, Branches: j.run.Branches, Level: level, Display: display, Replay: j.replay, Contents: s.env.FullTrace}
+}
+
+// try makes one run, and with again a second one to see whether it is the same.
+func (s *Sweep) try(t *testing.T, r run.Config, again bool) *run.Result {
+	t.Helper()
+	failedBefore := s.t.Failed()
+	x := s.execute(t, r)
+	if x.Failure == nil && x.SetupErr == nil && s.t.Failed() && !failedBefore {
+		s.failureMasked = true
+		x.Failure = &kernel.Failure{Kind: failure.KindError, Check: failure.KindError, Time: x.End.Time, Event: x.End.Events,
+			Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test"}
+		if slices.Contains(s.test.Flags, "-race") {
+			x.Failure.Message += "\na data race outside of ordinary programs has the same effect"
+		}
+	}
+	if x.Failure == nil && x.SetupErr == nil && again {
+		r.Silent = true
+		switch again := s.execute(t, r); {
+		case isRace(again.Failure):
+			return again
+		case again.System == nil || again.End.Hash != x.End.Hash:
+			s.undetermined(t, r, x)
+		}
+	}
+	return x
+}
+
+// isRace reports whether a failure is a data race. The race detector forgets some accesses, so it can
+// miss a race in one run of a seed and find it in the next. That is no lack of determinism.
+func isRace(f *kernel.Failure) bool { return f != nil && f.Kind == simgo.KindRace }
+
+// seedCrypto seeds crypto/rand for one run.
+func (s *Sweep) seedCrypto(t *testing.T, seed uint64) {
+	if s.opt.NoCryptoSeed {
+		return
+	}
+	t.Helper()
+	defer func() {
+		if v := recover(); v != nil {
+			t.Fatalf("faultline: crypto/rand cannot be seeded (%v); do not call t.Parallel in this test or above it, or set Options.NoCryptoSeed", v)
+		}
+	}()
+	cryptotest.SetGlobalRandom(t, seed)
+}
+
+// execute makes one run, with crypto/rand seeded for it.
+func (s *Sweep) execute(t *testing.T, r run.Config) *run.Result {
+	t.Helper()
+	s.seedCrypto(t, r.Seed)
+	return s.opt.Execute(r, s.deadline)
+}
+
+// pass reports a run that passed.
+func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
+	t.Helper()
+	s.summary.Add(j.pinned, true, report.TotalsOf(x))
+	s.summary.Unchecked, s.summary.Unused = !x.System.Checked, x.System.Unused
+	if j.replay != nil {
+		t.Log("faultline: " + replayed(j.replay, x))
+	}
+	if e := j.expect; e != nil {
+		t.Logf("faultline: passes now; it was recorded with: %s %q at %v, event %d", e.Kind, e.Check, e.Time, e.Event)
+	}
+	if s.env.FullTrace {
+		s.save(j, x, nil, nil).LogPass(t)
+	}
+	s.results(t, j, x)
+}
+
+// fail records a failing run by running it again, shrinks it, and reports it.
+func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
+	t.Helper()
+	full := s.record(t, r, x)
+	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
+		t.Log("faultline: " + replayed(j.replay, full))
+	}
+	s.summary.Add(j.pinned, false, report.TotalsOf(full))
+	if j.resume != nil {
+		s.resumeShrink(t, j, r, full, x.Failure)
+		return
+	}
+	left := s.save(j, full, x.Failure, nil) // before shrinking, which can take long
+	var small *shrinker.Result
+	var note string
+	if first := s.summary.Found(x.Failure, j.name); first != "" {
+		note = "it is the same failure as that of " + first
+	} else if note = s.shrunkBefore(j, x.Failure); note == "" && s.canShrink(full, x.Failure) {
+		memory := shrinker.NewCache(failure.Signature(x.Failure))
+		defer memory.KeepIn(left.Dir)()
+		small, note = s.shrinkFailure(t, r, full, x.Failure, shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: announce(t, x.Failure)})
+	}
+	if small != nil {
+		small.Cache = nil // a search that is resumed begins with the shrunk schedule
+		left = s.save(j, full, x.Failure, small).OrPrevious(left)
+	}
+	described := s.describe(j, x.Failure)
+	if small == nil && left.Dir != "" && !s.scheduleReplays(t, r, full, x.Failure) { // the shrinker checks its own result
+		described.PinFile, described.NoReplay = "", true
+	}
+	t.Error(s.reporter.FailureText(described, full, x.Failure, left, small, note))
+	s.results(t, j, x)
+}
+
+// scheduleReplays reports whether the schedule of a recorded run fails in the same way. It does not try failures
+// that a replay need not show, such as data races and hangs.
+func (s *Sweep) scheduleReplays(t *testing.T, r run.Config, full *run.Result, f *kernel.Failure) bool {
+	t.Helper()
+	if s.leakedGoroutine || isRace(f) || !shrinker.Shrinkable(full, f) {
+		return true
+	}
+	r.Replay, r.Silent = full.System.Schedule(), true
+	again := s.execute(t, r)
+	s.leakedGoroutine = again.System == nil
+	return again.Failure != nil && failure.Signature(again.Failure) == failure.Signature(f)
+}
+
+// record runs a failing seed again with a full trace. A run that hangs is recorded up to the event
+// that hangs. If the second run differs, the failure becomes one of determinism.
+func (s *Sweep) record(t *testing.T, r run.Config, x *run.Result) *run.Result {
+	t.Helper()
+	hung := x.TimeoutReason != ""
+	s.leakedGoroutine = s.leakedGoroutine || hung
+	if hung && x.Begun <= 1 && !x.InFinalCheck {
+		return x // it hangs before there is anything to record
+	}
+	r.Level, r.Measure, r.Contents, r.Silent = kernel.LevelFull, true, true, true
+	switch {
+	case x.InFinalCheck, isRace(x.Failure):
+		r.Limit = x.Begun
+	case hung:
+		r.Limit = x.Begun - 1
+	case x.Failure.Kind == failure.KindLimit:
+		r.Limit = min(x.Begun, limitTrace) // the beginning shows what multiplies
+	}
+	full := s.execute(t, r)
+	switch {
+	case full.TimeoutReason != "" || x.Failure.Kind == failure.KindDeterminism || x.Failure.Kind == failure.KindLimit:
+	case hung:
+		x.Failure.Time = full.End.Time
+		if n := full.Next; n.Known && !x.InFinalCheck {
+			x.Failure.Time, x.Failure.Node, full.End.Time = n.At, n.Node, n.At
+			if n.Proc != "" {
+				event := fmt.Sprintf("event %d ", x.Begun)
+				x.Failure.Message = strings.Replace(x.Failure.Message, event, event+fmt.Sprintf("in the proc %q ", n.Proc), 1)
+			}
+		}
+	case isRace(full.Failure):
+		x.Failure = full.Failure
+	case isRace(x.Failure) && full.Failure == nil, x.Failure.Kind == failure.KindError && full.End.Hash == x.End.Hash:
+		full.Failure = x.Failure
+	case full.End.Hash != x.End.Hash && sameButForText(x, full):
+		x.Failure.Message += "\n(two runs of this seed differ in this text only: it holds an address, or something else that is not simulated)"
+	case full.End.Hash != x.End.Hash:
+		s.undetermined(t, r, x)
+	}
+	return full
+}
+
+// limitTrace is how many events are recorded of a run that needed too many.
+const limitTrace = 100_000
+
+// sameButForText reports whether two runs ended with the same failure at the
+// same event, so that only its text can differ.
+func sameButForText(a, b *run.Result) bool {
+	f, g := a.Failure, b.Failure
+	return f != nil && g != nil && f.Message != g.Message && f.Kind == g.Kind && f.Check == g.Check && f.Event == g.Event &&
+		failure.Site(f) == failure.Site(g) && a.System.Sim.RecordCount() == b.System.Sim.RecordCount()
+}
+
+// missed returns the entries of a schedule that did not apply when it was replayed.
+func missed(s *fault.Schedule, x *run.Result) []string {
+	var missed []string
+	for i, f := range x.System.Injector.Faults() {
+		if was := s.Faults[i].Outcome; was == fault.Fired && f.Outcome != fault.Fired {
+			missed = append(missed, "fault "+f.ID)
+		}
+	}
+	for _, c := range x.System.Sim.UnmetChoices() {
+		if _, mark := choice.IsMinimal(c); mark || choice.IsShared(c) {
+			continue // no entry of its own
+		}
+		missed = append(missed, fmt.Sprintf("choice %s number %d", c.Point, c.N))
+	}
+	return missed
+}
+
+// replayed says how many entries of a schedule applied when it was replayed.
+func replayed(s *fault.Schedule, x *run.Result) string {
+	missed, total := missed(s, x), describe.Count(s).Total()
+	text := fmt.Sprintf("replayed %d of %d entries", total-len(missed), total)
+	if len(missed) == 0 {
+		return text
+	}
+	return fmt.Sprintf("%s; %d did not apply: %s", text, len(missed), human.List(missed, 10))
+}

@@ -1,0 +1,285 @@
+// Package sweep runs the seeds and pinned failures of one test. It plans the runs, shares them among
+// worker processes, checks that they are deterministic, and shrinks and reports those that fail. It
+// knows the system under test only as a [run.Executor].
+package sweep
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Sweep is one call of Run: all seeds and pinned failures of a test.
+type Sweep struct {
+	t               *testing.T
+	test            gotest.Test
+	function        *pins.Function // that the test is of; nil if its end cannot be seen
+	opt             Options
+	reporter        report.Reporter
+	env             *env.Settings
+	jobs            jobs
+	deadline        time.Time // when runs must be given up; zero without a deadline
+	start           time.Time // when the first job began
+	seedsStart      time.Time // when the first job that is no pin began
+	byDefault       bool      // nobody has said how many seeds to run
+	budget          *budget   // nil unless the test is an ordinary test
+	bound           int       // the preemptions that its systematic search must complete; -1 for none
+	stopped         bool      // the watchdog has ended its seeds
+	defaultFailed   bool      // the default schedule has failed before the sweep
+	enumerated      int       // runs of the systematic search
+	processors      int       // that the process had before the sweep
+	workers         *workers  // nil until they pay off
+	lead            *leadRun  // the first seed, once it has passed
+	summary         report.Summary
+	pinSearchTime   time.Duration // real time spent near pins
+	unavailable     error         // why the system cannot run on this machine
+	stalePins       []string      // pins that do not fit the setup any more, and why
+	late            bool          // it has ended for lack of time before the deadline
+	leakedGoroutine bool          // a goroutine of a hanging run is still there
+	failureMasked   bool          // the code under test has marked the test as failed
+}
+
+// Options says which seeds a sweep runs, and how. Fields without a comment are those of
+// faultline.Options, after defaults and environment variables were applied.
+type Options struct {
+	Execute run.Executor
+	// ContinueWithPrograms continues the test in a binary that can run ordinary Go programs, if the
+	// system of that seed has any. It returns only in a binary that can run the system.
+	ContinueWithPrograms func(seed uint64)
+	// Skip skips the test, or fails it, because its system cannot run on this machine.
+	Skip func(why string)
+
+	Ordinary *Ordinary // nil unless the system is an ordinary test
+
+	Seeds            int // 0 means the default, which depends on the cost of a seed
+	InProcessSeeds   int // how many seeds must run in the test's own process
+	BaseSeed         uint64
+	KeepGoing        bool
+	RequireSometimes bool
+	NoCryptoSeed     bool
+	Unrestricted     bool
+	Duration         time.Duration
+	Quiet            time.Duration // when the quiet phase begins; 0 means never
+	ShrinkBudget     time.Duration
+	Artifacts        string
+
+	Version  string             // version of faultline
+	Settings []artifact.Setting // options that affect a run, for reports
+}
+
+// Ordinary has the options of an ordinary test, which has a budget of work and a systematic search.
+type Ordinary struct {
+	Preemptions int // the bound that the search must complete; 0 for none
+}
+
+// DefaultSeeds is the largest number of seeds that a sweep runs by default.
+const DefaultSeeds = 200
+
+const (
+	defaultLeast = 20               // seeds that run by default, however long they take
+	defaultWork  = 10 * time.Second // estimated CPU time after which no more of them begin
+	shortSeeds   = 5
+)
+
+// New plans the sweep of a test. The error says what is wrong with the settings or the pins.
+func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
+	t.Helper()
+	leaveToStarter(set)
+	s := &Sweep{t: t, test: gotest.Find(t.Name()), function: pins.FunctionOf(t), opt: opt, env: set, deadline: abandonTime(t), processors: runtime.GOMAXPROCS(0)}
+	switch {
+	case opt.Seeds > 0:
+	case testing.Short():
+		s.opt.Seeds = shortSeeds
+	default:
+		s.opt.Seeds, s.byDefault = DefaultSeeds, true
+	}
+	if opt.Ordinary != nil {
+		if s.bound = cmp.Or(opt.Ordinary.Preemptions, -1); set.Preemptions != nil {
+			s.bound = *set.Preemptions
+		}
+		if s.budget = s.newBudget(); s.byDefault {
+			s.opt.Seeds = int(min(s.budget.total/leastRunWork+1, env.MaxSeeds))
+		}
+	}
+	s.reporter = report.Reporter{Test: s.test, Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()), Version: opt.Version, Options: opt.Settings, Env: set.Used}
+	for _, w := range set.Warnings {
+		t.Logf("faultline: warning: %s", w)
+	}
+	if len(set.Used) > 0 {
+		t.Logf("faultline: settings from the environment: %s", strings.Join(set.Used, " "))
+	}
+	if err := appendable(set); err != nil {
+		return nil, err
+	}
+	if err := report.Writable(opt.Artifacts); err != nil {
+		return nil, err
+	}
+	var err error
+	if s.jobs, err = s.plan(); err != nil {
+		return nil, err
+	}
+	if s.jobs.seeds > 0 && !firstCall(t, s.jobs.at(len(s.jobs.first)).run.Seed) {
+		return nil, errors.New("faultline: Run was called twice in one test; give each call a t.Run of its own, so that it has its own seeds and artifacts")
+	}
+	return s, s.checkDurationFits()
+}
+
+// calls has the calls of Run in tests that have not ended.
+var calls sync.Map
+
+// firstCall reports whether no other call of Run in this test began with this seed.
+func firstCall(t *testing.T, seed uint64) bool {
+	type call struct {
+		t    *testing.T
+		seed uint64
+	}
+	_, again := calls.LoadOrStore(call{t, seed}, true)
+	t.Cleanup(func() { calls.Delete(call{t, seed}) })
+	return !again
+}
+
+// Run runs the jobs, by default up to the first that fails, and logs a summary. In a worker
+// process it runs the seeds that the test's process sends.
+func (s *Sweep) Run() {
+	s.t.Helper()
+	if s.budget != nil { // a program cannot notice it, and short runs are faster when no other thread wakes up
+		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
+	}
+	if env.WorkerOf != "" {
+		if env.WorkerOf == s.t.Name() { // else the worker is on its way to another test
+			s.serve()
+		}
+		return
+	}
+	if s.env.CoverageMerge != "" {
+		s.mergeCoverage(s.t)
+		return
+	}
+	if debugging.Requested != nil {
+		s.debug(*debugging.Requested)
+		return
+	}
+	s.continueWithPrograms()
+	defer run.RelaxGC()()
+	defer func() { s.workers.close() }()
+	s.start = time.Now()
+	s.runJobs()
+	s.skipIf(s.unavailable)
+	if !s.t.Failed() {
+		s.checkWorkerHash()
+	}
+	s.workers.close()
+	s.workers.reportLost(s.t)
+	s.repeatDefault()
+	s.logSeedCount()
+	s.noteSchedules()
+	s.summary.More = s.howToRunMore()
+	s.reportStalePins()
+	s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
+	s.saveCoverage(s.t)
+}
+
+// Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
+func (s *Sweep) Charge(x *run.Result) {
+	s.budget.searched += x.Work()
+	s.budget.heavy = s.byDefault && x.Work() >= s.budget.total
+	s.defaultFailed = x.Failure != nil
+}
+
+// Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
+func (s *Sweep) Schedules() *suite.Schedules { return s.summary.Schedules }
+
+// Remarks returns what the summary says about the programs.
+func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
+
+// noteSchedules completes the claim of an ordinary test, or takes it back if the test has failed.
+func (s *Sweep) noteSchedules() {
+	if s.budget == nil {
+		return
+	}
+	covered := cmp.Or(s.summary.Schedules, &suite.Schedules{})
+	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
+	if s.summary.Schedules = covered; s.t.Failed() || covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds()) {
+		s.summary.Schedules = nil
+	}
+}
+
+// ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.
+// Package testing would fail the test too, but without the stacks. It ignores other failures.
+func (s *Sweep) ReportRace(f *kernel.Failure) {
+	s.t.Helper()
+	if isRace(f) && s.summary.Failed == 0 {
+		s.t.Errorf("faultline: %s\n%s", failure.OneLine(f), f.Stack)
+	}
+}
+
+// continueWithPrograms returns only in a binary that can run the system of the first job.
+func (s *Sweep) continueWithPrograms() {
+	if s.jobs.len() > 0 {
+		s.opt.ContinueWithPrograms(s.jobs.at(0).run.Seed)
+	}
+}
+
+// skipIf skips the test if a setup error says that its system cannot run on this machine.
+func (s *Sweep) skipIf(setupErr error) {
+	if skip, ok := errors.AsType[*run.SkipError](setupErr); ok {
+		s.opt.Skip(skip.Why)
+	}
+}
+
+// Find returns the first seed that fails a check. It fails the test if there is none.
+func (s *Sweep) Find(check string) uint64 {
+	s.t.Helper()
+	s.continueWithPrograms()
+	defer run.RelaxGC()()
+	seen := map[string]bool{}
+	var others strings.Builder // the first failure of each other check
+	for i := range s.jobs.len() {
+		if s.outOfTime() {
+			s.t.Fatal(s.deadlineMessage(i))
+		}
+		j := s.jobs.at(i)
+		began := time.Now()
+		x := s.try(s.t, s.recipe(j), false)
+		s.summary.Longest = max(s.summary.Longest, time.Since(began))
+		f := x.Failure
+		switch {
+		case x.SetupErr != nil:
+			s.skipIf(x.SetupErr)
+			s.t.Fatal(x.SetupErr)
+		case f == nil:
+			continue
+		case f.Check == check:
+			s.t.Logf("faultline: %q fails at number %d of %s: %s\n\treplay: %s", check, i+1, human.Plural(s.jobs.len(), "seed"), f.Message, s.replayCommand(j))
+			return j.run.Seed
+		case isRace(f) && !seen[f.Check]:
+			s.ReportRace(f)
+			fallthrough
+		case !seen[f.Check]:
+			seen[f.Check] = true
+			fmt.Fprintf(&others, "\n\t%q fails: %s\n\t\treplay: %s", f.Check, f.Message, s.replayCommand(j))
+		}
+		if x.TimeoutReason != "" { // its goroutine is still there
+			s.t.Fatalf("faultline: %q has not failed before a run hung:%s", check, &others)
+		}
+	}
+	s.t.Fatalf("faultline: %q fails in none of %s%s", check, human.Plural(s.jobs.len(), "seed"), &others)
+	return 0
+}
