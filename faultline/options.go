@@ -36,6 +36,10 @@ type Options struct {
 	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
 	// possible. 0 means as many as the budget of work allows. [Run] rejects it.
 	Preemptions int
+	// MaxDelay limits how long a goroutine that could run is held up, at a time. 0 means 16 ms. Negative means
+	// never, so that no timer overtakes a goroutine. With a longer limit, goroutines are also held up until a
+	// pending timer within that limit has fired.
+	MaxDelay time.Duration
 	// BaseSeed determines the list of seeds. 0 derives it from the test's name.
 	BaseSeed uint64
 	// KeepGoing continues with the remaining seeds after a failure. Later calls of t.Error
@@ -111,6 +115,7 @@ func (o Options) overriddenBy(set *env.Settings) Options {
 	o.Timeout = cmp.Or(set.Timeout, o.Timeout)
 	o.ShrinkBudget = cmp.Or(set.Shrink, o.ShrinkBudget)
 	o.Seeds = cmp.Or(set.Seeds, o.Seeds)
+	o.MaxDelay = cmp.Or(set.MaxDelay, o.MaxDelay)
 	o.BaseSeed = cmp.Or(set.BaseSeed, o.BaseSeed)
 	if set.KeepGoing != nil {
 		o.KeepGoing = *set.KeepGoing
@@ -163,11 +168,15 @@ func (o Options) quiet() time.Duration {
 
 // settings returns the options that affect a run, as text.
 func (o Options) settings() []artifact.Setting {
-	return []artifact.Setting{
+	settings := []artifact.Setting{
 		{Name: "Duration", Value: o.Duration.String()},
 		{Name: "QuietFor", Value: o.QuietFor.String()},
 		{Name: "Unrestricted", Value: strconv.FormatBool(o.Unrestricted)},
 		{Name: "NoCryptoSeed", Value: strconv.FormatBool(o.NoCryptoSeed)},
 		{Name: "MaxEvents", Value: strconv.FormatUint(o.MaxEvents, 10)},
 	}
+	if o.MaxDelay != 0 {
+		settings = append(settings, artifact.Setting{Name: "MaxDelay", Value: max(o.MaxDelay, 0).String()})
+	}
+	return settings
 }

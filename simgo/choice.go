@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"math/bits"
 	"path"
 	"slices"
 	"strings"
@@ -40,8 +41,8 @@ func placeIn(number uint64) uint64 {
 	return number >> placeShift
 }
 
-// MaxChoice returns the largest value that a choice of a program's scheduler can have.
-// ok is false for the points of other modules.
+// MaxChoice returns the largest value that a choice of a program's scheduler can have. A stall has a
+// larger value only after [Runtime.LimitStalls] has allowed it. ok is false for the points of other modules.
 func MaxChoice(point string) (most int64, ok bool) {
 	rest, ours := strings.CutPrefix(point, "go/")
 	node, kind, whole := strings.Cut(rest, "/")
@@ -70,6 +71,9 @@ func givenChoices(list []kernel.Choice) (given []choice, stalls map[string][]sta
 		}
 		most, ok := MaxChoice(c.Point)
 		kind := uint16(slices.Index(choiceNames[:], path.Base(c.Point)))
+		if IsStall(c) {
+			most = math.MaxInt32
+		}
 		switch {
 		case !ok:
 			return nil, nil, fmt.Errorf("simgo: the schedule has a choice at %q; programs choose at go/<node>/select, stall, pick and switch", c.Point)
@@ -101,7 +105,27 @@ func IsSwitch(c kernel.Choice) bool {
 
 // StallTime returns how long a stall takes.
 func StallTime(c kernel.Choice) time.Duration {
-	return time.Microsecond << min(max(c.Value, 0), longestStall)
+	if c.Value > longestStall {
+		return time.Duration(min(max(c.Value, shortestAimed), math.MaxInt32)) * time.Millisecond
+	}
+	return time.Microsecond << max(c.Value, 0)
+}
+
+// LimitStalls sets how long a goroutine that could run is held up at most, at a time. 0 keeps the default
+// of 16 ms, and a negative limit allows no stalls. With a limit above the default, some stalls end just
+// after a pending timer. The limit also shortens the stalls of a replay. Call it before [Runtime.Run].
+func (r *Runtime) LimitStalls(limit time.Duration) {
+	switch o := &r.options; {
+	case limit == 0:
+		o.stallLimit = 0
+	case limit < 2*time.Microsecond:
+		o.stallLimit = -1
+	case limit < shortestAimed*time.Millisecond:
+		o.stallLimit = int32(bits.Len64(uint64(limit/time.Microsecond)) - 1)
+	default:
+		o.stallLimit = int32(min(limit/time.Millisecond, math.MaxInt32))
+	}
+	r.options.drawSearch(r.options.seed)
 }
 
 // nodeOf returns the name of the node whose program makes a choice.

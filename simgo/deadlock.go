@@ -177,7 +177,7 @@ func (w *waitGraph) describeDeadlock(stuck []*Goroutine) string {
 	shown := distinct(stuck)
 	stacks := slices.Clone(shown)
 	for _, g := range shown {
-		fmt.Fprintf(&b, "\n%s has waited for lock %d since %v; ", g.who(), g.Lock, g.Since)
+		fmt.Fprintf(&b, "\n%s has waited for lock %d since %v; ", g.who(), g.Lock, g.since())
 		holders := w.holds[g.Lock]
 		if len(holders) == 0 {
 			b.WriteString("the goroutine that has locked it is gone")
@@ -195,6 +195,7 @@ func (w *waitGraph) describeDeadlock(stuck []*Goroutine) string {
 			}
 		}
 	}
+	b.WriteString(explainStoppedClock(stacks))
 	writeStacks(&b, len(stuck)-len(shown), stacks)
 	return b.String()
 }

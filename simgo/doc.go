@@ -56,6 +56,9 @@
 // reading of the code under test counts about what it costs on a real machine, and the goroutine
 // sleeps when that adds up to a millisecond. After 256 such sleeps in a row they grow longer.
 //
+// A bubble of [testing/synctest] has a clock and timers of its own, as in Go. Its goroutines take turns
+// with all others.
+//
 // A process that waits for less than a microsecond 100 times in a row is spinning. Its
 // further waits take 50 microseconds each, until it asks for a longer one.
 //
@@ -66,7 +69,8 @@
 //   - go/<node>/switch: a goroutine is preempted before or after a synchronizing operation, or after
 //     a go statement, and no virtual time passes. v identifies the goroutine that runs instead. If that
 //     goroutine is stalled, its stall ends.
-//   - go/<node>/stall: a goroutine stands still at such a point for 2^v microseconds. This is how requests
+//   - go/<node>/stall: a goroutine stands still at such a point for 2^v microseconds, or for v milliseconds
+//     if v is above 14; see [Runtime.LimitStalls]. This is how requests
 //     overlap although code takes no time. At an atomic value, a stall is most likely between a read and a
 //     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -158,6 +159,14 @@ func (g *Goroutine) who() string {
 	return fmt.Sprintf("the goroutine of %s started at %s", g.Node.Name(), g.Started)
 }
 
+// since says when the goroutine began to wait, by the clock that it sees.
+func (g *Goroutine) since() string {
+	if g.info.bubble.id != 0 {
+		return onBubbleClock(time.Duration(g.info.bubble.since))
+	}
+	return g.Since.String()
+}
+
 // blocked returns where the goroutine waits.
 func (g *Goroutine) blocked() string {
 	if g.at != "" {
@@ -175,6 +184,12 @@ func (g *Goroutine) waitsIn() string {
 		}
 	}
 	return ""
+}
+
+// waitsForTest reports whether the goroutine waits for a subtest or for a synctest bubble.
+func (g *Goroutine) waitsForTest() bool {
+	in := g.waitsIn()
+	return g.info.bubble.root || strings.HasPrefix(in, "testing.") || strings.HasPrefix(in, "testing/synctest.testing")
 }
 
 // waitsForLock reports whether the goroutine waits for a Mutex or an RWMutex.

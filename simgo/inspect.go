@@ -280,11 +280,12 @@ func (r *Runtime) TestsWait(since kernel.Time) bool {
 func describeWaits(headline string, list []*Goroutine) string {
 	var b strings.Builder
 	b.WriteString(headline)
-	list = slices.DeleteFunc(list, func(g *Goroutine) bool { return strings.HasPrefix(g.waitsIn(), "testing.") }) // for a subtest
+	list = slices.DeleteFunc(list, (*Goroutine).waitsForTest)
 	shown := distinct(list)
 	for _, g := range shown {
-		fmt.Fprintf(&b, "\n%s has waited at %s since %v (%s)", g.who(), g.blocked(), g.Since, g.Reason)
+		fmt.Fprintf(&b, "\n%s has waited at %s since %v (%s)", g.who(), g.blocked(), g.since(), g.Reason)
 	}
+	b.WriteString(explainStoppedClock(list))
 	writeStacks(&b, len(list)-len(shown), shown)
 	return b.String()
 }

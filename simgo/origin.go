@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"runtime"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -28,6 +29,14 @@ type Origin struct {
 	Other int `json:"other,omitempty"`
 	// Before is the go statement of that goroutine.
 	Before string `json:"before,omitempty"`
+	// InBubble says that the goroutine is in a bubble of testing/synctest. A stall there only changes
+	// the order of goroutines, because the bubble's clock stands still meanwhile.
+	InBubble bool `json:"inBubble,omitempty"`
+	// BubbleTime is how far the clock of that bubble had advanced.
+	BubbleTime time.Duration `json:"bubbleTime,omitempty"`
+	// BetweenTimers says that the goroutine is the caller of synctest.Test, which fires the bubble's
+	// timers, and that the next of them was due.
+	BetweenTimers bool `json:"betweenTimers,omitempty"`
 }
 
 // Origin returns where in a program a choice was made. ok is true only for choices of programs, in
@@ -38,10 +47,19 @@ func (r *Runtime) Origin(c kernel.Choice) (o Origin, ok bool) {
 }
 
 func (d *choice) origin() Origin {
-	if d.kind == choosePick {
-		return Origin{Goroutine: int(d.nextOrdinal), Started: starter(d.next), Other: int(d.ordinal), Before: starter(d.started)}
+	o := Origin{
+		Goroutine:  int(d.ordinal),
+		Started:    starter(d.started),
+		Other:      int(d.nextOrdinal),
+		Before:     starter(d.next),
+		InBubble:   d.inBubble,
+		BubbleTime: time.Duration(d.bubbleTime),
 	}
-	o := Origin{Goroutine: int(d.ordinal), Started: starter(d.started), Other: int(d.nextOrdinal), Before: starter(d.next), After: d.visit&1 != 0}
+	if d.kind == choosePick {
+		o.Goroutine, o.Started, o.Other, o.Before = o.Other, o.Before, o.Goroutine, o.Started
+		return o
+	}
+	o.After, o.BetweenTimers = d.visit&1 != 0, d.betweenTimers
 	frames := runtime.CallersFrames(d.pcs[:])
 	for more := true; more; {
 		var f runtime.Frame
@@ -73,10 +91,15 @@ func Describe(c kernel.Choice, o Origin) string {
 	who, other = who+startedAt(o.Started), other+startedAt(o.Before)
 	at := ""
 	switch {
+	case o.BetweenTimers:
+		at = " before it fires the next timer that is due"
 	case o.At != "" && o.After:
 		at = " after " + o.At
 	case o.At != "":
 		at = " at " + o.At
+	}
+	if o.InBubble {
+		at += " (" + onBubbleClock(o.BubbleTime) + ")"
 	}
 	switch kind {
 	case choiceNames[chooseStall]:
@@ -86,7 +109,7 @@ func Describe(c kernel.Choice, o Origin) string {
 	case choiceNames[chooseSelect]:
 		return fmt.Sprintf("%s takes ready case %d of its select%s", who, c.Value+1, at)
 	case choiceNames[choosePick]:
-		return fmt.Sprintf("%s runs before %s", who, other)
+		return fmt.Sprintf("%s runs before %s%s", who, other, at)
 	}
 	return ""
 }

@@ -141,7 +141,12 @@ func (r *Runtime) panicked(v any) {
 	if r.FailStop != nil && r.FailStop(p.node, message) {
 		r.exited(2)
 	}
-	p.failed(kernel.KindPanic, message)
+	if e, ok := v.(bubbleDeadlock); ok {
+		p.Enter()
+		r.sim.Fail(kernel.Failure{Kind: KindDeadlock, Check: KindDeadlock, Message: r.describeBubble(e), Node: p.node.Name()})
+		select {}
+	}
+	p.failed(kernel.KindPanic, message+BubbleNote())
 }
 
 // text returns what the runtime would print of the value of a panic.

@@ -7,12 +7,16 @@ import "github.com/hmdsefi/faultline/kernel"
 //
 // Half of the seeds keep the order of the run queue, with some exceptions, and let goroutines stall at
 // a random set of places. The other half use an algorithm that can preempt at every operation. Half of those
-// can also stall at every operation.
+// can also stall at every operation. If stalls are not allowed, all seeds use such an algorithm.
 func (o *runOptions) drawSearch(seed uint64) {
 	s := kernel.NewStream(seed, "go/policy")
 	o.odds = [choiceKinds]uint32{chooseSelect: 32768}
 	o.algorithm, o.visitStalls, o.after = inOrder, 0, false
-	switch family := s.Below(0, 4); family {
+	family := s.Below(0, 4)
+	if o.stallLimit < 0 {
+		family = 0
+	}
+	switch family {
 	case 2, 3:
 		o.odds[chooseStall] = [...]uint32{2000, 10000}[family-2]
 		o.odds[choosePick] = [...]uint32{0, 300, 3000, 20000}[s.Below(1, 4)]

@@ -82,6 +82,15 @@ var bodies = map[string]func(*testing.T){
 		case <-time.After(time.Minute):
 		}
 	},
+	"overdue": func(t *testing.T) { // only a stall of 200 ms lets the timer fire
+		timer := time.NewTimer(200 * time.Millisecond)
+		NewStock(1).Take()
+		select {
+		case <-timer.C:
+			t.Error("overdue")
+		default:
+		}
+	},
 	"spins": func(*testing.T) {
 		var done atomic.Bool
 		go done.Store(true)
@@ -171,6 +180,11 @@ func TestVerdicts(t *testing.T) {
 		{"timeout", "", `any number of preemptions pass, and \d+ random ones; only random schedules let timers overtake goroutines`},
 		{"alone", "FAULTLINE_BUDGET=4s", `its only schedule passes, and 400 random ones\n`},
 		{"timer", "", `goroutine \d \(time.AfterFunc\) stalls`},
+		{"timer", "FAULTLINE_MAX_DELAY=0", `\nPASS`},
+		{"timer", "FAULTLINE_MAX_DELAY=100us", `\nPASS`},
+		{"overdue", "", `\nPASS`},
+		{"overdue", "FAULTLINE_MAX_DELAY=150ms", `\nPASS`},
+		{"overdue", "FAULTLINE_MAX_DELAY=1s", `(?s)stalls for (18\d|19\d|20\d)ms.*FAULTLINE_MAX_DELAY=1s go test`},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
 		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},
 		{"differs", "FAULTLINE_CHECK_DETERMINISM=0", `not enumerated, because its runs do not repeat exactly`},

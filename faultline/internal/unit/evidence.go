@@ -46,8 +46,6 @@ func (u *Test) NotSimulated() string {
 		return first
 	case f.Kind == kernel.KindFatal:
 		return u.refusalIn(u.printed)
-	case f.Kind == kernel.KindPanic && strings.Contains(first, "from within a synctest bubble"):
-		return "it uses testing/synctest, which has a virtual clock of its own"
 	case f.Kind == kernel.KindPanic:
 		return u.refusalIn(first)
 	case f.Kind == simgo.KindDeadlock || f.Kind == failure.KindLimit:

@@ -49,6 +49,7 @@ type Test struct {
 	log     []entry
 	failed  []string // names of the tests that have failed
 	first   entry    // what the first of them logged last
+	bubble  string   // says when it failed, if that was in a synctest bubble
 	causes  []cause  // of their failures
 	printed string   // last, by the program
 	began   bool
@@ -117,7 +118,7 @@ func (u *Test) report(test string, event int, text string) {
 		if u.failed = append(u.failed, test); len(u.failed) > 1 {
 			return
 		}
-		if u.first = last; u.OnFail != nil {
+		if u.first, u.bubble = last, simgo.BubbleNote(); u.OnFail != nil {
 			u.OnFail(headline(u.first.text))
 		}
 	}
@@ -175,6 +176,9 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	log := u.Log(u.failed)
 	if log == f.Message {
 		log = ""
+	}
+	if f.Kind == failure.KindUser {
+		f.Message += u.bubble
 	}
 	if c := u.memoryCause(nil); c.collector+c.statistics != "" {
 		f.Message += "\n\nperhaps the test needs real memory: " + cmp.Or(c.collector, c.statistics)

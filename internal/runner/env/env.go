@@ -29,6 +29,7 @@ type Settings struct {
 
 	Budget      time.Duration // simulated work of an ordinary test
 	Preemptions *int          // bound that the systematic search must complete; nil leaves it to the options
+	MaxDelay    time.Duration // longest stall of a goroutine; 0 leaves it to the options, negative allows no stalls
 
 	Schedule string // path of a schedule to replay
 	Replay   string // path of an artifact directory to replay
@@ -143,6 +144,7 @@ func (e *Settings) variables() []variable {
 			e.Preemptions = &bound
 			return err
 		}},
+		{"MAX_DELAY", "0, or a positive duration such as 1s", into(&e.MaxDelay, parseDelay)},
 		{"PROGRAMS", "required or optional", func(v string) error {
 			if v != ProgramsRequired && v != ProgramsOptional { // ContinueSimulated reads it
 				return fmt.Errorf("unknown")
@@ -214,6 +216,15 @@ func parsePositive(v string) (time.Duration, error) {
 		err = fmt.Errorf("not positive")
 	}
 	return d, err
+}
+
+// parseDelay returns a negative duration for 0, because 0 means that a variable is not set.
+func parseDelay(v string) (time.Duration, error) {
+	d, err := time.ParseDuration(v)
+	if err == nil && d < 0 {
+		err = fmt.Errorf("negative")
+	}
+	return cmp.Or(d, -1), err
 }
 
 func parseBaseSeed(v string) (uint64, error) {

@@ -33,7 +33,7 @@ func (s *Sweep) replayCommand(j job) string {
 		return s.test.Command(s.searchSettings(j)...)
 	}
 	if j.source == "" || j.replay == nil {
-		return s.test.Command(env.Prefix + "SEED=" + j.run.String())
+		return s.test.Command(s.seedSettings(j)...)
 	}
 	from, err := filepath.Abs(j.source)
 	if err != nil {
@@ -43,6 +43,15 @@ func (s *Sweep) replayCommand(j job) string {
 		return s.test.Command(env.Prefix + "REPLAY=" + from)
 	}
 	return s.test.Command(env.Prefix + "SCHEDULE=" + from)
+}
+
+// seedSettings returns the variables that repeat the seed of a job. The limit on stalls changes what a seed means.
+func (s *Sweep) seedSettings(j job) []string {
+	settings := []string{env.Prefix + "SEED=" + j.run.String()}
+	if s.env.MaxDelay != 0 {
+		settings = append(settings, fmt.Sprintf("%sMAX_DELAY=%v", env.Prefix, max(s.env.MaxDelay, 0)))
+	}
+	return settings
 }
 
 // planSchedule makes the job that replays a schedule file. It skips the test if the schedule belongs

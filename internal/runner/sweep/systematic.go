@@ -202,7 +202,7 @@ func (e *systematic) incomplete(covered *suite.Schedules, err error) string {
 
 // searchSettings returns the variables that repeat the search up to the failing schedule of a job.
 func (s *Sweep) searchSettings(j job) []string {
-	settings := []string{env.Prefix + "SEED=" + j.run.String()}
+	settings := s.seedSettings(j)
 	if s.env.Preemptions != nil {
 		settings = append(settings, fmt.Sprintf("%sPREEMPTIONS=%d", env.Prefix, s.bound))
 	}

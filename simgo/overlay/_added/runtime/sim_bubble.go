@@ -52,6 +52,7 @@ type simBubble struct {
 	algorithm                      uint8
 	after, wakes, counts, explores bool
 	visitStalls, demotions         uint32
+	stallLimit                     int32
 
 	naps       uint64 // see sim_busy.go
 	goroutines int    // of all processes
@@ -70,6 +71,7 @@ const (
 	simSeedOfMaps     = 5
 	simSeedOfTimers   = 100
 	simSeedOfSwitches = 200
+	simSeedOfAims     = 300
 )
 
 // simStart makes the bubble that root is about to run deterministic, if root comes from
@@ -94,7 +96,7 @@ func simStart(bubble *synctestBubble, root *g) {
 // draw sets what choices and random numbers are drawn from.
 func (b *simBubble) draw(o *simRunOptions) {
 	b.seed = simMix(o.seed, simSeedOfChoices)
-	b.odds, b.replay, b.stacks = o.odds, o.replay, o.stacks
+	b.odds, b.replay, b.stacks, b.stallLimit = o.odds, o.replay, o.stacks, o.stallLimit
 	b.algorithm, b.visitStalls, b.counts, b.explores = o.algorithm, o.visitStalls, o.counts || o.replay, o.explores
 	b.after, b.wakes = (o.after || o.replay) && !o.explores, o.wakes
 }

@@ -95,7 +95,7 @@ func simYields(pc uintptr) {
 //go:linkname simReadsClock
 func simReadsClock(pc uintptr) {
 	if gp := simInProgram(); gp != nil && !simSiteAt(pc).trusted {
-		if p := gp.bubble.simProcess(gp.sim.process); p.ticks {
+		if p := gp.bubble.simProcess(gp.sim.process); p.ticks && gp.simGroup() == nil {
 			p.ahead++
 		}
 		simSpend(gp, simCostOfClock, simDidReadClock)

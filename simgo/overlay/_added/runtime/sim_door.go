@@ -57,6 +57,7 @@ var simgoDoor = &simTable{
 	nextTimer:    simNextTimer,
 	fireTimers:   simFireTimers,
 	setTestClock: simSetTestClock,
+	bubbleTime:   simGroupTime,
 
 	takeChoices:  func() []simChoice { return getg().bubble.sim.takeChoices() },
 	giveChoices:  func(list []simChoice) { getg().bubble.sim.giveChoices(list) },

@@ -40,6 +40,7 @@ type simGoroutine struct {
 	woken          bool                  // it comes from a wait of the program; only for those from init
 	frozen         bool                  // until the simulation has ended
 	inRuntime      bool                  // it waits for something of the runtime
+	member         simMember             // see sim_group.go
 	options        *simRunOptions        // of the bubble that it is about to run
 }
 
@@ -65,6 +66,7 @@ func simInherit(newg, parent *g) {
 		newg.sim.activity = parent.sim.activity // or a chain of goroutines would never let time pass
 		newg.sim.activity.stalls = 0
 		simJoin(newg)
+		newg.sim.member.join(parent)
 	}
 }
 

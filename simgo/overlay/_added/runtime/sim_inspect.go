@@ -73,6 +73,7 @@ func (i *simGoroutineInfo) describe(gp *g) {
 		delayed:     gp.sim.delayed,
 		leaked:      gp.sim.leaked,
 		activity:    gp.sim.activity,
+		bubble:      gp.sim.member.describe(),
 	}
 	if readgstatus(gp)&^_Gscan == _Gwaiting {
 		i.reason = simPlainReason(gp.waitreason).String()

@@ -137,11 +137,15 @@ func simChooseToStall(gp *g, at, before uint64, op simOperation, touches bool) {
 	if s.made == simMostStalls || !b.replay && s.declined.has(key) {
 		return
 	}
-	c := simChoice{value: b.choose(simStallOdds(gp, p, place, touches), key, simLongestStall+1)}
-	if c.value == 0 && b.replay && b.hasRoom() {
-		c = simFindPlaced(gp, p, place>>32, false)
+	var c simChoice
+	if !b.replay {
+		c.value = b.drawStallTime(p, simStallOdds(gp, p, place, touches), key)
+	} else if b.hasRoom() {
+		if c.value = b.slot(key).value; c.value == 0 {
+			c = simFindPlaced(gp, p, place>>32, false)
+		}
 	}
-	if c.value != 0 {
+	if c.value = b.limitStall(c.value); c.value != 0 {
 		s.places[s.made] = at
 		s.made++
 		made := b.record(gp, key, simChooseStall, c.value)
@@ -170,13 +174,13 @@ func (p *simProcess) stallsAt(place uint64) *uint8 {
 	return &p.stalled[place>>8%uint64(len(p.stalled))]
 }
 
-// simStallFor stalls a goroutine for 2^v microseconds.
+// simStallFor stalls a goroutine. v is the value of the choice.
 func simStallFor(gp *g, p *simProcess, place uint64, v uint32) {
 	if p.stalled != nil {
 		*p.stallsAt(place) = min(*p.stallsAt(place)+1, 200)
 	}
 	gp.sim.activity.stalls = min(gp.sim.activity.stalls+1, 200)
-	simDelay(gp, 1000<<v)
+	simDelay(gp, simStallTime(v))
 }
 
 // simDeclined has the stalls of one span that a goroutine did not make because the odds were lowered.

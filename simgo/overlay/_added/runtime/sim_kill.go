@@ -140,7 +140,7 @@ func simLeaveTurns(gp *g) bool {
 func simLeaveQueues(gp *g) bool {
 	switch gp.waitreason {
 	case waitReasonSynctestWait, waitReasonSynctestRun:
-		return false
+		// It waits for its group, which has no queue.
 	case waitReasonIOWait:
 		if !atomic.Casuintptr((*uintptr)(unsafe.Pointer(gp.sim.poller)), uintptr(unsafe.Pointer(gp)), pdNil) {
 			return false // it is being woken

@@ -45,8 +45,12 @@ func simSearch() {
 
 // simIsLeakRoot reports whether the search must take a goroutine for one that can run.
 func simIsLeakRoot(gp *g) bool {
-	return simLeakSearch != nil &&
-		(simLeakPass.finalizers || gp.bubble != simLeakSearch || gp.sim.process == 0 || gp.sim.inSimulator != 0 || gp.sim.inRuntime)
+	if simLeakSearch == nil {
+		return false
+	}
+	inProgram := gp.bubble == simLeakSearch && gp.sim.process != 0 && gp.sim.inSimulator == 0 && !gp.sim.inRuntime
+	reported := gp.sim.member.group != nil && gp.sim.member.group.abandoned // by a panic that the test has recovered
+	return simLeakPass.finalizers || !inProgram || reported
 }
 
 // simTinySize returns the size to allocate for a small object without pointers. Such objects share
@@ -182,6 +186,7 @@ type simChannel struct {
 	maker    uint32 // the process that made it
 	several  bool   // more than one goroutine has received from it
 	receiver uint64 // the first goroutine that did
+	group    uint64 // the ID of the group that made it; the garbage collector may not scan a channel
 }
 
 // simNoteReceiver is called when a goroutine is about to receive from a channel, which may be nil.

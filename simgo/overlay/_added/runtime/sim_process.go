@@ -31,6 +31,7 @@ type simProcess struct {
 	hiddenTimers []uintptr      // stopped timers, during a search for leaks
 	left         simMutexes     // that goroutines had locked when they ended, see simLeaveLocked
 	touched      simTouches
+	deadlines    []simDeadline // only if stalls are aimed, see sim_stall.go
 }
 
 // simProcess returns a process by its number, or nil.
@@ -84,6 +85,7 @@ func simLeave(gp *g) {
 		return
 	}
 	gp.bubble.sim.goroutines--
+	gp.sim.member.leave(gp)
 	before, after := gp.sim.before, gp.sim.after
 	if before != 0 {
 		before.ptr().sim.after = after

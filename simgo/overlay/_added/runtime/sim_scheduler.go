@@ -10,6 +10,7 @@ const simInTransit = guintptr(1)
 func simRunqput(pp *p, gp *g, next bool) bool {
 	if simOn(gp.bubble) {
 		simStayBusy(gp)
+		gp.sim.member.wake()
 		if !simMayRun(gp) {
 			return false
 		}
@@ -87,6 +88,9 @@ func simParkBegin(bubble *synctestBubble, gp *g, reason waitReason) bool {
 	if b.turn.ptr() != gp {
 		return false
 	}
+	if gp.sim.member.group != nil {
+		gp.sim.member.stop(gp, reason)
+	}
 	b.turn = simInTransit
 	return true
 }
@@ -103,6 +107,7 @@ func simUnlockThread(gp *g) {
 // simParkAbort gives the turn back to a goroutine that does not wait after all.
 func simParkAbort(bubble *synctestBubble, gp *g) {
 	bubble.sim.turn.set(gp)
+	gp.sim.member.wake()
 }
 
 // simParkEnd passes the turn on. It returns the goroutine that gets it, which the caller has to

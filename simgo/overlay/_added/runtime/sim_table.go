@@ -49,6 +49,9 @@ type simTable struct {
 	fireTimers   func(process uint32, monotonic int64)  // runs the timers that are due then
 	setTestClock func(now, wall int64)                  // of the goroutines of no process
 
+	// bubbleTime returns how far the clock of the caller's synctest bubble has advanced.
+	bubbleTime func() (elapsed int64, inBubble bool)
+
 	// Choices that were not the default.
 	takeChoices func() []simChoice // those made since the last call; valid until programs run again
 	giveChoices func([]simChoice)  // those to make in a replay
@@ -94,6 +97,7 @@ type simRunOptions struct {
 	wakes       bool   // a stalled goroutine can preempt
 	counts      bool   // visits are counted, which all of the above need; a replay counts them anyway
 	explores    bool   // a replay lists its alternatives
+	stallLimit  int32  // the value of the longest stall, also in a replay; 0 for the default, negative for no stalls
 
 	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
 	// not allocate or wait.
@@ -103,7 +107,7 @@ type simRunOptions struct {
 // The kinds of choice that a simulation makes for goroutines. The default is always 0.
 const (
 	simChooseSelect = iota // which ready case of a select: those that send, then those that receive, the last first
-	simChooseStall         // how long a goroutine stands still: not, or 2^v microseconds
+	simChooseStall         // how long a goroutine stands still, see simLongestStall
 	simChoosePick          // how many goroutines that have waited for longer do not get the turn
 	simChooseSwitch        // the tag of the goroutine that preempts the running goroutine
 	simChoiceKinds
@@ -137,8 +141,12 @@ const (
 // simMaxNodes is how many nodes can run programs.
 const simMaxNodes = 4096
 
-// simLongestStall is the longest stall: 16 ms.
-const simLongestStall = 14
+// A stall with the value v takes 2^v microseconds up to simLongestStall, which is 16 ms and the default
+// limit. Larger values are milliseconds, from simShortestAimed on.
+const (
+	simLongestStall  = 14
+	simShortestAimed = 17
+)
 
 // simChoice is a choice that was not the default.
 type simChoice struct {
@@ -157,6 +165,9 @@ type simChoice struct {
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
+
+	inBubble, betweenTimers bool  // the goroutine is in a synctest bubble, or fires the timers of one
+	bubbleTime              int64 // how far the clock of that bubble has advanced
 }
 
 // simStall is a stall or a switch of a replay that does not name its goroutine. It applies to the first
@@ -192,6 +203,15 @@ type simGoroutineInfo struct {
 	leaked         bool   // nothing that can run reaches what it waits for; see findLeaks
 	receiver       uint64 // the only goroutine that has received from the channel to which it sends, or 0
 	activity       simActivity
+	bubble         simBubbleInfo
+}
+
+// simBubbleInfo is what a goroutine has to do with package testing/synctest.
+type simBubbleInfo struct {
+	id      uint64 // of its bubble, or 0
+	since   int64  // how far the clock of the bubble had advanced when it began to wait
+	durable bool   // it is durably blocked
+	root    bool   // it is in no bubble, but waits for one in synctest.Test
 }
 
 // simActivity is what a goroutine has done since it last waited for virtual time to pass.

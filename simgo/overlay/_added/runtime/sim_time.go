@@ -2,7 +2,7 @@ package runtime
 
 import (
 	"internal/runtime/sys"
-	_ "unsafe" // for linkname
+	"unsafe"
 )
 
 // simEpoch is the start of virtual time: midnight UTC, January 1, 2000.
@@ -14,6 +14,10 @@ type simTimer struct {
 	id      uint64
 	tie     uint64 // orders it among those that are due at the same time; 0 without a simulation
 	fired   uint64 // how often
+
+	group  *simGroup // whose clock it goes by; nil for the clock of its process
+	sleeps bool      // it ends the sleep of a goroutine
+	stalls bool      // that sleep is a stall or a nap
 }
 
 // simNow returns the monotonic clock of a process.
@@ -26,6 +30,24 @@ func (bubble *synctestBubble) simNow(process uint32) int64 {
 	return bubble.now
 }
 
+// simClock returns the clock that a goroutine sets timers by.
+//
+//go:nosplit
+func (gp *g) simClock() int64 {
+	if group := gp.simGroup(); group != nil {
+		return group.now
+	}
+	return gp.bubble.simNow(gp.sim.process)
+}
+
+// simClock returns the clock that a timer goes by.
+func (t *timer) simClock(bubble *synctestBubble) int64 {
+	if t.sim.group != nil {
+		return t.sim.group.now
+	}
+	return bubble.simNow(t.sim.process)
+}
+
 // now returns what time.Now is made of.
 func (p *simProcess) now() (sec int64, nsec int32, monotonic int64) {
 	wall := p.wall + p.ahead
@@ -34,6 +56,9 @@ func (p *simProcess) now() (sec int64, nsec int32, monotonic int64) {
 
 // simTimers returns the heap that a timer belongs to.
 func (bubble *synctestBubble) simTimers(t *timer) *timers {
+	if t.sim.group != nil {
+		return &t.sim.group.timers
+	}
 	if p := bubble.simActivate(t.sim.process); p != nil {
 		return &p.timers
 	}
@@ -49,8 +74,8 @@ func (t *timer) simUse() {
 
 // simAdopt makes a timer one of the process of a goroutine.
 func (t *timer) simAdopt(gp *g) {
-	gp.sim.hooks++ // a timer that is due fires at once
-	if gp.sim.process != 0 {
+	gp.sim.hooks++                                   // a timer that is due fires at once
+	if gp.sim.process != 0 && gp.simGroup() == nil { // no timer of a group can overtake a goroutine
 		simExplored.timers = true
 	}
 	t.simIdentify(gp, simMix(gp.sim.id, simCount(gp, simChildren)))
@@ -60,7 +85,7 @@ func (t *timer) simAdopt(gp *g) {
 // process. It reports false if that has ended.
 func (t *timer) simEnter(gp *g, bubble *synctestBubble) bool {
 	t.sim.fired++
-	gp.sim.process = t.sim.process
+	gp.sim.process, gp.sim.member.group = t.sim.process, t.sim.group
 	gp.sim.id = simMix(t.sim.id, t.sim.fired)
 	gp.sim.span = 0
 	clear(gp.sim.counts[:])
@@ -68,9 +93,17 @@ func (t *timer) simEnter(gp *g, bubble *synctestBubble) bool {
 	return p == nil || !p.ended
 }
 
+// simExit undoes simEnter after the timer has fired.
+func (t *timer) simExit(gp *g) {
+	if group := gp.sim.member.group; raceenabled && group != nil {
+		racereleasemergeg(gp, unsafe.Pointer(group)) // for the next synctest.Wait
+	}
+	gp.sim.process, gp.sim.member.group = 0, nil
+}
+
 // simIdentify gives a timer its identity in the simulation.
 func (t *timer) simIdentify(gp *g, id uint64) {
-	t.sim.process, t.sim.id = gp.sim.process, id
+	t.sim.process, t.sim.id, t.sim.group = gp.sim.process, id, gp.simGroup()
 	if simOn(gp.bubble) {
 		t.sim.tie = simMix(gp.bubble.sim.seed+simSeedOfTimers, id) | 1
 	}
@@ -88,7 +121,17 @@ func (t *timer) simWakePoller(when int64) {
 
 // simTie orders timers that are due at the same time. It must not depend on when they came
 // into the heap: the runtime takes out those that nobody waits for at times of its own.
-func (tw timerWhen) simTie() uint64 { return simMix(tw.timer.sim.tie, uint64(tw.when)) }
+func (tw timerWhen) simTie() uint64 {
+	t := &tw.timer.sim
+	tie := simMix(t.tie, uint64(tw.when))
+	switch {
+	case t.group == nil:
+		return tie
+	case t.sleeps: // see simGroup.fireTimers
+		return tie >> 1
+	}
+	return tie | 1<<63
+}
 
 // simActivate is called before a process runs, or before one of its timers is used. It sets the
 // clocks of the process once in each step, and returns the process or nil. So an event costs
@@ -142,15 +185,20 @@ func simNextTimer(process uint32) (monotonic int64) {
 		return p.next
 	}
 	p.ran = false
-	if !p.timers.simIsClean() {
-		p.timers.lock()
-		p.timers.adjust(maxWhen, false)
-		p.timers.cleanHead()
-		p.timers.updateMinWhenHeap() // cleanHead does not when it takes the last one
-		p.timers.unlock()
-	}
-	p.next = p.timers.wakeTime()
+	p.next = p.timers.simNext()
 	return p.next
+}
+
+// simNext returns exactly when the first timer is due, or 0. That timer is at the top of the heap then.
+func (ts *timers) simNext() int64 {
+	if ts.wakeTime() != 0 && !ts.simIsClean() {
+		ts.lock()
+		ts.adjust(maxWhen, false)
+		ts.cleanHead()
+		ts.updateMinWhenHeap() // cleanHead does not when it takes the last one
+		ts.unlock()
+	}
+	return ts.wakeTime()
 }
 
 // simIsClean reports whether no timer in the heap has been stopped or moved.

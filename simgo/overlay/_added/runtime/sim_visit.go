@@ -109,6 +109,9 @@ func simDecideVisit(gp *g, p *simProcess, place uint64, touches bool) {
 	} else if next := b.drawSwitch(gp, p); next != nil {
 		c.kind, c.value = simChooseSwitch, next.simTag()
 	}
+	if c.kind == simChooseStall {
+		c.value = b.limitStall(c.value)
+	}
 	if c.value == 0 || c.kind == simChooseSwitch && !b.prepareSwitch(p, c.value) {
 		return
 	}
@@ -146,7 +149,7 @@ func (b *simBubble) drawStall(gp *g, p *simProcess, place uint64, touches bool) 
 	if uint32((key^b.seed)*simDigestFactor>>24)%simCertain >= b.visitStalls {
 		return 0
 	}
-	v := b.choose(simStallOdds(gp, p, place, touches), key, simLongestStall+1)
+	v := b.drawStallTime(p, simStallOdds(gp, p, place, touches), key)
 	if v != 0 && b.wakes {
 		return max(v, simMeetingStall)
 	}

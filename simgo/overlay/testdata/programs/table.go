@@ -48,6 +48,9 @@ type table struct {
 	fireTimers   func(process uint32, monotonic int64)  // runs the timers that are due then
 	setTestClock func(now, wall int64)                  // of the goroutines of no process
 
+	// bubbleTime returns how far the clock of the caller's synctest bubble has advanced.
+	bubbleTime func() (elapsed int64, inBubble bool)
+
 	// Choices that were not the default.
 	takeChoices func() []choice // those made since the last call; valid until programs run again
 	giveChoices func([]choice)  // those to make in a replay
@@ -93,6 +96,7 @@ type runOptions struct {
 	wakes       bool   // a stalled goroutine can preempt
 	counts      bool   // visits are counted, which all of the above need; a replay counts them anyway
 	explores    bool   // a replay lists its alternatives
+	stallLimit  int32  // the value of the longest stall, also in a replay; 0 for the default, negative for no stalls
 
 	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
 	// not allocate or wait.
@@ -102,7 +106,7 @@ type runOptions struct {
 // The kinds of choice that a simulation makes for goroutines. The default is always 0.
 const (
 	chooseSelect = iota // which ready case of a select: those that send, then those that receive, the last first
-	chooseStall         // how long a goroutine stands still: not, or 2^v microseconds
+	chooseStall         // how long a goroutine stands still, see longestStall
 	choosePick          // how many goroutines that have waited for longer do not get the turn
 	chooseSwitch        // the tag of the goroutine that preempts the running goroutine
 	choiceKinds
@@ -136,8 +140,12 @@ const (
 // maxNodes is how many nodes can run programs.
 const maxNodes = 4096
 
-// longestStall is the longest stall: 16 ms.
-const longestStall = 14
+// A stall with the value v takes 2^v microseconds up to longestStall, which is 16 ms and the default
+// limit. Larger values are milliseconds, from shortestAimed on.
+const (
+	longestStall  = 14
+	shortestAimed = 17
+)
 
 // choice is a choice that was not the default.
 type choice struct {
@@ -156,6 +164,9 @@ type choice struct {
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
+
+	inBubble, betweenTimers bool  // the goroutine is in a synctest bubble, or fires the timers of one
+	bubbleTime              int64 // how far the clock of that bubble has advanced
 }
 
 // stall is a stall or a switch of a replay that does not name its goroutine. It applies to the first
@@ -191,6 +202,15 @@ type goroutineInfo struct {
 	leaked         bool   // nothing that can run reaches what it waits for; see findLeaks
 	receiver       uint64 // the only goroutine that has received from the channel to which it sends, or 0
 	activity       activity
+	bubble         bubbleInfo
+}
+
+// bubbleInfo is what a goroutine has to do with package testing/synctest.
+type bubbleInfo struct {
+	id      uint64 // of its bubble, or 0
+	since   int64  // how far the clock of the bubble had advanced when it began to wait
+	durable bool   // it is durably blocked
+	root    bool   // it is in no bubble, but waits for one in synctest.Test
 }
 
 // activity is what a goroutine has done since it last waited for virtual time to pass.
@@ -233,4 +253,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0x249c72bf727143f6
+const tableVersion uint64 = 0xdaba9255bd983650

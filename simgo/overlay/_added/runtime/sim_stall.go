@@ -1,0 +1,104 @@
+package runtime
+
+// By default a stall takes up to 16 ms, so it overtakes no timeout of a usual length. If the user allows
+// longer stalls, they are aimed: such a stall ends just after a pending timer has fired.
+
+// simStallTime returns the nanoseconds of a stall with this value. Package simgo has a copy.
+func simStallTime(v uint32) int64 {
+	if v <= simLongestStall {
+		return 1000 << v
+	}
+	return int64(max(v, simShortestAimed)) * 1e6
+}
+
+// simStallBeyond returns the value of the shortest stall that takes longer than ns.
+func simStallBeyond(ns int64) int64 {
+	for v := uint32(1); v <= simLongestStall; v++ {
+		if simStallTime(v) > ns {
+			return int64(v)
+		}
+	}
+	return ns/1e6 + 1
+}
+
+// aims reports whether stalls are aimed at timers.
+func (b *simBubble) aims() bool { return b.stallLimit > simLongestStall }
+
+// limitStall returns the value of a stall within the limit that the user has set, if any.
+func (b *simBubble) limitStall(v uint32) uint32 {
+	if b.stallLimit == 0 {
+		return v
+	}
+	return min(v, uint32(max(b.stallLimit, 0)))
+}
+
+// simAimedShare is one in how many random stalls is aimed, if any may be.
+const simAimedShare = 4
+
+// drawStallTime returns the value of a stall that takes place with these odds, or 0.
+func (b *simBubble) drawStallTime(p *simProcess, odds uint32, key uint64) uint32 {
+	longest := b.limitStall(simLongestStall)
+	if longest == 0 {
+		return 0
+	}
+	v := b.choose(odds, key, longest+1)
+	if r := simMix(b.seed+simSeedOfAims, key); v != 0 && b.aims() && r%simAimedShare == 0 {
+		best := uint64(0)
+		for aimed := range p.aimedStalls {
+			if rank := simMix(r, uint64(aimed)); rank >= best {
+				best, v = rank, aimed
+			}
+		}
+	}
+	return v
+}
+
+// aimedStalls yields, for each pending timer within the limit, the value of the stall that it overtakes.
+// Values can repeat, and their order means nothing.
+func (p *simProcess) aimedStalls(yield func(v uint32) bool) {
+	limit := int64(getg().bubble.sim.stallLimit)
+	aim := func(when int64) bool {
+		v := simStallBeyond(when - p.monotonic)
+		return when <= p.monotonic || v > limit || yield(uint32(v))
+	}
+	for _, tw := range p.timers.heap {
+		if t := tw.timer; !t.isChan && !t.sim.stalls && !aim(t.when) {
+			return
+		}
+	}
+	for _, d := range p.deadlines {
+		if !aim(d.next(p.monotonic)) {
+			return
+		}
+	}
+}
+
+// simDeadline is when a timer with a channel is due. Such a timer is in no heap until somebody waits for it.
+type simDeadline struct {
+	timer        uint64 // its ID
+	when, period int64
+}
+
+// next returns when the timer is next due, which is not after now if it has fired for good.
+func (d simDeadline) next(now int64) int64 {
+	if d.period > 0 && d.when <= now {
+		return d.when + d.period*(1+(now-d.when)/d.period)
+	}
+	return d.when
+}
+
+// simNoteDeadline is called when a program sets a timer, or stops it with 0.
+func (t *timer) simNoteDeadline(when, period int64) {
+	bubble := getg().bubble
+	if !simOn(bubble) || !bubble.sim.aims() || !t.isChan || t.sim.group != nil || t.sim.process == 0 {
+		return
+	}
+	p := bubble.simProcess(t.sim.process)
+	pending := p.deadlines[:0]
+	for _, d := range p.deadlines {
+		if d.timer != t.sim.id && d.next(p.monotonic) > p.monotonic {
+			pending = append(pending, d)
+		}
+	}
+	p.deadlines = append(pending, simDeadline{t.sim.id, when, period})
+}
