@@ -1,13 +1,15 @@
+//go:build unix
+
 package artifact_test
 
 import (
 	"encoding/json"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -26,7 +28,7 @@ func BenchmarkPair(b *testing.B) {
 	r := typical()
 	b.Run("jsonl-line/ours", func(b *testing.B) {
 		b.ReportAllocs()
-		defer reportCPU(b, cputime.Used())
+		defer reportCPU(b, cpuTime(b))
 		var line []byte
 		for b.Loop() {
 			line = artifact.AppendRecord(line[:0], &r)
@@ -49,7 +51,7 @@ func BenchmarkPair(b *testing.B) {
 	}
 	b.Run("jsonl-line/base", func(b *testing.B) {
 		b.ReportAllocs()
-		defer reportCPU(b, cputime.Used())
+		defer reportCPU(b, cpuTime(b))
 		for b.Loop() {
 			line, err := json.Marshal(&record{
 				r.Index, int64(r.Time), r.Event, r.Cause, r.Node, r.Boot, r.Kind,
@@ -63,7 +65,7 @@ func BenchmarkPair(b *testing.B) {
 }
 
 func reportCPU(b *testing.B, before time.Duration) {
-	b.ReportMetric(float64(cputime.Used()-before)/float64(b.N), "cpu-ns/op")
+	b.ReportMetric(float64(cpuTime(b)-before)/float64(b.N), "cpu-ns/op")
 }
 
 func BenchmarkScanTrace(b *testing.B) {
@@ -83,4 +85,15 @@ func BenchmarkScanTrace(b *testing.B) {
 			}
 		}
 	}
+}
+
+// cpuTime returns the CPU time of this process. The module internal has the same function, but artifact does not
+// require that module, so that users can upgrade artifact alone.
+func cpuTime(b *testing.B) time.Duration {
+	b.Helper()
+	var u syscall.Rusage
+	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {
+		b.Fatal(err)
+	}
+	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }

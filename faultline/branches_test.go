@@ -100,7 +100,7 @@ func TestGuidedWatermark(t *testing.T) {
 	}
 	of := artifact.Run{Seed: 1, Branches: []kernel.Branch{{At: 5, Seed: 2}}}
 	x := runConfig{Config: run.Config{Seed: of.Seed, Branches: of.Branches}, opt: opt, setup: func(w *World) { w.Watermark("steps")(7) }}.execute(time.Time{})
-	if got, want := report.DescribeCoverage(x.System.Coverage), fmt.Sprintf(`largest "steps": 7 (seed %v)`, of); len(got) != 1 || got[0] != want {
+	if got, want := report.DescribeCoverage(x.System.Tally.Coverage), fmt.Sprintf(`largest "steps": 7 (seed %v)`, of); len(got) != 1 || got[0] != want {
 		t.Errorf("it says %q, want %q", got, want)
 	}
 }

@@ -7,10 +7,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/faultline/internal/failcalls"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -88,7 +88,7 @@ func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node
 // hasChecks reports whether something in the world can fail a run that goes wrong without a panic.
 // Programs often judge their results themselves, with World.Fail, which a passing run does not show.
 func (w *World) hasChecks() bool {
-	if w.programs.files != nil && !w.checked && gotest.CallsFail(w.setup) {
+	if w.programs.files != nil && !w.checked && failcalls.In(w.setup) {
 		return true
 	}
 	return w.checked || slices.ContainsFunc(w.sim.InvariantStats(), func(v kernel.InvariantStats) bool { return !w.names[v.Name] })

@@ -4,7 +4,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/stops"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -22,7 +22,7 @@ var (
 )
 
 // startedInDebugger reports whether a debugger was there when the first run began.
-var startedInDebugger = sync.OnceValue(func() bool { return debugging.Requested != nil || debugger.Attached() })
+var startedInDebugger = sync.OnceValue(func() bool { return protocol.Debugging != nil || debugger.Attached() })
 
 // newSim makes the simulation of the world, with the hooks that a debugger needs. session may be nil.
 func (w *World) newSim(cfg kernel.Config, session *stops.Session) {

@@ -74,7 +74,7 @@ func checkFallback(t *testing.T, why, remedy string, settings ...string) {
 	for _, part := range []string{
 		"\nfaultline: TestFallback/programs is SKIPPED: " + why,
 		"--- SKIP: TestFallback/programs ", "--- PASS: TestFallback/callbacks ",
-		"Set FAULTLINE_PROGRAMS=required", // faultline sweep recognizes the skip by these words
+		"Set FAULTLINE_PROGRAMS=required",
 	} {
 		if strings.Count(out, part) != 1 {
 			t.Errorf("the output does not say once %q:\n%.3000s", part, out)

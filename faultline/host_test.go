@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // A replay with another trace says how the machines differ. A replay with the same trace does not.
@@ -45,7 +45,7 @@ func TestReplayOnAnotherHost(t *testing.T) {
 	for _, vars := range [][]string{
 		{"FAULTLINE_REPLAY=" + dir},
 		{"FAULTLINE_SCHEDULE=" + filepath.Join(dir, artifact.ScheduleFile)},
-		{"FAULTLINE_SEED=" + a.Report.Named().String(), suite.ReplayedVariable + "=" + dir},
+		{"FAULTLINE_SEED=" + a.Report.Named().String(), protocol.ReplayedVariable + "=" + dir},
 	} {
 		variable, _, _ := strings.Cut(vars[0], "=")
 		replay(vars...).wants(t, "are not set now: SHOP_GONE\n", "which are not recorded: SHOP_KEPT\n",

@@ -13,7 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
-	"github.com/hmdsefi/faultline/internal/runner/tracediff"
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

@@ -7,16 +7,12 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"
 )
-
-// Version is the version of this module and of all of faultline's modules.
-const Version = release.Version
 
 // Options says how the seeds of a test are run. The zero value is useful.
 type Options struct {

@@ -157,7 +157,6 @@ func skipPrograms(t *testing.T, why string) {
 	}
 	first, _, _ := strings.Cut(why, "\n")
 	testbinary.AnnounceSkip(t, first)
-	// faultline sweep recognizes this skip by its last sentence.
 	t.Skipf("faultline: %s\nSet %sPROGRAMS=%s to make this a failure.", why, env.Prefix, env.ProgramsRequired)
 }
 

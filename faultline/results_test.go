@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/nested"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -46,7 +46,7 @@ func TestResultsOfNestedProcesses(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		cmd.Env = append(cmd.Env, variable+"="+dir, nested.Exclude(swept))
+		cmd.Env = append(cmd.Env, variable+"="+dir, protocol.ExcludeNested(swept))
 		if out, err := cmd.CombinedOutput(); err != nil {
 			t.Fatalf("%v\n%s", err, out)
 		}
@@ -61,7 +61,7 @@ func TestResultsOfNestedProcesses(t *testing.T) {
 	if files(swept) != 0 || files(elsewhere) != 2 {
 		t.Errorf("nested processes have left %d files for the sweep and %d elsewhere, want 0 and 2", files(swept), files(elsewhere))
 	}
-	if report(swept, nested.Exclude(swept)); files(swept) != 2 {
+	if report(swept, protocol.ExcludeNested(swept)); files(swept) != 2 {
 		t.Errorf("a test of the sweep has left %d files, want 2", files(swept))
 	}
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
-	"github.com/hmdsefi/faultline/internal/runner/tracediff"
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

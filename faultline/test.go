@@ -10,13 +10,12 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -59,13 +58,13 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	if opt.Preemptions < 0 {
 		t.Fatalf("faultline: Options.Preemptions is %d; it must not be negative", opt.Preemptions)
 	}
-	runTest(t, opt, unit.Test{Name: t.Name(), Body: f}, new(suite.Outcome))
+	runTest(t, opt, unit.Test{Name: t.Name(), Body: f}, new(protocol.Outcome))
 }
 
 // runTest sweeps a test. It first runs the test once with the default schedule, to see whether the test
 // skips itself. For a test without a Body it returns what the test needs that is not simulated,
 // and how it has failed without that. It notes in outcome what a test that passes has covered.
-func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) (notSimulated, failure string) {
+func runTest(t *testing.T, opt Options, test unit.Test, outcome *protocol.Outcome) (notSimulated, failure string) {
 	t.Helper()
 	if testbinary.Starter() == os.Getppid() { // else the process that has started this one has counted it
 		sweep.CountOrdinary()
@@ -94,7 +93,7 @@ func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) 
 	ordinary := &sweep.Ordinary{Preemptions: opt.Preemptions}
 	opt.Preemptions = 0
 	s := newSweep(t, opt, setup, env.Environ(), ordinary)
-	if debugging.Requested != nil { // breakpoints are for the replay alone
+	if protocol.Debugging != nil { // breakpoints are for the replay alone
 		s.Run()
 		return "", ""
 	}
@@ -124,7 +123,7 @@ func runTest(t *testing.T, opt Options, test unit.Test, outcome *suite.Outcome) 
 	s.Run()
 	s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
 	outcome.Schedules = s.Schedules()
-	for _, r := range slices.Concat(x.System.Remarks, s.Remarks()) {
+	for _, r := range slices.Concat(x.System.Tally.Remarks, s.Remarks()) {
 		outcome.Warnings = append(outcome.Warnings, r.Text)
 	}
 	return "", ""
@@ -146,16 +145,16 @@ func (w *World) addTest(test unit.Test) {
 
 // The command faultline test links this package into the test binaries of any module.
 func init() {
-	if s := suite.Current(); s != nil && simgo.Available() {
+	if s := protocol.CurrentSuite(); s != nil && simgo.Available() {
 		unit.Suite(func(t *testing.T) { runExisting(t, s) })
 	}
 }
 
 // runExisting sweeps an existing test, and records how that ends.
-func runExisting(t *testing.T, s *suite.Settings) {
+func runExisting(t *testing.T, s *protocol.Suite) {
 	t.Helper()
-	outcome := suite.Outcome{Package: gotest.Find(t.Name()).Package, Test: t.Name()}
-	record := func(o suite.Outcome) {
+	outcome := protocol.Outcome{Package: gotest.Find(t.Name()).Package, Test: t.Name()}
+	record := func(o protocol.Outcome) {
 		if env.WorkerOf != "" {
 			return
 		}
@@ -163,7 +162,7 @@ func runExisting(t *testing.T, s *suite.Settings) {
 			fmt.Fprintln(os.Stderr, "faultline:", err)
 		}
 	}
-	record(suite.Outcome{Package: outcome.Package, Test: outcome.Test, Failed: true, Unfinished: true})
+	record(protocol.Outcome{Package: outcome.Package, Test: outcome.Test, Failed: true, Unfinished: true})
 	returned := false // or else it has panicked, failed or been skipped
 	defer func() {
 		outcome.Failed, outcome.Skipped = t.Failed() || !returned && !t.Skipped(), t.Skipped()

@@ -2,4 +2,7 @@ module github.com/hmdsefi/faultline/internal
 
 go 1.26.0
 
-require github.com/hmdsefi/faultline/human v0.1.0
+require (
+	github.com/hmdsefi/faultline/human v0.1.0
+	github.com/hmdsefi/faultline/kernel v0.1.0
+)

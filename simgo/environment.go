@@ -29,7 +29,7 @@ var hostVariables = map[string]bool{
 
 // hostPrefixes are how the names of further such variables begin. The settings of the
 // simulation are among them: a program must not depend on how its test is run.
-var hostPrefixes = []string{"DBUS_", "FAULTLINE_", "LC_", "SIMGO_SUITE", "SSH_", "XDG_"}
+var hostPrefixes = []string{"DBUS_", "FAULTLINE_", "LC_", "SIMGO_MESSAGES", "SIMGO_SUITE", "SSH_", "XDG_"}
 
 // describesHost reports whether a variable describes the real machine.
 func describesHost(name string) bool {

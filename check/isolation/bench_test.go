@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/gograph"
 	"github.com/hmdsefi/gograph/connectivity"
+
+	"github.com/hmdsefi/faultline/history"
 )
 
 var big = flag.Int("transactions", 1_000_000, "transactions of BenchmarkList")
@@ -90,7 +90,6 @@ func BenchmarkList(b *testing.B) {
 			}
 		}
 	}()
-	cpu := cputime.Used()
 	for b.Loop() {
 		r, err := Checker{}.Run(h.All())
 		if err != nil || len(r.Found) > 0 || r.Transactions < *big-10 { // some are still running
@@ -98,7 +97,6 @@ func BenchmarkList(b *testing.B) {
 		}
 	}
 	close(done)
-	b.ReportMetric((cputime.Used()-cpu).Seconds()/float64(b.N), "cpu-s/op")
 	b.ReportMetric(float64(top.Load())/(1<<20), "peak-MB")
 	b.ReportMetric(float64(before)/(1<<20), "history-MB")
 }
@@ -116,7 +114,6 @@ func BenchmarkRegister(b *testing.B) {
 			}
 		}
 	}
-	cpu := cputime.Used()
 	for b.Loop() {
 		r, err := Checker{}.Run(func(yield func(*history.Operation) bool) {
 			for i := range ops {
@@ -129,7 +126,6 @@ func BenchmarkRegister(b *testing.B) {
 			b.Fatalf("%v, %v", r, err)
 		}
 	}
-	b.ReportMetric((cputime.Used()-cpu).Seconds()/float64(b.N), "cpu-s/op")
 }
 
 // BenchmarkComponents compares gograph with the compact search.

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/anishathalye/porcupine"
+
 	"github.com/hmdsefi/faultline/check/linear"
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/cputime"
 )
 
 var porcupineLimit = flag.Duration("porcupine", 10*time.Second, "time that porcupine alone gets in BenchmarkLarge")
@@ -134,11 +134,10 @@ func measure(b *testing.B, check func() string) {
 	runtime.GC()
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	verdict, cpu := "", cputime.Used()
+	verdict := ""
 	for b.Loop() {
 		verdict = check()
 	}
-	b.ReportMetric(float64((cputime.Used()-cpu).Milliseconds())/float64(b.N), "cpu-ms/op")
 	runtime.ReadMemStats(&after)
 	b.ReportMetric(float64(after.TotalAlloc-before.TotalAlloc)/float64(b.N)/(1<<20), "MB-allocated")
 	b.Logf("%s: %s", b.Name(), verdict)

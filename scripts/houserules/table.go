@@ -17,7 +17,7 @@ var pinned = map[string]string{gograph: "v0.7.0"}
 // table is the module table: arrows point down only.
 var table = map[string]moduleRule{
 	"human":      {},
-	"internal":   {siblings: []string{"human"}},
+	"internal":   {siblings: []string{"human", "kernel"}},
 	"kernel":     {},
 	"strictjson": {},
 	"simnet": {
@@ -33,10 +33,10 @@ var table = map[string]moduleRule{
 		siblings: []string{"strictjson"},
 	},
 	"check": {
-		siblings: []string{"human", "internal", "history"}, external: []string{"github.com/anishathalye/porcupine"}, tests: []string{gograph},
+		siblings: []string{"human", "history"}, external: []string{"github.com/anishathalye/porcupine"}, tests: []string{gograph},
 	},
 	"artifact": {
-		siblings: []string{"human", "internal", "kernel", "fault", "history", "strictjson"},
+		siblings: []string{"human", "kernel", "fault", "history", "strictjson"},
 	},
 	"timeline": {
 		siblings: []string{"human", "artifact", "kernel", "fault", "history"}, external: []string{gograph},
@@ -47,7 +47,7 @@ var table = map[string]moduleRule{
 		external: []string{"github.com/chromedp/cdproto", "github.com/chromedp/chromedp"},
 	},
 	"simgo": {
-		siblings: []string{"kernel", "simnet", "simdisk"},
+		siblings: []string{"internal", "kernel", "simnet", "simdisk"},
 	},
 	"simgo/grpctest": {
 		siblings: []string{"fault", "history", "check", "faultline"},

@@ -3,7 +3,6 @@ package testbinary
 import (
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -17,6 +16,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 	"github.com/hmdsefi/faultline/simgo/overlay"
 )
@@ -194,9 +194,9 @@ func end(t *testing.T) {
 // that t is over. What is printed before and after is a repetition: the parent runs that
 // part too.
 func announce(t *testing.T) {
-	_, _ = fmt.Fprintln(os.Stdout, reachedMark+t.Name())
-	_, _ = io.WriteString(t.Output(), logMark+t.Name()+"\n")
-	t.Cleanup(func() { _, _ = fmt.Fprintln(os.Stdout, overMark+t.Name()) })
+	protocol.Send(os.Stdout, protocol.Reached, t.Name())
+	protocol.Send(t.Output(), protocol.ReachedInLog, t.Name())
+	t.Cleanup(func() { protocol.Send(os.Stdout, protocol.Over, t.Name()) })
 }
 
 // profileName returns the file for a profile of the child: beside that of the parent,

@@ -17,6 +17,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
@@ -75,6 +76,7 @@ func findBinary() (string, error) {
 		return "", err
 	}
 	defer b.close()
+	protocol.Notify(protocol.Building, "")
 	if flags, err = b.addCoverage(flags, packagePath(info)); err != nil {
 		return "", err
 	}

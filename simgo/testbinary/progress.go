@@ -10,6 +10,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 )
 
@@ -54,6 +55,7 @@ func console() io.Writer {
 // terminal, so the summary of its job gets the line too.
 func AnnounceSkip(t *testing.T, why string) {
 	doNotCacheResult()
+	protocol.Notify(protocol.ProgramsSkipped, t.Name())
 	line := fmt.Sprintf("faultline: %s is SKIPPED: %s\n", t.Name(), why)
 	_, _ = io.WriteString(Terminal(), line)
 	if f, err := os.OpenFile(os.Getenv("GITHUB_STEP_SUMMARY"), os.O_WRONLY|os.O_APPEND, 0); err == nil {

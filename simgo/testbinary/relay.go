@@ -1,41 +1,17 @@
 package testbinary
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
 	"maps"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
-)
 
-const (
-	// marker precedes what package testing reports, if -test.v is test2json.
-	marker = "\x16"
-	// The child prints these before the name of a test: it has called Continue, in the
-	// output and in the log of the test, and it is over.
-	reachedMark = marker + "=== REACHED "
-	logMark     = marker + "=== LOGGED "
-	overMark    = marker + "=== OVER "
-	indent      = "    "
-)
-
-var (
-	// startLine matches what is printed when a test starts, pauses or goes on, or before
-	// output of another test than the last.
-	startLine = regexp.MustCompile(`^=== (RUN|PAUSE|CONT|NAME) +(\S*)$`)
-	// attrLine matches what T.Attr prints.
-	attrLine = regexp.MustCompile(`^=== ATTR +(\S+) (\S+) (.*)$`)
-	// resultLine matches the result of a test.
-	resultLine = regexp.MustCompile(`^( *)--- (PASS|FAIL|SKIP): (\S+) \(\d+\.\d+s\)$`)
-	// summaryLine matches what a test binary prints last, which the parent prints too.
-	summaryLine = regexp.MustCompile(`^(PASS|FAIL|coverage: .*|testing: warning: no tests to run)$`)
-	// unescape undoes what Go 1.27 adds to a marked log: ^O and ^N around an error, and ESC before these control bytes.
-	unescape = strings.NewReplacer("\x0f", "", "\x0e", "", "\x1b\x0f", "\x0f", "\x1b\x0e", "\x0e", "\x1b\x1b", "\x1b", "\x1b"+marker, marker)
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testoutput"
 )
 
 // relay passes on the output of a child process as if the test had run in this process:
@@ -49,13 +25,15 @@ type relay struct {
 	t        *testing.T
 	stdout   io.Writer
 	verbose  bool
-	line     []byte // not complete yet
+	reader   testoutput.Reader
 	summary  []byte // may be the last lines, which are left out
 	repeated []byte // printed while t does what it does in this process too
 	reached  bool   // t has come as far as in this process
 	calls    int    // of Continue, less those whose end was reported
 	result   string // PASS, FAIL or SKIP once t has ended in the child
 	outer    bool   // a test that t is a subtest of has failed in the child
+
+	failedEarly bool // another test has failed before t had come as far as in this process
 
 	subtests map[string]*subtest
 	current  string // the test that logged last; with -v only
@@ -74,73 +52,56 @@ type subtest struct {
 }
 
 func newRelay(t *testing.T, stdout io.Writer) *relay {
-	return &relay{t: t, stdout: stdout, verbose: testing.Verbose(), subtests: map[string]*subtest{}}
+	r := &relay{t: t, stdout: stdout, verbose: testing.Verbose(), subtests: map[string]*subtest{}}
+	r.reader = testoutput.Reader{Marked: r.verbose, Take: r.take}
+	return r
 }
 
 // Write takes output of the child.
-func (r *relay) Write(p []byte) (int, error) {
-	for part := range bytes.Lines(p) {
-		r.line = append(r.line, part...)
-		if bytes.HasSuffix(part, []byte("\n")) {
-			r.take(string(r.line))
-			r.line = r.line[:0]
-		}
-	}
-	return len(p), nil
-}
+func (r *relay) Write(p []byte) (int, error) { return r.reader.Write(p) }
 
-// take takes a line, with its end.
-func (r *relay) take(line string) {
-	if r.verbose {
-		line = unescape.Replace(line)
-	}
-	text := strings.TrimSuffix(line, "\n")
-	if summaryLine.MatchString(text) {
-		r.summary = append(r.summary, line...)
+// take takes a line.
+func (r *relay) take(l testoutput.Line) {
+	if l.Kind == testoutput.Summary {
+		r.summary = append(r.summary, l.Text...)
 		return
 	}
 	if before := string(r.summary); before != "" { // these were not the last lines
 		r.summary = nil
 		r.print(before)
 	}
+	if l.Result == testoutput.Fail && !r.logged && l.Test != r.t.Name() && !strings.HasPrefix(r.t.Name(), l.Test+"/") {
+		r.failedEarly = true
+	}
 	switch {
-	case r.takeMark(line):
-	case r.verbose:
-		r.takeMarked(line)
+	case l.Kind == testoutput.Message:
+		r.takeMessage(l.Message)
+	case !r.verbose:
+		r.takeReport(l)
+	case l.Kind == testoutput.Text:
+		r.takeLog(l.Text)
 	default:
-		r.takeReport(line)
+		r.takeMarked(l)
 	}
 }
 
-// takeMarked takes a line of a child that runs with -test.v=test2json.
-func (r *relay) takeMarked(line string) {
-	before, event, marked := strings.Cut(line, marker)
-	if !marked {
-		r.takeLog(line)
-		return
-	}
-	if before != "" { // printed without a line end
-		r.takeLog(before)
-	}
+// takeMarked takes a report of package testing from a child that runs with -test.v=test2json.
+func (r *relay) takeMarked(l testoutput.Line) {
 	if !r.reached {
-		r.print(event)
+		r.print(l.Text)
 	}
-	event = strings.TrimSuffix(event, "\n")
-	if m := startLine.FindStringSubmatch(event); m != nil {
-		r.current = m[2]
-		if m[1] == "RUN" && r.reached && strings.HasPrefix(m[2], r.t.Name()+"/") {
-			r.startSubtest(m[2])
-		}
-	} else if m := attrLine.FindStringSubmatch(event); m != nil && r.reached {
-		r.current = m[1]
-		t, _ := r.owner(m[1])
-		t.Attr(m[2], m[3])
-	} else if m := resultLine.FindStringSubmatch(event); m != nil {
-		r.current = m[3]
-		r.setResult(m[3], m[2])
-		if s := r.subtests[m[3]]; s != nil {
-			s.end(m[2])
-			delete(r.subtests, m[3])
+	r.current = l.Test
+	switch {
+	case l.Kind == testoutput.Start && r.reached && strings.HasPrefix(l.Test, r.t.Name()+"/"):
+		r.startSubtest(l.Test)
+	case l.Kind == testoutput.Attr && r.reached:
+		t, _ := r.owner(l.Test)
+		t.Attr(l.Key, l.Value)
+	case l.Kind == testoutput.Result:
+		r.setResult(l.Test, l.Result)
+		if s := r.subtests[l.Test]; s != nil {
+			s.end(l.Result)
+			delete(r.subtests, l.Test)
 		}
 	}
 }
@@ -148,7 +109,7 @@ func (r *relay) takeMarked(line string) {
 // takeLog takes text of a child that runs with -test.v=test2json. What a test logs is
 // indented.
 func (r *relay) takeLog(text string) {
-	logged, ok := strings.CutPrefix(text, indent)
+	logged, ok := strings.CutPrefix(text, testoutput.Indent)
 	switch {
 	case !ok || !r.reached:
 		r.print(text)
@@ -158,40 +119,25 @@ func (r *relay) takeLog(text string) {
 	}
 }
 
-// takeMark takes a line that the child has printed for this process, and reports whether
-// it was one.
-func (r *relay) takeMark(line string) bool {
-	for _, mark := range []string{reachedMark, logMark, overMark} {
-		before, test, ok := strings.Cut(line, mark)
-		if !ok {
-			continue
-		}
-		if strings.TrimSpace(before) != "" { // printed without a line end
-			r.print(before)
-		}
-		if strings.TrimSpace(test) == r.t.Name() {
-			r.mark(mark)
-		}
-		return true
-	}
-	return false
-}
-
-func (r *relay) mark(mark string) {
-	switch mark {
-	case reachedMark:
+// takeMessage takes a message of the child. It passes notices on.
+func (r *relay) takeMessage(m protocol.Message) {
+	switch own := m.Body == r.t.Name(); {
+	case m.Kind != protocol.Reached && m.Kind != protocol.ReachedInLog && m.Kind != protocol.Over:
+		protocol.Notify(m.Kind, m.Body)
+	case !own:
+	case m.Kind == protocol.Reached:
 		r.calls++
 		if !r.reached {
 			r.reached = true
-			if bytes.Contains(r.repeated, []byte("--- FAIL: ")) { // it did not fail in this process
+			if r.failedEarly { // it did not fail in this process
 				r.print(string(r.repeated))
 			}
 			r.repeated = nil
 		}
-	case overMark:
+	case m.Kind == protocol.Over:
 		r.calls--
-	case logMark:
-		if !r.logged && !bytes.Contains(r.log, []byte("--- FAIL: ")) {
+	default:
+		if !r.logged && !r.failedEarly {
 			r.log = nil
 		}
 		r.logged = true
@@ -199,17 +145,18 @@ func (r *relay) mark(mark string) {
 }
 
 // takeReport takes a line of a child that runs without -v.
-func (r *relay) takeReport(line string) {
-	if m := resultLine.FindStringSubmatch(strings.TrimSuffix(line, "\n")); m != nil && r.setResult(m[3], m[2]) {
-		if m[3] == r.t.Name() {
-			r.report = m[1] + indent
+func (r *relay) takeReport(l testoutput.Line) {
+	line := l.Text
+	if l.Kind == testoutput.Result && r.setResult(l.Test, l.Result) {
+		if l.Test == r.t.Name() {
+			r.report = strings.Repeat(testoutput.Indent, l.Depth+1)
 		}
 		return
 	}
 	switch {
 	case r.report != "" && strings.HasPrefix(line, r.report):
 		r.log = append(r.log, line[len(r.report):]...)
-	case r.outer && strings.HasPrefix(line, indent): // the log of a test that t is a subtest of
+	case r.outer && strings.HasPrefix(line, testoutput.Indent): // the log of a test that t is a subtest of
 	default:
 		r.endReport()
 		r.print(line)
@@ -228,7 +175,7 @@ func (r *relay) setResult(test, result string) bool {
 	case test == r.t.Name():
 		r.result = result
 	case strings.HasPrefix(r.t.Name(), test+"/"):
-		r.outer = r.outer || result == "FAIL"
+		r.outer = r.outer || result == testoutput.Fail
 	default:
 		return false
 	}
@@ -269,9 +216,9 @@ func (r *relay) startSubtest(name string) {
 		parent.Run(name[len(parentName)+1:], func(t *testing.T) {
 			started <- t
 			switch <-s.result {
-			case "FAIL":
+			case testoutput.Fail:
 				t.Fail()
-			case "SKIP":
+			case testoutput.Skip:
 				t.SkipNow()
 			}
 		})
@@ -291,17 +238,18 @@ func (s *subtest) end(result string) {
 // close ends the test with the result of the child. exit is nil if the child exited with
 // status 0. The error says why there is no result.
 func (r *relay) close(exit *exec.ExitError) error {
-	if len(r.line) > 0 {
-		r.take(string(r.line))
-	}
+	r.reader.Flush()
 	r.endReport()
 	innermostFirst := func(a, b string) int { return cmp.Compare(len(b), len(a)) }
 	for _, name := range slices.SortedFunc(maps.Keys(r.subtests), innermostFirst) {
-		r.subtests[name].end("FAIL")
+		r.subtests[name].end(testoutput.Fail)
 	}
-	unexplained := exit != nil && r.result != "FAIL" && !r.outer
+	unexplained := exit != nil && r.result != testoutput.Fail && !r.outer
 	if !r.reached || unexplained || exit != nil && exit.ExitCode() != 1 { // it may say what went wrong
 		_, _ = r.stdout.Write(r.repeated)
+	}
+	if !r.reached || unexplained {
+		protocol.Notify(protocol.ChildCrashed, describeExit(exit))
 	}
 	const process = "the process with the simulated runtime"
 	switch {
@@ -312,9 +260,9 @@ func (r *relay) close(exit *exec.ExitError) error {
 		return fmt.Errorf("%s %s before %s had a result", process, describeExit(exit), r.t.Name())
 	case unexplained:
 		return fmt.Errorf("%s %s after %s passed", process, describeExit(exit), r.t.Name())
-	case r.result == "FAIL":
+	case r.result == testoutput.Fail:
 		r.t.Fail()
-	case r.result == "SKIP":
+	case r.result == testoutput.Skip:
 		r.t.SkipNow()
 	}
 	return nil

@@ -15,7 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/delve"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func debugCommand(s *session) *cobra.Command {
@@ -44,7 +44,7 @@ func debugCommand(s *session) *cobra.Command {
 }
 
 type debugOptions struct {
-	debugging.Request
+	protocol.DebugRequest
 	runChoice
 	breaks, packages []string
 	listen, within   string

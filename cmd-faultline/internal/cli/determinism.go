@@ -22,6 +22,7 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/twice"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func determinismCommand(s *session) *cobra.Command {
@@ -119,8 +120,8 @@ func (d *doubleRun) do() error {
 }
 
 // tellFailures says how many seeds fail, in both processes alike.
-func (d *doubleRun) tellFailures(runs []twice.Run) {
-	failed := slices.DeleteFunc(slices.Clone(runs), func(r twice.Run) bool { return r.Result == "pass" })
+func (d *doubleRun) tellFailures(runs []protocol.Result) {
+	failed := slices.DeleteFunc(slices.Clone(runs), func(r protocol.Result) bool { return r.Result == "pass" })
 	if len(failed) > 0 {
 		first := failed[0]
 		say(d.Out, "%s failed in both. The first is seed %s of %s: %s\n", human.Plural(len(failed), "seed"), first.Name(), first.Test, first.Message)
@@ -249,7 +250,7 @@ func (d *doubleRun) explain(out *twice.Outcome) error {
 
 // explainResults tells about a seed with one trace and two results, as when only the race
 // detector finds something.
-func (d *doubleRun) explainResults(runs *[2]twice.Run) error {
+func (d *doubleRun) explainResults(runs *[2]protocol.Result) error {
 	at := runs[0]
 	say(d.Out, "The traces of seed %s of %s are the same, and its results differ.\n", at.Name(), at.Test)
 	for i, r := range runs {

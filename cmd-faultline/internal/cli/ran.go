@@ -1,19 +1,18 @@
 package cli
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testoutput"
 )
 
 const resultsVariable = "FAULTLINE_RESULTS"
@@ -58,28 +57,8 @@ func (w *witness) close() {
 
 // saw reports whether the command has made the run.
 func (w *witness) saw() (bool, error) {
-	f, err := os.Open(w.file)
-	if errors.Is(err, os.ErrNotExist) {
-		return false, nil
-	} else if err != nil {
-		return false, err
-	}
-	defer f.Close()
-	if _, err := f.Seek(w.before, io.SeekStart); err != nil {
-		return false, err
-	}
-	lines := json.NewDecoder(f)
-	for {
-		var l struct{ Test, Seed, Guided string }
-		switch err := lines.Decode(&l); {
-		case err == io.EOF:
-			return false, nil
-		case err != nil:
-			return false, fmt.Errorf("%s: %w", w.file, err)
-		case l.Test == w.test && cmp.Or(l.Guided, l.Seed) == w.run:
-			return true, nil
-		}
-	}
+	results, _, err := protocol.ReadLines[protocol.Result](w.file, w.before)
+	return slices.ContainsFunc(results, func(r protocol.Result) bool { return r.Test == w.test && r.Name() == w.run }), err
 }
 
 // nothingRun is the error of a command that has ended well and has run no seed;
@@ -91,41 +70,33 @@ func (s *session) nothingRun(run *exec.Cmd, test, otherwise string) error {
 	again.WaitDelay, again.Dir = run.WaitDelay, run.Dir
 	flags, _ := exec.CommandContext(s.context(), "go", "env", "GOFLAGS").Output()
 	again.Env = append(run.Environ(), strings.TrimSpace("GOFLAGS="+strings.TrimSpace(string(flags))+" -v"))
-	var out bytes.Buffer
-	again.Stdout, again.Stderr = &out, &out
+	var lines []testoutput.Line
+	out := &testoutput.Reader{Take: func(l testoutput.Line) { lines = append(lines, l) }}
+	again.Stdout, again.Stderr = out, out
 	_ = again.Run() // what it says counts
-	if reason, ok := skipReason(out.String(), test); ok {
+	if reason, ok := skipReason(lines, test); ok {
 		return fmt.Errorf("nothing was run: the test was skipped: %s", artifact.Visible(reason))
 	}
-	if strings.Contains(out.String(), noTests) {
+	if slices.ContainsFunc(lines, func(l testoutput.Line) bool { return strings.TrimSpace(l.Text) == testoutput.NoTests }) {
 		return fmt.Errorf("nothing was run: there is no test %s any more", test)
 	}
 	return errors.New("nothing was run: " + otherwise)
 }
 
-const noTests = "[no tests to run]"
-
-var skipLine = regexp.MustCompile(`(?m)^ *--- SKIP: (\S+) \(.*\)$`)
-
 // skipReason finds in the output of go test -v why a test, or one above or
 // below it, has skipped itself.
-func skipReason(out, test string) (string, bool) {
-	for _, at := range skipLine.FindAllStringSubmatchIndex(out, -1) {
-		name := out[at[2]:at[3]]
-		if name != test && !strings.HasPrefix(name, test+"/") && !strings.HasPrefix(test, name+"/") {
-			continue
+func skipReason(lines []testoutput.Line, test string) (string, bool) {
+	var said []string // by the test that ran last
+	for _, l := range lines {
+		related := strings.HasPrefix(l.Test+"/", test+"/") || strings.HasPrefix(test, l.Test+"/")
+		switch text := strings.TrimSpace(l.Text); {
+		case l.Result == testoutput.Skip && related:
+			return cmp.Or(strings.Join(said, " "), "it gives no reason"), true
+		case l.Kind == testoutput.Start, l.Kind == testoutput.Switch:
+			said = nil
+		case l.Kind == testoutput.Text && text != "":
+			said = append(said, text)
 		}
-		before := out[:at[0]]
-		if i := strings.LastIndex(before, "\n=== "); i >= 0 {
-			before = before[i+1:]
-		}
-		var said []string
-		for line := range strings.Lines(before) {
-			if line = strings.TrimSpace(line); line != "" && !strings.HasPrefix(line, "=== ") && !strings.HasPrefix(line, "--- ") {
-				said = append(said, line)
-			}
-		}
-		return cmp.Or(strings.Join(said, " "), "it gives no reason"), true
 	}
 	return "", false
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func replayCommand(s *session) *cobra.Command {
@@ -74,7 +74,7 @@ func (s *session) replay(dir string, o replayOptions) error {
 	}
 	fmt.Fprintln(s.Err, text)
 	if full, err := filepath.Abs(dir); err == nil {
-		run.Env = append(run.Environ(), suite.ReplayedVariable+"="+full)
+		run.Env = append(run.Environ(), protocol.ReplayedVariable+"="+full)
 	}
 	w, err := watch(run, a.Report, of)
 	if err != nil {

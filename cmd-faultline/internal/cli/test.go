@@ -12,7 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func testCommand(s *session) *cobra.Command {
@@ -62,7 +62,7 @@ func (s *session) test(args []string) error {
 }
 
 // writeOutcomes lists warnings, and the tests that are not simulated with their failures. It counts all tests.
-func writeOutcomes(w io.Writer, outcomes []suite.Outcome) {
+func writeOutcomes(w io.Writer, outcomes []protocol.Outcome) {
 	var passed, failed, skipped, refused int
 	warned := map[string]bool{}
 	for _, o := range outcomes {

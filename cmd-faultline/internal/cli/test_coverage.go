@@ -10,11 +10,11 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // writeSchedules says in a line for each test that passed what it has covered.
-func writeSchedules(w io.Writer, outcomes []suite.Outcome) {
+func writeSchedules(w io.Writer, outcomes []protocol.Outcome) {
 	table, last := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0), ""
 	for _, o := range outcomes {
 		if o.Schedules == nil || o.Failed {
@@ -30,7 +30,7 @@ func writeSchedules(w io.Writer, outcomes []suite.Outcome) {
 }
 
 // coverageLine counts the tests that passed by how far their schedules were enumerated. It is empty if none passed.
-func coverageLine(outcomes []suite.Outcome) string {
+func coverageLine(outcomes []protocol.Outcome) string {
 	var exhaustive, random int
 	bounds := map[int]int{}
 	for _, o := range outcomes {
@@ -58,8 +58,8 @@ func coverageLine(outcomes []suite.Outcome) string {
 		return ""
 	}
 	line := "faultline: covered " + strings.Join(parts, ", ")
-	if slices.ContainsFunc(outcomes, func(o suite.Outcome) bool { return o.Schedules != nil && o.Schedules.Timers }) {
-		line += "; " + suite.TimersNote
+	if slices.ContainsFunc(outcomes, func(o protocol.Outcome) bool { return o.Schedules != nil && o.Schedules.Timers }) {
+		line += "; " + protocol.TimersNote
 	}
 	return line + "\n"
 }

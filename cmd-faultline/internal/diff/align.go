@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -78,7 +79,7 @@ func keys(records []kernel.Record) []string {
 		r := &records[i]
 		var b strings.Builder
 		fmt.Fprintf(&b, "%q %d %q", r.Node, r.Boot, r.Kind)
-		for _, at := range slices.Backward(hashed(r)) {
+		for _, at := range slices.Backward(tracediff.Hashed(r)) {
 			if at.Type != kernel.AttrDur {
 				fmt.Fprintf(&b, " %q=%q", at.Key, at.Value())
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/query"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/timeline"
 )
@@ -76,7 +77,7 @@ func (r *Result) extra(names [2]string) string {
 		other := r.First(1 - i)
 		list := r.After[i][:min(lookahead, len(r.After[i]))]
 		n := slices.IndexFunc(list, func(c kernel.Record) bool {
-			return alike(&c, other) && c.Event == other.Event && slices.Equal(hashed(&c), hashed(other))
+			return alike(&c, other) && c.Event == other.Event && slices.Equal(tracediff.Hashed(&c), tracediff.Hashed(other))
 		})
 		if n > 0 {
 			word := "a record"

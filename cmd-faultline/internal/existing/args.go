@@ -9,7 +9,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -155,8 +155,8 @@ func (r *Request) selection() (flags []string) {
 // that name subtests, unless parents is set.
 func topLevel(pattern string, parents bool) string {
 	var kept []string
-	for _, alternative := range suite.Split(pattern, '|') {
-		if levels := suite.Split(alternative, '/'); parents || len(levels) == 1 {
+	for _, alternative := range protocol.Split(pattern, '|') {
+		if levels := protocol.Split(alternative, '/'); parents || len(levels) == 1 {
 			kept = append(kept, levels[0])
 		}
 	}

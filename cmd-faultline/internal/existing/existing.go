@@ -18,14 +18,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Result is how the tests have ended.
 type Result struct {
-	Outcomes []suite.Outcome // by package and name
-	Failed   bool            // go test has failed
+	Outcomes []protocol.Outcome // by package and name
+	Failed   bool               // go test has failed
 }
 
 // Run runs the tests of a request in the current directory. version is the version of this command.
@@ -57,15 +57,15 @@ func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writ
 		return nil, err
 	}
 	outcomes, err := settings.Recorded()
-	slices.SortFunc(outcomes, func(a, b suite.Outcome) int {
+	slices.SortFunc(outcomes, func(a, b protocol.Outcome) int {
 		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Test, b.Test))
 	})
 	return &Result{outcomes, exit != nil}, err
 }
 
 // settings returns what the test binaries need to know.
-func (r *Request) settings(outcomes string) *suite.Settings {
-	s := &suite.Settings{Outcomes: outcomes, Run: r.Run, Skip: r.Skip, Timeout: r.Timeout, WarnOnLeaks: r.WarnOnLeaks, Work: os.Getenv("GOWORK"), Args: r.Args}
+func (r *Request) settings(outcomes string) *protocol.Suite {
+	s := &protocol.Suite{Outcomes: outcomes, Run: r.Run, Skip: r.Skip, Timeout: r.Timeout, WarnOnLeaks: r.WarnOnLeaks, Work: os.Getenv("GOWORK"), Args: r.Args}
 	s.Command = append([]string{"faultline", "test"}, r.build()...)
 	if slices.Contains(r.Flags, "-short") {
 		s.Command = append(s.Command, "-short")

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func TestParse(t *testing.T) {
@@ -82,7 +82,7 @@ func run(t *testing.T, dir string, args ...string) (*Result, string) {
 }
 
 // verdictOf says in a word how a test has ended.
-func verdictOf(o suite.Outcome) string {
+func verdictOf(o protocol.Outcome) string {
 	switch {
 	case o.NotSimulated != "":
 		return "not simulated"

@@ -27,7 +27,7 @@ esac
 while [ "$1" != -o ]; do shift; done
 cat >"$2" <<'END'
 #!/bin/sh
-printf '\026=== REACHED TestSimulated\n'
+printf '\026=== FAULTLINE reached TestSimulated\n'
 %[2]s
 printf '\026--- PASS: TestSimulated (0.00s)\n'
 END

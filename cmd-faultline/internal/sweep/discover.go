@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -45,7 +46,7 @@ func (c *Campaign) discover(ctx context.Context, b *Binary, place string) error 
 
 // unexplained returns the failed tests whose failure no seed explains, counting the seeds of their
 // parents and subtests. If a subtest is returned, its parents are not.
-func unexplained(failed []string, lines []resultLine) []string {
+func unexplained(failed []string, lines []protocol.Result) []string {
 	var list, explained []string
 	for _, l := range lines {
 		if l.Result != "pass" {
@@ -118,8 +119,8 @@ func runFirst(ctx context.Context, b *Binary, pattern string, limit time.Duratio
 		}
 		if from == attempts {
 			said := p.output
-			if i := strings.LastIndex(said, runLine+w.last+"\n"); i >= 0 { // what others have said does not matter
-				said = said[i+len(runLine+w.last):]
+			if i := strings.LastIndex(said, w.startLine); i >= 0 && w.startLine != "" { // what others have said does not matter
+				said = said[i+len(w.startLine):]
 			}
 			return nil, nil, fmt.Errorf("%s of %s ends the process, which %s, so the tests behind it are not run; leave it out with --run\n%s",
 				w.last, b.Package, p.crash(), strings.TrimSpace(said))

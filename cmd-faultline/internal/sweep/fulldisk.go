@@ -4,13 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"regexp"
 	"syscall"
 )
-
-// fullDisk is a line in which package faultline says that it could not write. In others the disk
-// can be a simulated one.
-var fullDisk = regexp.MustCompile(`(FAULTLINE_RESULTS: |FAULTLINE_COVERAGE: |artifact: none: ).*` + regexp.QuoteMeta(syscall.ENOSPC.Error()))
 
 var errFullDisk = errors.New("the disk is full")
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // RunPart runs a part of a test's list of seeds. If the context ends, the result is that of the
@@ -76,7 +77,7 @@ func (r *result) add(p *process) {
 	for _, l := range p.lines {
 		r.Virtual += findings.VirtualTime(l.TimeNs)
 		if l.Result != "pass" {
-			r.addFailure(findings.Failure{Signature: l.signature(), Message: l.Message, Seed: l.Seed})
+			r.addFailure(findings.Failure{Signature: signatureOf(l), Message: l.Message, Seed: l.Seed})
 		}
 		r.After++
 	}
@@ -87,7 +88,7 @@ func (r *result) add(p *process) {
 	}
 }
 
-func (l resultLine) signature() findings.Signature {
+func signatureOf(l protocol.Result) findings.Signature {
 	return findings.Signature{Package: l.Package, Test: l.Test, Kind: l.Kind, Check: l.Check, Site: l.Site}
 }
 

@@ -19,6 +19,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // TestMain lets this binary play the test binary of a package with simulation tests.
@@ -80,7 +81,8 @@ func play(behavior, once string) int {
 		for _, test := range []string{"TestDB/open", "TestDB", "TestPin", "TestA"} {
 			fmt.Printf("\x16--- FAIL: %s (0.00s)\n", test)
 		}
-		fmt.Println("\x16=== RUN   TestHTTP\n" + skipHint)
+		fmt.Println("\x16=== RUN   TestHTTP")
+		protocol.Notify(protocol.ProgramsSkipped, "TestHTTP")
 	case behavior == "exits":
 		fmt.Print("\x16=== RUN   TestConfig\nread a file\n\x16--- PASS: TestConfig (0.00s)\nand", // no line end
 			"\x16=== RUN   TestDB\n\x16=== RUN   TestDB/open\nthere is no database\n")
@@ -143,7 +145,7 @@ func playTest(results *os.File, test, behavior, once string, first, count int) i
 			_, _ = fmt.Fprintf(results, `{"package":"p","test":"%s","seed":"0x%016x","result":"fail","kind":"timeout","check":"timeout"}`+"\n", test, i)
 			return 1
 		case behavior == "full" && i == 7:
-			fmt.Println("FAULTLINE_RESULTS: write results.jsonl: " + syscall.ENOSPC.Error())
+			protocol.NotifyIfFull(fmt.Errorf("write results.jsonl: %w", syscall.ENOSPC))
 			return 1
 		case behavior == "held" && i == 150: // until the test lets it go on
 			_ = os.Mkdir(once+".held", 0o700)

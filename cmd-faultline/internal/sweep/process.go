@@ -1,44 +1,28 @@
 package sweep
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
 	"fmt"
-	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
-	"github.com/hmdsefi/faultline/internal/nested"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // process is a test process that has ended.
 type process struct {
-	lines    []resultLine
-	coverage []artifact.Coverage
-	output   string // the end of what it printed
-	state    *os.ProcessState
-}
-
-// resultLine is what a line of a FAULTLINE_RESULTS file says about a seed.
-type resultLine struct {
-	Package string `json:"package"`
-	Test    string `json:"test"`
-	Seed    string `json:"seed"`
-	Result  string `json:"result"`
-	Kind    string `json:"kind"`
-	Check   string `json:"check"`
-	Site    string `json:"site"`
-	Message string `json:"message"`
-	TimeNs  int64  `json:"time_ns"`
+	lines     []protocol.Result
+	coverage  []artifact.Coverage
+	output    string // the end of what it printed
+	lastWords string // the same up to a crash
+	crashed   string // see crash
+	state     *os.ProcessState
 }
 
 // run runs a test in a process of its own. vars say what to run. An error means that there is
@@ -46,7 +30,7 @@ type resultLine struct {
 func run(ctx context.Context, b *Binary, test string, vars ...string) (*process, error) {
 	p, err := runWatched(ctx, b, testproc.Pattern(test), nil, vars...)
 	if p != nil {
-		p.lines = slices.DeleteFunc(p.lines, func(l resultLine) bool { return l.Test != test })
+		p.lines = slices.DeleteFunc(p.lines, func(l protocol.Result) bool { return l.Test != test })
 		p.coverage = slices.DeleteFunc(p.coverage, func(c artifact.Coverage) bool { return c.Test != test })
 	}
 	return p, err
@@ -62,7 +46,7 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 	results, coverage := filepath.Join(dir, "results.jsonl"), filepath.Join(dir, "coverage.jsonl")
 	cmd := exec.CommandContext(ctx, b.File, "-test.run="+pattern, "-test.count=1", "-test.timeout=0", "-test.paniconexit0")
 	cmd.Dir = b.Dir
-	cmd.Env = append(environment(), "FAULTLINE_RESULTS="+results, "FAULTLINE_COVERAGE="+coverage, "FAULTLINE_PARALLEL=1", nested.Exclude(dir), testbinary.RepeatRaces())
+	cmd.Env = append(environment(), "FAULTLINE_RESULTS="+results, "FAULTLINE_COVERAGE="+coverage, "FAULTLINE_PARALLEL=1", protocol.ExcludeNested(dir), protocol.WantNotices, testbinary.RepeatRaces())
 	if b.cache != "" {
 		cmd.Env = append(cmd.Env, testbinary.CacheVariable+"="+b.cache)
 	}
@@ -75,8 +59,7 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 	cmd.Stdout, cmd.Stderr = out, out
 	if w != nil {
 		cmd.Args = append(cmd.Args, "-test.v=test2json")
-		w.out = out
-		cmd.Stdout, cmd.Stderr = w, w
+		out.Follow(w.hear)
 	}
 	if err := testbinary.Run(cmd); cmd.ProcessState == nil {
 		if ctx.Err() != nil {
@@ -84,42 +67,19 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 		}
 		return nil, fmt.Errorf("the tests of %s cannot be started: %w", b.Package, err)
 	}
-	p := &process{output: out.String(), state: cmd.ProcessState}
-	if p.lines, err = readResults(results); err != nil {
+	p := &process{output: out.String(), lastWords: out.LastWords(), crashed: out.Crash(cmd.ProcessState), state: cmd.ProcessState}
+	if p.lines, _, err = protocol.ReadLines[protocol.Result](results, 0); err != nil {
 		return nil, err
 	}
 	if f, err := os.Open(coverage); err == nil {
 		p.coverage, _ = artifact.ReadCoverage(f, coverage) // a process that was killed has not written it all
 		_ = f.Close()
 	}
-	if line := fullDisk.FindString(p.output); line != "" {
-		return p, fullDiskError(strings.TrimSpace(line))
+	if cause, full := out.Notice(protocol.DiskFull); full {
+		return p, fullDiskError(cause)
 	}
 	return p, nil
 }
 
-// readResults reads the whole lines of a results file. The last one can be cut off.
-func readResults(path string) ([]resultLine, error) {
-	data, err := os.ReadFile(path)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	var list []resultLine
-	for line := range bytes.Lines(data) {
-		if !bytes.HasSuffix(line, []byte("\n")) {
-			break
-		}
-		var l resultLine
-		if err := json.Unmarshal(line, &l); err != nil {
-			return nil, fmt.Errorf("a test process has written a line that is no result: %w", err)
-		}
-		list = append(list, l)
-	}
-	return list, nil
-}
-
 // crash says how the process ended if it was not the test's decision; otherwise it returns "".
-func (p *process) crash() string { return testproc.Crash(p.state, p.output) }
+func (p *process) crash() string { return p.crashed }

@@ -14,6 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // isThere reports whether a finding still fails: its last seed, or its shrunk schedule, which
@@ -45,7 +46,7 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 		if err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(lines, func(l resultLine) bool { return l.signature() == f.Signature }) {
+		if slices.ContainsFunc(lines, func(l protocol.Result) bool { return signatureOf(l) == f.Signature }) {
 			return true, nil
 		}
 	}
@@ -68,7 +69,7 @@ func ReplayCommand(f findings.Finding) string {
 
 // replay does the run of a test that variables name. If its process ends without a result, another
 // one tries again.
-func replay(ctx context.Context, b *Binary, t findings.Test, vars []string) ([]resultLine, error) {
+func replay(ctx context.Context, b *Binary, t findings.Test, vars []string) ([]protocol.Result, error) {
 	for again := false; ; again = true {
 		p, err := run(ctx, b, t.Name, append(vars, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off")...)
 		switch {

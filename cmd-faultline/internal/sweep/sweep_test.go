@@ -35,7 +35,7 @@ func TestProcessesThatEnd(t *testing.T) {
 		{"simulated disk", 20, "invariant ×2 at 3", ""},
 		{"has a subtest", 20, "", ""},
 		{"hangs", 20, "timeout ×1 at 7", ""},
-		{"full", 7, "", "the disk is full: FAULTLINE_RESULTS: write results.jsonl: no space left on device; free some space"},
+		{"full", 7, "", "the disk is full: write results.jsonl: no space left on device; free some space"},
 		{"wrong", 0, "", "TestA of p does not run its seeds:\nthe setup is wrong"},
 	} {
 		t.Run(c.behavior, func(t *testing.T) {

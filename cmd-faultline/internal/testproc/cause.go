@@ -22,11 +22,6 @@ var (
 // Cause tells the crashes of a test apart, whatever their seeds are. It returns how, the result
 // of Crash, followed by what the process printed last, without values.
 func Cause(how, output string) string {
-	if i := strings.LastIndex(output, simulated); i >= 0 {
-		if report := strings.LastIndex("\n"+output[:i], "\n--- FAIL: "); report >= 0 {
-			output = output[:report] // the rest is from the parent of the process that crashed
-		}
-	}
 	text := runtimeError(output)
 	if text == "" && !strings.Contains(how, "signal") { // a signal can come after any line
 		text = withoutValues(lastMessage(output))

@@ -3,6 +3,8 @@ package testproc
 import (
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func TestCause(t *testing.T) {
@@ -16,13 +18,13 @@ func TestCause(t *testing.T) {
 		{"signal", "ended by a signal: killed", "started\n", ""},
 		{"panic", "exited", "panic: index out of range [7]\n" + stack, ": kv.(*Log).Get: panic: index out of range #"},
 		{"many goroutines", "exited", "fatal error: out of memory\n" + strings.Repeat(stack, 1000), ": fatal error: out of memory"},
-		{"simulated", "exited", "no quorum\n--- FAIL: TestKV (0.1s)\n    kv_test.go:7: " + simulated + "exited before TestKV had a result\nFAIL\n", ": no quorum"},
+		{"simulated", "exited", "no quorum\n" + protocol.Message{Kind: protocol.ChildCrashed}.String() + "--- FAIL: TestKV (0.1s)\n    kv_test.go:7: it exited before TestKV had a result\nFAIL\n", ": no quorum"},
 	} {
 		var out Output
 		for line := range strings.Lines(c.output) {
 			_, _ = out.Write([]byte(line))
 		}
-		if got := Cause(c.how, out.String()); got != c.how+c.want {
+		if got := Cause(c.how, out.LastWords()); got != c.how+c.want {
 			t.Errorf("%s: the cause is %q, want %q", c.name, got, c.how+c.want)
 		}
 	}

@@ -5,36 +5,25 @@ import (
 	"fmt"
 	"os"
 	"regexp"
-	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
-// simulated begins the message of a test whose child process has crashed.
-const simulated = "the process with the simulated runtime "
-
 // Crash says how a test process has ended, if package testing did not end it: by a signal, a
-// panic, os.Exit or log.Fatal. Otherwise it returns "". output is the end of what it printed.
-func Crash(state *os.ProcessState, output string) string {
+// panic, os.Exit or log.Fatal. Otherwise it returns "". The process must have been asked for notices.
+func (o *Output) Crash(state *os.ProcessState) string {
 	if status, ok := state.Sys().(syscall.WaitStatus); ok && status.Signaled() {
 		return "ended by a signal: " + status.Signal().String()
 	}
-	if _, why, ok := strings.Cut(output, simulated); ok { // it had started another one
-		why, _, _ = strings.Cut(why, " before ")
-		return why
+	if how, ok := o.Notice(protocol.ChildCrashed); ok {
+		return how
 	}
-	if state.Success() || finished(output) {
+	if state.Success() || o.finished {
 		return ""
 	}
 	return fmt.Sprintf("exited with status %d", state.ExitCode())
-}
-
-// finished reports whether all tests have ended: then package testing prints a last line.
-func finished(output string) bool {
-	return slices.ContainsFunc(strings.Split(output, "\n"), func(line string) bool {
-		line = strings.TrimSuffix(line, "\r")
-		return line == "FAIL" || line == "PASS"
-	})
 }
 
 // Pattern returns the pattern of go test -run for a test and nothing else.

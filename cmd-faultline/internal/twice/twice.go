@@ -1,9 +1,7 @@
 package twice
 
 import (
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -15,6 +13,7 @@ import (
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // Side is one of the two processes.
@@ -24,29 +23,17 @@ type Side struct {
 	Env        []string // in addition to what both have
 	Conditions string   // what is special about it, in words
 
-	results *tail
-	output  string // path of what it prints
-	err     error  // how the process has ended
+	resultsFile string
+	results     []protocol.Result
+	read        int64  // bytes of that file
+	output      string // path of what it prints
+	err         error  // how the process has ended
 }
-
-// Run is a line of the file that FAULTLINE_RESULTS names.
-type Run struct {
-	Test    string // its full name
-	Seed    string // 0x and sixteen hexadecimal digits
-	Guided  string // of a guided run, such as a pin can be: all of its name
-	Result  string // pass or fail
-	Message string // of a failure
-	Hash    string // of the trace
-	Event   uint64 // number of the last event, or of the failure
-}
-
-// Name returns the run as FAULTLINE_SEED takes it.
-func (r *Run) Name() string { return cmp.Or(r.Guided, r.Seed) }
 
 // Outcome says how far the runs of both sides are the same.
 type Outcome struct {
-	Same   []Run   // from the start
-	Differ *[2]Run // the first that are not; nil for none
+	Same   []protocol.Result   // from the start
+	Differ *[2]protocol.Result // the first that are not; nil for none
 }
 
 // Compare runs both sides in the directory dir, in the environment env, until their runs
@@ -67,7 +54,6 @@ func Compare(ctx context.Context, sides [2]Side, dir string, env []string, temp 
 		if err != nil {
 			return nil, err
 		}
-		defer func() { _ = sides[i].results.file.Close() }()
 		running++
 		go func() {
 			sides[i].err = run.Wait()
@@ -99,33 +85,30 @@ func Compare(ctx context.Context, sides [2]Side, dir string, env []string, temp 
 
 // start starts the process. name begins the names of its files.
 func (s *Side) start(ctx context.Context, dir string, env []string, name string) (run *exec.Cmd, err error) {
-	if s.results, err = newTail(name + ".jsonl"); err != nil {
-		return nil, err
-	}
-	s.output = name + ".txt"
+	s.resultsFile, s.output = name+".jsonl", name+".txt"
 	text, err := os.Create(s.output)
 	if err != nil {
 		return nil, err
 	}
 	run = exec.CommandContext(ctx, s.Binary, s.Args...)
 	run.Dir, run.Stdout, run.Stderr, run.WaitDelay = dir, text, text, 5*time.Second
-	run.Env = append(append(env[:len(env):len(env)], s.Env...), "FAULTLINE_RESULTS="+name+".jsonl")
+	run.Env = append(append(env[:len(env):len(env)], s.Env...), "FAULTLINE_RESULTS="+s.resultsFile, protocol.WantNotices)
 	return run, errors.Join(run.Start(), text.Close())
 }
 
 // compare goes on where the last call has ended.
 func (o *Outcome) compare(sides *[2]Side) error {
-	if err := errors.Join(sides[0].results.read(), sides[1].results.read()); err != nil {
-		return err
-	}
-	a, b := sides[0].results.lines, sides[1].results.lines
-	for i := len(o.Same); i < min(len(a), len(b)); i++ {
-		var runs [2]Run
-		for k, line := range []string{a[i], b[i]} {
-			if err := json.Unmarshal([]byte(line), &runs[k]); err != nil {
-				return fmt.Errorf("the results of %s, line %d: %w", sides[k].Conditions, i+1, err)
-			}
+	for i := range sides {
+		s := &sides[i]
+		more, read, err := protocol.ReadLines[protocol.Result](s.resultsFile, s.read)
+		if err != nil {
+			return fmt.Errorf("the process with %s: %w", s.Conditions, err)
 		}
+		s.results, s.read = append(s.results, more...), read
+	}
+	a, b := sides[0].results, sides[1].results
+	for i := len(o.Same); i < min(len(a), len(b)); i++ {
+		runs := [2]protocol.Result{a[i], b[i]}
 		if runs[0] != runs[1] {
 			o.Differ = &runs
 			return nil
@@ -142,18 +125,18 @@ func (o *Outcome) checkEnds(sides *[2]Side) error {
 		s, other := &sides[i], &sides[1-i]
 		var exit *exec.ExitError
 		if s.err != nil && (other.err == nil || !errors.As(s.err, &exit)) {
-			return fmt.Errorf("only the process with %s has ended with: %w, after %d seeds; the other one has run %d\n%s", s.Conditions, s.err, len(s.results.lines), len(other.results.lines), s.printed())
+			return fmt.Errorf("only the process with %s has ended with: %w, after %d seeds; the other one has run %d\n%s", s.Conditions, s.err, len(s.results), len(other.results), s.printed())
 		}
 		if exit == nil {
 			continue
 		}
-		if how := testproc.Crash(exit.ProcessState, s.printed()); how != "" {
-			return fmt.Errorf("after %s, the process with %s %s\n%s", human.Plural(len(s.results.lines), "seed"), s.Conditions, how, s.printed())
+		if how := s.readOutput().Crash(exit.ProcessState); how != "" {
+			return fmt.Errorf("after %s, the process with %s %s\n%s", human.Plural(len(s.results), "seed"), s.Conditions, how, s.printed())
 		}
 	}
 	a, b := &sides[0], &sides[1]
-	if len(a.results.lines) != len(b.results.lines) {
-		return fmt.Errorf("the process with %s has run %d seeds, and the one with %s %d", a.Conditions, len(a.results.lines), b.Conditions, len(b.results.lines))
+	if len(a.results) != len(b.results) {
+		return fmt.Errorf("the process with %s has run %d seeds, and the one with %s %d", a.Conditions, len(a.results), b.Conditions, len(b.results))
 	}
 	if len(o.Same) == 0 {
 		return fmt.Errorf("no test has run a seed\n%s", a.printed())
@@ -162,11 +145,13 @@ func (o *Outcome) checkEnds(sides *[2]Side) error {
 }
 
 // printed returns the end of what the process has printed.
-func (s *Side) printed() string {
-	var end testproc.Output
+func (s *Side) printed() string { return strings.TrimSpace(s.readOutput().String()) }
+
+func (s *Side) readOutput() *testproc.Output {
+	var out testproc.Output
 	if f, err := os.Open(s.output); err == nil {
-		_, _ = io.Copy(&end, f)
+		_, _ = io.Copy(&out, f)
 		_ = f.Close()
 	}
-	return strings.TrimSpace(end.String())
+	return &out
 }

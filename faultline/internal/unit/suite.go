@@ -10,8 +10,8 @@ import (
 	"testing"
 	_ "unsafe" // for go:linkname
 
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -41,7 +41,7 @@ func Suite(each func(t *testing.T)) {
 	simgo.IsolateTests()
 	eachTest = func(t *testing.T, all []testing.InternalTest) {
 		countTests(all)
-		if suite.Tests() > 1 && env.WorkerOf == "" {
+		if protocol.Tests() > 1 && env.WorkerOf == "" {
 			testbinary.InParallel(t)
 		}
 		flags = nil
@@ -52,7 +52,7 @@ func Suite(each func(t *testing.T)) {
 
 // countTests tells this process and its children how many tests -run and -skip select.
 func countTests(all []testing.InternalTest) {
-	if suite.Tests() > 0 {
+	if protocol.Tests() > 0 {
 		return
 	}
 	run, skip := flag.Lookup("test.run").Value.String(), flag.Lookup("test.skip").Value.String()
@@ -64,7 +64,7 @@ func countTests(all []testing.InternalTest) {
 			n++
 		}
 	}
-	_ = os.Setenv(suite.TestsVariable, strconv.Itoa(max(n, 1))) // the name is valid
+	_ = os.Setenv(protocol.TestsVariable, strconv.Itoa(max(n, 1))) // the name is valid
 }
 
 // testMain is the main function of such a process.

@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)[\pL\pN_]*)[(\[]`)
@@ -70,9 +70,9 @@ func (p Test) WhyNotRun(test string) string {
 // SelectsSubtests reports whether the flags of go test select among the subtests of the test.
 func (p Test) SelectsSubtests() bool {
 	depth := strings.Count(p.Name, "/") + 1
-	deeper := func(alternative string) bool { return len(suite.Split(alternative, '/')) > depth }
-	return slices.ContainsFunc(suite.Split(flagValue("test.run"), '|'), deeper) ||
-		slices.ContainsFunc(suite.Split(flagValue("test.skip"), '|'), deeper)
+	deeper := func(alternative string) bool { return len(protocol.Split(alternative, '/')) > depth }
+	return slices.ContainsFunc(protocol.Split(flagValue("test.run"), '|'), deeper) ||
+		slices.ContainsFunc(protocol.Split(flagValue("test.skip"), '|'), deeper)
 }
 
 // SelectedSubtests returns the expressions by which go test -run selects among the subtests
@@ -82,8 +82,8 @@ func (p Test) SelectedSubtests() []string { return p.selectedBy(flagValue("test.
 func (p Test) selectedBy(pattern string) []string {
 	var expressions []string
 	names := strings.Split(p.Name, "/")
-	for _, alternative := range suite.Split(pattern, '|') {
-		if levels := suite.Split(alternative, '/'); len(levels) > len(names) && matchEach(levels, names) {
+	for _, alternative := range protocol.Split(pattern, '|') {
+		if levels := protocol.Split(alternative, '/'); len(levels) > len(names) && matchEach(levels, names) {
 			expressions = append(expressions, levels[len(names)])
 		}
 	}
@@ -110,8 +110,8 @@ func flagValue(name string) string {
 // selects reports whether a pattern of -run or -skip matches a test function. With whole, it must
 // match all subtests too. The pattern has alternatives, and these have an expression for each level.
 func selects(pattern, function string, whole bool) bool {
-	for _, alternative := range suite.Split(pattern, '|') {
-		levels := suite.Split(alternative, '/')
+	for _, alternative := range protocol.Split(pattern, '|') {
+		levels := protocol.Split(alternative, '/')
 		if whole && len(levels) > 1 {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 	"sync"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/suite"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -88,7 +88,7 @@ func (p Test) Command(settings ...string) string {
 	command := append([]string{"go", "test"}, p.Flags...)
 	command = append(command, "-count=1")
 	pattern, args := p.Pattern(), []string(nil)
-	if s := suite.Current(); s != nil {
+	if s := protocol.CurrentSuite(); s != nil {
 		command, p.Work, args = s.Command, s.Work, s.Args
 		if _, subtests, ok := strings.Cut(s.Run, "/"); ok && !strings.Contains(s.Run, "|") {
 			pattern += "/" + subtests

@@ -146,7 +146,7 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 		s := x.System.Schedule()
 		s.Test, s.Package, s.Expect = rep.Test.Name, rep.Test.Package, Expectation(x, f)
 		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
-		a.Logs = x.System.Logs
+		a.Logs = x.System.Evidence.Logs
 	}
 	a.Report.Steps = timeline.StorySteps(a, story)
 	a.Report.Story = timeline.StoryLines(a.Report.Steps)
@@ -270,16 +270,16 @@ func fillReport(r *artifact.Report, x *run.Result) {
 	r.TraceHash = hex.EncodeToString(x.End.Hash[:])
 	r.Run = artifact.RunStats{Time: artifact.Duration(x.End.Time), Events: x.End.Events,
 		Records: w.Sim.RecordCount(), TraceCut: w.Sim.TraceCut(), Nodes: len(w.Sim.Nodes())}
-	r.Groups = w.Groups
+	r.Groups = w.Evidence.Groups
 	for _, t := range w.Injector.Tally() {
 		r.Faults = append(r.Faults, artifact.FaultStat{Kind: string(t.Kind), Planned: t.Planned,
 			Fired: t.Fired, Inert: t.Inert, NoTarget: t.NoTarget, Skipped: t.Skipped})
 	}
-	for _, d := range w.Intensities {
+	for _, d := range w.Tally.Intensities {
 		r.Intensities = append(r.Intensities, artifact.Setting{Name: d.Rule, Value: strconv.FormatInt(d.Percent, 10) + "%"})
 	}
-	r.Options = append(r.Options, w.Versions...)
-	for _, text := range w.Descriptions {
+	r.Options = append(r.Options, w.Evidence.Versions...)
+	for _, text := range w.Evidence.Descriptions {
 		r.Options = append(r.Options, artifact.Setting{Name: "Setup", Value: text})
 	}
 	if w.History.Len() > 0 {
@@ -288,7 +288,7 @@ func fillReport(r *artifact.Report, x *run.Result) {
 	for _, v := range w.Sim.InvariantStats() {
 		r.Invariants = append(r.Invariants, artifact.CheckStat{Name: v.Name, Runs: v.Runs, Cost: artifact.Duration(v.Cost)})
 	}
-	for _, p := range w.Coverage.Properties {
+	for _, p := range w.Tally.Coverage.Properties {
 		r.Coverage = append(r.Coverage, artifact.Property{Name: p.Name, Seen: p.Seen})
 	}
 }
@@ -311,7 +311,7 @@ func writeCheckFiles(w *artifact.Writer, x *run.Result) {
 	if x.System == nil {
 		return
 	}
-	files := x.System.Files()
+	files := x.System.Evidence.Files()
 	for _, name := range slices.Sorted(maps.Keys(files)) {
 		_ = w.File(name, files[name])
 	}
@@ -322,6 +322,6 @@ func Story(seed uint64, x *run.Result) []string {
 	r := &artifact.Report{Seed: artifact.Hex64(seed), Failure: reported(x.Failure)}
 	fillReport(r, x)
 	a := artifact.InMemory(r, x.System.Schedule(), x.System.History.Operations(), x.System.Sim.Records())
-	a.Logs = x.System.Logs
+	a.Logs = x.System.Evidence.Logs
 	return timeline.Story(a)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -55,8 +56,8 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
 	}
 	fmt.Fprintf(&b, "\nseed:     %s", j.Run.String())
-	if x.System != nil && len(x.System.Descriptions) > 0 {
-		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Descriptions, "; "))
+	if x.System != nil && len(x.System.Evidence.Descriptions) > 0 {
+		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Evidence.Descriptions, "; "))
 	}
 	fmt.Fprintf(&b, "\nreplay:   %s\n", j.ReplayCommand)
 	if names := testbinary.VariablesRead(); len(names) > 0 {
@@ -87,6 +88,7 @@ func blamesGoroutines(f *kernel.Failure) bool {
 func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result) {
 	switch {
 	case a.Dir == "" && a.Err != nil:
+		protocol.NotifyIfFull(a.Err)
 		fmt.Fprintf(b, "artifact: none: %v\n", a.Err)
 		return
 	case a.Dir == "":
@@ -95,7 +97,7 @@ func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, 
 	}
 	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
 	fmt.Fprintf(b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
-	if x.System != nil && len(x.System.Logs) > 0 {
+	if x.System != nil && len(x.System.Evidence.Logs) > 0 {
 		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
 	}
 	if j.NoReplay {

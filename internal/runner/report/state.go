@@ -28,20 +28,20 @@ func writeState(w *artifact.Writer, x *run.Result, names stateFiles) {
 		return
 	}
 	// The artifact is of use without these files, so a full disk only leaves them out.
-	if len(x.System.Logs) > 0 {
-		_ = w.View(names.logs, artifact.EncodeLogs(x.System.Logs))
+	if len(x.System.Evidence.Logs) > 0 {
+		_ = w.View(names.logs, artifact.EncodeLogs(x.System.Evidence.Logs))
 	}
-	if len(x.System.Stacks) > 0 {
+	if len(x.System.Evidence.Stacks) > 0 {
 		var b bytes.Buffer
-		for _, g := range x.System.Stacks {
+		for _, g := range x.System.Evidence.Stacks {
 			b.WriteString(artifact.Visible(g.Summary) + "\n" + g.Stack + "\n")
 		}
 		_ = w.View(names.goroutines, b.Bytes())
 	}
-	if x.Failure == nil || x.System.Disks == nil {
+	if x.Failure == nil || x.System.Evidence.Disks == nil {
 		return
 	}
-	if files := diskFiles(x.System.Disks); len(files) > 0 {
+	if files := diskFiles(x.System.Evidence.Disks); len(files) > 0 {
 		_ = w.View(names.disks, artifact.EncodeDisks(files))
 	}
 }
@@ -82,7 +82,7 @@ func writeStuck(b *strings.Builder, x *run.Result, f *kernel.Failure) {
 	if x.System == nil || f.Kind != failure.KindLiveness {
 		return
 	}
-	stuck := slices.DeleteFunc(slices.Clone(x.System.Stacks), func(g simgo.StackGroup) bool { return !g.Stuck })
+	stuck := slices.DeleteFunc(slices.Clone(x.System.Evidence.Stacks), func(g simgo.StackGroup) bool { return !g.Stuck })
 	for i, g := range stuck[:min(len(stuck), maxStuck)] {
 		if i == 0 {
 			b.WriteString("\ngoroutines that may be stuck:\n")

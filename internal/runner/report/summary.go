@@ -9,10 +9,10 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -25,10 +25,10 @@ type Summary struct {
 	Pins         int
 	Longest      time.Duration // real time of a seed
 	findings     []finding
-	Unchecked    bool             // the test has no check
-	Unused       []string         // warnings of what the setup has and no fault uses
-	Schedules    *suite.Schedules // what an ordinary test has covered; nil for other tests and after a failure
-	More         string           // how to run more seeds; empty if that was decided
+	Unchecked    bool                // the test has no check
+	Unused       []string            // warnings of what the setup has and no fault uses
+	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
+	More         string              // how to run more seeds; empty if that was decided
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
 	NewlyMet bool              // one of these runs was the first to meet a property
@@ -103,7 +103,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))
 	if !testing.Verbose() && !t.Failed() { // go test shows no log then
-		if suite.Current() == nil { // faultline test prints one line for all tests
+		if protocol.CurrentSuite() == nil { // faultline test prints one line for all tests
 			_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
 		}
 		for _, w := range s.alarms() {

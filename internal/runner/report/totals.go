@@ -33,14 +33,14 @@ func TotalsOf(x *run.Result) Totals {
 	if x.System == nil {
 		return Totals{}
 	}
-	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Coverage, Remarks: x.System.Remarks}
+	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Tally.Coverage, Remarks: x.System.Tally.Remarks}
 	did.Work = x.Work()
-	did.Restarts = x.System.Restarts
+	did.Restarts = x.System.Tally.Restarts
 	did.Faults.add(x.System)
 	for op := range x.System.History.All() {
 		did.addCalls(callStats{op.Function, 1, op.Status == history.OK})
 	}
-	for _, e := range x.System.Exceptions {
+	for _, e := range x.System.Tally.Exceptions {
 		e.Runs = 1
 		did.Excused = run.AddException(did.Excused, e)
 	}
@@ -116,8 +116,8 @@ type ruleStats struct {
 func (s *faultStats) add(w *run.System) {
 	o := faultStats{Kinds: w.Injector.Tally()}
 	place := map[string]int{}
-	for _, d := range w.Intensities {
-		ofService := slices.ContainsFunc(w.ServiceRules, func(r fault.Rule) bool { return r.Name == d.Rule }) // the user has not chosen it
+	for _, d := range w.Tally.Intensities {
+		ofService := slices.ContainsFunc(w.Tally.ServiceRules, func(r fault.Rule) bool { return r.Name == d.Rule }) // the user has not chosen it
 		if _, known := place[d.Rule]; !known && !ofService {
 			place[d.Rule] = len(o.Rules)
 			o.Rules = append(o.Rules, ruleStats{Name: d.Rule})

@@ -71,36 +71,52 @@ type RestartsCheck struct {
 	Calls int
 }
 
-// System is what a run has left behind.
+// System is what a run has left behind. Replays and shrinking need its direct fields. Each of the
+// three parts has one reader.
 type System struct {
-	Sim          *kernel.Sim                 // simulator, with the trace
-	History      *history.History            // what the clients did
-	Injector     *fault.Injector             // faults and what became of them
-	Schedule     func() *fault.Schedule      // returns everything random that happened
-	Files        func() map[string][]byte    // returns the files of the final check that failed
-	Rules        fault.Rules                 // rules from which faults are drawn
-	ServiceRules fault.Rules                 // those that services have added
-	Intensities  []fault.Intensity           // strength of each rule in this seed
-	Descriptions []string                    // texts of World.Describe
-	Groups       []artifact.Group            // groups of nodes
-	Versions     []artifact.Setting          // of the real servers that took part
-	Coverage     artifact.Coverage           // properties that held
-	Checked      bool                        // there are checks that can fail
-	Unused       []string                    // warnings of what the setup has and no fault uses
-	Restarts     []RestartsCheck             // checks that run only at certain moments
-	Exceptions   []Exception                 // results that checks have tolerated
-	Remarks      []Remark                    // what is to be said about the programs
-	Operations   map[choice.Operation]string // what the operations were about
+	Sim      *kernel.Sim            // simulator, with the trace
+	History  *history.History       // what the clients did
+	Injector *fault.Injector        // faults and what became of them
+	Schedule func() *fault.Schedule // returns everything random that happened
+	Rules    fault.Rules            // rules from which faults are drawn
 
-	Logs   []artifact.LogLine // what programs printed; only of a run with a full trace
-	Stacks []simgo.StackGroup // of the programs' goroutines at a failure; only of a run for a report
-	Disks  *simdisk.Disks     // as the run has left them
+	HasPrograms bool          // nodes run ordinary Go
+	ProgramWork time.Duration // estimated CPU time of those programs, the same on every machine
 
-	HasPrograms   bool                       // nodes run ordinary Go
-	ProgramWork   time.Duration              // estimated CPU time of those programs, the same on every machine
-	ProgramChoice func(kernel.Choice) string // describes the choices of programs' schedulers; "" for others
+	Tally    Tally    // for the summary of a sweep
+	Evidence Evidence // for the report of one run
+	Words    Words    // for the Describe methods
 
 	http map[sent]string // see httpIn
+}
+
+// Tally is what a run adds to the summary of its sweep.
+type Tally struct {
+	ServiceRules fault.Rules       // the rules that services have added
+	Intensities  []fault.Intensity // strength of each rule in this seed
+	Coverage     artifact.Coverage // properties that held
+	Checked      bool              // there are checks that can fail
+	Unused       []string          // warnings of what the setup has and no fault uses
+	Restarts     []RestartsCheck   // checks that run only at certain moments
+	Exceptions   []Exception       // results that checks have tolerated
+	Remarks      []Remark          // what is to be said about the programs
+}
+
+// Evidence is what the report and the artifact of a run show beside its trace.
+type Evidence struct {
+	Descriptions []string                 // texts of World.Describe
+	Groups       []artifact.Group         // groups of nodes
+	Versions     []artifact.Setting       // of the real servers that took part
+	Files        func() map[string][]byte // returns the files of the final check that failed
+	Logs         []artifact.LogLine       // what programs printed; only of a run with a full trace
+	Stacks       []simgo.StackGroup       // of the programs' goroutines at a failure; only of a run for a report
+	Disks        *simdisk.Disks           // as the run has left them
+}
+
+// Words are what it takes to describe the entries of a run's schedule.
+type Words struct {
+	Operations    map[choice.Operation]string // what the operations were about
+	ProgramChoice func(kernel.Choice) string  // describes the choices of programs' schedulers; "" for others
 }
 
 // DescribeChoice describes a choice of the run, such as "message 19 from c2 to n2 is lost".
@@ -108,13 +124,13 @@ func (s *System) DescribeChoice(c kernel.Choice) string {
 	if s == nil {
 		return describe.Choice(c, "")
 	}
-	if s.ProgramChoice != nil {
-		if text := s.ProgramChoice(c); text != "" {
+	if s.Words.ProgramChoice != nil {
+		if text := s.Words.ProgramChoice(c); text != "" {
 			return text
 		}
 	}
-	if s.Disks != nil {
-		c = describe.AsApplied(c, s.Disks.Overruled(c))
+	if s.Evidence.Disks != nil {
+		c = describe.AsApplied(c, s.Evidence.Disks.Overruled(c))
 	}
 	return describe.Choice(c, s.httpIn(c))
 }
@@ -124,5 +140,5 @@ func (s *System) DescribeOperation(client string, c kernel.Choice) string {
 	if s == nil {
 		return describe.Operation(client, c, nil)
 	}
-	return describe.Operation(client, c, s.Operations)
+	return describe.Operation(client, c, s.Words.Operations)
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/tracediff"
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
 	"github.com/hmdsefi/faultline/simgo"
@@ -60,7 +60,7 @@ type Config struct {
 
 // For returns the configuration with the fields set that describe a recorded run and its failure.
 func (c Config) For(x *run.Result, f *kernel.Failure) Config {
-	c.Schedule, c.Failure, c.Operations, c.Rules = x.System.Schedule(), f, x.System.Operations, x.System.Rules
+	c.Schedule, c.Failure, c.Operations, c.Rules = x.System.Schedule(), f, x.System.Words.Operations, x.System.Rules
 	c.Work, c.Programs = x.Work(), x.System.HasPrograms
 	return c
 }
@@ -146,7 +146,7 @@ func (s *Shrinker) record(schedule *fault.Schedule, faultsOnly bool) outcome {
 		return outcome{flaky: true}
 	}
 	before := x.System.Schedule()
-	s.texts[before] = x.System.Operations
+	s.texts[before] = x.System.Words.Operations
 	return outcome{entries: itemsOf(before), before: before, failure: x.Failure}
 }
 

@@ -2,7 +2,7 @@ package stops
 
 import (
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/runner/tracediff"
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

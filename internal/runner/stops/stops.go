@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -35,7 +35,7 @@ var (
 
 // Session is one replay under a debugger. All methods do nothing on a nil Session.
 type Session struct {
-	request  debugging.Request
+	request  protocol.DebugRequest
 	expected *artifact.Failure // nil if the recorded run has passed
 	recorded recording
 	out      io.Writer
@@ -54,7 +54,7 @@ type stream struct {
 }
 
 // New returns the session that replays a recorded run. It explains each stop on out.
-func New(request debugging.Request, run *artifact.Artifact, out io.Writer) (*Session, error) {
+func New(request protocol.DebugRequest, run *artifact.Artifact, out io.Writer) (*Session, error) {
 	recorded, err := record(run)
 	return &Session{request: request, expected: run.Report.Failure, recorded: recorded, out: out}, err
 }

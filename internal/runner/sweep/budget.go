@@ -11,8 +11,8 @@ import (
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -31,7 +31,7 @@ const (
 )
 
 // ordinalVariable holds how many ordinary tests have begun in a package. Each continues in a process of its own.
-const ordinalVariable = suite.Variable + "_ORDINAL"
+const ordinalVariable = protocol.Variable + "_ORDINAL"
 
 // counting guards that variable.
 var counting sync.Mutex
@@ -71,7 +71,7 @@ func (s *Sweep) newBudget() *budget {
 	if n := time.Duration(ordinal()); n > packageShare/2 {
 		share = whole * (packageShare / 2) / n * (packageShare / 2) / n
 	}
-	if tests := suite.Tests(); tests > 0 {
+	if tests := protocol.Tests(); tests > 0 {
 		share = packageShare * whole / time.Duration(tests)
 	}
 	share = min(max(share, whole/leastShare), whole)

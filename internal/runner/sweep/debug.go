@@ -6,15 +6,16 @@ import (
 	"os"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/stops"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // debug makes the one run of faultline debug. It repeats, shrinks and saves nothing.
-func (s *Sweep) debug(request debugging.Request) {
+func (s *Sweep) debug(request protocol.DebugRequest) (unavailable *run.SkipError) {
 	s.t.Helper()
 	a, err := artifact.Read(s.env.Replay)
 	if err == nil && request.Shrunk {
@@ -33,8 +34,10 @@ func (s *Sweep) debug(request debugging.Request) {
 		s.t.Fatalf("faultline: %v", err)
 	}
 	x := s.try(s.t, r, false)
+	if skip := skipErrorOf(x); skip != nil {
+		return skip
+	}
 	if x.SetupErr != nil {
-		s.skipIf(x.SetupErr)
 		s.t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
 	}
 	if x.System != nil {
@@ -44,4 +47,5 @@ func (s *Sweep) debug(request debugging.Request) {
 	if x.Failure != nil {
 		s.t.Errorf("faultline: %s\n%s", failure.Headline(x.Failure), x.Failure.Message)
 	}
+	return nil
 }

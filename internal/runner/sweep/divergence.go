@@ -14,7 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/tracediff"
+	"github.com/hmdsefi/faultline/internal/tracediff"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -168,14 +168,6 @@ type leadRun struct {
 	done  bool // it was compared
 }
 
-// repeat returns the job that a worker does again; -1 for none.
-func (l *leadRun) repeat() int {
-	if l == nil {
-		return -1
-	}
-	return l.index
-}
-
 // noteLead remembers the first seed, unless determinism is not to be checked.
 func (s *Sweep) noteLead(j job, x *run.Result) {
 	if j.leadSeed && s.env.Rerun != env.RerunNone {
@@ -203,7 +195,7 @@ func (s *Sweep) checkWorkerHash() bool {
 	if !s.workerHashDiffers() {
 		return true
 	}
-	v := s.workers.verdictOn(s.lead.repeat())
+	v := s.workers.leadVerdict()
 	s.lead.done = true
 	s.workers.close() // what follows needs the processors
 	return s.t.Run("first seed in another process", func(t *testing.T) {
@@ -219,6 +211,6 @@ func (s *Sweep) checkWorkerHash() bool {
 // workerHashDiffers reports whether a worker has run the first seed otherwise, and nobody knows
 // yet.
 func (s *Sweep) workerHashDiffers() bool {
-	v := s.workers.verdictOn(s.lead.repeat())
+	v := s.workers.leadVerdict()
 	return v != nil && !s.lead.done && !v.Timeout && v.End.Hash != s.lead.end.Hash
 }

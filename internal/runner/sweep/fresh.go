@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -16,8 +15,8 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/sweep/pool"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // freshTime is how much real time a seed may take in a process of its own.
@@ -30,26 +29,24 @@ func (s *Sweep) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, erro
 	if !s.deadline.IsZero() && s.deadline.Before(end) {
 		end = s.deadline
 	}
-	ctx, cancel := context.WithDeadline(context.Background(), end)
-	defer cancel()
-	cmd, err := testbinary.Again(ctx, s.t)
-	if err != nil {
-		return nil, err
-	}
 	file, err := os.CreateTemp("", "faultline-trace-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = errors.Join(file.Close(), os.Remove(file.Name())) }()
-	var out strings.Builder
-	cmd.Env = append(cmd.Env, env.WorkerVariable+"="+s.t.Name(), env.Prefix+"CHECK_DETERMINISM=0")
-	cmd.Stdin = strings.NewReader(fmt.Sprintf("%v %s\n", of, file.Name()))
-	cmd.Stdout, cmd.Stderr = &out, &out
-	cmd.WaitDelay = time.Second
-	err = testbinary.Run(cmd)
-	trace, decodeErr := decodeTrace(file)
-	if decodeErr != nil {
-		return nil, fmt.Errorf("a new process has left no trace (%w): %s", errors.Join(err, decodeErr), strings.TrimSpace(out.String()))
+	fresh := pool.Start(s.t, pool.Options{Size: 1, Env: []string{env.Prefix + "CHECK_DETERMINISM=0"}})
+	var call *pool.Call
+	for _, w := range fresh.Workers() {
+		call = send(w, request{Run: of.String(), TraceFile: file.Name()})
+	}
+	fresh.Close(time.Until(end))
+	trace, err := decodeTrace(file)
+	if err != nil {
+		said := strings.Join(fresh.Lost(), "; ")
+		if call != nil {
+			said += string(call.Printed)
+		}
+		return nil, fmt.Errorf("a new process has left no trace (%w): %s", err, strings.TrimSpace(said))
 	}
 	return trace, nil
 }

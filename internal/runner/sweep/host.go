@@ -12,8 +12,8 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -48,7 +48,7 @@ func (s *Sweep) compareHosts(t *testing.T, j job, x *run.Result) {
 // recordedRun returns the host and the trace hash of the artifact that a job replays. Both are empty
 // if there is no such artifact.
 func (s *Sweep) recordedRun(j job) (host artifact.Host, hash string) {
-	dir := os.Getenv(suite.ReplayedVariable)
+	dir := os.Getenv(protocol.ReplayedVariable)
 	switch {
 	case s.env.Replay != "":
 		dir = s.env.Replay

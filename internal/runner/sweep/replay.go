@@ -11,7 +11,8 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
@@ -88,9 +89,9 @@ func (s *Sweep) planReplay(dir string) (jobs, error) {
 	if r.Test != s.test.Name {
 		s.skipOtherTest(r.Test, fmt.Sprintf("%s is an artifact of %s", dir, r.Test))
 	}
-	s.warnIfChanged("the version of faultline", r.Faultline, s.opt.Version)
+	s.warnIfChanged("the version of faultline", r.Faultline, release.Version)
 	s.warnIfChanged("the version of Go", minorOf(r.Go), minorOf(runtime.Version()))
-	if debugging.Requested == nil { // a binary for the debugger always differs
+	if protocol.Debugging == nil { // a binary for the debugger always differs
 		s.warnIfChanged("the test binary", short(r.Binary), short(gotest.BinaryHash()))
 	}
 	s.warnIfChanged("the package", r.Package, s.test.Package)
@@ -134,7 +135,7 @@ func (s *Sweep) compareVersions(j job, x *run.Result) {
 	if x.System == nil {
 		return
 	}
-	for _, is := range x.System.Versions {
+	for _, is := range x.System.Evidence.Versions {
 		if i := slices.IndexFunc(j.recorded, func(was artifact.Setting) bool { return was.Name == is.Name }); i >= 0 {
 			s.warnIfChanged("the version of "+is.Name, j.recorded[i].Value, is.Value)
 		}

@@ -2,7 +2,6 @@ package sweep
 
 import (
 	"encoding/hex"
-	"encoding/json"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -12,12 +11,11 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/nested"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/sweep/results"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -33,7 +31,7 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 	if s.env.Results == "" {
 		return
 	}
-	line := results.Line{
+	line := protocol.Result{
 		Test: s.test.Name, Package: s.test.Package, Seed: env.FormatSeed(j.run.Seed), Guided: j.run.Guided(), Result: "pass",
 		TimeNs: int64(x.End.Time), Event: x.Begun,
 	}
@@ -44,12 +42,7 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 		line.Result, line.Kind, line.Check, line.Site, line.Message = "fail", f.Kind, f.Check, failure.Site(f), f.Message
 		line.TimeNs, line.Event = int64(f.Time), f.Event
 	}
-	data, err := json.Marshal(line)
-	if err != nil {
-		t.Errorf("faultline: %sRESULTS: %v", env.Prefix, err)
-		return
-	}
-	if err := results.Append(s.env.Results, append(data, '\n')); err != nil {
+	if err := protocol.AppendLine(s.env.Results, line); err != nil {
 		t.Error(notAppendable("RESULTS", err))
 	}
 }
@@ -57,7 +50,7 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 // leaveToStarter clears the files that are for the tests of the process that has started this one.
 func leaveToStarter(e *env.Settings) {
 	for _, path := range []*string{&e.Results, &e.Coverage} {
-		if nested.Excludes(*path, testbinary.Starter()) {
+		if protocol.IsExcluded(*path, testbinary.Starter()) {
 			*path = ""
 		}
 	}
@@ -72,7 +65,7 @@ func appendable(e *env.Settings) error {
 		}
 		err := os.MkdirAll(filepath.Dir(f.path), 0o777)
 		if err == nil {
-			err = results.Append(f.path, nil)
+			err = protocol.Append(f.path, nil)
 		}
 		if err != nil {
 			return notAppendable(f.name, err)
@@ -97,7 +90,7 @@ func (s *Sweep) saveCoverage(t *testing.T) {
 	cover.Package, cover.Test = s.test.Package, s.test.Name
 	data, err := cover.Append(nil)
 	if err == nil {
-		err = results.Append(s.env.Coverage, data)
+		err = protocol.Append(s.env.Coverage, data)
 	}
 	if err != nil {
 		t.Error(notAppendable("COVERAGE", err))

@@ -87,7 +87,7 @@ func (s *Sweep) execute(t *testing.T, r run.Config) *run.Result {
 func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 	t.Helper()
 	s.summary.Add(j.pinned, true, report.TotalsOf(x))
-	s.summary.Unchecked, s.summary.Unused = !x.System.Checked, x.System.Unused
+	s.summary.Unchecked, s.summary.Unused = !x.System.Tally.Checked, x.System.Tally.Unused
 	if j.replay != nil {
 		t.Log("faultline: " + replayed(j.replay, x))
 	}

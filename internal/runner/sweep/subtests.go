@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"errors"
 	"testing"
 	"time"
 
@@ -157,8 +156,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	began := time.Now()
 	defer func() { s.summary.Longest = max(s.summary.Longest, a.took+time.Since(began)) }()
 	j, r, x := a.job, a.recipe, a.run
-	if _, skip := errors.AsType[*run.SkipError](x.SetupErr); skip {
-		s.unavailable = x.SetupErr
+	if s.unavailable = skipErrorOf(x); s.unavailable != nil {
 		t.SkipNow()
 	}
 	s.compareVersions(j, x)

@@ -15,14 +15,14 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/debugging"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -48,24 +48,18 @@ type Sweep struct {
 	workers         *workers  // nil until they pay off
 	lead            *leadRun  // the first seed, once it has passed
 	summary         report.Summary
-	pinSearchTime   time.Duration // real time spent near pins
-	unavailable     error         // why the system cannot run on this machine
-	stalePins       []string      // pins that do not fit the setup any more, and why
-	late            bool          // it has ended for lack of time before the deadline
-	leakedGoroutine bool          // a goroutine of a hanging run is still there
-	failureMasked   bool          // the code under test has marked the test as failed
+	pinSearchTime   time.Duration  // real time spent near pins
+	unavailable     *run.SkipError // why the system cannot run on this machine
+	stalePins       []string       // pins that do not fit the setup any more, and why
+	late            bool           // it has ended for lack of time before the deadline
+	leakedGoroutine bool           // a goroutine of a hanging run is still there
+	failureMasked   bool           // the code under test has marked the test as failed
 }
 
 // Options says which seeds a sweep runs, and how. Fields without a comment are those of
 // faultline.Options, after defaults and environment variables were applied.
 type Options struct {
-	Execute run.Executor
-	// ContinueWithPrograms continues the test in a binary that can run ordinary Go programs, if the
-	// system of that seed has any. It returns only in a binary that can run the system.
-	ContinueWithPrograms func(seed uint64)
-	// Skip skips the test, or fails it, because its system cannot run on this machine.
-	Skip func(why string)
-
+	Execute  run.Executor
 	Ordinary *Ordinary // nil unless the system is an ordinary test
 
 	Seeds            int // 0 means the default, which depends on the cost of a seed
@@ -80,7 +74,6 @@ type Options struct {
 	ShrinkBudget     time.Duration
 	Artifacts        string
 
-	Version  string             // version of faultline
 	Settings []artifact.Setting // options that affect a run, for reports
 }
 
@@ -118,7 +111,7 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 			s.opt.Seeds = int(min(s.budget.total/leastRunWork+1, env.MaxSeeds))
 		}
 	}
-	s.reporter = report.Reporter{Test: s.test, Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()), Version: opt.Version, Options: opt.Settings, Env: set.Used}
+	s.reporter = report.Reporter{Test: s.test, Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()), Version: release.Version, Options: opt.Settings, Env: set.Used}
 	for _, w := range set.Warnings {
 		t.Logf("faultline: warning: %s", w)
 	}
@@ -156,8 +149,9 @@ func firstCall(t *testing.T, seed uint64) bool {
 }
 
 // Run runs the jobs, by default up to the first that fails, and logs a summary. In a worker
-// process it runs the seeds that the test's process sends.
-func (s *Sweep) Run() {
+// process it runs the seeds that the test's process sends. If the system cannot run on this machine,
+// Run reports nothing and returns why.
+func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.t.Helper()
 	if s.budget != nil { // a program cannot notice it, and short runs are faster when no other thread wakes up
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
@@ -166,22 +160,22 @@ func (s *Sweep) Run() {
 		if env.WorkerOf == s.t.Name() { // else the worker is on its way to another test
 			s.serve()
 		}
-		return
+		return nil
 	}
 	if s.env.CoverageMerge != "" {
 		s.mergeCoverage(s.t)
-		return
+		return nil
 	}
-	if debugging.Requested != nil {
-		s.debug(*debugging.Requested)
-		return
+	if protocol.Debugging != nil {
+		return s.debug(*protocol.Debugging)
 	}
-	s.continueWithPrograms()
 	defer run.RelaxGC()()
 	defer func() { s.workers.close() }()
 	s.start = time.Now()
 	s.runJobs()
-	s.skipIf(s.unavailable)
+	if s.unavailable != nil {
+		return s.unavailable
+	}
 	if !s.t.Failed() {
 		s.checkWorkerHash()
 	}
@@ -194,6 +188,7 @@ func (s *Sweep) Run() {
 	s.reportStalePins()
 	s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
 	s.saveCoverage(s.t)
+	return nil
 }
 
 // Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
@@ -204,7 +199,7 @@ func (s *Sweep) Charge(x *run.Result) {
 }
 
 // Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
-func (s *Sweep) Schedules() *suite.Schedules { return s.summary.Schedules }
+func (s *Sweep) Schedules() *protocol.Schedules { return s.summary.Schedules }
 
 // Remarks returns what the summary says about the programs.
 func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
@@ -214,7 +209,7 @@ func (s *Sweep) noteSchedules() {
 	if s.budget == nil {
 		return
 	}
-	covered := cmp.Or(s.summary.Schedules, &suite.Schedules{})
+	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
 	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
 	if s.summary.Schedules = covered; s.t.Failed() || covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds()) {
 		s.summary.Schedules = nil
@@ -230,24 +225,24 @@ func (s *Sweep) ReportRace(f *kernel.Failure) {
 	}
 }
 
-// continueWithPrograms returns only in a binary that can run the system of the first job.
-func (s *Sweep) continueWithPrograms() {
-	if s.jobs.len() > 0 {
-		s.opt.ContinueWithPrograms(s.jobs.at(0).run.Seed)
+// FirstSeed returns the seed of the first run that this process will start by itself. ok is false if there is none.
+func (s *Sweep) FirstSeed() (seed uint64, ok bool) {
+	if s.jobs.len() == 0 || env.WorkerOf != "" || s.env.CoverageMerge != "" || protocol.Debugging != nil {
+		return 0, false
 	}
+	return s.jobs.at(0).run.Seed, true
 }
 
-// skipIf skips the test if a setup error says that its system cannot run on this machine.
-func (s *Sweep) skipIf(setupErr error) {
-	if skip, ok := errors.AsType[*run.SkipError](setupErr); ok {
-		s.opt.Skip(skip.Why)
-	}
+// skipErrorOf returns the setup error of a run if it says that the system cannot run on this machine.
+func skipErrorOf(x *run.Result) *run.SkipError {
+	skip, _ := errors.AsType[*run.SkipError](x.SetupErr)
+	return skip
 }
 
-// Find returns the first seed that fails a check. It fails the test if there is none.
-func (s *Sweep) Find(check string) uint64 {
+// Find returns the first seed that fails a check. It fails the test if there is none. If the system cannot
+// run on this machine, Find returns why.
+func (s *Sweep) Find(check string) (seed uint64, unavailable *run.SkipError) {
 	s.t.Helper()
-	s.continueWithPrograms()
 	defer run.RelaxGC()()
 	seen := map[string]bool{}
 	var others strings.Builder // the first failure of each other check
@@ -262,13 +257,15 @@ func (s *Sweep) Find(check string) uint64 {
 		f := x.Failure
 		switch {
 		case x.SetupErr != nil:
-			s.skipIf(x.SetupErr)
+			if skip := skipErrorOf(x); skip != nil {
+				return 0, skip
+			}
 			s.t.Fatal(x.SetupErr)
 		case f == nil:
 			continue
 		case f.Check == check:
 			s.t.Logf("faultline: %q fails at number %d of %s: %s\n\treplay: %s", check, i+1, human.Plural(s.jobs.len(), "seed"), f.Message, s.replayCommand(j))
-			return j.run.Seed
+			return j.run.Seed, nil
 		case isRace(f) && !seen[f.Check]:
 			s.ReportRace(f)
 			fallthrough
@@ -281,5 +278,5 @@ func (s *Sweep) Find(check string) uint64 {
 		}
 	}
 	s.t.Fatalf("faultline: %q fails in none of %s%s", check, human.Plural(s.jobs.len(), "seed"), &others)
-	return 0
+	return 0, nil
 }

@@ -12,10 +12,10 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep/enumerate"
-	"github.com/hmdsefi/faultline/internal/suite"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -65,7 +65,7 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 	if failed != nil {
 		return failed
 	}
-	covered := &suite.Schedules{}
+	covered := &protocol.Schedules{}
 	switch {
 	case errors.Is(err, errCutShort), errors.Is(err, enumerate.ErrNotRepeated), e.search == nil, e.search.Bound < 0:
 		covered.Why = err.Error()
@@ -185,7 +185,7 @@ func (s *Sweep) repeatDefault() {
 }
 
 // incomplete says why the bound that the user has asked for is not complete.
-func (e *systematic) incomplete(covered *suite.Schedules, err error) string {
+func (e *systematic) incomplete(covered *protocol.Schedules, err error) string {
 	text := fmt.Sprintf("faultline: the schedules with up to %s cannot all be run: ", human.Plural(e.bound, "preemption"))
 	switch {
 	case errors.Is(err, enumerate.ErrNotRepeated):

@@ -1,12 +1,9 @@
 package sweep
 
 import (
-	"bufio"
+	"cmp"
 	"encoding/json"
-	"fmt"
-	"math"
-	"os"
-	"strings"
+	"runtime"
 	"testing"
 	"time"
 
@@ -15,16 +12,31 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/sweep/pool"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-const (
-	// mark begins what package testing reports of tests if -test.v is test2json.
-	mark = "\x16"
-	// A worker prints these when it waits for seeds, and before the verdict on one.
-	readyMark   = mark + "=== READY"
-	verdictMark = mark + "=== VERDICT "
-)
+// request is what a worker is asked to do. It has either a run or a candidate.
+type request struct {
+	Run        string            `json:",omitempty"` // as FAULTLINE_SEED takes it; the reply is a verdict
+	TraceFile  string            `json:",omitempty"` // receives the trace of the run
+	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
+	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
+}
+
+// send gives a request to a worker.
+func send(w *pool.Worker, r request) *pool.Call {
+	data, _ := json.Marshal(r) // it has only plain values and valid JSON
+	return w.Send(data)
+}
+
+// replyOf decodes the reply of a call that is done. It returns nil if there is no call or no reply.
+func replyOf[T any](c *pool.Call) (reply *T) {
+	if c == nil || json.Unmarshal(c.Reply, &reply) != nil {
+		return nil
+	}
+	return reply
+}
 
 // verdict is what a worker says about a seed.
 type verdict struct {
@@ -39,44 +51,44 @@ type verdict struct {
 	output []byte // what the run printed
 }
 
-// serve runs the seeds, and the candidates for shrinking, that it reads from the standard input
-// until that ends. It stops early where it could not see further failures.
+// serve answers the requests of the test's process. It stops early where it could not see further failures.
 func (s *Sweep) serve() {
-	out := os.Stdout // the code under test may replace it
-	answer := func(v any) {
-		data, err := json.Marshal(v)
-		if err != nil {
-			s.t.Fatal(err)
-		}
-		_, _ = fmt.Fprintf(out, "%s%s\n", verdictMark, data)
-	}
 	defer run.RelaxGC()()
-	_, _ = fmt.Fprintln(out, readyMark)
-	in := bufio.NewScanner(os.Stdin)
-	in.Buffer(nil, math.MaxInt)
-	for in.Scan() && s.reasonToStop() == "" && !s.t.Failed() {
-		if setProcessors(in.Text()) {
-			continue
+	processors := runtime.GOMAXPROCS(0)
+	pool.Serve(func(data []byte) (reply []byte, last bool) {
+		var r request
+		err := json.Unmarshal(data, &r)
+		if err == nil {
+			if n := cmp.Or(r.Processors, processors); n != runtime.GOMAXPROCS(0) {
+				runtime.GOMAXPROCS(n)
+			}
+			reply, err = json.Marshal(s.answer(r))
 		}
-		if request, ok := strings.CutPrefix(in.Text(), candidateMark); ok {
-			answer(s.tryCandidate(request))
-			continue
-		}
-		name, traceFile, _ := strings.Cut(in.Text(), " ")
-		of, err := artifact.ParseRun(name)
 		if err != nil {
 			s.t.Fatal(err)
 		}
-		var v verdict
-		s.t.Run("seed", func(t *testing.T) {
-			if traceFile == "" {
-				v = s.judge(t, job{run: of})
-			} else if err := s.saveTrace(t, of, traceFile); err != nil {
-				s.t.Fatal(err)
-			}
-		})
-		answer(v)
+		return reply, s.reasonToStop() != "" || s.t.Failed()
+	})
+}
+
+// answer carries out a request, and returns the reply.
+func (s *Sweep) answer(r request) any {
+	if r.Candidate != nil {
+		return s.tryCandidate(r.Candidate)
 	}
+	of, err := artifact.ParseRun(r.Run)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	var v verdict
+	s.t.Run("seed", func(t *testing.T) {
+		if r.TraceFile == "" {
+			v = s.judge(t, job{run: of})
+		} else if err := s.saveTrace(t, of, r.TraceFile); err != nil {
+			s.t.Fatal(err)
+		}
+	})
+	return v
 }
 
 // judge runs a seed without reporting anything.

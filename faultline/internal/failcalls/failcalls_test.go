@@ -1,4 +1,4 @@
-package gotest
+package failcalls
 
 import (
 	"go/ast"

@@ -4,11 +4,9 @@ package tracediff
 import (
 	"fmt"
 	"hash/fnv"
-	"iter"
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/notes"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -55,26 +53,26 @@ func FormatRecord(r kernel.Record, ok bool) string {
 	return b.String()
 }
 
-// same reports whether two records say the same, whatever their notes are.
-func same(a, b *kernel.Record) bool {
+// Same reports whether two records say the same, whatever their notes are.
+func Same(a, b *kernel.Record) bool {
 	return a.Time == b.Time && a.Event == b.Event && a.Cause == b.Cause && a.Node == b.Node && a.Boot == b.Boot && a.Kind == b.Kind &&
-		slices.Equal(hashed(a), hashed(b))
+		slices.Equal(Hashed(a), Hashed(b))
 }
 
 // Digest returns a number that is equal for records that say the same, whatever their notes are.
 func Digest(r *kernel.Record) uint64 {
 	h := fnv.New64a()
 	_, _ = fmt.Fprintln(h, int64(r.Time), r.Event, r.Cause, r.Node, r.Boot, r.Kind) // a hash accepts everything
-	for _, a := range hashed(r) {
+	for _, a := range Hashed(r) {
 		_, _ = fmt.Fprintln(h, a.Key, a.Num, strings.ToValidUTF8(strings.ReplaceAll(a.Text, "\ufffd", ""), "")) // JSON replaces other bytes
 	}
 	return h.Sum64()
 }
 
-// hashed returns the attributes that the hash of the trace covers. Notes come behind them.
-func hashed(r *kernel.Record) []kernel.Attr {
+// Hashed returns the attributes that the hash of the trace covers. Notes come behind them.
+func Hashed(r *kernel.Record) []kernel.Attr {
 	n := len(r.Attrs)
-	for n > 0 && notes.Is(r.Kind, r.Attrs[n-1].Key) {
+	for n > 0 && isNote(r.Kind, r.Attrs[n-1].Key) {
 		n--
 	}
 	return r.Attrs[:n]
@@ -82,17 +80,10 @@ func hashed(r *kernel.Record) []kernel.Attr {
 
 // CommonPrefix returns how many records two runs have in common from the start.
 func CommonPrefix(a, b *kernel.Sim) int {
-	next, stop := iter.Pull(b.Records())
-	defer stop()
-	n := 0
-	for ra := range a.Records() {
-		rb, ok := next()
-		if !ok || !same(&ra, &rb) {
-			break
-		}
-		n++
+	if d := First(a.Records(), b.Records()); d != nil {
+		return int(d.Index)
 	}
-	return n
+	return int(a.RecordCount())
 }
 
 // RecordAt returns record n of a run, counted from 0, and its text.
@@ -105,4 +96,64 @@ func RecordAt(s *kernel.Sim, n int) (kernel.Record, string) {
 		i++
 	}
 	return kernel.Record{}, FormatRecord(kernel.Record{}, false)
+}
+
+// isNote reports whether an attribute of a record of that kind is a note for people. Notes are kept beside
+// the trace, and are not part of its hash: two runs are the same if only notes differ.
+func isNote(kind, key string) bool {
+	switch key {
+	case "content", "http":
+		return strings.HasPrefix(kind, "net/")
+	case "by":
+		return strings.HasPrefix(kind, "disk/")
+	case "goroutines", "interleaving":
+		return kind == "go/turns"
+	}
+	return false
+}
+
+// Skip reads two traces while their records are the same, and calls each with these records. It returns the
+// first record of each trace that differs. That record is nil if its trace has ended.
+func Skip(next [2]func() (kernel.Record, bool), each func(*kernel.Record)) (first [2]*kernel.Record) {
+	for {
+		a, okA := next[0]()
+		b, okB := next[1]()
+		if okA && okB && Same(&a, &b) {
+			each(&a)
+			continue
+		}
+		if okA {
+			first[0] = new(clone(a))
+		}
+		if okB {
+			first[1] = new(clone(b))
+		}
+		return first
+	}
+}
+
+// Fields names what differs between two records. An attribute is named attrs.<key>, and their order attrs.
+func Fields(a, b *kernel.Record) []string {
+	var out []string
+	add := func(name string, differs bool) {
+		if differs {
+			out = append(out, name)
+		}
+	}
+	add("time", a.Time != b.Time)
+	add("event", a.Event != b.Event)
+	add("cause", a.Cause != b.Cause)
+	add("node", a.Node != b.Node)
+	add("boot", a.Boot != b.Boot)
+	add("kind", a.Kind != b.Kind)
+	for _, at := range Hashed(a) {
+		other, ok := b.Get(at.Key)
+		add("attrs."+at.Key, !ok || other != at)
+	}
+	for _, at := range Hashed(b) {
+		_, ok := a.Get(at.Key)
+		add("attrs."+at.Key, !ok)
+	}
+	add("attrs", len(out) == 0)
+	return out
 }

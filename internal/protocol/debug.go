@@ -1,5 +1,4 @@
-// Package debugging is how the command faultline debug talks to the test binary that it runs.
-package debugging
+package protocol
 
 import (
 	"encoding/base64"
@@ -7,11 +6,11 @@ import (
 	"os"
 )
 
-const variable = "SIMGO_DEBUG"
+const debugVariable = "SIMGO_DEBUG"
 
-// Request says which run of the artifact in FAULTLINE_REPLAY to replay, and where to stop besides
+// DebugRequest says which run of the artifact in FAULTLINE_REPLAY to replay, and where to stop besides
 // at its failure.
-type Request struct {
+type DebugRequest struct {
 	Shrunk    bool   // the shrunk run, not the original run
 	Event     uint64 // stop at the start of this event; 0 for none
 	Log       string // stop at each log line that contains this text; empty for none
@@ -21,20 +20,20 @@ type Request struct {
 
 // Environment returns the entry of the environment that passes the request on. It is encoded, because
 // a launcher would take a part of Log for a path.
-func (r Request) Environment() string {
+func (r DebugRequest) Environment() string {
 	text, _ := json.Marshal(r) // it has only strings, numbers and booleans
-	return variable + "=" + base64.URLEncoding.EncodeToString(text)
+	return debugVariable + "=" + base64.URLEncoding.EncodeToString(text)
 }
 
-// Requested is the request to this process, or nil if faultline debug has not started it. Programs on
+// Debugging is the request to this process, or nil if faultline debug has not started it. Programs on
 // nodes and other processes do not inherit it.
-var Requested = func() *Request {
-	value, ok := os.LookupEnv(variable)
+var Debugging = func() *DebugRequest {
+	value, ok := os.LookupEnv(debugVariable)
 	if !ok {
 		return nil
 	}
-	_ = os.Unsetenv(variable)
-	var r Request
+	_ = os.Unsetenv(debugVariable)
+	var r DebugRequest
 	if text, err := base64.URLEncoding.DecodeString(value); err != nil || json.Unmarshal(text, &r) != nil {
 		return nil
 	}

@@ -1,5 +1,4 @@
-// Package suite is how the commands faultline test and faultline replay talk to the test binaries that it runs.
-package suite
+package protocol
 
 import (
 	"bytes"
@@ -14,17 +13,17 @@ import (
 	"time"
 )
 
-// Variable is the environment variable that holds the Settings.
+// Variable is the environment variable that holds the Suite.
 const Variable = "SIMGO_SUITE"
 
-// outcomesVariable holds Settings.Outcomes. A launcher translates a path that has a variable to itself.
+// outcomesVariable holds Suite.Outcomes. A launcher translates a path that has a variable to itself.
 const outcomesVariable = Variable + "_OUTCOMES"
 
 // ReplayedVariable names the artifact directory whose seed is replayed, for the test to compare.
 const ReplayedVariable = Variable + "_REPLAYED"
 
-// Settings say how to run the existing tests of a binary.
-type Settings struct {
+// Suite say how to run the existing tests of a binary.
+type Suite struct {
 	Outcomes    string        `json:"-"` // file to which each test appends its Outcome
 	Run, Skip   string        // the patterns of go test, for subtests
 	WarnOnLeaks bool          // a leak does not fail a test
@@ -35,14 +34,14 @@ type Settings struct {
 }
 
 // Environment returns the entries of the environment that pass the settings on.
-func (s *Settings) Environment() []string {
+func (s *Suite) Environment() []string {
 	text, _ := json.Marshal(s) // it has only plain values
 	return []string{Variable + "=" + string(text), outcomesVariable + "=" + s.Outcomes}
 }
 
-// Current returns the settings of this process, or nil if faultline test has not started it.
-var Current = sync.OnceValue(func() *Settings {
-	s := Settings{Outcomes: os.Getenv(outcomesVariable)}
+// CurrentSuite returns the settings of this process, or nil if faultline test has not started it.
+var CurrentSuite = sync.OnceValue(func() *Suite {
+	s := Suite{Outcomes: os.Getenv(outcomesVariable)}
 	if json.Unmarshal([]byte(os.Getenv(Variable)), &s) != nil {
 		return nil
 	}
@@ -70,7 +69,7 @@ type Outcome struct {
 }
 
 // Record appends an outcome to the file. Several binaries can do so at once.
-func (s *Settings) Record(o Outcome) error {
+func (s *Suite) Record(o Outcome) error {
 	f, err := os.OpenFile(s.Outcomes, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
 	if err != nil {
 		return err
@@ -79,7 +78,7 @@ func (s *Settings) Record(o Outcome) error {
 }
 
 // Recorded returns the outcomes in the file.
-func (s *Settings) Recorded() (list []Outcome, err error) {
+func (s *Suite) Recorded() (list []Outcome, err error) {
 	text, err := os.ReadFile(s.Outcomes)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err

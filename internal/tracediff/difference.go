@@ -33,28 +33,23 @@ func First(a, b iter.Seq[kernel.Record]) *Difference {
 	nextB, stopB := iter.Pull(b)
 	defer stopB()
 	var events []step
-	for {
-		ra, okA := nextA()
-		rb, okB := nextB()
-		if !okA && !okB {
-			return nil
+	first := Skip([2]func() (kernel.Record, bool){nextA, nextB}, func(r *kernel.Record) {
+		if n := len(events); n == 0 || events[n-1].event != r.Event {
+			events = append(events, step{r.Event, r.Cause})
 		}
-		if okA && okB && same(&ra, &rb) {
-			if n := len(events); n == 0 || events[n-1].event != ra.Event {
-				events = append(events, step{ra.Event, ra.Cause})
-			}
-			continue
-		}
-		d := &Difference{Sides: [2]Side{{Record: clone(ra), Ended: !okA}, {Record: clone(rb), Ended: !okB}}}
-		d.Index = d.Sides[d.Odd()].Record.Index
-		d.compare()
-		for i := range d.Sides {
-			if !d.Sides[i].Ended {
-				d.Sides[i].Causes = causes(a, events, d.Sides[i].Record)
-			}
-		}
-		return d
+	})
+	if first[0] == nil && first[1] == nil {
+		return nil
 	}
+	d := &Difference{}
+	for i, r := range first {
+		if d.Sides[i].Ended = r == nil; r != nil {
+			d.Sides[i].Record, d.Sides[i].Causes = *r, causes(a, events, *r)
+		}
+	}
+	d.Index = d.Sides[d.Odd()].Record.Index
+	d.compare()
+	return d
 }
 
 func clone(r kernel.Record) kernel.Record {
@@ -77,7 +72,7 @@ func (d *Difference) Odd() int {
 // a message, which its digest follows, it finds the names of the fields around it.
 func (d *Difference) compare() {
 	a, b := d.Sides[0].Record, d.Sides[1].Record
-	attrs, others := hashed(&a), hashed(&b)
+	attrs, others := Hashed(&a), Hashed(&b)
 	if d.Sides[0].Ended || d.Sides[1].Ended || a.Kind != b.Kind || a.Node != b.Node || len(attrs) != len(others) {
 		return
 	}

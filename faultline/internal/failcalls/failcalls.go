@@ -1,4 +1,6 @@
-package gotest
+// Package failcalls finds calls of World.Fail in the source of a test. A passing run cannot show them. The
+// answer only decides whether a test gets the warning that it has no check.
+package failcalls
 
 import (
 	"go/ast"
@@ -10,11 +12,13 @@ import (
 	"slices"
 	"strings"
 	"sync"
+
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
 )
 
-// CallsFail reports whether a setup function calls World.Fail, by itself or through other functions of
-// the package's test files. A passing run cannot show that.
-func CallsFail(setup any) bool {
+// In reports whether a setup function calls World.Fail, by itself or through other functions of
+// the package's test files.
+func In(setup any) bool {
 	name := runtime.FuncForPC(reflect.ValueOf(setup).Pointer()).Name() // such as example.com/bank.TestBank.func1
 	parts := strings.Split(name[strings.LastIndexByte(name, '/')+1:], ".")
 	return slices.ContainsFunc(parts[1:], func(part string) bool { return failing()[strings.TrimSuffix(part, "-fm")] })
@@ -23,7 +27,8 @@ func CallsFail(setup any) bool {
 //faultline:allow package-var it is only called
 var failing = sync.OnceValue(func() map[string]bool {
 	var files []*ast.File
-	names, _ := filepath.Glob(filepath.Join(startDir, "*_test.go"))
+	_, dir := gotest.Directories()
+	names, _ := filepath.Glob(filepath.Join(dir, "*_test.go"))
 	for _, name := range names {
 		if file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.SkipObjectResolution); err == nil {
 			files = append(files, file)

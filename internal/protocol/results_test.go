@@ -1,0 +1,9 @@
+package protocol
+
+import (
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/schematest"
+)
+
+func TestSchema(t *testing.T) { schematest.Compare(t, "results", Result{}) }

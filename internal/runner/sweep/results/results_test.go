@@ -1,9 +1,0 @@
-package results
-
-import (
-	"testing"
-
-	"github.com/hmdsefi/faultline/internal/schematest"
-)
-
-func TestSchema(t *testing.T) { schematest.Compare(t, "results", Line{}) }
