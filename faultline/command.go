@@ -22,6 +22,8 @@ type Command struct {
 	env   []string
 	dir   string
 	files image.Files
+
+	clearEnv bool
 }
 
 // Command adds a server that runs a main package with arguments. See [World.GoServer] for what
@@ -38,6 +40,12 @@ type Command struct {
 // other values in a comment of that package:
 //
 //	//faultline:command ../cmd/api@v1.3.0 ../cmd/api@v1.4.0
+//
+// Another comment gives a package the build tags and the -ldflags=-X values of its production build. Put a
+// flag in quotes if it has spaces. A variable outside package main has one value in all commands that
+// share its package.
+//
+//	//faultline:build ../cmd/api -tags=postgres,prod -X=main.version=1.4.0
 //
 // In arguments and in [Command.Env], $(NAME) stands for a variable that Env has set before, and
 // $(HOSTNAME) for the name of the node.
@@ -89,6 +97,7 @@ func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Facto
 	program, err := w.programs.runtime.Command(pkg, func() simgo.Launch {
 		launch := image.Launch(n.Name(), args, c.env)
 		launch.Dir, launch.Prepare = c.dir, func() error { return c.files.Restore(n.disk) }
+		launch.ClearEnv = c.clearEnv
 		return launch
 	})
 	if errors.Is(err, simgo.ErrNotLinked) {
@@ -106,7 +115,8 @@ func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Facto
 // Nodes returns the servers of the command.
 func (c *Command) Nodes() []*Node { return slices.Clone(c.nodes) }
 
-// Env sets environment variables, each written as NAME=value.
+// Env sets environment variables, each written as NAME=value. The command also inherits those of the test,
+// unless [Command.ClearEnv] is called.
 func (c *Command) Env(variables ...string) *Command {
 	if !c.world.before("Command.Env") {
 		return c
@@ -118,6 +128,15 @@ func (c *Command) Env(variables ...string) *Command {
 		}
 	}
 	c.env = append(c.env, variables...)
+	return c
+}
+
+// ClearEnv keeps the variables of the test's environment from the command, so that it runs the same in
+// every shell. Like a container, it then has HOME, HOSTNAME, PATH, USER and the variables of [Command.Env].
+func (c *Command) ClearEnv() *Command {
+	if c.world.before("Command.ClearEnv") {
+		c.clearEnv = true
+	}
 	return c
 }
 

@@ -105,6 +105,30 @@ func (n *Node) Listening() []netip.AddrPort {
 	return n.world.programs.net.Listening(n.Node)
 }
 
+// ExitCodes returns the codes with which the node's ordinary Go program has ended by itself, each code once.
+func (n *Node) ExitCodes() (codes []int) {
+	defer leave(n.world.enter())
+	if n.world.programs.files == nil {
+		return nil
+	}
+	for _, e := range n.world.programs.runtime.Exits() {
+		if e.Node == n.Name() && !slices.Contains(codes, e.Code) {
+			codes = append(codes, e.Code)
+		}
+	}
+	return codes
+}
+
+// MissingFiles returns the first 100 paths that the node's ordinary Go program has looked for and not found.
+// They often say why it does not start.
+func (n *Node) MissingFiles() []string {
+	defer leave(n.world.enter())
+	if n.world.programs.files == nil {
+		return nil
+	}
+	return n.world.programs.files.Missing(n.Node)
+}
+
 // armStartup holds the clients back, and adds the node of the probes.
 func (w *World) armStartup() {
 	if w.askedQuiet {

@@ -51,6 +51,9 @@ type Launch struct {
 	Env  []string // NAME=value; these replace variables of the test's environment
 	Dir  string   // the working directory; empty means "/"
 
+	// ClearEnv keeps the variables of the test's environment from the process.
+	ClearEnv bool
+
 	// Prepare, if set, is called by the simulator before the packages are initialized. After an
 	// error the process exits with code 1.
 	Prepare func() error

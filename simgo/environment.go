@@ -49,13 +49,18 @@ type filtered struct{ test, programs []string }
 // lastFiltered saves the runs of a small test a twentieth of their time.
 var lastFiltered atomic.Pointer[filtered] //faultline:allow package-var it is a cache
 
+// nodeEnv returns the variables that every node has.
+func nodeEnv() []string {
+	return []string{"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root", assertionsVariable + "=" + AssertionsFile}
+}
+
 // programEnv returns what programs find of the environment of the test: everything except
 // for variables that describe the real machine. Callers must not change the result.
 func programEnv(environ []string) []string {
 	if last := lastFiltered.Load(); last != nil && slices.Equal(last.test, environ) {
 		return last.programs
 	}
-	env := []string{"HOME=/root", "PATH=/usr/local/bin:/usr/bin:/bin", "USER=root", assertionsVariable + "=" + AssertionsFile}
+	env := nodeEnv()
 	for _, pair := range environ {
 		if name, _, _ := strings.Cut(pair, "="); !describesHost(name) {
 			env = append(env, pair)

@@ -107,7 +107,11 @@ func (p *Process) Start() {
 // program. Their variables are as the linker has made them.
 func (p *Process) initialize() {
 	os.Args = []string{p.node.Name()}
-	setEnvironment(withEnv(p.runtime.env, p.launch.Env))
+	env := p.runtime.env
+	if p.launch.ClearEnv {
+		env = nodeEnv()
+	}
+	setEnvironment(withEnv(env, p.launch.Env))
 	p.initializeLibrary()
 	if p.command != nil {
 		p.initializeCommand()

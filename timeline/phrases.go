@@ -105,6 +105,7 @@ var fixedPhrases = map[string]struct{ terse, sentence string }{
 	"dns/stale":        {"lookup of {name} is STALE", "a lookup of {name} gives {@node} an old address"},
 	"dns/move":         {"MOVES to {address}", "{@node} gets the new address {address}"},
 	"go/grace-expired": {"still runs {grace} after SIGTERM", "the program of {@node} still runs {grace} after SIGTERM"},
+	"smtp/message":     {"accepts the mail \"{subject}\" to {to}", "{@node} accepts the mail \"{subject}\" to {to}"},
 	"socket/refused":   {"REFUSED, {why}", "{@node} is refused a call, {why}"},
 	"socket/deadline":  {"{what} waited until its deadline", "a {what} of {@node} has waited until its deadline"},
 	"file/refused":     {"REFUSED, not simulated: system call {call}", "{@node} is refused the system call {call}, which is not simulated"},

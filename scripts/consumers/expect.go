@@ -48,6 +48,7 @@ var brings = map[string][]string{
 	"services/redis":    withFaultline("services/redis", others),
 	"services/kafka":    withFaultline("services/kafka", others),
 	"services/s3":       withFaultline("services/s3", others),
+	"services/smtp":     withFaultline("services/smtp", others),
 	"docs":              withFaultline("docs", "check", porcupine, "go.yaml.in/yaml/v3"),
 }
 

@@ -103,6 +103,9 @@ var table = map[string]moduleRule{
 	"services/s3": {
 		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/johannesboyne/gofakes3"},
 	},
+	"services/smtp": {
+		siblings: []string{"kernel", "simgo", "fault", "faultline"}, external: []string{"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
+	},
 	"docs/examples/services": {
 		siblings: []string{"artifact", "fault", "faultline", "services/postgres", "services/redis", "services/kafka", "services/s3"},
 		external: []string{"github.com/antithesishq/antithesis-sdk-go", "github.com/aws/aws-sdk-go-v2", "github.com/aws/aws-sdk-go-v2/service/s3", "github.com/jackc/pgx/v5", "github.com/pressly/goose/v3", "github.com/redis/go-redis/v9",

@@ -17,11 +17,18 @@ type script struct {
 	sql    string
 }
 
-// scripts returns the scripts of Options.Schema and Options.Migrations, in order.
+// scripts returns the scripts of Options.Schema, Options.Scripts and Options.Migrations, in order.
 func (o Options) scripts() ([]script, error) {
 	var list []script
 	if o.Schema != "" {
 		list = append(list, script{"Options.Schema", o.Schema})
+	}
+	for _, path := range o.Scripts {
+		sql, err := os.ReadFile(path)
+		if err != nil {
+			return nil, fmt.Errorf("Options.Scripts: %w; name a file, relative to the test's package", err)
+		}
+		list = append(list, script{path, strings.TrimPrefix(string(sql), "\ufeff")})
 	}
 	if o.Migrations == "" {
 		return list, nil

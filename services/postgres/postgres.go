@@ -32,7 +32,7 @@ import (
 
 // Options configures a database. The zero value is an empty database called app.
 //
-// The schema comes from Schema, Migrations and Migrate, in this order. Each process of a test applies it
+// The schema comes from Schema, Scripts, Migrations and Migrate, in this order. Each process of a test applies it
 // once, outside the simulation, with the server's clock at January 1, 2000.
 type Options struct {
 	// Database is the name of the database. Empty means "app".
@@ -46,6 +46,9 @@ type Options struct {
 
 	// Schema is a script of SQL statements.
 	Schema string
+	// Scripts are .sql files, relative to the test. They are applied whole and in the given order, like the
+	// files that the Docker image finds in /docker-entrypoint-initdb.d.
+	Scripts []string
 	// Migrations is a .sql file, or a directory whose .sql files are applied in the order of their numbers, and then of
 	// their names. Files that end in .down.sql are left out, and so are the down sections of goose,
 	// dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.

@@ -155,3 +155,11 @@ func TestWrongOptions(t *testing.T) {
 		}
 	}
 }
+
+func TestScriptsKeepTheirOrder(t *testing.T) {
+	dir := directory(t, "schema.sql", "CREATE TABLE t (n int)", "data.sql", "INSERT INTO t VALUES (7)", "teardown.sql", "DROP TABLE t")
+	got, err := query(t, postgres.Options{Scripts: []string{dir + "/schema.sql", dir + "/data.sql"}}, "SELECT n FROM t")
+	if err != nil || got != "[[7]]" {
+		t.Errorf("got %v, %v", got, err)
+	}
+}

@@ -176,6 +176,7 @@ func TestCrashes(t *testing.T) {
 	faultline.ContinueSimulated(t)
 	const old = "a SET old v => +OK\na RPUSH l x => :1\nsleep\nsleep\nsleep\na SET lock a NX => +OK\na RPUSH l y => :2\n"
 	failover := redis.Options{ReplicationLag: time.Second}
+	everySecond := redis.Options{SyncEvery: time.Second}
 	for _, c := range []struct {
 		name   string
 		opt    redis.Options
@@ -186,6 +187,9 @@ func TestCrashes(t *testing.T) {
 		{"WAIT keeps them", failover, fault.Kill, old + "a WAIT 1 100 => :1\ncrash\nb GET lock => a"},
 		{"time keeps them", failover, fault.PowerLoss, old + "sleep\nsleep\ncrash\nb GET lock => a"},
 		{"password", redis.Options{ReplicationLag: time.Second, Password: "p"}, fault.Kill, "a AUTH p => +OK\n" + old + "crash\nb GET old => -NOAUTH"},
+		{"a power loss undoes what is not synced", everySecond, fault.PowerLoss, old + "crash\nb GET old => v\nb GET lock => nil"},
+		{"a power loss keeps what is synced", everySecond, fault.PowerLoss, old + "sleep\nsleep\ncrash\nb GET lock => a"},
+		{"a kill keeps what is not synced", everySecond, fault.Kill, old + "crash\nb GET lock => a"},
 		{"a wiped disk is empty", redis.Options{Persistent: true}, fault.WipeDisk, old + "crash\nb DBSIZE => :0"},
 	} {
 		t.Run(c.name, func(t *testing.T) { simulate(t, c.opt, c.kind, c.script) })

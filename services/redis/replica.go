@@ -11,9 +11,11 @@ import (
 
 // replica models asynchronous replication as a snapshot of all keys. A crash within the lag after the
 // snapshot returns to it. After that time the replica has caught up, and the next command takes a new snapshot.
+// The synced part of an append-only file lags in the same way, but only a power loss returns to it.
 type replica struct {
-	sim *kernel.Sim
-	lag time.Duration
+	sim    *kernel.Sim
+	lag    time.Duration
+	isFile bool
 
 	mu          sync.Mutex   // held while a snapshot is taken
 	behindUntil atomic.Int64 // virtual time until which the replica has only the snapshot
@@ -49,8 +51,9 @@ func (r *replica) beforeCommands(s *instance) {
 func (r *replica) catchUp() { r.behindUntil.Store(0) }
 
 // NodeChanged notes whether the server crashes while the replica is behind.
-func (r *replica) NodeChanged(n *kernel.Node, _ kernel.Change) {
-	if !n.Alive() && int64(r.sim.Now()) < r.behindUntil.Load() {
+func (r *replica) NodeChanged(n *kernel.Node, change kernel.Change) {
+	fallsBack := change == kernel.PowerLost || !r.isFile && !n.Alive()
+	if fallsBack && int64(r.sim.Now()) < r.behindUntil.Load() {
 		r.lost.Store(true)
 	}
 }

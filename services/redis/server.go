@@ -87,7 +87,7 @@ func (s *instance) restart() {
 	s.Ctx, s.CtxCancel = context.WithCancel(context.Background())
 	s.run("SCRIPT", "FLUSH")
 	switch {
-	case s.opt.ReplicationLag > 0:
+	case s.replica.lag > 0:
 		s.replica.promote(s)
 	case !s.opt.Persistent:
 		s.FlushAll()

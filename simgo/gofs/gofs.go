@@ -2,6 +2,8 @@ package gofs
 
 import (
 	"errors"
+	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -15,6 +17,7 @@ type FS struct {
 	sim     *kernel.Sim
 	disks   *simdisk.Disks
 	volumes map[*kernel.Node]*simdisk.Volume
+	missing map[*kernel.Node][]string
 	system  system
 
 	shown, dir string // see Show
@@ -26,7 +29,7 @@ func Install(sim *kernel.Sim, disks *simdisk.Disks) (*FS, error) {
 	if sim == nil || disks == nil {
 		return nil, errors.New("gofs: Install needs a simulator and its disks, not nil; make them with kernel.New and simdisk.New")
 	}
-	s := &FS{sim: sim, disks: disks, volumes: map[*kernel.Node]*simdisk.Volume{}}
+	s := &FS{sim: sim, disks: disks, volumes: map[*kernel.Node]*simdisk.Volume{}, missing: map[*kernel.Node][]string{}}
 	if err := s.start(); err != nil {
 		return nil, err
 	}
@@ -63,6 +66,18 @@ func (s *FS) volume(n *kernel.Node) (*simdisk.Volume, error) {
 	v.SetJournaled(true)
 	s.volumes[n] = v
 	return v, v.SetCrashProfile(simdisk.Ordered)
+}
+
+// maxMissing is how many missing paths of a node are remembered.
+const maxMissing = 100
+
+// Missing returns the first 100 paths that the programs of a node have looked for and not found.
+func (s *FS) Missing(n *kernel.Node) []string { return slices.Clone(s.missing[n]) }
+
+func (s *FS) noteMissing(n *kernel.Node, path string) {
+	if list := s.missing[n]; len(list) < maxMissing && !slices.Contains(list, path) {
+		s.missing[n] = append(list, strings.Clone(path)) // the path may be in the memory of the program
+	}
 }
 
 // LimitOpenFiles lowers RLIMIT_NOFILE on a node, so that its program can open spare more

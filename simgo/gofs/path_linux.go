@@ -110,6 +110,7 @@ func (c call) missing(name string) syscall.Errno {
 	pid, _, _ := strings.Cut(strings.TrimPrefix(name, "/proc/"), "/")
 	switch own := c.ownPath(name); {
 	case !within(name, "/proc") && !within(name, "/sys") && !within(name, "/dev"), within(name, "/dev/shm"), within(own, "/proc/self/fd"):
+		c.fs.noteMissing(c.of.Node, name)
 		return syscall.ENOENT
 	case own == name && pid != "" && strings.Trim(pid, "0123456789") == "": // a node has one process
 		return syscall.ENOENT

@@ -6,6 +6,7 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -42,6 +43,8 @@ type planCommand struct {
 	Roots   string // see linkedCommand in package simgo
 	Build   int    // index in plan.Builds
 
+	Strings map[string]string `json:",omitempty"` // values of variables, as for -ldflags=-X
+
 	pattern string // for go list, in the directory of its source
 }
 
@@ -61,10 +64,19 @@ func (b *builder) compileCommands(dir string, names, flags []string) (file, id s
 	p := plan{Commands: make([]planCommand, len(names))}
 	var sources []source
 	var members [][]*planCommand // of each source
+	buildFlags := scanDir(dir).buildFlags
+	for _, name := range slices.Sorted(maps.Keys(buildFlags)) {
+		if !slices.Contains(names, name) {
+			return "", "", fmt.Errorf("%s names %s, which the test does not run; spell it as in the call: %s", buildDirective, name, strings.Join(names, ", "))
+		}
+	}
 	for i, name := range names {
 		c := &p.Commands[i]
 		c.Name = name
 		from, pattern, err := b.locate(dir, name)
+		if err == nil {
+			from.tags, c.Strings, err = parseBuildFlags(buildFlags[name])
+		}
 		if err != nil {
 			c.Problem = err.Error()
 			continue
@@ -91,9 +103,29 @@ func (b *builder) compileCommands(dir string, names, flags []string) (file, id s
 	return file, fmt.Sprintf("%x", sum[:8]), cmp.Or(b.ctx.Err(), os.WriteFile(file, text, 0o600))
 }
 
+// parseBuildFlags reads the flags of a build directive.
+func parseBuildFlags(flags []string) (tags string, values map[string]string, err error) {
+	values = map[string]string{}
+	for _, flag := range flags {
+		name, text, _ := strings.Cut(flag, "=")
+		switch variable, value, assigns := strings.Cut(text, "="); {
+		case name == "-tags" && text != "":
+			tags += "," + text
+		case name == "-X" && assigns && strings.Contains(variable, "."):
+			values[variable] = value
+		default:
+			return "", nil, fmt.Errorf("its %s comment has %s; write -tags=a,b or -X=main.name=value", buildDirective, flag)
+		}
+	}
+	return tags, values, nil
+}
+
 // compile compiles commands of one source, and returns them with all packages that they import.
 func (b *builder) compile(from source, commands []*planCommand, testFlags []string) ([]listedPackage, error) {
 	flags := from.flags(testFlags)
+	if from.tags != "" {
+		flags = append(flags, tagsFlag(b.flag(flags, "tags")+from.tags))
+	}
 	var patterns []string
 	for _, c := range commands {
 		if strings.Contains(c.pattern, "...") || slices.Contains([]string{"all", "cmd", "std", "tool", "work"}, c.pattern) {

@@ -19,6 +19,7 @@ type source struct {
 	dir     string
 	release bool   // a git revision or a version of another module, with its own go.mod
 	work    string // GOWORK of a release
+	tags    string // build tags beside those of the test, each after a comma
 }
 
 // env returns the environment of the go command. A release is compiled by the test's toolchain.

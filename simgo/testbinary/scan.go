@@ -10,11 +10,16 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/simgo/internal/words"
 )
 
 // CommandDirective begins a comment that names a main package which the scan of a test's sources
 // cannot find, because its name is computed or another package adds it.
 const CommandDirective = "//faultline:command"
+
+// buildDirective begins a comment that gives a main package its build tags and the values of -ldflags=-X.
+const buildDirective = "//faultline:build"
 
 // packageArgument says which argument of faultline's methods is a main package.
 var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1}
@@ -23,18 +28,23 @@ var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1}
 // World.Command, in sorted order. It reads the sources, so it does not matter which calls a seed
 // reaches.
 func Commands(dir string) []string {
-	s := scanner{values: map[string][]ast.Expr{}}
+	s := scanDir(dir)
+	for _, arg := range s.arguments {
+		s.commands = append(s.commands, s.strings(arg, 0)...)
+	}
+	slices.Sort(s.commands)
+	return slices.Compact(s.commands)
+}
+
+func scanDir(dir string) *scanner {
+	s := &scanner{values: map[string][]ast.Expr{}, buildFlags: map[string][]string{}}
 	entries, _ := os.ReadDir(dir) // a directory that cannot be read has no commands
 	for _, e := range entries {
 		if name := e.Name(); strings.HasSuffix(name, ".go") && name[0] != '.' && name[0] != '_' {
 			s.scan(filepath.Join(dir, name))
 		}
 	}
-	for _, arg := range s.arguments {
-		s.commands = append(s.commands, s.strings(arg, 0)...)
-	}
-	slices.Sort(s.commands)
-	return slices.Compact(s.commands)
+	return s
 }
 
 // scanner collects what the files of a package say about commands. It works without types, so it
@@ -43,6 +53,8 @@ type scanner struct {
 	commands  []string
 	arguments []ast.Expr            // that are main packages
 	values    map[string][]ast.Expr // of constants, by name, whatever their scope
+
+	buildFlags map[string][]string // of the build directives, by command
 }
 
 func (s *scanner) scan(file string) {
@@ -54,6 +66,9 @@ func (s *scanner) scan(file string) {
 		for _, c := range group.List {
 			if rest, ok := strings.CutPrefix(c.Text, CommandDirective+" "); ok {
 				s.commands = append(s.commands, strings.Fields(rest)...)
+			}
+			if list := words.Split(c.Text); len(list) > 1 && list[0] == buildDirective {
+				s.buildFlags[list[1]] = append(s.buildFlags[list[1]], list[2:]...)
 			}
 		}
 	}

@@ -31,6 +31,7 @@ var plan struct {
 type planCommand struct {
 	Name, Path, Problem, Roots string
 	Build                      int
+	Strings                    map[string]string
 }
 
 func scopeOf(build int) string { return fmt.Sprint("#", build+1) }
@@ -147,7 +148,7 @@ func (t *commandTable) addCommand(to *loader.SymbolBuilder, c *planCommand) {
 	t.addSlice(to, packages, n)
 }
 
-// setStrings applies the -X flags to a command of the working tree.
+// setStrings applies -X flags to a command. The first value of a variable stays.
 func (c *planCommand) setStrings(given map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(given)) {
 		to := name + scopeOf(c.Build)
@@ -158,6 +159,21 @@ func (c *planCommand) setStrings(given map[string]string) {
 			strnames, strdata[to] = append(strnames, to), given[name]
 		}
 	}
+}
+
+// ownStrings returns the -X flags of the command's build directive, spelled as the linker spells those of
+// its command line. It applies them to the packages that the command shares with others.
+func (c *planCommand) ownStrings() map[string]string {
+	own := map[string]string{}
+	for _, name := range slices.Sorted(maps.Keys(c.Strings)) {
+		dot := strings.LastIndexByte(name, '.')
+		pkg, symbol := name[:dot], objabi.PathToPrefix(name[:dot])+name[dot:]
+		own[symbol] = c.Strings[name]
+		if _, set := strdata[symbol]; !set && pkg != "main" && loader.Imported(scopeOf(c.Build), pkg) == pkg {
+			strnames, strdata[symbol] = append(strnames, symbol), c.Strings[name]
+		}
+	}
+	return own
 }
 
 // linkCommands fills in simgo.linkedCommands. It returns what the real process has to initialize
@@ -173,6 +189,9 @@ func (ctxt *Link) linkCommands() []string {
 		t.addCommand(commands, &c)
 		if c.Problem == "" && !plan.Builds[c.Build].Release {
 			c.setStrings(given)
+		}
+		if c.Problem == "" {
+			c.setStrings(c.ownStrings())
 		}
 	}
 	s := ctxt.loader.MakeSymbolUpdater(header)

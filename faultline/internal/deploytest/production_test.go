@@ -1,0 +1,99 @@
+package deploytest
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+//faultline:build ./testdata/stamped -tags=production "-X=main.version=1.4 beta"
+//faultline:build ./testdata/stamped -X=github.com/hmdsefi/faultline/faultline/internal/deploytest/testdata/stamped/release.Name=fox
+const stamped = "./testdata/stamped"
+
+func TestBuildDirective(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("app", stamped)
+		fetch(w, &got, "app/build")
+	})
+	equal(t, got, "production, 1.4 beta, fox")
+}
+
+func TestClearEnv(t *testing.T) {
+	t.Setenv("STRAY", "1")
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("inherits", stamped).Env("GIVEN=a")
+		w.Command("clear", stamped).Env("GIVEN=b").ClearEnv()
+		fetch(w, &got, "inherits/env", "clear/env")
+	})
+	equal(t, got, "a true", "b false")
+}
+
+func TestExitCodesAndMissingFiles(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		lacks := w.Command("lacks", stamped, "conf/app.yaml").WorkDir("/app").Nodes()[0]
+		has := w.Command("has", stamped, "/app").WorkDir("/app").Nodes()[0]
+		w.Final("observed", func() error {
+			for _, n := range []*faultline.Node{lacks, has} {
+				got = append(got, fmt.Sprint(n.ExitCodes(), slices.Contains(n.MissingFiles(), "/app/conf/app.yaml")))
+			}
+			return nil
+		})
+	})
+	equal(t, got, "[3] true", "[] false")
+}
+
+func ask() error {
+	resp, err := (&http.Client{Timeout: time.Second}).Get("http://app/build")
+	if err != nil {
+		return err
+	}
+	return resp.Body.Close()
+}
+
+func TestRetry(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("app", stamped)
+		w.Script(fault.Fault{Kind: fault.Kill, At: time.Second, For: 5 * time.Second, Target: on("app")})
+		w.GoClient("client", func(c *faultline.Client) {
+			time.Sleep(2 * time.Second)
+			for _, within := range []time.Duration{time.Second, 10 * time.Second} {
+				got = append(got, fmt.Sprint(c.Retry("ask", nil, within, ask)))
+			}
+		})
+	})
+	equal(t, got, "false", "true")
+}
+
+func TestReadBack(t *testing.T) {
+	simulated(t)
+	for _, lost := range []error{nil, errors.New("order 7 is missing")} {
+		var first time.Duration
+		out, err := faultline.Record(options, 1, func(w *faultline.World) {
+			w.Command("app", stamped)
+			w.ReadBack("orders are kept", 4*time.Second, func() error {
+				if first == 0 {
+					first = w.Sim().Now().Sub(0)
+					return errors.New("it is too early")
+				}
+				return errors.Join(ask(), lost)
+			})
+		})
+		if err != nil || first != 15*time.Second {
+			t.Fatalf("the first call was at %v: %v", first, err)
+		}
+		if failed := out.Failure != nil; failed != (lost != nil) || failed && !strings.Contains(out.Failure.Message, lost.Error()) {
+			t.Errorf("the check returns %v, and the failure is %v", lost, out.Failure)
+		}
+	}
+}

@@ -1,0 +1,26 @@
+// Command stamped says how it was built, and which variables it has.
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+
+	"github.com/hmdsefi/faultline/faultline/internal/deploytest/testdata/stamped/release"
+)
+
+var version, mode = "none", "development"
+
+func main() {
+	if len(os.Args) > 1 {
+		if _, err := os.Stat(os.Args[1]); err != nil {
+			os.Exit(3)
+		}
+	}
+	http.HandleFunc("/build", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, "%s, %s, %s", mode, version, release.Name) })
+	http.HandleFunc("/env", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprint(w, os.Getenv("GIVEN"), " ", slices.Contains(os.Environ(), "STRAY=1"))
+	})
+	panic(http.ListenAndServe(":80", nil))
+}

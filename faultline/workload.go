@@ -1,0 +1,62 @@
+package faultline
+
+import (
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Pauses between the tries of [Client.Retry] and [World.ReadBack]. They double from the first to the longest.
+const (
+	firstRetryPause   = 50 * time.Millisecond
+	longestRetryPause = time.Second
+)
+
+// Retry records one operation, and calls try until it returns nil, with pauses that grow to one second. It
+// reports whether try has succeeded within the given time. If not, the outcome of the operation is unknown.
+//
+// A try whose answer was lost may have had an effect, so the server can see the request several times. Real
+// clients do that too.
+func (c *Client) Retry(function string, input any, within time.Duration, try func() error) bool {
+	op, deadline := c.Invoke(function, input), c.Sim().Now().Add(within)
+	for pause := firstRetryPause; ; pause = min(2*pause, longestRetryPause) {
+		err := try()
+		if err == nil {
+			op.OK(nil)
+			return true
+		}
+		if c.over() || c.Sim().Now().Add(pause) > deadline {
+			op.Unknown(err.Error())
+			return false
+		}
+		c.Sleep(pause)
+	}
+}
+
+// ReadBack is like [World.Eventually] for a check that has to ask the system, such as whether everything that
+// was acknowledged is still there. check runs as ordinary Go on a client of its own. It is called when the
+// quiet phase begins, and again after short pauses until it returns nil. Give its requests a time limit.
+//
+// Other clients go on meanwhile, so note what has been acknowledged before you ask.
+func (w *World) ReadBack(name string, within time.Duration, check func() error) {
+	if check == nil {
+		w.sim.Misuse(fmt.Errorf("faultline: ReadBack %q is given no check", name))
+		return
+	}
+	last := errors.New("the check has not returned; give its requests a time limit")
+	w.Eventually(name, within, func() error { return last })
+	reader := "reader"
+	for i := 2; w.sim.Node(reader) != nil; i++ {
+		reader = fmt.Sprint("reader-", i)
+	}
+	w.GoClient(reader, func(c *Client) {
+		quiet, _ := w.QuietAt()
+		c.until(kernel.Time(quiet))
+		for pause := firstRetryPause; last != nil; pause = min(2*pause, longestRetryPause) {
+			last = check()
+			c.Sleep(pause)
+		}
+	})
+}
