@@ -24,6 +24,7 @@ type Command struct {
 	files image.Files
 
 	clearEnv bool
+	forwards image.Forwards
 }
 
 // Command adds a server that runs a main package with arguments. See [World.GoServer] for what
@@ -97,7 +98,7 @@ func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Facto
 	program, err := w.programs.runtime.Command(pkg, func() simgo.Launch {
 		launch := image.Launch(n.Name(), args, c.env)
 		launch.Dir, launch.Prepare = c.dir, func() error { return c.files.Restore(n.disk) }
-		launch.ClearEnv = c.clearEnv
+		launch.ClearEnv, launch.Start = c.clearEnv, c.forwards.Start
 		return launch
 	})
 	if errors.Is(err, simgo.ErrNotLinked) {
@@ -207,6 +208,21 @@ func (c *Command) Alias(names ...string) *Command {
 	for _, name := range names {
 		c.world.Alias(name, c.nodes...)
 	}
+	return c
+}
+
+// Forward makes a TCP port of the command's localhost lead to an address such as "db:5432". It is for a program
+// that developers run beside containers with published ports. As with Docker's proxy, a connection to the port
+// succeeds even if the address cannot be reached, and is then closed.
+func (c *Command) Forward(port int, address string) *Command {
+	if !c.world.before("Command.Forward") {
+		return c
+	}
+	forward, err := image.NewForward(port, address)
+	if err != nil {
+		c.world.sim.Misuse(fmt.Errorf("faultline: Forward(%d, %q) of %s: %w", port, address, c.name, err))
+	}
+	c.forwards = append(c.forwards, forward)
 	return c
 }
 

@@ -66,7 +66,7 @@ func (r runConfig) executeAfterFirstStart(deadline time.Time) *runResult {
 }
 
 func sameConfiguration(a, b *Command) bool {
-	return slices.Equal(a.args, b.args) && slices.Equal(a.env, b.env) && reflect.DeepEqual(a.files, b.files)
+	return slices.Equal(a.args, b.args) && slices.Equal(a.env, b.env) && slices.Equal(a.forwards, b.forwards) && reflect.DeepEqual(a.files, b.files)
 }
 
 // ready notes how long the first start has taken.

@@ -57,6 +57,8 @@ type Launch struct {
 	// Prepare, if set, is called by the simulator before the packages are initialized. After an
 	// error the process exits with code 1.
 	Prepare func() error
+	// Start, if set, runs in the process after Prepare. After an error the process exits with code 1.
+	Start func() error
 }
 
 // ErrNotLinked is the error for a command that was not known when this binary was built.
@@ -91,6 +93,9 @@ func (p *Process) initializeCommand() {
 		p.Enter()
 		err = p.launch.Prepare()
 		p.Leave()
+	}
+	if err == nil && p.launch.Start != nil {
+		err = p.launch.Start()
 	}
 	if err == nil && p.launch.Dir != "" {
 		err = os.Chdir(p.launch.Dir)

@@ -4,9 +4,11 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"os/signal"
 	"path/filepath"
 	"regexp"
 	"runtime"
+	"syscall"
 
 	"github.com/spf13/cobra"
 
@@ -19,17 +21,16 @@ func initCommand(s *session) *cobra.Command {
 	c := &cobra.Command{
 		Use: "init", Short: "add faultline and a first test to a Go module",
 		RunE: func(c *cobra.Command, args []string) error {
-			switch {
-			case len(args) > 0 && c.ArgsLenAtDash() != 0:
+			if len(args) > 0 && c.ArgsLenAtDash() != 0 {
 				return usagef("init takes a command line only after --, as in faultline init -- ./cmd/api -listen=:80")
-			case len(args) > 0 && o.Compose != "":
-				return usagef("init takes --compose or a command line, not both")
 			}
 			if o.From == "" {
 				o.From = ownSource(version(s.Env).Version)
 			}
 			o.Command, o.Progress = args, s.Err
-			err := setup.Init(s.context(), o)
+			ctx, stop := signal.NotifyContext(s.context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+			defer stop()
+			err := setup.Init(ctx, o)
 			if errors.Is(err, setup.ErrTestFails) {
 				return exit(1)
 			}

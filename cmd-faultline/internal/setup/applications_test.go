@@ -32,6 +32,16 @@ func initWithClone(t *testing.T, o Options) (said string, err error) {
 	return said, err
 }
 
+// mustInit is initWithClone for an application that must run. Init must say each of the texts.
+func mustInit(t *testing.T, o Options, wants ...string) {
+	t.Helper()
+	said, err := initWithClone(t, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantAll(t, said, wants...)
+}
+
 func output(dir, program string, args ...string) (string, error) {
 	cmd := exec.Command(program, args...)
 	cmd.Dir = dir
@@ -98,9 +108,7 @@ func TestWorkspaceAndCRLF(t *testing.T) {
 	needsBuilds(t)
 	dir, colleague := oldWorkspace(t), t.TempDir()
 	before := contents(t, dir)
-	if said, err := initWithClone(t, Options{Dir: filepath.Join(dir, "app")}); err != nil || !strings.Contains(said, "gets /orders on port 7070") {
-		t.Fatal(err)
-	}
+	mustInit(t, Options{Dir: filepath.Join(dir, "app")}, "gets /orders on port 7070")
 	after := contents(t, dir)
 	for name, text := range before {
 		if after[name] != text {
@@ -118,7 +126,7 @@ func TestCommandThatExits(t *testing.T) {
 	said, err := initWithClone(t, Options{Dir: dir, Command: []string{".", "serve"}})
 	match := regexp.MustCompile(`(?s)no database was given.*edit simtest/faultline_test.go:(\d+)`).FindStringSubmatch(said)
 	if !errors.Is(err, ErrTestFails) || match == nil {
-		t.Fatal(err)
+		t.Fatalf("got %v, want %v with the program's message and the line to edit", err, ErrTestFails)
 	}
 	line, _ := strconv.Atoi(match[1])
 	if got := strings.Split(contents(t, dir)["simtest/"+testFile], "\n")[line-1]; !strings.Contains(got, `w.Command("app", "..", "serve")`) {
@@ -134,10 +142,46 @@ func TestStandIns(t *testing.T) {
 		t.Fatal(err)
 	}
 	mustRun(t, dir, "go", "mod", "tidy")
-	if said, err := initWithClone(t, Options{Dir: dir}); err != nil || !strings.Contains(said, "gets /order on port 7000") {
+	mustInit(t, Options{Dir: dir}, "gets /order on port 7000", "seed runs example.com/orders/cmd/seed as a job")
+	passes(t, dir)
+}
+
+// The application has a build tag, a job, a worker, files that only its code names, a mail catcher and NATS.
+// The example in the generated test then finds its bug, and passes without it.
+func TestFromDeploymentToPromise(t *testing.T) {
+	needsBuilds(t)
+	t.Setenv("TEASHOP_BROKEN", "a variable of the developer's shell")
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/teashop")); err != nil {
 		t.Fatal(err)
 	}
-	passes(t, dir)
+	mustRun(t, dir, "git", "init", "--quiet")
+	mustInit(t, Options{Dir: dir},
+		"app-install runs example.com/teashop as a job",
+		"app runs example.com/teashop; its client gets / on port 7000",
+		"worker runs example.com/teashop, without a client",
+		"nats runs github.com/nats-io/nats-server/v2@v2.14.4",
+		"app connects to traces, which the test lacks")
+	edit(t, dir, `(?m)^\t\t//\t`, "\t\t", `Options{Duration`, "Options{Seeds: 10, Duration")
+	mustRun(t, dir, "go", "test", "-C", "simtest")
+	edit(t, dir, `"serve"`, `"serve-without-sync"`, `fault.Default\(\)`, "fault.Default().Only(fault.PowerLoss)")
+	out, _ := output(dir, "go", "test", "-C", "simtest")
+	wantAll(t, out, `"acknowledged orders are kept"`, "404 Not Found")
+}
+
+func TestAbsentDependencyIsTheCause(t *testing.T) {
+	needsBuilds(t)
+	dir := tree(t, map[string]string{
+		"go.mod":       "module example.com/app\n\ngo 1.26\n",
+		"main.go":      "package main\n\nimport \"net\"\n\nfunc main() { _, err := net.Dial(\"tcp\", \"db:3306\"); panic(err) }\n",
+		"compose.yaml": "services:\n  app: {image: example/app}\n  db: {image: mariadb}\n  queue: {image: rabbitmq}\n",
+	})
+	said, err := initWithClone(t, Options{Dir: dir})
+	if !errors.Is(err, ErrTestFails) {
+		t.Errorf("got %v, want %v", err, ErrTestFails)
+	}
+	wantAll(t, said, "app needs the service db (compose.yaml:3), and faultline has no stand-in for MySQL")
+	wantNone(t, said, "RabbitMQ", "arguments, variables and files")
 }
 
 // application returns a copy of a public module. INIT_DIR names a place for it, so that a second run can use the build cache.

@@ -108,7 +108,7 @@ func (m *module) replacements(dir string, file modFile) (flags []string) {
 }
 
 // tidy makes the commands tools of the test's module, which keeps their dependencies, and tidies it.
-func (m *module) tidy() error {
+func (m *module) tidy(flags ...string) error {
 	edit := []string{"mod", "edit", "-fmt"}
 	for _, p := range m.mains {
 		flag := "-droptool="
@@ -117,7 +117,7 @@ func (m *module) tidy() error {
 		}
 		edit = append(edit, flag+p.ImportPath)
 	}
-	for _, args := range [][]string{edit, {"mod", "tidy"}} {
+	for _, args := range [][]string{edit, append([]string{"mod", "tidy"}, flags...)} {
 		if _, err := m.run(m.testDir, "go", args...); err != nil {
 			return err
 		}

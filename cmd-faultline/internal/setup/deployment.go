@@ -2,14 +2,11 @@ package setup
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -17,6 +14,7 @@ import (
 type deployment struct {
 	Services []*service
 	Commands []*command
+	Absent   []*absentService
 }
 
 // service is a dependency that a module of faultline provides.
@@ -27,69 +25,84 @@ type service struct {
 	Aliases []string
 }
 
+// absentService is a service of the compose file that the test cannot run.
+type absentService struct {
+	Name    string
+	Aliases []string
+	image   string
+	place   string
+}
+
 // command is a main package with its configuration.
 type command struct {
-	Name     string // of its node
-	Dir      string // of its package, relative to the test
-	Replicas int
-	Args     []string
-	Env      []string
-	WorkDir  string // empty for the root
-	Job      bool   // it runs to completion
-	Aliases  []string
-	Files    []string   // calls of Copy, File and Dir, as Go
-	After    []*command // start before it
-	Var      string     // holds it in the test, if other commands wait for it
+	Name      string // of its node
+	Dir       string // of its package, relative to the test; or an import path with a version
+	Directive string // the comment with its build flags; may be empty
+	Replicas  int
+	Args      []string
+	Env       []string
+	WorkDir   string // empty for the root
+	Job       bool   // it runs to completion
+	Aliases   []string
+	Files     []file
+	Forwards  []forward
+	After     []*command // start before it
 
 	Port  int      // 0 if it is no server
 	HTTP  bool     // the port speaks HTTP
 	Paths []string // that answer without an error, the best for a readiness probe first
 
-	main    *pkg
-	guessed bool // only its source suggests that it is a server
+	main      *pkg // nil if it is from another module
+	tags      []string
+	image     layers // the files of its container
+	published bool   // the compose file publishes a port, so it must listen
+	guessed   bool   // nothing says that it is deployed
+
+	lacksService bool // it needs an absent service
 }
 
-// pkg is a package of the user's module.
-type pkg struct {
-	Name, ImportPath, Dir string
-	GoFiles, Deps         []string
+// forward is a port that the compose file publishes on the developer's machine.
+type forward struct {
+	Port    int
+	Address string
+	host    string
 }
 
-var majorVersion = regexp.MustCompile(`/v\d+$`)
-
-// program returns the name of a main package's binary, without a domain such as .io.
-func (p *pkg) program() string {
-	name, _, _ := strings.Cut(path.Base(majorVersion.ReplaceAllString(p.ImportPath, "")), ".")
-	return name
+// file is a call of Copy, File or Dir. survey_test.go.tmpl has the same type.
+type file struct {
+	To   string
+	From string  // relative to the test, for Copy
+	Text *string // for File
 }
 
-// loadPackages lists the packages of the module.
-func (m *module) loadPackages() error {
-	text, err := m.run(m.root, "go", "list", "-e", "-json=Name,ImportPath,Dir,GoFiles,Deps", "./...")
-	for d := json.NewDecoder(strings.NewReader(text)); err == nil && d.More(); {
-		p := &pkg{}
-		err = d.Decode(p)
-		if m.packages = append(m.packages, p); p.Name == "main" && len(p.GoFiles) > 0 {
-			m.mains = append(m.mains, p)
-		}
+// String returns the call as Go.
+func (f file) String() string {
+	switch {
+	case f.From != "":
+		return fmt.Sprintf("Copy(%q, %q)", f.From, f.To)
+	case f.Text != nil:
+		return fmt.Sprintf("File(%q, %q)", f.To, *f.Text)
 	}
-	return err
+	return fmt.Sprintf("Dir(%q)", f.To)
 }
 
-// search returns the matches of a pattern's last group in a main package and what it imports of the module.
-func (m *module) search(main *pkg, pattern *regexp.Regexp) (found []string) {
-	for _, p := range m.packages {
-		if p != main && !slices.Contains(main.Deps, p.ImportPath) {
-			continue
-		}
-		for _, name := range p.GoFiles {
-			text, _ := os.ReadFile(filepath.Join(p.Dir, name)) // a match is only a hint
-			for _, match := range pattern.FindAllSubmatch(text, -1) {
-				found = append(found, string(match[len(match)-1]))
-			}
-		}
+// addFile adds a file to a command's disk. It reports whether the file is new.
+func (c *command) addFile(f file) bool {
+	isDir := f.From == "" && f.Text == nil
+	_, holdsWorkDir := below(f.To, cmp.Or(c.WorkDir, "/"))
+	if isDir && holdsWorkDir || slices.ContainsFunc(c.Files, func(other file) bool { return other.String() == f.String() }) {
+		return false
 	}
-	return found
+	c.Files = append(c.Files, f)
+	return true
+}
+
+// copyTo puts a file or directory on the disk of a command. It reports whether the file is new.
+func (m *module) copyTo(c *command, from, to string) bool {
+	if m.ignored(from) {
+		m.note("%s needs %s, which git ignores; give colleagues and CI a copy", c.Name, m.fromRoot(from))
+	}
+	return c.addFile(file{From: m.fromTest(from), To: inDir(c.WorkDir, to)})
 }
 
 // plan finds out how the application is deployed.
@@ -99,34 +112,71 @@ func (m *module) plan(o Options) (err error) {
 	}
 	up, _ := m.run(m.root, "git", "rev-parse", "--show-cdup") // empty outside a repository
 	m.top = filepath.Join(m.root, up)
-	if len(o.Command) > 0 {
-		return m.addCommandLine(o.Dir, o.Command)
-	}
-	if o.Compose != "" {
+	switch compose := m.findCompose(); {
+	case o.Compose != "":
 		err = m.addCompose(absolute(o.Dir, o.Compose))
-	} else if file := m.findCompose(); file != "" {
-		err = m.addCompose(file)
+	case compose != "" && len(o.Command) > 0:
+		m.note("left out %s; to have its services beside the command, name it with --compose", m.fromRoot(compose))
+	case compose != "":
+		err = m.addCompose(compose)
 	}
-	if err == nil && len(m.Commands) == 0 {
-		m.addServers()
+	inCompose := len(m.Commands)
+	switch {
+	case err != nil:
+	case len(o.Command) > 0:
+		err = m.addCommandLine(o.Dir, o.Command)
+	case m.ownCommands() == nil:
+		err = m.addDockerfile()
+	}
+	if err == nil && m.ownCommands() == nil {
+		m.addMains()
+	}
+	for _, c := range m.Commands[inCompose:] {
+		if c.Forwards = m.published; c.Forwards != nil {
+			m.note("the compose file does not start %s, so the program finds the published ports on its localhost", c.Name)
+		}
 	}
 	return err
 }
 
+// ownCommands returns the commands that come from the user's module.
+func (d *deployment) ownCommands() (own []*command) {
+	for _, c := range d.Commands {
+		if c.main != nil {
+			own = append(own, c)
+		}
+	}
+	return own
+}
+
 var notInHostName = regexp.MustCompile(`[^a-z0-9]+`)
 
-// addCommand adds a main package. An empty name means one that is derived from the package.
-func (m *module) addCommand(name string, main *pkg) *command {
-	base := cmp.Or(name, strings.Trim(notInHostName.ReplaceAllString(strings.ToLower(main.program()), "-"), "-"), "server")
-	taken := func(name string) bool {
-		return name == "localhost" || name == "readiness" || slices.ContainsFunc(m.Commands, func(c *command) bool { return c.Name == name }) ||
-			slices.ContainsFunc(m.Services, func(s *service) bool { return s.Name == name })
+// freeName reserves a host name that resembles a text.
+func (m *module) freeName(text string) string {
+	const longest = 40
+	base := strings.Trim(notInHostName.ReplaceAllString(strings.ToLower(text), "-"), "-")
+	base = cmp.Or(strings.TrimSuffix(base[:min(len(base), longest)], "-"), "server")
+	name := base
+	for i := 2; name == "localhost" || name == "readiness" || slices.Contains(m.hosts, name); i++ {
+		name = fmt.Sprint(base, "-", i)
 	}
-	c := &command{Name: base, Dir: m.fromTest(main.Dir), Replicas: 1, main: main}
-	for i := 2; taken(c.Name); i++ {
-		c.Name = fmt.Sprint(base, "-", i)
+	m.hosts = append(m.hosts, name)
+	return name
+}
+
+// newCommand returns the command of a binary. All commands of one package have the build flags of the first.
+func (m *module) newCommand(name string, b *binary) *command {
+	c := &command{Name: name, Dir: m.fromTest(b.main.Dir), Replicas: 1, main: b.main, tags: b.tags}
+	directive, unwritable := b.directive(c.Dir)
+	if lacks := slices.Concat(b.lacks, unwritable); lacks != nil {
+		m.note("%s: left out of the build of %s: %s", b.place, name, strings.Join(lacks, ", "))
 	}
-	m.Commands = append(m.Commands, c)
+	switch first, built := m.directives[b.main]; {
+	case !built:
+		m.directives[b.main], c.Directive = directive, directive
+	case first != directive:
+		m.note("%s gets the build flags of another command, because a test builds %s only once", name, m.describe(b.main))
+	}
 	return c
 }
 
@@ -140,72 +190,44 @@ func (m *module) addCommandLine(dir string, line []string) error {
 	if i < 0 {
 		return fmt.Errorf("%s is no main package of this module; begin the command line with its directory, such as ./cmd/api", line[0])
 	}
-	c := m.addCommand("", m.mains[i])
-	c.Env, c.Args, c.Port = env, line[1:], defaultPort
+	c := m.newCommand(m.freeName(m.mains[i].program()), &binary{main: m.mains[i]})
+	c.Env, c.Args = env, line[1:]
 	for _, arg := range slices.Concat(c.Env, c.Args) {
 		name := arg[strings.IndexByte(arg, '=')+1:]
 		if info, err := os.Stat(absolute(dir, name)); err == nil && info.Mode().IsRegular() && !filepath.IsAbs(name) {
 			m.copyTo(c, absolute(dir, name), filepath.ToSlash(name))
 		}
 	}
+	m.Commands = append(m.Commands, c)
 	return nil
 }
 
-// copyTo puts a file or directory on the disk of a command.
-func (m *module) copyTo(c *command, from, to string) {
-	if m.ignored(from) {
-		m.note("%s needs %s, which git ignores; give colleagues and CI a copy", c.Name, m.fromRoot(from))
+// addDockerfile adds what the Dockerfile in the root of the module starts.
+func (m *module) addDockerfile() error {
+	name := filepath.Join(m.root, "Dockerfile")
+	if !exists(name) {
+		return nil
 	}
-	c.Files = append(c.Files, fmt.Sprintf("Copy(%q, %q)", m.fromTest(from), inDir(c.WorkDir, to)))
+	m.note("reading Dockerfile")
+	c, err := m.builtContainer(m.freeName(m.name()), recipe{file: name, context: m.root})
+	if err != nil || c == nil {
+		return err
+	}
+	commands, err := m.commandsOf(c)
+	m.Commands = append(m.Commands, commands...)
+	return err
 }
 
-var (
-	literal = regexp.MustCompile(`"([\w./*:-]+)"`)
-	// fileName finds the path in a flag, a variable, a URL or a pattern.
-	fileName = regexp.MustCompile(`^(?:.*=)?(?:file://)?([\w./-]+?)(?:/[^/]*\*.*)?$`)
-)
-
-// addNamedFiles copies the files and directories of the module that a command's arguments, variables or
-// source code name. It reports whether there are any.
-func (m *module) addNamedFiles(c *command) bool {
-	had := len(c.Files)
-	for _, text := range slices.Concat(c.Args, c.Env, m.search(c.main, literal)) {
-		match := fileName.FindStringSubmatch(text)
-		if match == nil {
+// addMains adds the main packages, so that the survey can see which of them are servers.
+func (m *module) addMains() {
+	for _, p := range m.mains {
+		if notDeployed.MatchString(m.fromRoot(p.Dir)) {
+			m.note("skipped %s: its name suggests an example or a tool", m.describe(p))
 			continue
 		}
-		for _, extension := range []string{"", ".yaml", ".yml", ".toml", ".json", ".env"} { // libraries such as viper add one
-			to := inDir(c.WorkDir, match[1]+extension)
-			from := filepath.Join(m.root, strings.TrimPrefix(to, c.WorkDir+"/"))
-			has := slices.ContainsFunc(c.Files, func(call string) bool { return strings.Contains(call, strconv.Quote(to)) })
-			if !has && from != m.testDir && filepath.Base(from) != ".git" && m.isConfiguration(from) {
-				m.copyTo(c, from, to)
-			}
-		}
-	}
-	return len(c.Files) > had
-}
-
-// defaultPort stands for the port of a server that has not been seen to listen.
-const defaultPort = 8080
-
-var (
-	notDeployed = regexp.MustCompile(`(^|[/_-])(examples?|samples?|demos?|tools?|hack|scripts?|contrib|docs?|tests?|e2e|bench\w*|gen|\w*generat\w+|codegen|cli|\w*ctl)($|[/_-])`)
-	listens     = regexp.MustCompile(`\.(ListenAndServe\w*|Listen(TCP|TLS)?|Serve(TLS)?)\(|\.(Run|Start)\(([\w.]*([aA]ddr|[pP]ort)|"[\d.]*:)`)
-)
-
-// addServers adds the main packages that look like servers.
-func (m *module) addServers() {
-	for _, p := range m.mains {
-		switch dir := m.fromRoot(p.Dir); {
-		case notDeployed.MatchString(dir):
-			m.note("skipped ./%s: its name suggests an example or a tool", dir)
-		case m.search(p, listens) == nil:
-			m.note("skipped ./%s: its code does not listen for connections", dir)
-		default:
-			c := m.addCommand("", p)
-			c.Port, c.guessed = defaultPort, true
-		}
+		c := m.newCommand(m.freeName(p.program()), &binary{main: p})
+		c.guessed = true
+		m.Commands = append(m.Commands, c)
 	}
 }
 
@@ -246,15 +268,20 @@ func (c *command) Hosts() (names []string) {
 	return names
 }
 
-// describeClient says what the test's client does with a command.
-func (c *command) describeClient() string {
+// HasClient reports whether the test sends requests to a command.
+func (c *command) HasClient() bool { return c.main != nil && c.Port != 0 && !c.Job }
+
+// describeRole says what a command is, and what the test's client does with it.
+func (c *command) describeRole() string {
 	switch {
-	case c.HTTP && c.Paths == nil:
-		return fmt.Sprintf("; no known path on port %d succeeds over plain HTTP, so give its client a request that does", c.Port)
-	case c.HTTP:
-		return fmt.Sprintf("; its client gets %s on port %d", strings.Join(c.Paths, ", "), c.Port)
-	case c.Port != 0:
+	case c.Job:
+		return " as a job"
+	case !c.HasClient():
+		return ", without a client"
+	case !c.HTTP:
 		return fmt.Sprintf("; its client connects to port %d", c.Port)
+	case c.Paths == nil:
+		return fmt.Sprintf("; no known path on port %d succeeds over plain HTTP, so give its client a request that does", c.Port)
 	}
-	return ", without a client"
+	return fmt.Sprintf("; its client gets %s on port %d", strings.Join(c.Paths, ", "), c.Port)
 }

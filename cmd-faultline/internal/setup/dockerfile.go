@@ -2,137 +2,437 @@ package setup
 
 import (
 	"cmp"
-	"encoding/json"
-	"io/fs"
+	"fmt"
 	"maps"
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
+	"runtime"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/compose-spec/compose-go/v2/types"
-	"github.com/mattn/go-shellwords"
+	"github.com/moby/buildkit/frontend/dockerfile/parser"
+	words "github.com/moby/buildkit/frontend/dockerfile/shell"
+	"github.com/moby/patternmatcher"
+	"github.com/moby/patternmatcher/ignorefile"
 )
 
 // image is what a stage of a Dockerfile gives a container.
 type image struct {
-	file            string // empty if there is no Dockerfile
-	text            string // of all stages
 	entrypoint, cmd []string
+	place           string // of the last of those two instructions
 	env             map[string]string
-	workDir         string // empty for the root
-	volumes         []string
-	copies          []imageCopy
+	workDir         string
+	files           layers
+	port            int  // the first that it exposes, or 0
+	usesGo          bool // it comes from the image golang, or copies from a stage that does
+	isBare          bool // its base has only an operating system
 }
 
-// imageCopy is a file or directory that COPY or ADD takes from the build context, directly or through another stage.
-type imageCopy struct {
-	from, to string
-	intoDir  bool // a file keeps its name
-}
-
-var continuation = regexp.MustCompile(`\\[ \t]*\r?\n`)
-
-// readImage reads a Dockerfile up to the end of a stage; "" is the last. A missing file gives an empty image.
-func readImage(file, stage string) *image {
-	im := &image{env: map[string]string{}}
-	text, _ := os.ReadFile(file)
-	text = continuation.ReplaceAll(text, []byte(" "))
-	stages, args := map[string]*image{}, map[string]string{}
-	for line := range strings.Lines(string(text)) {
-		instruction, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
-		var words []string
-		switch instruction = strings.ToUpper(instruction); {
-		case json.Unmarshal([]byte(rest), &words) == nil:
-		case instruction == "ENTRYPOINT", instruction == "CMD":
-			words = []string{"sh", "-c", rest}
-		default:
-			words, _ = shellwords.Parse(expand(rest, im.env, args))
-		}
-		switch {
-		case len(words) == 0:
-		case instruction == "FROM" && stages[stage] != nil:
-			return im
-		case instruction == "FROM":
-			im = &image{file: file, text: string(text), env: map[string]string{}}
-			if base := stages[words[max(0, len(words)-3)]]; base != nil { // FROM base AS name
-				*im = *base
-				im.env = maps.Clone(base.env)
-			}
-			stages[words[len(words)-1]] = im
-		case instruction == "ENTRYPOINT":
-			im.entrypoint = words
-		case instruction == "CMD":
-			im.cmd = words
-		case instruction == "WORKDIR":
-			im.workDir = inDir(im.workDir, words[0])
-		case instruction == "VOLUME":
-			im.volumes = append(im.volumes, words...)
-		case instruction == "COPY", instruction == "ADD":
-			im.addCopies(words, stages)
-		case instruction == "ENV" && !strings.Contains(words[0], "="):
-			im.env[words[0]] = strings.Join(words[1:], " ")
-		case instruction == "ENV":
-			maps.Copy(im.env, types.NewMapping(words))
-		case instruction == "ARG":
-			maps.Copy(args, types.NewMapping(words))
-		}
+func newImage(base string) *image {
+	im := &image{env: map[string]string{}, workDir: "/", usesGo: imageName(base) == "golang"}
+	im.isBare = slices.Contains([]string{"alpine", "busybox", "debian", "scratch", "ubuntu"}, imageName(base)) || strings.Contains(base, "distroless")
+	if im.usesGo {
+		im.workDir = "/go"
 	}
 	return im
 }
 
-// addCopies adds the sources of a COPY. It assumes that another stage has the build context in its working directory.
-func (im *image) addCopies(words []string, stages map[string]*image) {
-	to, contextDir := words[len(words)-1], ""
-	for _, word := range words[:len(words)-1] {
-		if stage := stages[strings.TrimPrefix(word, "--from=")]; stage != nil && isFlag(word) {
-			contextDir = stage.workDir
-		} else if !isFlag(word) {
-			im.copies = append(im.copies, imageCopy{path.Join(".", strings.TrimPrefix(word, contextDir)), inDir(im.workDir, to), to == "." || strings.HasSuffix(to, "/")})
+// imageName returns the name of an image without its registry, owner and tag.
+func imageName(image string) string {
+	name, _, _ := strings.Cut(image, "@")
+	name, _, _ = strings.Cut(path.Base(name), ":")
+	return name
+}
+
+// recipe says how an image is built.
+type recipe struct {
+	file    string // the Dockerfile
+	inline  string // its text, if it is a part of the compose file
+	context string
+	target  string // a stage; empty for the last
+	args    map[string]string
+}
+
+// dockerfile is a dry run of a Dockerfile. Like BuildKit, it builds only the stages that the target needs.
+type dockerfile struct {
+	recipe
+	m       *module
+	lexer   *words.Lex
+	context layers
+	globals map[string]string // the arguments before the first stage
+	stages  []*stage
+	unknown []call // programs of RUN whose effect is not known
+}
+
+type stage struct {
+	name, base   string
+	instructions []*parser.Node
+	image        *image // nil until it is built
+	building     bool
+}
+
+// buildImage makes a dry run of a recipe. It also returns the programs whose effect is not known.
+func (m *module) buildImage(r recipe) (*image, []call, error) {
+	text := []byte(r.inline)
+	if r.inline == "" {
+		var err error
+		if text, err = os.ReadFile(r.file); err != nil {
+			return nil, nil, err
 		}
 	}
-}
-
-func isFlag(word string) bool { return strings.HasPrefix(word, "-") && word != "--" }
-
-// expand replaces $NAME and ${NAME:-default} with the first value that is not empty.
-func expand(text string, env, fallback map[string]string) string {
-	return os.Expand(text, func(name string) string {
-		name, otherwise, _ := strings.Cut(name, ":-")
-		return cmp.Or(env[name], fallback[name], otherwise)
-	})
-}
-
-// inDir returns the absolute path of a file in a container with that working directory.
-func inDir(dir, name string) string {
-	if path.IsAbs(name) {
-		dir = ""
+	parsed, err := parser.Parse(strings.NewReader(string(text)))
+	if err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", m.fromRoot(r.file), err)
 	}
-	return path.Join("/", dir, name)
+	d := &dockerfile{recipe: r, m: m, lexer: words.NewLex(parsed.EscapeToken), context: buildContext(r.context), globals: platformArgs()}
+	if err := d.split(parsed.AST.Children); err != nil {
+		return nil, nil, err
+	}
+	target := d.stage(cmp.Or(r.target, strconv.Itoa(len(d.stages)-1)))
+	if target == nil {
+		return nil, nil, fmt.Errorf("%s has no stage %q", m.fromRoot(r.file), r.target)
+	}
+	im, err := d.build(target)
+	return im, d.unknown, err
 }
 
-// runs reports whether the image starts a program of that name.
-func (im *image) runs(program string) bool {
-	return slices.ContainsFunc(strings.Fields(strings.Join(slices.Concat(im.entrypoint, im.cmd), " ")), func(word string) bool { return path.Base(word) == program })
+// buildContext returns the files that COPY sees.
+func buildContext(dir string) layers {
+	context := layer{path: "/", kind: realFile, host: dir}
+	text, _ := os.ReadFile(filepath.Join(dir, ".dockerignore")) // most contexts have none
+	patterns, _ := ignorefile.ReadAll(strings.NewReader(string(text)))
+	if matcher, err := patternmatcher.New(patterns); err == nil {
+		context.excludes = func(host string) bool {
+			excluded, _ := matcher.MatchesOrParentMatches(relative(dir, host))
+			return excluded
+		}
+	}
+	return layers{context}
 }
 
-// findImage returns the first Dockerfile of the module that starts a main package, or an empty image.
-func (m *module) findImage(main *pkg) *image {
-	found := readImage("", "")
-	_ = filepath.WalkDir(m.root, func(name string, d fs.DirEntry, err error) error { // what cannot be read has no Dockerfile
-		switch {
-		case err != nil:
-		case d.IsDir() && name != m.root && (d.Name()[0] == '.' || d.Name() == "vendor" || d.Name() == "node_modules"):
-			return fs.SkipDir
-		case strings.Contains(d.Name(), "Dockerfile"):
-			if im := readImage(name, ""); im.runs(main.program()) {
-				found = im
-				return fs.SkipAll
+// platformArgs returns the arguments that BuildKit defines.
+func platformArgs() map[string]string {
+	args := map[string]string{}
+	for _, prefix := range []string{"BUILD", "TARGET"} {
+		args[prefix+"OS"], args[prefix+"ARCH"], args[prefix+"PLATFORM"] = "linux", runtime.GOARCH, "linux/"+runtime.GOARCH
+	}
+	return args
+}
+
+func (d *dockerfile) place(n *parser.Node) string {
+	return fmt.Sprintf("%s:%d", d.m.fromRoot(d.file), n.StartLine)
+}
+
+// arguments returns the words of an instruction, without its flags.
+func arguments(n *parser.Node) (list []string) {
+	for n = n.Next; n != nil; n = n.Next {
+		list = append(list, n.Value)
+	}
+	return list
+}
+
+// expand removes the quotes of words and replaces their variables.
+func (d *dockerfile) expand(n *parser.Node, env map[string]string, list ...string) (result []string, err error) {
+	for _, word := range list {
+		word, _, err := d.lexer.ProcessWord(word, words.EnvsFromSlice(assignments(env)))
+		if err == nil && len(word) > maxValue {
+			err = fmt.Errorf("a value of %s: %w", strings.ToUpper(n.Value), errTooLong)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", d.place(n), err)
+		}
+		result = append(result, word)
+	}
+	return result, nil
+}
+
+// split divides the instructions into stages.
+func (d *dockerfile) split(instructions []*parser.Node) error {
+	for _, n := range instructions {
+		switch keyword := strings.ToUpper(n.Value); {
+		case keyword == "FROM" && n.Next != nil:
+			list, err := d.expand(n, d.globals, arguments(n)...)
+			if err != nil {
+				return err
+			}
+			s := &stage{base: list[0]}
+			if len(list) == 3 { // FROM base AS name
+				s.name = list[2]
+			}
+			d.stages = append(d.stages, s)
+		case d.stages != nil:
+			last := d.stages[len(d.stages)-1]
+			last.instructions = append(last.instructions, n)
+		case keyword == "ARG":
+			if err := d.declare(n, d.globals, d.globals); err != nil {
+				return err
 			}
 		}
-		return nil
-	})
-	return found
+	}
+	return nil
+}
+
+// stage returns the stage with a name or a number, or nil.
+func (d *dockerfile) stage(name string) *stage {
+	for i, s := range d.stages {
+		if name != "" && strings.EqualFold(s.name, name) || strconv.Itoa(i) == name {
+			return s
+		}
+	}
+	return nil
+}
+
+// declare adds the arguments of an ARG instruction to args.
+func (d *dockerfile) declare(n *parser.Node, args, visible map[string]string) error {
+	list, err := d.expand(n, visible, arguments(n)...)
+	for _, word := range list {
+		name, value, hasValue := strings.Cut(word, "=")
+		if given, ok := d.args[name]; ok {
+			args[name] = given
+		} else if hasValue {
+			args[name] = value
+		} else if global, ok := d.globals[name]; ok {
+			args[name] = global
+		}
+	}
+	return err
+}
+
+// build returns the image of a stage.
+func (d *dockerfile) build(s *stage) (*image, error) {
+	if s.image != nil {
+		return s.image, nil
+	}
+	if s.building {
+		return nil, fmt.Errorf("%s: the stage %s depends on itself", d.m.fromRoot(d.file), s.name)
+	}
+	s.building = true
+	im := newImage(s.base)
+	if base := d.stage(s.base); base != nil && slices.Index(d.stages, base) < slices.Index(d.stages, s) {
+		built, err := d.build(base)
+		if err != nil {
+			return nil, err
+		}
+		*im = *built
+		im.env, im.files = maps.Clone(im.env), slices.Clone(im.files)
+	}
+	b := &stageBuilder{dockerfile: d, im: im, args: map[string]string{}, shell: []string{"/bin/sh", "-c"}}
+	for _, n := range s.instructions {
+		if err := b.apply(n); err != nil {
+			return nil, err
+		}
+	}
+	s.image = im
+	return im, nil
+}
+
+// stageBuilder applies the instructions of one stage.
+type stageBuilder struct {
+	*dockerfile
+	im     *image
+	args   map[string]string
+	shell  []string
+	hasCmd bool // in this stage, and not only in its base
+}
+
+// variables returns the variables that an instruction sees.
+func (b *stageBuilder) variables() map[string]string {
+	env := map[string]string{"PATH": defaultPath}
+	if b.im.usesGo {
+		env["GOPATH"] = "/go"
+	}
+	maps.Copy(env, b.args)
+	maps.Copy(env, b.im.env)
+	return env
+}
+
+func (b *stageBuilder) apply(n *parser.Node) error {
+	im := b.im
+	switch keyword := strings.ToUpper(n.Value); keyword {
+	case "ARG":
+		return b.declare(n, b.args, b.variables())
+	case "RUN":
+		return b.run(n)
+	case "CMD":
+		im.cmd, im.place, b.hasCmd = b.commandLine(n), b.place(n), true
+	case "ENTRYPOINT":
+		if im.entrypoint, im.place = b.commandLine(n), b.place(n); !b.hasCmd {
+			im.cmd = nil
+		}
+	case "SHELL":
+		b.shell = arguments(n)
+	case "ADD", "COPY", "ENV", "EXPOSE", "VOLUME", "WORKDIR":
+		list, err := b.expand(n, b.variables(), arguments(n)...)
+		if err != nil || len(list) == 0 {
+			return err
+		}
+		return b.applyExpanded(n, keyword, list)
+	case "HEALTHCHECK", "LABEL", "MAINTAINER", "USER": // the survey finds a probe, and a node has one user
+	default:
+		b.m.note("%s: left out %s", b.place(n), keyword)
+	}
+	return nil
+}
+
+// applyExpanded applies an instruction whose words can have variables.
+func (b *stageBuilder) applyExpanded(n *parser.Node, keyword string, list []string) error {
+	im := b.im
+	switch keyword {
+	case "ENV":
+		for ; len(list) >= 2; list = list[min(3, len(list)):] { // a name, its value and the sign between them
+			im.env[list[0]] = list[1]
+		}
+	case "EXPOSE":
+		number, _, _ := strings.Cut(list[0], "/")
+		port, _ := strconv.Atoi(number) // a range gives no hint
+		im.port = cmp.Or(im.port, port)
+	case "VOLUME":
+		for _, dir := range list {
+			im.files = append(im.files, layer{path: inDir("/", dir), place: b.place(n)})
+		}
+	case "WORKDIR":
+		im.workDir = inDir(im.workDir, list[0])
+		im.files = append(im.files, layer{path: im.workDir, place: b.place(n)})
+	default:
+		return b.copyFiles(n, list[:len(list)-1], list[len(list)-1])
+	}
+	return nil
+}
+
+// commandLine returns the command of RUN, CMD or ENTRYPOINT.
+func (b *stageBuilder) commandLine(n *parser.Node) []string {
+	if n.Attributes["json"] {
+		return arguments(n)
+	}
+	text := strings.Join(arguments(n), " ")
+	if len(n.Heredocs) == 1 && len(strings.Fields(text)) == 1 { // the document is the script
+		return append(slices.Clone(b.shell), n.Heredocs[0].Content)
+	}
+	for _, h := range n.Heredocs {
+		text += "\n" + h.Content + h.Name
+	}
+	return append(slices.Clone(b.shell), text)
+}
+
+// source returns the files of the stage that --from names, or of the build context if the name is empty.
+func (b *stageBuilder) source(from string) (layers, error) {
+	if from == "" {
+		return b.context, nil
+	}
+	s := b.stage(from)
+	if s == nil { // it is another image
+		return nil, nil
+	}
+	im, err := b.build(s)
+	if err != nil {
+		return nil, err
+	}
+	b.im.usesGo = b.im.usesGo || im.usesGo
+	return im.files, nil
+}
+
+// flagValues returns the values of one of an instruction's flags.
+func (b *stageBuilder) flagValues(n *parser.Node, name string) (values []string, err error) {
+	for _, flag := range n.Flags {
+		if value, ok := strings.CutPrefix(flag, "--"+name+"="); ok {
+			values = append(values, value)
+		}
+	}
+	return b.expand(n, b.variables(), values...)
+}
+
+// copyFiles applies COPY or ADD.
+func (b *stageBuilder) copyFiles(n *parser.Node, patterns []string, target string) error {
+	from, err := b.flagValues(n, "from")
+	if err != nil {
+		return err
+	}
+	source, err := b.source(strings.Join(from, ""))
+	if err != nil {
+		return err
+	}
+	for _, flag := range n.Flags {
+		if strings.HasPrefix(flag, "--parents") || strings.HasPrefix(flag, "--exclude") {
+			b.m.note("%s: left out %s", b.place(n), flag)
+		}
+	}
+	for _, h := range n.Heredocs {
+		source = append(slices.Clone(source), layer{path: "/" + h.Name, kind: textFile, text: b.document(h)})
+	}
+	to := inDir(b.im.workDir, target)
+	existing, exists := b.im.files.find(to)
+	intoDir := strings.HasSuffix(target, "/") || target == "." || exists && existing.isDir() || isSystemDir(to)
+	for _, pattern := range patterns {
+		if n.Heredocs != nil {
+			pattern = strings.TrimPrefix(strings.TrimPrefix(pattern, "<<"), "-")
+		}
+		matches := source.glob(inDir("/", pattern))
+		if matches == nil && len(from) > 0 { // a step that init does not run may make them
+			matches = []string{inDir("/", pattern)}
+		}
+		for _, name := range matches {
+			at := to
+			if l, ok := source.find(name); intoDir && (ok && !l.isDir() || !ok && !strings.HasSuffix(pattern, "/")) {
+				at = path.Join(to, path.Base(name))
+			}
+			b.im.files = append(b.im.files, source.moved(name, at, b.place(n))...)
+		}
+	}
+	return nil
+}
+
+// document returns the content of a here-document of COPY.
+func (b *stageBuilder) document(h parser.Heredoc) string {
+	if h.Chomp {
+		h.Content = parser.ChompHeredocContent(h.Content)
+	}
+	lexer := words.NewLex('\\')
+	lexer.SkipProcessQuotes = true
+	if text, _, err := lexer.ProcessWord(h.Content, words.EnvsFromSlice(assignments(b.variables()))); h.Expand && err == nil {
+		return text
+	}
+	return h.Content
+}
+
+// run makes a dry run of RUN.
+func (b *stageBuilder) run(n *parser.Node) error {
+	mounts, err := b.bindMounts(n)
+	if err != nil {
+		return err
+	}
+	sh := &shell{m: b.m, files: slices.Concat(b.im.files, mounts)}
+	before := len(sh.files)
+	if err := sh.run(call{args: b.commandLine(n), env: b.variables(), dir: b.im.workDir, place: b.place(n)}); err != nil {
+		return fmt.Errorf("%s: %w", b.place(n), err)
+	}
+	b.im.files = append(b.im.files, sh.files[before:]...)
+	for _, s := range sh.starts {
+		b.unknown = append(b.unknown, s.call)
+	}
+	b.unknown = append(b.unknown, sh.unknown...)
+	return nil
+}
+
+// bindMounts returns the files that RUN --mount adds for one instruction.
+func (b *stageBuilder) bindMounts(n *parser.Node) (files layers, err error) {
+	mounts, err := b.flagValues(n, "mount")
+	for _, mount := range mounts {
+		options := map[string]string{}
+		for option := range strings.SplitSeq(mount, ",") {
+			name, value, _ := strings.Cut(option, "=")
+			options[name] = value
+		}
+		if cmp.Or(options["type"], "bind") != "bind" {
+			continue
+		}
+		source, err := b.source(options["from"])
+		if err != nil {
+			return nil, err
+		}
+		from, to := cmp.Or(options["source"], options["src"]), cmp.Or(options["target"], options["dst"], options["destination"])
+		files = append(files, source.moved(inDir("/", from), inDir(b.im.workDir, to), b.place(n))...)
+	}
+	return files, err
 }

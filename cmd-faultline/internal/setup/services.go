@@ -4,126 +4,325 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
+	"maps"
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/compose-spec/compose-go/v2/types"
 )
 
-// dependencyOf returns the module of faultline that stands for a service's image, or nil.
-func (m *module) dependencyOf(project *types.Project, s types.ServiceConfig) *service {
-	env := func(names ...string) string {
-		for _, name := range names {
-			if value := s.Environment[name]; value != nil {
-				return *value
-			}
-		}
-		return ""
+// standIns says which module of faultline stands for an image.
+var standIns = map[string]string{
+	"postgres": "postgres", "postgresql": "postgres", "postgis": "postgres", "pgvector": "postgres",
+	"redis": "redis", "valkey": "redis", "redis-stack": "redis", "redis-stack-server": "redis",
+	"kafka": "kafka", "cp-kafka": "kafka", "kafka-native": "kafka", "redpanda": "kafka",
+	"minio":   "s3",
+	"mailhog": "smtp", "mailpit": "smtp", "maildev": "smtp", "mailcatcher": "smtp", "mailcrab": "smtp",
+	"smtp4dev": "smtp", "inbucket": "smtp", "mailslurper": "smtp",
+}
+
+// mailPorts are the ports of the mail catchers that do not use 1025.
+var mailPorts = map[string]int{"smtp4dev": 25, "inbucket": 2500, "mailslurper": 2500}
+
+// dependency is a service of the compose file while it is turned into a stand-in.
+type dependency struct {
+	*composeFile
+	config    types.ServiceConfig
+	container *container
+	shell     *shell   // after a dry run of its command
+	options   []string // fields of the stand-in's Options, as Go
+	used      []string // variables
+	unused    []string // arguments and other settings
+}
+
+// dryRun makes a dry run of the command of an image that is not from this module.
+func (f *composeFile) dryRun(s types.ServiceConfig) (*dependency, error) {
+	c := &container{image: *newImage(s.Image), name: s.Name}
+	f.configure(c, s)
+	line := slices.Concat(c.entrypoint, c.cmd)
+	if program := imageName(s.Image); len(line) > 0 && (isFlag(line[0]) || program == "mc" && s.Entrypoint == nil) {
+		line = slices.Concat([]string{program}, line)
 	}
-	words := strings.Fields(strings.Join(s.Command, " "))
-	flag := func(name string) string {
-		if i := slices.Index(words, name); i >= 0 && i+1 < len(words) {
-			return words[i+1]
-		}
-		return ""
-	}
-	var options []string
-	set := func(name string, value any) {
-		if value != "" {
-			options = append(options, fmt.Sprintf("%s: %#v", name, value))
-		}
-	}
-	var module string
-	switch imageName(s.Image) {
-	case "postgres", "postgresql", "postgis", "pgvector":
-		module = "postgres"
-		user := cmp.Or(env("POSTGRES_USER", "POSTGRESQL_USERNAME"), "postgres")
-		set("User", user) // every password is accepted
-		set("Database", cmp.Or(env("POSTGRES_DB", "POSTGRESQL_DATABASE"), user))
-		set("Migrations", m.migrations(project, s))
-	case "redis", "valkey", "redis-stack", "redis-stack-server":
-		module = "redis"
-		set("Password", cmp.Or(flag("--requirepass"), env("REDIS_PASSWORD")))
-		if flag("--appendonly") == "yes" {
-			set("Persistent", true)
-		}
-	case "kafka", "cp-kafka", "kafka-native", "redpanda":
-		module = "kafka"
-		options = append(options, "Port: "+m.dialedPort(project, s, "9092"))
-	case "minio":
-		module = "s3"
-		options = append(options, "Port: "+m.dialedPort(project, s, "9000"))
-		if names := buckets(project, env("MINIO_DEFAULT_BUCKETS")); names != nil {
-			set("Buckets", names)
-		}
-	default:
+	d := &dependency{composeFile: f, config: s, container: c, shell: &shell{m: f.m, files: c.files}}
+	return d, d.shell.run(call{args: line, env: c.env, dir: c.workDir, place: c.place})
+}
+
+// addDependency adds the stand-in for a service, or notes that there is none.
+func (f *composeFile) addDependency(s types.ServiceConfig) error {
+	m, module := f.m, standIns[imageName(s.Image)]
+	if module == "" {
+		f.leaveOut(s)
 		return nil
 	}
-	return &service{Name: s.Name, Package: module, Options: strings.Join(options, ", "), Aliases: aliases(s, s.Name)}
+	if i := slices.IndexFunc(m.Services, func(other *service) bool { return other.Package == "kafka" }); i >= 0 && module == "kafka" {
+		broker := m.Services[i]
+		broker.Aliases = append(broker.Aliases, aliases(s, "")...)
+		m.note("%s is another name of %s, because services/kafka has one broker", s.Name, broker.Name)
+		return nil
+	}
+	d, err := f.dryRun(s)
+	if err != nil {
+		return fmt.Errorf("%s: %w", f.place(s.Name), err)
+	}
+	switch module {
+	case "postgres":
+		d.postgres()
+	case "redis":
+		d.redis()
+	case "kafka":
+		d.set("Port", d.dialedPort(9092))
+	case "smtp":
+		d.set("Port", d.dialedPort(cmp.Or(mailPorts[imageName(s.Image)], 1025)))
+	case "s3":
+		d.set("Port", d.dialedPort(9000))
+		d.buckets()
+	}
+	added := &service{Name: s.Name, Package: module, Options: strings.Join(d.options, ", "), Aliases: aliases(s, s.Name)}
+	m.Services = append(m.Services, added)
+	m.note("%s is services/%s with the options {%s}", s.Name, module, added.Options)
+	d.noteIgnored(module)
+	return nil
 }
 
-// migrations returns the SQL file or directory that builds the schema of a database, or "". The database's
-// image applies it, or the image of a migration tool.
-func (m *module) migrations(project *types.Project, db types.ServiceConfig) string {
-	var sources []string
-	for _, name := range project.ServiceNames() {
-		s := project.Services[name]
-		_, needsDB := s.DependsOn[db.Name]
-		for _, v := range s.Volumes {
-			applied := name == db.Name && strings.HasPrefix(v.Target, "/docker-entrypoint-initdb.d") || needsDB && migrationTool.MatchString(imageName(s.Image))
-			if files, _ := fs.Glob(os.DirFS(v.Source), "*.sql"); applied && m.isConfiguration(v.Source) && (files != nil || filepath.Ext(v.Source) == ".sql") {
-				sources = append(sources, v.Source)
+// leaveOut notes a service that the test does not run.
+func (f *composeFile) leaveOut(s types.ServiceConfig) {
+	if f.isApplied(s) {
+		f.m.note("%s: left out the service %s: the options of a stand-in do its work", f.place(s.Name), s.Name)
+		return
+	}
+	what := "it"
+	if s.Image != "" {
+		what = "the image " + s.Image
+	}
+	f.m.note("%s: left out the service %s: %s runs no main package of this module, and faultline has no stand-in for it", f.place(s.Name), s.Name, what)
+	f.m.Absent = append(f.m.Absent, &absentService{Name: s.Name, Aliases: aliases(s, s.Name), image: s.Image, place: f.place(s.Name)})
+}
+
+// isApplied reports whether a service prepares a stand-in in a way that the stand-in's options repeat.
+func (f *composeFile) isApplied(s types.ServiceConfig) bool {
+	return imageName(s.Image) == "mc" || f.migrationsOf(s) != ""
+}
+
+// noteIgnored names the variables and arguments that the stand-in does not reflect.
+func (d *dependency) noteIgnored(module string) {
+	for _, name := range slices.Sorted(maps.Keys(d.container.env)) {
+		if !slices.Contains(d.used, name) {
+			d.unused = append(d.unused, name)
+		}
+	}
+	if line := slices.Concat(d.config.Entrypoint, d.config.Command); len(line) > 0 && module != "redis" {
+		d.unused = append(d.unused, strconv.Quote(summary(line)))
+	}
+	if d.unused != nil {
+		d.m.note("%s: left out of %s: %s", d.place(d.config.Name), d.config.Name, strings.Join(d.unused, ", "))
+	}
+	d.noteUnused(d.config, "configs", "entrypoint", "healthcheck", "secrets", "volumes")
+}
+
+// set adds an option, unless its value is empty.
+func (d *dependency) set(name string, value any) {
+	if text := fmt.Sprintf("%#v", value); value != "" && text != "[]string(nil)" {
+		d.options = append(d.options, name+": "+text)
+	}
+}
+
+// env returns the value of the first variable that is set. Like the images, it reads NAME_FILE too.
+func (d *dependency) env(names ...string) (value string) {
+	for _, name := range names {
+		d.used = append(d.used, name, name+"_FILE")
+		fromFile, _ := d.shell.read(d.container.env[name+"_FILE"]) // most variables have no file
+		value = cmp.Or(value, d.container.env[name], strings.TrimRight(fromFile, "\r\n"))
+	}
+	return value
+}
+
+func (d *dependency) isBitnami() bool { return strings.Contains(d.config.Image, "bitnami") }
+
+// initScripts is where PostgreSQL's image looks for the scripts that it runs on a new database.
+const initScripts = "/docker-entrypoint-initdb.d"
+
+func (d *dependency) postgres() {
+	user := cmp.Or(d.env("POSTGRES_USER", "POSTGRESQL_USERNAME"), "postgres")
+	d.set("User", user)
+	d.set("Database", cmp.Or(d.env("POSTGRES_DB", "POSTGRESQL_DATABASE"), user))
+	d.env("POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD", "POSTGRES_HOST_AUTH_METHOD", "PGDATA") // every password is accepted
+	var scripts []string
+	for _, name := range d.container.files.list(initScripts) {
+		switch l, _ := d.container.files.find(path.Join(initScripts, name)); {
+		case l.kind == realFile && path.Ext(name) == ".sql" && d.m.isConfiguration(l.host):
+			scripts = append(scripts, d.m.fromTest(l.host))
+		case strings.Contains(name, ".sql") || path.Ext(name) == ".sh":
+			d.unused = append(d.unused, "the init script "+name)
+		}
+	}
+	d.set("Scripts", scripts)
+	migrations := ""
+	for _, name := range d.ServiceNames() {
+		_, needsDB := d.Services[name].DependsOn[d.config.Name]
+		if dir := d.migrationsOf(d.Services[name]); needsDB && dir != "" && migrations != "" {
+			d.unused = append(d.unused, "the migrations in "+d.m.fromRoot(dir))
+		} else if needsDB && dir != "" {
+			migrations = d.m.fromTest(dir)
+		}
+	}
+	d.set("Migrations", migrations)
+}
+
+var migrationTool = regexp.MustCompile(`^(migrate|goose(-docker)?|dbmate|flyway|atlas)$`)
+
+// migrationsOf returns the directory of SQL files that a service with a migration tool applies to a
+// PostgreSQL server, or "".
+func (f *composeFile) migrationsOf(s types.ServiceConfig) string {
+	needsPostgres := false
+	for name := range s.DependsOn {
+		needsPostgres = needsPostgres || standIns[imageName(f.Services[name].Image)] == "postgres"
+	}
+	if !needsPostgres || !migrationTool.MatchString(imageName(s.Image)) {
+		return ""
+	}
+	for _, v := range s.Volumes {
+		for _, dir := range []string{v.Source, filepath.Join(v.Source, "migrations")} {
+			if files, _ := fs.Glob(os.DirFS(dir), "*.sql"); files != nil && filepath.IsAbs(dir) && f.m.isConfiguration(dir) {
+				return dir
 			}
 		}
 	}
-	if sources == nil {
-		return ""
-	}
-	chosen := sources[0]
-	if len(sources) > 1 && filepath.Ext(chosen) == ".sql" {
-		chosen = filepath.Dir(chosen)
-	}
-	for _, source := range sources {
-		if source != chosen && (filepath.Dir(source) != chosen || filepath.Ext(source) != ".sql") {
-			m.note("left out of %s: the SQL in %s", db.Name, m.fromRoot(source))
-		}
-	}
-	return m.fromTest(chosen)
+	return ""
 }
 
-var (
-	migrationTool = regexp.MustCompile(`^(migrate|goose(-docker)?|dbmate|flyway|atlas)$`)
-	defaultBucket = regexp.MustCompile(`([\w.-]+)(?::\w+)?`) // with its policy
-	makeBucket    = regexp.MustCompile(`\bmb (?:-\S+ )*[\w-]+/([\w.-]+)`)
-)
-
-// buckets returns the buckets in a list, and those that a service makes with MinIO's client.
-func buckets(project *types.Project, list string) (names []string) {
-	matches := defaultBucket.FindAllStringSubmatch(list, -1)
-	for _, s := range project.Services {
-		matches = append(matches, makeBucket.FindAllStringSubmatch(strings.Join(slices.Concat(s.Entrypoint, s.Command), " "), -1)...)
+func (d *dependency) redis() {
+	settings := map[string]string{}
+	var args []string
+	switch {
+	case d.isBitnami():
+		settings["requirepass"] = d.env("REDIS_PASSWORD", "VALKEY_PASSWORD")
+		settings["appendonly"] = cmp.Or(d.env("REDIS_AOF_ENABLED", "VALKEY_AOF_ENABLED"), "yes")
+	case strings.HasPrefix(imageName(d.config.Image), "redis-stack"):
+		args = strings.Fields(d.env("REDIS_ARGS"))
 	}
-	for _, match := range matches {
-		names = append(names, match[1])
+	for _, c := range d.shell.unknown {
+		if name := path.Base(c.args[0]); strings.HasPrefix(name, "redis") || strings.HasPrefix(name, "valkey") {
+			args = append(args, c.args[1:]...)
+		} else {
+			d.unused = append(d.unused, strconv.Quote(summary(c.args)))
+		}
 	}
-	return slices.Compact(slices.Sorted(slices.Values(names)))
+	if len(args) > 0 && !isFlag(args[0]) {
+		d.readRedisConfig(args[0], settings)
+	}
+	for i, arg := range args {
+		if name, ok := strings.CutPrefix(arg, "--"); ok && i+1 < len(args) {
+			settings[name] = args[i+1]
+		}
+	}
+	d.set("Password", settings["requirepass"])
+	switch sync := settings["appendfsync"]; {
+	case settings["appendonly"] != "yes":
+	case sync == "always":
+		d.set("Persistent", true)
+	case sync == "no":
+		d.options = append(d.options, "SyncEvery: 30 * time.Second") // when Linux writes the pages back
+	default:
+		d.options = append(d.options, "SyncEvery: time.Second")
+	}
+	for _, name := range slices.Sorted(maps.Keys(settings)) {
+		if !slices.Contains([]string{"appendfsync", "appendonly", "requirepass"}, name) {
+			d.unused = append(d.unused, name)
+		}
+	}
 }
 
-// dialedPort returns the port at which the commands reach a service.
-func (m *module) dialedPort(project *types.Project, server types.ServiceConfig, usual string) string {
-	address := regexp.MustCompile(`\b(?:` + strings.ReplaceAll(regexp.QuoteMeta(strings.Join(aliases(server, ""), " ")), " ", "|") + `):([1-9]\d{1,4})\b`)
-	for _, name := range project.ServiceNames() {
-		s := project.Services[name]
-		if main, _ := m.mainOf(s); main == nil {
-			continue
+// readRedisConfig adds the settings of a redis.conf.
+func (d *dependency) readRedisConfig(name string, settings map[string]string) {
+	text, err := d.shell.read(inDir("/data", name))
+	if err != nil {
+		d.unused = append(d.unused, name)
+	}
+	for line := range strings.Lines(text) {
+		if fields := strings.Fields(line); len(fields) > 1 && line[0] != '#' {
+			settings[fields[0]] = strings.Trim(strings.Join(fields[1:], " "), `"'`)
 		}
-		settings := slices.Sorted(slices.Values(s.Environment.ToMapping().Values()))
-		if match := address.FindStringSubmatch(strings.Join(append(settings, s.Command...), " ")); match != nil {
-			return match[1]
+	}
+}
+
+// buckets adds the buckets that MinIO's image makes, and those that services make with MinIO's client.
+func (d *dependency) buckets() {
+	d.env("MINIO_ROOT_USER", "MINIO_ROOT_PASSWORD", "MINIO_ACCESS_KEY", "MINIO_SECRET_KEY") // all credentials are accepted
+	var names []string
+	if d.isBitnami() {
+		for _, bucket := range strings.FieldsFunc(d.env("MINIO_DEFAULT_BUCKETS"), func(r rune) bool { return strings.ContainsRune(",; ", r) }) {
+			name, _, _ := strings.Cut(bucket, ":") // its policy follows
+			names = append(names, name)
+		}
+	}
+	for _, made := range d.shell.files[len(d.container.files):] { // a directory in the server's data is a bucket
+		if made.kind == emptyDir && path.Dir(made.path) != "/" {
+			names = append(names, path.Base(made.path))
+		}
+	}
+	for _, name := range d.ServiceNames() {
+		if s := d.Services[name]; slices.Contains([]string{"mc", "minio", "minio-client"}, imageName(s.Image)) {
+			client, _ := d.dryRun(s) // the calls before an error count
+			names = append(names, madeBuckets(client.shell.unknown)...)
+		}
+	}
+	d.set("Buckets", slices.Compact(slices.Sorted(slices.Values(names))))
+}
+
+// madeBuckets returns the buckets that calls of mc mb make.
+func madeBuckets(calls []call) (names []string) {
+	for _, c := range calls {
+		if i := slices.Index(c.args, "mb"); i > 0 && path.Base(c.args[0]) == "mc" {
+			for _, arg := range c.args[i+1:] {
+				if parts := strings.Split(arg, "/"); len(parts) > 1 && !isFlag(arg) { // an alias and a bucket
+					names = append(names, parts[1])
+				}
+			}
+		}
+	}
+	return names
+}
+
+// dialedPort returns the port at which the commands reach the service.
+func (d *dependency) dialedPort(usual int) int {
+	hosts := strings.ReplaceAll(regexp.QuoteMeta(strings.Join(aliases(d.config, ""), " ")), " ", "|")
+	address := regexp.MustCompile(`\b(?:` + hosts + `):([1-9]\d{1,4})\b`)
+	for _, c := range d.m.Commands {
+		if match := address.FindStringSubmatch(strings.Join(slices.Concat(c.Env, c.Args), " ")); match != nil {
+			port, _ := strconv.Atoi(match[1]) // it has only digits
+			return port
 		}
 	}
 	return usual
+}
+
+const (
+	natsServer = "github.com/nats-io/nats-server/v2"
+	// testedNATS is the version that harness-nats runs.
+	testedNATS = "v2.14.4"
+)
+
+var imageVersion = regexp.MustCompile(`:v?(2\.\d+(\.\d+)?)[^/]*$`)
+
+// nats returns the command for a service with the image of NATS. The real server runs, because it is written in Go.
+func (f *composeFile) nats(s types.ServiceConfig) *command {
+	version := testedNATS
+	if match := imageVersion.FindStringSubmatch(s.Image); match != nil {
+		if found, err := f.m.run(os.TempDir(), "go", "list", "-m", "-f", "{{.Version}}", natsServer+"@v"+match[1]); err == nil {
+			version = found
+		}
+	}
+	image := &container{image: *newImage(s.Image), name: s.Name}
+	f.configure(image, s)
+	c := &command{Dir: natsServer + "@" + version, Args: image.cmd, Env: assignments(image.env), Port: 4222}
+	if len(c.Args) > 0 && path.Base(c.Args[0]) == "nats-server" {
+		c.Args = c.Args[1:]
+	}
+	f.m.addImageFiles(c, s.Name, &shell{files: image.files})
+	return c
 }

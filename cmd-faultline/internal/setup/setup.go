@@ -34,6 +34,7 @@ type module struct {
 	deployment
 	ctx      context.Context
 	root     string
+	path     string // as in its go.mod
 	top      string // of the repository; the test copies no file from outside
 	testDir  string
 	packages []*pkg
@@ -42,16 +43,27 @@ type module struct {
 	progress io.Writer
 	undo     []func() error
 
+	said       []string        // notes; each is made once
+	hosts      []string        // names that nodes have
+	published  []forward       // by the compose file
+	directives map[*pkg]string // with which the main packages are built
+	problems   []string        // why the test does not run the whole application
+
 	inWorkspace bool // the test still needs its go.work
 }
 
+func newModule(ctx context.Context, o Options) *module {
+	return &module{ctx: ctx, say: o.Say, progress: o.Progress, directives: map[*pkg]string{}}
+}
+
 // Init writes a first test of a module's application, in a module of its own, and runs it once. It
-// overwrites no file. After an error other than [ErrTestFails] everything is as it was.
+// overwrites no file. After an error other than [ErrTestFails] everything is as it was, also when ctx has
+// been canceled.
 func Init(ctx context.Context, o Options) error {
 	if !filepath.IsLocal(o.TestDir) {
 		return fmt.Errorf("the directory %q for the test is not in the module; name one such as simtest", o.TestDir)
 	}
-	m := &module{ctx: ctx, say: o.Say, progress: o.Progress}
+	m := newModule(ctx, o)
 	goMod, err := m.run(o.Dir, "go", "env", "GOMOD")
 	if err != nil {
 		return err
@@ -61,7 +73,10 @@ func Init(ctx context.Context, o Options) error {
 	}
 	m.root = filepath.Dir(goMod)
 	m.testDir = filepath.Join(m.root, o.TestDir)
-	if err = m.init(o); err != nil && !errors.Is(err, ErrTestFails) {
+	if err = m.init(o); ctx.Err() != nil || errors.Is(err, context.Canceled) {
+		err = errors.New("interrupted; nothing has changed")
+	}
+	if err != nil && !errors.Is(err, ErrTestFails) {
 		for _, undo := range slices.Backward(m.undo) {
 			err = errors.Join(err, undo())
 		}
@@ -78,6 +93,9 @@ func (m *module) init(o Options) error {
 		m.note("kept %s", m.fromRoot(name))
 		return m.update(o.From)
 	}
+	if exists(filepath.Join(m.testDir, surveyFile)) {
+		return fmt.Errorf("%s is left from a faultline init that was killed; remove %s", surveyFile, m.fromRoot(m.testDir))
+	}
 	entries, _ := os.ReadDir(m.testDir) // it need not exist
 	if slices.ContainsFunc(entries, func(e os.DirEntry) bool { return strings.HasSuffix(e.Name(), ".go") }) {
 		return fmt.Errorf("%s has Go files already; name a new directory for the test with --dir", m.testDir)
@@ -85,34 +103,44 @@ func (m *module) init(o Options) error {
 	if err := m.plan(o); err != nil {
 		return err
 	}
-	if err := m.create(name, []byte("package simtest\n")); err != nil {
-		return err
+	for _, c := range m.ownCommands() {
+		if err := m.checkSource(c); err != nil && (!c.guessed || len(m.ownCommands()) == 1) {
+			return err
+		} else if err != nil {
+			m.note("skipped a main package, because %v", err)
+			m.Commands = slices.DeleteFunc(m.Commands, func(other *command) bool { return other == c })
+		}
 	}
 	if err := m.createTestModule(o.From); err != nil {
 		return err
 	}
-	if _, err := m.finishTest(); err != nil {
+	if !m.IsPlaceholder() {
+		if err := m.survey(); err != nil {
+			return err
+		}
+	}
+	source, err := m.writeTest(testFile, "first_test.go.tmpl")
+	if err != nil {
+		return err
+	}
+	if err := m.tidy(); err != nil {
 		return err
 	}
 	if err := m.requireInApplication(o.From); err != nil {
 		return err
 	}
-	if len(m.Commands) == 0 {
-		m.note("found no server, so the test has a placeholder; to name one, remove %s and run faultline init -- ./cmd/NAME ARGUMENTS", m.fromRoot(m.testDir))
-		return nil
-	}
-	if err := m.survey(); err != nil {
-		return err
-	}
-	source, err := m.finishTest()
-	if err != nil {
-		return err
+	if m.IsPlaceholder() {
+		return m.reportPlaceholder()
 	}
 	if err := m.noteUpgrades(); err != nil {
 		return err
 	}
 	for _, c := range m.Commands {
-		m.note("%s runs %s%s", c.Name, c.main.ImportPath, c.describeClient())
+		program := c.Dir
+		if c.main != nil {
+			program = c.main.ImportPath
+		}
+		m.note("%s runs %s%s", c.Name, program, c.describeRole())
 	}
 	m.note("wrote %s, in a module of its own; go test ./... does not include it, so add go test -C %s to your CI", m.fromRoot(name), m.fromRoot(m.testDir))
 	if err := m.try(source); err != nil {
@@ -122,15 +150,31 @@ func (m *module) init(o Options) error {
 	return nil
 }
 
-// finishTest writes the test, and makes its go.mod require what the test needs.
-func (m *module) finishTest() (source string, err error) {
-	if source, err = m.writeTest("first_test.go.tmpl"); err != nil {
-		return "", err
+// reportPlaceholder says that the test has no program of the module. That is no failure for a library.
+func (m *module) reportPlaceholder() error {
+	if m.mains == nil {
+		m.note("the module has no main package, so the test has a placeholder for a server that uses it")
+		return nil
 	}
-	return source, m.tidy()
+	m.note("found no server, so the test has a placeholder; to name one, remove %s and run faultline init -- ./cmd/NAME ARGUMENTS", m.fromRoot(m.testDir))
+	return ErrTestFails
 }
 
-func (m *module) note(format string, args ...any) { m.say(fmt.Sprintf(format, args...)) }
+// note says something to the user, once.
+func (m *module) note(format string, args ...any) {
+	if text := fmt.Sprintf(format, args...); !slices.Contains(m.said, text) {
+		m.said = append(m.said, text)
+		m.say(text)
+	}
+}
+
+// write writes a file, and prepares to undo that.
+func (m *module) write(name string, text []byte) error {
+	if err := m.keep(name); err != nil {
+		return err
+	}
+	return os.WriteFile(name, text, 0o644)
+}
 
 // keep prepares to restore a file that the go command changes.
 func (m *module) keep(name string) error {

@@ -52,6 +52,16 @@ func TestExitCodesAndMissingFiles(t *testing.T) {
 	equal(t, got, "[3] true", "[] false")
 }
 
+func TestForward(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("app", stamped).Forward(5432, "db:80").Forward(6379, "absent:80")
+		w.Command("db", stamped).Env("GIVEN=db").ClearEnv()
+		fetch(w, &got, "app/local/5432", "app/local/6379")
+	})
+	equal(t, got, "db false", "no answer")
+}
+
 func ask() error {
 	resp, err := (&http.Client{Timeout: time.Second}).Get("http://app/build")
 	if err != nil {

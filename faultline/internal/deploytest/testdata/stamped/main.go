@@ -3,6 +3,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"net/http"
 	"os"
 	"slices"
@@ -21,6 +22,15 @@ func main() {
 	http.HandleFunc("/build", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, "%s, %s, %s", mode, version, release.Name) })
 	http.HandleFunc("/env", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, os.Getenv("GIVEN"), " ", slices.Contains(os.Environ(), "STRAY=1"))
+	})
+	http.HandleFunc("/local/{port}", func(w http.ResponseWriter, r *http.Request) {
+		resp, err := http.Get("http://localhost:" + r.PathValue("port") + "/env")
+		if err != nil {
+			fmt.Fprint(w, "no answer")
+			return
+		}
+		defer resp.Body.Close()
+		io.Copy(w, resp.Body)
 	})
 	panic(http.ListenAndServe(":80", nil))
 }

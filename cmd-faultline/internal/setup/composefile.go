@@ -1,0 +1,294 @@
+package setup
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/cli"
+	"github.com/compose-spec/compose-go/v2/loader"
+	"github.com/compose-spec/compose-go/v2/template"
+	"github.com/compose-spec/compose-go/v2/types"
+	"github.com/sirupsen/logrus"
+	"go.yaml.in/yaml/v4"
+)
+
+// composeFile is a compose file without private values.
+type composeFile struct {
+	*types.Project
+	m        *module
+	name     string
+	document yaml.Node // for the places of settings
+	disguise *disguise
+}
+
+// findCompose returns the compose file in the root of the module or above it in the repository, or "".
+func (m *module) findCompose() string {
+	for dir := m.root; filepath.IsLocal(relative(m.top, dir)); dir = filepath.Dir(dir) {
+		for _, name := range cli.DefaultFileNames {
+			if exists(filepath.Join(dir, name)) {
+				return filepath.Join(dir, name)
+			}
+		}
+		if dir == m.top {
+			break
+		}
+	}
+	return ""
+}
+
+func exists(name string) bool {
+	_, err := os.Stat(name)
+	return err == nil
+}
+
+// sampleOf returns the file that users are meant to copy to a missing file, such as .env.example, or "".
+func sampleOf(name string) string {
+	extension := filepath.Ext(name)
+	for _, suffix := range []string{".example", ".sample", ".dist", ".template"} {
+		for _, sample := range []string{name + suffix, strings.TrimSuffix(name, extension) + suffix + extension} {
+			if exists(sample) && !isDir(sample) {
+				return sample
+			}
+		}
+	}
+	return ""
+}
+
+// loadCompose reads a compose file. Its variables come from its .env files, and never from the user's
+// environment. It reads the file twice: first to see which values it uses, and then with made-up values in
+// place of the private ones.
+func (m *module) loadCompose(name string) (*composeFile, error) {
+	f := &composeFile{m: m, name: name, disguise: newDisguise()}
+	logrus.SetFormatter(warnings{m})
+	var used []variable
+	var err error
+	f.Project, err = f.load(func(name, value string) string {
+		used = append(used, variable{name, value})
+		return value
+	})
+	if err != nil {
+		return nil, err
+	}
+	if text, err := os.ReadFile(name); err == nil {
+		_ = yaml.Unmarshal(text, &f.document) // without it, places have no line
+	}
+	if _, err := m.run(m.root, "git", "rev-parse", "--git-dir"); err != nil {
+		if slices.ContainsFunc(used, func(v variable) bool { return v.value != "" }) {
+			m.note("the test has values from .env files, and git cannot tell which are private; look for secrets before you commit it")
+		}
+		return f, nil
+	}
+	f.disguise.learn(m, used)
+	if f.Project, err = f.load(f.disguise.value); err != nil {
+		return nil, err
+	}
+	f.disguise.report(m)
+	return f, nil
+}
+
+// warnings turns what the compose library logs into notes.
+type warnings struct{ m *module }
+
+// Format makes a note, and leaves nothing to print.
+func (w warnings) Format(e *logrus.Entry) ([]byte, error) {
+	if !strings.Contains(e.Message, "`version` is obsolete") {
+		w.m.note("%s", e.Message)
+	}
+	return nil, nil
+}
+
+// load reads the file. Every value that does not stand in the file itself passes through filter.
+func (f *composeFile) load(filter func(name, value string) string) (*types.Project, error) {
+	isPrivate, spelled := f.m.ignored(f.name), map[string]bool{}
+	substitute := func(text string, lookUp template.Mapping) (string, error) {
+		result, err := template.Substitute(text, func(name string) (string, bool) {
+			value, ok := lookUp(name)
+			return filter(name, value), ok
+		})
+		if !isPrivate {
+			spelled[result] = true
+			f.disguise.texts = append(f.disguise.texts, text)
+		}
+		return result, err
+	}
+	var envFiles []string
+	if name := f.envFile(filepath.Join(filepath.Dir(f.name), ".env")); name != "" {
+		envFiles = append(envFiles, name)
+	}
+	if err := f.checkGrowth(envFiles...); err != nil {
+		return nil, err
+	}
+	options, err := cli.NewProjectOptions([]string{f.name},
+		cli.WithName("faultline"),
+		cli.WithEnvFiles(envFiles...),
+		cli.WithDotEnv,
+		cli.WithoutEnvironmentResolution,
+		cli.WithLoadOptions(func(o *loader.Options) {
+			if o.Interpolate != nil { // it is nil while the loader only finds the files
+				o.Interpolate.Substitute = substitute
+			}
+		}),
+	)
+	if err != nil {
+		return nil, err
+	}
+	project, err := options.LoadProject(f.m.ctx)
+	if err != nil {
+		return nil, err
+	}
+	if project, err = f.readEnvFiles(project); err != nil {
+		return nil, err
+	}
+	for _, name := range project.ServiceNames() {
+		s := project.Services[name]
+		for _, env := range []types.MappingWithEquals{s.Environment, cmp.Or(s.Build, &types.BuildConfig{}).Args} {
+			for _, variable := range slices.Sorted(maps.Keys(env)) {
+				if value := env[variable]; value != nil && !spelled[*value] && !spelled[variable+"="+*value] {
+					env[variable] = new(filter(variable, *value))
+				}
+			}
+		}
+		for _, line := range [][]string{s.Entrypoint, s.Command} {
+			for i := 0; isPrivate && i < len(line); i++ {
+				line[i] = filter("the command of "+name, line[i])
+			}
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(project.Configs)) {
+		if config := project.Configs[name]; !spelled[config.Content] {
+			config.Content = filter(cmp.Or(config.Environment, name), config.Content)
+			project.Configs[name] = config
+		}
+	}
+	return project, nil
+}
+
+// envFile returns a file of variables, or its sample if it is missing, or "".
+func (f *composeFile) envFile(name string) string {
+	if exists(name) && !isDir(name) {
+		return name
+	}
+	sample := sampleOf(name)
+	if sample != "" {
+		f.m.note("%s does not exist; took %s in its place", f.m.fromRoot(name), f.m.fromRoot(sample))
+	}
+	return sample
+}
+
+// readEnvFiles adds the variables of each service's env_file to its environment.
+func (f *composeFile) readEnvFiles(project *types.Project) (*types.Project, error) {
+	for _, name := range project.ServiceNames() {
+		files := project.Services[name].EnvFiles
+		for i, file := range files {
+			files[i].Path, files[i].Required = cmp.Or(f.envFile(file.Path), file.Path), false
+			if !exists(files[i].Path) {
+				f.m.note("left out of %s: %s, which does not exist", name, f.m.fromRoot(file.Path))
+			}
+			if err := f.checkGrowth(files[i].Path); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return project.WithServicesEnvironmentResolved(true)
+}
+
+var (
+	assignment = regexp.MustCompile(`^\s*(?:export\s+)?([\w.-]+)\s*[=:]`)
+	reference  = regexp.MustCompile(`\$\{?(\w+)`)
+)
+
+// checkGrowth refuses files whose variables grow beyond all use. Their parser would run out of memory.
+func (f *composeFile) checkGrowth(files ...string) error {
+	sizes := map[string]int{}
+	for _, file := range files {
+		text, _ := os.ReadFile(file) // the parser reports that
+		for i, line := range strings.Split(string(text), "\n") {
+			match := assignment.FindStringSubmatch(line)
+			if match == nil {
+				continue
+			}
+			size := len(line)
+			for _, used := range reference.FindAllStringSubmatch(line, -1) {
+				size += sizes[used[1]]
+			}
+			if sizes[match[1]] = size; size > maxValue {
+				return fmt.Errorf("%s:%d: the variable %s: %w", f.m.fromRoot(file), i+1, match[1], errTooLong)
+			}
+		}
+	}
+	return nil
+}
+
+// place returns the file and the line of a service's setting, or else of the service.
+func (f *composeFile) place(service string, settings ...string) string {
+	node, line := &f.document, 0
+	if len(node.Content) == 1 {
+		node = node.Content[0]
+	}
+	for depth, key := range slices.Concat([]string{"services", service}, settings) {
+		i := 0
+		for i+1 < len(node.Content) && node.Content[i].Value != key {
+			i += 2
+		}
+		if i+1 >= len(node.Content) {
+			break
+		}
+		if depth > 0 {
+			line = node.Content[i].Line
+		}
+		node = node.Content[i+1]
+	}
+	if line == 0 { // it is in an included file
+		return f.m.fromRoot(f.name)
+	}
+	return fmt.Sprintf("%s:%d", f.m.fromRoot(f.name), line)
+}
+
+// mounts returns the volumes, configs and secrets of a service.
+func (f *composeFile) mounts(s types.ServiceConfig) (files layers) {
+	for _, v := range s.Volumes {
+		l := layer{path: inDir("/", v.Target), place: f.place(s.Name, "volumes")}
+		switch {
+		case v.Type != types.VolumeTypeBind:
+		case exists(v.Source):
+			l.kind, l.host = realFile, v.Source
+		case sampleOf(v.Source) != "":
+			l.kind, l.host = realFile, f.envFile(v.Source)
+		case filepath.Ext(v.Target) != "":
+			l.kind = unknownFile
+		}
+		files = append(files, l)
+	}
+	for _, ref := range s.Configs {
+		config := f.Configs[ref.Source]
+		l := layer{path: inDir("/", cmp.Or(ref.Target, ref.Source)), kind: unknownFile, place: f.place(s.Name, "configs")}
+		if config.Content != "" {
+			l.kind, l.text = textFile, config.Content
+		} else if exists(config.File) {
+			l.kind, l.host = realFile, config.File
+		}
+		files = append(files, l)
+	}
+	for _, ref := range s.Secrets {
+		files = append(files, f.secret(ref.Source, inDir("/run/secrets", cmp.Or(ref.Target, ref.Source)), f.place(s.Name, "secrets")))
+	}
+	return files
+}
+
+// secret returns the file of a secret. Its content is made up, unless the repository has it.
+func (f *composeFile) secret(name, target, place string) layer {
+	config := f.Secrets[name]
+	text, err := os.ReadFile(config.File)
+	if err == nil && !f.m.isPrivate(config.File) {
+		return layer{path: target, kind: realFile, host: config.File, place: place}
+	}
+	f.m.note("made up the content of the secret %s", name)
+	content := f.disguise.secret(cmp.Or(string(text), config.Content, f.Environment[config.Environment]))
+	return layer{path: target, kind: textFile, text: cmp.Or(content, f.disguise.invent(name)), place: place}
+}

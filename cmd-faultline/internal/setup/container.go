@@ -1,0 +1,243 @@
+package setup
+
+import (
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"path/filepath"
+	"slices"
+	"strings"
+)
+
+// container is an image with the settings of a service.
+type container struct {
+	image
+	name         string
+	unknownSteps []call // of its build
+
+	guessedEntrypoint bool // the image has no Dockerfile, so the entry point is taken to be the program
+}
+
+// builtContainer returns the container of a recipe.
+func (m *module) builtContainer(name string, r recipe) (*container, error) {
+	im, unknown, err := m.buildImage(r)
+	if errors.Is(err, fs.ErrNotExist) {
+		m.note("%s needs %s, which does not exist", name, m.fromRoot(r.file))
+		return nil, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	return &container{image: *im, name: name, unknownSteps: unknown}, nil
+}
+
+// pulledContainer returns the container of an image from a registry, or nil if the image does not seem to
+// come from this module. Only its name can tell.
+func (m *module) pulledContainer(name, imageRef string) (*container, error) {
+	program := imageName(imageRef)
+	if program == "golang" {
+		return &container{image: *newImage(imageRef), name: name}, nil
+	}
+	main := m.mainNamed(program)
+	if main == nil && strings.Contains(imageRef, m.name()) { // such as shop-api for cmd/api
+		main = m.mainNamed(name)
+	}
+	isTool := migrationTool.MatchString(program) && !strings.Contains(imageRef, m.name())
+	if main == nil || isTool {
+		return nil, nil
+	}
+	for _, file := range m.dockerfiles() {
+		if m.endsWith(file, main) {
+			m.note("took the image %s to be built from %s", imageRef, m.fromRoot(file))
+			return m.builtContainer(name, recipe{file: file, context: m.root})
+		}
+	}
+	m.note("took the image %s to start %s; no Dockerfile of this module says more", imageRef, m.describe(main))
+	c := &container{image: *newImage(imageRef), name: name, guessedEntrypoint: true}
+	c.entrypoint = []string{"/usr/local/bin/" + program}
+	c.files = layers{{path: c.entrypoint[0], kind: goBinary, binary: &binary{main: main}}}
+	return c, nil
+}
+
+// dockerfiles returns the Dockerfiles of the module, those near its root first.
+func (m *module) dockerfiles() (files []string) {
+	_ = filepath.WalkDir(m.root, func(name string, d fs.DirEntry, err error) error { // what cannot be read has no Dockerfile
+		switch {
+		case err != nil:
+		case d.IsDir() && name != m.root && (d.Name()[0] == '.' || d.Name() == "vendor" || d.Name() == "node_modules"):
+			return fs.SkipDir
+		case !d.IsDir() && strings.Contains(d.Name(), "Dockerfile"):
+			files = append(files, name)
+		}
+		return nil
+	})
+	slices.SortStableFunc(files, func(a, b string) int { return len(a) - len(b) })
+	return files
+}
+
+// endsWith reports whether main is the last program that the image of a Dockerfile starts. It makes no notes.
+func (m *module) endsWith(dockerfile string, main *pkg) bool {
+	quiet := *m
+	quiet.say, quiet.said = func(string) {}, nil
+	c, err := quiet.builtContainer("", recipe{file: dockerfile, context: m.root})
+	if err != nil || c == nil {
+		return false
+	}
+	sh, err := quiet.startContainer(c)
+	return err == nil && len(sh.starts) > 0 && sh.starts[len(sh.starts)-1].binary.main == main
+}
+
+// startContainer makes a dry run of a container's command. If that starts none of the module's programs, it
+// tries what is likely, and says so.
+func (m *module) startContainer(c *container) (*shell, error) {
+	line := slices.Concat(c.entrypoint, c.cmd)
+	if c.guessedEntrypoint && len(c.cmd) > 0 && m.isProgram(c.cmd[0]) {
+		line = c.cmd
+	}
+	dryRun := func(line []string, named func(string) *pkg) (*shell, error) {
+		sh := &shell{m: m, files: c.files, named: named}
+		if err := sh.run(call{args: line, env: c.env, dir: c.workDir, place: c.place}); err != nil {
+			return nil, fmt.Errorf("%s: %w", c.place, err)
+		}
+		return sh, nil
+	}
+	sh, err := dryRun(line, m.mainNamed)
+	if err != nil || sh.starts != nil || len(line) == 0 {
+		return sh, err
+	}
+	for i := 1; i < len(line); i++ { // behind a wrapper that init does not know
+		file, found := sh.lookPath(call{env: c.env, dir: c.workDir}, line[i])
+		if found && file.kind == goBinary || strings.Contains(line[i], "/") && !found && m.mainNamed(path.Base(line[i])) != nil {
+			m.note("%s: left out of %s: %q, and took it to start %s", c.place, c.name, summary(line[:i]), line[i])
+			return dryRun(line[i:], m.mainNamed)
+		}
+	}
+	main := m.onlyMain()
+	if main == nil {
+		return sh, nil
+	}
+	for _, unknown := range slices.Backward(sh.unknown) { // made by a step that init does not run
+		if c.couldHaveBuilt(sh, unknown) {
+			return dryRun(line, func(program string) *pkg {
+				if program == path.Base(unknown.args[0]) {
+					return main
+				}
+				return nil
+			})
+		}
+	}
+	if i := slices.IndexFunc(sh.unknown, isReloader); i >= 0 {
+		reloader := sh.unknown[i]
+		m.note("%s: took the reloader %s to start %s without arguments", reloader.place, reloader.args[0], m.describe(main))
+		sh.start(reloader.with(main.program()), &binary{main: main})
+	}
+	return sh, nil
+}
+
+// couldHaveBuilt reports whether an unknown program may be a binary of the module.
+func (c *container) couldHaveBuilt(sh *shell, unknown call) bool {
+	program := unknown.args[0]
+	if file, found := sh.lookPath(unknown, program); found {
+		return file.kind == unknownFile && path.Ext(program) != ".sh"
+	}
+	isInstalled := slices.Contains([]string{"/bin", "/sbin", "/usr/bin", "/usr/sbin"}, path.Dir(program))
+	return (c.usesGo || c.isBare) && strings.Contains(program, "/") && !isInstalled && path.Ext(program) != ".sh"
+}
+
+// isProgram reports whether the first word of a command is a program, and not an argument for the entry point.
+func (m *module) isProgram(word string) bool {
+	return !isFlag(word) && (strings.Contains(word, "/") || slices.Contains(shells, word) || m.mainNamed(word) != nil)
+}
+
+// isReloader reports whether a call starts a tool that builds and starts a program whenever its source changes.
+func isReloader(c call) bool {
+	return slices.Contains([]string{"CompileDaemon", "air", "fresh", "gin", "gow", "modd", "reflex", "wgo"}, path.Base(c.args[0]))
+}
+
+// commandsOf returns a command for each program of the module that a container starts. All but the last
+// count as jobs until the survey has seen them.
+func (m *module) commandsOf(c *container) (commands []*command, err error) {
+	sh, err := m.startContainer(c)
+	if err != nil {
+		return nil, err
+	}
+	if sh.starts == nil {
+		if c.usesGo {
+			m.note("%s: %q starts no main package of this module, as far as init can see", c.place, summary(slices.Concat(c.entrypoint, c.cmd)))
+			sh.unknown = slices.Concat(c.unknownSteps, sh.unknown)
+			sh.noteUnknown(c.name)
+		}
+		return nil, nil
+	}
+	sh.unknown = slices.Concat(c.unknownSteps, sh.unknown)
+	sh.noteUnknown(c.name)
+	for i, s := range sh.starts {
+		cmd := m.newCommand(c.name, s.binary)
+		env := maps.Clone(s.env)
+		delete(env, "PATH")
+		cmd.Args, cmd.Env, cmd.image = s.args[1:], assignments(env), sh.files
+		if s.dir != "/" {
+			cmd.WorkDir = s.dir
+		}
+		if i > 0 {
+			cmd.After = []*command{commands[i-1]}
+		}
+		if cmd.Job = i < len(sh.starts)-1; cmd.Job {
+			cmd.Name = m.freeName(c.name + "-" + stepName(s))
+		} else {
+			cmd.Port = c.port
+		}
+		m.addImageFiles(cmd, c.name, sh)
+		commands = append(commands, cmd)
+	}
+	if len(commands) > 1 {
+		m.note("%s: %s starts %d programs in a row; each gets a node, so they share no files", c.place, c.name, len(commands))
+	}
+	return commands, nil
+}
+
+// stepName returns a word for one of several programs of a container, such as "migrate".
+func stepName(s start) string {
+	if len(s.args) > 1 {
+		name, _, _ := strings.Cut(s.args[1], "=")
+		return name
+	}
+	return path.Base(s.args[0])
+}
+
+// systemFiles are what images copy from their build stages, and what a node has already.
+var systemFiles = []string{"/etc/group", "/etc/passwd", "/etc/ssl", "/usr/local/go", "/usr/share/zoneinfo"}
+
+// addImageFiles gives a command the files of its container. The survey adds those from directories with
+// source code, if the program asks for them.
+func (m *module) addImageFiles(c *command, service string, sh *shell) {
+	isProgram := func(name string) bool {
+		return slices.Contains(sh.scripts, name) || slices.ContainsFunc(sh.starts, func(s start) bool { return path.Base(s.args[0]) == path.Base(name) })
+	}
+	for i, l := range sh.files {
+		isHidden := !l.isDir() && slices.ContainsFunc(sh.files[i+1:], func(later layer) bool { return later.path == l.path })
+		isSystem := slices.ContainsFunc(systemFiles, func(dir string) bool { _, ok := below(dir, l.path); return ok })
+		switch {
+		case isHidden, l.kind == goBinary, !l.isDir() && isProgram(l.path), l.kind == unknownFile && isSystem:
+		case l.kind == emptyDir:
+			c.addFile(file{To: l.path})
+		case l.kind == textFile:
+			c.addFile(file{To: l.path, Text: &l.text})
+		case l.kind == unknownFile:
+			m.note("%s: left out of %s: %s, which the repository does not have", l.place, service, l.path)
+		case l.isDir() && m.isPrivate(l.host) && !m.hasSource(l.host):
+			m.note("%s: %s gets an empty directory in place of %s, which is not a part of the repository", l.place, service, m.fromRoot(l.host))
+			c.addFile(file{To: l.path})
+		case m.hasSource(l.host):
+			if l.isDir() {
+				c.addFile(file{To: l.path})
+			}
+		case !m.isConfiguration(l.host):
+			m.note("%s: left out of %s: %s, which is outside the repository", l.place, service, l.path)
+		default:
+			m.copyTo(c, l.host, l.path)
+		}
+	}
+}

@@ -1,0 +1,276 @@
+package setup
+
+import (
+	"errors"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// The tests of this file read deployments, and build nothing.
+
+const program = "package main\n\nfunc main() {}\n"
+
+// repositoryOf returns a git repository with a module that has the main package cmd/api, and more files.
+func repositoryOf(t *testing.T, more ...string) string {
+	t.Helper()
+	dir := shop(t, append([]string{"cmd/api/main.go", program}, more...)...)
+	mustRun(t, dir, "git", "init", "--quiet")
+	return dir
+}
+
+func plan(t *testing.T, o Options) (m *module, said *string, err error) {
+	t.Helper()
+	said = new("")
+	m = newModule(t.Context(), Options{Say: func(line string) { *said += line + "\n" }})
+	m.root, m.testDir = o.Dir, filepath.Join(o.Dir, "simtest")
+	return m, said, errors.Join(m.mkdir(m.testDir), m.plan(o))
+}
+
+// planned returns the test that Init would write without a survey, and what Init says.
+func planned(t *testing.T, o Options) (test, said string) {
+	t.Helper()
+	m, notes, err := plan(t, o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if test, err = m.writeTest(testFile, "first_test.go.tmpl"); err != nil {
+		t.Fatal(err)
+	}
+	test, _, _ = strings.Cut(test, "// Your promise")
+	return strings.ReplaceAll(test, "\t\t\tClearEnv().\n", ""), *notes
+}
+
+func TestEveryMainPackageIsTried(t *testing.T) {
+	test, said := planned(t, Options{Dir: repositoryOf(t, "cmd/web_ui/main.go", program, "examples/chat/main.go", program)})
+	wantAll(t, test, `w.Command("api", "../cmd/api")`, `w.Command("web-ui", "../cmd/web_ui")`)
+	wantAll(t, said, "skipped ./examples/chat: its name")
+}
+
+func TestCommandLine(t *testing.T) {
+	dir := repositoryOf(t, "conf/a.yml", "", "compose.yaml", `services: {db: {image: postgres, ports: ["15432:5432"]}}`)
+	line := []string{"A=1", "./cmd/api", "--config=conf/a.yml", `"quoted"`}
+	test, said := planned(t, Options{Dir: dir, Command: line})
+	wantAll(t, test, `w.Command("api", "../cmd/api", "--config=conf/a.yml", "\"quoted\""). Env( "A=1", ). Copy("../conf/a.yml", "/conf/a.yml")`)
+	wantAll(t, said, "left out compose.yaml")
+	wantNone(t, test, "postgres")
+	test, _ = planned(t, Options{Dir: dir, Command: line, Compose: "compose.yaml"})
+	wantAll(t, test, `postgres.Add(w, "db"`, `w.Command("api"`, `Forward(15432, "db:5432")`)
+}
+
+func TestCompose(t *testing.T) {
+	t.Setenv("TOKEN", "from the shell")
+	test, said := planned(t, Options{Dir: repositoryOf(t, "cmd/worker/main.go", program, "conf/api.yml", "", "static/a", "",
+		"Dockerfile", `
+FROM golang AS build
+RUN go build -o /server \
+	./cmd/api
+FROM scratch
+ENV MODE=image ADDR=":80"
+COPY static /static
+COPY --from=build /server /
+ENTRYPOINT ["/server"]
+CMD ["help"]`,
+		"compose.yaml", `
+services:
+  web:
+    build: .
+    command: serve --name "a b"
+    environment: {MODE: compose, BROKER: "broker:29092", TOKEN: "${TOKEN:-none}"}
+    env_file: missing.env
+    deploy: {replicas: 2}
+    ports: ["8000:80"]
+    volumes: ["./conf/api.yml:/etc/api.yml:ro", "data:/data"]
+    configs: [greeting]
+    cap_add: [NET_ADMIN]
+    depends_on: {worker: {condition: service_completed_successfully}}
+  worker:
+    image: example.com/shop/worker:1
+    hostname: jobs
+    entrypoint: [sh, -c, "sleep 1 && exec worker -v"]
+  cache: {image: redis, container_name: shop-cache}
+  broker: {image: apache/kafka}
+  broker2: {image: apache/kafka}
+  api: {image: nginx}
+  debug: {image: busybox, profiles: [debug]}
+volumes: {data: {}}
+configs: {greeting: {content: hello}}
+`)})
+	wantAll(t, test,
+		`redis.Add(w, "cache", redis.Options{}) w.Alias("shop-cache", `,
+		`kafka.Add(w, "broker", kafka.Options{Port: 29092}) w.Alias("broker2", `,
+		`jobsCmd := w.Command("jobs", "../cmd/worker", "-v"). Alias("worker"). Job() w.Commands(2, "web", "../cmd/api", "serve", "--name", "a b").`,
+		`Env( "ADDR=:80", "BROKER=broker:29092", "MODE=compose", "TOKEN=none", ).`,
+		`Copy("../static", "/static"). Copy("../conf/api.yml", "/etc/api.yml"). Dir("/data"). File("/greeting", "hello").`,
+		`StartAfter(jobsCmd.Nodes()...). Ready(faultline.Listens(80))`,
+		`addClient(w, "web-1", dial, "web-1:80")`)
+	wantAll(t, said,
+		"compose.yaml:21: left out the service api: the image nginx",
+		"compose.yaml:22: left out the service debug",
+		"left out of web: missing.env",
+		"compose.yaml:12: left out of web: cap_add",
+		"web-0, web-1 do not share the volume data")
+}
+
+func TestCommandsShareTheirSettings(t *testing.T) {
+	test, _ := planned(t, Options{Dir: repositoryOf(t, "compose.yaml", `services: {api: {image: shop/api, command: "sh -c 'api up; api'", environment: [A=1, B=2, C=3, D=4]}}`)})
+	wantAll(t, test, `return c.ClearEnv(). Env( "A=1",`, `apiUpCmd := configure(w.Command("api-up", "../cmd/api", "up")). Job() configure(w.Command("api", "../cmd/api")). StartAfter(apiUpCmd`)
+}
+
+// stages builds /app/shop, and begins a last stage.
+const stages = `ARG BASE=debian
+FROM golang AS build
+WORKDIR /src
+COPY . .
+RUN go build -o shop ./cmd/api
+FROM $BASE AS base
+ARG P=81
+ENV PORT=$P
+WORKDIR /app
+FROM --platform=linux/amd64 base AS last
+COPY --from=build /src/shop .
+CMD ["./shop"]
+`
+
+func TestContainers(t *testing.T) {
+	const waits = "#!/bin/sh\nHOST=$(echo $1 | cut -d: -f1)\n[ -n \"$HOST\" ] || exit 2\n"
+	const entry = "#!/bin/bash\nset -eo pipefail\ntrap 'exit' TERM\nuntil nc -z db 1; do sleep 1; done\n" +
+		"if [ -f a.yml ]; then export CONFIG=$PWD/a.yml; fi\nlocal=1\ngoose up\nexec gosu app \"$@\" -late\n"
+	for name, c := range map[string]struct{ dockerfile, settings, want, unwanted string }{
+		"shell form":          {dockerfile: "CMD exec ./shop -p $PORT -h ${HOST:-any}", want: `"-p", "81", "-h", "any"). Env( "PORT=81", ). WorkDir("/app")`},
+		"build argument":      {settings: "build: {args: {P: 82}}", want: `"PORT=82"`},
+		"quoted variable":     {dockerfile: "ENV A='$2a$10' \\\n # comment\n\tB=x?a&b", want: `"A=$2a$10", "B=x?a&b"`},
+		"several files":       {dockerfile: "COPY --chown=1 a.yml sql/*.sql ./", want: `Copy("../a.yml", "/app/a.yml"). Copy("../sql/1.sql", "/app/1.sql")`},
+		"file from a stage":   {dockerfile: "COPY --from=build /src/sql db", want: `Copy("../sql", "/app/db")`},
+		"file that RUN moves": {dockerfile: "COPY a.yml .\nRUN mkdir /etc/shop && cp a.yml /etc/shop/b.yml", want: `Copy("../a.yml", "/etc/shop/b.yml")`},
+		"file that RUN edits": {dockerfile: "COPY a.yml .\nRUN sed -i s/a/b/ a.yml", want: "sed (Dockerfile:14)"},
+		"file that RUN makes": {dockerfile: "RUN echo $PORT >port", want: `File("/app/port", "81\n")`},
+		"here-document":       {dockerfile: "COPY <<EOF /etc/a\nenv \"$PORT\"\nEOF", want: `File("/etc/a", "env \"81\"\n")`},
+		"ignored by Docker":   {dockerfile: "COPY *.txt ./", want: "kept.txt", unwanted: "dropped.txt"},
+		"unknown file":        {dockerfile: "COPY --from=build /src/dist web", want: "Dockerfile:13: left out of shop: /app/web"},
+		"source code":         {dockerfile: "COPY . .", unwanted: "Copy("},
+		"new entry point":     {dockerfile: `FROM last` + "\n" + `ENTRYPOINT ["/app/shop", "-a"]`, want: `"../cmd/api", "-a")`},
+
+		"tags":           {dockerfile: `RUN go build -tags "prod netgo" -o shop example.com/shop/v2/cmd/api`, want: "//faultline:build ../cmd/api -tags=prod w."},
+		"standard tag":   {dockerfile: `RUN go build -tags netgo -o shop ./cmd/api`, want: "Dockerfile:13: left out of the build of shop: the tag netgo"},
+		"linker values":  {dockerfile: `RUN go build -ldflags="-s -X 'main.a=b c' -X=main.p=$PORT -X main.v=$(git describe)" -o shop ./cmd/api`, want: `../cmd/api "-X=main.a=b c" -X=main.p=81 w.`},
+		"go install":     {dockerfile: "RUN GOFLAGS=-tags=a go install ./cmd/...\nCMD api -x", want: `-tags=a w.Command("shop", "../cmd/api", "-x")`},
+		"go run":         {settings: "command: go run -tags=a cmd/api/main.go -strict", want: `-tags=a w.Command("shop", "../cmd/api", "-strict")`},
+		"unknown build":  {dockerfile: "RUN just build\nCMD /opt/server -x", want: "Dockerfile:14: took /opt/server for ./cmd/api"},
+		"tini":           {settings: "entrypoint: [/sbin/tini, -p, SIGTERM, --, env, A=1, ./shop, -x]", want: `"../cmd/api", "-x"). Env( "A=1",`},
+		"other wrapper":  {settings: "entrypoint: [dockerize, -wait, tcp://db, ./shop, -x]", want: `compose.yaml:1: left out of shop: "dockerize -wait tcp://db"`},
+		"wait script":    {dockerfile: "COPY wait.sh /", settings: "entrypoint: [/wait.sh, 'db:1', --, ./shop]", want: `"../cmd/api").`, unwanted: "db:1"},
+		"entry script":   {dockerfile: "COPY entry.sh a.yml ./\nENTRYPOINT [\"./entry.sh\"]", want: `"-late"). Env( "CONFIG=/app/a.yml", "PORT=81", )`},
+		"unknown step":   {dockerfile: "COPY entry.sh .\nENTRYPOINT [\"./entry.sh\"]", want: "goose (entry.sh:7)"},
+		"pipe":           {settings: `command: [sh, -ec, "echo é && ./shop 'a?b&c' $$PORT 2>&1 | tee /log"]`, want: `"../cmd/api", "a?b&c", "81")`},
+		"commands":       {settings: "command: sh -c './shop --migrate && ./shop'", want: `Job() w.Command("shop", "../cmd/api").`},
+		"endless loop":   {settings: "command: sh -c 'while true; do ./shop; done'", want: "it does not end", unwanted: "Job()"},
+		"reloader":       {settings: "command: air -c .air.toml", want: "took the reloader air", unwanted: ".air.toml"},
+		"no value":       {settings: "environment: [KEY]", want: "the variable KEY, which has no value"},
+		"sample":         {settings: "env_file: app.env", want: `"FROM=sample"`},
+		"local data":     {settings: `volumes: ["./data:/data"]`, want: `Dir("/data")`},
+		"foreign file":   {settings: `volumes: ["..:/all", "/etc/passwd:/etc/users"]`, want: "left out of shop: /etc/users", unwanted: "Copy("},
+		"missing secret": {settings: "secrets: [token]", want: `File("/run/secrets/token", "`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			if !strings.HasPrefix(c.settings, "build") {
+				c.settings = "build: ., " + c.settings
+			}
+			test, said := planned(t, Options{Dir: repositoryOf(t,
+				"a.yml", "", "sql/1.sql", "", "kept.txt", "", "dropped.txt", "", "app.env.example", "FROM=sample", "data/live.db", "",
+				"wait.sh", waits, "entry.sh", entry, ".gitignore", "data", ".dockerignore", "dropped.txt", "Dockerfile", stages+c.dockerfile,
+				"compose.yaml", "services: {shop: {"+c.settings+"}}\nsecrets: {token: {environment: TOKEN}}")})
+			wantAll(t, test+said, `w.Command("shop", "../cmd/api"`, c.want)
+			if c.unwanted != "" {
+				wantNone(t, test, c.unwanted)
+			}
+		})
+	}
+}
+
+func TestMakefile(t *testing.T) {
+	if _, err := exec.LookPath("make"); err != nil {
+		t.Skip(err)
+	}
+	dir := repositoryOf(t, "Dockerfile", "FROM golang\nCOPY . .\nRUN make V=2\nCMD bin/server")
+	makefile := "X := $(shell touch " + dir + "/ran)\nbuild: go.mod\n\t@cd web && true\n\t+touch " + dir + "/ran\n\tgo build -tags v$(V) -o bin/server ./cmd/api\n"
+	mustRun(t, dir, "sh", "-c", `printf %s "$0" >Makefile`, makefile)
+	test, _ := planned(t, Options{Dir: dir})
+	wantAll(t, test, "//faultline:build ../cmd/api -tags=v2")
+	if exists(filepath.Join(dir, "ran")) {
+		t.Error("make has run a command")
+	}
+}
+
+func TestStandInsFollowTheirImages(t *testing.T) {
+	for _, c := range []struct{ services, want string }{
+		{`x: {image: postgres, volumes: ["./db/schema.sql:/docker-entrypoint-initdb.d/1.sql", "./db/data.sql:/docker-entrypoint-initdb.d/2.sql"]}`,
+			`Scripts: []string{"../db/schema.sql", "../db/data.sql"}}`},
+		{`x: {image: postgres, volumes: ["./db:/docker-entrypoint-initdb.d"]}`, "left out of x: the init script users.sh"},
+		{`x: {image: postgres, environment: [POSTGRES_DB_FILE=/name, TZ=UTC], volumes: ["./name:/name"]}`, `Database: "tea"}`},
+		{`x: {image: postgres, environment: [TZ=UTC], command: -c fsync=off}`, `left out of x: TZ, "-c fsync=off"`},
+		{`x: {image: postgres}, up: {image: migrate/migrate, depends_on: [x], volumes: ["./db:/m"]}`, `Migrations: "../db"`},
+		{`x: {image: redis, environment: [P=abc], command: [sh, -c, 'redis-server --requirepass "$$P"']}`, `redis.Options{Password: "abc"}`},
+		{`x: {image: redis, environment: [REDIS_PASSWORD=abc]}`, `redis.Options{}`},
+		{`x: {image: bitnami/redis, environment: [REDIS_PASSWORD=abc]}`, `redis.Options{Password: "abc", SyncEvery: time.Second}`},
+		{`x: {image: redis, command: --appendonly yes}`, `redis.Options{SyncEvery: time.Second}`},
+		{`x: {image: redis, command: redis-server /r.conf, volumes: ["./redis.conf:/r.conf"]}`, `redis.Options{Persistent: true}`},
+		{`x: {image: minio/minio}, mc: {image: minio/mc, command: mb -p local/one local/two}`, `Buckets: []string{"one", "two"}`},
+		{`x: {image: minio/minio}, mc: {image: minio/mc, entrypoint: "sh -c 'for b in a b; do mc mb s/$$b; done'"}`, `Buckets: []string{"a", "b"}`},
+		{`x: {image: bitnami/minio, environment: ["MINIO_DEFAULT_BUCKETS=one:public,two"]}`, `Buckets: []string{"one", "two"}`},
+		{`x: {image: mailhog/mailhog}`, `smtp.Add(w, "x", smtp.Options{Port: 1025})`},
+		{`x: {image: nats, command: -js}`, `w.Command("x", "github.com/nats-io/nats-server/v2@` + testedNATS + `", "-js"). Ready(faultline.Listens(4222))`},
+	} {
+		test, said := planned(t, Options{Dir: repositoryOf(t, "db/schema.sql", "", "db/data.sql", "", "db/users.sh", "", "name", "tea\n",
+			"redis.conf", "appendonly yes\nappendfsync always\n", "compose.yaml", "services: {"+c.services+"}")})
+		wantAll(t, test+said, c.want)
+	}
+}
+
+func TestPrivateValuesStayOut(t *testing.T) {
+	test, said := planned(t, Options{Dir: repositoryOf(t,
+		"cmd/worker/main.go", program,
+		".gitignore", ".env\n*.secret",
+		"README.md", "A correct horse. Set LEVEL to verbose.",
+		".env", "REDIS_PASSWORD=correct-horse\nVERSION=zq81x\n",
+		"api.secret", "REDIS_URL=redis://:correct-horse@cache:6379/0\nLEVEL=verbose\nTTL=4711s\nSIGNING_KEY=00ff00ff00ff\n",
+		"token.secret", "hunter22\n",
+		"deploy/.env", "PASSED=jx7through\nUSED=kw3included\n",
+		"deploy/worker.yaml", `services: {worker: {image: shop/worker, command: "-key=${USED}", environment: [PASSED]}}`,
+		"Dockerfile", "FROM golang\nCOPY . .\nARG V\nRUN go build -ldflags=-X=main.v=$V -o /server ./cmd/api\nCMD . ./api.secret; /server",
+		"compose.yaml", `
+include: [deploy/worker.yaml]
+services:
+  api: {build: {args: {V: "${VERSION}"}}, env_file: api.secret, secrets: [token]}
+  cache: {image: redis, command: "redis-server --requirepass ${REDIS_PASSWORD}"}
+secrets: {token: {file: token.secret}}
+`)})
+	wantNone(t, test+said, "correct", "horse", "zq81x", "4711", "00ff00ff00ff", "hunter22", "jx7through", "kw3included")
+	password := regexp.MustCompile(`Password: "([a-z]{7}-[a-z]{5})"`).FindStringSubmatch(test)
+	if password == nil {
+		t.Fatalf("Redis has no password of the same shape:\n%s", test)
+	}
+	wantAll(t, test, `"REDIS_URL=redis://:`+password[1]+`@cache:6379/0"`, `"LEVEL=verbose"`)
+	for _, shape := range []string{`"TTL=\d{4}s"`, `"SIGNING_KEY=[0-9a-f]{12}"`, `"PASSED=\w{10}"`, `"-key=\w{11}"`, `"/run/secrets/token", "\w{8}\\n"`} {
+		if !regexp.MustCompile(shape).MatchString(test) {
+			t.Errorf("nothing matches %s in:\n%s", shape, test)
+		}
+	}
+	wantAll(t, said, "made up values for PASSED, REDIS_PASSWORD, REDIS_URL, SIGNING_KEY, TTL, USED, VERSION,", "made up the content of the secret token")
+}
+
+func TestHugeInputIsRefused(t *testing.T) {
+	for want, files := range map[string][]string{
+		"compose.yaml:1: api has 100000000 replicas": {"compose.yaml", "services: {api: {image: shop/api, deploy: {replicas: 100000000}}}"},
+		"Dockerfile:20: a value of ENV":              {"Dockerfile", "FROM alpine\nENV A=x\n" + strings.Repeat("ENV A=$A$A\n", 60)},
+		"Dockerfile:2: the variable A":               {"Dockerfile", "FROM alpine\nCMD if true; then A=x; " + strings.Repeat("A=$A$A; ", 60) + "fi"},
+		".env:15: the variable A":                    {"compose.yaml", "services: {}", ".env", "A=x\n" + strings.Repeat("A=${A}${A}\n", 60)},
+		"the stage a depends on itself":              {"Dockerfile", "FROM alpine AS a\nCOPY --from=a x y"},
+	} {
+		if _, _, err := plan(t, Options{Dir: repositoryOf(t, files...)}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want an error with %q", err, want)
+		}
+	}
+}

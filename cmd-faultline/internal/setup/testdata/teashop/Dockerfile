@@ -1,0 +1,12 @@
+FROM golang:1.26 AS build
+WORKDIR /src
+COPY . .
+ARG VERSION=1.4
+RUN go build -tags production -ldflags "-s -X main.version=$VERSION" -o /out/ .
+
+FROM alpine
+WORKDIR /app
+COPY --from=build /out/teashop /usr/local/bin/
+COPY pages pages
+VOLUME /data
+ENTRYPOINT ["tini", "--"]
