@@ -224,12 +224,17 @@ func (m *module) addImageFiles(c *command, service string, sh *shell) {
 		case l.kind == emptyDir:
 			c.addFile(file{To: l.path})
 		case l.kind == textFile:
-			c.addFile(file{To: l.path, Text: &l.text})
+			c.addFile(file{To: l.path, Text: new(applyEdits(l.text, l.edits))})
+		case l.edits != nil && !m.hasSource(l.host):
+			text, _ := sh.read(l.path) // sed has read it
+			c.addFile(file{To: l.path, Text: &text, From: m.fromTest(l.host), edits: l.edits})
 		case l.kind == unknownFile:
 			m.note("%s: left out of %s: %s, which the repository does not have", l.place, service, l.path)
 		case l.isDir() && m.isPrivate(l.host) && !m.hasSource(l.host):
 			m.note("%s: %s gets an empty directory in place of %s, which is not a part of the repository", l.place, service, m.fromRoot(l.host))
 			c.addFile(file{To: l.path})
+		case l.edits != nil:
+			m.note("%s: left out of %s: the edits of %s", l.place, service, m.fromRoot(l.host))
 		case m.hasSource(l.host):
 			if l.isDir() {
 				c.addFile(file{To: l.path})

@@ -73,11 +73,19 @@ type file struct {
 	To   string
 	From string  // relative to the test, for Copy
 	Text *string // for File
+
+	edits []substitution // that make Text of the file From
 }
 
 // String returns the call as Go.
 func (f file) String() string {
 	switch {
+	case f.edits != nil:
+		call := fmt.Sprintf("File(%q, edited(t, %q", f.To, f.From)
+		for _, e := range f.edits {
+			call += fmt.Sprintf(", %#q, %#q", e.pattern, e.replacement)
+		}
+		return call + "))"
 	case f.From != "":
 		return fmt.Sprintf("Copy(%q, %q)", f.From, f.To)
 	case f.Text != nil:

@@ -56,6 +56,13 @@ func (d *deployment) UsesTCP() bool {
 	return slices.ContainsFunc(d.Commands, func(c *command) bool { return c.HasClient() && !c.HTTP })
 }
 
+// EditsFiles reports whether a command has a file that its image edits.
+func (d *deployment) EditsFiles() bool {
+	return slices.ContainsFunc(d.Commands, func(c *command) bool {
+		return slices.ContainsFunc(c.Files, func(f file) bool { return f.edits != nil })
+	})
+}
+
 // FirstURL returns the address of the first HTTP server.
 func (d *deployment) FirstURL() string {
 	for _, c := range d.Commands {

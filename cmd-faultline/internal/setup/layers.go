@@ -23,6 +23,7 @@ type layer struct {
 	host     string                 // of a realFile
 	excludes func(host string) bool // reports what .dockerignore hides below host; may be nil
 	text     string                 // of a textFile
+	edits    []substitution         // of a file
 	binary   *binary                // of a goBinary
 }
 

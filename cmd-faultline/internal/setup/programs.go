@@ -269,6 +269,8 @@ func (sh *shell) fileCommand(name string, c call) (known bool, err error) {
 			}
 			_, _ = io.WriteString(c.stdout, text) // the reader may have gone
 		}
+	case name == "sed":
+		return sh.sed(c), nil
 	case name == "hostname":
 		_, _ = io.WriteString(c.stdout, "$(HOSTNAME)\n")
 	case slices.Contains([]string{"cp", "install", "ln", "mv"}, name) && len(paths) > 1:

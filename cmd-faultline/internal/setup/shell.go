@@ -262,13 +262,13 @@ func (sh *shell) read(name string) (string, error) {
 	l, ok := sh.find(name)
 	switch {
 	case ok && l.kind == textFile:
-		return l.text, nil
+		return applyEdits(l.text, l.edits), nil
 	case !ok || l.kind != realFile:
 	case sh.m.isPrivate(l.host):
 		sh.m.note("%s: did not read %s, because it is not a part of the repository", l.place, sh.m.fromRoot(l.host))
 	default:
 		text, err := os.ReadFile(l.host)
-		return string(text), err
+		return applyEdits(string(text), l.edits), err
 	}
 	return "", &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 }

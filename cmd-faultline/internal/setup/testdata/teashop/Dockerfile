@@ -8,5 +8,7 @@ FROM alpine
 WORKDIR /app
 COPY --from=build /out/teashop /usr/local/bin/
 COPY pages pages
+COPY compose.yaml /etc/notes
+RUN sed -i s/mailpit/edited/ /etc/notes
 VOLUME /data
 ENTRYPOINT ["tini", "--"]

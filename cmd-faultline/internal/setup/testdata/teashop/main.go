@@ -2,6 +2,7 @@
 package main
 
 import (
+	"bytes"
 	"errors"
 	"io"
 	"log"
@@ -18,7 +19,8 @@ var (
 )
 
 func main() {
-	if !production || version != "1.4" || os.Getenv("TEASHOP_BROKEN") != "" {
+	notes, _ := os.ReadFile("/etc/notes")
+	if !production || version != "1.4" || !bytes.Contains(notes, []byte("edited")) || os.Getenv("TEASHOP_BROKEN") != "" {
 		log.Fatal("this is not production")
 	}
 	switch os.Args[1] {
