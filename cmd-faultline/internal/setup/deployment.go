@@ -58,6 +58,7 @@ type command struct {
 	published bool   // the compose file publishes a port, so it must listen
 	guessed   bool   // nothing says that it is deployed
 
+	unseen       bool // its port is a guess
 	lacksService bool // it needs an absent service
 }
 
@@ -284,6 +285,8 @@ func (c *command) describeRole() string {
 	switch {
 	case c.Job:
 		return " as a job"
+	case c.unseen:
+		return "; it has not been seen to listen"
 	case !c.HasClient():
 		return ", without a client"
 	case !c.HTTP:

@@ -300,29 +300,3 @@ func (d *dependency) dialedPort(usual int) int {
 	}
 	return usual
 }
-
-const (
-	natsServer = "github.com/nats-io/nats-server/v2"
-	// testedNATS is the version that harness-nats runs.
-	testedNATS = "v2.14.4"
-)
-
-var imageVersion = regexp.MustCompile(`:v?(2\.\d+(\.\d+)?)[^/]*$`)
-
-// nats returns the command for a service with the image of NATS. The real server runs, because it is written in Go.
-func (f *composeFile) nats(s types.ServiceConfig) *command {
-	version := testedNATS
-	if match := imageVersion.FindStringSubmatch(s.Image); match != nil {
-		if found, err := f.m.run(os.TempDir(), "go", "list", "-m", "-f", "{{.Version}}", natsServer+"@v"+match[1]); err == nil {
-			version = found
-		}
-	}
-	image := &container{image: *newImage(s.Image), name: s.Name}
-	f.configure(image, s)
-	c := &command{Dir: natsServer + "@" + version, Args: image.cmd, Env: assignments(image.env), Port: 4222}
-	if len(c.Args) > 0 && path.Base(c.Args[0]) == "nats-server" {
-		c.Args = c.Args[1:]
-	}
-	f.m.addImageFiles(c, s.Name, &shell{files: image.files})
-	return c
-}

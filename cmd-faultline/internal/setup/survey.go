@@ -213,7 +213,7 @@ func (m *module) conclude(findings []finding) {
 // expectServer gives a command that has not been seen to work a probe, so that the test reports it.
 func (c *command) expectServer() {
 	if c.Paths = nil; !c.Job {
-		c.Port, c.HTTP = cmp.Or(c.Port, defaultPort), true
+		c.Port, c.HTTP, c.unseen = cmp.Or(c.Port, defaultPort), true, true
 	}
 }
 

@@ -1,0 +1,46 @@
+package setup
+
+import (
+	goversion "go/version"
+	"os"
+	"path"
+	"regexp"
+	"strings"
+
+	"github.com/compose-spec/compose-go/v2/types"
+)
+
+const (
+	natsServer = "github.com/nats-io/nats-server/v2"
+	// testedNATS is the version that harness-nats runs.
+	testedNATS = "v2.14.4"
+)
+
+// nats returns the command for a service with the image of NATS. The real server runs, because it is written in Go.
+func (f *composeFile) nats(s types.ServiceConfig) *command {
+	image := &container{image: *newImage(s.Image), name: s.Name}
+	f.configure(image, s)
+	c := &command{Dir: natsServer + "@" + f.m.natsVersion(s.Image), Args: image.cmd, Env: assignments(image.env), Port: 4222}
+	if len(c.Args) > 0 && path.Base(c.Args[0]) == "nats-server" {
+		c.Args = c.Args[1:]
+	}
+	f.m.addImageFiles(c, s.Name, &shell{m: f.m, files: image.files})
+	return c
+}
+
+var imageVersion = regexp.MustCompile(`:v?(2\.\d+(\.\d+)?)[^/]*$`)
+
+// natsVersion returns the version of the server for an image such as nats:2.10-alpine.
+func (m *module) natsVersion(image string) string {
+	match := imageVersion.FindStringSubmatch(image)
+	if match == nil || strings.HasPrefix(testedNATS+".", "v"+match[1]+".") {
+		return testedNATS
+	}
+	answer, err := m.run(os.TempDir(), "go", "list", "-m", "-f", "{{.Version}} go{{.GoVersion}}", natsServer+"@v"+match[1])
+	found, needs, _ := strings.Cut(answer, " ")
+	if toolchain, _ := m.run(m.root, "go", "env", "GOVERSION"); err != nil || goversion.Compare(needs, toolchain) > 0 {
+		m.note("took NATS %s for the image %s, because this Go cannot get or build that version", testedNATS, image)
+		return testedNATS
+	}
+	return found
+}
