@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
+	"unicode"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -40,7 +42,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	}
 	switch {
 	case small != nil:
-		writeShrunk(&b, small, a.story)
+		writeShrunk(&b, f, small, a)
 		writeStuck(&b, small.Run, small.Run.Failure)
 	case a.steps > 1: // the last step is the failure
 		b.WriteString("\nwhat happened:\n")
@@ -122,23 +124,74 @@ func pinFlags(j Job, f *kernel.Failure) (flags string) {
 // maxShown is how many entries of a shrunk schedule a report lists.
 const maxShown = 12
 
-// writeShrunk says how much the failure needs, and tells the story of the shrunk run.
-func writeShrunk(b *strings.Builder, small *shrinker.Result, story []string) {
-	switch after := describe.Count(small.After); {
+// writeShrunk says how much the failure f needs, and tells the story of the shrunk run.
+func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, a *Saved) {
+	switch before, after := describe.Count(small.Before), describe.Count(small.After); {
 	case after.Total() == 0:
 		b.WriteString("\nit fails in the same way without faults:\n")
-	case !small.Complete && after == describe.Count(small.Before):
+	case after == before && !small.Complete:
 		fmt.Fprintf(b, "\nshrinking has removed nothing from %v:\n", after)
-	default:
+	case leadsWithReduction(before, after):
 		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with only %s:\n", small.Reduction())
+	default:
+		fmt.Fprintf(b, "\nthe shrunk run fails in the same way with %s:\n", small.Reduction())
 	}
-	writeIndented(b, strings.Join(story, "\n"))
+	writeIndented(b, strings.Join(a.story, "\n"))
+	if was, is := otherValues(f.Message, small.Run.Failure.Message); was != "" {
+		fmt.Fprintf(b, "the shrunk run has other values than the original run: %s in place of %s\n", is, was)
+	}
 	if !small.Complete {
-		fmt.Fprintf(b, "shrinking ran out of time; %sSHRINK=%dm may leave less\n", env.Prefix, max(2, int(4*small.Took.Minutes())))
+		b.WriteString("shrinking ran out of time, so the failure may need less; " + howToGoOn(small, a) + "\n")
 	}
 	if len(small.Others) > 0 {
 		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))
 	}
+}
+
+// leadsWithReduction reports whether shrinking has reduced the count that [shrinker.Result.Reduction] names first.
+func leadsWithReduction(before, after describe.Counts) bool {
+	switch {
+	case after.Faults > 0:
+		return after.Faults < before.Faults
+	case after.Choices > 0:
+		return after.Choices < before.Choices
+	}
+	return after.Operations < before.Operations
+}
+
+// howToGoOn says how to give a search more time.
+func howToGoOn(small *shrinker.Result, a *Saved) string {
+	minutes := max(2, int(4*small.Took.Minutes()))
+	if !a.small {
+		return fmt.Sprintf("%sSHRINK=%dm gives it more time", env.Prefix, minutes)
+	}
+	return fmt.Sprintf("to go on from here:\n  faultline shrink --budget %dm %s", minutes, human.ShellQuote(a.Dir))
+}
+
+// otherValues compares the first lines of two messages of the same failure, and returns the first words in
+// which they differ. Both results are empty if only times differ, which shrinking nearly always moves.
+func otherValues(original, shrunk string) (was, is string) {
+	const most = 3
+	wordsOf := func(message string) []string {
+		line, _, _ := strings.Cut(message, "\n")
+		return strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;:()[]", r) })
+	}
+	before, after := wordsOf(original), wordsOf(shrunk)
+	var old, fresh []string
+	for i := range min(len(before), len(after)) {
+		if before[i] == after[i] {
+			continue
+		}
+		if len(before) != len(after) && !strings.ContainsFunc(before[i], unicode.IsDigit) {
+			break // the words no longer pair up
+		}
+		_, err := time.ParseDuration(before[i])
+		if isTime := err == nil && before[i] != "0"; !isTime && len(old) < most && !slices.Contains(old, before[i]) {
+			old, fresh = append(old, before[i]), append(fresh, after[i])
+		}
+	}
+	shown := func(words []string) string { return human.Shorten(artifact.Visible(strings.Join(words, ", ")), 80) }
+	return shown(old), shown(fresh)
 }
 
 // writeIndented writes lines, and escapes what a terminal would act on.

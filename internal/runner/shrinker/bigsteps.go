@@ -17,10 +17,10 @@ func isSlow(c Config) bool {
 	return c.Programs || c.Budget/workShare < fewRuns*c.Work
 }
 
-// shrinkInBigSteps reduces the best outcome so far with few runs. It keeps
-// the last faults and operations before the failure, which are mostly its cause, and then removes
-// what it can of them, half by half. Clients carry out only the recorded operations, and the run
-// is moved forward in time. Both make the next runs shorter.
+// shrinkInBigSteps reduces the best outcome so far with few runs. It halves the faults
+// for as long as one half still fails, and then removes what it can of the rest. It does the same with
+// the operations and the choices. Clients carry out only the recorded operations, and the run is moved
+// forward in time. Both make the next runs shorter.
 func (s *Shrinker) shrinkInBigSteps(best outcome) outcome {
 	b := s.sorted(scheduleOf(best.before, best.entries), best.failure)
 	if !b.fails() {
@@ -108,17 +108,24 @@ func (b *bigSteps) record() {
 	}
 }
 
-// reduce reduces the items of one sort: to the last few of them or, if the failure needs more, to
-// those before it was certain, and then half by half.
+// reduce reduces the items of one sort: by halves, then to those before the failure was certain, and
+// then by ever smaller parts.
 func (b *bigSteps) reduce(sort func(*bigSteps) *[]item) {
 	fails := func(items []item) bool { return b.try(func(b *bigSteps) { *sort(b) = items }) }
 	all := b.effective(*sort(b))
-	if len(all) == 0 || !fails(all) {
+	if len(all) == 0 {
 		return
 	}
-	if !keepLast(all, fails) {
-		keepFirst(all, fails)
+	all, halved := halve(all, inRun(b.failure), func(lists [][]item) int {
+		if !b.s.mayRun() {
+			return -1
+		}
+		return slices.Index(b.tryAll(sort, lists), shrink.Same)
+	})
+	if !halved && !fails(all) {
+		return
 	}
+	keepFirst(all, fails)
 	b.moveForward()
 	shrink.Minimize(shrink.Problem[item]{
 		Items: slices.Clone(*sort(b)), Key: item.key, Quick: true, Continue: b.s.mayRun,
@@ -128,22 +135,26 @@ func (b *bigSteps) reduce(sort func(*bigSteps) *[]item) {
 			}
 			return shrink.Gone
 		},
-		Width: b.s.width(),
-		TestAll: func(lists [][]item) []shrink.Verdict {
-			schedules := make([]*fault.Schedule, len(lists))
-			for i, items := range lists {
-				next := *b
-				*sort(&next) = items
-				schedules[i] = next.schedule()
-			}
-			verdicts := b.s.testAll(schedules)
-			if last := len(verdicts) - 1; verdicts[last] == shrink.Same {
-				b.take(func(b *bigSteps) { *sort(b) = lists[last] })
-			}
-			return verdicts
-		},
+		Width:   b.s.width(),
+		TestAll: func(lists [][]item) []shrink.Verdict { return b.tryAll(sort, lists) },
 	})
 	b.moveForward()
+}
+
+// tryAll runs several lists in place of the items of one sort, on all workers. It takes the first list
+// that fails in the same way, and returns the verdicts up to that list.
+func (b *bigSteps) tryAll(sort func(*bigSteps) *[]item, lists [][]item) []shrink.Verdict {
+	schedules := make([]*fault.Schedule, len(lists))
+	for i, items := range lists {
+		next := *b
+		*sort(&next) = items
+		schedules[i] = next.schedule()
+	}
+	verdicts := b.s.testAll(schedules)
+	if last := len(verdicts) - 1; verdicts[last] == shrink.Same {
+		b.take(func(b *bigSteps) { *sort(b) = lists[last] })
+	}
+	return verdicts
 }
 
 // effective returns the items that can matter, in order of time: not faults without effect, and
@@ -158,20 +169,39 @@ func (b *bigSteps) effective(items []item) []item {
 	return items
 }
 
-// keepLast tries the last 0, 1, 4, 16, … items.
-func keepLast(items []item, fails func([]item) bool) bool {
-	for n := 0; n < len(items)/2; n = max(4*n, 1) {
-		if fails(items[len(items)-n:]) {
-			return true
+// halve keeps one half of the items for as long as a half fails, and reports whether one did. So even a
+// search that can afford only a few runs removes most items. firstFailing returns the index of the
+// first list that fails, or -1.
+//
+// The cause of a failure that ends a run mostly comes right before it, so lateFirst tries the later half
+// first. Otherwise the earlier half has the better chance: the run stays the same up to its end.
+func halve(items []item, lateFirst bool, firstFailing func([][]item) int) (left []item, halved bool) {
+	lists := [][]item{nil} // the failure may need none
+	for len(items) > 0 {
+		early, late := items[:len(items)/2], items[len(items)/2:]
+		switch {
+		case len(items) == 1:
+		case lateFirst:
+			lists = append(lists, late, early)
+		default:
+			lists = append(lists, early, late)
 		}
+		if len(lists) == 0 {
+			break
+		}
+		i := firstFailing(lists)
+		if i < 0 {
+			break
+		}
+		items, lists, halved = lists[i], nil, true
 	}
-	return false
+	return items, halved
 }
 
 // keepFirst searches for the last item that matters. Without those after it, the run is the same
-// up to there.
+// up to there. The first half alone has been tried.
 func keepFirst(items []item, fails func([]item) bool) {
-	for few, enough := 0, len(items); enough-few > 1+enough/16; {
+	for few, enough := len(items)/2, len(items); enough-few > 1+enough/16; {
 		if n := (few + enough) / 2; fails(items[:n]) {
 			enough = n
 		} else {

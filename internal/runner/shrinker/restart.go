@@ -72,7 +72,7 @@ func (s *Shrinker) tryCandidates(schedules iter.Seq[*fault.Schedule]) (best outc
 		if f.flaky {
 			return f, true
 		}
-		if !s.hadTime(f.before) {
+		if !s.keepsCause(f.before, f.failure) {
 			continue
 		}
 		if hits++; hits == 1 {

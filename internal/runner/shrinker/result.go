@@ -24,6 +24,7 @@ type Result struct {
 	Before   *fault.Schedule   // schedule of the run that failed
 	After    *fault.Schedule   // what is left of it
 	Run      *run.Result       // recorded run of the shrunk schedule
+	Passing  *Passing          // nearest run that passes; nil if there is none
 	Runs     int               // number of runs that it took
 	Took     time.Duration     // real time
 	Complete bool              // no single step makes it smaller, and real time did not end the search
@@ -51,7 +52,7 @@ func reduction(from, to *fault.Schedule) string {
 		{after.Operations, before.Operations, "client operation"},
 	} {
 		switch {
-		case n.after > n.before: // clients have run others with fewer faults
+		case n.after > 0 && n.after >= n.before: // it was not reduced, or clients have run others with fewer faults
 			parts = append(parts, human.Plural(n.after, n.what))
 		case n.after > 0:
 			parts = append(parts, fmt.Sprintf("%d of %s", n.after, human.Plural(n.before, n.what)))

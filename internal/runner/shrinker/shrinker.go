@@ -6,8 +6,9 @@
 // candidate by removing, weakening or joining items. If runs are slow, it begins with big steps
 // (bigsteps.go). Random restarts (restart.go) pick small sets of faults and draw everything else
 // from new seeds. Aiming (aim.go) moves one or two faults to the requests that they hit. A candidate
-// is accepted if it fails with the same signature, and not only for lack of time (patience.go).
-// [Shrinker.Explain] then finds out what each remaining item is needed for.
+// is accepted if it fails with the same signature, and for the same reason (cause.go). The result
+// comes with the nearest run that passes (passing.go). [Shrinker.Explain] then finds out what each
+// remaining item is needed for.
 //
 // The budget is an amount of simulated work (budget.go), and worker processes only run ahead of
 // the search (trial.go). So the result is the same on every machine.
@@ -76,20 +77,23 @@ type Shrinker struct {
 	restarts  uint64 // seeds that random restarts have reserved
 	Abandoned string // Abandoned says why a run did not end, which ends the search.
 
-	slow       bool                      // see isSlow
-	last       *kernel.Failure           // of the last run that failed in the same way
-	known      map[string]shrink.Verdict // by encoded schedule
-	texts      map[*fault.Schedule]operationTexts
-	others     []*kernel.Failure
-	persistent *bool // more time does not help the original run; nil until that is known
-	times      times // of one run, see timesOf
+	slow    bool                      // see isSlow
+	last    *kernel.Failure           // of the last run that failed in the same way
+	known   map[string]shrink.Verdict // by encoded schedule
+	texts   map[*fault.Schedule]operationTexts
+	others  []*kernel.Failure
+	origins map[uint64]*fault.Schedule // the first schedule of each seed that has failed in the same way
+	calm    map[string]bool            // see failsCalm; by encoded schedule
+	times   times                      // of one run, see timesOf
 }
 
 // New prepares a search.
 func New(c Config) *Shrinker {
 	return &Shrinker{Config: c, budget: newBudget(c.Budget, c.Deadline), start: time.Now(), slow: isSlow(c),
-		known: map[string]shrink.Verdict{},
-		texts: map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
+		known:   map[string]shrink.Verdict{},
+		origins: map[uint64]*fault.Schedule{c.Schedule.Seed: c.Schedule},
+		calm:    map[string]bool{},
+		texts:   map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
 }
 
 // Shrink returns the smallest schedule that it finds, with a recorded run of it. If there is none,
@@ -112,8 +116,18 @@ func (s *Shrinker) Shrink() (*Result, string) {
 	case !ok:
 		return nil, s.explainFlaky(after)
 	}
-	return &Result{Before: s.Schedule, After: recorded, Run: run, Runs: s.Runs,
-		Took: time.Since(s.start), Complete: best.complete, Others: s.others, Cache: s.Cache}, ""
+	passing := s.nearestPassing(recorded, run)
+	return &Result{
+		Before:   s.Schedule,
+		After:    recorded,
+		Run:      run,
+		Passing:  passing,
+		Runs:     s.Runs,
+		Took:     time.Since(s.start),
+		Complete: best.complete,
+		Others:   s.others,
+		Cache:    s.Cache,
+	}, ""
 }
 
 // abandonedNote says that the search stopped because a run did not end.
@@ -181,7 +195,7 @@ func (s *Shrinker) testAll(schedules []*fault.Schedule) (verdicts []shrink.Verdi
 
 // judge is verdict for the run of a schedule, which must also fail for the same reason.
 func (s *Shrinker) judge(schedule *fault.Schedule, f *kernel.Failure) shrink.Verdict {
-	if s.same(f) && !s.hadTime(schedule) {
+	if s.same(f) && !s.keepsCause(schedule, f) {
 		return shrink.Gone
 	}
 	return s.verdict(f)
