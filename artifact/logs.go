@@ -2,6 +2,7 @@ package artifact
 
 import (
 	"fmt"
+	"regexp"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -20,9 +21,16 @@ type LogLine struct {
 	Gap    int         `json:"gap,omitempty"`    // earlier lines of the node that are missing
 }
 
-// Shown returns the text of the line with a note on what is missing. It is safe to show on a terminal.
+// colorCode matches the escape sequences with which programs color their output.
+var colorCode = regexp.MustCompile(`\x1b\[[0-9;:]*m`)
+
+// WithoutColors removes the escape sequences that set the color or the style of text.
+func WithoutColors(text string) string { return colorCode.ReplaceAllString(text, "") }
+
+// Shown returns the text of the line without colors, with a note on what is missing. It is safe to show on
+// a terminal.
 func (l *LogLine) Shown() string {
-	text := Visible(l.Text)
+	text := Visible(WithoutColors(l.Text))
 	if l.Cut > 0 {
 		text += fmt.Sprintf("… (%d more bytes)", l.Cut)
 	}

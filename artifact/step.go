@@ -14,11 +14,12 @@ type Step struct {
 	Goroutine   string `json:"goroutine,omitempty"`
 	ToGoroutine string `json:"to_goroutine,omitempty"`
 
-	Text   string  `json:"text"`            // what happens, such as "POST /refund?order=2"
-	Note   string  `json:"note,omitempty"`  // what became of it, such as "arrives 200ms later"
-	Lost   bool    `json:"lost,omitzero"`   // the message never arrived, or a power loss undid the write
-	Flow   int     `json:"flow,omitzero"`   // the same for all steps that one request or timer led to; 0 for none
-	Source *Source `json:"source,omitzero"` // line of the program; nil if it is not known
+	Text    string  `json:"text"`             // what happens, such as "POST /refund?order=2"
+	Note    string  `json:"note,omitempty"`   // what became of it, such as "arrives 200ms later"
+	Lost    bool    `json:"lost,omitzero"`    // the message never arrived, or a power loss undid the write
+	Differs bool    `json:"differs,omitzero"` // the run that passes lacks the step, or has another result for it
+	Flow    int     `json:"flow,omitzero"`    // the same for all steps that one request or timer led to; 0 for none
+	Source  *Source `json:"source,omitzero"`  // line of the program; nil if it is not known
 }
 
 // StepKind says what a [Step] is.
@@ -34,6 +35,7 @@ const (
 	StepFault    StepKind = "fault"    // a fault, or a random decision that the failure needs
 	StepCrash    StepKind = "crash"    // the process of Node ends
 	StepBoot     StepKind = "boot"     // the process of Node starts again
+	StepMissing  StepKind = "missing"  // what the run that passes does at this time, and this run does not
 	StepSummary  StepKind = "summary"  // stands for steps that are left out; it has no time
 	StepVerdict  StepKind = "verdict"  // the last step: what failed, with its message in Note, or that the run passed
 )

@@ -8,6 +8,7 @@ import (
 
 // Visible escapes everything in s that a terminal would act on or that would reorder text: control
 // characters, invalid UTF-8, and Unicode formatting characters, including bidirectional controls.
+// It also escapes noncharacters such as U+FFFF, which XML does not allow.
 func Visible(s string) string {
 	if !strings.ContainsFunc(s, hidden) {
 		return s
@@ -33,5 +34,5 @@ func Visible(s string) string {
 }
 
 func hidden(r rune) bool {
-	return unicode.IsControl(r) || unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co) || r == unicode.ReplacementChar
+	return unicode.IsControl(r) || unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co, unicode.Noncharacter_Code_Point) || r == unicode.ReplacementChar
 }

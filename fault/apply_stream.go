@@ -24,7 +24,11 @@ func (p *planned) applyStream(n *kernel.Node) {
 	case FileLimit:
 		p.limitFiles(n)
 	case StreamReset:
-		p.changed = h.ResetAll() > 0 || p.changed
+		end := h.ResetAll
+		if p.Profile == "clean" {
+			end = h.CloseAll
+		}
+		p.changed = end() > 0 || p.changed
 	case StreamHalfOpen:
 		p.changed = h.Forget() > 0 || p.changed
 	}

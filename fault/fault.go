@@ -134,7 +134,8 @@ const (
 	StreamRefuse Kind = "stream-refuse"
 	// StreamHang makes each node not answer dials for For. Inert: nobody dialed.
 	StreamHang Kind = "stream-hang"
-	// StreamReset resets all connections of each node. Inert: it had none.
+	// StreamReset resets all connections of each node. With the Profile "clean" it closes them in good
+	// order instead, so that the peers read the end of the stream and no error. Inert: it had none.
 	StreamReset Kind = "stream-reset"
 	// StreamHalfOpen makes each node lose its connections without telling the peers. Inert: it had
 	// none.

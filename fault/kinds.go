@@ -104,7 +104,7 @@ var kinds = []KindInfo{
 	{Kind: LoseReply, Area: AreaNetwork, Effects: DropsMessage, count: "message number %d"},
 	{Kind: StreamRefuse, Area: AreaStreams, Effects: RefusesStreams},
 	{Kind: StreamHang, Area: AreaStreams},
-	{Kind: StreamReset, Area: AreaStreams, Effects: ResetsStreams, Instant: true},
+	{Kind: StreamReset, Area: AreaStreams, Effects: ResetsStreams, Instant: true, profiles: "clean"},
 	{Kind: StreamHalfOpen, Area: AreaStreams, Effects: ForgetsStreams, Instant: true},
 	{Kind: StreamShort, Area: AreaStreams, Effects: ShortensStreams},
 	{Kind: DNSFail, Area: AreaStreams},

@@ -158,4 +158,7 @@ func (d *delivery) addNote() {
 	if key, text := d.msg.(Noted).Note(); text != "" {
 		d.link.net.sim.Annotate(key, text)
 	}
+	if s, ok := d.msg.(interface{ Content() string }); ok && s.Content() != "" {
+		d.link.net.sim.Annotate(contentKey, s.Content())
+	}
 }

@@ -9,7 +9,8 @@ type Segment interface {
 }
 
 // Noted is implemented by segments that describe their content for readers of the trace. The text
-// is not hashed; see [Config.Contents].
+// is not hashed; see [Config.Contents]. A segment that also has a method Content() string gets its
+// result as the attribute "content".
 type Noted interface {
 	// Note returns the attribute that is added to the segment's records. An empty text
 	// adds none.

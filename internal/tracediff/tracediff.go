@@ -106,6 +106,8 @@ func isNote(kind, key string) bool {
 		return strings.HasPrefix(kind, "net/")
 	case "by":
 		return strings.HasPrefix(kind, "disk/")
+	case "brief", "session", "sessions", "lock", "result":
+		return strings.HasPrefix(kind, "sql/")
 	case "goroutines", "interleaving":
 		return kind == "go/turns"
 	}

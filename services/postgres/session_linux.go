@@ -172,29 +172,43 @@ func (s *session) enter(before server.State) {
 		s.work.Reset(db.delays.commit(s.conn.Remote()))
 	case server.Blocked:
 		if before != server.Blocked {
-			db.trace.waits(s, s.blockers())
+			lock, blockers := s.blockers()
+			db.trace.waits(s, lock, blockers)
 		}
 	}
 }
 
-// blockers returns the sessions that hold, or wait ahead for, the lock that the session waits for.
-func (s *session) blockers() (list []*session) {
-	result, err := s.db.query("SELECT unnest(pg_blocking_pids($1)) ORDER BY 1", []string{strconv.FormatInt(s.backend.PID, 10)})
+// name identifies the session in the trace, by the simulated process ID of its backend.
+func (s *session) name() string { return strconv.FormatInt(s.backend.PID, 10) }
+
+// blockersQuery lists the backends that block a backend, each with the lock that it waits for.
+const blockersQuery = `SELECT unnest(pg_blocking_pids($1)), (
+	SELECT CASE
+		WHEN locktype = 'relation' THEN 'a lock on ' || relation::regclass
+		WHEN locktype IN ('tuple', 'transactionid', 'spectoken') THEN 'a row lock'
+		WHEN locktype = 'advisory' THEN 'an advisory lock'
+		ELSE 'a lock of the type ' || locktype
+	END FROM pg_locks WHERE pid = $1 AND NOT granted LIMIT 1
+) ORDER BY 1`
+
+// blockers describes the lock that the session waits for, and returns the sessions that hold it or wait ahead.
+func (s *session) blockers() (lock string, list []*session) {
+	result, err := s.db.query(blockersQuery, []string{s.name()})
 	if err != nil {
-		return nil // the trace only lacks their names
+		return "", nil // the trace only lacks their names
 	}
 	for _, row := range result.Rows {
 		pid, _ := strconv.ParseInt(row[0], 10, 64)
 		if other := s.db.sessionOf(pid); other != nil {
-			list = append(list, other)
+			lock, list = row[1], append(list, other)
 		}
 	}
-	return list
+	return lock, list
 }
 
 // takeOutput takes the backend's complete messages for the client.
 func (s *session) takeOutput() {
-	begin := len(s.out)
+	begin, ends := len(s.out), false
 	for m := wire.Cut(&s.backend.Output); m != nil; m = wire.Cut(&s.backend.Output) {
 		switch s.statements.FromServer(m); m.Type() {
 		case wire.BackendKeyData:
@@ -206,6 +220,7 @@ func (s *session) takeOutput() {
 		case wire.ErrorResponse:
 			s.db.trace.failed(s, wire.DecodeError(m))
 		case wire.ReadyForQuery:
+			ends = true
 			if m.Body().Int(1) == 'I' { // idle
 				s.transaction = 0
 			}
@@ -213,7 +228,7 @@ func (s *session) takeOutput() {
 		s.out = append(s.out, m...)
 	}
 	if reply := s.out[begin:]; len(reply) > 0 {
-		s.db.trace.reply(reply)
+		s.db.trace.reply(s, reply, ends)
 	}
 }
 

@@ -25,6 +25,15 @@ func (t tracer) about(kind string, s *session) kernel.Emit {
 
 func (t tracer) statement(s *session) {
 	t.about("sql/statement", s).Str(t.sym("text"), s.statement).Done()
+	t.note("session", s.name)
+	t.note("brief", s.statements.Brief)
+}
+
+// note adds a text for readers to the last record. The text is not hashed, and is made only for a full trace.
+func (t tracer) note(key string, text func() string) {
+	if sim := t.node.Sim(); sim.Level() == kernel.LevelFull {
+		sim.Annotate(key, text())
+	}
 }
 
 func (t tracer) committed(s *session) { t.about("sql/commit", s).Done() }
@@ -33,19 +42,26 @@ func (t tracer) failed(s *session, err *wire.Error) {
 	t.about("sql/error", s).Str(t.sym("text"), err.Error()).Done()
 }
 
-func (t tracer) waits(s *session, blockers []*session) {
-	var names []string
+func (t tracer) waits(s *session, lock string, blockers []*session) {
+	var names, sessions []string
 	for _, other := range blockers {
 		name := fmt.Sprintf("transaction %d of %s", other.transaction, other.conn.Remote())
 		if other.transaction == 0 { // it holds an advisory lock
 			name = "a session of " + other.conn.Remote()
 		}
-		names = append(names, name)
+		names, sessions = append(names, name), append(sessions, other.name())
 	}
 	t.about("sql/wait", s).Str(t.sym("holder"), strings.Join(names, " and ")).Done()
+	t.note("lock", func() string { return lock })
+	t.note("sessions", func() string { return strings.Join(sessions, " ") })
 }
 
-// reply makes the hash of the trace cover every byte that the server sends.
-func (t tracer) reply(data []byte) {
+// reply makes the hash of the trace cover every byte that the server sends. If the bytes end a
+// statement, the record has its result.
+func (t tracer) reply(s *session, data []byte, ends bool) {
 	t.node.Sim().Emit(t.sym("sql/reply")).On(t.node).Hash(t.sym("digest"), uint64(crc32.ChecksumIEEE(data))).Done()
+	if ends {
+		t.note("session", s.name)
+		t.note("result", s.statements.Result)
+	}
 }

@@ -60,7 +60,7 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 	})
 	replica := &replica{sim: w.Sim(), lag: cmp.Or(opt.ReplicationLag, opt.SyncEvery), isFile: opt.SyncEvery > 0}
 	node.Watch(replica)
-	run := func(l *relay.Listener) error { return serve(l, opt, replica) }
+	run := func(l *relay.Listener) error { return serve(l, opt, replica, node.Node) }
 	storage := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, r.Serve(run))) }}
 	w.AddService(name+relay.StorageSuffix, func() (faultline.Service, error) { return storage, nil })
 	return node

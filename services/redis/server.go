@@ -14,6 +14,7 @@ import (
 	"github.com/alicebob/miniredis/v2"
 	"github.com/alicebob/miniredis/v2/server"
 	"github.com/hmdsefi/faultline/internal/relay"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // databases is the number of databases of Redis. The replica uses the numbers above them.
@@ -24,6 +25,7 @@ type instance struct {
 	*miniredis.Miniredis
 	opt     Options
 	replica *replica
+	node    *kernel.Node // that clients know
 
 	clock sync.Mutex // held while now changes
 	now   time.Time
@@ -35,8 +37,15 @@ type instance struct {
 }
 
 // serve runs a server until its disk is wiped.
-func serve(l *relay.Listener, opt Options, replica *replica) error {
-	s := &instance{Miniredis: miniredis.NewMiniRedis(), opt: opt, replica: replica, blocked: map[*server.Peer]int{}, inMulti: map[*server.Peer]bool{}}
+func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) error {
+	s := &instance{
+		Miniredis: miniredis.NewMiniRedis(),
+		opt:       opt,
+		replica:   replica,
+		node:      node,
+		blocked:   map[*server.Peer]int{},
+		inMulti:   map[*server.Peer]bool{},
+	}
 	s.readClock(l)
 	s.ClockTTL(true)
 	s.RequireAuth(opt.Password)
@@ -52,6 +61,7 @@ func serve(l *relay.Listener, opt Options, replica *replica) error {
 		client, err := l.Accept()
 		if err != nil {
 			s.CtxCancel()
+			recordLosses(node, s.contents(), nil)
 			return err
 		}
 		s.Server().ServeConn(newConn(client, func() {
@@ -88,8 +98,11 @@ func (s *instance) restart() {
 	s.run("SCRIPT", "FLUSH")
 	switch {
 	case s.replica.lag > 0:
+		before := s.contents()
 		s.replica.promote(s)
+		recordLosses(s.node, before, s.contents())
 	case !s.opt.Persistent:
+		recordLosses(s.node, s.contents(), nil)
 		s.FlushAll()
 	}
 }

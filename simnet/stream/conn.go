@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simnet/internal/exchange"
 )
 
 // state is where an end of a connection is.
@@ -50,7 +49,7 @@ type Conn struct {
 	reads, writes *deadline     // nil without one
 	dialLimit     *kernel.Timer // nil without one
 
-	http *exchange.End // reads requests and responses for the trace; nil without one
+	reader *reader // of requests and responses, for the trace; nil without one
 
 	draws kernel.Stream
 	ties  uint64 // draws of places among events
@@ -74,36 +73,6 @@ type sending struct {
 	ended bool   // the other end knows
 	same  int    // acknowledgements of the same place in a row
 	lost  uint64 // place up to which all is sent again, one segment for each answer
-}
-
-// note is an HTTP request or response, at the place where it begins.
-type note struct {
-	at   uint64
-	text string
-}
-
-// noteSent looks for requests and responses that begin with the next bytes that are written.
-func (c *Conn) noteSent(b []byte) {
-	if c.http == nil {
-		return
-	}
-	if text := c.http.Sent(b); text != "" {
-		c.out.notes = append(c.out.notes, note{c.out.acked + uint64(len(c.out.bytes)), text})
-	}
-}
-
-// notesIn returns the notes between two places, as one text.
-func (o *sending) notesIn(from, to uint64) string {
-	text := ""
-	for _, s := range o.notes {
-		if s.at >= from && s.at < to {
-			if text != "" {
-				text += "; "
-			}
-			text += s.text
-		}
-	}
-	return text
 }
 
 // end returns the place behind the last byte, and behind its end if it has one.
@@ -248,9 +217,22 @@ func (c *Conn) leave(by cause) {
 	c.settle()
 }
 
+// hangUp ends the connection in good order, although its program is not done with it.
+func (c *Conn) hangUp() {
+	switch {
+	case c.state <= granting:
+		c.abort(Reset, byFault)
+	case c.state == open && !c.closed && c.err == 0:
+		c.err, c.in.bytes = Reset, nil
+		c.relax()
+		c.leave(byFault)
+		c.notify()
+	}
+}
+
 // orphan is called when the program was killed.
 func (c *Conn) orphan() {
-	if c.state == gone || c.state == lingering || c.closed {
+	if c.state == gone || c.state == lingering || c.closed || c.err != 0 {
 		return
 	}
 	c.closed = true

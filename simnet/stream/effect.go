@@ -74,6 +74,10 @@ func (h *Host) hit(t Trouble) bool {
 // ends see [Reset].
 func (h *Host) ResetAll() int { return h.endAll("reset", func(c *Conn) { c.abort(Reset, byFault) }) }
 
+// CloseAll closes the host's connections in good order, as a proxy does, and returns their number.
+// The peers read what was written and then [io.EOF], and the host's own program sees [Reset].
+func (h *Host) CloseAll() int { return h.endAll("close", (*Conn).hangUp) }
+
 // Forget silently drops the host's connections and returns their number. The peers are left
 // half-open, and the host's own program sees [Reset].
 func (h *Host) Forget() int { return h.endAll("forget", func(c *Conn) { c.vanish(Reset, byOblivion) }) }

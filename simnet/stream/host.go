@@ -8,7 +8,6 @@ import (
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simnet"
-	"github.com/hmdsefi/faultline/simnet/internal/exchange"
 )
 
 // Host is the network stack of one machine. It lasts for the whole run, but
@@ -137,7 +136,7 @@ func (h *Host) add(id identity, service string) *Conn {
 	c.began = h.node.Sim().Now()
 	c.since, c.stuck = c.began, c.began
 	if h.node.Sim().Level() == kernel.LevelFull {
-		c.http = &exchange.End{}
+		c.reader = &reader{}
 	}
 	h.conns[id], *h.slot(id) = c, c
 	h.list = append(h.list, c)

@@ -29,6 +29,7 @@ type segment struct {
 	Probe    bool   // asks for an acknowledgement
 	Sent     uint64 `simnet:"-"` // of a reset: place up to which its end had sent
 	HTTP     string `simnet:"-"` // the HTTP request or response that begins in Data, for people who read the trace
+	Told     string `simnet:"-"` // its body, or the messages of another protocol
 }
 
 // Segment marks it as the transport's.
@@ -55,6 +56,9 @@ func (s *segment) Kind() string {
 
 // Note returns what a person wants to know of it.
 func (s *segment) Note() (key, text string) { return "http", s.HTTP }
+
+// Content returns what else a person wants to know of it.
+func (s *segment) Content() string { return s.Told }
 
 // Size returns its size on the line, with headers.
 func (s *segment) Size() int { return 40 + len(s.Service) + len(s.Data) }

@@ -51,7 +51,9 @@ func (c *Conn) emit(at, limit uint64) uint64 {
 	if to > at {
 		s.Data = slices.Clip(o.bytes[at-o.acked : to-o.acked])
 		size = to - at
-		s.HTTP = o.notesIn(at, to)
+		if len(o.notes) > 0 {
+			s.HTTP, s.Told = o.notesIn(at, to)
+		}
 	}
 	if o.ends && at+size == last {
 		s.End = true
@@ -222,7 +224,7 @@ func (c *Conn) take(s *segment) {
 		}
 		return
 	}
-	if c.closed && len(s.Data) > 0 && s.Seq+uint64(len(s.Data)) > c.in.next {
+	if (c.closed || c.err != 0) && len(s.Data) > 0 && s.Seq+uint64(len(s.Data)) > c.in.next {
 		c.abort(Closed, byBytes) // nobody will read it
 		return
 	}
@@ -257,9 +259,7 @@ func (c *Conn) join(s *segment) {
 	in := &c.in
 	if behind := in.next - s.Seq; behind < uint64(len(s.Data)) {
 		n := min(uint64(len(s.Data))-behind, c.window())
-		if c.http != nil {
-			c.http.Received(s.Data[behind : behind+n])
-		}
+		c.noteReceived(s.Data[behind : behind+n])
 		in.bytes = append(in.bytes, s.Data[behind:behind+n]...)
 		in.next += n
 		if behind+n < uint64(len(s.Data)) {

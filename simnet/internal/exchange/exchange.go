@@ -1,5 +1,5 @@
-// Package exchange reads the HTTP requests and responses that pass on a connection, for
-// people who read a trace. It changes nothing, and what it does not understand it skips.
+// Package exchange reads the requests and responses that pass on a connection, for people who read a
+// trace: [End] those of HTTP, and [Conversation] those of other protocols. It changes nothing, and what it does not understand it skips.
 package exchange
 
 import (
@@ -102,6 +102,23 @@ func response(b []byte) string {
 		return ""
 	}
 	return Shorten(string(bytes.TrimSpace(status)), MaxText)
+}
+
+// maxBody is how many bytes of a body are kept.
+const maxBody = 80
+
+// Body returns the beginning of the body of an HTTP/1 message that begins with b, in one line. It returns
+// "" for a body that is not in b, is no text, is a page, or comes in chunks.
+func Body(b []byte) string {
+	head, body, _ := bytes.Cut(b, []byte("\r\n\r\n"))
+	if !bytes.Contains(bytes.ToLower(head), []byte("\r\ncontent-length:")) || bytes.HasPrefix(body, []byte("<")) {
+		return ""
+	}
+	text := strings.Join(strings.Fields(string(body[:min(len(body), 4*maxBody)])), " ")
+	if text = Shorten(text, maxBody); !isText(text) {
+		return ""
+	}
+	return text
 }
 
 // Shorten cuts a text to most bytes, in whole characters, and marks the cut with "…".

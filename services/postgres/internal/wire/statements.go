@@ -2,6 +2,7 @@ package wire
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -13,13 +14,32 @@ import (
 // value is ready to use.
 type Statements struct {
 	prepared  map[string]*prepared
-	portals   map[string]string // descriptions of bound statements
-	described []*prepared       // statements whose parameter types the server has not sent yet
+	portals   map[string]portal
+	described []*prepared // statements whose parameter types the server has not sent yet
+	typed     *prepared   // the statement whose parameter types the server's last message had
+	running   portal      // the current or last statement
+	outcome   outcome     // of that statement
 }
 
 type prepared struct {
-	sql   string
-	types []int64 // OIDs of the parameters
+	sql     string
+	types   []int64  // OIDs of the parameters
+	columns []column // of its result
+}
+
+// portal is a statement with its parameters.
+type portal struct {
+	prepared
+	values  []string // of the parameters, described
+	formats []int64  // of the columns of the result
+}
+
+// String returns the statement on one line, followed by its parameters.
+func (p portal) String() string {
+	if len(p.values) == 0 {
+		return oneLine(p.sql)
+	}
+	return oneLine(p.sql) + " [" + shorten(strings.Join(p.values, ", "), maxSQL) + "]"
 }
 
 // Lengths of a described statement and of each of its parameters, in characters.
@@ -29,55 +49,79 @@ const maxSQL, maxValue = 400, 40
 // on one line, followed by its parameters.
 func (s *Statements) FromClient(m Message) (text string, runs bool) {
 	if s.prepared == nil {
-		s.prepared, s.portals = map[string]*prepared{}, map[string]string{}
+		s.prepared, s.portals = map[string]*prepared{}, map[string]portal{}
 	}
 	switch r := m.Body(); m.Type() {
 	case Query:
-		return oneLine(r.Text()), true
+		return s.run(portal{prepared: prepared{sql: r.Text()}}), true
 	case Parse:
 		name := r.Text()
-		s.prepared[name] = &prepared{sql: oneLine(r.Text()), types: r.ints(4)}
+		s.prepared[name] = &prepared{sql: r.Text(), types: r.ints(4)}
 	case Describe:
 		if kind, p := r.Int(1), s.prepared[r.Text()]; kind == 'S' && p != nil {
 			s.described = append(s.described, p)
 		}
 	case Bind:
-		if portal, p := r.Text(), s.prepared[r.Text()]; p != nil {
-			s.portals[portal] = p.bind(r)
+		if name, p := r.Text(), s.prepared[r.Text()]; p != nil {
+			s.portals[name] = p.bind(r)
 		}
 	case Execute:
-		return s.portals[r.Text()], true
+		return s.run(s.portals[r.Text()]), true
 	}
 	return "", false
 }
 
+// run notes that a statement begins, and describes it.
+func (s *Statements) run(p portal) string {
+	s.running, s.outcome = p, outcome{columns: p.columns}
+	return p.String()
+}
+
 // FromServer notes a message of the server.
 func (s *Statements) FromServer(m Message) {
-	switch {
-	case m.Type() == ErrorResponse: // the server skips the rest of the batch
+	typed := s.typed
+	s.typed = nil
+	if s.outcome.tag != "" && m.Type() != ReadyForQuery { // the result of another statement follows
+		s.outcome = outcome{columns: s.running.columns}
+	}
+	switch m.Type() {
+	case ErrorResponse: // the server skips the rest of the batch
 		s.described = nil
-	case m.Type() == ParameterDescription && len(s.described) > 0:
-		s.described[0].types = m.Body().ints(4)
-		s.described = s.described[1:]
+	case ParameterDescription:
+		if len(s.described) > 0 {
+			s.typed, s.described = s.described[0], s.described[1:]
+			s.typed.types = m.Body().ints(4)
+		}
+	case RowDescription:
+		if s.outcome.columns = readColumns(m.Body()); typed != nil {
+			typed.columns = s.outcome.columns
+		}
+	case DataRow:
+		if len(s.outcome.rows) < maxRows {
+			s.outcome.rows = append(s.outcome.rows, slices.Clone(m))
+		}
+	case CommandComplete:
+		s.outcome.tag = m.Body().Text()
 	}
 }
 
-// bind describes the statement with the parameters of a Bind message.
-func (p *prepared) bind(r *Reader) string {
+// bind returns the statement with the parameters of a Bind message.
+func (p *prepared) bind(r *Reader) portal {
 	formats := r.ints(2)
 	var values []string
 	for i, value := range r.Values() {
-		binary := len(formats) > 0 && formats[min(i, len(formats)-1)] == 1
 		oid := int64(0)
 		if i < len(p.types) {
 			oid = p.types[i]
 		}
-		values = append(values, shorten(describeValue(value, binary, oid), maxValue))
+		values = append(values, shorten(describeValue(value, isBinary(formats, i), oid), maxValue))
 	}
-	if len(values) == 0 {
-		return p.sql
-	}
-	return p.sql + " [" + shorten(strings.Join(values, ", "), maxSQL) + "]"
+	return portal{prepared: *p, values: values, formats: r.ints(2)}
+}
+
+// isBinary reports whether value number i has the binary format. A single format is that of all values.
+func isBinary(formats []int64, i int) bool {
+	return len(formats) > 0 && formats[min(i, len(formats)-1)] == 1
 }
 
 // OIDs of the types whose binary form is decoded.

@@ -1,0 +1,116 @@
+package wire
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+// Lengths in characters: of a brief statement without its parameters, and of a list of columns that it keeps.
+const maxBrief, maxColumns = 150, 40
+
+var (
+	// commentOrString matches strings too, because what looks like a comment in a string is none.
+	commentOrString = regexp.MustCompile(`(?s)'(?:[^']|'')*'|--[^\n]*|/\*.*?\*/`)
+	selectedColumns = regexp.MustCompile(`(?i)\b(SELECT )([^()]+?)( FROM )`)
+	returnedColumns = regexp.MustCompile(`(?i)\b(RETURNING )([^()]+)()$`)
+	change          = regexp.MustCompile(`(?i)\b(?:INSERT INTO|DELETE FROM|UPDATE \S+(?: AS)?(?: \w+)? SET) `)
+	placeholder     = regexp.MustCompile(`\$\d+`)
+)
+
+// Brief returns the statement that runs in few words, with its parameters in place. It leaves out comments
+// and long lists of columns. Of a long statement with WITH it keeps the part that changes data.
+func (s *Statements) Brief() string {
+	sql := commentOrString.ReplaceAllStringFunc(s.running.sql, func(text string) string {
+		if strings.HasPrefix(text, "'") {
+			return text
+		}
+		return " "
+	})
+	sql = strings.TrimRight(strings.Join(strings.Fields(sql), " "), "; ")
+	for _, columns := range []*regexp.Regexp{selectedColumns, returnedColumns} {
+		sql = columns.ReplaceAllStringFunc(sql, func(text string) string {
+			if m := columns.FindStringSubmatch(text); m != nil && len(m[2]) > maxColumns {
+				return m[1] + "…" + m[3]
+			}
+			return text
+		})
+	}
+	if at := change.FindStringIndex(sql); at != nil && len(sql) > maxBrief && strings.EqualFold(sql[:len("WITH")], "WITH") {
+		sql = "WITH … " + sql[at[0]:]
+	}
+	return placeholder.ReplaceAllStringFunc(shorten(sql, maxBrief), func(name string) string {
+		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(s.running.values) {
+			return s.running.values[n-1]
+		}
+		return name
+	})
+}
+
+// column is a column of a result.
+type column struct {
+	name string
+	oid  int64
+}
+
+func readColumns(r *Reader) (columns []column) {
+	for range r.count() {
+		name := r.Text()
+		r.Bytes(6) // its table
+		columns = append(columns, column{name, r.Int(4)})
+		r.Bytes(8) // its size, modifier and format
+	}
+	return columns
+}
+
+// outcome is what a statement has returned so far.
+type outcome struct {
+	columns []column
+	rows    []Message // the first few
+	tag     string    // such as "UPDATE 20"; empty until the statement is complete
+}
+
+// Limits of a described result: rows, and characters of their values.
+const maxRows, maxResult = 5, 70
+
+// Result describes what the last statement has returned, such as "no rows", "20 rows", "id=7, name='x'"
+// or "3 rows: id=1, id=2, id=3". It is empty if that says nothing, as for BEGIN or the insertion of one row.
+func (s *Statements) Result() string {
+	o := &s.outcome
+	count, err := strconv.Atoi(o.tag[strings.LastIndexByte(o.tag, ' ')+1:])
+	switch {
+	case err != nil, len(o.rows) == 0 && o.tag == "INSERT 0 1":
+		return ""
+	case count == 0:
+		return "no rows"
+	case count == 1 && len(o.rows) == 0:
+		return "1 row"
+	case count == 1:
+		return shorten(strings.Join(s.fields(o.rows[0]), ", "), maxResult)
+	}
+	var first []string // of each row
+	for _, row := range o.rows {
+		fields := s.fields(row)
+		first = append(first, fields[:min(len(fields), 1)]...)
+	}
+	if len(first) > 0 && count > len(first) {
+		first = append(first, "…")
+	}
+	return strings.TrimSuffix(strconv.Itoa(count)+" rows: "+shorten(strings.Join(first, ", "), maxResult), ": ")
+}
+
+// fields describes the values of a row, each with the name of its column.
+func (s *Statements) fields(row Message) (fields []string) {
+	const oidVoid = 2278
+	values := row.Body().Values()
+	for i, c := range s.outcome.columns[:min(len(values), len(s.outcome.columns))] {
+		text := describeValue(values[i], isBinary(s.running.formats, i), c.oid)
+		if c.oid == oidInt2 || c.oid == oidInt4 || c.oid == oidInt8 {
+			text = strings.Trim(text, "'")
+		}
+		if c.oid != oidVoid {
+			fields = append(fields, c.name+"="+shorten(text, maxValue))
+		}
+	}
+	return fields
+}

@@ -1,0 +1,80 @@
+package redis
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/alicebob/miniredis/v2"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// storedKey is a key in one of the databases.
+type storedKey struct {
+	database int
+	name     string
+}
+
+// contents returns the value of each key, as text.
+func (s *instance) contents() map[storedKey]string {
+	all := map[storedKey]string{}
+	for n := range databases {
+		db := s.DB(n)
+		for _, name := range db.Keys() {
+			all[storedKey{n, name}] = valueOf(db, name)
+		}
+	}
+	return all
+}
+
+// valueOf returns a text that changes when the value of a key does.
+func valueOf(db *miniredis.RedisDB, key string) string {
+	text := func(value any, _ error) string { return fmt.Sprint(value) } // the type fits, so there is no error
+	switch db.Type(key) {
+	case "list":
+		return text(db.List(key))
+	case "set":
+		return text(db.Members(key))
+	case "zset":
+		return text(db.SortedSet(key))
+	case "stream":
+		return text(db.Stream(key))
+	case "hll":
+		return text(db.HllCount(key))
+	case "hash":
+		fields, _ := db.HKeys(key)
+		for i, field := range fields {
+			fields[i] += "=" + db.HGet(key, field)
+		}
+		return fmt.Sprintf("%q", fields)
+	}
+	return text(db.Get(key))
+}
+
+// recordLosses adds a record to the trace of a node that names the keys which a crash has removed, and those
+// to which it has given an older value.
+func recordLosses(node *kernel.Node, before, after map[storedKey]string) {
+	const named = 5 // keys of each list
+	lost, older := map[string]bool{}, map[string]bool{}
+	for key := range before {
+		if _, kept := after[key]; !kept {
+			lost[key.name] = true
+		}
+	}
+	for key, value := range after {
+		if was, existed := before[key]; !existed || was != value {
+			older[key.name] = true
+		}
+	}
+	if len(lost)+len(older) == 0 {
+		return
+	}
+	list := func(keys map[string]bool) string { return human.List(slices.Sorted(maps.Keys(keys)), named) }
+	lostText, olderText := list(lost), list(older)
+	p, sim := simgo.Current(), node.Sim()
+	p.Enter()
+	defer p.Leave()
+	sim.Emit(sim.Sym("redis/lost")).On(node).Str(sim.Sym("keys"), lostText).Str(sim.Sym("older"), olderText).Done()
+}

@@ -1,0 +1,121 @@
+package exchange
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// redis is the protocol RESP, in its versions 2 and 3. Replies come in the order of the commands.
+type redis struct {
+	asked []string // commands without a reply; empty for those that are not told
+}
+
+const (
+	maxWord  = 48 // bytes of a key or a value
+	maxDepth = 16 // of arrays in arrays
+	shaShown = 8  // digits of the checksum of a script
+)
+
+func (r *redis) read(from Side, b []byte) (text string, size int) {
+	v, size := readValue(b, 0)
+	switch {
+	case size <= 0:
+		return "", size
+	case from == Client:
+		r.asked = append(r.asked, command(v))
+		return r.asked[len(r.asked)-1], size
+	case len(r.asked) == 0 || v.isMessage():
+		return replyTo("", v.String()), size
+	}
+	asked := r.asked[0]
+	if r.asked = r.asked[1:]; asked == "" {
+		return "", size
+	}
+	return replyTo(asked, v.String()), size
+}
+
+// command describes a command. It leaves out those that only set up a connection, and with them passwords.
+func command(v value) string {
+	if len(v.items) == 0 {
+		return ""
+	}
+	words := []string{strings.ToUpper(v.items[0].String())}
+	for _, argument := range v.items[1:min(len(v.items), MaxText)] {
+		words = append(words, argument.String())
+	}
+	switch name := words[0]; {
+	case slices.Contains([]string{"HELLO", "AUTH", "CLIENT", "SELECT"}, name):
+		return ""
+	case name == "EVAL" && len(words) > 1:
+		words[1] = "…"
+	case name == "EVALSHA" && len(words) > 1:
+		words[1] = Shorten(words[1], shaShown)
+	}
+	return phrase(strings.Join(words, " "))
+}
+
+// value is a value of RESP.
+type value struct {
+	kind  byte // its first byte
+	text  string
+	items []value // of an array, a set, a map or a push
+}
+
+// readValue reads the first value in b. The size is as for protocol.read.
+func readValue(b []byte, depth int) (v value, size int) {
+	line, size := cutLine(b)
+	if size == 0 {
+		return v, 0
+	}
+	if line == "" || depth > maxDepth {
+		return v, -1
+	}
+	v = value{kind: line[0], text: line[1:]}
+	n, err := strconv.Atoi(v.text)
+	switch {
+	case strings.IndexByte("+-:,#(", v.kind) >= 0:
+		return v, size
+	case v.kind == '_', err == nil && n < 0:
+		return value{kind: '_', text: "nil"}, size
+	case err != nil || n > maxUnread:
+		return v, -1
+	case strings.IndexByte("$=!", v.kind) >= 0:
+		if len(b) < size+n+len("\r\n") {
+			return v, 0
+		}
+		v.text = Shorten(string(b[size:size+min(n, maxWord+1)]), maxWord)
+		return v, size + n + len("\r\n")
+	case v.kind == '%':
+		n *= 2
+	case strings.IndexByte("*~>", v.kind) < 0:
+		return v, -1
+	}
+	v.items = []value{}
+	for range n {
+		item, more := readValue(b[size:], depth+1)
+		if more <= 0 {
+			return v, more
+		}
+		v.items, size = append(v.items, item), size+more
+	}
+	return v, size
+}
+
+// isMessage reports whether a value is a message for a subscriber, which is no reply.
+func (v value) isMessage() bool {
+	return len(v.items) >= 3 && slices.Contains([]string{"message", "pmessage", "smessage"}, v.items[0].text)
+}
+
+func (v value) String() string {
+	switch {
+	case v.items != nil:
+		return fmt.Sprint(v.items[:min(len(v.items), MaxText)])
+	case !isText(v.text):
+		return "(binary)"
+	case v.text == "":
+		return `""`
+	}
+	return v.text
+}
