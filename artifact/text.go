@@ -127,7 +127,7 @@ func (p *page) verdict(r *Report) {
 func (p *page) stories(r *Report) {
 	title := "what happened"
 	if s := r.Shrunk; s != nil {
-		p.block("the shrunk run fails in the same way with only", strings.Join(s.Takes, "\n"))
+		p.block("the shrunk run fails in the same way with", strings.Join(s.Takes, "\n"))
 		p.gap()
 		p.block("what happened in the shrunk run", strings.Join(s.Story, "\n"))
 		p.gap()

@@ -5,10 +5,10 @@ package fault
 // reset. Its disk and its clocks stay sound. The name of each rule begins with the node's name.
 func Dependency(node string) Rules {
 	target, lasts := Target{Nodes: []string{node}}, Span{50 * ms, 2 * sec}
-	return Rules{
+	return thinned(Rules{
 		{Name: node + "-restart", Kind: Kill, Weight: 30, Every: 5 * sec, For: lasts, Brief: true, Target: target},
 		{Name: node + "-isolate", Kind: Isolate, Weight: 25, Every: 5 * sec, For: lasts, Brief: true, Target: target},
 		{Name: node + "-clog", Kind: Clog, Weight: 20, Every: 5 * sec, For: lasts, Brief: true, Target: target, Profiles: []string{"", "in", "out"}},
 		{Name: node + "-reset", Kind: StreamReset, Weight: 20, Every: 3 * sec, Target: target},
-	}
+	})
 }

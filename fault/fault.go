@@ -309,7 +309,7 @@ type Trigger struct {
 	// path.Match.
 	File string
 	// Message restricts "send" and "receive" to messages whose name matches this pattern of
-	// path.Match; see simnet.Intercept.
+	// path.Match; see simnet.Intercept. It can also be [NewRequest].
 	Message string
 	// State is the name of a predicate over the cluster, see [Injector.State]: it
 	// matches after each event that makes it true.

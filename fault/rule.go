@@ -64,6 +64,7 @@ type Rule struct {
 	callbacks bool  // off for ordinary Go programs, see Rules.ForPrograms
 	programs  bool  // on for ordinary Go programs only
 	preset    bool  // of Default, and not Brief for ordinary Go programs
+	thinned   bool  // a seed may leave out its faults, see Thin
 	wrong     error // this is no rule, but a mistake in how the set was made
 }
 
@@ -88,7 +89,7 @@ func None() Rules { return nil }
 // lost replies, failing, slow and stalled disks, slow nodes, and clocks that are off. Some make the
 // monotonic clock untrue, so that leases break: see docs/leases.md and [Rules.WithoutRules].
 // Ordinary Go programs are spared failing syncs and writes, and get SIGTERM, see
-// [Rules.ForPrograms]. It needs a group called "servers". Default leaves out what few systems
+// [Rules.ForPrograms] and [Thin]. It needs a group called "servers". Default leaves out what few systems
 // survive: disks that lie, lose, damage or refuse data, full disks, and delivered corrupt messages.
 // It leaves out the crash profiles posix and adversary, after which the end of a log can look like
 // damage in the middle. It also leaves out nodes that leave, join, are lost or are upgraded,
@@ -128,7 +129,7 @@ func Default() Rules {
 	rules = slices.Concat(rules, defaultProcess(), defaultNetwork(), defaultClock())
 	rules = append(rules, Rule{Kind: Terminate, Weight: 50, Every: 4 * time.Second, For: Span{20 * time.Millisecond, time.Second}, Target: servers, programs: true})
 	for i := range rules {
-		rules[i].Brief, rules[i].preset = true, true
+		rules[i].Brief, rules[i].preset, rules[i].thinned = true, true, true
 	}
 	return rules
 }

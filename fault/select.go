@@ -14,7 +14,7 @@ func (r *Rule) name() string { return cmp.Or(r.Name, string(r.Kind)) }
 func (r Rules) Only(kinds ...Kind) Rules {
 	out := r.keep(func(rule *Rule) bool { return slices.Contains(kinds, rule.Kind) })
 	for i := range out {
-		out[i].callbacks, out[i].programs = false, false // it was asked for
+		out[i].callbacks, out[i].programs, out[i].thinned = false, false, false // it was asked for
 	}
 	return out
 }

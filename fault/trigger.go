@@ -2,6 +2,7 @@ package fault
 
 import (
 	"fmt"
+	"hash/crc32"
 	"path"
 	"slices"
 	"strings"
@@ -63,15 +64,48 @@ const (
 
 // onMessage fires the faults that wait for a message.
 func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
+	isNew := in.isNewRequest(n, op, when, m)
 	for _, p := range in.mail {
 		w := &p.When
 		if p.fired || (w.Op == opReceive) != (op == simnet.Receiving) || w.After != (when == simnet.After) {
 			continue
 		}
-		if ok, _ := path.Match(w.Message, m.Name); (ok || w.Message == "") && p.due(n) {
+		if ok, _ := path.Match(w.Message, m.Name); (ok || w.Message == "" || w.Message == NewRequest && isNew) && p.due(n) {
 			in.fire(p, n)
 		}
 	}
+}
+
+// NewRequest, as the [Trigger.Message], matches the data that a node sends on a connection that it has
+// dialed, unless it has sent the same bytes before. So it matches work, and no health check or poll.
+const NewRequest = "new-request"
+
+// maxRequests is how many requests the injector remembers. Then it begins again.
+const maxRequests = 1 << 16
+
+// seenRequest identifies what happens to the bytes of a request at a node.
+type seenRequest struct {
+	node *kernel.Node
+	op   simnet.Operation
+	when simnet.When
+	sum  uint32
+}
+
+// isNewRequest reports whether a message matches [NewRequest], and remembers it.
+func (in *Injector) isNewRequest(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) bool {
+	segment, ok := m.Content.(interface{ Request() []byte })
+	if in.requests == nil || !ok || len(segment.Request()) == 0 {
+		return false
+	}
+	r := seenRequest{n, op, when, crc32.ChecksumIEEE(segment.Request())}
+	if in.requests[r] {
+		return false
+	}
+	if len(in.requests) == maxRequests {
+		clear(in.requests)
+	}
+	in.requests[r] = true
+	return true
 }
 
 // state is a named predicate over the cluster.

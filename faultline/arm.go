@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -54,7 +55,18 @@ func (w *World) plan(from kernel.Stream) ([]fault.Fault, []fault.Intensity, erro
 		w.rules = w.rules.ForPrograms()
 	}
 	faults, intensities, err := fault.Plan(from, w.rules, phase-w.readyAt(), w.injector.Known())
+	if w.programs.files != nil {
+		faults = fault.Thin(from, w.rules, faults)
+	}
 	return w.later(faults, w.readyAt()), intensities, err
+}
+
+// faultPhase returns when faults are on. It is zero in a world without faults.
+func (w *World) faultPhase() fault.Span {
+	if len(w.rules)+len(w.script) == 0 {
+		return fault.Span{}
+	}
+	return fault.Span{Min: w.readyAt(), Max: cmp.Or(w.quiet, w.opt.Duration)}
 }
 
 // planAnew returns the given faults up to the moment from which on the run is

@@ -15,7 +15,7 @@ import (
 )
 
 // shrunkToTwo matches the result of shrinking "crash-and-loss", with the number of runs.
-var shrunkToTwo = regexp.MustCompile(`shrunk: +1 of \d+ faults, 1 of \d+ random network and disk disturbances? \((\d+) runs? in `)
+var shrunkToTwo = regexp.MustCompile(`shrunk: +1 of \d+ faults, 1 (?:of \d+ )?random network and disk disturbances? \((\d+) runs? in `)
 
 // Shrinking goes on from an artifact, with what was learnt before.
 func TestShrinkGoesOn(t *testing.T) {

@@ -82,6 +82,42 @@ func TestShrinkingKeepsTheCauseOfAFinalFailure(t *testing.T) {
 	}
 }
 
+// A worker does its job after three seconds, unless it was killed. A run that ends before then fails without
+// the kill, whichever kind of check looks at the job, and so does a run without the operation that orders it.
+func TestShrinkingKeepsTheCauseForEveryCheck(t *testing.T) {
+	const check = "the job is done"
+	for name, add := range map[string]func(w *World, holds func() error){
+		"final": func(w *World, holds func() error) { w.Final(check, holds) },
+		"a client at the end": func(w *World, holds func() error) {
+			w.Client("c2", func(c *Client) {
+				c.Sleep(w.opt.Duration - time.Millisecond)
+				if err := holds(); err != nil {
+					w.Fail(check, "%v", err)
+				}
+			})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			left := faultsLeft(t, Options{Duration: 10 * time.Second}, func(w *World) {
+				problem := errors.New("it is not")
+				server := w.Server("n1", func(*Node) kernel.Handler { return kernel.Idle{} })
+				w.Client("c1", func(c *Client) {
+					for n := range c.Operations() {
+						if c.Sleep(time.Second); n == 1 {
+							server.AfterFunc(3*time.Second, func() { problem = nil })
+						}
+					}
+				})
+				w.Script(faultOnN1(fault.Kill, 2*time.Second, time.Second))
+				add(w, func() error { return problem })
+			})
+			if len(left) != 1 {
+				t.Errorf("the faults %v are left, want the kill", left)
+			}
+		})
+	}
+}
+
 // The pause only moves the second request to where the kill hits it.
 func TestShrinkingRemovesAFaultThatOnlyMovesARequest(t *testing.T) {
 	if testing.Short() {

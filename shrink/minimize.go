@@ -110,7 +110,7 @@ func (s *search[T]) follow() bool {
 	}
 	gained := false
 	for size := len(s.best) / 2; size >= 1; size /= 2 {
-		for end := len(s.best); end > 0; end -= size {
+		for end := len(s.best); end > 0 && !s.stopped; end -= size {
 			var gone []T
 			rest := s.without(func(i int, it T) bool {
 				if i < end-size || i >= end {

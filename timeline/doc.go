@@ -31,25 +31,46 @@
 //
 // # The story
 //
-// A flow is the work that one operation, request, timer or boot leads to, on all nodes. The story
-// has the flows with the most evidence, in about 36 steps at most:
+// The evidence of a story is a second run: the same run without one fault, or without its switches, which
+// passes ([StoryOptions.Passing]). Steps of the two runs are paired by their text, first at the same time and
+// then in order. Times, durations and random IDs do not count as text. A step without a counterpart, or with
+// another result, is marked "+". What only the passing run does is marked "-". Steps that both runs have
+// are only counted, unless a rule asks for them.
 //
-//   - the failure's message is about the flow's operation, or shares a value with one of its steps,
-//     as "order 2" does with ?order=2 or with the record order=2 of Node.Log;
-//   - the run failed in it;
-//   - a fault hit it, it shares a rare value with such a flow as a retry does, or it recovers from a crash;
-//   - shrinking has kept its operation.
+// A flow is the work that one operation, request, timer or boot leads to, on all nodes. A story has its
+// faults, and each exit of a server with its last output. Then these rules add steps, in this order, until
+// it has about 32:
 //
-// The story also has the last log lines and records of each node, and each exit of a server with its
-// last output. A boot is one step, requests that timers repeat are one summary, and equal steps are
-// counted. A power loss strikes out the lost writes that were made for a client.
+//   - waits at the end: who still waits for whom when a check fails at the end, and who holds the lock;
+//   - failed work: the operations that the failure's message is about, and the flow in which the run failed;
+//   - hit steps: what a fault has lost, held up or interrupted;
+//   - missing steps: what only the passing run does, and what a stopped node does next there;
+//   - unfinished work: what a node that was hit did last in the background;
+//   - different steps: what only the failing run does, or what has another result there;
+//   - named steps: those that share a value with the message, as "order 2" does with ?order=2;
+//   - few operations: the operations that shrinking has kept, if there are at most four;
+//   - hit messages: the messages between callback servers that a fault has hit;
+//   - hit flows: the other steps of the flows that were hit;
+//   - last words: the last log lines and records of each node;
+//   - named flows: the other steps of flows with a named step, and changes to a table that the message names;
+//   - related steps: those that share a rare value with a step that was hit, differs or is missing;
+//   - recovery: what a node does after a crash that it did not do in its first boot;
+//   - few common steps: the rest of what both runs do, if that is only one or two steps.
+//
+// A short story also gets the other operations of a shrunk run, its last flows if it has no request yet,
+// and the protocol messages of its flows. Without a passing run, as in an old artifact or a run that was not
+// shrunk, the rules about differences add nothing, and the others tell the story.
+//
+// Three or more steps that differ only in their values are one step with a count, unless a fault lies
+// between them. A poll is a request that timers repeat with the same answer until the end of both runs.
+// Polls are one summary. A power loss strikes out the lost writes that were made for a client.
 //
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
 // at most six faults. Otherwise the story has only the faults that hit its steps.
 //
 // The trace does not say which goroutine sent a request. So a request that follows a timer counts toward
-// the last request that its node was serving. Only HTTP, gRPC, SQL and the messages of callback nodes are
-// decoded; other protocols appear as "TCP data".
+// the last request that its node was serving. HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages
+// of callback nodes are decoded. Other protocols, and whatever is encrypted, appear as "TCP data".
 //
 // # Records
 //

@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"regexp"
+	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
@@ -14,13 +15,12 @@ const lastOutput = 3
 // outputState is what the story follows of a program's output.
 type outputState struct {
 	last    []*entry       // lines of this boot
-	banners map[string]int // the first boot that has printed a line while it started, by topic
+	banners map[string]int // the first boot that has printed a line while it started, by shape
 }
 
 var (
-	// logDate begins a line of package log or log/slog. A step has its own time.
-	logDate = regexp.MustCompile(`^(\d{4}/\d\d/\d\d \d\d:\d\d:\d\d(\.\d+)?|time=\S+) `)
-	digits  = regexp.MustCompile(`\d+`)
+	// logDate begins a line of most loggers. A step has its own time.
+	logDate = regexp.MustCompile(`^(\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d\S*|time=\S+) +`)
 )
 
 // readLogs adds the log lines up to an event. A line that a program prints at each boot, or during its first
@@ -31,15 +31,15 @@ func (s *story) readLogs(event uint64) {
 		if l.Text == "" {
 			continue
 		}
-		text := human.Shorten(logDate.ReplaceAllString(l.Shown(), ""), maxValue)
+		text := human.Shorten(strings.TrimRight(logDate.ReplaceAllString(l.Shown(), ""), " "), maxValue)
 		e := s.add(&kernel.Record{Time: l.Time, Event: l.Event, Node: l.Node}, artifact.StepLog, remark, text)
-		e.topic = digits.ReplaceAllString(text, "0")
+		shape := e.shape()
 		n := s.node(l.Node)
 		o := &n.output
-		if !n.serving && o.banners[e.topic] == 0 && len(o.banners) < maxChanges {
-			o.banners[e.topic] = l.Boot
+		if !n.serving && o.banners[shape] == 0 && len(o.banners) < maxChanges {
+			o.banners[shape] = l.Boot
 		}
-		repeated := !n.serving && o.banners[e.topic] < l.Boot
+		repeated := !n.serving && o.banners[shape] < l.Boot
 		if repeated || e.flow != nil && e.flow.boot == 1 && s.a.Report.Run.Nodes != 1 && !e.named {
 			e.role = attached
 		}

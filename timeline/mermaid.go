@@ -28,7 +28,7 @@ func Mermaid(a *artifact.Artifact, maxSteps int) ([]byte, error) {
 	}
 	for _, s := range steps {
 		from, to := placeOf(lines, s.Node, s.Goroutine), placeOf(lines, s.To, s.ToGoroutine)
-		text := label(labelOf(s) + "\n" + codeOf(s) + "\n" + s.Note)
+		text := label(marked(s, labelOf(s)) + "\n" + codeOf(s) + "\n" + s.Note)
 		switch {
 		case implied(s):
 		case from >= 0 && to >= 0:

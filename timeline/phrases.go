@@ -18,7 +18,7 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 	case "disk":
 		return diskPhrases(r)
 	case "sql":
-		terse = "replies"
+		terse = "replies[: {result}]"
 		if event, ok := sqlEvents[r.Kind]; ok {
 			terse = "{client}[, transaction {transaction}]: " + event
 		}
@@ -35,6 +35,15 @@ func phrases(r *kernel.Record) (terse, sentence string) {
 			return "FAULT {@hit}{* fault kind nodes peers}", "the fault {@fault} cuts what {nodes} sends[ to {peers}][ for {for}]"
 		}
 		return "FAULT {@hit}{* fault kind nodes peers}", "the fault {@fault}[ hits {nodes}][ for {for}]"
+	case "redis/lost":
+		lost := "loses the key {keys}[, and the latest changes to {older}]"
+		switch keys := get(r, "keys"); {
+		case keys == "":
+			lost = "loses the latest changes to {older}"
+		case strings.Contains(keys, ", "):
+			lost = strings.Replace(lost, "key ", "keys ", 1)
+		}
+		return lost, "{@node} " + lost
 	case "go/turns":
 		switch {
 		case interleaves(r):

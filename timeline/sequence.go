@@ -153,7 +153,7 @@ func (d *sequence) spread(steps []artifact.Step) {
 			right = max(right, d.x[i]+headWide(l)/2)
 			for _, s := range steps {
 				from, to := placeOf(d.lines, s.Node, s.Goroutine), placeOf(d.lines, s.To, s.ToGoroutine)
-				need := min(max(textWide(labelOf(s)), textWide(s.Note), textWide(codeOf(s))), charWide*float64(label)) + 2*labelInset + 1
+				need := min(max(textWide(marked(s, labelOf(s))), textWide(s.Note), textWide(codeOf(s))), charWide*float64(label)) + 2*labelInset + 1
 				if other := min(from, to); other >= 0 && other < i && max(from, to) == i {
 					d.x[i] = max(d.x[i], d.x[other]+need)
 				}
@@ -161,7 +161,7 @@ func (d *sequence) spread(steps []artifact.Step) {
 		}
 		for _, s := range steps {
 			if i := placeOf(d.lines, s.Node, s.Goroutine); i >= 0 && s.Kind != artifact.StepVerdict {
-				need := min(max(textWide(labelOf(s)), textWide(s.Note), textWide(codeOf(s))), charWide*float64(max(label-16, maxLabel/2)))
+				need := min(max(textWide(marked(s, labelOf(s))), textWide(s.Note), textWide(codeOf(s))), charWide*float64(max(label-16, maxLabel/2)))
 				if s.To != "" && s.To != s.Node {
 					need, i = 0, max(i, placeOf(d.lines, s.To, s.ToGoroutine))
 				}
@@ -254,7 +254,7 @@ func (d *sequence) band(s artifact.Step) float64 {
 	d.y += 6
 	var words sequence
 	words.y = d.y
-	words.write(d.left+labelInset, right-labelInset, "label", s.Text, false)
+	words.write(d.left+labelInset, right-labelInset, "label", marked(s, s.Text), false)
 	words.write(d.left+labelInset, right-labelInset, "note", s.Note, false)
 	d.y = words.y + 6
 	d.printf(`<rect x="%s" y="%s" width="%s" height="%s" rx="5" class="%s"/>`, coord(d.left), coord(top), coord(right-d.left), coord(d.y-top), class)
@@ -274,7 +274,7 @@ func (d *sequence) arrow(s artifact.Step, from, to int) float64 {
 		return left
 	}
 	d.y += 4
-	d.write(start(s.Text), right, "label", s.Text, true)
+	d.write(start(marked(s, s.Text)), right, "label", marked(s, s.Text), true)
 	d.write(start(codeOf(s)), right, "code", codeOf(s), true)
 	if d.y += 4; s.Lost {
 		d.y += 3 // for its cross
@@ -338,7 +338,7 @@ func (d *sequence) local(s artifact.Step, i int) float64 {
 	if s.Lost {
 		label, note = "label undone", "note bad"
 	}
-	d.write(x+labelInset, right, label, labelOf(s), true)
+	d.write(x+labelInset, right, label, marked(s, labelOf(s)), true)
 	d.write(x+labelInset, right, "code", codeOf(s), true)
 	d.write(x+labelInset, right, note, s.Note, true)
 	if d.y += 2; s.Kind == artifact.StepCrash {
@@ -394,5 +394,6 @@ const sequenceStyle = `
 .sequence .bad,.sequence .crash .label,.sequence .undone{fill:var(--failure)}.sequence .undone{text-decoration:line-through}
 .sequence .band{fill:var(--wash)}.sequence .fault .band,.sequence .pause{fill:var(--fault-wash);stroke:var(--disk)}.sequence .step.switch{--flow:var(--disk)}
 .sequence .verdict .band{fill:var(--failure-wash);stroke:var(--failure)}.sequence .verdict .good{fill:var(--wash);stroke:var(--passed)}
+.sequence .missing .band{fill:none;stroke:var(--failure);stroke-dasharray:5 4}
 .sequence .fault .note,.sequence .verdict .note{fill:var(--ink)}
 `

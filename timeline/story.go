@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -25,6 +26,11 @@ type StoryOptions struct {
 	// Decisions are random decisions that a shrunk run needs, such as a write that survives a power
 	// loss. The story finds lost messages and stalls in the trace by itself.
 	Decisions []Decision
+	// Passing is a run that passes, and that differs from this run only in what Without names. The story
+	// is then about the differences between the two. It may be nil.
+	Passing *artifact.Artifact
+	// Without says what the passing run lacks, such as "the kill".
+	Without string
 }
 
 // Decision is a random decision of a run, in words.
@@ -40,11 +46,24 @@ func StorySteps(a *artifact.Artifact, o StoryOptions) []artifact.Step { return t
 
 // tell returns a story that has about that many steps at most.
 func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
-	s := read(a, o)
-	polls := s.foldPolls()
+	s := read(a, a.Report.Failure, o)
+	s.markRepeatedBoots()
+	polls := s.findPolls(s.end())
+	if o.Passing != nil {
+		s.passing, s.without = read(o.Passing, a.Report.Failure, StoryOptions{}), shown(o.Without)
+		there := s.passing.findPolls(s.end())
+		maps.DeleteFunc(polls, func(p poll, _ bool) bool { return !there[p] && p.route != route{} })
+		s.passing.markPolls(polls)
+	}
+	s.markPolls(polls)
+	if s.passing != nil {
+		s.compare()
+	}
+	s.addWaits()
+	summaries := s.pollSummaries()
 	chosen := s.choose(most)
 	s.nameGoroutines(chosen)
-	steps := slices.Concat(polls, s.omissions())
+	steps := slices.Concat(s.comparisonSummaries(), summaries, s.omissions())
 	flows := map[*flow]int{nil: 0}
 	for _, e := range chosen {
 		if _, known := flows[e.flow]; !known && e.To != "" {

@@ -93,8 +93,8 @@ func (s *story) addDisk(r *kernel.Record, role role, text string) *entry {
 	if by := get(r, "by"); by != "" {
 		e.Source = &artifact.Source{Place: by}
 	}
-	if role == detail && e.flow.boot > 0 {
-		e.role = attached // a boot is one step
+	if role == detail && (e.flow.boot > 0 || r.Time == 0) {
+		e.role = attached // a boot is one step, and so is the setup
 	}
 	if slows := s.latest(fault.AreaDisk, e.Node); slows != nil && e.role == detail && e.flow.served {
 		e.struck(slows)
@@ -122,7 +122,7 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	default:
 		c.entry = s.addDisk(r, detail, diskText(r))
 	}
-	if c.op == "rename" {
+	if c.changesFile = true; c.op == "rename" {
 		f.name = get(r, "to")
 		d.files[f.name] = f
 	}

@@ -19,6 +19,11 @@ const (
 	maxNames     = 3 // files or nodes in a list
 )
 
+const (
+	faultsOver = "the faults are over" // the step that begins the quiet phase
+	exitTopic  = "exit"                // begins the topic of a program's exit, and of its next boot
+)
+
 // faults is what the story follows of faults.
 type faults struct {
 	kept    []string // IDs of the faults that the shrunk run has too
@@ -72,7 +77,7 @@ func (s *story) readFault(r *kernel.Record) {
 			return f.id == id
 		})
 	case "fault/quiet":
-		s.active, s.quietAt = nil, s.add(r, artifact.StepFault, attached, "the faults are over")
+		s.active, s.quietAt = nil, s.add(r, artifact.StepFault, attached, faultsOver)
 	}
 }
 
@@ -127,6 +132,7 @@ var consequences = map[string]struct {
 	"net/delay":     {fault.DelaysMessages, "delays %s", "message"},
 	"stream/refuse": {fault.RefusesStreams, "refuses %s", "connection"},
 	"stream/reset":  {fault.ResetsStreams, "resets %s", "connection"},
+	"stream/close":  {fault.ResetsStreams, "closes %s", "connection"},
 	"stream/lost":   {fault.ForgetsStreams, "forgets %s", "connection"},
 	"stream/short":  {fault.ShortensStreams, "cuts %s short", "call"},
 	"disk/sync":     {fault.FailsSyncs, "fails %s", "disk operation"},
@@ -206,7 +212,7 @@ func (s *story) readProcess(r *kernel.Record) {
 			if cause != nil && r.Kind == "node/kill" && cause != s.latest(fault.AreaProcess, name) { // its name does not say so
 				cause.note("kills " + name)
 			}
-			s.crash(name, cause)
+			s.crash(r, cause)
 		}
 	case "go/exit":
 		s.exit(r, tell)
@@ -220,6 +226,26 @@ func (s *story) readProcess(r *kernel.Record) {
 		n.troubled = e.by
 	case "node/resume", "dns/move", "go/grace-expired":
 		tell(artifact.StepAction)
+	}
+}
+
+// readLostKeys adds to a crash of Redis which keys it has lost. They are known when the node is back.
+// The crash has hit the commands that used these keys.
+func (s *story) readLostKeys(r *kernel.Record) {
+	boot := s.node(r.Node).boot
+	if boot == nil || boot.by == nil {
+		s.add(r, artifact.StepAction, required, predicate(r))
+		return
+	}
+	boot.by.note(Sentence(r))
+	keys := strings.Fields(strings.ReplaceAll(get(r, "keys")+" "+get(r, "older"), ", ", " "))
+	for _, e := range slices.Backward(s.entries) {
+		if e.Kind == artifact.StepBoot && e.Node == boot.Node && e != boot {
+			break
+		}
+		if e.command && e.To == boot.Node && slices.ContainsFunc(strings.Fields(e.topic), func(word string) bool { return slices.Contains(keys, word) }) {
+			e.struck(boot.by)
+		}
 	}
 }
 
@@ -242,26 +268,28 @@ func (s *story) exit(r *kernel.Record, tell func(artifact.StepKind) *entry) {
 		if n.troubled != nil {
 			n.down.with = append(n.down.with, n.troubled)
 		}
-		n.down.topic = "exit"
+		n.down.topic = exitTopic
 		if len(n.output.last) > 0 {
-			n.down.topic += " after " + n.output.last[len(n.output.last)-1].topic
+			n.down.topic += " after " + n.output.last[len(n.output.last)-1].shape()
 		}
 	}
-	s.crash(shown(r.Node), n.down.by)
+	s.crash(r, n.down.by)
 }
 
 // crash ends the requests of a node whose process is gone.
-func (s *story) crash(node string, fault *entry) {
+func (s *story) crash(r *kernel.Record, fault *entry) {
+	node := shown(r.Node)
 	s.node(node).crashed = s.added
+	s.breakSessions(r, fault, func(e *entry) bool { return e.To == node })
 	s.pending = slices.DeleteFunc(s.pending, func(e *entry) bool {
-		serving := e.To == node && e.arrived && e.response == nil
+		serving := e.servedBy(node)
 		if serving && !e.Lost {
 			e.note("not answered")
 		}
 		if fault != nil && (serving || e.Node == node) {
 			e.struck(fault)
 		}
-		return serving
+		return serving || e.Node == node && e.response != nil
 	})
 }
 
@@ -291,9 +319,29 @@ func (s *story) finishFaults() {
 	for _, e := range slices.Concat(switches, strays) {
 		e.role = required
 	}
-	if f := s.a.Report.Failure; f != nil && f.Kind == "liveness" && s.quietAt != nil && len(s.fired) > 0 {
+	if s.failsLiveness() && s.quietAt != nil && len(s.fired) > 0 {
 		s.quietAt.role = required
 	}
+}
+
+// omissions returns summaries of the faults and decisions that the story leaves out.
+func (s *story) omissions() (summaries []artifact.Step) {
+	add := func(text string) {
+		summaries = append(summaries, artifact.Step{Kind: artifact.StepSummary, Text: text})
+	}
+	switch {
+	case !slices.ContainsFunc(s.fired, func(f *firing) bool { return !f.chosen }):
+	case s.shrunk:
+		add(fmt.Sprintf("%d faults fired; the first ones are left out", len(s.fired)))
+	case len(s.kept) > 0:
+		add(fmt.Sprintf("%d faults fired; the story has those of the shrunk run, and those that hit a step", len(s.fired)))
+	default:
+		add(fmt.Sprintf("%d faults fired; the story has those that hit a step. Shrinking tests which matter.", len(s.fired)))
+	}
+	if s.shrunk && (len(s.switches) > maxSwitches || len(s.strays) > maxDecisions) {
+		add("the run needs many stalls or lost messages, which only " + artifact.MinimalFile + " lists")
+	}
+	return summaries
 }
 
 func count(r *kernel.Record, key string) int {

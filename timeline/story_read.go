@@ -5,16 +5,17 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // maxEntries is how many of the last entries of a run a story is chosen from. Of earlier entries it keeps
-// those with evidence.
+// those that the failure names.
 const maxEntries = 40_000
 
-// entry is a step that the story may have, with the evidence for it.
+// entry is a step that the story may have.
 type entry struct {
 	artifact.Step
 	order int // place in the story
@@ -22,25 +23,39 @@ type entry struct {
 	flow  *flow
 	with  []*entry // what the story has too if it has this entry, such as the response to a request
 
-	named bool   // it shares a value with the failure's message
-	final bool   // it is the last output of a program that has exited
-	hit   bool   // it was lost, held up or interrupted
-	by    *entry // the fault that did so; nil for a random decision
+	topic  string            // what it is about: its text, or the part that its repeats share
+	result string            // of a statement or an operation
+	began  artifact.Duration // Time, unless that is the arrival of a late message
 
-	exchange        // of a message
-	number   string // of its goroutine, if the trace has it
+	named       bool   // it shares a value with the failure's message
+	background  bool   // a server does it, and no client waits for it
+	invokes     bool   // it is the beginning of an operation
+	changesFile bool   // it is a change to a disk
+	final       bool   // it is the last output of a program that has exited
+	atTheEnd    bool   // it is a wait that has not ended, see story.addWaits
+	hit         bool   // it was lost, held up or interrupted
+	by          *entry // the fault that did so; nil for a random decision
 
-	weight int // see story.weigh
-	chosen bool
+	exchange         // of a message
+	statement        // of SQL
+	number    string // of its goroutine, if the trace has it
+
+	poll        bool   // see the type poll
+	repeatsBoot bool   // the node did the same in its first boot
+	counterpart *entry // the same step in the other run of a comparison
+	chosen      bool
 }
 
-// role says when a story has an entry.
+// head returns the request of a response, and any other entry itself.
+func (e *entry) head() *entry { return cmp.Or(e.request, e) }
+
+// role says what an entry is to the rules of a story.
 type role int
 
 const (
-	primary  role = iota // if there is evidence for its flow
-	detail               // the same, if there is room
-	remark               // a log line or a record of the program: also if it is one of the last
+	primary  role = iota // a step of its flow: a request, a statement, a result
+	detail               // a message between servers, or an operation on a file
+	remark               // a log line or a record of the program
 	attached             // only with another entry
 	required             // always
 )
@@ -52,9 +67,10 @@ type flow struct {
 	operation bool // a client recorded it as an operation
 	served    bool // it began with an operation, or a client's request
 	failed    bool // its operation has failed, or has no result
-	hit       bool // by a fault or a decision that the story has
+	answered  bool // its client has got the result, or has given up
 	about     bool // the failure's message is about its operation
-	evidence  int  // see story.weighFlows
+
+	began artifact.Duration // of a flow that is served
 }
 
 // thread says what an event continues.
@@ -95,6 +111,8 @@ type story struct {
 	failing *flow // in which the run failed
 
 	traffic
+	databases
+	comparison
 	faults
 	races
 }
@@ -116,25 +134,29 @@ func (m *recent[K, V]) get(key K) V {
 	return m.old[key]
 }
 
-// read follows a run up to its failure.
-func read(a *artifact.Artifact, o StoryOptions) *story {
+// read follows a run up to a failure, which is its own or that of the run that it is compared with.
+func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
 	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant, nodes: map[string]*actorState{}, logs: a.Logs}
-	s.kept, s.spoken = o.Kept, map[route]bool{}
+	s.kept, s.spoken, s.dials, s.sessions = o.Kept, map[route]bool{}, map[route]bool{}, map[sessionKey]*session{}
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
 			s.node(name).client = s.node(name).client || g.Name == groupClients
 		}
 	}
-	last := uint64(math.MaxUint64)
+	last, until := uint64(math.MaxUint64), kernel.Time(math.MaxInt64)
 	if f := a.Report.Failure; f != nil {
 		last, s.about, s.waits = f.Event, mostSpokenOf(a, maxAbout), waitsIn(f)
-		s.values = valuesOf(withoutStacks(f))
+	} else if failure != nil {
+		until = kernel.Time(failure.Time).Add(time.Second) // for the answers to its last requests
+	}
+	if failure != nil {
+		s.values = valuesOf(withoutStacks(failure))
 		for name := range s.nodes {
 			delete(s.values, name)
 		}
 	}
 	for r, err := range a.Records() {
-		if err != nil || r.Event > last {
+		if err != nil || r.Event > last || r.Time > until {
 			break
 		}
 		if len(s.event) > 0 && (r.Event != s.event[0].Event || len(s.event) == maxEntries) {
@@ -149,17 +171,32 @@ func read(a *artifact.Artifact, o StoryOptions) *story {
 	if f := a.Report.Failure; f != nil && !late(f) {
 		s.failing = s.now.flow
 	}
-	s.readLogs(last)
+	if a.Report.Failure != nil || failure == nil {
+		s.readLogs(last)
+	}
 	s.finishLogs()
 	s.finishTraffic()
+	s.finishStatements()
 	s.finishFaults()
 	slices.SortFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
 	for _, d := range o.Decisions {
-		e := &entry{Step: artifact.Step{Kind: artifact.StepFault, Time: artifact.Duration(d.Time), Text: shown(d.Text)}, role: required}
-		i, _ := slices.BinarySearchFunc(s.entries, e.Time+1, func(e *entry, t artifact.Duration) int { return cmp.Compare(e.Time, t) })
-		s.entries = slices.Insert(s.entries, i, e)
+		s.insert(&entry{Step: artifact.Step{Kind: artifact.StepFault, Time: artifact.Duration(d.Time), Text: shown(d.Text)}, role: required})
 	}
 	return s
+}
+
+// insert adds an entry that has no record, after the entries of its time.
+func (s *story) insert(e *entry) {
+	i, _ := slices.BinarySearchFunc(s.entries, e.Time+1, func(e *entry, t artifact.Duration) int { return cmp.Compare(e.Time, t) })
+	s.entries = slices.Insert(s.entries, i, e)
+}
+
+// end returns when the run has failed or ended.
+func (s *story) end() artifact.Duration {
+	if f := s.a.Report.Failure; f != nil {
+		return f.Time
+	}
+	return s.a.Report.Run.Time
 }
 
 func (s *story) node(name string) *actorState {
@@ -213,7 +250,7 @@ func (s *story) threadOf(r *kernel.Record) thread {
 		if f := s.resume(r); f != nil {
 			return thread{flow: f}
 		}
-		return thread{cmp.Or(s.busyWith(r.Node), &flow{timed: !n.client, served: n.client}), true}
+		return thread{cmp.Or(s.busyWith(r.Node), &flow{timed: !n.client, served: n.client, began: artifact.Duration(r.Time)}), true}
 	case r.Node == "":
 		return thread{flow: &flow{}}
 	}
@@ -231,6 +268,10 @@ func (s *story) readRecord(r *kernel.Record) {
 		s.readConnection(r)
 	case module == "sql":
 		s.readSQL(r)
+	case r.Kind == "redis/lost":
+		s.readLostKeys(r)
+	case r.Kind == "smtp/message":
+		s.readMail(r)
 	case module == "op":
 		s.readOperation(r)
 	case module == "disk":
@@ -266,8 +307,15 @@ func (s *story) add(r *kernel.Record, kind artifact.StepKind, role role, text st
 	s.added++
 	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: shown(r.Node), Text: text},
 		order: s.added, role: role, flow: s.now.flow, named: shares(s.values, text)}
+	e.topic, e.began, e.background = text, e.Time, s.inBackground(r.Node)
 	s.entries = append(s.entries, e)
 	return e
+}
+
+// inBackground reports whether a node does something now that no client waits for.
+func (s *story) inBackground(node string) bool {
+	f := s.now.flow
+	return f != nil && !s.node(node).client && (!f.served || f.answered)
 }
 
 // predicate returns the sentence of a record without its node.

@@ -19,11 +19,15 @@ type tale struct {
 	records []kernel.Record
 	logs    []artifact.LogLine
 	shrunk  bool
+	waited  time.Duration // besides the millisecond of each record
 }
+
+// now returns the time of the next record.
+func (t *tale) now() time.Duration { return time.Duration(len(t.records))*time.Millisecond + t.waited }
 
 func (t *tale) say(node, kind string, attrs ...kernel.Attr) {
 	n := uint64(len(t.records))
-	t.records = append(t.records, kernel.Record{Index: n, Event: n + 1, Cause: n, Time: kernel.Time(n) * kernel.Time(time.Millisecond), Node: node, Boot: 1, Kind: kind, Attrs: attrs})
+	t.records = append(t.records, kernel.Record{Index: n, Event: n + 1, Cause: n, Time: kernel.Time(t.now()), Node: node, Boot: 1, Kind: kind, Attrs: attrs})
 }
 
 // also says something in the same event.
@@ -73,11 +77,11 @@ func (t *tale) story(node, message string, ops ...history.Operation) string {
 }
 
 func words(lines []string) string {
-	return strings.Join(strings.Fields(times.ReplaceAllString(strings.Join(lines, "\n"), "| ")), " ")
+	return strings.Join(strings.Fields(times.ReplaceAllString(strings.Join(lines, "\n"), "$1 | ")), " ")
 }
 
 var (
-	times    = regexp.MustCompile(`(?m)^ ?\d+\.\d+s `)
+	times    = regexp.MustCompile(`(?m)^([+-]?) *\d+\.\d+s `)
 	str, num = kernel.Str, kernel.Int
 )
 
@@ -124,7 +128,10 @@ func refund() *tale {
 		}
 	}
 	health()
+	l.say("c1", "timer")
+	l.send("c1", "shop", "POST /?order=1")
 	l.ask("shop", "bank", "POST /charge?order=1")
+	l.send("shop", "c1", "200 OK to POST /?order=1")
 	l.fault("cut", "isolate", "bank")
 	l.ask("shop", "bank", "GET /health", "cut")
 	l.ask("shop", "bank", "POST /refund?order=2&key=a", "cut")

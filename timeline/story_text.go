@@ -15,11 +15,12 @@ import (
 const (
 	storyWidth = 86 // columns of a line; go test indents it by 14 more
 	maxActor   = 30 // columns for who acts
-	maxWrapped = 4  // lines of one text
+	maxWrapped = 6  // lines of one text
 )
 
 // StoryLines returns steps as aligned lines of at most 86 columns: the time, who acts, and what happens. A
 // long step continues on indented lines. Times are rounded to the digits that tell most steps apart.
+// If the run was compared with a passing run, + marks the steps that differ, and - those that are missing.
 func StoryLines(steps []artifact.Step) []string {
 	steps = slices.DeleteFunc(slices.Clone(steps), impliedIn(steps))
 	clock, timeWidth, actorWidth := clockOf(steps), 0, 0
@@ -30,10 +31,14 @@ func StoryLines(steps []artifact.Step) []string {
 	for _, s := range steps {
 		timeWidth, actorWidth = max(timeWidth, len(clock(s))), max(actorWidth, columns(actor(s)))
 	}
+	markWidth := 0
+	if slices.ContainsFunc(steps, func(s artifact.Step) bool { return mark(s) != "" }) {
+		markWidth = len("+ ")
+	}
 	var lines []string
 	for i := 0; i < len(steps); i++ {
 		s := steps[i]
-		head, text := fmt.Sprintf("%*s  ", timeWidth, clock(s)), sentenceOf(s)
+		head, text := fmt.Sprintf("%-*s%*s  ", markWidth, mark(s), timeWidth, clock(s)), sentenceOf(s)
 		if who := actor(s); who != "" {
 			head += who + strings.Repeat(" ", actorWidth-columns(who)+2)
 		}
@@ -50,6 +55,20 @@ func StoryLines(steps []artifact.Step) []string {
 	}
 	return lines
 }
+
+// mark returns "+" for a step that differs from the passing run, "-" for a missing step, and otherwise "".
+func mark(s artifact.Step) string {
+	switch {
+	case s.Kind == artifact.StepMissing:
+		return "-"
+	case s.Differs:
+		return "+"
+	}
+	return ""
+}
+
+// marked returns a text of a step after the step's mark, as diagrams show it.
+func marked(s artifact.Step, text string) string { return strings.TrimSpace(mark(s) + " " + text) }
 
 // impliedIn returns a function that reports whether a step is a crash that the step of its fault already tells.
 func impliedIn(steps []artifact.Step) func(artifact.Step) bool {
@@ -80,7 +99,7 @@ func actor(s artifact.Step) string {
 		return name(s.Node) + " → " + name(s.To)
 	case artifact.StepResponse:
 		return name(s.To) + " ← " + name(s.Node)
-	case artifact.StepFault, artifact.StepSummary, artifact.StepVerdict:
+	case artifact.StepFault, artifact.StepMissing, artifact.StepSummary, artifact.StepVerdict:
 		return ""
 	}
 	return human.Shorten(artifact.Visible(s.Node), maxActor)
@@ -168,7 +187,7 @@ func wrapWords(text string, width, most int) (lines []string) {
 		if len(lines) == most-1 {
 			return append(lines, text[:end]+"…")
 		}
-		if note := strings.LastIndex(text[:end], " ["); note > 0 && !strings.Contains(text[note:end+1], "]") && columns(text[note:]) <= width {
+		if note := strings.LastIndex(text[:end], " ["); note > end/3 && !strings.Contains(text[note:end+1], "]") && columns(text[note:]) <= width {
 			space = note // a note stays in one piece
 		}
 		if space > end/3 {

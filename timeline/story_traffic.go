@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"regexp"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -20,13 +18,13 @@ const (
 
 const aDuplicate = "a duplicate" // the note of a message that arrives again
 
-// traffic is what the story follows of messages, requests and SQL statements.
+// traffic is what the story follows of messages and requests.
 type traffic struct {
-	flying       recent[messageKey, []*entry] // by number on their link
-	sent         recent[messageKey, *entry]   // by text, to recognize retransmissions
-	transactions recent[messageKey, *transaction]
-	pending      []*entry       // requests whose response has not arrived
-	spoken       map[route]bool // links whose protocol the trace has words for
+	flying  recent[messageKey, []*entry] // by number on their link
+	sent    recent[messageKey, *entry]   // by text, to recognize retransmissions
+	pending []*entry                     // requests whose response has not arrived
+	spoken  map[route]bool               // links whose protocol the trace has words for
+	dials   map[route]bool               // links on which connections were asked for
 }
 
 // route is one direction of a link.
@@ -39,31 +37,17 @@ type messageKey struct {
 
 // exchange is what an entry knows of its message.
 type exchange struct {
-	topic       string // the same for the repeats of a request
-	timed       bool   // nothing but a timer led to it
-	first       bool   // no other message lies between that timer and it
-	segment     bool   // it is a TCP segment of which the trace has no words
-	delayed     bool   // by a fault, or by a loss that TCP makes up for
-	arrived     bool
-	request     *entry // of a response
-	response    *entry // of a request
-	transaction *transaction
-}
-
-// transaction is a SQL transaction.
-type transaction struct {
-	flow    *flow
-	timed   bool
-	last    *entry // statement
-	changes bool   // it has written, waited or failed
-}
-
-// call is an operation of a client that is in progress.
-type call struct {
-	*entry
-	response    *entry // the last one that has arrived
-	id          int
-	name, input string
+	asked    string // of a request: how its response names it
+	command  bool   // it is a request of Redis or SMTP
+	callback bool   // it is a message of a callback node
+	dialed   bool   // it is undecoded data from the end that has dialed
+	timed    bool   // nothing but a timer led to it
+	first    bool   // no other message lies between that timer and it
+	segment  bool   // it is a TCP segment of which the trace has no words
+	delayed  bool   // by a fault, or by a loss that TCP makes up for
+	arrived  bool
+	request  *entry // of a response
+	response *entry // of a request
 }
 
 // answerTo splits what the trace says of an HTTP response into the status and the request.
@@ -94,53 +78,115 @@ func (s *story) readMessage(r *kernel.Record) {
 
 func (s *story) addMessage(r *kernel.Record, l route, role role, text string) *entry {
 	e := s.add(r, artifact.StepRequest, role, text)
-	e.Node, e.To, e.topic, e.timed = l.from, l.to, text, s.now.timed || s.now.flow.timed
-	e.first = s.now.timed
+	e.Node, e.To, e.timed, e.first = l.from, l.to, s.now.timed || s.now.flow.timed, s.now.timed
+	e.background = s.inBackground(l.from)
 	return e
 }
 
 // send returns the entries for what a message carries.
-func (s *story) send(r *kernel.Record, l route) (list []*entry) {
+func (s *story) send(r *kernel.Record, l route) []*entry {
 	if get(r, "type") != "*stream.segment" {
-		name := cmp.Or(get(r, "kind"), get(r, "type"), "message")
-		e := s.addMessage(r, l, detail, strings.TrimSpace(name[strings.LastIndexByte(name, '.')+1:]+" "+get(r, "content")))
-		e.topic = name
-		if calls := slices.Concat(s.node(l.from).calls, s.node(l.to).calls); len(calls) > 0 {
-			e.role, e.timed = primary, false
-			if !slices.ContainsFunc(calls, func(c *call) bool { return c.flow == e.flow }) {
-				e.role = detail // another flow led to it
-			}
+		return []*entry{s.sendMessage(r, l)}
+	}
+	http, _ := r.Get("http")
+	content, _ := r.Get("content")
+	switch kind := get(r, "kind"); {
+	case http.Text != "":
+		return s.sendWords(r, l, http.Text, func(text string) *entry { return s.readHTTP(r, l, text, content.Text) })
+	case content.Text != "":
+		s.spoken[route{l.to, l.from}] = true
+		return s.sendWords(r, l, content.Text, func(text string) *entry { return s.readCommand(r, l, text) })
+	case s.repeats():
+	case kind == "syn":
+		if s.dials[l] = true; !s.now.timed && !s.now.flow.timed || s.node(r.Node).client {
+			e := s.addMessage(r, l, attached, "connect") // a step only if it is lost
+			e.segment = true
+			return []*entry{e}
 		}
-		return []*entry{e}
-	}
-	repeats := s.repeats()
-	words, _ := r.Get("http")
-	if get(r, "kind") == "syn" && !repeats && (!s.now.timed && !s.now.flow.timed || s.node(r.Node).client) {
-		e := s.addMessage(r, l, attached, "connect") // a step only if it is lost
-		e.segment = true
-		return []*entry{e}
-	}
-	if words.Text == "" && get(r, "kind") == "data" && !repeats && !s.spoken[l] {
+	case kind == "data" && !s.spoken[l]:
 		e := s.addMessage(r, l, detail, "TCP data")
-		e.segment = true
+		e.segment, e.dialed = true, s.dials[l]
 		return []*entry{e}
 	}
-	for text := range strings.SplitSeq(words.Text, "; ") {
-		e := s.sent.get(messageKey{l, text})
-		switch {
-		case text == "":
+	return nil
+}
+
+// sendMessage adds the message of a callback node. It is a detail, unless it is part of a client's operation.
+func (s *story) sendMessage(r *kernel.Record, l route) *entry {
+	name := cmp.Or(get(r, "kind"), get(r, "type"), "message")
+	name = name[strings.LastIndexByte(name, '.')+1:]
+	e := s.addMessage(r, l, detail, strings.TrimSpace(name+" "+get(r, "content")))
+	calls := slices.Concat(s.node(l.from).calls, s.node(l.to).calls)
+	e.callback, e.timed = true, e.timed && len(calls) == 0
+	if slices.ContainsFunc(calls, func(c *call) bool { return c.flow == e.flow }) {
+		e.role = primary
+	} else {
+		e.topic = name
+	}
+	return e
+}
+
+// sendWords returns the entries for the requests and responses that a segment carries. read adds one of
+// them, unless TCP sends the segment again.
+func (s *story) sendWords(r *kernel.Record, l route, words string, read func(text string) *entry) (list []*entry) {
+	s.spoken[l] = true
+	for text := range strings.SplitSeq(words, "; ") {
+		key := messageKey{l, shown(text)}
+		e := s.sent.get(key)
+		if text == "" {
 			continue
-		case e != nil && repeats:
-		case answerTo.MatchString(text) || text[0] >= '0' && text[0] <= '9':
-			e = s.respond(r, l, text)
-		default:
-			e = s.ask(r, l, shown(text))
 		}
-		s.spoken[l] = true
-		s.sent.set(messageKey{l, text}, e)
+		if e == nil || !s.repeats() {
+			e = read(text)
+		}
+		s.sent.set(key, e)
 		list = append(list, e)
 	}
 	return list
+}
+
+// readHTTP adds a request or a response of HTTP, with the beginning of its body.
+func (s *story) readHTTP(r *kernel.Record, l route, text, body string) *entry {
+	m := answerTo.FindStringSubmatch(text)
+	if m == nil && (text[0] < '0' || text[0] > '9') {
+		line := strings.TrimSuffix(shown(text), "?")
+		return s.ask(r, l, line, strings.TrimSpace(line+" "+shown(body)))
+	}
+	status, asked := text, ""
+	if m != nil {
+		status, asked = m[1], strings.TrimSuffix(shown(m[2]), "?")
+	}
+	return s.respond(r, l, asked, shown(strings.TrimSuffix(status+": "+body, ": ")))
+}
+
+// readCommand adds a message of another protocol, such as "LLEN tasks" or "LLEN tasks → 3". A line in quotes
+// is of a protocol that is not known, so it may need no reply.
+func (s *story) readCommand(r *kernel.Record, l route, text string) *entry {
+	asked, reply, isReply := strings.Cut(text, "→ ")
+	switch {
+	case isReply:
+		asked = shown(strings.TrimSpace(asked))
+		e := s.respond(r, l, asked, shown(reply))
+		if e.request == nil { // such as a message for a subscriber
+			e.role, e.Text = primary, strings.TrimSuffix(e.Text+" to "+asked, " to ")
+		}
+		return e
+	case strings.HasPrefix(text, `"`):
+		return s.addMessage(r, l, primary, shown(text))
+	}
+	e := s.ask(r, l, shown(text), shown(text))
+	e.command = true
+	return e
+}
+
+// readMail adds a mail that a mail server has accepted, if encryption has kept it from the wire.
+func (s *story) readMail(r *kernel.Record) {
+	l := route{get(r, "client"), shown(r.Node)}
+	if slices.ContainsFunc(s.pending, func(e *entry) bool { return e.Node == l.from && e.servedBy(l.to) }) {
+		return
+	}
+	s.spoken[l], s.spoken[route{l.to, l.from}] = true, true
+	s.addMessage(r, l, primary, fill("mail to {to}[: {subject}]", r, get)).Note = "accepted"
 }
 
 // repeats reports whether TCP sends by itself in this event, without a program, as when it repeats a segment.
@@ -148,14 +194,17 @@ func (s *story) repeats() bool {
 	return !slices.ContainsFunc(s.event, func(r kernel.Record) bool { return !strings.HasPrefix(r.Kind, "net/") })
 }
 
-// ask adds an HTTP request.
-func (s *story) ask(r *kernel.Record, l route, text string) *entry {
-	e := s.addMessage(r, l, primary, strings.TrimSuffix(text, "?"))
+// ask adds a request that needs a response, which will name it as asked.
+func (s *story) ask(r *kernel.Record, l route, asked, text string) *entry {
+	e := s.addMessage(r, l, primary, text)
+	e.asked = asked
 	values := valuesOf(text)
 	for _, served := range s.pending { // a shared value says more than the order of events
-		if served.To == l.from && served.arrived && served.response == nil && served.flow != e.flow && (served.Text == e.Text ||
-			shares(values, served.Text) && !slices.ContainsFunc(s.pending, func(p *entry) bool { return p.To == l.from && p.flow == e.flow })) {
-			e.flow, e.timed = served.flow, served.timed
+		if !served.servedBy(l.from) || served.flow == e.flow {
+			continue
+		}
+		if served.Text == e.Text || shares(values, served.Text) && !s.serves(handler{l.from, e.flow}) {
+			e.flow, e.timed, e.background = served.flow, served.timed, served.background
 		}
 	}
 	n := s.node(r.Node)
@@ -170,33 +219,39 @@ func (s *story) ask(r *kernel.Record, l route, text string) *entry {
 	return e
 }
 
-// respond adds an HTTP response.
-func (s *story) respond(r *kernel.Record, l route, text string) *entry {
-	status, asked := text, ""
-	if m := answerTo.FindStringSubmatch(text); m != nil {
-		status, asked = m[1], strings.TrimSuffix(shown(m[2]), "?")
-	}
-	e := s.addMessage(r, l, attached, shown(status))
-	e.Kind, e.named = artifact.StepResponse, false
+// servedBy reports whether an entry is a request that a node has got and not answered.
+func (e *entry) servedBy(node string) bool { return e.To == node && e.arrived && e.response == nil }
+
+// respond adds the response to a request.
+func (s *story) respond(r *kernel.Record, l route, asked, text string) *entry {
+	e := s.addMessage(r, l, attached, text)
+	e.Kind = artifact.StepResponse
 	for _, request := range slices.Backward(s.pending) {
-		same := request.Node == l.to && request.To == l.from && request.Text == asked && request.arrived && request.response == nil
+		same := request.Node == l.to && request.servedBy(l.from) && request.asked == asked
 		if same && (e.request == nil || e.request.flow != s.now.flow) {
 			e.request = request
 		}
 	}
-	if request := e.request; request != nil {
-		e.flow, request.response = request.flow, e
-		e.join(request)
+	if line := s.sent.get(messageKey{route{l.to, l.from}, asked}); e.request == nil && line != nil && line.asked == "" && line.response == nil {
+		e.request = line
 	}
+	request := e.request
+	if request == nil {
+		return e
+	}
+	e.flow, request.response, request.named = request.flow, e, request.named || e.named
+	e.flow.answered = e.flow.answered || s.node(l.to).client
+	e.join(request)
 	return e
 }
 
 func (s *story) deliver(r *kernel.Record, e *entry) {
 	if e.arrived {
 		if get(r, "type") != "*stream.segment" {
-			again := s.addMessage(r, route{e.Node, e.To}, primary, e.Text)
-			again.flow, again.Note, again.timed, again.hit, again.by = e.flow, aDuplicate, false, true, e.by
-			again.with = []*entry{e}
+			again := s.addMessage(r, route{e.Node, e.To}, min(e.role, detail), e.Text)
+			again.flow, again.Note, again.topic, again.hit, again.by = e.flow, aDuplicate, e.topic, true, e.by
+			again.callback, again.timed, again.background = true, e.timed, e.background
+			again.join(e)
 		}
 		return
 	}
@@ -256,9 +311,12 @@ func (s *story) disturb(r *kernel.Record, e *entry, fault *entry) {
 	}
 }
 
-// readConnection follows connections that are refused, reset, forgotten or cut short.
+// readConnection follows connections that are refused or cut short, or that a fault ends.
 func (s *story) readConnection(r *kernel.Record) {
 	l := route{get(r, "from"), get(r, "to")}
+	if r.Kind == "stream/close" && get(r, "by") != "fault" {
+		return
+	}
 	fault := s.blame(r)
 	switch {
 	case r.Kind == "stream/short":
@@ -266,18 +324,17 @@ func (s *story) readConnection(r *kernel.Record) {
 	case r.Kind == "stream/refuse":
 		e := s.addMessage(r, l, primary, "connect to port "+get(r, "service"))
 		e.Lost, e.Note, e.by = true, "refused", fault
-	case (r.Kind == "stream/reset" || r.Kind == "stream/lost") && get(r, "by") == "fault":
+		for _, c := range s.node(l.from).calls {
+			c.refused = e
+		}
+	case get(r, "by") == "fault":
 		for _, e := range s.pending {
 			if e.Node == l.from && e.To == l.to && !e.hit {
 				e.struck(fault)
 				e.note("its connection breaks")
 			}
 		}
-		if t := s.transactions.get(messageKey{route: l}); t != nil && t.flow == s.now.flow && s.has("sql/reply") && t.last.response == nil {
-			reply := s.answerStatement(r, t, "response")
-			reply.Lost, reply.Note = true, "lost: the connection breaks"
-			reply.struck(fault)
-		}
+		s.breakSessions(r, fault, func(e *entry) bool { return e.Node == l.from && e.To == l.to })
 	}
 }
 
@@ -296,141 +353,12 @@ func (s *story) busyWith(node string) *flow {
 		return calls[len(calls)-1].flow
 	}
 	for _, e := range slices.Backward(s.pending) {
-		if e.To == node && e.arrived && !e.Lost && e.response == nil {
+		if e.servedBy(node) && !e.Lost {
 			return e.flow
 		}
 	}
 	return nil
 }
-
-var transactionNumber = regexp.MustCompile(`transaction (\d+) of \S+`)
-
-func (s *story) readSQL(r *kernel.Record) {
-	l, number := route{get(r, "client"), shown(r.Node)}, get(r, "transaction")
-	s.node(r.Node).database = true
-	if l.from == "" {
-		return
-	}
-	s.spoken[l], s.spoken[route{l.to, l.from}] = true, true
-	t := s.transactions.get(messageKey{l, number})
-	if t == nil || number == "" {
-		t = &transaction{flow: s.now.flow, timed: s.now.timed || s.now.flow.timed}
-		if s.now.timed && !t.flow.timed && !s.serves(handler{l.from, t.flow}) {
-			t.flow = &flow{timed: true}
-		}
-		s.transactions.set(messageKey{l, number}, t)
-	}
-	s.now.flow = t.flow
-	s.transactions.set(messageKey{route: l}, t) // the last one of its client
-	t.changes = t.changes || r.Kind != "sql/statement"
-	name := ""
-	if number != "" {
-		name = "T" + number + ": "
-	}
-	switch text := get(r, "text"); {
-	case r.Kind == "sql/statement":
-		t.last = s.addMessage(r, l, primary, name+statementOf(r))
-		t.last.topic, t.last.transaction, t.last.timed = t.last.Text[len(name):], t, t.timed
-		if lower := strings.ToLower(text); lower == "begin" || lower == "begin isolation level read committed" {
-			t.last.role = attached // the number of the transaction says it
-		}
-	case t.last == nil: // the connection is refused
-		t.last = s.addMessage(r, l, primary, "connect")
-		s.answerStatement(r, t, "ERROR: "+text)
-	case r.Kind == "sql/error":
-		s.answerStatement(r, t, name+"ERROR: "+text)
-	case r.Kind == "sql/commit":
-		t.last.note("committed")
-	case r.Kind == "sql/wait":
-		t.last.note("waits for a lock held by " + transactionNumber.ReplaceAllString(cmp.Or(get(r, "holder"), "another session"), "T$1"))
-	}
-}
-
-var (
-	withArguments = regexp.MustCompile(`^(.*\$\d.*?) \[(.*)\]$`)
-	argument      = regexp.MustCompile(`'(?:[^']|'')*'…?|[^,\s]+`)
-	placeholder   = regexp.MustCompile(`\$\d+`)
-)
-
-// statementOf returns a SQL statement in one line, with its arguments in place of $1, $2 and so on.
-func statementOf(r *kernel.Record) string {
-	a, _ := r.Get("text")
-	text := strings.Join(strings.Fields(a.Text), " ")
-	m := withArguments.FindStringSubmatch(text)
-	if m == nil {
-		return shown(text)
-	}
-	arguments := argument.FindAllString(m[2], -1)
-	return shown(placeholder.ReplaceAllStringFunc(m[1], func(name string) string {
-		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(arguments) {
-			return arguments[n-1]
-		}
-		return name
-	}))
-}
-
-// answerStatement adds the response to the last statement of a transaction.
-func (s *story) answerStatement(r *kernel.Record, t *transaction, text string) *entry {
-	e := s.addMessage(r, route{t.last.To, t.last.Node}, attached, text)
-	e.Kind, e.request, t.last.response = artifact.StepResponse, t.last, e
-	e.join(t.last)
-	return e
-}
-
-func (s *story) readOperation(r *kernel.Record) {
-	n, id := s.node(r.Node), count(r, "op")
-	switch i := slices.IndexFunc(n.calls, func(c *call) bool { return c.id == id }); {
-	case r.Kind == "op/invoke":
-		if last := len(n.calls) - 1; last < 0 || n.calls[last].Event != r.Event { // calls of one event go together
-			s.now = thread{flow: &flow{operation: true, served: true}}
-		}
-		s.now.flow.about = s.now.flow.about || slices.Contains(s.about, id)
-		c := &call{id: id}
-		if !isNil(r, "input") {
-			c.input = get(r, "input")
-		}
-		c.name = get(r, "function") + "(" + c.input + ")"
-		c.entry = s.add(r, artifact.StepAction, primary, "calls "+c.name)
-		n.calls = append(n.calls[max(len(n.calls)-maxPending, 0):], c)
-	case r.Kind == "op/return" && i >= 0:
-		s.now.flow = n.calls[i].flow
-		s.finishCall(r, n.calls[i])
-		n.calls = slices.Delete(n.calls, i, i+1)
-	}
-}
-
-// finishCall adds the result of an operation, to its response if that has just arrived.
-func (s *story) finishCall(r *kernel.Record, c *call) {
-	output := ""
-	if !isNil(r, "output") {
-		output = get(r, "output")
-	}
-	ops := s.a.Operations
-	if i, ok := slices.BinarySearchFunc(ops, c.id, func(op history.Operation, id int) int { return cmp.Compare(op.ID, id) }); ok {
-		output = cmp.Or(shown(ops[i].Reason), output)
-	}
-	status := history.Status(get(r, "status"))
-	text := c.name + " returns " + cmp.Or(output, "ok")
-	if c.flow.failed = status != history.OK; c.flow.failed {
-		verb := " has no result: "
-		if status == history.Fail {
-			verb = " fails: "
-		}
-		text = strings.TrimSuffix(c.name+verb+requestInError.ReplaceAllString(output, ""), ": ")
-	}
-	switch response := c.response; {
-	case response == nil || response.flow != c.flow:
-		e := s.add(r, artifact.StepAction, primary, text)
-		if c.role == primary {
-			e.join(c.entry)
-		}
-	case output != "" && !strings.Contains(" "+response.Text+" ", " "+output+" "):
-		response.note(text)
-	}
-}
-
-// requestInError is how an error of package net/http repeats its request.
-var requestInError = regexp.MustCompile(`^[A-Z][a-z]+ "[^"]*": `)
 
 // finishTraffic says which requests have no response, and which TCP segments can be steps.
 func (s *story) finishTraffic() {

@@ -71,7 +71,7 @@ func bugsIn(output string) (bugs []bug) {
 	return bugs
 }
 
-var shrunk = regexp.MustCompile(`fails in the same way (with only .*|without faults):`)
+var shrunk = regexp.MustCompile(`fails in the same way (with .*|without faults):`)
 
 // outcome says what shrinking has left according to the output of a failure, and whether it has finished.
 func outcome(output string) (left string, finished bool) {

@@ -21,6 +21,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
@@ -66,7 +67,7 @@ type Options struct {
 	Bin string
 
 	// Reliable turns off the database's default faults: restarts, network cuts, and connections that are
-	// lost right before or after a commit. They occur only in tests that have random faults.
+	// lost right before or after a commit, by a reset or a clean close. They occur only in tests that have random faults.
 	Reliable bool
 	// SlowStatements makes a few statements take up to five seconds, in half of the seeds.
 	SlowStatements bool
@@ -113,9 +114,15 @@ func Add(w *faultline.World, name string, opt Options) *DB {
 // defaultFaults returns the random faults of the node with that name.
 func defaultFaults(name string) fault.Rules {
 	rules := fault.Dependency(name)
-	for _, point := range []string{BeforeCommit, AfterCommit} {
-		rules = append(rules, fault.Rule{Name: name + "-" + point, Kind: fault.StreamReset, Weight: 35, Every: 2 * time.Second,
-			Target: fault.Target{Nodes: []string{name}}, Whens: []fault.Trigger{{Point: point, Node: name}}})
+	reset := rules[slices.IndexFunc(rules, func(r fault.Rule) bool { return r.Kind == fault.StreamReset })]
+	reset.Weight, reset.Every = 35, 2*time.Second
+	for _, r := range []struct{ name, point, profile string }{
+		{BeforeCommit, BeforeCommit, ""},
+		{AfterCommit, AfterCommit, ""},
+		{"close-" + AfterCommit, AfterCommit, "clean"}, // drivers retry after a clean close, and not after a reset
+	} {
+		reset.Name, reset.Whens, reset.Profiles = name+"-"+r.name, []fault.Trigger{{Point: r.point, Node: name}}, []string{r.profile}
+		rules = append(rules, reset)
 	}
 	return rules
 }

@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -196,21 +197,66 @@ func TestCrashes(t *testing.T) {
 	}
 }
 
-// Scripts begin at 1s.
-func TestOtherFaults(t *testing.T) {
+// The script begins at 1s.
+func TestClockOffset(t *testing.T) {
 	faultline.ContinueSimulated(t)
-	const ms = time.Millisecond
-	for script, f := range map[string]fault.Fault{
-		"a SET lock a PX 1300 => +OK\nsleep\na GET lock => a\nsleep\na GET lock => a\nsleep\na GET lock => nil": {
-			Kind: fault.ClockOffset, At: 1400 * ms, For: 300 * ms, Amount: -5 * time.Second},
-		"a PING => +PONG": {Kind: fault.SyncFail, For: 500 * ms, Rate: 1e6},
+	const script = "a SET lock a PX 1300 => +OK\nsleep\na GET lock => a\nsleep\na GET lock => a\nsleep\na GET lock => nil"
+	back := fault.Fault{Kind: fault.ClockOffset, At: 1400 * time.Millisecond, For: 300 * time.Millisecond, Amount: -5 * time.Second}
+	simulate(t, redis.Options{Persistent: true}, fault.Kill, script, back)
+}
+
+// The server does not start while its syncs fail, and starts afterward.
+func TestFailingDisk(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 2}, func(w *faultline.World) {
+		redis.Add(w, "cache", redis.Options{Persistent: true})
+		w.Script(fault.Fault{Kind: fault.SyncFail, For: 500 * time.Millisecond, Target: fault.Target{Nodes: []string{"cache"}}})
+		var during, after error
+		w.GoClient("client", func(*faultline.Client) {
+			s := server{dial: func() (net.Conn, error) { return net.Dial("tcp", "cache:6379") }}
+			after = errors.New("the client has not ended")
+			time.Sleep(300 * time.Millisecond)
+			during = s.run("a PING => +PONG")
+			after = s.run("sleep\na PING => +PONG")
+		})
+		w.Final("it starts when the fault is over", func() error {
+			if !errors.Is(during, syscall.ECONNREFUSED) {
+				return fmt.Errorf("during the fault the connection is not refused: %w", during)
+			}
+			return after
+		})
+	})
+}
+
+func TestLostKeysAreNamed(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	const script = "a SET old v => +OK\na SET kept v => +OK\nsleep\nsleep\nsleep\na SET old w => +OK\na RPUSH tasks t => :1"
+	for want, opt := range map[string]redis.Options{
+		"cache loses the keys kept, old, tasks":                    {},
+		"cache loses the key tasks, and the latest changes to old": {ReplicationLag: time.Second},
+		"kill on cache for 1s 3.000s":                              {Persistent: true},
 	} {
-		t.Run(string(f.Kind), func(t *testing.T) { simulate(t, redis.Options{Persistent: true}, fault.Kill, script, f) })
+		out, err := faultline.Record(faultline.Options{Duration: 5 * time.Second}, 1, func(w *faultline.World) {
+			redis.Add(w, "cache", opt)
+			w.Script(fault.Fault{Kind: fault.Kill, At: 2 * time.Second, For: time.Second, Target: fault.Target{Nodes: []string{"cache"}}})
+			w.GoClient("client", func(*faultline.Client) {
+				time.Sleep(100 * time.Millisecond)
+				if err := (server{dial: func() (net.Conn, error) { return net.Dial("tcp", "cache:6379") }}).run(script); err != nil {
+					w.Fail("the replies are right", "%v", err)
+				}
+			})
+		})
+		if err != nil || out.Failure != nil {
+			t.Fatal(err, out.Failure)
+		}
+		lines, err := out.Story()
+		if story := strings.Join(strings.Fields(strings.Join(lines, " ")), " "); err != nil || !strings.Contains(story, want) {
+			t.Errorf("the story lacks %q (%v):\n%s", want, err, story)
+		}
 	}
 }
 
 func TestIgnoredFaultIsNamed(t *testing.T) {
-	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=TestOtherFaults/sync-fail").CombinedOutput()
+	out, err := exec.Command(os.Args[0], "-test.v", "-test.run=TestFailingDisk").CombinedOutput()
 	if !strings.Contains(string(out), "not simulated: the effect of sync-fail on the data of cache") && !strings.Contains(string(out), "--- SKIP") {
 		t.Errorf("%v:\n%s", err, out)
 	}

@@ -1,7 +1,9 @@
 package stream_test
 
 import (
+	"errors"
 	"fmt"
+	"io"
 	"slices"
 	"strings"
 	"testing"
@@ -53,6 +55,15 @@ func TestRecords(t *testing.T) {
 			[]string{"b lost unread=0 unacked=0 by=fault"}},
 		{"a fault", func(w *world, _ *kernel.Proc, _ *stream.Conn) { w.streams.Host("b").ResetAll() },
 			[]string{"b reset unread=0 unacked=0 by=fault", "a reset unread=0 unacked=0 by=peer"}},
+		{"a clean close with unread bytes", func(w *world, p *kernel.Proc, c *stream.Conn) {
+			five(p, c)
+			p.Sleep(time.Second)
+			w.streams.Host("b").CloseAll()
+			if _, err := c.ReadWait(p, make([]byte, 1)); !errors.Is(err, io.EOF) {
+				w.t.Errorf("the peer reads %v, want EOF", err)
+			}
+			five(p, c)
+		}, []string{"b close unread=0 unacked=0 by=fault", "b reset unread=0 unacked=0 by=unwanted bytes", "a reset unread=0 unacked=5 by=peer"}},
 		{"bytes for nobody", func(w *world, p *kernel.Proc, c *stream.Conn) {
 			w.streams.Host("b").Conns()[0].Close()
 			five(p, c)

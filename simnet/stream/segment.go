@@ -60,6 +60,14 @@ func (s *segment) Note() (key, text string) { return "http", s.HTTP }
 // Content returns what else a person wants to know of it.
 func (s *segment) Content() string { return s.Told }
 
+// Request returns its data if it comes from the end that has dialed, for the triggers of faults.
+func (s *segment) Request() []byte {
+	if s.Accepted {
+		return nil
+	}
+	return s.Data
+}
+
 // Size returns its size on the line, with headers.
 func (s *segment) Size() int { return 40 + len(s.Service) + len(s.Data) }
 

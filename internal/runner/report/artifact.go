@@ -93,7 +93,7 @@ func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		other := j
 		other.Run = artifact.RunOf(small.After)
 		other.Variant = artifact.ShrunkVariant
-		b = rep.newArtifact(other, small.Run, small.Run.Failure, timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)})
+		b = rep.newArtifact(other, small.Run, small.Run.Failure, storyOptions(small))
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
@@ -138,6 +138,15 @@ func keyOf(r *artifact.Report) artifact.Key {
 
 // maxDecisions is how many random decisions the story of a shrunk run has.
 const maxDecisions = 8
+
+// storyOptions returns what shrinking knows of the story of its run.
+func storyOptions(small *shrinker.Result) timeline.StoryOptions {
+	o := timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)}
+	if p := small.Passing; p != nil {
+		o.Passing, o.Without = inMemory(small.After.Seed, p.Run), p.Without
+	}
+	return o
+}
 
 // newArtifact returns the artifact of a run, in memory.
 func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story timeline.StoryOptions) *artifact.Artifact {
@@ -318,10 +327,13 @@ func writeCheckFiles(w *artifact.Writer, x *run.Result) {
 }
 
 // Story returns what happened in a recorded run, as in report.txt.
-func Story(seed uint64, x *run.Result) []string {
+func Story(seed uint64, x *run.Result) []string { return timeline.Story(inMemory(seed, x)) }
+
+// inMemory returns as much of the artifact of a recorded run as a story needs.
+func inMemory(seed uint64, x *run.Result) *artifact.Artifact {
 	r := &artifact.Report{Seed: artifact.Hex64(seed), Failure: reported(x.Failure)}
 	fillReport(r, x)
 	a := artifact.InMemory(r, x.System.Schedule(), x.System.History.Operations(), x.System.Sim.Records())
 	a.Logs = x.System.Evidence.Logs
-	return timeline.Story(a)
+	return a
 }

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 	"unicode"
@@ -185,9 +186,14 @@ func otherValues(original, shrunk string) (was, is string) {
 		if len(before) != len(after) && !strings.ContainsFunc(before[i], unicode.IsDigit) {
 			break // the words no longer pair up
 		}
-		_, err := time.ParseDuration(before[i])
-		if isTime := err == nil && before[i] != "0"; !isTime && len(old) < most && !slices.Contains(old, before[i]) {
-			old, fresh = append(old, before[i]), append(fresh, after[i])
+		from := i
+		if _, err := strconv.Atoi(before[i]); err == nil {
+			from = max(i-1, 0) // the word before a number says what it is
+		} else if _, err := time.ParseDuration(before[i]); err == nil {
+			continue
+		}
+		if value := strings.Join(before[from:i+1], " "); len(old) < most && !slices.Contains(old, value) {
+			old, fresh = append(old, value), append(fresh, strings.Join(after[from:i+1], " "))
 		}
 	}
 	shown := func(words []string) string { return human.Shorten(artifact.Visible(strings.Join(words, ", ")), 80) }

@@ -70,18 +70,36 @@ func TestNoRoomForTheShrunkRun(t *testing.T) {
 func TestUnfinishedShrinkingIsTold(t *testing.T) {
 	kill := fault.Fault{Kind: fault.Kill, Nodes: []string{"n1"}, Outcome: fault.Fired}
 	one, two := &fault.Schedule{Faults: []fault.Fault{kill}}, &fault.Schedule{Faults: []fault.Fault{kill, kill}}
+	lost := kernel.Choice{Point: "net/a>b/drop", Value: 1}
+	before := &fault.Schedule{Faults: two.Faults, Choices: []kernel.Choice{lost}}
 	for _, c := range []struct {
 		after        *fault.Schedule
-		took         time.Duration
+		saved        Saved
 		says, advice string
 	}{
-		{two, 2 * time.Second, "shrinking has removed nothing from 2 faults, 0 choices:", "FAULTLINE_SHRINK=2m"},
-		{one, 2 * time.Minute, "with only 1 of 2 faults:", "FAULTLINE_SHRINK=8m"},
+		{before, Saved{}, "shrinking has removed nothing from 2 faults, 1 choice:", "FAULTLINE_SHRINK=8m"},
+		{two, Saved{}, "in the same way with 2 faults:", "FAULTLINE_SHRINK=8m"},
+		{one, Saved{Dir: "a b", small: true}, "with only 1 of 2 faults:", "faultline shrink --budget 8m 'a b'"},
 	} {
 		var b strings.Builder
-		writeShrunk(&b, &shrinker.Result{Before: two, After: c.after, Took: c.took, Run: &run.Result{Failure: &kernel.Failure{}}}, nil)
+		f := &kernel.Failure{}
+		writeShrunk(&b, f, &shrinker.Result{Before: before, After: c.after, Took: 2 * time.Minute, Run: &run.Result{Failure: f}}, &c.saved)
 		if text := b.String(); !strings.Contains(text, c.says) || !strings.Contains(text, c.advice) {
 			t.Errorf("want %q and %q in:%s", c.says, c.advice, text)
+		}
+	}
+}
+
+func TestOtherValuesAreNamed(t *testing.T) {
+	for _, c := range []struct{ original, shrunk, was, is string }{
+		{"coupon-2 was redeemed twice", "coupon-5 was redeemed twice", "coupon-2", "coupon-5"},
+		{"9 of 20 arrived", "0 of 20 arrived", "9", "0"},
+		{"order 2 is open", "order 1 is open", "order 2", "order 1"},
+		{"x=1 was lost at 2.5s", "x=1 was lost at 300ms", "", ""},
+		{"the same\nbut 1", "the same\nbut 2", "", ""},
+	} {
+		if was, is := otherValues(c.original, c.shrunk); was != c.was || is != c.is {
+			t.Errorf("%q and %q differ in %q and %q, want %q and %q", c.original, c.shrunk, was, is, c.was, c.is)
 		}
 	}
 }

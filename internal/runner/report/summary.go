@@ -199,6 +199,9 @@ func (s *Summary) writeDetails(b *strings.Builder) {
 		fmt.Fprintf(b, "\n\toperations: %d ok (%d%%), %d failed (%d%%), %d unknown (%d%%), %d pending",
 			s.Ops.OK, share(s.Ops.OK), s.Ops.Fail, share(s.Ops.Fail), s.Ops.Unknown, share(s.Ops.Unknown), s.Ops.Pending)
 	}
+	if n := s.UnderFaults; n.All > 0 {
+		fmt.Fprintf(b, "\n\twhile faults were on: %d of %s ok (%d%%)", n.OK, human.Plural(n.All, "operation"), (n.OK*100+n.All/2)/n.All)
+	}
 	s.Faults.write(b)
 	for _, e := range s.Excused {
 		b.WriteString("\n\ttolerated: " + e.String())

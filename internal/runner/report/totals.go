@@ -16,16 +16,17 @@ import (
 
 // Totals adds up what runs did. Processes that share a sweep send it to each other as JSON.
 type Totals struct {
-	Virtual  time.Duration
-	Events   uint64
-	Work     time.Duration // estimated CPU time, the same on every machine
-	Faults   faultStats
-	Ops      history.Counts
-	Calls    []callStats // by function
-	Coverage artifact.Coverage
-	Excused  []run.Exception
-	Remarks  []run.Remark
-	Restarts []run.RestartsCheck
+	Virtual     time.Duration
+	Events      uint64
+	Work        time.Duration // estimated CPU time, the same on every machine
+	Faults      faultStats
+	Ops         history.Counts
+	UnderFaults successes   // of the operations that began while faults were on
+	Calls       []callStats // by function
+	Coverage    artifact.Coverage
+	Excused     []run.Exception
+	Remarks     []run.Remark
+	Restarts    []run.RestartsCheck
 }
 
 // TotalsOf returns what one run did. It is empty for a run that was abandoned.
@@ -37,7 +38,11 @@ func TotalsOf(x *run.Result) Totals {
 	did.Work = x.Work()
 	did.Restarts = x.System.Tally.Restarts
 	did.Faults.add(x.System)
+	phase := x.System.Tally.FaultPhase
 	for op := range x.System.History.All() {
+		if began := op.Invoke.Time; began >= phase.Min && began < phase.Max {
+			did.UnderFaults.add(op.Status == history.OK)
+		}
 		did.addCalls(callStats{op.Function, 1, op.Status == history.OK})
 	}
 	for _, e := range x.System.Tally.Exceptions {
@@ -57,6 +62,8 @@ func (s *Totals) merge(o Totals) {
 	s.Ops.Fail += o.Ops.Fail
 	s.Ops.Unknown += o.Ops.Unknown
 	s.Ops.Pending += o.Ops.Pending
+	s.UnderFaults.OK += o.UnderFaults.OK
+	s.UnderFaults.All += o.UnderFaults.All
 	for _, c := range o.Calls {
 		s.addCalls(c)
 	}
@@ -73,6 +80,15 @@ func (s *Totals) merge(o Totals) {
 		} else {
 			s.Restarts = append(s.Restarts, c)
 		}
+	}
+}
+
+// successes counts operations, and those of them that succeeded.
+type successes struct{ OK, All int }
+
+func (s *successes) add(ok bool) {
+	if s.All++; ok {
+		s.OK++
 	}
 }
 

@@ -94,6 +94,7 @@ type System struct {
 type Tally struct {
 	ServiceRules fault.Rules       // the rules that services have added
 	Intensities  []fault.Intensity // strength of each rule in this seed
+	FaultPhase   fault.Span        // from the end of the start-up phase to the quiet phase; zero without faults
 	Coverage     artifact.Coverage // properties that held
 	Checked      bool              // there are checks that can fail
 	Unused       []string          // warnings of what the setup has and no fault uses

@@ -31,6 +31,7 @@ func (s *Shrinker) shrinkInBigSteps(best outcome) outcome {
 	if len(b.choices) > 0 {
 		b.record()
 	}
+	b.settleTriggers()
 	b.reduce(func(b *bigSteps) *[]item { return &b.operations })
 	s.budget.reserve = s.budget.left * 2 / 3 // a restart does better if each of hundreds of choices matters
 	b.reduce(func(b *bigSteps) *[]item { return &b.choices })
@@ -105,6 +106,37 @@ func (b *bigSteps) record() {
 	}
 	if next := b.s.sorted(f.before, f.failure); next.fails() {
 		*b = *next
+	}
+}
+
+// settleTriggers makes each fault that waits for a later match of its trigger wait for the first match from
+// shortly before the time at which it fires. Otherwise it would miss when earlier operations are removed.
+func (b *bigSteps) settleTriggers() {
+	waits := func(e item) bool { return e.fault.When != (fault.Trigger{}) }
+	if len(b.operations) == 0 || !slices.ContainsFunc(b.faults, waits) || !b.s.mayRun() {
+		return
+	}
+	x := b.s.execute(b.schedule(), RunOptions{Full: true})
+	if x.System == nil {
+		return
+	}
+	firedAt := map[string]time.Duration{}
+	for r := range x.System.Sim.Records() {
+		if id, _ := r.Get("fault"); r.Kind == "fault/fire" {
+			firedAt[id.Text] = r.Time.Sub(0)
+		}
+	}
+	for _, early := range []time.Duration{20 * time.Millisecond, time.Millisecond, 0} {
+		settled := slices.Clone(b.faults)
+		for i, e := range settled {
+			if at, fired := firedAt[e.fault.ID]; fired && waits(e) {
+				settled[i] = e.moved(max(at-early-e.fault.At, 0))
+				settled[i].fault.When.Nth, settled[i].fault.When.Chance = 1, 0
+			}
+		}
+		if b.try(func(b *bigSteps) { b.faults = settled }) {
+			return
+		}
 	}
 }
 

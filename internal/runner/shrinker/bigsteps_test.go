@@ -2,6 +2,7 @@ package shrinker
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -119,3 +120,24 @@ func working(f *kernel.Failure) *run.Result {
 
 // forRuns returns the budget for that many such runs.
 func forRuns(n time.Duration) time.Duration { return n * time.Second * workShare }
+
+// Even ten runs remove most of 150 faults, wherever the cause is among them.
+func TestFewRunsHalve(t *testing.T) {
+	failure := &kernel.Failure{Kind: "final", Check: "mails", Message: "one is lost"}
+	for _, needed := range []string{"power#0", "power#80", "power#149"} {
+		schedule := &fault.Schedule{Duration: 200 * time.Second}
+		for i := range 150 {
+			schedule.Faults = append(schedule.Faults, power(fmt.Sprint("power#", i), time.Duration(i)*time.Second, "n1"))
+		}
+		s := New(Config{Schedule: schedule, Failure: failure, Work: time.Second, Budget: forRuns(10)})
+		s.Run = func(schedule *fault.Schedule, _ RunOptions) *run.Result {
+			if slices.ContainsFunc(schedule.Faults, func(f fault.Fault) bool { return f.ID == needed }) {
+				return working(failure)
+			}
+			return working(nil)
+		}
+		if left := s.search().left().Faults; left > 150/7 {
+			t.Errorf("%d faults are left after %d runs, if %s is the cause", left, s.Runs, needed)
+		}
+	}
+}

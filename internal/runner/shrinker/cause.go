@@ -19,6 +19,9 @@ import (
 //   - The candidate must still fail when it gets its time back.
 func (s *Shrinker) keepsCause(candidate *fault.Schedule, f *kernel.Failure) bool {
 	origin, known := s.origins[candidate.Seed]
+	if candidate.Seed == s.Schedule.Seed {
+		origin, known = s.Schedule, true
+	}
 	if !known { // a restart has drawn a run of its own, from which only time was taken
 		origin = candidate
 	}

@@ -27,7 +27,7 @@ func TestKeepRelated(t *testing.T) {
 		texts        operationTexts
 		left, asking int
 	}{
-		{"on another key", 12, texts, 12, 1}, // ten operations, the lost message, and the shape
+		{"on another key", 12, texts, 12, 2}, // ten operations, the lost message and the shape; a second run tests the cause
 		{"needed all the same", 100, texts, 102, 1},
 		{"not known", 12, nil, 102, 0},
 	} {

@@ -82,7 +82,7 @@ type Shrinker struct {
 	known   map[string]shrink.Verdict // by encoded schedule
 	texts   map[*fault.Schedule]operationTexts
 	others  []*kernel.Failure
-	origins map[uint64]*fault.Schedule // the first schedule of each seed that has failed in the same way
+	origins map[uint64]*fault.Schedule // by seed: the schedules that restarts have drawn
 	calm    map[string]bool            // see failsCalm; by encoded schedule
 	times   times                      // of one run, see timesOf
 }
@@ -91,7 +91,7 @@ type Shrinker struct {
 func New(c Config) *Shrinker {
 	return &Shrinker{Config: c, budget: newBudget(c.Budget, c.Deadline), start: time.Now(), slow: isSlow(c),
 		known:   map[string]shrink.Verdict{},
-		origins: map[uint64]*fault.Schedule{c.Schedule.Seed: c.Schedule},
+		origins: map[uint64]*fault.Schedule{},
 		calm:    map[string]bool{},
 		texts:   map[*fault.Schedule]operationTexts{c.Schedule: c.Operations}}
 }

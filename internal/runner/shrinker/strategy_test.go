@@ -57,7 +57,7 @@ func TestFreedKeepsItsGain(t *testing.T) {
 		}
 		return x
 	}
-	s := New(Config{Run: run, Schedule: before, Failure: broken, Budget: forRuns(4)})
+	s := New(Config{Run: run, Schedule: before, Failure: broken, Budget: forRuns(6)})
 	f := s.shrinkWithFreeClients(strategy{freeClients: true})
 	if f.entries == nil {
 		t.Fatal("all is lost")

@@ -103,8 +103,8 @@ func replyTo(request, reply string) string {
 	return strings.TrimSpace(request + " → " + phrase(reply))
 }
 
-// lines is a protocol of which only its lines are known. The first line of the server after a line of the
-// client counts as the reply.
+// lines is a protocol of which only its lines are known. They are told in quotes. The first line of the
+// server after a line of the client counts as the reply.
 type lines struct{ asked string }
 
 func (l *lines) read(from Side, b []byte) (text string, size int) {
@@ -112,7 +112,7 @@ func (l *lines) read(from Side, b []byte) (text string, size int) {
 	if strings.TrimSpace(line) == "" || !isText(line) {
 		return "", size
 	}
-	if from == Client {
+	if line = `"` + Shorten(strings.TrimSpace(line), maxBody) + `"`; from == Client {
 		l.asked = phrase(line)
 		return l.asked, size
 	}

@@ -58,7 +58,7 @@ func TestConversations(t *testing.T) {
 			},
 			[]string{"AUTH → 535 no", "mail to eve@x: Welcome", "mail to eve@x: Welcome → 250 queued"},
 		},
-		"lines":  {[]string{"letter 7\n", "ok\nbye\n"}, []string{"letter 7", "letter 7 → ok", "→ bye"}},
+		"lines":  {[]string{"letter 7\n", "ok\nbye\n"}, []string{`"letter 7"`, `"letter 7" → "ok"`, `→ "bye"`}},
 		"http":   {[]string{"GET / HTTP/1.1\r\nHost: a\r\n\r\n", "HTTP/1.1 200 OK\r\n\r\n"}, nil},
 		"binary": {[]string{"\x00\x00\x00\x08user\nname\n", "text\n"}, nil},
 	} {

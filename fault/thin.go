@@ -1,0 +1,136 @@
+package fault
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Shares of seeds in percent. The other seeds keep all their faults.
+const (
+	fewPercent  = 30 // keep one to three faults
+	somePercent = 35 // keep between a sixteenth and a quarter of them, and at least four
+)
+
+// Thin lets the number of faults vary widely between seeds. It returns those of the planned faults that
+// a seed keeps, in order of time. World.Faults uses it for ordinary Go programs, which take seconds to
+// recover from a fault: under all faults of [Default] they get too little done to reach their bugs.
+//
+// Three seeds in ten keep one to three faults, a third keep a part, and the others keep all. A seed that
+// leaves out faults prefers crashes and cuts. Most of them wait for a [NewRequest] of their node, which
+// is then in the middle of something, and half of them follow right after another.
+//
+// Thin changes only the faults of [Default], [Streams] and [Dependency], and only if the rules have
+// those of Default. It keeps the faults of rules that [Rules.Only] has asked for. Like [Plan], it is a
+// pure function of its arguments. The rules are those that have planned the faults.
+func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
+	if !slices.ContainsFunc(rules, func(r Rule) bool { return r.preset && r.thinned }) {
+		return planned
+	}
+	var kept, spare []Fault
+	for _, f := range planned {
+		name := f.ID[:max(strings.LastIndexByte(f.ID, '#'), 0)]
+		if slices.ContainsFunc(rules, func(r Rule) bool { return r.thinned && r.name() == name }) {
+			spare = append(spare, f)
+		} else {
+			kept = append(kept, f)
+		}
+	}
+	q := kernel.Seq{Stream: from.Derive("thin")}
+	n := howMany(&q, len(spare))
+	if n >= len(spare) {
+		return planned
+	}
+	var last Fault
+	for i := range n {
+		at := drawPreferred(&q, spare)
+		f := aimAtWork(&q, spare[at])
+		if i > 0 && q.Below(2) == 0 {
+			f = follow(&q, f, last)
+		}
+		kept, spare, last = append(kept, f), slices.Delete(spare, at, at+1), f
+	}
+	sortByTime(kept)
+	return kept
+}
+
+// thinned marks rules whose faults [Thin] may leave out.
+func thinned(rules Rules) Rules {
+	for i := range rules {
+		rules[i].thinned = true
+	}
+	return rules
+}
+
+// howMany draws how many of the planned faults a seed keeps.
+func howMany(q *kernel.Seq, planned int) int {
+	switch share := q.Below(100); {
+	case share < fewPercent:
+		return int(q.Between(1, 3))
+	case share < fewPercent+somePercent:
+		return max(planned>>q.Between(2, 4), 4)
+	}
+	return planned
+}
+
+// drawPreferred returns the index of a fault. Of eight faults, three are crashes, two cut a server off or
+// pause it, two hit a dependency, and one is of any kind. Most other kinds seldom break anything alone.
+func drawPreferred(q *kernel.Seq, faults []Fault) int {
+	crashes := func(f *Fault) bool { return f.Target.Group != "" && f.Kind.restarts() }
+	silences := func(f *Fault) bool { return f.Target.Group != "" && !f.Kind.restarts() && f.canWait() }
+	ofDependency := func(f *Fault) bool { return len(f.Target.Nodes) > 0 }
+	isAny := func(*Fault) bool { return true }
+	sorts := [...]func(*Fault) bool{ofDependency, ofDependency, crashes, crashes, crashes, silences, silences, isAny}
+	first := q.Below(uint64(len(sorts)))
+	var candidates []int
+	for _, fits := range sorts[first:] { // the next sort stands in for one without faults
+		for i := range faults {
+			if fits(&faults[i]) {
+				candidates = append(candidates, i)
+			}
+		}
+		if len(candidates) > 0 {
+			break
+		}
+	}
+	return candidates[q.Below(uint64(len(candidates)))]
+}
+
+// aimAtWork makes most faults that take one node out wait for a new request that the node sends or receives.
+// The others keep their time, because work on a disk or in a timer sends nothing.
+func aimAtWork(q *kernel.Seq, f Fault) Fault {
+	if !f.canWait() || q.Below(5) == 0 {
+		return f
+	}
+	moments := [...]Trigger{{Op: opSend}, {Op: opSend, After: true}, {Op: opReceive}}
+	f.When = moments[q.Below(uint64(len(moments)))]
+	f.When.Message, f.When.Nth = NewRequest, int(q.Between(1, 1<<q.Below(5))) // a later request is deeper in the work
+	f.At = Span{0, f.At}.draw(q).Truncate(time.Microsecond)                   // it fires later than that
+	if len(f.Target.Nodes) == 1 {
+		f.When.Node, f.When.Op, f.When.After = f.Target.Nodes[0], opReceive, false // a dependency only answers
+	} else {
+		f.Target.Pick = Self
+	}
+	return f
+}
+
+// canWait reports whether a fault takes out a single node, and may do so later than planned. SIGTERM may
+// not, because a program needs the time to shut down before the quiet phase.
+func (f *Fault) canWait() bool {
+	single := len(f.Target.Nodes) == 1 || f.Target.Group != "" && slices.Contains([]Pick{"", One, Minority}, f.Target.Pick)
+	kinds := []Kind{Kill, PowerLoss, Pause, CrashLoop, CrashRecovery, Isolate, OneWay, Clog, StreamReset, StreamHalfOpen}
+	return single && f.When == (Trigger{}) && slices.Contains(kinds, f.Kind)
+}
+
+// follow makes a fault come soon after another, so that it hits the retry or the recovery: a few requests
+// later, or when the other has just ended.
+func follow(q *kernel.Seq, f, earlier Fault) Fault {
+	if f.When.Message == NewRequest && earlier.When.Message == NewRequest {
+		f.At, f.When.Nth = earlier.At, earlier.When.Nth+int(q.Between(1, 3))
+		return f
+	}
+	f.At = min(f.At, earlier.At+earlier.For+Span{0, 200 * ms}.draw(q))
+	return f
+}

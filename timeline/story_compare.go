@@ -1,0 +1,290 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+)
+
+// comparison is what the story knows from a run that passes.
+type comparison struct {
+	passing *story   // nil if there is none
+	without string   // what that run lacks, such as "the kill"
+	missing []*entry // what only that run does, the most telling first
+}
+
+// isWork reports whether an entry is compared with the other run: a request, a result, a record, a log
+// line, or a change to a file. Polls and the messages of a protocol between
+// servers are not, because any fault moves them.
+func (e *entry) isWork() bool {
+	switch {
+	case e.poll, e.request != nil, e.invokes, e.standsAlone():
+		return false
+	case e.role == detail:
+		return e.dialed || e.changesFile
+	}
+	return e.role == primary || e.role == remark || e.role == required && e.To != "" && !e.callback
+}
+
+// followsFromRequest reports whether an entry is a change to a file for a request. If it differs, so does
+// the request, which says more.
+func (e *entry) followsFromRequest() bool { return e.onDisk() && !e.background }
+
+// outcome returns what came of an entry, as far as its run shows it.
+func (e *entry) outcome() string {
+	parts := []string{e.result}
+	if r := e.response; r != nil {
+		parts = append(parts, r.topic, r.result)
+	}
+	if e.transaction != nil && e.transaction.committed {
+		parts = append(parts, "committed")
+	}
+	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
+}
+
+// pairing is one way to recognize a step of one run in the other run.
+type pairing struct {
+	key      func(*entry) string // is the same for both steps
+	sameTime bool                // and they happen at about the same time
+}
+
+// pairings are tried in this order, each on the steps that are left. Without the first, a repeated step would
+// take the place of the step that it repeats.
+var pairings = []pairing{
+	{key: func(e *entry) string { return e.topic }, sameTime: true},
+	{key: func(e *entry) string { return e.topic + "\n" + e.outcome() }},
+	{key: func(e *entry) string { return stableOf(e.topic) }, sameTime: true},
+	{key: func(e *entry) string { return stableOf(e.topic + "\n" + e.outcome()) }},
+	{key: func(e *entry) string { return stableOf(e.topic) }},
+}
+
+// pair gives steps their counterparts in the other run, in order.
+func (p pairing) pair(failing, passing []*entry) {
+	free := map[messageKey][]*entry{}
+	keyOf := func(e *entry) messageKey { return messageKey{route{e.Node, e.To}, p.key(e)} }
+	for _, e := range passing {
+		if e.counterpart == nil {
+			key := keyOf(e)
+			free[key] = append(free[key], e)
+		}
+	}
+	for _, e := range failing {
+		if e.counterpart != nil {
+			continue
+		}
+		key := keyOf(e)
+		list := free[key]
+		for p.sameTime && len(list) > 0 && list[0].isLongBefore(e) {
+			list = list[1:]
+		}
+		if len(list) > 0 && (!p.sameTime || !e.isLongBefore(list[0])) {
+			e.counterpart, list[0].counterpart, list = list[0], e, list[1:]
+		}
+		free[key] = list
+	}
+}
+
+// isLongBefore reports whether an entry began so long before another that they are not at the same time.
+func (e *entry) isLongBefore(other *entry) bool {
+	return time.Duration(other.began-e.began) >= lateAfter
+}
+
+// compare marks the steps that differ from the passing run, and adds those that are missing.
+func (s *story) compare() {
+	failing, passing := s.where((*entry).isWork), s.passing.where((*entry).isWork)
+	for _, p := range pairings {
+		p.pair(failing, passing)
+	}
+	for _, e := range failing {
+		other := e.counterpart
+		if other == nil {
+			e.Differs = !e.followsFromRequest()
+			continue
+		}
+		if e.Differs = stableOf(e.outcome()) != stableOf(other.outcome()); e.Differs && e.outcome() != "" && other.outcome() != "" {
+			cmp.Or(e.response, e).note("without " + s.without + ": " + other.outcome())
+		}
+	}
+	removed := s.removedFault()
+	passing = slices.DeleteFunc(passing, func(e *entry) bool {
+		interrupted := removed != nil && e.flow.began <= removed.Time
+		return e.began > s.end() || e.followsFromRequest() && !interrupted
+	})
+	s.missing = append(s.nextSteps(passing, removed), s.absentSteps(failing, passing)...)
+	for _, e := range s.missing {
+		s.insert(e)
+	}
+}
+
+// removedFault returns the first fault that the passing run lacks, or nil.
+func (s *story) removedFault() *firing {
+	for _, f := range s.fired {
+		if !slices.ContainsFunc(s.passing.fired, func(other *firing) bool { return other.id == f.id }) {
+			return f
+		}
+	}
+	return nil
+}
+
+// nextSteps tells what the nodes that a crash or a pause has stopped do next in the passing run, if the
+// failing run does that only later. It is the rest of the work that they had begun.
+func (s *story) nextSteps(passing []*entry, removed *firing) (list []*entry) {
+	const most = 2
+	if removed == nil || removed.kind.Area != fault.AreaProcess {
+		return nil
+	}
+	for _, e := range passing {
+		begun := e.background || e.flow.began <= removed.Time
+		if e.began < removed.Time || !removed.hits(e.Node) || !begun || e.Kind == artifact.StepLog {
+			continue
+		}
+		if e.counterpart == nil || !e.isLongBefore(e.counterpart) {
+			if e.began == removed.Time {
+				continue // it came before the fault in that instant
+			}
+			break
+		}
+		if list = append(list, s.missingStep(e, "next "+e.doing(""))); len(list) == most {
+			break
+		}
+	}
+	return list
+}
+
+// absentSteps tells the steps that only the passing run has, with similar steps as one. It leaves out
+// steps that the failing run does as often with other values.
+func (s *story) absentSteps(failing, passing []*entry) (list []*entry) {
+	keyOf := func(e *entry) messageKey { return messageKey{route{e.Node, e.To}, e.shape()} }
+	done, extra := map[messageKey]int{}, map[messageKey]int{}
+	for _, e := range failing {
+		if done[keyOf(e)]++; e.counterpart == nil {
+			extra[keyOf(e)]++
+		}
+	}
+	var groups [][]*entry
+	place := map[messageKey]int{}
+	for _, e := range passing {
+		if e.counterpart != nil || e.To == "" && s.node(e.Node).client {
+			continue
+		}
+		key := keyOf(e)
+		if _, known := place[key]; !known {
+			place[key], groups = len(groups), append(groups, nil)
+		}
+		groups[place[key]] = append(groups[place[key]], e)
+	}
+	isNamed := func(e *entry) bool { return e.named }
+	rank := func(group []*entry) int {
+		e := group[0]
+		return slices.Index([]bool{slices.ContainsFunc(group, isNamed), e.To != "" && !s.node(e.Node).client, e.Kind != artifact.StepLog, true}, true)
+	}
+	slices.SortStableFunc(groups, func(a, b []*entry) int { return rank(a) - rank(b) })
+	for _, group := range groups {
+		key, named := keyOf(group[0]), slices.IndexFunc(group, isNamed)
+		if named >= 0 || extra[key] < len(group) && !isIdleRound(group) {
+			example := group[max(named, 0)]
+			list = append(list, s.missingStep(example, describeAbsent(group, example, done[key] > 0)))
+		}
+	}
+	return list
+}
+
+// isIdleRound reports whether steps are one or two queries that have found nothing. A restart moves the
+// ticks of a worker, so that one run has a round more than the other.
+func isIdleRound(group []*entry) bool {
+	return len(group) < minRepeats && !slices.ContainsFunc(group, func(e *entry) bool { return e.outcome() != "no rows" && e.outcome() != "nil" })
+}
+
+// describeAbsent is like "sends 11 more requests to post: letter". more says that the failing run has
+// such steps too.
+func describeAbsent(group []*entry, example *entry, more bool) string {
+	switch {
+	case len(group) == 1:
+		return example.doing("")
+	case example.To == "":
+		return fmt.Sprintf("%s, one of %d like it", example.doing(""), len(group))
+	}
+	noun := "request"
+	if example.transaction != nil {
+		noun = "statement"
+	}
+	if more {
+		noun = "more " + noun
+	}
+	text := example.doing(human.Plural(len(group), noun) + " ")
+	if slices.ContainsFunc(group, func(e *entry) bool { return e.topic != example.topic }) {
+		text = strings.Replace(text, ": ", ", such as: ", 1)
+	}
+	return text
+}
+
+// doing says what the node of an entry does, such as "sends to db: COMMIT". what names what it sends.
+func (e *entry) doing(what string) string {
+	switch {
+	case e.Kind == artifact.StepLog:
+		return "logs: " + e.Text
+	case e.To == "":
+		return e.Text
+	}
+	return "sends " + what + "to " + e.To + ": " + transactionLabel.ReplaceAllString(e.Text, "")
+}
+
+// missingStep returns the entry that tells a step of the passing run.
+func (s *story) missingStep(e *entry, does string) *entry {
+	step := artifact.Step{Kind: artifact.StepMissing, Time: e.began, Text: "without " + s.without + ", " + e.Node + " " + does}
+	if e.To != "" {
+		step.Note = e.outcome()
+	}
+	missing := &entry{Step: step, role: attached}
+	missing.topic, missing.result = e.topic, e.result
+	return missing
+}
+
+// markRepeatedBoots marks what a node does in a later boot just as in its first boot.
+func (s *story) markRepeatedBoots() {
+	first := map[messageKey]bool{}
+	for _, e := range s.entries {
+		if e.flow == nil || e.flow.boot == 0 {
+			continue
+		}
+		key := messageKey{route{e.Node, e.To}, stableOf(e.topic + "\n" + e.outcome())}
+		if e.flow.boot == 1 {
+			first[key] = true
+		} else {
+			e.repeatsBoot = first[key]
+		}
+	}
+}
+
+// isCommon reports whether an entry is a step that the passing run has too, with the same result.
+func (e *entry) isCommon() bool { return e.counterpart != nil && !e.Differs && e.role != detail }
+
+// comparisonSummaries returns the summaries that explain the marks of a story, and count what it leaves out.
+func (s *story) comparisonSummaries() []artifact.Step {
+	if s.passing == nil {
+		return nil
+	}
+	text := "it passes without " + s.without
+	if slices.ContainsFunc(s.entries, func(e *entry) bool { return e.chosen && mark(e.Step) != "" }) {
+		text += "; + marks differences, - what is missing"
+	}
+	var parts []string
+	count := func(format string, fits func(*entry) bool) {
+		if n := len(s.where(func(e *entry) bool { return !e.chosen && fits(e) })); n > 0 {
+			parts = append(parts, fmt.Sprintf(format, human.Plural(n, "step")))
+		}
+	}
+	count("%s that both runs have", (*entry).isCommon)
+	count("%s with a difference", func(e *entry) bool { return mark(e.Step) != "" && !e.repeatsBoot })
+	summaries := []artifact.Step{{Kind: artifact.StepSummary, Text: text}}
+	if len(parts) > 0 {
+		summaries = append(summaries, artifact.Step{Kind: artifact.StepSummary, Text: "left out: " + strings.Join(parts, ", and ")})
+	}
+	return summaries
+}

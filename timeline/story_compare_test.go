@@ -1,0 +1,184 @@
+package timeline_test
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline"
+)
+
+// wait lets virtual time pass.
+func (t *tale) wait(d time.Duration) { t.waited += d }
+
+// command sends a request of a protocol other than HTTP after a timer, and its reply if it has one.
+func (t *tale) command(from, to, request, reply string) {
+	tell := func(from, to, content string) {
+		t.send(from, to, "")
+		for i := len(t.records) - 3; i < len(t.records); i++ {
+			t.records[i].Attrs = append(slices.Clip(t.records[i].Attrs), str("content", content))
+		}
+	}
+	t.say(from, "timer")
+	if tell(from, to, request); reply != "" {
+		tell(to, from, request+" → "+reply)
+	}
+}
+
+// sql runs a statement of a session of app after a timer. The statement waits if it has no result.
+func (t *tale) sql(session, text, result string, commits bool) (transaction []kernel.Attr) {
+	transaction = []kernel.Attr{str("client", "app"), num("transaction", int64(len(t.records)))}
+	t.say("app", "timer")
+	t.say("db", "sql/statement", append(transaction, str("text", text), str("session", session), str("brief", text))...)
+	if commits {
+		t.say("db", "sql/commit", transaction...)
+	}
+	if result != "" {
+		t.say("db", "sql/reply", str("session", session), str("result", result))
+	}
+	return transaction
+}
+
+// crash kills a node and starts it again, in the run that has the fault.
+func (t *tale) crash(node string, happens bool) {
+	if happens {
+		t.fault("k", "kill", node)
+		t.also(node, "node/kill")
+		t.boot(node, 2)
+	}
+}
+
+// compared tells a run with a kill, and compares it with the same run without the kill.
+func compared(message string, run func(l *tale, killed bool)) (story string, steps []artifact.Step) {
+	failing, passing := &tale{shrunk: true}, &tale{}
+	run(failing, true)
+	run(passing, false)
+	end := max(failing.now(), passing.now())
+	for _, l := range []*tale{failing, passing} {
+		l.wait(end - l.now())
+		l.say("", "timer")
+	}
+	other := passing.artifact("", "")
+	other.Report.Run.Time, other.Report.Failure = other.Report.Failure.Time, nil
+	steps = timeline.StorySteps(failing.artifact("", message), timeline.StoryOptions{Passing: other, Without: "the kill"})
+	return words(timeline.StoryLines(steps)), steps
+}
+
+// A worker marks its letters before it sends them. No request leads to any of its steps.
+func TestStoryHasMissingWork(t *testing.T) {
+	story, steps := compared("some letters are lost", func(l *tale, killed bool) {
+		l.sql("1", "UPDATE letters SET taken = true", "20 rows", true)
+		for i := range 20 {
+			if l.wait(100 * time.Millisecond); i == 9 && killed {
+				l.crash("app", true)
+				break
+			}
+			l.command("app", "post", `"letter"`, "")
+		}
+		l.wait(5 * time.Second)
+	})
+	has(t, story, "it passes without the kill", "UPDATE letters SET taken = true [20 rows; committed]", `app → post "letter" [9 times since`,
+		"kill on app", `- | without the kill, app sends 11 more requests to post: "letter"`, "!polls", "!+ |")
+	a := &artifact.Report{Steps: steps, Failure: &artifact.Failure{}}
+	diagram, err := timeline.Mermaid(artifact.InMemory(a, nil, nil, nil), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	has(t, string(diagram), "- without the kill, app sends 11 more")
+}
+
+// A worker sends a mail before it records that. The jobs before and after are the same in both runs.
+func TestStoryHasRepeatedWork(t *testing.T) {
+	story, _ := compared("a mail arrived twice", func(l *tale, killed bool) {
+		for job := range 30 {
+			send := func() { l.command("app", "post", fmt.Sprintf("mail to user%d@x", job), "250 ok") }
+			if send(); job == 7 && killed {
+				l.crash("app", true)
+				l.wait(time.Second)
+				send()
+			}
+			l.sql("1", fmt.Sprint("UPDATE jobs SET done = true WHERE id = ", job), "1 row", true)
+		}
+	})
+	has(t, story, "steps that both runs have", "mail to user7@x [the last of 8 like it", "kill on app",
+		"without the kill, app next sends to db: UPDATE jobs SET done = true WHERE id = 7", "+ | app → post mail to user7@x → 250 ok", "!user20")
+}
+
+// The same query is a poll if it goes on in both runs, and missing if the worker has stopped.
+func TestStoryTellsPollsFromAWorkerThatStops(t *testing.T) {
+	for stops, want := range map[bool][]string{
+		false: {"app polls db every", "40 times: SELECT id FROM jobs [no rows]", "!without the kill, app"},
+		true:  {"[no rows; 10 times since", "without the kill, app sends 30 more statements to db: SELECT id FROM jobs", "!polls"},
+	} {
+		story, _ := compared("a job is not done", func(l *tale, killed bool) {
+			for i := range 40 {
+				if l.crash("app", killed && i == 10); killed && i == 10 && stops {
+					return
+				}
+				l.wait(100 * time.Millisecond)
+				l.sql("1", "SELECT id FROM jobs", "no rows", false)
+			}
+		})
+		has(t, story, want...)
+	}
+}
+
+// Times and random IDs are no difference. Another result is.
+func TestStoryComparesResults(t *testing.T) {
+	story, _ := compared("the task is gone", func(l *tale, killed bool) {
+		l.command("app", "queue", "RPUSH tasks welcome", "1")
+		l.crash("queue", killed)
+		if killed {
+			l.also("queue", "redis/lost", str("keys", "tasks"), str("older", ""))
+		}
+		for range 3 {
+			l.command("app", "queue", fmt.Sprint("SET seen ", 946684800000+len(l.records)), "OK")
+		}
+		l.command("app", "queue", "LLEN tasks", map[bool]string{true: "0", false: "1"}[killed])
+	})
+	has(t, story, "left out: 3 steps that both runs have", "RPUSH tasks welcome → 1", "kill on queue: queue loses the key tasks",
+		"+ | app → queue LLEN tasks → 0 [without the kill: 1]", "!SET seen")
+}
+
+// The story follows the waits from the client to the session of a process that is gone.
+func TestStoryHasWhoWaitsForWhom(t *testing.T) {
+	story, _ := compared("it does not answer", func(l *tale, killed bool) {
+		l.command("app", "queue", "BRPOP tasks 0", "")
+		l.sql("1", "SELECT pg_advisory_lock(7)", "1 row", false)
+		l.crash("app", killed)
+		l.command("worker", "queue", "BRPOP tasks 0", "")
+		if l.send("c1", "app", "GET /"); killed {
+			waiter := l.sql("2", "SELECT pg_advisory_lock(7)", "", false)
+			l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "an advisory lock"), str("sessions", "1"))...)
+		} else {
+			l.send("app", "c1", "200 OK to GET /")
+		}
+		l.wait(time.Second)
+	})
+	has(t, story, "SELECT pg_advisory_lock(7)", "kill on app", "[waits for an advisory lock held by a session of app]", "c1 still waits for app", "GET /",
+		"app still waits for db", "a session of app has the advisory lock; that process has crashed, and db has not noticed", "!waits for queue")
+}
+
+func TestStoryFoldsRefusedConnections(t *testing.T) {
+	l := &tale{shrunk: true}
+	for id := range int64(3 * 6) {
+		l.say("c1", "op/invoke", num("op", id), str("function", "get"), str("input", "k"))
+		l.say("c1", "stream/refuse", str("from", "c1"), str("to", "app"), str("service", "80"))
+		l.also("c1", "op/return", num("op", id), str("status", "unknown"), str("output", "connection refused"))
+	}
+	story := l.story("", "it does not answer")
+	if has(t, story, "connect to port 80 [refused, so get(k) has no result; 18 times"); strings.Count(story, "refused") != 1 {
+		t.Error(story)
+	}
+}
+
+func TestStoryHasNoColorCodes(t *testing.T) {
+	l := &tale{}
+	l.say("n1", "timer")
+	l.log("n1", 1, "\x1b[90m2026-01-01T00:00:00Z\x1b[0m "+strings.Repeat("\x1b[1;31mERROR\x1b[0m ", 20)+"the cause \uffff")
+	has(t, l.story("", "m"), "n1 logs: ERROR ERROR", `the cause \u{ffff}`, "!x1b")
+}

@@ -1,0 +1,366 @@
+package timeline
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// maxSteps is about how many steps a story has, unless its faults take more.
+const maxSteps = 32
+
+// rule offers steps to a story, the best first.
+type rule struct {
+	offer func(*story) []*entry
+	most  int  // steps that the story takes from it; similar steps count as one
+	apart bool // steps of different flows are not similar
+	fills bool // it only fills a story that is short
+}
+
+// rules say which steps a story has, besides its faults. Each rule has its turn while there is room, so
+// the order is their rank. The package documentation lists them.
+var rules = []rule{
+	{offer: (*story).waitsAtTheEnd, most: 8},
+	{offer: (*story).failedWork, most: 16, apart: true},
+	{offer: (*story).hitSteps, most: 8},
+	{offer: (*story).missingSteps, most: 6},
+	{offer: (*story).unfinishedWork, most: 6},
+	{offer: (*story).differentSteps, most: 10},
+	{offer: (*story).namedSteps, most: 8},
+	{offer: (*story).fewOperations, most: 16, apart: true},
+	{offer: (*story).hitMessages, most: 6},
+	{offer: (*story).hitFlows, most: 10},
+	{offer: (*story).lastWords, most: 8},
+	{offer: (*story).namedFlows, most: 10},
+	{offer: (*story).relatedSteps, most: 6},
+	{offer: (*story).recovery, most: 5},
+	{offer: (*story).manyOperations, most: 6, fills: true},
+	{offer: (*story).fewCommonSteps, most: minRepeats},
+	{offer: (*story).lastFlows, most: 16, fills: true},
+	{offer: (*story).details, most: 8, fills: true},
+}
+
+// choose returns the steps of a story that has about that many, in order.
+func (s *story) choose(most int) []*entry {
+	f := newFolder(s.entries)
+	for _, e := range s.latestFirst(func(e *entry) bool { return e.role == required }) {
+		f.add(e, false, f.lines < most)
+	}
+	room := max(most, f.lines+most/2)
+	for _, r := range rules {
+		limit, before := room, len(f.groups)
+		if r.fills {
+			limit = most * 2 / 3
+		}
+		for _, e := range r.offer(s) {
+			f.add(e, r.apart, f.lines < limit && len(f.groups)-before < r.most)
+		}
+	}
+	return f.steps(s.entries)
+}
+
+// where returns the entries that fit, in order.
+func (s *story) where(fits func(*entry) bool) (list []*entry) {
+	for _, e := range s.entries {
+		if fits(e) {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// latestFirst is where in reverse.
+func (s *story) latestFirst(fits func(*entry) bool) []*entry {
+	list := s.where(fits)
+	slices.Reverse(list)
+	return list
+}
+
+// inFlowsOf returns the steps in the flows of some entries, the nearest to such an entry first.
+func (s *story) inFlowsOf(entries []*entry, fits func(*entry) bool) []*entry {
+	centers := map[*flow]*entry{}
+	for _, e := range entries {
+		if e.flow != nil && centers[e.flow] == nil {
+			centers[e.flow] = e
+		}
+	}
+	list := s.where(func(e *entry) bool { return centers[e.flow] != nil && fits(e) })
+	distance := func(e *entry) int { return max(e.order-centers[e.flow].order, centers[e.flow].order-e.order) }
+	slices.SortStableFunc(list, func(a, b *entry) int { return distance(a) - distance(b) })
+	return list
+}
+
+// isStep reports whether an entry says what its flow does. What a program prints while it starts does not.
+func (e *entry) isStep() bool {
+	return !e.poll && (e.role == primary || e.role == remark && (e.Kind != artifact.StepLog || e.flow.boot == 0))
+}
+
+// isHit reports whether an entry was hit by a fault or a decision that the story has in any case.
+func (e *entry) isHit() bool {
+	return e.hit && (e.role == required || e.by != nil && e.by.role == required)
+}
+
+// onDisk reports whether an entry is an operation on a file that went well.
+func (e *entry) onDisk() bool { return e.role == detail && e.To == "" }
+
+// failedWork offers the operations that the failure's message is about, and the flow in which the run
+// failed. An invariant may be about what is durable, so it gets the last disk operations of its node too.
+func (s *story) failedWork() []*entry {
+	const lastOnDisk = 3
+	list := slices.Concat(
+		s.latestFirst(func(e *entry) bool { return e.flow != nil && e.flow.about && e.isStep() }),
+		s.latestFirst(func(e *entry) bool { return e.flow != nil && e.flow == s.failing && e.isStep() }))
+	if f := s.a.Report.Failure; f != nil && f.Kind == kernel.KindInvariant {
+		disk := s.latestFirst(func(e *entry) bool { return e.onDisk() && e.flow == s.failing && e.Node == f.Node })
+		list = append(disk[:min(len(disk), lastOnDisk)], list...)
+	}
+	return list
+}
+
+// hitSteps offers what the faults have lost, held up or interrupted. A fault that has hit only polls or
+// protocol messages gets the first of them.
+func (s *story) hitSteps() []*entry {
+	list := s.latestFirst(func(e *entry) bool { return e.isHit() && !e.head().poll && e.head().role != detail })
+	shown := map[*entry]bool{}
+	for _, e := range list {
+		shown[e.by] = true
+	}
+	for _, e := range s.entries {
+		if e.isHit() && e.Lost && e.by != nil && len(e.by.with) == 0 && !shown[e.by] {
+			list, shown[e.by] = append(list, e), true
+		}
+	}
+	return list
+}
+
+// hitFlows offers the rest of the flows that were hit, with their disk operations. On a node with a race
+// the trace does not say which goroutine uses the disk.
+func (s *story) hitFlows() []*entry {
+	races := map[string]bool{}
+	for _, e := range s.switches {
+		races[e.Node] = e.role == required
+	}
+	hit := s.latestFirst(func(e *entry) bool {
+		endless := e.callback && e.background // the flow of a protocol goes on for as long as its leader lasts
+		return e.isHit() && !e.head().poll && !endless
+	})
+	onDisk := func(e *entry) bool { return e.onDisk() && !races[e.Node] }
+	return append(s.inFlowsOf(hit, (*entry).isStep), s.inFlowsOf(hit, onDisk)...)
+}
+
+// unfinishedWork offers what a node did last in the background before a fault hit it or one of its
+// requests. Nobody waits for such work, so only its steps show how far it had come.
+func (s *story) unfinishedWork() (list []*entry) {
+	for _, f := range slices.Backward(s.fired) {
+		if f.role != required {
+			continue
+		}
+		nodes := slices.Clone(f.nodes)
+		for _, e := range s.where(func(e *entry) bool { return e.by == f.entry && e.hit }) {
+			nodes = append(nodes, e.head().Node)
+		}
+		list = append(list, s.latestFirst(func(e *entry) bool {
+			return e.order < f.order && e.background && e.isWork() && e.Kind != artifact.StepLog && slices.Contains(nodes, e.Node)
+		})...)
+	}
+	return list
+}
+
+// differentSteps offers the steps that the passing run lacks, or that have another result there. The
+// earliest are nearest to the cause. Output and boots come last, because they mostly repeat other steps.
+func (s *story) differentSteps() []*entry {
+	list := s.where(func(e *entry) bool { return e.Differs && !e.repeatsBoot })
+	rank := func(e *entry) int {
+		return slices.Index([]bool{e.named, e.Kind != artifact.StepLog && e.flow.boot == 0, true}, true)
+	}
+	slices.SortStableFunc(list, func(a, b *entry) int { return rank(a) - rank(b) })
+	return list
+}
+
+// missingSteps offers what only the passing run does, see story.compare.
+func (s *story) missingSteps() []*entry { return s.missing }
+
+// namedSteps offers the steps that share a value with the failure's message, as "order 2" does with ?order=2.
+func (s *story) namedSteps() []*entry {
+	return s.latestFirst(func(e *entry) bool { return e.named && (e.role == primary || e.role == remark) })
+}
+
+// namedFlows offers the rest of the flows of named steps, and the changes to a table that the message names.
+func (s *story) namedFlows() []*entry {
+	named := s.latestFirst(func(e *entry) bool {
+		return e.named && e.role != detail && (e.role != attached || e.flow != nil && e.flow.operation)
+	})
+	list := s.inFlowsOf(named, (*entry).isStep)
+	if f := s.a.Report.Failure; f != nil {
+		said := wordsOf(withoutStacks(f))
+		list = append(list, s.latestFirst(func(e *entry) bool {
+			return e.transaction != nil && e.transaction.committed && slices.Contains(said, tableChangedBy(e.topic))
+		})...)
+	}
+	return list
+}
+
+var changedTable = regexp.MustCompile(`(?i)\b(?:insert into|update|delete from) "?(\w+)`)
+
+// tableChangedBy returns the table that a statement changes, or "".
+func tableChangedBy(statement string) string {
+	if m := changedTable.FindStringSubmatch(statement); m != nil {
+		return m[1]
+	}
+	return ""
+}
+
+// relatedSteps offers the steps that share a rare value with a step that was hit, differs or is missing.
+// They are about the same thing, like a retry, or the request that has created a job.
+func (s *story) relatedSteps() (list []*entry) {
+	const rare = 8 // steps that have the value, at most
+	values := map[string]bool{}
+	for _, e := range s.entries {
+		if h := e.head(); e.chosen && (e.isHit() || e.Differs || e.Kind == artifact.StepMissing) && h.role != detail {
+			maps.Copy(values, h.values())
+		}
+	}
+	if len(values) == 0 {
+		return nil
+	}
+	sharing := map[string][]*entry{}
+	for _, e := range s.where(func(e *entry) bool { return e.Kind == artifact.StepRequest && e.isStep() }) {
+		for value := range e.values() {
+			if values[value] {
+				sharing[value] = append(sharing[value], e)
+			}
+		}
+	}
+	for _, steps := range sharing {
+		if len(steps) <= rare {
+			list = append(list, steps...)
+		}
+	}
+	slices.SortFunc(list, func(a, b *entry) int { return b.order - a.order })
+	return list
+}
+
+// values returns what can identify the things that a step is about.
+func (e *entry) values() map[string]bool {
+	text := e.topic + " " + e.result
+	if e.response != nil && e.command {
+		text += " " + e.response.topic
+	}
+	values := valuesOf(text)
+	if words := strings.Fields(e.topic); e.command && len(words) > 1 && words[0] == strings.ToUpper(words[0]) {
+		values["key "+words[1]] = true // of Redis
+	}
+	return values
+}
+
+// recovery offers what a node does when it starts after a crash that the failure needs. What it also did
+// in its first boot is no news.
+func (s *story) recovery() []*entry {
+	boots := map[*flow]bool{}
+	for _, e := range s.entries {
+		if e.Kind == artifact.StepBoot && e.by != nil && e.by.role == required {
+			boots[e.flow] = true
+		}
+	}
+	return s.where(func(e *entry) bool { return boots[e.flow] && e.isStep() && !e.repeatsBoot })
+}
+
+// keptOperations returns the steps of the operations that shrinking has kept, and the number of their
+// flows. In the quiet phase of a liveness check, clients call what they like.
+func (s *story) keptOperations() (list []*entry, flows int) {
+	kept := map[*flow]bool{}
+	for _, e := range s.entries {
+		if !s.shrunk || e == s.quietAt && s.failsLiveness() {
+			break
+		}
+		if e.flow != nil && e.flow.operation {
+			kept[e.flow] = true
+		}
+	}
+	return s.latestFirst(func(e *entry) bool { return kept[e.flow] && e.isStep() }), len(kept)
+}
+
+// fewOperations offers the operations of a shrunk run if they are so few that the failure needs each.
+func (s *story) fewOperations() []*entry {
+	if list, flows := s.keptOperations(); flows <= maxAbout {
+		return list
+	}
+	return nil
+}
+
+// manyOperations offers the operations of a shrunk run as the load that the failure needs.
+func (s *story) manyOperations() []*entry {
+	list, _ := s.keptOperations()
+	return list
+}
+
+// fewCommonSteps offers the other steps that both runs have, if a line that counts them would save nothing.
+func (s *story) fewCommonSteps() []*entry {
+	if list := s.where(func(e *entry) bool { return e.isCommon() && !e.chosen }); len(list) < minRepeats {
+		return list
+	}
+	return nil
+}
+
+// lastWords offers the last records and log lines of each node, unless the passing run has them too.
+func (s *story) lastWords() []*entry {
+	const each = 2
+	later := map[[2]string]int{}
+	list := s.latestFirst(func(e *entry) bool { return e.role == remark })
+	return slices.DeleteFunc(list, func(e *entry) bool {
+		key := [2]string{e.Node, string(e.Kind)}
+		later[key]++
+		return later[key] > each || e.counterpart != nil
+	})
+}
+
+// lastFlows offers the last flows of a story that has no request yet: those of failed operations, then
+// those of clients, then any with messages. A liveness failure gets one flow in any case.
+func (s *story) lastFlows() []*entry {
+	n := 3
+	switch hasRequest := slices.ContainsFunc(s.entries, func(e *entry) bool { return e.chosen && (e.To != "" || e.flow != nil && e.flow.operation) }); {
+	case s.failsLiveness() && s.passing == nil:
+		n = 1
+	case hasRequest:
+		return nil
+	}
+	var last []*entry // one of each flow
+	for _, fits := range []func(*entry) bool{
+		func(e *entry) bool { return e.flow.failed },
+		func(e *entry) bool { return e.flow.served },
+		func(e *entry) bool { return e.To != "" },
+	} {
+		for _, e := range slices.Backward(s.entries) {
+			usable := len(last) < n && e.flow != nil && e.role <= detail && !e.poll && fits(e)
+			if usable && !slices.ContainsFunc(last, func(other *entry) bool { return other.flow == e.flow }) {
+				last = append(last, e)
+			}
+		}
+	}
+	return s.inFlowsOf(last, func(e *entry) bool { return e.isStep() || e.isProtocolMessage() })
+}
+
+// isProtocolMessage reports whether an entry is a message between callback servers, or undecoded bytes.
+func (e *entry) isProtocolMessage() bool { return e.role == detail && e.To != "" && !e.poll }
+
+// hitMessages offers the protocol messages that the faults have lost, held up or repeated.
+func (s *story) hitMessages() []*entry {
+	return s.latestFirst(func(e *entry) bool { return e.isHit() && e.isProtocolMessage() })
+}
+
+// details offers the protocol messages in the flows of the failure. It brings no new fault into the story.
+func (s *story) details() []*entry {
+	centers := s.latestFirst(func(e *entry) bool {
+		return e.chosen && e.flow != nil && (e.flow == s.failing || e.flow.about || e.named || e.isHit())
+	})
+	return s.inFlowsOf(centers, func(e *entry) bool { return e.isProtocolMessage() && (e.by == nil || e.by.chosen) })
+}
+
+func (s *story) failsLiveness() bool {
+	return cmp.Or(s.a.Report.Failure, &artifact.Failure{}).Kind == "liveness"
+}

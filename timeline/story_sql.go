@@ -1,0 +1,227 @@
+package timeline
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// databases is what the story follows of SQL.
+type databases struct {
+	transactions recent[messageKey, *transaction]
+	sessions     map[sessionKey]*session
+}
+
+// sessionKey identifies a session. Older traces do not name sessions, so there each client has one.
+type sessionKey struct{ database, name string }
+
+// session is a connection to a database.
+type session struct {
+	first    int      // order of its first statement
+	last     *entry   // statement
+	answered uint64   // event in which that statement has ended; 0 while it runs
+	locking  []*entry // the last statements whose locks it may hold
+}
+
+func (s *session) running() bool { return s.answered == 0 }
+
+// transaction is a SQL transaction, or a statement outside of one.
+type transaction struct {
+	label     string // such as "T3: "
+	flow      *flow
+	timed     bool
+	session   *session
+	last, end *entry // its last statement, and its COMMIT or ROLLBACK
+	explicit  bool   // it has more than one statement
+	changes   bool   // it has written, waited or failed
+	committed bool
+	mentioned bool // a statement has waited for it
+}
+
+// statement is what an entry knows of its SQL statement.
+type statement struct {
+	transaction *transaction
+	lock        string     // that it has waited for, such as "a row lock"
+	holders     []*session // of that lock
+}
+
+func (s *story) readSQL(r *kernel.Record) {
+	s.node(r.Node).database = true
+	if r.Kind == "sql/reply" {
+		if session := s.sessions[sessionKey{r.Node, get(r, "session")}]; session != nil && session.running() {
+			session.answered, session.last.result = r.Event, get(r, "result")
+			session.last.named = session.last.named || shares(s.values, session.last.result)
+		}
+		return
+	}
+	l := route{get(r, "client"), shown(r.Node)}
+	s.spoken[l], s.spoken[route{l.to, l.from}] = true, true
+	t := s.transactionOf(r, l)
+	s.now.flow = t.flow
+	t.changes = t.changes || r.Kind != "sql/statement"
+	switch {
+	case r.Kind == "sql/statement":
+		s.addStatement(r, l, t)
+	case t.last == nil: // the connection is refused, or ends between statements
+		t.last = s.addMessage(r, l, primary, "connect")
+		s.answerStatement(r, t.last, "ERROR: "+get(r, "text"))
+	case r.Kind == "sql/error":
+		s.answerStatement(r, t.last, "ERROR: "+get(r, "text"))
+	case r.Kind == "sql/commit":
+		t.committed = true
+	case r.Kind == "sql/wait":
+		s.readLockWait(r, t)
+	}
+}
+
+// transactionOf returns the transaction of a record.
+func (s *story) transactionOf(r *kernel.Record, l route) *transaction {
+	number := get(r, "transaction")
+	if t := s.transactions.get(messageKey{l, number}); t != nil && number != "" {
+		return t
+	}
+	t := &transaction{label: "T" + number + ": ", flow: s.now.flow, timed: s.now.timed || s.now.flow.timed}
+	if s.now.timed && !t.flow.timed && !s.serves(handler{l.from, t.flow}) {
+		t.flow = &flow{timed: true}
+	}
+	s.transactions.set(messageKey{l, number}, t)
+	return t
+}
+
+func (s *story) addStatement(r *kernel.Record, l route, t *transaction) {
+	const maxLocking = 4
+	e := s.addMessage(r, l, primary, statementOf(r))
+	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil
+	switch strings.ToLower(strings.TrimSuffix(e.topic, ";")) {
+	case "", "begin", "begin isolation level read committed", "begin read write": // the label of the transaction says it
+		e.role = attached
+	case "commit", "rollback":
+		e.role, t.end = attached, e
+	}
+	name := get(r, "session")
+	key := sessionKey{r.Node, cmp.Or(name, "of "+l.from)}
+	if s.sessions[key] == nil {
+		s.sessions[key] = &session{first: e.order}
+	}
+	session := s.sessions[key]
+	if session.last, session.answered = e, 0; name == "" { // its end will not be seen
+		session.answered = r.Event
+	}
+	session.locking = slices.DeleteFunc(session.locking, func(old *entry) bool {
+		return old.transaction != t && !strings.Contains(old.topic, "advisory_lock") // only such a lock outlasts a transaction
+	})
+	if e.role == primary {
+		session.locking = append(session.locking[max(len(session.locking)-maxLocking+1, 0):], e)
+	}
+	t.last, t.session = e, session
+}
+
+var transactionNumber = regexp.MustCompile(`transaction (\d+) of (\S+)`)
+
+// readLockWait notes for whom the last statement of a transaction waits.
+func (s *story) readLockWait(r *kernel.Record, t *transaction) {
+	e, holder := t.last, cmp.Or(get(r, "holder"), "another session")
+	e.lock, e.holders, t.mentioned = cmp.Or(get(r, "lock"), "a lock"), nil, true
+	for name := range strings.FieldsSeq(get(r, "sessions")) {
+		if session := s.sessions[sessionKey{r.Node, name}]; session != nil {
+			e.holders = append(e.holders, session)
+		}
+	}
+	for _, m := range transactionNumber.FindAllStringSubmatch(holder, -1) {
+		if other := s.transactions.get(messageKey{route{m[2], e.To}, m[1]}); other != nil {
+			other.mentioned = true
+		}
+	}
+	e.note("waits for " + e.lock + " held by " + transactionNumber.ReplaceAllString(holder, "T$1"))
+}
+
+// breakSessions records that a fault has ended sessions. A statement that has ended in this event has
+// taken effect, but its client never learns that.
+func (s *story) breakSessions(r *kernel.Record, fault *entry, ends func(*entry) bool) {
+	for _, key := range slices.SortedFunc(maps.Keys(s.sessions), func(a, b sessionKey) int { return s.sessions[a].first - s.sessions[b].first }) {
+		session := s.sessions[key]
+		e := session.last
+		if !ends(e) {
+			continue
+		}
+		delete(s.sessions, key)
+		switch {
+		case e.response != nil:
+		case session.running():
+			e.note("its connection breaks")
+			e.struck(fault)
+		case session.answered == r.Event || e.transaction.flow == s.now.flow && s.has("sql/reply"):
+			reply := s.answerStatement(r, e, "response")
+			reply.Lost, reply.Note = true, "lost: the connection breaks"
+			reply.struck(fault)
+			reply.topic = ""
+		case e.transaction.explicit && e.transaction.end == nil:
+			e.struck(fault)
+		}
+	}
+}
+
+var (
+	withArguments = regexp.MustCompile(`^(.*\$\d.*?) \[(.*)\]$`)
+	argument      = regexp.MustCompile(`'(?:[^']|'')*'…?|[^,\s]+`)
+	placeholder   = regexp.MustCompile(`\$\d+`)
+)
+
+// statementOf returns a SQL statement in one line, with its arguments in place of $1, $2 and so on. Only
+// older traces need the work.
+func statementOf(r *kernel.Record) string {
+	if _, ok := r.Get("brief"); ok {
+		return get(r, "brief")
+	}
+	a, _ := r.Get("text")
+	text := strings.Join(strings.Fields(a.Text), " ")
+	m := withArguments.FindStringSubmatch(text)
+	if m == nil {
+		return shown(text)
+	}
+	arguments := argument.FindAllString(m[2], -1)
+	return shown(placeholder.ReplaceAllStringFunc(m[1], func(name string) string {
+		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(arguments) {
+			return arguments[n-1]
+		}
+		return name
+	}))
+}
+
+// answerStatement adds the response to a statement.
+func (s *story) answerStatement(r *kernel.Record, request *entry, text string) *entry {
+	e := s.addMessage(r, route{request.To, request.Node}, attached, text)
+	e.Kind, e.request, request.response = artifact.StepResponse, request, e
+	e.join(request)
+	return e
+}
+
+// finishStatements adds to each statement what came of it. A statement gets the label of its transaction
+// if other steps belong to the transaction, or wait for it.
+func (s *story) finishStatements() {
+	for _, e := range s.where(func(e *entry) bool { return e.transaction != nil }) {
+		t := e.transaction
+		if t.explicit || t.mentioned {
+			e.Text = t.label + e.Text
+			if r := e.response; r != nil && !r.Lost {
+				r.Text = t.label + r.Text
+			}
+		}
+		if e.result != "" {
+			e.note(e.result)
+		}
+		switch {
+		case e != t.last:
+		case t.committed:
+			e.note("committed")
+		case t.explicit && t.end == nil && len(e.holders) == 0:
+			e.note("not committed")
+		}
+	}
+}

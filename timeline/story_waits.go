@@ -1,0 +1,78 @@
+package timeline
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+)
+
+// unanswered returns the requests and statements for which a running node has long waited at the end of
+// the run, the oldest first.
+func (s *story) unanswered() []*entry {
+	list := slices.DeleteFunc(slices.Clone(s.pending), func(e *entry) bool { return e.response != nil || !e.arrived })
+	for session := range maps.Values(s.sessions) {
+		if session.running() {
+			list = append(list, session.last)
+		}
+	}
+	list = slices.DeleteFunc(list, func(e *entry) bool {
+		return e.Lost || s.node(e.Node).crashed > e.order || time.Duration(s.end()-e.Time) < lateAfter
+	})
+	slices.SortFunc(list, func(a, b *entry) int { return a.order - b.order })
+	return list
+}
+
+// addWaits adds a step for each node that waits for another when a check fails at the end of a run. A
+// request that also waits in the passing run, such as a long poll, is no news.
+func (s *story) addWaits() {
+	if f := s.a.Report.Failure; f == nil || !late(f) {
+		return
+	}
+	keyOf := func(e *entry) messageKey { return messageKey{route{e.Node, e.To}, e.shape()} }
+	told := map[messageKey]bool{}
+	if s.passing != nil {
+		for _, e := range s.passing.unanswered() {
+			told[keyOf(e)] = true
+		}
+	}
+	for _, e := range s.unanswered() {
+		if told[keyOf(e)] {
+			continue
+		}
+		told[keyOf(e)] = true
+		text := fmt.Sprintf("still waits for %s, since %v: %s", e.To, rounded(time.Duration(e.Time)), e.Text)
+		wait := &entry{Step: artifact.Step{Kind: artifact.StepAction, Time: s.end(), Node: e.Node, Text: text}, role: attached, atTheEnd: true}
+		wait.with = []*entry{e}
+		for _, holder := range e.holders {
+			wait.note(s.describeHolder(holder, e.lock))
+			wait.with = append(wait.with, holder.locking...)
+		}
+		s.insert(wait)
+	}
+}
+
+// describeHolder says who has the lock that a statement waits for, and why it is not released.
+func (s *story) describeHolder(holder *session, lock string) string {
+	last := holder.last
+	who := "a session"
+	if t := last.transaction; t.explicit && t.end == nil || holder.running() {
+		who = strings.TrimSuffix(t.label, ": ")
+	}
+	who = fmt.Sprintf("%s of %s has %s", who, last.Node, strings.Replace(strings.Replace(lock, "an ", "a ", 1), "a ", "the ", 1))
+	switch {
+	case s.node(last.Node).crashed > holder.first:
+		return fmt.Sprintf("%s; that process has crashed, and %s has not noticed", who, last.To)
+	case holder.running():
+		return who + ", or is ahead in its queue, and waits too"
+	}
+	return fmt.Sprintf("%s, and has been idle since %v", who, rounded(time.Duration(last.Time)))
+}
+
+// waitsAtTheEnd offers who waits for whom at the end, with the statements that have taken the locks.
+func (s *story) waitsAtTheEnd() []*entry {
+	return s.where(func(e *entry) bool { return e.atTheEnd })
+}
