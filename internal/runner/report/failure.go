@@ -139,7 +139,7 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	}
 	writeIndented(b, strings.Join(a.story, "\n"))
 	if was, is := otherValues(f.Message, small.Run.Failure.Message); was != "" {
-		fmt.Fprintf(b, "the shrunk run has other values than the original run: %s in place of %s\n", is, was)
+		fmt.Fprintf(b, "the shrunk run has %s where the original run has %s\n", is, was)
 	}
 	if !small.Complete {
 		b.WriteString("shrinking ran out of time, so the failure may need less; " + howToGoOn(small, a) + "\n")
