@@ -48,6 +48,7 @@
 //   - unfinished work: what a node that was hit did last in the background;
 //   - different steps: what only the failing run does, or what has another result there;
 //   - named steps: those that share a value with the message, as "order 2" does with ?order=2;
+//   - disk errors: the last disk operations that a fault has made fail;
 //   - few operations: the operations that shrinking has kept, if there are at most four;
 //   - hit messages: the messages between callback servers that a fault has hit;
 //   - hit flows: the other steps of the flows that were hit;

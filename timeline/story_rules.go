@@ -32,6 +32,7 @@ var rules = []rule{
 	{offer: (*story).unfinishedWork, most: 6},
 	{offer: (*story).differentSteps, most: 10},
 	{offer: (*story).namedSteps, most: 8},
+	{offer: (*story).diskErrors, most: 4},
 	{offer: (*story).fewOperations, most: 16, apart: true},
 	{offer: (*story).hitMessages, most: 6},
 	{offer: (*story).hitFlows, most: 10},
@@ -188,6 +189,11 @@ func (s *story) missingSteps() []*entry { return s.missing }
 // namedSteps offers the steps that share a value with the failure's message, as "order 2" does with ?order=2.
 func (s *story) namedSteps() []*entry {
 	return s.latestFirst(func(e *entry) bool { return e.named && (e.role == primary || e.role == remark) })
+}
+
+// diskErrors offers the last disk operations that a fault has made fail. Their damage can show much later.
+func (s *story) diskErrors() []*entry {
+	return s.latestFirst(func(e *entry) bool { return e.role == remark && e.hit })
 }
 
 // namedFlows offers the rest of the flows of named steps, and the changes to a table that the message names.

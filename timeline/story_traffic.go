@@ -179,7 +179,7 @@ func (s *story) readCommand(r *kernel.Record, l route, text string) *entry {
 	return e
 }
 
-// readMail adds a mail that a mail server has accepted, if encryption has kept it from the wire.
+// readMail adds a mail that a mail server has accepted, unless it is a request that was decoded on the wire.
 func (s *story) readMail(r *kernel.Record) {
 	l := route{get(r, "client"), shown(r.Node)}
 	if slices.ContainsFunc(s.pending, func(e *entry) bool { return e.Node == l.from && e.servedBy(l.to) }) {
