@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/unit"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
@@ -37,7 +38,7 @@ type programs struct {
 	logs    logs.Recorder
 	stacks  []simgo.StackGroup // at the failure
 	probe   *bool              // set when the setup adds a program; the world is thrown away
-	test    bool               // the only program is the body of a test, which judges its own exit
+	test    *unit.Test         // the only program, which judges its own exit; nil in a cluster
 	refused bool               // a setup error already says why there is no runtime
 }
 
@@ -296,7 +297,7 @@ func mergeRefusals(list []gofs.Refusal) (merged []gofs.Refusal) {
 // describeExit says how a program has ended by itself, or nothing if that is no surprise.
 func (p *programs) describeExit(e simgo.Exit) string {
 	switch {
-	case p.test:
+	case p.test != nil:
 	case e.Code != 0 && e.At != "":
 		return fmt.Sprintf("the program of %s exited with code %d at %s; what it printed may say why", e.Node, e.Code, e.At)
 	case e.Code != 0:
@@ -360,8 +361,21 @@ func (p *programs) describeChoice(c kernel.Choice) string {
 	if p.runtime == nil {
 		return ""
 	}
-	origin, _ := p.runtime.Origin(c)
-	return simgo.Describe(c, origin)
+	o := p.originOf(c)
+	if p.test != nil {
+		o.Name, o.OtherName = p.test.NameOf(o.Goroutine, o.Started), p.test.NameOf(o.Other, o.Before)
+	}
+	return simgo.Describe(c, o)
+}
+
+// originOf says where a program's scheduler has made a choice. It is zero for other choices.
+func (p *programs) originOf(c kernel.Choice) simgo.Origin {
+	if p.runtime != nil {
+		if origin, ok := p.runtime.Origin(c); ok {
+			return origin
+		}
+	}
+	return simgo.Origin{}
 }
 
 // inspectGoroutines fails the run if goroutines of a program can never continue.

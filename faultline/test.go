@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -16,7 +17,8 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
-	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -35,7 +37,8 @@ import (
 // [testing.T] is new in each run, and supports subtests and cleanups.
 //
 // A run fails if f does, if f can never continue, or if it leaves a goroutine that waits for something
-// that no other goroutine can reach. Failures shrink, replay and pin like those of [Run].
+// that no other goroutine can reach. Failures shrink, replay and pin like those of [Run]. A report begins with the
+// class of its failure. The search goes on after a leak or a timing failure, because those often hide bugs.
 //
 // What f prints and logs is shown for one run with -v, and for a replay. A failure shows its log.
 //
@@ -58,75 +61,150 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	if opt.Preemptions < 0 {
 		t.Fatalf("faultline: Options.Preemptions is %d; it must not be negative", opt.Preemptions)
 	}
-	runTest(t, opt, unit.Test{Name: t.Name(), Body: f}, new(protocol.Outcome))
-}
-
-// runTest sweeps a test. It first runs the test once with the default schedule, to see whether the test
-// skips itself. For a test without a Body it returns what the test needs that is not simulated,
-// and how it has failed without that. It notes in outcome what a test that passes has covered.
-func runTest(t *testing.T, opt Options, test unit.Test, outcome *protocol.Outcome) (notSimulated, failure string) {
-	t.Helper()
 	if testbinary.Starter() == os.Getppid() { // else the process that has started this one has counted it
 		sweep.CountOrdinary()
 	}
 	ContinueSimulated(t)
-	if opt.Duration == 0 && test.Body != nil {
+	test := unit.Test{Name: t.Name(), Body: f}
+	if opt.Duration == 0 {
 		test.Patience = unit.DefaultPatience
 	}
+	o := newOrdinaryTest(t, opt, test)
+	if protocol.Debugging != nil { // breakpoints are for the replay alone
+		o.newSweep().Run()
+		return
+	}
+	x := o.runDefault()
+	o.endIfBroken(x)
+	if x.Failure == nil {
+		o.showLog(x, func(string) bool { return true })
+	}
+	if x.Failure == nil && x.world.test.Skipped() {
+		t.SkipNow()
+	}
+	o.search(x)
+}
+
+// ordinaryTest is a test whose body, or whose existing function, runs as the only program of a simulation.
+type ordinaryTest struct {
+	t    *testing.T
+	opt  Options
+	set  *env.Settings
+	test unit.Test
+	plan sweep.Ordinary
+
+	shown bool // what the test prints has been shown
+}
+
+// newOrdinaryTest ends the test if an option or a variable is wrong.
+func newOrdinaryTest(t *testing.T, opt Options, test unit.Test) *ordinaryTest {
+	t.Helper()
+	o := &ordinaryTest{t: t, test: test, plan: sweep.Ordinary{Preemptions: opt.Preemptions, Known: new(triage.Known)}}
 	opt.Duration = cmp.Or(opt.Duration, 365*24*time.Hour)
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
-	test.Limit = opt.Duration
-	set, _ := env.Read(env.Environ()) // newSweep reports what is wrong
-	first := true
-	setup := func(w *World) {
-		// What the test prints is shown once: of the first run with -v, or of a replay.
-		switch w.addTest(test); {
-		case w.test == nil || set.LiveLogs || w.debugger != nil:
-		case set.OwnSeeds():
-			w.programs.runtime.Silent = !first || !testing.Verbose() || env.WorkerOf != ""
-		default:
-			w.programs.logs.Display = logs.Plain
-		}
-		first = false
-	}
-	ordinary := &sweep.Ordinary{Preemptions: opt.Preemptions}
 	opt.Preemptions = 0
-	s := newSweep(t, opt, setup, env.Environ(), ordinary)
-	if protocol.Debugging != nil { // breakpoints are for the replay alone
-		s.Run()
-		return "", ""
+	o.opt, o.test.Limit, o.test.Known = opt, opt.Duration, o.plan.Known.Recognizes
+	var err error
+	if o.set, err = env.Read(env.Environ()); err == nil {
+		_, err = opt.overriddenBy(o.set).complete()
 	}
-	opt, _ = opt.overriddenBy(set).complete()
-	x := runConfig{Config: run.Config{Replay: &fault.Schedule{}, Silent: true}, opt: opt, setup: setup}.execute(s.Deadline())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return o
+}
+
+// setup builds the system of a run. What the test prints is shown once: of the first run with -v, or of a replay.
+func (o *ordinaryTest) setup(w *World) {
+	switch w.addTest(o.test); {
+	case w.test == nil || o.set.LiveLogs || w.debugger != nil:
+	case o.set.OwnSeeds():
+		w.programs.runtime.Silent = o.shown || !testing.Verbose() || env.WorkerOf != ""
+	default:
+		w.programs.logs.Display = logs.Plain
+	}
+	o.shown = true
+}
+
+// run runs the test once, outside of a sweep.
+func (o *ordinaryTest) run(c run.Config) *runResult {
+	opt, _ := o.opt.overriddenBy(o.set).complete() // newOrdinaryTest has checked them
+	return runConfig{Config: c, opt: opt, setup: o.setup}.execute(sweep.Deadline(o.t))
+}
+
+// runDefault runs the default schedule.
+func (o *ordinaryTest) runDefault() *runResult {
+	return o.run(run.Config{Replay: &fault.Schedule{}, Silent: true})
+}
+
+// endIfBroken ends the test if a run has hung or has not begun.
+func (o *ordinaryTest) endIfBroken(x *runResult) {
+	o.t.Helper()
 	switch {
 	case x.world == nil:
-		t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)
+		o.t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)
 	case x.SetupErr != nil:
-		t.Fatal(x.SetupErr)
-	case x.Failure != nil && test.Body == nil:
-		if why := x.world.test.NotSimulated(); why != "" {
-			return why, x.Failure.Message
+		o.t.Fatal(x.SetupErr)
+	}
+}
+
+// showLog shows with -v what the tests have logged that a function selects.
+func (o *ordinaryTest) showLog(x *runResult, selects func(test string) bool) {
+	if log := x.world.test.Log(selects); log != "" && testing.Verbose() && env.WorkerOf == "" {
+		_, _ = fmt.Fprintln(o.t.Output(), log)
+	}
+}
+
+func (o *ordinaryTest) newSweep() *sweep.Sweep {
+	o.t.Helper()
+	return newSweep(o.t, o.opt, o.setup, env.Environ(), &o.plan)
+}
+
+// A search stops after this many failures. A run that accepts failures has to find all of them.
+const (
+	mostFindings         = 10
+	mostAcceptedFindings = 50
+)
+
+// search sweeps the test, and reports its failures. first is a run of the default schedule.
+//
+// After a failure that does not end the search, another sweep begins for which that failure is known. It has a
+// whole budget, so it is the same sweep as that of a later day on which the failure is accepted.
+func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
+	o.t.Helper()
+	most := mostFindings
+	if o.plan.Accepting {
+		most = mostAcceptedFindings
+	}
+	for ; ; o.plan.Again = true {
+		x := first.Result
+		if x.Failure != nil && o.plan.Known.Covers(&x) {
+			pastKnown := o.plan.Known.Filter(func(run.Config, time.Time) *run.Result { return &o.runDefault().Result })
+			x = *pastKnown(run.Config{}, time.Time{})
 		}
-	case x.Failure != nil:
-	case x.world.test.Skipped() && test.Body == nil && x.world.test.NotSimulated() != "":
-		return x.world.test.NotSimulated(), ""
-	case x.world.test.Skipped():
-		_, _ = fmt.Fprintln(t.Output(), x.world.test.Log(nil))
-		t.SkipNow()
-	case env.WorkerOf == "":
-		if log := x.world.test.Log(nil); log != "" && testing.Verbose() {
-			_, _ = fmt.Fprintln(t.Output(), log)
+		s := o.newSweep()
+		s.Charge(&x)
+		s.Run()
+		s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
+		outcome.Schedules = s.Schedules()
+		for _, r := range slices.Concat(first.System.Tally.Remarks, s.Remarks()) {
+			outcome.Warnings = append(outcome.Warnings, r.Text)
+		}
+		found := s.Findings()
+		for _, f := range found {
+			isRepeat := slices.ContainsFunc(outcome.Findings, func(old protocol.Finding) bool { return old.Class == f.Class && old.Signature == f.Signature })
+			outcome.Cut = outcome.Cut || f.Class.EndsSearch() && !o.plan.Accepting || isRepeat
+			outcome.Findings = append(outcome.Findings, f)
+			o.plan.Known.Add(f)
+		}
+		if len(found) == 0 {
+			return outcome
+		}
+		if outcome.Cut = outcome.Cut || !s.CanRepeat() || len(outcome.Findings) >= most; outcome.Cut {
+			return outcome
 		}
 	}
-	s.Charge(&x.Result)
-	s.Run()
-	s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
-	outcome.Schedules = s.Schedules()
-	for _, r := range slices.Concat(x.System.Tally.Remarks, s.Remarks()) {
-		outcome.Warnings = append(outcome.Warnings, r.Text)
-	}
-	return "", ""
 }
 
 // addTest adds the node that runs a test.
@@ -137,44 +215,26 @@ func (w *World) addTest(test unit.Test) {
 	w.startIn2026()
 	w.opt.Duration = test.Limit // shrinking must not shorten it
 	w.programs.files.Show(gotest.Directories())
+	var node *kernel.Node
 	test.OnFail = w.debugger.Fail
-	test.Refused = func() bool { return len(w.programs.files.Refused())+len(w.programs.net.Refused()) > 0 }
-	w.test, w.programs.test, w.checked = &test, true, true
-	w.attach(&Node{world: w}, w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime)))
+	test.Refused = func() string { return w.programs.firstRefusal(node) }
+	w.test, w.programs.test, w.checked = &test, &test, true
+	node = w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime))
+	w.attach(&Node{world: w}, node)
 }
 
-// The command faultline test links this package into the test binaries of any module.
-func init() {
-	if s := protocol.CurrentSuite(); s != nil && simgo.Available() {
-		unit.Suite(func(t *testing.T) { runExisting(t, s) })
+// firstRefusal says what the disk or the network has first refused the program of a node, or returns "".
+func (p *programs) firstRefusal(n *kernel.Node) string {
+	for _, r := range p.files.Refused() {
+		return fmt.Sprintf("it asks for %s at %s", cmp.Or(r.What, "the system call "+r.Call), r.At)
 	}
-}
-
-// runExisting sweeps an existing test, and records how that ends.
-func runExisting(t *testing.T, s *protocol.Suite) {
-	t.Helper()
-	outcome := protocol.Outcome{Package: gotest.Find(t.Name()).Package, Test: t.Name()}
-	record := func(o protocol.Outcome) {
-		if env.WorkerOf != "" {
-			return
-		}
-		if err := s.Record(o); err != nil {
-			fmt.Fprintln(os.Stderr, "faultline:", err)
+	for _, r := range p.net.Refused() {
+		return fmt.Sprintf("at %s, %s", r.At, r.Why)
+	}
+	for _, path := range p.files.Missing(n) {
+		if _, err := os.Lstat(path); err == nil && !strings.HasPrefix(path, "/tmp/") { // the real /tmp changes from run to run
+			return "it looks for " + path + ", which only the real machine has"
 		}
 	}
-	record(protocol.Outcome{Package: outcome.Package, Test: outcome.Test, Failed: true, Unfinished: true})
-	returned := false // or else it has panicked, failed or been skipped
-	defer func() {
-		outcome.Failed, outcome.Skipped = t.Failed() || !returned && !t.Skipped(), t.Skipped()
-		record(outcome)
-	}()
-	opt := Options{VaryStart: true}
-	if s.WarnOnLeaks {
-		opt.Leaks = WarnOnLeaks
-	}
-	test := unit.Test{Name: t.Name(), Run: s.Run, Skip: s.Skip, Patience: max(s.Timeout, unit.DefaultPatience)}
-	if outcome.NotSimulated, outcome.Failure = runTest(t, opt, test, &outcome); outcome.NotSimulated != "" {
-		t.Skip("not simulated: " + outcome.NotSimulated)
-	}
-	returned = true
+	return ""
 }

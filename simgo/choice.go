@@ -158,9 +158,16 @@ func (c *choices) init(s *kernel.Sim, replay bool) {
 	}
 }
 
+// holdsUp reports whether a choice lets time pass while a goroutine could run. A bubble's clock stands still meanwhile.
+func holdsUp(d choice) bool { return d.kind == chooseStall && d.value != 0 && !d.inBubble }
+
+// Stalled reports whether a goroutine has stalled in an earlier event, outside of a synctest bubble.
+func (r *Runtime) Stalled() bool { return r.stalled }
+
 // recordChoices tells the simulator what the scheduler has chosen.
 func (r *Runtime) recordChoices() {
 	taken := door.takeChoices()
+	r.stalled = r.stalled || slices.ContainsFunc(taken, holdsUp)
 	if r.choices.origins == nil && (!r.options.replay || r.options.explores) {
 		return
 	}

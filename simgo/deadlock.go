@@ -212,12 +212,19 @@ func distinct(list []*Goroutine) (shown []*Goroutine) {
 	return shown
 }
 
+// HoldsLock ends the line above the stack of a goroutine in a report, if others wait for a lock that it holds.
+const HoldsLock = ", holding a lock"
+
 // writeStacks ends a list of goroutines, of which some were left out, with stacks.
 func writeStacks(b *strings.Builder, leftOut int, list []*Goroutine) {
 	if leftOut > 0 {
 		fmt.Fprintf(b, "\nand %d more", leftOut)
 	}
 	for _, g := range list {
-		fmt.Fprintf(b, "\n\n%s, %s:\n%s", g.who(), g.Reason, strings.TrimSuffix(g.Stack, "\n"))
+		holder := ""
+		if len(g.Holds) > 0 {
+			holder = HoldsLock
+		}
+		fmt.Fprintf(b, "\n\n%s, %s%s:\n%s", g.who(), g.Reason, holder, strings.TrimSuffix(g.Stack, "\n"))
 	}
 }

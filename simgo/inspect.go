@@ -214,13 +214,24 @@ func (in *inspection) failHang() bool {
 // reportLeaks fails the run or warns for goroutines that can never continue.
 func (in *inspection) reportLeaks() {
 	leaks := in.filter(func(g *Goroutine) bool { return in.leaked(g) && !in.idle(g) })
-	if len(leaks) > 0 && in.runtime.FailOnLeaks {
-		in.fail(KindLeak, describeWaits("goroutines wait for something that no other goroutine can reach", leaks))
+	if in.runtime.FailOnLeaks {
+		if leaks = slices.DeleteFunc(leaks, in.isKnownLeak); len(leaks) > 0 {
+			in.fail(KindLeak, describeLeaks(leaks))
+		}
 		return
 	}
 	for _, g := range leaks {
 		in.warn("leak: %s waits at %s forever (%s)", g.origin(), g.blocked(), g.Reason)
 	}
+}
+
+func describeLeaks(leaks []*Goroutine) string {
+	return describeWaits("goroutines wait for something that no other goroutine can reach", leaks)
+}
+
+func (in *inspection) isKnownLeak(g *Goroutine) bool {
+	known := in.runtime.Known
+	return known != nil && known(&kernel.Failure{Kind: KindLeak, Check: KindLeak, Message: describeLeaks([]*Goroutine{g})})
 }
 
 // idle reports whether a goroutine waits forever by design. A server's main goroutine often does,

@@ -29,6 +29,8 @@ type Origin struct {
 	Other int `json:"other,omitempty"`
 	// Before is the go statement of that goroutine.
 	Before string `json:"before,omitempty"`
+	// Name and OtherName are what to call the two goroutines. The caller of [Describe] may set them.
+	Name, OtherName string `json:"-"`
 	// InBubble says that the goroutine is in a bubble of testing/synctest. A stall there only changes
 	// the order of goroutines, because the bubble's clock stands still meanwhile.
 	InBubble bool `json:"inBubble,omitempty"`
@@ -88,7 +90,7 @@ func Describe(c kernel.Choice, o Origin) string {
 	if o.Other != 0 {
 		other = fmt.Sprint("goroutine ", o.Other)
 	}
-	who, other = who+startedAt(o.Started), other+startedAt(o.Before)
+	who, other = cmp.Or(o.Name, who+startedAt(o.Started)), cmp.Or(o.OtherName, other+startedAt(o.Before))
 	at := ""
 	switch {
 	case o.BetweenTimers:

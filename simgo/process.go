@@ -173,6 +173,9 @@ func (p *Process) failed(kind, message string) {
 
 // exited ends the process of the calling goroutine. It does not return.
 func (r *Runtime) exited(code int) {
+	if r.BeforeExit != nil {
+		r.BeforeExit(code)
+	}
 	p := Current()
 	p.Enter()
 	if code == 0 {

@@ -58,10 +58,16 @@ func (r *Runtime) checkRaces() {
 	if door.races == nil || door.races() == r.races.count || r.sim.Failure() != nil {
 		return
 	}
-	r.races.count = door.races()
-	first, _, _ := strings.Cut(r.races.unread(), reportEnd)
-	r.races.read += int64(len(first) + len(reportEnd))
-	r.sim.Fail(raceFailure(first))
+	unseen := door.races() - r.races.count
+	r.races.count += unseen
+	for range unseen {
+		report, _, _ := strings.Cut(r.races.unread(), reportEnd)
+		r.races.read += int64(len(report) + len(reportEnd))
+		if f := raceFailure(report); r.Known == nil || !r.Known(&f) {
+			r.sim.Fail(f)
+			return
+		}
+	}
 }
 
 // reportEnd is the last line of a report.

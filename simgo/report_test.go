@@ -85,7 +85,7 @@ func TestWhoHoldsLock(t *testing.T) {
 			go once.Do(func() { select {} })
 			time.Sleep(time.Millisecond)
 			once.Do(func() {})
-		}, ", select (no cases):\n"},
+		}, ", select (no cases), holding a lock:\n"},
 		"nobody, it was unlocked by another goroutine": {func() {
 			var mu sync.RWMutex
 			go mu.RLock()

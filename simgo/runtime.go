@@ -45,6 +45,14 @@ type Runtime struct {
 	// proved. It is for the replay of a schedule that was recorded with a deadlock.
 	ExpectDeadlock bool
 
+	// Known, if set, reports whether a leak or a data race is known. The run then goes on, so that it can
+	// show other failures. A leak is about one goroutine.
+	Known func(f *kernel.Failure) bool
+
+	// BeforeExit, if set, is called on the goroutine that ends a program, outside of the simulator. The other
+	// goroutines still run, so it can wait for them.
+	BeforeExit func(code int)
+
 	// OnOutput, if set, receives what a program writes to its standard output (stream 1) or error
 	// (stream 2), and returns what goes to the same stream of the test. It must not keep b.
 	OnOutput func(n *kernel.Node, stream int, b []byte) []byte
@@ -74,6 +82,8 @@ type Runtime struct {
 	choices      choices
 	alternatives *Alternatives // nil unless they are listed
 	watchdog     watchdog
+	interrupted  bool // by the watchdog
+	stalled      bool // see Stalled
 	races        races
 	records      records
 	places       places

@@ -1,6 +1,10 @@
 package simgo
 
-import "github.com/hmdsefi/faultline/kernel"
+import (
+	"slices"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
 
 // drawSearch draws how a seed schedules goroutines. No algorithm is best for every bug: some bugs need
 // many unusual choices, and others a single one among many usual ones.
@@ -65,8 +69,9 @@ type Alternatives struct {
 	// scheduler makes a busy goroutine yield, and a run that lists its alternatives does not.
 	Implied []kernel.Choice
 
-	ended  bool // by [Runtime.EndAlternatives]
-	listed int  // how many entries the runtime had listed then
+	ended  bool  // by [Runtime.EndAlternatives]
+	listed int   // how many entries the runtime had listed then
+	held   []int // the same at each change of [Runtime.HoldAlternatives]
 }
 
 // ListAlternatives makes a replay fill in b when it ends. Call it before [Runtime.Run].
@@ -82,6 +87,21 @@ func (r *Runtime) EndAlternatives(timed bool) {
 		list, _, _, partial, timers := door.alternatives()
 		b.ended, b.listed, b.Partial, b.Timed = true, len(list), partial, timed || timers
 	}
+}
+
+// HoldAlternatives leaves a part of the run out of the alternatives, from a call with true to a call with false.
+// A systematic search then runs that part in the default order.
+func (r *Runtime) HoldAlternatives(hold bool) {
+	if b := r.alternatives; r.options.explores && hold != (len(b.held)%2 == 1) {
+		list, _, _, _, _ := door.alternatives()
+		b.held = append(b.held, len(list))
+	}
+}
+
+// isHeld reports whether the runtime has listed entry i while alternatives were held.
+func (b *Alternatives) isHeld(i int) bool {
+	changes, _ := slices.BinarySearch(b.held, i+1)
+	return changes%2 == 1
 }
 
 // keepAlternatives copies the alternatives out of the runtime.
@@ -101,7 +121,7 @@ func (r *Runtime) keepAlternatives() {
 		c := kernel.Choice{Point: point, Of: x.key, Value: int64(x.value)}
 		if x.cost == implied {
 			b.Implied = append(b.Implied, c)
-		} else if i < b.listed {
+		} else if i < b.listed && !b.isHeld(i) {
 			b.List = append(b.List, Alternative{Choice: c, Preempts: x.cost == preempts, Path: x.path})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/debugger"
 )
@@ -50,53 +51,40 @@ func (w *watchdog) watch(done chan struct{}) {
 	interval := min(max(time.Duration(w.limit.Load())/16, time.Millisecond), 100*time.Millisecond)
 	tick := time.NewTicker(interval)
 	defer tick.Stop()
-	clock := stepClock{interval: interval, last: time.Now()}
+	clock, watched := cputime.Stopwatch{Interval: interval}, uint64(0)
 	for {
 		select {
 		case <-done:
 			return
 		case now := <-tick.C:
-			step := door.step()
-			if clock.elapsed > 0 && debugger.Attached() { // a step may stand at a breakpoint
-				clock.elapsed, clock.last = 0, now
-			}
-			if clock.tick(step, now) > time.Duration(w.limit.Load()) && step%2 == 1 {
+			switch step := door.step(); {
+			case step != watched || step%2 == 0 || debugger.Attached(): // a step may stand at a breakpoint
+				watched = step
+				clock.Reset(now)
+			case clock.Tick(now) > time.Duration(w.limit.Load()):
 				door.interrupt(step)
 			}
 		}
 	}
 }
 
-// stepClock measures how long a step has run.
-type stepClock struct {
-	interval time.Duration // between ticks
-	last     time.Time
-	step     uint64
-	elapsed  time.Duration
-}
-
-// tick returns how long the step has run by now. A late tick counts for little: the process
-// was suspended, and the step could not run either.
-func (c *stepClock) tick(step uint64, now time.Time) time.Duration {
-	c.elapsed += min(now.Sub(c.last), 4*c.interval)
-	c.last = now
-	if step != c.step {
-		c.step, c.elapsed = step, 0
-	}
-	return c.elapsed
-}
-
 // failEndlessStep fails the run for the goroutine that the watchdog has stopped.
 func (r *Runtime) failEndlessStep() {
+	r.interrupted = true
+	f := kernel.Failure{Kind: KindLoop, Check: KindLoop}
+	f.Message = fmt.Sprintf("programs have run for %v of real time without letting virtual time pass", time.Duration(r.watchdog.limit.Load()))
 	for _, g := range r.Goroutines() {
 		if g.info.interrupted {
-			r.sim.Fail(kernel.Failure{Kind: KindLoop, Check: KindLoop, Node: g.Node.Name(), Stack: g.Stack, Message: fmt.Sprintf(
-				"programs have run for %v of real time without letting virtual time pass, at last %s; %s",
-				time.Duration(r.watchdog.limit.Load()), g.who(), g.howToGoOn())})
-			return
+			f.Node, f.Stack = g.Node.Name(), g.Stack
+			f.Message += fmt.Sprintf(", at last %s; %s", g.who(), g.howToGoOn())
+			break
 		}
 	}
+	r.sim.Fail(f) // also if the goroutine is unknown: it stands still now, which would look like a deadlock
 }
+
+// Interrupted reports whether the watchdog has ended the run, because programs have exceeded [Runtime.StepLimit].
+func (r *Runtime) Interrupted() bool { return r.interrupted }
 
 // howToGoOn says what to do about a goroutine that the watchdog has stopped.
 func (g *Goroutine) howToGoOn() string {
@@ -104,7 +92,7 @@ func (g *Goroutine) howToGoOn() string {
 	if strings.HasPrefix(innermost, "internal/sync.(*Mutex).lockSlow") || strings.HasPrefix(innermost, "sync.(*RWMutex).sim") {
 		return "it waits for a lock that a goroutine outside of the simulation holds; unlock it there before the run, or give programs a lock of their own"
 	}
-	return "wait for a timer in this loop, or raise Options.Timeout (without package faultline: Runtime.StepLimit) if the work takes that long"
+	return "wait for a timer in this loop, or raise FAULTLINE_TIMEOUT (without package faultline: Runtime.StepLimit) if the work takes that long"
 }
 
 // checkIO fails the run when a goroutine has waited for real input or output. count is

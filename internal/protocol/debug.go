@@ -11,6 +11,7 @@ const debugVariable = "SIMGO_DEBUG"
 // DebugRequest says which run of the artifact in FAULTLINE_REPLAY to replay, and where to stop besides
 // at its failure.
 type DebugRequest struct {
+	Test      string // full name of the test
 	Shrunk    bool   // the shrunk run, not the original run
 	Event     uint64 // stop at the start of this event; 0 for none
 	Log       string // stop at each log line that contains this text; empty for none

@@ -3,7 +3,7 @@
 //
 // A parent talks to a test binary through the environment: see [Suite], [DebugRequest] and
 // [WantNotices]. A test binary answers with a [Message] in its output, or with a line of JSON in a
-// file: a [Result] for each run, and an [Outcome] for each test of faultline test.
+// file: a [Result] for each run, and a [Report] for each test of faultline test.
 //
 // docs/architecture.md shows the processes.
 package protocol

@@ -35,6 +35,9 @@ const (
 	Reply MessageKind = "reply"
 )
 
+// Searched ends a search of faultline test. The body is a [SearchResult] as JSON.
+const Searched MessageKind = "searched"
+
 // These messages are notices, which a test binary sends only to a parent that has asked for them.
 const (
 	// Building says that a binary with the simulated runtime is being built. It has no body.

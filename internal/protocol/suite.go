@@ -1,120 +1,199 @@
 package protocol
 
 import (
-	"bytes"
 	"encoding/json"
-	"errors"
-	"fmt"
-	"io/fs"
 	"os"
-	"slices"
-	"strconv"
+	"strings"
 	"sync"
 	"time"
 )
 
-// Variable is the environment variable that holds the Suite.
+// The command faultline test gives each test binary a Suite. The binary then coordinates: it starts itself
+// again for each Search, which answers with a SearchResult. The coordinator appends a Report for each test
+// to a file, which the command reads.
+
+// Variable is the environment variable that holds the Suite. It also begins the names of the related variables.
 const Variable = "SIMGO_SUITE"
 
-// outcomesVariable holds Suite.Outcomes. A launcher translates a path that has a variable to itself.
-const outcomesVariable = Variable + "_OUTCOMES"
+// reportsVariable holds Suite.Reports. A launcher translates a path that has a variable to itself.
+const reportsVariable = Variable + "_REPORTS"
+
+// SearchVariable names the file with the Search of a process, as JSON.
+const SearchVariable = Variable + "_SEARCH"
 
 // ReplayedVariable names the artifact directory whose seed is replayed, for the test to compare.
 const ReplayedVariable = Variable + "_REPLAYED"
 
-// Suite say how to run the existing tests of a binary.
+// Suite says how to run the existing tests of a binary.
 type Suite struct {
-	Outcomes    string        `json:"-"` // file to which each test appends its Outcome
-	Run, Skip   string        // the patterns of go test, for subtests
-	WarnOnLeaks bool          // a leak does not fail a test
-	Timeout     time.Duration // of go test; 0 if it is not given, and negative for none
-	Command     []string      // what replays a test, up to its -run flag
-	Args        []string      // -args and what follows it
-	Work        string        // GOWORK as the user had set it
+	Reports string `json:"-"` // file to which the binary appends each Report
+
+	Run, Skip string        // the patterns of go test
+	Count     int           // of go test; 0 if it is not given
+	Parallel  int           // of go test; 0 if it is not given
+	Timeout   time.Duration // of go test; 0 if it is not given, and negative for none
+
+	Focus         string // the only test or subtest that is searched; empty for all
+	WarnOnLeaks   bool   // a leak does not fail a test
+	Accept        bool   // new failures are recorded, and do not fail a test
+	SimulatedOnly bool   // tests that are set aside do not run
+	Quiet         bool   // nobody watches the progress
+
+	Command []string // what replays a test, up to its -run and -skip flags
+	Args    []string // -args and what follows it
+	Work    string   // GOWORK as the user had set it
+
+	// LeaveOut, if set, makes the binary run as under go test, without the test functions that have these indexes.
+	LeaveOut []int
 }
 
-// Environment returns the entries of the environment that pass the settings on.
+// Environment returns the entries of the environment that pass the suite on.
 func (s *Suite) Environment() []string {
 	text, _ := json.Marshal(s) // it has only plain values
-	return []string{Variable + "=" + string(text), outcomesVariable + "=" + s.Outcomes}
+	return []string{Variable + "=" + string(text), reportsVariable + "=" + s.Reports}
 }
 
-// CurrentSuite returns the settings of this process, or nil if faultline test has not started it.
+// CurrentSuite returns the suite of this process, or nil if faultline test has not started it.
 var CurrentSuite = sync.OnceValue(func() *Suite {
-	s := Suite{Outcomes: os.Getenv(outcomesVariable)}
+	s := Suite{Reports: os.Getenv(reportsVariable)}
 	if json.Unmarshal([]byte(os.Getenv(Variable)), &s) != nil {
 		return nil
 	}
 	return &s
 })
 
-// TestsVariable holds the number of tests that faultline test runs in this package.
-const TestsVariable = Variable + "_TESTS"
+// IsSuiteVariable reports whether an entry of the environment belongs to this protocol.
+func IsSuiteVariable(entry string) bool { return strings.HasPrefix(entry, Variable) }
 
-// Tests returns that number, or 0 outside of faultline test.
-func Tests() int {
-	n, _ := strconv.Atoi(os.Getenv(TestsVariable))
-	return n
+// Search asks a process to search the schedules of one test or subtest.
+type Search struct {
+	Test        string // full name
+	Index       int    // of its function among the tests of the binary, because two can have the same name
+	HasNamesake bool   // another function of the binary has the same name
+	Shares      int    // the budget of the package is divided by this number
+
+	// WithSiblings says that the whole test function runs. Otherwise the search finds out whether that is necessary.
+	WithSiblings bool
+	// Surveyed says how a subtest has run in the survey of its parent. It is nil for a test function.
+	Surveyed *Subtest
+	// Suspect says what that survey needed that is not simulated. The subtest may lack what a sibling has left undone.
+	Suspect string
+	// Without names the tests that must not run.
+	Without []string
+
+	// Subtests is set when the subtests have had their searches, and the rest of the test is due.
+	Subtests []Subtest
+	// Known has the failures that those searches have reported.
+	Known []Finding
 }
 
-// Outcome says how a test has ended.
+// Subtest says how a subtest has run with the default schedule.
+type Subtest struct {
+	Name       string
+	Status     Status
+	Attrs      []Attr `json:",omitempty"`
+	Goroutines int    // that were started while it ran, not counting those of tests
+	Parallel   bool   // it has called Parallel, or has run beside a sibling
+	Searched   bool   // it gets a search of its own
+	// Apart says that it has run with no sibling, and with no goroutine that a sibling has left.
+	Apart bool
+}
+
+// Attr is a call of T.Attr.
+type Attr struct{ Key, Value string }
+
+// SearchResult is the body of the message [Searched].
+type SearchResult struct {
+	Outcome
+	Attrs    []Attr    // of the test itself
+	Subtests []Subtest // at any depth, in the order in which they began; without those below a searched subtest
+	// Split says that nothing was searched yet, because subtests get searches of their own first.
+	Split bool
+	// WithSiblings says that the test needs the rest of its function.
+	WithSiblings bool
+	// Suspect and Without are for the searches of the subtests.
+	Suspect string
+	Without []string
+	// Unselected is a subtest that -run has left out, if it has left out all of them.
+	Unselected string
+	// SkippedItself says that the test has called Skip.
+	SkippedItself bool
+}
+
+// Report is a line of the file that Suite.Reports names. It has a listing or an outcome.
+type Report struct {
+	Package string   // import path
+	Listing *Listing `json:",omitempty"`
+	Outcome *Outcome `json:",omitempty"`
+}
+
+// Listing is the first report of a binary.
+type Listing struct {
+	All      []string // the tests, fuzz tests and examples of the binary
+	Selected []string // those that -run and -skip select; each must get one outcome
+}
+
+// Status says how a test has ended.
+type Status string
+
+// The ways in which a test can end.
+const (
+	Passed  Status = "passed"
+	Failed  Status = "failed"
+	Skipped Status = "skipped"
+)
+
+// Outcome says how a test or a subtest has ended.
 type Outcome struct {
-	Package, Test   string
-	Failed, Skipped bool
-	Unfinished      bool       // it has begun; its next outcome replaces this one, unless its process dies
-	Schedules       *Schedules // what a test that passes has covered; may be nil
-	Warnings        []string   // about its runs, which go test shows only with -v
-	NotSimulated    string     // why the test cannot run in a simulation; empty if it can
-	Failure         string     // how it has failed for that reason
+	Package   string // the command fills it in
+	Test      string
+	Status    Status
+	Schedules *Schedules // what its search has covered; may be nil
+	Scope     string     // qualifies that claim, such as "outside its subtests"; may be empty
+	Warnings  []string   // about its runs, which go test shows only with -v
+
+	Findings []Finding // new failures
+	Accepted []Finding // failures that are accepted already
+	Cut      bool      // a new failure or an error has ended its search early
+
+	NotSimulated string // why it is set aside; empty if it is not
+	Failure      string // how it has failed in the simulation for that reason
+	RanNatively  bool   // Status is that of a run on the real machine
 }
 
-// Record appends an outcome to the file. Several binaries can do so at once.
-func (s *Suite) Record(o Outcome) error {
-	f, err := os.OpenFile(s.Outcomes, os.O_WRONLY|os.O_APPEND|os.O_CREATE, 0o600)
-	if err != nil {
-		return err
-	}
-	return errors.Join(json.NewEncoder(f).Encode(o), f.Close())
+// WithItsParent is Outcome.NotSimulated of a subtest whose parent is set aside.
+const WithItsParent = "its parent is not simulated"
+
+// Finding is a failure that a search has found.
+type Finding struct {
+	Class     Class
+	Signature string // identifies it among the failures of a test function, also after unrelated edits
+	Cause     string // the same without the name of the test, so that it is equal for all tests with this cause
+	Headline  string // says in one line what has failed, and where
 }
 
-// Recorded returns the outcomes in the file.
-func (s *Suite) Recorded() (list []Outcome, err error) {
-	text, err := os.ReadFile(s.Outcomes)
-	if err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return nil, err
-	}
-	for line := range bytes.Lines(text) {
-		var o Outcome
-		if err := json.Unmarshal(line, &o); err != nil {
-			return nil, fmt.Errorf("%s: %w", s.Outcomes, err)
-		}
-		list = slices.DeleteFunc(list, func(old Outcome) bool {
-			return old.Unfinished && !o.Unfinished && old.Package == o.Package && old.Test == o.Test
-		})
-		list = append(list, o)
-	}
-	return list, nil
+// Class says what it takes for a failure to happen.
+type Class string
+
+// The classes of failures.
+const (
+	DataRace       Class = "data race"
+	Deadlock       Class = "deadlock"
+	Order          Class = "order of goroutines"
+	Hang           Class = "hang"                // the test does not end, but no deadlock is proved
+	Chance         Class = "chance"              // it needs certain random numbers, a map order, a start time or I/O latencies
+	Leak           Class = "leak"                // a goroutine can never continue after the test
+	Timing         Class = "timing"              // it needs a goroutine to be held up
+	Alone          Class = "fails alone"         // it fails whatever the schedule
+	Native         Class = "fails under go test" // it is set aside, and fails on the real machine
+	Nondeterminism Class = "nondeterminism"      // two runs of one schedule differ
+)
+
+// Classes lists all classes, bugs first.
+func Classes() []Class {
+	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism}
 }
 
-// Split splits a pattern of -run or -skip at a character outside of brackets and parentheses, as go test does.
-func Split(pattern string, at byte) (parts []string) {
-	brackets, parentheses, start := 0, 0, 0
-	for i := 0; i < len(pattern); i++ {
-		switch c := pattern[i]; {
-		case c == '\\':
-			i++
-		case c == '[':
-			brackets++
-		case c == ']':
-			brackets = max(brackets-1, 0)
-		case brackets > 0:
-		case c == '(':
-			parentheses++
-		case c == ')':
-			parentheses--
-		case c == at && parentheses == 0:
-			parts, start = append(parts, pattern[start:i]), i+1
-		}
-	}
-	return append(parts, pattern[start:])
-}
+// EndsSearch reports whether a search stops at a failure of this class. Leaks and timing failures often
+// hide bugs, so the search goes on after them.
+func (c Class) EndsSearch() bool { return c != Leak && c != Timing }

@@ -2,9 +2,16 @@ package testbinary
 
 import (
 	"context"
+	"errors"
+	"fmt"
+	"io"
 	"os"
 	"os/exec"
+	"slices"
 	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 // Again returns a command that runs t, with all of its subtests and no other test, in
@@ -30,11 +37,52 @@ func again(ctx context.Context, t *testing.T, test string, flags ...string) (*ex
 	for _, name := range profileNames {
 		flags = append(flags, name+"=")
 	}
-	args, err := childArgs(t, exactPattern(test), flags)
+	args, err := childArgs(t, testpattern.Exact(test), flags)
 	if err != nil {
 		return nil, err
 	}
 	cmd := exec.CommandContext(ctx, self, args...)
 	cmd.Dir, cmd.Env = startDir, append(os.Environ(), inputsEnv()...)
 	return cmd, nil
+}
+
+// Rerun describes another process of this binary. The process has the flags and the directory of this one,
+// and adds to its coverage.
+type Rerun struct {
+	Name   string    // tells its profiles from those of other processes
+	Flags  []string  // replace flags of this process, such as run=^TestA$ for -test.run
+	Env    []string  // its whole environment
+	Output io.Writer // gets its standard output and error
+	// Child says that it works for this process: it shares its [Starter], and it can name the variables that it reads.
+	Child bool
+}
+
+// Run runs the process within the deadline of t, and waits for it. If tests fail, the error is an [exec.ExitError].
+func (r Rerun) Run(t *testing.T) error {
+	self, err := os.Executable()
+	if err != nil {
+		return err
+	}
+	var flags []string
+	for _, name := range profileNames {
+		if file := flagValue(name); file != "" {
+			flags = append(flags, name+"="+profileName(file, r.Name))
+		}
+	}
+	args, err := childArgs(t, "", append(flags, r.Flags...))
+	if err != nil {
+		return err
+	}
+	cmd := exec.Command(self, args...)
+	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = startDir, r.Env, r.Output, r.Output
+	cmd.WaitDelay = 5 * time.Second // for processes that it leaves behind with the pipe
+	if r.Child {
+		env, reportInputs := followInputs()
+		defer reportInputs()
+		cmd.Env = slices.Concat(r.Env, env, []string{fmt.Sprintf("%s=%d", childVariable, starter)})
+	}
+	if err = Run(cmd); errors.Is(err, exec.ErrWaitDelay) {
+		return nil
+	}
+	return err
 }

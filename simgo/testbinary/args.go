@@ -4,9 +4,7 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"regexp"
 	"runtime"
-	"strings"
 	"testing"
 	"time"
 )
@@ -80,76 +78,4 @@ func childTimeout(t *testing.T) time.Duration {
 	}
 	left := time.Until(deadline)
 	return max(left-min(left/5, 2*time.Second), time.Millisecond)
-}
-
-// childPattern returns the pattern for -test.run that selects the named test and those of
-// its subtests that the user's pattern selects.
-func childPattern(name, user string) string {
-	levels := strings.Split(name, "/")
-	test := exactPattern(name)
-	var selected []string
-	for _, pattern := range splitPattern(user) {
-		switch {
-		case !matches(pattern, levels):
-		case len(pattern) <= len(levels):
-			return test // all subtests
-		default:
-			selected = append(selected, test+"/"+strings.Join(pattern[len(levels):], "/"))
-		}
-	}
-	if selected == nil {
-		return test
-	}
-	return strings.Join(selected, "|")
-}
-
-// exactPattern returns the pattern for -test.run that selects the named test and all of its
-// subtests.
-func exactPattern(name string) string {
-	levels := strings.Split(name, "/")
-	for i, level := range levels {
-		levels[i] = "^" + regexp.QuoteMeta(level) + "$"
-	}
-	return strings.Join(levels, "/")
-}
-
-// matches reports whether a pattern selects a test, given level by level.
-func matches(pattern, levels []string) bool {
-	for i := range min(len(pattern), len(levels)) {
-		if ok, err := regexp.MatchString(pattern[i], levels[i]); err != nil || !ok {
-			return false
-		}
-	}
-	return true
-}
-
-// splitPattern splits a pattern of -test.run as go test does: at each | into
-// alternatives, and at each / into levels, unless these are in brackets or escaped.
-func splitPattern(s string) [][]string {
-	out := [][]string{{}}
-	add := func(level string) { out[len(out)-1] = append(out[len(out)-1], level) }
-	start, brackets, parens := 0, 0, 0
-	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case c == '\\':
-			i++
-		case c == '[':
-			brackets++
-		case c == ']':
-			brackets = max(brackets-1, 0)
-		case brackets > 0:
-		case c == '(':
-			parens++
-		case c == ')':
-			parens--
-		case parens == 0 && (c == '/' || c == '|'):
-			add(s[start:i])
-			start = i + 1
-			if c == '|' {
-				out = append(out, []string{})
-			}
-		}
-	}
-	add(s[start:])
-	return out
 }

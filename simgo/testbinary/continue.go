@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
 	"github.com/hmdsefi/faultline/simgo/overlay"
 )
@@ -82,6 +83,8 @@ func Continue(t *testing.T, simulated bool) {
 
 // InParallel runs t as a parallel test in a child process of this binary, and ends t with the child's
 // result. In the child it returns, and t must then call [Continue].
+//
+// Deprecated: faultline test no longer relays its tests. Use [Rerun].
 func InParallel(t *testing.T) {
 	t.Helper()
 	if isChild {
@@ -133,7 +136,7 @@ func continueIn(t *testing.T, binary string) {
 // report a result itself.
 func runChild(t *testing.T, binary string) error {
 	t.Helper()
-	args, err := childArgs(t, childPattern(t.Name(), flagValue("run")), profileFlags(t))
+	args, err := childArgs(t, testpattern.Within(t.Name(), flagValue("run")), profileFlags(t))
 	if err != nil {
 		return err
 	}

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 // Scenarios are tests of a process that this package's tests start. Each is run twice: as
@@ -257,8 +259,8 @@ func TestChildPattern(t *testing.T) {
 		{"TestA/a+b", "A/a/x", `^TestA$/^a\+b$/x`},
 		{"TestA/a+b", "A", `^TestA$/^a\+b$`},
 	} {
-		if got := childPattern(c.name, c.user); got != c.want {
-			t.Errorf("childPattern(%q, %q) = %q, want %q", c.name, c.user, got, c.want)
+		if got := testpattern.Within(c.name, c.user); got != c.want {
+			t.Errorf("testpattern.Within(%q, %q) = %q, want %q", c.name, c.user, got, c.want)
 		}
 	}
 }

@@ -21,6 +21,9 @@ import (
 func Terminal() io.Writer { return terminal() }
 
 var terminal = sync.OnceValue(func() io.Writer {
+	if s := protocol.CurrentSuite(); s != nil && s.Quiet {
+		return io.Discard
+	}
 	if launcher.Notices != nil {
 		return launcher.Notices
 	}

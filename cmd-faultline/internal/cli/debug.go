@@ -14,8 +14,8 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/delve"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
-	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 func debugCommand(s *session) *cobra.Command {
@@ -176,14 +176,14 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 	}
 	command := a.original.Replay.Command
 	settings := origin{dir, d.Dir, o.within != ""}.settings(strings.Replace(command, " faultline test ", " go test ", 1))
-	o.Shrunk = a.shrunk
+	o.Shrunk, o.Test = a.shrunk, a.original.Test
 	for _, pair := range os.Environ() {
 		if name, _, _ := strings.Cut(pair, "="); len(withoutSeeds([]string{pair})) == 0 || name == "FAULTLINE_SHARD" {
 			d.Env = append(d.Env, name+"=")
 		}
 	}
 	d.Env = append(d.Env, "FAULTLINE_REPLAY="+dir, o.Environment())
-	d.BuildEnv, d.Flags, d.Args = settings.environment(nil), settings.flags, []string{"-test.v", "-test.run=" + testproc.Pattern(a.original.Test)}
+	d.BuildEnv, d.Flags, d.Args = settings.environment(nil), settings.flags, []string{"-test.v", "-test.run=" + testpattern.Exact(a.original.Test)}
 	if _, args, ok := strings.Cut(command, " faultline test "); ok {
 		return s.describeExisting(d, shellWords(args))
 	}

@@ -19,10 +19,10 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/diff"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/shelf"
-	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/twice"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 func determinismCommand(s *session) *cobra.Command {
@@ -227,7 +227,7 @@ func (d *doubleRun) explain(out *twice.Outcome) error {
 	for _, n := range []int{1, 1 + before} {
 		list := seeds[max(len(seeds)-n, 0):]
 		name := fmt.Sprintf("last%d", n)
-		again, err := d.compare(name, testproc.Pattern(at.Test), []string{"FAULTLINE_SEED_LIST=" + strings.Join(list, ",")}, func(int) {})
+		again, err := d.compare(name, testpattern.Exact(at.Test), []string{"FAULTLINE_SEED_LIST=" + strings.Join(list, ",")}, func(int) {})
 		if err != nil {
 			return err
 		}
@@ -265,7 +265,7 @@ func (d *doubleRun) explainResults(runs *[2]protocol.Result) error {
 		race = "-race "
 	}
 	return answerNo{fmt.Errorf("to see why, run: %s FAULTLINE_SEED=%s go test %s-count=1 -run %s %s",
-		strings.Join(conditions[1], " "), at.Name(), race, human.ShellQuote(testproc.Pattern(at.Test)), human.ShellQuote(d.pkg))}
+		strings.Join(conditions[1], " "), at.Name(), race, human.ShellQuote(testpattern.Exact(at.Test)), human.ShellQuote(d.pkg))}
 }
 
 // artifacts returns the artifacts that both sides have left of a seed.

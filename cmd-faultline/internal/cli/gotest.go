@@ -13,8 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 func withinFlag(c *cobra.Command, within *string) {
@@ -53,7 +53,7 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 		}
 		name, value = "FAULTLINE_SCHEDULE", full
 	}
-	pattern := testproc.Pattern(a.Report.Test)
+	pattern := testpattern.Exact(a.Report.Test)
 	settings := origin{dir, pkg, within != ""}.settings(a.Report.Replay.Command)
 	args := append(append([]string{"test"}, settings.flags...), "-count=1", "-run", pattern)
 	if end, ok := s.context().Deadline(); ok { // the test ends by itself, not only go

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"encoding/json"
 	"fmt"
 	"io"
 	"slices"
@@ -9,9 +10,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
-	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -30,7 +30,11 @@ func testCommand(s *session) *cobra.Command {
 	c.Flags().Duration("budget", 2*time.Second, "`TIME`: the simulated work of each test, as CPU time")
 	c.Flags().Int("preemptions", 0, "`N`: run all schedules with up to N preemptions, or fail")
 	c.Flags().Int("seeds", 0, "`N`: run this many random schedules of each test, in place of a budget")
+	c.Flags().Duration("max-delay", 16*time.Millisecond, "`TIME`: the longest that a goroutine is held up; 0 turns timing failures off")
 	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
+	c.Flags().Bool("accept", false, "record today's failures in "+accepted.FileName+"; later runs fail only for new ones")
+	c.Flags().Bool("simulated-only", false, "skip the tests that are set aside, so that no test uses the real machine")
+	c.Flags().String("focus", "", "`SUBTEST`: search only this subtest, and run its siblings in the default order")
 	return c
 }
 
@@ -43,54 +47,43 @@ func (s *session) test(args []string) error {
 	if err != nil {
 		return usageError{err}
 	}
-	result, err := existing.Run(s.context(), request, version(s.Env).Version, s.Out, s.Err)
+	result, err := existing.Run(s.context(), request, existing.Options{
+		Version:  version(s.Env).Version,
+		Stdout:   s.Out,
+		Stderr:   s.Err,
+		Progress: s.Terminal,
+	})
 	if err != nil {
 		return withOutput(err)
 	}
-	out := s.Out
-	if slices.Contains(request.Flags, "-json") {
-		out = s.Err
+	var summary strings.Builder
+	writeTestSummary(&summary, request, result)
+	if request.JSON {
+		err = writeAsEvents(s.Out, summary.String(), result.Outcomes)
+	} else {
+		_, err = io.WriteString(s.Out, summary.String())
 	}
-	if slices.Contains(request.Flags, "-v") {
-		writeSchedules(out, result.Outcomes)
-	}
-	writeOutcomes(out, result.Outcomes)
-	if result.Failed {
+	if err == nil && result.Failed {
 		return exit(ExitNo)
 	}
-	return nil
+	return err
 }
 
-// writeOutcomes lists warnings, and the tests that are not simulated with their failures. It counts all tests.
-func writeOutcomes(w io.Writer, outcomes []protocol.Outcome) {
-	var passed, failed, skipped, refused int
-	warned := map[string]bool{}
-	for _, o := range outcomes {
-		for _, text := range o.Warnings {
-			if !warned[text] {
-				warned[text] = true
-				fmt.Fprintln(w, artifact.Visible(fmt.Sprintf("warning, first in %s %s: %s", o.Package, o.Test, text)))
-			}
-		}
-		switch {
-		case o.NotSimulated != "":
-			refused++
-			fmt.Fprintln(w, artifact.Visible(fmt.Sprintf("not simulated: %s %s: %s", o.Package, o.Test, o.NotSimulated)))
-			failure, _, _ := strings.Cut(o.Failure, "\n\n") // stacks follow
-			if _, log, ok := strings.Cut(o.Failure, "\nthe test has logged:\n"); ok {
-				failure += "\n" + strings.TrimPrefix(log, failure+"\n")
-			}
-			for line := range strings.Lines(failure) {
-				fmt.Fprintln(w, "    "+artifact.Visible(strings.Join(strings.Fields(line), " ")))
-			}
-		case o.Failed:
-			failed++
-		case o.Skipped:
-			skipped++
-		default:
-			passed++
+// writeAsEvents writes text as output events of go test -json, for the last package. Tools such as gotestsum
+// would count lines on the standard error as errors.
+func writeAsEvents(w io.Writer, text string, outcomes []protocol.Outcome) error {
+	if len(outcomes) == 0 {
+		return nil
+	}
+	type event struct {
+		Time                    time.Time
+		Action, Package, Output string
+	}
+	events := json.NewEncoder(w)
+	for line := range strings.Lines(text) {
+		if err := events.Encode(event{time.Now(), "output", outcomes[len(outcomes)-1].Package, line}); err != nil {
+			return err
 		}
 	}
-	fmt.Fprint(w, coverageLine(outcomes))
-	fmt.Fprintf(w, "faultline: %s: %d passed, %d failed, %d skipped, %d not simulated\n", human.Plural(len(outcomes), "test"), passed, failed, skipped, refused)
+	return nil
 }

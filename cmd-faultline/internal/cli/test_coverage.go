@@ -17,14 +17,18 @@ import (
 func writeSchedules(w io.Writer, outcomes []protocol.Outcome) {
 	table, last := tabwriter.NewWriter(w, 0, 0, 2, ' ', 0), ""
 	for _, o := range outcomes {
-		if o.Schedules == nil || o.Failed {
+		if o.Schedules == nil {
 			continue
 		}
 		if o.Package != last {
 			last = o.Package
 			fmt.Fprintln(table, artifact.Visible(o.Package))
 		}
-		fmt.Fprintf(table, "  %s\t%v\n", artifact.Visible(o.Test), o.Schedules)
+		claim := o.Schedules.String()
+		if o.Scope != "" {
+			claim = o.Scope + ", " + claim
+		}
+		fmt.Fprintf(table, "  %s\t%s\n", artifact.Visible(o.Test), claim)
 	}
 	_ = table.Flush() // to the terminal
 }
@@ -35,7 +39,7 @@ func coverageLine(outcomes []protocol.Outcome) string {
 	bounds := map[int]int{}
 	for _, o := range outcomes {
 		switch s := o.Schedules; {
-		case s == nil || o.Failed:
+		case s == nil:
 		case s.Exhaustive:
 			exhaustive++
 		case s.Enumerated > 0:

@@ -9,156 +9,273 @@ import (
 	"strings"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Request is a command line of faultline test.
 type Request struct {
-	Packages    []string
-	Flags       []string      // for go test, each with its value after an equals sign
-	Args        []string      // -args and what follows it
-	Run, Skip   string        // patterns of go test
-	Settings    []string      // FAULTLINE_ variables that flags stand for, as NAME=value
-	Timeout     time.Duration // 0 if it is not given, and negative for none
-	WarnOnLeaks bool
+	Packages []string
+	Flags    []string // for go test, each with its value after an equals sign
+	Args     []string // -args, followed by the arguments of the test binary
+	Settings []string // FAULTLINE_ variables that flags stand for, as NAME=value
+
+	Run, Skip     string        // patterns of go test
+	Count         int           // 0 if it is not given
+	Parallel      int           // 0 if it is not given
+	Timeout       time.Duration // 0 if it is not given, and negative for none
+	Mod           string        // the value of -mod; empty if it is not given
+	Verbose, JSON bool
+
+	Focus         string
+	WarnOnLeaks   bool
+	Accept        bool
+	SimulatedOnly bool
 }
 
+// The flags of go test. Those with a value are followed by an equals sign.
 var (
-	// buildFlags change which code is built. Those with a value are followed by an equals sign.
+	// buildFlags change which code is built.
 	buildFlags = strings.Fields("race msan asan trimpath tags= overlay= ldflags= gcflags= asmflags= pgo= buildmode= compiler= gccgoflags= installsuffix= pkgdir=")
-	// valueFlags are the other flags whose value can be the next argument.
-	valueFlags = strings.Fields("run skip seeds budget preemptions leaks count timeout parallel cpu shuffle list p o vet exec covermode coverpkg coverprofile outputdir " +
-		"cpuprofile memprofile memprofilerate blockprofile blockprofilerate mutexprofile mutexprofilefraction trace")
+	// otherFlags are the remaining flags that the go command knows.
+	otherFlags = strings.Fields(`a x work modcacherw linkshared buildvcs p= o= vet= exec= mod=
+		v json short failfast fullpath artifacts benchmem run= skip= count= timeout= parallel= shuffle= list= benchtime= fuzztime= fuzzminimizetime=
+		cover covermode= coverpkg= coverprofile= outputdir=
+		cpuprofile= memprofile= memprofilerate= blockprofile= blockprofilerate= mutexprofile= mutexprofilefraction= trace=`)
+	// ownFlags are those of faultline test.
+	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= max-delay= focus= accept simulated-only")
 	// refusedFlags say what to do in place of a flag.
 	refusedFlags = map[string]string{
 		"bench":    "benchmarks measure real time; run them with go test",
-		"fuzz":     "run fuzz tests with go test",
+		"fuzz":     "it runs only the seed inputs of fuzz tests; generate more with go test",
+		"cpu":      "a simulated test always has 4 processors, and the search varies its schedules; run it with go test -cpu",
 		"c":        "it only runs tests",
+		"n":        "it only runs tests",
 		"C":        "change to that directory first",
 		"toolexec": "it needs this flag itself",
-		"mod":      "it builds in a temporary workspace, from the module cache",
 		"modfile":  "it builds in a temporary workspace, from the go.mod file of each module",
 	}
 )
+
+// lookUp reports whether a list has a flag, and whether that flag takes a value.
+func lookUp(list []string, name string) (known, takesValue bool) {
+	takesValue = slices.Contains(list, name+"=")
+	return takesValue || slices.Contains(list, name), takesValue
+}
+
+// splitFlag returns the parts of an argument such as --test.run=A.
+func splitFlag(arg string) (name, value string, hasValue bool) {
+	name, value, hasValue = strings.Cut(strings.TrimLeft(arg, "-"), "=")
+	return strings.TrimPrefix(name, "test."), value, hasValue
+}
 
 // WithGoFlags puts those flags of GOFLAGS before the arguments that faultline test must know of. The go
 // command applies the others by itself.
 func WithGoFlags(ctx context.Context, args []string) ([]string, error) {
 	flags, err := testbinary.GoFlags(ctx, "")
-	known := slices.Concat(buildFlags, []string{"run", "skip", "timeout", "short", "json"})
+	needed := slices.Concat(buildFlags, strings.Fields("run skip timeout short json v count cpu parallel mod"))
 	return append(slices.DeleteFunc(flags, func(flag string) bool {
-		name, _, _ := strings.Cut(strings.TrimPrefix(strings.TrimLeft(flag, "-"), "test."), "=")
-		return !slices.Contains(known, name) && !slices.Contains(known, name+"=")
+		name, _, _ := splitFlag(flag)
+		known, _ := lookUp(needed, name)
+		return !known
 	}), args...), err
 }
 
-// Parse reads the arguments of faultline test.
+// Parse reads the arguments of faultline test. As with go test, a flag that the go command does not know
+// ends the list of packages, and goes to the test binary.
 func Parse(args []string) (*Request, error) {
 	r := &Request{}
+	var forBinary []string
 	for i := 0; i < len(args); i++ {
-		if !strings.HasPrefix(args[i], "-") {
-			r.Packages = append(r.Packages, args[i])
-			continue
-		}
-		name, value, hasValue := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
-		name = strings.TrimPrefix(name, "test.")
-		if name == "args" {
-			r.Args = args[i:]
-			break
-		}
-		if why := refusedFlags[name]; why != "" {
-			return nil, fmt.Errorf("faultline test does not take -%s: %s", name, why)
-		}
-		for _, own := range []string{"budget", "preemptions", "seeds", "leaks"} {
-			if !hasValue && (name+"s" == own || name == own+"s") { // its value would be taken for a package
-				return nil, fmt.Errorf("faultline test has no flag %s; use --%s", args[i], own)
+		arg := args[i]
+		name, value, hasValue := splitFlag(arg)
+		known, takesValue := lookUp(slices.Concat(buildFlags, otherFlags, ownFlags), name)
+		var err error
+		switch {
+		case arg == "--" || !strings.HasPrefix(arg, "-") && len(forBinary) > 0:
+			forBinary, i = append(forBinary, args[i:]...), len(args)
+		case !strings.HasPrefix(arg, "-"):
+			err = r.addPackage(arg)
+		case name == "args":
+			forBinary, i = append(forBinary, args[i+1:]...), len(args)
+		case !known:
+			err = r.checkUnknown(name, args[i:])
+			if forBinary = append(forBinary, arg); !hasValue && nextIsNoFlag(args[i:]) {
+				i++
+				forBinary = append(forBinary, args[i])
 			}
+		case takesValue && !hasValue && i+1 == len(args):
+			err = fmt.Errorf("-%s needs a value", name)
+		case takesValue && !hasValue:
+			i++
+			err = r.set(name, args[i], true)
+		default:
+			err = r.set(name, value, hasValue)
 		}
-		if !hasValue && (slices.Contains(valueFlags, name) || slices.Contains(buildFlags, name+"=")) {
-			if i++; i == len(args) {
-				return nil, fmt.Errorf("-%s needs a value", name)
-			}
-			value, hasValue = args[i], true
-		}
-		if err := r.set(name, value, hasValue); err != nil {
+		if err != nil {
 			return nil, err
 		}
+	}
+	if len(forBinary) > 0 {
+		r.Args = append([]string{"-args"}, forBinary...)
 	}
 	if len(r.Packages) == 0 {
 		r.Packages = []string{"."}
 	}
-	return r, nil
+	return r, checkBinaryArgs(forBinary)
 }
 
-func (r *Request) set(name, value string, hasValue bool) error {
-	switch {
-	case name == "run":
-		r.Run = value
-	case name == "skip":
-		r.Skip = value
-	case name == "seeds":
-		if n, err := strconv.Atoi(value); err != nil || n < 1 {
-			return fmt.Errorf("--seeds is %q; it must be a positive number", value)
+func nextIsNoFlag(args []string) bool { return len(args) > 1 && !strings.HasPrefix(args[1], "-") }
+
+func (r *Request) addPackage(arg string) error {
+	if strings.HasSuffix(arg, ".go") && isFile(arg) {
+		return fmt.Errorf("%s is a file, and faultline test takes only packages; name its directory, and select tests with -run", arg)
+	}
+	r.Packages = append(r.Packages, arg)
+	return nil
+}
+
+// checkUnknown refuses a flag that is no flag of go test, unless it can be a flag of the tests. args begins with it.
+func (r *Request) checkUnknown(name string, args []string) error {
+	if why := refusedFlags[name]; why != "" {
+		return fmt.Errorf("faultline test does not take -%s: %s", name, why)
+	}
+	for _, own := range ownFlags {
+		own = strings.TrimSuffix(own, "=")
+		if name+"s" == own || name == own+"s" || name == strings.ReplaceAll(own, "-", "") {
+			return fmt.Errorf("faultline test has no flag %s; use --%s", args[0], own)
 		}
-		r.Settings = append(r.Settings, "FAULTLINE_SEEDS="+value)
-	case name == "budget":
-		if d, err := time.ParseDuration(value); err != nil || d < time.Millisecond || d > 1000*time.Hour {
-			return fmt.Errorf("--budget is %q; it must be a duration from 1ms to 1000h, such as 1m", value)
-		}
-		r.Settings = append(r.Settings, "FAULTLINE_BUDGET="+value)
-	case name == "preemptions":
-		if n, err := strconv.Atoi(value); err != nil || n < 0 {
-			return fmt.Errorf("--preemptions is %q; it must be 0 or a positive number", value)
-		}
-		r.Settings = append(r.Settings, "FAULTLINE_PREEMPTIONS="+value)
-	case name == "timeout":
-		var err error
-		if r.Timeout, err = time.ParseDuration(value); err != nil {
-			return fmt.Errorf("-timeout is %q; it must be a duration such as 30s", value)
-		}
-		r.Timeout = cmp.Or(r.Timeout, -1)
-	case name == "leaks":
-		if value != "warn" && value != "fail" {
-			return fmt.Errorf("--leaks is %q; use fail or warn", value)
-		}
-		r.WarnOnLeaks = value == "warn"
-	case hasValue:
-		r.Flags = append(r.Flags, "-"+name+"="+value)
-	default:
-		r.Flags = append(r.Flags, "-"+name)
+	}
+	if len(r.Packages) == 0 && slices.ContainsFunc(args, isPackagePath) {
+		return fmt.Errorf("%s is no flag of go test, so it ends the list of packages; name the packages before it", args[0])
 	}
 	return nil
 }
 
+func isPackagePath(arg string) bool {
+	return arg == "." || strings.HasPrefix(arg, "./") || strings.HasPrefix(arg, "../") || strings.HasSuffix(arg, "/...")
+}
+
+// checkBinaryArgs refuses flags of package testing after -args. They would reach the process that only coordinates.
+func checkBinaryArgs(args []string) error {
+	for _, arg := range args {
+		name, _, _ := splitFlag(arg)
+		isOfTesting := strings.HasPrefix(strings.TrimLeft(arg, "-"), "test.") && strings.HasPrefix(arg, "-")
+		if isOfTesting && slices.Contains(strings.Fields("run skip count cpu parallel timeout bench fuzz"), name) {
+			return fmt.Errorf("faultline test does not take %s after -args; write it as -%s, before -args", arg, name)
+		}
+	}
+	return nil
+}
+
+// set takes a flag that go test or faultline test knows.
+func (r *Request) set(name, value string, hasValue bool) error {
+	if isOwn, _ := lookUp(ownFlags, name); isOwn {
+		return r.setOwn(name, value, hasValue)
+	}
+	var err error
+	switch name {
+	case "run":
+		r.Run = value
+	case "skip":
+		r.Skip = value
+	case "mod":
+		if r.Mod = value; value != "mod" && value != "readonly" && value != "vendor" {
+			return fmt.Errorf("-mod is %q; use readonly, mod or vendor", value)
+		}
+		return nil
+	case "count":
+		r.Count, err = positive("-count", value)
+		return err
+	case "timeout":
+		if r.Timeout, err = time.ParseDuration(value); err != nil {
+			return fmt.Errorf("-timeout is %q; it must be a duration such as 30s", value)
+		}
+		r.Timeout = cmp.Or(max(r.Timeout, 0), -1)
+		return nil
+	case "parallel":
+		r.Parallel, err = positive("-parallel", value)
+	case "json":
+		r.JSON, err = isOn("-json", value, hasValue)
+	case "v":
+		r.Verbose = value != "false"
+	}
+	if hasValue {
+		name += "=" + value
+	}
+	r.Flags = append(r.Flags, "-"+name)
+	return err
+}
+
+// setOwn takes a flag of faultline test.
+func (r *Request) setOwn(name, value string, hasValue bool) (err error) {
+	switch name {
+	case "seeds":
+		_, err = positive("--seeds", value)
+		r.Settings = append(r.Settings, "FAULTLINE_SEEDS="+value)
+	case "budget":
+		if d, err := time.ParseDuration(value); err != nil || d < time.Millisecond || d > 1000*time.Hour {
+			return fmt.Errorf("--budget is %q; it must be a duration from 1ms to 1000h, such as 1m", value)
+		}
+		r.Settings = append(r.Settings, "FAULTLINE_BUDGET="+value)
+	case "preemptions":
+		if n, err := strconv.Atoi(value); err != nil || n < 0 {
+			return fmt.Errorf("--preemptions is %q; it must be 0 or a positive number", value)
+		}
+		r.Settings = append(r.Settings, "FAULTLINE_PREEMPTIONS="+value)
+	case "max-delay":
+		if d, err := time.ParseDuration(value); err != nil || d < 0 {
+			return fmt.Errorf("--max-delay is %q; it must be 0 or a duration such as 1s", value)
+		}
+		r.Settings = append(r.Settings, "FAULTLINE_MAX_DELAY="+value)
+	case "leaks":
+		if value != "warn" && value != "fail" {
+			return fmt.Errorf("--leaks is %q; use fail or warn", value)
+		}
+		r.WarnOnLeaks = value == "warn"
+	case "focus":
+		r.Focus = value
+	case "accept":
+		r.Accept, err = isOn("--accept", value, hasValue)
+	case "simulated-only":
+		r.SimulatedOnly, err = isOn("--simulated-only", value, hasValue)
+	}
+	return err
+}
+
+func positive(flag, value string) (int, error) {
+	n, err := strconv.Atoi(value)
+	if err != nil || n < 1 {
+		return 0, fmt.Errorf("%s is %q; it must be a positive number", flag, value)
+	}
+	return n, nil
+}
+
+func isOn(flag, value string, hasValue bool) (bool, error) {
+	on, err := strconv.ParseBool(value)
+	if hasValue && err != nil {
+		return false, fmt.Errorf("%s is %q; it must be true or false", flag, value)
+	}
+	return on || !hasValue, nil
+}
+
+// flagIsOn reports whether the last use of a boolean flag of go test turns it on.
+func (r *Request) flagIsOn(name string) (on bool) {
+	for _, flag := range r.Flags {
+		if own, value, hasValue := splitFlag(flag); own == name {
+			on, _ = isOn(flag, value, hasValue) // go test refuses other values
+		}
+	}
+	return on
+}
+
+// Race reports whether the tests run with the race detector.
+func (r *Request) Race() bool { return r.flagIsOn("race") }
+
 // build returns the flags that change which code is built.
 func (r *Request) build() []string {
 	return slices.DeleteFunc(slices.Clone(r.Flags), func(flag string) bool {
-		name, _, _ := strings.Cut(flag[1:], "=")
-		return !slices.Contains(buildFlags, name) && !slices.Contains(buildFlags, name+"=")
+		name, _, _ := splitFlag(flag)
+		known, _ := lookUp(buildFlags, name)
+		return !known
 	})
-}
-
-// selection returns -run and -skip for go test. They select only top-level tests, because the subtests
-// that go test sees are seeds.
-func (r *Request) selection() (flags []string) {
-	if run := topLevel(r.Run, true); run != "" {
-		flags = append(flags, "-run="+run)
-	}
-	if skip := topLevel(r.Skip, false); skip != "" {
-		flags = append(flags, "-skip="+skip)
-	}
-	return flags
-}
-
-// topLevel returns the part of a pattern that is about top-level tests. It leaves out the alternatives
-// that name subtests, unless parents is set.
-func topLevel(pattern string, parents bool) string {
-	var kept []string
-	for _, alternative := range protocol.Split(pattern, '|') {
-		if levels := protocol.Split(alternative, '/'); parents || len(levels) == 1 {
-			kept = append(kept, levels[0])
-		}
-	}
-	return strings.Join(kept, "|")
 }

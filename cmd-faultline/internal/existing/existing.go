@@ -8,7 +8,6 @@ package existing
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -16,103 +15,104 @@ import (
 	"os/exec"
 	"path/filepath"
 	"slices"
-	"strings"
 
+	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // Result is how the tests have ended.
 type Result struct {
-	Outcomes []protocol.Outcome // by package and name
-	Failed   bool               // go test has failed
+	Outcomes []protocol.Outcome // by package, and then in the order in which they have ended
+	Failed   bool               // go test has failed, or a test has no outcome
+	Missing  []string           // says which tests and packages have no outcome
+	Stale    []accepted.Entry   // accepted failures that no longer occur
+	Written  []string           // the files of accepted failures that were changed
 }
 
-// Run runs the tests of a request in the current directory. version is the version of this command.
-func Run(ctx context.Context, r *Request, version string, stdout, stderr io.Writer) (*Result, error) {
+// Options say where the output of a run goes.
+type Options struct {
+	Version        string // of this command
+	Stdout, Stderr io.Writer
+	Progress       bool // somebody watches Stderr, and wants to see how far searches and builds are
+}
+
+// Run runs the tests of a request in the current directory.
+func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	dir, err := os.MkdirTemp("", "faultline-test-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	work, err := writeWorkspace(ctx, dir, version)
+	b, err := Prepare(ctx, r, dir, o.Version)
 	if err != nil {
 		return nil, err
 	}
-	overlay, err := writeOverlay(ctx, dir, r)
+	files, err := readAccepted(b.packages)
 	if err != nil {
 		return nil, err
 	}
-	settings := r.settings(filepath.Join(dir, "outcomes.jsonl"))
-	env := append(settings.Environment(), "GOWORK="+work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces())
-	env = append(env, r.Settings...)
+	suite, buildLog := r.suite(dir), o.Stderr
+	suite.Quiet = !o.Progress || r.JSON
+	if r.JSON && !o.Progress { // gotestsum counts each line there as an error
+		buildLog = io.Discard
+	}
+	env := slices.Concat(suite.Environment(), r.Settings, []string{"GOWORK=" + b.Work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces()})
 	err = testbinary.Test(ctx, testbinary.Options{
 		// Runs have a watchdog of their own, and the go command does not know what simulated tests read.
-		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + max(r.Timeout, 0).String(), "-count=1"}, r.Flags, r.selection(), []string{"-overlay=" + overlay}),
+		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + max(r.Timeout, 0).String(), "-count=1"}, r.Flags, []string{"-overlay=" + b.overlay}),
 		Packages: slices.Concat(r.Packages, r.Args),
-		Log:      stderr,
-	}, env, stdout, stderr)
+		Log:      buildLog,
+	}, env, o.Stdout, o.Stderr)
 	var exit *exec.ExitError
 	if err != nil && !errors.As(err, &exit) {
 		return nil, err
 	}
-	outcomes, err := settings.Recorded()
-	slices.SortFunc(outcomes, func(a, b protocol.Outcome) int {
-		return cmp.Or(cmp.Compare(a.Package, b.Package), cmp.Compare(a.Test, b.Test))
-	})
-	return &Result{outcomes, exit != nil}, err
+	reports, _, err := protocol.ReadLines[protocol.Report](suite.Reports, 0)
+	if err = cmp.Or(err, ctx.Err()); err != nil {
+		return nil, err
+	}
+	result := &Result{Failed: exit != nil}
+	runs := collect(b.packages, reports)
+	for _, p := range runs {
+		result.Outcomes = append(result.Outcomes, p.outcomes...)
+	}
+	result.checkComplete(r, runs)
+	return result, result.updateAccepted(r, files, runs)
 }
 
-// settings returns what the test binaries need to know.
-func (r *Request) settings(outcomes string) *protocol.Suite {
-	s := &protocol.Suite{Outcomes: outcomes, Run: r.Run, Skip: r.Skip, Timeout: r.Timeout, WarnOnLeaks: r.WarnOnLeaks, Work: os.Getenv("GOWORK"), Args: r.Args}
-	s.Command = append([]string{"faultline", "test"}, r.build()...)
-	if slices.Contains(r.Flags, "-short") {
-		s.Command = append(s.Command, "-short")
+// suite returns what the test binaries need to know. They report to a file in dir.
+func (r *Request) suite(dir string) *protocol.Suite {
+	return &protocol.Suite{
+		Reports:       filepath.Join(dir, "reports.jsonl"),
+		Run:           r.Run,
+		Skip:          r.Skip,
+		Count:         r.Count,
+		Parallel:      r.Parallel,
+		Timeout:       r.Timeout,
+		Focus:         r.Focus,
+		WarnOnLeaks:   r.WarnOnLeaks,
+		Accept:        r.Accept,
+		SimulatedOnly: r.SimulatedOnly,
+		Command:       r.replayCommand(),
+		Args:          r.Args,
+		Work:          os.Getenv("GOWORK"),
 	}
-	if r.WarnOnLeaks {
-		s.Command = append(s.Command, "--leaks=warn")
-	}
-	if r.Timeout > 0 {
-		s.Command = append(s.Command, "-timeout="+r.Timeout.String())
-	}
-	if r.Skip != "" {
-		s.Command = append(s.Command, "-skip="+r.Skip)
-	}
-	return s
 }
 
-// writeOverlay writes an overlay to dir that makes the tests of each package import the library. It
-// includes the user's own overlay, and returns the path of the file.
-func writeOverlay(ctx context.Context, dir string, r *Request) (string, error) {
-	type listed struct {
-		Dir, Name                 string
-		TestGoFiles, XTestGoFiles []string
-	}
-	packages, err := goJSON[listed](ctx, slices.Concat([]string{"list", "-find", "-json=Dir,Name,TestGoFiles,XTestGoFiles"}, r.build(), r.Packages)...)
-	if err != nil {
-		return "", err
-	}
-	overlay := struct{ Replace map[string]string }{map[string]string{}}
-	for _, flag := range r.Flags {
-		if theirs, ok := strings.CutPrefix(flag, "-overlay="); ok {
-			text, err := os.ReadFile(theirs)
-			if err = cmp.Or(err, json.Unmarshal(text, &overlay)); err != nil {
-				return "", fmt.Errorf("cannot read the overlay %s: %w", theirs, err)
-			}
+// replayCommand returns the command with the flags that change what a run does.
+func (r *Request) replayCommand() []string {
+	command := append([]string{"faultline", "test"}, r.build()...)
+	add := func(applies bool, flag string, value any) {
+		if applies {
+			command = append(command, fmt.Sprint(flag, value))
 		}
 	}
-	for _, p := range packages {
-		if len(p.TestGoFiles)+len(p.XTestGoFiles) == 0 {
-			continue
-		}
-		file := filepath.Join(dir, p.Name+".txt")
-		if err := os.WriteFile(file, fmt.Appendf(nil, "package %s_test\n\nimport _ %q\n", p.Name, library), 0o600); err != nil {
-			return "", err
-		}
-		overlay.Replace[filepath.Join(p.Dir, "faultline_simulated_test.go")] = file
-	}
-	text, err := json.Marshal(overlay)
-	path := filepath.Join(dir, "overlay.json")
-	return path, cmp.Or(err, os.WriteFile(path, text, 0o600))
+	add(r.Mod != "", "-mod=", r.Mod)
+	add(r.flagIsOn("short"), "-short", "")
+	add(r.Count > 1, "-count=", r.Count)
+	add(r.Parallel > 0, "-parallel=", r.Parallel)
+	add(r.Timeout > 0, "-timeout=", r.Timeout)
+	add(r.WarnOnLeaks, "--leaks=", "warn")
+	return command
 }

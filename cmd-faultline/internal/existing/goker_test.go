@@ -10,6 +10,8 @@ import (
 	"regexp"
 	"slices"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // gokerTests is the test file for the kernels. With PLAIN_RUNS each kernel runs in a loop, with the usual
@@ -62,15 +64,7 @@ func gokerModule(t *testing.T) (dir string, tests []string) {
 		}
 	}
 	dir = t.TempDir()
-	for name, text := range files {
-		name = filepath.Join(dir, name)
-		if err := os.MkdirAll(filepath.Dir(name), 0o755); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(name, []byte(text), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
+	writeFiles(t, dir, files)
 	return dir, tests
 }
 
@@ -84,11 +78,12 @@ func TestGoKer(t *testing.T) {
 	for _, test := range tests {
 		missed[test] = true
 	}
-	report := regexp.MustCompile(`--- FAIL: (\w+)/seed=.*\n.*faultline: (deadlock|leak) at`)
 	// One kernel takes many minutes for 20 seeds. It counts as missed.
-	result, out := run(t, dir, "--seeds=20", "-skip=Kubernetes58107")
-	for _, m := range report.FindAllStringSubmatch(out, -1) {
-		delete(missed, m[1])
+	result, _ := run(t, dir, "--seeds=20", "-skip=Kubernetes58107")
+	for _, o := range result.Outcomes {
+		if slices.ContainsFunc(o.Findings, func(f protocol.Finding) bool { return f.Class == protocol.Deadlock || f.Class == protocol.Leak }) {
+			delete(missed, o.Test)
+		}
 	}
 	for test, verdict := range verdicts(result) {
 		if missed[test] && verdict != "passed" {

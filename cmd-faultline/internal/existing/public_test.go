@@ -5,6 +5,9 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 // publicSuites are modules that use goroutines, with the tests that can fail for a reason of their own.
@@ -78,7 +81,7 @@ func TestPublicSuites(t *testing.T) {
 			counts := map[string]int{}
 			for _, o := range result.Outcomes {
 				counts[verdictOf(o)]++
-				if o.Failed && !slices.Contains(s.known, o.Test) {
+				if o.Status == protocol.Failed && !slices.Contains(s.known, testpattern.Top(o.Test)) {
 					t.Errorf("%s fails", o.Test)
 				}
 			}

@@ -11,12 +11,8 @@ import (
 // racesModule returns a copy of the module with small concurrency bugs.
 func racesModule(t *testing.T) string {
 	t.Helper()
-	needs(t, "EXISTING_TESTS")
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/races")); err != nil {
-		t.Fatal(err)
-	}
-	return dir
+	needs(t, "RACES")
+	return copyOf(t, "races")
 }
 
 const races = 13

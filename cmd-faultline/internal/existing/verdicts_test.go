@@ -2,6 +2,7 @@ package existing
 
 import (
 	"os"
+	"path"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -11,19 +12,16 @@ import (
 // TestVerdicts runs tests whose names say how they must end.
 func TestVerdicts(t *testing.T) {
 	needs(t, "EXISTING_TESTS")
-	dir := t.TempDir()
-	if err := os.CopyFS(dir, os.DirFS("testdata/verdicts")); err != nil {
-		t.Fatal(err)
-	}
+	dir := copyOf(t, "verdicts")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	result, out := run(t, dir, "--seeds=60", "-v")
-	fails := regexp.MustCompile(`^Test(Leak|Hang|Deadlock|Fails|SameDay)`)
+	fails := regexp.MustCompile(`^(Test)?(Leak|Hang|Deadlock|Fails|SameDay)`)
 	var aside strings.Builder
 	for _, o := range result.Outcomes {
 		want := "passed"
-		if fails.MatchString(o.Test) {
+		if name := path.Base(o.Test); fails.MatchString(name) {
 			want = "failed"
-		} else if strings.HasPrefix(o.Test, "TestNeeds") {
+		} else if strings.HasPrefix(strings.TrimPrefix(name, "Test"), "Needs") {
 			want = "not simulated"
 		}
 		if verdictOf(o) != want {
@@ -47,6 +45,10 @@ func TestVerdicts(t *testing.T) {
 	}
 	if t.Failed() || len(result.Outcomes) == 0 {
 		t.Fatal(out, &aside)
+	}
+
+	if result, _ := run(t, dir, "--seeds=1", "--simulated-only", "-run=FailsOnlyNatively"); result.Failed || verdicts(result)["TestFailsOnlyNatively"] != "not simulated" {
+		t.Errorf("--simulated-only runs a test that is set aside: %+v", result)
 	}
 
 	t.Setenv("GOFLAGS", "'-tags=slow other'")

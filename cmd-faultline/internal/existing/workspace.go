@@ -2,6 +2,7 @@ package existing
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -17,8 +18,11 @@ import (
 	"github.com/hmdsefi/faultline/internal/release"
 )
 
+// repository begins the paths of faultline's modules.
+const repository = "github.com/hmdsefi/faultline/"
+
 // library is the package that runs tests in a simulation, and the path of its module.
-const library = "github.com/hmdsefi/faultline/faultline"
+const library = repository + "faultline"
 
 // moduleFile is a go.mod or go.work file, as the go command prints it.
 type moduleFile struct {
@@ -76,15 +80,19 @@ func readModuleFile(ctx context.Context, kind, path string) (*moduleFile, error)
 }
 
 // writeWorkspace writes a workspace to dir that has the user's modules and requires faultline. So their
-// go.mod files stay as they are, and so do their language versions. It returns the path of go.work.
-func writeWorkspace(ctx context.Context, dir, own string) (string, error) {
+// go.mod files stay as they are, and so do their language versions. It returns the path of go.work. own is the
+// version of this command, and mod the value of -mod. A vendor directory adds to the overlay.
+func writeWorkspace(ctx context.Context, dir, own, mod string, files *overlay) (string, error) {
 	envs, err := goJSON[struct{ GOWORK, GOMOD, GOVERSION string }](ctx, "env", "-json", "GOWORK", "GOMOD", "GOVERSION")
 	if err != nil {
 		return "", err
 	}
 	var work *moduleFile
-	switch env := envs[0]; {
-	case env.GOWORK != "" && env.GOWORK != "off":
+	env := envs[0]
+	root, inWorkspace := filepath.Dir(env.GOMOD), env.GOWORK != "" && env.GOWORK != "off"
+	switch {
+	case inWorkspace:
+		root = filepath.Dir(env.GOWORK)
 		work, err = readModuleFile(ctx, "work", env.GOWORK)
 	case env.GOMOD != "" && env.GOMOD != os.DevNull:
 		if work, err = readModuleFile(ctx, "mod", env.GOMOD); err == nil {
@@ -96,19 +104,27 @@ func writeWorkspace(ctx context.Context, dir, own string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if own, err = work.addLibrary(ctx, own); err != nil {
+	vendored, err := readVendored(root, mod, work.Go, inWorkspace)
+	if err != nil {
+		return "", err
+	}
+	requirements, err := work.useVendored(vendored, root, dir, files)
+	if err != nil {
+		return "", err
+	}
+	if own, err = work.addLibrary(ctx, dir, own); err != nil {
 		return "", err
 	}
 	work.Use = append(work.Use, struct{ DiskPath string }{dir})
 	path := filepath.Join(dir, "go.work")
 	return path, errors.Join(
-		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n", leastGo, library, own), 0o600),
-		os.WriteFile(path, work.text(envs[0].GOVERSION), 0o600))
+		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n%s", leastGo, library, own, requirements), 0o600),
+		os.WriteFile(path, work.text(env.GOVERSION), 0o600))
 }
 
 // addLibrary returns the version of the library to require, given that of this command. A command that
-// was built in a clone takes the library from there.
-func (f *moduleFile) addLibrary(ctx context.Context, own string) (string, error) {
+// was built in a clone takes the library from there. It copies its checksums to dir, so that no server has to confirm them.
+func (f *moduleFile) addLibrary(ctx context.Context, dir, own string) (string, error) {
 	_, self, _, _ := runtime.Caller(0)
 	clone := filepath.Join(self, "..", "..", "..", "..", "go.work")
 	if _, err := os.Stat(clone); err != nil || !filepath.IsAbs(clone) {
@@ -126,7 +142,8 @@ func (f *moduleFile) addLibrary(ctx context.Context, own string) (string, error)
 			f.Replace = append(f.Replace, r)
 		}
 	}
-	return release.Version, nil
+	sums, err := os.ReadFile(filepath.Join(filepath.Dir(clone), "faultline", "go.sum"))
+	return release.Version, cmp.Or(err, os.WriteFile(filepath.Join(dir, "go.sum"), sums, 0o600))
 }
 
 // leastGo is the Go version that faultline needs.

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
-	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -69,7 +69,7 @@ func unexplained(failed []string, lines []protocol.Result) []string {
 func (c *Campaign) addIfFailing(ctx context.Context, b *Binary, name string) error {
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(c.FirstSeed, firstSeed))
 	defer cancel()
-	p, err := runWatched(limited, b, testproc.Pattern(name), nil)
+	p, err := runWatched(limited, b, testpattern.Exact(name), nil)
 	if err != nil || p.state == nil || p.state.Success() || stopped(ctx, p) || len(unexplained([]string{name}, p.lines)) == 0 {
 		return err
 	}

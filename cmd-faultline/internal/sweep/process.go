@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -28,7 +29,7 @@ type process struct {
 // run runs a test in a process of its own. vars say what to run. An error means that there is
 // nothing to judge. The results of subtests are dropped, since each of them is a test of its own.
 func run(ctx context.Context, b *Binary, test string, vars ...string) (*process, error) {
-	p, err := runWatched(ctx, b, testproc.Pattern(test), nil, vars...)
+	p, err := runWatched(ctx, b, testpattern.Exact(test), nil, vars...)
 	if p != nil {
 		p.lines = slices.DeleteFunc(p.lines, func(l protocol.Result) bool { return l.Test != test })
 		p.coverage = slices.DeleteFunc(p.coverage, func(c artifact.Coverage) bool { return c.Test != test })

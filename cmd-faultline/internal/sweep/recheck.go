@@ -12,9 +12,9 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
-	"github.com/hmdsefi/faultline/cmd-faultline/internal/testproc"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 // isThere reports whether a finding still fails: its last seed, or its shrunk schedule, which
@@ -64,7 +64,7 @@ func ReplayCommand(f findings.Finding) string {
 		seed = "FAULTLINE_FROM=" + human.ShellQuote(number) + " FAULTLINE_SEEDS=1"
 	}
 	vars := strings.Join(append(variablesFor(f), seed), " ")
-	return fmt.Sprintf("%s go test -count=1 -run %s %s", vars, human.ShellQuote(testproc.Pattern(f.Test)), human.ShellQuote(f.Package))
+	return fmt.Sprintf("%s go test -count=1 -run %s %s", vars, human.ShellQuote(testpattern.Exact(f.Test)), human.ShellQuote(f.Package))
 }
 
 // replay does the run of a test that variables name. If its process ends without a result, another

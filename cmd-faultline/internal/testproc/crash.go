@@ -1,11 +1,9 @@
-// Package testproc selects the tests of a test process, and judges how the process has ended.
+// Package testproc keeps the output of a test process, and judges how the process has ended.
 package testproc
 
 import (
 	"fmt"
 	"os"
-	"regexp"
-	"strings"
 	"syscall"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -24,9 +22,4 @@ func (o *Output) Crash(state *os.ProcessState) string {
 		return ""
 	}
 	return fmt.Sprintf("exited with status %d", state.ExitCode())
-}
-
-// Pattern returns the pattern of go test -run for a test and nothing else.
-func Pattern(test string) string {
-	return "^" + strings.ReplaceAll(regexp.QuoteMeta(test), "/", "$/^") + "$"
 }

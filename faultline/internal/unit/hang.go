@@ -31,27 +31,37 @@ type allowance struct {
 
 // checkHang fails the run if the test has used up its allowance. It is called after each event.
 func (u *Test) checkHang() {
-	a, now, work := &u.allowance, u.sim.Now(), u.runtime.Work()
+	a := &u.allowance
 	if n := u.runtime.NumGoroutine(); n > a.peak {
 		a.peak, a.piled = n, a.piled+1
 	} else if a.late && u.runtime.Collected() { // a loop may call runtime.GC, which is slow and counts as no work
 		a.piled++
 	}
-	renewed := allowance{now, work, 0, a.peak, now > kernel.Time(u.Patience)}
-	switch spent := a.piled >= int(u.Patience/pileRate) || a.late && work-a.work+time.Duration(a.piled)*pileWork >= overtimeWork; {
+	now := u.sim.Now()
+	renewed := allowance{since: now, work: u.runtime.Work(), peak: a.peak, late: now > kernel.Time(u.Patience)}
+	switch {
 	case a.late != renewed.late:
 		*a = renewed
-	case !spent || u.ended || u.Patience == 0:
+	case u.lingering || u.Patience == 0 || !u.hasSpentAllowance():
 	case len(u.failed) > 0:
-		u.judge()
+		u.givenUp = true
 	case u.Body == nil && a.late || u.runtime.TestsWait(a.since): // go test would have ended an existing test by now
 		advice := "set Options.Duration"
 		if u.Body == nil {
 			advice = "raise -timeout"
 		}
 		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf(
-			"the test has not ended after %v of virtual time, and timers keep firing; it is probably deadlocked, or else %s", now.Sub(0), advice)))
+			"the test has not ended after %v of virtual time, and timers keep firing; if it only needs longer, %s", now.Sub(0), advice)))
 	default:
 		*a = renewed
 	}
+}
+
+// hasSpentAllowance reports whether goroutines pile up, or the test keeps working after its time is over.
+// Stalls can stretch a long test far beyond its time, so it may always do its usual work.
+func (u *Test) hasSpentAllowance() bool {
+	a, work := &u.allowance, u.runtime.Work()
+	pilesUp := a.piled >= int(u.Patience/pileRate)
+	overtime := a.late && work-a.work+time.Duration(a.piled)*pileWork >= overtimeWork
+	return (pilesUp || overtime) && work >= u.MostWork
 }

@@ -21,7 +21,13 @@ import (
 // adds it to package testing.
 //
 //go:linkname runBody testing.simRunBody
-var runBody func(name string, f func(*testing.T), match func(pattern, name string) (bool, error), run, skip string, report func(test string, event int, text string))
+var runBody func(name string, f func(*testing.T), match func(pattern, name string) (bool, error), run, skip string, parallel int,
+	begins func(test string, selected bool) bool, report func(test string, event int, text string))
+
+// goroutinesStarted returns how many goroutines the calling program has started.
+//
+//go:linkname goroutinesStarted testing.simStarted
+var goroutinesStarted func() int
 
 // The events that runBody reports.
 const (
@@ -29,6 +35,9 @@ const (
 	failed
 	skipped
 	ended
+	attr
+	paused
+	finished
 )
 
 // Node is the name of the node that runs the test.
@@ -36,28 +45,40 @@ const Node = "test"
 
 // Test is one run of a test.
 type Test struct {
-	Name      string
-	Body      func(t *testing.T) // nil for the test of this name, with TestMain; see Suite
-	Run, Skip string             // select subtests, as the flags of go test do
-	Limit     time.Duration      // virtual time that it may take
-	Patience  time.Duration      // virtual time after which its work is limited; 0 for no limit
-	Refused   func() bool        // reports whether the run has asked for something that is not simulated
-	OnFail    func(why string)   // is called where the test first fails; may be nil
+	Name string             // of the test function, or of the test that has the body
+	Body func(t *testing.T) // nil for an existing test, which runs with TestMain
+
+	// These fields are for an existing test.
+	Index     int    // of its function among the tests of the binary
+	Flags     []Flag // of the tests themselves
+	Run, Skip string // select subtests, as the flags of go test do
+	Parallel  int    // as the flag of go test; 0 for the processors of a node
+	Scope     Scope
+
+	Limit    time.Duration // virtual time that it may take
+	Patience time.Duration // virtual time after which its work is limited; 0 for no limit
+	MostWork time.Duration // work that it may do in any case
+
+	Refused func() string                              // says what the run has been refused by its disk or network, or returns ""
+	Known   func(f *kernel.Failure, stalled bool) bool // reports whether a failure is known; may be nil
+	OnFail  func(why string)                           // is called where the test first fails; may be nil
 
 	sim     *kernel.Sim
 	runtime *simgo.Runtime
 	log     []entry
 	failed  []string // names of the tests that have failed
-	first   entry    // what the first of them logged last
-	bubble  string   // says when it failed, if that was in a synctest bubble
-	causes  []cause  // of their failures
+	checks  []check  // that have failed them
 	printed string   // last, by the program
-	began   bool
-	skipped bool
-	ended   bool // the test and its cleanups have
-	late    bool // a real test binary would have exited by now
-	exited  bool
 
+	began     bool
+	ended     bool        // the test and its cleanups have
+	endedAt   kernel.Time // then
+	lingering bool        // the binary is about to exit, and waits for the goroutines that are left
+	late      bool        // a real test binary would have exited by now
+	exited    bool
+	givenUp   bool // the test has failed, and does not end
+
+	tracker   tracker
 	allowance allowance
 }
 
@@ -70,6 +91,8 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 	rt.RestartDelay = -1
 	rt.MustFinish = func(*kernel.Node) bool { return true }
 	rt.FailStop = func(*kernel.Node, string) bool { return u.late }
+	rt.Known, rt.BeforeExit = u.isKnown, u.beforeExit
+	rt.HoldAlternatives(u.Scope.WithSiblings)
 	show := rt.OnOutput
 	rt.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
 		u.printed = string(b)
@@ -90,37 +113,25 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 // run runs a test function and returns the exit code of its binary.
 func (u *Test) run(f func(*testing.T)) (code int) {
 	u.began = true
-	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, u.report)
+	const processors = 4 // of a node
+	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, cmp.Or(u.Parallel, processors), u.begins, u.report)
 	return min(len(u.failed), 1)
 }
 
 // report receives an event on the goroutine that causes it.
 func (u *Test) report(test string, event int, text string) {
-	if event == ended {
-		u.linger()
-		return
-	}
+	started := goroutinesStarted()
 	defer simgo.Enter().Leave()
 	switch {
 	case u.late:
 	case event == logged:
 		u.log = append(u.log, entry{test, text})
-	case event == skipped:
-		u.skipped = true
+	case event == failed:
+		u.noteFailure(test)
+	case event == ended:
+		u.ended, u.endedAt = true, u.sim.Now()
 	default:
-		last := entry{test, "the test called Fail or FailNow"}
-		if n := len(u.log); n > 0 && u.log[n-1].test == test {
-			last = u.log[n-1]
-		}
-		if u.noteCause(last); slices.Contains(u.failed, test) {
-			return
-		}
-		if u.failed = append(u.failed, test); len(u.failed) > 1 {
-			return
-		}
-		if u.first, u.bubble = last, simgo.BubbleNote(); u.OnFail != nil {
-			u.OnFail(headline(u.first.text))
-		}
+		u.track(test, event, text, started)
 	}
 }
 
@@ -131,12 +142,17 @@ const (
 	lingerWork = 10 * time.Millisecond
 )
 
-// linger waits for the goroutines that the test has left, and then looks for leaks.
-func (u *Test) linger() {
+// beforeExit waits for the goroutines that a passing test has left, and then looks for leaks. TestMain has
+// chosen its exit code by now, so its own checks see the goroutines as they do under go test.
+func (u *Test) beforeExit(code int) {
 	p := simgo.Enter()
-	u.ended = true
-	limit, passed, timed := u.runtime.Work()+lingerWork, len(u.failed) == 0, u.sim.Now() > 0
-	for d := time.Millisecond; passed && d < lingerTime && u.runtime.Work() < limit; d *= 2 {
+	defer p.Leave()
+	if !u.ended || u.lingering || code != 0 || len(u.failed) > 0 {
+		return
+	}
+	u.lingering = true
+	limit := u.runtime.Work() + lingerWork
+	for d := time.Millisecond; d < lingerTime && u.runtime.Work() < limit; d *= 2 {
 		u.late = d > lingerLate
 		p.Leave()
 		left := runtime.NumGoroutine() > 1
@@ -144,7 +160,7 @@ func (u *Test) linger() {
 			time.Sleep(d)
 		}
 		p.Enter()
-		u.runtime.EndAlternatives(timed) // or each tick of two background goroutines would double the schedules
+		u.endAlternatives()
 		if !left {
 			break
 		}
@@ -152,8 +168,11 @@ func (u *Test) linger() {
 	if len(u.failed) == 0 {
 		u.runtime.Inspect(-1)
 	}
-	p.Leave()
 }
+
+// endAlternatives ends the part of the run that a systematic search varies, a millisecond after the test. Otherwise each
+// tick of two background goroutines would double the schedules.
+func (u *Test) endAlternatives() { u.runtime.EndAlternatives(u.endedAt > 0) }
 
 // firstLook is when the goroutines are first inspected. After that the interval doubles.
 const firstLook = kernel.Time(time.Second)
@@ -171,17 +190,14 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 		return result
 	}
 	if f.Kind == simgo.KindLeak {
-		f.Message += "\n\nend them before the test ends, or allow leaks with Options.Leaks or faultline test --leaks=warn"
+		f.Message += "\n\nend them before the test ends, or allow leaks with " + u.either("Options.Leaks", "--leaks=warn")
 	}
-	log := u.Log(u.failed)
-	if log == f.Message {
+	log := u.Log(func(test string) bool { return u.concerns(test) && (len(u.failed) == 0 || u.HasFailed(test)) })
+	if first, _, _ := strings.Cut(f.Message, "\n"); log == first || log == "=== "+f.Check+"\n"+first {
 		log = ""
 	}
-	if f.Kind == failure.KindUser {
-		f.Message += u.bubble
-	}
-	if c := u.memoryCause(nil); c.collector+c.statistics != "" {
-		f.Message += "\n\nperhaps the test needs real memory: " + cmp.Or(c.collector, c.statistics)
+	if use := u.memoryUse(); use != "" {
+		f.Message += "\n\nperhaps the test needs real memory: " + use
 	}
 	if log != "" {
 		f.Message += "\n\nthe test has logged:\n" + log
@@ -191,8 +207,11 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 
 func (u *Test) simulate(until kernel.Time) kernel.Result {
 	result := kernel.Result{Reason: kernel.StopTime}
-	for look := firstLook; !u.exited && u.sim.Failure() == nil; {
+	for look := firstLook; !u.exited && !u.givenUp && u.sim.Failure() == nil; {
 		next, more := u.sim.Next()
+		if u.ended && next.Sub(u.endedAt) > time.Millisecond {
+			u.endAlternatives()
+		}
 		switch {
 		case until > 0 && more && next > until:
 			return u.sim.RunUntil(until)
@@ -200,7 +219,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 			return result
 		case next > look:
 			look = 2 * next
-			if !u.ended && len(u.failed) == 0 {
+			if !u.lingering && len(u.failed) == 0 {
 				u.runtime.InspectSoFar()
 			}
 		default:
@@ -219,7 +238,7 @@ func (u *Test) judge() {
 	exits := u.runtime.Exits()
 	switch {
 	case len(u.failed) > 0:
-		u.fail(failure.KindUser, u.first.test, headline(u.first.text))
+		u.failCheck()
 	case u.late:
 	case len(exits) > 0 && (exits[0].Code != 0 || u.began && !u.ended):
 		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
@@ -227,14 +246,22 @@ func (u *Test) judge() {
 			u.sim.Failure().Message += "\nit printed last: " + strings.TrimSpace(u.printed)
 		}
 	case u.exited:
-		u.skipped = u.skipped || !u.began
 	case more:
-		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf("the test has not ended within %v of virtual time; raise Options.Duration if it needs longer", u.Limit)))
+		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf(
+			"the test has not ended within %v of virtual time%s", u.Limit, u.either("; raise Options.Duration if it needs longer", ""))))
 	default:
 		if u.runtime.InspectSoFar(); u.sim.Failure() == nil {
 			u.fail(simgo.KindDeadlock, simgo.KindDeadlock, u.runtime.Waiting("deadlock: "+Node+" can never continue"))
 		}
 	}
+}
+
+// either returns the first advice for a body, and the second for an existing test, which has no options.
+func (u *Test) either(forBody, forExisting string) string {
+	if u.Body == nil {
+		return forExisting
+	}
+	return forBody
 }
 
 // varying matches what tests often print and a simulation does not decide: addresses and goroutine numbers.
@@ -246,32 +273,18 @@ func (u *Test) fail(kind, check, message string) {
 	u.sim.Failure().Message = message
 }
 
-// headline returns the first line of what a test has logged. Assertion libraries such as testify leave
-// that line empty, and say what is wrong in a later one.
-func headline(text string) string {
-	first, rest, _ := strings.Cut(text, "\n")
-	if _, reason, ok := strings.Cut(rest, "Error: "); ok && strings.HasSuffix(first, ": ") {
-		reason, _, _ = strings.Cut(reason, "\n")
-		first += strings.TrimSpace(reason)
-	}
-	return strings.TrimSpace(first)
-}
-
-// Skipped reports whether the test has skipped itself.
-func (u *Test) Skipped() bool { return u.skipped }
-
 // mostLogged is how many entries of a log are shown.
 const mostLogged = 100
 
-// Log returns the end of what the named tests have logged, or all tests if there are no names.
-func (u *Test) Log(tests []string) string {
-	list := slices.DeleteFunc(slices.Clone(u.log), func(e entry) bool { return len(tests) > 0 && !slices.Contains(tests, e.test) })
+// Log returns the end of what the tests have logged that a function selects.
+func (u *Test) Log(selects func(test string) bool) string {
+	list := slices.DeleteFunc(slices.Clone(u.log), func(e entry) bool { return !selects(e.test) })
 	var b strings.Builder
 	if more := len(list) - mostLogged; more > 0 {
 		fmt.Fprintf(&b, "(%d earlier entries are left out)\n", more)
 		list = list[more:]
 	}
-	current := u.Name
+	current := u.target()
 	for _, e := range list {
 		if e.test != current {
 			current = e.test

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/simgo/debugger"
 )
 
@@ -38,25 +39,14 @@ func (p position) String() string {
 	return fmt.Sprintf("event %d", p.event)
 }
 
-// stopwatch measures how long an event takes. A tick that comes late counts for little: the
-// machine was asleep or short of memory, and the event could not go on either.
-type stopwatch struct {
-	interval time.Duration // between ticks
-	last     time.Time
-	elapsed  time.Duration
-}
-
-func (s *stopwatch) tick(now time.Time) {
-	s.elapsed += min(now.Sub(s.last), 4*s.interval)
-	s.last = now
-}
-
 // Watch waits for a run to end. If it abandons the run, it returns why: an event or a check took
 // longer than timeout, or the deadline of the test is near. progress counts the events that have
-// begun, and finalCheck names the final check that is running. No time counts under a debugger.
+// begun, and finalCheck names the final check that is running. No time counts under a debugger, and
+// neither does the time in which the process waits for a processor.
 func Watch(done <-chan struct{}, progress *atomic.Uint64, finalCheck *atomic.Pointer[string], timeout time.Duration, deadline time.Time) string {
-	watch := stopwatch{interval: min(max(timeout/16, 5*time.Millisecond), 50*time.Millisecond), last: time.Now()}
-	tick := time.NewTicker(watch.interval)
+	watch := cputime.Stopwatch{Interval: min(max(timeout/16, 5*time.Millisecond), 50*time.Millisecond)}
+	watch.Reset(time.Now())
+	tick := time.NewTicker(watch.Interval)
 	defer tick.Stop()
 	at, limit := position{event: progress.Load()}, timeout
 	for {
@@ -64,14 +54,17 @@ func Watch(done <-chan struct{}, progress *atomic.Uint64, finalCheck *atomic.Poi
 		case <-done:
 			return ""
 		case now := <-tick.C:
-			watch.tick(now)
-			if p := (position{progress.Load(), finalCheck.Load()}); p != at {
-				at, watch.elapsed, limit = p, 0, timeout
+			var elapsed time.Duration
+			switch p := (position{progress.Load(), finalCheck.Load()}); {
+			case p != at:
+				at, limit = p, timeout
+				watch.Reset(now)
+			case debugger.Attached(): // an event may stand at a breakpoint
+				watch.Reset(now)
+			default:
+				elapsed = watch.Tick(now)
 			}
-			if watch.elapsed > 0 && debugger.Attached() { // an event may stand at a breakpoint
-				watch.elapsed = 0
-			}
-			if watch.elapsed > limit && at.final != Preparing {
+			if elapsed > limit && at.final != Preparing {
 				checker := runningChecker(StuckStacks())
 				switch {
 				case checker == "":

@@ -77,7 +77,11 @@ func Signature(f *kernel.Failure) string { return f.Kind + " | " + f.Check + " |
 
 // Same reports whether a recorded signature, or site, is that of a failure now. A value at the
 // end does not count: anomalies of isolation used to say there in how many places they are.
+// Neither do the waiting functions of a deadlock or a leak, if the recorded one is too old to name them.
 func Same(recorded, now string) bool {
+	if !strings.Contains(recorded, WaitsIn) {
+		now, _, _ = strings.Cut(now, WaitsIn)
+	}
 	return strings.TrimSuffix(recorded, " #") == strings.TrimSuffix(now, " #")
 }
 
@@ -85,15 +89,22 @@ const maxSite = 160 // bytes of a site
 
 // Site distinguishes failures of the same check, independent of the seed: it is the function
 // that failed in the user's code, or the first sentence of the message without its values.
-// Pinned schedules store it.
+// For a deadlock or a leak, the functions that wait follow. Pinned schedules store it.
 func Site(f *kernel.Failure) string {
 	if function := culprit(f); function != "" {
 		return function
 	}
 	line, _, _ := strings.Cut(f.Message, "\n")
 	text := withoutValues(line)
-	return strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
+	text = strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
+	if waits := blamedWaits(f); len(waits) > 0 {
+		text += WaitsIn + functionsOf(waits)
+	}
+	return text
 }
+
+// WaitsIn precedes the waiting functions in a site.
+const WaitsIn = " @ "
 
 var (
 	// quoted is a value in a message, as %q writes it.

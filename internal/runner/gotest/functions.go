@@ -7,10 +7,9 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz)[\pL\pN_]*)[(\[]`)
@@ -30,7 +29,7 @@ func (p Test) Functions() []string {
 			names = append(names, string(m[1]))
 		}
 	}
-	if !slices.Contains(names, function(p.Name)) { // they are sources of something else
+	if !slices.Contains(names, testpattern.Top(p.Name)) { // they are sources of something else
 		return nil
 	}
 	return names
@@ -41,27 +40,21 @@ func escapeGlob(path string) string {
 	return regexp.MustCompile(`[*?[]`).ReplaceAllString(path, "[$0]")
 }
 
-// function returns the test function that a test is of, or a subtest.
-func function(test string) string {
-	name, _, _ := strings.Cut(test, "/")
-	return name
-}
-
 // WhyNotRun says why this process does not run another test of the package: there is no such
 // test function, or the flags of go test leave it out. It is empty if the process runs it, or if
 // that cannot be told.
 func (p Test) WhyNotRun(test string) string {
-	name := function(test)
-	if name == function(p.Name) {
+	name := testpattern.Top(test)
+	if name == testpattern.Top(p.Name) {
 		return ""
 	}
 	if all := p.Functions(); all != nil && !slices.Contains(all, name) {
 		return "this package has no " + name
 	}
-	if run := flagValue("test.run"); run != "" && !selects(run, name, false) {
+	if run := flagValue("test.run"); !testpattern.Runs(name, run, "") {
 		return fmt.Sprintf("-run %s leaves out %s", human.ShellQuote(run), name)
 	}
-	if skip := flagValue("test.skip"); skip != "" && selects(skip, name, true) {
+	if skip := flagValue("test.skip"); !testpattern.Runs(name, "", skip) {
 		return fmt.Sprintf("-skip %s leaves out %s", human.ShellQuote(skip), name)
 	}
 	return ""
@@ -69,10 +62,7 @@ func (p Test) WhyNotRun(test string) string {
 
 // SelectsSubtests reports whether the flags of go test select among the subtests of the test.
 func (p Test) SelectsSubtests() bool {
-	depth := strings.Count(p.Name, "/") + 1
-	deeper := func(alternative string) bool { return len(protocol.Split(alternative, '/')) > depth }
-	return slices.ContainsFunc(protocol.Split(flagValue("test.run"), '|'), deeper) ||
-		slices.ContainsFunc(protocol.Split(flagValue("test.skip"), '|'), deeper)
+	return len(p.selectedBy(flagValue("test.run")))+len(p.selectedBy(flagValue("test.skip"))) > 0
 }
 
 // SelectedSubtests returns the expressions by which go test -run selects among the subtests
@@ -81,23 +71,12 @@ func (p Test) SelectedSubtests() []string { return p.selectedBy(flagValue("test.
 
 func (p Test) selectedBy(pattern string) []string {
 	var expressions []string
-	names := strings.Split(p.Name, "/")
-	for _, alternative := range protocol.Split(pattern, '|') {
-		if levels := protocol.Split(alternative, '/'); len(levels) > len(names) && matchEach(levels, names) {
-			expressions = append(expressions, levels[len(names)])
+	for _, levels := range testpattern.Below(p.Name, pattern) {
+		if len(levels) > 0 {
+			expressions = append(expressions, levels[0])
 		}
 	}
 	return expressions
-}
-
-// matchEach reports whether each name matches the expression of its level.
-func matchEach(levels, names []string) bool {
-	for i, name := range names {
-		if ok, err := regexp.MatchString(levels[i], name); !ok || err != nil {
-			return false
-		}
-	}
-	return true
 }
 
 func flagValue(name string) string {
@@ -105,19 +84,4 @@ func flagValue(name string) string {
 		return f.Value.String()
 	}
 	return ""
-}
-
-// selects reports whether a pattern of -run or -skip matches a test function. With whole, it must
-// match all subtests too. The pattern has alternatives, and these have an expression for each level.
-func selects(pattern, function string, whole bool) bool {
-	for _, alternative := range protocol.Split(pattern, '|') {
-		levels := protocol.Split(alternative, '/')
-		if whole && len(levels) > 1 {
-			continue
-		}
-		if ok, err := regexp.MatchString(levels[0], function); ok || err != nil {
-			return err == nil
-		}
-	}
-	return false
 }

@@ -5,6 +5,8 @@ import (
 	"path/filepath"
 	"slices"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 func TestFunctions(t *testing.T) {
@@ -50,10 +52,10 @@ func TestSelects(t *testing.T) {
 		{".", true, true},
 		{"(", false, false},
 	} {
-		if got := selects(c.pattern, "TestKV", false); got != c.run {
+		if got := testpattern.Runs("TestKV", c.pattern, ""); got != c.run {
 			t.Errorf("-run %s selects TestKV: %v", c.pattern, got)
 		}
-		if got := selects(c.pattern, "TestKV", true); got != c.skip {
+		if got := !testpattern.Runs("TestKV", "", c.pattern); got != c.skip {
 			t.Errorf("-skip %s leaves out TestKV: %v", c.pattern, got)
 		}
 	}

@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -23,6 +23,14 @@ type Test struct {
 	Flags   []string // build flags of go test that change the test, such as -race
 	Work    string   // GOWORK, if it is set: another workspace than that of Dir, or off
 	Arch    string   // FAULTLINE_ARCH, if it is set
+
+	Via *Invocation // how faultline test runs it; nil under go test
+}
+
+// Invocation is a command line of faultline test.
+type Invocation struct {
+	Words []string // up to the package
+	Args  []string // after the package
 }
 
 // startDir is the directory in which go test started the program; tests can leave it.
@@ -85,16 +93,9 @@ func typedPath(path string) string {
 func (p Test) Command(settings ...string) string {
 	var b strings.Builder
 	b.WriteString("cd " + human.ShellQuote(p.Dir) + " && ")
-	command := append([]string{"go", "test"}, p.Flags...)
-	command = append(command, "-count=1")
-	pattern, args := p.Pattern(), []string(nil)
-	if s := protocol.CurrentSuite(); s != nil {
-		command, p.Work, args = s.Command, s.Work, s.Args
-		if _, subtests, ok := strings.Cut(s.Run, "/"); ok && !strings.Contains(s.Run, "|") {
-			pattern += "/" + subtests
-		} else if ok {
-			pattern = s.Run
-		}
+	via := p.Via
+	if via == nil {
+		via = &Invocation{Words: slices.Concat([]string{"go", "test"}, p.Flags, []string{"-count=1", "-run", p.Pattern()})}
 	}
 	if p.Work != "" {
 		b.WriteString("GOWORK=" + human.ShellQuote(p.Work) + " ")
@@ -106,11 +107,11 @@ func (p Test) Command(settings ...string) string {
 		name, value, _ := strings.Cut(s, "=")
 		b.WriteString(name + "=" + human.ShellQuote(value) + " ")
 	}
-	for _, f := range command {
-		b.WriteString(human.ShellQuote(f) + " ")
+	for _, word := range via.Words {
+		b.WriteString(human.ShellQuote(word) + " ")
 	}
-	b.WriteString("-run " + human.ShellQuote(pattern) + " .")
-	for _, arg := range args {
+	b.WriteString(".")
+	for _, arg := range via.Args {
 		b.WriteString(" " + human.ShellQuote(arg))
 	}
 	return b.String()
@@ -118,13 +119,7 @@ func (p Test) Command(settings ...string) string {
 
 // Pattern returns the regular expression of go test -run that matches this
 // test only, level by level.
-func (p Test) Pattern() string {
-	levels := strings.Split(p.Name, "/")
-	for i, l := range levels {
-		levels[i] = "^" + regexp.QuoteMeta(l) + "$"
-	}
-	return strings.Join(levels, "/")
-}
+func (p Test) Pattern() string { return testpattern.Exact(p.Name) }
 
 // Directories returns the root of the module under test, and the directory of the package. Without a
 // go.mod file both are the same.

@@ -43,9 +43,9 @@ func Orphans(p gotest.Test) ([]string, error) {
 	return orphans, nil
 }
 
-// unusedPins returns the folders with pins of a test function, or of one of its subtests, that are of
+// Unused returns the folders with pins of a test function, or of one of its subtests, that are of
 // none of the tests.
-func unusedPins(function gotest.Test, tests []string) []string {
+func Unused(function gotest.Test, tests []string) []string {
 	root := filepath.Join(function.Dir, filepath.Dir(artifact.PinDir(function.Name)))
 	entries, err := os.ReadDir(root)
 	if err != nil {
@@ -84,4 +84,10 @@ func pinsFunction(folder, function string) bool {
 func isEmpty(dir string) bool {
 	entries, err := os.ReadDir(dir)
 	return err == nil && len(entries) == 0
+}
+
+// Has reports whether a test has a folder of pins.
+func Has(p gotest.Test) bool {
+	info, err := os.Stat(filepath.Join(p.Dir, artifact.PinDir(p.Name)))
+	return err == nil && info.IsDir()
 }

@@ -129,7 +129,7 @@ const untestedPins = "WARNING: pinned failures were not tested, because the test
 // reportUnusedPins fails the function for pins of subtests that it does not have. Pins of one that was
 // started and has not called Run get a warning, because it can have skipped itself.
 func (f *Function) reportUnusedPins(top functionTest) {
-	unused := unusedPins(gotest.Find(top.Name()), f.tests)
+	unused := Unused(gotest.Find(top.Name()), f.tests)
 	started, known := f.started()
 	var lost, idle []string
 	for _, path := range unused {

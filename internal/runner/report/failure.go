@@ -62,10 +62,8 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	if x.System != nil && len(x.System.Evidence.Descriptions) > 0 {
 		fmt.Fprintf(&b, " (%s)", strings.Join(x.System.Evidence.Descriptions, "; "))
 	}
-	fmt.Fprintf(&b, "\nreplay:   %s\n", j.ReplayCommand)
-	if names := testbinary.VariablesRead(); len(names) > 0 {
-		fmt.Fprintf(&b, "          the test read %s from the environment; a replay needs the same values\n", artifact.Visible(human.List(names, 10)))
-	}
+	b.WriteString("\n")
+	writeReplay(&b, j)
 	writeArtifact(&b, j, x, f, a, small)
 	return b.String()
 }
@@ -85,6 +83,14 @@ func needsNoFault(x *run.Result, small *shrinker.Result) bool {
 // blamesGoroutines reports whether the cause of a failure is known to be no date.
 func blamesGoroutines(f *kernel.Failure) bool {
 	return slices.Contains([]string{failure.KindDeadlock, simgo.KindLeak, simgo.KindRace, simgo.KindRealIO, failure.KindDeterminism}, f.Kind)
+}
+
+// writeReplay says how to replay a run.
+func writeReplay(b *strings.Builder, j Job) {
+	fmt.Fprintf(b, "replay:   %s\n", j.ReplayCommand)
+	if names := testbinary.VariablesRead(); len(names) > 0 {
+		fmt.Fprintf(b, "          the test read %s from the environment; a replay needs the same values\n", artifact.Visible(human.List(names, 10)))
+	}
 }
 
 // writeArtifact says where the artifact is, and what can be done with it.

@@ -102,10 +102,8 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 		t.Attr("faultline.schedules", string(text))
 	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))
-	if !testing.Verbose() && !t.Failed() { // go test shows no log then
-		if protocol.CurrentSuite() == nil { // faultline test prints one line for all tests
-			_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
-		}
+	if !testing.Verbose() && !t.Failed() && protocol.CurrentSuite() == nil { // go test shows no log then; faultline test has its own summary
+		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
 		for _, w := range s.alarms() {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
 		}

@@ -81,6 +81,7 @@ type System struct {
 	Rules    fault.Rules            // rules from which faults are drawn
 
 	HasPrograms bool          // nodes run ordinary Go
+	Stalled     bool          // a goroutine of a program was held up
 	ProgramWork time.Duration // estimated CPU time of those programs, the same on every machine
 
 	Tally    Tally    // for the summary of a sweep
@@ -116,8 +117,9 @@ type Evidence struct {
 
 // Words are what it takes to describe the entries of a run's schedule.
 type Words struct {
-	Operations    map[choice.Operation]string // what the operations were about
-	ProgramChoice func(kernel.Choice) string  // describes the choices of programs' schedulers; "" for others
+	Operations    map[choice.Operation]string      // what the operations were about
+	ProgramChoice func(kernel.Choice) string       // describes the choices of programs' schedulers; "" for others
+	ProgramOrigin func(kernel.Choice) simgo.Origin // says where such a choice was made; zero for others
 }
 
 // DescribeChoice describes a choice of the run, such as "message 19 from c2 to n2 is lost".

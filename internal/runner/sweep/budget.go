@@ -28,6 +28,9 @@ const (
 	// A test that computes much does work that is not counted. The watchdog ends its search when it has
 	// used this many times its budget of CPU time, and at least a second.
 	budgetWatchdog = 5
+	// A run that accepts failures waits this many times longer, so that it gets as far as later runs on a faster machine.
+	acceptWatchdog = 3
+	mostBudget     = 1000 * time.Hour
 )
 
 // ordinalVariable holds how many ordinary tests have begun in a package. Each continues in a process of its own.
@@ -54,6 +57,7 @@ type budget struct {
 	total    time.Duration // of this test
 	searched time.Duration // work besides that of the seeds
 	perRun   time.Duration // work of each run that its Work does not count
+	rounds   int           // how many seeds run in any case; it also multiplies the limit on seeds
 	heavy    bool          // one run takes the whole budget
 	seeds    int           // more random schedules are not worth their time; 0 means no limit
 	watchdog time.Duration // the most CPU time
@@ -65,17 +69,29 @@ type budget struct {
 // newBudget gives a test its share of the budget of its package. faultline test knows how many tests
 // share it. Otherwise the earlier tests have their whole budget, and the shares of later tests fall so
 // fast that they add up to the other half of the package's budget.
-func (s *Sweep) newBudget() *budget {
+func (s *Sweep) newBudget(o *Ordinary) *budget {
 	whole := cmp.Or(s.env.Budget, defaultBudget)
 	share := whole
 	if n := time.Duration(ordinal()); n > packageShare/2 {
 		share = whole * (packageShare / 2) / n * (packageShare / 2) / n
 	}
-	if tests := protocol.Tests(); tests > 0 {
-		share = packageShare * whole / time.Duration(tests)
+	if o.Shares > 0 {
+		share = packageShare * whole / time.Duration(o.Shares)
 	}
+	rounds := max(o.Rounds, 1)
 	share = min(max(share, whole/leastShare), whole)
-	b := &budget{whole: whole, total: share, watchdog: max(budgetWatchdog*share, time.Second), began: cputime.Used(), shown: time.Now()}
+	share *= min(time.Duration(rounds), mostBudget/share)
+	b := &budget{
+		whole:    whole,
+		total:    share,
+		rounds:   rounds,
+		watchdog: max(budgetWatchdog*share, time.Second),
+		began:    cputime.Used(),
+		shown:    time.Now(),
+	}
+	if o.Accepting {
+		b.watchdog *= acceptWatchdog
+	}
 	if slices.Contains(s.test.Flags, "-race") {
 		b.whole, b.total = whole/raceCost, share/raceCost
 	}
@@ -90,9 +106,9 @@ func (s *Sweep) spent() time.Duration {
 // budgetIsUsed reports whether an ordinary test has run enough seeds.
 func (s *Sweep) budgetIsUsed(seeds int) bool {
 	switch {
-	case seeds <= 0: // the pins and one seed always run
+	case seeds < s.budget.rounds: // the pins and one seed always run
 		return false
-	case s.spent() >= s.budget.total, seeds == s.budget.seeds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
+	case s.spent() >= s.budget.total, seeds == s.budget.seeds*s.budget.rounds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
 		return true
 	}
 	s.showProgress(seeds)

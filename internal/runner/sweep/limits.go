@@ -9,18 +9,15 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 )
 
-// abandonTime returns when runs must be given up so that they can still be reported
+// Deadline returns when runs must be given up so that they can still be reported
 // before go test kills the process; the zero time if it does not.
-func abandonTime(t *testing.T) time.Time {
+func Deadline(t *testing.T) time.Time {
 	d, ok := t.Deadline()
 	if !ok {
 		return time.Time{}
 	}
 	return d.Add(-min(time.Until(d)/5, 5*time.Second))
 }
-
-// Deadline returns when runs must be given up, or the zero time.
-func (s *Sweep) Deadline() time.Time { return s.deadline }
 
 // deadlineMessage says that the deadline has come after n jobs.
 func (s *Sweep) deadlineMessage(n int) string {

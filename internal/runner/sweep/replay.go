@@ -49,6 +49,9 @@ func (s *Sweep) replayCommand(j job) string {
 // seedSettings returns the variables that repeat the seed of a job. The limit on stalls changes what a seed means.
 func (s *Sweep) seedSettings(j job) []string {
 	settings := []string{env.Prefix + "SEED=" + j.run.String()}
+	if j.search {
+		settings[0] = fmt.Sprint(env.Prefix, "SEED=", searchSeed)
+	}
 	if s.env.MaxDelay != 0 {
 		settings = append(settings, fmt.Sprintf("%sMAX_DELAY=%v", env.Prefix, max(s.env.MaxDelay, 0)))
 	}

@@ -52,7 +52,9 @@ func (s *Sweep) try(t *testing.T, r run.Config, again bool) *run.Result {
 		case isRace(again.Failure):
 			return again
 		case again.System == nil || again.End.Hash != x.End.Hash:
-			s.undetermined(t, r, x)
+			if s.undetermined(t, r, x); s.known().Covers(x) {
+				x.Failure = nil
+			}
 		}
 	}
 	return x
@@ -104,6 +106,9 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
 	full := s.record(t, r, x)
+	if s.known().Covers(x) { // two runs differ, as is known
+		return
+	}
 	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}
@@ -130,7 +135,11 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	if small == nil && left.Dir != "" && !s.scheduleReplays(t, r, full, x.Failure) { // the shrinker checks its own result
 		described.PinFile, described.NoReplay = "", true
 	}
-	t.Error(s.reporter.FailureText(described, full, x.Failure, left, small, note))
+	if s.budget != nil {
+		t.Error(s.reporter.OrdinaryFailureText(described, full, x.Failure, left, small, note, s.classify(t, full, x.Failure, small)))
+	} else {
+		t.Error(s.reporter.FailureText(described, full, x.Failure, left, small, note))
+	}
 	s.results(t, j, x)
 }
 

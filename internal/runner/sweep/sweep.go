@@ -18,12 +18,10 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Sweep is one call of Run: all seeds and pinned failures of a test.
@@ -48,12 +46,13 @@ type Sweep struct {
 	workers         *workers  // nil until they pay off
 	lead            *leadRun  // the first seed, once it has passed
 	summary         report.Summary
-	pinSearchTime   time.Duration  // real time spent near pins
-	unavailable     *run.SkipError // why the system cannot run on this machine
-	stalePins       []string       // pins that do not fit the setup any more, and why
-	late            bool           // it has ended for lack of time before the deadline
-	leakedGoroutine bool           // a goroutine of a hanging run is still there
-	failureMasked   bool           // the code under test has marked the test as failed
+	findings        []protocol.Finding // of an ordinary test
+	pinSearchTime   time.Duration      // real time spent near pins
+	unavailable     *run.SkipError     // why the system cannot run on this machine
+	stalePins       []string           // pins that do not fit the setup any more, and why
+	late            bool               // it has ended for lack of time before the deadline
+	leakedGoroutine bool               // a goroutine of a hanging run is still there
+	failureMasked   bool               // the code under test has marked the test as failed
 }
 
 // Options says which seeds a sweep runs, and how. Fields without a comment are those of
@@ -77,11 +76,6 @@ type Options struct {
 	Settings []artifact.Setting // options that affect a run, for reports
 }
 
-// Ordinary has the options of an ordinary test, which has a budget of work and a systematic search.
-type Ordinary struct {
-	Preemptions int // the bound that the search must complete; 0 for none
-}
-
 // DefaultSeeds is the largest number of seeds that a sweep runs by default.
 const DefaultSeeds = 200
 
@@ -95,7 +89,7 @@ const (
 func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	t.Helper()
 	leaveToStarter(set)
-	s := &Sweep{t: t, test: gotest.Find(t.Name()), function: pins.FunctionOf(t), opt: opt, env: set, deadline: abandonTime(t), processors: runtime.GOMAXPROCS(0)}
+	s := &Sweep{t: t, test: gotest.Find(t.Name()), function: pins.FunctionOf(t), opt: opt, env: set, deadline: Deadline(t), processors: runtime.GOMAXPROCS(0)}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():
@@ -104,19 +98,12 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		s.opt.Seeds, s.byDefault = DefaultSeeds, true
 	}
 	if opt.Ordinary != nil {
-		if s.bound = cmp.Or(opt.Ordinary.Preemptions, -1); set.Preemptions != nil {
-			s.bound = *set.Preemptions
-		}
-		if s.budget = s.newBudget(); s.byDefault {
-			s.opt.Seeds = int(min(s.budget.total/leastRunWork+1, env.MaxSeeds))
-		}
+		s.planOrdinary(opt.Ordinary)
 	}
 	s.reporter = report.Reporter{Test: s.test, Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()), Version: release.Version, Options: opt.Settings, Env: set.Used}
-	for _, w := range set.Warnings {
-		t.Logf("faultline: warning: %s", w)
-	}
-	if len(set.Used) > 0 {
-		t.Logf("faultline: settings from the environment: %s", strings.Join(set.Used, " "))
+	again := opt.Ordinary != nil && opt.Ordinary.Again
+	if !again {
+		s.logSettings()
 	}
 	if err := appendable(set); err != nil {
 		return nil, err
@@ -128,10 +115,21 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	if s.jobs, err = s.plan(); err != nil {
 		return nil, err
 	}
-	if s.jobs.seeds > 0 && !firstCall(t, s.jobs.at(len(s.jobs.first)).run.Seed) {
+	if s.jobs.seeds > 0 && !again && !firstCall(t, s.jobs.at(len(s.jobs.first)).run.Seed) {
 		return nil, errors.New("faultline: Run was called twice in one test; give each call a t.Run of its own, so that it has its own seeds and artifacts")
 	}
 	return s, s.checkDurationFits()
+}
+
+// logSettings says what is wrong with the environment, and what it has set. faultline test sets variables itself.
+func (s *Sweep) logSettings() {
+	s.t.Helper()
+	for _, w := range s.env.Warnings {
+		s.t.Logf("faultline: warning: %s", w)
+	}
+	if len(s.env.Used) > 0 && s.test.Via == nil {
+		s.t.Logf("faultline: settings from the environment: %s", strings.Join(s.env.Used, " "))
+	}
 }
 
 // calls has the calls of Run in tests that have not ended.
@@ -186,43 +184,11 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.noteSchedules()
 	s.summary.More = s.howToRunMore()
 	s.reportStalePins()
-	s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
+	if s.budget == nil || s.summary.Schedules != nil || s.opt.KeepGoing || s.opt.RequireSometimes { // a failure of an ordinary test says it all
+		s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
+	}
 	s.saveCoverage(s.t)
 	return nil
-}
-
-// Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
-func (s *Sweep) Charge(x *run.Result) {
-	s.budget.searched += x.Work()
-	s.budget.heavy = s.byDefault && x.Work() >= s.budget.total
-	s.defaultFailed = x.Failure != nil
-}
-
-// Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
-func (s *Sweep) Schedules() *protocol.Schedules { return s.summary.Schedules }
-
-// Remarks returns what the summary says about the programs.
-func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
-
-// noteSchedules completes the claim of an ordinary test, or takes it back if the test has failed.
-func (s *Sweep) noteSchedules() {
-	if s.budget == nil {
-		return
-	}
-	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
-	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
-	if s.summary.Schedules = covered; s.t.Failed() || covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds()) {
-		s.summary.Schedules = nil
-	}
-}
-
-// ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.
-// Package testing would fail the test too, but without the stacks. It ignores other failures.
-func (s *Sweep) ReportRace(f *kernel.Failure) {
-	s.t.Helper()
-	if isRace(f) && s.summary.Failed == 0 {
-		s.t.Errorf("faultline: %s\n%s", failure.OneLine(f), f.Stack)
-	}
 }
 
 // FirstSeed returns the seed of the first run that this process will start by itself. ok is false if there is none.

@@ -27,7 +27,7 @@ const searchSeed = 0
 // searchJob is the job that enumerates schedules.
 func searchJob() job {
 	j := seedJob(artifact.Run{Seed: searchSeed})
-	j.search = true
+	j.name, j.search = "systematic", true
 	return j
 }
 
@@ -173,7 +173,7 @@ func (e *systematic) failed(t *testing.T, x *run.Result, choices []kernel.Choice
 // A failure that does not come again belongs to the first run of a process.
 func (s *Sweep) repeatDefault() {
 	s.t.Helper()
-	if !s.defaultFailed || s.t.Failed() || !s.env.OwnSeeds() && !s.jobs.at(0).search {
+	if !s.defaultFailed || s.summary.Failed > 0 || s.late || !s.env.OwnSeeds() && !s.jobs.at(0).search {
 		return
 	}
 	a := &attempt{job: searchJob()}

@@ -12,7 +12,6 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/sweep/pool"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/simgo/debugger"
@@ -58,9 +57,16 @@ type workers struct {
 }
 
 // width returns how many processes may run simulations at the same time. The tests of
-// faultline test run side by side, and share the processors.
+// faultline test run side by side, and share the processors. Workers would not know which failures are known.
 func (s *Sweep) width() int {
-	return cmp.Or(s.env.Parallel, max(s.processors/max(protocol.Tests(), 1), 1))
+	shares := 1
+	if o := s.opt.Ordinary; o != nil {
+		shares = max(o.Shares, 1)
+	}
+	if !s.known().Empty() {
+		return 1
+	}
+	return cmp.Or(s.env.Parallel, max(s.processors/shares, 1))
 }
 
 // startWorkers starts processes for the jobs from i on, if that pays off.

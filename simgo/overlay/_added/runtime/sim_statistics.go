@@ -1,6 +1,9 @@
 package runtime
 
-import "internal/stringslite"
+import (
+	"internal/stringslite"
+	_ "unsafe" // for linkname
+)
 
 // What the runtime tells of memory, garbage collections and threads is that of the whole test,
 // and another one in each run. Services send it, to Prometheus for example. So simulated
@@ -31,6 +34,14 @@ func simNumGoroutine() int {
 		n++
 	}
 	return n
+}
+
+// simStarted returns how many goroutines the process of the calling one has started.
+//
+//go:linkname simStarted
+func simStarted() int {
+	me := getg()
+	return int(me.bubble.simProcess(me.sim.process).started)
 }
 
 // simMetric replaces what package runtime/metrics has read for a simulated program.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"os"
 	"sync"
+	"time"
 	_ "unsafe" // for linkname
 )
 
@@ -13,40 +14,65 @@ import (
 const (
 	simLogged = iota
 	simFailed
-	simSkipped
-	simEnded // all tests have ended, but their goroutines may still log
+	simSkipped // the test has skipped itself; simFinished follows
+	simEnded   // all tests have ended, but their goroutines may still log
+	simAttr    // the text is a key, a space and a value
+	simPaused  // the test has called Parallel
+	simFinished
 )
 
 // simBody is the writer of the root of such a test. It gets events in place of output.
 type simBody struct {
+	begins func(test string, selected bool) bool
 	report func(test string, event int, text string)
 }
 
 func (*simBody) Write(p []byte) (int, error) { return len(p), nil }
 
-// simRunBody runs f as a test with a root of its own. run and skip select among its subtests.
+// simRunBody runs f as a test with a root of its own. run, skip and parallel stand for the flags of go test.
+// begins is called for each call of Run, with whether those flags select the test. It says whether the test runs.
 //
 //go:linkname simRunBody
-var simRunBody = func(name string, f func(*T), match func(pattern, name string) (bool, error), run, skip string, report func(test string, event int, text string)) {
-	const parallel = 4 // the processors of a node
+var simRunBody = func(name string, f func(*T), match func(pattern, name string) (bool, error), run, skip string, parallel int,
+	begins func(test string, selected bool) bool, report func(test string, event int, text string)) {
 	root := &T{tstate: newTestState(parallel, newMatcher(match, run, "-test.run", skip))}
-	root.signal, root.barrier, root.w = make(chan bool, 1), make(chan bool), &simBody{report}
+	root.signal, root.barrier, root.w = make(chan bool, 1), make(chan bool), &simBody{begins, report}
 	root.ctx, root.cancelCtx = context.WithCancel(context.Background())
 	root.setOutputWriter()
-	var test *T
-	root.Cleanup(func() {
-		if test == nil || test.Skipped() {
-			report(name, simSkipped, "")
-		}
-		report(name, simEnded, "")
-	})
+	root.Cleanup(func() { report(name, simEnded, "") })
 	tRunner(root, func(root *T) {
 		root.Run(name, func(t *T) {
-			test = t
 			t.Helper()
 			f(t)
 		})
 	})
+}
+
+// simStarted returns how many goroutines the process of the caller has started.
+//
+//go:linkname simStarted
+var simStarted = runtime_simStarted
+
+//go:linkname runtime_simStarted runtime.simStarted
+func runtime_simStarted() int
+
+// simBegins reports whether a subtest of t runs. selected says whether the flags select it.
+func (t *T) simBegins(name string, selected bool) bool {
+	if b := t.simBody(); b != nil {
+		return b.begins(name, selected)
+	}
+	return selected
+}
+
+// simFinish reports that a test has ended, together with its subtests.
+func (t *T) simFinish() {
+	if t.parent == nil || t.isSynctest {
+		return
+	}
+	if t.skipped {
+		t.simReport(simSkipped, "")
+	}
+	t.simReport(simFinished, "")
 }
 
 // simBody returns nil unless the test runs in simRunBody.
@@ -93,11 +119,19 @@ func simRefuse(what string) {
 	}
 }
 
-// simEachTest, if set, runs in place of each test of the binary. TestMain, examples, benchmarks and
-// fuzz tests do not run then.
+// simTakeOver, if set, gets the tests of the binary, and the names of its fuzz tests and examples. If it returns
+// any tests, they run in place of all those, and TestMain does not run.
 //
-//go:linkname simEachTest
-var simEachTest func(t *T, all []InternalTest)
+//go:linkname simTakeOver
+var simTakeOver func(tests []InternalTest, others []string) []InternalTest
+
+// simTakenOver says that those tests run. Their simulations report data races, so package testing does not.
+var simTakenOver bool
+
+// simSetDuration sets how long a test has taken so far, for a test that reports the result of another process.
+//
+//go:linkname simSetDuration
+var simSetDuration = func(t *T, d time.Duration) { t.start, t.duration = highPrecisionTimeNow(), d }
 
 // simRunMain runs in place of M.Run in a simulated process, and returns the exit code.
 //
@@ -105,19 +139,25 @@ var simEachTest func(t *T, all []InternalTest)
 var simRunMain func(tests []InternalTest) int
 
 // simMainStart is called first by MainStart, which goes on if it returns nil.
-func simMainStart(deps testDeps, tests []InternalTest) *M {
+func simMainStart(deps testDeps, tests []InternalTest, fuzzTargets []InternalFuzzTarget, examples []InternalExample) *M {
 	if runtime_simulated() {
 		return &M{deps: deps, tests: tests}
 	}
-	each := simEachTest
-	if each == nil {
+	takeOver := simTakeOver
+	if takeOver == nil {
 		return nil
 	}
-	simEachTest = nil
-	var list []InternalTest
-	for _, test := range tests {
-		list = append(list, InternalTest{test.Name, func(t *T) { each(t, tests) }})
+	simTakeOver = nil
+	var others []string
+	for _, target := range fuzzTargets {
+		others = append(others, target.Name)
 	}
-	os.Exit(MainStart(deps, list, nil, nil, nil).Run())
+	for _, example := range examples {
+		others = append(others, example.Name)
+	}
+	if list := takeOver(tests, others); len(list) > 0 {
+		simTakenOver = true
+		os.Exit(MainStart(deps, list, nil, nil, nil).Run())
+	}
 	return nil
 }

@@ -45,10 +45,14 @@ func finalized() chan int {
 
 func TestNeedsFinalizer(*testing.T) { <-finalized() }
 
-func TestDeadlockBesideFinalizer(*testing.T) {
-	done := finalized()
-	go func() { <-done }()
-	<-make(chan int)
+// The default schedule fails, and the test uses a finalizer. But other schedules pass, so the order is the cause.
+func TestFailsByOrderBesideFinalizer(t *testing.T) {
+	finalized()
+	var ran atomic.Bool
+	go ran.Store(true)
+	if !ran.Load() {
+		t.Fatal("a real bug")
+	}
 }
 
 func TestFailsBesideFinalizer(t *testing.T) {

@@ -2,7 +2,7 @@ package verdicts
 
 import (
 	"log"
-	"net"
+	"os"
 	"os/exec"
 	"runtime"
 	"strings"
@@ -79,24 +79,50 @@ func TestFailsAfterGC(t *testing.T) {
 	t.Fatal("a real bug")
 }
 
+// refused makes a harmless system call that is not simulated.
+func refused() error {
+	if _, _, errno := syscall.Syscall(syscall.SYS_BRK, 0, 0, 0); errno != 0 {
+		return errno
+	}
+	return nil
+}
+
+func needsRefused(t *testing.T) {
+	if refused() != nil {
+		t.Fatal("the error is swallowed")
+	}
+}
+
 func TestFailsAfterRefusal(t *testing.T) {
-	t.Log(syscall.Chroot("/"))
+	t.Log(refused())
 	t.Fatal("a real bug")
 }
 
 func TestFailsBesideRefusal(t *testing.T) {
-	t.Run("refused", func(t *testing.T) { t.Fatal(syscall.Chroot("/")) })
-	t.Run("wrong", func(t *testing.T) { t.Fatal("a real bug") })
+	t.Run("NeedsSyscall", needsRefused)
+	t.Run("FailsToo", func(t *testing.T) { t.Fatal("a real bug") })
 }
 
 func TestFailsWithMissingProgram(t *testing.T) { t.Fatal(exec.Command("no-such-program").Run()) }
 
-func TestNeedsSyscall(t *testing.T) {
-	t.Run("refused", func(t *testing.T) { t.Fatal(syscall.Chroot("/")) })
+func TestOnlySubtestIsSetAside(t *testing.T) {
+	t.Run("NeedsSyscall", needsRefused)
+	t.Run("NeedsAllocations", func(*testing.T) { testing.AllocsPerRun(1, func() {}) })
+	t.Run("later", func(*testing.T) {})
+}
+
+func TestSiblingIsSetAside(t *testing.T) {
+	prepared := false
+	t.Run("NeedsAllocations", func(*testing.T) { prepared = testing.AllocsPerRun(1, func() {}) == 0 })
+	t.Run("NeedsSibling", func(t *testing.T) {
+		if !prepared {
+			t.Fatal("nothing is prepared")
+		}
+	})
 }
 
 func TestFailsAfterRefusedSubtest(t *testing.T) {
-	t.Run("refused", func(t *testing.T) { t.Fatal(syscall.Chroot("/")) })
+	t.Run("fine", func(*testing.T) {})
 	t.Fatal("a real bug")
 }
 
@@ -105,13 +131,34 @@ func TestFailsBeforeRefusal(t *testing.T) {
 	testing.AllocsPerRun(1, func() {})
 }
 
+func TestFailsOnlyNatively(t *testing.T) {
+	if testing.AllocsPerRun(1, func() { kept = make([]byte, 100) }) > 0 {
+		t.Error("it allocates")
+	}
+}
+
+func TestFailsInsteadOfSkipping(t *testing.T) {
+	if os.Getenv("PWD") == "" {
+		t.Skip("the simulation hides this variable")
+	}
+	t.Fatal("a real bug")
+}
+
+func TestNeedsRealFile(t *testing.T) {
+	if _, err := os.Stat("/usr/lib"); err != nil {
+		t.Fatal("the folder is missing")
+	}
+}
+
 func TestFailsInOurWords(t *testing.T) { t.Fatal("not simulated: says a mock") }
 
-func TestNeedsNetwork(t *testing.T) { t.Fatal(net.LookupHost("elsewhere.invalid")) }
-
 func TestFailsByExit(*testing.T) {
-	_ = syscall.Chroot("/")
+	_ = refused()
 	log.Fatal("a real bug")
 }
 
-func TestNeedsSyscallAndExits(*testing.T) { log.Fatal(syscall.Chroot("/")) }
+func TestNeedsSyscallAndExits(*testing.T) {
+	if err := refused(); err != nil {
+		log.Fatal(err)
+	}
+}

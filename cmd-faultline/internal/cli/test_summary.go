@@ -1,0 +1,177 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+// writeTestSummary writes what faultline test prints after the output of go test. What needs attention comes last.
+func writeTestSummary(w io.Writer, request *existing.Request, result *existing.Result) {
+	if request.Verbose {
+		writeSchedules(w, result.Outcomes)
+	}
+	writeWarnings(w, result.Outcomes)
+	writeSetAside(w, result.Outcomes, request.Verbose)
+	writeStale(w, result.Stale, request.Accept)
+	causes := causesOf(result.Outcomes)
+	writeCauses(w, causes)
+	for _, text := range result.Missing {
+		writeLine(w, "faultline: %s", text)
+	}
+	for _, file := range result.Written {
+		writeLine(w, "faultline: wrote %s; review and commit it", file)
+	}
+	if len(causes) > 0 && !request.Accept {
+		writeLine(w, "faultline: to fail only for new failures, record these with --accept")
+	}
+	fmt.Fprint(w, coverageLine(result.Outcomes))
+	writeCounts(w, result.Outcomes, request.Accept)
+}
+
+// writeLine writes a line that can hold the user's text.
+func writeLine(w io.Writer, format string, args ...any) {
+	fmt.Fprintln(w, artifact.Visible(fmt.Sprintf(format, args...)))
+}
+
+func writeWarnings(w io.Writer, outcomes []protocol.Outcome) {
+	warned := map[string]bool{}
+	for _, o := range outcomes {
+		for _, text := range o.Warnings {
+			if !warned[text] {
+				warned[text] = true
+				writeLine(w, "warning, first in %s %s: %s", o.Package, o.Test, text)
+			}
+		}
+	}
+}
+
+// writeSetAside lists the tests that are not simulated, with their failures in the simulation. Only -v lists the
+// examples and fuzz tests, which are never simulated.
+func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
+	var ran, failed, skipped int
+	for _, o := range outcomes {
+		switch {
+		case o.NotSimulated == "":
+			continue
+		case !o.RanNatively:
+			skipped++
+		case o.Status == protocol.Failed || len(o.Accepted)+len(o.Findings) > 0:
+			ran, failed = ran+1, failed+1
+		default:
+			ran++
+		}
+		if o.NotSimulated == protocol.WithItsParent || !verbose && !strings.HasPrefix(o.Test, "Test") {
+			continue
+		}
+		writeLine(w, "not simulated: %s %s: %s", o.Package, o.Test, o.NotSimulated)
+		if first, _, _ := strings.Cut(o.Failure, "\n"); first != "" && !strings.Contains(first, o.NotSimulated) {
+			writeLine(w, "    in the simulation: %s", strings.Join(strings.Fields(first), " "))
+		}
+	}
+	if ran > 0 {
+		writeLine(w, "faultline: %s ran once as under go test, on the real machine, and %s failed", setAside(ran), cmp.Or(nonzero(failed), "none"))
+	}
+	if skipped > 0 {
+		writeLine(w, "faultline: %s did not run at all", setAside(skipped))
+	}
+}
+
+func setAside(n int) string {
+	if n == 1 {
+		return "1 test that is not simulated"
+	}
+	return fmt.Sprintf("%d tests that are not simulated", n)
+}
+
+// nonzero returns a number as text, or "" for 0.
+func nonzero(n int) string {
+	if n == 0 {
+		return ""
+	}
+	return fmt.Sprint(n)
+}
+
+func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
+	if len(stale) == 0 {
+		return
+	}
+	if removed {
+		writeLine(w, "faultline: these accepted failures no longer occur, and were removed:")
+	} else {
+		writeLine(w, "faultline: these accepted failures no longer occur; --accept removes them:")
+	}
+	for _, e := range stale {
+		writeLine(w, "  %v", e)
+	}
+}
+
+// cause is a failure with all the tests that have it.
+type cause struct {
+	protocol.Finding
+	pkg   string
+	tests []string
+}
+
+// causesOf groups the new failures by class and cause, bugs first.
+func causesOf(outcomes []protocol.Outcome) (causes []*cause) {
+	for _, o := range outcomes {
+		for _, f := range o.Findings {
+			i := slices.IndexFunc(causes, func(c *cause) bool { return c.pkg == o.Package && c.Class == f.Class && c.Cause == f.Cause })
+			if i < 0 {
+				i, causes = len(causes), append(causes, &cause{Finding: f, pkg: o.Package})
+			}
+			causes[i].tests = append(causes[i].tests, o.Test)
+		}
+	}
+	rank := func(c *cause) int { return slices.Index(protocol.Classes(), c.Class) }
+	slices.SortStableFunc(causes, func(a, b *cause) int { return cmp.Compare(rank(a), rank(b)) })
+	return causes
+}
+
+func writeCauses(w io.Writer, causes []*cause) {
+	failures := 0
+	for _, c := range causes {
+		failures += len(c.tests)
+	}
+	if failures == 0 {
+		return
+	}
+	writeLine(w, "faultline: %s with %s:", human.Plural(failures, "failure"), human.Plural(len(causes), "cause"))
+	for _, c := range causes {
+		writeLine(w, "  %s: %s", c.Class, strings.Join(strings.Fields(c.Headline), " "))
+		writeLine(w, "      in %s %s", c.pkg, human.List(c.tests, 4))
+	}
+}
+
+// writeCounts counts tests and subtests, as go test -json does. Each is counted once.
+func writeCounts(w io.Writer, outcomes []protocol.Outcome, accepting bool) {
+	var passed, failed, skipped, notSimulated, known int
+	for _, o := range outcomes {
+		switch {
+		case o.Status == protocol.Failed:
+			failed++
+		case o.NotSimulated != "" && (o.Status == protocol.Passed || !o.RanNatively):
+			notSimulated++
+		case o.Status == protocol.Skipped:
+			skipped++
+		case len(o.Accepted) > 0 || accepting && len(o.Findings) > 0:
+			known++
+		default:
+			passed++
+		}
+	}
+	fmt.Fprintf(w, "faultline: %s: %d passed, %d failed, %d skipped, %d not simulated", human.Plural(len(outcomes), "test"), passed, failed, skipped, notSimulated)
+	if known > 0 {
+		fmt.Fprintf(w, ", %d with accepted failures", known)
+	}
+	fmt.Fprintln(w)
+}

@@ -1,0 +1,256 @@
+package faultline
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline/internal/unit"
+	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/suite"
+	"github.com/hmdsefi/faultline/internal/runner/sweep"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// The command faultline test links this package into the test binaries of any module.
+func init() {
+	if s := protocol.CurrentSuite(); s != nil && simgo.Available() {
+		suite.TakeOver(s, searchExisting)
+	}
+}
+
+// existingTest is a test or a subtest that faultline test searches in this process.
+type existingTest struct {
+	*ordinaryTest
+	suite  *protocol.Suite
+	search protocol.Search
+	result *protocol.SearchResult
+}
+
+// searchExisting carries out a search, and fills in its result. t has the name of the test that is searched.
+func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, result *protocol.SearchResult) {
+	t.Helper()
+	simgo.IsolateTests()
+	ContinueSimulated(t)
+	e := newExistingTest(t, s, search, result)
+	if protocol.Debugging != nil { // breakpoints are for the replay alone
+		e.newSweep().Run()
+		return
+	}
+	began := cputime.Used()
+	x := e.runAloneOrWithSiblings()
+	if e.tookTooLong(x) {
+		return
+	}
+	e.endIfBroken(x)
+	e.limitLaterRuns(x, cputime.Used()-began)
+	if search.Subtests == nil && e.survey(x) {
+		return
+	}
+	if x.Failure != nil && e.isSetAside(x) || x.Failure == nil && e.hasNothingToSearch(x) {
+		return
+	}
+	if x.Failure == nil {
+		e.showLog(x, e.showsLogOf)
+	}
+	e.sweep(x)
+}
+
+func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, result *protocol.SearchResult) *existingTest {
+	t.Helper()
+	opt := Options{VaryStart: true, MaxEvents: math.MaxInt64} // the default schedule shows how long the test is
+	if s.WarnOnLeaks {
+		opt.Leaks = WarnOnLeaks
+	}
+	test := unit.Test{
+		Name:     testpattern.Top(search.Test),
+		Index:    search.Index,
+		Flags:    unit.OwnFlags(),
+		Run:      s.Run,
+		Skip:     s.Skip,
+		Parallel: s.Parallel,
+		Patience: max(s.Timeout, unit.DefaultPatience),
+	}
+	e := &existingTest{ordinaryTest: newOrdinaryTest(t, opt, test), suite: s, search: search, result: result}
+	e.shown = true // not the runs before the sweep
+	e.plan.Shares, e.plan.Rounds, e.plan.Accepting = search.Shares, s.Count, s.Accept
+	e.setScope(search.WithSiblings)
+	return e
+}
+
+// setScope chooses whether the test runs alone, as with go test -run, or in its whole test function.
+func (e *existingTest) setScope(withSiblings bool) {
+	name := e.search.Test
+	scope := unit.Scope{Target: name, WithSiblings: withSiblings}
+	for _, other := range e.search.Without {
+		if !testpattern.Contains(other, name) && (withSiblings || testpattern.Contains(name, other)) {
+			scope.Without = append(scope.Without, other)
+		}
+	}
+	for _, s := range e.search.Subtests {
+		if s.Searched && s.Apart {
+			scope.Held = append(scope.Held, s.Name)
+		}
+		e.plan.NoBound = e.plan.NoBound || s.Searched && !s.Apart // their schedules multiply, and each has met the bound
+	}
+	e.test.Scope, e.result.WithSiblings, e.plan.Via = scope, withSiblings, e.invocation(scope)
+}
+
+// invocation returns the command line that runs the same scope again.
+func (e *existingTest) invocation(scope unit.Scope) *gotest.Invocation {
+	words, selected := slices.Clone(e.suite.Command), scope.Target
+	if scope.WithSiblings {
+		words, selected = append(words, "--focus="+scope.Target), testpattern.Top(scope.Target)
+	}
+	var skips []string
+	if e.suite.Skip != "" {
+		skips = append(skips, e.suite.Skip)
+	}
+	for _, name := range scope.Without {
+		skips = append(skips, testpattern.Exact(name))
+	}
+	if len(skips) > 0 {
+		words = append(words, "-skip="+strings.Join(skips, "|"))
+	}
+	return &gotest.Invocation{Words: append(words, "-run", testpattern.Within(selected, e.suite.Run)), Args: e.suite.Args}
+}
+
+// runAloneOrWithSiblings runs the default schedule. A subtest runs alone, unless the runs show that it needs its siblings.
+func (e *existingTest) runAloneOrWithSiblings() *runResult {
+	alone, surveyed := e.runDefault(), e.search.Surveyed
+	if surveyed == nil || e.search.WithSiblings || alone.world == nil || alone.Failure == nil && !doesLess(alone, surveyed) {
+		return alone
+	}
+	e.setScope(true)
+	if together := e.runDefault(); together.world != nil && isBetter(together, alone) {
+		return together
+	}
+	e.setScope(false)
+	return alone
+}
+
+// doesLess reports whether a subtest has done less in a run than among its siblings.
+func doesLess(x *runResult, amongSiblings *protocol.Subtest) bool {
+	seen := x.world.test.Subtests()
+	if len(seen) == 0 {
+		return true
+	}
+	skipsNow := seen[0].Status == protocol.Skipped && amongSiblings.Status != protocol.Skipped
+	startsFewer := seen[0].Goroutines < amongSiblings.Goroutines && !amongSiblings.Parallel // those of parallel siblings count too
+	return skipsNow || startsFewer
+}
+
+// isBetter reports whether a subtest gets further with its siblings than alone.
+func isBetter(together, alone *runResult) bool {
+	seen := together.world.test.Subtests()
+	switch {
+	case len(seen) == 0:
+		return false
+	case len(alone.world.test.Subtests()) == 0 && alone.Failure == nil:
+		return true
+	case together.Failure != nil && together.Failure.Kind != simgo.KindLeak:
+		return false
+	case alone.Failure != nil:
+		return together.Failure == nil || alone.Failure.Kind != simgo.KindLeak
+	}
+	return doesLess(alone, &seen[0].Subtest)
+}
+
+// tookTooLong sets the test aside if a watchdog has abandoned its default schedule, and go test has time left.
+// Only a run on the real machine can tell a long computation from an endless loop.
+func (e *existingTest) tookTooLong(x *runResult) bool {
+	if deadline := sweep.Deadline(e.t); x.world != nil || !deadline.IsZero() && time.Now().After(deadline) {
+		return false
+	}
+	e.result.NotSimulated, e.result.Failure = "it takes too long in the simulation", x.Failure.Message
+	return true
+}
+
+// limitLaterRuns lets other schedules take several times as long as the default schedule, however long that is.
+func (e *existingTest) limitLaterRuns(x *runResult, took time.Duration) {
+	const (
+		moreWork = 4
+		moreTime = 10 // half of it is the limit for one step
+	)
+	e.opt.MaxEvents = max(defaultMaxEvents, moreWork*x.End.Events)
+	if x.Failure == nil {
+		e.test.MostWork, e.opt.Timeout = moreWork*x.System.ProgramWork, max(defaultTimeout, moreTime*took)
+	}
+}
+
+// isSetAside reports whether the default schedule fails for lack of something that is not simulated. It takes two
+// observations: the run has asked for such a thing, and no other schedule passes. The third is the run on the real machine.
+func (e *existingTest) isSetAside(x *runResult) bool {
+	why := x.world.test.NotSimulated()
+	if class := triage.ClassOfKind(x.Failure); class != protocol.DataRace && class != protocol.Leak {
+		why = cmp.Or(why, e.search.Suspect)
+	}
+	if x.world.programs.runtime.Interrupted() {
+		why = "it computes for too long without waiting"
+	} else if why == "" || e.hasPassingSchedule() {
+		return false
+	}
+	e.result.NotSimulated, e.result.Failure = why, x.Failure.Message
+	return true
+}
+
+func (e *existingTest) hasPassingSchedule() bool {
+	_, _, found := triage.PassingSeed(func(c run.Config) *run.Result { return &e.run(c).Result })
+	return found
+}
+
+// hasNothingToSearch reports whether a run that has passed has tested nothing, and notes why.
+func (e *existingTest) hasNothingToSearch(x *runResult) bool {
+	u := x.world.test
+	switch seen := u.Subtests(); {
+	case len(seen) == 0 && e.search.Surveyed != nil: // its name varies, and the search of its parent covers it
+		return true
+	case u.Skipped():
+		e.showLog(x, e.showsLogOf)
+		e.result.SkippedItself, e.result.NotSimulated = true, u.NotSimulated()
+		return true
+	case len(seen) == 1 && u.Unselected() != "" && testpattern.Narrows(e.search.Test, e.suite.Run):
+		e.result.Unselected = u.Unselected()
+		return true
+	}
+	return false
+}
+
+// showsLogOf reports whether -v shows the log of a test here, and not with another search.
+func (e *existingTest) showsLogOf(test string) bool {
+	hasOwnSearch := func(s protocol.Subtest) bool { return s.Searched && testpattern.Contains(s.Name, test) }
+	return testpattern.Contains(e.search.Test, test) && !slices.ContainsFunc(e.search.Subtests, hasOwnSearch)
+}
+
+// sweep searches the schedules of the test, past the failures that are accepted or reported already.
+func (e *existingTest) sweep(x *runResult) {
+	e.t.Helper()
+	accepted, err := triage.Accepted(e.test.Name)
+	if err != nil {
+		e.t.Fatalf("faultline: %v", err)
+	}
+	for _, f := range slices.Concat(accepted, e.search.Known) {
+		e.plan.Known.Add(f)
+	}
+	e.shown = false
+	e.result.Outcome = e.ordinaryTest.search(x)
+	for _, f := range e.plan.Known.Met() {
+		if slices.Contains(accepted, f) {
+			e.result.Accepted = append(e.result.Accepted, f)
+		}
+	}
+	switch scope := e.test.Scope; {
+	case len(scope.Held) > 0:
+		e.result.Scope = "outside its subtests"
+	case scope.WithSiblings:
+		e.result.Scope = "with its siblings in the default order"
+	}
+}

@@ -1,0 +1,124 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// OrdinaryFailureText is what a failure of an ordinary test prints: its class, what has failed, the decisions
+// that it needs, and how to replay it.
+func (rep *Reporter) OrdinaryFailureText(j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result, note string, v triage.Verdict) string {
+	var b strings.Builder
+	shown := f
+	if small != nil && small.Run.Failure != nil { // its values and goroutines are those of the decisions below
+		shown = small.Run.Failure
+	}
+	message, waits := failure.SplitWaits(shown)
+	writeClass(&b, shown, message, v)
+	if other := j.PinMismatch; other != "" {
+		b.WriteString("\n" + other + "\n")
+	}
+	if slices.ContainsFunc(waits, func(line string) bool { return strings.Contains(line, "←") }) { // otherwise the message has said it all
+		b.WriteString("\nwhere they wait:\n")
+		writeIndented(&b, strings.Join(waits, "\n"))
+	}
+	if f.Stack != "" {
+		b.WriteString("\nstack:\n")
+		writeIndented(&b, failure.ShortenStack(failure.TrimInternalFrames(f.Stack)))
+	}
+	if small != nil {
+		writeDecisions(&b, small, v.Class)
+	}
+	if v.Class == protocol.Timing {
+		fmt.Fprintf(&b, "\na busy machine can do that too. Wait for the event instead of a time, or set %s to turn such failures off\n", noDelay())
+	}
+	if note != "" {
+		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
+	}
+	b.WriteString("\n")
+	if j.Run.Seed != 0 { // the systematic search has no seed of its own
+		fmt.Fprintf(&b, "seed:     %s\n", j.Run.String())
+	}
+	writeReplay(&b, j)
+	writeArtifact(&b, j, x, f, a, small)
+	return b.String()
+}
+
+// writeClass begins with the class of a failure, and goes on with its message.
+func writeClass(b *strings.Builder, f *kernel.Failure, message string, v triage.Verdict) {
+	first := v.Why
+	if first == "" {
+		first, message, _ = strings.Cut(strings.TrimPrefix(message, f.Kind+": "), "\n")
+	}
+	if f.Kind == kernel.KindPanic {
+		message = "panic: " + strings.TrimPrefix(message, "panic: ")
+	}
+	fmt.Fprintf(b, "faultline: %s: %s\n", v.Class, artifact.Visible(first))
+	if message != "" {
+		writeIndented(b, message)
+	}
+}
+
+// noDelay returns the setting that turns timing failures off.
+func noDelay() string {
+	if protocol.CurrentSuite() != nil {
+		return "--max-delay=0"
+	}
+	return "a negative Options.MaxDelay"
+}
+
+// writeDecisions lists what a shrunk run needs beside the default schedule. It quotes the source line of each switch.
+func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.Class) {
+	system := small.Run.System
+	var lines []string
+	for _, c := range inOrderOfTime(small.After.Choices) {
+		text := system.DescribeChoice(c)
+		if text == "" {
+			continue
+		}
+		if c.Time > 0 {
+			text = fmt.Sprintf("at %v, %s", c.Time, text)
+		}
+		if at := system.Words.ProgramOrigin(c).At; at != "" {
+			if code := strings.TrimSpace(readSource(at).Code); code != "" {
+				text += fmt.Sprintf("\n    %s: %s", at, code)
+			}
+		}
+		lines = append(lines, text)
+	}
+	switch {
+	case len(lines) == 0 && class != protocol.Alone && class != protocol.Chance:
+		b.WriteString("\nit happens with the default order of goroutines\n")
+	case len(lines) > 0:
+		b.WriteString("\nit happens when:\n")
+		if more := len(lines) - maxShown; more > 0 {
+			lines = append([]string{fmt.Sprintf("(%s are only in %s)", human.Plural(more, "earlier decision"), artifact.MinimalFile)}, lines[more:]...)
+		}
+		writeIndented(b, strings.Join(lines, "\n"))
+	}
+	if !small.Complete {
+		b.WriteString("shrinking ran out of time, so it may need less; FAULTLINE_SHRINK=2m gives it more\n")
+	}
+}
+
+// inOrderOfTime returns the choices that are decisions of their own, sorted by time.
+func inOrderOfTime(choices []kernel.Choice) []kernel.Choice {
+	list := slices.DeleteFunc(slices.Clone(choices), func(c kernel.Choice) bool {
+		_, isMark := choice.IsMinimal(c)
+		return isMark || choice.IsShared(c)
+	})
+	slices.SortStableFunc(list, func(a, b kernel.Choice) int { return cmp.Compare(a.Time, b.Time) })
+	return list
+}

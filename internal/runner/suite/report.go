@@ -1,0 +1,121 @@
+package suite
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+// setDuration sets how long a test has taken so far. The simulated runtime adds it to package testing.
+//
+//go:linkname setDuration testing.simSetDuration
+var setDuration func(t *testing.T, d time.Duration)
+
+// reportFunction runs in place of a test function, a fuzz test or an example.
+func (c *coordinator) reportFunction(t *testing.T, n *node) {
+	if n == nil {
+		t.Fatalf("faultline: go test selects %s, but faultline has not; report this as a bug of faultline", t.Name())
+	}
+	c.start(t)
+	c.report(t, n)
+}
+
+// report waits for the results of a node and of the nodes below it, and gives them to package testing.
+func (c *coordinator) report(t *testing.T, n *node) {
+	<-n.surveyed
+	took := c.reportChildren(t, n.children)
+	if <-n.searched; n.native {
+		<-c.finished
+	}
+	took += c.reportChildren(t, n.late)
+	result := &n.result
+	if result.Unselected != "" { // go test then says that there were no tests to run
+		t.Run(nameBelow(t, result.Unselected), func(*testing.T) {})
+	}
+	c.writeAttributes(t, result)
+	_, _ = io.WriteString(t.Output(), c.textOf(n))
+	if result.Status == protocol.Failed {
+		t.Fail()
+	}
+	outcome := result.Outcome
+	if outcome.Test = n.name(); t.Failed() {
+		outcome.Status = protocol.Failed
+	}
+	if err := c.record(protocol.Report{Outcome: &outcome}); err != nil {
+		t.Error("faultline:", err)
+	}
+	n.total = took + n.took
+	setDuration(t, n.total)
+	if outcome.Status == protocol.Skipped && result.Unselected == "" {
+		t.SkipNow()
+	}
+}
+
+// reportChildren reports nodes as subtests, and returns how long they have taken.
+func (c *coordinator) reportChildren(t *testing.T, children []*node) (took time.Duration) {
+	for _, child := range children {
+		t.Run(nameBelow(t, child.name()), func(t *testing.T) { c.report(t, child) })
+		took += child.total
+	}
+	return took
+}
+
+// nameBelow returns the argument of t.Run that gives a subtest its full name.
+func nameBelow(t *testing.T, subtest string) string {
+	name := strings.TrimPrefix(subtest, t.Name()+"/")
+	if name == "#00" { // package testing reserves this name for a subtest without one
+		return ""
+	}
+	return name
+}
+
+func (c *coordinator) writeAttributes(t *testing.T, result *protocol.SearchResult) {
+	for _, a := range result.Attrs {
+		t.Attr(a.Key, a.Value)
+	}
+	if result.Schedules != nil {
+		text, _ := json.Marshal(result.Schedules) // it has only plain values
+		t.Attr("faultline.schedules", string(text))
+	}
+	if result.NotSimulated != "" {
+		t.Attr("faultline.not-simulated", strings.Join(strings.Fields(result.NotSimulated), " "))
+	}
+}
+
+// failureKey identifies a failure among the subtests of a test function.
+type failureKey struct {
+	function  int
+	class     protocol.Class
+	signature string
+}
+
+// textOf returns the log of a node. A failure in the code around several subtests fails each of them, but is shown once.
+func (c *coordinator) textOf(n *node) string {
+	result := &n.result
+	if result.NotSimulated != "" && result.NotSimulated != protocol.WithItsParent {
+		how := "it did not run"
+		if result.RanNatively {
+			how = "it ran once as under go test"
+		}
+		return fmt.Sprintf("faultline: not simulated, so %s: %s\n%s", how, result.NotSimulated, n.output)
+	}
+	repeats := ""
+	for _, f := range result.Findings {
+		key := failureKey{n.search.Index, f.Class, f.Signature}
+		if first, shown := c.reported[key]; shown {
+			repeats += fmt.Sprintf("faultline: %s: %s, as in %s\n", f.Class, f.Headline, first)
+			continue
+		}
+		c.reported[key] = n.name()
+	}
+	if repeats != "" && strings.Count(repeats, "\n") == len(result.Findings) {
+		return repeats
+	}
+	return n.output
+}

@@ -1,0 +1,144 @@
+// Package suite runs the existing tests of one test binary for faultline test.
+//
+// The process that go test starts is the coordinator. It simulates nothing itself:
+//
+//   - It starts one process for each search (search.go). A test whose subtests get searches of their own has one
+//     process that surveys it, and one that searches the rest of it after the subtests.
+//   - It then runs the tests that are set aside, on the real machine (native.go).
+//   - It reports each result through package testing, under the test's own name (report.go). So go test,
+//     -json and the tools that read it see the user's tests and nothing else.
+package suite
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/testpattern"
+)
+
+// takeOver gets the tests of the binary before TestMain runs, and the names of its fuzz tests and examples. If it
+// returns any tests, they run in place of all those. The simulated runtime adds it to package testing.
+//
+//go:linkname takeOver testing.simTakeOver
+var takeOver func(tests []testing.InternalTest, others []string) []testing.InternalTest
+
+// Searcher carries out a search and fills in its result. t has the name of the test that is searched. The searcher
+// need not set the status.
+type Searcher func(t *testing.T, s *protocol.Suite, search protocol.Search, result *protocol.SearchResult)
+
+// TakeOver makes this test binary run a suite in place of its tests. Call it before main.
+func TakeOver(s *protocol.Suite, searcher Searcher) {
+	takeOver = func(tests []testing.InternalTest, others []string) []testing.InternalTest {
+		if len(s.LeaveOut) > 0 {
+			leaveOutNamesakes(tests, s.LeaveOut)
+			exitIf(os.Unsetenv(protocol.Variable))
+			return nil
+		}
+		testing.Init()
+		flag.Parse()
+		if file := os.Getenv(protocol.SearchVariable); file != "" {
+			return []testing.InternalTest{searchingTest(s, readSearch(file), searcher)}
+		}
+		if protocol.Debugging != nil {
+			return debuggedTests(s, tests, searcher)
+		}
+		return coordinate(s, tests, others)
+	}
+}
+
+func readSearch(file string) (search protocol.Search) {
+	data, err := os.ReadFile(file)
+	if err == nil {
+		err = json.Unmarshal(data, &search)
+	}
+	exitIf(err)
+	return search
+}
+
+// exitIf ends the process after an error that no test can report.
+func exitIf(err error) {
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "faultline:", err)
+		os.Exit(1)
+	}
+}
+
+// searchingTest returns the test that carries out a search, and sends the result to the coordinator.
+func searchingTest(s *protocol.Suite, search protocol.Search, searcher Searcher) testing.InternalTest {
+	out := os.Stdout
+	return testing.InternalTest{Name: search.Test, F: func(t *testing.T) {
+		var result protocol.SearchResult
+		returned := false
+		defer func() {
+			switch result.Status = protocol.Passed; {
+			case t.Failed() || !returned && !t.Skipped(): // it may be panicking
+				result.Status = protocol.Failed
+			case t.Skipped() || result.SkippedItself || result.NotSimulated != "" || result.Unselected != "":
+				result.Status = protocol.Skipped
+			}
+			if env.WorkerOf == "" && protocol.Debugging == nil {
+				data, _ := json.Marshal(result) // it has only plain values
+				protocol.Send(out, protocol.Searched, string(data))
+			}
+		}()
+		searcher(t, s, search, &result)
+		returned = true
+	}}
+}
+
+// debuggedTests returns the tests that replay the run of faultline debug in this process, which the debugger follows.
+func debuggedTests(s *protocol.Suite, tests []testing.InternalTest, searcher Searcher) (list []testing.InternalTest) {
+	for i, test := range tests {
+		if name := protocol.Debugging.Test; test.Name == testpattern.Top(name) {
+			list = append(list, searchingTest(s, protocol.Search{Test: name, Index: i, WithSiblings: s.Focus != ""}, searcher))
+		}
+	}
+	return list
+}
+
+// coordinate lists the tests for the command, and returns the tests that report their results.
+func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string) []testing.InternalTest {
+	c := newCoordinator(s)
+	listing := &protocol.Listing{}
+	for _, test := range tests {
+		listing.All = append(listing.All, test.Name)
+	}
+	listing.All = append(listing.All, others...)
+	lists := flagValue("list") != ""
+	var reporters []testing.InternalTest
+	for i, name := range listing.All {
+		if s.Focus != "" && name != testpattern.Top(s.Focus) {
+			continue
+		}
+		var n *node
+		if !lists && testpattern.Runs(name, s.Run, s.Skip) {
+			listing.Selected = append(listing.Selected, name)
+			hasNamesake := slices.Contains(listing.All[:i], name) || slices.Contains(listing.All[i+1:], name)
+			n = c.add(protocol.Search{Test: name, Index: i, HasNamesake: hasNamesake}, i < len(tests))
+		}
+		reporters = append(reporters, testing.InternalTest{Name: name, F: func(t *testing.T) { c.reportFunction(t, n) }})
+	}
+	exitIf(c.record(protocol.Report{Listing: listing}))
+	if lists || len(listing.Selected) == 0 && !s.SimulatedOnly { // TestMain runs, as under go test
+		exitIf(os.Unsetenv(protocol.Variable))
+		return nil
+	}
+	return reporters
+}
+
+// record appends a report to the file that the command reads.
+func (c *coordinator) record(r protocol.Report) error {
+	r.Package = gotest.Find("").Package
+	return protocol.AppendLine(c.suite.Reports, r)
+}
+
+// flagValue returns the value of a flag of go test.
+func flagValue(name string) string { return flag.Lookup("test." + name).Value.String() }

@@ -1,0 +1,118 @@
+package sweep
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Ordinary has the options of an ordinary test, which has a budget of work and a systematic search.
+type Ordinary struct {
+	Preemptions int           // the bound that the search must complete; 0 for none
+	Known       *triage.Known // failures that do not fail a run
+	Again       bool          // an earlier sweep of the test has ended at a failure that is known now
+
+	// These fields are for faultline test.
+	Via       *gotest.Invocation // replays the test
+	Shares    int                // the budget of the package is divided by this number
+	Rounds    int                // multiplies the budget and the seeds; 0 means 1
+	NoBound   bool               // the search need not complete any bound
+	Accepting bool               // later sweeps must find nothing that this sweep has not found
+}
+
+// known returns the failures that do not fail a run; nil unless the test is an ordinary test.
+func (s *Sweep) known() *triage.Known {
+	if s.opt.Ordinary == nil {
+		return nil
+	}
+	return s.opt.Ordinary.Known
+}
+
+// planOrdinary sets the bound, the budget and the seeds of an ordinary test.
+func (s *Sweep) planOrdinary(o *Ordinary) {
+	s.opt.Execute = o.Known.Filter(s.opt.Execute)
+	if o.Via != nil {
+		s.test.Via, s.function = o.Via, nil // the survey of the test has checked the pins of its subtests
+	}
+	if s.bound = cmp.Or(o.Preemptions, -1); s.env.Preemptions != nil {
+		s.bound = *s.env.Preemptions
+	}
+	if o.NoBound {
+		s.bound = -1
+	}
+	s.budget = s.newBudget(o)
+	if s.byDefault {
+		s.opt.Seeds = int(min(s.budget.total/leastRunWork+1, env.MaxSeeds))
+		return
+	}
+	s.opt.Seeds = int(min(int64(s.opt.Seeds)*int64(s.budget.rounds), env.MaxSeeds))
+}
+
+// Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
+func (s *Sweep) Charge(x *run.Result) {
+	s.budget.searched += x.Work()
+	s.budget.heavy = s.byDefault && x.Work() >= s.budget.total
+	s.defaultFailed = x.Failure != nil
+}
+
+// Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
+func (s *Sweep) Schedules() *protocol.Schedules { return s.summary.Schedules }
+
+// Remarks returns what the summary says about the programs.
+func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
+
+// Findings returns the failures that the sweep of an ordinary test has reported.
+func (s *Sweep) Findings() []protocol.Finding { return s.findings }
+
+// CanRepeat reports whether this process can run another sweep.
+func (s *Sweep) CanRepeat() bool { return s.reasonToStop() == "" && !s.late }
+
+// noteSchedules completes the claim of an ordinary test. It takes the claim back if the test has failed, also with a known failure.
+func (s *Sweep) noteSchedules() {
+	if s.budget == nil {
+		return
+	}
+	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
+	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
+	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
+	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() {
+		s.summary.Schedules = nil
+	}
+}
+
+// classify finds the class of a failure of an ordinary test, and notes the finding. x is its recorded run.
+func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result) triage.Verdict {
+	t.Helper()
+	if small != nil {
+		x = small.Run
+	}
+	verdict := triage.Classify(func(c run.Config) *run.Result {
+		if s.leakedGoroutine { // nothing more can run
+			return &run.Result{Failure: &kernel.Failure{Kind: failure.KindTimeout}}
+		}
+		again := s.execute(t, c)
+		s.leakedGoroutine = again.System == nil
+		return again
+	}, x, f)
+	s.findings = append(s.findings, triage.FindingOf(f, verdict))
+	return verdict
+}
+
+// ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.
+// Package testing would fail the test too, but without the stacks. It ignores other failures.
+func (s *Sweep) ReportRace(f *kernel.Failure) {
+	s.t.Helper()
+	if !isRace(f) || s.summary.Failed > 0 {
+		return
+	}
+	s.t.Errorf("faultline: %s\n%s", failure.OneLine(f), f.Stack)
+	s.findings = append(s.findings, triage.FindingOf(f, triage.Verdict{Class: protocol.DataRace}))
+}

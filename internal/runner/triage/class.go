@@ -1,0 +1,187 @@
+// Package triage tells a bug from noise in an ordinary test. It finds the class of a failure by running variants
+// of its schedule, and it lets a search go on past failures that are known.
+package triage
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Try runs a test once.
+type Try func(run.Config) *run.Result
+
+// Verdict is the class of a failure, with the reason.
+type Verdict struct {
+	Class protocol.Class
+	Why   string        // a sentence; empty if the kind of the failure decides its class
+	Delay time.Duration // for how long a timing failure needs goroutines to be held up
+}
+
+// ClassOfKind returns the class of a failure whose kind decides it, or "".
+func ClassOfKind(f *kernel.Failure) protocol.Class {
+	switch f.Kind {
+	case simgo.KindRace:
+		return protocol.DataRace
+	case simgo.KindDeadlock:
+		return protocol.Deadlock
+	case simgo.KindLeak:
+		return protocol.Leak
+	case simgo.KindLoop, failure.KindLimit, failure.KindTimeout:
+		return protocol.Hang
+	case failure.KindDeterminism:
+		return protocol.Nondeterminism
+	}
+	return ""
+}
+
+// Classify finds the class of a failure. x is a recorded run with that failure, at best a shrunk one.
+func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
+	if class := ClassOfKind(f); class != "" {
+		return Verdict{Class: class}
+	}
+	if x.System == nil {
+		return Verdict{Class: protocol.Hang}
+	}
+	fails := func(s *fault.Schedule) bool {
+		again := replay(try, s).Failure
+		return again != nil && failure.Signature(again) == failure.Signature(f)
+	}
+	schedule := x.System.Schedule()
+	if len(delaysOf(x.System, schedule)) > 0 && !fails(withStallsUpTo(schedule, shortestStall)) {
+		return timing(delaysOf(x.System, shortenStalls(schedule, fails)))
+	}
+	order := Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
+	if slices.ContainsFunc(schedule.Choices, ofScheduler) && !fails(inDefaultOrder(schedule)) {
+		return order
+	}
+	chance := Verdict{Class: protocol.Chance, Why: "the test fails only with certain random numbers, map orders, start times or I/O latencies"}
+	if !fails(&fault.Schedule{}) {
+		return chance
+	}
+	seed, tried, found := PassingSeed(try)
+	if !found {
+		return Verdict{Class: protocol.Alone, Why: fmt.Sprintf(
+			"the test fails on its own, in all %d schedules that were tried. Each run is a new process, so the test gets nothing from earlier tests", 1+tried)}
+	}
+	passing := try(run.Config{Seed: seed, Level: kernel.LevelFull, Silent: true})
+	if passing.System != nil && replay(try, inDefaultOrder(passing.System.Schedule())).Failure == nil {
+		return chance
+	}
+	order.Why = "the test fails if goroutines run in the default order, and passes in another order"
+	return order
+}
+
+func replay(try Try, s *fault.Schedule) *run.Result {
+	return try(run.Config{Seed: s.Seed, Replay: s, Silent: true})
+}
+
+// timing returns the verdict on a failure that needs these stalls.
+func timing(delays []time.Duration) Verdict {
+	const few = 4 // a schedule with more stalls was not shrunk, so most of them do not matter
+	v := Verdict{Class: protocol.Timing}
+	if len(delays) > few {
+		v.Delay = slices.Max(delays)
+		v.Why = fmt.Sprintf("the test fails only if goroutines are held up; %v at a time is enough", rounded(v.Delay))
+		return v
+	}
+	for _, d := range delays {
+		v.Delay += d
+	}
+	v.Why = fmt.Sprintf("the test fails only if a goroutine is held up; %v is enough", rounded(v.Delay))
+	if len(delays) > 1 {
+		v.Why = fmt.Sprintf("the test fails only if goroutines are held up %s; %v in all is enough", human.Plural(len(delays), "time"), rounded(v.Delay))
+	}
+	return v
+}
+
+// rounded keeps about three digits of a duration.
+func rounded(d time.Duration) time.Duration {
+	if d < time.Millisecond {
+		return d
+	}
+	return d.Round(10 * time.Microsecond)
+}
+
+// delaysOf returns the lengths of the stalls in a schedule. A stall in a synctest bubble delays nothing,
+// because the bubble's clock stands still meanwhile.
+func delaysOf(system *run.System, s *fault.Schedule) (delays []time.Duration) {
+	for _, c := range s.Choices {
+		if simgo.IsStall(c) && !system.Words.ProgramOrigin(c).InBubble {
+			delays = append(delays, simgo.StallTime(c))
+		}
+	}
+	return delays
+}
+
+// shortestStall is the value of a stall that only lets the other goroutines run first.
+const shortestStall = 1
+
+// withStallsUpTo returns the schedule with stalls that have at most a certain value.
+func withStallsUpTo(s *fault.Schedule, most int64) *fault.Schedule {
+	short := *s
+	short.Choices = slices.Clone(s.Choices)
+	for i, c := range short.Choices {
+		if simgo.IsStall(c) {
+			short.Choices[i].Value = min(c.Value, most)
+		}
+	}
+	return &short
+}
+
+// shortenStalls returns the schedule with the lowest limit on its stalls with which it still fails. The shrinker
+// leaves stalls long, because a pin with long stalls survives more edits.
+func shortenStalls(s *fault.Schedule, fails func(*fault.Schedule) bool) *fault.Schedule {
+	passing, failing := int64(shortestStall), int64(shortestStall)
+	for _, c := range s.Choices {
+		if simgo.IsStall(c) {
+			failing = max(failing, c.Value)
+		}
+	}
+	for failing-passing > 1 {
+		if middle := (passing + failing) / 2; fails(withStallsUpTo(s, middle)) {
+			failing = middle
+		} else {
+			passing = middle
+		}
+	}
+	return withStallsUpTo(s, failing)
+}
+
+// inDefaultOrder returns the schedule without the choices of the goroutine scheduler.
+func inDefaultOrder(s *fault.Schedule) *fault.Schedule {
+	plain := *s
+	plain.Choices = slices.DeleteFunc(slices.Clone(s.Choices), ofScheduler)
+	return &plain
+}
+
+func ofScheduler(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "go/") }
+
+// PassingSeed tries at most mostTries seeds, and stops earlier once they have done triesWork of simulated work.
+const (
+	mostTries = 30
+	triesWork = 500 * time.Millisecond
+)
+
+// PassingSeed looks for a random schedule that passes, for a test whose default schedule fails.
+func PassingSeed(try Try) (seed uint64, tried int, found bool) {
+	seeds := kernel.NewStream(0, "triage")
+	for work := time.Duration(0); tried < mostTries && work < triesWork; {
+		seed = seeds.At(uint64(tried))
+		x := try(run.Config{Seed: seed, Silent: true})
+		tried, work = tried+1, work+x.Work()
+		if x.Failure == nil || x.System == nil { // after a hang nothing more can run
+			return seed, tried, x.Failure == nil
+		}
+	}
+	return 0, tried, false
+}
