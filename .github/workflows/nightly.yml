@@ -14,7 +14,7 @@ jobs:
     outputs:
       lanes: ${{ steps.list.outputs.lanes }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - id: list
         run: echo "lanes=$(.ci/run -list -nightly | jq -Rnc '[inputs]')" >> "$GITHUB_OUTPUT"
 
@@ -28,10 +28,10 @@ jobs:
       matrix:
         lane: ${{ fromJSON(needs.list.outputs.lanes) }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
-      - uses: actions/setup-go@v5
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
@@ -45,8 +45,8 @@ jobs:
     env:
       FAULTLINE_PROGRAMS: required
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-go@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-go@v7
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
