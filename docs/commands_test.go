@@ -171,6 +171,9 @@ func (w *world) variable(name string) bool {
 	return strings.HasPrefix(name, "GO") || name == "DIR" || strings.Contains(w.code, `"`+name+`"`)
 }
 
+// goTestFlags are the flags of go test that pages give to faultline test. Its help does not list them.
+var goTestFlags = []string{"-race", "-run", "-skip", "-v", "-json", "-count", "-short", "-timeout"}
+
 func (w *world) wrongFaultline(words []string) string {
 	path := "faultline"
 	for _, word := range words[1:] {
@@ -182,9 +185,13 @@ func (w *world) wrongFaultline(words []string) string {
 	if _, ok := w.flags[path]; !ok {
 		return "there is no command " + strings.Join(words[:min(2, len(words))], " ")
 	}
+	known := slices.Concat(w.flags[path], w.shared)
+	if path == "faultline test" {
+		known = append(known, goTestFlags...)
+	}
 	for _, word := range words {
 		name, _, _ := strings.Cut(word, "=")
-		if strings.HasPrefix(name, "-") && len(name) > 1 && !slices.Contains(w.flags[path], name) && !slices.Contains(w.shared, name) {
+		if strings.HasPrefix(name, "-") && len(name) > 1 && !slices.Contains(known, name) {
 			return path + " has no option " + name
 		}
 	}
@@ -265,6 +272,7 @@ func TestWrongCommands(t *testing.T) {
 	for command, want := range map[string]string{
 		"faultline schedule drop DIR --choices 'net/*'":      "",
 		"faultline show DIR --colour":                        "faultline show has no option --colour",
+		"faultline test -race -bench=. ./...":                "faultline test has no option -bench",
 		"faultline fix DIR":                                  "there is no command faultline fix",
 		"FAULTLINE_SEADS=3 go test ./...":                    "no code reads FAULTLINE_SEADS",
 		"go test -run '^TestNone$' ./docs/examples/kv":       "no test in docs/examples/kv matches ^TestNone$",
