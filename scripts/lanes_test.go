@@ -115,7 +115,7 @@ func TestSkippedLaneIsNotOK(t *testing.T) {
 func TestLanesRequirePrograms(t *testing.T) {
 	t.Setenv("CI", "")
 	t.Setenv("FAULTLINE_PROGRAMS", "optional")
-	if _, out, _ := (ciRun{args: []string{"accounts"}}).do(t); !strings.Contains(out, "CI=true FAULTLINE_PROGRAMS=.") {
+	if _, out, _ := (ciRun{args: []string{"gate"}}).do(t); !strings.Contains(out, "CI=true FAULTLINE_PROGRAMS=.") {
 		t.Errorf("the lane can skip its programs:\n%s", out)
 	}
 }

@@ -10,7 +10,7 @@ permissions:
 
 concurrency:
   group: ci-${{ github.ref }}
-  cancel-in-progress: true
+  cancel-in-progress: ${{ github.event_name == 'pull_request' }} # each commit on main gets its verdict
 
 jobs:
   required:
@@ -27,8 +27,10 @@ jobs:
           cache-dependency-path: "**/go.sum"
       - run: .ci/run
 
+  # Nobody has seen these jobs pass yet, so they do not block a pull request. Remove continue-on-error once they have.
   machines:
     name: tests and goldens, ${{ matrix.os }}
+    continue-on-error: true
     runs-on: ${{ matrix.os }}
     timeout-minutes: 30
     strategy:

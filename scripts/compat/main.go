@@ -10,14 +10,13 @@
 package main
 
 import (
-	"archive/zip"
-	"bytes"
 	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -34,6 +33,7 @@ var baselines = []baseline{
 	{"dbf4330", openOldFiles},
 	{"8f4229a2", openOldProgramFiles},
 	{"cac72d79", openOldProgramFiles},
+	{"b6fc9b69", openOldSwitchFiles},
 }
 
 func main() {
@@ -56,12 +56,11 @@ func main() {
 
 func (b baseline) check(today *workspace.Workspace, dir string) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	root := filepath.Join(dir, "base")
-	if err := checkout(today.Root, b.commit, root); err != nil {
+	before, err := today.Checkout(b.commit, filepath.Join(dir, "base"))
+	if err != nil {
 		return err
 	}
-	before, err := workspace.Open(root)
-	if err != nil {
+	if err := dropMergedModules(filepath.Join(before.Root, "docs", "go.mod")); err != nil {
 		return err
 	}
 	return errors.Join(
@@ -71,6 +70,18 @@ func (b baseline) check(today *workspace.Workspace, dir string) (err error) {
 	)
 }
 
+// mergedModule matches the requirement of a module that is now a package of internal/runner.
+var mergedModule = regexp.MustCompile(`(?m)^\s*github.com/hmdsefi/faultline/internal/(gotest|report|run|shrinker|sweep) .*\n`)
+
+// dropMergedModules takes the upgrade step that the manual gives: those modules were never released, and nobody could import them.
+func dropMergedModules(goMod string) error {
+	text, err := os.ReadFile(goMod)
+	if err != nil {
+		return err
+	}
+	return os.WriteFile(goMod, mergedModule.ReplaceAll(text, nil), 0o600)
+}
+
 func report(what string, err error) error {
 	if err != nil {
 		fmt.Printf("%-22s FAIL\n", what)
@@ -78,24 +89,6 @@ func report(what string, err error) error {
 	}
 	fmt.Printf("%-22s ok\n", what)
 	return nil
-}
-
-// checkout writes the files of a commit below dir.
-func checkout(repository, commit, dir string) error {
-	if err := exec.Command("git", "-C", repository, "cat-file", "-e", commit+"^{commit}").Run(); err != nil {
-		return fmt.Errorf("commit %s is not in this clone: run `git fetch --unshallow` if the clone is shallow", commit)
-	}
-	cmd := exec.Command("git", "-C", repository, "archive", "--format=zip", "-0", commit)
-	cmd.Stderr = os.Stderr
-	data, err := cmd.Output()
-	if err != nil {
-		return err
-	}
-	files, err := zip.NewReader(bytes.NewReader(data), int64(len(data)))
-	if err != nil {
-		return err
-	}
-	return os.CopyFS(dir, files)
 }
 
 // command is a process without settings of faultline or of the workspace, except env.

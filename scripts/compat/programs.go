@@ -17,16 +17,35 @@ func openOldProgramFiles(before, today *workspace.Workspace, dir string) error {
 	if err != nil {
 		return err
 	}
-	oldCommand, newCommand := filepath.Join(dir, "old"), filepath.Join(dir, "new")
-	for binary, w := range map[string]*workspace.Workspace{oldCommand: before, newCommand: today} {
-		if _, err := output(w.Root, nil, "go", "build", "-o", binary, "./cmd-faultline/faultline"); err != nil {
-			return err
-		}
+	oldCommand, newCommand, err := buildCommands(before, today, dir)
+	if err != nil {
+		return err
 	}
 	return errors.Join(
 		reproduceOldPin(before, work, newCommand, filepath.Join(dir, "artifacts")),
 		readOldFindings(before, oldCommand, newCommand, filepath.Join(dir, "findings.db")),
 	)
+}
+
+// buildCommands builds the command of the baseline and today's command.
+func buildCommands(before, today *workspace.Workspace, dir string) (oldCommand, newCommand string, err error) {
+	oldCommand, newCommand = filepath.Join(dir, "old"), filepath.Join(dir, "new")
+	for binary, w := range map[string]*workspace.Workspace{oldCommand: before, newCommand: today} {
+		if _, err := output(w.Root, nil, "go", "build", "-o", binary, "./cmd-faultline/faultline"); err != nil {
+			return "", "", err
+		}
+	}
+	return oldCommand, newCommand, nil
+}
+
+// openArtifact reads an artifact in all the ways of a command.
+func openArtifact(dir, faultline, artifact string) error {
+	for _, args := range [][]string{{"show"}, {"explain"}, {"explain", "--full"}, {"trace", "--last", "5"}, {"render", "--stdout"}} {
+		if _, err := output(dir, nil, faultline, append(args, artifact)...); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // reproduceOldPin lets the baseline find a planted bug of the accounts example. Today's command must
@@ -48,10 +67,8 @@ func reproduceOldPin(before *workspace.Workspace, work []string, faultline, arti
 	if artifact == nil || pin == nil {
 		return fmt.Errorf("the baseline has left no artifact to pin:\n%s", printed)
 	}
-	for _, args := range [][]string{{"show"}, {"explain"}, {"explain", "--full"}, {"trace", "--last", "5"}, {"render", "--stdout"}} {
-		if _, err := output(accounts, nil, faultline, append(args, artifact[1])...); err != nil {
-			return err
-		}
+	if err := openArtifact(accounts, faultline, artifact[1]); err != nil {
+		return err
 	}
 	if err := errors.Join(os.MkdirAll(filepath.Dir(pin[2]), 0o755), os.Rename(pin[1], pin[2])); err != nil {
 		return err

@@ -2,6 +2,8 @@
 // work. Each row of the table in rows.go is a ratio of two measurements from one run, so it depends
 // on the machine less than a time does. Most rows compare CPU time, which other work changes little.
 //
+// The ratios that still depend on the processor have no fixed gate. They are compared with a baseline commit in the same run.
+//
 // A row that is a little above its gate is measured once more before it counts. The command exits with
 // 1 if a gate is broken, or with -strict if a row has no benchmark.
 package main
@@ -48,19 +50,30 @@ func run(b *bench, rows []row, o options) error {
 	if err := b.build(jobsOf(rows)); err != nil {
 		return err
 	}
+	var err error
+	if b.compared, err = newComparison(b, rows); err != nil {
+		return err
+	}
 	built := time.Now()
 	results := samples{}
 	if err := b.measure(jobsOf(rows), o.count, results); err != nil {
 		return err
 	}
-	if again := nearMisses(rows, results); len(again) > 0 {
+	gated, err := b.compared.withGates(rows)
+	if err != nil {
+		return err
+	}
+	if again := nearMisses(gated, results); len(again) > 0 {
 		text, _ := table(again, results, false)
 		fmt.Printf("%smeasuring these again: a regression stays, a bad minute of the machine does not\n\n", text)
 		if err := b.measure(jobsOf(again), o.count, results); err != nil {
 			return err
 		}
+		if gated, err = b.compared.withGates(rows); err != nil {
+			return err
+		}
 	}
-	text, ok := table(rows, results, o.strict)
+	text, ok := table(gated, results, o.strict)
 	fmt.Printf("%sbuilt in %v, measured in %v\n", text, built.Sub(began).Round(time.Second), time.Since(built).Round(time.Second))
 	if o.update {
 		if err := update(filepath.Join(b.w.Root, measurementsFile), rows, results); err != nil {

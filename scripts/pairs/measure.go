@@ -18,6 +18,8 @@ import (
 type bench struct {
 	w   *workspace.Workspace
 	dir string // for binaries, profiles and copies
+
+	compared *comparison // measures the baseline in turn; may be nil
 }
 
 // command returns a command that no FAULTLINE_ variable of the caller changes. dir may be relative
@@ -76,6 +78,9 @@ func (b *bench) build(jobs []job) error {
 func (b *bench) measure(jobs []job, count int, results samples) error {
 	for _, j := range jobs {
 		results.forget(j.name)
+		if b.compared != nil {
+			b.compared.results.forget(j.name)
+		}
 	}
 	for round, more := 0, true; more; round++ {
 		more = false
@@ -84,7 +89,11 @@ func (b *bench) measure(jobs []job, count int, results samples) error {
 				continue
 			}
 			more = true
-			if err := b.runOnce(j, results); err != nil {
+			err := b.runOnce(j, results)
+			if err == nil && b.compared != nil {
+				err = b.compared.measure(j)
+			}
+			if err != nil {
 				return err
 			}
 		}

@@ -65,7 +65,7 @@ func BenchmarkPair(b *testing.B) {
 		{name: "absent", job: pair("absent", "kernel", "1x", 1), metric: realTime},
 		{name: "nothing", job: pair("nothing", "simdisk", "1x", 1), metric: realTime},
 	}
-	b, results := &bench{w, t.TempDir()}, samples{{"sleep", "ours", realTime}: {1}} // of an earlier try
+	b, results := &bench{w: w, dir: t.TempDir()}, samples{{"sleep", "ours", realTime}: {1}} // of an earlier try
 	if err := errors.Join(b.build(jobsOf(rows)), b.measure(jobsOf(rows), 0, results)); err != nil {
 		t.Fatal(err)
 	}
@@ -131,14 +131,33 @@ func TestUpdate(t *testing.T) {
 // The published table has only rows that exist, with their gates.
 func TestMeasurementsPage(t *testing.T) {
 	text, err := os.ReadFile("../../" + measurementsFile)
-	lines := regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|.*\\| ([\\d.]+) \\|$").FindAllStringSubmatch(string(text), -1)
+	lines := regexp.MustCompile("(?m)^\\| `([a-z-]+)` \\|.*\\| ([^|]+) \\|$").FindAllStringSubmatch(string(text), -1)
 	if len(lines) == 0 {
 		t.Fatal("there is no table:", err)
 	}
 	for _, line := range lines {
-		if r, err := choose(rows, line[1]); err != nil || fmt.Sprint(r[0].gate) != line[2] {
+		if r, err := choose(rows, line[1]); err != nil || r[0].gateText() != line[2] {
 			t.Errorf("%s: the gate differs from rows.go, or %v", line[0], err)
 		}
+	}
+}
+
+func TestGateFollowsTheBaseline(t *testing.T) {
+	relative := []row{{name: "share", job: job{name: "share"}, metric: cpuTime, gate: ofBaseline}}
+	measured := func(ours float64) samples {
+		return samples{{"share", "ours", cpuTime}: {ours}, {"share", "base", cpuTime}: {100}}
+	}
+	gated, err := (&comparison{results: measured(40)}).withGates(relative)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for ours, want := range map[float64]bool{43: true, 45: false} {
+		if text, ok := table(gated, measured(ours), true); ok != want {
+			t.Errorf("%v against the baseline's 40 passes: %v\n%s", ours, ok, text)
+		}
+	}
+	if _, err := new(comparison).withGates(relative); err == nil {
+		t.Error("a row that the baseline lacks has a gate")
 	}
 }
 

@@ -49,6 +49,14 @@ type row struct {
 // reported is the gate of a row that has no base, and is never judged.
 const reported = -1
 
+// ofBaseline is the gate of a row that depends on the processor. Its gate is baselineMargin times the same row of
+// the baseline commit, measured in the same run.
+const (
+	ofBaseline     = -2
+	baseline       = "b6fc9b69"
+	baselineMargin = 1.1
+)
+
 // needsIdleCores reports whether other work on the machine changes the row.
 func (r row) needsIdleCores() bool { return r.metric == realTime }
 
@@ -104,14 +112,14 @@ var rows = []row{
 	{"guards", pair("guards", raft, "40x", 2), cpuTime, 1.06, 1.01, "raft harness with the guards against nondeterminism / without"},
 	{"two-processes", pair("two-processes", "docs/examples/kv", "1x", 1), realTime, 0.555, 0.526, "real time of 3,000 seeds in two processes / in one"},
 
-	{"etcd-share", etcd, inSimulator, 0.35, 0.15, "etcd: CPU of the simulator / all CPU"},
-	{"hashicorp-share", server("hashicorpraft", "harness-hashicorpraft", "TestCluster", "36"), inSimulator, 0.45, 0.15, "hashicorp/raft: the same"},
-	{"nats-share", nats, inSimulator, 0.42, 0.15, "NATS: the same"},
-	{"accounts-share", server("accounts", accounts, "TestAccounts", "300"), inSimulator, 0.40, 0.15, "the accounts example: the same"},
+	{"etcd-share", etcd, inSimulator, ofBaseline, 0.15, "etcd: CPU of the simulator / all CPU"},
+	{"hashicorp-share", server("hashicorpraft", "harness-hashicorpraft", "TestCluster", "36"), inSimulator, ofBaseline, 0.15, "hashicorp/raft: the same"},
+	{"nats-share", nats, inSimulator, ofBaseline, 0.15, "NATS: the same"},
+	{"accounts-share", server("accounts", accounts, "TestAccounts", "300"), inSimulator, ofBaseline, 0.15, "the accounts example: the same"},
 	{"etcd-variables", etcd, inVariables, 0.06, 0.01, "etcd: CPU for swapping package variables / all CPU"},
 	{"nats-variables", nats, inVariables, 0.06, 0.01, "NATS: the same"},
-	{"http-request", programs("http-request", together, "5x", 5), cpuTime, 0.9, 0.5, "CPU per HTTP request / plain synctest, same load"},
-	{"http-seed", programs("http-seed", together, "20x", 3), cpuTime, 6, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
+	{"http-request", programs("http-request", together, "5x", 5), cpuTime, ofBaseline, 0.5, "CPU per HTTP request / plain synctest, same load"},
+	{"http-seed", programs("http-seed", together, "20x", 3), cpuTime, ofBaseline, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
 	{"schedules", programs("schedules", together, "3x", 3), cpuTime, 29, 2.9, "CPU per random schedule of a test with two goroutines / per run of synctest.Test"},
 	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, 1.4, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},

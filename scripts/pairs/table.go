@@ -33,7 +33,7 @@ func nearMisses(rows []row, results samples) (near []row) {
 func table(rows []row, results samples, strict bool) (text string, ok bool) {
 	var b strings.Builder
 	ok = true
-	line := func(cells ...any) { fmt.Fprintf(&b, "%-15s %10.4v %10.4v %9.4v %6v %6v  %-8s %s\n", cells...) }
+	line := func(cells ...any) { fmt.Fprintf(&b, "%-15s %10.4v %10.4v %9.4v %6.4v %6v  %-8s %s\n", cells...) }
 	fmt.Fprintf(&b, "%-15s %10s %10s %9s %6s %6s  %-8s %s\n", "row", "ours", "base", "value", "gate", "goal", "", "what")
 	for _, r := range rows {
 		value, measured := r.value(results)
@@ -58,6 +58,14 @@ func table(rows []row, results samples, strict bool) (text string, ok bool) {
 	return b.String(), ok
 }
 
+// gateText returns the gate as the published table has it.
+func (r row) gateText() string {
+	if r.gate == ofBaseline {
+		return fmt.Sprintf("%g × %s", baselineMargin, baseline)
+	}
+	return fmt.Sprint(r.gate)
+}
+
 const measurementsFile = "docs/measurements.md"
 
 // update writes the value and the gate of each row into the last two cells of its line in a Markdown
@@ -72,7 +80,7 @@ func update(path string, rows []row, results samples) error {
 		value, measured := r.value(results)
 		for i, line := range lines {
 			if cells := strings.Split(line, "|"); measured && len(cells) > 4 && strings.TrimSpace(cells[1]) == "`"+r.name+"`" {
-				cells[len(cells)-3], cells[len(cells)-2] = fmt.Sprintf(" %.3g ", value), fmt.Sprintf(" %g ", r.gate)
+				cells[len(cells)-3], cells[len(cells)-2] = fmt.Sprintf(" %.3g ", value), " "+r.gateText()+" "
 				lines[i] = strings.Join(cells, "|")
 			}
 		}
