@@ -192,7 +192,7 @@ func (r *runner) shell(commands string, envs ...map[string]any) bool {
 
 // text returns a text of a workflow, with what its expressions stand for.
 func (r *runner) text(value any) string {
-	s := strings.NewReplacer("${{ github.workspace }}", r.path("shop"), "${{ github.run_id }}", fmt.Sprint(r.run)).Replace(fmt.Sprint(value))
+	s := strings.NewReplacer("${{ hashFiles('**/go.sum') }}", "sums", "${{ github.workspace }}", r.path("shop"), "${{ github.run_id }}", fmt.Sprint(r.run)).Replace(fmt.Sprint(value))
 	if strings.Contains(s, "${{") {
 		r.t.Fatalf("what is %s?", s)
 	}
@@ -212,8 +212,14 @@ func (r *runner) action(name string, with map[string]any) {
 	case "actions/checkout":
 		r.checkout()
 	case "actions/setup-go": // Go is there
-		if _, err := os.Stat(r.path("shop", r.text(with["go-version-file"]))); err != nil {
+		if _, err := os.Stat(r.path("shop", r.text(with["go-version-file"]))); err != nil && with["go-version"] == nil {
 			r.t.Error(err)
+		}
+	case "actions/cache": // this machine has those caches
+		for _, path := range paths {
+			if !slices.Contains([]string{"~/.cache/go-build", "~/.cache/faultline", "~/go/pkg/mod"}, path) {
+				r.t.Errorf("no tool has its cache in %s", path)
+			}
 		}
 	case "actions/cache/restore":
 		if found, _ := filepath.Glob(r.path("cache", r.text(with["restore-keys"])+"*")); len(found) > 0 {
@@ -250,10 +256,38 @@ func (r *runner) copy(from, to string, paths []string) {
 	}
 }
 
+// racyTest is an ordinary test of the user. With a bug it loses an update, but only after a preemption.
+const racyTest = `package shop
+
+import (
+	"sync"
+	"sync/atomic"
+	"testing"
+)
+
+func TestSales(t *testing.T) {
+	var sold atomic.Int64
+	var wg sync.WaitGroup
+	for range 2 {
+		wg.Go(func() {
+			if buggy := %v; buggy {
+				sold.Store(sold.Load() + 1)
+			} else {
+				sold.Add(1)
+			}
+		})
+	}
+	if wg.Wait(); sold.Load() != 2 {
+		t.Error("a sale is lost")
+	}
+}
+`
+
 // checkout writes the user's repository.
 func (r *runner) checkout() {
 	for name, text := range map[string]string{
 		"go.mod":         "module example.com/shop\n\ngo 1.26.0\n",
+		"shop_test.go":   fmt.Sprintf(racyTest, r.buggy),
 		"simtest/go.mod": "module example.com/shop/simtest\n\ngo 1.26.0\n",
 		"simtest/faultline_test.go": fmt.Sprintf(`package simtest
 

@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"cmp"
+	"flag"
 	"math"
 	"slices"
 	"strings"
@@ -73,7 +74,7 @@ func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, re
 	test := unit.Test{
 		Name:     testpattern.Top(search.Test),
 		Index:    search.Index,
-		Flags:    unit.OwnFlags(),
+		Args:     flag.Args(),
 		Run:      s.Run,
 		Skip:     s.Skip,
 		Parallel: s.Parallel,

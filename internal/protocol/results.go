@@ -28,6 +28,9 @@ type Result struct {
 	Hash    string `json:"hash,omitempty"`    // trace hash
 }
 
+// WaitsIn precedes the waiting functions at the end of the site of a deadlock or a leak. Older files have sites without them.
+const WaitsIn = " @ "
+
 // Name returns the run as FAULTLINE_SEED takes it.
 func (r *Result) Name() string { return cmp.Or(r.Guided, r.Seed) }
 

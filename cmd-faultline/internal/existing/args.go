@@ -157,10 +157,12 @@ func isPackagePath(arg string) bool {
 
 // checkBinaryArgs refuses flags of package testing after -args. They would reach the process that only coordinates.
 func checkBinaryArgs(args []string) error {
+	first := true // the binary takes harmless ones before the flags of the tests
 	for _, arg := range args {
 		name, _, _ := splitFlag(arg)
-		isOfTesting := strings.HasPrefix(strings.TrimLeft(arg, "-"), "test.") && strings.HasPrefix(arg, "-")
-		if isOfTesting && slices.Contains(strings.Fields("run skip count cpu parallel timeout bench fuzz"), name) {
+		isOfTesting := strings.HasPrefix(arg, "-test.") || strings.HasPrefix(arg, "--test.")
+		first = first && strings.HasPrefix(arg, "-test.")
+		if isOfTesting && (!first || slices.Contains(strings.Fields("run skip count cpu parallel timeout bench fuzz"), name)) {
 			return fmt.Errorf("faultline test does not take %s after -args; write it as -%s, before -args", arg, name)
 		}
 	}

@@ -49,9 +49,12 @@ var (
 		``,
 		`func TestMain(m *testing.M) { m.Run() }`,
 		`func TestMain(m *testing.M) { code := m.Run(); os.Exit(max(code, int(min(workers.Load(), 1)))) }`,
-		`func TestMain(m *testing.M) { os.Exit(m.Run()) }`,
+		`func TestMain(m *testing.M) { os.Exit(max(m.Run(), m.Run())) }`,
 	}
 )
+
+// runsTwice is the index of the TestMain under which go test has two results for each test.
+const runsTwice = 3
 
 // generator writes the packages of a module.
 type generator struct {
@@ -138,7 +141,7 @@ func TestAgreesWithGoTest(t *testing.T) {
 			t.Errorf("%s fails: %v, and under go test: %v\n%s", path, got, want, source)
 		}
 		endsEarly := slices.ContainsFunc(endingBodies, func(body string) bool { return strings.Contains(source, "{ "+body+" }") })
-		if !endsEarly && !strings.Contains(source, leavesWorker) { // that fails a test here, and only the package there
+		if !endsEarly && n%len(testMains) != runsTwice && !strings.Contains(source, leavesWorker) { // that fails a test here, and only the package there
 			compareResults(t, path, resultsIn(ours), resultsIn(plain), source)
 		}
 	}

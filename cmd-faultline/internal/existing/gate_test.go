@@ -41,6 +41,7 @@ func TestClassesAndAccepting(t *testing.T) {
 	want := map[string]string{
 		"TestOrder": order, "TestDefaultOrder": order, "TestTiming": "timing", "TestChance": "chance", "TestAlone": "fails alone",
 		"TestTwoLeaks": "leak, leak", "TestLeakHidesRace": "leak, " + order, "TestDeadlock": "deadlock",
+		"TestHangsAfterAccepted": "fails alone", "TestNatively": string(protocol.Native),
 	}
 	if got := classes(result); !maps.Equal(got, want) || !result.Failed {
 		t.Fatalf("got %v, want %v\n%s", got, want, out)
@@ -62,14 +63,17 @@ func TestClassesAndAccepting(t *testing.T) {
 
 	// A new bug is red, also in tests with accepted failures. One failure is fixed.
 	edit(t, filepath.Join(dir, "counter.go"), "{ exact(n) }", "{ lossy(n) }")
-	edit(t, filepath.Join(dir, "classes_test.go"), "rand.IntN(4) == 0", "rand.IntN(4) == 4")
+	edit(t, filepath.Join(dir, "classes_test.go"), "rand.IntN(4) == 0", "rand.IntN(4) == 4", "rand.IntN(4) == 5", "true")
 	result, out = run(t, dir, "-skip=TestSub")
-	want = map[string]string{"TestTiming": order, "TestAlone": order, "TestTwoLeaks": order, "TestDeadlock": "deadlock"}
+	want = map[string]string{
+		"TestTiming": order, "TestAlone": order, "TestTwoLeaks": order,
+		"TestDeadlock": "deadlock", "TestHangsAfterAccepted": "deadlock", "TestNatively": string(protocol.Native),
+	}
 	if got := classes(result); !maps.Equal(got, want) || !result.Failed {
 		t.Errorf("with a new bug: got %v, want %v\n%s", got, want, out)
 	}
-	if !slices.EqualFunc(result.Stale, []string{"TestChance"}, func(e accepted.Entry, test string) bool { return e.Test == test }) {
-		t.Errorf("the stale entries are %v, want that of TestChance", result.Stale)
+	if !slices.EqualFunc(result.Stale, []string{"TestChance", "TestNatively"}, func(e accepted.Entry, test string) bool { return e.Test == test }) {
+		t.Errorf("the stale entries are %v, want those of TestChance and TestNatively", result.Stale)
 	}
 }
 

@@ -238,3 +238,20 @@ func TestCommitSurvivesPowerLoss(t *testing.T) {
 		t.Errorf("synchronous is %d, want %d: %v", level, extra, err)
 	}
 }
+
+// Older files have one finding for all deadlocks of a test.
+func TestOlderDeadlockStaysOneFinding(t *testing.T) {
+	f := sweepFile(t, filepath.Join(t.TempDir(), "faultline.db"))
+	one := addTest(t, f, "a")
+	for i, c := range []struct {
+		site     string
+		findings int
+	}{{"deadlock", 1}, {"deadlock @ kv.Put", 1}, {"deadlock @ kv.Get", 2}} {
+		x := lost(one, int64(i), 1)
+		x.Kind, x.Check, x.Site = "deadlock", "deadlock", c.site
+		save(t, f, one, Result{Part: Part{First: int64(i), After: int64(i + 1)}, Failures: []Failure{x}})
+		if all, err := f.Findings(); err != nil || len(all) != c.findings {
+			t.Fatalf("after %q there are %d findings (%v), want %d", c.site, len(all), err, c.findings)
+		}
+	}
+}

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"database/sql"
 	"fmt"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // State says what has become of a finding.
@@ -27,6 +30,13 @@ type Signature struct {
 	Kind    string // kind of failure, such as invariant
 	Check   string // check that failed
 	Site    string // place of a panic, or message without its values
+}
+
+// Older returns the signature that older files have for the same failure. Those do not name the waiting
+// functions of a deadlock or a leak.
+func (s Signature) Older() Signature {
+	s.Site, _, _ = strings.Cut(s.Site, protocol.WaitsIn)
+	return s
 }
 
 // String names the failure, without the test.

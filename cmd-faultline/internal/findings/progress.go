@@ -164,6 +164,13 @@ func addPart(tx *sql.Tx, t Test, p Part) error {
 // addFailure counts a failure. It says whether the finding is new or was gone, and whether it is
 // the first of its signature in this version.
 func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, unshrunk, first bool, err error) {
+	if older := x.Older(); older != x.Signature { // the first such failure takes over an older finding, which stays known
+		_, err = tx.Exec(`UPDATE OR IGNORE findings SET site = ? WHERE package = ? AND test = ? AND kind = ? AND "check" = ? AND site = ?`,
+			x.Site, t.Package, t.Name, x.Kind, x.Check, older.Site)
+		if err != nil {
+			return 0, false, false, err
+		}
+	}
 	var state State
 	err = tx.QueryRow(`SELECT id, state FROM findings WHERE package = ? AND test = ? AND kind = ? AND "check" = ? AND site = ?`,
 		t.Package, t.Name, x.Kind, x.Check, x.Site).Scan(&id, &state)

@@ -46,7 +46,10 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 		if err != nil {
 			return false, err
 		}
-		if slices.ContainsFunc(lines, func(l protocol.Result) bool { return signatureOf(l) == f.Signature }) {
+		isFinding := func(l protocol.Result) bool {
+			return signatureOf(l) == f.Signature || signatureOf(l).Older() == f.Signature
+		}
+		if slices.ContainsFunc(lines, isFinding) {
 			return true, nil
 		}
 	}

@@ -17,8 +17,10 @@ type check struct {
 	bubble  string // says when it failed, if that was in a synctest bubble
 }
 
-// mostChecks is how many failed checks a run keeps.
-const mostChecks = 100
+// failure returns the failure of the run that a check stands for.
+func (c check) failure() *kernel.Failure {
+	return &kernel.Failure{Kind: failure.KindUser, Check: c.test, Message: c.message}
+}
 
 // noteFailure is called on the goroutine that marks a test as failed.
 func (u *Test) noteFailure(test string) {
@@ -26,15 +28,22 @@ func (u *Test) noteFailure(test string) {
 	if !slices.Contains(u.failed, test) {
 		u.failed = append(u.failed, test)
 	}
-	if !first && isPassedOn() || !u.concerns(test) || len(u.checks) == mostChecks {
+	if !first && isPassedOn() || !u.concerns(test) {
 		return
 	}
 	c := check{test: test, message: "the test called Fail or FailNow", bubble: simgo.BubbleNote()}
 	if n := len(u.log); n > 0 && u.log[n-1].test == test {
 		c.message = headline(u.log[n-1].text)
 	}
-	if u.checks = append(u.checks, c); first && u.OnFail != nil {
+	if first && u.OnFail != nil {
 		u.OnFail(c.message)
+	}
+	if u.noted == nil {
+		u.noted = map[string]bool{}
+	}
+	place, _, _ := strings.Cut(c.message, " ")
+	if id := place + failure.Signature(c.failure()); !u.noted[id] { // a loop can fail one check very often
+		u.checks, u.noted[id] = append(u.checks, c), true
 	}
 }
 
@@ -55,12 +64,18 @@ func isPassedOn() bool {
 // failCheck fails the run with the first failed check that is not known.
 func (u *Test) failCheck() {
 	for _, c := range u.checks {
-		if !u.isKnown(&kernel.Failure{Kind: failure.KindUser, Check: c.test, Message: c.message}) {
+		if !u.isKnown(c.failure()) {
 			u.fail(failure.KindUser, c.test, c.message)
 			u.sim.Failure().Message += c.bubble
 			return
 		}
 	}
+}
+
+// showsMore reports whether a deadlock, a hang or an exit would be a failure of its own. After a new failed check it is
+// only a consequence. So it is after a known timing failure, which often leaves the test in a state that it does not expect.
+func (u *Test) showsMore() bool {
+	return !slices.ContainsFunc(u.checks, func(c check) bool { return u.Known == nil || !u.Known(c.failure(), false) })
 }
 
 func (u *Test) isKnown(f *kernel.Failure) bool {

@@ -43,7 +43,7 @@ func (u *Test) checkHang() {
 	case a.late != renewed.late:
 		*a = renewed
 	case u.lingering || u.Patience == 0 || !u.hasSpentAllowance():
-	case len(u.failed) > 0:
+	case !u.showsMore():
 		u.givenUp = true
 	case u.Body == nil && a.late || u.runtime.TestsWait(a.since): // go test would have ended an existing test by now
 		advice := "set Options.Duration"

@@ -68,16 +68,32 @@ func (u *Test) begins(test string, selected bool) bool {
 	}
 	k.goroutines[started+1] = test
 	if within {
-		s := &Subtest{Company: alive - k.background - k.open, started: started, tests: k.tests}
-		s.Name = test
-		if n := len(k.list); n > 0 && k.list[n-1].runsBeside(test) {
-			k.list[n-1].Parallel, s.Parallel = true, true
-		}
-		k.list, k.byName[test] = append(k.list, s), s
+		s := k.add(test, test == u.target())
+		s.Company, s.started, s.tests = alive-k.background-k.open, started, k.tests
 	}
 	k.tests, k.open = k.tests+1, k.open+1
 	u.hold(test, true)
 	return true
+}
+
+// add returns the entry of a test that begins. The target comes first, although a sibling whose name has a slash can
+// look like its subtest and begin earlier.
+func (k *tracker) add(test string, isTarget bool) *Subtest {
+	if s := k.byName[test]; s != nil { // TestMain has called M.Run again
+		s.Status = ""
+		return s
+	}
+	s := &Subtest{}
+	s.Name, k.byName[test] = test, s
+	if n := len(k.list); n > 0 && k.list[n-1].runsBeside(test) {
+		k.list[n-1].Parallel, s.Parallel = true, true
+	}
+	if isTarget {
+		k.list = slices.Insert(k.list, 0, s)
+	} else {
+		k.list = append(k.list, s)
+	}
+	return s
 }
 
 // runsBeside reports whether a subtest is still running when another test begins, and is not above that test.
@@ -138,7 +154,12 @@ func (u *Test) NameOf(goroutine int, started string) string {
 }
 
 // Subtests returns the target and its subtests, in the order in which they began. It is empty if the target has not begun.
-func (u *Test) Subtests() []*Subtest { return u.tracker.list }
+func (u *Test) Subtests() []*Subtest {
+	if u.tracker.byName[u.target()] == nil {
+		return nil
+	}
+	return u.tracker.list
+}
 
 // Unselected returns a subtest of the target that -run or -skip has left out, or "".
 func (u *Test) Unselected() string { return u.tracker.unselected }
@@ -148,5 +169,6 @@ func (u *Test) HasFailed(test string) bool { return slices.Contains(u.failed, te
 
 // Skipped reports whether the target has skipped itself, or was never reached.
 func (u *Test) Skipped() bool {
-	return len(u.tracker.list) == 0 || u.tracker.list[0].Status == protocol.Skipped
+	target := u.tracker.byName[u.target()]
+	return target == nil || target.Status == protocol.Skipped
 }

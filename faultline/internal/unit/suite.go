@@ -2,7 +2,9 @@ package unit
 
 import (
 	"flag"
-	"strings"
+	"fmt"
+	"io"
+	"os"
 	"testing"
 	_ "unsafe" // for go:linkname
 )
@@ -17,25 +19,26 @@ var runMain func(tests []testing.InternalTest) int //faultline:allow package-var
 //go:linkname binaryMain main.main
 func binaryMain()
 
-// Flag is a flag of the tests themselves, as the test binary was given it.
-type Flag struct{ Name, Value string }
-
-// OwnFlags returns the flags that this process was given, except for those of package testing, which runs share.
-func OwnFlags() (flags []Flag) {
-	flag.Visit(func(f *flag.Flag) {
-		if !strings.HasPrefix(f.Name, "test.") {
-			flags = append(flags, Flag{f.Name, f.Value.String()})
-		}
-	})
-	return flags
-}
-
 // testMain is the main function of a [Test] without a Body. Each run is a new process of this binary that runs only
 // that test: it initializes all packages and calls TestMain.
 func (u *Test) testMain() {
-	for _, f := range u.Flags {
-		_ = flag.Set(f.Name, f.Value) // the real process has accepted it
+	os.Args = append(os.Args, u.Args...)
+	runMain = func(tests []testing.InternalTest) int {
+		if err := parseFlags(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			return 2
+		}
+		return u.run(tests[u.Index].F)
 	}
-	runMain = func(tests []testing.InternalTest) int { return u.run(tests[u.Index].F) }
 	binaryMain()
+}
+
+// parseFlags parses the flags of the tests unless TestMain has, as M.Run does. It prints no usage.
+func parseFlags() error {
+	if len(os.Args) == 1 || flag.NFlag()+flag.NArg() > 0 { // flag.Parsed is true in every simulated process
+		return nil
+	}
+	flag.CommandLine.Init(os.Args[0], flag.ContinueOnError)
+	flag.CommandLine.SetOutput(io.Discard)
+	return flag.CommandLine.Parse(os.Args[1:])
 }

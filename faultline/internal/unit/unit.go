@@ -49,10 +49,10 @@ type Test struct {
 	Body func(t *testing.T) // nil for an existing test, which runs with TestMain
 
 	// These fields are for an existing test.
-	Index     int    // of its function among the tests of the binary
-	Flags     []Flag // of the tests themselves
-	Run, Skip string // select subtests, as the flags of go test do
-	Parallel  int    // as the flag of go test; 0 for the processors of a node
+	Index     int      // of its function among the tests of the binary
+	Args      []string // of the binary, without the flags of package testing
+	Run, Skip string   // select subtests, as the flags of go test do
+	Parallel  int      // as the flag of go test; 0 for the processors of a node
 	Scope     Scope
 
 	Limit    time.Duration // virtual time that it may take
@@ -66,9 +66,10 @@ type Test struct {
 	sim     *kernel.Sim
 	runtime *simgo.Runtime
 	log     []entry
-	failed  []string // names of the tests that have failed
-	checks  []check  // that have failed them
-	printed string   // last, by the program
+	failed  []string        // names of the tests that have failed
+	checks  []check         // that have failed them
+	noted   map[string]bool // the same, by place and signature
+	printed string          // last, by the program
 
 	began     bool
 	ended     bool        // the test and its cleanups have
@@ -112,8 +113,8 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 
 // run runs a test function and returns the exit code of its binary.
 func (u *Test) run(f func(*testing.T)) (code int) {
-	u.began = true
-	const processors = 4 // of a node
+	u.began, u.ended = true, false // TestMain can call M.Run twice
+	const processors = 4           // of a node
 	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, cmp.Or(u.Parallel, processors), u.begins, u.report)
 	return min(len(u.failed), 1)
 }
@@ -219,7 +220,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 			return result
 		case next > look:
 			look = 2 * next
-			if !u.lingering && len(u.failed) == 0 {
+			if !u.lingering && u.showsMore() {
 				u.runtime.InspectSoFar()
 			}
 		default:
@@ -236,11 +237,10 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 func (u *Test) judge() {
 	_, more := u.sim.Next()
 	exits := u.runtime.Exits()
+	u.failCheck()
 	switch {
-	case len(u.failed) > 0:
-		u.failCheck()
-	case u.late:
-	case len(exits) > 0 && (exits[0].Code != 0 || u.began && !u.ended):
+	case u.sim.Failure() != nil || !u.showsMore() || u.late:
+	case len(exits) > 0 && !u.isUsualExit(exits[0].Code):
 		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
 		if u.printed != "" {
 			u.sim.Failure().Message += "\nit printed last: " + strings.TrimSpace(u.printed)
@@ -254,6 +254,11 @@ func (u *Test) judge() {
 			u.fail(simgo.KindDeadlock, simgo.KindDeadlock, u.runtime.Waiting("deadlock: "+Node+" can never continue"))
 		}
 	}
+}
+
+// isUsualExit reports whether the binary has exited after the test, with the code that the test's result calls for.
+func (u *Test) isUsualExit(code int) bool {
+	return (u.ended || !u.began) && (code == 0 || code == 1 && len(u.failed) > 0)
 }
 
 // either returns the first advice for a body, and the second for an existing test, which has no options.

@@ -8,6 +8,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -79,8 +80,8 @@ func Signature(f *kernel.Failure) string { return f.Kind + " | " + f.Check + " |
 // end does not count: anomalies of isolation used to say there in how many places they are.
 // Neither do the waiting functions of a deadlock or a leak, if the recorded one is too old to name them.
 func Same(recorded, now string) bool {
-	if !strings.Contains(recorded, WaitsIn) {
-		now, _, _ = strings.Cut(now, WaitsIn)
+	if !strings.Contains(recorded, protocol.WaitsIn) {
+		now, _, _ = strings.Cut(now, protocol.WaitsIn)
 	}
 	return strings.TrimSuffix(recorded, " #") == strings.TrimSuffix(now, " #")
 }
@@ -98,13 +99,10 @@ func Site(f *kernel.Failure) string {
 	text := withoutValues(line)
 	text = strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
 	if waits := blamedWaits(f); len(waits) > 0 {
-		text += WaitsIn + functionsOf(waits)
+		text += protocol.WaitsIn + functionsOf(waits)
 	}
 	return text
 }
-
-// WaitsIn precedes the waiting functions in a site.
-const WaitsIn = " @ "
 
 var (
 	// quoted is a value in a message, as %q writes it.

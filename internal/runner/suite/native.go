@@ -2,7 +2,9 @@ package suite
 
 import (
 	"cmp"
+	"crypto/sha256"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,7 +22,8 @@ import (
 
 // Tests that are set aside run as go test would run them: in one process on the real machine, in their order, with
 // TestMain. So do tests that have skipped themselves, because the simulation may be their reason. They run after the
-// searches, whose load could fail a test that depends on real time.
+// searches, whose load could fail a test that depends on real time. A subtest runs with its whole function, because its
+// siblings can change its result. Their own results stay those of the simulation.
 
 // runNatively gives each such test the result of that run.
 func (c *coordinator) runNatively() {
@@ -32,14 +35,7 @@ func (c *coordinator) runNatively() {
 			}
 		}
 	}
-	c.runUntilJudged(nodes, func(n *node) string { return n.name() })
-
-	// A subtest may need its siblings, which have only run in the simulation so far.
-	again := slices.DeleteFunc(slices.Clone(nodes), func(n *node) bool {
-		return n.name() == testpattern.Top(n.name()) || n.result.RanNatively && n.result.Status != protocol.Failed
-	})
-	c.runUntilJudged(again, func(n *node) string { return testpattern.Top(n.name()) })
-
+	c.runUntilJudged(nodes)
 	for _, n := range nodes {
 		if n.result.Status == protocol.Failed {
 			c.noteNativeFailure(n)
@@ -47,19 +43,38 @@ func (c *coordinator) runNatively() {
 	}
 }
 
-// logEntry matches the first line of an entry in the log of a test.
-var logEntry = regexp.MustCompile(`(?m)^\S.*?\.go:\d+: .*`)
+// complaint matches a line of a failing test that may say why it fails: the first line of an entry in its log, or a panic.
+var complaint = regexp.MustCompile(`(?m)^(\S.*?\.go:\d+|panic|fatal error): .*`)
 
-// noteNativeFailure describes the failure of a test on the real machine. People can accept such a failure too,
-// because the test may need an earlier test, which has only run in the simulation.
-func (c *coordinator) noteNativeFailure(n *node) {
-	f := &kernel.Failure{Kind: failure.KindUser, Check: n.name(), Message: "it has logged no error"}
+// nativeFinding describes the failure of a test on the real machine by its last complaint. The output does not tell
+// errors from other entries, so a digest of all the others follows. Any new complaint then makes the failure new.
+func nativeFinding(n *node) protocol.Finding {
+	describe := func(test, message string) protocol.Finding {
+		return triage.FindingOf(&kernel.Failure{Kind: failure.KindUser, Check: test, Message: message}, triage.Verdict{Class: protocol.Native})
+	}
+	last := describe(n.name(), "it has logged no error")
+	signatures := map[string]bool{}
 	for below := range n.family() {
-		if entries := logEntry.FindAllString(below.output, -1); len(entries) > 0 && below.result.Status == protocol.Failed {
-			f.Message = entries[len(entries)-1]
+		if below.result.Status != protocol.Failed {
+			continue
+		}
+		signatures[below.name()] = true
+		for _, line := range complaint.FindAllString(below.output, -1) {
+			last = describe(below.name(), line)
+			signatures[last.Signature] = true
 		}
 	}
-	found := triage.FindingOf(f, triage.Verdict{Class: protocol.Native})
+	if len(signatures) > 2 { // more than the test and one complaint
+		digest := sha256.Sum256([]byte(strings.Join(slices.Sorted(maps.Keys(signatures)), "\n")))
+		last.Signature += fmt.Sprintf(" | and more %x", digest[:4])
+	}
+	return last
+}
+
+// noteNativeFailure notes the failure of a test on the real machine. People can accept such a failure too,
+// because the test may need an earlier test, which has only run in the simulation.
+func (c *coordinator) noteNativeFailure(n *node) {
+	found := nativeFinding(n)
 	entry := protocol.Finding{Class: found.Class, Signature: found.Signature}
 	known, _ := triage.Accepted(testpattern.Top(n.name())) // the command has checked the file
 	isKnown := slices.Contains(known, entry)
@@ -73,15 +88,15 @@ func (c *coordinator) noteNativeFailure(n *node) {
 	}
 }
 
-// runUntilJudged runs the test that selects names for each node. A test that ends the process keeps the tests
+// runUntilJudged runs the functions of the nodes. A test that ends the process keeps the tests
 // after it from running, so those run in another process.
-func (c *coordinator) runUntilJudged(nodes []*node, selects func(*node) string) {
+func (c *coordinator) runUntilJudged(nodes []*node) {
 	for len(nodes) > 0 {
 		var batch, later []*node
 		var patterns []string
 		length := 0
 		for _, n := range nodes {
-			pattern := testpattern.Within(selects(n), c.suite.Run)
+			pattern := testpattern.Within(testpattern.Top(n.name()), c.suite.Run)
 			if length += len(pattern) + 1; len(batch) > 0 && length > longestArgument || slices.ContainsFunc(batch, n.isInNamesakeOf) {
 				later = append(later, n)
 				continue
@@ -98,7 +113,7 @@ const longestArgument = 100 << 10
 
 // isInNamesakeOf reports whether two nodes are in different functions with the same name.
 func (n *node) isInNamesakeOf(other *node) bool {
-	return n.search.Index != other.search.Index && testpattern.Top(n.name()) == testpattern.Top(other.name())
+	return n.search.HasNamesake && n.search.Index != other.search.Index && testpattern.Top(n.name()) == testpattern.Top(other.name())
 }
 
 // leaveOutNamesakes keeps functions from running in a process on the real machine. No pattern can tell them from

@@ -124,8 +124,14 @@ func childrenOf(parent *node, survey protocol.SearchResult) (children, own []*no
 			children = append(children, endedNode(s))
 			continue
 		}
-		n := newNode(protocol.Search{Test: s.Name, Index: parent.search.Index, Surveyed: &s, Without: survey.Without})
-		if s.Status != protocol.Passed && survey.Suspect != "" {
+		n := newNode(protocol.Search{
+			Test:        s.Name,
+			Index:       parent.search.Index,
+			HasNamesake: parent.search.HasNamesake,
+			Surveyed:    &s,
+			Without:     survey.Without,
+		})
+		if survey.Suspect != "" {
 			n.search.Suspect = "it may need a sibling that is not simulated: " + survey.Suspect
 		}
 		children, own = append(children, n), append(own, n)

@@ -15,6 +15,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"testing"
 	_ "unsafe" // for go:linkname
 
@@ -42,8 +43,7 @@ func TakeOver(s *protocol.Suite, searcher Searcher) {
 			exitIf(os.Unsetenv(protocol.Variable))
 			return nil
 		}
-		testing.Init()
-		flag.Parse()
+		parseFlagsOfTesting()
 		if file := os.Getenv(protocol.SearchVariable); file != "" {
 			return []testing.InternalTest{searchingTest(s, readSearch(file), searcher)}
 		}
@@ -52,6 +52,18 @@ func TakeOver(s *protocol.Suite, searcher Searcher) {
 		}
 		return coordinate(s, tests, others)
 	}
+}
+
+// parseFlagsOfTesting parses the flags that go test has put first, and leaves the other arguments in [flag.Args].
+// Those belong to the tests, and TestMain may be the one to define them.
+func parseFlagsOfTesting() {
+	testing.Init()
+	args := os.Args[1:]
+	n := slices.IndexFunc(args, func(arg string) bool { return !strings.HasPrefix(arg, "-test.") })
+	if n >= 0 {
+		args = slices.Concat(args[:n], []string{"--"}, args[n:])
+	}
+	exitIf(flag.CommandLine.Parse(args))
 }
 
 func readSearch(file string) (search protocol.Search) {
@@ -121,7 +133,7 @@ func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string
 		var n *node
 		if !lists && testpattern.Runs(name, s.Run, s.Skip) {
 			listing.Selected = append(listing.Selected, name)
-			hasNamesake := slices.Contains(listing.All[:i], name) || slices.Contains(listing.All[i+1:], name)
+			hasNamesake := i < len(tests) && (slices.Contains(listing.All[:i], name) || slices.Contains(listing.All[i+1:], name))
 			n = c.add(protocol.Search{Test: name, Index: i, HasNamesake: hasNamesake}, i < len(tests))
 		}
 		reporters = append(reporters, testing.InternalTest{Name: name, F: func(t *testing.T) { c.reportFunction(t, n) }})

@@ -32,7 +32,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 // often has several checks with the same message. The cause is the same without the name of the test.
 func signatureOf(f *kernel.Failure) (signature, cause string) {
 	site := failure.Site(f)
-	if _, functions, ok := strings.Cut(site, failure.WaitsIn); ok { // the sentence before them is always the same
+	if _, functions, ok := strings.Cut(site, protocol.WaitsIn); ok { // the sentence before them is always the same
 		site = functions
 	}
 	if f.Kind == failure.KindDeterminism { // its text depends on where two runs happen to differ

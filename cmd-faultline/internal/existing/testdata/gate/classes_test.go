@@ -62,6 +62,23 @@ func TestAlone(t *testing.T) {
 	countTwice(t, increment)
 }
 
+func TestHangsAfterAccepted(t *testing.T) {
+	for i := range 200 {
+		t.Error("it is wrong", i)
+	}
+	if total(increment) != 2 {
+		<-make(chan int)
+	}
+}
+
+func TestNatively(t *testing.T) {
+	testing.AllocsPerRun(1, func() {})
+	if rand.IntN(4) == 5 {
+		t.Error("a new error")
+	}
+	t.Error("an old error")
+}
+
 func TestTwoLeaks(t *testing.T) {
 	jobs, results := make(chan int), make(chan int)
 	go func() { <-jobs }()

@@ -4,23 +4,25 @@ import (
 	"flag"
 	"os"
 	"os/exec"
+	"strconv"
 	"testing"
 	"time"
 )
 
-var (
-	shelf = flag.Int("shelf", 0, "a flag of the test")
-	runs  int
-)
+var shelf, runs int
 
 func TestMain(m *testing.M) {
+	flag.Func("shelf", "a flag that only TestMain defines", func(value string) (err error) {
+		shelf, err = strconv.Atoi(value)
+		return err
+	})
 	left = 1
 	os.Exit(m.Run())
 }
 
 func TestFreshState(t *testing.T) {
-	if runs++; runs != 1 || left != 1 || *shelf != 7 {
-		t.Errorf("%d runs, %d left, shelf %d", runs, left, *shelf)
+	if runs++; runs != 1 || left != 1 || shelf != 7 {
+		t.Errorf("%d runs, %d left, shelf %d", runs, left, shelf)
 	}
 }
 

@@ -121,6 +121,26 @@ func TestSiblingIsSetAside(t *testing.T) {
 	})
 }
 
+func TestFailsAfterSibling(t *testing.T) {
+	dirty := false
+	t.Run("soils", func(*testing.T) { dirty = true })
+	t.Run("FailsNatively", func(t *testing.T) {
+		if testing.AllocsPerRun(1, func() {}); dirty {
+			t.Error("a real bug")
+		}
+	})
+}
+
+func TestNamesWithSlashes(t *testing.T) {
+	for _, name := range []string{"/users/1", "/users", ""} {
+		t.Run(name, func(*testing.T) {
+			var wg sync.WaitGroup
+			wg.Go(func() {})
+			wg.Wait()
+		})
+	}
+}
+
 func TestFailsAfterRefusedSubtest(t *testing.T) {
 	t.Run("fine", func(*testing.T) {})
 	t.Fatal("a real bug")
