@@ -9,6 +9,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -80,6 +81,9 @@ func TestVectorLimit(t *testing.T) {
 		return results
 	}
 	want := try(filepath.Join(t.TempDir(), "data"))
+	if len(want) != 8 || !strings.HasPrefix(want[0], "1024 ") || want[1] != fmt.Sprint(-1, syscall.EINVAL) {
+		t.Fatalf("the real machine answers %q; want eight answers, with 1024 bytes written and then EINVAL", want)
+	}
 	var got []string
 	run(t, 1, func(*world) { got = try("/data") })
 	if !slices.Equal(got, want) {

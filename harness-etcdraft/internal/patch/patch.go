@@ -9,12 +9,13 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
 // Patch is a mistake in the library, as small as possible.
 type Patch struct {
-	Name   string   // of its file, without .txt
+	Name   string   // from its line "name:", or else that of its file without .txt
 	Breaks []string // the properties that it may break first, such as P2
 	What   string   // the mistake, in one line
 	// Beyond says why no cluster of the harness can meet the mistake; empty if
@@ -30,6 +31,8 @@ type Edit struct {
 	New  string // what comes in its place; empty if nothing does
 }
 
+// catalog has a file for each property, with the patches that break that property first.
+//
 //go:embed patches/*.txt
 var catalog embed.FS
 
@@ -54,18 +57,26 @@ func ReadAll(dir fs.FS) ([]*Patch, error) {
 		if err != nil {
 			return nil, err
 		}
-		p, err := Parse(strings.TrimSuffix(name, ".txt"), string(text))
+		more, err := Parse(strings.TrimSuffix(name, ".txt"), string(text))
 		if err != nil {
 			return nil, err
 		}
-		list = append(list, p)
+		list = append(list, more...)
+	}
+	slices.SortFunc(list, func(a, b *Patch) int { return strings.Compare(a.Name, b.Name) })
+	for i := 1; i < len(list); i++ {
+		if list[i].Name == list[i-1].Name {
+			return nil, fmt.Errorf("two patches are called %s; rename one", list[i].Name)
+		}
 	}
 	return list, nil
 }
 
-// Parse reads a patch: lines "breaks:", "what:" and "file:", perhaps "beyond:",
-// and after each file the old text and the new one, between marks:
+// Parse reads the patches of a file. Each has the lines "name:", "breaks:", "what:" and
+// "file:", perhaps "beyond:", and after each file the old text and the new one, between
+// marks. A file with one patch may leave out "name:"; the patch then gets the given name.
 //
+//	name: commit-minority
 //	breaks: P9
 //	what: a minority commits
 //	file: quorum/majority.go
@@ -74,13 +85,21 @@ func ReadAll(dir fs.FS) ([]*Patch, error) {
 //	====
 //	new lines
 //	>>>>
-func Parse(name, text string) (*Patch, error) {
+func Parse(name, text string) ([]*Patch, error) {
 	p := &Patch{Name: name}
+	list := []*Patch{p}
 	for text != "" {
 		line, rest, _ := strings.Cut(text, "\n")
 		key, value, _ := strings.Cut(line, ": ")
 		text = rest
 		switch key {
+		case "":
+		case "name":
+			if p.Breaks != nil || p.What != "" || p.Edits != nil || p.Name != name {
+				p = &Patch{}
+				list = append(list, p)
+			}
+			p.Name = value
 		case "breaks":
 			p.Breaks = strings.Fields(value)
 		case "what":
@@ -91,18 +110,20 @@ func Parse(name, text string) (*Patch, error) {
 			body, rest, ended := strings.Cut(strings.TrimPrefix(text, "<<<<\n"), "\n>>>>\n")
 			old, new, cut := strings.Cut(body, "\n====\n")
 			if !ended || !cut {
-				return nil, fmt.Errorf("patch %s: the change of %s lacks a line ==== or >>>>", name, value)
+				return nil, fmt.Errorf("patch %s: the change of %s lacks a line ==== or >>>>", p.Name, value)
 			}
 			p.Edits = append(p.Edits, Edit{value, old, new})
 			text = rest
 		default:
-			return nil, fmt.Errorf("patch %s: line %q is not one of breaks, what, beyond and file", name, line)
+			return nil, fmt.Errorf("patch %s: line %q is not one of name, breaks, what, beyond and file", p.Name, line)
 		}
 	}
-	if len(p.Breaks) == 0 || p.What == "" || len(p.Edits) == 0 {
-		return nil, fmt.Errorf("patch %s lacks one of breaks, what and file", name)
+	for _, p := range list {
+		if len(p.Breaks) == 0 || p.What == "" || len(p.Edits) == 0 {
+			return nil, fmt.Errorf("patch %s lacks one of breaks, what and file", p.Name)
+		}
 	}
-	return p, nil
+	return list, nil
 }
 
 // apply changes the copy of the library in a folder, and returns the files as

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/fstest"
 )
 
 // Every patch of the catalog fits the library that the module requires, breaks
@@ -48,6 +49,20 @@ func TestParseErrors(t *testing.T) {
 		if _, err := Parse("p", text); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "patch p") {
 			t.Errorf("%q: error %v, want one of patch p with %q", text, err, want)
 		}
+	}
+}
+
+// A file has one patch without a name, or several with names.
+func TestReadAll(t *testing.T) {
+	const body = "breaks: P1\nwhat: x\nfile: a.go\n<<<<\nname: old\n====\nnew\n>>>>\n"
+	dir := fstest.MapFS{"b.txt": {Data: []byte(body)}, "group.txt": {Data: []byte("name: c\n" + body + "\nname: a\n" + body)}}
+	list, err := ReadAll(dir)
+	if err != nil || len(list) != 3 || list[0].Name+list[1].Name+list[2].Name != "abc" {
+		t.Errorf("got %v, %v; want the patches a, b and c", list, err)
+	}
+	dir["a.txt"] = dir["b.txt"]
+	if _, err := ReadAll(dir); err == nil || !strings.Contains(err.Error(), "two patches are called a") {
+		t.Errorf("error %v, want one about the name a", err)
 	}
 }
 
