@@ -46,7 +46,8 @@ type Message struct {
 	// Body is the text after the header. It is decoded if it is quoted-printable or base64 as a whole. The parts
 	// of a multipart message stay as they were sent.
 	Body string
-	// At is the virtual time at which the server accepted the message.
+	// At is the virtual time at which the server accepted the message. For a message of the start-up phase
+	// it may be a time of an earlier start, see [faultline.World.Ready].
 	At time.Duration
 }
 
@@ -65,7 +66,10 @@ func Add(w *faultline.World, name string, opt Options) *Server {
 		service := faultline.Service{
 			Main:    func(*faultline.Node) { panic(fmt.Errorf("smtp: %s: %w", name, s.serve(cmp.Or(opt.Port, 25)))) },
 			Ignores: func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk },
+			Save:    func() (any, error) { return slices.Clone(s.messages), nil },
 		}
+		saved, _ := w.Saved(name).([]Message)
+		s.messages = slices.Clone(saved)
 		if !opt.Reliable {
 			service.Faults = defaultFaults(name)
 		}

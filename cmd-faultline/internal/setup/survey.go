@@ -135,6 +135,10 @@ func (m *module) supplyFiles(findings []finding) (again bool) {
 // supply copies a real file. It takes the file's directory if it can, because programs read templates and the
 // like only when they need them.
 func (m *module) supply(c *command, host, name string) bool {
+	if sample := sampleOf(host); sample != "" && m.ignored(host) {
+		m.note("%s gets %s in place of %s, which git ignores", c.Name, m.fromRoot(sample), m.fromRoot(host))
+		return m.copyTo(c, sample, name)
+	}
 	dir := filepath.Dir(host)
 	isMirrored := filepath.Base(dir) == path.Base(path.Dir(name)) && path.Dir(name) != c.WorkDir
 	if !isDir(host) && isMirrored && m.isConfiguration(dir) && !m.hasSource(dir) {
