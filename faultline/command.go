@@ -44,7 +44,7 @@ type Command struct {
 //
 // Another comment gives a package the build tags and the -ldflags=-X values of its production build. Put a
 // flag in quotes if it has spaces. A variable outside package main has one value in all commands that
-// share its package.
+// share its package. -experiment=jsonv2 sets GOEXPERIMENT for all commands of the test.
 //
 //	//faultline:build ../cmd/api -tags=postgres,prod -X=main.version=1.4.0
 //

@@ -88,6 +88,7 @@ func (b *builder) buildAll(output string, flags, patterns []string) error {
 // buildWithCommands builds the test of one package. The go command would take an existing binary
 // for up to date, because it does not know the commands.
 func (b *builder) buildWithCommands(output string, flags []string, p listedPackage, commands []string) error {
+	defer func() { b.experiments = nil }()
 	plan, _, err := b.compileCommands(p.Dir, commands, flags)
 	if err != nil {
 		return err
@@ -123,6 +124,8 @@ type builder struct {
 	goroot   string
 	version  string
 	fixed    bool // GOTOOLCHAIN does not let the go command use another toolchain
+
+	experiments []string // more of env, for the test whose commands were compiled last
 }
 
 func newBuilder(ctx context.Context, dir string, env []string, log io.Writer) (*builder, error) {
@@ -238,7 +241,7 @@ func raceFlags() []string {
 func (b *builder) goCommand(dir string, env []string, args ...string) error {
 	cmd := exec.CommandContext(b.ctx, b.command, args...)
 	cmd.Dir = dir
-	cmd.Env = slices.Concat(os.Environ(), b.env, env)
+	cmd.Env = slices.Concat(os.Environ(), b.env, b.experiments, env)
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	err := Run(cmd)

@@ -70,6 +70,7 @@ func (b *builder) compileCommands(dir string, names, flags []string) (file, id s
 			return "", "", fmt.Errorf("%s names %s, which the test does not run; spell it as in the call: %s", buildDirective, name, strings.Join(names, ", "))
 		}
 	}
+	b.experiments = experimentsIn(buildFlags)
 	for i, name := range names {
 		c := &p.Commands[i]
 		c.Name = name
@@ -103,6 +104,25 @@ func (b *builder) compileCommands(dir string, names, flags []string) (file, id s
 	return file, fmt.Sprintf("%x", sum[:8]), cmp.Or(b.ctx.Err(), os.WriteFile(file, text, 0o600))
 }
 
+const experimentFlag = "-experiment"
+
+// experimentsIn returns the environment that turns on the experiments of the build directives. They change
+// the standard library, so they apply to the whole test binary.
+func experimentsIn(buildFlags map[string][]string) (env []string) {
+	var names []string
+	for _, command := range slices.Sorted(maps.Keys(buildFlags)) {
+		for _, flag := range buildFlags[command] {
+			if name, ok := strings.CutPrefix(flag, experimentFlag+"="); ok {
+				names = append(names, name)
+			}
+		}
+	}
+	if names == nil {
+		return nil
+	}
+	return []string{"GOEXPERIMENT=" + strings.Trim(os.Getenv("GOEXPERIMENT")+","+strings.Join(names, ","), ",")}
+}
+
 // parseBuildFlags reads the flags of a build directive.
 func parseBuildFlags(flags []string) (tags string, values map[string]string, err error) {
 	values = map[string]string{}
@@ -111,10 +131,11 @@ func parseBuildFlags(flags []string) (tags string, values map[string]string, err
 		switch variable, value, assigns := strings.Cut(text, "="); {
 		case name == "-tags" && text != "":
 			tags += "," + text
+		case name == experimentFlag && text != "":
 		case name == "-X" && assigns && strings.Contains(variable, "."):
 			values[variable] = value
 		default:
-			return "", nil, fmt.Errorf("its %s comment has %s; write -tags=a,b or -X=main.name=value", buildDirective, flag)
+			return "", nil, fmt.Errorf("its %s comment has %s; write -tags=a,b, -X=main.name=value or %s=jsonv2", buildDirective, flag, experimentFlag)
 		}
 	}
 	return tags, values, nil
@@ -268,7 +289,7 @@ func decodeAll[T any](text []byte) (values []T, err error) {
 func (b *builder) output(dir string, env []string, program string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(b.ctx, program, args...)
 	cmd.Dir = dir
-	cmd.Env = slices.Concat(cmd.Environ(), b.env, env)
+	cmd.Env = slices.Concat(cmd.Environ(), b.env, b.experiments, env)
 	var out, problems bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &problems
 	if err := Run(cmd); err != nil {

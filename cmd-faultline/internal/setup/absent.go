@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 // product is a dependency that faultline has no stand-in for, and that applications cannot do without.
@@ -65,7 +66,7 @@ var refusedLocally = regexp.MustCompile(`(?:127\.0\.0\.1|\[::1\]|localhost|0\.0\
 
 // noteLocalhost explains the connections to localhost in the output of a failed test.
 func (m *module) noteLocalhost(output string) {
-	for _, match := range refusedLocally.FindAllStringSubmatch(output, -1) {
+	for _, match := range refusedLocally.FindAllStringSubmatch(strings.Join(strings.Fields(output), " "), -1) { // long lines are wrapped
 		advice := "give it the name of the dependency's node, and add that node if the test lacks it"
 		if i := slices.IndexFunc(products, func(p product) bool { return fmt.Sprint(p.port) == match[1] }); i >= 0 {
 			advice = products[i].lacking("db")

@@ -114,6 +114,11 @@ func (m *module) startContainer(c *container) (*shell, error) {
 			return dryRun(line[i:], m.mainNamed)
 		}
 	}
+	if b := c.onlyBinary(); b != nil && sh.failed {
+		m.note("%s: took that to start %s without arguments", c.place, m.describe(b.main))
+		sh.start(call{args: []string{b.main.program()}, env: c.env, dir: c.workDir, place: c.place}, b)
+		return sh, nil
+	}
 	main := m.onlyMain()
 	if main == nil {
 		return sh, nil
@@ -134,6 +139,20 @@ func (m *module) startContainer(c *container) (*shell, error) {
 		sh.start(reloader.with(main.program()), &binary{main: main})
 	}
 	return sh, nil
+}
+
+// onlyBinary returns the module's binary in a container, or nil if there are several or none.
+func (c *container) onlyBinary() (only *binary) {
+	for _, l := range c.files {
+		if l.kind != goBinary || l.binary.main == nil {
+			continue
+		}
+		if only != nil && only != l.binary {
+			return nil
+		}
+		only = l.binary
+	}
+	return only
 }
 
 // couldHaveBuilt reports whether an unknown program may be a binary of the module.
@@ -163,7 +182,7 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if sh.starts == nil {
+	if sh.unknown = slices.DeleteFunc(sh.unknown, sh.noteMigrations); sh.starts == nil {
 		if c.usesGo {
 			m.note("%s: %q starts no main package of this module, as far as init can see", c.place, summary(slices.Concat(c.entrypoint, c.cmd)))
 			sh.unknown = slices.Concat(c.unknownSteps, sh.unknown)
@@ -196,6 +215,22 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 		m.note("%s: %s starts %d programs in a row; each gets a node, so they share no files", c.place, c.name, len(commands))
 	}
 	return commands, nil
+}
+
+// noteMigrations reports whether a call runs a migration tool on a directory of the repository. If so, it
+// notes the directory for the database.
+func (sh *shell) noteMigrations(c call) bool {
+	if !migrationTool.MatchString(path.Base(c.args[0])) || !slices.Contains(c.args, "up") {
+		return false
+	}
+	for _, arg := range c.args[1:] {
+		name := strings.TrimPrefix(arg[strings.IndexByte(arg, '=')+1:], "file://")
+		if l, ok := sh.find(inDir(c.dir, name)); ok && name != "" && l.kind == realFile && sh.m.hasMigrations(l.host) {
+			sh.m.migrations = append(sh.m.migrations, migrations{dir: l.host, place: c.place})
+			return true
+		}
+	}
+	return false
 }
 
 // stepName returns a word for one of several programs of a container, such as "migrate".

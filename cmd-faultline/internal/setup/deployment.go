@@ -140,6 +140,9 @@ func (m *module) plan(o Options) (err error) {
 	if err == nil && m.ownCommands() == nil {
 		m.addMains()
 	}
+	for _, left := range m.migrations {
+		m.note("%s: left out the migrations in %s, because the deployment has no PostgreSQL", left.place, m.fromRoot(left.dir))
+	}
 	for _, c := range m.Commands[inCompose:] {
 		if c.Forwards = m.published; c.Forwards != nil {
 			m.note("the compose file does not start %s, so the program finds the published ports on its localhost", c.Name)
@@ -174,7 +177,11 @@ func (m *module) freeName(text string) string {
 }
 
 // newCommand returns the command of a binary. All commands of one package have the build flags of the first.
-func (m *module) newCommand(name string, b *binary) *command {
+func (m *module) newCommand(name string, given *binary) *command {
+	b := *given
+	if b.experiment != "" && !m.needsExperiment(b) { // it would cost a second build of everything
+		b.lacks, b.experiment = append(slices.Clone(b.lacks), "GOEXPERIMENT="+b.experiment), ""
+	}
 	c := &command{Name: name, Dir: m.fromTest(b.main.Dir), Replicas: 1, main: b.main, tags: b.tags}
 	directive, unwritable := b.directive(c.Dir)
 	if lacks := slices.Concat(b.lacks, unwritable); lacks != nil {

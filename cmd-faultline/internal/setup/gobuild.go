@@ -17,11 +17,12 @@ import (
 
 // binary is a program that the go command builds.
 type binary struct {
-	main   *pkg     // nil if it is not from the user's module
-	tags   []string // build tags
-	values []string // of -ldflags=-X, such as main.version=1.4
-	lacks  []string // settings of the build that the test cannot have
-	place  string   // of the go command
+	main       *pkg     // nil if it is not from the user's module
+	tags       []string // build tags
+	values     []string // of -ldflags=-X, such as main.version=1.4
+	experiment string   // GOEXPERIMENT
+	lacks      []string // settings of the build that the test cannot have
+	place      string   // of the go command
 }
 
 // standardTags change the standard library, which all nodes of a simulation share.
@@ -111,11 +112,10 @@ func parseBuild(c call) (b build, err error) {
 			b.binary.tags = append(b.binary.tags, tag)
 		}
 	}
-	for _, name := range []string{"GOEXPERIMENT", "GOFIPS140"} {
-		if value := c.env[name]; value != "" {
-			b.binary.lacks = append(b.binary.lacks, name+"="+value)
-		}
+	if value := c.env["GOFIPS140"]; value != "" {
+		b.binary.lacks = append(b.binary.lacks, "GOFIPS140="+value)
 	}
+	b.binary.experiment = c.env["GOEXPERIMENT"]
 	return b, nil
 }
 
@@ -211,6 +211,9 @@ func (b *binary) directive(pkg string) (text string, unwritable []string) {
 	var flags []string
 	if b.tags != nil {
 		flags = append(flags, "-tags="+strings.Join(b.tags, ","))
+	}
+	if b.experiment != "" {
+		flags = append(flags, "-experiment="+b.experiment)
 	}
 	for _, value := range b.values {
 		flags = append(flags, "-X="+value)

@@ -77,6 +77,13 @@ func (m *module) checkSource(c *command) error {
 	return err
 }
 
+// needsExperiment reports whether a binary imports a package of the standard library that exists only in an experiment.
+func (m *module) needsExperiment(b binary) bool {
+	const missing = `{{if and .Standard .Error}}{{.ImportPath}}{{end}}`
+	text, _ := m.run(m.root, "go", "list", "-e", "-deps", "-tags="+strings.Join(b.tags, ","), "-f", missing, b.main.ImportPath) // checkSource reports errors
+	return text != ""
+}
+
 // notDeployed matches the directories of examples and tools. Building them all would take long.
 var notDeployed = regexp.MustCompile(`(^|[/_-])(examples?|samples?|demos?|tools?|hack|scripts?|contrib|docs?|tests?|e2e|bench\w*|gen|\w*generat\w+|codegen|cli|\w*ctl)($|[/_-])`)
 

@@ -155,26 +155,30 @@ func TestContainers(t *testing.T) {
 		"source code":         {dockerfile: "COPY . .", unwanted: "Copy("},
 		"new entry point":     {dockerfile: `FROM last` + "\n" + `ENTRYPOINT ["/app/shop", "-a"]`, want: `"../cmd/api", "-a")`},
 
-		"tags":           {dockerfile: `RUN go build -tags "prod netgo" -o shop example.com/shop/v2/cmd/api`, want: "//faultline:build ../cmd/api -tags=prod w."},
-		"standard tag":   {dockerfile: `RUN go build -tags netgo -o shop ./cmd/api`, want: "Dockerfile:13: left out of the build of shop: the tag netgo"},
-		"linker values":  {dockerfile: `RUN go build -ldflags="-s -X 'main.a=b c' -X=main.p=$PORT -X main.v=$(git describe)" -o shop ./cmd/api`, want: `../cmd/api "-X=main.a=b c" -X=main.p=81 w.`},
-		"go install":     {dockerfile: "RUN GOFLAGS=-tags=a go install ./cmd/...\nCMD api -x", want: `-tags=a w.Command("shop", "../cmd/api", "-x")`},
-		"go run":         {settings: "command: go run -tags=a cmd/api/main.go -strict", want: `-tags=a w.Command("shop", "../cmd/api", "-strict")`},
-		"unknown build":  {dockerfile: "RUN just build\nCMD /opt/server -x", want: "Dockerfile:14: took /opt/server for ./cmd/api"},
-		"tini":           {settings: "entrypoint: [/sbin/tini, -p, SIGTERM, --, env, A=1, ./shop, -x]", want: `"../cmd/api", "-x"). Env( "A=1",`},
-		"other wrapper":  {settings: "entrypoint: [dockerize, -wait, tcp://db, ./shop, -x]", want: `compose.yaml:1: left out of shop: "dockerize -wait tcp://db"`},
-		"wait script":    {dockerfile: "COPY wait.sh /", settings: "entrypoint: [/wait.sh, 'db:1', --, ./shop]", want: `"../cmd/api").`, unwanted: "db:1"},
-		"entry script":   {dockerfile: "COPY entry.sh a.yml ./\nENTRYPOINT [\"./entry.sh\"]", want: `"-late"). Env( "CONFIG=/app/a.yml", "PORT=81", )`},
-		"unknown step":   {dockerfile: "COPY entry.sh .\nENTRYPOINT [\"./entry.sh\"]", want: "goose (entry.sh:7)"},
-		"pipe":           {settings: `command: [sh, -ec, "echo é && ./shop 'a?b&c' $$PORT 2>&1 | tee /log"]`, want: `"../cmd/api", "a?b&c", "81")`},
-		"commands":       {settings: "command: sh -c './shop --migrate && ./shop'", want: `Job() w.Command("shop", "../cmd/api").`},
-		"endless loop":   {settings: "command: sh -c 'while true; do ./shop; done'", want: "it does not end", unwanted: "Job()"},
-		"reloader":       {settings: "command: air -c .air.toml", want: "took the reloader air", unwanted: ".air.toml"},
-		"no value":       {settings: "environment: [KEY]", want: "the variable KEY, which has no value"},
-		"sample":         {settings: "env_file: app.env", want: `"FROM=sample"`},
-		"local data":     {settings: `volumes: ["./data:/data"]`, want: `Dir("/data")`},
-		"foreign file":   {settings: `volumes: ["..:/all", "/etc/passwd:/etc/users"]`, want: "left out of shop: /etc/users", unwanted: "Copy("},
-		"missing secret": {settings: "secrets: [token]", want: `File("/run/secrets/token", "`},
+		"tags":                {dockerfile: `RUN go build -tags "prod netgo" -o shop example.com/shop/v2/cmd/api`, want: "//faultline:build ../cmd/api -tags=prod w."},
+		"standard tag":        {dockerfile: `RUN go build -tags netgo -o shop ./cmd/api`, want: "Dockerfile:13: left out of the build of shop: the tag netgo"},
+		"linker values":       {dockerfile: `RUN go build -ldflags="-s -X 'main.a=b c' -X=main.p=$PORT -X main.v=$(git describe)" -o shop ./cmd/api`, want: `../cmd/api "-X=main.a=b c" -X=main.p=81 w.`},
+		"go install":          {dockerfile: "RUN GOFLAGS=-tags=a go install ./cmd/...\nCMD api -x", want: `-tags=a w.Command("shop", "../cmd/api", "-x")`},
+		"go run":              {settings: "command: go run -tags=a cmd/api/main.go -strict", want: `-tags=a w.Command("shop", "../cmd/api", "-strict")`},
+		"unknown build":       {dockerfile: "RUN just build\nCMD /opt/server -x", want: "Dockerfile:14: took /opt/server for ./cmd/api"},
+		"tini":                {settings: "entrypoint: [/sbin/tini, -p, SIGTERM, --, env, A=1, ./shop, -x]", want: `"../cmd/api", "-x"). Env( "A=1",`},
+		"other wrapper":       {settings: "entrypoint: [dockerize, -wait, tcp://db, ./shop, -x]", want: `compose.yaml:1: left out of shop: "dockerize -wait tcp://db"`},
+		"wait script":         {dockerfile: "COPY wait.sh /", settings: "entrypoint: [/wait.sh, 'db:1', --, ./shop]", want: `"../cmd/api").`, unwanted: "db:1"},
+		"entry script":        {dockerfile: "COPY entry.sh a.yml ./\nENTRYPOINT [\"./entry.sh\"]", want: `"-late"). Env( "CONFIG=/app/a.yml", "PORT=81", )`},
+		"unknown step":        {dockerfile: "COPY entry.sh .\nENTRYPOINT [\"./entry.sh\"]", want: "goose (entry.sh:7)"},
+		"log through a pipe":  {settings: "command: bash -c 'exec > >(tee /log); ./shop -x'", want: `"../cmd/api", "-x")`},
+		"broken script":       {settings: "command: sh -c 'set -u; ./shop $$UNSET'", want: "took that to start ./cmd/api without arguments"},
+		"migrations":          {dockerfile: "COPY sql m", settings: "command: sh -c 'migrate -path m up; ./shop'}, db: {image: postgres", want: `Migrations: "../sql"`},
+		"needless experiment": {dockerfile: "RUN GOEXPERIMENT=jsonv2 go build -o shop ./cmd/api", want: "left out of the build of shop: GOEXPERIMENT=jsonv2"},
+		"pipe":                {settings: `command: [sh, -ec, "echo é && ./shop 'a?b&c' $$PORT 2>&1 | tee /log"]`, want: `"../cmd/api", "a?b&c", "81")`},
+		"commands":            {settings: "command: sh -c './shop --migrate && ./shop'", want: `Job() w.Command("shop", "../cmd/api").`},
+		"endless loop":        {settings: "command: sh -c 'while true; do ./shop; done'", want: "it does not end", unwanted: "Job()"},
+		"reloader":            {settings: "command: air -c .air.toml", want: "took the reloader air", unwanted: ".air.toml"},
+		"no value":            {settings: "environment: [KEY]", want: "the variable KEY, which has no value"},
+		"sample":              {settings: "env_file: app.env", want: `"FROM=sample"`},
+		"local data":          {settings: `volumes: ["./data:/data"]`, want: `Dir("/data")`},
+		"foreign file":        {settings: `volumes: ["..:/all", "/etc/passwd:/etc/users"]`, want: "left out of shop: /etc/users", unwanted: "Copy("},
+		"missing secret":      {settings: "secrets: [token]", want: `File("/run/secrets/token", "`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if !strings.HasPrefix(c.settings, "build") {
@@ -190,6 +194,12 @@ func TestContainers(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestNeededExperiment(t *testing.T) {
+	test, _ := planned(t, Options{Dir: repositoryOf(t, "cmd/api/arena.go", "package main\n\nimport _ \"arena\"\n",
+		"Dockerfile", "FROM golang\nCOPY . .\nENV GOEXPERIMENT=arenas\nCMD go run ./cmd/api")})
+	wantAll(t, test, "//faultline:build ../cmd/api -experiment=arenas")
 }
 
 func TestMakefile(t *testing.T) {

@@ -161,16 +161,33 @@ func (d *dependency) postgres() {
 		}
 	}
 	d.set("Scripts", scripts)
-	migrations := ""
+	var dirs []string
+	for _, applied := range d.m.migrations {
+		d.m.note("%s: took the migrations in %s to be for %s", applied.place, d.m.fromRoot(applied.dir), d.config.Name)
+		dirs = append(dirs, applied.dir)
+	}
+	d.m.migrations = nil
 	for _, name := range d.ServiceNames() {
-		_, needsDB := d.Services[name].DependsOn[d.config.Name]
-		if dir := d.migrationsOf(d.Services[name]); needsDB && dir != "" && migrations != "" {
-			d.unused = append(d.unused, "the migrations in "+d.m.fromRoot(dir))
-		} else if needsDB && dir != "" {
-			migrations = d.m.fromTest(dir)
+		if _, needsDB := d.Services[name].DependsOn[d.config.Name]; needsDB && d.migrationsOf(d.Services[name]) != "" {
+			dirs = append(dirs, d.migrationsOf(d.Services[name]))
 		}
 	}
-	d.set("Migrations", migrations)
+	for i, dir := range slices.Compact(dirs) {
+		if i == 0 {
+			d.set("Migrations", d.m.fromTest(dir))
+		} else {
+			d.unused = append(d.unused, "the migrations in "+d.m.fromRoot(dir))
+		}
+	}
+}
+
+// migrations are a directory that a tool applies to a database.
+type migrations struct{ dir, place string }
+
+// hasMigrations reports whether a path is a directory of the repository with SQL files.
+func (m *module) hasMigrations(dir string) bool {
+	files, _ := fs.Glob(os.DirFS(dir), "*.sql") // the pattern is valid
+	return files != nil && filepath.IsAbs(dir) && m.isConfiguration(dir)
 }
 
 var migrationTool = regexp.MustCompile(`^(migrate|goose(-docker)?|dbmate|flyway|atlas)$`)
@@ -187,7 +204,7 @@ func (f *composeFile) migrationsOf(s types.ServiceConfig) string {
 	}
 	for _, v := range s.Volumes {
 		for _, dir := range []string{v.Source, filepath.Join(v.Source, "migrations")} {
-			if files, _ := fs.Glob(os.DirFS(dir), "*.sql"); files != nil && filepath.IsAbs(dir) && f.m.isConfiguration(dir) {
+			if f.m.hasMigrations(dir) {
 				return dir
 			}
 		}

@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // repository begins the paths of faultline's modules.
@@ -43,8 +44,10 @@ type module struct {
 	progress io.Writer
 	undo     []func() error
 
+	saying     *sync.Mutex     // a dry run makes notes from several goroutines
 	said       []string        // notes; each is made once
 	hosts      []string        // names that nodes have
+	migrations []migrations    // that entry scripts apply, until a database takes them
 	published  []forward       // by the compose file
 	directives map[*pkg]string // with which the main packages are built
 	problems   []string        // why the test does not run the whole application
@@ -53,7 +56,7 @@ type module struct {
 }
 
 func newModule(ctx context.Context, o Options) *module {
-	return &module{ctx: ctx, say: o.Say, progress: o.Progress, directives: map[*pkg]string{}}
+	return &module{ctx: ctx, say: o.Say, progress: o.Progress, saying: new(sync.Mutex), directives: map[*pkg]string{}}
 }
 
 // Init writes a first test of a module's application, in a module of its own, and runs it once. It
@@ -162,6 +165,8 @@ func (m *module) reportPlaceholder() error {
 
 // note says something to the user, once.
 func (m *module) note(format string, args ...any) {
+	m.saying.Lock()
+	defer m.saying.Unlock()
 	if text := fmt.Sprintf(format, args...); !slices.Contains(m.said, text) {
 		m.said = append(m.said, text)
 		m.say(text)

@@ -44,6 +44,7 @@ type shell struct {
 	steps   int
 	starts  []start  // of the module's programs
 	unknown []call   // of other programs that may matter
+	failed  bool     // the last command line was not understood
 	scripts []string // paths of the scripts that have run
 }
 
@@ -82,7 +83,7 @@ func (sh *shell) run(c call) error {
 	if status := interp.ExitStatus(0); errors.As(err, &status) {
 		err = fmt.Errorf("it ends with %w in a dry run", err)
 	}
-	if err != nil {
+	if sh.failed = err != nil; sh.failed {
 		sh.m.note("%s: did not understand all of %q: %v", c.place, summary(c.args), err)
 	}
 	return sh.m.ctx.Err()
@@ -106,14 +107,22 @@ type script struct {
 	isolated bool     // each command has a shell of its own, as in a Makefile
 }
 
+// place returns the place of a line of the script that a call runs.
+func (s script) place(c call, line uint) string {
+	if s.file == "" {
+		return c.place
+	}
+	return fmt.Sprintf("%s:%d", s.file, line)
+}
+
 // interpret runs a script. The arguments of the call are its $0, $1 and so on.
 func (sh *shell) interpret(ctx context.Context, c call, s script) error {
 	file, err := syntax.NewParser().Parse(strings.NewReader(s.text), c.args[0])
 	if err != nil {
 		return err
 	}
-	if err := prepare(file); err != nil {
-		return err
+	for _, line := range prepare(file) {
+		sh.m.note("%s: left out a process substitution", s.place(c, line))
 	}
 	if s.isolated {
 		for i, stmt := range file.Stmts {
@@ -125,9 +134,7 @@ func (sh *shell) interpret(ctx context.Context, c call, s script) error {
 	execute := func(ctx context.Context, args []string) error {
 		h, inner := interp.HandlerCtx(ctx), c.with(args...)
 		inner.env, inner.dir, inner.stdout = exported(h.Env, c.env), h.Dir, h.Stdout
-		if s.file != "" {
-			inner.place = fmt.Sprintf("%s:%d", s.file, h.Pos.Line())
-		}
+		inner.place = s.place(c, h.Pos.Line())
 		return sh.exec(ctx, inner)
 	}
 	runner, err := interp.New(
@@ -153,12 +160,17 @@ func (sh *shell) interpret(ctx context.Context, c call, s script) error {
 	return runner.Run(ctx, file)
 }
 
-// prepare adapts a script to a dry run.
-func prepare(file *syntax.File) (err error) {
+// prepare adapts a script to a dry run. It returns the lines of the process substitutions that it has
+// removed, because those need real pipes.
+func prepare(file *syntax.File) (removed []uint) {
 	syntax.Walk(file, func(node syntax.Node) bool {
 		switch node := node.(type) {
-		case *syntax.ProcSubst:
-			err = fmt.Errorf("line %d has a process substitution", node.Pos().Line())
+		case *syntax.Word:
+			for i, part := range node.Parts {
+				if _, ok := part.(*syntax.ProcSubst); ok {
+					node.Parts[i], removed = &syntax.Lit{Value: "/dev/null"}, append(removed, part.Pos().Line())
+				}
+			}
 		case *syntax.Stmt:
 			node.Background = false // so that programs start in the order of the text
 			if assigns(node.Cmd) {  // only a redirection makes the interpreter call a handler, which checks the limits
@@ -171,7 +183,7 @@ func prepare(file *syntax.File) (err error) {
 		}
 		return true
 	})
-	return err
+	return removed
 }
 
 // assigns reports whether a command only sets variables.
@@ -263,6 +275,8 @@ func (sh *shell) read(name string) (string, error) {
 	switch {
 	case ok && l.kind == textFile:
 		return applyEdits(l.text, l.edits), nil
+	case !ok && name == "/etc/os-release": // every base image has it, and scripts that install packages read it
+		return "", nil
 	case !ok || l.kind != realFile:
 	case sh.m.isPrivate(l.host):
 		sh.m.note("%s: did not read %s, because it is not a part of the repository", l.place, sh.m.fromRoot(l.host))
