@@ -215,12 +215,25 @@ func (c *Command) Alias(names ...string) *Command {
 // that developers run beside containers with published ports. As with Docker's proxy, a connection to the port
 // succeeds even if the address cannot be reached, and is then closed.
 func (c *Command) Forward(port int, address string) *Command {
-	if !c.world.before("Command.Forward") {
+	return c.forward("Forward", "127.0.0.1", port, address)
+}
+
+// Publish lets other nodes reach a program that listens only on localhost: the node's port leads to localPort
+// of its localhost. As with [Command.Forward], a connection always succeeds, so probe with [Answers].
+func (c *Command) Publish(port, localPort int) *Command {
+	if port == localPort {
+		c.world.sim.Misuse(fmt.Errorf("faultline: Publish(%d, %d) of %s: the program needs that port; choose another one", port, localPort, c.name))
+	}
+	return c.forward("Publish", "", port, fmt.Sprint("localhost:", localPort))
+}
+
+func (c *Command) forward(call, host string, port int, address string) *Command {
+	if !c.world.before("Command." + call) {
 		return c
 	}
-	forward, err := image.NewForward(port, address)
+	forward, err := image.NewForward(host, port, address)
 	if err != nil {
-		c.world.sim.Misuse(fmt.Errorf("faultline: Forward(%d, %q) of %s: %w", port, address, c.name, err))
+		c.world.sim.Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.name, err))
 	}
 	c.forwards = append(c.forwards, forward)
 	return c

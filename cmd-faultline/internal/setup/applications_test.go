@@ -169,6 +169,30 @@ func TestFromDeploymentToPromise(t *testing.T) {
 	wantAll(t, out, `"acknowledged orders are kept"`, "404 Not Found")
 }
 
+// Developers start the application with go run, beside the containers of its dependencies.
+func TestApplicationOnLocalhost(t *testing.T) {
+	needsBuilds(t)
+	dir := tree(t, map[string]string{
+		"go.mod":       "module example.com/app\n\ngo 1.26\n",
+		"compose.yaml": "services: {mail: {image: mailhog/mailhog, ports: ['2525:1025']}}",
+		"main.go": `package main
+
+import (
+	"net/http"
+	"net/smtp"
+)
+
+func main() {
+	if _, err := smtp.Dial("localhost:2525"); err != nil {
+		panic(err)
+	}
+	http.HandleFunc("/ping", func(http.ResponseWriter, *http.Request) {})
+	panic(http.ListenAndServe("localhost:3000", nil))
+}`,
+	})
+	mustInit(t, Options{Dir: dir}, "publishes its port 3000 as port 80", "gets /ping on port 80")
+}
+
 func TestAbsentDependencyIsTheCause(t *testing.T) {
 	needsBuilds(t)
 	dir := tree(t, map[string]string{

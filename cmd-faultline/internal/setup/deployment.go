@@ -48,14 +48,16 @@ type command struct {
 	Forwards  []forward
 	After     []*command // start before it
 
-	Port  int      // 0 if it is no server
-	HTTP  bool     // the port speaks HTTP
-	Paths []string // that answer without an error, the best for a readiness probe first
+	Port      int      // 0 if it is no server
+	LocalPort int      // if not 0, the program listens there on localhost, and Port leads to it
+	HTTP      bool     // the port speaks HTTP
+	Paths     []string // that answer without an error, the best for a readiness probe first
 
 	main      *pkg // nil if it is from another module
 	tags      []string
 	image     layers // the files of its container
 	published bool   // the compose file publishes a port, so it must listen
+	isLocal   bool   // no container of the compose file runs it
 	guessed   bool   // nothing says that it is deployed
 
 	unseen       bool // its port is a guess
@@ -144,7 +146,7 @@ func (m *module) plan(o Options) (err error) {
 		m.note("%s: left out the migrations in %s, because the deployment has no PostgreSQL", left.place, m.fromRoot(left.dir))
 	}
 	for _, c := range m.Commands[inCompose:] {
-		if c.Forwards = m.published; c.Forwards != nil {
+		if c.isLocal, c.Forwards = true, m.published; c.Forwards != nil {
 			m.note("the compose file does not start %s, so the program finds the published ports on its localhost", c.Name)
 		}
 	}
@@ -178,10 +180,7 @@ func (m *module) freeName(text string) string {
 
 // newCommand returns the command of a binary. All commands of one package have the build flags of the first.
 func (m *module) newCommand(name string, given *binary) *command {
-	b := *given
-	if b.experiment != "" && !m.needsExperiment(b) { // it would cost a second build of everything
-		b.lacks, b.experiment = append(slices.Clone(b.lacks), "GOEXPERIMENT="+b.experiment), ""
-	}
+	b := m.forTest(*given)
 	c := &command{Name: name, Dir: m.fromTest(b.main.Dir), Replicas: 1, main: b.main, tags: b.tags}
 	directive, unwritable := b.directive(c.Dir)
 	if lacks := slices.Concat(b.lacks, unwritable); lacks != nil {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path"
 	"path/filepath"
+	"regexp"
 	"runtime"
 	"slices"
 	"strconv"
@@ -343,6 +344,9 @@ func (b *stageBuilder) flagValues(n *parser.Node, name string) (values []string,
 	return b.expand(n, b.variables(), values...)
 }
 
+// archive matches the files that ADD unpacks.
+var archive = regexp.MustCompile(`\.(tar(\.\w+)?|tgz)$`)
+
 // copyFiles applies COPY or ADD.
 func (b *stageBuilder) copyFiles(n *parser.Node, patterns []string, target string) error {
 	from, err := b.flagValues(n, "from")
@@ -367,6 +371,10 @@ func (b *stageBuilder) copyFiles(n *parser.Node, patterns []string, target strin
 	for _, pattern := range patterns {
 		if n.Heredocs != nil {
 			pattern = strings.TrimPrefix(strings.TrimPrefix(pattern, "<<"), "-")
+		}
+		if strings.EqualFold(n.Value, "ADD") && archive.MatchString(pattern) {
+			b.m.note("%s: left out the files in the archive %s", b.place(n), pattern)
+			continue
 		}
 		matches := source.glob(inDir("/", pattern))
 		if matches == nil && len(from) > 0 { // a step that init does not run may make them

@@ -21,6 +21,7 @@ type binary struct {
 	tags       []string // build tags
 	values     []string // of -ldflags=-X, such as main.version=1.4
 	experiment string   // GOEXPERIMENT
+	withoutC   bool     // CGO_ENABLED=0
 	lacks      []string // settings of the build that the test cannot have
 	place      string   // of the go command
 }
@@ -115,7 +116,7 @@ func parseBuild(c call) (b build, err error) {
 	if value := c.env["GOFIPS140"]; value != "" {
 		b.binary.lacks = append(b.binary.lacks, "GOFIPS140="+value)
 	}
-	b.binary.experiment = c.env["GOEXPERIMENT"]
+	b.binary.experiment, b.binary.withoutC = c.env["GOEXPERIMENT"], c.env["CGO_ENABLED"] == "0"
 	return b, nil
 }
 

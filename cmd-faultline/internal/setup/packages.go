@@ -63,25 +63,55 @@ func (m *module) loadPackages() error {
 	return err
 }
 
+// listDeps applies a template of go list to a main package and to all packages that it imports.
+func (m *module) listDeps(main *pkg, tags []string, template string) (string, error) {
+	return m.run(m.root, "go", "list", "-e", "-deps", "-tags="+strings.Join(tags, ","), "-f", template, main.ImportPath)
+}
+
+// checkSources refuses commands that cannot be built. It drops such a command instead if it is only one of
+// several that may be servers.
+func (m *module) checkSources() error {
+	for _, c := range m.ownCommands() {
+		switch err := m.checkSource(c); {
+		case err == nil:
+		case c.guessed && len(m.ownCommands()) > 1:
+			m.note("skipped a main package, because %v", err)
+			m.Commands = slices.DeleteFunc(m.Commands, func(other *command) bool { return other == c })
+		default:
+			return err
+		}
+	}
+	return nil
+}
+
 // checkSource returns what is missing in the module's own packages for a command: usually generated code or
 // embedded files, which a step of the real build makes.
 func (m *module) checkSource(c *command) error {
-	const problem = `{{if .Error}}{{.ImportPath}}: {{.Error.Err}}{{end}}`
-	text, err := m.run(m.root, "go", "list", "-e", "-deps", "-tags="+strings.Join(c.tags, ","), "-f", problem, c.main.ImportPath)
+	text, err := m.listDeps(c.main, c.tags, `{{if .Error}}{{.ImportPath}}: {{.Error.Err}}{{end}}`)
 	for line := range strings.Lines(text) {
 		importPath, _, _ := strings.Cut(line, ": ")
 		if _, isOwn := below(m.path, importPath); isOwn {
-			return fmt.Errorf("%s does not build: %s\nrun the steps that generate code or embedded files, and then faultline init again", m.describe(c.main), strings.TrimSpace(line))
+			const advice = "run the steps that generate code or embedded files, and then faultline init again"
+			return fmt.Errorf("%s does not build: %s\n%s", m.describe(c.main), strings.TrimSpace(line), advice)
 		}
 	}
 	return err
 }
 
-// needsExperiment reports whether a binary imports a package of the standard library that exists only in an experiment.
-func (m *module) needsExperiment(b binary) bool {
-	const missing = `{{if and .Standard .Error}}{{.ImportPath}}{{end}}`
-	text, _ := m.run(m.root, "go", "list", "-e", "-deps", "-tags="+strings.Join(b.tags, ","), "-f", missing, b.main.ImportPath) // checkSource reports errors
-	return text != ""
+// forTest returns a binary as the test builds it. Settings that the test lacks are listed only if they matter.
+func (m *module) forTest(b binary) binary {
+	b.lacks = slices.Clone(b.lacks)
+	if b.experiment != "" { // it costs a second build of every package, so the binary must need it
+		if needed, _ := m.listDeps(b.main, b.tags, `{{if and .Standard .Error}}{{.ImportPath}}{{end}}`); needed == "" {
+			b.lacks, b.experiment = append(b.lacks, "GOEXPERIMENT="+b.experiment), ""
+		}
+	}
+	if b.withoutC {
+		if withC, _ := m.listDeps(b.main, b.tags, `{{if and .CgoFiles (not .Standard)}}{{.ImportPath}}{{end}}`); withC != "" {
+			b.lacks = append(b.lacks, "CGO_ENABLED=0, which changes "+strings.Join(strings.Fields(withC), " and "))
+		}
+	}
+	return b
 }
 
 // notDeployed matches the directories of examples and tools. Building them all would take long.

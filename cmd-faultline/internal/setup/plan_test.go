@@ -152,6 +152,7 @@ func TestContainers(t *testing.T) {
 		"here-document":       {dockerfile: "COPY <<EOF /etc/a\nenv \"$PORT\"\nEOF", want: `File("/etc/a", "env \"81\"\n")`},
 		"ignored by Docker":   {dockerfile: "COPY *.txt ./", want: "kept.txt", unwanted: "dropped.txt"},
 		"unknown file":        {dockerfile: "COPY --from=build /src/dist web", want: "Dockerfile:13: left out of shop: /app/web"},
+		"archive":             {dockerfile: "ADD web.tar.gz .", want: "Dockerfile:13: left out the files in the archive web.tar.gz"},
 		"source code":         {dockerfile: "COPY . .", unwanted: "Copy("},
 		"new entry point":     {dockerfile: `FROM last` + "\n" + `ENTRYPOINT ["/app/shop", "-a"]`, want: `"../cmd/api", "-a")`},
 

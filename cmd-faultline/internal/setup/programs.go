@@ -254,12 +254,12 @@ func (sh *shell) fileCommand(name string, c call) (known bool, err error) {
 		}
 	case name == "touch":
 		for _, file := range paths {
-			if _, ok := sh.find(file); !ok {
+			if !sh.has(file) {
 				sh.add(layer{path: file, kind: textFile, place: c.place})
 			}
 		}
-	case name == "rm": // the file stays, so only what the program could read matters
-		return !slices.ContainsFunc(paths, func(file string) bool { _, ok := sh.find(file); return ok }), nil
+	case name == "rm": // a dry run removes nothing, which is right only for files that it does not have
+		return !slices.ContainsFunc(paths, sh.has), nil
 	case name == "cat" && len(paths) > 0:
 		for _, file := range paths {
 			text, err := sh.read(file)

@@ -106,17 +106,17 @@ func (m *module) init(o Options) error {
 	if err := m.plan(o); err != nil {
 		return err
 	}
-	for _, c := range m.ownCommands() {
-		if err := m.checkSource(c); err != nil && (!c.guessed || len(m.ownCommands()) == 1) {
-			return err
-		} else if err != nil {
-			m.note("skipped a main package, because %v", err)
-			m.Commands = slices.DeleteFunc(m.Commands, func(other *command) bool { return other == c })
-		}
+	if err := m.checkSources(); err != nil {
+		return err
 	}
 	if err := m.createTestModule(o.From); err != nil {
 		return err
 	}
+	return m.writeFirstTest(o)
+}
+
+// writeFirstTest surveys the application, writes its test, and tries that.
+func (m *module) writeFirstTest(o Options) error {
 	if !m.IsPlaceholder() {
 		if err := m.survey(); err != nil {
 			return err
@@ -145,7 +145,8 @@ func (m *module) init(o Options) error {
 		}
 		m.note("%s runs %s%s", c.Name, program, c.describeRole())
 	}
-	m.note("wrote %s, in a module of its own; go test ./... does not include it, so add go test -C %s to your CI", m.fromRoot(name), m.fromRoot(m.testDir))
+	m.note("wrote %s, in a module of its own; go test ./... does not include it, so add go test -C %s to your CI",
+		m.fromRoot(filepath.Join(m.testDir, testFile)), m.fromRoot(m.testDir))
 	if err := m.try(source); err != nil {
 		return err
 	}

@@ -246,6 +246,11 @@ func (sh *shell) find(name string) (layer, bool) {
 	return sh.files.find(name)
 }
 
+func (sh *shell) has(name string) bool {
+	_, ok := sh.find(name)
+	return ok
+}
+
 func (sh *shell) add(more ...layer) {
 	sh.mu.Lock()
 	defer sh.mu.Unlock()

@@ -15,8 +15,14 @@ import (
 // The survey is a temporary test. It starts the commands in a simulation, and reports what they do.
 const (
 	surveyFile  = "survey_test.go"
-	surveyInput = "survey.json" // has the files of each command, so that a further round needs no build
+	surveyInput = "survey.json" // so that a further round needs no build
 )
+
+// input is what changes about a command between rounds. survey_test.go.tmpl has the same type.
+type input struct {
+	Files           []file
+	Port, LocalPort int
+}
 
 // finding is what the survey has seen of a command. survey_test.go.tmpl has the same types.
 type finding struct {
@@ -77,6 +83,9 @@ func (m *module) survey() error {
 	for round := 1; round < maxRounds && findings != nil && m.supplyFiles(findings); round++ {
 		findings, err = m.observe()
 	}
+	if findings != nil && m.publishLocalPorts(findings) {
+		findings, err = m.observe()
+	}
 	if err := errors.Join(err, os.Remove(filepath.Join(m.testDir, surveyFile)), os.Remove(filepath.Join(m.testDir, surveyInput))); err != nil {
 		return err
 	}
@@ -93,11 +102,11 @@ func (m *module) survey() error {
 
 // observe runs the survey once. It returns a finding for each command, or nil if the survey has failed.
 func (m *module) observe() (findings []finding, err error) {
-	var files [][]file
+	var inputs []input
 	for _, c := range m.Commands {
-		files = append(files, c.Files)
+		inputs = append(inputs, input{Files: c.Files, Port: c.Port, LocalPort: c.LocalPort})
 	}
-	text, _ := json.Marshal(files) // it has only strings
+	text, _ := json.Marshal(inputs) // it has only strings and numbers
 	if err := m.write(filepath.Join(m.testDir, surveyInput), text); err != nil {
 		return nil, err
 	}
@@ -107,10 +116,29 @@ func (m *module) observe() (findings []finding, err error) {
 	}
 	for i := range findings {
 		findings[i].Ports = slices.DeleteFunc(findings[i].Ports, func(p port) bool {
-			return p.Loopback && slices.ContainsFunc(m.Commands[i].Forwards, func(f forward) bool { return f.Port == p.Number })
+			c := m.Commands[i]
+			leadsNowhere := c.LocalPort != 0 && p.Number == c.Port && !p.HTTP
+			return leadsNowhere || p.Loopback && slices.ContainsFunc(c.Forwards, func(f forward) bool { return f.Port == p.Number })
 		})
 	}
 	return findings, err
+}
+
+// publishLocalPorts lets the test's clients reach the servers that listen only on the developer's localhost.
+// In a container that would be a mistake, which the test must show. It reports whether there are any.
+func (m *module) publishLocalPorts(findings []finding) (again bool) {
+	for i, c := range m.Commands {
+		f := findings[i]
+		if !c.isLocal || !f.listens() || slices.ContainsFunc(f.Ports, func(p port) bool { return !p.Loopback }) {
+			continue
+		}
+		c.LocalPort = f.Ports[max(0, slices.IndexFunc(f.Ports, func(p port) bool { return p.Number == c.Port }))].Number
+		c.Port, again = 80, true
+		for slices.ContainsFunc(f.Ports, func(p port) bool { return p.Number == c.Port }) {
+			c.Port++
+		}
+	}
+	return again
 }
 
 // supplyFiles gives the commands the files that they have looked for. It reports whether the survey should
@@ -237,7 +265,11 @@ func (m *module) learnPort(c *command, f finding) {
 		own := c.Paths[len(c.Paths)-maxPaths+2:]
 		c.Paths = append(slices.DeleteFunc(c.Paths[:len(c.Paths)-len(own)], func(path string) bool { return path != best.Paths[0] && path != "/" }), own...)
 	}
+	if c.LocalPort != 0 && !best.Loopback {
+		m.note("%s listens only on localhost, so the test publishes its port %d as port %d", c.Name, c.LocalPort, c.Port)
+	}
 	if best.Loopback {
+		c.LocalPort = 0
 		m.note("%s listens only on localhost, which other nodes cannot reach; make it listen on 0.0.0.0:%d", c.Name, c.Port)
 	}
 }

@@ -55,11 +55,11 @@ func TestExitCodesAndMissingFiles(t *testing.T) {
 func TestForward(t *testing.T) {
 	var got []string
 	run(t, func(w *faultline.World) {
-		w.Command("app", stamped).Forward(5432, "db:80").Forward(6379, "absent:80")
+		w.Command("app", stamped).Forward(5432, "db:80").Forward(6379, "absent:80").Publish(81, 5432)
 		w.Command("db", stamped).Env("GIVEN=db").ClearEnv()
-		fetch(w, &got, "app/local/5432", "app/local/6379")
+		fetch(w, &got, "app/local/5432", "app/local/6379", "app:81/env")
 	})
-	equal(t, got, "db false", "no answer")
+	equal(t, got, "db false", "no answer", "db false")
 }
 
 func ask() error {

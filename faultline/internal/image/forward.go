@@ -1,25 +1,25 @@
 package image
 
 import (
-	"errors"
 	"fmt"
 	"io"
 	"net"
+	"strconv"
 	"time"
 )
 
-// Forward is a port of localhost that leads to another address, like a published port of a container.
+// Forward is a port of a node that leads to another address, like a published port of a container.
 type Forward struct {
-	port    int
-	address string
+	listen, address string
 }
 
-// NewForward checks a port and an address.
-func NewForward(port int, address string) (Forward, error) {
-	if _, _, err := net.SplitHostPort(address); err != nil || port < 1 || port > 65535 {
-		return Forward{}, errors.New(`give a port from 1 to 65535, and an address such as "db:5432"`)
+// NewForward checks a port and an address. host is the node's address that has the port; empty means all.
+func NewForward(host string, port int, address string) (Forward, error) {
+	_, service, _ := net.SplitHostPort(address) // without a port, service is empty
+	if to, _ := strconv.Atoi(service); min(port, to) < 1 || max(port, to) > 65535 {
+		return Forward{}, fmt.Errorf("cannot forward port %d to %q; both need a port from 1 to 65535", port, address)
 	}
-	return Forward{port, address}, nil
+	return Forward{net.JoinHostPort(host, strconv.Itoa(port)), address}, nil
 }
 
 // Forwards are the forwarded ports of a node.
@@ -28,7 +28,7 @@ type Forwards []Forward
 // Start listens on the ports. It runs in the process of the node, and its goroutines end with that process.
 func (forwards Forwards) Start() error {
 	for _, f := range forwards {
-		l, err := net.Listen("tcp", fmt.Sprint("127.0.0.1:", f.port))
+		l, err := net.Listen("tcp", f.listen)
 		if err != nil {
 			return err
 		}
