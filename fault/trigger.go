@@ -77,7 +77,7 @@ func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.W
 }
 
 // NewRequest, as the [Trigger.Message], matches the data that a node sends on a connection that it has
-// dialed, unless it has sent the same bytes before. So it matches work, and no health check or poll.
+// dialed, unless it has sent the same bytes since it started. So it matches work, and no health check or poll.
 const NewRequest = "new-request"
 
 // maxRequests is how many requests the injector remembers. Then it begins again.
@@ -86,6 +86,7 @@ const maxRequests = 1 << 16
 // seenRequest identifies what happens to the bytes of a request at a node.
 type seenRequest struct {
 	node *kernel.Node
+	boot int // what a node does to recover is new to its process
 	op   simnet.Operation
 	when simnet.When
 	sum  uint32
@@ -97,7 +98,7 @@ func (in *Injector) isNewRequest(n *kernel.Node, op simnet.Operation, when simne
 	if in.requests == nil || !ok || len(segment.Request()) == 0 {
 		return false
 	}
-	r := seenRequest{n, op, when, crc32.ChecksumIEEE(segment.Request())}
+	r := seenRequest{n, n.Boot(), op, when, crc32.ChecksumIEEE(segment.Request())}
 	if in.requests[r] {
 		return false
 	}

@@ -41,12 +41,15 @@
 // faults, and each exit of a server with its last output. Then these rules add steps, in this order, until
 // it has about 32:
 //
-//   - waits at the end: who still waits for whom when a check fails at the end, and who holds the lock;
+//   - waits at the end: who still waits for whom when a check fails at the end, who holds the lock,
+//     and which server has fallen silent;
 //   - failed work: the operations that the failure's message is about, and the flow in which the run failed;
 //   - hit steps: what a fault has lost, held up or interrupted;
+//   - lost keys: the commands that have used a key which a crash of Redis has lost;
 //   - missing steps: what only the passing run does, and what a stopped node does next there;
 //   - unfinished work: what a node that was hit did last in the background;
 //   - different steps: what only the failing run does, or what has another result there;
+//   - late or stopped steps: a missing step where it happens later, or the last steps like it;
 //   - named steps: those that share a value with the message, as "order 2" does with ?order=2;
 //   - disk errors: the last disk operations that a fault has made fail;
 //   - few operations: the operations that shrinking has kept, if there are at most four;

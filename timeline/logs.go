@@ -20,7 +20,7 @@ type outputState struct {
 
 var (
 	// logDate begins a line of most loggers. A step has its own time.
-	logDate = regexp.MustCompile(`^(\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d\S*|time=\S+) +`)
+	logDate = regexp.MustCompile(`^(\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d\S*|time=\S+|\d?\d:\d\d[AP]M) +`)
 )
 
 // readLogs adds the log lines up to an event. A line that a program prints at each boot, or during its first

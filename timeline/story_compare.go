@@ -101,20 +101,21 @@ func (s *story) compare() {
 	for _, p := range pairings {
 		p.pair(failing, passing)
 	}
+	removed := s.removedFault()
+	isBeforeFault := func(e *entry) bool { return removed != nil && e.began < removed.Time } // so both runs have it
 	for _, e := range failing {
 		other := e.counterpart
 		if other == nil {
-			e.Differs = !e.followsFromRequest()
+			e.Differs = !e.followsFromRequest() && !isBeforeFault(e)
 			continue
 		}
 		if e.Differs = stableOf(e.outcome()) != stableOf(other.outcome()); e.Differs && e.outcome() != "" && other.outcome() != "" {
 			cmp.Or(e.response, e).note("without " + s.without + ": " + other.outcome())
 		}
 	}
-	removed := s.removedFault()
 	passing = slices.DeleteFunc(passing, func(e *entry) bool {
 		interrupted := removed != nil && e.flow.began <= removed.Time
-		return e.began > s.end() || e.followsFromRequest() && !interrupted
+		return isBeforeFault(e) || e.began > s.end() || e.followsFromRequest() && !interrupted
 	})
 	s.missing = append(s.nextSteps(passing, removed), s.absentSteps(failing, passing)...)
 	for _, e := range s.missing {
@@ -132,27 +133,29 @@ func (s *story) removedFault() *firing {
 	return nil
 }
 
-// nextSteps tells what the nodes that a crash or a pause has stopped do next in the passing run, if the
-// failing run does that only later. It is the rest of the work that they had begun.
+// nextSteps tells what nodes do right after the time of the fault in the passing run, if the failing run
+// does it only later. It is the rest of the work that they had begun: all work of a node that the fault
+// has stopped, and the background work of others.
 func (s *story) nextSteps(passing []*entry, removed *firing) (list []*entry) {
 	const most = 2
-	if removed == nil || removed.kind.Area != fault.AreaProcess {
+	if removed == nil {
 		return nil
 	}
+	over := map[string]bool{} // nodes whose next step is not late
 	for _, e := range passing {
-		begun := e.background || e.flow.began <= removed.Time
-		if e.began < removed.Time || !removed.hits(e.Node) || !begun || e.Kind == artifact.StepLog {
+		stopped := removed.kind.Area == fault.AreaProcess && removed.hits(e.Node)
+		begun := e.background || stopped && e.flow.began <= removed.Time
+		if over[e.Node] || !begun || e.Kind == artifact.StepLog || e.foundNothing() || len(list) == most {
 			continue
 		}
 		if e.counterpart == nil || !e.isLongBefore(e.counterpart) {
-			if e.began == removed.Time {
-				continue // it came before the fault in that instant
-			}
-			break
+			// In the fault's instant a step may have come before it. A cut can hold up a later step instead.
+			over[e.Node] = e.began > removed.Time && (stopped || e.began > removed.until)
+			continue
 		}
-		if list = append(list, s.missingStep(e, "next "+e.doing(""))); len(list) == most {
-			break
-		}
+		next := s.missingStep(e, "next "+e.doing(""))
+		next.like = []*entry{e.counterpart}
+		list, over[e.Node] = append(list, next), !stopped
 	}
 	return list
 }
@@ -160,11 +163,14 @@ func (s *story) nextSteps(passing []*entry, removed *firing) (list []*entry) {
 // absentSteps tells the steps that only the passing run has, with similar steps as one. It leaves out
 // steps that the failing run does as often with other values.
 func (s *story) absentSteps(failing, passing []*entry) (list []*entry) {
-	keyOf := func(e *entry) messageKey { return messageKey{route{e.Node, e.To}, e.shape()} }
-	done, extra := map[messageKey]int{}, map[messageKey]int{}
+	keyOf := func(e *entry) messageKey {
+		return messageKey{route{e.Node, e.To}, fmt.Sprint(e.shape(), e.foundNothing())}
+	}
+	done, extra := map[messageKey][]*entry{}, map[messageKey]int{}
 	for _, e := range failing {
-		if done[keyOf(e)]++; e.counterpart == nil {
-			extra[keyOf(e)]++
+		key := keyOf(e)
+		if done[key] = append(done[key], e); e.counterpart == nil {
+			extra[key]++
 		}
 	}
 	var groups [][]*entry
@@ -189,7 +195,11 @@ func (s *story) absentSteps(failing, passing []*entry) (list []*entry) {
 		key, named := keyOf(group[0]), slices.IndexFunc(group, isNamed)
 		if named >= 0 || extra[key] < len(group) && !isIdleRound(group) {
 			example := group[max(named, 0)]
-			list = append(list, s.missingStep(example, describeAbsent(group, example, done[key] > 0)))
+			missing := s.missingStep(example, describeAbsent(group, example, len(done[key]) > 0))
+			if stops := len(done[key]) > 0 && done[key][len(done[key])-1].began <= group[0].began; stops && len(group) >= minRepeats {
+				missing.like = done[key]
+			}
+			list = append(list, missing)
 		}
 	}
 	return list
@@ -198,7 +208,12 @@ func (s *story) absentSteps(failing, passing []*entry) (list []*entry) {
 // isIdleRound reports whether steps are one or two queries that have found nothing. A restart moves the
 // ticks of a worker, so that one run has a round more than the other.
 func isIdleRound(group []*entry) bool {
-	return len(group) < minRepeats && !slices.ContainsFunc(group, func(e *entry) bool { return e.outcome() != "no rows" && e.outcome() != "nil" })
+	return len(group) < minRepeats && !slices.ContainsFunc(group, func(e *entry) bool { return !e.foundNothing() })
+}
+
+// foundNothing reports whether an entry is a statement or a command with an empty result.
+func (e *entry) foundNothing() bool {
+	return slices.Contains([]string{"no rows", "nil", "[]"}, e.outcome()) || e.outcome() == "0" && strings.HasPrefix(e.topic, "EVAL ")
 }
 
 // describeAbsent is like "sends 11 more requests to post: letter". more says that the failing run has
@@ -263,7 +278,9 @@ func (s *story) markRepeatedBoots() {
 }
 
 // isCommon reports whether an entry is a step that the passing run has too, with the same result.
-func (e *entry) isCommon() bool { return e.counterpart != nil && !e.Differs && e.role != detail }
+func (e *entry) isCommon() bool {
+	return e.counterpart != nil && !e.Differs && e.role != detail && e.Kind != artifact.StepLog
+}
 
 // comparisonSummaries returns the summaries that explain the marks of a story, and count what it leaves out.
 func (s *story) comparisonSummaries() []artifact.Step {

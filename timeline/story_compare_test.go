@@ -112,7 +112,7 @@ func TestStoryHasRepeatedWork(t *testing.T) {
 func TestStoryTellsPollsFromAWorkerThatStops(t *testing.T) {
 	for stops, want := range map[bool][]string{
 		false: {"app polls db every", "40 times: SELECT id FROM jobs [no rows]", "!without the kill, app"},
-		true:  {"[no rows; 10 times since", "without the kill, app sends 30 more statements to db: SELECT id FROM jobs", "!polls"},
+		true:  {"[no rows; 10 times since", "without the kill, app sends 30 more statements to db: SELECT id FROM jobs", "app still runs, but has sent no request", "!polls"},
 	} {
 		story, _ := compared("a job is not done", func(l *tale, killed bool) {
 			for i := range 40 {

@@ -39,10 +39,12 @@ type firing struct {
 	id    string
 	kind  fault.KindInfo
 	nodes []string
-	lasts bool   // for a time that was set when it began
-	count int    // messages or connections that it has hit
-	what  string // a format for that count, such as "drops %s"
-	thing string // what is counted
+	lasts bool              // for a time that was set when it began
+	until artifact.Duration // the end of that time
+	count int               // messages or connections that it has hit
+	what  string            // a format for that count, such as "drops %s"
+	thing string            // what is counted
+	peers []string          // at the other ends of the connections that it has hit
 }
 
 // hits reports whether the fault is on one of these nodes; a fault without nodes is on all.
@@ -59,7 +61,7 @@ func (s *story) readFault(r *kernel.Record) {
 		kind, _ := fault.Kind(get(r, "kind")).Info()
 		f := &firing{entry: s.add(r, artifact.StepFault, attached, faultText(r)), id: id, kind: kind,
 			nodes: strings.Fields(get(r, "nodes")), lasts: get(r, "for") != ""}
-		f.flow, f.named = nil, false
+		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(count(r, "for"))
 		if i := slices.IndexFunc(s.event, func(p kernel.Record) bool { return p.Kind == "point" }); i >= 0 && s.event[i].Index < r.Index {
 			f.Text += ", at the point " + get(&s.event[i], "name")
 		}
@@ -163,6 +165,9 @@ func (s *story) blame(r *kernel.Record) *entry {
 		}
 		for _, node := range ends {
 			s.node(node).troubled = f.entry
+			if c.thing == "connection" && !f.hits(node) && !slices.Contains(f.peers, node) {
+				f.peers = append(f.peers, node)
+			}
 		}
 		return f.entry
 	}
@@ -230,7 +235,6 @@ func (s *story) readProcess(r *kernel.Record) {
 }
 
 // readLostKeys adds to a crash of Redis which keys it has lost. They are known when the node is back.
-// The crash has hit the commands that used these keys.
 func (s *story) readLostKeys(r *kernel.Record) {
 	boot := s.node(r.Node).boot
 	if boot == nil || boot.by == nil {
@@ -244,7 +248,7 @@ func (s *story) readLostKeys(r *kernel.Record) {
 			break
 		}
 		if e.command && e.To == boot.Node && slices.ContainsFunc(strings.Fields(e.topic), func(word string) bool { return slices.Contains(keys, word) }) {
-			e.struck(boot.by)
+			e.forgotten = true
 		}
 	}
 }
@@ -254,7 +258,7 @@ func (s *story) exit(r *kernel.Record, tell func(artifact.StepKind) *entry) {
 	n, failed := s.node(r.Node), count(r, "code") != 0
 	f := s.a.Report.Failure
 	endsTest := s.a.Report.Run.Nodes == 1 && (!failed || f != nil && r.Time == kernel.Time(f.Time))
-	if n.exited = true; !n.signaled && (endsTest || !failed && (n.client || s.now.flow.served)) {
+	if n.exited, n.succeeded = true, !failed; !n.signaled && (endsTest || !failed && (n.client || s.now.flow.served)) {
 		return
 	}
 	if n.signaled && !failed {
@@ -298,7 +302,7 @@ func (s *story) crash(r *kernel.Record, fault *entry) {
 func (s *story) finishFaults() {
 	for _, f := range s.fired {
 		if f.count > 0 {
-			f.note(fmt.Sprintf(f.what, human.Plural(f.count, f.thing)))
+			f.note(strings.TrimSuffix(fmt.Sprintf(f.what, human.Plural(f.count, f.thing))+" with "+human.List(f.peers, maxNames), " with "))
 		}
 		kept := slices.Contains(s.kept, f.id)
 		if kept {
@@ -306,6 +310,11 @@ func (s *story) finishFaults() {
 		}
 		if s.shrunk || kept || len(s.fired) <= fewFaults {
 			f.role = required
+		}
+	}
+	for _, n := range s.nodes {
+		if job := n.down; job != nil && n.succeeded && len(s.fired) > 0 && job.order < s.fired[0].order {
+			job.role = attached // it has done its work before anything went wrong
 		}
 	}
 	switches := s.switches
@@ -339,7 +348,7 @@ func (s *story) omissions() (summaries []artifact.Step) {
 		add(fmt.Sprintf("%d faults fired; the story has those that hit a step. Shrinking tests which matter.", len(s.fired)))
 	}
 	if s.shrunk && (len(s.switches) > maxSwitches || len(s.strays) > maxDecisions) {
-		add("the run needs many stalls or lost messages, which only " + artifact.MinimalFile + " lists")
+		add("the run has many stalls or lost messages, which only " + artifact.MinimalFile + " lists")
 	}
 	return summaries
 }

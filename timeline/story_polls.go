@@ -12,8 +12,9 @@ import (
 )
 
 const (
-	minPolls = 6 // repeats from which on a request can be a poll
-	maxPolls = 2 // lines about polls
+	minPolls    = 6  // repeats from which on a request can be a poll
+	maxPollText = 60 // characters of its request in a summary
+	maxPolls    = 2  // lines about polls
 )
 
 // poll identifies a request that timers send again and again until the end of a run, and that gets the
@@ -101,10 +102,18 @@ func (s *story) pollSummaries() (summaries []artifact.Step) {
 	topics := slices.SortedFunc(maps.Keys(byTopic), func(a, b string) int { return cmp.Or(len(byTopic[b])-len(byTopic[a]), cmp.Compare(a, b)) })
 	for _, topic := range topics[:min(len(topics), maxPolls)] {
 		first := byTopic[topic][0]
-		text := describePolls(byTopic[topic]) + needed[topic] + ": " + first.topic
-		summaries = append(summaries, artifact.Step{Kind: artifact.StepSummary, Text: text, Note: first.result})
+		text := describePolls(byTopic[topic]) + needed[topic] + ": " + human.Shorten(first.topic, maxPollText)
+		summaries = append(summaries, artifact.Step{Kind: artifact.StepSummary, Text: text, Note: first.emptyResult()})
 	}
 	return summaries
+}
+
+// emptyResult returns the result of a poll that finds nothing, and otherwise "".
+func (e *entry) emptyResult() string {
+	if e.foundNothing() {
+		return e.outcome()
+	}
+	return ""
 }
 
 // describePolls is like "checkout polls bank, stock every 50ms, 412 times".

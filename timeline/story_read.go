@@ -31,6 +31,7 @@ type entry struct {
 	background  bool   // a server does it, and no client waits for it
 	invokes     bool   // it is the beginning of an operation
 	changesFile bool   // it is a change to a disk
+	forgotten   bool   // it has used a key that a crash has lost later
 	final       bool   // it is the last output of a program that has exited
 	atTheEnd    bool   // it is a wait that has not ended, see story.addWaits
 	hit         bool   // it was lost, held up or interrupted
@@ -40,9 +41,10 @@ type entry struct {
 	statement        // of SQL
 	number    string // of its goroutine, if the trace has it
 
-	poll        bool   // see the type poll
-	repeatsBoot bool   // the node did the same in its first boot
-	counterpart *entry // the same step in the other run of a comparison
+	poll        bool     // see the type poll
+	repeatsBoot bool     // the node did the same in its first boot
+	counterpart *entry   // the same step in the other run of a comparison
+	like        []*entry // of a missing step: the steps of the failing run that do it later, or did it until then
 	chosen      bool
 }
 
@@ -88,6 +90,7 @@ type actorState struct {
 	crashed          int    // order of that entry, also after the next boot
 	troubled         *entry // last fault that hit it since it started
 	signaled, exited bool
+	succeeded        bool    // it has exited with code 0
 	serving          bool    // it has got a request since it started
 	calls            []*call // operations in progress
 	disk             diskState
@@ -136,7 +139,7 @@ func (m *recent[K, V]) get(key K) V {
 
 // read follows a run up to a failure, which is its own or that of the run that it is compared with.
 func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
-	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant, nodes: map[string]*actorState{}, logs: a.Logs}
+	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant || o.Passing != nil, nodes: map[string]*actorState{}, logs: a.Logs}
 	s.kept, s.spoken, s.dials, s.sessions = o.Kept, map[route]bool{}, map[route]bool{}, map[sessionKey]*session{}
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
@@ -178,7 +181,7 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *stor
 	s.finishTraffic()
 	s.finishStatements()
 	s.finishFaults()
-	slices.SortFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
+	slices.SortStableFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
 	for _, d := range o.Decisions {
 		s.insert(&entry{Step: artifact.Step{Kind: artifact.StepFault, Time: artifact.Duration(d.Time), Text: shown(d.Text)}, role: required})
 	}

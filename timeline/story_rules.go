@@ -28,9 +28,11 @@ var rules = []rule{
 	{offer: (*story).waitsAtTheEnd, most: 8},
 	{offer: (*story).failedWork, most: 16, apart: true},
 	{offer: (*story).hitSteps, most: 8},
+	{offer: (*story).lostKeys, most: 4},
 	{offer: (*story).missingSteps, most: 6},
 	{offer: (*story).unfinishedWork, most: 6},
 	{offer: (*story).differentSteps, most: 10},
+	{offer: (*story).lateOrStoppedSteps, most: 3},
 	{offer: (*story).namedSteps, most: 8},
 	{offer: (*story).diskErrors, most: 4},
 	{offer: (*story).fewOperations, most: 16, apart: true},
@@ -139,6 +141,16 @@ func (s *story) hitSteps() []*entry {
 	return list
 }
 
+// lostKeys offers the commands that have used the keys which a crash of Redis has lost. It prefers those
+// for clients, because a library also keeps keys of its own.
+func (s *story) lostKeys() []*entry {
+	list := s.latestFirst(func(e *entry) bool { return e.forgotten && e.isStep() && !e.foundNothing() })
+	if served := slices.DeleteFunc(slices.Clone(list), func(e *entry) bool { return e.background }); len(served) > 0 {
+		return served
+	}
+	return list
+}
+
 // hitFlows offers the rest of the flows that were hit, with their disk operations. On a node with a race
 // the trace does not say which goroutine uses the disk.
 func (s *story) hitFlows() []*entry {
@@ -147,7 +159,8 @@ func (s *story) hitFlows() []*entry {
 		races[e.Node] = e.role == required
 	}
 	hit := s.latestFirst(func(e *entry) bool {
-		endless := e.callback && e.background // the flow of a protocol goes on for as long as its leader lasts
+		// Background work can be one long flow, so it is left to unfinishedWork and to the comparison.
+		endless := e.head().background && (e.callback || s.passing != nil)
 		return e.isHit() && !e.head().poll && !endless
 	})
 	onDisk := func(e *entry) bool { return e.onDisk() && !races[e.Node] }
@@ -166,10 +179,15 @@ func (s *story) unfinishedWork() (list []*entry) {
 			nodes = append(nodes, e.head().Node)
 		}
 		list = append(list, s.latestFirst(func(e *entry) bool {
-			return e.order < f.order && e.background && e.isWork() && e.Kind != artifact.StepLog && slices.Contains(nodes, e.Node)
+			return e.order < f.order && e.isBackgroundWork() && slices.Contains(nodes, e.Node)
 		})...)
 	}
 	return list
+}
+
+// isBackgroundWork reports whether an entry is a step for which no client waits, and that did something.
+func (e *entry) isBackgroundWork() bool {
+	return e.background && e.isWork() && e.Kind != artifact.StepLog && !e.foundNothing()
 }
 
 // differentSteps offers the steps that the passing run lacks, or that have another result there. The
@@ -185,6 +203,17 @@ func (s *story) differentSteps() []*entry {
 
 // missingSteps offers what only the passing run does, see story.compare.
 func (s *story) missingSteps() []*entry { return s.missing }
+
+// lateOrStoppedSteps offers what the failing run has of a missing step: the same step at a later time, or
+// the similar steps with which a node has stopped.
+func (s *story) lateOrStoppedSteps() (list []*entry) {
+	for _, e := range s.missing {
+		if e.chosen {
+			list = append(list, e.like...)
+		}
+	}
+	return list
+}
 
 // namedSteps offers the steps that share a value with the failure's message, as "order 2" does with ?order=2.
 func (s *story) namedSteps() []*entry {

@@ -229,7 +229,7 @@ func TestStoryDoesNotGuessFaults(t *testing.T) {
 		l.boot("app", i+2)
 	}
 	story := l.story("", "it never starts")
-	has(t, story, "18 faults fired", "stream-reset on db: resets 1 connection; 9 times", "app logs: migration: port 4000: connection reset [9 times",
+	has(t, story, "18 faults fired", "stream-reset on db: resets 1 connection with app; 9 times", "app logs: migration: port 4000: connection reset [9 times",
 		"app exits with code 1 [9 times", "!slow-disk", "!killed", "!probably")
 	kept := timeline.StoryWith(l.artifact("", "it never starts"), timeline.StoryOptions{Kept: []string{"slow3"}})
 	has(t, words(kept), "slow-disk on other, also in the shrunk run")
@@ -248,7 +248,7 @@ func TestStoryTellsWhatFaultsDid(t *testing.T) {
 		{"duplicate", ": duplicates 1 message |", "net/dup", message()},
 		{"delay", ": delays 1 message |", "net/delay", message()},
 		{"corrupt-message", ": corrupts 1 message |", "net/corrupt", message()},
-		{"stream-reset", ": resets 1 connection |", "stream/reset", message()},
+		{"stream-reset", ": resets 1 connection with n2 |", "stream/reset", message()},
 		{"stream-hang", " |", "stream/refuse", message()},
 		{"sync-fail", ": fails 1 disk operation | n1 syncs log, which fails: io", "disk/sync", []kernel.Attr{str("file", "log"), str("outcome", "io")}},
 		{"sync-fail", " |", "disk/sync", []kernel.Attr{str("file", "log")}},

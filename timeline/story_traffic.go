@@ -167,6 +167,9 @@ func (s *story) readCommand(r *kernel.Record, l route, text string) *entry {
 	case isReply:
 		asked = shown(strings.TrimSpace(asked))
 		e := s.respond(r, l, asked, shown(reply))
+		if e.request != nil && strings.HasPrefix(reply, "NOSCRIPT") {
+			e.request.role = attached // the client sends the same command again, with its script
+		}
 		if e.request == nil { // such as a message for a subscriber
 			e.role, e.Text = primary, strings.TrimSuffix(e.Text+" to "+asked, " to ")
 		}
@@ -360,7 +363,7 @@ func (s *story) busyWith(node string) *flow {
 	return nil
 }
 
-// finishTraffic says which requests have no response, and which TCP segments can be steps.
+// finishTraffic says which requests have no response, where replies stand, and which TCP segments can be steps.
 func (s *story) finishTraffic() {
 	for _, e := range s.pending {
 		if e.arrived && !e.Lost && e.response == nil {
@@ -368,7 +371,9 @@ func (s *story) finishTraffic() {
 		}
 	}
 	for _, e := range s.entries {
-		switch {
+		switch r := e.response; {
+		case e.command && r != nil && r.arrived && r.Note == "" && !e.isLongBefore(r):
+			r.Time, r.order = e.Time, e.order // a prompt reply is part of its command, whatever lies between
 		case !e.segment:
 		case e.Lost && e.role == attached:
 			e.role = primary

@@ -53,6 +53,32 @@ func (s *story) addWaits() {
 		}
 		s.insert(wait)
 	}
+	s.addSilences()
+}
+
+// addSilences adds a step for each running server that has ceased to look for work, although it goes on
+// looking in the passing run, and is not known to wait for an answer.
+func (s *story) addSilences() {
+	if s.passing == nil {
+		return
+	}
+	isRequest := func(e *entry) bool { return e.Kind == artifact.StepRequest && e.background && !e.segment }
+	last, later := map[string]*entry{}, map[string]int{}
+	for _, e := range s.where(isRequest) {
+		last[e.Node] = e
+	}
+	for _, e := range s.passing.where(isRequest) {
+		if own := last[e.Node]; own != nil && own.isLongBefore(e) && e.counterpart == nil && e.began <= s.end() && e.foundNothing() {
+			later[e.Node]++
+		}
+	}
+	for _, node := range slices.Sorted(maps.Keys(later)) {
+		waits := slices.ContainsFunc(s.entries, func(e *entry) bool { return e.atTheEnd && e.Node == node })
+		if e := last[node]; later[node] >= minPolls && !e.poll && !waits && s.node(node).down == nil {
+			text := fmt.Sprintf("still runs, but has sent no request of its own since %v", rounded(time.Duration(e.Time)))
+			s.insert(&entry{Step: artifact.Step{Kind: artifact.StepAction, Time: s.end(), Node: node, Text: text}, role: attached, atTheEnd: true})
+		}
+	}
 }
 
 // describeHolder says who has the lock that a statement waits for, and why it is not released.

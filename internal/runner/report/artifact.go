@@ -86,14 +86,14 @@ func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 			kept = append(kept, small.After.Faults[i].ID)
 		}
 	}
-	a := rep.newArtifact(j, x, f, timeline.StoryOptions{Kept: kept})
+	a := rep.newArtifact(j, x, f, compared(timeline.StoryOptions{Kept: kept}, j.Passing))
 	left := &Saved{}
 	var b *artifact.Artifact
 	if small != nil {
 		other := j
 		other.Run = artifact.RunOf(small.After)
 		other.Variant = artifact.ShrunkVariant
-		b = rep.newArtifact(other, small.Run, small.Run.Failure, storyOptions(small))
+		b = rep.newArtifact(other, small.Run, small.Run.Failure, compared(timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)}, small.Passing))
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
@@ -139,11 +139,10 @@ func keyOf(r *artifact.Report) artifact.Key {
 // maxDecisions is how many random decisions the story of a shrunk run has.
 const maxDecisions = 8
 
-// storyOptions returns what shrinking knows of the story of its run.
-func storyOptions(small *shrinker.Result) timeline.StoryOptions {
-	o := timeline.StoryOptions{Decisions: small.Decisions(maxDecisions)}
-	if p := small.Passing; p != nil {
-		o.Passing, o.Without = inMemory(small.After.Seed, p.Run), p.Without
+// compared returns the options of a story with the run that passes, which may be nil.
+func compared(o timeline.StoryOptions, p *shrinker.Passing) timeline.StoryOptions {
+	if p != nil {
+		o.Passing, o.Without = inMemory(p.Run.System.Sim.Seed(), p.Run), p.Without
 	}
 	return o
 }

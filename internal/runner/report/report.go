@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 )
 
 // Reporter reports the runs of one test.
@@ -23,9 +24,10 @@ type Job struct {
 	Run           artifact.Run
 	Variant       string // distinguishes runs of the same seed
 	ReplayCommand string
-	PinMismatch   string // how the failure differs from the pinned failure; empty if it does not
-	PinFile       string // where to pin the failure; empty if it is pinned
-	NoReplay      bool   // the recorded schedule does not reproduce the failure
+	PinMismatch   string            // how the failure differs from the pinned failure; empty if it does not
+	PinFile       string            // where to pin the failure; empty if it is pinned
+	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
+	NoReplay      bool              // the recorded schedule does not reproduce the failure
 }
 
 // File returns the path of a file in the artifact of a seed.

@@ -1,6 +1,7 @@
 package shrinker
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -25,9 +26,9 @@ type variation struct {
 	without  string
 }
 
-// nearestPassing returns the first variation of a shrunk run that passes, or nil. It makes its few
+// NearestPassing returns the first variation of a shrunk run that passes, or nil. It makes its few
 // runs even if the budget is used up, because a search that was cut short needs the comparison most.
-func (s *Shrinker) nearestPassing(small *fault.Schedule, x *run.Result) *Passing {
+func (s *Shrinker) NearestPassing(small *fault.Schedule, x *run.Result) *Passing {
 	if len(small.Faults) == 0 && len(x.System.Sim.Nodes()) == 1 {
 		return nil // the switches of an ordinary test are its whole story
 	}
@@ -70,10 +71,20 @@ func variationsOf(small *fault.Schedule) (list []variation) {
 	return list
 }
 
+// nouns name the kinds of faults whose own names are no nouns.
+var nouns = map[fault.Kind]string{
+	fault.Terminate: "SIGTERM",
+	fault.Isolate:   "isolation",
+	fault.OneWay:    "one-way cut",
+	fault.Partial:   "partial cut",
+	fault.Duplicate: "duplication",
+	fault.Corrupt:   "corruption",
+}
+
 // nameAmong returns words that tell a fault from the other faults of its run, such as "the kill", "the
 // kill on db" or "the last kill on db".
 func nameAmong(faults []item, e item) string {
-	name := e.fault.Kind.Text()
+	name := cmp.Or(nouns[e.fault.Kind], e.fault.Kind.Text())
 	alike := slices.DeleteFunc(slices.Clone(faults), func(other item) bool { return other.fault.Kind != e.fault.Kind })
 	if len(alike) > 1 && len(e.fault.Nodes) > 0 {
 		name += " on " + strings.Join(e.fault.Nodes, ", ")

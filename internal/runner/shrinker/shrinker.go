@@ -116,7 +116,7 @@ func (s *Shrinker) Shrink() (*Result, string) {
 	case !ok:
 		return nil, s.explainFlaky(after)
 	}
-	passing := s.nearestPassing(recorded, run)
+	passing := s.NearestPassing(recorded, run)
 	return &Result{
 		Before:   s.Schedule,
 		After:    recorded,

@@ -26,6 +26,7 @@ type job struct {
 	recorded []artifact.Setting // options of the artifact that is replayed
 	resume   *resumed           // shrinking goes on from an artifact
 	nearPin  bool               // its schedule is not that of its file, but one near it
+	passing  *shrinker.Passing  // what the story of its failure is compared with; may be nil
 	leadSeed bool               // the first of the seeds that the test's name decides
 
 	search bool // it stands for the systematic search, or is the schedule that has failed in it
@@ -114,7 +115,7 @@ func pinJobs(test gotest.Test) ([]job, error) {
 
 // describe returns what a report needs to know of a job. f is its failure; nil if it passed.
 func (s *Sweep) describe(j job, f *kernel.Failure) report.Job {
-	d := report.Job{Run: j.run, Variant: j.variant(), ReplayCommand: s.replayCommand(j)}
+	d := report.Job{Run: j.run, Variant: j.variant(), ReplayCommand: s.replayCommand(j), Passing: j.passing}
 	if f == nil {
 		return d
 	}

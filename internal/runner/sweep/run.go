@@ -117,6 +117,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		s.resumeShrink(t, j, r, full, x.Failure)
 		return
 	}
+	j.passing = s.passingOfReplay(t, j, r, full, x.Failure)
 	left := s.save(j, full, x.Failure, nil) // before shrinking, which can take long
 	var small *shrinker.Result
 	var note string

@@ -48,6 +48,20 @@ func (s *Sweep) shrinkFailure(t *testing.T, r run.Config, x *run.Result, f *kern
 	return small, note
 }
 
+// passingOfReplay returns the nearest run that passes, if a failure is the replay of a shrunk schedule, such
+// as a pin. Such a failure is not shrunk again, and gets the same story nevertheless.
+func (s *Sweep) passingOfReplay(t *testing.T, j job, r run.Config, x *run.Result, f *kernel.Failure) *shrinker.Passing {
+	t.Helper()
+	if j.replay == nil || !j.replay.Shrunk || !s.canShrink(x, f) {
+		return nil
+	}
+	runner := shrinker.NewRunner(s.opt.Execute, r, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)
+	search := shrinker.New(shrinker.Config{Run: runner, Deadline: s.deadline}.For(x, f))
+	passing := search.NearestPassing(search.Schedule, x)
+	s.leakedGoroutine = s.leakedGoroutine || search.Abandoned != ""
+	return passing
+}
+
 // mayRepeatTest reports whether other processes may run the test function for shrinking. Options.Seeds
 // keeps a test in one process, but a test with programs runs in a second process anyway.
 func (s *Sweep) mayRepeatTest(x *run.Result) bool {

@@ -38,12 +38,13 @@ func TestConversations(t *testing.T) {
 				resp("hello", "3", "auth", "default", "secret"), "%1\r\n+proto\r\n:3\r\n",
 				resp("rpush", "tasks", "a; b") + resp("GET", "k"), ":1\r\n$-1\r\n",
 				resp("BRPOP", "tasks", "0"), resp("tasks", "\x00\r\n"),
-				resp("EVALSHA", strings.Repeat("ab", 20), "1", "k"), "-NOSCRIPT no script\r\n",
+				resp("EVALSHA", "e0e1f9fabfc9d4800c877a703b823ac0578ff8db", "1", "k"), "-NOSCRIPT no script\r\n",
+				resp("EVAL", "return 1", "1", "k"), ":1\r\n",
 			},
 			[]string{
 				"RPUSH tasks a, b", "GET k", "RPUSH tasks a, b → 1", "GET k → nil",
 				"BRPOP tasks 0", "BRPOP tasks 0 → [tasks (binary)]",
-				"EVALSHA abababab… 1 k", "EVALSHA abababab… 1 k → NOSCRIPT no script",
+				"EVAL e0e1f9fa k", "EVAL e0e1f9fa k → NOSCRIPT no script", "EVAL e0e1f9fa k", "EVAL e0e1f9fa k → 1",
 			},
 		},
 		"a message for a subscriber is no reply": {

@@ -1,6 +1,7 @@
 package exchange
 
 import (
+	"crypto/sha1" //nolint:gosec // Redis names scripts by SHA-1
 	"fmt"
 	"slices"
 	"strconv"
@@ -13,9 +14,10 @@ type redis struct {
 }
 
 const (
-	maxWord  = 48 // bytes of a key or a value
-	maxDepth = 16 // of arrays in arrays
-	shaShown = 8  // digits of the checksum of a script
+	maxWord    = 48  // bytes of a key or a value
+	maxCommand = 110 // bytes of a command
+	maxDepth   = 16  // of arrays in arrays
+	shaShown   = 8   // digits of the checksum of a script
 )
 
 func (r *redis) read(from Side, b []byte) (text string, size int) {
@@ -37,6 +39,7 @@ func (r *redis) read(from Side, b []byte) (text string, size int) {
 }
 
 // command describes a command. It leaves out those that only set up a connection, and with them passwords.
+// A script is told by its checksum, its keys and its arguments.
 func command(v value) string {
 	if len(v.items) == 0 {
 		return ""
@@ -48,18 +51,19 @@ func command(v value) string {
 	switch name := words[0]; {
 	case slices.Contains([]string{"HELLO", "AUTH", "CLIENT", "SELECT"}, name):
 		return ""
-	case name == "EVAL" && len(words) > 1:
-		words[1] = "…"
-	case name == "EVALSHA" && len(words) > 1:
-		words[1] = Shorten(words[1], shaShown)
+	case name == "EVAL" && len(words) > 2: // a client sends the script if the server does not know its checksum
+		words = append([]string{"EVAL", v.items[1].checksum()}, words[3:]...)
+	case name == "EVALSHA" && len(words) > 2:
+		words = append([]string{"EVAL", words[1][:min(len(words[1]), shaShown)]}, words[3:]...)
 	}
-	return phrase(strings.Join(words, " "))
+	return phrase(Shorten(strings.Join(words, " "), maxCommand))
 }
 
 // value is a value of RESP.
 type value struct {
 	kind  byte // its first byte
 	text  string
+	bytes []byte  // of a string, in the buffer that it was read from
 	items []value // of an array, a set, a map or a push
 }
 
@@ -85,7 +89,8 @@ func readValue(b []byte, depth int) (v value, size int) {
 		if len(b) < size+n+len("\r\n") {
 			return v, 0
 		}
-		v.text = Shorten(string(b[size:size+min(n, maxWord+1)]), maxWord)
+		v.bytes = b[size : size+n]
+		v.text = Shorten(string(v.bytes[:min(n, maxWord+1)]), maxWord)
 		return v, size + n + len("\r\n")
 	case v.kind == '%':
 		n *= 2
@@ -101,6 +106,11 @@ func readValue(b []byte, depth int) (v value, size int) {
 		v.items, size = append(v.items, item), size+more
 	}
 	return v, size
+}
+
+// checksum returns the first digits of the name under which Redis keeps a script.
+func (v value) checksum() string {
+	return fmt.Sprintf("%x", sha1.Sum(v.bytes))[:shaShown] //nolint:gosec // Redis names scripts by SHA-1
 }
 
 // isMessage reports whether a value is a message for a subscriber, which is no reply.

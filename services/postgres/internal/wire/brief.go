@@ -7,7 +7,7 @@ import (
 )
 
 // Lengths in characters: of a brief statement without its parameters, and of a list of columns that it keeps.
-const maxBrief, maxColumns = 150, 40
+const maxBrief, maxColumns = 170, 40
 
 var (
 	// commentOrString matches strings too, because what looks like a comment in a string is none.
