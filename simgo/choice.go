@@ -91,6 +91,13 @@ func givenChoices(list []kernel.Choice) (given []choice, stalls map[string][]sta
 	return given, stalls, nil
 }
 
+// mayBeInLibrary reports whether a choice can be one at an interleaving point of the standard library. A
+// replay that has none is faster.
+func mayBeInLibrary(c kernel.Choice) bool {
+	visit := c.N >> visitShift
+	return (IsStall(c) || IsSwitch(c)) && (c.N == 0 || visit >= visitMark && visit&libraryMark == libraryMark)
+}
+
 // IsStall reports whether a choice made a goroutine stall. A stall without Of applies to the node's
 // first goroutine that reaches the same place at or after the choice's Time.
 func IsStall(c kernel.Choice) bool {
@@ -136,12 +143,13 @@ func nodeOf(c kernel.Choice) string {
 
 // choices makes those of the scheduler choices of the run.
 type choices struct {
-	sim     *kernel.Sim
-	stalls  map[string][]stall // of a replay, by node
-	points  map[point]*kernel.ChoicePoint
-	origins map[uint64]Origin // by what they are about; nil unless they are kept
-	replay  bool
-	notable []string // in words, those of the last event that its record tells
+	sim       *kernel.Sim
+	stalls    map[string][]stall // of a replay, by node
+	points    map[point]*kernel.ChoicePoint
+	origins   map[uint64]Origin // by what they are about; nil unless they are kept
+	replay    bool
+	inLibrary bool     // a given choice may be in the standard library
+	notable   []string // in words, those of the last event that its record tells
 }
 
 // point is where a choice is made.

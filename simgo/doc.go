@@ -67,7 +67,8 @@
 // Four things are choices in the sense of [kernel.Choice], with the default 0:
 //
 //   - go/<node>/switch: a goroutine is preempted before or after a synchronizing operation, or after
-//     a go statement, and no virtual time passes. v identifies the goroutine that runs instead. If that
+//     a go statement, and no virtual time passes. A call into the standard library counts as such an
+//     operation if it synchronizes or makes a system call. v identifies the goroutine that runs instead. If that
 //     goroutine is stalled, its stall ends.
 //   - go/<node>/stall: a goroutine stands still at such a point for 2^v microseconds, or for v milliseconds
 //     if v is above 14; see [Runtime.LimitStalls]. This is how requests
@@ -85,7 +86,7 @@
 //
 // Each seed draws the algorithm that makes these choices: stalls at random places, a random walk, PCT or POS.
 // After 16,384 choices within one event, the rest of that event takes the defaults.
-// [Runtime.ListAlternatives] serves a systematic search.
+// [Runtime.ListAlternatives] serves a systematic search, and [Reduction] is one.
 //
 // # What is the same each time
 //

@@ -20,6 +20,9 @@ type Origin struct {
 	At string `json:"at,omitempty"`
 	// After says that a stall or a switch came after the operation at At, and not before it.
 	After bool `json:"after,omitempty"`
+	// Inside is the function of the standard library within which a stall or a switch came. At is
+	// the call that has led there, if the program has made one.
+	Inside string `json:"inside,omitempty"`
 	// Goroutine is the number of the goroutine in its process, from 1.
 	Goroutine int `json:"goroutine,omitempty"`
 	// Started is the go statement that started the goroutine, or the call that led to
@@ -68,6 +71,9 @@ func (d *choice) origin() Origin {
 		if f, more = frames.Next(); f.Function == "" {
 			break
 		}
+		if o.At == "" && d.inside {
+			o.Inside = f.Function
+		}
 		if o.At == "" || UnderTest(f) {
 			o.Func, o.At = f.Function, placeOf(f)
 		}
@@ -95,6 +101,8 @@ func Describe(c kernel.Choice, o Origin) string {
 	switch {
 	case o.BetweenTimers:
 		at = " before it fires the next timer that is due"
+	case o.Inside != "":
+		at = " inside " + o.Inside + " at " + o.At
 	case o.At != "" && o.After:
 		at = " after " + o.At
 	case o.At != "":

@@ -152,6 +152,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 	r.options.drawSearch(cfg.Seed)
 	r.options.counts = r.options.counts || len(r.redraws) > 0 // counting cannot begin later
 	r.given, r.choices.stalls, r.misuse = givenChoices(cfg.Replay)
+	r.choices.inLibrary = slices.ContainsFunc(cfg.Replay, mayBeInLibrary)
 	cfg.Settle, cfg.Switch = r.settle, r.switchTo
 	return r, nil
 }

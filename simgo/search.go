@@ -12,10 +12,11 @@ import (
 // Half of the seeds keep the order of the run queue, with some exceptions, and let goroutines stall at
 // a random set of places. The other half use an algorithm that can preempt at every operation. Half of those
 // can also stall at every operation. If stalls are not allowed, all seeds use such an algorithm.
+// Such seeds also differ in how far they go into the standard library, which costs time.
 func (o *runOptions) drawSearch(seed uint64) {
 	s := kernel.NewStream(seed, "go/policy")
 	o.odds = [choiceKinds]uint32{chooseSelect: 32768}
-	o.algorithm, o.visitStalls, o.after = inOrder, 0, false
+	o.algorithm, o.visitStalls, o.after, o.library = inOrder, 0, false, 0
 	family := s.Below(0, 4)
 	if o.stallLimit < 0 {
 		family = 0
@@ -31,12 +32,18 @@ func (o *runOptions) drawSearch(seed uint64) {
 	o.algorithm = [...]uint8{randomWalk, priorities, priorities, operationPriorities}[s.Below(3, 4)]
 	o.odds[chooseSwitch] = 32768 >> [...]uint{0, 1, 2, 2, 3, 3, 4, 5, 7, 9}[s.Below(4, 10)]
 	o.after, o.wakes, o.counts = s.Below(5, 4) == 0, s.Below(6, 2) == 0, true
+	o.library = [...]uint8{libraryEntries - 1, libraryEntries - 1, libraryEntries, libraryInner}[s.Below(7, 4)]
 }
+
+// stallsBriefly reports whether goroutines stall, but only in random schedules. A systematic search aims longer stalls itself.
+func (o *runOptions) stallsBriefly() bool { return o.stallLimit >= 0 && o.stallLimit <= longestStall }
 
 // firstOptions returns the options with which the run begins. A replay looks for a given choice at each
 // operation. If none is given, a run without odds has the same schedule and is faster.
 func (r *Runtime) firstOptions() *runOptions {
 	o := r.options
+	o.countsLibrary = o.explores || len(r.redraws) > 0 || r.choices.inLibrary
+	r.options.countsLibrary = o.countsLibrary // counting cannot begin later
 	if o.replay && !o.explores && len(r.given)+len(r.choices.stalls)+len(r.redraws) == 0 {
 		o.replay, o.odds, o.algorithm, o.visitStalls = false, [choiceKinds]uint32{}, inOrder, 0
 		o.after, o.wakes, o.counts = false, false, false
@@ -64,10 +71,13 @@ type Alternatives struct {
 	// Operations is how many synchronizing operations the code under test has executed.
 	Operations uint64
 	// Timed says that the code under test has made a timer or waited for virtual time, so a stall could reorder its timers.
+	// It is false if [Runtime.LimitStalls] allows no stalls, or such long stalls that they are among the alternatives.
 	Timed bool
 	// Implied are the further choices that an ordinary replay needs to repeat the run. The default
 	// scheduler makes a busy goroutine yield, and a run that lists its alternatives does not.
 	Implied []kernel.Choice
+	// Reduction, if the caller sets it, makes all choices of the run, and learns from the run. List is empty then.
+	Reduction *Reduction
 
 	ended  bool  // by [Runtime.EndAlternatives]
 	listed int   // how many entries the runtime had listed then
@@ -76,8 +86,11 @@ type Alternatives struct {
 
 // ListAlternatives makes a replay fill in b when it ends. Call it before [Runtime.Run].
 func (r *Runtime) ListAlternatives(b *Alternatives) {
-	*b = Alternatives{List: b.List[:0]}
+	*b = Alternatives{List: b.List[:0], Reduction: b.Reduction}
 	r.alternatives, r.options.explores = b, r.options.replay
+	if b.Reduction != nil && r.options.explores {
+		r.options.guide = &b.Reduction.guide
+	}
 }
 
 // EndAlternatives leaves the rest of the run out of the alternatives. Only its first call counts.
@@ -85,7 +98,8 @@ func (r *Runtime) ListAlternatives(b *Alternatives) {
 func (r *Runtime) EndAlternatives(timed bool) {
 	if b := r.alternatives; r.options.explores && !b.ended {
 		list, _, _, partial, timers := door.alternatives()
-		b.ended, b.listed, b.Partial, b.Timed = true, len(list), partial, timed || timers
+		b.ended, b.listed, b.Partial, b.Timed = true, len(list), partial, (timed || timers) && r.options.stallsBriefly()
+		door.recording().held, door.recording().ending = true, true
 	}
 }
 
@@ -95,6 +109,7 @@ func (r *Runtime) HoldAlternatives(hold bool) {
 	if b := r.alternatives; r.options.explores && hold != (len(b.held)%2 == 1) {
 		list, _, _, _, _ := door.alternatives()
 		b.held = append(b.held, len(list))
+		door.recording().held = hold || b.ended
 	}
 }
 
@@ -124,5 +139,8 @@ func (r *Runtime) keepAlternatives() {
 		} else if i < b.listed && !b.isHeld(i) {
 			b.List = append(b.List, Alternative{Choice: c, Preempts: x.cost == preempts, Path: x.path})
 		}
+	}
+	if r.options.guide != nil {
+		b.Reduction.learn(door.recording(), b.Partial)
 	}
 }

@@ -59,6 +59,9 @@ type table struct {
 	// given choice. partial says that the list lacks some alternatives. timers says that a program has made a timer.
 	alternatives func() (list []alternative, arrived, visits uint64, partial, timers bool)
 
+	// recording returns the steps of a run that has a guide. They are valid until the next run begins.
+	recording func() *recording
+
 	// Package variables.
 	moduleData       func() uintptr                   // the address of runtime.firstmoduledata
 	separate         func(programs, tests []variable) // gives each process its own
@@ -98,6 +101,11 @@ type runOptions struct {
 	explores    bool   // a replay lists its alternatives
 	stallLimit  int32  // the value of the longest stall, also in a replay; 0 for the default, negative for no stalls
 
+	library       uint8 // which interleaving points of the standard library random search uses; 0 for none
+	countsLibrary bool  // they are all counted, and a replay uses them
+
+	guide *guide // of a run of the reduced search, which also explores; or nil
+
 	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
 	// not allocate or wait.
 	clocks func(process uint32) (monotonic, wall int64)
@@ -123,6 +131,16 @@ const (
 // visitMark is set in the name of a visit, and is above the names of places.
 const visitMark = 1 << 44
 
+// libraryMark is set in the name of each visit in the standard library, and of few other visits.
+const libraryMark = 0x1f << 7
+
+// The least values of the option library for entry points and for inner points, see sim_library.go. A process
+// that runs a test has them at one less.
+const (
+	libraryEntries = 2
+	libraryInner   = 3
+)
+
 // alternative is a choice that a run could have made.
 type alternative struct {
 	key, path      uint64 // the path is a hash of the run's decisions up to this choice
@@ -135,6 +153,117 @@ const (
 	costsNothing = iota // it preempts no goroutine
 	preempts            // it counts toward the bound of the search
 	implied             // the run has made this choice, and an ordinary replay must be given it
+)
+
+// guide tells a run of the reduced search how to begin, see sim_record.go.
+type guide struct {
+	goroutines []uint64    // who takes each of the first steps
+	cases      []uint32    // the choices of the first selects
+	sleepers   []sleeper   // before the last of those steps
+	exceptions []exception // that earlier runs have reported
+}
+
+// sleeper is a goroutine whose next step has been covered by an earlier run.
+type sleeper struct {
+	goroutine uint64
+	footprint footprint // of that step
+	wakes     int       // the run sets it to the first step that conflicts with it; negative until then
+}
+
+// recording is what a run of the reduced search has done.
+type recording struct {
+	steps []step
+
+	// A step has the entries from its own index in these lists to the index of the next step.
+	accesses []stepAccess
+	enabled  []uint64 // the goroutines that could have taken it
+	cases    []selection
+
+	broken    []exception // the run is void unless there are none
+	redundant int         // the step from which on only sleepers could run, or -1
+	partial   bool        // steps are missing
+
+	// The simulator sets these.
+	held   bool // the search is not to vary the steps that begin now
+	ending bool // the recording ends when all goroutines next wait
+}
+
+// step is what a goroutine does from one decision of the scheduler to the next.
+type step struct {
+	goroutine uint64
+	path      uint64 // a hash of all that has happened before
+	wokenBy   int32  // the step that has started the goroutine or ended its wait, or -1
+	metIn     int32  // if the previous step has used a channel, the step in which the partner has begun to wait, or -1
+	known     uint32 // how many objects had a number before
+
+	accesses, enabled, cases int32
+
+	first bool // all goroutines have waited before it, so it comes after all earlier steps; objects are numbered anew
+	held  bool
+}
+
+// selection is the choice of a select among its ready cases.
+type selection struct{ taken, ready uint32 }
+
+// stepAccess is an access of a step to an object.
+type stepAccess struct {
+	object         uint32 // its number, from 1
+	class          uint32 // is the same for the same object in every run, and for few others
+	mode           uint8
+	delta, counter int32 // for modeAdd, what is added to what
+}
+
+// The modes of an access.
+const (
+	modeRead    = iota
+	modeCommute // a change whose order among such changes does not matter, such as RLock
+	modeWrite
+	modeAcquire // a write that locks a mutex, and has waited until it was free
+	modeRelease // a write that unlocks a mutex, which was locked when the step began
+
+	// These conflict with nothing.
+	modeSignal // somebody may wait for it
+	modeAwait  // the step could not be taken before the signals on the object
+	modeAdd    // to a WaitGroup
+	modeCheck  // WaitGroup.Wait looks at the counter
+)
+
+// modesConflict reports whether the order of two accesses to one object can matter.
+func modesConflict(a, b uint8) bool {
+	return a < modeSignal && b < modeSignal && (a != b || a >= modeWrite)
+}
+
+// footprint is what a step has accessed, for comparison with the steps of other runs. Those runs agree on the numbers
+// of the objects that were known before the step. Any other object could be any other object of its class.
+type footprint struct {
+	known    uint32
+	accesses []stepAccess
+}
+
+// conflicts reports whether an access can conflict with the footprint.
+func (f *footprint) conflicts(a stepAccess) bool {
+	for _, own := range f.accesses {
+		same := own.object == a.object || own.object > f.known && a.object > f.known
+		if same && own.class == a.class && modesConflict(own.mode, a.mode) {
+			return true
+		}
+	}
+	return false
+}
+
+// exception says that an assumption of the reduced search does not hold for a class of objects, see sim_access.go.
+type exception struct {
+	class uint32
+	kind  uint8
+}
+
+// The kinds of exceptions, as bits.
+const (
+	exceptWait     = 1 << iota // a goroutine has to wait for a mutex
+	exceptTry                  // a goroutine tries to lock a mutex
+	exceptSend                 // a goroutine sends on a channel of struct{}
+	exceptOverlap              // an Add to a WaitGroup is not ordered with a Wait or a Done
+	exceptNegative             // the counter of a WaitGroup becomes negative
 )
 
 // maxNodes is how many nodes can run programs.
@@ -164,6 +293,8 @@ type choice struct {
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
+
+	inside bool // the stack begins at an inner point of the standard library
 
 	inBubble, betweenTimers bool  // the goroutine is in a synctest bubble, or fires the timers of one
 	bubbleTime              int64 // how far the clock of that bubble has advanced
@@ -253,4 +384,4 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0xdaba9255bd983650
+const tableVersion uint64 = 0x398caa00cd4fc891

@@ -2,6 +2,7 @@ package protocol
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/hmdsefi/faultline/human"
 )
@@ -11,9 +12,13 @@ type Schedules struct {
 	// Enumerated counts all schedules with at most Preemptions preemptions. 0 means that there is no such claim.
 	Enumerated  int `json:"enumerated"`
 	Preemptions int `json:"preemptions"`
-	// Exhaustive says that no schedule has more preemptions.
+	// Exhaustive says that these stand for all schedules, with any number of preemptions.
 	Exhaustive bool `json:"exhaustive"`
-	Random     int  `json:"random"`
+	// Reduced says that one schedule has run for each class of equivalent schedules. Preemptions is 0 then.
+	Reduced bool `json:"reduced,omitempty"`
+	Random  int  `json:"random"`
+	// RaceDetector says that the runs were checked for data races. Without that the claim assumes that there is none.
+	RaceDetector bool `json:"raceDetector,omitempty"`
 	// Timers says that the test has a timer or waits for virtual time. Enumerated schedules never let a timer overtake a goroutine.
 	Timers bool `json:"timers,omitempty"`
 	// Stopped says that the watchdog has ended the random schedules early, so their number depends on the machine.
@@ -24,6 +29,14 @@ type Schedules struct {
 
 // TimersNote qualifies a claim about a test with timers.
 const TimersNote = "only random schedules let timers overtake goroutines"
+
+// RacesNote says what is known about data races in the tests that pass.
+func (s Schedules) RacesNote() string {
+	if s.RaceDetector {
+		return "no data race was found in the tests that pass"
+	}
+	return "data races were not looked for, and a pass assumes that there is none; add -race to look"
+}
 
 func (s Schedules) String() string {
 	if s.Stopped {
@@ -44,20 +57,7 @@ func (s Schedules) String() string {
 		}
 		return random
 	}
-	which := " with up to " + human.Plural(s.Preemptions, "preemption")
-	switch {
-	case s.Exhaustive:
-		which = " with any number of preemptions"
-	case s.Preemptions == 0:
-		which = " without a preemption"
-	}
-	text := fmt.Sprintf("all %s schedules%s pass", human.Grouped(s.Enumerated), which)
-	switch {
-	case s.Enumerated == 1 && s.Exhaustive:
-		text = "its only schedule passes"
-	case s.Enumerated == 1:
-		text = "its only schedule" + which + " passes"
-	}
+	text := s.enumeration()
 	switch s.Random {
 	case 0:
 		return text
@@ -65,4 +65,21 @@ func (s Schedules) String() string {
 		return text + ", and 1 random one"
 	}
 	return fmt.Sprintf("%s, and %s random ones", text, human.Grouped(s.Random))
+}
+
+// enumeration says which schedules the systematic search has covered.
+func (s Schedules) enumeration() string {
+	which := "schedule with up to " + human.Plural(s.Preemptions, "preemption")
+	switch {
+	case s.Reduced:
+		which = "distinct schedule"
+	case s.Exhaustive:
+		which = "schedule"
+	case s.Preemptions == 0:
+		which = "schedule without a preemption"
+	}
+	if s.Enumerated == 1 {
+		return "its only " + which + " passes"
+	}
+	return fmt.Sprintf("all %s %s pass", human.Grouped(s.Enumerated), strings.Replace(which, "schedule", "schedules", 1))
 }

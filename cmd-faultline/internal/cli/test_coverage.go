@@ -33,11 +33,16 @@ func writeSchedules(w io.Writer, outcomes []protocol.Outcome) {
 	_ = table.Flush() // to the terminal
 }
 
-// coverageLine counts the tests that passed by how far their schedules were enumerated. It is empty if none passed.
+// coverageLine counts the tests that passed by how far their schedules were enumerated. A second line says what
+// that assumes about data races. It is empty if no test passed.
 func coverageLine(outcomes []protocol.Outcome) string {
 	var exhaustive, random int
+	var races string
 	bounds := map[int]int{}
 	for _, o := range outcomes {
+		if o.Schedules != nil {
+			races = o.Schedules.RacesNote()
+		}
 		switch s := o.Schedules; {
 		case s == nil:
 		case s.Exhaustive:
@@ -65,5 +70,5 @@ func coverageLine(outcomes []protocol.Outcome) string {
 	if slices.ContainsFunc(outcomes, func(o protocol.Outcome) bool { return o.Schedules != nil && o.Schedules.Timers }) {
 		line += "; " + protocol.TimersNote
 	}
-	return line + "\n"
+	return line + "\nfaultline: " + races + "\n"
 }

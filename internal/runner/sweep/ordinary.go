@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"cmp"
+	"slices"
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -82,6 +83,7 @@ func (s *Sweep) noteSchedules() {
 	}
 	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
 	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
+	covered.RaceDetector = slices.Contains(s.test.Flags, "-race")
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
 	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() {
 		s.summary.Schedules = nil

@@ -40,41 +40,55 @@ const (
 	// seedsPerSchedule limits the seeds of a test whose schedules have all run, and which has no timers.
 	// Seeds still vary stalls, random numbers and the order of maps.
 	seedsPerSchedule = DefaultSeeds
+	// usualBound is how many preemptions most bugs need at most. Beyond it, the reduced search comes first.
+	usualBound = 2
+	// afterthought is what fraction of the search's share the bounded search gets once the reduced search is complete.
+	afterthought = 8
 )
 
-// systematic is the systematic search of one test.
+// systematic is the systematic search of one test. It has two parts that take turns. The reduced search can cover all
+// schedules of a much larger test, but it proves nothing until it is complete. The bounded search runs the
+// schedules in order of their number of preemptions, so it finds simple bugs first and always has a claim.
 type systematic struct {
 	*Sweep
-	search  *enumerate.Search
-	found   simgo.Alternatives // of the latest run
-	limit   time.Duration      // the most work
-	timed   bool               // a stall can reorder the timers of some run
-	partial bool               // the last run of the search had too many alternatives
+	found    simgo.Alternatives // of the latest run
+	limit    time.Duration      // the most work
+	timed    bool               // a stall can reorder the timers of some run
+	cutShort bool               // real time has ended it
+	first    *run.Result        // of the default schedule
+
+	bounded     *enumerate.Search
+	boundedWork time.Duration
+	boundedErr  error // why it cannot go on
+	partial     bool  // its last run had too many alternatives
+
+	reduced     simgo.Reduction
+	reducedWork time.Duration
+	deep        *deepFailure // ends the reduced search
 }
 
-// searchInOrder runs the schedules of an ordinary test in order of their number of preemptions. It returns the
-// first that fails. Otherwise it notes in the summary what it has covered, and returns nil.
+// deepFailure is a failure that the reduced search has found. Its schedule can have many needless preemptions.
+type deepFailure struct {
+	run     *run.Result
+	choices []kernel.Choice
+}
+
+// searchInOrder runs the systematic search of an ordinary test. It returns the schedule that fails, if one
+// does. Otherwise it notes in the summary what it has covered, and returns nil.
 func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 	t.Helper()
-	e := &systematic{Sweep: s, limit: s.budget.total * 2 / 3}
+	e := &systematic{Sweep: s, limit: s.searchShare()}
 	if s.bound >= 0 {
 		e.limit = boundBudget * s.budget.whole
 	}
 	failed, err := e.run(t)
-	s.budget.searched = min(s.budget.searched, s.budget.total*2/3) // the seeds keep their share
+	s.budget.searched = min(s.budget.searched, s.searchShare()) // the seeds keep their share
 	if failed != nil {
 		return failed
 	}
-	covered := &protocol.Schedules{}
-	switch {
-	case errors.Is(err, errCutShort), errors.Is(err, enumerate.ErrNotRepeated), e.search == nil, e.search.Bound < 0:
-		covered.Why = err.Error()
-	default:
-		covered.Enumerated, covered.Preemptions, covered.Exhaustive = e.search.Schedules, e.search.Bound, e.search.Done()
-		covered.Timers = e.timed
-	}
+	covered := e.covered(err)
 	if covered.Exhaustive && !covered.Timers {
-		s.budget.seeds = seedsPerSchedule * covered.Enumerated * int(max(s.budget.whole/defaultBudget, 1))
+		s.budget.seeds = seedsPerSchedule * max(covered.Enumerated, e.bounded.Schedules) * int(max(s.budget.whole/defaultBudget, 1))
 	}
 	s.summary.Schedules = covered
 	if s.bound >= 0 && err != nil && !s.late {
@@ -83,52 +97,149 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 	return nil
 }
 
+// searchShare returns the part of the budget that is for the systematic search.
+func (s *Sweep) searchShare() time.Duration { return s.budget.total * 2 / 3 }
+
+// covered returns the claim of a search that has ended with err.
+func (e *systematic) covered(err error) *protocol.Schedules {
+	covered := &protocol.Schedules{}
+	switch {
+	case errors.Is(err, errCutShort), errors.Is(err, enumerate.ErrNotRepeated), e.bounded == nil:
+		covered.Why = err.Error()
+		return covered
+	case e.reduced.Complete():
+		covered.Enumerated, covered.Exhaustive, covered.Reduced = e.reduced.Schedules(), true, true
+	case e.bounded.Bound < 0:
+		covered.Why = err.Error()
+		return covered
+	default:
+		covered.Enumerated, covered.Preemptions, covered.Exhaustive = e.bounded.Schedules, e.bounded.Bound, e.bounded.Done()
+	}
+	covered.Timers = e.timed
+	return covered
+}
+
 // errCutShort says that real time has ended a search.
 var errCutShort = errors.New("too slow to enumerate")
 
-// run runs schedules until one fails, the bound is complete, or the error says why the search has ended.
+// run runs schedules until one fails, all that were asked for have run, or the error says why the search has ended.
 func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 	t.Helper()
 	if 10*e.budget.searched > e.limit { // so far that is the work of one run
 		return nil, enumerate.ErrTooLarge
 	}
-	first := e.calibrate()
-	e.search = enumerate.New(int(hopeless * e.limit / (first.Work() + e.budget.perRun)))
-	for x := first; ; x = e.runSchedule(&fault.Schedule{Choices: e.search.Next()}) {
+	e.first = e.calibrate()
+	e.bounded = enumerate.New(int(hopeless * e.limit / e.runWork()))
+	for x := e.first; x != nil; x = e.nextBounded() {
 		if x.Failure != nil || x.SetupErr != nil {
-			return e.failed(t, x, e.search.Next()), nil
+			return e.failed(t, x, slices.Concat(e.bounded.Next(), e.found.Implied)), nil
 		}
-		err = e.search.Record(&e.found)
-		if e.search.Done() || e.bound >= 0 && e.search.Bound == e.bound {
-			err = nil
+		e.boundedErr, e.partial = e.bounded.Record(&e.found), e.found.Partial
+		for e.reducedIsNext() && !e.mustStop(t) {
+			e.runReduced()
+		}
+		if e.mustStop(t) {
 			break
-		}
-		if err == nil && e.budget.searched >= e.limit {
-			err = enumerate.ErrTooLarge
-		}
-		if err != nil {
-			break
-		}
-		if e.late = e.outOfTime(); e.late {
-			t.Errorf("faultline: only %s schedules were run: the test's deadline is near; raise go test -timeout", human.Grouped(e.enumerated))
-		}
-		if e.showProgress(0); e.late || e.bound < 0 && e.overtime() {
-			return nil, errCutShort
 		}
 	}
-	e.partial = e.found.Partial
-	switch again := e.runSchedule(&fault.Schedule{}); {
+	switch {
+	case e.deep != nil:
+		return e.failed(t, e.deep.run, e.deep.choices), nil
+	case e.cutShort:
+		return nil, errCutShort
+	case errors.Is(e.boundedErr, enumerate.ErrNotRepeated):
+		return nil, e.boundedErr
+	}
+	switch again := e.runSchedule(nil); {
 	case again.Failure != nil:
-		return e.failed(t, again, nil), nil
-	case again.End != first.End: // something outlives a run
+		return e.failed(t, again, e.found.Implied), nil
+	case again.End != e.first.End: // something outlives a run
 		return nil, enumerate.ErrNotRepeated
+	case e.reduced.Complete() || e.boundedIsComplete():
+		return nil, nil
 	}
-	return nil, err
+	return nil, enumerate.ErrTooLarge
+}
+
+// mustStop reports whether real time ends the search.
+func (e *systematic) mustStop(t *testing.T) bool {
+	t.Helper()
+	if e.cutShort || e.reduced.Complete() || e.boundedIsComplete() {
+		return e.cutShort
+	}
+	if e.late = e.outOfTime(); e.late {
+		t.Errorf("faultline: only %s schedules were run: the test's deadline is near; raise go test -timeout", human.Grouped(e.enumerated))
+	}
+	e.showProgress(0)
+	e.cutShort = e.late || e.bound < 0 && e.overtime()
+	return e.cutShort
+}
+
+// runWork returns the work of the default schedule.
+func (e *systematic) runWork() time.Duration { return e.first.Work() + e.budget.perRun }
+
+// boundedIsComplete reports whether the bounded search has run all schedules, or all that the user has asked for.
+func (e *systematic) boundedIsComplete() bool {
+	return e.bounded.Done() || e.bound >= 0 && e.bounded.Bound >= e.bound
+}
+
+// boundedCanGoOn reports whether the bounded search has a next schedule that is worth its work.
+func (e *systematic) boundedCanGoOn() bool {
+	switch {
+	case e.boundedErr != nil, e.boundedIsComplete(), e.budget.searched >= e.limit:
+		return false
+	case e.reduced.Complete():
+		// The claim is made. A few more schedules show many data races, which the reduction takes to be absent.
+		return e.bounded.Bound < usualBound && e.boundedWork < e.searchShare()/afterthought
+	}
+	return true
+}
+
+// reducedIsNext reports whether the reduced search has the next turn.
+func (e *systematic) reducedIsNext() bool {
+	ended := e.reduced.Complete() || e.reduced.GaveUp() || e.deep != nil || errors.Is(e.boundedErr, enumerate.ErrNotRepeated)
+	switch {
+	case ended, e.boundedIsComplete(), e.budget.searched >= e.limit:
+		return false
+	case e.boundedErr != nil:
+		return true
+	case e.bound >= 0: // the bound that was asked for comes first
+		return e.reducedWork+e.searchShare()/2 < e.boundedWork
+	}
+	outOfReach := time.Duration(e.bounded.Waiting())*e.runWork() > e.limit-e.budget.searched
+	return outOfReach || e.bounded.Bound >= usualBound || e.reducedWork < e.boundedWork
+}
+
+// nextBounded runs the next schedule of the bounded search. It returns nil if there is none.
+func (e *systematic) nextBounded() *run.Result {
+	if !e.boundedCanGoOn() {
+		return nil
+	}
+	before := e.budget.searched
+	x := e.runSchedule(e.bounded.Next())
+	e.boundedWork += e.budget.searched - before
+	return x
+}
+
+// runReduced runs the next schedule of the reduced search. After a failure the bounded search goes on,
+// because it may find a schedule that fails with fewer preemptions.
+func (e *systematic) runReduced() {
+	before := e.budget.searched
+	e.found.Reduction = &e.reduced
+	x := e.runSchedule(nil)
+	e.found.Reduction = nil
+	e.budget.searched += time.Duration(e.found.Operations) * stepWork
+	e.reducedWork += e.budget.searched - before
+	if x.Failure != nil || x.SetupErr != nil {
+		e.deep = &deepFailure{x, e.found.Implied}
+		e.limit = min(e.limit, e.budget.searched+e.searchShare()/2)
+		e.cutShort = x.TimeoutReason != ""
+	}
 }
 
 // runSchedule runs a schedule, and lists its alternatives.
-func (e *systematic) runSchedule(schedule *fault.Schedule) *run.Result {
-	x := e.opt.Execute(run.Config{Seed: searchSeed, Replay: schedule, Silent: true, Alternatives: &e.found}, e.deadline)
+func (e *systematic) runSchedule(choices []kernel.Choice) *run.Result {
+	x := e.opt.Execute(run.Config{Seed: searchSeed, Replay: &fault.Schedule{Choices: choices}, Silent: true, Alternatives: &e.found}, e.deadline)
 	e.budget.searched += x.Work() + e.budget.perRun
 	e.enumerated++
 	e.timed = e.timed || e.found.Timed && e.found.Operations > 0
@@ -138,6 +249,7 @@ func (e *systematic) runSchedule(schedule *fault.Schedule) *run.Result {
 // The typical CPU time of what Work does not count.
 const (
 	operationWork  = 30 * time.Nanosecond
+	stepWork       = 300 * time.Nanosecond // of an operation in the reduced search
 	allocationWork = 100 * time.Nanosecond
 	kibibyteWork   = 200 * time.Nanosecond
 )
@@ -147,7 +259,7 @@ const (
 func (e *systematic) calibrate() *run.Result {
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)
-	x := e.runSchedule(&fault.Schedule{})
+	x := e.runSchedule(nil)
 	runtime.ReadMemStats(&after)
 	e.budget.perRun = time.Duration(e.found.Operations) * operationWork
 	allocating := time.Duration(after.Mallocs-before.Mallocs)*allocationWork + time.Duration((after.TotalAlloc-before.TotalAlloc)>>10)*kibibyteWork
@@ -157,11 +269,11 @@ func (e *systematic) calibrate() *run.Result {
 	return x
 }
 
-// failed turns the schedule that has just failed into a job, which is an ordinary replay.
+// failed turns a schedule that has failed into a job, which is an ordinary replay.
 func (e *systematic) failed(t *testing.T, x *run.Result, choices []kernel.Choice) *attempt {
 	t.Helper()
 	a := &attempt{job: searchJob(), run: x}
-	a.job.replay = &fault.Schedule{Seed: searchSeed, Choices: slices.Concat(choices, e.found.Implied)}
+	a.job.replay = &fault.Schedule{Seed: searchSeed, Choices: choices}
 	a.recipe = e.recipe(a.job)
 	if x.TimeoutReason == "" && !e.env.OwnSeeds() { // a replay shows what the test prints
 		e.try(t, a.recipe, false)

@@ -46,6 +46,9 @@ func New(limit int) *Search {
 // Done reports whether every schedule has run, with any number of preemptions.
 func (s *Search) Done() bool { return len(s.current) == 0 && !s.dropped }
 
+// Waiting returns how many schedules are known that must run before Bound can grow.
+func (s *Search) Waiting() int { return len(s.current) }
+
 // Next returns the choices of the next schedule, which has Bound+1 preemptions. The search must not be done.
 func (s *Search) Next() []kernel.Choice {
 	choices := []kernel.Choice{}

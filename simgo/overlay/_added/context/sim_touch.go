@@ -13,3 +13,6 @@ func runtime_simAfter()
 
 //go:linkname runtime_simOnlyVisit runtime.simOnlyVisit
 func runtime_simOnlyVisit(object unsafe.Pointer, pc uintptr, writes bool) (again bool)
+
+//go:linkname runtime_simUses runtime.simUses
+func runtime_simUses(object unsafe.Pointer, writes bool)

@@ -53,6 +53,8 @@ type simBubble struct {
 	after, wakes, counts, explores bool
 	visitStalls, demotions         uint32
 	stallLimit                     int32
+	library                        uint8
+	countsLibrary, guided          bool
 
 	naps       uint64 // see sim_busy.go
 	goroutines int    // of all processes
@@ -85,7 +87,8 @@ func simStart(bubble *synctestBubble, root *g) {
 	b := &bubble.sim
 	lockInit(&b.mu, lockRankSynctest)
 	b.draw(o)
-	b.clocks = o.clocks
+	b.clocks, b.guided = o.clocks, o.guide != nil
+	simRecorded.begin(o.guide)
 	b.mapSeed = uintptr(simMix(b.seed, simSeedOfMaps))
 	b.processes = make([]*simProcess, 1, 16)
 	b.digest = simDigestSeed
@@ -99,6 +102,7 @@ func (b *simBubble) draw(o *simRunOptions) {
 	b.odds, b.replay, b.stacks, b.stallLimit = o.odds, o.replay, o.stacks, o.stallLimit
 	b.algorithm, b.visitStalls, b.counts, b.explores = o.algorithm, o.visitStalls, o.counts || o.replay, o.explores
 	b.after, b.wakes = (o.after || o.replay) && !o.explores, o.wakes
+	b.library, b.countsLibrary = o.library, o.countsLibrary
 }
 
 // simRedraw changes the seed in the middle of a run. Goroutines make no more stalls in their current

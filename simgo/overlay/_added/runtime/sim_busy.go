@@ -1,6 +1,6 @@
 package runtime
 
-import _ "unsafe" // for linkname
+import "unsafe"
 
 // Code takes no virtual time, so a goroutine that polls would stop the clock. Each operation that
 // the runtime sees in the code under test is therefore charged about what it costs on a real
@@ -48,6 +48,9 @@ func simSpend(gp *g, cost int64, did uint8) {
 		if bubble.sim.anyWaits() || p.timers.len.Load() > 0 {
 			simExplored.partial = true // it cannot go first any more
 		}
+		if simRecorded.contest {
+			simRecorded.stop(true) // in another order it would nap before the steps that it comes after now
+		}
 		simDelay(gp, nap)
 	}
 }
@@ -94,10 +97,20 @@ func simYields(pc uintptr) {
 //
 //go:linkname simReadsClock
 func simReadsClock(pc uintptr) {
-	if gp := simInProgram(); gp != nil && !simSiteAt(pc).trusted {
-		if p := gp.bubble.simProcess(gp.sim.process); p.ticks && gp.simGroup() == nil {
-			p.ahead++
-		}
+	gp := simInProgram()
+	if gp == nil {
+		return
+	}
+	p, trusted := gp.bubble.simProcess(gp.sim.process), simSiteAt(pc).trusted
+	ticks := p.ticks && gp.simGroup() == nil
+	if !trusted {
 		simSpend(gp, simCostOfClock, simDidReadClock)
+	}
+	if ticks && !trusted { // goroutines can tell which of them has read it first
+		simInLibraryCall(gp)
+		p.ahead++
+	}
+	if ticks {
+		simAccesses(unsafe.Pointer(&simTicks), simIsOther, simModeOf(!trusted))
 	}
 }

@@ -18,6 +18,10 @@ var simC struct {
 //
 //go:nosplit
 func simBeforeC(pc uintptr) {
+	if simAsksSystem() { // C code can have state that goroutines share
+		simBeforeLibrary()
+		simAccesses(unsafe.Pointer(&simSimulator), simIsOther, simModeWrite)
+	}
 	if simC.enter == 0 {
 		return
 	}

@@ -113,3 +113,15 @@ func (c *simChoice) stack() {
 	}
 	copy(c.pcs[:], list)
 }
+
+// locate sets the stack of a choice at a visit. In the standard library, the code under test can be far up the stack.
+func (c *simChoice) locate(v *simVisits) {
+	if v.at == 0 || !getg().bubble.sim.stacks {
+		c.stack()
+		return
+	}
+	if c.pcs[0], c.inside = v.at, v.inner; v.inner {
+		call, _ := simFindCall()
+		c.pcs[1] = call.from
+	}
+}

@@ -16,6 +16,9 @@ type simCode struct {
 	wrapper  bool    // the compiler has made it, such as for a method of an embedded interface
 	caller   uintptr // the innermost address that is not in package sync or runtime; 0 for none
 	program  uintptr // the innermost address in code that is not trusted; 0 for none
+	role     simRole // of the function that has the caller, if that is trusted
+	library  uint64  // the name of that function
+	entry    uintptr // of the function that all others are inlined in
 }
 
 // simNowhere stands for an address outside of all functions.
@@ -52,6 +55,8 @@ func simCodeAt(pc uintptr) *simCode {
 type simSite struct {
 	pc               uint32 // the lower half
 	trusted, wrapper bool
+	program          bool // some function there is not trusted
+	role             simRole
 	place            uint64
 }
 
@@ -88,8 +93,8 @@ func simFindSite(pc uintptr) *simSite {
 		*index = simSites.used
 	}
 	s := &simSites.list[*index]
-	simSites.functions[*index] = uint32(c.function >> 32)
-	*s = simSite{uint32(pc), c.trusted, c.wrapper, c.place}
+	simSites.functions[*index] = uint32((c.function | c.library) >> 32)
+	*s = simSite{uint32(pc), c.trusted, c.wrapper, c.program > simNowhere, c.role, c.place}
 	return s
 }
 
@@ -110,7 +115,10 @@ func simFindCode(pc uintptr) simCode {
 	if !fn.valid() {
 		return simCode{pc: pc, trusted: true, caller: simNowhere, program: simNowhere}
 	}
-	c := simCode{pc: pc, place: simPlaceOfCaller}
+	c := simCode{pc: pc, place: simPlaceOfCaller, entry: fn.entry()}
+	if funcname(fn) == "sync.(*Once).doSlow" {
+		c.role = simRoleOnce
+	}
 	u, uf := newInlineUnwinder(fn, pc-1)
 	for first := true; uf.valid(); uf, first = u.next(uf), false {
 		f := u.srcFunc(uf)
@@ -123,6 +131,8 @@ func simFindCode(pc uintptr) simCode {
 			if !trusted {
 				c.place = simPlace(file, f.name(), uint64(line)-uint64(f.startLine))
 				c.function = simPlace(file, f.name(), 0)
+			} else {
+				c.role, c.library = simRoleOf(file, f.name()), simPlace(file, f.name(), 0)
 			}
 		}
 		if c.program == 0 && !trusted {
@@ -216,11 +226,7 @@ func simLastIndex(s string, c byte) int {
 // simFindPlace is the slow path of simPlaceAt. It follows the frame pointers out of package sync.
 // Methods such as RWMutex.Lock call those of Mutex, and with the race detector none is inlined.
 func simFindPlace(pc uintptr) (place uint64, at uintptr) {
-	type frame struct {
-		caller *frame
-		pc     uintptr
-	}
-	f := (*frame)(unsafe.Pointer(getfp()))
+	f := (*simFrame)(unsafe.Pointer(getfp()))
 	for f != nil && f.pc != pc {
 		f = f.caller
 	}
@@ -268,9 +274,12 @@ func simWrittenBy(file, function string) (inSync, trusted bool) {
 			return false, true
 		}
 	}
-	ours, ok := stringslite.CutPrefix(function, "github.com/hmdsefi/faultline/")
+	ours, ok := stringslite.CutPrefix(function, simSimulatorPath)
 	return false, ok && !stringslite.HasPrefix(ours, "docs/") && !stringslite.HasPrefix(ours, "simgo/internal/testprogram")
 }
+
+// simSimulatorPath begins the names of the simulator's functions.
+const simSimulatorPath = "github.com/hmdsefi/faultline/"
 
 // simLibrary is the folder of the standard library's source code, with a slash at its end. It
 // is empty if the binary was built with -trimpath.

@@ -62,6 +62,7 @@ var simgoDoor = &simTable{
 	takeChoices:  func() []simChoice { return getg().bubble.sim.takeChoices() },
 	giveChoices:  func(list []simChoice) { getg().bubble.sim.giveChoices(list) },
 	alternatives: simAlternatives,
+	recording:    func() *simRecording { return &simRecorded.simRecording },
 
 	moduleData:       func() uintptr { return uintptr(unsafe.Pointer(&firstmoduledata)) },
 	separate:         func(programs, tests []simVariable) { simVars.separate(programs, tests) },
@@ -82,6 +83,7 @@ func simRun(o *simRunOptions, f func()) {
 	simBeginGC()
 	simVars.begin()
 	synctestRun(f)
+	simRecorded.stop(false)
 	simEndGC()
 	simVars.end()
 }

@@ -3,7 +3,9 @@ package runtime
 // A run of a systematic search is a replay that also lists its alternatives: the choices that it could have
 // made after the last given choice. The search adds one alternative to the given choices, and runs again.
 //
-// One reduction applies. A goroutine is not preempted if it has done nothing since the scheduler last
+// The reduced search uses this file only to list the choices that it has made; see sim_record.go.
+//
+// One reduction applies to the bounded search too. A goroutine is not preempted if it has done nothing since the scheduler last
 // had a choice. The other goroutine could have run at that earlier choice, with no more
 // preemptions and, in a program without data races, with the same result.
 
@@ -57,15 +59,57 @@ func (e *simExploration) add(gp *g, key uint64, kind, value uint32, cost uint8) 
 	e.listed++
 }
 
-// visit lists the preemptions of the running goroutine at its current visit.
-func (e *simExploration) visit(gp *g, given bool) {
-	b, key := &gp.bubble.sim, gp.sim.visits.key
-	if !e.reach(key, b.waiting, given) || gp.sim.hooks <= 1 {
+// visit lists the preemptions of the running goroutine at its current visit. If stalls are aimed, a timer can preempt too.
+func (e *simExploration) visit(gp *g, p *simProcess, key uint64, given bool) {
+	b := &gp.bubble.sim
+	if !e.reach(key, b.waiting, given) {
 		return
 	}
-	for x := b.head.ptr(); x != nil; x = x.schedlink.ptr() {
+	for x := b.head.ptr(); x != nil && gp.sim.hooks > 1; x = x.schedlink.ptr() {
 		e.add(gp, key, simChooseSwitch, x.simTag(), simPreempts)
 	}
+	if !b.aims() {
+		return
+	}
+	first := e.listed
+	for v := range p.aimedStalls {
+		e.addStall(gp, key, v, first)
+	}
+}
+
+// addStall lists a stall among those that begin at list[first]. It keeps them sorted, and lists each once.
+func (e *simExploration) addStall(gp *g, key uint64, v uint32, first int) {
+	for _, a := range e.list[first:e.listed] {
+		if a.value == v {
+			return
+		}
+	}
+	e.add(gp, key, simChooseStall, v, simPreempts)
+	for i := e.listed - 1; i > first && e.list[i].value < e.list[i-1].value; i-- {
+		e.list[i], e.list[i-1] = e.list[i-1], e.list[i]
+	}
+}
+
+// guidedVisit returns the switch that the reduced search makes at a visit. Its value is 0 if there is none.
+func (e *simExploration) guidedVisit(gp *g, key uint64) simChoice {
+	next := simRecorded.visit(gp)
+	if next == nil {
+		return simChoice{}
+	}
+	e.add(gp, key, simChooseSwitch, next.simTag(), simImplied)
+	return simChoice{kind: simChooseSwitch, value: next.simTag()}
+}
+
+// guidedChoice returns the value of a select or a pick in the reduced search.
+func (e *simExploration) guidedChoice(gp *g, key uint64, kind, n uint32) uint32 {
+	v := simRecorded.picked
+	if kind == simChooseSelect {
+		v = simRecorded.chooseCase(n)
+	}
+	if v != 0 {
+		e.add(gp, key, kind, v, simImplied)
+	}
+	return v
 }
 
 // choice lists the alternatives of a select or a pick. v is the given value. It returns the value to use.
@@ -75,10 +119,14 @@ func (e *simExploration) choice(gp *g, key uint64, kind, n, v uint32) uint32 {
 	if yields && b.impatient {
 		if e.yields++; e.yields > simMostYields || e.listed == len(e.list) {
 			e.partial = true
+			simRecorded.stop(true)
 			return 0
 		}
 		e.add(gp, key, kind, n-1, simImplied)
 		return n - 1
+	}
+	if b.guided {
+		return e.guidedChoice(gp, key, kind, n)
 	}
 	if e.reach(key, n, v != 0) {
 		for i := uint32(1); i < n; i++ {

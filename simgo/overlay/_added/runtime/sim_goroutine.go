@@ -7,41 +7,47 @@ package runtime
 // goroutine that started it, and so on. So what one goroutine does changes nothing for
 // the others.
 type simGoroutine struct {
-	process        uint32
-	inSimulator    int32 // calls into the simulator that it is in
-	id             uint64
-	ordinal        uint32   // in its process, from 1; only reports use it
-	before, after  guintptr // in the list of its process
-	locks          uint32   // mutexes that it holds
-	locking        int      // the one in mutexes that it has tried to lock last
-	activity       simActivity
-	stalls         simStalls
-	visits         simVisits
-	priority       uint32                // see sim_random_search.go; 0 until it is drawn
-	pending        uintptr               // the object of the operation before which it was preempted, or 0
-	pendingRead    bool                  // that operation only reads
-	hooks          uint32                // operations that the runtime has seen begin since the last choice, see sim_explore.go
-	mutexes        simMutexes            // that it holds or waits for
-	span           uint64                // of virtual time, to which the counts belong
-	counts         [simCountKinds]uint64 // of what it has done in this span
-	waitsSince     int64                 // when it has stopped running, by the clock of the test
-	raceContext    uintptr               // its own, while it is in the simulator
-	delayed        bool                  // it stalls or naps
-	main, fromMain bool                  // it is the main goroutine of its process, or the main goroutine started it
-	waiter         *uintptr              // see simWait
-	deadline       *bool                 // whether its last wait for a descriptor has one
-	leaked         bool                  // see sim_leak.go
-	waitReason     waitReason            // its own, during a search for leaks
-	interrupted    bool                  // it was in an endless loop
-	wokenFrom      waitReason            // the wait that it had not left when simInterrupt stopped it
-	ended          bool                  // it was killed, and has yet to go
-	poller         uintptr               // where the network poller keeps it while it waits for real input or output
-	fromInit       bool                  // a package started it, before main
-	woken          bool                  // it comes from a wait of the program; only for those from init
-	frozen         bool                  // until the simulation has ended
-	inRuntime      bool                  // it waits for something of the runtime
-	member         simMember             // see sim_group.go
-	options        *simRunOptions        // of the bubble that it is about to run
+	process         uint32
+	inSimulator     int32 // calls into the simulator that it is in
+	id              uint64
+	ordinal         uint32   // in its process, from 1; only reports use it
+	before, after   guintptr // in the list of its process
+	locks           uint32   // mutexes that it holds
+	locking         int      // the one in mutexes that it has tried to lock last
+	activity        simActivity
+	stalls          simStalls
+	visits          simVisits
+	library         *simLibraryVisits     // nil until the first; see sim_library.go
+	call            simCall               // its latest into the standard library
+	wokenBy         int32                 // the number, from 1, of the recorded step that has let it go on, or 0; see sim_record.go
+	metIn, lastStep int32                 // likewise, the step in which its latest partner on a channel has arrived, and its own latest step
+	wants           uintptr               // the mutex that it locks after its current visit, if it need not be tried before it is free
+	unlocks         bool                  // its current visit is that of an unlock, and needs no decision
+	priority        uint32                // see sim_random_search.go; 0 until it is drawn
+	pending         uintptr               // the object of the operation before which it was preempted, or 0
+	pendingRead     bool                  // that operation only reads
+	hooks           uint32                // operations that the runtime has seen begin since the last choice, see sim_explore.go
+	mutexes         simMutexes            // that it holds or waits for
+	span            uint64                // of virtual time, to which the counts belong
+	counts          [simCountKinds]uint64 // of what it has done in this span
+	waitsSince      int64                 // when it has stopped running, by the clock of the test
+	raceContext     uintptr               // its own, while it is in the simulator
+	delayed         bool                  // it stalls or naps
+	main, fromMain  bool                  // it is the main goroutine of its process, or the main goroutine started it
+	waiter          *uintptr              // see simWait
+	deadline        *bool                 // whether its last wait for a descriptor has one
+	leaked          bool                  // see sim_leak.go
+	waitReason      waitReason            // its own, during a search for leaks
+	interrupted     bool                  // it was in an endless loop
+	wokenFrom       waitReason            // the wait that it had not left when simInterrupt stopped it
+	ended           bool                  // it was killed, and has yet to go
+	poller          uintptr               // where the network poller keeps it while it waits for real input or output
+	fromInit        bool                  // a package started it, before main
+	woken           bool                  // it comes from a wait of the program; only for those from init
+	frozen          bool                  // until the simulation has ended
+	inRuntime       bool                  // it waits for something of the runtime
+	member          simMember             // see sim_group.go
+	options         *simRunOptions        // of the bubble that it is about to run
 }
 
 // What goroutines count. Selects and picks come first. Random numbers depend on these values.
@@ -51,6 +57,8 @@ const (
 	simChildren                                  // goroutines and timers
 	simBursts                                    // see sim_visit.go
 	simTwinSelects                               // see sim_select.go
+	simEntryBursts                               // see sim_library.go
+	simInnerBursts
 	simCountKinds
 )
 

@@ -98,6 +98,7 @@ func simRunGroup(f func(), pc uintptr) {
 // advance is called by the root when all members are durably blocked. It does the next thing in Go's
 // order, and reports false if nothing can wake a member.
 func (group *simGroup) advance(root *g) bool {
+	simAccesses(unsafe.Pointer(&group.running), simIsOther, simModeAwait)
 	switch next := group.timers.simNext(); {
 	case next != 0 && next <= group.now:
 		group.fireTimers(root)
@@ -116,24 +117,35 @@ func (group *simGroup) advance(root *g) bool {
 // can stop the second, so the root can be preempted in between. Nobody can stop a sleep, so sleeps end
 // first and together, see simTie.
 func (group *simGroup) fireTimers(root *g) {
+	alone := true // no member has had the chance to run
 	for group.hasDueTimer() {
-		if !group.timers.heap[0].timer.sim.sleeps && group.running > 0 {
+		group.fireNext(root)
+		if group.hasDueTimer() && !group.timers.heap[0].timer.sim.sleeps {
 			simBetweenTimers(root)
+			alone = false
 		}
-		systemstack(func() {
-			root.m.curg = nil // as synctestRun does
-			group.timers.lock()
-			group.timers.adjust(group.now, false)
-			group.timers.run(group.now, root.bubble)
-			group.timers.unlock()
-			root.m.curg = root
-		})
+	}
+	if !alone && group.running == 0 {
+		simBetweenTimers(root) // what the root does next waits for the members, so it must be a step of its own
 	}
 }
 
 func (group *simGroup) hasDueTimer() bool {
+	simAccesses(unsafe.Pointer(&group.timers), simIsOther, simModeWrite)
 	next := group.timers.simNext()
 	return next != 0 && next <= group.now
+}
+
+// fireNext fires the timer that hasDueTimer has found.
+func (group *simGroup) fireNext(root *g) {
+	simAccesses(unsafe.Pointer(group.timers.heap[0].timer), simIsOther, simModeWrite)
+	systemstack(func() {
+		root.m.curg = nil // as synctestRun does
+		group.timers.lock()
+		group.timers.run(group.now, root.bubble)
+		group.timers.unlock()
+		root.m.curg = root
+	})
 }
 
 // simBetweenTimers is the interleaving point of a root. Its place is the call of synctest.Test.
@@ -212,6 +224,9 @@ func (m *simMember) rest(gp *g) {
 	}
 	if raceenabled {
 		racereleasemergeg(gp, unsafe.Pointer(group))
+	}
+	if simRecorded.inStep {
+		simRecordAccess(unsafe.Pointer(&group.running), simIsOther, simModeSignal)
 	}
 	m.running = false
 	if group.running--; group.running == 0 && group.rootWaits && group.root != 0 {

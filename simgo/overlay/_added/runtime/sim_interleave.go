@@ -44,9 +44,15 @@ func simInterleave(c *hchan, pc uintptr, blocks bool) (again bool) {
 		if blocks {
 			op = simBlocking
 		}
+		simIsAboutToAccess(unsafe.Pointer(c), simIsChannel)
 		if place, at := simPlaceAt(pc); place != 0 {
-			return simInterleaveAt(gp, place, at, op, unsafe.Pointer(c))
+			again = simInterleaveAt(gp, place, at, op, unsafe.Pointer(c))
+			if simRecorded.inStep {
+				simRecorded.direct = !simRecorded.begun
+			}
+			return again
 		}
+		simInLibraryCall(gp)
 	}
 	return false
 }

@@ -23,6 +23,7 @@ func simKill(process uint32) (goroutines uint64) {
 		return 0
 	}
 	p.ended = true
+	simRecorded.stop(bubble.sim.waiting > 0)          // nobody knows what their next steps would have raced with
 	systemstack(func() { simVars.load(p.variables) }) // queues that goroutines are in
 	var list []*g
 	for gp := range p.goroutines {

@@ -184,6 +184,7 @@ func simIsSibling(gp *g) bool {
 // simChannel is what a simulation knows of a channel.
 type simChannel struct {
 	maker    uint32 // the process that made it
+	madeAt   uint32 // the lower half of the address of that code
 	several  bool   // more than one goroutine has received from it
 	receiver uint64 // the first goroutine that did
 	group    uint64 // the ID of the group that made it; the garbage collector may not scan a channel

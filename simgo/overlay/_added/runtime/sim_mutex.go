@@ -85,9 +85,19 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 		return simOutside()
 	}
 	place, pc := simPlaceAt(pc)
-	if simInProgram() != nil && place != 0 {
+	steps := 0
+	if simRecordsLock(pc) {
+		steps = simPrepareLock(gp, mutex, how)
+	}
+	if inProgram := simInProgram(); place == 0 {
+		simInLibraryCall(inProgram)
+	} else if inProgram != nil {
 		simInterleaveAt(gp, place, pc, simBlocking, mutex)
 	}
+	if simRecordsLock(pc) {
+		simRecordLock(gp, mutex, how, steps)
+	}
+	gp.sim.wants = 0
 	gp.sim.locks++
 	gp.sim.locking = gp.sim.mutexes.add(simMutex{mutex: mutex, pc: pc, how: how})
 	return 0
@@ -116,8 +126,14 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside, agai
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
 		return !simOn(gp.bubble), false
 	}
-	if place, at := simPlaceAt(pc); simInProgram() != nil && place != 0 {
+	place, at := simPlaceAt(pc)
+	if simInProgram() != nil && place != 0 {
+		simPrepareUnlock(gp, mutex)
 		again = simInterleaveAt(gp, place, at, simBlocking, mutex)
+		gp.sim.unlocks = false
+	}
+	if simRecordsLock(at) {
+		simRecordUnlock(mutex, how)
 	}
 	m := &gp.sim.mutexes.few[0]
 	if m.mutex != mutex || m.how != how {
@@ -202,6 +218,7 @@ func simSetWriting(mutex unsafe.Pointer, writes bool) {
 	if gp.sim.process == 0 || !simOn(gp.bubble) {
 		return
 	}
+	simAccesses(mutex, simIsReaders, simModeWrite)
 	m := gp.sim.mutexes.find(mutex, from)
 	if m == nil && !writes {
 		_, m = simLockedElsewhere(mutex, from)

@@ -61,6 +61,7 @@ func simEnterProcess(process uint32, id uint64) {
 	gp := getg()
 	simLeave(gp)
 	gp.sim = simGoroutine{process: process, id: id, main: true}
+	simRecorded.wake(gp) // its next step comes after this one, which it took under another identity
 	simJoin(gp)
 	gp.bubble.simProcess(process).activate(gp.bubble, process, true)
 	systemstack(func() { simLoadVariables(gp) })

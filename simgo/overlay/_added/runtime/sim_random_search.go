@@ -16,12 +16,12 @@ package runtime
 const simWindow = 64
 
 // drawSwitch returns the goroutine that preempts the running goroutine at its current visit, or nil.
-func (b *simBubble) drawSwitch(gp *g, p *simProcess) *g {
+func (b *simBubble) drawSwitch(gp *g, p *simProcess, key uint64) *g {
 	wakes := b.wakes && p.sleeper != 0
 	if b.algorithm == simInOrder || !b.anyWaits() && !wakes {
 		return nil
 	}
-	r := simMix(b.seed+simSeedOfSwitches, gp.sim.visits.key)
+	r := simMix(b.seed+simSeedOfSwitches, key)
 	hit := uint32(r%simCertain) < b.odds[simChooseSwitch]
 	switch {
 	case wakes && hit:

@@ -11,6 +11,9 @@ func simRunqput(pp *p, gp *g, next bool) bool {
 	if simOn(gp.bubble) {
 		simStayBusy(gp)
 		gp.sim.member.wake()
+		if simRecorded.inStep && gp.bubble.sim.turn.ptr() != gp { // it keeps the turn while it waits for the runtime
+			simRecordWake(gp)
+		}
 		if !simMayRun(gp) {
 			return false
 		}
@@ -186,6 +189,7 @@ func simCoroSwitch(bubble *synctestBubble, from, to *g) {
 	if b := &bubble.sim; to != nil {
 		b.turn.set(to)
 		to.sim.hooks++ // the turn goes on, and it has done something
+		simRecorded.wake(to)
 	} else {
 		b.turn = simInTransit
 	}
@@ -245,6 +249,9 @@ func (b *simBubble) remove(gp *g) bool {
 // unless the seed says otherwise. At least one waits.
 func (b *simBubble) pick() *g {
 	gp, v := b.head.ptr(), uint32(0)
+	if b.guided && b.switchTo == 0 && !b.impatient {
+		simRecorded.pick(b)
+	}
 	if b.waiting > 1 {
 		gp.bubble.simActivate(gp.sim.process) // the choice depends on its clock
 		v = b.choosePick(gp)

@@ -30,6 +30,9 @@ func simSettle() (interrupted bool) {
 		synctestWait()
 	}
 	simSteps.current++
+	if b.guided {
+		simRecorded.settle()
+	}
 	interrupted, b.interrupted = b.interrupted, false
 	if simGC.due.Load() {
 		simCollect()

@@ -27,8 +27,9 @@ func simMemStats() MemStats {
 	}
 }
 
-// simNumGoroutine returns how many goroutines the process of the calling one has.
-func simNumGoroutine() int {
+// simNumGoroutine returns how many goroutines the process of the calling one has. pc is the function that asks.
+func simNumGoroutine(pc uintptr) int {
+	simObservesAll(pc)
 	me, n := getg(), 0
 	for range me.bubble.simProcess(me.sim.process).goroutines {
 		n++
@@ -59,7 +60,7 @@ func simMetric(name string, v *metricValue) {
 func simCounter(name string) uint64 {
 	switch name {
 	case "/sched/goroutines:goroutines":
-		return uint64(simNumGoroutine())
+		return uint64(simNumGoroutine(simNowhere))
 	case "/sched/gomaxprocs:threads":
 		return uint64(simSettings.procs)
 	case "/gc/gogc:percent":

@@ -60,6 +60,9 @@ type simTable struct {
 	// given choice. partial says that the list lacks some alternatives. timers says that a program has made a timer.
 	alternatives func() (list []simAlternative, arrived, visits uint64, partial, timers bool)
 
+	// recording returns the steps of a run that has a guide. They are valid until the next run begins.
+	recording func() *simRecording
+
 	// Package variables.
 	moduleData       func() uintptr                      // the address of runtime.firstmoduledata
 	separate         func(programs, tests []simVariable) // gives each process its own
@@ -99,6 +102,11 @@ type simRunOptions struct {
 	explores    bool   // a replay lists its alternatives
 	stallLimit  int32  // the value of the longest stall, also in a replay; 0 for the default, negative for no stalls
 
+	library       uint8 // which interleaving points of the standard library random search uses; 0 for none
+	countsLibrary bool  // they are all counted, and a replay uses them
+
+	guide *simGuide // of a run of the reduced search, which also explores; or nil
+
 	// clocks returns the clocks of a process, in nanoseconds. It runs on the system stack, and must
 	// not allocate or wait.
 	clocks func(process uint32) (monotonic, wall int64)
@@ -124,6 +132,16 @@ const (
 // simVisitMark is set in the name of a visit, and is above the names of places.
 const simVisitMark = 1 << 44
 
+// simLibraryMark is set in the name of each visit in the standard library, and of few other visits.
+const simLibraryMark = 0x1f << 7
+
+// The least values of the option library for entry points and for inner points, see sim_library.go. A process
+// that runs a test has them at one less.
+const (
+	simLibraryEntries = 2
+	simLibraryInner   = 3
+)
+
 // simAlternative is a choice that a run could have made.
 type simAlternative struct {
 	key, path      uint64 // the path is a hash of the run's decisions up to this choice
@@ -136,6 +154,117 @@ const (
 	simCostsNothing = iota // it preempts no goroutine
 	simPreempts            // it counts toward the bound of the search
 	simImplied             // the run has made this choice, and an ordinary replay must be given it
+)
+
+// simGuide tells a run of the reduced search how to begin, see sim_record.go.
+type simGuide struct {
+	goroutines []uint64       // who takes each of the first steps
+	cases      []uint32       // the choices of the first selects
+	sleepers   []simSleeper   // before the last of those steps
+	exceptions []simException // that earlier runs have reported
+}
+
+// simSleeper is a goroutine whose next step has been covered by an earlier run.
+type simSleeper struct {
+	goroutine uint64
+	footprint simFootprint // of that step
+	wakes     int          // the run sets it to the first step that conflicts with it; negative until then
+}
+
+// simRecording is what a run of the reduced search has done.
+type simRecording struct {
+	steps []simStep
+
+	// A step has the entries from its own index in these lists to the index of the next step.
+	accesses []simStepAccess
+	enabled  []uint64 // the goroutines that could have taken it
+	cases    []simSelection
+
+	broken    []simException // the run is void unless there are none
+	redundant int            // the step from which on only sleepers could run, or -1
+	partial   bool           // steps are missing
+
+	// The simulator sets these.
+	held   bool // the search is not to vary the steps that begin now
+	ending bool // the recording ends when all goroutines next wait
+}
+
+// simStep is what a goroutine does from one decision of the scheduler to the next.
+type simStep struct {
+	goroutine uint64
+	path      uint64 // a hash of all that has happened before
+	wokenBy   int32  // the step that has started the goroutine or ended its wait, or -1
+	metIn     int32  // if the previous step has used a channel, the step in which the partner has begun to wait, or -1
+	known     uint32 // how many objects had a number before
+
+	accesses, enabled, cases int32
+
+	first bool // all goroutines have waited before it, so it comes after all earlier steps; objects are numbered anew
+	held  bool
+}
+
+// simSelection is the choice of a select among its ready cases.
+type simSelection struct{ taken, ready uint32 }
+
+// simStepAccess is an access of a step to an object.
+type simStepAccess struct {
+	object         uint32 // its number, from 1
+	class          uint32 // is the same for the same object in every run, and for few others
+	mode           uint8
+	delta, counter int32 // for simModeAdd, what is added to what
+}
+
+// The modes of an access.
+const (
+	simModeRead    = iota
+	simModeCommute // a change whose order among such changes does not matter, such as RLock
+	simModeWrite
+	simModeAcquire // a write that locks a mutex, and has waited until it was free
+	simModeRelease // a write that unlocks a mutex, which was locked when the step began
+
+	// These conflict with nothing.
+	simModeSignal // somebody may wait for it
+	simModeAwait  // the step could not be taken before the signals on the object
+	simModeAdd    // to a WaitGroup
+	simModeCheck  // WaitGroup.Wait looks at the counter
+)
+
+// simModesConflict reports whether the order of two accesses to one object can matter.
+func simModesConflict(a, b uint8) bool {
+	return a < simModeSignal && b < simModeSignal && (a != b || a >= simModeWrite)
+}
+
+// simFootprint is what a step has accessed, for comparison with the steps of other runs. Those runs agree on the numbers
+// of the objects that were known before the step. Any other object could be any other object of its class.
+type simFootprint struct {
+	known    uint32
+	accesses []simStepAccess
+}
+
+// conflicts reports whether an access can conflict with the footprint.
+func (f *simFootprint) conflicts(a simStepAccess) bool {
+	for _, own := range f.accesses {
+		same := own.object == a.object || own.object > f.known && a.object > f.known
+		if same && own.class == a.class && simModesConflict(own.mode, a.mode) {
+			return true
+		}
+	}
+	return false
+}
+
+// simException says that an assumption of the reduced search does not hold for a class of objects, see sim_access.go.
+type simException struct {
+	class uint32
+	kind  uint8
+}
+
+// The kinds of exceptions, as bits.
+const (
+	simExceptWait     = 1 << iota // a goroutine has to wait for a mutex
+	simExceptTry                  // a goroutine tries to lock a mutex
+	simExceptSend                 // a goroutine sends on a channel of struct{}
+	simExceptOverlap              // an Add to a WaitGroup is not ordered with a Wait or a Done
+	simExceptNegative             // the counter of a WaitGroup becomes negative
 )
 
 // simMaxNodes is how many nodes can run programs.
@@ -165,6 +294,8 @@ type simChoice struct {
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
+
+	inside bool // the stack begins at an inner point of the standard library
 
 	inBubble, betweenTimers bool  // the goroutine is in a synctest bubble, or fires the timers of one
 	bubbleTime              int64 // how far the clock of that bubble has advanced

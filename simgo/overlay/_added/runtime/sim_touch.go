@@ -55,8 +55,7 @@ func (l *simTouches) rarity() uint32 {
 	return simRareIfPrivate
 }
 
-// simTouch is called before the function at pc reads or changes an object. Only direct calls from
-// the code under test count.
+// simTouch is called before the function at pc reads or changes an object.
 //
 //go:linkname simTouch
 func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
@@ -66,11 +65,12 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 			s = simFindSite(pc)
 		}
 		if !s.trusted {
-			return simInterleaveAt(gp, s.place, pc, simAccess(writes), object)
+			return simInterleaveAt(gp, s.place, pc, simOperationOf(writes), object)
 		}
 		if s.wrapper {
 			return simOnlyVisit(object, pc, writes)
 		}
+		simInLibraryCall(gp)
 	}
 	return false
 }
@@ -82,15 +82,22 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 func simTouchSync(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 	if gp := simInProgram(); gp != nil {
 		if place, at := simPlaceAt(pc); place != 0 && place != simPlaceOfCaller {
-			return simInterleaveAt(gp, place, at, simAccess(writes), object)
+			return simInterleaveAt(gp, place, at, simOperationOf(writes), object)
 		}
+		simInLibraryCall(gp)
 	}
 	return false
 }
 
 // simBeforeClose is called before the function at pc closes a channel. A channel is closed once, so
 // it has no history that could tell whether a stall is worth it, and gets the full odds.
-func simBeforeClose(pc uintptr) (again bool) { return simTouchSync(nil, pc, true) }
+func simBeforeClose(c *hchan, pc uintptr) (again bool) {
+	simIsAboutToAccess(unsafe.Pointer(c), simIsChannel)
+	if again = simTouchSync(nil, pc, true); c != nil && simRecords() {
+		simRecordClose(c)
+	}
+	return again
+}
 
 // simBeforeCancel is called before the function at pc cancels a context. The place is that whole
 // function, because the line of a deferred call depends on the build: optimized code makes the call
@@ -106,8 +113,8 @@ func simBeforeCancel(object unsafe.Pointer, pc uintptr) (again bool) {
 	return false
 }
 
-// simAccess returns the operation that reads or writes an object.
-func simAccess(writes bool) simOperation {
+// simOperationOf returns the operation that reads or writes an object.
+func simOperationOf(writes bool) simOperation {
 	if writes {
 		return simWriting
 	}

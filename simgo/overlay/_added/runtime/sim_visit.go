@@ -17,6 +17,10 @@ type simVisits struct {
 	key, name uint64 // of the latest visit; the name leaves out the goroutine and the burst
 	counts    [16]simVisitCount
 	others    uint32 // visits to the functions that found no slot
+
+	// For a visit in the standard library, see sim_library.go.
+	at          uintptr // the call from the code under test, or an inner point
+	inner, sent bool    // it is an inner point, and the point after a write to a socket
 }
 
 // simVisitCount is the number of visits to a function.
@@ -25,10 +29,10 @@ type simVisitCount struct{ function, count uint32 }
 // simVisitProbes is how many slots in a row a function can be in.
 const simVisitProbes = 4
 
-// next counts a visit to the function at pc.
-func (v *simVisits) next(gp *g, pc uintptr) {
+// next counts a visit to the function at pc. bursts is the counter of the goroutine for such visits.
+func (v *simVisits) next(gp *g, pc uintptr, bursts uint32) {
 	if v.since != gp.sim.activity.since || v.burst == 0 {
-		*v = simVisits{since: gp.sim.activity.since, burst: simMix(gp.sim.id, simCount(gp, simBursts))}
+		*v = simVisits{since: gp.sim.activity.since, burst: simMix(gp.sim.id+uint64(bursts-simBursts), simCount(gp, bursts))}
 	}
 	function, count := simFunctionAt(pc), &v.others
 	for i := range uint32(simVisitProbes) {
@@ -42,23 +46,24 @@ func (v *simVisits) next(gp *g, pc uintptr) {
 	v.name = simVisitMark | uint64(function)<<12 | uint64(*count)%(1<<11)<<1
 }
 
-// simVisitName names the latest visit for a schedule that does not say which goroutine it means. The name
+// nameFor names the latest visit for a schedule that does not say which goroutine it means. The name
 // includes the function with the go statement, because a closure counts as the function around it.
-func (gp *g) simVisitName() uint64 {
-	return gp.sim.visits.name ^ simMix(simCodeAt(gp.gopc).function, 1)>>32<<12 // mixed, or equal functions would cancel out
+func (v *simVisits) nameFor(gp *g) uint64 {
+	return v.name ^ simMix(simCodeAt(gp.gopc).function, 1)>>32<<12 // mixed, or equal functions would cancel out
 }
 
 // simVisit is called before an operation, or after a go statement.
 func simVisit(gp *g, p *simProcess, place uint64, pc uintptr, op simOperation, object unsafe.Pointer) {
 	b := &gp.bubble.sim
-	gp.sim.visits.next(gp, pc)
+	gp.sim.visits.next(gp, pc, simBursts)
+	gp.sim.call = simCall{from: pc, visited: true}
 	touches := op >= simWriting && object != nil
 	if touches && b.visitStalls != 0 && !b.replay {
 		p.touched.add(object, gp.sim.id, op == simWriting)
 	}
 	if b.replay || b.visitStalls != 0 || p.sleeper != 0 || b.anyWaits() {
 		gp.sim.pending, gp.sim.pendingRead = uintptr(object), op == simReading
-		simDecideVisit(gp, p, place, touches)
+		simDecideVisit(gp, p, &gp.sim.visits, place, touches)
 		if b.algorithm == simOperationPriorities && !b.replay {
 			b.redrawRivals(gp)
 		}
@@ -77,9 +82,10 @@ func simOnlyVisit(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 	}
 	place, at := simPlaceAt(pc)
 	if place == 0 || place == simPlaceOfCaller {
+		simInLibraryCall(gp)
 		return false
 	}
-	simVisit(gp, gp.bubble.simProcess(gp.sim.process), place, at, simAccess(writes), object)
+	simVisit(gp, gp.bubble.simProcess(gp.sim.process), place, at, simOperationOf(writes), object)
 	return gp.bubble.sim.after
 }
 
@@ -91,22 +97,22 @@ func simAfter() {
 	if gp := simInProgram(); gp != nil {
 		v := &gp.sim.visits
 		v.key, v.name = simMix(v.key, 1), v.name|1
-		simDecideVisit(gp, gp.bubble.simProcess(gp.sim.process), v.name>>4, false)
+		simDecideVisit(gp, gp.bubble.simProcess(gp.sim.process), v, v.name>>4, false)
 	}
 }
 
 // simDecideVisit stalls or preempts a goroutine if the seed or the replayed schedule says so.
-func simDecideVisit(gp *g, p *simProcess, place uint64, touches bool) {
-	b, v := &gp.bubble.sim, &gp.sim.visits
+func simDecideVisit(gp *g, p *simProcess, v *simVisits, place uint64, touches bool) {
+	b := &gp.bubble.sim
 	if !b.hasRoom() {
 		return
 	}
 	var c simChoice
 	if b.replay {
-		c = b.givenAtVisit(gp, p)
-	} else if c.value = b.drawStall(gp, p, place, touches); c.value != 0 {
+		c = b.givenAtVisit(gp, p, v)
+	} else if c.value = b.drawStall(gp, p, v, place, touches); c.value != 0 {
 		c.kind = simChooseStall
-	} else if next := b.drawSwitch(gp, p); next != nil {
+	} else if next := b.drawSwitch(gp, p, v.key); next != nil {
 		c.kind, c.value = simChooseSwitch, next.simTag()
 	}
 	if c.kind == simChooseStall {
@@ -116,8 +122,8 @@ func simDecideVisit(gp *g, p *simProcess, place uint64, touches bool) {
 		return
 	}
 	made := b.record(gp, v.key, uint32(c.kind), c.value)
-	made.visit, made.given = gp.simVisitName(), c.given
-	made.stack()
+	made.visit, made.given = v.nameFor(gp), c.given
+	made.locate(v)
 	if c.kind == simChooseStall {
 		p.sleeper.set(gp)
 		simStallFor(gp, p, place, c.value)
@@ -143,10 +149,16 @@ func (b *simBubble) prepareSwitch(p *simProcess, tag uint32) bool {
 // simMeetingStall is the shortest stall that another goroutine may end: 2 ms, in which another request can arrive.
 const simMeetingStall = 11
 
+// simStallsAfterSend is the odds of a stall after a write to a socket, in runs that have inner points.
+const simStallsAfterSend = simCertain / 4
+
 // drawStall returns the length of a stall at the current visit, or 0.
-func (b *simBubble) drawStall(gp *g, p *simProcess, place uint64, touches bool) uint32 {
-	key := gp.sim.visits.key
-	if uint32((key^b.seed)*simDigestFactor>>24)%simCertain >= b.visitStalls {
+func (b *simBubble) drawStall(gp *g, p *simProcess, visits *simVisits, place uint64, touches bool) uint32 {
+	key, odds := visits.key, b.visitStalls
+	if visits.sent {
+		odds = simStallsAfterSend
+	}
+	if uint32((key^b.seed)*simDigestFactor>>24)%simCertain >= odds {
 		return 0
 	}
 	v := b.drawStallTime(p, simStallOdds(gp, p, place, touches), key)
@@ -157,11 +169,13 @@ func (b *simBubble) drawStall(gp *g, p *simProcess, place uint64, touches bool) 
 }
 
 // givenAtVisit returns the choice that a replay has for the current visit. Its value is 0 if there is none.
-func (b *simBubble) givenAtVisit(gp *g, p *simProcess) simChoice {
-	v, contested := &gp.sim.visits, b.anyWaits() || p.sleeper != 0
-	c := *b.slot(v.key)
-	if simExplored.visits++; b.explores && contested {
-		simExplored.visit(gp, c.value != 0)
+func (b *simBubble) givenAtVisit(gp *g, p *simProcess, v *simVisits) simChoice {
+	if simExplored.visits++; b.guided {
+		return simExplored.guidedVisit(gp, v.key)
+	}
+	c, contested := *b.slot(v.key), b.anyWaits() || p.sleeper != 0
+	if b.explores && (contested || b.aims()) {
+		simExplored.visit(gp, p, v.key, c.value != 0)
 	}
 	if c.value != 0 && (c.kind == simChooseStall || contested) {
 		return c
@@ -169,7 +183,7 @@ func (b *simBubble) givenAtVisit(gp *g, p *simProcess) simChoice {
 	if len(p.stalls) == 0 {
 		return simChoice{}
 	}
-	return simFindPlaced(gp, p, gp.simVisitName(), contested)
+	return simFindPlaced(gp, p, v.nameFor(gp), contested)
 }
 
 // simTag is the value of a switch to a goroutine. It is never 0.

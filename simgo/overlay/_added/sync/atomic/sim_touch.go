@@ -5,15 +5,14 @@ import (
 	"unsafe"
 )
 
-//go:linkname simTouch runtime.simTouch
+//go:linkname simTouch runtime.simTouchAtomic
 func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool)
 
 //go:linkname simAfter runtime.simAfter
 func simAfter()
 
-// simSwaps is simTouch for a compare-and-swap. It counts as a read: goroutines poll with it, and it
-// makes an earlier check safe.
-func simSwaps(object unsafe.Pointer, pc uintptr) (again bool) { return simTouch(object, pc, false) }
+//go:linkname simSwaps runtime.simSwaps
+func simSwaps(object unsafe.Pointer, pc uintptr) (again bool)
 
 // The compiler replaces the functions of this package with instructions, whatever their source is.
 // Package testbinary therefore redirects the code under test to these functions.

@@ -1,0 +1,513 @@
+package runtime
+
+import (
+	"internal/runtime/sys"
+	"unsafe"
+)
+
+// This file says what each operation accesses, for the reduced search. Two steps may be swapped if
+// their accesses do not conflict. When in doubt, an operation writes.
+//
+// Three kinds of objects get fewer conflicts, because of an assumption that nearly always holds. A run that
+// breaks one reports an exception for the object's class, and the search begins again with that exception.
+
+// simObjectKind tells apart the objects at one address.
+type simObjectKind uint8
+
+const (
+	simIsOther   simObjectKind = iota
+	simIsChannel               // or the receivers of a channel without a buffer
+	simIsSenders               // of such a channel
+	simIsMutex                 // a Mutex, or the Mutex of an RWMutex
+	simIsReaders               // the rest of an RWMutex
+	simIsWaitGroup
+	simIsAtomic
+)
+
+// These variables stand for state that has no address in the program.
+var (
+	simEverything byte // every step reads it, so a step that writes it conflicts with all others
+	simSimulator  byte // files, sockets, the output and the log of the test
+	simTicks      byte // the clock, if it advances at each reading
+)
+
+// simRecords reports whether the operation of the calling goroutine belongs to a recorded step. Operations within
+// the simulator do not, because the whole call writes simSimulator.
+//
+//go:nosplit
+func simRecords() bool {
+	return simRecorded.inStep && getg().sim.process != 0 && getg().sim.inSimulator == 0
+}
+
+// simAccesses records an access, if the run is recorded.
+//
+//go:nosplit
+func simAccesses(object unsafe.Pointer, kind simObjectKind, mode uint8) {
+	if simRecords() {
+		simRecordAccess(object, kind, mode)
+	}
+}
+
+func simRecordAccess(object unsafe.Pointer, kind simObjectKind, mode uint8) {
+	if !simIsOnStack(object) {
+		simRecorded.add(simRecorded.object(object, kind), simStepAccess{mode: mode})
+	}
+}
+
+// simIsAboutToAccess is called before the visit of an operation. It numbers the object early, so that it is
+// known by its number when the goroutine becomes a sleeper.
+//
+//go:nosplit
+func simIsAboutToAccess(object unsafe.Pointer, kind simObjectKind) {
+	if simRecords() && object != nil && !simIsOnStack(object) {
+		simRecorded.object(object, kind)
+	}
+}
+
+// simIsOnStack reports whether an object is on the stack of the caller, where nobody else can reach it.
+func simIsOnStack(object unsafe.Pointer) bool {
+	s := getg().stack
+	return uintptr(object) >= s.lo && uintptr(object) < s.hi
+}
+
+// simModeOf returns the mode of an operation that either reads or writes.
+func simModeOf(writes bool) uint8 {
+	if writes {
+		return simModeWrite
+	}
+	return simModeRead
+}
+
+// simRoleAt returns the role of the function for which the function at pc does an operation.
+func simRoleAt(pc uintptr) simRole {
+	_, at := simPlaceAt(pc)
+	return simSiteAt(at).role
+}
+
+// simUses records that the standard library reads or writes an object.
+//
+//go:linkname simUses
+func simUses(object unsafe.Pointer, writes bool) { simAccesses(object, simIsAtomic, simModeOf(writes)) }
+
+// simTouchAtomic is simTouch for an atomic operation.
+//
+//go:linkname simTouchAtomic
+func simTouchAtomic(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
+	if !simRecords() {
+		return simTouch(object, pc, writes)
+	}
+	return simTouchRecorded(object, pc, writes, writes)
+}
+
+// simSwaps is simTouchAtomic for a compare-and-swap. Random search takes it for a read: goroutines poll with
+// it, and it makes an earlier check safe.
+//
+//go:linkname simSwaps
+func simSwaps(object unsafe.Pointer, pc uintptr) (again bool) {
+	if !simRecords() {
+		return simTouch(object, pc, false)
+	}
+	return simTouchRecorded(object, pc, false, true)
+}
+
+func simTouchRecorded(object unsafe.Pointer, pc uintptr, looksLikeWrite, writes bool) (again bool) {
+	if !simSiteAt(pc).trusted {
+		simIsAboutToAccess(object, simIsAtomic)
+	}
+	if again = simTouch(object, pc, looksLikeWrite); simRecords() {
+		simRecordAtomic(object, pc, writes)
+	}
+	return again
+}
+
+// simRecordAtomic records an atomic operation of the function at pc.
+func simRecordAtomic(object unsafe.Pointer, pc uintptr, writes bool) {
+	if role := simRoleAt(pc); role != simRoleSilent && (writes || role != simRoleLazy) {
+		simRecordAccess(object, simIsAtomic, simModeOf(writes))
+	}
+}
+
+// simObservesAll is called before the function at pc counts or lists goroutines.
+func simObservesAll(pc uintptr) {
+	if simulated() && simSiteAt(pc).role != simRoleSimulator {
+		simBeforeLibrary()
+		simAccesses(unsafe.Pointer(&simEverything), simIsOther, simModeWrite)
+	}
+}
+
+// Mutexes. The assumption is that nobody has to wait for a mutex, because the search passes over a goroutine
+// until its mutex is free. The search then has one schedule for each order in which goroutines get the mutex.
+// It also assumes that nobody looks whether the mutex is locked. Then an unlock can follow the step
+// before it at once, so it needs no decision.
+
+// simIsLocked reports whether a simulated goroutine has a Mutex.
+func simIsLocked(mutex unsafe.Pointer) bool {
+	state := *(*int32)(mutex)
+	return state&(simMutexLocked|simMutexStarving) != 0 && state&simMutexOutside == 0
+}
+
+// simWouldWait reports whether a goroutine is at the visit before a Lock that would have to wait.
+func (gp *g) simWouldWait() bool {
+	return gp.sim.wants != 0 && simIsLocked(unsafe.Pointer(gp.sim.wants))
+}
+
+// simOffsetOfReaderCount is where an RWMutex counts its readers. The count is negative if there is a writer.
+const simOffsetOfReaderCount = 16
+
+// simRecordsLock is simRecords for a lock or an unlock of the function at pc.
+func simRecordsLock(pc uintptr) bool { return simRecords() && simSiteAt(pc).role != simRoleSilent }
+
+// simPrepareLock is called before the visit of a Lock or an RLock. It returns the number of steps so far.
+func simPrepareLock(gp *g, mutex unsafe.Pointer, how uint8) (steps int) {
+	if how != simLocked {
+		simIsAboutToAccess(mutex, simIsReaders)
+	} else if simRecorded.object(mutex, simIsMutex).exceptions&simExceptWait == 0 {
+		gp.sim.wants = uintptr(mutex)
+	}
+	return len(simRecorded.steps)
+}
+
+// simRecordLock is called after that visit, if there was one.
+func simRecordLock(gp *g, mutex unsafe.Pointer, how uint8, steps int) {
+	r := &simRecorded
+	guarded := gp.sim.wants != 0 && len(r.steps) > steps
+	if how == simReads {
+		mode := uint8(simModeCommute)
+		if *(*int32)(add(mutex, simOffsetOfReaderCount)) < 0 {
+			mode = simModeRead // it waits, and can take the place of a reader that is being woken
+		}
+		r.add(r.object(mutex, simIsReaders), simStepAccess{mode: mode})
+		return
+	}
+	o := r.object(mutex, simIsMutex)
+	if simIsLocked(mutex) {
+		r.assume(o, simExceptWait)
+	}
+	if guarded {
+		r.add(o, simStepAccess{mode: simModeAcquire})
+	} else if !r.accessed(o) {
+		r.add(o, simStepAccess{mode: simModeWrite})
+	}
+}
+
+// simRecordUnlock records an Unlock or an RUnlock.
+func simRecordUnlock(mutex unsafe.Pointer, how uint8) {
+	r := &simRecorded
+	if how == simReads {
+		simRecordAccess(mutex, simIsReaders, simModeCommute)
+		simRecordAccess(mutex, simIsReaders, simModeSignal)
+	} else if o := r.object(mutex, simIsMutex); !r.accessed(o) {
+		r.add(o, simStepAccess{mode: simModeRelease})
+	}
+}
+
+// simPrepareUnlock is called before the visit of an unlock. simGoroutine.unlocks must be cleared after it.
+func simPrepareUnlock(gp *g, mutex unsafe.Pointer) {
+	gp.sim.unlocks = simRecords() && simRecorded.object(mutex, simIsMutex).exceptions&simExceptTry == 0
+}
+
+// simBeforeWriterUnlocks is the first visit of RWMutex.Unlock. The unlock of its Mutex has another.
+//
+//go:linkname simBeforeWriterUnlocks
+func simBeforeWriterUnlocks(rw unsafe.Pointer, pc uintptr) {
+	if gp := getg(); gp.sim.process != 0 && gp.bubble.sim.counts {
+		if place, _ := simPlaceAt(pc); place != 0 {
+			simPrepareUnlock(gp, rw)
+			simOnlyVisit(rw, pc, true)
+			gp.sim.unlocks = false
+		}
+	}
+}
+
+// simTriesLock is called by TryLock and TryRLock. readers says that it is the latter.
+//
+//go:linkname simTriesLock
+func simTriesLock(mutex unsafe.Pointer, readers bool) {
+	if !simRecords() {
+		return
+	}
+	simRecorded.assume(simRecorded.object(mutex, simIsMutex), simExceptTry|simExceptWait)
+	if readers {
+		simRecordAccess(mutex, simIsReaders, simModeWrite)
+	} else {
+		simRecordAccess(mutex, simIsMutex, simModeWrite)
+	}
+}
+
+// simRecordResume is called by a goroutine that was woken at a semaphore. It can find that another
+// goroutine has taken its token, and then waits again at once.
+func simRecordResume(sema *uint32, reason waitReason) {
+	at := unsafe.Pointer(sema)
+	switch {
+	case reason == waitReasonSyncMutexLock && getg().sim.locking == simLocksDescriptor:
+		simRecordAccess(at, simIsOther, simModeWrite)
+	case reason == waitReasonSyncMutexLock:
+		simRecordAccess(add(at, -simWaitsAt[simLocked]), simIsMutex, simModeWrite)
+	case reason == waitReasonSyncRWMutexRLock:
+		simRecordAccess(add(at, -simWaitsAt[simReads]), simIsReaders, simModeCommute)
+	case reason == waitReasonSyncRWMutexLock:
+		simRecordAccess(add(at, -simWaitsAt[simWrites]), simIsReaders, simModeAwait)
+	case simPlainReason(reason) == waitReasonSyncWaitGroupWait:
+		wg := add(at, -simOffsetOfGroupSema)
+		simWaitsForZero(wg, false)
+		simRecordAccess(wg, simIsWaitGroup, simModeAwait)
+	}
+}
+
+// Channels. The assumption is that a channel of struct{} without a buffer is only closed. Then the order
+// of its waiting receivers does not matter, and neither does it whether a receiver has had to wait.
+//
+// Any other channel without a buffer is two objects: the order of its senders, and the order of its receivers. A
+// send and a receive that both wait for their partner do not conflict, because it does not matter which of them
+// arrives first. Every other operation accesses both objects.
+
+// onlyCloses reports whether that is assumed of a channel.
+func (r *simRecorder) onlyCloses(c *hchan) bool {
+	return c.elemsize == 0 && c.dataqsiz == 0 && r.object(unsafe.Pointer(c), simIsChannel).exceptions&simExceptSend == 0
+}
+
+// simRecordChannel records an operation that either reads or writes all of a channel.
+func simRecordChannel(c *hchan, writes bool) {
+	if c.timer != nil {
+		simRecordTimer(c.timer, true) // a look at its channel can fire it
+	}
+	simRecordAccess(unsafe.Pointer(c), simIsChannel, simModeOf(writes))
+	if c.dataqsiz == 0 && !simRecorded.onlyCloses(c) {
+		simRecordAccess(unsafe.Pointer(c), simIsSenders, simModeOf(writes))
+	}
+}
+
+// simRecordCase records a send or a receive. proceeds says that it takes place or takes a place in the queue.
+func simRecordCase(c *hchan, send, proceeds bool) {
+	r := &simRecorded
+	if send && r.onlyCloses(c) {
+		r.assume(r.object(unsafe.Pointer(c), simIsChannel), simExceptSend)
+	}
+	drained := c.closed != 0 && c.qcount == 0
+	simRecordChannel(c, proceeds && !drained && !r.onlyCloses(c))
+}
+
+// simRecordWaiting records a send or a receive that waits until it can proceed. alone says that the code under test
+// does it, and that the step does nothing else before.
+func simRecordWaiting(c *hchan, send, alone bool) {
+	switch r := &simRecorded; {
+	case r.onlyCloses(c) && !send && c.closed == 0: // the step that closes it will wake the goroutine
+	case r.onlyCloses(c) && !send && !r.begun:
+		simRecordAccess(unsafe.Pointer(c), simIsChannel, simModeAwait)
+	case r.onlyCloses(c) || !alone || c.dataqsiz != 0 || c.closed != 0:
+		simRecordCase(c, send, true)
+	case send:
+		simRecordAccess(unsafe.Pointer(c), simIsSenders, simModeWrite)
+		r.meet(c, &c.recvq)
+	default:
+		simRecordAccess(unsafe.Pointer(c), simIsChannel, simModeWrite)
+		r.meet(c, &c.sendq)
+	}
+}
+
+// meet lets what the running goroutine does after this step come after the step in which its partner has arrived.
+func (r *simRecorder) meet(c *hchan, partners *waitq) {
+	for s := partners.first; s != nil; s = s.next {
+		if !s.isSelect || s.g.selectDone.Load() == 0 {
+			getg().sim.metIn, r.meetsAt = s.g.sim.lastStep, uintptr(unsafe.Pointer(c))
+			return
+		}
+	}
+}
+
+// simBeforeTransfer is called before a send or a receive that is no case of a select.
+func simBeforeTransfer(c *hchan, send, block bool) {
+	switch {
+	case c == nil:
+	case block:
+		simRecordWaiting(c, send, simRecorded.direct)
+	default:
+		simRecordCase(c, send, simCaseReady(c, send))
+	}
+}
+
+// simRecordClose records that a channel is closed.
+func simRecordClose(c *hchan) {
+	simRecordChannel(c, true)
+	simRecordAccess(unsafe.Pointer(c), simIsChannel, simModeSignal)
+}
+
+// simRecordSelect records a select whose cases are in their final order. It takes the first that is ready. If
+// none is, and it blocks, it takes a place in the queue of each channel.
+func simRecordSelect(scases []scase, pollorder []uint16, nsends int, block bool) {
+	taken := -1
+	for _, i := range pollorder {
+		if simCaseReady(scases[i].c, int(i) < nsends) {
+			taken = int(i)
+			break
+		}
+	}
+	main := -1
+	if block && simRecorded.direct {
+		main = simMainCase(scases, pollorder, nsends)
+	}
+	if main >= 0 {
+		simRecordWaiting(scases[main].c, main < nsends, true)
+	}
+	for _, i := range pollorder {
+		switch c, waits := scases[i].c, taken < 0 && block; {
+		case int(i) == main:
+		case c.timer != nil && c.qcount == 0 && int(i) >= nsends:
+			simRecordTimer(c.timer, false)
+			if waits {
+				simRecordAccess(unsafe.Pointer(c), simIsChannel, simModeWrite) // its queue
+			}
+		default:
+			simRecordCase(c, int(i) < nsends, int(i) == taken || waits)
+		}
+	}
+}
+
+// simMainCase returns the case for which a select waits as a plain send or receive would, or -1. The other
+// cases must be ways to give up that are not ready: timers, and beside a transfer, channels that are only closed.
+func simMainCase(scases []scase, pollorder []uint16, nsends int) int {
+	var transfers, signals, transfer, signal int
+	givesUp := false
+	for _, i := range pollorder {
+		switch c, send := scases[i].c, int(i) < nsends; {
+		case !send && c.timer != nil:
+			if c.qcount > 0 {
+				return -1
+			}
+		case !send && simRecorded.onlyCloses(c):
+			signals, signal, givesUp = signals+1, int(i), givesUp || c.closed != 0
+		default:
+			transfers, transfer = transfers+1, int(i)
+		}
+	}
+	switch {
+	case transfers == 1 && !givesUp:
+		return transfer
+	case transfers == 0 && signals == 1:
+		return signal
+	}
+	return -1
+}
+
+// simRecordWake records that the current step ends the wait of a goroutine. That takes a select out of the
+// queues of all its channels.
+func simRecordWake(gp *g) {
+	r := &simRecorded
+	met := r.meetsAt
+	r.meetsAt = 0
+	r.wake(gp)
+	for s := gp.waiting; s != nil && s.isSelect; s = s.waitlink {
+		switch c := s.c.get(); {
+		case c == nil:
+		case c.timer != nil:
+			simRecordTimer(c.timer, false)
+		case uintptr(unsafe.Pointer(c)) == met:
+			met = 0 // the partner has recorded this case, but not a second case with the channel
+		default:
+			simRecordChannel(c, !r.onlyCloses(c))
+		}
+	}
+}
+
+// simRecordTimer records an operation on a timer. It can change what the root of a group fires next.
+func simRecordTimer(t *timer, writes bool) {
+	simRecordAccess(unsafe.Pointer(t), simIsOther, simModeOf(writes))
+	if t.sim.group != nil {
+		simRecordAccess(unsafe.Pointer(&t.sim.group.timers), simIsOther, simModeRead)
+	}
+}
+
+// simBeforeTimer is called before a timer is stopped or reset.
+func simBeforeTimer(t *timer) {
+	if simBeforeLibrary(); simRecords() {
+		simRecordTimer(t, true)
+	}
+}
+
+// WaitGroups. The assumption is that the counter cannot become negative, and that it grows only while nobody
+// waits or is about to. Then the order of all its operations does not matter. Package simgo checks most of that.
+
+// simOffsetOfGroupSema is where a WaitGroup has its semaphore.
+var simOffsetOfGroupSema uintptr = 8
+
+// simAddsTo is called before a WaitGroup with this counter and these waiters is added to.
+//
+//go:linkname simAddsTo
+func simAddsTo(wg unsafe.Pointer, delta int, counter int32, waiters bool) {
+	if !simRecords() {
+		return
+	}
+	r := &simRecorded
+	o := r.object(wg, simIsWaitGroup)
+	if delta > 0 && waiters {
+		r.assume(o, simExceptOverlap)
+	}
+	if int(counter)+delta < 0 {
+		r.assume(o, simExceptOverlap|simExceptNegative)
+	}
+	switch {
+	case o.exceptions&simExceptOverlap == 0:
+		r.add(o, simStepAccess{mode: simModeAdd, delta: int32(delta), counter: counter})
+	case delta > 0, o.exceptions&simExceptNegative != 0:
+		r.add(o, simStepAccess{mode: simModeWrite})
+	default:
+		r.add(o, simStepAccess{mode: simModeCommute})
+	}
+	if delta < 0 {
+		r.add(o, simStepAccess{mode: simModeSignal})
+	}
+}
+
+// simWaitsForZero is called when WaitGroup.Wait looks at the counter. passes says that it is zero.
+//
+//go:linkname simWaitsForZero
+func simWaitsForZero(wg unsafe.Pointer, passes bool) {
+	if !simRecords() {
+		return
+	}
+	r := &simRecorded
+	o := r.object(wg, simIsWaitGroup)
+	if passes && r.begun { // the earlier part of the step need not wait for the counter
+		r.assume(o, simExceptOverlap)
+	}
+	overlapped := o.exceptions&simExceptOverlap != 0
+	if overlapped {
+		r.add(o, simStepAccess{mode: simModeRead})
+	} else {
+		r.add(o, simStepAccess{mode: simModeCheck})
+	}
+	if passes && !overlapped {
+		r.add(o, simStepAccess{mode: simModeAwait})
+	}
+}
+
+// simRecordNotify is called before a Cond is signaled. That changes nothing if nobody waits.
+func simRecordNotify(l *notifyList) {
+	simAccesses(unsafe.Pointer(l), simIsOther, simModeOf(l.wait.Load() != l.notify))
+}
+
+// simBeforeOnce is called before a sync.Once is asked whether it is done. The code under test
+// has a visit only if it is not.
+//
+//go:linkname simBeforeOnce
+func simBeforeOnce(done unsafe.Pointer) {
+	if gp := getg(); gp.sim.process == 0 || !gp.bubble.sim.counts {
+		return
+	}
+	pc := sys.GetCallerPC()
+	if place, _ := simPlaceAt(pc); place == 0 {
+		simBeforeLibrary()
+	}
+	if simRecords() {
+		simRecordAtomic(done, pc, false)
+	}
+}
+
+// simOnceIsDone is called before a sync.Once is marked as done.
+//
+//go:linkname simOnceIsDone
+func simOnceIsDone(done unsafe.Pointer) {
+	if simRecords() {
+		simRecordAtomic(done, sys.GetCallerPC(), true)
+	}
+}

@@ -1,0 +1,145 @@
+package simgo_test
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/gofs"
+	"github.com/hmdsefi/faultline/simgo/internal/testprogram"
+)
+
+// scripted is a script to be run under many schedules, perhaps in a synctest bubble.
+type scripted struct {
+	t        *testing.T
+	script   testprogram.Script
+	inBubble bool
+}
+
+// newScripted returns script n. Every third script is in a bubble.
+func newScripted(t *testing.T, n uint64) scripted {
+	return scripted{t, testprogram.NewScript(n), n%3 == 2}
+}
+
+// run replays choices, and returns the outcome. found may be nil.
+func (s scripted) run(choices []kernel.Choice, found *simgo.Alternatives) string {
+	var outcome func() string
+	main := func() {
+		defer time.Sleep(time.Hour)
+		if !s.inBubble {
+			outcome = s.script.Start()
+			return
+		}
+		defer func() { _ = recover() }() // goroutines that wait forever are an outcome like any other
+		synctest.Test(s.t, func(*testing.T) {
+			outcome = s.script.Start()
+			time.Sleep(time.Minute)
+		})
+	}
+	var disks *simdisk.Disks
+	build := func(w *world) {
+		if found != nil {
+			w.rt.ListAlternatives(found)
+		}
+		var err error
+		if disks, err = simdisk.New(w.Sim, simdisk.Config{}); err == nil {
+			_, err = disks.Attach(w.AddNode("n1", w.rt.Fork(main)))
+		}
+		if err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	w := simulate(s.t, kernel.Config{Replay: append([]kernel.Choice{}, choices...)}, build, func(w *world) {
+		if _, err := gofs.Install(w.Sim, disks); err != nil {
+			s.t.Error(err)
+		}
+		w.RunFor(10 * time.Minute)
+	})
+	if f := w.Failure(); f != nil {
+		return f.Message
+	}
+	return outcome()
+}
+
+// naive returns the outcomes of all schedules, and how many it has run. If there are more than limit, it runs a sample.
+func (s scripted) naive(limit int) (outcomes map[string]bool, runs int) {
+	outcomes = map[string]bool{}
+	var found simgo.Alternatives
+	r := rand.New(rand.NewPCG(1, 2))
+	for todo := [][]kernel.Choice{nil}; len(todo) > 0 && runs < limit; runs++ {
+		i := r.IntN(len(todo))
+		choices := todo[i]
+		todo = slices.Delete(todo, i, i+1)
+		outcomes[s.run(choices, &found)] = true
+		for _, a := range found.List {
+			todo = append(todo, append(slices.Clip(choices), a.Choice))
+		}
+	}
+	return outcomes, runs
+}
+
+// reduced returns the outcomes of a reduced search, each with the choices of a run that has it.
+func (s scripted) reduced(search *simgo.Reduction) map[string][]kernel.Choice {
+	outcomes := map[string][]kernel.Choice{}
+	for found := (simgo.Alternatives{Reduction: search}); !search.Complete(); {
+		outcome := s.run(nil, &found)
+		if outcomes[outcome] = found.Implied; search.GaveUp() {
+			s.t.Fatalf("the search has given up on %v", s.script)
+		}
+	}
+	return outcomes
+}
+
+// missing returns the outcomes in all that some lacks.
+func missing[A, B any](all map[string]A, some map[string]B) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(outcome string) bool { _, ok := some[outcome]; return ok })
+}
+
+// The reduced search finds exactly the outcomes that the naive enumerator finds without a bound, and the
+// comparison catches mistakes in the conflict relation.
+func TestReductionFindsAllOutcomes(t *testing.T) {
+	scripts, limit := seeds(204, 3400), int(seeds(200, 1000))
+	uncaught := maps.Clone(simgo.Mistakes)
+	var compared, naiveRuns, reducedRuns int
+	for n := range scripts {
+		s := newScripted(t, n)
+		want, runs := s.naive(limit)
+		var search simgo.Reduction
+		got := s.reduced(&search)
+		name := fmt.Sprintf("script %d, %v", n, s.script)
+		if lost := missing(want, got); len(lost) > 0 {
+			t.Errorf("%s: the reduced search lacks %q", name, lost)
+		}
+		if runs < limit {
+			compared, naiveRuns, reducedRuns = compared+1, naiveRuns+runs, reducedRuns+search.Schedules()
+			if extra := missing(got, want); len(extra) > 0 {
+				t.Errorf("%s: the naive enumerator lacks %q", name, extra)
+			}
+		}
+		for outcome, choices := range got {
+			if again := s.run(choices, nil); again != outcome {
+				t.Errorf("%s: the choices that gave %q replay as %q", name, outcome, again)
+			}
+		}
+		for mistake, plant := range uncaught {
+			var mistaken simgo.Reduction
+			if plant(&mistaken); len(missing(want, s.reduced(&mistaken))) > 0 {
+				delete(uncaught, mistake)
+			}
+		}
+	}
+	t.Logf("%d scripts were enumerated completely: %d naive runs, %d reduced", compared, naiveRuns, reducedRuns)
+	for mistake := range uncaught {
+		t.Errorf("no script shows the mistake that %s", mistake)
+	}
+	if compared < int(scripts)/3 || 5*reducedRuns > naiveRuns {
+		t.Errorf("only %d of %d scripts were enumerated completely, or the reduction saves too little", compared, scripts)
+	}
+}
