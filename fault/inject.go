@@ -36,9 +36,9 @@ type Injector struct {
 	down     map[*kernel.Node]int     // faults that start the node when they end
 	stopped  map[*kernel.Node]int     // faults that stop the monotonic clock
 	states   []state
-	waiting  []*planned           // for a state
-	mail     []*planned           // that wait for a message
-	requests map[seenRequest]bool // that were seen; nil if no fault waits for a new one
+	waiting  []*planned                  // for a state
+	mail     []*planned                  // that wait for a message
+	requests map[seenRequest]kernel.Time // when each was last new; nil if no fault waits for a new one
 	versions []version
 	upgrades map[*kernel.Node][]installed // in the order in which they came
 	stoppers []*stopper
@@ -273,7 +273,7 @@ func (in *Injector) schedule(p *planned) {
 	case p.When.ofMessage():
 		in.mail = append(in.mail, p)
 		if p.When.Message == NewRequest && in.requests == nil {
-			in.requests = map[seenRequest]bool{}
+			in.requests = map[seenRequest]kernel.Time{}
 		}
 	case p.When.Op != "":
 		in.ops = append(in.ops, p)

@@ -23,7 +23,7 @@ const (
 // is then in the middle of something, and half of them follow right after another.
 //
 // Thin changes only the faults of [Default], [Streams] and [Dependency], and only if the rules have
-// those of Default. It keeps the faults of rules that [Rules.Only] has asked for. Like [Plan], it is a
+// those of Default. It keeps the faults of rules from [Rules.Only] and [Rules.Unthinned]. Like [Plan], it is a
 // pure function of its arguments. The rules are those that have planned the faults.
 func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 	if !slices.ContainsFunc(rules, func(r Rule) bool { return r.preset && r.thinned }) {
@@ -54,6 +54,16 @@ func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 	}
 	sortByTime(kept)
 	return kept
+}
+
+// Unthinned returns the rules with all their faults in every seed, see [Thin]. It suits a replicated
+// system, which gets its work done under many faults.
+func (r Rules) Unthinned() Rules {
+	out := slices.Clone(r)
+	for i := range out {
+		out[i].thinned = false
+	}
+	return out
 }
 
 // thinned marks rules whose faults [Thin] may leave out.

@@ -51,13 +51,15 @@ func TestThinVariesTheNumberOfFaults(t *testing.T) {
 
 func TestThinKeepsWhatWasAskedFor(t *testing.T) {
 	for seed := range uint64(20) {
-		if planned, kept := thin(t, seed, append(Default().Only(Kill, Loss), Dependency("db")...)); !reflect.DeepEqual(planned, kept) {
-			t.Errorf("seed %d keeps %d of %d faults", seed, len(kept), len(planned))
+		for _, rules := range []Rules{Default().Only(Kill, Loss), Default().Unthinned()} {
+			if planned, kept := thin(t, seed, append(rules, Dependency("db")...)); !reflect.DeepEqual(planned, kept) {
+				t.Errorf("seed %d keeps %d of %d faults", seed, len(kept), len(planned))
+			}
 		}
 	}
 }
 
-// The dialer sends the same bytes again and again, so only the first request is new.
+// The dialer sends the same bytes for two seconds, so only the first request is new.
 func TestNewRequestIsNoPoll(t *testing.T) {
 	for _, c := range []struct {
 		when Trigger

@@ -77,11 +77,14 @@ func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.W
 }
 
 // NewRequest, as the [Trigger.Message], matches the data that a node sends on a connection that it has
-// dialed, unless it has sent the same bytes since it started. So it matches work, and no health check or poll.
+// dialed, unless the same bytes have matched within the last three seconds of the node's process. So it
+// matches most work, and few health checks and polls.
 const NewRequest = "new-request"
 
-// maxRequests is how many requests the injector remembers. Then it begins again.
-const maxRequests = 1 << 16
+const (
+	maxRequests = 1 << 16 // that the injector remembers; then it begins again
+	newAgain    = 3 * sec // a request that is always the same can be a system's only work
+)
 
 // seenRequest identifies what happens to the bytes of a request at a node.
 type seenRequest struct {
@@ -99,13 +102,14 @@ func (in *Injector) isNewRequest(n *kernel.Node, op simnet.Operation, when simne
 		return false
 	}
 	r := seenRequest{n, n.Boot(), op, when, crc32.ChecksumIEEE(segment.Request())}
-	if in.requests[r] {
+	now := in.sys.Sim.Now()
+	if matched, seen := in.requests[r]; seen && now.Sub(matched) < newAgain {
 		return false
 	}
 	if len(in.requests) == maxRequests {
 		clear(in.requests)
 	}
-	in.requests[r] = true
+	in.requests[r] = now
 	return true
 }
 

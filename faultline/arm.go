@@ -55,7 +55,7 @@ func (w *World) plan(from kernel.Stream) ([]fault.Fault, []fault.Intensity, erro
 		w.rules = w.rules.ForPrograms()
 	}
 	faults, intensities, err := fault.Plan(from, w.rules, phase-w.readyAt(), w.injector.Known())
-	if w.programs.files != nil {
+	if w.programs.files != nil && len(w.nodes) > 1 { // a single node has no requests to aim at
 		faults = fault.Thin(from, w.rules, faults)
 	}
 	return w.later(faults, w.readyAt()), intensities, err

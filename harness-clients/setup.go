@@ -48,7 +48,7 @@ func Test(t *testing.T, draw func(w *faultline.World) Library) {
 // Faults returns the default faults, the connection faults, and the permanent loss of a
 // server. After such a loss, a client has to find the remaining servers.
 func Faults() fault.Rules {
-	return append(append(fault.Default(), fault.Streams()...),
+	return append(append(fault.Default().Unthinned(), fault.Streams()...),
 		fault.Rule{Kind: fault.LoseNode, Weight: 40, Every: 15 * time.Second, Target: fault.Target{Group: "servers"}})
 }
 

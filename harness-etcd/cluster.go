@@ -39,7 +39,7 @@ func options() faultline.Options {
 // Faults returns the default faults without failing writes and syncs, after which etcd panics
 // on purpose. It adds [fault.CrashAfterSend].
 func Faults() fault.Rules {
-	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail), fault.CrashAfterSend())
+	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail).Unthinned(), fault.CrashAfterSend())
 }
 
 // Setup adds a cluster of one or three members, its clients and its checks to a world. The

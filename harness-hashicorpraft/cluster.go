@@ -45,7 +45,7 @@ func options() faultline.Options {
 // Faults returns the default faults without failing writes and syncs, after which raft panics
 // on purpose.
 func Faults() fault.Rules {
-	return fault.Default().Without(fault.SyncFail, fault.WriteFail)
+	return fault.Default().Without(fault.SyncFail, fault.WriteFail).Unthinned()
 }
 
 var peers = []string{"n1", "n2", "n3"}

@@ -41,7 +41,7 @@ func options() faultline.Options {
 // stops using its disk. It kills servers several times in a row more often, since they write
 // much of their own bookkeeping while they start.
 func Faults() fault.Rules {
-	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail), fault.Rule{
+	return append(fault.Default().Without(fault.SyncFail, fault.WriteFail).Unthinned(), fault.Rule{
 		Name: "kills-in-a-row", Kind: fault.CrashLoop, Weight: 50, Every: 2 * time.Second,
 		For:    fault.Span{Min: 200 * time.Millisecond, Max: 2 * time.Second},
 		Target: fault.Target{Group: "servers"},

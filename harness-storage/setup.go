@@ -39,7 +39,7 @@ func Test(t *testing.T, draw func(w *faultline.World) Engine) {
 // out failing syncs: after one of them the page cache can hold what the disk does not, and few
 // stores survive that. Its rule for failing writes is off for ordinary programs, such as this one.
 func Faults() fault.Rules {
-	rules := slices.DeleteFunc(fault.Default().Without(fault.SyncFail), func(r fault.Rule) bool {
+	rules := slices.DeleteFunc(fault.Default().Without(fault.SyncFail).Unthinned(), func(r fault.Rule) bool {
 		kind, _ := r.Kind.Info()
 		return kind.Area == fault.AreaNetwork
 	})
