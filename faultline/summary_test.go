@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // The totals of a run adds up to the faults that were planned, also by rule.
@@ -64,4 +65,29 @@ func TestPassingSweepWithoutVerbose(t *testing.T) {
 // Seeds whose setup is wrong have failed.
 func TestWrongSetupsAreCounted(t *testing.T) {
 	runScenario(t, "wrong-later").wants(t, "faultline: 5 runs, 4 failed; 2s of virtual time", "failed in 4 of 5: wrong setup at 0s, event 0 (first: seed=0x")
+}
+
+// The quiet phase must not hide that nothing succeeds under the faults.
+func TestSummaryCountsTheFaultPhaseApart(t *testing.T) {
+	opt, _ := Options{Duration: 10 * time.Second, QuietFor: 6 * time.Second}.complete()
+	x := runConfig{opt: opt, setup: func(w *World) {
+		server := w.Server("n1", func(*Node) kernel.Handler { return kernel.Idle{} })
+		w.Script(faultOnN1(fault.Kill, time.Millisecond, 0))
+		w.Client("c1", func(c *Client) {
+			for c.Sleep(time.Second / 2); ; c.Sleep(time.Second) {
+				if op := c.Invoke("visit", nil); server.Alive() {
+					op.OK(nil)
+				} else {
+					op.Unknown("it is down")
+				}
+			}
+		})
+	}}.execute(time.Time{})
+	var s report.Summary
+	s.Add(false, true, report.TotalsOf(&x.Result))
+	for _, want := range []string{"operations: 6 ok (60%)", "while faults were on: 0 ok (0%), 0 failed (0%), 4 unknown (100%)"} {
+		if text := s.Text(true); !strings.Contains(text, want) {
+			t.Errorf("the summary lacks %q:\n%s", want, text)
+		}
+	}
 }

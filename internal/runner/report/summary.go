@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -192,14 +193,8 @@ func (s *Summary) operations() int {
 }
 
 func (s *Summary) writeDetails(b *strings.Builder) {
-	if total := s.operations(); total > 0 {
-		share := func(n int) int { return (n*100 + total/2) / total }
-		fmt.Fprintf(b, "\n\toperations: %d ok (%d%%), %d failed (%d%%), %d unknown (%d%%), %d pending",
-			s.Ops.OK, share(s.Ops.OK), s.Ops.Fail, share(s.Ops.Fail), s.Ops.Unknown, share(s.Ops.Unknown), s.Ops.Pending)
-	}
-	if n := s.UnderFaults; n.All > 0 {
-		fmt.Fprintf(b, "\n\twhile faults were on: %d of %s ok (%d%%)", n.OK, human.Plural(n.All, "operation"), (n.OK*100+n.All/2)/n.All)
-	}
+	writeOperations(b, "operations", s.Ops)
+	writeOperations(b, "while faults were on", s.UnderFaults)
 	s.Faults.write(b)
 	for _, e := range s.Excused {
 		b.WriteString("\n\ttolerated: " + e.String())
@@ -207,4 +202,15 @@ func (s *Summary) writeDetails(b *strings.Builder) {
 	for _, line := range DescribeCoverage(s.Coverage) {
 		b.WriteString("\n\t" + line)
 	}
+}
+
+// writeOperations writes a line about how operations have ended, unless there are none.
+func writeOperations(b *strings.Builder, label string, c history.Counts) {
+	total := c.OK + c.Fail + c.Unknown + c.Pending
+	if total == 0 {
+		return
+	}
+	share := func(n int) int { return (n*100 + total/2) / total }
+	fmt.Fprintf(b, "\n\t%s: %d ok (%d%%), %d failed (%d%%), %d unknown (%d%%), %d pending",
+		label, c.OK, share(c.OK), c.Fail, share(c.Fail), c.Unknown, share(c.Unknown), c.Pending)
 }

@@ -21,8 +21,8 @@ type Totals struct {
 	Work        time.Duration // estimated CPU time, the same on every machine
 	Faults      faultStats
 	Ops         history.Counts
-	UnderFaults successes   // of the operations that began while faults were on
-	Calls       []callStats // by function
+	UnderFaults history.Counts // of the operations that began while faults were on
+	Calls       []callStats    // by function
 	Coverage    artifact.Coverage
 	Excused     []run.Exception
 	Remarks     []run.Remark
@@ -41,7 +41,7 @@ func TotalsOf(x *run.Result) Totals {
 	phase := x.System.Tally.FaultPhase
 	for op := range x.System.History.All() {
 		if began := op.Invoke.Time; began >= phase.Min && began < phase.Max {
-			did.UnderFaults.add(op.Status == history.OK)
+			count(&did.UnderFaults, op.Status)
 		}
 		did.addCalls(callStats{op.Function, 1, op.Status == history.OK})
 	}
@@ -58,12 +58,8 @@ func (s *Totals) merge(o Totals) {
 	s.Events += o.Events
 	s.Work += o.Work
 	s.Faults.merge(o.Faults)
-	s.Ops.OK += o.Ops.OK
-	s.Ops.Fail += o.Ops.Fail
-	s.Ops.Unknown += o.Ops.Unknown
-	s.Ops.Pending += o.Ops.Pending
-	s.UnderFaults.OK += o.UnderFaults.OK
-	s.UnderFaults.All += o.UnderFaults.All
+	addCounts(&s.Ops, o.Ops)
+	addCounts(&s.UnderFaults, o.UnderFaults)
 	for _, c := range o.Calls {
 		s.addCalls(c)
 	}
@@ -83,13 +79,25 @@ func (s *Totals) merge(o Totals) {
 	}
 }
 
-// successes counts operations, and those of them that succeeded.
-type successes struct{ OK, All int }
-
-func (s *successes) add(ok bool) {
-	if s.All++; ok {
-		s.OK++
+// count adds an operation to the counts of its status.
+func count(c *history.Counts, status history.Status) {
+	switch status {
+	case history.OK:
+		c.OK++
+	case history.Fail:
+		c.Fail++
+	case history.Unknown:
+		c.Unknown++
+	default:
+		c.Pending++
 	}
+}
+
+func addCounts(c *history.Counts, more history.Counts) {
+	c.OK += more.OK
+	c.Fail += more.Fail
+	c.Unknown += more.Unknown
+	c.Pending += more.Pending
 }
 
 // callStats counts the operations of one function.
