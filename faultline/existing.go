@@ -177,13 +177,11 @@ func (e *existingTest) tookTooLong(x *runResult) bool {
 
 // limitLaterRuns lets other schedules take several times as long as the default schedule, however long that is.
 func (e *existingTest) limitLaterRuns(x *runResult, took time.Duration) {
-	const (
-		moreWork = 4
-		moreTime = 10 // half of it is the limit for one step
-	)
-	e.opt.MaxEvents = max(defaultMaxEvents, moreWork*x.End.Events)
+	const moreTime = 10 // half of it is the limit for one step
+	e.opt.MaxEvents = max(defaultMaxEvents, unit.Leeway*x.End.Events)
 	if x.Failure == nil {
-		e.test.MostWork, e.opt.Timeout = moreWork*x.System.ProgramWork, max(defaultTimeout, moreTime*took)
+		e.test.Usual = unit.Usual{Work: x.System.ProgramWork, Virtual: x.End.Time.Sub(0)}
+		e.opt.Timeout = max(defaultTimeout, moreTime*took)
 	}
 }
 

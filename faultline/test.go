@@ -191,6 +191,9 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 		for _, r := range slices.Concat(first.System.Tally.Remarks, s.Remarks()) {
 			outcome.Warnings = append(outcome.Warnings, r.Text)
 		}
+		if s.GivenUp() > 0 {
+			outcome.Warnings = append(outcome.Warnings, "a random schedule was given up without a verdict, because it took far more work than the default schedule; goroutines probably spin")
+		}
 		found := s.Findings()
 		for _, f := range found {
 			isRepeat := slices.ContainsFunc(outcome.Findings, func(old protocol.Finding) bool { return old.Class == f.Class && old.Signature == f.Signature })
@@ -215,6 +218,7 @@ func (w *World) addTest(test unit.Test) {
 	w.startIn2026()
 	w.opt.Duration = test.Limit // shrinking must not shorten it
 	w.programs.files.Show(gotest.Directories())
+	test.MayGiveUp = w.replay == nil
 	var node *kernel.Node
 	test.OnFail = w.debugger.Fail
 	test.Refused = func() string { return w.programs.firstRefusal(node) }

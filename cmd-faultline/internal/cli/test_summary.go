@@ -57,7 +57,7 @@ func writeWarnings(w io.Writer, outcomes []protocol.Outcome) {
 // writeSetAside lists the tests that are not simulated, with their failures in the simulation. Only -v lists the
 // examples and fuzz tests, which are never simulated.
 func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
-	var ran, failed, skipped int
+	var ran, failed, skipped, examples int
 	for _, o := range outcomes {
 		switch {
 		case o.NotSimulated == "":
@@ -69,13 +69,20 @@ func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
 		default:
 			ran++
 		}
-		if o.NotSimulated == protocol.WithItsParent || !verbose && !strings.HasPrefix(o.Test, "Test") {
+		if !strings.HasPrefix(o.Test, "Test") && !verbose {
+			examples++
+			continue
+		}
+		if o.NotSimulated == protocol.WithItsParent {
 			continue
 		}
 		writeLine(w, "not simulated: %s %s: %s", o.Package, o.Test, o.NotSimulated)
 		if first, _, _ := strings.Cut(o.Failure, "\n"); first != "" && !strings.Contains(first, o.NotSimulated) {
 			writeLine(w, "    in the simulation: %s", strings.Join(strings.Fields(first), " "))
 		}
+	}
+	if examples > 0 {
+		writeLine(w, "not simulated: examples, fuzz tests and their inputs (%d)", examples)
 	}
 	if ran > 0 {
 		writeLine(w, "faultline: %s ran once as under go test, on the real machine, and %s failed", setAside(ran), cmp.Or(nonzero(failed), "none"))

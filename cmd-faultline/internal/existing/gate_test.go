@@ -189,3 +189,43 @@ func TestVendorDirectory(t *testing.T) {
 		t.Fatal(out)
 	}
 }
+
+// A preempted holder makes a thousand goroutines spin. That is slow, but no failure.
+func TestSpinLockIsNoHang(t *testing.T) {
+	needs(t, "RACES")
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/spin\n\ngo 1.26.0\n", "spin_test.go": `package spin
+
+import (
+	"runtime"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+func TestSpin(*testing.T) {
+	var locked atomic.Bool
+	var wg sync.WaitGroup
+	for range 1000 {
+		wg.Go(func() {
+			for range 100 {
+				time.Sleep(time.Millisecond)
+				for !locked.CompareAndSwap(false, true) {
+					runtime.Gosched()
+				}
+				locked.Store(false)
+			}
+		})
+	}
+	wg.Wait()
+}
+`})
+	result, out := run(t, dir, "--seeds=4", "-timeout=5m")
+	if len(result.Outcomes) != 1 {
+		t.Fatal(out)
+	}
+	if o := result.Outcomes[0]; result.Failed || len(o.Warnings) == 0 || o.Schedules != nil && o.Schedules.Random == 4 {
+		t.Errorf("got %+v, want a pass that does not count the schedules which were given up\n%s", o, out)
+	}
+}

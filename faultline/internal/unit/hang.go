@@ -44,7 +44,7 @@ func (u *Test) checkHang() {
 		*a = renewed
 	case u.lingering || u.Patience == 0 || !u.hasSpentAllowance():
 	case !u.showsMore():
-		u.givenUp = true
+		u.stopped = true
 	case u.Body == nil && a.late || u.runtime.TestsWait(a.since): // go test would have ended an existing test by now
 		advice := "set Options.Duration"
 		if u.Body == nil {
@@ -63,5 +63,36 @@ func (u *Test) hasSpentAllowance() bool {
 	a, work := &u.allowance, u.runtime.Work()
 	pilesUp := a.piled >= int(u.Patience/pileRate)
 	overtime := a.late && work-a.work+time.Duration(a.piled)*pileWork >= overtimeWork
-	return (pilesUp || overtime) && work >= u.MostWork
+	return (pilesUp || overtime) && work >= Leeway*u.Usual.Work
 }
+
+// Usual is what the default schedule of a test takes.
+type Usual struct {
+	Work    time.Duration // of the runtime
+	Virtual time.Duration
+}
+
+// Leeway is how many times as much as the default schedule any other schedule may take.
+const Leeway = 4
+
+const (
+	largeWork  = 50 * time.Millisecond // a test with less usual work is never given up
+	giveUpWork = 2 * time.Second       // and neither is a run with less work
+)
+
+// checkCost gives up a random schedule of a large test that has become very expensive, although the test is not overdue.
+// That happens when hundreds of goroutines spin on a lock whose holder is preempted. Such a run can take hours, and
+// a watchdog would fail it.
+func (u *Test) checkCost() {
+	if !u.MayGiveUp || u.Usual.Work < largeWork || u.lingering || u.sim.Failure() != nil {
+		return
+	}
+	isOverdue := u.sim.Now().Sub(0) > Leeway*u.Usual.Virtual+time.Minute
+	if !isOverdue && u.runtime.Work() > max(giveUpWork, 2*Leeway*u.Usual.Work) {
+		u.runtime.InspectSoFar()
+		u.givenUp = true
+	}
+}
+
+// GivenUp reports whether the run has ended without a verdict, because it took too much work.
+func (u *Test) GivenUp() bool { return u.givenUp }

@@ -54,10 +54,11 @@ type Test struct {
 	Run, Skip string   // select subtests, as the flags of go test do
 	Parallel  int      // as the flag of go test; 0 for the processors of a node
 	Scope     Scope
+	MayGiveUp bool // the run is a random schedule, which no claim depends on
 
 	Limit    time.Duration // virtual time that it may take
 	Patience time.Duration // virtual time after which its work is limited; 0 for no limit
-	MostWork time.Duration // work that it may do in any case
+	Usual    Usual         // what its default schedule takes; zero if that is not known
 
 	Refused func() string                              // says what the run has been refused by its disk or network, or returns ""
 	Known   func(f *kernel.Failure, stalled bool) bool // reports whether a failure is known; may be nil
@@ -77,7 +78,8 @@ type Test struct {
 	lingering bool        // the binary is about to exit, and waits for the goroutines that are left
 	late      bool        // a real test binary would have exited by now
 	exited    bool
-	givenUp   bool // the test has failed, and does not end
+	stopped   bool // the test has failed, and does not end
+	givenUp   bool // the run takes too much work; see checkCost
 
 	tracker   tracker
 	allowance allowance
@@ -208,7 +210,7 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 
 func (u *Test) simulate(until kernel.Time) kernel.Result {
 	result := kernel.Result{Reason: kernel.StopTime}
-	for look := firstLook; !u.exited && !u.givenUp && u.sim.Failure() == nil; {
+	for look := firstLook; !u.exited && !u.stopped && !u.givenUp && u.sim.Failure() == nil; {
 		next, more := u.sim.Next()
 		if u.ended && next.Sub(u.endedAt) > time.Millisecond {
 			u.endAlternatives()
@@ -228,6 +230,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 				return result
 			}
 			u.checkHang()
+			u.checkCost()
 		}
 	}
 	return result
@@ -239,7 +242,7 @@ func (u *Test) judge() {
 	exits := u.runtime.Exits()
 	u.failCheck()
 	switch {
-	case u.sim.Failure() != nil || !u.showsMore() || u.late:
+	case u.sim.Failure() != nil || !u.showsMore() || u.late || u.givenUp:
 	case len(exits) > 0 && !u.isUsualExit(exits[0].Code):
 		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
 		if u.printed != "" {

@@ -105,7 +105,9 @@ func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, 
 		return
 	}
 	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
-	fmt.Fprintf(b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
+	if !j.Ordinary { // its report has said what the diagrams show
+		fmt.Fprintf(b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
+	}
 	if x.System != nil && len(x.System.Evidence.Logs) > 0 {
 		fmt.Fprintf(b, "logs:     faultline logs %s\n", human.ShellQuote(a.Dir))
 	}

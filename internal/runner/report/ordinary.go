@@ -52,6 +52,7 @@ func (rep *Reporter) OrdinaryFailureText(j Job, x *run.Result, f *kernel.Failure
 		fmt.Fprintf(&b, "seed:     %s\n", j.Run.String())
 	}
 	writeReplay(&b, j)
+	j.Ordinary = true
 	writeArtifact(&b, j, x, f, a, small)
 	return b.String()
 }

@@ -28,6 +28,7 @@ type Job struct {
 	PinFile       string            // where to pin the failure; empty if it is pinned
 	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
+	Ordinary      bool              // it is of an ordinary test
 }
 
 // File returns the path of a file in the artifact of a seed.

@@ -18,6 +18,7 @@ import (
 type Totals struct {
 	Virtual     time.Duration
 	Events      uint64
+	GivenUp     int           // runs without a verdict
 	Work        time.Duration // estimated CPU time, the same on every machine
 	Faults      faultStats
 	Ops         history.Counts
@@ -36,6 +37,9 @@ func TotalsOf(x *run.Result) Totals {
 	}
 	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Tally.Coverage, Remarks: x.System.Tally.Remarks}
 	did.Work = x.Work()
+	if x.System.Tally.GivenUp {
+		did.GivenUp = 1
+	}
 	did.Restarts = x.System.Tally.Restarts
 	did.Faults.add(x.System)
 	phase := x.System.Tally.FaultPhase
@@ -56,6 +60,7 @@ func TotalsOf(x *run.Result) Totals {
 func (s *Totals) merge(o Totals) {
 	s.Virtual += o.Virtual
 	s.Events += o.Events
+	s.GivenUp += o.GivenUp
 	s.Work += o.Work
 	s.Faults.merge(o.Faults)
 	addCounts(&s.Ops, o.Ops)

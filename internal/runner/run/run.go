@@ -97,6 +97,7 @@ type Tally struct {
 	Intensities  []fault.Intensity // strength of each rule in this seed
 	FaultPhase   fault.Span        // from the end of the start-up phase to the quiet phase; zero without faults
 	Coverage     artifact.Coverage // properties that held
+	GivenUp      bool              // the run of an ordinary test has ended early, without a verdict
 	Checked      bool              // there are checks that can fail
 	Unused       []string          // warnings of what the setup has and no fault uses
 	Restarts     []RestartsCheck   // checks that run only at certain moments

@@ -73,6 +73,9 @@ func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
 // Findings returns the failures that the sweep of an ordinary test has reported.
 func (s *Sweep) Findings() []protocol.Finding { return s.findings }
 
+// GivenUp returns how many seeds have ended without a verdict.
+func (s *Sweep) GivenUp() int { return s.summary.GivenUp }
+
 // CanRepeat reports whether this process can run another sweep.
 func (s *Sweep) CanRepeat() bool { return s.reasonToStop() == "" && !s.late }
 
@@ -82,7 +85,7 @@ func (s *Sweep) noteSchedules() {
 		return
 	}
 	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
-	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins, s.stopped
+	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins-s.summary.GivenUp, s.stopped
 	covered.RaceDetector = slices.Contains(s.test.Flags, "-race")
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
 	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() {
