@@ -9,7 +9,9 @@ import "time"
 //
 // The counts share a table of a fixed size. Two kinds that collide briefly share a count, but their
 // names still differ. The zero value is ready for use, by one run.
-type Namer struct{ recent [1 << 9]recent }
+type Namer struct {
+	recent *[1 << 9]recent // nil until the first name; the runs of most ordinary tests need none
+}
 
 // recent counts what came in one span of time.
 type recent struct{ span, count uint64 }
@@ -26,6 +28,9 @@ func KeyOf(name string) uint64 { return NewStream(0, name).At(0) }
 // Next names the next occurrence of a kind. The time must not decrease between calls. A kind is any
 // number; see [KeyOf]. Names are never 0, and two collide with a probability of 2^-64.
 func (n *Namer) Next(kind uint64, now Time) uint64 {
+	if n.recent == nil {
+		n.recent = new([1 << 9]recent)
+	}
 	kind = mix64(kind + golden)
 	r := &n.recent[kind%uint64(len(n.recent))]
 	if span := uint64(now) >> soonBits; r.span != span {

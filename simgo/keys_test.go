@@ -1,13 +1,33 @@
 package simgo_test
 
 import (
+	"errors"
+	"reflect"
 	"strings"
 	"testing"
 	"time"
+	"unsafe"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/internal/testprogram"
 )
+
+// Libraries such as xsync hash an interface by giving its data word to the runtime, as if that pointed at the value.
+func TestHashOfDataWord(t *testing.T) {
+	simulate(t, kernel.Config{Seed: 1}, func(w *world) {
+		w.AddNode("n1", w.rt.Main(func() {
+			for _, key := range []any{reflect.TypeFor[int](), errors.New("a text that is longer than two words")} {
+				words := (*[2]unsafe.Pointer)(unsafe.Pointer(&key))
+				if first := typehash(words[0], words[1], 1); typehash(words[0], words[1], 1) != first {
+					t.Errorf("%v has two hashes", key)
+				}
+			}
+		}))
+	}, runFor(time.Second)).mustPass(t)
+}
+
+//go:linkname typehash runtime.typehash
+func typehash(typ, p unsafe.Pointer, seed uintptr) uintptr
 
 // TestKeys iterates over maps whose keys point into the binary. The order must not depend on the
 // build, so this is also what a test binary with the race detector or another Go release says.

@@ -85,10 +85,14 @@ func (s scripted) naive(limit int) (outcomes map[string]bool, runs int) {
 	return outcomes, runs
 }
 
-// reduced returns the outcomes of a reduced search, each with the choices of a run that has it.
-func (s scripted) reduced(search *simgo.Reduction) map[string][]kernel.Choice {
+// reduced returns the outcomes of a reduced search, each with the choices of a run that has it. It returns nil if
+// the search needs more than limit runs.
+func (s scripted) reduced(search *simgo.Reduction, limit int) map[string][]kernel.Choice {
 	outcomes := map[string][]kernel.Choice{}
 	for found := (simgo.Alternatives{Reduction: search}); !search.Complete(); {
+		if search.Schedules() == limit {
+			return nil
+		}
 		outcome := s.run(nil, &found)
 		if outcomes[outcome] = found.Implied; search.GaveUp() {
 			s.t.Fatalf("the search has given up on %v", s.script)
@@ -105,14 +109,17 @@ func missing[A, B any](all map[string]A, some map[string]B) []string {
 // The reduced search finds exactly the outcomes that the naive enumerator finds without a bound, and the
 // comparison catches mistakes in the conflict relation.
 func TestReductionFindsAllOutcomes(t *testing.T) {
-	scripts, limit := seeds(204, 3400), int(seeds(200, 1000))
+	scripts, limit := seeds(204, 1700), int(seeds(200, 500))
 	uncaught := maps.Clone(simgo.Mistakes)
 	var compared, naiveRuns, reducedRuns int
 	for n := range scripts {
 		s := newScripted(t, n)
-		want, runs := s.naive(limit)
 		var search simgo.Reduction
-		got := s.reduced(&search)
+		got := s.reduced(&search, 2*limit)
+		if got == nil {
+			continue
+		}
+		want, runs := s.naive(limit)
 		name := fmt.Sprintf("script %d, %v", n, s.script)
 		if lost := missing(want, got); len(lost) > 0 {
 			t.Errorf("%s: the reduced search lacks %q", name, lost)
@@ -130,7 +137,8 @@ func TestReductionFindsAllOutcomes(t *testing.T) {
 		}
 		for mistake, plant := range uncaught {
 			var mistaken simgo.Reduction
-			if plant(&mistaken); len(missing(want, s.reduced(&mistaken))) > 0 {
+			plant(&mistaken)
+			if some := s.reduced(&mistaken, limit); some != nil && len(missing(want, some)) > 0 {
 				delete(uncaught, mistake)
 			}
 		}

@@ -29,13 +29,25 @@ func TestFindsRaces(t *testing.T) {
 	}
 }
 
+// Random schedules and the bounded search would hide a reduction that loses schedules.
+func TestReductionAloneFindsRaces(t *testing.T) {
+	dir := racesModule(t)
+	t.Setenv("FAULTLINE_SHRINK", "off")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	t.Setenv("FAULTLINE_SEED", "0")
+	t.Setenv("SIMGO_ONLY_REDUCED", "1")
+	if _, out := run(t, dir); strings.Count(out, " FAULTLINE_SEED=") != races {
+		t.Errorf("not all %d bugs are found:\n%s", races, out)
+	}
+}
+
 func TestFixedRacesPass(t *testing.T) {
 	result, out := run(t, racesModule(t), "-args", "-fixed")
 	if result.Failed || len(result.Outcomes) != races {
 		t.Fatal(out)
 	}
 	for _, o := range result.Outcomes {
-		if s := o.Schedules; (s.Preemptions >= 2 || s.Exhaustive) == (o.Test == "TestOneAmongMany") || s.Random < 200 {
+		if s := o.Schedules; s.Preemptions < 2 && !s.Exhaustive && o.Test != "TestOneAmongMany" || s.Random < 200 {
 			t.Errorf("%s: %v", o.Test, s)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/bits"
+	"os"
 	"runtime"
 	"slices"
 	"testing"
@@ -45,6 +46,10 @@ const (
 	// afterthought is what fraction of the search's share the bounded search gets once the reduced search is complete.
 	afterthought = 8
 )
+
+// onlyReducedVariable turns the bounded search off. Our own tests set it, because that search could hide a
+// schedule that the reduction loses.
+const onlyReducedVariable = "SIMGO_ONLY_REDUCED"
 
 // systematic is the systematic search of one test. It has two parts that take turns. The reduced search can cover all
 // schedules of a much larger test, but it proves nothing until it is complete. The bounded search runs the
@@ -135,6 +140,9 @@ func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 			return e.failed(t, x, slices.Concat(e.bounded.Next(), e.found.Implied)), nil
 		}
 		e.boundedErr, e.partial = e.bounded.Record(&e.found), e.found.Partial
+		if os.Getenv(onlyReducedVariable) != "" {
+			e.boundedErr = enumerate.ErrTooLarge
+		}
 		for e.reducedIsNext() && !e.mustStop(t) {
 			e.runReduced()
 		}

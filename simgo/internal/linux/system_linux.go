@@ -41,7 +41,7 @@ type System struct {
 
 	sim       *kernel.Sim
 	processes map[*simgo.Process]*Process
-	recent    [512]*Process // that made a call, by the index of the node; faster than the map
+	recent    []*Process // that made a call, by the index of the node; faster than the map
 	idle      []*Call
 	refused   []Refusal
 	limits    []*fileLimit
@@ -91,13 +91,19 @@ type Process struct {
 func Enter() *Process {
 	caller := simgo.Enter()
 	s := For(caller.Node().Sim())
-	recent := &s.recent[caller.Node().Index()%len(s.recent)]
-	if *recent == nil || (*recent).of != caller {
-		if *recent = s.processes[caller]; *recent == nil {
-			*recent = s.start(caller)
-		}
+	i := caller.Node().Index()
+	for len(s.recent) <= i {
+		s.recent = append(s.recent, nil)
 	}
-	return *recent
+	if p := s.recent[i]; p != nil && p.of == caller {
+		return p
+	}
+	p := s.processes[caller]
+	if p == nil {
+		p = s.start(caller)
+	}
+	s.recent[i] = p
+	return p
 }
 
 // Leave ends what [Enter] has begun.
@@ -131,7 +137,7 @@ func (s *System) start(of *simgo.Process) *Process {
 // have done that.
 func (p *Process) end() {
 	delete(p.System.processes, p.of)
-	p.System.recent[p.Node.Index()%len(p.System.recent)] = nil
+	p.System.recent[p.Node.Index()] = nil
 	if len(p.table.slots) > standardStreams {
 		p.Later(p.closeAll)
 	}

@@ -38,17 +38,37 @@ func simHash(t *abi.Type, key unsafe.Pointer, seed uintptr) uintptr { return typ
 // every build, also with the race detector: a reflect.Type, and errors that package errors has
 // made. Their hash is that of what they point at, which nobody can change.
 func simHashPointer(t *_type, p unsafe.Pointer, seed uintptr) uintptr {
-	if to := *(*unsafe.Pointer)(p); to != nil && t.Kind() == abi.Pointer {
-		elem := (*ptrtype)(unsafe.Pointer(t)).Elem
+	if t.Kind() == abi.Pointer && simCanFollow(*(*uintptr)(p)) {
+		to, elem := *(*unsafe.Pointer)(p), (*ptrtype)(unsafe.Pointer(t)).Elem
 		switch {
 		case elem.Size_ == unsafe.Sizeof(_type{}) && toRType(elem).string() == "reflect.rtype":
 			return memhash32(unsafe.Pointer(&(*_type)(to).Hash), seed)
-		case elem.Size_ == unsafe.Sizeof("") && toRType(elem).string() == "errors.errorString":
+		case elem.Size_ == unsafe.Sizeof("") && toRType(elem).string() == "errors.errorString" && simIsString((*stringStruct)(to)):
 			return strhash(to, seed)
 		}
 	}
 	id := simObject(*(*uintptr)(p))
 	return memhash64(noescape(unsafe.Pointer(&id)), seed)
+}
+
+// simCanFollow reports whether a word points into the heap, a stack or the binary. Some libraries call typehash with
+// the data word of an interface, so the word that it takes for a pointer is any number.
+func simCanFollow(at uintptr) bool {
+	if inHeapOrStack(at) {
+		return true
+	}
+	for _, m := range activeModules() {
+		if m.text <= at && at < m.end {
+			return true
+		}
+	}
+	return false
+}
+
+// simIsString reports whether two words can be a string. See simCanFollow for why they may be something else.
+func simIsString(s *stringStruct) bool {
+	data := *(*uintptr)(unsafe.Pointer(&s.str))
+	return s.len == 0 || s.len > 0 && simCanFollow(data) && simCanFollow(data+uintptr(s.len)-1)
 }
 
 // simInterned returns the value behind the unique.Handle at p, or nil if t is another type. The value is

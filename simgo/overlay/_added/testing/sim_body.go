@@ -3,7 +3,6 @@ package testing
 import (
 	"context"
 	"os"
-	"sync"
 	"time"
 	_ "unsafe" // for linkname
 )
@@ -97,12 +96,24 @@ func (c *common) simReport(event int, text string) bool {
 }
 
 // simRunning returns the list of running tests, which has only those of the real process.
-func simRunning() *sync.Map {
+func simRunning() simList {
 	if runtime_simulated() {
-		return new(sync.Map)
+		return simNoList{}
 	}
 	return &running
 }
+
+// simList has the methods of a sync.Map with which tests are added and removed.
+type simList interface {
+	Store(name, start any)
+	Delete(name any)
+}
+
+// simNoList keeps nothing.
+type simNoList struct{}
+
+func (simNoList) Store(name, start any) {}
+func (simNoList) Delete(name any)       {}
 
 // simCount returns what a test adds to the counters of the real process.
 func simCount() uint32 {
