@@ -210,7 +210,7 @@ func simPrepareUnlock(gp *g, mutex unsafe.Pointer) {
 //
 //go:linkname simBeforeWriterUnlocks
 func simBeforeWriterUnlocks(rw unsafe.Pointer, pc uintptr) {
-	if gp := getg(); gp.sim.process != 0 && gp.bubble.sim.counts {
+	if gp := getg(); simulated() && gp.bubble.sim.counts {
 		if place, _ := simPlaceAt(pc); place != 0 {
 			simPrepareUnlock(gp, rw)
 			simOnlyVisit(rw, pc, true)
@@ -491,7 +491,7 @@ func simRecordNotify(l *notifyList) {
 //
 //go:linkname simBeforeOnce
 func simBeforeOnce(done unsafe.Pointer) {
-	if gp := getg(); gp.sim.process == 0 || !gp.bubble.sim.counts {
+	if !simulated() || !getg().bubble.sim.counts {
 		return
 	}
 	pc := sys.GetCallerPC()
@@ -510,4 +510,10 @@ func simOnceIsDone(done unsafe.Pointer) {
 	if simRecords() {
 		simRecordAtomic(done, sys.GetCallerPC(), true)
 	}
+}
+
+// simBeforeOutside is called before a program calls the simulator or C code. Goroutines can share any state there.
+func simBeforeOutside() {
+	simBeforeLibrary()
+	simAccesses(unsafe.Pointer(&simSimulator), simIsOther, simModeWrite)
 }

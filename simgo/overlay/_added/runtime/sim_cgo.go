@@ -18,10 +18,6 @@ var simC struct {
 //
 //go:nosplit
 func simBeforeC(pc uintptr) {
-	if simAsksSystem() { // C code can have state that goroutines share
-		simBeforeLibrary()
-		simAccesses(unsafe.Pointer(&simSimulator), simIsOther, simModeWrite)
-	}
 	if simC.enter == 0 {
 		return
 	}

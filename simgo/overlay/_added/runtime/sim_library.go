@@ -205,8 +205,7 @@ func simAfterSend(pc uintptr) {
 //
 //go:linkname simAroundPool
 func simAroundPool(pool unsafe.Pointer, pc uintptr, put bool) {
-	gp := getg()
-	if gp.sim.process == 0 || !gp.bubble.sim.counts {
+	if !simulated() || !getg().bubble.sim.counts {
 		return
 	}
 	if place, _ := simPlaceAt(pc); place == 0 {

@@ -1,7 +1,5 @@
 package runtime
 
-import "unsafe"
-
 // For the race detector the simulator is a thread of its own. A goroutine that calls it
 // changes to that thread, which learns what its callers have done and tells nobody. So
 // the simulator never orders what two goroutines do, and no race is hidden. What it
@@ -10,9 +8,8 @@ import "unsafe"
 // simEnterSimulator begins a call into the simulator. Calls may be nested.
 func simEnterSimulator() {
 	gp := getg()
-	if gp.sim.process != 0 && gp.sim.inSimulator == 0 {
-		simBeforeLibrary()
-		simAccesses(unsafe.Pointer(&simSimulator), simIsOther, simModeWrite)
+	if simAsksSystem() {
+		simBeforeOutside()
 	}
 	gp.sim.inSimulator++
 	if bubble, ok := gp.simChangesThread(); ok && gp.sim.inSimulator == 1 {
