@@ -47,10 +47,28 @@ func blamedWaits(f *kernel.Failure) []runtime.Frame {
 		stacks = holders
 	}
 	waits := sorted(innermostOfEach(stacks))
-	if f.Kind == simgo.KindLeak {
-		return waits[:min(len(waits), 1)]
+	if f.Kind != simgo.KindLeak {
+		return waits
 	}
-	return waits
+	if len(waits) == 0 {
+		waits = sorted(inLibrary(stacks))
+	}
+	return waits[:min(len(waits), 1)]
+}
+
+// inLibrary returns the functions in which goroutines of the standard library wait. It leaves out their lines,
+// which change with each Go release.
+func inLibrary(stacks []string) (list []runtime.Frame) {
+	for _, text := range stacks {
+		lines := strings.Split(text, "\n")
+		for i := 1; i+1 < len(lines) && strings.HasPrefix(lines[i+1], "\t"); i += 2 {
+			if !strings.HasPrefix(lines[i], "sync.") {
+				list = append(list, runtime.Frame{Function: lines[i]})
+				break
+			}
+		}
+	}
+	return list
 }
 
 // innermostOfEach returns the innermost frame under test of each stack that has one. A stack begins with a line

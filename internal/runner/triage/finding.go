@@ -78,6 +78,10 @@ func sourceLine(place runtime.Frame) string {
 func headline(f *kernel.Failure) string {
 	var places []string
 	for _, p := range failure.Places(f) {
+		if p.File == "" { // in the standard library
+			places = append(places, p.Function)
+			continue
+		}
 		places = append(places, fmt.Sprintf("%s:%d", filepath.Base(p.File), p.Line))
 	}
 	first, _, _ := strings.Cut(f.Message, "\n")
