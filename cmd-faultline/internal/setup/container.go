@@ -158,11 +158,14 @@ func (c *container) onlyBinary() (only *binary) {
 // couldHaveBuilt reports whether an unknown program may be a binary of the module.
 func (c *container) couldHaveBuilt(sh *shell, unknown call) bool {
 	program := unknown.args[0]
+	if path.Ext(program) == ".sh" || migrationTool.MatchString(path.Base(program)) {
+		return false
+	}
 	if file, found := sh.lookPath(unknown, program); found {
-		return file.kind == unknownFile && path.Ext(program) != ".sh"
+		return file.kind == unknownFile
 	}
 	isInstalled := slices.Contains([]string{"/bin", "/sbin", "/usr/bin", "/usr/sbin"}, path.Dir(program))
-	return (c.usesGo || c.isBare) && strings.Contains(program, "/") && !isInstalled && path.Ext(program) != ".sh"
+	return (c.usesGo || c.isBare) && strings.Contains(program, "/") && !isInstalled
 }
 
 // isProgram reports whether the first word of a command is a program, and not an argument for the entry point.

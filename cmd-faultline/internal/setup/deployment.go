@@ -60,8 +60,9 @@ type command struct {
 	isLocal   bool   // no container of the compose file runs it
 	guessed   bool   // nothing says that it is deployed
 
-	unseen       bool // its port is a guess
-	lacksService bool // it needs an absent service
+	unseen          bool    // its port is a guess
+	lacksExperiment *binary // set if the command does not ask for the GOEXPERIMENT of this binary
+	lacksService    bool    // it needs an absent service
 }
 
 // forward is a port that the compose file publishes on the developer's machine.
@@ -142,6 +143,7 @@ func (m *module) plan(o Options) (err error) {
 	if err == nil && m.ownCommands() == nil {
 		m.addMains()
 	}
+	m.noteExperiments()
 	for _, left := range m.migrations {
 		m.note("%s: left out the migrations in %s, because the deployment has no PostgreSQL", left.place, m.fromRoot(left.dir))
 	}
@@ -182,6 +184,9 @@ func (m *module) freeName(text string) string {
 func (m *module) newCommand(name string, given *binary) *command {
 	b := m.forTest(*given)
 	c := &command{Name: name, Dir: m.fromTest(b.main.Dir), Replicas: 1, main: b.main, tags: b.tags}
+	if b.experiment != given.experiment {
+		c.lacksExperiment = given
+	}
 	directive, unwritable := b.directive(c.Dir)
 	if lacks := slices.Concat(b.lacks, unwritable); lacks != nil {
 		m.note("%s: left out of the build of %s: %s", b.place, name, strings.Join(lacks, ", "))
@@ -193,6 +198,16 @@ func (m *module) newCommand(name string, given *binary) *command {
 		m.note("%s gets the build flags of another command, because a test builds %s only once", name, m.describe(b.main))
 	}
 	return c
+}
+
+// noteExperiments names the experiments that the test lacks. An experiment that one command asks for applies to all.
+func (m *module) noteExperiments() {
+	for _, c := range m.Commands {
+		b := c.lacksExperiment
+		if b != nil && !slices.ContainsFunc(m.Commands, func(other *command) bool { return strings.Contains(other.Directive, "-experiment="+b.experiment) }) {
+			m.note("%s: left out of the build of %s: GOEXPERIMENT=%s", b.place, c.Name, b.experiment)
+		}
+	}
 }
 
 // addCommandLine adds a main package with variables and arguments. Files that they name are copied to its disk.

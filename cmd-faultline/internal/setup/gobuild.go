@@ -161,6 +161,11 @@ func (sh *shell) binaries(c call, like binary, patterns []string) map[string]*bi
 			name, pattern = strings.TrimSuffix(name, ".go"), path.Dir(inDir(c.dir, pattern))
 		}
 		mains := sh.mainsAt(c.dir, pattern)
+		host, _, _ := strings.Cut(pattern, "/")
+		if isForeign := strings.Contains(strings.Trim(host, "."), "."); mains == nil && !isForeign && !isFile && sh.m.mainNamed(name) != nil {
+			mains = []*pkg{sh.m.mainNamed(name)} // a part of the path may come from a program such as go list
+			sh.m.note("%s: took the package %s for %s", c.place, pattern, sh.m.describe(mains[0]))
+		}
 		if mains == nil {
 			result[name] = &binary{}
 		}

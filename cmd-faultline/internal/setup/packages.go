@@ -103,7 +103,7 @@ func (m *module) forTest(b binary) binary {
 	b.lacks = slices.Clone(b.lacks)
 	if b.experiment != "" { // it costs a second build of every package, so the binary must need it
 		if needed, _ := m.listDeps(b.main, b.tags, `{{if and .Standard .Error}}{{.ImportPath}}{{end}}`); needed == "" {
-			b.lacks, b.experiment = append(b.lacks, "GOEXPERIMENT="+b.experiment), ""
+			b.experiment = ""
 		}
 	}
 	if b.withoutC {

@@ -159,6 +159,7 @@ func TestContainers(t *testing.T) {
 		"tags":                {dockerfile: `RUN go build -tags "prod netgo" -o shop example.com/shop/v2/cmd/api`, want: "//faultline:build ../cmd/api -tags=prod w."},
 		"standard tag":        {dockerfile: `RUN go build -tags netgo -o shop ./cmd/api`, want: "Dockerfile:13: left out of the build of shop: the tag netgo"},
 		"linker values":       {dockerfile: `RUN go build -ldflags="-s -X 'main.a=b c' -X=main.p=$PORT -X main.v=$(git describe)" -o shop ./cmd/api`, want: `../cmd/api "-X=main.a=b c" -X=main.p=81 w.`},
+		"computed package":    {dockerfile: "RUN go build -tags a -o shop $(go list -m)/cmd/api", want: "-tags=a w."},
 		"go install":          {dockerfile: "RUN GOFLAGS=-tags=a go install ./cmd/...\nCMD api -x", want: `-tags=a w.Command("shop", "../cmd/api", "-x")`},
 		"go run":              {settings: "command: go run -tags=a cmd/api/main.go -strict", want: `-tags=a w.Command("shop", "../cmd/api", "-strict")`},
 		"unknown build":       {dockerfile: "RUN just build\nCMD /opt/server -x", want: "Dockerfile:14: took /opt/server for ./cmd/api"},
