@@ -65,6 +65,9 @@ func sampleOf(name string) string {
 // place of the private ones.
 func (m *module) loadCompose(name string) (*composeFile, error) {
 	f := &composeFile{m: m, name: name, disguise: newDisguise()}
+	if text, err := os.ReadFile(name); err == nil {
+		_ = yaml.Unmarshal(text, &f.document) // the loader reports errors
+	}
 	logrus.SetFormatter(warnings{m})
 	var used []variable
 	var err error
@@ -74,9 +77,6 @@ func (m *module) loadCompose(name string) (*composeFile, error) {
 	})
 	if err != nil {
 		return nil, err
-	}
-	if text, err := os.ReadFile(name); err == nil {
-		_ = yaml.Unmarshal(text, &f.document) // without it, places have no line
 	}
 	if _, err := m.run(m.root, "git", "rev-parse", "--git-dir"); err != nil {
 		if slices.ContainsFunc(used, func(v variable) bool { return v.value != "" }) {
@@ -106,6 +106,9 @@ func (w warnings) Format(e *logrus.Entry) ([]byte, error) {
 // load reads the file. Every value that does not stand in the file itself passes through filter.
 func (f *composeFile) load(filter func(name, value string) string) (*types.Project, error) {
 	isPrivate, spelled := f.m.ignored(f.name), map[string]bool{}
+	if !isPrivate {
+		addScalars(spelled, &f.document)
+	}
 	substitute := func(text string, lookUp template.Mapping) (string, error) {
 		result, err := template.Substitute(text, func(name string) (string, bool) {
 			value, ok := lookUp(name)
@@ -167,6 +170,14 @@ func (f *composeFile) load(filter func(name, value string) string) (*types.Proje
 		}
 	}
 	return project, nil
+}
+
+// addScalars adds the scalars of a document to a set. The loader substitutes only strings, so it does not show numbers.
+func addScalars(set map[string]bool, node *yaml.Node) {
+	set[node.Value] = true
+	for _, child := range node.Content {
+		addScalars(set, child)
+	}
 }
 
 // envFile returns a file of variables, or its sample if it is missing, or "".

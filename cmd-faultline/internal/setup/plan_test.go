@@ -275,6 +275,14 @@ secrets: {token: {file: token.secret}}
 	wantAll(t, said, "made up values for PASSED, REDIS_PASSWORD, REDIS_URL, SIGNING_KEY, TTL, USED, VERSION,", "made up the content of the secret token")
 }
 
+func TestWarningWithoutGit(t *testing.T) {
+	const warning, compose = "look for secrets", "services: {shop: {image: redis, environment: {PORT: 7000, KEY: '${KEY:-}'}}}"
+	_, said := planned(t, Options{Dir: shop(t, "compose.yaml", compose)})
+	wantNone(t, said, warning)
+	_, said = planned(t, Options{Dir: shop(t, "compose.yaml", compose, ".env", "KEY=abc")})
+	wantAll(t, said, warning)
+}
+
 func TestHugeInputIsRefused(t *testing.T) {
 	for want, files := range map[string][]string{
 		"compose.yaml:1: api has 100000000 replicas": {"compose.yaml", "services: {api: {image: shop/api, deploy: {replicas: 100000000}}}"},
