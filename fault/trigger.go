@@ -76,7 +76,7 @@ func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.W
 	}
 }
 
-// NewRequest, as the [Trigger.Message], matches the data that a node sends on a connection that it has
+// NewRequest is a [Trigger.Message]. It matches the data that a node sends on a connection that it has
 // dialed, unless the same bytes have matched within the last three seconds of the node's process. So it
 // matches most work, and few health checks and polls.
 const NewRequest = "new-request"

@@ -92,10 +92,10 @@ func (s *story) send(r *kernel.Record, l route) []*entry {
 	content, _ := r.Get("content")
 	switch kind := get(r, "kind"); {
 	case http.Text != "":
-		return s.sendWords(r, l, http.Text, func(text string) *entry { return s.readHTTP(r, l, text, content.Text) })
+		return s.sendWords(l, http.Text, func(text string) *entry { return s.readHTTP(r, l, text, content.Text) })
 	case content.Text != "":
 		s.spoken[route{l.to, l.from}] = true
-		return s.sendWords(r, l, content.Text, func(text string) *entry { return s.readCommand(r, l, text) })
+		return s.sendWords(l, content.Text, func(text string) *entry { return s.readCommand(r, l, text) })
 	case s.repeats():
 	case kind == "syn":
 		if s.dials[l] = true; !s.now.timed && !s.now.flow.timed || s.node(r.Node).client {
@@ -128,7 +128,7 @@ func (s *story) sendMessage(r *kernel.Record, l route) *entry {
 
 // sendWords returns the entries for the requests and responses that a segment carries. read adds one of
 // them, unless TCP sends the segment again.
-func (s *story) sendWords(r *kernel.Record, l route, words string, read func(text string) *entry) (list []*entry) {
+func (s *story) sendWords(l route, words string, read func(text string) *entry) (list []*entry) {
 	s.spoken[l] = true
 	for text := range strings.SplitSeq(words, "; ") {
 		key := messageKey{l, shown(text)}

@@ -42,7 +42,8 @@ func (c *Conversation) Add(from Side, b []byte) string {
 	if c.unknown {
 		return ""
 	}
-	rest := append(c.unread[from], b...)
+	c.unread[from] = append(c.unread[from], b...)
+	rest := c.unread[from]
 	if c.protocol == nil {
 		c.protocol, c.unknown = detect(from, rest)
 	}
