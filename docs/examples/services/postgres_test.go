@@ -176,6 +176,7 @@ func TestPostgresCommitFaults(t *testing.T) {
 	}{
 		"reset before commit": {resetAt(postgres.BeforeCommit), 0},
 		"reset after commit":  {resetAt(postgres.AfterCommit), 1},
+		"close after commit":  {fault.Fault{Kind: fault.StreamReset, Profile: "clean", When: resetAt(postgres.AfterCommit).When}, 1},
 		"kill before commit":  {killAt(postgres.BeforeCommit), 0},
 		"kill after commit":   {killAt(postgres.AfterCommit), 1},
 	} {
@@ -287,12 +288,45 @@ func TestPostgresStory(t *testing.T) {
 	}
 	for _, want := range []string{
 		"c1 → db T1: UPDATE counters SET note = 'mine' WHERE id = 3",
-		"[waits for a lock held by T1]",
+		"[waits for a row lock held by T1]",
 		"T1: COMMIT [committed]",
 		"c1 ← db T2: ERROR: division by zero (SQLSTATE 22012)",
 	} {
 		if !strings.Contains(strings.Join(strings.Fields(strings.Join(story, " ")), " "), want) {
 			t.Errorf("the story lacks %q:\n%s", want, strings.Join(story, "\n"))
+		}
+	}
+}
+
+// At the end of a run, the story names each kind of lock that is waited for, its holder, and how that took it.
+func TestPostgresStoryOfLocks(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for lock, sql := range map[string]string{
+		"row lock":         "UPDATE counters SET n = 1 WHERE id = 3",
+		"lock on counters": "LOCK counters",
+		"advisory lock":    "SELECT pg_advisory_xact_lock(7)",
+	} {
+		out, err := faultline.Once(faultline.Options{Duration: 5 * time.Second}, 1, func(w *faultline.World) {
+			postgres.Add(w, "db", postgres.Options{Schema: counters})
+			for i, name := range []string{"holder", "waiter"} {
+				client(w, name, func(c *faultline.Client) {
+					sleepUntil(c, time.Duration(i)*time.Second)
+					conn := connect()
+					exec(conn, "BEGIN")
+					exec(conn, sql)
+					time.Sleep(time.Hour)
+				})
+			}
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		lines, err := out.Story()
+		story := strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
+		for _, want := range []string{"holder → db T1: " + sql, "waiter still waits for db", "T1 of holder has the " + lock + ", and has been idle"} {
+			if err != nil || !strings.Contains(story, want) {
+				t.Errorf("the story lacks %q (%v):\n%s", want, err, strings.Join(lines, "\n"))
+			}
 		}
 	}
 }
