@@ -116,7 +116,7 @@ func aimAtWork(q *kernel.Seq, f Fault) Fault {
 	}
 	moments := [...]Trigger{{Op: opSend}, {Op: opSend, After: true}, {Op: opReceive}}
 	f.When = moments[q.Below(uint64(len(moments)))]
-	f.When.Message, f.When.Nth = NewRequest, int(q.Between(1, 1<<q.Below(5))) // a later request is deeper in the work
+	f.When.Message, f.When.Nth = NewRequest, int(q.Between(1, 2<<q.Below(7))) // most work comes in a few long bursts
 	f.At = Span{0, f.At}.draw(q).Truncate(time.Microsecond)                   // it fires later than that
 	if len(f.Target.Nodes) == 1 {
 		f.When.Node, f.When.Op, f.When.After = f.Target.Nodes[0], opReceive, false // a dependency only answers

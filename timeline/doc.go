@@ -61,6 +61,9 @@
 //   - recovery: what a node does after a crash that it did not do in its first boot;
 //   - few common steps: the rest of what both runs do, if that is only one or two steps.
 //
+// If a fault is the cause, the rules that add context skip routine steps that both runs have: those of
+// the start-up phase, and reads for clients.
+//
 // A short story also gets the other operations of a shrunk run, its last flows if it has no request yet,
 // and the protocol messages of its flows. Without a passing run, as in an old artifact or a run that was not
 // shrunk, the rules about differences add nothing, and the others tell the story.

@@ -16,6 +16,7 @@ import (
 type comparison struct {
 	passing *story   // nil if there is none
 	without string   // what that run lacks, such as "the kill"
+	removed *firing  // the first fault that it lacks; nil if it lacks only switches
 	missing []*entry // what only that run does, the most telling first
 }
 
@@ -102,6 +103,7 @@ func (s *story) compare() {
 		p.pair(failing, passing)
 	}
 	removed := s.removedFault()
+	s.removed = removed
 	isBeforeFault := func(e *entry) bool { return removed != nil && e.began < removed.Time } // so both runs have it
 	for _, e := range failing {
 		other := e.counterpart

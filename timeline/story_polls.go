@@ -67,7 +67,7 @@ func (s *story) goesOn(list []*entry, end artifact.Duration) bool {
 	if sender.boot != nil && sender.boot.Time <= end {
 		since = max(since, sender.boot.Time)
 	}
-	isDown := sender.down != nil && sender.down.Time <= end
+	isDown := sender.down != nil && sender.down.Time <= end && !sender.succeeded
 	return last.callback || isDown || time.Duration(end-since) <= missed*interval(list)+lateAfter
 }
 

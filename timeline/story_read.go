@@ -3,6 +3,7 @@ package timeline
 import (
 	"cmp"
 	"math"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -137,6 +138,9 @@ func (m *recent[K, V]) get(key K) V {
 	return m.old[key]
 }
 
+// mailDomain matches the domain of a mail address, which all addresses of a test tend to share.
+var mailDomain = regexp.MustCompile(`@[\w.-]+`)
+
 // read follows a run up to a failure, which is its own or that of the run that it is compared with.
 func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
 	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant || o.Passing != nil, nodes: map[string]*actorState{}, logs: a.Logs}
@@ -153,7 +157,7 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *stor
 		until = kernel.Time(failure.Time).Add(time.Second) // for the answers to its last requests
 	}
 	if failure != nil {
-		s.values = valuesOf(withoutStacks(failure))
+		s.values = valuesOf(mailDomain.ReplaceAllString(withoutStacks(failure), ""))
 		for name := range s.nodes {
 			delete(s.values, name)
 		}

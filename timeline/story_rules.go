@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
@@ -16,10 +17,11 @@ const maxSteps = 32
 
 // rule offers steps to a story, the best first.
 type rule struct {
-	offer func(*story) []*entry
-	most  int  // steps that the story takes from it; similar steps count as one
-	apart bool // steps of different flows are not similar
-	fills bool // it only fills a story that is short
+	offer   func(*story) []*entry
+	most    int  // steps that the story takes from it; similar steps count as one
+	apart   bool // steps of different flows are not similar
+	context bool // it offers what is only near the cause, so the story can do without routine steps
+	fills   bool // it only fills a story that is short
 }
 
 // rules say which steps a story has, besides its faults. Each rule has its turn while there is room, so
@@ -30,19 +32,19 @@ var rules = []rule{
 	{offer: (*story).hitSteps, most: 8},
 	{offer: (*story).lostKeys, most: 4},
 	{offer: (*story).missingSteps, most: 6},
-	{offer: (*story).unfinishedWork, most: 6},
+	{offer: (*story).unfinishedWork, most: 6, context: true},
 	{offer: (*story).differentSteps, most: 10},
 	{offer: (*story).lateOrStoppedSteps, most: 3},
-	{offer: (*story).namedSteps, most: 8},
+	{offer: (*story).namedSteps, most: 8, context: true},
 	{offer: (*story).diskErrors, most: 4},
-	{offer: (*story).fewOperations, most: 16, apart: true},
+	{offer: (*story).fewOperations, most: 16, apart: true, context: true},
 	{offer: (*story).hitMessages, most: 6},
 	{offer: (*story).hitFlows, most: 10},
 	{offer: (*story).lastWords, most: 8},
-	{offer: (*story).namedFlows, most: 10},
-	{offer: (*story).relatedSteps, most: 6},
+	{offer: (*story).namedFlows, most: 10, context: true},
+	{offer: (*story).relatedSteps, most: 6, context: true},
 	{offer: (*story).recovery, most: 5},
-	{offer: (*story).manyOperations, most: 6, fills: true},
+	{offer: (*story).manyOperations, most: 6, fills: true, context: true},
 	{offer: (*story).fewCommonSteps, most: minRepeats},
 	{offer: (*story).lastFlows, most: 16, fills: true},
 	{offer: (*story).details, most: 8, fills: true},
@@ -61,10 +63,25 @@ func (s *story) choose(most int) []*entry {
 			limit = most * 2 / 3
 		}
 		for _, e := range r.offer(s) {
-			f.add(e, r.apart, f.lines < limit && len(f.groups)-before < r.most)
+			if !r.context || !s.isRoutine(e) {
+				f.add(e, r.apart, f.lines < limit && len(f.groups)-before < r.most)
+			}
 		}
 	}
 	return f.steps(s.entries)
+}
+
+// isRoutine reports whether a step is no news in a failure that a fault causes: the passing run has it too,
+// and it is part of a start-up phase before the fault, or a read for a client.
+func (s *story) isRoutine(e *entry) bool {
+	if e = e.head(); s.removed == nil || !e.isCommon() {
+		return s.removed != nil && e.invokes // a call comes with its result
+	}
+	if s.a.Schedule != nil && time.Duration(e.Time) < s.a.Schedule.Ready {
+		return time.Duration(s.removed.Time) >= s.a.Schedule.Ready
+	}
+	reads := e.transaction != nil && tableChangedBy(e.topic) == "" || strings.HasPrefix(e.topic, "GET /")
+	return reads && !e.background && !e.named
 }
 
 // where returns the entries that fit, in order.

@@ -15,7 +15,7 @@ import (
 const (
 	storyWidth = 86 // columns of a line; go test indents it by 14 more
 	maxActor   = 30 // columns for who acts
-	maxWrapped = 6  // lines of one text
+	maxWrapped = 4  // lines of one text
 )
 
 // StoryLines returns steps as aligned lines of at most 86 columns: the time, who acts, and what happens. A
@@ -46,8 +46,12 @@ func StoryLines(steps []artifact.Step) []string {
 			i++
 			text += " → " + sentenceOf(steps[i])
 		}
+		width := storyWidth - columns(head)
+		if s.Note != "" && len(wrapWords(text, width, maxWrapped+1)) > maxWrapped {
+			text = strings.Replace(text, " ["+s.Note+"]", "\n["+s.Note+"]", 1) // a long text is cut, and its note is not
+		}
 		for paragraph := range strings.SplitSeq(text, "\n") {
-			for _, line := range wrapWords(artifact.Visible(paragraph), storyWidth-columns(head), maxWrapped) {
+			for _, line := range wrapWords(artifact.Visible(paragraph), width, maxWrapped) {
 				lines = append(lines, head+line)
 				head = strings.Repeat(" ", columns(head))
 			}

@@ -377,7 +377,7 @@ func (s *story) finishTraffic() {
 		case !e.segment:
 		case e.Lost && e.role == attached:
 			e.role = primary
-		case !e.Lost && s.spoken[route{e.Node, e.To}]:
+		case s.spoken[route{e.Node, e.To}] && (!e.Lost || strings.HasSuffix(e.Note, " is down")):
 			e.role = attached
 		}
 	}

@@ -234,12 +234,18 @@ func once(t *testing.T, f func(db *postgres.DB)) faultline.Outcome {
 		db := postgres.Add(w, "db", postgres.Options{Schema: counters})
 		client(w, "c1", func(*faultline.Client) { f(db) })
 	})
+	needsServer(t, err)
+	return out
+}
+
+// needsServer ends the test if a run has not started. It skips the test if PostgreSQL is missing and optional.
+func needsServer(t *testing.T, err error) {
+	t.Helper()
 	if errors.Is(err, errors.ErrUnsupported) && os.Getenv("FAULTLINE_PROGRAMS") != "required" && os.Getenv("CI") != "true" {
 		t.Skip(err)
 	} else if err != nil {
 		t.Fatal(err)
 	}
-	return out
 }
 
 // The server ends the session of a client that is cut off, wherever the settings come from.
@@ -318,9 +324,7 @@ func TestPostgresStoryOfLocks(t *testing.T) {
 				})
 			}
 		})
-		if err != nil {
-			t.Fatal(err)
-		}
+		needsServer(t, err)
 		lines, err := out.Story()
 		story := strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
 		for _, want := range []string{"holder → db T1: " + sql, "waiter still waits for db", "T1 of holder has the " + lock + ", and has been idle"} {
