@@ -275,7 +275,7 @@ func (o *order) checkWaitGroup(i int, a stepAccess) {
 	if a.mode == modeAdd && !h.counted {
 		h.counted, h.credits = true, append(h.credits, credit{step: -1, left: a.counter})
 	}
-	ordered := true
+	var ordered bool
 	switch {
 	case a.mode == modeCheck:
 		ordered = !slices.ContainsFunc(h.credits, func(c credit) bool { return !o.precedes(c.step, e) })

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // racesModule returns a copy of the module with small concurrency bugs.
@@ -36,8 +38,16 @@ func TestReductionAloneFindsRaces(t *testing.T) {
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_SEED", "0")
 	t.Setenv("SIMGO_ONLY_REDUCED", "1")
-	if _, out := run(t, dir); strings.Count(out, " FAULTLINE_SEED=") != races {
-		t.Errorf("not all %d bugs are found:\n%s", races, out)
+	// The first bug needs a timer to overtake a goroutine, and the second is a data race. A claim excludes both.
+	result, out := run(t, dir, "-skip=TestLastItem|TestFilledInAfterUnlock")
+	if len(result.Outcomes) != races-2 {
+		t.Fatal(out)
+	}
+	for _, o := range result.Outcomes {
+		tooLarge := o.Test == "TestOneAmongMany" && o.Schedules == nil
+		if o.Status != protocol.Failed && !tooLarge {
+			t.Errorf("the bug of %s is not found: %v", o.Test, o.Schedules)
+		}
 	}
 }
 

@@ -2,7 +2,9 @@ package interleavings
 
 import (
 	"context"
+	"expvar"
 	"iter"
+	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -76,6 +78,47 @@ var windows = map[string]func() bool{
 			return late
 		})
 	},
+	"between two system calls": func() bool {
+		return beside(func() { _ = os.Mkdir("/tmp/made", 0o700) }, func() bool {
+			_, first := os.Stat("/tmp/made")
+			_, second := os.Stat("/tmp/made")
+			return first != nil && second == nil
+		})
+	},
+	"between two calls from one line into the standard library": func() bool {
+		var n expvar.Int
+		return beside(func() {
+			for range 2 {
+				n.Add(1)
+			}
+		}, func() bool { return n.Value() == 1 })
+	},
+	"before a ticker is reset": func() bool {
+		var stopped atomic.Bool
+		ticker := time.NewTicker(time.Hour)
+		defer ticker.Stop()
+		return beside(func() { stopped.Store(true); ticker.Stop() }, func() bool {
+			if !stopped.Load() {
+				ticker.Reset(time.Second)
+			}
+			select {
+			case <-ticker.C:
+				return true
+			case <-time.After(time.Minute):
+				return false
+			}
+		})
+	},
+	"before the callback of a context is stopped": func() bool {
+		ctx, cancel := context.WithCancel(context.Background())
+		stop := context.AfterFunc(ctx, func() {})
+		return beside(func() { cancel() }, func() bool { return ctx.Err() == nil && !stop() })
+	},
+	"after an object has gone back to its pool": func() bool {
+		var pool sync.Pool
+		taken := false
+		return beside(func() { taken = pool.Get() != nil }, func() bool { pool.Put(&taken); return taken })
+	},
 	"between a load and a store of a map": func() bool {
 		var m sync.Map
 		var stores atomic.Int32
@@ -126,5 +169,19 @@ func TestOnePreemptionReachesEachWindow(t *testing.T) {
 				t.Errorf("the only result is %v", seen)
 			}
 		})
+	}
+}
+
+// A context closes its channel before it starts its callbacks, so whoever has seen that can still stop them.
+func TestRandomSchedulesSwitchInsideTheLibrary(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	seen := map[bool]bool{}
+	faultline.TestWith(t, faultline.Options{Seeds: 500}, func(*testing.T) {
+		ctx, cancel := context.WithCancel(context.Background())
+		stop := context.AfterFunc(ctx, func() {})
+		seen[beside(func() { cancel() }, func() bool { <-ctx.Done(); return stop() })] = true
+	})
+	if len(seen) != 2 {
+		t.Errorf("the only result is %v", seen)
 	}
 }

@@ -42,6 +42,13 @@ var bodies = map[string]func(*testing.T){
 	"right": sellOut((*Stock).Take),
 	"racy":  sellOut((*Stock).TakeRacy),
 	"alone": func(*testing.T) { NewStock(1).Take() },
+	"apart": func(*testing.T) { // the goroutines share nothing
+		var wg sync.WaitGroup
+		for range 8 {
+			wg.Go(func() { NewStock(1).Take() })
+		}
+		wg.Wait()
+	},
 	"heavy": func(*testing.T) {
 		for range 3000 {
 			time.Sleep(time.Millisecond)
@@ -175,6 +182,7 @@ func TestVerdicts(t *testing.T) {
 		{"right", "FAULTLINE_PREEMPTIONS=9 FAULTLINE_BUDGET=1ms", `(?s)up to 9 preemptions cannot all be run: they need more than 30ms.*\nFAIL`},
 		{"right", "FAULTLINE_SEEDS=7", `faultline: 7 random schedules pass`},
 		{"alone", "", `its only schedule passes, and 200 random ones`},
+		{"apart", "FAULTLINE_PREEMPTIONS=30", `its only distinct schedule passes`},
 		{"heavy", "FAULTLINE_BUDGET=1ms", `(?s)too large to enumerate: 1 random schedule passes.*counted 2\n`},
 		{"ticking", "", `its only distinct schedule passes`},
 		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
