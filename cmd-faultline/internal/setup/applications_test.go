@@ -158,7 +158,7 @@ func TestFromDeploymentToPromise(t *testing.T) {
 	mustRun(t, dir, "git", "init", "--quiet")
 	mustInit(t, Options{Dir: dir},
 		"app-install runs example.com/teashop as a job",
-		"app runs example.com/teashop; its client gets / on port 7000",
+		"app runs example.com/teashop; its client gets /, /orders/ on port 7000",
 		"worker runs example.com/teashop, without a client",
 		"nats runs github.com/nats-io/nats-server/v2@v2.14.4",
 		"app connects to traces, which the test lacks")

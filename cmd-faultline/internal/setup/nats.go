@@ -13,7 +13,8 @@ import (
 const (
 	natsServer = "github.com/nats-io/nats-server/v2"
 	// testedNATS is the version that harness-nats runs.
-	testedNATS = "v2.14.4"
+	testedNATS     = testedNATSLine + ".4"
+	testedNATSLine = "v2.14"
 )
 
 // nats returns the command for a service with the image of NATS. The real server runs, because it is written in Go.
@@ -33,7 +34,7 @@ var imageVersion = regexp.MustCompile(`:v?(2\.\d+(\.\d+)?)[^/]*$`)
 // natsVersion returns the version of the server for an image such as nats:2.10-alpine.
 func (m *module) natsVersion(image string) string {
 	match := imageVersion.FindStringSubmatch(image)
-	if match == nil || strings.HasPrefix(testedNATS+".", "v"+match[1]+".") {
+	if match == nil || "v"+match[1] == testedNATS || "v"+match[1] == testedNATSLine {
 		return testedNATS
 	}
 	answer, err := m.run(os.TempDir(), "go", "list", "-m", "-f", "{{.Version}} go{{.GoVersion}}", natsServer+"@v"+match[1])
