@@ -202,7 +202,13 @@ func (e *existingTest) isSetAside(x *runResult) bool {
 }
 
 func (e *existingTest) hasPassingSchedule() bool {
-	_, _, found := triage.PassingSeed(func(c run.Config) *run.Result { return &e.run(c).Result })
+	_, _, found := triage.PassingSeed(func(c run.Config) *run.Result {
+		x := e.run(c)
+		if x.world != nil { // a test that waits for a finalizer collects hundreds of times
+			x.System.ProgramWork += x.world.test.CollectionWork()
+		}
+		return &x.Result
+	})
 	return found
 }
 

@@ -32,9 +32,13 @@ type allowance struct {
 // checkHang fails the run if the test has used up its allowance. It is called after each event.
 func (u *Test) checkHang() {
 	a := &u.allowance
+	collected := u.runtime.Collected()
+	if collected {
+		u.collections++
+	}
 	if n := u.runtime.NumGoroutine(); n > a.peak {
 		a.peak, a.piled = n, a.piled+1
-	} else if a.late && u.runtime.Collected() { // a loop may call runtime.GC, which is slow and counts as no work
+	} else if a.late && collected { // a loop may call runtime.GC, which is slow and counts as no work
 		a.piled++
 	}
 	now := u.sim.Now()
@@ -56,6 +60,12 @@ func (u *Test) checkHang() {
 		*a = renewed
 	}
 }
+
+// collectionWork is the typical CPU time of a call of runtime.GC.
+const collectionWork = 5 * time.Millisecond
+
+// CollectionWork estimates the CPU time of the run's garbage collections, which the runtime does not count as work.
+func (u *Test) CollectionWork() time.Duration { return time.Duration(u.collections) * collectionWork }
 
 // hasSpentAllowance reports whether goroutines pile up, or the test keeps working after its time is over.
 // Stalls can stretch a long test far beyond its time, so it may always do its usual work.

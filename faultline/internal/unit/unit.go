@@ -81,8 +81,9 @@ type Test struct {
 	stopped   bool // the test has failed, and does not end
 	givenUp   bool // the run takes too much work; see checkCost
 
-	tracker   tracker
-	allowance allowance
+	tracker     tracker
+	allowance   allowance
+	collections int // events since the test has first called runtime.GC; each may call it again
 }
 
 // entry is something that a test has logged.
