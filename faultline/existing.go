@@ -43,7 +43,7 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 	ContinueSimulated(t)
 	e := newExistingTest(t, s, search, result)
 	if protocol.Debugging != nil { // breakpoints are for the replay alone
-		e.newSweep().Run()
+		skipIfUnavailable(t, e.newSweep().Run())
 		return
 	}
 	began := cputime.Used()

@@ -71,7 +71,7 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	}
 	o := newOrdinaryTest(t, opt, test)
 	if protocol.Debugging != nil { // breakpoints are for the replay alone
-		o.newSweep().Run()
+		skipIfUnavailable(t, o.newSweep().Run())
 		return
 	}
 	x := o.runDefault()
@@ -185,7 +185,7 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 		}
 		s := o.newSweep()
 		s.Charge(&x)
-		s.Run()
+		skipIfUnavailable(o.t, s.Run())
 		s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
 		outcome.Schedules = s.Schedules()
 		for _, r := range slices.Concat(first.System.Tally.Remarks, s.Remarks()) {

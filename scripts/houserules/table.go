@@ -95,7 +95,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"kernel", "simnet", "simgo", "fault", "faultline"},
 	},
 	"services/redis": {
-		siblings: []string{"internal", "kernel", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
+		siblings: []string{"human", "internal", "kernel", "simgo", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
 	},
 	"services/kafka": {
 		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/twmb/franz-go/pkg/kfake"},
