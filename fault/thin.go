@@ -14,6 +14,9 @@ const (
 	somePercent = 35 // keep between a sixteenth and a quarter of them, and at least four
 )
 
+// few is how many faults a seed of the first share keeps at most.
+const few = 3
+
 // Thin lets the number of faults vary widely between seeds. It returns those of the planned faults that
 // a seed keeps, in order of time. World.Faults uses it for ordinary Go programs, which take seconds to
 // recover from a fault: under all faults of [Default] they get too little done to reach their bugs.
@@ -43,8 +46,13 @@ func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 	if n >= len(spare) {
 		return planned
 	}
+	if n > few { // a service's faults at its points, such as a commit, are aimed already, and over at once
+		atPoint := func(f Fault) bool { return f.When.Point != "" && len(f.Target.Nodes) > 0 }
+		kept = append(kept, slices.DeleteFunc(slices.Clone(spare), func(f Fault) bool { return !atPoint(f) })...)
+		spare = slices.DeleteFunc(spare, atPoint)
+	}
 	var last Fault
-	for i := range n {
+	for i := range min(n, len(spare)) {
 		at := drawPreferred(&q, spare)
 		f := aimAtWork(&q, spare[at])
 		if i > 0 && q.Below(2) == 0 {
@@ -78,9 +86,9 @@ func thinned(rules Rules) Rules {
 func howMany(q *kernel.Seq, planned int) int {
 	switch share := q.Below(100); {
 	case share < fewPercent:
-		return int(q.Between(1, 3))
+		return int(q.Between(1, few))
 	case share < fewPercent+somePercent:
-		return max(planned>>q.Between(2, 4), 4)
+		return max(planned>>q.Between(2, 4), few+1)
 	}
 	return planned
 }
