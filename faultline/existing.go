@@ -242,13 +242,14 @@ func (e *existingTest) sweep(x *runResult) {
 	if err != nil {
 		e.t.Fatalf("faultline: %v", err)
 	}
-	for _, f := range slices.Concat(accepted, e.search.Known) {
+	known := slices.Concat(accepted, e.search.Known)
+	for _, f := range known {
 		e.plan.Known.Add(f)
 	}
 	e.shown = false
 	e.result.Outcome = e.ordinaryTest.search(x)
 	for _, f := range e.plan.Known.Met() {
-		if slices.Contains(accepted, f) {
+		if slices.Contains(known, f) { // and not one that this search has reported
 			e.result.Accepted = append(e.result.Accepted, f)
 		}
 	}

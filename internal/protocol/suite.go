@@ -153,7 +153,7 @@ type Outcome struct {
 	Warnings  []string   // about its runs, which go test shows only with -v
 
 	Findings []Finding // new failures
-	Accepted []Finding // failures that are accepted already
+	Accepted []Finding // failures that are accepted already, or that a subtest has reported
 	Cut      bool      // a new failure or an error has ended its search early
 
 	NotSimulated string // why it is set aside; empty if it is not
