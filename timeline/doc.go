@@ -46,6 +46,7 @@
 //   - failed work: the operations that the failure's message is about, and the flow in which the run failed;
 //   - hit steps: what a fault has lost, held up or interrupted;
 //   - lost keys: the commands that have used a key which a crash of Redis has lost;
+//   - lost writes: what background work has written, and the power loss has undone;
 //   - missing steps: what only the passing run does, and what a stopped node does next there;
 //   - unfinished work: what a node that was hit did last in the background;
 //   - different steps: what only the failing run does, or what has another result there;

@@ -182,3 +182,23 @@ func TestStoryHasNoColorCodes(t *testing.T) {
 	l.log("n1", 1, "\x1b[90m2026-01-01T00:00:00Z\x1b[0m "+strings.Repeat("\x1b[1;31mERROR\x1b[0m ", 20)+"the cause \uffff")
 	has(t, l.story("", "m"), "n1 logs: ERROR ERROR", `the cause \u{ffff}`, "!x1b")
 }
+
+// A worker books an order in its ledger without a sync, long after the client had its answer.
+func TestStoryHasLostWritesOfBackgroundWork(t *testing.T) {
+	story, _ := compared("an order is gone", func(l *tale, lost bool) {
+		write := []kernel.Attr{str("file", "ledger"), num("off", 0), num("len", 5)}
+		l.say("app", "timer")
+		l.say("app", "disk/write", write...)
+		for i := range 10 {
+			l.command("app", "post", fmt.Sprintf("mail to user%d@x", i), "250 ok")
+		}
+		if lost {
+			l.fault("f", "power-loss", "app")
+			l.also("app", "node/power-loss")
+			l.also("app", "disk/fate", append(write, str("op", "write"), str("outcome", "lost"))...)
+			l.also("app", "disk/crash")
+		}
+		l.wait(time.Second)
+	})
+	has(t, story, "writes 5 bytes to ledger [not synced, lost]", "app loses unsynced changes to ledger")
+}

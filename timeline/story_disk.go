@@ -195,5 +195,7 @@ func (c change) undo(outcome string, by *entry) {
 	case c.file.served != nil && c.op != "write": // the name of a file that has such a change
 		c.role, c.flow = primary, c.file.served
 		c.struck(by)
+	case c.op == "write":
+		c.undoneBy = by
 	}
 }

@@ -33,6 +33,7 @@ type entry struct {
 	invokes     bool   // it is the beginning of an operation
 	changesFile bool   // it is a change to a disk
 	forgotten   bool   // it has used a key that a crash has lost later
+	undoneBy    *entry // the power loss that has lost it, if it is a write for which no client waited
 	final       bool   // it is the last output of a program that has exited
 	atTheEnd    bool   // it is a wait that has not ended, see story.addWaits
 	hit         bool   // it was lost, held up or interrupted

@@ -31,6 +31,7 @@ var rules = []rule{
 	{offer: (*story).failedWork, most: 16, apart: true},
 	{offer: (*story).hitSteps, most: 8},
 	{offer: (*story).lostKeys, most: 4},
+	{offer: (*story).lostWrites, most: 3},
 	{offer: (*story).missingSteps, most: 6},
 	{offer: (*story).unfinishedWork, most: 6, context: true},
 	{offer: (*story).differentSteps, most: 10},
@@ -166,6 +167,11 @@ func (s *story) lostKeys() []*entry {
 		return served
 	}
 	return list
+}
+
+// lostWrites offers the writes of background work that were lost to the fault without which the run passes.
+func (s *story) lostWrites() []*entry {
+	return s.latestFirst(func(e *entry) bool { return s.removed != nil && e.undoneBy == s.removed.entry && e.onDisk() })
 }
 
 // hitFlows offers the rest of the flows that were hit, with their disk operations. On a node with a race

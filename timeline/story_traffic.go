@@ -98,11 +98,9 @@ func (s *story) send(r *kernel.Record, l route) []*entry {
 		return s.sendWords(l, content.Text, func(text string) *entry { return s.readCommand(r, l, text) })
 	case s.repeats():
 	case kind == "syn":
-		if s.dials[l] = true; !s.now.timed && !s.now.flow.timed || s.node(r.Node).client {
-			e := s.addMessage(r, l, attached, "connect") // a step only if it is lost
-			e.segment = true
-			return []*entry{e}
-		}
+		e := s.addMessage(r, l, attached, "connect") // a step only if it is lost
+		e.segment, s.dials[l] = true, true
+		return []*entry{e}
 	case kind == "data" && !s.spoken[l]:
 		e := s.addMessage(r, l, detail, "TCP data")
 		e.segment, e.dialed = true, s.dials[l]
