@@ -181,6 +181,7 @@ func (e *existingTest) limitLaterRuns(x *runResult, took time.Duration) {
 	e.opt.MaxEvents = max(defaultMaxEvents, unit.Leeway*x.End.Events)
 	if x.Failure == nil {
 		e.test.Usual = unit.Usual{Work: x.System.ProgramWork, Virtual: x.End.Time.Sub(0)}
+		e.plan.Large = e.test.Usual.IsLarge()
 		e.opt.Timeout = max(defaultTimeout, moreTime*took)
 	}
 }
@@ -192,7 +193,7 @@ func (e *existingTest) isSetAside(x *runResult) bool {
 	if class := triage.ClassOfKind(x.Failure); class != protocol.DataRace && class != protocol.Leak {
 		why = cmp.Or(why, e.search.Suspect)
 	}
-	if x.world.programs.runtime.Interrupted() {
+	if x.Interrupted {
 		why = "it computes for too long without waiting"
 	} else if why == "" || e.hasPassingSchedule() {
 		return false

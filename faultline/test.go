@@ -192,7 +192,7 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 			outcome.Warnings = append(outcome.Warnings, r.Text)
 		}
 		if s.GivenUp() > 0 {
-			outcome.Warnings = append(outcome.Warnings, "a random schedule was given up without a verdict, because it took far more work than the default schedule; goroutines probably spin")
+			outcome.Warnings = append(outcome.Warnings, "a random schedule was given up without a verdict, because it took far longer than the default schedule; goroutines spin, or there are very many")
 		}
 		found := s.Findings()
 		for _, f := range found {

@@ -82,6 +82,9 @@ type Usual struct {
 	Virtual time.Duration
 }
 
+// IsLarge reports whether a random schedule of the test may be given up.
+func (u Usual) IsLarge() bool { return u.Work >= largeWork }
+
 // Leeway is how many times as much as the default schedule any other schedule may take.
 const Leeway = 4
 
@@ -94,7 +97,7 @@ const (
 // That happens when hundreds of goroutines spin on a lock whose holder is preempted. Such a run can take hours, and
 // a watchdog would fail it.
 func (u *Test) checkCost() {
-	if !u.MayGiveUp || u.Usual.Work < largeWork || u.lingering || u.sim.Failure() != nil {
+	if !u.MayGiveUp || !u.Usual.IsLarge() || u.lingering || u.sim.Failure() != nil {
 		return
 	}
 	isOverdue := u.sim.Now().Sub(0) > Leeway*u.Usual.Virtual+time.Minute

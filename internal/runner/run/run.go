@@ -22,6 +22,7 @@ type Result struct {
 	SetupErr      error           // what is wrong with the setup; nothing ran
 	End           kernel.Result   // virtual time, events and trace hash
 	TimeoutReason string          // why the run was abandoned; empty if it ended
+	Interrupted   bool            // the watchdog has stopped a program, which is the failure
 	Begun         uint64          // events that have begun
 	InFinalCheck  bool            // the run was abandoned in a final check, after its events
 	Next          Next            // event before which a run with a limit has stopped

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
@@ -26,6 +27,7 @@ type Ordinary struct {
 	Shares    int                // the budget of the package is divided by this number
 	Rounds    int                // multiplies the budget and the seeds; 0 means 1
 	NoBound   bool               // the search need not complete any bound
+	Large     bool               // the default schedule passes and takes much work, so a random schedule may be too slow to finish
 	Accepting bool               // later sweeps must find nothing that this sweep has not found
 }
 
@@ -77,7 +79,7 @@ func (s *Sweep) Findings() []protocol.Finding { return s.findings }
 func (s *Sweep) GivenUp() int { return s.summary.GivenUp }
 
 // CanRepeat reports whether this process can run another sweep.
-func (s *Sweep) CanRepeat() bool { return s.reasonToStop() == "" && !s.late }
+func (s *Sweep) CanRepeat() bool { return s.reasonToStop() == "" && !s.late && !s.gaveUp }
 
 // noteSchedules completes the claim of an ordinary test. It takes the claim back if the test has failed, also with a known failure.
 func (s *Sweep) noteSchedules() {
@@ -91,6 +93,19 @@ func (s *Sweep) noteSchedules() {
 	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() {
 		s.summary.Schedules = nil
 	}
+}
+
+// isTooSlow reports whether a watchdog has stopped a random schedule of a large test. With very many goroutines such a
+// schedule can cost far more than the default schedule, so the stop says nothing about the test.
+func (s *Sweep) isTooSlow(j job, x *run.Result) bool {
+	stopped := x.Interrupted || x.TimeoutReason != "" && !s.outOfTime()
+	return stopped && s.opt.Ordinary != nil && s.opt.Ordinary.Large && j.replay == nil && !j.pinned
+}
+
+// giveUp ends the sweep after such a run, without a failure.
+func (s *Sweep) giveUp() {
+	s.summary.Add(false, true, report.Totals{GivenUp: 1})
+	s.gaveUp = true
 }
 
 // classify finds the class of a failure of an ordinary test, and notes the finding. x is its recorded run.

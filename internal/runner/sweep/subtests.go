@@ -52,7 +52,7 @@ func (s *Sweep) mayBegin(i int) bool {
 	if i == len(s.jobs.first) {
 		s.seedsStart = time.Now()
 	}
-	if i == s.jobs.len() || s.timeIsUp(i) || s.late || s.unavailable != nil {
+	if i == s.jobs.len() || s.timeIsUp(i) || s.late || s.gaveUp || s.unavailable != nil {
 		return false
 	}
 	if s.late = s.outOfTime(); s.late {
@@ -156,6 +156,10 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	began := time.Now()
 	defer func() { s.summary.Longest = max(s.summary.Longest, a.took+time.Since(began)) }()
 	j, r, x := a.job, a.recipe, a.run
+	if s.isTooSlow(j, x) {
+		s.giveUp()
+		return
+	}
 	if s.unavailable = skipErrorOf(x); s.unavailable != nil {
 		t.SkipNow()
 	}
