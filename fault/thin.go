@@ -23,7 +23,7 @@ const few = 3
 //
 // Three seeds in ten keep one to three faults, a third keep a part, and the others keep all. A seed that
 // leaves out faults prefers crashes and cuts. Most of them wait for a [NewRequest] of their node, which
-// is then in the middle of something, and half of them follow right after another.
+// is then in the middle of something, and half of them follow right after another. What follows a crash is another crash.
 //
 // Thin changes only the faults of [Default], [Streams] and [Dependency], and only if the rules have
 // those of Default. It keeps the faults of rules from [Rules.Only] and [Rules.Unthinned]. Like [Plan], it is a
@@ -51,14 +51,17 @@ func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 		kept = append(kept, slices.DeleteFunc(slices.Clone(spare), func(f Fault) bool { return !atPoint(f) })...)
 		spare = slices.DeleteFunc(spare, atPoint)
 	}
-	var last Fault
 	for i := range min(n, len(spare)) {
 		at := drawPreferred(&q, spare)
 		f := aimAtWork(&q, spare[at])
 		if i > 0 && q.Below(2) == 0 {
-			f = follow(&q, f, last)
+			earlier := &kept[len(kept)-1]
+			if again := slices.IndexFunc(spare, isCrash); isCrash(*earlier) && !isCrash(f) && again >= 0 { // recovery code is tested least
+				at, f = again, aimAtWork(&q, spare[again])
+			}
+			f = follow(&q, f, earlier)
 		}
-		kept, spare, last = append(kept, f), slices.Delete(spare, at, at+1), f
+		kept, spare = append(kept, f), slices.Delete(spare, at, at+1)
 	}
 	sortByTime(kept)
 	return kept
@@ -93,10 +96,13 @@ func howMany(q *kernel.Seq, planned int) int {
 	return planned
 }
 
+// isCrash reports whether a fault restarts a server.
+func isCrash(f Fault) bool { return f.Target.Group != "" && f.Kind.restarts() }
+
 // drawPreferred returns the index of a fault. Of eight faults, three are crashes, two cut a server off or
 // pause it, two hit a dependency, and one is of any kind. Most other kinds seldom break anything alone.
 func drawPreferred(q *kernel.Seq, faults []Fault) int {
-	crashes := func(f *Fault) bool { return f.Target.Group != "" && f.Kind.restarts() }
+	crashes := func(f *Fault) bool { return isCrash(*f) }
 	silences := func(f *Fault) bool { return f.Target.Group != "" && !f.Kind.restarts() && f.canWait() }
 	ofDependency := func(f *Fault) bool { return len(f.Target.Nodes) > 0 }
 	isAny := func(*Fault) bool { return true }
@@ -143,9 +149,12 @@ func (f *Fault) canWait() bool {
 }
 
 // follow makes a fault come soon after another, so that it hits the retry or the recovery: a few requests
-// later, or when the other has just ended.
-func follow(q *kernel.Seq, f, earlier Fault) Fault {
+// later, or when the other has just ended. A pair waits for an early request, because it does nothing unless
+// both faults fire.
+func follow(q *kernel.Seq, f Fault, earlier *Fault) Fault {
 	if f.When.Message == NewRequest && earlier.When.Message == NewRequest {
+		const early = 8
+		earlier.When.Nth = 1 + (earlier.When.Nth-1)%early
 		f.At, f.When.Nth = earlier.At, earlier.When.Nth+int(q.Between(1, 3))
 		return f
 	}
