@@ -15,8 +15,11 @@ func interleaves(r *kernel.Record) bool {
 	return ok && r.Kind == "go/turns"
 }
 
+// placePattern matches a file and a line. The name of a file may have spaces.
+const placePattern = `[^()]+?:\d+`
+
 // goroutineDoes matches a choice of a scheduler. In older artifacts goroutines have no numbers.
-var goroutineDoes = regexp.MustCompile(`^(?:the |a )?(goroutine(?: \d+)?) of \S+(?: \(?started at ([^\s)]+)\)?)? (.+)$`)
+var goroutineDoes = regexp.MustCompile(`^(?:the |a )?(goroutine(?: \d+)?) of \S+(?: \(?started at (` + placePattern + `|[^\s)]+)\)?)? (.+)$`)
 
 // verbFirst turns "the goroutine of n1 started at server.go:42 stalls for 2ms at store.go:139"
 // around, so that what is cut off in a narrow column matters least.

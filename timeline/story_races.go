@@ -43,9 +43,9 @@ type wait struct {
 
 var (
 	stallsFor   = regexp.MustCompile(`^stalls for (\S+)`)
-	switchPlace = regexp.MustCompile(` (?:at|after) (\S+:\d+)`)
-	preemptedBy = regexp.MustCompile(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))(?: \(started at (\S+)\))?$`)
-	waitsSince  = regexp.MustCompile(`^(?:the main|the|a) goroutine of (\S+)(?: started at (\S+))? has waited for (.+?) since ([\d.]+s)(?:;.* has locked it at (\S+))?$`)
+	switchPlace = regexp.MustCompile(` (?:at|after) (` + placePattern + `)`)
+	preemptedBy = regexp.MustCompile(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))(?: \(started at (.+)\))?$`)
+	waitsSince  = regexp.MustCompile(`^(?:the main|the|a) goroutine of (\S+)(?: started at (.+?))? has waited for (.+?) since ([\d.]+s)(?:;.* has locked it at (` + placePattern + `).*)?$`)
 )
 
 // waitsIn returns the waits that the message of a deadlock lists.

@@ -343,6 +343,18 @@ func TestStoryOfARace(t *testing.T) {
 	}
 }
 
+// The name of a file may have a space.
+func TestStoryOfARaceInAFileWithASpace(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.say("n1", "go/turns", str("goroutines", "my a.go:3, my b.go:5"),
+		str("interleaving", "goroutine 3 of n1 (started at my a.go:3) is preempted after my a.go:7 by goroutine 4 (started at my b.go:5)"))
+	l.say("n1", "timer")
+	has(t, l.story("n1", "m"), "goroutine 3 (my a.go:3) is preempted after my a.go:7 by goroutine 4 |")
+	if step := timeline.StorySteps(l.artifact("n1", "m"), timeline.StoryOptions{})[0]; step.Source == nil || step.Source.Place != "my a.go:7" {
+		t.Errorf("the first step is %+v", step)
+	}
+}
+
 // An upgrade is told with its end, at which the old version is back.
 func TestStoryOfARollback(t *testing.T) {
 	l := &tale{}
