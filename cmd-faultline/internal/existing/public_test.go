@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -28,13 +29,18 @@ var publicSuites = []struct {
 		"TestContextPool", "TestErrorPool", "TestPool", "TestResultContextPool", "TestResultErrorGroup", "TestResultGroup"}},
 	// These tests sleep for milliseconds in place of waiting.
 	{module: "github.com/gammazero/workerpool@v1.1.3", known: []string{"TestOverflow", "TestReuseWorkers", "TestStop"}},
-	// These tests rely on a margin of at most 10 ms, or lose a value to a check that assert.Never has left running.
-	{module: "github.com/jellydator/ttlcache/v3@v3.4.1", known: []string{"Test_Cache_set", "Test_Cache_OnUpdate", "Test_Cache_OnInsertion", "Test_Cache_OnEviction"}},
+	{module: "github.com/jellydator/ttlcache/v3@v3.4.1", known: []string{
+		// These tests rely on a margin of at most 10 ms, or lose a value to a check that assert.Never has left running.
+		"Test_Cache_set", "Test_Cache_OnUpdate", "Test_Cache_OnInsertion", "Test_Cache_OnEviction",
+		// The test's second call of Start can come after Stop, and then never ends.
+		"Test_Cache_Start"}},
 	{module: "github.com/alitto/pond@v1.9.2", known: []string{
 		// The library leaks a goroutine that sends to a channel without a buffer.
 		"TestGroupContextWithError", "TestGroupContextWithCanceledContext", "TestSubmitAndStopWaitFor",
 		// A queued task can start after Stop has returned.
 		"TestSubmitAndStopWithoutWaiting",
+		// A task sees that the test's context is done before the pool's own context is, so a queued task starts.
+		"TestSubmitWithContextCancelWithIdleTasks",
 		// These tests rely on tasks that sleep for at most 10 ms.
 		"TestTrySubmit", "TestStopWithPurging", "TestPoolWithCustomStrategy", "TestMetricsAndGetters"}},
 	{module: "github.com/robfig/cron/v3@v3.0.1", known: []string{
@@ -55,12 +61,14 @@ var publicSuites = []struct {
 		// These tests expect the other side to be done when Join returns, but it replies before it merges.
 		"TestMemberlist_Join_with_Labels", "TestMemberlist_JoinDifferentNetworksMultiMasks", "TestMemberlist_Join_Cancel",
 		"TestMemberlist_Join_Protocol_Compatibility", "TestMemberlist_Join_IPv6",
+		"TestMemberlist_Join_with_Labels_and_Encryption", "TestMemberlist_Join_Cancel_Passive",
 		// These tests rely on a margin of at most 20 ms in a sleep or a timeout.
 		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Suspect", "TestMemberList_ProbeNode_Awareness_OldProtocol",
 		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode", "TestMemberList_setAckHandler"}},
 }
 
-// TestPublicSuites runs the unmodified tests of public modules. At least 90% of them must run.
+// TestPublicSuites runs the unmodified tests of public modules. At least 90% of them must be simulated.
+// Examples and fuzz tests do not count, because they always run as under go test.
 func TestPublicSuites(t *testing.T) {
 	needs(t, "PUBLIC_SUITES")
 	t.Setenv("FAULTLINE_SHRINK", "off")
@@ -78,15 +86,18 @@ func TestPublicSuites(t *testing.T) {
 				t.Fatal(err)
 			}
 			result, out := run(t, dir, "--seeds=20", "./...")
-			counts := map[string]int{}
+			counts, all := map[string]int{}, 0
 			for _, o := range result.Outcomes {
-				counts[verdictOf(o)]++
+				if strings.HasPrefix(o.Test, "Test") {
+					counts[verdictOf(o)]++
+					all++
+				}
 				if o.Status == protocol.Failed && !slices.Contains(s.known, testpattern.Top(o.Test)) {
 					t.Errorf("%s fails", o.Test)
 				}
 			}
 			t.Log(counts)
-			if all := len(result.Outcomes); all == 0 || 10*(counts["passed"]+counts["failed"]) < 9*all || 2*counts["passed"] < all {
+			if all == 0 || 10*(counts["passed"]+counts["failed"]) < 9*all || 2*counts["passed"] < all {
 				t.Error("too few tests run or pass")
 			}
 			if t.Failed() {

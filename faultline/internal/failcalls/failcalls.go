@@ -24,7 +24,6 @@ func In(setup any) bool {
 	return slices.ContainsFunc(parts[1:], func(part string) bool { return failing()[strings.TrimSuffix(part, "-fm")] })
 }
 
-//faultline:allow package-var it is only called
 var failing = sync.OnceValue(func() map[string]bool {
 	var files []*ast.File
 	_, dir := gotest.Directories()
