@@ -102,7 +102,7 @@ func TestNoDelayAndMoreRounds(t *testing.T) {
 
 func TestSubtestsAreSearchedOneAtATime(t *testing.T) {
 	dir := gateModule(t)
-	result, out := run(t, dir, "-run=TestSub", "--preemptions=2", "-json")
+	result, out := run(t, dir, "-run=TestSub", "-skip=TestSubSteps", "--preemptions=2", "-json")
 	const order = string(protocol.Order)
 	want := map[string]string{
 		"TestSubTwoBugs/panics": "fails alone", "TestSubTwoBugs/group/racy": order,
@@ -168,6 +168,14 @@ func resultsIn(events []event) map[[2]string][]string {
 		}
 	}
 	return results
+}
+
+// Random schedules also vary the siblings of a subtest, so a sibling can fail before the subtest begins.
+func TestFailureOfAnEarlierStep(t *testing.T) {
+	result, out := run(t, gateModule(t), "-run=TestSubSteps", "--focus=TestSubSteps/second", "--seeds=200")
+	if !result.Failed || !strings.Contains(out, "(in TestSubSteps/first, which ran earlier)") {
+		t.Errorf("the report does not name the step that has failed:\n%s", out)
+	}
 }
 
 // The vendor directory has a patch, and a module that no server has.

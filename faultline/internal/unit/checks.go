@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -28,12 +29,13 @@ func (u *Test) noteFailure(test string) {
 	if !slices.Contains(u.failed, test) {
 		u.failed = append(u.failed, test)
 	}
-	if !first && isPassedOn() || !u.concerns(test) {
+	if !first && isPassedOn() {
 		return
 	}
-	c := check{test: test, message: "the test called Fail or FailNow", bubble: simgo.BubbleNote()}
-	if n := len(u.log); n > 0 && u.log[n-1].test == test {
-		c.message = headline(u.log[n-1].text)
+	c := check{test: test, message: u.reasonOf(test), bubble: simgo.BubbleNote()}
+	if !u.concerns(test) {
+		u.sibling = &c
+		return
 	}
 	if first && u.OnFail != nil {
 		u.OnFail(c.message)
@@ -45,6 +47,18 @@ func (u *Test) noteFailure(test string) {
 	if id := place + failure.Signature(c.failure()); !u.noted[id] { // a loop can fail one check very often
 		u.checks, u.noted[id] = append(u.checks, c), true
 	}
+}
+
+// reasonOf says why a test is being marked as failed. A test that stops without a word after a subtest has failed
+// gets the reason of that subtest, because the report does not show subtests outside of the scope.
+func (u *Test) reasonOf(test string) string {
+	if n := len(u.log); n > 0 && u.log[n-1].test == test {
+		return headline(u.log[n-1].text)
+	}
+	if u.sibling != nil && testpattern.Contains(test, u.sibling.test) && test != u.sibling.test {
+		return u.sibling.message + " (in " + u.sibling.test + ", which ran earlier)"
+	}
+	return "the test called Fail or FailNow"
 }
 
 // isPassedOn reports whether package testing is passing on the failure of a subtest, or a panic.

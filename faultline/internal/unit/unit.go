@@ -70,6 +70,7 @@ type Test struct {
 	failed  []string        // names of the tests that have failed
 	checks  []check         // that have failed them
 	noted   map[string]bool // the same, by place and signature
+	sibling *check          // the last check that has failed a subtest outside of the scope
 	printed string          // last, by the program
 
 	began     bool

@@ -59,3 +59,11 @@ func TestSubOwnCode(t *testing.T) {
 	t.Run("fine", func(t *testing.T) { countTwice(t, exact) })
 	countTwice(t, lossy)
 }
+
+// TestSubSteps stops at the first step that fails.
+func TestSubSteps(t *testing.T) {
+	if !t.Run("first", func(t *testing.T) { countTwice(t, lossy) }) {
+		t.FailNow()
+	}
+	t.Run("second", func(t *testing.T) { countTwice(t, exact) })
+}
