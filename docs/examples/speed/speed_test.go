@@ -50,11 +50,12 @@ func addClients(w *faultline.World) {
 	}
 }
 
-// withFaults adds the default faults of ordinary programs to either system.
+// withFaults adds the default faults of ordinary programs to either system. No seed leaves out faults, because
+// that would let only the ordinary programs do more work.
 func withFaults(system func(w *faultline.World)) func(w *faultline.World) {
 	return func(w *faultline.World) {
 		system(w)
-		w.Faults(fault.Default().ForPrograms())
+		w.Faults(fault.Default().ForPrograms().Unthinned())
 	}
 }
 
