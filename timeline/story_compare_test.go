@@ -136,7 +136,7 @@ func TestStoryComparesResults(t *testing.T) {
 			l.also("queue", "redis/lost", str("keys", "tasks"), str("older", ""))
 		}
 		for range 3 {
-			l.command("app", "queue", fmt.Sprint("SET seen ", 946684800000+len(l.records)), "OK")
+			l.command("app", "queue", fmt.Sprint("SET seen ", 946684800000+int64(len(l.records))), "OK")
 		}
 		l.command("app", "queue", "LLEN tasks", map[bool]string{true: "0", false: "1"}[killed])
 	})
