@@ -130,7 +130,8 @@ func (e *entry) isHit() bool {
 func (e *entry) onDisk() bool { return e.role == detail && e.To == "" }
 
 // failedWork offers the operations that the failure's message is about, and the flow in which the run
-// failed. An invariant may be about what is durable, so it gets the last disk operations of its node too.
+// failed. An invariant may be about what is durable or what was sent, so it gets the last disk operations of
+// its node too, and the node's last message of a type that the failure names.
 func (s *story) failedWork() []*entry {
 	const lastOnDisk = 3
 	list := slices.Concat(
@@ -138,7 +139,11 @@ func (s *story) failedWork() []*entry {
 		s.latestFirst(func(e *entry) bool { return e.flow != nil && e.flow == s.failing && e.isStep() }))
 	if f := s.a.Report.Failure; f != nil && f.Kind == kernel.KindInvariant {
 		disk := s.latestFirst(func(e *entry) bool { return e.onDisk() && e.flow == s.failing && e.Node == f.Node })
-		list = append(disk[:min(len(disk), lastOnDisk)], list...)
+		sent := s.latestFirst(func(e *entry) bool {
+			isProtocolMessage := e.callback && e.role == detail && e.topic != ""
+			return isProtocolMessage && e.flow == s.failing && e.Node == f.Node && strings.Contains(f.Message, e.topic)
+		})
+		list = slices.Concat(disk[:min(len(disk), lastOnDisk)], sent[:min(len(sent), 1)], list)
 	}
 	return list
 }
