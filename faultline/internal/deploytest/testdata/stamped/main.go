@@ -19,7 +19,9 @@ func main() {
 			os.Exit(3)
 		}
 	}
-	http.HandleFunc("/build", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintf(w, "%s, %s, %s", mode, version, release.Name) })
+	http.HandleFunc("/build", func(w http.ResponseWriter, _ *http.Request) {
+		fmt.Fprintf(w, "%s, %s, %s", mode, version, release.Name)
+	})
 	http.HandleFunc("/env", func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, os.Getenv("GIVEN"), " ", slices.Contains(os.Environ(), "STRAY=1"))
 	})
