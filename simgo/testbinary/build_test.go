@@ -14,6 +14,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/hmdsefi/faultline/internal/release"
 )
 
 // buildTests is the environment variable that enables the tests that build binaries. The
@@ -133,7 +135,9 @@ func requirements(t *testing.T) string {
 		t.Fatal(err)
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "\nrequire github.com/hmdsefi/faultline/simgo v0.1.0\n\n")
+	for _, module := range []string{"simgo", "internal", "human"} { // this package and those that it imports
+		fmt.Fprintf(&b, "\nrequire github.com/hmdsefi/faultline/%s %s\n", module, release.Version)
+	}
 	for _, mod := range mods {
 		dir, err := filepath.Abs(filepath.Dir(mod))
 		if err != nil {
