@@ -12,7 +12,6 @@ import (
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
 	"github.com/hmdsefi/faultline/internal/accepted"
-	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func testCommand(s *session) *cobra.Command {
@@ -59,7 +58,7 @@ func (s *session) test(args []string) error {
 	var summary strings.Builder
 	writeTestSummary(&summary, request, result)
 	if request.JSON {
-		err = writeAsEvents(s.Out, summary.String(), result.Outcomes)
+		err = writeAsEvents(s.Out, summary.String(), result)
 	} else {
 		_, err = io.WriteString(s.Out, summary.String())
 	}
@@ -71,8 +70,14 @@ func (s *session) test(args []string) error {
 
 // writeAsEvents writes text as output events of go test -json, for the last package. Tools such as gotestsum
 // would count lines on the standard error as errors.
-func writeAsEvents(w io.Writer, text string, outcomes []protocol.Outcome) error {
-	if len(outcomes) == 0 {
+func writeAsEvents(w io.Writer, text string, result *existing.Result) error {
+	var last string
+	switch {
+	case len(result.Outcomes) > 0:
+		last = result.Outcomes[len(result.Outcomes)-1].Package
+	case len(result.Missing) > 0 && len(result.Packages) > 0: // only the text says why the command fails
+		last = result.Packages[len(result.Packages)-1]
+	default:
 		return nil
 	}
 	type event struct {
@@ -81,7 +86,7 @@ func writeAsEvents(w io.Writer, text string, outcomes []protocol.Outcome) error 
 	}
 	events := json.NewEncoder(w)
 	for line := range strings.Lines(text) {
-		if err := events.Encode(event{time.Now(), "output", outcomes[len(outcomes)-1].Package, line}); err != nil {
+		if err := events.Encode(event{time.Now(), "output", last, line}); err != nil {
 			return err
 		}
 	}

@@ -72,7 +72,7 @@ func splitFlag(arg string) (name, value string, hasValue bool) {
 // command applies the others by itself.
 func WithGoFlags(ctx context.Context, args []string) ([]string, error) {
 	flags, err := testbinary.GoFlags(ctx, "")
-	needed := slices.Concat(buildFlags, strings.Fields("run skip timeout short json v count cpu parallel mod"))
+	needed := slices.Concat(buildFlags, strings.Fields("run skip timeout short failfast json v count cpu parallel mod"))
 	return append(slices.DeleteFunc(flags, func(flag string) bool {
 		name, _, _ := splitFlag(flag)
 		known, _ := lookUp(needed, name)

@@ -1,7 +1,7 @@
 // Package existing runs the existing tests of a module in simulations, without changing the module.
 //
 // An overlay adds one file to each package, which imports package faultline. A temporary workspace
-// provides that package. When it finds the settings of package suite in the environment, it takes over
+// provides that package. When it finds a [protocol.Suite] in the environment, it takes over
 // the test binary.
 package existing
 
@@ -23,6 +23,7 @@ import (
 
 // Result is how the tests have ended.
 type Result struct {
+	Packages []string           // their import paths, sorted
 	Outcomes []protocol.Outcome // by package, and then in the order in which they have ended
 	Failed   bool               // go test has failed, or a test has no outcome
 	Missing  []string           // says which tests and packages have no outcome
@@ -75,6 +76,7 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	result := &Result{Failed: exit != nil}
 	runs := collect(b.packages, reports)
 	for _, p := range runs {
+		result.Packages = append(result.Packages, p.ImportPath)
 		result.Outcomes = append(result.Outcomes, p.outcomes...)
 	}
 	result.checkComplete(r, runs)

@@ -178,6 +178,20 @@ func TestFailureOfAnEarlierStep(t *testing.T) {
 	}
 }
 
+// A name that selects nothing must not hand the package back to go test, and must not pass.
+func TestFocusOnNothing(t *testing.T) {
+	dir := gateModule(t)
+	for _, args := range []string{"--focus=TestRenamed", "--focus=TestSubSteps/renamed", "--focus=TestSubSteps/first -run=TestNatively"} {
+		result, out := run(t, dir, append(strings.Fields(args), "-v", "--seeds=1")...)
+		if !result.Failed || len(result.Missing) != 1 || !strings.Contains(result.Missing[0], "--focus names") {
+			t.Errorf("%s: got %+v, want a failure that names the flag\n%s", args, result, out)
+		}
+		if strings.Contains(out, "TestNatively") {
+			t.Errorf("%s has run other tests:\n%s", args, out)
+		}
+	}
+}
+
 // The vendor directory has a patch, and a module that no server has.
 func TestVendorDirectory(t *testing.T) {
 	needs(t, "EXISTING_TESTS")

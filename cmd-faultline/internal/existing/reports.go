@@ -52,7 +52,15 @@ func (r *Result) checkComplete(request *Request, runs []*packageRun) {
 			r.Missing = append(r.Missing, p.withoutOneOutcome()...)
 		}
 	}
+	if request.Focus != "" && !r.Failed && !r.hasRun(request.Focus) {
+		r.Missing = append(r.Missing, fmt.Sprintf("--focus names %s, which has not run; give the full name of a test that -run and -skip select", request.Focus))
+	}
 	r.Failed = r.Failed || len(r.Missing) > 0
+}
+
+// hasRun reports whether a test of that name has passed or failed in any package.
+func (r *Result) hasRun(test string) bool {
+	return slices.ContainsFunc(r.Outcomes, func(o protocol.Outcome) bool { return o.Test == test && o.Status != protocol.Skipped })
 }
 
 // withoutOneOutcome describes the selected functions that have too few or too many outcomes.

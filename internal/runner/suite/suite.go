@@ -139,11 +139,20 @@ func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string
 		reporters = append(reporters, testing.InternalTest{Name: name, F: func(t *testing.T) { c.reportFunction(t, n) }})
 	}
 	exitIf(c.record(protocol.Report{Listing: listing}))
-	if lists || len(listing.Selected) == 0 && !s.SimulatedOnly { // TestMain runs, as under go test
-		exitIf(os.Unsetenv(protocol.Variable))
-		return nil
+	switch {
+	case len(listing.Selected) > 0:
+		return reporters
+	case !lists && (s.SimulatedOnly || s.Focus != ""):
+		return nothing()
 	}
-	return reporters
+	exitIf(os.Unsetenv(protocol.Variable)) // TestMain runs, as under go test
+	return nil
+}
+
+// nothing returns a list that keeps TestMain and all tests from running. An empty list would give the binary back to them.
+func nothing() []testing.InternalTest {
+	exitIf(flag.Set("test.skip", "."))
+	return []testing.InternalTest{{Name: "TestNothing", F: func(*testing.T) {}}}
 }
 
 // record appends a report to the file that the command reads.
