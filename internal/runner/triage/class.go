@@ -71,7 +71,7 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	seed, tried, found := PassingSeed(try)
 	if !found {
 		return Verdict{Class: protocol.Alone, Why: fmt.Sprintf(
-			"the test fails on its own, in all %d schedules that were tried. Each run is a new process, so the test gets nothing from earlier tests", 1+tried)}
+			"the test fails on its own, in all %d schedules that were tried. Each run starts afresh, so the test gets nothing from earlier tests", 1+tried)}
 	}
 	passing := try(run.Config{Seed: seed, Level: kernel.LevelFull, Silent: true})
 	if passing.System != nil && replay(try, inDefaultOrder(passing.System.Schedule())).Failure == nil {
