@@ -56,10 +56,13 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 	if search.Subtests == nil && e.survey(x) {
 		return
 	}
-	if x.Failure != nil && e.isSetAside(x) || x.Failure == nil && e.hasNothingToSearch(x) {
+	if x.Failure != nil && e.isSetAside(x) {
 		return
 	}
 	if x.Failure == nil {
+		if e.hasNothingToSearch(x) {
+			return
+		}
 		e.showLog(x, e.showsLogOf)
 	}
 	e.sweep(x)
@@ -127,7 +130,11 @@ func (e *existingTest) invocation(scope unit.Scope) *gotest.Invocation {
 // runAloneOrWithSiblings runs the default schedule. A subtest runs alone, unless the runs show that it needs its siblings.
 func (e *existingTest) runAloneOrWithSiblings() *runResult {
 	alone, surveyed := e.runDefault(), e.search.Surveyed
-	if surveyed == nil || e.search.WithSiblings || alone.world == nil || alone.Failure == nil && !doesLess(alone, surveyed) {
+	hasChoice := surveyed != nil && !e.search.WithSiblings
+	if !hasChoice || alone.world == nil {
+		return alone
+	}
+	if alone.Failure == nil && !doesLess(alone, surveyed) {
 		return alone
 	}
 	e.setScope(true)

@@ -197,7 +197,8 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 		found := s.Findings()
 		for _, f := range found {
 			isRepeat := slices.ContainsFunc(outcome.Findings, func(old protocol.Finding) bool { return old.Class == f.Class && old.Signature == f.Signature })
-			outcome.Cut = outcome.Cut || f.Class.EndsSearch() && !o.plan.Accepting || isRepeat
+			endsSearch := f.Class.EndsSearch() && !o.plan.Accepting
+			outcome.Cut = outcome.Cut || endsSearch || isRepeat
 			outcome.Findings = append(outcome.Findings, f)
 			o.plan.Known.Add(f)
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testoutput"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 // relay passes on the output of a child process as if the test had run in this process:
@@ -70,7 +71,7 @@ func (r *relay) take(l testoutput.Line) {
 		r.summary = nil
 		r.print(before)
 	}
-	if l.Result == testoutput.Fail && !r.logged && l.Test != r.t.Name() && !strings.HasPrefix(r.t.Name(), l.Test+"/") {
+	if l.Result == testoutput.Fail && !r.logged && !testpattern.Contains(l.Test, r.t.Name()) {
 		r.failedEarly = true
 	}
 	switch {
@@ -113,7 +114,7 @@ func (r *relay) takeLog(text string) {
 	switch {
 	case !ok || !r.reached:
 		r.print(text)
-	case r.current == r.t.Name() || strings.HasPrefix(r.current, r.t.Name()+"/"):
+	case testpattern.Contains(r.t.Name(), r.current):
 		t, _ := r.owner(r.current)
 		_, _ = io.WriteString(t.Output(), logged)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testoutput"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 const resultsVariable = "FAULTLINE_RESULTS"
@@ -88,7 +89,7 @@ func (s *session) nothingRun(run *exec.Cmd, test, otherwise string) error {
 func skipReason(lines []testoutput.Line, test string) (string, bool) {
 	var said []string // by the test that ran last
 	for _, l := range lines {
-		related := strings.HasPrefix(l.Test+"/", test+"/") || strings.HasPrefix(test, l.Test+"/")
+		related := testpattern.Contains(test, l.Test) || testpattern.Contains(l.Test, test)
 		switch text := strings.TrimSpace(l.Text); {
 		case l.Result == testoutput.Skip && related:
 			return cmp.Or(strings.Join(said, " "), "it gives no reason"), true

@@ -46,7 +46,14 @@ func (s *Session) build(ctx context.Context) (target []string, err error) {
 	if target, err = testbinary.LauncherEnv(flags); err != nil {
 		return nil, err
 	}
-	return target, testbinary.Build(ctx, testbinary.Options{Dir: s.Dir, Packages: []string{"."}, Flags: flags, Env: s.BuildEnv, Output: s.binary(), Log: s.Err})
+	return target, testbinary.Build(ctx, testbinary.Options{
+		Dir:      s.Dir,
+		Packages: []string{"."},
+		Flags:    flags,
+		Env:      s.BuildEnv,
+		Output:   s.binary(),
+		Log:      s.Err,
+	})
 }
 
 // userLinkerFlags returns the value of -ldflags among the flags.

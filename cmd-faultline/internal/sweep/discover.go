@@ -55,7 +55,7 @@ func unexplained(failed []string, lines []protocol.Result) []string {
 	}
 	for _, name := range failed {
 		related := func(other string) bool {
-			return strings.HasPrefix(other+"/", name+"/") || strings.HasPrefix(name, other+"/")
+			return testpattern.Contains(name, other) || testpattern.Contains(other, name)
 		}
 		if !slices.ContainsFunc(explained, related) {
 			list, explained = append(list, name), append(explained, name)
@@ -70,8 +70,12 @@ func (c *Campaign) addIfFailing(ctx context.Context, b *Binary, name string) err
 	limited, cancel := context.WithTimeout(ctx, cmp.Or(c.FirstSeed, firstSeed))
 	defer cancel()
 	p, err := runWatched(limited, b, testpattern.Exact(name), nil)
-	if err != nil || p.state == nil || p.state.Success() || stopped(ctx, p) || len(unexplained([]string{name}, p.lines)) == 0 {
+	if err != nil {
 		return err
+	}
+	hasFailed := p.state != nil && !p.state.Success() && !stopped(ctx, p)
+	if !hasFailed || len(unexplained([]string{name}, p.lines)) == 0 {
+		return nil
 	}
 	return c.addTarget(b, name, fmt.Errorf("%s of %s fails, but not in a seed; fix it, or leave it out with --run\n%s", name, b.Package, strings.TrimSpace(p.output)))
 }

@@ -187,7 +187,8 @@ const firstLook = kernel.Time(time.Second)
 func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	result := u.simulate(until)
 	_, more := u.sim.Next()
-	if u.sim.Failure() == nil && result.Reason == kernel.StopTime && (until == 0 || !more || u.exited || len(u.failed) > 0) {
+	isOver := until == 0 || !more || u.exited || len(u.failed) > 0 // and not only stopped at until
+	if isOver && u.sim.Failure() == nil && result.Reason == kernel.StopTime {
 		u.judge()
 	}
 	f := u.sim.Failure()
@@ -263,7 +264,9 @@ func (u *Test) judge() {
 
 // isUsualExit reports whether the binary has exited after the test, with the code that the test's result calls for.
 func (u *Test) isUsualExit(code int) bool {
-	return (u.ended || !u.began) && (code == 0 || code == 1 && len(u.failed) > 0)
+	isRunning := u.began && !u.ended
+	fitsResult := code == 0 || code == 1 && len(u.failed) > 0
+	return !isRunning && fitsResult
 }
 
 // either returns the first advice for a body, and the second for an existing test, which has no options.

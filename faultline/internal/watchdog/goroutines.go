@@ -38,7 +38,13 @@ type Goroutines struct {
 // WatchGoroutines returns a watch that stops the run at the first goroutine that its nodes leave
 // behind. It is to be called by the goroutine that simulates, after the setup.
 func WatchGoroutines(s *kernel.Sim) *Goroutines {
-	g := &Goroutines{sim: s, simulating: map[string]bool{ownID(): true}, ofSetup: map[string]bool{}, others: runtime.NumGoroutine(), created: createdGoroutines()}
+	g := &Goroutines{
+		sim:        s,
+		simulating: map[string]bool{ownID(): true},
+		ofSetup:    map[string]bool{},
+		others:     runtime.NumGoroutine(),
+		created:    createdGoroutines(),
+	}
 	for _, started := range g.started() {
 		g.ofSetup[started.id] = true
 	}

@@ -310,8 +310,9 @@ func (e *Settings) checkConflicts() error {
 		}
 	}
 	slices.Sort(set)
+	namesOneRun := e.Run != nil || e.Schedule != "" || e.Replay != ""
 	switch {
-	case len(set) == 1 && e.Shards > 0 && (e.Run != nil || e.Schedule != "" || e.Replay != ""):
+	case len(set) == 1 && e.Shards > 0 && namesOneRun:
 		return fmt.Errorf("faultline: %sSHARD shares a list of seeds among processes, and %s names one run; unset one of them", Prefix, set[0])
 	case len(set) == 0:
 		return nil // those that are left go together

@@ -38,7 +38,13 @@ var startDir, _ = os.Getwd()
 
 // Find describes the test of that name from the build information of the test binary.
 func Find(test string) Test {
-	p := Test{Name: test, Package: "unknown", Dir: startDir, Work: os.Getenv("GOWORK"), Flags: append(moduleFlags(os.Getenv("GOFLAGS")), commandFlags()...)}
+	p := Test{
+		Name:    test,
+		Package: "unknown",
+		Dir:     startDir,
+		Work:    os.Getenv("GOWORK"),
+		Flags:   append(moduleFlags(os.Getenv("GOFLAGS")), commandFlags()...),
+	}
 	p.Arch = strings.TrimSpace(os.Getenv(testbinary.ArchVariable))
 	info, ok := debug.ReadBuildInfo()
 	if !ok {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -100,7 +101,7 @@ func (f *Function) SkippedFor(test, what string) {
 func (f *Function) ended(top functionTest) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	own := strings.HasPrefix(f.replays+"/", top.Name()+"/")
+	own := testpattern.Contains(top.Name(), f.replays)
 	if own && !slices.Contains(f.tests, f.replays) && !top.Failed() {
 		top.Errorf("faultline: nothing was replayed: %s, which has not called faultline.Run; these tests have: %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay the schedule",
 			f.what, strings.Join(f.tests, ", "))
@@ -118,10 +119,11 @@ func (f *Function) ExpectPins(of gotest.Test) {
 	}
 	of.Name, _, _ = strings.Cut(of.Name, "/")
 	failFast := flag.Lookup("test.failfast")
+	mayStopEarly := failFast != nil && failFast.Value.String() == "true"
+	runsAll := !testing.Short() && !of.SelectsSubtests() && !mayStopEarly
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.pins = !testing.Short() && !of.SelectsSubtests() && (failFast == nil || failFast.Value.String() != "true") &&
-		testbinary.Starter() == os.Getppid() // else the process that has started this one sees all tests
+	f.pins = runsAll && testbinary.Starter() == os.Getppid() // else the process that has started this one sees all tests
 }
 
 const untestedPins = "WARNING: pinned failures were not tested, because the test of their name has not called faultline.Run: "

@@ -97,7 +97,9 @@ func (c *coordinator) runUntilJudged(nodes []*node) {
 		length := 0
 		for _, n := range nodes {
 			pattern := testpattern.Within(testpattern.Top(n.name()), c.suite.Run)
-			if length += len(pattern) + 1; len(batch) > 0 && length > longestArgument || slices.ContainsFunc(batch, n.isInNamesakeOf) {
+			length += len(pattern) + 1
+			isFull := len(batch) > 0 && length > longestArgument
+			if isFull || slices.ContainsFunc(batch, n.isInNamesakeOf) {
 				later = append(later, n)
 				continue
 			}

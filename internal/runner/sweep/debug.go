@@ -25,7 +25,7 @@ func (s *Sweep) debug(request protocol.DebugRequest) (unavailable *run.SkipError
 		s.t.Fatalf("faultline: %v", err)
 	}
 	j := seedJob(a.Report.Named())
-	if partial := a.Report.Failure != nil && a.Schedule != nil && (a.Schedule.Expect == nil || a.Schedule.Expect.Hash == ""); !partial || a.Report.Variant != "" {
+	if !hasPartialSchedule(a) || a.Report.Variant != "" {
 		j.replay = a.Schedule
 	}
 	r := s.recipe(j)
@@ -48,4 +48,13 @@ func (s *Sweep) debug(request protocol.DebugRequest) (unavailable *run.SkipError
 		s.t.Errorf("faultline: %s\n%s", failure.Headline(x.Failure), x.Failure.Message)
 	}
 	return nil
+}
+
+// hasPartialSchedule reports whether the schedule of an artifact ends before its failure, as the schedule of a hang does.
+// Only the seed replays such a run.
+func hasPartialSchedule(a *artifact.Artifact) bool {
+	if a.Report.Failure == nil || a.Schedule == nil {
+		return false
+	}
+	return a.Schedule.Expect == nil || a.Schedule.Expect.Hash == ""
 }

@@ -23,7 +23,13 @@ import (
 // the seed again, here and in new processes, to see when runs differ, where, and why.
 func (s *Sweep) undetermined(t *testing.T, r run.Config, x *run.Result) {
 	t.Helper()
-	f := &kernel.Failure{Kind: failure.KindDeterminism, Check: failure.KindDeterminism, Time: x.End.Time, Event: x.End.Events, Message: "two runs of this seed differ"}
+	f := &kernel.Failure{
+		Kind:    failure.KindDeterminism,
+		Check:   failure.KindDeterminism,
+		Time:    x.End.Time,
+		Event:   x.End.Events,
+		Message: "two runs of this seed differ",
+	}
 	if env.WorkerOf == "" { // else the test's own process runs the seed again and reports it
 		s.explainDivergence(t, r, f)
 	}

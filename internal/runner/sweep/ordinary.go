@@ -99,7 +99,9 @@ func (s *Sweep) noteSchedules() {
 // schedule can cost far more than the default schedule, so the stop says nothing about the test.
 func (s *Sweep) isTooSlow(j job, x *run.Result) bool {
 	stopped := x.Interrupted || x.TimeoutReason != "" && !s.outOfTime()
-	return stopped && s.opt.Ordinary != nil && s.opt.Ordinary.Large && j.replay == nil && !j.pinned
+	isLarge := s.opt.Ordinary != nil && s.opt.Ordinary.Large
+	isRandom := j.replay == nil && !j.pinned
+	return stopped && isLarge && isRandom
 }
 
 // giveUp ends the sweep after such a run, without a failure.

@@ -59,15 +59,19 @@ func (s *Sweep) plan() (jobs, error) {
 		return jobs{}, err
 	}
 	pinned = append(pinned, selected...)
-	if s.budget != nil && first == 0 && e.From == nil && (s.byDefault || s.bound >= 0) {
+	wantsSearch := s.budget != nil && (s.byDefault || s.bound >= 0)
+	if wantsSearch && first == 0 && e.From == nil {
 		pinned = append(pinned, searchJob())
 	}
 	if len(pinned) == 0 {
 		s.skipEmpty(count, s.opt.Seeds)
 	}
 	return jobs{
-		first: pinned, seeds: count, whole: first == 0, orphans: orphans,
-		run: func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(first + i*every))} },
+		first:   pinned,
+		seeds:   count,
+		whole:   first == 0,
+		orphans: orphans,
+		run:     func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(first + i*every))} },
 	}, nil
 }
 

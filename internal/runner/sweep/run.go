@@ -30,7 +30,14 @@ func (s *Sweep) recipe(j job) run.Config {
 	if s.env.LiveLogs {
 		display = logs.Labeled
 	}
-	return run.Config{Seed: j.run.Seed, Branches: j.run.Branches, Level: level, Display: display, Replay: j.replay, Contents: s.env.FullTrace}
+	return run.Config{
+		Seed:     j.run.Seed,
+		Branches: j.run.Branches,
+		Level:    level,
+		Display:  display,
+		Replay:   j.replay,
+		Contents: s.env.FullTrace,
+	}
 }
 
 // try makes one run, and with again a second one to see whether it is the same.
@@ -40,8 +47,13 @@ func (s *Sweep) try(t *testing.T, r run.Config, again bool) *run.Result {
 	x := s.execute(t, r)
 	if x.Failure == nil && x.SetupErr == nil && s.t.Failed() && !failedBefore {
 		s.failureMasked = true
-		x.Failure = &kernel.Failure{Kind: failure.KindError, Check: failure.KindError, Time: x.End.Time, Event: x.End.Events,
-			Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test"}
+		x.Failure = &kernel.Failure{
+			Kind:    failure.KindError,
+			Check:   failure.KindError,
+			Time:    x.End.Time,
+			Event:   x.End.Events,
+			Message: "the code under test called t.Error or t.Fail, or t.FailNow in a deferred call; its text is in the output of the test",
+		}
 		if slices.Contains(s.test.Flags, "-race") {
 			x.Failure.Message += "\na data race outside of ordinary programs has the same effect"
 		}
@@ -206,8 +218,11 @@ const limitTrace = 100_000
 // same event, so that only its text can differ.
 func sameButForText(a, b *run.Result) bool {
 	f, g := a.Failure, b.Failure
-	return f != nil && g != nil && f.Message != g.Message && f.Kind == g.Kind && f.Check == g.Check && f.Event == g.Event &&
-		failure.Site(f) == failure.Site(g) && a.System.Sim.RecordCount() == b.System.Sim.RecordCount()
+	if f == nil || g == nil || f.Message == g.Message {
+		return false
+	}
+	sameFailure := f.Kind == g.Kind && f.Check == g.Check && failure.Site(f) == failure.Site(g)
+	return sameFailure && f.Event == g.Event && a.System.Sim.RecordCount() == b.System.Sim.RecordCount()
 }
 
 // missed returns the entries of a schedule that did not apply when it was replayed.

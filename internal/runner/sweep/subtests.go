@@ -52,7 +52,8 @@ func (s *Sweep) mayBegin(i int) bool {
 	if i == len(s.jobs.first) {
 		s.seedsStart = time.Now()
 	}
-	if i == s.jobs.len() || s.timeIsUp(i) || s.late || s.gaveUp || s.unavailable != nil {
+	hasEnded := s.late || s.gaveUp || s.unavailable != nil
+	if i == s.jobs.len() || s.timeIsUp(i) || hasEnded {
 		return false
 	}
 	if s.late = s.outOfTime(); s.late {
@@ -109,9 +110,15 @@ type attempt struct {
 	late    string // says that the deadline came before a worker could tell
 }
 
-// passed reports whether there is nothing to tell of it.
+// passed reports whether the job has passed, so that there is nothing to report.
 func (a *attempt) passed() bool {
-	return a.late == "" && (a.run == nil || a.run.SetupErr == nil && a.run.Failure == nil && !a.disputed())
+	switch {
+	case a.late != "":
+		return false
+	case a.run == nil: // a worker has seen it pass
+		return true
+	}
+	return a.run.SetupErr == nil && a.run.Failure == nil && !a.disputed()
 }
 
 // disputed reports whether it passed here and failed in a worker.

@@ -90,7 +90,15 @@ const (
 func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	t.Helper()
 	leaveToStarter(set)
-	s := &Sweep{t: t, test: gotest.Find(t.Name()), function: pins.FunctionOf(t), opt: opt, env: set, deadline: Deadline(t), processors: runtime.GOMAXPROCS(0)}
+	s := &Sweep{
+		t:          t,
+		test:       gotest.Find(t.Name()),
+		function:   pins.FunctionOf(t),
+		opt:        opt,
+		env:        set,
+		deadline:   Deadline(t),
+		processors: runtime.GOMAXPROCS(0),
+	}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():
@@ -101,7 +109,13 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	if opt.Ordinary != nil {
 		s.planOrdinary(opt.Ordinary)
 	}
-	s.reporter = report.Reporter{Test: s.test, Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()), Version: release.Version, Options: opt.Settings, Env: set.Used}
+	s.reporter = report.Reporter{
+		Test:      s.test,
+		Artifacts: cmp.Or(opt.Artifacts, artifact.DefaultRoot()),
+		Version:   release.Version,
+		Options:   opt.Settings,
+		Env:       set.Used,
+	}
 	again := opt.Ordinary != nil && opt.Ordinary.Again
 	if !again {
 		s.logSettings()
