@@ -20,6 +20,7 @@ import (
 const (
 	KindFinal       = failure.KindFinal       // a check after the run did not hold
 	KindLiveness    = failure.KindLiveness    // something did not happen in time
+	KindReadBack    = failure.KindReadBack    // the check of World.ReadBack kept returning an error
 	KindStartup     = failure.KindStartup     // the system did not become ready, see World.Ready
 	KindUser        = failure.KindUser        // World.Fail was called
 	KindError       = failure.KindError       // t.Error or t.Fail was called in the code under test
@@ -142,6 +143,8 @@ type eventually struct {
 	check  func() error
 	last   error
 	done   bool
+
+	overdue func(last error) kernel.Failure // returns the kind and the message of the failure
 }
 
 // Eventually requires check to return nil at least once, within the given virtual time after the
@@ -149,19 +152,32 @@ type eventually struct {
 // error, so that error should say what is missing and what the cluster is doing. A replay that
 // leaves out operations skips the check.
 func (w *World) Eventually(name string, within time.Duration, check func() error) {
-	if !w.reserveCheck("Eventually", name, check != nil) {
+	w.addEventually("Eventually", &eventually{
+		name:   name,
+		within: within,
+		check:  check,
+		overdue: func(last error) kernel.Failure {
+			return kernel.Failure{Kind: KindLiveness, Message: fmt.Sprintf("did not happen within %v after the faults were over: %v", within, last)}
+		},
+	})
+}
+
+// addEventually adds a check of the quiet phase for a call of the World.
+func (w *World) addEventually(call string, e *eventually) {
+	if !w.reserveCheck(call, e.name, e.check != nil) {
 		return
 	}
 	switch {
-	case within <= 0:
-		w.sim.Misuse(fmt.Errorf("faultline: Eventually %q within %v: the time must be positive", name, within))
+	case e.within <= 0:
+		w.sim.Misuse(fmt.Errorf("faultline: %s %q within %v: the time must be positive", call, e.name, e.within))
 	case w.quiet == 0:
-		w.sim.Misuse(fmt.Errorf("faultline: Eventually %q needs a quiet phase, and Options.QuietFor says that there is none", name))
+		w.sim.Misuse(fmt.Errorf("faultline: %s %q needs a quiet phase, and Options.QuietFor says that there is none", call, e.name))
 	case w.load == choice.LoadListed: // the load that it needs may be left out
-	case w.quiet+within > w.opt.Duration:
-		w.sim.Misuse(fmt.Errorf("faultline: Eventually %q within %v ends after the run: the quiet phase lasts %v; make Options.Duration or QuietFor longer", name, within, w.opt.Duration-w.quiet))
+	case w.quiet+e.within > w.opt.Duration:
+		w.sim.Misuse(fmt.Errorf("faultline: %s %q within %v ends after the run: the quiet phase lasts %v; make Options.Duration or QuietFor longer",
+			call, e.name, e.within, w.opt.Duration-w.quiet))
 	default:
-		w.eventually = append(w.eventually, &eventually{name: name, within: within, check: check})
+		w.eventually = append(w.eventually, e)
 	}
 }
 
@@ -179,8 +195,9 @@ func (w *World) armEventually() {
 		})
 		w.sim.At(kernel.Time(w.quiet+e.within), func() {
 			if !e.done {
-				w.sim.Fail(kernel.Failure{Kind: KindLiveness, Check: e.name,
-					Message: fmt.Sprintf("did not happen within %v after the faults were over: %v", e.within, e.last)})
+				f := e.overdue(e.last)
+				f.Check = e.name
+				w.sim.Fail(f)
 			}
 		})
 	}

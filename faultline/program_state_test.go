@@ -35,6 +35,12 @@ func stateOfProgramScenarios() map[string]scenario {
 			w.GoServer("n1", stuckWorker)
 			w.Final("nothing", func() error { return nil })
 		}},
+		"program-panics-and-waits": {setup: func(_ *testing.T, w *World) {
+			w.Ready(Listens(80), w.GoServer("n1", func(*Node) {
+				defer func() { <-time.After(time.Hour) }()
+				panic("no configuration")
+			}))
+		}},
 		"program-stuck": {setup: func(_ *testing.T, w *World) {
 			w.GoServer("n1", stuckWorker)
 			w.GoServer("noisy", func(*Node) {
@@ -58,6 +64,12 @@ func TestPassingSeedsPrintNoLogs(t *testing.T) {
 	if n := strings.Count(o.text, `n1  the queue is \x1b[2Jfull`); n != 2 {
 		t.Errorf("two seeds print the line %d times with FAULTLINE_LOGS=live:\n%s", n, o.text)
 	}
+}
+
+func TestStartupFailureShowsPanicThatWaits(t *testing.T) {
+	needsPrograms(t)
+	o := runScenario(t, "program-panics-and-waits", "FAULTLINE_SHRINK=off")
+	o.wants(t, "n1 is not ready", "the main goroutine of n1 waits at program_state_test.go:40", "in a deferred call after a panic at program_state_test.go:41")
 }
 
 func TestFailureKeepsLogsStacksAndFiles(t *testing.T) {

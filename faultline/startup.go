@@ -129,6 +129,16 @@ func (n *Node) MissingFiles() []string {
 	return n.world.programs.files.Missing(n.Node)
 }
 
+// MissingServers returns the first 100 servers that the node's ordinary Go program has not reached: names that no
+// node has, and addresses such as "localhost:5432" that have refused a connection.
+func (n *Node) MissingServers() []string {
+	defer leave(n.world.enter())
+	if n.world.programs.net == nil {
+		return nil
+	}
+	return n.world.programs.net.Missing(n.Node)
+}
+
 // armStartup holds the clients back, and adds the node of the probes.
 func (w *World) armStartup() {
 	if w.askedQuiet {

@@ -39,14 +39,26 @@ func (c *Client) Retry(function string, input any, within time.Duration, try fun
 // was acknowledged is still there. check runs as ordinary Go on a client of its own. It is called when the
 // quiet phase begins, and again after short pauses until it returns nil. Give its requests a time limit.
 //
-// Other clients go on meanwhile, so note what has been acknowledged before you ask.
+// Other clients go on meanwhile, so note what has been acknowledged before you ask. If check has not returned nil
+// in time, the run fails with [KindReadBack] and the last error.
 func (w *World) ReadBack(name string, within time.Duration, check func() error) {
 	if check == nil {
 		w.sim.Misuse(fmt.Errorf("faultline: ReadBack %q is given no check", name))
 		return
 	}
-	last := errors.New("the check has not returned; give its requests a time limit")
-	w.Eventually(name, within, func() error { return last })
+	unanswered := errors.New("it has not returned; give its requests a time limit")
+	last := unanswered
+	w.addEventually("ReadBack", &eventually{
+		name:   name,
+		within: within,
+		check:  func() error { return last },
+		overdue: func(last error) kernel.Failure {
+			if errors.Is(last, unanswered) {
+				return kernel.Failure{Kind: KindLiveness, Message: fmt.Sprintf("the check began when the faults were over, and after %v %v", within, last)}
+			}
+			return kernel.Failure{Kind: KindReadBack, Message: fmt.Sprintf("%v\nthe check has failed each time in the %v after the faults", last, within)}
+		},
+	})
 	reader := "reader"
 	for i := 2; w.sim.Node(reader) != nil; i++ {
 		reader = fmt.Sprint("reader-", i)

@@ -146,6 +146,17 @@ func (i *goroutineInfo) text() string {
 	}
 }
 
+// panicPlace returns where a goroutine has panicked, if it is running its deferred calls. Otherwise it returns "".
+func (i *goroutineInfo) panicPlace() string {
+	stack := i.stack[:i.depth()]
+	for at, pc := range stack {
+		if f := runtime.FuncForPC(pc - 1); f != nil && f.Name() == "runtime.gopanic" {
+			return cmp.Or(innermost(stack[at+1:]), "a place in a library")
+		}
+	}
+	return ""
+}
+
 // who names the goroutine in a sentence.
 func (g *Goroutine) who() string {
 	switch {

@@ -38,6 +38,9 @@ func (r *Runtime) Stacks() []StackGroup {
 			who = fmt.Sprintf("%d goroutines of %s wait", n, g.Node.Name())
 		}
 		summary := fmt.Sprintf("%s at %s (%s, since %v)", who, g.blocked(), g.Reason, g.Since)
+		if at := g.info.panicPlace(); at != "" {
+			summary += ", in a deferred call after a panic at " + at
+		}
 		long := r.sim.Now().Sub(g.Since) >= min(time.Second, r.sim.Now().Sub(0)/4)
 		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits && long})
 	}
@@ -46,7 +49,7 @@ func (r *Runtime) Stacks() []StackGroup {
 
 // The ranks of goroutines, from the most suspicious to the least.
 const (
-	rankBlocked = iota // on a lock, a condition, a group or a send
+	rankBlocked = iota // on a lock, a condition, a group or a send, or during a panic
 	rankWaits          // for a channel or for input
 	rankIdle           // for a timer, a connection or nothing
 	rankLibrary        // the stack has no function of the program
@@ -56,7 +59,7 @@ func (g *Goroutine) rank() int {
 	switch {
 	case g.at == "":
 		return rankLibrary
-	case g.Lock != 0 || g.Reason == waitsToSend:
+	case g.Lock != 0 || g.Reason == waitsToSend || g.info.panicPlace() != "":
 		return rankBlocked
 	case g.info.main && g.Reason != waitsForIO: // usually for a signal
 		return rankIdle

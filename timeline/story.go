@@ -95,7 +95,7 @@ func verdict(r *artifact.Report) artifact.Step {
 		return artifact.Step{Kind: artifact.StepVerdict, Time: r.Run.Time, Text: "all checks held"}
 	}
 	text := f.What()
-	if f.Kind == "final" || f.Kind == "liveness" {
+	if f.Kind == "final" || f.Kind == "liveness" || f.Kind == "read-back" {
 		text = fmt.Sprintf("%s check %q failed", f.Kind, f.Check)
 	}
 	if f.Node != "" {

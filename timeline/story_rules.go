@@ -425,5 +425,6 @@ func (s *story) details() []*entry {
 }
 
 func (s *story) failsLiveness() bool {
-	return cmp.Or(s.a.Report.Failure, &artifact.Failure{}).Kind == "liveness"
+	kind := cmp.Or(s.a.Report.Failure, &artifact.Failure{}).Kind
+	return kind == "liveness" || kind == "read-back"
 }

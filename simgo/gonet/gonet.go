@@ -22,6 +22,7 @@ type Net struct {
 	refused []Refusal
 	names   nameServer
 	outside map[uint16]bool // whether somebody listens at a port of the real machine, once that was asked
+	missing map[*kernel.Node][]string
 }
 
 // Refused returns the network features that programs used and the simulation lacks, in order of
@@ -58,7 +59,14 @@ func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 
 // newNet gives a run its network. streams is nil for a run that has installed none.
 func newNet(sim *kernel.Sim, streams *stream.Streams) *Net {
-	n := &Net{sim: sim, streams: streams, ports: map[string]int{}, latest: map[*kernel.Node]*process{}, outside: map[uint16]bool{}}
+	n := &Net{
+		sim:     sim,
+		streams: streams,
+		ports:   map[string]int{},
+		latest:  map[*kernel.Node]*process{},
+		outside: map[uint16]bool{},
+		missing: map[*kernel.Node][]string{},
+	}
 	system := linux.For(sim)
 	system.Network, system.Address = n, n.addressOf
 	return n

@@ -205,6 +205,7 @@ func (n *Net) resolve(from *kernel.Node, recordType, name string) answer {
 	case recordType == "SRV":
 		return answer{why: fmt.Sprintf("not simulated: no SRV records are called %q; add them with World.SRV", name)}
 	}
+	n.noteMissing(from, name)
 	return answer{why: fmt.Sprintf("not simulated: no node is called %q; nodes are %s", name, n.roster())}
 }
 

@@ -25,6 +25,9 @@ func (*Net) Refused() []Refusal { return nil }
 // Listening returns nothing.
 func (*Net) Listening(*kernel.Node) []netip.AddrPort { return nil }
 
+// Missing returns nothing.
+func (*Net) Missing(*kernel.Node) []string { return nil }
+
 // AddName does nothing.
 func (*Net) AddName(string, *kernel.Node, uint16) error { return nil }
 

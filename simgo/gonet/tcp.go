@@ -174,6 +174,9 @@ func (t *tcp) failure() syscall.Errno {
 		return syscall.EPIPE
 	}
 	errno := errnoOf(t.conn.Err())
+	if errno == syscall.ECONNREFUSED {
+		t.socket.process.noteRefused(t.there)
+	}
 	if errno == syscall.ECONNREFUSED && t.there.Addr().IsLoopback() {
 		t.socket.process.noteRealServer(t.there)
 	}

@@ -3,6 +3,7 @@ package deploytest
 import (
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -105,5 +106,36 @@ func TestReadBack(t *testing.T) {
 		if failed := out.Failure != nil; failed != (lost != nil) || failed && !strings.Contains(out.Failure.Message, lost.Error()) {
 			t.Errorf("the check returns %v, and the failure is %v", lost, out.Failure)
 		}
+		if lost != nil && out.Failure.Kind != faultline.KindReadBack {
+			t.Errorf("the failure has the kind %s", out.Failure.Kind)
+		}
 	}
+}
+
+func TestReadBackNamesItself(t *testing.T) {
+	simulated(t)
+	_, err := faultline.Record(options, 1, func(w *faultline.World) {
+		w.ReadBack("orders are kept", time.Hour, func() error { return nil })
+	})
+	if want := `ReadBack "orders are kept" within 1h0m0s ends after the run`; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want an error with %q", err, want)
+	}
+}
+
+func TestMissingServers(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.GoServer("db", func(*faultline.Node) { time.Sleep(time.Hour) })
+		n := w.GoServer("app", func(*faultline.Node) {
+			for _, address := range []string{"cache:6379", "db:5432", "127.0.0.1:25", "db:5432"} {
+				_, _ = net.Dial("tcp", address) // each fails
+			}
+			time.Sleep(time.Hour)
+		})
+		w.Final("observed", func() error {
+			got = n.MissingServers()
+			return nil
+		})
+	})
+	equal(t, got, "cache", "db:5432", "localhost:25")
 }

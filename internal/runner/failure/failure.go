@@ -16,6 +16,7 @@ import (
 const (
 	KindFinal       = "final"       // a check after the run failed
 	KindLiveness    = "liveness"    // something did not happen in time
+	KindReadBack    = "read-back"   // the system's answers after the faults were wrong
 	KindStartup     = "startup"     // the system did not become ready
 	KindUser        = "user"        // World.Fail was called
 	KindError       = "error"       // the code under test called t.Error
@@ -32,6 +33,9 @@ const (
 // SetupCheck is the name of the check under which a failure of the setup is reported.
 const SetupCheck = "setup"
 
+// IsOverdue reports whether a failure is a check that has not passed by its deadline.
+func IsOverdue(f *kernel.Failure) bool { return f.Kind == KindLiveness || f.Kind == KindReadBack }
+
 // Headline says in a line what failed, where and when.
 func Headline(f *kernel.Failure) string {
 	what := fmt.Sprintf("%s %q failed", f.Kind, f.Check)
@@ -39,7 +43,7 @@ func Headline(f *kernel.Failure) string {
 		what = f.Kind
 	}
 	switch f.Kind {
-	case KindFinal, KindLiveness:
+	case KindFinal, KindLiveness, KindReadBack:
 		what = fmt.Sprintf("%s check %q failed", f.Kind, f.Check)
 	case KindUser:
 		what = fmt.Sprintf("check %q failed", f.Check)

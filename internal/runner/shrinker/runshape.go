@@ -92,7 +92,7 @@ func (h *runShape) listed(f *kernel.Failure) *runShape {
 	v := *h
 	switch {
 	case h.load != choice.LoadListedThenFree:
-	case f.Kind == failure.KindLiveness:
+	case failure.IsOverdue(f):
 		v.load = choice.LoadListedThenQuiet
 	default:
 		v.load = choice.LoadListed
@@ -102,7 +102,7 @@ func (h *runShape) listed(f *kernel.Failure) *runShape {
 
 // inRun reports whether a failure ends the run at once, and not at its end.
 func inRun(f *kernel.Failure) bool {
-	return f.Kind != failure.KindFinal && f.Kind != failure.KindLiveness
+	return f.Kind != failure.KindFinal && !failure.IsOverdue(f)
 }
 
 // justAfter returns how long a run must be to reach a failure.

@@ -16,7 +16,7 @@ import (
 // time, and a race between two requests needs no others.
 func (s *Shrinker) shrinkNamed() outcome {
 	whole := itemsOf(s.Schedule)
-	if !slices.ContainsFunc(whole, item.isStall) || s.Failure.Kind == failure.KindLiveness {
+	if !slices.ContainsFunc(whole, item.isStall) || failure.IsOverdue(s.Failure) {
 		return outcome{complete: true}
 	}
 	for _, e := range whole {
