@@ -19,7 +19,7 @@ import (
 )
 
 // serve is the program of the node. It returns only if it cannot listen.
-func (s *Server) serve(port uint16) error {
+func (s *Server) serve(port uint16, security TLS) error {
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
 		return &session{server: s, client: hostOf(c.Conn().RemoteAddr())}, nil
 	}))
@@ -28,6 +28,12 @@ func (s *Server) serve(port uint16) error {
 	server.AllowInsecureAuth = true
 	server.EnableSMTPUTF8 = true
 	server.MaxLineLength = 0 // mail catchers have no limit
+	if security != NoTLS {
+		server.TLSConfig = tlsConfig(s.Node.Name())
+	}
+	if security == ImplicitTLS {
+		return server.ListenAndServeTLS()
+	}
 	return server.ListenAndServe()
 }
 

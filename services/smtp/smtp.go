@@ -23,6 +23,8 @@ import (
 type Options struct {
 	// Port is the port that clients use. 0 means 25.
 	Port uint16
+	// TLS says whether the server encrypts. Senders that verify its certificate need [Authority].
+	TLS TLS
 	// Reliable turns off the node's random faults: those of [fault.Dependency], and lost answers. They
 	// occur only in tests that have random faults.
 	Reliable bool
@@ -63,8 +65,11 @@ type Server struct {
 func Add(w *faultline.World, name string, opt Options) *Server {
 	s := &Server{}
 	s.Node = w.AddService(name, func() (faultline.Service, error) {
+		if opt.TLS < NoTLS || opt.TLS > ImplicitTLS {
+			return faultline.Service{}, fmt.Errorf("smtp.Options.TLS is %d; use NoTLS, StartTLS or ImplicitTLS", opt.TLS)
+		}
 		service := faultline.Service{
-			Main:    func(*faultline.Node) { panic(fmt.Errorf("smtp: %s: %w", name, s.serve(cmp.Or(opt.Port, 25)))) },
+			Main:    func(*faultline.Node) { panic(fmt.Errorf("smtp: %s: %w", name, s.serve(cmp.Or(opt.Port, 25), opt.TLS))) },
 			Ignores: func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk },
 			Save:    func() (any, error) { return slices.Clone(s.messages), nil },
 		}

@@ -116,3 +116,30 @@ func TestRetryDeliversTwice(t *testing.T) {
 		w.Faults(fault.Default().Only(fault.Pause))
 	})
 }
+
+// The sender is a program that verifies certificates, and knows the server by the name of its provider.
+func TestTLS(t *testing.T) {
+	for _, c := range []struct {
+		security smtp.TLS
+		mode     string
+		trusts   bool
+		want     int
+	}{
+		{smtp.StartTLS, "starttls", true, 1},
+		{smtp.ImplicitTLS, "implicit", true, 1},
+		{smtp.StartTLS, "starttls", false, 0},
+		{smtp.NoTLS, "starttls", true, 0},
+	} {
+		t.Run(fmt.Sprint(c), func(t *testing.T) {
+			faultline.Run(t, faultline.Options{Seeds: 2, Duration: 5 * time.Second}, func(w *faultline.World) {
+				mail := smtp.Add(w, "mail", smtp.Options{Port: 587, TLS: c.security})
+				w.Alias("smtp.example.com", mail.Node)
+				sender := w.Command("shop", "./testdata/sender", c.mode)
+				if c.trusts {
+					sender.File("/etc/ssl/certs/mail.pem", smtp.Authority())
+				}
+				w.Final("the messages are right", func() error { return count(c.want)(mail) })
+			})
+		})
+	}
+}

@@ -1,0 +1,71 @@
+package smtp
+
+import (
+	"cmp"
+	"crypto/ed25519"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"math/big"
+	"net"
+	"time"
+)
+
+// TLS says whether and how a server encrypts its connections.
+type TLS int
+
+// The ways in which mail servers use TLS.
+const (
+	NoTLS       TLS = iota // as a mail catcher does by default
+	StartTLS               // the server offers the command STARTTLS, as on port 587
+	ImplicitTLS            // each connection begins with a handshake, as on port 465
+)
+
+// Authority returns the certificate, in PEM, that vouches for every server of this package under every host name.
+// Its key is public, so trust it only in a simulation. A command trusts it if it has this file:
+//
+//	File("/etc/ssl/certs/mail.pem", smtp.Authority())
+func Authority() string {
+	der, err := sign(authority())
+	if err != nil {
+		panic(err) // the certificate is a constant
+	}
+	return string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}))
+}
+
+// key returns the key of the authority and of all servers. Its signatures need no random numbers.
+func key() ed25519.PrivateKey { return ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)) }
+
+// newCertificate returns a certificate that is valid whatever a node's clock says.
+func newCertificate(serial int64, name string) *x509.Certificate {
+	return &x509.Certificate{
+		SerialNumber: big.NewInt(serial),
+		Subject:      pkix.Name{CommonName: name},
+		NotBefore:    time.Unix(0, 0),
+		NotAfter:     time.Date(9999, time.December, 31, 0, 0, 0, 0, time.UTC),
+	}
+}
+
+func authority() *x509.Certificate {
+	c := newCertificate(1, "faultline mail authority")
+	c.IsCA, c.BasicConstraintsValid, c.KeyUsage = true, true, x509.KeyUsageCertSign
+	return c
+}
+
+func sign(c *x509.Certificate) (der []byte, err error) {
+	k := key()
+	return x509.CreateCertificate(nil, c, authority(), k.Public(), k)
+}
+
+// tlsConfig returns the settings of a node. Its certificate has the name that the sender asks for, which may be an
+// alias. A sender that dials a forwarded port by its address asks for no name.
+func tlsConfig(node string) *tls.Config {
+	return &tls.Config{GetCertificate: func(hello *tls.ClientHelloInfo) (*tls.Certificate, error) {
+		c := newCertificate(2, node)
+		c.DNSNames = []string{cmp.Or(hello.ServerName, node)}
+		c.IPAddresses = []net.IP{net.IPv4(127, 0, 0, 1)}
+		der, err := sign(c)
+		return &tls.Certificate{Certificate: [][]byte{der}, PrivateKey: key()}, err
+	}}
+}
