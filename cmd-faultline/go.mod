@@ -3,6 +3,7 @@ module github.com/hmdsefi/faultline/cmd-faultline
 go 1.26.0
 
 require (
+	github.com/BurntSushi/toml v1.6.0
 	github.com/compose-spec/compose-go/v2 v2.16.2
 	github.com/hmdsefi/faultline/artifact v0.1.0
 	github.com/hmdsefi/faultline/detvet v0.1.0

@@ -44,33 +44,67 @@ func (p product) lacking(host string) string {
 	return fmt.Sprintf("faultline has no stand-in for %s: %s", p.name, advice)
 }
 
-// noteAbsent names the absent services that a command has tried to reach.
-func (m *module) noteAbsent(c *command, f finding, fails bool) {
-	dialed := slices.DeleteFunc(slices.Clone(m.Absent), func(s *absentService) bool { return !slices.Contains(f.Dialed, s.Name) })
-	hasCause := slices.ContainsFunc(dialed, func(s *absentService) bool {
-		_, isEssential := productOf(s.image)
-		return isEssential
-	})
-	for _, s := range dialed {
-		p, isEssential := productOf(cmp.Or(s.image, s.Name))
-		if !isEssential && (hasCause || !fails) {
-			m.note("%s connects to %s, which the test lacks; those connections fail", c.Name, s.Name)
-			continue
+// lack is a product that a command has tried to reach.
+type lack struct {
+	product
+	host  string
+	where string // for a message
+}
+
+// lackedProducts returns the products without a stand-in that a command has tried to reach.
+func (m *module) lackedProducts(f finding) (lacks []lack) {
+	for _, address := range f.Unreached {
+		host, number := splitAddress(address)
+		s := m.absent(host)
+		switch i := slices.IndexFunc(products, func(p product) bool { return p.port == number }); {
+		case s != nil && !s.Decoy:
+			if p, isEssential := productOf(cmp.Or(s.image, s.Name)); isEssential {
+				lacks = append(lacks, lack{p, host, fmt.Sprintf("the service %s (%s)", s.Name, s.place)})
+			}
+		case i < 0:
+		case s != nil:
+			lacks = append(lacks, lack{products[i], host, "a server at " + address})
+		case host == "localhost" && !slices.ContainsFunc(f.Ports, func(own port) bool { return own.Number == number }):
+			lacks = append(lacks, lack{products[i], "db", "a server at " + address})
 		}
-		c.lacksService = true
-		m.problems = append(m.problems, fmt.Sprintf("%s needs the service %s (%s), and %s", c.Name, s.Name, s.place, p.lacking(s.Name)))
+	}
+	return lacks
+}
+
+// absent returns the absent service with that name, or nil.
+func (m *module) absent(name string) *absentService {
+	if i := slices.IndexFunc(m.Absent, func(s *absentService) bool { return s.Name == name }); i >= 0 {
+		return m.Absent[i]
+	}
+	return nil
+}
+
+// noteAbsent names the servers that a command has not reached.
+func (m *module) noteAbsent(c *command, f finding, fails bool) {
+	lacks := m.lackedProducts(f)
+	for _, l := range lacks {
+		m.noteLack(c, l)
+	}
+	for _, address := range f.Unreached {
+		host, port := splitAddress(address)
+		switch s := m.absent(host); {
+		case slices.ContainsFunc(lacks, func(l lack) bool { return l.host == host || strings.HasSuffix(l.where, address) }):
+		case s != nil && !s.Decoy && fails && lacks == nil:
+			m.noteLack(c, lack{product{name: cmp.Or(s.image, s.Name)}, host, fmt.Sprintf("the service %s (%s)", s.Name, s.place)})
+		case s != nil && len(s.Aliases) == 1 && s.Decoy:
+			m.note("%s connects to %s, which the test lacks; those connections fail", c.Name, s.Aliases[0])
+		case s != nil || port == 0:
+			m.note("%s connects to %s, which the test lacks; those connections fail", c.Name, host)
+		case fails && host == "localhost":
+			m.note("%s connects to port %d of localhost, which is its own node; give it the name of the dependency's node, and add that node if the test lacks it", c.Name, port)
+		case fails:
+			m.note("%s connects to %s, which refuses", c.Name, address)
+		}
 	}
 }
 
-var refusedLocally = regexp.MustCompile(`(?:127\.0\.0\.1|\[::1\]|localhost|0\.0\.0\.0|tcp ):(\d+): connect: connection refused`)
-
-// noteLocalhost explains the connections to localhost in the output of a failed test.
-func (m *module) noteLocalhost(output string) {
-	for _, match := range refusedLocally.FindAllStringSubmatch(strings.Join(strings.Fields(output), " "), -1) { // long lines are wrapped
-		advice := "give it the name of the dependency's node, and add that node if the test lacks it"
-		if i := slices.IndexFunc(products, func(p product) bool { return fmt.Sprint(p.port) == match[1] }); i >= 0 {
-			advice = products[i].lacking("db")
-		}
-		m.note("a program connects to port %s of localhost, which is its own node; %s", match[1], advice)
-	}
+// noteLack notes that a command cannot run without a service.
+func (m *module) noteLack(c *command, l lack) {
+	c.lacksService = true
+	m.problems = append(m.problems, fmt.Sprintf("%s needs %s, and %s", c.Name, l.where, l.lacking(l.host)))
 }

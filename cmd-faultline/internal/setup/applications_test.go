@@ -193,6 +193,24 @@ func main() {
 	mustInit(t, Options{Dir: dir}, "publishes its port 3000 as port 80", "gets /ping on port 80")
 }
 
+// The repository has no deployment. Its developers export a .env file, run Redis and PostgreSQL, and migrate by hand.
+func TestNoDeployment(t *testing.T) {
+	needsBuilds(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/notes")); err != nil {
+		t.Fatal(err)
+	}
+	mustRun(t, dir, "git", "init", "--quiet")
+	mustRun(t, dir, "go", "mod", "tidy")
+	mustInit(t, Options{Dir: dir},
+		`trying again with "serve"`,
+		"trying again with the variables of example.env",
+		`added postgres as services/postgres with the options {User: "ann", Database: "notes"}`,
+		`added cache as services/redis with the options {Password: "sesame"}`,
+		"the test applies the migrations in migrations",
+		"its client gets /notes on port 7000")
+}
+
 func TestAbsentDependencyIsTheCause(t *testing.T) {
 	needsBuilds(t)
 	dir := tree(t, map[string]string{

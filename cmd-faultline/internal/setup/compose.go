@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -22,17 +20,22 @@ const maxReplicas = 100
 // addCompose adds the services of a compose file, and names what it leaves out.
 func (m *module) addCompose(name string) error {
 	m.note("reading %s", m.fromRoot(name))
+	profile := m.chooseProfile(name)
+	if profile != "" {
+		m.note("took the profile %s, because it starts the application", profile)
+	}
+	return m.addServices(name, profile)
+}
+
+func (m *module) addServices(name, profile string) error {
 	if filepath.IsLocal(relative(filepath.Dir(name), m.top)) {
 		m.top = filepath.Dir(name)
 	}
-	f, err := m.loadCompose(name)
+	f, err := m.loadCompose(name, profile)
 	if err != nil {
 		return fmt.Errorf("%s: %w\ncorrect the file, name another with --compose, or give a command line after --", name, err)
 	}
-	overrides, _ := fs.Glob(os.DirFS(filepath.Dir(name)), "*compose.override.y*ml") // the pattern is valid
-	for _, name := range overrides {
-		m.note("left out the file %s", name)
-	}
+	f.findBuiltDependencies()
 	for _, name := range slices.Sorted(maps.Keys(f.DisabledServices)) {
 		m.note("%s: left out the service %s: it needs a profile", f.place(name), name)
 	}
@@ -124,17 +127,7 @@ func (f *composeFile) container(s types.ServiceConfig) (c *container, err error)
 	case b != nil && !filepath.IsAbs(b.Context): // a URL
 		return nil, nil
 	case b != nil:
-		r := recipe{
-			file:    absolute(b.Context, cmp.Or(b.Dockerfile, "Dockerfile")),
-			inline:  b.DockerfileInline,
-			context: b.Context,
-			target:  b.Target,
-			args:    b.Args.ToMapping(),
-		}
-		if r.inline != "" {
-			r.file = f.name + " (dockerfile_inline of " + s.Name + ")"
-		}
-		c, err = f.m.builtContainer(s.Name, r)
+		c, err = f.m.builtContainer(s.Name, f.recipe(s))
 	default:
 		c, err = f.m.pulledContainer(s.Name, s.Image)
 	}
@@ -143,6 +136,38 @@ func (f *composeFile) container(s types.ServiceConfig) (c *container, err error)
 	}
 	f.configure(c, s)
 	return c, nil
+}
+
+// recipe returns how the image of a service with a build setting is built.
+func (f *composeFile) recipe(s types.ServiceConfig) recipe {
+	r := recipe{
+		file:    absolute(s.Build.Context, cmp.Or(s.Build.Dockerfile, "Dockerfile")),
+		inline:  s.Build.DockerfileInline,
+		context: s.Build.Context,
+		target:  s.Build.Target,
+		args:    s.Build.Args.ToMapping(),
+	}
+	if r.inline != "" {
+		r.file = f.name + " (dockerfile_inline of " + s.Name + ")"
+	}
+	return r
+}
+
+// findBuiltDependencies finds the services whose Dockerfile adds something, such as init scripts, to an image that has
+// a stand-in. They count as services with that image.
+func (f *composeFile) findBuiltDependencies() {
+	f.built = map[string]*container{}
+	for _, name := range f.ServiceNames() {
+		s := f.Services[name]
+		if s.Build == nil || !filepath.IsAbs(s.Build.Context) {
+			continue
+		}
+		c, _ := f.m.scratch().builtContainer(name, f.recipe(s)) // an error comes back when the service is read
+		if c != nil && standIns[imageName(c.base)] != "" && c.onlyBinary() == nil {
+			s.Image = c.base
+			f.Services[name], f.built[name] = s, c
+		}
+	}
 }
 
 // configure applies the settings of a service to a container.
@@ -155,7 +180,7 @@ func (f *composeFile) configure(c *container, s types.ServiceConfig) {
 		c.cmd, c.place = s.Command, f.place(s.Name, "command")
 	}
 	c.place = cmp.Or(c.place, f.place(s.Name))
-	c.workDir = cmp.Or(s.WorkingDir, c.workDir)
+	c.workDir, c.user = cmp.Or(s.WorkingDir, c.workDir), cmp.Or(s.User, c.user)
 	c.files = slices.Concat(c.files, f.mounts(s))
 	for _, name := range slices.Sorted(maps.Keys(s.Environment)) {
 		if value := s.Environment[name]; value != nil {
@@ -202,7 +227,8 @@ func (f *composeFile) noteSharedVolumes(commands map[string][]*command) {
 	users := map[string][]string{}
 	for _, name := range f.ServiceNames() {
 		for _, v := range f.Services[name].Volumes {
-			isData := v.Type == types.VolumeTypeVolume || !exists(v.Source) || isDir(v.Source) && f.m.isPrivate(v.Source)
+			isMissing := !exists(v.Source) && sampleOf(v.Source) == ""
+			isData := v.Type == types.VolumeTypeVolume || isMissing || isDir(v.Source) && f.m.isPrivate(v.Source)
 			if v.Source == "" || !isData {
 				continue
 			}

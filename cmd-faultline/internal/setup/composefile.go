@@ -21,52 +21,49 @@ import (
 // composeFile is a compose file without private values.
 type composeFile struct {
 	*types.Project
-	m        *module
-	name     string
-	document yaml.Node // for the places of settings
-	disguise *disguise
+	m         *module
+	name      string
+	profile   string     // may be empty
+	documents []document // the file and its override
+	disguise  *disguise
+	built     map[string]*container // the images of stand-ins that have a Dockerfile
 }
 
-// findCompose returns the compose file in the root of the module or above it in the repository, or "".
-func (m *module) findCompose() string {
-	for dir := m.root; filepath.IsLocal(relative(m.top, dir)); dir = filepath.Dir(dir) {
-		for _, name := range cli.DefaultFileNames {
-			if exists(filepath.Join(dir, name)) {
-				return filepath.Join(dir, name)
-			}
-		}
-		if dir == m.top {
-			break
+// document is the text of a compose file, for the places of settings.
+type document struct {
+	name string
+	yaml.Node
+}
+
+// withOverride returns a compose file and the file that docker compose applies on top of it, unless git ignores that.
+func (m *module) withOverride(name string) []string {
+	if !slices.Contains(cli.DefaultFileNames, filepath.Base(name)) {
+		return []string{name}
+	}
+	for _, override := range cli.DefaultOverrideFileNames {
+		switch override = filepath.Join(filepath.Dir(name), override); {
+		case !exists(override):
+		case m.ignored(override):
+			m.note("left out the file %s, which git ignores", m.fromRoot(override))
+		default:
+			m.note("reading %s too, as docker compose does", m.fromRoot(override))
+			return []string{name, override}
 		}
 	}
-	return ""
-}
-
-func exists(name string) bool {
-	_, err := os.Stat(name)
-	return err == nil
-}
-
-// sampleOf returns the file that users are meant to copy to a missing file, such as .env.example, or "".
-func sampleOf(name string) string {
-	extension := filepath.Ext(name)
-	for _, suffix := range []string{".example", ".sample", ".dist", ".template"} {
-		for _, sample := range []string{name + suffix, strings.TrimSuffix(name, extension) + suffix + extension} {
-			if exists(sample) && !isDir(sample) {
-				return sample
-			}
-		}
-	}
-	return ""
+	return []string{name}
 }
 
 // loadCompose reads a compose file. Its variables come from its .env files, and never from the user's
 // environment. It reads the file twice: first to see which values it uses, and then with made-up values in
 // place of the private ones.
-func (m *module) loadCompose(name string) (*composeFile, error) {
-	f := &composeFile{m: m, name: name, disguise: newDisguise()}
-	if text, err := os.ReadFile(name); err == nil {
-		_ = yaml.Unmarshal(text, &f.document) // the loader reports errors
+func (m *module) loadCompose(name, profile string) (*composeFile, error) {
+	f := &composeFile{m: m, name: name, profile: profile, disguise: m.disguise}
+	for _, name := range m.withOverride(name) {
+		d := document{name: name}
+		if text, err := os.ReadFile(name); err == nil {
+			_ = yaml.Unmarshal(text, &d.Node) // the loader reports errors
+		}
+		f.documents = append(f.documents, d)
 	}
 	logrus.SetFormatter(warnings{m})
 	var used []variable
@@ -78,7 +75,7 @@ func (m *module) loadCompose(name string) (*composeFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	if _, err := m.run(m.root, "git", "rev-parse", "--git-dir"); err != nil {
+	if !m.hasGit(m.root) {
 		if slices.ContainsFunc(used, func(v variable) bool { return v.value != "" }) {
 			m.note("the test has values from .env files, and git cannot tell which are private; look for secrets before you commit it")
 		}
@@ -106,12 +103,19 @@ func (w warnings) Format(e *logrus.Entry) ([]byte, error) {
 // load reads the file. Every value that does not stand in the file itself passes through filter.
 func (f *composeFile) load(filter func(name, value string) string) (*types.Project, error) {
 	isPrivate, spelled := f.m.ignored(f.name), map[string]bool{}
-	if !isPrivate {
-		addScalars(spelled, &f.document)
+	var names []string
+	for _, d := range f.documents {
+		if names = append(names, d.name); !isPrivate {
+			addScalars(spelled, &d.Node)
+		}
 	}
 	substitute := func(text string, lookUp template.Mapping) (string, error) {
 		result, err := template.Substitute(text, func(name string) (string, bool) {
 			value, ok := lookUp(name)
+			if value == "" && secretName.MatchString(name) && strings.Contains(text, "{"+name+":?") {
+				f.m.note("made up a value for %s, which the compose file requires", name)
+				return f.disguise.invent(name), true
+			}
 			return filter(name, value), ok
 		})
 		if !isPrivate {
@@ -124,10 +128,11 @@ func (f *composeFile) load(filter func(name, value string) string) (*types.Proje
 	if name := f.envFile(filepath.Join(filepath.Dir(f.name), ".env")); name != "" {
 		envFiles = append(envFiles, name)
 	}
-	if err := f.checkGrowth(envFiles...); err != nil {
+	if err := f.m.checkGrowth(envFiles...); err != nil {
 		return nil, err
 	}
-	options, err := cli.NewProjectOptions([]string{f.name},
+	options, err := cli.NewProjectOptions(names,
+		cli.WithProfiles(strings.Fields(f.profile)),
 		cli.WithName("faultline"),
 		cli.WithEnvFiles(envFiles...),
 		cli.WithDotEnv,
@@ -201,7 +206,7 @@ func (f *composeFile) readEnvFiles(project *types.Project) (*types.Project, erro
 			if !exists(files[i].Path) {
 				f.m.note("left out of %s: %s, which does not exist", name, f.m.fromRoot(file.Path))
 			}
-			if err := f.checkGrowth(files[i].Path); err != nil {
+			if err := f.m.checkGrowth(files[i].Path); err != nil {
 				return nil, err
 			}
 		}
@@ -215,7 +220,7 @@ var (
 )
 
 // checkGrowth refuses files whose variables grow beyond all use. Their parser would run out of memory.
-func (f *composeFile) checkGrowth(files ...string) error {
+func (m *module) checkGrowth(files ...string) error {
 	sizes := map[string]int{}
 	for _, file := range files {
 		text, _ := os.ReadFile(file) // the parser reports that
@@ -229,7 +234,7 @@ func (f *composeFile) checkGrowth(files ...string) error {
 				size += sizes[used[1]]
 			}
 			if sizes[match[1]] = size; size > maxValue {
-				return fmt.Errorf("%s:%d: the variable %s: %w", f.m.fromRoot(file), i+1, match[1], errTooLong)
+				return fmt.Errorf("%s:%d: the variable %s: %w", m.fromRoot(file), i+1, match[1], errTooLong)
 			}
 		}
 	}
@@ -238,11 +243,23 @@ func (f *composeFile) checkGrowth(files ...string) error {
 
 // place returns the file and the line of a service's setting, or else of the service.
 func (f *composeFile) place(service string, settings ...string) string {
-	node, line := &f.document, 0
+	place, deepest := f.m.fromRoot(f.name), 1 // a service may be in an included file
+	for _, d := range f.documents {
+		line, depth := d.find(slices.Concat([]string{"services", service}, settings))
+		if depth > deepest || depth == 2+len(settings) && settings != nil { // an override replaces a setting
+			place, deepest = fmt.Sprintf("%s:%d", f.m.fromRoot(d.name), line), depth
+		}
+	}
+	return place
+}
+
+// find follows a path of keys as far as it can. It returns the line of the last key that it has found, and their number.
+func (d *document) find(keys []string) (line, depth int) {
+	node := &d.Node
 	if len(node.Content) == 1 {
 		node = node.Content[0]
 	}
-	for depth, key := range slices.Concat([]string{"services", service}, settings) {
+	for _, key := range keys {
 		i := 0
 		for i+1 < len(node.Content) && node.Content[i].Value != key {
 			i += 2
@@ -250,15 +267,10 @@ func (f *composeFile) place(service string, settings ...string) string {
 		if i+1 >= len(node.Content) {
 			break
 		}
-		if depth > 0 {
-			line = node.Content[i].Line
-		}
-		node = node.Content[i+1]
+		line, node = node.Content[i].Line, node.Content[i+1]
+		depth++
 	}
-	if line == 0 { // it is in an included file
-		return f.m.fromRoot(f.name)
-	}
-	return fmt.Sprintf("%s:%d", f.m.fromRoot(f.name), line)
+	return line, depth
 }
 
 // mounts returns the volumes, configs and secrets of a service.

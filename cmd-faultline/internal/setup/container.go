@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -40,53 +41,29 @@ func (m *module) pulledContainer(name, imageRef string) (*container, error) {
 	if program == "golang" {
 		return &container{image: *newImage(imageRef), name: name}, nil
 	}
+	hasOurName := programName(program) == m.name() || program == strings.ToLower(filepath.Base(m.top))
 	main := m.mainNamed(program)
-	if main == nil && strings.Contains(imageRef, m.name()) { // such as shop-api for cmd/api
+	if main == nil && (hasOurName || strings.Contains(imageRef, m.name())) { // such as shop-api for cmd/api
 		main = m.mainNamed(name)
 	}
 	isTool := migrationTool.MatchString(program) && !strings.Contains(imageRef, m.name())
-	if main == nil || isTool {
+	if main == nil && !hasOurName || isTool {
 		return nil, nil
 	}
 	for _, file := range m.dockerfiles() {
-		if m.endsWith(file, main) {
+		if last := m.lastProgram(file); last != nil && (last == main || main == nil) {
 			m.note("took the image %s to be built from %s", imageRef, m.fromRoot(file))
 			return m.builtContainer(name, recipe{file: file, context: m.root})
 		}
 	}
+	if main = cmp.Or(main, m.onlyMain()); main == nil {
+		return nil, nil
+	}
 	m.note("took the image %s to start %s; no Dockerfile of this module says more", imageRef, m.describe(main))
 	c := &container{image: *newImage(imageRef), name: name, guessedEntrypoint: true}
 	c.entrypoint = []string{"/usr/local/bin/" + program}
-	c.files = layers{{path: c.entrypoint[0], kind: goBinary, binary: &binary{main: main}}}
+	c.files = layers{{path: c.entrypoint[0], kind: goBinary, binary: m.binaryOf(main)}}
 	return c, nil
-}
-
-// dockerfiles returns the Dockerfiles of the module, those near its root first.
-func (m *module) dockerfiles() (files []string) {
-	_ = filepath.WalkDir(m.root, func(name string, d fs.DirEntry, err error) error { // what cannot be read has no Dockerfile
-		switch {
-		case err != nil:
-		case d.IsDir() && name != m.root && (d.Name()[0] == '.' || d.Name() == "vendor" || d.Name() == "node_modules"):
-			return fs.SkipDir
-		case !d.IsDir() && strings.Contains(d.Name(), "Dockerfile"):
-			files = append(files, name)
-		}
-		return nil
-	})
-	slices.SortStableFunc(files, func(a, b string) int { return len(a) - len(b) })
-	return files
-}
-
-// endsWith reports whether main is the last program that the image of a Dockerfile starts. It makes no notes.
-func (m *module) endsWith(dockerfile string, main *pkg) bool {
-	quiet := *m
-	quiet.say, quiet.said = func(string) {}, nil
-	c, err := quiet.builtContainer("", recipe{file: dockerfile, context: m.root})
-	if err != nil || c == nil {
-		return false
-	}
-	sh, err := quiet.startContainer(c)
-	return err == nil && len(sh.starts) > 0 && sh.starts[len(sh.starts)-1].binary.main == main
 }
 
 // startContainer makes a dry run of a container's command. If that starts none of the module's programs, it
@@ -98,7 +75,7 @@ func (m *module) startContainer(c *container) (*shell, error) {
 	}
 	dryRun := func(line []string, named func(string) *pkg) (*shell, error) {
 		sh := &shell{m: m, files: c.files, named: named}
-		if err := sh.run(call{args: line, env: c.env, dir: c.workDir, place: c.place}); err != nil {
+		if err := sh.run(call{args: line, env: c.env, dir: c.workDir, user: c.user, place: c.place}); err != nil {
 			return nil, fmt.Errorf("%s: %w", c.place, err)
 		}
 		return sh, nil
@@ -133,11 +110,6 @@ func (m *module) startContainer(c *container) (*shell, error) {
 			})
 		}
 	}
-	if i := slices.IndexFunc(sh.unknown, isReloader); i >= 0 {
-		reloader := sh.unknown[i]
-		m.note("%s: took the reloader %s to start %s without arguments", reloader.place, reloader.args[0], m.describe(main))
-		sh.start(reloader.with(main.program()), &binary{main: main})
-	}
 	return sh, nil
 }
 
@@ -171,11 +143,6 @@ func (c *container) couldHaveBuilt(sh *shell, unknown call) bool {
 // isProgram reports whether the first word of a command is a program, and not an argument for the entry point.
 func (m *module) isProgram(word string) bool {
 	return !isFlag(word) && (strings.Contains(word, "/") || slices.Contains(shells, word) || m.mainNamed(word) != nil)
-}
-
-// isReloader reports whether a call starts a tool that builds and starts a program whenever its source changes.
-func isReloader(c call) bool {
-	return slices.Contains([]string{"CompileDaemon", "air", "fresh", "gin", "gow", "modd", "reflex", "wgo"}, path.Base(c.args[0]))
 }
 
 // commandsOf returns a command for each program of the module that a container starts. All but the last
@@ -223,7 +190,8 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 // noteMigrations reports whether a call runs a migration tool on a directory of the repository. If so, it
 // notes the directory for the database.
 func (sh *shell) noteMigrations(c call) bool {
-	if !migrationTool.MatchString(path.Base(c.args[0])) || !slices.Contains(c.args, "up") {
+	applies := slices.ContainsFunc(c.args[1:], func(arg string) bool { return arg == "up" || arg == "migrate" })
+	if !migrationTool.MatchString(path.Base(c.args[0])) || !applies {
 		return false
 	}
 	for _, arg := range c.args[1:] {

@@ -23,12 +23,15 @@ type service struct {
 	Package string // such as "postgres"
 	Options string // fields of its Options, as Go
 	Aliases []string
+
+	lacksSchema bool // it is a database, and nothing says how it gets its tables
 }
 
-// absentService is a service of the compose file that the test cannot run.
+// absentService is a service that the test does not run.
 type absentService struct {
 	Name    string
 	Aliases []string
+	Decoy   bool // no compose file has it; the survey finds out what a program expects at that name
 	image   string
 	place   string
 }
@@ -62,6 +65,7 @@ type command struct {
 
 	unseen          bool    // its port is a guess
 	lacksExperiment *binary // set if the command does not ask for the GOEXPERIMENT of this binary
+	hasExample      bool    // it has been given an example of its configuration
 	lacksService    bool    // it needs an absent service
 }
 
@@ -112,6 +116,7 @@ func (c *command) addFile(f file) bool {
 // copyTo puts a file or directory on the disk of a command. It reports whether the file is new.
 func (m *module) copyTo(c *command, from, to string) bool {
 	if m.ignored(from) {
+		m.copiesPrivate = true
 		m.note("%s needs %s, which git ignores; give colleagues and CI a copy", c.Name, m.fromRoot(from))
 	}
 	return c.addFile(file{From: m.fromTest(from), To: inDir(c.WorkDir, to)})
@@ -124,13 +129,15 @@ func (m *module) plan(o Options) (err error) {
 	}
 	up, _ := m.run(m.root, "git", "rev-parse", "--show-cdup") // empty outside a repository
 	m.top = filepath.Join(m.root, up)
-	switch compose := m.findCompose(); {
+	switch {
 	case o.Compose != "":
 		err = m.addCompose(absolute(o.Dir, o.Compose))
-	case compose != "" && len(o.Command) > 0:
-		m.note("left out %s; to have its services beside the command, name it with --compose", m.fromRoot(compose))
-	case compose != "":
-		err = m.addCompose(compose)
+	case len(o.Command) == 0:
+		if compose := m.chooseCompose(); compose != "" {
+			err = m.addCompose(compose)
+		}
+	case m.defaultCompose() != "":
+		m.note("left out %s; to have its services beside the command, name it with --compose", m.fromRoot(m.defaultCompose()))
 	}
 	inCompose := len(m.Commands)
 	switch {
@@ -138,7 +145,7 @@ func (m *module) plan(o Options) (err error) {
 	case len(o.Command) > 0:
 		err = m.addCommandLine(o.Dir, o.Command)
 	case m.ownCommands() == nil:
-		err = m.addDockerfile()
+		err = m.addDockerfiles()
 	}
 	if err == nil && m.ownCommands() == nil {
 		m.addMains()
@@ -232,19 +239,40 @@ func (m *module) addCommandLine(dir string, line []string) error {
 	return nil
 }
 
-// addDockerfile adds what the Dockerfile in the root of the module starts.
-func (m *module) addDockerfile() error {
-	name := filepath.Join(m.root, "Dockerfile")
-	if !exists(name) {
-		return nil
+// addDockerfiles adds what the Dockerfile in the root of the module starts. If that is nothing, it adds what the
+// other Dockerfiles start, each program once.
+func (m *module) addDockerfiles() error {
+	usual := filepath.Join(m.root, "Dockerfile")
+	if exists(usual) {
+		if err := m.addDockerfile(usual, m.name()); err != nil || m.ownCommands() != nil {
+			return err
+		}
+		m.note("left out Dockerfile, because it does not seem to start a main package of this module")
 	}
-	m.note("reading Dockerfile")
-	c, err := m.builtContainer(m.freeName(m.name()), recipe{file: name, context: m.root})
+	for _, file := range m.dockerfiles() {
+		main := m.lastProgram(file)
+		if main == nil || slices.ContainsFunc(m.Commands, func(c *command) bool { return c.main == main }) {
+			continue
+		}
+		if err := m.addDockerfile(file, main.program()); err != nil {
+			return err
+		}
+		m.Commands[len(m.Commands)-1].guessed = len(m.Commands[len(m.Commands)-1].After) == 0
+	}
+	return nil
+}
+
+func (m *module) addDockerfile(file, name string) error {
+	m.note("reading %s", m.fromRoot(file))
+	name = m.freeName(name)
+	c, err := m.builtContainer(name, recipe{file: file, context: m.root})
 	if err != nil || c == nil {
 		return err
 	}
 	commands, err := m.commandsOf(c)
-	m.Commands = append(m.Commands, commands...)
+	if m.Commands = append(m.Commands, commands...); commands == nil {
+		m.hosts = slices.DeleteFunc(m.hosts, func(host string) bool { return host == name })
+	}
 	return err
 }
 
@@ -255,7 +283,7 @@ func (m *module) addMains() {
 			m.note("skipped %s: its name suggests an example or a tool", m.describe(p))
 			continue
 		}
-		c := m.newCommand(m.freeName(p.program()), &binary{main: p})
+		c := m.newCommand(m.freeName(p.program()), m.binaryOf(p))
 		c.guessed = true
 		m.Commands = append(m.Commands, c)
 	}
@@ -300,6 +328,13 @@ func (c *command) Hosts() (names []string) {
 
 // HasClient reports whether the test sends requests to a command.
 func (c *command) HasClient() bool { return c.main != nil && c.Port != 0 && !c.Job }
+
+func (c *command) describeArgs() string {
+	if len(c.Args) == 0 {
+		return "without arguments"
+	}
+	return fmt.Sprintf("with %q", summary(c.Args))
+}
 
 // describeRole says what a command is, and what the test's client does with it.
 func (c *command) describeRole() string {

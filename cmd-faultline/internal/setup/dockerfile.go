@@ -21,10 +21,11 @@ import (
 
 // image is what a stage of a Dockerfile gives a container.
 type image struct {
+	base            string // the image that the first stage comes from
 	entrypoint, cmd []string
 	place           string // of the last of those two instructions
 	env             map[string]string
-	workDir         string
+	workDir, user   string
 	files           layers
 	port            int  // the first that it exposes, or 0
 	usesGo          bool // it comes from the image golang, or copies from a stage that does
@@ -32,7 +33,7 @@ type image struct {
 }
 
 func newImage(base string) *image {
-	im := &image{env: map[string]string{}, workDir: "/", usesGo: imageName(base) == "golang"}
+	im := &image{base: base, env: map[string]string{}, workDir: "/", usesGo: imageName(base) == "golang"}
 	im.isBare = slices.Contains([]string{"alpine", "busybox", "debian", "scratch", "ubuntu"}, imageName(base)) || strings.Contains(base, "distroless")
 	if im.usesGo {
 		im.workDir = "/go"
@@ -264,13 +265,13 @@ func (b *stageBuilder) apply(n *parser.Node) error {
 		}
 	case "SHELL":
 		b.shell = arguments(n)
-	case "ADD", "COPY", "ENV", "EXPOSE", "VOLUME", "WORKDIR":
+	case "ADD", "COPY", "ENV", "EXPOSE", "USER", "VOLUME", "WORKDIR":
 		list, err := b.expand(n, b.variables(), arguments(n)...)
 		if err != nil || len(list) == 0 {
 			return err
 		}
 		return b.applyExpanded(n, keyword, list)
-	case "HEALTHCHECK", "LABEL", "MAINTAINER", "USER": // the survey finds a probe, and a node has one user
+	case "HEALTHCHECK", "LABEL", "MAINTAINER": // the survey finds a probe
 	default:
 		b.m.note("%s: left out %s", b.place(n), keyword)
 	}
@@ -289,6 +290,8 @@ func (b *stageBuilder) applyExpanded(n *parser.Node, keyword string, list []stri
 		number, _, _ := strings.Cut(list[0], "/")
 		port, _ := strconv.Atoi(number) // a range gives no hint
 		im.port = cmp.Or(im.port, port)
+	case "USER":
+		im.user = list[0]
 	case "VOLUME":
 		for _, dir := range list {
 			im.files = append(im.files, layer{path: inDir("/", dir), place: b.place(n)})
@@ -385,10 +388,25 @@ func (b *stageBuilder) copyFiles(n *parser.Node, patterns []string, target strin
 			if l, ok := source.find(name); intoDir && (ok && !l.isDir() || !ok && !strings.HasSuffix(pattern, "/")) {
 				at = path.Join(to, path.Base(name))
 			}
-			b.im.files = append(b.im.files, source.moved(name, at, b.place(n))...)
+			b.im.files = append(b.im.files, b.withSample(source, name, n).moved(name, at, b.place(n))...)
 		}
 	}
 	return nil
+}
+
+// withSample returns the source of COPY. If a file that COPY names is missing, the result has its sample in its place.
+func (b *stageBuilder) withSample(source layers, name string, n *parser.Node) layers {
+	dir, _ := source.find(path.Dir(name))
+	if _, found := source.find(name); found || dir.kind != realFile {
+		return source
+	}
+	host := filepath.Join(dir.host, path.Base(name))
+	sample := sampleOf(host)
+	if sample == "" {
+		return source
+	}
+	b.m.note("%s: %s is missing; took %s in its place", b.place(n), b.m.fromRoot(host), b.m.fromRoot(sample))
+	return layers{{path: name, kind: realFile, host: sample}}
 }
 
 // document returns the content of a here-document of COPY.
@@ -412,10 +430,10 @@ func (b *stageBuilder) run(n *parser.Node) error {
 	}
 	sh := &shell{m: b.m, files: slices.Concat(b.im.files, mounts)}
 	before := len(sh.files)
-	if err := sh.run(call{args: b.commandLine(n), env: b.variables(), dir: b.im.workDir, place: b.place(n)}); err != nil {
+	if err := sh.run(call{args: b.commandLine(n), env: b.variables(), dir: b.im.workDir, user: b.im.user, place: b.place(n)}); err != nil {
 		return fmt.Errorf("%s: %w", b.place(n), err)
 	}
-	b.im.files = append(b.im.files, sh.files[before:]...)
+	b.im.files, b.im.usesGo = append(b.im.files, sh.files[before:]...), b.im.usesGo || sh.usesGo
 	for _, s := range sh.starts {
 		b.unknown = append(b.unknown, s.call)
 	}

@@ -63,6 +63,11 @@ func (d *deployment) EditsFiles() bool {
 	})
 }
 
+// MailUsesTLS reports whether the commands need the certificate of services/smtp.
+func (d *deployment) MailUsesTLS() bool {
+	return slices.ContainsFunc(d.Services, func(s *service) bool { return s.Package == "smtp" && strings.Contains(s.Options, "TLS:") })
+}
+
 // FirstURL returns the address of the first HTTP server.
 func (d *deployment) FirstURL() string {
 	for _, c := range d.Commands {
@@ -188,7 +193,6 @@ func (m *module) try(source string) error {
 			m.say(strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "  "))
 		}
 	}
-	m.noteLocalhost(output)
 	for _, c := range m.Commands {
 		before, _, _ := strings.Cut(source, fmt.Sprintf("%q, %q", c.Name, c.Dir))
 		isNamed := regexp.MustCompile(regexp.QuoteMeta(c.Name) + `(-\d+)? (is not ready|exited|answers again)`).MatchString(output)

@@ -43,6 +43,9 @@ func (sh *shell) goCommand(c call) error {
 		sh.leaveOut(c)
 		return nil
 	}
+	sh.mu.Lock()
+	sh.usesGo = true
+	sh.mu.Unlock()
 	build, err := parseBuild(c)
 	if err != nil {
 		return fmt.Errorf("go %s: %w", verb, err)
@@ -127,7 +130,7 @@ func linkerValues(ldflags string) (values []string) {
 	for _, match := range quotedWord.FindAllStringSubmatch(ldflags, -1) {
 		word := match[1] + match[2] + match[3]
 		assignment, joined := strings.CutPrefix(strings.TrimLeft(word, "-"), "X=")
-		if name, value, _ := strings.Cut(assignment, "="); (joined || previous == "X") && strings.Contains(name, ".") && value != "" {
+		if name, value, _ := strings.Cut(assignment, "="); (joined || previous == "X") && strings.Contains(name, ".") && strings.TrimSpace(value) != "" {
 			values = append(values, assignment)
 		}
 		previous = strings.TrimLeft(word, "-")

@@ -21,12 +21,24 @@ const (
 func (f *composeFile) nats(s types.ServiceConfig) *command {
 	image := &container{image: *newImage(s.Image), name: s.Name}
 	f.configure(image, s)
-	c := &command{Dir: natsServer + "@" + f.m.natsVersion(s.Image), Args: image.cmd, Env: assignments(image.env), Port: 4222}
+	c := &command{Dir: natsServer + "@" + f.m.natsVersion(s.Image), Args: image.cmd, Env: assignments(image.env), Port: natsPort}
 	if len(c.Args) > 0 && path.Base(c.Args[0]) == "nats-server" {
 		c.Args = c.Args[1:]
 	}
 	f.m.addImageFiles(c, s.Name, &shell{m: f.m, files: image.files})
 	return c
+}
+
+// natsWithJetStream returns the command for a NATS server that no compose file describes.
+func natsWithJetStream(name string, aliases []string) *command {
+	return &command{
+		Name:     name,
+		Dir:      natsServer + "@" + testedNATS,
+		Replicas: 1,
+		Args:     []string{"--jetstream"},
+		Aliases:  aliases,
+		Port:     natsPort,
+	}
 }
 
 var imageVersion = regexp.MustCompile(`:v?(2\.\d+(\.\d+)?)[^/]*$`)

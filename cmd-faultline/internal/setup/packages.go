@@ -72,7 +72,7 @@ func (m *module) listDeps(main *pkg, tags []string, template string) (string, er
 // several that may be servers.
 func (m *module) checkSources() error {
 	for _, c := range m.ownCommands() {
-		switch err := m.checkSource(c); {
+		switch err := m.checkSource(c.main, c.tags); {
 		case err == nil:
 		case c.guessed && len(m.ownCommands()) > 1:
 			m.note("skipped a main package, because %v", err)
@@ -86,13 +86,13 @@ func (m *module) checkSources() error {
 
 // checkSource returns what is missing in the module's own packages for a command: usually generated code or
 // embedded files, which a step of the real build makes.
-func (m *module) checkSource(c *command) error {
-	text, err := m.listDeps(c.main, c.tags, `{{if .Error}}{{.ImportPath}}: {{.Error.Err}}{{end}}`)
+func (m *module) checkSource(main *pkg, tags []string) error {
+	text, err := m.listDeps(main, tags, `{{if .Error}}{{.ImportPath}}: {{.Error.Err}}{{end}}`)
 	for line := range strings.Lines(text) {
 		importPath, _, _ := strings.Cut(line, ": ")
 		if _, isOwn := below(m.path, importPath); isOwn {
 			const advice = "run the steps that generate code or embedded files, and then faultline init again"
-			return fmt.Errorf("%s does not build: %s\n%s", m.describe(c.main), strings.TrimSpace(line), advice)
+			return fmt.Errorf("%s does not build: %s\n%s", m.describe(main), strings.TrimSpace(line), advice)
 		}
 	}
 	return err
@@ -115,7 +115,7 @@ func (m *module) forTest(b binary) binary {
 }
 
 // notDeployed matches the directories of examples and tools. Building them all would take long.
-var notDeployed = regexp.MustCompile(`(^|[/_-])(examples?|samples?|demos?|tools?|hack|scripts?|contrib|docs?|tests?|e2e|bench\w*|gen|\w*generat\w+|codegen|cli|\w*ctl)($|[/_-])`)
+var notDeployed = regexp.MustCompile(`(^|[/_-])(examples?|samples?|demos?|tools?|tooling|hack|scripts?|contrib|docs?|tests?|e2e|bench\w*|gen|\w*generat\w+|codegen|cli|\w*ctl)($|[/_-])`)
 
 // onlyMain returns the module's only main package, apart from examples and tools, or nil.
 func (m *module) onlyMain() *pkg {
@@ -131,10 +131,10 @@ func (m *module) mainNamed(program string) *pkg {
 	if i := slices.IndexFunc(m.mains, func(p *pkg) bool { return p.program() == program }); i >= 0 {
 		return m.mains[i]
 	}
-	if program == m.name() {
-		return m.onlyMain()
+	if main := m.prebuiltNamed(program); main != nil || program != m.name() {
+		return main
 	}
-	return nil
+	return m.onlyMain()
 }
 
 // hasSource reports whether a path is a part of the module's Go code, or a directory with such code.

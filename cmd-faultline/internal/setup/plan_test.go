@@ -176,6 +176,13 @@ func TestContainers(t *testing.T) {
 		"commands":            {settings: "command: sh -c './shop --migrate && ./shop'", want: `Job() w.Command("shop", "../cmd/api").`},
 		"endless loop":        {settings: "command: sh -c 'while true; do ./shop; done'", want: "it does not end", unwanted: "Job()"},
 		"reloader":            {settings: "command: air -c .air.toml", want: "took the reloader air", unwanted: ".air.toml"},
+		"air":                 {dockerfile: "COPY air.toml .\nCMD air -c air.toml", want: `-tags=dev w.Command("shop", "../cmd/api", "serve", "-v")`},
+		"CompileDaemon":       {dockerfile: `CMD ./shop up && CompileDaemon --build="go build cmd/api/main.go" -command "./main -x"`, want: `"../cmd/api", "-x")`},
+		"su":                  {dockerfile: `CMD if [ "$(id -u)" = 0 ]; then su app -c "./shop -dropped $(printenv PORT)"; else ./shop; fi`, want: `"-dropped", "81")`},
+		"user":                {dockerfile: "USER app\n" + `CMD [ "$(id -u)" = 0 ] || $(dirname /app/x)/shop -user`, want: `"-user")`},
+		"envsubst":            {dockerfile: "RUN cat >t <<'EOF'\nport: ${PORT}\nEOF\nCMD envsubst <t >conf; ./shop", want: `File("/app/conf", "port: 81\n")`},
+		"copy of a sample":    {dockerfile: "COPY app.env .", want: `Copy("../app.env.example", "/app/app.env")`},
+		"required secret":     {settings: `environment: ["API_TOKEN=${API_TOKEN:?set it}"]`, want: "made up a value for API_TOKEN"},
 		"no value":            {settings: "environment: [KEY]", want: "the variable KEY, which has no value"},
 		"sample":              {settings: "env_file: app.env", want: `"FROM=sample"`},
 		"local data":          {settings: `volumes: ["./data:/data"]`, want: `Dir("/data")`},
@@ -188,6 +195,7 @@ func TestContainers(t *testing.T) {
 			}
 			test, said := planned(t, Options{Dir: repositoryOf(t,
 				"a.yml", "", "sql/1.sql", "", "kept.txt", "", "dropped.txt", "", "app.env.example", "FROM=sample", "data/live.db", "",
+				"air.toml", "[build]\ncmd = 'go build -tags dev -o tmp/main ./cmd/api'\nbin = 'tmp/main'\nargs_bin = ['serve', '-v']",
 				"wait.sh", waits, "entry.sh", entry, ".gitignore", "data", ".dockerignore", "dropped.txt", "Dockerfile", stages+c.dockerfile,
 				"compose.yaml", "services: {shop: {"+c.settings+"}}\nsecrets: {token: {environment: TOKEN}}")})
 			wantAll(t, test+said, `w.Command("shop", "../cmd/api"`, c.want)
@@ -223,6 +231,10 @@ func TestStandInsFollowTheirImages(t *testing.T) {
 		{`x: {image: postgres, volumes: ["./db/schema.sql:/docker-entrypoint-initdb.d/1.sql", "./db/data.sql:/docker-entrypoint-initdb.d/2.sql"]}`,
 			`Scripts: []string{"../db/schema.sql", "../db/data.sql"}}`},
 		{`x: {image: postgres, volumes: ["./db:/docker-entrypoint-initdb.d"]}`, "left out of x: the init script users.sh"},
+		{`x: {image: postgres, environment: [NAME=tea], volumes: ["./more.sh:/docker-entrypoint-initdb.d/a.sh"]}`,
+			`Database: "tea", Schema: "CREATE SCHEMA a;\n"}`},
+		{`x: {image: postgres, environment: [POSTGRES_DB=a], volumes: ["./two.sql:/docker-entrypoint-initdb.d/a.sql"]}`,
+			`Database: "a", Schema: "CREATE TABLE one ();\nCREATE USER ann;\n"}`},
 		{`x: {image: postgres, environment: [POSTGRES_DB_FILE=/name, TZ=UTC], volumes: ["./name:/name"]}`, `Database: "tea"}`},
 		{`x: {image: postgres, environment: [TZ=UTC], command: -c fsync=off}`, `left out of x: TZ, "-c fsync=off"`},
 		{`x: {image: postgres}, up: {image: migrate/migrate, depends_on: [x], volumes: ["./db:/m"]}`, `Migrations: "../db"`},
@@ -234,10 +246,15 @@ func TestStandInsFollowTheirImages(t *testing.T) {
 		{`x: {image: minio/minio}, mc: {image: minio/mc, command: mb -p local/one local/two}`, `Buckets: []string{"one", "two"}`},
 		{`x: {image: minio/minio}, mc: {image: minio/mc, entrypoint: "sh -c 'for b in a b; do mc mb s/$$b; done'"}`, `Buckets: []string{"a", "b"}`},
 		{`x: {image: bitnami/minio, environment: ["MINIO_DEFAULT_BUCKETS=one:public,two"]}`, `Buckets: []string{"one", "two"}`},
+		{`x: {build: {context: ., dockerfile_inline: "FROM postgres\nENV POSTGRES_DB=tea\nCOPY db/data.sql /docker-entrypoint-initdb.d/"}}`,
+			`Database: "tea", Scripts: []string{"../db/data.sql"}}`},
+		{`x: {image: axllent/mailpit, environment: [MP_SMTP_TLS_CERT=/c.pem]}`, `TLS: smtp.StartTLS})`},
 		{`x: {image: mailhog/mailhog}`, `smtp.Add(w, "x", smtp.Options{Port: 1025})`},
 		{`x: {image: nats, command: -js}`, `w.Command("x", "github.com/nats-io/nats-server/v2@` + testedNATS + `", "-js"). Ready(faultline.Listens(4222))`},
 	} {
 		test, said := planned(t, Options{Dir: repositoryOf(t, "db/schema.sql", "", "db/data.sql", "", "db/users.sh", "", "name", "tea\n",
+			"two.sql", "CREATE TABLE one ();\nCREATE DATABASE b;\n\\c b\nCREATE USER ann;\nCREATE TABLE two ();",
+			"more.sh", "set -e\npsql -v ON_ERROR_STOP=1 --username \"$POSTGRES_USER\" <<-SQL\n\tCREATE DATABASE $NAME;\nSQL\npsql -d tea -c 'CREATE SCHEMA a'",
 			"redis.conf", "appendonly yes\nappendfsync always\n", "compose.yaml", "services: {"+c.services+"}")})
 		wantAll(t, test+said, c.want)
 	}

@@ -13,6 +13,12 @@ import (
 
 // The test is meant to be committed, so it must not have a value that only the user's machine knows.
 
+// hasGit reports whether a directory is in a git repository.
+func (m *module) hasGit(dir string) bool {
+	_, err := m.run(dir, "git", "rev-parse", "--git-dir")
+	return err == nil
+}
+
 // ignored reports whether git ignores a path.
 func (m *module) ignored(name string) bool {
 	_, err := m.run(m.root, "git", "check-ignore", "--quiet", "--", name)
@@ -41,6 +47,13 @@ func (m *module) grep(patterns []string, flags ...string) []string {
 	cmd.Dir, cmd.Stdin = m.root, strings.NewReader(strings.Join(patterns, "\n"))
 	out, _ := cmd.Output() // without a match, or after an error, everything counts as private
 	return strings.Split(string(out), "\n")
+}
+
+// mayWrite reports whether the test may have texts that a program has sent. They could come from a file that git ignores.
+func (m *module) mayWrite(texts ...string) bool {
+	return !m.copiesPrivate || !slices.ContainsFunc(texts, func(text string) bool {
+		return text != "" && !slices.Contains(m.grep([]string{text}, "-o", "-w"), text)
+	})
 }
 
 // variable is a variable with its value.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io"
 	"maps"
 	"os"
 	"os/exec"
@@ -22,13 +21,13 @@ import (
 // harmless are the programs that have no effect on what a Go program finds in its container. They install
 // packages, manage users, print, or wait for another service, which the test does in its own way.
 var harmless = strings.Fields(`
-	addgroup adduser apk apt apt-get chgrp chmod chown dnf getent groupadd groupmod id ldconfig ls microdnf mysqladmin nc
+	addgroup adduser apk apt apt-get chgrp chmod chown dnf getent groupadd groupmod ldconfig ls microdnf mysqladmin nc
 	pg_isready redis-cli setcap sleep strip sync tail tee update-ca-certificates upx useradd usermod which yum`)
 
 // wrappers are the programs that start the rest of their command line. The number says how many arguments
 // of their own follow their flags.
 var wrappers = map[string]int{
-	"catatonit": 0, "dumb-init": 0, "env": 0, "nohup": 0, "tini": 0, "tini-static": 0,
+	"catatonit": 0, "dumb-init": 0, "env": 0, "nohup": 0, "setpriv": 0, "sudo": 0, "tini": 0, "tini-static": 0,
 	"gosu": 1, "su-exec": 1, "timeout": 1,
 }
 
@@ -52,6 +51,9 @@ func (sh *shell) exec(ctx context.Context, c call) error {
 	if _, wraps := wrappers[name]; wraps {
 		return sh.exec(ctx, unwrap(c))
 	}
+	if slices.Contains(reloaders, name) && sh.m.mainNamed(name) == nil {
+		return sh.runReloader(ctx, c)
+	}
 	if found && file.kind == goBinary {
 		sh.start(c, file.binary)
 		return nil
@@ -66,7 +68,10 @@ func (sh *shell) exec(ctx context.Context, c call) error {
 		return sh.goCommand(c)
 	case name == "make":
 		return sh.runMake(ctx, c)
-	case slices.Contains(harmless, name):
+	case name == "su" && slices.Contains(c.args[:len(c.args)-1], "-c"):
+		c.user = "user"
+		return sh.runShell(ctx, c.with("sh", "-c", c.args[slices.Index(c.args, "-c")+1]))
+	case slices.Contains(harmless, name), textCommand(name, c):
 		return nil
 	}
 	if known, err := sh.fileCommand(name, c); known {
@@ -74,8 +79,11 @@ func (sh *shell) exec(ctx context.Context, c call) error {
 	}
 	if main := sh.sourceOf(name); main != nil {
 		sh.m.note("%s: took %s for %s, because no go build that init has seen makes it", c.place, c.args[0], sh.m.describe(main))
-		sh.start(c, &binary{main: main})
+		sh.start(c, sh.m.binaryOf(main))
 		return nil
+	}
+	if name == "psql" {
+		c.received = c.input()
 	}
 	sh.leaveOut(c)
 	return sh.exec(ctx, afterDashes(c))
@@ -229,7 +237,13 @@ func unwrap(c call) call {
 		args = args[i:]
 	}
 	for len(args) > 0 && strings.HasPrefix(args[0], "-") {
+		if slices.Contains([]string{"-u", "--reuid", "--regid"}, args[0]) && len(args) > 1 { // its value follows
+			args = args[1:]
+		}
 		args = args[1:]
+	}
+	if slices.Contains([]string{"gosu", "setpriv", "su-exec"}, name) {
+		c.user = "user"
 	}
 	c.env = maps.Clone(c.env)
 	for ; name == "env" && len(args) > 0 && strings.Contains(args[0], "="); args = args[1:] {
@@ -237,6 +251,32 @@ func unwrap(c call) call {
 		c.env[variable] = value
 	}
 	return c.with(args[min(wrappers[name], len(args)):]...)
+}
+
+// variableReference is what envsubst replaces.
+var variableReference = regexp.MustCompile(`\$([A-Za-z_]\w*|\{[A-Za-z_]\w*\})`)
+
+// textCommand runs a program that only prints a text. It reports whether it knows the program with those arguments.
+func textCommand(name string, c call) bool {
+	switch args := c.args[1:]; {
+	case name == "hostname":
+		c.print("$(HOSTNAME)\n")
+	case name == "id":
+		c.print(c.userID() + "\n")
+	case name == "dirname" && len(args) == 1:
+		c.print(path.Dir(args[0]) + "\n")
+	case name == "basename" && len(args) == 1:
+		c.print(path.Base(args[0]) + "\n")
+	case name == "printenv" && len(args) == 1:
+		c.print(c.env[args[0]] + "\n")
+	case name == "cat" && len(args) == 0:
+		c.print(c.input())
+	case name == "envsubst" && len(args) == 0:
+		c.print(variableReference.ReplaceAllStringFunc(c.input(), func(reference string) string { return c.env[strings.Trim(reference, "${}")] }))
+	default:
+		return false
+	}
+	return true
 }
 
 // fileCommand runs a program that makes or prints files. It reports whether it knows the program.
@@ -267,12 +307,10 @@ func (sh *shell) fileCommand(name string, c call) (known bool, err error) {
 				sh.leaveOut(c)
 				return true, interp.ExitStatus(1)
 			}
-			_, _ = io.WriteString(c.stdout, text) // the reader may have gone
+			c.print(text)
 		}
 	case name == "sed":
 		return sh.sed(c), nil
-	case name == "hostname":
-		_, _ = io.WriteString(c.stdout, "$(HOSTNAME)\n")
 	case slices.Contains([]string{"cp", "install", "ln", "mv"}, name) && len(paths) > 1:
 		sh.copyFiles(c, paths[:len(paths)-1], paths[len(paths)-1])
 	default:

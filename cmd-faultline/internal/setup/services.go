@@ -19,6 +19,7 @@ import (
 // standIns says which module of faultline stands for an image.
 var standIns = map[string]string{
 	"postgres": "postgres", "postgresql": "postgres", "postgis": "postgres", "pgvector": "postgres",
+	"timescaledb": "postgres", "pgautoupgrade": "postgres",
 	"redis": "redis", "valkey": "redis", "redis-stack": "redis", "redis-stack-server": "redis",
 	"kafka": "kafka", "cp-kafka": "kafka", "kafka-native": "kafka", "redpanda": "kafka",
 	"minio":   "s3",
@@ -43,6 +44,10 @@ type dependency struct {
 // dryRun makes a dry run of the command of an image that is not from this module.
 func (f *composeFile) dryRun(s types.ServiceConfig) (*dependency, error) {
 	c := &container{image: *newImage(s.Image), name: s.Name}
+	if built := f.built[s.Name]; built != nil {
+		c.image, c.env = built.image, maps.Clone(built.env)
+		(&shell{m: f.m, unknown: built.unknownSteps}).noteUnknown(s.Name)
+	}
 	f.configure(c, s)
 	line := slices.Concat(c.entrypoint, c.cmd)
 	if program := imageName(s.Image); len(line) > 0 && (isFlag(line[0]) || program == "mc" && s.Entrypoint == nil) {
@@ -69,24 +74,40 @@ func (f *composeFile) addDependency(s types.ServiceConfig) error {
 	if err != nil {
 		return fmt.Errorf("%s: %w", f.place(s.Name), err)
 	}
+	lacksSchema := false
 	switch module {
 	case "postgres":
-		d.postgres()
+		lacksSchema = !d.postgres()
 	case "redis":
 		d.redis()
 	case "kafka":
 		d.set("Port", d.dialedPort(9092))
 	case "smtp":
 		d.set("Port", d.dialedPort(cmp.Or(mailPorts[imageName(s.Image)], 1025)))
+		d.mailTLS()
 	case "s3":
 		d.set("Port", d.dialedPort(9000))
 		d.buckets()
 	}
-	added := &service{Name: s.Name, Package: module, Options: strings.Join(d.options, ", "), Aliases: aliases(s, s.Name)}
+	added := &service{
+		Name:        s.Name,
+		Package:     module,
+		Options:     strings.Join(d.options, ", "),
+		Aliases:     aliases(s, s.Name),
+		lacksSchema: lacksSchema,
+	}
 	m.Services = append(m.Services, added)
-	m.note("%s is services/%s with the options {%s}", s.Name, module, added.Options)
+	m.note("%s is services/%s with the options {%s}", s.Name, module, shortened(added.Options))
 	d.noteIgnored(module)
 	return nil
+}
+
+// shortened cuts options that have the text of a script.
+func shortened(options string) string {
+	if before, _, found := strings.Cut(options, "Schema: "); found {
+		return before + "Schema: …"
+	}
+	return options
 }
 
 // leaveOut notes a service that the test does not run.
@@ -143,24 +164,12 @@ func (d *dependency) env(names ...string) (value string) {
 
 func (d *dependency) isBitnami() bool { return strings.Contains(d.config.Image, "bitnami") }
 
-// initScripts is where PostgreSQL's image looks for the scripts that it runs on a new database.
-const initScripts = "/docker-entrypoint-initdb.d"
-
-func (d *dependency) postgres() {
+// postgres sets the options of a database. It reports whether they have migrations.
+func (d *dependency) postgres() bool {
 	user := cmp.Or(d.env("POSTGRES_USER", "POSTGRESQL_USERNAME"), "postgres")
 	d.set("User", user)
-	d.set("Database", cmp.Or(d.env("POSTGRES_DB", "POSTGRESQL_DATABASE"), user))
 	d.env("POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD", "POSTGRES_HOST_AUTH_METHOD", "PGDATA") // every password is accepted
-	var scripts []string
-	for _, name := range d.container.files.list(initScripts) {
-		switch l, _ := d.container.files.find(path.Join(initScripts, name)); {
-		case l.kind == realFile && path.Ext(name) == ".sql" && d.m.isConfiguration(l.host):
-			scripts = append(scripts, d.m.fromTest(l.host))
-		case strings.Contains(name, ".sql") || path.Ext(name) == ".sh":
-			d.unused = append(d.unused, "the init script "+name)
-		}
-	}
-	d.set("Scripts", scripts)
+	d.initScripts(user, d.env("POSTGRES_DB", "POSTGRESQL_DATABASE"))
 	var dirs []string
 	for _, applied := range d.m.migrations {
 		d.m.note("%s: took the migrations in %s to be for %s", applied.place, d.m.fromRoot(applied.dir), d.config.Name)
@@ -179,6 +188,19 @@ func (d *dependency) postgres() {
 			d.unused = append(d.unused, "the migrations in "+d.m.fromRoot(dir))
 		}
 	}
+	return dirs != nil
+}
+
+// mailTLS turns on TLS if Mailpit has a certificate. The stand-in has its own, which the commands then trust.
+func (d *dependency) mailTLS() {
+	if d.env("MP_SMTP_TLS_CERT", "MP_SMTP_TLS_KEY") == "" {
+		return
+	}
+	if d.env("MP_SMTP_REQUIRE_TLS") == "true" {
+		d.options = append(d.options, "TLS: smtp.ImplicitTLS")
+	} else {
+		d.options = append(d.options, "TLS: smtp.StartTLS")
+	}
 }
 
 // migrations are a directory that a tool applies to a database.
@@ -190,7 +212,7 @@ func (m *module) hasMigrations(dir string) bool {
 	return files != nil && filepath.IsAbs(dir) && m.isConfiguration(dir)
 }
 
-var migrationTool = regexp.MustCompile(`^(migrate|goose(-docker)?|dbmate|flyway|atlas)$`)
+var migrationTool = regexp.MustCompile(`^(migrate|goose(-docker)?|dbmate|flyway|atlas|tern|sql-migrate)$`)
 
 // migrationsOf returns the directory of SQL files that a service with a migration tool applies to a
 // PostgreSQL server, or "".

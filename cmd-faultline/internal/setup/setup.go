@@ -52,11 +52,25 @@ type module struct {
 	directives map[*pkg]string // with which the main packages are built
 	problems   []string        // why the test does not run the whole application
 
-	inWorkspace bool // the test still needs its go.work
+	prebuilt func() layers // the binaries that the repository builds outside of its images
+	disguise *disguise
+
+	surveySource  string // of the last round
+	inWorkspace   bool   // the test still needs its go.work
+	copiesPrivate bool   // a command gets a file that git ignores
 }
 
 func newModule(ctx context.Context, o Options) *module {
-	return &module{ctx: ctx, say: o.Say, progress: o.Progress, saying: new(sync.Mutex), directives: map[*pkg]string{}}
+	m := &module{
+		ctx:        ctx,
+		say:        o.Say,
+		progress:   o.Progress,
+		saying:     new(sync.Mutex),
+		directives: map[*pkg]string{},
+		disguise:   newDisguise(),
+	}
+	m.prebuilt = sync.OnceValue(m.buildOutside)
+	return m
 }
 
 // Init writes a first test of a module's application, in a module of its own, and runs it once. It
@@ -67,14 +81,10 @@ func Init(ctx context.Context, o Options) error {
 		return fmt.Errorf("the directory %q for the test is not in the module; name one such as simtest", o.TestDir)
 	}
 	m := newModule(ctx, o)
-	goMod, err := m.run(o.Dir, "go", "env", "GOMOD")
-	if err != nil {
+	var err error
+	if m.root, err = m.findModule(o.Dir); err != nil {
 		return err
 	}
-	if goMod == "" || goMod == os.DevNull {
-		return errors.New("this directory is in no Go module; go to your module, or run go mod init first")
-	}
-	m.root = filepath.Dir(goMod)
 	m.testDir = filepath.Join(m.root, o.TestDir)
 	if err = m.init(o); ctx.Err() != nil || errors.Is(err, context.Canceled) {
 		err = errors.New("interrupted; nothing has changed")

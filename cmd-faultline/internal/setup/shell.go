@@ -24,6 +24,7 @@ const (
 	maxSteps    = 5000    // commands, including builtins
 	maxDepth    = 20      // scripts and wrappers inside each other
 	maxValue    = 1 << 17 // bytes of a variable; Linux starts no program with a longer one
+	maxInput    = 1 << 24 // bytes that a program reads from a pipe
 	maxDuration = time.Minute
 )
 
@@ -45,6 +46,7 @@ type shell struct {
 	starts  []start  // of the module's programs
 	unknown []call   // of other programs that may matter
 	failed  bool     // the last command line was not understood
+	usesGo  bool     // the go command has built something
 	scripts []string // paths of the scripts that have run
 }
 
@@ -54,8 +56,34 @@ type call struct {
 	env    map[string]string
 	dir    string
 	place  string // in a file, such as start.sh:3
+	user   string // empty for root
 	depth  int
+	stdin  io.Reader // may be nil
 	stdout io.Writer
+
+	received string // the standard input of psql
+}
+
+// userID returns what id -u prints.
+func (c call) userID() string {
+	if name, _, _ := strings.Cut(c.user, ":"); name == "" || name == "root" || name == "0" {
+		return "0"
+	}
+	return "1000"
+}
+
+// print writes to the standard output of a call.
+func (c call) print(text string) {
+	_, _ = io.WriteString(c.stdout, text) // the reader may have gone
+}
+
+// input returns the standard input of a call.
+func (c call) input() string {
+	if c.stdin == nil {
+		return ""
+	}
+	text, _ := io.ReadAll(io.LimitReader(c.stdin, maxInput)) // it comes from memory
+	return string(text)
 }
 
 // with returns a call that the call makes.
@@ -129,11 +157,12 @@ func (sh *shell) interpret(ctx context.Context, c call, s script) error {
 			file.Stmts[i] = &syntax.Stmt{Cmd: &syntax.Subshell{Stmts: []*syntax.Stmt{stmt}}}
 		}
 	}
-	env := map[string]string{"HOME": "/root", "HOSTNAME": "$(HOSTNAME)", "PWD": c.dir, "UID": "0", "EUID": "0", "GID": "0"}
+	id := c.userID()
+	env := map[string]string{"HOME": "/root", "HOSTNAME": "$(HOSTNAME)", "PWD": c.dir, "UID": id, "EUID": id, "GID": id}
 	maps.Copy(env, c.env)
 	execute := func(ctx context.Context, args []string) error {
 		h, inner := interp.HandlerCtx(ctx), c.with(args...)
-		inner.env, inner.dir, inner.stdout = exported(h.Env, c.env), h.Dir, h.Stdout
+		inner.env, inner.dir, inner.stdin, inner.stdout = exported(h.Env, c.env), h.Dir, h.Stdin, h.Stdout
 		inner.place = s.place(c, h.Pos.Line())
 		return sh.exec(ctx, inner)
 	}

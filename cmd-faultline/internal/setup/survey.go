@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"path"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -24,13 +23,20 @@ type input struct {
 	Port, LocalPort int
 }
 
+// observation is what a round of the survey has seen. survey_test.go.tmpl has the same type.
+type observation struct {
+	Findings  []finding         // for each command
+	Greetings map[string][]byte // what a program has first sent to a decoy, by its address
+	Empty     []string          // databases without tables
+}
+
 // finding is what the survey has seen of a command. survey_test.go.tmpl has the same types.
 type finding struct {
 	Ports     []port
 	ExitCodes []int
 	Restarts  bool     // it still does so at the end
 	Missing   []string // files that it has looked for
-	Dialed    []string // absent services
+	Unreached []string // names that no node has, and addresses that have refused a connection
 }
 
 type port struct {
@@ -44,6 +50,11 @@ func (f finding) finishes() bool { return !f.listens() && slices.Contains(f.Exit
 
 // fails reports whether a command has not become what the deployment expects.
 func (f finding) fails(c *command) bool { return f.Restarts || c.published && !f.listens() }
+
+// dials reports whether a node has refused one of the command's connections.
+func (f finding) dials(node string) bool {
+	return slices.ContainsFunc(f.Unreached, func(address string) bool { return strings.HasPrefix(address, node+":") })
+}
 
 var (
 	usualPaths = strings.Fields("/readyz /-/ready /ready /healthz /health /healthcheck /api/health /ping /status / /metrics")
@@ -72,36 +83,49 @@ func (m *module) survey() error {
 			}
 		}
 	}
-	if _, err := m.writeTest(surveyFile, "survey_test.go.tmpl"); err != nil {
-		return err
-	}
-	if err := m.tidy("-e"); err != nil { // errors that matter come back with the real test
-		return err
-	}
 	m.note("starting the application in a simulation, to see what it does")
-	findings, err := m.observe()
-	for round := 1; round < maxRounds && findings != nil && m.supplyFiles(findings); round++ {
-		findings, err = m.observe()
-	}
-	if findings != nil && m.publishLocalPorts(findings) {
-		findings, err = m.observe()
-	}
-	if err := errors.Join(err, os.Remove(filepath.Join(m.testDir, surveyFile)), os.Remove(filepath.Join(m.testDir, surveyInput))); err != nil {
+	seen, err := m.observeUntilSupplied()
+	if err != nil {
 		return err
 	}
-	if findings == nil {
+	if err := errors.Join(os.Remove(filepath.Join(m.testDir, surveyFile)), os.Remove(filepath.Join(m.testDir, surveyInput))); err != nil {
+		return err
+	}
+	if seen == nil {
 		for _, c := range m.ownCommands() {
 			c.expectServer()
 		}
 		m.problems = append(m.problems, "the survey of the application has failed, so the ports in the test are guesses")
 		return nil
 	}
-	m.conclude(findings)
+	m.conclude(seen.Findings)
 	return nil
 }
 
-// observe runs the survey once. It returns a finding for each command, or nil if the survey has failed.
-func (m *module) observe() (findings []finding, err error) {
+// observeUntilSupplied runs the survey again as long as it can give the commands something that they lack.
+func (m *module) observeUntilSupplied() (*observation, error) {
+	seen, err := m.observe()
+	for round := 1; round < maxRounds && seen != nil && m.supply(seen); round++ {
+		seen, err = m.observe()
+	}
+	if seen != nil {
+		seen, err = m.tryMigrations(seen)
+	}
+	if seen != nil && m.publishLocalPorts(seen.Findings) {
+		seen, err = m.observe()
+	}
+	return seen, err
+}
+
+// observe runs the survey once. It returns nil if the survey has failed.
+func (m *module) observe() (seen *observation, err error) {
+	source, err := m.writeTest(surveyFile, "survey_test.go.tmpl")
+	if err == nil && source != m.surveySource {
+		m.surveySource, err = source, m.tidy("-e") // errors that matter come back with the real test
+	}
+	if err != nil {
+		return nil, err
+	}
 	var inputs []input
 	for _, c := range m.Commands {
 		inputs = append(inputs, input{Files: c.Files, Port: c.Port, LocalPort: c.LocalPort})
@@ -112,16 +136,23 @@ func (m *module) observe() (findings []finding, err error) {
 	}
 	output, _, err := m.goTest()
 	if match := surveyLine.FindStringSubmatch(output); match != nil && err == nil {
-		err = json.Unmarshal([]byte(match[1]), &findings)
+		err = json.Unmarshal([]byte(match[1]), &seen)
 	}
-	for i := range findings {
-		findings[i].Ports = slices.DeleteFunc(findings[i].Ports, func(p port) bool {
-			c := m.Commands[i]
+	if seen == nil || err != nil {
+		return nil, err
+	}
+	for i, c := range m.Commands {
+		seen.Findings[i].Ports = slices.DeleteFunc(seen.Findings[i].Ports, func(p port) bool {
 			leadsNowhere := c.LocalPort != 0 && p.Number == c.Port && !p.HTTP
-			return leadsNowhere || p.Loopback && slices.ContainsFunc(c.Forwards, func(f forward) bool { return f.Port == p.Number })
+			return leadsNowhere || p.Loopback && c.forwards(p.Number)
 		})
 	}
-	return findings, err
+	return seen, nil
+}
+
+// forwards reports whether a port of the command's localhost leads to a service.
+func (c *command) forwards(port int) bool {
+	return slices.ContainsFunc(c.Forwards, func(f forward) bool { return f.Port == port })
 }
 
 // publishLocalPorts lets the test's clients reach the servers that listen only on the developer's localhost.
@@ -141,71 +172,6 @@ func (m *module) publishLocalPorts(findings []finding) (again bool) {
 	return again
 }
 
-// supplyFiles gives the commands the files that they have looked for. It reports whether the survey should
-// run again.
-func (m *module) supplyFiles(findings []finding) (again bool) {
-	anyListens := slices.ContainsFunc(findings, finding.listens)
-	for i, c := range m.Commands {
-		f, had := findings[i], len(c.Files)
-		for _, name := range f.Missing {
-			if l, ok := c.image.find(name); ok && l.kind == realFile {
-				m.supply(c, l.host, name)
-			}
-		}
-		if c.main != nil && len(c.Files) == had && (f.fails(c) || !anyListens && !c.Job) {
-			m.supplyFromRepository(c, f.Missing)
-		}
-		again = again || len(c.Files) > had
-	}
-	return again
-}
-
-// supply copies a real file. It takes the file's directory if it can, because programs read templates and the
-// like only when they need them.
-func (m *module) supply(c *command, host, name string) bool {
-	if sample := sampleOf(host); sample != "" && m.ignored(host) {
-		m.note("%s gets %s in place of %s, which git ignores", c.Name, m.fromRoot(sample), m.fromRoot(host))
-		return m.copyTo(c, sample, name)
-	}
-	dir := filepath.Dir(host)
-	isMirrored := filepath.Base(dir) == path.Base(path.Dir(name)) && path.Dir(name) != c.WorkDir
-	if !isDir(host) && isMirrored && m.isConfiguration(dir) && !m.hasSource(dir) {
-		host, name = dir, path.Dir(name)
-	}
-	return m.isConfiguration(host) && m.copyTo(c, host, name)
-}
-
-// supplyFromRepository helps a command that does not start. Its image lacks the files, but they may be
-// packed into the binary by a step that init does not run, or the program may be meant to start in the repository.
-func (m *module) supplyFromRepository(c *command, missing []string) {
-	had, workDir := len(c.Files), cmp.Or(c.WorkDir, "/")
-	var built []string // directories that a build makes
-	for _, name := range missing {
-		rest, ok := below(workDir, name)
-		host := filepath.Join(m.root, rest)
-		switch {
-		case !ok || rest == "":
-		case exists(host):
-			if m.supply(c, host, name) {
-				m.note("%s does not start, and looks for %s; trying again with %s", m.describe(c.main), name, m.fromRoot(host))
-			} else if isDir(host) && m.ignored(host) {
-				built = append(built, name)
-			}
-		case sampleOf(host) != "":
-			if m.copyTo(c, sampleOf(host), name) {
-				m.note("%s does not start, and looks for %s; trying again with %s", m.describe(c.main), name, m.fromRoot(sampleOf(host)))
-			}
-		case path.Ext(name) == "" && m.ignored(host+"/"):
-			built = append(built, name)
-		}
-	}
-	for _, name := range built {
-		if len(c.Files) == had && c.addFile(file{To: name}) {
-			m.note("%s does not start, and looks for %s, which git ignores; trying again with an empty directory", m.describe(c.main), name)
-		}
-	}
-}
-
 // conclude gives each command its role, and notes what keeps the application from running.
 func (m *module) conclude(findings []finding) {
 	anyListens := false
@@ -216,13 +182,13 @@ func (m *module) conclude(findings []finding) {
 	for i, c := range m.Commands {
 		f := findings[i]
 		if c.guessed && !f.listens() && (anyListens || f.finishes()) {
-			m.note("skipped %s: it does not listen when it starts without arguments", m.describe(c.main))
+			m.note("skipped %s: it does not listen when it starts %s", m.describe(c.main), c.describeArgs())
 			continue
 		}
 		kept = append(kept, c)
 		c.Forwards = slices.DeleteFunc(slices.Clone(c.Forwards), func(to forward) bool {
 			isAbsent := slices.ContainsFunc(m.Absent, func(s *absentService) bool { return s.Name == to.host })
-			return isAbsent && !slices.Contains(f.Dialed, to.host)
+			return isAbsent && !f.dials(to.host)
 		})
 		switch {
 		case c.main == nil:
