@@ -321,7 +321,7 @@ func ruleRow(r fault.Rule) []string {
 		strings.Join(picks, ", "), strings.Join(r.Peers, ", "), rate, span(r.Amount), number(r.Count), strings.Join(profiles, ", "), whens(r)}
 }
 
-var kindConstant = regexp.MustCompile(`\tKind[A-Za-z]* += "([a-zA-Z/ ]+)"`)
+var kindConstant = regexp.MustCompile(`\tKind[A-Za-z]* += "([a-zA-Z/ -]+)"`)
 
 // The page about failures has every kind that there is, and no other.
 func TestKindsOfFailure(t *testing.T) {
