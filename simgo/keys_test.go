@@ -3,6 +3,7 @@ package simgo_test
 import (
 	"errors"
 	"reflect"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -16,9 +17,19 @@ import (
 func TestHashOfDataWord(t *testing.T) {
 	simulate(t, kernel.Config{Seed: 1}, func(w *world) {
 		w.AddNode("n1", w.rt.Main(func() {
-			for _, key := range []any{reflect.TypeFor[int](), errors.New("a text that is longer than two words")} {
+			hash := func(key any) uintptr {
 				words := (*[2]unsafe.Pointer)(unsafe.Pointer(&key))
-				if first := typehash(words[0], words[1], 1); typehash(words[0], words[1], 1) != first {
+				return typehash(words[0], words[1], 1)
+			}
+			hashes := map[uintptr]any{}
+			add := func(key any) { hashes[hash(key)] = key }
+			add(reflect.TypeFor[int]())
+			add(errors.New("a text that is longer than two words"))
+			for i := range 1000 { // short texts share a block of the heap, which fills up later
+				add(errors.New(strconv.Itoa(100 + i)))
+			}
+			for first, key := range hashes {
+				if hash(key) != first {
 					t.Errorf("%v has two hashes", key)
 				}
 			}

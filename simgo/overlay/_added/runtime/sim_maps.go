@@ -65,10 +65,14 @@ func simCanFollow(at uintptr) bool {
 	return false
 }
 
-// simIsString reports whether two words can be a string. See simCanFollow for why they may be something else.
+// simIsString reports whether two words can be a string that is not empty. See simCanFollow for why they may be
+// something else. A length of 0 may be memory that is not in use yet, and that changes later.
 func simIsString(s *stringStruct) bool {
+	if !simCanFollow(uintptr(unsafe.Pointer(s)) + unsafe.Sizeof(*s) - 1) {
+		return false
+	}
 	data := *(*uintptr)(unsafe.Pointer(&s.str))
-	return s.len == 0 || s.len > 0 && simCanFollow(data) && simCanFollow(data+uintptr(s.len)-1)
+	return s.len > 0 && simCanFollow(data) && simCanFollow(data+uintptr(s.len)-1)
 }
 
 // simInterned returns the value behind the unique.Handle at p, or nil if t is another type. The value is
