@@ -111,7 +111,9 @@ func (p *Process) initialize() {
 	if p.launch.ClearEnv {
 		env = nodeEnv()
 	}
+	p.Enter()
 	setEnvironment(withEnv(env, p.launch.Env))
+	p.Leave()
 	p.initializeLibrary()
 	if p.command != nil {
 		p.initializeCommand()

@@ -32,24 +32,6 @@ func runtime_simPID() int
 //go:linkname runtime_simExit runtime.simExit
 func runtime_simExit(code int)
 
-// simSetEnvironment sets the environment of the calling process.
-//
-//go:linkname simSetEnvironment
-var simSetEnvironment = func(list []string) {
-	copyenv() // not later
-	envs, env = append([]string(nil), list...), make(map[string]int, len(list))
-	for i, s := range envs {
-		for j := range len(s) {
-			if s[j] == '=' {
-				if _, twice := env[s[:j]]; !twice {
-					env[s[:j]] = i
-				}
-				break
-			}
-		}
-	}
-}
-
 // simSyscall reports with ok whether the simulation has answered a system call.
 //
 //go:nosplit
