@@ -31,24 +31,32 @@ func TestFindsRaces(t *testing.T) {
 	}
 }
 
-// Random schedules and the bounded search would hide a reduction that loses schedules.
-func TestReductionAloneFindsRaces(t *testing.T) {
+// Random schedules would hide an enumeration that loses schedules, and the bounded search would hide a
+// reduction that does.
+func TestEnumerationAloneFindsRaces(t *testing.T) {
 	dir := racesModule(t)
 	t.Setenv("FAULTLINE_SHRINK", "off")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
-	t.Setenv("FAULTLINE_SEED", "0")
-	t.Setenv("SIMGO_ONLY_REDUCED", "1")
-	// The first bug needs a timer to overtake a goroutine, and the second is a data race. A claim excludes both.
-	result, out := run(t, dir, "-skip=TestLastItem|TestFilledInAfterUnlock")
-	if len(result.Outcomes) != races-2 {
-		t.Fatal(out)
-	}
-	for _, o := range result.Outcomes {
-		tooLarge := o.Test == "TestOneAmongMany" && o.Schedules == nil
-		if o.Status != protocol.Failed && !tooLarge {
-			t.Errorf("the bug of %s is not found: %v", o.Test, o.Schedules)
+	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
+	finds := func(bugs int, args ...string) {
+		t.Helper()
+		result, out := run(t, dir, args...)
+		if len(result.Outcomes) != bugs {
+			t.Fatal(out)
+		}
+		for _, o := range result.Outcomes {
+			if o.Status != protocol.Failed {
+				t.Errorf("the bug of %s is not found: %v", o.Test, o.Schedules)
+			}
 		}
 	}
+	// This bug needs a timer to overtake a goroutine. Only the bounded search enumerates that.
+	finds(1, "-run=TestLastItem", "--max-delay=1s")
+	t.Setenv("SIMGO_ONLY_REDUCED", "1")
+	// This bug is a data race.
+	finds(1, "-run=TestFilledInAfterUnlock", "-race")
+	// Twenty writers are too many to enumerate.
+	finds(races-2, "-skip=TestLastItem|TestFilledInAfterUnlock", "-args", "-writers=4")
 }
 
 func TestFixedRacesPass(t *testing.T) {

@@ -114,7 +114,9 @@ func TestLastItem(t *testing.T) {
 	}
 }
 
-// Twenty writers announce a value before they store it. The reader must run before any of them is done.
+var writers = flag.Int("writers", 20, "how many goroutines TestOneAmongMany has")
+
+// Many writers announce a value before they store it. The reader must run before any of them is done.
 func TestOneAmongMany(t *testing.T) {
 	var announced, stored atomic.Bool
 	first, second := &announced, &stored
@@ -126,7 +128,7 @@ func TestOneAmongMany(t *testing.T) {
 			t.Error("the value is announced and not stored")
 		}
 	}}
-	for range 20 {
+	for range *writers {
 		all = append(all, func() { first.Store(true); second.Store(true) })
 	}
 	together(all...)
