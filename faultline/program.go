@@ -394,10 +394,10 @@ func (p *programs) keepStacks() {
 
 // work estimates the CPU time of the programs.
 func (p *programs) work() time.Duration {
-	if p.runtime == nil {
+	if p.files == nil {
 		return 0
 	}
-	return p.runtime.Work()
+	return p.runtime.Work() + p.files.Work()
 }
 
 // enter begins a call into the simulation by the program of a node, for leave. It does nothing

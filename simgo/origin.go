@@ -71,6 +71,9 @@ func (d *choice) origin() Origin {
 		if f, more = frames.Next(); f.Function == "" {
 			break
 		}
+		if o.At == "" && d.inside && more && isInSync(f) {
+			continue // it is inlined in the function that the user knows
+		}
 		if o.At == "" && d.inside {
 			o.Inside = f.Function
 		}
@@ -82,6 +85,12 @@ func (d *choice) origin() Origin {
 		}
 	}
 	return o
+}
+
+// isInSync reports whether a frame is in package sync or sync/atomic.
+func isInSync(f runtime.Frame) bool {
+	pkg, _, _ := strings.Cut(f.Function, ".")
+	return pkg == "sync" || pkg == "sync/atomic" || pkg == "internal/sync"
 }
 
 // Describe says in words what a choice of a program's scheduler did. It is empty for

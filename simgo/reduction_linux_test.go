@@ -56,7 +56,8 @@ func (s scripted) run(choices []kernel.Choice, found *simgo.Alternatives) string
 			s.t.Fatal(err)
 		}
 	}
-	w := simulate(s.t, kernel.Config{Replay: append([]kernel.Choice{}, choices...)}, build, func(w *world) {
+	instantFiles := kernel.Choice{Point: gofs.InstantChoice, Value: 1}
+	w := simulate(s.t, kernel.Config{Replay: append(slices.Clip(choices), instantFiles)}, build, func(w *world) {
 		if _, err := gofs.Install(w.Sim, disks); err != nil {
 			s.t.Error(err)
 		}

@@ -19,7 +19,8 @@ type Schedules struct {
 	Random  int  `json:"random"`
 	// RaceDetector says that the runs were checked for data races. Without that the claim assumes that there is none.
 	RaceDetector bool `json:"raceDetector,omitempty"`
-	// Timers says that the test has a timer or waits for virtual time. Enumerated schedules never let a timer overtake a goroutine.
+	// Timers says that the test has a timer or waits for virtual time. In enumerated schedules, no timer and no
+	// socket overtakes a goroutine that can run.
 	Timers bool `json:"timers,omitempty"`
 	// Stopped says that the watchdog has ended the random schedules early, so their number depends on the machine.
 	Stopped bool `json:"stopped,omitempty"`
@@ -28,7 +29,7 @@ type Schedules struct {
 }
 
 // TimersNote qualifies a claim about a test with timers.
-const TimersNote = "only random schedules let timers overtake goroutines"
+const TimersNote = "only the random schedules vary the timing of timers and sockets"
 
 // RacesNote says what is known about data races in the tests that pass.
 func (s Schedules) RacesNote() string {

@@ -21,6 +21,9 @@ type FS struct {
 	system  system
 
 	shown, dir string // see Show
+
+	instant, instantIsKnown bool // see InstantChoice
+	instantOps              int
 }
 
 // Install makes package os use the disks of a run, for the goroutines of simulated programs. It

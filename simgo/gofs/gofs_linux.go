@@ -165,6 +165,12 @@ func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if c.fs.sim.Level() == kernel.LevelFull {
 		op.By = simgo.Caller()
 	}
+	if c.fs.isInstant() {
+		result := c.volume.Do(op)
+		c.fs.instantOps++
+		c.SkipWait()
+		return result, errnoOf(result.Err)
+	}
 	w, ok := c.Scratch.(*waiting)
 	if !ok {
 		w = newWaiting()

@@ -2,9 +2,11 @@ package interleavings
 
 import (
 	"context"
+	"errors"
 	"expvar"
 	"iter"
 	"os"
+	"runtime"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -23,6 +25,9 @@ func beside(f func(), g func() bool) (result bool) {
 }
 
 type key struct{}
+
+// racyWindow needs a data race, and the reduced search assumes that there is none.
+const racyWindow = "after an object has gone back to its pool"
 
 // windows use operations that the model lacks. Each returns true only with one preemption at a particular place.
 var windows = map[string]func() bool{
@@ -85,6 +90,24 @@ var windows = map[string]func() bool{
 			return first != nil && second == nil
 		})
 	},
+	"between two system calls, for several system calls of another goroutine": func() bool {
+		return beside(func() { _ = os.MkdirAll("/tmp/a/b/c/d", 0o700) }, func() bool {
+			_, first := os.Stat("/tmp/a")
+			_, second := os.Stat("/tmp/a/b/c/d")
+			return first != nil && second == nil
+		})
+	},
+	"between the file operations of one call": func() bool {
+		return beside(func() { _ = os.WriteFile("/tmp/file", []byte("text"), 0o600) }, func() bool {
+			info, err := os.Stat("/tmp/file")
+			return err == nil && info.Size() == 0
+		})
+	},
+	"between two looks at a setting of the runtime": func() bool {
+		return beside(func() { runtime.GOMAXPROCS(1) }, func() bool { first := runtime.GOMAXPROCS(0); return runtime.GOMAXPROCS(0) != first })
+	},
+	"between atomic operations that have a dot import": losesAnUpdate,
+	"between two semaphores of the runtime":            takesOneSemaphoreEach,
 	"between two calls from one line into the standard library": func() bool {
 		var n expvar.Int
 		return beside(func() {
@@ -114,7 +137,7 @@ var windows = map[string]func() bool{
 		stop := context.AfterFunc(ctx, func() {})
 		return beside(func() { cancel() }, func() bool { return ctx.Err() == nil && !stop() })
 	},
-	"after an object has gone back to its pool": func() bool {
+	racyWindow: func() bool {
 		var pool sync.Pool
 		taken := false
 		return beside(func() { taken = pool.Get() != nil }, func() bool { pool.Put(&taken); return taken })
@@ -169,6 +192,51 @@ func TestOnePreemptionReachesEachWindow(t *testing.T) {
 				t.Errorf("the only result is %v", seen)
 			}
 		})
+	}
+}
+
+// The bounded search would hide a window that the reduced search loses.
+func TestReductionReachesEachWindow(t *testing.T) {
+	skipWithRaceDetector(t, "the test collects its results in a plain variable")
+	faultline.ContinueSimulated(t)
+	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
+	t.Setenv("SIMGO_ONLY_REDUCED", "1")
+	for name, window := range windows {
+		if name == racyWindow {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			seen := map[bool]bool{}
+			faultline.Test(t, func(*testing.T) { seen[window()] = true })
+			if len(seen) != 2 {
+				t.Errorf("the only result is %v", seen)
+			}
+		})
+	}
+}
+
+// With a long limit on stalls, a goroutine can be held up until the deadline of a read has passed.
+func TestStallsAreAimedAtReadDeadlines(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
+	var timedOut, received atomic.Bool
+	faultline.TestWith(t, faultline.Options{Preemptions: 1, MaxDelay: time.Minute}, func(t *testing.T) {
+		r, w, err := os.Pipe()
+		if err == nil {
+			err = r.SetReadDeadline(time.Now().Add(5 * time.Second))
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		beside(func() { _, _ = w.WriteString("x") }, func() bool { _, err = r.Read(make([]byte, 1)); return true })
+		if errors.Is(err, os.ErrDeadlineExceeded) {
+			timedOut.Store(true)
+		} else {
+			received.Store(true)
+		}
+	})
+	if !timedOut.Load() || !received.Load() {
+		t.Errorf("a read has timed out: %v; a read has received the byte: %v", timedOut.Load(), received.Load())
 	}
 }
 

@@ -3,6 +3,7 @@
 package interleavings
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -98,6 +99,21 @@ var bodies = map[string]func(*testing.T){
 		default:
 		}
 	},
+	"truncated": func(t *testing.T) { // a reader finds the file between the two operations of a write
+		write := func() { _ = os.WriteFile("/tmp/stock", []byte("3"), 0o600) }
+		write()
+		if beside(write, func() bool { text, err := os.ReadFile("/tmp/stock"); return err == nil && len(text) == 0 }) {
+			t.Error("the file is empty")
+		}
+	},
+	"canceled": func(t *testing.T) { // a context is canceled before its child
+		parent, cancel := context.WithCancel(context.Background())
+		child, stop := context.WithCancel(parent)
+		defer stop()
+		if beside(cancel, func() bool { <-parent.Done(); return child.Err() == nil }) {
+			t.Error("the child lives")
+		}
+	},
 	"spins": func(*testing.T) {
 		var done atomic.Bool
 		go done.Store(true)
@@ -186,8 +202,8 @@ func TestVerdicts(t *testing.T) {
 		{"heavy", "FAULTLINE_BUDGET=1ms", `(?s)too large to enumerate: 1 random schedule passes.*counted 2\n`},
 		{"ticking", "", `its only distinct schedule passes`},
 		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
-		{"handoff", "", `pass(es)?, and \d+ random ones; only random schedules let timers overtake goroutines`},
-		{"timeout", "", `schedules? pass(es)?, and \d+ random ones; only random schedules let timers overtake goroutines`},
+		{"handoff", "", `pass(es)?, and \d+ random ones; only the random schedules vary the timing of timers and sockets`},
+		{"timeout", "", `schedules? pass(es)?, and \d+ random ones; only the random schedules vary the timing of timers and sockets`},
 		{"alone", "FAULTLINE_BUDGET=4s", `its only schedule passes, and 400 random ones\n`},
 		{"timer", "", `goroutine \d \(started at time.AfterFunc\) stalls`},
 		{"timer", "FAULTLINE_MAX_DELAY=0", `\nPASS`},
@@ -196,6 +212,8 @@ func TestVerdicts(t *testing.T) {
 		{"overdue", "FAULTLINE_MAX_DELAY=150ms", `\nPASS`},
 		{"overdue", "FAULTLINE_MAX_DELAY=1s", `(?s)stalls for (18\d|19\d|20\d)ms.*FAULTLINE_MAX_DELAY=1s go test`},
 		{"overdue", "FAULTLINE_MAX_DELAY=1s FAULTLINE_SEED=0", `stalls for 201ms`},
+		{"truncated", "FAULTLINE_SEED=0", `(?s)order of goroutines: .*the file is empty.*it happens when:\s+goroutine \d`},
+		{"canceled", "FAULTLINE_SEEDS=500", `inside context\.\(\*cancelCtx\)\.cancel at `},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
 		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},
 		{"differs", "FAULTLINE_CHECK_DETERMINISM=0", `not enumerated, because its runs do not repeat exactly`},

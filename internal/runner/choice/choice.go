@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/gofs"
 )
 
 // Names of choice points. They are stored in schedules and hashed in traces, so they never
@@ -16,6 +17,8 @@ const (
 	Clients = "run/clients"
 	// Jitter is 1 if every message takes exactly the latency of its link.
 	Jitter = "run/jitter"
+	// InstantFiles is 1 if the file operations of programs take no time, as in a systematic search.
+	InstantFiles = gofs.InstantChoice
 	// Start holds the nanoseconds from midnight before Options.Start to the start of the wall clocks.
 	Start = "clock/start"
 	// OperationPrefix begins the names of a client's choices: work/<client>/op and
@@ -84,4 +87,6 @@ func IsMinimal(c kernel.Choice) (client string, is bool) {
 }
 
 // IsShared reports whether a choice is about the whole run.
-func IsShared(c kernel.Choice) bool { return c.Point == Clients || c.Point == Jitter }
+func IsShared(c kernel.Choice) bool {
+	return c.Point == Clients || c.Point == Jitter || c.Point == InstantFiles
+}

@@ -64,7 +64,8 @@ func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Sched
 	}
 	s.Choices = []kernel.Choice{}
 	for _, c := range pin.Choices {
-		if !choice.IsShared(c) && !strings.HasPrefix(c.Point, choice.OperationPrefix) {
+		isFromShrinking := c.Point == choice.Clients || c.Point == choice.Jitter
+		if !isFromShrinking && !strings.HasPrefix(c.Point, choice.OperationPrefix) {
 			s.Choices = append(s.Choices, c)
 		}
 	}
@@ -76,7 +77,7 @@ func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Sched
 func moveToOccurrence(choices []kernel.Choice, by int64) []kernel.Choice {
 	out := []kernel.Choice{}
 	for _, c := range choices {
-		if !strings.HasPrefix(c.Point, "setup/") {
+		if !strings.HasPrefix(c.Point, "setup/") && !choice.IsShared(c) {
 			if by < 0 && c.N < uint64(-by) {
 				continue
 			}

@@ -27,6 +27,9 @@ const (
 // fail in the same way are reduced further. Removing items one by one does not get there,
 // because it keeps the random draws of the recorded run.
 func (s *Shrinker) restart(best outcome, deep bool) outcome {
+	if runShapeOf(best.before).instantFiles {
+		return outcome{complete: true} // with a new seed, latencies would take the place of the switches that explain the failure
+	}
 	more := uint64(1)
 	if deep {
 		more = exhaustiveRounds

@@ -9,12 +9,13 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// runShape is what all items of a schedule share: the length of the run, the load, and whether
-// the network has jitter.
+// runShape is what all items of a schedule share: the length of the run, the load, whether
+// the network has jitter, and whether files take time.
 type runShape struct {
 	quiet, duration time.Duration
 	load            choice.LoadMode
 	noJitter        bool
+	instantFiles    bool
 	quietMoved      bool // the quiet phase was put after the failure
 }
 
@@ -22,6 +23,7 @@ func runShapeOf(s *fault.Schedule) *runShape {
 	h := &runShape{quiet: s.Quiet, duration: s.Duration, load: choice.LoadModeOf(s)}
 	for _, c := range s.Choices {
 		h.noJitter = h.noJitter || c.Point == choice.Jitter
+		h.instantFiles = h.instantFiles || c.Point == choice.InstantFiles
 	}
 	return h
 }
@@ -34,6 +36,9 @@ func (h *runShape) choices() []kernel.Choice {
 	}
 	if h.noJitter {
 		out = append(out, kernel.Choice{Point: choice.Jitter, Value: 1})
+	}
+	if h.instantFiles {
+		out = append(out, kernel.Choice{Point: choice.InstantFiles, Value: 1})
 	}
 	return out
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep/enumerate"
@@ -24,6 +25,12 @@ import (
 // searchSeed stands for the systematic search of an ordinary test. All of its runs draw random numbers,
 // the order of maps and the order of timers from this seed.
 const searchSeed = 0
+
+// searchSchedule returns the schedule of the search that has these choices of the scheduler.
+func searchSchedule(choices []kernel.Choice) *fault.Schedule {
+	instantFiles := kernel.Choice{Point: choice.InstantFiles, Value: 1}
+	return &fault.Schedule{Seed: searchSeed, Choices: append(slices.Clip(choices), instantFiles)}
+}
 
 // searchJob is the job that enumerates schedules.
 func searchJob() job {
@@ -247,7 +254,7 @@ func (e *systematic) runReduced() {
 
 // runSchedule runs a schedule, and lists its alternatives.
 func (e *systematic) runSchedule(choices []kernel.Choice) *run.Result {
-	x := e.opt.Execute(run.Config{Seed: searchSeed, Replay: &fault.Schedule{Choices: choices}, Silent: true, Alternatives: &e.found}, e.deadline)
+	x := e.opt.Execute(run.Config{Seed: searchSeed, Replay: searchSchedule(choices), Silent: true, Alternatives: &e.found}, e.deadline)
 	e.budget.searched += x.Work() + e.budget.perRun
 	e.enumerated++
 	e.timed = e.timed || e.found.Timed && e.found.Operations > 0
@@ -281,7 +288,7 @@ func (e *systematic) calibrate() *run.Result {
 func (e *systematic) failed(t *testing.T, x *run.Result, choices []kernel.Choice) *attempt {
 	t.Helper()
 	a := &attempt{job: searchJob(), run: x}
-	a.job.replay = &fault.Schedule{Seed: searchSeed, Choices: choices}
+	a.job.replay = searchSchedule(choices)
 	a.recipe = e.recipe(a.job)
 	if x.TimeoutReason == "" && !e.env.OwnSeeds() { // a replay shows what the test prints
 		e.try(t, a.recipe, false)

@@ -141,6 +141,7 @@ func (p *poller) SetDeadline(d int64, mode int) {
 
 func (p *poller) limit(s *pollSide, d time.Duration) {
 	s.passed = d < 0
+	noteDeadline(p.idOf(s), int64(max(d, 0)))
 	switch {
 	case d > 0 && s.timer == nil:
 		s.timer = p.node.NewTimerFunc(func() { p.pass(s) })
@@ -153,6 +154,14 @@ func (p *poller) limit(s *pollSide, d time.Duration) {
 	if s.passed {
 		s.notify()
 	}
+}
+
+// idOf returns a number that no other side of an open descriptor has in the process.
+func (p *poller) idOf(s *pollSide) uint64 {
+	if s == &p.write {
+		return 2*uint64(p.fd) + 1
+	}
+	return 2 * uint64(p.fd)
 }
 
 // pass is called when a deadline has passed. That somebody has waited in vain is part of
@@ -186,6 +195,7 @@ func (p *poller) Close() {
 	for _, s := range []*pollSide{&p.read, &p.write} {
 		if s.timer != nil {
 			s.timer.Stop()
+			noteDeadline(p.idOf(s), 0)
 		}
 	}
 	p.file.unwatch(p)

@@ -10,6 +10,14 @@ var (
 
 	//go:linkname wake runtime.simWakeHook
 	wake func(*uintptr)
+
+	//go:linkname endStep runtime.simEndsStep
+	endStep func()
+
+	// noteDeadline lets the scheduler aim stalls at the deadline of a descriptor.
+	//
+	//go:linkname noteDeadline runtime.simNoteIODeadline
+	noteDeadline func(id uint64, ns int64)
 )
 
 // Waiter lets one goroutine of a program wait for the simulator. The zero value is ready to use.
@@ -27,3 +35,10 @@ func (w *Waiter) Wake() {
 
 // Waiting reports whether a goroutine waits, or was killed while it waited.
 func (w *Waiter) Waiting() bool { return w.goroutine != 0 }
+
+// SkipWait is for a call that could have waited for the simulator and has not. Other goroutines can still
+// run before the next operation of the caller, as they could have during the wait.
+func (c *Call) SkipWait() {
+	endStep()
+	c.Pace()
+}

@@ -20,7 +20,7 @@ import (
 
 // rewriteVersion becomes part of the compiler's version, which keeps the results apart in the build
 // cache. Change it whenever the rewriting changes.
-var rewriteVersion = "faultline-rewrite-2" + dwarf
+var rewriteVersion = "faultline-rewrite-3" + dwarf
 
 // dwarf is empty unless the binary is for a debugger. Debug information costs time.
 var dwarf = os.Getenv("SIMGO_DWARF")
@@ -108,21 +108,43 @@ func redirectAtomics(source []byte) []byte {
 		}
 	}
 	var offsets []int
-	ast.Inspect(file, func(n ast.Node) bool {
-		if s, ok := n.(*ast.SelectorExpr); ok {
-			// A name that a declaration of this file shadows has an object.
-			if x, ok := s.X.(*ast.Ident); ok && x.Obj == nil && names[x.Name] && atomicFunction.MatchString(s.Sel.Name) {
-				offsets = append(offsets, int(s.Sel.Pos()-file.FileStart))
-			}
-		}
-		return true
-	})
+	for _, id := range atomicFunctionsIn(file, names) {
+		offsets = append(offsets, int(id.Pos()-file.FileStart))
+	}
 	slices.Sort(offsets)
 	source = slices.Clone(source)
 	for _, at := range slices.Backward(offsets) {
 		source = slices.Insert(source, at, []byte("Sim")...)
 	}
 	return source
+}
+
+// atomicFunctionsIn returns the places where a file names a function of sync/atomic. imports has the names
+// under which the file imports that package.
+func atomicFunctionsIn(file *ast.File, imports map[string]bool) (found []*ast.Ident) {
+	isOther := map[*ast.Ident]bool{} // the name of a field or a method
+	ast.Inspect(file, func(n ast.Node) bool {
+		// A name that a declaration of this file shadows has an object.
+		switch n := n.(type) {
+		case *ast.SelectorExpr:
+			isOther[n.Sel] = true
+			if x, ok := n.X.(*ast.Ident); ok && x.Obj == nil && imports[x.Name] && atomicFunction.MatchString(n.Sel.Name) {
+				found = append(found, n.Sel)
+			}
+		case *ast.FuncDecl:
+			isOther[n.Name] = true
+		case *ast.KeyValueExpr:
+			if key, ok := n.Key.(*ast.Ident); ok {
+				isOther[key] = true
+			}
+		case *ast.Ident:
+			if imports["."] && n.Obj == nil && !isOther[n] && atomicFunction.MatchString(n.Name) {
+				found = append(found, n)
+			}
+		}
+		return true
+	})
+	return found
 }
 
 // redirectClocks changes the targets of go:linkname directives that read a clock.

@@ -9,6 +9,7 @@ import (
 //
 //   - An entry point is the first synchronizing operation or system call within a call from the code under test.
 //     So a check can be overtaken before its action, whichever function of the library takes that action.
+//     The operation after a file operation that has taken no time is an entry point too.
 //   - An inner point is a later operation. Most packages have none: they fill caches once in a real
 //     process, so two runs of a seed would not pass the same points. Only random schedules use inner points.
 //
@@ -76,11 +77,17 @@ func simFindCall() (call simCall, inner uintptr) {
 		if !simIsOnStack(unsafe.Pointer(f)) {
 			break
 		}
-		s := *simSiteAt(f.pc)
+		s := simSlotOf(f.pc)
+		if s.pc != uint32(f.pc) { // simSiteAt is too large to be inlined
+			s = simFindSite(f.pc)
+		}
 		if s.role == simRoleOnce {
 			return simCall{}, 0
 		}
 		if inner == 0 && s.place != simPlaceOfCaller {
+			if s.role == simRoleLazy || s.role == simRoleSilent {
+				return simCall{}, 0
+			}
 			inner = f.pc
 		}
 		if s.program {
@@ -145,15 +152,13 @@ func simVisitLibrary(gp *g) {
 	if at == 0 {
 		return
 	}
-	role := simSiteAt(at).role
 	switch {
-	case role == simRoleLazy, role == simRoleSilent:
 	case call.from != 0 && gp.sim.call.begins(call):
 		v := &gp.simLibraryVisits().entries
 		if v.nextInLibrary(gp, simCodeAt(call.from).program, simEntryBursts); entries {
 			simDecideInLibrary(gp, p, v)
 		}
-	case role == simRoleInner && !b.explores && (inner || b.countsLibrary):
+	case !b.explores && (inner || b.countsLibrary) && simSiteAt(at).role == simRoleInner:
 		v := &gp.simLibraryVisits().inner
 		if v.nextInLibrary(gp, at, simInnerBursts); inner {
 			simDecideInLibrary(gp, p, v)
@@ -219,3 +224,18 @@ func simAroundPool(pool unsafe.Pointer, pc uintptr, put bool) {
 		simAccesses(pool, simIsOther, simModeWrite)
 	}
 }
+
+// simBeforeSemaphore is called before the function at pc uses a semaphore of the runtime. The code under test
+// can reach those with go:linkname.
+func simBeforeSemaphore(sema *uint32, pc uintptr) {
+	if simulated() && !simSiteAt(pc).trusted {
+		simBeforeLibrary()
+		simAccesses(unsafe.Pointer(sema), simIsOther, simModeWrite)
+	}
+}
+
+// simEndsStep lets the next operation of the calling goroutine be an entry point, although its call goes on. The
+// simulator calls it in place of a wait that takes no time. Package simgo/internal/linux finds it here.
+//
+//go:linkname simEndsStep
+var simEndsStep = func() { getg().sim.call = simCall{} }

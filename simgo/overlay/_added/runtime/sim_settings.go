@@ -2,7 +2,7 @@ package runtime
 
 import (
 	"internal/runtime/math"
-	_ "unsafe" // for linkname
+	"unsafe"
 )
 
 // simSettings are the runtime's settings as a simulated process sees them. A process reads back
@@ -17,6 +17,8 @@ var simSettings = struct {
 
 // simExchange returns a setting, and then changes it if set is true.
 func simExchange[T any](setting *T, value T, set bool) T {
+	simBeforeLibrary()
+	simAccesses(unsafe.Pointer(setting), simIsOther, simModeOf(set))
 	old := *setting
 	if set {
 		*setting = value

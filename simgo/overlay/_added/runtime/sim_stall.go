@@ -1,5 +1,7 @@
 package runtime
 
+import _ "unsafe" // for linkname
+
 // By default a stall takes up to 16 ms, so it overtakes no timeout of a usual length. If the user allows
 // longer stalls, they are aimed: such a stall ends just after a pending timer has fired.
 
@@ -73,7 +75,8 @@ func (p *simProcess) aimedStalls(yield func(v uint32) bool) {
 	}
 }
 
-// simDeadline is when a timer with a channel is due. Such a timer is in no heap until somebody waits for it.
+// simDeadline is when a timer is due that may be in no heap. A timer with a channel is in a heap only while somebody
+// waits for it, and the simulator keeps the deadlines of sockets and pipes.
 type simDeadline struct {
 	timer        uint64 // its ID
 	when, period int64
@@ -93,12 +96,27 @@ func (t *timer) simNoteDeadline(when, period int64) {
 	if !simOn(bubble) || !bubble.sim.aims() || !t.isChan || t.sim.group != nil || t.sim.process == 0 {
 		return
 	}
-	p := bubble.simProcess(t.sim.process)
+	bubble.simProcess(t.sim.process).setDeadline(simDeadline{t.sim.id, when, period})
+}
+
+// simNoteIODeadline is called when a program sets a deadline of a descriptor to ns from now, or removes it with 0. id
+// tells the deadlines of a process apart. Package simgo/internal/linux finds the function here.
+//
+//go:linkname simNoteIODeadline
+var simNoteIODeadline = func(id uint64, ns int64) {
+	if gp := getg(); gp.bubble.sim.aims() {
+		p := gp.bubble.simProcess(gp.sim.process)
+		p.setDeadline(simDeadline{timer: simMix(id, 0), when: p.monotonic + min(ns, maxWhen-p.monotonic)})
+	}
+}
+
+// setDeadline replaces the deadline of a timer, and drops the deadlines that have passed.
+func (p *simProcess) setDeadline(changed simDeadline) {
 	pending := p.deadlines[:0]
 	for _, d := range p.deadlines {
-		if d.timer != t.sim.id && d.next(p.monotonic) > p.monotonic {
+		if d.timer != changed.timer && d.next(p.monotonic) > p.monotonic {
 			pending = append(pending, d)
 		}
 	}
-	p.deadlines = append(pending, simDeadline{t.sim.id, when, period})
+	p.deadlines = append(pending, changed)
 }
