@@ -212,6 +212,39 @@ func TestVendorDirectory(t *testing.T) {
 	}
 }
 
+func TestFlagsOfPackageTesting(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	const source = `package flags
+
+import ("flag"; "os"; "testing"; "time")
+
+var size = flag.Int("size", 0, "")
+
+func TestMain(m *testing.M) {
+	if err := flag.Set(os.Getenv("FLAG"), "true"); err != nil {
+		panic(err)
+	}
+	os.Exit(m.Run())
+}
+
+func TestFlags(t *testing.T) {
+	_ = flag.Lookup("test.timeout").Value.(flag.Getter).Get().(time.Duration)
+	if flag.Lookup("test.v") == nil || *size != 3 || testing.Short() != (os.Getenv("FLAG") == "test.short") {
+		t.Fail()
+	}
+}
+`
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/flags\n\ngo 1.26.0\n", "flags_test.go": source})
+	for name, isSetAside := range map[string]bool{"test.benchmem": false, "test.short": true} {
+		t.Setenv("FLAG", name)
+		result, out := run(t, dir, "--seeds=2", ".", "-size=3")
+		if result.Failed || len(result.Outcomes) != 1 || result.Outcomes[0].RanNatively != isSetAside {
+			t.Errorf("with %s: got %+v\n%s", name, result.Outcomes, out)
+		}
+	}
+}
+
 // A preempted holder makes a thousand goroutines spin. That is slow, but no failure.
 func TestSpinLockIsNoHang(t *testing.T) {
 	needs(t, "RACES")

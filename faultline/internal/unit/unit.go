@@ -43,6 +43,9 @@ const (
 // Node is the name of the node that runs the test.
 const Node = "test"
 
+// processors is how many processors a node has.
+const processors = 4
+
 // Test is one run of a test.
 type Test struct {
 	Name string             // of the test function, or of the test that has the body
@@ -105,7 +108,8 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 	}
 	start, main := rt.Fork, func() { u.run(u.Body) }
 	if u.Body == nil {
-		start, main = rt.Main, u.testMain
+		flags := testingFlags()
+		start, main = rt.Main, func() { u.testMain(flags) }
 	}
 	return start(func() {
 		p := simgo.Enter()
@@ -118,7 +122,6 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 // run runs a test function and returns the exit code of its binary.
 func (u *Test) run(f func(*testing.T)) (code int) {
 	u.began, u.ended = true, false // TestMain can call M.Run twice
-	const processors = 4           // of a node
 	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, cmp.Or(u.Parallel, processors), u.begins, u.report)
 	return min(len(u.failed), 1)
 }
