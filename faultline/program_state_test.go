@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"log"
+	"net"
 	"os"
 	"path/filepath"
 	"slices"
@@ -41,6 +42,25 @@ func stateOfProgramScenarios() map[string]scenario {
 				panic("no configuration")
 			}))
 		}},
+		"program-idle": {setup: func(_ *testing.T, w *World) {
+			w.GoServer("reader", func(*Node) {
+				go func() {
+					for range time.Tick(time.Hour) {
+						log.Print("tick")
+					}
+				}()
+				time.Sleep(time.Millisecond)
+				if conn, err := net.Dial("tcp", "mute:80"); err == nil {
+					_, _ = conn.Read(make([]byte, 1))
+				}
+			})
+			w.GoServer("mute", func(*Node) {
+				l, _ := net.Listen("tcp", ":80")
+				time.Sleep(time.Hour)
+				_ = l.Close()
+			})
+			w.Eventually("it answers", 100*time.Millisecond, func() error { return errors.New("it does not") })
+		}},
 		"program-stuck": {setup: func(_ *testing.T, w *World) {
 			w.GoServer("n1", stuckWorker)
 			w.GoServer("noisy", func(*Node) {
@@ -69,13 +89,23 @@ func TestPassingSeedsPrintNoLogs(t *testing.T) {
 func TestStartupFailureShowsPanicThatWaits(t *testing.T) {
 	needsPrograms(t)
 	o := runScenario(t, "program-panics-and-waits", "FAULTLINE_SHRINK=off")
-	o.wants(t, "n1 is not ready", "the main goroutine of n1 waits at program_state_test.go:40", "in a deferred call after a panic at program_state_test.go:41")
+	o.wants(t, "n1 is not ready", "the main goroutine of n1 waits at program_state_test.go:41", "in a deferred call after a panic at program_state_test.go:42")
+}
+
+// A goroutine that waits for an answer may be stuck, even the main goroutine. A ticker loop is only idle.
+func TestStuckGoroutinesAreNotIdle(t *testing.T) {
+	needsPrograms(t)
+	o := runScenario(t, "program-idle", "FAULTLINE_SHRINK=off")
+	o.wants(t, "goroutines that may be stuck:", "the main goroutine of reader waits at", "(IO wait, since")
+	if strings.Contains(o.text, "goroutine of reader started at") {
+		t.Errorf("the ticker loop is listed:\n%s", o.text)
+	}
 }
 
 func TestFailureKeepsLogsStacksAndFiles(t *testing.T) {
 	needsPrograms(t)
 	o := runScenario(t, "program-stuck", "FAULTLINE_SHRINK=off")
-	const stuck = "3 goroutines of n1 wait at program_state_test.go:26 (chan send, since "
+	const stuck = "3 goroutines of n1 wait at program_state_test.go:27 (chan send, since "
 	o.wants(t, `n1     logs: the queue is \x1b[2Jfull`, "noisy  logs: line 99", "goroutines that may be stuck:", stuck, "faultline logs ", "the test read SCENARIO from the environment")
 	if strings.Contains(o.text, "line 50") {
 		t.Errorf("the failure prints more than the last lines:\n%s", o.text)

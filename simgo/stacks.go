@@ -37,7 +37,11 @@ func (r *Runtime) Stacks() []StackGroup {
 		if n := counts[key{g.Node.Name(), g.Reason, g.Stack}]; n > 1 {
 			who = fmt.Sprintf("%d goroutines of %s wait", n, g.Node.Name())
 		}
-		summary := fmt.Sprintf("%s at %s (%s, since %v)", who, g.blocked(), g.Reason, g.Since)
+		reason := g.Reason
+		if g.usesDescriptor() { // the simulator's own poller waits on a channel
+			reason = waitsForIO
+		}
+		summary := fmt.Sprintf("%s at %s (%s, since %v)", who, g.blocked(), reason, g.Since)
 		if at := g.info.panicPlace(); at != "" {
 			summary += ", in a deferred call after a panic at " + at
 		}
@@ -61,9 +65,13 @@ func (g *Goroutine) rank() int {
 		return rankLibrary
 	case g.Lock != 0 || g.Reason == waitsToSend || g.info.panicPlace() != "":
 		return rankBlocked
-	case g.info.main && g.Reason != waitsForIO: // usually for a signal
-		return rankIdle
 	case g.Reason == "sleep" || g.Reason == waitsOnPurpose || strings.Contains(g.Stack, ").Accept\n"):
+		return rankIdle
+	case g.usesDescriptor():
+		return rankWaits
+	case g.info.main: // usually for a signal
+		return rankIdle
+	case g.info.timed: // a ticker or a timeout will wake it
 		return rankIdle
 	}
 	return rankWaits
