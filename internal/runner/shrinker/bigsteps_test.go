@@ -141,3 +141,24 @@ func TestFewRunsHalve(t *testing.T) {
 		}
 	}
 }
+
+// Without the second fault the failure comes later than slow runs last, but it comes.
+func TestShortcutsAreDropped(t *testing.T) {
+	const late = kernel.Time(30 * time.Second)
+	failure := &kernel.Failure{Kind: "user", Check: "c", Time: kernel.Time(4 * time.Second)}
+	schedule := &fault.Schedule{Quiet: 3 * time.Second, Duration: 40 * time.Second}
+	schedule.Faults = []fault.Fault{power("cause", time.Second, "n1"), power("shortcut", 2*time.Second, "n2")}
+	s := New(Config{Schedule: schedule, Failure: failure, Programs: true, Budget: forRuns(20)})
+	s.Run = func(schedule *fault.Schedule, o RunOptions) *run.Result {
+		has := func(id string) bool {
+			return slices.ContainsFunc(schedule.Faults, func(f fault.Fault) bool { return f.ID == id })
+		}
+		if has("cause") && (has("shortcut") || o.Until == 0 || o.Until > late) {
+			return working(failure)
+		}
+		return working(nil)
+	}
+	if best := s.dropShortcuts(s.outcomeOf(schedule)); best.left().Faults != 1 || scheduleOf(schedule, best.entries).Faults[0].ID != "cause" {
+		t.Errorf("%v are left", scheduleOf(schedule, best.entries).Faults)
+	}
+}

@@ -89,12 +89,34 @@ func (s *Shrinker) search() outcome {
 			best, minimal = f, true // its items are as weak as they can be
 		}
 	}
+	best = s.dropShortcuts(best)
 	finished := (minimal || !cut) && !s.budget.capped
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
 	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.judge(small, s.execute(small, RunOptions{}).Failure) == shrink.Same {
 		best, finished = s.outcomeOf(small), false // a longer search has found it
 	}
 	best.complete = finished
+	return best
+}
+
+// dropShortcuts removes faults and disturbances that only make the failure come sooner. The strategies keep
+// them, because their slow runs end soon after the time at which the failure is expected.
+func (s *Shrinker) dropShortcuts(best outcome) outcome {
+	const few = 4 // items that are each worth a run to its end
+	left := best.left()
+	if s.lastChance(s.Schedule) == 0 || left.Faults+left.Choices < 2 || left.Faults+left.Choices > few {
+		return best
+	}
+	s.budget.reserve = 0
+	for i := len(best.entries) - 1; i >= 0; i-- {
+		if !best.entries[i].disturbs() || !s.mayRun() {
+			continue
+		}
+		rest := slices.Delete(slices.Clone(best.entries), i, i+1)
+		if schedule := scheduleOf(best.before, rest); s.judge(schedule, s.execute(schedule, RunOptions{}).Failure) == shrink.Same {
+			best.entries, best.failure = rest, s.last
+		}
+	}
 	return best
 }
 
