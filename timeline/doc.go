@@ -43,7 +43,8 @@
 //
 //   - waits at the end: who still waits for whom when a check fails at the end, who holds the lock,
 //     and which server has fallen silent;
-//   - failed work: the operations that the failure's message is about, and the flow in which the run failed;
+//   - failed work: the operations that the failure's message is about, and the flow in which the run failed,
+//     with the last disk operations and the last message of the event that broke an invariant;
 //   - hit steps: what a fault has lost, held up or interrupted;
 //   - lost keys: the commands that have used a key which a crash of Redis has lost;
 //   - lost writes: what background work has written, and the power loss has undone;

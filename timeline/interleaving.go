@@ -9,10 +9,11 @@ import (
 )
 
 // interleaves reports whether a record tells how the scheduler of a program interleaved its
-// goroutines, such as that one stalled between a check and a write.
+// goroutines, such as that one stalled between a check and a write. A program that stalls before
+// its first turn has ended has only the record of its boot.
 func interleaves(r *kernel.Record) bool {
 	_, ok := r.Get("interleaving")
-	return ok && r.Kind == "go/turns"
+	return ok && (r.Kind == "go/turns" || r.Kind == "node/boot")
 }
 
 // placePattern matches a file and a line. The name of a file may have spaces.

@@ -63,6 +63,7 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	summaries := s.pollSummaries()
 	chosen := s.choose(most)
 	s.nameGoroutines(chosen)
+	s.nameLostKeys(chosen)
 	steps := slices.Concat(s.comparisonSummaries(), summaries, s.omissions())
 	flows := map[*flow]int{nil: 0}
 	for _, e := range chosen {

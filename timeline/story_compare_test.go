@@ -163,6 +163,52 @@ func TestStoryHasWhoWaitsForWhom(t *testing.T) {
 		"app still waits for db", "a session of app has the advisory lock; that process has crashed, and db has not noticed", "!waits for queue")
 }
 
+// A client whose operation has timed out waits no more.
+func TestStoryHasNoWaitThatWasGivenUp(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.say("c1", "op/invoke", num("op", 1), str("function", "get"), str("input", "k"))
+	l.send("c1", "app", "GET /k")
+	l.wait(time.Second)
+	l.say("c1", "op/return", num("op", 1), str("status", "unknown"), str("output", "timeout"))
+	l.wait(time.Second)
+	l.say("", "timer")
+	has(t, l.story("", "it does not answer"), "GET /k", "!still waits")
+}
+
+// A statement that waits for a lock does not hold it.
+func TestStoryTellsAQueueOfLocks(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.sql("1", "LOCK items IN SHARE MODE", "LOCK TABLE", false)
+	for i, text := range []string{"ALTER TABLE items", "SELECT * FROM items"} {
+		waiter := l.sql(fmt.Sprint(i+2), text, "", false)
+		l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "a lock on items"), str("sessions", fmt.Sprint(i+1)))...)
+	}
+	l.wait(time.Second)
+	l.say("", "timer")
+	has(t, l.story("", "it does not answer"), "ALTER TABLE items [waits for a lock on items held by", "SELECT * FROM items [waits for a lock on items behind")
+}
+
+// The key that matters is not among the first that a crash names.
+func TestStoryNamesTheLostKeyThatMatters(t *testing.T) {
+	story, _ := compared("the refund is gone", func(l *tale, killed bool) {
+		l.command("app", "queue", "RPUSH refunds r", "1")
+		for _, key := range []string{"a", "b", "c", "d"} {
+			l.command("app", "queue", "TYPE "+key, "string")
+		}
+		if l.crash("queue", killed); killed {
+			l.also("queue", "redis/lost", str("keys", "p0, p1 and 3 more"), str("older", ""), str("others", "p2\np3\nrefunds"))
+		}
+		l.command("app", "queue", "LLEN refunds", map[bool]string{true: "0", false: "1"}[killed])
+	})
+	has(t, story, "RPUSH refunds r", "and 3 more; among them refunds", "!p2")
+}
+
+func TestStoryHasAStallDuringTheStart(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.say("n1", "node/boot", str("interleaving", "goroutine 1 of n1 stalls for 2ms at config.go:7"))
+	has(t, l.story("", "m"), "stalls for 2ms at config.go:7")
+}
+
 func TestStoryFoldsRefusedConnections(t *testing.T) {
 	l := &tale{shrunk: true}
 	for id := range int64(3 * 6) {

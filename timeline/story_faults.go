@@ -31,6 +31,7 @@ type faults struct {
 	active  []*firing // those that go on
 	strays  []*entry  // messages whose fate no fault explains
 	quietAt *entry    // the beginning of the quiet phase
+	losses  []keyLoss
 }
 
 // firing is a fault that has fired.
@@ -231,25 +232,6 @@ func (s *story) readProcess(r *kernel.Record) {
 		n.troubled = e.by
 	case "node/resume", "dns/move", "go/grace-expired":
 		tell(artifact.StepAction)
-	}
-}
-
-// readLostKeys adds to a crash of Redis which keys it has lost. They are known when the node is back.
-func (s *story) readLostKeys(r *kernel.Record) {
-	boot := s.node(r.Node).boot
-	if boot == nil || boot.by == nil {
-		s.add(r, artifact.StepAction, required, predicate(r))
-		return
-	}
-	boot.by.note(Sentence(r))
-	keys := strings.Fields(strings.ReplaceAll(get(r, "keys")+" "+get(r, "older"), ", ", " "))
-	for _, e := range slices.Backward(s.entries) {
-		if e.Kind == artifact.StepBoot && e.Node == boot.Node && e != boot {
-			break
-		}
-		if e.command && e.To == boot.Node && slices.ContainsFunc(strings.Fields(e.topic), func(word string) bool { return slices.Contains(keys, word) }) {
-			e.forgotten = true
-		}
 	}
 }
 

@@ -289,7 +289,9 @@ func (s *story) readRecord(r *kernel.Record) {
 	case r.Kind == "go/turns":
 		s.readTurns(r)
 	case module == "node", module == "go", module == "dns", r.Kind == "clock/step":
-		s.readProcess(r)
+		if s.readProcess(r); interleaves(r) {
+			s.readTurns(r)
+		}
 	case Routine(r.Kind), r.Kind == "fail", r.Kind == "point", module == "clock", module == "socket":
 	case !ours: // of Node.Log
 		s.readRemark(r)

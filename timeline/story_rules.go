@@ -131,7 +131,7 @@ func (e *entry) onDisk() bool { return e.role == detail && e.To == "" }
 
 // failedWork offers the operations that the failure's message is about, and the flow in which the run
 // failed. An invariant may be about what is durable or what was sent, so it gets the last disk operations of
-// its node too, and the node's last message of a type that the failure names.
+// its node too, and the protocol messages that the node has sent in the event that broke it.
 func (s *story) failedWork() []*entry {
 	const lastOnDisk = 3
 	list := slices.Concat(
@@ -140,8 +140,7 @@ func (s *story) failedWork() []*entry {
 	if f := s.a.Report.Failure; f != nil && f.Kind == kernel.KindInvariant {
 		disk := s.latestFirst(func(e *entry) bool { return e.onDisk() && e.flow == s.failing && e.Node == f.Node })
 		sent := s.latestFirst(func(e *entry) bool {
-			isProtocolMessage := e.callback && e.role == detail && e.topic != ""
-			return isProtocolMessage && e.flow == s.failing && e.Node == f.Node && strings.Contains(f.Message, e.topic)
+			return e.callback && e.isProtocolMessage() && e.Node == f.Node && e.Event == f.Event
 		})
 		list = slices.Concat(disk[:min(len(disk), lastOnDisk)], sent[:min(len(sent), 1)], list)
 	}
@@ -160,16 +159,6 @@ func (s *story) hitSteps() []*entry {
 		if e.isHit() && e.Lost && e.by != nil && len(e.by.with) == 0 && !shown[e.by] {
 			list, shown[e.by] = append(list, e), true
 		}
-	}
-	return list
-}
-
-// lostKeys offers the commands that have used the keys which a crash of Redis has lost. It prefers those
-// for clients, because a library also keeps keys of its own.
-func (s *story) lostKeys() []*entry {
-	list := s.latestFirst(func(e *entry) bool { return e.forgotten && e.isStep() && !e.foundNothing() })
-	if served := slices.DeleteFunc(slices.Clone(list), func(e *entry) bool { return e.background }); len(served) > 0 {
-		return served
 	}
 	return list
 }

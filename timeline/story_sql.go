@@ -31,6 +31,9 @@ type session struct {
 
 func (s *session) running() bool { return s.answered == 0 }
 
+// waits reports whether the session's statement has had to wait for a lock, and has not ended.
+func (s *session) waits() bool { return s.running() && s.last.lock != "" }
+
 // transaction is a SQL transaction, or a statement outside of one.
 type transaction struct {
 	label     string // such as "T3: "
@@ -138,7 +141,11 @@ func (s *story) readLockWait(r *kernel.Record, t *transaction) {
 			other.mentioned = true
 		}
 	}
-	e.note("waits for " + e.lock + " held by " + transactionNumber.ReplaceAllString(holder, "T$1"))
+	relation := " held by "
+	if len(e.holders) > 0 && !slices.ContainsFunc(e.holders, func(h *session) bool { return !h.waits() }) {
+		relation = " behind " // those sessions may only be ahead in the lock's queue
+	}
+	e.note("waits for " + e.lock + relation + transactionNumber.ReplaceAllString(holder, "T$1"))
 }
 
 // breakSessions records that a fault has ended sessions. A statement that has ended in this event has

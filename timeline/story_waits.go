@@ -20,7 +20,8 @@ func (s *story) unanswered() []*entry {
 		}
 	}
 	list = slices.DeleteFunc(list, func(e *entry) bool {
-		return e.Lost || s.node(e.Node).crashed > e.order || time.Duration(s.end()-e.Time) < lateAfter
+		givenUp := s.node(e.Node).client && e.flow != nil && e.flow.operation && e.flow.answered
+		return e.Lost || givenUp || s.node(e.Node).crashed > e.order || time.Duration(s.end()-e.Time) < lateAfter
 	})
 	slices.SortFunc(list, func(a, b *entry) int { return a.order - b.order })
 	return list

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/hmdsefi/faultline/human"
@@ -56,7 +57,10 @@ func valueOf(db *miniredis.RedisDB, key string) string {
 // recordLosses adds a record to the trace of a node that names the keys which a crash has removed, and those
 // to which it has given an older value.
 func recordLosses(node *kernel.Node, before, after map[storedKey]string) {
-	const named = 5 // keys of each list
+	const (
+		named = 5    // keys of each list
+		most  = 1000 // of each list, for a story that looks for the keys which matter
+	)
 	lost, older := map[string]bool{}, map[string]bool{}
 	for key := range before {
 		if _, kept := after[key]; !kept {
@@ -71,10 +75,18 @@ func recordLosses(node *kernel.Node, before, after map[storedKey]string) {
 	if len(lost)+len(older) == 0 {
 		return
 	}
-	list := func(keys map[string]bool) string { return human.List(slices.Sorted(maps.Keys(keys)), named) }
+	var others []string
+	list := func(keys map[string]bool) string {
+		sorted := slices.Sorted(maps.Keys(keys))
+		others = append(others, sorted[min(len(sorted), named):min(len(sorted), most)]...)
+		return human.List(sorted, named)
+	}
 	lostText, olderText := list(lost), list(older)
 	p, sim := simgo.Current(), node.Sim()
 	p.Enter()
 	defer p.Leave()
 	sim.Emit(sim.Sym("redis/lost")).On(node).Str(sim.Sym("keys"), lostText).Str(sim.Sym("older"), olderText).Done()
+	if len(others) > 0 {
+		sim.Annotate("others", strings.Join(others, "\n"))
+	}
 }

@@ -187,6 +187,7 @@ func otherValues(original, shrunk string) (was, is string) {
 	}
 	before, after := wordsOf(original), wordsOf(shrunk)
 	var old, fresh []string
+	last := -1 // place of the last word in old
 	for i := range min(len(before), len(after)) {
 		if before[i] == after[i] {
 			continue
@@ -200,8 +201,12 @@ func otherValues(original, shrunk string) (was, is string) {
 		} else if _, err := time.ParseDuration(before[i]); err == nil {
 			continue
 		}
-		if value := strings.Join(before[from:i+1], " "); len(old) < most && !slices.Contains(old, value) {
-			old, fresh = append(old, value), append(fresh, strings.Join(after[from:i+1], " "))
+		value, other := strings.Join(before[from:i+1], " "), strings.Join(after[from:i+1], " ")
+		switch n := len(old); {
+		case n > 0 && from < i && from == last+1: // one phrase, such as "4 of 12"
+			old[n-1], fresh[n-1], last = old[n-1]+" "+value, fresh[n-1]+" "+other, i
+		case n < most && !slices.Contains(old, value):
+			old, fresh, last = append(old, value), append(fresh, other), i
 		}
 	}
 	shown := func(words []string) string { return human.Shorten(artifact.Visible(strings.Join(words, ", ")), 80) }

@@ -94,6 +94,7 @@ func TestOtherValuesAreNamed(t *testing.T) {
 	for _, c := range []struct{ original, shrunk, was, is string }{
 		{"coupon-2 was redeemed twice", "coupon-5 was redeemed twice", "coupon-2", "coupon-5"},
 		{"9 of 20 arrived", "0 of 20 arrived", "9", "0"},
+		{"4 of 12 arrived", "0 of 1 arrived", "4 of 12", "0 of 1"},
 		{"order 2 is open", "order 1 is open", "order 2", "order 1"},
 		{"x=1 was lost at 2.5s", "x=1 was lost at 300ms", "", ""},
 		{"the same\nbut 1", "the same\nbut 2", "", ""},
