@@ -70,6 +70,9 @@ const (
 // restart starts a node that is down and not gone for good.
 func (in *Injector) restart(n *kernel.Node) {
 	if n.State() == kernel.Down && n.Boot() > 0 && in.gone[n] == present {
+		if in.requests != nil {
+			in.requests.restart(n)
+		}
 		n.Start()
 	}
 }

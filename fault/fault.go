@@ -303,13 +303,14 @@ type Trigger struct {
 	// Op is a kind of disk operation: "write", "sync", "rename" and so on, see
 	// simdisk.Kind; or "send" or "receive", of a message.
 	Op string
-	// After makes the fault fire after the operation, not before it.
+	// After makes the fault fire after the operation, not before it. A packet of a connection has been
+	// received when the node's machine has taken it, which is before its program reads it.
 	After bool
 	// File restricts Op to the files whose whole path matches this pattern of
 	// path.Match.
 	File string
 	// Message restricts "send" and "receive" to messages whose name matches this pattern of
-	// path.Match; see simnet.Intercept. It can also be [NewRequest].
+	// path.Match; see simnet.Intercept. It can also be [NewRequest], [BackgroundRequest] or [RecoveryRequest].
 	Message string
 	// State is the name of a predicate over the cluster, see [Injector.State]: it
 	// matches after each event that makes it true.

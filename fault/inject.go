@@ -36,13 +36,14 @@ type Injector struct {
 	down     map[*kernel.Node]int     // faults that start the node when they end
 	stopped  map[*kernel.Node]int     // faults that stop the monotonic clock
 	states   []state
-	waiting  []*planned                  // for a state
-	mail     []*planned                  // that wait for a message
-	requests map[seenRequest]kernel.Time // when each was last new; nil if no fault waits for a new one
+	waiting  []*planned // for a state
+	mail     []*planned // that wait for a message
+	requests *requests  // nil if no fault waits for a request
 	versions []version
 	upgrades map[*kernel.Node][]installed // in the order in which they came
 	stoppers []*stopper
 	keptUp   []*kernel.Node // by NeverRestart
+	finished []*kernel.Node // see Finished
 	resolver Resolver
 	limiter  FileLimiter
 	quietAt  time.Duration // 0 for never
@@ -272,8 +273,8 @@ func (in *Injector) schedule(p *planned) {
 		in.waiting = append(in.waiting, p)
 	case p.When.ofMessage():
 		in.mail = append(in.mail, p)
-		if p.When.Message == NewRequest && in.requests == nil {
-			in.requests = map[seenRequest]kernel.Time{}
+		if p.When.ofRequest() && in.requests == nil {
+			in.requests = newRequests()
 		}
 	case p.When.Op != "":
 		in.ops = append(in.ops, p)

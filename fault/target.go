@@ -29,6 +29,9 @@ func (in *Injector) resolve(p *planned, at *kernel.Node) []*kernel.Node {
 		return []*kernel.Node{at}
 	}
 	group := in.groups[p.Target.Group]
+	if restartsAll := p.Kind == Outage || p.Kind.restarts() && p.Target.Pick == All; !restartsAll {
+		group = in.working(group)
+	}
 	var out []*kernel.Node
 	for _, n := range group {
 		if in.eligible(p, n) && !p.spared(n) {
@@ -42,9 +45,25 @@ func (in *Injector) resolve(p *planned, at *kernel.Node) []*kernel.Node {
 	return p.pair(p.pick(out, len(group)), group)
 }
 
+// Finished says that the programs of these nodes have done their work, as a migration has. Faults then
+// draw the other nodes of a group, and the budget counts only those. A fault that restarts the whole
+// group still hits them, so their programs run again.
+func (in *Injector) Finished(nodes ...*kernel.Node) { in.finished = append(in.finished, nodes...) }
+
+// working returns the nodes of a group that have not finished, or the whole group if all have.
+func (in *Injector) working(group []*kernel.Node) []*kernel.Node {
+	if len(in.finished) == 0 {
+		return group
+	}
+	if rest := without(group, in.finished); len(rest) > 0 {
+		return rest
+	}
+	return group
+}
+
 // sameMinority draws the minority of a group for [SameMinority].
 func (in *Injector) sameMinority(group string) []*kernel.Node {
-	nodes := slices.Clone(in.groups[group])
+	nodes := slices.Clone(in.working(in.groups[group]))
 	q := kernel.Seq{Stream: in.stream.Derive("same-minority/" + group)}
 	for i := len(nodes) - 1; i > 0; i-- {
 		j := int(q.Below(uint64(i + 1)))
@@ -145,7 +164,7 @@ func (in *Injector) taken(p *planned, nodes []*kernel.Node) []*kernel.Node {
 	case p.Kind != Partition:
 		return nodes
 	}
-	servers := in.groups["servers"]
+	servers := in.working(in.groups["servers"])
 	if outside := without(servers, nodes); 2*len(outside) < len(servers) {
 		return outside
 	}
@@ -156,7 +175,7 @@ func (in *Injector) taken(p *planned, nodes []*kernel.Node) []*kernel.Node {
 // leave no majority of the servers in it. Of one or two servers one may go:
 // else nothing could happen to them.
 func (in *Injector) exhausted(nodes []*kernel.Node) bool {
-	servers := in.groups["servers"]
+	servers := in.working(in.groups["servers"])
 	out, taken := 0, 0
 	for _, n := range servers {
 		hit := slices.Contains(nodes, n)

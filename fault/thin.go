@@ -22,8 +22,9 @@ const few = 3
 // recover from a fault: under all faults of [Default] they get too little done to reach their bugs.
 //
 // Three seeds in ten keep one to three faults, a third keep a part, and the others keep all. A seed that
-// leaves out faults prefers crashes and cuts. Most of them wait for a [NewRequest] of their node, which
-// is then in the middle of something, and half of them follow right after another. What follows a crash is another crash.
+// leaves out faults prefers crashes and cuts. Most of them wait until their node is in the middle of
+// something: for a [NewRequest], a [BackgroundRequest], or a point of a service, such as a commit. Half of
+// them follow right after another fault. What follows a crash is another crash, at a [RecoveryRequest].
 //
 // Thin changes only the faults of [Default], [Streams] and [Dependency], and only if the rules have
 // those of Default. It keeps the faults of rules from [Rules.Only] and [Rules.Unthinned]. Like [Plan], it is a
@@ -46,25 +47,46 @@ func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 	if n >= len(spare) {
 		return planned
 	}
-	if n > few { // a service's faults at its points, such as a commit, are aimed already, and over at once
-		atPoint := func(f Fault) bool { return f.When.Point != "" && len(f.Target.Nodes) > 0 }
-		kept = append(kept, slices.DeleteFunc(slices.Clone(spare), func(f Fault) bool { return !atPoint(f) })...)
-		spare = slices.DeleteFunc(spare, atPoint)
+	if n > few { // a service's faults at its points are aimed already, and over at once
+		kept = append(kept, slices.DeleteFunc(slices.Clone(spare), func(f Fault) bool { return !f.When.isServicePoint() })...)
+		spare = slices.DeleteFunc(spare, func(f Fault) bool { return f.When.isServicePoint() })
 	}
+	points := servicePoints(rules)
 	for i := range min(n, len(spare)) {
-		at := drawPreferred(&q, spare)
-		f := aimAtWork(&q, spare[at])
+		var earlier *Fault // that this fault follows
 		if i > 0 && q.Below(2) == 0 {
-			earlier := &kept[len(kept)-1]
-			if again := slices.IndexFunc(spare, isCrash); isCrash(*earlier) && !isCrash(f) && again >= 0 { // recovery code is tested least
-				at, f = again, aimAtWork(&q, spare[again])
+			earlier = &kept[len(kept)-1]
+		}
+		var f Fault
+		at := secondCrash(spare)
+		if earlier != nil && isCrash(*earlier) && at >= 0 {
+			f = aimAtRecovery(&q, spare[at], earlier)
+		} else {
+			at = drawPreferred(&q, spare)
+			if f = aimAtWork(&q, spare[at], points); earlier != nil {
+				f = follow(&q, f, earlier)
 			}
-			f = follow(&q, f, earlier)
 		}
 		kept, spare = append(kept, f), slices.Delete(spare, at, at+1)
 	}
 	sortByTime(kept)
 	return kept
+}
+
+// isServicePoint reports whether a trigger waits for a point of one node, as those of a database do for a commit.
+func (w Trigger) isServicePoint() bool { return w.Point != "" && w.Node != "" }
+
+// servicePoints returns the points at which the rules of services fire.
+func servicePoints(rules Rules) (points []Trigger) {
+	for _, r := range rules {
+		for _, w := range r.Whens {
+			point := Trigger{Point: w.Point, Node: w.Node}
+			if r.thinned && w.isServicePoint() && !slices.Contains(points, point) {
+				points = append(points, point)
+			}
+		}
+	}
+	return points
 }
 
 // Unthinned returns the rules with all their faults in every seed, see [Thin]. It suits a replicated
@@ -122,21 +144,55 @@ func drawPreferred(q *kernel.Seq, faults []Fault) int {
 	return candidates[q.Below(uint64(len(candidates)))]
 }
 
-// aimAtWork makes most faults that take one node out wait for a new request that the node sends or receives.
-// The others keep their time, because work on a disk or in a timer sends nothing.
-func aimAtWork(q *kernel.Seq, f Fault) Fault {
+// aimAtWork makes most faults that take one node out wait until the node is in the middle of something. The
+// others keep their time, because work on a disk or in a timer sends nothing.
+//
+// A quarter of the aimed faults on servers wait for background work, and a quarter for the points of
+// services, if there are any. Both are rare among all requests, and no client retries for them.
+func aimAtWork(q *kernel.Seq, f Fault, points []Trigger) Fault {
 	if !f.canWait() || q.Below(5) == 0 {
 		return f
 	}
-	moments := [...]Trigger{{Op: opSend}, {Op: opSend, After: true}, {Op: opReceive}}
-	f.When = moments[q.Below(uint64(len(moments)))]
-	f.When.Message, f.When.Nth = NewRequest, int(q.Between(1, 2<<q.Below(7))) // most work comes in a few long bursts
-	f.At = Span{0, f.At}.draw(q).Truncate(time.Microsecond)                   // it fires later than that
-	if len(f.Target.Nodes) == 1 {
-		f.When.Node, f.When.Op, f.When.After = f.Target.Nodes[0], opReceive, false // a dependency only answers
-	} else {
+	f.At = Span{0, f.At}.draw(q).Truncate(time.Microsecond) // it fires later than that
+	// Work comes in bursts of unknown length, so each doubling of Nth is about equally likely.
+	nth := func(doublings uint64) int { return int(q.Between(1, 2<<q.Below(doublings))) }
+	switch quarter := q.Below(4); {
+	case len(f.Target.Nodes) == 1: // a dependency only answers
+		f.When = Trigger{Op: opReceive, Message: NewRequest, Node: f.Target.Nodes[0], Nth: nth(7)}
+	case quarter == 0 && len(points) > 0:
+		f.When = points[q.Below(uint64(len(points)))]
+		f.When.Nth = nth(4)
+	case quarter == 1:
+		f.When = Trigger{Op: opSend, After: q.Below(2) == 0, Message: BackgroundRequest, Nth: nth(7)}
+		f.Target.Pick = Self
+	default:
+		moments := [...]Trigger{{Op: opSend}, {Op: opSend, After: true}, {Op: opReceive}}
+		f.When = moments[q.Below(uint64(len(moments)))]
+		f.When.Message, f.When.Nth = NewRequest, nth(7)
 		f.Target.Pick = Self
 	}
+	return f
+}
+
+// secondCrash returns the index of a crash that can wait for a recovery, or -1. It prefers a power loss,
+// which also leaves the peers with dead connections.
+func secondCrash(faults []Fault) int {
+	for _, kind := range []Kind{PowerLoss, Kill} {
+		if i := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == kind && isCrash(f) && f.canWait() }); i >= 0 {
+			return i
+		}
+	}
+	return -1
+}
+
+// aimAtRecovery makes a crash hit the process that starts after an earlier crash, because recovery code is
+// tested least. It comes between two requests. Code takes no virtual time, so a crash at a random time nearly
+// always finds a request on its way, and the answer to it tells the peer that the process is gone.
+func aimAtRecovery(q *kernel.Seq, f Fault, earlier *Fault) Fault {
+	const firstRequests = 12
+	earlier.hurry()
+	f.At, f.Target.Pick, f.Target.Role = earlier.At, Self, ""
+	f.When = Trigger{Op: opSend, Message: RecoveryRequest, Nth: int(q.Between(1, firstRequests))}
 	return f
 }
 
@@ -148,16 +204,23 @@ func (f *Fault) canWait() bool {
 	return single && f.When == (Trigger{}) && slices.Contains(kinds, f.Kind)
 }
 
-// follow makes a fault come soon after another, so that it hits the retry or the recovery: a few requests
-// later, or when the other has just ended. A pair waits for an early request, because it does nothing unless
-// both faults fire.
+// follow makes a fault come soon after another, so that it hits the retry: a few requests later, or when
+// the other has just ended.
 func follow(q *kernel.Seq, f Fault, earlier *Fault) Fault {
 	if f.When.Message == NewRequest && earlier.When.Message == NewRequest {
-		const early = 8
-		earlier.When.Nth = 1 + (earlier.When.Nth-1)%early
+		earlier.hurry()
 		f.At, f.When.Nth = earlier.At, earlier.When.Nth+int(q.Between(1, 3))
 		return f
 	}
 	f.At = min(f.At, earlier.At+earlier.For+Span{0, 200 * ms}.draw(q))
 	return f
+}
+
+// hurry makes the first fault of a pair wait for an early request, because the pair does nothing unless
+// both faults fire.
+func (f *Fault) hurry() {
+	const early = 8
+	if f.When.Message == NewRequest {
+		f.When.Nth = 1 + (f.When.Nth-1)%early
+	}
 }

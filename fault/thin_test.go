@@ -59,19 +59,32 @@ func TestThinKeepsWhatWasAskedFor(t *testing.T) {
 	}
 }
 
-// The dialer sends the same bytes for two seconds, so only the first request is new.
-func TestNewRequestIsNoPoll(t *testing.T) {
-	for _, c := range []struct {
-		when Trigger
-		want Outcome
-	}{
-		{Trigger{Op: opSend, Message: NewRequest}, Fired},
-		{Trigger{Op: opReceive, Message: NewRequest, Node: "n2"}, Fired},
-		{Trigger{Op: opSend, Message: NewRequest, Nth: 2}, ""},
-		{Trigger{Op: opSend, Message: "data", Nth: 2}, Fired},
-	} {
-		if _, in := streamScript(t, Fault{Kind: Kill, When: c.when}); in.Faults()[0].Outcome != c.want {
-			t.Errorf("a fault at %+v is %q, want %q", c.when, in.Faults()[0].Outcome, c.want)
+// Many seeds crash a server at each of the moments that random times seldom hit.
+func TestThinAimsAtRareMoments(t *testing.T) {
+	const seeds = 300
+	commit := Trigger{Point: "commit", Node: "db"}
+	atCommit := thinned(Rules{{Name: "db-commit", Kind: StreamReset, Every: 5 * sec, Target: Target{Nodes: []string{"db"}}, Whens: []Trigger{commit}}})
+	rules := slices.Concat(Default().ForPrograms(), atCommit)
+	hits := map[string]int{}
+	for seed := range uint64(seeds) {
+		_, kept := thin(t, seed, rules)
+		moments := map[string]bool{}
+		for _, f := range kept {
+			moments[f.When.Message+f.When.Point] = moments[f.When.Message+f.When.Point] || isCrash(f)
+			restartsFirst := func(other Fault) bool { return other.ID != f.ID && isCrash(other) && other.At >= f.At }
+			if f.When.Message == RecoveryRequest && !slices.ContainsFunc(kept, restartsFirst) {
+				t.Errorf("seed %d: %s waits for a restart that no fault causes", seed, f.ID)
+			}
+		}
+		for moment, crashes := range moments {
+			if crashes {
+				hits[moment]++
+			}
+		}
+	}
+	for _, moment := range []string{BackgroundRequest, RecoveryRequest, commit.Point} {
+		if hits[moment] < seeds/10 {
+			t.Errorf("%d of %d seeds have a crash at a %s", hits[moment], seeds, moment)
 		}
 	}
 }

@@ -2,7 +2,6 @@ package fault
 
 import (
 	"fmt"
-	"hash/crc32"
 	"path"
 	"slices"
 	"strings"
@@ -64,53 +63,34 @@ const (
 
 // onMessage fires the faults that wait for a message.
 func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
-	isNew := in.isNewRequest(n, op, when, m)
+	work := nothingNew
+	if in.requests != nil {
+		work = in.requests.observe(n, op, when, m)
+	}
 	for _, p := range in.mail {
 		w := &p.When
 		if p.fired || (w.Op == opReceive) != (op == simnet.Receiving) || w.After != (when == simnet.After) {
 			continue
 		}
-		if ok, _ := path.Match(w.Message, m.Name); (ok || w.Message == "" || w.Message == NewRequest && isNew) && p.due(n) {
+		if p.fitsMessage(n, m, work) && p.due(n) {
 			in.fire(p, n)
 		}
 	}
 }
 
-// NewRequest is a [Trigger.Message]. It matches the data that a node sends on a connection that it has
-// dialed, unless the same bytes have matched within the last three seconds of the node's process. So it
-// matches most work, and few health checks and polls.
-const NewRequest = "new-request"
-
-const (
-	maxRequests = 1 << 16 // that the injector remembers; then it begins again
-	newAgain    = 3 * sec // a request that is always the same can be a system's only work
-)
-
-// seenRequest identifies what happens to the bytes of a request at a node.
-type seenRequest struct {
-	node *kernel.Node
-	boot int // what a node does to recover is new to its process
-	op   simnet.Operation
-	when simnet.When
-	sum  uint32
-}
-
-// isNewRequest reports whether a message matches [NewRequest], and remembers it.
-func (in *Injector) isNewRequest(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) bool {
-	segment, ok := m.Content.(interface{ Request() []byte })
-	if in.requests == nil || !ok || len(segment.Request()) == 0 {
-		return false
+// fitsMessage reports whether the trigger names a message that a node sends or receives.
+func (p *planned) fitsMessage(n *kernel.Node, m simnet.Message, work newWork) bool {
+	switch p.When.Message {
+	case "":
+		// The pins of earlier releases have faults of this rule that have waited in vain, because nothing
+		// was reported after the arrival of a packet. They must not fire now.
+		_, isPacket := m.Content.(simnet.Segment)
+		return !isPacket || p.When.Op != opReceive || !p.When.After || !strings.Contains(p.ID, crashAt+"#")
+	case NewRequest, BackgroundRequest, RecoveryRequest:
+		return p.in.requests.fits(n, work, &p.Fault)
 	}
-	r := seenRequest{n, n.Boot(), op, when, crc32.ChecksumIEEE(segment.Request())}
-	now := in.sys.Sim.Now()
-	if matched, seen := in.requests[r]; seen && now.Sub(matched) < newAgain {
-		return false
-	}
-	if len(in.requests) == maxRequests {
-		clear(in.requests)
-	}
-	in.requests[r] = now
-	return true
+	ok, _ := path.Match(p.When.Message, m.Name)
+	return ok
 }
 
 // state is a named predicate over the cluster.

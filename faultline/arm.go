@@ -21,6 +21,9 @@ func (w *World) arm() {
 func (w *World) armFaults() {
 	w.started, w.armed = true, true
 	w.rules = append(w.rules, w.serviceRules()...)
+	for _, job := range w.programs.jobs {
+		w.injector.Finished(job.Node)
+	}
 	faults, script := []fault.Fault(nil), w.graceful(w.script)
 	var err error
 	switch {

@@ -246,12 +246,14 @@ func (c *Command) Ready(probe Probe) *Command {
 }
 
 // Job declares that the command runs to completion, as a migration does. It is ready once it has exited
-// with code 0, see [World.Ready]. It runs again when its node restarts.
+// with code 0, see [World.Ready]. It runs again when its node restarts. After the start-up phase, random
+// faults spare it, except those that restart all servers.
 func (c *Command) Job() *Command {
 	w := c.world
 	w.programs.servers = slices.DeleteFunc(w.programs.servers, func(name string) bool {
 		return slices.ContainsFunc(c.nodes, func(n *Node) bool { return n.Name() == name })
 	})
+	w.programs.jobs = append(w.programs.jobs, c.nodes...)
 	return c.Ready(func(node string) error {
 		defer leave(w.enter())
 		if !slices.ContainsFunc(w.programs.runtime.Exits(), func(e simgo.Exit) bool { return e.Node == node && e.Code == 0 }) {

@@ -34,6 +34,7 @@ type programs struct {
 	files   *gofs.FS // nil until the first program is added
 	net     *gonet.Net
 	servers []string // nodes whose programs should not end
+	jobs    []*Node  // nodes whose programs end in the start-up phase
 	remarks []run.Remark
 	logs    logs.Recorder
 	stacks  []simgo.StackGroup // at the failure

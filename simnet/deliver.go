@@ -85,7 +85,12 @@ func (d *delivery) deliver() bool {
 func (d *delivery) deliverSegment() {
 	l := d.link
 	n, to := l.net, l.to
-	if to.node.State() == kernel.Up && len(n.watchers) > 0 && !n.notify(to, Receiving, Before, d.message()) || !to.transport.Powered() {
+	var m Message
+	watched := len(n.watchers) > 0 && to.node.State() == kernel.Up
+	if watched {
+		m = d.message()
+	}
+	if watched && !n.notify(to, Receiving, Before, m) || !to.transport.Powered() {
 		d.drop(DropNodeDown)
 		return
 	}
@@ -93,6 +98,9 @@ func (d *delivery) deliverSegment() {
 	s := d.msg.(Segment)
 	d.free()
 	to.transport.Arrive(l.from.name, s)
+	if watched {
+		n.notify(to, Receiving, After, m)
+	}
 }
 
 // arrived counts and records the arrival.

@@ -8,7 +8,7 @@ type Operation uint8
 const (
 	// Sending means that the node gives a message to the network.
 	Sending Operation = iota
-	// Receiving means that a message is delivered to the node's program.
+	// Receiving means that a message is delivered to the node's program, or a [Segment] to its transport.
 	Receiving
 )
 

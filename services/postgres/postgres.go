@@ -121,7 +121,10 @@ func defaultFaults(name string) fault.Rules {
 		{AfterCommit, AfterCommit, ""},
 		{"close-" + AfterCommit, AfterCommit, "clean"}, // drivers retry after a clean close, and not after a reset
 	} {
-		reset.Name, reset.Whens, reset.Profiles = name+"-"+r.name, []fault.Trigger{{Point: r.point, Node: name}}, []string{r.profile}
+		// Commits come in bursts, and the next commit is mostly the first of a burst. So half of the faults wait longer.
+		next := fault.Trigger{Point: r.point, Node: name}
+		later := fault.Trigger{Point: r.point, Node: name, Chance: 125_000}
+		reset.Name, reset.Whens, reset.Profiles = name+"-"+r.name, []fault.Trigger{next, later}, []string{r.profile}
 		rules = append(rules, reset)
 	}
 	return rules

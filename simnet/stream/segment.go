@@ -68,6 +68,14 @@ func (s *segment) Request() []byte {
 	return s.Data
 }
 
+// Response returns its data if it comes from the end that has accepted, for the triggers of faults.
+func (s *segment) Response() []byte {
+	if !s.Accepted {
+		return nil
+	}
+	return s.Data
+}
+
 // Size returns its size on the line, with headers.
 func (s *segment) Size() int { return 40 + len(s.Service) + len(s.Data) }
 

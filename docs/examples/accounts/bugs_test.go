@@ -2,10 +2,14 @@ package accounts
 
 import (
 	"os"
+	"strconv"
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/check/linear"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/simdisk"
 )
 
 // Bugs that faults show are found in a few seeds, and pure races in many.
@@ -64,6 +68,50 @@ func TestFindsPlantedBugs(t *testing.T) {
 				t.Errorf("%d faults, %d other entries and %d operations are left, want %d at most", faults, choices, operations, most)
 			}
 		})
+	}
+}
+
+// TestFaultMix measures in how many seeds each bug shows, with the default faults and with all of them in
+// each seed. ACCOUNTS_MIX is the number of seeds.
+func TestFaultMix(t *testing.T) {
+	seeds, err := strconv.ParseUint(os.Getenv("ACCOUNTS_MIX"), 10, 32)
+	if err != nil {
+		t.Skip("takes minutes; ACCOUNTS_MIX=200 runs it")
+	}
+	faultline.ContinueSimulated(t)
+	for _, p := range planted {
+		failures := func(rules fault.Rules) (n int) {
+			for seed := range seeds {
+				out, err := faultline.Once(faultline.Options{}, seed+1, deploymentUnder(rules, p.bugs))
+				if err != nil {
+					t.Fatal(err)
+				}
+				if out.Failure != nil {
+					n++
+				}
+			}
+			return n
+		}
+		thinned, all := failures(fault.Default()), failures(fault.Default().Unthinned())
+		t.Logf("%s fails in %d of %d seeds, and in %d with all faults", p.name, thinned, seeds, all)
+		if 3*thinned < all {
+			t.Errorf("%s needs more than three times as many seeds as with all faults", p.name)
+		}
+	}
+}
+
+// deploymentUnder is deployment with other faults.
+func deploymentUnder(rules fault.Rules, bugs Bugs) func(w *faultline.World) {
+	return func(w *faultline.World) {
+		servers := w.GoServers(3, func(n *faultline.Node) { Main(n.Name(), "/data/accounts", bugs) })
+		w.CrashProfile(simdisk.KeepSubset, servers...)
+		for _, name := range []string{"c1", "c2", "c3"} {
+			w.GoClient(name, customer)
+		}
+		w.GoClient("watcher", watch)
+		w.Faults(rules)
+		w.CheckHistory(balances, linear.Counter(calls))
+		w.Final(hearsChanges, func() error { return heard(w.History()) })
 	}
 }
 

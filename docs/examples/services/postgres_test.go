@@ -5,7 +5,9 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -196,6 +198,45 @@ func TestPostgresCommitFaults(t *testing.T) {
 			})
 		})
 	}
+}
+
+// This client takes a clean end of its connection as proof that nothing has happened, and does not retry
+// after a reset. Only a clean close right after the commit shows its mistake.
+func TestPostgresDefaultFaultsCloseCleanly(t *testing.T) {
+	setup := func(w *faultline.World) {
+		db := postgres.Add(w, "db", postgres.Options{Schema: "CREATE TABLE orders (id int)"})
+		w.GoServer("shop", func(*faultline.Node) {
+			insert := func(id int) error {
+				conn, err := pgx.Connect(ctx, databaseURL)
+				if err != nil {
+					return err
+				}
+				defer conn.Close(ctx)
+				_, err = conn.Exec(ctx, fmt.Sprintf("INSERT INTO orders VALUES (%d)", id))
+				return err
+			}
+			for id := 0; ; id++ {
+				time.Sleep(500 * time.Millisecond)
+				if err := insert(id); err != nil && !errors.Is(err, syscall.ECONNRESET) {
+					_ = insert(id)
+				}
+			}
+		})
+		w.Faults(fault.Default().Only(fault.ClockDrift)) // with any rule, the database has its own faults
+		db.ExpectNoRows("an order is stored once", "SELECT id FROM orders GROUP BY id HAVING count(*) > 1")
+	}
+	faultline.ContinueSimulated(t)
+	for seed := range uint64(20) {
+		out, err := faultline.Record(faultline.Options{Duration: 5 * time.Second}, seed+1, setup)
+		needsServer(t, err)
+		closes := func(f fault.Fault) bool {
+			return f.Profile == "clean" && f.When.Point == postgres.AfterCommit && f.Outcome == fault.Fired
+		}
+		if slices.ContainsFunc(out.Schedule.Faults, closes) && out.Failure != nil {
+			return
+		}
+	}
+	t.Error("no seed has stored an order twice after a clean close")
 }
 
 // The optional faults occur only when they are asked for.

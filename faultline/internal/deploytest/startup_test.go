@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"testing/cryptotest"
@@ -134,6 +135,28 @@ func TestJobAndLateCrash(t *testing.T) {
 			}
 		})
 	})
+}
+
+// A job that is done takes no faults away from the server. Only an outage of all servers runs it again.
+func TestFinishedJobIsSpared(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	out, err := faultline.Record(faultline.Options{ColdStarts: -1}, 1, func(w *faultline.World) {
+		job := w.Command("job", "./testdata/migrator").Env("MODE=job").Job()
+		migrator(w, "a").StartAfter(job.Nodes()...)
+		servers := fault.Target{Group: "servers"}
+		for i := range 10 {
+			w.Script(fault.Fault{Kind: fault.Isolate, At: time.Duration(i) * 100 * time.Millisecond, For: time.Millisecond, Target: servers})
+		}
+		w.Script(fault.Fault{Kind: fault.Outage, At: 2 * time.Second, For: time.Millisecond, Target: servers})
+	})
+	if err != nil || out.Failure != nil {
+		t.Fatal(err, out.Failure)
+	}
+	for _, f := range out.Schedule.Faults {
+		if !slices.Contains(f.Nodes, "a") || slices.Contains(f.Nodes, "job") != (f.Kind == fault.Outage) {
+			t.Errorf("%s hits %v", f.ID, f.Nodes)
+		}
+	}
 }
 
 func TestCrashInFirstStart(t *testing.T) {

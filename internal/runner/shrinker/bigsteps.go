@@ -111,8 +111,11 @@ func (b *bigSteps) record() {
 
 // settleTriggers makes each fault that waits for a later match of its trigger wait for the first match from
 // shortly before the time at which it fires. Otherwise it would miss when earlier operations are removed.
+// The requests of a recovery count from a restart, so operations do not move them.
 func (b *bigSteps) settleTriggers() {
-	waits := func(e item) bool { return e.fault.When != (fault.Trigger{}) }
+	waits := func(e item) bool {
+		return e.fault.When != (fault.Trigger{}) && e.fault.When.Message != fault.RecoveryRequest
+	}
 	if len(b.operations) == 0 || !slices.ContainsFunc(b.faults, waits) || !b.s.mayRun() {
 		return
 	}
