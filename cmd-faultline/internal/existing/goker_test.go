@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -78,16 +79,21 @@ func TestGoKer(t *testing.T) {
 	for _, test := range tests {
 		missed[test] = true
 	}
-	// One kernel takes many minutes for 20 seeds. It counts as missed.
-	result, _ := run(t, dir, "--seeds=20", "-skip=Kubernetes58107")
-	for _, o := range result.Outcomes {
-		if slices.ContainsFunc(o.Findings, func(f protocol.Finding) bool { return f.Class == protocol.Deadlock || f.Class == protocol.Leak }) {
-			delete(missed, o.Test)
+	// A search goes on after a leak, and some kernels need seconds for each seed. So only those that
+	// one seed has missed get all of the seeds.
+	for _, seeds := range []string{"--seeds=1", "--seeds=20"} {
+		pattern := "^(" + strings.Join(slices.Sorted(maps.Keys(missed)), "|") + ")$"
+		// One kernel takes many minutes. It counts as missed.
+		result, _ := run(t, dir, seeds, "-run="+pattern, "-skip=Kubernetes58107")
+		for _, o := range result.Outcomes {
+			if slices.ContainsFunc(o.Findings, isBlocking) {
+				delete(missed, o.Test)
+			}
 		}
-	}
-	for test, verdict := range verdicts(result) {
-		if missed[test] && verdict != "passed" {
-			t.Logf("%s is %s for another reason", test, verdict)
+		for test, verdict := range verdicts(result) {
+			if missed[test] && verdict != "passed" {
+				t.Logf("%s is %s for another reason with %s", test, verdict, seeds)
+			}
 		}
 	}
 	found := len(tests) - len(missed)
@@ -95,6 +101,10 @@ func TestGoKer(t *testing.T) {
 	if found < 60 {
 		t.Error("want at least 60")
 	}
+}
+
+func isBlocking(f protocol.Finding) bool {
+	return f.Class == protocol.Deadlock || f.Class == protocol.Leak
 }
 
 // TestGoKerPlainLoop counts the same for a loop with a leak check, on the real scheduler.
