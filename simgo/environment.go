@@ -15,6 +15,10 @@ import (
 // startZone is the time zone of the real machine, which the test may have replaced since.
 var startZone = time.Local //faultline:allow package-var it is only read
 
+// localUTC is the local time zone of a test. As on a real machine, it is another value than [time.UTC]. Some libraries
+// compare a zone with [time.Local] to learn whether the user has named it.
+var localUTC = time.FixedZone("UTC", 0) //faultline:allow package-var it is only read
+
 // hostVariables are environment variables that describe the machine and the session of
 // whoever runs the test. A program that reads them would run differently elsewhere.
 var hostVariables = map[string]bool{
@@ -73,6 +77,7 @@ func programEnv(environ []string) []string {
 // inheritance is what each process takes over from the test.
 type inheritance struct {
 	zone    *time.Location
+	chosen  bool // the test has set the zone
 	random  io.Reader
 	streams [3]int // the descriptors of the test's standard streams
 }
@@ -84,7 +89,12 @@ func (r *Runtime) bequeath() (undo func()) {
 	if zone == startZone {
 		time.Local = time.UTC
 	}
-	r.inherited = inheritance{time.Local, rand.Reader, [3]int{1: descriptorOf(os.Stdout), 2: descriptorOf(os.Stderr)}}
+	r.inherited = inheritance{
+		zone:    time.Local,
+		chosen:  zone != startZone,
+		random:  rand.Reader,
+		streams: [3]int{1: descriptorOf(os.Stdout), 2: descriptorOf(os.Stderr)},
+	}
 	outputHook = func(stream int, b []byte) { Current().Output(stream, b) }
 	return func() {
 		if time.Local = zone; runtime.MemProfileRate != profileRate { // the runtime needs one rate for all processes
@@ -102,6 +112,9 @@ func (p *Process) initializeLibrary() {
 	os.Stdin, os.Stdout, os.Stderr = stdin, stdout, stderr
 	net.DefaultResolver = new(net.Resolver)
 	time.Local, rand.Reader = p.runtime.inherited.zone, p.runtime.inherited.random
+	if p.isTest() && !p.runtime.inherited.chosen {
+		time.Local = localUTC
+	}
 	if hasZone {
 		time.Local = time.UTC // also for an unknown zone, as in package time
 		if zone, err := time.LoadLocation(strings.TrimPrefix(zoneName, ":")); err == nil {

@@ -72,7 +72,7 @@ func (p *Process) Start() {
 	}
 	silentTest = r.Silent
 	p.number, p.started = door.newProcess(m.stalls), n.Sim().Now()
-	if p.forked || isolateTests {
+	if p.isTest() {
 		// Tests have short timeouts, so repeated stalls at one place become rarer. Tests that were
 		// written for a real clock also expect it to move between two readings.
 		door.markTest(p.number, !p.forked)
@@ -102,6 +102,9 @@ func (p *Process) Start() {
 		r.exited(0)
 	}()
 }
+
+// isTest reports whether the process runs an ordinary test, and not the program of a node.
+func (p *Process) isTest() bool { return p.forked || isolateTests }
 
 // initialize does what a process does before main: it initializes the packages of the
 // program. Their variables are as the linker has made them.
