@@ -76,7 +76,7 @@ func TestBodyStartsWithTheVariablesOfTheTest(t *testing.T) {
 
 // Schedulers of cron jobs take a zone that is time.Local for no zone at all.
 func TestLocalTimeIsNotTheValueUTC(t *testing.T) {
-	faultline.TestWith(t, faultline.Options{Seeds: 1}, func(t *testing.T) {
+	TestWith(t, Options{Seeds: 1}, func(t *testing.T) {
 		if name, offset := time.Now().Zone(); name != "UTC" || offset != 0 || time.Local == time.UTC {
 			t.Errorf("the local zone is %s at %d seconds; it is time.UTC: %v", name, offset, time.Local == time.UTC)
 		}
