@@ -60,6 +60,8 @@ func (m *module) addServices(name, profile string) error {
 	}
 	for _, name := range f.ServiceNames() {
 		f.publish(f.Services[name])
+		image := imageName(f.Services[name].Image)
+		m.composed = append(m.composed, cmp.Or(standIns[image], image))
 	}
 	f.noteSharedVolumes(commands)
 	return nil

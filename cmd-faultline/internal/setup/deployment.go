@@ -63,7 +63,7 @@ type command struct {
 	isLocal   bool   // no container of the compose file runs it
 	guessed   bool   // nothing says that it is deployed
 
-	unseen          bool    // its port is a guess
+	unseen          bool    // it has not been seen to work, so its port is a guess
 	lacksExperiment *binary // set if the command does not ask for the GOEXPERIMENT of this binary
 	hasExample      bool    // it has been given an example of its configuration
 	lacksService    bool    // it needs an absent service

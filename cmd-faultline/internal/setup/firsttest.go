@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/testoutput"
 )
 
 //go:embed *.tmpl
@@ -168,8 +169,21 @@ func (m *module) goTest(settings ...string) (output string, passed bool, err err
 	return string(out), cmd.ProcessState != nil && cmd.ProcessState.Success(), m.ctx.Err()
 }
 
-// bookkeeping matches the lines of a failed test that do not say what went wrong.
-var bookkeeping = regexp.MustCompile(`^\s*(===|---|PASS|FAIL|ok\s|exit status|seed:|artifact:)|faultline: (replayed|settings|1 run)`)
+// bookkeeping matches what the go command and a run say about themselves, and not about what went wrong.
+var bookkeeping = regexp.MustCompile(`^\s*(FAIL\s|ok\s|exit status|seed:|artifact:)|faultline: (replayed|settings|1 run)`)
+
+// readOutput returns what a test has said, and whether it was skipped.
+func readOutput(output string) (said []string, skipped bool) {
+	r := testoutput.Reader{Take: func(l testoutput.Line) {
+		skipped = skipped || l.Result == testoutput.Skip
+		if l.Kind == testoutput.Text && !bookkeeping.MatchString(l.Text) {
+			said = append(said, strings.ReplaceAll(strings.TrimRight(l.Text, "\r\n"), "\t", "  "))
+		}
+	}}
+	_, _ = r.Write([]byte(output)) // it never fails
+	r.Flush()
+	return said, skipped
+}
 
 // try runs the test without faults. If the application does not run, try shows why and what to do.
 func (m *module) try(source string) error {
@@ -181,22 +195,22 @@ func (m *module) try(source string) error {
 	if err := cmp.Or(err, os.Remove(schedule)); err != nil {
 		return err
 	}
-	if passed && !strings.Contains(output, "--- SKIP") {
+	said, skipped := readOutput(output)
+	if passed && !skipped {
 		if m.problems == nil {
 			m.note("the test passes without faults")
 		}
 		return m.reportProblems()
 	}
 	m.note("the test does not pass without faults:")
-	for line := range strings.Lines(output) {
-		if !bookkeeping.MatchString(line) && !strings.Contains(line, schedule) {
-			m.say(strings.ReplaceAll(strings.TrimRight(line, "\r\n"), "\t", "  "))
+	for _, line := range said {
+		if !strings.Contains(line, schedule) {
+			m.say(line)
 		}
 	}
 	for _, c := range m.Commands {
 		before, _, _ := strings.Cut(source, fmt.Sprintf("%q, %q", c.Name, c.Dir))
-		isNamed := regexp.MustCompile(regexp.QuoteMeta(c.Name) + `(-\d+)? (is not ready|exited|answers again)`).MatchString(output)
-		if !c.lacksService && (len(m.Commands) == 1 || isNamed) {
+		if !c.lacksService && (len(m.Commands) == 1 || c.unseen) {
 			m.note("edit %s:%d to give %s the arguments, variables and files that it needs", m.fromRoot(filepath.Join(m.testDir, testFile)), 1+strings.Count(before, "\n"), c.Name)
 		}
 	}

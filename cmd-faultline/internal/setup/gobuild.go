@@ -123,14 +123,14 @@ func parseBuild(c call) (b build, err error) {
 	return b, nil
 }
 
-// linkerValues returns the values of the -X flags. It leaves out empty values: they come from programs that a
+// linkerValues returns the values of the -X flags. It leaves out values without a word: they come from programs that a
 // dry run does not start, such as git describe, and the variable's default is closer to production.
 func linkerValues(ldflags string) (values []string) {
 	previous := ""
 	for _, match := range quotedWord.FindAllStringSubmatch(ldflags, -1) {
 		word := match[1] + match[2] + match[3]
 		assignment, joined := strings.CutPrefix(strings.TrimLeft(word, "-"), "X=")
-		if name, value, _ := strings.Cut(assignment, "="); (joined || previous == "X") && strings.Contains(name, ".") && strings.TrimSpace(value) != "" {
+		if name, value, _ := strings.Cut(assignment, "="); (joined || previous == "X") && strings.Contains(name, ".") && strings.Trim(value, " -()") != "" {
 			values = append(values, assignment)
 		}
 		previous = strings.TrimLeft(word, "-")

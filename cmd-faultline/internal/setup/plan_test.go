@@ -174,6 +174,7 @@ func TestContainers(t *testing.T) {
 		"needless experiment": {dockerfile: "RUN GOEXPERIMENT=jsonv2 go build -o shop ./cmd/api", want: "left out of the build of shop: GOEXPERIMENT=jsonv2"},
 		"pipe":                {settings: `command: [sh, -ec, "echo é && ./shop 'a?b&c' $$PORT 2>&1 | tee /log"]`, want: `"../cmd/api", "a?b&c", "81")`},
 		"commands":            {settings: "command: sh -c './shop --migrate && ./shop'", want: `Job() w.Command("shop", "../cmd/api").`},
+		"wrong quotes":        {dockerfile: `CMD while "! nc -z db"; do exit 1; done; ./shop -x`, want: `"-x")`},
 		"endless loop":        {settings: "command: sh -c 'while true; do ./shop; done'", want: "it does not end", unwanted: "Job()"},
 		"reloader":            {settings: "command: air -c .air.toml", want: "took the reloader air", unwanted: ".air.toml"},
 		"air":                 {dockerfile: "COPY air.toml .\nCMD air -c air.toml", want: `-tags=dev w.Command("shop", "../cmd/api", "serve", "-v")`},

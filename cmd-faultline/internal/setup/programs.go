@@ -82,6 +82,9 @@ func (sh *shell) exec(ctx context.Context, c call) error {
 		sh.start(c, sh.m.binaryOf(main))
 		return nil
 	}
+	if !found && strings.Contains(c.args[0], " ") { // the quotes of a script are wrong
+		return interp.ExitStatus(127)
+	}
 	if name == "psql" {
 		c.received = c.input()
 	}

@@ -48,6 +48,7 @@ type module struct {
 	said       []string        // notes; each is made once
 	hosts      []string        // names that nodes have
 	migrations []migrations    // that entry scripts apply, until a database takes them
+	composed   []string        // kinds of services that the compose file starts, such as postgres
 	published  []forward       // by the compose file
 	directives map[*pkg]string // with which the main packages are built
 	problems   []string        // why the test does not run the whole application

@@ -20,12 +20,18 @@ import (
 // supply takes the first step that has something to give. The steps that rest on the most evidence come first. It
 // reports whether the survey should run again.
 func (m *module) supply(seen *observation) (again bool) {
-	if m.supplyFiles(seen.Findings) {
-		return true
-	}
 	failing := m.failing(seen.Findings)
-	return m.supplyVariables(failing) || m.supplyServices(seen) ||
-		m.supplySubcommands(failing) || m.supplyConfiguration(failing) || m.supplySecrets(failing)
+	// A compose file has given its containers their settings. Other programs may dial a default for lack of theirs.
+	isConfigured := !slices.ContainsFunc(failing, func(f failure) bool { return f.isLocal })
+	return m.supplyFromImages(seen.Findings) ||
+		isConfigured && m.supplyServices(seen) ||
+		m.supplyFiles(failing) ||
+		m.supplyVariables(failing) ||
+		m.supplyServices(seen) ||
+		m.supplyDirectories(failing) ||
+		m.supplySubcommands(failing) ||
+		m.supplyConfiguration(failing) ||
+		m.supplySecrets(failing)
 }
 
 // failure is a command that does not start.
@@ -47,21 +53,14 @@ func (m *module) failing(findings []finding) (list []failure) {
 	return list
 }
 
-// supplyFiles gives the commands the files that they have looked for. It reports whether the survey should
-// run again.
-func (m *module) supplyFiles(findings []finding) (again bool) {
-	anyListens := slices.ContainsFunc(findings, finding.listens)
+// supplyFromImages gives the commands the files of their images' source code that they have looked for.
+func (m *module) supplyFromImages(findings []finding) (again bool) {
 	for i, c := range m.Commands {
-		f, had := findings[i], len(c.Files)
-		for _, name := range f.Missing {
+		for _, name := range findings[i].Missing {
 			if l, ok := c.image.find(name); ok && l.kind == realFile {
-				m.supplyFile(c, l.host, name)
+				again = m.supplyFile(c, l.host, name) || again
 			}
 		}
-		if c.main != nil && len(c.Files) == had && (f.fails(c) || !anyListens && !c.Job) {
-			m.supplyFromRepository(c, f.Missing)
-		}
-		again = again || len(c.Files) > had
 	}
 	return again
 }
@@ -81,37 +80,60 @@ func (m *module) supplyFile(c *command, host, name string) bool {
 	return m.isConfiguration(host) && m.copyTo(c, host, name)
 }
 
-// supplyFromRepository helps a command that does not start. Its image lacks the files, but they may be
-// packed into the binary by a step that init does not run, or the program may be meant to start in the repository.
-func (m *module) supplyFromRepository(c *command, missing []string) {
-	had, workDir := len(c.Files), cmp.Or(c.WorkDir, "/")
-	var built []string // directories that a build makes, or that are for data
-	for _, name := range missing {
-		rest, ok := below(workDir, name)
-		host := filepath.Join(m.root, rest)
-		switch {
-		case !ok || rest == "":
-		case exists(host):
-			if m.supplyFile(c, host, name) {
-				m.note("%s does not start, and looks for %s; trying again with %s", m.describe(c.main), name, m.fromRoot(host))
-			} else if isDir(host) && m.ignored(host) {
-				built = append(built, name)
+// inRepository returns where the repository has a path of a command, if its root is the working directory.
+func (m *module) inRepository(c *command, name string) (host string, ok bool) {
+	rest, ok := below(cmp.Or(c.WorkDir, "/"), name)
+	return filepath.Join(m.root, rest), ok && rest != ""
+}
+
+// supplyFiles gives commands the files of the repository that they have looked for. Their images lack the files, but
+// those may be packed into the binary by a step that init does not run, or the program may be meant to start in the
+// repository.
+func (m *module) supplyFiles(failing []failure) (again bool) {
+	for _, f := range failing {
+		for _, name := range f.Missing {
+			given := ""
+			switch host, ok := m.inRepository(f.command, name); {
+			case !ok:
+			case name == inDir(f.WorkDir, f.Name) && !isDir(host): // os.Args[0] is the name of the node
+				if f.addFile(file{To: name, Text: new("")}) {
+					given = "an empty file in place of its own binary"
+				}
+			case exists(host):
+				if m.supplyFile(f.command, host, name) {
+					given = m.fromRoot(host)
+				}
+			case sampleOf(host) != "" && m.copyTo(f.command, sampleOf(host), name):
+				given = m.fromRoot(sampleOf(host))
 			}
-		case sampleOf(host) != "":
-			if m.copyTo(c, sampleOf(host), name) {
-				m.note("%s does not start, and looks for %s; trying again with %s", m.describe(c.main), name, m.fromRoot(sampleOf(host)))
+			if given != "" {
+				m.note("%s does not start, and looks for %s; trying again with %s", m.describe(f.main), name, given)
+				again = true
 			}
-		case path.Ext(name) == "" && m.ignored(host+"/"):
-			built = append(built, name)
-		case path.Dir(name) != workDir && m.isDataDir(filepath.Dir(host)):
-			built = append(built, path.Dir(name))
 		}
 	}
-	for _, name := range built {
-		if len(c.Files) == had && c.addFile(file{To: name}) {
-			m.note("%s does not start, and looks for %s, whose files are not in the repository; trying again with an empty directory", m.describe(c.main), name)
+	return again
+}
+
+// supplyDirectories gives commands the directories that a build makes, or that are for their data.
+func (m *module) supplyDirectories(failing []failure) (again bool) {
+	for _, f := range failing {
+		for _, name := range f.Missing {
+			dir := ""
+			switch host, ok := m.inRepository(f.command, name); {
+			case !ok:
+			case (isDir(host) || path.Ext(name) == "" && !exists(host)) && m.ignored(host+"/"):
+				dir = name
+			case !exists(host) && filepath.Dir(host) != m.root && m.isDataDir(filepath.Dir(host)):
+				dir = path.Dir(name)
+			}
+			if dir != "" && f.addFile(file{To: dir}) {
+				m.note("%s does not start, and looks for %s, whose files are not in the repository; trying again with an empty directory", m.describe(f.main), dir)
+				again = true
+			}
 		}
 	}
+	return again
 }
 
 // isDataDir reports whether a directory is meant for a program's data: git ignores it, or keeps it with a hidden file.

@@ -54,6 +54,18 @@ func TestSupply(t *testing.T) {
 			greetings: map[string][]byte{"postgres:5432": []byte(login)},
 			want:      `postgres.Options{User: "ann", Database: "tea"}) w.Command("api", "../cmd/api"). ClearEnv(). Forward(5432, "postgres:5432")`,
 		},
+		"container without a database": {
+			files:     []string{"compose.yaml", "services: {api: {image: shop/api}}"},
+			rounds:    []finding{crashes("localhost:5432"), crashes()},
+			greetings: map[string][]byte{"postgres:5432": []byte(login)},
+			want:      `Forward(5432, "postgres:5432")`,
+		},
+		"container that misses its database": {
+			files:    []string{"compose.yaml", "services: {api: {image: shop/api}, db: {image: postgres}}"},
+			rounds:   []finding{crashes("localhost:5432")},
+			want:     "api connects to port 5432 of localhost, which is its own node",
+			unwanted: "Forward(",
+		},
 		"private login": {
 			files:     []string{".gitignore", "a.yml", "a.yml", "user: ann"},
 			rounds:    []finding{misses("/a.yml"), crashes("localhost:5432"), crashes()},
@@ -89,6 +101,16 @@ func TestSupply(t *testing.T) {
 			files:  []string{".github/shop.yml", "", "docs/shop.example.yml", ""},
 			rounds: []finding{misses("/etc/shop.json", "/etc/shop.yml")},
 			want:   `Copy("../docs/shop.example.yml", "/etc/shop.yml")`,
+		},
+		"own binary": {
+			rounds: []finding{misses("/api")},
+			want:   `File("/api", "")`,
+		},
+		"service before files": {
+			files:    []string{"compose.yaml", "services: {api: {image: shop/api}}", ".env.example", "A=1"},
+			rounds:   []finding{{Restarts: true, Missing: []string{"/.env"}, Unreached: []string{"localhost:6379"}}},
+			want:     `Forward(6379, "redis:6379")`,
+			unwanted: "Copy(",
 		},
 		"directory for data": {
 			files:  []string{"data/.gitkeep", ""},

@@ -59,15 +59,17 @@ func (f finding) dials(node string) bool {
 var (
 	usualPaths = strings.Fields("/readyz /-/ready /ready /healthz /health /healthcheck /api/health /ping /status / /metrics")
 	route      = regexp.MustCompile(`(?:"GET |\.(?:Get|GET|Handle|HandleFunc)\(")(/[\w/.-]*)"`)
+	prefix     = regexp.MustCompile(`\.(?:Group|Mount|PathPrefix|Route)\("((?:/api|/v\d+)+)/?"`)
 	// unsafePath matches what may change a server, take long, or not work in a simulation.
 	unsafePath = regexp.MustCompile(`(?i)debug|pprof|quit|exit|stop|shutdown|restart|reload|logout|events|stream`)
 	surveyLine = regexp.MustCompile(`(?m)^survey: (.*)$`)
 )
 
 const (
-	maxRoutes = 100 // that the survey tries
-	maxPaths  = 6   // that the client gets
-	maxRounds = 20  // of the survey; a program may reveal one missing file in each
+	maxRoutes   = 100 // that the survey tries, with each prefix
+	maxPrefixes = 3
+	maxPaths    = 6  // that the client gets
+	maxRounds   = 20 // of the survey; a program may reveal one missing file in each
 	// defaultPort stands for the port of a server that has not been seen to listen.
 	defaultPort = 8080
 )
@@ -76,8 +78,7 @@ const (
 // need. If it cannot tell, the run of the real test says why.
 func (m *module) survey() error {
 	for _, c := range m.ownCommands() {
-		routes := slices.DeleteFunc(m.search(c.main, route), unsafePath.MatchString)
-		for _, path := range slices.Concat(usualPaths, routes[:min(len(routes), maxRoutes)]) {
+		for _, path := range slices.Concat(usualPaths, m.routes(c.main)) {
 			if !slices.Contains(c.Paths, path) {
 				c.Paths = append(c.Paths, path)
 			}
@@ -100,6 +101,20 @@ func (m *module) survey() error {
 	}
 	m.conclude(seen.Findings)
 	return nil
+}
+
+// routes returns paths that the source of a program may serve. Routers join a route with the prefix of its group.
+func (m *module) routes(main *pkg) []string {
+	plain := m.search(main, route)
+	plain = plain[:min(len(plain), maxRoutes)]
+	prefixes := slices.Compact(slices.Sorted(slices.Values(m.search(main, prefix))))
+	routes := slices.Clone(plain)
+	for _, p := range prefixes[:min(len(prefixes), maxPrefixes)] {
+		for _, r := range plain {
+			routes = append(routes, p+r)
+		}
+	}
+	return slices.DeleteFunc(routes, unsafePath.MatchString)
 }
 
 // observeUntilSupplied runs the survey again as long as it can give the commands something that they lack.
@@ -210,8 +225,8 @@ func (m *module) conclude(findings []finding) {
 
 // expectServer gives a command that has not been seen to work a probe, so that the test reports it.
 func (c *command) expectServer() {
-	if c.Paths = nil; !c.Job {
-		c.Port, c.HTTP, c.unseen = cmp.Or(c.Port, defaultPort), true, true
+	if c.Paths, c.unseen = nil, true; !c.Job {
+		c.Port, c.HTTP = cmp.Or(c.Port, defaultPort), true
 	}
 }
 

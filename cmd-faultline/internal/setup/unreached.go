@@ -20,16 +20,16 @@ const (
 	natsPort     = 4222
 )
 
-// usualPorts has the name of a node for each port that shows which service a program expects.
+// usualPorts has the services that programs expect at ports.
 var usualPorts = map[int]string{
 	postgresPort: "postgres",
 	redisPort:    "redis",
 	natsPort:     "nats",
-	25:           "mail",
-	465:          "mail",
-	587:          "mail",
-	1025:         "mail",
-	2525:         "mail",
+	25:           "smtp",
+	465:          "smtp",
+	587:          "smtp",
+	1025:         "smtp",
+	2525:         "smtp",
 }
 
 // splitAddress returns the parts of an entry of [finding.Unreached]. The port of a name is 0.
@@ -54,7 +54,7 @@ func (m *module) supplyServices(seen *observation) (again bool) {
 			switch host, port := splitAddress(address); {
 			case port == 0 && (fails || !strings.Contains(host, ".")): // a program that runs can do without the internet
 				again = m.addDecoy(host) || again
-			case host == "localhost" && c.isLocal && usualPorts[port] != "" && !c.forwards(port):
+			case host == "localhost" && usualPorts[port] != "" && !c.forwards(port) && (c.isLocal || !m.composeHas(port)):
 				to := m.localService(port)
 				c.Forwards, again = append(slices.Clip(c.Forwards), forward{Port: port, Address: fmt.Sprint(to, ":", port), host: to}), true
 			default:
@@ -66,6 +66,12 @@ func (m *module) supplyServices(seen *observation) (again bool) {
 		again = m.replaceDecoy(address, seen.Greetings[address]) || again
 	}
 	return again
+}
+
+// composeHas reports whether the compose file starts the service of a port. A container that dials it on localhost then
+// has a mistake, which the test must show. Otherwise the deployment leaves that service to its user.
+func (m *module) composeHas(port int) bool {
+	return slices.Contains(m.composed, usualPorts[port])
 }
 
 // addDecoy adds a decoy with a host name, and reports whether it has.
@@ -87,7 +93,7 @@ func (m *module) addDecoy(host string) bool {
 // localService returns the node for a port of localhost. It adds a decoy if the test has no such service.
 func (m *module) localService(port int) string {
 	for _, s := range m.Services {
-		if s.Package == usualPorts[port] {
+		if s.Package == usualPorts[port] && s.Package != "smtp" { // a mail server may have another port
 			return s.Name
 		}
 	}
@@ -118,8 +124,8 @@ func (m *module) replaceDecoy(address string, greeting []byte) bool {
 		if password := redisPassword(greeting); password != "" {
 			s.Options, sent = fmt.Sprintf("Password: %q", password), []string{password}
 		}
-	case "mail":
-		s.Package, s.Options = "smtp", fmt.Sprint("Port: ", port, map[int]string{465: ", TLS: smtp.ImplicitTLS", 587: ", TLS: smtp.StartTLS"}[port])
+	case "smtp":
+		s.Options = fmt.Sprint("Port: ", port, map[int]string{465: ", TLS: smtp.ImplicitTLS", 587: ", TLS: smtp.StartTLS"}[port])
 	}
 	if !m.mayWrite(sent...) {
 		m.note("the application logs in to %s with values from a file that git ignores, so add services/%s yourself", address, s.Package)
