@@ -18,6 +18,7 @@ type container struct {
 	name         string
 	unknownSteps []call // of its build
 
+	hasUnknownBase    bool // its Dockerfile starts from an image that has more than an operating system or Go
 	guessedEntrypoint bool // the image has no Dockerfile, so the entry point is taken to be the program
 }
 
@@ -31,7 +32,8 @@ func (m *module) builtContainer(name string, r recipe) (*container, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &container{image: *im, name: name, unknownSteps: unknown}, nil
+	hasUnknownBase := !im.isBare && imageName(im.base) != "golang"
+	return &container{image: *im, name: name, unknownSteps: unknown, hasUnknownBase: hasUnknownBase}, nil
 }
 
 // pulledContainer returns the container of an image from a registry, or nil if the image does not seem to
@@ -162,6 +164,9 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 	}
 	sh.unknown = slices.Concat(c.unknownSteps, sh.unknown)
 	sh.noteUnknown(c.name)
+	if c.hasUnknownBase {
+		m.note("left out of %s: the variables, files and entry point of the base image %s, which init does not download", c.name, c.base)
+	}
 	for i, s := range sh.starts {
 		cmd := m.newCommand(c.name, s.binary)
 		env := maps.Clone(s.env)

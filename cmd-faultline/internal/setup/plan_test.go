@@ -140,6 +140,7 @@ func TestContainers(t *testing.T) {
 		"if [ -f a.yml ]; then export CONFIG=$PWD/a.yml; fi\nlocal=1\ngoose up\nexec gosu app \"$@\" -late\n"
 	for name, c := range map[string]struct{ dockerfile, settings, want, unwanted string }{
 		"shell form":          {dockerfile: "CMD exec ./shop -p $PORT -h ${HOST:-any}", want: `"-p", "81", "-h", "any"). Env( "PORT=81", ). WorkDir("/app")`},
+		"foreign base":        {settings: "build: {args: {BASE: example/base}}", want: "entry point of the base image example/base"},
 		"build argument":      {settings: "build: {args: {P: 82}}", want: `"PORT=82"`},
 		"quoted variable":     {dockerfile: "ENV A='$2a$10' \\\n # comment\n\tB=x?a&b", want: `"A=$2a$10", "B=x?a&b"`},
 		"several files":       {dockerfile: "COPY --chown=1 a.yml sql/*.sql ./", want: `Copy("../a.yml", "/app/a.yml"). Copy("../sql/1.sql", "/app/1.sql")`},
