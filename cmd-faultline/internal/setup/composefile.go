@@ -112,6 +112,9 @@ func (f *composeFile) load(filter func(name, value string) string) (*types.Proje
 	substitute := func(text string, lookUp template.Mapping) (string, error) {
 		result, err := template.Substitute(text, func(name string) (string, bool) {
 			value, ok := lookUp(name)
+			if !ok && name == "PWD" { // every shell sets it, and paths count from the compose file
+				return ".", true
+			}
 			if value == "" && secretName.MatchString(name) && strings.Contains(text, "{"+name+":?") {
 				f.m.note("made up a value for %s, which the compose file requires", name)
 				return f.disguise.invent(name), true

@@ -187,6 +187,7 @@ func TestContainers(t *testing.T) {
 		"required secret":     {settings: `environment: ["API_TOKEN=${API_TOKEN:?set it}"]`, want: "made up a value for API_TOKEN"},
 		"no value":            {settings: "environment: [KEY]", want: "the variable KEY, which has no value"},
 		"sample":              {settings: "env_file: app.env", want: `"FROM=sample"`},
+		"working directory":   {settings: `volumes: ["${PWD}/a.yml:/a.yml"]`, want: `Copy("../a.yml", "/a.yml")`},
 		"local data":          {settings: `volumes: ["./data:/data"]`, want: `Dir("/data")`},
 		"foreign file":        {settings: `volumes: ["..:/all", "/etc/passwd:/etc/users"]`, want: "left out of shop: /etc/users", unwanted: "Copy("},
 		"missing secret":      {settings: "secrets: [token]", want: `File("/run/secrets/token", "`},
