@@ -29,6 +29,7 @@ func (m *module) supply(seen *observation) (again bool) {
 		m.supplyVariables(failing) ||
 		m.supplyServices(seen) ||
 		m.supplyDirectories(failing) ||
+		m.supplyNeighbors(failing) ||
 		m.supplySubcommands(failing) ||
 		m.supplyConfiguration(failing) ||
 		m.supplySecrets(failing)
@@ -130,6 +131,24 @@ func (m *module) supplyDirectories(failing []failure) (again bool) {
 			if dir != "" && f.addFile(file{To: dir}) {
 				m.note("%s does not start, and looks for %s, whose files are not in the repository; trying again with an empty directory", m.describe(f.main), dir)
 				again = true
+			}
+		}
+	}
+	return again
+}
+
+// supplyNeighbors gives commands the whole of a directory from which they have only some files. The others may be packed
+// into the binary. A program that lists the directory does not ask for them by name.
+func (m *module) supplyNeighbors(failing []failure) (again bool) {
+	for _, f := range failing {
+		for _, has := range f.Files {
+			dir := path.Dir(has.To)
+			host, ok := m.inRepository(f.command, dir)
+			isPart := ok && has.From != "" && filepath.Dir(absolute(m.testDir, has.From)) == host
+			isGiven := slices.ContainsFunc(f.Files, func(other file) bool { return other.To == dir && other.From != "" })
+			if isPart && !isGiven && m.isConfiguration(host) && !m.hasSource(host) {
+				f.Files, again = slices.Concat([]file{{From: m.fromTest(host), To: dir}}, f.Files), true // the image's own files win
+				m.note("%s does not start; trying again with all of %s", m.describe(f.main), m.fromRoot(host))
 			}
 		}
 	}

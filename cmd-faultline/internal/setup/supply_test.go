@@ -112,6 +112,11 @@ func TestSupply(t *testing.T) {
 			want:     `Forward(6379, "redis:6379")`,
 			unwanted: "Copy(",
 		},
+		"part of a directory": {
+			files:  []string{"static/a", "", "static/b", "", "Dockerfile", "FROM scratch\nCOPY api /\nCOPY static/a /static/\nCMD /api"},
+			rounds: []finding{crashes()},
+			want:   `Copy("../static", "/static"). Copy("../static/a", "/static/a")`,
+		},
 		"directory for data": {
 			files:  []string{"data/.gitkeep", ""},
 			rounds: []finding{misses("/data/shop.db")},
