@@ -25,7 +25,7 @@ func (m *module) supply(seen *observation) (again bool) {
 	isConfigured := !slices.ContainsFunc(failing, func(f failure) bool { return f.isLocal })
 	return m.supplyFromImages(seen.Findings) ||
 		isConfigured && m.supplyServices(seen) ||
-		m.supplyFiles(failing) ||
+		m.supplyFiles(m.notStarted(seen.Findings)) ||
 		m.supplyVariables(failing) ||
 		m.supplyServices(seen) ||
 		m.supplyDirectories(failing) ||
@@ -41,17 +41,24 @@ type failure struct {
 	finding
 }
 
-// failing returns the module's commands that do not start, apart from those that lack a dependency without a stand-in.
-func (m *module) failing(findings []finding) (list []failure) {
+// notStarted returns the module's commands that do not start.
+func (m *module) notStarted(findings []finding) (list []failure) {
 	anyListens := slices.ContainsFunc(findings, finding.listens)
 	for i, c := range m.Commands {
-		f := findings[i]
-		isNeeded := f.fails(c) && (!c.guessed || !anyListens) || !anyListens && !c.Job
-		if c.main != nil && isNeeded && m.lackedProducts(f) == nil {
+		if f := findings[i]; c.main != nil && (f.fails(c) || !anyListens && !c.Job) {
 			list = append(list, failure{c, f})
 		}
 	}
 	return list
+}
+
+// failing returns those of [module.notStarted] that deserve more than their files. The others lack a dependency without
+// a stand-in, or may be tools beside a server that runs.
+func (m *module) failing(findings []finding) []failure {
+	anyListens := slices.ContainsFunc(findings, finding.listens)
+	return slices.DeleteFunc(m.notStarted(findings), func(f failure) bool {
+		return f.guessed && anyListens || m.lackedProducts(f.finding) != nil
+	})
 }
 
 // supplyFromImages gives the commands the files of their images' source code that they have looked for.

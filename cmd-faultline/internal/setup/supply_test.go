@@ -88,6 +88,11 @@ func TestSupply(t *testing.T) {
 			want:     "api needs a server at localhost:3306, and faultline has no stand-in for MySQL",
 			unwanted: "trying again",
 		},
+		"MySQL for lack of a file": {
+			files:  []string{"shop.yml", ""},
+			rounds: []finding{{Restarts: true, Missing: []string{"/shop.yml"}, Unreached: []string{"localhost:3306"}}},
+			want:   `Copy("../shop.yml", "/shop.yml")`,
+		},
 		"RabbitMQ by name": {
 			rounds: []finding{crashes("queue"), crashes("queue:5672")},
 			want:   "api needs a server at queue:5672, and faultline has no stand-in for RabbitMQ",
