@@ -58,9 +58,9 @@ func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 			earlier = &kept[len(kept)-1]
 		}
 		var f Fault
-		at := secondCrash(spare)
-		if earlier != nil && isCrash(*earlier) && at >= 0 {
-			f = aimAtRecovery(&q, spare[at], earlier)
+		var at int
+		if earlier != nil && isCrash(*earlier) && slices.ContainsFunc(spare, canHitRecovery) {
+			at, f = aimAtRecovery(&q, spare, earlier)
 		} else {
 			at = drawPreferred(&q, spare)
 			if f = aimAtWork(&q, spare[at], points); earlier != nil {
@@ -174,26 +174,35 @@ func aimAtWork(q *kernel.Seq, f Fault, points []Trigger) Fault {
 	return f
 }
 
-// secondCrash returns the index of a crash that can wait for a recovery, or -1. It prefers a power loss,
-// which also leaves the peers with dead connections.
-func secondCrash(faults []Fault) int {
-	for _, kind := range []Kind{PowerLoss, Kill} {
-		if i := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == kind && isCrash(f) && f.canWait() }); i >= 0 {
-			return i
-		}
-	}
-	return -1
+// canHitRecovery reports whether a fault is a plain crash that can wait for a recovery.
+func canHitRecovery(f Fault) bool {
+	return (f.Kind == Kill || f.Kind == PowerLoss) && isCrash(f) && f.canWait()
 }
 
-// aimAtRecovery makes a crash hit the process that starts after an earlier crash, because recovery code is
-// tested least. It comes between two requests. Code takes no virtual time, so a crash at a random time nearly
-// always finds a request on its way, and the answer to it tells the peer that the process is gone.
-func aimAtRecovery(q *kernel.Seq, f Fault, earlier *Fault) Fault {
-	const firstRequests = 12
+// aimAtRecovery makes one of the faults hit the process that starts after an earlier crash, because recovery
+// code is tested least. It returns the fault and its index.
+//
+// Half of these crashes come at one of the first three requests, with which a process resumes its work. They
+// prefer a kill, which keeps what the process has just changed on its disk. The others come at one of the next
+// six, when it has sessions and locks. They prefer a power loss, which leaves those behind.
+//
+// The crash comes between two requests. Code takes no virtual time, so a crash at a random time nearly always
+// finds a request on its way, and the answer to that tells the peer that the process is gone.
+func aimAtRecovery(q *kernel.Seq, faults []Fault, earlier *Fault) (int, Fault) {
+	const first, next = 3, 6
+	nth, preferred := int(q.Between(1, 2*next)), PowerLoss
+	if nth <= first || nth > first+next {
+		nth, preferred = 1+(nth-1)%first, Kill
+	}
+	at := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == preferred && canHitRecovery(f) })
+	if at < 0 {
+		at = slices.IndexFunc(faults, canHitRecovery)
+	}
+	f := faults[at]
 	earlier.hurry()
 	f.At, f.Target.Pick, f.Target.Role = earlier.At, Self, ""
-	f.When = Trigger{Op: opSend, Message: RecoveryRequest, Nth: int(q.Between(1, firstRequests))}
-	return f
+	f.When = Trigger{Op: opSend, Message: RecoveryRequest, Nth: nth}
+	return at, f
 }
 
 // canWait reports whether a fault takes out a single node, and may do so later than planned. SIGTERM may
