@@ -25,11 +25,12 @@ func (d *dependency) initScripts(user, named string) {
 		switch path.Ext(name) {
 		case ".sql":
 			sql, _ = d.shell.read(l.path) // it notes a private file
-			if l.kind == realFile && d.m.isConfiguration(l.host) {
+			switch {
+			case l.kind == realFile && d.m.isConfiguration(l.host):
 				files = append(files, d.m.fromTest(l.host))
-			} else if sql != "" {
+			case sql != "":
 				needsText = true
-			} else {
+			default:
 				d.unused = append(d.unused, "the init script "+name)
 			}
 		case ".sh", ".gz", ".xz", ".zst":
