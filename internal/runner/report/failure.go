@@ -183,7 +183,7 @@ func otherValues(original, shrunk string) (was, is string) {
 	const most = 3
 	wordsOf := func(message string) []string {
 		line, _, _ := strings.Cut(message, "\n")
-		return strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(",;:()[]", r) })
+		return strings.FieldsFunc(line, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`,;:()[]"`, r) })
 	}
 	before, after := wordsOf(original), wordsOf(shrunk)
 	var old, fresh []string

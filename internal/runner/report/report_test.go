@@ -96,6 +96,7 @@ func TestOtherValuesAreNamed(t *testing.T) {
 		{"9 of 20 arrived", "0 of 20 arrived", "9", "0"},
 		{"4 of 12 arrived", "0 of 1 arrived", "4 of 12", "0 of 1"},
 		{"order 2 is open", "order 1 is open", "order 2", "order 1"},
+		{`ann has "news 2" twice`, `ann has "news 1" twice`, "news 2", "news 1"},
 		{"x=1 was lost at 2.5s", "x=1 was lost at 300ms", "", ""},
 		{"the same\nbut 1", "the same\nbut 2", "", ""},
 	} {
