@@ -70,6 +70,23 @@ func Thin(from kernel.Stream, rules Rules, planned []Fault) []Fault {
 		kept, spare = append(kept, f), slices.Delete(spare, at, at+1)
 	}
 	sortByTime(kept)
+	if n > few && len(points) > 0 {
+		kept = addDeadSession(&q, kept, spare)
+	}
+	return kept
+}
+
+// addDeadSession adds a power loss to the recovery from the first crash. A database then keeps the sessions of
+// that process, and the locks that it has taken for its migrations.
+func addDeadSession(q *kernel.Seq, kept, spare []Fault) []Fault {
+	first := slices.IndexFunc(kept, isCrash)
+	second := slices.IndexFunc(spare, func(f Fault) bool { return f.Kind == PowerLoss && canHitRecovery(f) })
+	if first < 0 || second < 0 {
+		return kept
+	}
+	nth := resumingRequests + int(q.Between(1, sessionRequests))
+	kept = append(kept, inRecovery(spare[second], &kept[first], nth))
+	sortByTime(kept)
 	return kept
 }
 
@@ -174,6 +191,12 @@ func aimAtWork(q *kernel.Seq, f Fault, points []Trigger) Fault {
 	return f
 }
 
+// The first requests of a new process, see aimAtRecovery.
+const (
+	resumingRequests = 3
+	sessionRequests  = 6 // that follow those
+)
+
 // canHitRecovery reports whether a fault is a plain crash that can wait for a recovery.
 func canHitRecovery(f Fault) bool {
 	return (f.Kind == Kill || f.Kind == PowerLoss) && isCrash(f) && f.canWait()
@@ -189,20 +212,23 @@ func canHitRecovery(f Fault) bool {
 // The crash comes between two requests. Code takes no virtual time, so a crash at a random time nearly always
 // finds a request on its way, and the answer to that tells the peer that the process is gone.
 func aimAtRecovery(q *kernel.Seq, faults []Fault, earlier *Fault) (int, Fault) {
-	const first, next = 3, 6
-	nth, preferred := int(q.Between(1, 2*next)), PowerLoss
-	if nth <= first || nth > first+next {
-		nth, preferred = 1+(nth-1)%first, Kill
+	nth, preferred := int(q.Between(1, 2*sessionRequests)), PowerLoss
+	if nth <= resumingRequests || nth > resumingRequests+sessionRequests {
+		nth, preferred = 1+(nth-1)%resumingRequests, Kill
 	}
 	at := slices.IndexFunc(faults, func(f Fault) bool { return f.Kind == preferred && canHitRecovery(f) })
 	if at < 0 {
 		at = slices.IndexFunc(faults, canHitRecovery)
 	}
-	f := faults[at]
 	earlier.hurry()
+	return at, inRecovery(faults[at], earlier, nth)
+}
+
+// inRecovery makes a crash wait for the nth request of the process that starts after an earlier crash.
+func inRecovery(f Fault, earlier *Fault, nth int) Fault {
 	f.At, f.Target.Pick, f.Target.Role = earlier.At, Self, ""
 	f.When = Trigger{Op: opSend, Message: RecoveryRequest, Nth: nth}
-	return at, f
+	return f
 }
 
 // canWait reports whether a fault takes out a single node, and may do so later than planned. SIGTERM may

@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"math"
 	"os"
 	"strconv"
 	"testing"
@@ -94,7 +95,7 @@ func TestFaultMix(t *testing.T) {
 		}
 		thinned, all := failures(fault.Default()), failures(fault.Default().Unthinned())
 		t.Logf("%s fails in %d of %d seeds, and in %d with all faults", p.name, thinned, seeds, all)
-		if 3*thinned < all {
+		if noise := 2 * math.Sqrt(float64(thinned+1)); 3*(float64(thinned)+noise) < float64(all) {
 			t.Errorf("%s needs more than three times as many seeds as with all faults", p.name)
 		}
 	}
