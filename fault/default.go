@@ -10,9 +10,6 @@ const (
 	sec = time.Second
 )
 
-// crashAt is the name of the rule that cuts the power at a disk operation or a message.
-const crashAt = "crash-at"
-
 func defaultProcess() Rules {
 	servers := Target{Group: "servers"}
 	self := Target{Group: "servers", Pick: Self}
@@ -22,7 +19,7 @@ func defaultProcess() Rules {
 		{Op: opSend}, {Op: opReceive, After: true},
 	}
 	return Rules{
-		{Kind: PowerLoss, Name: crashAt, Weight: 25, Every: 3 * sec, For: Span{20 * ms, sec}, Target: self, Profiles: profiles, Whens: moments, Nth: Range{1, 30}},
+		{Kind: PowerLoss, Name: "crash-at", Weight: 25, Every: 3 * sec, For: Span{20 * ms, sec}, Target: self, Profiles: profiles, Whens: moments, Nth: Range{1, 30}},
 		{Kind: Pause, Name: "suspend", Weight: 15, Every: 6 * sec, For: Span{50 * ms, 3 * sec}, Target: servers, Profiles: []string{"stop-clock"}},
 		{Kind: Pause, Name: "pause-timers-last", Weight: 20, Every: 4 * sec, For: Span{50 * ms, 3 * sec}, Target: servers, Profiles: []string{timersLast}},
 		{Kind: PowerLoss, Name: "crash-at-point", Weight: 25, Every: 3 * sec, For: Span{20 * ms, sec}, Target: self, Profiles: profiles, Whens: []Trigger{{Point: AnyPoint}}, Nth: Range{1, 10}},

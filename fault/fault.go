@@ -304,7 +304,8 @@ type Trigger struct {
 	// simdisk.Kind; or "send" or "receive", of a message.
 	Op string
 	// After makes the fault fire after the operation, not before it. A packet of a connection has been
-	// received when the node's machine has taken it, which is before its program reads it.
+	// received when the node's machine has taken it, which is before its program reads it. Packets count
+	// there only if Message is set; scripts and your own rules get "*" in place of an empty Message.
 	After bool
 	// File restricts Op to the files whose whole path matches this pattern of
 	// path.Match.

@@ -216,6 +216,9 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 	var list []*planned
 	ids, seen := map[string]int{}, map[string]bool{}
 	for i, f := range append(slices.Clone(opt.Script), faults...) {
+		if i < len(opt.Script) {
+			f.When = f.When.withPackets()
+		}
 		if f.ID == "" {
 			ids[string(f.Kind)]++
 			f.ID = fmt.Sprintf("script/%s#%d", f.Kind, ids[string(f.Kind)])

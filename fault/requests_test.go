@@ -78,18 +78,29 @@ func TestSortsOfRequests(t *testing.T) {
 }
 
 func TestTriggerAfterReceivingASegment(t *testing.T) {
-	for _, c := range []struct {
-		id, message string
-		want        Outcome
-	}{
-		{"any", "", Fired},
-		{"named", "data", Fired},
-		{"request", NewRequest, Fired},
-		{"crash-at#1", "", ""}, // as in the pins of earlier releases
+	for message, want := range map[string]Outcome{
+		"*":        Fired,
+		"data":     Fired,
+		NewRequest: Fired,
+		"":         "", // as in the schedules of earlier releases
 	} {
-		when := Trigger{Op: opReceive, After: true, Message: c.message, Node: "n2"}
-		if _, in := streamScript(t, Fault{ID: c.id, Kind: Kill, When: when}); in.Faults()[0].Outcome != c.want {
-			t.Errorf("the fault %s is %q, want %q", c.id, in.Faults()[0].Outcome, c.want)
+		when := Trigger{Op: opReceive, After: true, Message: message, Node: "n2"}
+		if _, in := streamScript(t, Fault{Kind: Kill, When: when}); in.Faults()[0].Outcome != want {
+			t.Errorf("the fault after %q is %q, want %q", message, in.Faults()[0].Outcome, want)
+		}
+	}
+}
+
+func TestScriptsAndRulesWaitForPacketsToo(t *testing.T) {
+	when := Trigger{Op: opReceive, After: true}
+	s := newSystem(t, kernel.Config{Seed: 1}, 1)
+	if err := s.in.Arm(nil, Options{Script: []Fault{{Kind: Kill, When: when}}}); err != nil {
+		t.Fatal(err)
+	}
+	planned, _ := thin(t, 1, Rules{{Kind: Kill, Every: sec, Target: n2, Whens: []Trigger{when}}})
+	for _, f := range []Fault{s.in.Faults()[0], planned[0]} {
+		if f.When.Message != "*" {
+			t.Errorf("%s waits for the message %q", f.ID, f.When.Message)
 		}
 	}
 }

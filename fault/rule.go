@@ -289,6 +289,9 @@ func (r *Rule) draw(id string, at, phase time.Duration, known Known, q kernel.Se
 		if f.When.Point == AnyPoint {
 			f.When.Point = known.Points[q.Below(uint64(len(known.Points)))]
 		}
+		if !r.preset { // the seeds that are known to find a bug depend on the default rules
+			f.When = f.When.withPackets()
+		}
 		f.When.Nth = int(r.Nth.draw(&q))
 	}
 	return f

@@ -78,14 +78,29 @@ func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.W
 	}
 }
 
+// anyMessage is the pattern for all messages.
+const anyMessage = "*"
+
+func (w Trigger) afterReceive() bool { return w.Op == opReceive && w.After }
+
+// withPackets returns a trigger that also fires after the arrival of a packet, if it waits for any message to
+// be received. Without a pattern it does not, because the schedules of earlier releases have such triggers
+// that have waited in vain. Those must not fire in a replay.
+func (w Trigger) withPackets() Trigger {
+	if w.afterReceive() && w.Message == "" {
+		w.Message = anyMessage
+	}
+	return w
+}
+
 // fitsMessage reports whether the trigger names a message that a node sends or receives.
 func (p *planned) fitsMessage(n *kernel.Node, m simnet.Message, work newWork) bool {
 	switch p.When.Message {
 	case "":
-		// The pins of earlier releases have faults of this rule that have waited in vain, because nothing
-		// was reported after the arrival of a packet. They must not fire now.
 		_, isPacket := m.Content.(simnet.Segment)
-		return !isPacket || p.When.Op != opReceive || !p.When.After || !strings.Contains(p.ID, crashAt+"#")
+		return !isPacket || !p.When.afterReceive() // see withPackets
+	case anyMessage:
+		return true
 	case NewRequest, BackgroundRequest, RecoveryRequest:
 		return p.in.requests.fits(n, work, &p.Fault)
 	}
