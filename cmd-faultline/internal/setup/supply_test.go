@@ -35,105 +35,109 @@ func misses(files ...string) finding {
 	return finding{Restarts: true, ExitCodes: []int{1}, Missing: files}
 }
 
+// login is the first message of a client of PostgreSQL.
+const login = "\x00\x00\x00\x20\x00\x03\x00\x00user\x00ann\x00database\x00tea\x00\x00"
+
+var supplyCases = map[string]struct {
+	files          []string
+	rounds         []finding
+	greetings      map[string][]byte
+	want, unwanted string
+}{
+	"variables": {
+		files:    []string{".gitignore", ".env", ".env", "PORT=4711", ".env.example", "export PORT=80\nURL=http://a:${PORT}"},
+		rounds:   []finding{crashes()},
+		want:     `Env( "PORT=80", "URL=http://a:80", )`,
+		unwanted: "4711",
+	},
+	"PostgreSQL on localhost": {
+		rounds:    []finding{crashes("localhost:5432"), crashes()},
+		greetings: map[string][]byte{"postgres:5432": []byte(login)},
+		want:      `postgres.Options{User: "ann", Database: "tea"}) w.Command("api", "../cmd/api"). ClearEnv(). Forward(5432, "postgres:5432")`,
+	},
+	"container without a database": {
+		files:     []string{"compose.yaml", "services: {api: {image: shop/api}}"},
+		rounds:    []finding{crashes("localhost:5432"), crashes()},
+		greetings: map[string][]byte{"postgres:5432": []byte(login)},
+		want:      `Forward(5432, "postgres:5432")`,
+	},
+	"container that misses its database": {
+		files:    []string{"compose.yaml", "services: {api: {image: shop/api}, db: {image: postgres}}"},
+		rounds:   []finding{crashes("localhost:5432")},
+		want:     "api connects to port 5432 of localhost, which is its own node",
+		unwanted: "Forward(",
+	},
+	"private login": {
+		files:     []string{".gitignore", "a.yml", "a.yml", "user: ann"},
+		rounds:    []finding{misses("/a.yml"), crashes("localhost:5432"), crashes()},
+		greetings: map[string][]byte{"postgres:5432": []byte(login)},
+		want:      "values from a file that git ignores",
+		unwanted:  `User: "ann"`,
+	},
+	"Redis by name": {
+		rounds:    []finding{crashes("my_cache"), crashes()},
+		greetings: map[string][]byte{"my-cache:6379": []byte("*5\r\n$5\r\nhello\r\n$1\r\n3\r\n$4\r\nauth\r\n$7\r\ndefault\r\n$3\r\nabc\r\n")},
+		want:      `redis.Options{Password: "abc"}) w.Alias("my_cache", service0)`,
+	},
+	"mail provider": {
+		rounds: []finding{crashes("smtp.example.com"), crashes("smtp-example-com:587")},
+		want:   `File("/etc/ssl/certs/mail.pem", smtp.Authority())`,
+	},
+	"MySQL on localhost": {
+		files:    []string{".env.example", "A=1"},
+		rounds:   []finding{crashes("localhost:3306")},
+		want:     "api needs a server at localhost:3306, and faultline has no stand-in for MySQL",
+		unwanted: "trying again",
+	},
+	"MySQL for lack of a file": {
+		files:  []string{"shop.yml", ""},
+		rounds: []finding{{Restarts: true, Missing: []string{"/shop.yml"}, Unreached: []string{"localhost:3306"}}},
+		want:   `Copy("../shop.yml", "/shop.yml")`,
+	},
+	"RabbitMQ by name": {
+		rounds: []finding{crashes("queue"), crashes("queue:5672")},
+		want:   "api needs a server at queue:5672, and faultline has no stand-in for RabbitMQ",
+	},
+	"subcommand": {
+		files:  []string{"cmd/api/serve.go", "package main\n\nvar serve = struct{ Use string }{Use: \"serve [flags]\"}"},
+		rounds: []finding{{ExitCodes: []int{0}}},
+		want:   `"../cmd/api", "serve")`,
+	},
+	"example of a configuration": {
+		files:  []string{".github/shop.yml", "", "docs/shop.example.yml", ""},
+		rounds: []finding{misses("/etc/shop.json", "/etc/shop.yml")},
+		want:   `Copy("../docs/shop.example.yml", "/etc/shop.yml")`,
+	},
+	"own binary": {
+		rounds: []finding{misses("/api")},
+		want:   `File("/api", "")`,
+	},
+	"service before files": {
+		files:    []string{"compose.yaml", "services: {api: {image: shop/api}}", ".env.example", "A=1"},
+		rounds:   []finding{{Restarts: true, Missing: []string{"/.env"}, Unreached: []string{"localhost:6379"}}},
+		want:     `Forward(6379, "redis:6379")`,
+		unwanted: "Copy(",
+	},
+	"part of a directory": {
+		files:  []string{"static/a", "", "static/b", "", "Dockerfile", "FROM scratch\nCOPY api /\nCOPY static/a /static/\nCMD /api"},
+		rounds: []finding{crashes()},
+		want:   `Copy("../static", "/static"). Copy("../static/a", "/static/a")`,
+	},
+	"directory for data": {
+		files:  []string{"data/.gitkeep", ""},
+		rounds: []finding{misses("/data/shop.db")},
+		want:   `Dir("/data")`,
+	},
+	"placeholder": {
+		files:    []string{"compose.yaml", "services: {api: {image: shop/api, environment: [JWT_SECRET=CHANGE-ME, DB_PASSWORD=changeme]}}"},
+		rounds:   []finding{crashes()},
+		want:     `"DB_PASSWORD=changeme"`,
+		unwanted: "CHANGE-ME",
+	},
+}
+
 func TestSupply(t *testing.T) {
-	const login = "\x00\x00\x00\x20\x00\x03\x00\x00user\x00ann\x00database\x00tea\x00\x00"
-	for name, c := range map[string]struct {
-		files          []string
-		rounds         []finding
-		greetings      map[string][]byte
-		want, unwanted string
-	}{
-		"variables": {
-			files:    []string{".gitignore", ".env", ".env", "PORT=4711", ".env.example", "export PORT=80\nURL=http://a:${PORT}"},
-			rounds:   []finding{crashes()},
-			want:     `Env( "PORT=80", "URL=http://a:80", )`,
-			unwanted: "4711",
-		},
-		"PostgreSQL on localhost": {
-			rounds:    []finding{crashes("localhost:5432"), crashes()},
-			greetings: map[string][]byte{"postgres:5432": []byte(login)},
-			want:      `postgres.Options{User: "ann", Database: "tea"}) w.Command("api", "../cmd/api"). ClearEnv(). Forward(5432, "postgres:5432")`,
-		},
-		"container without a database": {
-			files:     []string{"compose.yaml", "services: {api: {image: shop/api}}"},
-			rounds:    []finding{crashes("localhost:5432"), crashes()},
-			greetings: map[string][]byte{"postgres:5432": []byte(login)},
-			want:      `Forward(5432, "postgres:5432")`,
-		},
-		"container that misses its database": {
-			files:    []string{"compose.yaml", "services: {api: {image: shop/api}, db: {image: postgres}}"},
-			rounds:   []finding{crashes("localhost:5432")},
-			want:     "api connects to port 5432 of localhost, which is its own node",
-			unwanted: "Forward(",
-		},
-		"private login": {
-			files:     []string{".gitignore", "a.yml", "a.yml", "user: ann"},
-			rounds:    []finding{misses("/a.yml"), crashes("localhost:5432"), crashes()},
-			greetings: map[string][]byte{"postgres:5432": []byte(login)},
-			want:      "values from a file that git ignores",
-			unwanted:  `User: "ann"`,
-		},
-		"Redis by name": {
-			rounds:    []finding{crashes("my_cache"), crashes()},
-			greetings: map[string][]byte{"my-cache:6379": []byte("*5\r\n$5\r\nhello\r\n$1\r\n3\r\n$4\r\nauth\r\n$7\r\ndefault\r\n$3\r\nabc\r\n")},
-			want:      `redis.Options{Password: "abc"}) w.Alias("my_cache", service0)`,
-		},
-		"mail provider": {
-			rounds: []finding{crashes("smtp.example.com"), crashes("smtp-example-com:587")},
-			want:   `File("/etc/ssl/certs/mail.pem", smtp.Authority())`,
-		},
-		"MySQL on localhost": {
-			files:    []string{".env.example", "A=1"},
-			rounds:   []finding{crashes("localhost:3306")},
-			want:     "api needs a server at localhost:3306, and faultline has no stand-in for MySQL",
-			unwanted: "trying again",
-		},
-		"MySQL for lack of a file": {
-			files:  []string{"shop.yml", ""},
-			rounds: []finding{{Restarts: true, Missing: []string{"/shop.yml"}, Unreached: []string{"localhost:3306"}}},
-			want:   `Copy("../shop.yml", "/shop.yml")`,
-		},
-		"RabbitMQ by name": {
-			rounds: []finding{crashes("queue"), crashes("queue:5672")},
-			want:   "api needs a server at queue:5672, and faultline has no stand-in for RabbitMQ",
-		},
-		"subcommand": {
-			files:  []string{"cmd/api/serve.go", "package main\n\nvar serve = struct{ Use string }{Use: \"serve [flags]\"}"},
-			rounds: []finding{{ExitCodes: []int{0}}},
-			want:   `"../cmd/api", "serve")`,
-		},
-		"example of a configuration": {
-			files:  []string{".github/shop.yml", "", "docs/shop.example.yml", ""},
-			rounds: []finding{misses("/etc/shop.json", "/etc/shop.yml")},
-			want:   `Copy("../docs/shop.example.yml", "/etc/shop.yml")`,
-		},
-		"own binary": {
-			rounds: []finding{misses("/api")},
-			want:   `File("/api", "")`,
-		},
-		"service before files": {
-			files:    []string{"compose.yaml", "services: {api: {image: shop/api}}", ".env.example", "A=1"},
-			rounds:   []finding{{Restarts: true, Missing: []string{"/.env"}, Unreached: []string{"localhost:6379"}}},
-			want:     `Forward(6379, "redis:6379")`,
-			unwanted: "Copy(",
-		},
-		"part of a directory": {
-			files:  []string{"static/a", "", "static/b", "", "Dockerfile", "FROM scratch\nCOPY api /\nCOPY static/a /static/\nCMD /api"},
-			rounds: []finding{crashes()},
-			want:   `Copy("../static", "/static"). Copy("../static/a", "/static/a")`,
-		},
-		"directory for data": {
-			files:  []string{"data/.gitkeep", ""},
-			rounds: []finding{misses("/data/shop.db")},
-			want:   `Dir("/data")`,
-		},
-		"placeholder": {
-			files:    []string{"compose.yaml", "services: {api: {image: shop/api, environment: [JWT_SECRET=CHANGE-ME, DB_PASSWORD=changeme]}}"},
-			rounds:   []finding{crashes()},
-			want:     `"DB_PASSWORD=changeme"`,
-			unwanted: "CHANGE-ME",
-		},
-	} {
+	for name, c := range supplyCases {
 		t.Run(name, func(t *testing.T) {
 			got := supplied(t, c.files, c.greetings, c.rounds...)
 			if wantAll(t, got, c.want); c.unwanted != "" {
