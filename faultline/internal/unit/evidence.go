@@ -50,9 +50,6 @@ var missingProgram = regexp.MustCompile(`exec: "([^"]+)": executable file not fo
 
 // refusalIn returns what an error in a text says is not simulated, or "".
 func refusalIn(text string) string {
-	if strings.Contains(text, "a simulated program cannot start a real process") {
-		return "it starts a child process"
-	}
 	if m := missingProgram.FindStringSubmatch(text); m != nil {
 		if path, err := exec.LookPath(m[1]); err == nil { // otherwise go test fails too
 			return "it starts a child process, " + path

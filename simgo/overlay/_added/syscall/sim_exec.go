@@ -8,17 +8,23 @@ import _ "unsafe" // for linkname
 //go:nosplit
 func simInProgram() bool
 
+//go:linkname simRefuse runtime.simRefuse
+func simRefuse(what, advice string) bool
+
+// simProcessAdvice says what to do instead of starting a process.
+const simProcessAdvice = "run the other program as a node, or replace it in the test"
+
 // simProcessError is what a simulated program is told that starts another one.
 type simProcessError struct{}
 
 func (simProcessError) Error() string {
-	return "a simulated program cannot start a real process; run the other program as a node, or replace it in the test"
+	return "a simulated program cannot start a real process; " + simProcessAdvice
 }
 
 func (simProcessError) Unwrap() error { return ENOSYS }
 
 func simRefuseProcess() error {
-	if simInProgram() {
+	if simRefuse("a child process", simProcessAdvice) {
 		return simProcessError{}
 	}
 	return nil

@@ -182,3 +182,10 @@ func TestNeedsSyscallAndExits(*testing.T) {
 		log.Fatal(err)
 	}
 }
+
+// It does not print the error that says why.
+func TestNeedsChildProcess(t *testing.T) {
+	if exec.Command("/bin/sh", "-c", "true").Run() != nil {
+		t.Fail()
+	}
+}
