@@ -29,14 +29,14 @@ func (c *coordinator) reportFunction(t *testing.T, n *node) {
 // report waits for the results of a node and of the nodes below it, and gives them to package testing.
 func (c *coordinator) report(t *testing.T, n *node) {
 	<-n.surveyed
-	took := c.reportChildren(t, n.children)
+	took := c.reportChildren(t, n, n.children)
 	if <-n.searched; n.native {
 		<-c.finished
 	}
-	took += c.reportChildren(t, n.late)
+	took += c.reportChildren(t, n, n.late)
 	result := &n.result
 	if result.Unselected != "" { // go test then says that there were no tests to run
-		t.Run(nameBelow(t, result.Unselected), func(*testing.T) {})
+		t.Run(nameBelow(n, result.Unselected), func(*testing.T) {})
 	}
 	c.writeAttributes(t, result)
 	_, _ = io.WriteString(t.Output(), c.textOf(n))
@@ -58,17 +58,35 @@ func (c *coordinator) report(t *testing.T, n *node) {
 }
 
 // reportChildren reports nodes as subtests, and returns how long they have taken.
-func (c *coordinator) reportChildren(t *testing.T, children []*node) (took time.Duration) {
+func (c *coordinator) reportChildren(t *testing.T, parent *node, children []*node) (took time.Duration) {
+	given := repeats{}
 	for _, child := range children {
-		t.Run(nameBelow(t, child.name()), func(t *testing.T) { c.report(t, child) })
+		t.Run(nameBelow(parent, given.unnumbered(child.name())), func(t *testing.T) { c.report(t, child) })
 		took += child.total
 	}
 	return took
 }
 
-// nameBelow returns the argument of t.Run that gives a subtest its full name.
-func nameBelow(t *testing.T, subtest string) string {
-	name := strings.TrimPrefix(subtest, t.Name()+"/")
+// repeats counts how often each full name has been given to t.Run.
+type repeats map[string]int
+
+// unnumbered takes the next of several siblings, and takes away the number that tells it from earlier siblings. Package
+// testing numbers it again, and then also counts the subtests of another function with the same name.
+func (r repeats) unnumbered(subtest string) string {
+	if at := strings.LastIndexByte(subtest, '#'); at >= 0 {
+		plain := subtest[:at]
+		hasNumber := r[plain] > 0 || strings.HasSuffix(plain, "/") // a subtest without a name always has one
+		if hasNumber && subtest[at:] == fmt.Sprintf("#%02d", r[plain]) {
+			subtest = plain
+		}
+	}
+	r[subtest]++
+	return subtest
+}
+
+// nameBelow returns the argument of t.Run for a subtest of a node.
+func nameBelow(parent *node, subtest string) string {
+	name := strings.TrimPrefix(subtest, parent.name()+"/")
 	if name == "#00" { // package testing reserves this name for a subtest without one
 		return ""
 	}
@@ -105,17 +123,17 @@ func (c *coordinator) textOf(n *node) string {
 		}
 		return fmt.Sprintf("faultline: not simulated, so %s: %s\n%s", how, result.NotSimulated, n.output)
 	}
-	repeats := ""
+	repeated := ""
 	for _, f := range result.Findings {
 		key := failureKey{n.search.Index, f.Class, f.Signature}
 		if first, shown := c.reported[key]; shown {
-			repeats += fmt.Sprintf("faultline: %s: %s, as in %s\n", f.Class, f.Headline, first)
+			repeated += fmt.Sprintf("faultline: %s: %s, as in %s\n", f.Class, f.Headline, first)
 			continue
 		}
 		c.reported[key] = n.name()
 	}
-	if repeats != "" && strings.Count(repeats, "\n") == len(result.Findings) {
-		return repeats
+	if repeated != "" && strings.Count(repeated, "\n") == len(result.Findings) {
+		return repeated
 	}
 	return n.output
 }
