@@ -167,8 +167,10 @@ func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	}
 	if c.fs.isInstant() {
 		result := c.volume.Do(op)
-		c.fs.instantOps++
-		c.SkipWait()
+		linux.SkipWait()
+		if c.fs.instantOps++; c.fs.instantOps == mostInstantOps {
+			linux.StopSkippingWaits()
+		}
 		return result, errnoOf(result.Err)
 	}
 	w, ok := c.Scratch.(*waiting)

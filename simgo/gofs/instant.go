@@ -15,8 +15,11 @@ func (s *FS) isInstant() bool {
 		s.instantIsKnown = true
 		s.instant = s.sim.ChoicePoint(InstantChoice).SettleWithin(0, 0, 1) != 0
 	}
-	return s.instant
+	return s.instant && s.instantOps < mostInstantOps
 }
+
+// mostInstantOps is after how many operations files take time again. A loop that waits for a file would otherwise stop the clock.
+const mostInstantOps = 5000
 
 // instantOpWork is the typical CPU time of a file operation.
 const instantOpWork = 3 * time.Microsecond

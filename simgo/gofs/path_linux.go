@@ -8,6 +8,8 @@ import (
 	"strings"
 	"syscall"
 	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
 const (
@@ -43,6 +45,9 @@ func (c call) find(dir int, name string, follow bool) (found, syscall.Errno) {
 	}
 	if !c.usesPaths {
 		c.beginPaths()
+	}
+	if c.fs.isInstant() { // a look at a path never takes time, but it is a file operation too
+		linux.SkipWait()
 	}
 	bare := strings.TrimRight(name, "/")
 	x := found{slash: bare != name && bare != "", last: bare[strings.LastIndexByte(bare, '/')+1:]}

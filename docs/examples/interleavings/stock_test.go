@@ -106,6 +106,21 @@ var bodies = map[string]func(*testing.T){
 			t.Error("the file is empty")
 		}
 	},
+	"measures": func(t *testing.T) {
+		began := time.Now()
+		if err := os.Mkdir("/tmp/stock", 0o700); err != nil || time.Since(began) <= 0 {
+			t.Errorf("got %v after %v", err, time.Since(began))
+		}
+	},
+	"polls": func(*testing.T) { // time must pass although the loop never sleeps
+		_ = os.WriteFile("/tmp/stock", nil, 0o600)
+		time.AfterFunc(time.Millisecond, func() { _ = os.WriteFile("/tmp/stock", []byte("3"), 0o600) })
+		for {
+			if text, _ := os.ReadFile("/tmp/stock"); len(text) > 0 {
+				return
+			}
+		}
+	},
 	"canceled": func(t *testing.T) { // a context is canceled before its child
 		parent, cancel := context.WithCancel(context.Background())
 		child, stop := context.WithCancel(parent)
@@ -213,6 +228,8 @@ func TestVerdicts(t *testing.T) {
 		{"overdue", "FAULTLINE_MAX_DELAY=1s", `(?s)stalls for (18\d|19\d|20\d)ms.*FAULTLINE_MAX_DELAY=1s go test`},
 		{"overdue", "FAULTLINE_MAX_DELAY=1s FAULTLINE_SEED=0", `stalls for 201ms`},
 		{"truncated", "FAULTLINE_SEED=0", `(?s)order of goroutines: .*the file is empty.*it happens when:\s+goroutine \d`},
+		{"measures", "", `(?s)its only schedule passes.*\nPASS`},
+		{"polls", "", `(?s)too large to enumerate.*\nPASS`},
 		{"canceled", "FAULTLINE_SEEDS=500", `inside context\.\(\*cancelCtx\)\.cancel at `},
 		{"spins", "", `(?s)too large to enumerate: \d+ random schedules? pass.*\nPASS`},
 		{"spins", "FAULTLINE_PREEMPTIONS=1", `(?s)or a goroutine spins.*\nFAIL`},

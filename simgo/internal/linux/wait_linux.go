@@ -11,8 +11,11 @@ var (
 	//go:linkname wake runtime.simWakeHook
 	wake func(*uintptr)
 
-	//go:linkname endStep runtime.simEndsStep
-	endStep func()
+	//go:linkname skipWait runtime.simSkipsWait
+	skipWait func()
+
+	//go:linkname hideOrders runtime.simHidesOrders
+	hideOrders func()
 
 	// noteDeadline lets the scheduler aim stalls at the deadline of a descriptor.
 	//
@@ -38,7 +41,7 @@ func (w *Waiter) Waiting() bool { return w.goroutine != 0 }
 
 // SkipWait is for a call that could have waited for the simulator and has not. Other goroutines can still
 // run before the next operation of the caller, as they could have during the wait.
-func (c *Call) SkipWait() {
-	endStep()
-	c.Pace()
-}
+func SkipWait() { skipWait() }
+
+// StopSkippingWaits says that such calls wait from now on. A systematic search then makes no claim about the run.
+func StopSkippingWaits() { hideOrders() }

@@ -234,8 +234,24 @@ func simBeforeSemaphore(sema *uint32, pc uintptr) {
 	}
 }
 
-// simEndsStep lets the next operation of the calling goroutine be an entry point, although its call goes on. The
-// simulator calls it in place of a wait that takes no time. Package simgo/internal/linux finds it here.
+// Package simgo/internal/linux finds the next two functions here.
+
+// simSkipsWait is called in place of a wait that takes no time. The next operation of the calling goroutine is an
+// entry point, although its call goes on. The clock shows another time, because tests measure how long I/O takes.
 //
-//go:linkname simEndsStep
-var simEndsStep = func() { getg().sim.call = simCall{} }
+//go:linkname simSkipsWait
+var simSkipsWait = func() {
+	gp := getg()
+	gp.sim.call = simCall{}
+	if p := gp.bubble.simProcess(gp.sim.process); !p.ticks {
+		p.ahead++
+	}
+}
+
+// simHidesOrders is called when the simulator begins to decide an order that a systematic search should vary.
+//
+//go:linkname simHidesOrders
+var simHidesOrders = func() {
+	simExplored.partial = true
+	simRecorded.stop(true)
+}
