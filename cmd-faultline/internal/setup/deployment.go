@@ -116,7 +116,6 @@ func (c *command) addFile(f file) bool {
 // copyTo puts a file or directory on the disk of a command. It reports whether the file is new.
 func (m *module) copyTo(c *command, from, to string) bool {
 	if m.ignored(from) {
-		m.copiesPrivate = true
 		m.note("%s needs %s, which git ignores; give colleagues and CI a copy", c.Name, m.fromRoot(from))
 	}
 	return c.addFile(file{From: m.fromTest(from), To: inDir(c.WorkDir, to)})

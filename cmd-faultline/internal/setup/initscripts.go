@@ -45,9 +45,7 @@ func (d *dependency) initScripts(user, named string) {
 		}
 	}
 	if created := createdDatabases(all); created != nil {
-		if named == "" {
-			database = d.usedDatabase(created)
-		}
+		database = d.usedDatabase(named, created)
 		d.m.note("%s: the init scripts of %s create %s; services/postgres has one database, so the test has only %s",
 			d.place(d.config.Name, "volumes"), d.config.Name, strings.Join(created, ", "), database)
 	}
@@ -72,14 +70,19 @@ func createdDatabases(sql string) (names []string) {
 	return names
 }
 
-// usedDatabase returns the database that the settings of a command name, or else the first.
-func (d *dependency) usedDatabase(names []string) string {
-	for _, name := range names {
+// usedDatabase returns the database that the settings of a command name. Otherwise it returns the database that
+// POSTGRES_DB names, or else the first that the scripts create.
+func (d *dependency) usedDatabase(named string, created []string) string {
+	candidates := created
+	if named != "" && named != "postgres" { // that word is also in each URL
+		candidates = slices.Concat([]string{named}, created)
+	}
+	for _, name := range candidates {
 		if slices.ContainsFunc(d.m.Commands, func(c *command) bool { return hasWords(strings.Join(slices.Concat(c.Env, c.Args), " "), name) }) {
 			return name
 		}
 	}
-	return names[0]
+	return cmp.Or(named, created[0])
 }
 
 // statementsFor returns the part of a script for psql that runs in a database. The script begins with \connect.

@@ -2,6 +2,7 @@ package setup
 
 import (
 	"fmt"
+	"io/fs"
 	"maps"
 	"math/rand/v2"
 	"os/exec"
@@ -51,9 +52,33 @@ func (m *module) grep(patterns []string, flags ...string) []string {
 
 // mayWrite reports whether the test may have texts that a program has sent. They could come from a file that git ignores.
 func (m *module) mayWrite(texts ...string) bool {
-	return !m.copiesPrivate || !slices.ContainsFunc(texts, func(text string) bool {
+	return !m.copiesPrivateFiles() || !slices.ContainsFunc(texts, func(text string) bool {
 		return text != "" && !slices.Contains(m.grep([]string{text}, "-o", "-w"), text)
 	})
+}
+
+// copiesPrivateFiles reports whether a command gets a private file, also within a directory.
+func (m *module) copiesPrivateFiles() bool {
+	return slices.ContainsFunc(m.Commands, func(c *command) bool {
+		return slices.ContainsFunc(c.Files, func(f file) bool { return f.From != "" && m.hasPrivate(filepath.Join(m.testDir, f.From)) })
+	})
+}
+
+// hasPrivate reports whether a file or directory is private, or has a private file below it.
+func (m *module) hasPrivate(name string) bool {
+	ignored, _ := m.run(m.root, "git", "ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "--", name)
+	found := ignored != "" || m.isPrivate(name)
+	_ = filepath.WalkDir(name, func(below string, entry fs.DirEntry, err error) error { // what cannot be read is not copied
+		found = found || err == nil && entry.Type()&fs.ModeSymlink != 0 && m.isPrivate(below)
+		return nil
+	})
+	return found
+}
+
+// isTracked reports whether git tracks a file.
+func (m *module) isTracked(name string) bool {
+	_, err := m.run(m.root, "git", "ls-files", "--error-unmatch", "--", name)
+	return err == nil
 }
 
 // variable is a variable with its value.

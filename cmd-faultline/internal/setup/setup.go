@@ -56,9 +56,8 @@ type module struct {
 	prebuilt func() layers // the binaries that the repository builds outside of its images
 	disguise *disguise
 
-	surveySource  string // of the last round
-	inWorkspace   bool   // the test still needs its go.work
-	copiesPrivate bool   // a command gets a file that git ignores
+	surveySource string // of the last round
+	inWorkspace  bool   // the test still needs its go.work
 }
 
 func newModule(ctx context.Context, o Options) *module {

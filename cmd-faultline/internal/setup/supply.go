@@ -197,6 +197,9 @@ func (m *module) sharedVariables() (name string, variables map[string]string) {
 			if err != nil || !m.hasGit(m.root) || m.isPrivate(name) || m.checkGrowth(name) != nil {
 				continue
 			}
+			if isSample := filepath.Base(name) != base; !isSample && !m.isTracked(name) {
+				continue // it can have real keys although git does not ignore it
+			}
 			if variables, err = dotenv.UnmarshalBytesWithLookup(text, nil); err == nil && len(variables) > 0 {
 				return name, variables
 			}

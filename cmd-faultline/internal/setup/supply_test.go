@@ -74,6 +74,22 @@ var supplyCases = map[string]struct {
 		want:      "values from a file that git ignores",
 		unwanted:  `User: "ann"`,
 	},
+	"private login in a directory": {
+		files: []string{
+			".gitignore", "local.yml", "config/app.yml", "", "config/local.yml", "user: ann",
+			"Dockerfile", "FROM scratch\nCOPY api /\nCOPY config /config\nCMD /api",
+		},
+		rounds:    []finding{crashes("localhost:5432"), crashes()},
+		greetings: map[string][]byte{"postgres:5432": []byte(login)},
+		want:      "values from a file that git ignores",
+		unwanted:  `User: "ann"`,
+	},
+	"variables that are not committed": {
+		files:    []string{".env.local", "KEY=real", ".env.local.example", "KEY=sample"},
+		rounds:   []finding{crashes()},
+		want:     `"KEY=sample"`,
+		unwanted: "KEY=real",
+	},
 	"Redis by name": {
 		rounds:    []finding{crashes("my_cache"), crashes()},
 		greetings: map[string][]byte{"my-cache:6379": []byte("*5\r\n$5\r\nhello\r\n$1\r\n3\r\n$4\r\nauth\r\n$7\r\ndefault\r\n$3\r\nabc\r\n")},

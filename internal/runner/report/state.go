@@ -79,7 +79,7 @@ func writeStuck(b *strings.Builder, x *run.Result, f *kernel.Failure) {
 		b.WriteString("\nwhere goroutines wait:\n")
 		writeIndented(b, strings.Join(waits, "\n"))
 	}
-	if x.System == nil || f.Kind != failure.KindLiveness && f.Kind != failure.KindStartup {
+	if x.System == nil || !failure.IsOverdue(f) && f.Kind != failure.KindStartup {
 		return
 	}
 	stuck := slices.DeleteFunc(slices.Clone(x.System.Evidence.Stacks), func(g simgo.StackGroup) bool { return !g.Stuck })
