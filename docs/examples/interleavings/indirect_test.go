@@ -1,7 +1,7 @@
 package interleavings
 
 import (
-	. "sync/atomic" //nolint:staticcheck // the dot import is the subject
+	. "sync/atomic" // the dot import is the subject
 	"time"
 	_ "unsafe" // for go:linkname
 )

@@ -211,7 +211,7 @@ func TestPostgresDefaultFaultsCloseCleanly(t *testing.T) {
 				if err != nil {
 					return err
 				}
-				defer conn.Close(ctx)
+				defer func() { _ = conn.Close(ctx) }()
 				_, err = conn.Exec(ctx, fmt.Sprintf("INSERT INTO orders VALUES (%d)", id))
 				return err
 			}
