@@ -82,3 +82,15 @@ func TestStatistics(t *testing.T) {
 		t.Errorf("got %s, want %s", first[3], want)
 	}
 }
+
+// TestGlobalsHaveFewPointers guards the tables of the simulated runtime. The garbage collector scans every
+// variable that has a pointer in each cycle, and lets the heap grow in proportion to their size.
+func TestGlobalsHaveFewPointers(t *testing.T) {
+	const limit = 1 << 20
+	scanned := []metrics.Sample{{Name: "/gc/scan/globals:bytes"}}
+	runtime.GC()
+	metrics.Read(scanned)
+	if n := scanned[0].Value.Uint64(); n == 0 || n > limit {
+		t.Errorf("the garbage collector scans %d bytes of package variables; want at most %d", n, limit)
+	}
+}

@@ -27,18 +27,22 @@ type simRecorder struct {
 	picked  uint32  // the position in the run queue of the goroutine that the last pick has chosen
 	path    uint64
 
+	// The state of the table simRoom.objects.
+	epoch uint32
+	known uint32
+}
+
+// simRoom is the memory of the recording. It must have no pointers. Otherwise the garbage collector scans its
+// megabytes in each cycle, and lets the heap grow in proportion.
+var simRoom struct {
 	// The objects that were accessed since the simulator last worked. It may have collected garbage then.
-	epoch   uint32
-	known   uint32
 	objects [2 * simMostObjects]simRecordedObject
 
-	room struct {
-		steps    [1 << 15]simStep
-		accesses [1 << 17]simStepAccess
-		enabled  [1 << 18]uint64
-		cases    [1 << 12]simSelection
-		broken   [1 << 8]simException
-	}
+	steps    [1 << 15]simStep
+	accesses [1 << 17]simStepAccess
+	enabled  [1 << 18]uint64
+	cases    [1 << 12]simSelection
+	broken   [1 << 8]simException
 }
 
 const simMostObjects = 1 << 13
@@ -56,11 +60,11 @@ type simRecordedObject struct {
 // begin begins the recording of a run. Without a guide there is none.
 func (r *simRecorder) begin(guide *simGuide) {
 	r.simRecording = simRecording{
-		steps:     r.room.steps[:0],
-		accesses:  r.room.accesses[:0],
-		enabled:   r.room.enabled[:0],
-		cases:     r.room.cases[:0],
-		broken:    r.room.broken[:0],
+		steps:     simRoom.steps[:0],
+		accesses:  simRoom.accesses[:0],
+		enabled:   simRoom.enabled[:0],
+		cases:     simRoom.cases[:0],
+		broken:    simRoom.broken[:0],
 		redundant: -1,
 	}
 	r.on, r.guide, r.path, r.holding = guide != nil, guide, 0, false
@@ -209,7 +213,7 @@ func (r *simRecorder) chooseCase(n uint32) (v uint32) {
 func (r *simRecorder) object(p unsafe.Pointer, kind simObjectKind) *simRecordedObject {
 	key := uintptr(p)<<3 | uintptr(kind)
 	for i := simMix(uint64(key), 0); ; i++ {
-		o := &r.objects[i%uint64(len(r.objects))]
+		o := &simRoom.objects[i%uint64(len(simRoom.objects))]
 		if o.epoch == r.epoch && o.key == key {
 			return o
 		}
