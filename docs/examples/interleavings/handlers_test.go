@@ -1,8 +1,11 @@
 package interleavings
 
 import (
+	"context"
+	"expvar"
 	"fmt"
 	"net/http"
+	"os"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -14,7 +17,8 @@ import (
 // handlers are the two sides of a race. Each returns false if it has seen the bug.
 type handlers struct{ write, read func() bool }
 
-// races make the state of one server. Each bug needs one particular round of a loop to overlap with another request.
+// races make the state of one server. The first three bugs need a switch in one particular round of a loop.
+// The others need a switch at a call into the standard library, or inside such a call.
 var races = map[string]func() handlers{
 	"round 5": func() handlers {
 		var mu sync.Mutex
@@ -54,6 +58,35 @@ var races = map[string]func() handlers{
 			wg.Go(func() { ok = n.Load() != 3 || n.Load() != 6 })
 			wg.Wait()
 			return ok
+		}}
+	},
+	"the environment, between requests": func() handlers {
+		return handlers{func() bool {
+			return os.Setenv("BUSY", "1") == nil && os.Unsetenv("BUSY") == nil
+		}, func() bool { return os.Getenv("BUSY") == "" }}
+	},
+	"expvar, within a request": func() handlers {
+		return handlers{func() bool { return true }, func() bool {
+			var started expvar.Int
+			var wg sync.WaitGroup
+			for range 2 {
+				wg.Go(func() {
+					if started.Value() == 0 {
+						started.Add(1)
+					}
+				})
+			}
+			wg.Wait()
+			return started.Value() == 1
+		}}
+	},
+	"inside a context's cancel": func() handlers {
+		return handlers{func() bool { return true }, func() bool {
+			ctx, cancel := context.WithCancel(context.Background())
+			stop := context.AfterFunc(ctx, func() {})
+			go cancel()
+			<-ctx.Done()
+			return !stop()
 		}}
 	},
 }

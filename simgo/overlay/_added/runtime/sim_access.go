@@ -154,8 +154,8 @@ func (gp *g) simWouldWait() bool {
 // simOffsetOfReaderCount is where an RWMutex counts its readers. The count is negative if there is a writer.
 const simOffsetOfReaderCount = 16
 
-// simRecordsLock is simRecords for a lock or an unlock of the function at pc.
-func simRecordsLock(pc uintptr) bool { return simRecords() && simSiteAt(pc).role != simRoleSilent }
+// simOrdersLocks reports whether the order of the locks and unlocks of the function at pc can matter.
+func simOrdersLocks(pc uintptr) bool { return simSiteAt(pc).role != simRoleSilent }
 
 // simPrepareLock is called before the visit of a Lock or an RLock. It returns the number of steps so far.
 func simPrepareLock(gp *g, mutex unsafe.Pointer, how uint8) (steps int) {

@@ -116,14 +116,23 @@ func (last *simCall) begins(call simCall) bool {
 	return true
 }
 
-// usesLibrary returns which points of the standard library a process has in this run.
-func (b *simBubble) usesLibrary(p *simProcess) (entries, inner bool) {
+// simLibrarySample says how few of a server's goroutines have points in the standard library, in a run without
+// stalls at visits. Two requests then do not overlap, so these points can find only races within a request.
+// Such a race recurs in many goroutines, and looking for the call in all of them costs a quarter of the run.
+const simLibrarySample = 4
+
+// usesLibrary returns which points of the standard library a goroutine of a process has in this run.
+func (b *simBubble) usesLibrary(gp *g, p *simProcess) (entries, inner bool) {
 	if b.replay {
 		return b.countsLibrary, b.countsLibrary && !b.explores
 	}
 	level := b.library
-	if level != 0 && p.stalled != nil { // a test spends less of its time in the library than a server
+	switch isTest := p.stalled != nil; {
+	case level == 0:
+	case isTest: // it spends less of its time in the library than a server
 		level++
+	case b.visitStalls == 0 && simMix(gp.sim.id, b.seed)%simLibrarySample != 0:
+		level = 0
 	}
 	return level >= simLibraryEntries, level >= simLibraryInner
 }
@@ -144,7 +153,7 @@ func simBeforeLibrary() { simInLibraryCall(simInProgram()) }
 
 func simVisitLibrary(gp *g) {
 	b, p := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process)
-	entries, inner := b.usesLibrary(p)
+	entries, inner := b.usesLibrary(gp, p)
 	if !entries && !b.countsLibrary {
 		return
 	}
@@ -195,7 +204,7 @@ func simAfterSend(pc uintptr) {
 		return
 	}
 	b, p := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process)
-	if _, inner := b.usesLibrary(p); inner || b.countsLibrary {
+	if _, inner := b.usesLibrary(gp, p); inner || b.countsLibrary {
 		v := &gp.simLibraryVisits().inner
 		if v.nextInLibrary(gp, pc, simInnerBursts); inner {
 			v.sent = true

@@ -38,13 +38,17 @@ func simHash(t *abi.Type, key unsafe.Pointer, seed uintptr) uintptr { return typ
 // every build, also with the race detector: a reflect.Type, and errors that package errors has
 // made. Their hash is that of what they point at, which nobody can change.
 func simHashPointer(t *_type, p unsafe.Pointer, seed uintptr) uintptr {
-	if t.Kind() == abi.Pointer && simCanFollow(*(*uintptr)(p)) {
-		to, elem := *(*unsafe.Pointer)(p), (*ptrtype)(unsafe.Pointer(t)).Elem
-		switch {
-		case elem.Size_ == unsafe.Sizeof(_type{}) && toRType(elem).string() == "reflect.rtype":
-			return memhash32(unsafe.Pointer(&(*_type)(to).Hash), seed)
-		case elem.Size_ == unsafe.Sizeof("") && toRType(elem).string() == "errors.errorString" && simIsString((*stringStruct)(to)):
-			return strhash(to, seed)
+	if t.Kind() == abi.Pointer {
+		elem := (*ptrtype)(unsafe.Pointer(t)).Elem
+		isType := elem.Size_ == unsafe.Sizeof(_type{}) && toRType(elem).string() == "reflect.rtype"
+		isError := elem.Size_ == unsafe.Sizeof("") && toRType(elem).string() == "errors.errorString"
+		if (isType || isError) && simCanFollow(*(*uintptr)(p)) {
+			switch to := *(*unsafe.Pointer)(p); {
+			case isType:
+				return memhash32(unsafe.Pointer(&(*_type)(to).Hash), seed)
+			case simIsString((*stringStruct)(to)):
+				return strhash(to, seed)
+			}
 		}
 	}
 	id := simObject(*(*uintptr)(p))

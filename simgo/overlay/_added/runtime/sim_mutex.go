@@ -86,7 +86,7 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 	}
 	place, pc := simPlaceAt(pc)
 	steps := 0
-	if simRecordsLock(pc) {
+	if simRecords() && simOrdersLocks(pc) {
 		steps = simPrepareLock(gp, mutex, how)
 	}
 	if inProgram := simInProgram(); place == 0 {
@@ -94,7 +94,7 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 	} else if inProgram != nil {
 		simInterleaveAt(gp, place, pc, simBlocking, mutex)
 	}
-	if simRecordsLock(pc) {
+	if simRecords() && simOrdersLocks(pc) {
 		simRecordLock(gp, mutex, how, steps)
 	}
 	gp.sim.wants = 0
@@ -132,7 +132,7 @@ func simBeforeUnlock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside, agai
 		again = simInterleaveAt(gp, place, at, simBlocking, mutex)
 		gp.sim.unlocks = false
 	}
-	if simRecordsLock(at) {
+	if simRecords() && simOrdersLocks(at) {
 		simRecordUnlock(mutex, how)
 	}
 	m := &gp.sim.mutexes.few[0]
