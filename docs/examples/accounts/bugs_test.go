@@ -81,23 +81,25 @@ func TestFaultMix(t *testing.T) {
 	}
 	faultline.ContinueSimulated(t)
 	for _, p := range planted {
-		failures := func(rules fault.Rules) (n int) {
-			for seed := range seeds {
-				out, err := faultline.Once(faultline.Options{}, seed+1, deploymentUnder(rules, p.bugs))
-				if err != nil {
-					t.Fatal(err)
+		t.Run(p.name, func(t *testing.T) {
+			failures := func(rules fault.Rules) (n int) {
+				for seed := range seeds {
+					out, err := faultline.Once(faultline.Options{}, seed+1, deploymentUnder(rules, p.bugs))
+					if err != nil {
+						t.Fatal(err)
+					}
+					if out.Failure != nil {
+						n++
+					}
 				}
-				if out.Failure != nil {
-					n++
-				}
+				return n
 			}
-			return n
-		}
-		thinned, all := failures(fault.Default()), failures(fault.Default().Unthinned())
-		t.Logf("%s fails in %d of %d seeds, and in %d with all faults", p.name, thinned, seeds, all)
-		if noise := 2 * math.Sqrt(float64(thinned+1)); 3*(float64(thinned)+noise) < float64(all) {
-			t.Errorf("%s needs more than three times as many seeds as with all faults", p.name)
-		}
+			thinned, all := failures(fault.Default()), failures(fault.Default().Unthinned())
+			t.Logf("%s fails in %d of %d seeds, and in %d with all faults", p.name, thinned, seeds, all)
+			if noise := 2 * math.Sqrt(float64(thinned+1)); 3*(float64(thinned)+noise) < float64(all) {
+				t.Errorf("%s needs more than three times as many seeds as with all faults", p.name)
+			}
+		})
 	}
 }
 
