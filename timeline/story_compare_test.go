@@ -175,6 +175,47 @@ func TestStoryHasNoWaitThatWasGivenUp(t *testing.T) {
 	has(t, l.story("", "it does not answer"), "GET /k", "!still waits")
 }
 
+// A server that has timed out has closed its connection, and waits no more.
+func TestStoryTellsWhenAServerHasGivenUp(t *testing.T) {
+	l := &tale{shrunk: true}
+	connection := func(kind string, id int64) {
+		l.say("app", kind, str("from", "app"), str("to", "stock"), num("id", id), str("by", "program"))
+	}
+	ask := func(id int64) {
+		connection("stream/open", id)
+		l.send("app", "stock", fmt.Sprint("GET /items/", id))
+		l.wait(time.Second)
+	}
+	ask(1)
+	connection("stream/close", 1)
+	has(t, l.story("", "it does not answer"), "app has given up on stock", "GET /items/1", "!still waits")
+
+	ask(2)
+	l.say("", "timer")
+	story := l.story("", "it does not answer")
+	_, wait, _ := strings.Cut(story, "app still waits for stock")
+	has(t, wait, "GET /items/2", "!GET /items/1")
+	has(t, story, "!given up")
+}
+
+func TestStorySaysOnceForWhomAStatementWaits(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.sql("1", "LOCK items", "LOCK TABLE", false)
+	waiter := l.sql("2", "SELECT * FROM items", "", false)
+	for range 2 {
+		l.say("db", "sql/wait", append(waiter, str("holder", "a session of app"), str("lock", "a lock on items"), str("sessions", "1"))...)
+	}
+	l.wait(time.Second)
+	l.say("", "timer")
+	has(t, l.story("", "it does not answer"), "[waits for a lock on items held by a session of app]")
+}
+
+func TestStoryNamesARefusedAddress(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.say("app", "stream/refuse", str("from", "app"), str("to", "app"), str("service", "127.0.0.1:5432"))
+	has(t, l.story("app", "it does not start"), "connect to 127.0.0.1:5432 [refused")
+}
+
 // A statement that waits for a lock does not hold it.
 func TestStoryTellsAQueueOfLocks(t *testing.T) {
 	l := &tale{shrunk: true}

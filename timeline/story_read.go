@@ -146,6 +146,7 @@ var mailDomain = regexp.MustCompile(`@[\w.-]+`)
 func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
 	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant || o.Passing != nil, nodes: map[string]*actorState{}, logs: a.Logs}
 	s.kept, s.spoken, s.dials, s.sessions = o.Kept, map[route]bool{}, map[route]bool{}, map[sessionKey]*session{}
+	s.dialers = map[route]*dialer{}
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
 			s.node(name).client = s.node(name).client || g.Name == groupClients
@@ -336,6 +337,9 @@ func predicate(r *kernel.Record) string {
 
 // note adds to the note of an entry.
 func (e *entry) note(text string) {
+	if slices.Contains(strings.Split(e.Note, "; "), text) {
+		return
+	}
 	if e.Note != "" {
 		text = e.Note + "; " + text
 	}

@@ -25,6 +25,7 @@ type traffic struct {
 	pending []*entry                     // requests whose response has not arrived
 	spoken  map[route]bool               // links whose protocol the trace has words for
 	dials   map[route]bool               // links on which connections were asked for
+	dialers map[route]*dialer
 }
 
 // route is one direction of a link.
@@ -309,33 +310,6 @@ func (s *story) disturb(r *kernel.Record, e *entry, fault *entry) {
 	}
 	if e.struck(fault); fault == nil && !slices.Contains(s.strays, e) && len(s.strays) <= maxDecisions {
 		s.strays = append(s.strays, e)
-	}
-}
-
-// readConnection follows connections that are refused or cut short, or that a fault ends.
-func (s *story) readConnection(r *kernel.Record) {
-	l := route{get(r, "from"), get(r, "to")}
-	if r.Kind == "stream/close" && get(r, "by") != "fault" {
-		return
-	}
-	fault := s.blame(r)
-	switch {
-	case r.Kind == "stream/short":
-		s.add(r, artifact.StepAction, primary, fill("a {what} is cut short: {moved} of {@of bytes}", r, get)).struck(fault)
-	case r.Kind == "stream/refuse":
-		e := s.addMessage(r, l, primary, "connect to port "+get(r, "service"))
-		e.Lost, e.Note, e.by = true, "refused", fault
-		for _, c := range s.node(l.from).calls {
-			c.refused = e
-		}
-	case get(r, "by") == "fault":
-		for _, e := range s.pending {
-			if e.Node == l.from && e.To == l.to && !e.hit {
-				e.struck(fault)
-				e.note("its connection breaks")
-			}
-		}
-		s.breakSessions(r, fault, func(e *entry) bool { return e.Node == l.from && e.To == l.to })
 	}
 }
 

@@ -28,7 +28,8 @@ func (s *story) unanswered() []*entry {
 }
 
 // addWaits adds a step for each node that waits for another when a check fails at the end of a run. A
-// request that also waits in the passing run, such as a long poll, is no news.
+// request that also waits in the passing run, such as a long poll, is no news. A request that was given up is
+// shown only if no request like it still waits.
 func (s *story) addWaits() {
 	if f := s.a.Report.Failure; f == nil || !late(f) {
 		return
@@ -40,12 +41,20 @@ func (s *story) addWaits() {
 			told[keyOf(e)] = true
 		}
 	}
-	for _, e := range s.unanswered() {
-		if told[keyOf(e)] {
+	unanswered, stillWaits := s.unanswered(), map[messageKey]bool{}
+	for _, e := range unanswered {
+		stillWaits[keyOf(e)] = stillWaits[keyOf(e)] || !s.hasHungUp(e)
+	}
+	for _, e := range unanswered {
+		if told[keyOf(e)] || stillWaits[keyOf(e)] && s.hasHungUp(e) {
 			continue
 		}
 		told[keyOf(e)] = true
-		text := fmt.Sprintf("still waits for %s, since %v: %s", e.To, rounded(time.Duration(e.Time)), e.Text)
+		format := "still waits for %s, since %v: %s"
+		if s.hasHungUp(e) {
+			format = "has given up on %s, which has not answered since %v: %s"
+		}
+		text := fmt.Sprintf(format, e.To, rounded(time.Duration(e.Time)), e.Text)
 		wait := &entry{Step: artifact.Step{Kind: artifact.StepAction, Time: s.end(), Node: e.Node, Text: text}, role: attached, atTheEnd: true}
 		wait.with = []*entry{e}
 		for _, holder := range e.holders {
