@@ -32,15 +32,6 @@ func newComparison(today *bench, rows []row) (*comparison, error) {
 	return c, c.bench.build(jobsOf(c.rows))
 }
 
-// measure measures a job at the baseline, if one of its rows needs that. It is called right after today's
-// measurement, so that both see the machine in the same state.
-func (c *comparison) measure(j job) error {
-	if !slices.Contains(jobsOf(c.rows), j) {
-		return nil
-	}
-	return c.bench.runOnce(j, c.results)
-}
-
 // withGates returns the rows with a number in place of each gate that follows from the baseline.
 func (c *comparison) withGates(rows []row) ([]row, error) {
 	rows = slices.Clone(rows)

@@ -2,6 +2,7 @@ package main
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -19,7 +20,7 @@ type bench struct {
 	w   *workspace.Workspace
 	dir string // for binaries, profiles and copies
 
-	compared *comparison // measures the baseline in turn; may be nil
+	compared *comparison // measures the baseline; may be nil
 }
 
 // command returns a command that no FAULTLINE_ variable of the caller changes. dir may be relative
@@ -89,16 +90,24 @@ func (b *bench) measure(jobs []job, count int, results samples) error {
 				continue
 			}
 			more = true
-			err := b.runOnce(j, results)
-			if err == nil && b.compared != nil {
-				err = b.compared.measure(j)
-			}
-			if err != nil {
+			if err := b.runBesideBaseline(j, results); err != nil {
 				return err
 			}
 		}
 	}
 	return nil
+}
+
+// runBesideBaseline runs a job once. If one of its rows is compared with the baseline, the baseline runs at
+// the same time. The speed of a shared machine changes by more than the margin from one second to the next.
+func (b *bench) runBesideBaseline(j job, results samples) error {
+	if b.compared == nil || !slices.Contains(jobsOf(b.compared.rows), j) {
+		return b.runOnce(j, results)
+	}
+	baselineDone := make(chan error)
+	go func() { baselineDone <- b.compared.bench.runOnce(j, b.compared.results) }()
+	err := b.runOnce(j, results)
+	return errors.Join(err, <-baselineDone)
 }
 
 func (b *bench) runOnce(j job, results samples) error {

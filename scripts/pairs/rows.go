@@ -119,7 +119,7 @@ var rows = []row{
 	{"etcd-variables", etcd, inVariables, 0.06, 0.01, "etcd: CPU for swapping package variables / all CPU"},
 	{"nats-variables", nats, inVariables, 0.06, 0.01, "NATS: the same"},
 	{"http-request", programs("http-request", together, "5x", 5), cpuTime, ofBaseline, 0.5, "CPU per HTTP request / plain synctest, same load"},
-	{"http-seed", programs("http-seed", together, "100x", 3), cpuTime, ofBaseline, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
+	{"http-seed", programs("http-seed", together, "100x", 7), cpuTime, ofBaseline, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
 	{"schedules", programs("schedules", together, "3x", 3), cpuTime, 29, 2.9, "CPU per random schedule of a test with two goroutines / per run of synctest.Test"},
 	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, 1.4, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},
