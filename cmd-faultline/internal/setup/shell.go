@@ -327,7 +327,7 @@ func (sh *shell) open(ctx context.Context, name string, flag int, place string) 
 		return nil, err
 	}
 	name = inDir(interp.HandlerCtx(ctx).Dir, name)
-	f := &openFile{close: func(string) {}}
+	f := &openFile{}
 	if _, isDevice := below("/dev", name); isDevice {
 		return f, nil
 	}
@@ -339,7 +339,7 @@ func (sh *shell) open(ctx context.Context, name string, flag int, place string) 
 		f.WriteString(text)
 	}
 	if flag&os.O_WRONLY != 0 {
-		f.close = func(text string) { sh.add(layer{path: name, kind: textFile, text: text, place: place}) }
+		f.save = func(text string) { sh.add(layer{path: name, kind: textFile, text: text, place: place}) }
 	}
 	return f, nil
 }
@@ -347,10 +347,13 @@ func (sh *shell) open(ctx context.Context, name string, flag int, place string) 
 // openFile is a file in memory.
 type openFile struct {
 	bytes.Buffer
-	close func(text string)
+	save func(text string) // nil unless the file is open for writing
 }
 
+// Close leaves the buffer of a file that is open for reading alone, because the interpreter may still be reading it.
 func (f *openFile) Close() error {
-	f.close(f.String())
+	if f.save != nil {
+		f.save(f.String())
+	}
 	return nil
 }
