@@ -110,6 +110,9 @@ func missing[A, B any](all map[string]A, some map[string]B) []string {
 // The reduced search finds exactly the outcomes that the naive enumerator finds without a bound, and the
 // comparison catches mistakes in the conflict relation.
 func TestReductionFindsAllOutcomes(t *testing.T) {
+	if len(raceFlags()) > 0 {
+		t.Skip("some scripts have data races on purpose, such as a close during a send")
+	}
 	scripts, limit := seeds(204, 1700), int(seeds(200, 500))
 	uncaught := maps.Clone(simgo.Mistakes)
 	var compared, naiveRuns, reducedRuns int
