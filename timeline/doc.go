@@ -41,7 +41,7 @@
 // faults, and each exit of a server with its last output. Then these rules add steps, in this order, until
 // it has about 32:
 //
-//   - waits at the end: who still waits for whom when a check fails at the end, who has given up,
+//   - waits at the end: who still waits for whom when a check fails at the end, who waits no longer,
 //     who holds the lock, and which server has fallen silent;
 //   - failed work: the operations that the failure's message is about, and the flow in which the run failed,
 //     with the last disk operations and the last message of the event that broke an invariant;

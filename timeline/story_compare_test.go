@@ -188,14 +188,14 @@ func TestStoryTellsWhenAServerHasGivenUp(t *testing.T) {
 	}
 	ask(1)
 	connection("stream/close", 1)
-	has(t, l.story("", "it does not answer"), "app has given up on stock", "GET /items/1", "!still waits")
+	has(t, l.story("", "it does not answer"), "app no longer waits for stock", "GET /items/1", "!still waits")
 
 	ask(2)
 	l.say("", "timer")
 	story := l.story("", "it does not answer")
 	_, wait, _ := strings.Cut(story, "app still waits for stock")
 	has(t, wait, "GET /items/2", "!GET /items/1")
-	has(t, story, "!given up")
+	has(t, story, "!no longer waits")
 }
 
 func TestStorySaysOnceForWhomAStatementWaits(t *testing.T) {

@@ -35,7 +35,7 @@ type entry struct {
 	forgotten   bool   // it has used a key that a crash has lost later
 	undoneBy    *entry // the power loss that has lost it, if it is a write for which no client waited
 	final       bool   // it is the last output of a program that has exited
-	atTheEnd    bool   // it is a wait that has not ended, see story.addWaits
+	atTheEnd    bool   // it is a wait that got no answer, see story.addWaits
 	hit         bool   // it was lost, held up or interrupted
 	by          *entry // the fault that did so; nil for a random decision
 

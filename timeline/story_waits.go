@@ -28,8 +28,8 @@ func (s *story) unanswered() []*entry {
 }
 
 // addWaits adds a step for each node that waits for another when a check fails at the end of a run. A
-// request that also waits in the passing run, such as a long poll, is no news. A request that was given up is
-// shown only if no request like it still waits.
+// request that also waits in the passing run, such as a long poll, is no news. A request whose connection has
+// ended is shown only if no request like it still waits.
 func (s *story) addWaits() {
 	if f := s.a.Report.Failure; f == nil || !late(f) {
 		return
@@ -45,14 +45,16 @@ func (s *story) addWaits() {
 	for _, e := range unanswered {
 		stillWaits[keyOf(e)] = stillWaits[keyOf(e)] || !s.hasHungUp(e)
 	}
+	waiting := map[string]bool{} // by node
 	for _, e := range unanswered {
 		if told[keyOf(e)] || stillWaits[keyOf(e)] && s.hasHungUp(e) {
 			continue
 		}
 		told[keyOf(e)] = true
+		waiting[e.Node] = waiting[e.Node] || !s.hasHungUp(e)
 		format := "still waits for %s, since %v: %s"
 		if s.hasHungUp(e) {
-			format = "has given up on %s, which has not answered since %v: %s"
+			format = "no longer waits for %s, which never answered this request from %v: %s"
 		}
 		text := fmt.Sprintf(format, e.To, rounded(time.Duration(e.Time)), e.Text)
 		wait := &entry{Step: artifact.Step{Kind: artifact.StepAction, Time: s.end(), Node: e.Node, Text: text}, role: attached, atTheEnd: true}
@@ -63,12 +65,12 @@ func (s *story) addWaits() {
 		}
 		s.insert(wait)
 	}
-	s.addSilences()
+	s.addSilences(waiting)
 }
 
 // addSilences adds a step for each running server that has ceased to look for work, although it goes on
 // looking in the passing run, and is not known to wait for an answer.
-func (s *story) addSilences() {
+func (s *story) addSilences(waiting map[string]bool) {
 	if s.passing == nil {
 		return
 	}
@@ -83,8 +85,7 @@ func (s *story) addSilences() {
 		}
 	}
 	for _, node := range slices.Sorted(maps.Keys(later)) {
-		waits := slices.ContainsFunc(s.entries, func(e *entry) bool { return e.atTheEnd && e.Node == node })
-		if e := last[node]; later[node] >= minPolls && !e.poll && !waits && s.node(node).down == nil {
+		if e := last[node]; later[node] >= minPolls && !e.poll && !waiting[node] && s.node(node).down == nil {
 			text := fmt.Sprintf("still runs, but has sent no request of its own since %v", rounded(time.Duration(e.Time)))
 			s.insert(&entry{Step: artifact.Step{Kind: artifact.StepAction, Time: s.end(), Node: node, Text: text}, role: attached, atTheEnd: true})
 		}
