@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hmdsefi/faultline/faultline"
 )
@@ -13,6 +14,10 @@ import (
 type audit struct {
 	*faultline.World
 	restored func() // is called when a member has restored a snapshot
+
+	// sealedLog says that a member has met the known bug of raft-wal, see watchedLog. That member cannot catch
+	// up, and it steps down whenever it wins an election. The checks of safety still apply.
+	sealedLog atomic.Bool
 
 	mu      sync.Mutex        // guards what follows from the programs of several members
 	digests map[uint64]uint64 // of the commands up to each index
@@ -37,6 +42,9 @@ func (a *audit) reached(member string, s state) {
 // caughtUp returns an error until every member has applied more than any had when the faults were
 // over. That needs a leader, even if no member was behind. It is asked from then on.
 func (a *audit) caughtUp() error {
+	if a.sealedLog.Load() {
+		return nil
+	}
 	if a.target == 0 {
 		a.target = a.last + 1
 	}

@@ -69,7 +69,7 @@ func setup(w *faultline.World, drawn settings, planted bugs) []*faultline.Node {
 	}
 	if drawn.Transfers || drawn.Demoted > 0 {
 		w.GoClient("operator", func(c *faultline.Client) {
-			o := &operator{client{c, http.Client{Timeout: 5 * time.Second}}, w, drawn}
+			o := &operator{client{c, http.Client{Timeout: 5 * time.Second}}, audit, drawn}
 			o.main()
 		})
 	}

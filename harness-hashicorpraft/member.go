@@ -92,7 +92,8 @@ func (m *member) open() (logStore, error) {
 	if err := os.MkdirAll(dir+"/wal", 0o755); err != nil {
 		return nil, err
 	}
-	return wal.Open(dir+"/wal", wal.WithSegmentSize(m.settings.SegmentSize), wal.WithLogger(hclog.NewNullLogger()))
+	log, err := wal.Open(dir+"/wal", wal.WithSegmentSize(m.settings.SegmentSize), wal.WithLogger(hclog.NewNullLogger()))
+	return watchedLog{log, m.audit}, err
 }
 
 // serve puts a command into the log, reads too, and answers with its result.

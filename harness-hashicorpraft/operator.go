@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
-	"github.com/hmdsefi/faultline/faultline"
 )
 
 // settled is the time without faults after which a leadership transfer must do what it says.
@@ -21,12 +20,12 @@ const settled = 5 * time.Second
 type operator struct {
 	client
 
-	world    *faultline.World
+	audit    *audit
 	settings settings
 }
 
 func (o *operator) main() {
-	quiet, _ := o.world.QuietAt()
+	quiet, _ := o.audit.QuietAt()
 	for range o.Operations() {
 		o.Sleep(time.Duration(300+o.Rand().IntN(1200)) * time.Millisecond)
 		if o.settings.Demoted > 0 && o.settings.Remove && time.Duration(o.Sim().Now()) >= quiet {
@@ -47,8 +46,10 @@ func (o *operator) main() {
 			continue
 		}
 		calm := time.Duration(o.Sim().Now()) > quiet+settled // faults can take the leadership away again
-		if leader := o.do("transfer", target); calm && leader != "" && leader != target && !o.missedVotes(target) {
-			o.world.Fail(transferred, "the transfer to %s has succeeded, and %s is the next leader", target, leader)
+		leader := o.do("transfer", target)
+		missedTarget := leader != "" && leader != target
+		if calm && missedTarget && !o.missedVotes(target) && !o.audit.sealedLog.Load() {
+			o.audit.Fail(transferred, "the transfer to %s has succeeded, and %s is the next leader", target, leader)
 		}
 	}
 }
