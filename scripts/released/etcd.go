@@ -16,7 +16,7 @@ var etcdBugs = []bug{
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: "disagrees with n", Setting: "Defragment:false", Seed: 218,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: "disagrees with n", Setting: "Defragment:false", Seed: 313,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 		Size: "1 fault, 47 requests",
 	},
