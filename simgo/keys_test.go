@@ -1,6 +1,7 @@
 package simgo_test
 
 import (
+	"encoding/binary"
 	"errors"
 	"reflect"
 	"strconv"
@@ -28,6 +29,11 @@ func TestHashOfDataWord(t *testing.T) {
 			for i := range 1000 { // short texts share a block of the heap, which fills up later
 				add(errors.New(strconv.Itoa(100 + i)))
 			}
+			changing := make([]byte, 64)
+			looksLikeAString := binary.NativeEndian.AppendUint64(nil, uint64(uintptr(unsafe.Pointer(&changing[0]))))
+			add(errors.New(string(binary.NativeEndian.AppendUint64(looksLikeAString, 1))))
+			add(&changing) // keeps it in the heap
+			changing[0]++
 			for first, key := range hashes {
 				if hash(key) != first {
 					t.Errorf("%v has two hashes", key)

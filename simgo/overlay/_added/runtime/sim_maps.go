@@ -72,6 +72,9 @@ func simCanFollow(at uintptr) bool {
 // simIsString reports whether two words can be a string that is not empty. See simCanFollow for why they may be
 // something else. A length of 0 may be memory that is not in use yet, and that changes later.
 func simIsString(s *stringStruct) bool {
+	if span := spanOfHeap(uintptr(unsafe.Pointer(s))); span != nil && span.spanclass.noscan() {
+		return false // these are the bytes of a text and of its neighbors, which can look like a string by chance
+	}
 	if !simCanFollow(uintptr(unsafe.Pointer(s)) + unsafe.Sizeof(*s) - 1) {
 		return false
 	}
