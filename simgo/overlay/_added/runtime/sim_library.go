@@ -116,9 +116,9 @@ func (last *simCall) begins(call simCall) bool {
 	return true
 }
 
-// simLibrarySample says how few of a server's goroutines have points in the standard library, in a run without
-// stalls at visits. Two requests then do not overlap, so these points can find only races within a request.
-// Such a race recurs in many goroutines, and looking for the call in all of them costs a quarter of the run.
+// In a run without odds of a stall at each visit, one in simLibrarySample goroutines of a node has points in the
+// standard library. Two requests seldom overlap in such a run, so these points mostly find races within a request.
+// Such a race recurs in many goroutines, and looking for the call in all of them is slow.
 const simLibrarySample = 4
 
 // usesLibrary returns which points of the standard library a goroutine of a process has in this run.
