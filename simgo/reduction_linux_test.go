@@ -107,16 +107,26 @@ func missing[A, B any](all map[string]A, some map[string]B) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(all)), func(outcome string) bool { _, ok := some[outcome]; return ok })
 }
 
+// allScripts is how many scripts a thorough run compares.
+const allScripts uint64 = 1700
+
+// rareScripts have conflicts that the first scripts lack, so a quick run compares them too. In one, a Wait takes
+// the wakeup of another Wait. In the other, a timer is reset before its woken receiver has run.
+var rareScripts = []uint64{964, 1288}
+
 // The reduced search finds exactly the outcomes that the naive enumerator finds without a bound, and the
 // comparison catches mistakes in the conflict relation.
 func TestReductionFindsAllOutcomes(t *testing.T) {
 	if len(raceFlags()) > 0 {
 		t.Skip("some scripts have data races on purpose, such as a close during a send")
 	}
-	scripts, limit := seeds(204, 1700), int(seeds(200, 500))
+	scripts, limit := seeds(204, allScripts), int(seeds(250, 500))
 	uncaught := maps.Clone(simgo.Mistakes)
 	var compared, naiveRuns, reducedRuns int
-	for n := range scripts {
+	for n := range allScripts {
+		if n >= scripts && !slices.Contains(rareScripts, n) {
+			continue
+		}
 		s := newScripted(t, n)
 		var search simgo.Reduction
 		got := s.reduced(&search, 2*limit)

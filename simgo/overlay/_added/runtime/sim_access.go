@@ -424,6 +424,14 @@ func simBeforeTimer(t *timer) {
 	}
 }
 
+// simAfterTimerWait is called when a goroutine goes on after it has waited for the channel of a timer. Until then it
+// counts as waiting, and that changes what a Reset does.
+func simAfterTimerWait(t *timer) {
+	if simRecords() {
+		simRecordTimer(t, false)
+	}
+}
+
 // WaitGroups. The assumption is that the counter cannot become negative, and that it grows only while nobody
 // waits or is about to. Then the order of all its operations does not matter. Package simgo checks most of that.
 
@@ -471,8 +479,8 @@ func simWaitsForZero(wg unsafe.Pointer, passes bool) {
 		r.assume(o, simExceptOverlap)
 	}
 	overlapped := o.exceptions&simExceptOverlap != 0
-	if overlapped {
-		r.add(o, simStepAccess{mode: simModeRead})
+	if overlapped { // a Wait that does not pass can take the wakeup of an earlier Wait
+		r.add(o, simStepAccess{mode: simModeOf(!passes)})
 	} else {
 		r.add(o, simStepAccess{mode: simModeCheck})
 	}
