@@ -159,8 +159,12 @@ func simPlaceAt(pc uintptr) (place uint64, at uintptr) {
 // simPlace makes the name of a place: the source file, the function as it was declared, and
 // the line within the function or closure.
 func simPlace(file, function string, line uint64) uint64 {
+	file = file[simLastIndex(file, '/')+1:]
+	if stringslite.HasPrefix(file, "zsyscall_") || stringslite.HasPrefix(file, "syscall_linux") {
+		file = "syscall" // golang.org/x/sys/unix names the files of its wrappers after the processor
+	}
 	h := line
-	for _, s := range [...]string{file[simLastIndex(file, '/')+1:], simDeclared(function)} {
+	for _, s := range [...]string{file, simDeclared(function)} {
 		for i := range len(s) {
 			h = (h ^ uint64(s[i])) * simDigestFactor
 		}
