@@ -23,7 +23,7 @@ type testingFlag struct {
 
 // testingFlags returns the flags of package testing. Most have their default values, because a replay is started with
 // other flags than a search. It must first be called outside of a simulated process.
-var testingFlags = sync.OnceValue(func() (list []testingFlag) { //faultline:allow package-var it is a cache
+var testingFlags = sync.OnceValue(func() (list []testingFlag) {
 	flag.VisitAll(func(f *flag.Flag) {
 		if !strings.HasPrefix(f.Name, "test.") {
 			return
