@@ -16,6 +16,7 @@ const (
 	agree        = "state machines agree"
 	catchUp      = "all members catch up"
 	linearizable = "registers are linearizable"
+	takesEntries = "logs take entries"
 	transferred  = "a leadership transfer reaches its target"
 )
 
@@ -75,5 +76,6 @@ func setup(w *faultline.World, drawn settings, planted bugs) []*faultline.Node {
 	}
 	w.Eventually(catchUp, Liveness, audit.caughtUp)
 	w.CheckHistory(linearizable, register.Model())
+	w.CheckHistory(takesEntries, knownBug{audit})
 	return members
 }

@@ -2,9 +2,12 @@ package hashicorpraft
 
 import (
 	"errors"
+	"iter"
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/history"
 )
 
 // watchedLog tells the audit when a log of raft-wal shows its known bug. A crash after the write that fills a
@@ -25,4 +28,25 @@ func (l watchedLog) StoreLogs(entries []*raft.Log) error {
 		l.audit.sealedLog.Store(true)
 	}
 	return err
+}
+
+// knownBug is a check that tolerates a sealed log, so that the summary of a test counts the runs that have one.
+type knownBug struct{ audit *audit }
+
+var _ faultline.ExcusingCheck = knownBug{}
+
+// Check returns an error if the bug has occurred.
+func (k knownBug) Check(iter.Seq[*history.Operation]) error {
+	if k.audit.sealedLog.Load() {
+		return errors.New("a log stays sealed, so progress was not checked")
+	}
+	return nil
+}
+
+// CheckExcusing is Check, but it tolerates the bug.
+func (k knownBug) CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error {
+	if err := k.Check(ops); err != nil {
+		excused("known bug of raft-wal: " + err.Error())
+	}
+	return nil
 }

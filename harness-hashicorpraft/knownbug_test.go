@@ -17,9 +17,10 @@ import (
 func TestLogStaysSealed(t *testing.T) {
 	simulate(t)
 	for file, wantSealed := range map[string]bool{"wal-meta.db": true, "*.wal": false} {
+		watcher := &audit{}
 		out, err := faultline.Once(faultline.Options{Duration: 5 * time.Second}, 1, func(w *faultline.World) {
 			w.GoServer("n1", func(*faultline.Node) {
-				if err := appendForever(); err != nil {
+				if err := appendForever(watcher); err != nil {
 					w.Fail("the log takes entries", "%v", err)
 				}
 			})
@@ -35,11 +36,15 @@ func TestLogStaysSealed(t *testing.T) {
 		if sealed != wantSealed || !sealed && out.Failure != nil {
 			t.Errorf("a kill at a write to %s gives the failure %v; want a sealed log: %v", file, out.Failure, wantSealed)
 		}
+		excused := false
+		if err := (knownBug{watcher}).CheckExcusing(nil, func(string) { excused = true }); err != nil || excused != wantSealed {
+			t.Errorf("after a kill at a write to %s, the run is excused: %v, with the error %v; want %v", file, excused, err, wantSealed)
+		}
 	}
 }
 
 // appendForever opens a log, and appends ten entries a second. It returns the first error.
-func appendForever() error {
+func appendForever(watcher *audit) error {
 	if err := os.MkdirAll(dir, 0o750); err != nil {
 		return err
 	}
@@ -51,7 +56,7 @@ func appendForever() error {
 	for err == nil {
 		time.Sleep(100 * time.Millisecond)
 		index++
-		err = log.StoreLog(&raft.Log{Index: index, Data: make([]byte, 1000)})
+		err = watchedLog{log, watcher}.StoreLog(&raft.Log{Index: index, Data: make([]byte, 1000)})
 	}
 	return err
 }

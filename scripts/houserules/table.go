@@ -80,7 +80,7 @@ var table = map[string]moduleRule{
 		external: []string{"go.etcd.io/raft/v3", "google.golang.org/protobuf"},
 	},
 	"harness-hashicorpraft": {
-		siblings: []string{"fault", "check", "faultline"},
+		siblings: []string{"fault", "check", "faultline", "history"},
 		external: []string{"github.com/hashicorp/go-hclog", "github.com/hashicorp/raft", "github.com/hashicorp/raft-boltdb/v2", "github.com/hashicorp/raft-wal"},
 	},
 	"harness-nats": {

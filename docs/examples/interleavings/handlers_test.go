@@ -17,7 +17,7 @@ import (
 // handlers are the two sides of a race. Each returns false if it has seen the bug.
 type handlers struct{ write, read func() bool }
 
-// races make the state of one server. The first three bugs need a switch in one particular round of a loop.
+// races make the state of one server. Some bugs need a switch in one particular round of a loop.
 // The others need a switch at a call into the standard library, or inside such a call.
 var races = map[string]func() handlers{
 	"round 5": func() handlers {
