@@ -10,6 +10,7 @@ import (
 	"mime/quotedprintable"
 	"net"
 	"net/mail"
+	"reflect"
 	"strings"
 
 	"github.com/emersion/go-sasl"
@@ -21,7 +22,7 @@ import (
 // serve is the program of the node. It returns only if it cannot listen.
 func (s *Server) serve(port uint16, security TLS) error {
 	server := smtp.NewServer(smtp.BackendFunc(func(c *smtp.Conn) (smtp.Session, error) {
-		return &session{server: s, client: hostOf(c.Conn().RemoteAddr())}, nil
+		return &session{server: s, conn: c, client: hostOf(c.Conn().RemoteAddr())}, nil
 	}))
 	server.Addr = fmt.Sprint(":", port)
 	server.Domain = s.Node.Name()
@@ -49,14 +50,19 @@ func hostOf(address net.Addr) string {
 // session is the connection of one sender.
 type session struct {
 	server *Server
+	conn   *smtp.Conn
 	client string
+	began  bool // a message has begun; its sender may be empty
 	from   string
 	to     []string
 }
 
-// Mail begins a message.
+// Mail begins a message. It refuses to do so in the middle of another message (RFC 5321, section 4.1.4).
 func (s *session) Mail(from string, _ *smtp.MailOptions) error {
-	s.from = from
+	if s.began {
+		return &smtp.SMTPError{Code: 503, EnhancedCode: smtp.EnhancedCode{5, 5, 1}, Message: "Nested MAIL command"}
+	}
+	s.began, s.from = true, from
 	return nil
 }
 
@@ -72,6 +78,9 @@ func (s *session) Data(r io.Reader) error {
 	if err != nil {
 		return err
 	}
+	if int64(len(text)) < s.announcedSize() {
+		return io.ErrUnexpectedEOF
+	}
 	m := parse(text)
 	m.From, m.To = s.from, s.to
 	inSimulator(func() { s.server.accept(m, s.client) })
@@ -79,8 +88,18 @@ func (s *session) Data(r io.Reader) error {
 	return nil
 }
 
+// announcedSize returns the sum of the sizes in the message's BDAT commands, or 0 after DATA. go-smtp takes the
+// end of the connection for the end of the last chunk, and keeps the sum in a private field. A wrapper around the
+// connection cannot tell instead, because it does not see the end of a TLS stream.
+func (s *session) announcedSize() int64 {
+	if size := reflect.ValueOf(s.conn).Elem().FieldByName("bytesReceived"); size.CanInt() {
+		return size.Int()
+	}
+	return 0
+}
+
 // Reset forgets the envelope.
-func (s *session) Reset() { s.from, s.to = "", nil }
+func (s *session) Reset() { s.began, s.from, s.to = false, "", nil }
 
 // Logout ends the session.
 func (s *session) Logout() error { return nil }
@@ -122,7 +141,7 @@ func (a *anyPassword) Next(response []byte) (challenge []byte, done bool, err er
 // parse reads the header and the body of a message. What cannot be decoded stays as it is.
 func parse(text []byte) Message {
 	parsed, err := mail.ReadMessage(bytes.NewReader(text))
-	if err != nil {
+	if err != nil || !hasValidNames(parsed.Header) {
 		return Message{Body: string(text)}
 	}
 	subject, _ := new(mime.WordDecoder).DecodeHeader(parsed.Header.Get("Subject"))
@@ -138,6 +157,18 @@ func parse(text []byte) Message {
 		body = decoded
 	}
 	return Message{Subject: cmp.Or(subject, parsed.Header.Get("Subject")), Header: parsed.Header, Body: string(body)}
+}
+
+// hasValidNames reports whether the names of all fields are printable ASCII without spaces (RFC 5322, section 2.2).
+// Package mail takes any line with a colon for a field.
+func hasValidNames(header mail.Header) bool {
+	for name := range header {
+		name = strings.TrimRight(name, " \t") // the obsolete syntax allows blanks before the colon
+		if strings.ContainsFunc(name, func(r rune) bool { return r <= ' ' || r > '~' }) {
+			return false
+		}
+	}
+	return true
 }
 
 // accept keeps a message, and adds its record to the trace. docs/reference/formats.md lists the record.
