@@ -12,12 +12,14 @@ import (
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/suite"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -52,6 +54,7 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 		return
 	}
 	e.endIfBroken(x)
+	result.Touched = x.System.Tally.Touched
 	e.limitLaterRuns(x, cputime.Used()-began)
 	if search.Subtests == nil && e.survey(x) {
 		return
@@ -66,6 +69,9 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 		e.showLog(x, e.showsLogOf)
 	}
 	e.sweep(x)
+	if x.Failure == nil && x.world.test.Skipped() && len(result.Findings) == 0 { // no other schedule fails before the skip
+		result.SkippedItself, result.NotSimulated, result.Schedules = true, x.System.Tally.Touched, nil
+	}
 }
 
 func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, result *protocol.SearchResult) *existingTest {
@@ -196,27 +202,46 @@ func (e *existingTest) limitLaterRuns(x *runResult, took time.Duration) {
 // isSetAside reports whether the default schedule fails for lack of something that is not simulated. It takes two
 // observations: the run has asked for such a thing, and no other schedule passes. The third is the run on the real machine.
 func (e *existingTest) isSetAside(x *runResult) bool {
-	why := x.world.test.NotSimulated()
-	if class := triage.ClassOfKind(x.Failure); class != protocol.DataRace && class != protocol.Leak {
-		why = cmp.Or(why, e.search.Suspect)
-	}
-	if x.Interrupted {
+	why := x.System.Tally.Refusal
+	switch class := triage.ClassOfKind(x.Failure); {
+	case why != "":
+	case x.Interrupted:
 		why = "it computes for too long without waiting"
-	} else if why == "" || e.hasPassingSchedule() {
+	case class == protocol.DataRace || class == protocol.Leak:
 		return false
+	default:
+		if why = cmp.Or(e.suspectOf(x), e.search.Suspect); why == "" || e.hasPassingSchedule(x.Failure) {
+			return false
+		}
 	}
 	e.result.NotSimulated, e.result.Failure = why, x.Failure.Message
 	return true
 }
 
-func (e *existingTest) hasPassingSchedule() bool {
+// suspectOf says what may have failed a run of the default schedule and is not simulated, or returns "". Libraries look
+// for many files that they do not need. So a file is no suspect if the test fails in the same way when it sees the real files.
+func (e *existingTest) suspectOf(x *runResult) string {
+	suspect := x.world.test.Suspect()
+	if suspect == "" || x.Interrupted || x.System.Tally.Refusal != "" {
+		return suspect
+	}
+	e.test.SeesRealFiles = true
+	again := e.runDefault()
+	e.test.SeesRealFiles = false
+	if again.world != nil && again.Failure != nil && failure.Identity(again.Failure) == failure.Identity(x.Failure) {
+		return again.world.test.Suspect()
+	}
+	return suspect
+}
+
+func (e *existingTest) hasPassingSchedule(f *kernel.Failure) bool {
 	_, _, found := triage.PassingSeed(func(c run.Config) *run.Result {
 		x := e.run(c)
 		if x.world != nil { // a test that waits for a finalizer collects hundreds of times
 			x.System.ProgramWork += x.world.test.CollectionWork()
 		}
 		return &x.Result
-	})
+	}, f)
 	return found
 }
 
@@ -226,11 +251,11 @@ func (e *existingTest) hasNothingToSearch(x *runResult) bool {
 	switch seen := u.Subtests(); {
 	case len(seen) == 0 && e.search.Surveyed != nil: // its name varies, and the search of its parent covers it
 		return true
-	case u.Skipped():
+	case len(seen) == 0: // TestMain or its parent has not started it
 		e.showLog(x, e.showsLogOf)
-		e.result.SkippedItself, e.result.NotSimulated = true, u.NotSimulated()
+		e.result.SkippedItself, e.result.NotSimulated = true, x.System.Tally.Touched
 		return true
-	case len(seen) == 1 && u.Unselected() != "" && testpattern.Narrows(e.search.Test, e.suite.Run):
+	case len(seen) == 1 && !u.Skipped() && u.Unselected() != "" && testpattern.Narrows(e.search.Test, e.suite.Run):
 		e.result.Unselected = u.Unselected()
 		return true
 	}
@@ -246,19 +271,19 @@ func (e *existingTest) showsLogOf(test string) bool {
 // sweep searches the schedules of the test, past the failures that are accepted or reported already.
 func (e *existingTest) sweep(x *runResult) {
 	e.t.Helper()
-	accepted, err := triage.Accepted(e.test.Name)
-	if err != nil {
-		e.t.Fatalf("faultline: %v", err)
+	for _, excuse := range e.search.Excuses {
+		e.plan.Known.Add(excuse)
 	}
-	known := slices.Concat(accepted, e.search.Known)
-	for _, f := range known {
-		e.plan.Known.Add(f)
-	}
-	e.shown = false
+	e.shown, e.plan.Touched = false, e.result.Touched
 	e.result.Outcome = e.ordinaryTest.search(x)
-	for _, f := range e.plan.Known.Met() {
-		if slices.Contains(known, f) { // and not one that this search has reported
-			e.result.Accepted = append(e.result.Accepted, f)
+	e.result.Touched = e.plan.Touched
+	if why := e.plan.Refusal; why != "" {
+		e.result.Warnings = append(e.result.Warnings, "some schedules have no verdict, because they are not simulated: "+why)
+	}
+	for _, met := range e.plan.Known.Met() {
+		isOfThisRun := func(excuse protocol.Excuse) bool { return excuse.Entry == "" }
+		if met.By = slices.DeleteFunc(met.By, isOfThisRun); len(met.By) > 0 {
+			e.result.Accepted = append(e.result.Accepted, met)
 		}
 	}
 	switch scope := e.test.Scope; {

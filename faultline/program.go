@@ -140,7 +140,7 @@ func ContinueSimulated(t *testing.T) {
 // refuseNesting panics in a simulated program, which cannot start a simulation.
 func refuseNesting() {
 	if simgo.Current() != nil {
-		panic("not simulated: it starts a simulation of its own; run it with go test")
+		panic(unit.RefusalPrefix + "it starts a simulation of its own; run it with go test")
 	}
 }
 

@@ -48,8 +48,8 @@ func (e *existingTest) findSubtests(x *runResult) []*unit.Subtest {
 	defer func() { e.test.Scope = scope }()
 	e.result.Without = slices.Clone(e.search.Without)
 	seen := slices.Clone(x.world.test.Subtests())
-	for x.Failure != nil {
-		e.result.Suspect = cmp.Or(e.result.Suspect, x.world.test.NotSimulated())
+	for x.Failure != nil && len(seen) > 1 {
+		e.result.Suspect = cmp.Or(e.result.Suspect, e.suspectOf(x))
 		culprits := endedTheRun(x.world.test)
 		if len(culprits) == 0 {
 			break

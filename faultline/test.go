@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"os"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -18,7 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
-	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -79,10 +78,10 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	if x.Failure == nil {
 		o.showLog(x, func(string) bool { return true })
 	}
-	if x.Failure == nil && x.world.test.Skipped() {
+	o.search(x) // another schedule may fail before a skip
+	if x.Failure == nil && x.world.test.Skipped() && !t.Failed() {
 		t.SkipNow()
 	}
-	o.search(x)
 }
 
 // ordinaryTest is a test whose body, or whose existing function, runs as the only program of a simulation.
@@ -177,14 +176,11 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 	if o.plan.Accepting {
 		most = mostAcceptedFindings
 	}
+	times := map[protocol.Excuse]int{} // that each failure was reported
 	for ; ; o.plan.Again = true {
-		x := first.Result
-		if x.Failure != nil && o.plan.Known.Covers(&x) {
-			pastKnown := o.plan.Known.Filter(func(run.Config, time.Time) *run.Result { return &o.runDefault().Result })
-			x = *pastKnown(run.Config{}, time.Time{})
-		}
+		x := o.pastKnown(&first.Result)
 		s := o.newSweep()
-		s.Charge(&x)
+		s.Charge(x)
 		skipIfUnavailable(o.t, s.Run())
 		s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
 		outcome.Schedules = s.Schedules()
@@ -196,11 +192,16 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 		}
 		found := s.Findings()
 		for _, f := range found {
-			isRepeat := slices.ContainsFunc(outcome.Findings, func(old protocol.Finding) bool { return old.Class == f.Class && old.Signature == f.Signature })
-			endsSearch := f.Class.EndsSearch() && !o.plan.Accepting
-			outcome.Cut = outcome.Cut || endsSearch || isRepeat
-			outcome.Findings = append(outcome.Findings, f)
-			o.plan.Known.Add(f)
+			excuse := f.Excuse()
+			times[excuse]++
+			n := times[excuse]
+			if n == 1 {
+				outcome.Findings = append(outcome.Findings, f)
+			}
+			excuse.Confirmed = n > 1
+			o.plan.Known.Add(excuse)
+			isUnavoidable := n > 2
+			outcome.Cut = outcome.Cut || isUnavoidable || f.Class.EndsSearch() && !o.plan.Accepting
 		}
 		if len(found) == 0 {
 			return outcome
@@ -211,6 +212,16 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 	}
 }
 
+// pastKnown returns a run of the default schedule that has no known failure. first is such a run with any failure.
+func (o *ordinaryTest) pastKnown(first *run.Result) *run.Result {
+	known := o.plan.Known
+	if first.Failure == nil || known.Empty() || first.Failure.Kind == simgo.KindRace && !known.Covers(first) {
+		return first
+	}
+	execute := known.Filter(func(c run.Config, _ time.Time) *run.Result { return &o.run(c).Result })
+	return execute(run.Config{Replay: &fault.Schedule{}, Silent: true}, time.Time{})
+}
+
 // addTest adds the node that runs a test.
 func (w *World) addTest(test unit.Test) {
 	if !w.simulatePrograms() {
@@ -219,27 +230,13 @@ func (w *World) addTest(test unit.Test) {
 	w.startIn2026()
 	w.opt.Duration = test.Limit // shrinking must not shorten it
 	w.programs.files.Show(gotest.Directories())
+	if test.SeesRealFiles {
+		w.programs.files.Reveal()
+	}
 	test.MayGiveUp = w.replay == nil
-	var node *kernel.Node
 	test.OnFail = w.debugger.Fail
-	test.Refused = func() string { return w.programs.firstRefusal(node) }
 	w.test, w.programs.test, w.checked = &test, &test, true
-	node = w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime))
+	node := w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime))
+	test.Machine = unit.Machine{Node: node, Files: w.programs.files, Net: w.programs.net}
 	w.attach(&Node{world: w}, node)
-}
-
-// firstRefusal says what the disk or the network has first refused the program of a node, or returns "".
-func (p *programs) firstRefusal(n *kernel.Node) string {
-	for _, r := range p.files.Refused() {
-		return fmt.Sprintf("it asks for %s at %s", cmp.Or(r.What, "the system call "+r.Call), r.At)
-	}
-	for _, r := range p.net.Refused() {
-		return fmt.Sprintf("at %s, %s", r.At, r.Why)
-	}
-	for _, path := range p.files.Missing(n) {
-		if _, err := os.Lstat(path); err == nil && !strings.HasPrefix(path, "/tmp/") { // the real /tmp changes from run to run
-			return "it looks for " + path + ", which only the real machine has"
-		}
-	}
-	return ""
 }

@@ -3,6 +3,7 @@ package kernel
 import (
 	"cmp"
 	"fmt"
+	"runtime"
 	"strings"
 )
 
@@ -23,6 +24,15 @@ type Failure struct {
 	Event   uint64 // number of the event
 	Node    string // node that the event ran on, may be empty
 	Stack   string // stack of the code that panicked, may be empty
+	Facts   *Facts `json:"-"` // tell it from failures with a like message; may be nil
+}
+
+// Facts are what is known of a failure beside its message. They are not in the trace.
+type Facts struct {
+	Calls      []runtime.Frame // the lines of the user's code that have led to it, the innermost first
+	Reason     string          // what a check has said outside of the message's first line
+	Spec       string          // the name that a test framework has for the check
+	Indistinct bool            // other failures of the test would have the same facts
 }
 
 // Error returns the failure in one line.

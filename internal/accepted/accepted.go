@@ -2,6 +2,7 @@
 package accepted
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
@@ -17,10 +18,19 @@ import (
 // FileName is the name of the file, beside go.mod.
 const FileName = "faultline.accepted"
 
+// AllTests stands in place of a test in an entry that accepts a leak for all tests of a package.
+const AllTests = "*"
+
+// File is the content of the file.
+type File struct {
+	Entries []Entry
+	Footer  string // the comment after the last entry, with its line ends
+}
+
 // Entry is one accepted failure.
 type Entry struct {
 	Package   string // import path
-	Test      string // the test function; the entry covers its subtests
+	Test      string // the test function, or AllTests
 	Class     protocol.Class
 	Signature string
 	Comment   string // the lines with # that people have written above it, with their line ends
@@ -33,20 +43,28 @@ func (e Entry) String() string {
 	return e.Package + " " + e.Test + separator + string(e.Class) + separator + e.Signature
 }
 
+// Excuse returns the excuse that an entry gives.
+func (e Entry) Excuse() protocol.Excuse {
+	return protocol.Excuse{Class: e.Class, Signature: e.Signature, Entry: e.String(), ForAllTests: e.Test == AllTests}
+}
+
 // header begins the file.
 const header = `# These failures do not fail "faultline test". Each line has a test, a class and a signature.
 # "faultline test --accept" writes this file. It keeps a comment that stands right above a line.
 `
 
 // Read reads the file of the module in dir. A module without the file has no entries.
-func Read(dir string) ([]Entry, error) {
+func Read(dir string) (File, error) {
 	path := filepath.Join(dir, FileName)
 	data, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
+		return File{}, nil
 	}
 	if err != nil {
-		return nil, err
+		return File{}, err
+	}
+	if bytes.HasPrefix(data, []byte("\xff\xfe")) || bytes.HasPrefix(data, []byte("\xfe\xff")) {
+		return File{}, fmt.Errorf("%s is encoded in UTF-16; save it as UTF-8", path)
 	}
 	var entries []Entry
 	comment := ""
@@ -58,13 +76,13 @@ func Read(dir string) ([]Entry, error) {
 		default:
 			e, err := parse(line)
 			if err != nil {
-				return nil, fmt.Errorf("%s:%d: %w; correct the line, or remove it and run faultline test --accept", path, i+1, err)
+				return File{}, fmt.Errorf("%s:%d: %w; correct the line, or remove it and run faultline test --accept", path, i+1, err)
 			}
 			e.Comment, comment = comment, ""
 			entries = append(entries, e)
 		}
 	}
-	return entries, nil
+	return File{Entries: entries, Footer: comment}, nil
 }
 
 func parse(line string) (Entry, error) {
@@ -77,27 +95,33 @@ func parse(line string) (Entry, error) {
 	if !slices.Contains(protocol.Classes(), e.Class) {
 		return Entry{}, fmt.Errorf("%q is no class of failures; the classes are %q", e.Class, protocol.Classes())
 	}
+	if e.Test == AllTests && e.Class != protocol.Leak {
+		return Entry{}, fmt.Errorf("only a leak can be accepted for all tests with %s, and this failure is of the class %q", AllTests, e.Class)
+	}
 	return e, nil
 }
 
-// Write replaces the file of the module in dir, whole or not at all. It sorts the entries, and keeps the first
-// of equal ones. Without entries it removes the file.
-func Write(dir string, entries []Entry) error {
+// Write replaces the file of the module in dir, whole or not at all. It sorts the entries, and merges
+// equal entries. It removes a file that would be empty.
+func Write(dir string, file File) error {
 	path := filepath.Join(dir, FileName)
-	if len(entries) == 0 {
+	if len(file.Entries) == 0 && file.Footer == "" {
 		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 		return nil
 	}
-	entries = slices.Clone(entries)
+	entries := slices.Clone(file.Entries)
 	slices.SortStableFunc(entries, func(a, b Entry) int { return cmp.Compare(a.String(), b.String()) })
-	entries = slices.CompactFunc(entries, func(a, b Entry) bool { return a.String() == b.String() })
 	var text strings.Builder
 	text.WriteString(header + "\n")
-	for _, e := range entries {
-		text.WriteString(e.Comment + e.String() + "\n")
+	for i, e := range entries {
+		text.WriteString(e.Comment)
+		if i+1 == len(entries) || entries[i+1].String() != e.String() {
+			text.WriteString(e.String() + "\n")
+		}
 	}
+	text.WriteString(file.Footer)
 	temporary := fmt.Sprintf("%s.%d.tmp", path, os.Getpid())
 	err := os.WriteFile(temporary, []byte(text.String()), 0o644) //nolint:gosec // people commit this file
 	if err == nil {

@@ -16,7 +16,7 @@ func TestFileIsSortedAndKeepsComments(t *testing.T) {
 	timing := Entry{Package: "example.com/a", Test: "TestA", Class: protocol.Timing, Signature: "user | TestA | late"}
 	again := leak
 	again.Comment = ""
-	if err := Write(dir, []Entry{leak, timing, again}); err != nil {
+	if err := Write(dir, File{Entries: []Entry{again, timing, leak}, Footer: "# the end\n"}); err != nil {
 		t.Fatal(err)
 	}
 	path := filepath.Join(dir, FileName)
@@ -29,7 +29,7 @@ func TestFileIsSortedAndKeepsComments(t *testing.T) {
 		if err := os.WriteFile(path, []byte(saved), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := Read(dir); err != nil || !slices.Equal(got, []Entry{timing, leak}) {
+		if got, err := Read(dir); err != nil || !slices.Equal(got.Entries, []Entry{timing, leak}) || got.Footer != "# the end\n" {
 			t.Errorf("got %+v (%v) from\n%s", got, err, saved)
 		}
 	}
@@ -39,6 +39,7 @@ func TestWrongLinesAreNamed(t *testing.T) {
 	for line, want := range map[string]string{
 		"<<<<<<< HEAD":                      FileName + `:2: "<<<<<<< HEAD" is not of the form`,
 		"example.com/a TestA | flaky | any": `"flaky" is no class`,
+		"example.com/a * | timing | any":    "only a leak",
 	} {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, FileName), []byte("\n"+line), 0o600); err != nil {

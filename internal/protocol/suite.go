@@ -36,7 +36,8 @@ type Suite struct {
 	Focus         string // the only test or subtest that is searched; empty for all
 	WarnOnLeaks   bool   // a leak does not fail a test
 	Accept        bool   // new failures are recorded, and do not fail a test
-	SimulatedOnly bool   // tests that are set aside do not run
+	SimulatedOnly bool   // no test runs on the real machine
+	OldTimers     bool   // go test gives the module the timers from before Go 1.23
 	Quiet         bool   // nobody watches the progress
 
 	Command []string // what replays a test, up to its -run and -skip flags
@@ -83,8 +84,8 @@ type Search struct {
 
 	// Subtests is set when the subtests have had their searches, and the rest of the test is due.
 	Subtests []Subtest
-	// Known has the failures that those searches have reported.
-	Known []Finding
+	// Excuses cover the failures that are accepted, and those that the searches of the subtests have reported.
+	Excuses []Excuse
 }
 
 // Subtest says how a subtest has run with the default schedule.
@@ -153,47 +154,14 @@ type Outcome struct {
 	Warnings  []string   // about its runs, which go test shows only with -v
 
 	Findings []Finding // new failures
-	Accepted []Finding // failures that are accepted already, or that a subtest has reported
+	Accepted []Excused // failures that are accepted already
 	Cut      bool      // a new failure or an error has ended its search early
 
 	NotSimulated string // why it is set aside; empty if it is not
 	Failure      string // how it has failed in the simulation for that reason
-	RanNatively  bool   // Status is that of a run on the real machine
+	Touched      string // what it has used that is not simulated, although it is not set aside
+	RanNatively  bool   // it has run on the real machine
 }
 
 // WithItsParent is Outcome.NotSimulated of a subtest whose parent is set aside.
 const WithItsParent = "its parent is not simulated"
-
-// Finding is a failure that a search has found.
-type Finding struct {
-	Class     Class
-	Signature string // identifies it among the failures of a test function, also after unrelated edits
-	Cause     string // the same without the name of the test, so that it is equal for all tests with this cause
-	Headline  string // says in one line what has failed, and where
-}
-
-// Class says what it takes for a failure to happen.
-type Class string
-
-// The classes of failures.
-const (
-	DataRace       Class = "data race"
-	Deadlock       Class = "deadlock"
-	Order          Class = "order of goroutines"
-	Hang           Class = "hang"                // the test does not end, but no deadlock is proved
-	Chance         Class = "chance"              // it needs certain random numbers, a map order, a start time or I/O latencies
-	Leak           Class = "leak"                // a goroutine can never continue after the test
-	Timing         Class = "timing"              // it needs a goroutine to be held up
-	Alone          Class = "fails alone"         // it fails whatever the schedule
-	Native         Class = "fails under go test" // it is set aside, and fails on the real machine
-	Nondeterminism Class = "nondeterminism"      // two runs of one schedule differ
-)
-
-// Classes lists all classes, bugs first.
-func Classes() []Class {
-	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism}
-}
-
-// EndsSearch reports whether a search stops at a failure of this class. Leaks and timing failures often
-// hide bugs, so the search goes on after them.
-func (c Class) EndsSearch() bool { return c != Leak && c != Timing }

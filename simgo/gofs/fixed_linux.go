@@ -161,6 +161,8 @@ func (p *process) fixedNames(dir string) (names []string) {
 	}
 	if p.lookMachine(dir) != nil {
 		names = append(names, machineNames(dir)...)
+	} else {
+		p.fs.noteHidden(dir)
 	}
 	slices.Sort(names)
 	return slices.Compact(names)
@@ -181,7 +183,9 @@ func (p *process) lookMachine(name string) *fixedFile {
 }
 
 // shows reports whether a path is below the directory of [FS.Show].
-func (p *process) shows(name string) bool { return p.fs.shown != "" && within(name, p.fs.shown) }
+func (p *process) shows(name string) bool {
+	return p.fs.revealed || p.fs.shown != "" && within(name, p.fs.shown)
+}
 
 // machineNames lists a directory of the real machine, as far as it can be read.
 func machineNames(dir string) (names []string) {
@@ -204,6 +208,9 @@ func (f *fixedFile) load(p *process, off int64) syscall.Errno {
 	switch {
 	case f.generate != nil && (off == 0 || f.content == nil):
 		f.content = []byte(f.generate(p))
+		if describesLoad(f.path) {
+			p.fs.noteHidden(p.ownPath(f.path))
+		}
 	case f.content == nil:
 		return f.loadMachine()
 	}
@@ -217,18 +224,18 @@ func (f *fixedFile) loadMachine() syscall.Errno {
 		return errnoOf(err)
 	}
 	defer func() { _ = syscall.Close(fd) }()
-	content := make([]byte, f.size)
-	for n := 0; n < len(content); {
-		k, err := syscall.Read(fd, content[n:])
+	content := make([]byte, 0, f.size+1)
+	for { // the files below /proc have no size
+		content = slices.Grow(content, 1)
+		n, err := syscall.Read(fd, content[len(content):cap(content)])
 		if err != nil {
 			return errnoOf(err)
 		}
-		if n += k; k == 0 {
-			content = content[:n]
+		if content = content[:len(content)+n]; n == 0 {
+			f.content = content
+			return 0
 		}
 	}
-	f.content = content
-	return 0
 }
 
 func (f *fixedFile) readAt(p *process, b []byte, off int64) (int, syscall.Errno) {

@@ -21,6 +21,8 @@ type FS struct {
 	system  system
 
 	shown, dir string // see Show
+	hidden     string // see Hidden
+	revealed   bool   // see Reveal
 
 	instant, instantIsKnown bool // see InstantChoice
 	instantOps              int
@@ -94,3 +96,10 @@ func (s *FS) LimitOpenFiles(n *kernel.Node, spare int) (hits func() uint64, end 
 // directory. Both paths are absolute. What programs write there goes to their disks. They cannot remove
 // or rename the real files.
 func (s *FS) Show(root, dir string) { s.shown, s.dir = root, dir }
+
+// Hidden returns the first path at which programs have looked without seeing what the real machine has there, or "".
+// It knows such paths only after [FS.Show].
+func (s *FS) Hidden() string { return s.hidden }
+
+// Reveal lets programs read all files of the real machine. Their run then depends on that machine.
+func (s *FS) Reveal() { s.revealed = true }

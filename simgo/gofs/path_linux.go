@@ -114,7 +114,10 @@ func (c call) fromRoot(dir int, name string) (string, syscall.Errno) {
 func (c call) missing(name string) syscall.Errno {
 	pid, _, _ := strings.Cut(strings.TrimPrefix(name, "/proc/"), "/")
 	switch own := c.ownPath(name); {
-	case !within(name, "/proc") && !within(name, "/sys") && !within(name, "/dev"), within(name, "/dev/shm"), within(own, "/proc/self/fd"):
+	case within(own, "/proc/self/fd"):
+		return syscall.ENOENT
+	case !within(name, "/proc") && !within(name, "/sys") && !within(name, "/dev"), within(name, "/dev/shm"), c.fs.revealed:
+		c.fs.noteHidden(name)
 		c.fs.noteMissing(c.of.Node, name)
 		return syscall.ENOENT
 	case own == name && pid != "" && strings.Trim(pid, "0123456789") == "": // a node has one process

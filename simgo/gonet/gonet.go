@@ -23,11 +23,16 @@ type Net struct {
 	names   nameServer
 	outside map[uint16]bool // whether somebody listens at a port of the real machine, once that was asked
 	missing map[*kernel.Node][]string
+
+	outsideTries int // see Outside
 }
 
 // Refused returns the network features that programs used and the simulation lacks, in order of
 // first use.
 func (n *Net) Refused() []Refusal { return n.refused }
+
+// Outside returns how often programs have asked for a host, a server or a feature that the simulation does not have.
+func (n *Net) Outside() int { return n.outsideTries }
 
 // Listening returns the addresses at which the program of a node listens for TCP connections, in order.
 func (n *Net) Listening(node *kernel.Node) (addresses []netip.AddrPort) {

@@ -206,6 +206,7 @@ func (n *Net) resolve(from *kernel.Node, recordType, name string) answer {
 		return answer{why: fmt.Sprintf("not simulated: no SRV records are called %q; add them with World.SRV", name)}
 	}
 	n.noteMissing(from, name)
+	n.outsideTries++
 	return answer{why: fmt.Sprintf("not simulated: no node is called %q; nodes are %s", name, n.roster())}
 }
 

@@ -38,3 +38,6 @@ func (*Net) Move(*kernel.Node) {}
 func (*Net) DisturbLookups(*kernel.Node, string) (hits func() uint64, end func()) {
 	return func() uint64 { return 0 }, func() {}
 }
+
+// Outside returns 0.
+func (*Net) Outside() int { return 0 }

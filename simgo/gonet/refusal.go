@@ -21,14 +21,15 @@ type refusal struct {
 func (p *process) refuse(errno syscall.Errno, format string, args ...any) syscall.Errno {
 	why := fmt.Sprintf(format, args...)
 	p.refusal = refusal{errno, "not simulated: " + why}
-	p.net.count(why)
+	p.net.count(why, "")
 	s := p.node.Sim()
 	s.Emit(s.Sym("socket/refused")).On(p.node).Str(s.Sym("why"), p.refusal.reason).Done()
 	return errno
 }
 
 // count counts a refusal of the calling program.
-func (n *Net) count(why string) {
+func (n *Net) count(why, server string) {
+	n.outsideTries++
 	for i := range n.refused {
 		if r := &n.refused[i]; r.Why == why {
 			r.Times++
@@ -37,7 +38,7 @@ func (n *Net) count(why string) {
 	}
 	const most = 20 // of different ones
 	if len(n.refused) < most {
-		n.refused = append(n.refused, Refusal{why, simgo.Caller(), 1})
+		n.refused = append(n.refused, Refusal{Why: why, At: simgo.Caller(), Times: 1, Server: server})
 	}
 }
 
@@ -46,7 +47,7 @@ func (n *Net) count(why string) {
 // run would depend on the machine.
 func (p *process) noteRealServer(to netip.AddrPort) {
 	if p.net.listensOutside(to.Port()) {
-		p.net.count(fmt.Sprintf("the server at %s, which runs outside of the simulation, such as one of httptest; run it on a node with World.GoServer, and dial that", to))
+		p.net.count(fmt.Sprintf("the server at %s, which runs outside of the simulation, such as one of httptest; run it on a node with World.GoServer, and dial that", to), to.String())
 	}
 }
 

@@ -164,8 +164,9 @@ func runChild(t *testing.T, binary string) error {
 
 // RepeatRaces returns the environment variable that makes the race detector report a race in each
 // run that has it. By default it reports a race once in a process, and a replay would pass.
+// The variable also keeps the detector from sleeping for a second when a process exits.
 func RepeatRaces() string {
-	return "GORACE=" + strings.TrimSpace("suppress_equal_stacks=0 "+os.Getenv("GORACE"))
+	return "GORACE=" + strings.TrimSpace("suppress_equal_stacks=0 atexit_sleep_ms=0 "+os.Getenv("GORACE"))
 }
 
 // describeExit says how a process ended that did not report a result.

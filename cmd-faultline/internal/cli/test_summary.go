@@ -21,6 +21,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	}
 	writeWarnings(w, result.Outcomes)
 	writeSetAside(w, result.Outcomes, request.Verbose)
+	writeTouched(w, result.Outcomes, request.Verbose)
 	writeStale(w, result.Stale, request.Accept)
 	causes := causesOf(result.Outcomes)
 	writeCauses(w, causes)
@@ -30,9 +31,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	for _, file := range result.Written {
 		writeLine(w, "faultline: wrote %s; review and commit it", file)
 	}
-	if len(causes) > 0 && !request.Accept {
-		writeLine(w, "faultline: to fail only for new failures, record these with --accept")
-	}
+	writeAdviceOnAccepting(w, causes, request.Accept)
 	fmt.Fprint(w, coverageLine(result.Outcomes))
 	writeCounts(w, result.Outcomes, request.Accept)
 }
@@ -89,6 +88,31 @@ func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
 	}
 	if skipped > 0 {
 		writeLine(w, "faultline: %s did not run at all", setAside(skipped))
+	}
+}
+
+// writeTouched counts the tests that are simulated, but have used something that is not. It lists them with -v,
+// or if nothing has checked their verdicts.
+func writeTouched(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
+	var ran, unchecked int
+	for _, o := range outcomes {
+		switch {
+		case o.Touched == "" || o.NotSimulated != "":
+			continue
+		case o.RanNatively:
+			ran++
+		default:
+			unchecked++
+		}
+		if verbose || !o.RanNatively {
+			writeLine(w, "partly simulated: %s %s: %s", o.Package, o.Test, o.Touched)
+		}
+	}
+	if ran > 0 {
+		writeLine(w, "faultline: %s also ran on the real machine", human.Plural(ran, "partly simulated test"))
+	}
+	if unchecked > 0 {
+		writeLine(w, "faultline: %s did not run on the real machine, so go test may disagree", human.Plural(unchecked, "partly simulated test"))
 	}
 }
 
@@ -156,6 +180,20 @@ func writeCauses(w io.Writer, causes []*cause) {
 	for _, c := range causes {
 		writeLine(w, "  %s: %s", c.Class, strings.Join(strings.Fields(c.Headline), " "))
 		writeLine(w, "      in %s %s", c.pkg, human.List(c.tests, 4))
+		if c.Indistinct != "" {
+			writeLine(w, "      it cannot be accepted, because the entry would hide other failures: %s", c.Indistinct)
+		}
+	}
+}
+
+func writeAdviceOnAccepting(w io.Writer, causes []*cause, accepting bool) {
+	isAcceptable := func(c *cause) bool { return c.Indistinct == "" }
+	isSharedLeak := func(c *cause) bool { return c.Class == protocol.Leak && len(c.tests) > 1 }
+	switch {
+	case !accepting && slices.ContainsFunc(causes, isAcceptable):
+		writeLine(w, "faultline: to fail only for new failures, record these with --accept")
+	case accepting && slices.ContainsFunc(causes, isSharedLeak):
+		writeLine(w, "faultline: to accept a leak for all tests of its package, replace the test's name in one entry with %s", accepted.AllTests)
 	}
 }
 

@@ -10,92 +10,143 @@ import (
 	"strings"
 	"time"
 
+	"github.com/rogpeppe/go-internal/lockedfile"
+
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
-// acceptedFile is the file of accepted failures of one module.
-type acceptedFile struct {
-	module  string // its path
-	entries []accepted.Entry
-}
-
-// readAccepted reads the files of the packages' modules, by the directory of the module.
-func readAccepted(packages []testPackage) (map[string]*acceptedFile, error) {
-	files := map[string]*acceptedFile{}
-	for _, p := range packages {
-		if dir := p.Module.Dir; dir != "" && files[dir] == nil {
-			entries, err := accepted.Read(dir)
-			if err != nil {
-				return nil, err
-			}
-			files[dir] = &acceptedFile{p.Module.Path, entries}
-		}
-	}
-	return files, nil
-}
-
-// updateAccepted finds the entries that no longer occur. With --accept it removes them, and adds the new failures.
-func (r *Result) updateAccepted(request *Request, files map[string]*acceptedFile, runs []*packageRun) error {
-	for _, dir := range slices.Sorted(maps.Keys(files)) {
-		file := files[dir]
-		var entries []accepted.Entry
-		for _, e := range file.entries {
-			if request.isStale(e, runs) || packageIsGone(e.Package, file.module, dir) {
-				r.Stale = append(r.Stale, e)
-			} else {
-				entries = append(entries, e)
-			}
-		}
-		kept := len(entries)
-		for _, p := range runs {
-			if p.Module.Dir == dir {
-				entries = append(entries, p.newEntries()...)
-			}
-		}
-		if !request.Accept || kept == len(file.entries) && kept == len(entries) {
-			continue
-		}
-		if err := accepted.Write(dir, entries); err != nil {
+// checkAccepted returns the first error in the files of accepted failures that the packages use.
+func checkAccepted(packages []testPackage) error {
+	for _, dir := range slices.Sorted(maps.Keys(modulesOf(packages))) {
+		if _, err := accepted.Read(dir); err != nil {
 			return err
 		}
-		r.Written = append(r.Written, filepath.Join(dir, accepted.FileName))
 	}
 	return nil
+}
+
+// modulesOf returns the paths of the packages' modules, by their directories.
+func modulesOf(packages []testPackage) map[string]string {
+	modules := map[string]string{}
+	for _, p := range packages {
+		if p.Module.Dir != "" {
+			modules[p.Module.Dir] = p.Module.Path
+		}
+	}
+	return modules
+}
+
+// updateAccepted finds the entries of the module in dir that no longer occur. With --accept it removes them, brings the
+// other entries up to date, and adds the new failures.
+func (r *Result) updateAccepted(request *Request, module, dir string, runs []*packageRun) error {
+	if request.Accept {
+		unlock, err := lockAccepted(dir)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
+	file, err := accepted.Read(dir) // another command may have changed it since this command began
+	if err != nil {
+		return err
+	}
+	var entries []accepted.Entry
+	for _, e := range file.Entries {
+		current := request.currentForm(e, runs)
+		if len(current) == 0 || packageIsGone(e.Package, module, dir) {
+			r.Stale = append(r.Stale, e)
+			continue
+		}
+		entries = append(entries, current...)
+	}
+	for _, p := range runs {
+		if p.Module.Dir == dir {
+			entries = append(entries, p.newEntries()...)
+		}
+	}
+	if !request.Accept || slices.Equal(entries, file.Entries) {
+		return nil
+	}
+	file.Entries = entries
+	r.Written = append(r.Written, filepath.Join(dir, accepted.FileName))
+	return accepted.Write(dir, file)
+}
+
+// lockAccepted waits until no other command updates the file of the module in dir.
+func lockAccepted(dir string) (unlock func(), err error) {
+	if dir, err = filepath.EvalSymlinks(dir); err != nil {
+		return nil, err
+	}
+	path, err := testbinary.CachePath("accepted", dir)
+	if err != nil {
+		return nil, err
+	}
+	return lockedfile.MutexAt(path).Lock()
 }
 
 // newEntries returns the entries for the new failures of a package.
 func (p *packageRun) newEntries() (entries []accepted.Entry) {
 	for _, o := range p.outcomes {
 		for _, f := range o.Findings {
-			entries = append(entries, accepted.Entry{Package: o.Package, Test: testpattern.Top(o.Test), Class: f.Class, Signature: f.Signature})
+			if f.Indistinct == "" {
+				entries = append(entries, entryFor(o, f))
+			}
 		}
 	}
 	return entries
 }
 
-// isStale reports whether the failure of an entry has not come up, although the run has looked for it as usual.
-func (r *Request) isStale(e accepted.Entry, runs []*packageRun) bool {
+func entryFor(o protocol.Outcome, f protocol.Finding) accepted.Entry {
+	return accepted.Entry{Package: o.Package, Test: testpattern.Top(o.Test), Class: f.Class, Signature: f.Signature}
+}
+
+// currentForm returns the entries that take the place of an entry: one for each failure that it has covered, with today's
+// signature and name of the test. If the run has not looked for the failure as usual, the entry stays as it is.
+func (r *Request) currentForm(e accepted.Entry, runs []*packageRun) (entries []accepted.Entry) {
 	i := slices.IndexFunc(runs, func(p *packageRun) bool { return p.ImportPath == e.Package && p.listing != nil })
-	if i < 0 {
+	if i < 0 || !r.hasLookedFor(e, runs[i]) {
+		return []accepted.Entry{e}
+	}
+	isEntry := func(by protocol.Excuse) bool { return by.Entry == e.String() }
+	isForAll := func(by protocol.Excuse) bool { return by.ForAllTests }
+	for _, o := range runs[i].outcomes {
+		for _, met := range o.Accepted {
+			current := entryFor(o, met.Finding)
+			if slices.ContainsFunc(met.By, isForAll) {
+				current.Test = accepted.AllTests
+			}
+			if slices.ContainsFunc(met.By, isEntry) && !slices.Contains(entries, current) {
+				entries = append(entries, current)
+			}
+		}
+	}
+	if len(entries) > 0 {
+		entries[0].Comment = e.Comment
+	}
+	return entries
+}
+
+// hasLookedFor reports whether a run has searched all tests that an entry can cover, and as usual.
+func (r *Request) hasLookedFor(e accepted.Entry, p *packageRun) bool {
+	if !r.looksFor(e.Class) || strings.Contains(r.Run+r.Skip, "/") || r.Focus != "" {
 		return false
 	}
-	if !slices.Contains(runs[i].listing.All, e.Test) {
-		return runs[i].hasAllTests()
+	if !slices.Contains(p.listing.All, e.Test) { // it is for all tests, or any test may have inherited it
+		isCut := slices.ContainsFunc(p.outcomes, func(o protocol.Outcome) bool { return o.Cut })
+		ranAll := len(p.listing.Selected) == len(p.listing.All) && len(p.withoutOneOutcome()) == 0
+		return ranAll && !isCut && p.hasAllTests()
 	}
 	searched := false
-	for _, o := range runs[i].outcomes {
-		if testpattern.Top(o.Test) != e.Test {
-			continue
-		}
-		met := slices.Contains(o.Accepted, protocol.Finding{Class: e.Class, Signature: e.Signature})
-		if met || o.Cut {
+	for _, o := range p.outcomes {
+		if testpattern.Top(o.Test) == e.Test && o.Cut {
 			return false
 		}
 		searched = searched || o.Test == e.Test && o.Status != protocol.Skipped
 	}
-	return searched && r.looksFor(e.Class) && !strings.Contains(r.Run+r.Skip, "/") && r.Focus == ""
+	return searched
 }
 
 // looksFor reports whether a run searches for failures of a class with the usual seeds. Other seeds find other failures.

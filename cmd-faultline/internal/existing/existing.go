@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -49,8 +50,7 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	if err != nil {
 		return nil, err
 	}
-	files, err := readAccepted(b.packages)
-	if err != nil {
+	if err := checkAccepted(b.packages); err != nil {
 		return nil, err
 	}
 	suite, buildLog := r.suite(dir), o.Stderr
@@ -80,7 +80,13 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 		result.Outcomes = append(result.Outcomes, p.outcomes...)
 	}
 	result.checkComplete(r, runs)
-	return result, result.updateAccepted(r, files, runs)
+	modules := modulesOf(b.packages)
+	for _, dir := range slices.Sorted(maps.Keys(modules)) {
+		if err := result.updateAccepted(r, modules[dir], dir, runs); err != nil {
+			return nil, err
+		}
+	}
+	return result, nil
 }
 
 // suite returns what the test binaries need to know. They report to a file in dir.

@@ -17,10 +17,16 @@ import (
 // gateModule returns a copy of the module with a failure of each class.
 func gateModule(t *testing.T) string {
 	t.Helper()
+	return quickModule(t, "gate")
+}
+
+// quickModule returns a copy of a module, whose tests get a small budget.
+func quickModule(t *testing.T, name string) string {
+	t.Helper()
 	needs(t, "EXISTING_TESTS")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_BUDGET", "100ms")
-	return copyOf(t, "gate")
+	return copyOf(t, name)
 }
 
 // classes lists the classes of each test's new failures.

@@ -1,7 +1,6 @@
 package existing
 
 import (
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -14,7 +13,16 @@ func TestVerdicts(t *testing.T) {
 	needs(t, "EXISTING_TESTS")
 	dir := copyOf(t, "verdicts")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
-	result, out := run(t, dir, "--seeds=60", "-v")
+	writeFiles(t, dir, map[string]string{"../fixture.json": "", "for-c": ""})
+	result, out := run(t, dir, "--seeds=1", "--simulated-only", "-run=FailsOnlyNatively|NeedsC")
+	if result.Failed || verdicts(result)["TestFailsOnlyNatively"] != "not simulated" {
+		t.Errorf("--simulated-only runs a test that is set aside:\n%s", out)
+	}
+	if isFile(filepath.Join(dir, "by-c")) || !isFile(filepath.Join(dir, "for-c")) {
+		t.Error("simulated C code has changed a real file")
+	}
+
+	result, out = run(t, dir, "--seeds=60", "-v")
 	fails := regexp.MustCompile(`^(Test)?(Leak|Hang|Deadlock|Fails|SameDay)`)
 	var aside strings.Builder
 	for _, o := range result.Outcomes {
@@ -37,18 +45,11 @@ func TestVerdicts(t *testing.T) {
 			t.Errorf("the output does not have %q", text)
 		}
 	}
-	if _, err := os.Stat(filepath.Join(dir, "by-c")); err == nil {
-		t.Error("C code has written a real file")
-	}
 	if verdicts(result)["TestFailsWithItsProcess"] == "" {
 		t.Error("a test whose process dies has no verdict")
 	}
 	if t.Failed() || len(result.Outcomes) == 0 {
 		t.Fatal(out, &aside)
-	}
-
-	if result, _ := run(t, dir, "--seeds=1", "--simulated-only", "-run=FailsOnlyNatively"); result.Failed || verdicts(result)["TestFailsOnlyNatively"] != "not simulated" {
-		t.Errorf("--simulated-only runs a test that is set aside: %+v", result)
 	}
 
 	t.Setenv("GOFLAGS", "'-tags=slow other'")

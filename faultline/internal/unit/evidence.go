@@ -2,35 +2,102 @@ package unit
 
 import (
 	"cmp"
+	"fmt"
 	"os/exec"
-	"regexp"
+	"path"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/gofs"
+	"github.com/hmdsefi/faultline/simgo/gonet"
 )
 
-// NotSimulated says what a run has asked for that is not simulated. It returns "" if there is nothing, or if that
-// cannot explain how the run has failed. This is only a suspicion. A run on the real machine has to confirm it.
-func (u *Test) NotSimulated() string {
+// Machine is what a test runs on. Its parts know what they have refused the test.
+type Machine struct {
+	Node  *kernel.Node
+	Files *gofs.FS
+	Net   *gonet.Net
+}
+
+// Touched says what a run has used that is refused or made up, or returns "". Only the real machine can tell whether
+// the verdict of such a run is right.
+func (u *Test) Touched() string {
+	return cmp.Or(u.Refusal(), u.refusedCall(), u.hiddenFile(), u.unknownHost(), u.memoryUse(), u.cCode())
+}
+
+// Suspect returns what the run has touched, if that can explain how it has failed. Otherwise it returns "".
+func (u *Test) Suspect() string {
+	if f := u.sim.Failure(); f != nil && (f.Kind == simgo.KindRace || f.Kind == simgo.KindLeak || f.Kind == failure.KindDeterminism) {
+		return ""
+	}
+	return u.Touched()
+}
+
+// Refusal says why the simulation could not go on with the run, or returns "".
+func (u *Test) Refusal() string {
 	f := u.sim.Failure()
-	said := u.Log(func(string) bool { return true }) + "\n" + u.printed
-	if f != nil {
-		first, _, _ := strings.Cut(f.Message, "\n")
-		switch f.Kind {
-		case simgo.KindRealIO:
-			if strings.HasPrefix(first, "C code of ") { // C code would lose data in silence
-				return ""
+	if f == nil {
+		return ""
+	}
+	first, _, _ := strings.Cut(f.Message, "\n")
+	switch f.Kind {
+	case simgo.KindRealIO:
+		return first
+	case kernel.KindPanic:
+		_, what, _ := strings.Cut(first, RefusalPrefix)
+		return what
+	}
+	return ""
+}
+
+// RefusalPrefix begins the panic of a function that cannot work in a simulation. The patched package testing has a copy.
+const RefusalPrefix = "not simulated: "
+
+func (u *Test) refusedCall() string {
+	for _, r := range u.Machine.Files.Refused() {
+		return "it asks for " + cmp.Or(r.What, "the system call "+r.Call) + at(r.At)
+	}
+	for _, r := range u.Machine.Net.Refused() {
+		if r.Server != "" {
+			return fmt.Sprintf("it dials %s%s, a server on the real machine", r.Server, at(r.At))
+		}
+		return fmt.Sprintf("its network call%s is refused: %s", at(r.At), r.Why)
+	}
+	return ""
+}
+
+// at returns the words that add a place to a sentence. The place of a goroutine of the standard library is empty.
+func at(place string) string {
+	if place == "" {
+		return ""
+	}
+	return " at " + place
+}
+
+func (u *Test) hiddenFile() string {
+	for _, missing := range u.Machine.Files.Missing(u.Machine.Node) {
+		if dir, name := path.Split(missing); dir == "/usr/bin/" { // a node's PATH has it, and the real PATH may have more
+			if program, err := exec.LookPath(name); err == nil {
+				return "it looks for the program " + program
 			}
-			return first
-		case simgo.KindRace, simgo.KindLeak, failure.KindDeterminism:
-			return ""
-		case kernel.KindPanic:
-			said = first + "\n" + said
 		}
 	}
-	return cmp.Or(refusalIn(said), u.Refused(), u.memoryUse())
+	if hidden := u.Machine.Files.Hidden(); hidden != "" {
+		return "it looks at " + hidden + ", which differs on the real machine"
+	}
+	return ""
+}
+
+func (u *Test) unknownHost() string {
+	for _, server := range u.Machine.Net.Missing(u.Machine.Node) {
+		if !strings.Contains(server, ":") {
+			return "it looks up the host " + server
+		}
+	}
+	return ""
 }
 
 // memoryUse says how the run has relied on real memory, or returns "".
@@ -39,23 +106,32 @@ func (u *Test) memoryUse() string {
 	switch {
 	case collected != "" && finalizer != "":
 		return "it calls runtime.GC at " + collected + ", but the finalizer, cleanup or weak pointer from " + finalizer + " is never collected"
-	case strings.Contains(statistics, "_test.go:"): // libraries read them for their metrics
+	case statistics != "":
 		return "it reads memory statistics at " + statistics + ", and those are made up"
 	}
 	return ""
 }
 
-// missingProgram matches the error of package os/exec for a program that is not on the node.
-var missingProgram = regexp.MustCompile(`exec: "([^"]+)": executable file not found`)
-
-// refusalIn returns what an error in a text says is not simulated, or "".
-func refusalIn(text string) string {
-	if m := missingProgram.FindStringSubmatch(text); m != nil {
-		if path, err := exec.LookPath(m[1]); err == nil { // otherwise go test fails too
-			return "it starts a child process, " + path
-		}
+func (u *Test) cCode() string {
+	for _, pkg := range u.runtime.CPackages() {
+		return "it calls C code of " + pkg + ", which does not see the simulated files and clock"
 	}
-	_, refusal, _ := strings.Cut(text, "not simulated: ")
-	refusal, _, _ = strings.Cut(refusal, "\n")
-	return refusal
+	return ""
+}
+
+// A test polls for a server outside if it has asked so often in vain, and has not ended after so much virtual time. A test
+// that only checks its retries has given up by then.
+const (
+	pollingTries = 10
+	pollingTime  = time.Minute
+)
+
+// checkPolling ends the run of an existing test that waits for a server outside the simulation.
+func (u *Test) checkPolling() {
+	if u.Body != nil || u.ended || u.Usual != (Usual{}) || u.sim.Now().Sub(0) < pollingTime {
+		return
+	}
+	if u.Machine.Net.Outside() >= pollingTries {
+		u.fail(simgo.KindRealIO, simgo.KindRealIO, "it keeps waiting for a server: "+cmp.Or(u.unknownHost(), u.refusedCall()))
+	}
 }

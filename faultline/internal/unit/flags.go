@@ -73,7 +73,7 @@ func refuseChangedFlags(list []testingFlag) {
 		switch f.name {
 		case "test.run", "test.skip", "test.short", "test.parallel", "test.count", "test.cpu", "test.list":
 			if now := flag.Lookup(f.name); now != nil && now.Value.String() != f.value {
-				panic("not simulated: TestMain changes the flag -" + f.name)
+				panic(RefusalPrefix + "TestMain changes the flag -" + f.name)
 			}
 		}
 	}

@@ -106,6 +106,3 @@ func (u *Test) checkCost() {
 		u.givenUp = true
 	}
 }
-
-// GivenUp reports whether the run has ended without a verdict, because it took too much work.
-func (u *Test) GivenUp() bool { return u.givenUp }

@@ -13,6 +13,7 @@ import (
 	_ "unsafe" // for go:linkname
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -52,18 +53,19 @@ type Test struct {
 	Body func(t *testing.T) // nil for an existing test, which runs with TestMain
 
 	// These fields are for an existing test.
-	Index     int      // of its function among the tests of the binary
-	Args      []string // of the binary, without the flags of package testing
-	Run, Skip string   // select subtests, as the flags of go test do
-	Parallel  int      // as the flag of go test; 0 for the processors of a node
-	Scope     Scope
-	MayGiveUp bool // the run is a random schedule, which no claim depends on
+	Index         int      // of its function among the tests of the binary
+	Args          []string // of the binary, without the flags of package testing
+	Run, Skip     string   // select subtests, as the flags of go test do
+	Parallel      int      // as the flag of go test; 0 for the processors of a node
+	Scope         Scope
+	SeesRealFiles bool // it can read all files of the real machine
+	MayGiveUp     bool // the run is a random schedule, which no claim depends on
 
 	Limit    time.Duration // virtual time that it may take
 	Patience time.Duration // virtual time after which its work is limited; 0 for no limit
 	Usual    Usual         // what its default schedule takes; zero if that is not known
 
-	Refused func() string                              // says what the run has been refused by its disk or network, or returns ""
+	Machine Machine
 	Known   func(f *kernel.Failure, stalled bool) bool // reports whether a failure is known; may be nil
 	OnFail  func(why string)                           // is called where the test first fails; may be nil
 
@@ -72,9 +74,11 @@ type Test struct {
 	log     []entry
 	failed  []string        // names of the tests that have failed
 	checks  []check         // that have failed them
-	noted   map[string]bool // the same, by place and signature
+	noted   map[string]bool // the same, by identity
 	sibling *check          // the last check that has failed a subtest outside of the scope
-	printed string          // last, by the program
+	latest  runtime.Frame   // the line that has failed the latest check
+	aborted bool            // a check has called FailNow
+	output  output
 
 	began     bool
 	ended     bool        // the test and its cleanups have
@@ -82,8 +86,9 @@ type Test struct {
 	lingering bool        // the binary is about to exit, and waits for the goroutines that are left
 	late      bool        // a real test binary would have exited by now
 	exited    bool
-	stopped   bool // the test has failed, and does not end
-	givenUp   bool // the run takes too much work; see checkCost
+	exitCalls []runtime.Frame // that have led to an exit with an error
+	stopped   bool            // the test has failed, and does not end
+	givenUp   bool            // the run takes too much work; see checkCost
 
 	tracker     tracker
 	allowance   allowance
@@ -103,7 +108,7 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 	rt.HoldAlternatives(u.Scope.WithSiblings)
 	show := rt.OnOutput
 	rt.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
-		u.printed = string(b)
+		u.output.add(b)
 		return show(n, stream, b)
 	}
 	start, main := rt.Fork, func() { u.run(u.Body) }
@@ -155,6 +160,9 @@ const (
 func (u *Test) beforeExit(code int) {
 	p := simgo.Enter()
 	defer p.Leave()
+	if code != 0 || !u.ended {
+		u.exitCalls = failure.OwnCalls(callers())
+	}
 	if !u.ended || u.lingering || code != 0 || len(u.failed) > 0 {
 		return
 	}
@@ -205,13 +213,24 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	if first, _, _ := strings.Cut(f.Message, "\n"); log == first || log == "=== "+f.Check+"\n"+first {
 		log = ""
 	}
-	if use := u.memoryUse(); use != "" {
+	if use := u.memoryUse(); strings.Contains(use, "_test.go:") { // libraries read statistics for their metrics
 		f.Message += "\n\nperhaps the test needs real memory: " + use
 	}
 	if log != "" {
 		f.Message += "\n\nthe test has logged:\n" + log
 	}
+	if printed := u.output.tail(); printed != "" && f.Kind != simgo.KindLeak {
+		f.Message += "\n\nthe test has printed:\n" + printed
+	}
 	return result
+}
+
+// Tally notes how the run has gone, after it has ended.
+func (u *Test) Tally(t *run.Tally) {
+	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.failed) > 0
+	if u.Body == nil { // a body cannot run on the real machine
+		t.Touched, t.Refusal = u.Touched(), u.Refusal()
+	}
 }
 
 func (u *Test) simulate(until kernel.Time) kernel.Result {
@@ -235,6 +254,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 			if result = u.sim.RunUntil(next); result.Reason != kernel.StopTime {
 				return result
 			}
+			u.checkPolling()
 			u.checkHang()
 			u.checkCost()
 		}
@@ -251,9 +271,7 @@ func (u *Test) judge() {
 	case u.sim.Failure() != nil || !u.showsMore() || u.late || u.givenUp:
 	case len(exits) > 0 && !u.isUsualExit(exits[0].Code):
 		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
-		if u.printed != "" {
-			u.sim.Failure().Message += "\nit printed last: " + strings.TrimSpace(u.printed)
-		}
+		u.sim.Failure().Facts = &kernel.Facts{Calls: u.exitCalls, Reason: u.output.last()}
 	case u.exited:
 	case more:
 		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf(

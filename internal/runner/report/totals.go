@@ -19,6 +19,7 @@ type Totals struct {
 	Virtual     time.Duration
 	Events      uint64
 	GivenUp     int           // runs without a verdict
+	Touched     string        // the first thing that an ordinary test has used that is not simulated
 	Work        time.Duration // estimated CPU time, the same on every machine
 	Faults      faultStats
 	Ops         history.Counts
@@ -36,7 +37,7 @@ func TotalsOf(x *run.Result) Totals {
 		return Totals{}
 	}
 	did := Totals{Virtual: time.Duration(x.End.Time), Events: x.End.Events, Ops: x.System.History.Counts(), Coverage: x.System.Tally.Coverage, Remarks: x.System.Tally.Remarks}
-	did.Work = x.Work()
+	did.Work, did.Touched = x.Work(), x.System.Tally.Touched
 	if x.System.Tally.GivenUp {
 		did.GivenUp = 1
 	}
@@ -61,6 +62,7 @@ func (s *Totals) merge(o Totals) {
 	s.Virtual += o.Virtual
 	s.Events += o.Events
 	s.GivenUp += o.GivenUp
+	s.Touched = cmp.Or(s.Touched, o.Touched)
 	s.Work += o.Work
 	s.Faults.merge(o.Faults)
 	addCounts(&s.Ops, o.Ops)

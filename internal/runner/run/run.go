@@ -99,6 +99,10 @@ type Tally struct {
 	FaultPhase   fault.Span        // from the end of the start-up phase to the quiet phase; zero without faults
 	Coverage     artifact.Coverage // properties that held
 	GivenUp      bool              // the run of an ordinary test has ended early, without a verdict
+	EndedEarly   bool              // a known failure has kept that test from reaching its end
+	FailedCheck  bool              // a check of that test has failed, even if the failure is known
+	Touched      string            // what that test has used that is not simulated; may be empty
+	Refusal      string            // why the simulation could not go on with that test; may be empty
 	Checked      bool              // there are checks that can fail
 	Unused       []string          // warnings of what the setup has and no fault uses
 	Restarts     []RestartsCheck   // checks that run only at certain moments

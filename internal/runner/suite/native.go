@@ -1,94 +1,29 @@
 package suite
 
 import (
-	"cmp"
-	"crypto/sha256"
 	"fmt"
-	"maps"
-	"regexp"
+	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/internal/testpattern"
-	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
-// Tests that are set aside run as go test would run them: in one process on the real machine, in their order, with
-// TestMain. So do tests that have skipped themselves, because the simulation may be their reason. They run after the
-// searches, whose load could fail a test that depends on real time. A subtest runs with its whole function, because its
-// siblings can change its result. Their own results stay those of the simulation.
+// A test function that has touched something that is not simulated runs as go test would run it: in one process on the
+// real machine, in the order of the tests, with TestMain. That is after the searches, whose load could fail a test that
+// depends on real time. A subtest runs with its whole function, because siblings can change each other's results.
 
-// runNatively gives each such test the result of that run.
+// runNatively runs those functions.
 func (c *coordinator) runNatively() {
-	var nodes []*node
-	for _, function := range c.functions {
-		for n := range function.family() {
-			if n.native {
-				nodes = append(nodes, n)
-			}
-		}
-	}
-	c.runUntilJudged(nodes)
-	for _, n := range nodes {
-		if n.result.Status == protocol.Failed {
-			c.noteNativeFailure(n)
-		}
-	}
+	c.runUntilJudged(slices.DeleteFunc(slices.Clone(c.functions), func(n *node) bool { return !n.native }))
 }
 
-// complaint matches a line of a failing test that may say why it fails: the first line of an entry in its log, or a panic.
-var complaint = regexp.MustCompile(`(?m)^(\S.*?\.go:\d+|panic|fatal error): .*`)
-
-// nativeFinding describes the failure of a test on the real machine by its last complaint. The output does not tell
-// errors from other entries, so a digest of all the others follows. Any new complaint then makes the failure new.
-func nativeFinding(n *node) protocol.Finding {
-	describe := func(test, message string) protocol.Finding {
-		return triage.FindingOf(&kernel.Failure{Kind: failure.KindUser, Check: test, Message: message}, triage.Verdict{Class: protocol.Native})
-	}
-	last := describe(n.name(), "it has logged no error")
-	signatures := map[string]bool{}
-	for below := range n.family() {
-		if below.result.Status != protocol.Failed {
-			continue
-		}
-		signatures[below.name()] = true
-		for _, line := range complaint.FindAllString(below.output, -1) {
-			last = describe(below.name(), line)
-			signatures[last.Signature] = true
-		}
-	}
-	if len(signatures) > 2 { // more than the test and one complaint
-		digest := sha256.Sum256([]byte(strings.Join(slices.Sorted(maps.Keys(signatures)), "\n")))
-		last.Signature += fmt.Sprintf(" | and more %x", digest[:4])
-	}
-	return last
-}
-
-// noteNativeFailure notes the failure of a test on the real machine. People can accept such a failure too,
-// because the test may need an earlier test, which has only run in the simulation.
-func (c *coordinator) noteNativeFailure(n *node) {
-	found := nativeFinding(n)
-	entry := protocol.Finding{Class: found.Class, Signature: found.Signature}
-	known, _ := triage.Accepted(testpattern.Top(n.name())) // the command has checked the file
-	isKnown := slices.Contains(known, entry)
-	if isKnown {
-		n.result.Accepted = append(n.result.Accepted, entry)
-	} else {
-		n.result.Findings = append(n.result.Findings, found)
-	}
-	if isKnown || c.suite.Accept {
-		n.result.Status, n.late = protocol.Passed, nil
-	}
-}
-
-// runUntilJudged runs the functions of the nodes. A test that ends the process keeps the tests
+// runUntilJudged runs test functions. A test that ends the process keeps the tests
 // after it from running, so those run in another process.
 func (c *coordinator) runUntilJudged(nodes []*node) {
 	for len(nodes) > 0 {
@@ -96,26 +31,26 @@ func (c *coordinator) runUntilJudged(nodes []*node) {
 		var patterns []string
 		length := 0
 		for _, n := range nodes {
-			pattern := testpattern.Within(testpattern.Top(n.name()), c.suite.Run)
+			pattern := testpattern.Within(n.name(), c.suite.Run)
 			length += len(pattern) + 1
 			isFull := len(batch) > 0 && length > longestArgument
-			if isFull || slices.ContainsFunc(batch, n.isInNamesakeOf) {
+			if isFull || slices.ContainsFunc(batch, n.isNamesakeOf) {
 				later = append(later, n)
 				continue
 			}
 			batch, patterns = append(batch, n), append(patterns, pattern)
 		}
-		r := c.runNativeProcess(strings.Join(slices.Compact(patterns), "|"), batch)
-		nodes = slices.Concat(r.judge(batch), later)
+		r := c.runNativeProcess(strings.Join(patterns, "|"), batch)
+		nodes = slices.Concat(c.judge(r, batch), later)
 	}
 }
 
 // longestArgument is how long the pattern of one process may be. Linux allows 128 KiB.
 const longestArgument = 100 << 10
 
-// isInNamesakeOf reports whether two nodes are in different functions with the same name.
-func (n *node) isInNamesakeOf(other *node) bool {
-	return n.search.HasNamesake && n.search.Index != other.search.Index && testpattern.Top(n.name()) == testpattern.Top(other.name())
+// isNamesakeOf reports whether two nodes are different functions with the same name.
+func (n *node) isNamesakeOf(other *node) bool {
+	return n.search.HasNamesake && n.search.Index != other.search.Index && n.name() == other.name()
 }
 
 // leaveOutNamesakes keeps functions from running in a process on the real machine. No pattern can tell them from
@@ -129,9 +64,12 @@ func leaveOutNamesakes(tests []testing.InternalTest, indexes []int) {
 // nativeEnvironment returns the environment of a process that runs nodes on the real machine.
 func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	entries := slices.DeleteFunc(slices.Clone(c.env), protocol.IsSuiteVariable)
+	if c.suite.OldTimers {
+		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
+	}
 	var s protocol.Suite
 	for _, function := range c.functions {
-		if slices.ContainsFunc(nodes, function.isInNamesakeOf) {
+		if slices.ContainsFunc(nodes, function.isNamesakeOf) {
 			s.LeaveOut = append(s.LeaveOut, function.search.Index)
 		}
 	}
@@ -215,23 +153,24 @@ func (t *nativeTest) end(result string) {
 	}
 }
 
-// judge gives the nodes their results. It returns the nodes that the process has not got to, and those are fewer.
-func (r *nativeRun) judge(nodes []*node) (left []*node) {
-	r.blameForExit(nodes)
-	for _, n := range nodes {
-		test := r.byName[n.name()]
-		if culprit := r.failedAbove(n.name()); culprit != nil {
-			test = &nativeTest{Subtest: protocol.Subtest{Status: protocol.Failed}, output: culprit.output}
-		}
-		switch {
+// judge gives functions their results. It returns the functions that the process has not got to, and those are fewer.
+func (c *coordinator) judge(r *nativeRun, functions []*node) (left []*node) {
+	r.blameForExit(functions)
+	families := map[string][]*nativeTest{}
+	for _, t := range r.tests {
+		families[testpattern.Top(t.Name)] = append(families[testpattern.Top(t.Name)], t)
+	}
+	for _, n := range functions {
+		switch test := r.byName[n.name()]; {
 		case test != nil && (test.running == 0 || test.Status == protocol.Failed):
-			r.give(n, test)
+			c.judgeNatively(n, families[n.name()])
 		case r.err != nil:
 			left = append(left, n)
 		}
 	}
-	if len(left) == len(nodes) { // another test has ended the process
-		r.give(left[0], &nativeTest{Subtest: protocol.Subtest{Status: protocol.Failed}, output: r.allOutput()})
+	if len(left) == len(functions) { // the process has ended before any result
+		failed := &nativeTest{Subtest: protocol.Subtest{Name: left[0].name(), Status: protocol.Failed}, output: r.allOutput()}
+		c.judgeNatively(left[0], []*nativeTest{failed})
 		left = left[1:]
 	}
 	return left
@@ -253,57 +192,10 @@ func (r *nativeRun) blameForExit(nodes []*node) {
 	}
 }
 
-// failedAbove returns a test above the named subtest that has failed by itself, or nil.
-func (r *nativeRun) failedAbove(name string) *nativeTest {
-	for _, above := range r.tests {
-		if above.Status != protocol.Failed || above.Name == name || !testpattern.Contains(above.Name, name) {
-			continue
-		}
-		explains := func(t *nativeTest) bool {
-			return t != above && t.Status == protocol.Failed && testpattern.Contains(above.Name, t.Name)
-		}
-		if !slices.ContainsFunc(r.tests, explains) {
-			return above
-		}
-	}
-	return nil
-}
-
 func (r *nativeRun) allOutput() string {
 	text := r.other
 	for _, t := range r.tests {
 		text += t.output
 	}
 	return fmt.Sprintf("%sfaultline: the test binary has failed before this test had a result: %v\n", text, r.err)
-}
-
-// give gives a node the result of a test.
-func (r *nativeRun) give(n *node, test *nativeTest) {
-	result := &n.result
-	result.Status, result.Attrs, result.RanNatively = test.Status, test.Attrs, true
-	n.output, n.took, n.late = test.output, n.took+test.took, nil
-	if test.Status == protocol.Skipped {
-		result.NotSimulated, result.Failure = "", ""
-		return
-	}
-	result.NotSimulated = cmp.Or(result.NotSimulated, "it skips itself in the simulation, but not under go test")
-	var below []*node
-	for _, t := range r.tests {
-		hasOwnNode := func(child *node) bool { return testpattern.Contains(child.name(), t.Name) }
-		switch {
-		case t.Name == n.name() || !testpattern.Contains(n.name(), t.Name):
-		case !slices.ContainsFunc(n.children, hasOwnNode):
-			t.Status = cmp.Or(t.Status, protocol.Failed)
-			child := endedNode(t.Subtest)
-			child.output, child.took = t.output, t.took
-			child.result.NotSimulated, child.result.RanNatively = protocol.WithItsParent, true
-			below = append(below, child)
-		case t.Status == protocol.Failed:
-			n.output += t.output
-		}
-	}
-	slices.SortStableFunc(below, func(a, b *node) int {
-		return slices.Compare(strings.Split(a.name(), "/"), strings.Split(b.name(), "/"))
-	})
-	n.late = nest(below)
 }

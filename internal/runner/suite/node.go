@@ -1,6 +1,7 @@
 package suite
 
 import (
+	"cmp"
 	"iter"
 	"time"
 
@@ -8,35 +9,44 @@ import (
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
-// node is a test or a subtest. The goroutine of its search writes its fields, and closes its channels when the
-// reporting test may read them.
+// node is a test or a subtest. The goroutine of its search writes its fields, and so does the run on the real machine.
+// The reporting test reads them when both are over for the whole test function.
 type node struct {
-	search protocol.Search
-
-	surveyed chan struct{}
-	children []*node // that are known after the survey
-
-	searched chan struct{}
-	native   bool    // it runs on the real machine, which changes the fields below once more
-	late     []*node // children that were found after the survey
+	search   protocol.Search
+	children []*node
 	result   protocol.SearchResult
 	output   string // what it has logged and printed
 	took     time.Duration
 
-	total time.Duration // with the nodes below it; the reporting test sets it
-}
+	searched chan struct{} // of a test function; is closed after all of its searches
+	native   bool          // that function then runs on the real machine
 
-func newNode(search protocol.Search) *node {
-	return &node{search: search, surveyed: make(chan struct{}), searched: make(chan struct{})}
+	total time.Duration // with the nodes below it; the reporting test sets it
 }
 
 // endedNode returns the node of a subtest that has no search of its own.
 func endedNode(s protocol.Subtest) *node {
-	n := newNode(protocol.Search{Test: s.Name})
+	n := &node{search: protocol.Search{Test: s.Name}}
 	n.result.Status, n.result.Attrs = s.Status, s.Attrs
-	close(n.surveyed)
-	close(n.searched)
 	return n
+}
+
+// isSetAside reports whether the simulation has no verdict on a node. If a test skips itself, the simulation may be its reason.
+func (n *node) isSetAside() bool {
+	return (n.result.NotSimulated != "" || n.result.SkippedItself) && n.result.Status != protocol.Failed
+}
+
+// whyNative says why a test function must run on the real machine, or returns "".
+func (n *node) whyNative() string {
+	for below := range n.family() {
+		if why := cmp.Or(below.result.NotSimulated, below.result.Touched); why != "" {
+			return why
+		}
+		if below.result.SkippedItself {
+			return below.name() + " skips itself in the simulation"
+		}
+	}
+	return ""
 }
 
 func (n *node) name() string { return n.search.Test }
@@ -50,11 +60,9 @@ func (n *node) walk(yield func(*node) bool) bool {
 	if !yield(n) {
 		return false
 	}
-	for _, list := range [][]*node{n.children, n.late} {
-		for _, child := range list {
-			if !child.walk(yield) {
-				return false
-			}
+	for _, child := range n.children {
+		if !child.walk(yield) {
+			return false
 		}
 	}
 	return true

@@ -23,17 +23,16 @@ func (c *coordinator) reportFunction(t *testing.T, n *node) {
 		t.Fatalf("faultline: go test selects %s, but faultline has not; report this as a bug of faultline", t.Name())
 	}
 	c.start(t)
-	c.report(t, n)
-}
-
-// report waits for the results of a node and of the nodes below it, and gives them to package testing.
-func (c *coordinator) report(t *testing.T, n *node) {
-	<-n.surveyed
-	took := c.reportChildren(t, n, n.children)
 	if <-n.searched; n.native {
 		<-c.finished
 	}
-	took += c.reportChildren(t, n, n.late)
+	c.report(t, n)
+}
+
+// report gives the results of a node and of the nodes below it to package testing.
+func (c *coordinator) report(t *testing.T, n *node) {
+	took := c.reportChildren(t, n)
+	c.settleHeirs(n)
 	result := &n.result
 	if result.Unselected != "" { // go test then says that there were no tests to run
 		t.Run(nameBelow(n, result.Unselected), func(*testing.T) {})
@@ -57,10 +56,10 @@ func (c *coordinator) report(t *testing.T, n *node) {
 	}
 }
 
-// reportChildren reports nodes as subtests, and returns how long they have taken.
-func (c *coordinator) reportChildren(t *testing.T, parent *node, children []*node) (took time.Duration) {
+// reportChildren reports the children of a node as subtests, and returns how long they have taken.
+func (c *coordinator) reportChildren(t *testing.T, parent *node) (took time.Duration) {
 	given := repeats{}
-	for _, child := range children {
+	for _, child := range parent.children {
 		t.Run(nameBelow(parent, given.unnumbered(child.name())), func(t *testing.T) { c.report(t, child) })
 		took += child.total
 	}

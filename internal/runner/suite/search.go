@@ -25,8 +25,9 @@ import (
 type coordinator struct {
 	suite     *protocol.Suite
 	env       []string // of the processes that it starts
-	functions []*node  // the test functions, fuzz tests and examples that are selected
-	simulated []*node  // the test functions among them
+	accepted  *acceptedFailures
+	functions []*node // the test functions, fuzz tests and examples that are selected
+	simulated []*node // the test functions among them
 
 	begin    sync.Once
 	t        *testing.T    // the first test, for the deadline of go test
@@ -49,26 +50,19 @@ func newCoordinator(s *protocol.Suite) *coordinator {
 
 // add adds a selected function. Fuzz tests and examples are no tests, and are set aside at once.
 func (c *coordinator) add(search protocol.Search, isTest bool) *node {
-	n := newNode(search)
-	if !isTest {
-		n = endedNode(protocol.Subtest{Name: search.Test, Status: protocol.Skipped})
-		n.search = search
-		n.result.NotSimulated, n.native = "it is an example or a fuzz test", c.runsNatively()
-		c.functions = append(c.functions, n)
+	search.Excuses = c.accepted.excusesOf(search.Test)
+	n := &node{search: search, searched: make(chan struct{})}
+	c.functions = append(c.functions, n)
+	if isTest {
+		c.simulated = append(c.simulated, n)
 		return n
 	}
-	searched := n
-	if focus := c.suite.Focus; focus != "" && focus != search.Test { // the function only holds that subtest
-		search.Test, search.WithSiblings = focus, true
-		searched = newNode(search)
-		n = endedNode(protocol.Subtest{Name: n.name(), Status: protocol.Passed})
-		n.search.Index, n.children = search.Index, []*node{searched}
-	}
-	c.functions, c.simulated = append(c.functions, n), append(c.simulated, searched)
+	n.result.Status, n.result.NotSimulated = protocol.Skipped, "it is an example or a fuzz test"
+	c.endSearches(n)
 	return n
 }
 
-// runsNatively reports whether tests that are set aside run on the real machine. A replay runs nothing else.
+// runsNatively reports whether tests may run on the real machine. A replay runs nothing else.
 func (c *coordinator) runsNatively() bool {
 	set, err := env.Read(c.env)
 	return !c.suite.SimulatedOnly && err == nil && set.OwnSeeds()
@@ -82,7 +76,7 @@ func (c *coordinator) start(t *testing.T) {
 			n.search.Shares = len(c.simulated)
 		}
 		go func() {
-			c.searchAll(c.simulated)
+			c.searchAll(c.simulated, c.searchFunction)
 			c.runNatively()
 			close(c.finished)
 		}()
@@ -90,51 +84,61 @@ func (c *coordinator) start(t *testing.T) {
 }
 
 // searchAll searches nodes side by side, and begins with the first. It returns when all have ended.
-func (c *coordinator) searchAll(nodes []*node) {
+func (c *coordinator) searchAll(nodes []*node, search func(*node)) {
 	var searches sync.WaitGroup
 	for _, n := range nodes {
 		c.slots <- struct{}{}
-		searches.Go(func() { c.search(n) })
+		searches.Go(func() { search(n) })
 	}
 	searches.Wait()
 }
 
+// searchFunction searches a test function. The caller has taken a slot.
+func (c *coordinator) searchFunction(function *node) {
+	defer c.endSearches(function)
+	searched := function
+	if focus := c.suite.Focus; focus != "" && focus != function.name() { // the function only holds that subtest
+		searched = &node{search: function.search}
+		searched.search.Test, searched.search.WithSiblings = focus, true
+		function.result.Status, function.children = protocol.Passed, []*node{searched}
+	}
+	c.search(searched)
+}
+
+// endSearches hands a function on, either to the real machine or to its reporting test.
+func (c *coordinator) endSearches(function *node) {
+	function.native = function.whyNative() != "" && c.runsNatively()
+	close(function.searched)
+}
+
 // search searches a node and the nodes below it. The caller has taken a slot.
 func (c *coordinator) search(n *node) {
-	defer close(n.searched)
-	survey := c.runProcess(n, n.search)
+	survey := c.runSearch(n, n.search)
 	n.result = survey
 	var own []*node
 	if survey.NotSimulated == "" { // otherwise the real machine shows its subtests
-		n.children, own = childrenOf(n, survey)
+		n.children, own = c.childrenOf(n, survey)
 	}
-	close(n.surveyed)
 	if survey.Split {
-		c.searchAll(own)
+		c.searchAll(own, c.search)
 		c.searchRest(n, survey, own)
 	}
-	isSetAside := n.result.NotSimulated != "" || n.result.SkippedItself
-	n.native = isSetAside && n.result.Status != protocol.Failed && c.runsNatively()
 }
 
 // childrenOf returns the children that a survey has found, and those among them that get searches of their own.
-func childrenOf(parent *node, survey protocol.SearchResult) (children, own []*node) {
+func (c *coordinator) childrenOf(parent *node, survey protocol.SearchResult) (children, own []*node) {
 	for _, s := range survey.Subtests {
-		if !s.Searched {
-			children = append(children, endedNode(s))
+		n := endedNode(s)
+		n.search.Index, n.search.HasNamesake = parent.search.Index, parent.search.HasNamesake
+		n.search.Excuses = c.excusesBelow(parent, s.Name, survey.Subtests)
+		if children = append(children, n); !s.Searched {
 			continue
 		}
-		n := newNode(protocol.Search{
-			Test:        s.Name,
-			Index:       parent.search.Index,
-			HasNamesake: parent.search.HasNamesake,
-			Surveyed:    &s,
-			Without:     survey.Without,
-		})
+		n.search.Surveyed, n.search.Without = &s, survey.Without
 		if survey.Suspect != "" {
 			n.search.Suspect = "it may need a sibling that is not simulated: " + survey.Suspect
 		}
-		children, own = append(children, n), append(own, n)
+		own = append(own, n)
 	}
 	for _, n := range own {
 		n.search.Shares = parent.search.Shares * len(own)
@@ -160,21 +164,41 @@ func (c *coordinator) searchRest(n *node, survey protocol.SearchResult, own []*n
 			search.Without = append(search.Without, below.name())
 			search.Suspect = "it may need " + below.name() + ", which is not simulated"
 		default:
-			search.Known = append(search.Known, r.Findings...)
+			search.Excuses = slices.Concat(search.Excuses, excusesFor(&r.Outcome))
 		}
 	}
 	c.slots <- struct{}{}
-	n.result = c.runProcess(n, search)
-	n.result.Attrs = survey.Attrs
+	n.result = c.runSearch(n, search)
+	n.result.Attrs, n.result.Touched = survey.Attrs, cmp.Or(n.result.Touched, survey.Touched)
 	if survey.Status == protocol.Failed {
 		n.result.Status = protocol.Failed
 	}
 }
 
-// runProcess carries out a search in a new process, and frees the slot that the caller has taken.
-func (c *coordinator) runProcess(n *node, search protocol.Search) protocol.SearchResult {
-	defer func() { <-c.slots }()
+// runSearch carries out a search, and frees the slot that the caller has taken. If a failure turns out to be excused,
+// the search begins again, because that failure may have hidden another.
+func (c *coordinator) runSearch(n *node, search protocol.Search) protocol.SearchResult {
 	began := time.Now()
+	defer func() {
+		n.took += time.Since(began)
+		<-c.slots
+	}()
+	search.Excuses = slices.Clone(search.Excuses)
+	for {
+		result, output := c.runProcess(search)
+		again := false
+		for _, found := range result.Findings {
+			again = confirm(search.Excuses, found) || again
+		}
+		if !again {
+			n.output += output
+			return result
+		}
+	}
+}
+
+// runProcess carries out a search in a new process.
+func (c *coordinator) runProcess(search protocol.Search) (_ protocol.SearchResult, output string) {
 	var result *protocol.SearchResult
 	var text searchText
 	out := &testoutput.Reader{Marked: testing.Verbose(), Take: func(l testoutput.Line) {
@@ -185,18 +209,18 @@ func (c *coordinator) runProcess(n *node, search protocol.Search) protocol.Searc
 	}}
 	err := c.startSearch(search, out)
 	out.Flush()
-	n.output, n.took = n.output+text.String(), n.took+time.Since(began)
+	output = text.String()
 	if result == nil {
-		n.output += fmt.Sprintf("faultline: the process that searched this test has ended without a result: %v\n", cmp.Or(err, errors.New("exit status 0")))
+		output += fmt.Sprintf("faultline: the process that searched this test has ended without a result: %v\n", cmp.Or(err, errors.New("exit status 0")))
 		result = &protocol.SearchResult{Outcome: protocol.Outcome{Status: protocol.Failed}}
 	}
 	switch failed := result.Status == protocol.Failed; {
 	case failed && len(result.Findings) == 0:
 		result.Cut = true
-	case failed && c.suite.Accept && !result.Cut:
+	case failed && c.accepts(result.Findings) && !result.Cut:
 		result.Status = protocol.Passed
 	}
-	return *result
+	return *result, output
 }
 
 // startSearch runs the process of a search. The search goes into a file, because it can be too long for a variable.

@@ -4,7 +4,7 @@
 //
 //   - It starts one process for each search (search.go). A test whose subtests get searches of their own has one
 //     process that surveys it, and one that searches the rest of it after the subtests.
-//   - It then runs the tests that are set aside, on the real machine (native.go).
+//   - It then runs the tests that have touched something that is not simulated, on the real machine (native.go).
 //   - It reports each result through package testing, under the test's own name (report.go). So go test,
 //     -json and the tools that read it see the user's tests and nothing else.
 package suite
@@ -124,6 +124,9 @@ func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string
 		listing.All = append(listing.All, test.Name)
 	}
 	listing.All = append(listing.All, others...)
+	var err error
+	c.accepted, err = readAccepted(listing.All)
+	exitIf(err)
 	lists := flagValue("list") != ""
 	var reporters []testing.InternalTest
 	for i, name := range listing.All {

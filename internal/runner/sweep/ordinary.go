@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -29,6 +30,26 @@ type Ordinary struct {
 	NoBound   bool               // the search need not complete any bound
 	Large     bool               // the default schedule passes and takes much work, so a random schedule may be too slow to finish
 	Accepting bool               // later sweeps must find nothing that this sweep has not found
+
+	// The sweeps of such a test fill in these fields.
+	Touched string // the first thing that a run has used that is not simulated
+	Refusal string // why the simulation could not go on with some run
+}
+
+// watching returns an executor that notes what its runs touch. A run that the simulation cannot go on with has no verdict.
+func (o *Ordinary) watching(execute run.Executor) run.Executor {
+	return func(c run.Config, deadline time.Time) *run.Result {
+		x := execute(c, deadline)
+		if x.System == nil {
+			return x
+		}
+		tally := &x.System.Tally
+		o.Touched = cmp.Or(o.Touched, tally.Touched)
+		if tally.Refusal != "" && !x.Interrupted {
+			o.Refusal, x.Failure, tally.EndedEarly = tally.Refusal, nil, true
+		}
+		return x
+	}
 }
 
 // known returns the failures that do not fail a run; nil unless the test is an ordinary test.
@@ -41,7 +62,7 @@ func (s *Sweep) known() *triage.Known {
 
 // planOrdinary sets the bound, the budget and the seeds of an ordinary test.
 func (s *Sweep) planOrdinary(o *Ordinary) {
-	s.opt.Execute = o.Known.Filter(s.opt.Execute)
+	s.opt.Execute = o.Known.Filter(o.watching(s.opt.Execute))
 	if o.Via != nil {
 		s.test.Via, s.function = o.Via, nil // the survey of the test has checked the pins of its subtests
 	}
@@ -86,11 +107,12 @@ func (s *Sweep) noteSchedules() {
 	if s.budget == nil {
 		return
 	}
+	s.opt.Ordinary.Touched = cmp.Or(s.opt.Ordinary.Touched, s.summary.Touched) // in a worker
 	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
 	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins-s.summary.GivenUp, s.stopped
 	covered.RaceDetector = slices.Contains(s.test.Flags, "-race")
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
-	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() {
+	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() || s.opt.Ordinary.Refusal != "" {
 		s.summary.Schedules = nil
 	}
 }
@@ -113,17 +135,18 @@ func (s *Sweep) giveUp() {
 // classify finds the class of a failure of an ordinary test, and notes the finding. x is its recorded run.
 func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result) triage.Verdict {
 	t.Helper()
-	if small != nil {
+	if small != nil && small.Run.Failure != nil && failure.Identity(small.Run.Failure) == failure.Identity(f) {
 		x = small.Run
 	}
-	verdict := triage.Classify(func(c run.Config) *run.Result {
+	try := func(c run.Config) *run.Result {
 		if s.leakedGoroutine { // nothing more can run
 			return &run.Result{Failure: &kernel.Failure{Kind: failure.KindTimeout}}
 		}
 		again := s.execute(t, c)
 		s.leakedGoroutine = again.System == nil
 		return again
-	}, x, f)
+	}
+	verdict := triage.Classify(s.known().Isolate(try, f), x, f)
 	s.findings = append(s.findings, triage.FindingOf(f, verdict))
 	return verdict
 }

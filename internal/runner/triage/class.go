@@ -25,6 +25,8 @@ type Verdict struct {
 	Class protocol.Class
 	Why   string        // a sentence; empty if the kind of the failure decides its class
 	Delay time.Duration // for how long a timing failure needs goroutines to be held up
+
+	Always bool // a deadlock, a hang or a leak occurs in every schedule
 }
 
 // ClassOfKind returns the class of a failure whose kind decides it, or "".
@@ -44,41 +46,55 @@ func ClassOfKind(f *kernel.Failure) protocol.Class {
 	return ""
 }
 
-// Classify finds the class of a failure. x is a recorded run with that failure, at best a shrunk one.
+// Classify finds the class of a failure. x is a recorded run with that failure, at best a shrunk run. The runs of try
+// must have no other failure, see [Known.Isolate].
 func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
-	if class := ClassOfKind(f); class != "" {
+	fails := func(s *fault.Schedule) bool { return replay(try, s).Failure != nil }
+	switch class := ClassOfKind(f); {
+	case class == protocol.DataRace, class == protocol.Nondeterminism:
 		return Verdict{Class: class}
-	}
-	if x.System == nil {
+	case x.System == nil, x.Interrupted, f.Kind == failure.KindTimeout:
 		return Verdict{Class: protocol.Hang}
-	}
-	fails := func(s *fault.Schedule) bool {
-		again := replay(try, s).Failure
-		return again != nil && failure.Signature(again) == failure.Signature(f)
+	case class != "":
+		return Verdict{Class: class, Always: occursAlways(try, f)}
+	case fails(&fault.Schedule{}):
+		return classifyDefault(try, f)
 	}
 	schedule := x.System.Schedule()
 	if len(delaysOf(x.System, schedule)) > 0 && !fails(withStallsUpTo(schedule, shortestStall)) {
 		return timing(delaysOf(x.System, shortenStalls(schedule, fails)))
 	}
-	order := Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
 	if slices.ContainsFunc(schedule.Choices, ofScheduler) && !fails(inDefaultOrder(schedule)) {
-		return order
+		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
 	}
-	chance := Verdict{Class: protocol.Chance, Why: "the test fails only with certain random numbers, map orders, start times or I/O latencies"}
-	if !fails(&fault.Schedule{}) {
-		return chance
+	return chance()
+}
+
+func chance() Verdict {
+	return Verdict{Class: protocol.Chance, Why: "the test fails only with certain random numbers, map orders, start times or I/O latencies"}
+}
+
+// occursAlways reports whether the default schedule has a failure, and no schedule is found that passes.
+func occursAlways(try Try, f *kernel.Failure) bool {
+	if replay(try, &fault.Schedule{}).Failure == nil {
+		return false
 	}
-	seed, tried, found := PassingSeed(try)
+	_, _, found := PassingSeed(try, f)
+	return !found
+}
+
+// classifyDefault finds the class of a failure that the default schedule has.
+func classifyDefault(try Try, f *kernel.Failure) Verdict {
+	seed, tried, found := PassingSeed(try, f)
 	if !found {
 		return Verdict{Class: protocol.Alone, Why: fmt.Sprintf(
 			"the test fails on its own, in all %d schedules that were tried. Each run starts afresh, so the test gets nothing from earlier tests", 1+tried)}
 	}
 	passing := try(run.Config{Seed: seed, Level: kernel.LevelFull, Silent: true})
 	if passing.System != nil && replay(try, inDefaultOrder(passing.System.Schedule())).Failure == nil {
-		return chance
+		return chance()
 	}
-	order.Why = "the test fails if goroutines run in the default order, and passes in another order"
-	return order
+	return Verdict{Class: protocol.Order, Why: "the test fails if goroutines run in the default order, and passes in another order"}
 }
 
 func replay(try Try, s *fault.Schedule) *run.Result {
@@ -172,16 +188,24 @@ const (
 	triesWork = 500 * time.Millisecond
 )
 
-// PassingSeed looks for a random schedule that passes, for a test whose default schedule fails.
-func PassingSeed(try Try) (seed uint64, tried int, found bool) {
+// PassingSeed looks for a random schedule that passes, for a test whose default schedule has a failure.
+func PassingSeed(try Try, f *kernel.Failure) (seed uint64, tried int, found bool) {
 	seeds := kernel.NewStream(0, "triage")
 	for work := time.Duration(0); tried < mostTries && work < triesWork; {
 		seed = seeds.At(uint64(tried))
 		x := try(run.Config{Seed: seed, Silent: true})
 		tried, work = tried+1, work+x.Work()
-		if x.Failure == nil || x.System == nil { // after a hang nothing more can run
+		if x.System == nil || avoids(x, f) { // after a hang nothing more can run
 			return seed, tried, x.Failure == nil
 		}
 	}
 	return 0, tried, false
+}
+
+// avoids reports whether a run has passed, and has come far enough to have a failure. Leaks are looked for only if
+// no check has failed.
+func avoids(x *run.Result, f *kernel.Failure) bool {
+	tally := &x.System.Tally
+	isHidden := tally.EndedEarly || tally.GivenUp || f.Kind == simgo.KindLeak && tally.FailedCheck
+	return x.Failure == nil && !isHidden
 }

@@ -1,77 +1,63 @@
 package triage
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
-	"runtime"
+	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
 // FindingOf describes a failure for the summary and for the file of accepted failures.
 func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
-	found := protocol.Finding{Class: v.Class, Headline: headline(f)}
-	found.Signature, found.Cause = signatureOf(f)
+	s := signatureOf(f)
+	s.always = v.Always
+	_, cause, _ := strings.Cut(s.brief, separator)
+	if strings.HasPrefix(f.Message, failure.NoMessage) || f.Kind == failure.KindLimit {
+		_, cause, _ = strings.Cut(s.whole, separator)
+	}
+	found := protocol.Finding{
+		Class:      v.Class,
+		Signature:  s.String(),
+		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
+		Headline:   headline(f),
+		Indistinct: whyIndistinct(f),
+	}
+	found.File, found.Line = blamedLine(f)
 	if v.Delay > 0 {
 		found.Headline += fmt.Sprintf(" (held up for %v)", rounded(v.Delay))
 	}
 	return found
 }
 
-// signatureOf returns the signature of a sweep, made fit to be committed. It drops what an unrelated edit can
-// change: the numbers of closures. It adds the source text of the failure's places, because one test function
-// often has several checks with the same message. The cause is the same without the name of the test.
-func signatureOf(f *kernel.Failure) (signature, cause string) {
-	site := failure.Site(f)
-	if _, functions, ok := strings.Cut(site, protocol.WaitsIn); ok { // the sentence before them is always the same
-		site = functions
+// whyIndistinct says why a failure cannot be told from other failures of its test. It returns "" if it can.
+func whyIndistinct(f *kernel.Failure) string {
+	switch {
+	case f.Kind == failure.KindTimeout:
+		return "it was stopped in real time, so the place where it hangs is not known; fix it, or leave it out with -skip"
+	case f.Kind == simgo.KindRace && f.Stack == "":
+		return "GORACE sends the report of the race elsewhere; remove log_path and halt_on_error from it"
+	case f.Facts != nil && f.Facts.Indistinct:
+		return "nothing says which check has failed; let the check call t.Error with a message, or leave the test out with -skip"
 	}
-	if f.Kind == failure.KindDeterminism { // its text depends on where two runs happen to differ
-		site = "two runs differ"
-	}
-	if f.Kind != failure.KindUser {
-		site = unstable.ReplaceAllString(site, "")
-	}
-	parts := []string{site}
-	for _, place := range failure.Places(f) {
-		if code := sourceLine(place); code != "" {
-			parts = append(parts, code)
-		}
-	}
-	cause = strings.TrimSpace(artifact.Visible(strings.Join(parts, " | ")))
-	return strings.TrimSpace(artifact.Visible(f.Check) + " | " + cause), f.Kind + " | " + cause
+	return ""
 }
 
-// unstable matches the folders in the name of a function, and the numbers that the compiler gives closures.
-var unstable = regexp.MustCompile(`([\w.~%-]+/)+|\.(func|gowrap|deferwrap)\d+(\.\d+)*|-range\d+`)
-
-// mostQuoted is how many characters of a source line or a message are kept.
-const mostQuoted = 120
-
-// sourceLine returns the text of a line, with single spaces. It is empty if the file cannot be read. A file
-// without a folder, or with a trimmed path, is looked for in the package under test.
-func sourceLine(place runtime.Frame) string {
-	path := place.File
-	if !filepath.IsAbs(path) {
-		_, dir := gotest.Directories()
-		path = filepath.Join(dir, filepath.Base(path))
+// blamedLine returns the first line of the user's code that a failure is about. The path is empty if there is none.
+func blamedLine(f *kernel.Failure) (path string, line int) {
+	for _, place := range slices.Concat(failure.Places(f), failure.Calls(f)) {
+		if info, err := os.Stat(sourcePath(place)); err == nil && !info.IsDir() && !failure.InDependency(place) {
+			return sourcePath(place), place.Line
+		}
 	}
-	text, _ := os.ReadFile(path)
-	lines := strings.Split(string(text), "\n")
-	if place.Line < 1 || place.Line > len(lines) {
-		return ""
-	}
-	code, _, _ := strings.Cut(lines[place.Line-1], " // ")
-	return human.Shorten(strings.Join(strings.Fields(code), " "), mostQuoted)
+	return "", 0
 }
 
 // headline says in one line what has failed, and where.
@@ -85,6 +71,9 @@ func headline(f *kernel.Failure) string {
 		places = append(places, fmt.Sprintf("%s:%d", filepath.Base(p.File), p.Line))
 	}
 	first, _, _ := strings.Cut(f.Message, "\n")
+	if first == failure.NoMessage {
+		first = cmp.Or(failure.Unlogged(f.Facts), first)
+	}
 	first = human.Shorten(first, 2*mostQuoted)
 	switch {
 	case len(places) == 0:

@@ -1,14 +1,13 @@
 package triage
 
 import (
-	"fmt"
+	"maps"
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -17,114 +16,104 @@ import (
 // Known is the set of failures that do not end a search: those that people have accepted, and those that
 // the search has reported already. The zero value is empty.
 //
-// A timing failure is known only in a run in which a goroutine has stalled. Without a stall, the same check
-// has failed for another reason.
+// An excuse covers a failure only in its own class. So when a failure first occurs in some kind of run, more runs
+// find out which classes it can have. Later runs of that kind recognize the failure, and go on past it.
 type Known struct {
-	findings []protocol.Finding
-	met      []protocol.Finding
-	// signatures has the failures that have come up, by their identity. A signature quotes source files, which
-	// cannot be read during a run.
-	signatures map[string]string
+	excuses []protocol.Excuse
+	wanted  []protocol.Excuse // if set, all other failures are known
+	met     []protocol.Excused
+	covered map[occurrence]bool
+
+	// These fields are about the current run.
+	random   bool   // it has a seed of its own
+	isolated string // the identity of the only failure that it shows; empty for a run of the search
 }
 
-// Accepted returns the failures of a test function that the module's file accepts.
-func Accepted(function string) (list []protocol.Finding, err error) {
-	module, _ := gotest.Directories()
-	entries, err := accepted.Read(module)
-	own := gotest.Find(function)
-	for _, e := range entries {
-		if e.Package == own.Package && e.Test == own.Name {
-			list = append(list, protocol.Finding{Class: e.Class, Signature: e.Signature})
-		}
-	}
-	return list, err
+// occurrence is a failure in a kind of run.
+type occurrence struct {
+	identity        string
+	random, stalled bool
 }
 
 // Add makes a failure known.
-func (k *Known) Add(f protocol.Finding) { k.findings = append(k.findings, f) }
+func (k *Known) Add(e protocol.Excuse) {
+	k.excuses = append(k.excuses, e)
+	maps.DeleteFunc(k.covered, func(_ occurrence, covered bool) bool { return !covered })
+}
+
+// AllBut makes all failures known, except for those with the signature of a wanted failure.
+func (k *Known) AllBut(wanted []protocol.Excuse) { k.wanted = wanted }
 
 // Empty reports whether no failure is known.
-func (k *Known) Empty() bool { return k == nil || len(k.findings) == 0 }
+func (k *Known) Empty() bool { return k == nil || len(k.excuses)+len(k.wanted) == 0 }
 
 // Met returns the known failures that have come up.
-func (k *Known) Met() []protocol.Finding { return k.met }
+func (k *Known) Met() []protocol.Excused { return k.met }
 
 // CutsRuns reports whether a known failure has come up that may have ended a run early. A leak shows only at the end.
 func (k *Known) CutsRuns() bool {
-	return k != nil && slices.ContainsFunc(k.met, func(f protocol.Finding) bool { return f.Class != protocol.Leak })
-}
-
-// identity tells failures apart within one binary.
-func identity(f *kernel.Failure) string {
-	id := failure.Signature(f)
-	for _, p := range failure.Places(f) {
-		id += fmt.Sprint(" ", p.File, ":", p.Line)
-	}
-	return id
+	return k != nil && slices.ContainsFunc(k.met, func(f protocol.Excused) bool { return f.Class != protocol.Leak })
 }
 
 // Recognizes reports whether a failure is known and has come up before. A run calls it, so that it can go on.
 func (k *Known) Recognizes(f *kernel.Failure, stalled bool) bool {
-	if len(k.signatures) == 0 {
-		return false
+	if k.isolated != "" {
+		return failure.Identity(f) != k.isolated
 	}
-	_, known := k.find(k.signatures[identity(f)], stalled)
-	return known
+	return len(k.covered) > 0 && k.covered[k.occurrenceOf(f, stalled)]
 }
 
-// find returns the known failure with a signature. It prefers a timing failure if the run has stalled.
-func (k *Known) find(signature string, stalled bool) (found protocol.Finding, ok bool) {
-	for _, f := range k.findings {
-		switch {
-		case f.Signature != signature:
-		case f.Class != protocol.Timing:
-			found, ok = f, true
-		case stalled:
-			return f, true
-		}
+func (k *Known) occurrenceOf(f *kernel.Failure, stalled bool) occurrence {
+	if ClassOfKind(f) != "" {
+		return occurrence{identity: failure.Identity(f)}
 	}
-	return found, ok
+	return occurrence{failure.Identity(f), k.random, stalled}
 }
 
-// Covers reports whether the failure of a run that has ended is known, and notes that it has come up.
+// Covers reports whether a run has ended with a known data race, or with known nondeterminism. Those failures can come
+// up outside of [Known.Filter], because they need not repeat.
 func (k *Known) Covers(x *run.Result) bool {
 	if k.Empty() || x.Failure == nil || x.System == nil {
 		return false
 	}
-	id := identity(x.Failure)
-	signature, seen := k.signatures[id]
-	if !seen {
-		signature, _ = signatureOf(x.Failure)
-	}
-	if _, known := k.find(signature, x.System.Stalled); !known {
-		return false
-	}
-	if k.signatures == nil {
-		k.signatures = map[string]string{}
-	}
-	k.signatures[id] = signature
-	for _, f := range k.findings { // a run that recognizes the failure does not say in which class
-		if f.Signature == signature && !slices.Contains(k.met, f) {
-			k.met = append(k.met, f)
-		}
-	}
-	return true
+	class := ClassOfKind(x.Failure)
+	return (class == protocol.DataRace || class == protocol.Nondeterminism) && k.judge(nil, run.Config{}, x)
 }
 
 // Filter returns an executor whose runs pass if their only failures are known.
 func (k *Known) Filter(execute run.Executor) run.Executor {
 	return func(c run.Config, deadline time.Time) *run.Result {
-		for {
-			recognized := len(k.signatures)
+		if k.Empty() || k.isolated != "" {
+			return execute(c, deadline)
+		}
+		var abandoned *run.Result // nothing can run after it
+		try := func(c run.Config) *run.Result {
+			if abandoned != nil {
+				return abandoned
+			}
 			x := execute(c, deadline)
-			if !k.Covers(x) {
+			if x.System == nil {
+				abandoned = x
+			}
+			return x
+		}
+		for k.random = c.Seed != 0; ; c.Silent = true {
+			x := try(c)
+			if x.Failure == nil || abandoned != nil {
 				return x
 			}
-			if len(k.signatures) == recognized || !mayHideAnother(x.Failure) {
-				x.Failure = nil
-				return x
+			covered, isJudged := k.covered[k.occurrenceOf(x.Failure, x.System.Stalled)]
+			if !isJudged {
+				covered = k.judge(try, c, x)
 			}
-			c.Silent = true // the next run recognizes the failure, and goes on
+			switch {
+			case abandoned != nil:
+				return abandoned
+			case !covered:
+				return x
+			case isJudged || !mayHideAnother(x.Failure): // otherwise the next run recognizes the failure, and goes on
+				return passOver(x)
+			}
 		}
 	}
 }
@@ -132,4 +121,108 @@ func (k *Known) Filter(execute run.Executor) run.Executor {
 // mayHideAnother reports whether a run can go on after a failure.
 func mayHideAnother(f *kernel.Failure) bool {
 	return f.Kind == failure.KindUser || f.Kind == simgo.KindLeak || f.Kind == simgo.KindRace
+}
+
+// passOver removes the failure that has ended a run.
+func passOver(x *run.Result) *run.Result {
+	x.Failure, x.System.Tally.EndedEarly = nil, true
+	return x
+}
+
+// Isolate returns a function whose runs pass unless they have a certain failure.
+func (k *Known) Isolate(try Try, f *kernel.Failure) Try {
+	identity := failure.Identity(f)
+	return func(c run.Config) *run.Result {
+		k.isolated = identity
+		defer func() { k.isolated = "" }()
+		x := try(c)
+		if x.Failure != nil && x.System != nil && failure.Identity(x.Failure) != identity {
+			return passOver(x)
+		}
+		return x
+	}
+}
+
+// judge decides whether the failure of a run is covered, and remembers that. c is how the run was made.
+func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
+	f, s := x.Failure, signatureOf(x.Failure)
+	if len(k.wanted) > 0 && !slices.ContainsFunc(k.wanted, s.fits) {
+		covered = true
+	}
+	fitting := slices.DeleteFunc(slices.Clone(k.excuses), func(e protocol.Excuse) bool { return !s.fits(e) })
+	if len(fitting) > 0 {
+		covers := k.classTest(k.Isolate(try, f), c, x)
+		for _, e := range fitting {
+			if covers(e) {
+				k.meet(f, e)
+				covered = true
+			}
+		}
+	}
+	if k.covered == nil {
+		k.covered = map[occurrence]bool{}
+	}
+	k.covered[k.occurrenceOf(f, x.System.Stalled)] = covered
+	return covered
+}
+
+// meet notes that an excuse has covered a failure.
+func (k *Known) meet(f *kernel.Failure, e protocol.Excuse) {
+	found := FindingOf(f, Verdict{Class: e.Class, Always: coversEverySchedule(e)})
+	i := slices.IndexFunc(k.met, func(m protocol.Excused) bool { return m.Class == e.Class && m.Signature == found.Signature })
+	if i < 0 {
+		i, k.met = len(k.met), append(k.met, protocol.Excused{Finding: found})
+	}
+	if !slices.Contains(k.met[i].By, e) {
+		k.met[i].By = append(k.met[i].By, e)
+	}
+}
+
+// coversEverySchedule reports whether an excuse is for a deadlock, a hang or a leak that occurs in every schedule. A brief
+// signature does not say. Leaks mostly do, while the other two would have failed go test.
+func coversEverySchedule(e protocol.Excuse) bool {
+	recorded := parseSignature(e.Signature)
+	return recorded.always || recorded.whole == "" && e.Class == protocol.Leak
+}
+
+// classTest returns a function that reports whether the failure of a run can have the class of an excuse.
+func (k *Known) classTest(try Try, c run.Config, x *run.Result) func(protocol.Excuse) bool {
+	if class := ClassOfKind(x.Failure); class != "" {
+		return func(e protocol.Excuse) bool {
+			return e.Class == class && (coversEverySchedule(e) || !Classify(try, x, x.Failure).Always)
+		}
+	}
+	classes := k.possibleClasses(try, c, x)
+	return func(e protocol.Excuse) bool {
+		isConfirmed := e.Confirmed && (e.Class != protocol.Timing || x.System.Stalled)
+		return isConfirmed || slices.Contains(classes, e.Class)
+	}
+}
+
+// possibleClasses returns the classes that the failure of a run can have once it is shrunk.
+func (k *Known) possibleClasses(try Try, c run.Config, x *run.Result) []protocol.Class {
+	// The systematic search has shown the failure without a stall. Stalls and seeds can then bring about the same order.
+	isExplained := k.covered[occurrence{identity: failure.Identity(x.Failure)}]
+	switch {
+	case isExplained:
+		return protocol.Classes()
+	case replay(try, &fault.Schedule{}).Failure != nil:
+		return []protocol.Class{protocol.Alone, classifyDefault(try, x.Failure).Class}
+	case !k.random: // its schedule is small
+		return []protocol.Class{Classify(try, try(recording(c)), x.Failure).Class}
+	case replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
+		return []protocol.Class{protocol.Chance}
+	case x.System.Stalled:
+		return []protocol.Class{protocol.Order, protocol.Chance, protocol.Timing}
+	}
+	return []protocol.Class{protocol.Order, protocol.Chance}
+}
+
+// recording returns how to repeat a run that has ended, with a full trace.
+func recording(c run.Config) run.Config {
+	again := run.Config{Seed: c.Seed, Replay: c.Replay, Level: kernel.LevelFull, Silent: true}
+	if c.Replay != nil && c.Alternatives != nil {
+		again.Replay = &fault.Schedule{Seed: c.Seed, Choices: slices.Concat(c.Replay.Choices, c.Alternatives.Implied)}
+	}
+	return again
 }

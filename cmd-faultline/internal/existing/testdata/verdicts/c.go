@@ -14,7 +14,7 @@ static int act(int what) {
 	switch (what) {
 	case 1: return open("by-c", O_WRONLY | O_CREAT, 0600);
 	case 2: return socket(AF_UNIX, SOCK_STREAM, 0);
-	case 3: return unlink("go.mod");
+	case 3: return unlink("for-c");
 	case 5: _exit(3);
 	case 4: return pthread_create(&thread, 0, create, "by-c") || pthread_join(thread, 0);
 	}

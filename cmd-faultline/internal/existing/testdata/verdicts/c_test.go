@@ -8,10 +8,10 @@ func TestCReads(t *testing.T) {
 	}
 }
 
-func TestFailsWithCFile(*testing.T)      { act(1) }
-func TestFailsWithCSocket(*testing.T)    { act(2) }
-func TestFailsWithCUnlink(*testing.T)    { act(3) }
-func TestFailsWithCThread(*testing.T)    { act(4) }
+func TestNeedsCFile(*testing.T)          { act(1) }
+func TestNeedsCSocket(*testing.T)        { act(2) }
+func TestNeedsCUnlink(*testing.T)        { act(3) }
+func TestNeedsCThread(*testing.T)        { act(4) }
 func TestFailsWithItsProcess(*testing.T) { act(5) }
 
 // One of these calls comes where the stack is about to grow.

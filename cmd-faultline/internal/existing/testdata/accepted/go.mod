@@ -1,0 +1,3 @@
+module example.com/accepted
+
+go 1.26.0

@@ -1,0 +1,64 @@
+package protocol
+
+// Finding is a failure that a search has found.
+type Finding struct {
+	Class     Class
+	Signature string // identifies it among the failures of a test function, also after unrelated edits
+	Cause     string // is equal for all tests that fail for the same reason
+	Headline  string // says in one line what has failed, and where
+	File      string // absolute path of the source file that it is about; may be empty
+	Line      int    // in that file
+
+	// Indistinct says why it cannot be told from other failures of its test. Such a failure cannot be accepted.
+	Indistinct string `json:",omitempty"`
+}
+
+// Excuse returns an excuse that covers the failure.
+func (f Finding) Excuse() Excuse { return Excuse{Class: f.Class, Signature: f.Signature} }
+
+// Excuse keeps a failure from failing a test.
+type Excuse struct {
+	Class     Class
+	Signature string
+
+	// Entry is its line in the file of accepted failures. It is empty for a failure that was found in this run.
+	Entry string `json:",omitempty"`
+	// ForAllTests says that the entry names no test.
+	ForAllTests bool `json:",omitempty"`
+	// Heir is the test or subtest that it is lent to, because the test of the entry no longer exists.
+	Heir string `json:",omitempty"`
+	// Confirmed says that a shrunk failure has had this class, although the run before shrinking seemed not to.
+	Confirmed bool `json:",omitempty"`
+}
+
+// Excused is a failure that has come up, with the excuses that cover it.
+type Excused struct {
+	Finding
+	By []Excuse
+}
+
+// Class says what it takes for a failure to happen.
+type Class string
+
+// The classes of failures.
+const (
+	DataRace       Class = "data race"
+	Deadlock       Class = "deadlock"
+	Order          Class = "order of goroutines"
+	Hang           Class = "hang"                // the test does not end, but no deadlock is proved
+	Chance         Class = "chance"              // it needs certain random numbers, a map order, a start time or I/O latencies
+	Leak           Class = "leak"                // a goroutine can never continue after the test
+	Timing         Class = "timing"              // it needs a goroutine to be held up
+	Alone          Class = "fails alone"         // it fails whatever the schedule
+	Native         Class = "fails under go test" // it is set aside, and fails on the real machine
+	Nondeterminism Class = "nondeterminism"      // two runs of one schedule differ
+)
+
+// Classes lists all classes, bugs first.
+func Classes() []Class {
+	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism}
+}
+
+// EndsSearch reports whether a search stops at a failure of this class. Leaks and timing failures often
+// hide bugs, so the search goes on after them.
+func (c Class) EndsSearch() bool { return c != Leak && c != Timing }

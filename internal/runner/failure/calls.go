@@ -1,0 +1,124 @@
+package failure
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"fmt"
+	"path"
+	"runtime"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// NoMessage is the message of an ordinary test that has failed without logging anything.
+const NoMessage = "the test called Fail or FailNow"
+
+// Identity tells failures apart within one binary. Unlike a [Signature], it has line numbers.
+func Identity(f *kernel.Failure) string {
+	var id strings.Builder
+	id.WriteString(Signature(f) + " | " + Reason(f))
+	for _, p := range slices.Concat(Places(f), Calls(f)) {
+		fmt.Fprintf(&id, " %s:%d", p.File, p.Line)
+	}
+	return id.String()
+}
+
+// Calls returns the lines of the user's code that have led to a failed check, a panic or a hang.
+func Calls(f *kernel.Failure) []runtime.Frame {
+	switch {
+	case f.Facts != nil:
+		return f.Facts.Calls
+	case f.Kind == kernel.KindPanic:
+		_, stack, _ := strings.Cut(f.Stack, "\n")
+		frames, _ := underTest(stack)
+		return slices.DeleteFunc(frames, outsideTestFile)
+	case f.Kind == simgo.KindLoop:
+		frames, _ := underTest(f.Stack)
+		return OwnCalls(frames)
+	case f.Kind == KindLimit:
+		return hangingCalls(f)
+	}
+	return nil
+}
+
+// hangingCalls returns where the goroutines of a test wait when it is given up.
+func hangingCalls(f *kernel.Failure) (calls []runtime.Frame) {
+	for _, paragraph := range strings.Split(f.Message, "\n\n")[1:] {
+		_, stack, _ := strings.Cut(paragraph, "\n")
+		frames, _ := underTest(stack)
+		calls = append(calls, OwnCalls(frames)...)
+	}
+	return sorted(calls)
+}
+
+// OwnCalls picks the frames of a stack that identify a check: the innermost frames of the user's module, and all frames
+// in test files. It leaves out the code between a test and its callback, which has no part in the check.
+func OwnCalls(stack []runtime.Frame) (calls []runtime.Frame) {
+	reachedTest := false
+	for _, f := range stack {
+		switch {
+		case !outsideTestFile(f):
+			calls, reachedTest = append(calls, f), true
+		case !reachedTest && simgo.UnderTest(f) && !InDependency(f):
+			calls = append(calls, f)
+		}
+	}
+	return calls
+}
+
+func outsideTestFile(f runtime.Frame) bool { return !strings.HasSuffix(f.File, "_test.go") }
+
+// InDependency reports whether a frame is in the module cache or in a vendor directory.
+func InDependency(f runtime.Frame) bool {
+	return outsideTestFile(f) && (strings.Contains(f.File, "@v") || strings.Contains(f.File, "/vendor/"))
+}
+
+// Reason returns what a failure says beyond its [Site], in one line and without values. It may be empty.
+func Reason(f *kernel.Failure) string {
+	switch {
+	case f.Facts != nil && f.Facts.Spec != "":
+		return f.Facts.Spec
+	case f.Facts != nil:
+		return gist(f.Facts.Reason)
+	case f.Kind == kernel.KindPanic:
+		first, _, _ := strings.Cut(f.Message, "\n")
+		return gist(strings.TrimPrefix(first, "panic: "))
+	}
+	return ""
+}
+
+// gist returns a line of a text without its values, and a digest of the other lines. Their order does not count.
+func gist(text string) string {
+	var lines []string
+	for line := range strings.Lines(text) {
+		if line = withoutValues(line); line != "" && line != "#" {
+			lines = append(lines, line)
+		}
+	}
+	slices.Sort(lines)
+	lines = slices.Compact(lines)
+	if len(lines) == 0 {
+		return ""
+	}
+	first := human.Shorten(lines[0], maxSite)
+	if len(lines) == 1 {
+		return first
+	}
+	digest := sha256.Sum256([]byte(strings.Join(lines, "\n")))
+	return fmt.Sprintf("%s and more %x", first, digest[:4])
+}
+
+// Unlogged describes a check that has logged nothing, as if it had: by the line of the test, and by what it has
+// printed. It returns "" if the line is not known.
+func Unlogged(facts *kernel.Facts) string {
+	if facts == nil || len(facts.Calls) == 0 {
+		return ""
+	}
+	call := facts.Calls[len(facts.Calls)-1]
+	printed := strings.Join(strings.Fields(facts.Reason), " ")
+	return fmt.Sprintf("%s:%d: %s", path.Base(call.File), call.Line, cmp.Or(facts.Spec, human.Shorten(printed, maxOneLine), "this check failed"))
+}

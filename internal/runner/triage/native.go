@@ -1,0 +1,86 @@
+package triage
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// NativeFailure is a test or a subtest that has failed on the real machine.
+type NativeFailure struct {
+	Test   string
+	Output string // what it has logged and printed
+}
+
+// complaint matches a line of a failing test that may say why it fails: the first line of an entry in its log, or a panic.
+var complaint = regexp.MustCompile(`(?m)^(\S.*?\.go:\d+|panic|fatal error): .*`)
+
+// Complains reports whether the test has logged anything, or has panicked.
+func (n NativeFailure) Complains() bool { return complaint.MatchString(n.Output) }
+
+// noNativeError is the message of a test that has failed on the real machine without a complaint.
+const noNativeError = "it has logged no error"
+
+// Native describes the failure of a test on the real machine, with the excuses that cover it. failed has the test
+// and then its failed subtests. Each spec of Ginkgo is a failure of its own.
+func Native(failed []NativeFailure, excuses []protocol.Excuse) (list []protocol.Excused) {
+	add := func(f *kernel.Failure, s signature) {
+		found := protocol.Excused{Finding: FindingOf(f, Verdict{Class: protocol.Native})}
+		found.Signature = s.String()
+		for _, e := range excuses {
+			if e.Class == protocol.Native && found.Indistinct == "" && s.fits(e) {
+				found.By = append(found.By, e)
+			}
+		}
+		list = append(list, found)
+	}
+	for _, spec := range failure.FailedSpecs(failed[0].Output) {
+		f := &kernel.Failure{Kind: failure.KindUser, Check: failed[0].Test, Message: failure.NoMessage, Facts: spec}
+		add(f, signatureOf(f))
+	}
+	if len(list) == 0 || len(failed) > 1 || failed[0].Complains() {
+		add(lastComplaint(failed))
+	}
+	return list
+}
+
+// lastComplaint returns the last complaint of failed tests. The output does not tell errors from other entries, so the
+// signature has a digest of all the others. Any new complaint then makes the failure new.
+func lastComplaint(failed []NativeFailure) (*kernel.Failure, signature) {
+	last := &kernel.Failure{Kind: failure.KindUser, Check: failed[0].Test, Message: noNativeError}
+	facts := &kernel.Facts{}
+	briefs := map[string]bool{} // with the names of the tests
+	for _, t := range failed {
+		briefs[t.Test] = true
+		complaints := complaint.FindAllString(t.Output, -1)
+		if len(complaints) == 0 {
+			facts.Reason += failure.WithoutColors(t.Output)
+		}
+		facts.Reason += failure.UnexpectedErrors(t.Output) + "\n"
+		for _, line := range complaints {
+			last = &kernel.Failure{Kind: failure.KindUser, Check: t.Test, Message: line}
+			briefs[signatureOf(last).brief] = true
+		}
+	}
+	last.Facts = facts
+	facts.Indistinct = last.Message == noNativeError && failure.Reason(last) == ""
+	s := signatureOf(last)
+	if len(briefs) > 2 { // more than the test and one complaint
+		all := strings.Join(slices.Sorted(maps.Keys(briefs)), "\n")
+		s.brief += digestField(all)
+		s.whole += digestField(strings.ReplaceAll(all, failed[0].Test, "")) // the test may be renamed
+	}
+	return last, s
+}
+
+func digestField(text string) string {
+	digest := sha256.Sum256([]byte(text))
+	return fmt.Sprintf("%sand more %x", separator, digest[:4])
+}
