@@ -123,6 +123,9 @@ type Group struct {
 type Replay struct {
 	Command string `json:"command"`       // shell command
 	Dir     string `json:"dir,omitempty"` // directory to run it in
+
+	// Invocation has the parts of Command, without the variables that select the run. Older reports lack it.
+	Invocation *Invocation `json:"invocation,omitempty"`
 }
 
 // Host describes what can make a run differ between machines. It omits the values of environment

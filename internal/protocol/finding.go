@@ -52,11 +52,12 @@ const (
 	Alone          Class = "fails alone"         // it fails whatever the schedule
 	Native         Class = "fails under go test" // it is set aside, and fails on the real machine
 	Nondeterminism Class = "nondeterminism"      // two runs of one schedule differ
+	Unclassified   Class = "unclassified"        // an internal error has ended the search for its class
 )
 
 // Classes lists all classes, bugs first.
 func Classes() []Class {
-	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism}
+	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism, Unclassified}
 }
 
 // EndsSearch reports whether a search stops at a failure of this class. Leaks and timing failures often

@@ -1,19 +1,30 @@
 package cli
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
-	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
-// buildSettings are the settings of a go test that change what is in the test.
-type buildSettings struct {
-	work  string   // GOWORK; empty if it is not set
-	flags []string // such as -race
+// testSettings are the parts of a recorded invocation that are used again.
+type testSettings struct {
+	env     []string // variables that change the build, such as GOWORK
+	build   []string // flags that change the build, such as -race
+	leftOut []string // arguments that do not work here, or that could start other programs
+
+	// These fields are for faultline test.
+	isExisting bool
+	flags      []string // that change what a run does, such as -short
+	pattern    string   // of -run; it selects more than the test if a subtest needs its siblings
+	args       []string // -args and what follows it
 }
 
 // origin says where the settings of a recorded go test are used again.
@@ -23,39 +34,83 @@ type origin struct {
 	within   bool   // only what belongs to the package counts
 }
 
-var tagList = regexp.MustCompile(`^[\p{L}\p{N}_.,]+$`)
+var (
+	tagList = regexp.MustCompile(`^[\p{L}\p{N}_., ]+$`)
+	// Other flags of the compiler and the linker can name programs and files.
+	plainCompilerFlags = regexp.MustCompile(`^(all=)?((-N|-l|-d=checkptr(=\d)?)( +|$))*$`)
+	plainLinkerFlags   = regexp.MustCompile(`^((-s|-w|-checklinkname=0|-X[ =]\w\S*|-X '\w[^']*'|-X "\w[^"]*")( +|$))*$`)
+)
 
-// settings returns those of a recorded go test that work here: the files that they name must
-// exist. No other text of the command can be among them.
-func (o origin) settings(command string) buildSettings {
-	s := buildSettings{work: os.Getenv("GOWORK")}
-	words := shellWords(command)
-	for i, word := range words {
-		if work, found := strings.CutPrefix(word, "GOWORK="); found && (work == "off" || o.has(work)) {
-			s.work = work
+// runFlags are the flags of faultline test that change what a run does.
+var runFlags = []string{"count", "focus", "leaks", "parallel", "short", "skip", "timeout"}
+
+// settings returns the parts of a recorded invocation that work here: the files that they name must exist.
+// The artifact may be someone else's, so it takes only what it knows.
+func (o origin) settings(in *artifact.Invocation) testSettings {
+	s := testSettings{env: o.variables(in.Env), isExisting: begins(in.Args, "faultline", "test")}
+	rest := in.Args[min(2, len(in.Args)):]
+	for ; len(rest) > 0 && strings.HasPrefix(rest[0], "-"); rest = rest[1:] {
+		flag := rest[0]
+		name, value, hasValue := strings.Cut(strings.TrimLeft(flag, "-"), "=")
+		switch {
+		case flag == "-run" && len(rest) > 1:
+			rest = rest[1:]
+			s.pattern = rest[0]
+		case flag == "-count=1":
+		case o.keeps(name, value):
+			s.build = append(s.build, flag)
+		case s.isExisting && slices.Contains(runFlags, name) && (hasValue || name == "short"):
+			s.flags = append(s.flags, flag)
+		default:
+			s.leftOut = append(s.leftOut, flag)
 		}
-		if word != "go" || i+1 == len(words) || words[i+1] != "test" {
-			continue
-		}
-		for _, flag := range words[i+2:] {
-			if !strings.HasPrefix(flag, "-") || strings.HasPrefix(flag, "-count") {
-				break
-			}
-			name, value, _ := strings.Cut(strings.TrimLeft(flag, "-"), "=")
-			if o.keeps(name, value) {
-				s.flags = append(s.flags, flag)
-			}
-		}
-		break
+	}
+	if s.isExisting && begins(rest, ".", "-args") {
+		s.args = rest[1:]
+	}
+	if o.within { // a test's own flags can name any file
+		s.leftOut, s.args = append(s.leftOut, s.args...), nil
 	}
 	return s
+}
+
+// variables returns the variables that change the build.
+func (o origin) variables(recorded []string) (env []string) {
+	work := os.Getenv("GOWORK")
+	for _, variable := range recorded {
+		switch name, value, _ := strings.Cut(variable, "="); {
+		case name == "GOWORK" && (value == "off" || o.has(value)):
+			work = value
+		case name == testbinary.ArchVariable:
+			env = append(env, variable)
+		}
+	}
+	if work != "" {
+		env = append(env, "GOWORK="+work)
+	}
+	return env
+}
+
+// commandLine returns the program and the arguments that run a test.
+func (s testSettings) commandLine(test string) []string {
+	program, pattern := "go", testpattern.Exact(test)
+	if s.isExisting { // go test would not simulate it
+		program, pattern = "faultline", cmp.Or(s.pattern, pattern)
+	}
+	flags := slices.Concat(s.build, []string{"-count=1"}, s.flags)
+	return slices.Concat([]string{program, "test"}, flags, []string{"-run", pattern, "."}, s.args)
 }
 
 // keeps reports whether a flag matters to what is in the test, and works here.
 func (o origin) keeps(name, value string) bool {
 	switch name {
-	case "race":
-		return value == ""
+	case "race", "msan", "asan", "trimpath":
+		_, err := strconv.ParseBool(cmp.Or(value, "true"))
+		return err == nil
+	case "gcflags":
+		return plainCompilerFlags.MatchString(value)
+	case "ldflags":
+		return plainLinkerFlags.MatchString(value)
 	case "tags":
 		return tagList.MatchString(value)
 	case "mod":
@@ -96,52 +151,4 @@ func (o origin) isVendored() bool {
 			return false
 		}
 	}
-}
-
-// environment adds the settings to that of a go command.
-func (s buildSettings) environment(env []string) []string {
-	if s.work == "" {
-		return env
-	}
-	return append(slices.Clip(env), "GOWORK="+s.work)
-}
-
-// command writes a go test with the settings for a shell. variable is set for it, and args follow
-// the flags.
-func (s buildSettings) command(variable, value string, args ...string) string {
-	text := variable + "=" + human.ShellQuote(value) + " go test"
-	if s.work != "" {
-		text = "GOWORK=" + human.ShellQuote(s.work) + " " + text
-	}
-	for _, arg := range slices.Concat(s.flags, args) {
-		text += " " + human.ShellQuote(arg)
-	}
-	return text
-}
-
-// shellWords splits a command into its words, as a shell does with what [human.ShellQuote] has
-// quoted.
-func shellWords(command string) []string {
-	var words []string
-	var word strings.Builder
-	quoted, escaped := false, false
-	for _, r := range command + " " {
-		switch {
-		case escaped:
-			escaped = false
-			word.WriteRune(r)
-		case r == '\'':
-			quoted = !quoted
-		case quoted:
-			word.WriteRune(r)
-		case r == '\\':
-			escaped = true
-		case r != ' ':
-			word.WriteRune(r)
-		case word.Len() > 0:
-			words = append(words, word.String())
-			word.Reset()
-		}
-	}
-	return words
 }

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"io"
 	"os"
 	"path/filepath"
 	"slices"
@@ -38,7 +39,7 @@ func TestReplayKeepsBuildSettings(t *testing.T) {
 		{"other files", root + "/elsewhere/go.work", []string{"-modfile=" + root + "/elsewhere/x.mod"}, root + "/elsewhere/go.work -modfile=" + root + "/elsewhere/x.mod", ""},
 		{"files that are not here", "/nowhere/go.work", []string{"-modfile=/nowhere/x.mod", "-overlay=" + module, "-mod=vendor"}, "", ""},
 		{"files of the artifact", dir + "/go.work", []string{"-modfile=" + dir + "/x.mod"}, "", ""},
-		{"what does not matter", "", []string{"-v", "-exec=sh", "-toolexec=sh", "-mod=$(x)", "-tags=a b", "-race=x"}, "", ""},
+		{"what does not matter", "", []string{"-v", "-exec=sh", "-toolexec=sh", "-mod=$(x)", "-tags=a;b", "-race=x"}, "", ""},
 	} {
 		command := "cd " + human.ShellQuote(pkg) + " && "
 		if c.work != "" {
@@ -51,7 +52,8 @@ func TestReplayKeepsBuildSettings(t *testing.T) {
 		command += "-count=1 -run '^TestKV$' . -mod=mod"
 		a := &artifact.Artifact{Report: &artifact.Report{Package: "-", Test: "TestKV", Seed: 7, Replay: artifact.Replay{Command: command}}}
 		for _, option := range []struct{ schedule, within, want string }{{schedule, "", c.schedule}, {"", module, c.within}} {
-			run, text, err := (&session{}).testCommand(a, dir, option.schedule, option.within)
+			s := &session{Env: Env{Err: io.Discard}}
+			run, text, err := s.testCommand(a, dir, option.schedule, option.within)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -63,6 +65,35 @@ func TestReplayKeepsBuildSettings(t *testing.T) {
 			printed := shellWords(text)
 			if start := slices.Index(printed, "go"); start < 0 || !slices.Equal(printed[start:], run.Args) || variable(printed, "GOWORK") != variable(run.Env, "GOWORK") {
 				t.Errorf("%s: it prints %s and runs %q", c.name, text, run.Args)
+			}
+		}
+	}
+}
+
+func TestReplayKeepsArgumentsOfFaultlineTest(t *testing.T) {
+	pkg := t.TempDir()
+	build := []string{"test", "-race", "-tags=a", "-ldflags=-s -X 'main.v=1 2'", "-mod=mod"}
+	rest := []string{"-short", "--focus=TestKV/b", "-skip=^TestKV$/^c$", "-run", "^TestKV$", ".", "-args", "-name=it's"}
+	const unsafe = "-ldflags=-extld=other"
+	in := &artifact.Invocation{Dir: pkg, Args: slices.Concat([]string{"faultline"}, build, []string{unsafe}, rest)}
+	schedule := filepath.Join("testdata", "artifacts", "lost", artifact.ScheduleFile)
+	for name, replay := range map[string]artifact.Replay{"list": {Invocation: in}, "text": {Command: in.String()}} {
+		for _, within := range []string{"", pkg} {
+			var said strings.Builder
+			a := &artifact.Artifact{Report: &artifact.Report{Package: "-", Test: "TestKV/b", Replay: replay}}
+			run, _, err := (&session{Env: Env{Err: &said}}).testCommand(a, t.TempDir(), schedule, within)
+			if err != nil {
+				t.Fatal(err)
+			}
+			want, leftOut := slices.Concat(build, []string{"-count=1"}, rest), unsafe
+			if within != "" {
+				want, leftOut = want[:len(want)-2], unsafe+" -args -name=it's"
+			}
+			if run.Args[0] == "go" || !slices.Equal(run.Args[1:], want) {
+				t.Errorf("%s, within %q: it runs %q, want %q", name, within, run.Args, want)
+			}
+			if !strings.HasSuffix(said.String(), ": "+leftOut+"\n") {
+				t.Errorf("%s, within %q: the warning %q does not name %s", name, within, &said, leftOut)
 			}
 		}
 	}

@@ -174,8 +174,8 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 	if err := describePrograms(d, a.Artifact); err != nil {
 		return err
 	}
-	command := a.original.Replay.Command
-	settings := origin{dir, d.Dir, o.within != ""}.settings(strings.Replace(command, " faultline test ", " go test ", 1))
+	recorded := invocationOf(a.original.Replay)
+	settings := origin{dir, d.Dir, o.within != ""}.settings(recorded)
 	o.Shrunk, o.Test = a.shrunk, a.original.Test
 	for _, pair := range os.Environ() {
 		if name, _, _ := strings.Cut(pair, "="); len(withoutSeeds([]string{pair})) == 0 || name == "FAULTLINE_SHARD" {
@@ -183,9 +183,10 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 		}
 	}
 	d.Env = append(d.Env, "FAULTLINE_REPLAY="+dir, o.Environment())
-	d.BuildEnv, d.Flags, d.Args = settings.environment(nil), settings.flags, []string{"-test.v", "-test.run=" + testpattern.Exact(a.original.Test)}
-	if _, args, ok := strings.Cut(command, " faultline test "); ok {
-		return s.describeExisting(d, shellWords(args))
+	d.BuildEnv, d.Flags = settings.env, settings.build
+	d.Args = []string{"-test.v", "-test.run=" + testpattern.Exact(a.original.Test)}
+	if settings.isExisting {
+		return s.describeExisting(d, recorded.Args[2:])
 	}
 	return nil
 }

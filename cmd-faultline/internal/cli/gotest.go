@@ -13,8 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 func withinFlag(c *cobra.Command, within *string) {
@@ -28,7 +26,7 @@ func withinFlag(c *cobra.Command, within *string) {
 // that the artifact says is run.
 func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string) (*exec.Cmd, string, error) {
 	if schedule == "" && within == "" {
-		if ran := recordedDir(a.Report.Replay); ran == "" || isDir(ran) {
+		if ran := invocationOf(a.Report.Replay).Dir; ran == "" || isDir(ran) {
 			return s.shellCommand(a, dir)
 		}
 	}
@@ -53,23 +51,38 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 		}
 		name, value = "FAULTLINE_SCHEDULE", full
 	}
-	pattern := testpattern.Exact(a.Report.Test)
-	settings := origin{dir, pkg, within != ""}.settings(a.Report.Replay.Command)
-	args := append(append([]string{"test"}, settings.flags...), "-count=1", "-run", pattern)
-	if end, ok := s.context().Deadline(); ok { // the test ends by itself, not only go
-		args = append(args, "-timeout", max(time.Until(end).Truncate(time.Second), time.Second).String())
+	settings := origin{dir, pkg, within != ""}.settings(invocationOf(a.Report.Replay))
+	if settings.leftOut != nil {
+		fmt.Fprintf(s.Err, "faultline: warning: the run may differ, because it lacks these recorded arguments: %s\n",
+			artifact.Visible(strings.Join(settings.leftOut, " ")))
 	}
-	program, command := "go", settings.command(name, value, "-count=1", "-run", pattern, ".")
-	if strings.Contains(a.Report.Replay.Command, " faultline test ") { // go test would not simulate this test
-		if program, err = os.Executable(); err != nil {
-			return nil, "", err
+	in := &artifact.Invocation{Dir: pkg, Env: settings.env, Args: settings.commandLine(a.Report.Test)}
+	in.Env = append(in.Env, name+"="+value)
+	for _, variable := range a.Report.Env {
+		if variable.Name == "FAULTLINE_MAX_DELAY" && schedule == "" { // it changes what a seed means
+			in.Env = append(in.Env, variable.Name+"="+variable.Value)
 		}
-		command = strings.Replace(command, " go test ", " faultline test ", 1)
 	}
-	run := exec.CommandContext(s.context(), program, append(args, ".")...)
+	run, err := s.processOf(in)
+	return run, in.String(), err
+}
+
+// processOf returns the process for an invocation of go test or faultline test that was put together here.
+func (s *session) processOf(in *artifact.Invocation) (run *exec.Cmd, err error) {
+	program, args := in.Args[0], slices.Clone(in.Args[1:])
+	if program == "faultline" {
+		if program, err = os.Executable(); err != nil {
+			return nil, err
+		}
+	}
+	if end, ok := s.context().Deadline(); ok { // the test ends by itself, not only go
+		timeout := max(time.Until(end).Truncate(time.Second), time.Second)
+		args = slices.Insert(args, slices.Index(args, "-run"), "-timeout", timeout.String())
+	}
+	run = exec.CommandContext(s.context(), program, args...)
 	run.WaitDelay = 5 * time.Second
-	run.Dir, run.Env = pkg, append(settings.environment(withoutSeeds(os.Environ())), name+"="+value)
-	return run, "cd " + human.ShellQuote(pkg) + " && " + command, nil
+	run.Dir, run.Env = in.Dir, append(withoutSeeds(os.Environ()), in.Env...)
+	return run, nil
 }
 
 // testedDir returns the directory of the package that an artifact is of, which may have
@@ -82,7 +95,7 @@ func testedDir(r *artifact.Report, within string) (string, error) {
 	if dir == "" {
 		dir = listedDir(r.Package, "")
 	}
-	if ran := recordedDir(r.Replay); dir == "" && isDir(ran) {
+	if ran := invocationOf(r.Replay).Dir; dir == "" && isDir(ran) {
 		dir = ran
 	}
 	switch {

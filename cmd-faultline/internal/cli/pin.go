@@ -171,7 +171,7 @@ func packageDir(r *artifact.Report, given string) (string, error) {
 	if dir := listedDir(r.Package, ""); dir != "" {
 		return dir, nil
 	}
-	if dir := recordedDir(r.Replay); isDir(dir) {
+	if dir := invocationOf(r.Replay).Dir; isDir(dir) {
 		return dir, nil
 	}
 	return "", fmt.Errorf("the directory of package %q is not known here; run this in its module, or give --dir", r.Package)
@@ -194,27 +194,4 @@ func listedDir(pkg, from string) string {
 func isDir(path string) bool {
 	info, err := os.Stat(path)
 	return err == nil && info.IsDir()
-}
-
-// recordedDir returns the directory that a replay command is run in, or goes
-// to first; empty if it is not known.
-func recordedDir(r artifact.Replay) string {
-	rest, ok := strings.CutPrefix(r.Command, "cd ")
-	if r.Dir != "" || !ok {
-		return r.Dir
-	}
-	if !strings.HasPrefix(rest, "'") {
-		dir, _, found := strings.Cut(rest, " && ")
-		if !found || strings.ContainsAny(dir, " '\"\\$`") {
-			return ""
-		}
-		return dir
-	}
-	// In single quotes only a single quote is special: it is written '\''.
-	dir, _, found := strings.Cut(rest[1:], "' && ")
-	dir = strings.ReplaceAll(dir, `'\''`, "\x00")
-	if !found || strings.Contains(dir, "'") {
-		return ""
-	}
-	return strings.ReplaceAll(dir, "\x00", "'")
 }

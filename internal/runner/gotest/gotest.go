@@ -10,7 +10,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -94,33 +94,30 @@ func typedPath(path string) string {
 	return filepath.Join(dir, path)
 }
 
+// Recorded returns how to run only this test, as an artifact records it.
+func (p Test) Recorded() *artifact.Invocation {
+	in := &artifact.Invocation{
+		Dir:  p.Dir,
+		Args: slices.Concat([]string{"go", "test"}, p.Flags, []string{"-count=1", "-run", p.Pattern(), "."}),
+	}
+	if p.Via != nil {
+		in.Args = slices.Concat(p.Via.Words, []string{"."}, p.Via.Args)
+	}
+	if p.Work != "" {
+		in.Env = append(in.Env, "GOWORK="+p.Work)
+	}
+	if p.Arch != "" {
+		in.Env = append(in.Env, testbinary.ArchVariable+"="+p.Arch)
+	}
+	return in
+}
+
 // Command returns a shell command that runs only this test, in any shell, with the given
 // environment variables.
 func (p Test) Command(settings ...string) string {
-	var b strings.Builder
-	b.WriteString("cd " + human.ShellQuote(p.Dir) + " && ")
-	via := p.Via
-	if via == nil {
-		via = &Invocation{Words: slices.Concat([]string{"go", "test"}, p.Flags, []string{"-count=1", "-run", p.Pattern()})}
-	}
-	if p.Work != "" {
-		b.WriteString("GOWORK=" + human.ShellQuote(p.Work) + " ")
-	}
-	if p.Arch != "" {
-		b.WriteString(testbinary.ArchVariable + "=" + human.ShellQuote(p.Arch) + " ")
-	}
-	for _, s := range settings {
-		name, value, _ := strings.Cut(s, "=")
-		b.WriteString(name + "=" + human.ShellQuote(value) + " ")
-	}
-	for _, word := range via.Words {
-		b.WriteString(human.ShellQuote(word) + " ")
-	}
-	b.WriteString(".")
-	for _, arg := range via.Args {
-		b.WriteString(" " + human.ShellQuote(arg))
-	}
-	return b.String()
+	in := p.Recorded()
+	in.Env = append(in.Env, settings...)
+	return in.String()
 }
 
 // Pattern returns the regular expression of go test -run that matches this

@@ -80,6 +80,14 @@ func (a *Saved) LogPass(t *testing.T) {
 // Save writes the artifact directory of a run. f is nil if it passed, small if it was not
 // shrunk. Errors become part of the failure's text and never hide it.
 func (rep *Reporter) Save(j Job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *Saved {
+	saved := &Saved{Err: errInternal}
+	rep.Contain("writing the artifact", func() { saved = rep.save(j, x, f, small) })
+	return saved
+}
+
+var errInternal = errors.New("an internal error, see below")
+
+func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *Saved {
 	var kept []string // faults
 	if small != nil {
 		for i := range small.After.Faults {
@@ -156,8 +164,10 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 		a = artifact.InMemory(a.Report, s, x.System.History.Operations(), x.System.Sim.Records())
 		a.Logs = x.System.Evidence.Logs
 	}
-	a.Report.Steps = timeline.StorySteps(a, story)
-	a.Report.Story = timeline.StoryLines(a.Report.Steps)
+	rep.Contain("writing the story", func() {
+		steps := timeline.StorySteps(a, story)
+		a.Report.Steps, a.Report.Story = steps, timeline.StoryLines(steps)
+	})
 	return a
 }
 
@@ -171,6 +181,7 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 	if err != nil {
 		return "", err
 	}
+	defer w.Abort()      // after a panic
 	if x.System != nil { // the writer keeps the first error for Commit
 		_ = w.Schedule(a.Schedule)
 		_ = w.Trace(x.System.Sim.Records())
@@ -188,9 +199,11 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 	if small != nil && small.Cache != nil {
 		_ = w.File(artifact.ShrinkFile, small.Cache.Lines.Bytes())
 	}
-	writeCheckFiles(w, x)
+	rep.Contain("writing the files of the check", func() { writeCheckFiles(w, x) })
 	_ = w.Report(a.Report)
-	lacks := writeViews(w, shown) // last, so that only they are lost when the disk is full
+	// The views come last, so that only they are lost when the disk is full.
+	lacks := errInternal
+	rep.Contain("drawing the views", func() { lacks = writeViews(w, shown) })
 	dir, err := w.Commit()
 	switch {
 	case errors.Is(err, artifact.ErrKept) && x.Failure != nil: // the same one, with its shrunk schedule
@@ -240,7 +253,7 @@ func (rep *Reporter) report(j Job, x *run.Result, f *kernel.Failure) *artifact.R
 	r := &artifact.Report{
 		Result: artifact.Passed, Faultline: rep.Version, Go: runtime.Version(), Binary: gotest.BinaryHash(),
 		Test: rep.Test.Name, Package: rep.Test.Package, Seed: artifact.Hex64(j.Run.Seed), Variant: j.Variant,
-		Replay:  artifact.Replay{Command: j.ReplayCommand},
+		Replay:  artifact.Replay{Command: j.ReplayCommand, Invocation: rep.Test.Recorded()},
 		Options: slices.Clone(rep.Options),
 		Host:    artifact.Host{Arch: runtime.GOARCH, Variables: testbinary.VariablesRead()},
 	}

@@ -17,6 +17,8 @@ type Reporter struct {
 	Version   string             // version of faultline
 	Options   []artifact.Setting // options that affect a run
 	Env       []string           // FAULTLINE_ variables that are set, as NAME=value
+
+	panics []stepPanic // that have not been shown yet
 }
 
 // Job says which run a report is about, and how to repeat it.

@@ -165,7 +165,7 @@ func (s *Shrinker) timesOf(before *fault.Schedule, gone, rest []item) *times {
 		}
 		for _, call := range x.System.History.Operations() {
 			t.calls = append(t.calls, call.Invoke.Time)
-			if op := t.lastBegun(call.Process, call.Invoke.Time); t.called[op] == 0 {
+			if op, ok := t.lastBegun(call.Process, call.Invoke.Time); ok && t.called[op] == 0 {
 				t.called[op] = call.Invoke.Time
 			}
 		}
@@ -175,14 +175,15 @@ func (s *Shrinker) timesOf(before *fault.Schedule, gone, rest []item) *times {
 	return &s.times
 }
 
-// lastBegun returns the operation that a client was in at some time.
-func (t *times) lastBegun(client string, at time.Duration) (last choice.Operation) {
+// lastBegun returns the operation that a client was in at some time. A client can also call outside of its
+// operations, such as to sign in.
+func (t *times) lastBegun(client string, at time.Duration) (last choice.Operation, ok bool) {
 	for op, began := range t.began {
 		if op.Client == client && op.N > last.N && began.Sub(0) <= at {
-			last = op
+			last, ok = op, true
 		}
 	}
-	return last
+	return last, ok
 }
 
 // operation returns which operation an item is, the zero value for none.

@@ -82,6 +82,7 @@ func TestMoveToTimesOfRun(t *testing.T) {
 	}
 	recorded.Choices = append(recorded.Choices, kernel.Choice{Point: "work/d/op", N: 7, Value: int64(time.Second), Time: kernel.Time(time.Second)})
 	h.Invoke("d", "get", nil)
+	h.Invoke("e", "sign in", nil)              // in no operation
 	h.All()(func(op *history.Operation) bool { // that of d is the last
 		if op.Process == "d" {
 			op.Invoke.Time = 3 * time.Second

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -16,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -110,6 +112,7 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 	}
 	if s.env.FullTrace {
 		s.save(j, x, nil, nil).LogPass(t)
+		s.reporter.ShowPanics(t)
 	}
 	s.results(t, j, x)
 }
@@ -117,6 +120,7 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 // fail records a failing run by running it again, shrinks it, and reports it.
 func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
+	defer s.reporter.ShowPanics(t)
 	full := s.record(t, r, x)
 	if s.known().Covers(x) { // two runs differ, as is known
 		return
@@ -129,31 +133,64 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		s.resumeShrink(t, j, r, full, x.Failure)
 		return
 	}
-	j.passing = s.passingOfReplay(t, j, r, full, x.Failure)
-	left := s.save(j, full, x.Failure, nil) // before shrinking, which can take long
-	var small *shrinker.Result
+	t.Error(s.explain(t, j, r, full, x.Failure))
+	s.results(t, j, x)
+}
+
+// explain saves and shrinks the failure of a recorded run, and returns its text. The text has the failure and the
+// replay command even if every step panics.
+func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *kernel.Failure) string {
+	t.Helper()
+	contain := s.reporter.Contain
 	var note string
-	if first := s.summary.Found(x.Failure, j.name); first != "" {
-		note = "it is the same failure as that of " + first
-	} else if note = s.shrunkBefore(j, x.Failure); note == "" && s.canShrink(full, x.Failure) {
-		memory := shrinker.NewCache(failure.Signature(x.Failure))
+	var progress func(summary string) // nil unless the failure is to be shrunk
+	contain("shrinking", func() {
+		if first := s.summary.Found(f, j.name); first != "" {
+			note = "it is the same failure as that of " + first
+		} else if note = s.shrunkBefore(j, f); note == "" && s.canShrink(full, f) {
+			progress = announce(t, f, s.replayCommand(j))
+		}
+	})
+	contain("looking for a run that passes", func() { j.passing = s.passingOfReplay(t, j, r, full, f) })
+	left := s.save(j, full, f, nil) // before shrinking, which can take long
+
+	var small *shrinker.Result
+	if progress != nil {
+		memory := shrinker.NewCache(failure.Signature(f))
 		defer memory.KeepIn(left.Dir)()
-		small, note = s.shrinkFailure(t, r, full, x.Failure, shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: announce(t, x.Failure)})
+		from := shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: progress}
+		small, note = s.shrinkFailure(t, r, full, f, from)
 	}
 	if small != nil {
 		small.Cache = nil // a search that is resumed begins with the shrunk schedule
-		left = s.save(j, full, x.Failure, small).OrPrevious(left)
+		left = s.save(j, full, f, small).OrPrevious(left)
 	}
-	described := s.describe(j, x.Failure)
-	if small == nil && left.Dir != "" && !s.scheduleReplays(t, r, full, x.Failure) { // the shrinker checks its own result
-		described.PinFile, described.NoReplay = "", true
+	described := s.describe(j, f)
+	contain("replaying the schedule", func() {
+		if small == nil && left.Dir != "" && !s.scheduleReplays(t, r, full, f) { // the shrinker checks its own result
+			described.PinFile, described.NoReplay = "", true
+		}
+	})
+
+	verdict := triage.Verdict{Class: protocol.Unclassified}
+	if s.budget != nil && !contain("classifying the failure", func() { verdict = s.classify(t, full, f, small) }) {
+		s.findings = append(s.findings, protocol.Finding{
+			Class:      verdict.Class,
+			Signature:  failure.Signature(f),
+			Cause:      failure.Signature(f),
+			Headline:   failure.OneLine(f),
+			Indistinct: "its class is not known",
+		})
 	}
-	if s.budget != nil {
-		t.Error(s.reporter.OrdinaryFailureText(described, full, x.Failure, left, small, note, s.classify(t, full, x.Failure, small)))
-	} else {
-		t.Error(s.reporter.FailureText(described, full, x.Failure, left, small, note))
-	}
-	s.results(t, j, x)
+	text := report.PlainFailureText(described, f, left)
+	contain("describing the failure", func() {
+		if s.budget != nil {
+			text = s.reporter.OrdinaryFailureText(described, full, f, left, small, note, verdict)
+		} else {
+			text = s.reporter.FailureText(described, full, f, left, small, note)
+		}
+	})
+	return text
 }
 
 // scheduleReplays reports whether the schedule of a recorded run fails in the same way. It does not try failures

@@ -28,23 +28,29 @@ import (
 // there is nothing to shrink; the note says why if that is unexpected.
 func (s *Sweep) shrinkFailure(t *testing.T, r run.Config, x *run.Result, f *kernel.Failure, from shrinker.Config) (*shrinker.Result, string) {
 	t.Helper()
-	if !s.canShrink(x, f) {
-		return nil, ""
+	var small *shrinker.Result
+	var note string
+	finished := s.reporter.Contain("shrinking", func() {
+		if !s.canShrink(x, f) {
+			return
+		}
+		from.Run = shrinker.NewRunner(s.opt.Execute, r, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)
+		from.Unrestricted, from.Budget, from.Deadline = s.opt.Unrestricted, s.opt.ShrinkBudget, s.deadline
+		from = from.For(x, f)
+		if n := s.width() - 1; n > 0 && s.mayRepeatTest(x) {
+			workers := &shrinkWorkers{t: s.t, count: n, failing: from.Schedule, hash: x.End.Hash, began: time.Now()}
+			defer workers.close()
+			from.Workers = workers
+		}
+		search := shrinker.New(from)
+		defer func() { s.leakedGoroutine = s.leakedGoroutine || search.Abandoned != "" }()
+		if small, note = search.Shrink(); small != nil {
+			small.Why = search.Explain(small)
+		}
+	})
+	if !finished && small == nil {
+		note = "an internal error, see below"
 	}
-	from.Run = shrinker.NewRunner(s.opt.Execute, r, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)
-	from.Unrestricted, from.Budget, from.Deadline = s.opt.Unrestricted, s.opt.ShrinkBudget, s.deadline
-	from = from.For(x, f)
-	if n := s.width() - 1; n > 0 && s.mayRepeatTest(x) {
-		workers := &shrinkWorkers{t: s.t, count: n, failing: from.Schedule, hash: x.End.Hash, began: time.Now()}
-		defer workers.close()
-		from.Workers = workers
-	}
-	search := shrinker.New(from)
-	small, note := search.Shrink()
-	if small != nil {
-		small.Why = search.Explain(small)
-	}
-	s.leakedGoroutine = s.leakedGoroutine || search.Abandoned != ""
 	return small, note
 }
 
@@ -77,10 +83,12 @@ func (s *Sweep) canShrink(x *run.Result, f *kernel.Failure) bool {
 const progressEvery = 2 * time.Second
 
 // announce prints a failure on the terminal, because go test prints nothing before shrinking has
-// ended. It returns the function that prints the progress of shrinking.
-func announce(t *testing.T, f *kernel.Failure) (progress func(summary string)) {
+// ended. It adds the replay command, in case the process is killed meanwhile. It returns the function
+// that prints the progress of shrinking.
+func announce(t *testing.T, f *kernel.Failure, replay string) (progress func(summary string)) {
 	t.Helper()
 	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", t.Name(), artifact.Visible(failure.OneLine(f)))
+	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: it replays with %s\n", t.Name(), replay)
 	last := time.Now()
 	return func(summary string) {
 		if time.Since(last) >= progressEvery {
