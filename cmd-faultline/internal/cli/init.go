@@ -40,6 +40,8 @@ func initCommand(s *session) *cobra.Command {
 	c.Flags().StringVar(&o.From, "from", "", "`SOURCE`: a version, the directory of a clone, or a git URL with an optional #revision")
 	c.Flags().StringVar(&o.TestDir, "dir", "simtest", "`DIR`: where to write the test, relative to the module")
 	c.Flags().StringVar(&o.Compose, "compose", "", "`FILE`: a compose file; by default the one in the root of the module or above it")
+	c.Flags().BoolVar(&o.RunMake, "run-make", false,
+		"ask the real make for the build commands; a Makefile can then start programs and write files")
 	return c
 }
 

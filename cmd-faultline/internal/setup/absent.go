@@ -44,6 +44,12 @@ func (p product) lacking(host string) string {
 	return fmt.Sprintf("faultline has no stand-in for %s: %s", p.name, advice)
 }
 
+// standInAdvice says how to put a stand-in at the address of an image that init does not know.
+func standInAdvice(host string, port int) string {
+	return fmt.Sprintf("if it speaks S3, import services/s3, add s3.Add(w, %q, s3.Options{Port: %d}) and run "+
+		"go mod tidy (services/postgres, redis, kafka and smtp have an Add too)", host, port)
+}
+
 // lack is a product that a command has tried to reach.
 type lack struct {
 	product
@@ -90,9 +96,13 @@ func (m *module) noteAbsent(c *command, f finding, fails bool) {
 		switch s := m.absent(host); {
 		case slices.ContainsFunc(lacks, func(l lack) bool { return l.host == host || strings.HasSuffix(l.where, address) }):
 		case s != nil && !s.Decoy && fails && lacks == nil:
-			m.noteLack(c, lack{product{name: cmp.Or(s.image, s.Name)}, host, fmt.Sprintf("the service %s (%s)", s.Name, s.place)})
+			unknown := product{name: cmp.Or(s.image, s.Name), advice: standInAdvice(host, port)}
+			m.noteLack(c, lack{unknown, host, fmt.Sprintf("the service %s (%s)", s.Name, s.place)})
 		case s != nil && len(s.Aliases) == 1 && s.Decoy:
 			m.note("%s connects to %s, which the test lacks; those connections fail", c.Name, s.Aliases[0])
+		case s != nil && !s.Decoy:
+			m.note("%s connects to %s, which the test lacks; those connections fail; %s",
+				c.Name, host, standInAdvice(host, port))
 		case s != nil || port == 0:
 			m.note("%s connects to %s, which the test lacks; those connections fail", c.Name, host)
 		case fails && host == "localhost":

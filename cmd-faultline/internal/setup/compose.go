@@ -92,6 +92,7 @@ func (f *composeFile) commandsOf(s types.ServiceConfig) (commands []*command, er
 		return nil, nil
 	case imageName(s.Image) == "nats":
 		commands = []*command{f.nats(s)}
+		f.m.concealCommand(commands[0])
 	case standIns[imageName(s.Image)] != "":
 		return nil, nil
 	default:
@@ -114,7 +115,7 @@ func (f *composeFile) commandsOf(s types.ServiceConfig) (commands []*command, er
 	}
 	if s.HealthCheck != nil {
 		if match := healthPath.FindStringSubmatch(strings.Join(s.HealthCheck.Test, " ")); match != nil {
-			last.Paths = match[1:]
+			last.Paths = f.m.concealAll("the health check of "+s.Name, match[1:])
 		}
 	}
 	f.noteUnused(s, "configs", "deploy", "entrypoint", "scale", "secrets", "volumes", "working_dir")
@@ -164,7 +165,9 @@ func (f *composeFile) findBuiltDependencies() {
 		if s.Build == nil || !filepath.IsAbs(s.Build.Context) {
 			continue
 		}
-		c, _ := f.m.scratch().builtContainer(name, f.recipe(s)) // an error comes back when the service is read
+		quiet := f.m.scratch()
+		quiet.disguise = f.disguise                     // the Dockerfile may be private
+		c, _ := quiet.builtContainer(name, f.recipe(s)) // an error comes back when the service is read
 		if c != nil && standIns[imageName(c.base)] != "" && c.onlyBinary() == nil {
 			s.Image = c.base
 			f.Services[name], f.built[name] = s, c
@@ -188,7 +191,9 @@ func (f *composeFile) configure(c *container, s types.ServiceConfig) {
 		if value := s.Environment[name]; value != nil {
 			c.env[name] = *value
 		} else {
-			f.m.note("%s: left out of %s: the variable %s, which has no value", f.place(s.Name, "environment"), s.Name, name)
+			c.unset = append(c.unset, name)
+			f.m.note("%s: left out of %s: the variable %s, which has no value; a command gets it with Env(%q)",
+				f.place(s.Name, "environment"), s.Name, name, name+"=VALUE")
 		}
 	}
 }
@@ -203,6 +208,9 @@ func (f *composeFile) order(name string, commands map[string][]*command, list []
 		if first := commands[other]; first != nil {
 			list = f.order(other, commands, list)
 			own[0].After = append(own[0].After, first[len(first)-1])
+			if f.Services[name].DependsOn[other].Condition == types.ServiceConditionStarted {
+				own[0].startsWith = append(own[0].startsWith, first[len(first)-1])
+			}
 		}
 	}
 	return append(list, own...)

@@ -1,6 +1,7 @@
 package setup
 
 import (
+	"bytes"
 	"cmp"
 	"fmt"
 	"maps"
@@ -23,8 +24,10 @@ type composeFile struct {
 	*types.Project
 	m         *module
 	name      string
-	profile   string     // may be empty
-	documents []document // the file and its override
+	profile   string          // may be empty
+	documents []document      // the file and its override
+	visited   []string        // those files, and the files that they include or extend
+	public    map[string]bool // the scalars of the visited files that are not private
 	disguise  *disguise
 	built     map[string]*container // the images of stand-ins that have a Dockerfile
 }
@@ -57,13 +60,9 @@ func (m *module) withOverride(name string) []string {
 // environment. It reads the file twice: first to see which values it uses, and then with made-up values in
 // place of the private ones.
 func (m *module) loadCompose(name, profile string) (*composeFile, error) {
-	f := &composeFile{m: m, name: name, profile: profile, disguise: m.disguise}
+	f := &composeFile{m: m, name: name, profile: profile, public: map[string]bool{}, disguise: m.disguise}
 	for _, name := range m.withOverride(name) {
-		d := document{name: name}
-		if text, err := os.ReadFile(name); err == nil {
-			_ = yaml.Unmarshal(text, &d.Node) // the loader reports errors
-		}
-		f.documents = append(f.documents, d)
+		f.documents = append(f.documents, f.read(name))
 	}
 	logrus.SetFormatter(warnings{m})
 	var used []variable
@@ -82,11 +81,74 @@ func (m *module) loadCompose(name, profile string) (*composeFile, error) {
 		return f, nil
 	}
 	f.disguise.learn(m, used)
+	f.disguise.allow(f.ServiceNames()) // they name the nodes
 	if f.Project, err = f.load(f.disguise.value); err != nil {
 		return nil, err
 	}
-	f.disguise.report(m)
+	f.concealHosts()
 	return f, nil
+}
+
+// read reads a file, and the files that it includes or extends. The loader reads them again, and does not say from
+// which file a text comes. So a text counts as private unless read has seen it in a public file.
+func (f *composeFile) read(name string) document {
+	d := document{name: name}
+	f.visited = append(f.visited, name)
+	text, isPrivate, _ := f.m.readAny(name) // the loader reports errors
+	for decoder := yaml.NewDecoder(bytes.NewReader(text)); ; {
+		var node yaml.Node
+		if decoder.Decode(&node) != nil {
+			return d
+		}
+		if d.Content == nil {
+			d.Node = node
+		}
+		if !isPrivate {
+			addScalars(f.public, &node)
+		}
+		for _, other := range referencedFiles(&node) {
+			if other = absolute(filepath.Dir(name), other); !slices.Contains(f.visited, other) {
+				f.read(other)
+			}
+		}
+	}
+}
+
+// referencedFiles returns the files that a document includes or extends.
+func referencedFiles(node *yaml.Node) (names []string) {
+	var file struct {
+		Include  []yaml.Node
+		Services map[string]struct{ Extends struct{ File string } }
+	}
+	_ = node.Decode(&file) // it skips what has another form, such as extends without a file
+	for _, include := range file.Include {
+		var long struct{ Path wordList }
+		if include.Decode(&long) != nil {
+			long.Path = wordList{include.Value}
+		}
+		names = append(names, long.Path...)
+	}
+	for _, service := range slices.Sorted(maps.Keys(file.Services)) {
+		if name := file.Services[service].Extends.File; name != "" {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// concealHosts conceals the other names of the services.
+func (f *composeFile) concealHosts() {
+	for _, name := range f.ServiceNames() {
+		s, setting := f.Services[name], "the host names of "+name
+		s.Hostname = f.m.conceal(setting, s.Hostname)
+		s.ContainerName = f.m.conceal(setting, s.ContainerName)
+		for _, key := range slices.Sorted(maps.Keys(s.Networks)) {
+			if network := s.Networks[key]; network != nil {
+				network.Aliases = f.m.concealAll(setting, network.Aliases)
+			}
+		}
+		f.Services[name] = s
+	}
 }
 
 // warnings turns what the compose library logs into notes.
@@ -100,14 +162,12 @@ func (w warnings) Format(e *logrus.Entry) ([]byte, error) {
 	return nil, nil
 }
 
-// load reads the file. Every value that does not stand in the file itself passes through filter.
+// load reads the file. Every variable whose value does not stand in a public file passes through filter.
 func (f *composeFile) load(filter func(name, value string) string) (*types.Project, error) {
-	isPrivate, spelled := f.m.ignored(f.name), map[string]bool{}
+	spelled := maps.Clone(f.public)
 	var names []string
 	for _, d := range f.documents {
-		if names = append(names, d.name); !isPrivate {
-			addScalars(spelled, &d.Node)
-		}
+		names = append(names, d.name)
 	}
 	substitute := func(text string, lookUp template.Mapping) (string, error) {
 		result, err := template.Substitute(text, func(name string) (string, bool) {
@@ -121,9 +181,11 @@ func (f *composeFile) load(filter func(name, value string) string) (*types.Proje
 			}
 			return filter(name, value), ok
 		})
-		if !isPrivate {
+		if f.public[text] {
 			spelled[result] = true
 			f.disguise.texts = append(f.disguise.texts, text)
+		} else {
+			f.disguise.private = append(f.disguise.private, text)
 		}
 		return result, err
 	}
@@ -163,11 +225,6 @@ func (f *composeFile) load(filter func(name, value string) string) (*types.Proje
 				if value := env[variable]; value != nil && !spelled[*value] && !spelled[variable+"="+*value] {
 					env[variable] = new(filter(variable, *value))
 				}
-			}
-		}
-		for _, line := range [][]string{s.Entrypoint, s.Command} {
-			for i := 0; isPrivate && i < len(line); i++ {
-				line[i] = filter("the command of "+name, line[i])
 			}
 		}
 	}
@@ -310,11 +367,11 @@ func (f *composeFile) mounts(s types.ServiceConfig) (files layers) {
 // secret returns the file of a secret. Its content is made up, unless the repository has it.
 func (f *composeFile) secret(name, target, place string) layer {
 	config := f.Secrets[name]
-	text, err := os.ReadFile(config.File)
-	if err == nil && !f.m.isPrivate(config.File) {
+	if _, err := f.m.readPublic(config.File); err == nil {
 		return layer{path: target, kind: realFile, host: config.File, place: place}
 	}
 	f.m.note("made up the content of the secret %s", name)
+	text, _ := os.ReadFile(config.File) // only for its shape
 	content := f.disguise.secret(cmp.Or(string(text), config.Content, f.Environment[config.Environment]))
 	return layer{path: target, kind: textFile, text: cmp.Or(content, f.disguise.invent(name)), place: place}
 }

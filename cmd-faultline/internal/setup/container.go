@@ -16,7 +16,8 @@ import (
 type container struct {
 	image
 	name         string
-	unknownSteps []call // of its build
+	unknownSteps []call   // of its build
+	unset        []string // variables that the compose file takes from the user's shell
 
 	hasUnknownBase    bool // its Dockerfile starts from an image that has more than an operating system or Go
 	guessedEntrypoint bool // the image has no Dockerfile, so the entry point is taken to be the program
@@ -94,7 +95,8 @@ func (m *module) startContainer(c *container) (*shell, error) {
 		}
 	}
 	if b := c.onlyBinary(); b != nil && sh.failed {
-		m.note("%s: took that to start %s without arguments", c.place, m.describe(b.main))
+		m.note("%s: took that to start %s without arguments; add them to w.Command(%q, ...)",
+			c.place, m.describe(b.main), c.name)
 		sh.start(call{args: []string{b.main.program()}, env: c.env, dir: c.workDir, place: c.place}, b)
 		return sh, nil
 	}
@@ -172,6 +174,7 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 		env := maps.Clone(s.env)
 		delete(env, "PATH")
 		cmd.Args, cmd.Env, cmd.image = s.args[1:], assignments(env), sh.files
+		cmd.unset = slices.DeleteFunc(slices.Clone(c.unset), func(name string) bool { return env[name] != "" })
 		if s.dir != "/" {
 			cmd.WorkDir = s.dir
 		}
@@ -179,11 +182,12 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 			cmd.After = []*command{commands[i-1]}
 		}
 		if cmd.Job = i < len(sh.starts)-1; cmd.Job {
-			cmd.Name = m.freeName(c.name + "-" + stepName(s))
+			cmd.Name = m.freeName(c.name + "-" + m.conceal("the command of "+c.name, stepName(s)))
 		} else {
 			cmd.Port = c.port
 		}
 		m.addImageFiles(cmd, c.name, sh)
+		m.concealCommand(cmd)
 		commands = append(commands, cmd)
 	}
 	if len(commands) > 1 {

@@ -145,34 +145,6 @@ func (m *module) noteUpgrades() error {
 	return errors.Join(err, testErr)
 }
 
-// update points an existing test at another faultline. A test from an earlier release is in the application's module.
-func (m *module) update(from string) error {
-	dir := m.testDir
-	if _, err := os.Stat(filepath.Join(dir, "go.mod")); err != nil {
-		dir, m.testDir = m.root, m.root
-	}
-	if err := errors.Join(m.keep(filepath.Join(dir, "go.mod")), m.keep(filepath.Join(dir, "go.sum"))); err != nil {
-		return err
-	}
-	before, err := m.readModFile("mod", filepath.Join(dir, "go.mod"))
-	if err != nil {
-		return err
-	}
-	for _, r := range before.Require { // so that they move to the same version
-		if name, ok := strings.CutPrefix(r.Path, repository+"services/"); ok && !strings.Contains(name, "/") {
-			m.Services = append(m.Services, &service{Package: name})
-		}
-	}
-	if err := m.require(from); err != nil {
-		return err
-	}
-	after, err := m.readModFile("mod", filepath.Join(dir, "go.mod"))
-	if after.Go != before.Go {
-		m.note("raised the go line of %s from %s to %s, which faultline needs; in a workspace, run go work use", m.fromRoot(filepath.Join(dir, "go.mod")), before.Go, after.Go)
-	}
-	return err
-}
-
 // requireInApplication makes the application's module depend on faultline too, if its own tests import
 // faultline and its go.mod lacks it.
 func (m *module) requireInApplication(from string) error {
@@ -183,11 +155,8 @@ func (m *module) requireInApplication(from string) error {
 	if text, err := os.ReadFile(filepath.Join(m.root, "go.mod")); err != nil || strings.Contains(string(text), repository) {
 		return err
 	}
-	testDir := m.testDir
-	defer func() { m.testDir = testDir }()
-	m.testDir = m.root
 	m.note("added faultline to go.mod, because tests of this module import it")
-	return m.update(from)
+	return m.updateIn(m.root, from)
 }
 
 // require makes the test's module depend on faultline.
@@ -231,10 +200,14 @@ func (m *module) replace(from string) (version string, err error) {
 	for _, name := range modules {
 		edit = append(edit, "-replace="+repository+name+"="+m.fromTest(filepath.Join(copied, name)))
 	}
-	if exists {
+	if !exists {
+		if err := m.copyLibrary(clone, copied, modules); err != nil {
+			return "", err
+		}
+		m.hasCopied = true
+	}
+	if !m.hasCopied {
 		m.note("kept %s; to update it, remove it and run faultline init again", copyDir)
-	} else if err := m.copyLibrary(clone, copied, modules); err != nil {
-		return "", err
 	}
 	_, err = m.run(m.testDir, "go", edit...)
 	return version, err

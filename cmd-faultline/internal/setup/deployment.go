@@ -63,6 +63,10 @@ type command struct {
 	isLocal   bool   // no container of the compose file runs it
 	guessed   bool   // nothing says that it is deployed
 
+	unset      []string   // variables that the compose file takes from the user's shell
+	startsWith []*command // those of After for which the compose file waits only until they have started
+	otherPorts []port     // on which it listens without a client
+
 	unseen          bool    // it has not been seen to work, so its port is a guess
 	lacksExperiment *binary // set if the command does not ask for the GOEXPERIMENT of this binary
 	hasExample      bool    // it has been given an example of its configuration
@@ -126,8 +130,6 @@ func (m *module) plan(o Options) (err error) {
 	if err := m.loadPackages(); err != nil {
 		return err
 	}
-	up, _ := m.run(m.root, "git", "rev-parse", "--show-cdup") // empty outside a repository
-	m.top = filepath.Join(m.root, up)
 	switch {
 	case o.Compose != "":
 		err = m.addCompose(absolute(o.Dir, o.Compose))
@@ -149,6 +151,7 @@ func (m *module) plan(o Options) (err error) {
 	if err == nil && m.ownCommands() == nil {
 		m.addMains()
 	}
+	m.disguise.report(m)
 	m.noteExperiments()
 	for _, left := range m.migrations {
 		m.note("%s: left out the migrations in %s, because the deployment has no PostgreSQL", left.place, m.fromRoot(left.dir))
@@ -189,6 +192,8 @@ func (m *module) freeName(text string) string {
 // newCommand returns the command of a binary. All commands of one package have the build flags of the first.
 func (m *module) newCommand(name string, given *binary) *command {
 	b := m.forTest(*given)
+	b.values = m.concealAssignments(b.values)
+	b.tags = m.concealAll("the build tags of "+name, b.tags)
 	c := &command{Name: name, Dir: m.fromTest(b.main.Dir), Replicas: 1, main: b.main, tags: b.tags}
 	if b.experiment != given.experiment {
 		c.lacksExperiment = given

@@ -80,7 +80,7 @@ func (m *module) buildImage(r recipe) (*image, []call, error) {
 	text := []byte(r.inline)
 	if r.inline == "" {
 		var err error
-		if text, err = os.ReadFile(r.file); err != nil {
+		if text, _, err = m.readAny(r.file); err != nil {
 			return nil, nil, err
 		}
 	}

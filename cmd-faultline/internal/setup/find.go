@@ -92,7 +92,7 @@ func (m *module) findModule(dir string) (string, error) {
 
 // scratch returns the module without a deployment and without notes, to try a way of reading one.
 func (m *module) scratch() *module {
-	s := newModule(m.ctx, Options{Say: func(string) {}})
+	s := newModule(m.ctx, Options{RunMake: m.mayRunMake, Say: func(string) {}})
 	s.root, s.path, s.top, s.testDir = m.root, m.path, m.top, m.testDir
 	s.packages, s.mains, s.prebuilt = m.packages, m.mains, m.prebuilt
 	return s

@@ -72,7 +72,8 @@ func TestBinaryFromMake(t *testing.T) {
 	if _, err := exec.LookPath("make"); err != nil {
 		t.Skip(err)
 	}
-	test, _ := planned(t, Options{Dir: repositoryOf(t, "Makefile", "build:\n\tgo build -tags prod -o bin/server ./cmd/api\n")})
+	dir := repositoryOf(t, "Makefile", "build:\n\tgo build -tags prod -o bin/server ./cmd/api\n")
+	test, _ := planned(t, Options{Dir: dir, RunMake: true})
 	wantAll(t, test, "//faultline:build ../cmd/api -tags=prod")
 }
 

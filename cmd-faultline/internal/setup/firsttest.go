@@ -141,6 +141,31 @@ func (d *deployment) Depth() (depth int) {
 	return depth
 }
 
+// noteLongerWaits names the commands for which a command waits longer in the test than under docker compose.
+func (m *module) noteLongerWaits(c *command) {
+	for _, first := range c.startsWith {
+		state := "is ready"
+		if first.Job {
+			state = "has ended"
+		}
+		m.note("%s waits until %s %s, but the compose file only waits until it has started (service_started); "+
+			"to test that race, remove StartAfter(%s.Nodes()...)", c.Name, first.Name, state, m.Variable(first))
+	}
+}
+
+// noteOtherPorts names the ports of a server to which the test sends nothing.
+func (m *module) noteOtherPorts(c *command) {
+	for _, p := range c.otherPorts {
+		host := c.Hosts()[0]
+		name, address := fmt.Sprint(host, "-", p.Number), fmt.Sprint(host, ":", p.Number)
+		line := fmt.Sprintf("addClient(w, %q, send, %q) with a function send for its protocol", name, address)
+		if p.HTTP && m.UsesHTTP() {
+			line = fmt.Sprintf("addClient(w, %q, get, %q)", name, "http://"+address+cmp.Or(cmp.Or(p.Paths...), "/PATH"))
+		}
+		m.note("%s also listens on port %d, which gets no requests; add %s", c.Name, p.Number, line)
+	}
+}
+
 // writeTest writes a file of the test from a template, and returns its text.
 func (m *module) writeTest(name, templateName string) (string, error) {
 	var text bytes.Buffer

@@ -52,7 +52,7 @@ func (d *dependency) initScripts(user, named string) {
 	if d.set("Database", database); needsText {
 		d.set("Schema", statementsFor(database, all))
 	} else {
-		d.set("Scripts", files)
+		d.setAsIs("Scripts", files)
 	}
 }
 

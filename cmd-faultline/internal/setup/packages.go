@@ -165,7 +165,11 @@ func (m *module) search(main *pkg, pattern *regexp.Regexp) (found []string) {
 		}
 		for _, name := range p.GoFiles {
 			text, _ := os.ReadFile(filepath.Join(p.Dir, name)) // a match is only a hint
-			for _, match := range pattern.FindAllSubmatch(text, -1) {
+			matches := pattern.FindAllSubmatch(text, -1)
+			if matches == nil || m.isPrivate(filepath.Join(p.Dir, name)) { // asking git about each file would be slow
+				continue
+			}
+			for _, match := range matches {
 				found = append(found, string(match[len(match)-1]))
 			}
 		}

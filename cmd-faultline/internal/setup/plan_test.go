@@ -24,8 +24,8 @@ func repositoryOf(t *testing.T, more ...string) string {
 func plan(t *testing.T, o Options) (m *module, said *string, err error) {
 	t.Helper()
 	said = new("")
-	m = newModule(t.Context(), Options{Say: func(line string) { *said += line + "\n" }})
-	m.root, m.testDir = o.Dir, filepath.Join(o.Dir, "simtest")
+	m = newModule(t.Context(), Options{RunMake: o.RunMake, Say: func(line string) { *said += line + "\n" }})
+	m.root, m.top, m.testDir = o.Dir, o.Dir, filepath.Join(o.Dir, "simtest")
 	return m, said, errors.Join(m.mkdir(m.testDir), m.plan(o))
 }
 
@@ -222,11 +222,66 @@ func TestMakefile(t *testing.T) {
 	dir := repositoryOf(t, "Dockerfile", "FROM golang\nCOPY . .\nRUN make V=2\nCMD bin/server")
 	makefile := "X := $(shell touch " + dir + "/ran)\nbuild: go.mod\n\t@cd web && true\n\t+touch " + dir + "/ran\n\tgo build -tags v$(V) -o bin/server ./cmd/api\n"
 	mustRun(t, dir, "sh", "-c", `printf %s "$0" >Makefile`, makefile)
-	test, _ := planned(t, Options{Dir: dir})
+	test, _ := planned(t, Options{Dir: dir, RunMake: true})
 	wantAll(t, test, "//faultline:build ../cmd/api -tags=v2")
 	if exists(filepath.Join(dir, "ran")) {
 		t.Error("make has run a command")
 	}
+}
+
+func TestMakeRunsOnlyOnRequest(t *testing.T) {
+	marker := filepath.Join(t.TempDir(), "marker")
+	for want, dockerfile := range map[string]string{
+		`Dockerfile:3: did not understand "make build"`: "FROM golang\nCOPY . .\nRUN make build\nCMD bin/server",
+		"did not read the Makefile":                     "FROM scratch\nCOPY api /\nCMD /api",
+	} {
+		dir := repositoryOf(t, "Dockerfile", dockerfile, "Makefile", "$(file >"+marker+")\nbuild:\n")
+		test, said := planned(t, Options{Dir: dir})
+		wantAll(t, test, `"../cmd/api")`)
+		wantAll(t, said, want, "//faultline:build", "--run-make")
+		if exists(marker) {
+			t.Fatal("make has run")
+		}
+	}
+}
+
+func TestConditions(t *testing.T) {
+	for condition, want := range map[string]string{
+		"printenv PORT":        `"-yes")`,
+		"printenv HOME":        `"-yes")`,
+		"printenv UNSET":       `"-no")`,
+		"printenv PORT UNSET":  `"-no")`,
+		"command -v dlv":       `start.sh:2: cannot tell whether "command -v dlv" succeeds`,
+		"! A=1 which dlv":      `start.sh:2: cannot tell whether "which dlv" succeeds`,
+		"grep -q a /etc/hosts": "grep (start.sh:2); the dry run took each to succeed",
+		"exit 3":               "exit status 3 in a dry run, after start.sh:2",
+	} {
+		script := "#!/bin/sh\nif " + condition + "; then ./shop -yes; else ./shop -no; fi\n"
+		dir := repositoryOf(t, "start.sh", script, "Dockerfile", stages+"COPY start.sh /\nCMD /start.sh")
+		test, said := planned(t, Options{Dir: dir})
+		wantAll(t, test+said, want)
+	}
+}
+
+func TestDifferencesAreNamed(t *testing.T) {
+	m, said, err := plan(t, Options{Dir: repositoryOf(t, "compose.yaml", `
+services:
+  db: {image: "postgres:12"}
+  seed: {image: shop/api}
+  up: {image: shop/api}
+  web:
+    image: shop/api
+    depends_on: {seed: {condition: service_started}, up: {condition: service_completed_successfully}}
+`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	job := finding{ExitCodes: []int{0}}
+	m.conclude([]finding{job, job, {Ports: []port{{Number: 80, HTTP: true}, {Number: 81, HTTP: true}}}})
+	m.noteLongerWaits(m.Commands[2])
+	m.noteOtherPorts(m.Commands[2])
+	wantAll(t, *said, "may differ from postgres:12", "web waits until seed has ended", `get, "http://web:81/PATH")`)
+	wantNone(t, *said, "waits until up", "port 80")
 }
 
 func TestStandInsFollowTheirImages(t *testing.T) {

@@ -2,7 +2,6 @@ package setup
 
 import (
 	"cmp"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -18,6 +17,9 @@ import (
 func (m *module) binaryOf(main *pkg) *binary {
 	built := m.prebuilt()
 	i := slices.IndexFunc(built, func(l layer) bool { return l.binary.main == main })
+	if i < 0 && !m.mayRunMake && exists(filepath.Join(m.root, "Makefile")) {
+		m.note("did not read the Makefile; %s", makeAdvice)
+	}
 	if i < 0 || built[i].binary.tags == nil && built[i].binary.values == nil {
 		return &binary{main: main}
 	}
@@ -83,8 +85,8 @@ func (m *module) releaseBuilds() (calls []call) {
 				Goos, Flags, Tags, Ldflags wordList
 			}
 		}
-		text, _ := os.ReadFile(filepath.Join(m.root, name)) // most modules have none
-		if yaml.Unmarshal(text, &config) != nil || len(config.Builds) == 0 || m.ignored(name) {
+		text, _ := m.readPublic(filepath.Join(m.root, name)) // most modules have none
+		if yaml.Unmarshal(text, &config) != nil || len(config.Builds) == 0 {
 			continue
 		}
 		for _, b := range config.Builds {

@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -68,6 +66,8 @@ func (sh *shell) exec(ctx context.Context, c call) error {
 		return sh.goCommand(c)
 	case name == "make":
 		return sh.runMake(ctx, c)
+	case name == "printenv" && len(c.args) > 1 && !isFlag(c.args[1]):
+		return printenv(c)
 	case name == "su" && slices.Contains(c.args[:len(c.args)-1], "-c"):
 		c.user = "user"
 		return sh.runShell(ctx, c.with("sh", "-c", c.args[slices.Index(c.args, "-c")+1]))
@@ -132,7 +132,8 @@ func (sh *shell) noteUnknown(what string) {
 		}
 	}
 	if list != nil {
-		sh.m.note("left out of %s: what these programs do: %s", what, strings.Join(list, ", "))
+		sh.m.note("left out of %s: what these programs do: %s; the dry run took each to succeed and print nothing",
+			what, strings.Join(list, ", "))
 	}
 }
 
@@ -270,8 +271,6 @@ func textCommand(name string, c call) bool {
 		c.print(path.Dir(args[0]) + "\n")
 	case name == "basename" && len(args) == 1:
 		c.print(path.Base(args[0]) + "\n")
-	case name == "printenv" && len(args) == 1:
-		c.print(c.env[args[0]] + "\n")
 	case name == "cat" && len(args) == 0:
 		c.print(c.input())
 	case name == "envsubst" && len(args) == 0:
@@ -280,6 +279,20 @@ func textCommand(name string, c call) bool {
 		return false
 	}
 	return true
+}
+
+// printenv prints variables, and fails if one of them is not set.
+func printenv(c call) (err error) {
+	env := map[string]string{"HOME": "/root", "HOSTNAME": "$(HOSTNAME)", "PATH": defaultPath} // as in every container
+	maps.Copy(env, c.env)
+	for _, name := range c.args[1:] {
+		if value, isSet := env[name]; isSet {
+			c.print(value + "\n")
+		} else {
+			err = interp.ExitStatus(1)
+		}
+	}
+	return err
 }
 
 // fileCommand runs a program that makes or prints files. It reports whether it knows the program.
@@ -342,36 +355,3 @@ func (sh *shell) copyFiles(c call, sources []string, target string) {
 func isSystemDir(name string) bool {
 	return slices.Contains(strings.Split(defaultPath+":/etc:/opt:/root:/srv:/tmp", ":"), name)
 }
-
-// runMake asks make which commands it would run, and makes a dry run of those. make gets only a copy of the
-// Makefile, and a shell that does nothing.
-func (sh *shell) runMake(ctx context.Context, c call) error {
-	text, err := sh.read(inDir(c.dir, "Makefile"))
-	dir, tempErr := os.MkdirTemp("", "faultline-init-")
-	defer func() { _ = os.RemoveAll(dir) }()
-	if cmp.Or(err, tempErr) != nil || slices.ContainsFunc(c.args[1:], choosesMakefile) {
-		sh.leaveOut(c)
-		return nil
-	}
-	if err := os.WriteFile(filepath.Join(dir, "Makefile"), []byte(text), 0o600); err != nil {
-		return err
-	}
-	flags := []string{"--dry-run", "--silent", "--eval=%:: ;", "CURDIR=" + c.dir, "MAKE=make"} // every missing file has a rule
-	cmd := exec.CommandContext(ctx, "make", slices.Concat(flags, c.args[1:], []string{"SHELL=true"})...)
-	cmd.Dir, cmd.Env = dir, assignments(c.env)
-	cmd.Env = append(slices.DeleteFunc(cmd.Env, func(v string) bool { return strings.HasPrefix(v, "LD_") }), "PATH="+os.Getenv("PATH"))
-	commands, err := cmd.Output()
-	if err != nil || len(commands) == 0 {
-		sh.leaveOut(c)
-		return nil
-	}
-	if match := makeInclude.FindStringSubmatch(text); match != nil {
-		sh.m.note("%s: read the Makefile without the files that it includes, such as %s", c.place, match[1])
-	}
-	return sh.interpret(ctx, c.with("make"), script{text: string(commands), isolated: true})
-}
-
-var makeInclude = regexp.MustCompile(`(?m)^-?include\s+(\S+)`)
-
-// choosesMakefile reports whether an argument of make could name another directory or file.
-func choosesMakefile(arg string) bool { return isFlag(arg) && !strings.HasPrefix(arg, "-j") }

@@ -78,6 +78,8 @@ func (f *composeFile) addDependency(s types.ServiceConfig) error {
 	switch module {
 	case "postgres":
 		lacksSchema = !d.postgres()
+		m.note("%s: %s runs the PostgreSQL of this machine, whose version may differ from %s; "+
+			"its option Bin names the directory of another version", f.place(s.Name, "image"), s.Name, s.Image)
 	case "redis":
 		d.redis()
 	case "kafka":
@@ -147,6 +149,17 @@ func (d *dependency) noteIgnored(module string) {
 
 // set adds an option, unless its value is empty.
 func (d *dependency) set(name string, value any) {
+	switch given := value.(type) {
+	case string:
+		value = d.m.conceal(d.config.Name+"'s "+name, given)
+	case []string:
+		value = d.m.concealAll(d.config.Name+"'s "+name, given)
+	}
+	d.setAsIs(name, value)
+}
+
+// setAsIs is [dependency.set] for a value that must not be disguised, such as the path of a real file.
+func (d *dependency) setAsIs(name string, value any) {
 	if text := fmt.Sprintf("%#v", value); value != "" && text != "[]string(nil)" {
 		d.options = append(d.options, name+": "+text)
 	}
@@ -183,7 +196,7 @@ func (d *dependency) postgres() bool {
 	}
 	for i, dir := range slices.Compact(dirs) {
 		if i == 0 {
-			d.set("Migrations", d.m.fromTest(dir))
+			d.setAsIs("Migrations", d.m.fromTest(dir))
 		} else {
 			d.unused = append(d.unused, "the migrations in "+d.m.fromRoot(dir))
 		}

@@ -26,6 +26,7 @@ type Options struct {
 	TestDir  string            // for the first test, relative to the root of the module
 	Compose  string            // a compose file; empty to look for one
 	Command  []string          // a main package and its arguments, in place of a compose file
+	RunMake  bool              // lets the real make read Makefiles, which can start programs and write files
 	Say      func(text string) // gets a line for each step
 	Progress io.Writer         // gets what the go command says while it builds; may be nil
 }
@@ -53,11 +54,13 @@ type module struct {
 	directives map[*pkg]string // with which the main packages are built
 	problems   []string        // why the test does not run the whole application
 
-	prebuilt func() layers // the binaries that the repository builds outside of its images
-	disguise *disguise
+	mayRunMake bool
+	prebuilt   func() layers // the binaries that the repository builds outside of its images
+	disguise   *disguise
 
 	surveySource string // of the last round
 	inWorkspace  bool   // the test still needs its go.work
+	hasCopied    bool   // this run has made the copy of the library
 }
 
 func newModule(ctx context.Context, o Options) *module {
@@ -65,6 +68,7 @@ func newModule(ctx context.Context, o Options) *module {
 		ctx:        ctx,
 		say:        o.Say,
 		progress:   o.Progress,
+		mayRunMake: o.RunMake,
 		saying:     new(sync.Mutex),
 		directives: map[*pkg]string{},
 		disguise:   newDisguise(),
@@ -98,6 +102,11 @@ func Init(ctx context.Context, o Options) error {
 }
 
 func (m *module) init(o Options) error {
+	up, _ := m.run(m.root, "git", "rev-parse", "--show-cdup") // empty outside a repository
+	m.top = filepath.Join(m.root, up)
+	if err := m.renewCopy(o.From); err != nil {
+		return err
+	}
 	name := filepath.Join(m.testDir, testFile)
 	if _, err := os.Lstat(name); err == nil {
 		if o.Compose != "" || len(o.Command) > 0 {
@@ -154,6 +163,8 @@ func (m *module) writeFirstTest(o Options) error {
 			program = c.main.ImportPath
 		}
 		m.note("%s runs %s%s", c.Name, program, c.describeRole())
+		m.noteLongerWaits(c)
+		m.noteOtherPorts(c)
 	}
 	m.note("wrote %s, in a module of its own; go test ./... does not include it, so add go test -C %s to your CI",
 		m.fromRoot(filepath.Join(m.testDir, testFile)), m.fromRoot(m.testDir))

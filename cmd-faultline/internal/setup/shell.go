@@ -2,6 +2,7 @@ package setup
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -43,6 +44,7 @@ type shell struct {
 	mu      sync.Mutex // the commands of a pipeline run at the same time
 	files   layers
 	steps   int
+	reached string   // the place of the latest command
 	starts  []start  // of the module's programs
 	unknown []call   // of other programs that may matter
 	failed  bool     // the last command line was not understood
@@ -109,7 +111,7 @@ func (sh *shell) run(c call) error {
 		return err
 	}
 	if status := interp.ExitStatus(0); errors.As(err, &status) {
-		err = fmt.Errorf("it ends with %w in a dry run", err)
+		err = fmt.Errorf("it ends with %w in a dry run, after %s", err, cmp.Or(sh.reached, c.place))
 	}
 	if sh.failed = err != nil; sh.failed {
 		sh.m.note("%s: did not understand all of %q: %v", c.place, summary(c.args), err)
@@ -166,11 +168,20 @@ func (sh *shell) interpret(ctx context.Context, c call, s script) error {
 		inner.place = s.place(c, h.Pos.Line())
 		return sh.exec(ctx, inner)
 	}
+	conditions := conditionsOf(file)
+	step := func(ctx context.Context, args []string) ([]string, error) {
+		pos := interp.HandlerCtx(ctx).Pos
+		if conditions[pos] && isOpenQuestion(args) {
+			sh.m.note("%s: cannot tell whether %q succeeds, and took it to; if it fails in the image, "+
+				"correct the arguments and variables in the test", s.place(c, pos.Line()), summary(args))
+		}
+		return sh.step(ctx, args, s.place(c, pos.Line()))
+	}
 	runner, err := interp.New(
 		interp.Env(expand.ListEnviron(assignments(env)...)),
 		interp.Params(slices.Concat(s.options, []string{"--"}, c.args[1:])...),
 		interp.StdIO(nil, c.stdout, io.Discard),
-		interp.CallHandler(sh.step),
+		interp.CallHandler(step),
 		interp.ExecHandlers(func(interp.ExecHandlerFunc) interp.ExecHandlerFunc { return execute }),
 		interp.OpenHandler(func(ctx context.Context, name string, flag int, _ os.FileMode) (io.ReadWriteCloser, error) {
 			return sh.open(ctx, name, flag, c.place)
@@ -259,7 +270,10 @@ func (sh *shell) checkLimits(ctx context.Context) error {
 }
 
 // step is called before each command. It replaces the builtins that would look at this machine.
-func (sh *shell) step(ctx context.Context, args []string) ([]string, error) {
+func (sh *shell) step(ctx context.Context, args []string, place string) ([]string, error) {
+	sh.mu.Lock()
+	sh.reached = place
+	sh.mu.Unlock()
 	switch {
 	case args[0] == "command" && len(args) > 2 && args[1] == "-v":
 		args = []string{"echo", args[2]}
@@ -312,11 +326,12 @@ func (sh *shell) read(name string) (string, error) {
 	case !ok && name == "/etc/os-release": // every base image has it, and scripts that install packages read it
 		return "", nil
 	case !ok || l.kind != realFile:
-	case sh.m.isPrivate(l.host):
-		sh.m.note("%s: did not read %s, because it is not a part of the repository", l.place, sh.m.fromRoot(l.host))
 	default:
-		text, err := os.ReadFile(l.host)
-		return applyEdits(string(text), l.edits), err
+		text, err := sh.m.readPublic(l.host)
+		if !errors.Is(err, errPrivate) {
+			return applyEdits(string(text), l.edits), err
+		}
+		sh.m.note("%s: did not read %s, because it is not a part of the repository", l.place, sh.m.fromRoot(l.host))
 	}
 	return "", &fs.PathError{Op: "open", Path: name, Err: fs.ErrNotExist}
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -193,8 +192,8 @@ func (m *module) supplyVariables(failing []failure) (again bool) {
 func (m *module) sharedVariables() (name string, variables map[string]string) {
 	for _, base := range []string{".env", ".envrc", ".env.dev", ".env.development", ".env.local"} {
 		for _, name := range []string{filepath.Join(m.root, base), sampleOf(filepath.Join(m.root, base))} {
-			text, err := os.ReadFile(name)
-			if err != nil || !m.hasGit(m.root) || m.isPrivate(name) || m.checkGrowth(name) != nil {
+			text, err := m.readPublic(name)
+			if err != nil || !m.hasGit(m.root) || m.checkGrowth(name) != nil {
 				continue
 			}
 			if isSample := filepath.Base(name) != base; !isSample && !m.isTracked(name) {
@@ -272,6 +271,9 @@ var (
 func (m *module) supplySecrets(failing []failure) bool {
 	var names []string
 	for _, c := range m.ownCommands() {
+		if failing != nil {
+			c.fill(keyName.MatchString, "") // which is a placeholder
+		}
 		for i, variable := range c.Env {
 			name, value, _ := strings.Cut(variable, "=")
 			if failing != nil && keyName.MatchString(name) && placeholder.MatchString(value) {
@@ -284,6 +286,44 @@ func (m *module) supplySecrets(failing []failure) bool {
 		m.note("the application does not start; trying again with made-up values in place of the placeholders of %s", strings.Join(slices.Compact(names), ", "))
 	}
 	return names != nil
+}
+
+// fill gives a value to some of the variables that the compose file takes from the user's shell. It returns
+// their assignments.
+func (c *command) fill(matches func(name string) bool, value string) (added []string) {
+	for _, name := range c.unset {
+		isSet := slices.ContainsFunc(c.Env, func(v string) bool { return strings.HasPrefix(v, name+"=") })
+		if matches(name) && !isSet {
+			added = append(added, name+"="+value)
+		}
+	}
+	c.Env = slices.Concat(c.Env, added)
+	return added
+}
+
+// tryOwnURL gives a server that does not start its own address for the URLs that have no value. The server keeps
+// them only if it starts then. It returns what the survey sees of the deployment after that.
+func (m *module) tryOwnURL(seen *observation) (*observation, error) {
+	isURL := func(name string) bool { return strings.HasSuffix(name, "URL") }
+	for _, f := range m.failing(seen.Findings) {
+		env := f.Env
+		added := f.fill(isURL, fmt.Sprintf("http://%s:%d", f.Name, cmp.Or(f.Port, defaultPort)))
+		if added == nil {
+			continue
+		}
+		after, err := m.observe()
+		if err != nil {
+			return nil, err
+		}
+		if after == nil || !after.Findings[slices.Index(m.Commands, f.command)].listens() {
+			f.Env = env
+			continue
+		}
+		m.note("made up %s, without which %s does not start; correct that in its Env if another server is meant",
+			strings.Join(added, ", "), f.Name)
+		seen = after
+	}
+	return seen, nil
 }
 
 var (

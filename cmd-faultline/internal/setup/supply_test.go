@@ -144,6 +144,17 @@ var supplyCases = map[string]struct {
 		rounds: []finding{misses("/data/shop.db")},
 		want:   `Dir("/data")`,
 	},
+	"key from the shell": {
+		files:    []string{"compose.yaml", "services: {api: {image: shop/api, environment: [JWT_SECRET, LEVEL]}}"},
+		rounds:   []finding{crashes()},
+		want:     `Env( "JWT_SECRET=`,
+		unwanted: `SECRET=",`,
+	},
+	"unknown image": {
+		files:  []string{"compose.yaml", "services: {api: {image: shop/api}, blobs: {image: example/objects}}"},
+		rounds: []finding{crashes("blobs:3900")},
+		want:   `s3.Add(w, "blobs", s3.Options{Port: 3900})`,
+	},
 	"placeholder": {
 		files:    []string{"compose.yaml", "services: {api: {image: shop/api, environment: [JWT_SECRET=CHANGE-ME, DB_PASSWORD=changeme]}}"},
 		rounds:   []finding{crashes()},

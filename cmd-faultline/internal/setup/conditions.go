@@ -1,0 +1,51 @@
+package setup
+
+import (
+	"path"
+	"slices"
+
+	"mvdan.cc/sh/v3/syntax"
+)
+
+// A script can ask about its base image or its network, and a dry run knows neither. This file finds the
+// questions that choose a branch, so that the user learns which answers were assumed.
+
+// conditionsOf returns the positions of the commands that decide whether other commands run. It leaves out loops,
+// which only wait.
+func conditionsOf(file *syntax.File) map[syntax.Pos]bool {
+	positions := map[syntax.Pos]bool{}
+	add := func(node syntax.Node) bool {
+		if command, ok := node.(*syntax.CallExpr); ok && len(command.Args) > 0 {
+			positions[command.Args[0].Pos()] = true
+		}
+		return true
+	}
+	syntax.Walk(file, func(node syntax.Node) bool {
+		switch node := node.(type) {
+		case *syntax.IfClause:
+			for _, condition := range node.Cond {
+				syntax.Walk(condition, add)
+			}
+		case *syntax.BinaryCmd:
+			if node.Op == syntax.AndStmt || node.Op == syntax.OrStmt {
+				syntax.Walk(node.X, add)
+			}
+		}
+		return true
+	})
+	return positions
+}
+
+// isOpenQuestion reports whether a dry run lets a command succeed without knowing its answer. Programs that the
+// dry run does not know at all are named in any case.
+func isOpenQuestion(args []string) bool {
+	switch path.Base(args[0]) {
+	case "getent", "hash", "ls", "mysqladmin", "nc", "pg_isready", "redis-cli", "type", "which":
+		return true
+	case "command":
+		return slices.Contains(args, "-v")
+	case "id": // of another user
+		return len(args) > 1 && !isFlag(args[len(args)-1])
+	}
+	return false
+}
