@@ -1,10 +1,11 @@
 // Command compat proves that programs and files made for earlier commits still work. It takes
 // each baseline from the history of the repository and
 //
-//   - compares the exported API of every library module,
+//   - compares the path and the exported API of every library module,
 //   - compiles the baseline's examples with today's libraries, and runs their pins,
 //   - makes the files that the baseline introduced with its own code, and opens, replays and merges
-//     them with today's command and libraries.
+//     them with today's command and libraries,
+//   - sets up a module with the baseline, and upgrades it in both ways that the manual gives.
 //
 // It writes only below a temporary directory.
 package main
@@ -16,7 +17,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -27,13 +27,17 @@ import (
 type baseline struct {
 	commit string
 	files  func(before, today *workspace.Workspace, dir string) error // checks the files that it introduced
+
+	upgrades bool     // a module that its faultline init has set up is upgraded
+	lacks    []string // modules whose replacements docs/troubleshooting.md tells its users to add
 }
 
 var baselines = []baseline{
-	{"dbf4330", openOldFiles},
-	{"8f4229a2", openOldProgramFiles},
-	{"cac72d79", openOldProgramFiles},
-	{"b6fc9b69", openOldSwitchFiles},
+	{commit: "dbf4330", files: openOldFiles},
+	{commit: "8f4229a2", files: openOldProgramFiles},
+	{commit: "cac72d79", files: openOldProgramFiles},
+	{commit: "b6fc9b69", files: openOldSwitchFiles, upgrades: true, lacks: []string{"internal/runner"}},
+	{commit: "90dfeadd", files: openOldAcceptedFiles, upgrades: true},
 }
 
 func main() {
@@ -43,7 +47,7 @@ func main() {
 	if i := slices.IndexFunc(baselines, func(b baseline) bool { return b.commit == *base }); i >= 0 {
 		chosen = baselines[i : i+1]
 	} else if *base != "" {
-		chosen = []baseline{{*base, openOldFiles}}
+		chosen = []baseline{{commit: *base, files: openOldFiles}}
 	}
 	workspace.Main("compat", func(today *workspace.Workspace, temp string) error {
 		var errs []error
@@ -60,26 +64,16 @@ func (b baseline) check(today *workspace.Workspace, dir string) (err error) {
 	if err != nil {
 		return err
 	}
-	if err := dropMergedModules(filepath.Join(before.Root, "docs", "go.mod")); err != nil {
-		return err
-	}
-	return errors.Join(
+	err = errors.Join(
+		report(b.commit+" module paths", compareModules(before, today)),
 		report(b.commit+" exported API", compareAPI(before, today)),
 		report(b.commit+" programs", runOldExamples(before, today, filepath.Join(dir, "programs"))),
 		report(b.commit+" files", b.files(before, today, filepath.Join(dir, "files"))),
 	)
-}
-
-// mergedModule matches the requirement of a module that is now a package of internal/runner.
-var mergedModule = regexp.MustCompile(`(?m)^\s*github.com/hmdsefi/faultline/internal/(gotest|report|run|shrinker|sweep) .*\n`)
-
-// dropMergedModules takes the upgrade step that the manual gives: those modules were never released, and nobody could import them.
-func dropMergedModules(goMod string) error {
-	text, err := os.ReadFile(goMod)
-	if err != nil {
-		return err
+	if b.upgrades { // in the same directory, so that the commands are built once
+		err = errors.Join(err, report(b.commit+" upgrade", b.upgrade(before, today, filepath.Join(dir, "files"))))
 	}
-	return os.WriteFile(goMod, mergedModule.ReplaceAll(text, nil), 0o600)
+	return err
 }
 
 func report(what string, err error) error {

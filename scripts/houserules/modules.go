@@ -14,8 +14,12 @@ import (
 
 const goVersion = "1.26.0"
 
-// outside lists the modules that go.work leaves out on purpose.
-var outside = []string{"scripts"}
+// outside lists the modules that go.work leaves out on purpose: the scripts, and the empty modules that only
+// keep older go.mod files working.
+var outside = []string{
+	"scripts",
+	"internal/gotest", "internal/report", "internal/run", "internal/shrinker", "internal/sweep",
+}
 
 // checkModules holds go.work, each go.mod and each go.sum to the form that a
 // consumer can use.

@@ -245,7 +245,8 @@ func (m *module) learnPort(c *command, f finding) {
 	}
 	best := slices.MaxFunc(f.Ports, func(a, b port) int { return rank(a) - rank(b) })
 	c.Job, c.Port, c.HTTP, c.Paths = false, best.Number, best.HTTP, best.Paths
-	c.otherPorts = slices.DeleteFunc(slices.Clone(f.Ports), func(p port) bool { return p.Loopback || p.Number == c.Port })
+	needsNoClient := func(p port) bool { return p.Loopback || p.Number == c.Port }
+	c.otherPorts = slices.DeleteFunc(slices.Clone(f.Ports), needsNoClient)
 	if len(c.Paths) > maxPaths { // keep the probe, the root and the application's own routes, which come last
 		own := c.Paths[len(c.Paths)-maxPaths+2:]
 		c.Paths = append(slices.DeleteFunc(c.Paths[:len(c.Paths)-len(own)], func(path string) bool { return path != best.Paths[0] && path != "/" }), own...)
