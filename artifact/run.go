@@ -1,7 +1,10 @@
 package artifact
 
 import (
+	"crypto/sha256"
+	"encoding/hex"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -15,6 +18,9 @@ import (
 type Run struct {
 	Seed     uint64
 	Branches []kernel.Branch // in the order of time
+	// Sites is the rest of the name of a run with faults at call sites, such as "calls:kill.3fa2c1.7". It has the
+	// phase of the run and the IDs of its faults, see [fault.Trial].
+	Sites string
 }
 
 // RunOf names the run that a schedule was recorded in.
@@ -27,15 +33,27 @@ func (r Run) String() string {
 	for _, b := range r.Branches {
 		text += fmt.Sprintf("@%v+%v", b.At.Sub(0), Hex64(b.Seed))
 	}
+	if r.Sites != "" {
+		text += ":" + r.Sites
+	}
 	return text
 }
 
-// Guided returns the full name of a guided run, or "" if the seed alone identifies the run.
+// Guided returns the full name of a run, or "" if the seed alone identifies the run.
 func (r Run) Guided() string {
-	if len(r.Branches) == 0 {
+	if len(r.Branches) == 0 && r.Sites == "" {
 		return ""
 	}
 	return r.String()
+}
+
+// Variant returns the [Key.Variant] of the run's artifact. It is empty if the seed alone identifies the run.
+func (r Run) Variant() string {
+	if r.Guided() == "" {
+		return ""
+	}
+	sum := sha256.Sum256([]byte(r.String()))
+	return hex.EncodeToString(sum[:4])
 }
 
 // Last returns the seed that the run draws from at its end. It tells guided runs apart, most of
@@ -47,14 +65,20 @@ func (r Run) Last() uint64 {
 	return r.Seed
 }
 
+var sitesName = regexp.MustCompile(`^(calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*$`)
+
 // ParseRun reads what [Run.String] has written. Seeds can be in decimal, too.
 func ParseRun(text string) (Run, error) {
+	text, sites, hasSites := strings.Cut(text, ":")
+	if hasSites && !sitesName.MatchString(sites) {
+		return Run{}, fmt.Errorf("%q names no faults at call sites; write it like 0x1:calls:kill.3fa2c1.7", sites)
+	}
 	parts := strings.Split(text, "@")
 	seed, err := parseSeed(parts[0])
 	if err != nil {
 		return Run{}, err
 	}
-	r, last := Run{Seed: seed}, time.Duration(0)
+	r, last := Run{Seed: seed, Sites: sites}, time.Duration(0)
 	for _, part := range parts[1:] {
 		moment, next, _ := strings.Cut(part, "+")
 		at, err := time.ParseDuration(moment)

@@ -245,7 +245,9 @@ func TestKindsTable(t *testing.T) {
 func TestDefaultRulesTable(t *testing.T) {
 	var want []string
 	for _, r := range fault.Default() {
-		want = append(want, "| "+strings.Join(ruleRow(r), " | ")+" |")
+		if r.Every > 0 { // call-sites.md has the others
+			want = append(want, "| "+strings.Join(ruleRow(r), " | ")+" |")
+		}
 	}
 	page := read(t, "reference/faults.md")
 	for _, w := range want {

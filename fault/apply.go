@@ -18,6 +18,8 @@ func (p *planned) apply(nodes []*kernel.Node) {
 		for _, n := range nodes {
 			p.applyStream(n)
 		}
+	case AreaCall:
+		p.applyCall(nodes)
 	case AreaDisk:
 		p.applyDisks(nodes)
 	case AreaClock:

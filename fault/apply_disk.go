@@ -10,8 +10,8 @@ import (
 )
 
 // BadDisks returns rules for disks that damage files, cannot read some, or are full. In each run
-// they hit the same minority of the servers, so that a majority keeps all of its data. Append them
-// to [Default] if your system survives damage.
+// they hit the same minority of the servers, so that a majority keeps all of its data. Of one or two
+// servers, one gets the faults that destroy nothing. Append the rules to [Default] if your system survives damage.
 func BadDisks() Rules {
 	servers := Target{Group: "servers", Pick: SameMinority}
 	lasts := Span{100 * ms, 3 * sec}
@@ -20,6 +20,7 @@ func BadDisks() Rules {
 		{Kind: ReadFail, Name: "bad-disk-reads", Weight: 30, Every: 5 * sec, For: lasts, Target: servers},
 		{Kind: FullDisk, Name: "bad-disk-full", Weight: 50, Every: 5 * sec, For: lasts, Target: servers, Rate: Range{0, 4096}},
 		{Kind: ReadOnlyDisk, Name: "bad-disk-read-only", Weight: 20, Every: 6 * sec, For: lasts, Target: servers},
+		{Kind: FileError, Name: "bad-disk-error", Target: Target{Group: "servers"}},
 	}
 }
 
@@ -30,6 +31,7 @@ func (p *planned) losePower(n *kernel.Node) {
 		p.must(err)
 		p.must(v.SetNextCrash(profile))
 	}
+	p.resetIfCalled(n)
 	n.PowerLoss()
 }
 

@@ -20,8 +20,8 @@ func TestWhatIsOffCostsNothing(t *testing.T) {
 			if err := s.in.Arm(faults, Options{Quiet: time.Hour}); err != nil {
 				t.Fatal(err)
 			}
-			if n := len(s.in.points) + len(s.in.ops) + len(s.in.mail) + len(s.in.waiting); n != 0 {
-				t.Errorf("%d faults wait for something", n)
+			if s.in.watched != [sources]bool{} || len(s.in.waiting) > 0 {
+				t.Error("faults wait for something")
 			}
 		}
 		s.sim.RunFor(2 * time.Second)

@@ -27,10 +27,15 @@
 // # Triggers
 //
 // Instead of at a time a fault can fire at a named point in a node's code, or
-// before or after the n-th matching disk operation or message. It then happens
+// before or after the n-th matching disk operation, message or call of an ordinary Go program. Each
+// of those is a [kernel.Site]. The fault then happens
 // within the event that reached the trigger: a crash there leaves what the code
 // had done so far, and nothing of what comes after. Or it fires after the event
 // that makes a predicate over the cluster true, see [Injector.State].
+//
+// # Call sites
+//
+// A [Survey] lists the call sites of a run, and returns a [Trial] for each fault that the rules allow at each site.
 //
 // # Accounting
 //

@@ -36,7 +36,7 @@ func TestEachKindFiresAndIsInert(t *testing.T) {
 		}
 	}
 	for _, k := range Kinds() {
-		if !tested[k] {
+		if info, _ := k.Info(); !tested[k] && info.Area != AreaCall { // package faultline has programs for those
 			t.Errorf("no row for %s", k)
 		}
 	}

@@ -226,6 +226,30 @@ const (
 	ClockDrift Kind = "clock-drift"
 )
 
+// The kinds of faults at the calls of ordinary Go programs. All but [HangUp] need a [Trigger.Site], act on the call
+// that matches it, and are never inert. A call to which the kind does not apply is no match.
+const (
+	// LoseAnswer lets a request take effect, and ends its connection in place of the answer.
+	LoseAnswer Kind = "lose-answer"
+	// CutRequest ends a connection after Count bytes (0: one) of a request.
+	CutRequest Kind = "cut-request"
+	// CutAnswer ends a connection after Count bytes (0: one) of an answer.
+	CutAnswer Kind = "cut-answer"
+	// HoldCall holds a call up for For. A request is delayed on its way, so it arrives even if its sender has given
+	// up. With the Profile "timeout", the hold also outlasts the next pending timeout of any program, if that fires
+	// before the quiet phase. With [Trigger.After], the call takes effect at once and returns late.
+	HoldCall Kind = "hold-call"
+	// HangUp resets the connections that each node has accepted, after Amount. Inert: it had none.
+	HangUp Kind = "hang-up"
+	// TryLater turns a request away. HTTP gets the status in Profile: "503" (the default) or "429". Redis gets
+	// LOADING, SMTP gets 421, and gRPC gets UNAVAILABLE; their connection then ends.
+	TryLater Kind = "try-later"
+	// NoAnswer lets no more data arrive on the connection of a request or a dial, not even in the quiet phase.
+	NoAnswer Kind = "no-answer"
+	// FileError fails a file operation with the error in Profile: "EIO" (the default) or "ENOSPC".
+	FileError Kind = "file-error"
+)
+
 // Fault is one fault as data: what happens, to whom, when and for how long. Scripts, plans and
 // schedule.json all consist of faults.
 type Fault struct {
@@ -301,14 +325,14 @@ type Trigger struct {
 	// rule [AnyPoint] stands for one of those that the run has named.
 	Point string
 	// Op is a kind of disk operation: "write", "sync", "rename" and so on, see
-	// simdisk.Kind; or "send" or "receive", of a message.
+	// simdisk.Kind; or "send" or "receive", of a message. With a Site it is a kind of disk operation,
+	// "create", "connect", "request", "answer" or "http", or empty for all; see [kernel.Site].
 	Op string
 	// After makes the fault fire after the operation, not before it. A packet of a connection has been
 	// received when the node's machine has taken it, which is before its program reads it. Packets count
 	// there only if Message is set; scripts and your own rules get "*" in place of an empty Message.
 	After bool
-	// File restricts Op to the files whose whole path matches this pattern of
-	// path.Match.
+	// File restricts Op to the files that match this pattern, see [Fault.File].
 	File string
 	// Message restricts "send" and "receive" to messages whose name matches this pattern of
 	// path.Match; see simnet.Intercept. It can also be [NewRequest], [BackgroundRequest] or [RecoveryRequest].
@@ -324,6 +348,11 @@ type Trigger struct {
 	// Chance fires at each match with this probability in parts per million, in
 	// place of Nth; 0 means at the n-th.
 	Chance int
+	// Site matches the calls of ordinary Go programs to files and connections, by the innermost line of your own
+	// modules that has led to them. "save" is any line of a function or method of that name, "save+3" is the third
+	// line below its start, and "store.go:139" is a line of a file. "save < upload" also names the calling line. "*" is
+	// any line. With After, a request is over when its answer begins to arrive.
+	Site string
 }
 
 // Target says whom a fault hits. Names first: when Nodes is not empty the rest
@@ -351,6 +380,6 @@ const (
 	// group, or without the role, do not count.
 	Self Pick = "self"
 	// SameMinority picks one node from a minority that is fixed for the whole run. A group of one or
-	// two has no minority.
+	// two has no minority; one of its nodes still gets [FullDisk], [ReadOnlyDisk] and [ReadFail].
 	SameMinority Pick = "same-minority"
 )

@@ -29,15 +29,12 @@ type Injector struct {
 	roles    []role
 	named    []string // points, by Points
 	planned  []*planned
-	points   []*planned // those that wait for a point
-	ops      []*planned // those that wait for a disk operation
 	out      map[*kernel.Node]int
 	gone     map[*kernel.Node]absence // for good
 	down     map[*kernel.Node]int     // faults that start the node when they end
 	stopped  map[*kernel.Node]int     // faults that stop the monotonic clock
 	states   []state
 	waiting  []*planned // for a state
-	mail     []*planned // that wait for a message
 	requests *requests  // nil if no fault waits for a request
 	versions []version
 	upgrades map[*kernel.Node][]installed // in the order in which they came
@@ -49,6 +46,11 @@ type Injector struct {
 	quietAt  time.Duration // 0 for never
 	stream   kernel.Stream
 	syms     symbols
+
+	triggered [sources][]*planned // those that wait for a site
+	watched   [sources]bool
+	lastCall  map[*kernel.Node]kernel.Site
+	survey    *Survey // may be nil
 
 	disturbed map[*kernel.Node]disturbance
 	changes   uint64 // of disturbed
@@ -86,6 +88,19 @@ type planned struct {
 	steps   uint64               // events of its own, see later
 	seen    map[*kernel.Node]int // matches on each node, if it hits that
 	holds   bool                 // its state was true after the last event
+
+	site  sitePattern  // of its trigger
+	call  *kernel.Call // that has triggered it, or nil
+	place Place        // of that call
+}
+
+// newPlanned prepares a fault that is valid.
+func (in *Injector) newPlanned(f Fault) *planned {
+	p := &planned{Fault: f, in: in, stream: in.stream.Derive(f.ID), before: f.Outcome}
+	p.info, _ = f.Kind.Info()
+	p.site, _ = parseSite(f.When.Site)
+	p.Outcome = ""
+	return p
 }
 
 // Options says how faults are armed.
@@ -207,7 +222,7 @@ func (in *Injector) Active() []Fault {
 
 // Arm schedules the faults. The error names the first fault that is invalid: an unknown kind, node,
 // group or role, a time that is negative or never comes, a missing target, a duplicate ID; nothing
-// is armed then. A call without triggers and without a quiet phase may be followed by another, also
+// is armed then. A call without states and without a quiet phase may be followed by another, also
 // during the run.
 func (in *Injector) Arm(faults []Fault, opt Options) error {
 	if opt.Quiet < 0 {
@@ -234,9 +249,8 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 			return fmt.Errorf("fault: fault %d (%s): %w", i+1, f.ID, err)
 		}
 		seen[f.ID] = true
-		t, _ := f.Kind.Info()
-		p := &planned{Fault: f, info: t, in: in, stream: in.stream.Derive(f.ID), limited: opt.Budget && i >= len(opt.Script), before: f.Outcome}
-		p.Outcome = ""
+		p := in.newPlanned(f)
+		p.limited = opt.Budget && i >= len(opt.Script)
 		list = append(list, p)
 	}
 	for _, p := range list {
@@ -246,15 +260,6 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 		}
 	}
 	in.planned, in.quietAt = append(in.planned, list...), opt.Quiet
-	if len(in.points) > 0 {
-		in.sys.Sim.OnPoint(in.onPoint)
-	}
-	if len(in.ops) > 0 {
-		in.watchDisks()
-	}
-	if len(in.mail) > 0 {
-		in.sys.Net.Watch(in.onMessage)
-	}
 	if len(in.waiting) > 0 {
 		in.sys.Sim.AfterEvents(in.onEvent)
 	}
@@ -269,18 +274,15 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 }
 
 func (in *Injector) schedule(p *planned) {
-	switch {
-	case p.When.Point != "":
-		in.points = append(in.points, p)
-	case p.When.State != "":
-		in.waiting = append(in.waiting, p)
-	case p.When.ofMessage():
-		in.mail = append(in.mail, p)
+	switch from, atSite := p.When.source(); {
+	case atSite:
+		in.triggered[from] = append(in.triggered[from], p)
+		in.watch(from)
 		if p.When.ofRequest() && in.requests == nil {
 			in.requests = newRequests()
 		}
-	case p.When.Op != "":
-		in.ops = append(in.ops, p)
+	case p.When.State != "":
+		in.waiting = append(in.waiting, p)
 	default:
 		in.sys.Sim.ScheduleKeyed(kernel.Time(p.At), nil, kernel.Device, p.tie(0), kernel.Func(func() { in.fire(p, nil) }))
 	}
@@ -314,6 +316,12 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	}
 	in.record(in.syms.fire, p)
 	p.began, p.active, p.hit = true, true, nodes
+	if p.call != nil {
+		p.place.annotate(in.sys.Sim)
+		if p.call.Peer != nil && p.Kind.actsOnCall() { // it disturbs both ends
+			p.hit = append(slices.Clone(nodes), p.call.Peer)
+		}
+	}
 	p.disturb(true)
 	if p.info.takesOut && p.Kind != Upgrade { // upgraded nodes are back at once
 		p.took = in.taken(p, nodes)

@@ -239,6 +239,10 @@ func (t *wireTrigger) wrong() (field, msg string) {
 		return "when.chance", fmt.Sprintf("%d is no number of parts per million; use 0 to 1000000", t.Chance)
 	case t.Chance > 0 && t.Nth > 0:
 		return "when", "it has an nth and a chance; use one"
+	case t.Site != "":
+		if err := Trigger(*t).validate(); err != nil {
+			return "when", err.Error()
+		}
 	case t.Point == "" && t.Op == "" && t.State == "":
 		return "when", "it names neither a point nor an op nor a state; name one, or leave when out"
 	case t.Point != "" && t.Op != "" || t.State != "" && t.Point+t.Op != "":

@@ -15,6 +15,7 @@ const (
 	AreaStreams Area = "streams" // connections
 	AreaDisk    Area = "disk"    // files
 	AreaClock   Area = "clock"   // clocks and timers
+	AreaCall    Area = "call"    // single calls of ordinary Go programs
 )
 
 // Effects is a set of what a fault does, as far as a trace shows it.
@@ -130,6 +131,14 @@ var kinds = []KindInfo{
 	{Kind: ClockTick, Area: AreaClock, amount: "in ticks of %v"},
 	{Kind: TimerError, Area: AreaClock, amount: "by up to %v", profiles: "early or late"},
 	{Kind: ClockDrift, Area: AreaClock},
+	{Kind: LoseAnswer, Area: AreaCall, Instant: true},
+	{Kind: CutRequest, Area: AreaCall, Instant: true, count: "after %d bytes"},
+	{Kind: CutAnswer, Area: AreaCall, Instant: true, count: "after %d bytes"},
+	{Kind: HoldCall, Area: AreaCall, profiles: untilTimeout},
+	{Kind: HangUp, Area: AreaCall, Effects: ResetsStreams, Instant: true, amount: "after %v"},
+	{Kind: TryLater, Area: AreaCall, Instant: true, profiles: "503 or 429"},
+	{Kind: NoAnswer, Area: AreaCall, Instant: true},
+	{Kind: FileError, Area: AreaCall, Instant: true, profiles: "EIO or ENOSPC"},
 }
 
 // Info returns what a kind is. It reports false for a kind that does not exist.

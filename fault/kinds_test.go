@@ -39,6 +39,8 @@ func TestEffectsAreThoseOfARun(t *testing.T) {
 		}
 		f := Fault{Kind: info.Kind, At: 100 * time.Millisecond, For: 300 * time.Millisecond, Target: Target{Group: "servers", Pick: All}}
 		switch {
+		case info.Area == AreaCall:
+			continue // it needs an ordinary Go program
 		case info.Kind == Bandwidth:
 			f.Rate, f.Count = 1000, 100
 		case info.Kind == SlowDisk:

@@ -222,15 +222,16 @@ func TestFirstSeedsOfPlantedBugs(t *testing.T) {
 }
 
 // Every kind has a planted bug here, but those of disks and [Outage], which have
-// theirs in shelf_test.go. Signals and names need ordinary Go programs: see
-// faultline/internal/deploytest and docs/examples/shop.
+// theirs in shelf_test.go. Calls, signals and names need ordinary Go programs: see
+// faultline/sites_test.go, faultline/internal/deploytest and docs/examples/shop.
 func TestEveryKindHasABug(t *testing.T) {
 	has := map[Kind]bool{}
 	for _, b := range bugs() {
 		has[b.kind] = true
 	}
 	for _, tr := range kinds {
-		if !has[tr.Kind] && tr.Area != AreaDisk && tr.Kind != Outage && tr.Kind != Terminate && tr.Kind != Signal && tr.Kind != FileLimit && !tr.Kind.needsResolver() {
+		needsPrograms := tr.Area == AreaCall || tr.Kind.needsResolver() || slices.Contains([]Kind{Terminate, Signal, FileLimit}, tr.Kind)
+		if !has[tr.Kind] && tr.Area != AreaDisk && tr.Kind != Outage && !needsPrograms {
 			t.Errorf("no bug is planted for %s", tr.Kind)
 		}
 	}

@@ -36,7 +36,7 @@ func TestNamedPoints(t *testing.T) {
 		if with = slices.DeleteFunc(with, atPoint); !reflect.DeepEqual(with, without) {
 			t.Fatalf("seed %d: naming points has moved other faults", seed)
 		}
-		if len(drawn) != len(Default().Without(Terminate)) {
+		if len(drawn) != len(Default().Without(Terminate))-len(defaultCalls()) {
 			t.Fatalf("seed %d: %d intensities", seed, len(drawn))
 		}
 	}

@@ -11,7 +11,9 @@ import (
 func TestUneditedScheduleReplaysToTheSameHash(t *testing.T) {
 	missing := map[Kind]bool{}
 	for _, r := range Default().Without(Terminate) { // which is for ordinary Go programs
-		missing[r.Kind] = true
+		if !r.isForSearch() {
+			missing[r.Kind] = true
+		}
 	}
 	choices := 0
 	for seed := uint64(0); len(missing) > 0 || choices < 1000; seed++ {

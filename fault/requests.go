@@ -36,6 +36,7 @@ func (w Trigger) ofRequest() bool {
 type requests struct {
 	matched map[seenRequest]kernel.Time // when each was last new
 	nodes   map[*kernel.Node]*nodeWork
+	current newWork // of the message whose triggers are being matched
 }
 
 // seenRequest identifies what happens to the bytes of a request at a node.
@@ -131,14 +132,14 @@ func (r *requests) restart(n *kernel.Node) {
 	work.restarted, work.restartedAt = true, n.Sim().Now()
 }
 
-// fits reports whether work on a node is of the sort that a fault waits for.
-func (r *requests) fits(n *kernel.Node, sort newWork, f *Fault) bool {
-	if sort == nothingNew {
+// fits reports whether the current work on a node is of the sort that a fault waits for.
+func (r *requests) fits(n *kernel.Node, f *Fault) bool {
+	if r.current == nothingNew {
 		return false
 	}
 	switch work := r.of(n); f.When.Message {
 	case BackgroundRequest:
-		return sort == newInBackground || !work.hasBackground
+		return r.current == newInBackground || !work.hasBackground
 	case RecoveryRequest:
 		return work.restarted && work.restartedAt >= kernel.Time(f.At)
 	}

@@ -67,9 +67,9 @@ func TestSortsOfRequests(t *testing.T) {
 		{"it answers the other request", simnet.Sending, data{response: "200"}, true, false},
 	} {
 		for _, when := range []simnet.When{simnet.Before, simnet.After} {
-			work := r.observe(n, step.op, when, simnet.Message{Content: step.data})
+			r.current = r.observe(n, step.op, when, simnet.Message{Content: step.data})
 			for message, want := range map[string]bool{NewRequest: step.isNew, BackgroundRequest: step.background} {
-				if got := r.fits(n, work, &Fault{When: Trigger{Message: message}}); got != want {
+				if got := r.fits(n, &Fault{When: Trigger{Message: message}}); got != want {
 					t.Errorf("%s: %s matches: %t", step.name, message, got)
 				}
 			}

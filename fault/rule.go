@@ -24,7 +24,8 @@ type Rule struct {
 	Weight int
 	// Every is the mean time between two faults, at middle intensity. The
 	// intensity drawn for a seed makes it up to three times longer or shorter.
-	// It must be positive.
+	// It must be positive, unless the rule has a kind of [AreaCall] and no Whens. Such a rule
+	// draws no faults, and only lets the search of call sites use its kind.
 	Every time.Duration
 	// For is how long each lasts.
 	For Span
@@ -65,6 +66,7 @@ type Rule struct {
 	programs  bool  // on for ordinary Go programs only
 	preset    bool  // of Default, and not Brief for ordinary Go programs
 	thinned   bool  // a seed may leave out its faults, see Thin
+	searched  bool  // only the search of call sites uses it
 	wrong     error // this is no rule, but a mistake in how the set was made
 }
 
@@ -131,7 +133,7 @@ func Default() Rules {
 	for i := range rules {
 		rules[i].Brief, rules[i].preset, rules[i].thinned = true, true, true
 	}
-	return rules
+	return append(rules, defaultCalls()...)
 }
 
 // ForPrograms returns the rules without [Default]'s failing syncs and writes, which released
@@ -151,6 +153,10 @@ func (r Rules) ForPrograms() Rules {
 		out[i].programs = false
 		if out[i].Kind == Upgrade {
 			out[i].Grace = cmp.Or(out[i].Grace, DefaultGrace)
+		}
+		out[i].Whens = slices.Clone(out[i].Whens)
+		for k, when := range out[i].Whens {
+			out[i].Whens[k] = when.withPackets()
 		}
 		if out[i].preset && out[i].Kind == TimerError {
 			out[i].Profiles = []string{"late"}
@@ -197,7 +203,9 @@ func Plan(from kernel.Stream, rules Rules, phase time.Duration, known Known) ([]
 		if seen[r.Name] {
 			return nil, nil, fmt.Errorf("fault: two rules are called %q; set Rule.Name so that names are unique", r.Name)
 		}
-		seen[r.Name] = true
+		if seen[r.Name] = true; r.isForSearch() {
+			continue
+		}
 		planned, percent := r.plan(from.Derive("fault/"+r.Name), phase, known)
 		if len(planned) > maxPlanned {
 			return nil, nil, fmt.Errorf("fault: rule %d (%q): more than %d faults in %v; make Every longer (Rules.Rarer) or the run shorter", i, r.Name, maxPlanned, phase)
@@ -209,6 +217,11 @@ func Plan(from kernel.Stream, rules Rules, phase time.Duration, known Known) ([]
 	return faults, drawn, nil
 }
 
+// isForSearch reports whether a rule draws no faults, see [Rule.Every].
+func (r *Rule) isForSearch() bool {
+	return r.searched || len(r.Whens) == 0 && (r.Kind.actsOnCall() || r.Kind == HangUp)
+}
+
 func (r *Rule) validate() error {
 	switch {
 	case r.wrong != nil:
@@ -217,7 +230,7 @@ func (r *Rule) validate() error {
 		return fmt.Errorf("unknown kind %q; the kinds are %s", r.Kind, kindList())
 	case r.Weight < 0 || r.Weight > 100:
 		return fmt.Errorf("Weight is %d; it must be within [0, 100]", r.Weight)
-	case r.Every <= 0:
+	case r.Every <= 0 && !r.isForSearch():
 		return fmt.Errorf("Every is %v; it must be positive", r.Every)
 	case r.For.Min < 0 || r.For.Max < r.For.Min:
 		return fmt.Errorf("For is %v to %v; it must be an ascending range of durations that are not negative", r.For.Min, r.For.Max)
@@ -289,7 +302,7 @@ func (r *Rule) draw(id string, at, phase time.Duration, known Known, q kernel.Se
 		if f.When.Point == AnyPoint {
 			f.When.Point = known.Points[q.Below(uint64(len(known.Points)))]
 		}
-		if !r.preset { // the seeds that are known to find a bug depend on the default rules
+		if !r.preset { // ForPrograms does it for the default rules, so the seeds of callback nodes keep their meaning
 			f.When = f.When.withPackets()
 		}
 		f.When.Nth = int(r.Nth.draw(&q))

@@ -39,7 +39,11 @@ func (in *Injector) resolve(p *planned, at *kernel.Node) []*kernel.Node {
 		}
 	}
 	if p.Target.Pick == SameMinority {
-		minority := in.sameMinority(p.Target.Group)
+		least := 0
+		if p.Kind == FullDisk || p.Kind == ReadOnlyDisk || p.Kind == ReadFail { // they destroy nothing
+			least = 1
+		}
+		minority := in.sameMinority(p.Target.Group, least)
 		out = slices.DeleteFunc(out, func(n *kernel.Node) bool { return !slices.Contains(minority, n) })
 	}
 	return p.pair(p.pick(out, len(group)), group)
@@ -61,15 +65,15 @@ func (in *Injector) working(group []*kernel.Node) []*kernel.Node {
 	return group
 }
 
-// sameMinority draws the minority of a group for [SameMinority].
-func (in *Injector) sameMinority(group string) []*kernel.Node {
+// sameMinority draws the minority of a group for [SameMinority], or more nodes if that is less than least.
+func (in *Injector) sameMinority(group string, least int) []*kernel.Node {
 	nodes := slices.Clone(in.working(in.groups[group]))
 	q := kernel.Seq{Stream: in.stream.Derive("same-minority/" + group)}
 	for i := len(nodes) - 1; i > 0; i-- {
 		j := int(q.Below(uint64(i + 1)))
 		nodes[i], nodes[j] = nodes[j], nodes[i]
 	}
-	return nodes[:max(len(nodes)-1, 0)/2]
+	return nodes[:max((len(nodes)-1)/2, min(least, len(nodes)))]
 }
 
 // eligible reports whether a random fault may hit n: it must be in a state in
@@ -205,7 +209,9 @@ func (in *Injector) validate(f Fault) error {
 		return fmt.Errorf("a %s fault needs a network, and this run has none", f.Kind)
 	case f.Kind.needsResolver() && in.resolver == nil, f.Kind == FileLimit && in.limiter == nil:
 		return fmt.Errorf("a %s fault needs ordinary Go programs, and this run has none", f.Kind)
-	case t.Area == AreaStreams && in.sys.Streams == nil:
+	case f.When.Site != "" && in.resolver == nil:
+		return fmt.Errorf("a fault at the call site %q needs ordinary Go programs, and this run has none", f.When.Site)
+	case (t.Area == AreaStreams || t.Area == AreaCall) && in.sys.Streams == nil:
 		return fmt.Errorf("a %s fault needs streams, and this run has none", f.Kind)
 	case t.Area == AreaDisk && in.sys.Disks == nil:
 		return fmt.Errorf("a %s fault needs disks, and this run has none", f.Kind)

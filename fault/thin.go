@@ -98,7 +98,7 @@ func servicePoints(rules Rules) (points []Trigger) {
 	for _, r := range rules {
 		for _, w := range r.Whens {
 			point := Trigger{Point: w.Point, Node: w.Node}
-			if r.thinned && w.isServicePoint() && !slices.Contains(points, point) {
+			if w.isServicePoint() && !slices.Contains(points, point) {
 				points = append(points, point)
 			}
 		}

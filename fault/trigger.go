@@ -11,21 +11,138 @@ import (
 	"github.com/hmdsefi/faultline/simnet"
 )
 
-// onPoint fires the faults that wait for a point in a node's code.
-func (in *Injector) onPoint(n *kernel.Node, point string) {
-	for _, p := range in.points {
-		if p.When.Point == point && p.due(n) {
-			in.fire(p, n)
+// source is a part of the system that announces sites. Each is watched only while somebody needs it.
+type source uint8
+
+const (
+	fromPoints source = iota
+	fromDisks
+	fromNetwork
+	fromCalls
+	sources
+)
+
+// source returns where the sites of a trigger come from. ok is false for a time and for a state.
+func (w Trigger) source() (from source, ok bool) {
+	switch {
+	case w.Site != "":
+		return fromCalls, true
+	case w.Point != "":
+		return fromPoints, true
+	case w.ofMessage():
+		return fromNetwork, true
+	}
+	return fromDisks, w.Op != ""
+}
+
+// WatchCalls makes ordinary Go programs announce their calls. [Injector.Arm] does so for faults with a
+// [Trigger.Site]. Call WatchCalls before the programs start if such faults are armed later.
+func (in *Injector) WatchCalls() { in.watch(fromCalls) }
+
+// watch passes the sites of a source to reach.
+func (in *Injector) watch(from source) {
+	if in.watched[from] {
+		return
+	}
+	in.watched[from] = true
+	switch from {
+	case fromPoints:
+		in.sys.Sim.OnPoint(func(n *kernel.Node, point string) {
+			site := kernel.Site{Node: n, Op: kernel.OpPoint, Name: point}
+			in.survey.add(site)
+			in.reach(from, &site)
+		})
+	case fromDisks:
+		for _, v := range in.sys.Disks.Volumes() {
+			n := v.Node()
+			v.OnOp(func(op simdisk.Op, when simdisk.When) {
+				in.reach(from, &kernel.Site{Node: n, Op: op.Kind.String(), Name: op.Path, After: when == simdisk.After})
+			})
+		}
+	case fromNetwork:
+		in.sys.Net.Watch(in.onMessage)
+	case fromCalls:
+		in.lastCall = map[*kernel.Node]kernel.Site{}
+		in.sys.Sim.OnCall(func(site kernel.Site) {
+			in.survey.add(site)
+			in.reach(from, &site)
+			in.lastCall[site.Node] = site
+		})
+	}
+}
+
+func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
+	site := kernel.Site{Node: n, Op: opSend, Name: m.Name, After: when == simnet.After, Content: m.Content}
+	if op == simnet.Receiving {
+		site.Op = opReceive
+	}
+	if r := in.requests; r != nil {
+		outer := r.current // a fault that fires can send messages
+		defer func() { r.current = outer }()
+		r.current = r.observe(n, op, when, m)
+	}
+	in.reach(fromNetwork, &site)
+}
+
+// reach fires the faults that wait for a site.
+func (in *Injector) reach(from source, site *kernel.Site) {
+	for _, p := range in.triggered[from] {
+		switch {
+		case p.fired || !p.waitsFor(site) || !p.due(site.Node):
+		case site.Call != nil:
+			in.fireAtCall(p, *site)
+		default:
+			in.fire(p, site.Node)
 		}
 	}
 }
 
-// watchDisks fires the faults that wait for a disk operation.
-func (in *Injector) watchDisks() {
-	for _, v := range in.sys.Disks.Volumes() {
-		n := v.Node()
-		v.OnOp(func(op simdisk.Op, when simdisk.When) { in.onOp(n, op, when) })
+// waitsFor reports whether a site of the trigger's source matches the trigger.
+func (p *planned) waitsFor(site *kernel.Site) bool {
+	switch w := &p.When; {
+	case site.Call != nil:
+		fitsOp := (w.Op == "" || w.Op == site.Op) && p.Kind.canStrike(site)
+		return fitsOp && p.site.matches(site.Call.Code.Stack) && matchesFile(w.File, site.Name)
+	case w.Point != "":
+		return w.Point == site.Name
+	case w.After != site.After || w.Op != site.Op:
+		return false
+	case w.ofMessage():
+		return p.fitsMessage(site)
 	}
+	return matchesFile(p.When.File, site.Name)
+}
+
+// matchesFile applies a pattern as [Fault.File] describes it.
+func matchesFile(pattern, name string) bool {
+	if pattern == "" {
+		return true
+	}
+	if !strings.Contains(pattern, "/") {
+		name = path.Base(name)
+	}
+	ok, _ := path.Match(strings.TrimPrefix(pattern, "/"), name)
+	return ok
+}
+
+// fireAtCall fires a fault before a call, or when the call is over.
+func (in *Injector) fireAtCall(p *planned, site kernel.Site) {
+	p.fired, p.call, p.place = true, site.Call, placeOf(site)
+	last := in.lastCall[site.Node]
+	if site.Name != "" && last.Name == site.Name && slices.Equal(last.Call.Code.Stack, site.Call.Code.Stack) {
+		p.place.Previous = last.Op
+	}
+	fire := func() {
+		if in.endsBeforeQuiet(0) {
+			p.outlastTimeout()
+			in.fire(p, site.Node)
+		}
+	}
+	if p.place.After = p.When.After; p.When.After {
+		site.Call.Then = append(site.Call.Then, fire)
+		return
+	}
+	fire()
 }
 
 // keepOld makes all disks keep what a stale sector holds.
@@ -33,23 +150,6 @@ func (in *Injector) keepOld() {
 	for _, v := range in.sys.Disks.Volumes() {
 		v.KeepOld()
 	}
-}
-
-func (in *Injector) onOp(n *kernel.Node, op simdisk.Op, when simdisk.When) {
-	for _, p := range in.ops {
-		if p.When.Op == op.Kind.String() && p.When.After == (when == simdisk.After) && p.fits(op) && p.due(n) {
-			in.fire(p, n)
-		}
-	}
-}
-
-// fits reports whether the operation is on a file that the trigger names.
-func (p *planned) fits(op simdisk.Op) bool {
-	if p.When.File == "" {
-		return true
-	}
-	ok, _ := path.Match(strings.TrimPrefix(p.When.File, "/"), op.Path)
-	return ok
 }
 
 // ofMessage reports whether the trigger waits for a message.
@@ -60,23 +160,6 @@ const (
 	opSend    = "send"
 	opReceive = "receive"
 )
-
-// onMessage fires the faults that wait for a message.
-func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.When, m simnet.Message) {
-	work := nothingNew
-	if in.requests != nil {
-		work = in.requests.observe(n, op, when, m)
-	}
-	for _, p := range in.mail {
-		w := &p.When
-		if p.fired || (w.Op == opReceive) != (op == simnet.Receiving) || w.After != (when == simnet.After) {
-			continue
-		}
-		if p.fitsMessage(n, m, work) && p.due(n) {
-			in.fire(p, n)
-		}
-	}
-}
 
 // anyMessage is the pattern for all messages.
 const anyMessage = "*"
@@ -94,17 +177,17 @@ func (w Trigger) withPackets() Trigger {
 }
 
 // fitsMessage reports whether the trigger names a message that a node sends or receives.
-func (p *planned) fitsMessage(n *kernel.Node, m simnet.Message, work newWork) bool {
+func (p *planned) fitsMessage(site *kernel.Site) bool {
 	switch p.When.Message {
 	case "":
-		_, isPacket := m.Content.(simnet.Segment)
+		_, isPacket := site.Content.(simnet.Segment)
 		return !isPacket || !p.When.afterReceive() // see withPackets
 	case anyMessage:
 		return true
 	case NewRequest, BackgroundRequest, RecoveryRequest:
-		return p.in.requests.fits(n, work, &p.Fault)
+		return p.in.requests.fits(site.Node, &p.Fault)
 	}
-	ok, _ := path.Match(p.When.Message, m.Name)
+	ok, _ := path.Match(p.When.Message, site.Name)
 	return ok
 }
 

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -71,6 +72,10 @@ func (f *Fault) possible(s *Schedule) error {
 		return fmt.Errorf("At is %v, after the end of the run at %v; nothing happens then", f.At, s.Duration)
 	case f.Outcome == Skipped || f.Outcome == NoTarget:
 		return nil
+	case f.When.Site == "" && f.Kind.actsOnCall():
+		return fmt.Errorf("a %s fault acts on a call; name the call in When.Site", f.Kind)
+	case f.When.After && f.Kind.actsOnCall() && f.Kind != HoldCall:
+		return fmt.Errorf("a %s fault cannot change a call that is over; remove When.After", f.Kind)
 	case len(f.Nodes) == 0 && len(f.Target.Nodes) == 0 && f.Target.Group == "" && !t.allLinks && f.When == (Trigger{}):
 		return fmt.Errorf("it has no target; name nodes or a group")
 	}
@@ -91,7 +96,7 @@ func (f *Fault) validateSelf() error {
 		return fmt.Errorf("When has a state (%q) and a node (%q); a state is of the cluster, so leave Node empty", f.When.State, f.When.Node)
 	case f.Target.Pick != Self || len(f.Nodes) > 0:
 		return nil
-	case f.When.Point+f.When.Op == "":
+	case f.When.Point+f.When.Op+f.When.Site == "":
 		return fmt.Errorf("Target.Pick is %q, and no trigger is of a node; set When.Point or When.Op, or pick another way", Self)
 	case len(f.Target.Nodes) > 0 || f.Target.Group == "":
 		return fmt.Errorf("Target.Pick is %q, which picks from a group; set Target.Group and no Nodes", Self)
@@ -112,7 +117,9 @@ func (w Trigger) validate() error {
 		return fmt.Errorf("When has both a point (%q) and an operation (%q); use one", w.Point, w.Op)
 	case w.State != "" && w.Point+w.Op != "":
 		return fmt.Errorf("When has both a state (%q) and a point or an operation (%q); use one", w.State, w.Point+w.Op)
-	case w.Point == "" && w.Op == "" && w.State == "":
+	case w.Site != "" && w.Point+w.State+w.Message != "":
+		return fmt.Errorf("the trigger has both a site (%q) and a point, a state or a message; use one", w.Site)
+	case w.Point+w.Op+w.State+w.Site == "":
 		if w != (Trigger{}) {
 			return fmt.Errorf("When has neither a point nor an operation nor a state; set Point, Op or State")
 		}
@@ -124,15 +131,26 @@ func (w Trigger) validate() error {
 	if _, err := path.Match(w.File, ""); err != nil {
 		return fmt.Errorf("When.File is %q, which is no pattern of path.Match", w.File)
 	}
-	if w.Op == "" || w.ofMessage() {
+	if _, err := parseSite(w.Site); err != nil {
+		return fmt.Errorf("in When.Site, %w", err)
+	}
+	if w.Op == "" || slices.Contains(w.operations(), w.Op) {
 		return nil
 	}
-	known := []string{opSend, opReceive}
-	for k := simdisk.Kind(0); k.String() != "unknown"; k++ {
-		if k.String() == w.Op {
-			return nil
-		}
-		known = append(known, k.String())
+	return fmt.Errorf("unknown operation %q in When.Op; the operations are %s", w.Op, strings.Join(w.operations(), ", "))
+}
+
+// operations returns the values that the trigger's Op can have.
+func (w Trigger) operations() []string {
+	known, never := []string{opSend, opReceive}, []simdisk.Kind(nil)
+	if w.Site != "" {
+		known = []string{kernel.OpConnect, kernel.OpRequest, kernel.OpAnswer, kernel.OpHTTP, kernel.OpCreate}
+		never = []simdisk.Kind{simdisk.Append, simdisk.Close, simdisk.Stat, simdisk.Unlock}
 	}
-	return fmt.Errorf("unknown operation %q in When.Op; the operations are %s", w.Op, strings.Join(known, ", "))
+	for k := simdisk.Kind(0); k.String() != "unknown"; k++ {
+		if !slices.Contains(never, k) {
+			known = append(known, k.String())
+		}
+	}
+	return known
 }

@@ -58,6 +58,7 @@ type (
 		Node    string `json:"node,omitempty"`
 		Nth     int    `json:"nth,omitzero"`
 		Chance  int    `json:"chance,omitzero"`
+		Site    string `json:"site,omitempty"`
 	}
 	wireTarget struct {
 		Nodes []string `json:"nodes,omitempty"`

@@ -5,11 +5,13 @@ import (
 	"strconv"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // arm ends the setup.
 func (w *World) arm() {
+	w.watchCalls()
 	if w.startup != nil {
 		w.armStartup()
 		return
@@ -27,6 +29,8 @@ func (w *World) armFaults() {
 	faults, script := []fault.Fault(nil), w.graceful(w.script)
 	var err error
 	switch {
+	case w.atSites != nil:
+		w.rules, faults = w.rules.ForPrograms(), w.enterPhase(run.WorkPhase)
 	case w.replay == nil:
 		if faults, w.intensities, err = w.plan(w.sim.Stream("plan")); err == nil {
 			faults, err = w.planBranches(faults)

@@ -143,6 +143,7 @@ type eventually struct {
 	check  func() error
 	last   error
 	done   bool
+	atEnd  bool // its time is the end of the quiet phase, and not its beginning
 
 	overdue func(last error) kernel.Failure // returns the kind and the message of the failure
 }
@@ -181,6 +182,14 @@ func (w *World) addEventually(call string, e *eventually) {
 	}
 }
 
+// begins returns when the time for the check begins.
+func (e *eventually) begins(w *World) time.Duration {
+	if e.atEnd {
+		return w.opt.Duration - e.within
+	}
+	return w.quiet
+}
+
 func (w *World) armEventually() {
 	for _, e := range w.eventually {
 		w.sim.Invariant(e.name, func(*kernel.Node) error {
@@ -193,7 +202,7 @@ func (w *World) armEventually() {
 			}
 			return nil
 		})
-		w.sim.At(kernel.Time(w.quiet+e.within), func() {
+		w.sim.At(kernel.Time(e.begins(w)+e.within), func() {
 			if !e.done {
 				f := e.overdue(e.last)
 				f.Check = e.name

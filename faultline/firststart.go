@@ -106,7 +106,11 @@ func (f *firstStart) save(w *World) {
 func (w *World) coldStart() bool {
 	if _, drawn := w.numbers[coldStartName]; !drawn {
 		p, cold := w.sim.ChoicePoint("setup/"+coldStartName), int64(0)
-		if w.first.failure == nil && p.Stream().Between(0, 0, 99) < int64(w.opt.ColdStarts) {
+		isCold := p.Stream().Between(0, 0, 99) < int64(w.opt.ColdStarts)
+		if w.atSites != nil {
+			isCold = w.atSites.Phase == run.StartUpPhase
+		}
+		if w.first.failure == nil && isCold {
 			cold = 1
 		}
 		w.numbers[coldStartName] = int(p.SettleWithin(0, cold, 1))
@@ -143,6 +147,8 @@ func (w *World) armFirstStart() {
 	switch draws, cold := w.sim.Stream("start-up"), len(crashes) > 0 && w.coldStart(); {
 	case w.replay != nil:
 		s.crash = slices.DeleteFunc(slices.Clone(w.replay.Faults), func(f fault.Fault) bool { return !isStartupCrash(f) })
+	case w.atSites != nil:
+		s.crash = w.enterPhase(run.StartUpPhase)
 	case cold:
 		rule := crashes[draws.Between(0, 0, int64(len(crashes)-1))]
 		s.crash = []fault.Fault{{ID: startupCrashID, Kind: rule.Kind, Target: rule.Target, For: 100 * time.Millisecond,
@@ -151,7 +157,7 @@ func (w *World) armFirstStart() {
 			s.crash[0].Profile = rule.Profiles[draws.Between(2, 0, n-1)]
 		}
 	}
-	if err := w.injector.Arm(s.crash, fault.Options{}); err != nil {
+	if err := w.injector.Arm(s.crash, fault.Options{Budget: w.atSites != nil && !w.opt.Unrestricted}); err != nil {
 		w.sim.Misuse(err)
 	}
 }

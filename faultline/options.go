@@ -68,7 +68,8 @@ type Options struct {
 	// first seed. Programs of [World.GoServer] may always start goroutines.
 	AllowGoroutines bool
 	// Leaks says what happens when a goroutine of an ordinary Go program waits for something that no
-	// other goroutine can reach. By default [Run] warns and [Test] fails.
+	// other goroutine can reach, or when the connections of one call site pile up.
+	// By default [Run] warns and [Test] fails.
 	Leaks LeakPolicy
 	// Net configures the network; the zero value is UDP-like, see simnet.
 	Net simnet.Config

@@ -36,6 +36,7 @@ type programs struct {
 	servers []string // nodes whose programs should not end
 	jobs    []*Node  // nodes whose programs end in the start-up phase
 	remarks []run.Remark
+	timers  []simgo.Timer // that are longer than the run
 	logs    logs.Recorder
 	stacks  []simgo.StackGroup // at the failure
 	probe   *bool              // set when the setup adds a program; the world is thrown away
@@ -384,6 +385,18 @@ func (w *World) inspectGoroutines() {
 	if w.programs.files != nil && w.test == nil {
 		w.programs.runtime.Inspect(kernel.Time(cmp.Or(w.quiet, -1)))
 	}
+}
+
+// noteLongTimers notes the timers of servers that no run of this length can reach.
+func (w *World) noteLongTimers() {
+	if w.programs.files == nil || w.replay != nil {
+		return
+	}
+	var servers []string
+	for _, n := range w.group("servers") {
+		servers = append(servers, n.Name())
+	}
+	w.programs.timers = w.programs.runtime.TimersLongerThan(w.opt.Duration, servers)
 }
 
 // keepStacks notes where the goroutines of a failed run are, before the run ends them.

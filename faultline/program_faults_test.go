@@ -168,6 +168,8 @@ func TestEachFaultHitsPrograms(t *testing.T) {
 		info, _ := k.Info()
 		f := fault.Fault{Kind: k, At: 200 * time.Millisecond, For: 200 * time.Millisecond, Target: fault.Target{Nodes: []string{"n1"}}}
 		switch {
+		case info.Area == fault.AreaCall:
+			continue // see TestFaultsAtSites
 		case k == fault.Join:
 			f.Target.Nodes = []string{"spare"}
 		case k == fault.Upgrade:

@@ -76,6 +76,9 @@ func (w *World) serviceRules() (rules fault.Rules) {
 	for _, s := range w.services {
 		rules = append(rules, s.Faults...)
 	}
+	if len(w.rules.Only(fault.PowerLoss)) == 0 { // the test promises nothing about power
+		rules = slices.DeleteFunc(rules, func(r fault.Rule) bool { return r.Kind == fault.PowerLoss && r.Every == 0 })
+	}
 	return rules
 }
 

@@ -185,6 +185,8 @@ func (w *World) probe() {
 		})
 	}
 	w.first.ready(w)
+	defer leave(w.enter())
+	w.survey.End() // a later crash would reach the clients
 }
 
 // startWaiting starts the nodes whose dependencies are ready. It reports whether all nodes are ready, with the crash over.
@@ -200,7 +202,16 @@ func (w *World) startWaiting() bool {
 		}
 	}
 	return len(s.waiting) == 0 && !slices.ContainsFunc(s.probes, func(p *nodeProbe) bool { return p.node != nil && s.notReady(p.node) }) &&
-		!slices.ContainsFunc(s.crash, func(f fault.Fault) bool { return w.sim.Now().Sub(0) <= f.At+f.For })
+		!slices.ContainsFunc(s.crash, w.isNotOver)
+}
+
+// isNotOver reports whether the system has to wait for a crash of the start-up phase. It does not wait for a trigger,
+// which would move the call that the trigger is aimed at.
+func (w *World) isNotOver(crash fault.Fault) bool {
+	if crash.When != (fault.Trigger{}) {
+		return len(w.injector.Active()) > 0
+	}
+	return w.sim.Now().Sub(0) <= crash.At+crash.For
 }
 
 func (s *startup) notReady(n *Node) bool {

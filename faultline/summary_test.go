@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -32,7 +33,8 @@ func TestTallyAddsUp(t *testing.T) {
 	for _, r := range s.Rules {
 		ofRules, ofRulesFired = ofRules+r.Planned, ofRulesFired+r.Fired
 	}
-	if planned == 0 || fired == 0 || planned != ofRules || fired != ofRulesFired || len(s.Rules) != len(fault.Default().Without(fault.Terminate)) {
+	drawn := slices.DeleteFunc(fault.Default().Without(fault.Terminate), func(r fault.Rule) bool { return r.Every == 0 })
+	if planned == 0 || fired == 0 || planned != ofRules || fired != ofRulesFired || len(s.Rules) != len(drawn) {
 		t.Errorf("%d of %d faults by kind, %d of %d by %d rules", fired, planned, ofRulesFired, ofRules, len(s.Rules))
 	}
 }

@@ -87,6 +87,7 @@ type Runtime struct {
 	races        races
 	records      records
 	places       places
+	codes        map[codeKey]*kernel.Code
 	exits        []Exit
 	warnings     []Warning
 	memoryUse    memoryUse

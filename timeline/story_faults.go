@@ -63,7 +63,9 @@ func (s *story) readFault(r *kernel.Record) {
 		f := &firing{entry: s.add(r, artifact.StepFault, attached, faultText(r)), id: id, kind: kind,
 			nodes: strings.Fields(get(r, "nodes")), lasts: get(r, "for") != ""}
 		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(count(r, "for"))
-		if i := slices.IndexFunc(s.event, func(p kernel.Record) bool { return p.Kind == "point" }); i >= 0 && s.event[i].Index < r.Index {
+		if place, ok := fault.RecordedPlace(r); ok {
+			f.Text += ", " + shown(place.Moment(kind.Kind))
+		} else if i := slices.IndexFunc(s.event, func(p kernel.Record) bool { return p.Kind == "point" }); i >= 0 && s.event[i].Index < r.Index {
 			f.Text += ", at the point " + get(&s.event[i], "name")
 		}
 		s.fired, s.active = append(s.fired, f), append(s.active, f)

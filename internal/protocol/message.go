@@ -46,6 +46,8 @@ const (
 	ProgramsSkipped MessageKind = "programs-skipped"
 	// ChildCrashed says that the process with the simulated runtime has left no result. The body says how it ended.
 	ChildCrashed MessageKind = "child-crashed"
+	// SitesSearched says that the search of call sites is over. The body is a line for people.
+	SitesSearched MessageKind = "sites-searched"
 	// DiskFull says that results or an artifact could not be written to the real disk. The body is the error.
 	DiskFull MessageKind = "disk-full"
 )

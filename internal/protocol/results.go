@@ -26,6 +26,8 @@ type Result struct {
 	TimeNs  int64  `json:"time_ns"`           // virtual time of the failure or the end
 	Event   uint64 `json:"event"`             // number of the event
 	Hash    string `json:"hash,omitempty"`    // trace hash
+
+	HasSites bool `json:"has_sites,omitempty"` // the test has ordinary programs and rules for faults at their calls
 }
 
 // WaitsIn precedes the waiting functions at the end of the site of a deadlock or a leak. Older files have sites without them.

@@ -17,7 +17,7 @@ type stack struct {
 // profile runs the test of a job with a CPU profile.
 func (b *bench) profile(j job) ([]stack, error) {
 	file := filepath.Join(b.dir, "cpu")
-	env := []string{"FAULTLINE_SEEDS=" + j.work, "FAULTLINE_PARALLEL=1", "FAULTLINE_CHECK_DETERMINISM=0"}
+	env := []string{"FAULTLINE_SEEDS=" + j.work, "FAULTLINE_SITES=off", "FAULTLINE_PARALLEL=1", "FAULTLINE_CHECK_DETERMINISM=0"}
 	run := b.command(j.pkg, env, b.binary(j), "-test.run=^"+j.test+"$", "-test.cpuprofile="+file)
 	if _, _, err := output(run); err != nil {
 		return nil, err

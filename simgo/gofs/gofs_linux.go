@@ -160,8 +160,8 @@ func newWaiting() *waiting {
 	return w
 }
 
-// do waits for an operation of the disk.
-func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
+// perform waits for an operation of the disk.
+func (c call) perform(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if c.fs.sim.Level() == kernel.LevelFull {
 		op.By = simgo.Caller()
 	}

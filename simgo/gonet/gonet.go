@@ -59,6 +59,7 @@ func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 	}
 	n := newNet(sim, streams)
 	lookupHook, reasonHook = n.lookup, reason // the standard library asks this network now
+	roundTripHook = announceRoundTrip
 	return n, nil
 }
 

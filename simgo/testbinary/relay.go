@@ -2,6 +2,7 @@ package testbinary
 
 import (
 	"cmp"
+	"flag"
 	"fmt"
 	"io"
 	"maps"
@@ -95,6 +96,7 @@ func (r *relay) takeMarked(l testoutput.Line) {
 	switch {
 	case l.Kind == testoutput.Start && r.reached && strings.HasPrefix(l.Test, r.t.Name()+"/"):
 		r.startSubtest(l.Test)
+	case l.Key == protocol.SiteAttribute && flag.Lookup("test.v").Value.String() != "test2json": // the log lists the sites
 	case l.Kind == testoutput.Attr && r.reached:
 		t, _ := r.owner(l.Test)
 		t.Attr(l.Key, l.Value)

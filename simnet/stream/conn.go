@@ -43,6 +43,7 @@ type Conn struct {
 	room uint64 // how many bytes the other end takes beyond out.acked
 
 	options Options
+	mishap  mishap
 	resetAt uint64 // place at which a reset that came early takes effect, or 0
 
 	keep          keeper
@@ -163,12 +164,15 @@ func (c *Conn) Write(b []byte) (int, error) {
 		return 0, WouldBlock
 	}
 	n := c.short("write", min(len(b), room))
-	c.noteSent(b[:n])
+	sent := takeFrom(c.mishap.sendLimit, n)
+	c.noteSent(b[:sent])
 	if n > cap(c.out.bytes)-len(c.out.bytes) {
 		c.out.bytes = slices.Grow(c.out.bytes, max(n, minSendMemory))
 	}
-	c.out.bytes = append(c.out.bytes, b[:n]...)
-	c.pump()
+	c.out.bytes = append(c.out.bytes, b[:sent]...)
+	if c.pump(); sent < n {
+		c.breakSending()
+	}
 	return n, nil
 }
 

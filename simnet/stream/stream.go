@@ -301,7 +301,7 @@ func (c *Conn) Writable() bool {
 }
 
 // Ended reports whether the other end has finished writing, and all its data has arrived.
-func (c *Conn) Ended() bool { return c.in.ended }
+func (c *Conn) Ended() bool { return c.in.ended || c.mishap.ended }
 
 // Connected reports whether the connection was answered and has not failed.
 func (c *Conn) Connected() bool { return c.state > dialing && c.err == 0 }

@@ -30,7 +30,7 @@ func (c *Conn) pump() {
 		return
 	}
 	o := &c.out
-	for o.next < o.end() {
+	for o.next < o.end() && c.mishap.holds == 0 {
 		size := c.emit(o.next, o.acked+c.room)
 		if size == 0 {
 			break
@@ -228,7 +228,10 @@ func (c *Conn) take(s *segment) {
 		c.abort(Closed, byBytes) // nobody will read it
 		return
 	}
-	c.store(s)
+	before := len(c.in.bytes)
+	if c.store(s); c.spoilReceived(len(c.in.bytes) - before) {
+		return
+	}
 	c.acknowledge()
 	c.notify()
 	c.settle()

@@ -101,7 +101,7 @@ func (d *doubleRun) do() error {
 		return err
 	}
 	shown := time.Now()
-	out, err := d.compare("seeds", d.options.run, []string{fmt.Sprintf("FAULTLINE_SEEDS=%d", d.options.seeds)}, func(same int) {
+	out, err := d.compare("seeds", d.options.run, []string{fmt.Sprintf("FAULTLINE_SEEDS=%d", d.options.seeds), "FAULTLINE_SITES=off"}, func(same int) {
 		if time.Since(shown) > 30*time.Second {
 			shown = time.Now()
 			say(d.Err, "the traces of %s are the same so far\n", human.Plural(same, "seed"))

@@ -37,12 +37,15 @@ func when(f *fault.Fault) string {
 	switch {
 	case t.Point != "":
 		at += " at point " + t.Point
-	case t.Op != "":
+	case t.Op != "" || t.Site != "":
 		word := " before "
 		if t.After {
 			word = " after "
 		}
-		at += word + t.Op
+		at += word + cmp.Or(t.Op, "a call")
+		if t.Site != "" {
+			at += " at " + t.Site
+		}
 		if t.File != "" {
 			at += " of " + t.File
 		}

@@ -159,8 +159,12 @@ func (p *printer) fault(f *fault.Fault) {
 	add(true, "Kind", strconv.Quote(string(f.Kind)))
 	add(f.At != 0, "At", p.duration(f.At))
 	if w := f.When; w != (fault.Trigger{}) {
-		add(true, "When", fmt.Sprintf("%s.Trigger{Point: %q, Op: %q, After: %v, File: %q, Message: %q, State: %q, Node: %q, Nth: %d, Chance: %d}",
-			p.use("fault"), w.Point, w.Op, w.After, w.File, w.Message, w.State, w.Node, w.Nth, w.Chance))
+		site := ""
+		if w.Site != "" {
+			site = fmt.Sprintf(", Site: %q", w.Site)
+		}
+		add(true, "When", fmt.Sprintf("%s.Trigger{Point: %q, Op: %q, After: %v, File: %q, Message: %q, State: %q, Node: %q, Nth: %d, Chance: %d%s}",
+			p.use("fault"), w.Point, w.Op, w.After, w.File, w.Message, w.State, w.Node, w.Nth, w.Chance, site))
 	}
 	add(f.For != 0, "For", p.duration(f.For))
 	if t := f.Target; len(t.Nodes)+len(t.Group)+len(t.Role)+len(t.Pick) > 0 {

@@ -61,6 +61,8 @@ type target struct {
 	seeds  int64           // that this campaign has run
 	broken error           // why it is not run any more
 	begun  bool            // this campaign has handed out a part of it
+
+	sitesDue bool // its call sites have yet to be searched
 }
 
 // Run runs the campaign until its end, or that of the context. What it has found so far is in
@@ -306,15 +308,11 @@ func (c *Campaign) runNext(ctx, limited context.Context) bool {
 	if t == nil {
 		return false
 	}
-	part := *j.Part
-	o := outcome{Result: findings.Result{Part: findings.Part{First: part.First, After: part.First}}} // if there is none
-	var found []findings.Finding
-	err := c.do(limited, t, j, func(done outcome) (err error) {
-		o = done
-		found, err = c.save(t, o)
-		return err
-	})
-	c.giveBack(t, findings.Part{First: o.Result.After, After: part.After})
+	runJob := c.runPart
+	if j.Sites != nil {
+		runJob = c.searchSites
+	}
+	found, err := runJob(limited, t, j)
 	for _, f := range found {
 		if f.State.Alarming() {
 			c.tell(f)
@@ -334,6 +332,18 @@ func (c *Campaign) runNext(ctx, limited context.Context) bool {
 	return true
 }
 
+// runPart has a worker run seeds, and returns the findings that have to be shrunk.
+func (c *Campaign) runPart(ctx context.Context, t *target, j job) (found []findings.Finding, err error) {
+	left := *j.Part
+	err = c.do(ctx, t, j, func(o outcome) (err error) {
+		left.First = o.Result.After
+		found, err = c.save(t, o)
+		return err
+	})
+	c.giveBack(t, left)
+	return found, err
+}
+
 // giveBack lets others take a part that was not run.
 func (c *Campaign) giveBack(t *target, part findings.Part) {
 	c.mu.Lock()
@@ -350,7 +360,7 @@ func (c *Campaign) save(t *target, o outcome) ([]findings.Finding, error) {
 	if err := o.err(); err != nil {
 		t.broken = err
 	}
-	if r.Len() == 0 {
+	if r.Len() == 0 && len(r.Failures) == 0 {
 		return nil, nil
 	}
 	found, err := c.File.Save(t.test, r)
@@ -430,6 +440,10 @@ func (c *Campaign) take(ctx context.Context) (*target, job) {
 	}
 	if next == nil {
 		return nil, job{}
+	}
+	if next.sitesDue {
+		next.sitesDue = false
+		return next, job{Sites: c.newSitesJob()}
 	}
 	// A test runs only the first seed of its list twice. A campaign that starts further on has to
 	// ask for the determinism check.

@@ -14,12 +14,13 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 )
 
-// job is what a worker is to do. One of Part, Check and Shrink is set.
+// job is what a worker is to do. One of Part, Sites, Check and Shrink is set.
 type job struct {
 	Bundle string // file with the test binary; empty if only this process has it
 	Test   findings.Test
 	Part   *findings.Part    `json:",omitempty"` // seeds to run
 	Twice  bool              `json:",omitempty"` // run each of these seeds twice, to check determinism
+	Sites  *sitesJob         `json:",omitempty"`
 	Check  *findings.Finding `json:",omitempty"` // is it still there?
 	Shrink *findings.Finding `json:",omitempty"` // leave a shrunk schedule and an artifact
 }
@@ -77,6 +78,8 @@ func (j *job) perform(ctx context.Context, b *Binary) (o outcome, err error) {
 	switch {
 	case j.Part != nil:
 		o.Result, err = RunPart(ctx, b, j.Test, *j.Part, func(text string) { o.Notes = append(o.Notes, text) }, twiceIf(j.Twice)...)
+	case j.Sites != nil:
+		err = o.searchSites(ctx, b, j)
 	case j.Check != nil:
 		o.There, err = isThere(ctx, b, j.Test, *j.Check)
 	case j.Shrink != nil:

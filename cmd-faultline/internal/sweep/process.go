@@ -23,6 +23,7 @@ type process struct {
 	output    string // the end of what it printed
 	lastWords string // the same up to a crash
 	crashed   string // see crash
+	sites     string // what its search of call sites has covered
 	state     *os.ProcessState
 }
 
@@ -76,6 +77,7 @@ func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars .
 		p.coverage, _ = artifact.ReadCoverage(f, coverage) // a process that was killed has not written it all
 		_ = f.Close()
 	}
+	p.sites, _ = out.Notice(protocol.SitesSearched)
 	if cause, full := out.Notice(protocol.DiskFull); full {
 		return p, fullDiskError(cause)
 	}

@@ -90,6 +90,6 @@ func replay(ctx context.Context, b *Binary, t findings.Test, vars []string) ([]p
 
 // artifactDir returns where the last seed of a finding leaves its artifact below root.
 func artifactDir(root string, t findings.Test, f findings.Finding) (string, error) {
-	seed, err := strconv.ParseUint(f.Last, 0, 64)
-	return filepath.Join(root, artifact.Key{Package: t.Package, Test: t.Name, Seed: seed}.Dir()), err
+	r, err := artifact.ParseRun(f.Last)
+	return filepath.Join(root, artifact.Key{Package: t.Package, Test: t.Name, Seed: r.Seed, Variant: r.Variant()}.Dir()), err
 }

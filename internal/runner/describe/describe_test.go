@@ -48,12 +48,14 @@ func TestStrengthsInWords(t *testing.T) {
 		fault.HoldMessage: "vote, message number 4, by 30ms",
 		fault.SyncFail:    "12.5% of them", fault.WriteFail: "12.5% of them", fault.ReadFail: "12.5% of them",
 		fault.SlowDisk: "125000 times as long, up to 30ms more", fault.FullDisk: "125000 bytes left", fault.Corrupt: "125000 bits",
-		fault.FileLimit: "125000 descriptors left",
+		fault.FileLimit:  "125000 descriptors left",
+		fault.CutRequest: "after 4 bytes", fault.CutAnswer: "after 4 bytes", fault.HangUp: "after 30ms",
 	}
 	none := []fault.Kind{fault.Kill, fault.PowerLoss, fault.Pause, fault.LoseNode, fault.Leave, fault.Join, fault.Isolate, fault.Partition,
 		fault.Ring, fault.Bridge, fault.ClientsCut, fault.Clog, fault.SwizzleClog, fault.StreamRefuse, fault.StreamHang, fault.StreamReset,
 		fault.StreamHalfOpen, fault.StreamShort, fault.Outage, fault.StallDisk, fault.ReadOnlyDisk, fault.WipeDisk, fault.SwapDisks, fault.ClockFreeze,
-		fault.Terminate, fault.Signal, fault.NewAddress, fault.DNSFail, fault.DNSHang, fault.DNSStale}
+		fault.Terminate, fault.Signal, fault.NewAddress, fault.DNSFail, fault.DNSHang, fault.DNSStale,
+		fault.LoseAnswer, fault.HoldCall, fault.TryLater, fault.NoAnswer, fault.FileError}
 	for _, k := range fault.Kinds() {
 		f := strong
 		f.Kind = k

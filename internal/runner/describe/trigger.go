@@ -15,6 +15,12 @@ func describeTrigger(f *fault.Fault) string {
 	node := cmp.Or(w.Node, "a node")
 	text := ""
 	switch {
+	case w.Site != "":
+		text = node + " is about to make "
+		if w.After {
+			text = node + " has made "
+		}
+		text += ordinalOf(w) + " " + cmp.Or(w.Op, "call") + " at " + w.Site
 	case w.Op != "":
 		text = node + " is about to " + present(w.Op) + " "
 		if w.After {

@@ -26,6 +26,7 @@ type Settings struct {
 	Rerun     RerunMode      // passing seeds that run twice
 	Shard     int            // share of the seeds that this process runs, from 0
 	Shards    int            // number of shares
+	Sites     string         // how far call sites are searched; empty leaves it to the budget
 
 	Budget      time.Duration // simulated work of an ordinary test
 	Preemptions *int          // bound that the systematic search must complete; nil leaves it to the options
@@ -67,6 +68,16 @@ const (
 	ProgramsOptional = "optional"
 )
 
+// The values of FAULTLINE_SITES.
+const (
+	SitesOff       = "off"
+	SitesAll       = "all"
+	SitesEveryCall = "every-call"
+)
+
+// OnlySites reports whether the search of call sites runs without a budget, in place of the seeds.
+func (e *Settings) OnlySites() bool { return e.Sites == SitesAll || e.Sites == SitesEveryCall }
+
 // MaxSeeds is how many seeds of a test's list can be run.
 const MaxSeeds = 100_000_000
 
@@ -95,6 +106,7 @@ func (e *Settings) variables() []variable {
 		{"SEED", "a seed", optional(&e.Run, artifact.ParseRun)},
 		{"SEEDS", "a number of seeds from 1 to 100000000", into(&e.Seeds, within(strconv.Atoi, 1, MaxSeeds))},
 		{"FOR", "a positive duration such as 10m", into(&e.SweepTime, parsePositive)},
+		{"SITES", "all, every-call or off", into(&e.Sites, parseSites)},
 		{"SEED_LIST", "seeds separated by commas, or @file", into(&e.SeedList, ParseSeedList)},
 		{"BASE_SEED", "a seed other than 0", into(&e.BaseSeed, parseBaseSeed)},
 		{"EXPLORE", "1 or 0", into(&e.Explore, parseSwitch)},
@@ -236,6 +248,13 @@ func parseBaseSeed(v string) (uint64, error) {
 		err = fmt.Errorf("0 means no base seed")
 	}
 	return base.Seed, err
+}
+
+func parseSites(v string) (string, error) {
+	if v != SitesOff && v != SitesAll && v != SitesEveryCall {
+		return "", fmt.Errorf("unknown")
+	}
+	return v, nil
 }
 
 func parseSwitch(v string) (bool, error) {

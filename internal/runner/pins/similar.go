@@ -3,6 +3,8 @@ package pins
 import (
 	"fmt"
 	"iter"
+	"regexp"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,6 +26,11 @@ func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*faul
 		whole := fullLength(pin, duration, quiet)
 		if !yield(whole, "in a run of full length in which clients go on") {
 			return
+		}
+		for nth := 1; nth <= nearbyCalls && slices.ContainsFunc(pin.Faults, isAtSite); nth++ {
+			if !yield(atNearbyCall(pin, nth), "at another call of the same function") {
+				return
+			}
 		}
 		for n := range maxPinSearch - 1 {
 			s, how := *whole, ""
@@ -50,6 +57,25 @@ func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*faul
 			}
 		}
 	}
+}
+
+// nearbyCalls is how many calls are tried for a fault whose line may have moved within its function.
+const nearbyCalls = 8
+
+var lineOffset = regexp.MustCompile(`\+\d+`)
+
+func isAtSite(f fault.Fault) bool { return f.When.Site != "" }
+
+// atNearbyCall lets the faults at call sites strike the nth call of their functions, at whichever lines.
+func atNearbyCall(pin *fault.Schedule, nth int) *fault.Schedule {
+	s := *pin
+	s.Expect, s.Faults = nil, slices.Clone(pin.Faults)
+	for i, f := range s.Faults {
+		if isAtSite(f) && f.When.Chance == 0 {
+			s.Faults[i].When.Site, s.Faults[i].When.Nth = lineOffset.ReplaceAllString(f.When.Site, ""), nth
+		}
+	}
+	return &s
 }
 
 // fullLength undoes what shrinking does to a whole run: its length, its load, and the missing

@@ -28,6 +28,7 @@ import (
 // run, how to replay it, and where the artifact is.
 func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result, note string) string {
 	var b strings.Builder
+	writePlaces(&b, x, small)
 	b.WriteString("faultline: " + failure.Headline(f) + "\n")
 	message, waits := failure.SplitWaits(f)
 	if small != nil && len(waits) > 0 { // the shrunk run has fewer goroutines

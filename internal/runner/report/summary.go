@@ -3,11 +3,13 @@ package report
 import (
 	"encoding/json"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -29,6 +31,7 @@ type Summary struct {
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
+	Sites        *SiteCoverage       // nil before the search of call sites
 	More         string              // how to run more seeds; empty if that was decided
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
@@ -38,22 +41,29 @@ type Summary struct {
 // finding is a failure and how often the sweep met it.
 type finding struct {
 	signature string
-	what      string // of the first one
-	first     string // name of its subtest
+	cause     fault.Kind // of the fault at a call site; empty for a seed
+	what      string     // of the first one
+	first     string     // name of its subtest
 	seeds     int
 }
 
-// Found counts a failure. It returns the subtest that had the same failure before, or "".
-func (s *Summary) Found(f *kernel.Failure, subtest string) (first string) {
-	sig := failure.Signature(f)
-	for i := range s.findings {
-		if s.findings[i].signature == sig {
-			s.findings[i].seeds++
-			return s.findings[i].first
-		}
+// Found counts a failure. It returns the subtest that had the same failure before, or "". cause is the kind of the
+// run's fault at a call site, or "".
+func (s *Summary) Found(f *kernel.Failure, cause fault.Kind, subtest string) (first string) {
+	if i := s.indexOf(f, cause); i >= 0 {
+		s.findings[i].seeds++
+		return s.findings[i].first
 	}
-	s.findings = append(s.findings, finding{sig, failure.Headline(f), subtest, 1})
+	s.findings = append(s.findings, finding{failure.Signature(f), cause, failure.Headline(f), subtest, 1})
 	return ""
+}
+
+// Knows reports whether [Summary.Found] has counted a failure with that cause.
+func (s *Summary) Knows(f *kernel.Failure, cause fault.Kind) bool { return s.indexOf(f, cause) >= 0 }
+
+func (s *Summary) indexOf(f *kernel.Failure, cause fault.Kind) int {
+	sig := failure.Signature(f)
+	return slices.IndexFunc(s.findings, func(known finding) bool { return known.signature == sig && known.cause == cause })
 }
 
 // Add counts a run.
@@ -87,7 +97,7 @@ func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.
 	f := &kernel.Failure{Kind: failure.KindWrongSetup, Check: failure.KindWrongSetup, Message: err.Error()}
 	s.wrongSetups++
 	s.Add(pinned, false, Totals{})
-	s.Found(f, subtest)
+	s.Found(f, "", subtest)
 	return f
 }
 
@@ -95,8 +105,11 @@ func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.
 // show, unless that is left to a merge of coverage files.
 func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	t.Helper()
-	if s.Runs == s.wrongSetups && s.Schedules == nil {
+	if s.Runs == s.wrongSetups && s.Schedules == nil && s.Sites.Runs() == 0 {
 		return
+	}
+	if s.Sites.Runs() > 0 {
+		s.Sites.publish(t)
 	}
 	if s.Schedules != nil {
 		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
@@ -109,7 +122,8 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
 		}
 	}
-	if s.Failed > 0 || !requireSometimes || set.Coverage != "" {
+	lacksSeeds := s.hasFailed() || set.OnlySites() && s.Sites != nil
+	if lacksSeeds || !requireSometimes || set.Coverage != "" {
 		return
 	}
 	for _, text := range Shortfalls(s.Coverage) {
@@ -120,6 +134,8 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	}
 }
 
+func (s *Summary) hasFailed() bool { return s.Failed > 0 || s.Sites != nil && s.Sites.failed > 0 }
+
 // line returns a line about the whole sweep.
 func (s *Summary) line() string {
 	if s.Schedules != nil && s.Pins > 0 {
@@ -128,11 +144,30 @@ func (s *Summary) line() string {
 	if s.Schedules != nil {
 		return s.Schedules.String()
 	}
+	if s.Sites.Runs() > 0 {
+		return s.lineWithSites()
+	}
 	text := human.Plural(s.Runs, "run")
 	if s.Pins > 0 {
 		text += fmt.Sprintf(" (%d of pinned failures)", s.Pins)
 	}
 	return text + fmt.Sprintf(", %d failed; %v of virtual time, %s", s.Failed, s.Virtual.Round(time.Millisecond), human.Plural(int(s.Events), "event"))
+}
+
+// lineWithSites is like "one fault at each of 47 call sites passes (212 runs), and 40 random seeds".
+func (s *Summary) lineWithSites() string {
+	sites, seeds := s.Sites.Result(), human.Plural(s.Runs-s.Pins, "random seed")
+	if s.Pins > 0 {
+		seeds += " and " + human.Plural(s.Pins, "pin")
+	}
+	text := sites.String()
+	if sites.Left > 0 && sites.Failed == 0 {
+		text += fmt.Sprintf(" (%sSITES=all runs them)", env.Prefix)
+	}
+	if sites.Passes() && s.Failed == 0 {
+		return text + ", and " + seeds
+	}
+	return fmt.Sprintf("%s; %s, %d failed", text, seeds, s.Failed)
 }
 
 // Text returns a line about the whole sweep, then distinct failures and warnings if there are
@@ -142,8 +177,16 @@ func (s *Summary) Text(details bool) string {
 	b.WriteString(s.line() + s.More)
 	if s.Failed > 1 {
 		for _, f := range s.findings {
-			fmt.Fprintf(&b, "\n\tfailed in %d of %d: %s (first: %s)", f.seeds, s.Runs, f.what, f.first)
+			if f.cause == "" {
+				fmt.Fprintf(&b, "\n\tfailed in %d of %d: %s (first: %s)", f.seeds, s.Runs, f.what, f.first)
+			}
 		}
+	}
+	if s.Sites != nil && s.Failed+s.Sites.failed > 1 {
+		s.Sites.writeFailures(&b)
+	}
+	if !s.hasFailed() {
+		s.Horizon.write(&b)
 	}
 	for _, w := range s.warnings() {
 		b.WriteString("\n\tWARNING: " + w)
@@ -201,6 +244,12 @@ func (s *Summary) writeDetails(b *strings.Builder) {
 	}
 	for _, line := range DescribeCoverage(s.Coverage) {
 		b.WriteString("\n\t" + line)
+	}
+	switch {
+	case s.Sites.Runs() > 0:
+		writeSites(b, s.Sites.Result().Sites)
+	case s.HasSites && s.Failed == 0:
+		fmt.Fprintf(b, "\n\tno call site was tried; %sSITES=all tries them", env.Prefix)
 	}
 }
 

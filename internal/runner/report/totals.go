@@ -29,6 +29,8 @@ type Totals struct {
 	Excused     []run.Exception
 	Remarks     []run.Remark
 	Restarts    []run.RestartsCheck
+	Horizon     horizon
+	HasSites    bool // the system has ordinary programs and rules for faults
 }
 
 // TotalsOf returns what one run did. It is empty for a run that was abandoned.
@@ -42,6 +44,8 @@ func TotalsOf(x *run.Result) Totals {
 		did.GivenUp = 1
 	}
 	did.Restarts = x.System.Tally.Restarts
+	did.Horizon = horizon{x.System.Tally.Timers, x.System.Tally.ReadBacks}
+	did.HasSites = x.System.HasSites()
 	did.Faults.add(x.System)
 	phase := x.System.Tally.FaultPhase
 	for op := range x.System.History.All() {
@@ -74,9 +78,8 @@ func (s *Totals) merge(o Totals) {
 	for _, e := range o.Excused {
 		s.Excused = run.AddException(s.Excused, e)
 	}
-	for _, r := range o.Remarks {
-		s.Remarks = run.AddRemark(s.Remarks, r)
-	}
+	s.HasSites = s.HasSites || o.HasSites
+	s.AddRemarks(o)
 	for _, c := range o.Restarts {
 		if i := slices.IndexFunc(s.Restarts, func(own run.RestartsCheck) bool { return own.Name == c.Name }); i >= 0 {
 			s.Restarts[i].Calls += c.Calls
@@ -84,6 +87,14 @@ func (s *Totals) merge(o Totals) {
 			s.Restarts = append(s.Restarts, c)
 		}
 	}
+}
+
+// AddRemarks adds what is to be said about other runs, without their counts.
+func (s *Totals) AddRemarks(o Totals) {
+	for _, r := range o.Remarks {
+		s.Remarks = run.AddRemark(s.Remarks, r)
+	}
+	s.Horizon.merge(o.Horizon)
 }
 
 // count adds an operation to the counts of its status.
@@ -205,7 +216,8 @@ const manySeeds, manyFaults = 10, 10
 func (s *faultStats) defaultRules() (names []string) {
 	for _, d := range fault.Default() {
 		name := cmp.Or(d.Name, string(d.Kind))
-		if len(fault.Rules{d}.ForPrograms()) > 0 && !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
+		isDrawn := d.Every > 0 && len(fault.Rules{d}.ForPrograms()) > 0
+		if isDrawn && !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
 			return nil
 		}
 		names = append(names, name)

@@ -17,6 +17,7 @@ type Config struct {
 	Branches   []kernel.Branch // ignored in a replay, whose schedule has its own
 	Level      kernel.Level
 	Replay     *fault.Schedule // schedule to replay; nil to draw from the seed
+	Sites      *AtSites        // nil outside the search of call sites; ignored in a replay
 	Limit      uint64          // stop after that many events; 0 leaves it to the options
 	Until      kernel.Time     // stop then, without the final checks; 0 runs for the whole duration
 	Measure    bool            // time the checks

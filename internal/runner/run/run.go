@@ -81,6 +81,9 @@ type System struct {
 	Schedule func() *fault.Schedule // returns everything random that happened
 	Rules    fault.Rules            // rules from which faults are drawn
 
+	Survey        *fault.Survey // nil unless the run has Config.Sites
+	HasColdStarts bool          // faults may strike in a start-up phase
+
 	HasPrograms bool          // nodes run ordinary Go
 	Stalled     bool          // a goroutine of a program was held up
 	ProgramWork time.Duration // estimated CPU time of those programs, the same on every machine
@@ -108,6 +111,14 @@ type Tally struct {
 	Restarts     []RestartsCheck   // checks that run only at certain moments
 	Exceptions   []Exception       // results that checks have tolerated
 	Remarks      []Remark          // what is to be said about the programs
+	Timers       []simgo.Timer     // of servers, which are longer than the run
+	ReadBacks    []ReadBack
+}
+
+// ReadBack says when a check of World.ReadBack last began. Its times count from when the system was ready.
+type ReadBack struct {
+	Name      string
+	Last, End time.Duration
 }
 
 // Evidence is what the report and the artifact of a run show beside its trace.

@@ -287,6 +287,7 @@ func (s *Shrinker) moveInTime(f fault.Fault, draws kernel.Stream, odd bool, end 
 		f.For = max((f.For >> draws.Between(3, 0, 2*maxHalvings)).Truncate(time.Millisecond), time.Millisecond)
 	}
 	switch {
+	case f.When.Site != "": // it strikes another call of its site
 	case odd && f.When.Nth > 0:
 		f.When.Nth = int(draws.Between(4, 1, int64(f.When.Nth)))
 		f.At = 0

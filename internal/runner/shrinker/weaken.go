@@ -20,6 +20,8 @@ func weakerFault(whole *fault.Fault) []item {
 	switch whole.Kind { // a simpler kind that has a part of the effect
 	case fault.ClockStepDown, fault.CrashLoop:
 		vary(func(f *fault.Fault) { f.Kind, f.Amount, f.Count = fault.Kill, 0, 0 })
+	case fault.PowerLoss, fault.Outage:
+		vary(func(f *fault.Fault) { f.Kind, f.Profile = fault.Kill, "" })
 	case fault.CrashRecovery:
 		vary(func(f *fault.Fault) { f.Kind, f.Count = fault.PowerLoss, 0 })
 	}
@@ -27,6 +29,9 @@ func weakerFault(whole *fault.Fault) []item {
 		for i := range whole.Nodes {
 			vary(func(f *fault.Fault) { f.Nodes = slices.Delete(f.Nodes, i, i+1) })
 		}
+	}
+	if whole.When.Site != "" { // the first call of the site, whenever it comes
+		vary(func(f *fault.Fault) { f.At = 0 })
 	}
 	for _, nth := range []int{1, whole.When.Nth / 2} { // sooner, so that less is needed
 		if nth > 0 && nth < whole.When.Nth {

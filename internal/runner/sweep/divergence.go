@@ -62,7 +62,7 @@ func (s *Sweep) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure)
 	}
 	d.within = tracediff.First(here[0], here[1])
 	for n := 0; r.Replay == nil && n < maxFresh && d.between == nil; n++ {
-		trace, err := s.freshTrace(t, artifact.Run{Seed: r.Seed, Branches: r.Branches})
+		trace, err := s.freshTrace(t, artifact.Run{Seed: r.Seed, Branches: r.Branches, Sites: r.Sites.Name()})
 		if err != nil {
 			d.unknown = err
 			break

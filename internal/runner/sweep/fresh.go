@@ -59,7 +59,7 @@ func (s *Sweep) saveTrace(t *testing.T, of artifact.Run, name string) (err error
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	r := s.recipe(job{run: of})
+	r := s.recipe(s.findFaults(t, job{run: of}))
 	r.Level, r.Contents = kernel.LevelFull, true
 	x := s.try(t, r, false)
 	if x.System == nil {

@@ -20,7 +20,8 @@ type job struct {
 	name     string // of its subtest
 	run      artifact.Run
 	replay   *fault.Schedule
-	source   string // file that the schedule comes from
+	sites    *run.AtSites // the faults that run.Sites names
+	source   string       // file that the schedule comes from
 	pinned   bool
 	expect   *fault.Expect      // the failure that was recorded, if any
 	recorded []artifact.Setting // options of the artifact that is replayed
@@ -29,7 +30,8 @@ type job struct {
 	passing  *shrinker.Passing  // what the story of its failure is compared with; may be nil
 	leadSeed bool               // the first of the seeds that the test's name decides
 
-	search bool // it stands for the systematic search, or is the schedule that has failed in it
+	search  bool // it stands for the systematic search, or is the schedule that has failed in it
+	ofSites bool // the search of call sites has made it, and counts it
 }
 
 // variant distinguishes runs of the same seed, so that the replay of a schedule does not replace
@@ -38,14 +40,10 @@ func (j job) variant() string {
 	switch {
 	case j.resume != nil:
 		return j.resume.variant
-	case j.replay == nil && j.run.Guided() == "":
-		return ""
+	case j.replay == nil:
+		return j.run.Variant()
 	}
-	id := []byte(j.run.Guided())
-	if j.replay != nil {
-		id = j.replay.Encode()
-	}
-	sum := sha256.Sum256(id)
+	sum := sha256.Sum256(j.replay.Encode())
 	return hex.EncodeToString(sum[:4])
 }
 

@@ -69,7 +69,7 @@ func (s *Sweep) logSeedCount() {
 // choose.
 func (s *Sweep) howToRunMore() string {
 	n := s.summary.Runs - s.summary.Pins
-	if !s.byDefault || s.summary.Failed > 0 || n < defaultLeast || s.budget != nil {
+	if !s.byDefault || s.t.Failed() || n < defaultLeast || s.budget != nil {
 		return ""
 	}
 	stopped := ""

@@ -38,6 +38,7 @@ func (s *Sweep) recipe(j job) run.Config {
 		Level:    level,
 		Display:  display,
 		Replay:   j.replay,
+		Sites:    j.sites,
 		Contents: s.env.FullTrace,
 	}
 }
@@ -128,7 +129,9 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}
-	s.summary.Add(j.pinned, false, report.TotalsOf(full))
+	if !j.ofSites {
+		s.summary.Add(j.pinned, false, report.TotalsOf(full))
+	}
 	if j.resume != nil {
 		s.resumeShrink(t, j, r, full, x.Failure)
 		return
@@ -145,7 +148,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	var note string
 	var progress func(summary string) // nil unless the failure is to be shrunk
 	contain("shrinking", func() {
-		if first := s.summary.Found(f, j.name); first != "" {
+		if first := s.summary.Found(f, j.faultKind(), j.name); first != "" {
 			note = "it is the same failure as that of " + first
 		} else if note = s.shrunkBefore(j, f); note == "" && s.canShrink(full, f) {
 			progress = announce(t, f, s.replayCommand(j))

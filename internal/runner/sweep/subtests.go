@@ -14,7 +14,11 @@ import (
 func (s *Sweep) runJobs() {
 	s.t.Helper()
 	more, passed := s.mayBegin(0), true
-	for i := 0; more; {
+	for i := 0; more || s.sitesAreDue(i); {
+		if s.sitesAreDue(i) {
+			more = s.searchSites() && !s.env.OnlySites() && s.mayBegin(i)
+			continue
+		}
 		if !s.checkWorkerHash() && !s.opt.KeepGoing {
 			return
 		}
@@ -46,14 +50,14 @@ func (s *Sweep) runJobs() {
 	}
 }
 
-// mayBegin reports whether there is a job i, and time for it.
+// mayBegin reports whether there is a job i, and time for it, and nothing that comes before it.
 func (s *Sweep) mayBegin(i int) bool {
 	s.t.Helper()
 	if i == len(s.jobs.first) {
 		s.seedsStart = time.Now()
 	}
 	hasEnded := s.late || s.gaveUp || s.unavailable != nil
-	if i == s.jobs.len() || s.timeIsUp(i) || hasEnded {
+	if i == s.jobs.len() || s.timeIsUp(i) || hasEnded || s.sitesAreDue(i) {
 		return false
 	}
 	if s.late = s.outOfTime(); s.late {
@@ -141,6 +145,7 @@ func (s *Sweep) begin(t *testing.T, i int) *attempt {
 		a.job.leadSeed = false
 	}
 	began := time.Now()
+	a.job = s.findFaults(t, a.job)
 	a.recipe = s.recipe(a.job)
 	a.recipe.Goroutines = s.summary.Runs == 0
 	a.run = s.try(t, a.recipe, s.env.Rerun == env.RerunAll || s.env.Rerun == env.RerunFirst && a.job.leadSeed)

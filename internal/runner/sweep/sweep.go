@@ -6,7 +6,6 @@ package sweep
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"runtime"
 	"strings"
 	"sync"
@@ -14,7 +13,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -218,46 +216,4 @@ func (s *Sweep) FirstSeed() (seed uint64, ok bool) {
 func skipErrorOf(x *run.Result) *run.SkipError {
 	skip, _ := errors.AsType[*run.SkipError](x.SetupErr)
 	return skip
-}
-
-// Find returns the first seed that fails a check. It fails the test if there is none. If the system cannot
-// run on this machine, Find returns why.
-func (s *Sweep) Find(check string) (seed uint64, unavailable *run.SkipError) {
-	s.t.Helper()
-	defer run.RelaxGC()()
-	seen := map[string]bool{}
-	var others strings.Builder // the first failure of each other check
-	for i := range s.jobs.len() {
-		if s.outOfTime() {
-			s.t.Fatal(s.deadlineMessage(i))
-		}
-		j := s.jobs.at(i)
-		began := time.Now()
-		x := s.try(s.t, s.recipe(j), false)
-		s.summary.Longest = max(s.summary.Longest, time.Since(began))
-		f := x.Failure
-		switch {
-		case x.SetupErr != nil:
-			if skip := skipErrorOf(x); skip != nil {
-				return 0, skip
-			}
-			s.t.Fatal(x.SetupErr)
-		case f == nil:
-			continue
-		case f.Check == check:
-			s.t.Logf("faultline: %q fails at number %d of %s: %s\n\treplay: %s", check, i+1, human.Plural(s.jobs.len(), "seed"), f.Message, s.replayCommand(j))
-			return j.run.Seed, nil
-		case isRace(f) && !seen[f.Check]:
-			s.ReportRace(f)
-			fallthrough
-		case !seen[f.Check]:
-			seen[f.Check] = true
-			fmt.Fprintf(&others, "\n\t%q fails: %s\n\t\treplay: %s", f.Check, f.Message, s.replayCommand(j))
-		}
-		if x.TimeoutReason != "" { // its goroutine is still there
-			s.t.Fatalf("faultline: %q has not failed before a run hung:%s", check, &others)
-		}
-	}
-	s.t.Fatalf("faultline: %q fails in none of %s%s", check, human.Plural(s.jobs.len(), "seed"), &others)
-	return 0, nil
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -16,11 +17,12 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// request is what a worker is asked to do. It has either a run or a candidate.
+// request is what a worker is asked to do. It has a run, faults at call sites, or a candidate.
 type request struct {
 	Run        string            `json:",omitempty"` // as FAULTLINE_SEED takes it; the reply is a verdict
 	TraceFile  string            `json:",omitempty"` // receives the trace of the run
 	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
+	Sites      *siteRequest      `json:",omitempty"` // the reply is a verdict
 	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
 }
 
@@ -47,6 +49,10 @@ type verdict struct {
 	Begun   uint64
 	Took    time.Duration // real time
 	Did     report.Totals // empty if the run failed
+
+	// Of a run with faults at call sites that has passed.
+	Outcome  fault.Outcome `json:",omitempty"` // of its last fault
+	Revealed []fault.Trial `json:",omitempty"` // for the sites that were not known
 
 	output []byte // what the run printed
 }
@@ -76,14 +82,18 @@ func (s *Sweep) answer(r request) any {
 	if r.Candidate != nil {
 		return s.tryCandidate(r.Candidate)
 	}
+	var v verdict
+	if r.Sites != nil {
+		s.t.Run("site", func(t *testing.T) { v = s.judge(t, siteJob(r.Sites.Seed, r.Sites.At), r.Sites) })
+		return v
+	}
 	of, err := artifact.ParseRun(r.Run)
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	var v verdict
 	s.t.Run("seed", func(t *testing.T) {
 		if r.TraceFile == "" {
-			v = s.judge(t, job{run: of})
+			v = s.judge(t, s.findFaults(t, job{run: of}), nil)
 		} else if err := s.saveTrace(t, of, r.TraceFile); err != nil {
 			s.t.Fatal(err)
 		}
@@ -91,8 +101,8 @@ func (s *Sweep) answer(r request) any {
 	return v
 }
 
-// judge runs a seed without reporting anything.
-func (s *Sweep) judge(t *testing.T, j job) verdict {
+// judge runs a seed without reporting anything. sites may be nil.
+func (s *Sweep) judge(t *testing.T, j job, sites *siteRequest) verdict {
 	t.Helper()
 	began := time.Now()
 	x := s.try(t, s.recipe(j), s.env.Rerun == env.RerunAll)
@@ -110,6 +120,9 @@ func (s *Sweep) judge(t *testing.T, j job) verdict {
 		v.Did = report.TotalsOf(x)
 		// The test's process knows all rules from the seeds that it has run itself.
 		v.Did.DropIdleRules()
+		if sites != nil {
+			v.addSites(sites, x)
+		}
 	}
 	return v
 }

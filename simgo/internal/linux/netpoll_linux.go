@@ -39,6 +39,7 @@ type pollSide struct {
 	passed  bool // the deadline
 	waiter  Waiter
 	timer   *kernel.Timer
+	due     time.Duration // the deadline by the monotonic clock; in the past if there is none
 }
 
 // openPoller returns the poller for a descriptor of the calling program, or nil if the file is not
@@ -140,7 +141,7 @@ func (p *poller) SetDeadline(d int64, mode int) {
 }
 
 func (p *poller) limit(s *pollSide, d time.Duration) {
-	s.passed = d < 0
+	s.passed, s.due = d < 0, p.node.Monotonic()+d
 	noteDeadline(p.idOf(s), int64(max(d, 0)))
 	switch {
 	case d > 0 && s.timer == nil:

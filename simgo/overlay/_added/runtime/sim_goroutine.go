@@ -46,6 +46,7 @@ type simGoroutine struct {
 	woken           bool                  // it comes from a wait of the program; only for those from init
 	frozen          bool                  // until the simulation has ended
 	inRuntime       bool                  // it waits for something of the runtime
+	callers         simCallers            // that it works for, see sim_callers.go
 	member          simMember             // see sim_group.go
 	options         *simRunOptions        // of the bubble that it is about to run
 }

@@ -18,6 +18,8 @@ type simTimer struct {
 	group  *simGroup // whose clock it goes by; nil for the clock of its process
 	sleeps bool      // it ends the sleep of a goroutine
 	stalls bool      // that sleep is a stall or a nap
+
+	setting simSetting // see sim_pending.go
 }
 
 // simNow returns the monotonic clock of a process.

@@ -1,0 +1,203 @@
+package fault
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Trial is one fault at one call of a site. The run that was surveyed reaches that call again if it gets the fault.
+type Trial struct {
+	Fault Fault  // its ID names the trial, such as "kill.3fa2c1.7"
+	Name  string // of the sort of fault, such as "kill" or "hold-long"
+	Site  string // identifies the site in all runs of one binary
+	Place Place  // of the call; a named point has its name in place of lines
+	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
+	// come before harsh faults.
+	Rank int
+}
+
+// mostRoutes is how many routes of a site get trials of their own. The calls of rarer routes count as one route.
+const mostRoutes = 8
+
+// Trials returns the faults to try after a survey, except at the known sites.
+//
+// The calls of a site can take different routes: through a library, to different peers, or for different requests.
+// Round 0 strikes one call of each route, with each fault that fits. Round 1 strikes the first call, round 2 the last
+// call, and later rounds the others. more reports whether a later round has calls.
+func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
+	for _, site := range s.sites {
+		key, visits, crashesOnly := site.key, site.visits, false
+		if slices.Contains(known, key) { // after a restart, the same lines meet another state
+			key, crashesOnly = key+"/recovery", true
+			if visits = site.firstInRecovery(); slices.Contains(known, key) {
+				continue
+			}
+		}
+		routes := routesOf(visits)
+		for order, sort := range trialSorts {
+			if crashesOnly && (!sort.kind.restarts() || sort.victim != theNode) {
+				continue
+			}
+			rank := order
+			for _, route := range routes {
+				calls := slices.DeleteFunc(slices.Clone(route), func(v *visit) bool { return s.ruleFor(&sort, v) == nil })
+				if round < len(calls) {
+					trial := s.trial(&sort, sort.pick(calls, round))
+					trial.Site, trial.Rank = key, rank
+					trials, rank = append(trials, trial), len(trialSorts)+order
+				}
+				more = more || round+1 < len(calls)
+			}
+		}
+	}
+	return trials, more
+}
+
+// Trial returns the trial with an ID. ok is false if the run has not made its call, or if s is nil.
+func (s *Survey) Trial(id string) (trial Trial, ok bool) {
+	if s == nil {
+		return Trial{}, false
+	}
+	name, _, _ := strings.Cut(id, ".")
+	i := slices.IndexFunc(trialSorts, func(sort trialSort) bool { return sort.name == name })
+	for _, v := range s.visits {
+		if i >= 0 && v.trialID(name) == id && s.ruleFor(&trialSorts[i], v) != nil {
+			return s.trial(&trialSorts[i], v), true
+		}
+	}
+	return Trial{}, false
+}
+
+func (v *visit) trialID(name string) string {
+	return fmt.Sprintf("%s.%s.%d", name, v.site.name, v.number)
+}
+
+func (site *surveyedSite) firstInRecovery() []*visit {
+	i := slices.IndexFunc(site.visits, func(v *visit) bool { return v.recovering && v.Op != kernel.OpAnswer })
+	if i < 0 {
+		return nil
+	}
+	return site.visits[i : i+1]
+}
+
+// routesOf groups the visits of a site, with the most frequent route first. Of equally frequent routes the later
+// route comes first, because libraries connect and prepare before they do the work.
+func routesOf(visits []*visit) (routes [][]*visit) {
+	type route struct {
+		code   uint64
+		peer   *kernel.Node
+		serves *surveyedSite
+	}
+	index := map[route]int{}
+	for _, v := range visits {
+		var r route
+		if v.Call != nil {
+			r.code = v.Call.Code.Route
+		}
+		if v.Call != nil && v.Op != kernel.OpAnswer {
+			r.peer = v.Call.Peer
+		}
+		if v.serves != nil {
+			r.serves = v.serves.site
+		}
+		if _, ok := index[r]; !ok {
+			index[r], routes = len(routes), append(routes, nil)
+		}
+		routes[index[r]] = append(routes[index[r]], v)
+	}
+	slices.Reverse(routes)
+	slices.SortStableFunc(routes, func(a, b []*visit) int { return len(b) - len(a) })
+	if len(routes) > mostRoutes {
+		routes = append(routes[:mostRoutes], slices.Concat(routes[mostRoutes:]...))
+	}
+	return routes
+}
+
+// pick returns the call that a round strikes. It takes calls over.
+func (sort *trialSort) pick(calls []*visit, round int) *visit {
+	usual := (len(calls) - 1) / 2
+	if sort.needsTime {
+		usual = len(calls) / 4
+	}
+	if round == 0 {
+		return calls[usual]
+	}
+	others := slices.Delete(calls, usual, usual+1)
+	if round%2 == 1 {
+		return others[round/2]
+	}
+	return others[len(others)-round/2]
+}
+
+func (s *Survey) trial(sort *trialSort, v *visit) Trial {
+	f := Fault{
+		ID:      v.trialID(sort.name),
+		Kind:    sort.kind,
+		Profile: sort.profile,
+		Target:  Target{Nodes: []string{sort.victim.of(v).Name()}},
+	}
+	if sort.shape != nil {
+		sort.shape(&f, s.ruleFor(sort, v), v)
+	}
+	s.aim(&f, v)
+	place := Place{Node: v.Node.Name(), Op: v.Op, Lines: []string{v.Name}}
+	if v.Call != nil {
+		place = placeOf(v.Site)
+	}
+	return Trial{Fault: f, Name: sort.name, Site: v.site.key, Place: place}
+}
+
+// ruleFor returns the rule that allows a sort of trial at a visit, or nil.
+func (s *Survey) ruleFor(sort *trialSort, v *visit) *Rule {
+	if !sort.fits(v) || v.Call != nil && !sort.kind.canStrike(&v.Site) {
+		return nil
+	}
+	victim := sort.victim.of(v)
+	if sort.kind.restarts() && slices.Contains(s.in.keptUp, victim) {
+		return nil
+	}
+	if v.Call != nil && v.Call.Peer != nil && slices.Contains(s.reliable, v.Call.Peer.Name()) && sort.kind.actsOnCall() {
+		return nil
+	}
+	if v.Call != nil && slices.Contains(s.in.groups["clients"], v.Node) {
+		if !sort.atClients || v.Op != kernel.OpRequest {
+			return nil
+		}
+		victim = v.Call.Peer // the fault tests the server
+	} else if v.Call != nil && !s.isTested(v.Node) {
+		return nil
+	}
+	for i := range s.rules {
+		if r := &s.rules[i]; r.allows(sort) && s.reaches(r.Target, victim) {
+			return r
+		}
+	}
+	return nil
+}
+
+// isTested reports whether a node's program is under test, and not a part of a ready-made service.
+func (s *Survey) isTested(n *kernel.Node) bool {
+	return slices.Contains(s.in.groups["servers"], n) || slices.Contains(s.in.groups["spares"], n)
+}
+
+// allows reports whether a rule permits a sort of trial at any moment. A rule with a trigger, a role or a file does not.
+func (r *Rule) allows(sort *trialSort) bool {
+	if r.Kind != sort.kind || len(r.Whens) > 0 || r.Target.Role != "" || r.File != "" {
+		return false
+	}
+	return sort.profile == "" || len(r.Profiles) == 0 || slices.Contains(r.Profiles, sort.profile)
+}
+
+// reaches reports whether a target can draw a node.
+func (s *Survey) reaches(t Target, n *kernel.Node) bool {
+	switch {
+	case len(t.Nodes) > 0:
+		return slices.Contains(t.Nodes, n.Name())
+	case t.Pick == SameMinority:
+		return slices.Contains(s.in.sameMinority(t.Group, 0), n)
+	}
+	return slices.Contains(s.in.groups[t.Group], n)
+}

@@ -1,0 +1,138 @@
+package fault
+
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simdisk"
+)
+
+// trialSort is a fault that the search tries at each site where it fits.
+type trialSort struct {
+	name      string
+	kind      Kind
+	profile   string
+	victim    victim
+	fits      func(v *visit) bool
+	shape     func(f *Fault, r *Rule, v *visit) // sets its length and its strength; may be nil
+	atClients bool                              // it also strikes the requests of the test's clients
+	needsTime bool                              // it strikes an early call, so that timeouts can fire
+}
+
+// trialSorts lists the faults of the search: first those of one call, then those of a process, then those of a machine.
+var trialSorts = []trialSort{
+	{name: "lose-answer", kind: LoseAnswer, fits: hasAnswer, atClients: true},
+	{name: "hold-long", kind: HoldCall, fits: isHoldable, shape: holdLong, atClients: true, needsTime: true},
+	{name: "hold", kind: HoldCall, fits: isHoldable, shape: holdBriefly},
+	{name: "hold-result", kind: HoldCall, fits: hasResult, shape: holdResult},
+	{name: "cut-answer", kind: CutAnswer, fits: hasLongAnswer, shape: cutInHalf},
+	{name: "cut-request", kind: CutRequest, fits: isLongRequest, shape: cutInHalf, atClients: true},
+	{name: "try-later", kind: TryLater, profile: "503", fits: isCall},
+	{name: "too-many-requests", kind: TryLater, profile: "429", fits: isHTTP},
+	{name: "no-answer", kind: NoAnswer, fits: isAnswered, needsTime: true},
+	{name: "no-space", kind: FileError, profile: noSpace, fits: needsSpace},
+	{name: "io-error", kind: FileError, profile: ioError, fits: isCall},
+	{name: "hang-up", kind: HangUp, fits: isForCaller},
+	{name: "hang-up-early", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(1), atClients: true},
+	{name: "hang-up-midway", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(3), atClients: true},
+	{name: "hang-up-late", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(5), atClients: true},
+	{name: "kill", kind: Kill, fits: hasEffect, shape: downFor(briefly)},
+	{name: "kill-caller", kind: Kill, victim: itsCaller, fits: isPointForCaller, shape: downFor(briefly)},
+	{name: "pause", kind: Pause, fits: hasEffect, shape: downFor(3 * sec), needsTime: true},
+	{name: "kill-peer", kind: Kill, victim: itsPeer, fits: isRequest, shape: downFor(sec)},
+	{name: "power-loss", kind: PowerLoss, fits: hasEffect, shape: cutPower},
+	{name: "power-loss-peer", kind: PowerLoss, victim: itsPeer, fits: isAnsweredRequest, shape: cutPeersPower},
+}
+
+// victim says which node a trial hits.
+type victim uint8
+
+const (
+	theNode   victim = iota // that is at the site
+	itsPeer                 // at the other end of the connection
+	itsCaller               // that has sent the latest request to the node
+)
+
+func (w victim) of(v *visit) *kernel.Node {
+	switch w {
+	case itsPeer:
+		return v.Call.Peer
+	case itsCaller:
+		return v.caller
+	}
+	return v.Node
+}
+
+func isCall(v *visit) bool            { return v.Call != nil }
+func isHTTP(v *visit) bool            { return v.Op == kernel.OpHTTP }
+func isRequest(v *visit) bool         { return v.Op == kernel.OpRequest }
+func isLongRequest(v *visit) bool     { return isRequest(v) && v.Call.Sent.Bytes > 1 }
+func isAnswered(v *visit) bool        { return isCall(v) && v.Call.Received.Bytes > 0 }
+func isAnsweredRequest(v *visit) bool { return isRequest(v) && isAnswered(v) }
+func hasAnswer(v *visit) bool         { return isAnsweredRequest(v) || v.Op == kernel.OpAnswer }
+func hasLongAnswer(v *visit) bool     { return isRequest(v) && v.Call.Received.Bytes > 1 }
+func hasResult(v *visit) bool         { return isAnsweredRequest(v) || v.Op == simdisk.Read.String() }
+func isHoldable(v *visit) bool        { return isRequest(v) || isCall(v) && changesFile(&v.Site) }
+func isForCaller(v *visit) bool       { return isHoldable(v) && v.caller != nil }
+func isPointForCaller(v *visit) bool  { return !isCall(v) && v.caller != nil }
+
+// hasEffect reports whether a visit changes something that outlives its process. A crash at any other call is like a
+// crash at the next such visit.
+func hasEffect(v *visit) bool { return !isCall(v) || isHoldable(v) || v.Op == kernel.OpAnswer }
+
+func needsSpace(v *visit) bool {
+	return isCall(v) && changesFile(&v.Site) && v.Op != simdisk.Remove.String()
+}
+
+// takesTime reports whether time has passed while the peer has served a request.
+func takesTime(v *visit) bool { return v.answer != nil && v.answer.at > max(v.answer.Call.Asked, v.at) }
+
+func holdBriefly(f *Fault, r *Rule, _ *visit) { f.For = r.For.Min }
+func holdResult(f *Fault, r *Rule, _ *visit)  { f.For, f.When.After = r.For.Min, true }
+func holdLong(f *Fault, r *Rule, _ *visit)    { f.For, f.Profile = r.For.Max, untilTimeout }
+
+// cutInHalf ends a message in the middle of its body, or of its header if it has no body.
+func cutInHalf(f *Fault, _ *Rule, v *visit) {
+	message := v.Call.Received
+	if f.Kind == CutRequest {
+		message = v.Call.Sent
+	}
+	if message.Head == message.Bytes {
+		message.Head = 0
+	}
+	f.Count = min(int64(message.Head+message.Bytes)/2, mostCount(f.Kind))
+}
+
+// afterSixths delays a fault until the peer has spent a part of its time on a request. A server can work for a while
+// without any call.
+func afterSixths(n time.Duration) func(*Fault, *Rule, *visit) {
+	return func(f *Fault, _ *Rule, v *visit) {
+		arrived := max(v.answer.Call.Asked, v.at)
+		f.Amount = (arrived.Sub(v.at) + v.answer.at.Sub(arrived)*n/6).Truncate(time.Microsecond)
+	}
+}
+
+// briefly is how long a crashed node is down, so that its callers' retries reach the new process.
+const briefly = 100 * ms
+
+// downFor gives a fault the length within its rule that is closest to d, and the rule's first profile.
+func downFor(d time.Duration) func(*Fault, *Rule, *visit) {
+	return func(f *Fault, r *Rule, _ *visit) {
+		f.For = min(max(d, r.For.Min), r.For.Max)
+		if len(r.Profiles) > 0 {
+			f.Profile = r.Profiles[0]
+		}
+	}
+}
+
+// cutPower cuts the power after an answer or a change of a file, when most is promised and not yet durable. It does so
+// before a request, so that the peer keeps the session and its locks.
+func cutPower(f *Fault, r *Rule, v *visit) {
+	downFor(briefly)(f, r, v)
+	f.When.After = isCall(v) && !isRequest(v)
+}
+
+func cutPeersPower(f *Fault, r *Rule, v *visit) {
+	downFor(briefly)(f, r, v)
+	f.When.After = true
+}

@@ -1,0 +1,76 @@
+package faultline
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+)
+
+// siteScenarios have a server that replaces a file. Only the search of call sites crashes it.
+func siteScenarios() map[string]scenario {
+	replacing := func(save func()) scenario {
+		return scenario{opt: Options{Seeds: 20}, setup: func(_ *testing.T, w *World) {
+			w.GoServer("app", func(*Node) {
+				time.AfterFunc(8*time.Minute, func() {})
+				if text, err := os.ReadFile("state"); err == nil && len(text) == 0 {
+					w.Fail("the state is whole", "it is empty")
+				}
+				for range time.Tick(200 * time.Millisecond) {
+					save()
+				}
+			})
+			w.Faults(rareKills())
+		}}
+	}
+	return map[string]scenario{
+		"sites-in-place": replacing(func() {
+			_ = os.WriteFile("state", []byte("first"), 0o600)
+			_ = os.WriteFile("state", []byte("second"), 0o600)
+		}),
+		"sites-renamed": replacing(func() {
+			_ = os.WriteFile("new", []byte("whole"), 0o600)
+			_ = os.Rename("new", "state")
+		}),
+	}
+}
+
+// rareKills lets the search kill, and gives the seeds nothing to find.
+func rareKills() fault.Rules { return fault.Default().Only(fault.Kill).Rarer(100_000) }
+
+func TestSearchOfSitesReports(t *testing.T) {
+	needsPrograms(t)
+	expect := func(o *outcome, fails bool, parts ...string) {
+		t.Helper()
+		for _, part := range parts {
+			if o.failed != fails || !strings.Contains(o.text, part) {
+				t.Fatalf("want the failure %v and %q:\n%s", fails, part, o.text)
+			}
+		}
+	}
+	expect(runScenario(t, "sites-renamed"), false,
+		"one fault at each of 6 call sites passes (7 runs), and 20 random seeds",
+		"app: the rename at sites_sweep_test.go:",
+		"timers that never fired: 8m0s at sites_sweep_test.go:")
+	expect(runScenario(t, "sites-renamed", "FAULTLINE_SITES=every-call"), false, "6 call sites passes (25 runs)")
+	expect(runScenario(t, "sites-in-place", "FAULTLINE_SITES=off"), false, "no call site was tried")
+
+	const place = "app is killed between the truncate and the write at sites_sweep_test.go:"
+	all := runScenario(t, "sites-in-place", "FAULTLINE_KEEP_GOING=1")
+	expect(all, true, "faultline: "+place)
+	names := regexp.MustCompile(`fails if `+place+`.*\((FAULTLINE_SEED=\S+)\)`).FindAllStringSubmatch(all.text, -1)
+	if len(names) != 2 {
+		t.Fatalf("want a failure for each of the two lines:\n%s", all.text)
+	}
+	again := runScenario(t, "sites-in-place", names[1][1])
+	expect(again, true, "faultline: "+place)
+	shrunk, _ := filepath.Glob(filepath.Join(again.root, "*", "*", "*", "schedule.min.json"))
+	if len(shrunk) != 1 {
+		t.Fatalf("the shrunk schedules are %q", shrunk)
+	}
+	expect(runScenario(t, "sites-in-place", "FAULTLINE_SCHEDULE="+shrunk[0]), true, "faultline: "+place)
+}

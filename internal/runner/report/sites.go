@@ -1,0 +1,210 @@
+package report
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+)
+
+// SiteCoverage keeps the books of the search of call sites.
+type SiteCoverage struct {
+	listed       []*SiteRun
+	made, failed int // runs
+}
+
+// SiteRun is a run with a fault at a call site.
+type SiteRun struct {
+	of         *SiteCoverage
+	trial      fault.Trial
+	phase      run.Phase
+	revealedBy string
+	state      siteRunState
+
+	// Of a run that has failed.
+	name             artifact.Run
+	check, signature string
+	cause            string
+}
+
+type siteRunState uint8
+
+const (
+	runIsLeft siteRunState = iota
+	runPassed
+	runFailed
+	runMissed  // its fault has not fired
+	runSkipped // its fault would have exceeded the budget of failed servers
+)
+
+// Runs returns how many runs the search has made. c may be nil.
+func (c *SiteCoverage) Runs() int {
+	if c == nil {
+		return 0
+	}
+	return c.made
+}
+
+// AddBase counts a run without faults.
+func (c *SiteCoverage) AddBase(passed bool) {
+	if c.made++; !passed {
+		c.failed++
+	}
+}
+
+// List adds a run that has yet to be made. revealedBy is the name of the run's earlier trial, or "".
+func (c *SiteCoverage) List(trial fault.Trial, phase run.Phase, revealedBy string) *SiteRun {
+	r := &SiteRun{of: c, trial: trial, phase: phase, revealedBy: revealedBy}
+	c.listed = append(c.listed, r)
+	return r
+}
+
+// Pass notes that the run has passed, and what has become of its fault.
+func (r *SiteRun) Pass(outcome fault.Outcome) {
+	r.of.made++
+	switch outcome {
+	case fault.Fired, fault.Inert:
+		r.state = runPassed
+	case fault.Skipped:
+		r.state = runSkipped
+	default:
+		r.state = runMissed
+	}
+}
+
+// Fail notes that the run has failed.
+func (r *SiteRun) Fail(name artifact.Run, x *run.Result) {
+	r.of.made++
+	r.of.failed++
+	r.state, r.name, r.cause = runFailed, name, describe.AtPlace(&r.trial.Fault, r.trial.Place)
+	if causes := placesOfFaults(x); len(causes) > 0 {
+		r.cause = strings.Join(causes, ", and then ")
+	}
+	if f := x.Failure; f != nil {
+		r.check, r.signature = f.Check, failure.Signature(f)
+	}
+}
+
+// Result returns what the search has covered.
+func (c *SiteCoverage) Result() *protocol.Sites {
+	result := &protocol.Sites{Runs: c.made, Failed: c.failed, Sites: []protocol.Site{}}
+	index := map[string]int{}
+	for _, r := range c.listed {
+		if r.state == runSkipped {
+			continue
+		}
+		key, place := string(r.phase)+r.trial.Site, r.trial.Place
+		if _, ok := index[key]; !ok {
+			index[key] = len(result.Sites)
+			result.Sites = append(result.Sites, protocol.Site{
+				Node:       place.Node,
+				Op:         place.Op,
+				Peer:       place.Peer,
+				Lines:      place.Lines,
+				StartUp:    r.phase == run.StartUpPhase,
+				RevealedBy: r.revealedBy,
+			})
+		}
+		site := &result.Sites[index[key]]
+		names := &site.Passed
+		switch r.state {
+		case runFailed:
+			names = &site.Failed
+		case runIsLeft:
+			names = &site.Left
+			result.Left++
+		case runMissed:
+			names = &site.Missed
+			result.Missed++
+		}
+		if !slices.Contains(*names, r.trial.Name) {
+			*names = append(*names, r.trial.Name)
+		}
+	}
+	return result
+}
+
+// publish passes the result on to go test -json and to faultline sweep.
+func (c *SiteCoverage) publish(t *testing.T) {
+	attr := func(key string, value any) {
+		text, _ := json.Marshal(value) // it has only plain values
+		t.Attr(key, string(text))
+	}
+	result := c.Result()
+	attr(protocol.SitesAttribute, result)
+	for _, site := range result.Sites {
+		attr(protocol.SiteAttribute, site)
+	}
+	protocol.Notify(protocol.SitesSearched, result.String())
+}
+
+// writeFailures lists each failure once for each site and sort of fault that causes it, so that a common cause
+// does not hide the others.
+func (c *SiteCoverage) writeFailures(b *strings.Builder) {
+	type group struct{ signature, site, sort string }
+	seen := map[group]bool{}
+	failed := slices.DeleteFunc(slices.Clone(c.listed), func(r *SiteRun) bool { return r.state != runFailed })
+	slices.SortStableFunc(failed, func(a, b *SiteRun) int { return a.trial.Rank - b.trial.Rank })
+	for _, r := range failed {
+		if g := (group{r.signature, r.trial.Site, r.trial.Name}); !seen[g] {
+			seen[g] = true
+			fmt.Fprintf(b, "\n\t%q fails if %s (%sSEED=%v)", r.check, artifact.Visible(r.cause), env.Prefix, r.name)
+		}
+	}
+}
+
+// writeSites lists the sites with their faults.
+func writeSites(b *strings.Builder, sites []protocol.Site) {
+	for _, site := range sites {
+		place := fault.Place{Op: site.Op, Peer: site.Peer, Lines: site.Lines}
+		fmt.Fprintf(b, "\n\t%s: %s", site.Node, artifact.Visible(place.String()))
+		if site.StartUp {
+			b.WriteString(", during start-up")
+		}
+		if site.RevealedBy != "" {
+			b.WriteString(", after a first " + site.RevealedBy)
+		}
+		list := func(label string, names []string) {
+			if len(names) > 0 {
+				fmt.Fprintf(b, "; %s: %s", label, strings.Join(names, " "))
+			}
+		}
+		list("FAILED", site.Failed)
+		list("passed", site.Passed)
+		list("missed", site.Missed)
+		list("left", site.Left)
+	}
+}
+
+// placesOfFaults describes the faults that have struck at call sites in a run.
+func placesOfFaults(x *run.Result) (texts []string) {
+	if x.System == nil {
+		return nil
+	}
+	for _, f := range x.System.Injector.Faults() {
+		if place, ok := x.System.Injector.Place(f.ID); ok {
+			texts = append(texts, describe.AtPlace(&f, place))
+		}
+	}
+	return texts
+}
+
+// writePlaces begins the text of a failure with the places of its faults, if they all have one.
+func writePlaces(b *strings.Builder, x *run.Result, small *shrinker.Result) {
+	if small != nil {
+		x = small.Run
+	}
+	if texts := placesOfFaults(x); len(texts) > 0 && len(texts) == len(x.System.Injector.Faults()) {
+		b.WriteString("faultline: " + artifact.Visible(strings.Join(texts, ", and then ")) + "\n")
+	}
+}

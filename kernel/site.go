@@ -1,0 +1,95 @@
+package kernel
+
+import (
+	"path"
+	"strconv"
+	"time"
+)
+
+// Site is a place at which a fault can strike: a named point, a disk operation, a message, or a call of an ordinary
+// Go program. Reaching a site leaves no record.
+type Site struct {
+	Node    *Node
+	Op      string // one of the constants below, a kind of disk operation, "send" or "receive"
+	Name    string // of the point, the file or the message
+	After   bool   // the operation has taken place
+	Content any    // of the message
+	Call    *Call  // nil unless the site is a call
+}
+
+// Values of [Site.Op].
+const (
+	OpPoint   = "point"   // see Node.Point
+	OpCreate  = "create"  // a call opens a file, and creates it if it is missing
+	OpConnect = "connect" // a call dials
+	OpRequest = "request" // a call writes to a connection that its program has dialed
+	OpAnswer  = "answer"  // a call writes to a connection that its program has accepted
+	OpHTTP    = "http"    // a call gives a request to the transport of package net/http
+)
+
+// Call is a call of an ordinary Go program to a file or a connection. It is announced once, before it takes effect.
+type Call struct {
+	Code *Code
+
+	// These fields are for calls to connections.
+	Peer     *Node
+	Conn     any    // a *stream.Conn; nil for OpHTTP
+	Protocol string // "redis", "smtp" or "grpc", if the connection has begun like that
+	Sent     Extent // from this call until data is read; it grows after the announcement
+	Received Extent // from then until the next call
+	Asked    Time   // when an answer's request began to arrive
+	Closed   bool   // the program has since closed the connection that this call has dialed
+
+	// Timeout returns how long it takes until the next pending timeout of any program fires, or 0.
+	Timeout func() time.Duration
+
+	// A watcher sets these fields to change the call.
+	Err    error               // a call to a file fails with this syscall.Errno, and has no effect
+	Status int                 // an OpHTTP call gets this status, and sends nothing
+	Hold   func(resume func()) // the call waits until resume is called, in a later event
+	Then   []func()            // are called when the call is over; a request is over when its answer begins
+}
+
+// Extent is the size of a request or an answer.
+type Extent struct {
+	Bytes int
+	Head  int // how many of the bytes are the header of an HTTP/1 message
+}
+
+// Code is the place of a call in a program.
+type Code struct {
+	// Stack has the lines of the user's own modules that have led to the call, innermost first. If a library makes
+	// the call for nobody, Stack has the library's lines.
+	Stack []Frame
+	// Route tells apart the ways through libraries from those lines to the call. It is valid within one process.
+	Route uint64
+}
+
+// Frame is a line of a program.
+type Frame struct {
+	Function string // as declared, without package and receiver; a closure has the name of the function around it
+	File     string
+	Line     int
+	Offset   int // of the line from the start of its function or closure
+}
+
+// String returns the file's name and the line, such as "store.go:139".
+func (f Frame) String() string { return path.Base(f.File) + ":" + strconv.Itoa(f.Line) }
+
+// OnCall calls f before each call of an ordinary Go program to a file or a connection. f may crash or pause the
+// node. Call OnCall before the programs start.
+func (s *Sim) OnCall(f func(Site)) {
+	if !s.refuse("hook", nil) {
+		s.onCall = append(s.onCall, f)
+	}
+}
+
+// WatchesCalls reports whether [Sim.OnCall] was called. Otherwise calls need not be announced.
+func (s *Sim) WatchesCalls() bool { return len(s.onCall) > 0 }
+
+// Announce passes a call to the functions of [Sim.OnCall].
+func (s *Sim) Announce(site Site) {
+	for _, f := range s.onCall {
+		f(site)
+	}
+}

@@ -1,0 +1,161 @@
+//go:build linux && (amd64 || arm64)
+
+package gonet
+
+import (
+	"bytes"
+	"net/netip"
+	"strings"
+	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
+)
+
+//go:linkname roundTripHook runtime.simRoundTripHook
+var roundTripHook func(host string) (status int) //faultline:allow package-var net/http has no other way to the run
+
+// dialogue follows the calls on one end of a TCP connection to another node. A nil dialogue announces nothing.
+type dialogue struct {
+	socket   *tcp
+	peer     *kernel.Node
+	op       string       // of its writes
+	dial     *kernel.Call // nil at the end that has accepted
+	last     *kernel.Call // may be nil
+	protocol string
+	asked    kernel.Time // of the first read since the last write
+	began    bool        // data has passed
+	wasShort bool        // the last write has left bytes
+}
+
+// newDialogue returns nil if nobody watches calls, or if the connection stays within its node.
+func newDialogue(t *tcp, p *process, op string) *dialogue {
+	if !p.net.sim.WatchesCalls() || t.conn.Remote() == t.conn.Local() {
+		return nil
+	}
+	return &dialogue{socket: t, peer: p.net.sim.Node(t.conn.Remote()), op: op}
+}
+
+func (d *dialogue) process() *linux.Process { return d.socket.socket.process.kernel }
+
+func (d *dialogue) announce(op string, code *kernel.Code) {
+	d.last = &kernel.Call{Code: code, Peer: d.peer, Conn: d.socket.conn, Protocol: d.protocol, Asked: d.asked}
+	d.process().Announce(op, "", d.last)
+}
+
+// dialed is called when the dial has begun.
+func (d *dialogue) dialed() {
+	if d == nil {
+		return
+	}
+	code, _ := d.process().Program().CallSite(true)
+	d.announce(kernel.OpConnect, code)
+	d.dial = d.last
+	d.process().Complete(d.dial)
+}
+
+// beforeWrite announces a write, unless it continues a message that a library is sending.
+func (d *dialogue) beforeWrite(b []byte) {
+	if d == nil || !d.socket.conn.Writable() {
+		return
+	}
+	d.recognize(b)
+	program := d.process().Program()
+	code, isUsers := program.CallSite(true)
+	program.EndHandedWork()
+	isSending := d.last != nil && d.last.Sent.Bytes > 0 && d.last.Received.Bytes == 0
+	continues := isSending && (d.wasShort || !isUsers && code != d.last.Code)
+	if !continues {
+		d.announce(d.op, code)
+	}
+}
+
+// wrote is called when a write has taken the first n bytes of b.
+func (d *dialogue) wrote(b []byte, n int) {
+	if d == nil || n == 0 {
+		return
+	}
+	extend(&d.last.Sent, b[:n])
+	if d.wasShort = n < len(b); d.op == kernel.OpAnswer {
+		d.process().Complete(d.last)
+	}
+}
+
+// read is called with the bytes of a read.
+func (d *dialogue) read(b []byte) {
+	if d == nil {
+		return
+	}
+	if !d.began || d.last != nil && d.last.Received.Bytes == 0 {
+		d.asked = d.peer.Sim().Now()
+	}
+	d.recognize(b)
+	d.process().Program().EndHandedWork()
+	if d.last != nil {
+		extend(&d.last.Received, b)
+		d.process().Complete(d.last)
+	}
+}
+
+// closed is called when the program closes the connection.
+func (d *dialogue) closed() {
+	if d != nil && d.dial != nil {
+		d.dial.Closed = true
+	}
+}
+
+// recognize finds the protocol in the first bytes of a connection.
+func (d *dialogue) recognize(b []byte) {
+	if d.began {
+		return
+	}
+	d.began = true
+	switch {
+	case bytes.HasPrefix(b, []byte("*")) && bytes.Contains(b, []byte("\r\n$")):
+		d.protocol = "redis"
+	case bytes.HasPrefix(b, []byte("220")):
+		d.protocol = "smtp"
+	case bytes.HasPrefix(b, []byte("PRI * HTTP/2")):
+		d.protocol = "grpc"
+	}
+}
+
+// extend adds the next bytes of a message.
+func extend(e *kernel.Extent, b []byte) {
+	if e.Bytes == 0 {
+		if head, body, ok := bytes.Cut(b, []byte("\r\n\r\n")); ok && bytes.Contains(head, []byte("HTTP/1.")) {
+			e.Head = len(b) - len(body)
+		}
+	}
+	e.Bytes += len(b)
+}
+
+// announceRoundTrip announces a request of package net/http. It returns the status that a fault answers with, or 0.
+func announceRoundTrip(host string) (status int) {
+	p := linux.Enter()
+	defer p.Leave()
+	n, ok := p.System.Network.(*Net)
+	if !ok || !n.sim.WatchesCalls() {
+		return 0
+	}
+	call := &kernel.Call{Peer: n.nodeOfHost(p.Node, host)}
+	if call.Peer == nil || call.Peer == p.Node {
+		return 0
+	}
+	call.Code, _ = p.Program().CallSite(true)
+	p.Announce(kernel.OpHTTP, "", call)
+	return call.Status
+}
+
+// nodeOfHost returns a node that has a name or an address, or nil. Unlike a lookup, it has no effect.
+func (n *Net) nodeOfHost(from *kernel.Node, host string) *kernel.Node {
+	if ip, err := netip.ParseAddr(host); err == nil {
+		return n.nodeAt(from, ip.Unmap())
+	}
+	for _, e := range n.names.entries {
+		if strings.EqualFold(e.name, host) {
+			return e.node
+		}
+	}
+	return n.sim.Node(host)
+}

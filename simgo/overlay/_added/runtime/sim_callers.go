@@ -1,0 +1,161 @@
+package runtime
+
+import (
+	"internal/stringslite"
+	"unsafe"
+)
+
+// A call belongs to the user's lines that have made it. Libraries such as net/http and gRPC do their I/O on
+// goroutines of their own, whose stacks have no such line. So a goroutine hands its callers to each goroutine that it
+// starts, or that it wakes through a channel or a Cond.
+
+// simCallers has the distinct return addresses in the user's code, innermost first. Package simgo has a copy.
+type simCallers = [12]uintptr
+
+// simFollowsCallers turns this on for a run. It changes nothing that a program can see.
+//
+//go:linkname simFollowsCallers
+var simFollowsCallers bool
+
+// simOwner says whose code a function is.
+type simOwner uint8
+
+const (
+	simOwnerClock      simOwner = iota // packages runtime and time
+	simOwnerLibrary                    // the rest of the standard library, and the simulator
+	simOwnerDependency                 // another module
+	simOwnerAdapter                    // a Read or Write method of the user, such as in a wrapper of net.Conn
+	simOwnerUser
+)
+
+func simOwnerOf(file, function string) simOwner {
+	_, trusted := simWrittenBy(file, function)
+	switch {
+	case stringslite.HasPrefix(function, "runtime."), stringslite.HasPrefix(function, "time."):
+		return simOwnerClock
+	case trusted && !stringslite.HasSuffix(file, "_test.go"):
+		return simOwnerLibrary
+	case stringslite.Index(file, "@v") >= 0, stringslite.Index(file, "/vendor/") >= 0:
+		return simOwnerDependency
+	case stringslite.HasSuffix(function, ".Write"), stringslite.HasSuffix(function, ".Read"):
+		return simOwnerAdapter
+	}
+	return simOwnerUser
+}
+
+// simOwners is a cache for simOwnerAt. Only the goroutine that has the turn uses it.
+var simOwners [1 << 14]struct {
+	pc    uint32 // the lower half
+	owner simOwner
+}
+
+// simOwnerAt returns the owner of a return address. Of the functions that are inlined there, the function closest
+// to the user decides.
+func simOwnerAt(pc uintptr) simOwner {
+	slot := &simOwners[(pc>>2^pc>>16)%uintptr(len(simOwners))]
+	if slot.pc == uint32(pc) {
+		return slot.owner
+	}
+	owner := simOwnerClock
+	if fn := findfunc(pc); fn.valid() {
+		for u, uf := newInlineUnwinder(fn, pc-1); uf.valid(); uf = u.next(uf) {
+			file, _ := u.fileLine(uf)
+			owner = max(owner, simOwnerOf(file, u.srcFunc(uf).name()))
+		}
+	}
+	slot.pc, slot.owner = uint32(pc), owner
+	return owner
+}
+
+// simOwnCallers returns the user's frames on the stack. Adapters alone do not count, because all calls pass
+// through them. route is a hash of the frames from the user's innermost line to here.
+func simOwnCallers() (callers simCallers, route uint64) {
+	n, found := 0, false
+frames:
+	for f := (*simFrame)(unsafe.Pointer(getfp())); simIsOnStack(unsafe.Pointer(f)) && n < len(callers); f = f.caller {
+		if !found {
+			route = (route ^ uint64(f.pc)) * simDigestFactor
+		}
+		owner := simOwnerAt(f.pc)
+		if owner < simOwnerAdapter {
+			continue
+		}
+		for _, pc := range callers[:n] {
+			if pc == f.pc {
+				continue frames
+			}
+		}
+		callers[n], found = f.pc, found || owner == simOwnerUser
+		n++
+	}
+	if !found {
+		return simCallers{}, route
+	}
+	return callers, route
+}
+
+// simNoteCallers returns the callers that the running goroutine works for. If its stack has lines of the user, it
+// works for those from now on.
+//
+//go:linkname simNoteCallers
+func simNoteCallers() simCallers {
+	if !simFollowsCallers || !simAsksSystem() {
+		return simCallers{}
+	}
+	gp := getg()
+	if gp != gp.m.curg { // a timer fires
+		return simCallers{}
+	}
+	if own, _ := simOwnCallers(); own[0] != 0 {
+		gp.sim.callers = own
+	}
+	return gp.sim.callers
+}
+
+// simWorkFor makes the running goroutine work for these callers.
+//
+//go:linkname simWorkFor
+func simWorkFor(callers simCallers) { getg().sim.callers = callers }
+
+// simHandOver is called when the running goroutine wakes another goroutine. Unlocking a mutex hands over no work.
+func simHandOver(to *g) {
+	switch simPlainReason(to.waitreason) {
+	case waitReasonChanReceive, waitReasonSelect, waitReasonSyncCondWait:
+		if callers := simNoteCallers(); callers[0] != 0 {
+			to.sim.callers = callers
+		}
+	}
+}
+
+// Package simgo finds the following functions here.
+
+// simCallersHook returns the user's frames on the stack, and where the goroutine keeps the callers that it works for.
+//
+//go:linkname simCallersHook
+var simCallersHook = func() (own simCallers, route uint64, worksFor *simCallers) {
+	own, route = simOwnCallers()
+	return own, route, &getg().sim.callers
+}
+
+// simFunctionHook returns the declared name of a frame's function, its first line, and whether it is the user's.
+//
+//go:linkname simFunctionHook
+var simFunctionHook = func(f Frame) (name string, line int, isUsers bool) {
+	return simDeclared(f.Function), f.startLine, simOwnerOf(f.File, f.Function) >= simOwnerAdapter
+}
+
+// simRoundTripHook is set by package simgo/gonet. Package net/http cannot keep it, because each process has its own
+// copy of that package's variables.
+//
+//go:linkname simRoundTripHook
+var simRoundTripHook func(host string) (status int)
+
+// simRoundTrip returns the status with which a fault answers an HTTP request, or 0.
+//
+//go:linkname simRoundTrip
+func simRoundTrip(host string) (status int) {
+	if !simFollowsCallers || !simAsksSystem() || simRoundTripHook == nil {
+		return 0
+	}
+	return simRoundTripHook(host)
+}

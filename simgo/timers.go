@@ -1,0 +1,59 @@
+package simgo
+
+import (
+	"cmp"
+	"runtime"
+	"slices"
+	"strings"
+	"time"
+	_ "unsafe" // for go:linkname
+)
+
+// longTimers visits the pending timers of a process that were set to a second or more.
+//
+//go:linkname longTimers runtime.simLongTimersHook
+var longTimers func(process uint32, visit func(when, length int64, pc uintptr))
+
+// Timer is a timer, a ticker or a sleep of a program.
+type Timer struct {
+	Length  time.Duration
+	At      string // where it was set, such as store.go:139
+	Library bool   // that place is not in the user's own modules
+}
+
+// TimersLongerThan returns the pending timers of the nodes' programs that were set to more than d, in order of their
+// places. It leaves out the timers of the standard library, which are timeouts.
+func (r *Runtime) TimersLongerThan(d time.Duration, nodes []string) (timers []Timer) {
+	for _, p := range r.live {
+		if !slices.Contains(nodes, p.node.Name()) {
+			continue
+		}
+		longTimers(p.number, func(_, length int64, pc uintptr) {
+			if time.Duration(length) <= d {
+				return
+			}
+			if lines := linesOf([]uintptr{pc}, 1, UnderTest); len(lines) > 0 {
+				isUsers := slices.Equal(lines, linesOf([]uintptr{pc}, 1, isUsersFrame))
+				timers = append(timers, Timer{time.Duration(length).Round(time.Second), lines[0].String(), !isUsers})
+			}
+		})
+	}
+	slices.SortFunc(timers, func(a, b Timer) int {
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Length, b.Length))
+	})
+	return slices.Compact(timers)
+}
+
+// Timeouts returns the time left of the pending deadlines of contexts and HTTP requests, in all processes of the run.
+func (p *Process) Timeouts() (left []time.Duration) {
+	for _, other := range p.runtime.live {
+		now, _ := p.runtime.clocks(other.number)
+		longTimers(other.number, func(when, _ int64, pc uintptr) {
+			setter := runtime.FuncForPC(runtime.FuncForPC(pc - 1).Entry()).Name()
+			if when > now && (strings.HasPrefix(setter, "context.") || strings.HasPrefix(setter, "net/http.")) {
+				left = append(left, time.Duration(when-now))
+			}
+		})
+	}
+	return left
+}
