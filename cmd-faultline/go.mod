@@ -5,6 +5,7 @@ go 1.26.0
 require (
 	github.com/BurntSushi/toml v1.6.0
 	github.com/compose-spec/compose-go/v2 v2.16.2
+	github.com/google/pprof v0.0.0-20261016150608-1facf8f91b50
 	github.com/hmdsefi/faultline/artifact v0.1.0
 	github.com/hmdsefi/faultline/detvet v0.1.0
 	github.com/hmdsefi/faultline/fault v0.1.0

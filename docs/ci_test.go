@@ -192,7 +192,8 @@ func (r *runner) shell(commands string, envs ...map[string]any) bool {
 
 // text returns a text of a workflow, with what its expressions stand for.
 func (r *runner) text(value any) string {
-	s := strings.NewReplacer("${{ hashFiles('**/go.sum') }}", "sums", "${{ github.workspace }}", r.path("shop"), "${{ github.run_id }}", fmt.Sprint(r.run)).Replace(fmt.Sprint(value))
+	s := strings.NewReplacer("${{ hashFiles('**/go.sum') }}", "sums", "${{ github.event.pull_request && 'HEAD^' }}", "",
+		"${{ github.workspace }}", r.path("shop"), "${{ github.run_id }}", fmt.Sprint(r.run)).Replace(fmt.Sprint(value))
 	if strings.Contains(s, "${{") {
 		r.t.Fatalf("what is %s?", s)
 	}

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -92,6 +93,11 @@ func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, re
 	e := &existingTest{ordinaryTest: newOrdinaryTest(t, opt, test), suite: s, search: search, result: result}
 	e.shown = true // not the runs before the sweep
 	e.plan.Shares, e.plan.Rounds, e.plan.Accepting = search.Shares, s.Count, s.Accept
+	e.plan.Tell = func(f protocol.Failure) {
+		f.Test, f.WithSiblings = search.Test, result.WithSiblings
+		suite.Tell(search, f)
+	}
+	e.wanted = search.Wanted
 	e.setScope(search.WithSiblings)
 	return e
 }
@@ -274,6 +280,9 @@ func (e *existingTest) sweep(x *runResult) {
 	for _, excuse := range e.search.Excuses {
 		e.plan.Known.Add(excuse)
 	}
+	if e.plan.Known.AllBut(e.wanted); e.replaysWanted() {
+		return
+	}
 	e.shown, e.plan.Touched = false, e.result.Touched
 	e.result.Outcome = e.ordinaryTest.search(x)
 	e.result.Touched = e.plan.Touched
@@ -292,4 +301,24 @@ func (e *existingTest) sweep(x *runResult) {
 	case scope.WithSiblings:
 		e.result.Scope = "with its siblings in the default order"
 	}
+}
+
+// replaysWanted reports whether the schedule of the wanted failure has that failure here too. It notes the finding.
+func (e *existingTest) replaysWanted() bool {
+	if e.wanted == nil {
+		return false
+	}
+	schedule, err := fault.ParseSchedule(e.wanted.Schedule, protocol.WantedFile)
+	if err != nil { // some failures have no schedule
+		return false
+	}
+	x := e.runPastKnown(run.Config{Seed: schedule.Seed, Replay: schedule, Level: kernel.LevelFull, Silent: true})
+	if x.Failure == nil {
+		return false
+	}
+	verdict := triage.Classify(e.plan.Known.Isolate(e.runPastKnown, x.Failure), x, x.Failure)
+	if found := triage.FindingOf(x.Failure, verdict); triage.IsWanted(e.wanted, found) {
+		e.result.Findings, e.result.Cut = []protocol.Finding{found}, true
+	}
+	return e.result.Cut
 }

@@ -92,6 +92,8 @@ type ordinaryTest struct {
 	test unit.Test
 	plan sweep.Ordinary
 
+	wanted *protocol.Failure // ends the search, and no other failure counts; may be nil
+
 	shown bool // what the test prints has been shown
 }
 
@@ -200,8 +202,9 @@ func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 			}
 			excuse.Confirmed = n > 1
 			o.plan.Known.Add(excuse)
+			endsSearch := f.Class.EndsSearch() && !o.plan.Accepting || triage.IsWanted(o.wanted, f)
 			isUnavoidable := n > 2
-			outcome.Cut = outcome.Cut || isUnavoidable || f.Class.EndsSearch() && !o.plan.Accepting
+			outcome.Cut = outcome.Cut || isUnavoidable || endsSearch
 		}
 		if len(found) == 0 {
 			return outcome
@@ -218,8 +221,12 @@ func (o *ordinaryTest) pastKnown(first *run.Result) *run.Result {
 	if first.Failure == nil || known.Empty() || first.Failure.Kind == simgo.KindRace && !known.Covers(first) {
 		return first
 	}
-	execute := known.Filter(func(c run.Config, _ time.Time) *run.Result { return &o.run(c).Result })
-	return execute(run.Config{Replay: &fault.Schedule{}, Silent: true}, time.Time{})
+	return o.runPastKnown(run.Config{Replay: &fault.Schedule{}, Silent: true})
+}
+
+// runPastKnown runs the test once, outside of a sweep. The run passes if its only failures are known.
+func (o *ordinaryTest) runPastKnown(c run.Config) *run.Result {
+	return o.plan.Known.Filter(func(c run.Config, _ time.Time) *run.Result { return &o.run(c).Result })(c, time.Time{})
 }
 
 // addTest adds the node that runs a test.

@@ -32,6 +32,7 @@ type Facts struct {
 	Calls      []runtime.Frame // the lines of the user's code that have led to it, the innermost first
 	Reason     string          // what a check has said outside of the message's first line
 	Spec       string          // the name that a test framework has for the check
+	Subtest    string          // that was running, if Check does not name it
 	Indistinct bool            // other failures of the test would have the same facts
 }
 

@@ -16,6 +16,28 @@ type Finding struct {
 // Excuse returns an excuse that covers the failure.
 func (f Finding) Excuse() Excuse { return Excuse{Class: f.Class, Signature: f.Signature} }
 
+// Failure tells of a failure as soon as it is found: first without a class, and again after shrinking.
+type Failure struct {
+	Finding
+	Test         string
+	WithSiblings bool   // its whole test function has run
+	Text         string // the report
+	Replay       string // the command that replays it; may be empty
+	Schedule     []byte `json:",omitempty"` // that has it, at best a shrunk schedule
+}
+
+// Question asks the command whether a failure also occurs at the revision of --since.
+type Question struct {
+	Failure
+	AnswerFile string // the name of the file to which the command appends the Answer
+}
+
+// Answer answers a [Question].
+type Answer struct {
+	Old bool
+	Why string // the failure counts, if it is not old
+}
+
 // Excuse keeps a failure from failing a test.
 type Excuse struct {
 	Class     Class

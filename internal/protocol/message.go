@@ -35,8 +35,13 @@ const (
 	Reply MessageKind = "reply"
 )
 
-// Searched ends a search of faultline test. The body is a [SearchResult] as JSON.
-const Searched MessageKind = "searched"
+// A search of faultline test sends these messages. The bodies are JSON.
+const (
+	// Found tells of a [Failure].
+	Found MessageKind = "found"
+	// Searched ends the search with its [SearchResult].
+	Searched MessageKind = "searched"
+)
 
 // These messages are notices, which a test binary sends only to a parent that has asked for them.
 const (

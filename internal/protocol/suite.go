@@ -9,7 +9,7 @@ import (
 )
 
 // The command faultline test gives each test binary a Suite. The binary then coordinates: it starts itself
-// again for each Search, which answers with a SearchResult. The coordinator appends a Report for each test
+// again, and gives each Search to such a process, which answers with a SearchResult. The coordinator appends a Report for each test
 // to a file, which the command reads.
 
 // Variable is the environment variable that holds the Suite. It also begins the names of the related variables.
@@ -24,6 +24,15 @@ const SearchVariable = Variable + "_SEARCH"
 // ReplayedVariable names the artifact directory whose seed is replayed, for the test to compare.
 const ReplayedVariable = Variable + "_REPLAYED"
 
+// These files lie beside the reports. A star stands for a unique number.
+const (
+	SearchFile  = "search-*.json" // a Search
+	InputsFile  = "inputs-*"      // what a process has read
+	ProfileFile = "cpu-*.prof"    // the CPU profile of a process
+	AnswerFile  = "answer-*.json" // an Answer
+	WantedFile  = "wanted.json"   // the Failure that the tests of an earlier revision are searched for
+)
+
 // Suite says how to run the existing tests of a binary.
 type Suite struct {
 	Reports string `json:"-"` // file to which the binary appends each Report
@@ -37,6 +46,8 @@ type Suite struct {
 	WarnOnLeaks   bool   // a leak does not fail a test
 	Accept        bool   // new failures are recorded, and do not fail a test
 	SimulatedOnly bool   // no test runs on the real machine
+	Since         string // a failure that also occurs at this revision does not fail a test; may be empty
+	Earlier       bool   // the binary is of that revision, and looks only for the failure in WantedFile
 	OldTimers     bool   // go test gives the module the timers from before Go 1.23
 	Quiet         bool   // nobody watches the progress
 
@@ -86,6 +97,10 @@ type Search struct {
 	Subtests []Subtest
 	// Excuses cover the failures that are accepted, and those that the searches of the subtests have reported.
 	Excuses []Excuse
+	// Wanted, if set, is the only failure that counts.
+	Wanted *Failure
+	// Reused says that the process has carried out other searches before.
+	Reused bool
 }
 
 // Subtest says how a subtest has run with the default schedule.
@@ -121,11 +136,18 @@ type SearchResult struct {
 	SkippedItself bool
 }
 
-// Report is a line of the file that Suite.Reports names. It has a listing or an outcome.
+// Report is a line of the file that Suite.Reports names. It has the package and one other field.
 type Report struct {
 	Package string   // import path
 	Listing *Listing `json:",omitempty"`
 	Outcome *Outcome `json:",omitempty"`
+
+	// These reports come while the tests run.
+	Inputs   string    `json:",omitempty"` // the name of an InputsFile
+	Searched string    `json:",omitempty"` // a test function whose searches are over
+	Failure  *Failure  `json:",omitempty"`
+	Excused  string    `json:",omitempty"` // a test whose latest failure has turned out not to count
+	Question *Question `json:",omitempty"`
 }
 
 // Listing is the first report of a binary.
@@ -153,9 +175,11 @@ type Outcome struct {
 	Scope     string     // qualifies that claim, such as "outside its subtests"; may be empty
 	Warnings  []string   // about its runs, which go test shows only with -v
 
-	Findings []Finding // new failures
-	Accepted []Excused // failures that are accepted already
-	Cut      bool      // a new failure or an error has ended its search early
+	Findings  []Finding // new failures
+	Accepted  []Excused // failures that are accepted already
+	Old       []Finding // failures that also occur at the revision of --since
+	HasWanted bool      // it has the failure that Search.Wanted names
+	Cut       bool      // a new failure or an error has ended its search early
 
 	NotSimulated string // why it is set aside; empty if it is not
 	Failure      string // how it has failed in the simulation for that reason

@@ -59,6 +59,8 @@ func (b *bench) build(jobs []job) error {
 		switch binary := b.binary(j); {
 		case j.method == edited:
 			err = b.prepareEdits(j)
+		case j.method == gated:
+			err = b.prepareSuite(j)
 		case slices.Contains(built, binary):
 		case j.simulated:
 			built = append(built, binary)
@@ -113,6 +115,9 @@ func (b *bench) runBesideBaseline(j job, results samples) error {
 func (b *bench) runOnce(j job, results samples) error {
 	if j.method == edited {
 		return b.editLoop(j, results)
+	}
+	if j.method == gated {
+		return b.runSuite(j, results)
 	}
 	if _, err := os.Stat(b.binary(j)); err != nil {
 		return nil // the table names the rows without a benchmark

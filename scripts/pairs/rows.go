@@ -23,6 +23,7 @@ const (
 	apart                  // each of them runs in a process of its own
 	profiled               // a test of ordinary programs runs with a CPU profile
 	edited                 // a copy of the package is edited and tested, see editLoop
+	gated                  // faultline test and go test run a suite, see runSuite
 )
 
 // job is one measurement. Several rows can read its numbers.
@@ -87,6 +88,7 @@ var (
 	nats     = server("nats", "harness-nats", "TestCluster", "80")
 	longRun  = programs("long-run", apart, "1x", 2)
 	workers  = programs("two-workers", together, "1x", 1)
+	suite    = job{name: "suite", pkg: "scripts/pairs/testdata/suite", method: gated, rounds: 3}
 	raftCost = pair("raft-cpu", raft, "20x", 5)
 )
 
@@ -127,6 +129,8 @@ var rows = []row{
 	{"file-memory", programs("file-memory", together, "1x", 1), peakBytes, 2.5, 1.1, "peak memory / the 320 MB in simulated files"},
 	{"log-capture", programs("log-capture", together, "60x", 1), cpuTime, 1.03, 1.01, "CPU of a passing seed that logs each request / with the lines dropped in the program"},
 	{"edit-loop", job{name: "edit-loop", pkg: accounts, method: edited, test: "TestAccounts", rounds: 3}, cpuTime, 2.2, 1.5, "CPU from a one-line edit to the verdict of one seed / plain go test"},
+	{"suite-cpu", suite, cpuTime, 20, 2, "CPU of faultline test -race on 100 small tests / go test -race -count=1"},
+	{"suite-time", suite, realTime, 3, 1, "the same in real time"},
 	{"workers-cpu", workers, cpuTime, 1.053, 1, "CPU per seed with two workers / with two independent processes"},
 	{"workers-time", workers, realTime, 1.053, 1, "the same in real time: at least 0.95 times the seeds per second"},
 }

@@ -175,6 +175,7 @@ func (p *process) lookMachine(name string) *fixedFile {
 	if !p.shows(name) && !strings.HasSuffix(name, zones) && !slices.ContainsFunc(visible, func(dir string) bool { return within(name, dir) }) {
 		return nil
 	}
+	noteInput("stat", name)
 	info, err := os.Stat(name)
 	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
 		return nil
@@ -189,6 +190,7 @@ func (p *process) shows(name string) bool {
 
 // machineNames lists a directory of the real machine, as far as it can be read.
 func machineNames(dir string) (names []string) {
+	noteInput("open", dir)
 	fd, err := syscall.Open(dir, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return nil
@@ -219,6 +221,7 @@ func (f *fixedFile) load(p *process, off int64) syscall.Errno {
 
 // loadMachine reads a file of the real machine. Package os would take locks, which are choices of the run.
 func (f *fixedFile) loadMachine() syscall.Errno {
+	noteInput("open", f.path)
 	fd, err := syscall.Open(f.path, syscall.O_RDONLY|syscall.O_CLOEXEC, 0)
 	if err != nil {
 		return errnoOf(err)

@@ -4,6 +4,7 @@ package gofs
 
 import (
 	"os"
+	"path/filepath"
 	"strings"
 )
 
@@ -11,6 +12,10 @@ import (
 func (s *FS) noteHidden(path string) {
 	if s.shown == "" || s.hidden != "" {
 		return
+	}
+	// Temporary files have other names in each run. The module and its neighbors may be below /tmp too.
+	if parent := filepath.Dir(s.shown); !within(path, "/tmp") || parent != "/tmp" && within(path, parent) {
+		noteInput("stat", path)
 	}
 	if _, err := os.Lstat(path); err == nil {
 		s.hidden = strings.Clone(path) // the path may be in the memory of the program

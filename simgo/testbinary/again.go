@@ -55,6 +55,9 @@ type Rerun struct {
 	Output io.Writer // gets its standard output and error
 	// Child says that it works for this process: it shares its [Starter], and it can name the variables that it reads.
 	Child bool
+
+	Stdin  *os.File // may be nil
+	Inputs string   // the file in which it lists what it reads, see [ReadInputs]; may be empty
 }
 
 // Run runs the process within the deadline of t, and waits for it. If tests fail, the error is an [exec.ExitError].
@@ -76,10 +79,18 @@ func (r Rerun) Run(t *testing.T) error {
 	cmd := exec.Command(self, args...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = startDir, r.Env, r.Output, r.Output
 	cmd.WaitDelay = 5 * time.Second // for processes that it leaves behind with the pipe
-	if r.Child {
+	if r.Stdin != nil {
+		cmd.Stdin = r.Stdin
+	}
+	if r.Inputs != "" {
+		cmd.Env = append(slices.Clip(cmd.Env), InputsVariable+"="+r.Inputs)
+	} else if r.Child {
 		env, reportInputs := followInputs()
 		defer reportInputs()
-		cmd.Env = slices.Concat(r.Env, env, []string{fmt.Sprintf("%s=%d", childVariable, starter)})
+		cmd.Env = slices.Concat(cmd.Env, env)
+	}
+	if r.Child {
+		cmd.Env = append(slices.Clip(cmd.Env), fmt.Sprintf("%s=%d", childVariable, starter))
 	}
 	if err = Run(cmd); errors.Is(err, exec.ErrWaitDelay) {
 		return nil

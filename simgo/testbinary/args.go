@@ -51,7 +51,10 @@ func profileFlags(t *testing.T) []string {
 	for _, name := range profileNames {
 		if file := flagValue(name); file != "" {
 			flags = append(flags, name+"="+profileName(file, t.Name()))
-			t.Logf("faultline: the -%s of the simulation is in %s", name, profileName(file, t.Name()))
+			where := fmt.Sprintf("faultline: the -%s of the simulation is in %s", name, profileName(file, t.Name()))
+			if t.Log(where); !testing.Verbose() { // the file that the user has named shows only this process
+				_, _ = fmt.Fprintln(Terminal(), where)
+			}
 		}
 	}
 	return flags

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"time"
 )
 
 // Test runs go test with the simulated runtime. env is added to the environment of the go command, and
@@ -41,7 +42,46 @@ func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer
 	}
 	cmd := exec.CommandContext(ctx, b.command, command...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = b.dir, slices.Concat(os.Environ(), b.env, env), stdout, stderr
-	return Run(cmd)
+	cmd.WaitDelay = time.Second // for the tests of a go command that was killed
+	if err := Run(cmd); !errors.Is(err, exec.ErrWaitDelay) {
+		return err
+	}
+	return nil
+}
+
+// BuildIDs compiles the tests of packages with the simulated runtime, without linking them. For each import path it returns
+// a text that changes whenever the test binary does. It leaves out the packages that have no tests or do not build.
+func BuildIDs(ctx context.Context, o Options) (map[string]string, error) {
+	b, err := newBuilder(ctx, o.Dir, nil, o.Log)
+	if err != nil {
+		return nil, err
+	}
+	defer b.close()
+	var out []byte
+	err = b.withOverlay(o.Flags, func(flags []string) (err error) {
+		list := []string{"list", "-e", "-test", "-deps", "-export", "-json=ImportPath,BuildID,DefaultGODEBUG,Deps"}
+		out, err = b.output(b.dir, o.Env, b.command, slices.Concat(list, flags, o.Packages)...)
+		return err
+	})
+	if err != nil {
+		return nil, err
+	}
+	packages, err := decodeAll[struct {
+		ImportPath, BuildID, DefaultGODEBUG string
+		Deps                                []string
+	}](out)
+	compiled, tests := map[string]string{}, map[string]string{}
+	for _, p := range packages { // dependencies come first
+		compiled[p.ImportPath] = p.BuildID
+		if tested, isTest := strings.CutSuffix(p.ImportPath, ".test"); isTest && p.BuildID != "" {
+			ids := []string{b.toolexec, p.DefaultGODEBUG, p.BuildID}
+			for _, dependency := range p.Deps {
+				ids = append(ids, compiled[dependency])
+			}
+			tests[tested] = strings.Join(ids, " ")
+		}
+	}
+	return tests, err
 }
 
 // isBuildFlag reports whether a flag of go test changes how the standard library is compiled.

@@ -62,14 +62,29 @@ func inputsEnv() []string {
 	return []string{InputsVariable + "=" + inputs.Name()}
 }
 
-// input is an entry of the list.
-type input struct{ op, name string }
+// Input is something that a process has read.
+type Input struct {
+	Op   InputOp
+	Name string // of a variable, or the absolute path of a file
+}
 
-func readInputs(file string) (list []input, err error) {
+// InputOp says how an input was read. Any other value says that the list is incomplete.
+type InputOp string
+
+// The ways to read an input.
+const (
+	GetVariable   InputOp = "getenv"
+	ListVariables InputOp = "environ"
+	OpenFile      InputOp = "open"
+	StatFile      InputOp = "stat"
+)
+
+// ReadInputs reads a list of [InputsVariable].
+func ReadInputs(file string) (list []Input, err error) {
 	text, err := os.ReadFile(file)
 	for entry := range strings.SplitSeq(string(text), "\x00") {
 		if op, name, ok := strings.Cut(entry, " "); ok {
-			list = append(list, input{op, name})
+			list = append(list, Input{InputOp(op), name})
 		}
 	}
 	return list, err
@@ -77,10 +92,10 @@ func readInputs(file string) (list []input, err error) {
 
 // InputFiles returns the absolute paths that a list of [InputsVariable] says were opened, sorted.
 func InputFiles(file string) (names []string, err error) {
-	list, err := readInputs(file)
+	list, err := ReadInputs(file)
 	for _, in := range list {
-		if in.op == "open" {
-			names = append(names, in.name)
+		if in.Op == OpenFile {
+			names = append(names, in.Name)
 		}
 	}
 	slices.Sort(names)
@@ -97,10 +112,10 @@ func VariablesRead() (names []string) {
 	if f == nil {
 		return nil
 	}
-	list, _ := readInputs(fmt.Sprint("/proc/self/fd/", f.Fd())) // the names are only a hint
+	list, _ := ReadInputs(fmt.Sprint("/proc/self/fd/", f.Fd())) // the names are only a hint
 	for _, in := range list {
-		if in.op == "getenv" && !commonVariable.MatchString(in.name) && os.Getenv(in.name) != "" {
-			names = append(names, in.name)
+		if in.Op == GetVariable && !commonVariable.MatchString(in.Name) && os.Getenv(in.Name) != "" {
+			names = append(names, in.Name)
 		}
 	}
 	slices.Sort(names)
@@ -122,7 +137,7 @@ func followInputs() (env []string, done func()) {
 	}
 	_ = f.Close() // nothing was written
 	return []string{InputsVariable + "=" + f.Name()}, func() {
-		list, err := readInputs(f.Name())
+		list, err := ReadInputs(f.Name())
 		if err != nil {
 			doNotCacheResult()
 		}
@@ -134,18 +149,18 @@ func followInputs() (env []string, done func()) {
 }
 
 // repeat reads an input again, which package testing logs for the go command.
-func (in input) repeat() {
-	switch in.op {
-	case "getenv":
-		_ = os.Getenv(in.name)
-	case "environ", "unknown": // any new variable could matter, or anything else
+func (in Input) repeat() {
+	switch in.Op {
+	case GetVariable:
+		_ = os.Getenv(in.Name)
+	case ListVariables, "unknown": // any new variable could matter, or anything else
 		doNotCacheResult()
 	default:
-		info, err := os.Stat(in.name)
-		if in.op != "open" || err != nil || !info.Mode().IsRegular() && !info.IsDir() {
+		info, err := os.Stat(in.Name)
+		if in.Op != OpenFile || err != nil || !info.Mode().IsRegular() && !info.IsDir() {
 			return
 		}
-		if f, err := os.Open(in.name); err == nil {
+		if f, err := os.Open(in.Name); err == nil {
 			_ = f.Close()
 		}
 	}

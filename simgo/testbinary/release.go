@@ -2,6 +2,7 @@ package testbinary
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"fmt"
 	"go/build"
@@ -104,6 +105,23 @@ func (b *builder) locateRevision(dir, pkgDir, revision string) (source, string, 
 	}
 	module := filepath.Dir(goMod)
 	return source{dir: module, release: true, work: cmp.Or(findUp(tree, module, "go.work"), "off")}, "." + pkgDir[len(module):], nil
+}
+
+// CheckOut puts a revision of the git repository that has dir into the cache. It returns the directory that stands for
+// dir there, which need not exist. It changes nothing in the repository.
+func CheckOut(ctx context.Context, dir, revision string) (string, error) {
+	b, err := newBuilder(ctx, dir, nil, nil)
+	if err != nil {
+		return "", err
+	}
+	defer b.close()
+	out, err := b.output(dir, nil, "git", "rev-parse", "--show-toplevel", "--show-prefix")
+	if err != nil {
+		return "", fmt.Errorf("a revision needs git and a repository: %w", err)
+	}
+	top, below, _ := strings.Cut(strings.TrimSuffix(string(out), "\n"), "\n")
+	tree, err := b.checkOut(top, revision)
+	return filepath.Join(tree, below), err
 }
 
 // findUp returns the nearest file of a name in dir and its parents up to top, or "".

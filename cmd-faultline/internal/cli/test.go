@@ -1,11 +1,14 @@
 package cli
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
+	"os"
+	"os/signal"
+	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,6 +35,7 @@ func testCommand(s *session) *cobra.Command {
 	c.Flags().Duration("max-delay", 16*time.Millisecond, "`TIME`: the longest that a goroutine is held up; 0 turns timing failures off")
 	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
 	c.Flags().Bool("accept", false, "record today's failures in "+accepted.FileName+"; later runs fail only for new ones")
+	c.Flags().String("since", "", "`REVISION`: pass over failures that also occur at this git revision")
 	c.Flags().Bool("simulated-only", false, "skip the tests that are set aside, so that no test uses the real machine")
 	c.Flags().String("focus", "", "`SUBTEST`: search only this subtest, and run its siblings in the default order")
 	return c
@@ -46,21 +50,31 @@ func (s *session) test(args []string) error {
 	if err != nil {
 		return usageError{err}
 	}
-	result, err := existing.Run(s.context(), request, existing.Options{
-		Version:  version(s.Env).Version,
-		Stdout:   s.Out,
-		Stderr:   s.Err,
-		Progress: s.Terminal,
-	})
+	options := existing.Options{Version: version(s.Env).Version, Stdout: s.Out, Stderr: s.Err, Progress: s.Terminal}
+	inGitHub := os.Getenv("GITHUB_ACTIONS") == "true"
+	if inGitHub {
+		options.Stdout, options.Stderr = withoutCommands{to: s.Out, json: request.JSON}, withoutCommands{to: s.Err}
+	}
+	ctx, stop := signal.NotifyContext(s.context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
+	defer stop()
+	result, err := existing.Run(ctx, request, options)
 	if err != nil {
 		return withOutput(err)
 	}
 	var summary strings.Builder
 	writeTestSummary(&summary, request, result)
 	if request.JSON {
-		err = writeAsEvents(s.Out, summary.String(), result)
+		err = writeAsEvents(options.Stdout, summary.String(), result)
 	} else {
-		_, err = io.WriteString(s.Out, summary.String())
+		_, err = io.WriteString(options.Stdout, summary.String())
+	}
+	if inGitHub && !request.Accept {
+		annotations := s.Out
+		if request.JSON {
+			annotations = s.Err
+		}
+		root, _ := filepath.Abs(os.Getenv("GITHUB_WORKSPACE")) // without it the annotations name no file
+		writeAnnotations(annotations, causesOf(result.Outcomes), root)
 	}
 	if err == nil && result.Failed {
 		return exit(ExitNo)
@@ -68,8 +82,7 @@ func (s *session) test(args []string) error {
 	return err
 }
 
-// writeAsEvents writes text as output events of go test -json, for the last package. Tools such as gotestsum
-// would count lines on the standard error as errors.
+// writeAsEvents writes text as output events of go test -json, for the last package.
 func writeAsEvents(w io.Writer, text string, result *existing.Result) error {
 	var last string
 	switch {
@@ -80,15 +93,5 @@ func writeAsEvents(w io.Writer, text string, result *existing.Result) error {
 	default:
 		return nil
 	}
-	type event struct {
-		Time                    time.Time
-		Action, Package, Output string
-	}
-	events := json.NewEncoder(w)
-	for line := range strings.Lines(text) {
-		if err := events.Encode(event{time.Now(), "output", last, line}); err != nil {
-			return err
-		}
-	}
-	return nil
+	return existing.WriteEvents(w, last, text)
 }

@@ -22,6 +22,11 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeWarnings(w, result.Outcomes)
 	writeSetAside(w, result.Outcomes, request.Verbose)
 	writeTouched(w, result.Outcomes, request.Verbose)
+	if result.OldTimers && len(result.Outcomes) > 0 {
+		writeLine(w, "faultline: this module asks for the timers from before Go 1.23, and the simulation has the newer timers; "+
+			"a test that meets the difference is only partly simulated")
+	}
+	writeOld(w, result.Outcomes, request.Since)
 	writeStale(w, result.Stale, request.Accept)
 	causes := causesOf(result.Outcomes)
 	writeCauses(w, causes)
@@ -63,7 +68,7 @@ func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
 			continue
 		case !o.RanNatively:
 			skipped++
-		case o.Status == protocol.Failed || len(o.Accepted)+len(o.Findings) > 0:
+		case o.Status == protocol.Failed || len(o.Accepted)+len(o.Findings)+len(o.Old) > 0:
 			ran, failed = ran+1, failed+1
 		default:
 			ran++
@@ -129,6 +134,15 @@ func nonzero(n int) string {
 		return ""
 	}
 	return fmt.Sprint(n)
+}
+
+// writeOld lists the failures that also occur at the revision of --since.
+func writeOld(w io.Writer, outcomes []protocol.Outcome, revision string) {
+	for _, o := range outcomes {
+		for _, f := range o.Old {
+			writeLine(w, "old failure, also at %s: %s %s: %s: %s", revision, o.Package, o.Test, f.Class, strings.Join(strings.Fields(f.Headline), " "))
+		}
+	}
 }
 
 func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
@@ -199,7 +213,7 @@ func writeAdviceOnAccepting(w io.Writer, causes []*cause, accepting bool) {
 
 // writeCounts counts tests and subtests, as go test -json does. Each is counted once.
 func writeCounts(w io.Writer, outcomes []protocol.Outcome, accepting bool) {
-	var passed, failed, skipped, notSimulated, known int
+	var passed, failed, skipped, notSimulated, known, old int
 	for _, o := range outcomes {
 		switch {
 		case o.Status == protocol.Failed:
@@ -208,6 +222,8 @@ func writeCounts(w io.Writer, outcomes []protocol.Outcome, accepting bool) {
 			notSimulated++
 		case o.Status == protocol.Skipped:
 			skipped++
+		case len(o.Old) > 0:
+			old++
 		case len(o.Accepted) > 0 || accepting && len(o.Findings) > 0:
 			known++
 		default:
@@ -217,6 +233,9 @@ func writeCounts(w io.Writer, outcomes []protocol.Outcome, accepting bool) {
 	fmt.Fprintf(w, "faultline: %s: %d passed, %d failed, %d skipped, %d not simulated", human.Plural(len(outcomes), "test"), passed, failed, skipped, notSimulated)
 	if known > 0 {
 		fmt.Fprintf(w, ", %d with accepted failures", known)
+	}
+	if old > 0 {
+		fmt.Fprintf(w, ", %d with old failures", old)
 	}
 	fmt.Fprintln(w)
 }

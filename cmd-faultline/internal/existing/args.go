@@ -3,6 +3,7 @@ package existing
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -30,6 +31,10 @@ type Request struct {
 	WarnOnLeaks   bool
 	Accept        bool
 	SimulatedOnly bool
+	Since         string // a git revision; may be empty
+
+	dir           string // in which the go command runs; empty for the current directory
+	namesPackages bool   // otherwise go test reuses no result
 }
 
 // The flags of go test. Those with a value are followed by an equals sign.
@@ -42,7 +47,7 @@ var (
 		cover covermode= coverpkg= coverprofile= outputdir=
 		cpuprofile= memprofile= memprofilerate= blockprofile= blockprofilerate= mutexprofile= mutexprofilefraction= trace=`)
 	// ownFlags are those of faultline test.
-	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= max-delay= focus= accept simulated-only")
+	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= max-delay= focus= since= accept simulated-only")
 	// refusedFlags say what to do in place of a flag.
 	refusedFlags = map[string]string{
 		"bench":    "benchmarks measure real time; run them with go test",
@@ -72,7 +77,8 @@ func splitFlag(arg string) (name, value string, hasValue bool) {
 // command applies the others by itself.
 func WithGoFlags(ctx context.Context, args []string) ([]string, error) {
 	flags, err := testbinary.GoFlags(ctx, "")
-	needed := slices.Concat(buildFlags, strings.Fields("run skip timeout short failfast json v count cpu parallel mod"))
+	needed := slices.Concat(buildFlags, strings.Fields(`run skip timeout short failfast json v count cpu parallel mod
+		a exec shuffle list coverpkg coverprofile outputdir cpuprofile memprofile blockprofile mutexprofile trace`))
 	return append(slices.DeleteFunc(flags, func(flag string) bool {
 		name, _, _ := splitFlag(flag)
 		known, _ := lookUp(needed, name)
@@ -118,8 +124,11 @@ func Parse(args []string) (*Request, error) {
 	if len(forBinary) > 0 {
 		r.Args = append([]string{"-args"}, forBinary...)
 	}
-	if len(r.Packages) == 0 {
+	if r.namesPackages = len(r.Packages) > 0; !r.namesPackages {
 		r.Packages = []string{"."}
+	}
+	if r.Accept && r.Since != "" {
+		return nil, errors.New("--accept records all failures, and --since passes over the old failures; use only one of these flags")
 	}
 	return r, checkBinaryArgs(forBinary)
 }
@@ -236,6 +245,8 @@ func (r *Request) setOwn(name, value string, hasValue bool) (err error) {
 		r.WarnOnLeaks = value == "warn"
 	case "focus":
 		r.Focus = value
+	case "since": // a CI job may have no revision to give
+		r.Since = value
 	case "accept":
 		r.Accept, err = isOn("--accept", value, hasValue)
 	case "simulated-only":
@@ -268,6 +279,16 @@ func (r *Request) flagIsOn(name string) (on bool) {
 		}
 	}
 	return on
+}
+
+// flagValue returns the last value of a flag of go test, or "".
+func (r *Request) flagValue(name string) (last string) {
+	for _, flag := range r.Flags {
+		if own, value, _ := splitFlag(flag); own == name {
+			last = value
+		}
+	}
+	return last
 }
 
 // Race reports whether the tests run with the race detector.

@@ -6,7 +6,6 @@
 package existing
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,6 +29,8 @@ type Result struct {
 	Missing  []string           // says which tests and packages have no outcome
 	Stale    []accepted.Entry   // accepted failures that no longer occur
 	Written  []string           // the files of accepted failures that were changed
+
+	OldTimers bool // the module asks for older timers than the simulation has
 }
 
 // Options say where the output of a run goes.
@@ -39,7 +40,8 @@ type Options struct {
 	Progress       bool // somebody watches Stderr, and wants to see how far searches and builds are
 }
 
-// Run runs the tests of a request in the current directory.
+// Run runs the tests of a request in the current directory. If the context ends first, Run prints the failures
+// that are known, and returns an error.
 func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	dir, err := os.MkdirTemp("", "faultline-test-")
 	if err != nil {
@@ -53,40 +55,70 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	if err := checkAccepted(b.packages); err != nil {
 		return nil, err
 	}
-	suite, buildLog := r.suite(dir), o.Stderr
-	suite.Quiet = !o.Progress || r.JSON
+	b.suite.Quiet = !o.Progress || r.JSON
+	m := &monitor{request: r, binary: b, options: o, out: newOutput(r, o, b.packages)}
+	log := m.out.errors()
 	if r.JSON && !o.Progress { // gotestsum counts each line there as an error
-		buildLog = io.Discard
+		log = io.Discard
 	}
-	env := slices.Concat(suite.Environment(), r.Settings, []string{"GOWORK=" + b.Work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces()})
-	err = testbinary.Test(ctx, testbinary.Options{
-		// Runs have a watchdog of their own, and the go command does not know what simulated tests read.
-		Flags:    slices.Concat([]string{"-mod=readonly", "-timeout=" + max(r.Timeout, 0).String(), "-count=1"}, r.Flags, []string{"-overlay=" + b.overlay}),
-		Packages: slices.Concat(r.Packages, r.Args),
-		Log:      buildLog,
-	}, env, o.Stdout, o.Stderr)
-	var exit *exec.ExitError
-	if err != nil && !errors.As(err, &exit) {
+	result := &Result{OldTimers: b.suite.OldTimers}
+	var cache *resultCache
+	var cached []protocol.Report
+	err = m.watch(ctx, func(ctx context.Context) (err error) {
+		var packages []string
+		cache = openCache(ctx, r, b, log)
+		if cached, packages = cache.reuse(m.out); len(cached) == 0 {
+			packages = r.Packages
+		}
+		if len(packages) > 0 {
+			result.Failed, err = b.test(ctx, r, packages, log, m.out, m.out.errors())
+		}
+		return err
+	})
+	if err != nil {
 		return nil, err
 	}
-	reports, _, err := protocol.ReadLines[protocol.Report](suite.Reports, 0)
-	if err = cmp.Or(err, ctx.Err()); err != nil {
-		return nil, err
-	}
-	result := &Result{Failed: exit != nil}
-	runs := collect(b.packages, reports)
+	runs := collect(b.packages, slices.Concat(cached, m.reports))
 	for _, p := range runs {
-		result.Packages = append(result.Packages, p.ImportPath)
-		result.Outcomes = append(result.Outcomes, p.outcomes...)
+		cache.store(p, m.out.of(p.ImportPath))
 	}
-	result.checkComplete(r, runs)
-	modules := modulesOf(b.packages)
+	return result, errors.Join(result.judge(r, b.packages, runs), b.mergeProfiles(r))
+}
+
+// test runs go test for some packages of a request. log gets the progress of the build, and may be nil.
+func (b *Binary) test(ctx context.Context, r *Request, packages []string, log, stdout, stderr io.Writer) (failed bool, err error) {
+	env := slices.Concat(b.suite.Environment(), r.Settings, []string{"GOWORK=" + b.Work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces()})
+	if r.dir != "" {
+		env = append(env, "PWD="+r.dir)
+	}
+	// Runs have a watchdog of their own, and results have a cache of their own.
+	flags := []string{"-mod=readonly", "-timeout=" + max(r.Timeout, 0).String(), "-count=1"}
+	err = testbinary.Test(ctx, testbinary.Options{
+		Dir:      r.dir,
+		Flags:    slices.Concat(flags, r.Flags, []string{"-overlay=" + b.overlay}),
+		Packages: slices.Concat(packages, r.Args),
+		Log:      log,
+	}, env, stdout, stderr)
+	if _, failed = errors.AsType[*exec.ExitError](err); failed {
+		return true, nil
+	}
+	return false, err
+}
+
+// judge fills in the result from what the packages have reported.
+func (r *Result) judge(request *Request, packages []testPackage, runs []*packageRun) error {
+	for _, p := range runs {
+		r.Packages = append(r.Packages, p.ImportPath)
+		r.Outcomes = append(r.Outcomes, p.outcomes...)
+	}
+	r.checkComplete(request, runs)
+	modules := modulesOf(packages)
 	for _, dir := range slices.Sorted(maps.Keys(modules)) {
-		if err := result.updateAccepted(r, modules[dir], dir, runs); err != nil {
-			return nil, err
+		if err := r.updateAccepted(request, modules[dir], dir, runs); err != nil {
+			return err
 		}
 	}
-	return result, nil
+	return nil
 }
 
 // suite returns what the test binaries need to know. They report to a file in dir.
@@ -102,6 +134,7 @@ func (r *Request) suite(dir string) *protocol.Suite {
 		WarnOnLeaks:   r.WarnOnLeaks,
 		Accept:        r.Accept,
 		SimulatedOnly: r.SimulatedOnly,
+		Since:         r.Since,
 		Command:       r.replayCommand(),
 		Args:          r.Args,
 		Work:          os.Getenv("GOWORK"),

@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // Binary says how to build and run the test binaries of a request.
@@ -18,9 +20,13 @@ type Binary struct {
 	Env   []string // of a binary that runs without the go command
 	Args  []string // of such a binary
 
+	suite    *protocol.Suite
 	overlay  string // path of the file
 	packages []testPackage
 }
+
+// file returns the path of a file beside the reports.
+func (b *Binary) file(name string) string { return filepath.Join(filepath.Dir(b.suite.Reports), name) }
 
 // testPackage is a package of a request, as the go command lists it.
 type testPackage struct {
@@ -43,11 +49,12 @@ func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, err
 	if err != nil {
 		return nil, err
 	}
-	b := &Binary{Env: r.suite(dir).Environment(), overlay: filepath.Join(dir, "overlay.json")}
-	if b.Work, err = writeWorkspace(ctx, dir, version, r.Mod, files); err != nil {
+	b := &Binary{suite: r.suite(dir), overlay: filepath.Join(dir, "overlay.json")}
+	if b.Work, b.suite.OldTimers, err = r.writeWorkspace(ctx, dir, version, files); err != nil {
 		return nil, err
 	}
-	list := append([]string{"list", "-find", "-json=ImportPath,Dir,Name,TestGoFiles,XTestGoFiles,IgnoredGoFiles,Module"}, r.build()...)
+	b.Env = b.suite.Environment()
+	list := append([]string{"list", "-C", cmp.Or(r.dir, "."), "-find", "-json=ImportPath,Dir,Name,TestGoFiles,XTestGoFiles,IgnoredGoFiles,Module"}, r.build()...)
 	if r.Mod != "" {
 		list = append(list, "-mod="+r.Mod)
 	}

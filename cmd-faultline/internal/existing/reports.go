@@ -14,6 +14,7 @@ type packageRun struct {
 	testPackage
 	listing  *protocol.Listing // nil if it has reported nothing
 	outcomes []protocol.Outcome
+	inputs   []string // the files that list what its processes have read
 }
 
 // collect sorts reports by package.
@@ -29,6 +30,8 @@ func collect(packages []testPackage, reports []protocol.Report) []*packageRun {
 		case p == nil:
 		case r.Listing != nil:
 			p.listing = r.Listing
+		case r.Inputs != "":
+			p.inputs = append(p.inputs, r.Inputs)
 		case r.Outcome != nil:
 			r.Outcome.Package = r.Package
 			p.outcomes = append(p.outcomes, *r.Outcome)

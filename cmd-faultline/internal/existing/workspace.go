@@ -81,11 +81,11 @@ func readModuleFile(ctx context.Context, kind, path string) (*moduleFile, error)
 
 // writeWorkspace writes a workspace to dir that has the user's modules and requires faultline. So their
 // go.mod files stay as they are, and so do their language versions. It returns the path of go.work. own is the
-// version of this command, and mod the value of -mod. A vendor directory adds to the overlay.
-func writeWorkspace(ctx context.Context, dir, own, mod string, files *overlay) (string, error) {
-	envs, err := goJSON[struct{ GOWORK, GOMOD, GOVERSION string }](ctx, "env", "-json", "GOWORK", "GOMOD", "GOVERSION")
+// version of this command. A vendor directory adds to the overlay.
+func (r *Request) writeWorkspace(ctx context.Context, dir, own string, files *overlay) (path string, oldTimers bool, err error) {
+	envs, err := goJSON[struct{ GOWORK, GOMOD, GOVERSION string }](ctx, "env", "-C", cmp.Or(r.dir, "."), "-json", "GOWORK", "GOMOD", "GOVERSION")
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
 	var work *moduleFile
 	env := envs[0]
@@ -102,22 +102,22 @@ func writeWorkspace(ctx context.Context, dir, own, mod string, files *overlay) (
 		err = errors.New("there is no go.mod file here or above; run faultline test in a module")
 	}
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
-	vendored, err := readVendored(root, mod, work.Go, inWorkspace)
+	vendored, err := readVendored(root, r.Mod, work.Go, inWorkspace)
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
 	requirements, err := work.useVendored(vendored, root, dir, files)
 	if err != nil {
-		return "", err
+		return "", false, err
 	}
 	if own, err = work.addLibrary(ctx, dir, own); err != nil {
-		return "", err
+		return "", false, err
 	}
 	work.Use = append(work.Use, struct{ DiskPath string }{dir})
-	path := filepath.Join(dir, "go.work")
-	return path, errors.Join(
+	path = filepath.Join(dir, "go.work")
+	return path, work.hasOldTimers(env.GOVERSION), errors.Join(
 		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n%s", leastGo, library, own, requirements), 0o600),
 		os.WriteFile(path, work.text(env.GOVERSION), 0o600))
 }
@@ -148,6 +148,19 @@ func (f *moduleFile) addLibrary(ctx context.Context, dir, own string) (string, e
 
 // leastGo is the Go version that faultline needs.
 const leastGo = "1.26.0"
+
+// hasOldTimers reports whether a toolchain gives a module or a workspace the timers from before Go 1.23.
+func (f *moduleFile) hasOldTimers(toolchain string) bool {
+	settings := map[string]string{"default": "go" + f.Go}
+	for _, d := range f.Godebug {
+		settings[d.Key] = d.Value
+	}
+	isOld := version.Compare(settings["default"], "go1.23") < 0
+	if value, isSet := settings["asynctimerchan"]; isSet {
+		isOld = value != "0"
+	}
+	return isOld && strings.HasPrefix(toolchain, "go1.26")
+}
 
 // text returns the contents of go.work for a toolchain. The GODEBUG defaults remain those of the user's Go
 // version, except that timers need the implementation of Go 1.23.

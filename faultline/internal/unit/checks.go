@@ -30,15 +30,16 @@ func (u *Test) noteFailure(test string) {
 	if !slices.Contains(u.failed, test) {
 		u.failed = append(u.failed, test)
 	}
-	if !first && isPassedOn(stack) {
+	isPanic := slices.ContainsFunc(stack, func(f runtime.Frame) bool { return f.Function == "runtime.gopanic" })
+	if first && u.OnFail != nil && u.concerns(test) {
+		u.OnFail(u.reasonOf(test))
+	}
+	if (!first || isPanic) && isPassedOn(stack) {
 		return
 	}
 	if !u.concerns(test) {
 		u.sibling = &check{test: test, message: u.reasonOf(test)}
 		return
-	}
-	if first && u.OnFail != nil {
-		u.OnFail(u.reasonOf(test))
 	}
 	if u.noted == nil {
 		u.noted = map[string]bool{}

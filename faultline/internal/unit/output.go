@@ -44,13 +44,8 @@ func (o *output) add(b []byte) {
 	runtime.Callers(2, o.writes[len(o.writes)-1].stack[:])
 }
 
-// last returns the text of the last write.
-func (o *output) last() string {
-	if len(o.writes) == 0 {
-		return ""
-	}
-	return o.writes[len(o.writes)-1].text
-}
+// last returns the last write, if there is one.
+func (o *output) last() []write { return o.writes[max(len(o.writes)-1, 0):] }
 
 // claim returns the writes since the previous call.
 func (o *output) claim() []write {

@@ -1,13 +1,16 @@
 package unit
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -135,6 +138,23 @@ func (u *Test) track(test string, event int, text string, started int) {
 		} else if s.Status == "" {
 			s.Status = protocol.Passed
 		}
+	}
+}
+
+// noteSubtest adds to a failure that has ended the run which subtest was running. The rows of a table share their lines.
+func (u *Test) noteSubtest(f *kernel.Failure) {
+	if f.Kind == failure.KindUser || f.Kind == simgo.KindRace || f.Kind == simgo.KindLeak {
+		return
+	}
+	running := ""
+	for _, s := range u.Subtests() {
+		if s.Status == "" && s.Name != u.Name && (u.HasFailed(s.Name) || !u.HasFailed(running)) { // a panic fails its own test
+			running = s.Name
+		}
+	}
+	if running != "" {
+		f.Facts = cmp.Or(f.Facts, &kernel.Facts{})
+		f.Facts.Subtest = running
 	}
 }
 

@@ -86,7 +86,7 @@ type Test struct {
 	lingering bool        // the binary is about to exit, and waits for the goroutines that are left
 	late      bool        // a real test binary would have exited by now
 	exited    bool
-	exitCalls []runtime.Frame // that have led to an exit with an error
+	exitStack []runtime.Frame // of an exit with an error
 	stopped   bool            // the test has failed, and does not end
 	givenUp   bool            // the run takes too much work; see checkCost
 
@@ -161,7 +161,7 @@ func (u *Test) beforeExit(code int) {
 	p := simgo.Enter()
 	defer p.Leave()
 	if code != 0 || !u.ended {
-		u.exitCalls = failure.OwnCalls(callers())
+		u.exitStack = callers()
 	}
 	if !u.ended || u.lingering || code != 0 || len(u.failed) > 0 {
 		return
@@ -206,6 +206,7 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	if f == nil {
 		return result
 	}
+	u.noteSubtest(f)
 	if f.Kind == simgo.KindLeak {
 		f.Message += "\n\nend them before the test ends, or allow leaks with " + u.either("Options.Leaks", "--leaks=warn")
 	}
@@ -227,7 +228,7 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 
 // Tally notes how the run has gone, after it has ended.
 func (u *Test) Tally(t *run.Tally) {
-	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.failed) > 0
+	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.checks) > 0
 	if u.Body == nil { // a body cannot run on the real machine
 		t.Touched, t.Refusal = u.Touched(), u.Refusal()
 	}
@@ -271,7 +272,7 @@ func (u *Test) judge() {
 	case u.sim.Failure() != nil || !u.showsMore() || u.late || u.givenUp:
 	case len(exits) > 0 && !u.isUsualExit(exits[0].Code):
 		u.fail(kernel.KindFatal, kernel.KindFatal, fmt.Sprintf("the test binary exited with code %d at %s; what it printed may say why", exits[0].Code, exits[0].At))
-		u.sim.Failure().Facts = &kernel.Facts{Calls: u.exitCalls, Reason: u.output.last()}
+		u.sim.Failure().Facts = &kernel.Facts{Calls: failure.OwnCalls(u.exitStack), Reason: explanation(u.output.last(), innermost(u.exitStack))}
 	case u.exited:
 	case more:
 		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf(

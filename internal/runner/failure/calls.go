@@ -24,13 +24,16 @@ func Identity(f *kernel.Failure) string {
 	for _, p := range slices.Concat(Places(f), Calls(f)) {
 		fmt.Fprintf(&id, " %s:%d", p.File, p.Line)
 	}
+	if f.Facts != nil {
+		id.WriteString(f.Facts.Subtest)
+	}
 	return id.String()
 }
 
 // Calls returns the lines of the user's code that have led to a failed check, a panic or a hang.
 func Calls(f *kernel.Failure) []runtime.Frame {
 	switch {
-	case f.Facts != nil:
+	case f.Facts != nil && len(f.Facts.Calls) > 0:
 		return f.Facts.Calls
 	case f.Kind == kernel.KindPanic:
 		_, stack, _ := strings.Cut(f.Stack, "\n")
@@ -82,7 +85,7 @@ func Reason(f *kernel.Failure) string {
 	switch {
 	case f.Facts != nil && f.Facts.Spec != "":
 		return f.Facts.Spec
-	case f.Facts != nil:
+	case f.Facts != nil && f.Facts.Reason != "":
 		return gist(f.Facts.Reason)
 	case f.Kind == kernel.KindPanic:
 		first, _, _ := strings.Cut(f.Message, "\n")

@@ -23,19 +23,18 @@ type acceptedFailures struct {
 	heirs   map[string]string // the test that has inherited an entry, by the line of the entry
 }
 
-// readAccepted reads the entries of the package under test. functions are those of the binary.
-func readAccepted(functions []string) (*acceptedFailures, error) {
-	a := &acceptedFailures{byTest: map[string][]accepted.Entry{}, heirs: map[string]string{}}
+// read reads the entries of the package under test. functions are those of the binary.
+func (a *acceptedFailures) read(own string, functions []string) error {
+	a.byTest, a.heirs = map[string][]accepted.Entry{}, map[string]string{}
 	module, dir := gotest.Directories()
 	file, err := accepted.Read(module)
 	if err != nil || len(file.Entries) == 0 {
-		return a, err
+		return err
 	}
 	declared, err := accepted.DeclaredTests(dir)
 	if err != nil {
-		return nil, err
+		return err
 	}
-	own := gotest.Find("").Package
 	for _, e := range file.Entries {
 		switch {
 		case e.Package != own:
@@ -45,7 +44,7 @@ func readAccepted(functions []string) (*acceptedFailures, error) {
 			a.orphans = append(a.orphans, e)
 		}
 	}
-	return a, nil
+	return nil
 }
 
 // excusesOf returns the excuses of a test function.
@@ -131,9 +130,9 @@ func (c *coordinator) accepts(findings []protocol.Finding) bool {
 }
 
 // excusesFor returns the excuses with which the search of a parent gets past the failures of a subtest.
-func excusesFor(subtest *protocol.Outcome) (excuses []protocol.Excuse) {
-	failures := slices.Clone(subtest.Findings)
-	for _, met := range subtest.Accepted {
+func excusesFor(subtest *node) (excuses []protocol.Excuse) {
+	failures := slices.Concat(subtest.result.Findings, subtest.old)
+	for _, met := range subtest.result.Accepted {
 		failures = append(failures, met.Finding)
 	}
 	for _, f := range failures {

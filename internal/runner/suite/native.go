@@ -11,7 +11,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/internal/testpattern"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // A test function that has touched something that is not simulated runs as go test would run it: in one process on the
@@ -89,12 +88,9 @@ func (c *coordinator) runNativeProcess(pattern string, nodes []*node) *nativeRun
 	}
 	r := &nativeRun{byName: map[string]*nativeTest{}}
 	out := &testoutput.Reader{Marked: true, Take: r.take}
-	r.err = testbinary.Rerun{
-		Name:   "native",
-		Flags:  flags,
-		Env:    c.nativeEnvironment(nodes),
-		Output: out,
-	}.Run(c.t)
+	process := c.rerun("native", flags...)
+	process.Env, process.Output = c.nativeEnvironment(nodes), out
+	r.err = process.Run(c.t)
 	out.Flush()
 	return r
 }

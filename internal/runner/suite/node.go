@@ -18,6 +18,10 @@ type node struct {
 	output   string // what it has logged and printed
 	took     time.Duration
 
+	asked []protocol.Excuse  // failures that were looked for at the revision of --since
+	old   []protocol.Finding // those that were found there
+	notes string             // say why the others count
+
 	searched chan struct{} // of a test function; is closed after all of its searches
 	native   bool          // that function then runs on the real machine
 

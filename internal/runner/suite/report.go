@@ -23,7 +23,8 @@ func (c *coordinator) reportFunction(t *testing.T, n *node) {
 		t.Fatalf("faultline: go test selects %s, but faultline has not; report this as a bug of faultline", t.Name())
 	}
 	c.start(t)
-	if <-n.searched; n.native {
+	c.reportedFunctions++
+	if <-n.searched; n.native || c.reportedFunctions == len(c.functions) {
 		<-c.finished
 	}
 	c.report(t, n)
@@ -38,11 +39,12 @@ func (c *coordinator) report(t *testing.T, n *node) {
 		t.Run(nameBelow(n, result.Unselected), func(*testing.T) {})
 	}
 	c.writeAttributes(t, result)
-	_, _ = io.WriteString(t.Output(), c.textOf(n))
+	_, _ = io.WriteString(t.Output(), c.textOf(n)+n.notes)
 	if result.Status == protocol.Failed {
 		t.Fail()
 	}
 	outcome := result.Outcome
+	outcome.Old, outcome.HasWanted = n.old, n.hasWanted()
 	if outcome.Test = n.name(); t.Failed() {
 		outcome.Status = protocol.Failed
 	}

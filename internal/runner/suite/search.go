@@ -2,11 +2,7 @@ package suite
 
 import (
 	"cmp"
-	"encoding/json"
-	"errors"
-	"fmt"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,41 +12,44 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/testoutput"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/testpattern"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // coordinator runs the tests of a binary.
 type coordinator struct {
 	suite     *protocol.Suite
 	env       []string // of the processes that it starts
-	accepted  *acceptedFailures
+	accepted  acceptedFailures
+	pkg       string  // import path
 	functions []*node // the test functions, fuzz tests and examples that are selected
 	simulated []*node // the test functions among them
 
 	begin    sync.Once
 	t        *testing.T    // the first test, for the deadline of go test
-	slots    chan struct{} // has a value for each search process
+	slots    chan struct{} // has a value for each search that is running
+	idle     chan *searchProcess
 	finished chan struct{} // is closed after the tests on the real machine
 
-	reported map[failureKey]string // the test that has shown each failure
+	reported          map[failureKey]string // the test that has shown each failure
+	reportedFunctions int
 }
 
 func newCoordinator(s *protocol.Suite) *coordinator {
-	c := &coordinator{suite: s, finished: make(chan struct{}), reported: map[failureKey]string{}}
+	c := &coordinator{suite: s, pkg: gotest.Find("").Package, finished: make(chan struct{}), reported: map[failureKey]string{}}
 	c.env = slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, "GOWORK=") })
 	if s.Work != "" {
 		c.env = append(c.env, "GOWORK="+s.Work)
 	}
 	processes, _ := strconv.Atoi(flagValue("parallel")) // package flag has parsed it
 	c.slots = make(chan struct{}, max(processes, 1))
+	c.idle = make(chan *searchProcess, cap(c.slots))
 	return c
 }
 
 // add adds a selected function. Fuzz tests and examples are no tests, and are set aside at once.
 func (c *coordinator) add(search protocol.Search, isTest bool) *node {
-	search.Excuses = c.accepted.excusesOf(search.Test)
+	search.Excuses, search.Wanted = c.accepted.excusesOf(search.Test), c.wantedIn(search.Test)
 	n := &node{search: search, searched: make(chan struct{})}
 	c.functions = append(c.functions, n)
 	if isTest {
@@ -75,8 +74,10 @@ func (c *coordinator) start(t *testing.T) {
 		for _, n := range c.simulated {
 			n.search.Shares = len(c.simulated)
 		}
+		go endWithParent()
 		go func() {
 			c.searchAll(c.simulated, c.searchFunction)
+			c.stopIdle()
 			c.runNatively()
 			close(c.finished)
 		}()
@@ -108,6 +109,7 @@ func (c *coordinator) searchFunction(function *node) {
 // endSearches hands a function on, either to the real machine or to its reporting test.
 func (c *coordinator) endSearches(function *node) {
 	function.native = function.whyNative() != "" && c.runsNatively()
+	exitIf(c.record(protocol.Report{Searched: function.name()}))
 	close(function.searched)
 }
 
@@ -130,7 +132,7 @@ func (c *coordinator) childrenOf(parent *node, survey protocol.SearchResult) (ch
 	for _, s := range survey.Subtests {
 		n := endedNode(s)
 		n.search.Index, n.search.HasNamesake = parent.search.Index, parent.search.HasNamesake
-		n.search.Excuses = c.excusesBelow(parent, s.Name, survey.Subtests)
+		n.search.Excuses, n.search.Wanted = c.excusesBelow(parent, s.Name, survey.Subtests), parent.search.Wanted
 		if children = append(children, n); !s.Searched {
 			continue
 		}
@@ -164,7 +166,7 @@ func (c *coordinator) searchRest(n *node, survey protocol.SearchResult, own []*n
 			search.Without = append(search.Without, below.name())
 			search.Suspect = "it may need " + below.name() + ", which is not simulated"
 		default:
-			search.Excuses = slices.Concat(search.Excuses, excusesFor(&r.Outcome))
+			search.Excuses = slices.Concat(search.Excuses, excusesFor(below))
 		}
 	}
 	c.slots <- struct{}{}
@@ -184,60 +186,70 @@ func (c *coordinator) runSearch(n *node, search protocol.Search) protocol.Search
 		<-c.slots
 	}()
 	search.Excuses = slices.Clone(search.Excuses)
+	tell := func(f protocol.Failure) {
+		mayBeExcused := c.suite.Since != "" || confirm(slices.Clone(search.Excuses), f.Finding)
+		if f.Class == "" || !mayBeExcused {
+			c.tell(f)
+		}
+	}
 	for {
-		result, output := c.runProcess(search)
-		again := false
-		for _, found := range result.Findings {
-			again = confirm(search.Excuses, found) || again
+		a := c.attempt(search, tell)
+		if !c.findExcuses(n, &search, a) {
+			n.output += a.output
+			return c.settle(n, a)
 		}
-		if !again {
-			n.output += output
-			return result
-		}
+		exitIf(c.record(protocol.Report{Excused: n.name()}))
 	}
 }
 
-// runProcess carries out a search in a new process.
-func (c *coordinator) runProcess(search protocol.Search) (_ protocol.SearchResult, output string) {
-	var result *protocol.SearchResult
-	var text searchText
-	out := &testoutput.Reader{Marked: testing.Verbose(), Take: func(l testoutput.Line) {
-		if l.Message.Kind == protocol.Searched {
-			_ = json.Unmarshal([]byte(l.Message.Body), &result) // without a result the test fails
+// findExcuses adds to a search the excuses for the failures of an attempt. It reports whether it has found any.
+func (c *coordinator) findExcuses(n *node, search *protocol.Search, a *attempt) (found bool) {
+	for _, f := range a.result.Findings {
+		if confirm(search.Excuses, f) {
+			found = true
+		} else if c.isOld(n, a.failure(n, f)) {
+			search.Excuses, found = append(search.Excuses, f.Excuse()), true
 		}
-		text.take(l)
-	}}
-	err := c.startSearch(search, out)
-	out.Flush()
-	output = text.String()
-	if result == nil {
-		output += fmt.Sprintf("faultline: the process that searched this test has ended without a result: %v\n", cmp.Or(err, errors.New("exit status 0")))
-		result = &protocol.SearchResult{Outcome: protocol.Outcome{Status: protocol.Failed}}
+	}
+	return found
+}
+
+// settle returns the result of the last attempt, and tells the command of the failures that it does not know yet.
+func (c *coordinator) settle(n *node, a *attempt) protocol.SearchResult {
+	result := a.result
+	for _, f := range result.Findings {
+		if _, isTold := a.failures[f.Excuse()]; !isTold || c.suite.Since != "" {
+			c.tell(a.failure(n, f))
+		}
 	}
 	switch failed := result.Status == protocol.Failed; {
 	case failed && len(result.Findings) == 0:
 		result.Cut = true
+		c.tell(a.failure(n, protocol.Finding{Class: protocol.Unclassified, Headline: "its search has ended with an error"}))
 	case failed && c.accepts(result.Findings) && !result.Cut:
 		result.Status = protocol.Passed
 	}
-	return *result, output
+	return result
 }
 
-// startSearch runs the process of a search. The search goes into a file, because it can be too long for a variable.
-func (c *coordinator) startSearch(search protocol.Search, out *testoutput.Reader) error {
-	file, err := os.CreateTemp(filepath.Dir(c.suite.Reports), "search-*.json")
-	if err != nil {
-		return err
+// failure returns what an attempt has said about a finding.
+func (a *attempt) failure(n *node, found protocol.Finding) protocol.Failure {
+	if f, ok := a.failures[found.Excuse()]; ok {
+		return f
 	}
-	defer func() { _ = os.Remove(file.Name()) }()
-	if err := errors.Join(json.NewEncoder(file).Encode(search), file.Close()); err != nil {
-		return err
+	return protocol.Failure{Finding: found, Test: n.name(), WithSiblings: a.result.WithSiblings, Text: a.output}
+}
+
+// tell tells the command of a failure, long before go test prints it.
+func (c *coordinator) tell(f protocol.Failure) {
+	f.Schedule = nil
+	exitIf(c.record(protocol.Report{Failure: &f}))
+}
+
+// endWithParent ends this process if the go command is killed. The searches end with it.
+func endWithParent() {
+	for parent := os.Getppid(); os.Getppid() == parent; {
+		time.Sleep(100 * time.Millisecond)
 	}
-	return testbinary.Rerun{
-		Name:   search.Test,
-		Flags:  []string{"skip=", "failfast=false"},
-		Env:    append(slices.Clip(c.env), protocol.SearchVariable+"="+file.Name()),
-		Output: out,
-		Child:  true,
-	}.Run(c.t)
+	os.Exit(1)
 }

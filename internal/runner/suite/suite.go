@@ -2,15 +2,14 @@
 //
 // The process that go test starts is the coordinator. It simulates nothing itself:
 //
-//   - It starts one process for each search (search.go). A test whose subtests get searches of their own has one
-//     process that surveys it, and one that searches the rest of it after the subtests.
+//   - It plans the searches (search.go), and gives them to other processes (process.go). A test whose subtests get
+//     searches of their own is surveyed first, and the rest of it is searched after the subtests.
 //   - It then runs the tests that have touched something that is not simulated, on the real machine (native.go).
 //   - It reports each result through package testing, under the test's own name (report.go). So go test,
 //     -json and the tools that read it see the user's tests and nothing else.
 package suite
 
 import (
-	"encoding/json"
 	"flag"
 	"fmt"
 	"os"
@@ -20,8 +19,6 @@ import (
 	_ "unsafe" // for go:linkname
 
 	"github.com/hmdsefi/faultline/internal/protocol"
-	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
@@ -45,7 +42,7 @@ func TakeOver(s *protocol.Suite, searcher Searcher) {
 		}
 		parseFlagsOfTesting()
 		if file := os.Getenv(protocol.SearchVariable); file != "" {
-			return []testing.InternalTest{searchingTest(s, readSearch(file), searcher)}
+			return []testing.InternalTest{servingTest(s, file, searcher)}
 		}
 		if protocol.Debugging != nil {
 			return debuggedTests(s, tests, searcher)
@@ -66,15 +63,6 @@ func parseFlagsOfTesting() {
 	exitIf(flag.CommandLine.Parse(args))
 }
 
-func readSearch(file string) (search protocol.Search) {
-	data, err := os.ReadFile(file)
-	if err == nil {
-		err = json.Unmarshal(data, &search)
-	}
-	exitIf(err)
-	return search
-}
-
 // exitIf ends the process after an error that no test can report.
 func exitIf(err error) {
 	if err != nil {
@@ -83,34 +71,12 @@ func exitIf(err error) {
 	}
 }
 
-// searchingTest returns the test that carries out a search, and sends the result to the coordinator.
-func searchingTest(s *protocol.Suite, search protocol.Search, searcher Searcher) testing.InternalTest {
-	out := os.Stdout
-	return testing.InternalTest{Name: search.Test, F: func(t *testing.T) {
-		var result protocol.SearchResult
-		returned := false
-		defer func() {
-			switch result.Status = protocol.Passed; {
-			case t.Failed() || !returned && !t.Skipped(): // it may be panicking
-				result.Status = protocol.Failed
-			case t.Skipped() || result.SkippedItself || result.NotSimulated != "" || result.Unselected != "":
-				result.Status = protocol.Skipped
-			}
-			if env.WorkerOf == "" && protocol.Debugging == nil {
-				data, _ := json.Marshal(result) // it has only plain values
-				protocol.Send(out, protocol.Searched, string(data))
-			}
-		}()
-		searcher(t, s, search, &result)
-		returned = true
-	}}
-}
-
 // debuggedTests returns the tests that replay the run of faultline debug in this process, which the debugger follows.
 func debuggedTests(s *protocol.Suite, tests []testing.InternalTest, searcher Searcher) (list []testing.InternalTest) {
 	for i, test := range tests {
 		if name := protocol.Debugging.Test; test.Name == testpattern.Top(name) {
-			list = append(list, searchingTest(s, protocol.Search{Test: name, Index: i, WithSiblings: s.Focus != ""}, searcher))
+			search := protocol.Search{Test: name, Index: i, WithSiblings: s.Focus != ""}
+			list = append(list, searchingTest(s, search, searcher, new(protocol.SearchResult)))
 		}
 	}
 	return list
@@ -124,9 +90,9 @@ func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string
 		listing.All = append(listing.All, test.Name)
 	}
 	listing.All = append(listing.All, others...)
-	var err error
-	c.accepted, err = readAccepted(listing.All)
-	exitIf(err)
+	if !s.Earlier {
+		exitIf(c.accepted.read(c.pkg, listing.All))
+	}
 	lists := flagValue("list") != ""
 	var reporters []testing.InternalTest
 	for i, name := range listing.All {
@@ -160,7 +126,7 @@ func nothing() []testing.InternalTest {
 
 // record appends a report to the file that the command reads.
 func (c *coordinator) record(r protocol.Report) error {
-	r.Package = gotest.Find("").Package
+	r.Package = c.pkg
 	return protocol.AppendLine(c.suite.Reports, r)
 }
 

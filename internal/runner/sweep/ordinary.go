@@ -2,10 +2,12 @@ package sweep
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -24,19 +26,21 @@ type Ordinary struct {
 	Again       bool          // an earlier sweep of the test has ended at a failure that is known now
 
 	// These fields are for faultline test.
-	Via       *gotest.Invocation // replays the test
-	Shares    int                // the budget of the package is divided by this number
-	Rounds    int                // multiplies the budget and the seeds; 0 means 1
-	NoBound   bool               // the search need not complete any bound
-	Large     bool               // the default schedule passes and takes much work, so a random schedule may be too slow to finish
-	Accepting bool               // later sweeps must find nothing that this sweep has not found
+	Via       *gotest.Invocation     // replays the test
+	Shares    int                    // the budget of the package is divided by this number
+	Rounds    int                    // multiplies the budget and the seeds; 0 means 1
+	NoBound   bool                   // the search need not complete any bound
+	Large     bool                   // the default schedule passes and takes much work, so a random schedule may be too slow to finish
+	Accepting bool                   // later sweeps must find nothing that this sweep has not found
+	Tell      func(protocol.Failure) // is told of each failure before and after shrinking
 
 	// The sweeps of such a test fill in these fields.
 	Touched string // the first thing that a run has used that is not simulated
 	Refusal string // why the simulation could not go on with some run
 }
 
-// watching returns an executor that notes what its runs touch. A run that the simulation cannot go on with has no verdict.
+// watching returns an executor that notes what its runs touch. A run that the simulation cannot go on with has no verdict,
+// unless a check has failed first.
 func (o *Ordinary) watching(execute run.Executor) run.Executor {
 	return func(c run.Config, deadline time.Time) *run.Result {
 		x := execute(c, deadline)
@@ -45,7 +49,7 @@ func (o *Ordinary) watching(execute run.Executor) run.Executor {
 		}
 		tally := &x.System.Tally
 		o.Touched = cmp.Or(o.Touched, tally.Touched)
-		if tally.Refusal != "" && !x.Interrupted {
+		if tally.Refusal != "" && !x.Interrupted && !tally.FailedCheck {
 			o.Refusal, x.Failure, tally.EndedEarly = tally.Refusal, nil, true
 		}
 		return x
@@ -149,6 +153,29 @@ func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *
 	verdict := triage.Classify(s.known().Isolate(try, f), x, f)
 	s.findings = append(s.findings, triage.FindingOf(f, verdict))
 	return verdict
+}
+
+// tellUnshrunk tells of a failure before it is shrunk, which can take long.
+func (s *Sweep) tellUnshrunk(j job, f *kernel.Failure) {
+	if o := s.opt.Ordinary; o != nil && o.Tell != nil {
+		o.Tell(protocol.Failure{Text: fmt.Sprintf("faultline: %s\nreplay:   %s", artifact.Visible(failure.OneLine(f)), s.replayCommand(j))})
+	}
+}
+
+// tellFinding tells of the latest finding. x is its recorded run, and text its report.
+func (s *Sweep) tellFinding(j job, x *run.Result, small *shrinker.Result, text string) {
+	o := s.opt.Ordinary
+	if o == nil || o.Tell == nil {
+		return
+	}
+	f := protocol.Failure{Finding: s.findings[len(s.findings)-1], Text: text, Replay: s.replayCommand(j)}
+	if small != nil {
+		x = small.Run
+	}
+	if x.System != nil && protocol.CurrentSuite().Since != "" {
+		f.Schedule = x.System.Schedule().Encode()
+	}
+	o.Tell(f)
 }
 
 // ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.

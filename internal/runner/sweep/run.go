@@ -144,6 +144,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 // replay command even if every step panics.
 func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *kernel.Failure) string {
 	t.Helper()
+	s.tellUnshrunk(j, f)
 	contain := s.reporter.Contain
 	var note string
 	var progress func(summary string) // nil unless the failure is to be shrunk
@@ -193,6 +194,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 			text = s.reporter.FailureText(described, full, f, left, small, note)
 		}
 	})
+	s.tellFinding(j, full, small, text)
 	return text
 }
 

@@ -26,8 +26,17 @@ type Verdict struct {
 	Why   string        // a sentence; empty if the kind of the failure decides its class
 	Delay time.Duration // for how long a timing failure needs goroutines to be held up
 
-	Always bool // a deadlock, a hang or a leak occurs in every schedule
+	frequency frequency // of a failure whose class does not say how often it occurs
 }
+
+// frequency says in which schedules a failure occurs.
+type frequency int
+
+const (
+	rarely    frequency = iota // the default schedule does not have it
+	byDefault                  // the default schedule has it, and so go test is likely to fail
+	always                     // no schedule was found without it
+)
 
 // ClassOfKind returns the class of a failure whose kind decides it, or "".
 func ClassOfKind(f *kernel.Failure) protocol.Class {
@@ -56,7 +65,7 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	case x.System == nil, x.Interrupted, f.Kind == failure.KindTimeout:
 		return Verdict{Class: protocol.Hang}
 	case class != "":
-		return Verdict{Class: class, Always: occursAlways(try, f)}
+		return Verdict{Class: class, frequency: frequencyOf(try, f)}
 	case fails(&fault.Schedule{}):
 		return classifyDefault(try, f)
 	}
@@ -74,13 +83,14 @@ func chance() Verdict {
 	return Verdict{Class: protocol.Chance, Why: "the test fails only with certain random numbers, map orders, start times or I/O latencies"}
 }
 
-// occursAlways reports whether the default schedule has a failure, and no schedule is found that passes.
-func occursAlways(try Try, f *kernel.Failure) bool {
+func frequencyOf(try Try, f *kernel.Failure) frequency {
 	if replay(try, &fault.Schedule{}).Failure == nil {
-		return false
+		return rarely
 	}
-	_, _, found := PassingSeed(try, f)
-	return !found
+	if _, _, found := PassingSeed(try, f); found {
+		return byDefault
+	}
+	return always
 }
 
 // classifyDefault finds the class of a failure that the default schedule has.
@@ -94,7 +104,8 @@ func classifyDefault(try Try, f *kernel.Failure) Verdict {
 	if passing.System != nil && replay(try, inDefaultOrder(passing.System.Schedule())).Failure == nil {
 		return chance()
 	}
-	return Verdict{Class: protocol.Order, Why: "the test fails if goroutines run in the default order, and passes in another order"}
+	const why = "the test fails if goroutines run in the default order, and passes in another order"
+	return Verdict{Class: protocol.Order, Why: why, frequency: byDefault}
 }
 
 func replay(try Try, s *fault.Schedule) *run.Result {

@@ -20,7 +20,7 @@ import (
 // find out which classes it can have. Later runs of that kind recognize the failure, and go on past it.
 type Known struct {
 	excuses []protocol.Excuse
-	wanted  []protocol.Excuse // if set, all other failures are known
+	wanted  *protocol.Failure // if set, all other failures are known
 	met     []protocol.Excused
 	covered map[occurrence]bool
 
@@ -41,11 +41,16 @@ func (k *Known) Add(e protocol.Excuse) {
 	maps.DeleteFunc(k.covered, func(_ occurrence, covered bool) bool { return !covered })
 }
 
-// AllBut makes all failures known, except for those with the signature of a wanted failure.
-func (k *Known) AllBut(wanted []protocol.Excuse) { k.wanted = wanted }
+// AllBut makes all failures known, except for those with the signature of a wanted failure. It ignores nil.
+func (k *Known) AllBut(wanted *protocol.Failure) { k.wanted = wanted }
+
+// IsWanted reports whether a finding is a wanted failure, in the same class and no rarer. wanted may be nil.
+func IsWanted(wanted *protocol.Failure, found protocol.Finding) bool {
+	return wanted != nil && Covers(found.Excuse(), wanted.Finding)
+}
 
 // Empty reports whether no failure is known.
-func (k *Known) Empty() bool { return k == nil || len(k.excuses)+len(k.wanted) == 0 }
+func (k *Known) Empty() bool { return k == nil || len(k.excuses) == 0 && k.wanted == nil }
 
 // Met returns the known failures that have come up.
 func (k *Known) Met() []protocol.Excused { return k.met }
@@ -146,16 +151,15 @@ func (k *Known) Isolate(try Try, f *kernel.Failure) Try {
 // judge decides whether the failure of a run is covered, and remembers that. c is how the run was made.
 func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
 	f, s := x.Failure, signatureOf(x.Failure)
-	if len(k.wanted) > 0 && !slices.ContainsFunc(k.wanted, s.fits) {
-		covered = true
-	}
+	covered = k.wanted != nil && !s.fits(k.wanted.Excuse())
 	fitting := slices.DeleteFunc(slices.Clone(k.excuses), func(e protocol.Excuse) bool { return !s.fits(e) })
 	if len(fitting) > 0 {
-		covers := k.classTest(k.Isolate(try, f), c, x)
-		for _, e := range fitting {
-			if covers(e) {
-				k.meet(f, e)
-				covered = true
+		for _, v := range k.possibleVerdicts(k.Isolate(try, f), c, x, fitting) {
+			for _, e := range fitting {
+				if e.Class == v.Class && v.frequency <= coveredFrequency(e) {
+					k.meet(f, v, e)
+					covered = true
+				}
 			}
 		}
 	}
@@ -167,8 +171,8 @@ func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
 }
 
 // meet notes that an excuse has covered a failure.
-func (k *Known) meet(f *kernel.Failure, e protocol.Excuse) {
-	found := FindingOf(f, Verdict{Class: e.Class, Always: coversEverySchedule(e)})
+func (k *Known) meet(f *kernel.Failure, v Verdict, e protocol.Excuse) {
+	found := FindingOf(f, v)
 	i := slices.IndexFunc(k.met, func(m protocol.Excused) bool { return m.Class == e.Class && m.Signature == found.Signature })
 	if i < 0 {
 		i, k.met = len(k.met), append(k.met, protocol.Excused{Finding: found})
@@ -178,39 +182,38 @@ func (k *Known) meet(f *kernel.Failure, e protocol.Excuse) {
 	}
 }
 
-// coversEverySchedule reports whether an excuse is for a deadlock, a hang or a leak that occurs in every schedule. A brief
-// signature does not say. Leaks mostly do, while the other two would have failed go test.
-func coversEverySchedule(e protocol.Excuse) bool {
-	recorded := parseSignature(e.Signature)
-	return recorded.always || recorded.whole == "" && e.Class == protocol.Leak
-}
-
-// classTest returns a function that reports whether the failure of a run can have the class of an excuse.
-func (k *Known) classTest(try Try, c run.Config, x *run.Result) func(protocol.Excuse) bool {
-	if class := ClassOfKind(x.Failure); class != "" {
-		return func(e protocol.Excuse) bool {
-			return e.Class == class && (coversEverySchedule(e) || !Classify(try, x, x.Failure).Always)
+// possibleVerdicts returns the verdicts that the failure of a run can get once it is shrunk. fitting are the excuses with
+// its signature.
+func (k *Known) possibleVerdicts(try Try, c run.Config, x *run.Result, fitting []protocol.Excuse) (verdicts []Verdict) {
+	f := x.Failure
+	isForEverySchedule := func(e protocol.Excuse) bool { return parseSignature(e.Signature).frequency == always }
+	switch class := ClassOfKind(f); {
+	case class != "" && slices.ContainsFunc(fitting, isForEverySchedule): // no run could change the result
+		return []Verdict{{Class: class, frequency: always}}
+	case class != "":
+		return []Verdict{Classify(try, x, f)}
+	case replay(try, &fault.Schedule{}).Failure != nil:
+		return []Verdict{{Class: protocol.Alone}, classifyDefault(try, f)}
+	}
+	for _, e := range fitting {
+		if e.Confirmed && (e.Class != protocol.Timing || x.System.Stalled) {
+			verdicts = append(verdicts, Verdict{Class: e.Class})
 		}
 	}
-	classes := k.possibleClasses(try, c, x)
-	return func(e protocol.Excuse) bool {
-		isConfirmed := e.Confirmed && (e.Class != protocol.Timing || x.System.Stalled)
-		return isConfirmed || slices.Contains(classes, e.Class)
+	for _, class := range k.possibleClasses(try, c, x) {
+		verdicts = append(verdicts, Verdict{Class: class})
 	}
+	return verdicts
 }
 
-// possibleClasses returns the classes that the failure of a run can have once it is shrunk.
+// possibleClasses returns the classes that a failure can have which the default schedule does not have.
 func (k *Known) possibleClasses(try Try, c run.Config, x *run.Result) []protocol.Class {
 	// The systematic search has shown the failure without a stall. Stalls and seeds can then bring about the same order.
 	isExplained := k.covered[occurrence{identity: failure.Identity(x.Failure)}]
 	switch {
-	case isExplained:
-		return protocol.Classes()
-	case replay(try, &fault.Schedule{}).Failure != nil:
-		return []protocol.Class{protocol.Alone, classifyDefault(try, x.Failure).Class}
-	case !k.random: // its schedule is small
+	case !isExplained && !k.random: // its schedule is small
 		return []protocol.Class{Classify(try, try(recording(c)), x.Failure).Class}
-	case replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
+	case !isExplained && replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
 		return []protocol.Class{protocol.Chance}
 	case x.System.Stalled:
 		return []protocol.Class{protocol.Order, protocol.Chance, protocol.Timing}

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // NativeFailure is a test or a subtest that has failed on the real machine.
@@ -35,7 +37,8 @@ func Native(failed []NativeFailure, excuses []protocol.Excuse) (list []protocol.
 		found := protocol.Excused{Finding: FindingOf(f, Verdict{Class: protocol.Native})}
 		found.Signature = s.String()
 		for _, e := range excuses {
-			if e.Class == protocol.Native && found.Indistinct == "" && s.fits(e) {
+			hasClass := e.Class == protocol.Native || e.Class == protocol.Alone // that test may not have run here before
+			if hasClass && found.Indistinct == "" && s.fits(e) {
 				found.By = append(found.By, e)
 			}
 		}
@@ -63,7 +66,7 @@ func lastComplaint(failed []NativeFailure) (*kernel.Failure, signature) {
 		if len(complaints) == 0 {
 			facts.Reason += failure.WithoutColors(t.Output)
 		}
-		facts.Reason += failure.UnexpectedErrors(t.Output) + "\n"
+		facts.Reason += failure.UnexpectedErrors(t.Output) + "\n" + ownFunctions(t.Output)
 		for _, line := range complaints {
 			last = &kernel.Failure{Kind: failure.KindUser, Check: t.Test, Message: line}
 			briefs[signatureOf(last).brief] = true
@@ -78,6 +81,19 @@ func lastComplaint(failed []NativeFailure) (*kernel.Failure, signature) {
 		s.whole += digestField(strings.ReplaceAll(all, failed[0].Test, "")) // the test may be renamed
 	}
 	return last, s
+}
+
+// stackFrame matches a call in a stack trace, or in the report of a data race.
+var stackFrame = regexp.MustCompile(`(?m)^\s*(\S+)\(.*\)\n\s+(.+\.go):\d+`)
+
+// ownFunctions lists the user's functions in the stacks that a test has printed. They tell races, panics and timeouts apart.
+func ownFunctions(output string) (list string) {
+	for _, m := range stackFrame.FindAllStringSubmatch(output, -1) {
+		if f := (runtime.Frame{Function: m[1], File: m[2]}); simgo.UnderTest(f) && !failure.InDependency(f) {
+			list += strings.NewReplacer("(", "", ")", "").Replace(unstable.ReplaceAllString(f.Function, "")) + "\n"
+		}
+	}
+	return list
 }
 
 func digestField(text string) string {

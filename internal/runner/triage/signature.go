@@ -13,21 +13,23 @@ import (
 
 // signature identifies a failure among those of a test function, also after unrelated edits. Its text has these fields:
 //
-//	CHECK | SITE | source of the places... | reason | source of the calls... | in every schedule | @marks
+//	CHECK | SITE | source of the places... | reason | source of the calls... | frequency | @marks
 //
 // A brief signature ends after the places. Version 1 of the file of accepted failures has only brief signatures.
+// A whole signature begins with the subtest that was running, if its check does not name that subtest.
 type signature struct {
-	brief  string
-	whole  string // without the last two fields
-	always bool   // a deadlock, a hang or a leak occurs in every schedule
-	marks  []string
+	brief     string
+	whole     string // without the last two fields
+	frequency frequency
+	marks     []string
 }
 
 const (
-	separator   = " | "
-	alwaysField = separator + "in every schedule"
-	marksField  = separator + "@"
+	separator  = " | "
+	marksField = separator + "@"
 )
+
+var frequencyFields = [...]string{byDefault: separator + "in the default order", always: separator + "in every schedule"}
 
 // unstable matches the folders in the name of a function, and the numbers that the compiler gives closures.
 var unstable = regexp.MustCompile(`([\w.~%-]+/)+|\.(func|gowrap|deferwrap)\d+(\.\d+)*|-range\d+`)
@@ -49,6 +51,9 @@ func signatureOf(f *kernel.Failure) signature {
 		if q := quoteOf(call); q.code != "" && !slices.Contains(places, q) {
 			fields, s.marks, places = append(fields, q.code), append(s.marks, q.mark), append(places, q)
 		}
+	}
+	if f.Facts != nil && f.Facts.Subtest != "" {
+		fields = slices.Insert(fields, 0, f.Facts.Subtest)
 	}
 	s.whole = join(fields)
 	return s
@@ -74,11 +79,7 @@ func stableSite(f *kernel.Failure) string {
 }
 
 func (s signature) String() string {
-	text := s.whole
-	if s.always {
-		text += alwaysField
-	}
-	return text + marksField + strings.Join(s.marks, " ")
+	return s.whole + frequencyFields[s.frequency] + marksField + strings.Join(s.marks, " ")
 }
 
 // parseSignature reads a recorded signature. The result has either its brief form or its whole form.
@@ -88,7 +89,11 @@ func parseSignature(text string) signature {
 		return signature{brief: text}
 	}
 	s := signature{marks: strings.Fields(text[at+len(marksField):])}
-	s.whole, s.always = strings.CutSuffix(text[:at], alwaysField)
+	for i, field := range frequencyFields {
+		if whole, ok := strings.CutSuffix(text[:at], field); ok {
+			s.whole, s.frequency = whole, frequency(i)
+		}
+	}
 	return s
 }
 
@@ -113,10 +118,22 @@ func (s signature) fits(e protocol.Excuse) bool {
 // Covers reports whether an excuse covers a failure whose class is known.
 func Covers(e protocol.Excuse, found protocol.Finding) bool {
 	now := parseSignature(found.Signature)
-	if strings.HasPrefix(now.whole+separator, e.Signature+separator) {
+	if strings.Contains(separator+now.whole+separator, separator+e.Signature+separator) {
 		now.brief = e.Signature
 	}
-	return found.Class == e.Class && now.fits(e) && (coversEverySchedule(e) || !now.always)
+	return found.Class == e.Class && now.fits(e) && now.frequency <= coveredFrequency(e)
+}
+
+// coveredFrequency returns how often the failure of an excuse may occur. A brief signature does not say. Most leaks occur
+// in every schedule, while a test that always deadlocks or hangs would test nothing.
+func coveredFrequency(e protocol.Excuse) frequency {
+	switch recorded := parseSignature(e.Signature); {
+	case recorded.whole != "":
+		return recorded.frequency
+	case e.Class == protocol.Leak:
+		return always
+	}
+	return byDefault
 }
 
 // Renamed returns a signature as it is after a test or a subtest has been renamed.
@@ -129,7 +146,7 @@ func Renamed(signature, from, to string) string {
 	return strings.ReplaceAll(signature, "func "+from+"(", "func "+to+"(")
 }
 
-// FailedTest returns the test or subtest whose check a signature stands for. For other failures it returns their kind.
+// FailedTest returns the test or subtest whose check a signature stands for. It may return the kind of a failure instead.
 func FailedTest(signature string) string {
 	check, _, _ := strings.Cut(signature, separator)
 	return check

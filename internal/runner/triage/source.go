@@ -18,8 +18,8 @@ const mostQuoted = 120
 // quote identifies a source line without its number.
 type quote struct {
 	code string // with single spaces, and without a comment
-	// mark tells the line from equal lines in its function. It is a digest of the line before it. If there are equal
-	// lines, its rank follows, as in 5fa2:2/3 for the second of three.
+	// mark tells the line from equal lines in its function. It is a digest of the nearest call before it that has no
+	// equal. If there are equal lines, its rank follows, as in 5fa2:2/3 for the second of three.
 	mark string
 }
 
@@ -57,29 +57,26 @@ func codeOf(line string) string {
 
 // markOf returns the mark of the line with an index.
 func markOf(lines []string, at int) string {
-	var (
-		own, previous = codeOf(lines[at]), ""
-		after         = map[string]int{} // counts the equal lines by the line before them
-		rank, equal   int
-		digest        [sha256.Size]byte
-	)
-	for i, end := declarationAround(lines, at); i < end; i++ {
-		code := codeOf(lines[i])
-		if code == own {
-			equal++
-			after[previous]++
-		}
-		if i == at {
-			rank, digest = equal, sha256.Sum256(fmt.Appendln(nil, previous, after[previous]))
-		}
-		if code != "" && !strings.HasPrefix(code, "//") {
-			previous = code
+	start, end := declarationAround(lines, at)
+	counts := map[string]int{}
+	for _, line := range lines[start:end] {
+		counts[codeOf(line)]++
+	}
+	own, landmark := codeOf(lines[at]), ""
+	rank, sinceLandmark := 1, 1
+	for _, line := range lines[start:at] {
+		switch code := codeOf(line); {
+		case code == own:
+			rank, sinceLandmark = rank+1, sinceLandmark+1
+		case counts[code] == 1 && strings.Contains(code, "(") && !strings.HasPrefix(code, "//"):
+			landmark, sinceLandmark = code, 1
 		}
 	}
-	if equal == 1 {
+	digest := sha256.Sum256(fmt.Appendln(nil, landmark, sinceLandmark))
+	if counts[own] == 1 {
 		return fmt.Sprintf("%x", digest[:2])
 	}
-	return fmt.Sprintf("%x:%d/%d", digest[:2], rank, equal)
+	return fmt.Sprintf("%x:%d/%d", digest[:2], rank, counts[own])
 }
 
 // declarationAround returns the indexes at which the top-level declaration with a line begins, and the next declaration.

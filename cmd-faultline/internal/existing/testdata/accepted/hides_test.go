@@ -77,6 +77,18 @@ func TestHidesPanic(*testing.T) {
 	counts[0] = 1 / map[bool]int{false: 1}[secondBug]
 }
 
+func TestHidesDefaultOrder(t *testing.T) { refute(t, rarely() != secondBug) }
+
+func TestHidesOtherRow(t *testing.T) {
+	for _, panics := range []bool{true, secondBug} {
+		t.Run("row", func(*testing.T) {
+			if panics {
+				panic("a row is wrong")
+			}
+		})
+	}
+}
+
 func TestHidesExit(*testing.T) {
 	if secondBug {
 		log.Fatal("cannot go on")

@@ -1,0 +1,161 @@
+package existing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+const (
+	pollInterval     = 100 * time.Millisecond
+	progressInterval = 10 * time.Second
+	// failureDelay is how long a failure waits for go test, which prints it when its package has ended.
+	failureDelay = 2 * time.Second
+)
+
+// monitor reads the reports of the test binaries while they run. It prints their progress and their failures, and
+// answers their questions.
+type monitor struct {
+	request *Request
+	binary  *Binary
+	options Options
+	out     *output
+
+	reports  []protocol.Report
+	offset   int64 // of the next report in the file
+	failures []*earlyFailure
+	listed   map[string]int // how many test functions each package has selected
+	searched map[string]int // how many of them are done
+
+	answers sync.WaitGroup
+}
+
+// earlyFailure is a failure that go test may not have printed yet.
+type earlyFailure struct {
+	protocol.Failure
+	pkg   string
+	found time.Time
+	shown bool
+}
+
+// watch follows the reports until run returns. run must end when its context does.
+func (m *monitor) watch(ctx context.Context, run func(context.Context) error) error {
+	m.listed, m.searched = map[string]int{}, map[string]int{}
+	defer m.answers.Wait()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	ended := make(chan error)
+	go func() { ended <- run(ctx) }()
+	began, poll, progress := time.Now(), time.Tick(pollInterval), time.Tick(progressInterval)
+	for {
+		select {
+		case <-poll:
+			m.read(ctx, cancel)
+			m.showFailures()
+		case <-progress:
+			m.showProgress(time.Since(began))
+		case err := <-ended:
+			m.read(ctx, cancel)
+			if m.showLostReports(); ctx.Err() != nil {
+				return fmt.Errorf("the tests were stopped after %s: %w", human.Plural(len(m.failures), "failure"), context.Cause(ctx))
+			}
+			return err
+		}
+	}
+}
+
+// read takes the new reports. It calls fail if the tests cannot go on.
+func (m *monitor) read(ctx context.Context, fail context.CancelCauseFunc) {
+	reports, next, err := protocol.ReadLines[protocol.Report](m.binary.suite.Reports, m.offset)
+	if err != nil {
+		fail(err)
+	}
+	m.reports, m.offset = append(m.reports, reports...), next
+	for _, r := range reports {
+		i := slices.IndexFunc(m.binary.packages, func(p testPackage) bool { return p.ImportPath == r.Package })
+		switch {
+		case i < 0:
+		case r.Listing != nil:
+			m.listed[r.Package] = len(r.Listing.Selected)
+		case r.Searched != "":
+			m.searched[r.Package]++
+		case r.Failure != nil:
+			m.forgetUnshrunk(r.Package, r.Failure.Test)
+			m.failures = append(m.failures, &earlyFailure{Failure: *r.Failure, pkg: r.Package, found: time.Now()})
+		case r.Question != nil:
+			m.answers.Go(func() {
+				answer := m.request.answer(ctx, m.binary.packages[i].Dir, r.Question.Failure, m.options.Version)
+				if err := protocol.AppendLine(m.binary.file(r.Question.AnswerFile), answer); err != nil {
+					fail(err)
+				}
+			})
+		case r.Excused != "":
+			m.forgetUnshrunk(r.Package, r.Excused)
+		}
+	}
+}
+
+// forgetUnshrunk removes the first notice of a failure, which has no class yet.
+func (m *monitor) forgetUnshrunk(pkg, test string) {
+	m.failures = slices.DeleteFunc(m.failures, func(f *earlyFailure) bool { return f.pkg == pkg && f.Test == test && f.Class == "" })
+}
+
+// showFailures prints the failures that go test is holding back, in short.
+func (m *monitor) showFailures() {
+	for _, f := range m.failures {
+		if f.shown || f.Class == "" || m.request.Accept || time.Since(f.found) < failureDelay || m.out.of(f.pkg).ended {
+			continue
+		}
+		f.shown = true
+		text := artifact.Visible(fmt.Sprintf("faultline: found in %s %s: %s: %s", f.pkg, f.Test, f.Class, f.Headline)) + "\n"
+		if f.Replay != "" {
+			text += "    to repeat it: " + artifact.Visible(f.Replay) + "\n"
+		}
+		m.out.say(f.pkg, text)
+	}
+}
+
+// showProgress prints a line for each package that is running. On a terminal the searches show their own progress.
+func (m *monitor) showProgress(elapsed time.Duration) {
+	if m.options.Progress {
+		return
+	}
+	isBuilding := true
+	for _, p := range m.binary.packages {
+		listed, hasBegun := m.listed[p.ImportPath]
+		if !hasBegun || m.out.of(p.ImportPath).ended {
+			continue
+		}
+		isBuilding = false
+		m.out.say(p.ImportPath, fmt.Sprintf("faultline: after %v: %s: searched %d of %s\n",
+			elapsed.Round(time.Second), p.ImportPath, m.searched[p.ImportPath], human.Plural(listed, "test function")))
+	}
+	if isBuilding && !m.request.JSON {
+		m.out.say("", fmt.Sprintf("faultline: after %v: building\n", elapsed.Round(time.Second)))
+	}
+}
+
+// showLostReports prints the failures that go test has not got to, such as after a signal or a timeout.
+func (m *monitor) showLostReports() {
+	for _, f := range m.failures {
+		isOutcome := func(r protocol.Report) bool {
+			return r.Package == f.pkg && r.Outcome != nil && r.Outcome.Test == f.Test
+		}
+		if m.out.of(f.pkg).ended && (m.request.flagIsOn("failfast") || slices.ContainsFunc(m.reports, isOutcome)) {
+			continue
+		}
+		text := artifact.Visible(fmt.Sprintf("--- FAIL: %s (%s)", f.Test, f.pkg)) + "\n"
+		for line := range strings.Lines(strings.TrimSpace(cmp.Or(f.Text, f.Headline)) + "\n") {
+			text += "    " + line
+		}
+		m.out.say(f.pkg, text)
+	}
+}

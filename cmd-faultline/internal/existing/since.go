@@ -1,0 +1,122 @@
+package existing
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// earlierRounds multiplies the budget of a test at the revision of --since. A flaw that has come up by chance today must
+// be likely to come up there too.
+const earlierRounds = 10
+
+// answer says whether a failure of the package in dir also occurs at the revision of --since.
+func (r *Request) answer(ctx context.Context, dir string, f protocol.Failure, version string) protocol.Answer {
+	old, err := r.occursEarlier(ctx, dir, f, version)
+	if err != nil {
+		return protocol.Answer{Why: fmt.Sprintf("--since %s cannot tell whether this failure is old, so it counts: %v", r.Since, err)}
+	}
+	return protocol.Answer{Old: old, Why: fmt.Sprintf("this failure (%s) is new: it was not found at %s", f.Class, r.Since)}
+}
+
+func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Failure, version string) (bool, error) {
+	earlierDir, err := testbinary.CheckOut(ctx, dir, r.Since)
+	if err != nil {
+		return false, err
+	}
+	function := testpattern.Top(f.Test)
+	names, err := earlierNames(function, dir, earlierDir)
+	if err != nil {
+		return false, err
+	}
+	for _, name := range names {
+		request := r.earlier(earlierDir, name+strings.TrimPrefix(f.Test, function), f)
+		if found, err := request.finds(ctx, f, version); found || err != nil {
+			return found, err
+		}
+	}
+	return false, nil
+}
+
+// earlierNames returns the names that a test function can have had at the earlier revision. If its own name is not there,
+// these are the names that have gone since.
+func earlierNames(function, dir, earlierDir string) ([]string, error) {
+	earlier, err := accepted.DeclaredTests(earlierDir)
+	switch {
+	case errors.Is(err, fs.ErrNotExist): // the package is new
+		return nil, nil
+	case err != nil:
+		return nil, err
+	case earlier[function]:
+		return []string{function}, nil
+	}
+	current, err := accepted.DeclaredTests(dir)
+	maps.DeleteFunc(earlier, func(name string, _ bool) bool { return current[name] })
+	return slices.Sorted(maps.Keys(earlier)), err
+}
+
+// earlier returns the request that searches one test of the package in dir for a failure.
+func (r *Request) earlier(dir, test string, f protocol.Failure) *Request {
+	e := &Request{
+		dir:           dir,
+		Packages:      []string{"."},
+		Args:          r.Args,
+		Settings:      append(slices.Clip(r.Settings), "FAULTLINE_ARTIFACTS=off", "FAULTLINE_RESULTS=", "FAULTLINE_COVERAGE="),
+		Run:           testpattern.Within(test, r.Run),
+		Skip:          r.Skip,
+		Count:         earlierRounds * max(r.Count, 1),
+		Parallel:      r.Parallel,
+		Timeout:       r.Timeout,
+		Mod:           r.Mod,
+		WarnOnLeaks:   r.WarnOnLeaks,
+		Accept:        true, // the search goes on after the same check has failed in another class
+		SimulatedOnly: f.Class != protocol.Native,
+	}
+	switch function := testpattern.Within(testpattern.Top(test), r.Run); {
+	case f.Class == protocol.Native:
+		e.Run, e.Settings = function, append(e.Settings, "FAULTLINE_SEEDS=1")
+	case f.WithSiblings:
+		e.Run, e.Focus = function, test
+	}
+	e.Flags = append(r.build(), "-run="+e.Run, "-skip="+e.Skip, fmt.Sprint("-short=", r.flagIsOn("short")), "-json=false")
+	return e
+}
+
+// finds runs such a request, and reports whether the failure occurs.
+func (r *Request) finds(ctx context.Context, f protocol.Failure, version string) (bool, error) {
+	dir, err := os.MkdirTemp("", "faultline-since-")
+	if err != nil {
+		return false, err
+	}
+	defer func() { _ = os.RemoveAll(dir) }()
+	b, err := Prepare(ctx, r, dir, version)
+	if err != nil {
+		return false, fmt.Errorf("that revision does not build: %w", err)
+	}
+	if err := protocol.AppendLine(filepath.Join(dir, protocol.WantedFile), f); err != nil {
+		return false, err
+	}
+	b.suite.Earlier, b.suite.Quiet = true, true
+	var output bytes.Buffer
+	failed, err := b.test(ctx, r, r.Packages, nil, &output, &output)
+	if err != nil {
+		return false, err
+	}
+	reports, _, err := protocol.ReadLines[protocol.Report](b.suite.Reports, 0)
+	if failed && len(reports) == 0 {
+		return false, fmt.Errorf("that revision does not build:\n%s", bytes.TrimSpace(output.Bytes()))
+	}
+	return slices.ContainsFunc(reports, func(r protocol.Report) bool { return r.Outcome != nil && r.Outcome.HasWanted }), err
+}
