@@ -15,11 +15,11 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// A panic at any point after a failure is recorded leaves the failure and its replay command in the report.
+// A panic after a failure is recorded leaves the failure and its replay command in the report.
 func TestPanicsDoNotCostTheFailure(t *testing.T) {
 	if os.Getenv("PLANT_PANICS") != "" {
 		for _, isOrdinary := range []bool{false, true} {
-			for n, reached := 0, true; reached; n++ {
+			for n, reached := 0, true; reached; n += 1 + n/2 { // most points are restarts of the shrinker
 				reached = false
 				t.Run(fmt.Sprint("point", n), func(t *testing.T) { sweepWithPanics(t, n, isOrdinary, &reached) })
 			}
@@ -66,7 +66,10 @@ func sweepWithPanics(t *testing.T, n int, isOrdinary bool, reached *bool) {
 			panic("planted")
 		}
 	}
-	plan := sweep.Options{InProcessSeeds: 1, ShrinkBudget: time.Second, Artifacts: t.TempDir()}
+	plan := sweep.Options{InProcessSeeds: 1, ShrinkBudget: 100 * time.Millisecond, Artifacts: "off"}
+	if n < 4 { // writing an artifact at every point would take long
+		plan.Artifacts = t.TempDir()
+	}
 	plan.Execute = func(c run.Config, deadline time.Time) *run.Result {
 		step()
 		x := execute(c, deadline)

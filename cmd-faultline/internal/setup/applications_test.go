@@ -211,6 +211,36 @@ func TestNoDeployment(t *testing.T) {
 		"its client gets /notes on port 7000")
 }
 
+// A made-up URL stays only where it lets the program start.
+func TestURLFromTheShell(t *testing.T) {
+	needsBuilds(t)
+	dir := tree(t, map[string]string{
+		"go.mod": "module example.com/app\n\ngo 1.26\n",
+		"compose.yaml": `services:
+  web: {image: app, environment: [SITE_URL], ports: ["80:80"]}
+  broken: {image: app, environment: [OTHER_URL], ports: ["81:80"]}`,
+		"main.go": `package main
+
+import (
+	"net/http"
+	"os"
+)
+
+func main() {
+	if os.Getenv("SITE_URL") == "" {
+		os.Exit(1)
+	}
+	panic(http.ListenAndServe(":80", nil))
+}`,
+	})
+	if _, err := initWithClone(t, Options{Dir: dir}); !errors.Is(err, ErrTestFails) {
+		t.Fatalf("got %v, want %v", err, ErrTestFails)
+	}
+	test := contents(t, dir)["simtest/"+testFile]
+	wantAll(t, test, `"SITE_URL=http://web:80"`)
+	wantNone(t, test, "OTHER_URL")
+}
+
 func TestAbsentDependencyIsTheCause(t *testing.T) {
 	needsBuilds(t)
 	dir := tree(t, map[string]string{
