@@ -7,7 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/simnet"
 )
 
-// Values of [Trigger.Message] that match requests on connections, whatever their protocol is.
+// Values of [Trigger.Message] that match requests on connections, whatever their protocol is. They guess from the
+// bytes, and no rule of this package uses them. They remain for scripts and schedules; [Trigger.Site] is exact.
 const (
 	// NewRequest matches the data that a node sends on a connection that it has dialed, unless the same
 	// bytes have matched within the last three seconds of the node's process. So it matches most work, and

@@ -39,7 +39,7 @@ func TestThinVariesTheNumberOfFaults(t *testing.T) {
 		}
 		if kept = slices.DeleteFunc(kept, isOwn); len(kept) <= 3 {
 			few++
-			if slices.ContainsFunc(kept, func(f Fault) bool { return f.When.Message == NewRequest }) {
+			if slices.ContainsFunc(kept, func(f Fault) bool { return f.When.Message == dataPacket }) {
 				aimed++
 			}
 		}
@@ -55,36 +55,6 @@ func TestThinKeepsWhatWasAskedFor(t *testing.T) {
 			if planned, kept := thin(t, seed, append(rules, Dependency("db")...)); !reflect.DeepEqual(planned, kept) {
 				t.Errorf("seed %d keeps %d of %d faults", seed, len(kept), len(planned))
 			}
-		}
-	}
-}
-
-// Many seeds crash a server at each of the moments that random times seldom hit.
-func TestThinAimsAtRareMoments(t *testing.T) {
-	const seeds = 300
-	commit := Trigger{Point: "commit", Node: "db"}
-	atCommit := thinned(Rules{{Name: "db-commit", Kind: StreamReset, Every: 5 * sec, Target: Target{Nodes: []string{"db"}}, Whens: []Trigger{commit}}})
-	rules := slices.Concat(Default().ForPrograms(), atCommit)
-	hits := map[string]int{}
-	for seed := range uint64(seeds) {
-		_, kept := thin(t, seed, rules)
-		moments := map[string]bool{}
-		for _, f := range kept {
-			moments[f.When.Message+f.When.Point] = moments[f.When.Message+f.When.Point] || isCrash(f)
-			restartsFirst := func(other Fault) bool { return other.ID != f.ID && isCrash(other) && other.At >= f.At }
-			if f.When.Message == RecoveryRequest && !slices.ContainsFunc(kept, restartsFirst) {
-				t.Errorf("seed %d: %s waits for a restart that no fault causes", seed, f.ID)
-			}
-		}
-		for moment, crashes := range moments {
-			if crashes {
-				hits[moment]++
-			}
-		}
-	}
-	for _, moment := range []string{BackgroundRequest, RecoveryRequest, commit.Point} {
-		if hits[moment] < seeds/10 {
-			t.Errorf("%d of %d seeds have a crash at a %s", hits[moment], seeds, moment)
 		}
 	}
 }
