@@ -26,12 +26,13 @@ func BadCalls() Rules {
 // defaultCalls returns the rules of [Default] for the search of call sites.
 func defaultCalls() Rules {
 	servers := Target{Group: "servers"}
+	breaks, delays := []Kind{Kill, LoseReply}, []Kind{Pause, Clog, Delay, HoldMessage}
 	return Rules{
-		{Kind: LoseAnswer, Target: servers},
-		{Kind: CutRequest, Target: servers},
-		{Kind: CutAnswer, Target: servers},
-		{Kind: HoldCall, Target: servers, For: Span{300 * ms, 3 * sec}},
-		{Kind: HangUp, Target: servers},
+		{Kind: LoseAnswer, Target: servers, refines: breaks},
+		{Kind: CutRequest, Target: servers, refines: breaks},
+		{Kind: CutAnswer, Target: servers, refines: breaks},
+		{Kind: HoldCall, Target: servers, refines: delays, For: Span{300 * ms, 3 * sec}},
+		{Kind: HangUp, Target: servers, refines: breaks},
 	}
 }
 
@@ -160,8 +161,11 @@ func (p *planned) outlastTimeout() {
 	if p.Kind != HoldCall || p.Profile != untilTimeout {
 		return
 	}
-	if timeout := p.call.Timeout(); p.in.endsBeforeQuiet(timeout) {
-		p.For = max(p.For, timeout.Truncate(ms)+timeToRetry)
+	left := cmp.Or(p.in.quietAt, p.in.endAt) - p.in.sys.Sim.Now().Sub(0)
+	for _, timeout := range p.call.Timeouts() {
+		if timeout < left {
+			p.For = max(p.For, timeout.Truncate(ms)+timeToRetry)
+		}
 	}
 	p.Profile = ""
 }

@@ -48,8 +48,11 @@ func TestWrongFaultsAtSites(t *testing.T) {
 }
 
 func TestTriggersMatchFilesAsFaultsDo(t *testing.T) {
+	if matchesFile("*.log", "data/a.log") {
+		t.Error("the trigger of an old schedule matches more files")
+	}
 	for pattern, want := range map[string]bool{"*.log": true, "/data/*.log": true, "/*.log": false, "*.db": false} {
-		if matchesFile(pattern, "data/a.log") != want {
+		if matchesFile(Trigger{File: pattern}.spelledOut().File, "data/a.log") != want {
 			t.Errorf("%q: want %v", pattern, want)
 		}
 	}

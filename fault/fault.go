@@ -236,7 +236,7 @@ const (
 	// CutAnswer ends a connection after Count bytes (0: one) of an answer.
 	CutAnswer Kind = "cut-answer"
 	// HoldCall holds a call up for For. A request is delayed on its way, so it arrives even if its sender has given
-	// up. With the Profile "timeout", the hold also outlasts the next pending timeout of any program, if that fires
+	// up. With the Profile "timeout", the hold also outlasts the pending timeouts of all programs that fire
 	// before the quiet phase. With [Trigger.After], the call takes effect at once and returns late.
 	HoldCall Kind = "hold-call"
 	// HangUp resets the connections that each node has accepted, after Amount. Inert: it had none.
@@ -332,7 +332,8 @@ type Trigger struct {
 	// received when the node's machine has taken it, which is before its program reads it. Packets count
 	// there only if Message is set; scripts and your own rules get "*" in place of an empty Message.
 	After bool
-	// File restricts Op to the files that match this pattern, see [Fault.File].
+	// File restricts Op to the files that match this pattern, see [Fault.File]. In a schedule it matches the whole
+	// path, unless it begins with "**/".
 	File string
 	// Message restricts "send" and "receive" to messages whose name matches this pattern of
 	// path.Match; see simnet.Intercept. It can also be [NewRequest], [BackgroundRequest] or [RecoveryRequest].

@@ -44,6 +44,7 @@ type Injector struct {
 	resolver Resolver
 	limiter  FileLimiter
 	quietAt  time.Duration // 0 for never
+	endAt    time.Duration // 0 if it is not known
 	stream   kernel.Stream
 	syms     symbols
 
@@ -232,7 +233,7 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 	ids, seen := map[string]int{}, map[string]bool{}
 	for i, f := range append(slices.Clone(opt.Script), faults...) {
 		if i < len(opt.Script) {
-			f.When = f.When.withPackets()
+			f.When = f.When.spelledOut()
 		}
 		if f.ID == "" {
 			ids[string(f.Kind)]++
@@ -259,7 +260,7 @@ func (in *Injector) Arm(faults []Fault, opt Options) error {
 			in.keepOld()
 		}
 	}
-	in.planned, in.quietAt = append(in.planned, list...), opt.Quiet
+	in.planned, in.quietAt, in.endAt = append(in.planned, list...), opt.Quiet, opt.End
 	if len(in.waiting) > 0 {
 		in.sys.Sim.AfterEvents(in.onEvent)
 	}

@@ -62,12 +62,13 @@ type Rule struct {
 	// Nth is drawn for each fault with a trigger, see [Trigger].
 	Nth Range
 
-	callbacks bool  // off for ordinary Go programs, see Rules.ForPrograms
-	programs  bool  // on for ordinary Go programs only
-	preset    bool  // of Default, and not Brief for ordinary Go programs
-	thinned   bool  // a seed may leave out its faults, see Thin
-	searched  bool  // only the search of call sites uses it
-	wrong     error // this is no rule, but a mistake in how the set was made
+	callbacks bool   // off for ordinary Go programs, see Rules.ForPrograms
+	programs  bool   // on for ordinary Go programs only
+	preset    bool   // of Default, and not Brief for ordinary Go programs
+	thinned   bool   // a seed may leave out its faults, see Thin
+	searched  bool   // only the search of call sites uses it
+	refines   []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
+	wrong     error  // this is no rule, but a mistake in how the set was made
 }
 
 // AnyPoint, as the [Trigger.Point] of a rule, stands for one of the points that
@@ -156,7 +157,7 @@ func (r Rules) ForPrograms() Rules {
 		}
 		out[i].Whens = slices.Clone(out[i].Whens)
 		for k, when := range out[i].Whens {
-			out[i].Whens[k] = when.withPackets()
+			out[i].Whens[k] = when.spelledOut()
 		}
 		if out[i].preset && out[i].Kind == TimerError {
 			out[i].Profiles = []string{"late"}
@@ -303,7 +304,7 @@ func (r *Rule) draw(id string, at, phase time.Duration, known Known, q kernel.Se
 			f.When.Point = known.Points[q.Below(uint64(len(known.Points)))]
 		}
 		if !r.preset { // ForPrograms does it for the default rules, so the seeds of callback nodes keep their meaning
-			f.When = f.When.withPackets()
+			f.When = f.When.spelledOut()
 		}
 		f.When.Nth = int(r.Nth.draw(&q))
 	}

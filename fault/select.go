@@ -15,6 +15,7 @@ func (r Rules) Only(kinds ...Kind) Rules {
 	out := r.keep(func(rule *Rule) bool { return slices.Contains(kinds, rule.Kind) })
 	for i := range out {
 		out[i].callbacks, out[i].programs, out[i].thinned = false, false, false // it was asked for
+		out[i].refines = nil
 	}
 	return out
 }

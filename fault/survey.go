@@ -12,6 +12,8 @@ import (
 
 // Survey lists the calls that ordinary Go programs make in a run, and the named points that nodes reach. From them it
 // derives the faults of a systematic search, see [Survey.Trials].
+//
+// Survey and [Trial] serve faultline's runner, and may change in any release.
 type Survey struct {
 	in       *Injector
 	rules    Rules
@@ -70,9 +72,10 @@ const mostUnanswered = 16
 // allow. They spare the calls to the reliable nodes. Call [Injector.WatchCalls] before the programs start.
 func (in *Injector) Survey(rules Rules, reliable []string) *Survey {
 	in.watch(fromPoints)
+	ofGroups := rules.keep(func(r *Rule) bool { return len(r.Target.Nodes) == 0 }) // and not of a service
 	in.survey = &Survey{
 		in:       in,
-		rules:    rules,
+		rules:    rules.keep(func(r *Rule) bool { return r.refines == nil || len(ofGroups.Only(r.refines...)) > 0 }),
 		reliable: reliable,
 		began:    in.sys.Sim.Now(),
 		byCode:   map[siteCode]*surveyedSite{},

@@ -11,7 +11,7 @@ import (
 // Trial is one fault at one call of a site. The run that was surveyed reaches that call again if it gets the fault.
 type Trial struct {
 	Fault Fault  // its ID names the trial, such as "kill.3fa2c1.7"
-	Name  string // of the sort of fault, such as "kill" or "hold-long"
+	Name  string // of the type of trial, such as "kill" or "hold-long"
 	Site  string // identifies the site in all runs of one binary
 	Place Place  // of the call; a named point has its name in place of lines
 	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
@@ -37,17 +37,18 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 			}
 		}
 		routes := routesOf(visits)
-		for order, sort := range trialSorts {
-			if crashesOnly && (!sort.kind.restarts() || sort.victim != theNode) {
+		for order, typ := range trialTypes {
+			if crashesOnly && (!typ.kind.restarts() || typ.victim != theNode) {
 				continue
 			}
+			order = max(order, basicTypes-1)
 			rank := order
 			for _, route := range routes {
-				calls := slices.DeleteFunc(slices.Clone(route), func(v *visit) bool { return s.ruleFor(&sort, v) == nil })
+				calls := slices.DeleteFunc(slices.Clone(route), func(v *visit) bool { return s.ruleFor(&typ, v) == nil })
 				if round < len(calls) {
-					trial := s.trial(&sort, sort.pick(calls, round))
+					trial := s.trial(&typ, typ.pick(calls, round))
 					trial.Site, trial.Rank = key, rank
-					trials, rank = append(trials, trial), len(trialSorts)+order
+					trials, rank = append(trials, trial), len(trialTypes)+order
 				}
 				more = more || round+1 < len(calls)
 			}
@@ -62,10 +63,10 @@ func (s *Survey) Trial(id string) (trial Trial, ok bool) {
 		return Trial{}, false
 	}
 	name, _, _ := strings.Cut(id, ".")
-	i := slices.IndexFunc(trialSorts, func(sort trialSort) bool { return sort.name == name })
+	i := slices.IndexFunc(trialTypes, func(typ trialType) bool { return typ.name == name })
 	for _, v := range s.visits {
-		if i >= 0 && v.trialID(name) == id && s.ruleFor(&trialSorts[i], v) != nil {
-			return s.trial(&trialSorts[i], v), true
+		if i >= 0 && v.trialID(name) == id && s.ruleFor(&trialTypes[i], v) != nil {
+			return s.trial(&trialTypes[i], v), true
 		}
 	}
 	return Trial{}, false
@@ -117,9 +118,9 @@ func routesOf(visits []*visit) (routes [][]*visit) {
 }
 
 // pick returns the call that a round strikes. It takes calls over.
-func (sort *trialSort) pick(calls []*visit, round int) *visit {
+func (typ *trialType) pick(calls []*visit, round int) *visit {
 	usual := (len(calls) - 1) / 2
-	if sort.needsTime {
+	if typ.needsTime {
 		usual = len(calls) / 4
 	}
 	if round == 0 {
@@ -132,38 +133,38 @@ func (sort *trialSort) pick(calls []*visit, round int) *visit {
 	return others[len(others)-round/2]
 }
 
-func (s *Survey) trial(sort *trialSort, v *visit) Trial {
+func (s *Survey) trial(typ *trialType, v *visit) Trial {
 	f := Fault{
-		ID:      v.trialID(sort.name),
-		Kind:    sort.kind,
-		Profile: sort.profile,
-		Target:  Target{Nodes: []string{sort.victim.of(v).Name()}},
+		ID:      v.trialID(typ.name),
+		Kind:    typ.kind,
+		Profile: typ.profile,
+		Target:  Target{Nodes: []string{typ.victim.of(v).Name()}},
 	}
-	if sort.shape != nil {
-		sort.shape(&f, s.ruleFor(sort, v), v)
+	if typ.shape != nil {
+		typ.shape(&f, s.ruleFor(typ, v), v)
 	}
 	s.aim(&f, v)
 	place := Place{Node: v.Node.Name(), Op: v.Op, Lines: []string{v.Name}}
 	if v.Call != nil {
 		place = placeOf(v.Site)
 	}
-	return Trial{Fault: f, Name: sort.name, Site: v.site.key, Place: place}
+	return Trial{Fault: f, Name: typ.name, Site: v.site.key, Place: place}
 }
 
-// ruleFor returns the rule that allows a sort of trial at a visit, or nil.
-func (s *Survey) ruleFor(sort *trialSort, v *visit) *Rule {
-	if !sort.fits(v) || v.Call != nil && !sort.kind.canStrike(&v.Site) {
+// ruleFor returns the rule that allows a type of trial at a visit, or nil.
+func (s *Survey) ruleFor(typ *trialType, v *visit) *Rule {
+	if !typ.fits(v) || v.Call != nil && !typ.kind.canStrike(&v.Site) {
 		return nil
 	}
-	victim := sort.victim.of(v)
-	if sort.kind.restarts() && slices.Contains(s.in.keptUp, victim) {
+	victim := typ.victim.of(v)
+	if typ.kind.restarts() && slices.Contains(s.in.keptUp, victim) {
 		return nil
 	}
-	if v.Call != nil && v.Call.Peer != nil && slices.Contains(s.reliable, v.Call.Peer.Name()) && sort.kind.actsOnCall() {
+	if v.Call != nil && v.Call.Peer != nil && slices.Contains(s.reliable, v.Call.Peer.Name()) && typ.kind.actsOnCall() {
 		return nil
 	}
 	if v.Call != nil && slices.Contains(s.in.groups["clients"], v.Node) {
-		if !sort.atClients || v.Op != kernel.OpRequest {
+		if !typ.atClients || v.Op != kernel.OpRequest {
 			return nil
 		}
 		victim = v.Call.Peer // the fault tests the server
@@ -171,7 +172,7 @@ func (s *Survey) ruleFor(sort *trialSort, v *visit) *Rule {
 		return nil
 	}
 	for i := range s.rules {
-		if r := &s.rules[i]; r.allows(sort) && s.reaches(r.Target, victim) {
+		if r := &s.rules[i]; r.allows(typ) && s.reaches(r.Target, victim) {
 			return r
 		}
 	}
@@ -183,12 +184,13 @@ func (s *Survey) isTested(n *kernel.Node) bool {
 	return slices.Contains(s.in.groups["servers"], n) || slices.Contains(s.in.groups["spares"], n)
 }
 
-// allows reports whether a rule permits a sort of trial at any moment. A rule with a trigger, a role or a file does not.
-func (r *Rule) allows(sort *trialSort) bool {
-	if r.Kind != sort.kind || len(r.Whens) > 0 || r.Target.Role != "" || r.File != "" {
+// allows reports whether a rule permits a type of trial at any moment. A rule with a trigger, a role or a file does not.
+func (r *Rule) allows(typ *trialType) bool {
+	if r.Kind != typ.kind || len(r.Whens) > 0 || r.Target.Role != "" || r.File != "" {
 		return false
 	}
-	return sort.profile == "" || len(r.Profiles) == 0 || slices.Contains(r.Profiles, sort.profile)
+	allowsAll := len(r.Profiles) == 0 && r.Kind.actsOnCall()
+	return typ.profile == "" || allowsAll || slices.Contains(r.Profiles, typ.profile)
 }
 
 // reaches reports whether a target can draw a node.

@@ -113,13 +113,16 @@ func (p *planned) waitsFor(site *kernel.Site) bool {
 	return matchesFile(p.When.File, site.Name)
 }
 
-// matchesFile applies a pattern as [Fault.File] describes it.
+// inAnyDirectory begins a pattern for the last element of a path.
+const inAnyDirectory = "**/"
+
+// matchesFile applies a pattern of [Trigger.File].
 func matchesFile(pattern, name string) bool {
 	if pattern == "" {
 		return true
 	}
-	if !strings.Contains(pattern, "/") {
-		name = path.Base(name)
+	if base, ok := strings.CutPrefix(pattern, inAnyDirectory); ok {
+		pattern, name = base, path.Base(name)
 	}
 	ok, _ := path.Match(strings.TrimPrefix(pattern, "/"), name)
 	return ok
@@ -166,10 +169,13 @@ const anyMessage = "*"
 
 func (w Trigger) afterReceive() bool { return w.Op == opReceive && w.After }
 
-// withPackets returns a trigger that also fires after the arrival of a packet, if it waits for any message to
-// be received. Without a pattern it does not, because the schedules of earlier releases have such triggers
-// that have waited in vain. Those must not fire in a replay.
-func (w Trigger) withPackets() Trigger {
+// spelledOut returns the trigger of a script or a rule as a schedule has it. It then also matches packets that have
+// arrived, and a file's name in any directory. In the schedules of earlier releases the short spellings match
+// neither, and a replay must keep that.
+func (w Trigger) spelledOut() Trigger {
+	if _, err := path.Match(w.File, ""); err == nil && w.File != "" && !strings.Contains(w.File, "/") {
+		w.File = inAnyDirectory + w.File
+	}
 	if w.afterReceive() && w.Message == "" {
 		w.Message = anyMessage
 	}
@@ -181,7 +187,7 @@ func (p *planned) fitsMessage(site *kernel.Site) bool {
 	switch p.When.Message {
 	case "":
 		_, isPacket := site.Content.(simnet.Segment)
-		return !isPacket || !p.When.afterReceive() // see withPackets
+		return !isPacket || !p.When.afterReceive() // see spelledOut
 	case anyMessage:
 		return true
 	case NewRequest, BackgroundRequest, RecoveryRequest:

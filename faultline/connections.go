@@ -2,7 +2,6 @@ package faultline
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -18,11 +17,12 @@ const (
 
 // dialSite is a call site at which one process has dialed.
 type dialSite struct {
-	node  *kernel.Node
-	boot  int
-	stack []kernel.Frame
-	dials []*kernel.Call // whose connections may be open
-	times []kernel.Time  // of those
+	node   *kernel.Node
+	boot   int
+	stack  []kernel.Frame
+	dials  []*kernel.Call // whose connections may be open
+	times  []kernel.Time  // of those
+	counts []int          // of open connections: at the end of the run, and after each overtime
 }
 
 // noteDial follows the connections that servers dial.
@@ -55,31 +55,60 @@ func (d *dialSite) openSince(since kernel.Time) (open int) {
 // like that at the end of a run, the run goes on until that is known.
 func (w *World) inspectConnections() {
 	end, length := w.sim.Now(), w.opt.Duration-w.readyAt()
-	atEnd := map[*dialSite]int{}
-	growing := slices.DeleteFunc(slices.Clone(w.dialSites), func(d *dialSite) bool {
-		atEnd[d] = d.openSince(0)
-		return atEnd[d] < manyConnections || d.openSince(end.Add(-length/2)) == 0
+	suspects := slices.DeleteFunc(slices.Clone(w.dialSites), func(d *dialSite) bool {
+		d.counts = []int{d.openSince(0)}
+		return d.counts[0] < manyConnections || d.openSince(end.Add(-length/2)) < manyConnections/4
 	})
-	before := maps.Clone(atEnd)
-	for range overtimes {
-		if len(growing) == 0 || w.sim.Failure() != nil || w.sim.RunUntil(w.sim.Now().Add(length)).Reason != kernel.StopTime {
-			return
-		}
-		growing = slices.DeleteFunc(growing, func(d *dialSite) bool {
-			added := d.openSince(0) - before[d]
-			before[d] += added
-			return added < manyConnections/2
-		})
-	}
-	for _, d := range growing {
-		text := fmt.Sprintf("the connections that %s dials at %v pile up; close them, or the bodies of their responses",
-			d.node.Name(), d.stack[0])
-		if w.opt.Leaks != FailOnLeaks {
-			w.programs.addRemark(run.Remark{Text: "leak: " + text, Times: before[d], Most: true})
-			continue
-		}
-		text += fmt.Sprintf("\n%d were open at %v, and %d when the run had gone on until %v", atEnd[d], end, before[d], w.sim.Now())
-		w.sim.Fail(kernel.Failure{Kind: KindLeak, Check: KindLeak, Node: d.node.Name(), Message: text})
+	if w.sim.Failure() != nil {
 		return
 	}
+	for i := 0; i < overtimes && slices.ContainsFunc(suspects, (*dialSite).grows); i++ {
+		if w.sim.RunUntil(w.sim.Now().Add(length)).Reason != kernel.StopTime {
+			w.brokeInOvertime = true
+			break
+		}
+		for _, d := range suspects {
+			d.counts = append(d.counts, d.openSince(0))
+		}
+	}
+	for _, d := range suspects {
+		w.judgeConnections(d, end)
+	}
+}
+
+// grows reports whether each overtime so far has added connections.
+func (d *dialSite) grows() bool {
+	for i := 1; i < len(d.counts); i++ {
+		if d.counts[i]-d.counts[i-1] < manyConnections/2 {
+			return false
+		}
+	}
+	return true
+}
+
+// judgeConnections reports a leak, or that the overtime could not tell a leak from a pool.
+func (w *World) judgeConnections(d *dialSite, end kernel.Time) {
+	open, isLeak := d.counts[len(d.counts)-1], d.grows() && !w.brokeInOvertime
+	text := fmt.Sprintf("the connections that %s dials at %v pile up", d.node.Name(), d.stack[0])
+	const advice = "; close them, or the bodies of their responses"
+	switch stoppedDialing := d.times[len(d.times)-1] <= end && open == d.counts[0]; {
+	case isLeak && w.opt.Leaks == FailOnLeaks:
+		text += advice + fmt.Sprintf("\n%d were open at %v, and %d when the run had gone on until %v",
+			d.counts[0], end, open, w.sim.Now())
+		w.sim.Fail(kernel.Failure{Kind: KindLeak, Check: KindLeak, Node: d.node.Name(), Message: text})
+	case isLeak:
+		w.programs.addRemark(run.Remark{Text: "leak: " + text + advice, Times: open, Most: true})
+	case d.grows() || stoppedDialing:
+		text += ", unless they are a pool; a workload that can go on after the run would tell"
+		w.programs.addRemark(run.Remark{Text: text, Times: open, Most: true})
+	}
+}
+
+// failure returns the failure of the run. Checks and clients are made for the run's length, so they do not judge
+// its overtime.
+func (w *World) failure() *kernel.Failure {
+	if w.brokeInOvertime {
+		return nil
+	}
+	return w.sim.Failure()
 }

@@ -41,8 +41,8 @@ func (w *World) enterPhase(phase run.Phase) []fault.Fault {
 		}
 	}
 	rules, faults := w.rules.ForPrograms(), slices.Clone(w.atSites.Faults)
-	if phase == run.StartUpPhase { // as in a cold start of a random seed
-		rules = rules.Only(fault.Kill, fault.PowerLoss)
+	if phase == run.StartUpPhase { // there are no clients yet that could overtake a call or hang up
+		rules = rules.Without(fault.Pause, fault.HoldCall, fault.HangUp)
 		for i := range faults {
 			faults[i].ID += "/" + startupCrashID
 		}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -223,8 +224,10 @@ func TestSitesObeyTheRules(t *testing.T) {
 		}
 	}
 	for want, setup := range map[string]func(*World){
+		"": frontAndBack(witness{}, time.Second, fault.Default().Without(
+			fault.Kill, fault.LoseReply, fault.Pause, fault.Clog, fault.Delay, fault.HoldMessage, fault.PowerLoss)),
 		"pause back, pause front": frontAndBack(witness{}, time.Second, fault.Default().Only(fault.Pause)),
-		"kill front, power-loss front": func(w *World) {
+		"kill front, power-loss front, power-loss-subset front, power-loss-torn front": func(w *World) {
 			frontAndBack(witness{}, time.Second, crashes)(w)
 			w.NeverRestart(w.nodes[0])
 		},
@@ -279,10 +282,13 @@ func TestSearchReachesStartUpAndRecovery(t *testing.T) {
 func TestConnectionsThatPileUp(t *testing.T) {
 	needsPrograms(t)
 	ContinueSimulated(t)
-	for pool, isLeak := range map[int]bool{4: false, 50: false, 1000: true} {
+	for pool, isLeak := range map[int]bool{4: false, 20: false, 50: false, 1000: true} {
 		out, err := Once(Options{Leaks: FailOnLeaks}, 1, func(w *World) {
 			w.GoServer("back", func(*Node) { panic(http.ListenAndServe(":80", nil)) })
 			w.GoServer("front", func(*Node) {
+				if pool == 20 {
+					time.AfterFunc(11*time.Second, func() { w.Fail("late", "the run is over") })
+				}
 				var open []net.Conn
 				for range time.Tick(500 * time.Millisecond) {
 					c, _ := net.Dial("tcp", "back:80")
@@ -292,7 +298,7 @@ func TestConnectionsThatPileUp(t *testing.T) {
 				}
 			})
 		})
-		if err != nil || isLeak != (out.Failure != nil && out.Failure.Kind == KindLeak) {
+		if err != nil || isLeak != (out.Failure != nil) || isLeak && out.Failure.Kind != KindLeak {
 			t.Errorf("a pool of %d connections: %v, %v", pool, out.Failure, err)
 		}
 	}
@@ -309,5 +315,53 @@ func TestReadBackAtEndSeesALateLoss(t *testing.T) {
 	})
 	if err != nil || out.Failure == nil || out.Failure.Check != "late" {
 		t.Errorf("got %v, %v", out.Failure, err)
+	}
+}
+
+func TestPowerLossShrinksToKill(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	loss := fault.Fault{Kind: fault.PowerLoss, At: time.Second, For: time.Second, Nodes: []string{"n1"}}
+	small, err := Shrink(t, Options{}, &fault.Schedule{Faults: []fault.Fault{loss}}, func(w *World) {
+		w.GoServers(1, func(n *Node) {
+			if n.Boot() > 1 {
+				w.Fail("the memory is kept", "it is gone")
+			}
+			select {}
+		})
+	})
+	if err != nil || small.Schedule == nil || small.Schedule.Faults[0].Kind != fault.Kill {
+		t.Errorf("got %+v, %v", small, err)
+	}
+}
+
+// TestCostOfSiteRuns compares the CPU time of the search's runs with that of random seeds. It is no benchmark
+// function, because those cannot ask for the simulated runtime.
+func TestCostOfSiteRuns(t *testing.T) {
+	if os.Getenv("SITES_COST") == "" {
+		t.Skip("measures time; SITES_COST=1 runs it")
+	}
+	ContinueSimulated(t)
+	defer run.RelaxGC()()
+	lab := newSiteLab(t, Options{}, frontAndBack(witness{}, 20*time.Millisecond, fault.Default()))
+	trials := lab.trials(run.WorkPhase)
+	known := distinct(trials, func(t fault.Trial) string { return t.Site })
+	var atSites, ofSeeds time.Duration
+	var siteEvents, seedEvents uint64
+	for i, trial := range slices.Repeat(trials, 2) {
+		began := cputime.Used()
+		at := &run.AtSites{Phase: run.WorkPhase, Faults: []fault.Fault{trial.Fault}}
+		x := lab.execute(run.Config{Seed: 1, Silent: true, Sites: at}, time.Time{})
+		siteEvents += x.End.Events
+		x.System.Survey.Trials(0, known)
+		between := cputime.Used()
+		seedEvents += lab.execute(run.Config{Seed: uint64(i), Silent: true}, time.Time{}).End.Events
+		atSites, ofSeeds = atSites+between-began, ofSeeds+cputime.Used()-between
+	}
+	perRun := float64(atSites) / float64(ofSeeds)
+	perEvent := perRun * float64(seedEvents) / float64(siteEvents) // under many faults a system gets less done
+	t.Logf("a run of the search costs %.2f seeds, and each of its events costs %.2f events of a seed", perRun, perEvent)
+	if perEvent > 1.5 {
+		t.Error("following the calls costs too much")
 	}
 }

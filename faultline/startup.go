@@ -312,6 +312,9 @@ func (w *World) whyNotReady() string {
 	if len(s.crash) > 0 {
 		text = fmt.Sprintf("it was not ready after %v, with a crash during its first start", s.end)
 	}
+	if slices.ContainsFunc(s.crash, func(f fault.Fault) bool { return f.When.Site != "" }) {
+		text = fmt.Sprintf("it was not ready after %v, with a fault at a call of its first start", s.end)
+	}
 	for _, n := range w.nodes {
 		if others := s.waiting[n]; slices.ContainsFunc(others, s.notReady) {
 			text += fmt.Sprintf("\n%s waits for %s", n.Name(), others[slices.IndexFunc(others, s.notReady)].Name())

@@ -3,6 +3,7 @@ package faultline
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -93,5 +94,6 @@ func (w *World) readBack(call string, e *eventually, check func() error) {
 func (w *World) noteReadBack(name string) {
 	defer leave(w.enter())
 	ready := w.readyAt()
+	w.readBacks = slices.DeleteFunc(w.readBacks, func(r run.ReadBack) bool { return r.Name == name })
 	w.readBacks = append(w.readBacks, run.ReadBack{Name: name, Last: w.sim.Now().Sub(0) - ready, End: w.opt.Duration - ready})
 }

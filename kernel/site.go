@@ -28,6 +28,8 @@ const (
 )
 
 // Call is a call of an ordinary Go program to a file or a connection. It is announced once, before it takes effect.
+//
+// Call connects the modules of faultline, and may change in any release.
 type Call struct {
 	Code *Code
 
@@ -40,8 +42,8 @@ type Call struct {
 	Asked    Time   // when an answer's request began to arrive
 	Closed   bool   // the program has since closed the connection that this call has dialed
 
-	// Timeout returns how long it takes until the next pending timeout of any program fires, or 0.
-	Timeout func() time.Duration
+	// Timeouts returns the time left of the pending timeouts of all programs.
+	Timeouts func() []time.Duration
 
 	// A watcher sets these fields to change the call.
 	Err    error               // a call to a file fails with this syscall.Errno, and has no effect

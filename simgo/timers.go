@@ -45,12 +45,15 @@ func (r *Runtime) TimersLongerThan(d time.Duration, nodes []string) (timers []Ti
 }
 
 // Timeouts returns the time left of the pending deadlines of contexts and HTTP requests, in all processes of the run.
+// Other timers count if they were set within the last second, as time.After is around a call.
 func (p *Process) Timeouts() (left []time.Duration) {
 	for _, other := range p.runtime.live {
 		now, _ := p.runtime.clocks(other.number)
-		longTimers(other.number, func(when, _ int64, pc uintptr) {
+		longTimers(other.number, func(when, length int64, pc uintptr) {
 			setter := runtime.FuncForPC(runtime.FuncForPC(pc - 1).Entry()).Name()
-			if when > now && (strings.HasPrefix(setter, "context.") || strings.HasPrefix(setter, "net/http.")) {
+			isDeadline := strings.HasPrefix(setter, "context.") || strings.HasPrefix(setter, "net/http.")
+			isFresh := now-(when-length) < int64(time.Second) && place(pc) != ""
+			if when > now && (isDeadline || isFresh) {
 				left = append(left, time.Duration(when-now))
 			}
 		})

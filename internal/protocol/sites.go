@@ -51,7 +51,7 @@ func (s *Sites) String() string {
 	}
 	text := fmt.Sprintf("faults at %s: %s, %d failed", sites, runs, s.Failed)
 	if s.Missed > 0 {
-		text += fmt.Sprintf(", %d missed the call", s.Missed)
+		text += fmt.Sprintf(", %d whose fault did not fire", s.Missed)
 	}
 	if s.Left > 0 {
 		text += fmt.Sprintf(", %d left", s.Left)

@@ -424,6 +424,12 @@ func (c *Campaign) take(ctx context.Context) (*target, job) {
 	if ctx.Err() != nil || c.failed != nil {
 		return nil, job{}
 	}
+	for _, t := range c.targets {
+		if t.sitesDue && t.broken == nil {
+			t.sitesDue = false
+			return t, job{Sites: c.newSitesJob()}
+		}
+	}
 	var next *target
 	var part findings.Part
 	for _, t := range c.targets {
@@ -440,10 +446,6 @@ func (c *Campaign) take(ctx context.Context) (*target, job) {
 	}
 	if next == nil {
 		return nil, job{}
-	}
-	if next.sitesDue {
-		next.sitesDue = false
-		return next, job{Sites: c.newSitesJob()}
 	}
 	// A test runs only the first seed of its list twice. A campaign that starts further on has to
 	// ask for the determinism check.

@@ -15,7 +15,7 @@ import (
 // horizon says what lies beyond the runs and their checks.
 type horizon struct {
 	Timers    []simgo.Timer  // the shortest of each place
-	ReadBacks []run.ReadBack // the latest of each check
+	ReadBacks []run.ReadBack // of each check, from the run in which it has stopped first
 }
 
 func (h *horizon) merge(o horizon) {
@@ -29,7 +29,7 @@ func (h *horizon) merge(o horizon) {
 	for _, r := range o.ReadBacks {
 		if i := slices.IndexFunc(h.ReadBacks, func(own run.ReadBack) bool { return own.Name == r.Name }); i < 0 {
 			h.ReadBacks = append(h.ReadBacks, r)
-		} else if r.Last > h.ReadBacks[i].Last {
+		} else if r.Last < h.ReadBacks[i].Last {
 			h.ReadBacks[i] = r
 		}
 	}
@@ -51,6 +51,6 @@ func (h *horizon) write(b *strings.Builder) {
 			human.List(append(own, ofLibraries...), mostTimers))
 	}
 	for _, r := range h.ReadBacks {
-		fmt.Fprintf(b, "\n\t%q was last read back at %v of %v", r.Name, r.Last.Round(100*time.Millisecond), r.End)
+		fmt.Fprintf(b, "\n\t%q was last read back as early as %v of %v", r.Name, r.Last.Round(100*time.Millisecond), r.End)
 	}
 }

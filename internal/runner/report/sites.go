@@ -44,7 +44,7 @@ const (
 	runPassed
 	runFailed
 	runMissed  // its fault has not fired
-	runSkipped // its fault would have exceeded the budget of failed servers
+	runSkipped // its two faults would exceed the budget of failed servers
 )
 
 // Runs returns how many runs the search has made. c may be nil.
@@ -76,7 +76,10 @@ func (r *SiteRun) Pass(outcome fault.Outcome) {
 	case fault.Fired, fault.Inert:
 		r.state = runPassed
 	case fault.Skipped:
-		r.state = runSkipped
+		r.state = runMissed // a scripted fault was in the way
+		if r.revealedBy != "" {
+			r.state = runSkipped
+		}
 	default:
 		r.state = runMissed
 	}

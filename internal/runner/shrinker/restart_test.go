@@ -129,8 +129,8 @@ func TestOtherwiseWaits(t *testing.T) {
 		t.Errorf("it waits for %v", numbers)
 	}
 	weaker := weakerFault(&f)
-	if weaker[0].fault.Kind != fault.Kill || weaker[1].fault.When.Nth != 1 || weaker[2].fault.When.Nth != 10 {
-		t.Errorf("the weakest faults are %+v, %+v and %+v", weaker[0].fault, weaker[1].fault, weaker[2].fault)
+	if len(weaker) < 2 || weaker[0].fault.When.Nth != 1 || weaker[1].fault.When.Nth != 10 {
+		t.Errorf("a weaker fault waits for %+v", weaker[0].fault.When)
 	}
 }
 

@@ -89,7 +89,7 @@ func (s *Shrinker) search() outcome {
 			best, minimal = f, true // its items are as weak as they can be
 		}
 	}
-	best = s.dropShortcuts(best)
+	best = s.preferKills(s.dropShortcuts(best))
 	finished := (minimal || !cut) && !s.budget.capped
 	// The fallback runs to its end: it can fail later than the schedules that this search may try.
 	if small := s.Fallback; small != nil && s.outcomeOf(small).cost() < best.cost() && s.judge(small, s.execute(small, RunOptions{}).Failure) == shrink.Same {

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/shrink"
 )
 
 // weakerFault returns weaker variants of a fault, the weakest first.
@@ -20,8 +21,6 @@ func weakerFault(whole *fault.Fault) []item {
 	switch whole.Kind { // a simpler kind that has a part of the effect
 	case fault.ClockStepDown, fault.CrashLoop:
 		vary(func(f *fault.Fault) { f.Kind, f.Amount, f.Count = fault.Kill, 0, 0 })
-	case fault.PowerLoss, fault.Outage:
-		vary(func(f *fault.Fault) { f.Kind, f.Profile = fault.Kill, "" })
 	case fault.CrashRecovery:
 		vary(func(f *fault.Fault) { f.Kind, f.Count = fault.PowerLoss, 0 })
 	}
@@ -57,6 +56,27 @@ func weakerFault(whole *fault.Fault) []item {
 		})
 	}
 	return out
+}
+
+// preferKills replaces each power loss with a kill if that is enough. A story that keeps a needless power loss makes
+// the reader add a sync that does not help. It comes last, because the strategies join faults of one kind.
+func (s *Shrinker) preferKills(best outcome) outcome {
+	const few = 4 // faults that are each worth a run, even after the budget
+	if best.left().Faults > few {
+		return best
+	}
+	for i, e := range best.entries {
+		cutsPower := e.fault != nil && (e.fault.Kind == fault.PowerLoss || e.fault.Kind == fault.Outage)
+		if !cutsPower || s.Abandoned != "" {
+			continue
+		}
+		kill, entries := *e.fault, slices.Clone(best.entries)
+		kill.Kind, kill.Profile = fault.Kill, ""
+		if entries[i].fault = &kill; s.test(scheduleOf(best.before, entries)) == shrink.Same {
+			best.entries = entries
+		}
+	}
+	return best
 }
 
 // join returns single faults that may replace two: of the same kind, on the nodes of both or on

@@ -3,7 +3,6 @@
 package linux
 
 import (
-	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -16,7 +15,7 @@ func (p *Process) Program() *simgo.Process { return p.of }
 // Announce lets faults strike before a call of the running goroutine. It waits while they hold the call or pause the
 // node, and does not return if they crash the node.
 func (p *Process) Announce(op, name string, call *kernel.Call) {
-	call.Timeout = p.nextTimeout
+	call.Timeouts = p.timeouts
 	before := p.Node.State()
 	p.System.sim.Announce(kernel.Site{Node: p.Node, Op: op, Name: name, Call: call})
 	p.obeyFaults(call, before)
@@ -51,9 +50,8 @@ func (p *Process) obeyFaults(call *kernel.Call, before kernel.State) {
 	}
 }
 
-// nextTimeout returns how long it takes until the next timeout of any program fires, or 0. A timeout is the deadline
-// of a context, or the read deadline of a descriptor.
-func (p *Process) nextTimeout() time.Duration {
+// timeouts adds the read deadlines of all descriptors to [simgo.Process.Timeouts].
+func (p *Process) timeouts() []time.Duration {
 	pending := p.of.Timeouts()
 	for _, other := range p.System.recent {
 		if other == nil {
@@ -70,8 +68,5 @@ func (p *Process) nextTimeout() time.Duration {
 			}
 		}
 	}
-	if len(pending) == 0 {
-		return 0
-	}
-	return slices.Min(pending)
+	return pending
 }

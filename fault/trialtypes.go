@@ -7,8 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/simdisk"
 )
 
-// trialSort is a fault that the search tries at each site where it fits.
-type trialSort struct {
+// trialType is a fault that the search tries at each site where it fits.
+type trialType struct {
 	name      string
 	kind      Kind
 	profile   string
@@ -19,10 +19,16 @@ type trialSort struct {
 	needsTime bool                              // it strikes an early call, so that timeouts can fire
 }
 
-// trialSorts lists the faults of the search: first those of one call, then those of a process, then those of a machine.
-var trialSorts = []trialSort{
+// basicTypes is how many of the trial types every site gets first, so that a small budget has a loss, a delay and a crash.
+const basicTypes = 3
+
+// trialTypes lists the faults of the search. After the basic types come the faults of one call, of a process, and of
+// a machine.
+var trialTypes = []trialType{
 	{name: "lose-answer", kind: LoseAnswer, fits: hasAnswer, atClients: true},
 	{name: "hold-long", kind: HoldCall, fits: isHoldable, shape: holdLong, atClients: true, needsTime: true},
+	{name: "kill", kind: Kill, fits: hasEffect, shape: downFor(briefly)},
+
 	{name: "hold", kind: HoldCall, fits: isHoldable, shape: holdBriefly},
 	{name: "hold-result", kind: HoldCall, fits: hasResult, shape: holdResult},
 	{name: "cut-answer", kind: CutAnswer, fits: hasLongAnswer, shape: cutInHalf},
@@ -36,12 +42,13 @@ var trialSorts = []trialSort{
 	{name: "hang-up-early", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(1), atClients: true},
 	{name: "hang-up-midway", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(3), atClients: true},
 	{name: "hang-up-late", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(5), atClients: true},
-	{name: "kill", kind: Kill, fits: hasEffect, shape: downFor(briefly)},
 	{name: "kill-caller", kind: Kill, victim: itsCaller, fits: isPointForCaller, shape: downFor(briefly)},
 	{name: "pause", kind: Pause, fits: hasEffect, shape: downFor(3 * sec), needsTime: true},
 	{name: "kill-peer", kind: Kill, victim: itsPeer, fits: isRequest, shape: downFor(sec)},
 	{name: "power-loss", kind: PowerLoss, fits: hasEffect, shape: cutPower},
 	{name: "power-loss-peer", kind: PowerLoss, victim: itsPeer, fits: isAnsweredRequest, shape: cutPeersPower},
+	{name: "power-loss-torn", kind: PowerLoss, profile: "torn", fits: isFileChange, shape: cutPower},
+	{name: "power-loss-subset", kind: PowerLoss, profile: "keep-subset", fits: isFileChange, shape: cutPower},
 }
 
 // victim says which node a trial hits.
@@ -72,7 +79,8 @@ func isAnsweredRequest(v *visit) bool { return isRequest(v) && isAnswered(v) }
 func hasAnswer(v *visit) bool         { return isAnsweredRequest(v) || v.Op == kernel.OpAnswer }
 func hasLongAnswer(v *visit) bool     { return isRequest(v) && v.Call.Received.Bytes > 1 }
 func hasResult(v *visit) bool         { return isAnsweredRequest(v) || v.Op == simdisk.Read.String() }
-func isHoldable(v *visit) bool        { return isRequest(v) || isCall(v) && changesFile(&v.Site) }
+func isFileChange(v *visit) bool      { return isCall(v) && changesFile(&v.Site) }
+func isHoldable(v *visit) bool        { return isRequest(v) || isFileChange(v) }
 func isForCaller(v *visit) bool       { return isHoldable(v) && v.caller != nil }
 func isPointForCaller(v *visit) bool  { return !isCall(v) && v.caller != nil }
 
@@ -81,7 +89,7 @@ func isPointForCaller(v *visit) bool  { return !isCall(v) && v.caller != nil }
 func hasEffect(v *visit) bool { return !isCall(v) || isHoldable(v) || v.Op == kernel.OpAnswer }
 
 func needsSpace(v *visit) bool {
-	return isCall(v) && changesFile(&v.Site) && v.Op != simdisk.Remove.String()
+	return isFileChange(v) && v.Op != simdisk.Remove.String()
 }
 
 // takesTime reports whether time has passed while the peer has served a request.
@@ -105,21 +113,21 @@ func cutInHalf(f *Fault, _ *Rule, v *visit) {
 
 // afterSixths delays a fault until the peer has spent a part of its time on a request. A server can work for a while
 // without any call.
-func afterSixths(n time.Duration) func(*Fault, *Rule, *visit) {
+func afterSixths(n int) func(*Fault, *Rule, *visit) {
 	return func(f *Fault, _ *Rule, v *visit) {
 		arrived := max(v.answer.Call.Asked, v.at)
-		f.Amount = (arrived.Sub(v.at) + v.answer.at.Sub(arrived)*n/6).Truncate(time.Microsecond)
+		f.Amount = (arrived.Sub(v.at) + v.answer.at.Sub(arrived)*time.Duration(n)/6).Truncate(time.Microsecond)
 	}
 }
 
 // briefly is how long a crashed node is down, so that its callers' retries reach the new process.
 const briefly = 100 * ms
 
-// downFor gives a fault the length within its rule that is closest to d, and the rule's first profile.
+// downFor gives a fault the length within its rule that is closest to d, and by default the rule's first profile.
 func downFor(d time.Duration) func(*Fault, *Rule, *visit) {
 	return func(f *Fault, r *Rule, _ *visit) {
 		f.For = min(max(d, r.For.Min), r.For.Max)
-		if len(r.Profiles) > 0 {
+		if f.Profile == "" && len(r.Profiles) > 0 {
 			f.Profile = r.Profiles[0]
 		}
 	}
