@@ -88,6 +88,7 @@ func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, re
 		Run:      s.Run,
 		Skip:     s.Skip,
 		Parallel: s.Parallel,
+		Timeout:  cmp.Or(s.Timeout, unit.DefaultPatience),
 		Patience: max(s.Timeout, unit.DefaultPatience),
 	}
 	e := &existingTest{ordinaryTest: newOrdinaryTest(t, opt, test), suite: s, search: search, result: result}

@@ -113,6 +113,7 @@ func newOrdinaryTest(t *testing.T, opt Options, test unit.Test) *ordinaryTest {
 	if err != nil {
 		t.Fatal(err)
 	}
+	o.plan.MaxDelay, o.plan.VaryStart = opt.overriddenBy(o.set).MaxDelay, opt.VaryStart
 	return o
 }
 

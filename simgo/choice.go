@@ -122,17 +122,21 @@ func StallTime(c kernel.Choice) time.Duration {
 // of 16 ms, and a negative limit allows no stalls. With a limit above the default, some stalls end just
 // after a pending timer. The limit also shortens the stalls of a replay. Call it before [Runtime.Run].
 func (r *Runtime) LimitStalls(limit time.Duration) {
-	switch o := &r.options; {
-	case limit == 0:
-		o.stallLimit = 0
-	case limit < 2*time.Microsecond:
-		o.stallLimit = -1
-	case limit < shortestAimed*time.Millisecond:
-		o.stallLimit = int32(bits.Len64(uint64(limit/time.Microsecond)) - 1)
-	default:
-		o.stallLimit = int32(min(limit/time.Millisecond, math.MaxInt32))
-	}
+	r.options.stallLimit = stallLimitOf(limit)
 	r.options.drawSearch(r.options.seed)
+}
+
+// stallLimitOf returns the runtime's option for a limit on stalls.
+func stallLimitOf(limit time.Duration) int32 {
+	switch {
+	case limit == 0:
+		return 0
+	case limit < 2*time.Microsecond:
+		return -1
+	case limit < shortestAimed*time.Millisecond:
+		return int32(bits.Len64(uint64(limit/time.Microsecond)) - 1)
+	}
+	return int32(min(limit/time.Millisecond, math.MaxInt32))
 }
 
 // nodeOf returns the name of the node whose program makes a choice.

@@ -55,6 +55,7 @@
 // A goroutine that polls lets virtual time pass. Each synchronizing operation, yield and clock
 // reading of the code under test counts about what it costs on a real machine, and the goroutine
 // sleeps when that adds up to a millisecond. After 256 such sleeps in a row they grow longer.
+// System calls and operations of the standard library count after 200,000 of them in a row, or 10,000 in a test.
 //
 // A bubble of [testing/synctest] has a clock and timers of its own, as in Go. Its goroutines take turns
 // with all others.
@@ -77,7 +78,9 @@
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
 //   - go/<node>/select: a select takes ready case v+1. Sends count first, in source order, and then receives,
 //     in reverse order. In an endless loop the default rotates, so each case is eventually taken. A select
-//     that waits for one channel in several cases chooses among those cases too.
+//     that waits for one channel in several cases chooses among those cases too. For a timer that has started
+//     a goroutine without a delay, 1 lets Stop or Reset come first, if that goroutine has not run. For a sync.Pool
+//     of a test, 1 gives the order of Go on one processor, and not the newest object first.
 //
 // A choice is identified by its goroutine, code location and approximate time, so a schedule stays valid when
 // other choices are removed. A stall or switch whose [kernel.Choice] has no Of applies to the node's first
@@ -108,7 +111,7 @@
 //   - Caches of the standard library, such as those of encoding/json, are shared between the
 //     test and the programs. Packages that keep registries and defaults, such as net/http, log,
 //     flag and expvar, belong to the process. So do [os.Stdout], [time.Local] and the settings of
-//     package runtime/debug, which change nothing.
+//     package runtime/debug, which change nothing. Goroutines outside of the simulation use UTC while it runs.
 //   - What a test sets in a package of the program does not reach the nodes. Set it in
 //     the function that is given to [Runtime.Main].
 //   - Maps whose keys are addresses of functions, of type uintptr, have another order in

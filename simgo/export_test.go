@@ -21,3 +21,6 @@ func mistake(mode, taken uint8) func(*Reduction) {
 		}
 	}
 }
+
+// SharedState lists the packages of the standard library that each process has for itself.
+var SharedState = sharedState

@@ -15,10 +15,15 @@ import (
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
+const (
+	realBinaryVariable  = "SIMGO_TEST_REAL_BINARY"  // the path of these tests with Go's own runtime
+	realScriptsVariable = "SIMGO_TEST_REAL_SCRIPTS" // a file with the scripts that this binary is to run
+)
+
 // TestMain runs all tests in one binary that has the simulated runtime. The first build
 // compiles the standard library anew, which takes about a minute.
 func TestMain(m *testing.M) {
-	if simgo.Available() {
+	if simgo.Available() || os.Getenv(realScriptsVariable) != "" {
 		os.Exit(m.Run())
 	}
 	if runtime.GOOS != "linux" || runtime.GOARCH != "amd64" && runtime.GOARCH != "arm64" {
@@ -44,7 +49,12 @@ func runSimulated() (code int, err error) {
 			rest = append(rest, a)
 		}
 	}
+	self, err := os.Executable()
+	if err != nil {
+		return 0, err
+	}
 	cmd := exec.Command(binary, rest...)
+	cmd.Env = append(os.Environ(), realBinaryVariable+"="+self)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	err = cmd.Run()
 	if cmd.ProcessState == nil {

@@ -42,6 +42,12 @@ type Origin struct {
 	// BetweenTimers says that the goroutine is the caller of synctest.Test, which fires the bubble's
 	// timers, and that the next of them was due.
 	BetweenTimers bool `json:"betweenTimers,omitempty"`
+	// Exiting says that the goroutine's function has returned, and that the goroutine has yet to end.
+	Exiting bool `json:"exiting,omitempty"`
+	// StopsTimer says that the choice is no select. It lets Stop or Reset come before a timer that is due.
+	StopsTimer bool `json:"stopsTimer,omitempty"`
+	// OrdersPool says that the choice is no select. It lets a sync.Pool return an older object than its newest.
+	OrdersPool bool `json:"ordersPool,omitempty"`
 }
 
 // Origin returns where in a program a choice was made. ok is true only for choices of programs, in
@@ -65,6 +71,7 @@ func (d *choice) origin() Origin {
 		return o
 	}
 	o.After, o.BetweenTimers = d.visit&1 != 0, d.betweenTimers
+	o.Exiting, o.StopsTimer, o.OrdersPool = d.exiting, d.stopsTimer, d.ordersPool
 	frames := runtime.CallersFrames(d.pcs[:])
 	for more := true; more; {
 		var f runtime.Frame
@@ -110,6 +117,8 @@ func Describe(c kernel.Choice, o Origin) string {
 	switch {
 	case o.BetweenTimers:
 		at = " before it fires the next timer that is due"
+	case o.Exiting:
+		at = " just before it ends"
 	case o.Inside != "":
 		at = " inside " + o.Inside + " at " + o.At
 	case o.At != "" && o.After:
@@ -126,6 +135,12 @@ func Describe(c kernel.Choice, o Origin) string {
 	case choiceNames[chooseSwitch]:
 		return fmt.Sprintf("%s is preempted%s by %s", who, at, other)
 	case choiceNames[chooseSelect]:
+		if o.OrdersPool {
+			return fmt.Sprintf("%s gets an older object than the newest from its pool%s", who, at)
+		}
+		if o.StopsTimer {
+			return fmt.Sprintf("%s stops a timer%s before it has fired", who, at)
+		}
 		return fmt.Sprintf("%s takes ready case %d of its select%s", who, c.Value+1, at)
 	case choiceNames[choosePick]:
 		return fmt.Sprintf("%s runs before %s%s", who, other, at)

@@ -25,6 +25,31 @@ func (l tryLocker) Lock() {
 	}
 }
 
+// A watchdog reads the clock while a program has its own time zone in place.
+func TestZoneOfAProgramStaysInside(t *testing.T) {
+	var isSet, hasRead atomic.Bool
+	var seen *time.Location
+	go func() {
+		for !isSet.Load() {
+			time.Sleep(time.Millisecond)
+		}
+		seen = time.Now().Location()
+		hasRead.Store(true)
+	}()
+	east := time.FixedZone("east", 3600)
+	simulate(t, kernel.Config{}, func(w *world) {
+		w.AddNode("n1", w.rt.Main(func() {
+			time.Local = east
+			for isSet.Store(true); !hasRead.Load(); {
+				continue
+			}
+		}))
+	}, runFor(time.Second)).mustPass(t)
+	if seen == east {
+		t.Error("a goroutine outside of the simulation has read the program's time.Local")
+	}
+}
+
 // TestLockHeldOutside lets a program ask for a lock that a goroutine of the test holds. However long
 // that takes, no virtual time may pass.
 func TestLockHeldOutside(t *testing.T) {

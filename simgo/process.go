@@ -301,6 +301,7 @@ func (p *Process) Enter() {
 // Leave ends what Enter has begun. It does not return when the process has crashed
 // meanwhile.
 func (p *Process) Leave() {
+	p.runtime.noteNextEvent()
 	door.leaveSimulator()
 	if p.over {
 		select {}

@@ -12,10 +12,19 @@ import "slices"
 // Set [Alternatives.Reduction], and repeat a replay without choices until the search is complete or has
 // given up. [Alternatives.Implied] then has the choices that each run has made. The zero value is ready to use.
 type Reduction struct {
-	guide     guide      // of the next run
-	decisions []decision // of the latest run, one for each step
-	order     order      // of those steps
+	// Stalls adds the schedules in which one goroutine stalls once, wherever a timer or an event of the simulator
+	// can overtake it. It has no effect if [Runtime.LimitStalls] allows no stalls, or longer stalls than by default.
+	Stalls bool
+	// InOrder keeps the default order of goroutines, so that only the stall varies.
+	InOrder bool
 
+	guide     guide       // of the next run
+	decisions []decision  // of the latest run, one for each step
+	order     order       // of those steps
+	stall     *trialStall // of the next run, or nil
+
+	exits            bool // see Alternatives.Exits
+	overtaken        bool // some run has had a place at which a stall can matter
 	schedules        int
 	surprises        int
 	complete, gaveUp bool
@@ -26,8 +35,8 @@ type Reduction struct {
 // Complete reports whether every class of schedules has run.
 func (s *Reduction) Complete() bool { return s.complete }
 
-// GaveUp reports whether the search cannot go on, because a run is too long, a goroutine spins, a timer can
-// overtake a goroutine, or runs do not repeat exactly.
+// GaveUp reports whether the search cannot go on, because a run is too long, a goroutine spins, a long stall
+// is allowed and a timer can overtake it, or runs do not repeat exactly.
 func (s *Reduction) GaveUp() bool { return s.gaveUp }
 
 // Schedules returns how many schedules have run.
@@ -42,6 +51,8 @@ type decision struct {
 	goroutine uint64      // that takes the step in the latest run
 	cases     []selection // of the selects within that step
 	footprint footprint   // of that step, with all of the cases that have been tried
+
+	places []*decisionPlace // at which a stall is yet to end the step, with these cases
 
 	pending []uint64  // goroutines that are yet to take the step
 	asleep  []sleeper // goroutines that have taken it, or whose next step has been covered at an earlier decision
@@ -70,7 +81,7 @@ func (s *Reduction) learn(r *recording, partial bool) {
 	case partial || r.partial:
 		s.gaveUp = true
 		return
-	case len(r.broken) > 0:
+	case len(r.broken) > 0 && !s.InOrder:
 		s.restart(r.broken)
 		return
 	case branch >= 0 && (branch >= len(r.steps) || r.steps[branch].path != s.decisions[branch].path):
@@ -80,6 +91,11 @@ func (s *Reduction) learn(r *recording, partial bool) {
 		return
 	}
 	s.extend(r, branch)
+	s.learnStalls(r, branch)
+	if s.InOrder {
+		s.complete = !s.backtrack()
+		return
+	}
 	if broken := s.order.findRaces(r, max(branch, 0), s.reverse); len(broken) > 0 {
 		s.restart(broken)
 		return
@@ -87,10 +103,18 @@ func (s *Reduction) learn(r *recording, partial bool) {
 	s.complete = !s.backtrack()
 }
 
+// prepare begins the search again if runs have other places to switch from now on.
+func (s *Reduction) prepare(exits bool) {
+	if exits != s.exits {
+		s.exits, s.complete = exits, false
+		s.restart(nil)
+	}
+}
+
 // restart begins the search again, with more exceptions.
 func (s *Reduction) restart(exceptions []exception) {
-	s.guide = guide{exceptions: append(s.guide.exceptions, exceptions...)}
-	s.decisions, s.schedules = s.decisions[:0], 0
+	s.guide = guide{exceptions: append(s.guide.exceptions, exceptions...), longestStall: s.guide.longestStall}
+	s.decisions, s.schedules, s.stall = s.decisions[:0], 0, nil
 }
 
 // extend adds the decisions that a run has made after its guide.
@@ -123,7 +147,7 @@ func (s *Reduction) push(st *step, enabled []uint64, asleep []sleeper) {
 	*d = decision{
 		path:      st.path,
 		enabled:   append(d.enabled[:0], enabled...),
-		held:      st.held,
+		held:      st.held || s.InOrder,
 		goroutine: st.goroutine,
 		cases:     d.cases[:0],
 		footprint: footprint{known: st.known, accesses: d.footprint.accesses[:0]},
@@ -208,7 +232,7 @@ func (d *decision) check(h hope, f *footprint) {
 // backtrack varies the latest decision that has something left to try. It reports false if none has.
 func (s *Reduction) backtrack() bool {
 	for i := len(s.decisions) - 1; i >= 0; i-- {
-		if d := &s.decisions[i]; d.nextCase() || d.nextGoroutine() {
+		if d := &s.decisions[i]; s.nextStall(i) || d.nextCase() || d.nextGoroutine() {
 			s.decisions = s.decisions[:i+1]
 			s.makeGuide()
 			return true
@@ -255,6 +279,10 @@ func (s *Reduction) makeGuide() {
 		for _, c := range d.cases {
 			g.cases = append(g.cases, c.taken)
 		}
+	}
+	g.stall = 0
+	if s.stall != nil {
+		g.stall, g.stallPlace = s.stall.value, s.stall.place.index
 	}
 	for _, x := range s.decisions[len(s.decisions)-1].asleep {
 		x.wakes = -1

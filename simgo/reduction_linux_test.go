@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
+	_ "unsafe" // for go:linkname
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -23,6 +25,21 @@ type scripted struct {
 	inBubble bool
 }
 
+//go:linkname runBody testing.simRunBody
+var runBody func(name string, f func(*testing.T), match func(pattern, name string) (bool, error), run, skip string,
+	parallel int, timeout time.Duration, begins func(string, bool) bool, report func(string, int, string))
+
+// simulatedHost runs scripts in a simulation.
+var simulatedHost = testprogram.Host{
+	Go:    func(f func()) { time.AfterFunc(time.Millisecond, f) }, // go statements would only multiply the schedules
+	Yield: func() {},
+	Test: func(f func(*testing.T)) {
+		runBody("Test", f, regexp.MatchString, "", "", 1, 0, func(string, bool) bool { return true }, func(string, int, string) {})
+	},
+	Dir:  "/tmp",
+	Late: time.Millisecond + time.Second, // when the first sleep ends
+}
+
 // newScripted returns script n. Every third script is in a bubble.
 func newScripted(t *testing.T, n uint64) scripted {
 	return scripted{t, testprogram.NewScript(n), n%3 == 2}
@@ -34,12 +51,12 @@ func (s scripted) run(choices []kernel.Choice, found *simgo.Alternatives) string
 	main := func() {
 		defer time.Sleep(time.Hour)
 		if !s.inBubble {
-			outcome = s.script.Start()
+			outcome = s.script.Start(simulatedHost)
 			return
 		}
 		defer func() { _ = recover() }() // goroutines that wait forever are an outcome like any other
 		synctest.Test(s.t, func(*testing.T) {
-			outcome = s.script.Start()
+			outcome = s.script.Start(simulatedHost)
 			time.Sleep(time.Minute)
 		})
 	}
@@ -163,5 +180,55 @@ func TestReductionFindsAllOutcomes(t *testing.T) {
 	}
 	if compared < int(scripts)/3 || 5*reducedRuns > naiveRuns {
 		t.Errorf("only %d of %d scripts were enumerated completely, or the reduction saves too little", compared, scripts)
+	}
+}
+
+// withOneStall returns the outcomes of some schedules that have one stall. It takes the visits from the switches that
+// the bounded search lists, and knows nothing of which stalls can matter.
+func (s scripted) withOneStall(runs int) map[string]bool {
+	outcomes := map[string]bool{}
+	r := rand.New(rand.NewPCG(1, 2))
+	var found simgo.Alternatives
+	var choices []kernel.Choice
+	for range runs {
+		if outcomes[s.run(choices, &found)] = true; len(found.List) == 0 {
+			choices = nil
+			continue
+		}
+		next := found.List[r.IntN(len(found.List))].Choice
+		if simgo.IsSwitch(next) && !slices.ContainsFunc(choices, simgo.IsStall) && r.IntN(2) == 0 {
+			next.Point, next.Value = "go/n1/stall", 11+r.Int64N(4)
+		}
+		choices = append(choices, next)
+	}
+	return outcomes
+}
+
+func TestReductionFindsAllOutcomesOfOneStall(t *testing.T) {
+	if len(raceFlags()) > 0 {
+		t.Skip("the results of a script are read without synchronization")
+	}
+	scripts, needStall := seeds(45, 600), uint64(0)
+	for n := range scripts {
+		s := scripted{t: t, script: testprogram.NewTimedScript(n)}
+		got := s.reduced(&simgo.Reduction{Stalls: true}, 1000)
+		if got == nil {
+			continue
+		}
+		want := s.withOneStall(100)
+		if lost := missing(want, got); len(lost) > 0 {
+			t.Errorf("script %d, %v: the reduced search lacks %q", n, s.script, lost)
+		}
+		if len(missing(want, s.reduced(new(simgo.Reduction), 1000))) > 0 {
+			needStall++
+		}
+		for outcome, choices := range got {
+			if again := s.run(choices, nil); again != outcome {
+				t.Errorf("script %d, %v: the choices that gave %q replay as %q", n, s.script, outcome, again)
+			}
+		}
+	}
+	if needStall < scripts/10 {
+		t.Errorf("only %d of %d scripts have an outcome that needs a stall", needStall, scripts)
 	}
 }

@@ -91,6 +91,7 @@ type Runtime struct {
 	exits        []Exit
 	warnings     []Warning
 	memoryUse    memoryUse
+	newTimers    bool             // see UsedNewTimers
 	naps         uint64           // of busy goroutines
 	alive        int              // goroutines of programs
 	cCallers     map[uintptr]bool // Go functions that have called C code
@@ -206,6 +207,7 @@ func (r *Runtime) close() {
 		p.end()
 	}
 	r.live = nil
+	r.newTimers = door.newTimers()
 	r.keepAlternatives()
 	running, silentTest = nil, false
 }
@@ -242,6 +244,11 @@ func (r *Runtime) MemoryUse() (collected, finalizer, statistics string) {
 	return place(m.collected), place(m.finalizer), place(m.statistics)
 }
 
+// UsedNewTimers reports whether a program has done something that had another result with the timers before Go 1.23:
+// it has stopped or reset a timer whose value nobody had received, or has asked for the length or the capacity of
+// a timer's channel. Call it after [Runtime.Run].
+func (r *Runtime) UsedNewTimers() bool { return r.newTimers }
+
 // NumGoroutine returns how many goroutines all programs had after the last event.
 func (r *Runtime) NumGoroutine() int { return r.alive }
 
@@ -277,9 +284,11 @@ func (r *Runtime) settle() bool {
 		return false // as after most events
 	}
 	r.changed = false
+	r.noteNextEvent()
 	if interrupted := door.settle(); interrupted {
 		r.failEndlessStep()
 	}
+	r.noteNextEvent()
 	r.checkRaces()
 	r.bury()
 	turns, digest, realIO := door.stats()

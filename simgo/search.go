@@ -1,7 +1,9 @@
 package simgo
 
 import (
+	"cmp"
 	"slices"
+	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -35,7 +37,15 @@ func (o *runOptions) drawSearch(seed uint64) {
 	o.library = [...]uint8{libraryEntries - 1, libraryEntries - 1, libraryEntries, libraryInner}[s.Below(7, 4)]
 }
 
-// stallsBriefly reports whether goroutines stall, but only in random schedules. A systematic search aims longer stalls itself.
+// SwitchesOfSeed reports where the random schedule of a seed switches the goroutines of a test, beyond the places of a
+// systematic search: inside calls of the standard library, and after operations. maxStall is as for [Runtime.LimitStalls].
+func SwitchesOfSeed(seed uint64, maxStall time.Duration) (inside, after bool) {
+	o := runOptions{stallLimit: stallLimitOf(maxStall)}
+	o.drawSearch(seed)
+	return o.library+1 >= libraryInner, o.after
+}
+
+// stallsBriefly reports whether goroutines stall, and for no longer than by default. Longer stalls are aimed at timers.
 func (o *runOptions) stallsBriefly() bool { return o.stallLimit >= 0 && o.stallLimit <= longestStall }
 
 // firstOptions returns the options with which the run begins. A replay looks for a given choice at each
@@ -73,6 +83,18 @@ type Alternatives struct {
 	// Timed says that the code under test has made a timer or waited for virtual time, so a stall could reorder its timers.
 	// It is false if [Runtime.LimitStalls] allows no stalls, or such long stalls that they are among the alternatives.
 	Timed bool
+	// LongestStall is how long the stalls of [Reduction.Stalls] take at most. It is 0 if there are none.
+	LongestStall time.Duration
+	// Concurrent says that the program has had a goroutine besides those of a test and its sequential subtests.
+	Concurrent bool
+	// Draws is what the run has used of the things that a systematic search holds fixed.
+	Draws Draws
+	// Readings are the values of the clock that the code under test has read, as times since the start.
+	// It is empty if there are more than 100.
+	Readings []time.Duration
+	// Exits makes the end of a goroutine a place to switch. A run sets it when the program counts or lists
+	// its goroutines. Later runs then have more alternatives, so a search over List must begin again.
+	Exits bool
 	// Implied are the further choices that an ordinary replay needs to repeat the run. The default
 	// scheduler makes a busy goroutine yield, and a run that lists its alternatives does not.
 	Implied []kernel.Choice
@@ -84,12 +106,45 @@ type Alternatives struct {
 	held   []int // the same at each change of [Runtime.HoldAlternatives]
 }
 
+// Draws is a set of things that differ between seeds, apart from the choices that a systematic search makes.
+type Draws uint8
+
+// The things that a run can draw.
+const (
+	DrewMapOrder    Draws = drewMapOrder    // the code under test has looped over a map with several entries
+	DrewNumbers     Draws = drewNumbers     // it has asked for a random number
+	DrewClock       Draws = drewClock       // it has read the clock
+	DrewInLibrary   Draws = drewInLibrary   // the standard library or an initializer has done such a thing
+	DrewTimers      Draws = drewTimers      // timers can be due at one instant, and several stalls can add up
+	DrewIO          Draws = drewIO          // system calls have latencies
+	DrewInnerPoints Draws = drewInnerPoints // goroutines could have switched inside a call of the standard library
+)
+
 // ListAlternatives makes a replay fill in b when it ends. Call it before [Runtime.Run].
 func (r *Runtime) ListAlternatives(b *Alternatives) {
-	*b = Alternatives{List: b.List[:0], Reduction: b.Reduction}
-	r.alternatives, r.options.explores = b, r.options.replay
+	*b = Alternatives{List: b.List[:0], Reduction: b.Reduction, Exits: b.Exits}
+	r.alternatives, r.options.explores, r.options.exits = b, r.options.replay, b.Exits && r.options.replay
+	var longest uint32
+	if r.options.stallsBriefly() {
+		longest = uint32(cmp.Or(r.options.stallLimit, longestStall))
+		b.LongestStall = StallTime(kernel.Choice{Value: int64(longest)})
+	}
 	if b.Reduction != nil && r.options.explores {
 		r.options.guide = &b.Reduction.guide
+		b.Reduction.prepare(b.Exits)
+		r.options.guide.longestStall = longest
+	}
+}
+
+// noteNextEvent tells the reduced search what could overtake a goroutine, apart from the timers of its program.
+func (r *Runtime) noteNextEvent() {
+	if r.options.guide == nil {
+		return
+	}
+	if at, ok := r.sim.Next(); ok {
+		door.nextEvent(epoch + int64(at))
+	} else {
+		door.nextEvent(0)
 	}
 }
 
@@ -97,8 +152,9 @@ func (r *Runtime) ListAlternatives(b *Alternatives) {
 // timed says that virtual time has passed, see [Alternatives.Timed].
 func (r *Runtime) EndAlternatives(timed bool) {
 	if b := r.alternatives; r.options.explores && !b.ended {
-		list, _, _, partial, timers := door.alternatives()
-		b.ended, b.listed, b.Partial, b.Timed = true, len(list), partial, (timed || timers) && r.options.stallsBriefly()
+		list, seen := door.alternatives()
+		b.ended, b.listed, b.Partial = true, len(list), seen.partial
+		b.Timed = (timed || seen.draws&drewTimers != 0) && r.options.stallsBriefly()
 		door.recording().held, door.recording().ending = true, true
 	}
 }
@@ -107,7 +163,7 @@ func (r *Runtime) EndAlternatives(timed bool) {
 // A systematic search then runs that part in the default order.
 func (r *Runtime) HoldAlternatives(hold bool) {
 	if b := r.alternatives; r.options.explores && hold != (len(b.held)%2 == 1) {
-		list, _, _, _, _ := door.alternatives()
+		list, _ := door.alternatives()
 		b.held = append(b.held, len(list))
 		door.recording().held = hold || b.ended
 	}
@@ -125,9 +181,15 @@ func (r *Runtime) keepAlternatives() {
 		return
 	}
 	r.EndAlternatives(true) // unless the test has ended
-	list, path, visits, _, _ := door.alternatives()
+	list, seen := door.alternatives()
 	b := r.alternatives
-	b.Path, b.Operations = path, visits
+	b.Path, b.Operations, b.Concurrent, b.Draws = seen.arrived, seen.visits, seen.concurrent, Draws(seen.draws)
+	b.Exits = b.Exits || seen.observes
+	if seen.readClocks <= len(seen.readings) {
+		for _, at := range seen.readings[:seen.readClocks] {
+			b.Readings = append(b.Readings, time.Duration(at))
+		}
+	}
 	var point string
 	for i, x := range list {
 		if i == 0 || x.kind != list[i-1].kind || x.process != list[i-1].process {
@@ -142,5 +204,6 @@ func (r *Runtime) keepAlternatives() {
 	}
 	if r.options.guide != nil {
 		b.Reduction.learn(door.recording(), b.Partial)
+		b.Reduction.prepare(b.Exits)
 	}
 }

@@ -270,12 +270,14 @@ const simulator = "github.com/hmdsefi/faultline/"
 
 var simulatedPackages = []string{simulator + "docs/", simulator + "simgo/internal/testprogram"}
 
-// sharedState lists the packages of the standard library that keep registries and
-// defaults for programs.
+// sharedState lists the packages of the standard library that keep registries and defaults for programs, and
+// those that register something there when they are initialized. TestRegistrations finds the second kind.
 var sharedState = map[string]bool{
-	"archive/zip": true, "database/sql": true, "encoding/gob": true, "expvar": true, "flag": true, "image": true,
-	"log": true, "log/internal": true, "log/slog": true, "math/rand": true, "mime": true, "net/http": true, "net/http/cookiejar": true,
-	"net/http/pprof": true, "net/rpc": true, "net/smtp": true,
+	"archive/zip": true, "database/sql": true, "encoding/gob": true, "expvar": true, "flag": true,
+	"image": true, "image/gif": true, "image/jpeg": true, "image/png": true,
+	"log": true, "log/internal": true, "log/slog": true, "math/rand": true, "mime": true,
+	"net/http": true, "net/http/cookiejar": true, "net/http/httptest": true, "net/http/pprof": true,
+	"net/rpc": true, "net/smtp": true, "testing/quick": true, "testing/slogtest": true,
 }
 
 // isProgram reports whether every process has the variables of a package for itself: it

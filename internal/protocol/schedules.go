@@ -3,6 +3,7 @@ package protocol
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/human"
 )
@@ -19,8 +20,13 @@ type Schedules struct {
 	Random  int  `json:"random"`
 	// RaceDetector says that the runs were checked for data races. Without that the claim assumes that there is none.
 	RaceDetector bool `json:"raceDetector,omitempty"`
-	// Timers says that the test has a timer or waits for virtual time. In enumerated schedules, no timer and no
-	// socket overtakes a goroutine that can run.
+	// OneGoroutine says that the test has no second goroutine, so there was no order to cover.
+	OneGoroutine bool `json:"oneGoroutine,omitempty"`
+	// Stall says that the schedules also pass with one stall of up to this length, wherever a timer or a socket can
+	// overtake a goroutine. It is 0 if the test uses no time, or if no stalls were enumerated.
+	Stall time.Duration `json:"stall,omitempty"`
+	// Timers says that the test uses time, and that not all schedules with one stall have run. Stall then holds
+	// only for the default order of the goroutines.
 	Timers bool `json:"timers,omitempty"`
 	// Stopped says that the watchdog has ended the random schedules early, so their number depends on the machine.
 	Stopped bool `json:"stopped,omitempty"`
@@ -28,8 +34,14 @@ type Schedules struct {
 	Why string `json:"why,omitempty"`
 }
 
-// TimersNote qualifies a claim about a test with timers.
-const TimersNote = "only the random schedules vary the timing of timers and sockets"
+// OneStall says how long the enumerated stalls were.
+func (s Schedules) OneStall() string {
+	longest := s.Stall
+	if longest > time.Millisecond {
+		longest = longest.Truncate(time.Millisecond)
+	}
+	return fmt.Sprint("one stall of up to ", longest)
+}
 
 // RacesNote says what is known about data races in the tests that pass.
 func (s Schedules) RacesNote() string {
@@ -45,8 +57,12 @@ func (s Schedules) String() string {
 		return s.String() + " (stopped by the limit on CPU time)"
 	}
 	if s.Timers {
-		s.Timers = false
-		return s.String() + "; " + TimersNote
+		note := "only the random schedules have stalls"
+		if s.Stall > 0 {
+			note = "the default order also passes with " + s.OneStall()
+		}
+		s.Timers, s.Stall = false, 0
+		return s.String() + "; " + note
 	}
 	if s.Enumerated == 0 {
 		random := human.Grouped(s.Random) + " random schedules pass"
@@ -59,10 +75,15 @@ func (s Schedules) String() string {
 		return random
 	}
 	text := s.enumeration()
-	switch s.Random {
-	case 0:
+	if s.Stall > 0 {
+		text += ", and with " + s.OneStall()
+	}
+	switch {
+	case s.Random == 0:
 		return text
-	case 1:
+	case s.Stall > 0:
+		return text + "; " + Schedules{Random: s.Random}.String() + " too"
+	case s.Random == 1:
 		return text + ", and 1 random one"
 	}
 	return fmt.Sprintf("%s, and %s random ones", text, human.Grouped(s.Random))

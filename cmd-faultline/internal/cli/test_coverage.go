@@ -33,10 +33,10 @@ func writeSchedules(w io.Writer, outcomes []protocol.Outcome) {
 	_ = table.Flush() // to the terminal
 }
 
-// coverageLine counts the tests that passed by how far their schedules were enumerated. A second line says what
-// that assumes about data races. It is empty if no test passed.
+// coverageLine counts the tests that passed by how far their schedules were enumerated. Further lines say the same
+// about stalls, and what a pass assumes about data races. It is empty if no test passed.
 func coverageLine(outcomes []protocol.Outcome) string {
-	var exhaustive, random int
+	var alone, exhaustive, random int
 	var races string
 	bounds := map[int]int{}
 	for _, o := range outcomes {
@@ -45,6 +45,8 @@ func coverageLine(outcomes []protocol.Outcome) string {
 		}
 		switch s := o.Schedules; {
 		case s == nil:
+		case s.OneGoroutine:
+			alone++
 		case s.Exhaustive:
 			exhaustive++
 		case s.Enumerated > 0:
@@ -63,12 +65,50 @@ func coverageLine(outcomes []protocol.Outcome) string {
 	if random > 0 {
 		parts = append(parts, fmt.Sprintf("only random schedules of %s", human.Plural(random, "test")))
 	}
-	if len(parts) == 0 {
+	var clauses []string
+	if len(parts) > 0 {
+		clauses = append(clauses, "covered "+strings.Join(parts, ", "))
+	}
+	if alone > 0 {
+		clauses = append(clauses, human.Plural(alone, "test")+" had only one goroutine")
+	}
+	if len(clauses) == 0 {
 		return ""
 	}
-	line := "faultline: covered " + strings.Join(parts, ", ")
-	if slices.ContainsFunc(outcomes, func(o protocol.Outcome) bool { return o.Schedules != nil && o.Schedules.Timers }) {
-		line += "; " + protocol.TimersNote
+	return "faultline: " + strings.Join(clauses, "; ") + "\n" + stallsLine(outcomes) + "faultline: " + races + "\n"
+}
+
+// stallsLine counts the concurrent tests that use time by how far their stalls were enumerated. It is empty if there
+// are no such tests.
+func stallsLine(outcomes []protocol.Outcome) string {
+	var everywhere, inOrder, random int
+	var stall string
+	for _, o := range outcomes {
+		switch s := o.Schedules; {
+		case s == nil || s.OneGoroutine:
+		case s.Stall > 0 && !s.Timers:
+			everywhere, stall = everywhere+1, s.OneStall()
+		case s.Stall > 0:
+			inOrder, stall = inOrder+1, s.OneStall()
+		case s.Timers:
+			random++
+		}
 	}
-	return line + "\nfaultline: " + races + "\n"
+	var where, clauses []string
+	if everywhere > 0 {
+		where = append(where, "in all schedules of "+human.Plural(everywhere, "test"))
+	}
+	if inOrder > 0 {
+		where = append(where, "in the default order of "+human.Plural(inOrder, "test"))
+	}
+	if len(where) > 0 {
+		clauses = append(clauses, "covered "+stall+" "+strings.Join(where, ", and "))
+	}
+	if random > 0 {
+		clauses = append(clauses, human.Plural(random, "test")+" had only random stalls")
+	}
+	if len(clauses) == 0 {
+		return ""
+	}
+	return "faultline: " + strings.Join(clauses, "; ") + "\n"
 }

@@ -153,7 +153,7 @@ func (r *Request) replayCommand() []string {
 	add(r.flagIsOn("short"), "-short", "")
 	add(r.Count > 1, "-count=", r.Count)
 	add(r.Parallel > 0, "-parallel=", r.Parallel)
-	add(r.Timeout > 0, "-timeout=", r.Timeout)
+	add(r.Timeout != 0, "-timeout=", max(r.Timeout, 0))
 	add(r.WarnOnLeaks, "--leaks=", "warn")
 	return command
 }

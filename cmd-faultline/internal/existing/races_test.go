@@ -50,7 +50,7 @@ func TestEnumerationAloneFindsRaces(t *testing.T) {
 			}
 		}
 	}
-	// This bug needs a timer to overtake a goroutine. Only the bounded search enumerates that.
+	// This bug needs a timer to overtake a goroutine. With a long limit, the bounded search enumerates that.
 	finds(1, "-run=TestLastItem", "--max-delay=1s")
 	t.Setenv("SIMGO_ONLY_REDUCED", "1")
 	// This bug is a data race.
@@ -65,7 +65,7 @@ func TestFixedRacesPass(t *testing.T) {
 		t.Fatal(out)
 	}
 	for _, o := range result.Outcomes {
-		if s := o.Schedules; s.Preemptions < 2 && !s.Exhaustive && o.Test != "TestOneAmongMany" || s.Random < 200 {
+		if s := o.Schedules; s.Preemptions < 2 && !s.Exhaustive && o.Test != "TestOneAmongMany" || !s.Exhaustive && s.Random < 200 {
 			t.Errorf("%s: %v", o.Test, s)
 		}
 	}

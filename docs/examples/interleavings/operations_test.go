@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"expvar"
+	"fmt"
 	"iter"
 	"os"
 	"runtime"
@@ -137,6 +138,30 @@ var windows = map[string]func() bool{
 		stop := context.AfterFunc(ctx, func() {})
 		return beside(func() { cancel() }, func() bool { return ctx.Err() == nil && !stop() })
 	},
+	"between Get and Put of a pool": func() bool {
+		var pool sync.Pool
+		pool.Put(new(int))
+		return beside(func() { pool.Put(pool.Get()) }, func() bool { return pool.Get() == nil })
+	},
+	"between two calls from one line that reach different objects": func() bool {
+		var count expvar.Int
+		var sum expvar.Float
+		return beside(func() { count.Add(1); sum.Add(1) }, func() bool {
+			row := ""
+			for _, v := range []expvar.Var{&count, &sum} {
+				row += fmt.Sprint(v)
+			}
+			return row == "01"
+		})
+	},
+	"before a goroutine ends": func() bool {
+		before := runtime.NumGoroutine()
+		var wg sync.WaitGroup
+		wg.Go(func() {})
+		wg.Wait()
+		return runtime.NumGoroutine() > before
+	},
+	"before a timer without a delay fires": func() bool { return time.AfterFunc(0, func() {}).Stop() },
 	racyWindow: func() bool {
 		var pool sync.Pool
 		taken := false

@@ -4,10 +4,14 @@ package interleavings
 
 import (
 	"context"
+	"maps"
+	"math/rand/v2"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -32,6 +36,15 @@ func sellOut(take func(*Stock) bool) func(*testing.T) {
 		if wg.Wait(); stock.Left() != 0 {
 			t.Fatalf("%d items are left", stock.Left())
 		}
+	}
+}
+
+// sleepsForWork sleeps for less than the longest stall.
+func sleepsForWork(t *testing.T) {
+	var n atomic.Int32
+	go func() { n.Add(1) }()
+	if time.Sleep(10 * time.Millisecond); n.Load() != 1 {
+		t.Error("the work is not done")
 	}
 }
 
@@ -80,6 +93,32 @@ var bodies = map[string]func(*testing.T){
 		time.AfterFunc(time.Millisecond, func() { fired <- true })
 		if time.Sleep(5 * time.Millisecond); len(fired) == 0 {
 			t.Error("too late")
+		}
+	},
+	"sleeps": sleepsForWork,
+	"crowded": func(t *testing.T) { // it has too many orders
+		for range 3 {
+			sellOut((*Stock).Take)(t)
+		}
+		sleepsForWork(t)
+	},
+	"answered": func(t *testing.T) { // only a stall lets the data on a socket overtake the writer
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			t.Fatal(err)
+		}
+		client, _ := net.Dial("tcp", l.Addr().String())
+		server, _ := l.Accept()
+		var sent atomic.Bool
+		write := func() { _, _ = client.Write([]byte("x")); sent.Store(true) }
+		if !beside(write, func() bool { _, _ = server.Read(make([]byte, 1)); return sent.Load() }) {
+			t.Error("the reader came first")
+		}
+	},
+	"map": func(*testing.T) { _ = slices.Collect(maps.Keys(map[int]bool{1: true, 2: true})) },
+	"dice": func(t *testing.T) {
+		if rand.IntN(6)+rand.IntN(6) == 10 {
+			t.Error("a double six")
 		}
 	},
 	"timeout": func(*testing.T) { // no time passes, because the timeout never fires
@@ -212,15 +251,24 @@ func TestVerdicts(t *testing.T) {
 		{"right", "FAULTLINE_PREEMPTIONS=20", `(?s)all \d+ distinct schedules pass.*\nPASS`},
 		{"right", "FAULTLINE_PREEMPTIONS=9 FAULTLINE_BUDGET=1ms", `(?s)up to 9 preemptions cannot all be run: they need more than 30ms.*\nFAIL`},
 		{"right", "FAULTLINE_SEEDS=7", `faultline: 7 random schedules pass`},
-		{"alone", "", `its only schedule passes, and 200 random ones`},
+		{"alone", "", `its only schedule passes, and 1 random one\n`},
 		{"apart", "FAULTLINE_PREEMPTIONS=30", `its only distinct schedule passes`},
 		{"heavy", "FAULTLINE_BUDGET=1ms", `(?s)too large to enumerate: 1 random schedule passes.*counted 2\n`},
 		{"ticking", "", `its only distinct schedule passes`},
 		{"handoff", "FAULTLINE_SEEDS=300", `300 random schedules pass`},
-		{"handoff", "", `pass(es)?, and \d+ random ones; only the random schedules vary the timing of timers and sockets`},
-		{"timeout", "", `schedules? pass(es)?, and \d+ random ones; only the random schedules vary the timing of timers and sockets`},
-		{"alone", "FAULTLINE_BUDGET=4s", `its only schedule passes, and 400 random ones\n`},
+		{"handoff", "", `pass(es)?, and with one stall of up to 16ms; \d+ random schedules pass too\n`},
+		{"timeout", "", `schedules? pass(es)?, and with one stall of up to 16ms;`},
+		{"alone", "", `"oneGoroutine":true`},
+		{"map", "", `its only schedule passes, and 200 random ones`},
+		{"map", "FAULTLINE_BUDGET=4s", `its only schedule passes, and 400 random ones\n`},
 		{"timer", "", `goroutine \d \(started at time.AfterFunc\) stalls`},
+		{"sleeps", "FAULTLINE_SEED=0", `(?s)timing: .*the work is not done`},
+		{"sleeps", "FAULTLINE_MAX_DELAY=9ms", `(?s)and with one stall of up to 8ms.*\nPASS`},
+		{"crowded", "FAULTLINE_SEED=0", `(?s)timing: .*the work is not done`},
+		{"crowded", "FAULTLINE_MAX_DELAY=9ms", `(?s)the default order also passes with one stall of up to 8ms.*\nPASS`},
+		{"answered", "FAULTLINE_SEED=0", `(?s)timing: .*the reader came first`},
+		{"dice", "", `a double six`},
+		{"canceled", "", `the child lives`},
 		{"timer", "FAULTLINE_MAX_DELAY=0", `\nPASS`},
 		{"timer", "FAULTLINE_MAX_DELAY=100us", `\nPASS`},
 		{"overdue", "", `\nPASS`},

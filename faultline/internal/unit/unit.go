@@ -23,7 +23,7 @@ import (
 //
 //go:linkname runBody testing.simRunBody
 var runBody func(name string, f func(*testing.T), match func(pattern, name string) (bool, error), run, skip string, parallel int,
-	begins func(test string, selected bool) bool, report func(test string, event int, text string))
+	timeout time.Duration, begins func(test string, selected bool) bool, report func(test string, event int, text string))
 
 // goroutinesStarted returns how many goroutines the calling program has started.
 //
@@ -61,6 +61,7 @@ type Test struct {
 	SeesRealFiles bool // it can read all files of the real machine
 	MayGiveUp     bool // the run is a random schedule, which no claim depends on
 
+	Timeout  time.Duration // what T.Deadline reports; 0 or less for no deadline
 	Limit    time.Duration // virtual time that it may take
 	Patience time.Duration // virtual time after which its work is limited; 0 for no limit
 	Usual    Usual         // what its default schedule takes; zero if that is not known
@@ -127,7 +128,7 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 // run runs a test function and returns the exit code of its binary.
 func (u *Test) run(f func(*testing.T)) (code int) {
 	u.began, u.ended = true, false // TestMain can call M.Run twice
-	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, cmp.Or(u.Parallel, processors), u.begins, u.report)
+	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, cmp.Or(u.Parallel, processors), u.Timeout, u.begins, u.report)
 	return min(len(u.failed), 1)
 }
 

@@ -59,7 +59,6 @@ type budget struct {
 	perRun   time.Duration // work of each run that its Work does not count
 	rounds   int           // how many seeds run in any case; it also multiplies the limit on seeds
 	heavy    bool          // one run takes the whole budget
-	seeds    int           // more random schedules are not worth their time; 0 means no limit
 	watchdog time.Duration // the most CPU time
 	began    time.Duration // CPU time of the process before the test
 	runCPU   time.Duration // of a run in this process
@@ -92,10 +91,21 @@ func (s *Sweep) newBudget(o *Ordinary) *budget {
 	if o.Accepting {
 		b.watchdog *= acceptWatchdog
 	}
-	if slices.Contains(s.test.Flags, "-race") {
+	if s.hasRaceDetector() {
 		b.whole, b.total = whole/raceCost, share/raceCost
 	}
 	return b
+}
+
+func (s *Sweep) hasRaceDetector() bool { return slices.Contains(s.test.Flags, "-race") }
+
+// borrow returns the work that a test which is not covered may do beyond its share, and extends its watchdog. Tests
+// that are covered leave most of their shares. The amount does not depend on those tests, because otherwise a change
+// of one test would change the verdict of another.
+func (b *budget) borrow() time.Duration {
+	extra := max(b.whole, b.total)
+	b.watchdog += b.watchdog * (extra/max(b.total, 1) + 1)
+	return extra
 }
 
 // spent returns the work of the test so far.
@@ -108,7 +118,7 @@ func (s *Sweep) budgetIsUsed(seeds int) bool {
 	switch {
 	case seeds < s.budget.rounds: // the pins and one seed always run
 		return false
-	case s.spent() >= s.budget.total, seeds == s.budget.seeds*s.budget.rounds, s.summary.Failed > 0 && seeds >= DefaultSeeds:
+	case s.spent() >= s.budget.total, s.summary.Failed > 0 && seeds >= DefaultSeeds:
 		return true
 	}
 	s.showProgress(seeds)

@@ -3,7 +3,6 @@ package sweep
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 
@@ -22,6 +21,8 @@ import (
 // Ordinary has the options of an ordinary test, which has a budget of work and a systematic search.
 type Ordinary struct {
 	Preemptions int           // the bound that the search must complete; 0 for none
+	MaxDelay    time.Duration // the limit on stalls, as in the options of a test
+	VaryStart   bool          // seeds vary the start time
 	Known       *triage.Known // failures that do not fail a run
 	Again       bool          // an earlier sweep of the test has ended at a failure that is known now
 
@@ -114,7 +115,7 @@ func (s *Sweep) noteSchedules() {
 	s.opt.Ordinary.Touched = cmp.Or(s.opt.Ordinary.Touched, s.summary.Touched) // in a worker
 	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
 	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins-s.summary.GivenUp, s.stopped
-	covered.RaceDetector = slices.Contains(s.test.Flags, "-race")
+	covered.RaceDetector = s.hasRaceDetector()
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
 	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() || s.opt.Ordinary.Refusal != "" {
 		s.summary.Schedules = nil

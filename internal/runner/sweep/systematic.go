@@ -45,9 +45,6 @@ const (
 	// hopeless is how many times the affordable number of schedules must wait before a bound is given up.
 	// Up to there, a part of a bound finds more bugs than as many random schedules.
 	hopeless = 4
-	// seedsPerSchedule limits the seeds of a test whose schedules have all run, and which has no timers.
-	// Seeds still vary stalls, random numbers and the order of maps.
-	seedsPerSchedule = DefaultSeeds
 	// usualBound is how many preemptions most bugs need at most. Beyond it, the reduced search comes first.
 	usualBound = 2
 	// afterthought is what fraction of the search's share the bounded search gets once the reduced search is complete.
@@ -61,6 +58,7 @@ const onlyReducedVariable = "SIMGO_ONLY_REDUCED"
 // systematic is the systematic search of one test. It has two parts that take turns. The reduced search can cover all
 // schedules of a much larger test, but it proves nothing until it is complete. The bounded search runs the
 // schedules in order of their number of preemptions, so it finds simple bugs first and always has a claim.
+// If both pass, stalls.go and draws.go vary what they have held fixed.
 type systematic struct {
 	*Sweep
 	found    simgo.Alternatives // of the latest run
@@ -69,10 +67,15 @@ type systematic struct {
 	cutShort bool               // real time has ended it
 	first    *run.Result        // of the default schedule
 
-	bounded     *enumerate.Search
-	boundedWork time.Duration
-	boundedErr  error // why it cannot go on
-	partial     bool  // its last run had too many alternatives
+	concurrent bool            // some run has had a second goroutine
+	draws      simgo.Draws     // of all runs, without those that have been enumerated since
+	readings   []time.Duration // of the clock, in the default schedule
+
+	bounded      *enumerate.Search
+	boundedWork  time.Duration
+	boundedExits bool  // it also switches where a goroutine ends
+	boundedErr   error // why it cannot go on
+	partial      bool  // its last run had too many alternatives
 
 	reduced     simgo.Reduction
 	reducedWork time.Duration
@@ -94,13 +97,23 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 		e.limit = boundBudget * s.budget.whole
 	}
 	failed, err := e.run(t)
+	covered := &protocol.Schedules{}
+	if failed == nil {
+		covered = e.covered(err)
+	}
+	canGoOn := e.first != nil && !e.cutShort && !errors.Is(err, enumerate.ErrNotRepeated)
+	if failed == nil && canGoOn {
+		failed = e.searchStalls(t, covered)
+	}
+	if failed == nil && canGoOn && isComplete(covered) {
+		failed = e.searchStartTimes(t)
+	}
 	s.budget.searched = min(s.budget.searched, s.searchShare()) // the seeds keep their share
 	if failed != nil {
 		return failed
 	}
-	covered := e.covered(err)
-	if covered.Exhaustive && !covered.Timers {
-		s.budget.seeds = seedsPerSchedule * max(covered.Enumerated, e.bounded.Schedules) * int(max(s.budget.whole/defaultBudget, 1))
+	if isComplete(covered) && s.byDefault && s.jobs.seeds > 0 && !s.timed() {
+		e.keepUsefulSeeds(covered)
 	}
 	s.summary.Schedules = covered
 	if s.bound >= 0 && err != nil && !s.late {
@@ -127,7 +140,7 @@ func (e *systematic) covered(err error) *protocol.Schedules {
 	default:
 		covered.Enumerated, covered.Preemptions, covered.Exhaustive = e.bounded.Schedules, e.bounded.Bound, e.bounded.Done()
 	}
-	covered.Timers = e.timed
+	covered.Timers, covered.OneGoroutine = e.timed, covered.Exhaustive && !e.concurrent
 	return covered
 }
 
@@ -138,13 +151,17 @@ var errCutShort = errors.New("too slow to enumerate")
 func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 	t.Helper()
 	if 10*e.budget.searched > e.limit { // so far that is the work of one run
-		return nil, enumerate.ErrTooLarge
+		return e.runOnlyDefault(t), enumerate.ErrTooLarge
 	}
 	e.first = e.calibrate()
-	e.bounded = enumerate.New(int(hopeless * e.limit / e.runWork()))
+	e.beginBounded(false)
 	for x := e.first; x != nil; x = e.nextBounded() {
 		if x.Failure != nil || x.SetupErr != nil {
 			return e.failed(t, x, slices.Concat(e.bounded.Next(), e.found.Implied)), nil
+		}
+		if e.found.Exits != e.boundedExits {
+			e.beginBounded(true)
+			continue
 		}
 		e.boundedErr, e.partial = e.bounded.Record(&e.found), e.found.Partial
 		if os.Getenv(onlyReducedVariable) != "" {
@@ -176,11 +193,37 @@ func (e *systematic) run(t *testing.T) (failed *attempt, err error) {
 	return nil, enumerate.ErrTooLarge
 }
 
+// runOnlyDefault prepares the search for stalls in a test whose orders are out of reach, if it can afford that search.
+func (e *systematic) runOnlyDefault(t *testing.T) (failed *attempt) {
+	t.Helper()
+	if 10*e.budget.searched > e.budget.whole {
+		return nil
+	}
+	if e.first = e.calibrate(); e.first.Failure != nil || e.first.SetupErr != nil {
+		return e.failed(t, e.first, e.found.Implied)
+	}
+	return nil
+}
+
+// beginBounded begins the bounded search. It begins again when a run shows that the ends of goroutines matter.
+func (e *systematic) beginBounded(exits bool) {
+	e.bounded, e.boundedExits = enumerate.New(int(hopeless*e.limit/e.runWork())), exits
+}
+
 // mustStop reports whether real time ends the search.
 func (e *systematic) mustStop(t *testing.T) bool {
 	t.Helper()
 	if e.cutShort || e.reduced.Complete() || e.boundedIsComplete() {
 		return e.cutShort
+	}
+	return e.timeIsOver(t)
+}
+
+// timeIsOver reports whether the test's deadline or the watchdog ends the search.
+func (e *systematic) timeIsOver(t *testing.T) bool {
+	t.Helper()
+	if e.cutShort {
+		return true
 	}
 	if e.late = e.outOfTime(); e.late {
 		t.Errorf("faultline: only %s schedules were run: the test's deadline is near; raise go test -timeout", human.Grouped(e.enumerated))
@@ -240,10 +283,7 @@ func (e *systematic) nextBounded() *run.Result {
 // because it may find a schedule that fails with fewer preemptions.
 func (e *systematic) runReduced() {
 	before := e.budget.searched
-	e.found.Reduction = &e.reduced
-	x := e.runSchedule(nil)
-	e.found.Reduction = nil
-	e.budget.searched += time.Duration(e.found.Operations) * stepWork
+	x := e.runGuided(&e.reduced)
 	e.reducedWork += e.budget.searched - before
 	if x.Failure != nil || x.SetupErr != nil {
 		e.deep = &deepFailure{x, e.found.Implied}
@@ -252,12 +292,24 @@ func (e *systematic) runReduced() {
 	}
 }
 
+// runGuided runs the next schedule of a reduction.
+func (e *systematic) runGuided(search *simgo.Reduction) *run.Result {
+	e.found.Reduction = search
+	x := e.runSchedule(nil)
+	e.found.Reduction = nil
+	e.budget.searched += time.Duration(e.found.Operations) * stepWork
+	return x
+}
+
 // runSchedule runs a schedule, and lists its alternatives.
 func (e *systematic) runSchedule(choices []kernel.Choice) *run.Result {
 	x := e.opt.Execute(run.Config{Seed: searchSeed, Replay: searchSchedule(choices), Silent: true, Alternatives: &e.found}, e.deadline)
 	e.budget.searched += x.Work() + e.budget.perRun
 	e.enumerated++
-	e.timed = e.timed || e.found.Timed && e.found.Operations > 0
+	if search := e.found.Reduction; search == nil || !search.Stalls { // a stall lets time pass in any test
+		e.timed = e.timed || e.found.Timed && e.found.Operations > 0
+	}
+	e.concurrent, e.draws = e.concurrent || e.found.Concurrent, e.draws|e.found.Draws
 	return x
 }
 
@@ -276,6 +328,7 @@ func (e *systematic) calibrate() *run.Result {
 	runtime.ReadMemStats(&before)
 	x := e.runSchedule(nil)
 	runtime.ReadMemStats(&after)
+	e.readings = e.found.Readings
 	e.budget.perRun = time.Duration(e.found.Operations) * operationWork
 	allocating := time.Duration(after.Mallocs-before.Mallocs)*allocationWork + time.Duration((after.TotalAlloc-before.TotalAlloc)>>10)*kibibyteWork
 	if allocating >= time.Millisecond/2 {

@@ -119,6 +119,9 @@ func (k *Known) Filter(execute run.Executor) run.Executor {
 			case isJudged || !mayHideAnother(x.Failure): // otherwise the next run recognizes the failure, and goes on
 				return passOver(x)
 			}
+			if c.Alternatives != nil && c.Alternatives.Reduction != nil { // it has moved on to its next schedule
+				c = recording(c)
+			}
 		}
 	}
 }

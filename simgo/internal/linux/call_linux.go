@@ -33,6 +33,7 @@ type Call struct {
 
 // dispatch answers a system call of a program.
 func dispatch(trap, a1, a2, a3, a4, a5, a6, low, high uintptr) (uintptr, syscall.Errno) {
+	beforeSyscall(trap == syscall.SYS_WRITE && (a1 == 1 || a1 == 2))
 	p := Enter()
 	defer p.Leave()
 	row, c := lookup(trap), p.System.newCall()

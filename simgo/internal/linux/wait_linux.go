@@ -11,6 +11,9 @@ var (
 	//go:linkname wake runtime.simWakeHook
 	wake func(*uintptr)
 
+	//go:linkname beforeSyscall runtime.simBeforeSyscall
+	beforeSyscall func(prints bool)
+
 	//go:linkname skipWait runtime.simSkipsWait
 	skipWait func()
 

@@ -7,9 +7,13 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"path/filepath"
+	"runtime"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
+	"testing"
 	"time"
 )
 
@@ -45,8 +49,41 @@ var themes = [][]string{
 	{"count", "counted", "mapStore", "mapLoad", "setenv", "getenv", "load", "add"},
 }
 
+// instantThemes are further themes, in which no time needs to pass.
+var instantThemes = [][]string{
+	{"lock", "lock", "tryLock", "load", "add"},
+	{"poolGet", "poolPut", "poolBorrow", "poolBorrow", "load", "add"},
+	{"cleanUp", "cleanUp", "contextErr", "mapLoad", "lookTwice", "lookTwice"},
+	{"setenvInTest", "getenv", "getenv", "getenv"},
+	{"zeroFunc", "zeroFunc", "stopZeroFunc", "stopZeroFunc", "load", "zeroContext", "zeroSleep"},
+	{"zeroTimer", "zeroTimer", "pollTimer", "pollTimer", "stopTimer", "briefTimer"},
+	{"printBoth", "countBoth", "stopAll", "lookTwice", "addWide", "loadHalf"},
+	{"goroutines", "goroutines", "finish", "await", "load", "add"},
+}
+
+// timedThemes have durations that a stall can exceed.
+var timedThemes = [][]string{
+	{"nap", "nap", "load", "add", "lock", "tryLock"},
+	{"nap", "send", "receiveSoon", "receiveSoon", "tryReceive", "either"},
+	{"longNap", "receiveLater", "trySend", "add"},
+	{"nap", "funcSoon", "load", "add", "go"},
+}
+
 // NewScript returns a random script.
-func NewScript(seed uint64) Script {
+func NewScript(seed uint64) Script { return newScript(seed, themes) }
+
+// NewInstantScript returns a random script that never waits for time to pass, so it is quick on a real machine.
+func NewInstantScript(seed uint64) Script {
+	isUnfit := func(theme []string) bool { // a stray Done can crash the process
+		return slices.Contains(theme, "sleep") || slices.Contains(theme, "groupDone")
+	}
+	return newScript(seed, slices.Concat(instantThemes, instantThemes, slices.DeleteFunc(slices.Clone(themes), isUnfit)))
+}
+
+// NewTimedScript returns a random script with short sleeps and timeouts.
+func NewTimedScript(seed uint64) Script { return newScript(seed, timedThemes) }
+
+func newScript(seed uint64, themes [][]string) Script {
 	r := rand.New(rand.NewPCG(seed, 0))
 	theme := themes[seed%uint64(len(themes))]
 	var draw func(depth int) Operation
@@ -66,8 +103,18 @@ func NewScript(seed uint64) Script {
 	return script
 }
 
+// Host is what a script needs from the runtime that it runs on.
+type Host struct {
+	Go    func(f func())           // starts a goroutine, which must not run before Start has returned
+	Yield func()                   // is called between the steps of a goroutine
+	Test  func(f func(*testing.T)) // runs a test, with its cleanups
+	Dir   string                   // for files
+	Late  time.Duration            // when the timers of the script are due
+}
+
 // stage has the objects of a script.
 type stage struct {
+	Host
 	values   [2]atomic.Int32
 	mutexes  [2]sync.Mutex
 	locked   [2]int
@@ -85,22 +132,32 @@ type stage struct {
 	cancel   context.CancelFunc
 	counter  expvar.Int
 	table    sync.Map
+	sum      expvar.Float
+	wide     atomic.Uint64
+	pool     sync.Pool
+	others   int // goroutines that are not the script's
 }
 
 // Start starts the goroutines of a script. It returns a function that says what each operation has
 // returned, for when all goroutines have ended or wait.
-func (script Script) Start() (outcome func() string) {
+func (script Script) Start(host Host) (outcome func() string) {
 	s := &stage{
+		Host:     host,
 		channels: [2]chan int{make(chan int), make(chan int, 1)},
 		done:     [2]chan struct{}{make(chan struct{}), make(chan struct{})},
-		timer:    time.NewTimer(time.Millisecond + time.Second), // when the first sleep ends
+		timer:    time.NewTimer(host.Late),
 	}
 	s.cond = sync.NewCond(&s.mutexes[0])
-	s.function = time.AfterFunc(time.Millisecond+time.Second, func() { s.values[0].Add(100) })
+	s.function = time.AfterFunc(host.Late, func() { s.Yield(); s.values[0].Add(100) })
 	s.ctx, s.cancel = context.WithCancel(context.Background())
+	if strings.Contains(fmt.Sprint(script), "goroutines") { // a count gives every goroutine one more place to switch
+		s.others = runtime.NumGoroutine()
+	}
+	s.pool.Put(true)
+	s.table.Store(0, "first")
 	results := make([]any, 1000)
 	for i, operations := range script {
-		time.AfterFunc(time.Millisecond, func() { // go statements would only multiply the schedules
+		host.Go(func() {
 			for k, o := range operations {
 				s.do(o, 100*i+10*k, results)
 			}
@@ -124,12 +181,18 @@ func (s *stage) do(o Operation, id int, results []any) {
 			results[id] = v
 		}
 	}()
+	s.Yield()
+	defer s.Yield()
 	within := func() {
+		s.Yield()
 		for _, inner := range o.Within {
 			s.do(inner, id+1, results)
 		}
 	}
-	for _, try := range []func(Operation, int, func()) any{s.useMemory, s.useLocks, s.useChannels, s.useTime, s.useLibrary} {
+	kinds := []func(Operation, int, func()) any{
+		s.useMemory, s.useLocks, s.useChannels, s.useTime, s.useLibrary, s.useShortTimes, s.useHiddenSteps,
+	}
+	for _, try := range kinds {
 		if result := try(o, id, within); result != nil {
 			results[id] = result
 			return
@@ -316,15 +379,15 @@ func (s *stage) useTime(o Operation, _ int, _ func()) any {
 }
 
 func (s *stage) useLibrary(o Operation, id int, _ func()) any {
-	switch o.Name {
+	switch file := filepath.Join(s.Dir, "file"); o.Name {
 	case "create":
-		f, err := os.OpenFile("/tmp/file", os.O_CREATE|os.O_EXCL, 0o600)
+		f, err := os.OpenFile(file, os.O_CREATE|os.O_EXCL, 0o600)
 		return err == nil && f.Close() == nil
 	case "stat":
-		_, err := os.Stat("/tmp/file")
+		_, err := os.Stat(file)
 		return errors.Is(err, os.ErrNotExist)
 	case "remove":
-		return os.Remove("/tmp/file") == nil
+		return os.Remove(file) == nil
 	case "count":
 		s.counter.Add(1)
 	case "counted":

@@ -89,33 +89,41 @@ func simRoleAt(pc uintptr) simRole {
 //go:linkname simUses
 func simUses(object unsafe.Pointer, writes bool) { simAccesses(object, simIsAtomic, simModeOf(writes)) }
 
-// simTouchAtomic is simTouch for an atomic operation.
+// simTouchAtomic is simTouch for an atomic operation on a value of this size.
 //
 //go:linkname simTouchAtomic
-func simTouchAtomic(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
+func simTouchAtomic(object unsafe.Pointer, size, pc uintptr, writes bool) (again bool) {
 	if !simRecords() {
 		return simTouch(object, pc, writes)
 	}
-	return simTouchRecorded(object, pc, writes, writes)
+	return simTouchRecorded(object, size, pc, writes, writes)
 }
 
 // simSwaps is simTouchAtomic for a compare-and-swap. Random search takes it for a read: goroutines poll with
 // it, and it makes an earlier check safe.
 //
 //go:linkname simSwaps
-func simSwaps(object unsafe.Pointer, pc uintptr) (again bool) {
+func simSwaps(object unsafe.Pointer, size, pc uintptr) (again bool) {
 	if !simRecords() {
 		return simTouch(object, pc, false)
 	}
-	return simTouchRecorded(object, pc, false, true)
+	return simTouchRecorded(object, size, pc, false, true)
 }
 
-func simTouchRecorded(object unsafe.Pointer, pc uintptr, looksLikeWrite, writes bool) (again bool) {
+func simTouchRecorded(object unsafe.Pointer, size, pc uintptr, looksLikeWrite, writes bool) (again bool) {
+	var upper unsafe.Pointer // the code under test can also use each half of a 64-bit value on its own
 	if !simSiteAt(pc).trusted {
+		if size == 8 && object != nil {
+			upper = add(object, 4)
+		}
 		simIsAboutToAccess(object, simIsAtomic)
+		simIsAboutToAccess(upper, simIsAtomic)
 	}
 	if again = simTouch(object, pc, looksLikeWrite); simRecords() {
 		simRecordAtomic(object, pc, writes)
+	}
+	if upper != nil {
+		simAccesses(upper, simIsAtomic, simModeOf(writes))
 	}
 	return again
 }
@@ -130,6 +138,8 @@ func simRecordAtomic(object unsafe.Pointer, pc uintptr, writes bool) {
 // simObservesAll is called before the function at pc counts or lists goroutines.
 func simObservesAll(pc uintptr) {
 	if simulated() && simSiteAt(pc).role != simRoleSimulator {
+		simExplored.observes = true
+		simMayPoll()
 		simBeforeLibrary()
 		simAccesses(unsafe.Pointer(&simEverything), simIsOther, simModeWrite)
 	}
@@ -411,6 +421,7 @@ func simRecordWake(gp *g) {
 
 // simRecordTimer records an operation on a timer. It can change what the root of a group fires next.
 func simRecordTimer(t *timer, writes bool) {
+	simRecorded.turnAside()
 	simRecordAccess(unsafe.Pointer(t), simIsOther, simModeOf(writes))
 	if t.sim.group != nil {
 		simRecordAccess(unsafe.Pointer(&t.sim.group.timers), simIsOther, simModeRead)
@@ -523,5 +534,6 @@ func simOnceIsDone(done unsafe.Pointer) {
 // simBeforeOutside is called before a program calls the simulator or C code. Goroutines can share any state there.
 func simBeforeOutside() {
 	simBeforeLibrary()
+	simRecorded.turnAside()
 	simAccesses(unsafe.Pointer(&simSimulator), simIsOther, simModeWrite)
 }

@@ -54,11 +54,12 @@ type simBubble struct {
 	visitStalls, demotions         uint32
 	stallLimit                     int32
 	library                        uint8
-	countsLibrary, guided          bool
+	countsLibrary, guided, exits   bool
 
 	naps       uint64 // see sim_busy.go
 	goroutines int    // of all processes
 	memoryUse  simMemoryUse
+	newTimers  bool  // see simUsesNewTimers
 	wallOffset int64 // of the test's wall clock from its monotonic clock
 
 	mapSeed   uintptr
@@ -102,7 +103,7 @@ func (b *simBubble) draw(o *simRunOptions) {
 	b.odds, b.replay, b.stacks, b.stallLimit = o.odds, o.replay, o.stacks, o.stallLimit
 	b.algorithm, b.visitStalls, b.counts, b.explores = o.algorithm, o.visitStalls, o.counts || o.replay, o.explores
 	b.after, b.wakes = (o.after || o.replay) && !o.explores, o.wakes
-	b.library, b.countsLibrary = o.library, o.countsLibrary
+	b.library, b.countsLibrary, b.exits = o.library, o.countsLibrary, o.exits
 }
 
 // simRedraw changes the seed in the middle of a run. Goroutines make no more stalls in their current

@@ -5,13 +5,15 @@ import "unsafe"
 // Code takes no virtual time, so a goroutine that polls would stop the clock. Each operation that
 // the runtime sees in the code under test is therefore charged about what it costs on a real
 // machine. A goroutine that has spent simNap without waiting for time to pass takes a nap.
-// Operations of the standard library are free, because some of them run only once in a real process.
+// Operations of the standard library are charged only in a long streak of them, see simSpendInLibrary.
 
 // Costs in nanoseconds.
 const (
 	simCostOfOperation = 10
+	simCostOfLibrary   = 50
 	simCostOfClock     = 100
 	simCostOfSwitch    = 200
+	simCostOfSyscall   = 1000
 	simCostOfYield     = 2000
 	simNap             = 1_000_000
 )
@@ -67,6 +69,53 @@ func (a *simActivity) spendLittle(p *simProcess, turn uint64, did uint8) bool {
 	return true
 }
 
+// simStreak counts the operations of a goroutine in the standard library since time has passed, or since
+// the goroutine was last charged for anything else.
+type simStreak struct {
+	length    int
+	now, cost int64 // the clock of the test, and simActivity.cost
+}
+
+// How many operations of a streak are free, in a test and on a node. A schedule that was recorded when all
+// of them were free keeps its meaning, unless a goroutine does nothing else for this long.
+const (
+	simFreeStreakOfTest = 10_000
+	simFreeStreak       = 200_000
+)
+
+// simSpendInLibrary charges a goroutine that may be polling through the standard library.
+func simSpendInLibrary(gp *g, cost int64) {
+	s := &gp.sim.streak
+	if s.now != gp.bubble.now || s.cost != gp.sim.activity.cost {
+		s.length = 0
+	}
+	s.length++
+	if s.length > simFreeStreak || s.length > simFreeStreakOfTest && gp.bubble.simProcess(gp.sim.process).isTest() {
+		simSpend(gp, cost, simDidPoll)
+	}
+	s.now, s.cost = gp.bubble.now, gp.sim.activity.cost
+}
+
+// simMayPollIn is called before an operation of a trusted function with this role. Operations on caches
+// must not count, because some of them run only once in a real process.
+func simMayPollIn(gp *g, role simRole) {
+	switch role {
+	case simRoleInner:
+		simSpendInLibrary(gp, simCostOfLibrary)
+	case simRoleState:
+		simMayPoll()
+	}
+}
+
+// simMayPoll counts an operation if the code under test has asked for it.
+func simMayPoll() {
+	if gp := getg(); gp.simCanYield() {
+		if call, _ := simFindCall(); call.from != 0 {
+			simSpendInLibrary(gp, simCostOfLibrary)
+		}
+	}
+}
+
 // simDelay puts a goroutine to sleep that has not asked for it.
 func simDelay(gp *g, ns int64) {
 	gp.sim.delayed = true
@@ -109,6 +158,16 @@ func simReadsClock(pc uintptr) {
 	if ticks && !trusted { // goroutines can tell which of them has read it first
 		simInLibraryCall(gp)
 		p.ahead++
+	}
+	if gp.bubble.sim.explores && gp.simGroup() == nil {
+		simRecorded.turnAside()
+		simNoteDraw(simDrewClock, simDrewInLibrary)
+		if !trusted {
+			if simExplored.readClocks > 0 || simExplored.concurrent {
+				simRecorded.noteReading(gp)
+			}
+			simExplored.noteReading(p.monotonic + p.ahead - simEpoch)
+		}
 	}
 	if ticks {
 		simAccesses(unsafe.Pointer(&simTicks), simIsOther, simModeOf(!trusted))

@@ -72,7 +72,7 @@ func (b *simBubble) record(gp *g, key uint64, kind, v uint32) *simChoice {
 	b.logged++
 	*c = simChoice{key: key, process: gp.sim.process, kind: uint16(kind), value: v, started: gp.gopc, ordinal: gp.sim.ordinal}
 	c.bubbleTime, c.inBubble = gp.sim.member.elapsed()
-	c.betweenTimers = gp.sim.member.drives != nil
+	c.betweenTimers, c.exiting = gp.sim.member.drives != nil, gp.sim.exiting
 	return c
 }
 
@@ -122,6 +122,8 @@ func (c *simChoice) locate(v *simVisits) {
 	}
 	if c.pcs[0], c.inside = v.at, v.inner; v.inner {
 		call, _ := simFindCall()
-		c.pcs[1] = call.from
+		if c.pcs[1] = call.from; call.from == 0 {
+			c.pcs[1] = getg().sim.cleanup
+		}
 	}
 }

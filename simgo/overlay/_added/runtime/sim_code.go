@@ -19,6 +19,10 @@ type simCode struct {
 	role     simRole // of the function that has the caller, if that is trusted
 	library  uint64  // the name of that function
 	entry    uintptr // of the function that all others are inlined in
+	target   uint32  // the name of the outermost function that keeps state and that the program has called; see simCall
+
+	inTesting bool  // the innermost function is in package testing
+	keptDraws uint8 // the draws that the trusted functions which the program has called keep to themselves
 }
 
 // simNowhere stands for an address outside of all functions.
@@ -135,11 +139,25 @@ func simFindCode(pc uintptr) simCode {
 				c.role, c.library = simRoleOf(file, f.name()), simPlace(file, f.name(), 0)
 			}
 		}
+		if c.program == 0 && trusted && !inSync {
+			dir := simPackageOf(file)
+			c.inTesting = c.inTesting || first && dir == "testing"
+			c.keptDraws |= simDrawsKeptBy(dir)
+			if simRoleOf(file, f.name()).hasState() {
+				c.target = uint32(simPlace(file, f.name(), uint64(f.startLine)))
+			}
+		}
 		if c.program == 0 && !trusted {
 			c.program = uf.pc + 1
 		}
 	}
 	return c
+}
+
+// simPackageOf returns the import path of a file of the standard library.
+func simPackageOf(file string) string {
+	file = stringslite.TrimPrefix(file, simLibrary)
+	return file[:max(simLastIndex(file, '/'), 0)]
 }
 
 // simPlaceOfCaller is the name of places in packages sync and runtime, which work for

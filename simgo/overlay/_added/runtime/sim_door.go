@@ -37,6 +37,7 @@ var simgoDoor = &simTable{
 		return b.naps, b.goroutines
 	},
 	memoryUse: func() simMemoryUse { return getg().bubble.sim.memoryUse },
+	newTimers: func() bool { return getg().bubble.sim.newTimers },
 	checkC:    func(pc uintptr) { simCheckC(pc) },
 
 	newProcess:     simNewProcess,
@@ -62,6 +63,7 @@ var simgoDoor = &simTable{
 	takeChoices:  func() []simChoice { return getg().bubble.sim.takeChoices() },
 	giveChoices:  func(list []simChoice) { getg().bubble.sim.giveChoices(list) },
 	alternatives: simAlternatives,
+	nextEvent:    func(at int64) { simRecorded.noteEvent(at) },
 	recording:    func() *simRecording { return &simRecorded.simRecording },
 
 	moduleData:       func() uintptr { return uintptr(unsafe.Pointer(&firstmoduledata)) },

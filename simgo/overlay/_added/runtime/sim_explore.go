@@ -13,15 +13,12 @@ package runtime
 var simExplored simExploration
 
 type simExploration struct {
-	unmet   int    // given choices that have not come up yet
-	path    uint64 // a hash of all decisions so far
-	arrived uint64 // the path at the last given choice
-	yields  int    // forced yields that were undone
-	partial bool   // some alternatives are not listed
-	timers  bool   // a program has made a timer
-	visits  uint64
-	listed  int
-	list    [1 << 14]simAlternative
+	simObservations
+	unmet  int    // given choices that have not come up yet
+	path   uint64 // a hash of all decisions so far
+	yields int    // forced yields that were undone
+	listed int
+	list   [1 << 14]simAlternative
 }
 
 // simMostYields is how often a run lets a goroutine go on that has used up its patience. Beyond that it
@@ -29,13 +26,12 @@ type simExploration struct {
 const simMostYields = 50
 
 func (e *simExploration) begin(given int) {
-	e.unmet, e.path, e.arrived, e.yields, e.visits, e.listed = given, 0, 0, 0, 0, 0
-	e.partial, e.timers = false, false
+	e.simObservations, e.unmet, e.path, e.yields, e.listed = simObservations{}, given, 0, 0, 0
 }
 
-func simAlternatives() (list []simAlternative, arrived, visits uint64, partial, timers bool) {
+func simAlternatives() ([]simAlternative, simObservations) {
 	e := &simExplored
-	return e.list[:e.listed], e.arrived, e.visits, e.partial, e.timers
+	return e.list[:e.listed], e.simObservations
 }
 
 // reach notes a decision among n alternatives, and reports whether they are to be listed.
@@ -90,8 +86,12 @@ func (e *simExploration) addStall(gp *g, key uint64, v uint32, first int) {
 	}
 }
 
-// guidedVisit returns the switch that the reduced search makes at a visit. Its value is 0 if there is none.
+// guidedVisit returns the choice that the reduced search makes at a visit. Its value is 0 if there is none.
 func (e *simExploration) guidedVisit(gp *g, key uint64) simChoice {
+	if v := simRecorded.stallAtVisit(gp); v != 0 {
+		e.add(gp, key, simChooseStall, v, simImplied)
+		return simChoice{kind: simChooseStall, value: v}
+	}
 	next := simRecorded.visit(gp)
 	if next == nil {
 		return simChoice{}
@@ -115,7 +115,8 @@ func (e *simExploration) guidedChoice(gp *g, key uint64, kind, n uint32) uint32 
 // choice lists the alternatives of a select or a pick. v is the given value. It returns the value to use.
 func (e *simExploration) choice(gp *g, key uint64, kind, n, v uint32) uint32 {
 	b := &gp.bubble.sim
-	yields := kind == simChoosePick && b.yielding // the last of the n goroutines has the turn now
+	e.concurrent = e.concurrent || kind == simChoosePick // as with parallel subtests
+	yields := kind == simChoosePick && b.yielding        // the last of the n goroutines has the turn now
 	if yields && b.impatient {
 		if e.yields++; e.yields > simMostYields || e.listed == len(e.list) {
 			e.partial = true

@@ -19,6 +19,14 @@ type simGoroutine struct {
 	visits          simVisits
 	library         *simLibraryVisits     // nil until the first; see sim_library.go
 	call            simCall               // its latest into the standard library
+	beginsCall      bool                  // its next operation there is a point, whatever its stack is; see sim_extra.go
+	cleanup         uintptr               // where the code under test has registered the cleanup that it runs, or 0
+	runsTest        bool                  // package testing has started it
+	exiting         bool                  // its function has returned
+	lastPlace       int32                 // the number, from 1, of the latest place at which a stall would have held it up, or 0
+	streak          simStreak             // see sim_busy.go
+	firedBy         uintptr               // the timer that has started it, while that can be undone; see sim_timer.go
+	revoked         bool                  // that was undone, so it does nothing
 	wokenBy         int32                 // the number, from 1, of the recorded step that has let it go on, or 0; see sim_record.go
 	metIn, lastStep int32                 // likewise, the step in which its latest partner on a channel has arrived, and its own latest step
 	wants           uintptr               // the mutex that it locks after its current visit, if it need not be tried before it is free
@@ -60,6 +68,9 @@ const (
 	simTwinSelects                               // see sim_select.go
 	simEntryBursts                               // see sim_library.go
 	simInnerBursts
+	simExtraBursts
+	simRevocations // see sim_timer.go
+	simPoolOrders  // see sim_pool.go
 	simCountKinds
 )
 

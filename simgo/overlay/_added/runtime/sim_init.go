@@ -51,6 +51,7 @@ func (v *simVariables) begin() {
 	if !v.on {
 		return
 	}
+	v.epoch.Add(1)
 	v.setFreezing(simFreezeWoken)
 	for tries := 0; tries < 2000 && v.initGoroutineRuns(); tries++ {
 		timeSleep(50_000)
@@ -107,6 +108,7 @@ func (v *simVariables) end() {
 		return
 	}
 	systemstack(func() { v.load(nil) })
+	v.epoch.Add(1)
 	frozen := v.setFreezing(simFreezeNone)
 	systemstack(func() {
 		lock(&sched.lock)

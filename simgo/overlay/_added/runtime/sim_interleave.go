@@ -26,11 +26,17 @@ const simFreeStalls = 6
 //go:nosplit
 func simInProgram() *g {
 	gp := getg()
-	if gp.sim.process == 0 || !simOn(gp.bubble) || gp.sim.inSimulator != 0 || gp.m.curg != gp || gp.m.locks != 0 || gp.m.mallocing != 0 {
+	if !gp.simCanYield() {
 		return nil
 	}
 	gp.sim.hooks++
 	return gp
+}
+
+//go:nosplit
+func (gp *g) simCanYield() bool {
+	return gp.sim.process != 0 && gp.bubble != nil && gp.bubble.sim.on && gp.sim.inSimulator == 0 &&
+		gp.m.curg == gp && gp.m.locks == 0 && gp.m.mallocing == 0
 }
 
 // simInterleave is called before the function at pc uses a channel, which is nil for a select. blocks says

@@ -12,8 +12,9 @@ import (
 //     The operation after a file operation that has taken no time is an entry point too.
 //   - An inner point is a later operation. Most packages have none: they fill caches once in a real
 //     process, so two runs of a seed would not pass the same points. Only random schedules use inner points.
+//   - An extra point is in neither group. sim_extra.go lists them.
 //
-// These points cost no work, and their visits are counted apart. So a schedule that was recorded
+// These points cost no work, and the visits of each group are counted apart. So a schedule that was recorded
 // without them keeps its meaning.
 
 // simRole says what the operations of a trusted function are to the search.
@@ -21,7 +22,8 @@ type simRole uint8
 
 const (
 	simRoleEntry     simRole = iota // an entry point, if it is the first operation of its call
-	simRoleInner                    // that, or else an inner point
+	simRoleState                    // the same, in a package whose state a program can observe
+	simRoleInner                    // like simRoleState, and its other operations are inner points
 	simRoleSimulator                // no point; a call of the simulator has none at all
 	simRoleLazy                     // no point, and what it loads does not matter; it makes something on first use
 	simRoleOnce                     // it runs the function of a sync.Once; no point within that, because it may run once in a real process
@@ -41,13 +43,20 @@ func simRoleOf(file, function string) simRole {
 		return simRoleLazy
 	case dir == "context", dir == "io", dir == "net/http", dir == "database/sql", file == "net/pipe.go":
 		return simRoleInner // they have no caches, or each process has its own
+	case dir == "expvar", dir == "log", dir == "log/slog", dir == "math/rand", dir == "net", dir == "os":
+		return simRoleState
+	case dir == "syscall", dir == "testing", dir == "time":
+		return simRoleState
 	}
 	return simRoleEntry
 }
 
+// hasState reports whether the functions with this role keep state that a program can observe.
+func (r simRole) hasState() bool { return r == simRoleState || r == simRoleInner }
+
 // simLibraryVisits is what a goroutine has done in the standard library.
 type simLibraryVisits struct {
-	entries, inner simVisits
+	entries, inner, extra simVisits
 }
 
 // simCall is a call from the code under test into the standard library.
@@ -56,6 +65,10 @@ type simCall struct {
 	callee  uintptr // the entry of the function that was called
 	first   uint32  // a hash of the stack of its first operation
 	visited bool    // it began with an ordinary visit, as sync.Map.Load does
+
+	// The target is the outermost function that keeps state. In fmt.Sprint(v) it can be the String method of v.
+	target      uint32 // its name, or 0
+	targetFirst uint32 // a hash of the stack of its first operation
 }
 
 // simFrame is what a frame pointer points at.
@@ -72,6 +85,7 @@ const simDeepestCall = 64
 // or 0 if the operation is no point of any kind.
 func simFindCall() (call simCall, inner uintptr) {
 	callee := uintptr(simNowhere) // the outermost return address so far that is outside of those packages
+	target := uintptr(0)
 	f := (*simFrame)(unsafe.Pointer(getfp()))
 	for range simDeepestCall {
 		if !simIsOnStack(unsafe.Pointer(f)) {
@@ -90,11 +104,17 @@ func simFindCall() (call simCall, inner uintptr) {
 			}
 			inner = f.pc
 		}
+		if s.role.hasState() {
+			target = f.pc
+		}
 		if s.program {
 			if s.role == simRoleSimulator || simSiteAt(callee).role == simRoleSimulator {
 				return simCall{}, 0
 			}
 			call.from, call.callee = f.pc, simCodeAt(callee).entry
+			if target != 0 {
+				call.target, call.targetFirst = simCodeAt(target).target, call.first
+			}
 			return call, inner
 		}
 		if s.place != simPlaceOfCaller {
@@ -116,23 +136,14 @@ func (last *simCall) begins(call simCall) bool {
 	return true
 }
 
-// In a run without odds of a stall at each visit, one in simLibrarySample goroutines of a node has points in the
-// standard library. Two requests seldom overlap in such a run, so these points mostly find races within a request.
-// Such a race recurs in many goroutines, and looking for the call in all of them is slow.
-const simLibrarySample = 4
-
-// usesLibrary returns which points of the standard library a goroutine of a process has in this run.
-func (b *simBubble) usesLibrary(gp *g, p *simProcess) (entries, inner bool) {
+// usesLibrary returns which points of the standard library a process has in this run.
+func (b *simBubble) usesLibrary(p *simProcess) (entries, inner bool) {
 	if b.replay {
 		return b.countsLibrary, b.countsLibrary && !b.explores
 	}
 	level := b.library
-	switch isTest := p.stalled != nil; {
-	case level == 0:
-	case isTest: // it spends less of its time in the library than a server
+	if level != 0 && p.isTest() { // a test spends less of its time in the library than a server
 		level++
-	case b.visitStalls == 0 && simMix(gp.sim.id, b.seed)%simLibrarySample != 0:
-		level = 0
 	}
 	return level >= simLibraryEntries, level >= simLibraryInner
 }
@@ -153,7 +164,7 @@ func simBeforeLibrary() { simInLibraryCall(simInProgram()) }
 
 func simVisitLibrary(gp *g) {
 	b, p := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process)
-	entries, inner := b.usesLibrary(gp, p)
+	entries, inner := b.usesLibrary(p)
 	if !entries && !b.countsLibrary {
 		return
 	}
@@ -161,13 +172,22 @@ func simVisitLibrary(gp *g) {
 	if at == 0 {
 		return
 	}
-	switch {
-	case call.from != 0 && gp.sim.call.begins(call):
+	if call.from != 0 && gp.sim.call.begins(call) {
+		gp.sim.beginsCall = false
 		v := &gp.simLibraryVisits().entries
 		if v.nextInLibrary(gp, simCodeAt(call.from).program, simEntryBursts); entries {
 			simDecideInLibrary(gp, p, v)
 		}
-	case !b.explores && (inner || b.countsLibrary) && simSiteAt(at).role == simRoleInner:
+		return
+	}
+	if p.isTest() {
+		simVisitUnseenCall(gp, call, at)
+	}
+	switch {
+	case simSiteAt(at).role != simRoleInner:
+	case b.explores:
+		simExplored.skipInnerPoint(gp, call)
+	case inner || b.countsLibrary:
 		v := &gp.simLibraryVisits().inner
 		if v.nextInLibrary(gp, at, simInnerBursts); inner {
 			simDecideInLibrary(gp, p, v)
@@ -204,7 +224,7 @@ func simAfterSend(pc uintptr) {
 		return
 	}
 	b, p := &gp.bubble.sim, gp.bubble.simProcess(gp.sim.process)
-	if _, inner := b.usesLibrary(gp, p); inner || b.countsLibrary {
+	if _, inner := b.usesLibrary(p); inner || b.countsLibrary {
 		v := &gp.simLibraryVisits().inner
 		if v.nextInLibrary(gp, pc, simInnerBursts); inner {
 			v.sent = true
@@ -219,18 +239,25 @@ func simAfterSend(pc uintptr) {
 //
 //go:linkname simAroundPool
 func simAroundPool(pool unsafe.Pointer, pc uintptr, put bool) {
-	if !simulated() || !getg().bubble.sim.counts {
+	if !simulated() {
 		return
 	}
 	if place, _ := simPlaceAt(pc); place == 0 {
 		return
 	}
+	if !put {
+		simMayPoll()
+	}
 	if put {
 		simAccesses(pool, simIsOther, simModeWrite)
 	}
 	simBeforeLibrary()
-	if !put {
-		simAccesses(pool, simIsOther, simModeWrite)
+	if put {
+		return
+	}
+	simAccesses(pool, simIsOther, simModeWrite)
+	if gp := getg(); gp.simCanYield() && gp.bubble.simProcess(gp.sim.process).isTest() {
+		simChoosePoolOrder(gp, pool)
 	}
 }
 
@@ -243,15 +270,27 @@ func simBeforeSemaphore(sema *uint32, pc uintptr) {
 	}
 }
 
-// Package simgo/internal/linux finds the next two functions here.
+// Package simgo/internal/linux finds the next three functions here.
 
-// simSkipsWait is called in place of a wait that takes no time. The next operation of the calling goroutine is an
-// entry point, although its call goes on. The clock shows another time, because tests measure how long I/O takes.
+// simBeforeSyscall is called before each system call. prints says that it writes to the standard output or error.
+//
+//go:linkname simBeforeSyscall
+var simBeforeSyscall = func(prints bool) {
+	if gp := getg(); gp.simCanYield() {
+		simSpendInLibrary(gp, simCostOfSyscall)
+		if !prints {
+			simNoteDraw(simDrewIO, simDrewIO)
+		}
+	}
+}
+
+// simSkipsWait is called in place of a wait that takes no time. The next operation of the calling goroutine is a
+// point, although its call goes on. The clock shows another time, because tests measure how long I/O takes.
 //
 //go:linkname simSkipsWait
 var simSkipsWait = func() {
 	gp := getg()
-	gp.sim.call = simCall{}
+	gp.sim.call, gp.sim.beginsCall = simCall{}, true
 	if p := gp.bubble.simProcess(gp.sim.process); !p.ticks {
 		p.ahead++
 	}

@@ -85,6 +85,9 @@ func simBeforeLock(mutex unsafe.Pointer, pc uintptr, how uint8) (outside int32) 
 		return simOutside()
 	}
 	place, pc := simPlaceAt(pc)
+	if place == 0 && gp.simCanYield() {
+		simMayPollIn(gp, simSiteAt(pc).role)
+	}
 	steps := 0
 	if simRecords() && simOrdersLocks(pc) {
 		steps = simPrepareLock(gp, mutex, how)

@@ -7,6 +7,10 @@ import "unsafe"
 type simPool struct {
 	pool    unsafe.Pointer
 	objects []any
+
+	// Go keeps one object for each processor apart, and returns it first.
+	private              int  // the number of that object, from 1, or 0
+	chosen, privateFirst bool // see simChoosePoolOrder
 }
 
 // simPools is a hash table of the pools that a process has used.
@@ -58,6 +62,23 @@ func (t *simPools) grow() {
 func simPoolPut(pool unsafe.Pointer, x any) {
 	p := simPoolOf(pool)
 	p.objects = append(p.objects, x)
+	if p.private == 0 {
+		p.private = len(p.objects)
+	}
+}
+
+// simChoosePoolOrder is called before a test takes an object from a pool. When the order first matters, it chooses between
+// the newest object first and the order of Go on one processor.
+func simChoosePoolOrder(gp *g, pool unsafe.Pointer) {
+	p := simPoolOf(pool)
+	if p.chosen || p.private == 0 || p.private == len(p.objects) {
+		return
+	}
+	p.chosen = true
+	if _, choice := gp.bubble.sim.chooseCounted(gp, simChooseSelect, simPoolOrders, 2); choice != nil {
+		p.privateFirst, choice.ordersPool = true, true
+		choice.stack()
+	}
 }
 
 // simPoolGet returns nil if the pool is empty.
@@ -69,7 +90,14 @@ func simPoolGet(pool unsafe.Pointer) any {
 	if n == 0 {
 		return nil
 	}
-	x := p.objects[n-1]
+	taken := n
+	if p.private == n || p.private != 0 && p.privateFirst {
+		taken, p.private = p.private, 0
+	}
+	x := p.objects[taken-1]
+	for i := taken; i < n; i++ { // the race detector would see a call of copy
+		p.objects[i-1] = p.objects[i]
+	}
 	p.objects[n-1] = nil
 	p.objects = p.objects[:n-1]
 	return x

@@ -31,8 +31,11 @@ type simProcess struct {
 	hiddenTimers []uintptr      // stopped timers, during a search for leaks
 	left         simMutexes     // that goroutines had locked when they ended, see simLeaveLocked
 	touched      simTouches
-	deadlines    []simDeadline // only if stalls are aimed, see sim_stall.go
+	deadlines    []simDeadline // only if stalls are aimed or enumerated, see sim_stall.go
 }
+
+// isTest reports whether the process runs an ordinary test.
+func (p *simProcess) isTest() bool { return p.stalled != nil }
 
 // simProcess returns a process by its number, or nil.
 //

@@ -7,6 +7,17 @@ import _ "unsafe" // for linkname
 //go:linkname simRand
 //go:nosplit
 func simRand() uint64 {
+	if bubble := getg().bubble; simOn(bubble) && bubble.sim.explores {
+		simNoteValue(simDrewNumbers)
+	}
+	return simMapOffset()
+}
+
+// simMapOffset is simRand for the start of a loop over a map.
+//
+//go:linkname simMapOffset
+//go:nosplit
+func simMapOffset() uint64 {
 	if gp := getg(); simOn(gp.bubble) {
 		return simDraw(gp, simDrawsOfProgram)
 	}
@@ -29,6 +40,7 @@ func simReadRandom(p []byte) bool {
 	if !simOn(gp.bubble) {
 		return false
 	}
+	simNoteValue(simDrewNumbers)
 	for i := range p {
 		p[i] = byte(simDraw(gp, simDrawsOfProgram) >> 32)
 	}

@@ -26,6 +26,8 @@ type simRecorder struct {
 	holding bool    // steps are held; that begins only when no goroutine is left that earlier steps could race with
 	picked  uint32  // the position in the run queue of the goroutine that the last pick has chosen
 	path    uint64
+	stalls  simStallRecorder
+	timers  []simSetTimer // whose time has not come
 
 	// The state of the table simRoom.objects.
 	epoch uint32
@@ -42,6 +44,8 @@ var simRoom struct {
 	accesses [1 << 17]simStepAccess
 	enabled  [1 << 18]uint64
 	cases    [1 << 12]simSelection
+	places   [1 << 16]simStallPlace
+	timers   [1 << 8]simSetTimer
 	broken   [1 << 8]simException
 }
 
@@ -64,10 +68,12 @@ func (r *simRecorder) begin(guide *simGuide) {
 		accesses:  simRoom.accesses[:0],
 		enabled:   simRoom.enabled[:0],
 		cases:     simRoom.cases[:0],
+		places:    simRoom.places[:0],
 		broken:    simRoom.broken[:0],
 		redundant: -1,
 	}
 	r.on, r.guide, r.path, r.holding = guide != nil, guide, 0, false
+	r.stalls, r.timers = simStallRecorder{}, simRoom.timers[:0]
 	r.settle()
 }
 
@@ -163,6 +169,9 @@ func (r *simRecorder) wakeAll() {
 
 // open adds a step. The goroutines that could have taken it begin at r.enabled[enabled].
 func (r *simRecorder) open(gp *g, enabled int) {
+	if r.waited {
+		r.beginStretch(gp.bubble.now)
+	}
 	r.steps = r.steps[:len(r.steps)+1]
 	r.inStep = true
 	r.steps[len(r.steps)-1] = simStep{
@@ -181,6 +190,9 @@ func (r *simRecorder) open(gp *g, enabled int) {
 	r.waited, r.meetsAt, r.path = false, 0, simMix(r.path, gp.sim.id)
 	r.add(r.object(unsafe.Pointer(&simEverything), simIsOther), simStepAccess{mode: simModeRead})
 	r.begun = false
+	if gp.sim.firedBy != 0 { // from now on the timer cannot be stopped
+		r.add(r.object(unsafe.Pointer(gp.sim.firedBy), simIsOther), simStepAccess{mode: simModeRead})
+	}
 	if gp.sim.inSimulator != 0 {
 		r.add(r.object(unsafe.Pointer(&simSimulator), simIsOther), simStepAccess{mode: simModeWrite})
 	}
@@ -189,6 +201,10 @@ func (r *simRecorder) open(gp *g, enabled int) {
 // wake notes that the current step lets a goroutine go on, or starts it.
 func (r *simRecorder) wake(gp *g) {
 	if r.inStep && !gp.sim.ended {
+		r.turnAside()
+		if waker := getg().m.curg; waker != nil {
+			gp.sim.lastPlace = waker.sim.lastPlace
+		}
 		gp.sim.wokenBy, gp.sim.lastStep = int32(len(r.steps)), int32(len(r.steps))
 		r.begun, r.direct = true, false
 	}
@@ -196,6 +212,7 @@ func (r *simRecorder) wake(gp *g) {
 
 // chooseCase returns the choice of a select among n cases.
 func (r *simRecorder) chooseCase(n uint32) (v uint32) {
+	r.turnAside()
 	if len(r.cases) == cap(r.cases) || !r.inStep {
 		r.stop(true)
 		return 0
@@ -283,7 +300,7 @@ func (r *simRecorder) visit(gp *g) *g {
 	b := &gp.bubble.sim
 	if b.aims() {
 		for range gp.bubble.simProcess(gp.sim.process).aimedStalls {
-			r.stop(true) // the reduction knows no stalls
+			r.stop(true) // the bounded search aims such long stalls
 			return nil
 		}
 	}

@@ -84,6 +84,9 @@ func simParkBegin(bubble *synctestBubble, gp *g, reason waitReason) bool {
 	}
 	b := &bubble.sim
 	gp.sim.waitsSince = bubble.now
+	if b.guided && gp.sim.process != 0 && gp.sim.inSimulator != 0 {
+		simRecorded.stalls.unseenEvents = true
+	}
 	if reason == waitReasonIOWait {
 		gp.sim.poller = uintptr(getg().m.waitlock)
 		b.realIO++
@@ -249,6 +252,7 @@ func (b *simBubble) remove(gp *g) bool {
 // unless the seed says otherwise. At least one waits.
 func (b *simBubble) pick() *g {
 	gp, v := b.head.ptr(), uint32(0)
+	simRecorded.turnAside()
 	if b.guided && b.switchTo == 0 && !b.impatient {
 		simRecorded.pick(b)
 	}
@@ -267,6 +271,7 @@ func (b *simBubble) pick() *g {
 		b.digest = (b.digest ^ (uint64(v)<<48 | uint64(b.waiting)<<32 | gp.sim.id&0xffffffff)) * simDigestFactor
 	}
 	b.passed, b.switchTo, b.yielding, b.impatient = 0, 0, false, false
+	gp.sim.firedBy = 0
 	b.remove(gp)
 	return gp
 }

@@ -59,17 +59,22 @@ func (b *simBubble) drawStallTime(p *simProcess, odds uint32, key uint64) uint32
 // Values can repeat, and their order means nothing.
 func (p *simProcess) aimedStalls(yield func(v uint32) bool) {
 	limit := int64(getg().bubble.sim.stallLimit)
-	aim := func(when int64) bool {
-		v := simStallBeyond(when - p.monotonic)
-		return when <= p.monotonic || v > limit || yield(uint32(v))
+	for when := range p.pendingTimers {
+		if v := simStallBeyond(when - p.monotonic); when > p.monotonic && v <= limit && !yield(uint32(v)) {
+			return
+		}
 	}
+}
+
+// pendingTimers yields when each timer of the program is due.
+func (p *simProcess) pendingTimers(yield func(when int64) bool) {
 	for _, tw := range p.timers.heap {
-		if t := tw.timer; !t.isChan && !t.sim.stalls && !aim(t.when) {
+		if t := tw.timer; !t.isChan && !t.sim.stalls && t.when != 0 && !yield(t.when) {
 			return
 		}
 	}
 	for _, d := range p.deadlines {
-		if !aim(d.next(p.monotonic)) {
+		if when := d.next(p.monotonic); when > p.monotonic && !yield(when) {
 			return
 		}
 	}
@@ -90,23 +95,20 @@ func (d simDeadline) next(now int64) int64 {
 	return d.when
 }
 
-// simNoteDeadline is called when a program sets a timer, or stops it with 0.
-func (t *timer) simNoteDeadline(when, period int64) {
-	bubble := getg().bubble
-	if !simOn(bubble) || !bubble.sim.aims() || !t.isChan || t.sim.group != nil || t.sim.process == 0 {
-		return
-	}
-	bubble.simProcess(t.sim.process).setDeadline(simDeadline{t.sim.id, when, period})
-}
+// tracksDeadlines reports whether the run needs to know all pending timers.
+func (b *simBubble) tracksDeadlines() bool { return b.aims() || simRecorded.listsStalls() }
 
 // simNoteIODeadline is called when a program sets a deadline of a descriptor to ns from now, or removes it with 0. id
 // tells the deadlines of a process apart. Package simgo/internal/linux finds the function here.
 //
 //go:linkname simNoteIODeadline
 var simNoteIODeadline = func(id uint64, ns int64) {
-	if gp := getg(); gp.bubble.sim.aims() {
+	if gp := getg(); gp.bubble.sim.tracksDeadlines() {
 		p := gp.bubble.simProcess(gp.sim.process)
-		p.setDeadline(simDeadline{timer: simMix(id, 0), when: p.monotonic + min(ns, maxWhen-p.monotonic)})
+		when := p.monotonic + min(ns, maxWhen-p.monotonic)
+		if p.setDeadline(simDeadline{timer: simMix(id, 0), when: when}); ns > 0 {
+			simRecorded.noteSetTimer(p, when)
+		}
 	}
 }
 

@@ -31,8 +31,10 @@ func simMemStats() MemStats {
 func simNumGoroutine(pc uintptr) int {
 	simObservesAll(pc)
 	me, n := getg(), 0
-	for range me.bubble.simProcess(me.sim.process).goroutines {
-		n++
+	for gp := range me.bubble.simProcess(me.sim.process).goroutines {
+		if !gp.sim.revoked {
+			n++
+		}
 	}
 	return n
 }

@@ -21,6 +21,7 @@ type simTable struct {
 
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() simMemoryUse
+	newTimers func() bool      // whether a program has done something that had another result with the timers before Go 1.23
 	checkC    func(pc uintptr) // with 0, calls calledC if a thread of C code was refused something
 
 	// Processes.
@@ -56,9 +57,11 @@ type simTable struct {
 	takeChoices func() []simChoice // those made since the last call; valid until programs run again
 	giveChoices func([]simChoice)  // those to make in a replay
 
-	// alternatives returns what a run with the option explores could have chosen. arrived is the path at its last
-	// given choice. partial says that the list lacks some alternatives. timers says that a program has made a timer.
-	alternatives func() (list []simAlternative, arrived, visits uint64, partial, timers bool)
+	// alternatives returns what a run with the option explores could have chosen, and what else it has seen.
+	alternatives func() ([]simAlternative, simObservations)
+
+	// nextEvent tells a run with a guide when the simulator's next event is due, by the clock of the test. 0 means never.
+	nextEvent func(at int64)
 
 	// recording returns the steps of a run that has a guide. They are valid until the next run begins.
 	recording func() *simRecording
@@ -100,6 +103,7 @@ type simRunOptions struct {
 	wakes       bool   // a stalled goroutine can preempt
 	counts      bool   // visits are counted, which all of the above need; a replay counts them anyway
 	explores    bool   // a replay lists its alternatives
+	exits       bool   // such a replay also interleaves where a goroutine ends
 	stallLimit  int32  // the value of the longest stall, also in a replay; 0 for the default, negative for no stalls
 
 	library       uint8 // which interleaving points of the standard library random search uses; 0 for none
@@ -149,6 +153,33 @@ type simAlternative struct {
 	kind, cost     uint8
 }
 
+// simObservations is what a run of a systematic search has seen besides its alternatives.
+type simObservations struct {
+	arrived    uint64 // the path at the last given choice
+	visits     uint64
+	partial    bool  // some alternatives are not listed
+	concurrent bool  // there was another goroutine than the goroutines of the test and its sequential subtests
+	observes   bool  // the program has counted or listed its goroutines
+	draws      uint8 // see sim_draws.go
+
+	// readings are the first values of the clock that the code under test has read, as times since the start.
+	readings   [simMostReadings]int64
+	readClocks int // how many values it has read in all
+}
+
+const simMostReadings = 100
+
+// What a program has used that only a seed varies, as bits.
+const (
+	simDrewMapOrder = 1 << iota
+	simDrewNumbers
+	simDrewClock
+	simDrewInLibrary // the standard library or an initializer has used one of those
+	simDrewTimers
+	simDrewIO
+	simDrewInnerPoints
+)
+
 // The costs of an alternative.
 const (
 	simCostsNothing = iota // it preempts no goroutine
@@ -162,6 +193,25 @@ type simGuide struct {
 	cases      []uint32       // the choices of the first selects
 	sleepers   []simSleeper   // before the last of those steps
 	exceptions []simException // that earlier runs have reported
+
+	// See sim_record_stall.go.
+	longestStall uint32 // its value; with 0 the run lists no places
+	stall        uint32 // the value of the stall that the run makes, or 0
+	stallPlace   int    // where it does, as an index of its places
+}
+
+// simStallPlace is a visit at which a goroutine could have stalled.
+type simStallPlace struct {
+	step     int32 // that the stall would have ended
+	cases    int32 // how many selects the run had chosen before
+	before   int32 // the number, from 1, of the place that has led to it, or 0
+	urgent   bool  // something could have overtaken the goroutine
+	measures bool  // the goroutine goes on to read the clock
+	alone    bool  // nobody else could have run, so nobody could have set a timer meanwhile
+
+	// follows says that the goroutine has come here straight from the previous place. It has woken nobody, has
+	// had no choice, and has done nothing that depends on the time.
+	follows bool
 }
 
 // simSleeper is a goroutine whose next step has been covered by an earlier run.
@@ -179,6 +229,9 @@ type simRecording struct {
 	accesses []simStepAccess
 	enabled  []uint64 // the goroutines that could have taken it
 	cases    []simSelection
+
+	places     []simStallPlace // up to the stall of the run
+	overtakers uint32          // for each thing that has happened during that stall, the bit of the shortest stall that it overtakes
 
 	broken    []simException // the run is void unless there are none
 	redundant int            // the step from which on only sleepers could run, or -1
@@ -295,7 +348,10 @@ type simChoice struct {
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
 
-	inside bool // the stack begins at an inner point of the standard library
+	inside     bool // the stack begins at an inner point of the standard library
+	exiting    bool // the function of the goroutine has returned
+	stopsTimer bool // it is no select, but lets Stop or Reset come before a timer that is due
+	ordersPool bool // it is no select, but lets a sync.Pool return an older object
 
 	inBubble, betweenTimers bool  // the goroutine is in a synctest bubble, or fires the timers of one
 	bubbleTime              int64 // how far the clock of that bubble has advanced

@@ -17,9 +17,14 @@ type simTimer struct {
 
 	group  *simGroup // whose clock it goes by; nil for the clock of its process
 	sleeps bool      // it ends the sleep of a goroutine
-	stalls bool      // that sleep is a stall or a nap
+	stalls bool      // the program has not asked for that sleep, as with a stall or a nap
 
 	setting simSetting // see sim_pending.go
+
+	// See sim_timer.go.
+	ahead   int64    // simProcess.ahead when it was set
+	brief   bool     // it was set to simMoment or less
+	started guintptr // the goroutine that it has started when it was set
 }
 
 // simNow returns the monotonic clock of a process.
@@ -76,9 +81,9 @@ func (t *timer) simUse() {
 
 // simAdopt makes a timer one of the process of a goroutine.
 func (t *timer) simAdopt(gp *g) {
-	gp.sim.hooks++                                   // a timer that is due fires at once
-	if gp.sim.process != 0 && gp.simGroup() == nil { // no timer of a group can overtake a goroutine
-		simExplored.timers = true
+	gp.sim.hooks++ // a timer that is due fires at once
+	if gp.sim.process != 0 {
+		simExplored.draws |= simDrewTimers
 	}
 	t.simIdentify(gp, simMix(gp.sim.id, simCount(gp, simChildren)))
 }

@@ -68,8 +68,10 @@ func simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again bool) {
 			return simInterleaveAt(gp, s.place, pc, simOperationOf(writes), object)
 		}
 		if s.wrapper {
+			simMayPoll()
 			return simOnlyVisit(object, pc, writes)
 		}
+		simMayPollIn(gp, s.role)
 		simInLibraryCall(gp)
 	}
 	return false

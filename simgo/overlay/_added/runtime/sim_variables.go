@@ -1,13 +1,17 @@
 package runtime
 
-import "unsafe"
+import (
+	"internal/runtime/atomic"
+	"unsafe"
+)
 
 // simVariables gives every simulated process its own package variables, as a real one
 // has. Those of the process that runs are where the linker has put them, so compiled
 // code needs no change. Those of the others are in images. When another process runs,
 // they change places, as registers do.
 type simVariables struct {
-	on bool
+	on    bool
+	epoch atomic.Uint32 // counts when a simulation begins or ends, so it is odd while variables are swapped
 
 	// What the linker made, copied before any package of a program was initialized.
 	low, high    uintptr // the data segments, up to the last variable of a program
@@ -177,6 +181,16 @@ func simLoadVariables(gp *g) {
 	} else if simVars.freezing == simFreezeNone {
 		simVars.load(nil)
 	}
+}
+
+// simSwapEpoch returns simVars.epoch, if the caller is outside of the simulations of a binary that swaps variables.
+//
+//go:linkname simSwapEpoch
+func simSwapEpoch() (epoch uint32, outside bool) {
+	if simOn(getg().bubble) || !simVars.on {
+		return 0, false
+	}
+	return simVars.epoch.Load(), true
 }
 
 // simUseTestVariables puts those of the test in place.

@@ -56,7 +56,11 @@ func (v *simVisits) nameFor(gp *g) uint64 {
 func simVisit(gp *g, p *simProcess, place uint64, pc uintptr, op simOperation, object unsafe.Pointer) {
 	b := &gp.bubble.sim
 	gp.sim.visits.next(gp, pc, simBursts)
-	gp.sim.call = simCall{from: pc, visited: true}
+	gp.sim.call, gp.sim.beginsCall = simCall{from: pc, visited: true}, false
+	if op >= simWriting && p.isTest() && (b.library != 0 || b.countsLibrary) { // a context or a timer goes on to its locks
+		call, _ := simFindCall()
+		gp.sim.call.target = call.target
+	}
 	touches := op >= simWriting && object != nil
 	if touches && b.visitStalls != 0 && !b.replay {
 		p.touched.add(object, gp.sim.id, op == simWriting)

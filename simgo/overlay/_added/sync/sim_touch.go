@@ -20,6 +20,9 @@ func runtime_simTriesLock(rw unsafe.Pointer, readers bool)
 //go:linkname runtime_simAroundPool runtime.simAroundPool
 func runtime_simAroundPool(pool unsafe.Pointer, pc uintptr, put bool)
 
+//go:linkname runtime_simBeforePut runtime.simBeforePut
+func runtime_simBeforePut(pool unsafe.Pointer, pc uintptr)
+
 //go:linkname runtime_simBeforeOnce runtime.simBeforeOnce
 func runtime_simBeforeOnce(done unsafe.Pointer)
 

@@ -28,13 +28,17 @@ type simBody struct {
 
 func (*simBody) Write(p []byte) (int, error) { return len(p), nil }
 
-// simRunBody runs f as a test with a root of its own. run, skip and parallel stand for the flags of go test.
+// simRunBody runs f as a test with a root of its own. run, skip, parallel and timeout stand for the flags
+// of go test.
 // begins is called for each call of Run, with whether those flags select the test. It says whether the test runs.
 //
 //go:linkname simRunBody
 var simRunBody = func(name string, f func(*T), match func(pattern, name string) (bool, error), run, skip string, parallel int,
-	begins func(test string, selected bool) bool, report func(test string, event int, text string)) {
+	timeout time.Duration, begins func(test string, selected bool) bool, report func(test string, event int, text string)) {
 	root := &T{tstate: newTestState(parallel, newMatcher(match, run, "-test.run", skip))}
+	if timeout > 0 {
+		root.tstate.deadline = time.Now().Add(timeout)
+	}
 	root.signal, root.barrier, root.w = make(chan bool, 1), make(chan bool), &simBody{begins, report}
 	root.ctx, root.cancelCtx = context.WithCancel(context.Background())
 	root.setOutputWriter()
@@ -54,6 +58,19 @@ var simStarted = runtime_simStarted
 
 //go:linkname runtime_simStarted runtime.simStarted
 func runtime_simStarted() int
+
+//go:linkname runtime_simBeginCleanup runtime.simBeginCleanup
+func runtime_simBeginCleanup(registered []uintptr)
+
+//go:linkname runtime_simEndCleanup runtime.simEndCleanup
+func runtime_simEndCleanup()
+
+// simBeginCleanup lets goroutines switch in the cleanup that runs next. The cleanups of a root are the simulator's.
+func (c *common) simBeginCleanup(registered []uintptr) {
+	if c.parent != nil {
+		runtime_simBeginCleanup(registered)
+	}
+}
 
 // simBegins reports whether a subtest of t runs. selected says whether the flags select it.
 func (t *T) simBegins(name string, selected bool) bool {

@@ -7,3 +7,6 @@ func runtime_simTouch(object unsafe.Pointer, pc uintptr, writes bool) (again boo
 
 //go:linkname runtime_simReadsClock runtime.simReadsClock
 func runtime_simReadsClock(pc uintptr)
+
+//go:linkname runtime_simUntil runtime.simUntil
+func runtime_simUntil(ns int64, pc uintptr) int64

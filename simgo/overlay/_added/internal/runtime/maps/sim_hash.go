@@ -14,8 +14,11 @@ func simHashSeed(i int) uintptr
 //go:linkname simMapSeed runtime.simMapSeed
 func simMapSeed() uintptr
 
-//go:linkname simRand runtime.simRand
-func simRand() uint64
+//go:linkname simMapOffset runtime.simMapOffset
+func simMapOffset() uint64
+
+//go:linkname simNoteMapOrder runtime.simNoteMapOrder
+func simNoteMapOrder()
 
 // simHashKey returns the hash of a key. If it holds pointers it is hashed by the
 // objects that they point at, not by addresses. Package maphash uses it too.
