@@ -51,6 +51,11 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 	}
 	began := cputime.Used()
 	x := e.runAloneOrWithSiblings()
+	defer func() {
+		if result.UsedServer = e.plan.UsedServer; x.System != nil && x.System.Tally.Hint != "" {
+			result.Warnings = append(result.Warnings, x.System.Tally.Hint)
+		}
+	}()
 	if e.tookTooLong(x) {
 		return
 	}
@@ -78,6 +83,7 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, result *protocol.SearchResult) *existingTest {
 	t.Helper()
 	opt := Options{VaryStart: true, MaxEvents: math.MaxInt64} // the default schedule shows how long the test is
+	opt.With = localServersOf(s)
 	if s.WarnOnLeaks {
 		opt.Leaks = WarnOnLeaks
 	}

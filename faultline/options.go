@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"strconv"
 	"time"
@@ -32,6 +33,9 @@ type Options struct {
 	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
 	// possible. 0 means as many as the budget of work allows. [Run] rejects it.
 	Preemptions int
+	// With gives the test of [TestWith] private databases, such as postgres.Local("", postgres.Options{}). The search then
+	// tries the orders of their statements, and Preemptions counts the statements that are held up. [Run] rejects it.
+	With *LocalServer
 	// MaxDelay limits how long a goroutine that could run is held up, at a time. 0 means 16 ms. Negative means
 	// never, so that no timer overtakes a goroutine. With a longer limit, goroutines are also held up until a
 	// pending timer within that limit has fired.
@@ -129,6 +133,8 @@ func (o Options) complete() (Options, error) {
 		return o, fmt.Errorf("faultline: Options.Seeds is %d; it must not be negative", o.Seeds)
 	case o.Preemptions != 0: // TestWith has taken it out
 		return o, fmt.Errorf("faultline: Options.Preemptions is %d, but only faultline.TestWith can enumerate schedules; remove it", o.Preemptions)
+	case o.With != nil:
+		return o, errors.New("faultline: Options.With is only for faultline.TestWith; add the server to the World, such as with postgres.Add")
 	case !o.Start.IsZero() && (o.Start.Year() < 1970 || o.Start.Year() > 2150):
 		return o, fmt.Errorf("faultline: Options.Start is %v; it must be in the years 1970 to 2150", o.Start)
 	case o.Leaks > FailOnLeaks:

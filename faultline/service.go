@@ -47,25 +47,37 @@ type Service struct {
 func (w *World) AddService(name string, open func() (Service, error)) *Node {
 	newHandler := func(*Node) kernel.Handler { return kernel.Idle{} }
 	if w.before("AddService") && w.simulatePrograms() {
-		s, err := Service{}, errors.New("its preparation has called t.Fatal; return an error instead")
 		w.Saved(name) // draws within the simulation what open may ask for
-		w.phase.Store(watchdog.Preparing)
-		w.outside.call(func() { s, err = open() })
-		w.phase.Store(nil)
-		s.name = name
-		switch {
-		case errors.Is(err, errors.ErrUnsupported):
-			w.sim.Misuse(&run.SkipError{Why: fmt.Sprintf("%s cannot run here: %v", name, err)})
-		case err != nil:
-			w.sim.Misuse(fmt.Errorf("faultline: %s: %w", name, err))
-		case s.Main != nil:
-			w.services = append(w.services, s)
+		if s, ok := w.openService(name, open); ok && s.Main != nil {
 			return w.goNode("AddService", name, s.Main, w.sim.AddNode)
-		default:
-			w.services, newHandler = append(w.services, s), s.NewHandler
+		} else if ok {
+			newHandler = s.NewHandler
 		}
 	}
 	return w.Node(name, newHandler)
+}
+
+// openService calls open outside the simulation. If that fails, the setup is wrong and ok is false.
+func (w *World) openService(name string, open func() (Service, error)) (s Service, ok bool) {
+	err := errors.New("its preparation has called t.Fatal; return an error instead")
+	w.callOutside(func() { s, err = open() })
+	s.name = name
+	switch {
+	case errors.Is(err, errors.ErrUnsupported):
+		w.sim.Misuse(&run.SkipError{Why: fmt.Sprintf("%s cannot run here: %v", name, err)})
+	case err != nil:
+		w.sim.Misuse(fmt.Errorf("faultline: %s: %w", name, err))
+	default:
+		w.services = append(w.services, s)
+	}
+	return s, err == nil
+}
+
+// callOutside calls f with real time and real sockets. The watchdog gives it the time that a server needs to start.
+func (w *World) callOutside(f func()) {
+	w.phase.Store(watchdog.Preparing)
+	w.outside.call(f)
+	w.phase.Store(nil)
 }
 
 // serviceRules returns the rules of the services, unless the world has no random faults.

@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -92,7 +93,8 @@ type ordinaryTest struct {
 	test unit.Test
 	plan sweep.Ordinary
 
-	wanted *protocol.Failure // ends the search, and no other failure counts; may be nil
+	servers *LocalServer      // may be nil
+	wanted  *protocol.Failure // ends the search, and no other failure counts; may be nil
 
 	shown bool // what the test prints has been shown
 }
@@ -104,7 +106,7 @@ func newOrdinaryTest(t *testing.T, opt Options, test unit.Test) *ordinaryTest {
 	opt.Duration = cmp.Or(opt.Duration, 365*24*time.Hour)
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
-	opt.Preemptions = 0
+	o.servers, opt.With, opt.Preemptions = opt.With, nil, 0
 	o.opt, o.test.Limit, o.test.Known = opt, opt.Duration, o.plan.Known.Recognizes
 	var err error
 	if o.set, err = env.Read(env.Environ()); err == nil {
@@ -119,7 +121,9 @@ func newOrdinaryTest(t *testing.T, opt Options, test unit.Test) *ordinaryTest {
 
 // setup builds the system of a run. What the test prints is shown once: of the first run with -v, or of a replay.
 func (o *ordinaryTest) setup(w *World) {
-	switch w.addTest(o.test); {
+	w.addTest(o.test)
+	w.addLocalServers(o.servers)
+	switch {
 	case w.test == nil || o.set.LiveLogs || w.debugger != nil:
 	case o.set.OwnSeeds():
 		w.programs.runtime.Silent = o.shown || !testing.Verbose() || env.WorkerOf != ""
@@ -132,7 +136,9 @@ func (o *ordinaryTest) setup(w *World) {
 // run runs the test once, outside of a sweep.
 func (o *ordinaryTest) run(c run.Config) *runResult {
 	opt, _ := o.opt.overriddenBy(o.set).complete() // newOrdinaryTest has checked them
-	return runConfig{Config: c, opt: opt, setup: o.setup}.execute(sweep.Deadline(o.t))
+	x := runConfig{Config: c, opt: opt, setup: o.setup}.execute(sweep.Deadline(o.t))
+	o.plan.UsedServer = o.plan.UsedServer || x.System != nil && x.System.Tally.UsedServer
+	return x
 }
 
 // runDefault runs the default schedule.
@@ -147,6 +153,8 @@ func (o *ordinaryTest) endIfBroken(x *runResult) {
 	case x.world == nil:
 		o.t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)
 	case x.SetupErr != nil:
+		unavailable, _ := errors.AsType[*run.SkipError](x.SetupErr)
+		skipIfUnavailable(o.t, unavailable)
 		o.t.Fatal(x.SetupErr)
 	}
 }

@@ -43,6 +43,9 @@ const (
 	Searched MessageKind = "searched"
 )
 
+// Fenced says that a test on the real machine has dialed the port of a server of --with. The process ends then.
+const Fenced MessageKind = "fenced"
+
 // These messages are notices, which a test binary sends only to a parent that has asked for them.
 const (
 	// Building says that a binary with the simulated runtime is being built. It has no body.

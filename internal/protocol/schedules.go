@@ -15,6 +15,8 @@ type Schedules struct {
 	Preemptions int `json:"preemptions"`
 	// Exhaustive says that these stand for all schedules, with any number of preemptions.
 	Exhaustive bool `json:"exhaustive"`
+	// Statements says that orders of statements were enumerated, in place of schedules. Preemptions counts holds then.
+	Statements bool `json:"statements,omitempty"`
 	// Reduced says that one schedule has run for each class of equivalent schedules. Preemptions is 0 then.
 	Reduced bool `json:"reduced,omitempty"`
 	Random  int  `json:"random"`
@@ -91,6 +93,9 @@ func (s Schedules) String() string {
 
 // enumeration says which schedules the systematic search has covered.
 func (s Schedules) enumeration() string {
+	if s.Statements {
+		return s.ordersOfStatements()
+	}
 	which := "schedule with up to " + human.Plural(s.Preemptions, "preemption")
 	switch {
 	case s.Reduced:
@@ -104,4 +109,18 @@ func (s Schedules) enumeration() string {
 		return "its only " + which + " passes"
 	}
 	return fmt.Sprintf("all %s %s pass", human.Grouped(s.Enumerated), strings.Replace(which, "schedule", "schedules", 1))
+}
+
+func (s Schedules) ordersOfStatements() string {
+	bound := " with up to " + human.Plural(s.Preemptions, "hold")
+	switch {
+	case s.Exhaustive:
+		bound = ""
+	case s.Preemptions == 0:
+		return "the default order of statements passes"
+	}
+	if s.Enumerated == 1 {
+		return "its only order of statements" + bound + " passes"
+	}
+	return fmt.Sprintf("all %s orders of statements%s pass", human.Grouped(s.Enumerated), bound)
 }

@@ -2,10 +2,13 @@ package protocol
 
 import (
 	"encoding/json"
+	"fmt"
 	"os"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/hmdsefi/faultline/internal/local"
 )
 
 // The command faultline test gives each test binary a Suite. The binary then coordinates: it starts itself
@@ -17,6 +20,9 @@ const Variable = "SIMGO_SUITE"
 
 // reportsVariable holds Suite.Reports. A launcher translates a path that has a variable to itself.
 const reportsVariable = Variable + "_REPORTS"
+
+// fenceVariable lists the ports that no code outside of a simulation may dial. The patched package net reads it.
+const fenceVariable = Variable + "_FENCE"
 
 // SearchVariable names the file with the Search of a process, as JSON.
 const SearchVariable = Variable + "_SEARCH"
@@ -51,18 +57,26 @@ type Suite struct {
 	OldTimers     bool   // go test gives the module the timers from before Go 1.23
 	Quiet         bool   // nobody watches the progress
 
+	With   []local.Server // that each test gets
+	Schema string         // of PostgreSQL: the absolute path of a script or of migrations; may be empty
+
 	Command []string // what replays a test, up to its -run and -skip flags
 	Args    []string // -args and what follows it
 	Work    string   // GOWORK as the user had set it
 
-	// LeaveOut, if set, makes the binary run as under go test, without the test functions that have these indexes.
+	// Native makes the binary run as under go test, without the test functions that have the indexes in LeaveOut.
+	Native   bool
 	LeaveOut []int
 }
 
 // Environment returns the entries of the environment that pass the suite on.
 func (s *Suite) Environment() []string {
 	text, _ := json.Marshal(s) // it has only plain values
-	return []string{Variable + "=" + string(text), reportsVariable + "=" + s.Reports}
+	ports := ""
+	for _, server := range s.With {
+		ports += fmt.Sprint(server.Port, ",")
+	}
+	return []string{Variable + "=" + string(text), reportsVariable + "=" + s.Reports, fenceVariable + "=" + ports}
 }
 
 // CurrentSuite returns the suite of this process, or nil if faultline test has not started it.
@@ -184,6 +198,7 @@ type Outcome struct {
 	NotSimulated string // why it is set aside; empty if it is not
 	Failure      string // how it has failed in the simulation for that reason
 	Touched      string // what it has used that is not simulated, although it is not set aside
+	UsedServer   bool   // it has dialed a server of --with, so it must not run on the real machine
 	RanNatively  bool   // it has run on the real machine
 }
 

@@ -92,10 +92,10 @@ var table = map[string]moduleRule{
 		external: []string{"github.com/cockroachdb/pebble/v2", "github.com/dgraph-io/badger/v4", "github.com/tidwall/buntdb", "go.etcd.io/bbolt", "modernc.org/sqlite"},
 	},
 	"services/postgres": {
-		siblings: []string{"kernel", "simnet", "simgo", "fault", "faultline"},
+		siblings: []string{"internal", "kernel", "simnet", "simgo", "fault", "faultline"},
 	},
 	"services/redis": {
-		siblings: []string{"human", "internal", "kernel", "simgo", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
+		siblings: []string{"human", "internal", "kernel", "simnet", "simgo", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
 	},
 	"services/kafka": {
 		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/twmb/franz-go/pkg/kfake"},

@@ -28,18 +28,22 @@ type handler struct {
 	node   *faultline.Node
 	trace  tracer
 	delays *delays
+	local  *localServer // nil unless it is the server of an ordinary test
 
 	sessions     []*session      // that have a running backend
 	inspector    *server.Backend // runs the queries of checks; nil before the first query
+	atBarrier    *session        // waits for the other backends, within its turn
+	hasDefault   bool            // the database postgres has been provided
 	transactions int64           // how many have begun
 	work         time.Duration   // estimated CPU time of the real server
 }
 
 // Typical CPU times of the real server.
 const (
-	resetWork   = 40 * time.Millisecond
-	connectWork = 5 * time.Millisecond
-	turnWork    = 300 * time.Microsecond
+	resetWork    = 40 * time.Millisecond
+	databaseWork = 30 * time.Millisecond // of creating or dropping one
+	connectWork  = 5 * time.Millisecond
+	turnWork     = 300 * time.Microsecond
 )
 
 // on returns the handler for an incarnation of the node.
@@ -106,9 +110,11 @@ func (h *handler) sessionOf(pid int64) *session {
 func (h *handler) deliver(from *session, signals []server.Signal) {
 	for _, sent := range signals {
 		switch to := h.sessionOf(sent.PID); {
+		case to != nil && to == h.atBarrier: // whether it gets this signal depends on real time
 		case to != nil:
 			to.wake.Reset(0)
 		case sent.Signal == syscall.SIGURG: // it only wakes a process, such as the WAL writer
+		case sent.Signal == syscall.SIGINT, sent.Signal == syscall.SIGUSR1: // the backend has waited for the checkpoint or the barrier
 		case h.inspector != nil && sent.PID == h.inspector.PID: // it handles the signal before its next query
 		default:
 			h.refuseBackgroundWork(from)
@@ -117,8 +123,8 @@ func (h *handler) deliver(from *session, signals []server.Signal) {
 }
 
 func (h *handler) refuseBackgroundWork(s *session) {
-	h.fail(fmt.Errorf("not simulated: %q needs a background process of the server, as CHECKPOINT, "+
-		"DROP DATABASE and pg_reload_conf do; leave the statement out in the test", s.statement))
+	h.fail(fmt.Errorf("not simulated: %q needs a background process of the server, "+
+		"as pg_reload_conf does; leave the statement out in the test", s.statement))
 }
 
 // keepAlive returns how the server probes a silent client: as Linux does, unless a setting says otherwise.
@@ -157,16 +163,21 @@ func (h *handler) query(sql string, parameters []string) (*wire.Result, error) {
 		h.inspector.Run(h.turn(0))
 	}
 	if h.inspector == nil || h.inspector.State == server.Exited {
-		var err error
-		if h.inspector, err = h.server.Connect(wire.Startup("user", "postgres", "database", h.opt.database(), "application_name", "faultline",
-			"default_transaction_read_only", "on", "default_transaction_isolation", "read committed", "idle_session_timeout", "0")); err != nil {
-			return nil, fmt.Errorf("postgres: %w", err)
-		}
-		if _, err := h.inspect(nil); err != nil {
+		if err := h.connectInspector(h.opt.database()); err != nil {
 			return nil, err
 		}
 	}
 	return h.inspect(wire.Statement(sql, parameters))
+}
+
+func (h *handler) connectInspector(database string) (err error) {
+	startup := wire.Startup("user", "postgres", "database", database, "application_name", "faultline",
+		"default_transaction_read_only", "on", "default_transaction_isolation", "read committed", "idle_session_timeout", "0")
+	if h.inspector, err = h.server.Connect(startup); err != nil {
+		return fmt.Errorf("postgres: %w", err)
+	}
+	_, err = h.inspect(nil)
+	return err
 }
 
 var errQueryWaits = errors.New("postgres: the query has to wait, such as for a lock on a table; query later, or another table")

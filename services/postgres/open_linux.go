@@ -3,16 +3,19 @@ package postgres
 import (
 	"cmp"
 	"context"
+	"crypto/sha256"
 	"errors"
 	"fmt"
 	"maps"
 	"net/url"
+	"path/filepath"
 	"slices"
 	"sync"
 	"time"
 	"unsafe"
 
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
@@ -104,11 +107,23 @@ func clusterFor(opt Options, saved any) (*cluster, error) {
 		}
 		installations[where] = in
 	}
-	image, err := in.Prepare(opt.database(), settings, func(socketDir string) error { return applySchema(opt, scripts, socketDir) })
+	image, err := prepareOnce(in, key, settings, func() (*server.Image, error) {
+		return in.Prepare(opt.database(), settings, func(socketDir string) error { return applySchema(opt, scripts, socketDir) })
+	})
 	if err != nil {
 		return nil, err
 	}
 	return addCluster(&cluster{key: key, image: image}), nil
+}
+
+// prepareOnce calls prepare, unless another process of faultline test has prepared the same cluster.
+func prepareOnce(in *server.Installation, key clusterKey, settings []string, prepare func() (*server.Image, error)) (*server.Image, error) {
+	suite := protocol.CurrentSuite()
+	if suite == nil {
+		return prepare()
+	}
+	name := fmt.Sprintf("postgres-%x", sha256.Sum256([]byte(key.options)))
+	return in.Shared(filepath.Join(filepath.Dir(suite.Reports), name), settings, prepare)
 }
 
 // findCluster returns a cluster and marks it as recently used, or returns nil.

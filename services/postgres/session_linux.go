@@ -7,6 +7,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
@@ -28,6 +29,9 @@ type session struct {
 	statements  wire.Statements
 	statement   string // the current or last statement
 	transaction int64  // number of the current transaction; 0 outside of one
+
+	step   *local.Statement // the current statement on a local server; may be nil
+	queued bool             // that statement or its commit waits for its turn
 }
 
 // pump moves bytes between the client and the backend.
@@ -42,7 +46,7 @@ func (s *session) pump() {
 	}
 	for s.backend == nil && !s.closing && s.greet() {
 	}
-	for s.backend != nil && s.backend.State == server.Reading && s.feed() {
+	for s.backend != nil && s.backend.State == server.Reading && !s.queued && s.feed() {
 		s.run(0)
 	}
 	s.flush()
@@ -81,7 +85,10 @@ func (s *session) greet() bool {
 }
 
 func (s *session) connect(startup []byte) {
-	err := s.db.reserveInspector()
+	err := s.db.provide(wire.StartupParameters(startup))
+	if err == nil {
+		err = s.db.reserveInspector()
+	}
 	if err == nil {
 		s.backend, err = s.db.server.Connect(startup)
 	}
@@ -90,6 +97,8 @@ func (s *session) connect(startup []byte) {
 		s.closing = true
 		return
 	}
+	s.db.local.noteIsolation(string(startup))
+	s.backend.OnBarrier = s.passBarrier
 	s.db.work += connectWork
 	s.db.sessions = append(s.db.sessions, s)
 	s.run(0)
@@ -102,11 +111,11 @@ func (s *session) feed() bool {
 	for m := wire.Cut(&s.in); m != nil; m = wire.Cut(&s.in) {
 		b.Input = append(b.Input, m...)
 		if text, runs := s.statements.FromClient(m); runs {
-			if s.statement = text; s.transaction == 0 {
-				s.db.transactions++
-				s.transaction = s.db.transactions
+			if s.statement = text; s.db.local != nil {
+				s.queueStatement()
+				return false
 			}
-			s.db.trace.statement(s)
+			s.begin()
 			return true
 		}
 	}
@@ -114,6 +123,19 @@ func (s *session) feed() bool {
 		b.CloseInput()
 	}
 	return len(b.Input) > 0 || s.eof
+}
+
+// begin notes that the backend is about to run the current statement.
+func (s *session) begin() {
+	if s.transaction == 0 {
+		s.db.transactions++
+		s.transaction = s.db.transactions
+	}
+	s.db.trace.statement(s)
+	if s.statements.NamesDatabase() { // a database can be dropped or copied only without sessions
+		s.db.closeInspector()
+		s.db.work += databaseWork
+	}
 }
 
 // resume gives the backend a turn because a timer has fired.
@@ -129,12 +151,9 @@ func (s *session) run(signal syscall.Signal) {
 		return
 	}
 	before, turn := b.State, db.turn(signal)
-	turn.Hold, turn.Seed = s.work.Armed(), db.world.Sim().Stream("postgres/"+db.node.Name()).At(uint64(b.PID))
+	turn.Hold, turn.Seed = s.work.Armed() || s.queued, db.world.Sim().Stream("postgres/"+db.node.Name()).At(uint64(b.PID))
 	effects := b.Run(turn)
 	db.deliver(s, effects.Signals)
-	if effects.Background {
-		db.refuseBackgroundWork(s)
-	}
 	if effects.TCP != nil {
 		s.conn.SetKeepAlive(keepAlive(*effects.TCP))
 		s.conn.SetOptions(stream.Options{UserTimeout: time.Duration(effects.TCP.UserTimeoutMillis) * time.Millisecond})
@@ -160,7 +179,10 @@ func (s *session) run(signal syscall.Signal) {
 // enter starts the time that the backend spends in its new state.
 func (s *session) enter(before server.State) {
 	db := s.db
-	switch s.work.Stop(); s.backend.State {
+	if s.work.Stop(); db.local != nil && s.enterLocally() {
+		return
+	}
+	switch s.backend.State {
 	case server.Starting:
 		s.work.Reset(db.delays.statement(s.conn.Remote()))
 	case server.Committing:
@@ -213,16 +235,18 @@ func (s *session) takeOutput() {
 		switch s.statements.FromServer(m); m.Type() {
 		case wire.BackendKeyData:
 			clear(m[9:]) // the secret for canceling, which the server draws outside the simulation
-		case wire.CommandComplete:
-			if m.Body().Text() == "CHECKPOINT" { // the real checkpointer was so fast that the backend did not wait
-				s.db.refuseBackgroundWork(s)
-			}
 		case wire.ErrorResponse:
 			s.db.trace.failed(s, wire.DecodeError(m))
+			s.noteResult(wire.DecodeError(m))
+		case wire.CommandComplete:
+			s.noteResult(nil)
 		case wire.ReadyForQuery:
 			ends = true
 			if m.Body().Int(1) == 'I' { // idle
 				s.transaction = 0
+			}
+			if !s.queued {
+				s.step = nil
 			}
 		}
 		s.out = append(s.out, m...)

@@ -13,6 +13,7 @@ import (
 
 	"github.com/alicebob/miniredis/v2"
 	"github.com/alicebob/miniredis/v2/server"
+
 	"github.com/hmdsefi/faultline/internal/relay"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -36,8 +37,8 @@ type instance struct {
 	inMulti map[*server.Peer]bool
 }
 
-// serve runs a server until its disk is wiped.
-func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) error {
+// start starts a server that has no listener.
+func start(opt Options, replica *replica, node *kernel.Node, now func() time.Time) (*instance, error) {
 	s := &instance{
 		Miniredis: miniredis.NewMiniRedis(),
 		opt:       opt,
@@ -46,15 +47,24 @@ func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) 
 		blocked:   map[*server.Peer]int{},
 		inMulti:   map[*server.Peer]bool{},
 	}
-	s.readClock(l)
+	s.readClock(now)
 	s.ClockTTL(true)
 	s.RequireAuth(opt.Password)
-	first, err := s.Dial() // starts the server without a listener
+	first, err := s.Dial()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	_ = first.Close()
 	s.Server().SetPreHook(s.intercept)
+	return s, nil
+}
+
+// serve runs a server until its disk is wiped.
+func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) error {
+	s, err := start(opt, replica, node, l.Now)
+	if err != nil {
+		return err
+	}
 	replica.promote(s) // forgets the snapshot of a wiped disk
 	l.OnRestart = s.restart
 	for {
@@ -65,7 +75,7 @@ func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) 
 			return err
 		}
 		s.Server().ServeConn(newConn(client, func() {
-			s.readClock(l)
+			s.readClock(l.Now)
 			replica.beforeCommands(s)
 		}))
 	}
@@ -73,10 +83,10 @@ func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) 
 
 // readClock sets the server's time. Redis knows when a key expires, and miniredis how long it has left.
 // So a step back must add to what is left.
-func (s *instance) readClock(l *relay.Listener) {
+func (s *instance) readClock(clock func() time.Time) {
 	s.clock.Lock()
 	defer s.clock.Unlock()
-	now := l.Now()
+	now := clock()
 	if now.Before(s.now) {
 		s.DB(0) // charges the keys for the time up to s.now
 		s.FastForward(now.Sub(s.now))

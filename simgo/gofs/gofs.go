@@ -20,9 +20,9 @@ type FS struct {
 	missing map[*kernel.Node][]string
 	system  system
 
-	shown, dir string // see Show
-	hidden     string // see Hidden
-	revealed   bool   // see Reveal
+	shown, dir string   // see Show
+	hidden     []string // see Hidden
+	revealed   bool     // see Reveal
 
 	instant, instantIsKnown bool // see InstantChoice
 	instantOps              int
@@ -97,9 +97,9 @@ func (s *FS) LimitOpenFiles(n *kernel.Node, spare int) (hits func() uint64, end 
 // or rename the real files.
 func (s *FS) Show(root, dir string) { s.shown, s.dir = root, dir }
 
-// Hidden returns the first path at which programs have looked without seeing what the real machine has there, or "".
+// Hidden returns the first 100 paths at which programs have looked without seeing what the real machine has there.
 // It knows such paths only after [FS.Show].
-func (s *FS) Hidden() string { return s.hidden }
+func (s *FS) Hidden() []string { return slices.Clone(s.hidden) }
 
 // Reveal lets programs read all files of the real machine. Their run then depends on that machine.
 func (s *FS) Reveal() { s.revealed = true }

@@ -5,12 +5,13 @@ package gofs
 import (
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 )
 
 // noteHidden is told of a path at which a program does not see what the real machine may have. See [FS.Hidden].
 func (s *FS) noteHidden(path string) {
-	if s.shown == "" || s.hidden != "" {
+	if s.shown == "" || len(s.hidden) == maxMissing || slices.Contains(s.hidden, path) {
 		return
 	}
 	// Temporary files have other names in each run. The module and its neighbors may be below /tmp too.
@@ -18,7 +19,7 @@ func (s *FS) noteHidden(path string) {
 		noteInput("stat", path)
 	}
 	if _, err := os.Lstat(path); err == nil {
-		s.hidden = strings.Clone(path) // the path may be in the memory of the program
+		s.hidden = append(s.hidden, strings.Clone(path)) // the path may be in the memory of the program
 	}
 }
 

@@ -24,6 +24,7 @@ type Net struct {
 	outside map[uint16]bool // whether somebody listens at a port of the real machine, once that was asked
 	missing map[*kernel.Node][]string
 
+	forwards     []forward
 	outsideTries int // see Outside
 }
 

@@ -144,6 +144,9 @@ func (n *Net) lookup(recordType, name string) answer {
 	if !n.isFor(caller) {
 		return answer{why: noNetwork}
 	}
+	if ip, ok := n.forwardedHost(name); ok && recordType == "A" {
+		return answer{records: []record{{ip: ip.AsSlice()}}}
+	}
 	if f := n.names.fault(from, "hang"); f != nil {
 		n.hit(f, name)
 		return answer{wait: f.over}

@@ -113,6 +113,7 @@ func (t *tcp) connect(_ *linux.Call, to address) syscall.Errno {
 	case t.conn != nil && !t.over:
 		return t.failure()
 	}
+	to.AddrPort = t.socket.process.forwarded(to.AddrPort)
 	node, here, there, errno := t.aim(to, true)
 	if errno != 0 {
 		return errno

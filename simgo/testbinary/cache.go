@@ -41,8 +41,8 @@ func cacheDir() (string, error) {
 	return filepath.Join(dir, "faultline"), nil
 }
 
-// CachePath returns where the cache keeps a file of faultline test, and marks that file as used. kind is "results" or
-// "accepted", and key tells the files of a kind apart.
+// CachePath returns where the cache keeps a file of faultline test, and marks that file as used. kind is "results",
+// "accepted" or "sources", and key tells the files of a kind apart.
 func CachePath(kind, key string) (string, error) {
 	dir, err := cacheDir()
 	if err != nil {
@@ -69,7 +69,7 @@ var cacheEntry = regexp.MustCompile(`^(` + strings.Join([]string{
 	`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
 	`link-go.+-[0-9a-f]{12}(\.exe)?`,
 	`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
-	`(results|accepted)-[0-9a-f]{32}`,
+	`(results|accepted|sources)-[0-9a-f]{32}`,
 	`revision-[0-9a-f]{40,64}`,
 	launcher.TempPrefix + `[0-9]+`,
 }, "|") + `)$`)

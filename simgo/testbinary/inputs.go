@@ -10,6 +10,8 @@ import (
 	"sync"
 	"sync/atomic"
 	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // go test reuses a result until the test binary changes, or a file or an environment variable that
@@ -117,6 +119,9 @@ func VariablesRead() (names []string) {
 		if in.Op == GetVariable && !commonVariable.MatchString(in.Name) && os.Getenv(in.Name) != "" {
 			names = append(names, in.Name)
 		}
+	}
+	if s := protocol.CurrentSuite(); s != nil && len(s.With) > 0 { // that flag sets them again
+		names = slices.DeleteFunc(names, func(name string) bool { return name == "PGHOST" || name == "PGPORT" })
 	}
 	slices.Sort(names)
 	return slices.Compact(names)

@@ -42,7 +42,7 @@ var (
 )
 
 // runFlags are the flags of faultline test that change what a run does.
-var runFlags = []string{"count", "focus", "leaks", "parallel", "short", "skip", "timeout"}
+var runFlags = []string{"count", "focus", "leaks", "parallel", "short", "skip", "timeout", "with"}
 
 // settings returns the parts of a recorded invocation that work here: the files that they name must exist.
 // The artifact may be someone else's, so it takes only what it knows.
@@ -60,6 +60,8 @@ func (o origin) settings(in *artifact.Invocation) testSettings {
 		case o.keeps(name, value):
 			s.build = append(s.build, flag)
 		case s.isExisting && slices.Contains(runFlags, name) && (hasValue || name == "short"):
+			s.flags = append(s.flags, flag)
+		case s.isExisting && name == "schema" && o.has(value):
 			s.flags = append(s.flags, flag)
 		default:
 			s.leftOut = append(s.leftOut, flag)

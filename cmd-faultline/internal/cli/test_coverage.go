@@ -44,7 +44,7 @@ func coverageLine(outcomes []protocol.Outcome) string {
 			races = o.Schedules.RacesNote()
 		}
 		switch s := o.Schedules; {
-		case s == nil:
+		case s == nil || s.Statements:
 		case s.OneGoroutine:
 			alone++
 		case s.Exhaustive:
@@ -55,7 +55,7 @@ func coverageLine(outcomes []protocol.Outcome) string {
 			random++
 		}
 	}
-	var parts []string
+	parts := coveredOrders(outcomes)
 	if exhaustive > 0 {
 		parts = append(parts, fmt.Sprintf("all schedules of %s", human.Plural(exhaustive, "test")))
 	}
@@ -76,6 +76,27 @@ func coverageLine(outcomes []protocol.Outcome) string {
 		return ""
 	}
 	return "faultline: " + strings.Join(clauses, "; ") + "\n" + stallsLine(outcomes) + "faultline: " + races + "\n"
+}
+
+// coveredOrders counts the tests with a database by how far the orders of their statements were enumerated.
+func coveredOrders(outcomes []protocol.Outcome) (parts []string) {
+	exhaustive, holds := 0, map[int]int{}
+	for _, o := range outcomes {
+		switch s := o.Schedules; {
+		case s == nil || !s.Statements:
+		case s.Exhaustive:
+			exhaustive++
+		default:
+			holds[s.Preemptions]++
+		}
+	}
+	if exhaustive > 0 {
+		parts = append(parts, "all orders of statements of "+human.Plural(exhaustive, "test"))
+	}
+	for _, n := range slices.Backward(slices.Sorted(maps.Keys(holds))) {
+		parts = append(parts, fmt.Sprintf("up to %s in %s", human.Plural(n, "held statement"), human.Plural(holds[n], "test")))
+	}
+	return parts
 }
 
 // stallsLine counts the concurrent tests that use time by how far their stalls were enumerated. It is empty if there

@@ -5,11 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -31,6 +33,8 @@ type Request struct {
 	WarnOnLeaks   bool
 	Accept        bool
 	SimulatedOnly bool
+	With          []local.Server
+	Schema        string // of PostgreSQL, as an absolute path; may be empty
 	Since         string // a git revision; may be empty
 
 	dir           string // in which the go command runs; empty for the current directory
@@ -47,7 +51,9 @@ var (
 		cover covermode= coverpkg= coverprofile= outputdir=
 		cpuprofile= memprofile= memprofilerate= blockprofile= blockprofilerate= mutexprofile= mutexprofilefraction= trace=`)
 	// ownFlags are those of faultline test.
-	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= max-delay= focus= since= accept simulated-only")
+	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= max-delay= focus= since= with= schema= accept simulated-only")
+	// twoDashFlags are own flags with common names. With one dash after the packages, they are flags of the tests.
+	twoDashFlags = strings.Fields("since with schema")
 	// refusedFlags say what to do in place of a flag.
 	refusedFlags = map[string]string{
 		"bench":    "benchmarks measure real time; run them with go test",
@@ -95,6 +101,9 @@ func Parse(args []string) (*Request, error) {
 		arg := args[i]
 		name, value, hasValue := splitFlag(arg)
 		known, takesValue := lookUp(slices.Concat(buildFlags, otherFlags, ownFlags), name)
+		if slices.Contains(twoDashFlags, name) && !strings.HasPrefix(arg, "--") && len(r.Packages) > 0 {
+			known = false
+		}
 		var err error
 		switch {
 		case arg == "--" || !strings.HasPrefix(arg, "-") && len(forBinary) > 0:
@@ -150,7 +159,7 @@ func (r *Request) checkUnknown(name string, args []string) error {
 	}
 	for _, own := range ownFlags {
 		own = strings.TrimSuffix(own, "=")
-		if name+"s" == own || name == own+"s" || name == strings.ReplaceAll(own, "-", "") {
+		if name+"s" == own || name == own+"s" || name != own && name == strings.ReplaceAll(own, "-", "") {
 			return fmt.Errorf("faultline test has no flag %s; use --%s", args[0], own)
 		}
 	}
@@ -247,6 +256,13 @@ func (r *Request) setOwn(name, value string, hasValue bool) (err error) {
 		r.Focus = value
 	case "since": // a CI job may have no revision to give
 		r.Since = value
+	case "with":
+		err = r.addServer(value)
+	case "schema":
+		if r.Schema != "" {
+			return errors.New("--schema is given twice; put the scripts into one directory, and name that")
+		}
+		r.Schema, err = filepath.Abs(value)
 	case "accept":
 		r.Accept, err = isOn("--accept", value, hasValue)
 	case "simulated-only":

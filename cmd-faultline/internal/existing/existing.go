@@ -87,7 +87,7 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 
 // test runs go test for some packages of a request. log gets the progress of the build, and may be nil.
 func (b *Binary) test(ctx context.Context, r *Request, packages []string, log, stdout, stderr io.Writer) (failed bool, err error) {
-	env := slices.Concat(b.suite.Environment(), r.Settings, []string{"GOWORK=" + b.Work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces()})
+	env := slices.Concat(b.suite.Environment(), r.serverEnvironment(), r.Settings, []string{"GOWORK=" + b.Work, "FAULTLINE_PROGRAMS=required", testbinary.RepeatRaces()})
 	if r.dir != "" {
 		env = append(env, "PWD="+r.dir)
 	}
@@ -134,6 +134,8 @@ func (r *Request) suite(dir string) *protocol.Suite {
 		WarnOnLeaks:   r.WarnOnLeaks,
 		Accept:        r.Accept,
 		SimulatedOnly: r.SimulatedOnly,
+		With:          r.With,
+		Schema:        r.Schema,
 		Since:         r.Since,
 		Command:       r.replayCommand(),
 		Args:          r.Args,
@@ -155,5 +157,9 @@ func (r *Request) replayCommand() []string {
 	add(r.Parallel > 0, "-parallel=", r.Parallel)
 	add(r.Timeout != 0, "-timeout=", max(r.Timeout, 0))
 	add(r.WarnOnLeaks, "--leaks=", "warn")
+	for _, server := range r.With {
+		command = append(command, "--with="+server.String())
+	}
+	add(r.Schema != "", "--schema=", r.Schema)
 	return command
 }

@@ -138,7 +138,8 @@ func (m *monitor) showProgress(elapsed time.Duration) {
 		m.out.say(p.ImportPath, fmt.Sprintf("faultline: after %v: %s: searched %d of %s\n",
 			elapsed.Round(time.Second), p.ImportPath, m.searched[p.ImportPath], human.Plural(listed, "test function")))
 	}
-	if isBuilding && !m.request.JSON {
+	const buildInterval = 3 * progressInterval // such a line says little
+	if isBuilding && !m.request.JSON && elapsed%buildInterval < progressInterval {
 		m.out.say("", fmt.Sprintf("faultline: after %v: building\n", elapsed.Round(time.Second)))
 	}
 }

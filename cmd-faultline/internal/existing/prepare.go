@@ -45,6 +45,9 @@ func (p *testPackage) hasAllTests() bool {
 // Prepare writes to dir the workspace and the overlay that the test binaries of a request need. Its packages
 // are named from the current directory. version is the version of this command.
 func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, error) {
+	if err := r.checkServers(); err != nil {
+		return nil, err
+	}
 	files, err := r.ownOverlay()
 	if err != nil {
 		return nil, err
@@ -53,7 +56,7 @@ func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, err
 	if b.Work, b.suite.OldTimers, err = r.writeWorkspace(ctx, dir, version, files); err != nil {
 		return nil, err
 	}
-	b.Env = b.suite.Environment()
+	b.Env = append(b.suite.Environment(), r.serverEnvironment()...)
 	list := append([]string{"list", "-C", cmp.Or(r.dir, "."), "-find", "-json=ImportPath,Dir,Name,TestGoFiles,XTestGoFiles,IgnoredGoFiles,Module"}, r.build()...)
 	if r.Mod != "" {
 		list = append(list, "-mod="+r.Mod)
@@ -61,7 +64,7 @@ func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, err
 	if b.packages, err = goJSON[testPackage](ctx, append(list, r.Packages...)...); err != nil {
 		return nil, err
 	}
-	if err := files.importLibrary(dir, b.packages); err != nil {
+	if err := files.importLibrary(dir, b.packages, r.imports()); err != nil {
 		return nil, err
 	}
 	b.Flags = slices.Concat([]string{"-mod=readonly"}, r.build(), []string{"-overlay=" + b.overlay})
@@ -99,13 +102,17 @@ func (o *overlay) add(dir, path, text string) error {
 	return os.WriteFile(file, []byte(text), 0o600)
 }
 
-// importLibrary adds a file to the tests of each package, which imports the library.
-func (o *overlay) importLibrary(dir string, packages []testPackage) error {
+// importLibrary adds a file to the tests of each package, which imports the library and its servers.
+func (o *overlay) importLibrary(dir string, packages []testPackage, imports []string) error {
+	text := ""
+	for _, path := range imports {
+		text += fmt.Sprintf("import _ %q\n", path)
+	}
 	for _, p := range packages {
 		if !p.hasTests() {
 			continue
 		}
-		if err := o.add(dir, filepath.Join(p.Dir, "faultline_simulated_test.go"), fmt.Sprintf("package %s_test\n\nimport _ %q\n", p.Name, library)); err != nil {
+		if err := o.add(dir, filepath.Join(p.Dir, "faultline_simulated_test.go"), "package "+p.Name+"_test\n\n"+text); err != nil {
 			return err
 		}
 	}

@@ -36,6 +36,12 @@ func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Fail
 	if err != nil {
 		return false, err
 	}
+	schema := r.Schema
+	if schema != "" {
+		if earlier, err := testbinary.CheckOut(ctx, filepath.Dir(schema), r.Since); err == nil { // it may be outside of the repository
+			schema = filepath.Join(earlier, filepath.Base(schema))
+		}
+	}
 	function := testpattern.Top(f.Test)
 	names, err := earlierNames(function, dir, earlierDir)
 	if err != nil {
@@ -43,6 +49,7 @@ func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Fail
 	}
 	for _, name := range names {
 		request := r.earlier(earlierDir, name+strings.TrimPrefix(f.Test, function), f)
+		request.Schema = schema
 		if found, err := request.finds(ctx, f, version); found || err != nil {
 			return found, err
 		}
@@ -79,6 +86,7 @@ func (r *Request) earlier(dir, test string, f protocol.Failure) *Request {
 		Count:         earlierRounds * max(r.Count, 1),
 		Parallel:      r.Parallel,
 		Timeout:       r.Timeout,
+		With:          r.With,
 		Mod:           r.Mod,
 		WarnOnLeaks:   r.WarnOnLeaks,
 		Accept:        true, // the search goes on after the same check has failed in another class

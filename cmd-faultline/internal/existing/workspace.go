@@ -38,18 +38,21 @@ type replacement struct {
 
 // goJSON runs the go command and decodes each value that it prints.
 func goJSON[T any](ctx context.Context, args ...string) ([]T, error) {
+	return decodeOutput[T](exec.CommandContext(ctx, "go", args...))
+}
+
+func decodeOutput[T any](cmd *exec.Cmd) ([]T, error) {
 	var stderr bytes.Buffer
-	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
-		return nil, fmt.Errorf("go %s: %w\n%s", args[0], err, bytes.TrimSpace(stderr.Bytes()))
+		return nil, fmt.Errorf("go %s: %w\n%s", cmd.Args[1], err, bytes.TrimSpace(stderr.Bytes()))
 	}
 	var list []T
 	for d := json.NewDecoder(bytes.NewReader(out)); d.More(); {
 		var v T
 		if err := d.Decode(&v); err != nil {
-			return nil, fmt.Errorf("go %s: %w", args[0], err)
+			return nil, fmt.Errorf("go %s: %w", cmd.Args[1], err)
 		}
 		list = append(list, v)
 	}
@@ -112,13 +115,18 @@ func (r *Request) writeWorkspace(ctx context.Context, dir, own string, files *ov
 	if err != nil {
 		return "", false, err
 	}
-	if own, err = work.addLibrary(ctx, dir, own); err != nil {
+	libraryVersion, err := work.addLibrary(ctx, dir, own)
+	if err != nil {
+		return "", false, err
+	}
+	servers, err := r.addServers(ctx, work, dir, own, libraryVersion)
+	if err != nil {
 		return "", false, err
 	}
 	work.Use = append(work.Use, struct{ DiskPath string }{dir})
 	path = filepath.Join(dir, "go.work")
 	return path, work.hasOldTimers(env.GOVERSION), errors.Join(
-		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n%s", leastGo, library, own, requirements), 0o600),
+		os.WriteFile(filepath.Join(dir, "go.mod"), fmt.Appendf(nil, "module faultline.test\n\ngo %s\n\nrequire %s %s\n%s", leastGo, library, libraryVersion, requirements+servers), 0o600),
 		os.WriteFile(path, work.text(env.GOVERSION), 0o600))
 }
 
@@ -142,7 +150,7 @@ func (f *moduleFile) addLibrary(ctx context.Context, dir, own string) (string, e
 			f.Replace = append(f.Replace, r)
 		}
 	}
-	sums, err := os.ReadFile(filepath.Join(filepath.Dir(clone), "faultline", "go.sum"))
+	sums, err := os.ReadFile(filepath.Join(filepath.Dir(clone), "services", "redis", "go.sum")) // it has those of the library too
 	return release.Version, cmp.Or(err, os.WriteFile(filepath.Join(dir, "go.sum"), sums, 0o600))
 }
 

@@ -11,12 +11,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/services/postgres"
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 	_ "github.com/jackc/pgx/v5/stdlib"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/services/postgres"
 )
 
 const (
@@ -312,11 +313,25 @@ func TestPostgresKeepAlive(t *testing.T) {
 }
 
 func TestPostgresRefusesBackgroundWork(t *testing.T) {
-	for _, statement := range []string{"CHECKPOINT", "SELECT pg_reload_conf()"} {
-		out := once(t, func(*postgres.DB) { _, _ = connect().Exec(ctx, statement) })
-		if want := fmt.Sprintf("not simulated: %q", statement); out.Failure == nil || !strings.Contains(out.Failure.Message, want) {
-			t.Errorf("the failure is %v, want %s", out.Failure, want)
+	const statement = "SELECT pg_reload_conf()"
+	out := once(t, func(*postgres.DB) { _, _ = connect().Exec(ctx, statement) })
+	if want := fmt.Sprintf("not simulated: %q", statement); out.Failure == nil || !strings.Contains(out.Failure.Message, want) {
+		t.Errorf("the failure is %v, want %s", out.Failure, want)
+	}
+}
+
+func TestPostgresCreatesAndDropsDatabases(t *testing.T) {
+	done := 0
+	out := once(t, func(*postgres.DB) {
+		for _, statement := range []string{"CREATE DATABASE a", "CREATE DATABASE b TEMPLATE a", "DROP DATABASE a", "CHECKPOINT"} {
+			if _, err := connect().Exec(ctx, statement); err != nil {
+				panic(err)
+			}
+			done++
 		}
+	})
+	if out.Failure != nil || done < 4 {
+		t.Errorf("%d statements have run, and the failure is %v", done, out.Failure)
 	}
 }
 

@@ -5,9 +5,11 @@ import (
 	"fmt"
 	"os/exec"
 	"path"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -20,12 +22,14 @@ type Machine struct {
 	Node  *kernel.Node
 	Files *gofs.FS
 	Net   *gonet.Net
+
+	Servers *local.Host // nil without local servers
 }
 
 // Touched says what a run has used that is refused or made up, or returns "". Only the real machine can tell whether
 // the verdict of such a run is right.
 func (u *Test) Touched() string {
-	return cmp.Or(u.Refusal(), u.refusedCall(), u.hiddenFile(), u.unknownHost(), u.memoryUse(), u.cCode())
+	return cmp.Or(u.containers(), u.Refusal(), u.lackingCommand(), u.refusedCall(), u.hiddenFile(), u.unknownHost(), u.memoryUse(), u.cCode())
 }
 
 // Suspect returns what the run has touched, if that can explain how it has failed. Otherwise it returns "".
@@ -85,7 +89,7 @@ func (u *Test) hiddenFile() string {
 			}
 		}
 	}
-	if hidden := u.Machine.Files.Hidden(); hidden != "" {
+	for _, hidden := range slices.DeleteFunc(u.Machine.Files.Hidden(), u.isOfRealServer) {
 		return "it looks at " + hidden + ", which differs on the real machine"
 	}
 	return ""

@@ -39,6 +39,7 @@ type tracker struct {
 	tests      int            // how many tests have begun, also outside of the target
 	open       int            // how many of them have not ended
 	background int            // goroutines that were there before the test function began
+	holding    bool           // the run is outside of the scope
 	unselected string         // a subtest of the target that -run or -skip has left out
 }
 
@@ -108,10 +109,15 @@ func (s *Subtest) runsBeside(test string) bool {
 func (u *Test) hold(test string, begins bool) {
 	switch {
 	case u.Scope.WithSiblings && test == u.target():
-		u.runtime.HoldAlternatives(!begins)
+		u.setHolding(!begins)
 	case slices.Contains(u.Scope.Held, test):
-		u.runtime.HoldAlternatives(begins)
+		u.setHolding(begins)
 	}
+}
+
+func (u *Test) setHolding(holding bool) {
+	u.tracker.holding = holding
+	u.runtime.HoldAlternatives(holding)
 }
 
 // track takes an event of a test. started is how many goroutines the program has started.

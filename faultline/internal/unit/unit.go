@@ -103,10 +103,10 @@ type entry struct{ test, text string }
 func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 	u.sim, u.runtime = sim, rt
 	rt.RestartDelay = -1
-	rt.MustFinish = func(*kernel.Node) bool { return true }
+	rt.MustFinish = func(n *kernel.Node) bool { return n == u.Machine.Node }
 	rt.FailStop = func(*kernel.Node, string) bool { return u.late }
 	rt.Known, rt.BeforeExit = u.isKnown, u.beforeExit
-	rt.HoldAlternatives(u.Scope.WithSiblings)
+	u.setHolding(u.Scope.WithSiblings)
 	show := rt.OnOutput
 	rt.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
 		u.output.add(b)
@@ -218,6 +218,9 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	if use := u.memoryUse(); strings.Contains(use, "_test.go:") { // libraries read statistics for their metrics
 		f.Message += "\n\nperhaps the test needs real memory: " + use
 	}
+	if hint := u.serverHint(); hint != "" {
+		f.Message += "\n\n" + hint
+	}
 	if log != "" {
 		f.Message += "\n\nthe test has logged:\n" + log
 	}
@@ -230,6 +233,7 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 // Tally notes how the run has gone, after it has ended.
 func (u *Test) Tally(t *run.Tally) {
 	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.checks) > 0
+	t.UsedServer, t.Hint = u.Machine.Servers != nil && u.Machine.Servers.Used, u.serverHint()
 	if u.Body == nil { // a body cannot run on the real machine
 		t.Touched, t.Refusal = u.Touched(), u.Refusal()
 	}

@@ -41,6 +41,11 @@ func (rep *Reporter) OrdinaryFailureText(j Job, x *run.Result, f *kernel.Failure
 	if small != nil {
 		writeDecisions(&b, small, v.Class)
 	}
+	if small != nil {
+		writeStatements(&b, small.Run.System.Statements)
+	} else if x.System != nil {
+		writeStatements(&b, x.System.Statements)
+	}
 	if v.Class == protocol.Timing {
 		fmt.Fprintf(&b, "\na busy machine can do that too. Wait for the event instead of a time, or set %s to turn such failures off\n", noDelay())
 	}

@@ -4,11 +4,13 @@ package run
 
 import (
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/kernel"
@@ -75,11 +77,12 @@ type RestartsCheck struct {
 // System is what a run has left behind. Replays and shrinking need its direct fields. Each of the
 // three parts has one reader.
 type System struct {
-	Sim      *kernel.Sim            // simulator, with the trace
-	History  *history.History       // what the clients did
-	Injector *fault.Injector        // faults and what became of them
-	Schedule func() *fault.Schedule // returns everything random that happened
-	Rules    fault.Rules            // rules from which faults are drawn
+	Statements *local.Order           // nil unless it is an ordinary test with local servers
+	Sim        *kernel.Sim            // simulator, with the trace
+	History    *history.History       // what the clients did
+	Injector   *fault.Injector        // faults and what became of them
+	Schedule   func() *fault.Schedule // returns everything random that happened
+	Rules      fault.Rules            // rules from which faults are drawn
 
 	Survey        *fault.Survey // nil unless the run has Config.Sites
 	HasColdStarts bool          // faults may strike in a start-up phase
@@ -105,6 +108,8 @@ type Tally struct {
 	EndedEarly   bool              // a known failure has kept that test from reaching its end
 	FailedCheck  bool              // a check of that test has failed, even if the failure is known
 	Touched      string            // what that test has used that is not simulated; may be empty
+	UsedServer   bool              // that test has dialed a local server
+	Hint         string            // says how to get a server that it has dialed in vain; may be empty
 	Refusal      string            // why the simulation could not go on with that test; may be empty
 	Checked      bool              // there are checks that can fail
 	Unused       []string          // warnings of what the setup has and no fault uses
@@ -143,6 +148,9 @@ type Words struct {
 func (s *System) DescribeChoice(c kernel.Choice) string {
 	if s == nil {
 		return describe.Choice(c, "")
+	}
+	if held := s.Statements.Held(c); held != nil {
+		return fmt.Sprintf("session %d is held up before %s", held.Session, held.Text)
 	}
 	if s.Words.ProgramChoice != nil {
 		if text := s.Words.ProgramChoice(c); text != "" {

@@ -66,13 +66,13 @@ func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	if c.suite.OldTimers {
 		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
 	}
-	var s protocol.Suite
+	s := protocol.Suite{Native: true, With: c.suite.With}
 	for _, function := range c.functions {
 		if slices.ContainsFunc(nodes, function.isNamesakeOf) {
 			s.LeaveOut = append(s.LeaveOut, function.search.Index)
 		}
 	}
-	if len(s.LeaveOut) == 0 {
+	if len(s.LeaveOut)+len(s.With) == 0 {
 		return entries
 	}
 	return append(entries, s.Environment()...)
@@ -101,6 +101,7 @@ type nativeRun struct {
 	byName  map[string]*nativeTest
 	current *nativeTest // that the next lines are from; nil outside of tests
 	other   string      // what was printed outside of tests, such as by TestMain
+	fenced  bool        // it has ended at a dial of a server of --with
 	err     error
 }
 
@@ -114,6 +115,7 @@ type nativeTest struct {
 }
 
 func (r *nativeRun) take(l testoutput.Line) {
+	r.fenced = r.fenced || l.Message.Kind == protocol.Fenced
 	if l.Kind == testoutput.Start && r.byName[l.Test] == nil {
 		test := &nativeTest{Subtest: protocol.Subtest{Name: l.Test}}
 		r.tests, r.byName[l.Test] = append(r.tests, test), test
@@ -151,6 +153,9 @@ func (t *nativeTest) end(result string) {
 
 // judge gives functions their results. It returns the functions that the process has not got to, and those are fewer.
 func (c *coordinator) judge(r *nativeRun, functions []*node) (left []*node) {
+	if r.fenced {
+		return c.judgeFenced(r, functions)
+	}
 	r.blameForExit(functions)
 	families := map[string][]*nativeTest{}
 	for _, t := range r.tests {

@@ -108,7 +108,7 @@ func (c *coordinator) searchFunction(function *node) {
 
 // endSearches hands a function on, either to the real machine or to its reporting test.
 func (c *coordinator) endSearches(function *node) {
-	function.native = function.whyNative() != "" && c.runsNatively()
+	function.native = function.whyNative() != "" && c.runsNatively() && !function.usesServer()
 	exitIf(c.record(protocol.Report{Searched: function.name()}))
 	close(function.searched)
 }
@@ -171,6 +171,7 @@ func (c *coordinator) searchRest(n *node, survey protocol.SearchResult, own []*n
 	}
 	c.slots <- struct{}{}
 	n.result = c.runSearch(n, search)
+	n.result.UsedServer = n.result.UsedServer || survey.UsedServer
 	n.result.Attrs, n.result.Touched = survey.Attrs, cmp.Or(n.result.Touched, survey.Touched)
 	if survey.Status == protocol.Failed {
 		n.result.Status = protocol.Failed

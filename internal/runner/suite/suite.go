@@ -35,7 +35,8 @@ type Searcher func(t *testing.T, s *protocol.Suite, search protocol.Search, resu
 // TakeOver makes this test binary run a suite in place of its tests. Call it before main.
 func TakeOver(s *protocol.Suite, searcher Searcher) {
 	takeOver = func(tests []testing.InternalTest, others []string) []testing.InternalTest {
-		if len(s.LeaveOut) > 0 {
+		if s.Native {
+			onFence = endAtFence
 			leaveOutNamesakes(tests, s.LeaveOut)
 			exitIf(os.Unsetenv(protocol.Variable))
 			return nil
@@ -111,7 +112,7 @@ func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string
 	switch {
 	case len(listing.Selected) > 0:
 		return reporters
-	case !lists && (s.SimulatedOnly || s.Focus != ""):
+	case !lists && (s.SimulatedOnly || s.Focus != "" || len(s.With) > 0):
 		return nothing()
 	}
 	exitIf(os.Unsetenv(protocol.Variable)) // TestMain runs, as under go test

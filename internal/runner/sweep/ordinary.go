@@ -36,8 +36,9 @@ type Ordinary struct {
 	Tell      func(protocol.Failure) // is told of each failure before and after shrinking
 
 	// The sweeps of such a test fill in these fields.
-	Touched string // the first thing that a run has used that is not simulated
-	Refusal string // why the simulation could not go on with some run
+	Touched    string // the first thing that a run has used that is not simulated
+	UsedServer bool   // a run has dialed a local server
+	Refusal    string // why the simulation could not go on with some run
 }
 
 // watching returns an executor that notes what its runs touch. A run that the simulation cannot go on with has no verdict,
@@ -49,7 +50,7 @@ func (o *Ordinary) watching(execute run.Executor) run.Executor {
 			return x
 		}
 		tally := &x.System.Tally
-		o.Touched = cmp.Or(o.Touched, tally.Touched)
+		o.Touched, o.UsedServer = cmp.Or(o.Touched, tally.Touched), o.UsedServer || tally.UsedServer
 		if tally.Refusal != "" && !x.Interrupted && !tally.FailedCheck {
 			o.Refusal, x.Failure, tally.EndedEarly = tally.Refusal, nil, true
 		}
@@ -89,6 +90,7 @@ func (s *Sweep) planOrdinary(o *Ordinary) {
 func (s *Sweep) Charge(x *run.Result) {
 	s.budget.searched += x.Work()
 	s.budget.heavy = s.byDefault && x.Work() >= s.budget.total
+	s.hasStatements = x.System != nil && x.System.Statements != nil && x.System.Statements.Varied
 	s.defaultFailed = x.Failure != nil
 }
 

@@ -39,6 +39,7 @@ type Sweep struct {
 	bound           int       // the preemptions that its systematic search must complete; -1 for none
 	stopped         bool      // the watchdog has ended its seeds
 	gaveUp          bool      // the watchdog has stopped a seed that was only slow
+	hasStatements   bool      // its default schedule sends statements to a local server
 	defaultFailed   bool      // the default schedule has failed before the sweep
 	enumerated      int       // runs of the systematic search
 	processors      int       // that the process had before the sweep

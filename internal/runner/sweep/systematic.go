@@ -92,6 +92,9 @@ type deepFailure struct {
 // does. Otherwise it notes in the summary what it has covered, and returns nil.
 func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 	t.Helper()
+	if s.hasStatements {
+		return s.searchStatements(t)
+	}
 	e := &systematic{Sweep: s, limit: s.searchShare()}
 	if s.bound >= 0 {
 		e.limit = boundBudget * s.budget.whole

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -74,6 +75,9 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		return timing(delaysOf(x.System, shortenStalls(schedule, fails)))
 	}
 	if slices.ContainsFunc(schedule.Choices, ofScheduler) && !fails(inDefaultOrder(schedule)) {
+		if slices.ContainsFunc(schedule.Choices, func(c kernel.Choice) bool { return c.Point == local.HoldPoint }) {
+			return Verdict{Class: protocol.Order, Why: "the test fails only if their statements run in a certain order"}
+		}
 		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
 	}
 	return chance()
@@ -191,7 +195,9 @@ func inDefaultOrder(s *fault.Schedule) *fault.Schedule {
 	return &plain
 }
 
-func ofScheduler(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "go/") }
+func ofScheduler(c kernel.Choice) bool {
+	return strings.HasPrefix(c.Point, "go/") || c.Point == local.HoldPoint
+}
 
 // PassingSeed tries at most mostTries seeds, and stops earlier once they have done triesWork of simulated work.
 const (

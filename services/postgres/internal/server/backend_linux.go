@@ -22,6 +22,9 @@ type Backend struct {
 	Input    []byte        // bytes from the client that it has not received yet
 	Output   []byte        // bytes for the client
 
+	// OnBarrier is called during a turn in which the backend waits for all other backends. It must give each a turn.
+	OnBarrier func()
+
 	socket int
 	gate   *os.File
 	frames *bufio.Reader
@@ -55,10 +58,9 @@ type Turn struct {
 
 // Effects are what a turn did outside of its session.
 type Effects struct {
-	Signals    []Signal
-	Committed  bool         // a transaction that had written has committed
-	Background bool         // the statement needs a process of the server that runs in real time
-	TCP        *TCPSettings // nil unless they have changed
+	Signals   []Signal
+	Committed bool         // a transaction that had written has committed
+	TCP       *TCPSettings // nil unless they have changed
 }
 
 // TCPSettings say when a session gives up on a silent client. 0 is the system's default.
@@ -81,12 +83,9 @@ func (s *Server) Connect(startup []byte) (*Backend, error) {
 	if err != nil {
 		return nil, fmt.Errorf("socketpair: %w", err)
 	}
-	b := &Backend{gate: os.NewFile(uintptr(pair[0]), "gate"), Deadline: Never}
+	b := &Backend{gate: os.NewFile(uintptr(pair[0]), "gate"), Deadline: Never, OnBarrier: func() {}}
 	b.frames = bufio.NewReader(b.gate)
-	if b.socket, err = syscall.Socket(syscall.AF_UNIX, syscall.SOCK_STREAM|syscall.SOCK_CLOEXEC, 0); err == nil {
-		err = syscall.Connect(b.socket, &syscall.SockaddrUnix{Name: socketIn(s.scratch.dir)})
-	}
-	if err == nil {
+	if b.socket, err = dialSocket(s.scratch.dir); err == nil {
 		err = syscall.Sendmsg(b.socket, startup, syscall.UnixRights(pair[1]), nil, syscall.MSG_NOSIGNAL)
 	}
 	var attached frame
@@ -125,8 +124,10 @@ func (b *Backend) Run(t Turn) (e Effects) {
 		case 'T':
 			e.TCP = &TCPSettings{}
 			err = binary.Read(b.frames, binary.NativeEndian, e.TCP)
-		case 'U':
-			e.Background = true
+		case 'B':
+			b.OnBarrier()
+			t.Signal = 0
+			err = binary.Write(b.gate, binary.NativeEndian, t)
 		default:
 			b.State, b.Deadline = f.state(), time.Duration(f.Value)
 			return e

@@ -10,10 +10,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
-	"strconv"
 	"strings"
 	"syscall"
+
+	"github.com/hmdsefi/faultline/internal/local"
 )
 
 //go:embed gate/gate.c
@@ -40,16 +40,14 @@ func (e notInstalled) Error() string { return string(e) }
 
 func (notInstalled) Unwrap() error { return errors.ErrUnsupported }
 
-const howToInstall = "install PostgreSQL 14 or later and a C compiler, such as with apt-get install postgresql gcc libc6-dev"
-
 // Find returns the installation whose programs are in bin. If bin is empty, it searches the machine.
 // The error matches [errors.ErrUnsupported] if the server or a C compiler is not installed.
 func Find(bin, locale string) (*Installation, error) {
 	if bin == "" {
-		if bin = searchBin(); bin == "" {
-			return nil, notInstalled("the PostgreSQL server was not found; " + howToInstall + ", or set Options.Bin")
+		if bin = local.PostgresBin(); bin == "" {
+			return nil, notInstalled("the PostgreSQL server was not found; " + local.InstallPostgres + ", or set Options.Bin")
 		}
-	} else if !hasServer(bin) {
+	} else if !local.HasPostgres(bin) {
 		return nil, fmt.Errorf("there are no programs postgres and initdb in Options.Bin, %s; name the directory that pg_config --bindir prints", bin)
 	}
 	bin, err := filepath.Abs(bin)
@@ -61,51 +59,13 @@ func Find(bin, locale string) (*Installation, error) {
 		return nil, err
 	}
 	in := &Installation{bin: bin, locale: locale, Version: versionPattern.FindString(banner)}
-	if in.major = majorOf(in.Version); in.major < oldestMajor {
-		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, howToInstall))
+	if in.major = local.Major(in.Version); in.major < oldestMajor {
+		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, local.InstallPostgres))
 	}
-	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, locale, gateSource, initdbFlags, dropTemplates)))[:16])
+	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, locale, gateSource, initdbFlags)))[:16])
 }
 
 var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
-
-// majorOf returns the first number in a text; 0 if there is none.
-func majorOf(text string) int {
-	major, _, _ := strings.Cut(versionPattern.FindString(text), ".")
-	n, _ := strconv.Atoi(major)
-	return n
-}
-
-// searchBin returns the directory of the server on the PATH, of pg_config, or of the newest package.
-func searchBin() string {
-	var dirs []string
-	if path, err := exec.LookPath("postgres"); err == nil {
-		if path, err = filepath.EvalSymlinks(path); err == nil {
-			dirs = append(dirs, filepath.Dir(path))
-		}
-	}
-	if dir, err := output(exec.Command("pg_config", "--bindir")); err == nil {
-		dirs = append(dirs, dir)
-	}
-	for _, pattern := range usualDirs {
-		found, _ := filepath.Glob(pattern) // the patterns are valid
-		slices.SortFunc(found, func(a, b string) int { return majorOf(b) - majorOf(a) })
-		dirs = append(dirs, found...)
-	}
-	if i := slices.IndexFunc(dirs, hasServer); i >= 0 {
-		return dirs[i]
-	}
-	return ""
-}
-
-// usualDirs are where Debian, Red Hat, Alpine and a build from source put the server.
-var usualDirs = []string{"/usr/lib/postgresql/*/bin", "/usr/pgsql-*/bin", "/usr/libexec/postgresql*", "/usr/local/pgsql/bin"}
-
-func hasServer(dir string) bool {
-	_, noServer := exec.LookPath(filepath.Join(dir, "postgres"))
-	_, noInitdb := exec.LookPath(filepath.Join(dir, "initdb"))
-	return noServer == nil && noInitdb == nil
-}
 
 // load reads the gate and the empty cluster from the user's cache, and builds them if they are missing.
 func (in *Installation) load(key string) error {
@@ -132,7 +92,7 @@ func (in *Installation) load(key string) error {
 func (in *Installation) build(dir string) error {
 	compiler := strings.Fields(cmp.Or(strings.TrimSpace(os.Getenv("CC")), "cc"))
 	if _, err := exec.LookPath(compiler[0]); err != nil {
-		return notInstalled(fmt.Sprintf("the C compiler %s was not found; %s", compiler[0], howToInstall))
+		return notInstalled(fmt.Sprintf("the C compiler %s was not found; %s", compiler[0], local.InstallPostgres))
 	}
 	if err := os.MkdirAll(filepath.Dir(dir), 0o777); err != nil {
 		return err
@@ -150,7 +110,7 @@ func (in *Installation) build(dir string) error {
 	cc := exec.Command(compiler[0], append(compiler[1:], "-O2", "-shared", "-fPIC", "-o", gate, "-x", "c", "-", "-ldl")...)
 	cc.Stdin = strings.NewReader(gateSource)
 	if _, err := output(cc); err != nil {
-		return fmt.Errorf("%w\n%s", err, howToInstall)
+		return fmt.Errorf("%w\n%s", err, local.InstallPostgres)
 	}
 	empty, err := in.initdb()
 	if err != nil {
@@ -168,9 +128,6 @@ func (in *Installation) build(dir string) error {
 
 var initdbFlags = []string{"--username=postgres", "--auth=trust", "--encoding=UTF8", "--lc-messages=C", "--no-sync", "--wal-segsize=1"}
 
-// dropTemplates leaves the cluster with one database, which makes it a third of the size.
-const dropTemplates = "UPDATE pg_database SET datistemplate = false\nDROP DATABASE template0\nDROP DATABASE template1\n"
-
 // initdb creates an empty cluster.
 func (in *Installation) initdb() (*Image, error) {
 	scratch, err := newServerScratch()
@@ -182,11 +139,6 @@ func (in *Installation) initdb() (*Image, error) {
 		if strings.Contains(err.Error(), "locale") {
 			err = fmt.Errorf("%w\nOptions.Locale must be a UTF-8 locale that locale -a lists; on Debian, install locales-all", err)
 		}
-		return nil, err
-	}
-	single := in.command(scratch, "postgres", "--single", "-F", "-c", "exit_on_error=on", "postgres")
-	single.Stdin = strings.NewReader(dropTemplates)
-	if _, err := output(single); err != nil {
 		return nil, err
 	}
 	return in.readImage(scratch.data())

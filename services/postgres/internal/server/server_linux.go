@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -35,13 +34,16 @@ func IsFixed(name string) bool {
 }
 
 // defaultSettings make a server start quickly and say little.
-var defaultSettings = []string{"shared_buffers=16MB", "jit=off", "timezone=UTC", "log_min_messages=fatal", "log_min_error_statement=panic"}
+var defaultSettings = []string{
+	"shared_buffers=16MB", "max_files_per_process=200", "jit=off", "timezone=UTC", "log_min_messages=fatal", "log_min_error_statement=panic",
+}
 
 // Server is a private PostgreSQL server that listens on a Unix socket.
 type Server struct {
 	image    *Image
 	scratch  *scratch
-	process  *exec.Cmd // nil while the server is stopped
+	launcher *launcher   // nil before the first start
+	process  *os.Process // nil while the server is stopped
 	exited   chan struct{}
 	backends []*Backend
 }
@@ -58,8 +60,9 @@ func (in *Installation) Prepare(database string, settings []string, apply func(s
 	if err != nil {
 		return nil, err
 	}
-	// ALTER DATABASE cannot rename the only database.
-	if err := errors.Join(session.Exec("UPDATE pg_database SET datname = "+QuoteLiteral(database), nil), session.Close()); err != nil {
+	// ALTER DATABASE cannot rename the database of its own session.
+	rename := "UPDATE pg_database SET datname = " + QuoteLiteral(database) + " WHERE NOT datistemplate"
+	if err := errors.Join(session.Exec(rename, nil), session.Close()); err != nil {
 		return nil, err
 	}
 	if err := apply(s.scratch.dir); err != nil {
@@ -114,40 +117,11 @@ func (s *Server) Start() (err error) {
 	return fmt.Errorf("the server does not start: %s", s.Log())
 }
 
-func (s *Server) launch() error {
-	in := s.image.in
-	var args []string
-	for _, list := range [][]string{defaultSettings, s.image.settings, fixedSettings} {
-		for _, setting := range list {
-			args = append(args, "-c", setting)
-		}
-	}
-	if in.major >= 18 {
-		args = append(args, "-c", "io_method=sync")
-	}
-	log, err := os.Create(filepath.Join(s.scratch.dir, "log"))
-	if err != nil {
-		return err
-	}
-	cmd := in.command(s.scratch, "postgres", args...)
-	// The server's user may be unable to reach the cache, so it loads the gate from a descriptor.
-	cmd.Env, cmd.ExtraFiles, cmd.Stderr = append(cmd.Env, "LD_PRELOAD=/proc/self/fd/3"), []*os.File{in.gate}, log
-	if err := errors.Join(cmd.Start(), log.Close()); err != nil {
-		return err
-	}
-	s.scratch.watch(cmd.Process)
-	exited := make(chan struct{})
-	s.process, s.exited = cmd, exited
-	go func() {
-		_ = cmd.Wait() // the log says why it failed
-		close(exited)
-	}()
-	return nil
-}
+func (s *Server) logPath() string { return filepath.Join(s.scratch.dir, "log") }
 
 // Log returns the fatal errors that the server has logged.
 func (s *Server) Log() string {
-	text, _ := os.ReadFile(filepath.Join(s.scratch.dir, "log"))
+	text, _ := os.ReadFile(s.logPath())
 	return strings.TrimSpace(string(text))
 }
 
@@ -158,8 +132,9 @@ func (s *Server) stop(how syscall.Signal) {
 	if s.process == nil {
 		return
 	}
-	_ = s.process.Process.Signal(how) // it may have exited
+	_ = s.process.Signal(how) // it may have exited
 	<-s.exited
+	_ = s.process.Release()
 	s.scratch.watch(nil)
 	for _, b := range s.backends {
 		b.close()
@@ -170,8 +145,9 @@ func (s *Server) stop(how syscall.Signal) {
 // Remove stops the server and removes its files.
 func (s *Server) Remove() {
 	if s.Stop(); s.scratch != nil {
+		s.launcher.stop()
 		s.scratch.remove()
-		s.scratch = nil
+		s.scratch, s.launcher = nil, nil
 	}
 }
 

@@ -4,6 +4,7 @@ package wire
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -145,6 +146,21 @@ func Startup(parameters ...string) []byte {
 		fields = append(fields, p)
 	}
 	return encode(0, append(fields, "")...)[1:]
+}
+
+// StartupParameters returns the user and the database that a startup message asks for.
+func StartupParameters(startup []byte) (user, database string) {
+	r := Reader{startup}
+	r.Bytes(8) // its length and its version
+	for len(r.Rest) > 0 {
+		switch name, value := r.Text(), r.Text(); name {
+		case "user":
+			user = value
+		case "database":
+			database = value
+		}
+	}
+	return user, cmp.Or(database, user)
 }
 
 // Script returns the message that runs any number of statements.

@@ -19,10 +19,12 @@
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
+#include <sys/select.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/uio.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -33,22 +35,23 @@
 #define NEVER INT64_MAX
 #define POSTGRES_EPOCH (946684800 * SECOND) // January 1, 2000
 
-// The kinds of frames that a backend sends. The first four end its turn.
+// The kinds of frames that a backend sends. The first five end its turn.
 enum {
 	ATTACHED = 'A',
 	WAITING = 'W',       // value: the deadline; detail: PostgreSQL's wait event
 	STARTING = 'S',      // a statement has its snapshot; value: the deadline
 	COMMITTING = 'P',    // a transaction that has written is about to commit; value: the deadline
+	BARRIER = 'B',       // the backend waits until all processes have handled its signals
 	COMMITTED = 'C',     // that transaction has committed
 	DATA = 'D',          // value: the number of bytes for the client that follow
 	SIGNALED = 'K',      // value: the process; detail: the signal
 	KEEPALIVE = 'T',     // the session's TCP settings follow, because they have changed
-	UNSIMULATED = 'U',   // the backend waits for a process that runs in real time
 };
 
 static struct { int64_t wall, monotonic, signal, hold, seed; } turn;
 static int gate = -1, client = -1;
 static bool simulated; // clocks and random bytes are not the machine's
+static bool signaled;  // other processes have got signals since the last barrier
 static int64_t alarm_at = NEVER;
 static uint64_t random_state;
 
@@ -94,6 +97,29 @@ pid_t fork(void) {
 }
 
 pid_t getpid(void) { return own_pid ? own_pid : syscall(SYS_getpid); }
+
+// Starting a server
+
+#define LAUNCHER 4 // the descriptor of a socket; launcher_linux.go has its other end
+
+// Loading the server's libraries is a third of its start. So the process that the test starts never gets to main. It
+// forks a server for each byte that it reads, and sends the server's process ID, first at its start and then at its end.
+__attribute__((constructor)) static void launch(void) {
+	if (!getenv("GATE_LAUNCHER")) return;
+	unsetenv("GATE_LAUNCHER");
+	for (char request; read(LAUNCHER, &request, 1) == 1;) {
+		pid_t server = REAL(fork)();
+		if (server == 0) {
+			close(LAUNCHER);
+			return;
+		}
+		if (server < 0) break;
+		if (sendto(LAUNCHER, &server, sizeof server, MSG_NOSIGNAL, NULL, 0) < 0) syscall(SYS_kill, server, SIGQUIT);
+		waitpid(server, NULL, 0);
+		sendto(LAUNCHER, &server, sizeof server, MSG_NOSIGNAL, NULL, 0);
+	}
+	_exit(0);
+}
 
 // Turns
 
@@ -259,12 +285,38 @@ int epoll_wait(int fd, struct epoll_event *events, int most, int milliseconds) {
 	}
 	int64_t until = timeout < 0 ? NEVER : turn.monotonic + timeout;
 	const char *event = wait_event_name(**wait_event);
-	if (event && (strncmp(event, "Checkpoint", 10) == 0 || strcmp(event, "ProcSignalBarrier") == 0)) say(UNSIMULATED, 0, 0, NULL, 0);
+	bool at_barrier = event && strcmp(event, "ProcSignalBarrier") == 0;
+	if (at_barrier && signaled) {
+		signaled = false;
+		yield(BARRIER, alarm_at, 0);
+	}
+	// Background processes run in real time. All other backends stand still meanwhile, so the result is always the same.
+	if (at_barrier || (event && strncmp(event, "Checkpoint", 10) == 0)) return REAL(epoll_wait)(fd, events, most, milliseconds);
 	for (;;) {
 		int ready = REAL(epoll_wait)(fd, events, most, 0);
 		if (ready != 0 || turn.monotonic >= until) return ready;
 		yield(WAITING, until < alarm_at ? until : alarm_at, **wait_event);
 	}
+}
+
+// A backend sleeps this long between two looks at the other sessions of a database that it drops or copies.
+// Sleeps of other lengths wait for a spinlock, which only a background process can hold.
+#define POLL_INTERVAL (SECOND / 10)
+
+static int sleep_between_polls(void) {
+	for (int64_t until = turn.monotonic + POLL_INTERVAL; turn.monotonic < until;) yield(WAITING, until, 0);
+	return 0;
+}
+
+// pg_usleep calls select up to PostgreSQL 15, and nanosleep since then.
+int select(int count, fd_set *reads, fd_set *writes, fd_set *errors, struct timeval *t) {
+	if (gate >= 0 && count == 0 && t && t->tv_sec * SECOND + t->tv_usec * 1000 == POLL_INTERVAL) return sleep_between_polls();
+	return REAL(select)(count, reads, writes, errors, t);
+}
+
+int nanosleep(const struct timespec *t, struct timespec *left) {
+	if (gate >= 0 && t->tv_sec * SECOND + t->tv_nsec == POLL_INTERVAL) return sleep_between_polls();
+	return REAL(nanosleep)(t, left);
 }
 
 int kill(pid_t pid, int signal) {
@@ -273,6 +325,7 @@ int kill(pid_t pid, int signal) {
 	if (target && !real) return errno = ESRCH, -1;
 	int result = syscall(SYS_kill, pid < 0 ? -real : real, signal);
 	if (gate >= 0 && result == 0 && signal && target != own_pid) say(SIGNALED, target, signal, NULL, 0);
+	signaled = signaled || signal == SIGUSR1;
 	return result;
 }
 

@@ -1,0 +1,112 @@
+package existing
+
+import (
+	"net"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+func databaseModule(t *testing.T) string {
+	t.Helper()
+	needs(t, "DATABASE_TESTS")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	return copyOf(t, "databases")
+}
+
+// checkRemedies checks that each subtest called broken fails by its order, and that its sibling passes in all orders with one hold.
+func checkRemedies(t *testing.T, result *Result, out string, pairs int) {
+	t.Helper()
+	seen := 0
+	for _, o := range result.Outcomes {
+		switch s := o.Schedules; filepath.Base(o.Test) {
+		case "broken":
+			if seen++; len(o.Findings) != 1 || o.Findings[0].Class != protocol.Order {
+				t.Errorf("%s has the failures %v, want one of an order", o.Test, o.Findings)
+			}
+		case "fixed":
+			if seen++; o.Status != protocol.Passed || s == nil || !s.Statements || s.Preemptions < 1 {
+				t.Errorf("%s has %s, and has covered %v", o.Test, o.Status, s)
+			}
+		}
+	}
+	if t.Failed() || seen != 2*pairs {
+		t.Fatalf("%d of %d subtests have run:\n%s", seen, 2*pairs, out)
+	}
+}
+
+func TestDatabaseAnomalies(t *testing.T) {
+	dir := databaseModule(t)
+	for _, driver := range []string{"pgx", "postgres"} {
+		t.Setenv("DRIVER", driver)
+		result, out := run(t, dir, "--with=postgres", "--schema=migrations", "--budget=1s", "./anomalies")
+		checkRemedies(t, result, out, 10)
+	}
+}
+
+func TestDatabaseFailureReplays(t *testing.T) {
+	dir := databaseModule(t)
+	t.Setenv("DRIVER", "pgx")
+	t.Setenv("FAULTLINE_ARTIFACTS", t.TempDir())
+	_, out := run(t, dir, "--with=postgres", "--schema=migrations", "-run=TestReadSkew/broken", "./anomalies")
+	held := regexp.MustCompile(`session \d: SELECT balance FROM accounts WHERE id = 2 \[held up\] → balance=49 +\(session_test.go:\d+ ← anomalies_test.go`)
+	command := regexp.MustCompile(`replay: .* faultline test (.*)\n`).FindStringSubmatch(out)
+	schedules, _ := filepath.Glob(filepath.Join(os.Getenv("FAULTLINE_ARTIFACTS"), "*", "*", "*", "schedule.json"))
+	if !held.MatchString(out) || strings.Count(out, "[held up]") != 1 || command == nil || len(schedules) != 1 {
+		t.Fatalf("the report lacks its one hold, its command or its artifact:\n%s", out)
+	}
+	t.Setenv("FAULTLINE_REPLAY", filepath.Dir(schedules[0]))
+	_, again := run(t, filepath.Join(dir, "anomalies"), strings.Fields(strings.ReplaceAll(command[1], "'", ""))...)
+	if !held.MatchString(again) || strings.Contains(again, "differ") {
+		t.Errorf("the replay has another run:\n%s", again)
+	}
+}
+
+func TestDatabaseRedis(t *testing.T) {
+	result, out := run(t, databaseModule(t), "--with=redis=cache:6380", "--budget=200ms", "./cache")
+	for _, o := range result.Outcomes {
+		want, isCounted := map[string]int{"TestWrites": 20, "TestReads": 1, "TestVersionsStay": 1}[o.Test]
+		if s := o.Schedules; isCounted && (s == nil || !s.Exhaustive || s.Enumerated != want) {
+			t.Errorf("%s has covered %v, want all of %d orders", o.Test, s, want)
+		}
+	}
+	checkRemedies(t, result, out, 2)
+}
+
+func TestDatabaseIsNeverReal(t *testing.T) {
+	dir := databaseModule(t)
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	var dialed atomic.Bool
+	go func() {
+		for conn, err := listener.Accept(); err == nil; conn, err = listener.Accept() {
+			dialed.Store(true)
+			_ = conn.Close()
+		}
+	}()
+	t.Setenv("FAULTLINE_CHECK_DETERMINISM", "1")
+	result, out := run(t, dir, "--with=postgres="+listener.Addr().String(), "--budget=1s", "--max-delay=0", "./servers")
+	if result.Failed || dialed.Load() || len(result.Outcomes) != 5 {
+		t.Fatalf("the real server was dialed: %v\n%s", dialed.Load(), out)
+	}
+	for _, o := range result.Outcomes {
+		isAside, mayRun := strings.HasPrefix(o.Test, "TestSetAside"), o.Test == "TestSetAsideWithoutDial"
+		if (o.NotSimulated+o.Touched != "") != isAside || o.RanNatively != mayRun || o.UsedServer == mayRun {
+			t.Errorf("got %+v", o)
+		}
+	}
+
+	t.Setenv("DRIVER", "pgx")
+	result, _ = run(t, dir, "--simulated-only", "--seeds=1", "-run=TestPhantom", "./anomalies")
+	if hints := strings.Join(result.Outcomes[0].Warnings, "\n"); !strings.Contains(hints, "--with postgres") {
+		t.Errorf("without the flag, the warnings are %q", hints)
+	}
+}

@@ -1,0 +1,51 @@
+package unit
+
+import (
+	"fmt"
+	"net"
+	"path"
+	"slices"
+	"strconv"
+
+	"github.com/hmdsefi/faultline/internal/local"
+)
+
+// Varies reports whether the run is in the part of the test that a systematic search varies.
+func (u *Test) Varies() bool { return u.began && !u.ended && !u.tracker.holding }
+
+// serverHint says how to get a server that the test has dialed in vain, or returns "".
+func (u *Test) serverHint() string {
+	for _, address := range u.Machine.Net.Missing(u.Machine.Node) {
+		_, port, _ := net.SplitHostPort(address)
+		for _, kind := range local.Kinds() {
+			if port == strconv.Itoa(int(kind.Port())) {
+				remedy := u.either("Options.With", "--with "+string(kind))
+				return fmt.Sprintf("the test dials %s, where nothing listens in the simulation; %s gives it a private server", address, remedy)
+			}
+		}
+	}
+	return ""
+}
+
+// containers says that the test has looked for a container engine, or returns "".
+func (u *Test) containers() string {
+	isEngine := func(file string) bool { return path.Base(file) == "docker.sock" || path.Base(file) == "podman.sock" }
+	if !slices.ContainsFunc(u.Machine.Files.Missing(u.Machine.Node), isEngine) {
+		return ""
+	}
+	return "it starts containers; give it the address of a server of --with instead"
+}
+
+// lackingCommand says what a stand-in has refused the test, or returns "".
+func (u *Test) lackingCommand() string {
+	if u.Machine.Servers == nil {
+		return ""
+	}
+	return u.Machine.Servers.Lacks
+}
+
+// isOfRealServer reports whether a driver looks at a file only to find a real server, which a local server replaces.
+func (u *Test) isOfRealServer(file string) bool {
+	names := []string{"postgresql", ".postgresql", ".pgpass", ".pg_service.conf"}
+	return u.Machine.Servers != nil && slices.Contains(names, path.Base(file))
+}

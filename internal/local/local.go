@@ -1,0 +1,84 @@
+// Package local has what the runner and the services share about local servers. Those are the private databases that an
+// ordinary test reaches at an address of its choice.
+package local
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Kind is a product that can be a local server. It is also the name of its module below services.
+type Kind string
+
+// The kinds of local servers.
+const (
+	Postgres Kind = "postgres"
+	Redis    Kind = "redis"
+)
+
+// Kinds lists all kinds.
+func Kinds() []Kind { return []Kind{Postgres, Redis} }
+
+// Port returns the usual port of a kind, or 0 if there is no such kind.
+func (k Kind) Port() uint16 { return map[Kind]uint16{Postgres: 5432, Redis: 6379}[k] }
+
+// Server is a local server, as a user asks for it.
+type Server struct {
+	Kind Kind
+	Host string // a name or an IP address
+	Port uint16
+}
+
+// Address returns the address that a test dials.
+func (s Server) Address() string { return net.JoinHostPort(s.Host, strconv.Itoa(int(s.Port))) }
+
+// String returns the value of --with that stands for the server.
+func (s Server) String() string {
+	if s.Host == localhost && s.Port == s.Kind.Port() {
+		return string(s.Kind)
+	}
+	return string(s.Kind) + "=" + s.Address()
+}
+
+const localhost = "localhost"
+
+var hostName = regexp.MustCompile(`^[a-z0-9_.-]*[a-z][a-z0-9_.-]*$`)
+
+// At returns the server of a kind at an address. The address may lack its host, its port or both.
+func (k Kind) At(address string) (Server, error) {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		host, port = address, strconv.Itoa(int(k.Port()))
+	}
+	host = cmp.Or(strings.ToLower(host), localhost)
+	if ip := net.ParseIP(host); ip.IsUnspecified() || ip.Equal(net.IPv6loopback) || host == "127.0.0.1" {
+		host = localhost
+	}
+	number, err := strconv.ParseUint(port, 10, 16)
+	if err != nil || number == 0 || net.ParseIP(host) == nil && !hostName.MatchString(host) {
+		return Server{}, fmt.Errorf("%q is no address; write a host, a port or both, such as db, :%d or db:%[2]d", address, k.Port()+1)
+	}
+	return Server{Kind: k, Host: host, Port: uint16(number)}, nil
+}
+
+// Host is what a run gives to its local servers.
+type Host struct {
+	Order   *Order
+	Outside func(f func())                   // calls f outside the simulation, with real time and real sockets
+	Program func(main func()) kernel.Factory // makes a node's program, which initializes no package
+
+	// The run and its servers fill in these fields.
+	Used     bool              // the test has dialed a server
+	Err      error             // why a server cannot start, such as a wrong schema
+	Lacks    string            // what the test has asked for that a stand-in lacks; may be empty
+	Versions map[string]string // of the real servers that have started, by product
+}
+
+// Linked has a *faultline.LocalServer for each kind whose package is in the binary, for faultline test.
+var Linked = map[Kind]any{} //faultline:allow package-var only init functions write it

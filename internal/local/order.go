@@ -1,0 +1,239 @@
+package local
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Order decides which session's statement runs next, on all local servers of a run.
+//
+// A statement waits until the test has nothing else to do at that moment. Then the statement that has waited longest
+// runs, unless the schedule holds it. A held statement runs only when no other statement waits. So a hold waits for
+// no timer, and a session that waits for a lock is no choice, because it has sent its statement already.
+type Order struct {
+	// Varies reports whether a systematic search may hold a statement now.
+	Varies func() bool
+
+	Log     []*Statement // in the order in which they have run; only a run with a full trace keeps them
+	Forks   []Fork       // the holds that the run could have added after its last hold
+	Path    uint64       // identifies the decisions up to that last hold
+	Varied  bool         // a statement has run while Varies was true
+	Partial bool         // a hold has reached mostOvertaken
+
+	sim      *kernel.Sim
+	point    *kernel.ChoicePoint
+	odds     uint32 // of a hold in a random schedule, in parts per million
+	sessions map[string]*session
+	numbered int          // how many sessions have sent a statement
+	waiting  []*Statement // those that are not held come first
+	due      kernel.Time  // of the next decision; 0 if none is planned
+	latest   *Statement   // has run, and is not yet part of class and reads
+	offers   uint64       // how often a statement could have been held
+
+	// These are hashes of the statements that have run.
+	exact uint64 // of their order
+	class uint64 // up to the last statement that is no plain read; the order of adjacent reads does not count
+	reads uint64 // the sum of the reads since then
+}
+
+// Statement is one step of a session: an SQL statement, its implicit commit, or a Redis command.
+type Statement struct {
+	// Read says that it has changed nothing, and has not waited. Two such statements commute.
+	Read   bool
+	Waited bool // for a lock
+	Text   string
+	Result string // empty if that says nothing
+
+	Session int    // counts from 1
+	Source  string // the lines of the user's code that have sent it; may be empty
+	Held    bool
+
+	id, digest uint64 // of its place in its session, and of that with its text
+	offers     uint64 // how often it could have been held
+	overtaken  int
+	node       *kernel.Node
+	run        func()
+}
+
+// Fork is a hold that a run could have added.
+type Fork struct {
+	Hold  kernel.Choice
+	Path  uint64 // see Order.Path
+	State uint64 // is equal in runs that have come here by equivalent orders
+}
+
+type session struct {
+	number     int
+	statements uint64
+	source     string
+}
+
+// HoldPoint is the choice that is 1 if a statement is held.
+const HoldPoint = "statements/order/hold"
+
+const (
+	// Latency is how long a packet takes to or from a local server.
+	Latency = 50 * time.Nanosecond
+	// settleTime without an event means that the test waits for its servers or for a timer.
+	settleTime = 10 * Latency
+	// statementTime is how long a session's statement takes. While a statement is held, the others take only settleTime.
+	statementTime = 100 * time.Microsecond
+	// mostOvertaken ends a hold, because another session may poll for the effect of the held statement.
+	mostOvertaken = 200
+)
+
+// NewOrder returns the order of a run.
+func NewOrder(sim *kernel.Sim) *Order {
+	o := &Order{sim: sim, point: sim.ChoicePoint(HoldPoint), sessions: map[string]*session{}}
+	o.odds = [...]uint32{0, 20_000, 100_000, 400_000}[o.point.Stream().Below(0, 4)]
+	return o
+}
+
+func (o *Order) session(name string) *session {
+	if o.sessions[name] == nil {
+		o.sessions[name] = &session{}
+	}
+	return o.sessions[name]
+}
+
+// NoteSource notes which lines have last written to a session. A session is named by the origin of its connection.
+func (o *Order) NoteSource(session, source string) { o.session(session).source = source }
+
+// Submit makes a statement wait for its turn. Then run is called in an event of the server's node.
+func (o *Order) Submit(node *kernel.Node, session, text string, run func()) *Statement {
+	from := o.session(session)
+	if from.statements++; from.number == 0 {
+		o.numbered++
+		from.number = o.numbered
+	}
+	s := &Statement{Text: text, Session: from.number, Source: from.source, node: node, run: run}
+	s.id = mix(kernel.KeyOf(session), from.statements)
+	s.digest = mix(s.id, kernel.KeyOf(text))
+	if firstHeld := slices.IndexFunc(o.waiting, isHeld); firstHeld >= 0 {
+		o.waiting = slices.Insert(o.waiting, firstHeld, s)
+	} else {
+		o.waiting = append(o.waiting, s)
+	}
+	o.plan()
+	return s
+}
+
+func isHeld(s *Statement) bool { return s.Held }
+
+func mix(a, b uint64) uint64 { return kernel.NewStream(a, "").At(b) }
+
+// plan plans the next decision, unless that is due earlier.
+func (o *Order) plan() {
+	if len(o.waiting) == 0 {
+		return
+	}
+	delay := max(statementTime/time.Duration(len(o.waiting)), settleTime) // a real server runs them side by side
+	if !o.waiting[0].Held && slices.ContainsFunc(o.waiting, isHeld) {
+		delay = settleTime
+	}
+	if at := o.sim.Now().Add(delay); o.due == 0 || at < o.due {
+		o.decideAt(at, at.Add(statementTime))
+	}
+}
+
+// decideAt makes a decision at the first quiet moment between two times.
+func (o *Order) decideAt(at, latest kernel.Time) {
+	o.due = at
+	o.sim.After(at.Sub(o.sim.Now()), func() {
+		switch next, more := o.sim.Next(); {
+		case o.due != at:
+		case more && next.Sub(at) < settleTime && at < latest:
+			o.decideAt(at.Add(settleTime), latest)
+		default:
+			o.due = 0
+			o.runNext()
+			o.plan()
+		}
+	})
+}
+
+// runNext lets the first statement run that the schedule does not hold.
+func (o *Order) runNext() {
+	o.Class()
+	o.Varied = o.Varied || o.Varies()
+	for held := 0; held < len(o.waiting)-1 && o.holdsFirst(held); held++ {
+		o.waiting[0].Held = true
+		o.waiting = append(o.waiting[1:], o.waiting[0])
+	}
+	next := 0
+	for i, s := range o.waiting {
+		if s.Held {
+			s.overtaken++
+		}
+		if s.overtaken > mostOvertaken {
+			next, o.Partial = i, true
+		}
+	}
+	s := o.waiting[next]
+	o.waiting, o.latest, o.exact = slices.Delete(o.waiting, next, next+1), s, mix(o.exact, s.digest)
+	if o.sim.Level() == kernel.LevelFull {
+		o.Log = append(o.Log, s)
+	}
+	o.sim.Schedule(o.sim.Now(), s.node, kernel.ThisBoot, kernel.Func(s.run))
+}
+
+// holdsFirst decides whether the first waiting statement is held. held is how many this decision has held already.
+func (o *Order) holdsFirst(held int) bool {
+	s := o.waiting[0]
+	s.offers++
+	o.offers++
+	key, drawn := mix(s.id, s.offers), int64(0)
+	if o.point.Stream().PPM(key, o.odds) {
+		drawn = 1
+	}
+	if o.point.SettleOf(o.offers, key, drawn) != 0 {
+		o.Forks, o.Path = nil, mix(o.exact, key)
+		return true
+	}
+	if o.point.Replaying() && o.Varies() {
+		hold := kernel.Choice{Point: HoldPoint, Of: key, Value: 1}
+		o.Forks = append(o.Forks, Fork{Hold: hold, Path: mix(o.exact, key), State: o.state(held)})
+	}
+	return false
+}
+
+// state returns a hash of all that decides how the run goes on.
+func (o *Order) state(held int) uint64 {
+	state := mix(o.Class(), uint64(held))
+	for _, s := range o.waiting {
+		if state = mix(state, s.digest); s.Held {
+			state++
+		}
+	}
+	return state
+}
+
+// Class returns a hash of the statements that have run. It is equal for orders that differ only between adjacent reads.
+func (o *Order) Class() uint64 {
+	switch s := o.latest; {
+	case s == nil:
+	case s.Read:
+		o.reads += s.digest
+	default:
+		o.class, o.reads = mix(o.class+o.reads, s.digest), 0
+	}
+	o.latest = nil
+	return o.class + o.reads
+}
+
+// Held returns the statement of the log that a choice has held, or nil.
+func (o *Order) Held(c kernel.Choice) *Statement {
+	if o == nil || c.Point != HoldPoint {
+		return nil
+	}
+	for _, s := range slices.Concat(o.Log, o.waiting) {
+		for offer := range s.offers {
+			if mix(s.id, offer+1) == c.Of {
+				return s
+			}
+		}
+	}
+	return nil
+}

@@ -1,0 +1,131 @@
+package postgres
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/local"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/services/postgres/internal/server"
+	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
+)
+
+// localServer is what a handler has for an ordinary test.
+type localServer struct {
+	*local.Host
+	cluster *cluster // nil before the first session
+	// serializable says that a transaction may have that level. Its reads decide which transaction fails, so they conflict.
+	serializable bool
+}
+
+var isInstalled = sync.OnceValue(func() bool { return local.PostgresBin() != "" })
+
+// openLocal returns a service whose real server starts with its first session.
+func openLocal(w *faultline.World, host *local.Host, opt Options) (faultline.Service, error) {
+	if opt.Bin == "" && !isInstalled() {
+		return faultline.Service{}, fmt.Errorf("the PostgreSQL server was not found; %s: %w", local.InstallPostgres, errors.ErrUnsupported)
+	}
+	h := &handler{world: w, opt: opt, local: &localServer{Host: host}}
+	return faultline.Service{
+		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
+		Work:       func() time.Duration { return h.work },
+		Close: func() {
+			mu.Lock()
+			defer mu.Unlock()
+			if h.server != nil {
+				h.local.cluster.release(h.server)
+			}
+		},
+	}, nil
+}
+
+// startLocal starts the real server, with the role and the database that its first session asks for.
+func (h *handler) startLocal(user, database string) (err error) {
+	if database == "template0" || database == "template1" {
+		database = "postgres"
+	}
+	h.opt.User, h.opt.Database = cmp.Or(h.opt.User, user), cmp.Or(h.opt.Database, database)
+	h.work += resetWork
+	h.local.Outside(func() {
+		mu.Lock()
+		defer mu.Unlock()
+		if h.local.cluster, err = clusterFor(h.opt, nil); err == nil {
+			h.server, err = h.local.cluster.start()
+		}
+	})
+	if err != nil {
+		h.local.Err = fmt.Errorf("faultline: PostgreSQL cannot start: %w", err)
+		return err
+	}
+	h.local.noteIsolation(h.local.cluster.key.options)
+	h.local.Versions["PostgreSQL"] = h.local.cluster.image.Version()
+	return nil
+}
+
+// noteIsolation takes a text that can set the isolation level: a statement, a startup message, or settings and a schema.
+func (l *localServer) noteIsolation(text string) {
+	if l != nil && !l.serializable {
+		l.serializable = strings.Contains(strings.ToLower(text), "serializable")
+	}
+}
+
+// queueStatement keeps the current statement from the backend until it has its turn.
+func (s *session) queueStatement() {
+	input := s.backend.Input
+	s.backend.Input = nil
+	s.db.local.noteIsolation(s.statement)
+	s.step = s.queue(s.statement, func() {
+		s.backend.Input = input
+		s.begin()
+	})
+	s.step.Read = !s.db.local.serializable && s.statements.IsPlainRead()
+	if s.db.node.Sim().Level() == kernel.LevelFull {
+		s.step.Text = cmp.Or(s.statements.Brief(), s.statement)
+	}
+}
+
+// queue makes the session wait for its next turn, which begins with a call of prepare.
+func (s *session) queue(text string, prepare func()) *local.Statement {
+	s.queued = true
+	return s.db.local.Order.Submit(s.db.node.Node, s.conn.Origin(), text, func() {
+		s.queued = false
+		prepare()
+		s.resume()
+	})
+}
+
+// enterLocally is enter for a local server, whose statements take no time of their own. It reports whether it has dealt with the state.
+func (s *session) enterLocally() bool {
+	state := s.backend.State
+	if s.step != nil && state != server.Reading && state != server.Starting {
+		s.step.Read = false
+	}
+	switch {
+	case state == server.Committing && !s.statements.IsCommit(): // other sessions can run between a statement and its commit
+		s.queue("(commits)", func() {})
+	case state == server.Committing, state == server.Starting:
+		s.work.Reset(0)
+	case state == server.Blocked && s.step != nil:
+		s.step.Waited = true
+		return false
+	default:
+		return false
+	}
+	return true
+}
+
+// noteResult notes how the current statement has ended on a local server. err is nil if it has succeeded.
+func (s *session) noteResult(err *wire.Error) {
+	switch {
+	case s.step == nil:
+	case err != nil:
+		s.step.Read, s.step.Result = false, err.Error()
+	case s.db.node.Sim().Level() == kernel.LevelFull:
+		s.step.Result = s.statements.Result()
+	}
+}
