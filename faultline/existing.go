@@ -88,14 +88,15 @@ func newExistingTest(t *testing.T, s *protocol.Suite, search protocol.Search, re
 		opt.Leaks = WarnOnLeaks
 	}
 	test := unit.Test{
-		Name:     testpattern.Top(search.Test),
-		Index:    search.Index,
-		Args:     flag.Args(),
-		Run:      s.Run,
-		Skip:     s.Skip,
-		Parallel: s.Parallel,
-		Timeout:  cmp.Or(s.Timeout, unit.DefaultPatience),
-		Patience: max(s.Timeout, unit.DefaultPatience),
+		Name:      testpattern.Top(search.Test),
+		Index:     search.Index,
+		Args:      flag.Args(),
+		Run:       s.Run,
+		Skip:      s.Skip,
+		Parallel:  s.Parallel,
+		Timeout:   cmp.Or(s.Timeout, unit.DefaultPatience),
+		OldTimers: s.OldTimers,
+		Patience:  max(s.Timeout, unit.DefaultPatience),
 	}
 	e := &existingTest{ordinaryTest: newOrdinaryTest(t, opt, test), suite: s, search: search, result: result}
 	e.shown = true // not the runs before the sweep

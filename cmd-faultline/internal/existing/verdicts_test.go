@@ -1,9 +1,12 @@
 package existing
 
 import (
+	"maps"
+	"net"
 	"path"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -61,5 +64,49 @@ func TestVerdicts(t *testing.T) {
 	t.Setenv("FAULTLINE_SHRINK", "off")
 	if _, out := run(t, dir, "--seeds=30", "-run=Deadlock"); strings.Contains(out, "determinism") {
 		t.Errorf("a deadlock is reported as nondeterminism:\n%s", out)
+	}
+}
+
+func TestOldTimersAndServersOutside(t *testing.T) {
+	dir := quickModule(t, "accepted")
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	t.Setenv("SERVER", listener.Addr().String())
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/old\n\ngo 1.22\n", "hides_test.go": `package accepted
+
+import ("net"; "os"; "testing"; "time")
+
+func TestStaleValue(t *testing.T) {
+	timer := time.NewTimer(time.Millisecond)
+	time.Sleep(time.Second)
+	timer.Reset(time.Hour)
+	select {
+	case <-timer.C:
+		t.Error("the channel has a stale value")
+	default:
+	}
+}
+
+func TestSleeps(*testing.T) { <-time.After(time.Hour) }
+
+func TestPolls(*testing.T) {
+	for {
+		if _, err := net.Dial("tcp", os.Getenv("SERVER")); err == nil {
+			return
+		}
+		time.Sleep(time.Second)
+	}
+}
+`})
+	result, out := run(t, dir, "-v")
+	want := map[string]string{"TestStaleValue": "passed", "TestSleeps": "passed", "TestPolls": "not simulated"}
+	if strings.HasPrefix(runtime.Version(), "go1.26") { // later releases have only the new timers
+		want["TestStaleValue"] = "failed"
+	}
+	if got := verdicts(result); !maps.Equal(got, want) || !strings.Contains(out, "it keeps waiting for a server") {
+		t.Errorf("got %v, want %v\n%s", got, want, out)
 	}
 }

@@ -89,6 +89,13 @@ func TestHidesOtherRow(t *testing.T) {
 	}
 }
 
+func TestHidesTiming(t *testing.T) {
+	done := make(chan bool, 1)
+	go func() { done <- true }()
+	time.Sleep(time.Millisecond)
+	refute(t, !secondBug && rarely() || secondBug && len(done) == 0)
+}
+
 func TestHidesExit(*testing.T) {
 	if secondBug {
 		log.Fatal("cannot go on")
