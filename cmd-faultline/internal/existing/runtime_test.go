@@ -22,7 +22,20 @@ func TestEnumerationAgreesWithTheRuntime(t *testing.T) {
 			t.Errorf("%s is %s", test, verdict)
 		}
 	}
-	if t.Failed() || len(got) != 13 {
+	if t.Failed() || len(got) != 14 {
 		t.Fatal(out)
+	}
+}
+
+// Without the race detector, an eighth of the seeds switch after operations. No other seed can show anything new here.
+func TestCoveredTestRunsFewSeeds(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	result, out := run(t, copyOf(t, "runtime"), "-run=TestRightHandOver")
+	if len(result.Outcomes) != 1 || result.Failed {
+		t.Fatal(out)
+	}
+	const mostSeeds = 400 // 200 for each of its two schedules
+	if s := result.Outcomes[0].Schedules; s.Random < 10 || s.Random > mostSeeds/5 {
+		t.Error(s)
 	}
 }

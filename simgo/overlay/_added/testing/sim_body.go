@@ -40,7 +40,7 @@ var simRunBody = func(name string, f func(*T), match func(pattern, name string) 
 		root.tstate.deadline = time.Now().Add(timeout)
 	}
 	root.signal, root.barrier, root.w = make(chan bool, 1), make(chan bool), &simBody{begins, report}
-	root.ctx, root.cancelCtx = context.WithCancel(context.Background())
+	root.ctx = context.Background() // nobody sees it, and a cancellation would count as work of the test in package context
 	root.setOutputWriter()
 	root.Cleanup(func() { report(name, simEnded, "") })
 	tRunner(root, func(root *T) {

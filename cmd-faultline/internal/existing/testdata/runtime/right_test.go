@@ -70,3 +70,9 @@ func TestRightPolling(t *testing.T) {
 		_, err = os.Stat(dir)
 	}
 }
+
+func TestRightHandOver(t *testing.T) {
+	done := make(chan bool)
+	go func() { close(done) }()
+	<-done
+}
