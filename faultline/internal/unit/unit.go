@@ -129,8 +129,17 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 // run runs a test function and returns the exit code of its binary.
 func (u *Test) run(f func(*testing.T)) (code int) {
 	u.began, u.ended = true, false // TestMain can call M.Run twice
-	runBody(u.Name, f, regexp.MatchString, u.Run, u.Skip, cmp.Or(u.Parallel, processors), u.Timeout, u.begins, u.report)
+	runBody(u.Name, f, regexp.MatchString, forSubtests(u.Run), forSubtests(u.Skip), cmp.Or(u.Parallel, processors), u.Timeout, u.begins, u.report)
 	return min(len(u.failed), 1)
+}
+
+// forSubtests returns a value of -run or -skip if it concerns subtests, or else "". The test function is selected
+// already, and package testing would compile the pattern twice in each run.
+func forSubtests(pattern string) string {
+	if !strings.Contains(pattern, "/") {
+		return ""
+	}
+	return pattern
 }
 
 // report receives an event on the goroutine that causes it.

@@ -122,6 +122,7 @@ func Unlogged(facts *kernel.Facts) string {
 		return ""
 	}
 	call := facts.Calls[len(facts.Calls)-1]
-	printed := strings.Join(strings.Fields(facts.Reason), " ")
-	return fmt.Sprintf("%s:%d: %s", path.Base(call.File), call.Line, cmp.Or(facts.Spec, human.Shorten(printed, maxOneLine), "this check failed"))
+	place := fmt.Sprintf("%s:%d: ", path.Base(call.File), call.Line)
+	printed := strings.TrimPrefix(strings.Join(strings.Fields(facts.Reason), " "), place) // many helpers print it too
+	return place + cmp.Or(facts.Spec, human.Shorten(printed, maxOneLine), "this check failed")
 }
