@@ -14,7 +14,7 @@ type Place struct {
 	Peer     string   // the node at the other end of a connection
 	Lines    []string // that have led to the call, innermost first, such as "store.go:139"
 	After    bool     // the call was over
-	Previous string   // the operation of the node's previous call, if the same lines have made it on the same file
+	Previous string   // the operation of the node's previous call, if the same function has made it on the same file
 }
 
 func placeOf(site kernel.Site) Place {

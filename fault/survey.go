@@ -138,7 +138,8 @@ func (s *Survey) add(site kernel.Site) {
 
 // answers reports whether a visit is on the other end of a request's connection.
 func (v *visit) answers(request *visit) bool {
-	return v.Call.Peer == request.Node && v.Call.Conn.(*stream.Conn).Origin() == request.Call.Conn.(*stream.Conn).Origin()
+	own, other := v.Call.Conn.(*stream.Conn), request.Call.Conn.(*stream.Conn)
+	return v.Call.Peer == request.Node && own.Origin() == other.Origin()
 }
 
 func (s *Survey) siteOf(at kernel.Site) *surveyedSite {

@@ -43,8 +43,9 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 			}
 			order = max(order, basicTypes-1)
 			rank := order
+			isSpared := func(v *visit) bool { return s.ruleFor(&typ, v) == nil }
 			for _, route := range routes {
-				calls := slices.DeleteFunc(slices.Clone(route), func(v *visit) bool { return s.ruleFor(&typ, v) == nil })
+				calls := slices.DeleteFunc(slices.Clone(route), isSpared)
 				if round < len(calls) {
 					trial := s.trial(&typ, typ.pick(calls, round))
 					trial.Site, trial.Rank = key, rank
@@ -184,7 +185,8 @@ func (s *Survey) isTested(n *kernel.Node) bool {
 	return slices.Contains(s.in.groups["servers"], n) || slices.Contains(s.in.groups["spares"], n)
 }
 
-// allows reports whether a rule permits a type of trial at any moment. A rule with a trigger, a role or a file does not.
+// allows reports whether a rule permits a type of trial at any moment. A rule with a trigger, a role or a file
+// does not.
 func (r *Rule) allows(typ *trialType) bool {
 	if r.Kind != typ.kind || len(r.Whens) > 0 || r.Target.Role != "" || r.File != "" {
 		return false

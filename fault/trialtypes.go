@@ -19,7 +19,8 @@ type trialType struct {
 	needsTime bool                              // it strikes an early call, so that timeouts can fire
 }
 
-// basicTypes is how many of the trial types every site gets first, so that a small budget has a loss, a delay and a crash.
+// basicTypes is how many of the trial types every site gets first, so that a small budget has a loss, a delay
+// and a crash.
 const basicTypes = 3
 
 // trialTypes lists the faults of the search. After the basic types come the faults of one call, of a process, and of

@@ -128,11 +128,16 @@ func matchesFile(pattern, name string) bool {
 	return ok
 }
 
+// continuesOnFile reports whether one function makes two different calls on one file.
+func continuesOnFile(first, second kernel.Site) bool {
+	sameFile := first.Name != "" && first.Name == second.Name
+	return sameFile && first.Op != second.Op && first.Call.Code.Stack[0].Function == second.Call.Code.Stack[0].Function
+}
+
 // fireAtCall fires a fault before a call, or when the call is over.
 func (in *Injector) fireAtCall(p *planned, site kernel.Site) {
 	p.fired, p.call, p.place = true, site.Call, placeOf(site)
-	last := in.lastCall[site.Node]
-	if site.Name != "" && last.Name == site.Name && slices.Equal(last.Call.Code.Stack, site.Call.Code.Stack) {
+	if last := in.lastCall[site.Node]; continuesOnFile(last, site) {
 		p.place.Previous = last.Op
 	}
 	fire := func() {

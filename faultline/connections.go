@@ -35,7 +35,8 @@ func (w *World) noteDial(site kernel.Site) {
 	})
 	if i < 0 {
 		i = len(w.dialSites)
-		w.dialSites = append(w.dialSites, &dialSite{node: site.Node, boot: site.Node.Boot(), stack: site.Call.Code.Stack})
+		added := &dialSite{node: site.Node, boot: site.Node.Boot(), stack: site.Call.Code.Stack}
+		w.dialSites = append(w.dialSites, added)
 	}
 	d := w.dialSites[i]
 	d.dials, d.times = append(d.dials, site.Call), append(d.times, w.sim.Now())

@@ -68,7 +68,8 @@ func post(client *http.Client, url string) string {
 	return fmt.Sprint(resp.StatusCode, " ", string(body), " ", err)
 }
 
-// frontAndBack is a server that calls another server from two lines, and writes a file. The programs note what they see.
+// frontAndBack is a server that calls another server from two lines, and writes a file. The programs
+// note what they see.
 func frontAndBack(seen witness, every time.Duration, rules fault.Rules) func(*World) {
 	return func(w *World) {
 		clear(seen)
@@ -138,7 +139,8 @@ func TestFaultsAtSites(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if again := lab.execute(run.Config{Seed: 1, Replay: schedule, Silent: true}, time.Time{}); again.End.Hash != x.End.Hash {
+		again := lab.execute(run.Config{Seed: 1, Replay: schedule, Silent: true}, time.Time{})
+		if again.End.Hash != x.End.Hash {
 			t.Errorf("the replay of %s is another run", trial.Fault.ID)
 		}
 	}
@@ -162,7 +164,7 @@ func TestSitesDoNotGrowWithTheWorkload(t *testing.T) {
 	needsPrograms(t)
 	ContinueSimulated(t)
 	few := newSiteLab(t, Options{}, frontAndBack(witness{}, time.Second, fault.Default())).trials(run.WorkPhase)
-	many := newSiteLab(t, Options{}, frontAndBack(witness{}, 50*time.Millisecond, fault.Default())).trials(run.WorkPhase)
+	many := newSiteLab(t, Options{}, frontAndBack(witness{}, time.Second/20, fault.Default())).trials(run.WorkPhase)
 	want := []string{
 		"answer frontAndBack",
 		"request post < frontAndBack+7",
@@ -179,6 +181,7 @@ func TestSitesBehindTLS(t *testing.T) {
 	needsPrograms(t)
 	ContinueSimulated(t)
 	for _, http2 := range []bool{false, true} {
+		trusting := &tls.Config{InsecureSkipVerify: true}
 		lab := newSiteLab(t, Options{}, func(w *World) {
 			w.GoServer("back", func(*Node) {
 				l, _ := net.Listen("tcp", ":443")
@@ -187,7 +190,7 @@ func TestSitesBehindTLS(t *testing.T) {
 				select {}
 			})
 			w.GoServer("front", func(*Node) {
-				transport := &http.Transport{ForceAttemptHTTP2: http2, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+				transport := &http.Transport{ForceAttemptHTTP2: http2, TLSClientConfig: trusting}
 				for range time.Tick(time.Second) {
 					post(&http.Client{Transport: transport}, "https://back/")
 					post(&http.Client{Transport: transport}, "https://back/")
@@ -212,7 +215,8 @@ func TestSitesObeyTheRules(t *testing.T) {
 		return func(w *World) {
 			w.AddService("mail", func() (Service, error) {
 				return Service{Faults: ofService, Main: func(n *Node) {
-					panic(http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) { n.Point("accepted") })))
+					accept := func(http.ResponseWriter, *http.Request) { n.Point("accepted") }
+					panic(http.ListenAndServe(":80", http.HandlerFunc(accept)))
 				}}, nil
 			})
 			w.GoServer("front", func(*Node) {
@@ -231,8 +235,10 @@ func TestSitesObeyTheRules(t *testing.T) {
 			frontAndBack(witness{}, time.Second, crashes)(w)
 			w.NeverRestart(w.nodes[0])
 		},
-		"kill front, kill-caller front":                withService(fault.Default().Only(fault.Kill, fault.LoseAnswer, fault.HoldCall), nil),
-		"kill mail, kill-peer mail, lose-answer front": withService(fault.Default().Only(fault.LoseAnswer), fault.Dependency("mail")),
+		"kill front, kill-caller front": withService(
+			fault.Default().Only(fault.Kill, fault.LoseAnswer, fault.HoldCall), nil),
+		"kill mail, kill-peer mail, lose-answer front": withService(
+			fault.Default().Only(fault.LoseAnswer), fault.Dependency("mail")),
 	} {
 		trials := newSiteLab(t, Options{}, setup).trials(run.WorkPhase)
 		got := distinct(trials, func(t fault.Trial) string { return t.Name + " " + t.Fault.Target.Nodes[0] })

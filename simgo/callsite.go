@@ -75,7 +75,8 @@ func isUsersFrame(f runtime.Frame) bool {
 	return isUsers && (strings.HasSuffix(f.File, "_test.go") || path.Dir(f.File) != apiFolder)
 }
 
-// apiFolder has the source of package faultline. Its iterators are named after the user's functions in which they are inlined.
+// apiFolder has the source of package faultline. Its iterators are named after the user's functions
+// in which they are inlined.
 var apiFolder = func() string {
 	_, file, _, _ := runtime.Caller(0)
 	return path.Join(file, "../../faultline")

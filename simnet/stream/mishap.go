@@ -58,7 +58,8 @@ func (c *Conn) breakSending() {
 	c.in.bytes, c.mishap.ended = c.mishap.reply, true
 }
 
-// spoilReceived applies faults to the last n bytes that have arrived. It reports whether they have ended the connection.
+// spoilReceived applies faults to the last n bytes that have arrived. It reports whether they have ended
+// the connection.
 func (c *Conn) spoilReceived(n int) (ended bool) {
 	before := len(c.in.bytes) - n
 	if c.mishap.deaf {

@@ -53,7 +53,7 @@ func (o *outcome) searchSites(ctx context.Context, b *Binary, j *job) error {
 	}
 	o.Result = r.Result
 	if p.crash() != "" && !stopped(ctx, p) {
-		return fmt.Errorf("the process of %s %s in the search of call sites; FAULTLINE_SITES=all repeats the search\n%s",
+		return fmt.Errorf("the process of %s %s in the search of call sites; FAULTLINE_SITES=all repeats it\n%s",
 			j.Test.Name, p.crash(), p.output)
 	}
 	o.Notes = append(o.Notes, j.Test.Name+": "+cmp.Or(p.sites, "the search of call sites has not finished"))

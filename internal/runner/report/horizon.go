@@ -51,6 +51,7 @@ func (h *horizon) write(b *strings.Builder) {
 			human.List(append(own, ofLibraries...), mostTimers))
 	}
 	for _, r := range h.ReadBacks {
-		fmt.Fprintf(b, "\n\t%q was last read back as early as %v of %v", r.Name, r.Last.Round(100*time.Millisecond), r.End)
+		fmt.Fprintf(b, "\n\t%q was last read back as early as %v of %v",
+			r.Name, r.Last.Round(100*time.Millisecond), r.End)
 	}
 }

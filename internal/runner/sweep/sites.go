@@ -119,7 +119,8 @@ func (s *siteSearch) survey(t *testing.T) bool {
 	t.Helper()
 	for i := 0; i < mostBaseSeeds && !s.ended; i++ {
 		s.seed = s.jobs.run(i).Seed
-		if x := s.surveyPhase(t, run.WorkPhase); x != nil && (!x.HasColdStarts || s.surveyPhase(t, run.StartUpPhase) != nil) {
+		x := s.surveyPhase(t, run.WorkPhase)
+		if x != nil && (!x.HasColdStarts || s.surveyPhase(t, run.StartUpPhase) != nil) {
 			return true
 		}
 	}
@@ -146,7 +147,8 @@ func (s *siteSearch) list(earlier siteRun, trials []fault.Trial) (runs []siteRun
 		if !slices.Contains(s.listed[phase], trial.Site) {
 			s.listed[phase] = append(s.listed[phase], trial.Site)
 		}
-		runs = append(runs, siteRun{trial, earlier.at.With(trial.Fault), s.coverage.List(trial, phase, earlier.trial.Name)})
+		entry := s.coverage.List(trial, phase, earlier.trial.Name)
+		runs = append(runs, siteRun{trial, earlier.at.With(trial.Fault), entry})
 	}
 	return runs
 }
@@ -260,7 +262,7 @@ func (s *Sweep) findFaults(t *testing.T, j job) job {
 		trial, ok := x.System.Survey.Trial(id)
 		if !ok {
 			s.summary.Remarks = run.AddRemark(s.summary.Remarks, run.Remark{Runs: 1, Text: "the fault " + id +
-				" was left out, because its call is gone; " + env.Prefix + "SITES=all tries the calls that there are now"})
+				" was left out, because its call is gone; " + env.Prefix + "SITES=all tries today's calls"})
 			break
 		}
 		j.sites = j.sites.With(trial.Fault)
