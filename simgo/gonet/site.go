@@ -15,8 +15,8 @@ import (
 //go:linkname roundTripHook runtime.simRoundTripHook
 var roundTripHook func(host string) (status int) //faultline:allow package-var net/http has no other way to the run
 
-// dialogue follows the calls on one end of a TCP connection to another node. A nil dialogue announces nothing.
-type dialogue struct {
+// dialog follows the calls on one end of a TCP connection to another node. A nil dialog announces nothing.
+type dialog struct {
 	socket   *tcp
 	peer     *kernel.Node
 	op       string       // of its writes
@@ -28,23 +28,23 @@ type dialogue struct {
 	wasShort bool        // the last write has left bytes
 }
 
-// newDialogue returns nil if nobody watches calls, or if the connection stays within its node.
-func newDialogue(t *tcp, p *process, op string) *dialogue {
+// newDialog returns nil if nobody watches calls, or if the connection stays within its node.
+func newDialog(t *tcp, p *process, op string) *dialog {
 	if !p.net.sim.WatchesCalls() || t.conn.Remote() == t.conn.Local() {
 		return nil
 	}
-	return &dialogue{socket: t, peer: p.net.sim.Node(t.conn.Remote()), op: op}
+	return &dialog{socket: t, peer: p.net.sim.Node(t.conn.Remote()), op: op}
 }
 
-func (d *dialogue) process() *linux.Process { return d.socket.socket.process.kernel }
+func (d *dialog) process() *linux.Process { return d.socket.socket.process.kernel }
 
-func (d *dialogue) announce(op string, code *kernel.Code) {
+func (d *dialog) announce(op string, code *kernel.Code) {
 	d.last = &kernel.Call{Code: code, Peer: d.peer, Conn: d.socket.conn, Protocol: d.protocol, Asked: d.asked}
 	d.process().Announce(op, "", d.last)
 }
 
 // dialed is called when the dial has begun.
-func (d *dialogue) dialed() {
+func (d *dialog) dialed() {
 	if d == nil {
 		return
 	}
@@ -55,7 +55,7 @@ func (d *dialogue) dialed() {
 }
 
 // beforeWrite announces a write, unless it continues a message that a library is sending.
-func (d *dialogue) beforeWrite(b []byte) {
+func (d *dialog) beforeWrite(b []byte) {
 	if d == nil || !d.socket.conn.Writable() {
 		return
 	}
@@ -71,7 +71,7 @@ func (d *dialogue) beforeWrite(b []byte) {
 }
 
 // wrote is called when a write has taken the first n bytes of b.
-func (d *dialogue) wrote(b []byte, n int) {
+func (d *dialog) wrote(b []byte, n int) {
 	if d == nil || n == 0 {
 		return
 	}
@@ -82,7 +82,7 @@ func (d *dialogue) wrote(b []byte, n int) {
 }
 
 // read is called with the bytes of a read.
-func (d *dialogue) read(b []byte) {
+func (d *dialog) read(b []byte) {
 	if d == nil {
 		return
 	}
@@ -98,14 +98,14 @@ func (d *dialogue) read(b []byte) {
 }
 
 // closed is called when the program closes the connection.
-func (d *dialogue) closed() {
+func (d *dialog) closed() {
 	if d != nil && d.dial != nil {
 		d.dial.Closed = true
 	}
 }
 
 // recognize finds the protocol in the first bytes of a connection.
-func (d *dialogue) recognize(b []byte) {
+func (d *dialog) recognize(b []byte) {
 	if d.began {
 		return
 	}

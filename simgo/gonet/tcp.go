@@ -22,7 +22,7 @@ type tcp struct {
 	over      bool             // it has failed, and somebody was told
 	noWrites  bool             // after shutdown
 	noReads   bool
-	dialogue  *dialogue
+	dialog    *dialog
 
 	reported      linux.Events // that waiters know of, see newEvents
 	reportedBytes int          // unread bytes that they know of
@@ -100,7 +100,7 @@ func (t *tcp) accept() (protocol, syscall.Errno) {
 	}
 	accepted := &tcp{conn: c}
 	accepted.here, accepted.there = n.source(c.Local(), c.Service()), n.source(c.Remote(), origin)
-	accepted.dialogue = newDialogue(accepted, t.socket.process, kernel.OpAnswer)
+	accepted.dialog = newDialog(accepted, t.socket.process, kernel.OpAnswer)
 	return accepted, 0
 }
 
@@ -124,8 +124,8 @@ func (t *tcp) connect(_ *linux.Call, to address) syscall.Errno {
 	}
 	t.conn, t.here, t.there, t.over, t.keepAlive = c, here, there, false, stream.KeepAlive{}
 	t.attach(t.socket)
-	t.dialogue = newDialogue(t, t.socket.process, kernel.OpRequest)
-	t.dialogue.dialed()
+	t.dialog = newDialog(t, t.socket.process, kernel.OpRequest)
+	t.dialog.dialed()
 	return syscall.EINPROGRESS
 }
 
@@ -205,7 +205,7 @@ func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from ad
 			t.socket.Notify(linux.In) // a fault has cut the read short, and epoll needs another edge
 		}
 		t.reportedBytes, errno = max(t.reportedBytes-n, 0), errnoOf(err)
-		t.dialogue.read(b[:n])
+		t.dialog.read(b[:n])
 	case t.conn.Ended():
 	case t.conn.Err() != nil:
 		errno = t.failure()
@@ -225,13 +225,13 @@ func (t *tcp) send(_ *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 	case len(b) == 0 && t.conn.Connected():
 		return 0, 0
 	}
-	t.dialogue.beforeWrite(b)
+	t.dialog.beforeWrite(b)
 	n, err := t.conn.Write(b)
 	t.rearmWrite()
 	if n < len(b) && t.conn.Writable() {
 		t.socket.Notify(linux.Out) // as for a short read
 	}
-	t.dialogue.wrote(b, n)
+	t.dialog.wrote(b, n)
 	return n, errnoOf(err)
 }
 
@@ -257,7 +257,7 @@ func (t *tcp) shutdown(how int) syscall.Errno {
 func (t *tcp) close() {
 	t.unlisten()
 	t.unbind()
-	t.dialogue.closed()
+	t.dialog.closed()
 	switch {
 	case t.conn == nil:
 	case t.socket.resets():

@@ -33,13 +33,13 @@ func (p *Process) Complete(call *kernel.Call) {
 
 // obeyFaults stops the running goroutine if its node has just been crashed or paused, or if its call is held.
 func (p *Process) obeyFaults(call *kernel.Call, before kernel.State) {
-	switch state := p.Node.State(); {
-	case state == before:
-	case state == kernel.Paused:
+	switch p.Node.State() {
+	case before:
+	case kernel.Paused:
 		w := new(Waiter)
 		p.Later(w.Wake)
 		w.Wait()
-	case state == kernel.Down:
+	case kernel.Down:
 		p.Leave() // does not return
 	}
 	if hold := call.Hold; hold != nil {
