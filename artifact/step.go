@@ -20,6 +20,9 @@ type Step struct {
 	Differs bool    `json:"differs,omitzero"` // the run that passes lacks the step, or has another result for it
 	Flow    int     `json:"flow,omitzero"`    // the same for all steps that one request or timer led to; 0 for none
 	Source  *Source `json:"source,omitzero"`  // line of the program; nil if it is not known
+
+	// Exchange is the same for a request and its response. It is 0 for other steps, and in older reports.
+	Exchange int `json:"exchange,omitzero"`
 }
 
 // StepKind says what a [Step] is.

@@ -140,6 +140,9 @@ type effect interface {
 
 // follow makes an effect part of the fault.
 func (p *planned) follow(e effect) {
+	if onLinks, ok := e.(*simnet.Effect); ok && onLinks != nil {
+		onLinks.SetFault(p.ID)
+	}
 	p.undo = append(p.undo, e.Undo)
 	p.met = append(p.met, e.Affected)
 }

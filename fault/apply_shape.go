@@ -115,6 +115,7 @@ func (p *planned) flap(nodes []*kernel.Node) {
 	turn = func() {
 		if e == nil {
 			e = p.in.sys.Net.Cut(p.around(nodes)...)
+			e.SetFault(p.ID)
 			p.met = append(p.met, e.Affected)
 		} else {
 			e.Undo()

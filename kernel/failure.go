@@ -34,6 +34,23 @@ type Facts struct {
 	Spec       string          // the name that a test framework has for the check
 	Subtest    string          // that was running, if Check does not name it
 	Indistinct bool            // other failures of the test would have the same facts
+	Waits      []Wait          // the goroutines of a deadlock, a leak or a hang
+}
+
+// Wait is a goroutine that a failure has found waiting.
+type Wait struct {
+	Heading   string          // says in words which goroutine it is, and what it waits for
+	Stack     []runtime.Frame // the innermost first
+	HoldsLock bool            // another goroutine waits for a lock that it holds
+}
+
+// String returns the heading and the stack, as the failure's message has them.
+func (w Wait) String() string {
+	var frames []string
+	for _, f := range w.Stack {
+		frames = append(frames, fmt.Sprintf("%s\n\t%s:%d", f.Function, f.File, f.Line))
+	}
+	return w.Heading + ":\n" + strings.Join(frames, "\n")
 }
 
 // Error returns the failure in one line.

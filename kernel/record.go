@@ -144,7 +144,7 @@ func (d *decoder) record(head uint64) {
 	r.Attrs = r.Attrs[:0]
 	d.attrs(head)
 	for ; len(d.notes) > 0 && d.notes[0].index == r.Index; d.notes = d.notes[1:] {
-		r.Attrs = append(r.Attrs, d.notes[0].attr)
+		r.Attrs = append(r.Attrs, d.notes[0].read())
 	}
 }
 

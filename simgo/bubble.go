@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // This file has what reports say about the bubbles of package testing/synctest.
@@ -15,9 +17,10 @@ type bubbleDeadlock interface {
 }
 
 // describeBubble adds the goroutines of a bubble to its deadlock.
-func (r *Runtime) describeBubble(e bubbleDeadlock) string {
+func (r *Runtime) describeBubble(e bubbleDeadlock) kernel.Failure {
 	in := inspection{waitGraph: waitGraph{runtime: r, all: r.goroutines()}}
-	return describeWaits(e.Error(), in.filter(func(g *Goroutine) bool { return g.info.bubble.id == e.DeadlockedBubble() }))
+	inBubble := func(g *Goroutine) bool { return g.info.bubble.id == e.DeadlockedBubble() }
+	return describeWaits(KindDeadlock, e.Error(), in.filter(inBubble))
 }
 
 // BubbleNote returns a paragraph for the end of a failure's message. It says what the clock of the calling

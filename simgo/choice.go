@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // choiceNames end the names of choice points.
@@ -152,8 +153,9 @@ type choices struct {
 	points    map[point]*kernel.ChoicePoint
 	origins   map[uint64]Origin // by what they are about; nil unless they are kept
 	replay    bool
-	inLibrary bool     // a given choice may be in the standard library
-	notable   []string // in words, those of the last event that its record tells
+	inLibrary bool          // a given choice may be in the standard library
+	notable   []string      // in words, those of the last event that its record tells
+	switches  []fact.Switch // the same as values
 }
 
 // point is where a choice is made.
@@ -207,7 +209,8 @@ func (c *choices) record(n *kernel.Node, d *choice) {
 	origin := d.origin()
 	c.origins[cmp.Or(of, d.given)] = origin
 	if d.kind == chooseStall || c.replay {
-		c.notable = append(c.notable, Describe(kernel.Choice{Point: pointName(n, d.kind), Value: int64(d.value)}, origin))
+		made := kernel.Choice{Point: pointName(n, d.kind), Value: int64(d.value)}
+		c.notable, c.switches = append(c.notable, Describe(made, origin)), append(c.switches, switchOf(made, origin))
 	}
 }
 
@@ -216,7 +219,8 @@ func (c *choices) record(n *kernel.Node, d *choice) {
 func (c *choices) annotate() {
 	if len(c.notable) > 0 {
 		c.sim.Annotate("interleaving", strings.Join(c.notable, "; "))
-		c.notable = c.notable[:0]
+		fact.Switches.Add(c.sim, c.switches)
+		c.notable, c.switches = c.notable[:0], nil
 	}
 }
 

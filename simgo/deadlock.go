@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // waitGraph says who waits for whom at one moment.
@@ -162,7 +163,8 @@ func (r *Runtime) Deadlock(since kernel.Time) error {
 	w := waitGraph{runtime: r, since: since, searched: true}
 	w.load()
 	if stuck := w.deadlocked(func(g *Goroutine) bool { return long(g.info) }); len(stuck) > 0 {
-		return errors.New(w.describeDeadlock(stuck))
+		f, _ := w.describeDeadlock(stuck)
+		return errors.New(f.Message)
 	}
 	return nil
 }
@@ -171,33 +173,36 @@ func (r *Runtime) Deadlock(since kernel.Time) error {
 const mostReported = 10
 
 // describeDeadlock says who holds the locks that goroutines wait for, and adds the stacks.
-func (w *waitGraph) describeDeadlock(stuck []*Goroutine) string {
-	var b strings.Builder
-	b.WriteString("deadlock: goroutines wait for locks that nobody unlocks; take locks in the same order everywhere, and unlock on every path")
+func (w *waitGraph) describeDeadlock(stuck []*Goroutine) (f kernel.Failure, waits []fact.LockWait) {
+	text := "deadlock: goroutines wait for locks that nobody unlocks; " +
+		"take locks in the same order everywhere, and unlock on every path"
 	shown := distinct(stuck)
 	stacks := slices.Clone(shown)
 	for _, g := range shown {
-		fmt.Fprintf(&b, "\n%s has waited for lock %d since %v; ", g.who(), g.Lock, g.since())
-		holders := w.holds[g.Lock]
-		if len(holders) == 0 {
-			b.WriteString("the goroutine that has locked it is gone")
-			continue
-		}
-		switch h := holders[0]; {
-		case h.by.info.ended:
-			fmt.Fprintf(&b, "a goroutine of %s has locked it at %s, and has ended", h.by.Node.Name(), h.at)
-		case h.by == g:
-			fmt.Fprintf(&b, "it has locked it itself at %s", h.at)
-		default:
-			fmt.Fprintf(&b, "%s has locked it at %s", h.by.who(), h.at)
-			if !slices.Contains(stacks, h.by) {
+		wait := fact.LockWait{Node: g.Node.Name(), Started: places{}.of(g.info.started), Since: g.Since, Lock: g.Lock}
+		holder := "the goroutine that has locked it is gone"
+		if holds := w.holds[g.Lock]; len(holds) > 0 {
+			h := holds[0]
+			wait.LockedAt, holder = h.at, h.describe(g)
+			if !h.by.info.ended && !slices.Contains(stacks, h.by) {
 				stacks = append(stacks, h.by)
 			}
 		}
+		wait.Text = fmt.Sprintf("%s has waited for lock %d since %v; %s", g.who(), g.Lock, g.since(), holder)
+		text, waits = text+"\n"+wait.Text, append(waits, wait)
 	}
-	b.WriteString(explainStoppedClock(stacks))
-	writeStacks(&b, len(stuck)-len(shown), stacks)
-	return b.String()
+	return withStacks(KindDeadlock, text+explainStoppedClock(stacks), len(stuck)-len(shown), stacks), waits
+}
+
+// describe says who holds the lock that a goroutine waits for.
+func (h hold) describe(waiter *Goroutine) string {
+	switch {
+	case h.by.info.ended:
+		return fmt.Sprintf("a goroutine of %s has locked it at %s, and has ended", h.by.Node.Name(), h.at)
+	case h.by == waiter:
+		return "it has locked it itself at " + h.at
+	}
+	return h.by.who() + " has locked it at " + h.at
 }
 
 // distinct returns up to mostReported goroutines. If there are more, it leaves out those that were
@@ -215,16 +220,20 @@ func distinct(list []*Goroutine) (shown []*Goroutine) {
 // HoldsLock ends the line above the stack of a goroutine in a report, if others wait for a lock that it holds.
 const HoldsLock = ", holding a lock"
 
-// writeStacks ends a list of goroutines, of which some were left out, with stacks.
-func writeStacks(b *strings.Builder, leftOut int, list []*Goroutine) {
+// withStacks returns a failure whose text lists goroutines, of which some were left out. It adds their stacks to the
+// message and to the facts.
+func withStacks(kind, text string, leftOut int, list []*Goroutine) kernel.Failure {
+	f := kernel.Failure{Kind: kind, Check: kind, Message: text, Facts: &kernel.Facts{}}
 	if leftOut > 0 {
-		fmt.Fprintf(b, "\nand %d more", leftOut)
+		f.Message += fmt.Sprintf("\nand %d more", leftOut)
 	}
 	for _, g := range list {
-		holder := ""
-		if len(g.Holds) > 0 {
-			holder = HoldsLock
+		wait := kernel.Wait{Heading: g.who() + ", " + g.Reason, Stack: g.info.frames(), HoldsLock: len(g.Holds) > 0}
+		if wait.HoldsLock {
+			wait.Heading += HoldsLock
 		}
-		fmt.Fprintf(b, "\n\n%s, %s%s:\n%s", g.who(), g.Reason, holder, strings.TrimSuffix(g.Stack, "\n"))
+		f.Message += "\n\n" + wait.String()
+		f.Facts.Waits = append(f.Facts.Waits, wait)
 	}
+	return f
 }

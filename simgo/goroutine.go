@@ -131,19 +131,27 @@ func (i *goroutineInfo) depth() int {
 	return len(i.stack)
 }
 
-// text returns the stack as Go prints it, without the functions of package runtime.
+// text returns the stack as Go prints it.
 func (i *goroutineInfo) text() string {
 	var b strings.Builder
+	for _, f := range i.frames() {
+		fmt.Fprintf(&b, "%s\n\t%s:%d\n", f.Function, f.File, f.Line)
+	}
+	return b.String()
+}
+
+// frames returns the stack without the functions of package runtime.
+func (i *goroutineInfo) frames() (list []runtime.Frame) {
 	frames := runtime.CallersFrames(i.stack[:i.depth()])
-	for {
-		f, more := frames.Next()
-		if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") && (!strings.HasPrefix(f.Function, "internal/sync.") || i.interrupted) {
-			fmt.Fprintf(&b, "%s\n\t%s:%d\n", f.Function, f.File, f.Line)
-		}
-		if !more {
-			return b.String()
+	for more := true; more; {
+		var f runtime.Frame
+		f, more = frames.Next()
+		waitsInLock := strings.HasPrefix(f.Function, "internal/sync.") && !i.interrupted
+		if f.Function != "" && !strings.HasPrefix(f.Function, "runtime.") && !waitsInLock {
+			list = append(list, runtime.Frame{Function: f.Function, File: f.File, Line: f.Line})
 		}
 	}
+	return list
 }
 
 // panicPlace returns where a goroutine has panicked, if it is running its deferred calls. Otherwise it returns "".

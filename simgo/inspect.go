@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Warning says that something is wrong with goroutines, although the run does not fail.
@@ -131,8 +132,16 @@ func (in *inspection) filter(f func(g *Goroutine) bool) (list []*Goroutine) {
 	return list
 }
 
-func (in *inspection) fail(kind, message string) bool {
-	in.runtime.sim.Fail(kernel.Failure{Kind: kind, Check: kind, Message: message})
+func (in *inspection) fail(f kernel.Failure) bool {
+	in.runtime.sim.Fail(f)
+	return true
+}
+
+// failOnLocks fails the run for goroutines that wait for locks forever.
+func (in *inspection) failOnLocks(stuck ...*Goroutine) bool {
+	f, waits := in.describeDeadlock(stuck)
+	in.fail(f)
+	fact.LockWaits.Add(in.runtime.sim, waits)
 	return true
 }
 
@@ -157,7 +166,7 @@ func (in *inspection) forgetMain() {
 
 func (in *inspection) failDeadlock() bool {
 	stuck := in.deadlocked(func(g *Goroutine) bool { return in.judges(&g.info) })
-	return len(stuck) > 0 && in.fail(KindDeadlock, in.describeDeadlock(stuck))
+	return len(stuck) > 0 && in.failOnLocks(stuck...)
 }
 
 // A goroutine is taken for an endless loop only after this much work, about 50 million operations. It
@@ -203,7 +212,7 @@ func (in *inspection) failHang() bool {
 			return g.info.process == m.info.process && g.info.delayed
 		})
 		if in.leaked(m) || alone {
-			return in.fail(KindDeadlock, describeWaits("deadlock: "+m.Node.Name()+" can never continue", in.filter(func(g *Goroutine) bool {
+			return in.fail(describeWaits(KindDeadlock, "deadlock: "+m.Node.Name()+" can never continue", in.filter(func(g *Goroutine) bool {
 				return g.info.process == m.info.process && (alone || in.leaked(g))
 			})))
 		}
@@ -216,7 +225,7 @@ func (in *inspection) reportLeaks() {
 	leaks := in.filter(func(g *Goroutine) bool { return in.leaked(g) && !in.idle(g) })
 	if in.runtime.FailOnLeaks {
 		if leaks = slices.DeleteFunc(leaks, in.isKnownLeak); len(leaks) > 0 {
-			in.fail(KindLeak, describeLeaks(leaks))
+			in.fail(describeLeaks(leaks))
 		}
 		return
 	}
@@ -225,13 +234,13 @@ func (in *inspection) reportLeaks() {
 	}
 }
 
-func describeLeaks(leaks []*Goroutine) string {
-	return describeWaits("goroutines wait for something that no other goroutine can reach", leaks)
+func describeLeaks(leaks []*Goroutine) kernel.Failure {
+	return describeWaits(KindLeak, "goroutines wait for something that no other goroutine can reach", leaks)
 }
 
 func (in *inspection) isKnownLeak(g *Goroutine) bool {
 	known := in.runtime.Known
-	return known != nil && known(&kernel.Failure{Kind: KindLeak, Check: KindLeak, Message: describeLeaks([]*Goroutine{g})})
+	return known != nil && known(new(describeLeaks([]*Goroutine{g})))
 }
 
 // idle reports whether a goroutine waits forever by design. A server's main goroutine often does,
@@ -255,7 +264,7 @@ func (in *inspection) warnOfLocks() {
 				continue
 			}
 			if in.runtime.ExpectDeadlock {
-				in.fail(KindDeadlock, in.describeDeadlock([]*Goroutine{g}))
+				in.failOnLocks(g)
 				return
 			}
 			in.warn("likely deadlock: %s has waited at %s for a lock throughout the quiet phase; its holder waits at %s without a timeout",
@@ -276,9 +285,12 @@ func (g *Goroutine) origin() string {
 }
 
 // Waiting returns the headline, followed by the stacks of all programs' waiting goroutines.
-func (r *Runtime) Waiting(headline string) string {
+func (r *Runtime) Waiting(headline string) string { return r.Stuck("", headline).Message }
+
+// Stuck returns a failure of a kind whose message is that of [Runtime.Waiting]. Its facts have the goroutines.
+func (r *Runtime) Stuck(kind, headline string) kernel.Failure {
 	in := inspection{waitGraph: waitGraph{runtime: r, all: r.goroutines()}}
-	return describeWaits(headline, in.filter(func(*Goroutine) bool { return true }))
+	return describeWaits(kind, headline, in.filter(func(*Goroutine) bool { return true }))
 }
 
 // TestsWait reports whether every test function has waited since a moment, and without a timer.
@@ -288,7 +300,7 @@ func (r *Runtime) TestsWait(since kernel.Time) bool {
 	})
 }
 
-func describeWaits(headline string, list []*Goroutine) string {
+func describeWaits(kind, headline string, list []*Goroutine) kernel.Failure {
 	var b strings.Builder
 	b.WriteString(headline)
 	list = slices.DeleteFunc(list, (*Goroutine).waitsForTest)
@@ -297,6 +309,5 @@ func describeWaits(headline string, list []*Goroutine) string {
 		fmt.Fprintf(&b, "\n%s has waited at %s since %v (%s)", g.who(), g.blocked(), g.since(), g.Reason)
 	}
 	b.WriteString(explainStoppedClock(list))
-	writeStacks(&b, len(list)-len(shown), shown)
-	return b.String()
+	return withStacks(kind, b.String(), len(list)-len(shown), shown)
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Origin says where in a program its scheduler made a choice. Places are a file and a
@@ -103,16 +104,35 @@ func isInSync(f runtime.Frame) bool {
 // Describe says in words what a choice of a program's scheduler did. It is empty for
 // choices of other modules.
 func Describe(c kernel.Choice, o Origin) string {
-	rest, _ := strings.CutPrefix(c.Point, "go/")
-	node, kind, _ := strings.Cut(rest, "/")
-	who, other := "a goroutine of "+node, "another goroutine"
+	who := "a goroutine of " + nodeOf(c)
 	if o.Goroutine != 0 {
-		who = fmt.Sprintf("goroutine %d of %s", o.Goroutine, node)
+		who = fmt.Sprintf("goroutine %d of %s", o.Goroutine, nodeOf(c))
 	}
+	return sentence(cmp.Or(o.Name, who+startedAt(o.Started)), c, o)
+}
+
+// switchOf returns a choice as a fact of the trace.
+func switchOf(c kernel.Choice, o Origin) fact.Switch {
+	s := fact.Switch{Goroutine: fact.Goroutine{Number: o.Goroutine, Started: o.Started}, At: o.At}
+	switch {
+	case IsStall(c):
+		s.Stall = StallTime(c)
+	case IsSwitch(c):
+		s.By, o.Before = &fact.Goroutine{Number: o.Other, Started: o.Before}, ""
+	}
+	s.Text = strings.TrimSpace(sentence("", c, o))
+	return s
+}
+
+// sentence describes a choice, with who as its subject.
+func sentence(who string, c kernel.Choice, o Origin) string {
+	rest, _ := strings.CutPrefix(c.Point, "go/")
+	_, kind, _ := strings.Cut(rest, "/")
+	other := "another goroutine"
 	if o.Other != 0 {
 		other = fmt.Sprint("goroutine ", o.Other)
 	}
-	who, other = cmp.Or(o.Name, who+startedAt(o.Started)), cmp.Or(o.OtherName, other+startedAt(o.Before))
+	other = cmp.Or(o.OtherName, other+startedAt(o.Before))
 	at := ""
 	switch {
 	case o.BetweenTimers:

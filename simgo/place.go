@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Caller returns the place in a program that has called the simulation, such as
@@ -94,6 +95,7 @@ func (r *Runtime) nameTurns(turns uint64) {
 			names = append(names, name)
 		}
 	}
+	fact.Ran.Add(r.sim, slices.Clone(names))
 	for i, name := range names {
 		if times[name] > 1 {
 			names[i] = fmt.Sprintf("%s ×%d", name, times[name])

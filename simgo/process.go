@@ -153,7 +153,9 @@ func (r *Runtime) panicked(v any) {
 	}
 	if e, ok := v.(bubbleDeadlock); ok {
 		p.Enter()
-		r.sim.Fail(kernel.Failure{Kind: KindDeadlock, Check: KindDeadlock, Message: r.describeBubble(e), Node: p.node.Name()})
+		f := r.describeBubble(e)
+		f.Node = p.node.Name()
+		r.sim.Fail(f)
 		select {}
 	}
 	p.failed(kernel.KindPanic, message+BubbleNote())

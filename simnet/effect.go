@@ -18,6 +18,7 @@ type Effect struct {
 	intercept *interceptor // of Intercept, or nil
 	links     linkSet
 	affected  uint64
+	fault     string // see SetFault
 }
 
 // Cut cuts links: a message that is sent while its link is cut is lost.

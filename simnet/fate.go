@@ -65,7 +65,7 @@ func (l *linkState) intercepted(d *delivery, f *fate) bool {
 	if !drop && f.hold > 0 {
 		l.stats.Delayed++
 		l.net.stats.Delayed++
-		d.recordDelay(f.hold)
+		d.recordDelay(f.hold, (*Effect).hasIntercepted)
 	}
 	return drop
 }

@@ -23,16 +23,19 @@ type Intercept struct {
 // interceptor is an Intercept in effect.
 type interceptor struct {
 	Intercept
-	seen int // messages that matched
+	seen int  // messages that matched
+	hit  bool // the last message was intercepted
 }
 
 // hits reports whether a message is intercepted. It counts those that match.
 func (a *interceptor) hits(t *msgType, msg any) bool {
 	if a.Message != "" && !matches(a.Message, t.label(msg)) {
+		a.hit = false
 		return false
 	}
 	a.seen++
-	return a.seen > a.Skip && a.seen <= a.Skip+a.Count
+	a.hit = a.seen > a.Skip && a.seen <= a.Skip+a.Count
+	return a.hit
 }
 
 func (a *Intercept) validate() error {

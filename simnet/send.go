@@ -62,7 +62,7 @@ func (l *linkState) launch(d *delivery, f *fate) {
 	if f.delay > 0 {
 		l.stats.Delayed++
 		l.net.stats.Delayed++
-		d.recordDelay(f.delay)
+		d.recordDelay(f.delay, (*Effect).delays)
 	}
 	wait := f.hold + f.queued
 	l.schedule(d, wait+f.delay)

@@ -74,7 +74,10 @@ func (d *delivery) recordSend() {
 	default:
 		y.plain.send.Emit(l.from.node, uint64(l.to.sym), d.number, uint64(d.typ.sym), d.digest)
 	}
-	d.note()
+	if l.net.types.contents {
+		d.note()
+		d.addFacts()
+	}
 }
 
 func (d *delivery) recordDeliver() {
@@ -103,14 +106,16 @@ func (d *delivery) recordDrop(why Reason) {
 	e := l.net.sim.Emit(y.drop).On(at.node).Sym(y.from, l.from.sym).Sym(y.to, l.to.sym)
 	d.identify(e).Sym(y.reason, y.reasonSym(l.net.sim, why)).Done()
 	d.note()
+	d.blame(func(e *Effect) bool { return e.drops(why) })
 }
 
-func (d *delivery) recordDelay(by time.Duration) {
+func (d *delivery) recordDelay(by time.Duration, cause func(*Effect) bool) {
 	l := d.link
 	y := &l.net.syms
 	e := l.net.sim.Emit(y.delay).On(l.from.node).Sym(y.to, l.to.sym)
 	d.identify(e).Dur(y.by, by).Done()
 	d.note()
+	d.blame(cause)
 }
 
 func (d *delivery) recordDuplicate() {
@@ -119,6 +124,7 @@ func (d *delivery) recordDuplicate() {
 	e := l.net.sim.Emit(y.dup).On(l.from.node).Sym(y.to, l.to.sym)
 	d.identify(e).Done()
 	d.note()
+	d.blame(func(e *Effect) bool { return e.repeats(d.copy) })
 }
 
 func (d *delivery) recordCorrupt(bits int) {
@@ -127,6 +133,7 @@ func (d *delivery) recordCorrupt(bits int) {
 	e := sim.Emit(sim.Sym("net/corrupt")).On(l.from.node).Sym(y.to, l.to.sym)
 	d.identify(e).Uint(sim.Sym("bits"), uint64(bits)).Done()
 	d.note()
+	d.blame((*Effect).corrupts)
 }
 
 // identify adds what says which message it is.

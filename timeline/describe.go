@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 const maxValue = 200 // characters that are shown of one attribute
@@ -106,7 +107,7 @@ func value(key string, r *kernel.Record, get func(*kernel.Record, string) string
 	case "@connection":
 		return connection(r)
 	case "@interleaving":
-		return verbFirst(get(r, "interleaving"))
+		return verbFirst(r)
 	case "@left":
 		return left(r)
 	case "@of bytes":
@@ -143,7 +144,7 @@ func message(r *kernel.Record) string {
 // attrs renders the attributes of a record, but for some keys.
 func attrs(r *kernel.Record, but ...string) string {
 	var b strings.Builder
-	for _, a := range r.Attrs {
+	for _, a := range fact.Without(r.Attrs) {
 		if !slices.Contains(but, a.Key) {
 			fmt.Fprintf(&b, " %s=%s", shown(a.Key), shown(a.Value()))
 		}

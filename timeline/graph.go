@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // maxWindow is how many events before the failure are looked at.
@@ -125,7 +126,7 @@ func Minor(r *kernel.Record) bool {
 	case "stream/reset":
 		return get(r, "by") == "unwanted bytes" // they came after the close
 	}
-	if !strings.HasPrefix(r.Kind, "net/") || get(r, "type") != "*stream.segment" {
+	if !strings.HasPrefix(r.Kind, "net/") || !fact.IsPacket(r) {
 		return routine(r) || r.Kind == "sql/reply"
 	}
 	kind := get(r, "kind")

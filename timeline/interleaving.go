@@ -1,11 +1,14 @@
 package timeline
 
 import (
-	"regexp"
+	"cmp"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // interleaves reports whether a record tells how the scheduler of a program interleaved its
@@ -16,27 +19,39 @@ func interleaves(r *kernel.Record) bool {
 	return ok && (r.Kind == "go/turns" || r.Kind == "node/boot")
 }
 
-// placePattern matches a file and a line. The name of a file may have spaces.
-const placePattern = `[^()]+?:\d+`
+// Switches returns the decisions of the scheduler that a record has, also in an older artifact.
+func Switches(r *kernel.Record) []fact.Switch { return factOr(fact.Switches, r, oldSwitches) }
 
-// goroutineDoes matches a choice of a scheduler. In older artifacts goroutines have no numbers.
-var goroutineDoes = regexp.MustCompile(`^(?:the |a )?(goroutine(?: \d+)?) of \S+(?: \(?started at (` + placePattern + `|[^\s)]+)\)?)? (.+)$`)
-
-// verbFirst turns "the goroutine of n1 started at server.go:42 stalls for 2ms at store.go:139"
-// around, so that what is cut off in a narrow column matters least.
-func verbFirst(interleaving string) string {
-	parts := strings.Split(interleaving, "; ")
-	for i, part := range parts {
-		m := goroutineDoes.FindStringSubmatch(part)
-		switch {
-		case m == nil:
-		case m[2] != "":
-			parts[i] = m[3] + " (" + m[1] + " started at " + m[2] + ")"
-		default:
-			parts[i] = m[3]
+// verbFirst describes the decisions of a record with their goroutines last, so that what is cut off in a narrow
+// column matters least.
+func verbFirst(r *kernel.Record) string {
+	var parts []string
+	for _, s := range Switches(r) {
+		if s.Started != "" {
+			s.Text += " (" + strings.TrimSpace("goroutine "+numberOf(s.Goroutine)) + " started at " + s.Started + ")"
 		}
+		parts = append(parts, s.Text)
 	}
-	return strings.Join(parts, "; ")
+	return cmp.Or(shown(strings.Join(parts, "; ")), get(r, "interleaving"))
+}
+
+// numberOf returns the number of a goroutine, or "" if it is not known.
+func numberOf(g fact.Goroutine) string {
+	if g.Number == 0 {
+		return ""
+	}
+	return strconv.Itoa(g.Number)
+}
+
+// inWords returns a record as the page holds it: without facts, and with the decisions of the scheduler described.
+func inWords(r kernel.Record) *kernel.Record {
+	if interleaves(&r) {
+		r.Attrs = slices.Clone(r.Attrs)
+		i := slices.IndexFunc(r.Attrs, func(a kernel.Attr) bool { return a.Key == "interleaving" })
+		r.Attrs[i].Text = verbFirst(&r)
+	}
+	r.Attrs = fact.Without(r.Attrs)
+	return &r
 }
 
 // maxInterleavings is how many records of interleavings a run has that was shrunk to them.

@@ -78,7 +78,7 @@ func (p *payload) add(r *kernel.Record) {
 	p.node.unsigned(uint64(node))
 	p.boot.unsigned(uint64(max(r.Boot, 0)))
 	p.partner.unsigned(uint64(p.match.partner(r, p.rows)))
-	p.attributes(r)
+	p.attributes(inWords(*r))
 	p.last = *r
 	p.last.Attrs = nil
 	p.rows++

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // MaxPerfettoRecords is the largest number of records in an export.
@@ -159,6 +160,9 @@ func (e *export) record(r *kernel.Record, row int) {
 	group, thread := e.lane(r.Node)
 	args := fmt.Sprintf(`,"args":{"record":%d,"event":%d,"cause":%d`, r.Index, r.Event, r.Cause)
 	for i := range r.Attrs {
+		if fact.IsKey(r.Attrs[i].Key) {
+			continue
+		}
 		args += "," + quote(shown(keyOf(r, i))) + ":" + quote(shown(r.Attrs[i].Value()))
 	}
 	args += "}"

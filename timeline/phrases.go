@@ -174,8 +174,13 @@ func diskPhrases(r *kernel.Record) (terse, sentence string) {
 	if !ok {
 		return "disk {@operation}{* digest}", ""
 	}
-	if r.Kind == "disk/open" && get(r, "created") != "" {
+	switch failed := get(r, "outcome") != ""; {
+	case r.Kind == "disk/open" && get(r, "created") != "":
 		did = "creates {file}"
+	case r.Kind == "disk/sync" && failed:
+		did = "syncs {file}[ (operations: {len})]"
+	case r.Kind == "disk/sync-dir" && failed:
+		did = "syncs the directory {file}[ (operations: {len})]"
 	}
 	did += "[, which fails: {outcome}][ ({by})]"
 	return did, "{@node} " + did

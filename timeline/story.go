@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Story returns the [StorySteps] of a run as [StoryLines].
@@ -64,6 +65,7 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	chosen := s.choose(most)
 	s.nameGoroutines(chosen)
 	s.nameLostKeys(chosen)
+	numberExchanges(chosen)
 	steps := slices.Concat(s.comparisonSummaries(), summaries, s.omissions())
 	flows := map[*flow]int{nil: 0}
 	for _, e := range chosen {
@@ -75,7 +77,7 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 		e.Flow = flows[e.flow]
 		steps = append(steps, e.Step)
 	}
-	return append(steps, verdict(a.Report))
+	return append(steps, s.verdict())
 }
 
 // stepsOf returns the steps that a view shows: those of the report, which knows more than the trace. It
@@ -90,7 +92,8 @@ func stepsOf(a *artifact.Artifact, most int) []artifact.Step {
 // maxVerdict is how many lines of a failure's message the verdict has.
 const maxVerdict = 4
 
-func verdict(r *artifact.Report) artifact.Step {
+func (s *story) verdict() artifact.Step {
+	r := s.a.Report
 	f := r.Failure
 	if f == nil {
 		return artifact.Step{Kind: artifact.StepVerdict, Time: r.Run.Time, Text: "all checks held"}
@@ -104,11 +107,17 @@ func verdict(r *artifact.Report) artifact.Step {
 	}
 	var lines []string
 	for line := range strings.Lines(strings.TrimPrefix(withoutStacks(f), f.What()+": ")) {
-		if line = strings.Join(strings.Fields(line), " "); line != "" && len(lines) < maxVerdict && !waitsSince.MatchString(line) {
+		if line = strings.Join(strings.Fields(line), " "); line != "" && len(lines) < maxVerdict && !s.hasWaitStep(line) {
 			lines = append(lines, shown(line))
 		}
 	}
 	return artifact.Step{Kind: artifact.StepVerdict, Time: f.Time, Event: f.Event, Node: shown(f.Node), Text: shown(text), Note: strings.Join(lines, "\n")}
+}
+
+// hasWaitStep reports whether a step of the story says the same as a line of the failure's message.
+func (s *story) hasWaitStep(line string) bool {
+	says := func(w fact.LockWait) bool { return w.Text == line }
+	return slices.ContainsFunc(s.deadlock, says) && !slices.ContainsFunc(s.waits, says)
 }
 
 // withoutStacks returns the message of a failure without the stacks of goroutines.

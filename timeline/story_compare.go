@@ -248,8 +248,10 @@ func (e *entry) doing(what string) string {
 		return "logs: " + e.Text
 	case e.To == "":
 		return e.Text
+	case e.transaction != nil: // its number means nothing in the other run
+		return "sends " + what + "to " + e.To + ": " + e.topic
 	}
-	return "sends " + what + "to " + e.To + ": " + transactionLabel.ReplaceAllString(e.Text, "")
+	return "sends " + what + "to " + e.To + ": " + e.Text
 }
 
 // missingStep returns the entry that tells a step of the passing run.

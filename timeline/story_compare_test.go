@@ -160,7 +160,7 @@ func TestStoryHasWhoWaitsForWhom(t *testing.T) {
 		l.wait(time.Second)
 	})
 	has(t, story, "SELECT pg_advisory_lock(7)", "kill on app", "[waits for an advisory lock held by a session of app]", "c1 still waits for app", "GET /",
-		"app still waits for db", "a session of app has the advisory lock; that process has crashed, and db has not noticed", "!waits for queue")
+		"app still waits for db", "a session of app has the lock; that process has crashed, and db has not noticed", "!waits for queue")
 }
 
 // A client whose operation has timed out waits no more.
@@ -226,7 +226,8 @@ func TestStoryTellsAQueueOfLocks(t *testing.T) {
 	}
 	l.wait(time.Second)
 	l.say("", "timer")
-	has(t, l.story("", "it does not answer"), "ALTER TABLE items [waits for a lock on items held by", "SELECT * FROM items [waits for a lock on items behind")
+	has(t, l.story("", "it does not answer"), "ALTER TABLE items [waits for a lock on items held by", "SELECT * FROM items [waits for a lock on items behind",
+		"blocks it while waiting for a lock on items")
 }
 
 // The key that matters is not among the first that a crash names.

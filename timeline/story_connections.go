@@ -1,22 +1,23 @@
 package timeline
 
 import (
+	"slices"
 	"strconv"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
-
-// dialer is what the story follows of the connections from one node to another.
-type dialer struct {
-	open   map[string]int // by the number of a connection, the order of the last entry before it was opened
-	closed int            // the order of the last entry before the latest close
-}
 
 // readConnection follows connections that are refused or cut short, or that a fault ends.
 func (s *story) readConnection(r *kernel.Record) {
 	l := route{get(r, "from"), get(r, "to")}
-	if shown(r.Node) == l.from {
+	from, _ := r.Get("from")
+	id := fact.Connection{Dialer: from.Text, Number: uint64(count(r, "id"))}
+	if r.Node == id.Dialer {
+		if endsConnection(r) {
+			s.closed.set(id, true)
+		}
 		s.followDialer(r, l)
 	}
 	if r.Kind == "stream/close" && get(r, "by") != "fault" {
@@ -33,13 +34,16 @@ func (s *story) readConnection(r *kernel.Record) {
 			c.refused = e
 		}
 	case get(r, "by") == "fault":
+		carries := func(e *entry) bool {
+			return e.connection == id || e.connection == fact.Connection{} && l == route{e.Node, e.To}
+		}
 		for _, e := range s.pending {
-			if e.Node == l.from && e.To == l.to && !e.hit {
+			if carries(e) && !e.hit {
 				e.struck(fault)
 				e.note("its connection breaks")
 			}
 		}
-		s.breakSessions(r, fault, func(e *entry) bool { return e.Node == l.from && e.To == l.to })
+		s.breakSessions(r, fault, carries)
 	}
 }
 
@@ -51,33 +55,15 @@ func serviceName(service string) string {
 	return service
 }
 
-// followDialer notes which connections are open at the end that has dialed.
-func (s *story) followDialer(r *kernel.Record, l route) {
-	d := s.dialers[l]
-	if d == nil {
-		d = &dialer{open: map[string]int{}}
-		s.dialers[l] = d
-	}
-	switch r.Kind {
-	case "stream/open":
-		d.open[get(r, "id")] = s.added
-	case "stream/close", "stream/reset", "stream/timeout", "stream/lost":
-		delete(d.open, get(r, "id"))
-		d.closed = s.added
-	}
+// endsConnection reports whether a record says that its node no longer has a connection.
+func endsConnection(r *kernel.Record) bool {
+	return slices.Contains([]string{"stream/close", "stream/reset", "stream/timeout", "stream/lost"}, r.Kind)
 }
 
-// hasHungUp reports whether the sender of a request no longer has any connection that can have carried it.
-// The trace does not say which connection that was.
+// hasHungUp reports whether the sender of a request no longer has the connection that has carried it.
 func (s *story) hasHungUp(request *entry) bool {
-	d := s.dialers[route{request.Node, request.To}]
-	if d == nil || d.closed < request.order {
-		return false
+	if request.connection == (fact.Connection{}) {
+		return s.old.hasHungUp(request)
 	}
-	for _, opened := range d.open {
-		if opened < request.order {
-			return false
-		}
-	}
-	return true
+	return s.closed.get(request.connection)
 }

@@ -3,7 +3,6 @@ package timeline
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -66,7 +65,7 @@ func (s *story) readDisk(r *kernel.Record) {
 		}
 	case outcome == "eof", outcome == "exist":
 	case outcome != "", r.Kind == "disk/corrupt", r.Kind == "disk/wipe", r.Kind == "disk/swap":
-		e := s.addDisk(r, detail, strings.Replace(diskText(r), "has synced", "syncs", 1))
+		e := s.addDisk(r, detail, diskText(r))
 		if by := cmp.Or(s.blame(r), s.latest(fault.AreaDisk, e.Node)); by != nil {
 			e.role = remark
 			e.struck(by)
@@ -82,10 +81,9 @@ func (s *story) readDisk(r *kernel.Record) {
 
 // diskText describes an operation on a file, without its source line.
 func diskText(r *kernel.Record) string {
-	if by := get(r, "by"); by != "" {
-		return strings.TrimSuffix(describe(r), " ("+by+")")
-	}
-	return describe(r)
+	plain := *r
+	plain.Attrs = slices.DeleteFunc(slices.Clone(r.Attrs), func(a kernel.Attr) bool { return a.Key == "by" })
+	return describe(&plain)
 }
 
 func (s *story) addDisk(r *kernel.Record, role role, text string) *entry {

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 const (
@@ -157,22 +158,42 @@ var consequences = map[string]struct {
 func (s *story) blame(r *kernel.Record) *entry {
 	c := consequences[cmp.Or(get(r, "reason"), r.Kind)]
 	ends := []string{shown(r.Node), get(r, "from"), get(r, "to")}
-	anyLink := strings.HasPrefix(r.Kind, "net/") && c.effects != fault.CutsLinks
+	f, isRecorded := s.recordedFault(r)
+	if !isRecorded {
+		f = s.faultWith(c.effects, r, ends)
+	}
+	if f == nil {
+		return nil
+	}
+	if c.what != "" {
+		f.count, f.what, f.thing = f.count+1, c.what, c.thing
+	}
+	for _, node := range ends {
+		s.node(node).troubled = f.entry
+		if c.thing == "connection" && !f.hits(node) && !slices.Contains(f.peers, node) {
+			f.peers = append(f.peers, node)
+		}
+	}
+	return f.entry
+}
+
+// recordedFault returns the fault that the network has named in a record, or nil. ok is false if it has said nothing.
+func (s *story) recordedFault(r *kernel.Record) (f *firing, ok bool) {
+	id, ok := fact.Fault.Of(r)
+	if i := slices.IndexFunc(s.active, func(f *firing) bool { return ok && f.id == shown(id) }); i >= 0 {
+		f = s.active[i]
+	}
+	return f, ok
+}
+
+// faultWith returns the last active fault that has one of some effects on the nodes of a record, or nil.
+func (s *story) faultWith(wanted fault.Effects, r *kernel.Record, nodes []string) *firing {
 	for _, f := range slices.Backward(s.active) {
-		effects := f.kind.Effects & c.effects
-		if effects == 0 || (f.kind.Instant || effects == fault.CutsPower) && f.Event != r.Event || !anyLink && !f.hits(ends...) {
-			continue
+		effects := f.kind.Effects & wanted
+		isOver := (f.kind.Instant || effects == fault.CutsPower) && f.Event != r.Event
+		if effects != 0 && !isOver && f.hits(nodes...) {
+			return f
 		}
-		if c.what != "" {
-			f.count, f.what, f.thing = f.count+1, c.what, c.thing
-		}
-		for _, node := range ends {
-			s.node(node).troubled = f.entry
-			if c.thing == "connection" && !f.hits(node) && !slices.Contains(f.peers, node) {
-				f.peers = append(f.peers, node)
-			}
-		}
-		return f.entry
 	}
 	return nil
 }

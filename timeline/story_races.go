@@ -2,13 +2,13 @@ package timeline
 
 import (
 	"cmp"
-	"regexp"
+	"fmt"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // races is what the story follows of goroutines. The trace numbers a goroutine only in a decision of the
@@ -17,7 +17,8 @@ import (
 type races struct {
 	switches []*entry                // the scheduler's unusual decisions
 	stalls   []stall                 // those that go on
-	waits    []wait                  // of a deadlock, that are not entries yet
+	deadlock []fact.LockWait         // with which the run has failed
+	waits    []fact.LockWait         // those that are not entries yet
 	waiting  []handler               // those that have begun such a wait
 	handlers recent[handler, string] // where the goroutine that serves a request was started
 }
@@ -35,42 +36,28 @@ type stall struct {
 	until kernel.Time
 }
 
-// wait is the beginning of a goroutine's wait that never ends.
-type wait struct {
-	node, goroutine, text string
-	since                 kernel.Time
-}
-
-var (
-	stallsFor   = regexp.MustCompile(`^stalls for (\S+)`)
-	switchPlace = regexp.MustCompile(` (?:at|after) (` + placePattern + `)`)
-	preemptedBy = regexp.MustCompile(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))(?: \(started at (.+)\))?$`)
-	waitsSince  = regexp.MustCompile(`^(?:the main|the|a) goroutine of (\S+)(?: started at (.+?))? has waited for (.+?) since ([\d.]+s)(?:;.* has locked it at (` + placePattern + `).*)?$`)
-)
-
-// waitsIn returns the waits that the message of a deadlock lists.
-func waitsIn(f *artifact.Failure) (waits []wait) {
-	for line := range strings.SplitSeq(withoutStacks(f), "\n") {
-		m := waitsSince.FindStringSubmatch(line)
-		if m == nil {
-			continue
-		}
-		since, _ := time.ParseDuration(m[4]) // the pattern has checked it
-		text := "waits forever for " + m[3]
-		if m[5] != "" {
-			text += ", which was locked at " + m[5]
-		}
-		waits = append(waits, wait{m[1], shown(cmp.Or(m[2], "main")), shown(text), kernel.Time(since)})
+// lockWaitsOf returns the waits for locks with which a run has failed.
+func lockWaitsOf(a *artifact.Artifact) []fact.LockWait {
+	if a.Report.Failure.Kind != "deadlock" {
+		return nil
 	}
-	return waits
+	for r := range a.Records() {
+		if waits, ok := fact.LockWaits.Of(&r); ok {
+			return waits
+		}
+	}
+	return oldLockWaits(a.Report.Failure)
 }
+
+// isOwn reports whether the program itself has started a goroutine, and not the standard library.
+func isOwn(started string) bool { return started == "main" || strings.Contains(started, ":") }
 
 // readTurns adds what the scheduler did in an event, and which other goroutines ran during a stall.
 func (s *story) readTurns(r *kernel.Record) {
-	ran, _ := r.Get("goroutines")
-	var names []string // of the goroutines that the program itself has started
-	for name := range strings.SplitSeq(ran.Text, ", ") {
-		if name, _, _ = strings.Cut(name, " ×"); name == "main" || strings.Contains(name, ":") {
+	ran := factOr(fact.Ran, r, oldRan)
+	var names []string
+	for _, name := range ran {
+		if isOwn(name) {
 			names = append(names, shown(name))
 		}
 	}
@@ -78,27 +65,23 @@ func (s *story) readTurns(r *kernel.Record) {
 	if i := slices.IndexFunc(names, func(name string) bool { return name != "main" }); i >= 0 && s.handlers.get(own) == "" && s.serves(own) {
 		s.handlers.set(own, names[i])
 	}
-	decisions, _ := r.Get("interleaving")
-	for decision := range strings.SplitSeq(decisions.Text, "; ") {
-		if m := goroutineDoes.FindStringSubmatch(decision); m != nil {
-			e := s.addSwitch(r, shown(cmp.Or(m[2], "main")), shown(m[3]))
-			e.number = strings.TrimPrefix(strings.TrimPrefix(m[1], "goroutine"), " ")
-			names = names[slices.Index(names, e.Goroutine)+1:]
-		}
+	for _, decision := range Switches(r) {
+		e := s.addSwitch(r, decision)
+		names = names[slices.Index(names, e.Goroutine)+1:]
 	}
 	for _, st := range s.stalls {
 		for _, name := range names {
 			told := slices.ContainsFunc(st.with, func(e *entry) bool { return e.Goroutine == name })
 			if st.Node == own.node && !told && name != st.Goroutine && s.handlers.get(own)+s.handlers.get(handler{st.Node, st.flow}) == "" && len(st.with) < maxNames {
-				st.with = append(st.with, s.addGoroutine(r, artifact.StepAction, name, "runs"))
+				st.with = append(st.with, s.addGoroutine(r, name, "runs", ""))
 			}
 		}
 	}
-	s.waits = slices.DeleteFunc(s.waits, func(w wait) bool {
-		begins := w.node == r.Node && w.since == r.Time && strings.Contains(ran.Text, w.goroutine)
+	s.waits = slices.DeleteFunc(s.waits, func(w fact.LockWait) bool {
+		begins := w.Node == r.Node && w.Since == r.Time && slices.Contains(ran, w.Started)
 		if begins && (s.handlers.get(own) == "" || !slices.Contains(s.waiting, own)) { // a retry would wait on the same lifeline
 			s.waiting = append(s.waiting, own)
-			s.addGoroutine(r, artifact.StepSwitch, w.goroutine, w.text).role = required
+			s.addLockWait(r, w)
 		}
 		return begins
 	})
@@ -109,28 +92,38 @@ func (s *story) serves(h handler) bool {
 	return slices.ContainsFunc(s.pending, func(e *entry) bool { return e.To == h.node && e.flow == h.flow && e.arrived })
 }
 
-// addGoroutine adds a step of the goroutine that was started at a place. Its source is the first place in the text.
-func (s *story) addGoroutine(r *kernel.Record, kind artifact.StepKind, goroutine, text string) *entry {
-	e := s.add(r, kind, attached, text)
-	e.Goroutine, e.named = goroutine, false
-	if m := switchPlace.FindStringSubmatch(text); m != nil {
-		e.Source = &artifact.Source{Place: m[1]}
+// addGoroutine adds a step of the goroutine that was started at a place. Its source line may be empty.
+func (s *story) addGoroutine(r *kernel.Record, started, text, line string) *entry {
+	e := s.add(r, artifact.StepAction, attached, shown(text))
+	e.Goroutine, e.named = started, false
+	if line != "" {
+		e.Source = &artifact.Source{Place: shown(line)}
 	}
 	return e
 }
 
-// addSwitch adds a decision of the scheduler.
-func (s *story) addSwitch(r *kernel.Record, goroutine, text string) *entry {
-	e := s.addGoroutine(r, artifact.StepAction, goroutine, text)
-	e.hit = true
-	s.switches = append(s.switches[max(len(s.switches)-maxSwitches, 0):], e)
-	if m := stallsFor.FindStringSubmatch(text); m != nil {
-		d, _ := time.ParseDuration(m[1]) // 0 if it is none
-		e.Kind, e.Text = artifact.StepSwitch, strings.Replace(text, m[1], rounded(d).String(), 1)
-		s.stalls = append(s.stalls[max(len(s.stalls)-maxSwitches, 0):], stall{e, r.Time.Add(d)})
+// addLockWait adds the beginning of a wait that never ends.
+func (s *story) addLockWait(r *kernel.Record, w fact.LockWait) {
+	text := fmt.Sprint("waits forever for lock ", w.Lock)
+	if w.LockedAt != "" {
+		text += ", which was locked at " + w.LockedAt
 	}
-	if m := preemptedBy.FindStringSubmatch(text); m != nil {
-		e.Kind, e.Text, e.To, e.ToGoroutine = artifact.StepSwitch, m[1], e.Node, goroutineName(m[2], cmp.Or(m[3], "main"))
+	e := s.addGoroutine(r, shown(w.Started), text, w.LockedAt)
+	e.Kind, e.role = artifact.StepSwitch, required
+}
+
+// addSwitch adds a decision of the scheduler.
+func (s *story) addSwitch(r *kernel.Record, d fact.Switch) *entry {
+	e := s.addGoroutine(r, shown(cmp.Or(d.Started, "main")), d.Text, d.At)
+	e.hit, e.number = true, numberOf(d.Goroutine)
+	s.switches = append(s.switches[max(len(s.switches)-maxSwitches, 0):], e)
+	if d.Stall > 0 {
+		e.Kind, e.Text = artifact.StepSwitch, strings.Replace(e.Text, d.Stall.String(), rounded(d.Stall).String(), 1)
+		s.stalls = append(s.stalls[max(len(s.stalls)-maxSwitches, 0):], stall{e, r.Time.Add(d.Stall)})
+	}
+	if d.By != nil {
+		e.Kind, e.To = artifact.StepSwitch, e.Node
+		e.ToGoroutine = goroutineName(numberOf(*d.By), shown(cmp.Or(d.By.Started, "main")))
 	}
 	return e
 }
@@ -148,7 +141,7 @@ func (s *story) resume(r *kernel.Record) *flow {
 	}
 	st := s.stalls[i]
 	s.stalls, s.now = slices.Delete(s.stalls, i, i+1), thread{flow: st.flow}
-	e := s.addGoroutine(r, artifact.StepAction, st.Goroutine, "continues")
+	e := s.addGoroutine(r, st.Goroutine, "continues", "")
 	e.number, st.with = st.number, append(st.with, e)
 	return st.flow
 }

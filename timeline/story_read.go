@@ -120,6 +120,7 @@ type story struct {
 	comparison
 	faults
 	races
+	old oldTraffic
 }
 
 // recent is a map that forgets the keys that were not set lately, so that a long trace takes little memory.
@@ -146,7 +147,7 @@ var mailDomain = regexp.MustCompile(`@[\w.-]+`)
 func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
 	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant || o.Passing != nil, nodes: map[string]*actorState{}, logs: a.Logs}
 	s.kept, s.spoken, s.dials, s.sessions = o.Kept, map[route]bool{}, map[route]bool{}, map[sessionKey]*session{}
-	s.dialers = map[route]*dialer{}
+	s.old.dialers = map[route]*dialer{}
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
 			s.node(name).client = s.node(name).client || g.Name == groupClients
@@ -154,7 +155,8 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *stor
 	}
 	last, until := uint64(math.MaxUint64), kernel.Time(math.MaxInt64)
 	if f := a.Report.Failure; f != nil {
-		last, s.about, s.waits = f.Event, mostSpokenOf(a, maxAbout), waitsIn(f)
+		last, s.about, s.deadlock = f.Event, mostSpokenOf(a, maxAbout), lockWaitsOf(a)
+		s.waits = slices.Clone(s.deadlock)
 	} else if failure != nil {
 		until = kernel.Time(failure.Time).Add(time.Second) // for the answers to its last requests
 	}

@@ -3,13 +3,13 @@ package timeline
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // databases is what the story follows of SQL.
@@ -36,7 +36,7 @@ func (s *session) waits() bool { return s.running() && s.last.lock != "" }
 
 // transaction is a SQL transaction, or a statement outside of one.
 type transaction struct {
-	label     string // such as "T3: "
+	label     string // such as "T3"
 	flow      *flow
 	timed     bool
 	session   *session
@@ -89,7 +89,7 @@ func (s *story) transactionOf(r *kernel.Record, l route) *transaction {
 	if t := s.transactions.get(messageKey{l, number}); t != nil && number != "" {
 		return t
 	}
-	t := &transaction{label: "T" + number + ": ", flow: s.now.flow, timed: s.now.timed || s.now.flow.timed}
+	t := &transaction{label: "T" + number, flow: s.now.flow, timed: s.now.timed || s.now.flow.timed}
 	if s.now.timed && !t.flow.timed && !s.serves(handler{l.from, t.flow}) {
 		t.flow = &flow{timed: true}
 	}
@@ -99,7 +99,12 @@ func (s *story) transactionOf(r *kernel.Record, l route) *transaction {
 
 func (s *story) addStatement(r *kernel.Record, l route, t *transaction) {
 	const maxLocking = 4
-	e := s.addMessage(r, l, primary, statementOf(r))
+	text := get(r, "brief")
+	if _, ok := r.Get("brief"); !ok {
+		text = oldStatement(r)
+	}
+	e := s.addMessage(r, l, primary, text)
+	e.connection, _ = fact.Via.Of(r)
 	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil
 	switch strings.ToLower(strings.TrimSuffix(e.topic, ";")) {
 	case "", "begin", "begin isolation level read committed", "begin read write": // the label of the transaction says it
@@ -125,19 +130,22 @@ func (s *story) addStatement(r *kernel.Record, l route, t *transaction) {
 	t.last, t.session = e, session
 }
 
-var transactionNumber = regexp.MustCompile(`transaction (\d+) of (\S+)`)
-
 // readLockWait notes for whom the last statement of a transaction waits.
 func (s *story) readLockWait(r *kernel.Record, t *transaction) {
-	e, holder := t.last, cmp.Or(get(r, "holder"), "another session")
+	e := t.last
 	e.lock, e.holders, t.mentioned = cmp.Or(get(r, "lock"), "a lock"), nil, true
-	for name := range strings.FieldsSeq(get(r, "sessions")) {
-		if session := s.sessions[sessionKey{r.Node, name}]; session != nil {
+	var names []string
+	for _, b := range factOr(fact.Blockers, r, oldBlockers) {
+		if session := s.sessions[sessionKey{r.Node, b.Name}]; session != nil {
 			e.holders = append(e.holders, session)
 		}
-	}
-	for _, m := range transactionNumber.FindAllStringSubmatch(holder, -1) {
-		if other := s.transactions.get(messageKey{route{m[2], e.To}, m[1]}); other != nil {
+		if b.Transaction == 0 {
+			names = append(names, "a session of "+shown(b.Client))
+			continue
+		}
+		number := strconv.FormatInt(b.Transaction, 10)
+		names = append(names, "T"+number)
+		if other := s.transactions.get(messageKey{route{shown(b.Client), e.To}, number}); other != nil {
 			other.mentioned = true
 		}
 	}
@@ -145,7 +153,7 @@ func (s *story) readLockWait(r *kernel.Record, t *transaction) {
 	if len(e.holders) > 0 && !slices.ContainsFunc(e.holders, func(h *session) bool { return !h.waits() }) {
 		relation = " behind " // those sessions may only be ahead in the lock's queue
 	}
-	e.note("waits for " + e.lock + relation + transactionNumber.ReplaceAllString(holder, "T$1"))
+	e.note("waits for " + e.lock + relation + cmp.Or(strings.Join(names, " and "), "another session"))
 }
 
 // breakSessions records that a fault has ended sessions. A statement that has ended in this event has
@@ -174,33 +182,6 @@ func (s *story) breakSessions(r *kernel.Record, fault *entry, ends func(*entry) 
 	}
 }
 
-var (
-	withArguments = regexp.MustCompile(`^(.*\$\d.*?) \[(.*)\]$`)
-	argument      = regexp.MustCompile(`'(?:[^']|'')*'…?|[^,\s]+`)
-	placeholder   = regexp.MustCompile(`\$\d+`)
-)
-
-// statementOf returns a SQL statement in one line, with its arguments in place of $1, $2 and so on. Only
-// older traces need the work.
-func statementOf(r *kernel.Record) string {
-	if _, ok := r.Get("brief"); ok {
-		return get(r, "brief")
-	}
-	a, _ := r.Get("text")
-	text := strings.Join(strings.Fields(a.Text), " ")
-	m := withArguments.FindStringSubmatch(text)
-	if m == nil {
-		return shown(text)
-	}
-	arguments := argument.FindAllString(m[2], -1)
-	return shown(placeholder.ReplaceAllStringFunc(m[1], func(name string) string {
-		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(arguments) {
-			return arguments[n-1]
-		}
-		return name
-	}))
-}
-
 // answerStatement adds the response to a statement.
 func (s *story) answerStatement(r *kernel.Record, request *entry, text string) *entry {
 	e := s.addMessage(r, route{request.To, request.Node}, attached, text)
@@ -215,9 +196,9 @@ func (s *story) finishStatements() {
 	for _, e := range s.where(func(e *entry) bool { return e.transaction != nil }) {
 		t := e.transaction
 		if t.explicit || t.mentioned {
-			e.Text = t.label + e.Text
+			e.Text = t.label + ": " + e.Text
 			if r := e.response; r != nil && !r.Lost {
-				r.Text = t.label + r.Text
+				r.Text = t.label + ": " + r.Text
 			}
 		}
 		if e.result != "" {

@@ -2,7 +2,6 @@ package timeline
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -83,16 +82,13 @@ func impliedIn(steps []artifact.Step) func(artifact.Step) bool {
 	}
 }
 
-var transactionLabel = regexp.MustCompile(`^T\d+: `)
-
 // answers reports whether a response fits on the line of a request.
 func answers(response, request artifact.Step) bool {
-	const soon = artifact.Duration(lateAfter)
-	if label := transactionLabel.FindString(response.Text); !strings.HasPrefix(request.Text, label) {
-		return false // the request has released a lock that another transaction waited for
+	if request.Kind != artifact.StepRequest || response.Kind != artifact.StepResponse || request.Lost {
+		return false
 	}
-	return request.Kind == artifact.StepRequest && response.Kind == artifact.StepResponse && !request.Lost && request.Flow == response.Flow &&
-		response.Node == request.To && response.To == request.Node && response.Time-request.Time < soon
+	belongs := request.Exchange == response.Exchange && (request.Exchange != 0 || oldAnswers(response, request))
+	return belongs && time.Duration(response.Time-request.Time) < lateAfter
 }
 
 // actor returns the second column of a step. Faults, summaries and the verdict have none.

@@ -2,13 +2,14 @@ package timeline
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 const (
@@ -20,12 +21,13 @@ const aDuplicate = "a duplicate" // the note of a message that arrives again
 
 // traffic is what the story follows of messages and requests.
 type traffic struct {
-	flying  recent[messageKey, []*entry] // by number on their link
-	sent    recent[messageKey, *entry]   // by text, to recognize retransmissions
-	pending []*entry                     // requests whose response has not arrived
-	spoken  map[route]bool               // links whose protocol the trace has words for
-	dials   map[route]bool               // links on which connections were asked for
-	dialers map[route]*dialer
+	flying  recent[messageKey, []*entry]  // by number on their link
+	sent    recent[onConnection, *entry]  // by serial number, to recognize retransmissions
+	asked   recent[onConnection, *entry]  // requests, by exchange
+	closed  recent[fact.Connection, bool] // at the end that has dialed
+	pending []*entry                      // requests whose response has not arrived
+	spoken  map[route]bool                // links whose protocol the trace has words for
+	dials   map[route]bool                // links on which connections were asked for
 }
 
 // route is one direction of a link.
@@ -36,23 +38,30 @@ type messageKey struct {
 	name string
 }
 
+// onConnection identifies a message by a number that is unique in one direction of a connection.
+type onConnection struct {
+	route
+	connection fact.Connection
+	number     uint64
+}
+
 // exchange is what an entry knows of its message.
 type exchange struct {
-	asked    string // of a request: how its response names it
-	command  bool   // it is a request of Redis or SMTP
-	callback bool   // it is a message of a callback node
-	dialed   bool   // it is undecoded data from the end that has dialed
-	timed    bool   // nothing but a timer led to it
-	first    bool   // no other message lies between that timer and it
-	segment  bool   // it is a TCP segment of which the trace has no words
-	delayed  bool   // by a fault, or by a loss that TCP makes up for
+	connection fact.Connection // zero if it is not known
+	slowedBy   *entry          // the fault that slowed its link when it was sent
+
+	command  bool // it is a request of Redis or SMTP
+	callback bool // it is a message of a callback node
+	dialed   bool // it is undecoded data from the end that has dialed
+	timed    bool // nothing but a timer led to it
+	first    bool // no other message lies between that timer and it
+	segment  bool // it is a TCP segment of which the trace has no words
+	delayed  bool // by a fault, or by a loss that TCP makes up for
 	arrived  bool
+	toNobody bool   // it was lost because its receiver was down
 	request  *entry // of a response
 	response *entry // of a request
 }
-
-// answerTo splits what the trace says of an HTTP response into the status and the request.
-var answerTo = regexp.MustCompile(`^(.*?) to ([A-Za-z]+ /.*)$`)
 
 func (s *story) readMessage(r *kernel.Record) {
 	l := route{cmp.Or(get(r, "from"), shown(r.Node)), cmp.Or(get(r, "to"), shown(r.Node))}
@@ -81,22 +90,21 @@ func (s *story) addMessage(r *kernel.Record, l route, role role, text string) *e
 	e := s.add(r, artifact.StepRequest, role, text)
 	e.Node, e.To, e.timed, e.first = l.from, l.to, s.now.timed || s.now.flow.timed, s.now.timed
 	e.background = s.inBackground(l.from)
+	if f, _ := s.recordedFault(r); f != nil {
+		e.slowedBy = f.entry
+	}
 	return e
 }
 
 // send returns the entries for what a message carries.
 func (s *story) send(r *kernel.Record, l route) []*entry {
-	if get(r, "type") != "*stream.segment" {
+	if !fact.IsPacket(r) {
 		return []*entry{s.sendMessage(r, l)}
 	}
-	http, _ := r.Get("http")
-	content, _ := r.Get("content")
+	packet := factOr(fact.Sent, r, s.oldPacket)
 	switch kind := get(r, "kind"); {
-	case http.Text != "":
-		return s.sendWords(l, http.Text, func(text string) *entry { return s.readHTTP(r, l, text, content.Text) })
-	case content.Text != "":
-		s.spoken[route{l.to, l.from}] = true
-		return s.sendWords(l, content.Text, func(text string) *entry { return s.readCommand(r, l, text) })
+	case len(packet.Messages) > 0:
+		return s.sendPacket(r, l, packet)
 	case s.repeats():
 	case kind == "syn":
 		e := s.addMessage(r, l, attached, "connect") // a step only if it is lost
@@ -125,60 +133,29 @@ func (s *story) sendMessage(r *kernel.Record, l route) *entry {
 	return e
 }
 
-// sendWords returns the entries for the requests and responses that a segment carries. read adds one of
-// them, unless TCP sends the segment again.
-func (s *story) sendWords(l route, words string, read func(text string) *entry) (list []*entry) {
-	s.spoken[l] = true
-	for text := range strings.SplitSeq(words, "; ") {
-		key := messageKey{l, shown(text)}
-		e := s.sent.get(key)
-		if text == "" {
-			continue
+// sendPacket returns the entries for the messages in a packet. It adds those that TCP sends for the first time.
+func (s *story) sendPacket(r *kernel.Record, l route, p fact.Packet) (list []*entry) {
+	back := route{l.to, l.from}
+	for _, m := range p.Messages {
+		s.spoken[l], s.spoken[back] = true, s.spoken[back] || !m.HTTP
+		serial := onConnection{l, p.Connection, m.Serial}
+		if m.Kind == fact.Response && l == back { // both ends are on one node
+			serial.to = ""
 		}
-		if e == nil || !s.repeats() {
-			e = read(text)
+		e := s.sent.get(serial)
+		switch {
+		case e != nil:
+		case m.Kind == fact.Response:
+			e = s.respond(r, l, m, s.asked.get(onConnection{back, p.Connection, m.Exchange}))
+		default:
+			e = s.ask(r, l, m)
+			s.asked.set(onConnection{l, p.Connection, m.Exchange}, e)
 		}
-		s.sent.set(key, e)
+		e.connection = p.Connection
+		s.sent.set(serial, e)
 		list = append(list, e)
 	}
 	return list
-}
-
-// readHTTP adds a request or a response of HTTP, with the beginning of its body.
-func (s *story) readHTTP(r *kernel.Record, l route, text, body string) *entry {
-	m := answerTo.FindStringSubmatch(text)
-	if m == nil && (text[0] < '0' || text[0] > '9') {
-		line := strings.TrimSuffix(shown(text), "?")
-		return s.ask(r, l, line, strings.TrimSpace(line+" "+shown(body)))
-	}
-	status, asked := text, ""
-	if m != nil {
-		status, asked = m[1], strings.TrimSuffix(shown(m[2]), "?")
-	}
-	return s.respond(r, l, asked, shown(strings.TrimSuffix(status+": "+body, ": ")))
-}
-
-// readCommand adds a message of another protocol, such as "LLEN tasks" or "LLEN tasks → 3". A line in quotes
-// is of a protocol that is not known, so it may need no reply.
-func (s *story) readCommand(r *kernel.Record, l route, text string) *entry {
-	asked, reply, isReply := strings.Cut(text, "→ ")
-	switch {
-	case isReply:
-		asked = shown(strings.TrimSpace(asked))
-		e := s.respond(r, l, asked, shown(reply))
-		if e.request != nil && strings.HasPrefix(reply, "NOSCRIPT") {
-			e.request.role = attached // the client sends the same command again, with its script
-		}
-		if e.request == nil { // such as a message for a subscriber
-			e.role, e.Text = primary, strings.TrimSuffix(e.Text+" to "+asked, " to ")
-		}
-		return e
-	case strings.HasPrefix(text, `"`):
-		return s.addMessage(r, l, primary, shown(text))
-	}
-	e := s.ask(r, l, shown(text), shown(text))
-	e.command = true
-	return e
 }
 
 // readMail adds a mail that a mail server has accepted, unless it is a request that was decoded on the wire.
@@ -196,10 +173,17 @@ func (s *story) repeats() bool {
 	return !slices.ContainsFunc(s.event, func(r kernel.Record) bool { return !strings.HasPrefix(r.Kind, "net/") })
 }
 
-// ask adds a request that needs a response, which will name it as asked.
-func (s *story) ask(r *kernel.Record, l route, asked, text string) *entry {
+// ask adds a request.
+func (s *story) ask(r *kernel.Record, l route, m fact.Message) *entry {
+	text := shown(m.Text)
+	if m.HTTP {
+		text = strings.TrimSpace(strings.TrimSuffix(text, "?") + " " + shown(m.Body))
+	}
 	e := s.addMessage(r, l, primary, text)
-	e.asked = asked
+	if m.Kind == fact.Line {
+		return e
+	}
+	e.command = !m.HTTP
 	values := valuesOf(text)
 	for _, served := range s.pending { // a shared value says more than the order of events
 		if !served.servedBy(l.from) || served.flow == e.flow {
@@ -224,22 +208,18 @@ func (s *story) ask(r *kernel.Record, l route, asked, text string) *entry {
 // servedBy reports whether an entry is a request that a node has got and not answered.
 func (e *entry) servedBy(node string) bool { return e.To == node && e.arrived && e.response == nil }
 
-// respond adds the response to a request.
-func (s *story) respond(r *kernel.Record, l route, asked, text string) *entry {
-	e := s.addMessage(r, l, attached, text)
-	e.Kind = artifact.StepResponse
-	for _, request := range slices.Backward(s.pending) {
-		same := request.Node == l.to && request.servedBy(l.from) && request.asked == asked
-		if same && (e.request == nil || e.request.flow != s.now.flow) {
-			e.request = request
-		}
-	}
-	if line := s.sent.get(messageKey{route{l.to, l.from}, asked}); e.request == nil && line != nil && line.asked == "" && line.response == nil {
-		e.request = line
-	}
-	request := e.request
+// respond adds the response to a request, which is nil if the trace does not have it.
+func (s *story) respond(r *kernel.Record, l route, m fact.Message, request *entry) *entry {
+	e := s.addMessage(r, l, attached, shown(strings.TrimSuffix(m.Text+": "+m.Body, ": ")))
+	e.Kind, e.request = artifact.StepResponse, request
 	if request == nil {
+		if !m.HTTP { // such as a message for a subscriber
+			e.role, e.Text = primary, strings.TrimSuffix(e.Text+" to "+shown(m.Asked), " to ")
+		}
 		return e
+	}
+	if strings.HasPrefix(m.Text, "NOSCRIPT") {
+		request.role = attached // a client of Redis sends the same command again, with its script
 	}
 	e.flow, request.response, request.named = request.flow, e, request.named || e.named
 	e.flow.answered = e.flow.answered || s.node(l.to).client
@@ -249,7 +229,7 @@ func (s *story) respond(r *kernel.Record, l route, asked, text string) *entry {
 
 func (s *story) deliver(r *kernel.Record, e *entry) {
 	if e.arrived {
-		if get(r, "type") != "*stream.segment" {
+		if !fact.IsPacket(r) {
 			again := s.addMessage(r, route{e.Node, e.To}, min(e.role, detail), e.Text)
 			again.flow, again.Note, again.topic, again.hit, again.by = e.flow, aDuplicate, e.topic, true, e.by
 			again.callback, again.timed, again.background = true, e.timed, e.background
@@ -282,7 +262,7 @@ func (s *story) deliver(r *kernel.Record, e *entry) {
 		s.added++
 		e.Time, e.Event, e.order = artifact.Duration(r.Time), r.Event, s.added
 		e.note("sent " + rounded(took).String() + " earlier")
-		e.struck(s.slowing(e.Node, e.To))
+		e.struck(cmp.Or(e.slowedBy, s.slowing(e.Node, e.To)))
 	}
 	for _, c := range s.node(r.Node).calls {
 		if e.Kind == artifact.StepResponse {
@@ -296,7 +276,7 @@ func (s *story) disturb(r *kernel.Record, e *entry, fault *entry) {
 	if e.arrived {
 		return
 	}
-	e.delayed = r.Kind != "net/dup"
+	e.delayed, e.toNobody = r.Kind != "net/dup", false
 	switch reason := get(r, "reason"); {
 	case r.Kind == "net/corrupt":
 		e.note("corrupted")
@@ -304,6 +284,7 @@ func (s *story) disturb(r *kernel.Record, e *entry, fault *entry) {
 	case reason == "cut":
 		e.Lost, e.Note = true, "lost: the link is cut"
 	case fault == nil && reason != "loss" && s.node(e.To).down != nil:
+		e.toNobody = true
 		e.Lost, e.Note, fault = true, "lost: "+e.To+" is down", s.node(e.To).down.by
 	default:
 		e.Lost, e.Note = true, "lost"
@@ -349,8 +330,25 @@ func (s *story) finishTraffic() {
 		case !e.segment:
 		case e.Lost && e.role == attached:
 			e.role = primary
-		case s.spoken[route{e.Node, e.To}] && (!e.Lost || strings.HasSuffix(e.Note, " is down")):
+		case s.spoken[route{e.Node, e.To}] && (!e.Lost || e.toNobody):
 			e.role = attached
+		}
+	}
+}
+
+// numberExchanges gives each request of a story the same number as its response. A response names its request if
+// another request on the same link lies between them.
+func numberExchanges(chosen []*entry) {
+	last, count := map[route]*entry{}, 0
+	for _, e := range chosen {
+		switch {
+		case e.Kind == artifact.StepRequest:
+			count++
+			e.Exchange, last[route{e.Node, e.To}] = count, e
+		case e.request != nil:
+			if e.Exchange = e.request.Exchange; last[route{e.To, e.Node}] != e.request && e.request.transaction == nil {
+				e.note("answers " + human.Shorten(e.request.Text, maxPollText))
+			}
 		}
 	}
 }

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -60,7 +59,7 @@ func (s *story) addWaits() {
 		wait := &entry{Step: artifact.Step{Kind: artifact.StepAction, Time: s.end(), Node: e.Node, Text: text}, role: attached, atTheEnd: true}
 		wait.with = []*entry{e}
 		for _, holder := range e.holders {
-			wait.note(s.describeHolder(holder, e.lock))
+			wait.note(s.describeHolder(holder))
 			wait.with = append(wait.with, holder.locking...)
 		}
 		s.insert(wait)
@@ -93,18 +92,24 @@ func (s *story) addSilences(waiting map[string]bool) {
 }
 
 // describeHolder says who has the lock that a statement waits for, and why it is not released.
-func (s *story) describeHolder(holder *session, lock string) string {
+func (s *story) describeHolder(holder *session) string {
 	last := holder.last
 	who := "a session"
 	if t := last.transaction; t.explicit && t.end == nil || holder.running() {
-		who = strings.TrimSuffix(t.label, ": ")
+		who = t.label
 	}
-	who = fmt.Sprintf("%s of %s has %s", who, last.Node, strings.Replace(strings.Replace(lock, "an ", "a ", 1), "a ", "the ", 1))
+	does := "has the lock"
+	if holder.waits() { // it may only be ahead in the lock's queue
+		does = "blocks it while waiting for " + last.lock
+	}
+	who = fmt.Sprintf("%s of %s %s", who, last.Node, does)
 	switch {
 	case s.node(last.Node).crashed > holder.first:
 		return fmt.Sprintf("%s; that process has crashed, and %s has not noticed", who, last.To)
+	case holder.waits():
+		return who
 	case holder.running():
-		return who + ", or is ahead in its queue, and waits too"
+		return who + ", and still runs a statement"
 	}
 	return fmt.Sprintf("%s, and has been idle since %v", who, rounded(time.Duration(last.Time)))
 }

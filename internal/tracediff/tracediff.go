@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // LikelyCauses is what to look for if nothing more is known.
@@ -44,7 +45,7 @@ func FormatRecord(r kernel.Record, ok bool) string {
 		fmt.Fprintf(&b, " %s/%d", r.Node, r.Boot)
 	}
 	b.WriteString(" " + r.Kind)
-	for _, a := range r.Attrs {
+	for _, a := range fact.Without(r.Attrs) {
 		if (a.Key == "content" || a.Key == "http") && strings.HasPrefix(r.Kind, "net/") {
 			continue // it can be long
 		}
@@ -109,9 +110,9 @@ func isNote(kind, key string) bool {
 	case "brief", "session", "sessions", "lock", "result":
 		return strings.HasPrefix(kind, "sql/")
 	case "goroutines", "interleaving":
-		return kind == "go/turns"
+		return kind == "go/turns" || kind == "node/boot"
 	}
-	return false
+	return fact.IsKey(key)
 }
 
 // Skip reads two traces while their records are the same, and calls each with these records. It returns the

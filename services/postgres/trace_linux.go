@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 )
 
@@ -27,6 +28,7 @@ func (t tracer) statement(s *session) {
 	t.about("sql/statement", s).Str(t.sym("text"), s.statement).Done()
 	t.note("session", s.name)
 	t.note("brief", s.statements.Brief)
+	fact.Via.Add(t.node.Sim(), s.conn.ID())
 }
 
 // note adds a text for readers to the last record. The text is not hashed, and is made only for a full trace.
@@ -43,17 +45,20 @@ func (t tracer) failed(s *session, err *wire.Error) {
 }
 
 func (t tracer) waits(s *session, lock string, blockers []*session) {
-	var names, sessions []string
+	var names []string
+	var sessions []fact.Session
 	for _, other := range blockers {
 		name := fmt.Sprintf("transaction %d of %s", other.transaction, other.conn.Remote())
 		if other.transaction == 0 { // it holds an advisory lock
 			name = "a session of " + other.conn.Remote()
 		}
-		names, sessions = append(names, name), append(sessions, other.name())
+		names = append(names, name)
+		session := fact.Session{Name: other.name(), Client: other.conn.Remote(), Transaction: other.transaction}
+		sessions = append(sessions, session)
 	}
 	t.about("sql/wait", s).Str(t.sym("holder"), strings.Join(names, " and ")).Done()
 	t.note("lock", func() string { return lock })
-	t.note("sessions", func() string { return strings.Join(sessions, " ") })
+	fact.Blockers.Add(t.node.Sim(), sessions)
 }
 
 // reply makes the hash of the trace cover every byte that the server sends. If the bytes end a

@@ -1,9 +1,7 @@
 package stream
 
 import (
-	"slices"
-	"strings"
-
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simnet/internal/exchange"
 )
 
@@ -11,13 +9,21 @@ import (
 type reader struct {
 	http  exchange.End
 	other exchange.Conversation
+	sent  uint64 // messages so far
 }
 
-// note says what is in the bytes of one write.
+// note is a message that was found in the bytes of a write.
 type note struct {
-	at      uint64 // place of the first byte
-	http    string // requests or responses of HTTP
-	content string // the body that follows them, or the messages of another protocol
+	at      uint64 // place of the write's first byte
+	message fact.Message
+}
+
+// ID returns what identifies the connection in the facts of a trace. It is the same at both ends.
+func (c *Conn) ID() fact.Connection {
+	if c.accepted {
+		return fact.Connection{Dialer: c.peer, Number: c.number}
+	}
+	return fact.Connection{Dialer: c.host.name, Number: c.number}
 }
 
 // sides returns which side of its connection this end is, and which side the other end is.
@@ -34,12 +40,14 @@ func (c *Conn) noteSent(b []byte) {
 		return
 	}
 	own, _ := c.sides()
-	n := note{at: c.out.acked + uint64(len(c.out.bytes)), http: c.reader.http.Sent(b), content: c.reader.other.Add(own, b)}
-	if n.http != "" {
-		n.content = exchange.Body(b)
+	messages := c.reader.http.Sent(b)
+	if others := c.reader.other.Add(own, b); len(messages) == 0 {
+		messages = others
 	}
-	if n.http != "" || n.content != "" {
-		c.out.notes = append(c.out.notes, n)
+	for _, m := range messages {
+		c.reader.sent++
+		m.Serial = c.reader.sent
+		c.out.notes = append(c.out.notes, note{c.out.acked + uint64(len(c.out.bytes)), m})
 	}
 }
 
@@ -53,16 +61,13 @@ func (c *Conn) noteReceived(b []byte) {
 	c.reader.other.Add(other, b)
 }
 
-// notesIn returns the notes between two places, as one text of each sort.
-func (o *sending) notesIn(from, to uint64) (http, content string) {
-	var https, contents []string
-	for _, n := range o.notes {
+// packetOf says what is in the bytes between two places.
+func (c *Conn) packetOf(from, to uint64) *fact.Packet {
+	p := &fact.Packet{Connection: c.ID()}
+	for _, n := range c.out.notes {
 		if n.at >= from && n.at < to {
-			https, contents = append(https, n.http), append(contents, n.content)
+			p.Messages = append(p.Messages, n.message)
 		}
 	}
-	join := func(texts []string) string {
-		return strings.Join(slices.DeleteFunc(texts, func(text string) bool { return text == "" }), "; ")
-	}
-	return join(https), join(contents)
+	return p
 }

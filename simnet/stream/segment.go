@@ -1,6 +1,10 @@
 package stream
 
-import "github.com/hmdsefi/faultline/simnet/internal/digest"
+import (
+	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/simnet/internal/digest"
+	"github.com/hmdsefi/faultline/simnet/internal/exchange"
+)
 
 // kind says what a segment is for.
 type kind uint8
@@ -28,8 +32,8 @@ type segment struct {
 	Window   uint64 // how many bytes may come from there on
 	Probe    bool   // asks for an acknowledgement
 	Sent     uint64 `simnet:"-"` // of a reset: place up to which its end had sent
-	HTTP     string `simnet:"-"` // the HTTP request or response that begins in Data, for people who read the trace
-	Told     string `simnet:"-"` // its body, or the messages of another protocol
+
+	Carries *fact.Packet `simnet:"-"` // what is in Data; nil unless the run keeps contents
 }
 
 // Segment marks it as the transport's.
@@ -54,11 +58,27 @@ func (s *segment) Kind() string {
 	return "ack"
 }
 
-// Note returns what a person wants to know of it.
-func (s *segment) Note() (key, text string) { return "http", s.HTTP }
+// Packet returns what it carries, or nil.
+func (s *segment) Packet() *fact.Packet { return s.Carries }
 
-// Content returns what else a person wants to know of it.
-func (s *segment) Content() string { return s.Told }
+// Note describes its messages for people.
+func (s *segment) Note() (key, text string) {
+	switch {
+	case s.Carries == nil || len(s.Carries.Messages) == 0:
+		return "", ""
+	case s.Carries.Messages[0].HTTP:
+		return "http", exchange.Words(s.Carries.Messages...)
+	}
+	return "content", exchange.Words(s.Carries.Messages...)
+}
+
+// Content returns the beginning of its HTTP body.
+func (s *segment) Content() string {
+	if s.Carries == nil || len(s.Carries.Messages) == 0 {
+		return ""
+	}
+	return s.Carries.Messages[0].Body
+}
 
 // Request returns its data if it comes from the end that has dialed, for the triggers of faults.
 func (s *segment) Request() []byte {

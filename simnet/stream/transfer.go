@@ -51,8 +51,8 @@ func (c *Conn) emit(at, limit uint64) uint64 {
 	if to > at {
 		s.Data = slices.Clip(o.bytes[at-o.acked : to-o.acked])
 		size = to - at
-		if len(o.notes) > 0 {
-			s.HTTP, s.Told = o.notesIn(at, to)
+		if c.reader != nil {
+			s.Carries = c.packetOf(at, to)
 		}
 	}
 	if o.ends && at+size == last {

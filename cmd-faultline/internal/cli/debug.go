@@ -4,18 +4,17 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/spf13/cobra"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/delve"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
+	"github.com/hmdsefi/faultline/timeline"
+	"github.com/spf13/cobra"
 )
 
 func debugCommand(s *session) *cobra.Command {
@@ -213,8 +212,6 @@ func (s *session) describeExisting(d *delve.Session, recorded []string) error {
 	return nil
 }
 
-var stallPlace = regexp.MustCompile(`stalls for \S+ at (\S+\.go):(\d+)`)
-
 // describePrograms tells a session whether a run has ordinary Go programs, and where they stall.
 func describePrograms(d *delve.Session, a *artifact.Artifact) error {
 	timePassed := false
@@ -223,10 +220,10 @@ func describePrograms(d *delve.Session, a *artifact.Artifact) error {
 			return err
 		}
 		d.Simulated, timePassed = d.Simulated || strings.HasPrefix(r.Kind, "go/"), r.Time > 0
-		note, _ := r.Get("interleaving")
-		for _, found := range stallPlace.FindAllStringSubmatch(note.Text, -1) {
-			line, _ := strconv.Atoi(found[2]) // a wrong number is in no file
-			if place := (delve.Place{File: found[1], Line: line}); !slices.Contains(d.Stalls, place) {
+		for _, s := range timeline.Switches(&r) {
+			file, number, _ := strings.Cut(s.At, ":")
+			line, _ := strconv.Atoi(number)
+			if place := (delve.Place{File: file, Line: line}); s.Stall > 0 && line > 0 && !slices.Contains(d.Stalls, place) {
 				d.Stalls = append(d.Stalls, place)
 			}
 		}

@@ -54,7 +54,7 @@ func (u *Test) checkHang() {
 		if u.Body == nil {
 			advice = "raise -timeout"
 		}
-		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf(
+		u.sim.Fail(u.runtime.Stuck(failure.KindLimit, fmt.Sprintf(
 			"the test has not ended after %v of virtual time, and timers keep firing; if it only needs longer, %s", now.Sub(0), advice)))
 	default:
 		*a = renewed

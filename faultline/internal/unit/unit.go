@@ -290,11 +290,11 @@ func (u *Test) judge() {
 		u.sim.Failure().Facts = &kernel.Facts{Calls: failure.OwnCalls(u.exitStack), Reason: explanation(u.output.last(), innermost(u.exitStack))}
 	case u.exited:
 	case more:
-		u.fail(failure.KindLimit, failure.KindLimit, u.runtime.Waiting(fmt.Sprintf(
+		u.sim.Fail(u.runtime.Stuck(failure.KindLimit, fmt.Sprintf(
 			"the test has not ended within %v of virtual time%s", u.Limit, u.either("; raise Options.Duration if it needs longer", ""))))
 	default:
 		if u.runtime.InspectSoFar(); u.sim.Failure() == nil {
-			u.fail(simgo.KindDeadlock, simgo.KindDeadlock, u.runtime.Waiting("deadlock: "+Node+" can never continue"))
+			u.sim.Fail(u.runtime.Stuck(simgo.KindDeadlock, "deadlock: "+Node+" can never continue"))
 		}
 	}
 }

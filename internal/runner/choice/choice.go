@@ -90,3 +90,12 @@ func IsMinimal(c kernel.Choice) (client string, is bool) {
 func IsShared(c kernel.Choice) bool {
 	return c.Point == Clients || c.Point == Jitter || c.Point == InstantFiles
 }
+
+// OfSetup reports whether a choice is a value that the test's setup has drawn.
+func OfSetup(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "setup/") }
+
+// OfScheduler reports whether a choice is a decision of a program's goroutine scheduler.
+func OfScheduler(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "go/") }
+
+// OfNetwork reports whether a choice is the fate of a message.
+func OfNetwork(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "net/") }

@@ -33,27 +33,25 @@ func Identity(f *kernel.Failure) string {
 // Calls returns the lines of the user's code that have led to a failed check, a panic or a hang.
 func Calls(f *kernel.Failure) []runtime.Frame {
 	switch {
+	case IsHang(f):
+		return hangingCalls(f)
 	case f.Facts != nil && len(f.Facts.Calls) > 0:
 		return f.Facts.Calls
 	case f.Kind == kernel.KindPanic:
 		_, stack, _ := strings.Cut(f.Stack, "\n")
-		frames, _ := underTest(stack)
+		frames := underTest(stack)
 		return slices.DeleteFunc(frames, outsideTestFile)
 	case f.Kind == simgo.KindLoop:
-		frames, _ := underTest(f.Stack)
+		frames := underTest(f.Stack)
 		return OwnCalls(frames)
-	case f.Kind == KindLimit:
-		return hangingCalls(f)
 	}
 	return nil
 }
 
 // hangingCalls returns where the goroutines of a test wait when it is given up.
 func hangingCalls(f *kernel.Failure) (calls []runtime.Frame) {
-	for _, paragraph := range strings.Split(f.Message, "\n\n")[1:] {
-		_, stack, _ := strings.Cut(paragraph, "\n")
-		frames, _ := underTest(stack)
-		calls = append(calls, OwnCalls(frames)...)
+	for _, w := range f.Facts.Waits {
+		calls = append(calls, OwnCalls(w.Stack)...)
 	}
 	return sorted(calls)
 }

@@ -80,15 +80,11 @@ func OneLine(f *kernel.Failure) string {
 // Signature identifies a failure: repeats of it have the same signature.
 func Signature(f *kernel.Failure) string { return f.Kind + " | " + f.Check + " | " + Site(f) }
 
-// Same reports whether a recorded signature, or site, is that of a failure now. A value at the
-// end does not count: anomalies of isolation used to say there in how many places they are.
-// Neither do the waiting functions of a deadlock or a leak, if the recorded one is too old to name them.
-func Same(recorded, now string) bool {
-	if !strings.Contains(recorded, protocol.WaitsIn) {
-		now, _, _ = strings.Cut(now, protocol.WaitsIn)
-	}
-	return strings.TrimSuffix(recorded, " #") == strings.TrimSuffix(now, " #")
-}
+// IsHang reports whether a failure is an ordinary test that was given up, although its goroutines could go on.
+func IsHang(f *kernel.Failure) bool { return f.Kind == KindLimit && f.Facts != nil }
+
+// hangSite is the site of every hang. Pins and files of accepted failures store it.
+const hangSite = "hang"
 
 const maxSite = 160 // bytes of a site
 
@@ -96,6 +92,9 @@ const maxSite = 160 // bytes of a site
 // that failed in the user's code, or the first sentence of the message without its values.
 // For a deadlock or a leak, the functions that wait follow. Pinned schedules store it.
 func Site(f *kernel.Failure) string {
+	if IsHang(f) {
+		return hangSite
+	}
 	if function := culprit(f); function != "" {
 		return function
 	}

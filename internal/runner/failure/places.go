@@ -35,40 +35,44 @@ func Places(f *kernel.Failure) []runtime.Frame {
 // logPrefix matches what package testing puts before a message.
 var logPrefix = regexp.MustCompile(`^(.+?\.go):(\d+):`)
 
+// waitsOf returns the goroutines of a deadlock or a leak.
+func waitsOf(f *kernel.Failure) []kernel.Wait {
+	if f.Facts == nil || IsHang(f) {
+		return nil
+	}
+	return f.Facts.Waits
+}
+
 // blamedWaits returns where the goroutines wait that tell one deadlock or leak from another. Others only pile up
 // behind the goroutines that hold locks. Leaked goroutines are independent of each other, so the first stands for all.
 func blamedWaits(f *kernel.Failure) []runtime.Frame {
-	if f.Kind != KindDeadlock && f.Kind != simgo.KindLeak {
-		return nil
+	waits := waitsOf(f)
+	holders := slices.DeleteFunc(slices.Clone(waits), func(w kernel.Wait) bool { return !w.HoldsLock })
+	if len(holders) > 0 && f.Kind == KindDeadlock {
+		waits = holders
 	}
-	stacks := strings.Split(f.Message, "\n\n")[1:]
-	holdsNoLock := func(stack string) bool { return !strings.Contains(stack, simgo.HoldsLock+":\n") }
-	if holders := slices.DeleteFunc(slices.Clone(stacks), holdsNoLock); len(holders) > 0 && f.Kind == KindDeadlock {
-		stacks = holders
-	}
-	waits := sorted(innermostOfEach(stacks))
+	places := firstOfEach(waits, simgo.UnderTest)
 	if f.Kind != simgo.KindLeak {
-		return waits
+		return places
 	}
-	if len(waits) == 0 {
-		waits = sorted(inLibrary(stacks))
+	if len(places) > 0 {
+		return places[:1]
 	}
-	return waits[:min(len(waits), 1)]
+	outsideSync := func(f runtime.Frame) bool { return !strings.HasPrefix(f.Function, "sync.") }
+	if inLibrary := firstOfEach(waits, outsideSync); len(inLibrary) > 0 {
+		return []runtime.Frame{{Function: inLibrary[0].Function}} // its line changes with each Go release
+	}
+	return nil
 }
 
-// inLibrary returns the functions in which goroutines of the standard library wait. It leaves out their lines,
-// which change with each Go release.
-func inLibrary(stacks []string) (list []runtime.Frame) {
-	for _, text := range stacks {
-		lines := strings.Split(text, "\n")
-		for i := 1; i+1 < len(lines) && strings.HasPrefix(lines[i+1], "\t"); i += 2 {
-			if !strings.HasPrefix(lines[i], "sync.") {
-				list = append(list, runtime.Frame{Function: lines[i]})
-				break
-			}
+// firstOfEach returns the innermost frame that fits of each goroutine that has such a frame, sorted.
+func firstOfEach(waits []kernel.Wait, fits func(runtime.Frame) bool) (list []runtime.Frame) {
+	for _, w := range waits {
+		if i := slices.IndexFunc(w.Stack, fits); i >= 0 {
+			list = append(list, w.Stack[i])
 		}
 	}
-	return list
+	return sorted(list)
 }
 
 // innermostOfEach returns the innermost frame under test of each stack that has one. A stack begins with a line
@@ -76,7 +80,7 @@ func inLibrary(stacks []string) (list []runtime.Frame) {
 func innermostOfEach(stacks []string) (list []runtime.Frame) {
 	for _, text := range stacks {
 		_, stack, _ := strings.Cut(text, "\n")
-		if frames, _ := underTest(stack); len(frames) > 0 {
+		if frames := underTest(stack); len(frames) > 0 {
 			list = append(list, frames[0])
 		}
 	}

@@ -14,21 +14,38 @@ import (
 func TestWaitsTellFailuresApart(t *testing.T) {
 	index := runtime.FuncForPC(reflect.ValueOf(strings.Index).Pointer())
 	library, _ := index.FileLine(index.Entry())
-	waits := func(head, function, file string) string {
-		return "\n\n" + head + ":\nsync.(*Mutex).Lock\n\t" + library + ":1\n" + function + "\n\t" + file + ":7"
+	waits := func(function, file string, holdsLock bool) kernel.Wait {
+		stack := []runtime.Frame{{Function: "sync.(*Mutex).Lock", File: library}, {Function: function, File: file}}
+		return kernel.Wait{Stack: stack, HoldsLock: holdsLock}
 	}
-	holder := func(function string) string { return waits("a goroutine"+simgo.HoldsLock, function, "/kv/kv_test.go") }
-	other := func(function string) string { return waits("a goroutine", function, "/kv/kv_test.go") }
-	for _, c := range []struct{ name, kind, stacks, want string }{
-		{"a cycle, in any order", KindDeadlock, holder("kv.Put") + holder("kv.Get"), "stuck @ kv.Get and kv.Put"},
-		{"goroutines that pile up behind it", KindDeadlock, other("kv.Scan") + holder("kv.Get") + holder("kv.Put"), "stuck @ kv.Get and kv.Put"},
-		{"a wait without locks", KindDeadlock, other("kv.Close"), "stuck @ kv.Close"},
-		{"two leaks", simgo.KindLeak, other("kv.watch") + other("kv.flush"), "stuck @ kv.flush"},
-		{"a leak in the standard library", simgo.KindLeak, waits("a goroutine", "crypto/tls.wait", filepath.ToSlash(library)), "stuck @ crypto/tls.wait"},
-	} {
-		got := Site(&kernel.Failure{Kind: c.kind, Check: c.kind, Message: "stuck" + c.stacks})
-		if got != c.want || !Same("stuck", got) || Same("stuck @ kv.Other", got) {
-			t.Errorf("%s: the site is %q, want %q, which only an older pin without functions matches too", c.name, got, c.want)
+	holder := func(function string) kernel.Wait { return waits(function, "/kv/kv_test.go", true) }
+	other := func(function string) kernel.Wait { return waits(function, "/kv/kv_test.go", false) }
+	check := func(kind, functions string, waits ...kernel.Wait) {
+		t.Helper()
+		got := Site(&kernel.Failure{Kind: kind, Check: kind, Message: "stuck", Facts: &kernel.Facts{Waits: waits}})
+		if got != "stuck @ "+functions {
+			t.Errorf("the site is %q, want the functions %q", got, functions)
 		}
+		for pin, want := range map[string]bool{"stuck": true, "reworded @ " + functions: true, "stuck @ kv.Other": false} {
+			if Same(pin, got) != want {
+				t.Errorf("Same(%q, %q) is %v", pin, got, !want)
+			}
+		}
+	}
+	check(KindDeadlock, "kv.Get and kv.Put", holder("kv.Put"), holder("kv.Get"))
+	check(KindDeadlock, "kv.Get and kv.Put", other("kv.Scan"), holder("kv.Get"), holder("kv.Put"))
+	check(KindDeadlock, "kv.Close", other("kv.Close"))
+	check(simgo.KindLeak, "kv.flush", other("kv.watch"), other("kv.flush"))
+	check(simgo.KindLeak, "crypto/tls.wait", waits("crypto/tls.wait", filepath.ToSlash(library), false))
+}
+
+func TestOldRecordsOfAHangMatch(t *testing.T) {
+	hang := &kernel.Failure{Kind: KindLimit, Check: KindLimit, Message: "any words", Facts: &kernel.Facts{}}
+	const old = "the test has not ended after # of virtual time and timers keep firing"
+	if !Same(old, Site(hang)) || !Same("limit | limit | "+old, Signature(hang)) {
+		t.Errorf("%q does not match %q", old, Signature(hang))
+	}
+	if own := "TestA | " + old; Upgraded(own) != own {
+		t.Errorf("the message of a user's check becomes %q", Upgraded(own))
 	}
 }

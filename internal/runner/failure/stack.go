@@ -24,7 +24,7 @@ func culprit(f *kernel.Failure) string {
 	if f.Kind != simgo.KindLoop && f.Kind != simgo.KindRealIO {
 		return userFrame(f.Stack)
 	}
-	frames, _ := underTest(f.Stack)
+	frames := underTest(f.Stack)
 	switch {
 	case len(frames) == 0:
 		return ""
@@ -40,7 +40,7 @@ func racingFunctions(stacks string) string {
 	var names []string
 	for access := range strings.SplitSeq(stacks, "\n\n") {
 		_, stack, _ := strings.Cut(access, "\n")
-		if frames, _ := underTest(stack); len(frames) > 0 {
+		if frames := underTest(stack); len(frames) > 0 {
 			names = append(names, frames[0].Function)
 		}
 	}
@@ -48,9 +48,9 @@ func racingFunctions(stacks string) string {
 	return strings.Join(names, " and ")
 }
 
-// underTest returns the frames under test in the stack of a [simgo.Goroutine], the innermost first, and
-// the lines after the stack. Such a stack has no arguments.
-func underTest(stack string) (frames []runtime.Frame, rest []string) {
+// underTest returns the frames under test in the stack of a [simgo.Goroutine], the innermost first.
+// Such a stack has no arguments.
+func underTest(stack string) (frames []runtime.Frame) {
 	lines := strings.Split(strings.TrimRight(stack, "\n"), "\n")
 	for ; len(lines) >= 2 && strings.HasPrefix(lines[1], "\t"); lines = lines[2:] {
 		place := strings.TrimSpace(lines[1])
@@ -60,32 +60,27 @@ func underTest(stack string) (frames []runtime.Frame, rest []string) {
 			frames = append(frames, f)
 		}
 	}
-	return frames, lines
+	return frames
 }
 
 // SplitWaits splits the message of a deadlock or a leak into its text and its stacks. Each stack becomes
 // one line with the places in the code under test. Other messages have no stacks.
 func SplitWaits(f *kernel.Failure) (text string, waits []string) {
-	if f.Kind != KindDeadlock && f.Kind != simgo.KindLeak {
-		return f.Message, nil
-	}
-	paragraphs := strings.Split(f.Message, "\n\n")
-	text = paragraphs[0]
-	for _, p := range paragraphs[1:] {
-		who, stack, _ := strings.Cut(p, "\n")
-		frames, rest := underTest(stack)
-		if len(frames) == 0 {
-			text += "\n\n" + p
+	text = f.Message
+	for _, w := range waitsOf(f) {
+		var places []string
+		for _, frame := range w.Stack {
+			if simgo.UnderTest(frame) {
+				places = append(places, fmt.Sprintf("%s:%d", path.Base(frame.File), frame.Line))
+			}
+		}
+		if len(places) == 0 {
 			continue
 		}
-		var places []string
-		for _, f := range frames {
-			places = append(places, fmt.Sprintf("%s:%d", path.Base(f.File), f.Line))
-		}
-		if line := who + " " + strings.Join(places, " ← "); !slices.Contains(waits, line) {
+		text = strings.Replace(text, "\n\n"+w.String(), "", 1)
+		if line := w.Heading + ": " + strings.Join(places, " ← "); !slices.Contains(waits, line) {
 			waits = append(waits, line)
 		}
-		text = strings.Join(append([]string{text}, rest...), "\n")
 	}
 	return text, waits
 }

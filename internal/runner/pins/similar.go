@@ -103,7 +103,7 @@ func fullLength(pin *fault.Schedule, duration, quiet time.Duration) *fault.Sched
 func moveToOccurrence(choices []kernel.Choice, by int64) []kernel.Choice {
 	out := []kernel.Choice{}
 	for _, c := range choices {
-		if !strings.HasPrefix(c.Point, "setup/") && !choice.IsShared(c) {
+		if !choice.OfSetup(c) && !choice.IsShared(c) {
 			if by < 0 && c.N < uint64(-by) {
 				continue
 			}

@@ -2,10 +2,10 @@ package shrinker
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
 )
@@ -59,7 +59,7 @@ func (s *Shrinker) sorted(before *fault.Schedule, f *kernel.Failure) *bigSteps {
 			b.faults = append(b.faults, e)
 		case e.isOperation():
 			b.operations = append(b.operations, e)
-		case strings.HasPrefix(e.choice.Point, "setup/"):
+		case choice.OfSetup(*e.choice):
 			b.setup = append(b.setup, e)
 		default:
 			b.choices = append(b.choices, e)

@@ -2,7 +2,6 @@ package shrinker
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -71,7 +70,7 @@ func (e item) disturbs() bool {
 	if e.choice == nil {
 		return e.fault != nil
 	}
-	return !e.isOperation() && e.choice.Point != choice.Start && !strings.HasPrefix(e.choice.Point, "setup/")
+	return !e.isOperation() && e.choice.Point != choice.Start && !choice.OfSetup(*e.choice)
 }
 
 // withTimeBack returns a schedule whose run is as long as the original run, and whose faults end as they do.

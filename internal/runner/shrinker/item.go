@@ -156,7 +156,7 @@ func (e item) weakerChoice() []item {
 	switch _, is := choice.IsOperation(*c); {
 	case is && !e.minimal:
 		out = append(out, item{choice: c, minimal: true})
-	case strings.HasPrefix(c.Point, "setup/"): // before others: names are the user's
+	case choice.OfSetup(*c): // before others: names are the user's
 		vary(c.Value/2, 1)
 		vary(c.Value-1, 1)
 	case strings.HasSuffix(c.Point, "/delay"):

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
@@ -60,7 +61,7 @@ func variationsOf(small *fault.Schedule) (list []variation) {
 	}
 	if rest = slices.DeleteFunc(rest, func(e item) bool { return !e.disturbs() }); len(rest) > 0 {
 		without := "the disturbances"
-		if !slices.ContainsFunc(rest, func(e item) bool { return !strings.HasPrefix(e.choice.Point, "go/") }) {
+		if !slices.ContainsFunc(rest, func(e item) bool { return !choice.OfScheduler(*e.choice) }) {
 			without = "the switches"
 		}
 		if len(faults) > 0 {

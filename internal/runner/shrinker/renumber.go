@@ -3,8 +3,8 @@ package shrinker
 import (
 	"math"
 	"slices"
-	"strings"
 
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -92,5 +92,5 @@ func (e item) hasNumber() bool {
 	case e.choice == nil || e.isOperation():
 		return false
 	}
-	return !strings.HasPrefix(e.choice.Point, "setup/") && !strings.HasPrefix(e.choice.Point, "go/")
+	return !choice.OfSetup(*e.choice) && !choice.OfScheduler(*e.choice)
 }

@@ -39,7 +39,7 @@ func (s *Result) Reduction() string { return reduction(s.Before, s.After) }
 func reduction(from, to *fault.Schedule) string {
 	before, after := describe.Count(from), describe.Count(to)
 	choice := "random network and disk disturbance"
-	if ofScheduler := func(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "go/") }; slices.ContainsFunc(to.Choices, ofScheduler) {
+	if slices.ContainsFunc(to.Choices, choice.OfScheduler) {
 		choice = "random scheduling and I/O decision"
 	}
 	var parts []string
@@ -75,7 +75,7 @@ func (s *Result) Events(n int) (lines []string, left int) {
 // before them. It leaves out the fates of messages and the scheduler's decisions, which the trace has.
 func (s *Result) Decisions(n int) (decisions []timeline.Decision) {
 	for _, e := range itemsOf(s.After) {
-		if e.choice != nil && !e.isOperation() && !strings.HasPrefix(e.choice.Point, "net/") && !strings.HasPrefix(e.choice.Point, "go/") {
+		if e.choice != nil && !e.isOperation() && !choice.OfNetwork(*e.choice) && !choice.OfScheduler(*e.choice) {
 			decisions = append(decisions, timeline.Decision{Time: e.choice.Time, Text: s.Run.System.DescribeChoice(*e.choice)})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/internal/runner/sweep/pool"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // candidateRequest asks a worker to run a candidate for the shrinker.
@@ -21,7 +22,8 @@ type candidateRequest struct {
 // candidateReply is a worker's answer. It is null if the test's process has to run the candidate.
 type candidateReply struct {
 	shrinker.Trial
-	Hash [32]byte // of the trace
+	Hash  [32]byte      // of the trace
+	Facts *kernel.Facts // of the failure, whose JSON lacks them
 }
 
 // tryCandidate runs a candidate in a worker, and returns the reply.
@@ -32,7 +34,10 @@ func (s *Sweep) tryCandidate(request *candidateRequest) *candidateReply {
 			x := shrinker.NewRunner(s.opt.Execute, run.Config{}, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)(schedule, request.Options)
 			s.leakedGoroutine = x.TimeoutReason != ""
 			if f := x.Failure; f == nil || !s.leakedGoroutine && utf8.ValidString(f.Check+f.Message) { // JSON would change other text
-				reply = &candidateReply{shrinker.Trial{Failure: f, Work: x.Work()}, x.End.Hash}
+				reply = &candidateReply{Trial: shrinker.Trial{Failure: f, Work: x.Work()}, Hash: x.End.Hash}
+				if f != nil {
+					reply.Facts = f.Facts
+				}
 			}
 		})
 	}
@@ -81,6 +86,9 @@ func (w *shrinkWorkers) Start(c shrinker.Candidate) func() (shrinker.Trial, bool
 		}
 		<-call.Finished()
 		if reply := replyOf[candidateReply](call); reply != nil {
+			if reply.Failure != nil {
+				reply.Failure.Facts = reply.Facts
+			}
 			return reply.Trial, true
 		}
 		return shrinker.Trial{}, false

@@ -5,13 +5,13 @@ package triage
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -196,7 +196,7 @@ func inDefaultOrder(s *fault.Schedule) *fault.Schedule {
 }
 
 func ofScheduler(c kernel.Choice) bool {
-	return strings.HasPrefix(c.Point, "go/") || c.Point == local.HoldPoint
+	return choice.OfScheduler(c) || c.Point == local.HoldPoint
 }
 
 // PassingSeed tries at most mostTries seeds, and stops earlier once they have done triesWork of simulated work.

@@ -84,6 +84,7 @@ func (s signature) String() string {
 
 // parseSignature reads a recorded signature. The result has either its brief form or its whole form.
 func parseSignature(text string) signature {
+	text = failure.Upgraded(text)
 	at := strings.LastIndex(text, marksField)
 	if at < 0 {
 		return signature{brief: text}
@@ -118,8 +119,8 @@ func (s signature) fits(e protocol.Excuse) bool {
 // Covers reports whether an excuse covers a failure whose class is known.
 func Covers(e protocol.Excuse, found protocol.Finding) bool {
 	now := parseSignature(found.Signature)
-	if strings.Contains(separator+now.whole+separator, separator+e.Signature+separator) {
-		now.brief = e.Signature
+	if brief := failure.Upgraded(e.Signature); strings.Contains(separator+now.whole+separator, separator+brief+separator) {
+		now.brief = brief
 	}
 	return found.Class == e.Class && now.fits(e) && now.frequency <= coveredFrequency(e)
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Conversation follows one end of a connection that does not speak HTTP. It understands Redis, SMTP, and
@@ -29,39 +31,36 @@ const (
 type protocol interface {
 	// read describes the first message in b, and returns its size. The size is 0 if the message is not
 	// complete, and negative if it is malformed. The text is empty for a message that is not worth telling.
-	read(from Side, b []byte) (text string, size int)
+	read(from Side, b []byte) (m fact.Message, size int)
 }
 
 // maxUnread is the size of the largest message that is followed.
 const maxUnread = 1 << 20
 
-// Add is given all bytes of both sides, in order. It returns the messages that are complete with them,
-// separated by "; ". A request is like "LLEN tasks", and its reply like "LLEN tasks → 3". What a server
-// sends unasked has nothing before the arrow.
-func (c *Conversation) Add(from Side, b []byte) string {
+// Add is given all bytes of both sides, in order. It returns the messages that are complete with them.
+func (c *Conversation) Add(from Side, b []byte) (messages []fact.Message) {
 	if c.unknown {
-		return ""
+		return nil
 	}
 	c.unread[from] = append(c.unread[from], b...)
 	rest := c.unread[from]
 	if c.protocol == nil {
 		c.protocol, c.unknown = detect(from, rest)
 	}
-	var texts []string
 	for c.protocol != nil && len(rest) > 0 {
-		text, size := c.protocol.read(from, rest)
+		m, size := c.protocol.read(from, rest)
 		if size <= 0 {
 			c.unknown = size < 0
 			break
 		}
-		if rest = rest[size:]; text != "" {
-			texts = append(texts, text)
+		if rest = rest[size:]; m.Text != "" {
+			messages = append(messages, m)
 		}
 	}
 	if c.unread[from] = rest; c.unknown || len(rest) > maxUnread {
 		*c = Conversation{unknown: true}
 	}
-	return strings.Join(texts, "; ")
+	return messages
 }
 
 // detect returns the protocol that begins with b. Both results are zero if it needs more bytes.
@@ -93,30 +92,42 @@ func isControl(r rune) bool { return unicode.IsControl(r) && r != '\t' }
 
 func isText(s string) bool { return utf8.ValidString(s) && !strings.ContainsFunc(s, isControl) }
 
-// phrase makes a text short, and frees it of the separators of [Conversation.Add].
-func phrase(text string) string {
-	text = strings.Join(strings.Fields(Shorten(text, MaxText)), " ")
-	return strings.ReplaceAll(strings.ReplaceAll(text, "; ", ", "), "→", "->")
+// phrase makes a text one short line.
+func phrase(text string) string { return strings.Join(strings.Fields(Shorten(text, MaxText)), " ") }
+
+// queue has the requests that have no reply, in a protocol that replies in order.
+type queue struct {
+	requests []fact.Message
+	count    uint64 // of all requests so far
 }
 
-// replyTo describes a reply. The request is empty if there was none.
-func replyTo(request, reply string) string {
-	return strings.TrimSpace(request + " → " + phrase(reply))
+func (q *queue) push(kind fact.MessageKind, text string) fact.Message {
+	q.count++
+	m := fact.Message{Kind: kind, Exchange: q.count, Text: phrase(text)}
+	q.requests = append(q.requests, m)
+	return m
+}
+
+// pop removes and returns the oldest request. The result is zero if there is none.
+func (q *queue) pop() (m fact.Message) {
+	if len(q.requests) > 0 {
+		m, q.requests = q.requests[0], q.requests[1:]
+	}
+	return m
 }
 
 // lines is a protocol of which only its lines are known. They are told in quotes. The first line of the
 // server after a line of the client counts as the reply.
-type lines struct{ asked string }
+type lines struct{ asked queue }
 
-func (l *lines) read(from Side, b []byte) (text string, size int) {
+func (l *lines) read(from Side, b []byte) (m fact.Message, size int) {
 	line, size := cutLine(b)
 	if strings.TrimSpace(line) == "" || !isText(line) {
-		return "", size
+		return m, size
 	}
+	last := l.asked.pop()
 	if line = `"` + Shorten(strings.TrimSpace(line), maxBody) + `"`; from == Client {
-		l.asked = phrase(line)
-		return l.asked, size
+		return l.asked.push(fact.Line, line), size
 	}
-	text, l.asked = replyTo(l.asked, line), ""
-	return text, size
+	return responseTo(last, phrase(line)), size
 }

@@ -23,8 +23,8 @@ func follow(turns []string, piece int) (told []string) {
 	var c exchange.Conversation
 	for i, turn := range turns {
 		for part := range slices.Chunk([]byte(turn), piece) {
-			if text := c.Add(exchange.Side(i%2), part); text != "" {
-				told = append(told, strings.Split(text, "; ")...)
+			for _, m := range c.Add(exchange.Side(i%2), part) {
+				told = append(told, exchange.Words(m))
 			}
 		}
 	}
@@ -42,7 +42,7 @@ func TestConversations(t *testing.T) {
 				resp("EVAL", "return 1", "1", "k"), ":1\r\n",
 			},
 			[]string{
-				"RPUSH tasks a, b", "GET k", "RPUSH tasks a, b → 1", "GET k → nil",
+				"RPUSH tasks a; b", "GET k", "RPUSH tasks a; b → 1", "GET k → nil",
 				"BRPOP tasks 0", "BRPOP tasks 0 → [tasks (binary)]",
 				"EVAL e0e1f9fa k", "EVAL e0e1f9fa k → NOSCRIPT no script", "EVAL e0e1f9fa k", "EVAL e0e1f9fa k → 1",
 			},

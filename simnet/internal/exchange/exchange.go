@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // MaxText is how many bytes of a request or a response are kept.
@@ -13,47 +15,69 @@ const MaxText = 160
 
 // End follows one end of a connection. The zero value is ready to use.
 type End struct {
-	asked   string            // the last request of the other end; of HTTP/1
-	streams map[uint32]string // requests of the other end without a response; of HTTP/2
-	in, out frames
+	asked          fact.Message      // the request of the other end that has no response; of HTTP/1
+	sent, received uint64            // bytes so far; the place at which a request of HTTP/1 begins identifies it
+	streams        map[uint32]string // requests of the other end without a response; of HTTP/2
+	in, out        frames
 }
 
-// Sent is given all bytes that this end sends, in order. It returns the requests and responses
-// that begin in them, such as "GET /accounts/alice" or "200 OK to GET /accounts/alice", and ""
-// if there are none.
-func (e *End) Sent(b []byte) string {
+// Sent is given all bytes that this end sends, in order. It returns the requests and responses that begin in them.
+func (e *End) Sent(b []byte) []fact.Message {
 	if e.out.begin(b) {
 		return e.told(e.out.read(b))
 	}
-	if r := request(b); r != "" {
-		return r
+	m := fact.Message{Kind: fact.Request, Exchange: e.sent + 1, Text: request(b)}
+	e.sent += uint64(len(b))
+	if status := response(b); isFinal(status) {
+		m, e.asked = responseTo(e.asked, status), fact.Message{}
 	}
-	return responseTo(response(b), e.asked)
+	if m.Text == "" {
+		return nil
+	}
+	m.HTTP, m.Body = true, Body(b)
+	return []fact.Message{m}
+}
+
+// isFinal reports whether a status answers its request, which "100 Continue" does not.
+func isFinal(status string) bool {
+	return status != "" && (status[0] != '1' || strings.HasPrefix(status, "101"))
 }
 
 // told tells messages of HTTP/2 that this end sends.
-func (e *End) told(list []message) string {
-	var texts []string
+func (e *End) told(list []message) (messages []fact.Message) {
 	for _, m := range list {
-		text := m.request()
-		if text == "" {
-			text = responseTo(m.status(), e.streams[m.stream])
+		told := fact.Message{Kind: fact.Request, HTTP: true, Exchange: uint64(m.stream), Text: m.request()}
+		if isFinal(m.status()) {
+			told.Kind, told.Text, told.Asked = fact.Response, m.status(), e.streams[m.stream]
 		}
-		if text != "" {
-			texts = append(texts, text)
+		if told.Text != "" {
+			messages = append(messages, told)
 		}
 		if m.ends {
 			delete(e.streams, m.stream)
 		}
 	}
-	return strings.Join(texts, "; ")
+	return messages
 }
 
-func responseTo(response, request string) string {
-	if response == "" || request == "" {
-		return response
+// responseTo returns the response to a request, which is zero if there was none.
+func responseTo(request fact.Message, text string) fact.Message {
+	return fact.Message{Kind: fact.Response, Exchange: request.Exchange, Text: text, Asked: request.Text}
+}
+
+// Words describes messages for people, such as "200 OK to GET /accounts/alice" or "LLEN tasks → 3".
+func Words(messages ...fact.Message) string {
+	var texts []string
+	for _, m := range messages {
+		switch {
+		case m.Kind == fact.Response && !m.HTTP:
+			m.Text = strings.TrimSpace(m.Asked + " → " + m.Text)
+		case m.Asked != "":
+			m.Text += " to " + m.Asked
+		}
+		texts = append(texts, m.Text)
 	}
-	return response + " to " + request
+	return strings.Join(texts, "; ")
 }
 
 // Received is given all bytes that this end receives, in order.
@@ -70,8 +94,9 @@ func (e *End) Received(b []byte) {
 		return
 	}
 	if r := request(b); r != "" {
-		e.asked = r
+		e.asked = fact.Message{Exchange: e.received + 1, Text: r}
 	}
+	e.received += uint64(len(b))
 }
 
 // methods are those of requests.

@@ -50,7 +50,7 @@ func (h *heard) note(from, to *exchange.End, b []byte) {
 	defer h.mu.Unlock()
 	for len(b) > 0 { // in pieces, as a network may deliver them
 		n := min(len(b), 700)
-		if text := from.Sent(b[:n]); text != "" {
+		if text := exchange.Words(from.Sent(b[:n])...); text != "" {
 			h.texts = append(h.texts, text)
 		}
 		to.Received(b[:n])

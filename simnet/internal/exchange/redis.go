@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // redis is the protocol RESP, in its versions 2 and 3. Replies come in the order of the commands.
 type redis struct {
-	asked []string // commands without a reply; empty for those that are not told
+	asked queue // commands that are not told have no text
 }
 
 const (
@@ -20,22 +22,20 @@ const (
 	shaShown   = 8   // digits of the checksum of a script
 )
 
-func (r *redis) read(from Side, b []byte) (text string, size int) {
+func (r *redis) read(from Side, b []byte) (m fact.Message, size int) {
 	v, size := readValue(b, 0)
 	switch {
 	case size <= 0:
-		return "", size
+		return m, size
 	case from == Client:
-		r.asked = append(r.asked, command(v))
-		return r.asked[len(r.asked)-1], size
-	case len(r.asked) == 0 || v.isMessage():
-		return replyTo("", v.String()), size
+		return r.asked.push(fact.Request, command(v)), size
+	case len(r.asked.requests) == 0 || v.isMessage():
+		return responseTo(fact.Message{}, phrase(v.String())), size
 	}
-	asked := r.asked[0]
-	if r.asked = r.asked[1:]; asked == "" {
-		return "", size
+	if asked := r.asked.pop(); asked.Text != "" {
+		m = responseTo(asked, phrase(v.String()))
 	}
-	return replyTo(asked, v.String()), size
+	return m, size
 }
 
 // command describes a command. It leaves out those that only set up a connection, and with them passwords.
@@ -56,7 +56,7 @@ func command(v value) string {
 	case name == "EVALSHA" && len(words) > 2:
 		words = append([]string{"EVAL", words[1][:min(len(words[1]), shaShown)]}, words[3:]...)
 	}
-	return phrase(Shorten(strings.Join(words, " "), maxCommand))
+	return Shorten(strings.Join(words, " "), maxCommand)
 }
 
 // value is a value of RESP.

@@ -2,12 +2,15 @@ package exchange
 
 import (
 	"strings"
+
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // smtp is the protocol of mail servers. A mail takes several commands, and is told once, when it is
 // complete: "mail to alice@example.com: Welcome". Other commands are told only if the server refuses them.
 type smtp struct {
-	asked      []string // commands without a reply
+	asked      queue
+	mail       uint64   // the exchange of the last mail
 	recipients []string // of the current mail
 	subject    string
 	inMail     bool // the client sends the text of a mail
@@ -16,22 +19,20 @@ type smtp struct {
 	encrypted  bool
 }
 
-const mailTo = "mail to "
-
-func (s *smtp) read(from Side, b []byte) (text string, size int) {
+func (s *smtp) read(from Side, b []byte) (m fact.Message, size int) {
 	line, size := cutLine(b)
 	switch {
 	case s.encrypted:
-		return "", -1
+		return m, -1
 	case size == 0:
-		return "", 0
+		return m, 0
 	case from == Server:
 		return s.reply(line), size
 	case s.inMail:
 		return s.mailLine(line), size
 	}
 	s.command(line)
-	return "", size
+	return m, size
 }
 
 // command notes a command of the client.
@@ -47,36 +48,34 @@ func (s *smtp) command(line string) {
 		address, _, _ = strings.Cut(address, ">")
 		s.recipients = append(s.recipients, address)
 	}
-	s.asked = append(s.asked, phrase(line))
+	s.asked.push(fact.Request, line)
 }
 
 // mailLine notes a line of a mail. It describes the mail at its last line.
-func (s *smtp) mailLine(line string) string {
+func (s *smtp) mailLine(line string) fact.Message {
 	if name, value, _ := strings.Cut(line, ":"); !s.inBody && strings.EqualFold(name, "Subject") {
 		s.subject = ": " + value
 	}
 	if s.inBody = s.inBody || line == ""; line != "." {
-		return ""
+		return fact.Message{}
 	}
 	s.inMail, s.inBody = false, false
-	mail := phrase(mailTo + strings.Join(s.recipients, ", ") + s.subject)
-	s.asked = append(s.asked, mail)
+	mail := s.asked.push(fact.Request, "mail to "+strings.Join(s.recipients, ", ")+s.subject)
+	s.mail = mail.Exchange
 	return mail
 }
 
 // reply notes a line of the server. It describes the reply to a mail, and refusals.
-func (s *smtp) reply(line string) string {
+func (s *smtp) reply(line string) fact.Message {
 	if goesOn := len(line) > 3 && line[3] == '-'; goesOn {
-		return ""
+		return fact.Message{}
 	}
-	asked := "" // for the greeting
-	if len(s.asked) > 0 {
-		asked, s.asked = s.asked[0], s.asked[1:]
-	}
+	asked := s.asked.pop() // zero for the greeting
 	s.inMail, s.inLogin = strings.HasPrefix(line, "354"), strings.HasPrefix(line, "334")
-	s.encrypted = strings.EqualFold(asked, "STARTTLS") && strings.HasPrefix(line, "220")
-	if refused := strings.HasPrefix(line, "4") || strings.HasPrefix(line, "5"); refused || strings.HasPrefix(asked, mailTo) {
-		return replyTo(asked, line)
+	s.encrypted = strings.EqualFold(asked.Text, "STARTTLS") && strings.HasPrefix(line, "220")
+	answersMail := s.mail != 0 && asked.Exchange == s.mail
+	if refused := strings.HasPrefix(line, "4") || strings.HasPrefix(line, "5"); refused || answersMail {
+		return responseTo(asked, phrase(line))
 	}
-	return ""
+	return fact.Message{}
 }

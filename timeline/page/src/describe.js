@@ -33,7 +33,7 @@ function value(trace, row, key, get) {
     case "@message": return [get("kind") || get("type"), get("id") && "#" + get("id")].filter(Boolean).join(" ");
     case "@copy": return get("copy") && "a copy of ";
     case "@connection": return `connection ${get("from")}→${get("to")}:${get("service")} #${get("id")}`;
-    case "@interleaving": return verbFirst(get("interleaving"));
+    case "@interleaving": return get("interleaving");
     case "@left": return [["unread", "unread"], ["unacked", "not acknowledged"]].map(([key, state]) => (+get(key) ? `, ${bytes(get(key))} ${state}` : "")).join("");
     case "@of bytes": return bytes(get("of"));
     case "@bytes": return bytes(get("len"));
@@ -42,14 +42,6 @@ function value(trace, row, key, get) {
       return get("kind") + (get("nodes") && " on " + get("nodes")) + (get("peers") && " peers=" + get("peers"));
   }
   return get(key);
-}
-
-// verbFirst turns "the goroutine of n1 started at server.go:42 stalls for 2ms at store.go:139" around.
-function verbFirst(interleaving) {
-  return interleaving.split("; ").map((part) => {
-    const [, who, started, does] = part.match(/^(?:the |a )?(goroutine(?: \d+)?) of \S+(?: \(?started at ([^\s)]+)\)?)? (.+)$/) ?? [];
-    return does ? does + (started ? ` (${who} started at ${started})` : "") : part;
-  }).join("; ");
 }
 
 function plain(trace, row, kind) { return kind + rest(trace, row, []); }

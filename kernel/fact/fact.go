@@ -1,0 +1,147 @@
+// Package fact declares what the simulator knows about a record beyond its hashed attributes, such as the request
+// that a response answers. Stories and the debugger read these values, so they need not parse sentences.
+//
+// A fact is an annotation whose text is JSON. It changes neither the run nor its hash.
+package fact
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Key names an attribute that holds a T.
+type Key[T any] string
+
+const prefix = "fact."
+
+// The facts, with the records that have them.
+const (
+	// Sent is what a packet with data carries. It is on net/send.
+	Sent Key[Packet] = prefix + "packet"
+	// Via is the connection of a SQL statement, or of a call that a fault strikes. It is on sql/statement and fault/fire.
+	Via Key[Connection] = prefix + "connection"
+	// Fault is the ID of the fault that has dropped, delayed, repeated or corrupted a message, or "" if no fault has.
+	// On net/send it is the fault that slows the link.
+	Fault Key[string] = prefix + "fault"
+	// Ran says where the goroutines were started that have run, in the order of their first turns. It is on go/turns.
+	Ran Key[[]string] = prefix + "ran"
+	// Switches are the notable decisions of the scheduler in an event. They are on go/turns and node/boot.
+	Switches Key[[]Switch] = prefix + "switches"
+	// LockWaits are the waits of a deadlock. They are on the record fail.
+	LockWaits Key[[]LockWait] = prefix + "waits"
+	// Blockers are the sessions that a SQL statement waits for. They are on sql/wait.
+	Blockers Key[[]Session] = prefix + "blockers"
+)
+
+// Add adds a fact to the last record of a run with a full trace. The value must not change afterward. It is encoded
+// after the run, because programs share the caches of encoding/json with the simulator.
+func (k Key[T]) Add(s *kernel.Sim, value T) {
+	if s.Level() == kernel.LevelFull {
+		s.AnnotateLater(string(k), func() string { return k.Attr(value).Text })
+	}
+}
+
+// Attr returns the attribute that holds a fact.
+func (k Key[T]) Attr(value T) kernel.Attr {
+	text, _ := json.Marshal(value) // facts have only strings, integers and booleans
+	return kernel.Str(string(k), string(text))
+}
+
+// Of returns a fact of a record. ok is false if the record lacks it, as those of older traces do.
+func (k Key[T]) Of(r *kernel.Record) (value T, ok bool) {
+	a, ok := r.Get(string(k))
+	ok = ok && json.Unmarshal([]byte(a.Text), &value) == nil
+	return value, ok
+}
+
+// IsKey reports whether an attribute with this key holds a fact.
+func IsKey(key string) bool { return strings.HasPrefix(key, prefix) }
+
+// Without returns the attributes that hold no facts. It does not change its argument.
+func Without(attrs []kernel.Attr) []kernel.Attr {
+	isFact := func(a kernel.Attr) bool { return IsKey(a.Key) }
+	if !slices.ContainsFunc(attrs, isFact) {
+		return attrs
+	}
+	return slices.DeleteFunc(slices.Clone(attrs), isFact)
+}
+
+// IsPacket reports whether a record of the network is about a TCP segment. The type that it compares is in the
+// hash, so that name never changes.
+func IsPacket(r *kernel.Record) bool {
+	a, _ := r.Get("type")
+	return a.Text == "*stream.segment"
+}
+
+// Connection identifies a connection in a run.
+type Connection struct {
+	Dialer string `json:"dialer"`
+	Number uint64 `json:"number"` // among the dials of that node, from 1
+}
+
+// Packet is a TCP segment with data.
+type Packet struct {
+	Connection
+	Messages []Message `json:"messages,omitempty"` // that were decoded in it
+}
+
+// Message is a request, a response or a line of text on a connection.
+type Message struct {
+	Kind MessageKind `json:"kind"`
+	HTTP bool        `json:"http,omitempty"`
+	// Serial numbers the messages of one sender on the connection, from 1. A retransmission has the same number.
+	Serial uint64 `json:"serial"`
+	// Exchange is the same for a request and its response, and unique on the connection. It is 0 in a response that
+	// nobody has asked for.
+	Exchange uint64 `json:"exchange,omitempty"`
+
+	Text  string `json:"text"`            // such as "GET /orders", "200 OK" or "LLEN tasks"
+	Body  string `json:"body,omitempty"`  // the beginning of an HTTP body
+	Asked string `json:"asked,omitempty"` // the text of the request that a response answers
+}
+
+// MessageKind says whether a message needs a response.
+type MessageKind string
+
+// The kinds of message.
+const (
+	Request  MessageKind = "request"
+	Response MessageKind = "response"
+	Line     MessageKind = "line" // of a client whose protocol is not known, so it may get no response
+)
+
+// Goroutine identifies a goroutine of a program.
+type Goroutine struct {
+	Number  int    `json:"number,omitempty"`  // in its process, from 1; 0 if it is not known
+	Started string `json:"started,omitempty"` // its go statement, such as store.go:88; empty for the main goroutine
+}
+
+// Switch is a decision of the scheduler about a goroutine.
+type Switch struct {
+	Goroutine
+	At    string        `json:"at,omitempty"`    // the goroutine's line, such as store.go:139
+	Stall time.Duration `json:"stall,omitempty"` // how long it stalls; 0 for another decision
+	By    *Goroutine    `json:"by,omitempty"`    // the goroutine that preempts it
+	Text  string        `json:"text"`            // the decision in words, without their subject
+}
+
+// LockWait is a goroutine's wait for a lock that is never unlocked.
+type LockWait struct {
+	Node     string      `json:"node"`
+	Started  string      `json:"started"` // the goroutine, as in [Ran]
+	Since    kernel.Time `json:"since"`
+	Lock     int         `json:"lock"`
+	LockedAt string      `json:"locked_at,omitempty"` // empty if the holder is gone
+	Text     string      `json:"text"`                // the line of the failure's message that says the same
+}
+
+// Session is a session of a database.
+type Session struct {
+	Name        string `json:"name"`
+	Client      string `json:"client"`
+	Transaction int64  `json:"transaction,omitempty"` // 0 outside a transaction
+}

@@ -1,0 +1,253 @@
+package timeline
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+)
+
+// Older artifacts have sentences where newer artifacts have facts. This file recovers the facts from those sentences.
+// Its patterns describe files that exist, so they do not follow changes of the simulator's wording.
+
+// factOr returns a fact of a record, or else what old recovers from the record's text.
+func factOr[T any](key fact.Key[T], r *kernel.Record, old func(*kernel.Record) T) T {
+	if value, ok := key.Of(r); ok {
+		return value
+	}
+	return old(r)
+}
+
+// parts splits an attribute. It returns nil if the attribute is missing or empty.
+func parts(r *kernel.Record, key, separator string) []string {
+	if a, _ := r.Get(key); a.Text != "" {
+		return strings.Split(a.Text, separator)
+	}
+	return nil
+}
+
+// integer returns the number that a pattern has matched, or 0 for "".
+func integer(digits string) int {
+	n, _ := strconv.Atoi(digits)
+	return n
+}
+
+// placePattern matches a file and a line. The name of a file may have spaces.
+const placePattern = `[^()]+?:\d+`
+
+var (
+	goroutineDoes = regexp.MustCompile(`^(?:the |a )?goroutine(?: (\d+))? of \S+` +
+		`(?: \(?started at (` + placePattern + `|[^\s)]+)\)?)? (.+)$`)
+	stallsFor   = regexp.MustCompile(`^stalls for (\S+)`)
+	switchPlace = regexp.MustCompile(` (?:at|after) (` + placePattern + `)`)
+	preemptedBy = regexp.MustCompile(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))` +
+		`(?: \(started at (.+)\))?$`)
+	waitsSince = regexp.MustCompile(`^(?:the main|the|a) goroutine of (\S+)(?: started at (.+?))? ` +
+		`has waited for lock (\d+) since ([\d.]+s)(?:;.* has locked it at (` + placePattern + `).*)?$`)
+	answerTo         = regexp.MustCompile(`^(.*?) to ([A-Za-z]+ /.*)$`)
+	lockHolder       = regexp.MustCompile(`(?:transaction (\d+)|a session) of (\S+)`)
+	transactionLabel = regexp.MustCompile(`^T\d+: `)
+)
+
+func oldRan(r *kernel.Record) []string {
+	names := parts(r, "goroutines", ", ")
+	for i := range names {
+		names[i], _, _ = strings.Cut(names[i], " ×")
+	}
+	return names
+}
+
+func oldSwitches(r *kernel.Record) (list []fact.Switch) {
+	for _, sentence := range parts(r, "interleaving", "; ") {
+		m := goroutineDoes.FindStringSubmatch(sentence)
+		if m == nil {
+			continue
+		}
+		s := fact.Switch{Goroutine: fact.Goroutine{Number: integer(m[1]), Started: m[2]}, Text: m[3]}
+		if m := switchPlace.FindStringSubmatch(s.Text); m != nil {
+			s.At = m[1]
+		}
+		if m := stallsFor.FindStringSubmatch(s.Text); m != nil {
+			s.Stall, _ = time.ParseDuration(m[1]) // 0 if it is none
+		}
+		if m := preemptedBy.FindStringSubmatch(s.Text); m != nil {
+			s.Text, s.By = m[1], &fact.Goroutine{Number: integer(m[2]), Started: m[3]}
+		}
+		list = append(list, s)
+	}
+	return list
+}
+
+func oldLockWaits(f *artifact.Failure) (waits []fact.LockWait) {
+	for line := range strings.SplitSeq(withoutStacks(f), "\n") {
+		if m := waitsSince.FindStringSubmatch(line); m != nil {
+			since, _ := time.ParseDuration(m[4]) // the pattern has checked it
+			waits = append(waits, fact.LockWait{
+				Node:     m[1],
+				Started:  cmp.Or(m[2], "main"),
+				Since:    kernel.Time(since),
+				Lock:     integer(m[3]),
+				LockedAt: m[5],
+				Text:     line,
+			})
+		}
+	}
+	return waits
+}
+
+func oldBlockers(r *kernel.Record) (list []fact.Session) {
+	names := parts(r, "sessions", " ")
+	for i, m := range lockHolder.FindAllStringSubmatch(get(r, "holder"), -1) {
+		list = append(list, fact.Session{Client: m[2], Transaction: int64(integer(m[1]))})
+		if i < len(names) {
+			list[i].Name = names[i]
+		}
+	}
+	return list
+}
+
+var (
+	withArguments = regexp.MustCompile(`^(.*\$\d.*?) \[(.*)\]$`)
+	argument      = regexp.MustCompile(`'(?:[^']|'')*'…?|[^,\s]+`)
+	placeholder   = regexp.MustCompile(`\$\d+`)
+)
+
+// oldStatement returns a SQL statement in one line, with its arguments in place of $1, $2 and so on.
+func oldStatement(r *kernel.Record) string {
+	a, _ := r.Get("text")
+	text := strings.Join(strings.Fields(a.Text), " ")
+	m := withArguments.FindStringSubmatch(text)
+	if m == nil {
+		return shown(text)
+	}
+	arguments := argument.FindAllString(m[2], -1)
+	return shown(placeholder.ReplaceAllStringFunc(m[1], func(name string) string {
+		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(arguments) {
+			return arguments[n-1]
+		}
+		return name
+	}))
+}
+
+// oldTraffic stands in for the identities of messages and connections.
+type oldTraffic struct {
+	count    uint64                           // messages so far
+	messages recent[messageKey, fact.Message] // the last one with each sentence
+	requests recent[messageKey, []uint64]     // the exchanges of the requests with each text
+	dialers  map[route]*dialer
+}
+
+// oldPacket returns the messages of a packet. Its connection is not known.
+func (s *story) oldPacket(r *kernel.Record) (p fact.Packet) {
+	l := route{shown(r.Node), get(r, "to")}
+	sentences, parse := parts(r, "content", "; "), oldCommand
+	if http := parts(r, "http", "; "); http != nil {
+		body, _ := r.Get("content")
+		sentences, parse = http, func(sentence string) fact.Message { return oldHTTP(sentence, body.Text) }
+	}
+	for _, sentence := range sentences {
+		if sentence == "" {
+			continue
+		}
+		m := s.old.messages.get(messageKey{l, sentence})
+		if m.Serial == 0 || !s.repeats() {
+			s.old.count++
+			m = parse(sentence)
+			m.Serial = s.old.count
+			m.Exchange = s.oldExchange(l, m)
+		}
+		s.old.messages.set(messageKey{l, sentence}, m)
+		p.Messages = append(p.Messages, m)
+	}
+	return p
+}
+
+func oldHTTP(sentence, body string) fact.Message {
+	m := fact.Message{Kind: fact.Response, HTTP: true, Text: sentence, Body: body}
+	if found := answerTo.FindStringSubmatch(sentence); found != nil {
+		m.Text, m.Asked = found[1], found[2]
+	} else if sentence[0] < '0' || sentence[0] > '9' {
+		m.Kind = fact.Request
+	}
+	return m
+}
+
+func oldCommand(sentence string) fact.Message {
+	switch asked, reply, isReply := strings.Cut(sentence, "→ "); {
+	case isReply:
+		return fact.Message{Kind: fact.Response, Text: reply, Asked: strings.TrimSpace(asked)}
+	case sentence[0] == '"':
+		return fact.Message{Kind: fact.Line, Text: sentence}
+	}
+	return fact.Message{Kind: fact.Request, Text: sentence}
+}
+
+// oldExchange numbers a request. For a response it guesses among the open requests with the text that the response
+// names: it takes the request of the current flow, or else the oldest request.
+func (s *story) oldExchange(l route, m fact.Message) (exchange uint64) {
+	if m.Kind != fact.Response {
+		list := s.old.requests.get(messageKey{l, m.Text})
+		s.old.requests.set(messageKey{l, m.Text}, append(list[max(len(list)-maxPending, 0):], m.Serial))
+		return m.Serial
+	}
+	back := route{l.to, l.from}
+	for _, number := range slices.Backward(s.old.requests.get(messageKey{back, m.Asked})) {
+		switch request := s.asked.get(onConnection{route: back, number: number}); {
+		case request == nil || !request.servedBy(l.from) || request.order < s.node(l.from).crashed:
+		case request.flow == s.now.flow:
+			return number
+		default:
+			exchange = number
+		}
+	}
+	return exchange
+}
+
+// oldAnswers guesses whether a response belongs to a request, for steps that have no numbers of exchanges.
+func oldAnswers(response, request artifact.Step) bool {
+	sameTransaction := strings.HasPrefix(request.Text, transactionLabel.FindString(response.Text))
+	return sameTransaction && request.Flow == response.Flow && response.Node == request.To && response.To == request.Node
+}
+
+// dialer is what the story follows of the connections from one node to another.
+type dialer struct {
+	open   map[string]int // by the number of a connection, the order of the last entry before it was opened
+	closed int            // the order of the last entry before the latest close
+}
+
+// followDialer notes which connections are open at the end that has dialed.
+func (s *story) followDialer(r *kernel.Record, l route) {
+	d := s.old.dialers[l]
+	if d == nil {
+		d = &dialer{open: map[string]int{}}
+		s.old.dialers[l] = d
+	}
+	switch {
+	case r.Kind == "stream/open":
+		d.open[get(r, "id")] = s.added
+	case endsConnection(r):
+		delete(d.open, get(r, "id"))
+		d.closed = s.added
+	}
+}
+
+// hasHungUp reports whether the sender of a request no longer has any connection that can have carried it.
+// The trace does not say which connection that was.
+func (o *oldTraffic) hasHungUp(request *entry) bool {
+	d := o.dialers[route{request.Node, request.To}]
+	if d == nil || d.closed < request.order {
+		return false
+	}
+	for _, opened := range d.open {
+		if opened < request.order {
+			return false
+		}
+	}
+	return true
+}
