@@ -203,7 +203,7 @@ func (w *World) armEventually() {
 			return nil
 		})
 		w.sim.At(kernel.Time(e.begins(w)+e.within), func() {
-			if !e.done {
+			if !e.done && !w.inOvertime {
 				f := e.overdue(e.last)
 				f.Check = e.name
 				w.sim.Fail(f)

@@ -37,7 +37,8 @@ import (
 // [testing.T] is new in each run, and supports subtests and cleanups.
 //
 // A run fails if f does, if f can never continue, or if it leaves a goroutine that waits for something
-// that no other goroutine can reach. Failures shrink, replay and pin like those of [Run]. A report begins with the
+// that no other goroutine can reach, or that ticks forever although it ends in the default schedule.
+// Failures shrink, replay and pin like those of [Run]. A report begins with the
 // class of its failure. The search goes on after a leak or a timing failure, because those often hide bugs.
 //
 // What f prints and logs is shown for one run with -v, and for a replay. A failure shows its log.
@@ -143,6 +144,8 @@ func (o *ordinaryTest) run(c run.Config) *runResult {
 
 // runDefault runs the default schedule.
 func (o *ordinaryTest) runDefault() *runResult {
+	o.test.IsDefault = true
+	defer func() { o.test.IsDefault = false }()
 	return o.run(run.Config{Replay: &fault.Schedule{}, Silent: true})
 }
 
@@ -183,6 +186,7 @@ const (
 // whole budget, so it is the same sweep as that of a later day on which the failure is accepted.
 func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
 	o.t.Helper()
+	o.test.Ending = first.world.test.Ending
 	most := mostFindings
 	if o.plan.Accepting {
 		most = mostAcceptedFindings

@@ -88,6 +88,7 @@ type Runtime struct {
 	records      records
 	places       places
 	codes        map[codeKey]*kernel.Code
+	starts       Starts // nil unless they are followed
 	exits        []Exit
 	warnings     []Warning
 	memoryUse    memoryUse
@@ -300,6 +301,7 @@ func (r *Runtime) settle() bool {
 	if ran {
 		r.records.turns.Emit(r.sim.Current(), turns-r.turns, digest)
 		r.nameTurns(turns)
+		r.noteStarts()
 		r.turns = turns
 	}
 	r.setTimers()

@@ -42,7 +42,8 @@ func setOf(signals ...os.Signal) (set signalSet) {
 // signals is what a process does about signals.
 type signals struct {
 	process   *Process
-	listeners []listener // in the order of their first Notify
+	listeners []listener  // in the order of their first Notify
+	notified  kernel.Time // of the last Notify
 	ignored   signalSet
 	signaled  bool // a signal has come from outside
 	stopping  bool // whoever has asked the process to stop starts its node again
@@ -67,6 +68,7 @@ func (s *signals) Notify(c chan<- os.Signal, list []os.Signal) {
 	if i < 0 {
 		i, s.listeners = len(s.listeners), append(s.listeners, listener{channel: c})
 	}
+	s.notified = s.process.runtime.sim.Now()
 	s.listeners[i].wants |= setOf(list...)
 	s.ignored &^= setOf(list...)
 }

@@ -46,9 +46,17 @@ func (r *Runtime) Stacks() []StackGroup {
 			summary += ", in a deferred call after a panic at " + at
 		}
 		long := r.sim.Now().Sub(g.Since) >= min(time.Second, r.sim.Now().Sub(0)/4)
-		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits && long})
+		groups = append(groups, StackGroup{summary, g.Stack, g.rank() <= rankWaits && long && !r.mayAwaitSignal(g)})
 	}
 	return groups
+}
+
+// mayAwaitSignal reports whether a goroutine looks like the handler of a signal that its process has asked for. It waits
+// on a channel, and either main has started it, or it has waited since that call.
+func (r *Runtime) mayAwaitSignal(g *Goroutine) bool {
+	s := &r.processes[g.info.process].signals
+	onChannel := g.rank() == rankWaits && !g.usesDescriptor()
+	return len(s.listeners) > 0 && onChannel && (g.info.fromMain || g.Since == s.notified)
 }
 
 // The ranks of goroutines, from the most suspicious to the least.

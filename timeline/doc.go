@@ -46,6 +46,7 @@
 //   - failed work: the operations that the failure's message is about, and the flow in which the run failed,
 //     with the last disk operations and the last message of the event that broke an invariant;
 //   - hit steps: what a fault has lost, held up or interrupted;
+//   - rival steps: changes by others to a file, an object, a key or a row that the failed work uses;
 //   - lost keys: the commands that have used a key which a crash of Redis has lost;
 //   - lost writes: what background work has written, and the power loss has undone;
 //   - missing steps: what only the passing run does, and what a stopped node does next there;
@@ -76,6 +77,9 @@
 //
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
 // at most six faults. Otherwise the story has only the faults that hit its steps.
+//
+// The story reads the facts of package kernel/fact, such as the request that a response answers. For an
+// older artifact it recovers them from the texts of the records.
 //
 // The trace does not say which goroutine sent a request. So a request that follows a timer counts toward
 // the last request that its node was serving. HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages

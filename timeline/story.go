@@ -61,6 +61,7 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 		s.compare()
 	}
 	s.addWaits()
+	s.findRivals()
 	summaries := s.pollSummaries()
 	chosen := s.choose(most)
 	s.nameGoroutines(chosen)

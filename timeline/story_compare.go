@@ -28,7 +28,7 @@ func (e *entry) isWork() bool {
 	case e.poll, e.request != nil, e.invokes, e.standsAlone():
 		return false
 	case e.role == detail:
-		return e.dialed || e.changesFile
+		return e.dialed || e.file != ""
 	}
 	return e.role == primary || e.role == remark || e.role == required && e.To != "" && !e.callback
 }

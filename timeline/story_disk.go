@@ -27,6 +27,16 @@ type file struct {
 	name   string
 	served *flow  // the last flow that has changed it for a client
 	lostBy *entry // the fault that has undone its creation
+
+	removed bool // by the program
+	sought  bool // the program has looked for it since a power loss has changed it
+}
+
+// fileLoss is a power loss that has undone changes to files.
+type fileLoss struct {
+	fault *entry
+	node  string
+	files []*file
 }
 
 // change is a change to a disk, in the terms of the record disk/fate.
@@ -53,7 +63,15 @@ var diskOps = map[string]string{"disk/write": "write", "disk/append": "write", "
 
 func (s *story) readDisk(r *kernel.Record) {
 	d, name, outcome := &s.node(r.Node).disk, get(r, "file"), get(r, "outcome")
-	switch f := d.file(name); {
+	f := d.file(name)
+	if r.Kind == "disk/open" || r.Kind == "disk/read" || r.Kind == "disk/stat" {
+		f.sought = true
+		o, flow := object{node: shown(r.Node), name: name}, s.now.flow
+		if len(flow.read) < maxUses && !slices.Contains(flow.read, o) {
+			flow.read = append(flow.read, o)
+		}
+	}
+	switch {
 	case r.Kind == "disk/fate":
 		d.fates = append(d.fates, r)
 	case r.Kind == "disk/crash":
@@ -120,9 +138,10 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	default:
 		c.entry = s.addDisk(r, detail, diskText(r))
 	}
-	if c.changesFile = true; c.op == "rename" {
+	c.entry.file, c.file.removed = c.name, c.file.removed || c.op == "unlink"
+	if c.op == "rename" {
 		f.name = get(r, "to")
-		d.files[f.name] = f
+		d.files[f.name], c.entry.file = f, f.name
 	}
 	switch {
 	case c.flow.served:
@@ -133,8 +152,7 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	d.changes = append(d.changes[max(len(d.changes)-maxChanges, 0):], c)
 }
 
-// losePower strikes out the changes that a power loss has undone, and lists their files in its fault. The
-// files that were changed for a client come first.
+// losePower strikes out the changes that a power loss has undone, and notes their files.
 func (s *story) losePower(r *kernel.Record, d *diskState) {
 	by := s.blame(r)
 	var files []*file
@@ -154,6 +172,12 @@ func (s *story) losePower(r *kernel.Record, d *diskState) {
 		if op == "link" || op == "rename" {
 			f.lostBy = by
 		}
+		f.sought = false
+		if op == "link" && f.removed && f.name == name { // a scratch file is gone either way
+			files = slices.DeleteFunc(files, func(other *file) bool { return other == f })
+			d.forget(f)
+			continue
+		}
 		for _, c := range d.changes {
 			if op == "link" && c.op == "write" && c.file == f {
 				c.undo("lost with its file", by)
@@ -163,18 +187,36 @@ func (s *story) losePower(r *kernel.Record, d *diskState) {
 			files = append(files, f)
 		}
 	}
-	var served, others []string
-	for _, f := range files {
-		if f.served != nil {
-			served = append(served, f.name)
-		} else {
-			others = append(others, f.name)
-		}
-	}
 	if by != nil && len(files) > 0 {
-		by.note(shown(r.Node) + " loses unsynced changes to " + human.List(append(served, others...), maxNames))
+		s.lostFiles = append(s.lostFiles, fileLoss{by, shown(r.Node), files})
 	}
 	d.changes, d.fates, d.write = nil, nil, nil
+}
+
+// forget keeps the lost changes to a file from being evidence.
+func (d *diskState) forget(f *file) {
+	f.lostBy = nil
+	for _, c := range d.changes {
+		if c.file == f {
+			c.role, c.hit = attached, false
+		}
+	}
+}
+
+// nameLostFiles lists the files of each power loss in its fault. The files that were changed for a client come
+// first, and among them those that a later process looks for.
+func (s *story) nameLostFiles() {
+	rank := func(f *file) int {
+		return slices.Index([]bool{f.served != nil && f.sought, f.served != nil, f.sought, true}, true)
+	}
+	for _, loss := range s.lostFiles {
+		slices.SortStableFunc(loss.files, func(a, b *file) int { return rank(a) - rank(b) })
+		var names []string
+		for _, f := range loss.files {
+			names = append(names, f.name)
+		}
+		loss.fault.note(loss.node + " loses unsynced changes to " + human.List(names, maxNames))
+	}
 }
 
 // undo applies the outcome of a power loss to a change. The loss is evidence if a client may rely on the change.

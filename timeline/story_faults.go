@@ -27,12 +27,13 @@ const (
 
 // faults is what the story follows of faults.
 type faults struct {
-	kept    []string // IDs of the faults that the shrunk run has too
-	fired   []*firing
-	active  []*firing // those that go on
-	strays  []*entry  // messages whose fate no fault explains
-	quietAt *entry    // the beginning of the quiet phase
-	losses  []keyLoss
+	kept      []string // IDs of the faults that the shrunk run has too
+	fired     []*firing
+	active    []*firing // those that go on
+	strays    []*entry  // messages whose fate no fault explains
+	quietAt   *entry    // the beginning of the quiet phase
+	losses    []keyLoss
+	lostFiles []fileLoss
 }
 
 // firing is a fault that has fired.

@@ -60,6 +60,9 @@ func (f *folder) likenessOf(e *entry, apart bool) likeness {
 	default:
 		l.era, l.text, l.result = f.eras[e], e.shape(), shapeOf(e.outcome())
 		l.hit, l.differs, l.named = e.hit || e.response != nil && e.response.hit, e.Differs, e.named
+		if e.isRival { // its values matter
+			l.text = e.topic
+		}
 		if apart {
 			l.flow = e.flow
 		}

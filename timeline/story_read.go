@@ -28,16 +28,18 @@ type entry struct {
 	result string            // of a statement or an operation
 	began  artifact.Duration // Time, unless that is the arrival of a late message
 
-	named       bool   // it shares a value with the failure's message
-	background  bool   // a server does it, and no client waits for it
-	invokes     bool   // it is the beginning of an operation
-	changesFile bool   // it is a change to a disk
-	forgotten   bool   // it has used a key that a crash has lost later
-	undoneBy    *entry // the power loss that has lost it, if it is a write for which no client waited
-	final       bool   // it is the last output of a program that has exited
-	atTheEnd    bool   // it is a wait that got no answer, see story.addWaits
-	hit         bool   // it was lost, held up or interrupted
-	by          *entry // the fault that did so; nil for a random decision
+	named      bool   // it shares a value with the failure's message
+	background bool   // a server does it, and no client waits for it
+	invokes    bool   // it is the beginning of an operation
+	file       string // that it changes
+	afterTimer bool   // a timer of a server lies between the beginning of its flow and it
+	isRival    bool   // see story.findRivals
+	forgotten  bool   // it has used a key that a crash has lost later
+	undoneBy   *entry // the power loss that has lost it, if it is a write for which no client waited
+	final      bool   // it is the last output of a program that has exited
+	atTheEnd   bool   // it is a wait that got no answer, see story.addWaits
+	hit        bool   // it was lost, held up or interrupted
+	by         *entry // the fault that did so; nil for a random decision
 
 	exchange         // of a message
 	statement        // of SQL
@@ -74,7 +76,9 @@ type flow struct {
 	answered  bool // its client has got the result, or has given up
 	about     bool // the failure's message is about its operation
 
-	began artifact.Duration // of a flow that is served
+	began       artifact.Duration // of a flow that is served
+	read        []object          // files that it has opened or read
+	interrupted bool              // a timer of a server was counted toward it
 }
 
 // thread says what an event continues.
@@ -114,6 +118,7 @@ type story struct {
 	now     thread          // of that event
 	threads recent[uint64, thread]
 	failing *flow // in which the run failed
+	rivals  []*entry
 
 	traffic
 	databases
@@ -188,6 +193,7 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *stor
 	s.finishLogs()
 	s.finishTraffic()
 	s.finishStatements()
+	s.nameLostFiles()
 	s.finishFaults()
 	slices.SortStableFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
 	for _, d := range o.Decisions {
@@ -261,7 +267,9 @@ func (s *story) threadOf(r *kernel.Record) thread {
 		if f := s.resume(r); f != nil {
 			return thread{flow: f}
 		}
-		return thread{cmp.Or(s.busyWith(r.Node), &flow{timed: !n.client, served: n.client, began: artifact.Duration(r.Time)}), true}
+		f := cmp.Or(s.busyWith(r.Node), &flow{timed: !n.client, served: n.client, began: artifact.Duration(r.Time)})
+		f.interrupted = f.interrupted || !n.client
+		return thread{f, true}
 	case r.Node == "":
 		return thread{flow: &flow{}}
 	}
@@ -321,6 +329,7 @@ func (s *story) add(r *kernel.Record, kind artifact.StepKind, role role, text st
 	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: shown(r.Node), Text: text},
 		order: s.added, role: role, flow: s.now.flow, named: shares(s.values, text)}
 	e.topic, e.began, e.background = text, e.Time, s.inBackground(r.Node)
+	e.afterTimer = e.flow != nil && e.flow.interrupted
 	s.entries = append(s.entries, e)
 	return e
 }

@@ -50,14 +50,20 @@ func (u *Test) checkHang() {
 	case !u.showsMore():
 		u.stopped = true
 	case u.Body == nil && a.late || u.runtime.TestsWait(a.since): // go test would have ended an existing test by now
-		advice := "set Options.Duration"
-		if u.Body == nil {
-			advice = "raise -timeout"
-		}
-		u.sim.Fail(u.runtime.Stuck(failure.KindLimit, fmt.Sprintf(
-			"the test has not ended after %v of virtual time, and timers keep firing; if it only needs longer, %s", now.Sub(0), advice)))
+		u.failHang()
 	default:
 		*a = renewed
+	}
+}
+
+// failHang fails a test that does not end. More time is no help to a test that ends in its default schedule, but the
+// hash of the trace must not depend on another run.
+func (u *Test) failHang() {
+	headline := fmt.Sprintf("the test has not ended after %v of virtual time, and timers keep firing", u.sim.Now().Sub(0))
+	advice := "; if it only needs longer, " + u.either("set Options.Duration", "raise -timeout")
+	u.sim.Fail(u.runtime.Stuck(failure.KindLimit, headline+advice))
+	if u.Ending != nil {
+		u.sim.Failure().Message = u.runtime.Waiting(headline + "; it ends in the default schedule")
 	}
 }
 

@@ -67,6 +67,9 @@ type Test struct {
 	Patience time.Duration // virtual time after which its work is limited; 0 for no limit
 	Usual    Usual         // what its default schedule takes; zero if that is not known
 
+	IsDefault bool         // the run is the default schedule, which sets Ending
+	Ending    simgo.Starts // the goroutines that end in the default schedule; nil unless the test ends there
+
 	Machine Machine
 	Known   func(f *kernel.Failure, stalled bool) bool // reports whether a failure is known; may be nil
 	OnFail  func(why string)                           // is called where the test first fails; may be nil
@@ -108,6 +111,9 @@ func (u *Test) Program(sim *kernel.Sim, rt *simgo.Runtime) kernel.Factory {
 	rt.FailStop = func(*kernel.Node, string) bool { return u.late }
 	rt.Known, rt.BeforeExit = u.isKnown, u.beforeExit
 	u.setHolding(u.Scope.WithSiblings)
+	if u.IsDefault {
+		rt.FollowStarts()
+	}
 	show := rt.OnOutput
 	rt.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
 		u.output.add(b)
@@ -193,8 +199,20 @@ func (u *Test) beforeExit(code int) {
 		}
 	}
 	if len(u.failed) == 0 {
-		u.runtime.Inspect(-1)
+		u.inspectLeaks(p)
 	}
+}
+
+func (u *Test) inspectLeaks(p *simgo.Process) {
+	u.runtime.Inspect(-1)
+	if u.IsDefault {
+		u.Ending = u.runtime.Ended()
+		return
+	}
+	wasLate := u.late
+	u.late = true
+	p.InspectTicking(u.Ending)
+	u.late = wasLate
 }
 
 // endAlternatives ends the part of the run that a systematic search varies, a millisecond after the test. Otherwise each

@@ -34,7 +34,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	if small != nil && len(waits) > 0 { // the shrunk run has fewer goroutines
 		message, _, _ = strings.Cut(message, "\n")
 	}
-	writeIndented(&b, message)
+	writeIndented(&b, message+overtimeText(j.Overtime, f))
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
 	}
@@ -67,6 +67,18 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	writeReplay(&b, j)
 	writeArtifact(&b, j, x, f, a, small)
 	return b.String()
+}
+
+// overtimeText returns a line that says whether a check is only late, or "" if that is not known.
+func overtimeText(o *run.Overtime, f *kernel.Failure) string {
+	if o == nil {
+		return ""
+	}
+	late := max(o.Until.Sub(f.Time).Round(time.Millisecond), time.Millisecond)
+	if o.Passed {
+		return fmt.Sprintf("\nthe check passes %v later if the run goes on; allow more time if that is acceptable", late)
+	}
+	return fmt.Sprintf("\nthe check still fails %v later if the run goes on", late)
 }
 
 // needsNoFault reports whether a failure happens without faults and without unusual choices.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 )
 
@@ -31,6 +32,7 @@ type Job struct {
 	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
 	Ordinary      bool              // it is of an ordinary test
+	Overtime      *run.Overtime     // of a check that has missed its deadline; may be nil
 }
 
 // File returns the path of a file in the artifact of a seed.

@@ -209,11 +209,13 @@ const manyCalls = 100
 func (s *Summary) alarms() []string {
 	var out []string
 	if s.Ops.OK == 0 && s.operations() > 0 {
-		out = append(out, "no client operation succeeded, so there was nothing that faults could break")
+		const text = "no client operation succeeded, so there was nothing that faults could break"
+		out = append(out, text+usualError(s.Calls...))
 	}
 	for _, c := range s.Calls {
 		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 {
-			out = append(out, fmt.Sprintf("none of the %s operations %q succeeded, so they tested nothing; check the client that calls them", human.Grouped(c.Calls), c.Function))
+			const format = "none of the %s operations %q succeeded, so they tested nothing; check the client that calls them"
+			out = append(out, fmt.Sprintf(format, human.Grouped(c.Calls), c.Function)+usualError(c))
 		}
 	}
 	if s.Unchecked && s.Failed == 0 {

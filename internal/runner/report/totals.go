@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -52,7 +53,10 @@ func TotalsOf(x *run.Result) Totals {
 		if began := op.Invoke.Time; began >= phase.Min && began < phase.Max {
 			count(&did.UnderFaults, op.Status)
 		}
-		did.addCalls(callStats{op.Function, 1, op.Status == history.OK})
+		did.addCalls(callStats{op.Function, 1, op.Status == history.OK, nil})
+	}
+	for i := range did.Calls {
+		did.Calls[i].countErrors(x.System.History)
 	}
 	for _, e := range x.System.Tally.Exceptions {
 		e.Runs = 1
@@ -122,7 +126,51 @@ func addCounts(c *history.Counts, more history.Counts) {
 type callStats struct {
 	Function  string
 	Calls     int
-	Succeeded bool // at least once
+	Succeeded bool         // at least once
+	Errors    []errorCount `json:",omitempty"` // of the runs in which it has never succeeded
+}
+
+// errorCount counts the operations whose errors differ only in their values.
+type errorCount struct {
+	Shape, Example string
+	Times          int
+}
+
+// mostErrors is how many kinds of error are counted for a function.
+const mostErrors = 16
+
+// countErrors notes why the function has never succeeded in a run.
+func (c *callStats) countErrors(h *history.History) {
+	if c.Succeeded {
+		return
+	}
+	for op := range h.All() {
+		if op.Function == c.Function && op.Reason != "" {
+			text := human.Shorten(op.Reason, 200)
+			c.addError(errorCount{Shape: strings.Join(strings.FieldsFunc(text, unicode.IsDigit), ""), Example: text, Times: 1})
+		}
+	}
+}
+
+func (c *callStats) addError(e errorCount) {
+	if i := slices.IndexFunc(c.Errors, func(own errorCount) bool { return own.Shape == e.Shape }); i >= 0 {
+		c.Errors[i].Times += e.Times
+	} else if len(c.Errors) < mostErrors {
+		c.Errors = append(c.Errors, e)
+	}
+}
+
+// usualError returns the end of a warning, which quotes the most frequent error of some functions. It may be empty.
+func usualError(calls ...callStats) string {
+	var all []errorCount
+	for _, c := range calls {
+		all = append(all, c.Errors...)
+	}
+	if len(all) == 0 {
+		return ""
+	}
+	usual := slices.MaxFunc(all, func(a, b errorCount) int { return a.Times - b.Times })
+	return "; the most frequent error is: " + artifact.Visible(usual.Example)
 }
 
 // mostFunctions is how many functions are counted. A test may put values into their names.
@@ -132,6 +180,9 @@ func (s *Totals) addCalls(c callStats) {
 	if i := slices.IndexFunc(s.Calls, func(own callStats) bool { return own.Function == c.Function }); i >= 0 {
 		s.Calls[i].Calls += c.Calls
 		s.Calls[i].Succeeded = s.Calls[i].Succeeded || c.Succeeded
+		for _, e := range c.Errors {
+			s.Calls[i].addError(e)
+		}
 	} else if len(s.Calls) < mostFunctions {
 		s.Calls = append(s.Calls, c)
 	}

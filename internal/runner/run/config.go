@@ -32,6 +32,14 @@ type Config struct {
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
+	Overtime     *Overtime           // lets the run go on after a deadline, and receives the result; may be nil
+}
+
+// Overtime says what becomes of a check of the quiet phase if it has no deadline.
+type Overtime struct {
+	Check  string
+	Passed bool
+	Until  kernel.Time // when the check has passed, or when the run was given up
 }
 
 // Executor builds a test's system and runs it once. It abandons the run at the deadline, unless

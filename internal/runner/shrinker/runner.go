@@ -11,12 +11,19 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
+// longestHang is how many events a hang may have that is shrunk. Its shrunk run is recorded to the end.
+const longestHang = 500_000
+
 // Shrinkable reports whether a failure depends on a schedule that can be reduced.
 func Shrinkable(x *run.Result, f *kernel.Failure) bool {
 	switch f.Kind {
-	case failure.KindDeterminism, failure.KindError, failure.KindLimit, failure.KindTimeout,
+	case failure.KindDeterminism, failure.KindError, failure.KindTimeout,
 		simgo.KindLoop: // each run of which takes seconds of real time
 		return false
+	case failure.KindLimit:
+		if !failure.IsHang(f) || f.Event > longestHang {
+			return false
+		}
 	}
 	return x.System != nil && f.Check != failure.SetupCheck && describe.Count(x.System.Schedule()).Total() > 0
 }

@@ -6,7 +6,7 @@
 // candidate by removing, weakening or joining items. If runs are slow, it begins with big steps
 // (bigsteps.go). Random restarts (restart.go) pick small sets of faults and draw everything else
 // from new seeds. Aiming (aim.go) moves one or two faults to the requests that they hit. A candidate
-// is accepted if it fails with the same signature, and for the same reason (cause.go). The result
+// is accepted if it fails at the same check, and for the same reason (cause.go). The result
 // comes with the nearest run that passes (passing.go). [Shrinker.Explain] then finds out what each
 // remaining item is needed for.
 //
@@ -149,7 +149,7 @@ func (s *Shrinker) replayable(given *fault.Schedule, run *run.Result) (replays *
 
 // same reports whether f is the failure that shrinking keeps. f is nil for a run that passed.
 func (s *Shrinker) same(f *kernel.Failure) bool {
-	return f != nil && failure.Signature(f) == failure.Signature(s.Failure)
+	return f != nil && failure.Identity(f) == failure.Identity(s.Failure)
 }
 
 // record runs a schedule, and returns all that happened in the run as an outcome. The outcome is

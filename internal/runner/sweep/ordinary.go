@@ -154,6 +154,9 @@ func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *
 		return again
 	}
 	verdict := triage.Classify(s.known().Isolate(try, f), x, f)
+	if verdict.Class == protocol.Chance {
+		verdict.Why = triage.WhichChance(s.known().Isolate(try, f), x, f)
+	}
 	s.findings = append(s.findings, triage.FindingOf(f, verdict))
 	return verdict
 }

@@ -176,6 +176,8 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 		}
 	})
 
+	contain("giving the check more time", func() { described.Overtime = s.overtime(t, r, full, f) })
+
 	verdict := triage.Verdict{Class: protocol.Unclassified}
 	if s.budget != nil && !contain("classifying the failure", func() { verdict = s.classify(t, full, f, small) }) {
 		s.findings = append(s.findings, protocol.Finding{
@@ -198,11 +200,25 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	return text
 }
 
+// overtime repeats a run whose check has missed its deadline, and lets it go on. It returns nil for other failures.
+func (s *Sweep) overtime(t *testing.T, r run.Config, full *run.Result, f *kernel.Failure) *run.Overtime {
+	t.Helper()
+	if !failure.IsOverdue(f) || s.leakedGoroutine || full.System == nil || r.Debugger != nil || s.outOfTime() {
+		return nil
+	}
+	r.Overtime, r.Level, r.Silent = &run.Overtime{Check: f.Check}, kernel.LevelHash, true
+	r.Goroutines = false
+	if s.leakedGoroutine = s.execute(t, r).System == nil; s.leakedGoroutine || r.Overtime.Until <= f.Time {
+		return nil
+	}
+	return r.Overtime
+}
+
 // scheduleReplays reports whether the schedule of a recorded run fails in the same way. It does not try failures
 // that a replay need not show, such as data races and hangs.
 func (s *Sweep) scheduleReplays(t *testing.T, r run.Config, full *run.Result, f *kernel.Failure) bool {
 	t.Helper()
-	if s.leakedGoroutine || isRace(f) || !shrinker.Shrinkable(full, f) {
+	if s.leakedGoroutine || isRace(f) || failure.IsHang(f) || !shrinker.Shrinkable(full, f) {
 		return true
 	}
 	r.Replay, r.Silent = full.System.Schedule(), true
