@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
@@ -94,6 +95,9 @@ func (p *planned) applyCall(nodes []*kernel.Node) {
 	}
 	p.changed = true
 	conn, _ := p.call.Conn.(*stream.Conn)
+	if conn != nil && !p.When.After {
+		fact.Via.Add(p.in.sys.Sim, conn.ID())
+	}
 	switch p.Kind {
 	case LoseAnswer:
 		p.cutAnswer(conn, 0)

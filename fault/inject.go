@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"
 	"github.com/hmdsefi/faultline/simnet/stream"
@@ -317,6 +318,9 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	}
 	in.record(in.syms.fire, p)
 	p.began, p.active, p.hit = true, true, nodes
+	if p.When.Point != "" {
+		fact.Point.Add(in.sys.Sim, p.When.Point)
+	}
 	if p.call != nil {
 		p.place.annotate(in.sys.Sim)
 		if p.call.Peer != nil && p.Kind.actsOnCall() { // it disturbs both ends

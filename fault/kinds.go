@@ -61,8 +61,6 @@ type KindInfo struct {
 	// How strong a fault is, in words: formats of Fault.Rate (%s for parts per
 	// million), Fault.Count and Fault.Amount. Empty: the kind does not read the field.
 	rate, count, amount string
-
-	profiles string // values of Fault.Profile, where they are few
 }
 
 // kinds holds every kind once, in the order of the documentation. It is the one place
@@ -70,10 +68,10 @@ type KindInfo struct {
 var kinds = []KindInfo{
 	{Kind: Kill, Area: AreaProcess, takesOut: true},
 	{Kind: Terminate, Area: AreaProcess, takesOut: true},
-	{Kind: Signal, Area: AreaProcess, Instant: true, profiles: "SIGHUP, SIGINT, SIGQUIT, SIGUSR1, SIGUSR2 or SIGTERM"},
+	{Kind: Signal, Area: AreaProcess, Instant: true},
 	{Kind: NewAddress, Area: AreaProcess, takesOut: true},
 	{Kind: PowerLoss, Area: AreaProcess, Effects: CutsPower, takesOut: true},
-	{Kind: Pause, Area: AreaProcess, takesOut: true, profiles: "stop-clock, timers-last or any-order"},
+	{Kind: Pause, Area: AreaProcess, takesOut: true},
 	{Kind: CrashLoop, Area: AreaProcess, takesOut: true, count: "%d times", amount: "up to %v after each start"},
 	{Kind: CrashRecovery, Area: AreaProcess, Effects: CutsPowerAgain, takesOut: true, count: "again before disk operation %d"},
 	{Kind: LoseNode, Area: AreaProcess, Effects: CutsPower, takesOut: true, lasting: true},
@@ -89,8 +87,8 @@ var kinds = []KindInfo{
 	{Kind: Partial, Area: AreaNetwork, Effects: CutsLinks, rate: "%s of the pairs"},
 	{Kind: Flap, Area: AreaNetwork, Effects: CutsLinks, takesOut: true, amount: "in spells of around %v"},
 	{Kind: ClientsCut, Area: AreaNetwork, Effects: CutsLinks},
-	{Kind: Clog, Area: AreaNetwork, takesOut: true, profiles: "in or out"},
-	{Kind: SwizzleClog, Area: AreaNetwork, profiles: "in or out"},
+	{Kind: Clog, Area: AreaNetwork, takesOut: true},
+	{Kind: SwizzleClog, Area: AreaNetwork},
 	{Kind: Loss, Area: AreaNetwork, Effects: LosesMessages, allLinks: true, rate: "%s of the messages"},
 	{Kind: Duplicate, Area: AreaNetwork, Effects: RepeatsMessages, allLinks: true, rate: "%s of the messages"},
 	{Kind: Delay, Area: AreaNetwork, Effects: DelaysMessages, allLinks: true, rate: "%s of the messages", amount: "by up to %v"},
@@ -98,14 +96,14 @@ var kinds = []KindInfo{
 	{Kind: LongTail, Area: AreaNetwork, allLinks: true, rate: "%s of the messages", amount: "by up to %v"},
 	{Kind: LossBurst, Area: AreaNetwork, Effects: LosesMessages, allLinks: true, rate: "a burst at %s of the messages", count: "of up to %d"},
 	{Kind: LateDuplicate, Area: AreaNetwork, Effects: RepeatsMessages, allLinks: true, rate: "%s of the messages", amount: "by up to %v"},
-	{Kind: CorruptMessage, Area: AreaNetwork, Effects: CorruptsMessages, allLinks: true, rate: "%s of the messages", count: "up to %d bits", profiles: "deliver"},
-	{Kind: Bandwidth, Area: AreaNetwork, Effects: FillsQueues, allLinks: true, rate: "%d bytes a second", count: "%d may wait", profiles: "early"},
+	{Kind: CorruptMessage, Area: AreaNetwork, Effects: CorruptsMessages, allLinks: true, rate: "%s of the messages", count: "up to %d bits"},
+	{Kind: Bandwidth, Area: AreaNetwork, Effects: FillsQueues, allLinks: true, rate: "%d bytes a second", count: "%d may wait"},
 	{Kind: DropMessage, Area: AreaNetwork, Effects: DropsMessage, count: "message number %d"},
 	{Kind: HoldMessage, Area: AreaNetwork, Effects: DelaysMessages, count: "message number %d", amount: "by %v"},
 	{Kind: LoseReply, Area: AreaNetwork, Effects: DropsMessage, count: "message number %d"},
 	{Kind: StreamRefuse, Area: AreaStreams, Effects: RefusesStreams},
 	{Kind: StreamHang, Area: AreaStreams},
-	{Kind: StreamReset, Area: AreaStreams, Effects: ResetsStreams, Instant: true, profiles: "clean"},
+	{Kind: StreamReset, Area: AreaStreams, Effects: ResetsStreams, Instant: true},
 	{Kind: StreamHalfOpen, Area: AreaStreams, Effects: ForgetsStreams, Instant: true},
 	{Kind: StreamShort, Area: AreaStreams, Effects: ShortensStreams},
 	{Kind: DNSFail, Area: AreaStreams},
@@ -127,18 +125,34 @@ var kinds = []KindInfo{
 	{Kind: ClockOffset, Area: AreaClock, Effects: MovesClock, amount: "by %v"},
 	{Kind: ClockStepDown, Area: AreaClock, Effects: MovesClock, takesOut: true, amount: "by %v"},
 	{Kind: ClockStrobe, Area: AreaClock, Effects: MovesClock, amount: "by %v"},
-	{Kind: ClockFreeze, Area: AreaClock, Effects: MovesClock, profiles: "all"},
+	{Kind: ClockFreeze, Area: AreaClock, Effects: MovesClock},
 	{Kind: ClockTick, Area: AreaClock, amount: "in ticks of %v"},
-	{Kind: TimerError, Area: AreaClock, amount: "by up to %v", profiles: "early or late"},
+	{Kind: TimerError, Area: AreaClock, amount: "by up to %v"},
 	{Kind: ClockDrift, Area: AreaClock},
 	{Kind: LoseAnswer, Area: AreaCall, Instant: true},
 	{Kind: CutRequest, Area: AreaCall, Instant: true, count: "after %d bytes"},
 	{Kind: CutAnswer, Area: AreaCall, Instant: true, count: "after %d bytes"},
-	{Kind: HoldCall, Area: AreaCall, profiles: untilTimeout},
+	{Kind: HoldCall, Area: AreaCall},
 	{Kind: HangUp, Area: AreaCall, Effects: ResetsStreams, Instant: true, amount: "after %v"},
-	{Kind: TryLater, Area: AreaCall, Instant: true, profiles: "503 or 429"},
+	{Kind: TryLater, Area: AreaCall, Instant: true},
 	{Kind: NoAnswer, Area: AreaCall, Instant: true},
-	{Kind: FileError, Area: AreaCall, Instant: true, profiles: "EIO or ENOSPC"},
+	{Kind: FileError, Area: AreaCall, Instant: true},
+}
+
+// variants has the values of Fault.Profile for the kinds that take only a few.
+var variants = map[Kind][]string{
+	Signal:         {"SIGHUP", "SIGINT", "SIGQUIT", "SIGUSR1", "SIGUSR2", "SIGTERM"},
+	Pause:          {"stop-clock", "timers-last", "any-order"},
+	Clog:           {"in", "out"},
+	SwizzleClog:    {"in", "out"},
+	CorruptMessage: {"deliver"},
+	Bandwidth:      {"early"},
+	StreamReset:    {"clean"},
+	ClockFreeze:    {"all"},
+	TimerError:     {"early", "late"},
+	HoldCall:       {untilTimeout},
+	TryLater:       {"503", "429"},
+	FileError:      {"EIO", "ENOSPC"},
 }
 
 // Info returns what a kind is. It reports false for a kind that does not exist.

@@ -86,10 +86,8 @@ func (f Fault) validateVariant() error {
 			return fmt.Errorf("Profile is empty; an upgrade fault takes the name of a version")
 		}
 	}
-	info, _ := f.Kind.Info()
-	variants := strings.Split(strings.ReplaceAll(info.profiles, " or ", ", "), ", ")
-	if info.profiles != "" && f.Profile != "" && !slices.Contains(variants, f.Profile) {
-		return fmt.Errorf("Profile is %q; a %s fault takes %s", f.Profile, f.Kind, strings.Join(variants, " or "))
+	if legal := variants[f.Kind]; legal != nil && f.Profile != "" && !slices.Contains(legal, f.Profile) {
+		return fmt.Errorf("Profile is %q; a %s fault takes %s", f.Profile, f.Kind, strings.Join(legal, " or "))
 	}
 	return nil
 }

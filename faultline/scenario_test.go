@@ -168,6 +168,7 @@ func with(f func(t *testing.T, w *World)) func(*testing.T, *World) {
 
 func scenarios() map[string]scenario {
 	all := siteScenarios()
+	maps.Copy(all, hintScenarios())
 	for _, part := range []map[string]scenario{panicScenarios(), hangScenarios(), checkScenarios(), stateScenarios(), workerScenarios(), expectScenarios(), programScenarios(), stateOfProgramScenarios()} {
 		maps.Copy(all, part)
 	}

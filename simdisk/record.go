@@ -3,8 +3,10 @@ package simdisk
 import (
 	"encoding/binary"
 	"math/bits"
+	"os"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // symbols are this package's words in the trace.
@@ -105,6 +107,9 @@ func (c *call) record() {
 	e.Done()
 	if op.By != "" {
 		d.sim.Annotate("by", op.By)
+	}
+	if op.Kind == Open && op.Flag&os.O_TRUNC != 0 && !c.created && c.res.Err == nil {
+		fact.Emptied.Add(d.sim, true)
 	}
 }
 

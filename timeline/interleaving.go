@@ -44,14 +44,15 @@ func numberOf(g fact.Goroutine) string {
 }
 
 // inWords returns a record as the page holds it: without facts, and with the decisions of the scheduler described.
-func inWords(r kernel.Record) *kernel.Record {
-	if interleaves(&r) {
+func inWords(full *kernel.Record) kernel.Record {
+	r := *full
+	r.Attrs = fact.Without(r.Attrs)
+	if interleaves(full) {
 		r.Attrs = slices.Clone(r.Attrs)
 		i := slices.IndexFunc(r.Attrs, func(a kernel.Attr) bool { return a.Key == "interleaving" })
-		r.Attrs[i].Text = verbFirst(&r)
+		r.Attrs[i].Text = verbFirst(full)
 	}
-	r.Attrs = fact.Without(r.Attrs)
-	return &r
+	return r
 }
 
 // maxInterleavings is how many records of interleavings a run has that was shrunk to them.

@@ -251,3 +251,13 @@ func (o *oldTraffic) hasHungUp(request *entry) bool {
 	}
 	return true
 }
+
+// oldPoint guesses the point at which a fault has fired. It returns "" if there is none.
+func (s *story) oldPoint(fire *kernel.Record) string {
+	for _, r := range s.event {
+		if name, _ := r.Get("name"); r.Kind == "point" && r.Index < fire.Index {
+			return name.Text
+		}
+	}
+	return ""
+}

@@ -78,7 +78,7 @@ func (p *payload) add(r *kernel.Record) {
 	p.node.unsigned(uint64(node))
 	p.boot.unsigned(uint64(max(r.Boot, 0)))
 	p.partner.unsigned(uint64(p.match.partner(r, p.rows)))
-	p.attributes(inWords(*r))
+	p.attributes(r)
 	p.last = *r
 	p.last.Attrs = nil
 	p.rows++
@@ -86,6 +86,7 @@ func (p *payload) add(r *kernel.Record) {
 
 func (p *payload) attributes(r *kernel.Record) {
 	id, s := p.shapeOf(r)
+	r = new(inWords(r))
 	p.shape.unsigned(uint64(id))
 	if s.key == "" {
 		s.slots[0].unsigned(uint64(p.text.number(r.Kind)))
@@ -138,6 +139,7 @@ func (p *payload) shapeOf(r *kernel.Record) (int, *shape) {
 	k := binary.AppendUvarint(p.scratch[:0], uint64(len(r.Kind)))
 	k = append(k, r.Kind...)
 	phrase, _ := phrases(r) // it can depend on values
+	r = new(inWords(r))
 	k = binary.AppendUvarint(k, uint64(len(phrase)))
 	k = append(k, phrase...)
 	for i := range r.Attrs {

@@ -65,7 +65,7 @@ func TestPageTellsRecordsAsTheText(t *testing.T) {
 				continue
 			}
 			seen[r.Kind] = true
-			r = *inWords(r)
+			r = inWords(&r)
 			phrase, _ := phrases(&r)
 			this := row{Kind: r.Kind, Phrase: phrase, Boot: r.Boot, Attrs: [][2]string{}}
 			for i := range r.Attrs {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // phrases returns how a record is told in both styles: terse, for columns in which its
@@ -153,6 +154,12 @@ var diskOperations = map[string]string{
 	"disk/allocate": "sets the size of {file} to {size}",
 }
 
+// empties reports whether a record is an open that truncates its file.
+func empties(r *kernel.Record) bool {
+	emptied, _ := fact.Emptied.Of(r)
+	return emptied
+}
+
 // diskPhrases tells an operation on a file. Both styles have the same words.
 func diskPhrases(r *kernel.Record) (terse, sentence string) {
 	switch r.Kind {
@@ -177,6 +184,8 @@ func diskPhrases(r *kernel.Record) (terse, sentence string) {
 	switch failed := get(r, "outcome") != ""; {
 	case r.Kind == "disk/open" && get(r, "created") != "":
 		did = "creates {file}"
+	case empties(r):
+		did = "opens and truncates {file}"
 	case r.Kind == "disk/sync" && failed:
 		did = "syncs {file}[ (operations: {len})]"
 	case r.Kind == "disk/sync-dir" && failed:

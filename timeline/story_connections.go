@@ -1,10 +1,13 @@
 package timeline
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
@@ -24,6 +27,9 @@ func (s *story) readConnection(r *kernel.Record) {
 		return
 	}
 	fault := s.blame(r)
+	if f := s.atCall.get(id); f != nil {
+		fault = cmp.Or(fault, f.entry)
+	}
 	switch {
 	case r.Kind == "stream/short":
 		s.add(r, artifact.StepAction, primary, fill("a {what} is cut short: {moved} of {@of bytes}", r, get)).struck(fault)
@@ -66,4 +72,23 @@ func (s *story) hasHungUp(request *entry) bool {
 		return s.old.hasHungUp(request)
 	}
 	return s.closed.get(request.connection)
+}
+
+// strikeCall applies to a new message the fault that has struck a call on its connection, if there is such a fault.
+// The packets of a spoiled message arrive, but the program does not get all their bytes.
+func (s *story) strikeCall(e *entry) {
+	f := s.atCall.get(e.connection)
+	if f == nil {
+		return
+	}
+	e.struck(f.entry)
+	switch kind, isResponse := f.kind.Kind, e.Kind == artifact.StepResponse; {
+	case kind == fault.HoldCall:
+		e.note("written " + rounded(time.Duration(e.Time-f.Time)).String() + " earlier")
+		s.atCall.set(e.connection, nil)
+	case kind == fault.CutRequest && !isResponse, kind == fault.CutAnswer && isResponse:
+		e.spoiled, e.Note = true, "cut short"
+	case isResponse:
+		e.spoiled, e.Lost, e.Note = true, true, "never reaches the caller"
+	}
 }

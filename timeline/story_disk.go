@@ -66,7 +66,7 @@ func (s *story) readDisk(r *kernel.Record) {
 	f := d.file(name)
 	if r.Kind == "disk/open" || r.Kind == "disk/read" || r.Kind == "disk/stat" {
 		f.sought = true
-		o, flow := object{node: shown(r.Node), name: name}, s.now.flow
+		o, flow := object{shown(r.Node), name, get(r, "off")}, s.now.flow
 		if len(flow.read) < maxUses && !slices.Contains(flow.read, o) {
 			flow.read = append(flow.read, o)
 		}
@@ -92,7 +92,7 @@ func (s *story) readDisk(r *kernel.Record) {
 		if count(r, "len") > 0 {
 			s.addDisk(r, detail, "has synced "+f.name)
 		}
-	case diskOps[r.Kind] != "" && (r.Kind != "disk/open" || get(r, "created") != ""):
+	case diskOps[r.Kind] != "" && (r.Kind != "disk/open" || get(r, "created") != "" || empties(r)):
 		s.change(r, d, f)
 	}
 }
@@ -128,9 +128,12 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	case c.op == "write":
 		if c.entry = d.write; c.entry == nil || c.flow != s.now.flow || d.changes[len(d.changes)-1].file != f {
 			c.entry, d.written = s.addDisk(r, detail, ""), 0
+			c.entry.offset = get(r, "off")
 		}
 		d.write, d.written = c.entry, d.written+count(r, "len")
 		c.Text, c.topic = "writes "+human.Plural(d.written, "byte")+" to "+f.name, "write "+f.name
+	case empties(r):
+		c.op, c.entry = "resize", s.addDisk(r, detail, diskText(r))
 	case c.op == "link":
 		c.file = &file{name: c.name}
 		d.files[c.name] = c.file

@@ -34,6 +34,8 @@ type faults struct {
 	quietAt   *entry    // the beginning of the quiet phase
 	losses    []keyLoss
 	lostFiles []fileLoss
+
+	atCall recent[fact.Connection, *firing] // the faults that have struck calls
 }
 
 // firing is a fault that has fired.
@@ -67,8 +69,11 @@ func (s *story) readFault(r *kernel.Record) {
 		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(count(r, "for"))
 		if place, ok := fault.RecordedPlace(r); ok {
 			f.Text += ", " + shown(place.Moment(kind.Kind))
-		} else if i := slices.IndexFunc(s.event, func(p kernel.Record) bool { return p.Kind == "point" }); i >= 0 && s.event[i].Index < r.Index {
-			f.Text += ", at the point " + get(&s.event[i], "name")
+		} else if point := factOr(fact.Point, r, s.oldPoint); point != "" {
+			f.Text += ", at the point " + shown(point)
+		}
+		if connection, ok := fact.Via.Of(r); ok {
+			s.atCall.set(connection, f)
 		}
 		s.fired, s.active = append(s.fired, f), append(s.active, f)
 		if kind.Kind == fault.Pause || kind.Kind == fault.SlowNode || kind.Kind == fault.StallDisk {

@@ -12,7 +12,7 @@ import (
 // of a table that have some value.
 type object struct {
 	node, name string
-	value      string // of a row; empty for rows that the statement selects in another way
+	value      string // of a row, or an offset in a file; empty for any part of the table or the file
 }
 
 // use is a flow's access to an object.
@@ -41,7 +41,7 @@ func (e *entry) objects() (list []object, changes bool) {
 	name, rest, _ := strings.Cut(rest, " ")
 	switch {
 	case e.file != "":
-		return []object{{node: e.Node, name: e.file}}, true
+		return []object{{e.Node, e.file, e.offset}}, true
 	case e.Kind != artifact.StepRequest || e.callback || e.segment || e.Lost || name == "":
 		return nil, false
 	case e.transaction != nil:
@@ -104,7 +104,7 @@ func usesOf(steps []*entry) (list []use) {
 		}
 	}
 	for _, o := range steps[0].flow.read {
-		list = append(list, use{object: o})
+		list = append(list, use{object: o}, use{object: object{node: o.node, name: o.name}})
 	}
 	return list
 }
@@ -144,6 +144,9 @@ func (s *story) addRival(e *entry, f *flow, own *entry) {
 		return
 	}
 	e.isRival, s.rivals = true, append(s.rivals, e)
+	if len(e.lines) > 0 {
+		e.note("from " + shown(strings.Join(e.lines[:min(len(e.lines), maxNames)], " ← ")))
+	}
 	if own != nil {
 		s.rivals = append(s.rivals, own)
 	}

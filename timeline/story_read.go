@@ -32,6 +32,7 @@ type entry struct {
 	background bool   // a server does it, and no client waits for it
 	invokes    bool   // it is the beginning of an operation
 	file       string // that it changes
+	offset     string // at which it writes to that file
 	afterTimer bool   // a timer of a server lies between the beginning of its flow and it
 	isRival    bool   // see story.findRivals
 	forgotten  bool   // it has used a key that a crash has lost later

@@ -60,6 +60,9 @@ func (s *story) readSQL(r *kernel.Record) {
 		if session := s.sessions[sessionKey{r.Node, get(r, "session")}]; session != nil && session.running() {
 			session.answered, session.last.result = r.Event, get(r, "result")
 			session.last.named = session.last.named || shares(s.values, session.last.result)
+			if s.atCall.get(session.last.connection) != nil && session.last.response == nil {
+				s.answerStatement(r, session.last, "response").topic = ""
+			}
 		}
 		return
 	}
@@ -105,6 +108,7 @@ func (s *story) addStatement(r *kernel.Record, l route, t *transaction) {
 	}
 	e := s.addMessage(r, l, primary, text)
 	e.connection, _ = fact.Via.Of(r)
+	s.strikeCall(e)
 	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil
 	switch strings.ToLower(strings.TrimSuffix(e.topic, ";")) {
 	case "", "begin", "begin isolation level read committed", "begin read write": // the label of the transaction says it
@@ -186,6 +190,8 @@ func (s *story) breakSessions(r *kernel.Record, fault *entry, ends func(*entry) 
 func (s *story) answerStatement(r *kernel.Record, request *entry, text string) *entry {
 	e := s.addMessage(r, route{request.To, request.Node}, attached, text)
 	e.Kind, e.request, request.response = artifact.StepResponse, request, e
+	e.connection = request.connection
+	s.strikeCall(e)
 	e.join(request)
 	return e
 }

@@ -48,6 +48,7 @@ type onConnection struct {
 // exchange is what an entry knows of its message.
 type exchange struct {
 	connection fact.Connection // zero if it is not known
+	lines      []string        // that have sent it
 	slowedBy   *entry          // the fault that slowed its link when it was sent
 
 	command  bool // it is a request of Redis or SMTP
@@ -58,6 +59,7 @@ type exchange struct {
 	segment  bool // it is a TCP segment of which the trace has no words
 	delayed  bool // by a fault, or by a loss that TCP makes up for
 	arrived  bool
+	spoiled  bool   // see story.strikeCall
 	toNobody bool   // it was lost because its receiver was down
 	request  *entry // of a response
 	response *entry // of a request
@@ -143,15 +145,18 @@ func (s *story) sendPacket(r *kernel.Record, l route, p fact.Packet) (list []*en
 			serial.to = ""
 		}
 		e := s.sent.get(serial)
-		switch {
-		case e != nil:
-		case m.Kind == fact.Response:
+		if e != nil {
+			list = append(list, e)
+			continue
+		}
+		if m.Kind == fact.Response {
 			e = s.respond(r, l, m, s.asked.get(onConnection{back, p.Connection, m.Exchange}))
-		default:
+		} else {
 			e = s.ask(r, l, m)
 			s.asked.set(onConnection{l, p.Connection, m.Exchange}, e)
 		}
-		e.connection = p.Connection
+		e.connection, e.lines = p.Connection, m.Lines
+		s.strikeCall(e)
 		s.sent.set(serial, e)
 		list = append(list, e)
 	}
@@ -246,6 +251,9 @@ func (s *story) deliver(r *kernel.Record, e *entry) {
 	}
 	if e.request != nil {
 		s.pending = slices.DeleteFunc(s.pending, func(p *entry) bool { return p == e.request })
+	}
+	if e.spoiled {
+		return
 	}
 	if !e.segment && slices.ContainsFunc(s.event, func(r kernel.Record) bool { return r.Kind == "net/send" && get(&r, "kind") == "reset" }) {
 		e.Lost, e.Note = true, cmp.Or(e.Note, "its connection is closed")

@@ -109,6 +109,8 @@ func isNote(kind, key string) bool {
 		return strings.HasPrefix(kind, "disk/")
 	case "brief", "session", "sessions", "lock", "result":
 		return strings.HasPrefix(kind, "sql/")
+	case "caller", "op", "lines", "peer", "after", "previous":
+		return kind == "fault/fire"
 	case "goroutines", "interleaving":
 		return kind == "go/turns" || kind == "node/boot"
 	}

@@ -27,12 +27,16 @@ const (
 	// Fault is the ID of the fault that has dropped, delayed, repeated or corrupted a message, or "" if no fault has.
 	// On net/send it is the fault that slows the link.
 	Fault Key[string] = prefix + "fault"
+	// Point is the named point that has triggered a fault. It is on fault/fire.
+	Point Key[string] = prefix + "point"
 	// Ran says where the goroutines were started that have run, in the order of their first turns. It is on go/turns.
 	Ran Key[[]string] = prefix + "ran"
 	// Switches are the notable decisions of the scheduler in an event. They are on go/turns and node/boot.
 	Switches Key[[]Switch] = prefix + "switches"
 	// LockWaits are the waits of a deadlock. They are on the record fail.
 	LockWaits Key[[]LockWait] = prefix + "waits"
+	// Emptied says that a file was truncated when it was opened. It is on disk/open.
+	Emptied Key[bool] = prefix + "emptied"
 	// Blockers are the sessions that a SQL statement waits for. They are on sql/wait.
 	Blockers Key[[]Session] = prefix + "blockers"
 )
@@ -102,6 +106,9 @@ type Message struct {
 	Text  string `json:"text"`            // such as "GET /orders", "200 OK" or "LLEN tasks"
 	Body  string `json:"body,omitempty"`  // the beginning of an HTTP body
 	Asked string `json:"asked,omitempty"` // the text of the request that a response answers
+
+	// Lines are the lines of the user's code that have sent it, the innermost first. They may be unknown.
+	Lines []string `json:"lines,omitempty"`
 }
 
 // MessageKind says whether a message needs a response.

@@ -40,6 +40,7 @@ func (d *dialog) process() *linux.Process { return d.socket.socket.process.kerne
 
 func (d *dialog) announce(op string, code *kernel.Code) {
 	d.last = &kernel.Call{Code: code, Peer: d.peer, Conn: d.socket.conn, Protocol: d.protocol, Asked: d.asked}
+	d.socket.conn.SetCaller(code)
 	d.process().Announce(op, "", d.last)
 }
 

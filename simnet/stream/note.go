@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simnet/internal/exchange"
 )
@@ -9,7 +10,8 @@ import (
 type reader struct {
 	http  exchange.End
 	other exchange.Conversation
-	sent  uint64 // messages so far
+	sent  uint64   // messages so far
+	lines []string // see Conn.SetCaller
 }
 
 // note is a message that was found in the bytes of a write.
@@ -24,6 +26,17 @@ func (c *Conn) ID() fact.Connection {
 		return fact.Connection{Dialer: c.peer, Number: c.number}
 	}
 	return fact.Connection{Dialer: c.host.name, Number: c.number}
+}
+
+// SetCaller says which code makes the next writes, for the facts of the trace.
+func (c *Conn) SetCaller(code *kernel.Code) {
+	if c.reader == nil {
+		return
+	}
+	c.reader.lines = nil
+	for _, frame := range code.Stack {
+		c.reader.lines = append(c.reader.lines, frame.String())
+	}
 }
 
 // sides returns which side of its connection this end is, and which side the other end is.
@@ -46,7 +59,7 @@ func (c *Conn) noteSent(b []byte) {
 	}
 	for _, m := range messages {
 		c.reader.sent++
-		m.Serial = c.reader.sent
+		m.Serial, m.Lines = c.reader.sent, c.reader.lines
 		c.out.notes = append(c.out.notes, note{c.out.acked + uint64(len(c.out.bytes)), m})
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/check/linear"
+	"github.com/hmdsefi/faultline/docs/examples/internal/storycheck"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/simdisk"
@@ -49,6 +50,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 				t.Skip("needs many seeds; ACCOUNTS_RACES=1 runs it")
 			}
 			seed := faultline.ExpectFailure(t, faultline.Options{Seeds: p.seeds}, p.check, deployment(p.bugs))
+			storycheck.Run(t, faultline.Options{}, seed, deployment(p.bugs))
 			if seed == 0 || os.Getenv("ACCOUNTS_SHRINK") == "" {
 				return
 			}

@@ -23,6 +23,9 @@ import (
 	rolloversync "github.com/hmdsefi/faultline/docs/examples/bugs/rollover-sync"
 	waldirfsync "github.com/hmdsefi/faultline/docs/examples/bugs/wal-dir-fsync"
 	zombieleaserevoke "github.com/hmdsefi/faultline/docs/examples/bugs/zombie-lease-revoke"
+	"github.com/hmdsefi/faultline/docs/examples/internal/storycheck"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/faultline/shrinktable"
 )
 
@@ -41,6 +44,24 @@ func cases() []bugs.Case {
 func TestBug(t *testing.T) {
 	for _, c := range cases() {
 		t.Run(c.Name, c.Test)
+	}
+}
+
+// TestStoriesAreTrue compares the stories of each bug with their traces, under its script and under random faults.
+func TestStoriesAreTrue(t *testing.T) {
+	for _, c := range cases() {
+		t.Run(c.Name, func(t *testing.T) {
+			storycheck.Run(t, c.Options, 0, func(w *faultline.World) {
+				c.Setup(w, false)
+				w.Script(c.Script...)
+			})
+			for seed := range uint64(4) {
+				storycheck.Run(t, c.Options, seed, func(w *faultline.World) {
+					c.Setup(w, false)
+					w.Faults(fault.Default())
+				})
+			}
+		})
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/docs/examples/internal/storycheck"
 	"github.com/hmdsefi/faultline/docs/examples/shop/internal/planted"
 	"github.com/hmdsefi/faultline/faultline"
 )
@@ -60,6 +61,7 @@ func finds(t *testing.T, check string, setup func(*faultline.World)) {
 	opt := options
 	opt.Seeds, opt.ShrinkBudget = 200, time.Minute
 	seed := faultline.ExpectFailure(t, opt, check, setup)
+	storycheck.Run(t, opt, seed, setup)
 	if seed == 0 || os.Getenv("SHOP_THOROUGH") == "" {
 		return
 	}

@@ -262,16 +262,21 @@ func (s *faultStats) write(b *strings.Builder) {
 // test. A few faults hit nothing by chance.
 const manySeeds, manyFaults = 10, 10
 
-// defaultRules returns the names of the rules of fault.Default if the test has all of them, and else nil.
-// Tests of ordinary programs lack the rules that fault.Rules.ForPrograms removes.
+// defaultRules returns the names of the rules of fault.Default if the test has most of them, and else nil.
+// A test may have removed some with Without, and tests of ordinary programs lack those that ForPrograms removes.
 func (s *faultStats) defaultRules() (names []string) {
+	drawn, kept := 0, 0
 	for _, d := range fault.Default() {
 		name := cmp.Or(d.Name, string(d.Kind))
-		isDrawn := d.Every > 0 && len(fault.Rules{d}.ForPrograms()) > 0
-		if isDrawn && !slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
-			return nil
+		if names = append(names, name); d.Every == 0 {
+			continue
 		}
-		names = append(names, name)
+		if drawn++; slices.ContainsFunc(s.Rules, func(r ruleStats) bool { return r.Name == name }) {
+			kept++
+		}
+	}
+	if 2*kept <= drawn {
+		return nil
 	}
 	return names
 }

@@ -38,9 +38,9 @@ func (s *Result) Reduction() string { return reduction(s.Before, s.After) }
 
 func reduction(from, to *fault.Schedule) string {
 	before, after := describe.Count(from), describe.Count(to)
-	choice := "random network and disk disturbance"
+	noun := "random network and disk disturbance"
 	if slices.ContainsFunc(to.Choices, choice.OfScheduler) {
-		choice = "random scheduling and I/O decision"
+		noun = "random scheduling and I/O decision"
 	}
 	var parts []string
 	for _, n := range []struct {
@@ -48,7 +48,7 @@ func reduction(from, to *fault.Schedule) string {
 		what          string
 	}{
 		{after.Faults, before.Faults, "fault"},
-		{after.Choices, before.Choices, choice},
+		{after.Choices, before.Choices, noun},
 		{after.Operations, before.Operations, "client operation"},
 	} {
 		switch {

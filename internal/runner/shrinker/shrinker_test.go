@@ -23,3 +23,13 @@ func TestOtherFindings(t *testing.T) {
 		t.Errorf("others: %q", s.others)
 	}
 }
+
+func TestAnotherCheckWithALikeMessageIsAnotherFailure(t *testing.T) {
+	says := func(message string) *kernel.Failure {
+		return &kernel.Failure{Kind: failure.KindUser, Check: "TestX", Message: message}
+	}
+	s := &Shrinker{Config: Config{Failure: says("x_test.go:7: got 1, want 9")}}
+	if !s.same(says("x_test.go:7: got 8, want 9")) || s.same(says("x_test.go:12: got 1, want 9")) {
+		t.Error("the line must decide, and not the values")
+	}
+}

@@ -176,7 +176,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 		}
 	})
 
-	contain("giving the check more time", func() { described.Overtime = s.overtime(t, r, full, f) })
+	contain("giving the check more time", func() { described.Overtime = s.giveMoreTime(t, r, full, f) })
 
 	verdict := triage.Verdict{Class: protocol.Unclassified}
 	if s.budget != nil && !contain("classifying the failure", func() { verdict = s.classify(t, full, f, small) }) {
@@ -200,8 +200,8 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	return text
 }
 
-// overtime repeats a run whose check has missed its deadline, and lets it go on. It returns nil for other failures.
-func (s *Sweep) overtime(t *testing.T, r run.Config, full *run.Result, f *kernel.Failure) *run.Overtime {
+// giveMoreTime repeats a run whose check has missed its deadline, and lets it go on. It returns nil for other failures.
+func (s *Sweep) giveMoreTime(t *testing.T, r run.Config, full *run.Result, f *kernel.Failure) *run.Overtime {
 	t.Helper()
 	if !failure.IsOverdue(f) || s.leakedGoroutine || full.System == nil || r.Debugger != nil || s.outOfTime() {
 		return nil

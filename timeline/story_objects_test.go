@@ -1,0 +1,66 @@
+package timeline_test
+
+import (
+	"strings"
+	"testing"
+)
+
+// Another request changes things in the middle of the request that the failure names. The story has the change to
+// what that request uses, and lacks the other changes.
+func TestStoryHasRivals(t *testing.T) {
+	for name, c := range map[string]struct {
+		do                func(l *tale, text string)
+		own, rival, other string
+	}{
+		"object": {
+			func(l *tale, text string) { l.ask("app", "s3", text) },
+			"PUT /blobs/ab", "DELETE /blobs/ab", "DELETE /blobs/cd",
+		},
+		"key": {
+			func(l *tale, text string) { l.command("app", "cache", text, "OK") },
+			"GET ab", "DEL ab", "DEL cd",
+		},
+		"row": {
+			func(l *tale, text string) { l.sql(text, text, "1 row", true) },
+			"INSERT INTO blobs VALUES ('ab')", "DELETE FROM blobs WHERE id = 'ab'", "DELETE FROM blobs WHERE id = 'cd'",
+		},
+		"file": {
+			func(l *tale, text string) {
+				verb, file, _ := strings.Cut(text, "s ")
+				l.say("app", "disk/"+verb, str("file", file))
+			},
+			"opens ab", "removes ab", "removes cd",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := &tale{}
+			l.say("c1", "timer")
+			l.send("c1", "app", "PUT /photo-7")
+			c.do(l, c.own)
+			l.say("c1", "timer")
+			l.send("c1", "app", "POST /tidy")
+			c.do(l, c.other)
+			c.do(l, c.rival)
+			l.send("app", "c1", "200 OK to POST /tidy")
+			l.send("app", "c1", "200 OK to PUT /photo-7")
+			has(t, l.story("", "photo-7 is gone"), "PUT /photo-7", c.rival, "!"+c.other)
+		})
+	}
+}
+
+func TestStoryLeavesOutScratchFiles(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.say("c1", "timer")
+	l.send("c1", "n1", "POST /")
+	for _, name := range []string{"ledger", "audit", "scratch"} {
+		l.say("n1", "disk/open", str("file", name), str("created", "true"))
+	}
+	l.say("n1", "disk/remove", str("file", "scratch"))
+	l.fault("f", "power-loss", "n1")
+	for _, fate := range [][2]string{{"link", "ledger"}, {"link", "audit"}, {"link", "scratch"}, {"unlink", "scratch"}} {
+		l.also("n1", "disk/fate", str("op", fate[0]), str("file", fate[1]), str("outcome", "lost"))
+	}
+	l.also("n1", "disk/crash")
+	l.say("n1", "disk/open", str("file", "ledger"), str("outcome", "not-exist"))
+	has(t, l.story("", "it is gone"), "loses unsynced changes to ledger, audit", "!scratch")
+}
