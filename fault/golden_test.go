@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // The golden hashes are of runs under all default rules. They may change when
@@ -38,7 +40,7 @@ func TestGoldenScript(t *testing.T) {
 			fmt.Fprintf(&b, " %s/%d", r.Node, r.Boot)
 		}
 		b.WriteString(" " + r.Kind)
-		for _, a := range r.Attrs {
+		for _, a := range fact.Without(r.Attrs) {
 			fmt.Fprintf(&b, " %s=%s", a.Key, a.Value())
 		}
 		b.WriteByte('\n')

@@ -32,6 +32,7 @@ func hintScenarios() map[string]scenario {
 		}},
 		"program-awaits-signal": {setup: func(_ *testing.T, w *World) {
 			w.GoServer("n1", func(*Node) {
+				_ = os.Getenv("EDITOR") // programs do not get it
 				stop := make(chan os.Signal, 1)
 				signal.Notify(stop, os.Interrupt)
 				go func() { <-stop }()
@@ -51,10 +52,10 @@ func TestWarningQuotesTheUsualError(t *testing.T) {
 	runScenario(t, "always-refused").wants(t, "no client operation succeeded", "error is: order 1 has no token")
 }
 
-func TestSignalHandlerIsNotStuck(t *testing.T) {
+func TestNoFalseHints(t *testing.T) {
 	needsPrograms(t)
-	o := runScenario(t, "program-awaits-signal", "FAULTLINE_SHRINK=off")
-	if o.wants(t, "it does not"); strings.Contains(o.text, "may be stuck") {
+	o := runScenario(t, "program-awaits-signal", "FAULTLINE_SHRINK=off", "EDITOR=ed")
+	if o.wants(t, "it does not"); strings.Contains(o.text, "may be stuck") || strings.Contains(o.text, "EDITOR") {
 		t.Error(o.text)
 	}
 }

@@ -55,7 +55,7 @@ func TestOverlappingRequestsKeepTheirAnswers(t *testing.T) {
 			c.Invoke("both", nil)
 			go fetchBody("http://echo/first")
 			time.Sleep(15 * time.Millisecond)
-			w.Fail("it ends", "with "+fetchBody("http://echo/second"))
+			w.Fail("it ends", "with %s", fetchBody("http://echo/second"))
 		})
 	})
 	if strings.Contains(story, "GET /second → 200 OK: /first") || !strings.Contains(story, "/first [answers GET /first]") {

@@ -35,8 +35,8 @@ var hostVariables = map[string]bool{
 // simulation are among them: a program must not depend on how its test is run.
 var hostPrefixes = []string{"DBUS_", "FAULTLINE_", "LC_", "SIMGO_MESSAGES", "SIMGO_SUITE", "SSH_", "XDG_"}
 
-// describesHost reports whether a variable describes the real machine.
-func describesHost(name string) bool {
+// DescribesHost reports whether an environment variable describes the real machine. Programs do not inherit it.
+func DescribesHost(name string) bool {
 	name = strings.ToUpper(name) // proxies have both spellings
 	return hostVariables[name] || slices.ContainsFunc(hostPrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
@@ -66,7 +66,7 @@ func programEnv(environ []string) []string {
 	}
 	env := nodeEnv()
 	for _, pair := range environ {
-		if name, _, _ := strings.Cut(pair, "="); !describesHost(name) {
+		if name, _, _ := strings.Cut(pair, "="); !DescribesHost(name) {
 			env = append(env, pair)
 		}
 	}

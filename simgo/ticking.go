@@ -86,5 +86,5 @@ func (p *Process) InspectTicking(ended Starts) {
 
 func describeTicking(g *Goroutine) kernel.Failure {
 	const headline = "a goroutine keeps ticking long after the test, although it ends in the default schedule"
-	return describeWaits(KindLeak, headline, []*Goroutine{g})
+	return withStacks(KindLeak, headline+"\n"+g.who()+" waits at "+g.blocked()+" again and again", 0, []*Goroutine{g})
 }

@@ -138,7 +138,10 @@ func (f *folder) fold() (left []*entry) {
 			kept, other, which, span = other, kept, "last", "since"
 		}
 		count := fmt.Sprintf("%d times", len(group))
-		if !kept.final && slices.ContainsFunc(group, func(e *entry) bool { return stableOf(e.topic) != stableOf(kept.topic) }) {
+		differs := func(e *entry) bool { // a random ID in a request names another object
+			return e.To != "" && e.topic != kept.topic || stableOf(e.topic) != stableOf(kept.topic)
+		}
+		if !kept.final && slices.ContainsFunc(group, differs) {
 			count = fmt.Sprintf("the %s of %d like it", which, len(group))
 		}
 		kept.note(fmt.Sprintf("%s %s %v", count, span, rounded(time.Duration(other.Time))))

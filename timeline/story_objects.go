@@ -119,14 +119,18 @@ func (s *story) findRivals() {
 			}
 		}
 	}
-	flows := s.failedFlows()
+	flows, failed := s.failedFlows(), map[*flow]bool{}
+	for _, steps := range flows {
+		failed[steps[0].flow] = true
+	}
 	for _, onlyDuring := range []bool{true, false} {
 		for _, steps := range flows {
 			first, last := steps[0], steps[len(steps)-1]
 			for _, u := range usesOf(steps) {
 				for _, e := range changes[u.object] {
 					isDuring := e.order > first.order && e.order < last.order
-					if isDuring || !onlyDuring && len(changes[u.object]) <= fewChanges && !e.isCommon() {
+					isNews := len(changes[u.object]) <= fewChanges && !e.isCommon() && !failed[e.flow]
+					if isDuring || isNews && !onlyDuring {
 						s.addRival(e, first.flow, u.step)
 					}
 				}
@@ -144,7 +148,7 @@ func (s *story) addRival(e *entry, f *flow, own *entry) {
 		return
 	}
 	e.isRival, s.rivals = true, append(s.rivals, e)
-	if len(e.lines) > 0 {
+	if len(e.lines) > 0 && !s.node(e.Node).client {
 		e.note("from " + shown(strings.Join(e.lines[:min(len(e.lines), maxNames)], " ← ")))
 	}
 	if own != nil {

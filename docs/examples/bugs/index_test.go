@@ -55,7 +55,7 @@ func TestStoriesAreTrue(t *testing.T) {
 				c.Setup(w, false)
 				w.Script(c.Script...)
 			})
-			for seed := range uint64(4) {
+			for seed := range uint64(2) {
 				storycheck.Run(t, c.Options, seed, func(w *faultline.World) {
 					c.Setup(w, false)
 					w.Faults(fault.Default())

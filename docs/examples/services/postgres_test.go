@@ -383,7 +383,12 @@ func TestPostgresStoryOfLocks(t *testing.T) {
 		needsServer(t, err)
 		lines, err := out.Story()
 		story := strings.Join(strings.Fields(strings.Join(lines, " ")), " ")
-		for _, want := range []string{"holder → db T1: " + sql, "waiter still waits for db", "T1 of holder has the " + lock + ", and has been idle"} {
+		for _, want := range []string{
+			"holder → db T1: " + sql,
+			lock + " held by T1",
+			"waiter still waits for db",
+			"T1 of holder has the lock, and has been idle",
+		} {
 			if err != nil || !strings.Contains(story, want) {
 				t.Errorf("the story lacks %q (%v):\n%s", want, err, strings.Join(lines, "\n"))
 			}

@@ -101,7 +101,7 @@ func blamesGoroutines(f *kernel.Failure) bool {
 // writeReplay says how to replay a run.
 func writeReplay(b *strings.Builder, j Job) {
 	fmt.Fprintf(b, "replay:   %s\n", j.ReplayCommand)
-	if names := testbinary.VariablesRead(); len(names) > 0 {
+	if names := slices.DeleteFunc(testbinary.VariablesRead(), simgo.DescribesHost); len(names) > 0 {
 		fmt.Fprintf(b, "          the test read %s from the environment; a replay needs the same values\n", artifact.Visible(human.List(names, 10)))
 	}
 }

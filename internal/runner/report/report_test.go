@@ -130,8 +130,8 @@ func TestIdleDefaultRulesAreNoWarning(t *testing.T) {
 func TestOperationThatNeverSucceeds(t *testing.T) {
 	var s Summary
 	s.Ops.OK = 1
-	s.merge(Totals{Calls: []callStats{{"put", 60, false, nil}, {"get", 60, false}, {"rare", 3, false}}})
-	s.merge(Totals{Calls: []callStats{{"put", 60, false, nil}, {"get", 60, true}}})
+	s.merge(Totals{Calls: []callStats{{"put", 60, false, nil}, {"get", 60, false, nil}, {"rare", 3, false, nil}}})
+	s.merge(Totals{Calls: []callStats{{"put", 60, false, nil}, {"get", 60, true, nil}}})
 	if got := s.alarms(); len(got) != 1 || !strings.Contains(got[0], `none of the 120 operations "put" succeeded`) {
 		t.Errorf("got %q", got)
 	}

@@ -47,7 +47,9 @@ func (s *Shrinker) Explain(small *Result) *artifact.Why {
 		}
 	}
 	why.Untried = len(parts) - len(why.Reasons)
-	why.Moments = s.continueFrom(small)
+	if !failure.IsHang(s.Failure) { // nearly all of its moments come after the cause
+		why.Moments = s.continueFrom(small)
+	}
 	why.Decided = pointOfNoReturn(why.Moments)
 	if len(why.Reasons)+len(why.Moments) == 0 {
 		return nil

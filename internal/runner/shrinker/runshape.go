@@ -65,6 +65,9 @@ func (h *runShape) reaches(c kernel.Choice) bool {
 // with a fault phase that ends at the failure or earlier, and without jitter. The quiet phase
 // keeps its length, so that the test's options could have asked for such a run.
 func (h *runShape) weaker(f *kernel.Failure) []item {
+	if failure.IsHang(f) { // a test runs until it is given up, whatever the shape
+		return nil
+	}
 	var out []item
 	vary := func(change func(h *runShape)) {
 		v := *h

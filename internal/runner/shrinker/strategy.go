@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/shrink"
 )
@@ -71,6 +72,9 @@ func (s *Shrinker) search() outcome {
 		best, guessed = s.outcomeOf(small), true
 	}
 	all := strategies(s.slow)
+	if failure.IsHang(s.Failure) { // each run that hangs is expensive, and it has neither faults nor operations
+		all = []strategy{{keepJitter: true}}
+	}
 	small := func() bool {
 		return best.smallEnough() && best.cost() < whole && best.complete && (guessed || best.cost() == 0)
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // WhichChance says what a failure of the class chance needs. It changes one source of chance at a time, and sees
@@ -57,7 +58,15 @@ func WhichChance(try Try, x *run.Result, f *kernel.Failure) string {
 
 // drawnBy names the random things that the code under test uses in a schedule.
 func drawnBy(try Try, s *fault.Schedule) (names []string) {
-	return nil
+	var seen simgo.Alternatives
+	try(run.Config{Seed: s.Seed, Replay: s, Silent: true, Alternatives: &seen})
+	if seen.Draws&simgo.DrewMapOrder != 0 {
+		names = append(names, "orders of a loop over a map")
+	}
+	if seen.Draws&simgo.DrewNumbers != 0 {
+		names = append(names, "random numbers")
+	}
+	return names
 }
 
 // valueOf returns the value of a choice that is made once in a run. The default is 0.

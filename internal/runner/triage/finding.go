@@ -31,6 +31,9 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Indistinct: whyIndistinct(f),
 	}
 	found.File, found.Line = blamedLine(f)
+	if f.Kind == failure.KindUser { // two checks can have the same source text
+		found.Cause += fmt.Sprintf("%s%s:%d", separator, filepath.Base(found.File), found.Line)
+	}
 	if v.Delay > 0 {
 		found.Headline += fmt.Sprintf(" (held up for %v)", rounded(v.Delay))
 	}

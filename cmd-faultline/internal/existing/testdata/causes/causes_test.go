@@ -68,7 +68,7 @@ func TestWeekend(t *testing.T) {
 
 func TestWriteTakesTime(t *testing.T) {
 	began := time.Now()
-	if os.WriteFile(filepath.Join(t.TempDir(), "a"), []byte("a"), 0o600); time.Since(began) == 0 {
+	if os.WriteFile(filepath.Join(t.TempDir(), "a"), []byte("a"), 0o600); time.Since(began) < time.Microsecond {
 		t.Error("no time has passed")
 	}
 }
