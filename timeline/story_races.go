@@ -41,7 +41,10 @@ func lockWaitsOf(a *artifact.Artifact) []fact.LockWait {
 	if a.Report.Failure.Kind != "deadlock" {
 		return nil
 	}
-	for r := range a.Records() {
+	for r, err := range a.Records() {
+		if err != nil {
+			break
+		}
 		if waits, ok := fact.LockWaits.Of(&r); ok {
 			return waits
 		}
