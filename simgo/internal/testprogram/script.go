@@ -153,7 +153,7 @@ func (script Script) Start(host Host) (outcome func() string) {
 	if strings.Contains(fmt.Sprint(script), "goroutines") { // a count gives every goroutine one more place to switch
 		s.others = runtime.NumGoroutine()
 	}
-	s.pool.Put(true)
+	s.pool.Put(true) //nolint:staticcheck // an outcome prints the value
 	s.table.Store(0, "first")
 	results := make([]any, 1000)
 	for i, operations := range script {

@@ -74,7 +74,7 @@ func (s *stage) useHiddenSteps(o Operation, id int, _ func()) any {
 	case "poolGet":
 		return fmt.Sprint(s.pool.Get())
 	case "poolPut":
-		s.pool.Put(id)
+		s.pool.Put(id) //nolint:staticcheck // an outcome prints the value
 	case "poolBorrow":
 		object := s.pool.Get()
 		s.Yield()
