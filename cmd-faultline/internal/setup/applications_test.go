@@ -211,13 +211,13 @@ func TestNoDeployment(t *testing.T) {
 		"its client gets /notes on port 7000")
 }
 
-// A made-up URL stays only where it lets the program start.
+// A made-up URL or key stays only where it lets the program start.
 func TestURLFromTheShell(t *testing.T) {
 	needsBuilds(t)
 	dir := tree(t, map[string]string{
 		"go.mod": "module example.com/app\n\ngo 1.26\n",
 		"compose.yaml": `services:
-  web: {image: app, environment: [SITE_URL], ports: ["80:80"]}
+  web: {image: app, environment: [APP_SECRET, HOOK_URL, SITE_URL, JWT_SECRET], ports: ["80:80"]}
   broken: {image: app, environment: [OTHER_URL], ports: ["81:80"]}`,
 		"main.go": `package main
 
@@ -227,7 +227,7 @@ import (
 )
 
 func main() {
-	if os.Getenv("SITE_URL") == "" {
+	if os.Getenv("SITE_URL") == "" || os.Getenv("JWT_SECRET") == "" {
 		os.Exit(1)
 	}
 	panic(http.ListenAndServe(":80", nil))
@@ -237,8 +237,8 @@ func main() {
 		t.Fatalf("got %v, want %v", err, ErrTestFails)
 	}
 	test := contents(t, dir)["simtest/"+testFile]
-	wantAll(t, test, `"SITE_URL=http://web:80"`)
-	wantNone(t, test, "OTHER_URL")
+	wantAll(t, test, `"SITE_URL=http://web:80"`, "JWT_SECRET=")
+	wantNone(t, test, "OTHER_URL", "HOOK_URL", "APP_SECRET")
 }
 
 func TestAbsentDependencyIsTheCause(t *testing.T) {

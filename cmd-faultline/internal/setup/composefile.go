@@ -252,6 +252,7 @@ func (f *composeFile) envFile(name string) string {
 	}
 	sample := sampleOf(name)
 	if sample != "" {
+		_, _ = f.m.readPublic(sample) // so that its values count as public; the loader reports errors
 		f.m.note("%s does not exist; took %s in its place", f.m.fromRoot(name), f.m.fromRoot(sample))
 	}
 	return sample

@@ -8,11 +8,10 @@ import (
 )
 
 // A script can ask about its base image or its network, and a dry run knows neither. This file finds the
-// questions that choose a branch, so that the user learns which answers were assumed.
+// questions, so that the user learns which answers were assumed.
 
-// conditionsOf returns the positions of the commands that decide whether other commands run. It leaves out loops,
-// which only wait.
-func conditionsOf(file *syntax.File) map[syntax.Pos]bool {
+// waitsOf returns the positions of the commands in the conditions of loops. Those commands only wait.
+func waitsOf(file *syntax.File) map[syntax.Pos]bool {
 	positions := map[syntax.Pos]bool{}
 	add := func(node syntax.Node) bool {
 		if command, ok := node.(*syntax.CallExpr); ok && len(command.Args) > 0 {
@@ -21,14 +20,9 @@ func conditionsOf(file *syntax.File) map[syntax.Pos]bool {
 		return true
 	}
 	syntax.Walk(file, func(node syntax.Node) bool {
-		switch node := node.(type) {
-		case *syntax.IfClause:
-			for _, condition := range node.Cond {
+		if loop, ok := node.(*syntax.WhileClause); ok {
+			for _, condition := range loop.Cond {
 				syntax.Walk(condition, add)
-			}
-		case *syntax.BinaryCmd:
-			if node.Op == syntax.AndStmt || node.Op == syntax.OrStmt {
-				syntax.Walk(node.X, add)
 			}
 		}
 		return true

@@ -90,7 +90,7 @@ func (m *module) startContainer(c *container) (*shell, error) {
 	for i := 1; i < len(line); i++ { // behind a wrapper that init does not know
 		file, found := sh.lookPath(call{env: c.env, dir: c.workDir}, line[i])
 		if found && file.kind == goBinary || strings.Contains(line[i], "/") && !found && m.mainNamed(path.Base(line[i])) != nil {
-			m.note("%s: left out of %s: %q, and took it to start %s", c.place, c.name, summary(line[:i]), line[i])
+			m.note("%s: left out of %s: %q, and took it to start %s", c.place, c.name, m.quote(line[:i]...), line[i])
 			return dryRun(line[i:], m.mainNamed)
 		}
 	}
@@ -158,7 +158,8 @@ func (m *module) commandsOf(c *container) (commands []*command, err error) {
 	}
 	if sh.unknown = slices.DeleteFunc(sh.unknown, sh.noteMigrations); sh.starts == nil {
 		if c.usesGo {
-			m.note("%s: %q starts no main package of this module, as far as init can see", c.place, summary(slices.Concat(c.entrypoint, c.cmd)))
+			m.note("%s: %q starts no main package of this module, as far as init can see",
+				c.place, m.quote(slices.Concat(c.entrypoint, c.cmd)...))
 			sh.unknown = slices.Concat(c.unknownSteps, sh.unknown)
 			sh.noteUnknown(c.name)
 		}

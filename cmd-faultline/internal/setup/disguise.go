@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // variable is a variable with its value.
@@ -22,6 +23,9 @@ type disguise struct {
 	madeUp  map[string]string // by private word
 	random  *rand.Rand        // a replacement says nothing about the word, except for its shape
 	changed map[string]bool   // by variable: whether its private value was changed
+
+	publicFiles sync.Map   // paths of the deployment's public files that have been read
+	quoting     sync.Mutex // a dry run quotes commands from several goroutines
 }
 
 var (
@@ -78,8 +82,12 @@ func (d *disguise) allow(texts []string) {
 	}
 }
 
-// mayBePrivate reports whether a private file spells out a value, or the repository lacks one of its words.
+// mayBePrivate reports whether a private file spells out a value or the password in it, or the repository lacks one of
+// its words.
 func (d *disguise) mayBePrivate(value string) bool {
+	if match := password.FindStringSubmatch(value); match != nil && d.mayBePrivate(match[1]+match[2]) {
+		return true
+	}
 	isUnknown := func(w string) bool { return w[0] != '%' && !d.public[w] && d.madeUp[w] != w }
 	spellsIt := func(text string) bool { return hasWords(text, value) }
 	return slices.ContainsFunc(word.FindAllString(value, -1), isUnknown) || slices.ContainsFunc(d.private, spellsIt)
@@ -168,9 +176,11 @@ func (d *disguise) report(m *module) {
 		names[d.changed[name]] = append(names[d.changed[name]], name)
 	}
 	if names[true] != nil {
-		m.note("made up values for %s, because the real values are in files that git ignores and may be secrets", strings.Join(names[true], ", "))
+		m.note("made up values for %s, because the real values are in files that git does not track and may be secrets",
+			strings.Join(names[true], ", "))
 	}
 	if names[false] != nil {
-		m.note("kept the values of %s from files that git ignores, because they consist of words that the repository has", strings.Join(names[false], ", "))
+		m.note("kept the values of %s from untracked files, because they consist of words that the repository has",
+			strings.Join(names[false], ", "))
 	}
 }

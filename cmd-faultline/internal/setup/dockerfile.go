@@ -376,7 +376,7 @@ func (b *stageBuilder) copyFiles(n *parser.Node, patterns []string, target strin
 			pattern = strings.TrimPrefix(strings.TrimPrefix(pattern, "<<"), "-")
 		}
 		if strings.EqualFold(n.Value, "ADD") && archive.MatchString(pattern) {
-			b.m.note("%s: left out the files in the archive %s", b.place(n), pattern)
+			b.m.note("%s: left out the files in the archive %s", b.place(n), b.m.quote(pattern))
 			continue
 		}
 		matches := source.glob(inDir("/", pattern))

@@ -20,7 +20,8 @@ const makeAdvice = "if it sets build flags, write them in the test as " +
 // must have asked for this.
 func (sh *shell) runMake(ctx context.Context, c call) error {
 	if !sh.m.mayRunMake {
-		sh.m.note("%s: did not understand %q, because init does not run make; %s", c.place, summary(c.args), makeAdvice)
+		sh.m.note("%s: did not understand %q, because init does not run make; %s",
+			c.place, sh.m.quote(c.args...), makeAdvice)
 		return nil
 	}
 	text, err := sh.read(inDir(c.dir, "Makefile"))

@@ -14,10 +14,15 @@ import (
 const program = "package main\n\nfunc main() {}\n"
 
 // repositoryOf returns a git repository with a module that has the main package cmd/api, and more files.
+// Git tracks only the commands and the README.
 func repositoryOf(t *testing.T, more ...string) string {
 	t.Helper()
 	dir := shop(t, append([]string{"cmd/api/main.go", program}, more...)...)
 	mustRun(t, dir, "git", "init", "--quiet")
+	mustRun(t, dir, "git", "add", "cmd")
+	if exists(filepath.Join(dir, "README.md")) {
+		mustRun(t, dir, "git", "add", "README.md")
+	}
 	return dir
 }
 
@@ -253,6 +258,8 @@ func TestConditions(t *testing.T) {
 		"printenv PORT UNSET":  `"-no")`,
 		"command -v dlv":       `start.sh:2: cannot tell whether "command -v dlv" succeeds`,
 		"! A=1 which dlv":      `start.sh:2: cannot tell whether "which dlv" succeeds`,
+		"A=$(which a); [ $A ]": `start.sh:2: cannot tell whether "which a" succeeds`,
+		"which a; [ $? = 0 ]":  `start.sh:2: cannot tell whether "which a" succeeds`,
 		"grep -q a /etc/hosts": "grep (start.sh:2); the dry run took each to succeed",
 		"exit 3":               "exit status 3 in a dry run, after start.sh:2",
 	} {

@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -22,7 +23,11 @@ func (m *module) readPublic(name string) ([]byte, error) {
 	if exists(name) && m.isPrivate(name) {
 		return nil, errPrivate
 	}
-	return os.ReadFile(name)
+	text, err := os.ReadFile(name)
+	if err == nil {
+		m.disguise.publicFiles.Store(name, true)
+	}
+	return text, err
 }
 
 // readAny returns the content of a file that the deployment cannot do without, and whether the file is private.
@@ -73,29 +78,70 @@ func (m *module) concealAssignments(list []string) (concealed []string) {
 	return concealed
 }
 
-// concealArgs conceals the arguments of a command. A flag tells whether its value is a password.
-func (m *module) concealArgs(c *command) (concealed []string) {
-	flag := "" // whose value may follow
-	for _, arg := range c.Args {
-		if name, value, hasValue := strings.Cut(arg, "="); hasValue && isFlag(arg) {
-			arg = name + "=" + m.conceal(name, value)
-		} else {
-			arg = m.conceal(cmp.Or(flag, "the command of "+c.Name), arg)
+// flagName matches an argument that is only the name of a flag. After a single dash, a value can follow the first
+// letter, as in -pSECRET.
+var flagName = regexp.MustCompile(`^(--[A-Za-z][\w.-]*|-[A-Za-z])$`)
+
+// concealArgs conceals the arguments of a node's program. A flag tells whether its value is a password.
+func (m *module) concealArgs(node string, args []string) (concealed []string) {
+	line := "the command of " + node
+	secret := "" // the setting of the next argument, if that is a password
+	for _, arg := range args {
+		if !isFlag(arg) {
+			concealed = append(concealed, m.conceal(cmp.Or(secret, line), arg))
+			secret = ""
+			continue
 		}
-		concealed = append(concealed, arg)
-		flag = ""
-		if isFlag(arg) && secretName.MatchString(arg) && !strings.Contains(arg, "=") {
-			flag = arg
+		name, value, hasValue := strings.Cut(arg, "=")
+		shown, setting := name, name
+		if secret != "" || !flagName.MatchString(name) { // a password can begin with dashes
+			shown = m.conceal(line, name)
 		}
+		if shown != name { // notes name the setting
+			setting = line
+			if secretName.MatchString(name) {
+				setting = node + "'s password"
+			}
+		}
+		secret = ""
+		if hasValue {
+			shown += "=" + m.conceal(setting, value)
+		} else if secretName.MatchString(name) {
+			secret = setting
+		}
+		concealed = append(concealed, shown)
 	}
 	return concealed
+}
+
+var programPath = regexp.MustCompile(`^[\w./][\w./-]*$`)
+
+// quote returns the beginning of a command line for a note. It hides the arguments that may come from a private
+// file, because notes reach the logs of CI jobs.
+func (m *module) quote(args ...string) string {
+	d := m.disguise
+	if d.private == nil || !m.hasGit(m.root) {
+		return summary(args)
+	}
+	d.quoting.Lock()
+	defer d.quoting.Unlock()
+	line := strings.Join(args, " ")
+	d.learn(m, []variable{{"a command line", line}})
+	fields := strings.Fields(line)
+	for i, field := range fields {
+		isName := i == 0 && (programPath.MatchString(field) || flagName.MatchString(field))
+		if !isName && slices.ContainsFunc(word.FindAllString(field, -1), d.mayBePrivate) {
+			fields[i] = "***"
+		}
+	}
+	return summary(fields)
 }
 
 // concealCommand conceals all that a command has got from its container.
 func (m *module) concealCommand(c *command) {
 	paths := "the paths of " + c.Name
 	c.Env = m.concealAssignments(c.Env)
-	c.Args = m.concealArgs(c)
+	c.Args = m.concealArgs(c.Name, c.Args)
 	c.WorkDir = m.conceal(paths, c.WorkDir)
 	for i := range c.Files {
 		f := &c.Files[i]
@@ -105,6 +151,10 @@ func (m *module) concealCommand(c *command) {
 		}
 		f.edits = slices.Clone(f.edits) // images share them
 		for k, edit := range f.edits {
+			if m.conceal(f.To, edit.pattern) != edit.pattern { // a made-up pattern would not match
+				f.From, f.edits = "", nil
+				break
+			}
 			f.edits[k].replacement = m.conceal(f.To, edit.replacement)
 		}
 	}
@@ -118,32 +168,70 @@ func (m *module) hasGit(dir string) bool {
 
 // ignored reports whether git ignores a path.
 func (m *module) ignored(name string) bool {
-	_, err := m.run(m.root, "git", "check-ignore", "--quiet", "--", name)
-	return err == nil
+	isIgnored, _ := m.checkIgnore(name)
+	return isIgnored
 }
 
-// isPrivate reports whether a file is outside the repository or ignored by git. A symbolic link is private
-// if its target is.
-func (m *module) isPrivate(name string) bool {
-	if target, err := filepath.EvalSymlinks(name); err == nil {
-		if top, err := filepath.EvalSymlinks(m.top); err == nil {
-			name = filepath.Join(m.top, relative(top, target))
+// checkIgnore asks git about a path. Git answers for a path in a submodule only if it runs in that submodule.
+func (m *module) checkIgnore(name string) (isIgnored bool, err error) {
+	for _, dir := range []string{m.root, filepath.Dir(filepath.Clean(name))} {
+		if _, err = m.run(dir, "git", "check-ignore", "--quiet", "--", name); err == nil {
+			return true, nil
 		}
 	}
-	return !filepath.IsLocal(relative(m.top, name)) || m.ignored(name)
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok && exit.ExitCode() == 1 {
+		return false, nil
+	}
+	return false, err
 }
 
-// grep searches the files of the repository that git does not ignore for fixed strings.
-func (m *module) grep(patterns []string, flags ...string) []string {
+// isPrivate reports whether a file is outside the repository, or git ignores it, or git cannot tell. A symbolic link
+// is private if its target is.
+func (m *module) isPrivate(name string) bool {
+	top := m.top // a compose file can move it above the repository
+	up, err := m.run(m.root, "git", "rev-parse", "--show-cdup")
+	hasGit := err == nil
+	if hasGit {
+		top = filepath.Join(m.root, up)
+	}
+	if target, err := filepath.EvalSymlinks(name); err == nil {
+		if realTop, err := filepath.EvalSymlinks(top); err == nil {
+			name = filepath.Join(top, relative(realTop, target))
+		}
+	}
+	if !filepath.IsLocal(relative(top, name)) {
+		return true
+	}
+	if !hasGit || name == top {
+		return false
+	}
+	isIgnored, err := m.checkIgnore(name)
+	return isIgnored || err != nil
+}
+
+// grep searches for fixed strings in the files that git tracks, and in the public files of the deployment. Any other
+// file may be a copy of a private file, such as an editor's backup.
+func (m *module) grep(patterns []string, flags ...string) (lines []string) {
 	patterns = slices.DeleteFunc(slices.Clone(patterns), func(p string) bool { return p == "" })
 	if len(patterns) == 0 {
 		return nil
 	}
-	args := slices.Concat([]string{"grep", "--untracked", "--no-color", "--no-line-number", "--no-column", "-I", "-h", "-F", "-f", "-"}, flags, []string{"--", ":/"})
-	cmd := exec.CommandContext(m.ctx, "git", args...)
-	cmd.Dir, cmd.Stdin = m.root, strings.NewReader(strings.Join(patterns, "\n"))
-	out, _ := cmd.Output() // without a match, or after an error, everything counts as private
-	return strings.Split(string(out), "\n")
+	search := func(scope string, paths ...string) {
+		args := strings.Fields("grep --no-color --no-line-number --no-column -I -h -F -f -")
+		cmd := exec.CommandContext(m.ctx, "git", slices.Concat(args, flags, []string{scope, "--"}, paths)...)
+		cmd.Dir, cmd.Stdin = m.root, strings.NewReader(strings.Join(patterns, "\n"))
+		out, _ := cmd.Output() // without a match, or after an error, everything counts as private
+		lines = append(lines, strings.Split(string(out), "\n")...)
+	}
+	search("--recurse-submodules", ":/")
+	var paths []string
+	for name := range m.disguise.publicFiles.Range {
+		paths = append(paths, ":(literal)"+m.fromRoot(name.(string)))
+	}
+	if paths != nil {
+		search("--untracked", paths...)
+	}
+	return lines
 }
 
 // mayWrite reports whether the test may have texts that a program has sent. They could come from a file that git ignores.
@@ -162,10 +250,19 @@ func (m *module) copiesPrivateFiles() bool {
 
 // hasPrivate reports whether a file or directory is private, or has a private file below it.
 func (m *module) hasPrivate(name string) bool {
-	ignored, _ := m.run(m.root, "git", "ls-files", "--others", "--ignored", "--exclude-standard", "--directory", "--", name)
-	found := ignored != "" || m.isPrivate(name)
-	_ = filepath.WalkDir(name, func(below string, entry fs.DirEntry, err error) error { // what cannot be read is not copied
-		found = found || err == nil && entry.Type()&fs.ModeSymlink != 0 && m.isPrivate(below)
+	hasIgnored := func(dir string) bool {
+		ignored, _ := m.run(dir, "git", "ls-files", "--others", "--ignored", "--exclude-standard", "--directory")
+		return ignored != ""
+	}
+	found := m.isPrivate(name) || isDir(name) && hasIgnored(name)
+	_ = filepath.WalkDir(name, func(below string, entry fs.DirEntry, err error) error {
+		switch {
+		case found || err != nil: // what cannot be read is not copied
+		case entry.Name() == ".git": // of a submodule
+			found = hasIgnored(filepath.Dir(below))
+		case entry.Type()&fs.ModeSymlink != 0:
+			found = m.isPrivate(below)
+		}
 		return nil
 	})
 	return found

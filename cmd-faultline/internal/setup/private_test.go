@@ -4,6 +4,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 	"testing"
 )
 
@@ -24,6 +25,8 @@ services:
     working_dir: /xqdir
     healthcheck: {test: "curl localhost/xqpath"}
   cache: {image: redis, command: redis-server --requirepass correct-horse}
+  mail: {image: axllent/mailpit, command: "--smtp-auth me:xqmail --password=correct-horse"}
+  queue: {image: redis, command: sh -c 'login xqlogin; redis-cli -a xqcli; exit 1'}
 `
 
 func TestPrivateComposeFiles(t *testing.T) {
@@ -38,7 +41,7 @@ func TestPrivateComposeFiles(t *testing.T) {
 			cache: {extends: {file: a.local, service: cache}}}`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			dir := repositoryOf(t, ".gitignore", "*.local", "README.md", "A correct horse is very_verbose.",
+			dir := repositoryOf(t, ".gitignore", "*.local", "README.md", "A correct horse is a very_verbose key.",
 				"a.local", privateServices, "deploy/more.yaml", "include: [../a.local]", "compose.yaml", compose)
 			if err := os.Symlink("a.local", filepath.Join(dir, "link.yaml")); err != nil {
 				t.Skip(err)
@@ -62,22 +65,60 @@ services:
   again: {extends: api, hostname: again}
 `)})
 	wantAll(t, test, "PIN=987654", "correct-horse", "-key=xqflag")
-	wantNone(t, said, "git ignores")
+	wantNone(t, said, "made up", "untracked", "***")
 }
 
 func TestPrivateDockerfiles(t *testing.T) {
-	test, _ := planned(t, Options{Dir: repositoryOf(t, ".gitignore", "*.local", "a.yml", "key: none",
+	test, said := planned(t, Options{Dir: repositoryOf(t, ".gitignore", "*.local",
+		"a.yml", "key: none", "b.yml", "mode: slow", "README.md", "A correct horse has a cache, and b.yml.",
 		"compose.yaml", "services: {api: {build: {dockerfile: api.local}}, db: {build: {dockerfile: db.local}}}",
 		"db.local", "FROM postgres\nENV POSTGRES_USER=xquser",
 		"api.local", `
 FROM golang
 ARG PART=xqpart
 ENV JOINED=none${PART} MODE=debug
-COPY a.yml /
+ARG PW=correct-horse
+ENV URL=redis://:${PW}@cache
+COPY a.yml b.yml /
+RUN make TOKEN=xqmake && sed -i -E 's/xqpattern|slow/debug/' /b.yml
 RUN go build -ldflags=-X=main.key=xqlink -o /server ./cmd/api
 RUN echo xqfile >/key && sed -i s/none/xqedit/ /a.yml
-CMD ["/server", "-pxqflag"]
+CMD ["/server", "-pxqflag", "-pxqJDRA==", "--verbose", "--token", "--xqdashes"]
 `)})
-	wantNone(t, test, "xq")
+	wantNone(t, test+said, "xq", "horse")
+	wantAll(t, test, `"--verbose", "--token"`, `File("/b.yml", "mode: debug")`)
 	wantAll(t, test, `"JOINED=`, `"MODE=debug"`, "-X=main.key=", `File("/key"`, `edited(t, "../a.yml"`, "postgres.Add")
+}
+
+const privatePIN = "services: {api: {image: shop/api, environment: [PIN=xqpin]}}"
+
+// wantNoPIN checks that the test has the variable of privatePIN with another value.
+func wantNoPIN(t *testing.T, o Options) {
+	t.Helper()
+	test, said := planned(t, o)
+	wantAll(t, test, `"PIN=`)
+	wantNone(t, test+said, "xq")
+}
+
+func TestIgnoredFileOfASubmodule(t *testing.T) {
+	dir := repositoryOf(t, "compose.yaml", "include: [deploy/a.local]",
+		"deploy/.gitignore", "*.local", "deploy/a.local", privatePIN)
+	mustRun(t, dir, "git", "init", "--quiet", "deploy")
+	mustRun(t, dir, "git", "update-index", "--add", "--cacheinfo", "160000,"+strings.Repeat("1", 40)+",deploy")
+	wantNoPIN(t, Options{Dir: dir})
+}
+
+func TestComposeFileAboveTheRepository(t *testing.T) {
+	outer := tree(t, map[string]string{"compose.yaml": privatePIN})
+	mustRun(t, outer, "git", "init", "--quiet") // such as a home directory under version control
+	dir := filepath.Join(outer, "shop")
+	if err := os.Rename(repositoryOf(t), dir); err != nil {
+		t.Fatal(err)
+	}
+	wantNoPIN(t, Options{Dir: dir, Compose: "../compose.yaml"})
+}
+
+func TestUntrackedCopyMakesNothingPublic(t *testing.T) {
+	wantNoPIN(t, Options{Dir: repositoryOf(t, ".gitignore", "*.local", "compose.yaml", "include: [a.local]",
+		"a.local", privatePIN, "a.local~", privatePIN)})
 }

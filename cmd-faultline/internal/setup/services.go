@@ -139,7 +139,7 @@ func (d *dependency) noteIgnored(module string) {
 		}
 	}
 	if line := slices.Concat(d.config.Entrypoint, d.config.Command); len(line) > 0 && module != "redis" {
-		d.unused = append(d.unused, strconv.Quote(summary(line)))
+		d.unused = append(d.unused, strconv.Quote(d.m.quote(line...)))
 	}
 	if d.unused != nil {
 		d.m.note("%s: left out of %s: %s", d.place(d.config.Name), d.config.Name, strings.Join(d.unused, ", "))
@@ -261,7 +261,7 @@ func (d *dependency) redis() {
 		if name := path.Base(c.args[0]); strings.HasPrefix(name, "redis") || strings.HasPrefix(name, "valkey") {
 			args = append(args, c.args[1:]...)
 		} else {
-			d.unused = append(d.unused, strconv.Quote(summary(c.args)))
+			d.unused = append(d.unused, strconv.Quote(d.m.quote(c.args...)))
 		}
 	}
 	if len(args) > 0 && !isFlag(args[0]) {

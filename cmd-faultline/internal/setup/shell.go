@@ -114,7 +114,7 @@ func (sh *shell) run(c call) error {
 		err = fmt.Errorf("it ends with %w in a dry run, after %s", err, cmp.Or(sh.reached, c.place))
 	}
 	if sh.failed = err != nil; sh.failed {
-		sh.m.note("%s: did not understand all of %q: %v", c.place, summary(c.args), err)
+		sh.m.note("%s: did not understand all of %q: %v", c.place, sh.m.quote(c.args...), err)
 	}
 	return sh.m.ctx.Err()
 }
@@ -168,12 +168,12 @@ func (sh *shell) interpret(ctx context.Context, c call, s script) error {
 		inner.place = s.place(c, h.Pos.Line())
 		return sh.exec(ctx, inner)
 	}
-	conditions := conditionsOf(file)
+	waits := waitsOf(file)
 	step := func(ctx context.Context, args []string) ([]string, error) {
 		pos := interp.HandlerCtx(ctx).Pos
-		if conditions[pos] && isOpenQuestion(args) {
+		if !waits[pos] && isOpenQuestion(args) {
 			sh.m.note("%s: cannot tell whether %q succeeds, and took it to; if it fails in the image, "+
-				"correct the arguments and variables in the test", s.place(c, pos.Line()), summary(args))
+				"correct the arguments and variables in the test", s.place(c, pos.Line()), sh.m.quote(args...))
 		}
 		return sh.step(ctx, args, s.place(c, pos.Line()))
 	}

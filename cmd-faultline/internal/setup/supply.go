@@ -176,7 +176,7 @@ func (m *module) supplyVariables(failing []failure) (again bool) {
 	}
 	for _, c := range m.ownCommands() {
 		for _, variable := range slices.Sorted(maps.Keys(variables)) {
-			isSet := slices.ContainsFunc(c.Env, func(v string) bool { return strings.HasPrefix(v, variable+"=") })
+			isSet := slices.ContainsFunc(c.Env, sets(variable))
 			if c.isLocal && !isSet && variable != "PATH" {
 				c.Env, again = append(c.Env, variable+"="+variables[variable]), true
 			}
@@ -192,12 +192,12 @@ func (m *module) supplyVariables(failing []failure) (again bool) {
 func (m *module) sharedVariables() (name string, variables map[string]string) {
 	for _, base := range []string{".env", ".envrc", ".env.dev", ".env.development", ".env.local"} {
 		for _, name := range []string{filepath.Join(m.root, base), sampleOf(filepath.Join(m.root, base))} {
+			if isSample := filepath.Base(name) != base; !isSample && !m.isTracked(name) {
+				continue // it can have real keys although git does not ignore it
+			}
 			text, err := m.readPublic(name)
 			if err != nil || !m.hasGit(m.root) || m.checkGrowth(name) != nil {
 				continue
-			}
-			if isSample := filepath.Base(name) != base; !isSample && !m.isTracked(name) {
-				continue // it can have real keys although git does not ignore it
 			}
 			if variables, err = dotenv.UnmarshalBytesWithLookup(text, nil); err == nil && len(variables) > 0 {
 				return name, variables
@@ -269,11 +269,15 @@ var (
 
 // supplySecrets replaces the keys that the deployment leaves for its user to fill in. Programs refuse to start with those.
 func (m *module) supplySecrets(failing []failure) bool {
+	for _, f := range failing {
+		for _, name := range f.unset {
+			if keyName.MatchString(name) && !slices.ContainsFunc(f.Env, sets(name)) {
+				f.Env = append(slices.Clip(f.Env), name+"=") // which is a placeholder
+			}
+		}
+	}
 	var names []string
 	for _, c := range m.ownCommands() {
-		if failing != nil {
-			c.fill(keyName.MatchString, "") // which is a placeholder
-		}
 		for i, variable := range c.Env {
 			name, value, _ := strings.Cut(variable, "=")
 			if failing != nil && keyName.MatchString(name) && placeholder.MatchString(value) {
@@ -288,40 +292,65 @@ func (m *module) supplySecrets(failing []failure) bool {
 	return names != nil
 }
 
-// fill gives a value to some of the variables that the compose file takes from the user's shell. It returns
-// their assignments.
-func (c *command) fill(matches func(name string) bool, value string) (added []string) {
-	for _, name := range c.unset {
-		isSet := slices.ContainsFunc(c.Env, func(v string) bool { return strings.HasPrefix(v, name+"=") })
-		if matches(name) && !isSet {
-			added = append(added, name+"="+value)
-		}
-	}
-	c.Env = slices.Concat(c.Env, added)
-	return added
+// sets returns a function that reports whether an assignment is for a variable.
+func sets(name string) func(assignment string) bool {
+	return func(assignment string) bool { return strings.HasPrefix(assignment, name+"=") }
 }
 
-// tryOwnURL gives a server that does not start its own address for the URLs that have no value. The server keeps
-// them only if it starts then. It returns what the survey sees of the deployment after that.
+// tryEnv gives a server other variables, which it keeps only if it listens then. It returns what the survey has seen
+// in that case, and nil otherwise.
+func (m *module) tryEnv(c *command, env []string) (*observation, error) {
+	before := c.Env
+	c.Env = env
+	seen, err := m.observe()
+	if seen == nil || !seen.Findings[slices.Index(m.Commands, c)].listens() {
+		c.Env = before
+		return nil, err
+	}
+	return seen, nil
+}
+
+// tryOwnURL gives a server that does not start its own address for one of the URLs that have no value. It returns
+// what the survey sees of the deployment after that.
 func (m *module) tryOwnURL(seen *observation) (*observation, error) {
-	isURL := func(name string) bool { return strings.HasSuffix(name, "URL") }
 	for _, f := range m.failing(seen.Findings) {
-		env := f.Env
-		added := f.fill(isURL, fmt.Sprintf("http://%s:%d", f.Name, cmp.Or(f.Port, defaultPort)))
-		if added == nil {
-			continue
+		for _, name := range f.unset {
+			listens := seen.Findings[slices.Index(m.Commands, f.command)].listens()
+			if listens || !strings.HasSuffix(name, "URL") {
+				continue
+			}
+			added := fmt.Sprintf("%s=http://%s:%d", name, f.Name, cmp.Or(f.Port, defaultPort))
+			after, err := m.tryEnv(f.command, append(slices.Clip(f.Env), added))
+			if err != nil {
+				return nil, err
+			}
+			if after != nil {
+				m.note("made up %s, without which %s does not start; "+
+					"correct that in its Env if another server is meant", added, f.Name)
+				seen = after
+			}
 		}
-		after, err := m.observe()
-		if err != nil {
-			return nil, err
+	}
+	return seen, nil
+}
+
+// takeBackKeys removes the made-up keys without which a server starts too. An optional key can turn on a login.
+func (m *module) takeBackKeys(seen *observation) (*observation, error) {
+	for i, c := range m.Commands {
+		for _, name := range c.unset {
+			isMadeUp := keyName.MatchString(name) && slices.ContainsFunc(c.Env, sets(name))
+			if !isMadeUp || !seen.Findings[i].listens() {
+				continue
+			}
+			after, err := m.tryEnv(c, slices.DeleteFunc(slices.Clone(c.Env), sets(name)))
+			if err != nil {
+				return nil, err
+			}
+			if after != nil {
+				m.note("took back the value of %s, because %s starts without it", name, c.Name)
+				seen = after
+			}
 		}
-		if after == nil || !after.Findings[slices.Index(m.Commands, f.command)].listens() {
-			f.Env = env
-			continue
-		}
-		m.note("made up %s, without which %s does not start; correct that in its Env if another server is meant",
-			strings.Join(added, ", "), f.Name)
-		seen = after
 	}
 	return seen, nil
 }

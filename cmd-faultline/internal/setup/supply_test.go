@@ -173,3 +173,18 @@ func TestSupply(t *testing.T) {
 		})
 	}
 }
+
+func TestRunningServerGetsNoKey(t *testing.T) {
+	m, _, err := plan(t, Options{Dir: repositoryOf(t, "compose.yaml", `
+services:
+  broken: {image: shop/api, environment: [JWT_SECRET]}
+  healthy: {image: shop/api, environment: [JWT_SECRET]}
+`)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	m.supply(&observation{Findings: []finding{crashes(), {Ports: []port{{Number: 80}}}}})
+	if broken, healthy := m.Commands[0].Env, m.Commands[1].Env; len(broken) != 1 || len(healthy) != 0 {
+		t.Errorf("the failing server has %q, and the running server has %q", broken, healthy)
+	}
+}

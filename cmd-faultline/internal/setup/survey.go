@@ -129,6 +129,9 @@ func (m *module) observeUntilSupplied() (*observation, error) {
 	if seen != nil {
 		seen, err = m.tryMigrations(seen)
 	}
+	if seen != nil {
+		seen, err = m.takeBackKeys(seen)
+	}
 	if seen != nil && m.publishLocalPorts(seen.Findings) {
 		seen, err = m.observe()
 	}
