@@ -1,4 +1,5 @@
-// Command faultline works on the files of failing seeds, and checks the code of nodes. Run "faultline help" for what it can do.
+// Command faultline runs Go tests in a deterministic simulation, and explains their failures.
+// Run "faultline help" for what it can do.
 package main
 
 import (

@@ -96,10 +96,41 @@ func ownFlags(c *cobra.Command) []*pflag.Flag {
 	return own
 }
 
+// tasks groups the commands for the main help. The most used commands come first.
+var tasks = []struct{ title, commands string }{
+	{"Find bugs", "test init sweep findings worker"},
+	{"Understand a failure", "list explain show logs files open trace diff render"},
+	{"Reproduce a failure, and keep it as a test", "replay debug shrink schedule pin repro"},
+	{"Check that runs repeat", "determinism vet"},
+	{"Other commands", "warm clean mcp completion version help"},
+}
+
+// commandsByTask lists the commands below the root.
+func commandsByTask(root *cobra.Command) string {
+	byName := map[string]*cobra.Command{}
+	for _, c := range root.Commands() {
+		byName[c.Name()] = c
+	}
+	var groups []string
+	for _, task := range tasks {
+		text := task.title + ":\n"
+		for name := range strings.FieldsSeq(task.commands) {
+			if c := byName[name]; c != nil { // cobra adds help only when it runs
+				text += fmt.Sprintf("    %-22s %s\n", c.Use, c.Short)
+			}
+		}
+		groups = append(groups, text)
+	}
+	return strings.Join(groups, "\n")
+}
+
 func commands(c *cobra.Command) string {
+	if !c.HasParent() {
+		return commandsByTask(c)
+	}
 	var b strings.Builder
 	for _, sub := range c.Commands() {
-		if sub.IsAvailableCommand() || sub.Name() == "help" {
+		if sub.IsAvailableCommand() {
 			fmt.Fprintf(&b, "    %-20s %s\n", sub.Use, sub.Short)
 		}
 	}
