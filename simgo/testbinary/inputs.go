@@ -76,6 +76,7 @@ type InputOp string
 // The ways to read an input.
 const (
 	GetVariable   InputOp = "getenv"
+	MissVariable  InputOp = "missing" // a simulated program has asked for a variable that it lacks
 	ListVariables InputOp = "environ"
 	OpenFile      InputOp = "open"
 	StatFile      InputOp = "stat"
@@ -156,7 +157,7 @@ func followInputs() (env []string, done func()) {
 // repeat reads an input again, which package testing logs for the go command.
 func (in Input) repeat() {
 	switch in.Op {
-	case GetVariable:
+	case GetVariable, MissVariable:
 		_ = os.Getenv(in.Name)
 	case ListVariables, "unknown": // any new variable could matter, or anything else
 		doNotCacheResult()

@@ -37,7 +37,7 @@ func stateOf(inputs []testbinary.Input) (digest string, ok bool) {
 	for _, in := range inputs {
 		var state string
 		switch in.Op {
-		case testbinary.GetVariable:
+		case testbinary.GetVariable, testbinary.MissVariable:
 			value, isSet := os.LookupEnv(in.Name)
 			state = fmt.Sprintln(isSet, value)
 		case testbinary.ListVariables:

@@ -49,3 +49,8 @@ func simIndexOf(list []string) map[string]int {
 	}
 	return index
 }
+
+// SimEnvironment returns the environment of the calling process. It takes no lock, at which a goroutine could stall.
+//
+//go:norace
+func SimEnvironment() []string { return envs }

@@ -39,6 +39,22 @@ func SimInput(op, name string) {
 	linux.Syscall6(syscall.SYS_WRITE, simInputs, uintptr(unsafe.Pointer(unsafe.StringData(entry))), uintptr(len(entry)), 0, 0, 0)
 }
 
+// simGetenv lists a variable. It is "missing" if a simulated program does not have it, although the test may.
+//
+//go:norace
+func simGetenv(name string) {
+	op := "getenv"
+	if simInputs != 0 && runtime_simulated() {
+		op = "missing"
+		for _, pair := range syscall.SimEnvironment() {
+			if len(pair) > len(name) && pair[len(name)] == '=' && pair[:len(name)] == name {
+				op = "getenv"
+			}
+		}
+	}
+	SimInput(op, name)
+}
+
 // SimEnviron notes that a simulated program has read its whole environment.
 func SimEnviron() {
 	if runtime_simulated() {
