@@ -61,10 +61,12 @@ func (u *Test) Refusal() string {
 const RefusalPrefix = "not simulated: "
 
 func (u *Test) refusedCall() string {
-	for _, r := range u.Machine.Files.Refused() {
+	if refused := u.Machine.Files.Refused(); len(refused) > 0 {
+		r := refused[0]
 		return "it asks for " + cmp.Or(r.What, "the system call "+r.Call) + at(r.At)
 	}
-	for _, r := range u.Machine.Net.Refused() {
+	if refused := u.Machine.Net.Refused(); len(refused) > 0 {
+		r := refused[0]
 		if r.Server != "" {
 			return fmt.Sprintf("it dials %s%s, a server on the real machine", r.Server, at(r.At))
 		}
