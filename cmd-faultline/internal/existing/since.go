@@ -47,11 +47,17 @@ func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Fail
 	if err != nil {
 		return false, err
 	}
-	for _, name := range names {
-		request := r.earlier(earlierDir, name+strings.TrimPrefix(f.Test, function), f)
-		request.Schema = schema
-		if found, err := request.finds(ctx, f, version); found || err != nil {
-			return found, err
+	spellings := []protocol.Failure{f}
+	if renamed := findRenames(dir, earlierDir).undo(f); renamed.Test != f.Test || renamed.Signature != f.Signature {
+		spellings = []protocol.Failure{renamed, f}
+	}
+	for _, f := range spellings {
+		for _, name := range names {
+			request := r.earlier(earlierDir, name+strings.TrimPrefix(f.Test, function), f)
+			request.Schema = schema
+			if found, err := request.finds(ctx, f, version); found || err != nil {
+				return found, err
+			}
 		}
 	}
 	return false, nil

@@ -30,6 +30,16 @@ func TestOldName(t *testing.T) {
 	}
 }
 
+type oldType chan int
+
+func (c oldType) wait() { <-c }
+
+func TestRenames(t *testing.T) {
+	t.Run("old case", func(t *testing.T) {
+		go make(oldType).wait()
+	})
+}
+
 func TestBehindOld(t *testing.T) {
 	t.Error("an old flaw")
 	if secondBug && rarely() {
@@ -53,7 +63,8 @@ func TestSince(t *testing.T) {
 		git(t, dir, "commit", "--message=a change")
 	}
 	edit(t, filepath.Join(dir, "bugs.go"), "secondBug = false", "secondBug = true")
-	edit(t, filepath.Join(dir, "hides_test.go"), "func TestOldName", "\n\nfunc TestNewName")
+	rename := strings.NewReplacer("func TestOldName", "\n\nfunc TestNewName", "oldType", "newType", "old case", "new case")
+	writeFiles(t, dir, map[string]string{"hides_test.go": rename.Replace(sinceTests)})
 	status := git(t, dir, "status", "--porcelain")
 
 	result, out := run(t, dir, "--since=HEAD")
@@ -62,7 +73,7 @@ func TestSince(t *testing.T) {
 		t.Errorf("the new failures are %v, want %v\n%s", got, want, out)
 	}
 	for _, o := range result.Outcomes {
-		if (len(o.Old) == 1) != (o.Test != "TestOtherClass") {
+		if (len(o.Old) == 1) != (o.Test != "TestOtherClass" && o.Test != "TestRenames") {
 			t.Errorf("%s has the old failures %v", o.Test, o.Old)
 		}
 	}

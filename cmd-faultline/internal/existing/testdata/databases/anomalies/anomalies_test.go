@@ -146,9 +146,11 @@ func TestOrphan(t *testing.T) {
 
 // A reader that remembers the highest ID loses a row whose lower ID commits later.
 func TestCommitsOutOfOrder(t *testing.T) {
-	both(t, "", "LOCK bookings IN EXCLUSIVE MODE; ", func(t *testing.T, lock string) {
+	both(t, "SELECT 1", "LOCK bookings IN EXCLUSIVE MODE", func(t *testing.T, lock string) {
 		write := func(s *session) {
-			s.run("BEGIN; " + lock + book)
+			s.run("BEGIN")
+			s.run(lock)
+			s.run(book)
 			s.run("COMMIT")
 		}
 		concurrently(t, write, write, func(s *session) {
