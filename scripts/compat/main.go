@@ -42,6 +42,7 @@ var baselines = []baseline{
 
 func main() {
 	base := flag.String("base", "", "compare with this `commit` only, instead of all baselines")
+	full := flag.String("full", "", "check only module paths and upgrades, except for these `commits`")
 	flag.Parse()
 	chosen := baselines
 	if i := slices.IndexFunc(baselines, func(b baseline) bool { return b.commit == *base }); i >= 0 {
@@ -52,24 +53,27 @@ func main() {
 	workspace.Main("compat", func(today *workspace.Workspace, temp string) error {
 		var errs []error
 		for i, b := range chosen {
-			errs = append(errs, b.check(today, filepath.Join(temp, fmt.Sprint(i))))
+			inFull := *full == "" || slices.Contains(strings.Split(*full, ","), b.commit)
+			errs = append(errs, b.check(today, filepath.Join(temp, fmt.Sprint(i)), inFull))
 		}
 		return errors.Join(errs...)
 	})
 }
 
-func (b baseline) check(today *workspace.Workspace, dir string) (err error) {
+func (b baseline) check(today *workspace.Workspace, dir string, inFull bool) (err error) {
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
 	before, err := today.Checkout(b.commit, filepath.Join(dir, "base"))
 	if err != nil {
 		return err
 	}
-	err = errors.Join(
-		report(b.commit+" module paths", compareModules(before, today)),
-		report(b.commit+" exported API", compareAPI(before, today)),
-		report(b.commit+" programs", runOldExamples(before, today, filepath.Join(dir, "programs"))),
-		report(b.commit+" files", b.files(before, today, filepath.Join(dir, "files"))),
-	)
+	err = report(b.commit+" module paths", compareModules(before, today))
+	if inFull {
+		err = errors.Join(err,
+			report(b.commit+" exported API", compareAPI(before, today)),
+			report(b.commit+" programs", runOldExamples(before, today, filepath.Join(dir, "programs"))),
+			report(b.commit+" files", b.files(before, today, filepath.Join(dir, "files"))),
+		)
+	}
 	if b.upgrades { // in the same directory, so that the commands are built once
 		err = errors.Join(err, report(b.commit+" upgrade", b.upgrade(before, today, filepath.Join(dir, "files"))))
 	}

@@ -80,12 +80,16 @@ func (b baseline) pullClone(today *workspace.Workspace, faultline, module string
 		return err
 	}
 	commands := [][]string{{faultline, "test", "--seeds=1", "."}}
-	for _, name := range b.lacks {
-		commands = append(commands,
-			[]string{"go", "mod", "edit", "-replace=" + workspace.Prefix + name + "=" + library + "/" + name},
-			[]string{"go", "mod", "tidy"})
+	for _, dir := range []string{".", "simtest"} {
+		for _, name := range b.lacks {
+			replace := "-replace=" + workspace.Prefix + name + "=" + filepath.Join(clone, name)
+			commands = append(commands,
+				[]string{"go", "mod", "edit", "-C", dir, replace},
+				[]string{"go", "mod", "tidy", "-C", dir})
+		}
+		commands = append(commands, []string{"go", "list", "-C", dir, "-test", "-deps", "."})
 	}
-	return runAll(module, append(commands, []string{"go", "list", "-test", "-deps", "."}))
+	return runAll(module, commands)
 }
 
 // runAll runs commands in a module outside the workspace, until one fails.
