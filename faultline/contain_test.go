@@ -21,7 +21,12 @@ func TestPanicsDoNotCostTheFailure(t *testing.T) {
 		for _, isOrdinary := range []bool{false, true} {
 			for n, reached := 0, true; reached; n += 1 + n/2 { // most points are restarts of the shrinker
 				reached = false
-				t.Run(fmt.Sprint("point", n), func(t *testing.T) { sweepWithPanics(t, n, isOrdinary, &reached) })
+				t.Run(fmt.Sprint("point", n), func(t *testing.T) {
+					sweepWithBug(t, n, isOrdinary, func() {
+						reached = true
+						panic("planted")
+					})
+				})
 			}
 		}
 		return
@@ -38,9 +43,21 @@ func TestPanicsDoNotCostTheFailure(t *testing.T) {
 	}
 }
 
-// sweepWithPanics runs a sweep that fails. Once the failure is recorded, n more runs or requests for a run's
-// schedule work, and the later ones panic.
-func sweepWithPanics(t *testing.T, n int, isOrdinary bool, reached *bool) {
+// No recover stops a stack overflow or a lack of memory.
+func TestCrashDoesNotCostTheReplayCommand(t *testing.T) {
+	if os.Getenv("PLANT_CRASH") != "" {
+		sweepWithBug(t, 0, false, func() { os.Exit(1) })
+		return
+	}
+	t.Parallel()
+	args := []string{"-test.run=^" + t.Name() + "$", "-test.v=false"}
+	o := runScenarioArgs(t, "", args, "PLANT_CRASH=1", "FAULTLINE_SEEDS=1", "FAULTLINE_SHRINK=off")
+	o.wants(t, "it replays with cd ")
+}
+
+// sweepWithBug runs a sweep that fails. Once the failure is recorded, n more runs or requests for a run's
+// schedule work, and the later ones call bug.
+func sweepWithBug(t *testing.T, n int, isOrdinary bool, bug func()) {
 	opt, err := Options{Duration: time.Second}.complete()
 	if err != nil {
 		t.Fatal(err)
@@ -62,8 +79,7 @@ func sweepWithPanics(t *testing.T, n int, isOrdinary bool, reached *bool) {
 	left := n + 2 // the failing run and its recording
 	step := func() {
 		if left--; left < 0 {
-			*reached = true
-			panic("planted")
+			bug()
 		}
 	}
 	plan := sweep.Options{InProcessSeeds: 1, ShrinkBudget: 100 * time.Millisecond, Artifacts: "off"}

@@ -266,6 +266,26 @@ func CommandFlags() []string {
 	return commandLineFlags("mod", "modfile", "overlay")
 }
 
+// ToolFlags returns the -ldflags and -gcflags that the user has given for this binary, without those that the
+// simulated build adds.
+func ToolFlags(info *debug.BuildInfo) []string {
+	flags := commandLineFlags("ldflags", "gcflags")
+	for _, s := range info.Settings { // which has only the last value of each flag
+		value := ""
+		switch {
+		case slices.ContainsFunc(flags, func(f string) bool { return strings.HasPrefix(f, s.Key+"=") }):
+		case s.Key == "-ldflags":
+			value, _, _ = strings.Cut(s.Value, "-s=false") // see linkerFlags
+		case s.Key == "-gcflags" && !strings.HasPrefix(s.Value, "std=") && !strings.HasPrefix(s.Value, repository):
+			value = s.Value
+		}
+		if value = strings.TrimSpace(value); value != "" {
+			flags = append(flags, s.Key+"="+value)
+		}
+	}
+	return flags
+}
+
 // commandLineFlags returns some flags of the go command that started this process.
 func commandLineFlags(names ...string) []string {
 	process := fmt.Sprintf("/proc/%d/", starter)

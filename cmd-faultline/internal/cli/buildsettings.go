@@ -2,6 +2,8 @@ package cli
 
 import (
 	"cmp"
+	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -18,13 +20,13 @@ import (
 type testSettings struct {
 	env     []string // variables that change the build, such as GOWORK
 	build   []string // flags that change the build, such as -race
+	flags   []string // that change what a run does, such as -short
+	args    []string // -args and what follows it
 	leftOut []string // arguments that do not work here, or that could start other programs
 
 	// These fields are for faultline test.
 	isExisting bool
-	flags      []string // that change what a run does, such as -short
-	pattern    string   // of -run; it selects more than the test if a subtest needs its siblings
-	args       []string // -args and what follows it
+	pattern    string // of -run; it selects more than the test if a subtest needs its siblings
 }
 
 // origin says where the settings of a recorded go test are used again.
@@ -59,7 +61,7 @@ func (o origin) settings(in *artifact.Invocation) testSettings {
 		case flag == "-count=1":
 		case o.keeps(name, value):
 			s.build = append(s.build, flag)
-		case s.isExisting && slices.Contains(runFlags, name) && (hasValue || name == "short"):
+		case name == "short", s.isExisting && slices.Contains(runFlags, name) && hasValue:
 			s.flags = append(s.flags, flag)
 		case s.isExisting && name == "schema" && o.has(value):
 			s.flags = append(s.flags, flag)
@@ -67,7 +69,7 @@ func (o origin) settings(in *artifact.Invocation) testSettings {
 			s.leftOut = append(s.leftOut, flag)
 		}
 	}
-	if s.isExisting && begins(rest, ".", "-args") {
+	if begins(rest, ".", "-args") {
 		s.args = rest[1:]
 	}
 	if o.within { // a test's own flags can name any file
@@ -91,6 +93,14 @@ func (o origin) variables(recorded []string) (env []string) {
 		env = append(env, "GOWORK="+work)
 	}
 	return env
+}
+
+// warn names the arguments that are left out.
+func (s testSettings) warn(w io.Writer) {
+	if s.leftOut != nil {
+		fmt.Fprintf(w, "faultline: warning: the run may differ, because it lacks these recorded arguments: %s\n",
+			artifact.Visible(strings.Join(s.leftOut, " ")))
+	}
 }
 
 // commandLine returns the program and the arguments that run a test.

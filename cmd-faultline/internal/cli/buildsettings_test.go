@@ -99,6 +99,13 @@ func TestReplayKeepsArgumentsOfFaultlineTest(t *testing.T) {
 	}
 }
 
+func TestReplayKeepsArgumentsOfGoTest(t *testing.T) {
+	want := strings.Fields("go test -ldflags=-X=main.mode=x -count=1 -short -run ^TestKV$ . -args -nodes=5")
+	if got := (origin{}).settings(&artifact.Invocation{Args: want}).commandLine("TestKV"); !slices.Equal(got, want) {
+		t.Errorf("it runs %q, want %q", got, want)
+	}
+}
+
 // variable returns the last value of a variable among settings.
 func variable(settings []string, name string) string {
 	value := ""

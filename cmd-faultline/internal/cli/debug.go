@@ -173,8 +173,8 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 	if err := describePrograms(d, a.Artifact); err != nil {
 		return err
 	}
-	recorded := invocationOf(a.original.Replay)
-	settings := origin{dir, d.Dir, o.within != ""}.settings(recorded)
+	settings := origin{dir, d.Dir, o.within != ""}.settings(invocationOf(a.original.Replay))
+	settings.warn(s.Err)
 	o.Shrunk, o.Test = a.shrunk, a.original.Test
 	for _, pair := range os.Environ() {
 		if name, _, _ := strings.Cut(pair, "="); len(withoutSeeds([]string{pair})) == 0 || name == "FAULTLINE_SHARD" {
@@ -185,7 +185,13 @@ func (s *session) describeReplay(d *delve.Session, a *failedRun, o debugOptions)
 	d.BuildEnv, d.Flags = settings.env, settings.build
 	d.Args = []string{"-test.v", "-test.run=" + testpattern.Exact(a.original.Test)}
 	if settings.isExisting {
-		return s.describeExisting(d, recorded.Args[2:])
+		return s.describeExisting(d, settings.commandLine(a.original.Test)[2:])
+	}
+	if slices.Contains(settings.flags, "-short") {
+		d.Args = append(d.Args, "-test.short")
+	}
+	if settings.args != nil {
+		d.Args = append(d.Args, settings.args[1:]...)
 	}
 	return nil
 }

@@ -52,10 +52,7 @@ func (s *session) testCommand(a *artifact.Artifact, dir, schedule, within string
 		name, value = "FAULTLINE_SCHEDULE", full
 	}
 	settings := origin{dir, pkg, within != ""}.settings(invocationOf(a.Report.Replay))
-	if settings.leftOut != nil {
-		fmt.Fprintf(s.Err, "faultline: warning: the run may differ, because it lacks these recorded arguments: %s\n",
-			artifact.Visible(strings.Join(settings.leftOut, " ")))
-	}
+	settings.warn(s.Err)
 	in := &artifact.Invocation{Dir: pkg, Env: settings.env, Args: settings.commandLine(a.Report.Test)}
 	in.Env = append(in.Env, name+"="+value)
 	for _, variable := range a.Report.Env {

@@ -2,6 +2,7 @@
 package gotest
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -20,7 +21,8 @@ type Test struct {
 	Package string   // import path of the package
 	Dir     string   // directory that go test runs it in
 	Name    string   // full name
-	Flags   []string // build flags of go test that change the test, such as -race
+	Flags   []string // flags of go test that change the test, such as -race
+	Args    []string // the test's own flags and arguments
 	Work    string   // GOWORK, if it is set: another workspace than that of Dir, or off
 	Arch    string   // FAULTLINE_ARCH, if it is set
 
@@ -46,6 +48,10 @@ func Find(test string) Test {
 		Flags:   append(moduleFlags(os.Getenv("GOFLAGS")), commandFlags()...),
 	}
 	p.Arch = strings.TrimSpace(os.Getenv(testbinary.ArchVariable))
+	if short := flag.Lookup("test.short"); short != nil && short.Value.String() == "true" {
+		p.Flags = append(p.Flags, "-short")
+	}
+	p.Args = ownArgs(startArgs[1:])
 	info, ok := debug.ReadBuildInfo()
 	if !ok {
 		return p
@@ -61,7 +67,37 @@ func Find(test string) Test {
 			p.Flags = append(p.Flags, "-race")
 		}
 	}
+	p.Flags = append(p.Flags, testbinary.ToolFlags(info)...)
 	return p
+}
+
+// startArgs is the command line of the program; tests can change os.Args.
+var startArgs = slices.Clone(os.Args)
+
+// ownArgs returns the arguments of a test binary without the flags of package testing.
+func ownArgs(args []string) (own []string) {
+	for len(args) > 0 && args[0] != "--" && strings.HasPrefix(args[0], "-") {
+		name, _, hasValue := strings.Cut(strings.TrimLeft(args[0], "-"), "=")
+		words := 1
+		if !hasValue && takesValue(name) {
+			words = min(2, len(args))
+		}
+		if !strings.HasPrefix(name, "test.") {
+			own = append(own, args[:words]...)
+		}
+		args = args[words:]
+	}
+	return append(own, args...)
+}
+
+// takesValue reports whether the argument after a flag is its value.
+func takesValue(name string) bool {
+	f := flag.Lookup(name)
+	if f == nil {
+		return false
+	}
+	b, ok := f.Value.(interface{ IsBoolFlag() bool })
+	return !ok || !b.IsBoolFlag()
 }
 
 // commandFlags are those that were typed after go test and that the build information does
@@ -99,6 +135,9 @@ func (p Test) Recorded() *artifact.Invocation {
 	in := &artifact.Invocation{
 		Dir:  p.Dir,
 		Args: slices.Concat([]string{"go", "test"}, p.Flags, []string{"-count=1", "-run", p.Pattern(), "."}),
+	}
+	if len(p.Args) > 0 {
+		in.Args = slices.Concat(in.Args, []string{"-args"}, p.Args)
 	}
 	if p.Via != nil {
 		in.Args = slices.Concat(p.Via.Words, []string{"."}, p.Via.Args)

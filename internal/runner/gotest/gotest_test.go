@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -82,7 +83,9 @@ func TestCommandKeepsTypedFlags(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	parent := exec.Command("sh", "-c", human.ShellQuote(self)+" -test.run='^TestCommandKeepsTypedFlags$'; true", "-modfile", "other.mod", "-mod=mod", "-v", "-args", "-mod=vendor")
+	script := human.ShellQuote(self) + " -nodes 5 -test.short -test.run '^TestCommandKeepsTypedFlags$' data; true"
+	parent := exec.Command("sh", "-c", script,
+		"-modfile", "other.mod", "-mod=mod", "-ldflags", "-X=main.mode=x", "-v", "-args", "-mod=vendor")
 	parent.Args[0] = "go"
 	parent.Dir = t.TempDir()
 	parent.Env = append(os.Environ(), "GOTEST_PRINT=1")
@@ -91,7 +94,11 @@ func TestCommandKeepsTypedFlags(t *testing.T) {
 		t.Fatalf("%v: %s", err, out)
 	}
 	want := " go test " + human.ShellQuote("-modfile="+parent.Dir+"/set.mod") + " " + human.ShellQuote("-modfile="+parent.Dir+"/other.mod") + " -mod=mod "
-	if !strings.Contains(string(out), want) {
-		t.Errorf("got %s, want %s", out, want)
+	for _, want := range []string{want, " -short ", " -ldflags=-X=main.mode=x ", " . -args -nodes 5 data\n"} {
+		if !strings.Contains(string(out), want) {
+			t.Errorf("got %s, want %s", out, want)
+		}
 	}
 }
+
+var _ = flag.Int("nodes", 0, "stands for a flag of a user's test")

@@ -153,6 +153,8 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 			note = "it is the same failure as that of " + first
 		} else if note = s.shrunkBefore(j, f); note == "" && s.canShrink(full, f) {
 			progress = announce(t, f, s.replayCommand(j))
+		} else {
+			s.announceSeed(j)
 		}
 	})
 	contain("looking for a run that passes", func() { j.passing = s.passingOfReplay(t, j, r, full, f) })

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -95,6 +96,14 @@ func announce(t *testing.T, f *kernel.Failure, replay string) (progress func(sum
 			last = time.Now()
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: down to %s\n", t.Name(), summary)
 		}
+	}
+}
+
+// announceSeed prints the replay command of a failure that is not shrunk, in case the process dies while it makes
+// the report. It prints nothing if the user or faultline test knows the run already.
+func (s *Sweep) announceSeed(j job) {
+	if j.replay == nil && s.env.Run == nil && protocol.CurrentSuite() == nil {
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: a run fails; it replays with %s\n", s.replayCommand(j))
 	}
 }
 
