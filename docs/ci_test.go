@@ -142,6 +142,10 @@ func (r *runner) job(j job) bool {
 			r.t.Fatal(err)
 		}
 	}
+	prepare := outsideAClone(r.t)
+	if slices.ContainsFunc(j.steps, func(s ciStep) bool { return strings.HasPrefix(s.run, "git clone") }) {
+		prepare += "rm -rf ../faultline ../bin\n" // the job installs the command itself
+	}
 	passed, prepared := true, false
 	for _, s := range j.steps {
 		switch {
@@ -149,17 +153,17 @@ func (r *runner) job(j job) bool {
 		case s.action != "":
 			r.action(s.action, s.with)
 		default:
-			if !prepared && !r.shell(outsideAClone(r.t)) {
+			if !prepared && !r.shell(prepare) {
 				r.t.FailNow()
 			}
 			prepared = true
-			passed = s.run == installs || r.shell(s.run, j.env, s.env)
+			passed = s.run == installs || r.shell(r.text(s.run), j.env, s.env)
 		}
 	}
 	return passed
 }
 
-// installs is the step that the commands for a clone replace.
+// installs is the step that scripts/release puts in place of the steps for a clone.
 const installs = "go install github.com/hmdsefi/faultline/cmd-faultline/faultline@" + faultline.Version
 
 // shorter makes seconds of what takes hours.
@@ -193,6 +197,7 @@ func (r *runner) shell(commands string, envs ...map[string]any) bool {
 // text returns a text of a workflow, with what its expressions stand for.
 func (r *runner) text(value any) string {
 	s := strings.NewReplacer("${{ hashFiles('**/go.sum') }}", "sums", "${{ github.event.pull_request && 'HEAD^' }}", "",
+		"${{ vars.FAULTLINE_URL }}", checkoutDir(r.t),
 		"${{ github.workspace }}", r.path("shop"), "${{ github.run_id }}", fmt.Sprint(r.run)).Replace(fmt.Sprint(value))
 	if strings.Contains(s, "${{") {
 		r.t.Fatalf("what is %s?", s)

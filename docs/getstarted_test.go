@@ -12,9 +12,17 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/faultline"
 )
 
 var released = flag.Bool("released", false, "get-started: get the released modules, from the proxy of the environment, in place of this checkout")
+
+// The two ways in which the guide adds the library.
+const (
+	usesClone   = "go work use .\n"
+	getsRelease = "go get github.com/hmdsefi/faultline/faultline@" + faultline.Version + "\n"
+)
 
 // step is a fenced block of a guide: commands and what they print, or a file,
 // or a change of one.
@@ -63,10 +71,12 @@ func TestGetStarted(t *testing.T) {
 	ran := 0
 	for i, s := range list {
 		switch {
-		case s.key == "with" && s.value == "clone": // scripts/release removes this block
-		case s.key == "with" && !*released:
+		case s.text == usesClone || s.text == getsRelease: // scripts/release replaces the first with the second
 			ran++
-			s.text = "go work use .\n"
+			s.text = usesClone
+			if *released {
+				s.text = getsRelease
+			}
 			f.run(s, step{})
 		case s.lang == "sh":
 			ran++

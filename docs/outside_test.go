@@ -4,27 +4,53 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"testing/fstest"
 )
 
+// checkoutDir returns the absolute path of this checkout.
+func checkoutDir(t *testing.T) string {
+	t.Helper()
+	dir, err := filepath.Abs(root(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return dir
+}
+
+// commandsWith returns the block of commands in README.md that has a text.
+func commandsWith(t *testing.T, text string) string {
+	t.Helper()
+	for _, s := range steps(read(t, "README.md")) {
+		if s.lang == "sh" && strings.Contains(s.text, text) {
+			return s.text
+		}
+	}
+	t.Fatal("README.md has no commands with " + text)
+	return ""
+}
+
 // outsideAClone returns the commands of README.md for a module of a user that takes
 // faultline from a clone. They clone this checkout.
 func outsideAClone(t *testing.T) string {
 	t.Helper()
-	checkout, err := filepath.Abs(root(t))
-	if err != nil {
-		t.Fatal(err)
+	return "URL='" + checkoutDir(t) + "'\n" + commandsWith(t, "git clone")
+}
+
+// Until scripts/release has run, the address in the import paths has other code.
+func TestNoPageNeedsARelease(t *testing.T) {
+	if !strings.Contains(read(t, filepath.Join(root(t), "README.md")), "<!-- unreleased") {
+		t.Skip("there is a release")
 	}
-	const url = "https://github.com/hmdsefi/faultline"
-	for _, s := range steps(read(t, "README.md")) {
-		if s.lang == "sh" && strings.Contains(s.text, url+" ") {
-			return strings.Replace(s.text, url+" ", "'"+checkout+"' ", 1)
+	path := regexp.QuoteMeta("github.com/hmdsefi/faultline")
+	needsRelease := regexp.MustCompile(path + `\S*@|(https://(pkg.go.dev/)?|go get )` + path)
+	for _, page := range everyPage(t) {
+		if found := needsRelease.FindString(read(t, page)); found != "" && filepath.Base(page) != "comparison.md" {
+			t.Errorf("%s has %s; see \"A release\" in HACKING.md", page, found)
 		}
 	}
-	t.Fatal("README.md has no commands that clone " + url)
-	return ""
 }
 
 // TestOutsideAClone takes a module of a user, in a path with a space, from faultline init to a
@@ -37,6 +63,9 @@ func TestOutsideAClone(t *testing.T) {
 	const check = "\ngo vet -C simtest\nFAULTLINE_SEEDS=5 FAULTLINE_PROGRAMS=required go test -C simtest -count=1\n"
 	commands := outsideAClone(t) + check + `rm -r third_party simtest
 faultline init --from "file://$(dirname "$PWD")/faultline"
+mkdir ../byhand && cd ../byhand && go mod init example.com/byhand
+echo 'package byhand; import _ "github.com/hmdsefi/faultline/simdisk"' >byhand.go
+` + commandsWith(t, ">>go.mod") + `go list -deps . && cd ../shop
 rm -rf ../faultline` + check
 	if *released {
 		commands = installs + "\nfaultline init\ntest ! -e third_party" + check

@@ -56,7 +56,7 @@
 // # Environment
 //
 // FAULTLINE_SEED runs one seed, FAULTLINE_SEEDS sets how many run, and FAULTLINE_FOR runs seeds for a
-// time. The [reference] lists all variables.
+// time. The file docs/reference/environment.md of the repository lists all variables.
 //
 // # Nodes as callbacks
 //
@@ -74,6 +74,4 @@
 // Ordinary programs run on Linux. On macOS and Windows, which are experimental, they run in a container.
 // Tests that call Run must not be parallel, because crypto/rand is seeded for the whole process.
 // The virtual time of a run is at most 100 years.
-//
-// [reference]: https://github.com/hmdsefi/faultline/blob/main/docs/reference/environment.md
 package faultline

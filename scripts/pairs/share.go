@@ -31,7 +31,7 @@ func (b *bench) simulatorShare(j job, results samples) error {
 
 var (
 	// simulates matches the modules of the simulator, and the functions that it adds to the standard library.
-	simulates      = regexp.MustCompile(`hmdsefi/faultline/(kernel|simnet|simdisk|simgo|fault|faultline|internal|history)\b|^\w[\w/]*\.(\(\*)?sim[A-Z]`)
+	simulates      = regexp.MustCompile(`github.com/hmdsefi/faultline/(kernel|simnet|simdisk|simgo|fault|faultline|internal|history)\b|^\w[\w/]*\.(\(\*)?sim[A-Z]`)
 	swapsVariables = regexp.MustCompile(`^runtime\.(\(\*sim(Variables|Pages)\)|sim\w*Variables)`)
 	// helpers are the packages whose time belongs to their caller.
 	helpers = []string{"runtime.", "internal/", "syscall.", "sync.", "bytes.", "slices.", "crypto/internal", "crypto/sha256"}

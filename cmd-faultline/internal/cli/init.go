@@ -27,6 +27,9 @@ func initCommand(s *session) *cobra.Command {
 			if o.From == "" {
 				o.From = ownSource(version(s.Env).Version)
 			}
+			if o.From == "" {
+				return usagef("cannot find the clone that this command was built in; name a clone with --from")
+			}
 			o.Command, o.Progress = args, s.Err
 			ctx, stop := signal.NotifyContext(s.context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 			defer stop()
@@ -47,8 +50,8 @@ func initCommand(s *session) *cobra.Command {
 
 var releasedVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+(-(alpha|beta|rc)[.\d]*)?$`)
 
-// ownSource returns where the library is that belongs to this command: its version, the clone that
-// it was built in, or faultline's repository.
+// ownSource returns where the library is that belongs to this command: its version, or the clone that
+// it was built in. It returns "" if that clone cannot be found.
 func ownSource(version string) string {
 	if releasedVersion.MatchString(version) {
 		return version
@@ -59,5 +62,5 @@ func ownSource(version string) string {
 			return clone
 		}
 	}
-	return "https://github.com/hmdsefi/faultline"
+	return ""
 }
