@@ -81,7 +81,7 @@ func (c *Command) add(name, pkg string) {
 	w := c.world
 	w.startIn2026()
 	w.commands = append(w.commands, c)
-	n := &Node{world: w, madeBy: "Command"}
+	n := &Node{world: w, kind: commandNode}
 	w.attach(n, w.sim.AddNode(name, c.program("Command", pkg, n, c.args)))
 	w.programs.servers = append(w.programs.servers, name)
 	w.Group("servers", n)

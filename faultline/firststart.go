@@ -87,10 +87,10 @@ func (f *firstStart) save(w *World) {
 	for _, n := range w.nodes {
 		i := slices.IndexFunc(w.services, func(s Service) bool { return n != nil && s.name == n.Name() })
 		switch {
-		case n == nil || n.Boot() == 0 || n.madeBy == "Ready":
+		case n == nil || n.Boot() == 0 || n.kind == probeNode:
 		case i >= 0:
 			w.outside.call(func() { services[n.Name()], err = w.services[i].Save() })
-		case n.madeBy == "Command":
+		case n.kind == commandNode:
 			disks[n.Name()], err = image.Read(n.disk)
 		default:
 			return

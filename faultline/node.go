@@ -18,11 +18,22 @@ type Node struct {
 	net   *simnet.Port
 	disk  *simdisk.Volume
 
-	madeBy   string   // the call, such as GoServer, if its program is ordinary Go
+	kind     nodeKind
 	versions []string // names of other versions of such a program
 
 	buggifyPoints map[string]*buggifyPoint // at which it may misbehave
 }
+
+// nodeKind says what runs on a node.
+type nodeKind int
+
+const (
+	callbackNode nodeKind = iota
+	goServerNode          // a function in ordinary Go; also of a spare or a service
+	goClientNode          // a client in ordinary Go
+	commandNode           // a main package
+	probeNode             // the readiness probes
+)
 
 // Send sends a message to another node by name. The message is handed over by reference: neither
 // side may change it afterwards, and doing so fails the run. An unknown name fails the run too. A

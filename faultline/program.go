@@ -60,7 +60,8 @@ func (w *World) GoServers(count int, main func(n *Node)) []*Node {
 // takes about a minute. The setup is called once more for that, on a world that is
 // thrown away.
 func (w *World) GoServer(name string, main func(n *Node)) *Node {
-	n := w.goNode("GoServer", name, main, w.sim.AddNode)
+	w.before("GoServer")
+	n := w.goNode(goServerNode, name, main, w.sim.AddNode)
 	w.programs.servers = append(w.programs.servers, name)
 	w.Group("servers", n)
 	return n
@@ -74,7 +75,8 @@ func (w *World) GoClient(name string, f func(c *Client)) *Node {
 	if f != nil {
 		main = func(n *Node) { f(newClient(w, n, nil)) }
 	}
-	n := w.goNode("GoClient", name, main, w.sim.AddNode)
+	w.before("GoClient")
+	n := w.goNode(goClientNode, name, main, w.sim.AddNode)
 	w.Group("clients", n)
 	return n
 }
@@ -97,9 +99,10 @@ func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
 }
 
 // goNode adds a node that runs an ordinary Go program. add is AddNode or AddMachine.
-func (w *World) goNode(call, name string, main func(n *Node), add func(string, kernel.Factory) *kernel.Node) *Node {
-	w.before(call)
-	n := &Node{world: w, madeBy: call}
+func (w *World) goNode(
+	kind nodeKind, name string, main func(n *Node), add func(string, kernel.Factory) *kernel.Node,
+) *Node {
+	n := &Node{world: w, kind: kind}
 	var program kernel.Factory // nil is a setup error
 	switch {
 	case !w.simulatePrograms():
@@ -214,7 +217,7 @@ func (w *World) simulatePrograms() bool {
 	w.injector.SetResolver(network)
 	w.programs.runtime.Supervise = w.supervise
 	w.programs.runtime.FailStop = w.failStop
-	w.programs.runtime.MustFinish = func(n *kernel.Node) bool { return w.node(n).madeBy == "GoClient" }
+	w.programs.runtime.MustFinish = func(n *kernel.Node) bool { return w.node(n).kind == goClientNode }
 	w.programs.runtime.ExpectDeadlock = w.replay != nil && w.replay.Expect != nil && w.replay.Expect.Kind == KindDeadlock
 	w.programs.runtime.FailOnLeaks = w.opt.Leaks == FailOnLeaks
 	w.programs.runtime.StepLimit = w.opt.Timeout / 2 // before the run would be abandoned

@@ -10,7 +10,8 @@ import (
 // GoSpare adds a server whose program is ordinary Go, see [World.GoServer], to the group
 // "spares". It is not started: a fault of kind [fault.Join] starts it at run time.
 func (w *World) GoSpare(name string, main func(n *Node)) *Node {
-	n := w.goNode("GoSpare", name, main, w.sim.AddMachine)
+	w.before("GoSpare")
+	n := w.goNode(goServerNode, name, main, w.sim.AddMachine)
 	w.programs.servers = append(w.programs.servers, name)
 	w.spares = append(w.spares, n)
 	w.Group("spares", n)
@@ -70,11 +71,11 @@ func (w *World) graceful(script []fault.Fault) []fault.Fault {
 func (w *World) canHaveVersion(call, name string, n *Node) bool {
 	why := ""
 	switch {
-	case n.madeBy == "GoClient":
+	case n.kind == goClientNode:
 		why = "is a client in ordinary Go and has no versions; give it servers"
-	case call == "GoVersion" && n.madeBy == "":
+	case call == "GoVersion" && n.kind == callbackNode:
 		why = "does not run ordinary Go; use World.Version for it"
-	case call == "Version" && n.madeBy != "":
+	case call == "Version" && n.kind != callbackNode:
 		why = "runs ordinary Go; use World.GoVersion for it"
 	default:
 		return true

@@ -49,7 +49,7 @@ func (w *World) AddService(name string, open func() (Service, error)) *Node {
 	if w.before("AddService") && w.simulatePrograms() {
 		w.Saved(name) // draws within the simulation what open may ask for
 		if s, ok := w.openService(name, open); ok && s.Main != nil {
-			return w.goNode("AddService", name, s.Main, w.sim.AddNode)
+			return w.goNode(goServerNode, name, s.Main, w.sim.AddNode)
 		} else if ok {
 			newHandler = s.NewHandler
 		}

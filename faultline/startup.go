@@ -144,7 +144,8 @@ func (w *World) armStartup() {
 	if w.askedQuiet {
 		w.sim.Misuse(errors.New("faultline: the setup calls World.QuietAt, but that time depends on when the system is ready; call it in the check or the client"))
 	}
-	w.goNode("Ready", "readiness", func(*Node) { w.probe() }, w.sim.AddNode)
+	w.before("Ready")
+	w.goNode(probeNode, "readiness", func(*Node) { w.probe() }, w.sim.AddNode)
 	w.started = true
 	for _, n := range w.group("clients") {
 		n.CancelStart()

@@ -106,12 +106,6 @@ func (f *File) SetSchedule(id int64, schedule []byte, artifact string) error {
 	return f.fail(err)
 }
 
-// SetSite changes the site of a finding, unless another finding already has that signature.
-func (f *File) SetSite(id int64, site string) error {
-	_, err := f.db.Exec(`UPDATE OR IGNORE findings SET site = ? WHERE id = ?`, site, id)
-	return f.fail(err)
-}
-
 // Unchecked returns the findings of a test whose state is about another version of the code
 // than that of t.
 func (f *File) Unchecked(t Test) ([]Finding, error) {

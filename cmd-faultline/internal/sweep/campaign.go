@@ -74,9 +74,6 @@ func (c *Campaign) Run(ctx context.Context, binaries []*Binary) error {
 	if err := c.File.BeginSweep(); err != nil {
 		return err
 	}
-	if err := upgradeCrashes(c.File); err != nil {
-		return err
-	}
 	for i, b := range binaries {
 		if err := c.discover(ctx, b, fmt.Sprintf("package %d of %d", i+1, len(binaries))); err != nil {
 			return err

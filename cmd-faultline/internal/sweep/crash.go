@@ -40,33 +40,3 @@ func (r *result) crashNote(p *process) string {
 
 // cause says how a process crashed and what it printed last.
 func (p *process) cause() string { return testproc.Cause(p.crash(), p.lastWords) }
-
-// upgradeCrashes adds the cause to crash findings whose site only says how the process ended, as
-// in older files. Otherwise a known crash would be reported as both gone and new.
-func upgradeCrashes(file *findings.File) error {
-	list, err := file.Findings()
-	if err != nil {
-		return err
-	}
-	for _, f := range list {
-		first, output, _ := strings.Cut(f.Message, "\n")
-		if f.Kind != KindCrash || !strings.HasPrefix(first, "the test process "+f.Site+", twice;") {
-			continue
-		}
-		if err := file.SetSite(f.ID, testproc.Cause(f.Site, recordedLastWords(output))); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// recordedLastWords returns the output in such a finding up to the crash. If a child process has crashed, the
-// output ends with the report of its parent.
-func recordedLastWords(output string) string {
-	if i := strings.LastIndex(output, "the process with the simulated runtime "); i >= 0 {
-		if report := strings.LastIndex("\n"+output[:i], "\n--- FAIL: "); report >= 0 {
-			return output[:report]
-		}
-	}
-	return output
-}

@@ -32,7 +32,7 @@ func found(t *testing.T, c *Campaign) string {
 	return text
 }
 
-// A crash with another message is a new finding. A crash that an older file has stays known.
+// A crash with another message is a new finding. A crash that the file has stays known.
 func TestCrashesAreToldApart(t *testing.T) {
 	t.Parallel()
 	c := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: 8})
@@ -40,8 +40,9 @@ func TestCrashesAreToldApart(t *testing.T) {
 	if err := c.File.AddTest(&old); err != nil {
 		t.Fatal(err)
 	}
+	const site = "exited with status 1: entry # is corrupt"
 	_, err := c.File.Save(old, findings.Result{Part: findings.Part{After: 4}, Failures: []findings.Failure{{
-		Signature: findings.Signature{Kind: "crash", Check: "crash", Site: "exited with status 1"}, Seed: "number 3", Seeds: 1,
+		Signature: findings.Signature{Kind: "crash", Check: "crash", Site: site}, Seed: "number 3", Seeds: 1,
 		Message: "the test process exited with status 1, twice; FAULTLINE_FROM=3 FAULTLINE_SEEDS=1 runs the seed\nentry 3 is corrupt"}}})
 	if err := errors.Join(err, c.File.EndSweep([]int64{1}), c.Run(t.Context(), []*Binary{player(t, "two crashes")})); err != nil {
 		t.Fatal(err)
