@@ -22,8 +22,8 @@ func TestHashOfDataWord(t *testing.T) {
 				words := (*[2]unsafe.Pointer)(unsafe.Pointer(&key))
 				return typehash(words[0], words[1], 1)
 			}
-			hashes := map[uintptr]any{}
-			add := func(key any) { hashes[hash(key)] = key }
+			hashes := map[any]uintptr{}
+			add := func(key any) { hashes[key] = hash(key) }
 			add(reflect.TypeFor[int]())
 			add(errors.New("a text that is longer than two words"))
 			for i := range 1000 { // short texts share a block of the heap, which fills up later
@@ -34,10 +34,19 @@ func TestHashOfDataWord(t *testing.T) {
 			add(errors.New(string(binary.NativeEndian.AppendUint64(looksLikeAString, 1))))
 			add(&changing) // keeps it in the heap
 			changing[0]++
-			for first, key := range hashes {
+			for key, first := range hashes {
 				if hash(key) != first {
 					t.Errorf("%v has two hashes", key)
 				}
+			}
+			distinct := map[uintptr]bool{}
+			for i := range 100 { // as a map hashes the same keys
+				var key any = errors.New(strconv.Itoa(i))
+				words := (*[2]unsafe.Pointer)(unsafe.Pointer(&key))
+				distinct[typehash(words[0], unsafe.Pointer(&words[1]), 1)] = true
+			}
+			if len(distinct) != 100 {
+				t.Errorf("100 errors have %d hashes", len(distinct))
 			}
 		}))
 	}, runFor(time.Second)).mustPass(t)

@@ -97,14 +97,19 @@ func TestFirstStartIsNotReused(t *testing.T) {
 		"varied start": func(*faultline.Command) {},
 	} {
 		t.Run(name, func(t *testing.T) {
+			answered := map[uint64]bool{}
 			faultline.Run(t, faultline.Options{Seeds: 2, Duration: time.Second, ColdStarts: -1, VaryStart: name == "varied start"}, func(w *faultline.World) {
 				change(migrator(w, "a"))
 				asker(w, func(answer string) {
+					answered[w.Sim().Seed()] = true // World.Seed would itself prevent the reuse
 					if !strings.HasPrefix(answer, "true") {
 						w.Fail("each seed migrates", "the answer is %s", answer)
 					}
 				})
 			})
+			if len(answered) < 2 {
+				t.Errorf("the client got an answer in %d of 2 seeds", len(answered))
+			}
 		})
 	}
 }

@@ -56,10 +56,22 @@ func TestBigSteps(t *testing.T) {
 			if n := small.left(); n.Faults > c.most || n.Choices > 0 {
 				t.Errorf("%v are left after %d runs, want at most %d faults", n, s.Runs, c.most)
 			}
+			for _, n := range c.needed {
+				wantKept(t, small, fmt.Sprint("power#", n))
+			}
 			if longest == 0 {
 				t.Error("no run ends after the time of the failure")
 			}
 		})
+	}
+}
+
+// wantKept checks that a shrunk schedule has a fault that the failure needs.
+func wantKept(t *testing.T, small outcome, id string) {
+	t.Helper()
+	faults := scheduleOf(small.before, small.entries).Faults
+	if !slices.ContainsFunc(faults, func(f fault.Fault) bool { return f.ID == id }) {
+		t.Errorf("%s is lost; the faults are %v", id, faults)
 	}
 }
 
@@ -136,7 +148,9 @@ func TestFewRunsHalve(t *testing.T) {
 			}
 			return working(nil)
 		}
-		if left := s.search().left().Faults; left > 150/7 {
+		small := s.search()
+		wantKept(t, small, needed)
+		if left := small.left().Faults; left > 150/7 {
 			t.Errorf("%d faults are left after %d runs, if %s is the cause", left, s.Runs, needed)
 		}
 	}
