@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 	"testing/cryptotest"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/image"
+	"github.com/hmdsefi/faultline/faultline/internal/startup"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -27,12 +27,7 @@ type firstStart struct {
 	services map[string]any         // see Service.Save
 }
 
-const (
-	firstStartSeed = 0x5747_0000_0000_0001
-	startupCrashID = "start-up#1"
-)
-
-func isStartupCrash(f fault.Fault) bool { return strings.HasSuffix(f.ID, startupCrashID) }
+const firstStartSeed = 0x5747_0000_0000_0001
 
 // executeAfterFirstStart performs the first start, and then the run that has asked for it.
 func (r runConfig) executeAfterFirstStart(deadline time.Time) *runResult {
@@ -143,21 +138,16 @@ func (w *World) armFirstStart() {
 			}
 		}
 	}
-	crashes := slices.DeleteFunc(w.rules.Only(fault.Kill, fault.PowerLoss), func(r fault.Rule) bool { return len(r.Whens) > 0 })
+	crashes := startup.CrashRules(w.rules)
 	switch draws, cold := w.sim.Stream("start-up"), len(crashes) > 0 && w.coldStart(); {
 	case w.replay != nil:
-		s.crash = slices.DeleteFunc(slices.Clone(w.replay.Faults), func(f fault.Fault) bool { return !isStartupCrash(f) })
+		s.Crash = slices.DeleteFunc(slices.Clone(w.replay.Faults), func(f fault.Fault) bool { return !startup.IsCrash(f) })
 	case w.atSites != nil:
-		s.crash = w.enterPhase(run.StartUpPhase)
+		s.Crash = w.enterPhase(run.StartUpPhase)
 	case cold:
-		rule := crashes[draws.Between(0, 0, int64(len(crashes)-1))]
-		s.crash = []fault.Fault{{ID: startupCrashID, Kind: rule.Kind, Target: rule.Target, For: 100 * time.Millisecond,
-			At: time.Duration(draws.Between(1, 0, int64(f.took)))}}
-		if n := int64(len(rule.Profiles)); n > 0 {
-			s.crash[0].Profile = rule.Profiles[draws.Between(2, 0, n-1)]
-		}
+		s.Crash = []fault.Fault{startup.DrawCrash(draws, crashes, f.took)}
 	}
-	if err := w.injector.Arm(s.crash, fault.Options{Budget: w.atSites != nil && !w.opt.Unrestricted}); err != nil {
+	if err := w.injector.Arm(s.Crash, fault.Options{Budget: w.atSites != nil && !w.opt.Unrestricted}); err != nil {
 		w.sim.Misuse(err)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/startup"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
@@ -44,7 +45,7 @@ func (w *World) enterPhase(phase run.Phase) []fault.Fault {
 	if phase == run.StartUpPhase { // there are no clients yet that could overtake a call or hang up
 		rules = rules.Without(fault.Pause, fault.HoldCall, fault.HangUp)
 		for i := range faults {
-			faults[i].ID += "/" + startupCrashID
+			faults[i].ID += "/" + startup.CrashID
 		}
 	}
 	w.survey = w.injector.Survey(rules, reliable)

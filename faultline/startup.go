@@ -3,12 +3,12 @@ package faultline
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/startup"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -25,30 +25,6 @@ func Listens(port int) Probe {
 // Answers returns a probe that gets an HTTP path, such as "/healthz", and needs a status below 400.
 func Answers(port int, path string) Probe {
 	return func(node string) error { return probeHTTP(node, port, path) }
-}
-
-// startup is the phase before the system is ready.
-type startup struct {
-	probes  []*nodeProbe
-	waiting map[*Node][]*Node // nodes that have not started, and the nodes that they wait for
-	crash   []fault.Fault     // during the phase
-	ready   bool
-	end     time.Duration // 0 until the phase is over
-	shift   time.Duration // how much later it has ended than the options or the replayed schedule assume
-}
-
-type nodeProbe struct {
-	node  *Node // nil for the whole system
-	probe Probe
-	boot  int   // of the node when the probe succeeded; 0 before
-	err   error // why it has not succeeded
-}
-
-func (p *nodeProbe) run(name string, boot int) {
-	p.err = cmp.Or(p.err, errors.New("its probe has not returned"))
-	if p.err = p.probe(name); p.err == nil {
-		p.boot = boot
-	}
 }
 
 // Ready says when nodes are ready. Without nodes the probe is for the whole system: it gets an empty name,
@@ -73,7 +49,7 @@ func (w *World) Ready(probe Probe, nodes ...*Node) {
 		nodes = []*Node{nil}
 	}
 	for _, n := range nodes {
-		w.startup.probes = append(w.startup.probes, &nodeProbe{node: n, probe: probe})
+		w.startup.AddProbe(n, probe)
 	}
 }
 
@@ -82,7 +58,7 @@ func (w *World) Ready(probe Probe, nodes ...*Node) {
 func (w *World) StartAfter(n *Node, others ...*Node) {
 	if w.beginStartup("StartAfter", append([]*Node{n}, others...)) {
 		n.CancelStart()
-		w.startup.waiting[n] = append(w.startup.waiting[n], others...)
+		w.startup.StartAfter(n, others)
 	}
 }
 
@@ -91,7 +67,7 @@ func (w *World) beginStartup(call string, nodes []*Node) bool {
 		return false
 	}
 	if w.startup == nil {
-		w.startup = &startup{waiting: map[*Node][]*Node{}}
+		w.startup = startup.New[*Node]()
 	}
 	return true
 }
@@ -165,26 +141,9 @@ func (w *World) group(name string) (nodes []*Node) {
 	return nodes
 }
 
-// probe runs the probes until the system is ready. It asks often at first, so that a short start is measured well.
+// probe runs the probes until the system is ready.
 func (w *World) probe() {
-	s := w.startup
-	for pause := time.Millisecond; !s.ready; pause = min(pause+pause/4, 100*time.Millisecond) {
-		time.Sleep(pause) //faultline:allow wall-clock ordinary Go sleeps in virtual time
-		for _, p := range s.probes {
-			if p.node != nil && p.node.Alive() && p.boot != p.node.Boot() {
-				p.run(p.node.Name(), p.node.Boot())
-			}
-		}
-		if !w.startWaiting() {
-			continue
-		}
-		s.ready = !slices.ContainsFunc(s.probes, func(p *nodeProbe) bool {
-			if p.node == nil && p.boot == 0 {
-				p.run("", 1)
-			}
-			return p.boot == 0
-		})
-	}
+	w.startup.Probe(w.startWaiting)
 	w.first.ready(w)
 	defer leave(w.enter())
 	w.survey.End() // a later crash would reach the clients
@@ -193,17 +152,11 @@ func (w *World) probe() {
 // startWaiting starts the nodes whose dependencies are ready. It reports whether all nodes are ready, with the crash over.
 func (w *World) startWaiting() bool {
 	defer leave(w.enter())
-	s := w.startup
-	for _, n := range w.nodes {
-		if others, waits := s.waiting[n]; waits && !slices.ContainsFunc(others, s.notReady) {
-			if delete(s.waiting, n); !slices.Contains(w.group("clients"), n) {
-				n.Start()
-			}
-			return false
+	return w.startup.StartWaiting(w.nodes, w.isNotOver, func(n *Node) {
+		if !slices.Contains(w.group("clients"), n) {
+			n.Start()
 		}
-	}
-	return len(s.waiting) == 0 && !slices.ContainsFunc(s.probes, func(p *nodeProbe) bool { return p.node != nil && s.notReady(p.node) }) &&
-		!slices.ContainsFunc(s.crash, w.isNotOver)
+	})
 }
 
 // isNotOver reports whether the system has to wait for a crash of the start-up phase. It does not wait for a trigger,
@@ -215,10 +168,6 @@ func (w *World) isNotOver(crash fault.Fault) bool {
 	return w.sim.Now().Sub(0) <= crash.At+crash.For
 }
 
-func (s *startup) notReady(n *Node) bool {
-	return !n.Alive() || slices.ContainsFunc(s.probes, func(p *nodeProbe) bool { return p.node == n && p.boot != n.Boot() })
-}
-
 const readyCheck = "the system becomes ready"
 
 // runStartup runs the start-up phase, and then arms the faults and starts the clients. It stops early at until, unless that is 0.
@@ -227,19 +176,12 @@ func (w *World) runStartup(until kernel.Time) {
 	if w.replay != nil { // waiting keeps the times of the schedule
 		earliest = w.replay.Ready
 	}
-	limit := w.opt.ReadyWithin
-	for _, f := range s.crash { // the start begins again after it
-		limit = max(limit, f.At+f.For+w.opt.ReadyWithin)
+	if !s.Run(w.sim, earliest, w.opt.ReadyWithin, until) {
+		w.postpone(max(s.End, earliest), earliest)
+		return
 	}
-	for s.end == 0 || s.end < earliest || !s.ready && s.end < limit {
-		s.end += time.Second
-		if end := kernel.Time(s.end); w.sim.RunUntil(min(end, cmp.Or(until, end))).Reason != kernel.StopTime || w.sim.Now() < end {
-			w.postpone(max(s.end, earliest), earliest)
-			return
-		}
-	}
-	if w.postpone(s.end, earliest); !s.ready {
-		w.sim.Fail(kernel.Failure{Kind: KindStartup, Check: readyCheck, Message: w.whyNotReady()})
+	if w.postpone(s.End, earliest); !s.Ready {
+		w.sim.Fail(kernel.Failure{Kind: KindStartup, Check: readyCheck, Message: s.WhyNotReady(w.nodes)})
 		return
 	}
 	if w.first.failure != nil {
@@ -259,16 +201,17 @@ func (w *World) runStartup(until kernel.Time) {
 // postpone lets the rest of the run count from end. The options, or the replayed schedule, count it from assumed.
 func (w *World) postpone(end, assumed time.Duration) {
 	s := w.startup
-	s.end, s.shift = end, end-assumed
+	s.End, s.Shift = end, end-assumed
 	// Shrinking may have moved the quiet phase, or the end, into the start-up phase.
-	by := s.shift + max(0, assumed+time.Millisecond-cmp.Or(w.quiet, w.opt.Duration))
+	by := s.Shift + max(0, assumed+time.Millisecond-cmp.Or(w.quiet, w.opt.Duration))
 	if w.opt.Duration += by; w.quiet > 0 {
 		w.quiet += by
 	}
 	w.script = w.later(w.script, end)
 	if w.replay != nil {
 		replay := *w.replay
-		replay.Faults, replay.Choices = w.later(slices.DeleteFunc(slices.Clone(replay.Faults), isStartupCrash), s.shift), w.laterOperations(replay.Choices)
+		replay.Faults = w.later(slices.DeleteFunc(slices.Clone(replay.Faults), startup.IsCrash), s.Shift)
+		replay.Choices = w.laterOperations(replay.Choices)
 		w.replay = &replay
 	}
 }
@@ -290,7 +233,7 @@ func (w *World) laterOperations(choices []kernel.Choice) []kernel.Choice {
 	choices = slices.Clone(choices)
 	for i, c := range choices {
 		if _, is := choice.IsOperation(c); is {
-			choices[i].Value += int64(w.startup.shift)
+			choices[i].Value += int64(w.startup.Shift)
 		}
 	}
 	return choices
@@ -301,33 +244,8 @@ func (w *World) readyAt() time.Duration {
 	if w.startup == nil {
 		return 0
 	}
-	return w.startup.end
+	return w.startup.End
 }
 
 // startingUp reports whether the run is in its start-up phase.
 func (w *World) startingUp() bool { return w.startup != nil && !w.armed }
-
-func (w *World) whyNotReady() string {
-	s := w.startup
-	text := fmt.Sprintf("it was not ready after %v without any fault", s.end)
-	if len(s.crash) > 0 {
-		text = fmt.Sprintf("it was not ready after %v, with a crash during its first start", s.end)
-	}
-	if slices.ContainsFunc(s.crash, func(f fault.Fault) bool { return f.When.Site != "" }) {
-		text = fmt.Sprintf("it was not ready after %v, with a fault at a call of its first start", s.end)
-	}
-	for _, n := range w.nodes {
-		if others := s.waiting[n]; slices.ContainsFunc(others, s.notReady) {
-			text += fmt.Sprintf("\n%s waits for %s", n.Name(), others[slices.IndexFunc(others, s.notReady)].Name())
-		}
-	}
-	for _, p := range s.probes {
-		switch {
-		case p.node == nil && p.err != nil:
-			text += fmt.Sprintf("\nthe system is not ready: %v", p.err)
-		case p.node != nil && p.node.Boot() > 0 && (p.boot != p.node.Boot() || !p.node.Alive()):
-			text += fmt.Sprintf("\n%s is not ready: %v; it listens on %v", p.node.Name(), cmp.Or(p.err, errors.New("it is down")), p.node.Listening())
-		}
-	}
-	return text
-}

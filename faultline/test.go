@@ -2,23 +2,18 @@ package faultline
 
 import (
 	"cmp"
-	"errors"
-	"fmt"
 	"os"
-	"slices"
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/ordinary"
 	"github.com/hmdsefi/faultline/faultline/internal/unit"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
-	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -70,177 +65,84 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	if opt.Duration == 0 {
 		test.Patience = unit.DefaultPatience
 	}
-	o := newOrdinaryTest(t, opt, test)
-	if protocol.Debugging != nil { // breakpoints are for the replay alone
-		skipIfUnavailable(t, o.newSweep().Run())
-		return
-	}
-	x := o.runDefault()
-	o.endIfBroken(x)
-	if x.Failure == nil {
-		o.showLog(x, func(string) bool { return true })
-	}
-	o.search(x) // another schedule may fail before a skip
-	if x.Failure == nil && x.world.test.Skipped() && !t.Failed() {
-		t.SkipNow()
-	}
+	newSearch(t, opt, test).Run()
 }
 
-// ordinaryTest is a test whose body, or whose existing function, runs as the only program of a simulation.
+// ordinaryTest makes the runs of a search.
 type ordinaryTest struct {
-	t    *testing.T
-	opt  Options
-	set  *env.Settings
-	test unit.Test
-	plan sweep.Ordinary
-
-	servers *LocalServer      // may be nil
-	wanted  *protocol.Failure // ends the search, and no other failure counts; may be nil
-
-	shown bool // what the test prints has been shown
+	ordinary.Search
+	opt     Options
+	servers *LocalServer // may be nil
 }
 
-// newOrdinaryTest ends the test if an option or a variable is wrong.
-func newOrdinaryTest(t *testing.T, opt Options, test unit.Test) *ordinaryTest {
+// newSearch returns the search of an ordinary test. It ends the test if an option or a variable is wrong.
+func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 	t.Helper()
-	o := &ordinaryTest{t: t, test: test, plan: sweep.Ordinary{Preemptions: opt.Preemptions, Known: new(triage.Known)}}
+	o := new(ordinaryTest)
+	o.Search = ordinary.Search{
+		T:         t,
+		Test:      test,
+		Plan:      sweep.Ordinary{Preemptions: opt.Preemptions, Known: new(triage.Known)},
+		Simulator: o,
+	}
 	opt.Duration = cmp.Or(opt.Duration, 365*24*time.Hour)
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
 	o.servers, opt.With, opt.Preemptions = opt.With, nil, 0
-	o.opt, o.test.Limit, o.test.Known = opt, opt.Duration, o.plan.Known.Recognizes
+	o.opt, o.Test.Limit, o.Test.Known = opt, opt.Duration, o.Plan.Known.Recognizes
 	var err error
-	if o.set, err = env.Read(env.Environ()); err == nil {
-		_, err = opt.overriddenBy(o.set).complete()
+	if o.Settings, err = env.Read(env.Environ()); err == nil {
+		_, err = opt.overriddenBy(o.Settings).complete()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	o.plan.MaxDelay, o.plan.VaryStart = opt.overriddenBy(o.set).MaxDelay, opt.VaryStart
-	return o
+	o.Plan.MaxDelay, o.Plan.VaryStart = opt.overriddenBy(o.Settings).MaxDelay, opt.VaryStart
+	return &o.Search
 }
 
 // setup builds the system of a run. What the test prints is shown once: of the first run with -v, or of a replay.
 func (o *ordinaryTest) setup(w *World) {
-	w.addTest(o.test)
+	w.addTest(o.Test)
 	w.addLocalServers(o.servers)
 	switch {
-	case w.test == nil || o.set.LiveLogs || w.debugger != nil:
-	case o.set.OwnSeeds():
-		w.programs.runtime.Silent = o.shown || !testing.Verbose() || env.WorkerOf != ""
+	case w.test == nil || o.Settings.LiveLogs || w.debugger != nil:
+	case o.Settings.OwnSeeds():
+		w.programs.runtime.Silent = o.Shown || !testing.Verbose() || env.WorkerOf != ""
 	default:
 		w.programs.logs.Display = logs.Plain
 	}
-	o.shown = true
+	o.Shown = true
 }
 
-// run runs the test once, outside of a sweep.
-func (o *ordinaryTest) run(c run.Config) *runResult {
-	opt, _ := o.opt.overriddenBy(o.set).complete() // newOrdinaryTest has checked them
-	x := runConfig{Config: c, opt: opt, setup: o.setup}.execute(sweep.Deadline(o.t))
-	o.plan.UsedServer = o.plan.UsedServer || x.System != nil && x.System.Tally.UsedServer
-	return x
-}
-
-// runDefault runs the default schedule.
-func (o *ordinaryTest) runDefault() *runResult {
-	o.test.IsDefault = true
-	defer func() { o.test.IsDefault = false }()
-	return o.run(run.Config{Replay: &fault.Schedule{}, Silent: true})
-}
-
-// endIfBroken ends the test if a run has hung or has not begun.
-func (o *ordinaryTest) endIfBroken(x *runResult) {
-	o.t.Helper()
-	switch {
-	case x.world == nil:
-		o.t.Fatalf("faultline: %s\n%s", x.Failure.Message, x.Failure.Stack)
-	case x.SetupErr != nil:
-		unavailable, _ := errors.AsType[*run.SkipError](x.SetupErr)
-		skipIfUnavailable(o.t, unavailable)
-		o.t.Fatal(x.SetupErr)
+// RunOnce implements [ordinary.Simulator].
+func (o *ordinaryTest) RunOnce(c run.Config) *ordinary.Result {
+	opt, _ := o.opt.overriddenBy(o.Settings).complete() // newSearch has checked them
+	x := runConfig{Config: c, opt: opt, setup: o.setup}.execute(sweep.Deadline(o.T))
+	o.Plan.UsedServer = o.Plan.UsedServer || x.System != nil && x.System.Tally.UsedServer
+	if x.world == nil {
+		return &ordinary.Result{Result: x.Result, Hangs: true}
 	}
+	return &ordinary.Result{Result: x.Result, Test: x.world.test}
 }
 
-// showLog shows with -v what the tests have logged that a function selects.
-func (o *ordinaryTest) showLog(x *runResult, selects func(test string) bool) {
-	if log := x.world.test.Log(selects); log != "" && testing.Verbose() && env.WorkerOf == "" {
-		_, _ = fmt.Fprintln(o.t.Output(), log)
-	}
+// NewSweep implements [ordinary.Simulator].
+func (o *ordinaryTest) NewSweep() *sweep.Sweep {
+	o.T.Helper()
+	return newSweep(o.T, o.opt, o.setup, env.Environ(), &o.Plan)
 }
 
-func (o *ordinaryTest) newSweep() *sweep.Sweep {
-	o.t.Helper()
-	return newSweep(o.t, o.opt, o.setup, env.Environ(), &o.plan)
+// SkipIfUnavailable implements [ordinary.Simulator].
+func (o *ordinaryTest) SkipIfUnavailable(unavailable *run.SkipError) {
+	o.T.Helper()
+	skipIfUnavailable(o.T, unavailable)
 }
 
-// A search stops after this many failures. A run that accepts failures has to find all of them.
-const (
-	mostFindings         = 10
-	mostAcceptedFindings = 50
-)
+// AllowEvents implements [ordinary.Simulator].
+func (o *ordinaryTest) AllowEvents(n uint64) { o.opt.MaxEvents = max(defaultMaxEvents, n) }
 
-// search sweeps the test, and reports its failures. first is a run of the default schedule.
-//
-// After a failure that does not end the search, another sweep begins for which that failure is known. It has a
-// whole budget, so it is the same sweep as that of a later day on which the failure is accepted.
-func (o *ordinaryTest) search(first *runResult) (outcome protocol.Outcome) {
-	o.t.Helper()
-	o.test.Ending = first.world.test.Ending
-	most := mostFindings
-	if o.plan.Accepting {
-		most = mostAcceptedFindings
-	}
-	times := map[protocol.Excuse]int{} // that each failure was reported
-	for ; ; o.plan.Again = true {
-		x := o.pastKnown(&first.Result)
-		s := o.newSweep()
-		s.Charge(x)
-		skipIfUnavailable(o.t, s.Run())
-		s.ReportRace(x.Failure) // a race in something that is set up on first use is not in later runs
-		outcome.Schedules = s.Schedules()
-		for _, r := range slices.Concat(first.System.Tally.Remarks, s.Remarks()) {
-			outcome.Warnings = append(outcome.Warnings, r.Text)
-		}
-		if s.GivenUp() > 0 {
-			outcome.Warnings = append(outcome.Warnings, "a random schedule was given up without a verdict, because it took far longer than the default schedule; goroutines spin, or there are very many")
-		}
-		found := s.Findings()
-		for _, f := range found {
-			excuse := f.Excuse()
-			times[excuse]++
-			n := times[excuse]
-			if n == 1 {
-				outcome.Findings = append(outcome.Findings, f)
-			}
-			excuse.Confirmed = n > 1
-			o.plan.Known.Add(excuse)
-			endsSearch := f.Class.EndsSearch() && !o.plan.Accepting || triage.IsWanted(o.wanted, f)
-			isUnavoidable := n > 2
-			outcome.Cut = outcome.Cut || isUnavoidable || endsSearch
-		}
-		if len(found) == 0 {
-			return outcome
-		}
-		if outcome.Cut = outcome.Cut || !s.CanRepeat() || len(outcome.Findings) >= most; outcome.Cut {
-			return outcome
-		}
-	}
-}
-
-// pastKnown returns a run of the default schedule that has no known failure. first is such a run with any failure.
-func (o *ordinaryTest) pastKnown(first *run.Result) *run.Result {
-	known := o.plan.Known
-	if first.Failure == nil || known.Empty() || first.Failure.Kind == simgo.KindRace && !known.Covers(first) {
-		return first
-	}
-	return o.runPastKnown(run.Config{Replay: &fault.Schedule{}, Silent: true})
-}
-
-// runPastKnown runs the test once, outside of a sweep. The run passes if its only failures are known.
-func (o *ordinaryTest) runPastKnown(c run.Config) *run.Result {
-	return o.plan.Known.Filter(func(c run.Config, _ time.Time) *run.Result { return &o.run(c).Result })(c, time.Time{})
-}
+// AllowTime implements [ordinary.Simulator].
+func (o *ordinaryTest) AllowTime(d time.Duration) { o.opt.Timeout = max(defaultTimeout, d) }
 
 // addTest adds the node that runs a test.
 func (w *World) addTest(test unit.Test) {

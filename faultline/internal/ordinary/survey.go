@@ -1,4 +1,4 @@
-package faultline
+package ordinary
 
 import (
 	"cmp"
@@ -19,8 +19,8 @@ import (
 
 // survey notes the subtests in the result. It reports whether any of them gets a search of its own. x is a run
 // of the default schedule.
-func (e *existingTest) survey(x *runResult) (split bool) {
-	e.t.Helper()
+func (e *existingTest) survey(x *Result) (split bool) {
+	e.T.Helper()
 	seen := e.findSubtests(x)
 	if len(seen) == 0 {
 		return false
@@ -43,23 +43,23 @@ func (e *existingTest) survey(x *runResult) (split bool) {
 
 // findSubtests returns the test and all of its subtests. A subtest that ends the run, such as with a panic,
 // hides those after it. So the test runs again without that subtest.
-func (e *existingTest) findSubtests(x *runResult) []*unit.Subtest {
-	scope := e.test.Scope
-	defer func() { e.test.Scope = scope }()
+func (e *existingTest) findSubtests(x *Result) []*unit.Subtest {
+	scope := e.Test.Scope
+	defer func() { e.Test.Scope = scope }()
 	e.result.Without = slices.Clone(e.search.Without)
-	seen := slices.Clone(x.world.test.Subtests())
+	seen := slices.Clone(x.Test.Subtests())
 	for x.Failure != nil && len(seen) > 1 {
 		e.result.Suspect = cmp.Or(e.result.Suspect, e.suspectOf(x))
-		culprits := endedTheRun(x.world.test)
+		culprits := endedTheRun(x.Test)
 		if len(culprits) == 0 {
 			break
 		}
 		e.result.Without = append(e.result.Without, culprits...)
-		e.test.Scope.Without = slices.Concat(e.test.Scope.Without, culprits)
-		if x = e.runDefault(); x.world == nil {
+		e.Test.Scope.Without = slices.Concat(e.Test.Scope.Without, culprits)
+		if x = e.runDefault(); x.Hangs {
 			break
 		}
-		for _, s := range x.world.test.Subtests() {
+		for _, s := range x.Test.Subtests() {
 			if i := slices.IndexFunc(seen, func(old *unit.Subtest) bool { return old.Name == s.Name }); i < 0 {
 				seen = append(seen, s)
 			} else if seen[i].Status == "" {
@@ -126,10 +126,10 @@ func (e *existingTest) needsOwnSearch(child *unit.Subtest, family []*unit.Subtes
 }
 
 // checkPins fails a test function that has pins of subtests that it does not have. It needs a run in which all of them pass.
-func (e *existingTest) checkPins(x *runResult, seen []*unit.Subtest) {
-	e.t.Helper()
-	isWhole := e.search.Test == e.test.Name && !strings.Contains(e.suite.Run+e.suite.Skip, "/") && !testing.Short()
-	if !isWhole || x.Failure != nil || !e.set.OwnSeeds() || e.search.HasNamesake {
+func (e *existingTest) checkPins(x *Result, seen []*unit.Subtest) {
+	e.T.Helper()
+	isWhole := e.search.Test == e.Test.Name && !strings.Contains(e.suite.Run+e.suite.Skip, "/") && !testing.Short()
+	if !isWhole || x.Failure != nil || !e.Settings.OwnSeeds() || e.search.HasNamesake {
 		return
 	}
 	var names []string
@@ -138,8 +138,8 @@ func (e *existingTest) checkPins(x *runResult, seen []*unit.Subtest) {
 			return
 		}
 	}
-	if lost := pins.Unused(gotest.Find(e.test.Name), names); len(lost) > 0 {
-		e.t.Errorf("faultline: pinned failures are never tested, because there is no subtest of their name; rename the folder to its test's name, or remove it\n\t%s",
+	if lost := pins.Unused(gotest.Find(e.Test.Name), names); len(lost) > 0 {
+		e.T.Errorf("faultline: pinned failures are never tested, because there is no subtest of their name; rename the folder to its test's name, or remove it\n\t%s",
 			strings.Join(lost, "\n\t"))
 	}
 }
