@@ -17,7 +17,8 @@ func TestQuotedOutput(t *testing.T) {
 		t.Skip("DOCS_RUN=1 compares the quoted output in the manual with a run on this machine")
 	}
 	unsetFaultline(t)
-	unset(t, "TMPDIR")
+	// The shrinker keeps a smaller schedule that it finds in an earlier artifact of the seed.
+	t.Setenv("FAULTLINE_ARTIFACTS", t.TempDir())
 	t.Setenv("FAULTLINE_SHRINK", "3m") // enough also on a busy machine
 	printed := runPlanted(t, "AckBeforeSync")
 	for _, name := range []string{"report.txt"} {
