@@ -34,6 +34,8 @@ func TestWhatIsOffCostsNothing(t *testing.T) {
 		switch {
 		case tr.Kind == Signal || tr.Kind == NewAddress || tr.Area == AreaStreams || tr.Kind == Upgrade:
 			continue // the system has neither
+		case tr.Kind.actsOnCall():
+			continue // it waits for its call
 		case tr.Kind == Loss || tr.Kind == Latency || tr.Kind == OneWay || tr.Kind == Bandwidth || tr.Kind == SlowDisk || tr.Kind == SyncFail:
 			g := f
 			g.At, g.For, g.Target = time.Millisecond, 2*time.Millisecond, Target{Nodes: []string{"n3"}}

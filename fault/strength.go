@@ -87,7 +87,7 @@ func (f Fault) validateVariant() error {
 		}
 	}
 	if legal := variants[f.Kind]; legal != nil && f.Profile != "" && !slices.Contains(legal, f.Profile) {
-		return fmt.Errorf("Profile is %q; a %s fault takes %s", f.Profile, f.Kind, strings.Join(legal, " or "))
+		return fmt.Errorf("the profile is %q; a %s fault takes %s", f.Profile, f.Kind, strings.Join(legal, " or "))
 	}
 	return nil
 }

@@ -26,7 +26,12 @@ type Schema struct {
 	Required []string
 }
 
-var jsonTypes = map[reflect.Kind]string{reflect.String: "string", reflect.Int64: "integer", reflect.Uint64: "integer"}
+var jsonTypes = map[reflect.Kind]string{
+	reflect.Bool:   "boolean",
+	reflect.String: "string",
+	reflect.Int64:  "integer",
+	reflect.Uint64: "integer",
+}
 
 // Compare checks that a schema has exactly the fields of the given structs, with their types.
 // If there is only one struct, the schema must require the fields that are always written.
