@@ -32,7 +32,7 @@ func TestWhatIsOffCostsNothing(t *testing.T) {
 	for _, tr := range kinds {
 		f := Fault{Kind: tr.Kind, At: time.Minute, For: time.Second, Target: Target{Group: "servers"}, Rate: 1000, Amount: time.Millisecond}
 		switch {
-		case tr.Kind == Signal || tr.Kind == NewAddress || tr.Area == AreaStreams || tr.Kind == Upgrade:
+		case tr.Kind == Signal || tr.Kind == NewAddress || tr.Area == AreaStreams || tr.Kind == Upgrade || tr.Kind == HangUp:
 			continue // the system has neither
 		case tr.Kind.actsOnCall():
 			continue // it waits for its call

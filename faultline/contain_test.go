@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"strings"
@@ -103,6 +104,7 @@ func sweepWithBug(t *testing.T, n int, isOrdinary bool, bug func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	plan.ShrinkBudget = cmp.Or(set.Shrink, plan.ShrinkBudget)
 	s, err := sweep.New(t, plan, set)
 	if err != nil {
 		t.Fatal(err)
