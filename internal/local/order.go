@@ -156,7 +156,7 @@ func (o *Order) decideAt(at, latest kernel.Time) {
 
 // runNext lets the first statement run that the schedule does not hold.
 func (o *Order) runNext() {
-	o.Class()
+	o.foldLatest()
 	o.Varied = o.Varied || o.Varies()
 	for held := 0; held < len(o.waiting)-1 && o.holdsFirst(held); held++ {
 		o.waiting[0].Held = true
@@ -203,7 +203,8 @@ func (o *Order) holdsFirst(held int) bool {
 func (o *Order) state(held int) uint64 {
 	state := mix(o.Class(), uint64(held))
 	for _, s := range o.waiting {
-		if state = mix(state, s.digest); s.Held {
+		state = mix(state, s.digest)
+		if s.Held {
 			state++
 		}
 	}
@@ -212,6 +213,12 @@ func (o *Order) state(held int) uint64 {
 
 // Class returns a hash of the statements that have run. It is equal for orders that differ only between adjacent reads.
 func (o *Order) Class() uint64 {
+	o.foldLatest()
+	return o.class + o.reads
+}
+
+// foldLatest adds the latest statement to the hashes. Only its result shows whether it was a plain read.
+func (o *Order) foldLatest() {
 	switch s := o.latest; {
 	case s == nil:
 	case s.Read:
@@ -220,7 +227,6 @@ func (o *Order) Class() uint64 {
 		o.class, o.reads = mix(o.class+o.reads, s.digest), 0
 	}
 	o.latest = nil
-	return o.class + o.reads
 }
 
 // Held returns the statement of the log that a choice has held, or nil.

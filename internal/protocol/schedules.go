@@ -58,6 +58,9 @@ func (s Schedules) String() string {
 		s.Stopped = false
 		return s.String() + " (stopped by the limit on CPU time)"
 	}
+	if s.Statements {
+		return fmt.Sprintf("%s while the goroutines keep their default order; %v too", s.ordersOfStatements(), Schedules{Random: s.Random})
+	}
 	if s.Timers {
 		note := "only the random schedules have stalls"
 		if s.Stall > 0 {
@@ -93,9 +96,6 @@ func (s Schedules) String() string {
 
 // enumeration says which schedules the systematic search has covered.
 func (s Schedules) enumeration() string {
-	if s.Statements {
-		return s.ordersOfStatements()
-	}
 	which := "schedule with up to " + human.Plural(s.Preemptions, "preemption")
 	switch {
 	case s.Reduced:

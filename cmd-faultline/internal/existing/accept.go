@@ -141,7 +141,8 @@ func (r *Request) hasLookedFor(e accepted.Entry, p *packageRun) bool {
 	}
 	searched := false
 	for _, o := range p.outcomes {
-		if testpattern.Top(o.Test) == e.Test && o.Cut {
+		lacksSearch := o.NotSimulated != "" && e.Class != protocol.Native
+		if testpattern.Top(o.Test) == e.Test && (o.Cut || lacksSearch) {
 			return false
 		}
 		searched = searched || o.Test == e.Test && o.Status != protocol.Skipped

@@ -1,6 +1,7 @@
 package existing
 
 import (
+	"maps"
 	"net"
 	"os"
 	"path/filepath"
@@ -76,6 +77,14 @@ func TestDatabaseRedis(t *testing.T) {
 		}
 	}
 	checkRemedies(t, result, out, 2)
+}
+
+func TestDatabaseHidesNoFailure(t *testing.T) {
+	result, out := run(t, databaseModule(t), "--with=redis", "--seeds=1", "./flawed")
+	want := map[string]string{"TestWrongAndPartlySimulated": string(protocol.Alone), "TestShortSleep": string(protocol.Timing)}
+	if got := classes(result); !maps.Equal(got, want) {
+		t.Errorf("the failures are %v, want %v\n%s", got, want, out)
+	}
 }
 
 func TestDatabaseIsNeverReal(t *testing.T) {

@@ -101,6 +101,7 @@ func (r *Request) earlier(dir, test string, f protocol.Failure) *Request {
 	switch function := testpattern.Within(testpattern.Top(test), r.Run); {
 	case f.Class == protocol.Native:
 		e.Run, e.Settings = function, append(e.Settings, "FAULTLINE_SEEDS=1")
+		e.Count = max(r.Count, 1) // a failure in some further round must not excuse a failure in the first round
 	case f.WithSiblings:
 		e.Run, e.Focus = function, test
 	}

@@ -56,7 +56,8 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 	began := cputime.Used()
 	x := e.runAloneOrWithSiblings()
 	defer func() {
-		if result.UsedServer = e.Plan.UsedServer; x.System != nil && x.System.Tally.Hint != "" {
+		result.UsedServer = e.Plan.UsedServer
+		if x.System != nil && x.System.Tally.Hint != "" {
 			result.Warnings = append(result.Warnings, x.System.Tally.Hint)
 		}
 	}()
@@ -211,6 +212,11 @@ func (e *existingTest) isSetAside(x *Result) bool {
 	case x.Interrupted:
 		why = "it computes for too long without waiting"
 	case class == protocol.DataRace || class == protocol.Leak:
+		return false
+	case x.System.Tally.UsedServer && !x.Test.WasRefused(): // no run on the real machine could check a mere suspicion
+		if suspect := cmp.Or(x.Test.Suspect(), e.search.Suspect); suspect != "" {
+			e.result.Warnings = append(e.result.Warnings, "the failure may be due to the simulation: "+suspect)
+		}
 		return false
 	default:
 		if why = cmp.Or(e.suspectOf(x), e.search.Suspect); why == "" || e.hasPassingSchedule(x.Failure) {

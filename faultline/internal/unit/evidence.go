@@ -40,6 +40,9 @@ func (u *Test) Suspect() string {
 	return u.Touched()
 }
 
+// WasRefused reports whether the simulation has denied the run a call that the real machine would have made.
+func (u *Test) WasRefused() bool { return u.containers()+u.lackingCommand()+u.refusedCall() != "" }
+
 // Refusal says why the simulation could not go on with the run, or returns "".
 func (u *Test) Refusal() string {
 	f := u.sim.Failure()

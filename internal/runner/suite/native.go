@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -66,6 +67,9 @@ func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	if c.suite.OldTimers {
 		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
 	}
+	if slices.ContainsFunc(c.suite.With, func(s local.Server) bool { return s.Kind == local.Postgres }) {
+		entries = append(entries, "PGHOST="+noSockets)
+	}
 	s := protocol.Suite{Native: true, With: c.suite.With}
 	for _, function := range c.functions {
 		if slices.ContainsFunc(nodes, function.isNamesakeOf) {
@@ -77,6 +81,10 @@ func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	}
 	return append(entries, s.Environment()...)
 }
+
+// noSockets replaces the PGHOST of --with on the real machine, where it would lead a child process such as psql to a
+// real server. Go code that dials a socket in this directory meets the fence.
+const noSockets = "/dev/null/faultline"
 
 // goTestTimeout is the default of go test -timeout.
 const goTestTimeout = 10 * time.Minute

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -45,16 +44,18 @@ func (c *coordinator) attempt(search protocol.Search, tell func(protocol.Failure
 	select {
 	case p := <-c.idle:
 		a := p.carryOut(search, func(f protocol.Failure) { unconfirmed = f.Text })
-		if c.release(p, &a.result); a.result.Status != protocol.Failed {
+		c.release(p, &a.result)
+		if a.result.Status != protocol.Failed {
 			return a
 		}
-		unconfirmed, _, _ = strings.Cut(cmp.Or(unconfirmed, a.output), "\n")
+		unconfirmed = cmp.Or(unconfirmed, a.output)
 	default:
 	}
 	p := c.startProcess(search.Test)
 	a := p.carryOut(search, tell)
 	if unconfirmed != "" && a.result.Status != protocol.Failed {
 		a.result.Warnings = append(a.result.Warnings, "a failure has come up after other tests, and not again in a new process: "+unconfirmed)
+		a.result.Schedules = nil // some schedule has failed
 	}
 	c.release(p, &a.result)
 	return a

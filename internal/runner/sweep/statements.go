@@ -31,6 +31,9 @@ func (s *Sweep) searchStatements(t *testing.T) *attempt {
 	t.Helper()
 	e := &statementSearch{systematic: &systematic{Sweep: s}, states: map[uint64]bool{}, classes: map[uint64]bool{}}
 	failed, err := e.run(t)
+	if hasOneOrder := failed == nil && err == nil && len(e.states) == 0; hasOneOrder && s.bound < 0 {
+		failed = s.searchSchedules(t) // the goroutines decide the order, as with a pool of one connection
+	}
 	s.budget.searched = min(s.budget.searched, s.searchShare()) // the seeds keep their share
 	if failed != nil {
 		return failed

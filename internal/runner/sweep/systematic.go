@@ -95,6 +95,12 @@ func (s *Sweep) searchInOrder(t *testing.T) *attempt {
 	if s.hasStatements {
 		return s.searchStatements(t)
 	}
+	return s.searchSchedules(t)
+}
+
+// searchSchedules is searchInOrder for the goroutines of a test.
+func (s *Sweep) searchSchedules(t *testing.T) *attempt {
+	t.Helper()
 	e := &systematic{Sweep: s, limit: s.searchShare()}
 	if s.bound >= 0 {
 		e.limit = boundBudget * s.budget.whole

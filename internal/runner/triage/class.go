@@ -76,7 +76,7 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	}
 	if slices.ContainsFunc(schedule.Choices, ofScheduler) && !fails(inDefaultOrder(schedule)) {
 		if slices.ContainsFunc(schedule.Choices, func(c kernel.Choice) bool { return c.Point == local.HoldPoint }) {
-			return Verdict{Class: protocol.Order, Why: "the test fails only if their statements run in a certain order"}
+			return Verdict{Class: protocol.Order, Why: "the test fails only if its statements run in a certain order"}
 		}
 		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
 	}

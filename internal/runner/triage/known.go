@@ -214,10 +214,10 @@ func (k *Known) possibleClasses(try Try, c run.Config, x *run.Result) []protocol
 	// The systematic search has shown the failure without a stall. Stalls and seeds can then bring about the same order.
 	isExplained := k.covered[occurrence{identity: failure.Identity(x.Failure)}]
 	switch {
-	case !isExplained && !k.random: // its schedule is small
-		return []protocol.Class{Classify(try, try(recording(c)), x.Failure).Class}
-	case !isExplained && replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
+	case !isExplained && k.random && replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
 		return []protocol.Class{protocol.Chance}
+	case !isExplained: // if shrinking gives it another class, the excuse is confirmed afterward
+		return []protocol.Class{Classify(try, try(recording(c)), x.Failure).Class}
 	case x.System.Stalled:
 		return []protocol.Class{protocol.Order, protocol.Chance, protocol.Timing}
 	}

@@ -3,6 +3,7 @@ package servers
 
 import (
 	"context"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -62,4 +63,9 @@ func TestSetAsideBeforeDial(t *testing.T) {
 	connect(t, "shop")
 }
 
-func TestSetAsideWithoutDial(*testing.T) { testing.AllocsPerRun(1, func() {}) }
+func TestSetAsideWithoutDial(t *testing.T) {
+	testing.AllocsPerRun(1, func() {})
+	if host := os.Getenv("PGHOST"); !strings.HasPrefix(host, "/") {
+		t.Errorf("a child process would dial %s", host)
+	}
+}

@@ -1,0 +1,40 @@
+// Package flawed has failures that the use of a server must not hide.
+package flawed
+
+import (
+	"bufio"
+	"fmt"
+	"net"
+	"runtime"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+func increment(t *testing.T) string {
+	conn, err := net.Dial("tcp", "localhost:6379")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	fmt.Fprint(conn, "*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n")
+	reply, _ := bufio.NewReader(conn).ReadString('\r')
+	return reply
+}
+
+func TestWrongAndPartlySimulated(t *testing.T) {
+	runtime.ReadMemStats(new(runtime.MemStats))
+	if reply := increment(t); reply != ":2\r" {
+		t.Errorf("the reply is %q", reply)
+	}
+}
+
+func TestShortSleep(t *testing.T) {
+	increment(t)
+	var done atomic.Bool
+	go func() { done.Store(true) }()
+	time.Sleep(10 * time.Millisecond)
+	if !done.Load() {
+		t.Error("the work is not done")
+	}
+}
