@@ -80,8 +80,19 @@ func TestDatabaseRedis(t *testing.T) {
 }
 
 func TestDatabaseHidesNoFailure(t *testing.T) {
-	result, out := run(t, databaseModule(t), "--with=redis", "--seeds=1", "./flawed")
-	want := map[string]string{"TestWrongAndPartlySimulated": string(protocol.Alone), "TestShortSleep": string(protocol.Timing)}
+	dir := databaseModule(t)
+	listener, err := net.Listen("tcp", "127.0.0.1:0") // no real server can have its port
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = listener.Close() }()
+	t.Setenv("ADDRESS", listener.Addr().String())
+	result, out := run(t, dir, "--with=redis="+listener.Addr().String(), "--budget=500ms", "./flawed")
+	want := map[string]string{
+		"TestWrongAndPartlySimulated": string(protocol.Alone),
+		"TestShortSleep":              string(protocol.Timing),
+		"TestWrongBeforeFence":        string(protocol.Native),
+	}
 	if got := classes(result); !maps.Equal(got, want) {
 		t.Errorf("the failures are %v, want %v\n%s", got, want, out)
 	}

@@ -214,9 +214,6 @@ func (e *existingTest) isSetAside(x *Result) bool {
 	case class == protocol.DataRace || class == protocol.Leak:
 		return false
 	case x.System.Tally.UsedServer && !x.Test.WasRefused(): // no run on the real machine could check a mere suspicion
-		if suspect := cmp.Or(x.Test.Suspect(), e.search.Suspect); suspect != "" {
-			e.result.Warnings = append(e.result.Warnings, "the failure may be due to the simulation: "+suspect)
-		}
 		return false
 	default:
 		if why = cmp.Or(e.suspectOf(x), e.search.Suspect); why == "" || e.hasPassingSchedule(x.Failure) {

@@ -3,6 +3,7 @@ package suite
 import (
 	"os"
 	"slices"
+	"strings"
 	_ "unsafe" // for go:linkname
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -39,7 +40,8 @@ func (c *coordinator) judgeFenced(r *nativeRun, functions []*node) (left []*node
 			running = append(running, n)
 		}
 	}
-	if r.fenced, r.err = false, nil; len(ended) > 0 {
+	r.fenced, r.err = false, nil
+	if len(ended) > 0 {
 		c.judge(r, ended)
 	}
 	switch len(running) {
@@ -54,6 +56,17 @@ func (c *coordinator) judgeFenced(r *nativeRun, functions []*node) (left []*node
 	}
 	for _, n := range running {
 		n.result.UsedServer = true
+		c.judgeBeforeFence(r, n)
 	}
 	return left
+}
+
+// judgeBeforeFence fails a function for the subtests that have failed before it has dialed.
+func (c *coordinator) judgeBeforeFence(r *nativeRun, function *node) {
+	failed := slices.DeleteFunc(slices.Clone(r.tests), func(t *nativeTest) bool {
+		return !t.hasFailed() || !strings.HasPrefix(t.Name, function.name()+"/")
+	})
+	if len(failed) > 0 {
+		c.judgeNatively(function, append(failed, r.byName[function.name()]))
+	}
 }

@@ -28,20 +28,40 @@ func (c *coordinator) runNatively() {
 func (c *coordinator) runUntilJudged(nodes []*node) {
 	for len(nodes) > 0 {
 		var batch, later []*node
-		var patterns []string
 		length := 0
 		for _, n := range nodes {
-			pattern := testpattern.Within(n.name(), c.suite.Run)
-			length += len(pattern) + 1
+			length += len(testpattern.Within(n.name(), c.suite.Run)) + 1
 			isFull := len(batch) > 0 && length > longestArgument
 			if isFull || slices.ContainsFunc(batch, n.isNamesakeOf) {
 				later = append(later, n)
 				continue
 			}
-			batch, patterns = append(batch, n), append(patterns, pattern)
+			batch = append(batch, n)
 		}
-		r := c.runNativeProcess(strings.Join(patterns, "|"), batch)
+		r := c.runNativeProcess(batch)
+		hasFailedTest := slices.ContainsFunc(r.tests, (*nativeTest).hasFailed)
 		nodes = slices.Concat(c.judge(r, batch), later)
+		if hasFailedTest && !slices.ContainsFunc(batch, (*node).hasFailure) {
+			c.checkTestMain(r, batch)
+		}
+	}
+}
+
+// checkTestMain repeats a process whose failures are all excused, without the tests that have failed. Those tests have
+// decided its exit status, so they would hide a check that TestMain makes at the end.
+func (c *coordinator) checkTestMain(first *nativeRun, functions []*node) {
+	passed := slices.DeleteFunc(slices.Clone(functions), func(n *node) bool {
+		test := first.byName[n.name()]
+		return test == nil || test.Status != protocol.Passed
+	})
+	if len(passed) == 0 {
+		return
+	}
+	r := c.runNativeProcess(passed)
+	needsOthers := slices.ContainsFunc(r.tests, (*nativeTest).hasFailed)
+	if test := r.byName[passed[0].name()]; test != nil && r.err != nil && !r.fenced && !needsOthers {
+		r.blame(test)
+		c.judgeNatively(passed[0], []*nativeTest{test})
 	}
 }
 
@@ -89,7 +109,12 @@ const noSockets = "/dev/null/faultline"
 // goTestTimeout is the default of go test -timeout.
 const goTestTimeout = 10 * time.Minute
 
-func (c *coordinator) runNativeProcess(pattern string, nodes []*node) *nativeRun {
+func (c *coordinator) runNativeProcess(nodes []*node) *nativeRun {
+	var patterns []string
+	for _, n := range nodes {
+		patterns = append(patterns, testpattern.Within(n.name(), c.suite.Run))
+	}
+	pattern := strings.Join(patterns, "|")
 	flags := []string{"run=" + pattern, "v=test2json", "shuffle=" + flagValue("shuffle"), fmt.Sprint("count=", max(c.suite.Count, 1))}
 	if c.suite.Timeout == 0 {
 		flags = append(flags, "timeout="+goTestTimeout.String())
@@ -121,6 +146,8 @@ type nativeTest struct {
 	began   time.Time
 	took    time.Duration
 }
+
+func (t *nativeTest) hasFailed() bool { return t.Status == protocol.Failed }
 
 func (r *nativeRun) take(l testoutput.Line) {
 	r.fenced = r.fenced || l.Message.Kind == protocol.Fenced
@@ -188,7 +215,7 @@ func (c *coordinator) judge(r *nativeRun, functions []*node) (left []*node) {
 // blameForExit fails tests if the process has failed although no test has: those that were running, or else the first
 // node. Then TestMain has failed, or the race detector.
 func (r *nativeRun) blameForExit(nodes []*node) {
-	if r.err == nil || slices.ContainsFunc(r.tests, func(t *nativeTest) bool { return t.Status == protocol.Failed }) {
+	if r.err == nil || slices.ContainsFunc(r.tests, (*nativeTest).hasFailed) {
 		return
 	}
 	blamed := slices.DeleteFunc(slices.Clone(r.tests), func(t *nativeTest) bool { return t.running == 0 })
@@ -196,9 +223,14 @@ func (r *nativeRun) blameForExit(nodes []*node) {
 		blamed = append(blamed, first)
 	}
 	for _, t := range blamed {
-		t.Status = protocol.Failed
-		t.output += fmt.Sprintf("%sfaultline: the test binary has failed: %v\n", r.other, r.err)
+		r.blame(t)
 	}
+}
+
+// blame fails a test with the error of its process.
+func (r *nativeRun) blame(t *nativeTest) {
+	t.Status = protocol.Failed
+	t.output += fmt.Sprintf("%sfaultline: the test binary has failed: %v\n", r.other, r.err)
 }
 
 func (r *nativeRun) allOutput() string {

@@ -3,6 +3,7 @@ package suite
 import (
 	"cmp"
 	"iter"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -38,6 +39,11 @@ func endedNode(s protocol.Subtest) *node {
 // isSetAside reports whether the simulation has no verdict on a node. If a test skips itself, the simulation may be its reason.
 func (n *node) isSetAside() bool {
 	return (n.result.NotSimulated != "" || n.result.SkippedItself) && n.result.Status != protocol.Failed
+}
+
+// hasFailure reports whether a node or a node below it has a failure that is not excused.
+func (n *node) hasFailure() bool {
+	return n.result.Status == protocol.Failed || slices.ContainsFunc(n.children, (*node).hasFailure)
 }
 
 // whyNative says why a test function must run on the real machine, or returns "".

@@ -5,6 +5,7 @@ import (
 	"bufio"
 	"fmt"
 	"net"
+	"os"
 	"runtime"
 	"sync/atomic"
 	"testing"
@@ -12,7 +13,7 @@ import (
 )
 
 func increment(t *testing.T) string {
-	conn, err := net.Dial("tcp", "localhost:6379")
+	conn, err := net.Dial("tcp", os.Getenv("ADDRESS"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -37,4 +38,10 @@ func TestShortSleep(t *testing.T) {
 	if !done.Load() {
 		t.Error("the work is not done")
 	}
+}
+
+func TestWrongBeforeFence(t *testing.T) {
+	testing.AllocsPerRun(1, func() {})
+	t.Run("wrong", func(t *testing.T) { t.Error("it fails on the real machine") })
+	increment(t)
 }
