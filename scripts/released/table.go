@@ -49,10 +49,10 @@ func table() string {
 // headlines returns the table for the README, with the bugs that say most.
 func headlines() string {
 	var t strings.Builder
-	t.WriteString("| bug | fixed in | shrunk to |\n|---|---|---|\n")
+	t.WriteString("| bug | fixed in |\n|---|---|\n")
 	for _, b := range bugs {
 		if b.Short != "" {
-			fmt.Fprintf(&t, "| %s | %s | %s |\n", b.Short, b.Without, cmp.Or(b.Size, "not measured"))
+			fmt.Fprintf(&t, "| %s | %s |\n", b.Short, b.Without)
 		}
 	}
 	return t.String()
