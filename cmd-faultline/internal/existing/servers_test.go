@@ -41,11 +41,12 @@ func checkRemedies(t *testing.T, result *Result, out string, pairs int) {
 	}
 }
 
+// The test demands two holds, which the last anomaly needs. Under a budget, a lucky seed would decide whether it is found.
 func TestDatabaseAnomalies(t *testing.T) {
 	dir := databaseModule(t)
 	for _, driver := range []string{"pgx", "postgres"} {
 		t.Setenv("DRIVER", driver)
-		result, out := run(t, dir, "--with=postgres", "--schema=migrations", "--budget=1s", "./anomalies")
+		result, out := run(t, dir, "--with=postgres", "--schema=migrations", "--preemptions=2", "--seeds=1", "./anomalies")
 		checkRemedies(t, result, out, 10)
 	}
 }
