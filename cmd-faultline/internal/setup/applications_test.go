@@ -4,12 +4,15 @@ import (
 	"encoding/json"
 	"errors"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/firsttest"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/repo"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/setuptest"
 )
 
 // The tests of this file build applications, which takes minutes.
@@ -26,7 +29,7 @@ func needsBuilds(t *testing.T) {
 // initWithClone runs Init with the library of this repository, and returns what it says.
 func initWithClone(t *testing.T, o Options) (said string, err error) {
 	t.Helper()
-	o.From, o.TestDir, o.Say = absolute(".", "../../.."), "simtest", func(line string) { said += line + "\n" }
+	o.From, o.TestDir, o.Say = repo.Absolute(".", "../../.."), "simtest", func(line string) { said += line + "\n" }
 	err = Init(t.Context(), o)
 	t.Log(said)
 	return said, err
@@ -39,30 +42,14 @@ func mustInit(t *testing.T, o Options, wants ...string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	wantAll(t, said, wants...)
-}
-
-func output(dir, program string, args ...string) (string, error) {
-	cmd := exec.Command(program, args...)
-	cmd.Dir = dir
-	out, err := cmd.CombinedOutput()
-	return string(out), err
-}
-
-func mustRun(t *testing.T, dir, program string, args ...string) string {
-	t.Helper()
-	out, err := output(dir, program, args...)
-	if err != nil {
-		t.Fatalf("%s %s: %v\n%s", program, args, err, out)
-	}
-	return out
+	setuptest.WantAll(t, said, wants...)
 }
 
 // passes checks that the test in a module is tidy and passes without warnings, and that most of its operations succeed.
 func passes(t *testing.T, dir string) {
 	t.Helper()
-	mustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff")
-	out := mustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m")
+	setuptest.MustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff")
+	out := setuptest.MustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m")
 	match := regexp.MustCompile(`operations: \d+ ok \((\d+)%\).*`).FindStringSubmatch(out)
 	if match == nil {
 		t.Fatal(out)
@@ -94,7 +81,7 @@ func main() {
 
 func oldWorkspace(t *testing.T) string {
 	t.Helper()
-	return tree(t, map[string]string{
+	return setuptest.Tree(t, map[string]string{
 		"go.work":     "go 1.22\n\nuse ./app\nuse ./lib\n",
 		"app/go.mod":  "module example.com/app\r\n\r\ngo 1.22\r\n",
 		"app/main.go": server,
@@ -115,9 +102,9 @@ func TestWorkspaceAndCRLF(t *testing.T) {
 			t.Errorf("%s has changed", name)
 		}
 	}
-	mustRun(t, filepath.Join(dir, "app"), "go", "mod", "tidy", "-C", "simtest", "-diff")
-	mustRun(t, dir, "sh", "-ec", `git init -q; git add -A; git -c core.autocrlf=true checkout-index -a --prefix="$0/"`, colleague)
-	mustRun(t, filepath.Join(colleague, "app"), "go", "test", "-C", "simtest", "-short")
+	setuptest.MustRun(t, filepath.Join(dir, "app"), "go", "mod", "tidy", "-C", "simtest", "-diff")
+	setuptest.MustRun(t, dir, "sh", "-ec", `git init -q; git add -A; git -c core.autocrlf=true checkout-index -a --prefix="$0/"`, colleague)
+	setuptest.MustRun(t, filepath.Join(colleague, "app"), "go", "test", "-C", "simtest", "-short")
 }
 
 func TestCommandThatExits(t *testing.T) {
@@ -129,7 +116,7 @@ func TestCommandThatExits(t *testing.T) {
 		t.Fatalf("got %v, want %v with the program's message and the line to edit", err, ErrTestFails)
 	}
 	line, _ := strconv.Atoi(match[1])
-	if got := strings.Split(contents(t, dir)["simtest/"+testFile], "\n")[line-1]; !strings.Contains(got, `w.Command("app", "..", "serve")`) {
+	if got := strings.Split(contents(t, dir)["simtest/"+firsttest.TestFile], "\n")[line-1]; !strings.Contains(got, `w.Command("app", "..", "serve")`) {
 		t.Errorf("the line to edit is %s", got)
 	}
 }
@@ -141,7 +128,7 @@ func TestStandIns(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("testdata/orders")); err != nil {
 		t.Fatal(err)
 	}
-	mustRun(t, dir, "go", "mod", "tidy")
+	setuptest.MustRun(t, dir, "go", "mod", "tidy")
 	mustInit(t, Options{Dir: dir}, "gets /order on port 7000", "seed runs example.com/orders/cmd/seed as a job")
 	passes(t, dir)
 }
@@ -155,7 +142,7 @@ func TestFromDeploymentToPromise(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("testdata/teashop")); err != nil {
 		t.Fatal(err)
 	}
-	mustRun(t, dir, "git", "init", "--quiet")
+	setuptest.MustRun(t, dir, "git", "init", "--quiet")
 	mustInit(t, Options{Dir: dir},
 		"app-install runs example.com/teashop as a job",
 		"app runs example.com/teashop; its client gets /, /orders/ on port 7000",
@@ -163,16 +150,16 @@ func TestFromDeploymentToPromise(t *testing.T) {
 		"nats runs github.com/nats-io/nats-server/v2@v2.14.4",
 		"app connects to traces, which the test lacks")
 	edit(t, dir, `(?m)^\t\t//\t`, "\t\t", `Options{Duration`, "Options{Seeds: 10, Duration")
-	mustRun(t, dir, "go", "test", "-C", "simtest")
+	setuptest.MustRun(t, dir, "go", "test", "-C", "simtest")
 	edit(t, dir, `"serve"`, `"serve-without-sync"`, `fault.Default\(\)`, "fault.Default().Only(fault.PowerLoss)")
-	out, _ := output(dir, "go", "test", "-C", "simtest")
-	wantAll(t, out, `"acknowledged orders are kept"`, "404 Not Found")
+	out, _ := setuptest.Output(dir, "go", "test", "-C", "simtest")
+	setuptest.WantAll(t, out, `"acknowledged orders are kept"`, "404 Not Found")
 }
 
 // Developers start the application with go run, beside the containers of its dependencies.
 func TestApplicationOnLocalhost(t *testing.T) {
 	needsBuilds(t)
-	dir := tree(t, map[string]string{
+	dir := setuptest.Tree(t, map[string]string{
 		"go.mod":       "module example.com/app\n\ngo 1.26\n",
 		"compose.yaml": "services: {mail: {image: mailhog/mailhog, ports: ['2525:1025']}}",
 		"main.go": `package main
@@ -200,8 +187,8 @@ func TestNoDeployment(t *testing.T) {
 	if err := os.CopyFS(dir, os.DirFS("testdata/notes")); err != nil {
 		t.Fatal(err)
 	}
-	mustRun(t, dir, "git", "init", "--quiet")
-	mustRun(t, dir, "go", "mod", "tidy")
+	setuptest.MustRun(t, dir, "git", "init", "--quiet")
+	setuptest.MustRun(t, dir, "go", "mod", "tidy")
 	mustInit(t, Options{Dir: dir},
 		`trying again with "serve"`,
 		"trying again with the variables of example.env",
@@ -214,7 +201,7 @@ func TestNoDeployment(t *testing.T) {
 // A made-up URL or key stays only where it lets the program start.
 func TestURLFromTheShell(t *testing.T) {
 	needsBuilds(t)
-	dir := tree(t, map[string]string{
+	dir := setuptest.Tree(t, map[string]string{
 		"go.mod": "module example.com/app\n\ngo 1.26\n",
 		"compose.yaml": `services:
   web: {image: app, environment: [APP_SECRET, HOOK_URL, SITE_URL, JWT_SECRET], ports: ["80:80"]}
@@ -236,14 +223,14 @@ func main() {
 	if _, err := initWithClone(t, Options{Dir: dir}); !errors.Is(err, ErrTestFails) {
 		t.Fatalf("got %v, want %v", err, ErrTestFails)
 	}
-	test := contents(t, dir)["simtest/"+testFile]
-	wantAll(t, test, `"SITE_URL=http://web:80"`, "JWT_SECRET=")
-	wantNone(t, test, "OTHER_URL", "HOOK_URL", "APP_SECRET")
+	test := contents(t, dir)["simtest/"+firsttest.TestFile]
+	setuptest.WantAll(t, test, `"SITE_URL=http://web:80"`, "JWT_SECRET=")
+	setuptest.WantNone(t, test, "OTHER_URL", "HOOK_URL", "APP_SECRET")
 }
 
 func TestAbsentDependencyIsTheCause(t *testing.T) {
 	needsBuilds(t)
-	dir := tree(t, map[string]string{
+	dir := setuptest.Tree(t, map[string]string{
 		"go.mod":       "module example.com/app\n\ngo 1.26\n",
 		"main.go":      "package main\n\nimport \"net\"\n\nfunc main() { _, err := net.Dial(\"tcp\", \"db:3306\"); panic(err) }\n",
 		"compose.yaml": "services:\n  app: {image: example/app}\n  db: {image: mariadb}\n  queue: {image: rabbitmq}\n",
@@ -252,8 +239,8 @@ func TestAbsentDependencyIsTheCause(t *testing.T) {
 	if !errors.Is(err, ErrTestFails) {
 		t.Errorf("got %v, want %v", err, ErrTestFails)
 	}
-	wantAll(t, said, "app needs the service db (compose.yaml:3), and faultline has no stand-in for MySQL")
-	wantNone(t, said, "RabbitMQ", "arguments, variables and files")
+	setuptest.WantAll(t, said, "app needs the service db (compose.yaml:3), and faultline has no stand-in for MySQL")
+	setuptest.WantNone(t, said, "RabbitMQ", "arguments, variables and files")
 }
 
 // application returns a copy of a public module. INIT_DIR names a place for it, so that a second run can use the build cache.
@@ -261,7 +248,7 @@ func application(t *testing.T, name, module string) string {
 	t.Helper()
 	needsBuilds(t)
 	var downloaded struct{ Dir string }
-	if err := json.Unmarshal([]byte(mustRun(t, t.TempDir(), "go", "mod", "download", "-json", module)), &downloaded); err != nil {
+	if err := json.Unmarshal([]byte(setuptest.MustRun(t, t.TempDir(), "go", "mod", "download", "-json", module)), &downloaded); err != nil {
 		t.Fatal(err)
 	}
 	parent := os.Getenv("INIT_DIR")
@@ -278,7 +265,7 @@ func application(t *testing.T, name, module string) string {
 // edit replaces the matches of patterns in the generated test. pairs are patterns and replacements in turn.
 func edit(t *testing.T, dir string, pairs ...string) {
 	t.Helper()
-	name := filepath.Join(dir, "simtest", testFile)
+	name := filepath.Join(dir, "simtest", firsttest.TestFile)
 	text, err := os.ReadFile(name)
 	for ; err == nil && len(pairs) > 0; pairs = pairs[2:] {
 		text = regexp.MustCompile(pairs[0]).ReplaceAll(text, []byte(pairs[1]))
@@ -296,7 +283,7 @@ func TestMiniflux(t *testing.T) {
 	passes(t, dir)
 	edit(t, dir, `(?s)(w\.Command\(.*?)\.\s+Ready\(`, "ready($1, ", `lastAnswered = sent`, "$0; answered++", `"testing"`, `"syscall"; $0`,
 		`Options{Duration`, "Options{Seeds: 30, Duration", `(?s)w\.Eventually\(.*?\n\t}\)`, "_, _ = lastAnswered, lastProblem", `\z`, contents(t, "testdata")["miniflux.txt"])
-	t.Log(regexp.MustCompile(`throughput: .*`).FindString(mustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m", "-run=TestThroughput")))
+	t.Log(regexp.MustCompile(`throughput: .*`).FindString(setuptest.MustRun(t, dir, "go", "test", "-C", "simtest", "-v", "-timeout=30m", "-run=TestThroughput")))
 }
 
 func TestPocketBase(t *testing.T) {
@@ -306,7 +293,7 @@ func TestPocketBase(t *testing.T) {
 	}
 	passes(t, dir)
 	edit(t, dir, `\t\tw\.Faults\(`, contents(t, "testdata")["pocketbase.txt"]+"$0")
-	out, _ := output(dir, "go", "test", "-C", "simtest", "-timeout=30m")
+	out, _ := setuptest.Output(dir, "go", "test", "-C", "simtest", "-timeout=30m")
 	if t.Log(out); !regexp.MustCompile(`(?s)"acknowledged records are kept" failed.*(power-loss|outage) on base`).MatchString(out) {
 		t.Error("no power loss has lost a record")
 	}
@@ -315,7 +302,7 @@ func TestPocketBase(t *testing.T) {
 func TestAlertmanager(t *testing.T) {
 	dir := application(t, "alertmanager", "github.com/prometheus/alertmanager@v0.35.1")
 	// The module lacks the web assets that the project builds.
-	mustRun(t, dir, "sh", "-ec", `mkdir -p ui/app/dist; echo placeholder >ui/app/dist/index.html
+	setuptest.MustRun(t, dir, "sh", "-ec", `mkdir -p ui/app/dist; echo placeholder >ui/app/dist/index.html
 		[ -f template/email.tmpl ] || echo '{{ define "email.default.subject" }}{{ end }}{{ define "email.default.html" }}{{ end }}' >template/email.tmpl`)
 	if _, err := initWithClone(t, Options{Dir: dir, Command: []string{"./cmd/alertmanager", "--config.file=examples/ha/alertmanager.yml"}}); err != nil {
 		t.Fatal(err)

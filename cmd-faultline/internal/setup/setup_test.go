@@ -10,20 +10,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"testing/fstest"
-)
 
-func tree(t *testing.T, files map[string]string) string {
-	t.Helper()
-	dir, all := t.TempDir(), fstest.MapFS{}
-	for name, text := range files {
-		all[name] = &fstest.MapFile{Data: []byte(text)}
-	}
-	if err := os.CopyFS(dir, all); err != nil {
-		t.Fatal(err)
-	}
-	return dir
-}
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/firsttest"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/setuptest"
+)
 
 // contents returns the files in a directory. A directory has the text "/".
 func contents(t *testing.T, dir string) map[string]string {
@@ -47,65 +37,35 @@ func contents(t *testing.T, dir string) map[string]string {
 func clone() map[string]string {
 	files := map[string]string{"LICENSE": "license", "faultline/a_test.go": "", "faultline/testdata/a": "", "faultline/nested/go.mod": ""}
 	for _, name := range []string{"faultline", "fault", "check", "harness-etcd"} {
-		files[name+"/go.mod"] = "module " + repository + name + "\n\ngo 1.26.0\n"
+		files[name+"/go.mod"] = "module " + firsttest.ModulePrefix + name + "\n\ngo 1.26.0\n"
 		files[name+"/a.go"] = "package a\n"
 	}
-	files["faultline/go.mod"] += "\nrequire " + repository + "fault v0.1.0\n"
+	files["faultline/go.mod"] += "\nrequire " + firsttest.ModulePrefix + "fault v0.1.0\n"
 	return files
 }
 
-// shop returns a module without a main package. more are the names and the contents of further files, in turn.
-func shop(t *testing.T, more ...string) string {
-	t.Helper()
-	t.Setenv("GOWORK", "off")
-	t.Setenv("GOPROXY", "off")
-	files := map[string]string{"go.mod": "module example.com/shop/v2\n\ngo 1.21\n", "store/store.go": "package store\n"}
-	for ; len(more) > 0; more = more[2:] {
-		files[more[0]] = more[1]
-	}
-	return tree(t, files)
-}
-
-func wantAll(t *testing.T, text string, wants ...string) {
-	t.Helper()
-	for _, want := range wants {
-		if !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
-			t.Errorf("%s is missing in:\n%s", want, text)
-		}
-	}
-}
-
-func wantNone(t *testing.T, text string, unwanted ...string) {
-	t.Helper()
-	for _, part := range unwanted {
-		if strings.Contains(strings.Join(strings.Fields(text), " "), part) {
-			t.Errorf("%s should not be in:\n%s", part, text)
-		}
-	}
-}
-
 func TestInit(t *testing.T) {
-	dir := shop(t)
-	o := Options{Dir: filepath.Join(dir, "store"), From: tree(t, clone()), TestDir: "simtest", Say: func(string) {}}
+	dir := setuptest.Shop(t)
+	o := Options{Dir: filepath.Join(dir, "store"), From: setuptest.Tree(t, clone()), TestDir: "simtest", Say: func(string) {}}
 	before := contents(t, dir)
 	if err := Init(t.Context(), o); err != nil {
 		t.Fatal(err)
 	}
 	got := contents(t, dir)
-	wantAll(t, got["simtest/faultline_test.go"], `w.GoServer("app"`)
-	wantAll(t, got["simtest/go.mod"], "fault => ../third_party/faultline/fault ", "faultline/faultline v0.1.0", "example.com/shop/v2 => ..")
-	if mustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff"); got["go.mod"] != before["go.mod"] {
+	setuptest.WantAll(t, got["simtest/faultline_test.go"], `w.GoServer("app"`)
+	setuptest.WantAll(t, got["simtest/go.mod"], "fault => ../third_party/faultline/fault ", "faultline/faultline v0.1.0", "example.com/shop/v2 => ..")
+	if setuptest.MustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff"); got["go.mod"] != before["go.mod"] {
 		t.Errorf("go.mod has become %s", got["go.mod"])
 	}
 	for name, want := range map[string]bool{
 		"LICENSE": true, ".gitattributes": true, "fault/a.go": true, "faultline/a_test.go": false, "faultline/testdata": false, "faultline/nested": false, "harness-etcd": false,
 	} {
-		if _, copied := got[copyDir+"/"+name]; copied != want {
+		if _, copied := got[firsttest.CopyDir+"/"+name]; copied != want {
 			t.Errorf("%s was copied: %t", name, copied)
 		}
 	}
 
-	for _, name := range []string{"simtest/faultline_test.go", copyDir + "/fault/a.go"} {
+	for _, name := range []string{"simtest/faultline_test.go", firsttest.CopyDir + "/fault/a.go"} {
 		got[name] += "// edited\n"
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(got[name]), 0o644); err != nil {
 			t.Fatal(err)
@@ -122,15 +82,15 @@ func TestInit(t *testing.T) {
 // The go line must rise if the application's module has a test from an earlier release, or a test that imports faultline.
 func TestRaisedGoLineIsNamed(t *testing.T) {
 	for name, text := range map[string]string{
-		"simtest/" + testFile: "package simtest\n",
-		"store/store_test.go": "package store\n\nimport _ \"" + repository + "faultline\"\n",
+		"simtest/" + firsttest.TestFile: "package simtest\n",
+		"store/store_test.go":           "package store\n\nimport _ \"" + firsttest.ModulePrefix + "faultline\"\n",
 	} {
 		said := ""
-		o := Options{Dir: shop(t, name, text), From: tree(t, clone()), TestDir: "simtest", Say: func(line string) { said += line }}
+		o := Options{Dir: setuptest.Shop(t, name, text), From: setuptest.Tree(t, clone()), TestDir: "simtest", Say: func(line string) { said += line }}
 		if err := Init(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
-		wantAll(t, said, "raised the go line of go.mod from 1.21 to 1.26.0")
+		setuptest.WantAll(t, said, "raised the go line of go.mod from 1.21 to 1.26.0")
 	}
 }
 
@@ -138,7 +98,7 @@ func TestFailureChangesNothing(t *testing.T) {
 	broken := clone()
 	broken["fault/a.go"] += "\nimport _ \"example.invalid/absent\"\n" // go get fails after the copy
 	for want, o := range map[string]Options{
-		"example.invalid/absent": {From: tree(t, broken), TestDir: "simtest"},
+		"example.invalid/absent": {From: setuptest.Tree(t, broken), TestDir: "simtest"},
 		"no git URL that works":  {From: filepath.Join(t.TempDir(), "absent"), TestDir: "simtest"},
 		"--from takes":           {From: "v0.0.99", TestDir: "simtest"},
 		"has Go files already":   {From: "v0.1.0", TestDir: "store"},
@@ -146,7 +106,7 @@ func TestFailureChangesNothing(t *testing.T) {
 		"correct the file":       {From: "v0.1.0", TestDir: "simtest", Compose: "store/store.go"},
 		"is not in the module":   {From: "v0.1.0", TestDir: "../simtest"},
 	} {
-		o.Dir, o.Say = shop(t), func(string) {}
+		o.Dir, o.Say = setuptest.Shop(t), func(string) {}
 		before := contents(t, o.Dir)
 		if err := Init(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
@@ -160,7 +120,7 @@ func TestFailureChangesNothing(t *testing.T) {
 func TestInterruptChangesNothing(t *testing.T) {
 	for _, moment := range []string{"copied the library", "starting the application", "wrote simtest"} {
 		ctx, cancel := context.WithCancel(t.Context())
-		o := Options{Dir: shop(t, "main.go", program), From: tree(t, clone()), TestDir: "simtest", Say: func(line string) {
+		o := Options{Dir: setuptest.Shop(t, "main.go", setuptest.Program), From: setuptest.Tree(t, clone()), TestDir: "simtest", Say: func(line string) {
 			if strings.HasPrefix(line, moment) {
 				cancel()
 			}
@@ -181,7 +141,7 @@ func TestMissingSourceIsNamed(t *testing.T) {
 		"example.com/shop/v2/generated":   `import _ "example.com/shop/v2/generated"`,
 		"pattern dist: no matching files": "import \"embed\"\n\n//go:embed dist\nvar files embed.FS",
 	} {
-		o := Options{Dir: shop(t, "main.go", "package main\n\n"+text), From: "v0.1.0", TestDir: "simtest", Say: func(string) {}}
+		o := Options{Dir: setuptest.Shop(t, "main.go", "package main\n\n"+text), From: "v0.1.0", TestDir: "simtest", Say: func(string) {}}
 		if err := Init(t.Context(), o); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "generate code") {
 			t.Errorf("got %v, want an error with %q and advice", err, want)
 		}
@@ -189,9 +149,9 @@ func TestMissingSourceIsNamed(t *testing.T) {
 }
 
 func TestPlaceholderForAnApplicationFails(t *testing.T) {
-	o := Options{Dir: shop(t, "examples/chat/main.go", program), From: tree(t, clone()), TestDir: "simtest", Say: func(string) {}}
+	o := Options{Dir: setuptest.Shop(t, "examples/chat/main.go", setuptest.Program), From: setuptest.Tree(t, clone()), TestDir: "simtest", Say: func(string) {}}
 	if err := Init(t.Context(), o); !errors.Is(err, ErrTestFails) {
 		t.Errorf("got %v, want %v", err, ErrTestFails)
 	}
-	wantAll(t, contents(t, o.Dir)["simtest/"+testFile], `w.GoServer("app"`)
+	setuptest.WantAll(t, contents(t, o.Dir)["simtest/"+firsttest.TestFile], `w.GoServer("app"`)
 }

@@ -5,27 +5,30 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/firsttest"
+	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/setuptest"
 )
 
 // cloneWith returns a tiny faultline that needs an internal module.
 func cloneWith(t *testing.T, internal string) string {
 	t.Helper()
 	files := clone()
-	files[internal+"/go.mod"] = "module " + repository + internal + "\n\ngo 1.26.0\n"
+	files[internal+"/go.mod"] = "module " + firsttest.ModulePrefix + internal + "\n\ngo 1.26.0\n"
 	files[internal+"/a.go"] = "package a\n"
-	files["faultline/go.mod"] += "require " + repository + internal + " v0.1.0\n"
-	files["faultline/a.go"] += "import _ \"" + repository + internal + "\"\n"
-	return tree(t, files)
+	files["faultline/go.mod"] += "require " + firsttest.ModulePrefix + internal + " v0.1.0\n"
+	files["faultline/a.go"] += "import _ \"" + firsttest.ModulePrefix + internal + "\"\n"
+	return setuptest.Tree(t, files)
 }
 
 func TestUpgradeToOtherModules(t *testing.T) {
 	for _, testDir := range []string{"simtest", "another"} {
-		dir := shop(t, "store/store_test.go", "package store\n\nimport _ \""+repository+"faultline\"\n")
+		dir := setuptest.Shop(t, "store/store_test.go", "package store\n\nimport _ \""+firsttest.ModulePrefix+"faultline\"\n")
 		o := Options{Dir: dir, From: cloneWith(t, "internal/old"), TestDir: "simtest", Say: func(string) {}}
 		if err := Init(t.Context(), o); err != nil {
 			t.Fatal(err)
 		}
-		if err := os.RemoveAll(filepath.Join(dir, copyDir)); err != nil {
+		if err := os.RemoveAll(filepath.Join(dir, firsttest.CopyDir)); err != nil {
 			t.Fatal(err)
 		}
 
@@ -40,8 +43,8 @@ func TestUpgradeToOtherModules(t *testing.T) {
 			t.Fatal(err)
 		}
 		for _, module := range []string{".", "simtest", testDir} {
-			mustRun(t, dir, "go", "list", "-C", module, "-test", "-deps", "./...")
-			wantNone(t, contents(t, filepath.Join(dir, module))["go.mod"], "internal/old")
+			setuptest.MustRun(t, dir, "go", "list", "-C", module, "-test", "-deps", "./...")
+			setuptest.WantNone(t, contents(t, filepath.Join(dir, module))["go.mod"], "internal/old")
 		}
 	}
 }
