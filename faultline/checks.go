@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline/internal/failcalls"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -86,12 +85,8 @@ func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node
 	}, kernelNodes...)
 }
 
-// hasChecks reports whether something in the world can fail a run that goes wrong without a panic.
-// Programs often judge their results themselves, with World.Fail, which a passing run does not show.
+// hasChecks reports whether the test has declared a check. A passing run does not show the calls of World.Fail that it has not reached.
 func (w *World) hasChecks() bool {
-	if w.programs.files != nil && !w.checked && failcalls.In(w.setup) {
-		return true
-	}
 	return w.checked || slices.ContainsFunc(w.sim.InvariantStats(), func(v kernel.InvariantStats) bool { return !w.names[v.Name] })
 }
 

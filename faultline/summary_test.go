@@ -54,7 +54,7 @@ func TestKeepGoing(t *testing.T) {
 
 // A passing sweep is summarized in a line without -v. A test without checks is told so.
 func TestPassingSweepWithoutVerbose(t *testing.T) {
-	const warning = "WARNING: the test has no check"
+	const warning = "only a panic or World.Fail can fail this test"
 	for scenario, warned := range map[string]bool{"pass": true, "checked": false} {
 		o := runScenarioArgs(t, scenario, []string{"-test.v=false"})
 		o.wants(t, "faultline: TestScenario/#00: 2 runs, 0 failed; 4s of virtual time, ")

@@ -3,8 +3,8 @@ package testproc
 import (
 	"regexp"
 	"strings"
-	"unicode"
-	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/internal/mask"
 )
 
 // maxCause is the length in bytes at which a cause is cut off.
@@ -15,8 +15,6 @@ var (
 	frame = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t`)
 	// logMessage is the message of a structured log line, in logfmt or JSON.
 	logMessage = regexp.MustCompile(`^(?:\{|\w+=).*?\b(?:msg|message)(?:=|": ?)(?:"((?:\\.|[^"\\])*)"|(\S+))`)
-	quoted     = regexp.MustCompile(`"(\\.|[^"\\])*"`)
-	bracketed  = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]|\{[^{}]*\}`)
 )
 
 // Cause tells the crashes of a test apart, whatever their seeds are. It returns how, the result
@@ -74,18 +72,14 @@ func lastMessage(output string) string {
 // withoutValues replaces values with #: text in quotes or brackets, single letters, and words with
 // a digit or an equals sign. It drops those at the start, such as the time of a log line.
 func withoutValues(line string) string {
-	line = quoted.ReplaceAllString(line, "#")
-	for bracketed.MatchString(line) {
-		line = bracketed.ReplaceAllString(line, "#")
-	}
 	var words []string
-	for word := range strings.FieldsSeq(line) {
-		bare := strings.Trim(word, ",;:.")
+	for word := range strings.FieldsSeq(mask.Bracketed(mask.Quoted(line))) {
+		bare := mask.Bare(word)
 		switch {
-		case !strings.ContainsAny(bare, "#=") && !strings.ContainsFunc(bare, unicode.IsDigit) && utf8.RuneCountInString(bare) > 1:
+		case bare != "" && !mask.IsValue(bare):
 			words = append(words, word)
-		case len(words) > 0 && words[len(words)-1] != "#":
-			words = append(words, "#")
+		case len(words) > 0 && words[len(words)-1] != mask.Value:
+			words = append(words, mask.Value)
 		}
 	}
 	return strings.Join(words, " ")

@@ -5,9 +5,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
+	"github.com/hmdsefi/faultline/internal/mask"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -107,40 +106,26 @@ func Site(f *kernel.Failure) string {
 	return text
 }
 
-var (
-	// quoted is a value in a message, as %q writes it.
-	quoted = regexp.MustCompile(`"(\\.|[^"\\])*"`)
-	// historyOperation is an operation as the history writes it.
-	historyOperation = regexp.MustCompile(`\S+ \S+\(.*?\) (ok|fail|unknown|pending)\b.*? \[[^\[\]]*(\]|$)`)
-	// bracketed is a list, the arguments of a call, or an aside.
-	bracketed = regexp.MustCompile(`\([^()]*\)|\[[^\[\]]*\]|\{[^{}]*\}`)
-)
+// historyOperation is an operation as the history writes it.
+var historyOperation = regexp.MustCompile(`\S+ \S+\(.*?\) (ok|fail|unknown|pending)\b.*? \[[^\[\]]*(\]|$)`)
 
 // withoutValues returns the first sentence of a message with # in place of values: text in
 // quotes or brackets, operations of the history, single letters, and words with a digit or an
 // equals sign, such as names of nodes and keys. Adjacent values become one.
 func withoutValues(line string) string {
-	line = quoted.ReplaceAllString(line, "#")
-	line = historyOperation.ReplaceAllString(line, "#")
-	for bracketed.MatchString(line) {
-		line = bracketed.ReplaceAllString(line, "#")
-	}
-	line, _, _ = strings.Cut(line, ". ")
+	line = historyOperation.ReplaceAllString(mask.Quoted(line), mask.Value)
+	line, _, _ = strings.Cut(mask.Bracketed(line), ". ")
 	var words []string
 	for word := range strings.FieldsSeq(line) {
-		word = strings.Trim(word, ",;:.")
+		word = mask.Bare(word)
 		switch {
-		case isValue(word):
-			if n := len(words); n == 0 || words[n-1] != "#" {
-				words = append(words, "#")
+		case mask.IsValue(word):
+			if n := len(words); n == 0 || words[n-1] != mask.Value {
+				words = append(words, mask.Value)
 			}
 		case word != "":
 			words = append(words, word)
 		}
 	}
 	return strings.Join(words, " ")
-}
-
-func isValue(word string) bool {
-	return strings.ContainsAny(word, "#=") || strings.ContainsFunc(word, unicode.IsDigit) || utf8.RuneCountInString(word) == 1
 }

@@ -101,6 +101,9 @@ func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.
 	return f
 }
 
+// withoutChecks says what a pass means if the test declares no check. It is no warning, because World.Fail may be enough.
+const withoutChecks = "only a panic or World.Fail can fail this test, because it has no check such as World.Invariant or World.Eventually"
+
 // Log logs the summary, and fails the test for what only a whole sweep can
 // show, unless that is left to a merge of coverage files.
 func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
@@ -118,6 +121,9 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	t.Log("faultline: " + s.Text(testing.Verbose()))
 	if !testing.Verbose() && !t.Failed() && protocol.CurrentSuite() == nil { // go test shows no log then; faultline test has its own summary
 		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
+		if s.Unchecked {
+			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes; %s\n", t.Name(), withoutChecks)
+		}
 		for _, w := range s.alarms() {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
 		}
@@ -188,6 +194,9 @@ func (s *Summary) Text(details bool) string {
 	if !s.hasFailed() {
 		s.Horizon.write(&b)
 	}
+	if s.Unchecked && !s.hasFailed() {
+		b.WriteString("\n\t" + withoutChecks)
+	}
 	for _, w := range s.warnings() {
 		b.WriteString("\n\tWARNING: " + w)
 	}
@@ -217,9 +226,6 @@ func (s *Summary) alarms() []string {
 			const format = "none of the %s operations %q succeeded, so they tested nothing; check the client that calls them"
 			out = append(out, fmt.Sprintf(format, human.Grouped(c.Calls), c.Function)+usualError(c))
 		}
-	}
-	if s.Unchecked && s.Failed == 0 {
-		out = append(out, "the test has no check, so that only panics and calls of World.Fail can fail it; add World.Invariant, World.CheckHistory or World.Eventually, or replace World.Fail with World.Always")
 	}
 	out = append(out, s.Unused...)
 	for _, c := range s.Restarts {
