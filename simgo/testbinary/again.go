@@ -61,7 +61,7 @@ type Rerun struct {
 }
 
 // Run runs the process within the deadline of t, and waits for it. If tests fail, the error is an [exec.ExitError].
-func (r Rerun) Run(t *testing.T) error {
+func (r Rerun) Run(t *testing.T) (err error) {
 	self, err := os.Executable()
 	if err != nil {
 		return err
@@ -71,6 +71,11 @@ func (r Rerun) Run(t *testing.T) error {
 		if file := flagValue(name); file != "" {
 			flags = append(flags, name+"="+profileName(file, r.Name))
 		}
+	}
+	if r.Inputs != "" && !r.Child {
+		log := r.Inputs + ".log"
+		flags = append(flags, "testlogfile="+log)
+		defer func() { err = errors.Join(err, appendTestLog(r.Inputs, log)) }()
 	}
 	args, err := childArgs(t, "", append(flags, r.Flags...))
 	if err != nil {

@@ -2,8 +2,10 @@ package testbinary
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"os"
+	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
@@ -91,6 +93,33 @@ func ReadInputs(file string) (list []Input, err error) {
 		}
 	}
 	return list, err
+}
+
+// appendTestLog adds to a list the files in a log of -test.testlogfile. Some reads of real files are only in that log,
+// such as those through an [os.Root].
+func appendTestLog(list, log string) error {
+	text, _ := os.ReadFile(log) // there is none if TestMain has run no tests
+	var entries strings.Builder
+	dir := startDir
+	for line := range strings.SplitSeq(string(text), "\n") {
+		op, name, _ := strings.Cut(line, " ")
+		if !filepath.IsAbs(name) {
+			name = dir + "/" + name
+		}
+		switch InputOp(op) {
+		case "chdir":
+			dir = name
+		case OpenFile, StatFile:
+			entries.WriteString(op + " " + name + "\x00")
+		default:
+		}
+	}
+	f, err := os.OpenFile(list, os.O_WRONLY|os.O_APPEND, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteString(entries.String())
+	return errors.Join(err, f.Close())
 }
 
 // InputFiles returns the absolute paths that a list of [InputsVariable] says were opened, sorted.

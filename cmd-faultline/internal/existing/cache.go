@@ -160,11 +160,12 @@ func (c *resultCache) inputsOf(p *packageRun) ([]testbinary.Input, error) {
 		inputs = append(inputs, list...)
 	}
 	seen := map[testbinary.Input]bool{}
-	return slices.DeleteFunc(inputs, func(in testbinary.Input) bool {
+	inputs = slices.DeleteFunc(inputs, func(in testbinary.Input) bool {
 		isRepeat := seen[in]
 		seen[in] = true
 		return isRepeat || isVolatile(in, p.Module.Dir, c.binary.file(""))
-	}), nil
+	})
+	return append(inputs, entriesOf(inputs, p.Module.Dir)...), nil
 }
 
 // markCached returns the output of a package with "(cached)" in place of its time, in text or in JSON.

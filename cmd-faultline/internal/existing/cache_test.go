@@ -29,6 +29,8 @@ func TestSimulated(t *testing.T) {
 func Example() {
 	os.ReadFile("testdata/native.txt")
 	os.Getenv("NATIVE_INPUT")
+	os.Chdir("testdata")
+	os.OpenInRoot("root", "below/file.txt")
 	// Output:
 }
 `
@@ -81,13 +83,14 @@ func TestEachInputEndsACachedResult(t *testing.T) {
 	const dependency = "package dep\n\n//go:noinline\nfunc Value() int { return 1 }\n"
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
-		"go.mod":                "module example.com/cached\n\ngo 1.26.0\n",
-		"cached_test.go":        cachedTests,
-		"dep/dep.go":            dependency,
-		"dep/dep_test.go":       "package dep\n\nimport \"testing\"\n\nfunc TestFails(t *testing.T) { t.Fail() }\n",
-		"testdata/read.txt":     "old",
-		"testdata/native.txt":   "old",
-		"testdata/listed/a.txt": "old",
+		"go.mod":                       "module example.com/cached\n\ngo 1.26.0\n",
+		"cached_test.go":               cachedTests,
+		"dep/dep.go":                   dependency,
+		"dep/dep_test.go":              "package dep\n\nimport \"testing\"\n\nfunc TestFails(t *testing.T) { t.Fail() }\n",
+		"testdata/read.txt":            "old",
+		"testdata/native.txt":          "old",
+		"testdata/listed/a.txt":        "old",
+		"testdata/root/below/file.txt": "old",
 	})
 	first, _ := run(t, dir, "./...")
 	second, out := run(t, dir, "./...")
@@ -107,7 +110,8 @@ func TestEachInputEndsACachedResult(t *testing.T) {
 		})
 	}
 	for _, path := range []string{
-		"testdata/read.txt", "testdata/native.txt", "testdata/listed/b.txt", "testdata/missing.txt", "../beside.txt",
+		"testdata/read.txt", "testdata/native.txt", "testdata/listed/a.txt", "testdata/listed/b.txt",
+		"testdata/root/below/file.txt", "testdata/missing.txt", "../beside.txt",
 		"testdata/faultline/TestSimulated/pin.json", accepted.FileName,
 	} {
 		wantsRun(path, func(t *testing.T) { changeFile(t, path, "new") })

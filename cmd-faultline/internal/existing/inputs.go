@@ -31,6 +31,21 @@ func isBelow(path, dir string) bool {
 	return err == nil && filepath.IsLocal(rel)
 }
 
+// entriesOf returns the entries of the module's directories that are among the inputs. They count as they do for go test,
+// because a test may list them for a child process to read.
+func entriesOf(inputs []testbinary.Input, module string) (entries []testbinary.Input) {
+	for _, in := range inputs {
+		if in.Op != testbinary.OpenFile || !isBelow(in.Name, module) {
+			continue
+		}
+		list, _ := os.ReadDir(in.Name) // most inputs are files
+		for _, e := range list {
+			entries = append(entries, testbinary.Input{Op: testbinary.StatFile, Name: filepath.Join(in.Name, e.Name())})
+		}
+	}
+	return entries
+}
+
 // stateOf returns a digest of inputs as they are now. ok is false if the list is incomplete.
 func stateOf(inputs []testbinary.Input) (digest string, ok bool) {
 	hash := sha256.New()
