@@ -164,9 +164,11 @@ func runChild(t *testing.T, binary string) error {
 
 // RepeatRaces returns the environment variable that makes the race detector report a race in each
 // run that has it. By default it reports a race once in a process, and a replay would pass.
-// The variable also keeps the detector from sleeping for a second when a process exits.
+// The variable also keeps the detector from sleeping for a second when a process exits. And it lets the detector reuse its
+// pages for buffers of up to 2 MiB. New pages for each such buffer would cost page faults in every run.
 func RepeatRaces() string {
-	return "GORACE=" + strings.TrimSpace("suppress_equal_stacks=0 atexit_sleep_ms=0 "+os.Getenv("GORACE"))
+	const options = "suppress_equal_stacks=0 atexit_sleep_ms=0 clear_shadow_mmap_threshold=2097152 "
+	return "GORACE=" + strings.TrimSpace(options+os.Getenv("GORACE"))
 }
 
 // describeExit says how a process ended that did not report a result.
