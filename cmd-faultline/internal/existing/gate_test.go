@@ -2,6 +2,7 @@ package existing
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"os"
 	"path/filepath"
@@ -288,5 +289,44 @@ func TestSpin(*testing.T) {
 	}
 	if o := result.Outcomes[0]; result.Failed || len(o.Warnings) == 0 || o.Schedules != nil && o.Schedules.Random == 4 {
 		t.Errorf("got %+v, want a pass that does not count the schedules which were given up\n%s", o, out)
+	}
+}
+
+// Tests that are covered leave most of their shares, so a test that is not covered gets a second share.
+func TestUncoveredTestBorrows(t *testing.T) {
+	dir := quickModule(t, "accepted")
+	source := `package accepted
+
+import ("sync"; "sync/atomic"; "testing")
+
+func TestLarge(*testing.T) {
+	var n atomic.Int32
+	var wg sync.WaitGroup
+	for range 8 {
+		wg.Go(func() { n.Add(n.Load()) })
+	}
+	wg.Wait()
+}
+`
+	for i := range 59 { // 60 tests share 30 budgets
+		source += fmt.Sprintf("\nfunc TestSmall%d(*testing.T) {}\n", i)
+	}
+	writeFiles(t, dir, map[string]string{"hides_test.go": source})
+	seeds := func(args ...string) int {
+		result, out := run(t, dir, args...)
+		if len(result.Outcomes) == 0 {
+			t.Fatal(out)
+		}
+		s := result.Outcomes[0].Schedules
+		if result.Failed || s == nil || s.Exhaustive {
+			t.Fatalf("TestLarge must pass without being covered:\n%s", out)
+		}
+		if s.Stopped {
+			t.Skip("this machine is too slow to use up the budget")
+		}
+		return s.Random
+	}
+	if shared, alone := seeds("--budget=100ms"), seeds("--budget=50ms", "-run=TestLarge"); shared <= alone {
+		t.Errorf("%d seeds have run among other tests, and %d with only the same share", shared, alone)
 	}
 }

@@ -55,6 +55,7 @@ func ordinal() int {
 type budget struct {
 	whole    time.Duration // of a test in a small package
 	total    time.Duration // of this test
+	loan     time.Duration // what its seeds can borrow: a second share, up to a whole budget in all
 	searched time.Duration // work besides that of the seeds
 	perRun   time.Duration // work of each run that its Work does not count
 	rounds   int           // how many seeds run in any case; it also multiplies the limit on seeds
@@ -79,10 +80,16 @@ func (s *Sweep) newBudget(o *Ordinary) *budget {
 	}
 	rounds := max(o.Rounds, 1)
 	share = min(max(share, whole/leastShare), whole)
-	share *= min(time.Duration(rounds), mostBudget/share)
+	var loan time.Duration
+	if o.Shares > 0 {
+		loan = min(share, whole-share)
+	}
+	times := min(time.Duration(rounds), mostBudget/share)
+	share, loan = times*share, times*loan
 	b := &budget{
 		whole:    whole,
 		total:    share,
+		loan:     loan,
 		rounds:   rounds,
 		watchdog: max(budgetWatchdog*share, time.Second),
 		began:    cputime.Used(),
@@ -92,20 +99,29 @@ func (s *Sweep) newBudget(o *Ordinary) *budget {
 		b.watchdog *= acceptWatchdog
 	}
 	if s.hasRaceDetector() {
-		b.whole, b.total = whole/raceCost, share/raceCost
+		b.whole, b.total, b.loan = whole/raceCost, share/raceCost, loan/raceCost
 	}
 	return b
 }
 
 func (s *Sweep) hasRaceDetector() bool { return slices.Contains(s.test.Flags, "-race") }
 
-// borrow returns the work that a test which is not covered may do beyond its share, and extends its watchdog. Tests
-// that are covered leave most of their shares. The amount does not depend on those tests, because otherwise a change
-// of one test would change the verdict of another.
+// Tests that are covered leave most of their shares, and each other test borrows once from that. The amounts do not depend
+// on how many tests are covered, because otherwise a change of one test would change the verdict of another.
+
+// borrow returns the work that a systematic search may do beyond the share of its test, and extends the watchdog.
 func (b *budget) borrow() time.Duration {
 	extra := max(b.whole, b.total)
 	b.watchdog += b.watchdog * (extra/max(b.total, 1) + 1)
+	b.loan = 0
 	return extra
+}
+
+// borrowForSeeds adds the loan to the share of a test, unless the test has borrowed already.
+func (b *budget) borrowForSeeds() {
+	if b.loan > 0 {
+		b.total, b.loan, b.watchdog = b.total+b.loan, 0, 2*b.watchdog
+	}
 }
 
 // spent returns the work of the test so far.

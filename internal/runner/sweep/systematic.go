@@ -121,6 +121,9 @@ func (s *Sweep) searchSchedules(t *testing.T) *attempt {
 	if failed != nil {
 		return failed
 	}
+	if !isComplete(covered) {
+		s.budget.borrowForSeeds()
+	}
 	if isComplete(covered) && s.byDefault && s.jobs.seeds > 0 && !s.timed() {
 		e.keepUsefulSeeds(covered)
 	}
