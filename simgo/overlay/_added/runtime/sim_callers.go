@@ -148,14 +148,20 @@ var simFunctionHook = func(f Frame) (name string, line int, isUsers bool) {
 // copy of that package's variables.
 //
 //go:linkname simRoundTripHook
-var simRoundTripHook func(host string) (status int)
+var simRoundTripHook func(hostAndPort string) (status int)
 
-// simRoundTrip returns the status with which a fault answers an HTTP request, or 0.
+// simRoundTrip returns the status with which a fault answers an HTTP request, or 0. Only some runs of a seed call the
+// hook, so the scheduler must not notice that call.
 //
 //go:linkname simRoundTrip
-func simRoundTrip(host string) (status int) {
+func simRoundTrip(hostAndPort string) (status int) {
 	if !simFollowsCallers || !simAsksSystem() || simRoundTripHook == nil {
 		return 0
 	}
-	return simRoundTripHook(host)
+	hooks := getg().sim.hooks
+	simEnterUnseen()
+	status = simRoundTripHook(hostAndPort)
+	simLeaveSimulator()
+	getg().sim.hooks = hooks
+	return status
 }

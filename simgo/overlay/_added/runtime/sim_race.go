@@ -7,10 +7,15 @@ package runtime
 
 // simEnterSimulator begins a call into the simulator. Calls may be nested.
 func simEnterSimulator() {
-	gp := getg()
 	if simAsksSystem() {
 		simBeforeOutside()
 	}
+	simEnterUnseen()
+}
+
+// simEnterUnseen is simEnterSimulator without an interleaving point.
+func simEnterUnseen() {
+	gp := getg()
 	gp.sim.inSimulator++
 	if bubble, ok := gp.simChangesThread(); ok && gp.sim.inSimulator == 1 {
 		racereleasemergeg(gp, bubble.raceaddr())
