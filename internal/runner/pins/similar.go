@@ -27,11 +27,6 @@ func Similar(pin *fault.Schedule, duration, quiet time.Duration) iter.Seq2[*faul
 		if !yield(whole, "in a run of full length in which clients go on") {
 			return
 		}
-		for nth := 1; nth <= nearbyCalls && slices.ContainsFunc(pin.Faults, isAtSite); nth++ {
-			if !yield(atNearbyCall(pin, nth), "at another call of the same function") {
-				return
-			}
-		}
 		for n := range maxPinSearch - 1 {
 			s, how := *whole, ""
 			by, kind := int64(n/4), n%4
@@ -65,6 +60,18 @@ const nearbyCalls = 8
 var lineOffset = regexp.MustCompile(`\+\d+`)
 
 func isAtSite(f fault.Fault) bool { return f.When.Site != "" }
+
+// AtNearbyCalls returns the pin with its faults at other calls of the same functions, and how each schedule differs
+// from the pin. An edit can move a line, and can put another call in its place.
+func AtNearbyCalls(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string] {
+	return func(yield func(*fault.Schedule, string) bool) {
+		for nth := 1; nth <= nearbyCalls && slices.ContainsFunc(pin.Faults, isAtSite); nth++ {
+			if !yield(atNearbyCall(pin, nth), "at another call of the same function") {
+				return
+			}
+		}
+	}
+}
 
 // atNearbyCall lets the faults at call sites strike the nth call of their functions, at whichever lines.
 func atNearbyCall(pin *fault.Schedule, nth int) *fault.Schedule {

@@ -22,9 +22,13 @@ import (
 // pinned reports a pin that passes: either the bug is fixed, or the code has changed so much that
 // the schedule no longer leads to the failure. If all entries of the pin applied as recorded, the
 // bug counts as fixed. Otherwise similar schedules are tried, and the pin fails if one of them
-// does.
+// does. A fault at a call site can apply at the wrong call, so the calls near it are always tried.
 func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
+	if near, _ := s.searchAmong(t, j, r, pins.AtNearbyCalls(j.replay), s.outOfTime); near != nil {
+		s.failNearby(t, j, x, near)
+		return
+	}
 	moved := s.driftOf(t, r, x)
 	if moved == "" {
 		s.pass(t, j, x)
@@ -99,17 +103,26 @@ type nearMiss struct {
 	tries  int
 }
 
-// searchNearby runs similar schedules until one fails in the same check.
+// searchNearby is searchAmong within the share of real time that the pin has.
 func (s *Sweep) searchNearby(t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string]) (*nearMiss, int) {
 	t.Helper()
-	if s.opt.ShrinkBudget < 0 || j.expect == nil || s.leakedGoroutine {
+	if s.opt.ShrinkBudget < 0 {
 		return nil, 0
 	}
 	began, share := time.Now(), s.pinSearchShare()
 	defer func() { s.pinSearchTime += time.Since(began) }()
+	return s.searchAmong(t, j, r, where, func() bool { return time.Since(began) > share || s.outOfTime() })
+}
+
+// searchAmong runs similar schedules until one fails in the same check, and returns the number of runs.
+func (s *Sweep) searchAmong(t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string], mustStop func() bool) (*nearMiss, int) {
+	t.Helper()
+	if j.expect == nil || s.leakedGoroutine {
+		return nil, 0
+	}
 	tries := 0
 	for schedule, how := range where {
-		if time.Since(began) > share || s.outOfTime() {
+		if mustStop() {
 			break
 		}
 		tries++
