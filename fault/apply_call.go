@@ -82,7 +82,8 @@ func (k Kind) canStrike(site *kernel.Site) bool {
 // changesFile reports whether a call changes what is on a disk.
 func changesFile(site *kernel.Site) bool {
 	switch site.Op {
-	case simdisk.Open.String(), simdisk.Read.String(), simdisk.ReadDir.String(), simdisk.Lock.String():
+	case simdisk.Open.String(), simdisk.Read.String(), simdisk.ReadDir.String(), simdisk.Stat.String(),
+		simdisk.Lock.String():
 		return false
 	}
 	return site.Call.Peer == nil
@@ -165,13 +166,18 @@ func (p *planned) outlastTimeout() {
 	if p.Kind != HoldCall || p.Profile != untilTimeout {
 		return
 	}
-	left := cmp.Or(p.in.quietAt, p.in.endAt) - p.in.sys.Sim.Now().Sub(0)
-	for _, timeout := range p.call.Timeouts() {
+	p.For, p.Profile = p.in.outlasting(p.call.Timeouts(), p.in.sys.Sim.Now(), p.For), ""
+}
+
+// outlasting lengthens a hold that begins at a time, so that it outlasts the timeouts that fire before the quiet phase.
+func (in *Injector) outlasting(timeouts []time.Duration, from kernel.Time, hold time.Duration) time.Duration {
+	left := cmp.Or(in.quietAt, in.endAt) - from.Sub(0)
+	for _, timeout := range timeouts {
 		if timeout < left {
-			p.For = max(p.For, timeout.Truncate(ms)+timeToRetry)
+			hold = max(hold, timeout.Truncate(ms)+timeToRetry)
 		}
 	}
-	p.Profile = ""
+	return hold
 }
 
 // resetIfCalled resets the connections of a machine that is about to lose power at another node's call. That fault

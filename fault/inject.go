@@ -51,8 +51,9 @@ type Injector struct {
 
 	triggered [sources][]*planned // those that wait for a site
 	watched   [sources]bool
-	lastCall  map[*kernel.Node]kernel.Site
-	survey    *Survey // may be nil
+	stopCalls func()        // ends the watching of calls
+	lastCalls []kernel.Site // by the index of the node
+	survey    *Survey       // may be nil
 
 	disturbed map[*kernel.Node]disturbance
 	changes   uint64 // of disturbed
@@ -376,6 +377,7 @@ func (p *planned) end() {
 func (in *Injector) quiet() {
 	s := in.sys.Sim
 	s.Emit(in.syms.quiet).Done()
+	in.unwatchCalls()
 	for _, p := range in.planned {
 		p.end()
 		p.fired = true // nothing fires from here on

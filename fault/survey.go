@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -15,18 +16,21 @@ import (
 //
 // Survey and [Trial] serve faultline's runner, and may change in any release.
 type Survey struct {
-	in       *Injector
-	rules    Rules
-	reliable []string
-	began    kernel.Time
-	ended    bool
+	in        *Injector
+	rules     Rules
+	reliable  []string
+	began     kernel.Time // earlier calls are only counted
+	notesLate bool        // see Survey.Late
+	ended     bool
 
-	visits []*visit
-	sites  []*surveyedSite // in the order of their first visits
-	byCode map[siteCode]*surveyedSite
-	byKey  map[string]*surveyedSite
-	counts map[string]int // of visits, by surveyedSite.name
-	nodes  map[*kernel.Node]*nodeSurvey
+	visits  []*visit
+	sites   []*surveyedSite                // in the order of their first visits
+	byCode  map[*kernel.Code]*surveyedSite // finds a site without a look at its lines
+	byPoint map[string]*surveyedSite
+	byKey   map[string]*surveyedSite
+	counts  map[string]*int // of visits, by surveyedSite.name
+	nodes   []*nodeSurvey   // by the index of the node
+	spare   []visit         // for the next visits; one allocation for each would be slow
 }
 
 // surveyedSite is an operation at some lines of a program, on whichever node.
@@ -37,12 +41,10 @@ type surveyedSite struct {
 	stack   []kernel.Frame // nil for a point
 	pattern string         // for Trigger.Site; empty until it is needed
 	visits  []*visit
-}
+	count   *int // see Survey.counts
 
-// siteCode finds a site without a look at its lines.
-type siteCode struct {
-	op, point string
-	code      *kernel.Code
+	timeouts []time.Duration // that were set while a request has waited for its answer, from its start
+	late     *Place          // of a call in the quiet phase, if the site has no visits
 }
 
 // visit is one call of a site.
@@ -70,18 +72,25 @@ const mostUnanswered = 16
 
 // Survey begins a survey, which lasts until the quiet phase or [Survey.End]. Its faults are those that the rules
 // allow. They spare the calls to the reliable nodes. Call [Injector.WatchCalls] before the programs start.
-func (in *Injector) Survey(rules Rules, reliable []string) *Survey {
+//
+// tried are the trials that the run has. Until the first of them, the run is like the run without trials, so it has
+// nothing new to list.
+func (in *Injector) Survey(rules Rules, reliable []string, tried []Fault) *Survey {
 	in.watch(fromPoints)
 	ofGroups := rules.keep(func(r *Rule) bool { return len(r.Target.Nodes) == 0 }) // and not of a service
 	in.survey = &Survey{
-		in:       in,
-		rules:    rules.keep(func(r *Rule) bool { return r.refines == nil || len(ofGroups.Only(r.refines...)) > 0 }),
-		reliable: reliable,
-		began:    in.sys.Sim.Now(),
-		byCode:   map[siteCode]*surveyedSite{},
-		byKey:    map[string]*surveyedSite{},
-		counts:   map[string]int{},
-		nodes:    map[*kernel.Node]*nodeSurvey{},
+		in:        in,
+		rules:     rules.keep(func(r *Rule) bool { return r.refines == nil || len(ofGroups.Only(r.refines...)) > 0 }),
+		reliable:  reliable,
+		began:     in.sys.Sim.Now(),
+		notesLate: len(tried) == 0,
+		byCode:    map[*kernel.Code]*surveyedSite{},
+		byPoint:   map[string]*surveyedSite{},
+		byKey:     map[string]*surveyedSite{},
+		counts:    map[string]*int{},
+	}
+	if len(tried) > 0 {
+		in.survey.began = max(in.survey.began, kernel.Time(tried[0].At))
 	}
 	return in.survey
 }
@@ -94,19 +103,38 @@ func (s *Survey) End() {
 }
 
 func (s *Survey) node(n *kernel.Node) *nodeSurvey {
-	if s.nodes[n] == nil {
-		s.nodes[n] = &nodeSurvey{answeredIn: 1}
+	for len(s.nodes) <= n.Index() {
+		s.nodes = append(s.nodes, &nodeSurvey{answeredIn: 1})
 	}
-	return s.nodes[n]
+	return s.nodes[n.Index()]
+}
+
+func (s *Survey) newVisit() *visit {
+	if len(s.spare) == 0 {
+		s.spare = make([]visit, 128)
+	}
+	v := &s.spare[0]
+	s.spare = s.spare[1:]
+	return v
 }
 
 // add notes a call or a point, before faults strike there. s may be nil.
 func (s *Survey) add(site kernel.Site) {
-	if s == nil || s.ended || !s.in.endsBeforeQuiet(0) {
+	if s == nil || s.ended {
 		return
 	}
+	if !s.in.endsBeforeQuiet(0) {
+		s.addLate(site)
+		return
+	}
+	if s.in.sys.Sim.Now() < s.began {
+		s.addEarly(site)
+		return
+	}
+	routes := len(s.byCode)
 	n := s.node(site.Node)
-	v := &visit{
+	v := s.newVisit()
+	*v = visit{
 		Site:       site,
 		site:       s.siteOf(site),
 		index:      len(s.visits),
@@ -114,8 +142,11 @@ func (s *Survey) add(site kernel.Site) {
 		caller:     n.caller,
 		recovering: site.Node.Boot() > n.answeredIn,
 	}
-	s.counts[v.site.name]++
-	v.number = s.counts[v.site.name]
+	*v.site.count++
+	v.number = *v.site.count
+	if isNewRoute := len(s.byCode) > routes; isNewRoute && site.Op == kernel.OpRequest {
+		s.watchTimeouts(v)
+	}
 	if len(n.unanswered) > 0 {
 		v.serves = n.unanswered[len(n.unanswered)-1]
 	}
@@ -136,6 +167,49 @@ func (s *Survey) add(site kernel.Site) {
 	}
 }
 
+// addEarly keeps of a call or a point what later visits need.
+func (s *Survey) addEarly(at kernel.Site) {
+	*s.siteOf(at).count++
+	switch at.Op {
+	case kernel.OpRequest:
+		s.node(at.Call.Peer).caller = at.Node
+	case kernel.OpAnswer:
+		s.node(at.Node).answeredIn = at.Node.Boot()
+	}
+}
+
+// addLate notes a call in the quiet phase, where no fault can strike it.
+func (s *Survey) addLate(at kernel.Site) {
+	site := s.siteOf(at)
+	if s.notesLate && len(site.visits) == 0 && site.late == nil && isHoldable(&visit{Site: at}) && s.isTested(at.Node) {
+		site.late = new(placeOf(at))
+	}
+}
+
+// Late returns the requests and the changes of files that only the quiet phase has reached, except at the known sites.
+func (s *Survey) Late(known []string) (places []Place) {
+	for _, site := range s.sites {
+		if site.late != nil && !slices.Contains(known, site.key) {
+			places = append(places, *site.late)
+		}
+	}
+	return places
+}
+
+// watchTimeouts notes the timeouts that are set between a request and its answer, such as a read deadline. A fault
+// strikes the request before they are pending.
+func (s *Survey) watchTimeouts(v *visit) {
+	before := v.Call.Timeouts()
+	v.Call.Then = append(v.Call.Then, func() {
+		waited := s.in.sys.Sim.Now().Sub(v.at)
+		for _, left := range v.Call.Timeouts() {
+			if !slices.Contains(before, waited+left) {
+				v.site.timeouts = append(v.site.timeouts, waited+left)
+			}
+		}
+	})
+}
+
 // answers reports whether a visit is on the other end of a request's connection.
 func (v *visit) answers(request *visit) bool {
 	own, other := v.Call.Conn.(*stream.Conn), request.Call.Conn.(*stream.Conn)
@@ -143,24 +217,38 @@ func (v *visit) answers(request *visit) bool {
 }
 
 func (s *Survey) siteOf(at kernel.Site) *surveyedSite {
-	id, stack := siteCode{op: at.Op, point: at.Name}, []kernel.Frame(nil)
-	if at.Call != nil {
-		id, stack = siteCode{op: at.Op, code: at.Call.Code}, at.Call.Code.Stack
+	if at.Call == nil {
+		if s.byPoint[at.Name] == nil {
+			s.byPoint[at.Name] = s.siteWith(at.Op, at.Name, nil)
+		}
+		return s.byPoint[at.Name]
 	}
-	if site := s.byCode[id]; site != nil {
+	site := s.byCode[at.Call.Code]
+	if site == nil || site.op != at.Op { // the flags of an open decide its operation
+		site = s.siteWith(at.Op, "", at.Call.Code.Stack)
+		s.byCode[at.Call.Code] = site
+	}
+	return site
+}
+
+// siteWith returns the site of a point or of some lines, and adds it if it is new.
+func (s *Survey) siteWith(op, point string, stack []kernel.Frame) *surveyedSite {
+	functions, lines := op+" "+point, ""
+	for _, f := range stack {
+		functions += " " + f.Function
+		lines += " " + f.File + ":" + strconv.Itoa(f.Line)
+	}
+	key := hashOf(functions + lines)
+	if site := s.byKey[key]; site != nil {
 		return site
 	}
-	key := hashOf(fmt.Sprintf("%s %s %#v", id.op, id.point, stack))
-	if s.byKey[key] == nil {
-		functions := id.op + " " + id.point
-		for _, f := range stack {
-			functions += " " + f.Function
-		}
-		s.byKey[key] = &surveyedSite{key: key, name: hashOf(functions)[:6], op: at.Op, stack: stack}
-		s.sites = append(s.sites, s.byKey[key])
+	name := hashOf(functions)[:6]
+	if s.counts[name] == nil {
+		s.counts[name] = new(int)
 	}
-	s.byCode[id] = s.byKey[key]
-	return s.byKey[key]
+	site := &surveyedSite{key: key, name: name, op: op, stack: stack, count: s.counts[name]}
+	s.byKey[key], s.sites = site, append(s.sites, site)
+	return site
 }
 
 func hashOf(text string) string {
@@ -198,7 +286,7 @@ func (s *Survey) patternOf(site *surveyedSite) string {
 	if site.pattern == "" {
 		var others [][]kernel.Frame
 		for _, other := range s.sites {
-			if other.op == site.op {
+			if other.op == site.op && *other.count > 0 {
 				others = append(others, other.stack)
 			}
 		}

@@ -28,6 +28,8 @@ const mostRoutes = 8
 // Round 0 strikes one call of each route, with each fault that fits. Round 1 strikes the first call, round 2 the last
 // call, and later rounds the others. more reports whether a later round has calls.
 func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
+	var calls []*visit
+	isAllowed := s.allowedTypes()
 	for _, site := range s.sites {
 		key, visits, crashesOnly := site.key, site.visits, false
 		if slices.Contains(known, key) { // after a restart, the same lines meet another state
@@ -38,14 +40,18 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 		}
 		routes := routesOf(visits)
 		for order, typ := range trialTypes {
-			if crashesOnly && (!typ.kind.restarts() || typ.victim != theNode) {
+			if !isAllowed[order] || crashesOnly && (!typ.kind.restarts() || typ.victim != theNode) {
 				continue
 			}
 			order = max(order, basicTypes-1)
 			rank := order
-			isSpared := func(v *visit) bool { return s.ruleFor(&typ, v) == nil }
 			for _, route := range routes {
-				calls := slices.DeleteFunc(slices.Clone(route), isSpared)
+				calls = calls[:0]
+				for _, v := range route {
+					if s.ruleFor(&typ, v) != nil {
+						calls = append(calls, v)
+					}
+				}
 				if round < len(calls) {
 					trial := s.trial(&typ, typ.pick(calls, round))
 					trial.Site, trial.Rank = key, rank
@@ -56,6 +62,17 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 		}
 	}
 	return trials, more
+}
+
+// allowedTypes reports for each of the trialTypes whether any rule allows it.
+func (s *Survey) allowedTypes() []bool {
+	allowed := make([]bool, len(trialTypes))
+	for i := range trialTypes {
+		for k := range s.rules {
+			allowed[i] = allowed[i] || s.rules[k].allows(&trialTypes[i])
+		}
+	}
+	return allowed
 }
 
 // Trial returns the trial with an ID. ok is false if the run has not made its call, or if s is nil.
@@ -143,6 +160,9 @@ func (s *Survey) trial(typ *trialType, v *visit) Trial {
 	}
 	if typ.shape != nil {
 		typ.shape(&f, s.ruleFor(typ, v), v)
+	}
+	if f.Profile == untilTimeout {
+		f.For = s.in.outlasting(v.site.timeouts, v.at, f.For)
 	}
 	s.aim(&f, v)
 	place := Place{Node: v.Node.Name(), Op: v.Op, Lines: []string{v.Name}}

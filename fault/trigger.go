@@ -62,12 +62,25 @@ func (in *Injector) watch(from source) {
 	case fromNetwork:
 		in.sys.Net.Watch(in.onMessage)
 	case fromCalls:
-		in.lastCall = map[*kernel.Node]kernel.Site{}
-		in.sys.Sim.OnCall(func(site kernel.Site) {
+		in.stopCalls = in.sys.Sim.OnCall(func(site kernel.Site) {
 			in.survey.add(site)
 			in.reach(from, &site)
-			in.lastCall[site.Node] = site
+			*in.lastCallOf(site.Node) = site
 		})
+	}
+}
+
+func (in *Injector) lastCallOf(n *kernel.Node) *kernel.Site {
+	for len(in.lastCalls) <= n.Index() {
+		in.lastCalls = append(in.lastCalls, kernel.Site{})
+	}
+	return &in.lastCalls[n.Index()]
+}
+
+// unwatchCalls saves the cost of announcing calls in the quiet phase, where no fault strikes.
+func (in *Injector) unwatchCalls() {
+	if in.watched[fromCalls] && (in.survey == nil || !in.survey.notesLate) {
+		in.stopCalls()
 	}
 }
 
@@ -137,7 +150,7 @@ func continuesOnFile(first, second kernel.Site) bool {
 // fireAtCall fires a fault before a call, or when the call is over.
 func (in *Injector) fireAtCall(p *planned, site kernel.Site) {
 	p.fired, p.call, p.place = true, site.Call, placeOf(site)
-	if last := in.lastCall[site.Node]; continuesOnFile(last, site) {
+	if last := *in.lastCallOf(site.Node); continuesOnFile(last, site) {
 		p.place.Previous = last.Op
 	}
 	fire := func() {

@@ -145,7 +145,7 @@ func (w Trigger) operations() []string {
 	known, never := []string{opSend, opReceive}, []simdisk.Kind(nil)
 	if w.Site != "" {
 		known = []string{kernel.OpConnect, kernel.OpRequest, kernel.OpAnswer, kernel.OpHTTP, kernel.OpCreate}
-		never = []simdisk.Kind{simdisk.Append, simdisk.Close, simdisk.Stat, simdisk.Unlock}
+		never = []simdisk.Kind{simdisk.Append, simdisk.Close, simdisk.Unlock}
 	}
 	for k := simdisk.Kind(0); k.String() != "unknown"; k++ {
 		if !slices.Contains(never, k) {

@@ -99,6 +99,10 @@ func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Facto
 		launch := image.Launch(n.Name(), args, c.env)
 		launch.Dir, launch.Prepare = c.dir, func() error { return c.files.Restore(n.disk) }
 		launch.ClearEnv, launch.Start = c.clearEnv, c.forwards.Start
+		for _, forward := range c.forwards {
+			from, to := forward.Ends()
+			w.programs.net.NoteRelay(n.Node, from, to)
+		}
 		return launch
 	})
 	if errors.Is(err, simgo.ErrNotLinked) {

@@ -48,6 +48,6 @@ func (w *World) enterPhase(phase run.Phase) []fault.Fault {
 			faults[i].ID += "/" + startup.CrashID
 		}
 	}
-	w.survey = w.injector.Survey(rules, reliable)
+	w.survey = w.injector.Survey(rules, reliable, faults)
 	return faults
 }

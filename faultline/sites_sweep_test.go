@@ -1,6 +1,7 @@
 package faultline
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -8,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 )
 
@@ -32,10 +34,72 @@ func siteScenarios() map[string]scenario {
 			_ = os.WriteFile("state", []byte("first"), 0o600)
 			_ = os.WriteFile("state", []byte("second"), 0o600)
 		}),
+		"sites-pinned":    replacing(original{}.save),
+		"sites-moved":     replacing(moved{}.save),
+		"sites-commented": replacing(commented{}.save),
+		"sites-mended":    replacing(mended{}.save),
+		"sites-late": {opt: Options{Seeds: 20}, setup: func(_ *testing.T, w *World) {
+			w.GoServer("app", func(*Node) {
+				_ = os.Mkdir("cache", 0o700)
+				time.Sleep(1800 * time.Millisecond)
+				_ = os.Remove("cache")
+				select {}
+			})
+			w.Faults(rareKills())
+		}},
 		"sites-renamed": replacing(func() {
 			_ = os.WriteFile("new", []byte("whole"), 0o600)
 			_ = os.Rename("new", "state")
 		}),
+	}
+}
+
+// These types have four texts of one function. A site names a method without its receiver.
+type (
+	original  struct{}
+	moved     struct{}
+	commented struct{}
+	mended    struct{}
+)
+
+func (original) save() {
+	_ = os.WriteFile("log", []byte("saving"), 0o600)
+	_ = os.WriteFile("state", []byte("whole"), 0o600)
+}
+
+func (moved) save() {
+	_ = os.WriteFile("log", []byte("saving"), 0o600)
+	_ = os.WriteFile("state", []byte("whole"), 0o600)
+}
+
+func (commented) save() {
+	// This line puts the harmless write where the pin expects the harmful write.
+	_ = os.WriteFile("log", []byte("saving"), 0o600)
+	_ = os.WriteFile("state", []byte("whole"), 0o600)
+}
+
+func (mended) save() {
+	_ = os.WriteFile("log", []byte("saving"), 0o600)
+	_ = os.WriteFile("new", []byte("whole"), 0o600)
+	_ = os.Rename("new", "state")
+}
+
+func TestPinAtSiteSurvivesEdits(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t) // only that binary runs programs in another folder
+	pins := pinIn(t, runScenario(t, "sites-pinned", "FAULTLINE_SHRINK=off"), artifact.ScheduleFile)
+	sources, _ := filepath.Glob("*_test.go") // a test with programs reads its own source
+	for _, name := range sources {
+		source, err := filepath.Abs(name)
+		if err = cmp.Or(err, os.Symlink(source, filepath.Join(pins, name))); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for edit, fails := range map[string]bool{"sites-moved": true, "sites-commented": true, "sites-mended": false} {
+		o := runScenario(t, edit, "SCENARIO_DIR="+pins, "FAULTLINE_SEEDS=1", "FAULTLINE_SHRINK=off")
+		if o.failed != fails || fails != strings.Contains(o.text, "killed between the truncate and the write") {
+			t.Errorf("%s: want the failure %v:\n%s", edit, fails, o.text)
+		}
 	}
 }
 
@@ -58,6 +122,7 @@ func TestSearchOfSitesReports(t *testing.T) {
 		"timers that never fired: 8m0s at sites_sweep_test.go:")
 	expect(runScenario(t, "sites-renamed", "FAULTLINE_SITES=every-call"), false, "6 call sites passes (25 runs)")
 	expect(runScenario(t, "sites-in-place", "FAULTLINE_SITES=off"), false, "no call site was tried")
+	expect(runScenario(t, "sites-late"), false, "only the quiet phase reaches them: the remove at sites_sweep_test.go:")
 
 	const place = "app is killed between the truncate and the write at sites_sweep_test.go:"
 	all := runScenario(t, "sites-in-place", "FAULTLINE_KEEP_GOING=1")

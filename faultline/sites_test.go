@@ -3,6 +3,8 @@
 package faultline
 
 import (
+	"bufio"
+	"cmp"
 	"context"
 	"crypto/tls"
 	"fmt"
@@ -17,6 +19,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline/internal/image"
 	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -354,7 +357,7 @@ func TestCostOfSiteRuns(t *testing.T) {
 	known := distinct(trials, func(t fault.Trial) string { return t.Site })
 	var atSites, ofSeeds time.Duration
 	var siteEvents, seedEvents uint64
-	for i, trial := range slices.Repeat(trials, 2) {
+	for i, trial := range slices.Repeat(trials, 8) { // seeds differ widely, so it takes hundreds
 		began := cputime.Used()
 		at := &run.AtSites{Phase: run.WorkPhase, Faults: []fault.Fault{trial.Fault}}
 		x := lab.execute(run.Config{Seed: 1, Silent: true, Sites: at}, time.Time{})
@@ -367,7 +370,133 @@ func TestCostOfSiteRuns(t *testing.T) {
 	perRun := float64(atSites) / float64(ofSeeds)
 	perEvent := perRun * float64(seedEvents) / float64(siteEvents) // under many faults a system gets less done
 	t.Logf("a run of the search costs %.2f seeds, and each of its events costs %.2f events of a seed", perRun, perEvent)
-	if perEvent > 1.5 {
-		t.Error("following the calls costs too much")
+	if perRun > 1.5 {
+		t.Error("a run of the search must cost at most 1.5 seeds")
 	}
+}
+
+// A timeout that is set after the request has been written is not pending yet when a fault strikes the request.
+func TestLongHoldOutlastsALaterTimeout(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	seen := witness{}
+	lab := newSiteLab(t, Options{}, func(w *World) {
+		w.GoServer("back", func(*Node) { panic(http.ListenAndServe(":80", nil)) })
+		w.GoServer("front", func(*Node) {
+			client := &http.Client{Transport: &http.Transport{ResponseHeaderTimeout: 5 * time.Second}}
+			for range time.Tick(500 * time.Millisecond) {
+				seen.note("%s", post(client, "http://back/"))
+			}
+		})
+		w.Faults(fault.Default().Only(fault.HoldCall))
+	})
+	for _, trial := range lab.trials(run.WorkPhase) {
+		lab.run(run.WorkPhase, trial.Fault)
+	}
+	if !strings.Contains(fmt.Sprint(seen), "timeout awaiting response headers") {
+		t.Errorf("no hold has outlasted the timeout: %v", seen)
+	}
+}
+
+// Command.Forward and Command.Publish put such relays between a program and its peers.
+func TestSitesBehindRelays(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	relay := func(host string, port int, address string) {
+		forward, err := image.NewForward(host, port, address)
+		if err = cmp.Or(err, image.Forwards{forward}.Start()); err != nil {
+			panic(err)
+		}
+	}
+	every := time.Second
+	lab := newSiteLab(t, Options{}, func(w *World) {
+		w.GoServer("back", func(*Node) {
+			relay("", 80, "localhost:8080")
+			panic(http.ListenAndServe("localhost:8080", http.HandlerFunc(turnAway)))
+		})
+		front := w.GoServer("front", func(*Node) {
+			relay("127.0.0.1", 8000, "back:80")
+			for range time.Tick(every) {
+				post(http.DefaultClient, "http://localhost:8000/")
+				post(http.DefaultClient, "http://localhost:8000/")
+			}
+		})
+		w.programs.net.NoteRelay(front.Node, "127.0.0.1:8000", "back:80")
+		w.Faults(append(fault.Default(), fault.BadCalls().Only(fault.TryLater)...))
+	})
+	want := []string{
+		"answer turnAway",
+		"http post < TestSitesBehindRelays+3",
+		"http post < TestSitesBehindRelays+4",
+		"request post < TestSitesBehindRelays+3",
+		"request post < TestSitesBehindRelays+4",
+	}
+	trials := lab.trials(run.WorkPhase)
+	if got := distinct(trials, triggerOf); !slices.Equal(got, want) {
+		t.Errorf("the sites are %q, want %q", got, want)
+	}
+	every /= 10
+	if more := lab.trials(run.WorkPhase); len(more) != len(trials) {
+		t.Errorf("ten times the requests turn %d trials into %d", len(trials), len(more))
+	}
+}
+
+// turnAway makes another call between its answer and the sending of that answer.
+func turnAway(rw http.ResponseWriter, _ *http.Request) {
+	rw.WriteHeader(http.StatusForbidden)
+	look()
+}
+
+func look() { _, _ = os.Stat("/tmp") }
+
+// The tests of net/http and gRPC cover the other protocols.
+func TestTryLaterSpeaksTheProtocol(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	for want, talk := range map[string]struct{ greeting, request string }{
+		"-LOADING ": {request: "*1\r\n$4\r\nPING\r\n"},
+		"421 ":      {greeting: "220 mail\r\n", request: "NOOP\r\n"},
+	} {
+		seen := witness{}
+		lab := newSiteLab(t, Options{}, func(w *World) {
+			w.GoServer("back", func(*Node) {
+				l, _ := net.Listen("tcp", ":1")
+				c, _ := l.Accept()
+				_, _ = io.WriteString(c, talk.greeting)
+				_, _ = io.Copy(struct{ io.Writer }{c}, struct{ io.Reader }{c})
+				select {}
+			})
+			w.GoServer("front", func(*Node) {
+				time.Sleep(time.Second)
+				c, _ := net.Dial("tcp", "back:1")
+				_, _ = io.ReadFull(c, make([]byte, len(talk.greeting)))
+				_, _ = io.WriteString(c, talk.request)
+				line, _ := bufio.NewReader(c).ReadString('\n')
+				seen.note("%s", line)
+				select {}
+			})
+			w.Faults(fault.BadCalls().Only(fault.TryLater))
+		})
+		for _, trial := range lab.trials(run.WorkPhase) {
+			lab.run(run.WorkPhase, trial.Fault)
+		}
+		if !strings.Contains(fmt.Sprint(seen), want) {
+			t.Errorf("the client has read %v, and not %q", seen, want)
+		}
+	}
+}
+
+func TestStatCanFail(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	ExpectFailure(t, Options{Seeds: 20}, "the file is kept", func(w *World) {
+		w.GoServer("app", func(*Node) {
+			_ = os.WriteFile("state", nil, 0o600)
+			if _, err := os.Stat("state"); err != nil && !os.IsNotExist(err) {
+				w.Fail("the file is kept", "it looks missing: %v", err)
+			}
+			select {}
+		})
+		w.Faults(fault.BadCalls())
+	})
 }

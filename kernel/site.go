@@ -2,6 +2,7 @@ package kernel
 
 import (
 	"path"
+	"slices"
 	"strconv"
 	"time"
 )
@@ -79,19 +80,20 @@ type Frame struct {
 func (f Frame) String() string { return path.Base(f.File) + ":" + strconv.Itoa(f.Line) }
 
 // OnCall calls f before each call of an ordinary Go program to a file or a connection. f may crash or pause the
-// node. Call OnCall before the programs start.
-func (s *Sim) OnCall(f func(Site)) {
+// node. Call OnCall before the programs start. After stop, f is not called any more; do not call stop from f.
+func (s *Sim) OnCall(f func(Site)) (stop func()) {
 	if !s.refuse("hook", nil) {
-		s.onCall = append(s.onCall, f)
+		s.onCall = append(s.onCall, &f)
 	}
+	return func() { s.onCall = slices.DeleteFunc(s.onCall, func(g *func(Site)) bool { return g == &f }) }
 }
 
-// WatchesCalls reports whether [Sim.OnCall] was called. Otherwise calls need not be announced.
+// WatchesCalls reports whether a function of [Sim.OnCall] is left. Otherwise calls need not be announced.
 func (s *Sim) WatchesCalls() bool { return len(s.onCall) > 0 }
 
 // Announce passes a call to the functions of [Sim.OnCall].
 func (s *Sim) Announce(site Site) {
 	for _, f := range s.onCall {
-		f(site)
+		(*f)(site)
 	}
 }

@@ -30,44 +30,73 @@ const (
 	libraryLines = 4
 )
 
-// codeKey identifies a [kernel.Code] without the symbol table, which is slow.
-type codeKey struct {
+// followCallers makes goroutines hand their callers to each other for as long as somebody needs them.
+func (r *Runtime) followCallers() {
+	followsCallers = r.sim.WatchesCalls() || r.sim.Level() == kernel.LevelFull
+}
+
+// Work says for which lines a goroutine makes a call. It identifies a [kernel.Code] without the symbol table, which
+// is slow.
+type Work struct {
 	callers callers
 	route   uint64
 }
 
-// CallSite returns the place of the call that the running goroutine makes. isUsers reports whether that place is in
-// the user's own modules. With handed, a library's goroutine stands for the line that has given it the work. That is
-// known in runs with a full trace, and in runs whose calls are watched.
-func (p *Process) CallSite(handed bool) (code *kernel.Code, isUsers bool) {
+// IsUsers reports whether the lines are in the user's own modules.
+func (w Work) IsUsers() bool { return w.callers[0] != 0 }
+
+// CallSite returns the place of the call that the running goroutine makes. With handed, a library's goroutine stands
+// for the line that has given it the work. That is known in runs with a full trace, and in runs whose calls are watched.
+func (p *Process) CallSite(handed bool) *kernel.Code {
 	own, route, worksFor := currentCallers()
 	if own[0] != 0 {
 		*worksFor = own
 	} else if handed {
 		own = *worksFor
 	}
-	key, isUsers := codeKey{own, route}, own[0] != 0
-	if code = p.runtime.codes[key]; code != nil {
-		return code, isUsers
-	}
-	code = &kernel.Code{Route: route}
-	if isUsers {
-		code.Stack = linesOf(own[:], userLines, isUsersFrame)
-	}
-	if len(code.Stack) == 0 {
-		code.Stack = libraryStack()
-	}
-	if p.runtime.codes == nil {
-		p.runtime.codes = map[codeKey]*kernel.Code{}
-	}
-	p.runtime.codes[key] = code
-	return code, isUsers
+	return p.CodeOf(Work{own, route})
 }
 
-// EndHandedWork says that the running goroutine has done the work that it was given, see [Process.CallSite].
-func (*Process) EndHandedWork() {
-	own, _, worksFor := currentCallers()
+// FinishWork returns what the running goroutine works for. A library's goroutine is then done with that work.
+func (p *Process) FinishWork() Work {
+	own, route, worksFor := currentCallers()
+	work := Work{own, route}
+	if !work.IsUsers() {
+		work.callers = *worksFor
+	}
 	*worksFor = own
+	return work
+}
+
+// TakeOver lets the running goroutine continue the work of another goroutine, such as by relaying its request.
+func (p *Process) TakeOver(work Work) {
+	_, _, worksFor := currentCallers()
+	*worksFor = work.callers
+	if p.runtime.relayedRoutes == nil {
+		p.runtime.relayedRoutes = map[callers]uint64{}
+	}
+	p.runtime.relayedRoutes[work.callers] = work.route
+}
+
+// CodeOf returns the lines of some work of the running goroutine.
+func (p *Process) CodeOf(work Work) *kernel.Code {
+	work.route += p.runtime.relayedRoutes[work.callers] // a relay itself has one route for all calls
+	if code := p.runtime.codes[work]; code != nil {
+		return code
+	}
+	code := &kernel.Code{Route: work.route, Stack: work.lines()}
+	if p.runtime.codes == nil {
+		p.runtime.codes = map[Work]*kernel.Code{}
+	}
+	p.runtime.codes[work] = code
+	return code
+}
+
+func (w Work) lines() []kernel.Frame {
+	if lines := linesOf(w.callers[:], userLines, isUsersFrame); len(lines) > 0 {
+		return lines
+	}
+	return libraryStack()
 }
 
 func isUsersFrame(f runtime.Frame) bool {

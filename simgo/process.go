@@ -71,7 +71,7 @@ func (p *Process) Start() {
 		return
 	}
 	silentTest = r.Silent
-	followsCallers = r.sim.WatchesCalls() || r.sim.Level() == kernel.LevelFull
+	r.followCallers()
 	p.number, p.started = door.newProcess(m.stalls), n.Sim().Now()
 	if p.isTest() {
 		// Tests have short timeouts, so repeated stalls at one place become rarer. Tests that were

@@ -61,42 +61,43 @@ type Runtime struct {
 	// repeats another one. It can be set until the first program starts.
 	Silent bool
 
-	sim          *kernel.Sim // nil until the first program starts
-	options      runOptions
-	given        []choice
-	misuse       error    // of what was given
-	packages     []int    // that a process initializes
-	env          []string // of a process when it starts
-	inherited    inheritance
-	machines     []*machine // by the index of the node; nil for a node that has run no program
-	machineCount int
-	processes    []*Process     // by their number in the runtime; those that have ended are nil
-	nodes        []*kernel.Node // of all processes, by the same numbers
-	live         []*Process     // in the order in which they started
-	active       []uint32       // a buffer for setTimers
-	turns        uint64
-	realIO       uint64
-	changed      bool          // timers of programs have fired, or a process has ended, since the last settle
-	ended        bool          // a process has, and is among the live ones
-	redraws      []kernel.Time // moments to come from which on the run draws something else
-	choices      choices
-	alternatives *Alternatives // nil unless they are listed
-	watchdog     watchdog
-	interrupted  bool // by the watchdog
-	stalled      bool // see Stalled
-	races        races
-	records      records
-	places       places
-	codes        map[codeKey]*kernel.Code
-	starts       Starts // nil unless they are followed
-	exits        []Exit
-	warnings     []Warning
-	memoryUse    memoryUse
-	newTimers    bool             // see UsedNewTimers
-	naps         uint64           // of busy goroutines
-	alive        int              // goroutines of programs
-	cCallers     map[uintptr]bool // Go functions that have called C code
-	cPackages    []string         // and their packages
+	sim           *kernel.Sim // nil until the first program starts
+	options       runOptions
+	given         []choice
+	misuse        error    // of what was given
+	packages      []int    // that a process initializes
+	env           []string // of a process when it starts
+	inherited     inheritance
+	machines      []*machine // by the index of the node; nil for a node that has run no program
+	machineCount  int
+	processes     []*Process     // by their number in the runtime; those that have ended are nil
+	nodes         []*kernel.Node // of all processes, by the same numbers
+	live          []*Process     // in the order in which they started
+	active        []uint32       // a buffer for setTimers
+	turns         uint64
+	realIO        uint64
+	changed       bool          // timers of programs have fired, or a process has ended, since the last settle
+	ended         bool          // a process has, and is among the live ones
+	redraws       []kernel.Time // moments to come from which on the run draws something else
+	choices       choices
+	alternatives  *Alternatives // nil unless they are listed
+	watchdog      watchdog
+	interrupted   bool // by the watchdog
+	stalled       bool // see Stalled
+	races         races
+	records       records
+	places        places
+	codes         map[Work]*kernel.Code
+	relayedRoutes map[callers]uint64 // see Process.TakeOver
+	starts        Starts             // nil unless they are followed
+	exits         []Exit
+	warnings      []Warning
+	memoryUse     memoryUse
+	newTimers     bool             // see UsedNewTimers
+	naps          uint64           // of busy goroutines
+	alive         int              // goroutines of programs
+	cCallers      map[uintptr]bool // Go functions that have called C code
+	cPackages     []string         // and their packages
 }
 
 // records are what a runtime adds to the trace.
@@ -285,6 +286,7 @@ func (r *Runtime) settle() bool {
 		return false // as after most events
 	}
 	r.changed = false
+	r.followCallers()
 	r.noteNextEvent()
 	if interrupted := door.settle(); interrupted {
 		r.failEndlessStep()

@@ -19,14 +19,29 @@ func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if op.File != nil {
 		name = op.File.Path()
 	}
-	announced := &kernel.Call{}
-	announced.Code, _ = c.Program().CallSite(false)
-	if c.Announce(operationOf(op), name, announced); announced.Err != nil {
+	announced := c.announce(operationOf(op), name)
+	if announced.Err != nil {
 		return simdisk.Result{Err: announced.Err}, errnoOf(announced.Err)
 	}
 	result, errno := c.perform(op)
 	c.Complete(announced)
 	return result, errno
+}
+
+func (c call) announce(op, name string) *kernel.Call {
+	announced := &kernel.Call{Code: c.Program().CallSite(false)}
+	c.Announce(op, name, announced)
+	return announced
+}
+
+// announceStat announces a look at a file of the disk, which takes no time. It returns the error of a fault.
+func (c call) announceStat(name string) syscall.Errno {
+	if !c.fs.sim.WatchesCalls() {
+		return 0
+	}
+	announced := c.announce(simdisk.Stat.String(), name)
+	c.Complete(announced)
+	return errnoOf(announced.Err)
 }
 
 // operationOf names an operation after what it changes.

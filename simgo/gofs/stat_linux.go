@@ -106,6 +106,9 @@ func (c call) stat() (int, syscall.Errno) {
 		name = cmp.Or(name, ".")
 	}
 	x, errno := c.existing(c.Int(0), name, flags&atNoFollow == 0)
+	if errno == 0 && x.fixed == nil {
+		errno = c.announceStat(x.at)
+	}
 	switch {
 	case errno != 0:
 		return 0, errno

@@ -25,7 +25,8 @@ type Net struct {
 	missing map[*kernel.Node][]string
 
 	forwards     []forward
-	outsideTries int // see Outside
+	relays       map[relayPort]string // the hosts behind them
+	outsideTries int                  // see Outside
 }
 
 // Refused returns the network features that programs used and the simulation lacks, in order of
@@ -93,6 +94,8 @@ type process struct {
 	unix      map[unixName]*unixSocket
 	listeners int     // that were made so far
 	refusal   refusal // the last one
+
+	handed map[innerCall]simgo.Work // until the other end takes it over
 }
 
 // processOf returns the sockets of a process.

@@ -44,3 +44,6 @@ func (*Net) Outside() int { return 0 }
 
 // Forward does nothing.
 func (*Net) Forward(string, uint16, *kernel.Node, uint16) {}
+
+// NoteRelay does nothing.
+func (*Net) NoteRelay(*kernel.Node, string, string) {}

@@ -13,12 +13,13 @@ import (
 )
 
 //go:linkname roundTripHook runtime.simRoundTripHook
-var roundTripHook func(host string) (status int) //faultline:allow package-var net/http has no other way to the run
+var roundTripHook func(hostAndPort string) (status int) //faultline:allow package-var net/http has no other way to the run
 
-// dialog follows the calls on one end of a TCP connection to another node. A nil dialog announces nothing.
+// dialog follows the calls on one end of a TCP connection. A nil dialog announces nothing.
 type dialog struct {
 	socket   *tcp
-	peer     *kernel.Node
+	owner    *process
+	peer     *kernel.Node // nil if the connection stays within its node, see relay.go
 	op       string       // of its writes
 	dial     *kernel.Call // nil at the end that has accepted
 	last     *kernel.Call // may be nil
@@ -28,15 +29,22 @@ type dialog struct {
 	wasShort bool        // the last write has left bytes
 }
 
-// newDialog returns nil if nobody watches calls, or if the connection stays within its node.
+// newDialog returns nil if nobody watches calls.
 func newDialog(t *tcp, p *process, op string) *dialog {
-	if !p.net.sim.WatchesCalls() || t.conn.Remote() == t.conn.Local() {
+	if !p.net.sim.WatchesCalls() {
 		return nil
 	}
-	return &dialog{socket: t, peer: p.net.sim.Node(t.conn.Remote()), op: op}
+	d := &dialog{socket: t, owner: p, op: op}
+	if t.conn.Remote() != t.conn.Local() {
+		d.peer = p.net.sim.Node(t.conn.Remote())
+	}
+	return d
 }
 
-func (d *dialog) process() *linux.Process { return d.socket.socket.process.kernel }
+// isOff reports whether nobody watches the calls, or nobody does so any more.
+func (d *dialog) isOff() bool { return d == nil || !d.owner.net.sim.WatchesCalls() }
+
+func (d *dialog) process() *linux.Process { return d.owner.kernel }
 
 func (d *dialog) announce(op string, code *kernel.Code) {
 	d.last = &kernel.Call{Code: code, Peer: d.peer, Conn: d.socket.conn, Protocol: d.protocol, Asked: d.asked}
@@ -49,23 +57,36 @@ func (d *dialog) dialed() {
 	if d == nil {
 		return
 	}
-	code, _ := d.process().Program().CallSite(true)
-	d.announce(kernel.OpConnect, code)
+	if d.peer == nil {
+		d.handOver(kernel.OpConnect)
+		return
+	}
+	d.announce(kernel.OpConnect, d.process().Program().CallSite(true))
 	d.dial = d.last
 	d.process().Complete(d.dial)
 }
 
+// accepted is called when the program has accepted the connection.
+func (d *dialog) accepted() {
+	if d != nil && d.peer == nil {
+		d.takeOver(kernel.OpConnect)
+	}
+}
+
 // beforeWrite announces a write, unless it continues a message that a library is sending.
 func (d *dialog) beforeWrite(b []byte) {
-	if d == nil || !d.socket.conn.Writable() {
+	if d.isOff() || !d.socket.conn.Writable() {
+		return
+	}
+	if d.peer == nil {
+		d.handOver(d.op)
 		return
 	}
 	d.recognize(b)
-	program := d.process().Program()
-	code, isUsers := program.CallSite(true)
-	program.EndHandedWork()
+	work := d.process().Program().FinishWork()
+	code := d.process().Program().CodeOf(work)
 	isSending := d.last != nil && d.last.Sent.Bytes > 0 && d.last.Received.Bytes == 0
-	continues := isSending && (d.wasShort || !isUsers && code != d.last.Code)
+	continues := isSending && (d.wasShort || !work.IsUsers() && code != d.last.Code)
 	if !continues {
 		d.announce(d.op, code)
 	}
@@ -73,7 +94,7 @@ func (d *dialog) beforeWrite(b []byte) {
 
 // wrote is called when a write has taken the first n bytes of b.
 func (d *dialog) wrote(b []byte, n int) {
-	if d == nil || n == 0 {
+	if d.isOff() || d.peer == nil || n == 0 {
 		return
 	}
 	extend(&d.last.Sent, b[:n])
@@ -84,14 +105,18 @@ func (d *dialog) wrote(b []byte, n int) {
 
 // read is called with the bytes of a read.
 func (d *dialog) read(b []byte) {
-	if d == nil {
+	if d.isOff() {
+		return
+	}
+	if d.peer == nil {
+		d.takeOver(d.otherOp())
 		return
 	}
 	if !d.began || d.last != nil && d.last.Received.Bytes == 0 {
 		d.asked = d.peer.Sim().Now()
 	}
 	d.recognize(b)
-	d.process().Program().EndHandedWork()
+	d.process().Program().FinishWork()
 	if d.last != nil {
 		extend(&d.last.Received, b)
 		d.process().Complete(d.last)
@@ -132,18 +157,18 @@ func extend(e *kernel.Extent, b []byte) {
 }
 
 // announceRoundTrip announces a request of package net/http. It returns the status that a fault answers with, or 0.
-func announceRoundTrip(host string) (status int) {
+func announceRoundTrip(hostAndPort string) (status int) {
 	p := linux.Enter()
 	defer p.Leave()
 	n, ok := p.System.Network.(*Net)
 	if !ok || !n.sim.WatchesCalls() {
 		return 0
 	}
-	call := &kernel.Call{Peer: n.nodeOfHost(p.Node, host)}
+	call := &kernel.Call{Peer: n.peerAt(p.Node, hostAndPort)}
 	if call.Peer == nil || call.Peer == p.Node {
 		return 0
 	}
-	call.Code, _ = p.Program().CallSite(true)
+	call.Code = p.Program().CallSite(true)
 	p.Announce(kernel.OpHTTP, "", call)
 	return call.Status
 }
@@ -157,6 +182,9 @@ func (n *Net) nodeOfHost(from *kernel.Node, host string) *kernel.Node {
 		if strings.EqualFold(e.name, host) {
 			return e.node
 		}
+	}
+	if host == "localhost" {
+		return from
 	}
 	return n.sim.Node(host)
 }

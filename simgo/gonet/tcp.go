@@ -101,6 +101,7 @@ func (t *tcp) accept() (protocol, syscall.Errno) {
 	accepted := &tcp{conn: c}
 	accepted.here, accepted.there = n.source(c.Local(), c.Service()), n.source(c.Remote(), origin)
 	accepted.dialog = newDialog(accepted, t.socket.process, kernel.OpAnswer)
+	accepted.dialog.accepted()
 	return accepted, 0
 }
 

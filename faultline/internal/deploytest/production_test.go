@@ -63,6 +63,17 @@ func TestForward(t *testing.T) {
 	equal(t, got, "db false", "no answer", "db false")
 }
 
+func TestTryLaterBehindForward(t *testing.T) {
+	var got []string
+	run(t, func(w *faultline.World) {
+		w.Command("app", stamped).Forward(5432, "db:80")
+		w.Command("db", stamped).Env("GIVEN=db").ClearEnv()
+		w.Script(fault.Fault{Kind: fault.TryLater, When: fault.Trigger{Site: "*", Op: "http", Node: "app"}})
+		fetch(w, &got, "app/local/5432", "app/local/5432")
+	})
+	equal(t, got, "Service Unavailable\n", "db false")
+}
+
 func ask() error {
 	resp, err := (&http.Client{Timeout: time.Second}).Get("http://app/build")
 	if err != nil {

@@ -22,6 +22,9 @@ func NewForward(host string, port int, address string) (Forward, error) {
 	return Forward{net.JoinHostPort(host, strconv.Itoa(port)), address}, nil
 }
 
+// Ends returns the node's own address, and the address to which it leads.
+func (f Forward) Ends() (from, to string) { return f.listen, f.address }
+
 // Forwards are the forwarded ports of a node.
 type Forwards []Forward
 

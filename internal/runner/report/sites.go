@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"slices"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -19,6 +21,9 @@ import (
 
 // SiteCoverage keeps the books of the search of call sites.
 type SiteCoverage struct {
+	Unlimited bool          // FAULTLINE_SITES has lifted the budget, so only the time can leave runs
+	Late      []fault.Place // the calls that only the quiet phase has reached
+
 	listed       []*SiteRun
 	made, failed int // runs
 }
@@ -98,6 +103,14 @@ func (r *SiteRun) Fail(name artifact.Run, x *run.Result) {
 	}
 }
 
+// faults returns how many faults the run has.
+func (r *SiteRun) faults() int {
+	if r.revealedBy == "" {
+		return 1
+	}
+	return 2
+}
+
 // Result returns what the search has covered.
 func (c *SiteCoverage) Result() *protocol.Sites {
 	result := &protocol.Sites{Runs: c.made, Failed: c.failed, Sites: []protocol.Site{}}
@@ -151,19 +164,45 @@ func (c *SiteCoverage) publish(t *testing.T) {
 	protocol.Notify(protocol.SitesSearched, result.String())
 }
 
-// writeFailures lists each failure once for each site and sort of fault that causes it, so that a common cause
-// does not hide the others.
+// writeFailures lists each failure once for each site and kind of fault that causes it, so that a common cause
+// does not hide the others. Failures that need only one fault come first.
 func (c *SiteCoverage) writeFailures(b *strings.Builder) {
-	type group struct{ signature, site, sort string }
+	type group struct {
+		signature, site string
+		kind            fault.Kind
+	}
 	seen := map[group]bool{}
 	failed := slices.DeleteFunc(slices.Clone(c.listed), func(r *SiteRun) bool { return r.state != runFailed })
-	slices.SortStableFunc(failed, func(a, b *SiteRun) int { return a.trial.Rank - b.trial.Rank })
+	slices.SortStableFunc(failed, func(a, b *SiteRun) int {
+		return cmp.Or(a.faults()-b.faults(), a.trial.Rank-b.trial.Rank)
+	})
 	for _, r := range failed {
-		if g := (group{r.signature, r.trial.Site, r.trial.Name}); !seen[g] {
+		if g := (group{r.signature, r.trial.Site, r.trial.Fault.Kind}); !seen[g] {
 			seen[g] = true
 			fmt.Fprintf(b, "\n\t%q fails if %s (%sSEED=%v)", r.check, artifact.Visible(r.cause), env.Prefix, r.name)
 		}
 	}
+}
+
+// howToFinish says how to make the runs that are left.
+func (c *SiteCoverage) howToFinish() string {
+	if c.Unlimited {
+		return "more time runs them"
+	}
+	return env.Prefix + "SITES=all runs them"
+}
+
+// writeLate names the sites that no fault could strike. c may be nil.
+func (c *SiteCoverage) writeLate(b *strings.Builder) {
+	const mostSites = 8
+	if c == nil || len(c.Late) == 0 {
+		return
+	}
+	var texts []string
+	for _, place := range c.Late {
+		texts = append(texts, artifact.Visible(place.String()))
+	}
+	fmt.Fprintf(b, "\n\tnot tried, because only the quiet phase reaches them: %s", human.List(texts, mostSites))
 }
 
 // writeSites lists the sites with their faults.

@@ -157,7 +157,11 @@ func (s *Summary) line() string {
 	if s.Pins > 0 {
 		text += fmt.Sprintf(" (%d of pinned failures)", s.Pins)
 	}
-	return text + fmt.Sprintf(", %d failed; %v of virtual time, %s", s.Failed, s.Virtual.Round(time.Millisecond), human.Plural(int(s.Events), "event"))
+	text += fmt.Sprintf(", %d failed; %v of virtual time, %s", s.Failed, s.Virtual.Round(time.Millisecond), human.Plural(int(s.Events), "event"))
+	if s.HasSites && s.Failed == 0 {
+		text += fmt.Sprintf("; no call site was tried (%sSITES=all tries them)", env.Prefix)
+	}
+	return text
 }
 
 // lineWithSites is like "one fault at each of 47 call sites passes (212 runs), and 40 random seeds".
@@ -168,7 +172,7 @@ func (s *Summary) lineWithSites() string {
 	}
 	text := sites.String()
 	if sites.Left > 0 && sites.Failed == 0 {
-		text += fmt.Sprintf(" (%sSITES=all runs them)", env.Prefix)
+		text += " (" + s.Sites.howToFinish() + ")"
 	}
 	if sites.Passes() && s.Failed == 0 {
 		return text + ", and " + seeds
@@ -192,6 +196,7 @@ func (s *Summary) Text(details bool) string {
 		s.Sites.writeFailures(&b)
 	}
 	if !s.hasFailed() {
+		s.Sites.writeLate(&b)
 		s.Horizon.write(&b)
 	}
 	if s.Unchecked && !s.hasFailed() {
@@ -253,11 +258,8 @@ func (s *Summary) writeDetails(b *strings.Builder) {
 	for _, line := range DescribeCoverage(s.Coverage) {
 		b.WriteString("\n\t" + line)
 	}
-	switch {
-	case s.Sites.Runs() > 0:
+	if s.Sites.Runs() > 0 {
 		writeSites(b, s.Sites.Result().Sites)
-	case s.HasSites && s.Failed == 0:
-		fmt.Fprintf(b, "\n\tno call site was tried; %sSITES=all tries them", env.Prefix)
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
@@ -40,7 +41,7 @@ func (s *Sweep) Find(check string) (seed uint64, unavailable *run.SkipError) {
 		}
 		hasSites = hasSites || x.System.HasSites()
 	}
-	if hasSites && s.seeds() >= defaultLeast {
+	if hasSites && s.env.Sites != env.SitesOff && s.seeds() >= defaultLeast {
 		found := false
 		search := s.newSiteSearch(func(_ *testing.T, a *attempt) bool {
 			found = f.isWanted(a.job, a.run, "in the search of call sites")

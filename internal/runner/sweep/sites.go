@@ -83,7 +83,7 @@ func (s *Sweep) reportAtSite(t *testing.T, a *attempt) (goOn bool) {
 }
 
 func (s *Sweep) newSiteSearch(failed func(*testing.T, *attempt) bool) *siteSearch {
-	s.summary.Sites = &report.SiteCoverage{}
+	s.summary.Sites = &report.SiteCoverage{Unlimited: s.env.OnlySites()}
 	return &siteSearch{
 		Sweep:    s,
 		failed:   failed,
@@ -112,6 +112,7 @@ func (s *siteSearch) run(t *testing.T) {
 		revealed := s.runAll(t, runs)
 		s.runAll(t, revealed)
 	}
+	s.coverage.Late = s.surveys[run.WorkPhase].Late(s.listed[run.WorkPhase])
 }
 
 // survey makes the runs without faults, and reports whether a seed has passed them.

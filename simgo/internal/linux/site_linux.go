@@ -15,7 +15,10 @@ func (p *Process) Program() *simgo.Process { return p.of }
 // Announce lets faults strike before a call of the running goroutine. It waits while they hold the call or pause the
 // node, and does not return if they crash the node.
 func (p *Process) Announce(op, name string, call *kernel.Call) {
-	call.Timeouts = p.timeouts
+	if p.listTimeouts == nil {
+		p.listTimeouts = p.timeouts
+	}
+	call.Timeouts = p.listTimeouts
 	before := p.Node.State()
 	p.System.sim.Announce(kernel.Site{Node: p.Node, Op: op, Name: name, Call: call})
 	p.obeyFaults(call, before)

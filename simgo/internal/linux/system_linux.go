@@ -85,6 +85,8 @@ type Process struct {
 	inodes  uint64 // given to descriptors without a file
 	reasons map[syscall.Errno]string
 	pace    pace
+
+	listTimeouts func() []time.Duration // the method timeouts, so that a call allocates no closure
 }
 
 // Enter begins a call of the calling program into the kernel. [Process.Leave] ends it.

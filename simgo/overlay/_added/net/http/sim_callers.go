@@ -18,7 +18,7 @@ func simNoteCallers() simCallers
 func simWorkFor(simCallers)
 
 //go:linkname simRoundTrip runtime.simRoundTrip
-func simRoundTrip(host string) (status int)
+func simRoundTrip(hostAndPort string) (status int)
 
 // simTryLater returns the response with which a fault turns a request away, or nil. It is made here and not on the
 // connection, so it also works with TLS and HTTP/2.
@@ -26,7 +26,7 @@ func simTryLater(req *Request) *Response {
 	if req.URL == nil {
 		return nil
 	}
-	status := simRoundTrip(req.URL.Hostname())
+	status := simRoundTrip(canonicalAddr(req.URL))
 	if status == 0 {
 		return nil
 	}
