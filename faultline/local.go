@@ -62,6 +62,7 @@ func (w *World) addLocalServers(servers *LocalServer) {
 	}
 	host := &local.Host{Order: local.NewOrder(w.sim), Outside: w.callOutside, Program: w.programs.runtime.Fork, Versions: map[string]string{}}
 	w.test.Machine.Servers, host.Order.Varies = host, w.test.Varies
+	host.Order.SetLoopbackDelay = w.streams.Host(w.test.Machine.Node.Name()).SetLoopbackDelay
 	var taken []string
 	for _, s := range servers.all() {
 		server, err := s.Kind.At(s.Address)

@@ -89,6 +89,9 @@ func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
 	o.servers, opt.With, opt.Preemptions = opt.With, nil, 0
+	if o.servers != nil { // as on loopback, the bytes are not hashed: a test may store a stack trace, whose addresses vary
+		opt.Net.NoDigest = true
+	}
 	o.opt, o.Test.Limit, o.Test.Known = opt, opt.Duration, o.Plan.Known.Recognizes
 	var err error
 	if o.Settings, err = env.Read(env.Environ()); err == nil {

@@ -15,6 +15,9 @@ import (
 type Order struct {
 	// Varies reports whether a systematic search may hold a statement now.
 	Varies func() bool
+	// SetLoopbackDelay is that method of the test's machine. While a statement waits, a request from the test to its own
+	// server, such as with httptest, takes next to no time. So the statements that it causes can go first.
+	SetLoopbackDelay func(time.Duration) (last kernel.Time)
 
 	Log     []*Statement // in the order in which they have run; only a run with a full trace keeps them
 	Forks   []Fork       // the holds that the run could have added after its last hold
@@ -101,8 +104,9 @@ func (o *Order) session(name string) *session {
 // NoteSource notes which lines have last written to a session. A session is named by the origin of its connection.
 func (o *Order) NoteSource(session, source string) { o.session(session).source = source }
 
-// Submit makes a statement wait for its turn. Then run is called in an event of the server's node.
-func (o *Order) Submit(node *kernel.Node, session, text string, run func()) *Statement {
+// Submit makes a statement wait for its turn. Then run is called in an event of the server's node. A pipelined statement
+// has arrived together with the previous statement of its session, so it has waited longest.
+func (o *Order) Submit(node *kernel.Node, session, text string, pipelined bool, run func()) *Statement {
 	from := o.session(session)
 	if from.statements++; from.number == 0 {
 		o.numbered++
@@ -111,9 +115,12 @@ func (o *Order) Submit(node *kernel.Node, session, text string, run func()) *Sta
 	s := &Statement{Text: text, Session: from.number, Source: from.source, node: node, run: run}
 	s.id = mix(kernel.KeyOf(session), from.statements)
 	s.digest = mix(s.id, kernel.KeyOf(text))
-	if firstHeld := slices.IndexFunc(o.waiting, isHeld); firstHeld >= 0 {
+	switch firstHeld := slices.IndexFunc(o.waiting, isHeld); {
+	case pipelined:
+		o.waiting = slices.Insert(o.waiting, 0, s)
+	case firstHeld >= 0:
 		o.waiting = slices.Insert(o.waiting, firstHeld, s)
-	} else {
+	default:
 		o.waiting = append(o.waiting, s)
 	}
 	o.plan()
@@ -127,13 +134,14 @@ func mix(a, b uint64) uint64 { return kernel.NewStream(a, "").At(b) }
 // plan plans the next decision, unless that is due earlier.
 func (o *Order) plan() {
 	if len(o.waiting) == 0 {
+		o.SetLoopbackDelay(0)
 		return
 	}
 	delay := max(statementTime/time.Duration(len(o.waiting)), settleTime) // a real server runs them side by side
 	if !o.waiting[0].Held && slices.ContainsFunc(o.waiting, isHeld) {
 		delay = settleTime
 	}
-	if at := o.sim.Now().Add(delay); o.due == 0 || at < o.due {
+	if at := max(o.sim.Now().Add(delay), o.SetLoopbackDelay(Latency)); o.due == 0 || at < o.due {
 		o.decideAt(at, at.Add(statementTime))
 	}
 }
@@ -172,7 +180,7 @@ func (o *Order) runNext() {
 		}
 	}
 	s := o.waiting[next]
-	o.waiting, o.latest, o.exact = slices.Delete(o.waiting, next, next+1), s, mix(o.exact, s.digest)
+	o.waiting, o.latest, o.exact = slices.Delete(o.waiting, next, next+1), s, mix(o.exact, s.id)
 	if o.sim.Level() == kernel.LevelFull {
 		o.Log = append(o.Log, s)
 	}

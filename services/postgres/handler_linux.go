@@ -40,8 +40,8 @@ type handler struct {
 
 // Typical CPU times of the real server.
 const (
-	resetWork    = 40 * time.Millisecond
-	databaseWork = 30 * time.Millisecond // of creating or dropping one
+	resetWork    = 5 * time.Millisecond
+	databaseWork = 30 * time.Millisecond // of creating one, or of dropping one, after which the server must start anew
 	connectWork  = 5 * time.Millisecond
 	turnWork     = 300 * time.Microsecond
 )
@@ -86,6 +86,9 @@ func (h *handler) NodeChanged(n *kernel.Node, _ kernel.Change) {
 func (h *handler) turn(signal syscall.Signal) server.Turn {
 	h.work += turnWork
 	t := server.Turn{Wall: h.world.Sim().Start().UnixNano(), Signal: int64(signal)}
+	if h.local != nil {
+		t.Pauses = server.AfterInnerQueries
+	}
 	if h.node != nil { // else the node has not started yet
 		t.Wall, t.Monotonic = h.node.Now().UnixNano(), h.node.Monotonic()
 	}
@@ -123,6 +126,9 @@ func (h *handler) deliver(from *session, signals []server.Signal) {
 }
 
 func (h *handler) refuseBackgroundWork(s *session) {
+	if h.local != nil {
+		h.local.Lacks = fmt.Sprintf("it runs %q, which needs a background process of PostgreSQL", s.statement)
+	}
 	h.fail(fmt.Errorf("not simulated: %q needs a background process of the server, "+
 		"as pg_reload_conf does; leave the statement out in the test", s.statement))
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/local"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
@@ -23,7 +24,8 @@ type localServer struct {
 	serializable bool
 }
 
-var isInstalled = sync.OnceValue(func() bool { return local.PostgresBin() != "" })
+// isInstalled does not search again under faultline test, where most tests need no server.
+var isInstalled = sync.OnceValue(func() bool { return protocol.CurrentSuite() != nil || local.PostgresBin() != "" })
 
 // openLocal returns a service whose real server starts with its first session.
 func openLocal(w *faultline.World, host *local.Host, opt Options) (faultline.Service, error) {
@@ -50,12 +52,14 @@ func (h *handler) startLocal(user, database string) (err error) {
 		database = "postgres"
 	}
 	h.opt.User, h.opt.Database = cmp.Or(h.opt.User, user), cmp.Or(h.opt.Database, database)
-	h.work += resetWork
+	if h.work += resetWork; h.local.Lacks == lacksTLS { // the client can do without
+		h.local.Lacks = ""
+	}
 	h.local.Outside(func() {
 		mu.Lock()
 		defer mu.Unlock()
 		if h.local.cluster, err = clusterFor(h.opt, nil); err == nil {
-			h.server, err = h.local.cluster.start()
+			h.server, err = h.local.cluster.start(h.opt.database())
 		}
 	})
 	if err != nil {
@@ -65,6 +69,15 @@ func (h *handler) startLocal(user, database string) (err error) {
 	h.local.noteIsolation(h.local.cluster.key.options)
 	h.local.Versions["PostgreSQL"] = h.local.cluster.image.Version()
 	return nil
+}
+
+const lacksTLS = "it demands TLS of PostgreSQL; set sslmode=disable in its address, or PGSSLMODE=disable"
+
+// noteEncryption notes that a client was refused TLS. That matters only if no session begins afterward.
+func (h *handler) noteEncryption() {
+	if h.local != nil && h.server == nil {
+		h.local.Lacks = cmp.Or(h.local.Lacks, lacksTLS)
+	}
 }
 
 // noteIsolation takes a text that can set the isolation level: a statement, a startup message, or settings and a schema.
@@ -78,9 +91,13 @@ func (l *localServer) noteIsolation(text string) {
 func (s *session) queueStatement() {
 	input := s.backend.Input
 	s.backend.Input = nil
+	inBatch := wire.ContinuesBatch(s.in)
+	if inBatch { // otherwise all results would come with the last statement
+		input = append(input, wire.FlushOutput()...)
+	}
 	s.db.local.noteIsolation(s.statement)
 	s.step = s.queue(s.statement, func() {
-		s.backend.Input = input
+		s.backend.Input, s.batch, s.script = input, inBatch, s.statements.IsScript()
 		s.begin()
 	})
 	s.step.Read = !s.db.local.serializable && s.statements.IsPlainRead()
@@ -92,7 +109,7 @@ func (s *session) queueStatement() {
 // queue makes the session wait for its next turn, which begins with a call of prepare.
 func (s *session) queue(text string, prepare func()) *local.Statement {
 	s.queued = true
-	return s.db.local.Order.Submit(s.db.node.Node, s.conn.Origin(), text, func() {
+	return s.db.local.Order.Submit(s.db.node.Node, s.conn.Origin(), text, false, func() {
 		s.queued = false
 		prepare()
 		s.resume()
@@ -102,13 +119,17 @@ func (s *session) queue(text string, prepare func()) *local.Statement {
 // enterLocally is enter for a local server, whose statements take no time of their own. It reports whether it has dealt with the state.
 func (s *session) enterLocally() bool {
 	state := s.backend.State
-	if s.step != nil && state != server.Reading && state != server.Starting {
+	if s.step != nil && state != server.Reading {
 		s.step.Read = false
 	}
 	switch {
-	case state == server.Committing && !s.statements.IsCommit(): // other sessions can run between a statement and its commit
+	case state == server.Committing && (s.script || !s.statements.IsCommit()): // other sessions can run between a statement and its commit
 		s.queue("(commits)", func() {})
-	case state == server.Committing, state == server.Starting:
+	case state == server.Between && s.backend.Inner != "":
+		s.queue("(goes on after "+wire.OneLine(s.backend.Inner)+")", func() {})
+	case state == server.Between:
+		s.queue("(goes on with its script)", func() {})
+	case state == server.Committing:
 		s.work.Reset(0)
 	case state == server.Blocked && s.step != nil:
 		s.step.Waited = true

@@ -29,7 +29,7 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	if err != nil {
 		return faultline.Service{}, err
 	}
-	srv, err := cluster.start()
+	srv, err := cluster.start(opt.database())
 	if err != nil {
 		return faultline.Service{}, err
 	}
@@ -49,7 +49,7 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	}, nil
 }
 
-// cluster is a schema that was applied, with the stopped servers that have its files.
+// cluster is a schema that was applied, with the idle servers that have its files.
 type cluster struct {
 	key   clusterKey
 	image *server.Image
@@ -190,25 +190,25 @@ func (s script) apply(socketDir, database string) error {
 	return nil
 }
 
-// start starts a server with the files of the cluster.
-func (c *cluster) start() (*server.Server, error) {
+// start returns a running server with the files of the cluster. Most sessions will ask for that database.
+func (c *cluster) start(database string) (*server.Server, error) {
 	srv := c.image.NewServer()
 	if last := len(c.idle) - 1; last >= 0 {
 		srv, c.idle = c.idle[last], c.idle[:last]
 	}
-	if err := srv.Start(); err != nil {
+	if err := srv.Reset(database); err != nil {
 		srv.Remove()
 		return nil, err
 	}
 	return srv, nil
 }
 
-// release stops a server. Its directory is kept for the next run, which restores only the changed files.
+// release ends the sessions of a server. The server is kept for the next run, which undoes only what has changed.
 func (c *cluster) release(srv *server.Server) {
 	if !slices.Contains(clusters, c) {
 		srv.Remove()
 		return
 	}
-	srv.Stop()
+	srv.EndSessions()
 	c.idle = append(c.idle, srv)
 }

@@ -66,6 +66,18 @@ func TestQuery(t *testing.T) {
 	}
 }
 
+// The second run has the same server as the first, and yet the same numbers for its session and its transaction.
+func TestServerIsRewound(t *testing.T) {
+	if major, _ := query(t, postgres.Options{}, "SELECT current_setting('server_version_num')::int / 10000"); major == "[[14]]" {
+		t.Skip("PostgreSQL 14 starts anew for each run")
+	}
+	const sql = `SELECT split_part(pg_read_file('postmaster.pid'), E'\n', 1), pg_backend_pid(), txid_current(), pg_current_wal_insert_lsn()`
+	first, err := query(t, postgres.Options{}, sql)
+	if second, _ := query(t, postgres.Options{}, sql); err != nil || second != first || !strings.HasPrefix(first, "[[") {
+		t.Errorf("the runs have %s and %s (%v)", first, second, err)
+	}
+}
+
 func TestMigrations(t *testing.T) {
 	dir := directory(t,
 		"10_dbmate.sql", "-- migrate:up\nINSERT INTO t VALUES (10);\n-- migrate:down\nDROP TABLE t;",

@@ -31,7 +31,10 @@ type session struct {
 	transaction int64  // number of the current transaction; 0 outside of one
 
 	step   *local.Statement // the current statement on a local server; may be nil
-	queued bool             // that statement or its commit waits for its turn
+	queued bool             // that statement or a later step of it waits for its turn
+	script bool             // it has several statements
+	batch  bool             // it is part of a batch, and another statement follows
+	early  []byte           // output of a batch that the server would not have sent yet
 }
 
 // pump moves bytes between the client and the backend.
@@ -66,6 +69,7 @@ func (s *session) greet() bool {
 	switch code := r.Int(4); {
 	case code == wire.SSLRequest || code == wire.GSSRequest:
 		s.out = append(s.out, 'N')
+		s.db.noteEncryption()
 	case code == wire.CancelRequest:
 		if target := s.db.sessionOf(r.Int(4)); target != nil {
 			target.run(syscall.SIGINT)
@@ -152,6 +156,9 @@ func (s *session) run(signal syscall.Signal) {
 	}
 	before, turn := b.State, db.turn(signal)
 	turn.Hold, turn.Seed = s.work.Armed() || s.queued, db.world.Sim().Stream("postgres/"+db.node.Name()).At(uint64(b.PID))
+	if s.script {
+		turn.Pauses = server.AfterQueries
+	}
 	effects := b.Run(turn)
 	db.deliver(s, effects.Signals)
 	if effects.TCP != nil {
@@ -238,6 +245,9 @@ func (s *session) takeOutput() {
 		case wire.ErrorResponse:
 			s.db.trace.failed(s, wire.DecodeError(m))
 			s.noteResult(wire.DecodeError(m))
+			s.batch = false
+		case wire.CopyInResponse:
+			s.batch = false
 		case wire.CommandComplete:
 			s.noteResult(nil)
 		case wire.ReadyForQuery:
@@ -249,7 +259,9 @@ func (s *session) takeOutput() {
 				s.step = nil
 			}
 		}
-		s.out = append(s.out, m...)
+		if s.early = append(s.early, m...); !s.batch {
+			s.out, s.early = append(s.out, s.early...), s.early[:0]
+		}
 	}
 	if reply := s.out[begin:]; len(reply) > 0 {
 		s.db.trace.reply(s, reply, ends)

@@ -25,7 +25,12 @@ func (t tracer) about(kind string, s *session) kernel.Emit {
 }
 
 func (t tracer) statement(s *session) {
-	t.about("sql/statement", s).Str(t.sym("text"), s.statement).Done()
+	if record := t.about("sql/statement", s); s.db.local == nil {
+		record.Str(t.sym("text"), s.statement).Done()
+	} else {
+		record.Done()
+		t.note("text", func() string { return s.statement })
+	}
 	t.note("session", s.name)
 	t.note("brief", s.statements.Brief)
 	fact.Via.Add(t.node.Sim(), s.conn.ID())
@@ -61,10 +66,14 @@ func (t tracer) waits(s *session, lock string, blockers []*session) {
 	fact.Blockers.Add(t.node.Sim(), sessions)
 }
 
-// reply makes the hash of the trace cover every byte that the server sends. If the bytes end a
-// statement, the record has its result.
+// reply makes the hash of the trace cover every byte that the server sends, except in an ordinary test. If the bytes
+// end a statement, the record has its result.
 func (t tracer) reply(s *session, data []byte, ends bool) {
-	t.node.Sim().Emit(t.sym("sql/reply")).On(t.node).Hash(t.sym("digest"), uint64(crc32.ChecksumIEEE(data))).Done()
+	record := t.node.Sim().Emit(t.sym("sql/reply")).On(t.node)
+	if s.db.local == nil {
+		record = record.Hash(t.sym("digest"), uint64(crc32.ChecksumIEEE(data)))
+	}
+	record.Done()
 	if ends {
 		t.note("session", s.name)
 		t.note("result", s.statements.Result)

@@ -46,6 +46,8 @@ type orderedConn struct {
 
 	queued []string         // the commands of the current transaction; nil outside of one
 	step   *local.Statement // whose reply is next; may be nil
+
+	pipelined bool // the next command has arrived together with one that has had its turn
 }
 
 func newOrderedConn(client *stream.Conn, s *instance, host *localServer) *orderedConn {
@@ -74,6 +76,7 @@ func (c *orderedConn) Read(b []byte) (int, error) {
 	defer c.server.readClock(time.Now)
 	defer simgo.Enter().Leave()
 	if c.unread.Len() == 0 {
+		c.pipelined = c.pipelined && c.commands.Buffered() > 0
 		message, err := proto.Read(c.commands)
 		if err != nil {
 			return 0, io.EOF
@@ -118,10 +121,10 @@ func (c *orderedConn) awaitTurn(command []string) {
 		return
 	}
 	var turn signal
-	step := c.host.Order.Submit(c.server.node, c.client.Origin(), human.Shorten(text, longestText), turn.wake)
+	step := c.host.Order.Submit(c.server.node, c.client.Origin(), human.Shorten(text, longestText), c.pipelined, turn.wake)
 	step.Read = slices.Contains(readCommands, name)
 	turn.wait()
-	c.step = step
+	c.step, c.pipelined = step, true
 }
 
 func (c *orderedConn) Write(b []byte) (int, error) {

@@ -1,6 +1,7 @@
 package stream
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -126,7 +127,15 @@ func (h *Host) SendDatagram(from, to, port string, data []byte) error {
 // loopback is the way of a machine to itself. It keeps messages in order.
 type loopback struct {
 	delays kernel.Seq
-	last   kernel.Time // when the last message arrives
+	last   kernel.Time   // when the last message arrives
+	fixed  time.Duration // the delay of each message; 0 for random delays
+}
+
+// SetLoopbackDelay sets how long the next messages of the machine to itself take. 0 restores the default, which is
+// random. It returns when the last message so far arrives.
+func (h *Host) SetLoopbackDelay(d time.Duration) (last kernel.Time) {
+	h.loopback.fixed = d
+	return h.loopback.last
 }
 
 // loop delivers a message of the machine to itself.
@@ -139,7 +148,8 @@ func (h *Host) loop(deliver func()) {
 	if l.last == 0 {
 		l.delays.Stream = sim.Stream("stream/" + h.name + "/loopback")
 	}
-	l.last = max(sim.Now().Add(least+time.Duration(l.delays.Below(uint64(spread)))), l.last.Add(1))
+	delay := cmp.Or(l.fixed, least+time.Duration(l.delays.Below(uint64(spread))))
+	l.last = max(sim.Now().Add(delay), l.last.Add(1))
 	sim.Schedule(l.last, h.node, kernel.Device, kernel.Func(func() {
 		if !h.off {
 			deliver()

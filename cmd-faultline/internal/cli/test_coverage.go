@@ -94,7 +94,11 @@ func coveredOrders(outcomes []protocol.Outcome) (parts []string) {
 		parts = append(parts, "all orders of statements of "+human.Plural(exhaustive, "test"))
 	}
 	for _, n := range slices.Backward(slices.Sorted(maps.Keys(holds))) {
-		parts = append(parts, fmt.Sprintf("up to %s in %s", human.Plural(n, "held statement"), human.Plural(holds[n], "test")))
+		covered := "up to " + human.Plural(n, "held statement")
+		if n == 0 {
+			covered = "the default order of statements"
+		}
+		parts = append(parts, covered+" in "+human.Plural(holds[n], "test"))
 	}
 	return parts
 }

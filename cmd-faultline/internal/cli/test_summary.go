@@ -93,7 +93,7 @@ func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
 	}
 	if skipped > 0 {
 		writeLine(w, "faultline: %s did not run at all", setAside(skipped))
-		if slices.ContainsFunc(outcomes, func(o protocol.Outcome) bool { return o.UsedServer && o.NotSimulated != "" }) {
+		if slices.ContainsFunc(outcomes, func(o protocol.Outcome) bool { return o.UsedServer }) {
 			writeLine(w, "faultline: a test that uses a server of --with never runs on the real machine, where it could change real data")
 		}
 	}

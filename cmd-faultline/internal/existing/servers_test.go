@@ -51,6 +51,16 @@ func TestDatabaseAnomalies(t *testing.T) {
 	}
 }
 
+func TestDatabaseSteps(t *testing.T) {
+	result, out := run(t, databaseModule(t), "--with=postgres", "--schema=migrations", "--preemptions=1", "--seeds=1", "./steps")
+	checkRemedies(t, result, out, 4)
+	for _, line := range []string{"(goes on after SELECT balance FROM accounts WHERE id = 1) [held up]", "SELECT balance FROM accounts WHERE id = 1 AND 'in a batch' > '' → balance=50"} {
+		if !strings.Contains(out, line) {
+			t.Errorf("no report has %q:\n%s", line, out)
+		}
+	}
+}
+
 func TestDatabaseFailureReplays(t *testing.T) {
 	dir := databaseModule(t)
 	t.Setenv("DRIVER", "pgx")
@@ -78,6 +88,10 @@ func TestDatabaseRedis(t *testing.T) {
 		}
 	}
 	checkRemedies(t, result, out, 2)
+	_, pipeline, _ := strings.Cut(out, "--- FAIL: TestPipelineWithoutWaiting")
+	if !strings.Contains(pipeline, "is held up before INCR n") {
+		t.Errorf("a command must overtake the pipeline only by a hold:\n%s", out)
+	}
 }
 
 func TestDatabaseHidesNoFailure(t *testing.T) {
@@ -115,7 +129,7 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 	}()
 	t.Setenv("FAULTLINE_CHECK_DETERMINISM", "1")
 	result, out := run(t, dir, "--with=postgres="+listener.Addr().String(), "--budget=1s", "--max-delay=0", "./servers")
-	if result.Failed || dialed.Load() || len(result.Outcomes) != 5 {
+	if result.Failed || dialed.Load() || len(result.Outcomes) != 9 {
 		t.Fatalf("the real server was dialed: %v\n%s", dialed.Load(), out)
 	}
 	for _, o := range result.Outcomes {
@@ -129,5 +143,12 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 	result, _ = run(t, dir, "--simulated-only", "--seeds=1", "-run=TestPhantom", "./anomalies")
 	if hints := strings.Join(result.Outcomes[0].Warnings, "\n"); !strings.Contains(hints, "--with postgres") {
 		t.Errorf("without the flag, the warnings are %q", hints)
+	}
+	for host, want := range map[string]string{"db": "--with postgres=db", "/var/run/postgresql": "only over TCP"} {
+		t.Setenv("PGHOST", host)
+		result, _ = run(t, dir, "--simulated-only", "--seeds=1", "-run=TestStartsAfresh", "./servers")
+		if hints := strings.Join(result.Outcomes[0].Warnings, "\n"); !strings.Contains(hints, want) {
+			t.Errorf("for the host %s, the warnings are %q", host, hints)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"path"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/hmdsefi/faultline/internal/local"
 )
@@ -22,6 +23,21 @@ func (u *Test) serverHint() string {
 				remedy := u.either("Options.With", "--with "+string(kind))
 				return fmt.Sprintf("the test dials %s, where nothing listens in the simulation; %s gives it a private server", address, remedy)
 			}
+		}
+	}
+	if len(u.failed) == 0 { // the other signs are too weak for a test that passes
+		return ""
+	}
+	for _, host := range u.Machine.Net.Missing(u.Machine.Node) {
+		if !strings.ContainsAny(host, ".:") { // as in a compose file; the lookup has failed before any port was dialed
+			remedy := u.either("Options.With", fmt.Sprintf("--with postgres=%s or --with redis=%[1]s", host))
+			return fmt.Sprintf("the test looks up the host %s; if that is its database, %s gives it a private server", host, remedy)
+		}
+	}
+	for _, file := range u.Machine.Files.Missing(u.Machine.Node) {
+		if strings.HasPrefix(path.Base(file), ".s.PGSQL.") {
+			remedy := u.either("Options.With", "--with postgres")
+			return fmt.Sprintf("the test dials %s, where nothing listens in the simulation; %s gives it a private server, but only over TCP", file, remedy)
 		}
 	}
 	return ""

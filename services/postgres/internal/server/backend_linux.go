@@ -21,6 +21,7 @@ type Backend struct {
 	Deadline time.Duration // when it needs its next turn, on the monotonic clock; [Never] if it does not
 	Input    []byte        // bytes from the client that it has not received yet
 	Output   []byte        // bytes for the client
+	Inner    string        // the query of a function after which its last turn ended; may be empty
 
 	// OnBarrier is called during a turn in which the backend waits for all other backends. It must give each a turn.
 	OnBarrier func()
@@ -42,6 +43,7 @@ const (
 	Blocked                 // it waits for a lock
 	Sleeping                // it waits for something else, such as the end of pg_sleep
 	Starting                // a statement has its snapshot and is about to run
+	Between                 // a query has run, and its function or script goes on
 	Committing              // a transaction that has written is about to commit
 	Exited                  // the session is over
 )
@@ -51,10 +53,21 @@ type Turn struct {
 	Wall      int64 // nanoseconds since 1970
 	Monotonic time.Duration
 	Signal    int64 // the backend receives this signal first, unless it is 0
-	Hold      bool  // a backend that is Starting or Committing stays so, unless it is interrupted
+	Hold      bool  // a backend that is Starting, Between or Committing stays so, unless it is interrupted
 	_         [7]byte
+	Pauses    Pauses
 	Seed      uint64 // of its random numbers; only the first turn counts
 }
+
+// Pauses says where a backend ends its turn without a need to wait. It also does so before each commit.
+type Pauses int64
+
+// The places of pauses. Only the first few queries of a statement have one.
+const (
+	BeforeQueries     Pauses = iota // it is Starting before each query
+	AfterInnerQueries               // it is Between after each query of a function or a trigger, but not of a foreign key
+	AfterQueries                    // it is Between after the client's own queries too
+)
 
 // Effects are what a turn did outside of its session.
 type Effects struct {
@@ -108,6 +121,7 @@ func (b *Backend) Run(t Turn) (e Effects) {
 		b.Input = b.Input[max(n, 0):]
 	}
 	var f frame
+	b.Inner = ""
 	for err := binary.Write(b.gate, binary.NativeEndian, t); err == nil; {
 		if err = binary.Read(b.frames, binary.NativeEndian, &f); err != nil {
 			break
@@ -117,6 +131,10 @@ func (b *Backend) Run(t Turn) (e Effects) {
 			data := make([]byte, f.Value)
 			_, err = io.ReadFull(b.frames, data)
 			b.Output = append(b.Output, data...)
+		case 'Q':
+			text := make([]byte, f.Value)
+			_, err = io.ReadFull(b.frames, text)
+			b.Inner = string(text)
 		case 'K':
 			e.Signals = append(e.Signals, Signal{f.Value, syscall.Signal(f.Detail)})
 		case 'C':
@@ -143,6 +161,8 @@ func (f frame) state() State {
 	switch class := f.Detail >> 24; {
 	case f.Kind == 'S':
 		return Starting
+	case f.Kind == 'E':
+		return Between
 	case f.Kind == 'P':
 		return Committing
 	case class == lockClass:

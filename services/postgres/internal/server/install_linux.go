@@ -19,6 +19,9 @@ import (
 //go:embed gate/gate.c
 var gateSource string
 
+//go:embed gate/rewind.h
+var rewindSource string
+
 // oldestMajor is the first release of PostgreSQL that has the symbols that the gate needs.
 const oldestMajor = 14
 
@@ -62,7 +65,7 @@ func Find(bin, locale string) (*Installation, error) {
 	if in.major = local.Major(in.Version); in.major < oldestMajor {
 		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, local.InstallPostgres))
 	}
-	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, locale, gateSource, initdbFlags)))[:16])
+	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, locale, gateSource, rewindSource, initdbFlags)))[:16])
 }
 
 var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
@@ -108,7 +111,7 @@ func (in *Installation) build(dir string) error {
 	}
 	gate := filepath.Join(built, "gate.so")
 	cc := exec.Command(compiler[0], append(compiler[1:], "-O2", "-shared", "-fPIC", "-o", gate, "-x", "c", "-", "-ldl")...)
-	cc.Stdin = strings.NewReader(gateSource)
+	cc.Stdin = strings.NewReader(strings.Replace(gateSource, `#include "rewind.h"`, rewindSource, 1))
 	if _, err := output(cc); err != nil {
 		return fmt.Errorf("%w\n%s", err, local.InstallPostgres)
 	}

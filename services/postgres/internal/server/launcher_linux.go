@@ -38,6 +38,9 @@ func (s *Server) startLauncher() error {
 	cmd := in.command(s.scratch, "postgres", args...)
 	// The server's user may be unable to reach the cache, so it loads the gate from a descriptor.
 	cmd.Env = append(cmd.Env, "LD_PRELOAD=/proc/self/fd/3", "GATE_LAUNCHER=1")
+	if in.canRewind() {
+		cmd.Env = append(cmd.Env, "GATE_REWIND=1")
+	}
 	cmd.ExtraFiles, cmd.Stderr = []*os.File{in.gate, theirs}, log
 	if err := errors.Join(cmd.Start(), log.Close(), theirs.Close()); err != nil {
 		return errors.Join(err, ours.Close())
@@ -56,17 +59,20 @@ func (s *Server) launch() error {
 		return err
 	}
 	socket, pid := s.launcher.socket, int32(0)
-	_, _ = socket.Write([]byte{0}) // the read fails too
+	_, _ = socket.Write([]byte{launchRequest}) // the read fails too
 	if err := binary.Read(socket, binary.NativeEndian, &pid); err != nil {
 		return fmt.Errorf("the server does not start: %s", s.Log())
 	}
 	s.process, _ = os.FindProcess(int(pid)) // it never fails on Linux
 	s.scratch.watch(s.process)
-	exited := make(chan struct{})
-	s.exited = exited
+	exited, replies := make(chan struct{}), make(chan int32, 1)
+	s.exited, s.replies = exited, replies
 	go func() {
-		_ = binary.Read(socket, binary.NativeEndian, new(int32)) // the log says why it failed
-		close(exited)
+		defer close(exited)
+		var message int32
+		for binary.Read(socket, binary.NativeEndian, &message) == nil && message != pid { // after an error the log says why
+			replies <- message
+		}
 	}()
 	return nil
 }

@@ -45,6 +45,8 @@ type Server struct {
 	launcher *launcher   // nil before the first start
 	process  *os.Process // nil while the server is stopped
 	exited   chan struct{}
+	replies  chan int32 // of the running server, see ask
+	snapshot *Image     // its files when it was ready for sessions; nil if it cannot be rewound
 	backends []*Backend
 }
 
@@ -53,7 +55,7 @@ type Server struct {
 func (in *Installation) Prepare(database string, settings []string, apply func(socketDir string) error) (*Image, error) {
 	s := &Server{image: &Image{in: in, settings: settings, files: in.empty.files}}
 	defer s.Remove()
-	if err := s.Start(); err != nil {
+	if err := s.start(); err != nil {
 		return nil, err
 	}
 	session, err := Dial(s.scratch.dir, "postgres")
@@ -90,8 +92,8 @@ func (image *Image) NewServer() *Server { return &Server{image: image} }
 // startTimeout is how long a server may take until it accepts connections.
 const startTimeout = 15 * time.Second
 
-// Start starts a stopped server with the files of its image.
-func (s *Server) Start() (err error) {
+// start starts a stopped server with the files of its image.
+func (s *Server) start() (err error) {
 	if s.scratch == nil {
 		if s.scratch, err = newServerScratch(); err != nil {
 			return err
@@ -113,7 +115,7 @@ func (s *Server) Start() (err error) {
 		case <-time.After(time.Millisecond):
 		}
 	}
-	s.Stop()
+	s.stop(syscall.SIGQUIT)
 	return fmt.Errorf("the server does not start: %s", s.Log())
 }
 
@@ -125,9 +127,15 @@ func (s *Server) Log() string {
 	return strings.TrimSpace(string(text))
 }
 
-// Stop stops the server at once, and waits until all of its processes have exited.
-func (s *Server) Stop() { s.stop(syscall.SIGQUIT) }
+// EndSessions ends all sessions. It does not wait for their processes.
+func (s *Server) EndSessions() {
+	for _, b := range s.backends {
+		b.close()
+	}
+	s.backends = nil
+}
 
+// stop stops the server, and waits until all of its processes have exited.
 func (s *Server) stop(how syscall.Signal) {
 	if s.process == nil {
 		return
@@ -136,15 +144,13 @@ func (s *Server) stop(how syscall.Signal) {
 	<-s.exited
 	_ = s.process.Release()
 	s.scratch.watch(nil)
-	for _, b := range s.backends {
-		b.close()
-	}
-	s.process, s.backends = nil, nil
+	s.EndSessions()
+	s.process, s.snapshot = nil, nil
 }
 
 // Remove stops the server and removes its files.
 func (s *Server) Remove() {
-	if s.Stop(); s.scratch != nil {
+	if s.stop(syscall.SIGQUIT); s.scratch != nil {
 		s.launcher.stop()
 		s.scratch.remove()
 		s.scratch, s.launcher = nil, nil

@@ -40,6 +40,11 @@ func (s *Statements) IsPlainRead() bool {
 	return len(words) == 0 || beginsWith(words, "SELECT", "WITH", "SHOW", "BEGIN", "START")
 }
 
+// IsScript reports whether the running statement consists of several statements.
+func (s *Statements) IsScript() bool {
+	return strings.Contains(s.running.sql, ";") && slices.Contains(s.words(), ";")
+}
+
 // IsCommit reports whether the running statement is COMMIT.
 func (s *Statements) IsCommit() bool { return beginsWith(s.words(), "COMMIT", "END") }
 

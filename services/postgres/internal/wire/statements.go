@@ -37,9 +37,9 @@ type portal struct {
 // String returns the statement on one line, followed by its parameters.
 func (p portal) String() string {
 	if len(p.values) == 0 {
-		return oneLine(p.sql)
+		return OneLine(p.sql)
 	}
-	return oneLine(p.sql) + " [" + shorten(strings.Join(p.values, ", "), maxSQL) + "]"
+	return OneLine(p.sql) + " [" + shorten(strings.Join(p.values, ", "), maxSQL) + "]"
 }
 
 // Lengths of a described statement and of each of its parameters, in characters.
@@ -152,7 +152,8 @@ func describeValue(value []byte, binary bool, oid int64) string {
 	return fmt.Sprintf(`\x%x`, value[:min(len(value), maxValue)])
 }
 
-func oneLine(sql string) string { return shorten(strings.Join(strings.Fields(sql), " "), maxSQL) }
+// OneLine returns the start of a statement on one line.
+func OneLine(sql string) string { return shorten(strings.Join(strings.Fields(sql), " "), maxSQL) }
 
 func shorten(text string, most int) string {
 	if utf8.RuneCountInString(text) <= most {

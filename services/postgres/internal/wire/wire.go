@@ -17,6 +17,7 @@ const (
 	CopyDone = 'c'
 	Describe = 'D'
 	Execute  = 'E'
+	Flush    = 'H'
 	Parse    = 'P'
 	Query    = 'Q'
 	Sync     = 'S'
@@ -165,6 +166,22 @@ func StartupParameters(startup []byte) (user, database string) {
 
 // Script returns the message that runs any number of statements.
 func Script(sql string) []byte { return encode(Query, sql) }
+
+// FlushOutput returns the message that makes a server send the output that it has collected.
+func FlushOutput() []byte { return encode(Flush) }
+
+// ContinuesBatch reports whether the messages of a client run a statement before they ask for any output.
+func ContinuesBatch(messages []byte) bool {
+	for m := Cut(&messages); m != nil; m = Cut(&messages) {
+		switch m.Type() {
+		case Execute:
+			return true
+		case Sync, Flush, Query:
+			return false
+		}
+	}
+	return false
+}
 
 // CopyInput returns the messages that carry all input of COPY FROM STDIN.
 func CopyInput(rows []byte) []byte { return append(encode(CopyData, rows), encode(CopyDone)...) }

@@ -35,20 +35,25 @@
 #define NEVER INT64_MAX
 #define POSTGRES_EPOCH (946684800 * SECOND) // January 1, 2000
 
-// The kinds of frames that a backend sends. The first five end its turn.
+// The kinds of frames that a backend sends. The first six end its turn.
 enum {
 	ATTACHED = 'A',
 	WAITING = 'W',       // value: the deadline; detail: PostgreSQL's wait event
 	STARTING = 'S',      // a statement has its snapshot; value: the deadline
+	BETWEEN = 'E',       // a query of a function or a script has run; value: the deadline
 	COMMITTING = 'P',    // a transaction that has written is about to commit; value: the deadline
 	BARRIER = 'B',       // the backend waits until all processes have handled its signals
 	COMMITTED = 'C',     // that transaction has committed
 	DATA = 'D',          // value: the number of bytes for the client that follow
+	INNER = 'Q',         // value: the number of bytes that follow; they are the query of a function that has run
 	SIGNALED = 'K',      // value: the process; detail: the signal
 	KEEPALIVE = 'T',     // the session's TCP settings follow, because they have changed
 };
 
-static struct { int64_t wall, monotonic, signal, hold, seed; } turn;
+// Where a backend pauses, besides commits. backend_linux.go explains them.
+enum { BEFORE_QUERIES, AFTER_INNER_QUERIES, AFTER_QUERIES };
+
+static struct { int64_t wall, monotonic, signal, hold, pauses, seed; } turn;
 static int gate = -1, client = -1;
 static bool simulated; // clocks and random bytes are not the machine's
 static bool signaled;  // other processes have got signals since the last barrier
@@ -61,6 +66,9 @@ static volatile sig_atomic_t *interrupt_pending;
 static void (*process_interrupts)(void);
 static uint32_t (*transaction_id)(void);
 static void (*start_executor)(void *, int);
+static void (*run_executor)(void *, int, uint64_t, bool);
+static bool (*in_foreign_key_check)(void);
+static const char **client_query;
 static const char *(*wait_event_name)(uint32_t);
 static int *tcp_settings[4];
 
@@ -81,15 +89,22 @@ static void *symbol(const char *name) {
 #define MAX_PIDS (1 << 20)
 static pid_t *real_pids; // by number; shared among all processes
 static pid_t own_pid;
+static int children;       // how many the postmaster has started
+static _Atomic int living; // how many of them it has not yet waited for
+
+#define LAUNCHER 4 // the descriptor of a socket; launcher_linux.go has its other end
+
+#include "rewind.h"
 
 pid_t fork(void) {
-	static int children;
 	if (own_pid) return REAL(fork)();
-	if (!real_pids) real_pids = mmap(NULL, MAX_PIDS * sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+	if (!real_pids) real_pids = map(NULL, MAX_PIDS * sizeof(pid_t), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
 	if (real_pids == MAP_FAILED) return -1;
 	int number = children++ % MAX_PIDS;
 	pid_t pid = REAL(fork)();
+	if (pid > 0) living++;
 	if (pid == 0) {
+		if (background) close(LAUNCHER);
 		real_pids[number] = syscall(SYS_getpid);
 		own_pid = FIRST_PID + number;
 	}
@@ -100,28 +115,37 @@ pid_t getpid(void) { return own_pid ? own_pid : syscall(SYS_getpid); }
 
 // Starting a server
 
-#define LAUNCHER 4 // the descriptor of a socket; launcher_linux.go has its other end
-
 // Loading the server's libraries is a third of its start. So the process that the test starts never gets to main. It
-// forks a server for each byte that it reads, and sends the server's process ID, first at its start and then at its end.
+// forks a server for each zero byte that it reads, and sends the server's process ID, first at its start and then at its end.
 __attribute__((constructor)) static void launch(void) {
 	if (!getenv("GATE_LAUNCHER")) return;
 	unsetenv("GATE_LAUNCHER");
+	wait_event = symbol("my_wait_event_info");
+	wait_event_name = symbol("pgstat_get_wait_event");
 	for (char request; read(LAUNCHER, &request, 1) == 1;) {
+		if (request) continue; // it was for a server that has ended
 		pid_t server = REAL(fork)();
 		if (server == 0) {
-			close(LAUNCHER);
+			if (getenv("GATE_REWIND")) allow_rewinding();
+			if (!background) close(LAUNCHER);
 			return;
 		}
 		if (server < 0) break;
 		if (sendto(LAUNCHER, &server, sizeof server, MSG_NOSIGNAL, NULL, 0) < 0) syscall(SYS_kill, server, SIGQUIT);
-		waitpid(server, NULL, 0);
+		REAL(waitpid)(server, NULL, 0);
 		sendto(LAUNCHER, &server, sizeof server, MSG_NOSIGNAL, NULL, 0);
 	}
 	_exit(0);
 }
 
 // Turns
+
+// leave ends a session whose run is over. An orderly exit lets the server go on.
+static void leave(void) {
+	close(gate);
+	gate = -1;
+	((void (*)(int))symbol("proc_exit"))(0);
+}
 
 static void say(int64_t kind, int64_t value, int64_t detail, const void *data, size_t size) {
 	int64_t head[3] = {kind, value, detail};
@@ -151,8 +175,9 @@ static void yield(int64_t kind, int64_t value, int64_t detail) {
 	sigprocmask(SIG_BLOCK, &all, &old);
 	if (kind != ATTACHED) report_tcp_settings();
 	say(kind, value, detail, NULL, 0);
-	if (recvfrom(gate, &turn, sizeof turn, MSG_WAITALL, NULL, NULL) != sizeof turn) _exit(2);
+	bool is_over = recvfrom(gate, &turn, sizeof turn, MSG_WAITALL, NULL, NULL) != sizeof turn;
 	sigprocmask(SIG_SETMASK, &old, NULL);
+	if (is_over) leave();
 	if (turn.signal) raise(turn.signal);
 	if (turn.monotonic >= alarm_at) {
 		alarm_at = NEVER;
@@ -174,14 +199,24 @@ static void work(int64_t kind) {
 static int pauses; // since the client last sent something
 
 static void on_statement(void *query, int flags) {
-	if (pauses++ < MAX_PAUSES) work(STARTING);
+	if (gate >= 0 && turn.pauses == BEFORE_QUERIES && pauses++ < MAX_PAUSES) work(STARTING);
 	start_executor(query, flags);
+}
+
+// PostgreSQL 18 has dropped the last parameter.
+static void on_run(void *query, int direction, uint64_t count, bool once) {
+	run_executor(query, direction, count, once);
+	if (gate < 0 || turn.pauses == BEFORE_QUERIES || pauses >= MAX_PAUSES || in_foreign_key_check()) return;
+	const char *text = ((struct { int operation; void *plan; const char *text; } *)query)->text; // of QueryDesc
+	bool is_inner = text && *client_query && strcmp(text, *client_query) != 0;
+	if (is_inner) say(INNER, strlen(text), 0, text, strlen(text));
+	if (is_inner || turn.pauses == AFTER_QUERIES) pauses++, work(BETWEEN);
 }
 
 static void on_transaction(int event, void *unused) {
 	enum { EVENT_COMMIT = 0, EVENT_PRE_COMMIT = 5 }; // of XactEvent
 	(void)unused;
-	if (!transaction_id()) return; // it has written nothing
+	if (gate < 0 || !transaction_id()) return; // it leaves, or has written nothing
 	if (event == EVENT_PRE_COMMIT) work(COMMITTING);
 	if (event == EVENT_COMMIT) say(COMMITTED, 0, 0, NULL, 0);
 }
@@ -228,8 +263,6 @@ static void simulate(uint64_t seed) {
 
 static void attach(int socket) {
 	setitimer(ITIMER_REAL, &(struct itimerval){0}, NULL); // the timeout for authentication
-	wait_event = symbol("my_wait_event_info");
-	wait_event_name = symbol("pgstat_get_wait_event");
 	const char *names[4] = {"tcp_keepalives_idle", "tcp_keepalives_interval", "tcp_keepalives_count", "tcp_user_timeout"};
 	for (int i = 0; i < 4; i++) tcp_settings[i] = symbol(names[i]);
 	interrupt_pending = symbol("InterruptPending");
@@ -238,6 +271,11 @@ static void attach(int socket) {
 	void (**hook)(void *, int) = symbol("ExecutorStart_hook");
 	start_executor = *hook ? *hook : symbol("standard_ExecutorStart");
 	*hook = on_statement;
+	void (**run_hook)(void *, int, uint64_t, bool) = symbol("ExecutorRun_hook");
+	run_executor = *run_hook ? *run_hook : symbol("standard_ExecutorRun");
+	*run_hook = on_run;
+	in_foreign_key_check = symbol("InNoForceRLSOperation");
+	client_query = symbol("debug_query_string");
 	void (*register_callback)(void (*)(int, void *), void *) = symbol("RegisterXactCallback");
 	register_callback(on_transaction, NULL);
 	gate = socket;
@@ -279,6 +317,12 @@ ssize_t send(int fd, const void *data, size_t size, int flags) {
 int epoll_wait(int fd, struct epoll_event *events, int most, int milliseconds) {
 	int64_t timeout = milliseconds * (SECOND / 1000);
 	if (gate < 0) {
+		enum { MAIN_LOOP = 0x05 }; // the class of wait events of idle background processes
+		if (background && own_pid && **wait_event >> 24 == MAIN_LOOP) park(wait_event_name(**wait_event));
+		if (background && !own_pid) { // the main loop of the postmaster since PostgreSQL 16
+			if (!await_event(fd, milliseconds)) return -1;
+			milliseconds = 0;
+		}
 		int ready = REAL(epoll_wait)(fd, events, most, milliseconds);
 		if (ready == 0) turn.wall += timeout, turn.monotonic += timeout;
 		return ready;
@@ -311,6 +355,10 @@ static int sleep_between_polls(void) {
 // pg_usleep calls select up to PostgreSQL 15, and nanosleep since then.
 int select(int count, fd_set *reads, fd_set *writes, fd_set *errors, struct timeval *t) {
 	if (gate >= 0 && count == 0 && t && t->tv_sec * SECOND + t->tv_usec * 1000 == POLL_INTERVAL) return sleep_between_polls();
+	if (background && !own_pid && reads && t) { // the main loop of the postmaster up to PostgreSQL 15, which has one socket
+		if (!await_event(count - 1, t->tv_sec * 1000)) return -1;
+		*t = (struct timeval){0};
+	}
 	return REAL(select)(count, reads, writes, errors, t);
 }
 
@@ -323,10 +371,18 @@ int kill(pid_t pid, int signal) {
 	pid_t target = abs(pid), real = target; // a negative number is a process group
 	if (real_pids && target >= FIRST_PID && target < FIRST_PID + MAX_PIDS) real = real_pids[target - FIRST_PID];
 	if (target && !real) return errno = ESRCH, -1;
+	note_signal(target, signal);
 	int result = syscall(SYS_kill, pid < 0 ? -real : real, signal);
 	if (gate >= 0 && result == 0 && signal && target != own_pid) say(SIGNALED, target, signal, NULL, 0);
 	signaled = signaled || signal == SIGUSR1;
 	return result;
+}
+
+// The exit handlers of the server's libraries only free memory, which makes the kernel copy those pages first.
+void exit(int code) {
+	if (!own_pid || !*(bool *)symbol("proc_exit_inprogress")) REAL(exit)(code);
+	fflush(NULL);
+	_exit(code);
 }
 
 #ifndef __GLIBC__

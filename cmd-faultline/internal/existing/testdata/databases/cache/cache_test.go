@@ -11,6 +11,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/yuin/gopher-lua/pm"
 )
@@ -77,6 +78,21 @@ func TestLock(t *testing.T) {
 	}
 	check("broken", func(do client) bool { return do("EXISTS", "lock") == "0" && do("SET", "lock", "me") == "OK" })
 	check("fixed", func(do client) bool { return do("SET", "lock", "me", "NX") == "OK" })
+}
+
+// Redis runs the commands in the order of their arrival, so only a hold lets a later command overtake a pipeline.
+func TestPipelineWithoutWaiting(t *testing.T) {
+	do := dial(t)
+	conn, err := net.Dial("tcp", "cache:6380")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close()
+	fmt.Fprint(conn, strings.Repeat("*2\r\n$4\r\nINCR\r\n$1\r\nn\r\n", 3))
+	time.Sleep(time.Microsecond)
+	if n := do("GET", "n"); n != "3" {
+		t.Errorf("%s commands have run", n)
+	}
 }
 
 // Six commands have 20 orders. If they only read, all orders are alike.

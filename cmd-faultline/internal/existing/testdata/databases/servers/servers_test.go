@@ -4,6 +4,7 @@ package servers
 import (
 	"context"
 	"os"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -52,6 +53,34 @@ func TestHoldFiresNoTimeout(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+// Each run leaves as much behind as it can, and the next run must find none of it.
+func TestStartsAfresh(t *testing.T) {
+	connect(t, "shop", "CREATE ROLE other", "CREATE TABLE items AS SELECT generate_series(1, 5000) AS n")
+	left, err := pgx.Connect(t.Context(), "user=clerk dbname=shop")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if _, err := left.Exec(t.Context(), "CREATE TEMP TABLE notes (n int); SELECT pg_advisory_lock(1); BEGIN; LOCK items"); err != nil {
+		t.Error(err)
+	}
+}
+
+// The addresses in a stack trace differ between the runs of a seed.
+func TestStoresStackTrace(t *testing.T) {
+	conn := connect(t, "shop", "CREATE TABLE errors (trace text)")
+	if _, err := conn.Exec(t.Context(), "INSERT INTO errors VALUES ($1) RETURNING trace", debug.Stack()); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestSetAsideForTLS(t *testing.T) {
+	if _, err := pgx.Connect(t.Context(), "user=clerk sslmode=require"); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestSetAsideForBackgroundWork(t *testing.T) { connect(t, "shop", "SELECT pg_reload_conf()") }
 
 func TestSetAsideAfterDial(t *testing.T) {
 	connect(t, "shop")
