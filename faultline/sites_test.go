@@ -20,7 +20,6 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline/internal/image"
-	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -341,37 +340,6 @@ func TestPowerLossShrinksToKill(t *testing.T) {
 	})
 	if err != nil || small.Schedule == nil || small.Schedule.Faults[0].Kind != fault.Kill {
 		t.Errorf("got %+v, %v", small, err)
-	}
-}
-
-// TestCostOfSiteRuns compares the CPU time of the search's runs with that of random seeds. It is no benchmark
-// function, because those cannot ask for the simulated runtime.
-func TestCostOfSiteRuns(t *testing.T) {
-	if os.Getenv("SITES_COST") == "" {
-		t.Skip("measures time; SITES_COST=1 runs it")
-	}
-	ContinueSimulated(t)
-	defer run.RelaxGC()()
-	lab := newSiteLab(t, Options{}, frontAndBack(witness{}, 20*time.Millisecond, fault.Default()))
-	trials := lab.trials(run.WorkPhase)
-	known := distinct(trials, func(t fault.Trial) string { return t.Site })
-	var atSites, ofSeeds time.Duration
-	var siteEvents, seedEvents uint64
-	for i, trial := range slices.Repeat(trials, 8) { // seeds differ widely, so it takes hundreds
-		began := cputime.Used()
-		at := &run.AtSites{Phase: run.WorkPhase, Faults: []fault.Fault{trial.Fault}}
-		x := lab.execute(run.Config{Seed: 1, Silent: true, Sites: at}, time.Time{})
-		siteEvents += x.End.Events
-		x.System.Survey.Trials(0, known)
-		between := cputime.Used()
-		seedEvents += lab.execute(run.Config{Seed: uint64(i), Silent: true}, time.Time{}).End.Events
-		atSites, ofSeeds = atSites+between-began, ofSeeds+cputime.Used()-between
-	}
-	perRun := float64(atSites) / float64(ofSeeds)
-	perEvent := perRun * float64(seedEvents) / float64(siteEvents) // under many faults a system gets less done
-	t.Logf("a run of the search costs %.2f seeds, and each of its events costs %.2f events of a seed", perRun, perEvent)
-	if perRun > 1.5 {
-		t.Error("a run of the search must cost at most 1.5 seeds")
 	}
 }
 

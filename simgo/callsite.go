@@ -46,7 +46,8 @@ type Work struct {
 func (w Work) IsUsers() bool { return w.callers[0] != 0 }
 
 // CallSite returns the place of the call that the running goroutine makes. With handed, a library's goroutine stands
-// for the line that has given it the work. That is known in runs with a full trace, and in runs whose calls are watched.
+// for the line that has given it the work. That is known in runs with a full trace, and in runs whose calls
+// are watched.
 func (p *Process) CallSite(handed bool) *kernel.Code {
 	own, route, worksFor := currentCallers()
 	if own[0] != 0 {

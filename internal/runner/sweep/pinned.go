@@ -115,7 +115,9 @@ func (s *Sweep) searchNearby(t *testing.T, j job, r run.Config, where iter.Seq2[
 }
 
 // searchAmong runs similar schedules until one fails in the same check, and returns the number of runs.
-func (s *Sweep) searchAmong(t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string], mustStop func() bool) (*nearMiss, int) {
+func (s *Sweep) searchAmong(
+	t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string], mustStop func() bool,
+) (*nearMiss, int) {
 	t.Helper()
 	if j.expect == nil || s.leakedGoroutine {
 		return nil, 0
