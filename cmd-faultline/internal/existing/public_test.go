@@ -64,7 +64,9 @@ var publicSuites = []struct {
 		"TestMemberlist_Join_with_Labels_and_Encryption", "TestMemberlist_Join_Cancel_Passive",
 		// These tests rely on a margin of at most 20 ms in a sleep or a timeout.
 		"TestMemberlist_Leave", "TestMemberList_Probe", "TestMemberList_ProbeNode", "TestMemberList_ProbeNode_Suspect", "TestMemberList_ProbeNode_Awareness_OldProtocol",
-		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode", "TestMemberList_setAckHandler"}},
+		"TestMemberList_setProbeChannels", "TestMemberList_invokeAckHandler_Channel_Nack", "TestMemberList_SuspectNode", "TestMemberList_setAckHandler",
+		// This test relies on a margin of 25 ms, which two stalls use up.
+		"TestMemberList_ProbeNode_Suspect_Dogpile"}},
 }
 
 // TestPublicSuites runs the unmodified tests of public modules. At least 90% of them must be simulated.

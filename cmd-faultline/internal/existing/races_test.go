@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -25,7 +26,9 @@ func TestFindsRaces(t *testing.T) {
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	for base := 1; base <= 5; base++ {
 		t.Setenv("FAULTLINE_BASE_SEED", fmt.Sprint(base))
-		if _, out := run(t, dir); strings.Count(out, " FAULTLINE_SEED=") != races {
+		result, out := run(t, dir)
+		isMissed := func(o protocol.Outcome) bool { return o.Status != protocol.Failed }
+		if len(result.Outcomes) != races || slices.ContainsFunc(result.Outcomes, isMissed) {
 			t.Errorf("base seed %d: not all %d bugs are found:\n%s", base, races, out)
 		}
 	}
