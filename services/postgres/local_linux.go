@@ -47,6 +47,8 @@ func openLocal(w *faultline.World, host *local.Host, opt Options) (faultline.Ser
 }
 
 // startLocal starts the real server, with the role and the database that its first session asks for.
+//
+//faultline:allow blocking the real server starts outside the simulation
 func (h *handler) startLocal(user, database string) (err error) {
 	if database == "template0" || database == "template1" {
 		database = "postgres"

@@ -18,6 +18,8 @@ type script struct {
 }
 
 // scripts returns the scripts of Options.Schema, Options.Scripts and Options.Migrations, in order.
+//
+//faultline:allow environment the schema is read outside the simulation
 func (o Options) scripts() ([]script, error) {
 	var list []script
 	if o.Schema != "" {

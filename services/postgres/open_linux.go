@@ -74,6 +74,8 @@ var (
 
 // clusterFor returns the cluster that a run has saved, or else the cluster of the options. It applies their
 // schema unless that was done before.
+//
+//faultline:allow global-state a cluster has the same files in every run
 func clusterFor(opt Options, saved any) (*cluster, error) {
 	if image, ok := saved.(*server.Image); ok {
 		if c := findCluster(clusterKey{saved: image}); c != nil {
@@ -127,6 +129,8 @@ func prepareOnce(in *server.Installation, key clusterKey, settings []string, pre
 }
 
 // findCluster returns a cluster and marks it as recently used, or returns nil.
+//
+//faultline:allow global-state a cluster has the same files in every run
 func findCluster(key clusterKey) *cluster {
 	i := slices.IndexFunc(clusters, func(c *cluster) bool { return c.key == key })
 	if i < 0 {
@@ -138,6 +142,8 @@ func findCluster(key clusterKey) *cluster {
 }
 
 // addCluster keeps a cluster, in place of the least recently used.
+//
+//faultline:allow global-state a cluster has the same files in every run
 func addCluster(c *cluster) *cluster {
 	if len(clusters) == maxClusters {
 		for _, srv := range clusters[0].idle {

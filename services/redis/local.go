@@ -60,7 +60,7 @@ func (host *localServer) listen(n *faultline.Node) kernel.Handler {
 		}
 	}
 	return host.Program(func() {
-		s, err := start(Options{}, &replica{}, n.Node, time.Now)
+		s, err := start(Options{}, &replica{}, n.Node, time.Now) //faultline:allow wall-clock ordinary Go reads the virtual clock
 		if err != nil {
 			panic(fmt.Errorf("redis: %w", err))
 		}
@@ -75,7 +75,7 @@ type signal struct{ waiting chan struct{} }
 
 func (s *signal) wait() {
 	s.waiting = make(chan struct{})
-	<-s.waiting
+	<-s.waiting //faultline:allow blocking a goroutine of ordinary Go waits here
 }
 
 func (s *signal) wake() {

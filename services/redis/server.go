@@ -83,6 +83,8 @@ func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) 
 
 // readClock sets the server's time. Redis knows when a key expires, and miniredis how long it has left.
 // So a step back must add to what is left.
+//
+//faultline:allow blocking the stand-in is ordinary Go
 func (s *instance) readClock(clock func() time.Time) {
 	s.clock.Lock()
 	defer s.clock.Unlock()
@@ -141,6 +143,8 @@ func (s *instance) intercept(c *server.Peer, command string, args ...string) boo
 
 // follow notes a client's command. It reports whether the command was pipelined behind a command that a
 // crash has cut off, and whether it is part of a transaction.
+//
+//faultline:allow blocking the stand-in is ordinary Go
 func (s *instance) follow(c *server.Peer, command string) (cutOff, inMulti bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
