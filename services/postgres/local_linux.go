@@ -53,6 +53,7 @@ func (h *handler) startLocal(user, database string) (err error) {
 	if database == "template0" || database == "template1" {
 		database = "postgres"
 	}
+	h.opt.askedUser = h.opt.User == ""
 	h.opt.User, h.opt.Database = cmp.Or(h.opt.User, user), cmp.Or(h.opt.Database, database)
 	if h.work += resetWork; h.local.Lacks == lacksTLS { // the client can do without
 		h.local.Lacks = ""

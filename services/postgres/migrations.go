@@ -72,6 +72,23 @@ func sortKey(name string) string {
 	return number.ReplaceAllStringFunc(name, func(digits string) string { return fmt.Sprintf("%024s", digits) })
 }
 
+var createRole = regexp.MustCompile(`(?i)\bCREATE\s+(?:ROLE|USER)\s+(?:"([^"]+)"|(\w+))`)
+
+// createsRole reports whether one of the scripts has a statement that creates a role.
+func createsRole(scripts []script, role string) bool {
+	for _, s := range scripts {
+		if !strings.Contains(strings.ToLower(s.sql), strings.ToLower(role)) { // this test is faster
+			continue
+		}
+		for _, m := range createRole.FindAllStringSubmatch(s.sql, -1) {
+			if m[1]+strings.ToLower(m[2]) == role {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // place returns the source and the line of a character of a query, counted from 1. 0 is no character.
 func (s script) place(q query, position int) string {
 	characters := []rune(q.sql)

@@ -87,6 +87,9 @@ func clusterFor(opt Options, saved any) (*cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	if opt.askedUser && createsRole(scripts, opt.User) { // the role must have the rights that the schema gives it
+		opt.User = ""
+	}
 	var settings []string
 	for _, name := range slices.Sorted(maps.Keys(opt.Settings)) {
 		if server.IsFixed(name) {

@@ -73,6 +73,8 @@ type Options struct {
 	SlowStatements bool
 	// TooManyConnections refuses some connections with SQLSTATE 53300, in half of the seeds.
 	TooManyConnections bool
+
+	askedUser bool // User is what the first session of an ordinary test has asked for
 }
 
 func (o Options) database() string { return cmp.Or(o.Database, "app") }

@@ -42,7 +42,8 @@ func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer
 	}
 	cmd := exec.CommandContext(ctx, b.command, command...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = b.dir, slices.Concat(os.Environ(), b.env, env), stdout, stderr
-	cmd.WaitDelay = time.Second // for the tests of a go command that was killed
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // it then removes its temporary directory
+	cmd.WaitDelay = time.Second                                           // for the tests of a go command that was killed
 	if err := Run(cmd); !errors.Is(err, exec.ErrWaitDelay) {
 		return err
 	}

@@ -54,6 +54,9 @@ func TestDatabaseAnomalies(t *testing.T) {
 func TestDatabaseSteps(t *testing.T) {
 	result, out := run(t, databaseModule(t), "--with=postgres", "--schema=migrations", "--preemptions=1", "--seeds=1", "./steps")
 	checkRemedies(t, result, out, 4)
+	if class, failed := classes(result)["TestRoleOfSchema"]; failed || strings.Contains(out, "cannot start") {
+		t.Errorf("the role of the schema has other rights (%s):\n%s", class, out)
+	}
 	for _, line := range []string{"(goes on after SELECT balance FROM accounts WHERE id = 1) [held up]", "SELECT balance FROM accounts WHERE id = 1 AND 'in a batch' > '' → balance=50"} {
 		if !strings.Contains(out, line) {
 			t.Errorf("no report has %q:\n%s", line, out)
@@ -129,13 +132,16 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 	}()
 	t.Setenv("FAULTLINE_CHECK_DETERMINISM", "1")
 	result, out := run(t, dir, "--with=postgres="+listener.Addr().String(), "--budget=1s", "--max-delay=0", "./servers")
-	if result.Failed || dialed.Load() || len(result.Outcomes) != 9 {
+	if result.Failed || dialed.Load() || len(result.Outcomes) != 10 {
 		t.Fatalf("the real server was dialed: %v\n%s", dialed.Load(), out)
 	}
 	for _, o := range result.Outcomes {
 		isAside, mayRun := strings.HasPrefix(o.Test, "TestSetAside"), o.Test == "TestSetAsideWithoutDial"
 		if (o.NotSimulated+o.Touched != "") != isAside || o.RanNatively != mayRun || o.UsedServer == mayRun {
 			t.Errorf("got %+v", o)
+		}
+		if reason, ok := strings.CutPrefix(o.Test, "TestSetAsideFor"); ok && !strings.Contains(strings.ToLower(o.NotSimulated), strings.ToLower(reason)) {
+			t.Errorf("%s is set aside because %s", o.Test, o.NotSimulated)
 		}
 	}
 

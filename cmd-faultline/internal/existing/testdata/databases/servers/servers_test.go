@@ -3,7 +3,9 @@ package servers
 
 import (
 	"context"
+	"net"
 	"os"
+	"path/filepath"
 	"runtime/debug"
 	"strings"
 	"sync"
@@ -80,7 +82,15 @@ func TestSetAsideForTLS(t *testing.T) {
 	}
 }
 
-func TestSetAsideForBackgroundWork(t *testing.T) { connect(t, "shop", "SELECT pg_reload_conf()") }
+func TestSetAsideForBackground(t *testing.T) { connect(t, "shop", "SELECT pg_reload_conf()") }
+
+// Nobody listens at this socket of a container engine.
+func TestSetAsideForContainers(t *testing.T) {
+	connect(t, "shop")
+	if _, err := net.Dial("unix", filepath.Join(t.TempDir(), "docker.sock")); err != nil {
+		t.Error(err)
+	}
+}
 
 func TestSetAsideAfterDial(t *testing.T) {
 	connect(t, "shop")

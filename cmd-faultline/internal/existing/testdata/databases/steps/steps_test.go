@@ -67,6 +67,18 @@ func both(t *testing.T, broken, fixed string, test func(t *testing.T, a, b sessi
 	t.Run("fixed", func(t *testing.T) { test(t, connect(t), connect(t), fixed) })
 }
 
+// The schema creates this role, and gives it no rights.
+func TestRoleOfSchema(t *testing.T) {
+	conn, err := pgx.Connect(t.Context(), "user=guest dbname=shop")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(t.Context())
+	if _, err := conn.Exec(t.Context(), first); err == nil {
+		t.Error("the guest can read the accounts")
+	}
+}
+
 // Each query of a volatile function has its own snapshot.
 func TestFunction(t *testing.T) {
 	both(t, "VOLATILE", "STABLE", func(t *testing.T, a, b session, kind string) {
