@@ -80,6 +80,16 @@ func (w *World) callOutside(f func()) {
 	w.phase.Store(nil)
 }
 
+// reliableServices returns the names of the services that have no faults.
+func (w *World) reliableServices() (names []string) {
+	for _, s := range w.services {
+		if len(s.Faults) == 0 {
+			names = append(names, s.name)
+		}
+	}
+	return names
+}
+
 // serviceRules returns the rules of the services, unless the world has no random faults.
 func (w *World) serviceRules() (rules fault.Rules) {
 	if len(w.rules) == 0 {

@@ -35,12 +35,6 @@ func (w *World) enterPhase(phase run.Phase) []fault.Fault {
 		w.survey.End()
 		return nil
 	}
-	var reliable []string
-	for _, s := range w.services {
-		if len(s.Faults) == 0 {
-			reliable = append(reliable, s.name)
-		}
-	}
 	rules, faults := w.rules.ForPrograms(), slices.Clone(w.atSites.Faults)
 	if phase == run.StartUpPhase { // there are no clients yet that could overtake a call or hang up
 		rules = rules.Without(fault.Pause, fault.HoldCall, fault.HangUp)
@@ -48,6 +42,6 @@ func (w *World) enterPhase(phase run.Phase) []fault.Fault {
 			faults[i].ID += "/" + startup.CrashID
 		}
 	}
-	w.survey = w.injector.Survey(rules, reliable, faults)
+	w.survey = w.injector.Survey(rules, w.reliableServices(), faults)
 	return faults
 }

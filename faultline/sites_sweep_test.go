@@ -2,6 +2,7 @@ package faultline
 
 import (
 	"cmp"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -47,11 +48,39 @@ func siteScenarios() map[string]scenario {
 			})
 			w.Faults(rareKills())
 		}},
+		"sites-trusting": checkingOut(false),
+		"sites-careful":  checkingOut(true),
 		"sites-renamed": replacing(func() {
 			_ = os.WriteFile("new", []byte("whole"), 0o600)
 			_ = os.Rename("new", "state")
 		}),
 	}
+}
+
+// checkingOut has a server that calls a bank and then a reliable ledger. Only a careful server survives a lost answer of the bank.
+func checkingOut(isCareful bool) scenario {
+	serve := func(*Node) { _ = http.ListenAndServe(":80", nil) }
+	post := func(url string) error {
+		response, err := http.Post(url, "", nil)
+		if err != nil {
+			return err
+		}
+		return response.Body.Close()
+	}
+	return scenario{opt: Options{Seeds: 20}, setup: func(_ *testing.T, w *World) {
+		w.GoServer("bank", serve)
+		w.AddService("ledger", func() (Service, error) { return Service{Main: serve}, nil })
+		w.GoServer("app", func(*Node) {
+			time.Sleep(100 * time.Millisecond)
+			atBank := post("http://bank")
+			atLedger := post("http://ledger")
+			if atLedger != nil || atBank != nil && !isCareful {
+				w.Fail("the order is booked", "an answer is lost")
+			}
+			select {}
+		})
+		w.Faults(fault.Default().Only(fault.LoseAnswer))
+	}}
 }
 
 // These types have four texts of one function. A site names a method without its receiver.
@@ -84,17 +113,36 @@ func (mended) save() {
 	_ = os.Rename("new", "state")
 }
 
-func TestPinAtSiteSurvivesEdits(t *testing.T) {
-	needsPrograms(t)
-	ContinueSimulated(t) // only that binary runs programs in another folder
-	pins := pinIn(t, runScenario(t, "sites-pinned", "FAULTLINE_SHRINK=off"), artifact.ScheduleFile)
+// pinOfSite returns a directory in which the failure of a scenario is pinned.
+func pinOfSite(t *testing.T, scenario string) (dir string) {
+	t.Helper()
+	dir = pinIn(t, runScenario(t, scenario, "FAULTLINE_SHRINK=off"), artifact.ScheduleFile)
 	sources, _ := filepath.Glob("*_test.go") // a test with programs reads its own source
 	for _, name := range sources {
 		source, err := filepath.Abs(name)
-		if err = cmp.Or(err, os.Symlink(source, filepath.Join(pins, name))); err != nil {
+		if err = cmp.Or(err, os.Symlink(source, filepath.Join(dir, name))); err != nil {
 			t.Fatal(err)
 		}
 	}
+	return dir
+}
+
+// The calls near a pin include a call that the test has ruled out.
+func TestPinAtSiteSparesReliableServices(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t)
+	pins := pinOfSite(t, "sites-trusting")
+	for name, fails := range map[string]bool{"sites-trusting": true, "sites-careful": false} {
+		if o := runScenario(t, name, "SCENARIO_DIR="+pins, "FAULTLINE_SEEDS=1", "FAULTLINE_SHRINK=off"); o.failed != fails {
+			t.Errorf("%s: want the failure %v:\n%s", name, fails, o.text)
+		}
+	}
+}
+
+func TestPinAtSiteSurvivesEdits(t *testing.T) {
+	needsPrograms(t)
+	ContinueSimulated(t) // only that binary runs programs in another folder
+	pins := pinOfSite(t, "sites-pinned")
 	for edit, fails := range map[string]bool{"sites-moved": true, "sites-commented": true, "sites-mended": false} {
 		o := runScenario(t, edit, "SCENARIO_DIR="+pins, "FAULTLINE_SEEDS=1", "FAULTLINE_SHRINK=off")
 		if o.failed != fails || fails != strings.Contains(o.text, "killed between the truncate and the write") {

@@ -83,6 +83,7 @@ type System struct {
 	Injector   *fault.Injector        // faults and what became of them
 	Schedule   func() *fault.Schedule // returns everything random that happened
 	Rules      fault.Rules            // rules from which faults are drawn
+	Reliable   []string               // services whose calls must succeed, unless a script says otherwise
 
 	Survey        *fault.Survey // nil unless the run has Config.Sites
 	HasColdStarts bool          // faults may strike in a start-up phase

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"iter"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -136,11 +137,21 @@ func (s *Sweep) searchAmong(
 			s.leakedGoroutine = true
 			return nil, tries
 		}
-		if f := x.Failure; f != nil && f.Kind == j.expect.Kind && f.Check == j.expect.Check {
+		if f := x.Failure; f != nil && f.Kind == j.expect.Kind && f.Check == j.expect.Check && !spoilsReliableCall(x.System) {
 			return &nearMiss{x, r, how, tries}, tries
 		}
 	}
 	return nil, tries
+}
+
+// spoilsReliableCall reports whether a fault has changed a call to a reliable service. Moving a fault can do that.
+func spoilsReliableCall(system *run.System) bool {
+	return system != nil && slices.ContainsFunc(system.Injector.Faults(), func(f fault.Fault) bool {
+		info, _ := f.Kind.Info()
+		place, _ := system.Injector.Place(f.ID)
+		changesCall := info.Area == fault.AreaCall && f.Kind != fault.HangUp // a hang-up changes the calls of others
+		return changesCall && slices.Contains(system.Reliable, place.Peer)
+	})
 }
 
 // replayProgress says when the last entry of a schedule applied.
