@@ -122,6 +122,9 @@ func (s *session) feed() bool {
 			s.begin()
 			return true
 		}
+		if asksForOutput := m.Type() == wire.Sync || m.Type() == wire.Flush; asksForOutput && s.db.local != nil {
+			return true // that output must not wait for the turn of the next statement
+		}
 	}
 	if len(b.Input) == 0 && s.eof { // a backend notices that only when it reads, not while it waits for a lock
 		b.CloseInput()

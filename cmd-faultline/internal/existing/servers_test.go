@@ -54,6 +54,9 @@ func TestDatabaseAnomalies(t *testing.T) {
 func TestDatabaseSteps(t *testing.T) {
 	result, out := run(t, databaseModule(t), "--with=postgres", "--schema=migrations", "--preemptions=1", "--seeds=1", "./steps")
 	checkRemedies(t, result, out, 4)
+	if status := classes(result)["TestPipeline"]; status != "" {
+		t.Errorf("TestPipeline has a failure of the class %s:\n%s", status, out)
+	}
 	if class, failed := classes(result)["TestRoleOfSchema"]; failed || strings.Contains(out, "cannot start") {
 		t.Errorf("the role of the schema has other rights (%s):\n%s", class, out)
 	}

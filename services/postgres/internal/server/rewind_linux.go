@@ -1,6 +1,7 @@
 package server
 
 import (
+	"fmt"
 	"os"
 	"syscall"
 	"time"
@@ -19,7 +20,11 @@ const rewindTimeout = 10 * time.Second
 // canRewind reports whether all state of a server is in its shared memory and its files. PostgreSQL 14 has a process for statistics.
 func (in *Installation) canRewind() bool { return in.major >= 15 }
 
-// Reset leaves a running server that has the data of its image, and has had no session. It fills its caches for a database.
+// mostStarts is how often a reset starts a server that is too slow to take its snapshot.
+const mostStarts = 5
+
+// Reset leaves a running server that has the data of its image, and has had no session of the test. It fills the
+// server's caches for a database.
 func (s *Server) Reset(database string) error {
 	if s.EndSessions(); s.snapshot != nil && s.ask(rewindRequest) {
 		if err := os.Truncate(s.logPath(), 0); err != nil {
@@ -27,6 +32,17 @@ func (s *Server) Reset(database string) error {
 		}
 		return s.snapshot.restore(s.scratch.data(), serverUser())
 	}
+	for range mostStarts {
+		if err := s.restart(database); err != nil || s.process != nil {
+			return err
+		}
+	}
+	return fmt.Errorf("the server has not become idle within %v of any of its %d starts; run the test on a less busy machine",
+		rewindTimeout, mostStarts)
+}
+
+// restart starts the server anew, and takes a snapshot if it can. It leaves no process if the snapshot takes too long.
+func (s *Server) restart(database string) error {
 	s.stop(syscall.SIGQUIT)
 	if err := s.start(); err != nil || !s.image.in.canRewind() {
 		return err

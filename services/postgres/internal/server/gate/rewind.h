@@ -46,6 +46,13 @@ void *mmap(void *address, size_t size, int protection, int flags, int fd, off_t 
 	return memory = map(NULL, size, protection, MAP_SHARED, memory_file, 0);
 }
 
+#if defined(__GLIBC__) && !defined(__USE_FILE_OFFSET64)
+// A server that was built with -D_FILE_OFFSET_BITS=64 calls mmap by this name.
+void *mmap64(void *address, size_t size, int protection, int flags, int fd, off64_t offset) {
+	return mmap(address, size, protection, flags, fd, offset);
+}
+#endif
+
 // copy_used copies the pages that are in use. The others have only zeros.
 static bool copy_used(char *to, const char *from) {
 	for (off_t begin, end = 0; (begin = lseek(memory_file, end, SEEK_DATA)) >= 0;) {

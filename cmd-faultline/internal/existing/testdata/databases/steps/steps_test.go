@@ -110,6 +110,30 @@ func TestBatch(t *testing.T) {
 	})
 }
 
+// The answer to a request must arrive, although the next request of a pipeline waits for a lock.
+func TestPipeline(t *testing.T) {
+	a, b := connect(t), connect(t)
+	b.exec("BEGIN")
+	b.exec(move)
+	pipeline := a.PgConn().StartPipeline(t.Context())
+	for _, request := range [][]string{{first}, {move, second}} {
+		for _, sql := range request {
+			pipeline.SendQueryParams(sql, nil, nil, nil, nil)
+		}
+		pipeline.SendPipelineSync()
+	}
+	if err := pipeline.Flush(); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := pipeline.GetResults(); err != nil {
+		t.Error(err)
+	}
+	b.exec("COMMIT")
+	if err := pipeline.Close(); err != nil {
+		t.Error(err)
+	}
+}
+
 // A hold must last while the other session's requests are on their way.
 func TestThroughHTTP(t *testing.T) {
 	both(t, "BEGIN", "BEGIN ISOLATION LEVEL REPEATABLE READ", func(t *testing.T, a, b session, begin string) {
