@@ -142,7 +142,7 @@ func Renamed(signature, from, to string) string {
 	if rest, ok := strings.CutPrefix(signature, from); ok && (strings.HasPrefix(rest, "/") || strings.HasPrefix(rest, separator)) {
 		signature = to + rest
 	}
-	function := regexp.MustCompile(`\.` + regexp.QuoteMeta(from) + `( |$)`)
+	function := regexp.MustCompile(`\.` + regexp.QuoteMeta(from) + `([ .,]|$)`) // a closure that is inlined has a name below it
 	signature = function.ReplaceAllStringFunc(signature, func(name string) string { return strings.Replace(name, from, to, 1) })
 	return strings.ReplaceAll(signature, "func "+from+"(", "func "+to+"(")
 }
