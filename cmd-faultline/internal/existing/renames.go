@@ -1,6 +1,8 @@
 package existing
 
 import (
+	"go/ast"
+	"go/parser"
 	"go/scanner"
 	"go/token"
 	"maps"
@@ -75,11 +77,59 @@ func (r renames) earlierSubtest(test string) string {
 	return strings.Join(elements, "/")
 }
 
-// source is the code of a package, without its comments.
+// mostSimilar returns those functions in earlierDir whose lines differ least from those of a function in dir.
+func mostSimilar(function, dir string, candidates []string, earlierDir string) (similar []string) {
+	own, earlier := bodiesIn(dir)[function], bodiesIn(earlierDir)
+	best := 0.0
+	for _, name := range candidates {
+		switch s := similarity(own, earlier[name]); {
+		case s > best:
+			best, similar = s, []string{name}
+		case s == best:
+			similar = append(similar, name)
+		}
+	}
+	return similar
+}
+
+// similarity returns the fraction of all distinct lines that two bodies have in common.
+func similarity(a, b source) float64 {
+	onlyA := len(a.linesNotIn(b))
+	return float64(len(a.lines)-onlyA) / float64(max(len(b.lines)+onlyA, 1))
+}
+
+// bodiesIn returns the bodies of the functions in the test files of a directory. It leaves out what it cannot read.
+func bodiesIn(dir string) map[string]source {
+	bodies := map[string]source{}
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		if !strings.HasSuffix(entry.Name(), "_test.go") {
+			continue
+		}
+		text, _ := os.ReadFile(filepath.Join(dir, entry.Name()))
+		files := token.NewFileSet()
+		file, err := parser.ParseFile(files, "", text, parser.SkipObjectResolution)
+		if err != nil {
+			continue
+		}
+		for _, d := range file.Decls {
+			if f, ok := d.(*ast.FuncDecl); ok && f.Recv == nil && f.Body != nil {
+				body := newSource()
+				body.add(text[files.Position(f.Body.Pos()).Offset:files.Position(f.Body.End()).Offset])
+				bodies[f.Name.Name] = body
+			}
+		}
+	}
+	return bodies
+}
+
+// source is the code of a package or of a function, without its comments.
 type source struct {
 	lines map[string]sourceLine // by their text
 	names map[string]bool       // identifiers and string literals
 }
+
+func newSource() source { return source{lines: map[string]sourceLine{}, names: map[string]bool{}} }
 
 // sourceLine has the tokens of a line.
 type sourceLine []string
@@ -97,7 +147,7 @@ func (l sourceLine) without(name string) string {
 
 // readSource reads the Go files of a directory. It leaves out what it cannot read, which the build reports.
 func readSource(dir string) source {
-	s := source{lines: map[string]sourceLine{}, names: map[string]bool{}}
+	s := newSource()
 	entries, _ := os.ReadDir(dir)
 	for _, entry := range entries {
 		if filepath.Ext(entry.Name()) == ".go" {

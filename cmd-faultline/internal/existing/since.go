@@ -64,7 +64,7 @@ func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Fail
 }
 
 // earlierNames returns the names that a test function can have had at the earlier revision. If its own name is not there,
-// these are the names that have gone since.
+// these are the most similar functions among those that have gone since. Each costs a whole search, and a change may rename all tests.
 func earlierNames(function, dir, earlierDir string) ([]string, error) {
 	earlier, err := accepted.DeclaredTests(earlierDir)
 	switch {
@@ -77,7 +77,7 @@ func earlierNames(function, dir, earlierDir string) ([]string, error) {
 	}
 	current, err := accepted.DeclaredTests(dir)
 	maps.DeleteFunc(earlier, func(name string, _ bool) bool { return current[name] })
-	return slices.Sorted(maps.Keys(earlier)), err
+	return mostSimilar(function, dir, slices.Sorted(maps.Keys(earlier)), earlierDir), err
 }
 
 // earlier returns the request that searches one test of the package in dir for a failure.

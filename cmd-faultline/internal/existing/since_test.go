@@ -4,6 +4,7 @@ import (
 	"maps"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -84,5 +85,24 @@ func TestSince(t *testing.T) {
 	}
 	if now := git(t, dir, "status", "--porcelain"); now != status {
 		t.Errorf("the checkout has changed:\n%s", now)
+	}
+}
+
+// A change may rename all tests, and each earlier name costs a search. A flaw of another test must not excuse a failure either.
+func TestEarlierNames(t *testing.T) {
+	tests := func(namesAndBodies ...string) string {
+		dir, text := t.TempDir(), "package p\n"
+		for pair := range slices.Chunk(namesAndBodies, 2) {
+			text += "func " + pair[0] + "(t *testing.T) {\n" + strings.ReplaceAll(pair[1], "; ", "\n") + "\n}\n"
+		}
+		writeFiles(t, dir, map[string]string{"p_test.go": text})
+		return dir
+	}
+	earlier := tests("TestA", "open(); read()", "TestB", "open(); read(); write()", "TestC", "open(); seek()", "TestKept", "open(); read()")
+	today := tests("TestRead", "open(); read()", "TestEdited", "open(); seek(); log()", "TestUnclear", "open()", "TestKept", "open(); seek()")
+	for function, want := range map[string]string{"TestRead": "TestA", "TestEdited": "TestC", "TestUnclear": "TestA TestC", "TestKept": "TestKept"} {
+		if got, err := earlierNames(function, today, earlier); err != nil || strings.Join(got, " ") != want {
+			t.Errorf("%s was %q (%v), want %s", function, got, err, want)
+		}
 	}
 }
