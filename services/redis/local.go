@@ -51,7 +51,6 @@ func (host *localServer) listen(n *faultline.Node) kernel.Handler {
 	var dialed signal
 	listener.OnReady(dialed.wake)
 	accept := func(s *instance) *orderedConn {
-		defer simgo.Enter().Leave()
 		for {
 			if client, err := listener.Accept(); err == nil {
 				return newOrderedConn(client, s, host)
@@ -65,9 +64,19 @@ func (host *localServer) listen(n *faultline.Node) kernel.Handler {
 			panic(fmt.Errorf("redis: %w", err))
 		}
 		for {
-			s.Server().ServeConn(accept(s))
+			var conn *orderedConn
+			inSimulator(func() { conn = accept(s) })
+			s.Server().ServeConn(conn)
 		}
 	})(n.Node)
+}
+
+// inSimulator calls f within a call of the simulator. The race detector follows the calls of this package, and keeps a
+// separate stack for the simulator. A deferred Leave would begin on that stack and end on the other, which corrupts both.
+func inSimulator(f func()) {
+	p := simgo.Enter()
+	f()
+	p.Leave()
 }
 
 // signal lets one goroutine of the server wait inside the simulator for a callback.

@@ -15,7 +15,6 @@ import (
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/local"
-	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
@@ -72,9 +71,13 @@ func (c clientReader) Read(b []byte) (int, error) {
 	}
 }
 
-func (c *orderedConn) Read(b []byte) (int, error) {
-	defer c.server.readClock(time.Now)
-	defer simgo.Enter().Leave()
+func (c *orderedConn) Read(b []byte) (n int, err error) {
+	inSimulator(func() { n, err = c.read(b) })
+	c.server.readClock(time.Now)
+	return n, err
+}
+
+func (c *orderedConn) read(b []byte) (int, error) {
 	if c.unread.Len() == 0 {
 		c.pipelined = c.pipelined && c.commands.Buffered() > 0
 		message, err := proto.Read(c.commands)
@@ -128,7 +131,11 @@ func (c *orderedConn) awaitTurn(command []string) {
 }
 
 func (c *orderedConn) Write(b []byte) (int, error) {
-	defer simgo.Enter().Leave()
+	inSimulator(func() { c.write(b) })
+	return len(b), nil
+}
+
+func (c *orderedConn) write(b []byte) {
 	if c.step != nil {
 		c.step.Result = describeReply(string(b[:min(len(b), 4*longestText)]))
 		if b[0] == '-' && unsupported.MatchString(c.step.Result) {
@@ -138,7 +145,6 @@ func (c *orderedConn) Write(b []byte) (int, error) {
 	}
 	c.output = append(c.output, b...)
 	c.flush()
-	return len(b), nil
 }
 
 // unsupported matches the errors with which miniredis refuses what Redis may have.
@@ -180,10 +186,11 @@ func (c *orderedConn) flush() {
 
 // Close closes the connection after its output is sent.
 func (c *orderedConn) Close() error {
-	defer simgo.Enter().Leave()
-	c.closed = true
-	c.flush()
-	c.changed.wake()
+	inSimulator(func() {
+		c.closed = true
+		c.flush()
+		c.changed.wake()
+	})
 	return nil
 }
 

@@ -67,6 +67,14 @@ func TestDatabaseSteps(t *testing.T) {
 	}
 }
 
+func TestDatabaseWithRaceDetector(t *testing.T) {
+	dir := databaseModule(t)
+	result, out := run(t, dir, "-race", "--with=redis=cache:6380", "--preemptions=1", "--seeds=5", "-run=TestAppend|TestLock", "./cache")
+	checkRemedies(t, result, out, 2)
+	result, out = run(t, dir, "-race", "--with=postgres", "--schema=migrations", "--preemptions=1", "--seeds=5", "-run=TestBatch", "./steps")
+	checkRemedies(t, result, out, 1)
+}
+
 func TestDatabaseFailureReplays(t *testing.T) {
 	dir := databaseModule(t)
 	t.Setenv("DRIVER", "pgx")

@@ -1,0 +1,5 @@
+//go:build !race
+
+package faultline
+
+const hasRaceDetector = false
