@@ -280,6 +280,9 @@ var errOutside = errors.New("simgo: Enter was called by a goroutine that belongs
 //	p := simgo.Enter()
 //	defer p.Leave()
 //
+// A package that the race detector instruments must use [Process.Call] instead. Its deferred call would begin on
+// the detector's stack for the simulator and end on the goroutine's stack, which corrupts both.
+//
 // In between the goroutine may use the simulator, as the code of its node. It does not stall there,
 // and the race detector does not look. Calls may nest. A goroutine may wait on a channel within a
 // call, for a callback of the simulator that closes it.
@@ -298,6 +301,13 @@ func (p *Process) Enter() {
 		select {} // until it is gone
 	}
 	door.enterSimulator()
+}
+
+// Call calls f between [Process.Enter] and [Process.Leave].
+func (p *Process) Call(f func()) {
+	p.Enter()
+	defer p.Leave()
+	f()
 }
 
 // Leave ends what Enter has begun. It does not return when the process has crashed

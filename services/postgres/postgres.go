@@ -158,14 +158,14 @@ func (db *DB) result(sql string, args ...any) (result *wire.Result, err error) {
 	if p == nil {
 		return db.query(sql, parameters)
 	}
-	p.Enter() // the sockets of a program are simulated, so an event has to make the query
-	defer p.Leave()
-	done := make(chan struct{})
-	db.world.Sim().After(0, func() {
-		result, err = db.query(sql, parameters)
-		close(done)
+	p.Call(func() { // the sockets of a program are simulated, so an event has to make the query
+		done := make(chan struct{})
+		db.world.Sim().After(0, func() {
+			result, err = db.query(sql, parameters)
+			close(done)
+		})
+		<-done
 	})
-	<-done
 	return result, err
 }
 

@@ -71,13 +71,8 @@ func (host *localServer) listen(n *faultline.Node) kernel.Handler {
 	})(n.Node)
 }
 
-// inSimulator calls f within a call of the simulator. The race detector follows the calls of this package, and keeps a
-// separate stack for the simulator. A deferred Leave would begin on that stack and end on the other, which corrupts both.
-func inSimulator(f func()) {
-	p := simgo.Enter()
-	f()
-	p.Leave()
-}
+// inSimulator calls f as a part of the simulator.
+func inSimulator(f func()) { simgo.Current().Call(f) }
 
 // signal lets one goroutine of the server wait inside the simulator for a callback.
 type signal struct{ waiting chan struct{} }

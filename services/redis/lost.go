@@ -9,7 +9,6 @@ import (
 	"github.com/alicebob/miniredis/v2"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simgo"
 )
 
 // storedKey is a key in one of the databases.
@@ -82,11 +81,11 @@ func recordLosses(node *kernel.Node, before, after map[storedKey]string) {
 		return human.List(sorted, named)
 	}
 	lostText, olderText := list(lost), list(older)
-	p, sim := simgo.Current(), node.Sim()
-	p.Enter()
-	defer p.Leave()
-	sim.Emit(sim.Sym("redis/lost")).On(node).Str(sim.Sym("keys"), lostText).Str(sim.Sym("older"), olderText).Done()
-	if len(others) > 0 {
-		sim.Annotate("others", strings.Join(others, "\n"))
-	}
+	inSimulator(func() {
+		sim := node.Sim()
+		sim.Emit(sim.Sym("redis/lost")).On(node).Str(sim.Sym("keys"), lostText).Str(sim.Sym("older"), olderText).Done()
+		if len(others) > 0 {
+			sim.Annotate("others", strings.Join(others, "\n"))
+		}
+	})
 }

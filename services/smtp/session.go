@@ -187,8 +187,8 @@ func (s *Server) accept(m Message, client string) {
 // inSimulator calls f as a part of the simulator, which runs one thing at a time. So f needs no lock.
 func inSimulator(f func()) {
 	if p := simgo.Current(); p != nil {
-		p.Enter()
-		defer p.Leave()
+		p.Call(f)
+		return
 	}
 	f()
 }

@@ -29,8 +29,9 @@ type Disguise struct {
 }
 
 var (
-	word       = regexp.MustCompile(`%[0-9A-Fa-f]{2}|[\pL\pN]+`) // an escape in a URL is punctuation
-	gitWord    = regexp.MustCompile(`[\pL\pN_]+`)                // git grep does not end a word at an underscore
+	word    = regexp.MustCompile(`%[0-9A-Fa-f]{2}|[\pL\pN]+`) // an escape in a URL is punctuation
+	gitWord = regexp.MustCompile(`[\pL\pN_]+`)                // git grep does not end a word at an underscore
+	// SecretName matches the name of a setting whose value is a secret.
 	SecretName = regexp.MustCompile(`(?i)(pass(word|wd|phrase)?|pwd|secret|token|key|salt|pepper|credential)s?$`)
 	// password finds the password in a URL or a connection string.
 	password = regexp.MustCompile(`(?i)^(?:\w[\w+]*://[^:/@]*|[\w.-]+):([^/].*)@|\b(?:password|pwd)=([^\s&;]+)`)
