@@ -24,7 +24,8 @@ func TestCostOfSiteRuns(t *testing.T) {
 	lab := newSiteLab(t, Options{}, frontAndBack(witness{}, 20*time.Millisecond, fault.Default()))
 	trials := lab.trials(run.WorkPhase)
 	known := distinct(trials, func(t fault.Trial) string { return t.Site })
-	var atSites, ofSeeds time.Duration
+	withoutFaults := lab.execute(run.Config{Seed: 1, Silent: true, Sites: &run.AtSites{Phase: run.WorkPhase}}, time.Time{}).System.Schedule()
+	var atSites, ofSeeds, plain time.Duration
 	var siteEvents, seedEvents uint64
 	for i, trial := range slices.Repeat(trials, 8) { // seeds differ widely, so it takes hundreds
 		began := cputime.Used()
@@ -34,12 +35,16 @@ func TestCostOfSiteRuns(t *testing.T) {
 		x.System.Survey.Trials(0, known)
 		between := cputime.Used()
 		seedEvents += lab.execute(run.Config{Seed: uint64(i), Silent: true}, time.Time{}).End.Events
-		atSites, ofSeeds = atSites+between-began, ofSeeds+cputime.Used()-between
+		ended := cputime.Used()
+		lab.execute(run.Config{Seed: 1, Silent: true, Replay: withoutFaults}, time.Time{})
+		atSites, ofSeeds, plain = atSites+between-began, ofSeeds+ended-between, plain+cputime.Used()-ended
 	}
 	perRun := float64(atSites) / float64(ofSeeds)
 	perEvent := perRun * float64(seedEvents) / float64(siteEvents) // under many faults a system gets less done
 	t.Logf("a run of the search costs %.2f seeds, and each of its events costs %.2f events of a seed", perRun, perEvent)
-	if perRun > 1.5 {
-		t.Error("a run of the search must cost at most 1.5 seeds")
+	t.Logf("a run with no fault and no search costs %.2f seeds", float64(plain)/float64(ofSeeds))
+	// The work of a seed depends on how much its faults disturb the system. So the plain run shows what the search adds.
+	if ratio := float64(atSites) / float64(plain); ratio > 1.2 {
+		t.Errorf("a run of the search costs %.2f runs without it, want at most 1.2", ratio)
 	}
 }
