@@ -28,7 +28,8 @@ func (r *Request) answer(ctx context.Context, dir string, f protocol.Failure, ve
 	if err != nil {
 		return protocol.Answer{Why: fmt.Sprintf("--since %s cannot tell whether this failure is old, so it counts: %v", r.Since, err)}
 	}
-	return protocol.Answer{Old: old, Why: fmt.Sprintf("this failure (%s) is new: it was not found at %s", f.Class, r.Since)}
+	const isNew = "this failure (%s) is new: it was not found at %s, or only in another class or in rarer schedules"
+	return protocol.Answer{Old: old, Why: fmt.Sprintf(isNew, f.Class, r.Since)}
 }
 
 func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Failure, version string) (bool, error) {

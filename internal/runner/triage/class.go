@@ -108,7 +108,10 @@ func classifyDefault(try Try, f *kernel.Failure) Verdict {
 	if passing.System != nil && replay(try, inDefaultOrder(passing.System.Schedule())).Failure == nil {
 		return chance()
 	}
-	const why = "the test fails if goroutines run in the default order, and passes in another order"
+	why := "the test fails if goroutines run in the default order, and passes in another order"
+	if passing.System != nil && passing.System.Statements != nil && passing.System.Statements.Varied {
+		why = "the test fails if its statements and goroutines run in the default order, and passes in another order"
+	}
 	return Verdict{Class: protocol.Order, Why: why, frequency: byDefault}
 }
 
