@@ -96,6 +96,7 @@ func TestReleases(t *testing.T) {
 		}
 		return out
 	}
+	imports := strings.NewReplacer(library+"docs/examples/shop/", "example.com/shop/", library+"docs/examples/", "example.com/shop/")
 	copyFile := func(from, to string) {
 		text, err := os.ReadFile(from)
 		to = filepath.Join(dir, to)
@@ -103,7 +104,7 @@ func TestReleases(t *testing.T) {
 			err = os.MkdirAll(filepath.Dir(to), 0o755)
 		}
 		if err == nil {
-			err = os.WriteFile(to, bytes.ReplaceAll(text, []byte(library+"docs/examples/shop/"), []byte("example.com/shop/")), 0o644)
+			err = os.WriteFile(to, []byte(imports.Replace(string(text))), 0o644)
 		}
 		if err != nil {
 			t.Fatal(err)
@@ -118,6 +119,7 @@ func TestReleases(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	copyFile("../internal/storycheck/storycheck.go", "internal/storycheck/storycheck.go")
 	copyFile("testdata/v1.0.0/format.go", "cmd/ledger/format.go")
 	run("go", "mod", "init", "example.com/shop")
 	run("git", "init")
