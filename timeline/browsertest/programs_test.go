@@ -34,7 +34,8 @@ func TestServersInOrdinaryGo(t *testing.T) {
 	}
 	b.query("stalls")
 	b.key("n")
-	if panel := b.text("document.getElementById('panel-record').textContent"); !strings.Contains(panel, "the goroutine of n1 started at server.go:42 stalls for 8.192ms at store.go:170") {
+	const attribute, value = "interleaving", "stalls for 8.192ms at store.go:170 (goroutine started at server.go:42)"
+	if panel := b.text("document.getElementById('panel-record').textContent"); !strings.Contains(panel, attribute+value) {
 		t.Errorf("the panel of the stall says %s", panel)
 	}
 	b.picture("programs-stall")
