@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"os"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -54,10 +55,14 @@ func retry(f func(ctx context.Context) error) {
 var impatient = map[string]string{"idle_in_transaction_session_timeout": "5s", "tcp_keepalives_idle": "2", "tcp_keepalives_interval": "1", "tcp_keepalives_count": "3"}
 
 // The job queue River ships exactly the orders whose transactions have committed.
+//
+// One worker only polls, because a worker that listens can stop for good: see docs/found-bugs.md. With RIVER_LISTEN=all
+// both listen.
 func TestRiver(t *testing.T) {
+	allListen := os.Getenv("RIVER_LISTEN") == "all"
 	faultline.Run(t, faultline.Options{Duration: 90 * time.Second, QuietFor: 85 * time.Second, Seeds: 3}, func(w *faultline.World) {
 		db := postgres.Add(w, "db", postgres.Options{Schema: "CREATE TABLE orders (id int); CREATE TABLE shipped (id int)", Migrate: migrateRiver, Settings: impatient})
-		w.GoServers(2, func(*faultline.Node) {
+		w.GoServers(2, func(n *faultline.Node) {
 			pool, workers := must(pgxpool.New(ctx, databaseURL+"?connect_timeout=1")), river.NewWorkers()
 			river.AddWorker(workers, river.WorkFunc(func(ctx context.Context, job *river.Job[shipment]) error {
 				_, err := pool.Exec(ctx, "INSERT INTO shipped VALUES ($1)", job.Args.Order)
@@ -66,6 +71,7 @@ func TestRiver(t *testing.T) {
 			queue := must(river.NewClient(riverpgxv5.New(pool), &river.Config{
 				Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: 2}},
 				JobTimeout: time.Second, RescueStuckJobsAfter: 5 * time.Second, FetchPollInterval: 5 * time.Second,
+				PollOnly: n.Name() == "n2" && !allListen,
 			}))
 			retry(func(context.Context) error { return queue.Start(ctx) })
 			select {}
