@@ -9,8 +9,8 @@ type Step struct {
 	Node  string   `json:"node,omitempty"` // node that acts or sends; empty for none
 	To    string   `json:"to,omitempty"`   // node that a message is for
 
-	// Goroutine and ToGoroutine are the goroutines of Node and To, such as "3 (store.go:24)": a number or
-	// a letter, and where it was started. Only nodes with a race have them.
+	// Goroutine and ToGoroutine are the goroutines of Node and To, such as "3 (store.go:24)": a number,
+	// and where it was started. An older report can have a letter or no number. Only nodes with a race have them.
 	Goroutine   string `json:"goroutine,omitempty"`
 	ToGoroutine string `json:"to_goroutine,omitempty"`
 

@@ -3,6 +3,8 @@ package simdisk
 import (
 	"io/fs"
 	"time"
+
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Kind is what an operation does.
@@ -120,6 +122,8 @@ type Op struct {
 
 	// By is the call site, such as store.go:139. It annotates the trace and is not hashed.
 	By string
+	// Goroutine is the caller. It annotates the trace too, unless it is zero.
+	Goroutine fact.Goroutine
 }
 
 // Result is the outcome of an operation.

@@ -108,6 +108,9 @@ func (c *call) record() {
 	if op.By != "" {
 		d.sim.Annotate("by", op.By)
 	}
+	if op.Goroutine.Number != 0 {
+		fact.By.Add(d.sim, op.Goroutine)
+	}
 	if op.Kind == Open && op.Flag&os.O_TRUNC != 0 && !c.created && c.res.Err == nil {
 		fact.Emptied.Add(d.sim, true)
 	}

@@ -1,6 +1,7 @@
 package simgo
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"runtime"
@@ -60,23 +61,50 @@ func starter(pc uintptr) string {
 
 func placeOf(f runtime.Frame) string { return fmt.Sprintf("%s:%d", filepath.Base(f.File), f.Line) }
 
-// places remembers the places of go statements, for records.
-type places map[uintptr]string
+// places remembers go statements, for records.
+type places map[uintptr]goStatement
 
-// of returns the go statement of a goroutine: its place in the program, the function of the
-// standard library that has it, or main for the main goroutine.
-func (p places) of(pc uintptr) string {
-	text, ok := p[pc]
+// goStatement says where a goroutine was started. Both fields are empty for the main goroutine.
+type goStatement struct {
+	place    string // see starter
+	function string // of the standard library, if there is no such place
+}
+
+func (p places) at(pc uintptr) goStatement {
+	s, ok := p[pc]
 	if !ok {
-		if text = starter(pc); text == "" {
-			text = "main"
+		if s.place = starter(pc); s.place == "" {
 			if f, _ := runtime.CallersFrames([]uintptr{pc}).Next(); inLibrary(f.File) {
-				text = f.Function
+				s.function = f.Function
 			}
 		}
-		p[pc] = text
+		p[pc] = s
 	}
-	return text
+	return s
+}
+
+// of names a go statement: by its place in the program, by the function of the standard library that has it, or as
+// main for the main goroutine.
+func (p places) of(pc uintptr) string {
+	s := p.at(pc)
+	return cmp.Or(s.place, s.function, "main")
+}
+
+// goroutine returns a goroutine as a fact. The result is zero for a goroutine that no line of the program has started.
+func (p places) goroutine(w who) fact.Goroutine {
+	if s := p.at(w.started); w.ordinal != 0 && s.function == "" {
+		return fact.Goroutine{Number: int(w.ordinal), Started: s.place}
+	}
+	return fact.Goroutine{}
+}
+
+// Actor returns the goroutine for which the running goroutine reads or writes. The result is zero if that is not
+// known, and in a run without a full trace.
+func (p *Process) Actor() fact.Goroutine {
+	if p.runtime.sim.Level() != kernel.LevelFull {
+		return fact.Goroutine{}
+	}
+	return p.runtime.places.goroutine(door.actor())
 }
 
 // nameTurns adds to the record of turns which goroutines had them, by where they were
@@ -88,14 +116,19 @@ func (r *Runtime) nameTurns(turns uint64) {
 	last := door.lastTurns()
 	size := uint64(len(last))
 	var names []string
+	var ran []fact.Goroutine
 	times := map[string]int{}
 	for n := max(r.turns, turns-min(turns, size)); n < turns; n++ {
-		name := r.places.of(last[n%size])
+		turn := last[n%size]
+		name := r.places.of(turn.started)
 		if times[name]++; times[name] == 1 {
 			names = append(names, name)
 		}
+		if g := r.places.goroutine(turn); g.Number != 0 && !slices.Contains(ran, g) {
+			ran = append(ran, g)
+		}
 	}
-	fact.Ran.Add(r.sim, slices.Clone(names))
+	fact.Ran.Add(r.sim, ran)
 	for i, name := range names {
 		if times[name] > 1 {
 			names[i] = fmt.Sprintf("%s ×%d", name, times[name])

@@ -22,8 +22,8 @@ func (r *Runtime) noteStarts() {
 	if r.starts == nil {
 		return
 	}
-	for _, pc := range door.lastTurns() {
-		r.starts[pc] = true
+	for _, turn := range door.lastTurns() {
+		r.starts[turn.started] = true
 	}
 }
 

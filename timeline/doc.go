@@ -79,11 +79,16 @@
 // at most six faults. Otherwise the story has only the faults that hit its steps.
 //
 // The story reads the facts of package kernel/fact, such as the request that a response answers. For an
-// older artifact it recovers them from the texts of the records.
+// older artifact it recovers the messages, statements and switches from the texts of the records. A story that is
+// told anew for such an artifact has no rival steps, no lost keys, and no waits but those of statements.
 //
-// The trace does not say which goroutine sent a request. So a request that follows a timer counts toward
-// the last request that its node was serving. HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages
-// of callback nodes are decoded. Other protocols, and whatever is encrypted, appear as "TCP data".
+// A goroutine that serves a request stays with that flow while it sleeps or waits for a lock. Any other goroutine
+// works for the flow that wakes it. The trace names the goroutine of a disk operation, and of a write to a connection.
+// It cannot name the goroutine behind a library that writes for several at once, as gRPC does. What a timer does on
+// a callback node or with a disk counts toward the last request that the node was serving.
+//
+// HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages of callback nodes are decoded. Other protocols,
+// and whatever is encrypted, appear as "TCP data".
 //
 // # Records
 //

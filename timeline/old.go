@@ -1,7 +1,6 @@
 package timeline
 
 import (
-	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -48,20 +47,10 @@ var (
 	switchPlace = regexp.MustCompile(` (?:at|after) (` + placePattern + `)`)
 	preemptedBy = regexp.MustCompile(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))` +
 		`(?: \(started at (.+)\))?$`)
-	waitsSince = regexp.MustCompile(`^(?:the main|the|a) goroutine of (\S+)(?: started at (.+?))? ` +
-		`has waited for lock (\d+) since ([\d.]+s)(?:;.* has locked it at (` + placePattern + `).*)?$`)
 	answerTo         = regexp.MustCompile(`^(.*?) to ([A-Za-z]+ /.*)$`)
 	lockHolder       = regexp.MustCompile(`(?:transaction (\d+)|a session) of (\S+)`)
 	transactionLabel = regexp.MustCompile(`^T\d+: `)
 )
-
-func oldRan(r *kernel.Record) []string {
-	names := parts(r, "goroutines", ", ")
-	for i := range names {
-		names[i], _, _ = strings.Cut(names[i], " ×")
-	}
-	return names
-}
 
 func oldSwitches(r *kernel.Record) (list []fact.Switch) {
 	for _, sentence := range parts(r, "interleaving", "; ") {
@@ -82,23 +71,6 @@ func oldSwitches(r *kernel.Record) (list []fact.Switch) {
 		list = append(list, s)
 	}
 	return list
-}
-
-func oldLockWaits(f *artifact.Failure) (waits []fact.LockWait) {
-	for line := range strings.SplitSeq(withoutStacks(f), "\n") {
-		if m := waitsSince.FindStringSubmatch(line); m != nil {
-			since, _ := time.ParseDuration(m[4]) // the pattern has checked it
-			waits = append(waits, fact.LockWait{
-				Node:     m[1],
-				Started:  cmp.Or(m[2], "main"),
-				Since:    kernel.Time(since),
-				Lock:     integer(m[3]),
-				LockedAt: m[5],
-				Text:     line,
-			})
-		}
-	}
-	return waits
 }
 
 func oldBlockers(r *kernel.Record) (list []fact.Session) {
@@ -140,7 +112,6 @@ type oldTraffic struct {
 	count    uint64                           // messages so far
 	messages recent[messageKey, fact.Message] // the last one with each sentence
 	requests recent[messageKey, []uint64]     // the exchanges of the requests with each text
-	dialers  map[route]*dialer
 }
 
 // oldPacket returns the messages of a packet. Its connection is not known.
@@ -213,51 +184,4 @@ func (s *story) oldExchange(l route, m fact.Message) (exchange uint64) {
 func oldAnswers(response, request artifact.Step) bool {
 	sameTransaction := strings.HasPrefix(request.Text, transactionLabel.FindString(response.Text))
 	return sameTransaction && request.Flow == response.Flow && response.Node == request.To && response.To == request.Node
-}
-
-// dialer is what the story follows of the connections from one node to another.
-type dialer struct {
-	open   map[string]int // by the number of a connection, the order of the last entry before it was opened
-	closed int            // the order of the last entry before the latest close
-}
-
-// followDialer notes which connections are open at the end that has dialed.
-func (s *story) followDialer(r *kernel.Record, l route) {
-	d := s.old.dialers[l]
-	if d == nil {
-		d = &dialer{open: map[string]int{}}
-		s.old.dialers[l] = d
-	}
-	switch {
-	case r.Kind == "stream/open":
-		d.open[get(r, "id")] = s.added
-	case endsConnection(r):
-		delete(d.open, get(r, "id"))
-		d.closed = s.added
-	}
-}
-
-// hasHungUp reports whether the sender of a request no longer has any connection that can have carried it.
-// The trace does not say which connection that was.
-func (o *oldTraffic) hasHungUp(request *entry) bool {
-	d := o.dialers[route{request.Node, request.To}]
-	if d == nil || d.closed < request.order {
-		return false
-	}
-	for _, opened := range d.open {
-		if opened < request.order {
-			return false
-		}
-	}
-	return true
-}
-
-// oldPoint guesses the point at which a fault has fired. It returns "" if there is none.
-func (s *story) oldPoint(fire *kernel.Record) string {
-	for _, r := range s.event {
-		if name, _ := r.Get("name"); r.Kind == "point" && r.Index < fire.Index {
-			return name.Text
-		}
-	}
-	return ""
 }

@@ -39,7 +39,7 @@ func TestViewsOfPrograms(t *testing.T) {
 		}},
 		"the story": {strings.Join(timeline.Story(a), "\n"), []string{
 			"n3 → n1  POST /accounts/n1.watched?amount=1&id=c3-5a",
-			"0.200s  n1       goroutine A (server.go:42) stalls for 8.19ms at store.go:170",
+			"0.200s  n1       goroutine (server.go:42) stalls for 8.19ms at store.go:170",
 		}},
 		"the causes": {strings.Join(sentences, "\n"), []string{
 			"n1 receives POST /accounts/n1.watched?amount=1&id=c1-4a from n2",

@@ -28,7 +28,7 @@ func (e *entry) isWork() bool {
 	case e.poll, e.request != nil, e.invokes, e.standsAlone():
 		return false
 	case e.role == detail:
-		return e.dialed || e.file != ""
+		return e.dialed || e.access.Changes
 	}
 	return e.role == primary || e.role == remark || e.role == required && e.To != "" && !e.callback
 }
@@ -147,7 +147,7 @@ func (s *story) nextSteps(passing []*entry, removed *firing) (list []*entry) {
 	for _, e := range passing {
 		stopped := removed.kind.Area == fault.AreaProcess && removed.hits(e.Node)
 		begun := e.background || stopped && e.flow.began <= removed.Time
-		if over[e.Node] || !begun || e.Kind == artifact.StepLog || e.foundNothing() || len(list) == most {
+		if over[e.Node] || !begun || e.Kind == artifact.StepLog || e.foundNothing || len(list) == most {
 			continue
 		}
 		if e.counterpart == nil || !e.isLongBefore(e.counterpart) {
@@ -166,7 +166,7 @@ func (s *story) nextSteps(passing []*entry, removed *firing) (list []*entry) {
 // steps that the failing run does as often with other values.
 func (s *story) absentSteps(failing, passing []*entry) (list []*entry) {
 	keyOf := func(e *entry) messageKey {
-		return messageKey{route{e.Node, e.To}, fmt.Sprint(e.shape(), e.foundNothing())}
+		return messageKey{route{e.Node, e.To}, fmt.Sprint(e.shape(), e.foundNothing)}
 	}
 	done, extra := map[messageKey][]*entry{}, map[messageKey]int{}
 	for _, e := range failing {
@@ -210,12 +210,7 @@ func (s *story) absentSteps(failing, passing []*entry) (list []*entry) {
 // isIdleRound reports whether steps are one or two queries that have found nothing. A restart moves the
 // ticks of a worker, so that one run has a round more than the other.
 func isIdleRound(group []*entry) bool {
-	return len(group) < minRepeats && !slices.ContainsFunc(group, func(e *entry) bool { return !e.foundNothing() })
-}
-
-// foundNothing reports whether an entry is a statement or a command with an empty result.
-func (e *entry) foundNothing() bool {
-	return slices.Contains([]string{"no rows", "nil", "[]"}, e.outcome()) || e.outcome() == "0" && strings.HasPrefix(e.topic, "EVAL ")
+	return len(group) < minRepeats && !slices.ContainsFunc(group, func(e *entry) bool { return !e.foundNothing })
 }
 
 // describeAbsent is like "sends 11 more requests to post: letter". more says that the failing run has
@@ -261,7 +256,7 @@ func (s *story) missingStep(e *entry, does string) *entry {
 		step.Note = e.outcome()
 	}
 	missing := &entry{Step: step, role: attached}
-	missing.topic, missing.result = e.topic, e.result
+	missing.topic, missing.result, missing.access = e.topic, e.result, e.access
 	return missing
 }
 

@@ -2,55 +2,15 @@ package timeline_test
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/timeline"
 )
-
-// wait lets virtual time pass.
-func (t *tale) wait(d time.Duration) { t.waited += d }
-
-// command sends a request of a protocol other than HTTP after a timer, and its reply if it has one.
-func (t *tale) command(from, to, request, reply string) {
-	tell := func(from, to, content string) {
-		t.send(from, to, "")
-		for i := len(t.records) - 3; i < len(t.records); i++ {
-			t.records[i].Attrs = append(slices.Clip(t.records[i].Attrs), str("content", content))
-		}
-	}
-	t.say(from, "timer")
-	if tell(from, to, request); reply != "" {
-		tell(to, from, request+" → "+reply)
-	}
-}
-
-// sql runs a statement of a session of app after a timer. The statement waits if it has no result.
-func (t *tale) sql(session, text, result string, commits bool) (transaction []kernel.Attr) {
-	transaction = []kernel.Attr{str("client", "app"), num("transaction", int64(len(t.records)))}
-	t.say("app", "timer")
-	t.say("db", "sql/statement", append(transaction, str("text", text), str("session", session), str("brief", text))...)
-	if commits {
-		t.say("db", "sql/commit", transaction...)
-	}
-	if result != "" {
-		t.say("db", "sql/reply", str("session", session), str("result", result))
-	}
-	return transaction
-}
-
-// crash kills a node and starts it again, in the run that has the fault.
-func (t *tale) crash(node string, happens bool) {
-	if happens {
-		t.fault("k", "kill", node)
-		t.also(node, "node/kill")
-		t.boot(node, 2)
-	}
-}
 
 // compared tells a run with a kill, and compares it with the same run without the kill.
 func compared(message string, run func(l *tale, killed bool)) (story string, steps []artifact.Step) {
@@ -133,7 +93,7 @@ func TestStoryComparesResults(t *testing.T) {
 		l.command("app", "queue", "RPUSH tasks welcome", "1")
 		l.crash("queue", killed)
 		if killed {
-			l.also("queue", "redis/lost", str("keys", "tasks"), str("older", ""))
+			l.also("queue", "redis/lost", str("keys", "tasks"), fact.LostKeys.Attr(fact.KeyLoss{Named: []string{"tasks"}}))
 		}
 		for range 3 {
 			l.command("app", "queue", fmt.Sprint("SET seen ", 946684800000+int64(len(l.records))), "OK")
@@ -183,6 +143,7 @@ func TestStoryTellsWhenAServerHasGivenUp(t *testing.T) {
 	}
 	ask := func(id int64) {
 		connection("stream/open", id)
+		l.connection = uint64(id)
 		l.send("app", "stock", fmt.Sprint("GET /items/", id))
 		l.wait(time.Second)
 	}
@@ -238,7 +199,8 @@ func TestStoryNamesTheLostKeyThatMatters(t *testing.T) {
 			l.command("app", "queue", "TYPE "+key, "string")
 		}
 		if l.crash("queue", killed); killed {
-			l.also("queue", "redis/lost", str("keys", "p0, p1 and 3 more"), str("older", ""), str("others", "p2\np3\nrefunds"))
+			loss := fact.KeyLoss{Named: []string{"p0", "p1"}, Others: []string{"p2", "p3", "refunds"}}
+			l.also("queue", "redis/lost", str("keys", "p0, p1 and 3 more"), fact.LostKeys.Attr(loss))
 		}
 		l.command("app", "queue", "LLEN refunds", map[bool]string{true: "0", false: "1"}[killed])
 	})
@@ -271,22 +233,45 @@ func TestStoryHasNoColorCodes(t *testing.T) {
 	has(t, l.story("", "m"), "n1 logs: ERROR ERROR", `the cause \u{ffff}`, "!x1b")
 }
 
-// A worker books an order in its ledger without a sync, long after the client had its answer.
-func TestStoryHasLostWritesOfBackgroundWork(t *testing.T) {
-	story, _ := compared("an order is gone", func(l *tale, lost bool) {
-		write := []kernel.Attr{str("file", "ledger"), num("off", 0), num("len", 5)}
-		l.say("app", "timer")
-		l.say("app", "disk/write", write...)
-		for i := range 10 {
-			l.command("app", "post", fmt.Sprintf("mail to user%d@x", i), "250 ok")
-		}
-		if lost {
-			l.fault("f", "power-loss", "app")
-			l.also("app", "node/power-loss")
-			l.also("app", "disk/fate", append(write, str("op", "write"), str("outcome", "lost"))...)
-			l.also("app", "disk/crash")
-		}
-		l.wait(time.Second)
-	})
-	has(t, story, "writes 5 bytes to ledger [not synced, lost]", "app loses unsynced changes to ledger")
+// crowd adds work of a node that no rule folds or prefers, so that a story has to choose.
+func (t *tale) crowd(node string) {
+	for _, word := range strings.Fields("one two three four five six seven eight nine ten eleven twelve") {
+		t.command(node, "post", word, "ok")
+		t.say(node, word)
+	}
+}
+
+// What a fault has lost or made fail stays in the story, although much other work follows it.
+func TestStoryKeepsLossesInACrowd(t *testing.T) {
+	write := []kernel.Attr{str("file", "ledger"), num("off", 0), num("len", 5)}
+	for want, run := range map[string]func(l *tale, isHit bool){
+		"RPUSH tasks welcome": func(l *tale, isHit bool) {
+			l.command("app", "queue", "RPUSH tasks welcome", "1")
+			l.crowd("app")
+			if l.crash("queue", isHit); isHit {
+				l.also("queue", "redis/lost", str("keys", "tasks"), fact.LostKeys.Attr(fact.KeyLoss{Named: []string{"tasks"}}))
+			}
+		},
+		"writes 5 bytes to ledger [not synced, lost]": func(l *tale, isHit bool) {
+			l.say("app", "timer")
+			l.say("app", "disk/write", write...)
+			if l.crowd("app"); isHit {
+				l.fault("f", "power-loss", "app")
+				l.also("app", "node/power-loss")
+				l.also("app", "disk/fate", append(write, str("op", "write"), str("outcome", "lost"))...)
+				l.also("app", "disk/crash")
+			}
+		},
+	} {
+		story, _ := compared("something is gone", run)
+		has(t, story, want)
+	}
+
+	l := &tale{}
+	for i := range 7 { // too many for the story to have each
+		l.fault(fmt.Sprint(i), "sync-fail", "app")
+	}
+	l.say("app", "disk/sync", str("file", "ledger"), str("outcome", "io"))
+	l.crowd("app")
+	has(t, l.story("", "something is gone"), "syncs ledger, which fails: io")
 }

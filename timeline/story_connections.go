@@ -17,11 +17,9 @@ func (s *story) readConnection(r *kernel.Record) {
 	l := route{get(r, "from"), get(r, "to")}
 	from, _ := r.Get("from")
 	id := fact.Connection{Dialer: from.Text, Number: uint64(count(r, "id"))}
-	if r.Node == id.Dialer {
-		if endsConnection(r) {
-			s.closed.set(id, true)
-		}
-		s.followDialer(r, l)
+	ends := slices.Contains([]string{"stream/close", "stream/reset", "stream/timeout", "stream/lost"}, r.Kind)
+	if ends && r.Node == id.Dialer {
+		s.closed.set(id, true)
 	}
 	if r.Kind == "stream/close" && get(r, "by") != "fault" {
 		return
@@ -59,19 +57,6 @@ func serviceName(service string) string {
 		return "port " + service
 	}
 	return service
-}
-
-// endsConnection reports whether a record says that its node no longer has a connection.
-func endsConnection(r *kernel.Record) bool {
-	return slices.Contains([]string{"stream/close", "stream/reset", "stream/timeout", "stream/lost"}, r.Kind)
-}
-
-// hasHungUp reports whether the sender of a request no longer has the connection that has carried it.
-func (s *story) hasHungUp(request *entry) bool {
-	if request.connection == (fact.Connection{}) {
-		return s.old.hasHungUp(request)
-	}
-	return s.closed.get(request.connection)
 }
 
 // strikeCall applies to a new message the fault that has struck a call on its connection, if there is such a fault.

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // maxChanges is how many of the last changes to a disk a power loss is compared with.
@@ -64,11 +65,16 @@ var diskOps = map[string]string{"disk/write": "write", "disk/append": "write", "
 func (s *story) readDisk(r *kernel.Record) {
 	d, name, outcome := &s.node(r.Node).disk, get(r, "file"), get(r, "outcome")
 	f := d.file(name)
+	by, _ := fact.By.Of(r)
+	defer s.actAs(r, by)()
+	if s.now.flow.timed { // a client may wait for a goroutine that writes in batches
+		s.now.flow = cmp.Or(s.unfinished(r.Node, nil), s.now.flow)
+	}
 	if r.Kind == "disk/open" || r.Kind == "disk/read" || r.Kind == "disk/stat" {
 		f.sought = true
-		o, flow := object{shown(r.Node), name, get(r, "off")}, s.now.flow
-		if len(flow.read) < maxUses && !slices.Contains(flow.read, o) {
-			flow.read = append(flow.read, o)
+		u := use{object: object{shown(r.Node), fact.Object{Name: name, Part: get(r, "off")}}, by: by}
+		if flow := s.now.flow; len(flow.read) < maxUses && !slices.Contains(flow.read, u) {
+			flow.read = append(flow.read, u)
 		}
 	}
 	switch {
@@ -128,7 +134,6 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	case c.op == "write":
 		if c.entry = d.write; c.entry == nil || c.flow != s.now.flow || d.changes[len(d.changes)-1].file != f {
 			c.entry, d.written = s.addDisk(r, detail, ""), 0
-			c.entry.offset = get(r, "off")
 		}
 		d.write, d.written = c.entry, d.written+count(r, "len")
 		c.Text, c.topic = "writes "+human.Plural(d.written, "byte")+" to "+f.name, "write "+f.name
@@ -141,10 +146,14 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	default:
 		c.entry = s.addDisk(r, detail, diskText(r))
 	}
-	c.entry.file, c.file.removed = c.name, c.file.removed || c.op == "unlink"
+	c.file.removed = c.file.removed || c.op == "unlink"
 	if c.op == "rename" {
 		f.name = get(r, "to")
-		d.files[f.name], c.entry.file = f, f.name
+		d.files[f.name] = f
+	}
+	if !c.access.Changes {
+		changed := fact.Object{Name: cmp.Or(get(r, "to"), c.name), Part: get(r, "off")}
+		c.access = fact.Access{Objects: []fact.Object{changed}, Changes: true}
 	}
 	switch {
 	case c.flow.served:

@@ -20,11 +20,6 @@ const (
 	maxNames     = 3 // files or nodes in a list
 )
 
-const (
-	faultsOver = "the faults are over" // the step that begins the quiet phase
-	exitTopic  = "exit"                // begins the topic of a program's exit, and of its next boot
-)
-
 // faults is what the story follows of faults.
 type faults struct {
 	kept      []string // IDs of the faults that the shrunk run has too
@@ -69,7 +64,7 @@ func (s *story) readFault(r *kernel.Record) {
 		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(count(r, "for"))
 		if place, ok := fault.RecordedPlace(r); ok {
 			f.Text += ", " + shown(place.Moment(kind.Kind))
-		} else if point := factOr(fact.Point, r, s.oldPoint); point != "" {
+		} else if point, ok := fact.Point.Of(r); ok {
 			f.Text += ", at the point " + shown(point)
 		}
 		if connection, ok := fact.Via.Of(r); ok {
@@ -89,7 +84,7 @@ func (s *story) readFault(r *kernel.Record) {
 			return f.id == id
 		})
 	case "fault/quiet":
-		s.active, s.quietAt = nil, s.add(r, artifact.StepFault, attached, faultsOver)
+		s.active, s.quietAt = nil, s.add(r, artifact.StepFault, attached, "the faults are over")
 	}
 }
 
@@ -239,7 +234,8 @@ func (s *story) readProcess(r *kernel.Record) {
 		*n = actorState{client: n.client, database: n.database, crashed: n.crashed, disk: n.disk, output: outputState{banners: n.output.banners}}
 		if down != nil {
 			n.boot = s.add(r, artifact.StepBoot, attached, predicate(r))
-			n.boot.topic, n.boot.by, down.with = down.topic, down.by, append(down.with, n.boot)
+			n.boot.topic, n.boot.endsByExit = down.topic, down.endsByExit
+			n.boot.by, down.with = down.by, append(down.with, n.boot)
 		}
 	case "node/kill", "node/power-loss":
 		if n.down == nil && (cause != nil || n.signaled || !n.exited) {
@@ -276,16 +272,12 @@ func (s *story) exit(r *kernel.Record, tell func(artifact.StepKind) *entry) {
 		n.down = tell(artifact.StepCrash)
 	} else {
 		n.down = s.add(r, artifact.StepCrash, required, predicate(r))
-		n.down.with = slices.Clone(n.output.last)
+		n.down.endsByExit, n.down.topic, n.down.with = true, "", slices.Clone(n.output.last)
 		for _, line := range n.output.last {
-			line.final = true
+			line.final, n.down.topic = true, line.shape() // exits are similar if their last lines are
 		}
 		if n.troubled != nil {
 			n.down.with = append(n.down.with, n.troubled)
-		}
-		n.down.topic = exitTopic
-		if len(n.output.last) > 0 {
-			n.down.topic += " after " + n.output.last[len(n.output.last)-1].shape()
 		}
 	}
 	s.crash(r, n.down.by)

@@ -34,10 +34,10 @@ type likeness struct {
 	alone               *entry // a step that is never folded
 }
 
-func newFolder(entries []*entry) *folder {
+func newFolder(entries []*entry, quietAt *entry) *folder {
 	f := &folder{eras: map[*entry]int{}, groups: map[likeness][]*entry{}, folded: map[*entry]bool{}}
 	for _, e := range entries {
-		if e.role == required && (e.Kind == artifact.StepFault || e.Kind == artifact.StepSwitch) && e.Text != faultsOver {
+		if e.role == required && (e.Kind == artifact.StepFault || e.Kind == artifact.StepSwitch) && e != quietAt {
 			f.last++
 		}
 		f.eras[e] = f.last
@@ -51,7 +51,7 @@ func (f *folder) likenessOf(e *entry, apart bool) likeness {
 	switch {
 	case e.final: // the last output in a crash loop, whatever faults lie between
 		l.era, l.text = f.last, e.shape()
-	case (e.Kind == artifact.StepCrash || e.Kind == artifact.StepBoot) && strings.HasPrefix(e.topic, exitTopic):
+	case e.endsByExit:
 		l.era, l.text = f.last, e.topic
 	case e.Kind == artifact.StepFault && e.role == attached && len(e.with) == 0:
 		l.era, l.text = f.last, e.Text

@@ -1,23 +1,24 @@
 package timeline
 
 import (
-	"regexp"
+	"cmp"
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // object is something that several flows can use: a file, the path of an HTTP request, a key of Redis, or the rows
-// of a table that have some value.
+// of a table that have some value. The part of a file is an offset.
 type object struct {
-	node, name string
-	value      string // of a row, or an offset in a file; empty for any part of the table or the file
+	node string
+	fact.Object
 }
 
 // use is a flow's access to an object.
 type use struct {
 	object
+	by   fact.Goroutine
 	step *entry // nil for a read of a file
 }
 
@@ -27,56 +28,19 @@ const (
 	fewChanges = 4  // if an object has more, only the changes during the failed work are news
 )
 
-var (
-	usedTable   = regexp.MustCompile(`(?i)\b(?:into|update|from) "?(\w+)`)
-	whereClause = regexp.MustCompile(`(?i)\bwhere\b.*`)
-	equalTo     = regexp.MustCompile(`[^<>!]= ?('[^']*'|\d+\b)`)
-	literal     = regexp.MustCompile(`('[^']*'|\b\d+\b)`)
-	redisRead   = regexp.MustCompile(`^[HLMSXZ]?(GET|GETALL|EXISTS|LEN|RANGE\w*|CARD|MEMBERS|ISMEMBER|SCORE|TTL|TYPE)$`)
-)
-
-// objects returns what a step uses, and whether it changes that.
-func (e *entry) objects() (list []object, changes bool) {
-	verb, rest, _ := strings.Cut(e.topic, " ")
-	name, rest, _ := strings.Cut(rest, " ")
-	switch {
-	case e.file != "":
-		return []object{{e.Node, e.file, e.offset}}, true
-	case e.Kind != artifact.StepRequest || e.callback || e.segment || e.Lost || name == "":
-		return nil, false
-	case e.transaction != nil:
-		return e.rows(), tableChangedBy(e.topic) != "" && !e.foundNothing()
-	case e.command && verb == "EVAL": // the script comes before its key
-		name, _, _ = strings.Cut(rest, " ")
-		fallthrough
-	case e.command:
-		changes = verb == strings.ToUpper(verb) && !redisRead.MatchString(verb) && !e.foundNothing()
-	case verb == "POST": // its path can name a collection or a procedure
-		changes = isValue(name)
-	default:
-		name, _, _ = strings.Cut(name, "?")
-		changes = verb == "PUT" || verb == "PATCH" || verb == "DELETE"
-	}
-	return []object{{node: e.To, name: name}}, changes
-}
-
-// rows returns the rows of a statement, by the values that it selects or inserts.
-func (e *entry) rows() (list []object) {
-	table := usedTable.FindStringSubmatch(e.topic)
-	if table == nil {
-		return nil
-	}
-	values := equalTo.FindAllStringSubmatch(whereClause.FindString(e.topic), -1)
-	if strings.HasPrefix(strings.ToLower(e.topic), "insert") {
-		values = literal.FindAllStringSubmatch(e.topic, -1)
-	}
-	for _, m := range values {
-		list = append(list, object{e.To, table[1], strings.Trim(m[1], "'")})
-	}
-	if len(list) == 0 {
-		return []object{{node: e.To, name: table[1]}}
+// uses returns what a step uses. A request that is lost uses nothing.
+func (e *entry) uses() (list []use) {
+	for _, o := range e.access.Objects {
+		if !e.Lost || e.To == "" {
+			list = append(list, use{object{cmp.Or(e.To, e.Node), o}, e.goroutine, e})
+		}
 	}
 	return list
+}
+
+// names reports whether a step asks for an object with one of these names.
+func (e *entry) names(names ...string) bool {
+	return slices.ContainsFunc(e.access.Objects, func(o fact.Object) bool { return slices.Contains(names, o.Name) })
 }
 
 // failedFlows returns the steps of the flows that the failure is about, the latest flow first.
@@ -93,18 +57,16 @@ func (s *story) failedFlows() (flows [][]*entry) {
 	return flows
 }
 
-// usesOf returns what the steps of a flow use, and the files that the flow has read.
+// usesOf returns what the steps of a flow use, and the files that the flow has read. Who uses a part of an object also
+// uses the whole object.
 func usesOf(steps []*entry) (list []use) {
 	for _, e := range steps {
-		objects, _ := e.objects()
-		for _, o := range objects {
-			if list = append(list, use{o, e}); o.value != "" {
-				list = append(list, use{object{node: o.node, name: o.name}, e})
-			}
-		}
+		list = append(list, e.uses()...)
 	}
-	for _, o := range steps[0].flow.read {
-		list = append(list, use{object: o}, use{object: object{node: o.node, name: o.name}})
+	list = append(list, steps[0].flow.read...)
+	for _, u := range list {
+		u.Part = ""
+		list = append(list, u)
 	}
 	return list
 }
@@ -113,9 +75,9 @@ func usesOf(steps []*entry) (list []use) {
 func (s *story) findRivals() {
 	changes := map[object][]*entry{}
 	for _, e := range s.entries {
-		if objects, isChange := e.objects(); isChange && e.role != attached && !e.poll {
-			for _, o := range objects {
-				changes[o] = append(changes[o], e)
+		if e.access.Changes && !e.foundNothing && e.role != attached {
+			for _, u := range e.uses() {
+				changes[u.object] = append(changes[u.object], e)
 			}
 		}
 	}
@@ -130,8 +92,9 @@ func (s *story) findRivals() {
 				for _, e := range changes[u.object] {
 					isDuring := e.order > first.order && e.order < last.order
 					isNews := len(changes[u.object]) <= fewChanges && !e.isCommon() && !failed[e.flow]
-					if isDuring || isNews && !onlyDuring {
-						s.addRival(e, first.flow, u.step)
+					isOwn := e.flow == first.flow && e.goroutine == u.by
+					if !isOwn && (isDuring || isNews && !onlyDuring) {
+						s.addRival(e, u.step)
 					}
 				}
 			}
@@ -139,12 +102,10 @@ func (s *story) findRivals() {
 	}
 }
 
-// addRival notes a change unless the flow itself has made it. own is the flow's step with the same object, or nil.
-func (s *story) addRival(e *entry, f *flow, own *entry) {
-	// What a timer starts counts toward the request that its node is serving, but another goroutine may have done it.
-	isOwn := e.flow == f && (!e.afterTimer || own == nil || own.topic == e.topic || own.afterTimer && e.file != "")
+// addRival notes a change. own is the step of the failed work that uses the same object, or nil.
+func (s *story) addRival(e, own *entry) {
 	repeats := func(other *entry) bool { return other.isRival && other.Node == e.Node && other.topic == e.topic }
-	if isOwn || len(s.rivals) >= 2*maxRivals || slices.ContainsFunc(s.rivals, repeats) {
+	if len(s.rivals) >= 2*maxRivals || slices.ContainsFunc(s.rivals, repeats) {
 		return
 	}
 	e.isRival, s.rivals = true, append(s.rivals, e)

@@ -1,6 +1,7 @@
 package timeline_test
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 )
@@ -63,4 +64,17 @@ func TestStoryLeavesOutScratchFiles(t *testing.T) {
 	l.also("n1", "disk/crash")
 	l.say("n1", "disk/open", str("file", "ledger"), str("outcome", "not-exist"))
 	has(t, l.story("", "it is gone"), "loses unsynced changes to ledger, audit", "!scratch")
+}
+
+// A cleaner that removes another object in each round does work. A heartbeat does not.
+func TestStoryTellsACleanerFromAHeartbeat(t *testing.T) {
+	l := &tale{}
+	for i := range 10 {
+		l.ask("app", "s3", fmt.Sprint("DELETE /blobs/", 1000000+i))
+		l.ask("app", "s3", "PUT /alive")
+	}
+	story := l.story("", "a blob is gone")
+	if has(t, story, "10 times: PUT /alive"); strings.Count(story, "polls") != 1 {
+		t.Errorf("the cleaner counts as a poll:\n%s", story)
+	}
 }

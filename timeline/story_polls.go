@@ -22,6 +22,7 @@ const (
 type poll struct {
 	route         // zero for the messages of callback nodes, whose sender changes with the leader
 	topic, answer string
+	changes       string // the object that it changes each time, as a heartbeat does
 }
 
 // pollOf returns the poll that an entry would be.
@@ -29,7 +30,11 @@ func pollOf(e *entry) poll {
 	if e.callback {
 		return poll{topic: e.topic}
 	}
-	return poll{route{e.Node, e.To}, stableOf(e.topic), stableOf(e.outcome())}
+	p := poll{route: route{e.Node, e.To}, topic: stableOf(e.topic), answer: stableOf(e.outcome())}
+	if e.access.Changes && len(e.access.Objects) > 0 {
+		p.changes = e.access.Objects[0].Name
+	}
+	return p
 }
 
 // canPoll reports whether an entry is a request that may be routine.
@@ -42,7 +47,7 @@ func (s *story) findPolls(end artifact.Duration) map[poll]bool {
 	repeats, others := map[poll][]*entry{}, map[poll]int{}
 	for _, e := range s.entries {
 		switch {
-		case !e.canPoll() || e.Time > end || e.Lost || e.Note == aDuplicate:
+		case !e.canPoll() || e.Time > end || e.Lost || e.duplicate:
 		case e.timed:
 			repeats[pollOf(e)] = append(repeats[pollOf(e)], e)
 		case !e.callback:
@@ -74,7 +79,8 @@ func (s *story) goesOn(list []*entry, end artifact.Duration) bool {
 // markPolls marks the entries that are one of the polls, or the same request without an answer.
 func (s *story) markPolls(polls map[poll]bool) {
 	for p := range maps.Clone(polls) {
-		polls[poll{p.route, p.topic, ""}] = true
+		p.answer = ""
+		polls[p] = true
 	}
 	for _, e := range s.entries {
 		e.poll = e.canPoll() && (e.timed || !e.callback) && polls[pollOf(e)]
@@ -94,7 +100,7 @@ func (s *story) pollSummaries() (summaries []artifact.Step) {
 		if e.role == required && s.spoken[route{e.Node, e.To}] {
 			e.role, needed[topic] = attached, ", and the failure needs the loss or delay of some"
 		}
-		if e == h && !e.segment && e.role != attached && e.Note != aDuplicate {
+		if e == h && !e.segment && e.role != attached && !e.duplicate {
 			byTopic[topic] = append(byTopic[topic], e)
 		}
 	}
@@ -110,7 +116,7 @@ func (s *story) pollSummaries() (summaries []artifact.Step) {
 
 // emptyResult returns the result of a poll that finds nothing, and otherwise "".
 func (e *entry) emptyResult() string {
-	if e.foundNothing() {
+	if e.foundNothing {
 		return e.outcome()
 	}
 	return ""

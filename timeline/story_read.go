@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // maxEntries is how many of the last entries of a run a story is chosen from. Of earlier entries it keeps
@@ -28,23 +29,24 @@ type entry struct {
 	result string            // of a statement or an operation
 	began  artifact.Duration // Time, unless that is the arrival of a late message
 
-	named      bool   // it shares a value with the failure's message
-	background bool   // a server does it, and no client waits for it
-	invokes    bool   // it is the beginning of an operation
-	file       string // that it changes
-	offset     string // at which it writes to that file
-	afterTimer bool   // a timer of a server lies between the beginning of its flow and it
-	isRival    bool   // see story.findRivals
-	forgotten  bool   // it has used a key that a crash has lost later
-	undoneBy   *entry // the power loss that has lost it, if it is a write for which no client waited
-	final      bool   // it is the last output of a program that has exited
-	atTheEnd   bool   // it is a wait that got no answer, see story.addWaits
-	hit        bool   // it was lost, held up or interrupted
-	by         *entry // the fault that did so; nil for a random decision
+	named        bool   // it shares a value with the failure's message
+	background   bool   // a server does it, and no client waits for it
+	invokes      bool   // it is the beginning of an operation
+	foundNothing bool   // it is a statement or a command with an empty result
+	endsByExit   bool   // it is the exit of a program, or the boot after that exit
+	isRival      bool   // see story.findRivals
+	forgotten    bool   // it has used a key that a crash has lost later
+	undoneBy     *entry // the power loss that has lost it, if it is a write for which no client waited
+	final        bool   // it is the last output of a program that has exited
+	atTheEnd     bool   // it is a wait that got no answer, see story.addWaits
+	hit          bool   // it was lost, held up or interrupted
+	by           *entry // the fault that did so; nil for a random decision
 
-	exchange         // of a message
-	statement        // of SQL
-	number    string // of its goroutine, if the trace has it
+	goroutine fact.Goroutine // zero if it is not known
+	access    fact.Access    // to the data of its receiver, or to a file
+
+	exchange  // of a message
+	statement // of SQL
 
 	poll        bool     // see the type poll
 	repeatsBoot bool     // the node did the same in its first boot
@@ -66,27 +68,6 @@ const (
 	attached             // only with another entry
 	required             // always
 )
-
-// flow is the work that one operation, request, timer, fault or boot leads to, on all nodes.
-type flow struct {
-	timed     bool // a timer of a server began it
-	boot      int  // number of the boot that began it
-	operation bool // a client recorded it as an operation
-	served    bool // it began with an operation, or a client's request
-	failed    bool // its operation has failed, or has no result
-	answered  bool // its client has got the result, or has given up
-	about     bool // the failure's message is about its operation
-
-	began       artifact.Duration // of a flow that is served
-	read        []object          // files that it has opened or read
-	interrupted bool              // a timer of a server was counted toward it
-}
-
-// thread says what an event continues.
-type thread struct {
-	flow  *flow
-	timed bool // a timer woke it, and no message has arrived since
-}
 
 // actorState is what the story follows of a node.
 type actorState struct {
@@ -115,11 +96,12 @@ type story struct {
 	nodes   map[string]*actorState
 	logs    []artifact.LogLine // those that are not entries yet
 
-	event   []kernel.Record // being read
-	now     thread          // of that event
-	threads recent[uint64, thread]
-	failing *flow // in which the run failed
-	rivals  []*entry
+	event    []kernel.Record // being read
+	now      thread          // of that event
+	threads  recent[uint64, thread]
+	assigned recent[task, assignment]
+	failing  *flow // in which the run failed
+	rivals   []*entry
 
 	traffic
 	databases
@@ -153,7 +135,6 @@ var mailDomain = regexp.MustCompile(`@[\w.-]+`)
 func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
 	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant || o.Passing != nil, nodes: map[string]*actorState{}, logs: a.Logs}
 	s.kept, s.spoken, s.dials, s.sessions = o.Kept, map[route]bool{}, map[route]bool{}, map[sessionKey]*session{}
-	s.old.dialers = map[route]*dialer{}
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
 			s.node(name).client = s.node(name).client || g.Name == groupClients
@@ -257,29 +238,6 @@ func (s *story) readEvent() {
 	}
 }
 
-// threadOf returns what an event continues, given its first record. Usually that is the thread of its cause.
-// But a program has one timer in the trace for all its goroutines, so the cause of a timer says nothing.
-func (s *story) threadOf(r *kernel.Record) thread {
-	n := s.node(r.Node)
-	switch {
-	case r.Kind == "node/boot":
-		return thread{flow: &flow{boot: max(r.Boot, 1)}}
-	case r.Kind == "timer" && !n.database:
-		if f := s.resume(r); f != nil {
-			return thread{flow: f}
-		}
-		f := cmp.Or(s.busyWith(r.Node), &flow{timed: !n.client, served: n.client, began: artifact.Duration(r.Time)})
-		f.interrupted = f.interrupted || !n.client
-		return thread{f, true}
-	case r.Node == "":
-		return thread{flow: &flow{}}
-	}
-	if t := s.threads.get(r.Cause); t.flow != nil {
-		return t
-	}
-	return thread{flow: cmp.Or(n.last, &flow{})} // its cause has no record, such as the end of a write
-}
-
 func (s *story) readRecord(r *kernel.Record) {
 	switch module, _, ours := strings.Cut(r.Kind, "/"); {
 	case module == "net":
@@ -328,17 +286,10 @@ func (s *story) readRemark(r *kernel.Record) {
 func (s *story) add(r *kernel.Record, kind artifact.StepKind, role role, text string) *entry {
 	s.added++
 	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: shown(r.Node), Text: text},
-		order: s.added, role: role, flow: s.now.flow, named: shares(s.values, text)}
+		order: s.added, role: role, flow: s.now.flow, goroutine: s.now.goroutine, named: shares(s.values, text)}
 	e.topic, e.began, e.background = text, e.Time, s.inBackground(r.Node)
-	e.afterTimer = e.flow != nil && e.flow.interrupted
 	s.entries = append(s.entries, e)
 	return e
-}
-
-// inBackground reports whether a node does something now that no client waits for.
-func (s *story) inBackground(node string) bool {
-	f := s.now.flow
-	return f != nil && !s.node(node).client && (!f.served || f.answered)
 }
 
 // predicate returns the sentence of a record without its node.

@@ -2,18 +2,17 @@ package timeline
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// keyLoss is a crash of Redis that has lost more keys than its step names.
+// keyLoss is a crash of Redis that has lost keys.
 type keyLoss struct {
-	fault   *entry
-	node    string
-	unnamed []string
+	fact.KeyLoss
+	boot *entry // after the crash
 }
 
 // readLostKeys adds to a crash of Redis which keys it has lost. They are known when the node is back.
@@ -24,32 +23,20 @@ func (s *story) readLostKeys(r *kernel.Record) {
 		return
 	}
 	boot.by.note(Sentence(r))
-	others, _ := r.Get("others")
-	var unnamed []string
-	for key := range strings.Lines(others.Text) {
-		unnamed = append(unnamed, shown(strings.TrimSuffix(key, "\n")))
-	}
-	if len(unnamed) > 0 {
-		s.losses = append(s.losses, keyLoss{boot.by, boot.Node, unnamed})
-	}
-	words := map[string]bool{} // of all lost keys
-	for word := range strings.FieldsSeq(strings.ReplaceAll(get(r, "keys")+" "+get(r, "older"), ", ", " ") + " " + strings.Join(unnamed, " ")) {
-		words[word] = true
-	}
+	loss, _ := fact.LostKeys.Of(r)
+	s.losses = append(s.losses, keyLoss{loss, boot})
 	for _, e := range slices.Backward(s.entries) {
 		if e.Kind == artifact.StepBoot && e.Node == boot.Node && e != boot {
 			break
 		}
-		if e.command && e.To == boot.Node && slices.ContainsFunc(strings.Fields(e.topic), func(word string) bool { return words[word] }) {
-			e.forgotten = true
-		}
+		e.forgotten = e.forgotten || e.To == boot.Node && (e.names(loss.Named...) || e.names(loss.Others...))
 	}
 }
 
 // lostKeys offers the commands that have used the keys which a crash of Redis has lost. It prefers those
 // for clients, because a library also keeps keys of its own.
 func (s *story) lostKeys() []*entry {
-	list := s.latestFirst(func(e *entry) bool { return e.forgotten && e.isStep() && !e.foundNothing() })
+	list := s.latestFirst(func(e *entry) bool { return e.forgotten && e.isStep() && !e.foundNothing })
 	if served := slices.DeleteFunc(slices.Clone(list), func(e *entry) bool { return e.background }); len(served) > 0 {
 		return served
 	}
@@ -64,17 +51,15 @@ func (s *story) nameLostKeys(chosen []*entry) {
 	for _, loss := range s.losses {
 		var used []string
 		for _, e := range steps {
-			if e.Kind != artifact.StepMissing && (!e.command || e.To != loss.node) {
-				continue
-			}
-			for _, key := range loss.unnamed {
-				if strings.Contains(e.topic+" ", " "+key+" ") && !slices.Contains(used, key) {
-					used = append(used, key)
+			for _, key := range e.access.Objects {
+				isLost := (e.To == loss.boot.Node || e.Kind == artifact.StepMissing) && slices.Contains(loss.Others, key.Name)
+				if isLost && !slices.Contains(used, key.Name) {
+					used = append(used, key.Name)
 				}
 			}
 		}
 		if len(used) > 0 {
-			loss.fault.note("among them " + human.List(used, maxNames))
+			loss.boot.by.note("among them " + shown(human.List(used, maxNames)))
 		}
 	}
 }

@@ -3,9 +3,7 @@ package timeline
 import (
 	"cmp"
 	"maps"
-	"regexp"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -54,7 +52,7 @@ var rules = []rule{
 
 // choose returns the steps of a story that has about that many, in order.
 func (s *story) choose(most int) []*entry {
-	f := newFolder(s.entries)
+	f := newFolder(s.entries, s.quietAt)
 	for _, e := range s.latestFirst(func(e *entry) bool { return e.role == required }) {
 		f.add(e, false, f.lines < most)
 	}
@@ -82,7 +80,7 @@ func (s *story) isRoutine(e *entry) bool {
 	if s.a.Schedule != nil && time.Duration(e.Time) < s.a.Schedule.Ready {
 		return time.Duration(s.removed.Time) >= s.a.Schedule.Ready
 	}
-	reads := e.transaction != nil && tableChangedBy(e.topic) == "" || strings.HasPrefix(e.topic, "GET /")
+	reads := !e.access.Changes && (e.transaction != nil || !e.command && len(e.access.Objects) > 0)
 	return reads && !e.background && !e.named
 }
 
@@ -169,20 +167,14 @@ func (s *story) lostWrites() []*entry {
 	return s.latestFirst(func(e *entry) bool { return s.removed != nil && e.undoneBy == s.removed.entry && e.onDisk() })
 }
 
-// hitFlows offers the rest of the flows that were hit, with their disk operations. On a node with a race
-// the trace does not say which goroutine uses the disk.
+// hitFlows offers the rest of the flows that were hit, with their disk operations.
 func (s *story) hitFlows() []*entry {
-	races := map[string]bool{}
-	for _, e := range s.switches {
-		races[e.Node] = e.role == required
-	}
 	hit := s.latestFirst(func(e *entry) bool {
 		// Background work can be one long flow, so it is left to unfinishedWork and to the comparison.
 		endless := e.head().background && (e.callback || s.passing != nil)
 		return e.isHit() && !e.head().poll && !endless
 	})
-	onDisk := func(e *entry) bool { return e.onDisk() && !races[e.Node] }
-	return append(s.inFlowsOf(hit, (*entry).isStep), s.inFlowsOf(hit, onDisk)...)
+	return append(s.inFlowsOf(hit, (*entry).isStep), s.inFlowsOf(hit, (*entry).onDisk)...)
 }
 
 // unfinishedWork offers what a node did last in the background before a fault hit it or one of its
@@ -205,7 +197,7 @@ func (s *story) unfinishedWork() (list []*entry) {
 
 // isBackgroundWork reports whether an entry is a step for which no client waits, and that did something.
 func (e *entry) isBackgroundWork() bool {
-	return e.background && e.isWork() && e.Kind != artifact.StepLog && !e.foundNothing()
+	return e.background && e.isWork() && e.Kind != artifact.StepLog && !e.foundNothing
 }
 
 // differentSteps offers the steps that the passing run lacks, or that have another result there. The
@@ -252,20 +244,10 @@ func (s *story) namedFlows() []*entry {
 	if f := s.a.Report.Failure; f != nil {
 		said := wordsOf(withoutStacks(f))
 		list = append(list, s.latestFirst(func(e *entry) bool {
-			return e.transaction != nil && e.transaction.committed && slices.Contains(said, tableChangedBy(e.topic))
+			return e.transaction != nil && e.transaction.committed && e.access.Changes && e.names(said...)
 		})...)
 	}
 	return list
-}
-
-var changedTable = regexp.MustCompile(`(?i)\b(?:insert into|update|delete from) "?(\w+)`)
-
-// tableChangedBy returns the table that a statement changes, or "".
-func tableChangedBy(statement string) string {
-	if m := changedTable.FindStringSubmatch(statement); m != nil {
-		return m[1]
-	}
-	return ""
 }
 
 // relatedSteps offers the steps that share a rare value with a step that was hit, differs or is missing.
@@ -305,8 +287,8 @@ func (e *entry) values() map[string]bool {
 		text += " " + e.response.topic
 	}
 	values := valuesOf(text)
-	if words := strings.Fields(e.topic); e.command && len(words) > 1 && words[0] == strings.ToUpper(words[0]) {
-		values["key "+words[1]] = true // of Redis
+	if e.command && len(e.access.Objects) > 0 {
+		values["key "+e.access.Objects[0].Name] = true
 	}
 	return values
 }

@@ -59,6 +59,7 @@ func (s *story) readSQL(r *kernel.Record) {
 	if r.Kind == "sql/reply" {
 		if session := s.sessions[sessionKey{r.Node, get(r, "session")}]; session != nil && session.running() {
 			session.answered, session.last.result = r.Event, get(r, "result")
+			session.last.foundNothing, _ = fact.NoRows.Of(r)
 			session.last.named = session.last.named || shares(s.values, session.last.result)
 			if s.atCall.get(session.last.connection) != nil && session.last.response == nil {
 				s.answerStatement(r, session.last, "response").topic = ""
@@ -68,12 +69,13 @@ func (s *story) readSQL(r *kernel.Record) {
 	}
 	l := route{get(r, "client"), shown(r.Node)}
 	s.spoken[l], s.spoken[route{l.to, l.from}] = true, true
-	t := s.transactionOf(r, l)
+	connection, _ := fact.Via.Of(r)
+	t := s.transactionOf(r, l, cmp.Or(s.writers.get(connection), s.now))
 	s.now.flow = t.flow
 	t.changes = t.changes || r.Kind != "sql/statement"
 	switch {
 	case r.Kind == "sql/statement":
-		s.addStatement(r, l, t)
+		s.addStatement(r, l, t, connection)
 	case t.last == nil: // the connection is refused, or ends between statements
 		t.last = s.addMessage(r, l, primary, "connect")
 		s.answerStatement(r, t.last, "ERROR: "+get(r, "text"))
@@ -86,28 +88,26 @@ func (s *story) readSQL(r *kernel.Record) {
 	}
 }
 
-// transactionOf returns the transaction of a record.
-func (s *story) transactionOf(r *kernel.Record, l route) *transaction {
+// transactionOf returns the transaction of a record. A new transaction continues the thread of its client.
+func (s *story) transactionOf(r *kernel.Record, l route, client thread) *transaction {
 	number := get(r, "transaction")
 	if t := s.transactions.get(messageKey{l, number}); t != nil && number != "" {
 		return t
 	}
-	t := &transaction{label: "T" + number, flow: s.now.flow, timed: s.now.timed || s.now.flow.timed}
-	if s.now.timed && !t.flow.timed && !s.serves(handler{l.from, t.flow}) {
-		t.flow = &flow{timed: true}
-	}
+	t := &transaction{label: "T" + number, flow: client.flow, timed: client.timed || client.flow.timed}
 	s.transactions.set(messageKey{l, number}, t)
 	return t
 }
 
-func (s *story) addStatement(r *kernel.Record, l route, t *transaction) {
+func (s *story) addStatement(r *kernel.Record, l route, t *transaction, connection fact.Connection) {
 	const maxLocking = 4
 	text := get(r, "brief")
 	if _, ok := r.Get("brief"); !ok {
 		text = oldStatement(r)
 	}
 	e := s.addMessage(r, l, primary, text)
-	e.connection, _ = fact.Via.Of(r)
+	e.connection, e.goroutine = connection, s.writers.get(connection).goroutine
+	e.access, _ = fact.Uses.Of(r)
 	s.strikeCall(e)
 	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil
 	switch strings.ToLower(strings.TrimSuffix(e.topic, ";")) {

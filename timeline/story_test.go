@@ -11,70 +11,9 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/timeline"
 )
-
-// tale makes an artifact of records, one event each unless they have a number.
-type tale struct {
-	records []kernel.Record
-	logs    []artifact.LogLine
-	shrunk  bool
-	waited  time.Duration // besides the millisecond of each record
-}
-
-// now returns the time of the next record.
-func (t *tale) now() time.Duration { return time.Duration(len(t.records))*time.Millisecond + t.waited }
-
-func (t *tale) say(node, kind string, attrs ...kernel.Attr) {
-	n := uint64(len(t.records))
-	t.records = append(t.records, kernel.Record{Index: n, Event: n + 1, Cause: n, Time: kernel.Time(t.now()), Node: node, Boot: 1, Kind: kind, Attrs: attrs})
-}
-
-// also says something in the same event.
-func (t *tale) also(node, kind string, attrs ...kernel.Attr) {
-	t.say(node, kind, attrs...)
-	last := &t.records[len(t.records)-1]
-	last.Event, last.Time = t.records[len(t.records)-2].Event, t.records[len(t.records)-2].Time
-}
-
-func (t *tale) fault(id, kind, nodes string) {
-	t.say("", "fault/fire", kernel.Str("fault", id), kernel.Str("kind", kind), kernel.Str("nodes", nodes))
-}
-
-// log prints a line in the last event.
-func (t *tale) log(node string, boot int, text string) {
-	last := t.records[len(t.records)-1]
-	t.logs = append(t.logs, artifact.LogLine{Time: last.Time, Event: last.Event, Node: node, Boot: boot, Text: text})
-}
-
-func (t *tale) boot(node string, number int) {
-	t.say(node, "node/boot")
-	t.records[len(t.records)-1].Boot = number
-}
-
-// send sends a segment with HTTP in it. It arrives, unless there is a reason to drop it.
-func (t *tale) send(from, to, http string, reason ...string) {
-	segment := []kernel.Attr{str("from", from), str("to", to), num("id", int64(len(t.records))), str("type", "*stream.segment"), str("kind", "data"), str("http", http)}
-	t.say(from, "net/send", segment...)
-	t.also(from, "go/turns")
-	if len(reason) > 0 {
-		t.also(from, "net/drop", append(segment, str("reason", reason[0]))...)
-		return
-	}
-	t.say(to, "net/deliver", segment...)
-}
-
-// ask sends a request after a timer, and its response.
-func (t *tale) ask(from, to, request string, reason ...string) {
-	t.say(from, "timer")
-	t.send(from, to, request)
-	t.send(to, from, "200 OK to "+request, reason...)
-}
-
-// story returns the story without its times and its alignment, in one line.
-func (t *tale) story(node, message string, ops ...history.Operation) string {
-	return words(timeline.Story(t.artifact(node, message, ops...)))
-}
 
 func words(lines []string) string {
 	return strings.Join(strings.Fields(times.ReplaceAllString(strings.Join(lines, "\n"), "$1 | ")), " ")
@@ -103,24 +42,9 @@ func has(t *testing.T, story string, parts ...string) {
 	}
 }
 
-func (t *tale) artifact(node, message string, ops ...history.Operation) *artifact.Artifact {
-	last := t.records[len(t.records)-1].Event
-	r := &artifact.Report{Result: artifact.Failed, Test: "T", Failure: &artifact.Failure{Kind: "invariant", Check: "c", Message: message, Event: last, Node: node}}
-	if r.Failure.Time = artifact.Duration(t.records[len(t.records)-1].Time); node == "" {
-		r.Failure.Kind = "final"
-	}
-	if t.shrunk {
-		r.Variant = artifact.ShrunkVariant
-	}
-	r.Groups = []artifact.Group{{Name: "clients", Nodes: []string{"c1"}}}
-	a := artifact.InMemory(r, nil, ops, slices.Values(t.records))
-	a.Logs = t.logs
-	return a
-}
-
 // refund is a run in which the response to a refund is lost among health checks and other orders.
-func refund() *tale {
-	l := &tale{shrunk: true}
+func refund(old bool) *tale {
+	l := &tale{shrunk: true, old: old}
 	health := func() {
 		for range 20 {
 			l.ask("shop", "bank", "GET /health")
@@ -144,15 +68,16 @@ func refund() *tale {
 
 // The retry is found by a value of the message, or else by a value of the request that the fault hit.
 func TestStoryFollowsRequests(t *testing.T) {
-	for _, message := range []string{"order 2 is refunded twice", "the books do not balance"} {
-		story := refund().story("", message)
+	for i := range 4 {
+		message, isOld := []string{"order 2 is refunded twice", "the books do not balance"}[i%2], i >= 2
+		story := refund(isOld).story("", message)
 		has(t, story, "shop polls bank, stock every ", "81 times: GET /health", "isolate on bank: drops 2 messages",
 			"shop → bank POST /refund?order=2&key=a → 200 OK [lost: the link is cut]", "POST /refund?order=2&key=b → 200 OK", message, "!/charge")
 		if strings.Count(story, "health") != 1 {
 			t.Errorf("health checks are not folded into one line:\n%s", story)
 		}
 	}
-	has(t, refund().story("", "order 3 is not paid"), "POST /charge?order=3", "!order=1")
+	has(t, refund(false).story("", "order 3 is not paid"), "POST /charge?order=3", "!order=1")
 }
 
 // Requests that clients cause are no polls, however alike they are.
@@ -170,14 +95,16 @@ func TestStoryDoesNotTakeWorkForPolls(t *testing.T) {
 
 // A segment that TCP sends again is no retry.
 func TestStoryTellsRetransmissionsOnce(t *testing.T) {
-	l := &tale{}
-	l.send("c1", "n1", "PUT /k7", "loss")
-	again := slices.Clone(l.records[0].Attrs)
-	again[2] = num("id", 99)
-	l.say("c1", "net/send", again...)
-	l.say("n1", "net/deliver", again...)
-	if story := l.story("n1", "k7 is wrong"); strings.Count(story, "PUT") != 1 || strings.Contains(story, "lost") {
-		t.Error(story)
+	for _, isOld := range []bool{false, true} {
+		l := &tale{old: isOld}
+		l.send("c1", "n1", "PUT /k7", "loss")
+		again := slices.Clone(l.records[0].Attrs)
+		again[2] = num("id", 99)
+		l.say("c1", "net/send", again...)
+		l.say("n1", "net/deliver", again...)
+		if story := l.story("n1", "k7 is wrong"); strings.Count(story, "PUT") != 1 || strings.Contains(story, "lost") {
+			t.Error(story)
+		}
 	}
 }
 
@@ -314,7 +241,8 @@ func TestStoryOfTransactions(t *testing.T) {
 		about := []kernel.Attr{str("client", "app"), num("transaction", int64(i+1))}
 		l.say("app", "timer")
 		l.say("db", "sql/statement", append(about, str("text", "begin"))...)
-		l.say("db", "sql/statement", append(about, str("text", "INSERT INTO "+table+"\n\tVALUES ($2, $1) ['it''s, so', 7]"))...)
+		insert := "INSERT INTO " + table + "\n\tVALUES ($2, $1) ['it''s, so', 7]"
+		l.say("db", "sql/statement", append(about, str("text", insert), fact.Uses.Attr(accessOf(insert)))...)
 		l.say("db", "sql/wait", append(about, str("holder", "transaction 9 of app"))...)
 		l.say("db", "sql/commit", about...)
 	}
@@ -324,11 +252,12 @@ func TestStoryOfTransactions(t *testing.T) {
 // In a race, goroutines are lifelines, and each switch has its source line.
 func TestStoryOfARace(t *testing.T) {
 	for decision, want := range map[string][]string{
-		"stalls for 1ms at a.go:7":                                     {"goroutine 3 (a.go:3) stalls for 1ms at a.go:7", "goroutine (b.go:5) runs", "goroutine 3 (a.go:3) continues"},
+		"stalls for 1ms at a.go:7":                                     {"goroutine 3 (a.go:3) stalls for 1ms at a.go:7", "goroutine 4 (b.go:5) runs", "goroutine 3 (a.go:3) continues"},
 		"is preempted after a.go:7 by goroutine 4 (started at b.go:5)": {"goroutine 3 (a.go:3) is preempted after a.go:7 by goroutine 4 |"},
 	} {
 		l := &tale{shrunk: true}
-		l.say("n1", "go/turns", str("goroutines", "main, a.go:3, b.go:5"), str("interleaving", "goroutine 3 of n1 (started at a.go:3) "+decision))
+		ran := fact.Ran.Attr([]fact.Goroutine{{Number: 1}, {Number: 3, Started: "a.go:3"}, {Number: 4, Started: "b.go:5"}})
+		l.say("n1", "go/turns", ran, str("interleaving", "goroutine 3 of n1 (started at a.go:3) "+decision))
 		l.say("n1", "timer")
 		has(t, l.story("n1", "m"), want...)
 		a := l.artifact("n1", "m")

@@ -17,17 +17,18 @@ const (
 	maxPending = 256                   // requests without a response that are followed
 )
 
-const aDuplicate = "a duplicate" // the note of a message that arrives again
-
 // traffic is what the story follows of messages and requests.
 type traffic struct {
-	flying  recent[messageKey, []*entry]  // by number on their link
-	sent    recent[onConnection, *entry]  // by serial number, to recognize retransmissions
-	asked   recent[onConnection, *entry]  // requests, by exchange
-	closed  recent[fact.Connection, bool] // at the end that has dialed
-	pending []*entry                      // requests whose response has not arrived
-	spoken  map[route]bool                // links whose protocol the trace has words for
-	dials   map[route]bool                // links on which connections were asked for
+	flying  recent[messageKey, []*entry]    // by number on their link
+	sent    recent[onConnection, *entry]    // by serial number, to recognize retransmissions
+	asked   recent[onConnection, *entry]    // requests, by exchange
+	closed  recent[fact.Connection, bool]   // at the end that has dialed
+	writers recent[fact.Connection, thread] // of the latest packet from the end that has dialed
+	pending []*entry                        // requests whose response has not arrived
+	spoken  map[route]bool                  // links whose protocol the trace has words for
+	dials   map[route]bool                  // links on which connections were asked for
+
+	requestedIn uint64 // the last event in which a request has arrived
 }
 
 // route is one direction of a link.
@@ -51,18 +52,19 @@ type exchange struct {
 	lines      []string        // that have sent it
 	slowedBy   *entry          // the fault that slowed its link when it was sent
 
-	command  bool // it is a request of Redis or SMTP
-	callback bool // it is a message of a callback node
-	dialed   bool // it is undecoded data from the end that has dialed
-	timed    bool // nothing but a timer led to it
-	first    bool // no other message lies between that timer and it
-	segment  bool // it is a TCP segment of which the trace has no words
-	delayed  bool // by a fault, or by a loss that TCP makes up for
-	arrived  bool
-	spoiled  bool   // see story.strikeCall
-	toNobody bool   // it was lost because its receiver was down
-	request  *entry // of a response
-	response *entry // of a request
+	command   bool // it is a request of Redis or SMTP
+	callback  bool // it is a message of a callback node
+	dialed    bool // it is undecoded data from the end that has dialed
+	timed     bool // nothing but a timer led to it
+	first     bool // no other message lies between that timer and it
+	segment   bool // it is a TCP segment of which the trace has no words
+	delayed   bool // by a fault, or by a loss that TCP makes up for
+	arrived   bool
+	duplicate bool   // it has arrived before
+	spoiled   bool   // see story.strikeCall
+	toNobody  bool   // it was lost because its receiver was down
+	request   *entry // of a response
+	response  *entry // of a request
 }
 
 func (s *story) readMessage(r *kernel.Record) {
@@ -104,6 +106,10 @@ func (s *story) send(r *kernel.Record, l route) []*entry {
 		return []*entry{s.sendMessage(r, l)}
 	}
 	packet := factOr(fact.Sent, r, s.oldPacket)
+	defer s.actAs(r, packet.Writer)()
+	if packet.Dialer == r.Node {
+		s.writers.set(packet.Connection, s.now)
+	}
 	switch kind := get(r, "kind"); {
 	case len(packet.Messages) > 0:
 		return s.sendPacket(r, l, packet)
@@ -155,7 +161,7 @@ func (s *story) sendPacket(r *kernel.Record, l route, p fact.Packet) (list []*en
 			e = s.ask(r, l, m)
 			s.asked.set(onConnection{l, p.Connection, m.Exchange}, e)
 		}
-		e.connection, e.lines = p.Connection, m.Lines
+		e.connection, e.lines, e.access = p.Connection, m.Lines, m.Access
 		s.strikeCall(e)
 		s.sent.set(serial, e)
 		list = append(list, e)
@@ -189,15 +195,6 @@ func (s *story) ask(r *kernel.Record, l route, m fact.Message) *entry {
 		return e
 	}
 	e.command = !m.HTTP
-	values := valuesOf(text)
-	for _, served := range s.pending { // a shared value says more than the order of events
-		if !served.servedBy(l.from) || served.flow == e.flow {
-			continue
-		}
-		if served.Text == e.Text || shares(values, served.Text) && !s.serves(handler{l.from, e.flow}) {
-			e.flow, e.timed, e.background = served.flow, served.timed, served.background
-		}
-	}
 	n := s.node(r.Node)
 	e.timed = e.timed && !n.client && len(n.calls) == 0
 	e.flow.served = e.flow.served || n.client
@@ -227,6 +224,7 @@ func (s *story) respond(r *kernel.Record, l route, m fact.Message, request *entr
 		request.role = attached // a client of Redis sends the same command again, with its script
 	}
 	e.flow, request.response, request.named = request.flow, e, request.named || e.named
+	request.foundNothing = m.Empty
 	e.flow.answered = e.flow.answered || s.node(l.to).client
 	e.join(request)
 	return e
@@ -236,8 +234,8 @@ func (s *story) deliver(r *kernel.Record, e *entry) {
 	if e.arrived {
 		if !fact.IsPacket(r) {
 			again := s.addMessage(r, route{e.Node, e.To}, min(e.role, detail), e.Text)
-			again.flow, again.Note, again.topic, again.hit, again.by = e.flow, aDuplicate, e.topic, true, e.by
-			again.callback, again.timed, again.background = true, e.timed, e.background
+			again.flow, again.Note, again.topic, again.hit, again.by = e.flow, "a duplicate", e.topic, true, e.by
+			again.duplicate, again.callback, again.timed, again.background = true, true, e.timed, e.background
 			again.join(e)
 		}
 		return
@@ -247,7 +245,7 @@ func (s *story) deliver(r *kernel.Record, e *entry) {
 		s.now = thread{flow: e.flow}
 	}
 	if e.Kind == artifact.StepRequest && !e.segment {
-		s.node(r.Node).serving = true
+		s.node(r.Node).serving, s.requestedIn = true, r.Event
 	}
 	if e.request != nil {
 		s.pending = slices.DeleteFunc(s.pending, func(p *entry) bool { return p == e.request })
@@ -309,19 +307,6 @@ func (s *story) interrupt(node string, fault *entry) {
 			e.struck(fault)
 		}
 	}
-}
-
-// busyWith returns the flow of the last operation or request that a node has not finished, or nil.
-func (s *story) busyWith(node string) *flow {
-	if calls := s.node(node).calls; len(calls) > 0 {
-		return calls[len(calls)-1].flow
-	}
-	for _, e := range slices.Backward(s.pending) {
-		if e.servedBy(node) && !e.Lost {
-			return e.flow
-		}
-	}
-	return nil
 }
 
 // finishTraffic says which requests have no response, where replies stand, and which TCP segments can be steps.

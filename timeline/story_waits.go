@@ -12,7 +12,9 @@ import (
 // unanswered returns the requests and statements for which a running node has long waited at the end of
 // the run, the oldest first.
 func (s *story) unanswered() []*entry {
-	list := slices.DeleteFunc(slices.Clone(s.pending), func(e *entry) bool { return e.response != nil || !e.arrived })
+	list := slices.DeleteFunc(slices.Clone(s.pending), func(e *entry) bool {
+		return e.response != nil || !e.arrived || e.connection.Dialer == "" // an older trace does not say who has hung up
+	})
 	for session := range maps.Values(s.sessions) {
 		if session.running() {
 			list = append(list, session.last)
@@ -42,17 +44,17 @@ func (s *story) addWaits() {
 	}
 	unanswered, stillWaits := s.unanswered(), map[messageKey]bool{}
 	for _, e := range unanswered {
-		stillWaits[keyOf(e)] = stillWaits[keyOf(e)] || !s.hasHungUp(e)
+		stillWaits[keyOf(e)] = stillWaits[keyOf(e)] || !s.closed.get(e.connection)
 	}
 	waiting := map[string]bool{} // by node
 	for _, e := range unanswered {
-		if told[keyOf(e)] || stillWaits[keyOf(e)] && s.hasHungUp(e) {
+		if told[keyOf(e)] || stillWaits[keyOf(e)] && s.closed.get(e.connection) {
 			continue
 		}
 		told[keyOf(e)] = true
-		waiting[e.Node] = waiting[e.Node] || !s.hasHungUp(e)
+		waiting[e.Node] = waiting[e.Node] || !s.closed.get(e.connection)
 		format := "still waits for %s, since %v: %s"
-		if s.hasHungUp(e) {
+		if s.closed.get(e.connection) {
 			format = "no longer waits for %s, which never answered this request from %v: %s"
 		}
 		text := fmt.Sprintf(format, e.To, rounded(time.Duration(e.Time)), e.Text)
@@ -79,7 +81,7 @@ func (s *story) addSilences(waiting map[string]bool) {
 		last[e.Node] = e
 	}
 	for _, e := range s.passing.where(isRequest) {
-		if own := last[e.Node]; own != nil && own.isLongBefore(e) && e.counterpart == nil && e.began <= s.end() && e.foundNothing() {
+		if own := last[e.Node]; own != nil && own.isLongBefore(e) && e.counterpart == nil && e.began <= s.end() && e.foundNothing {
 			later[e.Node]++
 		}
 	}

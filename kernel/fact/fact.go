@@ -29,14 +29,23 @@ const (
 	Fault Key[string] = prefix + "fault"
 	// Point is the named point that has triggered a fault. It is on fault/fire.
 	Point Key[string] = prefix + "point"
-	// Ran says where the goroutines were started that have run, in the order of their first turns. It is on go/turns.
-	Ran Key[[]string] = prefix + "ran"
+	// Ran has the goroutines that have run, in the order of their first turns. It leaves out those that no line of
+	// the program has started. It is on go/turns.
+	Ran Key[[]Goroutine] = prefix + "goroutines"
+	// By is the goroutine that has asked for an operation on a file. It is on the records of a disk.
+	By Key[Goroutine] = prefix + "by"
 	// Switches are the notable decisions of the scheduler in an event. They are on go/turns and node/boot.
 	Switches Key[[]Switch] = prefix + "switches"
 	// LockWaits are the waits of a deadlock. They are on the record fail.
 	LockWaits Key[[]LockWait] = prefix + "waits"
 	// Emptied says that a file was truncated when it was opened. It is on disk/open.
 	Emptied Key[bool] = prefix + "emptied"
+	// Uses is what a SQL statement does to the data. It is on sql/statement.
+	Uses Key[Access] = prefix + "access"
+	// NoRows says that a SQL statement has neither found nor changed a row. It is on sql/reply.
+	NoRows Key[bool] = prefix + "no-rows"
+	// LostKeys are the keys that a crash of Redis has removed or given an older value. They are on redis/lost.
+	LostKeys Key[KeyLoss] = prefix + "keys"
 	// Blockers are the sessions that a SQL statement waits for. They are on sql/wait.
 	Blockers Key[[]Session] = prefix + "blockers"
 )
@@ -90,6 +99,7 @@ type Connection struct {
 // Packet is a TCP segment with data.
 type Packet struct {
 	Connection
+	Writer   Goroutine `json:"writer,omitzero"`    // of the latest write to the connection; zero if it is not known
 	Messages []Message `json:"messages,omitempty"` // that were decoded in it
 }
 
@@ -107,6 +117,9 @@ type Message struct {
 	Body  string `json:"body,omitempty"`  // the beginning of an HTTP body
 	Asked string `json:"asked,omitempty"` // the text of the request that a response answers
 
+	Access Access `json:"access,omitzero"` // of a request
+	Empty  bool   `json:"empty,omitempty"` // it is a response of Redis that has found nothing
+
 	// Lines are the lines of the user's code that have sent it, the innermost first. They may be unknown.
 	Lines []string `json:"lines,omitempty"`
 }
@@ -120,6 +133,24 @@ const (
 	Response MessageKind = "response"
 	Line     MessageKind = "line" // of a client whose protocol is not known, so it may get no response
 )
+
+// Access is what a request does to the data of its server.
+type Access struct {
+	Objects []Object `json:"objects,omitempty"` // that it names
+	Changes bool     `json:"changes,omitempty"` // it asks for a change
+}
+
+// Object is a piece of data: the path of an HTTP request, a key of Redis, or rows of a table.
+type Object struct {
+	Name string `json:"name"`
+	Part string `json:"part,omitempty"` // a value that the rows have, or the query of a POST; empty for the whole object
+}
+
+// KeyLoss lists keys of Redis that a crash has damaged.
+type KeyLoss struct {
+	Named  []string `json:"named"`            // in the record's text
+	Others []string `json:"others,omitempty"` // up to about 2,000
+}
 
 // Goroutine identifies a goroutine of a program.
 type Goroutine struct {
@@ -138,12 +169,12 @@ type Switch struct {
 
 // LockWait is a goroutine's wait for a lock that is never unlocked.
 type LockWait struct {
-	Node     string      `json:"node"`
-	Started  string      `json:"started"` // the goroutine, as in [Ran]
-	Since    kernel.Time `json:"since"`
-	Lock     int         `json:"lock"`
-	LockedAt string      `json:"locked_at,omitempty"` // empty if the holder is gone
-	Text     string      `json:"text"`                // the line of the failure's message that says the same
+	Node      string      `json:"node"`
+	Goroutine Goroutine   `json:"goroutine"`
+	Since     kernel.Time `json:"since"`
+	Lock      int         `json:"lock"`
+	LockedAt  string      `json:"locked_at,omitempty"` // empty if the holder is gone
+	Text      string      `json:"text"`                // the line of the failure's message that says the same
 }
 
 // Session is a session of a database.

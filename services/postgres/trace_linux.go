@@ -33,7 +33,10 @@ func (t tracer) statement(s *session) {
 	}
 	t.note("session", s.name)
 	t.note("brief", s.statements.Brief)
-	fact.Via.Add(t.node.Sim(), s.conn.ID())
+	if sim := t.node.Sim(); sim.Level() == kernel.LevelFull {
+		fact.Via.Add(sim, s.conn.ID())
+		fact.Uses.Add(sim, s.statements.Access())
+	}
 }
 
 // note adds a text for readers to the last record. The text is not hashed, and is made only for a full trace.
@@ -77,5 +80,8 @@ func (t tracer) reply(s *session, data []byte, ends bool) {
 	if ends {
 		t.note("session", s.name)
 		t.note("result", s.statements.Result)
+		if s.statements.NoRows() {
+			fact.NoRows.Add(t.node.Sim(), true)
+		}
 	}
 }

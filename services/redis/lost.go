@@ -9,6 +9,7 @@ import (
 	"github.com/alicebob/miniredis/v2"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // storedKey is a key in one of the databases.
@@ -74,18 +75,20 @@ func recordLosses(node *kernel.Node, before, after map[storedKey]string) {
 	if len(lost)+len(older) == 0 {
 		return
 	}
-	var others []string
+	var loss fact.KeyLoss
 	list := func(keys map[string]bool) string {
 		sorted := slices.Sorted(maps.Keys(keys))
-		others = append(others, sorted[min(len(sorted), named):min(len(sorted), most)]...)
+		loss.Named = append(loss.Named, sorted[:min(len(sorted), named)]...)
+		loss.Others = append(loss.Others, sorted[min(len(sorted), named):min(len(sorted), most)]...)
 		return human.List(sorted, named)
 	}
 	lostText, olderText := list(lost), list(older)
 	inSimulator(func() {
 		sim := node.Sim()
 		sim.Emit(sim.Sym("redis/lost")).On(node).Str(sim.Sym("keys"), lostText).Str(sim.Sym("older"), olderText).Done()
-		if len(others) > 0 {
-			sim.Annotate("others", strings.Join(others, "\n"))
+		if len(loss.Others) > 0 {
+			sim.Annotate("others", strings.Join(loss.Others, "\n"))
 		}
+		fact.LostKeys.Add(sim, loss)
 	})
 }

@@ -163,7 +163,7 @@ func newWaiting() *waiting {
 // perform waits for an operation of the disk.
 func (c call) perform(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if c.fs.sim.Level() == kernel.LevelFull {
-		op.By = simgo.Caller()
+		op.By, op.Goroutine = simgo.Caller(), c.Program().Actor()
 	}
 	if c.fs.isInstant() {
 		result := c.volume.Do(op)

@@ -216,7 +216,7 @@ func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from ad
 	return n, n, from, errno
 }
 
-func (t *tcp) send(_ *linux.Call, b []byte, _ address) (int, syscall.Errno) {
+func (t *tcp) send(c *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 	if errno := t.failure(); errno != 0 {
 		return 0, errno
 	}
@@ -227,6 +227,7 @@ func (t *tcp) send(_ *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 		return 0, 0
 	}
 	t.dialog.beforeWrite(b)
+	t.conn.SetWriter(c.Program().Actor())
 	n, err := t.conn.Write(b)
 	t.rearmWrite()
 	if n < len(b) && t.conn.Writable() {

@@ -8,10 +8,11 @@ import (
 
 // reader reads what passes one end of a connection, for people who read the trace.
 type reader struct {
-	http  exchange.End
-	other exchange.Conversation
-	sent  uint64   // messages so far
-	lines []string // see Conn.SetCaller
+	http   exchange.End
+	other  exchange.Conversation
+	sent   uint64         // messages so far
+	lines  []string       // see Conn.SetCaller
+	writer fact.Goroutine // see Conn.SetWriter
 }
 
 // note is a message that was found in the bytes of a write.
@@ -36,6 +37,13 @@ func (c *Conn) SetCaller(code *kernel.Code) {
 	c.reader.lines = nil
 	for _, frame := range code.Stack {
 		c.reader.lines = append(c.reader.lines, frame.String())
+	}
+}
+
+// SetWriter says which goroutine makes the next writes, for the facts of the trace.
+func (c *Conn) SetWriter(g fact.Goroutine) {
+	if c.reader != nil {
+		c.reader.writer = g
 	}
 }
 
@@ -76,7 +84,7 @@ func (c *Conn) noteReceived(b []byte) {
 
 // packetOf says what is in the bytes between two places.
 func (c *Conn) packetOf(from, to uint64) *fact.Packet {
-	p := &fact.Packet{Connection: c.ID()}
+	p := &fact.Packet{Connection: c.ID(), Writer: c.reader.writer}
 	for _, n := range c.out.notes {
 		if n.at >= from && n.at < to {
 			p.Messages = append(p.Messages, n.message)

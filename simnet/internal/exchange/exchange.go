@@ -35,6 +35,9 @@ func (e *End) Sent(b []byte) []fact.Message {
 		return nil
 	}
 	m.HTTP, m.Body = true, Body(b)
+	if m.Kind == fact.Request {
+		m.Access = httpAccess(m.Text)
+	}
 	return []fact.Message{m}
 }
 
@@ -49,6 +52,8 @@ func (e *End) told(list []message) (messages []fact.Message) {
 		told := fact.Message{Kind: fact.Request, HTTP: true, Exchange: uint64(m.stream), Text: m.request()}
 		if isFinal(m.status()) {
 			told.Kind, told.Text, told.Asked = fact.Response, m.status(), e.streams[m.stream]
+		} else {
+			told.Access = httpAccess(told.Text)
 		}
 		if told.Text != "" {
 			messages = append(messages, told)

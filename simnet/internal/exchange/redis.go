@@ -28,12 +28,16 @@ func (r *redis) read(from Side, b []byte) (m fact.Message, size int) {
 	case size <= 0:
 		return m, size
 	case from == Client:
-		return r.asked.push(fact.Request, command(v)), size
+		if m = r.asked.push(fact.Request, command(v)); m.Text != "" {
+			m.Access = redisAccess(strings.ToUpper(v.items[0].text), v.items[1:])
+		}
+		return m, size
 	case len(r.asked.requests) == 0 || v.isMessage():
 		return responseTo(fact.Message{}, phrase(v.String())), size
 	}
 	if asked := r.asked.pop(); asked.Text != "" {
 		m = responseTo(asked, phrase(v.String()))
+		m.Empty = v.isEmpty() || v.text == "0" && strings.HasPrefix(asked.Text, "EVAL ")
 	}
 	return m, size
 }
@@ -112,6 +116,9 @@ func readValue(b []byte, depth int) (v value, size int) {
 func (v value) checksum() string {
 	return fmt.Sprintf("%x", sha1.Sum(v.bytes))[:shaShown] //nolint:gosec // Redis names scripts by SHA-1
 }
+
+// isEmpty reports whether a value is nil, or a collection without items.
+func (v value) isEmpty() bool { return v.kind == '_' || v.items != nil && len(v.items) == 0 }
 
 // isMessage reports whether a value is a message for a subscriber, which is no reply.
 func (v value) isMessage() bool {

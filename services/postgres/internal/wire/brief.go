@@ -21,13 +21,7 @@ var (
 // Brief returns the statement that runs in few words, with its parameters in place. It leaves out comments
 // and long lists of columns. Of a long statement with WITH it keeps the part that changes data.
 func (s *Statements) Brief() string {
-	sql := commentOrString.ReplaceAllStringFunc(s.running.sql, func(text string) string {
-		if strings.HasPrefix(text, "'") {
-			return text
-		}
-		return " "
-	})
-	sql = strings.TrimRight(strings.Join(strings.Fields(sql), " "), "; ")
+	sql := withoutComments(s.running.sql)
 	for _, columns := range []*regexp.Regexp{selectedColumns, returnedColumns} {
 		sql = columns.ReplaceAllStringFunc(sql, func(text string) string {
 			if m := columns.FindStringSubmatch(text); m != nil && len(m[2]) > maxColumns {
@@ -39,9 +33,25 @@ func (s *Statements) Brief() string {
 	if at := change.FindStringIndex(sql); at != nil && len(sql) > maxBrief && strings.EqualFold(sql[:len("WITH")], "WITH") {
 		sql = "WITH … " + sql[at[0]:]
 	}
-	return placeholder.ReplaceAllStringFunc(shorten(sql, maxBrief), func(name string) string {
-		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(s.running.values) {
-			return s.running.values[n-1]
+	return s.running.fill(shorten(sql, maxBrief))
+}
+
+// withoutComments returns a statement in one line.
+func withoutComments(sql string) string {
+	sql = commentOrString.ReplaceAllStringFunc(sql, func(text string) string {
+		if strings.HasPrefix(text, "'") {
+			return text
+		}
+		return " "
+	})
+	return strings.TrimRight(strings.Join(strings.Fields(sql), " "), "; ")
+}
+
+// fill puts the values of the parameters in place of $1, $2 and so on.
+func (p portal) fill(sql string) string {
+	return placeholder.ReplaceAllStringFunc(sql, func(name string) string {
+		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(p.values) {
+			return p.values[n-1]
 		}
 		return name
 	})
@@ -98,6 +108,9 @@ func (s *Statements) Result() string {
 	}
 	return strings.TrimSuffix(strconv.Itoa(count)+" rows: "+shorten(strings.Join(first, ", "), maxResult), ": ")
 }
+
+// NoRows reports whether the last statement has neither found nor changed a row.
+func (s *Statements) NoRows() bool { return strings.HasSuffix(s.outcome.tag, " 0") }
 
 // fields describes the values of a row, each with the name of its column.
 func (s *Statements) fields(row Message) (fields []string) {

@@ -18,16 +18,16 @@ type simBubble struct {
 	head, tail guintptr // who waits for it
 	waiting    uint32   // how many these are
 	turns      uint64
-	digest     uint64      // of who had the turn
-	lastTurns  [64]uintptr // the go statements of those that had the last ones, by number
-	realIO     uint64      // how often a goroutine has waited for real input or output, which no seed decides
-	passed     uint32      // interleaving points within this turn
-	switchTo   uint32      // the tag of the goroutine that preempts, or 0
-	pushed     bool        // the queue has grown since priorities were last compared
-	yielding   bool        // the goroutine that has the turn is last in the queue
-	impatient  bool        // it yields because of simPatience
-	byTurns    bool        // they alone tell when all goroutines are at rest, see sim_settle.go
-	settling   guintptr    // the simulator, while it waits for that
+	digest     uint64     // of who had the turn
+	lastTurns  [64]simWho // those that had the last ones, by number
+	realIO     uint64     // how often a goroutine has waited for real input or output, which no seed decides
+	passed     uint32     // interleaving points within this turn
+	switchTo   uint32     // the tag of the goroutine that preempts, or 0
+	pushed     bool       // the queue has grown since priorities were last compared
+	yielding   bool       // the goroutine that has the turn is last in the queue
+	impatient  bool       // it yields because of simPatience
+	byTurns    bool       // they alone tell when all goroutines are at rest, see sim_settle.go
+	settling   guintptr   // the simulator, while it waits for that
 
 	// Goroutines that were made runnable by another thread, or while the turn was in transit. The thread
 	// that has the turn adds them to the queue.

@@ -96,8 +96,6 @@ frames:
 
 // simNoteCallers returns the callers that the running goroutine works for. If its stack has lines of the user, it
 // works for those from now on.
-//
-//go:linkname simNoteCallers
 func simNoteCallers() simCallers {
 	if !simFollowsCallers || !simAsksSystem() {
 		return simCallers{}
@@ -112,10 +110,32 @@ func simNoteCallers() simCallers {
 	return gp.sim.callers
 }
 
-// simWorkFor makes the running goroutine work for these callers.
+// simJob says on whose behalf a message is written. Package net/http has a copy.
+type simJob struct {
+	callers   simCallers
+	goroutine simWho
+}
+
+// simNewJob returns the job of a message that the running goroutine has made.
+//
+//go:linkname simNewJob
+func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho()} }
+
+// simWorkFor makes the running goroutine work for the author of a job.
 //
 //go:linkname simWorkFor
-func simWorkFor(callers simCallers) { getg().sim.callers = callers }
+func simWorkFor(job simJob) { getg().sim.callers, getg().sim.actsFor = job.callers, job.goroutine }
+
+func (gp *g) simWho() simWho { return simWho{gp.gopc, gp.sim.ordinal} }
+
+// simActor returns the running goroutine if its stack has lines of the user, or else the author of its job. Any other
+// goroutine may write for several goroutines at once, as in gRPC, so the result is then zero.
+func simActor() simWho {
+	if own, _ := simOwnCallers(); own[0] != 0 {
+		return getg().simWho()
+	}
+	return getg().sim.actsFor
+}
 
 // simHandOver is called when the running goroutine wakes another goroutine. Unlocking a mutex hands over no work.
 func simHandOver(to *g) {

@@ -30,7 +30,8 @@ var simgoDoor = &simTable{
 		return b.turns, b.digest, b.realIO
 	},
 
-	lastTurns: func() *[64]uintptr { return &getg().bubble.sim.lastTurns },
+	actor:     simActor,
+	lastTurns: func() *[64]simWho { return &getg().bubble.sim.lastTurns },
 
 	usage: func() (naps uint64, goroutines int) {
 		b := &getg().bubble.sim

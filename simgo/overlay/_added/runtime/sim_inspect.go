@@ -63,6 +63,7 @@ func (p *simProcess) describeLeft(to []simGoroutineInfo, process uint32) (n int)
 func (i *simGoroutineInfo) describe(gp *g) {
 	*i = simGoroutineInfo{
 		id:          gp.sim.id,
+		ordinal:     gp.sim.ordinal,
 		process:     gp.sim.process,
 		interrupted: gp.sim.interrupted,
 		since:       gp.sim.waitsSince,

@@ -266,7 +266,7 @@ func (b *simBubble) pick() *g {
 	}
 	if p := gp.bubble.simActivate(gp.sim.process); p != nil {
 		p.ran = true
-		b.lastTurns[b.turns%uint64(len(b.lastTurns))] = gp.gopc
+		b.lastTurns[b.turns%uint64(len(b.lastTurns))] = gp.simWho()
 		b.turns++
 		b.digest = (b.digest ^ (uint64(v)<<48 | uint64(b.waiting)<<32 | gp.sim.id&0xffffffff)) * simDigestFactor
 	}

@@ -15,9 +15,8 @@ type simTable struct {
 	reseed func(o *simRunOptions)                // draws what comes from now on as these say
 	stats  func() (turns, digest, realIO uint64) // how often a goroutine got its turn, which ones, and how often one waited for the real world
 
-	// The go statements of the goroutines that had the last turns, by the number of the turn
-	// modulo their count.
-	lastTurns func() *[64]uintptr
+	lastTurns func() *[64]simWho // the goroutines that had them, by the number of the turn modulo their count
+	actor     func() simWho      // the goroutine for which the running goroutine reads or writes, see simActor
 
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() simMemoryUse
@@ -372,6 +371,7 @@ type simStall struct {
 // mutexes than holds has room for takes several.
 type simGoroutineInfo struct {
 	id          uint64
+	ordinal     uint32 // see simWho
 	process     uint32
 	interrupted bool                        // by simInterrupt
 	ended       bool                        // there are only mutexes, of goroutines that have ended
@@ -440,3 +440,9 @@ const (
 	simUseRead
 	simUseNone
 )
+
+// simWho names a goroutine in reports. It is zero for an unknown goroutine.
+type simWho struct {
+	started uintptr // its go statement
+	ordinal uint32  // in its process, from 1
+}

@@ -14,9 +14,8 @@ type table struct {
 	reseed func(o *runOptions)                   // draws what comes from now on as these say
 	stats  func() (turns, digest, realIO uint64) // how often a goroutine got its turn, which ones, and how often one waited for the real world
 
-	// The go statements of the goroutines that had the last turns, by the number of the turn
-	// modulo their count.
-	lastTurns func() *[64]uintptr
+	lastTurns func() *[64]who // the goroutines that had them, by the number of the turn modulo their count
+	actor     func() who      // the goroutine for which the running goroutine reads or writes, see actor
 
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() memoryUse
@@ -371,6 +370,7 @@ type stall struct {
 // mutexes than holds has room for takes several.
 type goroutineInfo struct {
 	id          uint64
+	ordinal     uint32 // see who
 	process     uint32
 	interrupted bool                  // by interrupt
 	ended       bool                  // there are only mutexes, of goroutines that have ended
@@ -440,4 +440,10 @@ const (
 	useNone
 )
 
-const tableVersion uint64 = 0xddae9ceb064a91d
+// who names a goroutine in reports. It is zero for an unknown goroutine.
+type who struct {
+	started uintptr // its go statement
+	ordinal uint32  // in its process, from 1
+}
+
+const tableVersion uint64 = 0x2c8d30c48bda927c

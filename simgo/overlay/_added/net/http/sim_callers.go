@@ -9,13 +9,19 @@ import (
 
 // See sim_callers.go in package runtime.
 
-type simCallers = [12]uintptr
+type simJob struct {
+	callers   [12]uintptr
+	goroutine struct {
+		started uintptr
+		ordinal uint32
+	}
+}
 
-//go:linkname simNoteCallers runtime.simNoteCallers
-func simNoteCallers() simCallers
+//go:linkname simNewJob runtime.simNewJob
+func simNewJob() simJob
 
 //go:linkname simWorkFor runtime.simWorkFor
-func simWorkFor(simCallers)
+func simWorkFor(simJob)
 
 //go:linkname simRoundTrip runtime.simRoundTrip
 func simRoundTrip(hostAndPort string) (status int)

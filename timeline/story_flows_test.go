@@ -1,0 +1,90 @@
+package timeline_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/timeline"
+)
+
+var (
+	firstHandler  = fact.Goroutine{Number: 5, Started: "server.go:9"}
+	secondHandler = fact.Goroutine{Number: 6, Started: "server.go:9"}
+	worker        = fact.Goroutine{Number: 2, Started: "worker.go:3"}
+)
+
+// twoRequests is a tale in which app serves two orders, and has a worker from its boot.
+func twoRequests() *tale {
+	l := &tale{shrunk: true, goroutine: worker}
+	l.boot("app", 1)
+	l.turns("app")
+	for _, g := range []fact.Goroutine{firstHandler, secondHandler} {
+		l.say("c1", "timer")
+		l.goroutine = fact.Goroutine{}
+		l.send("c1", "app", map[fact.Goroutine]string{firstHandler: "POST /first", secondHandler: "POST /second"}[g]+"/x7")
+		l.goroutine = g
+		l.turns("app")
+	}
+	return l
+}
+
+// stepWith returns the first step that begins with a text.
+func stepWith(t *testing.T, l *tale, text string) artifact.Step {
+	t.Helper()
+	steps := timeline.StorySteps(l.artifact("", "x7 is wrong"), timeline.StoryOptions{})
+	for _, s := range steps {
+		if strings.HasPrefix(s.Text, text) {
+			return s
+		}
+	}
+	t.Fatalf("the story lacks %q:\n%s", text, strings.Join(timeline.StoryLines(steps), "\n"))
+	return artifact.Step{}
+}
+
+// The goroutine says to which request a call belongs. The order of events does not.
+func TestStoryFollowsGoroutines(t *testing.T) {
+	for name, c := range map[string]struct {
+		caller     fact.Goroutine
+		afterTimer bool   // or else the second handler wakes the caller
+		want       string // the request whose flow has the call; empty for neither
+	}{
+		"a handler that has slept":        {firstHandler, true, "POST /first"},
+		"a handler that has got its lock": {firstHandler, false, "POST /first"},
+		"a worker that a handler wakes":   {worker, false, "POST /second"},
+		"a worker that ticks":             {worker, true, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := twoRequests()
+			l.goroutine = c.caller
+			began := len(l.records)
+			if c.afterTimer {
+				l.say("app", "timer")
+			}
+			l.send("app", "bank", "POST /charge/x7")
+			for i := began; i < len(l.records)-1; i++ { // all but the delivery is one event
+				l.records[i].Event = l.records[began].Event
+			}
+			call := stepWith(t, l, "POST /charge")
+			for _, request := range []string{"POST /first", "POST /second"} {
+				if got := stepWith(t, l, request).Flow == call.Flow; got != (request == c.want) {
+					t.Errorf("the call belongs to %s: %v", request, got)
+				}
+			}
+		})
+	}
+}
+
+// In a race, each handler has its own lifeline, although one go statement has started both.
+func TestStoryNamesHandlers(t *testing.T) {
+	l := twoRequests()
+	stall := fact.Switch{Goroutine: firstHandler, Stall: 1e9, Text: "stalls for 1s"}
+	l.say("app", "go/turns", str("interleaving", "words"), fact.Switches.Attr([]fact.Switch{stall}))
+	l.send("app", "c1", "200 OK to POST /second/x7")
+	for text, want := range map[string]string{"POST /first": "5 (server.go:9)", "POST /second": "6 (server.go:9)"} {
+		if got := stepWith(t, l, text).ToGoroutine; got != want {
+			t.Errorf("%s goes to goroutine %q, want %q", text, got, want)
+		}
+	}
+}
