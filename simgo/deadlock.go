@@ -179,7 +179,10 @@ func (w *waitGraph) describeDeadlock(stuck []*Goroutine) (f kernel.Failure, wait
 	shown := distinct(stuck)
 	stacks := slices.Clone(shown)
 	for _, g := range shown {
-		waiter := fact.Goroutine{Number: int(g.info.ordinal), Started: starter(g.info.started)}
+		waiter := places{}.goroutine(who{g.info.started, g.info.ordinal})
+		if waiter.Number == 0 {
+			waiter.Started = places{}.of(g.info.started)
+		}
 		wait := fact.LockWait{Node: g.Node.Name(), Goroutine: waiter, Since: g.Since, Lock: g.Lock}
 		holder := "the goroutine that has locked it is gone"
 		if holds := w.holds[g.Lock]; len(holds) > 0 {

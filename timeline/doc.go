@@ -80,12 +80,14 @@
 //
 // The story reads the facts of package kernel/fact, such as the request that a response answers. For an
 // older artifact it recovers the messages, statements and switches from the texts of the records. A story that is
-// told anew for such an artifact has no rival steps, no lost keys, and no waits but those of statements.
+// told anew for such an artifact lacks what needs other facts: waits, the goroutines that run during a stall, and
+// the steps that use the same path, key or row.
 //
-// A goroutine that serves a request stays with that flow while it sleeps or waits for a lock. Any other goroutine
-// works for the flow that wakes it. The trace names the goroutine of a disk operation, and of a write to a connection.
-// It cannot name the goroutine behind a library that writes for several at once, as gRPC does. What a timer does on
-// a callback node or with a disk counts toward the last request that the node was serving.
+// A goroutine that serves a request stays with that flow, also when another flow wakes it. Any other goroutine works
+// for the last flow that has woken it. After a timer, a goroutine continues its flow if that flow is unfinished.
+// The trace names the goroutine of a disk operation, and of a write to a connection. It cannot name the goroutine
+// behind a library that writes for several goroutines at once, as gRPC does. What a timer does on a callback node,
+// or with a disk, counts toward the last request that the node was serving.
 //
 // HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages of callback nodes are decoded. Other protocols,
 // and whatever is encrypted, appear as "TCP data".

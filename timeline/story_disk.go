@@ -67,7 +67,7 @@ func (s *story) readDisk(r *kernel.Record) {
 	f := d.file(name)
 	by, _ := fact.By.Of(r)
 	defer s.actAs(r, by)()
-	if s.now.flow.timed { // a client may wait for a goroutine that writes in batches
+	if s.now.flow.timed && s.unfinished(r.Node, s.now.flow) == nil { // a client may wait for a batch of writes
 		s.now.flow = cmp.Or(s.unfinished(r.Node, nil), s.now.flow)
 	}
 	if r.Kind == "disk/open" || r.Kind == "disk/read" || r.Kind == "disk/stat" {
@@ -132,7 +132,9 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	case c.op == "write" && count(r, "len") == 0:
 		return
 	case c.op == "write":
-		if c.entry = d.write; c.entry == nil || c.flow != s.now.flow || d.changes[len(d.changes)-1].file != f {
+		c.entry = d.write
+		continues := c.entry != nil && c.flow == s.now.flow && c.goroutine == s.now.goroutine
+		if !continues || d.changes[len(d.changes)-1].file != f {
 			c.entry, d.written = s.addDisk(r, detail, ""), 0
 		}
 		d.write, d.written = c.entry, d.written+count(r, "len")

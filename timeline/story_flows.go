@@ -40,8 +40,8 @@ type task struct {
 // assignment is the flow in which a goroutine has last run.
 type assignment struct {
 	flow *flow
-	// own says that the flow has started the goroutine, or that the goroutine has read the flow's request. It then stays
-	// with the flow when another flow wakes it, as by unlocking a mutex. Other goroutines work for whoever wakes them.
+	// own says that the flow has started the goroutine, or that the goroutine has read the flow's request. It then
+	// stays with the flow when another flow wakes it, as by unlocking a mutex.
 	own bool
 }
 
@@ -67,11 +67,18 @@ func (s *story) threadOf(r *kernel.Record) thread {
 	return thread{flow: cmp.Or(n.last, &flow{})} // its cause has no record, such as the end of a write
 }
 
-// wokenFlow returns the unfinished flow of the goroutine that a timer wakes, or nil. Without goroutines, as on a callback
-// node, it returns the last unfinished flow of the node.
+// ranInEvent returns the goroutines that run in the current event. ok is false if the event does not say.
+func (s *story) ranInEvent() (ran []fact.Goroutine, ok bool) {
+	if i := slices.IndexFunc(s.event, func(r kernel.Record) bool { return r.Kind == "go/turns" }); i >= 0 {
+		return fact.Ran.Of(&s.event[i])
+	}
+	return nil, false
+}
+
+// wokenFlow returns the unfinished flow of the goroutine that a timer wakes, or nil. Without goroutines, as on a
+// callback node, it returns the last unfinished flow of the node.
 func (s *story) wokenFlow(timer *kernel.Record) *flow {
-	turns := s.event[max(slices.IndexFunc(s.event, func(r kernel.Record) bool { return r.Kind == "go/turns" }), 0)]
-	ran, hasGoroutines := fact.Ran.Of(&turns)
+	ran, hasGoroutines := s.ranInEvent()
 	for _, g := range ran {
 		if f := s.assigned.get(task{timer.Node, timer.Boot, g.Number}).flow; f != nil {
 			return s.unfinished(timer.Node, f)
@@ -83,8 +90,8 @@ func (s *story) wokenFlow(timer *kernel.Record) *flow {
 	return s.unfinished(timer.Node, nil)
 }
 
-// unfinished returns the flow of the last operation or request that a node has not finished, or nil. If wanted is not nil,
-// only that flow counts.
+// unfinished returns the flow of the last operation or request that a node has not finished, or nil. If wanted is not
+// nil, only that flow counts.
 func (s *story) unfinished(node string, wanted *flow) *flow {
 	for _, c := range slices.Backward(s.node(node).calls) {
 		if wanted == nil || c.flow == wanted {
@@ -107,12 +114,19 @@ func (s *story) ownFlow(r *kernel.Record, g fact.Goroutine) *flow {
 	return nil
 }
 
+// assignReader gives the current flow to the goroutine that reads its request. That goroutine is the first to run.
+func (s *story) assignReader(delivery *kernel.Record) {
+	if ran, _ := s.ranInEvent(); len(ran) > 0 {
+		s.assigned.set(task{delivery.Node, delivery.Boot, ran[0].Number}, assignment{s.now.flow, true})
+	}
+}
+
 // assign notes for which flow the goroutines work that have run in an event.
 func (s *story) assign(r *kernel.Record, ran []fact.Goroutine) {
-	for i, g := range ran {
-		key := task{r.Node, r.Boot, g.Number}
-		if hasRead := i == 0 && s.requestedIn == r.Event; hasRead || s.ownFlow(r, g) == nil {
-			s.assigned.set(key, assignment{s.now.flow, hasRead || s.assigned.get(key).flow == nil})
+	for _, g := range ran {
+		if key := (task{r.Node, r.Boot, g.Number}); s.ownFlow(r, g) == nil {
+			isNew := s.assigned.get(key).flow == nil
+			s.assigned.set(key, assignment{s.now.flow, isNew})
 		}
 	}
 }

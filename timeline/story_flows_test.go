@@ -30,6 +30,13 @@ func twoRequests() *tale {
 	return l
 }
 
+// joinEvents makes one event of the records from a place on, except the last record.
+func (t *tale) joinEvents(from int) {
+	for i := from; i < len(t.records)-1; i++ {
+		t.records[i].Event = t.records[from].Event
+	}
+}
+
 // stepWith returns the first step that begins with a text.
 func stepWith(t *testing.T, l *tale, text string) artifact.Step {
 	t.Helper()
@@ -63,9 +70,7 @@ func TestStoryFollowsGoroutines(t *testing.T) {
 				l.say("app", "timer")
 			}
 			l.send("app", "bank", "POST /charge/x7")
-			for i := began; i < len(l.records)-1; i++ { // all but the delivery is one event
-				l.records[i].Event = l.records[began].Event
-			}
+			l.joinEvents(began)
 			call := stepWith(t, l, "POST /charge")
 			for _, request := range []string{"POST /first", "POST /second"} {
 				if got := stepWith(t, l, request).Flow == call.Flow; got != (request == c.want) {
@@ -73,6 +78,30 @@ func TestStoryFollowsGoroutines(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+// A handler gets the next request on its connection while another request of its last flow still waits.
+func TestStoryFollowsAHandlerToItsNextRequest(t *testing.T) {
+	l := &tale{shrunk: true}
+	serve := func(request string, handler fact.Goroutine) {
+		l.goroutine = fact.Goroutine{}
+		l.send("c1", "app", request)
+		l.goroutine = handler
+	}
+	l.say("c1", "timer")
+	serve("GET /slow", firstHandler)
+	l.turns("app")
+	serve("GET /quick", secondHandler)
+	l.turns("app")
+	l.send("app", "c1", "200 OK to GET /quick")
+	l.say("c1", "timer")
+	serve("POST /next/x7", secondHandler)
+	began := len(l.records) - 1
+	l.send("app", "bank", "POST /charge/x7")
+	l.joinEvents(began)
+	if stepWith(t, l, "POST /charge").Flow != stepWith(t, l, "POST /next").Flow {
+		t.Error("the call belongs to the handler's earlier request")
 	}
 }
 

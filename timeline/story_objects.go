@@ -38,9 +38,12 @@ func (e *entry) uses() (list []use) {
 	return list
 }
 
-// names reports whether a step asks for an object with one of these names.
-func (e *entry) names(names ...string) bool {
-	return slices.ContainsFunc(e.access.Objects, func(o fact.Object) bool { return slices.Contains(names, o.Name) })
+// subject returns the name of the first object that a step asks for, or "".
+func (e *entry) subject() string {
+	if len(e.access.Objects) == 0 {
+		return ""
+	}
+	return e.access.Objects[0].Name
 }
 
 // failedFlows returns the steps of the flows that the failure is about, the latest flow first.

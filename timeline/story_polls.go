@@ -31,8 +31,8 @@ func pollOf(e *entry) poll {
 		return poll{topic: e.topic}
 	}
 	p := poll{route: route{e.Node, e.To}, topic: stableOf(e.topic), answer: stableOf(e.outcome())}
-	if e.access.Changes && len(e.access.Objects) > 0 {
-		p.changes = e.access.Objects[0].Name
+	if e.access.Changes {
+		p.changes = e.subject()
 	}
 	return p
 }

@@ -61,7 +61,8 @@ func (s *story) readTurns(r *kernel.Record) {
 		}
 	}
 	s.waits = slices.DeleteFunc(s.waits, func(w fact.LockWait) bool {
-		begins := w.Node == r.Node && w.Since == r.Time && slices.Contains(ran, w.Goroutine)
+		mayHaveRun := w.Goroutine.Number == 0 || slices.Contains(ran, w.Goroutine)
+		begins := w.Node == r.Node && w.Since == r.Time && mayHaveRun
 		if begins {
 			s.addLockWait(r, w)
 		}
@@ -122,7 +123,7 @@ func (s *story) resume(r *kernel.Record) *flow {
 }
 
 // nameGoroutines says which goroutine takes each step on the nodes that have a race. The first goroutine of a flow on
-// a node stands in for an unknown goroutine, as that of a log line.
+// a node stands in for an unknown goroutine, as for a log line.
 func (s *story) nameGoroutines(chosen []*entry) {
 	type work struct {
 		node string

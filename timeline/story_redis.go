@@ -25,11 +25,16 @@ func (s *story) readLostKeys(r *kernel.Record) {
 	boot.by.note(Sentence(r))
 	loss, _ := fact.LostKeys.Of(r)
 	s.losses = append(s.losses, keyLoss{loss, boot})
+	lost := map[string]bool{}
+	for _, key := range slices.Concat(loss.Named, loss.Others) {
+		lost[key] = true
+	}
+	isLost := func(key fact.Object) bool { return lost[key.Name] }
 	for _, e := range slices.Backward(s.entries) {
 		if e.Kind == artifact.StepBoot && e.Node == boot.Node && e != boot {
 			break
 		}
-		e.forgotten = e.forgotten || e.To == boot.Node && (e.names(loss.Named...) || e.names(loss.Others...))
+		e.forgotten = e.forgotten || e.To == boot.Node && slices.ContainsFunc(e.access.Objects, isLost)
 	}
 }
 

@@ -80,7 +80,7 @@ func (s *story) isRoutine(e *entry) bool {
 	if s.a.Schedule != nil && time.Duration(e.Time) < s.a.Schedule.Ready {
 		return time.Duration(s.removed.Time) >= s.a.Schedule.Ready
 	}
-	reads := !e.access.Changes && (e.transaction != nil || !e.command && len(e.access.Objects) > 0)
+	reads := !e.access.Changes && (e.transaction != nil || !e.command && e.subject() != "")
 	return reads && !e.background && !e.named
 }
 
@@ -244,7 +244,7 @@ func (s *story) namedFlows() []*entry {
 	if f := s.a.Report.Failure; f != nil {
 		said := wordsOf(withoutStacks(f))
 		list = append(list, s.latestFirst(func(e *entry) bool {
-			return e.transaction != nil && e.transaction.committed && e.access.Changes && e.names(said...)
+			return e.transaction != nil && e.transaction.committed && e.access.Changes && slices.Contains(said, e.subject())
 		})...)
 	}
 	return list
@@ -287,8 +287,8 @@ func (e *entry) values() map[string]bool {
 		text += " " + e.response.topic
 	}
 	values := valuesOf(text)
-	if e.command && len(e.access.Objects) > 0 {
-		values["key "+e.access.Objects[0].Name] = true
+	if e.command && e.subject() != "" {
+		values["key "+e.subject()] = true
 	}
 	return values
 }

@@ -27,8 +27,6 @@ type traffic struct {
 	pending []*entry                        // requests whose response has not arrived
 	spoken  map[route]bool                  // links whose protocol the trace has words for
 	dials   map[route]bool                  // links on which connections were asked for
-
-	requestedIn uint64 // the last event in which a request has arrived
 }
 
 // route is one direction of a link.
@@ -245,7 +243,8 @@ func (s *story) deliver(r *kernel.Record, e *entry) {
 		s.now = thread{flow: e.flow}
 	}
 	if e.Kind == artifact.StepRequest && !e.segment {
-		s.node(r.Node).serving, s.requestedIn = true, r.Event
+		s.node(r.Node).serving = true
+		s.assignReader(r)
 	}
 	if e.request != nil {
 		s.pending = slices.DeleteFunc(s.pending, func(p *entry) bool { return p == e.request })

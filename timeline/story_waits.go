@@ -12,9 +12,7 @@ import (
 // unanswered returns the requests and statements for which a running node has long waited at the end of
 // the run, the oldest first.
 func (s *story) unanswered() []*entry {
-	list := slices.DeleteFunc(slices.Clone(s.pending), func(e *entry) bool {
-		return e.response != nil || !e.arrived || e.connection.Dialer == "" // an older trace does not say who has hung up
-	})
+	list := slices.DeleteFunc(slices.Clone(s.pending), func(e *entry) bool { return e.response != nil || !e.arrived })
 	for session := range maps.Values(s.sessions) {
 		if session.running() {
 			list = append(list, session.last)
@@ -22,7 +20,8 @@ func (s *story) unanswered() []*entry {
 	}
 	list = slices.DeleteFunc(list, func(e *entry) bool {
 		givenUp := s.node(e.Node).client && e.flow != nil && e.flow.operation && e.flow.answered
-		return e.Lost || givenUp || s.node(e.Node).crashed > e.order || time.Duration(s.end()-e.Time) < lateAfter
+		isOld := e.connection.Dialer == "" // an older trace does not say who has hung up
+		return e.Lost || givenUp || isOld || s.node(e.Node).crashed > e.order || time.Duration(s.end()-e.Time) < lateAfter
 	})
 	slices.SortFunc(list, func(a, b *entry) int { return a.order - b.order })
 	return list

@@ -150,7 +150,8 @@ func (t *tale) command(from, to, request, reply string) {
 func (t *tale) sql(session, text, result string, commits bool) (transaction []kernel.Attr) {
 	transaction = []kernel.Attr{str("client", "app"), num("transaction", int64(len(t.records)))}
 	statement := []kernel.Attr{
-		str("text", text), str("session", session), str("brief", text), fact.Uses.Attr(accessOf(text)),
+		str("text", text), str("session", session), str("brief", text),
+		fact.Uses.Attr(accessOf(text)), fact.Via.Attr(fact.Connection{Dialer: "app"}),
 	}
 	t.say("app", "timer")
 	t.say("db", "sql/statement", slices.Concat(transaction, statement)...)

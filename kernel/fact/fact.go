@@ -30,7 +30,7 @@ const (
 	// Point is the named point that has triggered a fault. It is on fault/fire.
 	Point Key[string] = prefix + "point"
 	// Ran has the goroutines that have run, in the order of their first turns. It leaves out those that no line of
-	// the program has started. It is on go/turns.
+	// the program has started, and covers the last 64 turns of an event. It is on go/turns.
 	Ran Key[[]Goroutine] = prefix + "goroutines"
 	// By is the goroutine that has asked for an operation on a file. It is on the records of a disk.
 	By Key[Goroutine] = prefix + "by"
@@ -170,7 +170,7 @@ type Switch struct {
 // LockWait is a goroutine's wait for a lock that is never unlocked.
 type LockWait struct {
 	Node      string      `json:"node"`
-	Goroutine Goroutine   `json:"goroutine"`
+	Goroutine Goroutine   `json:"goroutine"` // if [Ran] leaves it out, it has no number
 	Since     kernel.Time `json:"since"`
 	Lock      int         `json:"lock"`
 	LockedAt  string      `json:"locked_at,omitempty"` // empty if the holder is gone
