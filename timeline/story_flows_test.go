@@ -15,8 +15,8 @@ var (
 	worker        = fact.Goroutine{Number: 2, Started: "worker.go:3"}
 )
 
-// twoRequests is a tale in which app serves two orders, and has a worker from its boot.
-func twoRequests() *tale {
+// twoRequests is a tale in which app serves two orders, and has a worker from its boot. The first handler may wake it.
+func twoRequests(wakesWorker bool) *tale {
 	l := &tale{shrunk: true, goroutine: worker}
 	l.boot("app", 1)
 	l.turns("app")
@@ -25,7 +25,9 @@ func twoRequests() *tale {
 		l.goroutine = fact.Goroutine{}
 		l.send("c1", "app", map[fact.Goroutine]string{firstHandler: "POST /first", secondHandler: "POST /second"}[g]+"/x7")
 		l.goroutine = g
-		l.turns("app")
+		if l.turns("app"); wakesWorker && g == firstHandler {
+			l.also("app", "go/turns", fact.Ran.Attr([]fact.Goroutine{worker}))
+		}
 	}
 	return l
 }
@@ -63,7 +65,7 @@ func TestStoryFollowsGoroutines(t *testing.T) {
 		"a worker that ticks":             {worker, true, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
-			l := twoRequests()
+			l := twoRequests(!c.afterTimer)
 			l.goroutine = c.caller
 			began := len(l.records)
 			if c.afterTimer {
@@ -107,7 +109,7 @@ func TestStoryFollowsAHandlerToItsNextRequest(t *testing.T) {
 
 // In a race, each handler has its own lifeline, although one go statement has started both.
 func TestStoryNamesHandlers(t *testing.T) {
-	l := twoRequests()
+	l := twoRequests(false)
 	stall := fact.Switch{Goroutine: firstHandler, Stall: 1e9, Text: "stalls for 1s"}
 	l.say("app", "go/turns", str("interleaving", "words"), fact.Switches.Attr([]fact.Switch{stall}))
 	l.send("app", "c1", "200 OK to POST /second/x7")
