@@ -47,6 +47,7 @@
 //     with the last disk operations and the last message of the event that broke an invariant;
 //   - hit steps: what a fault has lost, held up or interrupted;
 //   - rival steps: changes by others to a file, an object, a key or a row that the failed work uses;
+//   - concurrent requests: in a run without faults, what the server does for other clients during the failed work;
 //   - lost keys: the commands that have used a key which a crash of Redis has lost;
 //   - lost writes: what background work has written, and the power loss has undone;
 //   - missing steps: what only the passing run does, and what a stopped node does next there;

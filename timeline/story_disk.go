@@ -29,8 +29,8 @@ type file struct {
 	served *flow  // the last flow that has changed it for a client
 	lostBy *entry // the fault that has undone its creation
 
-	removed bool // by the program
-	sought  bool // the program has looked for it since a power loss has changed it
+	removedBy *entry // the step with which the program has removed it
+	sought    bool   // the program has looked for it since a power loss has changed it
 }
 
 // fileLoss is a power loss that has undone changes to files.
@@ -86,6 +86,9 @@ func (s *story) readDisk(r *kernel.Record) {
 		if f.lostBy != nil && f.served != nil {
 			f.lostBy.with = append(f.lostBy.with, s.addDisk(r, attached, "does not find "+name))
 			f.lostBy = nil
+		}
+		if removal := f.removedBy; removal != nil && len(removal.with) == 0 && removal.goroutine != by {
+			removal.with = append(removal.with, s.addDisk(r, attached, diskText(r)))
 		}
 	case outcome == "eof", outcome == "exist":
 	case outcome != "", r.Kind == "disk/corrupt", r.Kind == "disk/wipe", r.Kind == "disk/swap":
@@ -148,8 +151,10 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	default:
 		c.entry = s.addDisk(r, detail, diskText(r))
 	}
-	c.file.removed = c.file.removed || c.op == "unlink"
-	if c.op == "rename" {
+	switch c.op {
+	case "unlink":
+		f.removedBy = c.entry
+	case "rename":
 		f.name = get(r, "to")
 		d.files[f.name] = f
 	}
@@ -187,7 +192,7 @@ func (s *story) losePower(r *kernel.Record, d *diskState) {
 			f.lostBy = by
 		}
 		f.sought = false
-		if op == "link" && f.removed && f.name == name { // a scratch file is gone either way
+		if op == "link" && f.removedBy != nil && f.name == name { // a scratch file is gone either way
 			files = slices.DeleteFunc(files, func(other *file) bool { return other == f })
 			d.forget(f)
 			continue

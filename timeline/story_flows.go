@@ -29,6 +29,7 @@ type thread struct {
 	timed bool // a timer woke it, and no message has arrived since
 
 	goroutine fact.Goroutine // that has led to the current record; zero if it is not known
+	byHandler bool           // that goroutine serves the flow's request, see assignment.own
 }
 
 // task identifies a goroutine in a run.
@@ -133,8 +134,8 @@ func (s *story) assign(r *kernel.Record, ran []fact.Goroutine) {
 
 // actAs makes the next entries those of a goroutine and its flow, until restore is called.
 func (s *story) actAs(r *kernel.Record, g fact.Goroutine) (restore func()) {
-	before := s.now
-	s.now.goroutine, s.now.flow = g, cmp.Or(s.ownFlow(r, g), s.now.flow)
+	before, own := s.now, s.ownFlow(r, g)
+	s.now.goroutine, s.now.byHandler, s.now.flow = g, own != nil, cmp.Or(own, s.now.flow)
 	return func() { s.now = before }
 }
 

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
@@ -93,7 +94,7 @@ func (s *story) findRivals() {
 			first, last := steps[0], steps[len(steps)-1]
 			for _, u := range usesOf(steps) {
 				for _, e := range changes[u.object] {
-					isDuring := e.order > first.order && e.order < last.order
+					isDuring := cmp.Or(e.response, e).order > first.order && e.order < last.order
 					isNews := len(changes[u.object]) <= fewChanges && !e.isCommon() && !failed[e.flow]
 					isOwn := e.flow == first.flow && e.goroutine == u.by
 					if !isOwn && (isDuring || isNews && !onlyDuring) {
@@ -112,8 +113,12 @@ func (s *story) addRival(e, own *entry) {
 		return
 	}
 	e.isRival, s.rivals = true, append(s.rivals, e)
-	if len(e.lines) > 0 && !s.node(e.Node).client {
+	switch {
+	case s.node(e.Node).client:
+	case len(e.lines) > 0:
 		e.note("from " + shown(strings.Join(e.lines[:min(len(e.lines), maxNames)], " ← ")))
+	case e.goroutine.Number != 0 && !e.byHandler: // no request explains it
+		e.note("by goroutine " + goroutineName(e.goroutine))
 	}
 	if own != nil {
 		s.rivals = append(s.rivals, own)
@@ -122,3 +127,26 @@ func (s *story) addRival(e, own *entry) {
 
 // rivalSteps offers the changes that findRivals has noted, each with the step of the failed work that it meets.
 func (s *story) rivalSteps() []*entry { return s.rivals }
+
+// concurrentRequests offers the requests of other clients that a server has had in progress together with a request of
+// the failed work. They may have met in the server's memory, which the trace does not show. A fault is the likelier
+// cause, so a run with faults gets none.
+func (s *story) concurrentRequests() (list []*entry) {
+	if len(s.fired) > 0 {
+		return nil
+	}
+	requests := s.latestFirst(func(e *entry) bool {
+		return e.Kind == artifact.StepRequest && e.isStep() && !e.Lost && s.node(e.Node).client
+	})
+	endsAfter := func(e, other *entry) bool { return e.response != nil && e.response.order > other.order }
+	for _, own := range requests {
+		if own.chosen && (own.flow == s.failing || own.flow.about) {
+			for _, e := range requests {
+				if e.To == own.To && e.flow != own.flow && endsAfter(e, own) && endsAfter(own, e) {
+					list = append(list, e)
+				}
+			}
+		}
+	}
+	return list
+}

@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Another request changes things in the middle of the request that the failure names. The story has the change to
@@ -77,4 +80,43 @@ func TestStoryTellsACleanerFromAHeartbeat(t *testing.T) {
 	if has(t, story, "10 times: PUT /alive"); strings.Count(story, "polls") != 1 {
 		t.Errorf("the cleaner counts as a poll:\n%s", story)
 	}
+}
+
+// Two withdrawals overlap at a server that keeps its balance in memory. Neither is recorded as an operation.
+func TestStoryHasConcurrentRequests(t *testing.T) {
+	l := &tale{shrunk: true}
+	l.ask("c1", "bank", "POST /earlier")
+	for _, request := range []string{"POST /withdraw?by=bob", "POST /withdraw?by=ann"} {
+		l.say("c1", "timer")
+		l.send("c1", "bank", request)
+	}
+	l.send("bank", "c1", "200 OK to POST /withdraw?by=bob")
+	l.send("bank", "c1", "200 OK to POST /withdraw?by=ann")
+	has(t, l.story("c1", "the account is overdrawn"), "by=bob", "by=ann", "!earlier")
+}
+
+// The story says that another goroutine has removed the file, and which call has then failed.
+func TestStoryOfARemovedFile(t *testing.T) {
+	l := &tale{}
+	use := func(g fact.Goroutine, op string, more ...kernel.Attr) {
+		l.say("app", "disk/"+op, append(more, str("file", "part"), fact.By.Attr(g))...)
+	}
+	l.say("c1", "timer")
+	l.send("c1", "app", "PUT /photo")
+	l.goroutine = firstHandler
+	l.turns("app")
+	use(firstHandler, "open", str("created", "true"))
+	use(worker, "remove")
+	use(firstHandler, "rename", str("to", "photo"), str("outcome", "not-exist"))
+	l.send("app", "c1", "500 to PUT /photo")
+	has(t, l.story("c1", "the upload has failed"), "creates part |", "removes part [by goroutine 2 (worker.go:3)]",
+		"renames part to photo, which fails: not-exist")
+}
+
+func TestStoryCountsPollsWithOtherResults(t *testing.T) {
+	l := &tale{}
+	for i := range 10 {
+		l.sql("1", "SELECT count(*) FROM beats", fmt.Sprint("count=", min(i, 3)), false)
+	}
+	has(t, l.story("", "m"), "7 times: SELECT count(*) FROM beats [and 3 more with another result]")
 }

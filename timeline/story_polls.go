@@ -109,17 +109,22 @@ func (s *story) pollSummaries() (summaries []artifact.Step) {
 	for _, topic := range topics[:min(len(topics), maxPolls)] {
 		first := byTopic[topic][0]
 		text := describePolls(byTopic[topic]) + needed[topic] + ": " + human.Shorten(first.topic, maxPollText)
-		summaries = append(summaries, artifact.Step{Kind: artifact.StepSummary, Text: text, Note: first.emptyResult()})
+		summaries = append(summaries, artifact.Step{Kind: artifact.StepSummary, Text: text, Note: s.pollResult(first)})
 	}
 	return summaries
 }
 
-// emptyResult returns the result of a poll that finds nothing, and otherwise "".
-func (e *entry) emptyResult() string {
-	if e.foundNothing {
-		return e.outcome()
+// pollResult returns the result of a poll that finds nothing. Of another poll it counts the repeats that had
+// other results.
+func (s *story) pollResult(poll *entry) string {
+	if poll.foundNothing {
+		return poll.outcome()
 	}
-	return ""
+	others := s.where(func(e *entry) bool { return e.timed && !e.poll && !e.callback && e.topic == poll.topic })
+	if len(others) == 0 {
+		return ""
+	}
+	return fmt.Sprintf("and %d more with another result", len(others))
 }
 
 // describePolls is like "checkout polls bank, stock every 50ms, 412 times".

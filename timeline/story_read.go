@@ -43,6 +43,7 @@ type entry struct {
 	by           *entry // the fault that did so; nil for a random decision
 
 	goroutine fact.Goroutine // zero if it is not known
+	byHandler bool           // as in the type thread
 	access    fact.Access    // to the data of its receiver, or to a file
 
 	exchange  // of a message
@@ -286,7 +287,8 @@ func (s *story) readRemark(r *kernel.Record) {
 func (s *story) add(r *kernel.Record, kind artifact.StepKind, role role, text string) *entry {
 	s.added++
 	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: shown(r.Node), Text: text},
-		order: s.added, role: role, flow: s.now.flow, goroutine: s.now.goroutine, named: shares(s.values, text)}
+		order: s.added, role: role, flow: s.now.flow, named: shares(s.values, text)}
+	e.goroutine, e.byHandler = s.now.goroutine, s.now.byHandler
 	e.topic, e.began, e.background = text, e.Time, s.inBackground(r.Node)
 	s.entries = append(s.entries, e)
 	return e

@@ -29,6 +29,7 @@ var rules = []rule{
 	{offer: (*story).failedWork, most: 16, apart: true},
 	{offer: (*story).hitSteps, most: 8},
 	{offer: (*story).rivalSteps, most: 2 * maxRivals},
+	{offer: (*story).concurrentRequests, most: maxRivals, apart: true},
 	{offer: (*story).lostKeys, most: 4},
 	{offer: (*story).lostWrites, most: 3},
 	{offer: (*story).missingSteps, most: 6},

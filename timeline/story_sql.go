@@ -106,7 +106,8 @@ func (s *story) addStatement(r *kernel.Record, l route, t *transaction, connecti
 		text = oldStatement(r)
 	}
 	e := s.addMessage(r, l, primary, text)
-	e.connection, e.goroutine = connection, s.writers.get(connection).goroutine
+	client := s.writers.get(connection)
+	e.connection, e.goroutine, e.byHandler = connection, client.goroutine, client.byHandler
 	e.access, _ = fact.Uses.Of(r)
 	s.strikeCall(e)
 	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil
