@@ -25,8 +25,9 @@ type flow struct {
 
 // thread says what an event continues.
 type thread struct {
-	flow  *flow
-	timed bool // a timer woke it, and no message has arrived since
+	flow     *flow
+	timed    bool   // a timer woke it, and no message has arrived since
+	unreadAt string // the node at which its request has just arrived
 
 	goroutine fact.Goroutine // that has led to the current record; zero if it is not known
 	byHandler bool           // that goroutine serves the flow's request, see assignment.own
@@ -115,11 +116,15 @@ func (s *story) ownFlow(r *kernel.Record, g fact.Goroutine) *flow {
 	return nil
 }
 
-// assignReader gives the current flow to the goroutine that reads its request. That goroutine is the first to run.
-func (s *story) assignReader(delivery *kernel.Record) {
-	if ran, _ := s.ranInEvent(); len(ran) > 0 {
-		s.assigned.set(task{delivery.Node, delivery.Boot, ran[0].Number}, assignment{s.now.flow, true})
+// assignReader gives the current flow to the goroutine that reads its request. That goroutine runs first in the event
+// after the request's arrival.
+func (s *story) assignReader(first *kernel.Record) {
+	if s.now.unreadAt == first.Node {
+		if ran, _ := s.ranInEvent(); len(ran) > 0 {
+			s.assigned.set(task{first.Node, first.Boot, ran[0].Number}, assignment{s.now.flow, true})
+		}
 	}
+	s.now.unreadAt = ""
 }
 
 // assign notes for which flow the goroutines work that have run in an event.

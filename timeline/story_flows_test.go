@@ -99,9 +99,7 @@ func TestStoryFollowsAHandlerToItsNextRequest(t *testing.T) {
 	l.send("app", "c1", "200 OK to GET /quick")
 	l.say("c1", "timer")
 	serve("POST /next/x7", secondHandler)
-	began := len(l.records) - 1
 	l.send("app", "bank", "POST /charge/x7")
-	l.joinEvents(began)
 	if stepWith(t, l, "POST /charge").Flow != stepWith(t, l, "POST /next").Flow {
 		t.Error("the call belongs to the handler's earlier request")
 	}

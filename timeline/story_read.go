@@ -218,6 +218,7 @@ func (s *story) readEvent() {
 		s.readLogs(first.Event - 1)
 	}
 	s.now = s.threadOf(first)
+	s.assignReader(first)
 	for i := range s.event {
 		r := &s.event[i]
 		// Log lines have no place in the trace. A program usually logs after something has woken it, and

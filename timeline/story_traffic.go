@@ -243,8 +243,7 @@ func (s *story) deliver(r *kernel.Record, e *entry) {
 		s.now = thread{flow: e.flow}
 	}
 	if e.Kind == artifact.StepRequest && !e.segment {
-		s.node(r.Node).serving = true
-		s.assignReader(r)
+		s.node(r.Node).serving, s.now.unreadAt = true, r.Node
 	}
 	if e.request != nil {
 		s.pending = slices.DeleteFunc(s.pending, func(p *entry) bool { return p == e.request })
