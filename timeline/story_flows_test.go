@@ -20,10 +20,10 @@ func twoRequests(wakesWorker bool) *tale {
 	l := &tale{shrunk: true, goroutine: worker}
 	l.boot("app", 1)
 	l.turns("app")
-	for _, g := range []fact.Goroutine{firstHandler, secondHandler} {
+	for i, g := range []fact.Goroutine{firstHandler, secondHandler} {
 		l.say("c1", "timer")
 		l.goroutine = fact.Goroutine{}
-		l.send("c1", "app", map[fact.Goroutine]string{firstHandler: "POST /first", secondHandler: "POST /second"}[g]+"/x7")
+		l.send("c1", "app", []string{"POST /first/x7", "POST /second/x7"}[i])
 		l.goroutine = g
 		if l.turns("app"); wakesWorker && g == firstHandler {
 			l.also("app", "go/turns", fact.Ran.Attr([]fact.Goroutine{worker}))

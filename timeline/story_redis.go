@@ -56,9 +56,11 @@ func (s *story) nameLostKeys(chosen []*entry) {
 	for _, loss := range s.losses {
 		var used []string
 		for _, e := range steps {
+			if e.To != loss.boot.Node && e.Kind != artifact.StepMissing {
+				continue
+			}
 			for _, key := range e.access.Objects {
-				isLost := (e.To == loss.boot.Node || e.Kind == artifact.StepMissing) && slices.Contains(loss.Others, key.Name)
-				if isLost && !slices.Contains(used, key.Name) {
+				if slices.Contains(loss.Others, key.Name) && !slices.Contains(used, key.Name) {
 					used = append(used, key.Name)
 				}
 			}

@@ -245,7 +245,8 @@ func (s *story) namedFlows() []*entry {
 	if f := s.a.Report.Failure; f != nil {
 		said := wordsOf(withoutStacks(f))
 		list = append(list, s.latestFirst(func(e *entry) bool {
-			return e.transaction != nil && e.transaction.committed && e.access.Changes && slices.Contains(said, e.subject())
+			isCommitted := e.transaction != nil && e.transaction.committed
+			return isCommitted && e.access.Changes && slices.Contains(said, e.subject())
 		})...)
 	}
 	return list

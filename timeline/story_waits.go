@@ -21,7 +21,8 @@ func (s *story) unanswered() []*entry {
 	list = slices.DeleteFunc(list, func(e *entry) bool {
 		givenUp := s.node(e.Node).client && e.flow != nil && e.flow.operation && e.flow.answered
 		isOld := e.connection.Dialer == "" // an older trace does not say who has hung up
-		return e.Lost || givenUp || isOld || s.node(e.Node).crashed > e.order || time.Duration(s.end()-e.Time) < lateAfter
+		hasCrashed := s.node(e.Node).crashed > e.order
+		return e.Lost || givenUp || isOld || hasCrashed || time.Duration(s.end()-e.Time) < lateAfter
 	})
 	slices.SortFunc(list, func(a, b *entry) int { return a.order - b.order })
 	return list
