@@ -29,8 +29,11 @@ type stall struct {
 
 // lockWaitsOf returns the waits for locks with which a run has failed.
 func lockWaitsOf(a *artifact.Artifact) []fact.LockWait {
+	if a.Report.Failure.Kind != "deadlock" {
+		return nil
+	}
 	for r, err := range a.Records() {
-		if err != nil || a.Report.Failure.Kind != "deadlock" {
+		if err != nil {
 			break
 		}
 		if waits, ok := fact.LockWaits.Of(&r); ok {
