@@ -18,9 +18,11 @@ func (b *bench) prepareEdits(j job) error {
 		return err
 	}
 	work = []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(b.w.Root)+"/") + "\nuse .\n")
+	// Under this path the copy can import the internal packages of the examples.
+	const goMod = "module github.com/hmdsefi/faultline/docs/examples/edited\n\ngo 1.26.0\n"
 	err = errors.Join(
 		os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))),
-		os.WriteFile(filepath.Join(dir, "go.mod"), []byte("module example.com/edited\n\ngo 1.26.0\n"), 0o600),
+		os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o600),
 		os.WriteFile(filepath.Join(dir, "go.work"), work, 0o600))
 	if err != nil {
 		return err
