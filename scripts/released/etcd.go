@@ -10,7 +10,7 @@ var etcdUnpinned = []string{"google.golang.org/grpc"}
 var etcdBugs = []bug{
 	{
 		Name: "etcd-early-answer", Short: "etcd v3.5.4 confirms a write before it is on disk", What: "a single member confirms a write before it is on disk",
-		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1", Seed: 170,
+		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1", Seed: 1223,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
 		Size: "1 fault, 3 requests",
 	},
