@@ -41,7 +41,7 @@ func TestDiagramLeadsToTheTimeline(t *testing.T) {
 	for _, dark := range []bool{false, true} {
 		b := open(t, pageOf(t, a), options{dark: dark})
 		b.expect("document.getElementById('sequence').getBoundingClientRect().top < innerHeight / 3", "true")
-		b.expect("[...document.querySelectorAll('.sequence .name')].map((e) => e.textContent).join().includes('n1,goroutine A,n1,goroutine B')", "true")
+		b.expect("[...document.querySelectorAll('.sequence .name')].map((e) => e.textContent).join().endsWith('n1,goroutine,n1')", "true")
 		b.expect("getComputedStyle(document.querySelector('.sequence .name')).fill === getComputedStyle(document.body).color", "true")
 		b.click(".sequence .switch .row")
 		b.expect(details+".querySelector('mark').textContent", " 170    a.mu.Lock()")
