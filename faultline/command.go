@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/faultline/internal/image"
+	"github.com/hmdsefi/faultline/internal/runner/world/image"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"

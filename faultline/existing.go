@@ -4,8 +4,8 @@ import (
 	"math"
 	"testing"
 
-	"github.com/hmdsefi/faultline/faultline/internal/ordinary"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/ordinary"
 	"github.com/hmdsefi/faultline/internal/runner/suite"
 	"github.com/hmdsefi/faultline/simgo"
 )

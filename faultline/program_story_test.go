@@ -11,7 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline/internal/unit"
+	"github.com/hmdsefi/faultline/internal/runner/unit"
 )
 
 // fetchBody returns the body of an answer, or "".

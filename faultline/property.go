@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/faultline/internal/antithesis"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/antithesis"
 	"github.com/hmdsefi/faultline/kernel"
 )
 

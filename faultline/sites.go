@@ -4,8 +4,8 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline/internal/startup"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/startup"
 )
 
 // watchCalls makes programs announce their calls, if the run needs that. It comes before the programs start, so that

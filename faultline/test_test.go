@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline/internal/unit"
+	"github.com/hmdsefi/faultline/internal/runner/unit"
 )
 
 func TestBodyHasEverythingOfATest(t *testing.T) {

@@ -156,7 +156,7 @@ func TrimInternalFrames(stack string) string {
 var simulatorFrames = []string{
 	"github.com/hmdsefi/faultline/kernel.", "github.com/hmdsefi/faultline/simnet", "github.com/hmdsefi/faultline/simdisk.",
 	"github.com/hmdsefi/faultline/fault.", "github.com/hmdsefi/faultline/faultline.runConfig.", "github.com/hmdsefi/faultline/faultline.(*World).",
-	"github.com/hmdsefi/faultline/faultline/internal/startup.",
+	"github.com/hmdsefi/faultline/internal/runner/world/startup.",
 	"iter.Pull", "created by ",
 }
 
