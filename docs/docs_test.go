@@ -212,7 +212,7 @@ func TestTraceKinds(t *testing.T) {
 			t.Errorf("reference/formats.md lacks %s", kind)
 		}
 	}
-	for _, file := range []string{"kernel/sim.go", "simnet/trace.go", "simnet/stream/record.go", "simnet/stream/effect.go", "simdisk/record.go", "fault/inject.go", "faultline/world.go"} {
+	for _, file := range []string{"kernel/sim.go", "simnet/trace.go", "simnet/stream/record.go", "simnet/stream/effect.go", "simdisk/record.go", "fault/inject.go", "internal/runner/world/clients/clients.go"} {
 		for _, m := range recordKind.FindAllStringSubmatch(read(t, filepath.Join(root(t), filepath.FromSlash(file))), -1) {
 			check(m[1])
 		}

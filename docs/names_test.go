@@ -197,7 +197,7 @@ func TestTraceAttributes(t *testing.T) {
 			}
 		}
 	}
-	for _, module := range []string{"kernel", "simnet", "simnet/stream", "simdisk", "fault", "faultline"} {
+	for _, module := range []string{"kernel", "simnet", "simnet/stream", "simdisk", "fault", "internal/runner/world/*"} {
 		files, err := filepath.Glob(filepath.Join(root(t), module, "*.go"))
 		if err != nil {
 			t.Fatal(err)

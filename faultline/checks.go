@@ -1,17 +1,16 @@
 package faultline
 
 import (
-	"errors"
 	"fmt"
 	"iter"
-	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/history"
-	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -34,176 +33,80 @@ const (
 	KindUnreachable = failure.KindUnreachable // what World.Unreachable forbids was reached
 )
 
-type final struct {
-	name  string
-	check func() error
-}
-
-// reserveCheck reserves the name of a check that a call of the World adds; given says
-// whether it has the function that it needs.
-func (w *World) reserveCheck(call, name string, given bool) bool {
-	if !w.before(call) {
-		return false
-	}
-	err := kernel.CheckName(name)
-	switch {
-	case name == "":
-		w.sim.Misuse(fmt.Errorf("faultline: a check has an empty name; give each check one"))
-	case err != nil:
-		w.sim.Misuse(fmt.Errorf("faultline: a check cannot be called %q: %w", name, err))
-	case !given:
-		w.sim.Misuse(fmt.Errorf("faultline: %s(%q) is given no function", call, name))
-	case w.names[name]:
-		w.sim.Misuse(fmt.Errorf("faultline: two checks are called %q; names must be unique", name))
-	default:
-		w.names[name] = true
-		w.checked = w.checked || !slices.Contains([]string{"Sometimes", "Reachable", "Watermark"}, call)
-		return true
-	}
-	return false
+// Fail fails the run after the current event, under the given check name.
+func (w *World) Fail(check, format string, args ...any) {
+	defer programs.Leave(w.enter())
+	w.Sim().Fail(kernel.Failure{Kind: KindUser, Check: check, Message: fmt.Sprintf(format, args...)})
 }
 
 // Invariant adds a check that must hold after every event. n is the node that the event ran on; it
 // is nil for events of the world, such as a fault. Look only at what the event can have changed:
 // the check runs often. With nodes given, it runs only after their events.
 func (w *World) Invariant(name string, check func(n *Node) error, nodes ...*Node) {
-	if !w.reserveCheck("Invariant", name, check != nil) {
+	if !w.parts.Checks.Reserve("Invariant", name, check != nil) {
 		return
 	}
-	kernelNodes := make([]*kernel.Node, len(nodes))
-	for i, n := range nodes {
-		if !w.made("Invariant", name, n) {
-			return
-		}
-		kernelNodes[i] = n.Node
-	}
-	w.sim.Invariant(name, func(k *kernel.Node) error {
-		if w.debugger != nil {
-			w.debugger.BeforeCheck(name, check)
+	w.Sim().Invariant(name, func(k *kernel.Node) error {
+		if w.parts.Debugger != nil {
+			w.parts.Debugger.BeforeCheck(name, check)
 		}
 		return check(w.node(k))
-	}, kernelNodes...)
-}
-
-// hasChecks reports whether the test has declared a check. A passing run does not show the calls of World.Fail that it has not reached.
-func (w *World) hasChecks() bool {
-	return w.checked || slices.ContainsFunc(w.sim.InvariantStats(), func(v kernel.InvariantStats) bool { return !w.names[v.Name] })
-}
-
-// node finds the Node of a kernel node: nil for the world, and for a node that
-// was added behind the World's back.
-func (w *World) node(k *kernel.Node) *Node {
-	if k == nil || k.Index() >= len(w.nodes) {
-		return nil
-	}
-	return w.nodes[k.Index()]
+	}, machines.Nodes(w.machinesFor("Invariant", name, nodes))...)
 }
 
 // Final adds a check of the state at the end of a run that has not failed
 // before.
-func (w *World) Final(name string, check func() error) {
-	if w.reserveCheck("Final", name, check != nil) {
-		w.finals = append(w.finals, final{name, check})
-	}
-}
-
-// runFinals runs the checks after the run; the first that does not hold fails
-// it.
-func (w *World) runFinals() {
-	for _, f := range w.finals {
-		if w.sim.Failure() != nil {
-			return
-		}
-		w.phase.Store(&f.name)
-		text := ""
-		err := w.sim.Guard(f.name, func() error {
-			w.debugger.BeforeCheck(f.name, f.check)
-			err := f.check()
-			if err != nil {
-				text = err.Error() // the user's code too
-			}
-			return err
-		})
-		if err != nil && w.sim.Failure() == nil {
-			w.finalErr = err
-			w.sim.Fail(kernel.Failure{Kind: KindFinal, Check: f.name, Message: text})
-		}
-	}
-}
-
-// eventually is something that must happen in the quiet phase.
-type eventually struct {
-	name   string
-	within time.Duration
-	check  func() error
-	last   error
-	done   bool
-	atEnd  bool // its time is the end of the quiet phase, and not its beginning
-
-	overdue func(last error) kernel.Failure // returns the kind and the message of the failure
-}
+func (w *World) Final(name string, check func() error) { w.parts.Checks.Final(name, check) }
 
 // Eventually requires check to return nil at least once, within the given virtual time after the
 // quiet phase begins. check runs after each event until it passes. The failure shows its last
 // error, so that error should say what is missing and what the cluster is doing. A replay that
 // leaves out operations skips the check.
 func (w *World) Eventually(name string, within time.Duration, check func() error) {
-	w.addEventually("Eventually", &eventually{
-		name:   name,
-		within: within,
-		check:  check,
-		overdue: func(last error) kernel.Failure {
-			return kernel.Failure{Kind: KindLiveness, Message: fmt.Sprintf("did not happen within %v after the faults were over: %v", within, last)}
-		},
-	})
+	w.parts.Checks.Eventually(name, within, check)
 }
 
-// addEventually adds a check of the quiet phase for a call of the World.
-func (w *World) addEventually(call string, e *eventually) {
-	if !w.reserveCheck(call, e.name, e.check != nil) {
-		return
-	}
-	switch {
-	case e.within <= 0:
-		w.sim.Misuse(fmt.Errorf("faultline: %s %q within %v: the time must be positive", call, e.name, e.within))
-	case w.quiet == 0:
-		w.sim.Misuse(fmt.Errorf("faultline: %s %q needs a quiet phase, and Options.QuietFor says that there is none", call, e.name))
-	case w.load == choice.LoadListed: // the load that it needs may be left out
-	case w.quiet+e.within > w.opt.Duration:
-		w.sim.Misuse(fmt.Errorf("faultline: %s %q within %v ends after the run: the quiet phase lasts %v; make Options.Duration or QuietFor longer",
-			call, e.name, e.within, w.opt.Duration-w.quiet))
-	default:
-		w.eventually = append(w.eventually, e)
-	}
+// ReadBack is like [World.Eventually] for a check that has to ask the system, such as whether everything that
+// was acknowledged is still there. check runs as ordinary Go on a client of its own. It is called when the
+// quiet phase begins, and again after short pauses until it returns nil. Give its requests a time limit.
+//
+// Other clients go on meanwhile, so note what has been acknowledged before you ask. If check has not returned nil
+// in time, the run fails with [KindReadBack] and the last error.
+//
+// ReadBack does not see what is lost after its first success. [World.ReadBackAtEnd] does.
+func (w *World) ReadBack(name string, within time.Duration, check func() error) {
+	w.parts.Checks.ReadBack(name, within, check)
 }
 
-// begins returns when the time for the check begins.
-func (e *eventually) begins(w *World) time.Duration {
-	if e.atEnd {
-		return w.opt.Duration - e.within
-	}
-	return w.quiet
+// ReadBackAtEnd is like [World.ReadBack], but check is first called when only within is left of the run. With a long
+// quiet phase, it finds data that a cleaner or an expiry removes minutes after a fault.
+func (w *World) ReadBackAtEnd(name string, within time.Duration, check func() error) {
+	w.parts.Checks.ReadBackAtEnd(name, within, check)
 }
 
-func (w *World) armEventually() {
-	for _, e := range w.eventually {
-		w.sim.Invariant(e.name, func(*kernel.Node) error {
-			if now := w.sim.Now(); now < kernel.Time(w.quiet) {
-				return kernel.HoldsUntil(w.quiet)
-			}
-			if e.last = e.check(); e.last == nil {
-				e.done = true
-				return kernel.HoldsUntil(kernel.MaxTime)
-			}
-			return nil
-		})
-		w.sim.At(kernel.Time(e.begins(w)+e.within), func() {
-			if !e.done && !w.inOvertime {
-				f := e.overdue(e.last)
-				f.Check = e.name
-				w.sim.Fail(f)
-			}
-		})
+// Progress requires the system to make progress while faults spare a majority of the group
+// "servers", a client, and the links that connect one of these servers and the client to the rest.
+// After a period of length within without such a fault, check is called with the period's start
+// time. It must return an error if nothing has succeeded since. Then the next period begins.
+//
+// Clients must keep trying, and find the servers that work. Choose within to cover the timeouts of
+// clients and servers. A replay stops checking at the first operation that its schedule leaves out.
+func (w *World) Progress(name string, within time.Duration, check func(since time.Duration) error) {
+	w.parts.Checks.Progress(name, within, check)
+}
+
+// Restarts checks that nodes could lose power at any moment and keep what others rely on. It finds
+// a missing sync without waiting for a power loss at the right moment.
+//
+// After events in which a node sends a message, restart is called with a copy of the disk as a
+// power loss could leave it. It should read the disk as the program does when it starts, and return
+// an error if something is missing that the node has promised. Writes to the copy do not affect the
+// run. Only the given nodes are checked, or by default all nodes that use their disk. The summary
+// warns if the check never ran.
+func (w *World) Restarts(name string, restart func(n *Node, disk *simdisk.Volume) error, nodes ...*Node) {
+	if w.parts.Checks.Reserve("Restarts", name, restart != nil) {
+		check := func(m *machines.Machine, disk *simdisk.Volume) error { return restart(w.public(m), disk) }
+		w.parts.Checks.Restarts(name, check, machines.Nodes(w.machinesFor("Restarts", name, nodes)))
 	}
 }
 
@@ -218,25 +121,6 @@ type HistoryCheck interface {
 	Check(ops iter.Seq[*history.Operation]) error
 }
 
-// CheckHistory adds a check of what the clients did and saw. It runs at the end of a run that
-// has not failed before. The summary counts the results that an [ExcusingCheck] tolerates.
-func (w *World) CheckHistory(name string, by HistoryCheck) {
-	if by == nil {
-		w.sim.Misuse(fmt.Errorf("faultline: CheckHistory(%q) is given no check", name))
-		return
-	}
-	w.Final(name, func() error { return w.checkHistory(name, by) })
-}
-
-// finalFiles returns the files of the final check that failed.
-func (w *World) finalFiles() map[string][]byte {
-	var shows interface{ Artifacts() map[string][]byte }
-	if !errors.As(w.finalErr, &shows) {
-		return nil
-	}
-	return shows.Artifacts()
-}
-
 // ExcusingCheck is a [HistoryCheck] that tolerates some results, such as a loss that a disk fault
 // explains or a search that ended undecided. The checkers of the module check implement it. The
 // summary of a sweep counts the tolerated results.
@@ -246,13 +130,43 @@ type ExcusingCheck interface {
 	CheckExcusing(ops iter.Seq[*history.Operation], excused func(reason string)) error
 }
 
-// checkHistory runs a check of the history, and counts the results that it tolerates.
-func (w *World) checkHistory(name string, by HistoryCheck) error {
-	x, ok := by.(ExcusingCheck)
-	if !ok {
-		return by.Check(w.history.All())
+// CheckHistory adds a check of what the clients did and saw. It runs at the end of a run that
+// has not failed before. The summary counts the results that an [ExcusingCheck] tolerates.
+func (w *World) CheckHistory(name string, by HistoryCheck) {
+	switch by := by.(type) {
+	case nil:
+		w.Sim().Misuse(fmt.Errorf("faultline: CheckHistory(%q) is given no check", name))
+	case ExcusingCheck:
+		excused := func(reason string) { w.parts.Checks.Excuse(name, reason) }
+		w.Final(name, func() error { return by.CheckExcusing(w.History().All(), excused) })
+	default:
+		w.Final(name, func() error { return by.Check(w.History().All()) })
 	}
-	return x.CheckExcusing(w.history.All(), func(reason string) {
-		w.exceptions = run.AddException(w.exceptions, run.Exception{Check: name, Times: 1, First: reason})
-	})
+}
+
+// Sometimes adds a property that should be true after at least one event of one seed. It shows
+// that the test reaches the states where the system can break. A sweep lists its properties at the
+// end; see also [Options.RequireSometimes].
+func (w *World) Sometimes(name string, holds func() bool) { w.parts.Checks.Sometimes(name, holds) }
+
+// Reachable returns a function to call at a place in the code that some seed should reach. It is
+// reported like a property of [World.Sometimes].
+func (w *World) Reachable(name string) (reached func()) { return w.parts.Checks.Reachable(name) }
+
+// Unreachable returns a function to call at a place in the code that must never be reached. A call
+// fails the run with its message after the current event.
+func (w *World) Unreachable(name string) (reached func(format string, args ...any)) {
+	return w.parts.Checks.Unreachable(name)
+}
+
+// Always returns an assertion for the code to call with a condition and a message. A false
+// condition fails the run after the current event. Some seed should reach the assertion.
+func (w *World) Always(name string) (holds func(ok bool, format string, args ...any)) {
+	return w.parts.Checks.Always(name)
+}
+
+// Watermark tracks a maximum, such as the length of a queue. Call the returned function with each
+// value. The test's summary lists the largest value and its seed.
+func (w *World) Watermark(name string) (reached func(value int64)) {
+	return w.parts.Checks.Watermark(name)
 }

@@ -56,7 +56,7 @@ func TestDeadClientDoesNothing(t *testing.T) {
 		if want := []string{"to the end", "c1 put(1) pending [0s, …]"}; !slices.Equal(all, want) {
 			t.Errorf("killed %t: got %q, want %q", kill, all, want)
 		}
-		for _, p := range out.World.coverage().Properties {
+		for _, p := range out.system.Tally.Coverage.Properties {
 			if p.Seen != 0 {
 				t.Errorf("killed %t: the property %q was met", kill, p.Name)
 			}

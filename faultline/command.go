@@ -1,30 +1,18 @@
 package faultline
 
 import (
-	"errors"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
-	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simgo"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 )
 
 // Command is a main package that runs on one or more servers, like a service in a compose file.
 // [World.Command] makes it. Its methods are for the setup, and return the Command.
 type Command struct {
-	world *World
-	name  string
-	nodes []*Node
-	args  []string
-	env   []string
-	dir   string
-	files image.Files
-
-	clearEnv bool
-	forwards image.Forwards
+	world   *World
+	command *programs.Command
 }
 
 // Command adds a server that runs a main package with arguments. See [World.GoServer] for what
@@ -51,7 +39,7 @@ type Command struct {
 // In arguments and in [Command.Env], $(NAME) stands for a variable that Env has set before, and
 // $(HOSTNAME) for the name of the node.
 func (w *World) Command(name, pkg string, args ...string) *Command {
-	c := &Command{world: w, name: name, args: args}
+	c := &Command{world: w, command: w.parts.Programs.NewCommand(name, args)}
 	if w.before("Command") {
 		c.add(name, pkg)
 	}
@@ -61,16 +49,16 @@ func (w *World) Command(name, pkg string, args ...string) *Command {
 // Commands is like [World.Command] for count replicas, called name-0, name-1 and so on. name itself
 // resolves to all of them, and is their group for the targets of faults.
 func (w *World) Commands(count int, name, pkg string, args ...string) *Command {
-	c := &Command{world: w, name: name, args: args}
+	c := &Command{world: w, command: w.parts.Programs.NewCommand(name, args)}
 	if count < 1 {
-		w.sim.Misuse(fmt.Errorf("faultline: Commands(%d, %q): the number of replicas must be at least 1", count, name))
+		w.Sim().Misuse(fmt.Errorf("faultline: Commands(%d, %q): the number of replicas must be at least 1", count, name))
 	} else if w.before("Commands") {
 		for i := range count {
 			c.add(fmt.Sprintf("%s-%d", name, i), pkg)
 		}
-		w.Alias(name, c.nodes...)
+		w.Alias(name, c.Nodes()...)
 		if name != "servers" {
-			w.Group(name, c.nodes...)
+			w.Group(name, c.Nodes()...)
 		}
 	}
 	return c
@@ -78,47 +66,18 @@ func (w *World) Commands(count int, name, pkg string, args ...string) *Command {
 
 // add adds a server.
 func (c *Command) add(name, pkg string) {
-	w := c.world
-	w.startIn2026()
-	w.commands = append(w.commands, c)
-	n := &Node{world: w, kind: commandNode}
-	w.attach(n, w.sim.AddNode(name, c.program("Command", pkg, n, c.args)))
-	w.programs.servers = append(w.programs.servers, name)
-	w.Group("servers", n)
-	c.nodes = append(c.nodes, n)
-}
-
-// program returns what makes the processes of a node that run a main package.
-func (c *Command) program(call, pkg string, n *Node, args []string) kernel.Factory {
-	w := c.world
-	idle := func(*kernel.Node) kernel.Handler { return kernel.Idle{} }
-	if !w.simulatePrograms() {
-		return idle
-	}
-	program, err := w.programs.runtime.Command(pkg, func() simgo.Launch {
-		launch := image.Launch(n.Name(), args, c.env)
-		launch.Dir, launch.Prepare = c.dir, func() error { return c.files.Restore(n.disk) }
-		launch.ClearEnv, launch.Start = c.clearEnv, c.forwards.Start
-		for _, forward := range c.forwards {
-			from, to := forward.Ends()
-			w.programs.net.NoteRelay(n.Node, from, to)
-		}
-		return launch
-	})
-	if errors.Is(err, simgo.ErrNotLinked) {
-		err = fmt.Errorf("%w; write it as a constant in the call, or add this comment to the test's package: %s %s", err, testbinary.CommandDirective, pkg)
-	}
-	if err == nil {
-		return program
-	}
-	if len(c.nodes) == 0 || c.nodes[0] == n { // once for all replicas
-		w.sim.Misuse(fmt.Errorf("faultline: %s %q of %s: %w", call, pkg, c.name, err))
-	}
-	return idle
+	c.world.parts.Start.DefaultTo2026()
+	c.command.AddServer(name, pkg)
 }
 
 // Nodes returns the servers of the command.
-func (c *Command) Nodes() []*Node { return slices.Clone(c.nodes) }
+func (c *Command) Nodes() []*Node {
+	var nodes []*Node
+	for _, m := range c.command.Machines {
+		nodes = append(nodes, c.world.public(m))
+	}
+	return nodes
+}
 
 // Env sets environment variables, each written as NAME=value. The command also inherits those of the test,
 // unless [Command.ClearEnv] is called.
@@ -128,11 +87,11 @@ func (c *Command) Env(variables ...string) *Command {
 	}
 	for _, v := range variables {
 		if strings.Index(v, "=") < 1 {
-			c.world.sim.Misuse(fmt.Errorf("faultline: Env(%q) of %s: write NAME=value", v, c.name))
+			c.world.Sim().Misuse(fmt.Errorf("faultline: Env(%q) of %s: write NAME=value", v, c.command.Name))
 			return c
 		}
 	}
-	c.env = append(c.env, variables...)
+	c.command.Env = append(c.command.Env, variables...)
 	return c
 }
 
@@ -140,7 +99,7 @@ func (c *Command) Env(variables ...string) *Command {
 // every shell. Like a container, it then has HOME, HOSTNAME, PATH, USER and the variables of [Command.Env].
 func (c *Command) ClearEnv() *Command {
 	if c.world.before("Command.ClearEnv") {
-		c.clearEnv = true
+		c.command.ClearEnv = true
 	}
 	return c
 }
@@ -162,7 +121,7 @@ func (c *Command) Dir(path string) *Command {
 
 // WorkDir makes a directory, and starts the command's processes in it. By default they start in "/".
 func (c *Command) WorkDir(path string) *Command {
-	c.dir = path
+	c.command.Dir = path
 	return c.Dir(path)
 }
 
@@ -177,14 +136,11 @@ func (c *Command) install(call string, files image.Files, err error) *Command {
 	if !c.world.before("Command." + call) {
 		return c
 	}
-	c.files = slices.Concat(files, c.files) // a later file replaces an earlier one
-	for _, n := range c.nodes {
-		if err == nil && n.disk != nil {
-			err = files.Write(n.disk)
-		}
+	if err == nil {
+		err = c.command.Install(files)
 	}
 	if err != nil {
-		c.world.sim.Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.name, err))
+		c.world.Sim().Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.command.Name, err))
 	}
 	return c
 }
@@ -193,16 +149,8 @@ func (c *Command) install(call string, files image.Files, err error) *Command {
 // pkg is as for [World.Command]. The release keeps the environment and the files. It keeps the
 // arguments too, unless it is given some.
 func (c *Command) Version(name, pkg string, args ...string) *Command {
-	if !c.world.before("Command.Version") {
-		return c
-	}
-	if len(args) == 0 {
-		args = c.args
-	}
-	for _, n := range c.nodes {
-		if c.world.nameVersion(name, n) {
-			c.world.injector.Version(name, n.Node, c.program("Version", pkg, n, args))
-		}
+	if c.world.before("Command.Version") {
+		c.command.AddVersion(name, pkg, args)
 	}
 	return c
 }
@@ -210,7 +158,7 @@ func (c *Command) Version(name, pkg string, args ...string) *Command {
 // Alias makes further names resolve to the servers of the command, see [World.Alias].
 func (c *Command) Alias(names ...string) *Command {
 	for _, name := range names {
-		c.world.Alias(name, c.nodes...)
+		c.world.Alias(name, c.Nodes()...)
 	}
 	return c
 }
@@ -226,7 +174,7 @@ func (c *Command) Forward(port int, address string) *Command {
 // of its localhost. As with [Command.Forward], a connection always succeeds, so probe with [Answers].
 func (c *Command) Publish(port, localPort int) *Command {
 	if port == localPort {
-		c.world.sim.Misuse(fmt.Errorf("faultline: Publish(%d, %d) of %s: the program needs that port; choose another one", port, localPort, c.name))
+		c.world.Sim().Misuse(fmt.Errorf("faultline: Publish(%d, %d) of %s: the program needs that port; choose another one", port, localPort, c.command.Name))
 	}
 	return c.forward("Publish", "", port, fmt.Sprint("localhost:", localPort))
 }
@@ -237,39 +185,26 @@ func (c *Command) forward(call, host string, port int, address string) *Command 
 	}
 	forward, err := image.NewForward(host, port, address)
 	if err != nil {
-		c.world.sim.Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.name, err))
+		c.world.Sim().Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.command.Name, err))
 	}
-	c.forwards = append(c.forwards, forward)
+	c.command.Forwards = append(c.command.Forwards, forward)
 	return c
 }
 
 // Ready says when each server of the command is ready, see [World.Ready].
 func (c *Command) Ready(probe Probe) *Command {
-	c.world.Ready(probe, c.nodes...)
+	c.world.Ready(probe, c.Nodes()...)
 	return c
 }
 
 // Job declares that the command runs to completion, as a migration does. It is ready once it has exited
 // with code 0, see [World.Ready]. It runs again when its node restarts. After the start-up phase, random
 // faults spare it, except those that restart all servers.
-func (c *Command) Job() *Command {
-	w := c.world
-	w.programs.servers = slices.DeleteFunc(w.programs.servers, func(name string) bool {
-		return slices.ContainsFunc(c.nodes, func(n *Node) bool { return n.Name() == name })
-	})
-	w.programs.jobs = append(w.programs.jobs, c.nodes...)
-	return c.Ready(func(node string) error {
-		defer leave(w.enter())
-		if !slices.ContainsFunc(w.programs.runtime.Exits(), func(e simgo.Exit) bool { return e.Node == node && e.Code == 0 }) {
-			return errors.New("it has not exited with code 0")
-		}
-		return nil
-	})
-}
+func (c *Command) Job() *Command { return c.Ready(c.command.MakeJob()) }
 
 // StartAfter delays the first start of the command until nodes are ready, see [World.StartAfter].
 func (c *Command) StartAfter(nodes ...*Node) *Command {
-	for _, n := range c.nodes {
+	for _, n := range c.Nodes() {
 		c.world.StartAfter(n, nodes...)
 	}
 	return c
@@ -278,54 +213,6 @@ func (c *Command) StartAfter(nodes ...*Node) *Command {
 // NeverRestart keeps random faults from ending the processes of the command, see
 // [World.NeverRestart].
 func (c *Command) NeverRestart() *Command {
-	c.world.NeverRestart(c.nodes...)
+	c.world.NeverRestart(c.Nodes()...)
 	return c
-}
-
-// NeverRestart keeps random faults from ending the processes of these nodes: no kill, power loss,
-// signal or upgrade. Use it for a dependency that keeps its data in memory. The nodes still pause,
-// lose their connections and have slow disks. Faults that name a node still hit it.
-func (w *World) NeverRestart(nodes ...*Node) {
-	if !w.before("NeverRestart") {
-		return
-	}
-	for _, n := range nodes {
-		if w.made("NeverRestart", "", n) {
-			w.injector.NeverRestart(n.Node)
-			w.keptUp = true
-		}
-	}
-}
-
-// Alias makes a further name, such as "db.prod.svc.cluster.local", resolve to nodes for ordinary Go
-// programs. With several nodes it is a service name: a lookup returns all their addresses, also of
-// nodes that are down, and rotates their order each time.
-func (w *World) Alias(name string, nodes ...*Node) { w.addName("Alias", name, 0, nodes) }
-
-// SRV adds an SRV record for each node. name is the whole name, such as "_grpc._tcp.ledger" for
-// net.LookupSRV("grpc", "tcp", "ledger"). port is from 1 to 65535.
-func (w *World) SRV(name string, port int, nodes ...*Node) {
-	if port < 1 || port > 65535 {
-		w.sim.Misuse(fmt.Errorf("faultline: SRV(%q) is given the port %d; use 1 to 65535", name, port))
-		return
-	}
-	w.addName("SRV", name, uint16(port), nodes)
-}
-
-func (w *World) addName(call, name string, port uint16, nodes []*Node) {
-	if !w.before(call) || !w.simulatePrograms() {
-		return
-	}
-	if len(nodes) == 0 {
-		w.sim.Misuse(fmt.Errorf("faultline: %s(%q) is given no nodes; name the nodes that it resolves to", call, name))
-	}
-	for _, n := range nodes {
-		if !w.made(call, name, n) {
-			return
-		}
-		if err := w.programs.net.AddName(name, n.Node, port); err != nil {
-			w.sim.Misuse(fmt.Errorf("faultline: %s(%q): %w", call, name, err))
-			return
-		}
-	}
 }

@@ -83,6 +83,9 @@ func TestRandomBytesHaveNames(t *testing.T) {
 	}
 }
 
+// systemRandom is the reader with which the process has begun.
+var systemRandom = rand.Reader
+
 // Where nobody has seeded crypto/rand it stays as it is: other tests may run beside.
 func TestRandomBytesAreLeftAlone(t *testing.T) {
 	if rand.Reader != systemRandom {

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -30,7 +31,7 @@ func TestFallback(t *testing.T) {
 // With a Go release that the simulated runtime does not support, or whose source code differs from
 // what the patches expect, tests with programs are skipped and say what to do. Those without run.
 func TestProgramsWithUnsupportedGo(t *testing.T) {
-	if simgo.Available() || whyNoPrograms(runtime.GOOS, runtime.GOARCH) != "" {
+	if simgo.Available() || programs.WhyUnavailable(runtime.GOOS, runtime.GOARCH) != "" {
 		t.Skip("needs a binary that would build another one")
 	}
 	for name, c := range map[string]struct{ version, want string }{
@@ -47,7 +48,7 @@ func TestProgramsWithUnsupportedGo(t *testing.T) {
 // On a system without a simulated runtime they say where they run. CI tries linux/386, which works on
 // any amd64 machine.
 func TestProgramsElsewhere(t *testing.T) {
-	if whyNoPrograms(runtime.GOOS, runtime.GOARCH) == "" {
+	if programs.WhyUnavailable(runtime.GOOS, runtime.GOARCH) == "" {
 		t.Skip("needs a system where programs cannot run, such as GOARCH=386")
 	}
 	checkFallback(t, "ordinary Go programs are simulated on Linux only, on amd64 and arm64, and this is "+runtime.GOOS+"/"+runtime.GOARCH, "; run the test ", "FAULTLINE_LAUNCHER=off")

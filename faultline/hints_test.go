@@ -14,7 +14,7 @@ func hintScenarios() map[string]scenario {
 		return scenario{setup: func(_ *testing.T, w *World) {
 			pending := errors.New("the job is not done")
 			w.Client("worker", func(c *Client) {
-				c.Sleep(w.quiet + 100*time.Millisecond + d)
+				c.Sleep(w.parts.Plan.Quiet + 100*time.Millisecond + d)
 				pending = nil
 			})
 			w.Eventually("the job is done", 100*time.Millisecond, func() error { return pending })
@@ -22,7 +22,7 @@ func hintScenarios() map[string]scenario {
 	}
 	return map[string]scenario{
 		"job-is-late": doneAfter(time.Minute),
-		"job-is-lost": doneAfter(day),
+		"job-is-lost": doneAfter(24 * time.Hour),
 		"always-refused": {setup: func(_ *testing.T, w *World) {
 			w.Client("c1", func(c *Client) {
 				for _, reason := range []string{"timeout", "order 1 has no token", "order 2 has no token"} {
@@ -36,7 +36,7 @@ func hintScenarios() map[string]scenario {
 				stop := make(chan os.Signal, 1)
 				signal.Notify(stop, os.Interrupt)
 				go func() { <-stop }()
-				time.Sleep(day)
+				time.Sleep(24 * time.Hour)
 			})
 			w.Eventually("it answers", 100*time.Millisecond, func() error { return errors.New("it does not") })
 		}},

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -57,7 +58,7 @@ const (
 // recovery could read an item from the durable content of a disk; it must not change the disk.
 func (w *World) Ledger(readable func(disk fs.FS, item string) bool, nodes ...*Node) *Ledger {
 	if readable == nil || len(nodes) == 0 {
-		w.sim.Misuse(fmt.Errorf("faultline: Ledger needs a function that reads items, and at least one node"))
+		w.Sim().Misuse(fmt.Errorf("faultline: Ledger needs a function that reads items, and at least one node"))
 	}
 	return &Ledger{world: w, nodes: nodes, readable: readable, acked: map[string]kernel.Time{}}
 }
@@ -65,9 +66,9 @@ func (w *World) Ledger(readable func(disk fs.FS, item string) bool, nodes ...*No
 // Acknowledge records that the system has acknowledged an item. Repeating it has no effect, and
 // neither has a deferred call of a client that was killed.
 func (l *Ledger) Acknowledge(item string) {
-	defer leave(l.world.enter())
-	if _, ok := l.acked[item]; !ok && !l.world.sim.Unwinding() {
-		l.acked[item] = l.world.sim.Now()
+	defer programs.Leave(l.world.enter())
+	if _, ok := l.acked[item]; !ok && !l.world.Sim().Unwinding() {
+		l.acked[item] = l.world.Sim().Now()
 	}
 }
 

@@ -3,10 +3,13 @@ package faultline
 import (
 	"errors"
 	"fmt"
+	"net/netip"
 
+	"github.com/hmdsefi/faultline/internal/runner/world/draws"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
-	"github.com/hmdsefi/faultline/simnet"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
@@ -14,49 +17,78 @@ import (
 // plus a network port and a disk. The same Node is handed to every incarnation of the program.
 type Node struct {
 	*kernel.Node
-	world *World
-	net   *simnet.Port
-	disk  *simdisk.Volume
-
-	kind     nodeKind
-	versions []string // names of other versions of such a program
-
-	buggifyPoints map[string]*buggifyPoint // at which it may misbehave
+	world     *World
+	machine   *machines.Machine
+	rarePaths draws.RarePaths
 }
 
-// nodeKind says what runs on a node.
-type nodeKind int
+// public returns the Node of a machine, which is the same each time. It returns nil for nil.
+func (w *World) public(m *machines.Machine) *Node {
+	if m == nil {
+		return nil
+	}
+	if m.Public == nil {
+		m.Public = &Node{Node: m.Node, world: w, machine: m}
+	}
+	return m.Public.(*Node)
+}
 
-const (
-	callbackNode nodeKind = iota
-	goServerNode          // a function in ordinary Go; also of a spare or a service
-	goClientNode          // a client in ordinary Go
-	commandNode           // a main package
-	probeNode             // the readiness probes
-)
+// node finds the Node of a kernel node: nil for the world, and for a node that
+// was added behind the World's back.
+func (w *World) node(k *kernel.Node) *Node { return w.public(w.parts.Machines.Of(k)) }
+
+// made reports whether the world has made a node that a call was given.
+func (w *World) made(call, name string, n *Node) bool {
+	if n == nil || n.Node == nil || n.world != w {
+		w.Sim().Misuse(fmt.Errorf("faultline: %s(%q) is given a node that this World has not made", call, name))
+		return false
+	}
+	return true
+}
+
+// machinesFor returns the machines of the nodes that a call of the setup was given, as far as the call is valid.
+func (w *World) machinesFor(call, name string, nodes []*Node) (list []*machines.Machine) {
+	if !w.before(call) {
+		return nil
+	}
+	for _, n := range nodes {
+		if w.made(call, name, n) {
+			list = append(list, n.machine)
+		}
+	}
+	return list
+}
+
+// factory adapts a user's program to the kernel. It returns nil for nil.
+func (w *World) factory(newHandler func(n *Node) kernel.Handler) kernel.Factory {
+	if newHandler == nil {
+		return nil
+	}
+	return func(k *kernel.Node) kernel.Handler { return newHandler(w.node(k)) }
+}
 
 // Send sends a message to another node by name. The message is handed over by reference: neither
 // side may change it afterwards, and doing so fails the run. An unknown name fails the run too. A
 // lost message is not an error.
 func (n *Node) Send(to string, msg any) {
-	if err := n.net.Send(to, msg); err != nil {
-		n.world.sim.Misuse(err)
+	if err := n.machine.Port.Send(to, msg); err != nil {
+		n.world.Sim().Misuse(err)
 	}
 }
 
 // Disk returns the machine's disk.
-func (n *Node) Disk() *simdisk.Volume { return n.disk }
+func (n *Node) Disk() *simdisk.Volume { return n.machine.Disk }
 
 // Point marks a named place in the node's code, see [kernel.Node.Point]. An ordinary Go program
 // that a fault crashes there does not return from Point.
 func (n *Node) Point(name string) {
-	defer leave(n.world.enter())
+	defer programs.Leave(n.world.enter())
 	n.Node.Point(name)
 }
 
 // Log adds a record of the user's own kind to the trace, see [kernel.Node.Log].
 func (n *Node) Log(kind string, attrs ...kernel.Attr) {
-	defer leave(n.world.enter())
+	defer programs.Leave(n.world.enter())
 	n.Node.Log(kind, attrs...)
 }
 
@@ -84,71 +116,14 @@ func Main(f func(n *Node, p *kernel.Proc)) func(n *Node) kernel.Handler {
 	}
 }
 
-// factory makes a factory of the kernel from a user's one; nil of nil.
-func (n *Node) factory(newHandler func(n *Node) kernel.Handler) kernel.Factory {
-	if newHandler == nil {
-		return nil
-	}
-	return func(*kernel.Node) kernel.Handler { return newHandler(n) }
-}
-
-// Streams gives byte streams to all nodes, including nodes added earlier; see [Node.Streams].
-// Random faults hit streams only with rules such as [fault.Streams]. The guide docs/callbacks.md
-// shows a service and its test.
-func (w *World) Streams(cfg stream.Config) {
-	if !w.before("Streams") {
-		return
-	}
-	if w.streams != nil {
-		w.sim.Misuse(errors.New("faultline: World.Streams was called twice; call it once"))
-		return
-	}
-	s, err := stream.New(w.net, cfg)
-	if err != nil {
-		w.sim.Misuse(err)
-		return
-	}
-	w.streams = s
-	w.injector.SetStreams(s)
-	for _, machine := range w.sim.Nodes() {
-		if n := w.node(machine); n != nil {
-			w.connect(n)
-		}
-	}
-}
-
-// connect gives a node streams, if the world has them.
-func (w *World) connect(n *Node) {
-	if w.streams == nil || n.net == nil {
-		return
-	}
-	if _, err := w.streams.Attach(n.net); err != nil {
-		w.sim.Misuse(err)
-	}
-}
-
 // Streams returns the machine's byte streams. Without [World.Streams] that is a
 // misuse, which fails the run, and it returns nil.
 func (n *Node) Streams() *stream.Host {
-	if n.world.streams == nil {
-		n.world.sim.Misuse(errors.New("faultline: Node.Streams was called in a world without streams; call World.Streams in the setup"))
+	if n.world.parts.Machines.Streams == nil {
+		n.world.Sim().Misuse(errors.New("faultline: Node.Streams was called in a world without streams; call World.Streams in the setup"))
 		return nil
 	}
-	return n.world.streams.Host(n.Name())
-}
-
-// Streams returns the byte streams of the client's machine, see [Node.Streams].
-func (c *Client) Streams() *stream.Host { return c.node.Streams() }
-
-// buggifyActive is the share of runs in which a place is active, in parts per
-// million, as in FoundationDB.
-const buggifyActive = 250_000
-
-// buggifyPoint is one place of one node at which the code may misbehave.
-type buggifyPoint struct {
-	point  *kernel.ChoicePoint
-	active bool
-	asked  uint64
+	return n.world.parts.Machines.Streams.Host(n.Name())
 }
 
 // Buggify reports whether the code under test should take a legal but rare path now, such as an
@@ -160,39 +135,38 @@ type buggifyPoint struct {
 // Give the code under test a function, which is nil or returns false outside of
 // the simulation. It is the BUGGIFY of FoundationDB (Zhou et al., SIGMOD 2021).
 func (n *Node) Buggify(name string, ppm uint32) bool {
-	w := n.world
-	defer leave(w.enter())
-	if name == "" || ppm > 1_000_000 {
-		w.sim.Misuse(fmt.Errorf("faultline: Buggify(%q, %d): it needs a name, and parts per million from 0 to 1000000", name, ppm))
-		return false
-	}
-	if w.sim.Unwinding() || !n.Alive() {
-		return false
-	}
-	p := n.buggifyPoint(name)
-	p.asked++
-	drawn := int64(0)
-	if p.active && !w.startingUp() && (w.quiet == 0 || w.sim.Now() < kernel.Time(w.quiet)) && p.point.Stream().PPM(p.asked, ppm) {
-		drawn = 1
-	}
-	if p.point.SettleWithin(p.asked, drawn, 1) == 0 {
-		return false
-	}
-	n.Log("buggify", kernel.Str("name", name))
-	return true
+	defer programs.Leave(n.world.enter())
+	return n.rarePaths.Take(n.Node, name, ppm, n.world.parts.Plan.FaultsAreOn(n.Sim().Now()))
 }
 
-func (n *Node) buggifyPoint(name string) *buggifyPoint {
-	p := n.buggifyPoints[name]
-	if p == nil {
-		p = &buggifyPoint{
-			point:  n.world.sim.ChoicePoint("code/" + n.Name() + "/" + name),
-			active: n.world.sim.Stream("code/"+name).PPM(0, buggifyActive),
-		}
-		if n.buggifyPoints == nil {
-			n.buggifyPoints = map[string]*buggifyPoint{}
-		}
-		n.buggifyPoints[name] = p
+// Listening returns the addresses at which the node's ordinary Go program listens for TCP connections.
+func (n *Node) Listening() []netip.AddrPort {
+	defer programs.Leave(n.world.enter())
+	if n.world.parts.Programs.Net == nil {
+		return nil
 	}
-	return p
+	return n.world.parts.Programs.Net.Listening(n.Node)
+}
+
+// ExitCodes returns the codes with which the node's ordinary Go program has ended by itself, each code once.
+func (n *Node) ExitCodes() (codes []int) { return n.world.parts.Programs.ExitCodes(n.Name()) }
+
+// MissingFiles returns the first 100 paths that the node's ordinary Go program has looked for and not found.
+// They often say why it does not start.
+func (n *Node) MissingFiles() []string {
+	defer programs.Leave(n.world.enter())
+	if n.world.parts.Programs.Files == nil {
+		return nil
+	}
+	return n.world.parts.Programs.Files.Missing(n.Node)
+}
+
+// MissingServers returns the first 100 servers that the node's ordinary Go program has not reached: names that no
+// node has, and addresses such as "localhost:5432" that have refused a connection.
+func (n *Node) MissingServers() []string {
+	defer programs.Leave(n.world.enter())
+	if n.world.parts.Programs.Net == nil {
+		return nil
+	}
+	return n.world.parts.Programs.Net.Missing(n.Node)
 }

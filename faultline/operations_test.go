@@ -81,7 +81,7 @@ func shrinkOf(r runConfig, x *runResult) (*shrinker.Result, string) {
 }
 
 func shrinkConfig(r runConfig, x *runResult) shrinker.Config {
-	return shrinker.Config{Run: r.runner(time.Time{}), Schedule: x.world.schedule(), Failure: x.Failure,
+	return shrinker.Config{Run: r.runner(time.Time{}), Schedule: x.System.Schedule(), Failure: x.Failure,
 		Unrestricted: r.opt.Unrestricted, Budget: time.Hour}
 }
 
@@ -90,18 +90,18 @@ func TestOperationsReplay(t *testing.T) {
 	for seed := range uint64(10) {
 		r := shopRecipe(t, shop(sevens), seed)
 		x := r.execute(time.Time{})
-		r.Replay = x.world.schedule()
+		r.Replay = x.System.Schedule()
 		if n := describe.Count(r.Replay).Operations; n < 3 {
 			t.Fatalf("%d operations are listed", n)
 		}
 		again := r.execute(time.Time{})
 		if again.End.Hash != x.End.Hash {
-			t.Fatalf("seed %d: the replay differs: %s", seed, tracediff.FirstDifference(x.world.sim, again.world.sim))
+			t.Fatalf("seed %d: the replay differs: %s", seed, tracediff.FirstDifference(x.world.Sim(), again.world.Sim()))
 		}
-		if unmet := again.world.sim.UnmetChoices(); len(unmet) > 0 {
+		if unmet := again.world.Sim().UnmetChoices(); len(unmet) > 0 {
 			t.Errorf("seed %d: met nothing: %v", seed, unmet)
 		}
-		if again := again.world.schedule(); !slices.Equal(again.Choices, r.Replay.Choices) {
+		if again := again.System.Schedule(); !slices.Equal(again.Choices, r.Replay.Choices) {
 			t.Errorf("seed %d: recorded again, the choices are others", seed)
 		}
 	}
@@ -125,7 +125,7 @@ func TestOperationsStandAlone(t *testing.T) {
 			})
 		}, 5)
 		r.Replay = replay
-		return out, r.execute(time.Time{}).world.schedule()
+		return out, r.execute(time.Time{}).System.Schedule()
 	}
 	whole, s := run(nil)
 	if len(whole) < 10 {
@@ -165,7 +165,7 @@ func TestShrinksOperationsAndDraws(t *testing.T) {
 			t.Errorf("there are %d more clients than it takes", c.Value)
 		}
 	}
-	if d := small.After.Duration; d >= x.world.opt.Duration {
+	if d := small.After.Duration; d >= x.world.parts.Plan.End {
 		t.Errorf("the run still lasts %v", d)
 	}
 	if !strings.Contains(small.Text(), ": add ") {
@@ -196,7 +196,7 @@ func TestPlainDraws(t *testing.T) {
 	}, 1)
 	r.Replay = &fault.Schedule{Seed: 1, Duration: r.opt.Duration, Choices: []kernel.Choice{
 		{Point: choice.Clients, Value: int64(choice.LoadListed)}, {Point: "work/c/op", N: 4, Value: 1}, {Point: "work/c/plain", N: 4, Value: 1}}}
-	if x := r.execute(time.Time{}); x.Failure != nil || x.SetupErr != nil || len(x.world.clientOps) != 1 {
+	if x := r.execute(time.Time{}); x.Failure != nil || x.SetupErr != nil || len(x.world.Sim().UnmetChoices()) > 0 {
 		t.Error(x.Failure, x.SetupErr)
 	}
 }
@@ -254,10 +254,10 @@ func TestUnlistedClientsGoOn(t *testing.T) {
 	r := shopRecipe(t, shop(func(*World, bool, int) bool { return false }), 3)
 	r.Replay = &fault.Schedule{Seed: 3, Duration: r.opt.Duration, Choices: []kernel.Choice{}}
 	x := r.execute(time.Time{})
-	if n := len(x.world.history.Operations()); n < 20 {
+	if n := len(x.world.History().Operations()); n < 20 {
 		t.Errorf("%d operations", n)
 	}
-	if n := describe.Count(x.world.schedule()).Operations; n < 20 {
+	if n := describe.Count(x.System.Schedule()).Operations; n < 20 {
 		t.Errorf("%d operations are recorded", n)
 	}
 }

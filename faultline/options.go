@@ -10,6 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
+	"github.com/hmdsefi/faultline/internal/runner/world"
+	"github.com/hmdsefi/faultline/internal/runner/world/plan"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simnet"
@@ -182,4 +184,24 @@ func (o Options) settings() []artifact.Setting {
 		settings = append(settings, artifact.Setting{Name: "MaxDelay", Value: max(o.MaxDelay, 0).String()})
 	}
 	return settings
+}
+
+// ofRun returns the options that one run needs.
+func (o Options) ofRun() world.Options {
+	return world.Options{
+		Phases:          plan.Phases{Quiet: o.quiet(), End: o.Duration},
+		FailOnLeaks:     o.Leaks == FailOnLeaks,
+		Start:           o.Start,
+		VaryStart:       o.VaryStart,
+		MaxDelay:        o.MaxDelay,
+		ReadyWithin:     o.ReadyWithin,
+		ColdStarts:      o.ColdStarts,
+		Unrestricted:    o.Unrestricted,
+		NoCryptoSeed:    o.NoCryptoSeed,
+		AllowGoroutines: o.AllowGoroutines,
+		Net:             o.Net,
+		Disk:            o.Disk,
+		MaxEvents:       o.MaxEvents,
+		Timeout:         o.Timeout,
+	}
 }

@@ -28,7 +28,7 @@ func TestReportSaysWhatTheDiskDid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	sys := out.World.system()
+	sys := out.system
 	if got, want := sys.DescribeChoice(s.Choices[0]), "n1's unsynced directory change 1, of log, is lost"; got != want {
 		t.Errorf("the choice is described as %q, want %q", got, want)
 	}

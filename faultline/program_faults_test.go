@@ -146,7 +146,7 @@ func sees(t *testing.T, faults ...fault.Fault) (seen string, outcomes []fault.Ou
 	if err != nil || out.Failure != nil {
 		t.Fatal(faults, err, out.Failure)
 	}
-	for _, f := range out.World.injector.Faults() {
+	for _, f := range out.system.Injector.Faults() {
 		outcomes = append(outcomes, f.Outcome)
 	}
 	return fmt.Sprint(s), outcomes

@@ -84,7 +84,7 @@ func TestRemarksOnPassingRun(t *testing.T) {
 		if err != nil || out.Failure != nil {
 			t.Fatal(err, out.Failure)
 		}
-		s.Add(false, true, report.Totals{Remarks: out.World.system().Tally.Remarks})
+		s.Add(false, true, report.Totals{Remarks: out.system.Tally.Remarks})
 	}
 	text := s.Text(false)
 	for _, want := range []string{

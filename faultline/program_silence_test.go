@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 )
 
 func programScenarios() map[string]scenario {
@@ -35,7 +36,7 @@ func needsPrograms(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
 	}
-	if why := whyNoPrograms(runtime.GOOS, runtime.GOARCH); why != "" {
+	if why := programs.WhyUnavailable(runtime.GOOS, runtime.GOARCH); why != "" {
 		t.Skip(why)
 	}
 }

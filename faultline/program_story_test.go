@@ -76,7 +76,7 @@ func TestStoryHasEachWaitOfADeadlock(t *testing.T) {
 		"another goroutine": func(t *testing.T) { go lockTwice(t) },
 		"a bubble":          func(t *testing.T) { synctest.Test(t, lockTwice) },
 	} {
-		story := storyOfSetup(t, func(w *World) { w.addTest(unit.Test{Name: "TestX", Limit: time.Hour, Body: body}) })
+		story := storyOfSetup(t, func(w *World) { w.parts.AddTest(unit.Test{Name: "TestX", Limit: time.Hour, Body: body}) })
 		if !strings.Contains(story, "waits forever for lock 1, which was locked at program_story_test.go:") {
 			t.Errorf("%s: %s", name, story)
 		}

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -169,7 +170,7 @@ func TestGoClientHasNoProc(t *testing.T) {
 func TestWhyNoPrograms(t *testing.T) {
 	for system, runs := range map[string]bool{"linux/amd64": true, "linux/arm64": true, "linux/386": false, "darwin/arm64": false, "windows/amd64": false} {
 		goos, goarch, _ := strings.Cut(system, "/")
-		why := whyNoPrograms(goos, goarch)
+		why := programs.WhyUnavailable(goos, goarch)
 		says := strings.Contains(why, "this is "+system+"; run the test ") && strings.Contains(why, map[bool]string{true: "with GOARCH=amd64", false: "in a container"}[goos == "linux"])
 		if runs != (why == "") || runs == says {
 			t.Errorf("%s: %q", system, why)
@@ -183,8 +184,8 @@ func TestOnceNeedsRuntime(t *testing.T) {
 		t.Skip("this binary has the runtime")
 	}
 	_, err := Once(Options{Duration: time.Second}, 1, func(w *World) { w.GoServers(3, tally) })
-	if !errors.Is(err, errNoRuntime) {
-		t.Errorf("Once returns %v, want %v", err, errNoRuntime)
+	if want := "call faultline.ContinueSimulated"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("Once returns %v, want %q", err, want)
 	}
 }
 

@@ -27,7 +27,7 @@ func verdict(t *testing.T, opt Options, seeds uint64, setup func(*World)) string
 		if f := out.Failure; f != nil {
 			return f.Kind + ": " + f.Message
 		}
-		if remarks := out.World.system().Tally.Remarks; len(remarks) > 0 {
+		if remarks := out.system.Tally.Remarks; len(remarks) > 0 {
 			return "warning: " + remarks[0].Text
 		}
 	}

@@ -100,7 +100,7 @@ func TestRestartsThatNeverRan(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s.Add(false, true, report.TotalsOf(&run.Result{System: out.World.system()}))
+		s.Add(false, true, report.TotalsOf(&run.Result{System: out.system}))
 		if got := s.Text(false); strings.Contains(got, warning) != c.warns {
 			t.Errorf("after run %d the warnings are %q", i+1, got)
 		}

@@ -1,15 +1,10 @@
 package faultline
 
 import (
-	"errors"
-	"fmt"
-	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/world/watchdog"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -37,111 +32,33 @@ type Service struct {
 	// Save returns the service's data, so that later runs can begin from it, see [World.Saved]. It is called
 	// outside the simulation at the end of a run. If it is nil, every run makes its own first start.
 	Save func() (any, error)
-
-	name string
 }
 
 // AddService adds a node for the service that open starts. The node is in no group. open runs outside the
 // simulation, with real time and real sockets. Its error is a setup error. If it matches [errors.ErrUnsupported], the service is not installed: then the test
 // is skipped as visibly as a test whose programs cannot run, see [ContinueSimulated].
 func (w *World) AddService(name string, open func() (Service, error)) *Node {
-	newHandler := func(*Node) kernel.Handler { return kernel.Idle{} }
-	if w.before("AddService") && w.simulatePrograms() {
-		w.Saved(name) // draws within the simulation what open may ask for
-		if s, ok := w.openService(name, open); ok && s.Main != nil {
-			return w.goNode(goServerNode, name, s.Main, w.sim.AddNode)
-		} else if ok {
-			newHandler = s.NewHandler
-		}
-	}
-	return w.Node(name, newHandler)
+	return w.public(w.parts.AddService(name, func() (services.Service, error) {
+		s, err := open()
+		return w.serviceOf(s), err
+	}))
 }
 
-// openService calls open outside the simulation. If that fails, the setup is wrong and ok is false.
-func (w *World) openService(name string, open func() (Service, error)) (s Service, ok bool) {
-	err := errors.New("its preparation has called t.Fatal; return an error instead")
-	w.callOutside(func() { s, err = open() })
-	s.name = name
-	switch {
-	case errors.Is(err, errors.ErrUnsupported):
-		w.sim.Misuse(&run.SkipError{Why: fmt.Sprintf("%s cannot run here: %v", name, err)})
-	case err != nil:
-		w.sim.Misuse(fmt.Errorf("faultline: %s: %w", name, err))
-	default:
-		w.services = append(w.services, s)
-	}
-	return s, err == nil
-}
+// Saved returns the result of a service's [Service.Save] if this run starts from that saved state,
+// and nil otherwise.
+func (w *World) Saved(service string) any { return w.parts.Startup.Saved(service) }
 
-// callOutside calls f with real time and real sockets. The watchdog gives it the time that a server needs to start.
-func (w *World) callOutside(f func()) {
-	w.phase.Store(watchdog.Preparing)
-	w.outside.call(f)
-	w.phase.Store(nil)
-}
-
-// reliableServices returns the names of the services that have no faults.
-func (w *World) reliableServices() (names []string) {
-	for _, s := range w.services {
-		if len(s.Faults) == 0 {
-			names = append(names, s.name)
-		}
+// serviceOf adapts a service to the kernel's nodes.
+func (w *World) serviceOf(s Service) services.Service {
+	return services.Service{
+		Product:    s.Product,
+		Version:    s.Version,
+		Main:       w.mainOf(s.Main),
+		NewHandler: w.factory(s.NewHandler),
+		Faults:     s.Faults,
+		Ignores:    s.Ignores,
+		Work:       s.Work,
+		Close:      s.Close,
+		Save:       s.Save,
 	}
-	return names
-}
-
-// serviceRules returns the rules of the services, unless the world has no random faults.
-func (w *World) serviceRules() (rules fault.Rules) {
-	if len(w.rules) == 0 {
-		return nil
-	}
-	for _, s := range w.services {
-		rules = append(rules, s.Faults...)
-	}
-	if len(w.rules.Only(fault.PowerLoss)) == 0 { // the test promises nothing about power
-		rules = slices.DeleteFunc(rules, func(r fault.Rule) bool { return r.Kind == fault.PowerLoss && r.Every == 0 })
-	}
-	return rules
-}
-
-// remarkOnServices notes the faults that have hit a service in vain.
-func (w *World) remarkOnServices() {
-	for _, s := range w.services {
-		var kinds []fault.Kind
-		for _, f := range w.injector.Faults() {
-			if info, _ := f.Kind.Info(); s.Ignores != nil && s.Ignores(info) && slices.Contains(f.Nodes, s.name) && !slices.Contains(kinds, f.Kind) {
-				kinds = append(kinds, f.Kind)
-				w.programs.addRemark(run.Remark{Text: fmt.Sprintf(
-					"not simulated: the effect of %s on the data of %s; aim that fault at another node", f.Kind, s.name)})
-			}
-		}
-	}
-}
-
-func (w *World) closeServices() {
-	for _, s := range w.services {
-		if s.Close != nil {
-			s.Close()
-		}
-	}
-}
-
-// serviceWork estimates the CPU time of the services' real servers.
-func (w *World) serviceWork() (work time.Duration) {
-	for _, s := range w.services {
-		if s.Work != nil {
-			work += s.Work()
-		}
-	}
-	return work
-}
-
-// serviceVersions returns the products and versions of the services.
-func (w *World) serviceVersions() (versions []artifact.Setting) {
-	for _, s := range w.services {
-		if s.Product != "" {
-			versions = append(versions, artifact.Setting{Name: s.Product, Value: s.Version})
-		}
-	}
-	return versions
 }

@@ -90,7 +90,7 @@ func TestShrinkingKeepsTheCauseForEveryCheck(t *testing.T) {
 		"final": func(w *World, holds func() error) { w.Final(check, holds) },
 		"a client at the end": func(w *World, holds func() error) {
 			w.Client("c2", func(c *Client) {
-				c.Sleep(w.opt.Duration - time.Millisecond)
+				c.Sleep(w.parts.Plan.End - time.Millisecond)
 				if err := holds(); err != nil {
 					w.Fail(check, "%v", err)
 				}

@@ -257,7 +257,7 @@ func TestSaysHowManyPartsWereTried(t *testing.T) {
 // A continuation is the same run up to its moment.
 func TestContinuationsShareThePrefix(t *testing.T) {
 	r, x := failing(t, shop(sevens))
-	r.Replay = x.world.schedule()
+	r.Replay = x.System.Schedule()
 	at := x.Failure.Time / 2
 	seen := map[string]bool{}
 	for salt := range uint64(6) {
@@ -266,10 +266,10 @@ func TestContinuationsShareThePrefix(t *testing.T) {
 		if y.world == nil || y.SetupErr != nil {
 			t.Fatal(y.SetupErr)
 		}
-		n := tracediff.CommonPrefix(x.world.sim, y.world.sim)
+		n := tracediff.CommonPrefix(x.world.Sim(), y.world.Sim())
 		seen[fmt.Sprint(y.End.Hash)] = true
 		i := 0
-		for rec := range x.world.sim.Records() {
+		for rec := range x.world.Sim().Records() {
 			if i == n {
 				if rec.Time < at {
 					t.Errorf("salt %d: it parts at %v, before %v: %s", salt, rec.Time, at, tracediff.FormatRecord(rec, true))
@@ -323,7 +323,7 @@ func patient(t *testing.T) (runConfig, *runResult) {
 	t.Helper()
 	for seed := range uint64(20) {
 		r := shopRecipe(t, hoard, seed)
-		if x := r.execute(time.Time{}); describe.Count(x.world.schedule()).Operations > 2 {
+		if x := r.execute(time.Time{}); describe.Count(x.System.Schedule()).Operations > 2 {
 			return r, x
 		}
 	}

@@ -27,13 +27,14 @@ type Outcome struct {
 	Schedule *fault.Schedule
 
 	recipe runConfig
+	system *run.System // nil like World
 }
 
 // Story returns what happened in the run, one fact per line in the order of time, as in
 // report.txt. It repeats the run to record it. It fails if the run did not start, if an event
 // never ended, or if the second run differs from the first.
 func (o Outcome) Story() ([]string, error) {
-	if o.World == nil {
+	if o.system == nil {
 		return nil, fmt.Errorf("faultline: a run that did not start, or whose last event never ended, has no story")
 	}
 	defer run.RelaxGC()()
@@ -80,7 +81,7 @@ func runSingle(opt Options, c run.Config, setup func(w *World)) (Outcome, error)
 	defer run.RelaxGC()()
 	r := runConfig{Config: c, opt: opt, setup: setup}
 	x := r.execute(time.Time{})
-	out := Outcome{World: x.world, Failure: x.Failure, Result: x.End, recipe: r}
+	out := Outcome{World: x.world, Failure: x.Failure, Result: x.End, recipe: r, system: x.System}
 	if x.System != nil && c.Level == kernel.LevelFull {
 		out.Schedule = x.System.Schedule()
 		out.Schedule.Expect = report.Expectation(&x.Result, x.Failure)

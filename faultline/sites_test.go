@@ -235,7 +235,7 @@ func TestSitesObeyTheRules(t *testing.T) {
 		"pause back, pause front": frontAndBack(witness{}, time.Second, fault.Default().Only(fault.Pause)),
 		"kill front, power-loss front, power-loss-subset front, power-loss-torn front": func(w *World) {
 			frontAndBack(witness{}, time.Second, crashes)(w)
-			w.NeverRestart(w.nodes[0])
+			w.NeverRestart(w.node(w.Sim().Nodes()[0]))
 		},
 		"kill front, kill-caller front": withService(
 			fault.Default().Only(fault.Kill, fault.LoseAnswer, fault.HoldCall), nil),
@@ -389,7 +389,7 @@ func TestSitesBehindRelays(t *testing.T) {
 				post(http.DefaultClient, "http://localhost:8000/")
 			}
 		})
-		w.programs.net.NoteRelay(front.Node, "127.0.0.1:8000", "back:80")
+		w.parts.Programs.Net.NoteRelay(front.Node, "127.0.0.1:8000", "back:80")
 		w.Faults(append(fault.Default(), fault.BadCalls().Only(fault.TryLater)...))
 	})
 	want := []string{

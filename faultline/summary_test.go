@@ -20,7 +20,7 @@ func TestTallyAddsUp(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		sum.Add(false, true, report.TotalsOf(&run.Result{System: out.World.system()}))
+		sum.Add(false, true, report.TotalsOf(&run.Result{System: out.system}))
 	}
 	s := sum.Faults
 	planned, ofRules, fired, ofRulesFired := 0, 0, 0, 0

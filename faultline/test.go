@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/env"
-	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/ordinary"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -106,14 +105,14 @@ func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 
 // setup builds the system of a run. What the test prints is shown once: of the first run with -v, or of a replay.
 func (o *ordinaryTest) setup(w *World) {
-	w.addTest(o.Test)
+	w.parts.AddTest(o.Test)
 	w.addLocalServers(o.servers)
 	switch {
-	case w.test == nil || o.Settings.LiveLogs || w.debugger != nil:
+	case w.parts.Programs.Test == nil || o.Settings.LiveLogs || w.parts.Debugger != nil:
 	case o.Settings.OwnSeeds():
-		w.programs.runtime.Silent = o.Shown || !testing.Verbose() || env.WorkerOf != ""
+		w.parts.Programs.Runtime.Silent = o.Shown || !testing.Verbose() || env.WorkerOf != ""
 	default:
-		w.programs.logs.Display = logs.Plain
+		w.parts.Programs.Logs.Display = logs.Plain
 	}
 	o.Shown = true
 }
@@ -126,7 +125,7 @@ func (o *ordinaryTest) RunOnce(c run.Config) *ordinary.Result {
 	if x.world == nil {
 		return &ordinary.Result{Result: x.Result, Hangs: true}
 	}
-	return &ordinary.Result{Result: x.Result, Test: x.world.test}
+	return &ordinary.Result{Result: x.Result, Test: x.world.parts.Programs.Test}
 }
 
 // NewSweep implements [ordinary.Simulator].
@@ -146,22 +145,3 @@ func (o *ordinaryTest) AllowEvents(n uint64) { o.opt.MaxEvents = max(defaultMaxE
 
 // AllowTime implements [ordinary.Simulator].
 func (o *ordinaryTest) AllowTime(d time.Duration) { o.opt.Timeout = max(defaultTimeout, d) }
-
-// addTest adds the node that runs a test.
-func (w *World) addTest(test unit.Test) {
-	if !w.simulatePrograms() {
-		return
-	}
-	w.startIn2026()
-	w.opt.Duration = test.Limit // shrinking must not shorten it
-	w.programs.files.Show(gotest.Directories())
-	if test.SeesRealFiles {
-		w.programs.files.Reveal()
-	}
-	test.MayGiveUp = w.replay == nil
-	test.OnFail = w.debugger.Fail
-	w.test, w.programs.test, w.checked = &test, &test, true
-	node := w.sim.AddNode(unit.Node, test.Program(w.sim, w.programs.runtime))
-	test.Machine = unit.Machine{Node: node, Files: w.programs.files, Net: w.programs.net}
-	w.attach(&Node{world: w}, node)
-}

@@ -99,7 +99,7 @@ func TestBodySkips(t *testing.T) {
 func TestLastChoicesReplay(t *testing.T) {
 	simulatedOnly(t)
 	setup := func(w *World) {
-		w.addTest(unit.Test{Name: "TestX", Limit: time.Second, Body: func(t *testing.T) {
+		w.parts.AddTest(unit.Test{Name: "TestX", Limit: time.Second, Body: func(t *testing.T) {
 			a, b := make(chan int), make(chan int)
 			close(a)
 			close(b)
@@ -154,7 +154,7 @@ func TestBodyVerdicts(t *testing.T) {
 		"a watchdog that is left alone": {func(*testing.T) { time.AfterFunc(time.Second, func() { panic("too slow") }) }, ""},
 	} {
 		opt := Options{Duration: 100 * time.Hour, QuietFor: -1, Leaks: FailOnLeaks}
-		got := verdict(t, opt, 2, func(w *World) { w.addTest(unit.Test{Name: "TestX", Body: c.body, Limit: opt.Duration}) })
+		got := verdict(t, opt, 2, func(w *World) { w.parts.AddTest(unit.Test{Name: "TestX", Body: c.body, Limit: opt.Duration}) })
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
 			t.Errorf("%s: want %q, got %q", name, c.want, got)
 		}

@@ -27,10 +27,10 @@ func TestUnusedSparesAndVersions(t *testing.T) {
 			w.Script(fault.Fault{Kind: fault.Join, Target: spares}, fault.Fault{Kind: fault.Upgrade, Target: servers, Profile: "v2"})
 		}, nil},
 		{"an upgrade to another version", func(w *World) {
-			w.Version("v3", func(n *Node) kernel.Handler { return &echo{n: n} }, w.nodes[0])
+			w.Version("v3", func(n *Node) kernel.Handler { return &echo{n: n} }, w.node(w.Sim().Nodes()[0]))
 			w.Script(fault.Fault{Kind: fault.Join, Target: spares}, fault.Fault{Kind: fault.Upgrade, Target: servers, Profile: "v3"})
 		}, []string{version}},
-		{"a start by hand", func(w *World) { w.Sim().After(time.Second, w.spares[0].Start) }, []string{version}},
+		{"a start by hand", func(w *World) { w.Sim().After(time.Second, w.parts.Machines.Spares()[0].Start) }, []string{version}},
 	} {
 		out, err := Once(Options{Duration: 2 * time.Second}, 1, func(w *World) {
 			w.Version("v2", func(n *Node) kernel.Handler { return &echo{n: n} }, w.Server("n1", func(n *Node) kernel.Handler { return &echo{n: n} }))
@@ -40,7 +40,7 @@ func TestUnusedSparesAndVersions(t *testing.T) {
 		if err != nil || out.Failure != nil {
 			t.Fatal(c.name, err, out.Failure)
 		}
-		got := out.World.unused()
+		got := out.system.Tally.Unused
 		if len(got) != len(c.want) {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
 			continue

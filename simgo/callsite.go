@@ -102,14 +102,14 @@ func (w Work) lines() []kernel.Frame {
 
 func isUsersFrame(f runtime.Frame) bool {
 	_, _, isUsers := functionOf(f)
-	return isUsers && (strings.HasSuffix(f.File, "_test.go") || path.Dir(f.File) != apiFolder)
+	return isUsers && (strings.HasSuffix(f.File, "_test.go") || !slices.Contains(apiFolders, path.Dir(f.File)))
 }
 
-// apiFolder has the source of package faultline. Its iterators are named after the user's functions
+// apiFolders have the source of package faultline and of its iterators. Those are named after the user's functions
 // in which they are inlined.
-var apiFolder = func() string {
+var apiFolders = func() []string {
 	_, file, _, _ := runtime.Caller(0)
-	return path.Join(file, "../../faultline")
+	return []string{path.Join(file, "../../faultline"), path.Join(file, "../../internal/runner/world/clients")}
 }()
 
 // libraryStack returns the lines of a call that no line of the user has made. If only the standard library is on the

@@ -34,7 +34,7 @@ def select_hanging(watcher):
     for g in goroutines().Goroutines:
         if g.ID == watcher or g.StartLoc.Function == None or g.StartLoc.Function.Name_.startswith("runtime."):
             continue
-        if g.Status in (runnable, running) or chosen == None and ".runConfig." in g.StartLoc.Function.Name_:
+        if g.Status in (runnable, running) or chosen == None and "world.(*execution)." in g.StartLoc.Function.Name_:
             chosen = g
     if chosen != None:
         dlv_command("goroutine %d" % chosen.ID)

@@ -134,7 +134,7 @@ func standardRoot(stack string) string {
 var internalFrames = []string{
 	"runtime/debug.Stack(", "panic(", "runtime.", "testing.(",
 	"github.com/hmdsefi/faultline/kernel.(*Sim).guarded.", "github.com/hmdsefi/faultline/kernel.(*Proc).run.func",
-	"github.com/hmdsefi/faultline/faultline.(*World).build.func",
+	"github.com/hmdsefi/faultline/internal/runner/world.(*execution).build.func",
 	"github.com/hmdsefi/faultline/simgo.(*Process).failed(", "github.com/hmdsefi/faultline/simgo.(*Runtime).panicked(",
 }
 
@@ -156,7 +156,7 @@ func TrimInternalFrames(stack string) string {
 var simulatorFrames = []string{
 	"github.com/hmdsefi/faultline/kernel.", "github.com/hmdsefi/faultline/simnet", "github.com/hmdsefi/faultline/simdisk.",
 	"github.com/hmdsefi/faultline/fault.", "github.com/hmdsefi/faultline/faultline.runConfig.", "github.com/hmdsefi/faultline/faultline.(*World).",
-	"github.com/hmdsefi/faultline/internal/runner/world/startup.",
+	"github.com/hmdsefi/faultline/internal/runner/world",
 	"iter.Pull", "created by ",
 }
 

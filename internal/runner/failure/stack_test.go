@@ -30,7 +30,7 @@ func TestStackBeginsWithTheUser(t *testing.T) {
 func TestShortStackEndsAboveTheSimulator(t *testing.T) {
 	const head, user = "goroutine 7 [running]:\n", "example.com/kv.(*Server).Receive(0x1)\n\t/kv/server.go:7"
 	const simulator = "github.com/hmdsefi/faultline/kernel.(*Node).Deliver(...)\n\t/kernel/node.go:185\n" +
-		"github.com/hmdsefi/faultline/faultline.runConfig.simulate({0x1})\n\t/execute.go:100\ncreated by main.main in goroutine 1\n\t/main.go:3"
+		"github.com/hmdsefi/faultline/internal/runner/world.(*execution).simulate({0x1})\n\t/execute.go:100\ncreated by main.main in goroutine 1\n\t/main.go:3"
 	for in, want := range map[string]string{
 		head + user + "\n" + simulator:                        head + user,
 		head + user + "\n" + simulator + "\n\n" + head + user: head + user + "\n\n" + head + user,

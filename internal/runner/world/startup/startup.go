@@ -1,117 +1,148 @@
-// Package startup directs the phase before a system is ready: when its nodes start, when they count as ready, how
-// long a run waits for them, and which crash interrupts them.
+// Package startup runs the phase before a system is ready. It decides when nodes start, how long a run waits for
+// them, and whether they begin from the disks of an earlier start.
 package startup
 
 import (
 	"cmp"
 	"errors"
 	"fmt"
-	"net/netip"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/plan"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Node is what the phase needs of a node. The zero value stands for the whole system.
-type Node interface {
-	comparable
-	Name() string
-	Alive() bool
-	Boot() int
-	Listening() []netip.AddrPort
+// Config names the parts of a run that its start-up phase works with.
+type Config struct {
+	Machines   *machines.Set
+	Programs   *programs.Set
+	Services   *services.Set
+	Plan       *plan.Plan
+	First      *First
+	Within     time.Duration // see Options.ReadyWithin
+	ColdStarts int           // see Options.ColdStarts
 }
 
-// Phase is the phase before the system is ready.
-type Phase[N Node] struct {
-	Crash []fault.Fault // during the phase
-	Ready bool
-	End   time.Duration // 0 until the phase is over
-	Shift time.Duration // how much later it has ended than the options or the replayed schedule assume
+// Phase is the phase before the system is ready. A run has one if it has a probe, or a node that waits for others.
+type Phase struct {
+	Config
 
-	probes  []*nodeProbe[N]
-	waiting map[N][]N // nodes that have not started, and the nodes that they wait for
+	exists  bool
+	probes  []*nodeProbe
+	waiting map[*machines.Machine][]*machines.Machine // nodes that have not started, and what they wait for
+	crash   []fault.Fault                             // during the phase
+	ready   bool
+
+	hasChosen, isCold bool // see chooseCold
 }
 
-// New returns a phase without probes.
-func New[N Node]() *Phase[N] { return &Phase[N]{waiting: map[N][]N{}} }
-
-type nodeProbe[N Node] struct {
-	node     N
-	ofSystem bool // the probe has no node
-	probe    func(node string) error
-	boot     int   // of the node when the probe succeeded; 0 before
-	err      error // why it has not succeeded
+// New returns a phase that does not exist yet.
+func New(cfg Config) *Phase {
+	return &Phase{Config: cfg, waiting: map[*machines.Machine][]*machines.Machine{}}
 }
 
-func (p *nodeProbe[N]) run(name string, boot int) {
-	p.err = cmp.Or(p.err, errors.New("its probe has not returned"))
-	if p.err = p.probe(name); p.err == nil {
-		p.boot = boot
+// Exists reports whether the run has a start-up phase.
+func (s *Phase) Exists() bool { return s.exists }
+
+// AddProbe adds a probe of a machine, or with nil of the whole system.
+func (s *Phase) AddProbe(m *machines.Machine, probe func(node string) error) {
+	s.exists, s.Plan.StartingUp = true, true
+	s.probes = append(s.probes, &nodeProbe{node: m, ofSystem: m == nil, probe: probe})
+}
+
+// StartAfter lets a machine wait until other machines are ready.
+func (s *Phase) StartAfter(m *machines.Machine, others []*machines.Machine) {
+	s.exists, s.Plan.StartingUp = true, true
+	m.CancelStart()
+	s.waiting[m] = append(s.waiting[m], others...)
+}
+
+// Arm adds the node of the probes, and holds the clients back. It gives the run the disks of the first start, or a
+// crash during its own start.
+func (s *Phase) Arm() {
+	s.Machines.Add("readiness", machines.Probe, s.Programs.Main(s.probeUntilReady))
+	for _, m := range s.Machines.Group(machines.Clients) {
+		m.CancelStart()
+	}
+	if !s.First.done {
+		return
+	}
+	s.restoreDisks()
+	var err error
+	if s.crash, err = s.Plan.ArmStartUp(s.First.took, s.chooseCold); err != nil {
+		s.Machines.Sim.Misuse(err)
 	}
 }
 
-// AddProbe adds a probe of a node, or of the whole system.
-func (s *Phase[N]) AddProbe(n N, probe func(node string) error) {
-	var system N
-	s.probes = append(s.probes, &nodeProbe[N]{node: n, ofSystem: n == system, probe: probe})
-}
-
-// StartAfter lets a node wait until other nodes are ready.
-func (s *Phase[N]) StartAfter(n N, others []N) { s.waiting[n] = append(s.waiting[n], others...) }
-
-// Probe runs the probes until the system is ready. It asks often at first, so that a short start is measured well.
-// It runs as an ordinary program, so startWaiting must enter the simulator and call [Phase.StartWaiting] there.
-func (s *Phase[N]) Probe(startWaiting func() bool) {
-	for pause := time.Millisecond; !s.Ready; pause = min(pause+pause/4, 100*time.Millisecond) {
-		time.Sleep(pause) //faultline:allow wall-clock ordinary Go sleeps in virtual time
-		for _, p := range s.probes {
-			if !p.ofSystem && p.node.Alive() && p.boot != p.node.Boot() {
-				p.run(p.node.Name(), p.node.Boot())
-			}
-		}
-		if !startWaiting() {
-			continue
-		}
-		s.Ready = !slices.ContainsFunc(s.probes, func(p *nodeProbe[N]) bool {
-			if p.ofSystem && p.boot == 0 {
-				p.run("", 1)
-			}
-			return p.boot == 0
-		})
-	}
-}
-
-// StartWaiting starts the first node whose dependencies are ready. It reports whether all nodes are ready, with the
+// startWaiting starts the first node whose dependencies are ready. It reports whether all nodes are ready, with the
 // crash over.
-func (s *Phase[N]) StartWaiting(nodes []N, isNotOver func(crash fault.Fault) bool, start func(N)) bool {
-	for _, n := range nodes {
-		if others, waits := s.waiting[n]; waits && !slices.ContainsFunc(others, s.notReady) {
-			delete(s.waiting, n)
-			start(n)
+func (s *Phase) startWaiting() bool {
+	defer programs.Leave(s.Programs.Enter())
+	for _, m := range s.Machines.All() {
+		if others, waits := s.waiting[m]; waits && !slices.ContainsFunc(others, s.notReady) {
+			delete(s.waiting, m)
+			if !slices.Contains(s.Machines.Group(machines.Clients), m) {
+				m.Start()
+			}
 			return false
 		}
 	}
-	isNotReady := func(p *nodeProbe[N]) bool { return !p.ofSystem && s.notReady(p.node) }
-	return len(s.waiting) == 0 && !slices.ContainsFunc(s.probes, isNotReady) && !slices.ContainsFunc(s.Crash, isNotOver)
+	isNotReady := func(p *nodeProbe) bool { return !p.ofSystem && s.notReady(p.node) }
+	return len(s.waiting) == 0 && !slices.ContainsFunc(s.probes, isNotReady) && !slices.ContainsFunc(s.crash, s.isNotOver)
 }
 
-func (s *Phase[N]) notReady(n N) bool {
-	isPending := func(p *nodeProbe[N]) bool { return p.node == n && p.boot != n.Boot() }
+func (s *Phase) notReady(n *machines.Machine) bool {
+	isPending := func(p *nodeProbe) bool { return p.node == n && p.boot != n.Boot() }
 	return !n.Alive() || slices.ContainsFunc(s.probes, isPending)
 }
 
-// Run runs the simulation in whole seconds, at least until earliest, and then until the system is ready or has had
-// the time within. It stops early at until, unless that is 0. It reports whether the phase is over.
-func (s *Phase[N]) Run(sim *kernel.Sim, earliest, within time.Duration, until kernel.Time) bool {
-	limit := within
-	for _, f := range s.Crash { // the start begins again after it
-		limit = max(limit, f.At+f.For+within)
+// isNotOver reports whether the system has to wait for a crash of the start-up phase. It does not wait for a trigger,
+// which would move the call that the trigger is aimed at.
+func (s *Phase) isNotOver(crash fault.Fault) bool {
+	if crash.When != (fault.Trigger{}) {
+		return len(s.Machines.Injector.Active()) > 0
 	}
-	for s.End == 0 || s.End < earliest || !s.Ready && s.End < limit {
-		s.End += time.Second
-		end := kernel.Time(s.End)
+	return s.Machines.Sim.Now().Sub(0) <= crash.At+crash.For
+}
+
+// Run runs the phase, and postpones the rest of the plan. It stops early at until, unless that is 0. It reports
+// whether the system is ready.
+func (s *Phase) Run(until kernel.Time) bool {
+	isOver := s.runWholeSeconds(until)
+	s.Plan.Postpone()
+	switch {
+	case !isOver:
+	case !s.ready:
+		s.fail(s.whyNotReady())
+	case s.First.failure != nil:
+		s.fail(s.First.problem())
+	default:
+		return true
+	}
+	return false
+}
+
+func (s *Phase) fail(message string) {
+	s.Machines.Sim.Fail(kernel.Failure{Kind: failure.KindStartup, Check: "the system becomes ready", Message: message})
+}
+
+// runWholeSeconds runs the simulation until the system is ready or has had its time. It reports whether the phase is
+// over. A replay waits at least as long as its schedule says, which keeps the times of the schedule.
+func (s *Phase) runWholeSeconds(until kernel.Time) bool {
+	sim, earliest := s.Machines.Sim, s.Plan.AssumedReady()
+	limit := s.Within
+	for _, f := range s.crash { // the start begins again after it
+		limit = max(limit, f.At+f.For+s.Within)
+	}
+	for s.Plan.Ready == 0 || s.Plan.Ready < earliest || !s.ready && s.Plan.Ready < limit {
+		s.Plan.Ready += time.Second
+		end := kernel.Time(s.Plan.Ready)
 		if sim.RunUntil(min(end, cmp.Or(until, end))).Reason != kernel.StopTime || sim.Now() < end {
 			return false
 		}
@@ -119,16 +150,16 @@ func (s *Phase[N]) Run(sim *kernel.Sim, earliest, within time.Duration, until ke
 	return true
 }
 
-// WhyNotReady says what the system still waits for.
-func (s *Phase[N]) WhyNotReady(nodes []N) string {
-	text := fmt.Sprintf("it was not ready after %v without any fault", s.End)
-	if len(s.Crash) > 0 {
-		text = fmt.Sprintf("it was not ready after %v, with a crash during its first start", s.End)
+// whyNotReady says what the system still waits for.
+func (s *Phase) whyNotReady() string {
+	text := fmt.Sprintf("it was not ready after %v without any fault", s.Plan.Ready)
+	if len(s.crash) > 0 {
+		text = fmt.Sprintf("it was not ready after %v, with a crash during its first start", s.Plan.Ready)
 	}
-	if slices.ContainsFunc(s.Crash, func(f fault.Fault) bool { return f.When.Site != "" }) {
-		text = fmt.Sprintf("it was not ready after %v, with a fault at a call of its first start", s.End)
+	if slices.ContainsFunc(s.crash, func(f fault.Fault) bool { return f.When.Site != "" }) {
+		text = fmt.Sprintf("it was not ready after %v, with a fault at a call of its first start", s.Plan.Ready)
 	}
-	for _, n := range nodes {
+	for _, n := range s.Machines.All() {
 		if others := s.waiting[n]; slices.ContainsFunc(others, s.notReady) {
 			text += fmt.Sprintf("\n%s waits for %s", n.Name(), others[slices.IndexFunc(others, s.notReady)].Name())
 		}
@@ -139,7 +170,7 @@ func (s *Phase[N]) WhyNotReady(nodes []N) string {
 			text += fmt.Sprintf("\nthe system is not ready: %v", p.err)
 		case !p.ofSystem && p.node.Boot() > 0 && (p.boot != p.node.Boot() || !p.node.Alive()):
 			err := cmp.Or(p.err, errors.New("it is down"))
-			text += fmt.Sprintf("\n%s is not ready: %v; it listens on %v", p.node.Name(), err, p.node.Listening())
+			text += fmt.Sprintf("\n%s is not ready: %v; it listens on %v", p.node.Name(), err, s.Programs.Net.Listening(p.node.Node))
 		}
 	}
 	return text

@@ -103,9 +103,9 @@ func StuckStacks() string {
 		head, frames, _ := strings.Cut(g, "\n")
 		switch {
 		case strings.Contains(head, "[coroutine"):
-		case strings.Contains(frames, "faultline.runConfig.simulate(") || strings.Contains(frames, "kernel.(*Proc).run("):
+		case strings.Contains(frames, "world.(*execution).simulate(") || strings.Contains(frames, "kernel.(*Proc).run("):
 			simulator = append(simulator, g)
-		case strings.Contains(frames, "testing.tRunner(") && !strings.HasPrefix(frames, "testing.") && !strings.Contains(frames, "faultline.runConfig."):
+		case strings.Contains(frames, "testing.tRunner(") && !strings.HasPrefix(frames, "testing.") && !strings.Contains(frames, "world.(*execution)."):
 			body = append(body, g)
 		}
 	}

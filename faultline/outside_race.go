@@ -1,5 +1,0 @@
-//go:build race
-
-package faultline
-
-const hasRaceDetector = true

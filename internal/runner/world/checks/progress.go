@@ -1,0 +1,193 @@
+package checks
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/plan"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Progress adds a check that is called after each period in which faults have spared a majority.
+func (s *Set) Progress(name string, within time.Duration, check func(since time.Duration) error) {
+	if !s.Reserve("Progress", name, check != nil) {
+		return
+	}
+	if within <= 0 {
+		s.sim.Misuse(fmt.Errorf("faultline: Progress %q within %v: the time must be positive", name, within))
+		return
+	}
+	p := &progress{machines: s.machines, phases: s.phases, name: name, within: within, check: check}
+	s.sim.Invariant(name, func(n *kernel.Node) error {
+		if !s.clients.LeftOut() && !s.phases.StartingUp {
+			p.after(n)
+		}
+		return nil
+	})
+}
+
+// progress is a check of World.Progress.
+type progress struct {
+	machines *machines.Set
+	phases   *plan.Phases
+	name     string
+	within   time.Duration
+	check    func(since time.Duration) error
+	asked    kernel.Time // the last time
+
+	peers   []*peer  // servers, then clients
+	servers int      // how many of them are servers
+	links   [][]calm // from each server to each peer, both ways
+
+	network, faults uint64 // versions of what was looked at last
+	enough          calm
+}
+
+// calm says since when something is undisturbed.
+type calm struct {
+	disturbed bool // it is not
+	since     kernel.Time
+}
+
+// peer is a server or a client.
+type peer struct {
+	calm
+	node  *kernel.Node
+	state kernel.State
+	boot  int
+}
+
+// note records whether something is disturbed now.
+func (c *calm) note(disturbed bool, now kernel.Time) {
+	if disturbed || c.disturbed {
+		c.since = now
+	}
+	c.disturbed = disturbed
+}
+
+// and returns since when both are undisturbed.
+func (c calm) and(other calm) calm {
+	return calm{c.disturbed || other.disturbed, max(c.since, other.since)}
+}
+
+// compare orders by time, with what is disturbed last.
+func (c calm) compare(other calm) int {
+	switch {
+	case c.disturbed == other.disturbed:
+		return cmp.Compare(c.since, other.since)
+	case c.disturbed:
+		return 1
+	}
+	return -1
+}
+
+// after asks for progress after an event, if it is time.
+func (p *progress) after(n *kernel.Node) {
+	if p.links == nil {
+		p.begin()
+	}
+	if p.changed(n) {
+		p.look()
+	}
+	now, since := p.machines.Sim.Now(), max(p.enough.since, p.asked, kernel.Time(p.phases.Ready))
+	if p.enough.disturbed || now < since.Add(p.within) {
+		return
+	}
+	p.asked = now
+	if err := p.check(time.Duration(since)); err != nil {
+		p.machines.Sim.Fail(kernel.Failure{Kind: failure.KindLiveness, Check: p.name,
+			Message: fmt.Sprintf("did not happen within %v, and no fault has touched a majority since %v: %v", p.within, p.enough.since, err)})
+	}
+}
+
+// begin finds the servers and the clients.
+func (p *progress) begin() {
+	for _, group := range []string{machines.Servers, machines.Clients} {
+		for _, n := range p.machines.Group(group) {
+			p.peers = append(p.peers, &peer{node: n.Node})
+		}
+		if group == machines.Servers {
+			p.servers = len(p.peers)
+		}
+	}
+	p.links = make([][]calm, p.servers)
+	for i := range p.links {
+		p.links[i] = make([]calm, len(p.peers))
+	}
+	p.look()
+}
+
+// changed reports whether the last event, which was on n, can have disturbed something, or
+// ended that.
+func (p *progress) changed(n *kernel.Node) bool {
+	if p.network != p.machines.Net.Version() || p.faults != p.machines.Injector.Changes() {
+		return true
+	}
+	for _, s := range p.peers[:p.servers] {
+		if s.node == n {
+			return s.state != n.State() || s.boot != n.Boot()
+		}
+	}
+	return n == nil // a fault can have restarted a node
+}
+
+// look finds out since when enough is undisturbed.
+func (p *progress) look() {
+	now, net := p.machines.Sim.Now(), p.machines.Net
+	p.network, p.faults = net.Version(), p.machines.Injector.Changes()
+	for i, s := range p.peers[:p.servers] {
+		last, disturbed := p.machines.Injector.Disturbed(s.node)
+		if s.boot != s.node.Boot() {
+			last = now
+		}
+		s.state, s.boot = s.node.State(), s.node.Boot()
+		s.note(disturbed || s.state != kernel.Up, now)
+		s.since = max(s.since, last)
+		for j, other := range p.peers {
+			a, b := s.node.Name(), other.node.Name()
+			p.links[i][j].note(net.Disturbed(a, b) || net.Disturbed(b, a), now)
+		}
+	}
+	p.enough = calm{disturbed: true}
+	for i := range p.servers {
+		if c := p.around(i); c.compare(p.enough) < 0 {
+			p.enough = c
+		}
+	}
+}
+
+// around returns since when a server, others that are a majority with it, its links to them,
+// and the links of a client to all of these are undisturbed.
+func (p *progress) around(server int) calm {
+	reached := func(i int) calm { return p.peers[i].and(p.links[server][i]) }
+	var others []int
+	for i := range p.servers {
+		if i != server {
+			others = append(others, i)
+		}
+	}
+	slices.SortStableFunc(others, func(a, b int) int { return reached(a).compare(reached(b)) })
+	all := p.peers[server].calm
+	majority := append([]int{server}, others[:p.servers/2]...)
+	for _, i := range majority[1:] {
+		all = all.and(reached(i))
+	}
+	if p.servers == len(p.peers) {
+		return all
+	}
+	best := calm{disturbed: true}
+	for c := p.servers; c < len(p.peers); c++ {
+		served := all
+		for _, i := range majority {
+			served = served.and(p.links[i][c])
+		}
+		if served.compare(best) < 0 {
+			best = served
+		}
+	}
+	return best
+}

@@ -1,0 +1,193 @@
+package world
+
+import (
+	"cmp"
+	"fmt"
+	"runtime"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/unit"
+	"github.com/hmdsefi/faultline/internal/runner/world/connections"
+	"github.com/hmdsefi/faultline/internal/runner/world/draws"
+	"github.com/hmdsefi/faultline/internal/runner/world/startup"
+	"github.com/hmdsefi/faultline/internal/runner/world/watchdog"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Result is how a run has ended.
+type Result struct {
+	run.Result
+	World *World // nil if the run hangs, because another goroutine still uses it
+}
+
+// execution is a run in progress.
+type execution struct {
+	World
+	recipe Recipe
+
+	progress atomic.Uint64          // events that have begun, for the watchdog
+	activity atomic.Pointer[string] // what runs outside of events, for the watchdog
+
+	connections *connections.Watcher // nil unless the run looks for leaks
+	next        run.Next             // event before which the run has stopped
+	goroutine   error                // a callback or proc has started one
+}
+
+// Execute makes the run, after the first start of its system if it needs one. It abandons the run at the deadline,
+// unless that is zero.
+func (r Recipe) Execute(deadline time.Time) *Result {
+	r.First = cmp.Or(r.First, &startup.First{})
+	if s := protocol.CurrentSuite(); s != nil && s.Timeout == 0 && deadline.IsZero() && protocol.Debugging == nil {
+		deadline = time.Now().Add(unit.DefaultPatience) // faultline test gives each run what go test gives a package
+	}
+	e := newExecution(r)
+	x := e.watch(deadline)
+	if x.World == nil || x.SetupErr != nil || x.Failure != nil || !e.needsFirstStart() {
+		return x
+	}
+	if broken := r.makeFirstStart(deadline); broken != nil {
+		return broken
+	}
+	return r.executeReseeded(deadline)
+}
+
+// needsFirstStart reports whether the setup has shown that the run must wait for a first start.
+func (e *execution) needsFirstStart() bool {
+	return e.Startup.Exists() && !e.recipe.First.Done() && !e.recipe.isFirstStart
+}
+
+// makeFirstStart fills r.First. It returns nil, or a run that has hung or has a wrong setup.
+func (r Recipe) makeFirstStart(deadline time.Time) (broken *Result) {
+	r.Config, r.isFirstStart = run.Config{Seed: startup.FirstSeed, Silent: true}, true
+	x := r.executeReseeded(deadline)
+	if x.TimeoutReason != "" || x.SetupErr != nil {
+		return x
+	}
+	r.First.Finish(x.Failure)
+	if !r.First.IsSaved() {
+		return nil
+	}
+	// Another seed must configure the same system, and must be able to start from the disks.
+	r.Seed, r.Options.ColdStarts = startup.FirstSeed+1, -1
+	again := r.executeReseeded(deadline)
+	if again.TimeoutReason != "" {
+		*r.First = startup.First{}
+		return again
+	}
+	if again.SetupErr != nil || again.Failure != nil || !x.World.Programs.HasSameCommands(again.World.Programs) {
+		r.First.Discard()
+	}
+	return nil
+}
+
+// executeReseeded makes the run after another run has used crypto/rand.
+func (r Recipe) executeReseeded(deadline time.Time) *Result {
+	if !r.Options.NoCryptoSeed {
+		draws.Reseed(r.Seed)
+	}
+	return r.Execute(deadline)
+}
+
+// watch performs the run on its own goroutine and watches it in real time. If the code under test
+// calls t.FailNow, only that goroutine ends, and the kernel records it as the run's failure.
+func (e *execution) watch(deadline time.Time) *Result {
+	if !e.recipe.Options.NoCryptoSeed {
+		defer draws.SeedCrypto(e.Sim)()
+	}
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if e.Programs.Runtime != nil {
+			defer e.Services.Begin()()
+		}
+		e.Programs.Run(e.simulate)
+	}()
+	e.Debugger.AwaitHang(done, &e.progress)
+	if reason := watchdog.Watch(done, &e.progress, &e.activity, e.recipe.Options.Timeout, deadline); reason != "" {
+		return e.abandon(reason)
+	}
+	e.Programs.FlushOutput()
+	return e.result()
+}
+
+// abandon returns the result of a run that hangs.
+func (e *execution) abandon(reason string) *Result {
+	x, activity := &Result{}, e.activity.Load()
+	x.TimeoutReason, x.Begun = reason, e.progress.Load()
+	x.InFinalCheck = activity != nil && activity != watchdog.Preparing
+	x.Failure = &kernel.Failure{
+		Kind:    failure.KindTimeout,
+		Check:   failure.KindTimeout,
+		Event:   x.Begun,
+		Message: reason,
+		Stack:   watchdog.StuckStacks(),
+	}
+	return x
+}
+
+// result collects what reports, replays and shrinking need of a run that has ended.
+func (e *execution) result() *Result {
+	x := &Result{World: &e.World}
+	x.System = &run.System{
+		Sim:           e.Sim,
+		Injector:      e.Machines.Injector,
+		Schedule:      func() *fault.Schedule { return e.Plan.Schedule(e.Clients.Choices()) },
+		HasColdStarts: e.Startup.Exists() && e.recipe.Options.ColdStarts > 0,
+		Evidence:      run.Evidence{Descriptions: e.Descriptions, Groups: e.Machines.Groups(), Disks: e.Machines.Disks},
+	}
+	x.SetupErr = cmp.Or(e.Sim.Err(), e.goroutine)
+	e.Programs.Report(&x.Result)
+	e.Services.Report(x.System)
+	e.Plan.Report(x.System)
+	e.Clients.Report(x.System)
+	e.Checks.Report(x.System, e.Plan.Branches)
+	if test := e.Programs.Test; test != nil {
+		test.Tally(&x.System.Tally)
+		e.describeLocalServers(&x.Result)
+	}
+	// Checks and clients are made for the run's length, so they do not judge its overtime.
+	if e.connections == nil || !e.connections.BrokeInOvertime() {
+		x.Failure = e.Sim.Failure()
+	}
+	shorten(x.Failure)
+	x.Begun, x.Next = e.Sim.Event(), e.next
+	x.End = kernel.Result{Time: e.Sim.Now(), Events: e.Sim.Event(), Hash: e.Sim.Hash()}
+	return x
+}
+
+// maxMessage is how many bytes of a failure's message are kept.
+const maxMessage = 64 << 10
+
+// shorten truncates a very long message, which would be compared, printed and written many times.
+func shorten(f *kernel.Failure) {
+	if f != nil && len(f.Message) > maxMessage {
+		f.Message = strings.ToValidUTF8(f.Message[:maxMessage], "") + fmt.Sprintf("… (%d bytes in all)", len(f.Message))
+	}
+}
+
+// AddsPrograms calls the setup on a world that is thrown away, to see whether it adds
+// ordinary Go programs. A setup that fails will do so again in the first run.
+func (r Recipe) AddsPrograms() bool {
+	found := false
+	r.First = &startup.First{}
+	r.onFirstProgram = func() {
+		found = true
+		runtime.Goexit() // the answer is known
+	}
+	e := newExecution(r)
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		defer func() { _ = recover() }()
+		defer e.Sim.Close()
+		r.Setup(&e.World)
+	}()
+	hangs := watchdog.Watch(done, &e.progress, &e.activity, r.Options.Timeout, time.Time{}) != ""
+	return !hangs && found // the first run reports a hang
+}

@@ -1,0 +1,173 @@
+// Package plan decides which faults a run has, and when its phases begin. The faults come from the seed, from a
+// replayed schedule, or from the search of call sites.
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/programs"
+	"github.com/hmdsefi/faultline/internal/runner/world/services"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// Phases says when the phases of a run end. The times move when the start-up phase is over.
+type Phases struct {
+	Ready      time.Duration // end of the start-up phase; 0 if there is none
+	Quiet      time.Duration // beginning of the quiet phase; 0 if there is none
+	End        time.Duration
+	StartingUp bool // the run has a start-up phase, which is not over
+}
+
+// FaultsAreOn reports whether a time lies between the start-up phase and the quiet phase.
+func (p *Phases) FaultsAreOn(now kernel.Time) bool {
+	return !p.StartingUp && (p.Quiet == 0 || now < kernel.Time(p.Quiet))
+}
+
+// Source says where the faults of a run come from. [run.Config] documents the fields.
+type Source struct {
+	Replay       *fault.Schedule
+	FaultsOnly   bool
+	Sites        *run.AtSites // nil in a replay
+	Reseed       kernel.Redraw
+	Branches     []kernel.Branch
+	Unrestricted bool // random faults have no budget
+}
+
+// Plan holds the faults and the phases of a run.
+type Plan struct {
+	Phases
+	Source
+
+	sim      *kernel.Sim
+	injector *fault.Injector
+	machines *machines.Set
+	programs *programs.Set
+	services *services.Set
+
+	rules       fault.Rules
+	script      []fault.Fault
+	intensities []fault.Intensity
+	survey      *fault.Survey // nil outside the search of call sites
+	shift       time.Duration // how much later start-up has ended than the options or the schedule assume
+}
+
+// New returns a plan without rules and without a script. A replayed schedule overrides the phases.
+func New(phases Phases, source Source, m *machines.Set, p *programs.Set, s *services.Set) *Plan {
+	if replay := source.Replay; replay != nil {
+		phases.Quiet, source.Sites = replay.Quiet, nil
+		if replay.Duration > 0 {
+			phases.End = replay.Duration
+		}
+	}
+	return &Plan{Phases: phases, Source: source, sim: m.Sim, injector: m.Injector, machines: m, programs: p, services: s}
+}
+
+// AddRules adds rules for random faults.
+func (p *Plan) AddRules(rules fault.Rules) { p.rules = append(p.rules, rules...) }
+
+// AddScript adds faults that happen in every run.
+func (p *Plan) AddScript(faults []fault.Fault) { p.script = append(p.script, faults...) }
+
+// Arm plans the faults that follow the start-up phase. Everything it draws is fixed by the seed.
+func (p *Plan) Arm() error {
+	p.StartingUp = false
+	p.rules = append(p.rules, p.services.Rules(p.rules)...)
+	for _, job := range p.programs.Jobs() {
+		p.injector.Finished(job.Node)
+	}
+	faults, script := []fault.Fault(nil), p.graceful(p.script)
+	var err error
+	switch {
+	case p.Sites != nil:
+		faults = p.enterPhase(run.WorkPhase)
+		p.rules = p.rules.ForPrograms()
+	case p.Replay == nil:
+		faults, p.intensities, err = p.draw(p.sim.Stream("plan"))
+		if err == nil {
+			faults, err = p.drawBranches(faults)
+		}
+	case p.Reseed.Salt != 0:
+		faults, script, err = p.drawAnew()
+	default:
+		faults, script = p.Replay.Faults, nil
+	}
+	if err != nil {
+		return err
+	}
+	budget := (p.Replay == nil || p.Reseed.Salt != 0 || p.FaultsOnly) && !p.Unrestricted
+	return p.injector.Arm(faults, fault.Options{Quiet: p.Quiet, End: p.End, Script: script, Budget: budget})
+}
+
+// draw draws random faults from the world's rules.
+func (p *Plan) draw(from kernel.Stream) ([]fault.Fault, []fault.Intensity, error) {
+	phase := p.End
+	if p.Quiet > 0 {
+		phase = p.Quiet
+	}
+	if p.programs.Any() {
+		p.rules = p.rules.ForPrograms()
+	}
+	faults, intensities, err := fault.Plan(from, p.rules, phase-p.Ready, p.injector.Known())
+	if p.programs.Any() && len(p.machines.All()) > 1 { // a single node has no requests to aim at
+		faults = fault.Thin(from, p.rules, faults)
+	}
+	return p.later(faults, p.Ready), intensities, err
+}
+
+// drawAnew returns the given faults up to the moment from which on the run is
+// another, as a script, and those that are drawn anew after it.
+func (p *Plan) drawAnew() (drawn, script []fault.Fault, err error) {
+	at := p.Reseed.At.Sub(0)
+	planned, _, err := p.draw(p.sim.Stream("plan").Derive(strconv.FormatUint(p.Reseed.Salt, 10)))
+	for _, f := range planned {
+		if f.At >= at {
+			f.ID = "anew/" + f.ID
+			drawn = append(drawn, f)
+		}
+	}
+	for _, f := range p.Replay.Faults {
+		if f.At < at {
+			script = append(script, f)
+		}
+	}
+	return drawn, script, err
+}
+
+// drawBranches replans the faults after each branch of the run, with the seed of that branch. Pins of
+// guided runs have branches.
+func (p *Plan) drawBranches(faults []fault.Fault) ([]fault.Fault, error) {
+	for _, b := range p.Branches {
+		seed, at := env.FormatSeed(b.Seed), b.At.Sub(0)
+		planned, _, err := p.draw(p.sim.Stream("plan").Derive(seed))
+		if err != nil {
+			return nil, fmt.Errorf("from %v on: %w", at, err)
+		}
+		faults = slices.DeleteFunc(faults, func(f fault.Fault) bool { return f.At >= at })
+		for _, f := range planned {
+			if f.At >= at {
+				f.ID = seed + "/" + f.ID
+				faults = append(faults, f)
+			}
+		}
+	}
+	return faults, nil
+}
+
+// graceful returns a script whose upgrades stop ordinary Go programs with SIGTERM. Schedules say
+// so themselves: an upgrade without a grace period kills at once.
+func (p *Plan) graceful(script []fault.Fault) []fault.Fault {
+	script = slices.Clone(script)
+	for i, f := range script {
+		if f.Kind == fault.Upgrade && f.Grace == 0 && p.programs.Any() {
+			script[i].Grace = fault.DefaultGrace
+		}
+	}
+	return script
+}

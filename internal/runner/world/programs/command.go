@@ -1,0 +1,123 @@
+package programs
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/runner/world/image"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// Command is a main package that runs on one or more machines.
+type Command struct {
+	Name     string
+	Args     []string
+	Env      []string
+	Dir      string
+	ClearEnv bool
+	Forwards image.Forwards
+	Machines []*machines.Machine
+
+	set   *Set
+	files image.Files
+}
+
+// NewCommand returns a command that has no machines yet.
+func (p *Set) NewCommand(name string, args []string) *Command {
+	c := &Command{Name: name, Args: args, set: p}
+	p.commands = append(p.commands, c)
+	return c
+}
+
+// HasSameCommands reports whether two runs have configured their commands alike.
+func (p *Set) HasSameCommands(other *Set) bool {
+	return slices.EqualFunc(p.commands, other.commands, func(a, b *Command) bool {
+		return len(a.Machines) == len(b.Machines) && slices.Equal(a.Args, b.Args) && slices.Equal(a.Env, b.Env) &&
+			slices.Equal(a.Forwards, b.Forwards) && reflect.DeepEqual(a.files, b.files)
+	})
+}
+
+// AddServer adds a server that runs a main package.
+func (c *Command) AddServer(name, pkg string) {
+	m := c.set.machines.Add(name, machines.Command, c.program("Command", pkg, len(c.Machines), c.Args))
+	c.set.ExpectToServe(name)
+	c.set.machines.Join(machines.Servers, m)
+	c.Machines = append(c.Machines, m)
+}
+
+// AddVersion names another release of the command. Without arguments, it keeps the command's arguments.
+func (c *Command) AddVersion(name, pkg string, args []string) {
+	if len(args) == 0 {
+		args = c.Args
+	}
+	for i, m := range c.Machines {
+		if c.set.machines.NameVersion(name, m) {
+			c.set.machines.Injector.Version(name, m.Node, c.program("Version", pkg, i, args))
+		}
+	}
+}
+
+// program returns what makes the processes of a replica that run a main package.
+func (c *Command) program(call, pkg string, replica int, args []string) kernel.Factory {
+	if !c.set.Enable() {
+		return machines.Idle
+	}
+	program, err := c.set.Runtime.Command(pkg, func() simgo.Launch { return c.launch(c.Machines[replica], args) })
+	if err == nil {
+		return program
+	}
+	if errors.Is(err, simgo.ErrNotLinked) {
+		err = fmt.Errorf("%w; write it as a constant in the call, or add this comment to the test's package: %s %s",
+			err, testbinary.CommandDirective, pkg)
+	}
+	if replica == 0 { // once for all replicas
+		c.set.sim.Misuse(fmt.Errorf("faultline: %s %q of %s: %w", call, pkg, c.Name, err))
+	}
+	return machines.Idle
+}
+
+// launch says how a process of the command starts.
+func (c *Command) launch(m *machines.Machine, args []string) simgo.Launch {
+	launch := image.Launch(m.Name(), args, c.Env)
+	launch.Dir, launch.Prepare = c.Dir, func() error { return c.files.Restore(m.Disk) }
+	launch.ClearEnv, launch.Start = c.ClearEnv, c.Forwards.Start
+	for _, forward := range c.Forwards {
+		from, to := forward.Ends()
+		c.set.Net.NoteRelay(m.Node, from, to)
+	}
+	return launch
+}
+
+// Install puts files on the disk of each machine, now and whenever a process misses them at its start.
+func (c *Command) Install(files image.Files) error {
+	c.files = slices.Concat(files, c.files) // a later file replaces an earlier one
+	for _, m := range c.Machines {
+		if m.Disk == nil {
+			continue // a setup error, reported already
+		}
+		if err := files.Write(m.Disk); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// MakeJob declares that the command runs to completion. It returns the probe that waits for that.
+func (c *Command) MakeJob() (probe func(node string) error) {
+	p := c.set
+	p.servers = slices.DeleteFunc(p.servers, func(name string) bool {
+		return slices.ContainsFunc(c.Machines, func(m *machines.Machine) bool { return m.Name() == name })
+	})
+	p.jobs = append(p.jobs, c.Machines...)
+	return func(node string) error {
+		if !slices.Contains(p.ExitCodes(node), 0) {
+			return errors.New("it has not exited with code 0")
+		}
+		return nil
+	}
+}

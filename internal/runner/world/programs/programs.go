@@ -1,0 +1,209 @@
+// Package programs runs the ordinary Go programs of a world, and says what a user should know about them.
+package programs
+
+import (
+	"errors"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/logs"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/unit"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/supervisor"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/simgo/gofs"
+	"github.com/hmdsefi/faultline/simgo/gonet"
+	"github.com/hmdsefi/faultline/simnet/stream"
+)
+
+// Config says how the programs of a run are judged.
+type Config struct {
+	ExpectDeadlock bool // the replayed schedule ends in a deadlock
+	FailOnLeaks    bool
+	StepLimit      time.Duration     // real time in which a goroutine must reach its next step
+	OnAssertion    func(line []byte) // gets what programs write through the Antithesis SDK
+	OnFirst        func()            // is called before the first program is added; may be nil
+}
+
+// Set holds the ordinary Go programs of a run.
+type Set struct {
+	Runtime *simgo.Runtime // nil in a binary that cannot run programs
+	Files   *gofs.FS       // nil until the first program is added
+	Net     *gonet.Net     // likewise
+	Test    *unit.Test     // the only program, which judges its own exit; nil in a cluster
+	Logs    logs.Recorder
+
+	cfg      Config
+	sim      *kernel.Sim
+	machines *machines.Set
+	failStop func(n *kernel.Node, message string) bool // nil: every panic fails the run
+	refused  bool                                      // a setup error already says why there is no runtime
+
+	servers  []string            // nodes whose programs should not end
+	jobs     []*machines.Machine // whose programs end in the start-up phase
+	commands []*Command
+
+	remarks []run.Remark
+	timers  []simgo.Timer      // that are longer than the run
+	stacks  []simgo.StackGroup // at the failure
+}
+
+// New returns a set without programs. rt is nil if programs cannot run. In a binary that has the simulated runtime,
+// the caller has then reported why.
+func New(m *machines.Set, rt *simgo.Runtime, cfg Config) *Set {
+	return &Set{Runtime: rt, cfg: cfg, sim: m.Sim, machines: m, refused: rt == nil && simgo.Available()}
+}
+
+// Any reports whether the run has ordinary Go programs.
+func (p *Set) Any() bool { return p.Files != nil }
+
+// errNoRuntime is a setup error that Run never shows: it continues in another binary.
+var errNoRuntime = errors.New("faultline: this binary cannot run ordinary Go programs; call faultline.ContinueSimulated at the start of the test")
+
+// Enable prepares the run for its first program. It reports whether programs can run. If not, the setup has an error.
+func (p *Set) Enable() bool {
+	if p.Any() {
+		return true
+	}
+	if p.cfg.OnFirst != nil {
+		p.cfg.OnFirst()
+	}
+	if p.Runtime == nil {
+		if !p.refused {
+			p.refused = true
+			p.sim.Misuse(errNoRuntime)
+		}
+		return false
+	}
+	p.installSystemCalls()
+	p.Runtime.Supervise = func(n *kernel.Node) func() bool { return supervisor.AfterExit(n, p.machines.Injector) }
+	p.Runtime.FailStop = p.failStop
+	p.Runtime.MustFinish = func(n *kernel.Node) bool { return p.machines.Of(n).Kind == machines.GoClient }
+	p.Runtime.ExpectDeadlock = p.cfg.ExpectDeadlock
+	p.Runtime.FailOnLeaks = p.cfg.FailOnLeaks
+	p.Runtime.StepLimit = p.cfg.StepLimit
+	return p.Any()
+}
+
+// installSystemCalls leads the sockets and files of programs to the network and the disks.
+func (p *Set) installSystemCalls() {
+	m := p.machines
+	if m.Streams == nil && m.InSetup("Streams") {
+		m.AddStreams(stream.Config{})
+	}
+	var err error
+	if p.Net, err = gonet.Install(p.sim, m.Streams); err != nil {
+		p.sim.Misuse(err)
+	}
+	if p.Files, err = gofs.Install(p.sim, m.Disks); err != nil {
+		p.sim.Misuse(err)
+	} else {
+		p.Files.OnAssertion = p.cfg.OnAssertion
+	}
+	m.Injector.SetFileLimiter(p.Files)
+	m.Injector.SetResolver(p.Net)
+}
+
+// Main returns the program of one machine, whose processes run main. It returns nil for nil, which is a setup error.
+func (p *Set) Main(main func(*kernel.Node)) kernel.Factory {
+	if !p.Enable() {
+		return machines.Idle
+	}
+	if main == nil {
+		return nil
+	}
+	var node *kernel.Node
+	start := p.Runtime.Main(func() { main(node) })
+	return func(n *kernel.Node) kernel.Handler {
+		node = n
+		return start(n)
+	}
+}
+
+// ExpectToServe notes that the program of a node should not end.
+func (p *Set) ExpectToServe(node string) { p.servers = append(p.servers, node) }
+
+// Jobs returns the machines whose programs end in the start-up phase.
+func (p *Set) Jobs() []*machines.Machine { return p.jobs }
+
+// FailStop says which panics of programs are deliberate.
+func (p *Set) FailStop(deliberate func(n *kernel.Node, message string) bool) {
+	p.failStop = deliberate
+	if p.Any() {
+		p.Runtime.FailStop = deliberate
+	}
+}
+
+// ExitCodes returns the codes with which the program of a node has ended by itself, each code once.
+func (p *Set) ExitCodes(node string) (codes []int) {
+	defer Leave(p.Enter())
+	if !p.Any() {
+		return nil
+	}
+	for _, e := range p.Runtime.Exits() {
+		if e.Node == node && !slices.Contains(codes, e.Code) {
+			codes = append(codes, e.Code)
+		}
+	}
+	return codes
+}
+
+// Configure applies what the configuration of a run says about scheduling and output.
+func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
+	if p.Runtime == nil {
+		return
+	}
+	p.Runtime.Silent = c.Silent
+	p.Runtime.LimitStalls(maxDelay)
+	if c.Alternatives != nil {
+		p.Runtime.ListAlternatives(c.Alternatives)
+	}
+	p.Logs = logs.Recorder{Keep: c.Level == kernel.LevelFull, Display: c.Display}
+	p.Runtime.OnOutput = func(n *kernel.Node, stream int, b []byte) []byte {
+		c.Debugger.Output(n, stream, b)
+		return p.Logs.Write(n, stream, b)
+	}
+}
+
+// FlushOutput prints the last lines of programs, which have no line break.
+func (p *Set) FlushOutput() {
+	if rest := p.Logs.Unfinished(); len(rest) > 0 && !p.Runtime.Silent {
+		_, _ = os.Stderr.Write(rest)
+	}
+}
+
+// Run calls f, which is the whole run, where programs can run.
+func (p *Set) Run(f func()) {
+	if p.Runtime == nil {
+		f()
+		return
+	}
+	defer p.explainFailure()
+	p.Runtime.Run(f)
+	for _, pkg := range p.Runtime.CPackages() {
+		p.AddRemark(run.Remark{Text: "C code of " + pkg + " ran; its clock, its random numbers and the files that it reads are real"})
+	}
+}
+
+// Enter begins a call into the simulation by the program of a node. It does nothing for callbacks and procs, which
+// are in the simulation.
+func (p *Set) Enter() *simgo.Process {
+	if !p.Any() {
+		return nil
+	}
+	process := simgo.Current()
+	if process != nil {
+		process.Enter()
+	}
+	return process
+}
+
+// Leave ends the call that [Set.Enter] has begun.
+func Leave(p *simgo.Process) {
+	if p != nil {
+		p.Leave()
+	}
+}

@@ -1,0 +1,181 @@
+package world
+
+import (
+	"fmt"
+	"runtime/debug"
+
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world/connections"
+	"github.com/hmdsefi/faultline/internal/runner/world/machines"
+	"github.com/hmdsefi/faultline/internal/runner/world/watchdog"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// simulate builds the system and takes it through the phases of the run.
+func (e *execution) simulate() {
+	r := &e.recipe
+	defer e.Sim.Close()
+	if r.Contents {
+		e.Sim.OnCall(func(kernel.Site) {}) // watched calls add their source lines to the trace
+		defer e.Programs.KeepStacks()
+	}
+	if !e.build() || e.Sim.Err() != nil || e.needsFirstStart() {
+		return
+	}
+	var goroutines *watchdog.Goroutines
+	if r.Goroutines && !r.Options.AllowGoroutines && !e.Programs.Any() { // programs may start them
+		goroutines = watchdog.WatchGoroutines(e.Sim)
+	}
+	if e.Startup.Exists() {
+		e.startUp()
+		if r.isFirstStart {
+			return
+		}
+	}
+	if r.Overtime != nil {
+		e.Checks.RunOvertime(r.Overtime)
+		return
+	}
+	result := e.runToEnd()
+	e.goroutine = goroutines.End()
+	if e.goroutine == nil {
+		e.judge(result)
+	}
+}
+
+// build runs the user's setup; a panic or t.FailNow in it is the run's failure.
+func (e *execution) build() (ok bool) {
+	defer func() {
+		if ok {
+			return
+		}
+		message, kind := "the setup called t.FailNow, t.Fatal or runtime.Goexit", kernel.KindFatal
+		if v := recover(); v != nil {
+			message, kind = fmt.Sprint(v), kernel.KindPanic
+		}
+		e.Sim.Fail(kernel.Failure{Kind: kind, Check: failure.SetupCheck, Message: message, Stack: string(debug.Stack())})
+	}()
+	e.recipe.Setup(&e.World)
+	e.Machines.EndSetup()
+	e.watchCalls()
+	if e.Startup.Exists() {
+		e.Startup.Arm()
+	} else {
+		e.arm()
+	}
+	return true
+}
+
+// watchCalls makes programs announce their calls, if the run needs that. It comes before the programs start, so that
+// a call has the same site however late its fault is armed.
+func (e *execution) watchCalls() {
+	if !e.Programs.Any() || e.Programs.Test != nil {
+		return
+	}
+	if e.Plan.NeedsCalls() {
+		e.Machines.Injector.WatchCalls()
+	}
+	if failOnLeaks := e.recipe.Options.FailOnLeaks; failOnLeaks || e.Plan.OnlySurveys() {
+		e.connections = connections.Watch(e.Machines, failOnLeaks, e.Programs.AddRemark)
+	}
+}
+
+// arm plans the faults and the deadlines.
+func (e *execution) arm() {
+	if err := e.Plan.Arm(); err != nil {
+		e.Sim.Misuse(err)
+		return
+	}
+	e.Checks.ArmDeadlines()
+}
+
+// startUp runs the start-up phase, and then arms the faults and starts the clients.
+func (e *execution) startUp() {
+	if !e.Startup.Run(e.recipe.Until) {
+		return
+	}
+	if !e.recipe.First.Done() {
+		if !e.Draws.UsesSeed() && !e.recipe.Options.VaryStart {
+			e.Startup.Save()
+		}
+		return
+	}
+	e.arm()
+	for _, client := range e.Machines.Group(machines.Clients) {
+		client.Start()
+	}
+}
+
+// isCutShort reports whether the recipe stops the run at a time before its end.
+func (e *execution) isCutShort() bool {
+	return e.recipe.Until > 0 && e.recipe.Until < kernel.Time(e.Plan.End)
+}
+
+func (e *execution) runToEnd() kernel.Result {
+	switch {
+	case e.Programs.Test != nil:
+		return e.Programs.Test.Simulate(e.recipe.Until)
+	case e.isCutShort():
+		return e.Sim.RunUntil(e.recipe.Until)
+	}
+	return e.Sim.RunUntil(kernel.Time(e.Plan.End))
+}
+
+// judge decides what it means that the simulation has stopped.
+func (e *execution) judge(result kernel.Result) {
+	isLimited := e.recipe.Limit > 0 // a recording is cut short
+	switch {
+	case result.Reason == kernel.StopEvents && isLimited:
+		e.next = nextOf(e.Sim)
+	case result.Reason == kernel.StopEvents:
+		e.Sim.Fail(e.tooManyEvents(result.Time))
+	case e.Sim.Failure() != nil:
+	case result.Reason == kernel.StopTime:
+		if !e.isCutShort() {
+			e.inspect()
+		}
+	case !isLimited:
+		message := fmt.Sprintf("the run was stopped or closed at %v of its %v, so that its checks cannot judge it; "+
+			"do not call Stop or Close of World.Sim, make Options.Duration shorter", result.Time, e.Plan.End)
+		e.Sim.Fail(kernel.Failure{Kind: kernel.KindMisuse, Check: kernel.KindMisuse, Message: message})
+	}
+}
+
+// tooManyEvents returns the failure of a run that has reached Options.MaxEvents.
+func (e *execution) tooManyEvents(at kernel.Time) kernel.Failure {
+	most, test := e.recipe.Options.MaxEvents, e.Programs.Test
+	message := fmt.Sprintf("the run needed more than %d events for %v of its %v; "+
+		"look for messages or timers that multiply, or raise Options.MaxEvents", most, at, e.Plan.End)
+	if test == nil {
+		return kernel.Failure{Kind: failure.KindLimit, Check: failure.KindLimit, Message: message}
+	}
+	if test.Body == nil { // its limit follows from the default schedule
+		message = fmt.Sprintf("the test has not ended after %d events, which is far more than its default schedule needs", most)
+	}
+	return e.Programs.Runtime.Stuck(failure.KindLimit, message)
+}
+
+// inspect checks a run that has reached its end.
+func (e *execution) inspect() {
+	quiet := kernel.Time(e.Plan.Quiet)
+	e.Programs.InspectGoroutines(quiet)
+	e.Checks.RunFinals()
+	e.Programs.Remark(quiet)
+	e.Services.RemarkOn(e.Machines.Injector, e.Programs.AddRemark)
+	if e.Plan.Replay == nil {
+		e.Programs.NoteLongTimers(e.Plan.End)
+	}
+	if e.connections != nil {
+		e.connections.Inspect(e.Plan.End - e.Plan.Ready)
+	}
+}
+
+func nextOf(s *kernel.Sim) run.Next {
+	at, node, proc, ok := s.Upcoming()
+	n := run.Next{At: at, Proc: proc, Known: ok}
+	if node != nil {
+		n.Node = node.Name()
+	}
+	return n
+}
