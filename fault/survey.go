@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simnet/stream"
 )
 
@@ -31,6 +32,8 @@ type Survey struct {
 	counts  map[string]*int // of visits, by surveyedSite.name
 	nodes   []*nodeSurvey   // by the index of the node
 	spare   []visit         // for the next visits; one allocation for each would be slow
+
+	accesses map[*visit]fact.Access // of the requests that were decoded; nil until it is needed
 }
 
 // surveyedSite is an operation at some lines of a program, on whichever node.

@@ -17,6 +17,8 @@ type Trial struct {
 	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
 	// come before harsh faults.
 	Rank int
+	// Reads says that the call is known to change nothing. Only a run with a full trace knows that of a request.
+	Reads bool
 }
 
 // mostRoutes is how many routes of a site get trials of their own. The calls of rarer routes count as one route.
@@ -169,7 +171,7 @@ func (s *Survey) trial(typ *trialType, v *visit) Trial {
 	if v.Call != nil {
 		place = placeOf(v.Site)
 	}
-	return Trial{Fault: f, Name: typ.name, Site: v.site.key, Place: place}
+	return Trial{Fault: f, Name: typ.name, Site: v.site.key, Place: place, Reads: s.onlyReads(v)}
 }
 
 // ruleFor returns the rule that allows a type of trial at a visit, or nil.

@@ -109,5 +109,8 @@ func sweepWithBug(t *testing.T, n int, isOrdinary bool, bug func()) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	if isOrdinary {
+		s.Charge(new(run.Result))
+	}
 	skipIfUnavailable(t, s.Run())
 }

@@ -28,9 +28,8 @@ type Options struct {
 	// VaryStart lets each seed begin at another moment in the month after Start, often just before
 	// a full second, minute or hour, or midnight UTC. The command faultline test sets it.
 	VaryStart bool
-	// Seeds is the number of seeds, which then all run in the test's own process. 0 means 20 to 200, as many as fit
-	// into about ten CPU seconds of simulated work; after the first 20 they use all processors. For [Test], 0 means
-	// a systematic search and then random seeds, for about two CPU seconds. Under go test -short, 0 means 5.
+	// Seeds is the number of seeds, which then all run in the test's own process. 0 means as many as fit into the
+	// budget, which FAULTLINE_BUDGET sets; see docs/budget.md. Under go test -short, 0 means 5.
 	Seeds int
 	// Preemptions makes [TestWith] run all schedules with up to that many preemptions, and fail if that is not
 	// possible. 0 means as many as the budget of work allows. [Run] rejects it.

@@ -17,6 +17,10 @@ type Schedules struct {
 	Exhaustive bool `json:"exhaustive"`
 	// Statements says that orders of statements were enumerated, in place of schedules. Preemptions counts holds then.
 	Statements bool `json:"statements,omitempty"`
+	// Sequential says that no two of those statements have overlapped, so there was no second order.
+	Sequential bool `json:"sequential,omitempty"`
+	// Goroutines is what such a test has covered of its goroutines, while no statement was held.
+	Goroutines *Schedules `json:"goroutines,omitempty"`
 	// Reduced says that one schedule has run for each class of equivalent schedules. Preemptions is 0 then.
 	Reduced bool `json:"reduced,omitempty"`
 	Random  int  `json:"random"`
@@ -53,13 +57,26 @@ func (s Schedules) RacesNote() string {
 	return "data races were not looked for, and a pass assumes that there is none; add -race to look"
 }
 
+// OfGoroutines returns the claim without its orders of statements.
+func (s Schedules) OfGoroutines() Schedules {
+	switch {
+	case !s.Statements:
+		return s
+	case s.Goroutines == nil:
+		return Schedules{}
+	}
+	return *s.Goroutines
+}
+
 func (s Schedules) String() string {
 	if s.Stopped {
 		s.Stopped = false
 		return s.String() + " (stopped by the limit on CPU time)"
 	}
 	if s.Statements {
-		return fmt.Sprintf("%s while the goroutines keep their default order; %v too", s.ordersOfStatements(), Schedules{Random: s.Random})
+		goroutines := s.OfGoroutines()
+		goroutines.Random = s.Random
+		return fmt.Sprintf("%s; of the goroutines, %v", s.ordersOfStatements(), goroutines)
 	}
 	if s.Timers {
 		note := "only the random schedules have stalls"
@@ -114,13 +131,14 @@ func (s Schedules) enumeration() string {
 func (s Schedules) ordersOfStatements() string {
 	bound := " with up to " + human.Plural(s.Preemptions, "hold")
 	switch {
+	case s.Sequential:
+		return "no two statements overlap, so no other order was tried"
+	case s.Exhaustive && s.Enumerated == 1:
+		return "only reads overlap, and their order does not matter"
 	case s.Exhaustive:
 		bound = ""
-	case s.Preemptions == 0:
+	case s.Preemptions == 0 || s.Enumerated == 1:
 		return "the default order of statements passes"
 	}
-	if s.Enumerated == 1 {
-		return "its only order of statements" + bound + " passes"
-	}
-	return fmt.Sprintf("all %s orders of statements%s pass", human.Grouped(s.Enumerated), bound)
+	return fmt.Sprintf("all %s orders of statements%s pass (a hold waits for no timer)", human.Grouped(s.Enumerated), bound)
 }

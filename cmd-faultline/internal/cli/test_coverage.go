@@ -40,11 +40,11 @@ func coverageLine(outcomes []protocol.Outcome) string {
 	var races string
 	bounds := map[int]int{}
 	for _, o := range outcomes {
-		if o.Schedules != nil {
-			races = o.Schedules.RacesNote()
+		if o.Schedules == nil {
+			continue
 		}
-		switch s := o.Schedules; {
-		case s == nil || s.Statements:
+		races = o.Schedules.RacesNote()
+		switch s := o.Schedules.OfGoroutines(); {
 		case s.OneGoroutine:
 			alone++
 		case s.Exhaustive:
@@ -55,7 +55,7 @@ func coverageLine(outcomes []protocol.Outcome) string {
 			random++
 		}
 	}
-	parts := coveredOrders(outcomes)
+	var parts []string
 	if exhaustive > 0 {
 		parts = append(parts, fmt.Sprintf("all schedules of %s", human.Plural(exhaustive, "test")))
 	}
@@ -75,15 +75,21 @@ func coverageLine(outcomes []protocol.Outcome) string {
 	if len(clauses) == 0 {
 		return ""
 	}
-	return "faultline: " + strings.Join(clauses, "; ") + "\n" + stallsLine(outcomes) + "faultline: " + races + "\n"
+	return "faultline: " + strings.Join(clauses, "; ") + "\n" +
+		statementsLine(outcomes) + stallsLine(outcomes) + "faultline: " + races + "\n"
 }
 
-// coveredOrders counts the tests with a database by how far the orders of their statements were enumerated.
-func coveredOrders(outcomes []protocol.Outcome) (parts []string) {
-	exhaustive, holds := 0, map[int]int{}
+// statementsLine counts the tests with a database by how far the orders of their statements were enumerated. It is
+// empty if there are no such tests.
+func statementsLine(outcomes []protocol.Outcome) string {
+	var single, exhaustive int
+	var parts, clauses []string
+	holds := map[int]int{}
 	for _, o := range outcomes {
 		switch s := o.Schedules; {
 		case s == nil || !s.Statements:
+		case s.Exhaustive && s.Enumerated == 1:
+			single++
 		case s.Exhaustive:
 			exhaustive++
 		default:
@@ -100,7 +106,17 @@ func coveredOrders(outcomes []protocol.Outcome) (parts []string) {
 		}
 		parts = append(parts, covered+" in "+human.Plural(holds[n], "test"))
 	}
-	return parts
+	if len(parts) > 0 {
+		clauses = append(clauses, "covered "+strings.Join(parts, ", ")+", without the orders that need a timer to fire")
+	}
+	if single > 0 {
+		clauses = append(clauses, "no two statements could race in "+human.Plural(single, "test")+
+			"; to find races, call your code from two goroutines, or write a scenario")
+	}
+	if len(clauses) == 0 {
+		return ""
+	}
+	return "faultline: " + strings.Join(clauses, "; ") + "\n"
 }
 
 // stallsLine counts the concurrent tests that use time by how far their stalls were enumerated. It is empty if there
@@ -109,8 +125,11 @@ func stallsLine(outcomes []protocol.Outcome) string {
 	var everywhere, inOrder, random int
 	var stall string
 	for _, o := range outcomes {
-		switch s := o.Schedules; {
-		case s == nil || s.OneGoroutine:
+		if o.Schedules == nil {
+			continue
+		}
+		switch s := o.Schedules.OfGoroutines(); {
+		case s.OneGoroutine:
 		case s.Stall > 0 && !s.Timers:
 			everywhere, stall = everywhere+1, s.OneStall()
 		case s.Stall > 0:

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -21,7 +22,8 @@ import (
 
 // SiteCoverage keeps the books of the search of call sites.
 type SiteCoverage struct {
-	Unlimited bool          // FAULTLINE_SITES has lifted the budget, so only the time can leave runs
+	Unlimited bool          // no budget applies, so only the time can leave runs
+	Budget    time.Duration // an estimate of the budget that finishes the search
 	Late      []fault.Place // the calls that only the quiet phase has reached
 
 	listed       []*SiteRun
@@ -189,7 +191,7 @@ func (c *SiteCoverage) howToFinish() string {
 	if c.Unlimited {
 		return "more time runs them"
 	}
-	return env.Prefix + "SITES=all runs them"
+	return fmt.Sprintf("%sBUDGET=%s should finish them", env.Prefix, strings.Replace(c.Budget.String(), "m0s", "m", 1))
 }
 
 // writeLate names the sites that no fault could strike. c may be nil.

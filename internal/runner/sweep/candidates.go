@@ -74,7 +74,10 @@ func (w *shrinkWorkers) Start(c shrinker.Candidate) func() (shrinker.Trial, bool
 	if w.pool == nil && time.Since(w.began) >= workersAfter {
 		w.pool, w.known = pool.Start(w.t, pool.Options{Size: w.count}), map[*pool.Worker]*shrinkWorker{}
 	}
-	free := w.leastBusy()
+	if w.pool == nil {
+		return nil
+	}
+	free := w.pool.LeastBusy(candidatesPerWorker, w.trusts)
 	if free == nil {
 		return nil
 	}
@@ -95,23 +98,6 @@ func (w *shrinkWorkers) Start(c shrinker.Candidate) func() (shrinker.Trial, bool
 	}
 }
 
-// leastBusy returns the trusted worker with the fewest candidates, or nil if none can take another.
-func (w *shrinkWorkers) leastBusy() (free *pool.Worker) {
-	if w.pool == nil {
-		return nil
-	}
-	least := candidatesPerWorker
-	for _, p := range w.pool.Workers() {
-		if !w.trusts(p) {
-			continue
-		}
-		if calls, ready := p.Load(); ready && calls < least {
-			free, least = p, calls
-		}
-	}
-	return free
-}
-
 // trusts reports whether a worker has replayed the failure. It asks a new worker to do that.
 func (w *shrinkWorkers) trusts(p *pool.Worker) bool {
 	known := w.known[p]
@@ -127,7 +113,7 @@ func (w *shrinkWorkers) trusts(p *pool.Worker) bool {
 }
 
 func sendCandidate(w *pool.Worker, c shrinker.Candidate) *pool.Call {
-	return send(w, request{Candidate: &candidateRequest{Schedule: c.Schedule.Encode(), Options: c.Options}})
+	return w.Send(request{Candidate: &candidateRequest{Schedule: c.Schedule.Encode(), Options: c.Options}}.encode())
 }
 
 // cleanupTime is how long a worker may take to finish its run and the cleanup of its test.

@@ -168,16 +168,15 @@ func nearby(file string) string {
 // leadRun is how the first seed has ended. Once there are workers, the first of them runs it
 // again, to see whether it is the same in another process.
 type leadRun struct {
-	job   job
-	index int // of the job
-	end   kernel.Result
-	done  bool // it was compared
+	job  job
+	end  kernel.Result
+	done bool // it was compared
 }
 
 // noteLead remembers the first seed, unless determinism is not to be checked.
 func (s *Sweep) noteLead(j job, x *run.Result) {
 	if j.leadSeed && s.env.Rerun != env.RerunNone {
-		s.lead = &leadRun{job: j, index: len(s.jobs.first), end: x.End}
+		s.lead = &leadRun{job: j, end: x.End}
 	}
 }
 

@@ -3,12 +3,10 @@ package sweep
 import (
 	"fmt"
 	"strings"
-	"testing"
-	"time"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
 // finder looks for a run that fails one check.
@@ -25,32 +23,24 @@ func (s *Sweep) Find(check string) (seed uint64, unavailable *run.SkipError) {
 	s.t.Helper()
 	defer run.RelaxGC()()
 	f := &finder{Sweep: s, check: check, seen: map[string]bool{}}
-	tried, hasSites := human.Plural(s.jobs.len(), "seed"), false
-	for i := range s.jobs.len() {
-		if s.outOfTime() {
-			s.t.Fatal(s.deadlineMessage(i))
+	tried := human.Plural(s.jobs.len(), "seed")
+	s.onlyFinds = true
+	d := s.newDriver()
+	found := d.find(s.t, func(r *search.Run, a *attempt) bool {
+		s.t.Helper()
+		where := fmt.Sprintf("at number %d of %s", s.runs, tried)
+		if r.Kind == search.AtSites {
+			where = "in the search of call sites"
 		}
-		j, began := s.findFaults(s.t, s.jobs.at(i)), time.Now()
-		x := s.try(s.t, s.recipe(j), false)
-		s.summary.Longest = max(s.summary.Longest, time.Since(began))
-		if skip := skipErrorOf(x); skip != nil {
-			return 0, skip
-		}
-		if f.isWanted(j, x, fmt.Sprintf("at number %d of %s", i+1, tried)) {
-			return j.run.Seed, nil
-		}
-		hasSites = hasSites || x.System.HasSites()
-	}
-	if hasSites && s.env.Sites != env.SitesOff && s.seeds() >= defaultLeast {
-		found := false
-		search := s.newSiteSearch(func(_ *testing.T, a *attempt) bool {
-			found = f.isWanted(a.job, a.run, "in the search of call sites")
-			return !found
-		})
-		if search.run(s.t); found {
-			return search.seed, nil
-		}
-		tried += " and " + human.Plural(search.coverage.Runs(), "run") + " with faults at call sites"
+		return skipErrorOf(a.run) != nil || f.isWanted(a.job, a.run, where)
+	})
+	switch sites := d.plan.Claim().Sites; {
+	case found != nil:
+		return found.job.run.Seed, skipErrorOf(found.run)
+	case s.late:
+		s.t.FailNow()
+	case sites != nil:
+		tried += " and " + human.Plural(sites.Runs(), "run") + " with faults at call sites"
 	}
 	s.t.Fatalf("faultline: %q fails in none of %s%s", check, tried, &f.others)
 	return 0, nil

@@ -37,7 +37,7 @@ func (s *Sweep) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, erro
 	fresh := pool.Start(s.t, pool.Options{Size: 1, Env: []string{env.Prefix + "CHECK_DETERMINISM=0"}})
 	var call *pool.Call
 	for _, w := range fresh.Workers() {
-		call = send(w, request{Run: of.String(), TraceFile: file.Name()})
+		call = w.Send(request{Run: of.String(), TraceFile: file.Name()}.encode())
 	}
 	fresh.Close(time.Until(end))
 	trace, err := decodeTrace(file)

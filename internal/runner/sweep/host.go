@@ -29,7 +29,7 @@ func (s *Sweep) compareHosts(t *testing.T, j job, x *run.Result) {
 	if was.Arch != runtime.GOARCH {
 		causes = append(causes, fmt.Sprintf("it was recorded on %s, and this is %s; floating-point results can differ", artifact.Visible(was.Arch), runtime.GOARCH))
 		if was.Arch == "amd64" || was.Arch == "arm64" {
-			there := Sweep{test: s.test, env: s.env, reporter: s.reporter}
+			there := Sweep{test: s.test, opt: s.opt, env: s.env, reporter: s.reporter}
 			there.test.Arch = was.Arch
 			causes = append(causes, fmt.Sprintf("replay it on %s: %s", was.Arch, there.replayCommand(j)))
 		}

@@ -3,6 +3,8 @@ package sweep
 import (
 	"crypto/sha256"
 	"encoding/hex"
+	"strings"
+	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -11,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -27,10 +30,11 @@ type job struct {
 	recorded []artifact.Setting // options of the artifact that is replayed
 	resume   *resumed           // shrinking goes on from an artifact
 	nearPin  bool               // its schedule is not that of its file, but one near it
+	how      string             // such a schedule differs from the pin
 	passing  *shrinker.Passing  // what the story of its failure is compared with; may be nil
 	leadSeed bool               // the first of the seeds that the test's name decides
 
-	search  bool // it stands for the systematic search, or is the schedule that has failed in it
+	search  bool // it is an enumerated schedule
 	ofSites bool // the search of call sites has made it, and counts it
 }
 
@@ -55,22 +59,60 @@ type jobs struct {
 	run   func(i int) artifact.Run
 	whole bool // the list is the whole one, from its first seed on
 
+	enumerates bool   // this process makes the systematic runs
+	baseSeed   uint64 // 0 if the test's name decides the seeds
+
 	orphans []string // pinned failures that belong to no test of the package
 }
 
 func (l jobs) len() int { return len(l.first) + l.seeds }
 
-func (l jobs) at(i int) job {
-	if i < len(l.first) {
-		return l.first[i]
-	}
-	own := seedJob(l.run(i - len(l.first)))
-	own.leadSeed = l.whole && i == len(l.first)
-	return own
-}
-
 // seedJob makes the job of a run that is replayed from its name.
 func seedJob(r artifact.Run) job { return job{name: "seed=" + r.String(), run: r} }
+
+// enumeratedJob makes the job of an enumerated schedule.
+func enumeratedJob(s *fault.Schedule) job {
+	return job{name: enumerationSubtest, run: artifact.Run{Seed: search.EnumerationSeed}, replay: s, search: true}
+}
+
+// siteJob makes the job of a run in the search of call sites.
+func siteJob(name artifact.Run, at *run.AtSites) job {
+	j := seedJob(name)
+	j.sites, j.ofSites = at, true
+	return j
+}
+
+// faultKind returns the kind of the job's last fault at a call site, or "".
+func (j job) faultKind() fault.Kind {
+	if j.sites == nil || len(j.sites.Faults) == 0 {
+		return ""
+	}
+	return j.sites.Faults[len(j.sites.Faults)-1].Kind
+}
+
+// findFaults gives a job the faults at call sites that its name has. Each takes a survey of the run before it.
+func (s *Sweep) findFaults(t *testing.T, j job) job {
+	t.Helper()
+	if j.run.Sites == "" || j.sites != nil || j.replay != nil {
+		return j
+	}
+	parts := strings.Split(j.run.Sites, ":")
+	j.sites = &run.AtSites{Phase: run.Phase(parts[0])}
+	for _, id := range parts[1:] {
+		x := s.execute(t, run.Config{Seed: j.run.Seed, Sites: j.sites, Silent: true})
+		if x.System == nil || x.SetupErr != nil {
+			break // the job's own run reports it
+		}
+		trial, ok := x.System.Survey.Trial(id)
+		if !ok {
+			s.summary.Remarks = run.AddRemark(s.summary.Remarks, run.Remark{Runs: 1, Text: "the fault " + id +
+				" was left out, because its call is gone; " + env.Prefix + "SITES=all tries today's calls"})
+			break
+		}
+		j.sites = j.sites.With(trial.Fault)
+	}
+	return j
+}
 
 // scheduleJob makes the job that replays a schedule from a file.
 func scheduleJob(kind string, s *fault.Schedule, source string) job {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
 // Deadline returns when runs must be given up so that they can still be reported
@@ -19,37 +20,31 @@ func Deadline(t *testing.T) time.Time {
 	return d.Add(-min(time.Until(d)/5, 5*time.Second))
 }
 
-// deadlineMessage says that the deadline has come after n jobs.
-func (s *Sweep) deadlineMessage(n int) string {
-	if s.endless() {
-		return fmt.Sprintf("faultline: only %v of %sFOR=%v could be used, for %d runs: the test's deadline is near; raise go test -timeout, or lower %[2]sFOR",
-			time.Since(s.start).Round(time.Second), env.Prefix, s.env.SweepTime, n)
+// deadlineMessage says that the deadline has come before a run.
+func (s *Sweep) deadlineMessage(r *search.Run) string {
+	const near = "the test's deadline is near; raise go test -timeout"
+	switch {
+	case s.timed() && s.isEndless():
+		return fmt.Sprintf("faultline: only %v of %sFOR=%v could be used, for %d runs: %s, or lower %[2]sFOR",
+			time.Since(s.start).Round(time.Second), env.Prefix, s.env.SweepTime, s.runs, near)
+	case r.Kind == search.Random && !s.byDefault:
+		return fmt.Sprintf("faultline: only %d of %s were run: %s, or lower %sSEEDS",
+			r.Index, human.Plural(s.jobs.seeds, "seed"), near, env.Prefix)
+	case r.Kind == search.Given || s.env.OnlySites():
+		return fmt.Sprintf("faultline: the search is unfinished after %s: %s", human.Plural(s.runs, "run"), near)
 	}
-	return fmt.Sprintf("faultline: only %d of %s were run: the test's deadline is near; raise go test -timeout, or lower %sSEEDS", n, human.Plural(s.jobs.len(), "seed"), env.Prefix)
+	return fmt.Sprintf("faultline: the search is unfinished after %s: %s, or lower %sBUDGET",
+		human.Plural(s.runs, "run"), near, env.Prefix)
 }
 
 // checkDurationFits reports that the time that FAULTLINE_FOR gives is over after the deadline
 // of go test, so that the sweep could not end well.
 func (s *Sweep) checkDurationFits() error {
-	if !s.endless() || s.deadline.IsZero() || time.Now().Add(s.env.SweepTime).Before(s.deadline) {
+	if !s.timed() || !s.isEndless() || s.deadline.IsZero() || time.Now().Add(s.env.SweepTime).Before(s.deadline) {
 		return nil
 	}
 	return fmt.Errorf("faultline: %sFOR=%v does not fit before the test's deadline: runs must be over in %v; raise go test -timeout (it is 10m by default and 0 lifts it), or lower %[1]sFOR",
 		env.Prefix, s.env.SweepTime, time.Until(s.deadline).Round(time.Second))
-}
-
-// timeIsUp reports whether the time for the sweep is over before job i. Pins are not counted
-// as seeds.
-func (s *Sweep) timeIsUp(i int) bool {
-	switch seeds := i - len(s.jobs.first); {
-	case s.timed():
-		return seeds >= 1 && time.Since(s.start) >= s.env.SweepTime
-	case s.byDefault && s.budget != nil:
-		return s.budgetIsUsed(seeds)
-	case s.byDefault:
-		return seeds >= defaultLeast && s.summary.Work >= defaultWork
-	}
-	return false
 }
 
 // logSeedCount says how far a sweep of a given time has come, as the numbers that
@@ -65,18 +60,12 @@ func (s *Sweep) logSeedCount() {
 		time.Since(s.start).Round(10*time.Millisecond), env.Prefix, s.env.SweepTime, first+(n-1)*every+1)
 }
 
-// howToRunMore says, after a sweep whose size nobody has chosen, how far it came and how to
-// choose.
+// howToRunMore says how to search longer, after a sweep whose size nobody has chosen.
 func (s *Sweep) howToRunMore() string {
-	n := s.summary.Runs - s.summary.Pins
-	if !s.byDefault || s.t.Failed() || n < defaultLeast || s.budget != nil {
+	if !s.byDefault || s.isEndless() || !s.env.OwnSeeds() || s.env.OnlySites() || s.t.Failed() {
 		return ""
 	}
-	stopped := ""
-	if all := s.jobs.seeds; n < all {
-		stopped = fmt.Sprintf("the default amount of work is done after %d of %d seeds; ", n, all)
-	}
-	return fmt.Sprintf("\n\t%s%sSEEDS=%d or %[2]sFOR=10m runs more", stopped, env.Prefix, 10*DefaultSeeds)
+	return fmt.Sprintf("\n\t%sBUDGET=2m searches longer", env.Prefix)
 }
 
 // reasonToStop says why no seed can run after one that has failed. It returns "" if one can.
@@ -98,5 +87,7 @@ func (s *Sweep) outOfTime() bool {
 // timed reports whether FAULTLINE_FOR gives the sweep a time.
 func (s *Sweep) timed() bool { return s.env.SweepTime > 0 && s.env.ShrinkDir == "" }
 
-// endless reports whether nothing but that time ends it.
-func (s *Sweep) endless() bool { return s.timed() && s.env.Seeds == 0 }
+// isEndless reports whether only a time or a budget ends the seeds.
+func (s *Sweep) isEndless() bool {
+	return s.timed() && s.env.Seeds == 0 || s.byDefault && (s.env.Budget > 0 || s.opt.Ordinary != nil)
+}

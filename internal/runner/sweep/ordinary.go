@@ -3,16 +3,19 @@ package sweep
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
@@ -39,6 +42,12 @@ type Ordinary struct {
 	Touched    string // the first thing that a run has used that is not simulated
 	UsedServer bool   // a run has dialed a local server
 	Refusal    string // why the simulation could not go on with some run
+
+	// A sweep goes on where the sweep before it has ended.
+	plan        *search.Plan
+	watchdog    *watchdog
+	baseSeed    uint64 // of that plan
+	wasCutShort bool   // its default schedule has failed
 }
 
 // watching returns an executor that notes what its runs touch. A run that the simulation cannot go on with has no verdict,
@@ -66,32 +75,67 @@ func (s *Sweep) known() *triage.Known {
 	return s.opt.Ordinary.Known
 }
 
-// planOrdinary sets the bound, the budget and the seeds of an ordinary test.
+// planOrdinary sets the executor and the seeds of an ordinary test.
 func (s *Sweep) planOrdinary(o *Ordinary) {
 	s.opt.Execute = o.Known.Filter(o.watching(s.opt.Execute))
 	if o.Via != nil {
 		s.test.Via, s.function = o.Via, nil // the survey of the test has checked the pins of its subtests
 	}
-	if s.bound = cmp.Or(o.Preemptions, -1); s.env.Preemptions != nil {
-		s.bound = *s.env.Preemptions
-	}
-	if o.NoBound {
-		s.bound = -1
-	}
-	s.budget = s.newBudget(o)
-	if s.byDefault {
-		s.opt.Seeds = int(min(s.budget.total/leastRunWork+1, env.MaxSeeds))
-		return
-	}
-	s.opt.Seeds = int(min(int64(s.opt.Seeds)*int64(s.budget.rounds), env.MaxSeeds))
+	s.opt.Seeds = int(min(int64(s.opt.Seeds)*int64(max(o.Rounds, 1)), env.MaxSeeds))
 }
 
-// Charge takes the run of the default schedule that precedes the sweep of an ordinary test.
+// bound returns how many preemptions the enumeration of an ordinary test must complete, or -1.
+func (s *Sweep) bound() int {
+	switch {
+	case s.opt.Ordinary.NoBound:
+		return -1
+	case s.env.Preemptions != nil:
+		return *s.env.Preemptions
+	}
+	return cmp.Or(s.opt.Ordinary.Preemptions, -1)
+}
+
+func (s *Sweep) hasRaceDetector() bool { return slices.Contains(s.test.Flags, "-race") }
+
+// Charge takes the run of the default schedule that precedes the sweep of an ordinary test, and makes the plan.
+//
+// All sweeps of a test share one plan, and so one budget. Only if failures are being accepted, each sweep begins anew.
+// The last sweep is then the same as the sweep of a later day, for which those failures are known from the start.
 func (s *Sweep) Charge(x *run.Result) {
-	s.budget.searched += x.Work()
-	s.budget.heavy = s.byDefault && x.Work() >= s.budget.total
-	s.hasStatements = x.System != nil && x.System.Statements != nil && x.System.Statements.Varied
-	s.defaultFailed = x.Failure != nil
+	o := s.opt.Ordinary
+	test := search.Test{
+		Default:      x,
+		Tests:        o.Shares,
+		Ordinal:      ordinal(),
+		Rounds:       max(o.Rounds, 1),
+		Bound:        s.bound(),
+		MaxDelay:     o.MaxDelay,
+		VaryStart:    o.VaryStart,
+		RaceDetector: s.hasRaceDetector(),
+		Replays:      s.env.Run != nil,
+	}
+	_, budget := test.Budget(s.env.Budget)
+	// A default schedule that has failed may have ended early, and says little about the test.
+	if o.plan == nil || o.Accepting || o.wasCutShort || s.opt.KeepGoing {
+		o.plan, o.watchdog, o.baseSeed = search.ForTest(s.settings(), test), newWatchdog(budget, o.Accepting), s.jobs.baseSeed
+	}
+	o.wasCutShort = x.Failure != nil
+	s.watchdog, s.defaultFailed, s.isHeavy = o.watchdog, x.Failure != nil, s.byDefault && x.Work() >= budget
+}
+
+// repeatDefault reports that the default schedule of an ordinary test fails, if nothing else has failed.
+// A failure that does not come again belongs to the first run of a process.
+func (s *Sweep) repeatDefault() {
+	s.t.Helper()
+	if !s.defaultFailed || s.summary.Failed > 0 || s.late || !s.env.OwnSeeds() && !s.jobs.enumerates {
+		return
+	}
+	a := &attempt{job: enumeratedJob(&fault.Schedule{})}
+	a.recipe = s.recipe(a.job)
+	a.run = s.try(s.t, a.recipe, false)
+	if !a.passed() {
+		s.t.Run(a.job.name, func(t *testing.T) { s.finish(t, a) })
+	}
 }
 
 // Schedules returns what an ordinary test has covered. It is nil unless the test has passed its own seeds.
@@ -110,17 +154,14 @@ func (s *Sweep) GivenUp() int { return s.summary.GivenUp }
 func (s *Sweep) CanRepeat() bool { return s.reasonToStop() == "" && !s.late && !s.gaveUp }
 
 // noteSchedules completes the claim of an ordinary test. It takes the claim back if the test has failed, also with a known failure.
-func (s *Sweep) noteSchedules() {
-	if s.budget == nil {
-		return
-	}
-	s.opt.Ordinary.Touched = cmp.Or(s.opt.Ordinary.Touched, s.summary.Touched) // in a worker
-	covered := cmp.Or(s.summary.Schedules, &protocol.Schedules{})
-	covered.Random, covered.Stopped = s.summary.Runs-s.summary.Pins-s.summary.GivenUp, s.stopped
-	covered.RaceDetector = s.hasRaceDetector()
+func (s *Sweep) noteSchedules(covered *protocol.Schedules) {
+	o := s.opt.Ordinary
+	o.Touched = cmp.Or(o.Touched, s.summary.Touched) // in a worker
+	covered.Random = s.summary.Runs - s.summary.Pins - s.summary.GivenUp
+	covered.Stopped, covered.RaceDetector = s.watchdog.hasCut, s.hasRaceDetector()
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
-	if s.summary.Schedules = covered; s.t.Failed() || ranNothing || s.known().CutsRuns() || s.opt.Ordinary.Refusal != "" {
-		s.summary.Schedules = nil
+	if !s.t.Failed() && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
+		s.summary.Schedules = covered
 	}
 }
 

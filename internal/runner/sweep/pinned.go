@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -26,18 +27,27 @@ import (
 // does. A fault at a call site can apply at the wrong call, so the calls near it are always tried.
 func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
-	if near, _ := s.searchAmong(t, j, r, pins.AtNearbyCalls(j.replay), s.outOfTime); near != nil {
-		s.failNearby(t, j, x, near)
+	var nearby []job
+	add := func(schedules iter.Seq2[*fault.Schedule, string]) {
+		for schedule, how := range schedules {
+			near := j
+			near.replay, near.run, near.nearPin, near.how = schedule, artifact.RunOf(schedule), true, how
+			nearby = append(nearby, near)
+		}
+	}
+	add(pins.AtNearbyCalls(j.replay))
+	calls := len(nearby)
+	moved := s.driftOf(t, r, x)
+	if moved != "" {
+		add(pins.Similar(j.replay, s.opt.Duration, s.opt.Quiet))
+	}
+	near, tries := s.searchNear(t, j.expect, nearby, calls)
+	if near != nil {
+		s.failNearby(t, j, x, near, tries)
 		return
 	}
-	moved := s.driftOf(t, r, x)
 	if moved == "" {
 		s.pass(t, j, x)
-		return
-	}
-	near, tries := s.searchNearby(t, j, r, pins.Similar(j.replay, s.opt.Duration, s.opt.Quiet))
-	if near != nil {
-		s.failNearby(t, j, x, near)
 		return
 	}
 	text := "the pin passes, but " + moved + "; the code around it has changed. If the bug is not fixed, record a new pin"
@@ -49,12 +59,11 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 }
 
 // failNearby fails a pin because of a similar schedule that fails.
-func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *nearMiss) {
+func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *attempt, tries int) {
 	t.Helper()
 	t.Logf("faultline: the pin no longer reproduces its failure: %s%s\n\tbut %s it fails (similar schedule %d): %s\n\tthe code around the bug has changed; record a new pin",
-		replayed(j.replay, x), replayProgress(j.replay, x), near.how, near.tries, failure.Headline(near.run.Failure))
-	j.replay, j.run, j.nearPin = near.recipe.Replay, artifact.RunOf(near.recipe.Replay), true
-	s.fail(t, j, near.recipe, near.run)
+		replayed(j.replay, x), replayProgress(j.replay, x), near.job.how, tries, failure.Headline(near.run.Failure))
+	s.fail(t, near.job, near.recipe, near.run)
 }
 
 // driftOf says how many entries of a pin did not apply as recorded. It returns "" if all did, at
@@ -68,7 +77,7 @@ func (s *Sweep) driftOf(t *testing.T, r run.Config, x *run.Result) string {
 	full := s.execute(t, r)
 	if full.System == nil {
 		s.leakedGoroutine = true
-		return ""
+		t.Fatalf("faultline: the pin has passed, but its second run has not ended: %s", full.TimeoutReason)
 	}
 	at := map[kernel.Choice]kernel.Time{}
 	for _, made := range full.System.Sim.Choices() {
@@ -86,62 +95,21 @@ func (s *Sweep) driftOf(t *testing.T, r run.Config, x *run.Result) string {
 	return fmt.Sprintf("%d of its %d entries came up at other times", n, describe.Count(r.Replay).Total())
 }
 
-// pinSearchTime is the real time that all pins of a test may take to search similar schedules.
-const pinSearchTime = 3 * time.Second
-
-// pinSearchShare returns the real time for searching near the next pin. All pins share one budget,
-// so that many cost no more than one.
-func (s *Sweep) pinSearchShare() time.Duration {
-	left := max(len(s.jobs.first)-s.summary.Pins, 1) // with this one
-	return (min(pinSearchTime, s.opt.ShrinkBudget) - s.pinSearchTime) / time.Duration(left)
-}
-
-// nearMiss is a run of a schedule similar to a pin that fails like the pin did.
-type nearMiss struct {
-	run    *run.Result
-	recipe run.Config
-	how    string // what differs from the pin
-	tries  int
-}
-
-// searchNearby is searchAmong within the share of real time that the pin has.
-func (s *Sweep) searchNearby(t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string]) (*nearMiss, int) {
+// searchNear runs the jobs near a pin until one fails in the pin's check. It also returns the number of runs.
+// The first jobs are at nearby calls. They all run, and so does one job after them.
+func (s *Sweep) searchNear(t *testing.T, expect *fault.Expect, nearby []job, calls int) (near *attempt, tries int) {
 	t.Helper()
-	if s.opt.ShrinkBudget < 0 {
+	if expect == nil {
 		return nil, 0
 	}
-	began, share := time.Now(), s.pinSearchShare()
-	defer func() { s.pinSearchTime += time.Since(began) }()
-	return s.searchAmong(t, j, r, where, func() bool { return time.Since(began) > share || s.outOfTime() })
-}
-
-// searchAmong runs similar schedules until one fails in the same check, and returns the number of runs.
-func (s *Sweep) searchAmong(
-	t *testing.T, j job, r run.Config, where iter.Seq2[*fault.Schedule, string], mustStop func() bool,
-) (*nearMiss, int) {
-	t.Helper()
-	if j.expect == nil || s.leakedGoroutine {
-		return nil, 0
-	}
-	tries := 0
-	for schedule, how := range where {
-		if mustStop() {
-			break
-		}
+	d := &driver{Sweep: s, given: nearby, plan: search.NearPin(len(nearby), calls+1, len(s.jobs.first))}
+	near = d.find(t, func(_ *search.Run, a *attempt) bool {
 		tries++
-		r.Replay, r.Seed = schedule, schedule.Seed
-		silent := r
-		silent.Silent = true
-		x := s.execute(t, silent)
-		if x.TimeoutReason != "" {
-			s.leakedGoroutine = true
-			return nil, tries
-		}
-		if f := x.Failure; f != nil && f.Kind == j.expect.Kind && f.Check == j.expect.Check && !spoilsReliableCall(x.System) {
-			return &nearMiss{x, r, how, tries}, tries
-		}
-	}
-	return nil, tries
+		f := a.run.Failure
+		isSame := f != nil && f.Kind == expect.Kind && f.Check == expect.Check && !spoilsReliableCall(a.run.System)
+		return isSame || s.reasonToStop() != "" // nothing can run after such a failure, so it must not pass in silence
+	})
+	return near, tries
 }
 
 // spoilsReliableCall reports whether a fault has changed a call to a reliable service. Moving a fault can do that.

@@ -10,10 +10,47 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
-// plan makes the list of jobs.
-func (s *Sweep) plan() (jobs, error) {
+// settings returns what the jobs and the variables say about the plan.
+func (s *Sweep) settings() search.Settings {
+	settings := search.Settings{
+		Budget:     s.env.Budget,
+		BaseSeed:   s.jobs.baseSeed,
+		Given:      len(s.jobs.first),
+		Seed:       s.jobs.run,
+		Seeds:      s.jobs.seeds,
+		FixedSeeds: !s.byDefault || !s.env.OwnSeeds(),
+		Enumerates: s.jobs.enumerates,
+	}
+	if s.timed() {
+		settings.For = s.env.SweepTime
+	}
+	return settings
+}
+
+// newDriver returns the driver of the test's plan.
+func (s *Sweep) newDriver() *driver {
+	d := &driver{Sweep: s, given: s.jobs.first}
+	if o := s.opt.Ordinary; o != nil {
+		d.plan = o.plan
+	} else {
+		d.plan = search.ForSystem(s.settings(), search.System{Sites: s.env.Sites, SeedsFirst: s.onlyFinds})
+	}
+	return d
+}
+
+// wantsEnumeration reports whether the test gets systematic runs beside its seeds.
+func (s *Sweep) wantsEnumeration() bool {
+	if s.opt.Ordinary != nil {
+		return s.byDefault || s.bound() >= 0
+	}
+	return s.env.OnlySites() || s.env.Sites != env.SitesOff && s.seeds() >= search.LeastSeeds
+}
+
+// listJobs makes the list of jobs.
+func (s *Sweep) listJobs() (jobs, error) {
 	e := s.env
 	switch {
 	case e.ShrinkDir != "":
@@ -22,8 +59,8 @@ func (s *Sweep) plan() (jobs, error) {
 		return s.planReplay(e.Replay)
 	case e.Schedule != "":
 		return s.planSchedule(e.Schedule)
-	case e.Run != nil && s.budget != nil && e.Run.Seed == searchSeed && e.Run.Guided() == "":
-		return jobs{first: []job{searchJob()}}, nil
+	case e.Run != nil && s.opt.Ordinary != nil && e.Run.Seed == search.EnumerationSeed && e.Run.Guided() == "":
+		return jobs{enumerates: true, baseSeed: s.opt.BaseSeed}, nil
 	case e.Run != nil:
 		return jobs{seeds: 1, run: func(int) artifact.Run { return *e.Run }}, nil
 	case e.SeedList != nil:
@@ -59,19 +96,18 @@ func (s *Sweep) plan() (jobs, error) {
 		return jobs{}, err
 	}
 	pinned = append(pinned, selected...)
-	wantsSearch := s.budget != nil && (s.byDefault || s.bound >= 0)
-	if wantsSearch && first == 0 && e.From == nil {
-		pinned = append(pinned, searchJob())
-	}
-	if len(pinned) == 0 {
+	enumerates := s.wantsEnumeration() && first == 0 && e.From == nil
+	if len(pinned) == 0 && !enumerates {
 		s.skipEmpty(count, s.opt.Seeds)
 	}
 	return jobs{
-		first:   pinned,
-		seeds:   count,
-		whole:   first == 0,
-		orphans: orphans,
-		run:     func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(first + i*every))} },
+		first:      pinned,
+		seeds:      count,
+		whole:      first == 0,
+		enumerates: enumerates,
+		baseSeed:   base,
+		orphans:    orphans,
+		run:        func(i int) artifact.Run { return artifact.Run{Seed: from.At(uint64(first + i*every))} },
 	}, nil
 }
 
@@ -84,7 +120,7 @@ func (s *Sweep) skipEmpty(count, of int) {
 
 // seeds returns how many seeds of the list run, in all shards together.
 func (s *Sweep) seeds() int {
-	if s.endless() {
+	if s.isEndless() {
 		return env.MaxSeeds
 	}
 	return s.opt.Seeds

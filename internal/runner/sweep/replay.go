@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
 // replayCommand returns the shell command that replays a job.
@@ -50,10 +51,25 @@ func (s *Sweep) replayCommand(j job) string {
 func (s *Sweep) seedSettings(j job) []string {
 	settings := []string{env.Prefix + "SEED=" + j.run.String()}
 	if j.search {
-		settings[0] = fmt.Sprint(env.Prefix, "SEED=", searchSeed)
+		settings[0] = fmt.Sprint(env.Prefix, "SEED=", search.EnumerationSeed)
 	}
 	if s.env.MaxDelay != 0 {
 		settings = append(settings, fmt.Sprintf("%sMAX_DELAY=%v", env.Prefix, max(s.env.MaxDelay, 0)))
+	}
+	return settings
+}
+
+// searchSettings returns the variables that repeat the enumeration up to the failing schedule of a job.
+func (s *Sweep) searchSettings(j job) []string {
+	settings := s.seedSettings(j)
+	if s.env.Preemptions != nil {
+		settings = append(settings, fmt.Sprintf("%sPREEMPTIONS=%d", env.Prefix, *s.env.Preemptions))
+	}
+	if s.env.Budget > search.TestBudget {
+		settings = append(settings, fmt.Sprintf("%sBUDGET=%v", env.Prefix, s.env.Budget))
+	}
+	if s.env.BaseSeed != 0 || s.env.Explore {
+		settings = append(settings, env.Prefix+"BASE_SEED="+env.FormatSeed(s.opt.Ordinary.baseSeed))
 	}
 	return settings
 }

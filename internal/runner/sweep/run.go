@@ -181,7 +181,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	contain("giving the check more time", func() { described.Overtime = s.giveMoreTime(t, r, full, f) })
 
 	verdict := triage.Verdict{Class: protocol.Unclassified}
-	if s.budget != nil && !contain("classifying the failure", func() { verdict = s.classify(t, full, f, small) }) {
+	if s.opt.Ordinary != nil && !contain("classifying the failure", func() { verdict = s.classify(t, full, f, small) }) {
 		s.findings = append(s.findings, protocol.Finding{
 			Class:      verdict.Class,
 			Signature:  failure.Signature(f),
@@ -192,7 +192,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	}
 	text := report.PlainFailureText(described, f, left)
 	contain("describing the failure", func() {
-		if s.budget != nil {
+		if s.opt.Ordinary != nil {
 			text = s.reporter.OrdinaryFailureText(described, full, f, left, small, note, verdict)
 		} else {
 			text = s.reporter.FailureText(described, full, f, left, small, note)

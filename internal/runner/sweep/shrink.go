@@ -114,7 +114,7 @@ func (s *Sweep) shrunkBefore(j job, f *kernel.Failure) string {
 	switch {
 	case s.env.Shrink != 0 || j.nearPin:
 		return ""
-	case s.budget != nil && s.env.Run != nil: // only shrinking names the switches of an ordinary test
+	case s.opt.Ordinary != nil && s.env.Run != nil: // only shrinking names the switches of an ordinary test
 		return ""
 	case j.replay != nil && j.replay.Shrunk && pins.Expects(j.replay.Expect, f):
 		return "this schedule is shrunk already; " + again

@@ -6,162 +6,178 @@ import (
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
-	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
-// runJobs runs the jobs in their order, up to where the sweep ends.
-func (s *Sweep) runJobs() {
-	s.t.Helper()
-	more, passed := s.mayBegin(0), true
-	for i := 0; more || s.sitesAreDue(i); {
-		if s.sitesAreDue(i) {
-			more = s.searchSites() && !s.env.OnlySites() && s.mayBegin(i)
-			continue
+// Runs that pass share these subtests, because go test -v prints two lines for each subtest.
+const (
+	enumerationSubtest = "systematic"
+	sitesSubtest       = "call sites"
+	seedsSubtest       = "passing seeds"
+)
+
+// runAll makes and reports the runs of the plan, by default up to the first that fails.
+func (d *driver) runAll() {
+	d.t.Helper()
+	passed := true
+	for r := d.next(); r != nil; r = d.next() {
+		switch {
+		case !d.checkWorkerHash():
+			d.isOver = !d.opt.KeepGoing
+		case r.Kind == search.Enumerated:
+			d.runShared(enumerationSubtest, r.Kind, d.concludeEnumerated)
+		case r.Kind == search.AtSites:
+			d.runShared(sitesSubtest, r.Kind, d.concludeAtSite)
+		case passed && d.sharesSubtest(r): // after a failure the next seed may well fail
+			passed = d.runSeeds()
+		default:
+			passed = d.runAlone(r)
 		}
-		if !s.checkWorkerHash() && !s.opt.KeepGoing {
-			return
+	}
+	if why := d.reasonToStop(); why != "" && d.opt.KeepGoing && !d.isEndless() {
+		if left := d.jobs.len() - d.summary.Runs; left > 0 {
+			d.t.Logf("faultline: %s %s not run, because %s", human.Plural(left, "seed"), describe.WasOrWere(left), why)
 		}
-		var begun *attempt
-		if passed && s.sharesSubtest(i) { // after a failure the next one may well fail
-			if i, begun, more = s.runPassing(i); begun == nil {
-				continue
-			}
-		}
-		passed = s.t.Run(s.jobs.at(i).name, func(t *testing.T) {
-			switch {
-			case s.jobs.at(i).search:
-				begun = s.searchInOrder(t)
-			case begun == nil:
-				begun = s.begin(t, i)
-			}
-			if begun != nil {
-				s.finish(t, begun)
-			}
-		})
-		if why := s.reasonToStop(); !passed && (!s.opt.KeepGoing || why != "") {
-			if left := s.jobs.len() - i - 1; left > 0 && !s.endless() && s.opt.KeepGoing {
-				s.t.Logf("faultline: %s %s not run, because %s", human.Plural(left, "seed"), describe.WasOrWere(left), why)
-			}
-			return
-		}
-		i++
-		more = s.mayBegin(i)
 	}
 }
 
-// mayBegin reports whether there is a job i, and time for it, and nothing that comes before it.
-func (s *Sweep) mayBegin(i int) bool {
-	s.t.Helper()
-	if i == len(s.jobs.first) {
-		s.seedsStart = time.Now()
+// sharesSubtest reports whether a run needs a subtest of its own only if it fails. The first seed always has
+// its own, and so have all seeds if the user names them or selects among them.
+func (d *driver) sharesSubtest(r *search.Run) bool {
+	return r.Kind == search.Random && r.Index > 0 && d.env.SeedList == nil && !d.env.FullTrace && !d.test.SelectsSubtests()
+}
+
+// runAlone makes a run in a subtest of its own, and reports whether it has passed.
+func (d *driver) runAlone(r *search.Run) bool {
+	d.t.Helper()
+	passed := d.t.Run(d.jobOf(r).name, func(t *testing.T) {
+		if a := d.attempt(t, r); a != nil {
+			d.conclude(t, a)
+		}
+	})
+	d.passOver(r, passed)
+	return passed
+}
+
+// passOver moves the plan past a run that its subtest has not concluded. Either go test has left the subtest out, or
+// the subtest has ended early.
+func (d *driver) passOver(r *search.Run, passed bool) {
+	switch {
+	case d.isOver || d.plan.Next() != r:
+	case !passed:
+		d.isOver = true
+	case r.Kind == search.Given || r.Kind == search.Random:
+		d.plan.Learn(new(search.Outcome))
+	default:
+		d.plan.SkipRow()
 	}
-	hasEnded := s.late || s.gaveUp || s.unavailable != nil
-	if i == s.jobs.len() || s.timeIsUp(i) || hasEnded || s.sitesAreDue(i) {
-		return false
+}
+
+// runShared makes the next runs of one kind in one subtest, for as long as conclude returns true.
+func (d *driver) runShared(name string, kind search.Kind, conclude func(*testing.T, *search.Run, *attempt) bool) {
+	d.t.Helper()
+	first, hasEnded := d.plan.Next(), false
+	passed := d.t.Run(name, func(t *testing.T) {
+		for r := first; r != nil && r.Kind == kind; r = d.next() {
+			a := d.attempt(t, r)
+			if a == nil || !conclude(t, r, a) || d.workerHashDiffers() {
+				break
+			}
+		}
+		hasEnded = true
+	})
+	if !hasEnded {
+		d.passOver(first, passed)
 	}
-	if s.late = s.outOfTime(); s.late {
-		s.t.Error(s.deadlineMessage(i))
-		return false
+}
+
+// runSeeds runs seeds up to the first that fails, which gets a subtest of its own. It reports whether all have passed.
+func (d *driver) runSeeds() bool {
+	d.t.Helper()
+	var failed *attempt
+	d.runShared(seedsSubtest, search.Random, func(t *testing.T, _ *search.Run, a *attempt) bool {
+		t.Helper()
+		if !a.passed() {
+			failed = a
+			return false
+		}
+		d.conclude(t, a)
+		return true
+	})
+	return failed == nil || d.concludeApart(d.t, failed)
+}
+
+// concludeEnumerated reports an enumerated run if it has failed.
+func (d *driver) concludeEnumerated(t *testing.T, r *search.Run, a *attempt) bool {
+	t.Helper()
+	hangs := a.run.TimeoutReason != ""
+	if a.passed() || r.Tentative && !hangs {
+		d.learn(a)
+		return true
 	}
-	s.startWorkers(i)
+	if !hangs && !d.env.OwnSeeds() { // a replay shows what the test prints
+		d.try(t, a.recipe, false)
+	}
+	d.conclude(t, a)
 	return true
 }
 
-// passingSeeds is the subtest of seeds that pass one after another.
-const passingSeeds = "passing seeds"
-
-// sharesSubtest reports whether job i needs a subtest of its own only if it fails: go test -v
-// prints two lines for each subtest. The first seed has its own always, and so have all if the
-// user names them or selects among them.
-func (s *Sweep) sharesSubtest(i int) bool {
-	return i > len(s.jobs.first) && s.env.SeedList == nil && !s.env.FullTrace && !s.test.SelectsSubtests()
-}
-
-// runPassing runs jobs in one subtest, from job i on and up to the first that needs a subtest
-// of its own, which it has begun. It returns the next job, and whether to go on.
-func (s *Sweep) runPassing(i int) (next int, begun *attempt, more bool) {
-	s.t.Helper()
-	skipped := true // by go test -failfast
-	passed := s.t.Run(passingSeeds, func(t *testing.T) {
-		skipped = false
-		for more = true; more && !t.Failed() && !s.workerHashDiffers(); more = s.mayBegin(i) {
-			i++ // also if the job ends the subtest
-			if a := s.begin(t, i-1); a.passed() {
-				s.finish(t, a)
-			} else {
-				i, begun = i-1, a
-				return
-			}
-		}
-	})
-	if skipped {
-		i++
-	}
-	if skipped || !passed {
-		more = (skipped || s.opt.KeepGoing) && s.mayBegin(i)
-	}
-	return i, begun, more
-}
-
-// attempt is a job that has run.
-type attempt struct {
-	job     job
-	verdict *verdict // of a worker; nil without one
-	recipe  run.Config
-	run     *run.Result // nil if the worker has seen it pass, or if it is late
-	took    time.Duration
-	late    string // says that the deadline came before a worker could tell
-}
-
-// passed reports whether the job has passed, so that there is nothing to report.
-func (a *attempt) passed() bool {
-	switch {
-	case a.late != "":
-		return false
-	case a.run == nil: // a worker has seen it pass
-		return true
-	}
-	return a.run.SetupErr == nil && a.run.Failure == nil && !a.disputed()
-}
-
-// disputed reports whether it passed here and failed in a worker.
-func (a *attempt) disputed() bool {
-	return a.verdict != nil && a.verdict.Failure != "" && !a.verdict.Timeout && a.run.Failure == nil
-}
-
-// begin runs job i, unless a worker has seen it pass.
-func (s *Sweep) begin(t *testing.T, i int) *attempt {
+// concludeAtSite reports the first run in which a kind of fault causes a failure. The summary lists the others.
+func (d *driver) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
 	t.Helper()
-	a := &attempt{job: s.jobs.at(i), verdict: s.workers.await(i)}
-	if a.verdict != nil && a.verdict.Failure == "" {
-		return a
+	if a.run == nil {
+		d.summary.AddRemarks(a.verdict.Did)
+	} else {
+		d.summary.AddRemarks(report.TotalsOf(a.run))
 	}
-	if s.late = s.workers != nil && s.outOfTime(); s.late { // workers give up before this process does
-		a.late = s.deadlineMessage(i)
-		return a
+	switch {
+	case a.passed():
+		d.learn(a)
+	case a.run.Failure != nil && a.run.TimeoutReason == "" && d.summary.Knows(a.run.Failure, a.job.faultKind()):
+		d.results(t, a.job, a.run)
+		d.learn(a)
+	default:
+		d.concludeApart(t, a)
+		d.isOver = d.isOver || a.run.SetupErr != nil
 	}
-	if s.budget != nil && s.budget.heavy && s.env.Rerun == env.RerunFirst { // it cannot afford to run the seed again
-		a.job.leadSeed = false
+	return true
+}
+
+// concludeApart concludes a run in a subtest of its own, and reports whether that subtest has passed.
+func (d *driver) concludeApart(t *testing.T, a *attempt) bool {
+	t.Helper()
+	hasBegun := false
+	passed := t.Run(a.job.name, func(t *testing.T) {
+		hasBegun = true
+		d.conclude(t, a)
+	})
+	if !hasBegun { // go test has left the subtest out
+		d.learn(a)
 	}
-	began := time.Now()
-	a.job = s.findFaults(t, a.job)
-	a.recipe = s.recipe(a.job)
-	a.recipe.Goroutines = s.summary.Runs == 0
-	a.run = s.try(t, a.recipe, s.env.Rerun == env.RerunAll || s.env.Rerun == env.RerunFirst && a.job.leadSeed)
-	a.took = time.Since(began)
-	return a
+	return passed
+}
+
+// conclude reports a run, and tells the plan of it. A failure ends the sweep, unless the test keeps going.
+func (d *driver) conclude(t *testing.T, a *attempt) {
+	t.Helper()
+	findings := len(d.findings)
+	defer func() { // the report may end the subtest
+		d.isOver = (t.Failed() || len(d.findings) > findings) && !d.opt.KeepGoing
+		if d.isOver && d.opt.Ordinary != nil { // the next sweep knows the failure, and can see what the failure hides
+			d.plan.Retry(a.outcome)
+		} else {
+			d.learn(a)
+		}
+	}()
+	d.finish(t, a)
 }
 
 // finish reports a job.
 func (s *Sweep) finish(t *testing.T, a *attempt) {
 	t.Helper()
-	if a.late != "" {
-		t.Error(a.late)
-		return
-	}
 	if a.run == nil {
-		a.verdict.print(t)
 		s.passedInWorker(t, a.job, a.verdict)
 		return
 	}

@@ -1,4 +1,4 @@
-// Package sweep runs the seeds and pinned failures of one test. It plans the runs, shares them among
+// Package sweep makes the runs of one test. Its driver takes them from a [search.Plan], shares them among
 // worker processes, checks that they are deterministic, and shrinks and reports those that fail. It
 // knows the system under test only as a [run.Executor].
 package sweep
@@ -20,39 +20,45 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
 // Sweep is one call of Run: all seeds and pinned failures of a test.
 type Sweep struct {
-	t               *testing.T
-	test            gotest.Test
-	function        *pins.Function // that the test is of; nil if its end cannot be seen
-	opt             Options
-	reporter        report.Reporter
-	env             *env.Settings
-	jobs            jobs
-	deadline        time.Time // when runs must be given up; zero without a deadline
-	start           time.Time // when the first job began
-	seedsStart      time.Time // when the first job that is no pin began
-	byDefault       bool      // nobody has said how many seeds to run
-	budget          *budget   // nil unless the test is an ordinary test
-	bound           int       // the preemptions that its systematic search must complete; -1 for none
-	stopped         bool      // the watchdog has ended its seeds
-	gaveUp          bool      // the watchdog has stopped a seed that was only slow
-	hasStatements   bool      // its default schedule sends statements to a local server
-	defaultFailed   bool      // the default schedule has failed before the sweep
-	enumerated      int       // runs of the systematic search
-	processors      int       // that the process had before the sweep
-	workers         *workers  // nil until they pay off
-	lead            *leadRun  // the first seed, once it has passed
-	summary         report.Summary
-	findings        []protocol.Finding // of an ordinary test
-	pinSearchTime   time.Duration      // real time spent near pins
-	unavailable     *run.SkipError     // why the system cannot run on this machine
-	stalePins       []string           // pins that do not fit the setup any more, and why
-	late            bool               // it has ended for lack of time before the deadline
-	leakedGoroutine bool               // a goroutine of a hanging run is still there
-	failureMasked   bool               // the code under test has marked the test as failed
+	t         *testing.T
+	test      gotest.Test
+	function  *pins.Function // that the test is of; nil if its end cannot be seen
+	opt       Options
+	reporter  report.Reporter
+	env       *env.Settings
+	jobs      jobs
+	byDefault bool // nobody has said how many seeds to run
+	onlyFinds bool // it looks for one failure, and reports no other
+
+	deadline time.Time // when runs must be given up; zero without a deadline
+	start    time.Time // when the first run began
+	shown    time.Time // when progress was last shown
+	watchdog *watchdog // nil unless the test is an ordinary test
+
+	defaultFailed bool // the default schedule has failed before the sweep
+	isHeavy       bool // that one run has taken the whole budget
+
+	processors int // that the process had before the sweep
+	pace       pace
+	workers    *workers // nil until they pay off
+	lead       *leadRun // the first seed, once it has passed
+
+	runs      int // that drivers have made
+	summary   report.Summary
+	findings  []protocol.Finding // of an ordinary test
+	stalePins []string           // pins that do not fit the setup any more, and why
+
+	// Each of these fields ends the sweep.
+	unavailable     *run.SkipError // why the system cannot run on this machine
+	late            bool           // the deadline is near
+	gaveUp          bool           // a watchdog has stopped a seed that was only slow
+	leakedGoroutine bool           // a goroutine of a hanging run is still there
+	failureMasked   bool           // the code under test has marked the test as failed
 }
 
 // Options says which seeds a sweep runs, and how. Fields without a comment are those of
@@ -77,13 +83,10 @@ type Options struct {
 }
 
 // DefaultSeeds is the largest number of seeds that a sweep runs by default.
-const DefaultSeeds = 200
+const DefaultSeeds = search.DefaultSeeds
 
-const (
-	defaultLeast = 20               // seeds that run by default, however long they take
-	defaultWork  = 10 * time.Second // estimated CPU time after which no more of them begin
-	shortSeeds   = 5
-)
+// shortSeeds is the number of seeds with go test -short.
+const shortSeeds = 5
 
 // New plans the sweep of a test. The error says what is wrong with the settings or the pins.
 func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
@@ -126,10 +129,10 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		return nil, err
 	}
 	var err error
-	if s.jobs, err = s.plan(); err != nil {
+	if s.jobs, err = s.listJobs(); err != nil {
 		return nil, err
 	}
-	if s.jobs.seeds > 0 && !again && !firstCall(t, s.jobs.at(len(s.jobs.first)).run.Seed) {
+	if s.jobs.seeds > 0 && !again && !firstCall(t, s.jobs.run(0).Seed) {
 		return nil, errors.New("faultline: Run was called twice in one test; give each call a t.Run of its own, so that it has its own seeds and artifacts")
 	}
 	return s, s.checkDurationFits()
@@ -165,7 +168,7 @@ func firstCall(t *testing.T, seed uint64) bool {
 // Run reports nothing and returns why.
 func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.t.Helper()
-	if s.budget != nil { // a program cannot notice it, and short runs are faster when no other thread wakes up
+	if s.opt.Ordinary != nil { // a program cannot notice it, and short runs are faster when no other thread wakes up
 		defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
 	}
 	if env.WorkerOf != "" {
@@ -183,8 +186,9 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	defer run.RelaxGC()()
 	defer func() { s.workers.close() }()
-	s.start = time.Now()
-	s.runJobs()
+	s.start, s.shown = time.Now(), time.Now()
+	d := s.newDriver()
+	d.runAll()
 	if s.unavailable != nil {
 		return s.unavailable
 	}
@@ -195,10 +199,10 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.workers.reportLost(s.t)
 	s.repeatDefault()
 	s.logSeedCount()
-	s.noteSchedules()
+	s.noteClaim(d.plan.Claim())
 	s.summary.More = s.howToRunMore()
 	s.reportStalePins()
-	if s.budget == nil || s.summary.Schedules != nil || s.opt.KeepGoing || s.opt.RequireSometimes { // a failure of an ordinary test says it all
+	if s.opt.Ordinary == nil || s.summary.Schedules != nil || s.opt.KeepGoing || s.opt.RequireSometimes { // a failure of an ordinary test says it all
 		s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
 	}
 	s.saveCoverage(s.t)
@@ -207,10 +211,27 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 
 // FirstSeed returns the seed of the first run that this process will start by itself. ok is false if there is none.
 func (s *Sweep) FirstSeed() (seed uint64, ok bool) {
-	if s.jobs.len() == 0 || env.WorkerOf != "" || s.env.CoverageMerge != "" || protocol.Debugging != nil {
+	switch {
+	case env.WorkerOf != "" || s.env.CoverageMerge != "" || protocol.Debugging != nil:
 		return 0, false
+	case len(s.jobs.first) > 0:
+		return s.jobs.first[0].run.Seed, true
+	case s.jobs.seeds > 0:
+		return s.jobs.run(0).Seed, true
 	}
-	return s.jobs.at(0).run.Seed, true
+	return search.EnumerationSeed, s.jobs.enumerates
+}
+
+// noteClaim adds to the summary what the plan has covered. It fails the test if the user has asked for more.
+func (s *Sweep) noteClaim(c *search.Claim) {
+	s.t.Helper()
+	if c.Unmet != "" && !s.late && s.summary.Failed == 0 {
+		s.t.Error("faultline: " + c.Unmet)
+	}
+	s.summary.Sites = c.Sites
+	if s.opt.Ordinary != nil {
+		s.noteSchedules(&c.Schedules)
+	}
 }
 
 // skipErrorOf returns the setup error of a run if it says that the system cannot run on this machine.

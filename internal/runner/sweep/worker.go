@@ -8,28 +8,29 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/sweep/pool"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// request is what a worker is asked to do. It has a run, faults at call sites, or a candidate.
+// request is what a worker is asked to do. It has a run or a candidate.
 type request struct {
 	Run        string            `json:",omitempty"` // as FAULTLINE_SEED takes it; the reply is a verdict
 	TraceFile  string            `json:",omitempty"` // receives the trace of the run
 	Processors int               `json:",omitempty"` // GOMAXPROCS for the run; 0 for the default
-	Sites      *siteRequest      `json:",omitempty"` // the reply is a verdict
+	Sites      *run.AtSites      `json:",omitempty"` // the faults that the run names, in the search of call sites
+	KnownSites []string          `json:",omitempty"` // need no more trials
 	Candidate  *candidateRequest `json:",omitempty"` // the reply is a candidateReply
 }
 
-// send gives a request to a worker.
-func send(w *pool.Worker, r request) *pool.Call {
+func (r request) encode() []byte {
 	data, _ := json.Marshal(r) // it has only plain values and valid JSON
-	return w.Send(data)
+	return data
 }
 
 // replyOf decodes the reply of a call that is done. It returns nil if there is no call or no reply.
@@ -48,11 +49,9 @@ type verdict struct {
 	End     kernel.Result
 	Begun   uint64
 	Took    time.Duration // real time
+	CPU     time.Duration
 	Did     report.Totals // empty if the run failed
-
-	// Of a run with faults at call sites that has passed.
-	Outcome  fault.Outcome `json:",omitempty"` // of its last fault
-	Revealed []fault.Trial `json:",omitempty"` // for the sites that were not known
+	Outcome *search.Outcome
 
 	output []byte // what the run printed
 }
@@ -83,17 +82,13 @@ func (s *Sweep) answer(r request) any {
 		return s.tryCandidate(r.Candidate)
 	}
 	var v verdict
-	if r.Sites != nil {
-		s.t.Run("site", func(t *testing.T) { v = s.judge(t, siteJob(r.Sites.Seed, r.Sites.At), r.Sites) })
-		return v
-	}
 	of, err := artifact.ParseRun(r.Run)
 	if err != nil {
 		s.t.Fatal(err)
 	}
 	s.t.Run("seed", func(t *testing.T) {
 		if r.TraceFile == "" {
-			v = s.judge(t, s.findFaults(t, job{run: of}), nil)
+			v = s.judge(t, &search.Run{Name: of, Sites: r.Sites, KnownSites: r.KnownSites})
 		} else if err := s.saveTrace(t, of, r.TraceFile); err != nil {
 			s.t.Fatal(err)
 		}
@@ -101,12 +96,20 @@ func (s *Sweep) answer(r request) any {
 	return v
 }
 
-// judge runs a seed without reporting anything. sites may be nil.
-func (s *Sweep) judge(t *testing.T, j job, sites *siteRequest) verdict {
+// judge makes a run without reporting anything.
+func (s *Sweep) judge(t *testing.T, r *search.Run) verdict {
 	t.Helper()
-	began := time.Now()
+	began, used := time.Now(), cputime.Used()
+	j := s.findFaults(t, job{run: r.Name, sites: r.Sites})
 	x := s.try(t, s.recipe(j), s.env.Rerun == env.RerunAll)
-	v := verdict{End: x.End, Begun: x.Begun, Took: time.Since(began), Timeout: x.TimeoutReason != ""}
+	v := verdict{
+		Timeout: x.TimeoutReason != "",
+		End:     x.End,
+		Begun:   x.Begun,
+		Took:    time.Since(began),
+		CPU:     cputime.Used() - used,
+		Outcome: search.OutcomeOf(r, x),
+	}
 	switch {
 	case x.SetupErr != nil:
 		v.Failure = x.SetupErr.Error()
@@ -120,9 +123,6 @@ func (s *Sweep) judge(t *testing.T, j job, sites *siteRequest) verdict {
 		v.Did = report.TotalsOf(x)
 		// The test's process knows all rules from the seeds that it has run itself.
 		v.Did.DropIdleRules()
-		if sites != nil {
-			v.addSites(sites, x)
-		}
 	}
 	return v
 }
@@ -131,6 +131,5 @@ func (s *Sweep) judge(t *testing.T, j job, sites *siteRequest) verdict {
 func (s *Sweep) passedInWorker(t *testing.T, j job, v *verdict) {
 	t.Helper()
 	s.summary.Add(j.pinned, true, v.Did)
-	s.summary.Longest = max(s.summary.Longest, v.Took)
 	s.results(t, j, &run.Result{End: v.End, Begun: v.Begun})
 }

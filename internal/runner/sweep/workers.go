@@ -10,8 +10,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/sweep/pool"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/simgo/debugger"
@@ -31,19 +31,14 @@ const (
 	seedsAhead = 256
 )
 
-// workers run seeds ahead of the test's own process. They only vouch for seeds that pass. The test's
-// process runs all other seeds itself: those that fail, and those of a worker that has ended.
+// workers make runs ahead of the test's own process. They only vouch for runs that pass. The test's
+// process makes all other runs itself: those that fail, and those of a worker that has ended.
 //
-// Either the workers run seeds, or the test's process does, because they share the processors.
+// Either the workers make runs, or the test's process does, because they share the processors.
 type workers struct {
 	pool   *pool.Pool
-	run    func(i int) artifact.Run
-	queued int // how many seeds each worker has
-
-	next  int                // first job that nobody has
-	end   int                // first job that is not there
-	turn  int                // job whose turn it is
-	calls map[int]*pool.Call // by job
+	queued int         // how many runs each worker has
+	ahead  []callAhead // in the order of the plan
 
 	// A simulation uses one processor. With more, the Go runtime wakes threads for the garbage collector and
 	// for each run, and takes the processors of the other workers. So each worker limits GOMAXPROCS to its
@@ -55,6 +50,25 @@ type workers struct {
 	share      int        // the limit
 	processors int        // that each worker may use; 0 for all
 }
+
+// callAhead is a run that a worker has got.
+type callAhead struct {
+	name string
+	call *pool.Call
+}
+
+// pace measures the real time of the runs in the test's own process.
+type pace struct {
+	runs int
+	took time.Duration
+}
+
+func (p *pace) add(took time.Duration) {
+	p.runs++
+	p.took += took
+}
+
+func (p *pace) perRun() time.Duration { return max(p.took/time.Duration(max(p.runs, 1)), 1) }
 
 // width returns how many processes may run simulations at the same time. The tests of
 // faultline test run side by side, and share the processors. Workers would not know which failures are known.
@@ -69,29 +83,39 @@ func (s *Sweep) width() int {
 	return cmp.Or(s.env.Parallel, max(s.processors/shares, 1))
 }
 
-// startWorkers starts processes for the jobs from i on, if that pays off.
-func (s *Sweep) startWorkers(i int) {
-	seeds, left, took := i-len(s.jobs.first), s.jobs.len()-i, time.Since(s.seedsStart)
-	width := s.width()
-	if s.workers != nil || width < 2 || s.env.FullTrace || seeds < max(s.opt.InProcessSeeds, inProcessSeeds) {
-		return
+// askWorkers returns a worker's verdict on the next run. It returns nil if this process has to make the run.
+func (d *driver) askWorkers(r *search.Run) *verdict {
+	if !d.mayRunElsewhere(r) {
+		return nil
 	}
-	paysOff := took >= workersAfter && took/time.Duration(seeds)*time.Duration(left) >= workersAfter
-	if !paysOff || debugger.Attached() {
-		return
+	if d.workers == nil && d.workersPayOff() {
+		width := d.width()
+		queued, pause := queueFor(d.pace.perRun(), width)
+		d.workers = &workers{
+			pool:   pool.Start(d.t, pool.Options{Size: width, Pause: pause}),
+			queued: queued,
+			lead:   d.lead,
+			share:  max(runtime.GOMAXPROCS(0)/width, 1),
+		}
 	}
-	queued, pause := queueFor(took/time.Duration(seeds), width)
-	s.workers = &workers{
-		pool:   pool.Start(s.t, pool.Options{Size: width, Pause: pause}),
-		run:    func(i int) artifact.Run { return s.jobs.at(i).run },
-		queued: queued,
-		next:   i,
-		end:    s.jobs.len(),
-		turn:   i,
-		calls:  map[int]*pool.Call{},
-		lead:   s.lead,
-		share:  max(runtime.GOMAXPROCS(0)/width, 1),
+	return d.workers.await(d.plan)
+}
+
+// mayRunElsewhere reports whether a worker may make a run.
+func (d *driver) mayRunElsewhere(r *search.Run) bool {
+	switch {
+	case d.plan.Waiting() == 0 || d.env.FullTrace || d.onlyFinds:
+		return false
+	case r.Kind == search.Random:
+		return r.Index >= max(d.opt.InProcessSeeds, inProcessSeeds)
 	}
+	return d.opt.InProcessSeeds == 0 || d.env.OnlySites()
+}
+
+// workersPayOff reports whether the runs have taken long enough for workers, and will go on for long enough.
+func (d *driver) workersPayOff() bool {
+	isLong := d.pace.took >= workersAfter && time.Duration(d.plan.Waiting()) > workersAfter/d.pace.perRun()
+	return isLong && d.width() > 1 && !debugger.Attached()
 }
 
 // queueFor returns how many seeds each worker has, and how long its output may wait meanwhile.
@@ -102,37 +126,33 @@ func queueFor(perSeed time.Duration, workers int) (seeds int, pause time.Duratio
 	return seeds, time.Duration(seeds) * perSeed / 3
 }
 
-// feed gives seeds to workers that have too few.
-func (w *workers) feed() {
-	all := w.pool.Workers()
-	for n := range w.queued {
-		for _, p := range all {
-			switch calls, ready := p.Load(); {
-			case !ready || calls > n:
-			case w.lead != nil && w.repeat == nil:
-				w.repeat = w.send(p, w.lead.index, 0)
-			case w.wantsTrial():
-				w.trial = w.send(p, w.lead.index, w.share)
-			case w.next < min(w.end, w.turn+seedsAhead):
-				w.calls[w.next] = w.send(p, w.next, w.processors)
-				w.next++
-			}
+// feed gives the plan's next runs to workers that have too few.
+func (w *workers) feed(plan *search.Plan) {
+	for {
+		switch p := w.pool.LeastBusy(w.queued, nil); {
+		case p == nil:
+			return
+		case w.lead != nil && w.repeat == nil:
+			w.repeat = p.Send(request{Run: w.lead.job.run.String()}.encode())
+		case w.wantsTrial(plan.Waiting() - len(w.ahead)):
+			w.trial = p.Send(request{Run: w.lead.job.run.String(), Processors: w.share}.encode())
+		case len(w.ahead) < min(plan.Waiting(), seedsAhead):
+			r := plan.Ahead(len(w.ahead))
+			next := request{Run: r.Name.String(), Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
+			w.ahead = append(w.ahead, callAhead{next.Run, p.Send(next.encode())})
+		default:
+			return
 		}
 	}
-}
-
-// send gives job i to a worker.
-func (w *workers) send(p *pool.Worker, i, processors int) *pool.Call {
-	return send(p, request{Run: w.run(i).String(), Processors: processors})
 }
 
 // limitAfter is how many seeds must be left for a trial of the limit on processors to pay off.
 const limitAfter = 20
 
 // wantsTrial reports whether to try the limit on processors now: the first seed is the same in a worker without it.
-func (w *workers) wantsTrial() bool {
+func (w *workers) wantsTrial(left int) bool {
 	untried := w.trial == nil && w.share > 0 && w.share < runtime.GOMAXPROCS(0)
-	return untried && w.end-w.next >= limitAfter && w.sameAsLead(w.leadVerdict())
+	return untried && left >= limitAfter && w.sameAsLead(w.leadVerdict())
 }
 
 // judgeTrial limits all workers if the limit has changed nothing in the first seed.
@@ -159,26 +179,27 @@ func (w *workers) leadVerdict() *verdict {
 	return w.repeated
 }
 
-// await returns the verdict on job i, whose turn it is. If there is none, or if it is a
-// failure, the caller has to do the job, and the workers rest until the next call.
-func (w *workers) await(i int) *verdict {
+// await returns the verdict on the plan's next run. If there is none, or if it is a
+// failure, the caller has to make the run, and the workers rest until the next call.
+func (w *workers) await(plan *search.Plan) (v *verdict) {
 	if w == nil {
 		return nil
 	}
-	for ; w.turn < i; w.turn++ { // subtests that -run has left out
-		delete(w.calls, w.turn)
+	name := plan.Next().Name.String()
+	for len(w.ahead) > 0 && w.ahead[0].name != name { // the plan has passed over these runs
+		w.ahead = w.ahead[1:]
 	}
-	w.next = max(w.next, i)
 	for {
 		w.judgeTrial()
-		if w.feed(); !w.willAnswer(i) {
+		w.feed(plan)
+		if !w.willAnswer() {
 			break
 		}
 		w.pool.Wait()
 	}
-	v := verdictOf(w.calls[i])
-	delete(w.calls, i)
-	w.next = max(w.next, i+1)
+	if len(w.ahead) > 0 {
+		v, w.ahead = verdictOf(w.ahead[0].call), w.ahead[1:]
+	}
 	if v == nil || v.Failure != "" {
 		for slices.ContainsFunc(w.pool.Workers(), isBusy) {
 			w.pool.Wait()
@@ -187,12 +208,12 @@ func (w *workers) await(i int) *verdict {
 	return v
 }
 
-// willAnswer reports whether a verdict on job i is still to come.
-func (w *workers) willAnswer(i int) bool {
-	if c := w.calls[i]; c != nil {
-		return !c.Done()
+// willAnswer reports whether a verdict on the next run is still to come.
+func (w *workers) willAnswer() bool {
+	if len(w.ahead) > 0 {
+		return !w.ahead[0].call.Done()
 	}
-	return i >= w.next && len(w.pool.Workers()) > 0
+	return len(w.pool.Workers()) > 0
 }
 
 func isBusy(p *pool.Worker) bool {

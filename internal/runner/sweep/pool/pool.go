@@ -234,6 +234,20 @@ func (p *Pool) Workers() []*Worker {
 	return slices.Clone(p.workers)
 }
 
+// LeastBusy returns the worker with the fewest open calls, among those that are ready and fit. It returns nil if they
+// all have the most calls. fits may be nil.
+func (p *Pool) LeastBusy(most int, fits func(*Worker) bool) (free *Worker) {
+	for _, w := range p.Workers() {
+		if fits != nil && !fits(w) {
+			continue
+		}
+		if calls, ready := w.Load(); ready && calls < most {
+			free, most = w, calls
+		}
+	}
+	return free
+}
+
 // Wait returns when a worker has got ready, answered or ended since the last call.
 func (p *Pool) Wait() { <-p.changed }
 

@@ -21,7 +21,7 @@ func alternatives(choices []kernel.Choice) *simgo.Alternatives {
 }
 
 func TestCountsEachBound(t *testing.T) {
-	s := New(100)
+	s := New(100, 0)
 	for bound, want := range []int{1, 6, 16, 26, 31, 32} { // sums of binomial coefficients
 		for s.Bound < bound {
 			if len(s.Next()) != bound {
@@ -38,7 +38,7 @@ func TestCountsEachBound(t *testing.T) {
 }
 
 func TestNeverCompletesABoundThatLacksSchedules(t *testing.T) {
-	s := New(7) // bound 2 has ten
+	s := New(7, 0) // bound 2 has ten
 	var err error
 	for err == nil && !s.Done() {
 		err = s.Record(alternatives(s.Next()))
@@ -49,7 +49,7 @@ func TestNeverCompletesABoundThatLacksSchedules(t *testing.T) {
 }
 
 func TestNoticesAnotherPath(t *testing.T) {
-	s := New(100)
+	s := New(100, 0)
 	if err := errors.Join(s.Record(alternatives(nil)), s.Record(&simgo.Alternatives{Path: 9})); !errors.Is(err, ErrNotRepeated) {
 		t.Errorf("got %v", err)
 	}

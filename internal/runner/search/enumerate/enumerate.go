@@ -27,6 +27,7 @@ type Search struct {
 
 	ran     int
 	limit   int
+	seed    uint64
 	current []*schedule // those with Bound+1 preemptions that are known and have not run
 	later   []*schedule // those with one more preemption
 	dropped bool        // later lacks some
@@ -38,9 +39,10 @@ type schedule struct {
 	last   simgo.Alternative
 }
 
-// New begins a search. It gives up on a bound for which more than limit schedules are waiting.
-func New(limit int) *Search {
-	return &Search{Bound: -1, limit: limit, current: []*schedule{nil}}
+// New begins a search. It gives up on a bound for which more than limit schedules are waiting. A seed other
+// than 0 shuffles the schedules of each bound, so that an unfinished search covers another part.
+func New(limit int, seed uint64) *Search {
+	return &Search{Bound: -1, limit: limit, seed: seed, current: []*schedule{nil}}
 }
 
 // Done reports whether every schedule has run, with any number of preemptions.
@@ -84,6 +86,7 @@ func (s *Search) Record(found *simgo.Alternatives) error {
 	if len(s.current) == 0 {
 		s.Bound, s.Schedules = s.Bound+1, s.ran
 		s.current, s.later = s.later, nil
+		Shuffle(s.current, s.seed)
 		if s.dropped {
 			return ErrTooLarge
 		}
@@ -92,4 +95,16 @@ func (s *Search) Record(found *simgo.Alternatives) error {
 		return ErrTooLarge
 	}
 	return nil
+}
+
+// Shuffle gives a list the order of a seed. The seed 0 keeps its order.
+func Shuffle[T any](list []T, seed uint64) {
+	if seed == 0 {
+		return
+	}
+	draws := kernel.NewStream(seed, "order of a search")
+	for i := len(list) - 1; i > 0; i-- {
+		k := draws.Below(uint64(i), uint64(i+1))
+		list[i], list[k] = list[k], list[i]
+	}
 }

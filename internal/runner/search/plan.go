@@ -1,0 +1,141 @@
+package search
+
+import (
+	"math"
+	"time"
+)
+
+// unlimited is more work than any search does.
+const unlimited time.Duration = math.MaxInt64 / 8
+
+// row is a strategy with its limits.
+type row struct {
+	strategy Strategy
+	// percent is the row's share of the budget. The row also gets what the rows above it have left.
+	percent int
+	// least is how many runs the row makes even if the budget is spent.
+	least int
+	// asked, if it is not 0, is the row's limit in place of its share. The user has asked for these runs, so the
+	// rows below do not pay for them.
+	asked time.Duration
+	// until, if it is not 0, is the real time since the start at which the driver ends the row.
+	until time.Duration
+}
+
+// Plan is a table of strategies, which run from top to bottom. Call [Plan.Next] and [Plan.Learn] in turn.
+type Plan struct {
+	budget time.Duration
+	rows   []row
+
+	current  int           // row
+	granted  time.Duration // the shares of the rows up to the current row
+	spent    time.Duration // of those shares
+	rowWork  time.Duration
+	rowRuns  int
+	isCut    bool // the driver has ended the row
+	proposed *Run // nil before Next
+}
+
+func newPlan(budget time.Duration, rows []row) *Plan {
+	p := &Plan{budget: budget, rows: rows}
+	p.enter(0)
+	return p
+}
+
+func (p *Plan) enter(i int) {
+	p.current, p.rowWork, p.rowRuns, p.isCut, p.proposed = i, 0, 0, false, nil
+	if i < len(p.rows) {
+		p.granted += p.budget / 100 * time.Duration(p.rows[i].percent)
+	}
+}
+
+func (p *Plan) row() *row { return &p.rows[p.current] }
+
+// left returns the work that the current row may still do.
+func (p *Plan) left() time.Duration {
+	switch {
+	case p.isCut:
+		return 0
+	case p.row().asked > 0:
+		return p.row().asked - p.rowWork
+	}
+	return p.granted - p.spent
+}
+
+// isRequired reports whether a run of the current row is made even if the row has no work left.
+func (p *Plan) isRequired(r *Run) bool { return r.required || p.rowRuns < p.row().least }
+
+// Next returns the next run, or nil at the end of the plan. It returns the same run until the plan is told of it.
+func (p *Plan) Next() *Run {
+	for p.proposed == nil && p.current < len(p.rows) {
+		r := p.row().strategy.Next(p.left())
+		if r != nil && (p.left() > 0 || p.isRequired(r)) {
+			p.proposed = r
+		} else {
+			p.SkipRow()
+		}
+	}
+	return p.proposed
+}
+
+// Learn takes the outcome of the next run.
+func (p *Plan) Learn(o *Outcome) {
+	p.row().strategy.Learn(o)
+	p.rowRuns++
+	p.Retry(o)
+}
+
+// Retry pays for the next run, and keeps its outcome from the strategy. So the plan goes on at the same place.
+func (p *Plan) Retry(o *Outcome) {
+	p.proposed = nil
+	p.rowWork += o.Work
+	if p.row().asked > 0 {
+		p.spent = max(p.spent, min(p.spent+o.Work, p.granted))
+	} else {
+		p.spent += o.Work
+	}
+}
+
+// SkipRow passes the work of the current row on to the next row.
+func (p *Plan) SkipRow() { p.enter(p.current + 1) }
+
+// Cut takes the work away that the current row has left. It reports whether that has canceled the next run.
+func (p *Plan) Cut() bool {
+	if p.isRequired(p.proposed) {
+		return false
+	}
+	p.isCut, p.spent, p.proposed = true, max(p.spent, p.granted), nil
+	return true
+}
+
+// Waiting returns how many runs are known ahead of time, with the next run. It is 0 if each run depends on the last.
+func (p *Plan) Waiting() int {
+	if s, ok := p.row().strategy.(foreseeing); ok {
+		return s.waiting()
+	}
+	return 0
+}
+
+// Ahead returns the nth of the runs that are waiting, from 0.
+func (p *Plan) Ahead(n int) *Run { return p.row().strategy.(foreseeing).ahead(n) }
+
+// Until returns the real time since the start at which the current row must end, or 0.
+func (p *Plan) Until() time.Duration { return p.row().until }
+
+// IsAsked reports whether the user has asked for the current row's runs, whatever the budget.
+func (p *Plan) IsAsked() bool { return p.row().asked > 0 }
+
+// Progress returns the percentage of the budget that is spent, and the percentage at which the current row ends.
+func (p *Plan) Progress() (spent, granted int) {
+	percent := max(p.budget/100, 1)
+	return int(p.spent / percent), int(p.granted / percent)
+}
+
+// Claim returns what the strategies have covered.
+func (p *Plan) Claim() *Claim {
+	c := new(Claim)
+	for _, r := range p.rows {
+		r.strategy.Claim(c)
+	}
+	return c
+}

@@ -1,0 +1,203 @@
+package search
+
+import (
+	"cmp"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+)
+
+// The default budgets.
+const (
+	SystemBudget    = 20 * time.Second // of a test that calls faultline.Run
+	TestBudget      = 2 * time.Second  // of an ordinary test
+	statementBudget = 6 * time.Second  // of an ordinary test whose statements overlap
+	nearPinsBudget  = 3 * time.Second  // for the schedules near all pins of a test
+	mostBudget      = 1000 * time.Hour
+)
+
+const (
+	// DefaultSeeds is the most seeds that a system gets at the default budget.
+	DefaultSeeds = 200
+	// LeastSeeds is how many seeds it gets at that budget, however much work they take. A test that asks for fewer
+	// seeds wants a quick look, and gets no search of call sites.
+	LeastSeeds = 20
+
+	packageBudgets = 30 // the ordinary tests of a package share this many budgets
+	leastShare     = 20 // but each test has at least this fraction of a budget
+	boundBudgets   = 30 // a bound that the user has asked for may take this many budgets
+	raceCost       = 5  // how much slower runs are with the race detector
+	leastRunWork   = 100 * time.Microsecond
+)
+
+// Settings are the options and the variables that edit a plan.
+type Settings struct {
+	Budget   time.Duration // 0 for the default
+	For      time.Duration // real time that replaces the budget of the seeds and the call sites; 0 for none
+	BaseSeed uint64        // shuffles what an unfinished enumeration covers; 0 keeps the natural order
+
+	Given      int                      // how many runs come first, such as pins
+	Seed       func(i int) artifact.Run // the list of seeds
+	Seeds      int                      // its length
+	FixedSeeds bool                     // all of them run, whatever the budget
+	Enumerates bool                     // this process makes the systematic runs
+}
+
+func (s *Settings) givenRow() row { return row{strategy: &list{length: s.Given}, asked: unlimited} }
+
+// editSeeds applies the settings that replace the budget of the seeds.
+func (s *Settings) editSeeds(r *row) {
+	if s.FixedSeeds || s.For > 0 {
+		r.asked, r.until = unlimited, s.For
+	}
+}
+
+// seeds returns the strategy for the list of seeds, or for as much of it as a budget can afford.
+func (s *Settings) seeds(budget time.Duration, least int) *seeds {
+	all := &seeds{at: s.Seed, end: s.Seeds, isOpen: !s.FixedSeeds && s.For == 0}
+	if all.isOpen {
+		all.end = int(min(int64(all.end), max(int64(budget/leastRunWork), int64(least))))
+	}
+	return all
+}
+
+// System has the further settings of a test that calls faultline.Run.
+type System struct {
+	Sites      string // the value of FAULTLINE_SITES
+	SeedsFirst bool   // the caller wants a seed that fails
+}
+
+// ForSystem returns the plan of a test that calls faultline.Run.
+func ForSystem(s Settings, system System) *Plan {
+	const sitesPercent = 50
+	budget := cmp.Or(s.Budget, SystemBudget)
+	least := int(min(max(budget/(SystemBudget/LeastSeeds), 1), LeastSeeds))
+	first, rest := s.seeds(budget, least).split(1)
+	sites := newSites(&s, first, sitesPercent)
+
+	// The first seed checks that the test is deterministic, and shows whether it has call sites.
+	firstRow := row{strategy: first, least: 1}
+	sitesRow := row{strategy: sites, percent: sitesPercent}
+	seedsRow := row{strategy: rest, percent: 100 - sitesPercent, least: least - 1}
+
+	s.editSeeds(&seedsRow)
+	switch {
+	case system.Sites == env.SitesAll, system.Sites == env.SitesEveryCall:
+		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For, 0
+		sites.everyCall, sites.coverage.Unlimited = system.Sites == env.SitesEveryCall, true
+		rest.isNeedless = sites.applies
+	case s.For > 0:
+		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For/100*sitesPercent+1, 0
+		sites.coverage.Unlimited = true
+	case s.FixedSeeds:
+		sitesRow.least = s.Seeds
+	}
+	if system.SeedsFirst {
+		seedsRow.percent = 0
+		return newPlan(budget, []row{s.givenRow(), firstRow, seedsRow, sitesRow})
+	}
+	return newPlan(budget, []row{s.givenRow(), firstRow, sitesRow, seedsRow})
+}
+
+// Test has the further settings of an ordinary test.
+type Test struct {
+	Default *run.Result // of the default schedule, which has run before the plan
+
+	Tests   int // how many tests share the budget of the package; 0 if that is not known
+	Ordinal int // how many tests of the package have begun, if Tests is 0
+	Rounds  int // multiplies the budget; at least 1
+
+	Bound        int           // the preemptions that the enumeration must complete; -1 for none
+	MaxDelay     time.Duration // the limit on stalls
+	VaryStart    bool          // runs vary the start time
+	RaceDetector bool
+	Replays      bool // the plan has to reach a run that another plan has reached
+}
+
+// ForTest returns the plan of an ordinary test.
+func ForTest(s Settings, t Test) *Plan {
+	whole, budget := t.Budget(s.Budget)
+	if t.RaceDetector && !t.statementsOverlap() { // the detector does not slow down a database
+		whole, budget = whole/raceCost, budget/raceCost
+	}
+	e := &enumeration{Test: t, budget: budget, baseSeed: s.BaseSeed, isOver: !s.Enumerates}
+	random := &usefulSeeds{seeds: s.seeds(budget, t.Rounds), of: e, scale: t.Rounds * int(max(whole/TestBudget, 1))}
+
+	share := func(usual, withStatements int) int {
+		if t.statementsOverlap() {
+			return withStatements
+		}
+		return usual
+	}
+	rows := []row{
+		s.givenRow(),
+		{strategy: &defaultSchedule{e}, least: 1},
+		{strategy: newStatements(e), percent: share(0, 60), least: 1},
+		{strategy: &orders{enumeration: e}, percent: share(60, 20)},
+		{strategy: newStalls(e, inAllOrders)},
+		{strategy: newStalls(e, inDefaultOrder), percent: share(25, 10)},
+		{strategy: &startTimes{enumeration: e}, percent: share(15, 10)},
+		{strategy: random, least: t.Rounds},
+	}
+
+	for i := range rows {
+		t.edit(&rows[i], whole)
+	}
+	s.editSeeds(&rows[len(rows)-1])
+	p := newPlan(budget, rows)
+	p.spent = t.Default.Work()
+	return p
+}
+
+// edit applies the settings that ask more of an enumeration than its share affords.
+func (t *Test) edit(r *row, whole time.Duration) {
+	if t.Replays { // whatever the rows above have left this row then
+		r.percent = 100
+	}
+	_, ofStatements := r.strategy.(*statements)
+	_, ofGoroutines := r.strategy.(*orders)
+	if t.Bound >= 0 && (ofStatements || ofGoroutines && !t.hasStatements()) {
+		r.asked = boundBudgets * whole
+	}
+}
+
+// Budget returns a whole budget and the test's share of it. given is the user's budget, or 0.
+//
+// If the number of tests is not known, the earlier tests get a whole budget. The shares of the later tests fall so fast
+// that they add up to the other half of the package's budget.
+func (t *Test) Budget(given time.Duration) (whole, share time.Duration) {
+	whole = cmp.Or(given, TestBudget)
+	if t.statementsOverlap() {
+		whole = cmp.Or(given, statementBudget)
+	}
+	const half = packageBudgets / 2
+	switch n := time.Duration(t.Ordinal); {
+	case t.Tests > 0:
+		share = packageBudgets * whole / time.Duration(t.Tests)
+	case n > half:
+		share = whole * half / n * half / n
+	default:
+		share = whole
+	}
+	share = min(max(share, whole/leastShare), whole)
+	return whole, share * min(time.Duration(t.Rounds), mostBudget/share)
+}
+
+// hasStatements reports whether the default schedule sends statements to a local server.
+func (t *Test) hasStatements() bool {
+	system := t.Default.System
+	return system != nil && system.Statements != nil && system.Statements.Varied
+}
+
+// statementsOverlap reports whether those statements could have had another order.
+func (t *Test) statementsOverlap() bool {
+	return t.hasStatements() && len(t.Default.System.Statements.Forks) > 0
+}
+
+// NearPin returns the plan for the schedules near one of a test's pins. The first few schedules always run.
+// The test's budget has no effect on it, so a pin has one verdict.
+func NearPin(schedules, few, pins int) *Plan {
+	return newPlan(nearPinsBudget/time.Duration(pins), []row{{strategy: &list{length: schedules}, percent: 100, least: few}})
+}

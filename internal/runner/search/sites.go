@@ -1,0 +1,228 @@
+package search
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search/enumerate"
+)
+
+// mostSurveySeeds is how many seeds the search of call sites tries for a run that passes without faults.
+const mostSurveySeeds = 5
+
+// sites tries one fault at each call site. It runs one seed without faults, then with each trial that the survey
+// of that run lists, and then with a second fault at each site that only a first fault has revealed.
+type sites struct {
+	settings  *Settings
+	first     *seeds // has shown whether the system has call sites
+	percent   int    // of the budget
+	everyCall bool   // further rounds strike the other calls of each site
+	coverage  *report.SiteCoverage
+	work      time.Duration
+
+	seed    int         // the index of the seed that is surveyed
+	phases  []run.Phase // in the order of their surveys
+	surveys []*fault.Survey
+	listed  map[run.Phase][]string // the sites that have got trials
+
+	round    int
+	isLast   bool      // no further round follows
+	queue    []siteRun // in the order in which they run
+	revealed []siteRun // follow the queue
+}
+
+// siteRun is a run that has a fault.
+type siteRun struct {
+	trial fault.Trial  // of its last fault
+	at    *run.AtSites // all its faults
+	known []string     // the sites that were listed when it was queued
+	entry *report.SiteRun
+	turn  int // how many runs of its queue strike its site before it
+}
+
+func newSites(s *Settings, first *seeds, percent int) *sites {
+	return &sites{
+		settings: s,
+		first:    first,
+		percent:  percent,
+		coverage: new(report.SiteCoverage),
+		phases:   []run.Phase{run.WorkPhase},
+		listed:   map[run.Phase][]string{},
+	}
+}
+
+// applies reports whether this process has call sites to search.
+func (s *sites) applies() bool { return s.settings.Enumerates && s.first.hasSites }
+
+func (s *sites) isSurveyed() bool { return len(s.surveys) == len(s.phases) }
+
+func (s *sites) Next(time.Duration) *Run {
+	if !s.applies() || s.seed == mostSurveySeeds {
+		return nil
+	}
+	if !s.isSurveyed() {
+		r := s.runAt(&run.AtSites{Phase: s.phases[len(s.surveys)]})
+		r.required = len(s.surveys) > 0 // a claim must count the sites of all phases
+		return r
+	}
+	if len(s.queue) == 0 {
+		s.enqueue(s.revealed)
+		s.revealed = nil
+	}
+	for len(s.queue) == 0 {
+		if s.isLast {
+			return nil
+		}
+		s.beginRound()
+	}
+	return s.ahead(0)
+}
+
+func (s *sites) runAt(at *run.AtSites) *Run {
+	return &Run{Kind: AtSites, Name: artifact.Run{Seed: s.settings.Seed(s.seed).Seed, Sites: at.Name()}, Sites: at}
+}
+
+func (s *sites) waiting() int { return len(s.queue) }
+
+func (s *sites) ahead(n int) *Run {
+	r := s.runAt(s.queue[n].at)
+	r.KnownSites = s.queue[n].known
+	return r
+}
+
+func (s *sites) Learn(o *Outcome) {
+	s.work += o.Work
+	if !s.isSurveyed() {
+		s.learnSurvey(o)
+		return
+	}
+	r := s.queue[0]
+	s.queue = s.queue[1:]
+	if o.Failed {
+		r.entry.Fail(s.runAt(r.at).Name, o.Result)
+		return
+	}
+	r.entry.Pass(o.LastFault)
+	isListed := func(trial fault.Trial) bool { return slices.Contains(s.listed[r.at.Phase], trial.Site) }
+	s.revealed = append(s.revealed, s.list(r, slices.DeleteFunc(o.Revealed, isListed))...)
+}
+
+// learnSurvey takes a run without faults. If it has failed, the surveys begin again with the next seed.
+func (s *sites) learnSurvey(o *Outcome) {
+	s.coverage.AddBase(!o.Failed)
+	if o.Failed {
+		s.seed++
+		s.phases, s.surveys = s.phases[:1], nil
+		return
+	}
+	if len(s.surveys) == 0 && o.Result.System.HasColdStarts {
+		s.phases = append(s.phases, run.StartUpPhase)
+	}
+	s.surveys = append(s.surveys, o.Result.System.Survey)
+}
+
+// beginRound queues the trials that strike one more call of each site.
+func (s *sites) beginRound() {
+	var runs []siteRun
+	hasMore := false
+	for i, survey := range s.surveys {
+		trials, more := survey.Trials(s.round, nil)
+		runs = append(runs, s.list(siteRun{at: &run.AtSites{Phase: s.phases[i]}}, trials)...)
+		hasMore = hasMore || more
+	}
+	s.round++
+	s.isLast = !hasMore || !s.everyCall
+	s.enqueue(runs)
+}
+
+// list returns the runs that add these trials to an earlier run.
+func (s *sites) list(earlier siteRun, trials []fault.Trial) (runs []siteRun) {
+	phase := earlier.at.Phase
+	for _, trial := range trials {
+		if !slices.Contains(s.listed[phase], trial.Site) {
+			s.listed[phase] = append(s.listed[phase], trial.Site)
+		}
+		entry := s.coverage.List(trial, phase, earlier.trial.Name)
+		runs = append(runs, siteRun{trial: trial, at: earlier.at.With(trial.Fault), entry: entry})
+	}
+	return runs
+}
+
+// enqueue makes runs the queue. What they need to know is fixed now, so workers do not change what the search does.
+func (s *sites) enqueue(runs []siteRun) {
+	for i := range runs {
+		runs[i].known = s.listed[runs[i].at.Phase]
+	}
+	prioritize(runs, s.settings.BaseSeed)
+	s.queue = runs
+}
+
+// prioritize sorts runs for a budget that may not afford all of them. Every site gets one fault, then every site gets
+// its other basic faults, and then the rest. In each of these passes, calls that change something come before reads.
+// A base seed shuffles the runs that are equal in that.
+func prioritize(runs []siteRun, baseSeed uint64) {
+	byValue := func(a, b siteRun) int {
+		return cmp.Or(falseFirst(a.trial.Reads, b.trial.Reads), a.trial.Rank-b.trial.Rank)
+	}
+	slices.SortStableFunc(runs, byValue)
+	turns := map[string]int{}
+	for i, r := range runs {
+		site := string(r.at.Phase) + r.trial.Site
+		runs[i].turn = turns[site]
+		turns[site]++
+	}
+	enumerate.Shuffle(runs, baseSeed)
+	slices.SortStableFunc(runs, func(a, b siteRun) int {
+		return cmp.Or(a.pass()-b.pass(), falseFirst(a.trial.Reads, b.trial.Reads))
+	})
+}
+
+// pass returns the pass of a run, from 0.
+func (r siteRun) pass() int {
+	const basicFaults = 3 // a loss, a delay and a crash
+	switch {
+	case r.turn == 0:
+		return 0
+	case r.turn < basicFaults:
+		return 1
+	}
+	return 2
+}
+
+func falseFirst(a, b bool) int {
+	switch {
+	case a == b:
+		return 0
+	case b:
+		return -1
+	}
+	return 1
+}
+
+func (s *sites) Claim(c *Claim) {
+	made := s.coverage.Runs()
+	if made == 0 {
+		return
+	}
+	if s.isSurveyed() {
+		s.coverage.Late = s.surveys[0].Late(s.listed[run.WorkPhase])
+	}
+	all := 1 + made + len(s.queue) + len(s.revealed) // with the first seed
+	s.coverage.Budget = roundUp(s.work / time.Duration(made) * time.Duration(all) / time.Duration(s.percent) * 100)
+	c.Sites = s.coverage
+}
+
+// roundUp turns an estimate into a budget that is easy to type. It adds a margin for runs that are not known yet.
+func roundUp(estimate time.Duration) time.Duration {
+	estimate += estimate / 2
+	unit := time.Second
+	if estimate > time.Minute {
+		unit = time.Minute
+	}
+	return estimate.Truncate(unit) + unit
+}

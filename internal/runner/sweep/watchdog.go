@@ -1,0 +1,52 @@
+package sweep
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+const (
+	// watchdogFactor is how many times its budget a test may use of CPU time.
+	watchdogFactor = 5
+	// leastWatchdog keeps noise, such as a garbage collection, from ending the search of a test with a small budget.
+	leastWatchdog = time.Second
+	// A run that accepts failures waits this many times longer, so that it gets as far as later runs on a faster machine.
+	acceptFactor = 3
+)
+
+// watchdog limits the CPU time of an ordinary test, because pure computation counts as no work.
+type watchdog struct {
+	limit, used time.Duration
+	hasCut      bool // so the test's runs depend on the machine
+}
+
+func newWatchdog(budget time.Duration, isAccepting bool) *watchdog {
+	w := &watchdog{limit: max(watchdogFactor*budget, leastWatchdog)}
+	if isAccepting {
+		w.limit *= acceptFactor
+	}
+	return w
+}
+
+// cuts ends the current row of a plan if it has used its share of the limit. It reports whether that has canceled a run.
+func (w *watchdog) cuts(p *search.Plan) bool {
+	_, granted := p.Progress()
+	cuts := w.used >= w.limit/100*time.Duration(granted) && p.Cut()
+	w.hasCut = w.hasCut || cuts
+	return cuts
+}
+
+// showProgress says on the terminal how far a long search has come.
+func (d *driver) showProgress() {
+	if time.Since(d.shown) < 2*progressEvery {
+		return
+	}
+	d.shown = time.Now()
+	spent, _ := d.plan.Progress()
+	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s: %s schedules so far, %d%% of its budget\n",
+		d.t.Name(), human.Grouped(d.runs), spent)
+}
