@@ -152,9 +152,11 @@ func (x *inode) keep(p []byte) []byte {
 	return x.payload[len(x.payload)-len(p):]
 }
 
-// resize sets the size in the page cache.
+// resize sets the size in the page cache. As on Linux, the file counts as modified even if it had that size.
 func (d *disk) resize(x *inode, size int64) {
 	if size == x.data.size {
+		d.touch(x)
+		d.tellFile(Change{Kind: Modified}, x)
 		return
 	}
 	x.own()

@@ -2,6 +2,7 @@ package simdisk
 
 import (
 	"io/fs"
+	"path"
 	"strings"
 )
 
@@ -98,4 +99,31 @@ func (v *Volume) Preinstall(name string, mode fs.FileMode, target string) {
 		}
 		dir = x
 	}
+}
+
+// PreinstallCopy is [Volume.Preinstall] for the copy of a file, a directory or a symbolic link from elsewhere. The copy
+// has the mode and the modification time of the original. number is its inode number, which no other file may have.
+// The content of a link is its target.
+func (v *Volume) PreinstallCopy(name string, original fs.FileInfo, number uint64, content []byte) {
+	d := v.d
+	v.Preinstall(path.Dir(name), 0o755, "")
+	s, x, err := d.walk(name, false)
+	if x != nil || err != nil {
+		return
+	}
+	d.commit(d.seq)
+	switch original.Mode().Type() {
+	case fs.ModeDir:
+		x = newDir()
+	case fs.ModeSymlink:
+		x = &inode{id: d.id("data/", name), target: string(content)}
+	default:
+		x = &inode{id: d.id("data/", name)}
+		d.write(x, 0, content)
+		d.harden(x, len(x.pending))
+	}
+	x.number, x.parent, x.name, x.links, x.preinstalled = number, s.dir, s.name, 1, true
+	x.mode = original.Mode().Perm() | permSet
+	x.changed, x.accessed, x.described = original.ModTime(), original.ModTime(), original.ModTime()
+	s.dir.cur[s.name], s.dir.dur[s.name] = x, x
 }

@@ -84,6 +84,9 @@ func (c call) file(i int, otherwise syscall.Errno) (*file, syscall.Errno) {
 // onDisk returns the file of the first argument if it is on the disk.
 func (c call) onDisk() (*file, syscall.Errno) {
 	f, errno := c.file(0, syscall.EINVAL)
+	if errno == 0 {
+		errno = f.copyUp()
+	}
 	if errno == 0 && f.disk == nil {
 		errno = syscall.EINVAL
 	}

@@ -31,6 +31,7 @@ type fixedFile struct {
 	mode     fs.FileMode
 	size     int64
 	modified time.Time
+	shown    bool // it is a file of [FS.Show], which programs can change
 
 	device   device
 	generate func(p *process) string
@@ -159,7 +160,7 @@ func (p *process) fixedNames(dir string) (names []string) {
 			names = append(names, strconv.Itoa(fd))
 		}
 	}
-	if p.lookMachine(dir) != nil {
+	if p.isCopied(dir) || p.lookMachine(dir) != nil {
 		names = append(names, machineNames(dir)...)
 	} else {
 		p.fs.noteHidden(dir)
@@ -172,20 +173,27 @@ func (p *process) fixedNames(dir string) (names []string) {
 // is for calls from within the simulation, whose system calls are real.
 func (p *process) lookMachine(name string) *fixedFile {
 	const zones = "/lib/time/zoneinfo.zip" // of the Go installation
-	if !p.shows(name) && !strings.HasSuffix(name, zones) && !slices.ContainsFunc(visible, func(dir string) bool { return within(name, dir) }) {
+	if p.shows(name) {
+		noteInput("stat", name)
+		return p.lookShown(name)
+	}
+	if !strings.HasSuffix(name, zones) && !slices.ContainsFunc(visible, func(dir string) bool { return within(name, dir) }) {
 		return nil
 	}
 	noteInput("stat", name)
 	info, err := os.Stat(name)
-	if err != nil || !info.Mode().IsRegular() && !info.IsDir() {
+	if err != nil {
+		return nil
+	}
+	return machineFile(name, info)
+}
+
+// machineFile returns a regular file or a directory of the real machine. It returns nil for other kinds.
+func machineFile(name string, info fs.FileInfo) *fixedFile {
+	if !info.Mode().IsRegular() && !info.IsDir() {
 		return nil
 	}
 	return &fixedFile{path: name, mode: info.Mode() & (fs.ModeDir | fs.ModePerm), size: info.Size(), modified: info.ModTime()}
-}
-
-// shows reports whether a path is below the directory of [FS.Show].
-func (p *process) shows(name string) bool {
-	return p.fs.revealed || p.fs.shown != "" && within(name, p.fs.shown)
 }
 
 // machineNames lists a directory of the real machine, as far as it can be read.

@@ -93,8 +93,8 @@ func (s *FS) LimitOpenFiles(n *kernel.Node, spare int) (hits func() uint64, end 
 }
 
 // Show lets programs read the real files below root, at the same paths, and makes dir their working
-// directory. Both paths are absolute. What programs write there goes to their disks. They cannot remove
-// or rename the real files.
+// directory. Both paths are absolute. Programs can write, rename and remove those files. Such changes go to
+// their disks, and the real files stay as they are.
 func (s *FS) Show(root, dir string) { s.shown, s.dir = root, dir }
 
 // Hidden returns the first 100 paths at which programs have looked without seeing what the real machine has there.

@@ -21,6 +21,8 @@ type system struct {
 	fs      *FS
 	kernel  *linux.System
 	buffers [][]byte // that no call uses
+
+	copied map[nodePath]fs.FileMode // the shown files that were copied up
 }
 
 // start makes package os ask these files.

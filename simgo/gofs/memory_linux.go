@@ -282,6 +282,9 @@ func (c call) mmap() (int, syscall.Errno) {
 	writes := r.shared && c.Args[2]&syscall.PROT_WRITE != 0
 	if flags&syscall.MAP_ANON == 0 {
 		f, errno := c.file(4, syscall.ENODEV)
+		if errno == 0 { // the mapping must show later writes
+			errno = f.copyUp()
+		}
 		switch {
 		case errno != 0:
 			return 0, errno

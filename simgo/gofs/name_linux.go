@@ -3,6 +3,7 @@
 package gofs
 
 import (
+	"cmp"
 	"io/fs"
 	"os"
 	"strings"
@@ -101,7 +102,12 @@ func (c call) openFixed(x found, flags int) (*linux.Description, syscall.Errno) 
 		return nil, syscall.EISDIR
 	case f.device != noDevice || !writes:
 		return &c.newFile(flags, nil, f).Description, 0
-	case f.generate == nil && !c.shows(f.path):
+	case f.shown:
+		if errno := c.copyUp(f.path); errno != 0 {
+			return nil, errno
+		}
+		return c.openOnDisk(x.at, flags, f.mode)
+	case f.generate == nil:
 		return nil, syscall.EROFS
 	}
 	if errno := f.load(c.process, 0); errno != 0 {
@@ -173,8 +179,11 @@ func (c call) unlink() (int, syscall.Errno) {
 		return 0, syscall.ENOTEMPTY
 	case x.at == ".":
 		return 0, syscall.EBUSY
-	case x.fixed != nil:
+	case x.isReadOnly():
 		return 0, syscall.EROFS
+	}
+	if errno := c.copyUpTree(absolute(x.at)); errno != 0 {
+		return 0, errno
 	}
 	return c.run(simdisk.Op{Kind: simdisk.Remove, Path: x.at})
 }
@@ -211,8 +220,11 @@ func (c call) rename() (int, syscall.Errno) {
 		return 0, syscall.EBUSY
 	case from.info != nil && !from.info.IsDir() && (from.slash || to.slash):
 		return 0, syscall.ENOTDIR
-	case from.fixed != nil || to.fixed != nil && to.fixed.generate == nil:
+	case from.isReadOnly() || to.isReadOnly() && to.fixed.generate == nil:
 		return 0, syscall.EROFS
+	}
+	if errno := cmp.Or(c.copyUpTree(absolute(from.at)), c.copyUpTree(absolute(to.at))); errno != 0 {
+		return 0, errno
 	}
 	c.makeParent(to)
 	return c.run(simdisk.Op{Kind: simdisk.Rename, Path: from.at, To: to.at, Replace: true})

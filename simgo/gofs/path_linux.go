@@ -36,6 +36,9 @@ type found struct {
 // dots reports whether the path ends with "." or "..".
 func (x found) dots() bool { return x.last == "." || x.last == ".." }
 
+// isReadOnly reports whether the path leads to a file that cannot be put on the disk.
+func (x found) isReadOnly() bool { return x.fixed != nil && !x.fixed.shown }
+
 // find follows a path from a directory. With follow set, it follows a link in the last element
 // too. The error says why nothing can be there.
 func (c call) find(dir int, name string, follow bool) (found, syscall.Errno) {
@@ -54,6 +57,14 @@ func (c call) find(dir int, name string, follow bool) (found, syscall.Errno) {
 	var err error
 	if x.at, x.info, err = c.volume.Resolve(bare, follow); x.info != nil || err != nil && errnoOf(err) != syscall.ENOENT {
 		return x, errnoOf(err)
+	}
+	if c.fs.shown != "" && (err != nil || c.shows(absolute(x.at))) {
+		if bare, errno = c.throughLayers(bare, follow); errno != 0 {
+			return x, errno
+		}
+		if x.at, x.info, err = c.volume.Resolve(bare, follow); x.info != nil {
+			return x, 0
+		}
 	}
 	clean := absolute(x.at)
 	if err != nil {
@@ -114,7 +125,7 @@ func (c call) fromRoot(dir int, name string) (string, syscall.Errno) {
 func (c call) missing(name string) syscall.Errno {
 	pid, _, _ := strings.Cut(strings.TrimPrefix(name, "/proc/"), "/")
 	switch own := c.ownPath(name); {
-	case within(own, "/proc/self/fd"):
+	case within(own, "/proc/self/fd"), c.isCopied(name):
 		return syscall.ENOENT
 	case !within(name, "/proc") && !within(name, "/sys") && !within(name, "/dev"), within(name, "/dev/shm"), c.fs.revealed:
 		c.fs.noteHidden(name)
@@ -149,10 +160,13 @@ func (c call) exists(x found) syscall.Errno {
 // changeable is existing for something that is to be changed.
 func (c call) changeable(dir int, name string, follow bool) (found, syscall.Errno) {
 	x, errno := c.existing(dir, name, follow)
-	if errno == 0 && x.fixed != nil {
-		errno = syscall.EROFS
+	switch {
+	case errno != 0 || x.fixed == nil:
+		return x, errno
+	case x.isReadOnly():
+		return x, syscall.EROFS
 	}
-	return x, errno
+	return x, c.copyUp(x.fixed.path)
 }
 
 // fresh finds the place for something new. Only a directory can have a slash at its end.
@@ -173,6 +187,7 @@ func (c call) fresh(dir int, name string, isDir bool) (string, syscall.Errno) {
 // makeParent puts the directory of a new file on the disk, if it is not there. Its fixed files stay visible.
 func (c call) makeParent(x found) {
 	if x.below {
+		_ = c.copyUp(absolute(path.Dir(x.at))) // a directory has no content that could be unreadable
 		c.volume.Preinstall(path.Dir(x.at), 0o755, "")
 	}
 }

@@ -79,6 +79,9 @@ func statOf(info fs.FileInfo) syscall.Stat_t {
 	modified, allocated := timespec(info.ModTime()), info.Size()
 	st := syscall.Stat_t{Dev: 2, Ino: inodeOf(info), Nlink: 1, Mode: linuxMode(info.Mode()), Size: info.Size(), Blksize: blockSize,
 		Atim: modified, Mtim: modified, Ctim: modified}
+	if f, ok := info.(*fixedFile); ok && f.shown { // it stays the same file when it is copied up
+		st.Dev = 1
+	}
 	if x, ok := info.Sys().(simdisk.Inode); ok {
 		st.Dev, st.Uid, st.Gid, allocated = 1, uint32(x.Owner.UID), uint32(x.Owner.GID), x.Allocated
 		st.Atim, st.Ctim = timespec(x.AccessTime), timespec(x.ChangeTime)

@@ -184,7 +184,7 @@ func (p *program) watches() {
 		a, b := p.dir+pick(p, "/a", "/b", "/long-name-of-a-file"), p.dir+pick(p, "/a", "/b")
 		switch p.IntN(6) {
 		case 0, 1:
-			p.note("write", os.WriteFile(a, []byte("x"), 0o600))
+			p.note("write", os.WriteFile(a, []byte(pick(p, "x", "")), 0o600))
 		case 2:
 			p.note("rename", syscall.Rename(a, b))
 		case 3:
