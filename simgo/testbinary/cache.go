@@ -42,7 +42,7 @@ func cacheDir() (string, error) {
 }
 
 // CachePath returns where the cache keeps a file of faultline test, and marks that file as used. kind is "results",
-// "accepted" or "sources", and key tells the files of a kind apart.
+// "accepted", "sources" or "postgres", and key tells the files of a kind apart.
 func CachePath(kind, key string) (string, error) {
 	dir, err := cacheDir()
 	if err != nil {
@@ -69,7 +69,7 @@ var cacheEntry = regexp.MustCompile(`^(` + strings.Join([]string{
 	`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
 	`link-go.+-[0-9a-f]{12}(\.exe)?`,
 	`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
-	`(results|accepted|sources)-[0-9a-f]{32}`,
+	`(results|accepted|sources|postgres)-[0-9a-f]{32}`,
 	`revision-[0-9a-f]{40,64}`,
 	launcher.TempPrefix + `[0-9]+`,
 }, "|") + `)$`)
@@ -88,7 +88,8 @@ func prune(dir string) {
 		if err != nil || !cacheEntry.MatchString(e.Name()) || e.Type()&os.ModeSymlink != 0 {
 			continue
 		}
-		all = append(all, entry{filepath.Join(dir, e.Name()), info.ModTime(), info.Size()})
+		path := filepath.Join(dir, e.Name())
+		all = append(all, entry{path, info.ModTime(), sizeOf(path)})
 	}
 	slices.SortFunc(all, func(a, b entry) int { return cmp.Or(b.used.Compare(a.used), strings.Compare(a.path, b.path)) })
 	var total int64
@@ -98,6 +99,17 @@ func prune(dir string) {
 			_ = os.RemoveAll(e.path)
 		}
 	}
+}
+
+// sizeOf returns the size of a file, or of all files below a directory. It skips what it cannot read.
+func sizeOf(path string) (size int64) {
+	_ = filepath.Walk(path, func(_ string, info os.FileInfo, err error) error {
+		if err == nil {
+			size += info.Size()
+		}
+		return nil
+	})
+	return size
 }
 
 // hashFile returns a hash of the contents of a file.

@@ -289,7 +289,7 @@ func decodeAll[T any](text []byte) (values []T, err error) {
 func (b *builder) output(dir string, env []string, program string, args ...string) ([]byte, error) {
 	cmd := exec.CommandContext(b.ctx, program, args...)
 	cmd.Dir = dir
-	cmd.Env = slices.Concat(cmd.Environ(), b.env, b.experiments, env)
+	cmd.Env = slices.Concat(withoutHookVariables(cmd.Environ()), b.env, b.experiments, env)
 	var out, problems bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &problems
 	if err := Run(cmd); err != nil {

@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -40,6 +41,9 @@ func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer
 	if err != nil {
 		return errors.New(err.Error()) // no ExitError: no test has run, and nothing was printed
 	}
+	var pruning sync.WaitGroup // what this build needs has just been marked as used
+	pruning.Go(func() { prune(b.cache) })
+	defer pruning.Wait()
 	cmd := exec.CommandContext(ctx, b.command, command...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = b.dir, slices.Concat(os.Environ(), b.env, env), stdout, stderr
 	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // it then removes its temporary directory

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"go/build"
 	"os"
+	"os/exec"
 	"path"
 	"path/filepath"
 	"slices"
@@ -122,6 +123,24 @@ func CheckOut(ctx context.Context, dir, revision string) (string, error) {
 	top, below, _ := strings.Cut(strings.TrimSuffix(string(out), "\n"), "\n")
 	tree, err := b.checkOut(top, revision)
 	return filepath.Join(tree, below), err
+}
+
+// IsTracked reports whether the git repository that has dir tracks a file, or any file below a directory. It does not
+// track the files of its submodules.
+func IsTracked(ctx context.Context, dir, file string) bool {
+	cmd := exec.CommandContext(ctx, "git", "-C", dir, "--literal-pathspecs", "ls-files", "--error-unmatch", "--", file)
+	cmd.Env = withoutHookVariables(os.Environ())
+	return Run(cmd) == nil
+}
+
+// withoutHookVariables removes from an environment what git tells its hooks. Those variables hold only in the hook's own
+// directory: with GIT_DIR alone, git takes any current directory for the root of the working tree.
+func withoutHookVariables(env []string) []string {
+	holdsEverywhere := filepath.IsAbs(os.Getenv("GIT_DIR")) && filepath.IsAbs(os.Getenv("GIT_WORK_TREE"))
+	return slices.DeleteFunc(env, func(entry string) bool {
+		name, _, _ := strings.Cut(entry, "=")
+		return name == "GIT_INDEX_FILE" || !holdsEverywhere && (name == "GIT_DIR" || name == "GIT_WORK_TREE")
+	})
 }
 
 // findUp returns the nearest file of a name in dir and its parents up to top, or "".
