@@ -14,8 +14,14 @@ const simLongTimer = 1e9
 // simNoteSetting is called when a timer is set.
 func (t *timer) simNoteSetting(when int64) {
 	gp := getg()
-	t.sim.setting = simSetting{}
-	if !simAsksSystem() || gp != gp.m.curg || when-gp.simClock() < simLongTimer {
+	t.sim.setting, t.sim.setBy = simSetting{}, 0
+	if !simAsksSystem() || gp != gp.m.curg {
+		return
+	}
+	if gp.bubble.sim.stacks {
+		t.sim.setBy = simInnermostOfProgram()
+	}
+	if when-gp.simClock() < simLongTimer {
 		return
 	}
 	for f := (*simFrame)(unsafe.Pointer(getfp())); simIsOnStack(unsafe.Pointer(f)); f = f.caller {
@@ -36,6 +42,30 @@ var simLongTimersHook = func(process uint32, visit func(when, length int64, pc u
 		isPending := t.state&timerZombie == 0 && t.when != 0
 		if isPending && t.sim.setting.pc != 0 && !t.sim.stalls {
 			visit(t.when, t.sim.setting.length, t.sim.setting.pc)
+		}
+	}
+}
+
+// simInnermostOfProgram returns the innermost return address of the caller's stack in the code under test, or 0.
+func simInnermostOfProgram() uintptr {
+	for f := (*simFrame)(unsafe.Pointer(getfp())); simIsOnStack(unsafe.Pointer(f)); f = f.caller {
+		if pc := simCodeAt(f.pc).program; pc > simNowhere {
+			return pc
+		}
+	}
+	return 0
+}
+
+// simDueTimersHook calls visit with the place that has set each timer of a process that is due at a time. Only a run
+// that records stacks knows those places. Package simgo finds the function here.
+//
+//go:linkname simDueTimersHook
+var simDueTimersHook = func(process uint32, monotonic int64, visit func(pc uintptr)) {
+	for _, tw := range getg().bubble.simProcess(process).timers.heap {
+		t := tw.timer
+		isDue := t.state&timerZombie == 0 && t.when != 0 && t.when <= monotonic
+		if isDue && t.sim.setBy != 0 && !t.sim.stalls {
+			visit(t.sim.setBy)
 		}
 	}
 }

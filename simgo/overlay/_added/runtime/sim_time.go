@@ -20,6 +20,7 @@ type simTimer struct {
 	stalls bool      // the program has not asked for that sleep, as with a stall or a nap
 
 	setting simSetting // see sim_pending.go
+	setBy   uintptr    // see there too
 
 	// See sim_timer.go.
 	ahead   int64    // simProcess.ahead when it was set
