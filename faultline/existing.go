@@ -22,7 +22,7 @@ func searchExisting(t *testing.T, s *protocol.Suite, search protocol.Search, res
 	t.Helper()
 	simgo.IsolateTests()
 	ContinueSimulated(t)
-	opt := Options{VaryStart: true, MaxEvents: math.MaxInt64} // the default schedule shows how long the test is
+	opt := Options{VaryStart: !s.FixedStart, MaxEvents: math.MaxInt64} // the default schedule shows how long the test is
 	opt.With = localServersOf(s)
 	if s.WarnOnLeaks {
 		opt.Leaks = WarnOnLeaks

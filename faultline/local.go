@@ -40,9 +40,7 @@ func (s *LocalServer) all() []*LocalServer {
 // localServersOf returns the servers that faultline test was asked for. It has linked their packages.
 func localServersOf(suite *protocol.Suite) (servers *LocalServer) {
 	for _, wanted := range suite.With {
-		server := *local.Linked[wanted.Kind].(*LocalServer)
-		server.Address = wanted.Address()
-		servers = servers.And(&server)
+		servers = servers.And(local.Linked[wanted].(*LocalServer))
 	}
 	return servers
 }

@@ -4,8 +4,10 @@ package local
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"net"
+	"net/url"
 	"regexp"
 	"strconv"
 	"strings"
@@ -33,6 +35,9 @@ type Server struct {
 	Kind Kind
 	Host string // a name or an IP address
 	Port uint16
+
+	// A URL of PostgreSQL can give these. The first connection decides on a role or a database that is empty.
+	User, Database, Locale string
 }
 
 // Address returns the address that a test dials.
@@ -40,10 +45,56 @@ func (s Server) Address() string { return net.JoinHostPort(s.Host, strconv.Itoa(
 
 // String returns the value of --with that stands for the server.
 func (s Server) String() string {
+	if s.User+s.Database+s.Locale != "" {
+		u := url.URL{Scheme: string(s.Kind), User: url.User(s.User), Host: s.Address(), Path: "/" + s.Database}
+		if s.Locale != "" {
+			u.RawQuery = url.Values{"locale": {s.Locale}}.Encode()
+		}
+		return u.String()
+	}
 	if s.Host == localhost && s.Port == s.Kind.Port() {
 		return string(s.Kind)
 	}
 	return string(s.Kind) + "=" + s.Address()
+}
+
+// Parse reads a value of --with: KIND, KIND=ADDRESS, URL or KIND=URL. Its errors do not quote a password.
+func Parse(value string) (Server, error) {
+	name, address, _ := strings.Cut(value, "=")
+	kind := Kind(name)
+	switch {
+	case strings.Contains(name, "://"):
+		return parseURL(value)
+	case kind.Port() == 0:
+		return Server{}, fmt.Errorf("%q is no server; use postgres or redis, with an optional address as in postgres=db:5433, or a URL", name)
+	case !strings.Contains(address, "://"):
+		return kind.At(address)
+	}
+	server, err := parseURL(address)
+	if err == nil && server.Kind != kind {
+		err = fmt.Errorf("%s has a URL of %s; give only the URL", kind, server.Kind)
+	}
+	return server, err
+}
+
+func parseURL(text string) (Server, error) {
+	u, err := url.Parse(text)
+	if err != nil {
+		return Server{}, errors.New("the URL is malformed; write it as in postgres://app@localhost:5433/shop")
+	}
+	kind, ok := map[string]Kind{"postgres": Postgres, "postgresql": Postgres, "redis": Redis}[u.Scheme]
+	if !ok {
+		return Server{}, fmt.Errorf("the URL has the scheme %q; use postgres or redis", u.Scheme)
+	}
+	query := u.Query()
+	port := cmp.Or(query.Get("port"), u.Port(), strconv.Itoa(int(kind.Port())))
+	server, err := kind.At(net.JoinHostPort(cmp.Or(query.Get("host"), u.Hostname()), port))
+	if kind == Postgres {
+		server.User = cmp.Or(query.Get("user"), u.User.Username())
+		server.Database = cmp.Or(query.Get("dbname"), strings.TrimPrefix(u.Path, "/"))
+		server.Locale = query.Get("locale")
+	}
+	return server, err
 }
 
 const localhost = "localhost"
@@ -80,5 +131,5 @@ type Host struct {
 	Versions map[string]string // of the real servers that have started, by product
 }
 
-// Linked has a *faultline.LocalServer for each kind whose package is in the binary, for faultline test.
-var Linked = map[Kind]any{} //faultline:allow package-var only init functions write it
+// Linked has a *faultline.LocalServer for each server of faultline test. The package of its kind adds it.
+var Linked = map[Server]any{} //faultline:allow package-var only init functions write it

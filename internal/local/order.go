@@ -81,8 +81,10 @@ const (
 	Latency = 50 * time.Nanosecond
 	// settleTime without an event means that the test waits for its servers or for a timer.
 	settleTime = 10 * Latency
-	// statementTime is how long a session's statement takes. While a statement is held, the others take only settleTime.
+	// statementTime is how long a session's statement takes. While a statement is held, the others take only shortestTime.
 	statementTime = 100 * time.Microsecond
+	// shortestTime is the resolution of PostgreSQL's clock, so two transactions in a row never have the same now().
+	shortestTime = time.Microsecond
 	// mostOvertaken ends a hold, because another session may poll for the effect of the held statement.
 	mostOvertaken = 200
 )
@@ -137,9 +139,9 @@ func (o *Order) plan() {
 		o.SetLoopbackDelay(0)
 		return
 	}
-	delay := max(statementTime/time.Duration(len(o.waiting)), settleTime) // a real server runs them side by side
+	delay := max(statementTime/time.Duration(len(o.waiting)), shortestTime) // a real server runs them side by side
 	if !o.waiting[0].Held && slices.ContainsFunc(o.waiting, isHeld) {
-		delay = settleTime
+		delay = shortestTime
 	}
 	if at := max(o.sim.Now().Add(delay), o.SetLoopbackDelay(Latency)); o.due == 0 || at < o.due {
 		o.decideAt(at, at.Add(statementTime))

@@ -8,6 +8,7 @@ type Finding struct {
 	Headline  string // says in one line what has failed, and where
 	File      string // absolute path of the source file that it is about; may be empty
 	Line      int    // in that file
+	Always    bool   // no schedule was found without it
 
 	// Indistinct says why it cannot be told from other failures of its test. Such a failure cannot be accepted.
 	Indistinct string `json:",omitempty"`

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -21,7 +22,8 @@ const Variable = "SIMGO_SUITE"
 // reportsVariable holds Suite.Reports. A launcher translates a path that has a variable to itself.
 const reportsVariable = Variable + "_REPORTS"
 
-// fenceVariable lists the ports that no code outside of a simulation may dial. The patched package net reads it.
+// fenceVariable lists the ports that no code outside of a simulation may dial, or is "all". The patched package net
+// reads it.
 const fenceVariable = Variable + "_FENCE"
 
 // SearchVariable names the file with the Search of a process, as JSON.
@@ -59,6 +61,8 @@ type Suite struct {
 
 	With   []local.Server // that each test gets
 	Schema string         // of PostgreSQL: the absolute path of a script or of migrations; may be empty
+	// FixedStart says that all runs start at the time of the schema, because its rows can expire.
+	FixedStart bool
 
 	Command []string // what replays a test, up to its -run and -skip flags
 	Args    []string // -args and what follows it
@@ -76,6 +80,9 @@ func (s *Suite) Environment() []string {
 	for _, server := range s.With {
 		ports += fmt.Sprint(server.Port, ",")
 	}
+	if ports != "" && s.SimulatedOnly {
+		ports = "all"
+	}
 	return []string{Variable + "=" + string(text), reportsVariable + "=" + s.Reports, fenceVariable + "=" + ports}
 }
 
@@ -87,6 +94,14 @@ var CurrentSuite = sync.OnceValue(func() *Suite {
 	}
 	return &s
 })
+
+// ServersOf returns the servers of one kind. The suite may be nil.
+func (s *Suite) ServersOf(kind local.Kind) []local.Server {
+	if s == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(s.With), func(server local.Server) bool { return server.Kind != kind })
+}
 
 // IsSuiteVariable reports whether an entry of the environment belongs to this protocol.
 func IsSuiteVariable(entry string) bool { return strings.HasPrefix(entry, Variable) }
@@ -148,6 +163,8 @@ type SearchResult struct {
 	Unselected string
 	// SkippedItself says that the test has called Skip.
 	SkippedItself bool
+	// FailsLate says that the default schedule fails after the test has passed. A real binary may have exited by then.
+	FailsLate bool
 }
 
 // Report is a line of the file that Suite.Reports names. It has the package and one other field.
@@ -200,6 +217,8 @@ type Outcome struct {
 	Touched      string // what it has used that is not simulated, although it is not set aside
 	UsedServer   bool   // it has dialed a server of --with, so it must not run on the real machine
 	RanNatively  bool   // it has run on the real machine
+
+	Unreached []string // the addresses and hosts that its default schedule has dialed in vain
 }
 
 // WithItsParent is Outcome.NotSimulated of a subtest whose parent is set aside.

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"errors"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -10,8 +11,15 @@ import (
 
 // The command faultline test links this package into a test binary for --with postgres.
 func init() {
-	if suite := protocol.CurrentSuite(); suite != nil {
-		local.Linked[local.Postgres] = Local("", Options{Migrations: suite.Schema})
+	suite := protocol.CurrentSuite()
+	for _, server := range suite.ServersOf(local.Postgres) {
+		local.Linked[server] = Local(server.Address(), Options{
+			Database:   server.Database,
+			User:       server.User,
+			Locale:     cmp.Or(server.Locale, "C.UTF-8"),
+			Migrations: suite.Schema,
+			askedUser:  true,
+		})
 	}
 }
 

@@ -53,7 +53,11 @@ func (h *handler) startLocal(user, database string) (err error) {
 	if database == "template0" || database == "template1" {
 		database = "postgres"
 	}
-	h.opt.askedUser = h.opt.User == ""
+	h.opt.askedUser = h.opt.askedUser || h.opt.User == ""
+	usualStart := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
+	if !h.world.Sim().Start().Before(usualStart) {
+		h.opt.schemaTime = usualStart
+	}
 	h.opt.User, h.opt.Database = cmp.Or(h.opt.User, user), cmp.Or(h.opt.Database, database)
 	if h.work += resetWork; h.local.Lacks == lacksTLS { // the client can do without
 		h.local.Lacks = ""

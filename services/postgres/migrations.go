@@ -1,14 +1,12 @@
 package postgres
 
 import (
-	"cmp"
 	"fmt"
-	"io/fs"
 	"os"
-	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/local"
 )
 
 // script is SQL that builds a part of the schema.
@@ -35,41 +33,14 @@ func (o Options) scripts() ([]script, error) {
 	if o.Migrations == "" {
 		return list, nil
 	}
-	dir := o.Migrations
-	entries, err := os.ReadDir(dir)
-	if info, _ := os.Stat(dir); info != nil && !info.IsDir() {
-		dir, entries, err = filepath.Dir(dir), []os.DirEntry{fs.FileInfoToDirEntry(info)}, nil
-	}
+	schema, err := local.ReadSchema(o.Migrations)
 	if err != nil {
-		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package", err)
+		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package, or use Options.Migrate", err)
 	}
-	entries = slices.DeleteFunc(entries, func(e os.DirEntry) bool {
-		return !strings.HasSuffix(e.Name(), ".sql") || strings.HasSuffix(e.Name(), ".down.sql")
-	})
-	if len(entries) == 0 {
-		return nil, fmt.Errorf("Options.Migrations: %s has no .sql files; name the directory that has them, or use Options.Migrate", o.Migrations)
-	}
-	slices.SortStableFunc(entries, func(a, b os.DirEntry) int { return cmp.Compare(sortKey(a.Name()), sortKey(b.Name())) })
-	for _, e := range entries {
-		path := filepath.Join(dir, e.Name())
-		sql, err := os.ReadFile(path)
-		if err != nil {
-			return nil, fmt.Errorf("Options.Migrations: %w", err)
-		}
-		up := downMarker.Split(strings.TrimPrefix(string(sql), "\ufeff"), 2)[0]
-		list = append(list, script{path, up})
+	for _, m := range schema.Migrations {
+		list = append(list, script{m.Path, m.SQL})
 	}
 	return list, nil
-}
-
-// downMarker is the line that begins the down section of a migration.
-var downMarker = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+down|\+migrate\s+down|migrate:down)\b|---- create above / drop below ----)`)
-
-var number = regexp.MustCompile(`\d+`)
-
-// sortKey pads the numbers in a file name, so that 9_users.sql comes before 10_orders.sql.
-func sortKey(name string) string {
-	return number.ReplaceAllStringFunc(name, func(digits string) string { return fmt.Sprintf("%024s", digits) })
 }
 
 var createRole = regexp.MustCompile(`(?i)\bCREATE\s+(?:ROLE|USER)\s+(?:"([^"]+)"|(\w+))`)

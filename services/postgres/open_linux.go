@@ -9,7 +9,9 @@ import (
 	"maps"
 	"net/url"
 	"path/filepath"
+	"regexp"
 	"slices"
+	"strings"
 	"sync"
 	"time"
 	"unsafe"
@@ -100,7 +102,7 @@ func clusterFor(opt Options, saved any) (*cluster, error) {
 	if n, ok := opt.maxConnections(); ok {
 		settings = append(settings, fmt.Sprint("max_connections=", n+1)) // see reserveInspector
 	}
-	key := clusterKey{options: fmt.Sprintf("%q", []any{opt.Bin, opt.Locale, opt.database(), opt.User, settings, scripts}), migrate: *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
+	key := clusterKey{options: fmt.Sprintf("%q", []any{opt.Bin, opt.Locale, opt.database(), opt.User, opt.schemaTime, settings, scripts}), migrate: *(*unsafe.Pointer)(unsafe.Pointer(&opt.Migrate))}
 	if c := findCluster(key); c != nil {
 		return c, nil
 	}
@@ -113,7 +115,7 @@ func clusterFor(opt Options, saved any) (*cluster, error) {
 		installations[where] = in
 	}
 	image, err := prepareOnce(in, key, settings, func() (*server.Image, error) {
-		return in.Prepare(opt.database(), settings, func(socketDir string) error { return applySchema(opt, scripts, socketDir) })
+		return in.Prepare(opt.database(), settings, opt.schemaTime, func(socketDir string) error { return applySchema(opt, scripts, socketDir) })
 	})
 	if err != nil {
 		return nil, err
@@ -189,7 +191,10 @@ func (s script) apply(socketDir, database string) error {
 	}
 	defer func() { _ = session.Close() }()
 	for _, q := range s.queries() {
-		err := session.Exec(q.sql, q.rows)
+		if strings.HasPrefix(q.sql, `\`) {
+			return fmt.Errorf("%s: only psql can run the command %s; remove it, or replace it with SQL", s.place(q, 1), strings.Fields(q.sql)[0])
+		}
+		err := s.exec(session, q)
 		if sqlErr, ok := errors.AsType[*wire.Error](err); ok {
 			return fmt.Errorf("%s: %w", s.place(q, sqlErr.Position), err)
 		} else if err != nil {
@@ -197,6 +202,23 @@ func (s script) apply(socketDir, database string) error {
 		}
 	}
 	return nil
+}
+
+var missingRole = regexp.MustCompile(`^role "(.+)" does not exist$`)
+
+// exec runs a query of the script. The output of pg_dump names roles without creating them, so exec creates those.
+func (s script) exec(session server.Session, q query) error {
+	for {
+		err := session.Exec(q.sql, q.rows)
+		sqlErr, ok := errors.AsType[*wire.Error](err)
+		if !ok || !strings.Contains(s.sql, "-- PostgreSQL database dump") {
+			return err
+		}
+		role := missingRole.FindStringSubmatch(sqlErr.Message)
+		if role == nil || session.Exec("CREATE USER "+server.QuoteIdentifier(role[1]), nil) != nil {
+			return err
+		}
+	}
 }
 
 // start returns a running server with the files of the cluster. Most sessions will ask for that database.

@@ -34,7 +34,8 @@ import (
 // Options configures a database. The zero value is an empty database called app.
 //
 // The schema comes from Schema, Scripts, Migrations and Migrate, in this order. Each process of a test applies it
-// once, outside the simulation, with the server's clock at January 1, 2000.
+// once, outside the simulation, with the server's clock at January 1, 2000. For [Local] it is January 1, 2026,
+// when ordinary tests start.
 type Options struct {
 	// Database is the name of the database. Empty means "app".
 	Database string
@@ -51,9 +52,10 @@ type Options struct {
 	// files that the Docker image finds in /docker-entrypoint-initdb.d.
 	Scripts []string
 	// Migrations is a .sql file, or a directory whose .sql files are applied in the order of their numbers, and then of
-	// their names. Files that end in .down.sql are left out, and so are the down sections of goose,
-	// dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.
-	// A file is one transaction, unless it has the no-transaction marker of such a tool or comes from pg_dump.
+	// their names. The layouts of Flyway and Prisma work too. Down migrations are left out, and so are the down sections
+	// of goose, dbmate, sql-migrate and tern. No table of versions is created: use Migrate if the program needs it.
+	// A file is one transaction, unless it has the no-transaction marker of such a tool or is written for psql.
+	// docs/databases.md has the exact rules.
 	Migrations string
 	// Migrate runs the program's own migration code. url is a connection URL for the superuser postgres.
 	// It must not store the real time or random values, or seeds differ between processes. A closure that
@@ -74,7 +76,8 @@ type Options struct {
 	// TooManyConnections refuses some connections with SQLSTATE 53300, in half of the seeds.
 	TooManyConnections bool
 
-	askedUser bool // User is what the first session of an ordinary test has asked for
+	askedUser  bool      // an ordinary test connects as User, and the schema may create that role
+	schemaTime time.Time // of the server's clock while the schema is applied; zero for the year 2000
 }
 
 func (o Options) database() string { return cmp.Or(o.Database, "app") }

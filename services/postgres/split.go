@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 )
 
@@ -15,20 +16,32 @@ type query struct {
 var (
 	// noTransaction matches the markers of goose, sql-migrate, dbmate, tern and Atlas, and the output of pg_dump.
 	noTransaction = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+no transaction|\+migrate\s+up\s+notransaction|migrate:up\s+transaction:false|` +
-		`atlas:txmode\s+none|PostgreSQL database dump)|---- tern: disable-tx ----|\\restrict )`)
+		`atlas:txmode\s+none|PostgreSQL database dump)|---- tern: disable-tx ----)`)
+	// needsPsql matches the start of a statement that fails if a whole script is one query.
+	needsPsql = regexp.MustCompile(`(?i)^(?:\s|--.*\n|/\*(?s:.*?)\*/)*(\\|VACUUM\b|ALTER\s+SYSTEM\b|(CREATE|DROP)\s+DATABASE\b|` +
+		`((CREATE|DROP)\s+(UNIQUE\s+)?INDEX|REINDEX\s+\w+)\s+CONCURRENTLY\b)`)
+	// harmlessCommand matches the commands of psql that change no data.
+	harmlessCommand = regexp.MustCompile(`^\\((un)?restrict|(un)?set|q?echo|warn|timing|pset|encoding|x)\b`)
 
 	// token matches what can hide or end a statement: comments, strings, quoted names, words and punctuation.
-	token = regexp.MustCompile(`(?s)--[^\n]*|/\*|[eE]'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|\$(?:[\pL_][\pL\d_]*)?\$|[\pL_][\pL\d_$]*|\\(?:un)?restrict [^\n]*|[();]`)
+	token = regexp.MustCompile(`(?s)--[^\n]*|/\*|[eE]'(?:[^'\\]|\\.|'')*'|'[^']*'|"[^"]*"|\$(?:[\pL_][\pL\d_]*)?\$|[\pL_][\pL\d_$]*|\\[a-z!][^\n]*|[();]`)
 
 	commentEdge = regexp.MustCompile(`/\*|\*/`)
 	copyEnd     = regexp.MustCompile(`(?m)^\\\.\r?$`)
 )
 
 // queries returns the whole script, or its statements if it must run outside a transaction.
-func (s script) queries() (list []query) {
-	if !noTransaction.MatchString(s.sql) {
+func (s script) queries() []query {
+	list := s.statements()
+	isForPsql := slices.ContainsFunc(list, func(q query) bool { return q.rows != nil || needsPsql.MatchString(q.sql) })
+	if !isForPsql && !noTransaction.MatchString(s.sql) {
 		return []query{{sql: s.sql}}
 	}
+	return slices.DeleteFunc(list, func(q query) bool { return harmlessCommand.MatchString(q.sql) })
+}
+
+// statements returns the statements of a script, and its commands of psql.
+func (s script) statements() (list []query) {
 	for start := 0; start < len(s.sql); {
 		begin, end, copies := nextStatement(s.sql[start:])
 		q := query{sql: s.sql[start+begin : start+end], offset: start + begin}
@@ -50,10 +63,10 @@ func (s script) queries() (list []query) {
 }
 
 // nextStatement returns where the first statement of a text begins and ends, and whether it is COPY FROM STDIN.
-// It skips the commands \restrict and \unrestrict of psql.
+// A command of psql counts as a statement.
 func nextStatement(text string) (begin, end int, copies bool) {
 	depth, previous := 0, "" // depth counts parentheses, BEGIN ATOMIC and CASE
-	for {
+	for isEmpty := true; ; {
 		at := token.FindStringIndex(text[end:])
 		if at == nil {
 			return begin, len(text), false
@@ -69,7 +82,9 @@ func nextStatement(text string) (begin, end int, copies bool) {
 			body, _, _ := strings.Cut(text[end:], word)
 			end = min(end+len(body)+len(word), len(text))
 		case word[0] == '\\':
-			begin = end
+			if isEmpty || !harmlessCommand.MatchString(word) { // otherwise the server refuses the statement around it
+				return end - len(word), end, false
+			}
 		case word == "(", upper == "CASE" && depth > 0, upper == "ATOMIC" && previous == "BEGIN":
 			depth++
 		case word == ")", upper == "END":
@@ -77,6 +92,7 @@ func nextStatement(text string) (begin, end int, copies bool) {
 		case upper == "STDIN" && previous == "FROM":
 			copies = true
 		}
+		isEmpty = isEmpty && (word == "/*" || strings.HasPrefix(word, "--"))
 		previous = strings.ToUpper(word)
 	}
 }

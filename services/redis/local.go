@@ -6,12 +6,17 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/local"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
 // The command faultline test links this package into a test binary for --with redis.
-func init() { local.Linked[local.Redis] = Local("") }
+func init() {
+	for _, server := range protocol.CurrentSuite().ServersOf(local.Redis) {
+		local.Linked[server] = Local(server.Address())
+	}
+}
 
 // Local returns a private, empty server for an ordinary test, whose search then tries the orders of the commands:
 //
@@ -31,6 +36,7 @@ func Local(address string) *faultline.LocalServer {
 type localServer struct {
 	*local.Host
 	work time.Duration // estimated CPU time that its goroutines' switches do not show
+	gaps []string      // the commands that it has refused although Redis may have them, with its replies
 }
 
 // Typical CPU times of the stand-in.

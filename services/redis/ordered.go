@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"net"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,8 +42,9 @@ type orderedConn struct {
 	output   []byte         // that the client has no room for yet
 	closed   bool
 
-	queued []string         // the commands of the current transaction; nil outside of one
-	step   *local.Statement // whose reply is next; may be nil
+	command string           // the latest, as a report shows it
+	queued  []string         // the commands of the current transaction; nil outside of one
+	step    *local.Statement // whose reply is next; may be nil
 
 	pipelined bool // the next command has arrived together with one that has had its turn
 }
@@ -120,6 +120,7 @@ func (c *orderedConn) awaitTurn(command []string) {
 	case name == "MULTI" || c.queued != nil:
 		c.queued = append(c.queued, text)
 	}
+	c.command = text
 	if c.queued != nil || slices.Contains(sessionCommands, name) {
 		return
 	}
@@ -138,17 +139,12 @@ func (c *orderedConn) Write(b []byte) (int, error) {
 func (c *orderedConn) write(b []byte) {
 	if c.step != nil {
 		c.step.Result = describeReply(string(b[:min(len(b), 4*longestText)]))
-		if b[0] == '-' && unsupported.MatchString(c.step.Result) {
-			c.host.Lacks = "the stand-in for Redis answers " + c.step.Result
-		}
 		c.step = nil
 	}
+	c.host.noteGap(c.command, b)
 	c.output = append(c.output, b...)
 	c.flush()
 }
-
-// unsupported matches the errors with which miniredis refuses what Redis may have.
-var unsupported = regexp.MustCompile(`(?i)unknown (redis )?(sub)?command|not supported|unsupported|not implemented`)
 
 // describeReply returns the values at the start of a reply, without the marks of the protocol.
 func describeReply(reply string) string {

@@ -36,9 +36,9 @@ func testCommand(s *session) *cobra.Command {
 	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
 	c.Flags().Bool("accept", false, "record today's failures in "+accepted.FileName+"; later runs fail only for new ones")
 	c.Flags().String("since", "", "`REVISION`: pass over failures that also occur at this git revision")
-	c.Flags().StringArray("with", nil, "`SERVER`: give the tests a private postgres or redis, with an optional address as in postgres=db:5433")
+	c.Flags().StringArray("with", nil, "`SERVER`: give the tests a private postgres or redis, with an optional address as in postgres=db:5433, or as a URL")
 	c.Flags().String("schema", "", "`PATH`: a .sql file or a directory of migrations that PostgreSQL starts with")
-	c.Flags().Bool("simulated-only", false, "skip the tests that are set aside, so that no test uses the real machine")
+	c.Flags().Bool("simulated-only", false, "skip the tests that are set aside, so that no test uses the real machine; the default with --with")
 	c.Flags().String("focus", "", "`SUBTEST`: search only this subtest, and run its siblings in the default order")
 	return c
 }

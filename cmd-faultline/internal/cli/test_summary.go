@@ -22,6 +22,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeWarnings(w, result.Outcomes)
 	writeSetAside(w, result.Outcomes, request.Verbose)
 	writeTouched(w, result.Outcomes, request.Verbose)
+	writeServers(w, request, result)
 	if result.OldTimers && len(result.Outcomes) > 0 {
 		writeLine(w, "faultline: this module asks for the timers from before Go 1.23, and the simulation has the newer timers; "+
 			"a test that meets the difference is only partly simulated")
@@ -92,10 +93,7 @@ func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
 		writeLine(w, "faultline: %s ran once as under go test, on the real machine, and %s failed", setAside(ran), cmp.Or(nonzero(failed), "none"))
 	}
 	if skipped > 0 {
-		writeLine(w, "faultline: %s did not run at all", setAside(skipped))
-		if slices.ContainsFunc(outcomes, func(o protocol.Outcome) bool { return o.UsedServer }) {
-			writeLine(w, "faultline: a test that uses a server of --with never runs on the real machine, where it could change real data")
-		}
+		writeLine(w, "faultline: %s got no verdict; use go test for that", setAside(skipped))
 	}
 }
 

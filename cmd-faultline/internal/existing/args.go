@@ -39,6 +39,7 @@ type Request struct {
 
 	dir           string // in which the go command runs; empty for the current directory
 	namesPackages bool   // otherwise go test reuses no result
+	asksForReal   bool   // --simulated-only=false is given
 }
 
 // The flags of go test. Those with a value are followed by an equals sign.
@@ -135,6 +136,9 @@ func Parse(args []string) (*Request, error) {
 	}
 	if r.namesPackages = len(r.Packages) > 0; !r.namesPackages {
 		r.Packages = []string{"."}
+	}
+	if len(r.With) > 0 && !r.asksForReal { // a test could reach a real database at any address
+		r.SimulatedOnly = true
 	}
 	if r.Accept && r.Since != "" {
 		return nil, errors.New("--accept records all failures, and --since passes over the old failures; use only one of these flags")
@@ -267,6 +271,7 @@ func (r *Request) setOwn(name, value string, hasValue bool) (err error) {
 		r.Accept, err = isOn("--accept", value, hasValue)
 	case "simulated-only":
 		r.SimulatedOnly, err = isOn("--simulated-only", value, hasValue)
+		r.asksForReal = !r.SimulatedOnly
 	}
 	return err
 }

@@ -31,6 +31,8 @@ type Result struct {
 	Written  []string           // the files of accepted failures that were changed
 
 	OldTimers bool // the module asks for older timers than the simulation has
+
+	LeftOut map[string][]string // the files of --schema that are not applied, by what they are
 }
 
 // Options say where the output of a run goes.
@@ -61,7 +63,7 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	if r.JSON && !o.Progress { // gotestsum counts each line there as an error
 		log = io.Discard
 	}
-	result := &Result{OldTimers: b.suite.OldTimers}
+	result := &Result{OldTimers: b.suite.OldTimers, LeftOut: b.leftOut}
 	var cache *resultCache
 	var cached []protocol.Report
 	err = m.watch(ctx, func(ctx context.Context) (err error) {

@@ -330,3 +330,49 @@ func TestLarge(*testing.T) {
 		t.Errorf("%d seeds have run among other tests, and %d with only the same share", shared, alone)
 	}
 }
+
+// The host name stands for a difference that nobody knows. The parent's own race must still be found.
+func TestUnknownGapIsSetAside(t *testing.T) {
+	dir := quickModule(t, "accepted")
+	writeFiles(t, dir, map[string]string{"hides_test.go": `package accepted
+
+import ("os"; "testing"; "time")
+
+func differs(t *testing.T) {
+	if host, _ := os.Hostname(); host != os.Getenv("REAL_HOST") {
+		t.Error("the machine is unusual")
+	}
+}
+
+func TestGap(t *testing.T) { differs(t) }
+
+func TestParent(t *testing.T) {
+	t.Run("gap", differs)
+	if rarely() {
+		t.Error("a race")
+	}
+}
+
+func TestWrong(t *testing.T) { t.Error("a bug") }
+
+func TestPanicsLater(t *testing.T) {
+	go func() {
+		time.Sleep(20 * time.Millisecond)
+		panic("a bug")
+	}()
+}
+`})
+	host, err := os.Hostname()
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Setenv("REAL_HOST", host)
+	result, out := run(t, dir)
+	want := map[string]string{"TestParent": string(protocol.Order), "TestWrong": "fails alone", "TestPanicsLater": "fails alone"}
+	if got := classes(result); !maps.Equal(got, want) || !strings.Contains(result.Outcomes[0].NotSimulated, "simulation differs") {
+		t.Errorf("got %v, want %v\n%s", got, want, out)
+	}
+	if result, out := run(t, dir, "--simulated-only", "-run=TestGap"); !result.Failed {
+		t.Errorf("a failure that nothing has checked must count:\n%s", out)
+	}
+}

@@ -112,6 +112,6 @@ func fileState(in testbinary.Input, info os.FileInfo) string {
 // differs in each checkout of a CI job.
 func isReadByFaultline(path string) bool {
 	name := filepath.Base(path)
-	isPin := strings.Contains(filepath.ToSlash(path), "/testdata/faultline/")
+	isPin := strings.Contains(filepath.ToSlash(path)+"/", "/testdata/faultline/")
 	return isPin || name == "go.mod" || name == accepted.FileName || strings.HasSuffix(name, ".go")
 }

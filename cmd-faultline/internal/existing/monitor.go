@@ -116,6 +116,9 @@ func (m *monitor) showFailures() {
 		}
 		f.shown = true
 		text := artifact.Visible(fmt.Sprintf("faultline: found in %s %s: %s: %s", f.pkg, f.Test, f.Class, f.Headline)) + "\n"
+		if f.Class == protocol.Alone && !m.request.SimulatedOnly {
+			text += "    it will be set aside if it passes alone on the real machine\n"
+		}
 		if f.Replay != "" {
 			text += "    to repeat it: " + artifact.Visible(f.Replay) + "\n"
 		}

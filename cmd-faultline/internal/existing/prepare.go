@@ -23,6 +23,7 @@ type Binary struct {
 	suite    *protocol.Suite
 	overlay  string // path of the file
 	packages []testPackage
+	leftOut  map[string][]string // see Result.LeftOut
 }
 
 // file returns the path of a file beside the reports.
@@ -53,6 +54,9 @@ func Prepare(ctx context.Context, r *Request, dir, version string) (*Binary, err
 		return nil, err
 	}
 	b := &Binary{suite: r.suite(dir), overlay: filepath.Join(dir, "overlay.json")}
+	if err := b.readSchema(r.Schema); err != nil {
+		return nil, err
+	}
 	if b.Work, b.suite.OldTimers, err = r.writeWorkspace(ctx, dir, version, files); err != nil {
 		return nil, err
 	}

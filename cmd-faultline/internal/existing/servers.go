@@ -1,7 +1,6 @@
 package existing
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -17,13 +16,9 @@ import (
 
 // addServer takes a value of --with.
 func (r *Request) addServer(value string) error {
-	kind, address, _ := strings.Cut(value, "=")
-	if !slices.Contains(local.Kinds(), local.Kind(kind)) {
-		return fmt.Errorf("--with is %q; use postgres or redis, with an optional address as in postgres=db:5433", value)
-	}
-	server, err := local.Kind(kind).At(address)
+	server, err := local.Parse(value)
 	if err != nil {
-		return fmt.Errorf("--with %s: %w", kind, err)
+		return fmt.Errorf("--with: %w", err)
 	}
 	if slices.ContainsFunc(r.With, func(other local.Server) bool { return other.Address() == server.Address() }) {
 		return fmt.Errorf("--with names the address %s twice; give each server its own address", server.Address())
@@ -43,10 +38,8 @@ func (r *Request) firstServer(kind local.Kind) (server local.Server, ok bool) {
 // checkServers returns an error if the servers of a request cannot start.
 func (r *Request) checkServers() error {
 	_, hasPostgres := r.firstServer(local.Postgres)
-	if r.Schema != "" {
-		if err := checkSchema(r.Schema); err != nil || !hasPostgres {
-			return cmp.Or(err, errors.New("--schema is for PostgreSQL; add --with postgres"))
-		}
+	if r.Schema != "" && !hasPostgres {
+		return errors.New("--schema is for PostgreSQL; add --with postgres")
 	}
 	if !hasPostgres || testbinary.UsesLauncher() { // its container has the server
 		return nil
@@ -61,15 +54,16 @@ func (r *Request) checkServers() error {
 	return nil
 }
 
-func checkSchema(path string) error {
-	if _, err := os.Stat(path); err != nil {
+// readSchema reads the files of --schema, so that a wrong path is an error before anything runs.
+func (b *Binary) readSchema(path string) error {
+	if path == "" {
+		return nil
+	}
+	schema, err := local.ReadSchema(path)
+	if err != nil {
 		return fmt.Errorf("--schema: %w; name a .sql file, or a directory of migrations", err)
 	}
-	entries, _ := os.ReadDir(path) // it may be a file
-	isScript := func(e os.DirEntry) bool { return filepath.Ext(e.Name()) == ".sql" }
-	if filepath.Ext(path) != ".sql" && !slices.ContainsFunc(entries, isScript) {
-		return fmt.Errorf("--schema is %s, which has no .sql file; name such a file, or a directory of migrations", path)
-	}
+	b.leftOut, b.suite.FixedStart = schema.LeftOut, schema.HasRelativeTimes()
 	return nil
 }
 

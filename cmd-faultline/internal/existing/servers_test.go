@@ -1,11 +1,13 @@
 package existing
 
 import (
+	"fmt"
 	"maps"
 	"net"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -116,14 +118,29 @@ func TestDatabaseHidesNoFailure(t *testing.T) {
 	}
 	defer func() { _ = listener.Close() }()
 	t.Setenv("ADDRESS", listener.Addr().String())
-	result, out := run(t, dir, "--with=redis="+listener.Addr().String(), "--budget=500ms", "./flawed")
+	result, out := run(t, dir, "--with=redis="+listener.Addr().String(), "--simulated-only=false", "--budget=500ms", "./flawed")
 	want := map[string]string{
 		"TestWrongAndPartlySimulated": string(protocol.Alone),
 		"TestShortSleep":              string(protocol.Timing),
 		"TestWrongBeforeFence":        string(protocol.Native),
+		"TestWrongAfterRefusedCall":   string(protocol.Alone),
+		"TestWrongBeforeRefusal":      string(protocol.Alone),
+		"TestLackingOption":           string(protocol.Alone),
+	}
+	for _, refused := range []string{"child process", "AllocsPerRun", "FLUSHDB SYNC"} {
+		if !regexp.MustCompile("something that is not simulated: .*" + refused).MatchString(out) {
+			t.Errorf("no report names %q:\n%s", refused, out)
+		}
 	}
 	if got := classes(result); !maps.Equal(got, want) {
 		t.Errorf("the failures are %v, want %v\n%s", got, want, out)
+	}
+}
+
+func TestDatabaseIsLikeARealServer(t *testing.T) {
+	result, out := run(t, databaseModule(t), "--with=postgres://clerk@localhost/shop", "--schema=seeded", "--preemptions=1", "--seeds=3", "./seeded")
+	if want := "map[TestClockAdvances:passed TestSeededRow:passed TestUnknownRole:passed]"; fmt.Sprint(verdicts(result)) != want {
+		t.Errorf("got %v\n%s", verdicts(result), out)
 	}
 }
 
@@ -142,18 +159,30 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 		}
 	}()
 	t.Setenv("FAULTLINE_CHECK_DETERMINISM", "1")
-	result, out := run(t, dir, "--with=postgres="+listener.Addr().String(), "--budget=1s", "--max-delay=0", "./servers")
-	if result.Failed || dialed.Load() || len(result.Outcomes) != 10 {
+	result, out := run(t, dir, "--with=postgres="+listener.Addr().String(), "--simulated-only=false", "--budget=1s", "--max-delay=0", "./servers")
+	if len(classes(result)) != 3 || dialed.Load() || len(result.Outcomes) != 10 {
 		t.Fatalf("the real server was dialed: %v\n%s", dialed.Load(), out)
 	}
 	for _, o := range result.Outcomes {
+		if reason, ok := strings.CutPrefix(o.Test, "TestFailsFor"); ok {
+			if o.Status != protocol.Failed || !strings.Contains(strings.ToLower(o.Touched), strings.ToLower(reason)) {
+				t.Errorf("got %+v, want a failure that names what was refused", o)
+			}
+			continue
+		}
 		isAside, mayRun := strings.HasPrefix(o.Test, "TestSetAside"), o.Test == "TestSetAsideWithoutDial"
 		if (o.NotSimulated+o.Touched != "") != isAside || o.RanNatively != mayRun || o.UsedServer == mayRun {
 			t.Errorf("got %+v", o)
 		}
-		if reason, ok := strings.CutPrefix(o.Test, "TestSetAsideFor"); ok && !strings.Contains(strings.ToLower(o.NotSimulated), strings.ToLower(reason)) {
-			t.Errorf("%s is set aside because %s", o.Test, o.NotSimulated)
-		}
+	}
+
+	// The tests and their initializer have another address than the flag.
+	t.Setenv("ADDRESS", listener.Addr().String())
+	const initializer = `package flawed; import ("net"; "os"); var _, _ = net.Dial("tcp", os.Getenv("ADDRESS"))`
+	writeFiles(t, dir, map[string]string{"flawed/init_test.go": initializer})
+	result, out = run(t, dir, "--with=postgres", "--seeds=1", "./flawed")
+	if dialed.Load() || !slices.Contains(result.Outcomes[0].Unreached, fmt.Sprint("localhost:", listener.Addr().(*net.TCPAddr).Port)) {
+		t.Errorf("the real server was dialed (%v), or its address is not reported:\n%s", dialed.Load(), out)
 	}
 
 	t.Setenv("DRIVER", "pgx")

@@ -56,7 +56,7 @@ func (r *Request) occursEarlier(ctx context.Context, dir string, f protocol.Fail
 		for _, name := range names {
 			request := r.earlier(earlierDir, name+strings.TrimPrefix(f.Test, function), f)
 			request.Schema = schema
-			if found, err := request.finds(ctx, f, version); found || err != nil {
+			if found, err := request.finds(ctx, f, dir, version); found || err != nil {
 				return found, err
 			}
 		}
@@ -110,8 +110,8 @@ func (r *Request) earlier(dir, test string, f protocol.Failure) *Request {
 	return e
 }
 
-// finds runs such a request, and reports whether the failure occurs.
-func (r *Request) finds(ctx context.Context, f protocol.Failure, version string) (bool, error) {
+// finds runs such a request, and reports whether the failure occurs. today is the package in the working tree.
+func (r *Request) finds(ctx context.Context, f protocol.Failure, today, version string) (bool, error) {
 	dir, err := os.MkdirTemp("", "faultline-since-")
 	if err != nil {
 		return false, err
@@ -134,5 +134,58 @@ func (r *Request) finds(ctx context.Context, f protocol.Failure, version string)
 	if failed && len(reports) == 0 {
 		return false, fmt.Errorf("that revision does not build:\n%s", bytes.TrimSpace(output.Bytes()))
 	}
-	return slices.ContainsFunc(reports, func(r protocol.Report) bool { return r.Outcome != nil && r.Outcome.HasWanted }), err
+	i := slices.IndexFunc(reports, func(r protocol.Report) bool { return r.Outcome != nil && r.Outcome.HasWanted })
+	if i < 0 || err != nil {
+		return false, err
+	}
+	neverPasses := func(f protocol.Finding) bool { return f.Always || f.Class == protocol.Native }
+	if slices.ContainsFunc(reports[i].Outcome.Findings, neverPasses) {
+		err = b.checkFixtures(ctx, reports, r.dir, today)
+	}
+	return err == nil, err
+}
+
+// checkFixtures returns an error if the tests of a revision have missed a file that is in the working tree, and that no
+// revision has. They may have failed only for that reason. earlier and today are the two directories of their package.
+func (b *Binary) checkFixtures(ctx context.Context, reports []protocol.Report, earlier, today string) error {
+	for _, report := range reports {
+		if report.Inputs == "" {
+			continue
+		}
+		inputs, err := testbinary.ReadInputs(b.file(report.Inputs))
+		if err != nil {
+			return err
+		}
+		for _, in := range inputs {
+			for _, name := range missedFiles(in, earlier, today) {
+				if !testbinary.IsTracked(ctx, today, name) {
+					return fmt.Errorf("the test fails there too, but without %s, which git does not track in this repository", name)
+				}
+			}
+		}
+	}
+	return nil
+}
+
+// missedFiles returns what an input of the earlier revision would have shown only today, relative to the package.
+func missedFiles(in testbinary.Input, earlier, today string) []string {
+	relative, err := filepath.Rel(earlier, in.Name)
+	if err != nil || in.Op != testbinary.OpenFile && in.Op != testbinary.StatFile {
+		return nil
+	}
+	names := []string{relative}
+	if in.Op == testbinary.OpenFile {
+		entries, _ := os.ReadDir(filepath.Join(today, relative)) // most inputs are files
+		for _, e := range entries {
+			names = append(names, filepath.Join(relative, e.Name()))
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool {
+		return isReadByFaultline(filepath.Join(today, name)) || exists(filepath.Join(earlier, name)) || !exists(filepath.Join(today, name))
+	})
+}
+
+func exists(path string) bool {
+	_, err := os.Stat(path)
+	return err == nil
 }

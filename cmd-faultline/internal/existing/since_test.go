@@ -106,3 +106,40 @@ func TestEarlierNames(t *testing.T) {
 		}
 	}
 }
+
+// The revision lacks an ignored fixture, so the same check fails there for another reason.
+func TestSinceWithoutFixture(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{
+		"go.mod":                "module example.com/m\n\ngo 1.26\n",
+		".gitignore":            "*.gen\n",
+		"pkg/notes.gen":         "",
+		"pkg/testdata/kept":     "",
+		"pkg/testdata/made.gen": "",
+		"pkg/m_test.go": `package m
+
+import ("os"; "testing")
+
+const extra = 0
+
+func TestCount(t *testing.T) {
+	if list, _ := os.ReadDir("testdata"); len(list)+extra != 2 {
+		t.Errorf("got %d files", len(list)+extra)
+	}
+}
+
+func TestOld(t *testing.T) { t.Error("an old flaw") }
+`})
+	git(t, dir, "init")
+	git(t, dir, "add", ".")
+	git(t, dir, "commit", "--message=a change")
+	edit(t, filepath.Join(dir, "pkg/m_test.go"), "extra = 0", "extra = 5")
+	t.Setenv("GIT_DIR", filepath.Join(dir, ".git")) // as in a hook of a linked worktree
+	result, out := run(t, dir, "--since=HEAD", "--seeds=1", "./pkg")
+	want := map[string]string{"TestCount": string(protocol.Alone)}
+	if got := classes(result); !maps.Equal(got, want) || !strings.Contains(out, "without testdata/made.gen") {
+		t.Errorf("the new failures are %v, want %v with the name of its fixture\n%s", got, want, out)
+	}
+}

@@ -57,6 +57,9 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 	x := e.runAloneOrWithSiblings()
 	defer func() {
 		result.UsedServer = e.Plan.UsedServer
+		if x.Test != nil {
+			result.Unreached, result.FailsLate = x.Test.Unreached(), x.Failure != nil && x.Test.HasPassed()
+		}
 		if x.System != nil && x.System.Tally.Hint != "" {
 			result.Warnings = append(result.Warnings, x.System.Tally.Hint)
 		}
@@ -209,11 +212,13 @@ func (e *existingTest) isSetAside(x *Result) bool {
 	why := x.System.Tally.Refusal
 	switch class := triage.ClassOfKind(x.Failure); {
 	case why != "":
+	case x.System.Tally.UsedServer && x.System.Tally.FailedCheck:
+		return false
 	case x.Interrupted:
 		why = "it computes for too long without waiting"
 	case class == protocol.DataRace || class == protocol.Leak:
 		return false
-	case x.System.Tally.UsedServer && !x.Test.WasRefused(): // no run on the real machine could check a mere suspicion
+	case x.System.Tally.UsedServer: // no run on the real machine could check the suspicion
 		return false
 	default:
 		if why = cmp.Or(e.suspectOf(x), e.search.Suspect); why == "" || e.hasPassingSchedule(x.Failure) {

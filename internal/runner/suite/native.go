@@ -20,7 +20,12 @@ import (
 
 // runNatively runs those functions.
 func (c *coordinator) runNatively() {
-	c.runUntilJudged(slices.DeleteFunc(slices.Clone(c.functions), func(n *node) bool { return !n.native }))
+	functions := slices.DeleteFunc(slices.Clone(c.functions), func(n *node) bool { return !n.native })
+	for _, function := range functions {
+		c.checkAlone(function, function)
+	}
+	c.stopIdle()
+	c.runUntilJudged(slices.DeleteFunc(functions, func(n *node) bool { return n.whyNative() == "" || n.usesServer() }))
 }
 
 // runUntilJudged runs test functions. A test that ends the process keeps the tests
@@ -70,7 +75,7 @@ const longestArgument = 100 << 10
 
 // isNamesakeOf reports whether two nodes are different functions with the same name.
 func (n *node) isNamesakeOf(other *node) bool {
-	return n.search.HasNamesake && n.search.Index != other.search.Index && n.name() == other.name()
+	return n.search.HasNamesake && n.search.Index != other.search.Index && testpattern.Top(n.name()) == testpattern.Top(other.name())
 }
 
 // leaveOutNamesakes keeps functions from running in a process on the real machine. No pattern can tell them from
@@ -87,7 +92,7 @@ func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	if c.suite.OldTimers {
 		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
 	}
-	if slices.ContainsFunc(c.suite.With, func(s local.Server) bool { return s.Kind == local.Postgres }) {
+	if len(c.suite.ServersOf(local.Postgres)) > 0 {
 		entries = append(entries, "PGHOST="+noSockets)
 	}
 	s := protocol.Suite{Native: true, With: c.suite.With}

@@ -24,7 +24,9 @@ type node struct {
 	notes string             // say why the others count
 
 	searched chan struct{} // of a test function; is closed after all of its searches
-	native   bool          // that function then runs on the real machine
+	native   bool          // that function, or a part of it, then runs on the real machine
+
+	searchRest func() // searches its own code after its subtests; nil if they have no searches of their own
 
 	total time.Duration // with the nodes below it; the reporting test sets it
 }
@@ -49,6 +51,9 @@ func (n *node) hasFailure() bool {
 // whyNative says why a test function must run on the real machine, or returns "".
 func (n *node) whyNative() string {
 	for below := range n.family() {
+		if why := below.result.NotSimulated; why == differs || why == protocol.WithItsParent { // it has run there already
+			continue
+		}
 		if why := cmp.Or(below.result.NotSimulated, below.result.Touched); why != "" {
 			return why
 		}

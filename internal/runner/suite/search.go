@@ -77,7 +77,6 @@ func (c *coordinator) start(t *testing.T) {
 		go endWithParent()
 		go func() {
 			c.searchAll(c.simulated, c.searchFunction)
-			c.stopIdle()
 			c.runNatively()
 			close(c.finished)
 		}()
@@ -108,7 +107,17 @@ func (c *coordinator) searchFunction(function *node) {
 
 // endSearches hands a function on, either to the real machine or to its reporting test.
 func (c *coordinator) endSearches(function *node) {
-	function.native = function.whyNative() != "" && c.runsNatively() && !function.usesServer()
+	mayRun := c.runsNatively() && !function.usesServer()
+	function.native = mayRun && function.whyNative() != ""
+	for n := range function.family() {
+		switch {
+		case !n.failsAlone():
+		case mayRun:
+			function.native = true
+		default:
+			c.noteUnchecked(n)
+		}
+	}
 	exitIf(c.record(protocol.Report{Searched: function.name()}))
 	close(function.searched)
 }
@@ -123,7 +132,8 @@ func (c *coordinator) search(n *node) {
 	}
 	if survey.Split {
 		c.searchAll(own, c.search)
-		c.searchRest(n, survey, own)
+		n.searchRest = func() { c.searchRest(n, survey, own) }
+		n.searchRest()
 	}
 }
 

@@ -110,9 +110,9 @@ func coordinate(s *protocol.Suite, tests []testing.InternalTest, others []string
 	}
 	exitIf(c.record(protocol.Report{Listing: listing}))
 	switch {
-	case len(listing.Selected) > 0:
+	case len(listing.Selected) > 0, lists && len(s.With) > 0 && len(reporters) > 0:
 		return reporters
-	case !lists && (s.SimulatedOnly || s.Focus != "" || len(s.With) > 0):
+	case len(s.With) > 0, !lists && (s.SimulatedOnly || s.Focus != ""):
 		return nothing()
 	}
 	exitIf(os.Unsetenv(protocol.Variable)) // TestMain runs, as under go test

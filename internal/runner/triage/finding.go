@@ -28,6 +28,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Signature:  s.String(),
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
 		Headline:   headline(f),
+		Always:     v.frequency == always || v.Class == protocol.Alone,
 		Indistinct: whyIndistinct(f),
 	}
 	found.File, found.Line = blamedLine(f)

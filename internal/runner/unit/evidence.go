@@ -34,14 +34,16 @@ func (u *Test) Touched() string {
 
 // Suspect returns what the run has touched, if that can explain how it has failed. Otherwise it returns "".
 func (u *Test) Suspect() string {
-	if f := u.sim.Failure(); f != nil && (f.Kind == simgo.KindRace || f.Kind == simgo.KindLeak || f.Kind == failure.KindDeterminism) {
+	if f := u.sim.Failure(); f != nil && needsNoSuspect(f) {
 		return ""
 	}
 	return u.Touched()
 }
 
-// WasRefused reports whether the simulation has denied the run a call that the real machine would have made.
-func (u *Test) WasRefused() bool { return u.containers()+u.lackingCommand()+u.refusedCall() != "" }
+// needsNoSuspect reports whether a failure is real, whatever the simulation has refused.
+func needsNoSuspect(f *kernel.Failure) bool {
+	return f.Kind == simgo.KindRace || f.Kind == simgo.KindLeak || f.Kind == failure.KindDeterminism
+}
 
 // Refusal says why the simulation could not go on with the run, or returns "".
 func (u *Test) Refusal() string {

@@ -235,6 +235,7 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	if f == nil {
 		return result
 	}
+	u.noteRefusedCall(f)
 	u.noteSubtest(f)
 	if f.Kind == simgo.KindLeak {
 		f.Message += "\n\nend them before the test ends, or allow leaks with " + u.either("Options.Leaks", "--leaks=warn")
@@ -258,10 +259,13 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	return result
 }
 
+// HasPassed reports whether the test and TestMain have passed. The goroutines that they have left can still fail the run.
+func (u *Test) HasPassed() bool { return u.lingering }
+
 // Tally notes how the run has gone, after it has ended.
 func (u *Test) Tally(t *run.Tally) {
 	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.checks) > 0
-	t.UsedServer, t.Hint = u.Machine.Servers != nil && u.Machine.Servers.Used, u.serverHint()
+	t.UsedServer, t.Hint = u.usedServer(), u.serverHint()
 	if u.Body == nil { // a body cannot run on the real machine
 		t.Touched, t.Refusal = u.Touched(), u.Refusal()
 	}

@@ -2,7 +2,6 @@ package server
 
 import (
 	"cmp"
-	"crypto/sha256"
 	_ "embed" // for the source of the gate
 	"errors"
 	"fmt"
@@ -14,6 +13,7 @@ import (
 	"syscall"
 
 	"github.com/hmdsefi/faultline/internal/local"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 //go:embed gate/gate.c
@@ -65,18 +65,17 @@ func Find(bin, locale string) (*Installation, error) {
 	if in.major = local.Major(in.Version); in.major < oldestMajor {
 		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, local.InstallPostgres))
 	}
-	return in, in.load(fmt.Sprintf("%x", sha256.Sum256(fmt.Append(nil, bin, banner, locale, gateSource, rewindSource, initdbFlags)))[:16])
+	return in, in.load(fmt.Sprint(bin, banner, locale, gateSource, rewindSource, initdbFlags))
 }
 
 var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
 
 // load reads the gate and the empty cluster from the user's cache, and builds them if they are missing.
 func (in *Installation) load(key string) error {
-	cache, err := os.UserCacheDir()
+	dir, err := testbinary.CachePath("postgres", key)
 	if err != nil {
-		return fmt.Errorf("%w; set XDG_CACHE_HOME to a writable directory", err)
+		return err
 	}
-	dir := filepath.Join(cache, "faultline", "postgres", key)
 	if _, err := os.Stat(dir); err != nil {
 		if err := in.build(dir); err != nil {
 			return err
@@ -140,7 +139,7 @@ func (in *Installation) initdb() (*Image, error) {
 	defer scratch.remove()
 	if _, err := output(in.command(scratch, "initdb", append(initdbFlags, "--locale="+in.locale)...)); err != nil {
 		if strings.Contains(err.Error(), "locale") {
-			err = fmt.Errorf("%w\nOptions.Locale must be a UTF-8 locale that locale -a lists; on Debian, install locales-all", err)
+			err = fmt.Errorf("%w\nOptions.Locale must be a UTF-8 locale that locale -a lists, and so must ?locale= in the URL of --with; on Debian, install locales-all", err)
 		}
 		return nil, err
 	}

@@ -41,6 +41,9 @@ func (s *Server) startLauncher() error {
 	if in.canRewind() {
 		cmd.Env = append(cmd.Env, "GATE_REWIND=1")
 	}
+	if !s.schemaTime.IsZero() {
+		cmd.Env = append(cmd.Env, fmt.Sprint("GATE_SCHEMA_TIME=", s.schemaTime.Unix()))
+	}
 	cmd.ExtraFiles, cmd.Stderr = []*os.File{in.gate, theirs}, log
 	if err := errors.Join(cmd.Start(), log.Close(), theirs.Close()); err != nil {
 		return errors.Join(err, ours.Close())

@@ -48,12 +48,15 @@ type Server struct {
 	replies  chan int32 // of the running server, see ask
 	snapshot *Image     // its files when it was ready for sessions; nil if it cannot be rewound
 	backends []*Backend
+
+	schemaTime time.Time // see Prepare
 }
 
 // Prepare renames the database of an empty cluster, calls apply with the directory of a server's socket,
-// and returns the files that this leaves. settings are those of all servers, as name=value.
-func (in *Installation) Prepare(database string, settings []string, apply func(socketDir string) error) (*Image, error) {
-	s := &Server{image: &Image{in: in, settings: settings, files: in.empty.files}}
+// and returns the files that this leaves. settings are those of all servers, as name=value. The sessions of apply
+// see the time now, or the start of the year 2000 if that is zero.
+func (in *Installation) Prepare(database string, settings []string, now time.Time, apply func(socketDir string) error) (*Image, error) {
+	s := &Server{image: &Image{in: in, settings: settings, files: in.empty.files}, schemaTime: now}
 	defer s.Remove()
 	if err := s.start(); err != nil {
 		return nil, err

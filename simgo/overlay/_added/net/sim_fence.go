@@ -6,8 +6,9 @@ import (
 	_ "unsafe" // for linkname
 )
 
-// With faultline test --with, no code outside of a simulation may reach a real server at the port of a simulated
-// server. It could delete a developer's data. The fence is here because package initializers dial too.
+// With faultline test --with, no code outside of a simulation may reach a real server. It could delete a developer's
+// data. The fence is here because package initializers dial too. If the user has allowed tests on the real machine, the
+// fence closes only the ports of the simulated servers.
 
 // simFenceHook is told of a dial that the fence has refused.
 //
@@ -15,19 +16,19 @@ import (
 var simFenceHook func()
 
 func init() {
-	ports, _ := syscall.Getenv("SIMGO_SUITE_FENCE") // each is followed by a comma; see package internal/protocol
+	ports, _ := syscall.Getenv("SIMGO_SUITE_FENCE") // "all", or each is followed by a comma; see package internal/protocol
 	if ports == "" {
 		return
 	}
 	connect := connectFunc
 	connectFunc = func(fd int, to syscall.Sockaddr) error {
-		if runtime_simulated() || !simListsPort(ports, simPortOf(to)) {
+		if runtime_simulated() || !simIsFenced(ports, fd, simPortOf(to)) {
 			return connect(fd, to)
 		}
 		if simFenceHook != nil {
 			simFenceHook()
 		}
-		return &simRefusal{syscall.ECONNREFUSED, "the server of --with exists only in the simulation; connect in TestMain or in a test"}
+		return &simRefusal{syscall.ECONNREFUSED, "with --with, servers exist only in the simulation; connect in TestMain or in a test"}
 	}
 }
 
@@ -46,7 +47,11 @@ func simPortOf(to syscall.Sockaddr) int {
 	return 0
 }
 
-func simListsPort(list string, port int) bool {
+func simIsFenced(list string, fd, port int) bool {
+	if list == "all" { // programs connect a UDP socket only to learn their own address
+		kind, _ := syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_TYPE)
+		return port != 0 && kind != syscall.SOCK_DGRAM
+	}
 	for list != "" {
 		if listed, _, _ := dtoi(list); listed == port {
 			return true

@@ -49,13 +49,11 @@ func TestFailsInSibling(t *testing.T) {
 	})
 }
 
-// It passes on the real machine, but the file has no part in that.
+// The files have no part in its failure, so they must not set it aside.
 func TestFailsAfterHarmlessLook(t *testing.T) {
 	_, _ = os.Stat("/usr/lib")
 	_, _ = os.ReadFile("/proc/self/cpuset")
-	if os.Getenv("PWD") == "" {
-		t.Error("a failure that only the simulation shows")
-	}
+	t.Error("a real bug")
 }
 
 func losesUpdate() bool {

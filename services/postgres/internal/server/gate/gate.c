@@ -301,7 +301,8 @@ ssize_t recv(int fd, void *buffer, size_t size, int flags) {
 	} else {
 		// The client applies the schema. It needs no turns, but the data that it leaves must be the
 		// same in every process, so the clock moves only while the backend sleeps.
-		turn.wall = POSTGRES_EPOCH;
+		const char *seconds = getenv("GATE_SCHEMA_TIME");
+		turn.wall = seconds ? atoll(seconds) * SECOND : POSTGRES_EPOCH;
 		simulate(own_pid);
 	}
 	return got;

@@ -76,16 +76,16 @@ func TestStoresStackTrace(t *testing.T) {
 	}
 }
 
-func TestSetAsideForTLS(t *testing.T) {
+func TestFailsForTLS(t *testing.T) {
 	if _, err := pgx.Connect(t.Context(), "user=clerk sslmode=require"); err != nil {
 		t.Error(err)
 	}
 }
 
-func TestSetAsideForBackground(t *testing.T) { connect(t, "shop", "SELECT pg_reload_conf()") }
+func TestFailsForBackground(t *testing.T) { connect(t, "shop", "SELECT pg_reload_conf()") }
 
 // Nobody listens at this socket of a container engine.
-func TestSetAsideForContainers(t *testing.T) {
+func TestFailsForContainers(t *testing.T) {
 	connect(t, "shop")
 	if _, err := net.Dial("unix", filepath.Join(t.TempDir(), "docker.sock")); err != nil {
 		t.Error(err)

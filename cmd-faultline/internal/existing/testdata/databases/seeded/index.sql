@@ -1,0 +1,2 @@
+CREATE TABLE visits (n int);
+CREATE INDEX CONCURRENTLY ON visits (n);
