@@ -35,6 +35,7 @@ type Facts struct {
 	Subtest    string          // that was running, if Check does not name it
 	Indistinct bool            // other failures of the test would have the same facts
 	Waits      []Wait          // the goroutines of a deadlock, a leak or a hang
+	BehindLeak bool            // the goroutines of a deadlock only queue for the lock of a leaked goroutine
 }
 
 // Wait is a goroutine that a failure has found waiting.

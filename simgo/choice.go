@@ -188,6 +188,9 @@ func (r *Runtime) recordChoices() {
 	for i := range taken {
 		d := &taken[i]
 		r.choices.record(r.nodes[d.process], d) // also of a process that has just exited
+		if holdsUp(*d) {
+			r.noteStall(d)
+		}
 	}
 	r.choices.annotate()
 }

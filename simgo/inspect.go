@@ -28,6 +28,13 @@ func (r *Runtime) Inspect(quiet kernel.Time) {
 	in.run()
 }
 
+// InspectAfterTest is [Runtime.Inspect] for an ordinary test that has passed. Goroutines that only queue for the lock of
+// a leaked goroutine count as leaks.
+func (r *Runtime) InspectAfterTest() {
+	in := inspection{waitGraph: waitGraph{runtime: r, since: -1}, final: true, afterTest: true}
+	in.run()
+}
+
 // InspectSoFar is [Runtime.Inspect] for a run that goes on. It reports only what is certain already.
 func (r *Runtime) InspectSoFar() { r.inspectEarly(nil) }
 
@@ -45,6 +52,8 @@ type inspection struct {
 	waitGraph
 	exiting *Process // the only process to judge; nil for all
 	final   bool     // the run is over
+
+	afterTest bool // see InspectAfterTest
 }
 
 func (in *inspection) run() {
@@ -166,7 +175,24 @@ func (in *inspection) forgetMain() {
 
 func (in *inspection) failDeadlock() bool {
 	stuck := in.deadlocked(func(g *Goroutine) bool { return in.judges(&g.info) })
-	return len(stuck) > 0 && in.failOnLocks(stuck...)
+	isLeak := in.afterTest && !slices.ContainsFunc(stuck, func(g *Goroutine) bool { return !in.queuesBehindLeak(g, len(stuck)) })
+	if len(stuck) == 0 || isLeak && !in.runtime.FailOnLeaks {
+		return false
+	}
+	in.failOnLocks(stuck...)
+	in.runtime.sim.Failure().Facts.BehindLeak = isLeak
+	return true
+}
+
+// queuesBehindLeak reports whether a goroutine waits for a lock only because its holder waits for an event that never
+// comes. A holder that sends may wait for that very goroutine. A chain of more than depth locks is a cycle.
+func (in *inspection) queuesBehindLeak(g *Goroutine, depth int) bool {
+	if g.info.ended || !g.info.waitsForLock() {
+		return !g.info.ended && (g.Reason == "chan receive" || g.Reason == "select")
+	}
+	holders := in.awaited(g)
+	isOther := func(h *Goroutine) bool { return !in.queuesBehindLeak(h, depth-1) }
+	return depth > 0 && len(holders) > 0 && !slices.ContainsFunc(holders, isOther)
 }
 
 // A goroutine is taken for an endless loop only after this much work, about 50 million operations. It

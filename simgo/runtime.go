@@ -84,6 +84,7 @@ type Runtime struct {
 	watchdog      watchdog
 	interrupted   bool // by the watchdog
 	stalled       bool // see Stalled
+	stallLog      stallLog
 	races         races
 	records       records
 	places        places

@@ -1,5 +1,7 @@
 package protocol
 
+import "time"
+
 // Finding is a failure that a search has found.
 type Finding struct {
 	Class     Class
@@ -10,6 +12,14 @@ type Finding struct {
 	Line      int    // in that file
 	Always    bool   // no schedule was found without it
 
+	Delay  time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
+	Timer  string        `json:",omitempty"` // where the timer was set that overtakes them in a timing failure
+	Former Class         `json:",omitempty"` // the other class that earlier versions have recorded it with
+
+	Text   string `json:",omitempty"` // the report
+	Replay string `json:",omitempty"` // the command that replays it
+	SameAs string `json:",omitempty"` // a test that has the same cause; this failure was not shrunk then
+
 	// Indistinct says why it cannot be told from other failures of its test. Such a failure cannot be accepted.
 	Indistinct string `json:",omitempty"`
 }
@@ -17,13 +27,25 @@ type Finding struct {
 // Excuse returns an excuse that covers the failure.
 func (f Finding) Excuse() Excuse { return Excuse{Class: f.Class, Signature: f.Signature} }
 
+// HasCauseOf reports whether two failures of a package have one cause. One sleep that is too short can fail many checks.
+func (f Finding) HasCauseOf(other Finding) bool {
+	return f.Class == other.Class && (f.Cause == other.Cause || f.Timer != "" && f.Timer == other.Timer)
+}
+
+// Brief returns what stands in place of the report, if another test's report tells the cause.
+func (f Finding) Brief(other string) string {
+	text := "faultline: " + string(f.Class) + ": " + f.Headline + ", as in " + other + "\n"
+	if f.Replay != "" {
+		text += "replay:   " + f.Replay + "\n"
+	}
+	return text
+}
+
 // Failure tells of a failure as soon as it is found: first without a class, and again after shrinking.
 type Failure struct {
 	Finding
 	Test         string
 	WithSiblings bool   // its whole test function has run
-	Text         string // the report
-	Replay       string // the command that replays it; may be empty
 	Schedule     []byte `json:",omitempty"` // that has it, at best a shrunk schedule
 }
 
@@ -71,7 +93,7 @@ const (
 	Hang           Class = "hang"                // the test does not end, but no deadlock is proved
 	Chance         Class = "chance"              // it needs certain random numbers, a map order, a start time or I/O latencies
 	Leak           Class = "leak"                // a goroutine can never continue after the test
-	Timing         Class = "timing"              // it needs a goroutine to be held up
+	Timing         Class = "timing"              // it needs a goroutine to be held up beyond a time that the test relies on
 	Alone          Class = "fails alone"         // it fails whatever the schedule
 	Native         Class = "fails under go test" // it is set aside, and fails on the real machine
 	Nondeterminism Class = "nondeterminism"      // two runs of one schedule differ

@@ -52,6 +52,7 @@ type Suite struct {
 
 	Focus         string // the only test or subtest that is searched; empty for all
 	WarnOnLeaks   bool   // a leak does not fail a test
+	WarnOnTiming  bool   // nor does a timing failure
 	Accept        bool   // new failures are recorded, and do not fail a test
 	SimulatedOnly bool   // no test runs on the real machine
 	Since         string // a failure that also occurs at this revision does not fail a test; may be empty
@@ -128,6 +129,8 @@ type Search struct {
 	Excuses []Excuse
 	// Wanted, if set, is the only failure that counts.
 	Wanted *Failure
+	// Told has a failure of each cause that other searches of the package have shrunk and reported.
+	Told []Failure
 	// Reused says that the process has carried out other searches before.
 	Reused bool
 }
@@ -207,6 +210,7 @@ type Outcome struct {
 	Warnings  []string   // about its runs, which go test shows only with -v
 
 	Findings  []Finding // new failures
+	Fragile   []Finding // new timing failures, if those are only warnings
 	Accepted  []Excused // failures that are accepted already
 	Old       []Finding // failures that also occur at the revision of --since
 	HasWanted bool      // it has the failure that Search.Wanted names

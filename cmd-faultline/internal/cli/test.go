@@ -32,8 +32,9 @@ func testCommand(s *session) *cobra.Command {
 	c.Flags().Duration("budget", 2*time.Second, "`TIME`: the simulated work of each test, as CPU time")
 	c.Flags().Int("preemptions", 0, "`N`: run all schedules with up to N preemptions, or fail")
 	c.Flags().Int("seeds", 0, "`N`: run this many random schedules of each test, in place of a budget")
-	c.Flags().Duration("max-delay", 16*time.Millisecond, "`TIME`: the longest that a goroutine is held up; 0 turns timing failures off")
+	c.Flags().Duration("max-delay", 16*time.Millisecond, "`TIME`: the longest that a goroutine is held up; 0 also misses the races that need a stall")
 	c.Flags().String("leaks", "fail", "`WHAT`: fail or warn when a goroutine can never continue")
+	c.Flags().String("timing", "fail", "`WHAT`: fail or warn when a test relies on a time that is too short; the search is the same")
 	c.Flags().Bool("accept", false, "record today's failures in "+accepted.FileName+"; later runs fail only for new ones")
 	c.Flags().String("since", "", "`REVISION`: pass over failures that also occur at this git revision")
 	c.Flags().StringArray("with", nil, "`SERVER`: give the tests a private postgres or redis, with an optional address as in postgres=db:5433, or as a URL")
@@ -59,9 +60,9 @@ func (s *session) test(args []string) error {
 	}
 	ctx, stop := signal.NotifyContext(s.context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
 	defer stop()
-	result, err := existing.Run(ctx, request, options)
-	if err != nil {
-		return withOutput(err)
+	result, runErr := existing.Run(ctx, request, options)
+	if runErr != nil && (result == nil || !result.Stopped || len(result.Outcomes) == 0) {
+		return withOutput(runErr)
 	}
 	var summary strings.Builder
 	writeTestSummary(&summary, request, result)
@@ -77,6 +78,9 @@ func (s *session) test(args []string) error {
 		}
 		root, _ := filepath.Abs(os.Getenv("GITHUB_WORKSPACE")) // without it the annotations name no file
 		writeAnnotations(annotations, causesOf(result.Outcomes), root)
+	}
+	if runErr != nil {
+		return withOutput(runErr)
 	}
 	if err == nil && result.Failed {
 		return exit(ExitNo)

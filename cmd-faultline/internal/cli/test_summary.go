@@ -31,6 +31,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeStale(w, result.Stale, request.Accept)
 	causes := causesOf(result.Outcomes)
 	writeCauses(w, causes)
+	writeFragile(w, result.Outcomes)
 	for _, text := range result.Missing {
 		writeLine(w, "faultline: %s", text)
 	}
@@ -39,6 +40,9 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	}
 	writeAdviceOnAccepting(w, causes, request.Accept)
 	fmt.Fprint(w, coverageLine(result.Outcomes))
+	if result.Stopped {
+		writeLine(w, "faultline: the run was stopped, so this summary has only the tests with a result so far")
+	}
 	writeCounts(w, result.Outcomes, request.Accept)
 }
 
@@ -157,47 +161,6 @@ func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
 	}
 	for _, e := range stale {
 		writeLine(w, "  %v", e)
-	}
-}
-
-// cause is a failure with all the tests that have it.
-type cause struct {
-	protocol.Finding
-	pkg   string
-	tests []string
-}
-
-// causesOf groups the new failures by class and cause, bugs first.
-func causesOf(outcomes []protocol.Outcome) (causes []*cause) {
-	for _, o := range outcomes {
-		for _, f := range o.Findings {
-			i := slices.IndexFunc(causes, func(c *cause) bool { return c.pkg == o.Package && c.Class == f.Class && c.Cause == f.Cause })
-			if i < 0 {
-				i, causes = len(causes), append(causes, &cause{Finding: f, pkg: o.Package})
-			}
-			causes[i].tests = append(causes[i].tests, o.Test)
-		}
-	}
-	rank := func(c *cause) int { return slices.Index(protocol.Classes(), c.Class) }
-	slices.SortStableFunc(causes, func(a, b *cause) int { return cmp.Compare(rank(a), rank(b)) })
-	return causes
-}
-
-func writeCauses(w io.Writer, causes []*cause) {
-	failures := 0
-	for _, c := range causes {
-		failures += len(c.tests)
-	}
-	if failures == 0 {
-		return
-	}
-	writeLine(w, "faultline: %s with %s:", human.Plural(failures, "failure"), human.Plural(len(causes), "cause"))
-	for _, c := range causes {
-		writeLine(w, "  %s: %s", c.Class, strings.Join(strings.Fields(c.Headline), " "))
-		writeLine(w, "      in %s %s", c.pkg, human.List(c.tests, 4))
-		if c.Indistinct != "" {
-			writeLine(w, "      it cannot be accepted, because the entry would hide other failures: %s", c.Indistinct)
-		}
 	}
 }
 

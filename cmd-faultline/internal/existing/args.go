@@ -31,6 +31,7 @@ type Request struct {
 
 	Focus         string
 	WarnOnLeaks   bool
+	WarnOnTiming  bool
 	Accept        bool
 	SimulatedOnly bool
 	With          []local.Server
@@ -52,9 +53,9 @@ var (
 		cover covermode= coverpkg= coverprofile= outputdir=
 		cpuprofile= memprofile= memprofilerate= blockprofile= blockprofilerate= mutexprofile= mutexprofilefraction= trace=`)
 	// ownFlags are those of faultline test.
-	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= max-delay= focus= since= with= schema= accept simulated-only")
+	ownFlags = strings.Fields("budget= preemptions= seeds= leaks= timing= max-delay= focus= since= with= schema= accept simulated-only")
 	// twoDashFlags are own flags with common names. With one dash after the packages, they are flags of the tests.
-	twoDashFlags = strings.Fields("since with schema")
+	twoDashFlags = strings.Fields("since with schema timing")
 	// refusedFlags say what to do in place of a flag.
 	refusedFlags = map[string]string{
 		"bench":    "benchmarks measure real time; run them with go test",
@@ -163,6 +164,9 @@ func (r *Request) checkUnknown(name string, args []string) error {
 	}
 	for _, own := range ownFlags {
 		own = strings.TrimSuffix(own, "=")
+		if slices.Contains(twoDashFlags, own) && !strings.HasPrefix(args[0], "--") {
+			continue
+		}
 		if name+"s" == own || name == own+"s" || name != own && name == strings.ReplaceAll(own, "-", "") {
 			return fmt.Errorf("faultline test has no flag %s; use --%s", args[0], own)
 		}
@@ -256,6 +260,11 @@ func (r *Request) setOwn(name, value string, hasValue bool) (err error) {
 			return fmt.Errorf("--leaks is %q; use fail or warn", value)
 		}
 		r.WarnOnLeaks = value == "warn"
+	case "timing":
+		if value != "warn" && value != "fail" {
+			return fmt.Errorf("--timing is %q; use fail or warn", value)
+		}
+		r.WarnOnTiming = value == "warn"
 	case "focus":
 		r.Focus = value
 	case "since": // a CI job may have no revision to give

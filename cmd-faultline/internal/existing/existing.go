@@ -26,6 +26,7 @@ type Result struct {
 	Packages []string           // their import paths, sorted
 	Outcomes []protocol.Outcome // by package, and then in the order in which they have ended
 	Failed   bool               // go test has failed, or a test has no outcome
+	Stopped  bool               // the run has not come to its end
 	Missing  []string           // says which tests and packages have no outcome
 	Stale    []accepted.Entry   // accepted failures that no longer occur
 	Written  []string           // the files of accepted failures that were changed
@@ -43,7 +44,7 @@ type Options struct {
 }
 
 // Run runs the tests of a request in the current directory. If the context ends first, Run prints the failures
-// that are known, and returns an error.
+// that are known, and returns them in a result beside the error.
 func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	dir, err := os.MkdirTemp("", "faultline-test-")
 	if err != nil {
@@ -77,10 +78,15 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 		}
 		return err
 	})
-	if err != nil {
-		return nil, err
-	}
 	runs := collect(b.packages, slices.Concat(cached, m.reports))
+	for _, p := range runs {
+		result.Packages = append(result.Packages, p.ImportPath)
+		result.Outcomes = slices.Concat(result.Outcomes, p.outcomes, m.lostOutcomes(p.ImportPath))
+	}
+	if err != nil {
+		result.Failed, result.Stopped = true, true
+		return result, err
+	}
 	for _, p := range runs {
 		cache.store(p, m.out.of(p.ImportPath))
 	}
@@ -109,10 +115,6 @@ func (b *Binary) test(ctx context.Context, r *Request, packages []string, log, s
 
 // judge fills in the result from what the packages have reported.
 func (r *Result) judge(request *Request, packages []testPackage, runs []*packageRun) error {
-	for _, p := range runs {
-		r.Packages = append(r.Packages, p.ImportPath)
-		r.Outcomes = append(r.Outcomes, p.outcomes...)
-	}
 	r.checkComplete(request, runs)
 	modules := modulesOf(packages)
 	for _, dir := range slices.Sorted(maps.Keys(modules)) {
@@ -134,6 +136,7 @@ func (r *Request) suite(dir string) *protocol.Suite {
 		Timeout:       r.Timeout,
 		Focus:         r.Focus,
 		WarnOnLeaks:   r.WarnOnLeaks,
+		WarnOnTiming:  r.WarnOnTiming,
 		Accept:        r.Accept,
 		SimulatedOnly: r.SimulatedOnly,
 		With:          r.With,

@@ -115,6 +115,9 @@ func (m *monitor) showFailures() {
 			continue
 		}
 		f.shown = true
+		if m.isWarning(f) || m.firstWithCause(f) != f {
+			continue
+		}
 		text := artifact.Visible(fmt.Sprintf("faultline: found in %s %s: %s: %s", f.pkg, f.Test, f.Class, f.Headline)) + "\n"
 		if f.Class == protocol.Alone && !m.request.SimulatedOnly {
 			text += "    it will be set aside if it passes alone on the real machine\n"
@@ -147,13 +150,44 @@ func (m *monitor) showProgress(elapsed time.Duration) {
 	}
 }
 
+// hasOutcome reports whether the test of a failure has got its outcome, or never gets one because of -failfast.
+func (m *monitor) hasOutcome(f *earlyFailure) bool {
+	isOutcome := func(r protocol.Report) bool {
+		return r.Package == f.pkg && r.Outcome != nil && r.Outcome.Test == f.Test
+	}
+	return m.out.of(f.pkg).ended && m.request.flagIsOn("failfast") || slices.ContainsFunc(m.reports, isOutcome)
+}
+
+func (m *monitor) isWarning(f *earlyFailure) bool {
+	return m.request.WarnOnTiming && f.Class == protocol.Timing
+}
+
+// firstWithCause returns the first failure that has the cause of a failure, which may be that failure itself.
+func (m *monitor) firstWithCause(f *earlyFailure) *earlyFailure {
+	return m.failures[slices.IndexFunc(m.failures, func(e *earlyFailure) bool { return e.pkg == f.pkg && e.HasCauseOf(f.Finding) })]
+}
+
+// lostOutcomes returns outcomes for the tests of a package that have failed, and that go test has not got to.
+func (m *monitor) lostOutcomes(pkg string) (outcomes []protocol.Outcome) {
+	for _, f := range m.failures {
+		if f.pkg != pkg || m.isWarning(f) || m.hasOutcome(f) {
+			continue
+		}
+		i := slices.IndexFunc(outcomes, func(o protocol.Outcome) bool { return o.Test == f.Test })
+		if i < 0 {
+			i, outcomes = len(outcomes), append(outcomes, protocol.Outcome{Package: pkg, Test: f.Test, Status: protocol.Failed})
+		}
+		found := f.Finding
+		found.Class = cmp.Or(found.Class, protocol.Unclassified)
+		outcomes[i].Findings = append(outcomes[i].Findings, found)
+	}
+	return outcomes
+}
+
 // showLostReports prints the failures that go test has not got to, such as after a signal or a timeout.
 func (m *monitor) showLostReports() {
 	for _, f := range m.failures {
-		isOutcome := func(r protocol.Report) bool {
-			return r.Package == f.pkg && r.Outcome != nil && r.Outcome.Test == f.Test
-		}
-		if m.out.of(f.pkg).ended && (m.request.flagIsOn("failfast") || slices.ContainsFunc(m.reports, isOutcome)) {
+		if m.out.of(f.pkg).ended && m.hasOutcome(f) || m.isWarning(f) || m.firstWithCause(f) != f {
 			continue
 		}
 		text := artifact.Visible(fmt.Sprintf("--- FAIL: %s (%s)", f.Test, f.pkg)) + "\n"

@@ -46,9 +46,12 @@ func TestQuick(t *testing.T) { t.Error("the total is wrong") }
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	out := &stopAt{texts: []string{"found in example.com/accepted TestQuick", "searched 2 of 2 test functions"}, cancel: cancel}
-	_, err := Run(ctx, &Request{Packages: []string{"."}}, Options{Version: "(devel)", Stdout: out, Stderr: out})
+	result, err := Run(ctx, &Request{Packages: []string{"."}}, Options{Version: "(devel)", Stdout: out, Stderr: out})
 	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "after 1 failure:") {
 		t.Errorf("got %v, want a run that shows its progress and is then stopped\n%s", err, &out.written)
+	}
+	if result == nil || !result.Stopped || classes(result)["TestQuick"] == "" {
+		t.Errorf("the result for the summary lacks the failure: %+v", result)
 	}
 	if _, report, _ := strings.Cut(out.written.String(), "--- FAIL: TestQuick"); !strings.Contains(report, "replay:") {
 		t.Errorf("the report is lost:\n%s", &out.written)

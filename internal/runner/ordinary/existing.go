@@ -94,9 +94,13 @@ func newExistingTest(
 	e := &existingTest{Search: o, suite: s, search: search, result: result}
 	e.Shown = true // not the runs before the sweep
 	e.Plan.Shares, e.Plan.Rounds, e.Plan.Accepting = search.Shares, s.Count, s.Accept
+	hasEntries := slices.ContainsFunc(search.Excuses, func(e protocol.Excuse) bool { return e.Entry != "" })
+	e.Plan.ExactClass = hasEntries || s.Accept || s.Since != "" || s.WarnOnTiming
+	e.Plan.Told, e.Plan.WarnOnTiming = search.Told, s.WarnOnTiming
 	e.Plan.Tell = func(f protocol.Failure) {
 		f.Test, f.WithSiblings = search.Test, result.WithSiblings
 		suite.Tell(search, f)
+		e.Plan.Told = suite.WithCause(e.Plan.Told, f)
 	}
 	e.wanted = search.Wanted
 	e.setScope(search.WithSiblings)

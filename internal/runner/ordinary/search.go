@@ -98,7 +98,7 @@ func (o *Search) showLog(x *Result, selects func(test string) bool) {
 	}
 }
 
-// A search stops after this many failures. A run that accepts failures has to find all of them.
+// A search stops after this many failures. A run that accepts failures, or only warns of them, has to find all of them.
 const (
 	mostFindings         = 10
 	mostAcceptedFindings = 50
@@ -112,7 +112,7 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 	o.T.Helper()
 	o.Test.Ending = first.Test.Ending
 	most := mostFindings
-	if o.Plan.Accepting {
+	if o.Plan.Accepting || o.Plan.WarnOnTiming {
 		most = mostAcceptedFindings
 	}
 	times := map[protocol.Excuse]int{} // that each failure was reported

@@ -46,9 +46,7 @@ func (rep *Reporter) OrdinaryFailureText(j Job, x *run.Result, f *kernel.Failure
 	} else if x.System != nil {
 		writeStatements(&b, x.System.Statements)
 	}
-	if v.Class == protocol.Timing {
-		fmt.Fprintf(&b, "\na busy machine can do that too. Wait for the event instead of a time, or set %s to turn such failures off\n", noDelay())
-	}
+	writeAdvice(&b, v)
 	if note != "" {
 		fmt.Fprintf(&b, "\nnot shrunk: %s\n", strings.ReplaceAll(note, "\n", "\n  "))
 	}
@@ -68,6 +66,9 @@ func writeClass(b *strings.Builder, f *kernel.Failure, message string, v triage.
 	if first == "" {
 		first, message, _ = strings.Cut(strings.TrimPrefix(message, f.Kind+": "), "\n")
 	}
+	if f.Facts != nil && f.Facts.BehindLeak { // pins store the first line of its message
+		first = "a goroutine is left behind with a lock, and others wait for that lock"
+	}
 	if f.Kind == kernel.KindPanic {
 		message = "panic: " + strings.TrimPrefix(message, "panic: ")
 	}
@@ -77,12 +78,18 @@ func writeClass(b *strings.Builder, f *kernel.Failure, message string, v triage.
 	}
 }
 
-// noDelay returns the setting that turns timing failures off.
-func noDelay() string {
-	if protocol.CurrentSuite() != nil {
-		return "--max-delay=0"
+// writeAdvice says what to do about a failure that is likely no bug. It names no setting that could hide a race.
+func writeAdvice(b *strings.Builder, v triage.Verdict) {
+	switch {
+	case v.Class == protocol.Timing && v.Timer != "":
+		fmt.Fprintf(b, "\nmeanwhile the timer from %s fires. A busy machine can do that too, so wait for the event instead of a time\n", v.Timer)
+	case v.Class == protocol.Timing:
+		b.WriteString("\na busy machine can do that too, so wait for the event instead of a time\n")
+	case v.Class == protocol.Leak && v.Always() && protocol.CurrentSuite() != nil:
+		b.WriteString("\nevery run leaves them behind; end them before the test ends, or record this leak with --accept\n")
+	case v.Class == protocol.Leak && v.Always():
+		b.WriteString("\nevery run leaves them behind; end them before the test ends, or allow leaks with Options.Leaks\n")
 	}
-	return "a negative Options.MaxDelay"
 }
 
 // writeDecisions lists what a shrunk run needs beside the default schedule. It quotes the source line of each switch.

@@ -31,6 +31,8 @@ type Config struct {
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
+	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
+
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
 	Overtime     *Overtime           // lets the run go on after a deadline, and receives the result; may be nil
 }

@@ -5,6 +5,7 @@ package run
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -88,9 +89,10 @@ type System struct {
 	Survey        *fault.Survey // nil unless the run has Config.Sites
 	HasColdStarts bool          // faults may strike in a start-up phase
 
-	HasPrograms bool          // nodes run ordinary Go
-	Stalled     bool          // a goroutine of a program was held up
-	ProgramWork time.Duration // estimated CPU time of those programs, the same on every machine
+	HasPrograms bool              // nodes run ordinary Go
+	Stalled     bool              // a goroutine of a program was held up
+	Overtakers  []simgo.Overtaker // the timers that have fired meanwhile; only of a run with a full trace
+	ProgramWork time.Duration     // estimated CPU time of those programs, the same on every machine
 
 	Tally    Tally    // for the summary of a sweep
 	Evidence Evidence // for the report of one run
@@ -108,6 +110,7 @@ type Tally struct {
 	GivenUp      bool              // the run of an ordinary test has ended early, without a verdict
 	EndedEarly   bool              // a known failure has kept that test from reaching its end
 	FailedCheck  bool              // a check of that test has failed, even if the failure is known
+	Stuck        runtime.Frame     // where a stalled goroutine has waited forever since before that check; may be zero
 	Touched      string            // what that test has used that is not simulated; may be empty
 	UsedServer   bool              // that test has dialed a local server
 	Hint         string            // says how to get a server that it has dialed in vain; may be empty

@@ -131,7 +131,7 @@ func (c *coordinator) accepts(findings []protocol.Finding) bool {
 
 // excusesFor returns the excuses with which the search of a parent gets past the failures of a subtest.
 func excusesFor(subtest *node) (excuses []protocol.Excuse) {
-	failures := slices.Concat(subtest.result.Findings, subtest.old)
+	failures := slices.Concat(subtest.result.Findings, subtest.result.Fragile, subtest.old)
 	for _, met := range subtest.result.Accepted {
 		failures = append(failures, met.Finding)
 	}

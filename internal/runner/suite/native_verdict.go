@@ -103,7 +103,8 @@ func nativeChildren(tests []*nativeTest) []*node {
 func (c *coordinator) excusesNative(n *node, failed []triage.NativeFailure) bool {
 	var fresh []protocol.Finding
 	for _, found := range triage.Native(failed, n.search.Excuses) {
-		f := protocol.Failure{Finding: found.Finding, Test: n.name(), Text: failed[len(failed)-1].Output}
+		f := protocol.Failure{Finding: found.Finding, Test: n.name()}
+		f.Text = failed[len(failed)-1].Output
 		if len(found.By) > 0 {
 			n.result.Accepted = append(n.result.Accepted, found)
 		} else if !c.isOld(n, f) {

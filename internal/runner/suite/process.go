@@ -53,7 +53,7 @@ func (c *coordinator) attempt(search protocol.Search, tell func(protocol.Failure
 	}
 	p := c.startProcess(search.Test)
 	a := p.carryOut(search, tell)
-	if unconfirmed != "" && a.result.Status != protocol.Failed {
+	if unconfirmed != "" && a.result.Status != protocol.Failed && len(a.result.Findings) == 0 {
 		a.result.Warnings = append(a.result.Warnings, "a failure has come up after other tests, and not again in a new process: "+unconfirmed)
 		a.result.Schedules = nil // some schedule has failed
 	}

@@ -107,14 +107,7 @@ func (c *coordinator) writeAttributes(t *testing.T, result *protocol.SearchResul
 	}
 }
 
-// failureKey identifies a failure among the subtests of a test function.
-type failureKey struct {
-	function  int
-	class     protocol.Class
-	signature string
-}
-
-// textOf returns the log of a node. A failure in the code around several subtests fails each of them, but is shown once.
+// textOf returns the log of a node.
 func (c *coordinator) textOf(n *node) string {
 	result := &n.result
 	if result.NotSimulated != "" && result.NotSimulated != protocol.WithItsParent {
@@ -124,17 +117,5 @@ func (c *coordinator) textOf(n *node) string {
 		}
 		return fmt.Sprintf("faultline: not simulated, so %s: %s\n%s", how, result.NotSimulated, n.output)
 	}
-	repeated := ""
-	for _, f := range result.Findings {
-		key := failureKey{n.search.Index, f.Class, f.Signature}
-		if first, shown := c.reported[key]; shown {
-			repeated += fmt.Sprintf("faultline: %s: %s, as in %s\n", f.Class, f.Headline, first)
-			continue
-		}
-		c.reported[key] = n.name()
-	}
-	if repeated != "" && strings.Count(repeated, "\n") == len(result.Findings) {
-		return repeated
-	}
-	return n.output
+	return c.causes.withoutRepeats(n)
 }

@@ -31,12 +31,12 @@ type coordinator struct {
 	idle     chan *searchProcess
 	finished chan struct{} // is closed after the tests on the real machine
 
-	reported          map[failureKey]string // the test that has shown each failure
+	causes            causes
 	reportedFunctions int
 }
 
 func newCoordinator(s *protocol.Suite) *coordinator {
-	c := &coordinator{suite: s, pkg: gotest.Find("").Package, finished: make(chan struct{}), reported: map[failureKey]string{}}
+	c := &coordinator{suite: s, pkg: gotest.Find("").Package, finished: make(chan struct{})}
 	c.env = slices.DeleteFunc(os.Environ(), func(entry string) bool { return strings.HasPrefix(entry, "GOWORK=") })
 	if s.Work != "" {
 		c.env = append(c.env, "GOWORK="+s.Work)
@@ -204,6 +204,7 @@ func (c *coordinator) runSearch(n *node, search protocol.Search) protocol.Search
 		}
 	}
 	for {
+		search.Told = c.causes.told()
 		a := c.attempt(search, tell)
 		if !c.findExcuses(n, &search, a) {
 			n.output += a.output
@@ -218,7 +219,7 @@ func (c *coordinator) findExcuses(n *node, search *protocol.Search, a *attempt) 
 	for _, f := range a.result.Findings {
 		if confirm(search.Excuses, f) {
 			found = true
-		} else if c.isOld(n, a.failure(n, f)) {
+		} else if !c.onlyWarnsOf(f) && c.isOld(n, a.failure(n, f)) {
 			search.Excuses, found = append(search.Excuses, f.Excuse()), true
 		}
 	}
@@ -233,6 +234,7 @@ func (c *coordinator) settle(n *node, a *attempt) protocol.SearchResult {
 			c.tell(a.failure(n, f))
 		}
 	}
+	c.setFragileApart(&result.Outcome)
 	switch failed := result.Status == protocol.Failed; {
 	case failed && len(result.Findings) == 0:
 		result.Cut = true
@@ -243,17 +245,36 @@ func (c *coordinator) settle(n *node, a *attempt) protocol.SearchResult {
 	return result
 }
 
+func (c *coordinator) onlyWarnsOf(f protocol.Finding) bool {
+	return c.suite.WarnOnTiming && f.Class == protocol.Timing
+}
+
+// setFragileApart moves the findings that are only warnings.
+func (c *coordinator) setFragileApart(o *protocol.Outcome) {
+	for _, f := range o.Findings {
+		if c.onlyWarnsOf(f) {
+			o.Fragile = append(o.Fragile, f)
+		}
+	}
+	o.Findings = slices.DeleteFunc(o.Findings, c.onlyWarnsOf)
+	if o.Cut && len(o.Findings) == 0 && len(o.Fragile) > 0 {
+		o.Warnings = append(o.Warnings, "the search has ended early, after timing failures")
+	}
+}
+
 // failure returns what an attempt has said about a finding.
 func (a *attempt) failure(n *node, found protocol.Finding) protocol.Failure {
 	if f, ok := a.failures[found.Excuse()]; ok {
 		return f
 	}
-	return protocol.Failure{Finding: found, Test: n.name(), WithSiblings: a.result.WithSiblings, Text: a.output}
+	found.Text = a.output
+	return protocol.Failure{Finding: found, Test: n.name(), WithSiblings: a.result.WithSiblings}
 }
 
 // tell tells the command of a failure, long before go test prints it.
 func (c *coordinator) tell(f protocol.Failure) {
 	f.Schedule = nil
+	c.causes.add(f)
 	exitIf(c.record(protocol.Report{Failure: &f}))
 }
 

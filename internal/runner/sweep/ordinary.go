@@ -38,6 +38,10 @@ type Ordinary struct {
 	Accepting bool                   // later sweeps must find nothing that this sweep has not found
 	Tell      func(protocol.Failure) // is told of each failure before and after shrinking
 
+	Told         []protocol.Failure // were shrunk, and failures with the same cause need not be
+	ExactClass   bool               // the class of a failure can decide whether it counts
+	WarnOnTiming bool               // a timing failure does not fail the test
+
 	// The sweeps of such a test fill in these fields.
 	Touched    string // the first thing that a run has used that is not simulated
 	UsedServer bool   // a run has dialed a local server
@@ -160,7 +164,7 @@ func (s *Sweep) noteSchedules(covered *protocol.Schedules) {
 	covered.Random = s.summary.Runs - s.summary.Pins - s.summary.GivenUp
 	covered.Stopped, covered.RaceDetector = s.watchdog.hasCut, s.hasRaceDetector()
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
-	if !s.t.Failed() && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
+	if !s.t.Failed() && len(s.findings) == 0 && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
 		s.summary.Schedules = covered
 	}
 }
@@ -180,7 +184,7 @@ func (s *Sweep) giveUp() {
 	s.gaveUp = true
 }
 
-// classify finds the class of a failure of an ordinary test, and notes the finding. x is its recorded run.
+// classify finds the class of a failure of an ordinary test. x is its recorded run.
 func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result) triage.Verdict {
 	t.Helper()
 	if small != nil && small.Run.Failure != nil && failure.Identity(small.Run.Failure) == failure.Identity(f) {
@@ -198,14 +202,65 @@ func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *
 	if verdict.Class == protocol.Chance {
 		verdict.Why = triage.WhichChance(s.known().Isolate(try, f), x, f)
 	}
-	s.findings = append(s.findings, triage.FindingOf(f, verdict))
 	return verdict
+}
+
+// toldBefore returns the test that has reported the cause of a failure already, with the verdict on this failure. It
+// returns "" if the failure must be shrunk. x is its recorded run.
+func (s *Sweep) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Failure) (test string, v triage.Verdict) {
+	t.Helper()
+	o := s.opt.Ordinary
+	mayChangeClass := !j.search && triage.ClassOfKind(f) == "" // shrinking a random schedule can show that it needs no stall
+	if o == nil || o.ExactClass && mayChangeClass {
+		return "", v
+	}
+	cause := triage.FindingOf(f, v).Cause
+	if !slices.ContainsFunc(o.Told, func(told protocol.Failure) bool { return told.Cause == cause || told.Timer != "" }) {
+		return "", v
+	}
+	v = s.classify(t, x, f, nil)
+	found := triage.FindingOf(f, v)
+	for _, told := range o.Told {
+		if found.HasCauseOf(told.Finding) {
+			return told.Test, v
+		}
+	}
+	return "", v
+}
+
+// noteFinding notes the finding of an ordinary test. sameAs is the result of toldBefore.
+func (s *Sweep) noteFinding(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result, sameAs string, v triage.Verdict) triage.Verdict {
+	t.Helper()
+	found := protocol.Finding{
+		Class:      protocol.Unclassified,
+		Signature:  failure.Signature(f),
+		Cause:      failure.Signature(f),
+		Headline:   failure.OneLine(f),
+		Indistinct: "its class is not known",
+	}
+	s.reporter.Contain("classifying the failure", func() {
+		if sameAs == "" {
+			v = s.classify(t, x, f, small)
+		}
+		found = triage.FindingOf(f, v)
+	})
+	found.SameAs, v.Class = sameAs, found.Class
+	s.findings = append(s.findings, found)
+	return v
+}
+
+// isOnlyWarning reports whether the latest finding does not fail the test.
+func (s *Sweep) isOnlyWarning() bool {
+	o := s.opt.Ordinary
+	return o != nil && o.WarnOnTiming && s.findings[len(s.findings)-1].Class == protocol.Timing
 }
 
 // tellUnshrunk tells of a failure before it is shrunk, which can take long.
 func (s *Sweep) tellUnshrunk(j job, f *kernel.Failure) {
 	if o := s.opt.Ordinary; o != nil && o.Tell != nil {
-		o.Tell(protocol.Failure{Text: fmt.Sprintf("faultline: %s\nreplay:   %s", artifact.Visible(failure.OneLine(f)), s.replayCommand(j))})
+		found := protocol.Finding{Headline: failure.OneLine(f), Cause: failure.Signature(f), Replay: s.replayCommand(j)}
+		found.Text = fmt.Sprintf("faultline: %s\nreplay:   %s", artifact.Visible(found.Headline), found.Replay)
+		o.Tell(protocol.Failure{Finding: found})
 	}
 }
 
@@ -215,7 +270,9 @@ func (s *Sweep) tellFinding(j job, x *run.Result, small *shrinker.Result, text s
 	if o == nil || o.Tell == nil {
 		return
 	}
-	f := protocol.Failure{Finding: s.findings[len(s.findings)-1], Text: text, Replay: s.replayCommand(j)}
+	found := &s.findings[len(s.findings)-1]
+	found.Text, found.Replay = text, s.replayCommand(j)
+	f := protocol.Failure{Finding: *found}
 	if small != nil {
 		x = small.Run
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -136,7 +135,10 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		s.resumeShrink(t, j, r, full, x.Failure)
 		return
 	}
-	t.Error(s.explain(t, j, r, full, x.Failure))
+	t.Log(s.explain(t, j, r, full, x.Failure))
+	if !s.isOnlyWarning() {
+		t.Fail()
+	}
 	s.results(t, j, x)
 }
 
@@ -146,11 +148,14 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	t.Helper()
 	s.tellUnshrunk(j, f)
 	contain := s.reporter.Contain
-	var note string
+	var note, sameAs string
+	var verdict triage.Verdict
 	var progress func(summary string) // nil unless the failure is to be shrunk
 	contain("shrinking", func() {
 		if first := s.summary.Found(f, j.faultKind(), j.name); first != "" {
 			note = "it is the same failure as that of " + first
+		} else if sameAs, verdict = s.toldBefore(t, j, full, f); sameAs != "" {
+			note = "it has the same cause as a failure of " + sameAs
 		} else if note = s.shrunkBefore(j, f); note == "" && s.canShrink(full, f) {
 			progress = announce(t, f, s.replayCommand(j))
 		} else {
@@ -180,15 +185,8 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 
 	contain("giving the check more time", func() { described.Overtime = s.giveMoreTime(t, r, full, f) })
 
-	verdict := triage.Verdict{Class: protocol.Unclassified}
-	if s.opt.Ordinary != nil && !contain("classifying the failure", func() { verdict = s.classify(t, full, f, small) }) {
-		s.findings = append(s.findings, protocol.Finding{
-			Class:      verdict.Class,
-			Signature:  failure.Signature(f),
-			Cause:      failure.Signature(f),
-			Headline:   failure.OneLine(f),
-			Indistinct: "its class is not known",
-		})
+	if s.opt.Ordinary != nil {
+		verdict = s.noteFinding(t, full, f, small, sameAs, verdict)
 	}
 	text := report.PlainFailureText(described, f, left)
 	contain("describing the failure", func() {

@@ -4,6 +4,7 @@ package triage
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"time"
 
@@ -25,10 +26,16 @@ type Try func(run.Config) *run.Result
 type Verdict struct {
 	Class protocol.Class
 	Why   string        // a sentence; empty if the kind of the failure decides its class
-	Delay time.Duration // for how long a timing failure needs goroutines to be held up
+	Delay time.Duration // for how long the failure needs goroutines to be held up
+	Timer string        // where the timer was set that overtakes them; may be empty
 
-	frequency frequency // of a failure whose class does not say how often it occurs
+	frequency frequency      // of a failure whose class does not say how often it occurs
+	former    protocol.Class // see protocol.Finding.Former
+	stuck     runtime.Frame  // where a goroutine waits forever, if that has failed a check
 }
+
+// Always reports whether no schedule was found without the failure.
+func (v Verdict) Always() bool { return v.frequency == always || v.Class == protocol.Alone }
 
 // frequency says in which schedules a failure occurs.
 type frequency int
@@ -45,6 +52,9 @@ func ClassOfKind(f *kernel.Failure) protocol.Class {
 	case simgo.KindRace:
 		return protocol.DataRace
 	case simgo.KindDeadlock:
+		if f.Facts != nil && f.Facts.BehindLeak {
+			return protocol.Leak
+		}
 		return protocol.Deadlock
 	case simgo.KindLeak:
 		return protocol.Leak
@@ -66,13 +76,13 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	case x.System == nil, x.Interrupted, f.Kind == failure.KindTimeout:
 		return Verdict{Class: protocol.Hang}
 	case class != "":
-		return Verdict{Class: class, frequency: frequencyOf(try, f)}
+		return classifyByKind(try, x, f)
 	case fails(&fault.Schedule{}):
 		return classifyDefault(try, f)
 	}
 	schedule := x.System.Schedule()
-	if len(delaysOf(x.System, schedule)) > 0 && !fails(withStallsUpTo(schedule, shortestStall)) {
-		return timing(delaysOf(x.System, shortenStalls(schedule, fails)))
+	if short := neededStalls(try, x); short != nil {
+		return classifyStalls(try, x, f, short)
 	}
 	if slices.ContainsFunc(schedule.Choices, ofScheduler) && !fails(inDefaultOrder(schedule)) {
 		if slices.ContainsFunc(schedule.Choices, func(c kernel.Choice) bool { return c.Point == local.HoldPoint }) {
@@ -81,6 +91,36 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
 	}
 	return chance()
+}
+
+// classifyByKind returns the verdict on a deadlock, a leak or a hang.
+func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
+	v := Verdict{Class: ClassOfKind(f), frequency: frequencyOf(try, f), former: formerOfKind(f)}
+	if v.Class != protocol.Hang && v.frequency == rarely && x.Sim().Level() == kernel.LevelFull {
+		if short := neededStalls(try, x); short != nil {
+			v.Delay = timing(delaysOf(x.System, short)).Delay
+		}
+	}
+	return v
+}
+
+// formerOfKind returns the class that files of accepted failures can have for a failure in place of [ClassOfKind], or "".
+func formerOfKind(f *kernel.Failure) protocol.Class {
+	if f.Kind == simgo.KindDeadlock && ClassOfKind(f) == protocol.Leak {
+		return protocol.Deadlock
+	}
+	return ""
+}
+
+// neededStalls returns the schedule of a recorded run with its stalls as short as they can be. It returns nil if the
+// failure needs no goroutine to be held up.
+func neededStalls(try Try, x *run.Result) *fault.Schedule {
+	fails := func(s *fault.Schedule) bool { return replay(try, s).Failure != nil }
+	schedule := x.System.Schedule()
+	if len(delaysOf(x.System, schedule)) == 0 || fails(withStallsUpTo(schedule, shortestStall)) {
+		return nil
+	}
+	return shortenStalls(schedule, fails)
 }
 
 func chance() Verdict {

@@ -28,12 +28,19 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Signature:  s.String(),
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
 		Headline:   headline(f),
-		Always:     v.frequency == always || v.Class == protocol.Alone,
+		Always:     v.Always(),
+		Former:     v.former,
+		Delay:      v.Delay,
+		Timer:      v.Timer,
 		Indistinct: whyIndistinct(f),
 	}
 	found.File, found.Line = blamedLine(f)
 	if f.Kind == failure.KindUser { // two checks can have the same source text
 		found.Cause += fmt.Sprintf("%s%s:%d", separator, filepath.Base(found.File), found.Line)
+	}
+	if v.stuck.File != "" {
+		found.File, found.Line = sourcePath(v.stuck), v.stuck.Line
+		found.Headline = fmt.Sprintf("a goroutine waits forever at %s:%d; %s", filepath.Base(found.File), found.Line, found.Headline)
 	}
 	if v.Delay > 0 {
 		found.Headline += fmt.Sprintf(" (held up for %v)", rounded(v.Delay))

@@ -159,7 +159,7 @@ func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
 	if len(fitting) > 0 {
 		for _, v := range k.possibleVerdicts(k.Isolate(try, f), c, x, fitting) {
 			for _, e := range fitting {
-				if e.Class == v.Class && v.frequency <= coveredFrequency(e) {
+				if hasClassOf(e, v.Class, v.former) && v.frequency <= coveredFrequency(e) {
 					k.meet(f, v, e)
 					covered = true
 				}
@@ -176,7 +176,7 @@ func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
 // meet notes that an excuse has covered a failure.
 func (k *Known) meet(f *kernel.Failure, v Verdict, e protocol.Excuse) {
 	found := FindingOf(f, v)
-	i := slices.IndexFunc(k.met, func(m protocol.Excused) bool { return m.Class == e.Class && m.Signature == found.Signature })
+	i := slices.IndexFunc(k.met, func(m protocol.Excused) bool { return m.Class == found.Class && m.Signature == found.Signature })
 	if i < 0 {
 		i, k.met = len(k.met), append(k.met, protocol.Excused{Finding: found})
 	}
@@ -192,36 +192,34 @@ func (k *Known) possibleVerdicts(try Try, c run.Config, x *run.Result, fitting [
 	isForEverySchedule := func(e protocol.Excuse) bool { return parseSignature(e.Signature).frequency == always }
 	switch class := ClassOfKind(f); {
 	case class != "" && slices.ContainsFunc(fitting, isForEverySchedule): // no run could change the result
-		return []Verdict{{Class: class, frequency: always}}
+		return []Verdict{{Class: class, frequency: always, former: formerOfKind(f)}}
 	case class != "":
 		return []Verdict{Classify(try, x, f)}
 	case replay(try, &fault.Schedule{}).Failure != nil:
 		return []Verdict{{Class: protocol.Alone}, classifyDefault(try, f)}
 	}
 	for _, e := range fitting {
-		if e.Confirmed && (e.Class != protocol.Timing || x.System.Stalled) {
+		needsStall := e.Class == protocol.Timing || e.Class == protocol.Deadlock
+		if e.Confirmed && (!needsStall || x.System.Stalled) {
 			verdicts = append(verdicts, Verdict{Class: e.Class})
 		}
 	}
-	for _, class := range k.possibleClasses(try, c, x) {
-		verdicts = append(verdicts, Verdict{Class: class})
-	}
-	return verdicts
+	return append(verdicts, k.rareVerdicts(try, c, x)...)
 }
 
-// possibleClasses returns the classes that a failure can have which the default schedule does not have.
-func (k *Known) possibleClasses(try Try, c run.Config, x *run.Result) []protocol.Class {
+// rareVerdicts returns the verdicts that a failure can have which the default schedule does not have.
+func (k *Known) rareVerdicts(try Try, c run.Config, x *run.Result) []Verdict {
 	// The systematic search has shown the failure without a stall. Stalls and seeds can then bring about the same order.
 	isExplained := k.covered[occurrence{identity: failure.Identity(x.Failure)}]
 	switch {
 	case !isExplained && k.random && replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
-		return []protocol.Class{protocol.Chance}
+		return []Verdict{{Class: protocol.Chance}}
 	case !isExplained: // if shrinking gives it another class, the excuse is confirmed afterward
-		return []protocol.Class{Classify(try, try(recording(c)), x.Failure).Class}
+		return []Verdict{Classify(try, try(recording(c)), x.Failure)}
 	case x.System.Stalled:
-		return []protocol.Class{protocol.Order, protocol.Chance, protocol.Timing}
+		return []Verdict{{Class: protocol.Order}, {Class: protocol.Chance}, {Class: protocol.Timing}}
 	}
-	return []protocol.Class{protocol.Order, protocol.Chance}
+	return []Verdict{{Class: protocol.Order}, {Class: protocol.Chance}}
 }
 
 // recording returns how to repeat a run that has ended, with a full trace.

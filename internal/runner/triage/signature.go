@@ -122,7 +122,12 @@ func Covers(e protocol.Excuse, found protocol.Finding) bool {
 	if brief := failure.Upgraded(e.Signature); strings.Contains(separator+now.whole+separator, separator+brief+separator) {
 		now.brief = brief
 	}
-	return found.Class == e.Class && now.fits(e) && now.frequency <= coveredFrequency(e)
+	return hasClassOf(e, found.Class, found.Former) && now.fits(e) && now.frequency <= coveredFrequency(e)
+}
+
+// hasClassOf reports whether an excuse has the class of a failure. An entry may be older than a correction of that class.
+func hasClassOf(e protocol.Excuse, class, former protocol.Class) bool {
+	return e.Class == class || e.Class == former && e.Entry != ""
 }
 
 // coveredFrequency returns how often the failure of an excuse may occur. A brief signature does not say. Most leaks occur

@@ -42,7 +42,7 @@ func (u *Test) noteFailure(test string) {
 		return
 	}
 	if u.noted == nil {
-		u.noted = map[string]bool{}
+		u.noted, u.failedAt = map[string]bool{}, u.sim.Now()
 	}
 	u.aborted = u.aborted || callsMethod(stack, "FailNow")
 	for _, c := range u.checksOf(test, stack) {

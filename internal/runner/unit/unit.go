@@ -85,6 +85,9 @@ type Test struct {
 	aborted bool            // a check has called FailNow
 	output  output
 
+	failedAt kernel.Time   // of the first check
+	stuck    runtime.Frame // see run.Tally.Stuck
+
 	began     bool
 	ended     bool        // the test and its cleanups have
 	endedAt   kernel.Time // then
@@ -180,6 +183,9 @@ func (u *Test) beforeExit(code int) {
 	if code != 0 || !u.ended {
 		u.exitStack = callers()
 	}
+	if len(u.checks) > 0 {
+		u.stuck = u.runtime.StuckAfterStall(u.failedAt, u.Ending)
+	}
 	if !u.ended || u.lingering || code != 0 || len(u.failed) > 0 {
 		return
 	}
@@ -204,7 +210,7 @@ func (u *Test) beforeExit(code int) {
 }
 
 func (u *Test) inspectLeaks(p *simgo.Process) {
-	u.runtime.Inspect(-1)
+	u.runtime.InspectAfterTest()
 	if u.IsDefault {
 		u.Ending = u.runtime.Ended()
 		return
@@ -237,9 +243,6 @@ func (u *Test) Simulate(until kernel.Time) kernel.Result {
 	}
 	u.noteRefusedCall(f)
 	u.noteSubtest(f)
-	if f.Kind == simgo.KindLeak {
-		f.Message += "\n\nend them before the test ends, or allow leaks with " + u.either("Options.Leaks", "--leaks=warn")
-	}
 	log := u.Log(func(test string) bool { return u.concerns(test) && (len(u.failed) == 0 || u.HasFailed(test)) })
 	if first, _, _ := strings.Cut(f.Message, "\n"); log == first || log == "=== "+f.Check+"\n"+first {
 		log = ""
@@ -265,6 +268,7 @@ func (u *Test) HasPassed() bool { return u.lingering }
 // Tally notes how the run has gone, after it has ended.
 func (u *Test) Tally(t *run.Tally) {
 	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.checks) > 0
+	t.Stuck = u.stuck
 	t.UsedServer, t.Hint = u.usedServer(), u.serverHint()
 	if u.Body == nil { // a body cannot run on the real machine
 		t.Touched, t.Refusal = u.Touched(), u.Refusal()

@@ -158,6 +158,9 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	}
 	p.Runtime.Silent = c.Silent
 	p.Runtime.LimitStalls(maxDelay)
+	if c.StopClocks {
+		p.Runtime.StopClocksInStalls(c.Replay.Choices)
+	}
 	if c.Alternatives != nil {
 		p.Runtime.ListAlternatives(c.Alternatives)
 	}

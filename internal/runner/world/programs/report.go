@@ -22,6 +22,7 @@ func (p *Set) Report(x *run.Result) {
 	s.HasPrograms = p.Any()
 	if p.Runtime != nil {
 		s.Stalled, x.Interrupted = p.Runtime.Stalled(), p.Runtime.Interrupted()
+		s.Overtakers = p.Runtime.Overtakers()
 	}
 	if p.Any() {
 		s.ProgramWork += p.Runtime.Work() + p.Files.Work()

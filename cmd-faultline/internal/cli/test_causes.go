@@ -1,0 +1,143 @@
+package cli
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+// cause is a failure with all the tests that have it.
+type cause struct {
+	protocol.Finding // the first of its failures that was shrunk
+	pkg              string
+	tests            []string
+	failures         []protocol.Finding
+}
+
+// section is a part of the list of causes.
+type section int
+
+const (
+	likelyBugs section = iota
+	otherFailures
+	fragileTests
+	leftOver
+)
+
+var sectionHeadings = [...]string{
+	likelyBugs:    "likely bugs:",
+	otherFailures: "other failures:",
+	fragileTests:  "fragile tests, which a busy machine can fail (--timing=warn makes them warnings):",
+	leftOver:      "goroutines that are left over in every run:",
+}
+
+func (c *cause) section() section {
+	switch c.Class {
+	case protocol.Timing:
+		return fragileTests
+	case protocol.Native, protocol.Alone, protocol.Nondeterminism, protocol.Unclassified:
+		return otherFailures
+	case protocol.Leak:
+		if !slices.ContainsFunc(c.failures, func(f protocol.Finding) bool { return !f.Always }) {
+			return leftOver
+		}
+	default:
+	}
+	return likelyBugs
+}
+
+// causesOf groups the new failures by cause, bugs first. A bug that needs no stall is the most likely to happen.
+func causesOf(outcomes []protocol.Outcome) []*cause {
+	causes := groupByCause(outcomes, withoutEchoes)
+	rank := func(c *cause) []int {
+		return []int{int(c.section()), cmp.Compare(c.Delay, 0), slices.Index(protocol.Classes(), c.Class)}
+	}
+	slices.SortStableFunc(causes, func(a, b *cause) int { return slices.Compare(rank(a), rank(b)) })
+	return causes
+}
+
+// withoutEchoes returns the findings of a test, without the leak of a goroutine that it also has as a deadlock.
+func withoutEchoes(o protocol.Outcome) []protocol.Finding {
+	return slices.DeleteFunc(slices.Clone(o.Findings), func(leak protocol.Finding) bool {
+		return leak.Class == protocol.Leak && leak.File != "" && slices.ContainsFunc(o.Findings, func(f protocol.Finding) bool {
+			return f.Class == protocol.Deadlock && f.File == leak.File && f.Line == leak.Line
+		})
+	})
+}
+
+func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome) []protocol.Finding) (causes []*cause) {
+	for _, o := range outcomes {
+		for _, f := range findingsOf(o) {
+			i := slices.IndexFunc(causes, func(c *cause) bool { return c.pkg == o.Package && slices.ContainsFunc(c.failures, f.HasCauseOf) })
+			if i < 0 {
+				i, causes = len(causes), append(causes, &cause{Finding: f, pkg: o.Package})
+			}
+			c := causes[i]
+			c.failures = append(c.failures, f)
+			if c.SameAs != "" {
+				c.Finding = f
+			}
+			if !slices.Contains(c.tests, o.Test) {
+				c.tests = append(c.tests, o.Test)
+			}
+		}
+	}
+	return causes
+}
+
+// writeCauses lists sorted causes. If the output of go test has the reports of likely bugs among other reports, it
+// repeats them.
+func writeCauses(w io.Writer, causes []*cause) {
+	if len(causes) == 0 {
+		return
+	}
+	failures := 0
+	for _, c := range causes {
+		failures += len(c.failures)
+	}
+	writeLine(w, "faultline: %s with %s:", human.Plural(failures, "failure"), human.Plural(len(causes), "cause"))
+	last := causes[len(causes)-1].section()
+	hasSections := causes[0].section() != last || last >= fragileTests
+	for i, c := range causes {
+		if hasSections && (i == 0 || causes[i-1].section() != c.section()) {
+			writeLine(w, "%s", sectionHeadings[c.section()])
+		}
+		c.write(w)
+		if hasSections && c.section() == likelyBugs && c.Text != "" {
+			for line := range strings.Lines(strings.TrimPrefix(c.Text, "faultline: "+string(c.Class)+": ") + "\n") {
+				fmt.Fprintln(w, strings.TrimRight("      "+line, " \n")) // the report has escaped the user's text
+			}
+		}
+	}
+}
+
+func (c *cause) write(w io.Writer) {
+	mostTests := 4
+	if c.section() == likelyBugs {
+		mostTests = 20
+	}
+	writeLine(w, "  %s: %s", c.Class, strings.Join(strings.Fields(c.Headline), " "))
+	writeLine(w, "      in %s %s", c.pkg, human.List(c.tests, mostTests))
+	if c.Timer != "" {
+		writeLine(w, "      the timer from %s fires first", c.Timer)
+	}
+	if c.Indistinct != "" {
+		writeLine(w, "      it cannot be accepted, because the entry would hide other failures: %s", c.Indistinct)
+	}
+}
+
+// writeFragile lists the timing failures that --timing=warn has made warnings.
+func writeFragile(w io.Writer, outcomes []protocol.Outcome) {
+	causes := groupByCause(outcomes, func(o protocol.Outcome) []protocol.Finding { return o.Fragile })
+	if len(causes) > 0 {
+		writeLine(w, "warning: fragile tests, which a busy machine can fail:")
+	}
+	for _, c := range causes {
+		c.write(w)
+	}
+}

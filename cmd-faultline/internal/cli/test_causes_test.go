@@ -1,0 +1,40 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+func TestSummaryPutsBugsFirst(t *testing.T) {
+	outcomes := []protocol.Outcome{
+		{Package: "p", Test: "TestA", Findings: []protocol.Finding{
+			{Class: protocol.Leak, Cause: "worker", Headline: "a worker stays", Always: true},
+			{Class: protocol.Timing, Cause: "first check", Headline: "too early", Timer: "clock.go:9"},
+		}},
+		{Package: "p", Test: "TestB", Findings: []protocol.Finding{
+			{Class: protocol.Timing, Cause: "second check", Timer: "clock.go:9"},
+			{Class: protocol.Leak, Cause: "sender", Headline: "a sender stays", Text: "faultline: leak: its story\n"},
+		}},
+	}
+	const want = `faultline: 4 failures with 3 causes:
+likely bugs:
+  leak: a sender stays
+      in p TestB
+      its story
+
+fragile tests, which a busy machine can fail (--timing=warn makes them warnings):
+  timing: too early
+      in p TestA, TestB
+      the timer from clock.go:9 fires first
+goroutines that are left over in every run:
+  leak: a worker stays
+      in p TestA
+`
+	var got strings.Builder
+	writeCauses(&got, causesOf(outcomes))
+	if got.String() != want {
+		t.Errorf("got\n%s\nwant\n%s", &got, want)
+	}
+}

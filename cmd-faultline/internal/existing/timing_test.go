@@ -1,0 +1,62 @@
+package existing
+
+import (
+	"maps"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+func TestWarningsHideNoRace(t *testing.T) {
+	result, out := run(t, quickModule(t, "timing"), "--timing=warn", "--leaks=warn")
+	const order = string(protocol.Order)
+	want := map[string]string{
+		"TestRaceWithOwnTimer":     order,
+		"TestRaceWithNetwork":      order,
+		"TestPanicAfterSleep":      order,
+		"TestRaceBehindShortSleep": order,
+		"TestLostWakeUp":           "deadlock",
+		"TestLockIsNeverReleased":  "deadlock",
+	}
+	if got := classes(result); !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v\n%s", got, want, out)
+	}
+	for _, o := range result.Outcomes {
+		isFragile := strings.HasPrefix(o.Test, "TestFragile") && o.Test != "TestFragileTable"
+		if (o.Status == protocol.Failed) != (want[o.Test] != "") || isFragile && len(o.Fragile) == 0 {
+			t.Errorf("%s has %s, with %d warnings", o.Test, o.Status, len(o.Fragile))
+		}
+	}
+}
+
+func TestOneCauseIsShrunkAndToldOnce(t *testing.T) {
+	result, out := run(t, quickModule(t, "timing"), "-run=TestFragileTable", "-parallel=1")
+	var all, shrunk int
+	for _, o := range result.Outcomes {
+		for _, f := range o.Findings {
+			all++
+			if f.SameAs == "" {
+				shrunk++
+			}
+		}
+	}
+	if all != 6 || shrunk != 1 || strings.Count(out, "the test fails only if") != 1 {
+		t.Errorf("%d of %d failures were shrunk, want 1 of 6 and one report:\n%s", shrunk, all, out)
+	}
+}
+
+func TestEntriesOutliveACorrectedClass(t *testing.T) {
+	dir := quickModule(t, "timing")
+	const tests = "-run=TestRaceWith|TestLostWakeUp|TestLeftBehind"
+	run(t, dir, tests, "--accept")
+	edit(t, filepath.Join(dir, accepted.FileName),
+		"| order of goroutines |", "| timing |",
+		"TestLostWakeUp | deadlock |", "TestLostWakeUp | timing |",
+		"TestLeftBehindALock | leak |", "TestLeftBehindALock | deadlock |")
+	if result, out := run(t, dir, tests); result.Failed || len(result.Stale) > 0 {
+		t.Errorf("entries with the former classes are red, or stale (%v):\n%s", result.Stale, out)
+	}
+}

@@ -1,0 +1,72 @@
+package triage
+
+import (
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// classifyStalls tells a race from a test that is only fragile. short is the schedule of x with the shortest stalls
+// that have the failure.
+func classifyStalls(try Try, x *run.Result, f *kernel.Failure, short *fault.Schedule) Verdict {
+	v := timing(delaysOf(x.System, short))
+	seen := try(run.Config{Seed: short.Seed, Replay: short, Level: kernel.LevelFull, Silent: true}).System
+	if seen == nil {
+		return v
+	}
+	timer := decisiveTimer(seen.Overtakers)
+	race := Verdict{Class: protocol.Order, Delay: v.Delay, former: protocol.Timing, stuck: seen.Tally.Stuck}
+	switch {
+	case race.stuck.File != "":
+		race.Class = protocol.Deadlock
+		race.Why = fmt.Sprintf("a goroutine that was held up for %v then waits forever at %s:%d, and the test fails",
+			rounded(v.Delay), filepath.Base(race.stuck.File), race.stuck.Line)
+	case failsWithStoppedClocks(try, short) || failsWithStoppedClocks(try, x.System.Schedule()):
+		race.Why = "the test fails only if the I/O of other goroutines overtakes a goroutine; no timer has a part in that"
+	case timer.InCode && stallsInCode(seen, short):
+		race.Why = fmt.Sprintf("the test fails only if the code's own timer from %s overtakes a goroutine", timer.At)
+	case panicsInCode(f) && stallsInCode(seen, short):
+		race.Why = fmt.Sprintf("the code panics if a goroutine is held up in it; %v is enough", rounded(v.Delay))
+	default:
+		v.Timer = timer.At
+		return v
+	}
+	return race
+}
+
+func failsWithStoppedClocks(try Try, s *fault.Schedule) bool {
+	x := try(run.Config{Seed: s.Seed, Replay: s, Silent: true, StopClocks: true})
+	return x.System != nil && x.Failure != nil
+}
+
+// decisiveTimer returns the last timer that a test or a dependency has set, or else the last timer of the code. The
+// code's tickers also fire during a stall that only outlasts the test's sleep. The result is zero without any timer.
+func decisiveTimer(overtakers []simgo.Overtaker) (decisive simgo.Overtaker) {
+	for _, timer := range overtakers {
+		if !timer.InCode || decisive.InCode || decisive.At == "" {
+			decisive = timer
+		}
+	}
+	return decisive
+}
+
+// stallsInCode reports whether a schedule holds up a goroutine outside of the test's files. Otherwise the test itself is late.
+func stallsInCode(system *run.System, s *fault.Schedule) bool {
+	return slices.ContainsFunc(s.Choices, func(c kernel.Choice) bool {
+		at := system.Words.ProgramOrigin(c).At
+		return simgo.IsStall(c) && at != "" && !strings.Contains(at, "_test.go:")
+	})
+}
+
+func panicsInCode(f *kernel.Failure) bool {
+	places := failure.Places(f)
+	return f.Kind == kernel.KindPanic && len(places) > 0 && !strings.HasSuffix(places[0].File, "_test.go") && !failure.InDependency(places[0])
+}
