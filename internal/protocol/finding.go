@@ -32,6 +32,16 @@ func (f Finding) HasCauseOf(other Finding) bool {
 	return f.Class == other.Class && (f.Cause == other.Cause || f.Timer != "" && f.Timer == other.Timer)
 }
 
+// IsLikelyBug reports whether a failure more likely comes from the code than from a flaw of its test.
+func (f Finding) IsLikelyBug() bool {
+	switch f.Class {
+	case DataRace, Deadlock, Order, Hang, Chance:
+		return true
+	default:
+		return f.Class == Leak && !f.Always
+	}
+}
+
 // Brief returns what stands in place of the report, if another test's report tells the cause.
 func (f Finding) Brief(other string) string {
 	text := "faultline: " + string(f.Class) + ": " + f.Headline + ", as in " + other + "\n"

@@ -38,6 +38,7 @@ var baselines = []baseline{
 	{commit: "cac72d79", files: openOldProgramFiles},
 	{commit: "b6fc9b69", files: openOldSwitchFiles, upgrades: true, lacks: []string{"internal/runner"}},
 	{commit: "90dfeadd", files: openOldAcceptedFiles, upgrades: true},
+	{commit: "68c72da2", files: openOldSiteFiles, upgrades: true},
 }
 
 func main() {

@@ -37,18 +37,15 @@ var sectionHeadings = [...]string{
 }
 
 func (c *cause) section() section {
-	switch c.Class {
-	case protocol.Timing:
+	switch {
+	case slices.ContainsFunc(c.failures, protocol.Finding.IsLikelyBug):
+		return likelyBugs
+	case c.Class == protocol.Timing:
 		return fragileTests
-	case protocol.Native, protocol.Alone, protocol.Nondeterminism, protocol.Unclassified:
-		return otherFailures
-	case protocol.Leak:
-		if !slices.ContainsFunc(c.failures, func(f protocol.Finding) bool { return !f.Always }) {
-			return leftOver
-		}
-	default:
+	case c.Class == protocol.Leak:
+		return leftOver
 	}
-	return likelyBugs
+	return otherFailures
 }
 
 // causesOf groups the new failures by cause, bugs first. A bug that needs no stall is the most likely to happen.
