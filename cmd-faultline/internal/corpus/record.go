@@ -85,6 +85,7 @@ func (r *record) compare(outcomes []protocol.Outcome, passes map[testID]bool) (l
 		case r.has("bug", function):
 		case o.Status == protocol.Failed:
 			add("fails", function, describeFailure(o, hasRun && !passed))
+		case o.NotSimulated == protocol.WithItsParent:
 		case o.NotSimulated != "" && strings.HasPrefix(function, "Test") && r.recorded != "failures":
 			add("aside", function, o.NotSimulated)
 		case o.Status == protocol.Passed && o.NotSimulated == "" && hasRun && !passed && !r.has("fails", function):
