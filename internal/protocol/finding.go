@@ -32,6 +32,11 @@ func (f Finding) HasCauseOf(other Finding) bool {
 	return f.Class == other.Class && (f.Cause == other.Cause || f.Timer != "" && f.Timer == other.Timer)
 }
 
+// Echoes reports whether a failure is only the leak of a goroutine that another failure of its test has as a deadlock.
+func (f Finding) Echoes(other Finding) bool {
+	return f.Class == Leak && other.Class == Deadlock && f.File != "" && f.File == other.File && f.Line == other.Line
+}
+
 // IsLikelyBug reports whether a failure more likely comes from the code than from a flaw of its test.
 func (f Finding) IsLikelyBug() bool {
 	switch f.Class {

@@ -60,11 +60,7 @@ func causesOf(outcomes []protocol.Outcome) []*cause {
 
 // withoutEchoes returns the findings of a test, without the leak of a goroutine that it also has as a deadlock.
 func withoutEchoes(o protocol.Outcome) []protocol.Finding {
-	return slices.DeleteFunc(slices.Clone(o.Findings), func(leak protocol.Finding) bool {
-		return leak.Class == protocol.Leak && leak.File != "" && slices.ContainsFunc(o.Findings, func(f protocol.Finding) bool {
-			return f.Class == protocol.Deadlock && f.File == leak.File && f.Line == leak.Line
-		})
-	})
+	return slices.DeleteFunc(slices.Clone(o.Findings), func(f protocol.Finding) bool { return slices.ContainsFunc(o.Findings, f.Echoes) })
 }
 
 func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome) []protocol.Finding) (causes []*cause) {

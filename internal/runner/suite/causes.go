@@ -47,15 +47,17 @@ func (c *causes) withoutRepeats(n *node) string {
 	output := n.output
 	for _, f := range slices.Concat(n.result.Fragile, n.result.Findings) {
 		other := f.SameAs
+		f.Headline = artifact.Visible(f.Headline)
 		if i := slices.IndexFunc(c.shown, func(shown protocol.Failure) bool { return f.HasCauseOf(shown.Finding) }); i >= 0 {
 			other = c.shown[i].Test
 		}
 		switch {
 		case f.Text == "":
+		case slices.ContainsFunc(n.result.Findings, f.Echoes):
+			output = strings.Replace(output, f.Text, f.Brief("the deadlock below"), 1)
 		case other == "":
 			c.shown = append(c.shown, protocol.Failure{Finding: f, Test: n.name()})
 		default:
-			f.Headline = artifact.Visible(f.Headline)
 			output = strings.Replace(output, f.Text, f.Brief(other), 1)
 		}
 	}

@@ -52,6 +52,8 @@ type Ordinary struct {
 	watchdog    *watchdog
 	baseSeed    uint64 // of that plan
 	wasCutShort bool   // its default schedule has failed
+
+	lastFailed *fault.Schedule // the enumerated schedule that has ended that sweep; may be nil
 }
 
 // watching returns an executor that notes what its runs touch. A run that the simulation cannot go on with has no verdict,
@@ -134,7 +136,28 @@ func (s *Sweep) repeatDefault() {
 	if !s.defaultFailed || s.summary.Failed > 0 || s.late || !s.env.OwnSeeds() && !s.jobs.enumerates {
 		return
 	}
-	a := &attempt{job: enumeratedJob(&fault.Schedule{})}
+	s.repeat(&fault.Schedule{})
+}
+
+// failsAgain repeats the enumerated schedule that has ended the previous sweep, because its known failure can hide another.
+// The reduced search moves on with each run, so it does not propose that schedule again.
+func (s *Sweep) failsAgain() bool {
+	s.t.Helper()
+	o := s.opt.Ordinary
+	if o == nil || o.lastFailed == nil {
+		return false
+	}
+	s.repeat(o.lastFailed)
+	if len(s.findings) == 0 {
+		o.lastFailed = nil
+	}
+	return o.lastFailed != nil
+}
+
+// repeat runs an enumerated schedule outside of the plan, and reports its failure.
+func (s *Sweep) repeat(schedule *fault.Schedule) {
+	s.t.Helper()
+	a := &attempt{job: enumeratedJob(schedule)}
 	a.recipe = s.recipe(a.job)
 	a.run = s.try(s.t, a.recipe, false)
 	if !a.passed() {

@@ -167,6 +167,9 @@ func (d *driver) conclude(t *testing.T, a *attempt) {
 		d.isOver = (t.Failed() || len(d.findings) > findings) && !d.opt.KeepGoing
 		if d.isOver && d.opt.Ordinary != nil { // the next sweep knows the failure, and can see what the failure hides
 			d.plan.Retry(a.outcome)
+			if a.job.search {
+				d.opt.Ordinary.lastFailed = a.job.replay
+			}
 		} else {
 			d.learn(a)
 		}

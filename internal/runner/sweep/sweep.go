@@ -188,7 +188,9 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	defer func() { s.workers.close() }()
 	s.start, s.shown = time.Now(), time.Now()
 	d := s.newDriver()
-	d.runAll()
+	if !s.failsAgain() {
+		d.runAll()
+	}
 	if s.unavailable != nil {
 		return s.unavailable
 	}
