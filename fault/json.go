@@ -49,6 +49,9 @@ func (s *Schedule) Encode() []byte {
 	if s.Quiet != 0 {
 		fmt.Fprintf(&b, "  \"quiet\": %q,\n", s.Quiet)
 	}
+	if s.Revision != 0 {
+		fmt.Fprintf(&b, "  \"revision\": %d,\n", s.Revision)
+	}
 	if s.Shrunk {
 		b.WriteString("  \"shrunk\": true,\n")
 	}
@@ -141,6 +144,8 @@ func checkReserved(d strictjson.Document) error {
 // check finds what the types do not.
 func (w *wireSchedule) check(d strictjson.Document) error {
 	switch {
+	case w.Revision < 0 || w.Revision > Revision:
+		return d.Errorf("revision", "%d is unknown; use 0 to %d, or a newer faultline", w.Revision, Revision)
 	case w.Duration < 0:
 		return d.Errorf("duration", "%v is negative; use 0s or more", time.Duration(w.Duration))
 	case kernel.Time(w.Duration) > kernel.MaxTime:

@@ -12,6 +12,9 @@ import (
 // Version is the version of schedule.json that this package reads and writes.
 const Version = 1
 
+// Revision is the [Schedule.Revision] with which runs of ordinary Go programs are recorded.
+const Revision = 1
+
 // Schedule is everything random that happened in a run, beyond what its seed
 // says by default: the faults, and the choices that were not the default. A
 // run that is given the unedited schedule of another has the same trace hash.
@@ -30,6 +33,10 @@ type Schedule struct {
 	Duration time.Duration
 	// Quiet is when the quiet phase began; 0 means that there was none.
 	Quiet time.Duration
+	// Revision says by which rules ordinary Go programs are simulated, so that a schedule keeps its meaning when
+	// the rules change. docs/reference/formats.md lists the revisions. A schedule without a Duration was not
+	// recorded, and always gets the latest rules.
+	Revision int
 	// Shrunk marks the result of shrinking.
 	Shrunk bool
 	// Faults are the planned faults, in the order of their times.

@@ -20,6 +20,7 @@ type (
 		Ready    wireDuration `json:"ready,omitzero"`
 		Duration wireDuration `json:"duration"`
 		Quiet    wireDuration `json:"quiet,omitzero"`
+		Revision int          `json:"revision,omitempty"`
 		Shrunk   bool         `json:"shrunk,omitempty"`
 		Faults   []wireFault  `json:"faults"`
 		Choices  []wireChoice `json:"choices"`
@@ -162,7 +163,8 @@ func (w *wireFault) fault() Fault {
 func (w *wireSchedule) schedule() *Schedule {
 	s := &Schedule{
 		Test: w.Test, Package: w.Package, Seed: uint64(w.Seed), Ready: time.Duration(w.Ready), Duration: time.Duration(w.Duration), Quiet: time.Duration(w.Quiet), Shrunk: w.Shrunk,
-		Choices: make([]kernel.Choice, 0, len(w.Choices)),
+		Revision: w.Revision,
+		Choices:  make([]kernel.Choice, 0, len(w.Choices)),
 	}
 	for _, b := range w.Branches {
 		s.Branches = append(s.Branches, kernel.Branch{At: kernel.Time(b.At), Seed: uint64(b.Seed)})

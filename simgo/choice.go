@@ -127,6 +127,14 @@ func (r *Runtime) LimitStalls(limit time.Duration) {
 	r.options.drawSearch(r.options.seed)
 }
 
+// UseLegacyRules makes a replay follow the rules with which schedules of revision 0 were recorded. A select can pass
+// over a ready case 1,000 times, a file watcher wakes in a later event, and a panic in an HTTP handler fails no run.
+// Call it before [Runtime.Run].
+func (r *Runtime) UseLegacyRules() { r.options.legacy = true }
+
+// HasLegacyRules reports whether [Runtime.UseLegacyRules] was called for the run of a process.
+func (p *Process) HasLegacyRules() bool { return p.runtime.options.legacy }
+
 // stallLimitOf returns the runtime's option for a limit on stalls.
 func stallLimitOf(limit time.Duration) int32 {
 	switch {

@@ -77,7 +77,7 @@
 //     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.
 //   - go/<node>/select: a select takes ready case v+1. Sends count first, in source order, and then receives,
-//     in reverse order. In an endless loop the default rotates, so each case is eventually taken. A select
+//     in reverse order. There is no choice if a case was passed over more often than chance plausibly would. A select
 //     that waits for one channel in several cases chooses among those cases too. For a timer that has started
 //     a goroutine without a delay, 1 lets Stop or Reset come first, if that goroutine has not run. For a sync.Pool
 //     of a test, 1 gives the order of Go on one processor, and not the newest object first.

@@ -187,7 +187,7 @@ var bodies = map[string]func(*testing.T){
 		a, b, taken := make(chan int), make(chan int), map[bool]int{}
 		close(a)
 		close(b)
-		for range 40 {
+		for range 20 { // the longest streak that a fair select allows
 			select {
 			case <-a:
 				taken[true]++
@@ -195,7 +195,7 @@ var bodies = map[string]func(*testing.T){
 				taken[false]++
 			}
 		}
-		if taken[false] == 40 {
+		if taken[false] == 20 {
 			t.Error("the select took the same case each time")
 		}
 	},

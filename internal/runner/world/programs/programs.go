@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
@@ -41,6 +42,7 @@ type Set struct {
 	machines *machines.Set
 	failStop func(n *kernel.Node, message string) bool // nil: every panic fails the run
 	refused  bool                                      // a setup error already says why there is no runtime
+	isLegacy bool                                      // the run replays a schedule of revision 0
 
 	servers  []string            // nodes whose programs should not end
 	jobs     []*machines.Machine // whose programs end in the start-up phase
@@ -156,6 +158,10 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if p.Runtime == nil {
 		return
 	}
+	if c.Replay != nil && c.Replay.Duration > 0 && c.Replay.Revision == 0 {
+		p.isLegacy = true
+		p.Runtime.UseLegacyRules()
+	}
 	p.Runtime.Silent = c.Silent
 	p.Runtime.LimitStalls(maxDelay)
 	if c.StopClocks {
@@ -169,6 +175,14 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 		c.Debugger.Output(n, stream, b)
 		return p.Logs.Write(n, stream, b)
 	}
+}
+
+// Revision returns the [fault.Schedule.Revision] of the run.
+func (p *Set) Revision() int {
+	if p.isLegacy || !p.Any() {
+		return 0
+	}
+	return fault.Revision
 }
 
 // FlushOutput prints the last lines of programs, which have no line break.

@@ -55,6 +55,7 @@ type simBubble struct {
 	stallLimit                     int32
 	library                        uint8
 	countsLibrary, guided, exits   bool
+	legacy                         bool
 
 	naps       uint64 // see sim_busy.go
 	goroutines int    // of all processes
@@ -89,7 +90,9 @@ func simStart(bubble *synctestBubble, root *g) {
 	lockInit(&b.mu, lockRankSynctest)
 	b.draw(o)
 	b.clocks, b.guided = o.clocks, o.guide != nil
+	b.legacy = o.legacy
 	simRecorded.begin(o.guide)
+	simAccounts.clear()
 	b.mapSeed = uintptr(simMix(b.seed, simSeedOfMaps))
 	b.processes = make([]*simProcess, 1, 16)
 	b.digest = simDigestSeed

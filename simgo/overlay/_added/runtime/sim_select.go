@@ -12,14 +12,14 @@ func simSelectRandn(n uint32) uint32 {
 	return cheaprandn(n)
 }
 
-// simFairSelects is after how many selects of a goroutine, in one span of virtual time, the
-// default becomes the next ready case. A loop may go on until its select takes a certain one
-// of several cases that stay ready, as net/http does for a request that is canceled.
-const simFairSelects = 1000
+// simRotateAfter is after how many selects of a goroutine, in one span of virtual time, the
+// default becomes the next case. A loop may go on until its select takes a certain case. This ends such
+// loops where sim_fair.go does not apply: among twins, and in legacy replays.
+const simRotateAfter = 1000
 
 // simOrderSelect puts the ready case that is chosen first in the order in which a
 // select looks at its cases. All of their channels are locked.
-func simOrderSelect(gp *g, scases []scase, pollorder []uint16, nsends int) {
+func simOrderSelect(gp *g, pc uintptr, scases []scase, pollorder []uint16, nsends int) {
 	ready := uint32(0)
 	for _, i := range pollorder {
 		if int(i) >= nsends {
@@ -32,17 +32,41 @@ func simOrderSelect(gp *g, scases []scase, pollorder []uint16, nsends int) {
 	if ready < 2 {
 		return
 	}
-	v := simChooseCase(gp, simChooseSelect, ready)
-	for at, i := range pollorder {
-		if !simCaseReady(scases[i].c, int(i) < nsends) {
-			continue
-		}
-		if v == 0 {
+	s := simSelect{scases, pollorder, nsends}
+	var v uint32
+	if gp.bubble.sim.legacy || gp.sim.process == 0 {
+		v = simChooseCase(gp, simChooseSelect, ready)
+	} else {
+		v = simChooseFairly(gp, pc, s, ready)
+	}
+	for number, at := range s.readyCases {
+		if number == v {
+			chosen := pollorder[at]
 			copy(pollorder[1:at+1], pollorder[:at])
-			pollorder[0] = i
+			pollorder[0] = chosen
 			return
 		}
-		v--
+	}
+}
+
+// simSelect is a select whose channels are locked.
+type simSelect struct {
+	cases []scase
+	order []uint16 // in which it looks at them
+	sends int      // how many of the cases send; they come first
+}
+
+// readyCases numbers the cases that could proceed, and yields their positions in s.order.
+func (s simSelect) readyCases(yield func(number uint32, at int) bool) {
+	number := uint32(0)
+	for at, i := range s.order {
+		if !simCaseReady(s.cases[i].c, int(i) < s.sends) {
+			continue
+		}
+		if !yield(number, at) {
+			return
+		}
+		number++
 	}
 }
 
@@ -76,7 +100,7 @@ func simChooseCase(gp *g, counter, n uint32) uint32 {
 	if choice != nil {
 		choice.stack()
 	}
-	return (v + uint32(gp.sim.counts[counter]/simFairSelects)) % n
+	return (v + uint32(gp.sim.counts[counter]/simRotateAfter)) % n
 }
 
 // simCaseReady reports whether a case could proceed.

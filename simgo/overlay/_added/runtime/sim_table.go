@@ -93,6 +93,7 @@ type simMemoryUse struct {
 type simRunOptions struct {
 	seed   uint64
 	replay bool                   // choices are given, not drawn
+	legacy bool                   // selects need not be fair, see Runtime.UseLegacyRules
 	stacks bool                   // choices are recorded with their stacks, which is slow
 	odds   [simChoiceKinds]uint32 // how often a choice is not the default, of 65,536
 

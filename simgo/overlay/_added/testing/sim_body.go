@@ -7,7 +7,7 @@ import (
 	_ "unsafe" // for linkname
 )
 
-// Package faultline/internal/unit finds the variables of this file by their names.
+// Package internal/runner/unit finds the variables of this file by their names.
 
 // What a test inside a simulated process reports. Package unit has a copy.
 const (

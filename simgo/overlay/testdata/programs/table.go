@@ -92,6 +92,7 @@ type memoryUse struct {
 type runOptions struct {
 	seed   uint64
 	replay bool                // choices are given, not drawn
+	legacy bool                // selects need not be fair, see Runtime.UseLegacyRules
 	stacks bool                // choices are recorded with their stacks, which is slow
 	odds   [choiceKinds]uint32 // how often a choice is not the default, of 65,536
 
@@ -446,4 +447,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x2c8d30c48bda927c
+const tableVersion uint64 = 0xad24ca8eb902a279
