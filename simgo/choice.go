@@ -43,7 +43,7 @@ func placeIn(number uint64) uint64 {
 }
 
 // MaxChoice returns the largest value that a choice of a program's scheduler can have. A stall has a
-// larger value only after [Runtime.LimitStalls] has allowed it. ok is false for the points of other modules.
+// larger value only if it is aimed at a timer, see [StallTime]. ok is false for the points of other modules.
 func MaxChoice(point string) (most int64, ok bool) {
 	rest, ours := strings.CutPrefix(point, "go/")
 	node, kind, whole := strings.Cut(rest, "/")
@@ -73,7 +73,7 @@ func givenChoices(list []kernel.Choice) (given []choice, stalls map[string][]sta
 		most, ok := MaxChoice(c.Point)
 		kind := uint16(slices.Index(choiceNames[:], path.Base(c.Point)))
 		if IsStall(c) {
-			most = math.MaxInt32
+			most = math.MaxUint32
 		}
 		switch {
 		case !ok:
@@ -113,6 +113,9 @@ func IsSwitch(c kernel.Choice) bool {
 
 // StallTime returns how long a stall takes.
 func StallTime(c kernel.Choice) time.Duration {
+	if c.Value >= exactStall {
+		return time.Duration(c.Value-exactStall) * time.Microsecond
+	}
 	if c.Value > longestStall {
 		return time.Duration(min(max(c.Value, shortestAimed), math.MaxInt32)) * time.Millisecond
 	}

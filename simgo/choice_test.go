@@ -239,7 +239,7 @@ func TestGivenChoices(t *testing.T) {
 		want   string
 	}{
 		{kernel.Choice{Point: "go/n1/nap", Of: 1, Value: 1}, `simgo: the schedule has a choice at "go/n1/nap"; programs choose at go/<node>/select, stall, pick and switch`},
-		{kernel.Choice{Point: "go/n1/stall", Of: 1, Value: 1 << 31}, "simgo: the schedule has the choice 2147483648 at go/n1/stall; it must be between 1 and 2147483647"},
+		{kernel.Choice{Point: "go/n1/stall", Of: 1, Value: 1 << 32}, "simgo: the schedule has the choice 4294967296 at go/n1/stall; it must be between 1 and 4294967295"},
 		{kernel.Choice{Point: "go/n1/pick", Value: 1}, "simgo: the schedule has a choice at go/n1/pick that does not say what it is about; such choices are found by that alone"},
 	} {
 		w := simulate(t, kernel.Config{Replay: []kernel.Choice{c.choice}}, func(w *world) { w.AddNode("n1", w.rt.Main(func() {})) }, runFor(time.Second))

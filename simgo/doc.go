@@ -72,7 +72,7 @@
 //     operation if it synchronizes or makes a system call. v identifies the goroutine that runs instead. If that
 //     goroutine is stalled, its stall ends.
 //   - go/<node>/stall: a goroutine stands still at such a point for 2^v microseconds, or for v milliseconds
-//     if v is above 14; see [Runtime.LimitStalls]. This is how requests
+//     if v is above 14; see [Runtime.LimitStalls]. 3,000,000,000 + n means n microseconds. This is how requests
 //     overlap although code takes no time. At an atomic value, a stall is most likely between a read and a
 //     write of the same goroutine, and least likely if no other goroutine has used the value lately.
 //   - go/<node>/pick: v goroutines that have waited for longer do not run first.

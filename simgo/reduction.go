@@ -29,6 +29,10 @@ type Reduction struct {
 	surprises        int
 	complete, gaveUp bool
 
+	// See reduction_stall.go.
+	needsSecondPass, inSecondPass bool
+	lacksMoments                  bool // too many timers were due during a stall
+
 	distort func(*recording) // lets tests plant mistakes
 }
 
@@ -93,14 +97,14 @@ func (s *Reduction) learn(r *recording, partial bool) {
 	s.extend(r, branch)
 	s.learnStalls(r, branch)
 	if s.InOrder {
-		s.complete = !s.backtrack()
+		s.advance()
 		return
 	}
 	if broken := s.order.findRaces(r, max(branch, 0), s.reverse); len(broken) > 0 {
 		s.restart(broken)
 		return
 	}
-	s.complete = !s.backtrack()
+	s.advance()
 }
 
 // prepare begins the search again if runs have other places to switch from now on.
@@ -115,6 +119,7 @@ func (s *Reduction) prepare(exits bool) {
 func (s *Reduction) restart(exceptions []exception) {
 	s.guide = guide{exceptions: append(s.guide.exceptions, exceptions...), longestStall: s.guide.longestStall}
 	s.decisions, s.schedules, s.stall = s.decisions[:0], 0, nil
+	s.inSecondPass = false
 }
 
 // extend adds the decisions that a run has made after its guide.

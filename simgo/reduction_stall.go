@@ -11,6 +11,9 @@ import (
 //
 // The longest stall runs first, and shows what happens meanwhile. A shorter stall is tried only if it ends between two
 // of those things, or if it moves a short timer between them.
+//
+// The first pass tries only powers of two, so that it soon reaches every place. If no power of two ends between two
+// timers, a second pass tries the stall that ends just after the first of those timers.
 
 // decisionPlace is a place at which a stall can end the step of a decision.
 type decisionPlace struct {
@@ -41,6 +44,8 @@ type trialStall struct {
 	place    *decisionPlace
 	value    uint32
 	shorter  uint32      // the values that are yet to be tried, as bits
+	exact    []uint32    // the values for the second pass
+	tried    int         // how many of those have run
 	cases    []selection // of the decision's step without the stall
 }
 
@@ -62,10 +67,51 @@ func (t *trialStall) learn(r *recording, longest uint32) {
 	}
 }
 
+// exactStalls returns the values of the stalls that end between two moments where no power of two does.
+func exactStalls(moments []int64) (values []uint32) {
+	slices.Sort(moments)
+	for i := 1; i < len(moments); i++ {
+		micros := moments[i-1]/1000 + 1
+		powerOfTwo := max(int64(1)<<bits.Len64(uint64(micros-1)), 2)
+		if micros*1000 < moments[i] && powerOfTwo*1000 >= moments[i] {
+			values = append(values, exactStall+uint32(micros))
+		}
+	}
+	return values
+}
+
+// learnMoments takes the timers that were due during the longest stall.
+func (s *Reduction) learnMoments(moments []int64) {
+	s.lacksMoments = s.lacksMoments || len(moments) == cap(moments)
+	for _, v := range exactStalls(moments) {
+		if !slices.Contains(s.stall.exact, v) {
+			s.stall.exact, s.needsSecondPass = append(s.stall.exact, v), true
+		}
+	}
+}
+
+// advance makes the guide of the next run, or ends the search.
+func (s *Reduction) advance() {
+	switch {
+	case s.backtrack():
+	case s.needsSecondPass && !s.inSecondPass:
+		schedules := s.schedules
+		s.restart(nil)
+		s.schedules, s.inSecondPass = schedules, true
+	case s.lacksMoments:
+		s.gaveUp = true
+	default:
+		s.complete = true
+	}
+}
+
 // learnStalls takes what a run has shown about stalls. branch is its first step that differs from the run before.
 func (s *Reduction) learnStalls(r *recording, branch int) {
 	if s.stall != nil {
 		s.stall.learn(r, s.guide.longestStall)
+		if s.stall.value == s.guide.longestStall {
+			s.learnMoments(r.moments)
+		}
 		return
 	}
 	var previous *decisionPlace
@@ -96,7 +142,11 @@ func (s *Reduction) nextStall(i int) bool {
 	case t == nil:
 	case t.decision < i: // a run has only one stall
 		return false
-	case t.shorter != 0:
+	case s.inSecondPass && t.tried < len(t.exact):
+		t.value = t.exact[t.tried]
+		t.tried++
+		return true
+	case !s.inSecondPass && t.shorter != 0:
 		t.value = uint32(bits.Len32(t.shorter) - 1)
 		t.shorter &^= 1 << t.value
 		return true

@@ -200,13 +200,13 @@ func delaysOf(system *run.System, s *fault.Schedule) (delays []time.Duration) {
 // shortestStall is the value of a stall that only lets the other goroutines run first.
 const shortestStall = 1
 
-// withStallsUpTo returns the schedule with stalls that have at most a certain value.
+// withStallsUpTo returns the schedule with stalls that are no longer than a stall of a certain value.
 func withStallsUpTo(s *fault.Schedule, most int64) *fault.Schedule {
 	short := *s
 	short.Choices = slices.Clone(s.Choices)
 	for i, c := range short.Choices {
-		if simgo.IsStall(c) {
-			short.Choices[i].Value = min(c.Value, most)
+		if simgo.IsStall(c) && simgo.StallTime(c) > simgo.StallTime(kernel.Choice{Value: most}) {
+			short.Choices[i].Value = most
 		}
 	}
 	return &short
@@ -218,7 +218,9 @@ func shortenStalls(s *fault.Schedule, fails func(*fault.Schedule) bool) *fault.S
 	passing, failing := int64(shortestStall), int64(shortestStall)
 	for _, c := range s.Choices {
 		if simgo.IsStall(c) {
-			failing = max(failing, c.Value)
+			for simgo.StallTime(kernel.Choice{Value: failing}) < simgo.StallTime(c) {
+				failing *= 2
+			}
 		}
 	}
 	for failing-passing > 1 {

@@ -46,6 +46,7 @@ var simRoom struct {
 	cases    [1 << 12]simSelection
 	places   [1 << 16]simStallPlace
 	timers   [1 << 8]simSetTimer
+	moments  [1 << 9]int64
 	broken   [1 << 8]simException
 }
 
@@ -70,6 +71,7 @@ func (r *simRecorder) begin(guide *simGuide) {
 		cases:     simRoom.cases[:0],
 		places:    simRoom.places[:0],
 		broken:    simRoom.broken[:0],
+		moments:   simRoom.moments[:0],
 		redundant: -1,
 	}
 	r.on, r.guide, r.path, r.holding = guide != nil, guide, 0, false

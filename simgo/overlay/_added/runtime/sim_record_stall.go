@@ -107,6 +107,7 @@ func (r *simRecorder) noteTimer(p *simProcess, when int64) {
 	if wait := when - p.monotonic; r.listsStalls() && wait < simStallTime(simLongestStall) {
 		r.noteDue(r.stalls.began + wait)
 		r.noteDuringStall(r.stalls.began + wait)
+		r.noteMoment(r.stalls.began + wait)
 		r.noteAfterStall(wait)
 	}
 }
@@ -115,7 +116,7 @@ func (r *simRecorder) noteTimer(p *simProcess, when int64) {
 // where it falls among the things that have happened meanwhile. So each length from about half of its wait on matters.
 func (r *simRecorder) noteAfterStall(wait int64) {
 	if s := &r.stalls; r.overtakers != 0 && wait > 0 && s.began == s.stalledAt+simStallTime(r.guide.stall) {
-		for v := uint32(simStallBeyond(wait / 2)); v <= r.guide.stall; v++ {
+		for v := uint32(simStallBeyond(wait / 2)); v <= min(r.guide.stall, simLongestStall); v++ {
 			r.overtakers |= 1 << v
 		}
 	}
@@ -144,6 +145,21 @@ func (r *simRecorder) noteDuringStall(at int64) {
 	if since := r.stalls.stalledAt; since != 0 && at-since < simStallTime(r.guide.stall) {
 		r.overtakers |= 1 << simStallBeyond(at-since)
 	}
+}
+
+// noteMoment lists a time at which a timer is due, if the stall of this run lasts until then.
+func (r *simRecorder) noteMoment(at int64) {
+	moment, n := at-r.stalls.stalledAt, len(r.moments)
+	if r.stalls.stalledAt == 0 || moment < 0 || moment >= simStallTime(r.guide.stall) || n == cap(r.moments) {
+		return
+	}
+	for _, known := range r.moments {
+		if known == moment {
+			return
+		}
+	}
+	r.moments = r.moments[:n+1]
+	r.moments[n] = moment
 }
 
 // stallAtVisit lists a visit as a place. It returns the value of the stall that the guide has there, or 0.

@@ -10,6 +10,9 @@ func simStallTime(v uint32) int64 {
 	if v <= simLongestStall {
 		return 1000 << v
 	}
+	if v >= simExactStall {
+		return int64(v-simExactStall) * 1000
+	}
 	return int64(max(v, simShortestAimed)) * 1e6
 }
 
@@ -28,7 +31,8 @@ func (b *simBubble) aims() bool { return b.stallLimit > simLongestStall }
 
 // limitStall returns the value of a stall within the limit that the user has set, if any.
 func (b *simBubble) limitStall(v uint32) uint32 {
-	if b.stallLimit == 0 {
+	isExactWithin := v >= simExactStall && b.stallLimit > 0 && simStallTime(v) <= simStallTime(uint32(b.stallLimit))
+	if b.stallLimit == 0 || isExactWithin {
 		return v
 	}
 	return min(v, uint32(max(b.stallLimit, 0)))
@@ -55,12 +59,21 @@ func (b *simBubble) drawStallTime(p *simProcess, odds uint32, key uint64) uint32
 	return v
 }
 
-// aimedStalls yields, for each pending timer within the limit, the value of the stall that it overtakes.
+// aimedStalls yields, for each pending timer within the limit, the values of the stalls that it just overtakes.
 // Values can repeat, and their order means nothing.
 func (p *simProcess) aimedStalls(yield func(v uint32) bool) {
 	limit := int64(getg().bubble.sim.stallLimit)
 	for when := range p.pendingTimers {
-		if v := simStallBeyond(when - p.monotonic); when > p.monotonic && v <= limit && !yield(uint32(v)) {
+		wait := when - p.monotonic
+		v := simStallBeyond(wait)
+		if wait <= 0 || v > limit {
+			continue
+		}
+		if !yield(uint32(v)) {
+			return
+		}
+		// A power of two can end long after the timer, when other timers have fired too.
+		if v <= simLongestStall && !yield(simExactStall+uint32(wait/1000)+1) {
 			return
 		}
 	}

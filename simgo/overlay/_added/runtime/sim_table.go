@@ -232,6 +232,7 @@ type simRecording struct {
 
 	places     []simStallPlace // up to the stall of the run
 	overtakers uint32          // for each thing that has happened during that stall, the bit of the shortest stall that it overtakes
+	moments    []int64         // when timers were due during that stall, in nanoseconds from its beginning; full if some are missing
 
 	broken    []simException // the run is void unless there are none
 	redundant int            // the step from which on only sleepers could run, or -1
@@ -324,10 +325,12 @@ const (
 const simMaxNodes = 4096
 
 // A stall with the value v takes 2^v microseconds up to simLongestStall, which is 16 ms and the default
-// limit. Larger values are milliseconds, from simShortestAimed on.
+// limit. Larger values are milliseconds, from simShortestAimed on. From simExactStall on, the rest of
+// the value is microseconds.
 const (
 	simLongestStall  = 14
 	simShortestAimed = 17
+	simExactStall    = 3_000_000_000
 )
 
 // simChoice is a choice that was not the default.

@@ -223,6 +223,9 @@ func simFireTimers(process uint32, monotonic int64) {
 	}
 	p.ran = true
 	p.activate(bubble, process, true)
+	if simRecorded.listsStalls() { // a ticker fires again without being set
+		simRecorded.noteMoment(bubble.now)
+	}
 	systemstack(func() {
 		simVars.load(p.variables)
 		curg := gp.m.curg

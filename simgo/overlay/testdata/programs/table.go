@@ -231,6 +231,7 @@ type recording struct {
 
 	places     []stallPlace // up to the stall of the run
 	overtakers uint32       // for each thing that has happened during that stall, the bit of the shortest stall that it overtakes
+	moments    []int64      // when timers were due during that stall, in nanoseconds from its beginning; full if some are missing
 
 	broken    []exception // the run is void unless there are none
 	redundant int         // the step from which on only sleepers could run, or -1
@@ -323,10 +324,12 @@ const (
 const maxNodes = 4096
 
 // A stall with the value v takes 2^v microseconds up to longestStall, which is 16 ms and the default
-// limit. Larger values are milliseconds, from shortestAimed on.
+// limit. Larger values are milliseconds, from shortestAimed on. From exactStall on, the rest of
+// the value is microseconds.
 const (
 	longestStall  = 14
 	shortestAimed = 17
+	exactStall    = 3_000_000_000
 )
 
 // choice is a choice that was not the default.
@@ -447,4 +450,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xad24ca8eb902a279
+const tableVersion uint64 = 0x21032b8a88c47935
