@@ -8,6 +8,7 @@ import (
 	"syscall"
 
 	"github.com/hmdsefi/faultline/simdisk"
+	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
@@ -123,6 +124,11 @@ func (n *inotify) push(e event) {
 		return
 	}
 	n.queue = append(n.queue, e)
+	// The watcher can run before the next operation of the goroutine that has made the change.
+	if p := n.process.of.Program(); p == simgo.Current() && !p.HasLegacyRules() {
+		n.Notify(linux.In)
+		return
+	}
 	n.process.of.Later(func() { n.Notify(linux.In) })
 }
 
