@@ -104,6 +104,9 @@ func (w *World) CrashProfile(p simdisk.Profile, nodes ...*Node) {
 // FailStop says which panics of nodes are deliberate, such as those of a database whose disk
 // fails. Their process exits. Ordinary Go programs start again after a second, other nodes if
 // [World.Supervise] says so. Every other panic that nothing recovers fails the run.
+//
+// A panic in an HTTP handler fails the run too, unless its value is [net/http.ErrAbortHandler]. So does a runtime
+// error that a middleware recovers and answers with status 500. If such a panic is deliberate, the process goes on.
 func (w *World) FailStop(deliberate func(n *Node, message string) bool) {
 	if !w.before("FailStop") || deliberate == nil {
 		return

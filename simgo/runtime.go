@@ -19,6 +19,10 @@ type Runtime struct {
 	// that nothing recovers fails the run.
 	FailStop func(n *kernel.Node, message string) bool
 
+	// JudgesHandlers, if set, reports whether a panic in an HTTP handler of a node fails the run, although it is
+	// recovered. FailStop excuses such a panic too, and the process then goes on.
+	JudgesHandlers func(n *kernel.Node) bool
+
 	// RestartDelay is the time until a program restarts after a nonzero exit, as under a supervisor. 0
 	// means one second, and a negative value never.
 	RestartDelay time.Duration
@@ -89,8 +93,9 @@ type Runtime struct {
 	records       records
 	places        places
 	codes         map[Work]*kernel.Code
-	relayedRoutes map[callers]uint64 // see Process.TakeOver
-	starts        Starts             // nil unless they are followed
+	relayedRoutes map[callers]uint64      // see Process.TakeOver
+	starts        Starts                  // nil unless they are followed
+	suspects      map[uint64]handlerPanic // by goroutine, see Runtime.recovered
 	exits         []Exit
 	warnings      []Warning
 	memoryUse     memoryUse
@@ -196,6 +201,7 @@ func (r *Runtime) Run(f func()) {
 func (r *Runtime) open() {
 	door.enterSimulator()
 	door.panicked, door.exited, door.calledC = r.panicked, r.exited, r.calledC
+	door.recovered, door.answered = r.recovered, r.answered
 	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }
 	if r.options.replay {

@@ -79,6 +79,10 @@ type table struct {
 	exited   func(code int)
 	hostname func() string
 	calledC  func(pc uintptr, refused string)
+
+	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
+	recovered func(goroutine uint64, v any) (isSuspect bool)
+	answered  func(goroutine uint64, status int)
 }
 
 // memoryUse says where programs have last relied on the real garbage collector, or 0.
@@ -450,4 +454,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x21032b8a88c47935
+const tableVersion uint64 = 0xae180a08b329d459

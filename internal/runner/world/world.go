@@ -198,7 +198,7 @@ func (w *World) AddService(name string, open func() (services.Service, error)) *
 		w.Startup.Saved(name) // draws within the simulation what open may ask for
 		switch s, ok := w.Services.Open(name, open); {
 		case ok && s.Main != nil:
-			kind, program = machines.GoServer, w.Programs.Main(s.Main)
+			kind, program = machines.Service, w.Programs.Main(s.Main)
 		case ok:
 			program = s.NewHandler
 		}

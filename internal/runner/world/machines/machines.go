@@ -20,7 +20,8 @@ type Kind int
 // The kinds of machines.
 const (
 	Callback Kind = iota // callbacks or procs
-	GoServer             // a function in ordinary Go; also of a spare or a service
+	GoServer             // a function in ordinary Go; also of a spare
+	Service              // a ready-made service in ordinary Go
 	GoClient             // a client in ordinary Go
 	Command              // a main package
 	Probe                // the readiness probes

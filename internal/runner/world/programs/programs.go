@@ -83,11 +83,18 @@ func (p *Set) Enable() bool {
 	p.installSystemCalls()
 	p.Runtime.Supervise = func(n *kernel.Node) func() bool { return supervisor.AfterExit(n, p.machines.Injector) }
 	p.Runtime.FailStop = p.failStop
+	p.Runtime.JudgesHandlers = p.judgesHandlers
 	p.Runtime.MustFinish = func(n *kernel.Node) bool { return p.machines.Of(n).Kind == machines.GoClient }
 	p.Runtime.ExpectDeadlock = p.cfg.ExpectDeadlock
 	p.Runtime.FailOnLeaks = p.cfg.FailOnLeaks
 	p.Runtime.StepLimit = p.cfg.StepLimit
 	return p.Any()
+}
+
+// judgesHandlers reports whether a panic in an HTTP handler of a node is a failure. An ordinary test may provoke such a
+// panic, and a ready-made service is not under test.
+func (p *Set) judgesHandlers(n *kernel.Node) bool {
+	return p.Test == nil && p.machines.Of(n).Kind != machines.Service
 }
 
 // installSystemCalls leads the sockets and files of programs to the network and the disks.

@@ -44,6 +44,7 @@ type simGoroutine struct {
 	main, fromMain  bool                  // it is the main goroutine of its process, or the main goroutine started it
 	waiter          *uintptr              // see simWait
 	deadline        *bool                 // whether its last wait for a descriptor has one
+	suspect         bool                  // it has recovered a panic that its next HTTP status may turn into a failure
 	leaked          bool                  // see sim_leak.go
 	waitReason      waitReason            // its own, during a search for leaks
 	interrupted     bool                  // it was in an endless loop

@@ -80,6 +80,10 @@ type simTable struct {
 	exited   func(code int)
 	hostname func() string
 	calledC  func(pc uintptr, refused string)
+
+	// Also set by the simulator, see sim_recover.go. answered is called only after recovered has returned true.
+	recovered func(goroutine uint64, v any) (isSuspect bool)
+	answered  func(goroutine uint64, status int)
 }
 
 // simMemoryUse says where programs have last relied on the real garbage collector, or 0.

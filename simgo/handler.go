@@ -1,0 +1,95 @@
+package simgo
+
+import (
+	"runtime"
+	"runtime/debug"
+	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// An HTTP server survives a panic in a handler, so no client and no check has to notice the bug. Such a panic fails
+// the run if the server itself recovers it. Programs also recover panics on purpose, so any other recovery counts only
+// if the panic is a runtime error, and the goroutine goes on to answer with status 500.
+
+// abortText is the text of http.ErrAbortHandler. Each process has its own copy of that variable.
+const abortText = "net/http: abort Handler"
+
+// recovered is called when a goroutine recovers a panic. It reports whether the goroutine's next status matters.
+func (r *Runtime) recovered(goroutine uint64, v any) (isSuspect bool) {
+	p := Current()
+	if p == nil || r.JudgesHandlers == nil || r.options.legacy || !r.JudgesHandlers(p.node) {
+		return false
+	}
+	_, isRuntimeError := v.(runtime.Error)
+	by := recoverer()
+	// TimeoutHandler panics again on another goroutine, without the stack, or drops the panic after the timeout.
+	losesStack := isRuntimeError && strings.HasPrefix(by.Function, "net/http.(*timeoutHandler).")
+	switch {
+	case isHTTPServer(by.Function) || losesStack:
+		r.failHandler(p, handlerPanic{text(v), stackOfPanic()}, "the server has recovered it")
+	case isRuntimeError && UnderTest(by): // package fmt expects nil receivers to panic
+		if r.suspects == nil {
+			r.suspects = map[uint64]handlerPanic{}
+		}
+		r.suspects[goroutine] = handlerPanic{text(v), stackOfPanic()}
+		return true
+	}
+	return false
+}
+
+// handlerPanic is a panic that was recovered.
+type handlerPanic struct{ message, stack string }
+
+// answered is called with the first status after a goroutine has recovered a runtime error.
+func (r *Runtime) answered(goroutine uint64, status int) {
+	const internalServerError = 500
+	if status == internalServerError {
+		r.failHandler(Current(), r.suspects[goroutine], "the program has recovered it and answered 500")
+	}
+	delete(r.suspects, goroutine)
+}
+
+// failHandler fails the run and does not return, unless the panic is deliberate.
+func (r *Runtime) failHandler(p *Process, h handlerPanic, recovery string) {
+	if h.message == abortText || r.FailStop != nil && r.FailStop(p.node, h.message) {
+		return
+	}
+	r.sim.Fail(kernel.Failure{
+		Kind:    kernel.KindPanic,
+		Check:   kernel.KindPanic,
+		Message: h.message + "\nthe panic was in an HTTP handler, and " + recovery + "; World.FailStop excuses a deliberate panic",
+		Stack:   h.stack,
+		Node:    p.node.Name(),
+	})
+	select {} // the server would only log the stack again
+}
+
+// recoverer returns the function that is calling recover.
+func recoverer() runtime.Frame {
+	var pcs [8]uintptr
+	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
+	for {
+		f, more := frames.Next()
+		if f.Function == "runtime.gorecover" || !more {
+			f, _ = frames.Next()
+			return f
+		}
+	}
+}
+
+// isHTTPServer reports whether a function is where a server for HTTP/1 or HTTP/2 recovers the panics of handlers.
+func isHTTPServer(function string) bool {
+	isHTTP2 := strings.Contains(function, "http2") && strings.Contains(function, "serverConn).runHandler.")
+	return isHTTP2 || strings.HasPrefix(function, "net/http.(*conn).serve.")
+}
+
+// stackOfPanic returns the stack of a goroutine that is panicking, without the deferred calls since its first panic.
+func stackOfPanic() string {
+	stack := string(debug.Stack())
+	deferred, first := strings.Index(stack, "\n"+simulator), strings.LastIndex(stack, "\npanic(")
+	if deferred < 0 || first < deferred {
+		return stack
+	}
+	return stack[:deferred] + stack[first:]
+}
