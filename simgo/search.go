@@ -92,6 +92,9 @@ type Alternatives struct {
 	// Readings are the values of the clock that the code under test has read, as times since the start.
 	// It is empty if there are more than 100.
 	Readings []time.Duration
+	// Ties are the lines that have set the latest few pairs of timers that were due at the same time. Only a run with a
+	// full trace lists them.
+	Ties [][2]string
 	// Exits makes the end of a goroutine a place to switch. A run sets it when the program counts or lists
 	// its goroutines. Later runs then have more alternatives, so a search over List must begin again.
 	Exits bool
@@ -188,6 +191,11 @@ func (r *Runtime) keepAlternatives() {
 	if seen.readClocks <= len(seen.readings) {
 		for _, at := range seen.readings[:seen.readClocks] {
 			b.Readings = append(b.Readings, time.Duration(at))
+		}
+	}
+	for _, tie := range seen.ties {
+		if tie[0] != 0 {
+			b.Ties = append(b.Ties, [2]string{place(tie[0]), place(tie[1])})
 		}
 	}
 	var point string

@@ -33,7 +33,7 @@ func WhichChance(try Try, x *run.Result, f *kernel.Failure) string {
 		return n
 	}
 	const onlyWith = "the test fails only with certain "
-	causes := drawnBy(try, failing)
+	causes, ties := drawnBy(try, failing)
 	isCertain := failures(*failing) == len(seeds)
 	for _, source := range []struct {
 		point, name string
@@ -50,23 +50,29 @@ func WhichChance(try Try, x *run.Result, f *kernel.Failure) string {
 			return onlyWith + strings.Join(append([]string{source.name}, causes...), " or ")
 		}
 	}
+	if len(ties) > 0 {
+		causes = append(causes, "orders of simultaneous timers, such as the timers at "+strings.Join(ties, ", or at "))
+	}
 	if len(causes) == 0 {
 		return onlyWith + "orders of simultaneous timers or directory entries, or random values in the standard library"
 	}
 	return onlyWith + strings.Join(causes, " or ")
 }
 
-// drawnBy names the random things that the code under test uses in a schedule.
-func drawnBy(try Try, s *fault.Schedule) (names []string) {
+// drawnBy names the random things that the code under test uses in a schedule, and the lines of its simultaneous timers.
+func drawnBy(try Try, s *fault.Schedule) (names, ties []string) {
 	var seen simgo.Alternatives
-	try(run.Config{Seed: s.Seed, Replay: s, Silent: true, Alternatives: &seen})
+	try(run.Config{Seed: s.Seed, Replay: s, Level: kernel.LevelFull, Silent: true, Alternatives: &seen})
 	if seen.Draws&simgo.DrewMapOrder != 0 {
 		names = append(names, "orders of a loop over a map")
 	}
 	if seen.Draws&simgo.DrewNumbers != 0 {
 		names = append(names, "random numbers")
 	}
-	return names
+	for _, tie := range seen.Ties {
+		ties = append(ties, strings.Join(slices.Compact(tie[:]), " and "))
+	}
+	return names, ties
 }
 
 // valueOf returns the value of a choice that is made once in a run. The default is 0.

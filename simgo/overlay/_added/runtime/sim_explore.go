@@ -19,6 +19,9 @@ type simExploration struct {
 	yields int    // forced yields that were undone
 	listed int
 	list   [1 << 14]simAlternative
+
+	lastTimer  uintptr // see noteFiring
+	lastFiring int64
 }
 
 // simMostYields is how often a run lets a goroutine go on that has used up its patience. Beyond that it
@@ -27,6 +30,7 @@ const simMostYields = 50
 
 func (e *simExploration) begin(given int) {
 	e.simObservations, e.unmet, e.path, e.yields, e.listed = simObservations{}, given, 0, 0, 0
+	e.lastFiring = 0
 }
 
 func simAlternatives() ([]simAlternative, simObservations) {

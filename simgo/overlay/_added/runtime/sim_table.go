@@ -169,6 +169,9 @@ type simObservations struct {
 	// readings are the first values of the clock that the code under test has read, as times since the start.
 	readings   [simMostReadings]int64
 	readClocks int // how many values it has read in all
+
+	// ties says where the latest pairs of timers were set that were due at the same time. It needs the option stacks.
+	ties [3][2]uintptr
 }
 
 const simMostReadings = 100

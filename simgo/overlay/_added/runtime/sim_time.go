@@ -21,6 +21,7 @@ type simTimer struct {
 
 	setting simSetting // see sim_pending.go
 	setBy   uintptr    // see there too
+	sleptAt uintptr    // likewise, for a sleep
 
 	// See sim_timer.go.
 	ahead   int64    // simProcess.ahead when it was set
@@ -93,6 +94,9 @@ func (t *timer) simAdopt(gp *g) {
 // process. It reports false if that has ended.
 func (t *timer) simEnter(gp *g, bubble *synctestBubble) bool {
 	t.sim.fired++
+	if line := max(t.sim.setBy, t.sim.sleptAt); line != 0 && gp.m.curg == nil { // and not because a goroutine looks at it late
+		simExplored.noteFiring(line, t.simClock(bubble))
+	}
 	gp.sim.process, gp.sim.member.group = t.sim.process, t.sim.group
 	gp.sim.id = simMix(t.sim.id, t.sim.fired)
 	gp.sim.span = 0

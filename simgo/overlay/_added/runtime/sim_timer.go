@@ -38,6 +38,10 @@ func (t *timer) simSet(when, period int64) {
 // simBeforeSleep is called before the function at pc sleeps on a timer.
 func (t *timer) simBeforeSleep(gp *g, pc uintptr, ns int64) {
 	t.sim.sleeps, t.sim.stalls = true, gp.sim.delayed
+	t.sim.sleptAt = 0
+	if gp.bubble.sim.stacks && gp.simCanYield() && !gp.sim.delayed {
+		t.sim.sleptAt = simInnermostOfProgram()
+	}
 	p := t.simProcess()
 	if p == nil || gp.sim.delayed {
 		return
@@ -46,6 +50,23 @@ func (t *timer) simBeforeSleep(gp *g, pc uintptr, ns int64) {
 		simExplored.draws |= simDrewTimers
 		simRecorded.noteSetTimer(p, p.monotonic+min(ns, maxWhen-p.monotonic))
 	}
+}
+
+// noteFiring notes a tie if the previous timer has fired at the same time.
+func (e *simExploration) noteFiring(setAt uintptr, now int64) {
+	other, isTie := e.lastTimer, e.lastFiring == now
+	e.lastTimer, e.lastFiring = setAt, now
+	if !isTie {
+		return
+	}
+	tie := [2]uintptr{min(setAt, other), max(setAt, other)}
+	for _, known := range e.ties {
+		if known == tie {
+			return
+		}
+	}
+	copy(e.ties[1:], e.ties[:])
+	e.ties[0] = tie
 }
 
 // simCatchUp is called before a test looks at the channel of a timer without waiting. The readings of its clock run

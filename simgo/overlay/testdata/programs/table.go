@@ -168,6 +168,9 @@ type observations struct {
 	// readings are the first values of the clock that the code under test has read, as times since the start.
 	readings   [mostReadings]int64
 	readClocks int // how many values it has read in all
+
+	// ties says where the latest pairs of timers were set that were due at the same time. It needs the option stacks.
+	ties [3][2]uintptr
 }
 
 const mostReadings = 100
@@ -454,4 +457,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xae180a08b329d459
+const tableVersion uint64 = 0x4957599d0ed7d050
