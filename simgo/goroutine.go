@@ -226,6 +226,21 @@ func (i *goroutineInfo) waitsForGoroutine() bool {
 // usesDescriptor reports whether a goroutine waits for input or output, such as data from the network.
 func (g *Goroutine) usesDescriptor() bool { return strings.Contains(g.Stack, "internal/poll.(*FD).") }
 
+// readsResponse reports whether the goroutine of an HTTP/1 connection waits until a body is read or closed.
+func (g *Goroutine) readsResponse() bool {
+	return g.info.request != 0 && g.waitsIn() == "net/http.(*persistConn).readLoop\n"
+}
+
+// writesRequests reports whether the goroutine of an HTTP/1 connection waits for the next request.
+func (g *Goroutine) writesRequests() bool {
+	return g.waitsIn() == "net/http.(*persistConn).writeLoop\n"
+}
+
+// unclosedBody explains the leak of a goroutine that reads a response.
+func (g *Goroutine) unclosedBody() string {
+	return "nobody closes the body of the response to the HTTP request at " + place(g.info.request)
+}
+
 // Count is how many goroutines of a node were started at one place.
 type Count struct {
 	Node    *kernel.Node // that they run on

@@ -249,6 +249,9 @@ func (in *inspection) failHang() bool {
 // reportLeaks fails the run or warns for goroutines that can never continue.
 func (in *inspection) reportLeaks() {
 	leaks := in.filter(func(g *Goroutine) bool { return in.leaked(g) && !in.idle(g) })
+	if slices.ContainsFunc(leaks, (*Goroutine).readsResponse) { // the writer of its connection leaks with it
+		leaks = slices.DeleteFunc(leaks, (*Goroutine).writesRequests)
+	}
 	if in.runtime.FailOnLeaks {
 		if leaks = slices.DeleteFunc(leaks, in.isKnownLeak); len(leaks) > 0 {
 			in.fail(describeLeaks(leaks))
@@ -256,6 +259,10 @@ func (in *inspection) reportLeaks() {
 		return
 	}
 	for _, g := range leaks {
+		if g.readsResponse() {
+			in.warn("leak: %s", g.unclosedBody())
+			continue
+		}
 		in.warn("leak: %s waits at %s forever (%s)", g.origin(), g.blocked(), g.Reason)
 	}
 }
@@ -333,6 +340,9 @@ func describeWaits(kind, headline string, list []*Goroutine) kernel.Failure {
 	shown := distinct(list)
 	for _, g := range shown {
 		fmt.Fprintf(&b, "\n%s has waited at %s since %v (%s)", g.who(), g.blocked(), g.since(), g.Reason)
+		if kind == KindLeak && g.readsResponse() {
+			b.WriteString("\n" + g.unclosedBody())
+		}
 	}
 	b.WriteString(explainStoppedClock(list))
 	return withStacks(kind, b.String(), len(list)-len(shown), shown)

@@ -389,6 +389,7 @@ type goroutineInfo struct {
 	since       int64                 // since when, by the clock of the test
 	lock        uintptr               // stands for the lock or the condition that it waits for
 	started     uintptr               // its go statement
+	request     uintptr               // the line whose HTTP response it reads, or 0
 	holds       [fewMutexes]heldMutex // what it has locked
 	stack       [32]uintptr           // return addresses, from the inside
 
@@ -457,4 +458,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x4957599d0ed7d050
+const tableVersion uint64 = 0xcf821168d507c09b

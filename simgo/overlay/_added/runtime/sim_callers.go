@@ -126,6 +126,21 @@ func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho()} }
 //go:linkname simWorkFor
 func simWorkFor(job simJob) { getg().sim.callers, getg().sim.actsFor = job.callers, job.goroutine }
 
+// simRequestLine returns the line of the program that is making an HTTP request, or 0.
+//
+//go:linkname simRequestLine
+func simRequestLine() uintptr {
+	if !simAsksSystem() {
+		return 0
+	}
+	return simProgramCaller()
+}
+
+// simReadFor notes that the running goroutine reads the response to the request of a line.
+//
+//go:linkname simReadFor
+func simReadFor(line uintptr) { getg().sim.request = line }
+
 func (gp *g) simWho() simWho { return simWho{gp.gopc, gp.sim.ordinal} }
 
 // simActor returns the running goroutine if its stack has lines of the user, or else the author of its job. Any other

@@ -57,6 +57,7 @@ type simGoroutine struct {
 	inRuntime       bool                  // it waits for something of the runtime
 	callers         simCallers            // that it works for, see sim_callers.go
 	actsFor         simWho                // the author of the latest job that it was given, see simActor
+	request         uintptr               // see simReadFor
 	member          simMember             // see sim_group.go
 	options         *simRunOptions        // of the bubble that it is about to run
 }

@@ -68,6 +68,7 @@ func (i *simGoroutineInfo) describe(gp *g) {
 		interrupted: gp.sim.interrupted,
 		since:       gp.sim.waitsSince,
 		started:     gp.gopc,
+		request:     gp.sim.request,
 		main:        gp.sim.main,
 		fromMain:    gp.sim.fromMain,
 		inSimulator: gp.sim.inSimulator != 0,

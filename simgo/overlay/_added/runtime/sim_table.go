@@ -390,6 +390,7 @@ type simGoroutineInfo struct {
 	since       int64                       // since when, by the clock of the test
 	lock        uintptr                     // stands for the lock or the condition that it waits for
 	started     uintptr                     // its go statement
+	request     uintptr                     // the line whose HTTP response it reads, or 0
 	holds       [simFewMutexes]simHeldMutex // what it has locked
 	stack       [32]uintptr                 // return addresses, from the inside
 

@@ -23,6 +23,12 @@ func simNewJob() simJob
 //go:linkname simWorkFor runtime.simWorkFor
 func simWorkFor(simJob)
 
+//go:linkname simRequestLine runtime.simRequestLine
+func simRequestLine() uintptr
+
+//go:linkname simReadFor runtime.simReadFor
+func simReadFor(line uintptr)
+
 //go:linkname simRoundTrip runtime.simRoundTrip
 func simRoundTrip(hostAndPort string) (status int)
 
