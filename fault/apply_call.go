@@ -64,7 +64,9 @@ func (k Kind) actsOnCall() bool {
 // canStrike reports whether a kind of fault can fire at a call.
 func (k Kind) canStrike(site *kernel.Site) bool {
 	switch k {
-	case LoseAnswer, CutAnswer:
+	case CutAnswer:
+		return site.Op == kernel.OpRequest || site.Op == kernel.OpAnswer || site.Op == kernel.OpHTTP
+	case LoseAnswer:
 		return site.Op == kernel.OpRequest || site.Op == kernel.OpAnswer
 	case CutRequest:
 		return site.Op == kernel.OpRequest
@@ -103,7 +105,11 @@ func (p *planned) applyCall(nodes []*kernel.Node) {
 	case LoseAnswer:
 		p.cutAnswer(conn, 0)
 	case CutAnswer:
-		p.cutAnswer(conn, int(max(p.Count, 1)))
+		if conn == nil {
+			p.call.CutAfter = int(cmp.Or(p.Count, -1))
+		} else {
+			p.cutAnswer(conn, int(max(p.Count, 1)))
+		}
 	case CutRequest:
 		conn.BreakSending(int(max(p.Count, 1)), nil)
 	case HoldCall:

@@ -233,7 +233,8 @@ const (
 	LoseAnswer Kind = "lose-answer"
 	// CutRequest ends a connection after Count bytes (0: one) of a request.
 	CutRequest Kind = "cut-request"
-	// CutAnswer ends a connection after Count bytes (0: one) of an answer.
+	// CutAnswer ends a connection after Count bytes (0: one) of an answer. With the [Trigger.Op] "http", it ends
+	// only the body of the response, after Count bytes (0: half). That also works with TLS and HTTP/2.
 	CutAnswer Kind = "cut-answer"
 	// HoldCall holds a call up for For. A request is delayed on its way, so it arrives even if its sender has given
 	// up. With the Profile "timeout", the hold also outlasts the pending timeouts of all programs that fire

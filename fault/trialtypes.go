@@ -33,6 +33,7 @@ var trialTypes = []trialType{
 	{name: "hold", kind: HoldCall, fits: isHoldable, shape: holdBriefly},
 	{name: "hold-result", kind: HoldCall, fits: hasResult, shape: holdResult},
 	{name: "cut-answer", kind: CutAnswer, fits: hasLongAnswer, shape: cutInHalf},
+	{name: "cut-body", kind: CutAnswer, fits: isFramedHTTP},
 	{name: "cut-request", kind: CutRequest, fits: isLongRequest, shape: cutInHalf, atClients: true},
 	{name: "try-later", kind: TryLater, profile: "503", fits: isCall},
 	{name: "too-many-requests", kind: TryLater, profile: "429", fits: isHTTP},
@@ -73,6 +74,7 @@ func (w victim) of(v *visit) *kernel.Node {
 
 func isCall(v *visit) bool            { return v.Call != nil }
 func isHTTP(v *visit) bool            { return v.Op == kernel.OpHTTP }
+func isFramedHTTP(v *visit) bool      { return isHTTP(v) && v.Call.IsFramed }
 func isRequest(v *visit) bool         { return v.Op == kernel.OpRequest }
 func isLongRequest(v *visit) bool     { return isRequest(v) && v.Call.Sent.Bytes > 1 }
 func isAnswered(v *visit) bool        { return isCall(v) && v.Call.Received.Bytes > 0 }

@@ -114,7 +114,8 @@ func (in *Injector) reach(from source, site *kernel.Site) {
 func (p *planned) waitsFor(site *kernel.Site) bool {
 	switch w := &p.When; {
 	case site.Call != nil:
-		fitsOp := (w.Op == "" || w.Op == site.Op) && p.Kind.canStrike(site)
+		needsOp := p.Kind == CutAnswer && site.Op == kernel.OpHTTP // by default it cuts the connection
+		fitsOp := (w.Op == "" && !needsOp || w.Op == site.Op) && p.Kind.canStrike(site)
 		return fitsOp && p.site.matches(site.Call.Code.Stack) && matchesFile(w.File, site.Name)
 	case w.Point != "":
 		return w.Point == site.Name

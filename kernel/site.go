@@ -43,20 +43,26 @@ type Call struct {
 	Asked    Time   // when an answer's request began to arrive
 	Closed   bool   // the program has since closed the connection that this call has dialed
 
+	// These fields are for OpHTTP.
+	Endpoint string // the method and the path, such as "GET /orders/7"
+	IsFramed bool   // TLS or HTTP/2 hides where the body is among the bytes of the connection
+
 	// Timeouts returns the time left of the pending timeouts of all programs.
 	Timeouts func() []time.Duration
 
 	// A watcher sets these fields to change the call.
-	Err    error               // a call to a file fails with this syscall.Errno, and has no effect
-	Status int                 // an OpHTTP call gets this status, and sends nothing
-	Hold   func(resume func()) // the call waits until resume is called, in a later event
-	Then   []func()            // are called when the call is over; a request is over when its answer begins
+	Err      error               // a call to a file fails with this syscall.Errno, and has no effect
+	Status   int                 // an OpHTTP call gets this status, and sends nothing
+	CutAfter int                 // the body of the answer to an OpHTTP call ends after so many bytes; -1 for half
+	Hold     func(resume func()) // the call waits until resume is called, in a later event
+	Then     []func()            // are called when the call is over; a request is over when its answer begins
 }
 
 // Extent is the size of a request or an answer.
 type Extent struct {
-	Bytes int
-	Head  int // how many of the bytes are the header of an HTTP/1 message
+	Bytes  int
+	Head   int // how many of the bytes are the header of an HTTP/1 message
+	Status int // of an HTTP/1 answer; 0 for other messages
 }
 
 // Code is the place of a call in a program.

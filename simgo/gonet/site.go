@@ -5,6 +5,7 @@ package gonet
 import (
 	"bytes"
 	"net/netip"
+	"strconv"
 	"strings"
 	_ "unsafe" // for go:linkname
 
@@ -13,7 +14,8 @@ import (
 )
 
 //go:linkname roundTripHook runtime.simRoundTripHook
-var roundTripHook func(hostAndPort string) (status int) //faultline:allow package-var net/http has no other way to the run
+//faultline:allow package-var net/http has no other way to the run
+var roundTripHook func(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
 
 // dialog follows the calls on one end of a TCP connection. A nil dialog announces nothing.
 type dialog struct {
@@ -150,27 +152,37 @@ func (d *dialog) recognize(b []byte) {
 func extend(e *kernel.Extent, b []byte) {
 	if e.Bytes == 0 {
 		if head, body, ok := bytes.Cut(b, []byte("\r\n\r\n")); ok && bytes.Contains(head, []byte("HTTP/1.")) {
-			e.Head = len(b) - len(body)
+			e.Head, e.Status = len(b)-len(body), statusOf(head)
 		}
 	}
 	e.Bytes += len(b)
 }
 
-// announceRoundTrip announces a request of package net/http. It returns the status that a fault answers with, or 0.
-func announceRoundTrip(hostAndPort string) (status int) {
+// statusOf returns the status in the header of an HTTP/1 message, or 0 for a request.
+func statusOf(head []byte) int {
+	_, rest, _ := bytes.Cut(head, []byte(" "))
+	if !bytes.HasPrefix(head, []byte("HTTP/")) || len(rest) < 3 {
+		return 0
+	}
+	status, _ := strconv.Atoi(string(rest[:3]))
+	return status
+}
+
+// announceRoundTrip announces a request of package net/http. It returns what a fault does to the request.
+func announceRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int) {
 	p := linux.Enter()
 	defer p.Leave()
 	n, ok := p.System.Network.(*Net)
 	if !ok || !n.sim.WatchesCalls() {
-		return 0
+		return 0, 0
 	}
-	call := &kernel.Call{Peer: n.peerAt(p.Node, hostAndPort)}
+	call := &kernel.Call{Peer: n.peerAt(p.Node, hostAndPort), Endpoint: method + " " + path, IsFramed: isFramed}
 	if call.Peer == nil || call.Peer == p.Node {
-		return 0
+		return 0, 0
 	}
 	call.Code = p.Program().CallSite(true)
 	p.Announce(kernel.OpHTTP, "", call)
-	return call.Status
+	return call.Status, call.CutAfter
 }
 
 // nodeOfHost returns a node that has a name or an address, or nil. Unlike a lookup, it has no effect.

@@ -183,20 +183,16 @@ var simFunctionHook = func(f Frame) (name string, line int, isUsers bool) {
 // copy of that package's variables.
 //
 //go:linkname simRoundTripHook
-var simRoundTripHook func(hostAndPort string) (status int)
+var simRoundTripHook func(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
 
-// simRoundTrip returns the status with which a fault answers an HTTP request, or 0. Only some runs of a seed call the
+// simRoundTrip returns what a fault does to an HTTP request, see kernel.Call. Only some runs of a seed call the
 // hook, so the scheduler must not notice that call.
 //
 //go:linkname simRoundTrip
-func simRoundTrip(hostAndPort string) (status int) {
+func simRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int) {
 	if !simFollowsCallers || !simAsksSystem() || simRoundTripHook == nil {
-		return 0
+		return 0, 0
 	}
-	hooks := getg().sim.hooks
-	simEnterUnseen()
-	status = simRoundTripHook(hostAndPort)
-	simLeaveSimulator()
-	getg().sim.hooks = hooks
-	return status
+	simCallUnseen(func() { status, cutAfter = simRoundTripHook(hostAndPort, method, path, isFramed) })
+	return status, cutAfter
 }
