@@ -101,6 +101,9 @@ func (p *planned) applyCall(nodes []*kernel.Node) {
 	if conn != nil && !p.When.After {
 		fact.Via.Add(p.in.sys.Sim, conn.ID())
 	}
+	if p.Kind == FileError || p.Kind == TryLater || p.Kind == CutRequest {
+		p.in.survey.noteFailure(p.call)
+	}
 	switch p.Kind {
 	case LoseAnswer:
 		p.cutAnswer(conn, 0)

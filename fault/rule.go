@@ -62,13 +62,14 @@ type Rule struct {
 	// Nth is drawn for each fault with a trigger, see [Trigger].
 	Nth Range
 
-	callbacks bool   // off for ordinary Go programs, see Rules.ForPrograms
-	programs  bool   // on for ordinary Go programs only
-	preset    bool   // of Default, and not Brief for ordinary Go programs
-	thinned   bool   // a seed may leave out its faults, see Thin
-	searched  bool   // only the search of call sites uses it
-	refines   []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
-	wrong     error  // this is no rule, but a mistake in how the set was made
+	callbacks  bool   // off for ordinary Go programs, see Rules.ForPrograms
+	programs   bool   // on for ordinary Go programs only
+	preset     bool   // of Default, and not Brief for ordinary Go programs
+	thinned    bool   // a seed may leave out its faults, see Thin
+	searched   bool   // only the search of call sites uses it
+	builtInFor Span   // For as this package has set it; while it is unchanged, the search may exceed it
+	refines    []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
+	wrong      error  // this is no rule, but a mistake in how the set was made
 }
 
 // AnyPoint, as the [Trigger.Point] of a rule, stands for one of the points that
@@ -133,6 +134,7 @@ func Default() Rules {
 	rules = append(rules, Rule{Kind: Terminate, Weight: 50, Every: 4 * time.Second, For: Span{20 * time.Millisecond, time.Second}, Target: servers, programs: true})
 	for i := range rules {
 		rules[i].Brief, rules[i].preset, rules[i].thinned = true, true, true
+		rules[i].builtInFor = rules[i].For
 	}
 	return append(rules, defaultCalls()...)
 }
@@ -267,7 +269,7 @@ func (r *Rule) plan(from kernel.Stream, phase time.Duration, known Known) ([]Fau
 	at := q.Exponential(mean)
 	last := phase
 	if r.Kind == Terminate || r.Kind == NewAddress { // leave time to shut down before the quiet phase
-		last -= min(max(cmp.Or(r.Grace, DefaultGrace), 0), phase/5)
+		last -= timeToShutDown(cmp.Or(r.Grace, DefaultGrace), phase)
 	}
 	for n := 1; at < last && n <= maxPlanned+1; n++ {
 		id := fmt.Sprintf("%s#%d", r.Name, n)

@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"fmt"
 	"hash/fnv"
 	"slices"
@@ -61,6 +62,11 @@ type visit struct {
 	caller     *kernel.Node // that has sent the latest request to its node, or nil
 	answer     *visit       // of a request, at its peer; or nil
 	recovering bool         // its node has restarted, and has not answered since
+
+	left         time.Duration // of the fault phase; 0 in the start-up phase
+	endpoint     string        // of an HTTP request, see endpointOf
+	cause        string        // the endpoint that its node serves, or has served last
+	followsError bool          // it is the answer to a request during which a fault has made a call fail
 }
 
 // nodeSurvey is what a survey follows of a node.
@@ -68,6 +74,10 @@ type nodeSurvey struct {
 	unanswered []*visit // the latest requests to it
 	caller     *kernel.Node
 	answeredIn int // the boot of its last answer
+
+	asked  string                  // the endpoint of the latest request to it
+	asking map[kernel.Frame]string // the endpoint of the latest HTTP request from each of its lines
+	failed *visit                  // the call that a fault has made fail, until the node answers
 }
 
 // mostUnanswered bounds nodeSurvey.unanswered, because many messages never get an answer.
@@ -144,6 +154,7 @@ func (s *Survey) add(site kernel.Site) {
 		at:         s.in.sys.Sim.Now(),
 		caller:     n.caller,
 		recovering: site.Node.Boot() > n.answeredIn,
+		left:       max(cmp.Or(s.in.quietAt, s.in.endAt)-s.in.sys.Sim.Now().Sub(0), 0),
 	}
 	*v.site.count++
 	v.number = *v.site.count
@@ -154,6 +165,13 @@ func (s *Survey) add(site kernel.Site) {
 		v.serves = n.unanswered[len(n.unanswered)-1]
 	}
 	s.visits, v.site.visits = append(s.visits, v), append(v.site.visits, v)
+	s.followRequests(v)
+	s.followEndpoints(v)
+}
+
+// followRequests joins requests with their answers.
+func (s *Survey) followRequests(v *visit) {
+	site, n := v.Site, s.node(v.Node)
 	switch site.Op {
 	case kernel.OpRequest:
 		peer := s.node(site.Call.Peer)
@@ -167,6 +185,19 @@ func (s *Survey) add(site kernel.Site) {
 			}
 		}
 		n.unanswered = slices.DeleteFunc(n.unanswered, v.answers)
+		if n.failed != nil && !slices.Contains(n.unanswered, n.failed.serves) {
+			v.followsError, n.failed = true, nil
+		}
+	}
+}
+
+// noteFailure notes that a fault makes the latest call fail without an effect. s may be nil.
+func (s *Survey) noteFailure(call *kernel.Call) {
+	if s == nil || len(s.visits) == 0 {
+		return
+	}
+	if v := s.visits[len(s.visits)-1]; v.Call == call && !isLookup(v) {
+		s.node(v.Node).failed = v
 	}
 }
 

@@ -15,6 +15,9 @@ const DefaultGrace = 10 * time.Second
 // quietGrace is the most that is left of a grace period in the quiet phase, where all nodes run.
 const quietGrace = 500 * time.Millisecond
 
+// timeToShutDown returns how long before the end of the fault phase the last SIGTERM is sent.
+func timeToShutDown(grace, phase time.Duration) time.Duration { return min(max(grace, 0), phase/5) }
+
 // process is the handler of a node that takes signals: a simgo.Process. Other handlers behave like
 // a program without a signal handler.
 type process interface {

@@ -17,6 +17,8 @@ type Trial struct {
 	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
 	// come before harsh faults.
 	Rank int
+	// FollowsUp says that the trial completes the fault of the surveyed run. Its site may have had other trials.
+	FollowsUp bool
 	// Reads says that the call is known to change nothing. Only a run with a full trace knows that of a request.
 	Reads bool
 }
@@ -42,11 +44,14 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 		}
 		routes := routesOf(visits)
 		for order, typ := range trialTypes {
-			if !isAllowed[order] || crashesOnly && (!typ.kind.restarts() || typ.victim != theNode) {
+			if !isAllowed[order] || typ.followsUp || crashesOnly && (!typ.kind.restarts() || typ.victim != theNode) {
 				continue
 			}
 			order = max(order, basicTypes-1)
-			rank := order
+			rank, routes := order, routes
+			if typ.perPeer {
+				routes = firstToEachPeer(visits)
+			}
 			for _, route := range routes {
 				calls = calls[:0]
 				for _, v := range route {
@@ -63,7 +68,25 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 			}
 		}
 	}
+	if round == 0 {
+		trials = append(trials, s.followUps()...)
+	}
 	return trials, more
+}
+
+// followUps returns the trials that complete the fault of the run. Each visit gets the first type that is allowed.
+func (s *Survey) followUps() (trials []Trial) {
+	for _, v := range s.visits {
+		for i := range trialTypes {
+			if typ := &trialTypes[i]; typ.followsUp && s.ruleFor(typ, v) != nil {
+				trial := s.trial(typ, v)
+				trial.FollowsUp = true
+				trials = append(trials, trial)
+				break
+			}
+		}
+	}
+	return trials
 }
 
 // allowedTypes reports for each of the trialTypes whether any rule allows it.
@@ -104,37 +127,60 @@ func (site *surveyedSite) firstInRecovery() []*visit {
 	return site.visits[i : i+1]
 }
 
-// routesOf groups the visits of a site, with the most frequent route first. Of equally frequent routes the later
-// route comes first, because libraries connect and prepare before they do the work.
+// route is one way in which the calls of a site differ.
+type route struct {
+	code   uint64
+	peer   *kernel.Node
+	serves *surveyedSite
+}
+
+func routeOf(v *visit) (r route) {
+	if v.Call != nil {
+		r.code = v.Call.Code.Route
+	}
+	if v.Call != nil && v.Op != kernel.OpAnswer {
+		r.peer = v.Call.Peer
+	}
+	if v.serves != nil {
+		r.serves = v.serves.site
+	}
+	return r
+}
+
+// routesOf groups the visits of a site, with the main route first.
 func routesOf(visits []*visit) (routes [][]*visit) {
-	type route struct {
-		code   uint64
-		peer   *kernel.Node
-		serves *surveyedSite
-	}
-	index := map[route]int{}
-	for _, v := range visits {
-		var r route
-		if v.Call != nil {
-			r.code = v.Call.Code.Route
-		}
-		if v.Call != nil && v.Op != kernel.OpAnswer {
-			r.peer = v.Call.Peer
-		}
-		if v.serves != nil {
-			r.serves = v.serves.site
-		}
-		if _, ok := index[r]; !ok {
-			index[r], routes = len(routes), append(routes, nil)
-		}
-		routes[index[r]] = append(routes[index[r]], v)
-	}
-	slices.Reverse(routes)
-	slices.SortStableFunc(routes, func(a, b []*visit) int { return len(b) - len(a) })
-	if len(routes) > mostRoutes {
-		routes = append(routes[:mostRoutes], slices.Concat(routes[mostRoutes:]...))
+	for _, group := range groupBy(visits, mostRoutes, routeOf) {
+		routes = append(routes, byEndpoints(group)...)
 	}
 	return routes
+}
+
+// firstToEachPeer returns a route with one visit for each peer.
+func firstToEachPeer(visits []*visit) [][]*visit {
+	routes := groupBy(visits, mostRoutes, func(v *visit) *kernel.Node { return routeOf(v).peer })
+	for i := range routes {
+		routes[i] = routes[i][:1]
+	}
+	return routes
+}
+
+// groupBy groups visits, with the largest group first. Of equally large groups the later group comes first, because
+// libraries connect and prepare before they do the work. The groups beyond most become one group.
+func groupBy[K comparable](visits []*visit, most int, keyOf func(*visit) K) (groups [][]*visit) {
+	index := map[K]int{}
+	for _, v := range visits {
+		key := keyOf(v)
+		if _, ok := index[key]; !ok {
+			index[key], groups = len(groups), append(groups, nil)
+		}
+		groups[index[key]] = append(groups[index[key]], v)
+	}
+	slices.Reverse(groups)
+	slices.SortStableFunc(groups, func(a, b []*visit) int { return len(b) - len(a) })
+	if len(groups) > most {
+		groups = append(groups[:most], slices.Concat(groups[most:]...))
+	}
+	return groups
 }
 
 // pick returns the call that a round strikes. It takes calls over.
@@ -211,6 +257,9 @@ func (s *Survey) isTested(n *kernel.Node) bool {
 // does not.
 func (r *Rule) allows(typ *trialType) bool {
 	if r.Kind != typ.kind || len(r.Whens) > 0 || r.Target.Role != "" || r.File != "" {
+		return false
+	}
+	if typ.outlasts && (r.For != r.builtInFor || r.For.Max == 0) {
 		return false
 	}
 	allowsAll := len(r.Profiles) == 0 && r.Kind.actsOnCall()

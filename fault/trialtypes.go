@@ -17,6 +17,9 @@ type trialType struct {
 	shape     func(f *Fault, r *Rule, v *visit) // sets its length and its strength; may be nil
 	atClients bool                              // it also strikes the requests of the test's clients
 	needsTime bool                              // it strikes an early call, so that timeouts can fire
+	perPeer   bool                              // it strikes only the first call of a site to each peer
+	outlasts  bool                              // it lasts longer than its rule says, which only the rules of this package allow
+	followsUp bool                              // it completes the fault that the run already has, so it also strikes a site that is known
 }
 
 // basicTypes is how many of the trial types every site gets first, so that a small budget has a loss, a delay
@@ -32,6 +35,8 @@ var trialTypes = []trialType{
 
 	{name: "hold", kind: HoldCall, fits: isHoldable, shape: holdBriefly},
 	{name: "hold-result", kind: HoldCall, fits: hasResult, shape: holdResult},
+	{name: "hold-lookup", kind: HoldCall, fits: isLookup, shape: holdBriefly},
+	{name: "hold-lookup-long", kind: HoldCall, fits: isLookup, shape: holdLongest, needsTime: true},
 	{name: "cut-answer", kind: CutAnswer, fits: hasLongAnswer, shape: cutInHalf},
 	{name: "cut-body", kind: CutAnswer, fits: isFramedHTTP},
 	{name: "cut-request", kind: CutRequest, fits: isLongRequest, shape: cutInHalf, atClients: true},
@@ -44,13 +49,18 @@ var trialTypes = []trialType{
 	{name: "hang-up-early", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(1), atClients: true},
 	{name: "hang-up-midway", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(3), atClients: true},
 	{name: "hang-up-late", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(5), atClients: true},
+	{name: "terminate", kind: Terminate, fits: canShutDown, shape: downFor(briefly), needsTime: true},
 	{name: "kill-caller", kind: Kill, victim: itsCaller, fits: isPointForCaller, shape: downFor(briefly)},
 	{name: "pause", kind: Pause, fits: hasEffect, shape: downFor(3 * sec), needsTime: true},
 	{name: "kill-peer", kind: Kill, victim: itsPeer, fits: isRequest, shape: downFor(sec)},
+	{name: "kill-peer-long", kind: Kill, victim: itsPeer, fits: isEarlyRequest, shape: untilQuiet, perPeer: true, outlasts: true},
 	{name: "power-loss", kind: PowerLoss, fits: hasEffect, shape: cutPower},
-	{name: "power-loss-peer", kind: PowerLoss, victim: itsPeer, fits: isAnsweredRequest, shape: cutPeersPower},
+	{name: "power-loss-peer", kind: PowerLoss, victim: itsPeer, fits: isAnsweredRequest, shape: restartAfter},
 	{name: "power-loss-torn", kind: PowerLoss, profile: "torn", fits: isFileChange, shape: cutPower},
 	{name: "power-loss-subset", kind: PowerLoss, profile: "keep-subset", fits: isFileChange, shape: cutPower},
+
+	{name: "kill-after-error", kind: Kill, fits: hidesError, shape: restartAfter, followsUp: true},
+	{name: "terminate-after-error", kind: Terminate, fits: hidesErrorEarly, shape: restartAfter, followsUp: true},
 }
 
 // victim says which node a trial hits.
@@ -91,6 +101,27 @@ func isPointForCaller(v *visit) bool  { return !isCall(v) && v.caller != nil }
 // crash at the next such visit.
 func hasEffect(v *visit) bool { return !isCall(v) || isHoldable(v) || v.Op == kernel.OpAnswer }
 
+// isLookup reports whether a visit looks for a file or reads a directory, which others can change just before.
+func isLookup(v *visit) bool {
+	return v.Op == simdisk.Stat.String() || v.Op == simdisk.Open.String() || v.Op == simdisk.ReadDir.String()
+}
+
+// canShutDown reports whether SIGTERM at a visit leaves the process as much time as a random fault would.
+func canShutDown(v *visit) bool {
+	return hasEffect(v) && v.left > timeToShutDown(DefaultGrace, v.at.Sub(0)+v.left)
+}
+
+// isEarlyRequest reports whether a peer can stay down for longer than in any random fault.
+func isEarlyRequest(v *visit) bool { return isRequest(v) && v.left > 3*sec }
+
+// hidesError reports whether an answer follows a call that a fault has made fail, and does not say so.
+func hidesError(v *visit) bool {
+	const leastErrorStatus = 400
+	return v.followsError && v.Call.Sent.Status < leastErrorStatus
+}
+
+func hidesErrorEarly(v *visit) bool { return hidesError(v) && canShutDown(v) }
+
 func needsSpace(v *visit) bool {
 	return isFileChange(v) && v.Op != simdisk.Remove.String()
 }
@@ -99,6 +130,8 @@ func needsSpace(v *visit) bool {
 func takesTime(v *visit) bool { return v.answer != nil && v.answer.at > max(v.answer.Call.Asked, v.at) }
 
 func holdBriefly(f *Fault, r *Rule, _ *visit) { f.For = r.For.Min }
+func holdLongest(f *Fault, r *Rule, _ *visit) { f.For = r.For.Max }
+func untilQuiet(f *Fault, _ *Rule, v *visit)  { f.For = v.left.Truncate(ms) }
 func holdResult(f *Fault, r *Rule, _ *visit)  { f.For, f.When.After = r.For.Min, true }
 func holdLong(f *Fault, r *Rule, _ *visit)    { f.For, f.Profile = r.For.Max, untilTimeout }
 
@@ -129,7 +162,7 @@ const briefly = 100 * ms
 // downFor gives a fault the length within its rule that is closest to d, and by default the rule's first profile.
 func downFor(d time.Duration) func(*Fault, *Rule, *visit) {
 	return func(f *Fault, r *Rule, _ *visit) {
-		f.For = min(max(d, r.For.Min), r.For.Max)
+		f.For, f.Grace = min(max(d, r.For.Min), r.For.Max), r.Grace
 		if f.Profile == "" && len(r.Profiles) > 0 {
 			f.Profile = r.Profiles[0]
 		}
@@ -143,7 +176,8 @@ func cutPower(f *Fault, r *Rule, v *visit) {
 	f.When.After = isCall(v) && !isRequest(v)
 }
 
-func cutPeersPower(f *Fault, r *Rule, v *visit) {
+// restartAfter takes a node down briefly when the call is over.
+func restartAfter(f *Fault, r *Rule, v *visit) {
 	downFor(briefly)(f, r, v)
 	f.When.After = true
 }

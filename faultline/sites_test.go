@@ -169,6 +169,7 @@ func TestSitesDoNotGrowWithTheWorkload(t *testing.T) {
 	many := newSiteLab(t, Options{}, frontAndBack(witness{}, time.Second/20, fault.Default())).trials(run.WorkPhase)
 	want := []string{
 		"answer frontAndBack",
+		"open frontAndBack",
 		"request post < frontAndBack+7",
 		"request post < frontAndBack+8",
 		"truncate frontAndBack",
@@ -231,7 +232,7 @@ func TestSitesObeyTheRules(t *testing.T) {
 	}
 	for want, setup := range map[string]func(*World){
 		"": frontAndBack(witness{}, time.Second, fault.Default().Without(
-			fault.Kill, fault.LoseReply, fault.Pause, fault.Clog, fault.Delay, fault.HoldMessage, fault.PowerLoss)),
+			fault.Kill, fault.LoseReply, fault.Pause, fault.Clog, fault.Delay, fault.HoldMessage, fault.PowerLoss, fault.Terminate)),
 		"pause back, pause front": frontAndBack(witness{}, time.Second, fault.Default().Only(fault.Pause)),
 		"kill front, power-loss front, power-loss-subset front, power-loss-torn front": func(w *World) {
 			frontAndBack(witness{}, time.Second, crashes)(w)
@@ -239,7 +240,7 @@ func TestSitesObeyTheRules(t *testing.T) {
 		},
 		"kill front, kill-caller front": withService(
 			fault.Default().Only(fault.Kill, fault.LoseAnswer, fault.HoldCall), nil),
-		"kill mail, kill-peer mail, lose-answer front": withService(
+		"kill mail, kill-peer mail, kill-peer-long mail, lose-answer front": withService(
 			fault.Default().Only(fault.LoseAnswer), fault.Dependency("mail")),
 	} {
 		trials := newSiteLab(t, Options{}, setup).trials(run.WorkPhase)
@@ -398,6 +399,7 @@ func TestSitesBehindRelays(t *testing.T) {
 		"http post < TestSitesBehindRelays+4",
 		"request post < TestSitesBehindRelays+3",
 		"request post < TestSitesBehindRelays+4",
+		"stat look",
 	}
 	trials := lab.trials(run.WorkPhase)
 	if got := distinct(trials, triggerOf); !slices.Equal(got, want) {

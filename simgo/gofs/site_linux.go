@@ -34,14 +34,20 @@ func (c call) announce(op, name string) *kernel.Call {
 	return announced
 }
 
-// announceStat announces a look at a file of the disk, which takes no time. It returns the error of a fault.
-func (c call) announceStat(name string) syscall.Errno {
-	if !c.fs.sim.WatchesCalls() {
-		return 0
+// lookUp finds a file for a stat, which takes no time. It announces the stat if the file is on the disk.
+func (c call) lookUp(dir int, name string, follow bool) (found, syscall.Errno) {
+	x, errno := c.existing(dir, name, follow)
+	if errno == 0 && x.fixed == nil && c.fs.sim.WatchesCalls() {
+		event := c.fs.sim.Event()
+		announced := c.announce(simdisk.Stat.String(), x.at)
+		if announced.Err != nil {
+			errno = errnoOf(announced.Err)
+		} else if wasHeld := c.fs.sim.Event() != event; wasHeld {
+			x, errno = c.existing(dir, name, follow)
+		}
+		c.Complete(announced)
 	}
-	announced := c.announce(simdisk.Stat.String(), name)
-	c.Complete(announced)
-	return errnoOf(announced.Err)
+	return x, errno
 }
 
 // operationOf names an operation after what it changes.

@@ -108,10 +108,7 @@ func (c call) stat() (int, syscall.Errno) {
 	if flags&atEmptyPath != 0 {
 		name = cmp.Or(name, ".")
 	}
-	x, errno := c.existing(c.Int(0), name, flags&atNoFollow == 0)
-	if errno == 0 && x.fixed == nil {
-		errno = c.announceStat(x.at)
-	}
+	x, errno := c.lookUp(c.Int(0), name, flags&atNoFollow == 0)
 	switch {
 	case errno != 0:
 		return 0, errno

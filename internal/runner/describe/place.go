@@ -15,6 +15,8 @@ func AtPlace(f *fault.Fault, place fault.Place) string {
 	switch f.Kind {
 	case fault.Kill:
 		what = "is killed"
+	case fault.Terminate:
+		what = "gets SIGTERM"
 	case fault.PowerLoss:
 		what = "loses power"
 	case fault.Pause:

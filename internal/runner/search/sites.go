@@ -108,7 +108,9 @@ func (s *sites) Learn(o *Outcome) {
 		return
 	}
 	r.entry.Pass(o.LastFault)
-	isListed := func(trial fault.Trial) bool { return slices.Contains(s.listed[r.at.Phase], trial.Site) }
+	isListed := func(trial fault.Trial) bool {
+		return !trial.FollowsUp && slices.Contains(s.listed[r.at.Phase], trial.Site)
+	}
 	s.revealed = append(s.revealed, s.list(r, slices.DeleteFunc(o.Revealed, isListed))...)
 }
 
