@@ -102,7 +102,7 @@ func TestOnlyAndWithout(t *testing.T) {
 	if got := Default().Only(Kill, Pause); len(got) != 4 || got[0].Kind != Kill || got[1].Kind != Pause || got[2].Name != "suspend" || got[3].Name != "pause-timers-last" {
 		t.Errorf("Only: %v", got)
 	}
-	if got := len(Default().Without(Kill, Pause)); got != len(Default())-4 {
+	if got := len(Default().Without(Kill, Pause)); got != len(Default())-5 {
 		t.Errorf("Without leaves %d rules", got)
 	}
 	if len(None()) != 0 {
@@ -155,3 +155,13 @@ func TestWithoutRules(t *testing.T) {
 }
 
 func nameOf(r Rule) string { return r.name() }
+
+func TestWithoutCrashes(t *testing.T) {
+	byName := Default().Without(Kill, CrashLoop, PowerLoss, Outage, CrashRecovery)
+	if got := Default().WithoutCrashes(); got.names() != byName.names() {
+		t.Errorf("got %s\nwant %s", got.names(), byName.names())
+	}
+	if restarts := byName.keep(func(r *Rule) bool { return r.Kind.restarts() }).names(); restarts != "terminate" {
+		t.Errorf("these rules end a process: %s", restarts)
+	}
+}

@@ -20,9 +20,25 @@ func (r Rules) Only(kinds ...Kind) Rules {
 	return out
 }
 
-// Without returns the rules that are not of these kinds.
+// Without returns the rules that are not of these kinds. Without [Kill] it also removes the rule of [Default] for
+// [ClockStepDown], which kills its node. [Rules.WithoutCrashes] removes all kinds of crashes.
 func (r Rules) Without(kinds ...Kind) Rules {
-	return r.keep(func(rule *Rule) bool { return !slices.Contains(kinds, rule.Kind) })
+	return r.keep(func(rule *Rule) bool {
+		needsKill := rule.preset && rule.Kind == ClockStepDown
+		if needsKill && slices.Contains(kinds, Kill) {
+			return false
+		}
+		return !slices.Contains(kinds, rule.Kind)
+	})
+}
+
+// WithoutCrashes returns the rules that end no process without a warning. It is for a service that saves its state at
+// SIGTERM. [Terminate] stays, and still kills a process that outlasts its grace period.
+func (r Rules) WithoutCrashes() Rules {
+	return r.keep(func(rule *Rule) bool {
+		warns := slices.Contains([]Kind{Terminate, Signal, NewAddress, Upgrade}, rule.Kind)
+		return warns || !rule.Kind.restarts()
+	})
 }
 
 // WithoutRules removes rules by name. A rule's name is [Rule.Name], or its kind if that is empty.
