@@ -69,6 +69,7 @@ func (w *World) Eventually(name string, within time.Duration, check func() error
 // ReadBack is like [World.Eventually] for a check that has to ask the system, such as whether everything that
 // was acknowledged is still there. check runs as ordinary Go on a client of its own. It is called when the
 // quiet phase begins, and again after short pauses until it returns nil. Give its requests a time limit.
+// If the quiet phase is shorter than within, the run grows to fit.
 //
 // Other clients go on meanwhile, so note what has been acknowledged before you ask. If check has not returned nil
 // in time, the run fails with [KindReadBack] and the last error.

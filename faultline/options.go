@@ -52,6 +52,7 @@ type Options struct {
 	Guide bool
 	// QuietFor is the length of the quiet phase at the end of each run, when all faults are
 	// over and all nodes run. 0 means a quarter of Duration; negative means none.
+	// [World.ReadBack] makes it longer if it needs more time.
 	QuietFor time.Duration
 	// ReadyWithin is the virtual time that start-up may take, see [World.Ready]. 0 means a minute.
 	ReadyWithin time.Duration

@@ -126,9 +126,9 @@ func TestReadBack(t *testing.T) {
 func TestReadBackNamesItself(t *testing.T) {
 	simulated(t)
 	_, err := faultline.Record(options, 1, func(w *faultline.World) {
-		w.ReadBack("orders are kept", time.Hour, func() error { return nil })
+		w.ReadBack("orders are kept", 0, func() error { return nil })
 	})
-	if want := `ReadBack "orders are kept" within 1h0m0s ends after the run`; err == nil || !strings.Contains(err.Error(), want) {
+	if want := `ReadBack "orders are kept" within 0s: the time must be positive`; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want an error with %q", err, want)
 	}
 }
@@ -149,4 +149,19 @@ func TestMissingServers(t *testing.T) {
 		})
 	})
 	equal(t, got, "cache", "db:5432", "localhost:25")
+}
+
+func TestQuietPhaseGrowsForReadBack(t *testing.T) {
+	simulated(t)
+	setup := func(w *faultline.World) {
+		w.ReadBack("orders are kept", time.Minute, func() error { return errors.New("order 7 is missing") })
+	}
+	out, err := faultline.Record(faultline.Options{}, 1, setup)
+	const quiet = 7500 * time.Millisecond
+	if err != nil || out.Failure == nil || out.Schedule.Quiet != quiet || out.Failure.Time.Sub(0) != quiet+time.Minute {
+		t.Fatalf("got %v, %v", out.Failure, err)
+	}
+	if again, err := faultline.Replay(faultline.Options{}, out.Schedule, setup); err != nil || again.Result != out.Result {
+		t.Errorf("the replay ends with %v, %v", again.Result, err)
+	}
 }

@@ -36,6 +36,9 @@ func (s *Set) readBack(call string, e *eventually, check func() error) {
 	}
 	last := errUnanswered
 	e.check, e.overdue = func() error { return last }, e.readBackFailure
+	if !s.clients.OnlyListed() { // otherwise the check is skipped
+		s.phases.ExtendQuiet(e.within)
+	}
 	s.addEventually(call, e)
 	s.addReader(func(c *clients.Process) {
 		c.SleepUntil(kernel.Time(s.begins(e)))

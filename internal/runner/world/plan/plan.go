@@ -30,6 +30,13 @@ func (p *Phases) FaultsAreOn(now kernel.Time) bool {
 	return !p.StartingUp && (p.Quiet == 0 || now < kernel.Time(p.Quiet))
 }
 
+// ExtendQuiet makes the run longer if its quiet phase is shorter than length. The faults keep their time.
+func (p *Phases) ExtendQuiet(length time.Duration) {
+	if p.Quiet > 0 && length <= kernel.MaxTime.Sub(0)-p.Quiet {
+		p.End = max(p.End, p.Quiet+length)
+	}
+}
+
 // Source says where the faults of a run come from. [run.Config] documents the fields.
 type Source struct {
 	Replay       *fault.Schedule
