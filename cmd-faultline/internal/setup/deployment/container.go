@@ -151,6 +151,16 @@ func (r *reader) isProgram(word string) bool {
 	return !repo.IsFlag(word) && (strings.Contains(word, "/") || slices.Contains(shells, word) || r.mainNamed(word) != nil)
 }
 
+// noteNoProgram says why a container that uses Go becomes no command.
+func (r *reader) noteNoProgram(c *container) {
+	words := slices.Concat(c.entrypoint, c.cmd)
+	if len(words) == 0 {
+		r.Note("%s: the image has no CMD or ENTRYPOINT, so it does not say which main package to start", c.place)
+		return
+	}
+	r.Note("%s: %q starts no main package of this module, as far as init can see", c.place, r.Quote(words...))
+}
+
 // commandsOf returns a command for each program of the module that a container starts. All but the last
 // count as jobs until the survey has seen them.
 func (r *reader) commandsOf(c *container) (commands []*Command, err error) {
@@ -160,8 +170,7 @@ func (r *reader) commandsOf(c *container) (commands []*Command, err error) {
 	}
 	if sh.unknown = slices.DeleteFunc(sh.unknown, sh.noteMigrations); sh.starts == nil {
 		if c.usesGo {
-			r.Note("%s: %q starts no main package of this module, as far as init can see",
-				c.place, r.Quote(slices.Concat(c.entrypoint, c.cmd)...))
+			r.noteNoProgram(c)
 			sh.unknown = slices.Concat(c.unknownSteps, sh.unknown)
 			sh.noteUnknown(c.name)
 		}
