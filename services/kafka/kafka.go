@@ -56,7 +56,7 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 func (o Options) serve(l *relay.Listener) error {
 	partitions := cmp.Or(o.Partitions, 1)
 	broker, err := kfake.NewCluster(
-		kfake.Ports(9092), kfake.ListenFn(func(_, _ string) (net.Listener, error) { return l, nil }),
+		kfake.Ports(9092), kfake.ListenFn(func(_, _ string) (net.Listener, error) { return listener{l}, nil }),
 		kfake.SeedTopics(int32(partitions), o.Topics...), kfake.AllowAutoTopicCreation(), kfake.DefaultNumPartitions(partitions))
 	if err != nil {
 		return err

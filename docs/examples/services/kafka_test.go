@@ -111,3 +111,27 @@ func TestKafkaExactlyOnce(t *testing.T) {
 		})
 	})
 }
+
+// The second process dies while its JoinGroup waits for the session of the first process to expire.
+func TestKafkaDropsDeadMembers(t *testing.T) {
+	opt := faultline.Options{Duration: 130 * time.Second, QuietFor: 2 * time.Minute, Seeds: 8}
+	faultline.Run(t, opt, func(w *faultline.World) {
+		kafka.Add(w, "kafka", kafka.Options{Topics: []string{"orders"}, Partitions: 3})
+		w.Script(restart("billing", 3*time.Second), restart("billing", 7*time.Second))
+		partitions := map[int]int{} // by boot
+		w.GoServer("billing", func(n *faultline.Node) {
+			config := kafkago.ConsumerGroupConfig{ID: "billing", Brokers: []string{"kafka:9092"}, Topics: []string{"orders"}}
+			for group := must(kafkago.NewConsumerGroup(config)); ; {
+				if generation, err := group.Next(ctx); err == nil {
+					partitions[n.Boot()] = len(generation.Assignments["orders"])
+				}
+			}
+		})
+		w.Final("the last process has all partitions", func() error {
+			if partitions[3] != 3 {
+				return fmt.Errorf("it has %d", partitions[3])
+			}
+			return nil
+		})
+	})
+}
