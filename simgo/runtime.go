@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // Runtime runs the programs of one run. Make it with [New].
@@ -96,6 +97,7 @@ type Runtime struct {
 	relayedRoutes map[callers]uint64      // see Process.TakeOver
 	starts        Starts                  // nil unless they are followed
 	suspects      map[uint64]handlerPanic // by goroutine, see Runtime.recovered
+	lookups       []fact.Lookup           // see Process.NoteNotFound
 	exits         []Exit
 	warnings      []Warning
 	memoryUse     memoryUse
@@ -314,6 +316,7 @@ func (r *Runtime) settle() bool {
 		r.turns = turns
 	}
 	r.setTimers()
+	r.recordLookups(ran)
 	r.recordChoices()
 	return ran
 }

@@ -88,7 +88,11 @@ func (s *story) readDisk(r *kernel.Record) {
 			f.lostBy = nil
 		}
 		if removal := f.removedBy; removal != nil && len(removal.with) == 0 && removal.goroutine != by {
-			removal.with = append(removal.with, s.addDisk(r, attached, diskText(r)))
+			text := diskText(r)
+			if r.Kind == "disk/stat" {
+				text = "does not find " + name
+			}
+			removal.with = append(removal.with, s.addDisk(r, attached, text))
 		}
 	case outcome == "eof", outcome == "exist":
 	case outcome != "", r.Kind == "disk/corrupt", r.Kind == "disk/wipe", r.Kind == "disk/swap":
@@ -103,6 +107,21 @@ func (s *story) readDisk(r *kernel.Record) {
 		}
 	case diskOps[r.Kind] != "" && (r.Kind != "disk/open" || get(r, "created") != "" || empties(r)):
 		s.change(r, d, f)
+	}
+}
+
+// readLookups reads the failed stats of the current event, which have no records of their own.
+func (s *story) readLookups() {
+	for i := range s.event {
+		lookups, _ := fact.NotFound.Of(&s.event[i])
+		for _, l := range lookups {
+			stat := s.event[i]
+			stat.Kind, stat.Node = "disk/stat", l.Node
+			stat.Attrs = []kernel.Attr{
+				kernel.Str("file", l.File), kernel.Str("outcome", "not-exist"), kernel.Str("by", l.At), fact.By.Attr(l.By),
+			}
+			s.readDisk(&stat)
+		}
 	}
 }
 

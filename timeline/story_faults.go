@@ -291,7 +291,7 @@ func (s *story) crash(r *kernel.Record, fault *entry) {
 	s.pending = slices.DeleteFunc(s.pending, func(e *entry) bool {
 		serving := e.servedBy(node)
 		if serving && !e.Lost {
-			e.note("not answered")
+			e.note(notAnswered)
 		}
 		if fault != nil && (serving || e.Node == node) {
 			e.struck(fault)

@@ -19,6 +19,7 @@ type folder struct {
 	eras   map[*entry]int // how many of the story's faults come before an entry
 	last   int            // era after all of them
 	groups map[likeness][]*entry
+	loops  map[loop]int    // how many files each has changed
 	folded map[*entry]bool // another step stands for them
 	lines  int             // steps that are left after folding
 }
@@ -36,6 +37,7 @@ type likeness struct {
 
 func newFolder(entries []*entry, quietAt *entry) *folder {
 	f := &folder{eras: map[*entry]int{}, groups: map[likeness][]*entry{}, folded: map[*entry]bool{}}
+	f.loops = loopsOf(entries)
 	for _, e := range entries {
 		if e.role == required && (e.Kind == artifact.StepFault || e.Kind == artifact.StepSwitch) && e != quietAt {
 			f.last++
@@ -43,6 +45,40 @@ func newFolder(entries []*entry, quietAt *entry) *folder {
 		f.eras[e] = f.last
 	}
 	return f
+}
+
+// loop is one operation on files that one line does in one flow.
+type loop struct {
+	flow       *flow
+	line, verb string
+}
+
+// minLoop is from how many files on the steps of a loop are similar, whatever the files are called.
+const minLoop = 2 * minRepeats
+
+// loopOf returns the zero loop for an entry that changes no file.
+func loopOf(e *entry) loop {
+	if e.To != "" || e.Source == nil || !e.access.Changes {
+		return loop{}
+	}
+	verb, _, _ := strings.Cut(e.topic, " ")
+	return loop{e.flow, e.Source.Place, verb}
+}
+
+// loopsOf counts the files of each loop.
+func loopsOf(entries []*entry) map[loop]int {
+	type round struct {
+		loop
+		file string
+	}
+	files, seen := map[loop]int{}, map[round]bool{}
+	for _, e := range entries {
+		if r := (round{loopOf(e), e.subject()}); r.line != "" && !seen[r] {
+			seen[r] = true
+			files[r.loop]++
+		}
+	}
+	return files
 }
 
 // likenessOf returns what an entry shares with the steps that are similar to it.
@@ -60,6 +96,9 @@ func (f *folder) likenessOf(e *entry, apart bool) likeness {
 	default:
 		l.era, l.text, l.result = f.eras[e], e.shape(), shapeOf(e.outcome())
 		l.hit, l.differs, l.named = e.hit || e.response != nil && e.response.hit, e.Differs, e.named
+		if in := loopOf(e); f.loops[in] >= minLoop {
+			l.text = in.line + " " + in.verb
+		}
 		if e.isRival { // its values matter
 			l.text = e.topic
 		}
@@ -73,7 +112,7 @@ func (f *folder) likenessOf(e *entry, apart bool) likeness {
 // standsAlone reports whether an entry is of a kind whose every occurrence counts.
 func (e *entry) standsAlone() bool {
 	kinds := []artifact.StepKind{artifact.StepFault, artifact.StepCrash, artifact.StepBoot, artifact.StepSwitch, artifact.StepMissing}
-	return e.Goroutine != "" || e.atTheEnd || slices.Contains(kinds, e.Kind)
+	return e.Goroutine != "" || e.atTheEnd || e.isOutdated || slices.Contains(kinds, e.Kind)
 }
 
 // add adds a step if there is room, or if it is similar to a step that the story has. A response comes
@@ -139,7 +178,8 @@ func (f *folder) fold() (left []*entry) {
 		}
 		count := fmt.Sprintf("%d times", len(group))
 		differs := func(e *entry) bool { // a random ID in a request names another object
-			return e.To != "" && e.topic != kept.topic || stableOf(e.topic) != stableOf(kept.topic)
+			hasOtherResult := stableOf(e.outcome()) != stableOf(kept.outcome())
+			return hasOtherResult || e.To != "" && e.topic != kept.topic || stableOf(e.topic) != stableOf(kept.topic)
 		}
 		if !kept.final && slices.ContainsFunc(group, differs) {
 			count = fmt.Sprintf("the %s of %d like it", which, len(group))

@@ -85,6 +85,7 @@ func (s *story) findRivals() {
 			}
 		}
 	}
+	s.findBases()
 	flows, failed := s.failedFlows(), map[*flow]bool{}
 	for _, steps := range flows {
 		failed[steps[0].flow] = true
@@ -94,7 +95,7 @@ func (s *story) findRivals() {
 			first, last := steps[0], steps[len(steps)-1]
 			for _, u := range usesOf(steps) {
 				for _, e := range changes[u.object] {
-					isDuring := cmp.Or(e.response, e).order > first.order && e.order < last.order
+					isDuring := cmp.Or(e.response, e).order > first.order && cmp.Or(e.basis, e).order < last.order
 					isNews := len(changes[u.object]) <= fewChanges && !e.isCommon() && !failed[e.flow]
 					isOwn := e.flow == first.flow && e.goroutine == u.by
 					if !isOwn && (isDuring || isNews && !onlyDuring) {
@@ -106,6 +107,26 @@ func (s *story) findRivals() {
 	}
 }
 
+// findBases sets the basis of each change. A change that follows a read of the same key,
+// path or table for the same client begins with that read, because it may write back what it has read.
+func (s *story) findBases() {
+	type reading struct {
+		flow          *flow
+		node, subject string
+	}
+	reads := map[reading]*entry{}
+	for _, e := range s.entries {
+		r := reading{e.flow, cmp.Or(e.To, e.Node), e.subject()}
+		switch {
+		case e.access.Changes:
+			e.basis = reads[r]
+			delete(reads, r)
+		case r.subject != "" && e.flow != nil && e.flow.served:
+			reads[r] = e
+		}
+	}
+}
+
 // addRival notes a change. own is the step of the failed work that uses the same object, or nil.
 func (s *story) addRival(e, own *entry) {
 	repeats := func(other *entry) bool { return other.isRival && other.Node == e.Node && other.topic == e.topic }
@@ -113,6 +134,9 @@ func (s *story) addRival(e, own *entry) {
 		return
 	}
 	e.isRival, s.rivals = true, append(s.rivals, e)
+	if e.basis != nil && own != nil && own.order < e.order {
+		e.basis.isOutdated, e.with = true, append(e.with, e.basis)
+	}
 	switch {
 	case s.node(e.Node).client:
 	case len(e.lines) > 0:

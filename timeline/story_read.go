@@ -35,6 +35,8 @@ type entry struct {
 	foundNothing bool   // it is a statement or a command with an empty result
 	endsByExit   bool   // it is the exit of a program, or the boot after that exit
 	isRival      bool   // see story.findRivals
+	basis        *entry // the read that has led to this change, see story.findBases
+	isOutdated   bool   // it is the basis of a rival that comes after a step of the failed work
 	forgotten    bool   // it has used a key that a crash has lost later
 	undoneBy     *entry // the power loss that has lost it, if it is a write for which no client waited
 	final        bool   // it is the last output of a program that has exited
@@ -219,8 +221,13 @@ func (s *story) readEvent() {
 	}
 	s.now = s.threadOf(first)
 	s.assignReader(first)
+	hasLookups := true // the event may have some that are not read yet
 	for i := range s.event {
 		r := &s.event[i]
+		if hasLookups && (r.Kind == "net/send" || r.Kind == "go/turns") { // a program looks before it answers
+			s.readLookups()
+			hasLookups = false
+		}
 		// Log lines have no place in the trace. A program usually logs after something has woken it, and
 		// before it writes, sends or exits.
 		if r.Kind == "go/exit" || r.Kind == "go/turns" || r.Kind == "net/send" || strings.HasPrefix(r.Kind, "disk/") {
@@ -310,6 +317,12 @@ func (e *entry) note(text string) {
 		text = e.Note + "; " + text
 	}
 	e.Note = text
+}
+
+// withdraw undoes a call of note.
+func (e *entry) withdraw(text string) {
+	notes := slices.DeleteFunc(strings.Split(e.Note, "; "), func(note string) bool { return note == text })
+	e.Note = strings.Join(notes, "; ")
 }
 
 // struck records that a fault has hit an entry. The fault is nil for a random decision.

@@ -17,6 +17,8 @@ const (
 	maxPending = 256                   // requests without a response that are followed
 )
 
+const notAnswered = "not answered"
+
 // traffic is what the story follows of messages and requests.
 type traffic struct {
 	flying  recent[messageKey, []*entry]    // by number on their link
@@ -223,6 +225,7 @@ func (s *story) respond(r *kernel.Record, l route, m fact.Message, request *entr
 	}
 	e.flow, request.response, request.named = request.flow, e, request.named || e.named
 	request.foundNothing = m.Empty
+	request.withdraw(notAnswered) // the process has written the answer just before its crash
 	e.flow.answered = e.flow.answered || s.node(l.to).client
 	e.join(request)
 	return e
@@ -311,7 +314,7 @@ func (s *story) interrupt(node string, fault *entry) {
 func (s *story) finishTraffic() {
 	for _, e := range s.pending {
 		if e.arrived && !e.Lost && e.response == nil {
-			e.note("not answered")
+			e.note(notAnswered)
 		}
 	}
 	for _, e := range s.entries {

@@ -38,6 +38,8 @@ const (
 	Switches Key[[]Switch] = prefix + "switches"
 	// LockWaits are the waits of a deadlock. They are on the record fail.
 	LockWaits Key[[]LockWait] = prefix + "waits"
+	// NotFound has the stats of an event that have found no file. It is on go/turns.
+	NotFound Key[[]Lookup] = prefix + "not-found"
 	// Emptied says that a file was truncated when it was opened. It is on disk/open.
 	Emptied Key[bool] = prefix + "emptied"
 	// Uses is what a SQL statement does to the data. It is on sql/statement.
@@ -182,4 +184,12 @@ type Session struct {
 	Name        string `json:"name"`
 	Client      string `json:"client"`
 	Transaction int64  `json:"transaction,omitempty"` // 0 outside a transaction
+}
+
+// Lookup is a program's look at a file, which takes no time and has no record.
+type Lookup struct {
+	Node string    `json:"node"`
+	File string    `json:"file"`
+	By   Goroutine `json:"by,omitzero"`
+	At   string    `json:"at,omitempty"` // the line of the program
 }

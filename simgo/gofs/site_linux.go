@@ -47,6 +47,9 @@ func (c call) lookUp(dir int, name string, follow bool) (found, syscall.Errno) {
 		}
 		c.Complete(announced)
 	}
+	if errno == syscall.ENOENT && x.at != "" {
+		c.Program().NoteNotFound(x.at)
+	}
 	return x, errno
 }
 

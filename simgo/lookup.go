@@ -1,0 +1,25 @@
+package simgo
+
+import (
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+)
+
+// mostLookups is how many failed stats of one event the trace keeps.
+const mostLookups = 16
+
+// NoteNotFound tells a full trace that a stat of the running goroutine has found no file.
+func (p *Process) NoteNotFound(file string) {
+	if r := p.runtime; r.sim.Level() == kernel.LevelFull {
+		lookup := fact.Lookup{Node: p.node.Name(), File: file, By: p.Actor(), At: Caller()}
+		r.lookups = append(r.lookups[max(len(r.lookups)+1-mostLookups, 0):], lookup)
+	}
+}
+
+// recordLookups adds those stats to the record of the turns in which they were made.
+func (r *Runtime) recordLookups(hasRecord bool) {
+	if hasRecord && len(r.lookups) > 0 {
+		fact.NotFound.Add(r.sim, r.lookups)
+	}
+	r.lookups = nil
+}
