@@ -49,9 +49,10 @@ type Statement struct {
 	Text   string
 	Result string // empty if that says nothing
 
-	Session int    // counts from 1
-	Source  string // the lines of the user's code that have sent it; may be empty
-	Held    bool
+	Session  int    // counts from 1
+	Source   string // the lines of the user's code that have sent it; may be empty
+	Held     bool
+	Overlaps bool // another session had a statement waiting when it ran
 
 	id, digest uint64 // of its place in its session, and of that with its text
 	offers     uint64 // how often it could have been held
@@ -106,14 +107,29 @@ func (o *Order) session(name string) *session {
 // NoteSource notes which lines have last written to a session. A session is named by the origin of its connection.
 func (o *Order) NoteSource(session, source string) { o.session(session).source = source }
 
+// activeSession returns a session that sends a statement. Its first statement gives it a number.
+func (o *Order) activeSession(name string) *session {
+	s := o.session(name)
+	if s.number == 0 {
+		o.numbered++
+		s.number = o.numbered
+	}
+	return s
+}
+
+// NoteRefused lists a statement that the server has refused to prepare, so that it never takes a turn.
+func (o *Order) NoteRefused(session, text, result string) {
+	from := o.activeSession(session)
+	if o.sim.Level() == kernel.LevelFull {
+		o.Log = append(o.Log, &Statement{Text: text, Result: result, Session: from.number, Source: from.source})
+	}
+}
+
 // Submit makes a statement wait for its turn. Then run is called in an event of the server's node. A pipelined statement
 // has arrived together with the previous statement of its session, so it has waited longest.
 func (o *Order) Submit(node *kernel.Node, session, text string, pipelined bool, run func()) *Statement {
-	from := o.session(session)
-	if from.statements++; from.number == 0 {
-		o.numbered++
-		from.number = o.numbered
-	}
+	from := o.activeSession(session)
+	from.statements++
 	s := &Statement{Text: text, Session: from.number, Source: from.source, node: node, run: run}
 	s.id = mix(kernel.KeyOf(session), from.statements)
 	s.digest = mix(s.id, kernel.KeyOf(text))
@@ -184,6 +200,7 @@ func (o *Order) runNext() {
 	s := o.waiting[next]
 	o.waiting, o.latest, o.exact = slices.Delete(o.waiting, next, next+1), s, mix(o.exact, s.id)
 	if o.sim.Level() == kernel.LevelFull {
+		s.Overlaps = len(o.waiting) > 0
 		o.Log = append(o.Log, s)
 	}
 	o.sim.Schedule(o.sim.Now(), s.node, kernel.ThisBoot, kernel.Func(s.run))

@@ -151,6 +151,9 @@ func (s *session) enterLocally() bool {
 func (s *session) noteResult(err *wire.Error) {
 	switch {
 	case s.step == nil:
+		if text := s.statements.Preparing(); err != nil && text != "" && s.db.local != nil {
+			s.db.local.Order.NoteRefused(s.conn.Origin(), text, err.Error())
+		}
 	case err != nil:
 		s.step.Read, s.step.Result = false, err.Error()
 	case s.db.node.Sim().Level() == kernel.LevelFull:

@@ -10,7 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/local"
 )
 
-// A report shows so many statements before each held statement, and before the end.
+// A report shows so many statements before each held statement or else the last overlap, and before the end.
 const shownStatements = 25
 
 // writeStatements lists the statements of a run on its local servers, with their results and the lines that have sent them.
@@ -25,6 +25,9 @@ func writeStatements(b *strings.Builder, order *local.Order) {
 			ends = append(ends, i)
 		}
 	}
+	if len(ends) == 1 { // the end may be only the cleanup
+		ends = append(ends, endOfOverlap(order.Log))
+	}
 	b.WriteString("\nthe statements ran in this order:\n")
 	leftOut := 0
 	for i, s := range order.Log {
@@ -38,6 +41,17 @@ func writeStatements(b *strings.Builder, order *local.Order) {
 		}
 		fmt.Fprintf(b, "  %s\n", artifact.Visible(describeStatement(s)))
 	}
+}
+
+// endOfOverlap returns the index of a statement shortly after the last overlap of two sessions, or -1.
+func endOfOverlap(log []*local.Statement) int {
+	const aftermath = 4 // the statement that has waited, and the end of its transaction
+	for i, s := range slices.Backward(log) {
+		if s.Overlaps || s.Waited {
+			return i + aftermath
+		}
+	}
+	return -1
 }
 
 func describeStatement(s *local.Statement) string {

@@ -19,6 +19,7 @@ type Statements struct {
 	typed     *prepared   // the statement whose parameter types the server's last message had
 	running   portal      // the current or last statement
 	outcome   outcome     // of that statement
+	unparsed  []string    // statements that the server has yet to prepare
 }
 
 type prepared struct {
@@ -57,6 +58,7 @@ func (s *Statements) FromClient(m Message) (text string, runs bool) {
 	case Parse:
 		name := r.Text()
 		s.prepared[name] = &prepared{sql: r.Text(), types: r.ints(4)}
+		s.unparsed = append(s.unparsed, s.prepared[name].sql)
 	case Describe:
 		if kind, p := r.Int(1), s.prepared[r.Text()]; kind == 'S' && p != nil {
 			s.described = append(s.described, p)
@@ -87,6 +89,10 @@ func (s *Statements) FromServer(m Message) {
 	switch m.Type() {
 	case ErrorResponse: // the server skips the rest of the batch
 		s.described = nil
+	case ParseComplete:
+		s.unparsed = s.unparsed[min(1, len(s.unparsed)):]
+	case ReadyForQuery:
+		s.unparsed = nil
 	case ParameterDescription:
 		if len(s.described) > 0 {
 			s.typed, s.described = s.described[0], s.described[1:]
@@ -103,6 +109,14 @@ func (s *Statements) FromServer(m Message) {
 	case CommandComplete:
 		s.outcome.tag = m.Body().Text()
 	}
+}
+
+// Preparing returns the statement that the server is preparing, on one line, or "".
+func (s *Statements) Preparing() string {
+	if len(s.unparsed) == 0 {
+		return ""
+	}
+	return OneLine(s.unparsed[0])
 }
 
 // bind returns the statement with the parameters of a Bind message.

@@ -31,6 +31,7 @@ const (
 	DataRow              = 'D'
 	ErrorResponse        = 'E'
 	ParameterDescription = 't'
+	ParseComplete        = '1'
 	ReadyForQuery        = 'Z'
 	RowDescription       = 'T'
 )
