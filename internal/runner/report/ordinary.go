@@ -121,6 +121,9 @@ func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.C
 		}
 		writeIndented(b, strings.Join(lines, "\n"))
 	}
+	if class == protocol.Order || class == protocol.Chance || class == protocol.Timing {
+		writeFileSteps(b, system.Sim.Records())
+	}
 	if !small.Complete {
 		b.WriteString("shrinking ran out of time, so it may need less; FAULTLINE_SHRINK=2m gives it more\n")
 	}
