@@ -232,3 +232,27 @@ func TestReductionFindsAllOutcomesOfOneStall(t *testing.T) {
 		t.Errorf("only %d of %d scripts have an outcome that needs a stall", needStall, scripts)
 	}
 }
+
+func TestStallEndsBetweenEachTwoTimers(t *testing.T) {
+	run := func(choices []kernel.Choice, found *simgo.Alternatives) (ticks int) {
+		build := func(w *world) {
+			if found != nil {
+				w.rt.ListAlternatives(found)
+			}
+			w.AddNode("n1", w.rt.Fork(func() { ticks = testprogram.TicksThatOvertake() }))
+		}
+		simulate(t, kernel.Config{Replay: append([]kernel.Choice{}, choices...)}, build, func(w *world) { w.RunFor(time.Second) })
+		return ticks
+	}
+	search, seen := &simgo.Reduction{Stalls: true}, map[int]bool{}
+	for found := (simgo.Alternatives{Reduction: search}); !search.Complete() && !search.GaveUp(); {
+		ticks := run(nil, &found)
+		seen[ticks] = true
+		if again := run(found.Implied, nil); again != ticks {
+			t.Errorf("%v lets %d ticks pass, and its replay %d", found.Implied, ticks, again)
+		}
+	}
+	if len(seen) != 17 || !search.Complete() {
+		t.Errorf("got %v, want each number of ticks from 0 to 16", seen)
+	}
+}
