@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -28,10 +29,7 @@ func endpointOf(request string) string {
 // followEndpoints notes which endpoints a visit belongs to.
 func (s *Survey) followEndpoints(v *visit) {
 	n := s.node(v.Node)
-	v.cause = n.asked
-	if v.serves != nil {
-		v.cause = v.serves.endpoint
-	}
+	v.cause = cmp.Or(v.serves, n.asked)
 	switch v.Op {
 	case kernel.OpHTTP:
 		if n.asking == nil {
@@ -41,11 +39,16 @@ func (s *Survey) followEndpoints(v *visit) {
 		n.asking[v.Call.Code.Stack[0]] = v.endpoint
 	case kernel.OpRequest:
 		v.endpoint = n.asking[v.Call.Code.Stack[0]]
-		s.node(v.Call.Peer).asked = v.endpoint
+		s.node(v.Call.Peer).asked = v
 	}
 }
 
 // byEndpoints splits the visits of a route.
 func byEndpoints(visits []*visit) [][]*visit {
-	return groupBy(visits, mostEndpoints, func(v *visit) [2]string { return [2]string{v.endpoint, v.cause} })
+	return groupBy(visits, mostEndpoints, func(v *visit) [2]string {
+		if v.cause == nil {
+			return [2]string{v.endpoint}
+		}
+		return [2]string{v.endpoint, v.cause.endpoint}
+	})
 }

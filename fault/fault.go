@@ -10,6 +10,7 @@ type Kind string
 const (
 	// Kill ends the process of each node; it starts again after For (never,
 	// when For is 0 and the run has no quiet phase). Inert: all were down.
+	// At a [Trigger.Site], the call first waits for Amount while the rest of the process goes on.
 	Kill Kind = "kill"
 	// Terminate stops each node as Kubernetes and systemd do: it sends SIGTERM, and
 	// kills the process if it has not exited after Grace. The node starts again For

@@ -66,7 +66,7 @@ type KindInfo struct {
 // kinds holds every kind once, in the order of the documentation. It is the one place
 // that says what a kind is: rules, the injector, reports and timelines read it.
 var kinds = []KindInfo{
-	{Kind: Kill, Area: AreaProcess, takesOut: true},
+	{Kind: Kill, Area: AreaProcess, takesOut: true, amount: "with the call held up for %v"},
 	{Kind: Terminate, Area: AreaProcess, takesOut: true},
 	{Kind: Signal, Area: AreaProcess, Instant: true},
 	{Kind: NewAddress, Area: AreaProcess, takesOut: true},

@@ -65,7 +65,7 @@ type visit struct {
 
 	left         time.Duration // of the fault phase; 0 in the start-up phase
 	endpoint     string        // of an HTTP request, see endpointOf
-	cause        string        // the endpoint that its node serves, or has served last
+	cause        *visit        // the request that its node serves, or has served last
 	followsError bool          // it is the answer to a request during which a fault has made a call fail
 }
 
@@ -75,7 +75,7 @@ type nodeSurvey struct {
 	caller     *kernel.Node
 	answeredIn int // the boot of its last answer
 
-	asked  string                  // the endpoint of the latest request to it
+	asked  *visit                  // the latest request to it
 	asking map[kernel.Frame]string // the endpoint of the latest HTTP request from each of its lines
 	failed *visit                  // the call that a fault has made fail, until the node answers
 }

@@ -50,6 +50,7 @@ var trialTypes = []trialType{
 	{name: "hang-up-midway", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(3), atClients: true},
 	{name: "hang-up-late", kind: HangUp, victim: itsPeer, fits: takesTime, shape: afterSixths(5), atClients: true},
 	{name: "terminate", kind: Terminate, fits: canShutDown, shape: downFor(briefly), needsTime: true},
+	{name: "kill-once-answered", kind: Kill, fits: racesWithAnswer, shape: letAnswerPass},
 	{name: "kill-caller", kind: Kill, victim: itsCaller, fits: isPointForCaller, shape: downFor(briefly)},
 	{name: "pause", kind: Pause, fits: hasEffect, shape: downFor(3 * sec), needsTime: true},
 	{name: "kill-peer", kind: Kill, victim: itsPeer, fits: isRequest, shape: downFor(sec)},
@@ -113,6 +114,30 @@ func canShutDown(v *visit) bool {
 
 // isEarlyRequest reports whether a peer can stay down for longer than in any random fault.
 func isEarlyRequest(v *visit) bool { return isRequest(v) && v.left > 3*sec }
+
+// closeToAnswer is how far a stall or the network can move an answer against a call.
+const closeToAnswer = 50 * ms
+
+// racesWithAnswer reports whether a call in the background comes at about the time of its node's answer. Whether the
+// answer outruns a plain kill there is then up to the seed.
+func racesWithAnswer(v *visit) bool {
+	if !isHoldable(v) || v.left == 0 || v.cause == nil || v.cause.answer == nil {
+		return false
+	}
+	answer := v.cause.answer
+	return answer.at.Sub(v.at).Abs() < closeToAnswer && outermostFunction(v) != outermostFunction(answer)
+}
+
+// outermostFunction returns the first line of the user's outermost function on the stack of a call.
+func outermostFunction(v *visit) kernel.Frame {
+	f := v.Call.Code.Stack[len(v.Call.Code.Stack)-1]
+	return kernel.Frame{File: f.File, Line: f.Line - f.Offset}
+}
+
+func letAnswerPass(f *Fault, r *Rule, v *visit) {
+	downFor(briefly)(f, r, v)
+	f.Amount = 2 * closeToAnswer
+}
 
 // hidesError reports whether an answer follows a call that a fault has made fail, and does not say so.
 func hidesError(v *visit) bool {

@@ -164,6 +164,15 @@ func (in *Injector) fireAtCall(p *planned, site kernel.Site) {
 		site.Call.Then = append(site.Call.Then, fire)
 		return
 	}
+	if p.Kind == Kill && p.Amount > 0 {
+		site.Call.Hold = func(resume func()) {
+			in.sys.Sim.After(p.Amount, func() {
+				fire()
+				resume()
+			})
+		}
+		return
+	}
 	fire()
 }
 

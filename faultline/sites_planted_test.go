@@ -98,6 +98,20 @@ func savesLate(w *World) {
 	addCommander(w, "/lock", "/ring", "/ring", "/ring", "/ring")
 }
 
+func usuallySavesInTime(w *World) {
+	w.GoServer("door", func(*Node) {
+		serveText(func(path string) string {
+			if path == "/state" {
+				return fmt.Sprint(exists("/lock"))
+			}
+			go func() { _ = os.WriteFile(path, nil, 0o600) }()
+			time.Sleep(20 * time.Millisecond)
+			return "done"
+		})
+	})
+	addCommander(w, "/lock")
+}
+
 func rewritesAtShutdown(w *World) {
 	w.GoServer("door", func(*Node) {
 		if text, err := os.ReadFile("/count"); err == nil && len(text) == 0 {
@@ -173,6 +187,7 @@ func TestTrialsFindPlantedBugs(t *testing.T) {
 		"the same, no crashes":  {swallowsError, only(fault.Terminate, fault.FileError), "io-error terminate-after-error"},
 		"the same, no restarts": {swallowsError, only(fault.FileError), ""},
 		"rare endpoint":         {savesLate, only(fault.Kill), "kill"},
+		"unawaited save":        {usuallySavesInTime, only(fault.Kill), "kill-once-answered"},
 		"shutdown code":         {rewritesAtShutdown, only(fault.Terminate, fault.Kill), "terminate kill"},
 		"undisturbed shutdown":  {rewritesAtShutdown, only(fault.Terminate), ""},
 		"stat after a check":    {checksThen(exists), only(fault.HoldCall), "hold-lookup-long"},
