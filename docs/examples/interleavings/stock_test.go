@@ -7,6 +7,8 @@ import (
 	"maps"
 	"math/rand/v2"
 	"net"
+	"net/http"
+	"net/http/httptest"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -183,6 +185,22 @@ var bodies = map[string]func(*testing.T){
 		}
 		wg.Wait()
 	},
+	"tied": func(t *testing.T) {
+		done := time.After(time.Second)
+		limit := time.After(time.Second)
+		select {
+		case <-done:
+		case <-limit:
+			t.Error("the limit came first")
+		}
+	},
+	"unclosed": func(t *testing.T) {
+		server := httptest.NewServer(http.NotFoundHandler())
+		defer server.Close()
+		if _, err := server.Client().Get(server.URL); err != nil {
+			t.Error(err)
+		}
+	},
 	"default": func(t *testing.T) { // only the default schedule fails
 		a, b, taken := make(chan int), make(chan int), map[bool]int{}
 		close(a)
@@ -267,6 +285,8 @@ func TestVerdicts(t *testing.T) {
 		{"crowded", "FAULTLINE_SEED=0", `(?s)timing: .*the work is not done`},
 		{"crowded", "FAULTLINE_MAX_DELAY=9ms", `(?s)the default order also passes with one stall of up to 8ms.*\nPASS`},
 		{"answered", "FAULTLINE_SEED=0", `(?s)timing: .*the reader came first`},
+		{"tied", "FAULTLINE_MAX_DELAY=0", `such as the timers at stock_test.go:\d+ and stock_test.go:\d+`},
+		{"unclosed", "", `can reach\n.*readLoop.*\n.*nobody closes the body .* at stock_test.go:\d+\n\s*\n`},
 		{"dice", "", `a double six`},
 		{"canceled", "", `the child lives`},
 		{"timer", "FAULTLINE_MAX_DELAY=0", `\nPASS`},

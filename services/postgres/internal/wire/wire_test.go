@@ -17,6 +17,21 @@ func TestStatementsDescribeParameters(t *testing.T) {
 	}
 }
 
+func TestPreparingNamesTheRefusedStatement(t *testing.T) {
+	var s Statements
+	s.FromClient(encode(Parse, "", "SELECT 1", int16(0)))
+	s.FromClient(encode(Parse, "", "SELECT nothing", int16(0)))
+	s.FromServer(encode(ParseComplete))
+	s.FromServer(encode(ErrorResponse))
+	if got := s.Preparing(); got != "SELECT nothing" {
+		t.Errorf("the refused statement is %q", got)
+	}
+	s.FromServer(encode(ReadyForQuery))
+	if got := s.Preparing(); got != "" {
+		t.Errorf("an idle server prepares %q", got)
+	}
+}
+
 func TestBrief(t *testing.T) {
 	long := strings.Repeat("a_column, ", 20) + "id"
 	for sql, want := range map[string]string{
