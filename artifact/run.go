@@ -65,7 +65,7 @@ func (r Run) Last() uint64 {
 	return r.Seed
 }
 
-var sitesName = regexp.MustCompile(`^(calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*$`)
+var sitesName = regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9})$`)
 
 // ParseRun reads what [Run.String] has written. Seeds can be in decimal, too.
 func ParseRun(text string) (Run, error) {

@@ -24,6 +24,8 @@ type Survey struct {
 	began     kernel.Time // earlier calls are only counted
 	notesLate bool        // see Survey.Late
 	ended     bool
+	step      string // see Survey.BeginStep
+	isSpared  bool
 
 	visits  []*visit
 	sites   []*surveyedSite                // in the order of their first visits
@@ -58,6 +60,8 @@ type visit struct {
 	index      int // in Survey.visits
 	number     int // among the visits of the sites with the same name, from 1
 	at         kernel.Time
+	step       string
+	isSpared   bool         // it gets no trial
 	serves     *visit       // the latest request that its node has yet to answer, or nil
 	caller     *kernel.Node // that has sent the latest request to its node, or nil
 	answer     *visit       // of a request, at its peer; or nil
@@ -152,6 +156,8 @@ func (s *Survey) add(site kernel.Site) {
 		site:       s.siteOf(site),
 		index:      len(s.visits),
 		at:         s.in.sys.Sim.Now(),
+		step:       s.step,
+		isSpared:   s.isSpared,
 		caller:     n.caller,
 		recovering: site.Node.Boot() > n.answeredIn,
 		left:       max(cmp.Or(s.in.quietAt, s.in.endAt)-s.in.sys.Sim.Now().Sub(0), 0),

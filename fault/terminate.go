@@ -70,9 +70,17 @@ func (in *Injector) stopperOf(n *kernel.Node) *stopper {
 // stop sends SIGTERM to a node that is alive, and kills it if it is still there after the grace
 // period. then runs, in an event of its own, when the process has ended.
 func (p *planned) stop(n *kernel.Node, grace time.Duration, then func()) {
-	s := p.in.stopperOf(n)
+	if quiet := p.in.quietAt; quiet > 0 {
+		grace = min(grace, max(quiet-p.in.sys.Sim.Now().Sub(0), 0)+quietGrace)
+	}
+	p.in.stop(n, grace, p.after, then)
+}
+
+// stop is [planned.stop] without a fault. after plans an event.
+func (in *Injector) stop(n *kernel.Node, grace time.Duration, after func(time.Duration, func()), then func()) {
+	s := in.stopperOf(n)
 	first := len(s.waiting) == 0
-	s.waiting = append(s.waiting, func() { p.after(0, then) })
+	s.waiting = append(s.waiting, func() { after(0, then) })
 	to, ok := n.Handler().(process)
 	if !ok || grace <= 0 {
 		n.Kill()
@@ -81,13 +89,10 @@ func (p *planned) stop(n *kernel.Node, grace time.Duration, then func()) {
 	if first { // many programs exit at once at a second signal
 		to.Terminate()
 	}
-	if quiet := p.in.quietAt; quiet > 0 {
-		grace = min(grace, max(quiet-p.in.sys.Sim.Now().Sub(0), 0)+quietGrace)
-	}
 	boot := n.Boot()
-	p.after(grace, func() {
+	after(grace, func() {
 		if n.Alive() && n.Boot() == boot {
-			sim := p.in.sys.Sim
+			sim := in.sys.Sim
 			sim.Emit(sim.Sym("go/grace-expired")).On(n).Dur(sim.Sym("grace"), grace).Done()
 			n.Kill()
 		}

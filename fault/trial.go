@@ -13,6 +13,7 @@ type Trial struct {
 	Fault Fault  // its ID names the trial, such as "kill.3fa2c1.7"
 	Name  string // of the type of trial, such as "kill" or "hold-long"
 	Site  string // identifies the site in all runs of one binary
+	Step  string // of a scenario; may be empty
 	Place Place  // of the call; a named point has its name in place of lines
 	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
 	// come before harsh faults.
@@ -32,7 +33,6 @@ const mostRoutes = 8
 // Round 0 strikes one call of each route, with each fault that fits. Round 1 strikes the first call, round 2 the last
 // call, and later rounds the others. more reports whether a later round has calls.
 func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
-	var calls []*visit
 	isAllowed := s.allowedTypes()
 	for _, site := range s.sites {
 		key, visits, crashesOnly := site.key, site.visits, false
@@ -42,34 +42,47 @@ func (s *Survey) Trials(round int, known []string) (trials []Trial, more bool) {
 				continue
 			}
 		}
-		routes := routesOf(visits)
-		for order, typ := range trialTypes {
-			if !isAllowed[order] || typ.followsUp || crashesOnly && (!typ.kind.restarts() || typ.victim != theNode) {
-				continue
-			}
-			order = max(order, basicTypes-1)
-			rank, routes := order, routes
-			if typ.perPeer {
-				routes = firstToEachPeer(visits)
-			}
-			for _, route := range routes {
-				calls = calls[:0]
-				for _, v := range route {
-					if s.ruleFor(&typ, v) != nil {
-						calls = append(calls, v)
-					}
-				}
-				if round < len(calls) {
-					trial := s.trial(&typ, typ.pick(calls, round))
-					trial.Site, trial.Rank = key, rank
-					trials, rank = append(trials, trial), len(trialTypes)+order
-				}
-				more = more || round+1 < len(calls)
-			}
+		for _, ofStep := range byStep(visits) {
+			added, hasMore := s.trialsAt(key, ofStep, round, func(order int) bool {
+				typ := &trialTypes[order]
+				return isAllowed[order] && !typ.followsUp && (!crashesOnly || typ.kind.restarts() && typ.victim == theNode)
+			})
+			trials, more = append(trials, added...), more || hasMore
 		}
 	}
 	if round == 0 {
 		trials = append(trials, s.followUps()...)
+	}
+	return trials, more
+}
+
+// trialsAt is [Survey.Trials] for some visits of one site. isWanted selects among the trialTypes.
+func (s *Survey) trialsAt(key string, visits []*visit, round int, isWanted func(order int) bool) (trials []Trial, more bool) {
+	var calls []*visit
+	routes := routesOf(visits)
+	for order, typ := range trialTypes {
+		if !isWanted(order) {
+			continue
+		}
+		order = max(order, basicTypes-1)
+		rank, routes := order, routes
+		if typ.perPeer {
+			routes = firstToEachPeer(visits)
+		}
+		for _, route := range routes {
+			calls = calls[:0]
+			for _, v := range route {
+				if s.ruleFor(&typ, v) != nil {
+					calls = append(calls, v)
+				}
+			}
+			if round < len(calls) {
+				trial := s.trial(&typ, typ.pick(calls, round))
+				trial.Site, trial.Rank = key, rank
+				trials, rank = append(trials, trial), len(trialTypes)+order
+			}
+			more = more || round+1 < len(calls)
+		}
 	}
 	return trials, more
 }
@@ -217,12 +230,12 @@ func (s *Survey) trial(typ *trialType, v *visit) Trial {
 	if v.Call != nil {
 		place = placeOf(v.Site)
 	}
-	return Trial{Fault: f, Name: typ.name, Site: v.site.key, Place: place, Reads: s.onlyReads(v)}
+	return Trial{Fault: f, Name: typ.name, Site: v.site.key, Step: v.step, Place: place, Reads: s.onlyReads(v)}
 }
 
 // ruleFor returns the rule that allows a type of trial at a visit, or nil.
 func (s *Survey) ruleFor(typ *trialType, v *visit) *Rule {
-	if !typ.fits(v) || v.Call != nil && !typ.kind.canStrike(&v.Site) {
+	if v.isSpared || !typ.fits(v) || v.Call != nil && !typ.kind.canStrike(&v.Site) {
 		return nil
 	}
 	victim := typ.victim.of(v)
@@ -241,7 +254,7 @@ func (s *Survey) ruleFor(typ *trialType, v *visit) *Rule {
 		return nil
 	}
 	for i := range s.rules {
-		if r := &s.rules[i]; r.allows(typ) && s.reaches(r.Target, victim) {
+		if r := &s.rules[i]; r.allows(typ) && s.in.reaches(r.Target, victim) {
 			return r
 		}
 	}
@@ -267,12 +280,12 @@ func (r *Rule) allows(typ *trialType) bool {
 }
 
 // reaches reports whether a target can draw a node.
-func (s *Survey) reaches(t Target, n *kernel.Node) bool {
+func (in *Injector) reaches(t Target, n *kernel.Node) bool {
 	switch {
 	case len(t.Nodes) > 0:
 		return slices.Contains(t.Nodes, n.Name())
 	case t.Pick == SameMinority:
-		return slices.Contains(s.in.sameMinority(t.Group, 0), n)
+		return slices.Contains(in.sameMinority(t.Group, 0), n)
 	}
-	return slices.Contains(s.in.groups[t.Group], n)
+	return slices.Contains(in.groups[t.Group], n)
 }

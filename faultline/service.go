@@ -32,6 +32,11 @@ type Service struct {
 	// Save returns the service's data, so that later runs can begin from it, see [World.Saved]. It is called
 	// outside the simulation at the end of a run. If it is nil, every run makes its own first start.
 	Save func() (any, error)
+	// SkipIDs makes the service leave a gap in the IDs that it generates, as a rollback does. A scenario learns from that
+	// which fields are such IDs. It is called in an event, and may be nil.
+	SkipIDs func() error
+	// Deadlocks returns how many requests the service has refused to end a deadlock. It may be nil.
+	Deadlocks func() int
 }
 
 // AddService adds a node for the service that open starts. The node is in no group. open runs outside the
@@ -60,5 +65,7 @@ func (w *World) serviceOf(s Service) services.Service {
 		Work:       s.Work,
 		Close:      s.Close,
 		Save:       s.Save,
+		SkipIDs:    s.SkipIDs,
+		Deadlocks:  s.Deadlocks,
 	}
 }

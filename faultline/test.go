@@ -131,7 +131,7 @@ func (o *ordinaryTest) RunOnce(c run.Config) *ordinary.Result {
 // NewSweep implements [ordinary.Simulator].
 func (o *ordinaryTest) NewSweep() *sweep.Sweep {
 	o.T.Helper()
-	return newSweep(o.T, o.opt, o.setup, env.Environ(), &o.Plan)
+	return newSweep(o.T, o.opt, o.setup, env.Environ(), func(s *sweep.Options) { s.Ordinary = &o.Plan })
 }
 
 // SkipIfUnavailable implements [ordinary.Simulator].

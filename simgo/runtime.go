@@ -86,6 +86,7 @@ type Runtime struct {
 	redraws       []kernel.Time // moments to come from which on the run draws something else
 	choices       choices
 	alternatives  *Alternatives // nil unless they are listed
+	allowsVisits  bool
 	watchdog      watchdog
 	interrupted   bool // by the watchdog
 	stalled       bool // see Stalled

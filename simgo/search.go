@@ -54,7 +54,8 @@ func (r *Runtime) firstOptions() *runOptions {
 	o := r.options
 	o.countsLibrary = o.explores || len(r.redraws) > 0 || r.choices.inLibrary
 	r.options.countsLibrary = o.countsLibrary // counting cannot begin later
-	if o.replay && !o.explores && len(r.given)+len(r.choices.stalls)+len(r.redraws) == 0 {
+	listsVisits = false
+	if o.replay && !o.explores && !r.allowsVisits && len(r.given)+len(r.choices.stalls)+len(r.redraws) == 0 {
 		o.replay, o.odds, o.algorithm, o.visitStalls = false, [choiceKinds]uint32{}, inOrder, 0
 		o.after, o.wakes, o.counts = false, false, false
 	}

@@ -18,7 +18,7 @@ import (
 )
 
 // notLibraries are the baselines' modules that nobody imports.
-var notLibraries = []string{"docs", "simgo-grpctest", "timeline-browsertest", "docs/examples/services", "simgo/grpctest", "timeline/browsertest", "cmd-faultline"}
+var notLibraries = []string{"docs", "simgo-grpctest", "timeline-browsertest", "docs/examples/services", "docs/examples/scenarios", "simgo/grpctest", "timeline/browsertest", "cmd-faultline"}
 
 // hasMoved matches what apidiff says of a type that is now declared in an internal package,
 // with an alias in the old place. Programs do not notice that.

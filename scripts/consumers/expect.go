@@ -48,6 +48,7 @@ var brings = map[string][]string{
 	"services/redis":    withFaultline("services/redis", others),
 	"services/kafka":    withFaultline("services/kafka", others),
 	"services/s3":       withFaultline("services/s3", others),
+	"scenario":          withFaultline("scenario"),
 	"services/smtp":     withFaultline("services/smtp", others),
 	"docs":              withFaultline("docs", "check", porcupine, "go.yaml.in/yaml/v3"),
 }
@@ -67,9 +68,10 @@ var commands = map[string]string{
 // testsOnly lists the modules that nobody gets by themselves: they hold tests alone, or
 // what other modules share.
 var testsOnly = map[string]bool{
-	"docs/examples/services": true,
-	"internal":               true,
-	"internal/runner":        true,
-	"simgo/grpctest":         true,
-	"timeline/browsertest":   true,
+	"docs/examples/services":  true,
+	"docs/examples/scenarios": true,
+	"internal":                true,
+	"internal/runner":         true,
+	"simgo/grpctest":          true,
+	"timeline/browsertest":    true,
 }

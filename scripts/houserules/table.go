@@ -59,6 +59,9 @@ var table = map[string]moduleRule{
 	"faultline": {
 		siblings: []string{"human", "internal", "internal/runner", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
+	"scenario": {
+		siblings: []string{"human", "internal/runner", "kernel", "simgo", "fault", "artifact", "faultline"},
+	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
 		external: []string{"github.com/BurntSushi/toml", "github.com/compose-spec/compose-go/v2", "github.com/google/pprof", "github.com/rogpeppe/go-internal", "github.com/moby/buildkit", "github.com/moby/patternmatcher", "github.com/sirupsen/logrus", "go.yaml.in/yaml/v4", "mvdan.cc/sh/v3", "github.com/modelcontextprotocol/go-sdk", "github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", "github.com/spf13/cobra", "github.com/spf13/pflag", "golang.org/x/tools", "modernc.org/sqlite"},
@@ -104,6 +107,9 @@ var table = map[string]moduleRule{
 	},
 	"services/smtp": {
 		siblings: []string{"kernel", "simgo", "fault", "faultline"}, external: []string{"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
+	},
+	"docs/examples/scenarios": {
+		siblings: []string{"fault", "faultline", "scenario"},
 	},
 	"docs/examples/services": {
 		siblings: []string{"artifact", "fault", "faultline", "services/postgres", "services/redis", "services/kafka", "services/s3"},

@@ -36,6 +36,7 @@ type handler struct {
 	hasDefault   bool            // the database postgres has been provided
 	transactions int64           // how many have begun
 	work         time.Duration   // estimated CPU time of the real server
+	deadlocks    int
 }
 
 // Typical CPU times of the real server.
@@ -210,4 +211,17 @@ func (h *handler) inspect(request []byte) (*wire.Result, error) {
 		return nil, fmt.Errorf("postgres: the backend of the query has exited: %s", h.server.Log())
 	}
 	return &result, nil
+}
+
+// skipIDs advances every sequence that has room for it.
+func (h *handler) skipIDs() error {
+	const advance = `SELECT setval(format('%I.%I', schemaname, sequencename), target::bigint)
+		FROM pg_sequences, LATERAL (SELECT coalesce(last_value, start_value) + 1000.0 * increment_by AS target) t
+		WHERE target + 1000.0 * increment_by BETWEEN min_value AND max_value`
+	for _, sql := range []string{"BEGIN READ WRITE", advance, "COMMIT"} {
+		if _, err := h.query(sql, nil); err != nil {
+			return err
+		}
+	}
+	return nil
 }

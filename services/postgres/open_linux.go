@@ -42,6 +42,8 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },
 		Work:       func() time.Duration { return h.work },
 		Save:       func() (any, error) { return srv.Save() },
+		SkipIDs:    h.skipIDs,
+		Deadlocks:  func() int { return h.deadlocks },
 		Close: func() {
 			mu.Lock()
 			defer mu.Unlock()

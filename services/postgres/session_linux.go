@@ -238,6 +238,9 @@ func (s *session) blockers() (lock string, list []*session) {
 	return lock, list
 }
 
+// deadlockDetected is the SQLSTATE with which the server ends a deadlock.
+const deadlockDetected = "40P01"
+
 // takeOutput takes the backend's complete messages for the client.
 func (s *session) takeOutput() {
 	begin, ends := len(s.out), false
@@ -247,6 +250,9 @@ func (s *session) takeOutput() {
 			clear(m[9:]) // the secret for canceling, which the server draws outside the simulation
 		case wire.ErrorResponse:
 			s.db.trace.failed(s, wire.DecodeError(m))
+			if wire.DecodeError(m).Code == deadlockDetected {
+				s.db.deadlocks++
+			}
 			s.noteResult(wire.DecodeError(m))
 			s.batch = false
 		case wire.CopyInResponse:

@@ -231,7 +231,7 @@ func tagsFlag(user string) string {
 // detector counts must not do.
 func raceFlags() []string {
 	var flags []string
-	for _, module := range []string{"kernel", "simnet", "simdisk", "simgo", "fault", "history", "faultline", "internal"} {
+	for _, module := range []string{"kernel", "simnet", "simdisk", "simgo", "fault", "history", "faultline", "scenario", "internal"} {
 		flags = append(flags, "-gcflags=github.com/hmdsefi/faultline/"+module+"/...=-race=false")
 	}
 	return flags

@@ -68,3 +68,13 @@ func (c *Conn) askAlive() {
 	c.send(&segment{What: kindData, Probe: true})
 	k.timer.Reset(k.Interval)
 }
+
+// Probe sends one keepalive probe on each idle connection of the host, whatever its settings. That ends the
+// connections whose other machine has lost its power and is back.
+func (h *Host) Probe() {
+	for _, c := range h.Conns() {
+		if c.state == open && !c.waits() {
+			c.send(&segment{What: kindData, Probe: true})
+		}
+	}
+}

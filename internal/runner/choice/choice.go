@@ -21,6 +21,10 @@ const (
 	InstantFiles = gofs.InstantChoice
 	// Start holds the nanoseconds from midnight before Options.Start to the start of the wall clocks.
 	Start = "clock/start"
+	// ColdStart is 1 if the run begins with empty disks.
+	ColdStart = "setup/cold start"
+	// Race is 1 if two steps of a scenario run at once. Its key says which steps, and how.
+	Race = "setup/two steps at once"
 	// OperationPrefix begins the names of a client's choices: work/<client>/op and
 	// work/<client>/plain.
 	OperationPrefix = "work/"

@@ -37,7 +37,9 @@ func Choice(c kernel.Choice, http string) string {
 		text = parts[1] + " refuses a connection: too many clients"
 	case c.Point == choice.Start:
 		text = time.Unix(0, c.Value).UTC().Format("the clock starts at 15:04:05.999999999 UTC on day ") + fmt.Sprint(c.Value/int64(24*time.Hour)+1)
-	case c.Point == "setup/cold start":
+	case c.Point == choice.Race:
+		text = "two steps run at once"
+	case c.Point == choice.ColdStart:
 		text = "the run begins with empty disks"
 	case parts[0] == "setup":
 		text = fmt.Sprintf("the setup draws the minimum plus %d for %q", c.Value, strings.Join(parts[1:], "/"))

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
@@ -22,9 +21,7 @@ import (
 
 // SiteCoverage keeps the books of the search of call sites.
 type SiteCoverage struct {
-	Unlimited bool          // no budget applies, so only the time can leave runs
-	Budget    time.Duration // an estimate of the budget that finishes the search
-	Late      []fault.Place // the calls that only the quiet phase has reached
+	Late []fault.Place // the calls that only the quiet phase has reached
 
 	listed       []*SiteRun
 	made, failed int // runs
@@ -184,14 +181,6 @@ func (c *SiteCoverage) writeFailures(b *strings.Builder) {
 			fmt.Fprintf(b, "\n\t%q fails if %s (%sSEED=%v)", r.check, artifact.Visible(r.cause), env.Prefix, r.name)
 		}
 	}
-}
-
-// howToFinish says how to make the runs that are left.
-func (c *SiteCoverage) howToFinish() string {
-	if c.Unlimited {
-		return "more time runs them"
-	}
-	return fmt.Sprintf("%sBUDGET=%s should finish them", env.Prefix, strings.Replace(c.Budget.String(), "m0s", "m", 1))
 }
 
 // writeLate names the sites that no fault could strike. c may be nil.

@@ -32,6 +32,8 @@ type Summary struct {
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
 	Sites        *SiteCoverage       // nil before the search of call sites
+	Scenario     *Scenario           // nil for other tests
+	Finish       string              // how to make the runs that the enumerations have left; may be empty
 	More         string              // how to run more seeds; empty if that was decided
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
@@ -43,6 +45,7 @@ type finding struct {
 	signature string
 	cause     fault.Kind // of the fault at a call site; empty for a seed
 	what      string     // of the first one
+	message   string     // its first line
 	first     string     // name of its subtest
 	seeds     int
 }
@@ -54,7 +57,15 @@ func (s *Summary) Found(f *kernel.Failure, cause fault.Kind, subtest string) (fi
 		s.findings[i].seeds++
 		return s.findings[i].first
 	}
-	s.findings = append(s.findings, finding{failure.Signature(f), cause, failure.Headline(f), subtest, 1})
+	message, _, _ := strings.Cut(f.Message, "\n")
+	s.findings = append(s.findings, finding{
+		signature: failure.Signature(f),
+		cause:     cause,
+		what:      failure.Headline(f),
+		message:   artifact.Visible(message),
+		first:     subtest,
+		seeds:     1,
+	})
 	return ""
 }
 
@@ -140,10 +151,21 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	}
 }
 
-func (s *Summary) hasFailed() bool { return s.Failed > 0 || s.Sites != nil && s.Sites.failed > 0 }
+func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.findings) > 0 }
 
 // line returns a line about the whole sweep.
 func (s *Summary) line() string {
+	text := s.lineOfRuns()
+	if s.Scenario != nil {
+		text = s.Scenario.String() + "; " + text
+	}
+	if s.Finish != "" && (!s.hasFailed() || s.Scenario != nil) {
+		text += "; " + s.Finish
+	}
+	return text
+}
+
+func (s *Summary) lineOfRuns() string {
 	if s.Schedules != nil && s.Pins > 0 {
 		return fmt.Sprintf("%v, and %s", s.Schedules, human.Plural(s.Pins, "pin"))
 	}
@@ -171,9 +193,6 @@ func (s *Summary) lineWithSites() string {
 		seeds += " and " + human.Plural(s.Pins, "pin")
 	}
 	text := sites.String()
-	if sites.Left > 0 && sites.Failed == 0 {
-		text += " (" + s.Sites.howToFinish() + ")"
-	}
 	if sites.Passes() && s.Failed == 0 {
 		return text + ", and " + seeds
 	}
@@ -185,22 +204,16 @@ func (s *Summary) lineWithSites() string {
 func (s *Summary) Text(details bool) string {
 	var b strings.Builder
 	b.WriteString(s.line() + s.More)
-	if s.Failed > 1 {
-		for _, f := range s.findings {
-			if f.cause == "" {
-				fmt.Fprintf(&b, "\n\tfailed in %d of %d: %s (first: %s)", f.seeds, s.Runs, f.what, f.first)
-			}
-		}
-	}
-	if s.Sites != nil && s.Failed+s.Sites.failed > 1 {
-		s.Sites.writeFailures(&b)
-	}
+	s.writeFindings(&b)
 	if !s.hasFailed() {
 		s.Sites.writeLate(&b)
 		s.Horizon.write(&b)
 	}
 	if s.Unchecked && !s.hasFailed() {
 		b.WriteString("\n\t" + withoutChecks)
+	}
+	for _, note := range s.notes() {
+		b.WriteString("\n\t" + note)
 	}
 	for _, w := range s.warnings() {
 		b.WriteString("\n\tWARNING: " + w)
@@ -209,6 +222,34 @@ func (s *Summary) Text(details bool) string {
 		s.writeDetails(&b)
 	}
 	return b.String()
+}
+
+// writeFindings lists the distinct failures, if there is more than one failure.
+func (s *Summary) writeFindings(b *strings.Builder) {
+	for i, f := range s.findings {
+		switch {
+		case s.Scenario != nil:
+			fmt.Fprintf(b, "\n\tfinding %d, in %s: %s (first: %s)", i+1, human.Plural(f.seeds, "run"), f.message, f.first)
+		case f.cause == "" && s.Failed > 1:
+			fmt.Fprintf(b, "\n\tfailed in %d of %d: %s (first: %s)", f.seeds, s.Runs, f.what, f.first)
+		}
+	}
+	if s.Scenario == nil && s.Sites != nil && s.Failed+s.Sites.failed > 1 {
+		s.Sites.writeFailures(b)
+	}
+}
+
+// notes returns what is worth knowing, and no reason to worry.
+func (s *Summary) notes() (lines []string) {
+	if s.Scenario != nil {
+		lines = slices.Clone(s.Scenario.Limits)
+	}
+	for _, r := range s.Remarks {
+		if r.IsNote {
+			lines = append(lines, "note: "+artifact.Visible(r.String()))
+		}
+	}
+	return lines
 }
 
 // warnings says why the sweep may have tested less than it seems.
@@ -239,7 +280,12 @@ func (s *Summary) alarms() []string {
 		}
 	}
 	for _, r := range s.Remarks {
-		out = append(out, r.String())
+		if !r.IsNote {
+			out = append(out, r.String())
+		}
+	}
+	if s.Scenario != nil {
+		out = append(out, s.Scenario.Warnings...)
 	}
 	return out
 }

@@ -34,6 +34,7 @@ type Config struct {
 	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
 
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
+	ListsVisits  bool                // see simgo.Runtime.AllowVisits
 	Overtime     *Overtime           // lets the run go on after a deadline, and receives the result; may be nil
 }
 

@@ -9,10 +9,11 @@ import (
 // Remark is something about the programs of runs that does not fail them, and that the user
 // should know.
 type Remark struct {
-	Text  string // the same in all runs
-	Times int    // how often it happened; in the run where it happened most, if Most is set
-	Most  bool   // Times is a number of things that were there, and does not add up
-	Runs  int    // in how many runs
+	Text   string // the same in all runs
+	Times  int    // how often it happened; in the run where it happened most, if Most is set
+	Most   bool   // Times is a number of things that were there, and does not add up
+	IsNote bool   // it is no warning
+	Runs   int    // in how many runs
 }
 
 // String is like "n1 was refused the system call chroot (40 times in 3 runs)".

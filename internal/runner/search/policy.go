@@ -12,6 +12,7 @@ import (
 // The default budgets.
 const (
 	SystemBudget    = 20 * time.Second // of a test that calls faultline.Run
+	scenarioBudget  = time.Minute      // of a test that calls scenario.Run
 	TestBudget      = 2 * time.Second  // of an ordinary test
 	statementBudget = 6 * time.Second  // of an ordinary test whose statements overlap
 	nearPinsBudget  = 3 * time.Second  // for the schedules near all pins of a test
@@ -65,32 +66,40 @@ func (s *Settings) seeds(budget time.Duration, least int) *seeds {
 
 // System has the further settings of a test that calls faultline.Run.
 type System struct {
-	Sites      string // the value of FAULTLINE_SITES
-	SeedsFirst bool   // the caller wants a seed that fails
+	Sites      string   // the value of FAULTLINE_SITES
+	SeedsFirst bool     // the caller wants a seed that fails
+	Races      Strategy // of a scenario; nil for other tests
 }
 
 // ForSystem returns the plan of a test that calls faultline.Run.
 func ForSystem(s Settings, system System) *Plan {
-	const sitesPercent = 50
-	budget := cmp.Or(s.Budget, SystemBudget)
+	budget, racesPercent, sitesPercent := cmp.Or(s.Budget, SystemBudget), 0, 50
+	if system.Races != nil {
+		budget, racesPercent, sitesPercent = cmp.Or(s.Budget, scenarioBudget), 40, 50
+	}
 	least := int(min(max(budget/(SystemBudget/LeastSeeds), 1), LeastSeeds))
 	first, rest := s.seeds(budget, least).split(1)
-	sites := newSites(&s, first, sitesPercent)
+	sites := newSites(&s, first, sitesPercent, system)
+	races := &races{Strategy: system.Races, isOn: s.Enumerates, percent: racesPercent}
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.
 	firstRow := row{strategy: first, least: 1}
+	racesRow := row{strategy: races, percent: racesPercent}
 	sitesRow := row{strategy: sites, percent: sitesPercent}
-	seedsRow := row{strategy: rest, percent: 100 - sitesPercent, least: least - 1}
+	seedsRow := row{strategy: rest, percent: 100 - racesPercent - sitesPercent, least: least - 1}
 
 	s.editSeeds(&seedsRow)
+	enumerateFor := func(realTime time.Duration) {
+		racesRow.asked, racesRow.until = unlimited, realTime-realTime/2
+		sitesRow.asked, sitesRow.until = unlimited, realTime
+		seedsRow.least = 0
+	}
 	switch {
 	case system.Sites == env.SitesAll, system.Sites == env.SitesEveryCall:
-		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For, 0
-		sites.everyCall, sites.coverage.Unlimited = system.Sites == env.SitesEveryCall, true
+		enumerateFor(s.For)
 		rest.isNeedless = sites.applies
 	case s.For > 0:
-		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For/100*sitesPercent+1, 0
-		sites.coverage.Unlimited = true
+		enumerateFor(s.For - s.For/100*time.Duration(seedsRow.percent))
 	case s.FixedSeeds:
 		sitesRow.least = s.Seeds
 	}
@@ -98,7 +107,7 @@ func ForSystem(s Settings, system System) *Plan {
 		seedsRow.percent = 0
 		return newPlan(budget, []row{s.givenRow(), firstRow, seedsRow, sitesRow})
 	}
-	return newPlan(budget, []row{s.givenRow(), firstRow, sitesRow, seedsRow})
+	return newPlan(budget, []row{s.givenRow(), firstRow, racesRow, sitesRow, seedsRow})
 }
 
 // Test has the further settings of an ordinary test.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search/enumerate"
@@ -45,14 +46,15 @@ type siteRun struct {
 	turn  int // how many runs of its queue strike its site before it
 }
 
-func newSites(s *Settings, first *seeds, percent int) *sites {
+func newSites(s *Settings, first *seeds, percent int, system System) *sites {
 	return &sites{
-		settings: s,
-		first:    first,
-		percent:  percent,
-		coverage: new(report.SiteCoverage),
-		phases:   []run.Phase{run.WorkPhase},
-		listed:   map[run.Phase][]string{},
+		settings:  s,
+		first:     first,
+		percent:   percent,
+		everyCall: system.Sites == env.SitesEveryCall,
+		coverage:  new(report.SiteCoverage),
+		phases:    []run.Phase{run.WorkPhase},
+		listed:    map[run.Phase][]string{},
 	}
 }
 
@@ -173,10 +175,14 @@ func prioritize(runs []siteRun, baseSeed uint64) {
 	}
 	slices.SortStableFunc(runs, byValue)
 	turns := map[string]int{}
+	hasSteps := slices.ContainsFunc(runs, func(r siteRun) bool { return r.trial.Step != "" })
 	for i, r := range runs {
-		site := string(r.at.Phase) + r.trial.Site
+		site := string(r.at.Phase) + r.trial.Site + r.trial.Step
 		runs[i].turn = turns[site]
 		turns[site]++
+		if hasSteps && r.trial.Step == "" { // the steps of a scenario get their basic faults before its start-up
+			runs[i].turn += basicFaults
+		}
 	}
 	enumerate.Shuffle(runs, baseSeed)
 	slices.SortStableFunc(runs, func(a, b siteRun) int {
@@ -184,9 +190,11 @@ func prioritize(runs []siteRun, baseSeed uint64) {
 	})
 }
 
+// basicFaults counts the first faults of a site: a loss, a delay and a crash.
+const basicFaults = 3
+
 // pass returns the pass of a run, from 0.
 func (r siteRun) pass() int {
-	const basicFaults = 3 // a loss, a delay and a crash
 	switch {
 	case r.turn == 0:
 		return 0
@@ -214,17 +222,9 @@ func (s *sites) Claim(c *Claim) {
 	if s.isSurveyed() {
 		s.coverage.Late = s.surveys[0].Late(s.listed[run.WorkPhase])
 	}
-	all := 1 + made + len(s.queue) + len(s.revealed) // with the first seed
-	s.coverage.Budget = roundUp(s.work / time.Duration(made) * time.Duration(all) / time.Duration(s.percent) * 100)
-	c.Sites = s.coverage
-}
-
-// roundUp turns an estimate into a budget that is easy to type. It adds a margin for runs that are not known yet.
-func roundUp(estimate time.Duration) time.Duration {
-	estimate += estimate / 2
-	unit := time.Second
-	if estimate > time.Minute {
-		unit = time.Minute
+	if left := len(s.queue) + len(s.revealed); left > 0 {
+		all := 1 + made + left // with the first seed
+		c.need(s.work/time.Duration(made)*time.Duration(all), s.percent)
 	}
-	return estimate.Truncate(unit) + unit
+	c.Sites = s.coverage
 }

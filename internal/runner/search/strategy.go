@@ -43,7 +43,20 @@ type foreseeing interface {
 type Claim struct {
 	Schedules protocol.Schedules   // of an ordinary test
 	Sites     *report.SiteCoverage // nil if call sites were not searched
+	Scenario  *report.Scenario     // nil for other tests
+	Budget    time.Duration        // an estimate of the budget that finishes the call sites and the scenario; 0 if none applies
 	Unmet     string               // why a bound that the user has asked for is not complete; may be empty
+}
+
+// need notes that a strategy with some share of the budget needs this much work to finish. The budget gets a margin
+// for runs that are not known yet, and is rounded so that it is easy to type.
+func (c *Claim) need(work time.Duration, percent int) {
+	const margin = 150 // percent
+	budget, unit := work/time.Duration(percent)*margin, time.Second
+	if budget > time.Minute {
+		unit = time.Minute
+	}
+	c.Budget = max(c.Budget, budget.Truncate(unit)+unit)
 }
 
 // Kind says what decides a run.
@@ -55,6 +68,7 @@ const (
 	Random                 // a seed
 	Enumerated             // choices that differ from the default schedule of an ordinary test
 	AtSites                // a seed whose only faults are at certain calls
+	Race                   // two steps of a scenario at once; the executor knows the run by its name
 )
 
 // Run is a run that a strategy proposes.

@@ -87,7 +87,7 @@ func (d *driver) jobOf(r *search.Run) job {
 		return d.given[r.Index]
 	case search.Enumerated:
 		return enumeratedJob(r.Schedule())
-	case search.AtSites:
+	case search.AtSites, search.Race:
 		return siteJob(r.Name, r.Sites)
 	}
 	j := seedJob(r.Name)

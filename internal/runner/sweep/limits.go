@@ -2,6 +2,7 @@ package sweep
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -60,9 +61,20 @@ func (s *Sweep) logSeedCount() {
 		time.Since(s.start).Round(10*time.Millisecond), env.Prefix, s.env.SweepTime, first+(n-1)*every+1)
 }
 
+// howToFinish says how to make the runs that the enumerations have left. budget is 0 if there are none.
+func (s *Sweep) howToFinish(budget time.Duration) string {
+	switch {
+	case budget == 0:
+		return ""
+	case s.timed() || s.env.OnlySites():
+		return "more time finishes the search"
+	}
+	return fmt.Sprintf("%sBUDGET=%s should finish the search", env.Prefix, strings.Replace(budget.String(), "m0s", "m", 1))
+}
+
 // howToRunMore says how to search longer, after a sweep whose size nobody has chosen.
 func (s *Sweep) howToRunMore() string {
-	if !s.byDefault || s.isEndless() || !s.env.OwnSeeds() || s.env.OnlySites() || s.t.Failed() {
+	if !s.byDefault || s.isEndless() || !s.env.OwnSeeds() || s.env.OnlySites() || s.t.Failed() || s.summary.Finish != "" {
 		return ""
 	}
 	return fmt.Sprintf("\n\t%sBUDGET=2m searches longer", env.Prefix)

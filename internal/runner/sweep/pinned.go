@@ -36,6 +36,9 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 		}
 	}
 	add(pins.AtNearbyCalls(j.replay))
+	if s.opt.Scenario != nil {
+		add(s.opt.Scenario.Near(j.replay))
+	}
 	calls := len(nearby)
 	moved := s.driftOf(t, r, x)
 	if moved != "" {

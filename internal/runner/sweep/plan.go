@@ -32,13 +32,14 @@ func (s *Sweep) settings() search.Settings {
 
 // newDriver returns the driver of the test's plan.
 func (s *Sweep) newDriver() *driver {
-	d := &driver{Sweep: s, given: s.jobs.first}
 	if o := s.opt.Ordinary; o != nil {
-		d.plan = o.plan
-	} else {
-		d.plan = search.ForSystem(s.settings(), search.System{Sites: s.env.Sites, SeedsFirst: s.onlyFinds})
+		return &driver{Sweep: s, given: s.jobs.first, plan: o.plan}
 	}
-	return d
+	system := search.System{Sites: s.env.Sites, SeedsFirst: s.onlyFinds}
+	if s.opt.Scenario != nil {
+		system.Races = s.opt.Scenario.Strategy(s.jobs.baseSeed)
+	}
+	return &driver{Sweep: s, given: s.jobs.first, plan: search.ForSystem(s.settings(), system)}
 }
 
 // wantsEnumeration reports whether the test gets systematic runs beside its seeds.

@@ -33,7 +33,7 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 	}
 	line := protocol.Result{
 		Test: s.test.Name, Package: s.test.Package, Seed: env.FormatSeed(j.run.Seed), Guided: j.run.Guided(), Result: "pass",
-		TimeNs: int64(x.End.Time), Event: x.Begun, HasSites: s.summary.HasSites,
+		TimeNs: int64(x.End.Time), Event: x.Begun, HasSites: s.summary.HasSites || s.opt.Scenario != nil,
 	}
 	if x.End.Hash != (kernel.Result{}).Hash { // it is not known of a run that was abandoned
 		line.Hash = hex.EncodeToString(x.End.Hash[:])

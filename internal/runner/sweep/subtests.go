@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -15,6 +16,7 @@ import (
 const (
 	enumerationSubtest = "systematic"
 	sitesSubtest       = "call sites"
+	racesSubtest       = "pairs of steps"
 	seedsSubtest       = "passing seeds"
 )
 
@@ -30,6 +32,8 @@ func (d *driver) runAll() {
 			d.runShared(enumerationSubtest, r.Kind, d.concludeEnumerated)
 		case r.Kind == search.AtSites:
 			d.runShared(sitesSubtest, r.Kind, d.concludeAtSite)
+		case r.Kind == search.Race:
+			d.runShared(racesSubtest, r.Kind, d.concludeAtSite)
 		case passed && d.sharesSubtest(r): // after a failure the next seed may well fail
 			passed = d.runSeeds()
 		default:
@@ -135,12 +139,12 @@ func (d *driver) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
 	switch {
 	case a.passed():
 		d.learn(a)
-	case a.run.Failure != nil && a.run.TimeoutReason == "" && d.summary.Knows(a.run.Failure, a.job.faultKind()):
+	case d.isTold(a):
+		d.summary.Found(a.run.Failure, d.causeOf(a.job), a.job.name)
 		d.results(t, a.job, a.run)
 		d.learn(a)
 	default:
 		d.concludeApart(t, a)
-		d.isOver = d.isOver || a.run.SetupErr != nil
 	}
 	return true
 }
@@ -164,7 +168,7 @@ func (d *driver) conclude(t *testing.T, a *attempt) {
 	t.Helper()
 	findings := len(d.findings)
 	defer func() { // the report may end the subtest
-		d.isOver = (t.Failed() || len(d.findings) > findings) && !d.opt.KeepGoing
+		d.isOver = (t.Failed() || len(d.findings) > findings) && !d.goesOnAfter(a)
 		if d.isOver && d.opt.Ordinary != nil { // the next sweep knows the failure, and can see what the failure hides
 			d.plan.Retry(a.outcome)
 			if a.job.search {
@@ -175,6 +179,28 @@ func (d *driver) conclude(t *testing.T, a *attempt) {
 		}
 	}()
 	d.finish(t, a)
+}
+
+// goesOnAfter reports whether the sweep goes on after a run that has failed. Only a seed can have a setup of its own.
+func (s *Sweep) goesOnAfter(a *attempt) bool {
+	allAreWrong := a.run != nil && a.run.SetupErr != nil && (a.job.ofSites || s.opt.Scenario != nil)
+	return s.opt.KeepGoing && !allAreWrong
+}
+
+// isTold reports whether the sweep has reported the failure of a run already. The user's own runs always get a report.
+func (s *Sweep) isTold(a *attempt) bool {
+	isRepeatable := a.run != nil && a.run.SetupErr == nil && a.run.Failure != nil && a.run.TimeoutReason == ""
+	isOwn := a.job.pinned || !s.env.OwnSeeds() || s.env.FullTrace
+	return isRepeatable && !isOwn && s.summary.Knows(a.run.Failure, s.causeOf(a.job))
+}
+
+// causeOf returns what tells a job's failure from other failures with its signature. A written check fails alike for
+// many causes, so the kind of fault counts. The signatures of a scenario name the step and the field.
+func (s *Sweep) causeOf(j job) fault.Kind {
+	if s.opt.Scenario != nil {
+		return ""
+	}
+	return j.faultKind()
 }
 
 // finish reports a job.
@@ -208,6 +234,10 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 		s.workers.close() // no other seed runs, and shrinking needs the processors
 	}
 	switch {
+	case s.isTold(a):
+		s.summary.Add(false, false, report.TotalsOf(x))
+		t.Error("faultline: it is the same failure as that of " + s.summary.Found(x.Failure, s.causeOf(j), j.name))
+		s.results(t, j, x)
 	case x.Failure != nil:
 		s.fail(t, j, r, x)
 	case j.resume != nil:

@@ -6,6 +6,7 @@ package sweep
 import (
 	"cmp"
 	"errors"
+	"iter"
 	"runtime"
 	"strings"
 	"sync"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -66,6 +68,7 @@ type Sweep struct {
 type Options struct {
 	Execute  run.Executor
 	Ordinary *Ordinary // nil unless the system is an ordinary test
+	Scenario Scenario  // nil unless the test is a scenario
 
 	Seeds            int // 0 means the default, which depends on the cost of a seed
 	InProcessSeeds   int // how many seeds must run in the test's own process
@@ -80,6 +83,14 @@ type Options struct {
 	Artifacts        string
 
 	Settings []artifact.Setting // options that affect a run, for reports
+}
+
+// Scenario is what a scenario adds to a sweep.
+type Scenario interface {
+	// Strategy returns a further row for the test's plan.
+	Strategy(baseSeed uint64) search.Strategy
+	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
+	Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string]
 }
 
 // DefaultSeeds is the largest number of seeds that a sweep runs by default.
@@ -230,7 +241,10 @@ func (s *Sweep) noteClaim(c *search.Claim) {
 	if c.Unmet != "" && !s.late && s.summary.Failed == 0 {
 		s.t.Error("faultline: " + c.Unmet)
 	}
-	s.summary.Sites = c.Sites
+	s.summary.Sites, s.summary.Finish = c.Sites, s.howToFinish(c.Budget)
+	if s.env.OwnSeeds() {
+		s.summary.Scenario = c.Scenario
+	}
 	if s.opt.Ordinary != nil {
 		s.noteSchedules(&c.Schedules)
 	}

@@ -3,6 +3,7 @@ package world
 import (
 	"fmt"
 	"runtime/debug"
+	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -119,7 +120,11 @@ func (e *execution) runToEnd() kernel.Result {
 	case e.isCutShort():
 		return e.Sim.RunUntil(e.recipe.Until)
 	}
-	return e.Sim.RunUntil(kernel.Time(e.Plan.End))
+	result := e.Sim.RunUntil(kernel.Time(e.Plan.End))
+	for result.Reason == kernel.StopTime && e.IsBusy != nil && e.IsBusy() {
+		result = e.Sim.RunUntil(e.Sim.Now().Add(time.Second))
+	}
+	return result
 }
 
 // judge decides what it means that the simulation has stopped.

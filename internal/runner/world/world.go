@@ -71,6 +71,9 @@ type World struct {
 	Debugger *stops.Session // nil except in faultline debug
 
 	Descriptions []string // of what the setup has drawn
+
+	// IsBusy keeps the run going beyond its end, while a check is at work. It may be nil.
+	IsBusy func() bool
 }
 
 // newExecution returns a run with an empty world.

@@ -91,15 +91,15 @@ func (s *Set) Reserve(call, name string, given bool) bool {
 // Report adds the checks to what a run with these branches has left.
 func (s *Set) Report(system *run.System, branches []kernel.Branch) {
 	system.Tally.Coverage = s.coverage(branches)
-	system.Tally.Checked = s.programs.Test != nil || s.hasChecks()
+	system.Tally.Checked = s.programs.Test != nil || s.Any()
 	system.Tally.Restarts = s.restarts
 	system.Tally.Exceptions = s.exceptions
 	system.Tally.ReadBacks = s.readBacks
 	system.Evidence.Files = s.finalFiles
 }
 
-// hasChecks reports whether the test has declared a check. A passing run does not show the calls of World.Fail that it has not reached.
-func (s *Set) hasChecks() bool {
+// Any reports whether the test has declared a check. A passing run does not show the calls of World.Fail that it has not reached.
+func (s *Set) Any() bool {
 	return s.checked || slices.ContainsFunc(s.sim.InvariantStats(), func(v kernel.InvariantStats) bool { return !s.names[v.Name] })
 }
 

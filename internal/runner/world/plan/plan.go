@@ -59,6 +59,7 @@ type Plan struct {
 	services *services.Set
 
 	rules       fault.Rules
+	hasRules    bool
 	script      []fault.Fault
 	intensities []fault.Intensity
 	survey      *fault.Survey // nil outside the search of call sites
@@ -77,7 +78,23 @@ func New(phases Phases, source Source, m *machines.Set, p *programs.Set, s *serv
 }
 
 // AddRules adds rules for random faults.
-func (p *Plan) AddRules(rules fault.Rules) { p.rules = append(p.rules, rules...) }
+func (p *Plan) AddRules(rules fault.Rules) { p.rules, p.hasRules = append(p.rules, rules...), true }
+
+// HasRules reports whether the setup has chosen its rules, even if it has chosen none.
+func (p *Plan) HasRules() bool { return p.hasRules }
+
+// Rules returns the rules for random faults.
+func (p *Plan) Rules() fault.Rules { return p.rules }
+
+// SetLengths sets how long the fault phase and the quiet phase last, also in a replay. Call it before the setup.
+// A replay keeps a longer fault phase, because its faults may need it.
+func (p *Plan) SetLengths(faults, quiet time.Duration) {
+	p.Quiet = p.AssumedReady() + faults
+	if p.Replay != nil {
+		p.Quiet = max(p.Quiet, p.Replay.Quiet)
+	}
+	p.End = p.Quiet + quiet
+}
 
 // AddScript adds faults that happen in every run.
 func (p *Plan) AddScript(faults []fault.Fault) { p.script = append(p.script, faults...) }

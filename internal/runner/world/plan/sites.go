@@ -22,6 +22,9 @@ func (p *Plan) NeedsCalls() bool {
 // OnlySurveys reports whether the run lists the call sites, without a fault at any.
 func (p *Plan) OnlySurveys() bool { return p.Sites != nil && len(p.Sites.Faults) == 0 }
 
+// Survey returns the survey of the run, or nil.
+func (p *Plan) Survey() *fault.Survey { return p.survey }
+
 // EndSurvey leaves later calls out of the survey, if there is one.
 func (p *Plan) EndSurvey() { p.survey.End() }
 

@@ -174,6 +174,9 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if c.StopClocks {
 		p.Runtime.StopClocksInStalls(c.Replay.Choices)
 	}
+	if c.ListsVisits {
+		p.Runtime.AllowVisits()
+	}
 	if c.Alternatives != nil {
 		p.Runtime.ListAlternatives(c.Alternatives)
 	}

@@ -26,6 +26,8 @@ type Service struct {
 	Work             func() time.Duration
 	Close            func()
 	Save             func() (any, error)
+	SkipIDs          func() error
+	Deadlocks        func() int
 
 	name string
 }
@@ -80,6 +82,14 @@ func (set *Set) CallOutside(f func()) {
 	set.activity.Store(nil)
 }
 
+// Names returns the names of the services.
+func (set *Set) Names() (names []string) {
+	for _, s := range set.opened {
+		names = append(names, s.name)
+	}
+	return names
+}
+
 // Reliable returns the names of the services that have no faults.
 func (set *Set) Reliable() (names []string) {
 	for _, s := range set.opened {
@@ -116,6 +126,23 @@ func (set *Set) RemarkOn(injector *fault.Injector, warn func(run.Remark)) {
 			}
 		}
 	}
+}
+
+// SkipIDs makes the services leave a gap in the IDs that they generate.
+func (set *Set) SkipIDs() {
+	for _, s := range set.opened {
+		if s.SkipIDs == nil {
+			continue
+		}
+		if err := s.SkipIDs(); err != nil {
+			set.sim.Misuse(fmt.Errorf("faultline: %s cannot skip IDs: %w", s.name, err))
+		}
+	}
+}
+
+// HaveDeadlocked reports whether a service has refused a request to end a deadlock.
+func (set *Set) HaveDeadlocked() bool {
+	return slices.ContainsFunc(set.opened, func(s Service) bool { return s.Deadlocks != nil && s.Deadlocks() > 0 })
 }
 
 // CanSave reports whether every service can save its data.

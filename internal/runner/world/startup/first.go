@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
@@ -75,7 +76,7 @@ func (s *Phase) chooseCold() bool {
 	if s.hasChosen {
 		return s.isCold
 	}
-	point := s.Machines.Sim.ChoicePoint("setup/cold start")
+	point := s.Machines.Sim.ChoicePoint(choice.ColdStart)
 	wanted := point.Stream().Between(0, 0, 99) < int64(s.ColdStarts)
 	if s.Plan.Sites != nil {
 		wanted = s.Plan.Sites.Phase == run.StartUpPhase

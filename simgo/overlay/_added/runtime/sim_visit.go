@@ -177,6 +177,9 @@ func (b *simBubble) givenAtVisit(gp *g, p *simProcess, v *simVisits) simChoice {
 	if simExplored.visits++; b.guided {
 		return simExplored.guidedVisit(gp, v.key)
 	}
+	if simListsVisits && v == &gp.sim.visits {
+		simListVisit(gp, v.key)
+	}
 	c, contested := *b.slot(v.key), b.anyWaits() || p.sleeper != 0
 	if b.explores && (contested || b.aims()) {
 		simExplored.visit(gp, p, v.key, c.value != 0)
@@ -188,6 +191,30 @@ func (b *simBubble) givenAtVisit(gp *g, p *simProcess, v *simVisits) simChoice {
 		return simChoice{}
 	}
 	return simFindPlaced(gp, p, v.nameFor(gp), contested)
+}
+
+// simListsVisits makes a replay list its visits in place of its alternatives. Package simgo sets it.
+//
+//go:linkname simListsVisits
+var simListsVisits bool
+
+// simListVisit lists a visit, if it is the first to which these lines of the user have led.
+func simListVisit(gp *g, key uint64) {
+	callers, _ := simOwnCallers()
+	if callers[0] == 0 {
+		return
+	}
+	e, lines := &simExplored, uint64(gp.sim.process)
+	for _, pc := range callers {
+		lines = simMix(lines, uint64(pc))
+	}
+	for _, earlier := range e.list[:e.listed] {
+		if earlier.path == lines {
+			return
+		}
+	}
+	e.path = lines
+	e.add(gp, key, simChooseStall, 0, simPreempts)
 }
 
 // simTag is the value of a switch to a goroutine. It is never 0.

@@ -1,0 +1,109 @@
+package main
+
+import (
+	"net/url"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/docs/examples/scenarios/internal/findings"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+// steps has what the tests below choose from.
+var steps = map[string]func(*scenario.API){
+	"buy": func(api *scenario.API) { api.Step("POST /tickets", `{"seat": "A1"}`).Save("ticket", "id") },
+	"key": func(api *scenario.API) {
+		api.Step("POST /tickets", `{"seat": "B2"}`, "Idempotency-Key: k").Save("b", "id").Idempotent()
+	},
+	"redeem": func(api *scenario.API) { api.Step("POST /vouchers/club", "").Once() },
+	"renew":  func(api *scenario.API) { api.Step("POST /renew", "") },
+	"ping":   func(api *scenario.API) { api.Step("POST /ping", "") },
+	"cancel": func(api *scenario.API) { api.Step("DELETE /tickets/{{ticket}}", "") },
+	"wrong":  func(api *scenario.API) { api.Step("POST /tickets", "no JSON") },
+	"show":   func(api *scenario.API) { api.Read("GET /tickets/{{ticket}}") },
+	"read":   func(api *scenario.API) { api.Read("GET /account") },
+	"typo":   func(api *scenario.API) { api.Read("GET /missing") },
+}
+
+// TestSteps is the scenario that the other tests run, with the steps that the variable STEPS names.
+func TestSteps(t *testing.T) {
+	names := strings.Fields(os.Getenv("STEPS"))
+	if len(names) == 0 {
+		t.Skip("the other tests run it")
+	}
+	scenario.Run(t, faultline.Options{}, func(w *faultline.World, s *scenario.Scenario) {
+		w.Command("app", ".").Env("BUG=" + os.Getenv("BUG")).Ready(faultline.Listens(8080))
+		api := s.HTTP("http://app:8080")
+		api.Form("POST /login", url.Values{"password": {"open & sesame"}}).Prepare()
+		for _, name := range names {
+			steps[name](api)
+		}
+	})
+}
+
+func TestCorrectServicePasses(t *testing.T) {
+	findings.Run(t, "TestSteps", "STEPS=buy key redeem renew ping cancel read show", "FAULTLINE_SEEDS=50", "FAULTLINE_BUDGET=1h").Expect(t, false,
+		`each overlap of 20 pairs of steps passes .* one fault at each of \d+ call sites passes`,
+		`not compared, because they vary without faults: .*tickets\[\].code in GET /account`,
+		`compared as times.*expires in GET /account`,
+		`no read can see these steps.*: POST /ping\n`,
+		`note: two POST /renew at once can get 500`,
+		`note: two DELETE .* can both succeed`,
+		`note: POST /renew can fail half done, and a retry repairs that`,
+		`note: GET /tickets/{{ticket}} could not be read`)
+}
+
+func TestFindsPlantedBugs(t *testing.T) {
+	for bug, c := range map[string]struct{ steps, want string }{
+		"no-sync":      {"redeem", `"POST /vouchers/club is kept"(?s).*member in GET /account is false, not true`},
+		"never-loads":  {"redeem", `is kept"(?s).*right until the servers were restarted`},
+		"forgets-job":  {"buy", `tickets\[\].printed in GET /account is false, not true`},
+		"pays-first":   {"buy", `"POST /tickets is whole"(?s).*credit in GET /account is 70, not 100`},
+		"stale-lock":   {"redeem", `has failed without an effect, and fails again each time`},
+		"ignores-key":  {"key", `"POST /tickets is safe to repeat"`},
+		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
+		"lost-renewal": {"renew", `two POST /renew at once end like neither(?s).*expires in GET /account is "2026-01-02`},
+	} {
+		t.Run(bug, func(t *testing.T) {
+			settings := []string{"STEPS=read " + c.steps, "BUG=" + bug}
+			all := findings.Run(t, "TestSteps", append(settings, "FAULTLINE_SITES=all")...)
+			seed := all.Expect(t, true, c.want, `replay: .* (FAULTLINE_SEED=\S+)`)
+			findings.Run(t, "TestSteps", append(settings, seed)...).Expect(t, true, `faultline: check ".*" failed`)
+			if strings.Contains(all.Output, "finding 4") {
+				t.Errorf("one bug has many findings:\n%s", all.Output)
+			}
+		})
+	}
+}
+
+func TestPinsSurviveANewStep(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for bug, step := range map[string]string{"lost-renewal": "renew", "no-sync": "redeem"} {
+		artifacts := t.TempDir()
+		findings.Run(t, "TestSteps", "STEPS=read "+step, "BUG="+bug, "FAULTLINE_SITES=all", "FAULTLINE_SHRINK=1s",
+			"FAULTLINE_ARTIFACTS="+artifacts).Expect(t, true)
+		pinned := findings.Pin(t, "TestSteps", artifacts)
+		later := []string{"STEPS=read buy " + step, "FAULTLINE_SEEDS=1"}
+		findings.RunIn(t, pinned, "TestSteps", append(later, "BUG="+bug)...).Expect(t, true, "FAIL: TestSteps/pin=")
+		findings.RunIn(t, pinned, "TestSteps", later...).Expect(t, false, "PASS: TestSteps/pin=")
+	}
+}
+
+func TestMistakesGetOneError(t *testing.T) {
+	for names, want := range map[string]string{
+		"buy":         `there is no read`,
+		"read":        `there is no step to test`,
+		"cancel read": `tickets_test.go:\d+: DELETE /tickets/{{ticket}} needs the unknown value "ticket"`,
+		"ping show":   `GET /tickets/{{ticket}} needs the unknown value "ticket"`,
+		"buy typo":    `GET /missing gets 404 Not Found`,
+		"wrong read":  `POST /tickets gets 400 Bad Request .* without any fault(?s).*app: .*POST /tickets: Bad Request`,
+	} {
+		result := findings.Run(t, "TestSteps", "STEPS="+names)
+		result.Expect(t, true, want)
+		if n := strings.Count(result.Output, "scenario: "); n != 1 {
+			t.Errorf("%s: %d errors, want one:\n%s", names, n, result.Output)
+		}
+	}
+}

@@ -1,0 +1,170 @@
+package scenario
+
+import (
+	"fmt"
+	"maps"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/world"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// customerNode is the name of the node that sends the steps and the reads.
+const customerNode = "customer"
+
+// moment is the customer's shortest pause.
+const moment = 100 * time.Millisecond
+
+// customer is the program that plays a scenario in one run.
+type customer struct {
+	*Scenario
+	model  *model
+	parts  *world.World
+	client *faultline.Client
+
+	values values
+	signIn *Step // the latest step that has prepared something; may be nil
+	isDone bool
+	lacks  *demand // a reference that does not exist yet; the run has stopped for it
+}
+
+// inSimulator calls f where it can use the world and the model, and where no seed holds it up.
+func inSimulator(f func()) { simgo.Current().Call(f) }
+
+// inEvent calls f in an event of the world, and waits until f calls done.
+func (c *customer) inEvent(f func(done func())) {
+	inSimulator(func() {
+		finished := make(chan struct{})
+		c.parts.Sim.After(0, func() { f(func() { close(finished) }) })
+		<-finished
+	})
+}
+
+func (c *customer) now() time.Duration { return c.parts.Sim.Now().Sub(0) }
+
+func (c *customer) sleepUntil(at time.Duration) { time.Sleep(at - c.now()) }
+
+// stop ends the run at once.
+func (c *customer) stop() {
+	c.inEvent(func(func()) { c.parts.Sim.Stop() })
+}
+
+// fail fails the run. The first line of the message tells the failure from other failures of the check.
+func (c *customer) fail(check, message string) {
+	inSimulator(func() {
+		c.parts.Sim.Fail(kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message})
+	})
+	select {}
+}
+
+// note adds something to the summary that is no failure.
+func (c *customer) note(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	inSimulator(func() { c.parts.Programs.AddRemark(run.Remark{Text: text, IsNote: true}) })
+}
+
+// send sends a step, and remembers what it saves.
+func (c *customer) send(i int) *answer {
+	step := c.steps[i]
+	got := c.sendWith(step, c.values, 0)
+	if !step.prepares && c.signsInAgain(got) {
+		got = c.sendWith(step, c.values, 0)
+	}
+	maps.Copy(c.values, got.saved)
+	if step.prepares && got.ok() {
+		c.signIn = step
+	}
+	return got
+}
+
+// sendWith sends a step with some values, and records it in the history.
+func (c *customer) sendWith(step *Step, known values, replica int) *answer {
+	op := c.client.Invoke(step.name, nil)
+	got := step.call(known, replica, c.model.timeout())
+	got.keep(step.saves)
+	if usual := c.model.statusOf(step); got.ok() && usual != 0 && got.status/100 != usual/100 {
+		got.problem = statusText(got.status) // such as a form that is shown again, in place of a redirect
+	}
+	if got.ok() {
+		op.OK(nil)
+	} else {
+		op.Unknown(got.problem)
+	}
+	return got
+}
+
+// signsInAgain repeats the latest preparation if an answer says that the session is gone, as it may be after
+// a restart. It reports whether that has succeeded.
+func (c *customer) signsInAgain(got *answer) bool {
+	if got.status != http.StatusUnauthorized || c.signIn == nil {
+		return false
+	}
+	again := c.sendWith(c.signIn, c.values, 0)
+	maps.Copy(c.values, again.saved)
+	return again.ok()
+}
+
+// look makes all reads, without the values that may be out of date.
+func (c *customer) look(doubtful ...save) *state.State {
+	seen, _ := c.lookAtAnswers(doubtful)
+	return seen
+}
+
+func (c *customer) lookAtAnswers(doubtful []save) (seen *state.State, answers []*answer) {
+	call := func(read *action) *answer {
+		known := maps.Clone(c.values)
+		for _, s := range doubtful {
+			delete(known, s.name)
+		}
+		return read.call(known, 0, c.model.timeout())
+	}
+	seen = &state.State{Began: c.parts.Sim.Start()}
+	for _, read := range c.reads {
+		got := call(read)
+		if c.signsInAgain(got) {
+			got = call(read)
+		}
+		maps.Copy(c.values, got.saved)
+		answers = append(answers, got)
+		seen.Answers = append(seen.Answers, state.Answer{
+			Read:    read.name,
+			Skipped: got.lacks != "",
+			Problem: got.problem,
+			Detail:  got.detail,
+			Value:   got.value,
+		})
+	}
+	seen.At = seen.Began.Add(c.now())
+	return seen, answers
+}
+
+// poll calls try with growing pauses, until it succeeds or the time is over. It reports whether try has succeeded.
+func (c *customer) poll(within time.Duration, try func() bool) bool {
+	const growth, longestPause = 3, 30 * time.Second
+	end := c.now() + within
+	for pause := within / 100; !try(); pause = min(growth*pause, longestPause) {
+		if c.now() >= end {
+			return false
+		}
+		time.Sleep(min(pause, end-c.now()))
+	}
+	return true
+}
+
+// restart stops and starts the servers that the test's faults may restart. It reports whether there are any.
+func (c *customer) restart() (restarted bool) {
+	c.inEvent(func(done func()) { restarted = c.parts.Machines.Injector.RestartCleanly(c.parts.Plan.Rules(), done) })
+	time.Sleep(moment)
+	return restarted
+}
+
+// hasSameProblems reports whether the same reads have failed in two states, in the same way.
+func hasSameProblems(a, b *state.State) bool {
+	return slices.EqualFunc(a.Answers, b.Answers, func(x, y state.Answer) bool { return x.Problem == y.Problem })
+}

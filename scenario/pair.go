@@ -1,0 +1,179 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// pair is two steps that can run at once. They can be the same step.
+type pair struct {
+	steps     [2]int
+	before    []int // the steps that run first
+	name      string
+	key       uint64 // stays the same when other steps are added
+	conflicts bool   // the steps were seen to touch the same data
+
+	overtakings []overtaking // nil until the pair is surveyed
+	work        time.Duration
+}
+
+func (p *pair) isDouble() bool { return p.steps[0] == p.steps[1] }
+
+func (p *pair) check() string { return p.name + " are serial" }
+
+// id is the pair's part in the names of runs.
+func (p *pair) id() string { return fmt.Sprintf("%08x", uint32(p.key)) }
+
+// course returns the course that sends some sides of the pair, one after the other.
+func (p *pair) course(sides ...int) course { return course{steps: p.before, pair: p, sides: sides} }
+
+// listPairs returns the pairs whose values can exist. Those that touch the same data come first.
+func (m *model) listPairs() []*pair {
+	var conflicting, others []*pair
+	for i, first := range m.scenario.steps {
+		for j, second := range m.scenario.steps {
+			if j < i || first.prepares || second.prepares {
+				continue
+			}
+			before, isPossible := m.stepsBefore(i, j)
+			p := &pair{
+				steps:     [2]int{i, j},
+				before:    before,
+				name:      first.name + " and " + second.name + " at once",
+				key:       kernel.KeyOf(first.id + "\n" + second.id),
+				conflicts: i == j || m.steps[i].conflictsWith(&m.steps[j]),
+			}
+			if i == j {
+				p.name = "two " + first.name + " at once"
+			}
+			switch {
+			case !isPossible:
+			case p.conflicts:
+				conflicting = append(conflicting, p)
+			default:
+				others = append(others, p)
+			}
+		}
+	}
+	return append(conflicting, others...)
+}
+
+// stepsBefore returns the steps that come before steps i and j run at once: those before i, and those whose values j
+// needs. isPossible is false if j needs a value that only i can supply.
+func (m *model) stepsBefore(i, j int) (before []int, isPossible bool) {
+	before = inOrder(i).steps
+	for needy := []int{j}; len(needy) > 0; needy = needy[1:] {
+		for _, name := range m.steps[needy[0]].answer.used {
+			source := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.answer.saved[name] != "" })
+			switch {
+			case source >= needy[0]: // a read has set this cookie
+			case source == i:
+				return nil, false
+			case source > i && !slices.Contains(before, source):
+				before, needy = append(before, source), append(needy, source)
+			}
+		}
+	}
+	slices.Sort(before)
+	return before, true
+}
+
+func (s *stepModel) conflictsWith(other *stepModel) bool {
+	changeOneRead := slices.ContainsFunc(s.effects, func(f state.Field) bool { return other.changes(state.Field{Read: f.Read}) })
+	return changeOneRead || s.data.Conflicts(other.data)
+}
+
+// choice returns the entry of a schedule that makes a run this race. Its value is 1, so shrinking keeps it as it is.
+func (r race) choice() kernel.Choice {
+	return kernel.Choice{Point: choice.Race, Of: kernel.KeyOf(fmt.Sprint(r.key, r.leader, r.atOnce)), Value: 1}
+}
+
+// raceIn returns the race of a schedule. It has no pair if the schedule sends the steps in order.
+func (m *model) raceIn(s *fault.Schedule) race {
+	i := slices.IndexFunc(s.Choices, func(c kernel.Choice) bool { return c.Point == choice.Race })
+	for _, p := range m.pairs {
+		for _, r := range []race{{p, 0, true}, {p, 0, false}, {p, 1, false}} {
+			if i >= 0 && r.choice().Of == s.Choices[i].Of {
+				return r
+			}
+		}
+	}
+	return race{}
+}
+
+// overtaking is a run in which one step of a pair overtakes the other at some place.
+type overtaking struct {
+	schedule *fault.Schedule
+	// isLikely says that the step is held up right before it changes something, when what it has read can be stale.
+	isLikely bool
+}
+
+// survey lists the overtakings of a pair, unless that has been done. There are none if the steps before the pair fail.
+func (r *runner) survey(p *pair) {
+	if p.overtakings != nil {
+		return
+	}
+	p.overtakings = []overtaking{}
+	for leader := range 2 {
+		ref := r.referenceOf(demand{course: p.course(leader, 1-leader)})
+		p.work += ref.work
+		switch {
+		case ref.failure != "": // the same order fails again as a run of the search, which has a story
+			p.overtakings = []overtaking{{race{p, leader, false}.schedule(), true}}
+			return
+		case ref.isUnreachable:
+			return
+		}
+	}
+	p.overtakings = append(p.overtakings, overtaking{race{p, 0, true}.schedule(), true})
+	r.surveyLeader(race{p, 0, false})
+	if !p.isDouble() {
+		r.surveyLeader(race{p, 1, false})
+	}
+}
+
+func (r race) schedule(more ...kernel.Choice) *fault.Schedule {
+	return &fault.Schedule{Seed: variation{}.seed(), Choices: append(more, r.choice())}
+}
+
+// surveyLeader adds an overtaking for each place at which the leader of a race can be held up: its calls to files and
+// sockets, and the lines at which its goroutines synchronize.
+func (r *runner) surveyLeader(of race) {
+	hold := (2*r.model.steps[of.steps[1-of.leader]].answer.took + moment).Truncate(time.Millisecond)
+	var survey *fault.Survey
+	var stalls []kernel.Choice
+	var ready time.Duration
+	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *customer) {
+		c.sendAll(of.before)
+		inSimulator(func() {
+			survey, ready = c.parts.Machines.Injector.Survey(nil, nil, nil), c.parts.Plan.Ready
+			c.parts.Programs.Runtime.BeginVisits()
+		})
+		c.sendOverlapping(of, c.values, func() {
+			inSimulator(func() { stalls = c.parts.Programs.Runtime.StallsAtVisits(hold) })
+			c.isDone = true
+			c.stop()
+		})
+	})
+	of.work += x.Work()
+	if describeFailure(x) != "" {
+		of.overtakings = append(of.overtakings, overtaking{of.schedule(), true})
+		return
+	}
+	hasChanges := false
+	for _, trial := range survey.Holds(hold) {
+		s := of.schedule()
+		s.Ready, s.Faults = ready, []fault.Fault{trial.Fault}
+		of.overtakings = append(of.overtakings, overtaking{s, !trial.Reads})
+		hasChanges = hasChanges || !trial.Reads
+	}
+	for _, stall := range stalls { // a step that changes nothing else keeps its state in memory
+		of.overtakings = append(of.overtakings, overtaking{of.schedule(stall), !hasChanges})
+	}
+}

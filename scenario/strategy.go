@@ -1,0 +1,151 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/internal/runner/search/enumerate"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// racePhase begins the name of a run in which a pair races, such as "race.1f0c22ab.7".
+const racePhase = "race."
+
+// races is the strategy that proposes the overtakings of all pairs. The first run of a pair surveys it.
+//
+// Each pair gets its likely overtakings first. The other overtakings follow, one for each pair in turn.
+type races struct {
+	model    *model
+	baseSeed uint64
+	hasBegun bool
+	queue    []raceRun
+	later    []raceRun
+
+	pairs, runs, failed int // so far
+	surveyWork, runWork time.Duration
+}
+
+// raceRun is an overtaking of a pair.
+type raceRun struct {
+	pair  *pair
+	index int
+	turn  int // among the later runs of its pair
+}
+
+func (s *races) Next(time.Duration) *search.Run {
+	s.begin()
+	if len(s.queue) == 0 {
+		slices.SortStableFunc(s.later, func(a, b raceRun) int { return a.turn - b.turn })
+		s.queue, s.later = s.later, nil
+	}
+	if len(s.queue) == 0 {
+		return nil
+	}
+	at := &run.AtSites{Phase: run.Phase(fmt.Sprint(racePhase, s.queue[0].pair.id(), ".", s.queue[0].index))}
+	return &search.Run{Kind: search.Race, Name: artifact.Run{Seed: variation{}.seed(), Sites: at.Name()}, Sites: at}
+}
+
+func (s *races) begin() {
+	if s.hasBegun {
+		return
+	}
+	s.hasBegun = true
+	conflicting := 0
+	for _, p := range s.model.pairs {
+		s.queue = append(s.queue, raceRun{pair: p})
+		if p.conflicts {
+			conflicting++
+		}
+	}
+	enumerate.Shuffle(s.queue[:conflicting], s.baseSeed)
+	enumerate.Shuffle(s.queue[conflicting:], s.baseSeed)
+}
+
+func (s *races) Learn(o *search.Outcome) {
+	done := s.queue[0]
+	s.queue = s.queue[1:]
+	s.runs++
+	s.runWork += o.Work
+	if done.index == 0 {
+		s.surveyWork += done.pair.work
+		o.Work += done.pair.work
+		s.enqueue(done.pair)
+	}
+	if o.Failed { // its other overtakings would tell the same again
+		s.failed++
+		isOfPair := func(r raceRun) bool { return r.pair == done.pair }
+		s.queue, s.later = slices.DeleteFunc(s.queue, isOfPair), slices.DeleteFunc(s.later, isOfPair)
+	}
+}
+
+// enqueue adds the overtakings of a pair that has been surveyed.
+func (s *races) enqueue(p *pair) {
+	if len(p.overtakings) > 0 {
+		s.pairs++
+	}
+	var likely, others []raceRun
+	for i := 1; i < len(p.overtakings); i++ {
+		if p.overtakings[i].isLikely {
+			likely = append(likely, raceRun{pair: p, index: i})
+		} else {
+			others = append(others, raceRun{pair: p, index: i})
+		}
+	}
+	enumerate.Shuffle(others, s.baseSeed)
+	for turn := range others {
+		others[turn].turn = turn
+	}
+	s.queue, s.later = append(likely, s.queue...), append(s.later, others...)
+}
+
+// Claim says how many pairs have raced, and what the comparison leaves out.
+func (s *races) Claim(c *search.Claim) {
+	m := s.model
+	if m.mask == nil || m.failure != "" {
+		return
+	}
+	s.begin()
+	left := len(s.queue) + len(s.later)
+	unseen := len(slices.DeleteFunc(slices.Clone(s.queue), func(r raceRun) bool { return r.index > 0 }))
+	c.Scenario = &report.Scenario{Pairs: s.pairs + unseen, Raced: s.pairs, Runs: s.runs, Failed: s.failed, Left: left}
+	if s.pairs > 0 {
+		ofSeenPairs := s.surveyWork + s.runWork/time.Duration(s.runs)*time.Duration(s.runs+left)
+		c.Scenario.Work = ofSeenPairs / time.Duration(s.pairs) * time.Duration(s.pairs+unseen)
+	}
+	times, others := m.mask.Varying()
+	add := func(lines *[]string, label string, names []string) {
+		const most = 20
+		if len(names) > 0 {
+			*lines = append(*lines, label+": "+artifact.Visible(human.List(names, most)))
+		}
+	}
+	add(&c.Scenario.Limits, "not compared, because they vary without faults", namesOf(others))
+	add(&c.Scenario.Limits, "not compared, as the test asks", m.scenario.ignored)
+	add(&c.Scenario.Limits, "compared as times, to within a few minutes", namesOf(times))
+	add(&c.Scenario.Warnings, "no read can see these steps, so add a Read that shows them", m.unseenSteps())
+	add(&c.Scenario.Warnings, "steps change these numbers and a clean restart resets them, so they count as statistics "+
+		"and are not compared", namesOf(m.counters))
+}
+
+// unseenSteps returns the names of the steps that change nothing that is compared.
+func (m *model) unseenSteps() (names []string) {
+	for i, step := range m.scenario.steps {
+		if !step.prepares && len(m.steps[i].effects) == 0 {
+			names = append(names, step.name)
+		}
+	}
+	return names
+}
+
+func namesOf(fields []state.Field) (names []string) {
+	for _, f := range fields {
+		names = append(names, f.String())
+	}
+	return names
+}

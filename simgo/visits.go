@@ -1,0 +1,29 @@
+package simgo
+
+import (
+	"time"
+	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+//go:linkname listsVisits runtime.simListsVisits
+var listsVisits bool //faultline:allow package-var there is one run with programs at a time
+
+// AllowVisits prepares a replay for [Runtime.BeginVisits]. Call it before [Runtime.Run].
+func (r *Runtime) AllowVisits() { r.allowsVisits = true }
+
+// BeginVisits begins to list the lines of the user's code at which goroutines synchronize.
+func (r *Runtime) BeginVisits() { listsVisits = r.allowsVisits }
+
+// StallsAtVisits ends that list. It returns a choice for each line, with which a replay stalls the first goroutine
+// that gets there. length is at least 100 ms.
+func (r *Runtime) StallsAtVisits(length time.Duration) (stalls []kernel.Choice) {
+	listsVisits = false
+	visits, _ := door.alternatives()
+	for _, v := range visits {
+		point := pointName(r.nodes[v.process], chooseStall)
+		stalls = append(stalls, kernel.Choice{Point: point, Of: v.key, Value: length.Milliseconds()})
+	}
+	return stalls
+}
