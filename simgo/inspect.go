@@ -326,6 +326,11 @@ func (r *Runtime) Stuck(kind, headline string) kernel.Failure {
 	return describeWaits(kind, headline, in.filter(func(*Goroutine) bool { return true }))
 }
 
+// AnySleeps reports whether some goroutine waits for a timer.
+func (r *Runtime) AnySleeps() bool {
+	return slices.ContainsFunc(r.Goroutines(), func(g Goroutine) bool { return g.info.timed || g.Reason == "sleep" })
+}
+
 // TestsWait reports whether every test function has waited since a moment, and without a timer.
 func (r *Runtime) TestsWait(since kernel.Time) bool {
 	return !slices.ContainsFunc(r.Goroutines(), func(g Goroutine) bool {

@@ -87,6 +87,7 @@ type Runtime struct {
 	choices       choices
 	alternatives  *Alternatives // nil unless they are listed
 	allowsVisits  bool
+	resumesAt     kernel.Time // see Suspend
 	watchdog      watchdog
 	interrupted   bool // by the watchdog
 	stalled       bool // see Stalled
@@ -286,7 +287,7 @@ func (r *Runtime) bind(s *kernel.Sim) {
 // settle lets programs run until all of their goroutines wait, and reports whether any
 // has run. The simulator calls it after the work of every event.
 func (r *Runtime) settle() bool {
-	if len(r.live) == 0 {
+	if len(r.live) == 0 || r.sim.Now() < r.resumesAt {
 		return false
 	}
 	if len(r.redraws) > 0 && r.sim.Now() >= r.redraws[0] {
@@ -365,4 +366,11 @@ func (r *Runtime) switchTo(n *kernel.Node) {
 	if n == nil || n.Index() >= len(r.machines) || r.machines[n.Index()] == nil {
 		door.useTestVariables()
 	}
+}
+
+// Suspend keeps all goroutines from running for a moment. Those that events wake meanwhile can then run in any order,
+// in an event of a node.
+func (r *Runtime) Suspend(n *kernel.Node, d time.Duration) {
+	r.resumesAt = r.sim.Now().Add(d)
+	r.sim.Schedule(r.resumesAt, n, kernel.ThisBoot, kernel.Func(func() {}))
 }

@@ -18,6 +18,8 @@ type Order struct {
 	// SetLoopbackDelay is that method of the test's machine. While a statement waits, a request from the test to its own
 	// server, such as with httptest, takes next to no time. So the statements that it causes can go first.
 	SetLoopbackDelay func(time.Duration) (last kernel.Time)
+	// Suspend keeps all goroutines from running for a moment.
+	Suspend func(time.Duration)
 
 	Log     []*Statement // in the order in which they have run; only a run with a full trace keeps them
 	Forks   []Fork       // the holds that the run could have added after its last hold
@@ -35,6 +37,14 @@ type Order struct {
 	latest   *Statement   // has run, and is not yet part of class and reads
 	offers   uint64       // how often a statement could have been held
 
+	blocked []*Statement // wait for a lock now, the oldest first
+
+	// These fields are about answers.
+	answers                uint64 // how often one could have been held
+	late                   uint64 // a hash of where the held answers have arrived
+	hasOverlapped, gathers bool
+	gathered               []*Statement
+
 	// These are hashes of the statements that have run.
 	exact uint64 // of their order
 	class uint64 // up to the last statement that is no plain read; the order of adjacent reads does not count
@@ -43,6 +53,8 @@ type Order struct {
 
 // Statement is one step of a session: an SQL statement, its implicit commit, or a Redis command.
 type Statement struct {
+	// IsAnswer says that it is only the arrival of an answer that was held.
+	IsAnswer bool
 	// Read says that it has changed nothing, and has not waited. Two such statements commute.
 	Read   bool
 	Waited bool // for a lock
@@ -57,15 +69,18 @@ type Statement struct {
 	id, digest uint64 // of its place in its session, and of that with its text
 	offers     uint64 // how often it could have been held
 	overtaken  int
+	blockedAt  kernel.Time
 	node       *kernel.Node
+	conn       Conn
 	run        func()
 }
 
 // Fork is a hold that a run could have added.
 type Fork struct {
-	Hold  kernel.Choice
-	Path  uint64 // see Order.Path
-	State uint64 // is equal in runs that have come here by equivalent orders
+	Hold     kernel.Choice
+	Path     uint64 // see Order.Path
+	State    uint64 // is equal in runs that have come here by equivalent orders
+	OfAnswer bool
 }
 
 type session struct {
@@ -127,10 +142,11 @@ func (o *Order) NoteRefused(session, text, result string) {
 
 // Submit makes a statement wait for its turn. Then run is called in an event of the server's node. A pipelined statement
 // has arrived together with the previous statement of its session, so it has waited longest.
-func (o *Order) Submit(node *kernel.Node, session, text string, pipelined bool, run func()) *Statement {
+func (o *Order) Submit(node *kernel.Node, conn Conn, text string, pipelined bool, run func()) *Statement {
+	session := conn.Origin()
 	from := o.activeSession(session)
 	from.statements++
-	s := &Statement{Text: text, Session: from.number, Source: from.source, node: node, run: run}
+	s := &Statement{Text: text, Session: from.number, Source: from.source, node: node, conn: conn, run: run}
 	s.id = mix(kernel.KeyOf(session), from.statements)
 	s.digest = mix(s.id, kernel.KeyOf(text))
 	switch firstHeld := slices.IndexFunc(o.waiting, isHeld); {
@@ -145,6 +161,25 @@ func (o *Order) Submit(node *kernel.Node, session, text string, pipelined bool, 
 	return s
 }
 
+// SetBlocked notes whether a statement waits for a lock.
+func (o *Order) SetBlocked(s *Statement, isBlocked bool) {
+	switch i := slices.Index(o.blocked, s); {
+	case isBlocked && i < 0:
+		s.Waited, s.blockedAt = true, o.sim.Now()
+		o.blocked = append(o.blocked, s)
+	case !isBlocked && i >= 0:
+		o.blocked = slices.Delete(o.blocked, i, i+1)
+	}
+}
+
+// BlockedSince returns a statement that has waited for a lock since before a time, or nil.
+func (o *Order) BlockedSince(t kernel.Time) *Statement {
+	if len(o.blocked) == 0 || o.blocked[0].blockedAt >= t {
+		return nil
+	}
+	return o.blocked[0]
+}
+
 func isHeld(s *Statement) bool { return s.Held }
 
 func mix(a, b uint64) uint64 { return kernel.NewStream(a, "").At(b) }
@@ -153,6 +188,10 @@ func mix(a, b uint64) uint64 { return kernel.NewStream(a, "").At(b) }
 func (o *Order) plan() {
 	if len(o.waiting) == 0 {
 		o.SetLoopbackDelay(0)
+		if len(o.gathered) > 0 {
+			at := o.sim.Now().Add(shortestTime)
+			o.decideAt(at, at.Add(statementTime))
+		}
 		return
 	}
 	delay := max(statementTime/time.Duration(len(o.waiting)), shortestTime) // a real server runs them side by side
@@ -172,6 +211,9 @@ func (o *Order) decideAt(at, latest kernel.Time) {
 		case o.due != at:
 		case more && next.Sub(at) < settleTime && at < latest:
 			o.decideAt(at.Add(settleTime), latest)
+		case len(o.waiting) == 0:
+			o.due = 0
+			o.releaseGathered()
 		default:
 			o.due = 0
 			o.runNext()
@@ -198,37 +240,47 @@ func (o *Order) runNext() {
 		}
 	}
 	s := o.waiting[next]
-	o.waiting, o.latest, o.exact = slices.Delete(o.waiting, next, next+1), s, mix(o.exact, s.id)
+	o.waiting, o.exact = slices.Delete(o.waiting, next, next+1), mix(o.exact, s.id)
+	o.delayAnswer(s)
+	o.latest = s
 	if o.sim.Level() == kernel.LevelFull {
 		s.Overlaps = len(o.waiting) > 0
 		o.Log = append(o.Log, s)
 	}
+	o.start(s)
+}
+
+func (o *Order) start(s *Statement) {
 	o.sim.Schedule(o.sim.Now(), s.node, kernel.ThisBoot, kernel.Func(s.run))
 }
 
 // holdsFirst decides whether the first waiting statement is held. held is how many this decision has held already.
 func (o *Order) holdsFirst(held int) bool {
-	s := o.waiting[0]
-	s.offers++
 	o.offers++
+	return o.holds(o.waiting[0], o.offers, uint64(held))
+}
+
+// holds makes choice number n, about a statement or an answer. moment tells apart the choices of one decision.
+func (o *Order) holds(s *Statement, n, moment uint64) bool {
+	s.offers++
 	key, drawn := mix(s.id, s.offers), int64(0)
 	if o.point.Stream().PPM(key, o.odds) {
 		drawn = 1
 	}
-	if o.point.SettleOf(o.offers, key, drawn) != 0 {
+	if o.point.SettleOf(n, key, drawn) != 0 {
 		o.Forks, o.Path = nil, mix(o.exact, key)
 		return true
 	}
 	if o.point.Replaying() && o.Varies() {
 		hold := kernel.Choice{Point: HoldPoint, Of: key, Value: 1}
-		o.Forks = append(o.Forks, Fork{Hold: hold, Path: mix(o.exact, key), State: o.state(held)})
+		o.Forks = append(o.Forks, Fork{Hold: hold, Path: mix(o.exact, key), State: o.state(moment), OfAnswer: s.IsAnswer})
 	}
 	return false
 }
 
 // state returns a hash of all that decides how the run goes on.
-func (o *Order) state(held int) uint64 {
-	state := mix(o.Class(), uint64(held))
+func (o *Order) state(moment uint64) uint64 {
+	state := mix(o.Class()+o.late, moment)
 	for _, s := range o.waiting {
 		state = mix(state, s.digest)
 		if s.Held {
@@ -248,6 +300,8 @@ func (o *Order) Class() uint64 {
 func (o *Order) foldLatest() {
 	switch s := o.latest; {
 	case s == nil:
+	case s.IsAnswer:
+		o.late = mix(o.late+o.class+o.reads, s.digest)
 	case s.Read:
 		o.reads += s.digest
 	default:

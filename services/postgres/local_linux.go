@@ -116,7 +116,7 @@ func (s *session) queueStatement() {
 // queue makes the session wait for its next turn, which begins with a call of prepare.
 func (s *session) queue(text string, prepare func()) *local.Statement {
 	s.queued = true
-	return s.db.local.Order.Submit(s.db.node.Node, s.conn.Origin(), text, false, func() {
+	return s.db.local.Order.Submit(s.db.node.Node, s.conn, text, false, func() {
 		s.queued = false
 		prepare()
 		s.resume()
@@ -138,9 +138,6 @@ func (s *session) enterLocally() bool {
 		s.queue("(goes on with its script)", func() {})
 	case state == server.Committing:
 		s.work.Reset(0)
-	case state == server.Blocked && s.step != nil:
-		s.step.Waited = true
-		return false
 	default:
 		return false
 	}

@@ -171,6 +171,9 @@ func (s *session) run(signal syscall.Signal) {
 	if effects.Committed {
 		db.trace.committed(s)
 	}
+	if s.step != nil {
+		db.local.Order.SetBlocked(s.step, b.State == server.Blocked)
+	}
 	s.takeOutput()
 	if s.wake.Stop(); b.Deadline != server.Never {
 		s.wake.Reset(max(b.Deadline-turn.Monotonic, time.Microsecond))

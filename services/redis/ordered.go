@@ -125,7 +125,7 @@ func (c *orderedConn) awaitTurn(command []string) {
 		return
 	}
 	var turn signal
-	step := c.host.Order.Submit(c.server.node, c.client.Origin(), human.Shorten(text, longestText), c.pipelined, turn.wake)
+	step := c.host.Order.Submit(c.server.node, c.client, human.Shorten(text, longestText), c.pipelined, turn.wake)
 	step.Read = slices.Contains(readCommands, name)
 	turn.wait()
 	c.step, c.pipelined = step, true

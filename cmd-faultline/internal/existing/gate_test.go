@@ -292,8 +292,8 @@ func TestSpin(*testing.T) {
 	}
 }
 
-// Tests that are covered leave most of their shares, so a test that is not covered gets a second share.
-func TestUncoveredTestBorrows(t *testing.T) {
+// A test has the same runs whatever the other tests of its package do.
+func TestKeepsToItsShare(t *testing.T) {
 	dir := quickModule(t, "accepted")
 	source := `package accepted
 
@@ -326,7 +326,7 @@ func TestLarge(*testing.T) {
 		}
 		return s.Random
 	}
-	if shared, alone := seeds("--budget=100ms"), seeds("--budget=50ms", "-run=TestLarge"); shared <= alone {
+	if shared, alone := seeds("--budget=100ms"), seeds("--budget=50ms", "-run=TestLarge"); shared != alone {
 		t.Errorf("%d seeds have run among other tests, and %d with only the same share", shared, alone)
 	}
 }

@@ -95,6 +95,24 @@ func TestDatabaseFailureReplays(t *testing.T) {
 	}
 }
 
+func TestDatabaseAndMemory(t *testing.T) {
+	dir := databaseModule(t)
+	result, out := run(t, dir, "--with=postgres", "--max-delay=0", "-skip=TestStress", "./memory")
+	want := map[string]protocol.Class{"TestLateAnswer": protocol.Order, "TestRaceAfterAnswers": protocol.Order, "TestOwnLock": protocol.Deadlock}
+	for test, class := range want {
+		if got := classes(result)[test]; got != string(class) {
+			t.Errorf("%s has a failure of the class %q, want %q", test, got, class)
+		}
+	}
+	if t.Failed() || !strings.Contains(out, "is held up before it gets the answer") || strings.Contains(out, "FAULTLINE_SEED=0x") {
+		t.Fatalf("the enumeration must find all three, and hold an answer:\n%s", out)
+	}
+	result, out = run(t, dir, "--with=postgres", "--budget=10ms", "-run=TestStress", "./memory")
+	if !strings.Contains(result.Outcomes[0].NotSimulated, "it is too large") {
+		t.Errorf("the stress test is not set aside:\n%s", out)
+	}
+}
+
 func TestDatabaseRedis(t *testing.T) {
 	result, out := run(t, databaseModule(t), "--with=redis=cache:6380", "--budget=200ms", "./cache")
 	for _, o := range result.Outcomes {

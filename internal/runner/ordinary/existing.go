@@ -54,7 +54,9 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 		return
 	}
 	began := cputime.Used()
+	e.Test.MostWork = sweep.LargestRun(e.Settings)
 	x := e.runAloneOrWithSiblings()
+	e.Test.MostWork = 0
 	defer func() {
 		result.UsedServer = e.Plan.UsedServer
 		if x.Test != nil {
@@ -148,7 +150,7 @@ func (e *existingTest) invocation(scope unit.Scope) *gotest.Invocation {
 func (e *existingTest) runAloneOrWithSiblings() *Result {
 	alone, surveyed := e.runDefault(), e.search.Surveyed
 	hasChoice := surveyed != nil && !e.search.WithSiblings
-	if !hasChoice || alone.Hangs {
+	if !hasChoice || alone.Hangs || alone.Test != nil && alone.Test.TooLarge() != "" {
 		return alone
 	}
 	if alone.Failure == nil && !doesLess(alone, surveyed) {
@@ -189,9 +191,13 @@ func isBetter(together, alone *Result) bool {
 	return doesLess(alone, &seen[0].Subtest)
 }
 
-// tookTooLong sets the test aside if a watchdog has abandoned its default schedule, and go test has time left.
-// Only a run on the real machine can tell a long computation from an endless loop.
+// tookTooLong sets the test aside if its default schedule is too large, or if a watchdog has abandoned it
+// and go test has time left. Only a run on the real machine can tell a long computation from an endless loop.
 func (e *existingTest) tookTooLong(x *Result) bool {
+	if x.Test != nil && x.Test.TooLarge() != "" {
+		e.result.NotSimulated = x.Test.TooLarge()
+		return true
+	}
 	if deadline := sweep.Deadline(e.T); !x.Hangs || !deadline.IsZero() && time.Now().After(deadline) {
 		return false
 	}

@@ -40,13 +40,13 @@ func (r *Result) Sim() *kernel.Sim {
 	return r.System.Sim
 }
 
-// eventWork is the typical CPU time of an event.
-const eventWork = 2 * time.Microsecond
+// EventWork is the typical CPU time of an event.
+const EventWork = 2 * time.Microsecond
 
 // Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
 // machine.
 func (r *Result) Work() time.Duration {
-	work := time.Duration(r.End.Events) * eventWork
+	work := time.Duration(r.End.Events) * EventWork
 	if r.System != nil {
 		work += r.System.ProgramWork
 	}
@@ -153,7 +153,12 @@ func (s *System) DescribeChoice(c kernel.Choice) string {
 	if s == nil {
 		return describe.Choice(c, "")
 	}
-	if held := s.Statements.Held(c); held != nil {
+	switch held := s.Statements.Held(c); {
+	case c.Point == local.HoldPoint && c.Of == local.Gather().Of:
+		return "statements that overlap get their answers at the same moment"
+	case held != nil && held.IsAnswer:
+		return fmt.Sprintf("session %d is held up before it %s", held.Session, held.Text[1:len(held.Text)-1])
+	case held != nil:
 		return fmt.Sprintf("session %d is held up before %s", held.Session, held.Text)
 	}
 	if s.Words.ProgramChoice != nil {

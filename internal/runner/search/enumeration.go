@@ -2,8 +2,10 @@ package search
 
 import (
 	"math/bits"
+	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -46,7 +48,17 @@ const fewRuns = 10
 // propose returns the run that has these choices, and lists its alternatives.
 func (e *enumeration) propose(choices []kernel.Choice) *Run {
 	e.found.Reduction = nil
-	return &Run{Kind: Enumerated, Choices: choices, Alternatives: &e.found}
+	return &Run{Kind: Enumerated, Choices: e.withAnswers(choices), Alternatives: &e.found}
+}
+
+// withAnswers returns a copy of some choices. If statements overlap, their answers arrive together. Otherwise each
+// goroutine would be done with its answer before the next answer came.
+func (e *enumeration) withAnswers(choices []kernel.Choice) []kernel.Choice {
+	choices = slices.Clone(choices)
+	if e.statementsOverlap() {
+		choices = append(choices, local.Gather())
+	}
+	return choices
 }
 
 // proposeGuided returns the run whose choices a reduction makes.
@@ -101,7 +113,13 @@ func (d *defaultSchedule) Learn(o *Outcome) {
 }
 
 // Claim adds what all strategies have covered of the goroutines.
-func (d *defaultSchedule) Claim(c *Claim) { c.Schedules = d.covered }
+func (d *defaultSchedule) Claim(c *Claim) {
+	if c.Schedules.Statements {
+		c.Schedules.Goroutines = new(d.covered)
+	} else {
+		c.Schedules = d.covered
+	}
+}
 
 // work estimates the CPU time of code that allocates this much. Allocations vary a little between processes, so they
 // count in powers of two, and not at all if they are few.

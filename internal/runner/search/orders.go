@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"os"
-	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
@@ -129,7 +128,7 @@ func (e *orders) record() {
 func (e *orders) learnReduced(o *Outcome) {
 	e.reducedWork += o.Work
 	if o.Failed {
-		e.deep = &Run{Kind: Enumerated, Choices: slices.Clone(e.found.Implied), Made: o.Result, required: true}
+		e.deep = &Run{Kind: Enumerated, Choices: e.withAnswers(e.found.Implied), Made: o.Result, required: true}
 		e.deepUntil = e.boundedWork + e.budget/headStart
 	}
 }

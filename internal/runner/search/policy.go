@@ -142,8 +142,8 @@ func ForTest(s Settings, t Test) *Plan {
 	}
 	rows := []row{
 		s.givenRow(),
-		{strategy: &defaultSchedule{e}, least: 1},
 		{strategy: newStatements(e), percent: share(0, 60), least: 1},
+		{strategy: &defaultSchedule{e}, least: 1},
 		{strategy: &orders{enumeration: e}, percent: share(60, 20)},
 		{strategy: newStalls(e, inAllOrders)},
 		{strategy: newStalls(e, inDefaultOrder), percent: share(25, 10)},
@@ -192,6 +192,13 @@ func (t *Test) Budget(given time.Duration) (whole, share time.Duration) {
 	}
 	share = min(max(share, whole/leastShare), whole)
 	return whole, share * min(time.Duration(t.Rounds), mostBudget/share)
+}
+
+// LargestRun returns the most work that one run of an existing test may take. given is the user's budget, or 0.
+// Even a tiny budget affords a run of a few seconds, because one run already finds leaks and deadlocks.
+func LargestRun(given time.Duration) time.Duration {
+	const budgets, least = 5, 3 * time.Second
+	return max(budgets*cmp.Or(given, TestBudget), least)
 }
 
 // hasStatements reports whether the default schedule sends statements to a local server.

@@ -3,6 +3,7 @@ package search
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
@@ -67,13 +68,8 @@ func (e *statements) Learn(o *Outcome) {
 	}
 }
 
-// Claim puts the orders of statements before the claim about the goroutines.
 func (e *statements) Claim(c *Claim) {
-	if e.claim.Statements {
-		goroutines := c.Schedules
-		c.Schedules = e.claim
-		c.Schedules.Goroutines = &goroutines
-	}
+	c.Schedules = e.claim
 	if e.Bound < 0 || len(e.classes) == 0 || e.isDone() {
 		return
 	}
@@ -90,6 +86,7 @@ func (e *statements) Claim(c *Claim) {
 func (e *statements) alternativesOf(order *local.Order) *simgo.Alternatives {
 	e.classes[order.Class()], e.partial = true, e.partial || order.Partial
 	found := &simgo.Alternatives{Path: order.Path}
+	slices.SortStableFunc(order.Forks, func(a, b local.Fork) int { return falseFirst(a.OfAnswer, b.OfAnswer) })
 	for _, fork := range order.Forks {
 		if !e.states[fork.State] {
 			e.states[fork.State] = true

@@ -21,6 +21,9 @@ func Deadline(t *testing.T) time.Time {
 	return d.Add(-min(time.Until(d)/5, 5*time.Second))
 }
 
+// LargestRun returns the most work that one run of an existing test may take.
+func LargestRun(set *env.Settings) time.Duration { return search.LargestRun(set.Budget) }
+
 // deadlineMessage says that the deadline has come before a run.
 func (s *Sweep) deadlineMessage(r *search.Run) string {
 	const near = "the test's deadline is near; raise go test -timeout"

@@ -23,7 +23,8 @@ type Machine struct {
 	Files *gofs.FS
 	Net   *gonet.Net
 
-	Servers *local.Host // nil without local servers
+	Servers *local.Host          // nil without local servers
+	Work    func() time.Duration // of the whole run so far
 }
 
 // Touched says what a run has used that is refused or made up, or returns "". Only the real machine can tell whether

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // A test that hangs while timers keep firing cannot be proved to be deadlocked. It fails when it has used
@@ -24,6 +26,7 @@ const (
 type allowance struct {
 	since kernel.Time
 	work  time.Duration // of the runtime, at that moment
+	event uint64        // the latest at which the events were counted
 	piled int           // events that have left more goroutines than ever
 	peak  int           // goroutines
 	late  bool          // Test.Patience is over
@@ -42,7 +45,7 @@ func (u *Test) checkHang() {
 		a.piled++
 	}
 	now := u.sim.Now()
-	renewed := allowance{since: now, work: u.runtime.Work(), peak: a.peak, late: now > kernel.Time(u.Patience)}
+	renewed := allowance{since: now, event: u.sim.Event(), work: u.runtime.Work(), peak: a.peak, late: now > kernel.Time(u.Patience)}
 	switch {
 	case a.late != renewed.late:
 		*a = renewed
@@ -54,6 +57,29 @@ func (u *Test) checkHang() {
 	default:
 		*a = renewed
 	}
+}
+
+// checkLockWait fails a test that has waited for all of Test.Patience, while one of its statements has waited for a
+// lock. Only the test's own sessions can hold that lock. Keepalive probes would let the run go on for a year.
+func (u *Test) checkLockWait() {
+	if !u.usedServer() || u.Patience == 0 || u.lingering || u.sim.Failure() != nil {
+		return
+	}
+	since := u.sim.Now().Add(-u.Patience)
+	switch blocked := u.Machine.Servers.Order.BlockedSince(since); {
+	case blocked == nil || !u.waitsInVain(since):
+	case !u.showsMore():
+		u.stopped = true
+	default:
+		u.sim.Fail(u.runtime.Stuck(simgo.KindDeadlock, fmt.Sprintf(
+			"deadlock: session %d has waited for a lock in the database for more than %v, and the test waits too", blocked.Session, u.Patience)))
+	}
+}
+
+// waitsInVain reports whether the test has waited without a timer since a moment. A body may also wait for a goroutine
+// that sleeps, because it is written for virtual time.
+func (u *Test) waitsInVain(since kernel.Time) bool {
+	return u.runtime.TestsWait(since) && (u.Body == nil || !u.runtime.AnySleeps())
 }
 
 // failHang fails a test that does not end. More time is no help to a test that ends in its default schedule, but the
@@ -79,7 +105,18 @@ func (u *Test) hasSpentAllowance() bool {
 	a, work := &u.allowance, u.runtime.Work()
 	pilesUp := a.piled >= int(u.Patience/pileRate)
 	overtime := a.late && work-a.work+time.Duration(a.piled)*pileWork >= overtimeWork
-	return (pilesUp || overtime) && work >= Leeway*u.Usual.Work
+	return (pilesUp || overtime) && work >= Leeway*u.Usual.Work || u.onlySimulatorWorks()
+}
+
+// onlySimulatorWorks reports whether the simulator's own events, such as keepalive probes, have used up the allowance
+// of a test that waits without a timer.
+func (u *Test) onlySimulatorWorks() bool {
+	a := &u.allowance
+	if !a.late || time.Duration(u.sim.Event()-a.event)*run.EventWork < overtimeWork {
+		return false
+	}
+	a.event = u.sim.Event()
+	return u.sim.Now().Sub(0) > Leeway*u.Usual.Virtual && u.waitsInVain(a.since)
 }
 
 // Usual is what the default schedule of a test takes.

@@ -65,6 +65,7 @@ type Test struct {
 	Timeout  time.Duration // what T.Deadline reports; 0 or less for no deadline
 	Limit    time.Duration // virtual time that it may take
 	Patience time.Duration // virtual time after which its work is limited; 0 for no limit
+	MostWork time.Duration // of its default schedule; 0 for no limit
 	Usual    Usual         // what its default schedule takes; zero if that is not known
 
 	IsDefault bool         // the run is the default schedule, which sets Ending
@@ -100,6 +101,7 @@ type Test struct {
 
 	tracker     tracker
 	allowance   allowance
+	size        size
 	collections int // events since the test has first called runtime.GC; each may call it again
 }
 
@@ -292,6 +294,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 			if !u.lingering && u.showsMore() {
 				u.runtime.InspectSoFar()
 			}
+			u.checkLockWait()
 		default:
 			if result = u.sim.RunUntil(next); result.Reason != kernel.StopTime {
 				return result
@@ -299,6 +302,7 @@ func (u *Test) simulate(until kernel.Time) kernel.Result {
 			u.checkPolling()
 			u.checkHang()
 			u.checkCost()
+			u.checkSize()
 		}
 	}
 	return result

@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/local"
@@ -36,7 +37,12 @@ func (w *World) AddTest(test unit.Test) {
 	test.OnFail = w.Debugger.Fail
 	p.Test = &test
 	m := w.Machines.Add(unit.Node, machines.Callback, test.Program(w.Sim, p.Runtime))
-	test.Machine = unit.Machine{Node: m.Node, Files: p.Files, Net: p.Net}
+	test.Machine = unit.Machine{Node: m.Node, Files: p.Files, Net: p.Net, Work: w.work}
+}
+
+// work returns the work of the run so far.
+func (w *World) work() time.Duration {
+	return time.Duration(w.Sim.Event())*run.EventWork + w.Programs.Runtime.Work() + w.Programs.Files.Work() + w.Services.Work()
 }
 
 // LocalServer is a private database for an ordinary test. faultline.LocalServer documents the fields.
@@ -60,6 +66,7 @@ func (w *World) AddLocalServers(servers []LocalServer) {
 	}
 	test.Machine.Servers, host.Order.Varies = host, test.Varies
 	host.Order.SetLoopbackDelay = w.Machines.Streams.Host(test.Machine.Node.Name()).SetLoopbackDelay
+	host.Order.Suspend = func(d time.Duration) { w.Programs.Runtime.Suspend(test.Machine.Node, d) }
 	var taken []string
 	for _, s := range servers {
 		server, err := s.Kind.At(s.Address)

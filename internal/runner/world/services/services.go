@@ -160,13 +160,21 @@ func (set *Set) Save(node string) (data any, isService bool, err error) {
 	return data, true, err
 }
 
+// Work returns the work of the real servers so far.
+func (set *Set) Work() (work time.Duration) {
+	for _, s := range set.opened {
+		if s.Work != nil {
+			work += s.Work()
+		}
+	}
+	return work
+}
+
 // Report adds the services, and the work of their real servers, to what a run has left.
 func (set *Set) Report(system *run.System) {
 	system.Reliable = set.Reliable()
+	system.ProgramWork += set.Work()
 	for _, s := range set.opened {
-		if s.Work != nil {
-			system.ProgramWork += s.Work()
-		}
 		if s.Product != "" {
 			system.Evidence.Versions = append(system.Evidence.Versions, artifact.Setting{Name: s.Product, Value: s.Version})
 		}
