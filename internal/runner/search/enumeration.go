@@ -20,9 +20,10 @@ type enumeration struct {
 	baseSeed uint64
 	isOver   bool // a run has failed, runs do not repeat, or another process enumerates
 
-	first    *run.Result     // of the default schedule, with its alternatives; nil if the test is too large
-	readings []time.Duration // of the clock, in that run
-	perRun   time.Duration   // work of each run that its outcome does not count
+	first     *run.Result         // of the default schedule, with its alternatives; nil if the test is too large
+	ofDefault []simgo.Alternative // of that run
+	readings  []time.Duration     // of the clock, in that run
+	perRun    time.Duration       // work of each run that its outcome does not count
 
 	found      simgo.Alternatives // of the latest run
 	timed      bool               // a stall can reorder the timers of some run
@@ -108,6 +109,7 @@ func (d *defaultSchedule) Next(time.Duration) *Run {
 
 func (d *defaultSchedule) Learn(o *Outcome) {
 	d.first, d.readings, d.isOver = o.Result, d.found.Readings, o.Failed
+	d.ofDefault = slices.Clone(d.found.List)
 	d.perRun = time.Duration(d.found.Operations)*operationWork + o.Allocations.work()
 	d.observe(o)
 }

@@ -17,6 +17,8 @@ import (
 // reduction nothing, so a reduced search never ends.
 type fakeTest struct {
 	places     uint64
+	picks      uint64 // further alternatives, which are no preemptions
+	draws      simgo.Draws
 	timed      bool
 	readings   []time.Duration
 	statements *local.Order
@@ -36,7 +38,7 @@ func (f *fakeTest) result() *run.Result {
 
 func (f *fakeTest) listAlternatives(r *Run) {
 	found := r.Alternatives
-	*found = simgo.Alternatives{Reduction: found.Reduction, Concurrent: f.places > 0, Readings: f.readings}
+	*found = simgo.Alternatives{Reduction: found.Reduction, Concurrent: f.places > 0, Readings: f.readings, Draws: f.draws}
 	if f.timed {
 		found.Timed, found.Operations, found.LongestStall = true, 1, time.Millisecond
 	}
@@ -50,8 +52,8 @@ func (f *fakeTest) listAlternatives(r *Run) {
 			f.starts++
 		}
 	}
-	for place := last + 1; place <= f.places; place++ {
-		found.List = append(found.List, simgo.Alternative{Choice: kernel.Choice{Of: place}, Preempts: true})
+	for place := last + 1; place <= f.places+f.picks; place++ {
+		found.List = append(found.List, simgo.Alternative{Choice: kernel.Choice{Of: place}, Preempts: place <= f.places})
 	}
 }
 
@@ -94,6 +96,18 @@ func TestLargeTestKeepsToItsBudget(t *testing.T) {
 	}
 	if c.Exhaustive || c.Preemptions != 1 || c.Enumerated != 101 || !c.Timers || c.Stall != 0 {
 		t.Errorf("the claim is %+v, want one preemption and no stall", c)
+	}
+}
+
+func TestPreemptionsAreSampledIfOtherOrdersAreTooMany(t *testing.T) {
+	f := &fakeTest{places: 100, picks: 100, draws: simgo.DrewIO}
+	f.fails = func(r *Run) bool { return len(r.Choices) == 1 && r.Choices[0].Of == 50 }
+	if f.search(time.Second, -1); f.reported == nil {
+		t.Error("a failure with one preemption is not found")
+	}
+	f = &fakeTest{places: 1000, picks: 100, draws: simgo.DrewIO}
+	if f.search(time.Second, -1); f.seeds < 190 {
+		t.Errorf("%d seeds have run, want half of what the orders have left", f.seeds)
 	}
 }
 

@@ -148,6 +148,7 @@ func ForTest(s Settings, t Test) *Plan {
 		{strategy: newStalls(e, inAllOrders)},
 		{strategy: newStalls(e, inDefaultOrder), percent: share(25, 10)},
 		{strategy: &startTimes{enumeration: e}, percent: share(15, 10)},
+		{strategy: &onePreemption{enumeration: e}},
 		{strategy: random, least: t.Rounds},
 	}
 
