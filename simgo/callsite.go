@@ -52,7 +52,7 @@ func (p *Process) CallSite(handed bool) *kernel.Code {
 	own, route, worksFor := currentCallers()
 	if own[0] != 0 {
 		*worksFor = own
-	} else if handed {
+	} else if handed || p.runtime.isSQLiteRoute(route) {
 		own = *worksFor
 	}
 	return p.CodeOf(Work{own, route})

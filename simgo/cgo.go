@@ -11,7 +11,7 @@ import (
 
 // pureGo names replacements for packages with C code, by a part of their import paths.
 var pureGo = [][2]string{
-	{"sqlite", "modernc.org/sqlite"},
+	{"sqlite", "modernc.org/sqlite, or " + sqliteDriver + ", whose C code is simulated"},
 	{"confluent-kafka-go", "github.com/twmb/franz-go"},
 	{"rocksdb", "github.com/cockroachdb/pebble"},
 	{"levigo", "github.com/syndtr/goleveldb"},
@@ -40,19 +40,36 @@ func (r *Runtime) calledC(pc uintptr, refused string) {
 		p.failed(KindRealIO, refusalOfC(pkg, refused))
 	case refused != "": // on a thread that the C code has started
 		r.sim.Fail(kernel.Failure{Kind: KindRealIO, Check: KindRealIO, Message: refusalOfC(pkg, refused)})
-	case !isStandard(pkg) && !slices.Contains(r.cPackages, pkg):
-		r.cPackages = append(r.cPackages, pkg)
+	case !isStandard(pkg) && !slices.Contains(r.cPackages, ownerOfC(pkg)):
+		r.cPackages = append(r.cPackages, ownerOfC(pkg))
 	}
 	door.leaveSimulator()
 }
 
+// ownerOfC returns the package whose C code a package calls.
+func ownerOfC(pkg string) string {
+	if pkg == sqliteHost {
+		return sqliteDriver
+	}
+	return pkg
+}
+
 func refusalOfC(pkg, call string) string {
-	advice := "use a package in pure Go"
+	return fmt.Sprintf("C code of %s called %s, which would reach the real machine and not the node; %s",
+		ownerOfC(pkg), call, adviceOnC(pkg))
+}
+
+func adviceOnC(pkg string) string {
+	switch {
+	case pkg == sqliteHost:
+		return "this connection was opened outside of the simulation; open the database inside it"
+	case pkg == sqliteDriver && whyRealSQLite != "":
+		return "SQLite is not simulated, because " + whyRealSQLite
+	}
 	for _, known := range pureGo {
 		if strings.Contains(pkg, known[0]) {
-			advice += ", such as " + known[1]
-			break
+			return "use a package in pure Go, such as " + known[1]
 		}
 	}
-	return fmt.Sprintf("C code of %s called %s, which would reach the real machine and not the node; %s", pkg, call, advice)
+	return "use a package in pure Go"
 }

@@ -21,7 +21,7 @@ type Origin struct {
 	At string `json:"at,omitempty"`
 	// After says that a stall or a switch came after the operation at At, and not before it.
 	After bool `json:"after,omitempty"`
-	// Inside is the function of the standard library within which a stall or a switch came. At is
+	// Inside is the function of the standard library within which a stall or a switch came, or "SQLite". At is
 	// the call that has led there, if the program has made one.
 	Inside string `json:"inside,omitempty"`
 	// Goroutine is the number of the goroutine in its process, from 1.
@@ -90,6 +90,11 @@ func (d *choice) origin() Origin {
 		}
 		if UnderTest(f) {
 			break
+		}
+	}
+	if inSQLiteDriver(o.Func) {
+		if f, ok := usersFrame(d.user); ok {
+			o.Func, o.At, o.Inside, o.After = f.Function, placeOf(f), "SQLite", false
 		}
 	}
 	return o

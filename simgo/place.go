@@ -17,7 +17,13 @@ import (
 // empty if there is none.
 func Caller() string {
 	var pcs [128]uintptr // a database translated from C has a deep stack
-	return innermost(pcs[:runtime.Callers(2, pcs[:])])
+	stack := pcs[:runtime.Callers(2, pcs[:])]
+	if calledBySQLite(stack) {
+		if f, ok := statementSender(); ok {
+			return placeOf(f)
+		}
+	}
+	return innermost(stack)
 }
 
 // innermost returns the innermost place of a stack that is in the code that is tested, if
@@ -43,7 +49,7 @@ func innermost(stack []uintptr) string {
 // standsForC reports whether a function is of a module that makes system calls for others, or
 // that was translated from C. Its lines tell a reader nothing.
 func standsForC(function string) bool {
-	modules := []string{"golang.org/x/sys/", "github.com/fsnotify/fsnotify.", "modernc.org/"}
+	modules := []string{"golang.org/x/sys/", "github.com/fsnotify/fsnotify.", "modernc.org/", sqliteDriver + "."}
 	return slices.ContainsFunc(modules, func(module string) bool { return strings.HasPrefix(function, module) })
 }
 

@@ -108,6 +108,8 @@ type Runtime struct {
 	alive         int              // goroutines of programs
 	cCallers      map[uintptr]bool // Go functions that have called C code
 	cPackages     []string         // and their packages
+	sqliteRoutes  map[uint64]bool  // see isSQLiteRoute
+	addedWork     time.Duration
 }
 
 // records are what a runtime adds to the trace.
@@ -240,8 +242,12 @@ const (
 // Work estimates the CPU time that programs have used. It counts what they did, so it is the same
 // on every machine.
 func (r *Runtime) Work() time.Duration {
-	return time.Duration(r.turns)*turnWork + time.Duration(r.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
+	inGo := time.Duration(r.turns)*turnWork + time.Duration(r.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
+	return inGo + r.addedWork
 }
+
+// AddWork adds to [Runtime.Work] the estimated CPU time of something that the runtime does not see, such as C code.
+func (p *Process) AddWork(d time.Duration) { p.runtime.addedWork += d }
 
 // Collected reports whether a program has called [runtime.GC]. It may be waiting for a finalizer,
 // which never runs.

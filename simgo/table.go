@@ -351,6 +351,7 @@ type choice struct {
 	place, visit, given uint64
 
 	pcs     [4]uintptr // the stack of the goroutine, except for a pick
+	user    uintptr    // the innermost line of the user that the goroutine works for, or 0
 	started uintptr    // the go statement of the goroutine; for a pick, of the first in the run queue
 
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
@@ -458,4 +459,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xcf821168d507c09b
+const tableVersion uint64 = 0xd37431f17735ece8

@@ -5,12 +5,14 @@ import (
 	"embed"
 	"encoding/json"
 	"fmt"
+	"io/fs"
 	"maps"
 	"os"
 	"path/filepath"
 	"runtime"
 	"slices"
 
+	"github.com/hmdsefi/faultline/simgo/internal/sqlite/relink"
 	"github.com/hmdsefi/faultline/simgo/internal/words"
 	"github.com/hmdsefi/faultline/simgo/overlay"
 )
@@ -24,6 +26,7 @@ var addedToLinker = map[string]string{
 	"_linker/commands.go":   "cmd/link/internal/ld/faultline_commands.go",
 	"_linker/guard.go":      "cmd/link/internal/ld/faultline_guard.go",
 	"_linker/guard.c":       "cmd/link/internal/ld/faultline_guard.txt",
+	"_linker/sqlite.go":     "cmd/link/internal/ld/faultline_sqlite.go",
 	"_linker/scopes.go":     "cmd/link/internal/loader/faultline_scopes.go",
 	"_linker/rewrite.go":    "cmd/link/faultline_rewrite.go",
 	"_linker/uses.go":       "cmd/link/internal/ld/faultline_uses.go",
@@ -46,7 +49,15 @@ func (b *builder) linkerSources() (map[string]string, error) {
 		}
 		files[to] = string(text)
 	}
-	return files, nil
+	err = fs.WalkDir(relink.Source, ".", func(name string, d fs.DirEntry, err error) error {
+		if err != nil || d.IsDir() {
+			return err
+		}
+		text, err := relink.Source.ReadFile(name)
+		files["cmd/link/internal/relink/"+name] = string(text)
+		return err
+	})
+	return files, err
 }
 
 // linker returns the path of a linker for -toolexec, and builds it if it is not there.

@@ -35,6 +35,8 @@ func simOwnerOf(file, function string) simOwner {
 		return simOwnerClock
 	case trusted && !stringslite.HasSuffix(file, "_test.go"):
 		return simOwnerLibrary
+	case stringslite.HasSuffix(file, "_cgo_gotypes.go"): // cgo's wrappers, whose path does not tell their module
+		return simOwnerDependency
 	case stringslite.Index(file, "@v") >= 0, stringslite.Index(file, "/vendor/") >= 0:
 		return simOwnerDependency
 	case stringslite.HasSuffix(function, ".Write"), stringslite.HasSuffix(function, ".Read"):
@@ -108,6 +110,14 @@ func simNoteCallers() simCallers {
 		gp.sim.callers = own
 	}
 	return gp.sim.callers
+}
+
+// simUsersLine returns the innermost of the callers that the running goroutine works for, or 0.
+func simUsersLine() uintptr {
+	if own, _ := simOwnCallers(); own[0] != 0 {
+		return own[0]
+	}
+	return getg().sim.callers[0]
 }
 
 // simJob says on whose behalf a message is written. Package net/http has a copy.

@@ -112,6 +112,7 @@ func (c *simChoice) stack() {
 		list = list[1:]
 	}
 	copy(c.pcs[:], list)
+	c.user = simUsersLine()
 }
 
 // locate sets the stack of a choice at a visit. In the standard library, the code under test can be far up the stack.
@@ -120,7 +121,8 @@ func (c *simChoice) locate(v *simVisits) {
 		c.stack()
 		return
 	}
-	if c.pcs[0], c.inside = v.at, v.inner; v.inner {
+	c.pcs[0], c.inside, c.user = v.at, v.inner, simUsersLine()
+	if v.inner {
 		call, _ := simFindCall()
 		if c.pcs[1] = call.from; call.from == 0 {
 			c.pcs[1] = getg().sim.cleanup

@@ -33,6 +33,9 @@ func simStaticNumber(p uintptr) uint64 {
 	if s := list.find(p); s != nil {
 		return simMix(s.id, uint64(p-s.at))
 	}
+	if simSQLiteEntries != nil && (p < firstmoduledata.text || p >= firstmoduledata.end) {
+		return uint64(uint32(p)) // the heaps of SQLite differ only in the upper half of their addresses
+	}
 	return uint64(p - firstmoduledata.text)
 }
 

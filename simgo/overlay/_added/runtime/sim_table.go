@@ -352,6 +352,7 @@ type simChoice struct {
 	place, visit, given uint64
 
 	pcs     [4]uintptr // the stack of the goroutine, except for a pick
+	user    uintptr    // the innermost line of the user that the goroutine works for, or 0
 	started uintptr    // the go statement of the goroutine; for a pick, of the first in the run queue
 
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next

@@ -1,0 +1,95 @@
+// Each process has a heap of its own in one range of addresses. So the heap can be freed at once, an address
+// tells its process, and the order of addresses is the same in every run. SQLite locks shared caches in that order.
+
+#include <stdint.h>
+#include <string.h>
+#include <sys/mman.h>
+
+#define HEAP_SIZE (16ul << 30)
+#define HEAP_STEP (1ul << 20) // a multiple of every page size
+#define SIZE_CLASSES 128
+
+// A block precedes the memory that malloc returns.
+struct block {
+	size_t size; // of that memory
+	struct block *next_free;
+};
+
+struct heap {
+	char *start;
+	size_t used, writable;
+	struct block *free[SIZE_CLASSES];
+};
+
+static size_t round_up(size_t n, size_t step) { return (n + step - 1) & -step; }
+
+// reserve returns addresses that take no memory yet, or NULL.
+static char *reserve(size_t size) {
+	char *at = mmap(NULL, size, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS | MAP_NORESERVE, -1, 0);
+	if (at == MAP_FAILED) return NULL;
+	madvise(at, size, MADV_NOHUGEPAGE);
+	return at;
+}
+
+// heap_init reports whether there is room for a heap. The lower half of its first address is always the same,
+// and the runtime hashes only that half when the driver uses a C pointer as a key. It is INT_MIN, so that a small
+// int with any padding behind it does not look like a pointer into the heap. See owner_of_call.
+static int heap_init(struct heap *h) {
+	char *at = reserve(HEAP_SIZE + (1ul << 32));
+	if (at) h->start = at + (uint32_t)(0x80000000 - (uintptr_t)at);
+	return at != NULL;
+}
+
+static int heap_contains(struct heap *h, void *p) { return (uintptr_t)p - (uintptr_t)h->start < h->used; }
+
+// size_class rounds a size up and returns its class. There are four classes for each power of two.
+static int size_class(size_t *size) {
+	if (*size <= 64) {
+		*size = round_up(*size ? *size : 1, 16);
+		return *size / 16;
+	}
+	int shift = 61 - __builtin_clzl(*size - 1);
+	*size = round_up(*size, 1ul << shift);
+	return 4 * (shift - 4) + (*size >> shift);
+}
+
+static struct block *block_of(void *p) { return (struct block *)p - 1; }
+
+static void *heap_allocate(struct heap *h, size_t size) {
+	if (size > HEAP_SIZE || !h->start) return NULL;
+	int class = size_class(&size);
+	struct block *b = h->free[class];
+	if (b) {
+		h->free[class] = b->next_free;
+		return b + 1;
+	}
+	size_t used = h->used + sizeof *b + size;
+	if (used > h->writable) {
+		size_t writable = round_up(used, HEAP_STEP);
+		if (writable > HEAP_SIZE || mprotect(h->start, writable, PROT_READ | PROT_WRITE)) return NULL;
+		h->writable = writable;
+	}
+	b = (struct block *)(h->start + h->used);
+	b->size = size;
+	h->used = used;
+	return b + 1;
+}
+
+static void heap_free(struct heap *h, void *p) {
+	struct block *b = block_of(p);
+	if (b->size >= 4 * HEAP_STEP) { // a growing value would leave a large block in each class
+		madvise((void *)round_up((uintptr_t)p, HEAP_STEP), b->size - HEAP_STEP, MADV_DONTNEED);
+	}
+	int class = size_class(&b->size);
+	b->next_free = h->free[class];
+	h->free[class] = b;
+}
+
+// heap_discard gives the memory back to the real machine. The heap still contains its addresses.
+static void heap_discard(struct heap *h) { madvise(h->start, h->writable, MADV_DONTNEED); }
+
+// heap_reset makes a discarded heap like a new heap.
+static void heap_reset(struct heap *h) {
+	h->used = 0;
+	memset(h->free, 0, sizeof h->free);
+}
