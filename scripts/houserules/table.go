@@ -91,7 +91,7 @@ var table = map[string]moduleRule{
 	},
 	"harness-storage": {
 		siblings: []string{"fault", "faultline"},
-		external: []string{"github.com/cockroachdb/pebble/v2", "github.com/dgraph-io/badger/v4", "github.com/tidwall/buntdb", "go.etcd.io/bbolt", "modernc.org/sqlite"},
+		external: []string{"github.com/cockroachdb/pebble/v2", "github.com/dgraph-io/badger/v4", "github.com/mattn/go-sqlite3", "github.com/tidwall/buntdb", "go.etcd.io/bbolt", "modernc.org/sqlite"},
 	},
 	"services/postgres": {
 		siblings: []string{"internal", "kernel", "simnet", "simgo", "fault", "faultline"},
