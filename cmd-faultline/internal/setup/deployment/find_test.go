@@ -21,6 +21,10 @@ func TestDeploymentIsFound(t *testing.T) {
 			files: []string{"compose.test.yml", "services: {" + app + "}", "compose.db.yml", "services: {db: {image: postgres}}", "deploy/docker-compose.yml", "services: {" + app + "}"},
 			wants: []string{"reading deploy/docker-compose.yml", "--compose takes one: compose.db.yml ", `"-from-compose")`},
 		},
+		"no CMD": {
+			files: []string{"Dockerfile", "FROM golang\nCOPY . .\nRUN go build -o /server ./cmd/api"},
+			wants: []string{"the image has no CMD or ENTRYPOINT"},
+		},
 		"only dependencies": {
 			files: []string{"docker-compose.local.yml", "services: {db: {image: postgres, ports: ['5432:5432']}}"},
 			wants: []string{`Forward(5432, "db:5432")`},
