@@ -147,7 +147,8 @@ func readOutput(output string) (said []string, skipped bool) {
 // try runs the test without faults. If the application does not run, try shows why and what to do.
 func (w *Writer) try(source string) error {
 	schedule := filepath.Join(w.TestDir, "no-faults.json")
-	if err := w.Create(schedule, (&fault.Schedule{Seed: 1, Duration: 20 * time.Second, Quiet: 10 * time.Second}).Encode()); err != nil {
+	noFaults := fault.Schedule{Seed: 1, Duration: 20 * time.Second, Quiet: 10 * time.Second, Revision: fault.Revision}
+	if err := w.Create(schedule, noFaults.Encode()); err != nil {
 		return err
 	}
 	output, passed, err := w.GoTest("FAULTLINE_SCHEDULE=" + schedule)
