@@ -12,9 +12,10 @@ type Finding struct {
 	Line      int    // in that file
 	Always    bool   // no schedule was found without it
 
-	Delay  time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
-	Timer  string        `json:",omitempty"` // where the timer was set that overtakes them in a timing failure
-	Former Class         `json:",omitempty"` // the other class that earlier versions have recorded it with
+	Delay    time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
+	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them in a timing failure
+	Switches string        `json:",omitempty"` // the few lines outside of tests at which a race needs goroutines to switch
+	Former   Class         `json:",omitempty"` // the other class that earlier versions have recorded it with
 
 	Text   string `json:",omitempty"` // the report
 	Replay string `json:",omitempty"` // the command that replays it
@@ -27,9 +28,12 @@ type Finding struct {
 // Excuse returns an excuse that covers the failure.
 func (f Finding) Excuse() Excuse { return Excuse{Class: f.Class, Signature: f.Signature} }
 
-// HasCauseOf reports whether two failures of a package have one cause. One sleep that is too short can fail many checks.
+// HasCauseOf reports whether two failures of a package have one cause. One sleep that is too short can fail many checks,
+// and so can one race.
 func (f Finding) HasCauseOf(other Finding) bool {
-	return f.Class == other.Class && (f.Cause == other.Cause || f.Timer != "" && f.Timer == other.Timer)
+	sameTimer := f.Timer != "" && f.Timer == other.Timer
+	sameSwitches := f.Switches != "" && f.Switches == other.Switches
+	return f.Class == other.Class && (f.Cause == other.Cause || sameTimer || sameSwitches)
 }
 
 // Echoes reports whether a failure is only the leak of a goroutine that another failure of its test has as a deadlock.
@@ -112,12 +116,13 @@ const (
 	Alone          Class = "fails alone"         // it fails whatever the schedule
 	Native         Class = "fails under go test" // it is set aside, and fails on the real machine
 	Nondeterminism Class = "nondeterminism"      // two runs of one schedule differ
+	OfRun          Class = "run"                 // a run of faultline.Run or of a scenario has it
 	Unclassified   Class = "unclassified"        // an internal error has ended the search for its class
 )
 
 // Classes lists all classes, bugs first.
 func Classes() []Class {
-	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism, Unclassified}
+	return []Class{Native, DataRace, Deadlock, Order, Hang, Chance, Leak, Timing, Alone, Nondeterminism, OfRun, Unclassified}
 }
 
 // EndsSearch reports whether a search stops at a failure of this class. Leaks and timing failures often

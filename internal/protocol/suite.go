@@ -177,11 +177,14 @@ type Report struct {
 	Outcome *Outcome `json:",omitempty"`
 
 	// These reports come while the tests run.
-	Inputs   string    `json:",omitempty"` // the name of an InputsFile
-	Searched string    `json:",omitempty"` // a test function whose searches are over
-	Failure  *Failure  `json:",omitempty"`
-	Excused  string    `json:",omitempty"` // a test whose latest failure has turned out not to count
-	Question *Question `json:",omitempty"`
+	Inputs   string         `json:",omitempty"` // the name of an InputsFile
+	Began    string         `json:",omitempty"` // a test whose search, or whose run on the real machine, has begun
+	Ended    string         `json:",omitempty"` // the same, when it is over
+	Sweep    *SweepFailures `json:",omitempty"`
+	Searched string         `json:",omitempty"` // a test function whose searches are over
+	Failure  *Failure       `json:",omitempty"`
+	Excused  string         `json:",omitempty"` // a test whose latest failure has turned out not to count
+	Question *Question      `json:",omitempty"`
 }
 
 // Listing is the first report of a binary.

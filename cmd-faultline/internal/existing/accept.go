@@ -89,6 +89,11 @@ func lockAccepted(dir string) (unlock func(), err error) {
 
 // newEntries returns the entries for the new failures of a package.
 func (p *packageRun) newEntries() (entries []accepted.Entry) {
+	for _, s := range p.sweeps {
+		for _, signature := range s.New {
+			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: protocol.OfRun, Signature: signature})
+		}
+	}
 	for _, o := range p.outcomes {
 		for _, f := range o.Findings {
 			if f.Indistinct == "" {
@@ -107,7 +112,10 @@ func entryFor(o protocol.Outcome, f protocol.Finding) accepted.Entry {
 // signature and name of the test. If the run has not looked for the failure as usual, the entry stays as it is.
 func (r *Request) currentForm(e accepted.Entry, runs []*packageRun) (entries []accepted.Entry) {
 	i := slices.IndexFunc(runs, func(p *packageRun) bool { return p.ImportPath == e.Package && p.listing != nil })
-	if i < 0 || !r.hasLookedFor(e, runs[i]) {
+	if i >= 0 && e.Class == protocol.OfRun && r.isStaleRun(e, runs[i]) {
+		return nil
+	}
+	if i < 0 || e.Class == protocol.OfRun || !r.hasLookedFor(e, runs[i]) {
 		return []accepted.Entry{e}
 	}
 	isEntry := func(by protocol.Excuse) bool { return by.Entry == e.String() }
@@ -127,6 +135,17 @@ func (r *Request) currentForm(e accepted.Entry, runs []*packageRun) (entries []a
 		entries[0].Comment = e.Comment
 	}
 	return entries
+}
+
+// isStaleRun reports whether the test of an entry for faultline.Run is gone, or has made its usual runs without that failure.
+func (r *Request) isStaleRun(e accepted.Entry, p *packageRun) bool {
+	if !slices.Contains(p.listing.All, e.Test) {
+		return p.hasAllTests()
+	}
+	own := slices.DeleteFunc(slices.Clone(p.sweeps), func(s *protocol.SweepFailures) bool { return !strings.HasPrefix(e.Signature, s.Test+" ") })
+	mayHaveIt := func(s *protocol.SweepFailures) bool { return !s.Complete || slices.Contains(s.Met, e.Signature) }
+	isUsual := r.looksFor(e.Class) && r.setting("SITES")+r.setting("BUDGET") == "" && !strings.Contains(r.Run+r.Skip, "/")
+	return isUsual && len(own) > 0 && !slices.ContainsFunc(own, mayHaveIt)
 }
 
 // hasLookedFor reports whether a run has searched all tests that an entry can cover, and as usual.

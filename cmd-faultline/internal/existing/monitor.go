@@ -34,8 +34,15 @@ type monitor struct {
 	failures []*earlyFailure
 	listed   map[string]int // how many test functions each package has selected
 	searched map[string]int // how many of them are done
+	running  []runningTest  // the oldest first
 
 	answers sync.WaitGroup
+}
+
+// runningTest is a test that is being searched, or that runs on the real machine.
+type runningTest struct {
+	pkg, name string
+	began     time.Time
 }
 
 // earlyFailure is a failure that go test may not have printed yet.
@@ -85,6 +92,10 @@ func (m *monitor) read(ctx context.Context, fail context.CancelCauseFunc) {
 		case i < 0:
 		case r.Listing != nil:
 			m.listed[r.Package] = len(r.Listing.Selected)
+		case r.Began != "":
+			m.running = append(m.running, runningTest{r.Package, r.Began, time.Now()})
+		case r.Ended != "":
+			m.running = slices.DeleteFunc(m.running, func(t runningTest) bool { return t.pkg == r.Package && t.name == r.Ended })
 		case r.Searched != "":
 			m.searched[r.Package]++
 		case r.Failure != nil:
@@ -141,13 +152,23 @@ func (m *monitor) showProgress(elapsed time.Duration) {
 			continue
 		}
 		isBuilding = false
-		m.out.say(p.ImportPath, fmt.Sprintf("faultline: after %v: %s: searched %d of %s\n",
-			elapsed.Round(time.Second), p.ImportPath, m.searched[p.ImportPath], human.Plural(listed, "test function")))
+		m.out.say(p.ImportPath, fmt.Sprintf("faultline: after %v: %s: searched %d of %s%s\n",
+			elapsed.Round(time.Second), p.ImportPath, m.searched[p.ImportPath], human.Plural(listed, "test function"), m.slowest(p.ImportPath)))
 	}
 	const buildInterval = 3 * progressInterval // such a line says little
 	if isBuilding && !m.request.JSON && elapsed%buildInterval < progressInterval {
 		m.out.say("", fmt.Sprintf("faultline: after %v: building\n", elapsed.Round(time.Second)))
 	}
+}
+
+// slowest returns the words that name the test of a package which has been running longest, or "".
+func (m *monitor) slowest(pkg string) string {
+	for _, t := range m.running {
+		if t.pkg == pkg {
+			return fmt.Sprintf("; %s has run for %v", artifact.Visible(t.name), time.Since(t.began).Round(time.Second))
+		}
+	}
+	return ""
 }
 
 // hasOutcome reports whether the test of a failure has got its outcome, or never gets one because of -failfast.

@@ -45,7 +45,7 @@ func TestQuick(t *testing.T) { t.Error("the total is wrong") }
 	t.Setenv("GOWORK", "off")
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	out := &stopAt{texts: []string{"found in example.com/accepted TestQuick", "searched 2 of 2 test functions"}, cancel: cancel}
+	out := &stopAt{texts: []string{"found in example.com/accepted TestQuick", "searched 2 of 2 test functions; TestSlow (on the real machine)"}, cancel: cancel}
 	result, err := Run(ctx, &Request{Packages: []string{"."}}, Options{Version: "(devel)", Stdout: out, Stderr: out})
 	if !errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "after 1 failure:") {
 		t.Errorf("got %v, want a run that shows its progress and is then stopped\n%s", err, &out.written)

@@ -14,6 +14,7 @@ type packageRun struct {
 	testPackage
 	listing  *protocol.Listing // nil if it has reported nothing
 	outcomes []protocol.Outcome
+	sweeps   []*protocol.SweepFailures
 	inputs   []string // the files that list what its processes have read
 }
 
@@ -30,6 +31,8 @@ func collect(packages []testPackage, reports []protocol.Report) []*packageRun {
 		case p == nil:
 		case r.Listing != nil:
 			p.listing = r.Listing
+		case r.Sweep != nil:
+			p.sweeps = append(p.sweeps, r.Sweep)
 		case r.Inputs != "":
 			p.inputs = append(p.inputs, r.Inputs)
 		case r.Outcome != nil:

@@ -89,6 +89,7 @@ func leaveOutNamesakes(tests []testing.InternalTest, indexes []int) {
 // nativeEnvironment returns the environment of a process that runs nodes on the real machine.
 func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	entries := slices.DeleteFunc(slices.Clone(c.env), protocol.IsSuiteVariable)
+	entries = append(entries, c.suite.ForSweeps()...)
 	if c.suite.OldTimers {
 		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
 	}
@@ -125,12 +126,29 @@ func (c *coordinator) runNativeProcess(nodes []*node) *nativeRun {
 		flags = append(flags, "timeout="+goTestTimeout.String())
 	}
 	r := &nativeRun{byName: map[string]*nativeTest{}}
-	out := &testoutput.Reader{Marked: true, Take: r.take}
+	out := &testoutput.Reader{Marked: true, Take: func(l testoutput.Line) {
+		r.take(l)
+		c.recordProgress(l)
+	}}
 	process := c.rerun("native", flags...)
 	process.Env, process.Output = c.nativeEnvironment(nodes), out
 	r.err = process.Run(c.t)
 	out.Flush()
+	for _, n := range nodes { // the process may have crashed
+		c.recordProgress(testoutput.Line{Kind: testoutput.Result, Test: testpattern.Top(n.name())})
+	}
 	return r
+}
+
+// recordProgress tells the command when a test function begins or ends on the real machine.
+func (c *coordinator) recordProgress(l testoutput.Line) {
+	switch name := l.Test + " (on the real machine)"; {
+	case strings.Contains(l.Test, "/"):
+	case l.Kind == testoutput.Start:
+		exitIf(c.record(protocol.Report{Began: name}))
+	case l.Kind == testoutput.Result:
+		exitIf(c.record(protocol.Report{Ended: name}))
+	}
 }
 
 // nativeRun is a process that has run tests on the real machine.

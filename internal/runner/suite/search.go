@@ -192,7 +192,9 @@ func (c *coordinator) searchRest(n *node, survey protocol.SearchResult, own []*n
 // the search begins again, because that failure may have hidden another.
 func (c *coordinator) runSearch(n *node, search protocol.Search) protocol.SearchResult {
 	began := time.Now()
+	exitIf(c.record(protocol.Report{Began: n.name()}))
 	defer func() {
+		exitIf(c.record(protocol.Report{Ended: n.name()}))
 		n.took += time.Since(began)
 		<-c.slots
 	}()

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -238,7 +239,10 @@ func (s *Sweep) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Failure
 		return "", v
 	}
 	cause := triage.FindingOf(f, v).Cause
-	if !slices.ContainsFunc(o.Told, func(told protocol.Failure) bool { return told.Cause == cause || told.Timer != "" }) {
+	mayFit := func(told protocol.Failure) bool {
+		return strings.HasPrefix(told.Cause, cause) || told.Timer+told.Switches != ""
+	}
+	if !slices.ContainsFunc(o.Told, mayFit) {
 		return "", v
 	}
 	v = s.classify(t, x, f, nil)

@@ -230,6 +230,22 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	if a.disputed() {
 		s.disagree(t, r, x, a.verdict)
 	}
+	s.reportRun(t, a)
+}
+
+// reportRun reports a job that has run in this process, with a valid setup. A replay shows an accepted failure too.
+func (s *Sweep) reportRun(t *testing.T, a *attempt) {
+	t.Helper()
+	if a.run.Failure != nil && a.job.resume == nil {
+		switch rest := s.unaccepted(t, a); {
+		case rest != nil:
+			a = rest
+		case s.env.OwnSeeds():
+			s.passAccepted(t, a)
+			return
+		}
+	}
+	j, r, x := a.job, a.recipe, a.run
 	if x.Failure != nil && !s.opt.KeepGoing {
 		s.workers.close() // no other seed runs, and shrinking needs the processors
 	}

@@ -53,7 +53,8 @@ type Sweep struct {
 	runs      int // that drivers have made
 	summary   report.Summary
 	findings  []protocol.Finding // of an ordinary test
-	stalePins []string           // pins that do not fit the setup any more, and why
+	accepted  acceptedRuns
+	stalePins []string // pins that do not fit the setup any more, and why
 
 	// Each of these fields ends the sweep.
 	unavailable     *run.SkipError // why the system cannot run on this machine
@@ -121,6 +122,8 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	}
 	if opt.Ordinary != nil {
 		s.planOrdinary(opt.Ordinary)
+	} else if err := s.accepted.read(s.test); err != nil {
+		return nil, err
 	}
 	s.reporter = report.Reporter{
 		Test:      s.test,
@@ -218,6 +221,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	if s.opt.Ordinary == nil || s.summary.Schedules != nil || s.opt.KeepGoing || s.opt.RequireSometimes { // a failure of an ordinary test says it all
 		s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
 	}
+	s.reportAccepted()
 	s.saveCoverage(s.t)
 	return nil
 }

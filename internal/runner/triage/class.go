@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -30,6 +31,7 @@ type Verdict struct {
 	Timer string        // where the timer was set that overtakes them; may be empty
 
 	frequency frequency      // of a failure whose class does not say how often it occurs
+	switches  string         // see protocol.Finding.Switches
 	former    protocol.Class // see protocol.Finding.Former
 	stuck     runtime.Frame  // where a goroutine waits forever, if that has failed a check
 }
@@ -88,7 +90,7 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		if slices.ContainsFunc(schedule.Choices, func(c kernel.Choice) bool { return c.Point == local.HoldPoint }) {
 			return Verdict{Class: protocol.Order, Why: "the test fails only if its statements run in a certain order"}
 		}
-		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order"}
+		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order", switches: switchesOf(x.System)}
 	}
 	return chance()
 }
@@ -121,6 +123,22 @@ func neededStalls(try Try, x *run.Result) *fault.Schedule {
 		return nil
 	}
 	return shortenStalls(schedule, fails)
+}
+
+// switchesOf lists the lines at which a run switches goroutines. It returns "" if there are many, or if a test has one.
+func switchesOf(system *run.System) string {
+	const few = 3
+	var lines []string
+	for _, c := range system.Schedule().Choices {
+		if at := system.Words.ProgramOrigin(c).At; at != "" {
+			lines = append(lines, at)
+		}
+	}
+	list := strings.Join(lines, " ")
+	if len(lines) > few || strings.Contains(list, "_test.go:") {
+		return ""
+	}
+	return list
 }
 
 func chance() Verdict {

@@ -29,6 +29,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
 		Headline:   headline(f),
 		Always:     v.Always(),
+		Switches:   v.switches,
 		Former:     v.former,
 		Delay:      v.Delay,
 		Timer:      v.Timer,
@@ -37,6 +38,11 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 	found.File, found.Line = blamedLine(f)
 	if f.Kind == failure.KindUser { // two checks can have the same source text
 		found.Cause += fmt.Sprintf("%s%s:%d", separator, filepath.Base(found.File), found.Line)
+	}
+	if f.Kind == failure.KindUser && v.Class == protocol.Order { // different races can end in one helper's check
+		for _, call := range failure.Calls(f) {
+			found.Cause += fmt.Sprintf(" %s:%d", filepath.Base(call.File), call.Line)
+		}
 	}
 	if v.stuck.File != "" {
 		found.File, found.Line = sourcePath(v.stuck), v.stuck.Line

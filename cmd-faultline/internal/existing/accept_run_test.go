@@ -1,0 +1,85 @@
+package existing
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/accepted"
+)
+
+// ledgerTest has one check, which a kill in either of two functions or a step of the clock can fail.
+const ledgerTest = `package ledger
+
+import (
+	"os"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+)
+
+func has(bug string) bool { return os.Getenv(bug) != "" }
+
+func debit(f *os.File) {
+	f.WriteString("(")
+	f.WriteString(")")
+}
+
+func credit(f *os.File) {
+	f.WriteString("[")
+	f.WriteString("]")
+}
+
+func TestLedger(t *testing.T) {
+	debits, credits, usesClock := has("DEBIT"), has("CREDIT"), has("CLOCK")
+	faultline.Run(t, faultline.Options{Duration: 10 * time.Second, ShrinkBudget: -1}, func(w *faultline.World) {
+		w.GoServer("app", func(*faultline.Node) {
+			text, _ := os.ReadFile("ledger")
+			f, _ := os.OpenFile("ledger", os.O_CREATE|os.O_WRONLY|os.O_APPEND, 0o600)
+			for began := time.Now(); ; time.Sleep(time.Second) {
+				if len(text)%2 == 1 || usesClock && time.Since(began.Round(0)) != time.Since(began) {
+					w.Fail("the ledger is whole", "it is not")
+				}
+				if debits {
+					debit(f)
+				}
+				if credits {
+					credit(f)
+				}
+			}
+		})
+		w.Faults(fault.Default().Only(fault.Kill, fault.ClockStep))
+	})
+}
+`
+
+func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	t.Setenv("FAULTLINE_PARALLEL", "2")
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/ledger\n\ngo 1.26.0\n", "ledger_test.go": ledgerTest})
+	t.Setenv("DEBIT", "1")
+	result, out := run(t, dir, "--accept")
+	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))
+	if result.Failed || !strings.Contains(string(entries), "needs kill in debit") {
+		t.Fatalf("accepting has written\n%s\n%s", entries, out)
+	}
+	if result, out := run(t, dir); result.Failed || len(result.Stale) > 0 {
+		t.Errorf("the accepted failure is red, or stale (%v):\n%s", result.Stale, out)
+	}
+	for bug, cause := range map[string]string{"CREDIT": "here it needs kill in credit", "CLOCK": "here it needs clock-step"} {
+		t.Setenv(bug, "1")
+		if result, out := run(t, dir); !result.Failed || !strings.Contains(out, cause) {
+			t.Errorf("want a failure that says %q:\n%s", cause, out)
+		}
+		t.Setenv(bug, "")
+	}
+	t.Setenv("DEBIT", "")
+	if result, out := run(t, dir); result.Failed || len(result.Stale) == 0 {
+		t.Errorf("the entry of a fixed bug is not stale:\n%s", out)
+	}
+}

@@ -1,0 +1,40 @@
+package protocol
+
+import "os"
+
+// A test that calls faultline.Run is set aside by faultline test, and so runs as under go test. It reads its accepted
+// failures itself, and tells the command which failures have come up.
+
+const (
+	sweepsVariable = Variable + "_SWEEPS" // holds Suite.Reports for such a test
+	acceptVariable = Variable + "_ACCEPT" // is set if Suite.Accept is
+)
+
+// SweepFailures has the failures of the class [OfRun] that have not failed a test.
+type SweepFailures struct {
+	Test     string   // full name
+	Met      []string // the signatures of the entries that have covered a failure
+	New      []string // the signatures that --accept must add
+	Complete bool     // no other failure has ended the sweep
+}
+
+// ForSweeps returns the entries of the environment for a process that runs such tests.
+func (s *Suite) ForSweeps() []string {
+	entries := []string{sweepsVariable + "=" + s.Reports}
+	if s.Accept && !s.Earlier {
+		entries = append(entries, acceptVariable+"=1")
+	}
+	return entries
+}
+
+// SweepsAccept reports whether faultline test --accept has started this process.
+func SweepsAccept() bool { return os.Getenv(acceptVariable) != "" }
+
+// ReportSweep tells faultline test of a sweep in a package. It does nothing under go test.
+func ReportSweep(pkg string, f *SweepFailures) error {
+	file := os.Getenv(sweepsVariable)
+	if file == "" {
+		return nil
+	}
+	return AppendLine(file, Report{Package: pkg, Sweep: f})
+}
