@@ -48,13 +48,13 @@ func TestDatabaseAnomalies(t *testing.T) {
 	dir := databaseModule(t)
 	for _, driver := range []string{"pgx", "postgres"} {
 		t.Setenv("DRIVER", driver)
-		result, out := run(t, dir, "--with=postgres", "--schema=migrations", "--preemptions=2", "--seeds=1", "./anomalies")
+		result, out := run(t, dir, "--with=postgres", "--schema=migrations", "--preemptions=2", "--budget=1s", "--seeds=1", "./anomalies")
 		checkRemedies(t, result, out, 10)
 	}
 }
 
 func TestDatabaseSteps(t *testing.T) {
-	result, out := run(t, databaseModule(t), "--with=postgres", "--schema=migrations", "--preemptions=1", "--seeds=1", "./steps")
+	result, out := run(t, databaseModule(t), "--with=postgres", "--schema=migrations", "--preemptions=1", "--budget=1s", "--seeds=1", "./steps")
 	checkRemedies(t, result, out, 4)
 	if status := classes(result)["TestPipeline"]; status != "" {
 		t.Errorf("TestPipeline has a failure of the class %s:\n%s", status, out)
@@ -71,9 +71,9 @@ func TestDatabaseSteps(t *testing.T) {
 
 func TestDatabaseWithRaceDetector(t *testing.T) {
 	dir := databaseModule(t)
-	result, out := run(t, dir, "-race", "--with=redis=cache:6380", "--preemptions=1", "--seeds=5", "-run=TestAppend|TestLock", "./cache")
+	result, out := run(t, dir, "-race", "--with=redis=cache:6380", "--preemptions=1", "--budget=1s", "--seeds=5", "-run=TestAppend|TestLock", "./cache")
 	checkRemedies(t, result, out, 2)
-	result, out = run(t, dir, "-race", "--with=postgres", "--schema=migrations", "--preemptions=1", "--seeds=5", "-run=TestBatch", "./steps")
+	result, out = run(t, dir, "-race", "--with=postgres", "--schema=migrations", "--preemptions=1", "--budget=1s", "--seeds=5", "-run=TestBatch", "./steps")
 	checkRemedies(t, result, out, 1)
 }
 

@@ -70,6 +70,7 @@ func TestOwnLock(t *testing.T) {
 		t.Fatal(err)
 	}
 	ask(t, db, "SELECT units FROM stock")
+	_ = tx.Commit()
 }
 
 func TestStress(t *testing.T) {
