@@ -114,13 +114,16 @@ func TestDatabaseAndMemory(t *testing.T) {
 }
 
 func TestDatabaseRedis(t *testing.T) {
-	result, out := run(t, databaseModule(t), "--with=redis=cache:6380", "--budget=200ms", "./cache")
+	dir := databaseModule(t)
+	const counted = "TestWrites|TestReads|TestVersionsStay"
+	result, _ := run(t, dir, "--with=redis=cache:6380", "--budget=500ms", "--preemptions=99", "-run="+counted, "./cache")
 	for _, o := range result.Outcomes {
 		want, isCounted := map[string]int{"TestWrites": 20, "TestReads": 1, "TestVersionsStay": 1}[o.Test]
 		if s := o.Schedules; isCounted && (s == nil || !s.Exhaustive || s.Enumerated != want) {
 			t.Errorf("%s has covered %v, want all of %d orders", o.Test, s, want)
 		}
 	}
+	result, out := run(t, dir, "--with=redis=cache:6380", "--budget=200ms", "-skip="+counted, "./cache")
 	checkRemedies(t, result, out, 2)
 	_, pipeline, _ := strings.Cut(out, "--- FAIL: TestPipelineWithoutWaiting")
 	if !strings.Contains(pipeline, "is held up before INCR n") {

@@ -84,7 +84,11 @@ func (s *usefulSeeds) Next(left time.Duration) *Run {
 	if s.isOpen && !s.isChosen && s.of.isComplete() && !s.of.statementsOverlap() {
 		s.choose(left)
 	}
-	return s.seeds.Next(left)
+	r := s.seeds.Next(left)
+	if r != nil {
+		r.Heavy = s.isOpen && s.of.isHeavy()
+	}
+	return r
 }
 
 func (s *usefulSeeds) Learn(o *Outcome) {

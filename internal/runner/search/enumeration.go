@@ -89,6 +89,9 @@ func (e *enumeration) canGoOn() bool { return e.first != nil && !e.isOver }
 // runWork returns the work of the default schedule.
 func (e *enumeration) runWork() time.Duration { return e.first.Work() + e.perRun }
 
+// isHeavy reports whether one run takes the whole budget.
+func (e *enumeration) isHeavy() bool { return e.Default.Work()+e.perRun >= e.budget }
+
 // isComplete reports whether all orders of the goroutines have run, also with each stall that can matter.
 func (e *enumeration) isComplete() bool {
 	return e.canGoOn() && e.covered.Exhaustive && !e.covered.Timers
@@ -112,6 +115,7 @@ func (d *defaultSchedule) Learn(o *Outcome) {
 	d.ofDefault = slices.Clone(d.found.List)
 	d.perRun = time.Duration(d.found.Operations)*operationWork + o.Allocations.work()
 	d.observe(o)
+	o.Work += d.perRun // of the run before the plan
 }
 
 // Claim adds what all strategies have covered of the goroutines.

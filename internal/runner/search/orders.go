@@ -85,7 +85,7 @@ func (e *orders) Next(left time.Duration) *Run {
 // begin takes the default schedule as the first run. It reports whether the test is small enough.
 func (e *orders) begin(left time.Duration) bool {
 	e.limit = left
-	if e.first == nil || fewRuns*e.Default.Work() > left {
+	if e.first == nil || fewRuns*e.Default.Work() > left || e.isHeavy() && !e.hasBound() {
 		return false
 	}
 	e.beginBounded(e.found.Exits)

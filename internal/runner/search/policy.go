@@ -198,7 +198,7 @@ func (t *Test) Budget(given time.Duration) (whole, share time.Duration) {
 // LargestRun returns the most work that one run of an existing test may take. given is the user's budget, or 0.
 // Even a tiny budget affords a run of a few seconds, because one run already finds leaks and deadlocks.
 func LargestRun(given time.Duration) time.Duration {
-	const budgets, least = 5, 3 * time.Second
+	const budgets, least = 5, 5 * time.Second
 	return max(budgets*cmp.Or(given, TestBudget), least)
 }
 

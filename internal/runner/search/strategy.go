@@ -76,6 +76,7 @@ type Run struct {
 	Kind  Kind
 	Index int          // of a given run in its list, or how many random runs have come before
 	Name  artifact.Run // of a random run, or of a run at call sites
+	Heavy bool         // the budget does not afford to repeat this random run
 
 	// These fields are for an enumerated run.
 	Choices      []kernel.Choice

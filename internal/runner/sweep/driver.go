@@ -136,13 +136,13 @@ func (d *driver) runHere(t *testing.T, r *search.Run, a *attempt) {
 	if r.Kind == search.AtSites && len(r.Sites.Faults) == 0 { // only a full trace says which calls change something
 		config.Level, config.Contents = kernel.LevelFull, true
 	}
-	a.run = d.try(t, config, d.runsTwice(a.job))
+	a.run = d.try(t, config, d.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
 }
 
 // runsTwice reports whether a job that passes runs again, to check that the test is deterministic.
-func (d *driver) runsTwice(j job) bool {
-	return d.env.Rerun == env.RerunAll || d.env.Rerun == env.RerunFirst && j.leadSeed && !d.isHeavy
+func (d *driver) runsTwice(r *search.Run, j job) bool {
+	return d.env.Rerun == env.RerunAll || d.env.Rerun == env.RerunFirst && j.leadSeed && !r.Heavy
 }
 
 // runEnumerated makes an enumerated run. If the run fails, its job becomes an ordinary replay.

@@ -127,7 +127,7 @@ func (s *Sweep) Charge(x *run.Result) {
 		o.plan, o.watchdog, o.baseSeed = search.ForTest(s.settings(), test), newWatchdog(budget, o.Accepting), s.jobs.baseSeed
 	}
 	o.wasCutShort = x.Failure != nil
-	s.watchdog, s.defaultFailed, s.isHeavy = o.watchdog, x.Failure != nil, s.byDefault && x.Work() >= budget
+	s.watchdog, s.defaultFailed = o.watchdog, x.Failure != nil
 }
 
 // repeatDefault reports that the default schedule of an ordinary test fails, if nothing else has failed.

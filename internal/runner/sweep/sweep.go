@@ -43,7 +43,6 @@ type Sweep struct {
 	watchdog *watchdog // nil unless the test is an ordinary test
 
 	defaultFailed bool // the default schedule has failed before the sweep
-	isHeavy       bool // that one run has taken the whole budget
 
 	processors int // that the process had before the sweep
 	pace       pace

@@ -13,7 +13,7 @@ const (
 	// watchdogFactor is how many times its budget a test may use of CPU time.
 	watchdogFactor = 5
 	// leastWatchdog keeps noise, such as a garbage collection, from ending the search of a test with a small budget.
-	leastWatchdog = time.Second
+	leastWatchdog = time.Second / 2
 	// A run that accepts failures waits this many times longer, so that it gets as far as later runs on a faster machine.
 	acceptFactor = 3
 )
