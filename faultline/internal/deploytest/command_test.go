@@ -114,18 +114,18 @@ func TestSetupErrors(t *testing.T) {
 	simulated(t)
 	computed := strings.ToLower("./NOWHERE")
 	for want, setup := range map[string]func(w *faultline.World){
-		"main.go:3:15: undefined: missing": func(w *faultline.World) { w.Command("a", "./testdata/broken") },
-		"directory not found":              func(w *faultline.World) { w.Command("a", "./absent") },
-		"is package shrinktable; name a main":     func(w *faultline.World) { w.Command("a", "../shrinktable") },
-		"//faultline:command ./nowhere":    func(w *faultline.World) { w.Command("a", computed) },
-		"must follow the @":                func(w *faultline.World) { w.Command("a", "./testdata/broken@") },
-		"write NAME=value":                 func(w *faultline.World) { w.Command("a", hello).Env("COLOR") },
-		"stat absent: no such file":        func(w *faultline.World) { w.Command("a", hello).Copy("absent", "/etc") },
-		"must be at least 1":               func(w *faultline.World) { w.Commands(0, "a", hello) },
-		"without a port":                   func(w *faultline.World) { w.Command("a", hello).Alias("db:5432") },
-		"has that name already":            func(w *faultline.World) { w.Command("a", hello).Alias("a") },
-		"two versions of node a":           func(w *faultline.World) { w.Command("a", hello).Version("v", hello).Version("v", hello) },
-		"use 1 to 65535":                   func(w *faultline.World) { w.SRV("_x._tcp.a", 0, w.Command("a", hello).Nodes()...) },
+		"main.go:3:15: undefined: missing":    func(w *faultline.World) { w.Command("a", "./testdata/broken") },
+		"directory not found":                 func(w *faultline.World) { w.Command("a", "./absent") },
+		"is package shrinktable; name a main": func(w *faultline.World) { w.Command("a", "../shrinktable") },
+		"//faultline:command ./nowhere":       func(w *faultline.World) { w.Command("a", computed) },
+		"must follow the @":                   func(w *faultline.World) { w.Command("a", "./testdata/broken@") },
+		"write NAME=value":                    func(w *faultline.World) { w.Command("a", hello).Env("COLOR") },
+		"stat absent: no such file":           func(w *faultline.World) { w.Command("a", hello).Copy("absent", "/etc") },
+		"must be at least 1":                  func(w *faultline.World) { w.Commands(0, "a", hello) },
+		"without a port":                      func(w *faultline.World) { w.Command("a", hello).Alias("db:5432") },
+		"has that name already":               func(w *faultline.World) { w.Command("a", hello).Alias("a") },
+		"two versions of node a":              func(w *faultline.World) { w.Command("a", hello).Version("v", hello).Version("v", hello) },
+		"use 1 to 65535":                      func(w *faultline.World) { w.SRV("_x._tcp.a", 0, w.Command("a", hello).Nodes()...) },
 	} {
 		if _, err := faultline.Once(options, 1, setup); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)
