@@ -47,8 +47,8 @@ func TestKeepGoing(t *testing.T) {
 	if n := strings.Count(o.text, "the shrunk run fails in the same way"); n > 1 {
 		t.Errorf("%d failures were made small, want the first only", n)
 	}
-	if n := strings.Count(o.text, "artifact: "); n != 5 {
-		t.Errorf("%d artifacts, want 5", n)
+	if n := strings.Count(o.text, "artifact: "); n != 1 {
+		t.Errorf("%d artifacts, want only the first", n)
 	}
 }
 

@@ -22,9 +22,10 @@ type Call struct {
 	// the call to the replica with this index.
 	Replica int
 
-	values values
-	used   []string // the names of values
-	lacks  string   // the name of a value that nobody has
+	values      values
+	used        []string // the names of values
+	credentials []string // those in headers and cookies
+	lacks       string   // the name of a value that nobody has
 }
 
 // Value returns a value that an earlier step has saved. If there is none, such as after a lost answer, Value ends the
@@ -51,10 +52,11 @@ type answer struct {
 	header  http.Header
 	saved   values
 
-	used    []string // the values that the call has needed
-	lacks   string   // a value that it needs and nobody has; then it was not sent
-	mistake string   // why the scenario cannot work with such an answer; may be empty
-	took    time.Duration
+	used        []string // the values that the call has needed
+	credentials []string
+	lacks       string // a value that it needs and nobody has; then it was not sent
+	mistake     string // why the scenario cannot work with such an answer; may be empty
+	took        time.Duration
 }
 
 // The problems that have no HTTP status.
@@ -114,6 +116,7 @@ func (a *action) call(known values, replica int, timeout time.Duration) *answer 
 		got := failed("not sent", "") // if the function ends its goroutine
 		defer func() {
 			got.used, got.lacks, got.took = c.used, c.lacks, time.Since(began)
+			got.credentials = c.credentials
 			done <- got
 		}()
 		got = a.do(c)

@@ -28,10 +28,10 @@ type customer struct {
 	parts  *world.World
 	client *faultline.Client
 
-	values values
-	signIn *Step // the latest step that has prepared something; may be nil
-	isDone bool
-	lacks  *demand // a reference that does not exist yet; the run has stopped for it
+	values  values
+	signIns []signIn
+	isDone  bool
+	lacks   *demand // a reference that does not exist yet; the run has stopped for it
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -53,6 +53,12 @@ func (c *customer) sleepUntil(at time.Duration) { time.Sleep(at - c.now()) }
 // stop ends the run at once.
 func (c *customer) stop() {
 	c.inEvent(func(func()) { c.parts.Sim.Stop() })
+}
+
+// leave ends the customer's work, and lets the run go on.
+func (c *customer) leave() {
+	c.isDone = true
+	select {}
 }
 
 // fail fails the run. The first line of the message tells the failure from other failures of the check.
@@ -78,7 +84,7 @@ func (c *customer) send(i int) *answer {
 	}
 	maps.Copy(c.values, got.saved)
 	if step.prepares && got.ok() {
-		c.signIn = step
+		c.signIns = append(c.signIns, signIn{step, got.saved})
 	}
 	return got
 }
@@ -99,15 +105,24 @@ func (c *customer) sendWith(step *Step, known values, replica int) *answer {
 	return got
 }
 
-// signsInAgain repeats the latest preparation if an answer says that the session is gone, as it may be after
-// a restart. It reports whether that has succeeded.
-func (c *customer) signsInAgain(got *answer) bool {
-	if got.status != http.StatusUnauthorized || c.signIn == nil {
-		return false
+// signIn is a preparation that has succeeded, with what it has saved.
+type signIn struct {
+	step  *Step
+	saved values
+}
+
+// signsInAgain deals with an answer that says that the session is gone, as it may be after a restart. It repeats the
+// preparations that have supplied the request's headers and cookies, and reports whether one has succeeded.
+func (c *customer) signsInAgain(got *answer) (hasSignedIn bool) {
+	for _, s := range c.signIns {
+		hasSupplied := slices.ContainsFunc(got.credentials, func(name string) bool { return s.saved[name] != "" })
+		if got.status == http.StatusUnauthorized && hasSupplied {
+			again := c.sendWith(s.step, c.values, 0)
+			maps.Copy(c.values, again.saved)
+			hasSignedIn = hasSignedIn || again.ok()
+		}
 	}
-	again := c.sendWith(c.signIn, c.values, 0)
-	maps.Copy(c.values, again.saved)
-	return again.ok()
+	return hasSignedIn
 }
 
 // look makes all reads, without the values that may be out of date.

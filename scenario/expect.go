@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
@@ -39,10 +41,29 @@ const none = -1
 func (c *customer) match(got *state.State, courses []course, wide bool) int {
 	for i, candidate := range courses {
 		if len(c.diff(got, candidate, wide)) == 0 {
+			if wide {
+				c.noteExcuse(got, candidate)
+			}
 			return i
 		}
 	}
 	return none
+}
+
+// noteExcuse says so if only the further runs of a wide reference make a state right.
+func (c *customer) noteExcuse(got *state.State, end course) {
+	excused, wide := c.diff(got, end, false), c.reference(end, true)
+	if len(excused) == 0 {
+		return
+	}
+	inSimulator(func() {
+		remark := run.Remark{Text: fmt.Sprint(excused[0].Field, " was not always compared, because it can vary without faults"), IsNote: true}
+		if wide.needsHurry(got) {
+			remark = run.Remark{Text: fmt.Sprint(artifact.Visible(excused[0].Field.String()), " differs if a step overtakes the background work of "+
+				"an earlier step; that counts as right, because the steps came one at a time")}
+		}
+		c.parts.Programs.AddRemark(remark)
+	})
 }
 
 // awaitBriefly reads until the state is the end of one of the courses, for as long as background work may take.

@@ -24,10 +24,6 @@ func (c *customer) checkInOrder() {
 	}
 	end, canGoOn := inOrder(done), true
 	if refusal != nil {
-		if c.steps[done].prepares {
-			c.note("a fault has hit the preparation %s, so nothing was checked", c.steps[done].name)
-			return
-		}
 		end, canGoOn = c.resolve(done, refusal)
 	}
 	if found, got, restarted := c.awaitLasting(end); found == none {
@@ -111,6 +107,9 @@ type doubt struct {
 // course that the run has taken, and whether the later steps can follow.
 func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 	d := &doubt{c.steps[i], i, refusal, inOrder(i), inOrder(i + 1), inOrder(i + 1).then(i)}
+	if d.prepares {
+		return c.prepareAgain(d), true
+	}
 	found, first := c.awaitBriefly(d.saves, d.before, d.after)
 	if c.hasHappened(d, first) {
 		return c.afterLostAnswer(d, first), false
@@ -145,6 +144,26 @@ func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 	return ends[repaired], isSure
 }
 
+// prepareAgain repeats a preparation that has failed. It need not be whole, but the service must recover. If it has left
+// something behind, nothing more can be checked.
+func (c *customer) prepareAgain(d *doubt) course {
+	var again *answer
+	isAnswered := c.poll(c.model.patience(), func() bool {
+		again = c.send(d.index)
+		return again.ok() || again.status/100 == 4 || again.problem == c.reference(d.twice, false).last
+	})
+	if !isAnswered {
+		c.fail(recoversCheck, fmt.Sprintf("%s still fails %v after the faults\nit gets %v", d.name, c.model.patience(), again))
+	}
+	if found, _ := c.awaitBriefly(nil, d.after); found == none || !again.ok() {
+		c.note("a fault has spoiled the preparation %s, so the later steps were not checked", d.name)
+		c.leave()
+	}
+	return d.after
+}
+
+const recoversCheck = "the service recovers"
+
 // hasHappened reports whether a state shows the whole effect of a step that has failed.
 func (c *customer) hasHappened(d *doubt, got *state.State) bool {
 	both := []course{d.before, d.after}
@@ -162,11 +181,17 @@ func (c *customer) isRefusedAsRepeat(d *doubt, again *answer, got *state.State) 
 
 // afterLostAnswer deals with a step that has happened although it has failed. Later steps may need its answer.
 func (c *customer) afterLostAnswer(d *doubt, got *state.State) course {
-	c.forget(d, got)
 	if !d.isIdempotent && !d.isOnce {
+		c.forget(d, got)
 		return d.after
 	}
 	again := c.send(d.index)
+	if !again.ok() {
+		c.forget(d, got)
+	}
+	if !again.ok() && d.isIdempotent && again.problem != c.reference(d.twice, false).last {
+		c.note("%s can get %s when it is repeated, and the state is right", d.name, again.problem)
+	}
 	if again.ok() && d.isOnce {
 		c.fail(d.name+" succeeds only once", fmt.Sprintf("%s has succeeded again after it had happened\nthe first try got %v", d.name, d.refusal))
 	}
@@ -180,10 +205,8 @@ func (c *customer) afterLostAnswer(d *doubt, got *state.State) course {
 
 // forget drops the values that a lost answer would have replaced, and notes which reads need them.
 func (c *customer) forget(d *doubt, got *state.State) {
-	if !d.isIdempotent && !d.isOnce { // otherwise the retry needs them
-		for _, s := range d.saves {
-			delete(c.values, s.name)
-		}
+	for _, s := range d.saves {
+		delete(c.values, s.name)
 	}
 	usual := c.reference(d.after, false).states[0]
 	for i, a := range got.Answers {
@@ -260,7 +283,7 @@ func (c *customer) failKept(got *state.State, end course, restarted bool) {
 		name := c.steps[blamed].name
 		c.fail(name+" is kept", fmt.Sprintf("%s has happened, but %v is wrong%s", name, field, details))
 	case wrong[0].IsOutage():
-		c.fail("the service recovers", fmt.Sprintf("%s still fails %v after the faults%s", field.Read, c.model.patience(), details))
+		c.fail(recoversCheck, fmt.Sprintf("%s still fails %v after the faults%s", field.Read, c.model.patience(), details))
 	}
 	c.fail("only steps change the state", fmt.Sprintf("%v has changed, although no step changes it%s\n"+
 		"if a fault may change this field, add s.Ignore(%q)", field, details, field))

@@ -151,6 +151,7 @@ func (r *request) build(c *Call) (*http.Request, error) {
 	if err != nil {
 		return nil, err
 	}
+	beforeHeaders := len(c.used)
 	for _, name := range slices.Sorted(maps.Keys(r.header)) {
 		req.Header.Set(name, fill(r.header.Get(name), c.Value, asItIs)) // net/http refuses a line break
 	}
@@ -164,5 +165,6 @@ func (r *request) build(c *Call) (*http.Request, error) {
 			req.AddCookie(&http.Cookie{Name: name, Value: c.Value(key)})
 		}
 	}
+	c.credentials = c.used[beforeHeaders:]
 	return req, nil
 }

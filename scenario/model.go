@@ -13,7 +13,8 @@ const defaultSettle = 10 * time.Second
 
 // model is what runs without faults have shown of a service. Every process of a test learns the same model.
 type model struct {
-	settle time.Duration // how long background work may take
+	settle      time.Duration // how long background work may take
+	leastFaults time.Duration // the length of the fault phase that the options ask for
 
 	scenario   *Scenario // of the first run
 	hasChecks  bool      // the test has written checks too
@@ -41,14 +42,14 @@ func (s *stepModel) changes(f state.Field) bool { return slices.ContainsFunc(s.e
 func (m *model) timeout() time.Duration { return 2 * max(m.settle, defaultSettle) }
 
 // lateness returns how long a fault can delay the retry of a step.
-func (m *model) lateness() time.Duration { return m.timeout() + 2*m.settle }
+func (m *model) lateness() time.Duration { return max(m.timeout(), m.faultPhase()) + 2*m.settle }
 
 // patience returns how long the service may take to recover. By default it outlasts a lease of a minute.
 func (m *model) patience() time.Duration { return 9 * max(m.settle, defaultSettle) }
 
 // faultPhase returns how long faults strike. They go on after the steps, so that timeouts of a few seconds can fire.
 func (m *model) faultPhase() time.Duration {
-	return m.lengthOf(inOrder(len(m.steps))) + 6*time.Second
+	return max(m.lengthOf(inOrder(len(m.steps)))+6*time.Second, m.leastFaults)
 }
 
 // phasesOf returns the lengths of the phases of a run in which a pair races. Only written checks need a quiet phase.

@@ -19,6 +19,7 @@ type pair struct {
 	key       uint64 // stays the same when other steps are added
 	conflicts bool   // the steps were seen to touch the same data
 
+	isPlaced    bool         // before is final
 	overtakings []overtaking // nil until the pair is surveyed
 	work        time.Duration
 }
@@ -73,7 +74,7 @@ func (m *model) stepsBefore(i, j int) (before []int, isPossible bool) {
 			source := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.answer.saved[name] != "" })
 			switch {
 			case source >= needy[0]: // a read has set this cookie
-			case source == i:
+			case source == i && isName(name): // a request can be sent without a cookie
 				return nil, false
 			case source > i && !slices.Contains(before, source):
 				before, needy = append(before, source), append(needy, source)
@@ -94,9 +95,11 @@ func (r race) choice() kernel.Choice {
 	return kernel.Choice{Point: choice.Race, Of: kernel.KeyOf(fmt.Sprint(r.key, r.leader, r.atOnce)), Value: 1}
 }
 
+func isRace(c kernel.Choice) bool { return c.Point == choice.Race }
+
 // raceIn returns the race of a schedule. It has no pair if the schedule sends the steps in order.
 func (m *model) raceIn(s *fault.Schedule) race {
-	i := slices.IndexFunc(s.Choices, func(c kernel.Choice) bool { return c.Point == choice.Race })
+	i := slices.IndexFunc(s.Choices, isRace)
 	for _, p := range m.pairs {
 		for _, r := range []race{{p, 0, true}, {p, 0, false}, {p, 1, false}} {
 			if i >= 0 && r.choice().Of == s.Choices[i].Of {
@@ -114,12 +117,32 @@ type overtaking struct {
 	isLikely bool
 }
 
+// place lets the steps between those of a pair come first, if the second step fails without them and they do not need
+// the first step.
+func (r *runner) place(p *pair) {
+	i, j := p.steps[0], p.steps[1]
+	if p.isPlaced || j <= i+1 {
+		return
+	}
+	p.isPlaced = true
+	works := func(c course) bool {
+		ref := r.referenceOf(demand{course: c})
+		return !ref.isUnreachable && ref.sides[1] == ""
+	}
+	later := p.course(0, 1)
+	later.steps = slices.Delete(inOrder(j).steps, i, i+1)
+	if !works(p.course(0, 1)) && works(later) {
+		p.before = later.steps
+	}
+}
+
 // survey lists the overtakings of a pair, unless that has been done. There are none if the steps before the pair fail.
 func (r *runner) survey(p *pair) {
 	if p.overtakings != nil {
 		return
 	}
 	p.overtakings = []overtaking{}
+	r.place(p)
 	for leader := range 2 {
 		ref := r.referenceOf(demand{course: p.course(leader, 1-leader)})
 		p.work += ref.work

@@ -29,11 +29,15 @@ func (c *customer) checkRace(r race) {
 	found, got, restarted := c.awaitLasting(ends...)
 	switch {
 	case found != none:
+		c.checkSuccesses(r.pair, answers, got, ends)
 		c.noteAnswers(r.pair, answers, ends[found])
-	case !restarted && c.retryRepairs(r.pair, answers, known):
+	case restarted: // many pairs can share this cause, so it does not name them in its first line
+		c.fail(restartCheck, "the state is right until the servers are restarted with SIGTERM\nthe last steps were "+r.name+
+			c.compareWith(got, ends[0], "a run without a restart"))
+	case c.retryRepairs(r.pair, answers, known):
 		c.note("%s can leave a step half done, and a retry repairs that", r.name)
 	default:
-		c.failRace(r.pair, answers, got, restarted)
+		c.failRace(r.pair, answers, got)
 	}
 }
 
@@ -92,6 +96,25 @@ func (c *customer) checkAnswers(p *pair, answers [2]*answer) {
 	case !bothSucceed && c.parts.Services.HaveDeadlocked():
 		c.fail(p.check(), p.name+" deadlock in the database, and one of them fails"+c.listAnswers(p, answers)+
 			"\ntake the locks in the same order, or repeat a transaction after a deadlock")
+	}
+}
+
+const restartCheck = "steps survive a restart"
+
+// checkSuccesses fails the run if a step has succeeded, and the state fits only an order that refuses that step.
+func (c *customer) checkSuccesses(p *pair, answers [2]*answer, got *state.State, ends []course) {
+	for side, a := range answers {
+		withEffect := slices.DeleteFunc(slices.Clone(ends[:min(len(ends), 2)]), func(end course) bool {
+			return c.reference(end, false).sides[side] != ""
+		})
+		if !answers[1-side].ok() {
+			withEffect = append(withEffect, p.course(side))
+		}
+		isInDoubt := a.ok() && !p.isDouble() && len(withEffect) > 0 && c.match(got, withEffect, false) == none
+		if isInDoubt && c.match(got, withEffect, true) == none {
+			c.fail(p.check(), p.name+" end like neither of their orders"+c.listAnswers(p, answers)+
+				c.compareWith(got, withEffect[0], "an order in which "+c.steps[p.steps[side]].name+" succeeds"))
+		}
 	}
 }
 
@@ -154,7 +177,7 @@ func (c *customer) listAnswers(p *pair, answers [2]*answer) (text string) {
 	return text
 }
 
-func (c *customer) failRace(p *pair, answers [2]*answer, got *state.State, restarted bool) {
+func (c *customer) failRace(p *pair, answers [2]*answer, got *state.State) {
 	first, second := c.steps[p.steps[0]], c.steps[p.steps[1]]
 	message := p.name + " end like neither of their orders" + c.listAnswers(p, answers)
 	inOrder, reversed := c.diff(got, p.course(0, 1), true), c.diff(got, p.course(1, 0), true)
@@ -167,9 +190,6 @@ func (c *customer) failRace(p *pair, answers [2]*answer, got *state.State, resta
 	default:
 		message += "\ncompared with " + first.name + " first:" + listDifferences(inOrder) +
 			"\ncompared with " + second.name + " first:" + listDifferences(reversed)
-	}
-	if restarted {
-		message += "\nthe state was right until the servers were restarted with SIGTERM"
 	}
 	c.fail(p.check(), message)
 }

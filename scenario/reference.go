@@ -57,6 +57,7 @@ func (d demand) key() string { return fmt.Sprint(d.all(), d.sides, d.wide) }
 type reference struct {
 	mask          *state.Mask
 	states        []*state.State // each of them is right
+	hurried       []*state.State // those among them of a hurried run
 	last          string         // the problem of the course's last step; empty if it succeeds
 	sides         [2]string      // the problems of its pair
 	expires       bool           // that last step fails if it comes late
@@ -76,6 +77,13 @@ func (r *reference) diff(got *state.State) (nearest []state.Difference) {
 		}
 	}
 	return nearest
+}
+
+// needsHurry reports whether no run but a hurried run has a state.
+func (r *reference) needsHurry(got *state.State) bool {
+	return !slices.ContainsFunc(r.states, func(want *state.State) bool {
+		return !slices.Contains(r.hurried, want) && len(r.mask.Diff(got, want)) == 0
+	})
 }
 
 // pace says how long the customer pauses in a reference run.
@@ -167,7 +175,9 @@ func (r *runner) referenceOf(d demand) *reference {
 		}
 	}
 	if d.wide { // these runs may end in other states, which are right too
-		ref.add(take(variation{number: modelRuns + samples}, hurried), first)
+		if s := take(variation{number: modelRuns + samples}, hurried); ref.add(s, first) {
+			ref.hurried = s.states
+		}
 		ref.expires = !ref.add(take(variation{number: modelRuns + samples + 1}, late), first)
 	}
 	return ref

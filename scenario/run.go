@@ -44,7 +44,7 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	bridge.Run(t, opt, &runner{
 		opt:   opt,
 		setup: setup,
-		model: &model{settle: opt.QuietFor, references: map[string]*reference{}},
+		model: &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, references: map[string]*reference{}},
 	})
 }
 
@@ -97,17 +97,31 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 				r.broken = &run.Result{SetupErr: err}
 			}
 		}
-		if name, isRace := strings.CutPrefix(c.Sites.Name(), racePhase); isRace && c.Replay == nil && r.broken == nil {
-			var err error
-			if c.Replay, err = r.scheduleOf(name); err != nil {
-				return &run.Result{SetupErr: err}
-			}
+		if err := r.prepareRace(&c); err != nil {
+			return &run.Result{SetupErr: err}
 		}
 		if c.Debugger != nil { // it must see only one run
 			r.judge(run.Config{Seed: c.Seed, Replay: c.Replay, Sites: c.Sites, Silent: true})
 		}
 		return r.judge(c)
 	}
+}
+
+// prepareRace gives a run the schedule of the race that it names, and settles the steps before the race of a schedule.
+func (r *runner) prepareRace(c *run.Config) (err error) {
+	name, isNamed := strings.CutPrefix(c.Sites.Name(), racePhase)
+	switch {
+	case r.broken != nil || r.model.failure != "": // the run reports that
+	case c.Replay == nil && isNamed:
+		c.Replay, err = r.scheduleOf(name)
+	case c.Replay != nil && slices.ContainsFunc(c.Replay.Choices, isRace):
+		p := r.model.raceIn(c.Replay).pair
+		if p == nil {
+			return errors.New("scenario: the schedule races two steps, and the request or the name of one has changed")
+		}
+		r.place(p)
+	}
+	return err
 }
 
 // scheduleOf returns the schedule of an overtaking with a name such as "1f0c22ab.7".
@@ -228,7 +242,7 @@ func (r *runner) cast(c *customer) (play func()) {
 		plan.SetLengths(r.model.phasesOf(of.pair))
 		return func() { c.checkRace(of) }
 	}
-	plan.SetLengths(max(r.model.faultPhase(), r.opt.Duration-r.opt.QuietFor), r.model.settle)
+	plan.SetLengths(r.model.faultPhase(), r.model.settle)
 	return c.checkInOrder
 }
 

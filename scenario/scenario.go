@@ -71,7 +71,8 @@ func (s *Step) Save(name, from string) *Step {
 }
 
 // Prepare marks the step as mere preparation, such as signing in. The search tries no fault in it and does not race
-// it. If a later request gets 401 Unauthorized, the customer repeats the latest such step.
+// it. If a later request gets 401 Unauthorized, the customer repeats the preparations that have supplied that
+// request's headers and cookies.
 func (s *Step) Prepare() *Step {
 	s.prepares = true
 	return s

@@ -28,6 +28,7 @@ type races struct {
 	later    []raceRun
 
 	pairs, runs, failed int // so far
+	impossible          []string
 	surveyWork, runWork time.Duration
 }
 
@@ -77,8 +78,10 @@ func (s *races) Learn(o *search.Outcome) {
 		o.Work += done.pair.work
 		s.enqueue(done.pair)
 	}
-	if o.Failed { // its other overtakings would tell the same again
+	if o.Failed {
 		s.failed++
+	}
+	if f := o.Result.Failure; f != nil && f.Check == done.pair.check() { // its other overtakings would tell the same again
 		isOfPair := func(r raceRun) bool { return r.pair == done.pair }
 		s.queue, s.later = slices.DeleteFunc(s.queue, isOfPair), slices.DeleteFunc(s.later, isOfPair)
 	}
@@ -88,6 +91,8 @@ func (s *races) Learn(o *search.Outcome) {
 func (s *races) enqueue(p *pair) {
 	if len(p.overtakings) > 0 {
 		s.pairs++
+	} else {
+		s.impossible = append(s.impossible, p.name)
 	}
 	var likely, others []raceRun
 	for i := 1; i < len(p.overtakings); i++ {
@@ -126,6 +131,7 @@ func (s *races) Claim(c *search.Claim) {
 		}
 	}
 	add(&c.Scenario.Limits, "not compared, because they vary without faults", namesOf(others))
+	add(&c.Scenario.Limits, "not tried, because the steps before them fail", s.impossible)
 	add(&c.Scenario.Limits, "not compared, as the test asks", m.scenario.ignored)
 	add(&c.Scenario.Limits, "compared as times, to within a few minutes", namesOf(times))
 	add(&c.Scenario.Warnings, "no read can see these steps, so add a Read that shows them", m.unseenSteps())

@@ -21,6 +21,8 @@ type Scenario struct {
 func (s *Scenario) String() string {
 	pairs, runs := human.Plural(s.Pairs, "pair")+" of steps", human.Plural(s.Runs, "run")
 	switch {
+	case s.Runs == 0:
+		return "no pair of steps was tried"
 	case s.Left > 0:
 		return fmt.Sprintf("%d of %s: %s, %d failed, %d left", s.Raced, pairs, runs, s.Failed, s.Left)
 	case s.Failed > 0:

@@ -69,7 +69,7 @@ func (s *sites) Next(time.Duration) *Run {
 	}
 	if !s.isSurveyed() {
 		r := s.runAt(&run.AtSites{Phase: s.phases[len(s.surveys)]})
-		r.required = len(s.surveys) > 0 // a claim must count the sites of all phases
+		r.required = true // a claim must count the sites of all phases
 		return r
 	}
 	if len(s.queue) == 0 {

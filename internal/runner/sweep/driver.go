@@ -16,9 +16,10 @@ import (
 // Call next, attempt and learn in turn.
 type driver struct {
 	*Sweep
-	plan   *search.Plan
-	given  []job // what the plan's given runs stand for
-	isOver bool  // a failure has ended it
+	plan      *search.Plan
+	given     []job       // what the plan's given runs stand for
+	isOver    bool        // a failure has ended it
+	tentative *run.Result // the latest tentative failure
 }
 
 // attempt is a job that has run.
@@ -153,7 +154,7 @@ func (d *driver) runEnumerated(r *search.Run, a *attempt) {
 		a.run = d.opt.Execute(config, d.deadline)
 	}
 	switch {
-	case r.Made != nil:
+	case r.Made != nil && r.Made == d.tentative: // the failure of an earlier sweep may be known by now
 		a.run = r.Made
 	case r.Measured:
 		allocated = allocationsOf(execute)
@@ -162,6 +163,9 @@ func (d *driver) runEnumerated(r *search.Run, a *attempt) {
 	}
 	a.outcome = search.OutcomeOf(r, a.run)
 	a.outcome.Allocations = allocated
+	if r.Tentative && !a.passed() {
+		d.tentative = a.run
+	}
 	if !a.passed() {
 		a.job.replay = r.Replay()
 		a.recipe = d.recipe(a.job)
