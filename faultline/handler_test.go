@@ -51,6 +51,14 @@ func TestPanicInHandler(t *testing.T) {
 	limited := func(w http.ResponseWriter, r *http.Request) {
 		http.TimeoutHandler(http.HandlerFunc(indexesNothing), time.Second, "").ServeHTTP(w, r)
 	}
+	failsLater := func(w http.ResponseWriter, r *http.Request) {
+		func() {
+			defer func() { _ = recover() }()
+			indexesNothing(w, r)
+		}()
+		time.Sleep(time.Millisecond)
+		w.WriteHeader(http.StatusInternalServerError)
+	}
 	for name, c := range map[string]struct {
 		handler http.HandlerFunc
 		blamed  string // empty if the run passes
@@ -59,6 +67,8 @@ func TestPanicInHandler(t *testing.T) {
 		"own value":          {panicsWith("no"), "panicsWith"},
 		"middleware":         {recoversWith(500, indexesNothing), "indexesNothing"},
 		"timeout handler":    {limited, "indexesNothing"},
+		"unavailable":        {recoversWith(503, indexesNothing), "indexesNothing"},
+		"unrelated error":    {failsLater, ""},
 		"abort":              {panicsWith(http.ErrAbortHandler), ""},
 		"excused":            {panicsWith("deliberate"), ""},
 		"handled error":      {recoversWith(400, indexesNothing), ""},
@@ -74,6 +84,10 @@ func TestPanicInHandler(t *testing.T) {
 				t.Fatalf("%s, HTTP/2 %t: got %v, %v", name, overHTTP2, out.Failure, err)
 			}
 			if out.Failure == nil {
+				warned := len(out.World.parts.Programs.Runtime.Warnings()) > 0
+				if want := name == "handled error" || name == "unrelated error"; warned != want {
+					t.Errorf("%s: warned is %t, want %t", name, warned, want)
+				}
 				continue
 			}
 			stack := failure.TrimInternalFrames(out.Failure.Stack)

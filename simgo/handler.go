@@ -3,6 +3,8 @@ package simgo
 import (
 	"runtime"
 	"runtime/debug"
+	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -10,7 +12,8 @@ import (
 
 // An HTTP server survives a panic in a handler, so no client and no check has to notice the bug. Such a panic fails
 // the run if the server itself recovers it. Programs also recover panics on purpose, so any other recovery counts only
-// if the panic is a runtime error, and the goroutine goes on to answer with status 500.
+// if the panic is a runtime error, and the goroutine answers it with a server error. Other recovered runtime
+// errors are warnings, because a framework may answer them in a way that the run cannot see.
 
 // abortText is the text of http.ErrAbortHandler. Each process has its own copy of that variable.
 const abortText = "net/http: abort Handler"
@@ -18,7 +21,7 @@ const abortText = "net/http: abort Handler"
 // recovered is called when a goroutine recovers a panic. It reports whether the goroutine's next status matters.
 func (r *Runtime) recovered(goroutine uint64, v any) (isSuspect bool) {
 	p := Current()
-	if p == nil || r.JudgesHandlers == nil || r.options.legacy || !r.JudgesHandlers(p.node) {
+	if p == nil || r.JudgesHandlers == nil || !r.JudgesHandlers(p.node) {
 		return false
 	}
 	_, isRuntimeError := v.(runtime.Error)
@@ -27,32 +30,55 @@ func (r *Runtime) recovered(goroutine uint64, v any) (isSuspect bool) {
 	losesStack := isRuntimeError && strings.HasPrefix(by.Function, "net/http.(*timeoutHandler).")
 	switch {
 	case isHTTPServer(by.Function) || losesStack:
-		r.failHandler(p, handlerPanic{text(v), stackOfPanic()}, "the server has recovered it")
+		r.failHandler(p, handlerPanic{message: text(v), stack: stackOfPanic()}, "the server has recovered it")
 	case isRuntimeError && UnderTest(by): // package fmt expects nil receivers to panic
 		if r.suspects == nil {
 			r.suspects = map[uint64]handlerPanic{}
 		}
-		r.suspects[goroutine] = handlerPanic{text(v), stackOfPanic()}
+		r.suspects[goroutine] = handlerPanic{message: text(v), stack: stackOfPanic(), event: r.sim.Event()}
+		r.warnOfPanic(p, text(v), by.Function)
 		return true
 	}
 	return false
 }
 
 // handlerPanic is a panic that was recovered.
-type handlerPanic struct{ message, stack string }
+type handlerPanic struct {
+	message, stack string
+	event          uint64 // of its recovery
+}
+
+// warnOfPanic notes a panic that fails no run, unless it is deliberate.
+func (r *Runtime) warnOfPanic(p *Process, message, recoverer string) {
+	w := Warning{Text: p.node.Name() + " has recovered a panic in " + recoverer + ": " + message}
+	if !r.isDeliberate(p, message) && !slices.Contains(r.recoveries, w) {
+		r.recoveries = append(r.recoveries, w)
+	}
+}
+
+func (r *Runtime) isDeliberate(p *Process, message string) bool {
+	return message == abortText || r.FailStop != nil && r.FailStop(p.node, message)
+}
 
 // answered is called with the first status after a goroutine has recovered a runtime error.
 func (r *Runtime) answered(goroutine uint64, status int) {
-	const internalServerError = 500
-	if status == internalServerError {
-		r.failHandler(Current(), r.suspects[goroutine], "the program has recovered it and answered 500")
+	const leastServerError = 500
+	suspect := r.suspects[goroutine]
+	// A goroutine that has gone back to work may have met another error since.
+	isForPanic := suspect.event == r.sim.Event() || strings.Contains(string(debug.Stack()), "\npanic(")
+	if status >= leastServerError && isForPanic {
+		r.failHandler(Current(), suspect, "the program has recovered it and answered "+strconv.Itoa(status))
 	}
 	delete(r.suspects, goroutine)
 }
 
 // failHandler fails the run and does not return, unless the panic is deliberate.
 func (r *Runtime) failHandler(p *Process, h handlerPanic, recovery string) {
-	if h.message == abortText || r.FailStop != nil && r.FailStop(p.node, h.message) {
+	if r.options.legacy { // an old pin must go on to its own failure
+		r.warnOfPanic(p, h.message, "an HTTP handler")
+		return
+	}
+	if r.isDeliberate(p, h.message) {
 		return
 	}
 	r.sim.Fail(kernel.Failure{

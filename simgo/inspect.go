@@ -17,7 +17,7 @@ type Warning struct {
 }
 
 // Warnings returns what [Runtime.Inspect] has found, and what was found when programs exited.
-func (r *Runtime) Warnings() []Warning { return r.warnings }
+func (r *Runtime) Warnings() []Warning { return slices.Concat(r.warnings, r.recoveries) }
 
 // Inspect fails the run if goroutines are deadlocked or in an endless loop, or if a main goroutine
 // that [Runtime.MustFinish] names can never continue. Other goroutines that can never continue are

@@ -102,6 +102,7 @@ type Runtime struct {
 	lookups       []fact.Lookup           // see Process.NoteNotFound
 	exits         []Exit
 	warnings      []Warning
+	recoveries    []Warning // of panics
 	memoryUse     memoryUse
 	newTimers     bool             // see UsedNewTimers
 	naps          uint64           // of busy goroutines
