@@ -50,7 +50,7 @@ func simPortOf(to syscall.Sockaddr) int {
 func simIsFenced(list string, fd, port int) bool {
 	if list == "all" { // programs connect a UDP socket only to learn their own address
 		kind, _ := syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_TYPE)
-		return port != 0 && kind != syscall.SOCK_DGRAM
+		return kind != syscall.SOCK_DGRAM
 	}
 	for list != "" {
 		if listed, _, _ := dtoi(list); listed == port {
