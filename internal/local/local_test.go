@@ -16,9 +16,10 @@ func TestLayoutsOfMigrations(t *testing.T) {
 			"beforeMigrate.sql V1__a.sql V1.1__b.sql V1_2__c.sql later/V1.10__d.sql V2__e.sql R__views.sql afterMigrate.sql",
 			"U1__a.sql afterClean.sql",
 		},
-		"baseline": {"B2__all.sql V3__c.sql", "B1__all.sql V1__a.sql V2__b.sql"},
-		"vendors":  {"V1__a.sql", "mysql/V1__a.sql mysql/V2__b.sql"},
-		"Prisma":   {"0_init/migration.sql 20260101_b/migration.sql", "0_init/down.sql migration_lock.toml"},
+		"inner words": {"1.do.a.sql 2_up_b.sql 3_undo_rename.sql", "1.undo.a.sql 2_down_b.sql"},
+		"baseline":    {"B2__all.sql V3__c.sql", "B1__all.sql V1__a.sql V2__b.sql"},
+		"vendors":     {"V1__a.sql", "mysql/V1__a.sql mysql/V2__b.sql"},
+		"Prisma":      {"0_init/migration.sql 20260101_b/migration.sql", "0_init/down.sql migration_lock.toml"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			files, dir := fstest.MapFS{}, t.TempDir()
@@ -42,6 +43,18 @@ func TestLayoutsOfMigrations(t *testing.T) {
 				t.Errorf("applies %v and leaves out %v, want %+v", applied, leftOut, layout)
 			}
 		})
+	}
+}
+
+func TestDownSections(t *testing.T) {
+	for _, script := range []string{
+		"-- +migrate Down\nDROP;\n-- +migrate Up\nCREATE;",
+		"-- Up Migration\nCREATE;\n-- Down Migration\nDROP;",
+		"CREATE;\n-- //@UNDO\nDROP;",
+	} {
+		if up := upSection(script); !strings.Contains(up, "CREATE") || strings.Contains(up, "DROP") {
+			t.Errorf("the up section of %q is %q", script, up)
+		}
 	}
 }
 

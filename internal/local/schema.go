@@ -27,12 +27,13 @@ type Migration struct {
 }
 
 var (
-	upMarker   = regexp.MustCompile(`(?im)^\s*--\s*(\+goose\s+up|\+migrate\s+up|migrate:up)\b`)
-	downMarker = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+down|\+migrate\s+down|migrate:down)\b|---- create above / drop below ----)`)
+	upMarker   = regexp.MustCompile(`(?im)^\s*--\s*(\+goose\s+up|\+migrate\s+up|migrate:up|up migration[ \t\r]*$)`)
+	downMarker = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+down|\+migrate\s+down|migrate:down|//\s*@UNDO)\b|` +
+		`--\s*down migration[ \t\r]*$|---- create above / drop below ----)`)
 
 	// downName matches what is certainly a down migration, and downSuffix what may also be 7_cool_down.sql.
-	downName   = regexp.MustCompile(`(?i)(^|\.)(down|undo|rollback)\.sql$|^(?-i:U)\d[\d._]*__`)
-	downSuffix = regexp.MustCompile(`(?i)[_-](down|undo|rollback)\.sql$`)
+	downName   = regexp.MustCompile(`(?i)(^|\.)(down|undo|rollback)\.|^(?-i:U)\d[\d._]*__`)
+	downSuffix = regexp.MustCompile(`(?i)[_-](down|undo|rollback)\.sql$|^(\d+[_-])(down|undo)[_-].*`)
 	removes    = regexp.MustCompile(`(?i)\b(DROP|DELETE\s+FROM|TRUNCATE)\b`)
 
 	// ownFolder matches the migrations of Prisma, Diesel and Hasura, which each have a folder.
@@ -60,7 +61,7 @@ func ReadSchema(root string) (*Schema, error) {
 		if err != nil {
 			return nil, err
 		}
-		m.SQL = downMarker.Split(strings.TrimPrefix(string(text), "\ufeff"), 2)[0]
+		m.SQL = upSection(strings.TrimPrefix(string(text), "\ufeff"))
 		if kind := m.unwantedKind(names); kind != "" {
 			s.leaveOut(name, kind)
 			continue
@@ -73,6 +74,20 @@ func ReadSchema(root string) (*Schema, error) {
 	slices.SortStableFunc(s.Migrations, func(a, b Migration) int { return cmp.Compare(a.sortKey(), b.sortKey()) })
 	s.startAtBaseline()
 	return s, s.removeRepeatedVersions()
+}
+
+// upSection returns a script without its down section. Its other lines keep their numbers.
+func upSection(sql string) string {
+	down := downMarker.FindStringIndex(sql)
+	if down == nil {
+		return sql
+	}
+	before, rest := sql[:down[0]], sql[down[0]:]
+	up := upMarker.FindStringIndex(rest)
+	if up == nil {
+		return before
+	}
+	return before + strings.Repeat("\n", strings.Count(rest[:up[0]], "\n")) + upSection(rest[up[0]:])
 }
 
 // listFiles returns the files below a directory, or a single file. Their names are relative to dir.
@@ -120,9 +135,10 @@ func (m Migration) isDown(all []string) bool {
 	if !downSuffix.MatchString(base) || flywayName.MatchString(base) || upMarker.MatchString(m.SQL) {
 		return false
 	}
-	stem := downSuffix.ReplaceAllString(m.name, "")
+	stem := downSuffix.ReplaceAllString(m.name, "$2")
 	hasUp := slices.ContainsFunc(all, func(other string) bool { return other != m.name && strings.HasPrefix(other, stem) })
-	return hasUp || removes.MatchString(m.SQL)
+	isPrefix := downSuffix.FindStringSubmatch(base)[2] != "" // 8_undo_rename.sql is an up migration that drops
+	return hasUp || !isPrefix && removes.MatchString(m.SQL)
 }
 
 // callback returns the event of a callback of Flyway, or "".
