@@ -32,6 +32,7 @@ type fixedFile struct {
 	size     int64
 	modified time.Time
 	shown    bool // it is a file of [FS.Show], which programs can change
+	leadsOut bool // it is a link there that appears as its target, see lookShown
 
 	device   device
 	generate func(p *process) string

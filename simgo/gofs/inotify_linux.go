@@ -73,6 +73,9 @@ func masks(kind simdisk.ChangeKind, isDir bool) (ofDir, ofFile uint32) {
 }
 
 func (n *inotify) changed(c simdisk.Change) {
+	if c.SameSize && n.process.of.Program().HasLegacyRules() { // old pins have no such event
+		return
+	}
 	ofDir, ofFile := masks(c.Kind, c.IsDir)
 	named := event{mask: ofDir, name: c.Name}
 	if c.Kind == simdisk.MovedFrom {

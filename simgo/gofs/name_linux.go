@@ -169,6 +169,9 @@ func (c call) unlink() (int, syscall.Errno) {
 	switch {
 	case errno != 0:
 		return 0, errno
+	case x.fixed != nil && x.fixed.leadsOut && !removesDir && !x.slash:
+		c.hide(x.fixed.path, fs.ModeSymlink)
+		return 0, 0
 	case x.info.IsDir() && !removesDir:
 		return 0, syscall.EISDIR
 	case !x.info.IsDir() && removesDir:
@@ -181,8 +184,10 @@ func (c call) unlink() (int, syscall.Errno) {
 		return 0, syscall.EBUSY
 	case x.isReadOnly():
 		return 0, syscall.EROFS
+	case removesDir && c.hasShownEntries(absolute(x.at)):
+		return 0, syscall.ENOTEMPTY
 	}
-	if errno := c.copyUpTree(absolute(x.at)); errno != 0 {
+	if errno := c.copyUp(absolute(x.at)); errno != 0 {
 		return 0, errno
 	}
 	return c.run(simdisk.Op{Kind: simdisk.Remove, Path: x.at})

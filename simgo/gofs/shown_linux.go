@@ -16,7 +16,7 @@ import (
 
 // The files of FS.Show are the lower layer of an overlay, and the disk is the upper layer. A program reads a real file
 // in place. Before it changes that file in any way, the file is copied up to the disk, and the real file is hidden from
-// then on. A directory is copied without its entries, unless it is about to lose its name.
+// then on. A directory is copied without its entries, unless it is renamed.
 
 // nodePath is an absolute path on a node.
 type nodePath struct {
@@ -49,7 +49,8 @@ func (p *process) lookShown(name string) *fixedFile {
 	if err != nil {
 		return nil
 	}
-	if info.Mode().Type() == fs.ModeSymlink {
+	isLink := info.Mode().Type() == fs.ModeSymlink
+	if isLink {
 		link := &fixedFile{path: name, mode: info.Mode(), size: info.Size(), modified: info.ModTime(), shown: true}
 		link.target, _ = os.Readlink(name)
 		if info, err = os.Stat(name); err != nil || p.showsAt(link.absoluteTarget(), info) {
@@ -58,7 +59,7 @@ func (p *process) lookShown(name string) *fixedFile {
 	}
 	f := machineFile(name, info)
 	if f != nil {
-		f.shown = true
+		f.shown, f.leadsOut = true, isLink
 	}
 	return f
 }
@@ -140,11 +141,22 @@ func (p *process) copyUp(name string) syscall.Errno {
 		content = f.content
 	}
 	p.volume.PreinstallCopy(name[1:], f, inodeOf(f), content)
+	p.hide(name, f.mode)
+	return p.reopen(name)
+}
+
+// hide hides the real file at a path. The entries of a directory stay visible.
+func (p *process) hide(name string, mode fs.FileMode) {
 	if p.copied == nil {
 		p.copied = map[nodePath]fs.FileMode{}
 	}
-	p.copied[nodePath{p.of.Node, strings.Clone(name)}] = f.mode
-	return p.reopen(name)
+	p.copied[nodePath{p.of.Node, strings.Clone(name)}] = mode
+}
+
+// hasShownEntries reports whether a directory has entries that are not on the disk.
+func (p *process) hasShownEntries(dir string) bool {
+	isShown := func(entry string) bool { return p.lookShown(path.Join(dir, entry)) != nil }
+	return p.shows(dir) && slices.ContainsFunc(machineNames(dir), isShown)
 }
 
 // reopen leads the descriptors of a shown file, and the working directory, to its copy.
