@@ -69,11 +69,11 @@ func (p pinner) checkCallSite(before, today *workspace.Workspace, module string)
 	if err := useLibrary(module, before); err != nil {
 		return err
 	}
-	printed, err := p.pin(module, goTest)
+	printed, err := p.pin(module, goTest, "FAULTLINE_SITES=all")
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(mustContain("the baseline's failure", printed, "/site"), useLibrary(module, today)); err != nil {
+	if err := errors.Join(mustContain("the baseline's failure", printed, "/call_sites"), useLibrary(module, today)); err != nil {
 		return err
 	}
 	return pinFails(module, goTest)
@@ -92,9 +92,9 @@ func useLibrary(module string, w *workspace.Workspace) error {
 }
 
 // pin runs a failing test of the baseline, opens its artifact with today's command, and pins it. It returns the test's output.
-func (p pinner) pin(dir string, test []string) (string, error) {
+func (p pinner) pin(dir string, test []string, settings ...string) (string, error) {
 	env := []string{"GOWORK=off", "FAULTLINE_ARTIFACTS=" + p.artifacts}
-	printed, _ := command(dir, env, test[0], test[1:]...).CombinedOutput() // the test fails
+	printed, _ := command(dir, slices.Concat(env, settings), test[0], test[1:]...).CombinedOutput() // the test fails
 	artifact := regexp.MustCompile(`artifact: +(\S+)`).FindStringSubmatch(string(printed))
 	if artifact == nil {
 		return "", fmt.Errorf("%s has left no artifact:\n%s", strings.Join(test, " "), printed)

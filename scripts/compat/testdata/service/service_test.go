@@ -9,7 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// Only a fault between the two writes leaves half a record, and random faults rarely hit that moment.
+// Only a fault between the two writes leaves half a record.
 func TestRecordIsWhole(t *testing.T) {
 	faultline.Run(t, faultline.Options{Duration: 10 * time.Second}, func(w *faultline.World) {
 		w.GoServer("journal", func(*faultline.Node) {
