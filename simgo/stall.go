@@ -21,8 +21,9 @@ var dueTimers func(process uint32, monotonic int64, visit func(pc uintptr))
 
 // Overtaker is a timer, a ticker or a sleep that has fired while a goroutine was stalled.
 type Overtaker struct {
-	At     string // where it was set, such as store.go:139
-	InCode bool   // that place is in the user's own modules, and in no test file
+	At      string // where it was set, such as store.go:139
+	InCode  bool   // that place is in the user's own modules, and in no test file
+	Repeats bool   // a timer from that place has fired before
 }
 
 // stallLog is what a run knows about its stalls.
@@ -82,7 +83,9 @@ func (p *Process) noteOvertakers(due int64) {
 	dueTimers(p.number, due, func(pc uintptr) {
 		if lines := linesOf([]uintptr{pc}, 1, UnderTest); len(lines) > 0 {
 			timer := Overtaker{At: lines[0].String(), InCode: slices.Equal(lines, linesOf([]uintptr{pc}, 1, isCode))}
-			log.overtakers = append(slices.DeleteFunc(log.overtakers, func(o Overtaker) bool { return o == timer }), timer)
+			isSame := func(o Overtaker) bool { return o.At == timer.At }
+			timer.Repeats = slices.ContainsFunc(log.overtakers, isSame)
+			log.overtakers = append(slices.DeleteFunc(log.overtakers, isSame), timer)
 		}
 	})
 }

@@ -18,6 +18,8 @@ func TestWarningsHideNoRace(t *testing.T) {
 		"TestRaceWithNetwork":      order,
 		"TestPanicAfterSleep":      order,
 		"TestRaceBehindShortSleep": order,
+		"TestRaceAtFragileCheck":   order,
+		"TestRaceWhilePolling":     order,
 		"TestLostWakeUp":           "deadlock",
 		"TestLockIsNeverReleased":  "deadlock",
 	}
@@ -58,5 +60,16 @@ func TestEntriesOutliveACorrectedClass(t *testing.T) {
 		"TestLeftBehindALock | leak |", "TestLeftBehindALock | deadlock |")
 	if result, out := run(t, dir, tests); result.Failed || len(result.Stale) > 0 {
 		t.Errorf("entries with the former classes are red, or stale (%v):\n%s", result.Stale, out)
+	}
+}
+
+func TestNewTimingEntryHidesNoRace(t *testing.T) {
+	dir := quickModule(t, "timing")
+	const racy, sound = "return pending + m.total.Load()", "return max(pending, 1)"
+	edit(t, filepath.Join(dir, "code.go"), racy, sound)
+	run(t, dir, "-run=TestRaceAtFragileCheck", "--accept")
+	edit(t, filepath.Join(dir, "code.go"), sound, racy)
+	if result, out := run(t, dir, "-run=TestRaceAtFragileCheck"); classes(result)["TestRaceAtFragileCheck"] != string(protocol.Order) {
+		t.Errorf("got %v, want only the new race\n%s", classes(result), out)
 	}
 }

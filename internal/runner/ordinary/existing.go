@@ -98,6 +98,7 @@ func newExistingTest(
 	e.Plan.Shares, e.Plan.Rounds, e.Plan.Accepting = search.Shares, s.Count, s.Accept
 	hasEntries := slices.ContainsFunc(search.Excuses, func(e protocol.Excuse) bool { return e.Entry != "" })
 	e.Plan.ExactClass = hasEntries || s.Accept || s.Since != "" || s.WarnOnTiming
+	e.Plan.Known.ChecksStalls = e.Plan.ExactClass
 	e.Plan.Told, e.Plan.WarnOnTiming = search.Told, s.WarnOnTiming
 	e.Plan.Tell = func(f protocol.Failure) {
 		f.Test, f.WithSiblings = search.Test, result.WithSiblings

@@ -16,10 +16,9 @@ const differs = "the simulation differs from the real machine, where the test pa
 
 // failsAlone reports whether a node has a failure that a run on the real machine would have to show too.
 func (n *node) failsAlone() bool {
-	has := func(class protocol.Class) bool {
-		return slices.ContainsFunc(n.result.Findings, func(f protocol.Finding) bool { return f.Class == class })
-	}
-	return has(protocol.Alone) && !has(protocol.DataRace) && !n.result.FailsLate
+	isAlone := func(f protocol.Finding) bool { return f.Class == protocol.Alone }
+	hasBug := slices.ContainsFunc(n.result.Findings, protocol.Finding.IsLikelyBug)
+	return slices.ContainsFunc(n.result.Findings, isAlone) && !hasBug && !n.result.FailsLate
 }
 
 // checkAlone checks a node and the nodes below it on the real machine. It reports whether it has set any aside.
@@ -48,6 +47,10 @@ func (c *coordinator) passesAlone(function, n *node) bool {
 		return false
 	}
 	result := &n.result
+	if r.byName[n.name()].Status == protocol.Skipped {
+		const skips = "the simulation differs from the real machine, where the test skips itself; in the simulation it fails: "
+		result.Warnings = append(result.Warnings, skips+result.Findings[0].Headline)
+	}
 	result.Status, result.NotSimulated, result.Failure = protocol.Skipped, differs, result.Findings[0].Headline
 	result.Findings, result.Schedules, result.Cut, n.notes = nil, nil, false, ""
 	c.judgeNatively(n, slices.DeleteFunc(r.tests, func(t *nativeTest) bool { return !testpattern.Contains(n.name(), t.Name) }))

@@ -18,7 +18,7 @@ import (
 // FindingOf describes a failure for the summary and for the file of accepted failures.
 func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 	s := signatureOf(f)
-	s.frequency = v.frequency
+	s.frequency, s.isFragile = v.frequency, v.Class == protocol.Timing
 	_, cause, _ := strings.Cut(s.brief, separator)
 	if strings.HasPrefix(f.Message, failure.NoMessage) || f.Kind == failure.KindLimit {
 		_, cause, _ = strings.Cut(s.whole, separator)

@@ -19,6 +19,10 @@ import (
 // An excuse covers a failure only in its own class. So when a failure first occurs in some kind of run, more runs
 // find out which classes it can have. Later runs of that kind recognize the failure, and go on past it.
 type Known struct {
+	// ChecksStalls says that timing failures do not fail the test, so they must not hide a race that fails the same check.
+	ChecksStalls  bool
+	checkedStalls map[uint64]bool // by what they are about
+
 	excuses []protocol.Excuse
 	wanted  *protocol.Failure // if set, all other failures are known
 	met     []protocol.Excused
@@ -37,7 +41,7 @@ type occurrence struct {
 
 // Add makes a failure known.
 func (k *Known) Add(e protocol.Excuse) {
-	k.excuses = append(k.excuses, e)
+	k.excuses, k.checkedStalls = append(k.excuses, e), nil
 	maps.DeleteFunc(k.covered, func(_ occurrence, covered bool) bool { return !covered })
 }
 
@@ -104,6 +108,10 @@ func (k *Known) Filter(execute run.Executor) run.Executor {
 		}
 		for k.random = c.Seed != 0; ; c.Silent = true {
 			x := try(c)
+			if abandoned == nil && k.doubts(c, x) {
+				c = recording(c)
+				continue
+			}
 			if x.Failure == nil || abandoned != nil {
 				return x
 			}
@@ -124,6 +132,29 @@ func (k *Known) Filter(execute run.Executor) run.Executor {
 			}
 		}
 	}
+}
+
+// mostCheckedStalls limits the stalls of a test that are judged anew, because each takes about a dozen runs.
+const mostCheckedStalls = 50
+
+// doubts reports whether an enumerated run must be repeated, because a stall at a new place has caused a failure that is
+// known only as a timing failure. It forgets the earlier judgment then.
+func (k *Known) doubts(c run.Config, x *run.Result) bool {
+	hasFailed := x.Failure != nil || x.System.Tally.FailedCheck
+	if !k.ChecksStalls || c.Alternatives == nil || c.Replay == nil || !hasFailed || len(k.checkedStalls) == mostCheckedStalls {
+		return false
+	}
+	choices := recording(c).Replay.Choices
+	i := slices.IndexFunc(choices, simgo.IsStall)
+	if i < 0 || k.checkedStalls[choices[i].Of] || !slices.ContainsFunc(k.excuses, isOnlyForTiming) {
+		return false
+	}
+	if k.checkedStalls == nil {
+		k.checkedStalls = map[uint64]bool{}
+	}
+	k.checkedStalls[choices[i].Of] = true
+	maps.DeleteFunc(k.covered, func(o occurrence, _ bool) bool { return o.stalled && !o.random })
+	return true
 }
 
 // mayHideAnother reports whether a run can go on after a failure.

@@ -13,7 +13,7 @@ import (
 
 // signature identifies a failure among those of a test function, also after unrelated edits. Its text has these fields:
 //
-//	CHECK | SITE | source of the places... | reason | source of the calls... | frequency | @marks
+//	CHECK | SITE | source of the places... | reason | source of the calls... | frequency or "fragile" | @marks
 //
 // A brief signature ends after the places. Version 1 of the file of accepted failures has only brief signatures.
 // A whole signature begins with the subtest that was running, if its check does not name that subtest.
@@ -21,12 +21,14 @@ type signature struct {
 	brief     string
 	whole     string // without the last two fields
 	frequency frequency
+	isFragile bool // its class is timing, and races were told apart from that class
 	marks     []string
 }
 
 const (
-	separator  = " | "
-	marksField = separator + "@"
+	separator    = " | "
+	marksField   = separator + "@"
+	fragileField = separator + "fragile"
 )
 
 var frequencyFields = [...]string{byDefault: separator + "in the default order", always: separator + "in every schedule"}
@@ -79,6 +81,9 @@ func stableSite(f *kernel.Failure) string {
 }
 
 func (s signature) String() string {
+	if s.isFragile {
+		return s.whole + fragileField + marksField + strings.Join(s.marks, " ")
+	}
 	return s.whole + frequencyFields[s.frequency] + marksField + strings.Join(s.marks, " ")
 }
 
@@ -90,8 +95,9 @@ func parseSignature(text string) signature {
 		return signature{brief: text}
 	}
 	s := signature{marks: strings.Fields(text[at+len(marksField):])}
+	text, s.isFragile = strings.CutSuffix(text[:at], fragileField)
 	for i, field := range frequencyFields {
-		if whole, ok := strings.CutSuffix(text[:at], field); ok {
+		if whole, ok := strings.CutSuffix(text, field); ok {
 			s.whole, s.frequency = whole, frequency(i)
 		}
 	}
@@ -127,7 +133,12 @@ func Covers(e protocol.Excuse, found protocol.Finding) bool {
 
 // hasClassOf reports whether an excuse has the class of a failure. An entry may be older than a correction of that class.
 func hasClassOf(e protocol.Excuse, class, former protocol.Class) bool {
-	return e.Class == class || e.Class == former && e.Entry != ""
+	return e.Class == class || e.Class == former && e.Entry != "" && !isOnlyForTiming(e)
+}
+
+// isOnlyForTiming reports whether an excuse is for a fragile test, and so must not cover a race that fails the same check.
+func isOnlyForTiming(e protocol.Excuse) bool {
+	return e.Class == protocol.Timing && parseSignature(e.Signature).isFragile
 }
 
 // coveredFrequency returns how often the failure of an excuse may occur. A brief signature does not say. Most leaks occur

@@ -1,6 +1,7 @@
 package triage
 
 import (
+	"cmp"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -20,7 +21,7 @@ func classifyStalls(try Try, x *run.Result, f *kernel.Failure, short *fault.Sche
 	v := timing(delaysOf(x.System, short))
 	seen := try(run.Config{Seed: short.Seed, Replay: short, Level: kernel.LevelFull, Silent: true}).System
 	if seen == nil {
-		return v
+		return Verdict{Class: protocol.Unclassified}
 	}
 	timer := decisiveTimer(seen.Overtakers)
 	race := Verdict{Class: protocol.Order, Delay: v.Delay, former: protocol.Timing, stuck: seen.Tally.Stuck}
@@ -48,14 +49,21 @@ func failsWithStoppedClocks(try Try, s *fault.Schedule) bool {
 }
 
 // decisiveTimer returns the last timer that a test or a dependency has set, or else the last timer of the code. The
-// code's tickers also fire during a stall that only outlasts the test's sleep. The result is zero without any timer.
-func decisiveTimer(overtakers []simgo.Overtaker) (decisive simgo.Overtaker) {
+// code's tickers also fire during a stall that only outlasts the test's sleep. A timer of the test that has fired again and
+// again only polls, so it counts least. The result is zero without any timer.
+func decisiveTimer(overtakers []simgo.Overtaker) simgo.Overtaker {
+	var ofTest, ofCode, polling simgo.Overtaker
 	for _, timer := range overtakers {
-		if !timer.InCode || decisive.InCode || decisive.At == "" {
-			decisive = timer
+		switch {
+		case timer.InCode:
+			ofCode = timer
+		case timer.Repeats:
+			polling = timer
+		default:
+			ofTest = timer
 		}
 	}
-	return decisive
+	return cmp.Or(ofTest, ofCode, polling)
 }
 
 // stallsInCode reports whether a schedule holds up a goroutine outside of the test's files. Otherwise the test itself is late.

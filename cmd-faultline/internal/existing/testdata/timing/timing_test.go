@@ -124,3 +124,27 @@ func TestRaceBehindShortSleep(t *testing.T) {
 		t.Error("the sum is too large")
 	}
 }
+
+// Whichever end the search begins at, a short sleep fails the check before the race does.
+func TestRaceAtFragileCheck(t *testing.T) {
+	isQuick := func() bool {
+		var done atomic.Bool
+		go func() { done.Store(true) }()
+		time.Sleep(time.Millisecond)
+		return done.Load()
+	}
+	if !isQuick() || newMeter().sum() != 1 || !isQuick() {
+		t.Error("something is wrong")
+	}
+}
+
+func TestRaceWhilePolling(t *testing.T) {
+	var sum atomic.Int64
+	go func() { sum.Store(10 + newMeter().sum()) }()
+	for sum.Load() == 0 {
+		time.Sleep(time.Millisecond)
+	}
+	if sum.Load() != 11 {
+		t.Error("the sum is off")
+	}
+}
