@@ -66,6 +66,7 @@ type Suite struct {
 	FixedStart bool
 
 	Command []string // what replays a test, up to its -run and -skip flags
+	Build   []string // the flags of go test that change which code is built
 	Args    []string // -args and what follows it
 	Work    string   // GOWORK as the user had set it
 

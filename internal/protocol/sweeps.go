@@ -38,3 +38,13 @@ func ReportSweep(pkg string, f *SweepFailures) error {
 	}
 	return AppendLine(file, Report{Package: pkg, Sweep: f})
 }
+
+// NeedsCommands says that a test runs main packages, which the binary of faultline test lacks. The body is its name.
+const NeedsCommands MessageKind = "needs-commands"
+
+// AskForCommands sends that message if faultline test has started this process.
+func AskForCommands(test string) {
+	if os.Getenv(sweepsVariable) != "" {
+		Send(os.Stdout, NeedsCommands, test)
+	}
+}

@@ -1,6 +1,7 @@
 package testbinary
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -56,6 +57,7 @@ type Rerun struct {
 	// Child says that it works for this process: it shares its [Starter], and it can name the variables that it reads.
 	Child bool
 
+	Binary string   // another build of these tests that runs in place of this binary; may be empty
 	Stdin  *os.File // may be nil
 	Inputs string   // the file in which it lists what it reads, see [ReadInputs]; may be empty
 }
@@ -81,7 +83,7 @@ func (r Rerun) Run(t *testing.T) (err error) {
 	if err != nil {
 		return err
 	}
-	cmd := exec.Command(self, args...)
+	cmd := exec.Command(cmp.Or(r.Binary, self), args...)
 	cmd.Dir, cmd.Env, cmd.Stdout, cmd.Stderr = startDir, r.Env, r.Output, r.Output
 	cmd.WaitDelay = 5 * time.Second // for processes that it leaves behind with the pipe
 	if r.Stdin != nil {

@@ -2,6 +2,7 @@ package existing
 
 import (
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -81,5 +82,50 @@ func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
 	t.Setenv("DEBIT", "")
 	if result, out := run(t, dir); result.Failed || len(result.Stale) == 0 {
 		t.Errorf("the entry of a fixed bug is not stale:\n%s", out)
+	}
+}
+
+// A service's test runs its main package, which only a binary of go test can build. Its gate is go test too.
+func TestAcceptedFailureOfACommand(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	const replacements = "replace {{.Path}} => {{.Dir}}"
+	modules, err := exec.Command("go", "list", "-m", "-f", replacements).Output()
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{
+		"go.mod": "module example.com/app\n\ngo 1.26.0\n" + string(modules),
+		"main.go": `package main
+
+import ("os"; "time")
+
+func main() {
+	if os.Mkdir("lock", 0o700) != nil {
+		panic("the lock is stale")
+	}
+	time.Sleep(time.Hour)
+}
+`,
+		"main_test.go": `package main
+
+import ("testing"; "github.com/hmdsefi/faultline/fault"; "github.com/hmdsefi/faultline/faultline")
+
+func TestApp(t *testing.T) {
+	faultline.Run(t, faultline.Options{Seeds: 10}, func(w *faultline.World) {
+		w.Command("app", ".")
+		w.Faults(fault.Default().Only(fault.Kill))
+	})
+}
+`})
+	t.Setenv("GOWORK", "off")
+	if out, err := exec.Command("go", "-C", dir, "mod", "tidy").CombinedOutput(); err != nil {
+		t.Fatalf("%v\n%s", err, out)
+	}
+	_, accepting := run(t, dir, "--accept")
+	out, err := exec.Command("go", "-C", dir, "test", "-v", "-vet=off").CombinedOutput()
+	if err != nil || !strings.Contains(string(out), "the lock is stale | needs kill") {
+		t.Errorf("go test does not pass over the failure (%v):\n%s\nafter\n%s", err, out, accepting)
 	}
 }

@@ -143,6 +143,7 @@ func (r *Request) suite(dir string) *protocol.Suite {
 		Schema:        r.Schema,
 		Since:         r.Since,
 		Command:       r.replayCommand(),
+		Build:         r.build(),
 		Args:          r.Args,
 		Work:          os.Getenv("GOWORK"),
 	}

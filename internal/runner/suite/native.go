@@ -44,6 +44,10 @@ func (c *coordinator) runUntilJudged(nodes []*node) {
 			batch = append(batch, n)
 		}
 		r := c.runNativeProcess(batch)
+		if batch = c.withPlainBinary(r, batch); len(batch) == 0 {
+			nodes = later
+			continue
+		}
 		hasFailedTest := slices.ContainsFunc(r.tests, (*nativeTest).hasFailed)
 		nodes = slices.Concat(c.judge(r, batch), later)
 		if hasFailedTest && !slices.ContainsFunc(batch, (*node).hasFailure) {
@@ -131,7 +135,7 @@ func (c *coordinator) runNativeProcess(nodes []*node) *nativeRun {
 		c.recordProgress(l)
 	}}
 	process := c.rerun("native", flags...)
-	process.Env, process.Output = c.nativeEnvironment(nodes), out
+	process.Env, process.Output, process.Binary = c.nativeEnvironment(nodes), out, nodes[0].binary
 	r.err = process.Run(c.t)
 	out.Flush()
 	for _, n := range nodes { // the process may have crashed
@@ -159,6 +163,8 @@ type nativeRun struct {
 	other   string      // what was printed outside of tests, such as by TestMain
 	fenced  bool        // it has ended at a dial of a server of --with
 	err     error
+
+	needCommands []string // the test functions that have lacked main packages
 }
 
 // nativeTest is a test of such a process. It stands for all rounds of -count.
@@ -174,6 +180,9 @@ func (t *nativeTest) hasFailed() bool { return t.Status == protocol.Failed }
 
 func (r *nativeRun) take(l testoutput.Line) {
 	r.fenced = r.fenced || l.Message.Kind == protocol.Fenced
+	if l.Message.Kind == protocol.NeedsCommands {
+		r.needCommands = append(r.needCommands, testpattern.Top(l.Message.Body))
+	}
 	if l.Kind == testoutput.Start && r.byName[l.Test] == nil {
 		test := &nativeTest{Subtest: protocol.Subtest{Name: l.Test}}
 		r.tests, r.byName[l.Test] = append(r.tests, test), test

@@ -25,6 +25,7 @@ type node struct {
 
 	searched chan struct{} // of a test function; is closed after all of its searches
 	native   bool          // that function, or a part of it, then runs on the real machine
+	binary   string        // in which it does; empty for this binary
 
 	searchRest func() // searches its own code after its subtests; nil if they have no searches of their own
 

@@ -1,15 +1,18 @@
 package sweep
 
 import (
+	"errors"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Runs that pass share these subtests, because go test -v prints two lines for each subtest.
@@ -222,6 +225,9 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	}
 	s.compareVersions(j, x)
 	if x.SetupErr != nil {
+		if errors.Is(x.SetupErr, simgo.ErrNotLinked) {
+			protocol.AskForCommands(s.test.Name)
+		}
 		s.skipStalePin(t, j, r, x.SetupErr)
 		s.results(t, j, &run.Result{Failure: s.summary.AddWrongSetup(j.name, j.pinned, x.SetupErr)})
 		t.Fatalf("faultline: the setup is wrong, nothing was run: %v", x.SetupErr)
