@@ -49,6 +49,9 @@ func StoryLines(steps []artifact.Step) []string {
 		if s.Note != "" && len(wrapWords(text, width, maxWrapped+1)) > maxWrapped {
 			text = strings.Replace(text, " ["+s.Note+"]", "\n["+s.Note+"]", 1) // a long text is cut, and its note is not
 		}
+		if s.Kind == artifact.StepFault {
+			text = breakBeforeEffect(text, s.Note, width)
+		}
 		for paragraph := range strings.SplitSeq(text, "\n") {
 			for _, line := range wrapWords(artifact.Visible(paragraph), width, maxWrapped) {
 				lines = append(lines, head+line)
@@ -57,6 +60,15 @@ func StoryLines(steps []artifact.Step) []string {
 		}
 	}
 	return lines
+}
+
+// breakBeforeEffect gives the effect of a fault a line of its own, if the text needs two lines anyway.
+func breakBeforeEffect(text, effect string, width int) string {
+	fault, found := strings.CutSuffix(text, " "+effect)
+	if found && columns(text) > width && max(columns(fault), columns(effect)) <= width {
+		return fault + "\n" + effect
+	}
+	return text
 }
 
 // mark returns "+" for a step that differs from the passing run, "-" for a missing step, and otherwise "".
