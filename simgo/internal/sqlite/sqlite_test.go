@@ -88,3 +88,14 @@ func TestFailingTests(t *testing.T) {
 	t.Setenv("SIMGO_ONLY_REDUCED", "1")
 	m.run(t, 1, m.faultline, test+"FailsInMemory", `the row is gone`, `inside SQLite at fail_test.go:`, `FAULTLINE_SEED=0 `)
 }
+
+func TestRefusedBuilds(t *testing.T) {
+	m := newModule(t)
+	m.run(t, 1, "go", "test ./command", `different builds of github.com/mattn/go-sqlite3`)
+	m.run(t, 0, "go", "test -count=1"+tags+"./command")
+
+	if _, err := os.Stat("/usr/include/sqlite3.h"); err != nil {
+		t.Skip("the tag libsqlite3 needs the system's SQLite:", err)
+	}
+	m.run(t, 0, m.faultline, "test -tags=libsqlite3 -run=TestBackup ./suite", `build without the tag libsqlite3`, `1 not simulated`)
+}

@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 
 	"cmd/link/internal/loader"
 	"cmd/link/internal/relink"
@@ -18,6 +19,10 @@ func (ctxt *Link) redirectSQLite() {
 	isDriver := func(h Hostobj) bool { return h.pkg == relink.Driver }
 	if !slices.ContainsFunc(hostobj, isDriver) || ctxt.LibraryByPkg[relink.Host] == nil || !ctxt.IsExternal() {
 		return
+	}
+	if slices.ContainsFunc(hostobj, func(h Hostobj) bool { return strings.HasPrefix(h.pkg, relink.Driver+"#") }) {
+		Exitf("the test and its commands have different builds of %s, and a binary has room for one SQLite; "+
+			"require the same version everywhere, and pass the commands' build tags to go test", relink.Driver)
 	}
 	objects := make([]relink.Object, len(hostobj))
 	for i, h := range hostobj {
