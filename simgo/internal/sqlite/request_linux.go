@@ -30,6 +30,7 @@ const (
 	zoneOffset    // a Unix time
 	lookUpEnv     // a name and its length, a buffer and its length
 	loadExtension // a path and its length
+	startThread   // none
 )
 
 // instructionCost is about what an instruction of SQLite's virtual machine takes on a real machine. If it took no
@@ -61,6 +62,8 @@ func (p *process) serve(r request, args *[7]uintptr) int {
 		return copy(bytesAt(args[2], args[3]), os.Getenv(string(bytesAt(args[0], args[1]))))
 	case loadExtension:
 		refuse("the SQLite extension "+string(bytesAt(args[0], args[1])), "use a build tag of the driver, or functions in Go")
+	case startThread:
+		refuse("a worker thread of SQLite", "leave out PRAGMA threads and similar settings in the test")
 	}
 	return 0
 }

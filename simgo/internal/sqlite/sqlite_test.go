@@ -79,7 +79,8 @@ func TestFailingTests(t *testing.T) {
 	const test = "test --simulated-only" + tags + "./suite -run="
 	m := newModule(t)
 	m.run(t, 1, m.faultline, test+"Fails|Needs",
-		`0 passed, 5 failed, 0 skipped, 2 not simulated`,
+		`1 passed, 5 failed, 0 skipped, 2 not simulated`,
+		`TestNeedsNoThreads: it asks for a worker thread of SQLite`,
 		`an unlucky number`, `a long month`,
 		`TestNeedsExtension: .*SQLite extension`,
 		`TestNeedsOtherC: C code of example.com/app/otherc called mkdir`)

@@ -37,5 +37,5 @@ var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
 	`_cgo\w+|_GLOBAL_OFFSET_TABLE_|__stack_chk_\w+|__assert_fail|abort|__aarch64_\w+|__cpu_\w+|__[a-z]+[sdtx][fi][23]?`,
 
 	// These only prepare or follow a function that is replaced.
-	`pthread_mutexattr_\w+|pthread_join|dlsym|dlclose`,
+	`pthread_(mutexattr|cond)_\w+|pthread_join|dlsym|dlclose`,
 }, "|") + `)$`)

@@ -20,6 +20,7 @@ enum request {
 	ZONE_OFFSET,
 	LOOK_UP_ENV,
 	LOAD_EXTENSION,
+	START_THREAD,
 };
 
 struct message {

@@ -9,6 +9,10 @@
 #define HEAP_STEP (1ul << 20) // a multiple of every page size
 #define SIZE_CLASSES 128
 
+// The driver allocates single bytes as keys of a map, and loops over that map. They lie at the start of the heap, so
+// that their addresses do not depend on other sizes, such as the length of the working directory.
+#define KEYS_SIZE (512ul << 10)
+
 // A block precedes the memory that malloc returns.
 struct block {
 	size_t size; // of that memory
@@ -18,6 +22,7 @@ struct block {
 struct heap {
 	char *start;
 	size_t used, writable;
+	size_t used_by_keys; // of the first KEYS_SIZE bytes
 	struct block *free[SIZE_CLASSES];
 };
 
@@ -31,19 +36,29 @@ static char *reserve(size_t size) {
 	return at;
 }
 
+// heap_reset makes a heap empty. Its memory must be new or discarded.
+static void heap_reset(struct heap *h) {
+	h->used = KEYS_SIZE;
+	h->used_by_keys = 0;
+	memset(h->free, 0, sizeof h->free);
+}
+
 // heap_init reports whether there is room for a heap. The lower half of its first address is always the same,
 // and the runtime hashes only that half when the driver uses a C pointer as a key. It is INT_MIN, so that a small
 // int with any padding behind it does not look like a pointer into the heap. See owner_of_call.
 static int heap_init(struct heap *h) {
 	char *at = reserve(HEAP_SIZE + (1ul << 32));
-	if (at) h->start = at + (uint32_t)(0x80000000 - (uintptr_t)at);
-	return at != NULL;
+	if (!at) return 0;
+	h->start = at + (uint32_t)(0x80000000 - (uintptr_t)at);
+	heap_reset(h);
+	return 1;
 }
 
 static int heap_contains(struct heap *h, void *p) { return (uintptr_t)p - (uintptr_t)h->start < h->used; }
 
 // size_class rounds a size up and returns its class. There are four classes for each power of two.
 static int size_class(size_t *size) {
+	if (*size == 1) return 0;
 	if (*size <= 64) {
 		*size = round_up(*size ? *size : 1, 16);
 		return *size / 16;
@@ -63,15 +78,16 @@ static void *heap_allocate(struct heap *h, size_t size) {
 		h->free[class] = b->next_free;
 		return b + 1;
 	}
-	size_t used = h->used + sizeof *b + size;
+	size_t *end = size == 1 && h->used_by_keys < KEYS_SIZE ? &h->used_by_keys : &h->used;
+	size_t used = *end + sizeof *b + round_up(size, 16);
 	if (used > h->writable) {
 		size_t writable = round_up(used, HEAP_STEP);
 		if (writable > HEAP_SIZE || mprotect(h->start, writable, PROT_READ | PROT_WRITE)) return NULL;
 		h->writable = writable;
 	}
-	b = (struct block *)(h->start + h->used);
+	b = (struct block *)(h->start + *end);
 	b->size = size;
-	h->used = used;
+	*end = used;
 	return b + 1;
 }
 
@@ -87,9 +103,3 @@ static void heap_free(struct heap *h, void *p) {
 
 // heap_discard gives the memory back to the real machine. The heap still contains its addresses.
 static void heap_discard(struct heap *h) { madvise(h->start, h->writable, MADV_DONTNEED); }
-
-// heap_reset makes a discarded heap like a new heap.
-static void heap_reset(struct heap *h) {
-	h->used = 0;
-	memset(h->free, 0, sizeof h->free);
-}

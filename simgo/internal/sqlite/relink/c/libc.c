@@ -255,9 +255,10 @@ int OUR(pthread_mutex_unlock)(union mutex *m) {
 	return 0;
 }
 
-// SQLite starts threads only to sort faster, and sorts by itself if it gets none. The real process gets none
-// either, because they would run without variables_lock.
+// SQLite starts threads only if the user asks for them. It sorts without them if it gets none.
 int OUR(pthread_create)(pthread_t *id, const pthread_attr_t *attributes, void *(*main)(void *), void *arg) {
+	if (!running) return pthread_create(id, attributes, main, arg);
+	ASK(START_THREAD, 0);
 	return EAGAIN;
 }
 
@@ -273,7 +274,7 @@ void OUR(crosscall2)(void (*fn)(void *), void *frame, int size, size_t context) 
 		leave_real_process(); // the function can wait for a node, or panic
 		crosscall2(fn, frame, size, context);
 		enter_real_process();
-	} else { // on the thread of a loaded extension
+	} else { // on a thread that C code has started
 		crosscall2(fn, frame, size, context);
 	}
 }

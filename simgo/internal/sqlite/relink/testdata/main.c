@@ -36,6 +36,10 @@ int main(void) {
 	resume(&first);
 	assert(first.request == RETURNED && first.args[0] == EIO);
 
+	// The keys of the driver have the same addresses, whatever else a process has allocated.
+	heap_allocate(&a->heap, 100);
+	assert((uint32_t)(uintptr_t)heap_allocate(&a->heap, 1) == (uint32_t)(uintptr_t)heap_allocate(&b->heap, 1));
+
 	// A process can end in a call. Its memory is freed, and is still known as foreign.
 	char *block = NULL;
 	assert(start(b, grow, &block).args[0] == 1);

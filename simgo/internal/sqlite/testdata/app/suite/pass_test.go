@@ -167,11 +167,17 @@ func TestBackup(t *testing.T) {
 
 func TestTemporaryFilesAndMaps(t *testing.T) {
 	db := openFile(t, "")
-	Must(db.Exec(`PRAGMA mmap_size=100000000; PRAGMA cache_size=5; PRAGMA temp.cache_size=5; PRAGMA threads=2;
+	Must(db.Exec(`PRAGMA mmap_size=100000000; PRAGMA cache_size=5; PRAGMA temp.cache_size=5;
 		CREATE TEMP TABLE big AS WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n+1 FROM c LIMIT 50) SELECT randomblob(3000) FROM c;
 		INSERT INTO t SELECT * FROM big; CREATE INDEX i ON t (v); VACUUM`))
 	equal(t, Rows(db), 50)
 	equal(t, Get[string](db, "PRAGMA integrity_check"), "ok")
+}
+
+// A node refuses the threads, so this test is only partly simulated.
+func TestNeedsNoThreads(t *testing.T) {
+	Must(openFile(t, "").Exec(`PRAGMA threads=2; PRAGMA cache_size=5;
+		WITH RECURSIVE c(n) AS (SELECT 1 UNION ALL SELECT n+1 FROM c LIMIT 20) SELECT randomblob(100000) FROM c ORDER BY 1`))
 }
 
 func TestFTS5(t *testing.T) {
