@@ -211,7 +211,8 @@ func (p *Set) Run(f func()) {
 	defer p.explainFailure()
 	p.Runtime.Run(f)
 	for _, pkg := range p.Runtime.CPackages() {
-		p.AddRemark(run.Remark{Text: "C code of " + pkg + " ran; its clock, its random numbers and the files that it reads are real"})
+		p.AddRemark(run.Remark{Text: "C code of " + pkg + " ran; its clock, its random numbers and the files that it reads are real, " +
+			"and its data in memory outlives kills and runs"})
 	}
 }
 

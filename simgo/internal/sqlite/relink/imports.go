@@ -17,7 +17,7 @@ var replaced = strings.Fields(`
 	getpid geteuid sysconf getenv dlopen dlerror
 	gettimeofday time localtime_r localtime nanosleep usleep
 	pthread_mutex_init pthread_mutex_destroy pthread_mutex_trylock pthread_mutex_lock pthread_mutex_unlock pthread_create
-	crosscall2 sqlite3_open_v2`)
+	crosscall2 sqlite3_open_v2 sqlite3_backup_init`)
 
 // replacement returns the function of c/libc.c that takes the place of an import.
 func replacement(name string) (ours string, ok bool) {

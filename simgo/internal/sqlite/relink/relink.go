@@ -24,7 +24,7 @@ const (
 // Source has the files of this package.
 //
 //go:embed relink.go imports.go object.go c
-var Source embed.FS
+var Source embed.FS //faultline:allow package-var go:embed needs a variable
 
 // Object is a file that the C compiler has made for a package.
 type Object struct {

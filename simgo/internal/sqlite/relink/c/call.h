@@ -126,10 +126,14 @@ static void end_process(struct message *m) {
 	pthread_rwlock_unlock(&variables_lock);
 }
 
+// native is the message of this thread's latest call in the real process. It is valid until that call calls Go.
+static __thread struct message *native;
+
 static int call_natively(struct message *m) {
 	int result = 0;
 	enter_real_process();
 	if (owner_of_call(&real_process, m->frame) == &real_process) {
+		native = m;
 		result = m->fn(m->frame);
 	} else {
 		m->request = BELONGS_TO_OTHER;

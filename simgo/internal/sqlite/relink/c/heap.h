@@ -45,7 +45,7 @@ static void heap_reset(struct heap *h) {
 
 // heap_init reports whether there is room for a heap. The lower half of its first address is always the same,
 // and the runtime hashes only that half when the driver uses a C pointer as a key. It is INT_MIN, so that a small
-// int with any padding behind it does not look like a pointer into the heap. See owner_of_call.
+// int with any padding behind it does not look like a pointer into the heap. See owner_of.
 static int heap_init(struct heap *h) {
 	char *at = reserve(HEAP_SIZE + (1ul << 32));
 	if (!at) return 0;
@@ -54,7 +54,8 @@ static int heap_init(struct heap *h) {
 	return 1;
 }
 
-static int heap_contains(struct heap *h, void *p) { return (uintptr_t)p - (uintptr_t)h->start < h->used; }
+// heap_contains also knows the addresses from before a reset.
+static int heap_contains(struct heap *h, void *p) { return (uintptr_t)p - (uintptr_t)h->start < h->writable; }
 
 // size_class rounds a size up and returns its class. There are four classes for each power of two.
 static int size_class(size_t *size) {
@@ -101,5 +102,5 @@ static void heap_free(struct heap *h, void *p) {
 	h->free[class] = b;
 }
 
-// heap_discard gives the memory back to the real machine. The heap still contains its addresses.
+// heap_discard gives the memory back to the real machine.
 static void heap_discard(struct heap *h) { madvise(h->start, h->writable, MADV_DONTNEED); }

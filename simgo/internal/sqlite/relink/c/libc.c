@@ -262,7 +262,7 @@ int OUR(pthread_create)(pthread_t *id, const pthread_attr_t *attributes, void *(
 	return EAGAIN;
 }
 
-// Two functions that are not in the C library.
+// Functions that are not in the C library.
 
 extern void crosscall2(void (*fn)(void *), void *frame, int size, size_t context);
 
@@ -293,4 +293,15 @@ int OUR(sqlite3_open_v2)(const char *name, void **db, int flags, const char *vfs
 		sqlite3_progress_handler(*db, PROGRESS_INSTRUCTIONS, report_progress, NULL);
 	}
 	return error;
+}
+
+extern void *sqlite3_backup_init(void *to, const char *to_name, void *from, const char *from_name) __attribute__((weak));
+
+// This function takes a second connection, which owner_of_call does not see.
+void *OUR(sqlite3_backup_init)(void *to, const char *to_name, void *from, const char *from_name) {
+	struct process *caller = running ? running->process : &real_process;
+	if (owner_of(caller, from) == caller) return sqlite3_backup_init(to, to_name, from, from_name);
+	if (running) ASK(BELONGS_TO_OTHER, 0); // does not return
+	native->request = BELONGS_TO_OTHER;
+	return NULL;
 }

@@ -67,22 +67,24 @@ static void leave_real_process(void) {
 	pthread_rwlock_unlock(&variables_lock);
 }
 
-// The addresses of a process stay unused until so many more processes have ended. Until then, a connection that
-// has outlived its process is recognized.
-#define QUARANTINE 16
+// The addresses of a process stay unused until so many more processes have ended. A connection that has outlived
+// its process is recognized by everybody but the process that gets those addresses.
+#define QUARANTINE 128
 
 static long ended_processes;
 
-// unused_process returns a process with an empty heap, or NULL.
-static struct process *unused_process(void) {
-	struct process *p;
-	for (p = processes; p; p = p->next) {
-		if (p->ended && ended_processes - p->ended >= QUARANTINE) {
-			heap_reset(&p->heap);
-			return p;
-		}
+// longest_ended returns the process that has ended first, or NULL.
+static struct process *longest_ended(void) {
+	struct process *first = NULL;
+	for (struct process *p = processes; p; p = p->next) {
+		if (p->ended && (!first || p->ended < first->ended)) first = p;
 	}
-	p = calloc(1, sizeof *p + DATA_SIZE + BSS_SIZE);
+	return first;
+}
+
+// add_process returns a process with new addresses, or NULL.
+static struct process *add_process(void) {
+	struct process *p = calloc(1, sizeof *p + DATA_SIZE + BSS_SIZE);
 	if (!p || !heap_init(&p->heap)) {
 		free(p);
 		return NULL;
@@ -93,8 +95,11 @@ static struct process *unused_process(void) {
 }
 
 static struct process *new_process(void) {
-	struct process *p = unused_process();
+	struct process *old = longest_ended();
+	struct process *p = old && ended_processes - old->ended >= QUARANTINE ? old : add_process();
+	if (!p) p = old; // addresses are scarce on this machine
 	if (!p) return NULL;
+	heap_reset(&p->heap);
 	p->ended = 0;
 	memcpy(p->variables, initial_variables, DATA_SIZE + BSS_SIZE);
 	return p;
@@ -106,13 +111,15 @@ static void free_process(struct process *p) {
 	p->ended = ++ended_processes;
 }
 
-// owner_of_call returns the process whose memory a call is about. SQLite's functions take their connection or
-// statement first, so it is the first word of cgo's frame.
-static struct process *owner_of_call(struct process *caller, void *frame) {
-	void *object = *(void **)frame;
-	if (heap_contains(&caller->heap, object)) return caller;
+// owner_of returns the process in whose heap an argument points, or else the caller.
+static struct process *owner_of(struct process *caller, void *argument) {
+	if ((uintptr_t)argument <= INT32_MAX || heap_contains(&caller->heap, argument)) return caller;
 	for (struct process *p = processes; p; p = p->next) {
-		if (heap_contains(&p->heap, object)) return p;
+		if (heap_contains(&p->heap, argument)) return p;
 	}
 	return caller;
 }
+
+// owner_of_call returns the process whose memory a call is about. SQLite's functions take their connection or
+// statement first, so it is the first word of cgo's frame.
+static struct process *owner_of_call(struct process *caller, void *frame) { return owner_of(caller, *(void **)frame); }

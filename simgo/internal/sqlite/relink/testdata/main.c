@@ -50,5 +50,6 @@ int main(void) {
 	// Its place is used again, with new variables.
 	for (int i = 0; i < QUARANTINE; i++) free_process(new_process());
 	assert(new_process() == b && count_in(b) == 102);
+	assert(start(a, count, &block).request == BELONGS_TO_OTHER);
 	return 0;
 }

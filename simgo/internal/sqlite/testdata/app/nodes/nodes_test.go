@@ -20,6 +20,10 @@ import (
 
 var options = faultline.Options{Seeds: 20, Duration: 3 * time.Second}
 
+func connect(name string) *sqlite3.SQLiteConn {
+	return Must(new(sqlite3.SQLiteDriver).Open(name)).(*sqlite3.SQLiteConn)
+}
+
 // writers has two nodes whose goroutines commit rows between crashes.
 func writers(settings string) func(w *faultline.World) {
 	return func(w *faultline.World) {
@@ -80,7 +84,7 @@ func TestStoryNamesTheStatement(t *testing.T) {
 // stuck kills a process while it computes, waits in a callback, waits for a mutex and waits for a lock.
 func stuck(w *faultline.World) {
 	server := w.GoServer("db", func(node *faultline.Node) {
-		c := Must(new(sqlite3.SQLiteDriver).Open("file::memory:?cache=shared")).(*sqlite3.SQLiteConn)
+		c := connect("file::memory:?cache=shared")
 		Must(c.Exec("CREATE TABLE once AS SELECT zeroblob(200000)", nil))
 		Check(c.RegisterFunc("wait", func() int { time.Sleep(time.Hour); return 0 }, false))
 		go c.Exec("SELECT wait()", nil)
@@ -159,16 +163,13 @@ func TestEachHasItsOwn(t *testing.T) {
 // A run of faultline.Test begins with a copy of the test's Go variables, but with a new SQLite.
 func TestOrdinary(t *testing.T) {
 	faultline.TestWith(t, faultline.Options{Seeds: 20}, func(t *testing.T) {
-		c := Must(new(sqlite3.SQLiteDriver).Open("file::memory:?cache=shared")).(*sqlite3.SQLiteConn)
+		c := connect("file::memory:?cache=shared")
 		Must(c.Exec("CREATE TABLE once (v)", nil))
 	})
 }
 
 func TestConnectionOfAnother(t *testing.T) {
 	faultline.ContinueSimulated(t)
-	connect := func(name string) *sqlite3.SQLiteConn {
-		return Must(new(sqlite3.SQLiteDriver).Open(name)).(*sqlite3.SQLiteConn)
-	}
 	for _, c := range []struct {
 		name, want string
 		conn       *sqlite3.SQLiteConn
@@ -188,6 +189,20 @@ func TestConnectionOfAnother(t *testing.T) {
 		}))
 		if got := fmt.Sprint(out.Failure); !strings.Contains(got, c.want) {
 			t.Errorf("a connection of %s: got %s, want %s", c.name, got, c.want)
+		}
+	}
+}
+
+func TestBackupBetweenProcesses(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	ofTest := connect(":memory:")
+	for _, backUp := range []func(*faultline.Node){
+		func(*faultline.Node) { Must(connect(":memory:").Backup("main", ofTest, "main")) },
+		func(*faultline.Node) { Must(ofTest.Backup("main", connect(":memory:"), "main")) },
+	} {
+		out := Must(faultline.Once(options, 1, func(w *faultline.World) { w.GoServer("db", backUp) }))
+		if got := fmt.Sprint(out.Failure); !strings.Contains(got, "used outside of the process that has opened it") {
+			t.Errorf("the backup is not refused: %s", got)
 		}
 	}
 }
