@@ -284,7 +284,7 @@ func TestVerdicts(t *testing.T) {
 		{"sleeps", "FAULTLINE_MAX_DELAY=9ms", `(?s)and with one stall of up to 8ms.*\nPASS`},
 		{"crowded", "FAULTLINE_SEED=0", `(?s)timing: .*the work is not done`},
 		{"crowded", "FAULTLINE_MAX_DELAY=9ms", `(?s)the default order also passes with one stall of up to 8ms.*\nPASS`},
-		{"answered", "FAULTLINE_SEED=0", `(?s)timing: .*the reader came first`},
+		{"answered", "FAULTLINE_SEED=0", `(?s)order of goroutines: .*no timer.*the reader came first`},
 		{"tied", "FAULTLINE_MAX_DELAY=0", `such as the timers at stock_test.go:\d+ and stock_test.go:\d+`},
 		{"unclosed", "", `can reach\n.*readLoop.*\n.*nobody closes the body .* at stock_test.go:\d+\n\s*\n`},
 		{"dice", "", `a double six`},
