@@ -37,7 +37,7 @@ func (d *driver) runAll() {
 			d.runShared(sitesSubtest, r.Kind, d.concludeAtSite)
 		case r.Kind == search.Race:
 			d.runShared(racesSubtest, r.Kind, d.concludeAtSite)
-		case passed && d.sharesSubtest(r): // after a failure the next seed may well fail
+		case (passed || d.hasRepeats) && d.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = d.runSeeds()
 		default:
 			passed = d.runAlone(r)
@@ -100,18 +100,22 @@ func (d *driver) runShared(name string, kind search.Kind, conclude func(*testing
 	}
 }
 
-// runSeeds runs seeds up to the first that fails, which gets a subtest of its own. It reports whether all have passed.
+// runSeeds runs seeds up to the first new failure, which gets a subtest of its own. It reports whether there was none.
 func (d *driver) runSeeds() bool {
 	d.t.Helper()
 	var failed *attempt
 	d.runShared(seedsSubtest, search.Random, func(t *testing.T, _ *search.Run, a *attempt) bool {
 		t.Helper()
-		if !a.passed() {
+		switch {
+		case a.passed():
+			d.conclude(t, a)
+		case d.isTold(a):
+			d.countRepeat(t, a)
+			d.learn(a)
+		default:
 			failed = a
-			return false
 		}
-		d.conclude(t, a)
-		return true
+		return failed == nil
 	})
 	return failed == nil || d.concludeApart(d.t, failed)
 }
@@ -143,8 +147,7 @@ func (d *driver) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
 	case a.passed():
 		d.learn(a)
 	case d.isTold(a):
-		d.summary.Found(a.run.Failure, d.causeOf(a.job), a.job.name)
-		d.results(t, a.job, a.run)
+		d.countRepeat(t, a)
 		d.learn(a)
 	default:
 		d.concludeApart(t, a)
@@ -195,6 +198,17 @@ func (s *Sweep) isTold(a *attempt) bool {
 	isRepeatable := a.run != nil && a.run.SetupErr == nil && a.run.Failure != nil && a.run.TimeoutReason == ""
 	isOwn := a.job.pinned || !s.env.OwnSeeds() || s.env.FullTrace
 	return isRepeatable && !isOwn && s.summary.Knows(a.run.Failure, s.causeOf(a.job))
+}
+
+// countRepeat counts a run whose failure is told, and returns the subtest that has told it.
+func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
+	t.Helper()
+	if !a.job.ofSites {
+		s.summary.Add(false, false, report.TotalsOf(a.run))
+	}
+	s.hasRepeats = true
+	s.results(t, a.job, a.run)
+	return s.summary.Found(a.run.Failure, s.causeOf(a.job), a.job.name)
 }
 
 // causeOf returns what tells a job's failure from other failures with its signature. A written check fails alike for
@@ -257,9 +271,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	}
 	switch {
 	case s.isTold(a):
-		s.summary.Add(false, false, report.TotalsOf(x))
-		t.Error("faultline: it is the same failure as that of " + s.summary.Found(x.Failure, s.causeOf(j), j.name))
-		s.results(t, j, x)
+		t.Error("faultline: it is the same failure as that of " + s.countRepeat(t, a))
 	case x.Failure != nil:
 		s.fail(t, j, r, x)
 	case j.resume != nil:

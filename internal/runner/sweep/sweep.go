@@ -49,11 +49,12 @@ type Sweep struct {
 	workers    *workers // nil until they pay off
 	lead       *leadRun // the first seed, once it has passed
 
-	runs      int // that drivers have made
-	summary   report.Summary
-	findings  []protocol.Finding // of an ordinary test
-	accepted  acceptedRuns
-	stalePins []string // pins that do not fit the setup any more, and why
+	runs       int // that drivers have made
+	summary    report.Summary
+	findings   []protocol.Finding // of an ordinary test
+	accepted   acceptedRuns
+	hasRepeats bool     // some failure has come up twice
+	stalePins  []string // pins that do not fit the setup any more, and why
 
 	// Each of these fields ends the sweep.
 	unavailable     *run.SkipError // why the system cannot run on this machine
