@@ -76,6 +76,10 @@
 // between them. A poll is a request that timers repeat with the same answer until the end of both runs.
 // Polls are one summary. A power loss strikes out the lost writes that were made for a client.
 //
+// The story of a scenario begins with its first fault, or with the steps that its check names. Of the customer's
+// reads it has only the last read that the failure's message names. Nothing counts as missing after the
+// passing run has sent a step that the failing run never sends.
+//
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
 // at most six faults. Otherwise the story has only the faults that hit its steps.
 //

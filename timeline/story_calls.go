@@ -28,11 +28,15 @@ func (s *story) readOperation(r *kernel.Record) {
 			s.now = thread{flow: &flow{operation: true, served: true, began: artifact.Duration(r.Time)}}
 		}
 		s.now.flow.about = s.now.flow.about || slices.Contains(s.about, id)
+		s.now.flow.function = get(r, "function")
 		c := &call{id: id}
 		if !isNil(r, "input") {
 			c.input = get(r, "input")
 		}
 		c.name = get(r, "function") + "(" + c.input + ")"
+		if strings.Contains(s.now.flow.function, " /") { // a request is no function
+			c.name = strings.TrimSuffix(c.name, "()")
+		}
 		c.entry = s.add(r, artifact.StepAction, primary, "calls "+c.name)
 		c.invokes = true
 		n.calls = append(n.calls[max(len(n.calls)-maxPending, 0):], c)

@@ -115,9 +115,10 @@ func (s *story) compare() {
 			cmp.Or(e.response, e).note("without " + s.without + ": " + other.outcome())
 		}
 	}
+	until := s.comparableUntil()
 	passing = slices.DeleteFunc(passing, func(e *entry) bool {
 		interrupted := removed != nil && e.flow.began <= removed.Time
-		return isBeforeFault(e) || e.began > s.end() || e.followsFromRequest() && !interrupted
+		return isBeforeFault(e) || e.began > until || e.followsFromRequest() && !interrupted
 	})
 	s.missing = append(s.nextSteps(passing, removed), s.absentSteps(failing, passing)...)
 	for _, e := range s.missing {

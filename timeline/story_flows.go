@@ -11,16 +11,19 @@ import (
 
 // flow is the work that one operation, request, timer, fault or boot leads to, on all nodes.
 type flow struct {
-	timed     bool // a timer of a server began it
-	boot      int  // number of the boot that began it
-	operation bool // a client recorded it as an operation
-	served    bool // it began with an operation, or a client's request
-	failed    bool // its operation has failed, or has no result
-	answered  bool // its client has got the result, or has given up
-	about     bool // the failure's message is about its operation
+	timed      bool // a timer of a server began it
+	boot       int  // number of the boot that began it
+	operation  bool // a client recorded it as an operation
+	served     bool // it began with an operation, or a client's request
+	failed     bool // its operation has failed, or has no result
+	answered   bool // its client has got the result, or has given up
+	failsAgain bool // its operation is a further retry in a scenario, and fails too
+	about      bool // the failure's message is about its operation
 
-	began artifact.Duration // of a flow that is served
-	read  []use             // files that it has opened or read
+	function string            // of its operation
+	look     string            // the name of its read, see story.readLook
+	began    artifact.Duration // of a flow that is served
+	read     []use             // files that it has opened or read
 }
 
 // thread says what an event continues.

@@ -106,6 +106,9 @@ type story struct {
 	failing  *flow // in which the run failed
 	rivals   []*entry
 
+	looks      []*flow           // only a scenario has any
+	preparedAt artifact.Duration // see story.isAside
+
 	traffic
 	databases
 	comparison
@@ -180,6 +183,7 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *stor
 	s.finishStatements()
 	s.nameLostFiles()
 	s.finishFaults()
+	s.dropLooks()
 	slices.SortStableFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
 	for _, d := range o.Decisions {
 		s.insert(&entry{Step: artifact.Step{Kind: artifact.StepFault, Time: artifact.Duration(d.Time), Text: shown(d.Text)}, role: required})
@@ -259,6 +263,8 @@ func (s *story) readRecord(r *kernel.Record) {
 		s.readLostKeys(r)
 	case r.Kind == "smtp/message":
 		s.readMail(r)
+	case r.Kind == "op/look":
+		s.readLook(r)
 	case module == "op":
 		s.readOperation(r)
 	case module == "disk":

@@ -64,7 +64,7 @@ func (s *story) choose(most int) []*entry {
 			limit = most * 2 / 3
 		}
 		for _, e := range r.offer(s) {
-			if !r.context || !s.isRoutine(e) {
+			if !s.isAside(e) && (!r.context || !s.isRoutine(e)) {
 				f.add(e, r.apart, f.lines < limit && len(f.groups)-before < r.most)
 			}
 		}

@@ -1,0 +1,92 @@
+package timeline
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// readLook begins the flow of a look: a read with which the customer of a scenario checks the state.
+func (s *story) readLook(r *kernel.Record) {
+	s.now = thread{flow: &flow{served: true, look: get(r, "read"), began: artifact.Duration(r.Time)}}
+	s.looks = append(s.looks, s.now.flow)
+}
+
+// dropLooks removes the steps of looks, because a look shows a wrong state and does not cause it. The story keeps the
+// request that has shown the failure. It keeps the server's work for that request only if the server has failed.
+func (s *story) dropLooks() {
+	if len(s.looks) == 0 {
+		return
+	}
+	isKeptWhole := true
+	if f := s.a.Report.Failure; f != nil && s.node(f.Node).client {
+		s.failing = s.witness(f.Message)
+		s.markSteps(f.Check)
+		isKeptWhole = slices.ContainsFunc(s.entries, func(e *entry) bool {
+			isRequest := e.flow == s.failing && e.Kind == artifact.StepRequest && e.role == primary && s.node(e.Node).client
+			return isRequest && (e.response == nil || strings.HasPrefix(e.response.Text, "5"))
+		})
+	}
+	s.entries = slices.DeleteFunc(s.entries, func(e *entry) bool {
+		if e.flow == nil || e.flow.look == "" || e.role == required || e.standsAlone() || e.final {
+			return false
+		}
+		return e.flow != s.failing || !isKeptWhole && !s.node(e.head().Node).client
+	})
+}
+
+// markSteps marks the steps of a scenario that a check names, each with its first retry.
+func (s *story) markSteps(check string) {
+	const toldTries = 2
+	tries := map[string]int{}
+	for _, e := range s.where(func(e *entry) bool { return e.invokes }) {
+		f := e.flow
+		tries[f.function]++
+		f.failsAgain = tries[f.function] > toldTries && f.failed
+		f.about = !f.failsAgain && strings.Contains(" "+check, " "+f.function+" ")
+		if f.about && s.preparedAt == 0 {
+			s.preparedAt = e.Time
+		}
+	}
+	if len(s.fired) > 0 {
+		s.preparedAt = min(s.preparedAt, s.fired[0].Time)
+	}
+}
+
+// isAside reports whether a step of a scenario is no news. Such a step comes before the faults and before the steps that
+// the check names, or it is part of yet another retry that fails.
+func (s *story) isAside(e *entry) bool {
+	if e.flow == nil || e.hit || e.Lost || e.undoneBy != nil {
+		return false
+	}
+	return e.Time < s.preparedAt || e.flow.failsAgain
+}
+
+// witness returns the last look of the read that the failure's message names first, or nil.
+func (s *story) witness(message string) (found *flow) {
+	first := len(message)
+	for _, f := range s.looks {
+		if i := strings.Index(message, f.look+" "); i >= 0 && i <= first {
+			found, first = f, i
+		}
+	}
+	return found
+}
+
+// comparableUntil returns up to when a step of the passing run can be missing. The customer of a scenario stops after
+// a fault. What follows from its later steps in the passing run is no loss.
+func (s *story) comparableUntil() artifact.Duration {
+	if len(s.looks) == 0 {
+		return s.end()
+	}
+	called := map[string]bool{}
+	for _, e := range s.where(func(e *entry) bool { return e.invokes }) {
+		called[e.topic] = true
+	}
+	if later := s.passing.where(func(e *entry) bool { return e.invokes && !called[e.topic] }); len(later) > 0 {
+		return min(later[0].began-1, s.end())
+	}
+	return s.end()
+}
