@@ -81,7 +81,11 @@ func (a *answer) String() string {
 }
 
 func failed(problem, detail string) *answer {
-	return &answer{problem: problem, detail: human.Shorten(strings.Join(strings.Fields(detail), " "), longestDetail)}
+	detail = strings.Join(strings.Fields(detail), " ")
+	if strings.HasSuffix(problem, detail) { // many bodies only repeat the status
+		detail = ""
+	}
+	return &answer{problem: problem, detail: human.Shorten(detail, longestDetail)}
 }
 
 // answerOf returns the answer for the results of a [Func].

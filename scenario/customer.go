@@ -64,7 +64,7 @@ func (c *customer) leave() {
 // fail fails the run. The first line of the message tells the failure from other failures of the check.
 func (c *customer) fail(check, message string) {
 	inSimulator(func() {
-		c.parts.Sim.Fail(kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message})
+		c.parts.Sim.Fail(kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message, Node: customerNode})
 	})
 	select {}
 }
@@ -137,9 +137,10 @@ func (c *customer) lookAtAnswers(doubtful []save) (seen *state.State, answers []
 		for _, s := range doubtful {
 			delete(known, s.name)
 		}
+		c.recordLook(read)
 		return read.call(known, 0, c.model.timeout())
 	}
-	seen = &state.State{Began: c.parts.Sim.Start()}
+	seen = &state.State{Began: c.parts.Sim.Start(), Values: maps.Clone(c.values)}
 	for _, read := range c.reads {
 		got := call(read)
 		if c.signsInAgain(got) {
@@ -157,6 +158,12 @@ func (c *customer) lookAtAnswers(doubtful []save) (seen *state.State, answers []
 	}
 	seen.At = seen.Began.Add(c.now())
 	return seen, answers
+}
+
+// recordLook tells the story that the next requests only check the state.
+func (c *customer) recordLook(read *action) {
+	sim, node := c.parts.Sim, c.client.Node()
+	inSimulator(func() { sim.Emit(sim.Sym("op/look")).On(node).Sym(sim.Sym("read"), sim.Sym(read.name)).Done() })
 }
 
 // poll calls try with growing pauses, until it succeeds or the time is over. It reports whether try has succeeded.

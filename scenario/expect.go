@@ -34,13 +34,20 @@ func (c *customer) diff(got *state.State, from course, wide bool) (differences [
 	return differences
 }
 
+// matches reports whether a state is the end of a course.
+func (c *customer) matches(got *state.State, end course, wide bool) (ok bool) {
+	r := c.reference(end, wide)
+	inSimulator(func() { ok = r.matches(got) })
+	return ok
+}
+
 // none is the index of no course.
 const none = -1
 
 // match returns the index of the first course that ends in a state, or none.
 func (c *customer) match(got *state.State, courses []course, wide bool) int {
 	for i, candidate := range courses {
-		if len(c.diff(got, candidate, wide)) == 0 {
+		if c.matches(got, candidate, wide) {
 			if wide {
 				c.noteExcuse(got, candidate)
 			}

@@ -132,7 +132,7 @@ func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 	repaired, got := c.await(ends...)
 	switch {
 	case repaired == none && found == none:
-		c.failHalfDone(d, first)
+		c.failHalfDone(d, first, "\nthe retry has succeeded, and then:"+listDifferences(c.diff(got, d.after, true)))
 	case repaired == none:
 		c.failUnlessKept(d, got)
 		c.fail(d.name+" can be repeated", fmt.Sprintf("%s has failed, and its retry has succeeded with a wrong result\nit got %v%s",
@@ -140,7 +140,7 @@ func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 	case found == none:
 		c.note("%s can fail half done, and a retry repairs that", d.name)
 	}
-	isSure := repaired == 0 && (d.isIdempotent || len(c.diff(first, d.after, false)) > 0)
+	isSure := repaired == 0 && (d.isIdempotent || !c.matches(first, d.after, false))
 	return ends[repaired], isSure
 }
 
@@ -176,7 +176,7 @@ func (c *customer) hasHappened(d *doubt, got *state.State) bool {
 
 // isRefusedAsRepeat reports whether a retry has failed because the step has happened, although no read shows that.
 func (c *customer) isRefusedAsRepeat(d *doubt, again *answer, got *state.State) bool {
-	return len(c.diff(got, d.after, false)) == 0 && c.reference(d.twice, false).last == again.problem
+	return c.matches(got, d.after, false) && c.reference(d.twice, false).last == again.problem
 }
 
 // afterLostAnswer deals with a step that has happened although it has failed. Later steps may need its answer.
@@ -222,8 +222,8 @@ func (c *customer) afterFailedRetries(d *doubt, again *answer, got *state.State)
 	case c.hasHappened(d, got), c.isRefusedAsRepeat(d, again, got):
 		c.forget(d, got)
 		return d.after
-	case len(c.diff(got, d.before, true)) > 0:
-		c.failHalfDone(d, got)
+	case !c.matches(got, d.before, true):
+		c.failHalfDone(d, got, fmt.Sprint("\nthe last retry got ", again))
 	case !c.reference(d.after, true).expires:
 		c.fail(d.name+" can be repeated", fmt.Sprintf("%s has failed without an effect, and fails again each time\n"+
 			"it got %v\nafter %v without faults, it still gets %v", d.name, d.refusal, c.model.patience(), again))
@@ -232,11 +232,12 @@ func (c *customer) afterFailedRetries(d *doubt, again *answer, got *state.State)
 	return d.before
 }
 
-func (c *customer) failHalfDone(d *doubt, got *state.State) {
+// failHalfDone fails the run for the state that a step has left. retry says what has come of repeating the step.
+func (c *customer) failHalfDone(d *doubt, got *state.State, retry string) {
 	c.failUnlessKept(d, got)
 	c.fail(d.name+" is whole", fmt.Sprintf("%s has failed half done, and a retry does not repair that\nit got %v%s%s",
 		d.name, d.refusal, c.compareWith(got, d.after, "a step that has happened"),
-		c.compareWith(got, d.before, "a step that has not happened")))
+		c.compareWith(got, d.before, "a step that has not happened"))+retry)
 }
 
 // failUnlessKept fails the run if a step has failed because an earlier step was lost.
@@ -253,7 +254,7 @@ func (c *customer) failUnlessKept(d *doubt, got *state.State) {
 // firstLost returns a step among the first n, if the state is exactly the state before that step. Otherwise it returns none.
 func (c *customer) firstLost(got *state.State, n int) int {
 	for i := n - 1; i >= 0; i-- {
-		if len(c.diff(got, inOrder(i), false)) == 0 && len(c.diff(got, inOrder(i+1), false)) > 0 {
+		if c.matches(got, inOrder(i), false) && !c.matches(got, inOrder(i+1), false) {
 			return i
 		}
 	}

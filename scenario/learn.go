@@ -3,7 +3,6 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,6 +13,9 @@ import (
 
 // modelRuns is how many seeds learn the model.
 const modelRuns = 4
+
+// lingering is how much later some reference runs read the state. It changes an age in seconds.
+const lingering = time.Second + 3*moment
 
 // walk is a run that sends all steps, and reads the state before the first step and after each step.
 type walk struct {
@@ -54,7 +56,7 @@ func (w *walk) settle(c *customer) {
 	}
 	c.sleepUntil(began + c.model.settle)
 	if w.glances { // so that fields such as an age differ from those of other walks
-		time.Sleep(time.Second + 3*moment)
+		time.Sleep(lingering)
 	}
 	settled, reads := c.lookAtAnswers(nil)
 	var restarted *state.State
@@ -101,7 +103,23 @@ func (r *runner) learn() error {
 		return err
 	}
 	m.pairs = m.listPairs()
-	return nil
+	return r.checkSecondReplica()
+}
+
+// checkSecondReplica sends the first step to the second replica. If that replica refused everything, no race would fail.
+func (r *runner) checkSecondReplica() error {
+	steps := r.model.scenario.steps
+	first := slices.IndexFunc(steps, func(step *Step) bool { return !step.prepares })
+	var got *answer
+	x := r.observeForModel(variation{isRecorded: true}, func(c *customer) {
+		c.sendAll(inOrder(first).steps)
+		got = c.sendWith(c.steps[first], c.values, 1)
+	})
+	if r.model.failure != "" || got.ok() {
+		return nil
+	}
+	return refusalError(&steps[first].action, got, "from the second replica, without any fault; "+
+		"correct that replica's address, and let the replicas share their sessions", x)
 }
 
 // observeForModel makes a run without faults, unless such a run has failed.
@@ -123,17 +141,15 @@ func (m *model) learnMask(plain, shifted *walk) {
 	}
 	for i, step := range m.scenario.steps {
 		for _, s := range step.saves {
-			if _, err := strconv.ParseUint(plain.answers[i].saved[s.name], 10, 64); err != nil {
-				continue
-			}
-			field := s.from[strings.LastIndex(s.from, ".")+1:]
-			var askers []string
+			id := state.Identifier{Name: s.name, Field: s.from[strings.LastIndex(s.from, ".")+1:]}
 			for n, got := range plain.reads[i+1] {
 				if slices.Contains(got.used, s.name) {
-					askers = append(askers, m.scenario.reads[n].name)
+					id.Askers = append(id.Askers, m.scenario.reads[n].name)
 				}
 			}
-			m.mask.LearnIdentifier(plain.states[i+1], field, plain.answers[i].saved[s.name], askers)
+			for n := i; n < len(m.steps); n++ {
+				m.mask.LearnIdentifier(id, plain.states[n], plain.states[n+1])
+			}
 		}
 	}
 }

@@ -66,6 +66,10 @@ type reference struct {
 	work          time.Duration
 }
 
+func (r *reference) matches(got *state.State) bool {
+	return slices.ContainsFunc(r.states, func(want *state.State) bool { return r.mask.Matches(got, want) })
+}
+
 // diff returns how a state differs from the nearest state of the reference.
 func (r *reference) diff(got *state.State) (nearest []state.Difference) {
 	for i, want := range r.states {
@@ -82,7 +86,7 @@ func (r *reference) diff(got *state.State) (nearest []state.Difference) {
 // needsHurry reports whether no run but a hurried run has a state.
 func (r *reference) needsHurry(got *state.State) bool {
 	return !slices.ContainsFunc(r.states, func(want *state.State) bool {
-		return !slices.Contains(r.hurried, want) && len(r.mask.Diff(got, want)) == 0
+		return !slices.Contains(r.hurried, want) && r.mask.Matches(got, want)
 	})
 }
 
@@ -97,7 +101,8 @@ const (
 
 // sample is one reference run of a course.
 type sample struct {
-	answers []*answer // of all its steps
+	lingers time.Duration // before its reads, so that fields such as an age differ between samples
+	answers []*answer     // of all its steps
 	states  []*state.State
 }
 
@@ -125,7 +130,7 @@ func (s *sample) play(c *customer, of course, p pace) {
 		}
 	}
 	c.remember(sides[:])
-	time.Sleep(c.model.settle)
+	time.Sleep(c.model.settle + s.lingers)
 	s.states = append(s.states, c.look())
 	for end := c.now() + c.model.patience(); p == late && c.now() < end; {
 		time.Sleep(c.model.lateness())
@@ -149,7 +154,7 @@ func (r *runner) referenceOf(d demand) *reference {
 	}
 	ref := &reference{mask: r.model.mask.Clone()}
 	take := func(v variation, p pace) *sample {
-		s := new(sample)
+		s := &sample{lingers: time.Duration(v.number%2) * lingering}
 		if ref.failure == "" {
 			x := r.observe(v, func(c *customer) { s.play(c, d.course, p) })
 			ref.failure, ref.work = describeFailure(x), ref.work+x.Work()

@@ -41,11 +41,16 @@ func (d Difference) String() string {
 
 // Diff returns the fields in which a state differs from the state of a run without faults. Lists are compared
 // without their order.
-func (m *Mask) Diff(got, want *State) (differences []Difference) {
-	c := comparison{mask: m, clocks: clocksOf(got, want)}
+func (m *Mask) Diff(got, want *State) []Difference { return m.diff(got, want, false) }
+
+// Matches reports whether [Mask.Diff] is empty. It is much faster for states that differ.
+func (m *Mask) Matches(got, want *State) bool { return len(m.diff(got, want, true)) == 0 }
+
+func (m *Mask) diff(got, want *State, isQuick bool) (differences []Difference) {
+	c := comparison{mask: m, got: got, want: want, clocks: clocksOf(got, want), words: map[string][]word{}, isQuick: isQuick}
 	for i, g := range got.Answers {
 		switch w, whole := want.Answers[i], (Field{Read: g.Read}); {
-		case g.Skipped || w.Skipped:
+		case g.Skipped, w.Skipped, isQuick && len(differences) > 0:
 		case g.Problem != w.Problem:
 			differences = append(differences, Difference{Field: whole, got: g.shown(), want: w.shown()})
 		case g.Problem == "":
@@ -67,9 +72,11 @@ func (a Answer) shown() any {
 
 // comparison compares two states.
 type comparison struct {
-	mask    *Mask
-	clocks  clocks
-	isQuick bool // one difference is enough, and it needs no description
+	mask      *Mask
+	got, want *State
+	clocks    clocks
+	words     map[string][]word // of each text so far
+	isQuick   bool              // one difference is enough, and it needs no description
 }
 
 func (c comparison) diff(f Field, got, want any) (differences []Difference) {
@@ -79,7 +86,9 @@ func (c comparison) diff(f Field, got, want any) (differences []Difference) {
 	switch {
 	case rule == ignored || both == empty:
 		return nil
-	case !sameKind, both == scalar && !c.scalarsMatch(f, rule, textOf(got), textOf(want)):
+	case sameKind && both == scalar:
+		return c.diffScalars(f, rule, got, want)
+	case !sameKind:
 		return []Difference{{Field: f, got: got, want: want}}
 	case both == list, both == object && rule == varyingKeys:
 		return c.diffLists(f, got, want)
@@ -93,29 +102,6 @@ func (c comparison) diff(f Field, got, want any) (differences []Difference) {
 	return differences
 }
 
-func (c comparison) scalarsMatch(f Field, rule rule, got, want string) bool {
-	switch {
-	case got == want:
-		return true
-	case rule == varyingTime:
-		return c.clocks.explain(got, want)
-	case rule != varyingValue:
-		return false
-	}
-	rest := wordsOf(got)
-	for _, text := range wordsOf(want) {
-		if !c.mask.isSteady[word{f, text}] {
-			continue
-		}
-		i := slices.Index(rest, text)
-		if i < 0 {
-			return false
-		}
-		rest = slices.Delete(rest, i, i+1)
-	}
-	return true
-}
-
 func (c comparison) diffLists(f Field, got, want any) []Difference {
 	whole := Difference{Field: f, got: got, want: want}
 	if c.isQuick && len(itemsOf(got)) != len(itemsOf(want)) {
@@ -126,20 +112,54 @@ func (c comparison) diffLists(f Field, got, want any) []Difference {
 	case len(extra)+len(missing) == 0:
 		return nil
 	case c.isQuick:
-	case len(extra) > len(missing):
-		whole.odd = "it has an extra " + Show(extra[len(extra)-1])
-	case len(extra) < len(missing):
-		whole.odd = "it lacks " + Show(missing[len(missing)-1])
 	default:
-		var nearest []Difference
-		for _, item := range missing {
-			if d := c.diff(f.items(), extra[0], item); nearest == nil || len(d) < len(nearest) {
-				nearest = d
-			}
+		differences, extra, missing := c.pairNearest(f.items(), extra, missing)
+		switch {
+		case len(extra) > len(missing):
+			whole.odd = "it has an extra " + Show(extra[0])
+		case len(extra) < len(missing):
+			whole.odd = "it lacks " + Show(missing[0])
+		default:
+			return differences
 		}
-		return nearest
 	}
 	return []Difference{whole}
+}
+
+// pairNearest pairs the most similar items of two lists. It returns how they differ, and the items that are left.
+func (c comparison) pairNearest(f Field, got, want []any) (differences []Difference, extra, missing []any) {
+	const most = 10 // pairs, because this takes cubic time
+	for range min(len(got), len(want), most) {
+		var nearest []Difference
+		var nearestGot, nearestWant int
+		for g := range min(len(got), most) {
+			for w := range want {
+				if d := c.diff(f, got[g], want[w]); nearest == nil || distance(d) < distance(nearest) {
+					nearest, nearestGot, nearestWant = d, g, w
+				}
+			}
+		}
+		for _, d := range nearest {
+			if !slices.ContainsFunc(differences, func(told Difference) bool { return told.Field == d.Field }) {
+				differences = append(differences, d)
+			}
+		}
+		got, want = slices.Delete(got, nearestGot, nearestGot+1), slices.Delete(want, nearestWant, nearestWant+1)
+	}
+	return differences, got, want
+}
+
+// distance counts differences. Another number in the same text counts less than another value.
+func distance(differences []Difference) (sum int) {
+	const ofValue = 10
+	for _, d := range differences {
+		if d.Field.Label == "" {
+			sum += ofValue
+		} else {
+			sum++
+		}
+	}
+	return sum
 }
 
 // unmatched pairs as many items of two lists as possible, and returns the others. An item can match several items

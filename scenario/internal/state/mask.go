@@ -2,11 +2,10 @@ package state
 
 import (
 	"cmp"
-	"encoding/json"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
-	"unicode"
 )
 
 // rule says how a field is compared. Later rules are more lenient.
@@ -22,29 +21,22 @@ const (
 
 // Mask says which fields are not compared exactly.
 type Mask struct {
-	named    []string // the user ignores these fields
-	rules    map[Field]rule
-	isSteady map[word]bool // false if it has varied; absent if it was never seen
-}
-
-// word is a part of the text of a field.
-type word struct {
-	field Field
-	text  string
-}
-
-func wordsOf(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return unicode.IsSpace(r) || strings.ContainsRune(`<>"',;=/?&`, r) })
+	named []string // the user ignores these fields
+	rules map[Field]rule
+	// isSteady has the words and the labels of texts, each as the label of a field. It is false for one that has come
+	// or gone without a fault.
+	isSteady    map[Field]bool
+	identifiers map[Field][]string // the saved values that a number may stand for
 }
 
 // NewMask returns a mask that ignores the fields with these names.
 func NewMask(names []string) *Mask {
-	return &Mask{named: names, rules: map[Field]rule{}, isSteady: map[word]bool{}}
+	return &Mask{named: names, rules: map[Field]rule{}, isSteady: map[Field]bool{}, identifiers: map[Field][]string{}}
 }
 
 // Clone returns a copy that learns by itself.
 func (m *Mask) Clone() *Mask {
-	return &Mask{named: m.named, rules: maps.Clone(m.rules), isSteady: maps.Clone(m.isSteady)}
+	return &Mask{named: m.named, rules: maps.Clone(m.rules), isSteady: maps.Clone(m.isSteady), identifiers: m.identifiers}
 }
 
 func (m *Mask) ruleFor(f Field) rule {
@@ -61,14 +53,28 @@ func (m *Mask) Ignore(f Field) { m.relax(f, ignored) }
 
 // Varying returns the fields that were seen to vary: those that hold times, and the others.
 func (m *Mask) Varying() (times, others []Field) {
-	byName := func(a, b Field) int { return cmp.Or(cmp.Compare(a.Read, b.Read), cmp.Compare(a.Path, b.Path)) }
-	for _, f := range slices.SortedFunc(maps.Keys(m.rules), byName) {
-		switch m.rules[f] {
+	listed := map[Field]rule{}
+	for f, rule := range m.rules {
+		switch whole := f.at(""); {
+		case f.Label == "", strings.Contains(f.Label, " ") && m.rules[whole] != varyingTime:
+			listed[f] = rule
+		case m.rules[whole] == exact: // the number is the whole value
+			listed[whole] = varyingValue
+		}
+	}
+	byName := func(a, b Field) int {
+		return cmp.Or(cmp.Compare(a.Read, b.Read), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Label, b.Label))
+	}
+	for _, f := range slices.SortedFunc(maps.Keys(listed), byName) {
+		switch listed[f] {
 		case varyingTime:
 			times = append(times, f)
 		case varyingKeys:
 			others = append(others, f.member("(keys)"))
 		default:
+			if f.Label == "" && listed[f] == varyingValue && m.hasSteadyWord(f) {
+				f.Label = someWords
+			}
 			others = append(others, f)
 		}
 	}
@@ -78,8 +84,17 @@ func (m *Mask) Varying() (times, others []Field) {
 // ComparesWords reports whether some text varies only in part. A new word in such a text counts only after
 // [Mask.Learn] has seen it in two states.
 func (m *Mask) ComparesWords() bool {
+	for f, rule := range m.rules {
+		if rule == varyingValue && f.Label == "" && m.hasSteadyWord(f) {
+			return true
+		}
+	}
+	return false
+}
+
+func (m *Mask) hasSteadyWord(f Field) bool {
 	for w, isSteady := range m.isSteady {
-		if isSteady && m.rules[w.field] == varyingValue {
+		if isSteady && w.at("") == f && m.rules[w] == exact {
 			return true
 		}
 	}
@@ -102,37 +117,21 @@ func (m *Mask) Learn(a, b *State) {
 	})
 }
 
+// learnTexts keeps a field exact if it holds sentences in which only numbers and times vary.
 func (m *Mask) learnTexts(f Field, as, bs column, clocks clocks) {
-	onlyA, onlyB := without(as.texts(), bs.texts()), without(bs.texts(), as.texts())
-	switch {
+	m.learnWords(f, as, bs, clocks)
+	m.learnValues(f, as.outlines(), bs.outlines(), clocks)
+}
+
+// learnValues takes the sorted values that a field has in two states.
+func (m *Mask) learnValues(f Field, as, bs []string, clocks clocks) {
+	switch onlyA, onlyB := without(as, bs), without(bs, as); {
 	case len(onlyA) == 0:
 	case slices.EqualFunc(onlyA, onlyB, clocks.explain):
 		m.relax(f, varyingTime)
 	default:
 		m.relax(f, varyingValue)
 	}
-	wordsA, wordsB := as.words(), bs.words()
-	for _, text := range wordsA {
-		if _, isKnown := m.isSteady[word{f, text}]; !isKnown {
-			m.isSteady[word{f, text}] = true
-		}
-	}
-	for _, text := range slices.Concat(without(wordsA, wordsB), without(wordsB, wordsA)) {
-		m.isSteady[word{f, text}] = false
-	}
-}
-
-// LearnIdentifier takes a number that a step has saved from a field with some name. It is an identifier where the
-// item of a list has it under that name, or a read that has asked for it. Elsewhere it may be a total or a version.
-// Identifiers can have gaps after a fault.
-func (m *Mask) LearnIdentifier(s *State, name, number string, askers []string) {
-	m.walkBoth(s, s, func(f Field, values, _ column) bool {
-		identifies := strings.Contains(f.Path, "[]") || slices.Contains(askers, f.Read)
-		if identifies && f.isNamed(name) && slices.Contains(values.texts(), number) {
-			m.relax(f, varyingValue)
-		}
-		return true
-	})
 }
 
 // ChangedNumbers returns the numbers that differ between two states. It leaves out what has lost or gained items.
@@ -143,6 +142,15 @@ func (m *Mask) ChangedNumbers(a, b *State) (fields []Field) {
 		}
 		if m.rules[f] == exact && !slices.Equal(as.numbers(), bs.numbers()) {
 			fields = append(fields, f)
+		}
+		numbersA, numbersB := as.byLabel(), bs.byLabel()
+		for _, label := range labelsOf(numbersA) {
+			x, y := numbersA[label], numbersB[label]
+			_, err := strconv.ParseFloat(x[0], 64)
+			isFigure := err == nil && f.isLine() && label != blank // as on a page of metrics
+			if isFigure && m.ruleFor(f.at(label)) == exact && len(x) == len(y) && !slices.Equal(x, y) {
+				fields = append(fields, f.at(label))
+			}
 		}
 		return true
 	})
@@ -170,71 +178,4 @@ func (m *Mask) walkBoth(a, b *State, visit func(f Field, as, bs column) bool) {
 			walk(Field{Read: x.Read}, column{x.Value}, column{y.Value})
 		}
 	}
-}
-
-// column is all values of a field in one state. Comparing columns needs no pairs of items.
-type column []any
-
-// shape counts the scalars of a column, and the items of its lists.
-func (c column) shape() [2]int { return [2]int{len(c.texts()), len(c.items(false))} }
-
-// members counts the members of its objects.
-func (c column) members() int { return len(c.items(true)) - len(c.items(false)) }
-
-func (c column) items(withMembers bool) (items column) {
-	for _, value := range c {
-		if withMembers || kindOf(value) == list {
-			items = append(items, itemsOf(value)...)
-		}
-	}
-	return items
-}
-
-func (c column) member(key string) (values column) {
-	for _, value := range c {
-		values = append(values, memberOf(value, key))
-	}
-	return values
-}
-
-// texts returns its scalars, sorted.
-func (c column) texts() (texts []string) {
-	for _, value := range c {
-		if kindOf(value) == scalar {
-			texts = append(texts, textOf(value))
-		}
-	}
-	slices.Sort(texts)
-	return texts
-}
-
-// numbers returns its numbers, sorted.
-func (c column) numbers() []string {
-	return slices.DeleteFunc(slices.Clone(c), func(value any) bool {
-		_, isNumber := value.(json.Number)
-		return !isNumber
-	}).texts()
-}
-
-// words returns the words of its strings, sorted.
-func (c column) words() (words []string) {
-	for _, value := range c {
-		text, _ := value.(string)
-		words = append(words, wordsOf(text)...)
-	}
-	slices.Sort(words)
-	return words
-}
-
-// without returns what a sorted list has more often than another sorted list.
-func without(list, other []string) (rest []string) {
-	for _, text := range list {
-		i, found := slices.BinarySearch(other, text)
-		if found {
-			other = other[i+1:]
-		} else {
-			rest = append(rest, text)
-		}
-	}
-	return rest
 }

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +21,7 @@ type State struct {
 	Answers []Answer  // in the order of the reads
 	Began   time.Time // when its run began, by the wall clock
 	At      time.Time
+	Values  map[string]string // that the steps have saved
 }
 
 // Answer is what one read has answered.
@@ -33,42 +35,70 @@ type Answer struct {
 
 // Field is a place in the answers of a read. The items of a list share their fields.
 type Field struct {
-	Read string
-	Path string // such as "orders[].state"; empty for the whole answer
+	Read  string
+	Path  string // such as "orders[].state"; empty for the whole answer
+	Label string // of a number or a time within a text; empty for the whole value
 }
 
+// someWords is the label for the random words of a text.
+const someWords = "some words"
+
 func (f Field) String() string {
-	if f.Path == "" {
+	switch {
+	case f.Label == someWords && f.isLine():
+		return someWords + " in " + f.Read
+	case f.Label == someWords:
+		return fmt.Sprint(someWords, " of ", f.at(""))
+	case f.Label != "" && f.isLine():
+		return fmt.Sprintf("%q in %s", f.Label, f.Read)
+	case f.Label != "":
+		return fmt.Sprintf("%q of %v", f.Label, f.at(""))
+	case f.Path == "":
 		return "the answer to " + f.Read
+	case f.Path == "[]":
+		return "an item of " + f.Read
 	}
 	return f.Path + " in " + f.Read
 }
+
+func (f Field) isLine() bool { return f.Path == "" || f.Path == "[]" }
+
+func (f Field) at(label string) Field { return Field{f.Read, f.Path, label} }
 
 func (f Field) member(name string) Field {
 	if f.Path != "" {
 		name = "." + name
 	}
-	return Field{f.Read, f.Path + name}
+	return Field{Read: f.Read, Path: f.Path + name}
 }
 
-func (f Field) items() Field { return Field{f.Read, f.Path + "[]"} }
+func (f Field) items() Field { return Field{Read: f.Read, Path: f.Path + "[]"} }
 
 // Overlaps reports whether two fields are the same, or one contains the other.
 func (f Field) Overlaps(g Field) bool { return f.contains(g) || g.contains(f) }
 
 func (f Field) contains(g Field) bool {
+	if f.Label != "" {
+		return f == g
+	}
 	rest, ok := strings.CutPrefix(g.Path, f.Path)
 	return f.Read == g.Read && ok && (f.Path == "" || rest == "" || rest[0] == '.' || rest[0] == '[')
 }
 
-// isNamed reports whether a name stands for the field: the end of its path, or its whole text.
+// isNamed reports whether a name stands for the field: the end of its path, the word before a number in a text, or its
+// whole text.
 func (f Field) isNamed(name string) bool {
+	if f.Label != "" {
+		return name == f.String() || strings.Contains(" "+strings.ReplaceAll(f.Label, ":", ""), " "+name+" "+blank)
+	}
 	return name == f.String() || f.Path != "" && strings.HasSuffix("."+f.Path, "."+name)
 }
 
 // Parse returns the value of an answer. JSON becomes maps, slices, strings, booleans and [json.Number]. Other text
 // becomes a string, or a list of its lines.
-func Parse(body []byte) any {
+func Parse(body []byte) any { return parse([]byte(withLineBreaks(string(body)))) }
+
+func parse(body []byte) any {
 	if json.Valid(body) {
 		var value any
 		decoder := json.NewDecoder(bytes.NewReader(body))
@@ -81,7 +111,7 @@ func Parse(body []byte) any {
 	}
 	var lines []any
 	for line := range bytes.Lines(body) {
-		lines = append(lines, Parse(bytes.TrimSuffix(line, []byte("\n"))))
+		lines = append(lines, parse(bytes.TrimSuffix(line, []byte("\n"))))
 	}
 	return lines
 }
@@ -206,7 +236,7 @@ func Show(value any) string {
 		}
 		return "[" + human.Shorten(strings.Join(parts, ", "), longest) + "]"
 	case map[string]any:
-		for _, key := range keysOf(v) {
+		for _, key := range tellingKeysOf(v) {
 			if kindOf(v[key]) != empty {
 				parts = append(parts, fmt.Sprintf("%s: %s", key, Show(v[key])))
 			}
@@ -214,4 +244,17 @@ func Show(value any) string {
 		return "{" + human.Shorten(strings.Join(parts, ", "), longest) + "}"
 	}
 	return textOf(value)
+}
+
+// tellingKeysOf returns the keys of an object. A large object is cut off, so its short strings come first: they tend to
+// name it.
+func tellingKeysOf(object map[string]any) []string {
+	const few = 5
+	rank := func(key string) int {
+		if text, isString := object[key].(string); isString && len(object) > few {
+			return len(text)
+		}
+		return math.MaxInt
+	}
+	return slices.SortedStableFunc(slices.Values(keysOf(object)), func(a, b string) int { return rank(a) - rank(b) })
 }

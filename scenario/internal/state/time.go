@@ -24,6 +24,19 @@ func (c clocks) explain(got, want string) bool {
 	return isTime && wasTime && later > c.least-precision && later < c.most+precision
 }
 
+var timeForms = []struct {
+	precision time.Duration
+	layouts   []string
+}{
+	{time.Second, []string{
+		time.RFC3339, "2006-01-02T15:04:05", time.RFC1123, time.RFC1123Z,
+		time.DateTime, time.DateTime + "Z07", time.DateTime + "Z07:00", time.DateTime + " -0700 MST",
+	}},
+	{time.Minute, []string{"2006-01-02 15:04", "2006-01-02T15:04"}},
+	// The next day is too late, unless the runs were far apart.
+	{23 * time.Hour, []string{time.DateOnly, "Jan 2, 2006", "January 2, 2006", "2 Jan 2006", "2 January 2006"}},
+}
+
 // parseTime reads the usual forms of a time, and returns its precision.
 func parseTime(text string) (t time.Time, precision time.Duration, ok bool) {
 	if seconds, err := strconv.ParseFloat(text, 64); err == nil {
@@ -33,16 +46,11 @@ func parseTime(text string) (t time.Time, precision time.Duration, ok bool) {
 		}
 		return time.Unix(int64(seconds), 0), time.Second, seconds >= earliest && seconds < latest
 	}
-	for _, layout := range []string{
-		time.RFC3339, "2006-01-02T15:04:05", time.DateOnly, time.RFC1123, time.RFC1123Z,
-		time.DateTime, time.DateTime + "Z07", time.DateTime + "Z07:00", time.DateTime + " -0700 MST",
-	} {
-		switch t, err := time.ParseInLocation(layout, text, time.UTC); {
-		case err != nil:
-		case layout == time.DateOnly:
-			return t, 24*time.Hour - time.Hour, true // the next day is too late, unless the runs were far apart
-		default:
-			return t, time.Second, true
+	for _, form := range timeForms {
+		for _, layout := range form.layouts {
+			if t, err := time.ParseInLocation(layout, text, time.UTC); err == nil {
+				return t, form.precision, true
+			}
 		}
 	}
 	return time.Time{}, 0, false

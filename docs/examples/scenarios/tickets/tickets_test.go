@@ -60,7 +60,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		"no-sync":      {"redeem", `"POST /vouchers/club is kept"(?s).*member in GET /account is false, not true`},
 		"never-loads":  {"redeem", `is kept"(?s).*right until the servers were restarted`},
 		"forgets-job":  {"buy", `tickets\[\].printed in GET /account is false, not true`},
-		"pays-first":   {"buy", `"POST /tickets is whole"(?s).*credit in GET /account is 70, not 100`},
+		"pays-first":   {"buy", `"POST /tickets is whole"(?s).*credit in GET /account is 70, not 100.*retry has succeeded.* is 40, not 70`},
 		"stale-lock":   {"redeem", `has failed without an effect, and fails again each time`},
 		"ignores-key":  {"key", `"POST /tickets is safe to repeat"`},
 		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
@@ -75,6 +75,16 @@ func TestFindsPlantedBugs(t *testing.T) {
 				t.Errorf("one bug has many findings:\n%s", all.Output)
 			}
 		})
+	}
+}
+
+func TestStoryShowsOnlyTheCause(t *testing.T) {
+	story := findings.Run(t, "TestSteps", "STEPS=read show buy ping", "BUG=forgets-job", "FAULTLINE_SITES=all",
+		"FAULTLINE_SHRINK=10s").Expect(t, true, `(?s)(it passes without.*?)s  check "POST /tickets is kept"`)
+	for text, want := range map[string]int{"POST /tickets": 1, "GET /": 1, "POST /ping": 0} {
+		if got := strings.Count(story, text); got != want {
+			t.Errorf("the story has %q %d times, want %d:\n%s", text, got, want, story)
+		}
 	}
 }
 
@@ -98,7 +108,7 @@ func TestMistakesGetOneError(t *testing.T) {
 		"cancel read": `tickets_test.go:\d+: DELETE /tickets/{{ticket}} needs the unknown value "ticket"`,
 		"ping show":   `GET /tickets/{{ticket}} needs the unknown value "ticket"`,
 		"buy typo":    `GET /missing gets 404 Not Found`,
-		"wrong read":  `POST /tickets gets 400 Bad Request .* without any fault(?s).*app: .*POST /tickets: Bad Request`,
+		"wrong read":  `POST /tickets gets 400 Bad Request without any fault(?s).*app: .*POST /tickets: Bad Request`,
 	} {
 		result := findings.Run(t, "TestSteps", "STEPS="+names)
 		result.Expect(t, true, want)
