@@ -1,0 +1,76 @@
+// Command domains is a registrar on PostgreSQL. It is correct, but it does many things that look wrong to a test
+// that compares runs. Its comments point them out.
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"log"
+	"net/http"
+	"os"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgxpool"
+)
+
+const timeout = 2 * time.Second
+
+// Each replica has its own statistics, and a restart resets them.
+var (
+	started  = time.Now()
+	requests atomic.Int64
+)
+
+func main() {
+	// The pool fails its first query after a restart of the database.
+	pool, err := pgxpool.New(context.Background(), os.Getenv("DATABASE_URL"))
+	if err != nil {
+		log.Fatal(err)
+	}
+	reg := registrar{pool}
+	go reg.publishRecords()
+	http.Handle("POST /domains", handler(reg.register))
+	http.Handle("PUT /domains/{number}/contact", handler(reg.setContact))
+	http.Handle("POST /domains/{number}/renewals", handler(reg.renew))
+	http.Handle("POST /domains/{number}/verification", handler(reg.verify))
+	http.Handle("POST /domains/{number}/records", handler(reg.addRecord))
+	http.Handle("DELETE /domains/{number}", handler(reg.remove))
+	http.Handle("GET /domains", handler(reg.domains))
+	http.Handle("GET /domains/{number}/records", handler(reg.records))
+	http.Handle("GET /status", handler(status))
+	log.Fatal(http.ListenAndServe(":80", nil))
+}
+
+func status(context.Context, *http.Request) (any, error) {
+	return map[string]any{
+		"started":  started.Unix(),
+		"uptime":   time.Since(started).Round(time.Second).String(),
+		"requests": requests.Load(),
+	}, nil
+}
+
+// handler answers a request with a value as JSON.
+type handler func(ctx context.Context, r *http.Request) (any, error)
+
+func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	requests.Add(1)
+	ctx, cancel := context.WithTimeout(r.Context(), timeout)
+	defer cancel()
+	answer, err := h(ctx, r)
+	switch {
+	case errors.Is(err, pgx.ErrNoRows):
+		http.NotFound(w, r)
+	case errors.Is(err, errTaken):
+		http.Error(w, err.Error(), http.StatusConflict)
+	case err != nil:
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+	case answer == nil:
+		w.WriteHeader(http.StatusNoContent)
+	default:
+		w.Header().Set("Content-Type", "application/json")
+		_ = json.NewEncoder(w).Encode(answer) // the client may be gone
+	}
+}
