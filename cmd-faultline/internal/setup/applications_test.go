@@ -149,11 +149,12 @@ func TestFromDeploymentToPromise(t *testing.T) {
 		"worker runs example.com/teashop, without a client",
 		"nats runs github.com/nats-io/nats-server/v2@v2.14.4",
 		"app connects to traces, which the test lacks")
-	edit(t, dir, `(?m)^\t\t//\t`, "\t\t", `Options{Duration`, "Options{Seeds: 10, Duration")
+	edit(t, dir, `(?m)^// (func TestScenario|\t|})`, "$1", `Options{Duration`, "Options{Seeds: 10, Duration",
+		`(?s)api.Step\("POST /orders".*"GET /orders"\)`, `api.Step("PUT /orders/1", "tea"); api.Read("GET /orders/")`)
 	setuptest.MustRun(t, dir, "go", "test", "-C", "simtest")
-	edit(t, dir, `"serve"`, `"serve-without-sync"`, `fault.Default\(\)`, "fault.Default().Only(fault.PowerLoss)")
-	out, _ := setuptest.Output(dir, "go", "test", "-C", "simtest")
-	setuptest.WantAll(t, out, `"acknowledged orders are kept"`, "404 Not Found")
+	edit(t, dir, `"serve"`, `"serve-without-sync"`)
+	out, _ := setuptest.Output(dir, "go", "test", "-C", "simtest", "-run=TestScenario")
+	setuptest.WantAll(t, out, `"PUT /orders/1 is kept"`)
 }
 
 // Developers start the application with go run, beside the containers of its dependencies.

@@ -36,7 +36,7 @@ func contents(t *testing.T, dir string) map[string]string {
 // clone returns the files of a tiny faultline.
 func clone() map[string]string {
 	files := map[string]string{"LICENSE": "license", "faultline/a_test.go": "", "faultline/testdata/a": "", "faultline/nested/go.mod": ""}
-	for _, name := range []string{"faultline", "fault", "check", "harness-etcd"} {
+	for _, name := range []string{"faultline", "fault", "check", "scenario", "harness-etcd"} {
 		files[name+"/go.mod"] = "module " + firsttest.ModulePrefix + name + "\n\ngo 1.26.0\n"
 		files[name+"/a.go"] = "package a\n"
 	}
@@ -54,6 +54,7 @@ func TestInit(t *testing.T) {
 	got := contents(t, dir)
 	setuptest.WantAll(t, got["simtest/faultline_test.go"], `w.GoServer("app"`)
 	setuptest.WantAll(t, got["simtest/go.mod"], "fault => ../third_party/faultline/fault ", "faultline/faultline v0.1.0", "example.com/shop/v2 => ..")
+	setuptest.WantAll(t, got["simtest/go.mod"], "scenario => ../third_party/faultline/scenario", "faultline/scenario v0.1.0")
 	if setuptest.MustRun(t, dir, "go", "mod", "tidy", "-C", "simtest", "-diff"); got["go.mod"] != before["go.mod"] {
 		t.Errorf("go.mod has become %s", got["go.mod"])
 	}
@@ -76,6 +77,18 @@ func TestInit(t *testing.T) {
 	}
 	if o.Command = []string{".."}; Init(t.Context(), o) == nil {
 		t.Error("a second run ignores its command line")
+	}
+}
+
+func TestLibraryWithoutScenarios(t *testing.T) {
+	old := clone()
+	maps.DeleteFunc(old, func(name, _ string) bool { return strings.HasPrefix(name, "scenario/") })
+	o := Options{Dir: setuptest.Shop(t), From: setuptest.Tree(t, old), TestDir: "simtest", Say: func(string) {}}
+	if err := Init(t.Context(), o); err != nil {
+		t.Fatal(err)
+	}
+	if test := contents(t, o.Dir)["simtest/"+firsttest.TestFile]; strings.Contains(test, "scenario") {
+		t.Errorf("the test uses a module that the library lacks:\n%s", test)
 	}
 }
 

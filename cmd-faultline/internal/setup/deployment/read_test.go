@@ -26,7 +26,7 @@ func planned(t *testing.T, o deployment.Source) (test, said string) {
 		t.Fatal(err)
 	}
 	test, _, _ = strings.Cut(test, "// Your promise")
-	return strings.ReplaceAll(test, "\t\t\tClearEnv().\n", ""), *notes
+	return strings.ReplaceAll(test, "\tClearEnv().\n", ""), *notes
 }
 
 func TestEveryMainPackageIsTried(t *testing.T) {

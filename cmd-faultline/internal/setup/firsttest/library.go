@@ -25,6 +25,7 @@ func (w *Writer) require() (err error) {
 			return err
 		}
 	}
+	w.version = version
 	get := []string{"get", ModulePrefix + "faultline@" + version, ModulePrefix + "fault@" + version}
 	for _, name := range w.Modules() {
 		get = append(get, ModulePrefix+"services/"+name+"@"+version)
@@ -33,6 +34,15 @@ func (w *Writer) require() (err error) {
 		return fmt.Errorf("%w\n--from takes a version, the directory of a clone, or a git URL", err)
 	}
 	return nil
+}
+
+// requireScenarios adds the module scenario at the version of the other modules. go mod tidy would take the latest.
+func (w *Writer) requireScenarios() error {
+	if w.lacksScenarios {
+		return nil
+	}
+	_, err := w.Run(w.TestDir, "go", "get", ModulePrefix+"scenario@"+w.version)
+	return err
 }
 
 // replace copies the library from a clone or a git URL, and points go.mod at the copy. It returns
@@ -54,6 +64,7 @@ func (w *Writer) replace(from string) (version string, err error) {
 	if err != nil {
 		return "", fmt.Errorf("%s is no clone of faultline: %w", from, err)
 	}
+	w.lacksScenarios = !slices.Contains(modules, "scenario")
 	edit := []string{"mod", "edit"}
 	for _, name := range modules {
 		edit = append(edit, "-replace="+ModulePrefix+name+"="+w.FromTest(filepath.Join(copied, name)))
@@ -97,6 +108,9 @@ func (w *Writer) fetch(from string) (dir string, remove func(), err error) {
 // library lists the modules of a clone that tests import, with the modules that these require.
 func (w *Writer) library(clone string) (modules []string, version string, err error) {
 	modules = []string{"faultline", "check"}
+	if _, err := os.Stat(filepath.Join(clone, "scenario", "go.mod")); err == nil {
+		modules = append(modules, "scenario")
+	}
 	services, _ := fs.Glob(os.DirFS(clone), "services/*/go.mod") // the pattern is valid
 	for _, name := range services {
 		modules = append(modules, strings.TrimSuffix(name, "/go.mod"))

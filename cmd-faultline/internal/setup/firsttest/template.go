@@ -29,7 +29,7 @@ func (w *Writer) WriteTest() (string, error) { return w.WriteTemplate(TestFile, 
 func (w *Writer) WriteTemplate(name, text string) (string, error) {
 	parts := template.Must(template.New("parts").Funcs(template.FuncMap{"quote": strconv.Quote}).Parse(firstTest))
 	var filled bytes.Buffer
-	if err := template.Must(parts.New(name).Parse(text)).Execute(&filled, view{w.Deployment}); err != nil {
+	if err := template.Must(parts.New(name).Parse(text)).Execute(&filled, w.view()); err != nil {
 		return "", err
 	}
 	source, err := format.Source(filled.Bytes())
@@ -40,7 +40,12 @@ func (w *Writer) WriteTemplate(name, text string) (string, error) {
 }
 
 // view is a deployment with the methods that templates call.
-type view struct{ *deployment.Deployment }
+type view struct {
+	*deployment.Deployment
+	HasScenarios bool // the library has the module scenario
+}
+
+func (w *Writer) view() view { return view{w.Deployment, !w.lacksScenarios} }
 
 // UsesHTTP reports whether the test has an HTTP client.
 func (v view) UsesHTTP() bool {

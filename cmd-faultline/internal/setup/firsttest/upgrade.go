@@ -100,9 +100,21 @@ func (w *Writer) Update() error {
 	if err := w.require(); err != nil {
 		return err
 	}
+	if w.importsScenarios(dir) {
+		if err := w.requireScenarios(); err != nil {
+			return err
+		}
+	}
 	after, err := w.ReadModFile("mod", filepath.Join(dir, "go.mod"))
 	if after.Go != before.Go {
 		w.Note("raised the go line of %s from %s to %s, which faultline needs; in a workspace, run go work use", w.FromRoot(filepath.Join(dir, "go.mod")), before.Go, after.Go)
 	}
 	return err
+}
+
+// importsScenarios reports whether the module in a directory imports package scenario.
+func (w *Writer) importsScenarios(dir string) bool {
+	const format = "{{.Imports}} {{.TestImports}} {{.XTestImports}}"
+	imports, err := w.Run(dir, "go", "list", "-e", "-f", format, "./...")
+	return err == nil && strings.Contains(imports, ModulePrefix+"scenario")
 }

@@ -35,6 +35,9 @@ type Writer struct {
 
 	inWorkspace bool // the test still needs its go.work
 	hasCopied   bool // this run has made the copy of the library
+
+	version        string // of the library, once the test's module requires it
+	lacksScenarios bool   // the library is older than the module scenario
 }
 
 // NewWriter returns a writer that takes the library from a version, a clone or a git URL.
@@ -46,6 +49,9 @@ func NewWriter(d *deployment.Deployment, from string, progress io.Writer) *Write
 func (w *Writer) Finish() error {
 	source, err := w.WriteTest()
 	if err != nil {
+		return err
+	}
+	if err := w.requireScenarios(); err != nil {
 		return err
 	}
 	if err := w.Tidy(); err != nil {
@@ -97,7 +103,7 @@ func (w *Writer) noteLongerWaits(c *deployment.Command) {
 			state = "has ended"
 		}
 		w.Note("%s waits until %s %s, but the compose file only waits until it has started (service_started); "+
-			"to test that race, remove StartAfter(%s.Nodes()...)", c.Name, first.Name, state, view{w.Deployment}.Variable(first))
+			"to test that race, remove StartAfter(%s.Nodes()...)", c.Name, first.Name, state, w.view().Variable(first))
 	}
 }
 
@@ -107,7 +113,7 @@ func (w *Writer) noteOtherPorts(c *deployment.Command) {
 		host := c.Hosts()[0]
 		name, address := fmt.Sprint(host, "-", p.Number), fmt.Sprint(host, ":", p.Number)
 		line := fmt.Sprintf("addClient(w, %q, send, %q) with a function send for its protocol", name, address)
-		if p.HTTP && (view{w.Deployment}).UsesHTTP() {
+		if p.HTTP && w.view().UsesHTTP() {
 			line = fmt.Sprintf("addClient(w, %q, get, %q)", name, "http://"+address+cmp.Or(cmp.Or(p.Paths...), "/PATH"))
 		}
 		w.Note("%s also listens on port %d, which gets no requests; add %s", c.Name, p.Number, line)
