@@ -168,7 +168,7 @@ func (w *world) variable(name string) bool {
 	if short, ours := strings.CutPrefix(name, "FAULTLINE_"); ours && strings.Contains(w.code, `{"`+short+`", "`) {
 		return true
 	}
-	return strings.HasPrefix(name, "GO") || name == "DIR" || strings.Contains(w.code, `"`+name+`"`)
+	return strings.HasPrefix(name, "GO") || name == "DIR" || name == "TARGET" || strings.Contains(w.code, `"`+name+`"`)
 }
 
 // goTestFlags are the flags of go test that pages give to faultline test. Its help does not list them.
@@ -191,7 +191,7 @@ func (w *world) wrongFaultline(words []string) string {
 	}
 	for _, word := range words {
 		name, _, _ := strings.Cut(word, "=")
-		if strings.HasPrefix(name, "-") && len(name) > 1 && !slices.Contains(known, name) {
+		if strings.HasPrefix(name, "-") && len(name) > 1 && name != "--" && !slices.Contains(known, name) {
 			return path + " has no option " + name
 		}
 	}

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 )
 
-// guide has the get-started guide followed by its own test, but with the
+// guide has the tutorials followed by their own test, but with the
 // commands for released modules: what it gets and installs comes from the proxy.
 func (p *prover) guide() error {
 	test := filepath.Join(filepath.Dir(p.dir), "guide.test")
@@ -15,10 +15,10 @@ func (p *prover) guide() error {
 	if out, err := build.CombinedOutput(); err != nil {
 		return fmt.Errorf("go test -c ./docs: %w\n%s", err, out)
 	}
-	run := exec.Command(test, "-test.run", "^(TestGetStarted|TestOutsideAClone)$", "-released")
+	run := exec.Command(test, "-test.run", "^(TestTutorials|TestOutsideAClone)$", "-released")
 	run.Dir, run.Env = filepath.Join(p.workspace.Root, "docs"), p.proxy.Env("")
 	if out, err := run.CombinedOutput(); err != nil {
-		return fmt.Errorf("docs/get-started.md: %w\n%s", err, out)
+		return fmt.Errorf("the tutorials: %w\n%s", err, out)
 	}
 	return nil
 }

@@ -1,5 +1,5 @@
-// Command coupons redeems coupons, each only once. It is the service of the README and of the guide
-// docs/get-started.md. It has a bug: it never syncs its file.
+// Command coupons redeems coupons, each only once. Its test has a written client and check, which
+// docs/services.md explains. It has a bug: it never syncs its file.
 package main
 
 import (

@@ -15,16 +15,16 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 )
 
-// TestMain leaves out TestCoupons, which fails on purpose, unless go test -run names it.
+// TestMain leaves out TestCards, which fails on purpose, unless go test -run names it.
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if !strings.Contains(flag.Lookup("test.run").Value.String(), "TestCoupons") {
-		_ = flag.Set("test.skip", "^TestCoupons$") // the flag exists
+	if !strings.Contains(flag.Lookup("test.run").Value.String(), "TestCards") {
+		_ = flag.Set("test.skip", "^TestCards$") // the flag exists
 	}
 	m.Run()
 }
 
-// TestFindsBug is the first command of the README. It runs TestCoupons and shows the failure. It passes
+// TestFindsBug is the demo of the README. It runs TestCards and shows the failure. It passes
 // if the failure is the one that the README quotes.
 func TestFindsBug(t *testing.T) {
 	faultline.ContinueSimulated(t)
@@ -32,8 +32,11 @@ func TestFindsBug(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cmd := exec.Command(self, "-test.run=^TestCoupons$")
+	cmd := exec.Command(self, "-test.run=^TestCards$")
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
+	if os.Getenv("DOCS_RUN") != "" { // a busy machine needs longer for the same shrunk run
+		cmd.Env = append(cmd.Env, "FAULTLINE_SHRINK=5m", "FAULTLINE_ARTIFACTS="+t.TempDir())
+	}
 	out, err := cmd.CombinedOutput()
 	fmt.Println(strings.TrimSuffix(string(out), "FAIL\n"))
 	if err == nil {
@@ -57,8 +60,9 @@ func TestFindsBug(t *testing.T) {
 // replaces the picture.
 func comparePicture(t *testing.T, output []byte) {
 	t.Helper()
-	const picture = "../../failure.svg"
-	_, dir, _ := strings.Cut(string(output), "artifact: ")
+	const picture = "../../../failure.svg"
+	_, report, _ := strings.Cut(string(output), `faultline: check "POST /cards/ann/pay is kept"`)
+	_, dir, _ := strings.Cut(report, "artifact: ")
 	dir, _, _ = strings.Cut(dir, "\n")
 	drawn, err := os.ReadFile(filepath.Join(dir, "spacetime.svg"))
 	if err == nil && os.Getenv("DOCS_RUN") == "update" {
@@ -75,11 +79,11 @@ func comparePicture(t *testing.T, output []byte) {
 // quotedOutput returns the lines of the failure in the README, in which … stands for any text.
 func quotedOutput(t *testing.T) (lines []string) {
 	t.Helper()
-	page, err := os.ReadFile("../../../README.md")
+	page, err := os.ReadFile("../../../../README.md")
 	if err != nil || os.Getenv("DOCS_RUN") == "" { // a busy machine shrinks less
-		return []string{`"each coupon is redeemed once" failed`, "replay:"}
+		return []string{"balance in GET /cards/ann is", "replay:"}
 	}
-	_, quote, _ := strings.Cut(string(page), "## Its failure\n\n```text\n")
+	_, quote, _ := strings.Cut(string(page), "### Its failure\n\n```text\n")
 	quote, _, _ = strings.Cut(quote, "```")
 	for line := range strings.Lines(quote) {
 		lines = append(lines, strings.TrimSpace(line))

@@ -12,17 +12,9 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-
-	"github.com/hmdsefi/faultline/faultline"
 )
 
-var released = flag.Bool("released", false, "get-started: get the released modules, from the proxy of the environment, in place of this checkout")
-
-// The two ways in which the guide adds the library.
-const (
-	usesClone   = "go work use .\n"
-	getsRelease = "go get github.com/hmdsefi/faultline/faultline@" + faultline.Version + "\n"
-)
+var released = flag.Bool("released", false, "tutorials: get the released modules, from the proxy of the environment, in place of this checkout")
 
 // step is a fenced block of a guide: commands and what they print, or a file,
 // or a change of one.
@@ -54,30 +46,40 @@ type follower struct {
 	dir   string // where the guide begins
 	state string // file with the shell's directory and variables
 	env   []string
+
+	module string // the folder in which the guide saves its files
 }
 
-// The guide is followed word for word: its files are saved, its changes made,
-// its commands run by a shell, and what they print is compared with what the
-// guide shows. "…" in an output stands for anything, real times for others.
-func TestGetStarted(t *testing.T) {
+// The tutorials are followed word for word: their files are saved, their changes made,
+// their commands run by a shell, and what those print is compared with what the
+// page shows. "…" in an output stands for anything, real times for others.
+func TestTutorials(t *testing.T) {
 	if os.Getenv("DOCS_RUN") == "" && !*released {
-		t.Skip("DOCS_RUN=1 builds the simulated runtime and runs hundreds of seeds, as the guide does")
+		t.Skip("DOCS_RUN=1 builds the command and the simulated runtime, as the tutorials do")
 	}
 	if runtime.GOOS != "linux" {
 		t.Skip("ordinary programs are simulated on Linux only")
 	}
-	f := follow(t)
-	list := steps(read(t, "get-started.md"))
+	f := newFollower(t)
+	for _, tutorial := range []struct{ page, module string }{
+		{"find-a-race.md", "stock"},
+		{"get-started.md", "cards"},
+		{"ci.md", "cards"}, // builds on the other two
+	} {
+		t.Run(tutorial.page, func(t *testing.T) {
+			f.t, f.module = t, tutorial.module
+			f.follow(read(t, tutorial.page))
+		})
+	}
+}
+
+// follow does what a page says, in a new shell.
+func (f *follower) follow(page string) {
+	f.write(filepath.Base(f.state), "")
+	list := steps(page)
 	ran := 0
 	for i, s := range list {
 		switch {
-		case s.text == usesClone || s.text == getsRelease: // scripts/release replaces the first with the second
-			ran++
-			s.text = usesClone
-			if *released {
-				s.text = getsRelease
-			}
-			f.run(s, step{})
 		case s.lang == "sh":
 			ran++
 			var shown step
@@ -89,45 +91,55 @@ func TestGetStarted(t *testing.T) {
 			f.save(s)
 		case s.key == "save" && s.lang == "diff":
 			f.change(s)
+		case s.lang == "yaml": // TestWorkflows runs whole jobs
+			for _, m := range testStep.FindAllStringSubmatch(s.text, -1) {
+				if !strings.Contains(page, "\n"+m[1]+"\n") {
+					f.t.Errorf("line %d: the page never runs the job's command %s", s.line, m[1])
+				}
+			}
 		case s.lang != "text":
-			t.Errorf("line %d: what is a block of %s %s?", s.line, s.lang, s.key)
-		}
-		if t.Failed() {
-			return // the next steps build on this one
+			f.t.Errorf("line %d: what is a block of %s %s?", s.line, s.lang, s.key)
 		}
 	}
-	if ran < 7 {
-		t.Errorf("only %d blocks of commands were found; the pattern may be wrong", ran)
+	if ran < 4 {
+		f.t.Errorf("only %d blocks of commands were found; the pattern may be wrong", ran)
 	}
 }
 
-// follow makes the folder: in place of a clone one whose go.work names the
-// modules of this checkout, so that what is built already need not be again.
-func follow(t *testing.T) *follower {
+// testStep matches a step of a workflow that runs tests.
+var testStep = regexp.MustCompile(`- run: (.* test .*)`)
+
+// newFollower makes an empty folder outside the workspace, and installs the command.
+func newFollower(t *testing.T) *follower {
 	dir, err := filepath.EvalSymlinks(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	f := &follower{t: t, dir: dir, state: filepath.Join(dir, "state")}
-	if !*released {
-		checkout, err := filepath.Abs(root(t))
-		if err != nil {
-			t.Fatal(err)
-		}
-		work := strings.ReplaceAll(read(t, filepath.Join(checkout, "go.work")), "./", checkout+"/")
-		f.write("go.work", work)
-		f.write("go.work.sum", read(t, filepath.Join(checkout, "go.work.sum")))
-	}
 	for _, v := range os.Environ() {
 		name, _, _ := strings.Cut(v, "=")
 		switch {
-		case strings.HasPrefix(name, "FAULTLINE_"), name == "TMPDIR", name == "PWD", name == "GOWORK" && !*released:
+		case strings.HasPrefix(name, "FAULTLINE_"), strings.HasPrefix(name, "GITHUB_"):
+		case name == "PWD", name == "GOWORK", name == "GIT_DIR", name == "GIT_INDEX_FILE", name == "GIT_WORK_TREE":
 		default:
 			f.env = append(f.env, v)
 		}
 	}
-	// A busy machine needs longer for the same shrunk run.
-	f.env = append(f.env, "TMPDIR="+dir, "STATE="+f.state, "FAULTLINE_SHRINK=5m")
+	bin := filepath.Join(dir, "bin")
+	f.write("gitconfig", "[user]\nname = test\nemail = test@example.com\n")
+	f.env = append(f.env,
+		"TMPDIR="+dir,
+		"STATE="+f.state,
+		"GOBIN="+bin,
+		"PATH="+bin+":"+os.Getenv("PATH"),
+		"GIT_CONFIG_GLOBAL="+filepath.Join(dir, "gitconfig"),
+		"FAULTLINE_SHRINK=5m", // a busy machine needs longer for the same shrunk run
+	)
+	install := installs
+	if !*released {
+		install = "go install -C '" + checkoutDir(t) + "' ./cmd-faultline/faultline"
+	}
+	f.run(step{text: install}, step{})
 	return f
 }
 
@@ -141,7 +153,7 @@ func (f *follower) write(name, text string) {
 // save writes a file of the guide's module.
 func (f *follower) save(s step) {
 	f.t.Helper()
-	f.write(filepath.Join("coupons", s.value), s.text)
+	f.write(filepath.Join(f.module, s.value), s.text)
 	if formatted, err := format.Source([]byte(s.text)); err != nil || string(formatted) != s.text {
 		f.t.Errorf("line %d: %s is not formatted: %v", s.line, s.value, err)
 	}
@@ -159,7 +171,7 @@ func (f *follower) change(s step) {
 			changed.WriteString(line[1:])
 		}
 	}
-	name := filepath.Join("coupons", s.value)
+	name := filepath.Join(f.module, s.value)
 	text := read(f.t, filepath.Join(f.dir, name))
 	if n := strings.Count(text, old.String()); n != 1 {
 		f.t.Fatalf("line %d: %s has %d times\n%s", s.line, s.value, n, old.String())
@@ -183,11 +195,12 @@ func (f *follower) run(s, shown step) {
 	cmd.Stdout, cmd.Stderr = &out, &out
 	err := cmd.Run()
 	got := ownSettings.ReplaceAllString(strings.ReplaceAll(out.String(), f.dir+"/faultline/", "/tmp/faultline/"), "")
+	f.t.Logf("%s%s", s.text, got)
 	if fails := strings.Contains(shown.text, "--- FAIL"); (err != nil) != fails {
-		f.t.Fatalf("line %d: the commands\n%send with %v, and the guide shows a failure: %v; they print\n%s", s.line, s.text, err, fails, got)
+		f.t.Fatalf("line %d: the commands\n%send with %v, and the guide shows a failure: %v", s.line, s.text, err, fails)
 	}
 	if missing := lacks(got, shown.text, shown.key == "numbers"); missing != "" {
-		f.t.Errorf("line %d: the commands\n%sprint\n%sand lack the line that the guide shows here or after the one before:\n%s", s.line, s.text, got, missing)
+		f.t.Errorf("line %d: the output lacks this line of the guide, or has it elsewhere:\n%s", s.line, missing)
 	}
 }
 
