@@ -21,11 +21,11 @@ func shrinkCases() []shrinktable.Case {
 	var cases []shrinktable.Case
 	for _, p := range plants() {
 		check := "" // whichever fails first
-		if byHand()[p.name] != nil {
+		if scripted()[p.name] != nil {
 			check = p.checks[0]
 		}
 		cases = append(cases, shrinktable.Case{
-			Name: p.name, Check: check, ByHand: byHand()[p.name],
+			Name: p.name, Check: check, Scripted: scripted()[p.name],
 			Options: faultline.Options{Duration: 10 * time.Second, Unrestricted: true, Disk: simdisk.Config{SectorSize: 32}},
 			Setup: func(w *faultline.World, random bool) {
 				Setup(w, p.config())
@@ -38,9 +38,9 @@ func shrinkCases() []shrinktable.Case {
 	return cases
 }
 
-// byHand are the fewest faults that a person needs to bring a bug out, for those
+// scripted are the fewest faults that a model has found to bring a bug out, for those
 // that need any.
-func byHand() map[string][]fault.Fault {
+func scripted() map[string][]fault.Fault {
 	all := fault.Target{Group: "servers", Pick: fault.All}
 	return map[string][]fault.Fault{
 		"RetryFailedSync": {{Kind: fault.SyncFail, At: 2 * time.Second, For: 50 * time.Millisecond, Target: all, Profile: "drop-dirty"}},

@@ -140,7 +140,7 @@ func TestShrinkPatched(t *testing.T) {
 		t.Skip("is run by TestShrinkTable")
 	}
 	c := shrinktable.Case{
-		Name: name, Options: clusterOptions(), ByHand: byHand()[name],
+		Name: name, Options: clusterOptions(), Scripted: scripted()[name],
 		Setup: func(w *faultline.World, random bool) {
 			if c := cluster(w); random {
 				randomFaults(w, c)
@@ -152,9 +152,9 @@ func TestShrinkPatched(t *testing.T) {
 	tab.Measure(t, c)
 }
 
-// byHand are the fewest faults that a person needs to bring a mistake out, for
+// scripted are the fewest faults that a model has found to bring a mistake out, for
 // those that take any.
-func byHand() map[string][]fault.Fault {
+func scripted() map[string][]fault.Fault {
 	// A leader goes on with its clients, and the others elect another one, or two:
 	// what it has appended meanwhile is in nobody else's log when it is back.
 	apart := fault.Fault{

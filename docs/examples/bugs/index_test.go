@@ -81,7 +81,7 @@ func TestIndex(t *testing.T) {
 }
 
 // TestShrinkTable shrinks a failing seed of each bug and writes the rows of
-// docs/testdata/shrinking.txt. The faults by hand are those of the scripts.
+// docs/testdata/shrinking.txt.
 func TestShrinkTable(t *testing.T) {
 	var all []shrinktable.Case
 	for _, c := range cases() {

@@ -10,7 +10,7 @@ import (
 
 // Shrinks is the case for the table of what shrinking comes to.
 func (c Case) Shrinks() shrinktable.Case {
-	row := shrinktable.Case{Name: c.Name, Options: c.Options, Check: c.Check, ByHand: c.Script}
+	row := shrinktable.Case{Name: c.Name, Options: c.Options, Check: c.Check, Scripted: c.Script}
 	row.Setup = func(w *faultline.World, random bool) {
 		c.Setup(w, false)
 		if random {

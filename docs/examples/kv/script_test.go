@@ -13,7 +13,7 @@ import (
 
 const ms = time.Millisecond
 
-// scripts are the fewest faults that a person needs to bring a planted bug out,
+// scripts are the fewest faults that a model has found to bring a planted bug out,
 // by its name.
 func scripts() map[string][]fault.Fault {
 	all := fault.Target{Group: "servers", Pick: fault.All}

@@ -14,10 +14,10 @@ func TestShrinkTable(t *testing.T) {
 	shrinktable.Table{Page: filepath.Join("..", "..", "testdata", "shrinking.txt"), Name: "txn"}.Measure(t, shrinkCases()...)
 }
 
-// TestByHand shows that transactions bring each bug out without any fault.
-func TestByHand(t *testing.T) {
+// TestScripted shows that transactions bring each bug out without any fault.
+func TestScripted(t *testing.T) {
 	for _, c := range shrinkCases() {
-		t.Run(c.Name, c.ProveByHand)
+		t.Run(c.Name, c.ProveScript)
 	}
 }
 

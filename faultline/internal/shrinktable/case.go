@@ -22,16 +22,16 @@ type Case struct {
 	Setup func(w *faultline.World, random bool)
 	// Check is the check that the bug breaks. Empty: the first that fails.
 	Check string
-	// ByHand are the fewest faults with which a person can bring the bug out;
+	// Scripted are the fewest faults that a model has found to bring the bug out;
 	// none if it takes none. A row is written if they break its check in one of the
 	// first hundred seeds.
-	ByHand []fault.Fault
+	Scripted []fault.Fault
 	// Restarts adds a check with World.Restarts. It counts only for how many seeds it
 	// takes to find the bug. It may be nil.
 	Restarts func(w *faultline.World)
 }
 
-// seeds is how many seeds are run to see whether the faults by hand bring out a bug.
+// seeds is how many seeds are run to see whether the scripted faults bring out a bug.
 const seeds = 100
 
 // seed returns seed number n. crypto/rand draws from it in what comes next.
@@ -90,7 +90,7 @@ func (c Case) measure(t *testing.T, after int) (row, string) {
 	before, all := entries(whole.Schedule)
 	rest, left := entries(small.Schedule)
 	return row{
-		"bug": c.Name, "check": whole.Failure.Check, "before": before, "after": rest, "by hand": fmt.Sprint(len(c.ByHand)),
+		"bug": c.Name, "check": whole.Failure.Check, "before": before, "after": rest, "scripted": fmt.Sprint(len(c.Scripted)),
 		"removed": fmt.Sprintf("%.1f %%", 100-100*left/max(all, 1)), "runs": fmt.Sprint(small.Runs), "seconds": fmt.Sprintf("%.1f", small.Took.Seconds()),
 	}, small.Text
 }
@@ -101,35 +101,35 @@ func entries(s *fault.Schedule) (each string, total float64) {
 	return fmt.Sprintf("%d, %d, %d", faults, choices, operations), float64(faults + choices + operations)
 }
 
-// ProveByHand demands that the faults by hand break the check of the case in one of the
+// ProveScript demands that the scripted faults break the check of the case in one of the
 // first hundred seeds, as [Table.Measure] does of each row. It needs Check.
-func (c Case) ProveByHand(t *testing.T) {
+func (c Case) ProveScript(t *testing.T) {
 	t.Helper()
-	if err := c.proveByHand(t, c.Check); err != nil {
+	if err := c.proveScript(t, c.Check); err != nil {
 		t.Error(err)
 	}
 }
 
-// proveByHand returns an error unless the faults by hand break that check in one of
+// proveScript returns an error unless the scripted faults break that check in one of
 // the first seeds.
-func (c Case) proveByHand(t *testing.T, check string) error {
+func (c Case) proveScript(t *testing.T, check string) error {
 	t.Helper()
 	others := map[string]int{}
 	for n := range uint64(seeds) {
 		out, err := faultline.Once(c.Options, c.seed(t, "by hand", n), func(w *faultline.World) {
 			c.Setup(w, false)
-			w.Script(c.ByHand...)
+			w.Script(c.Scripted...)
 		})
 		switch {
 		case err != nil:
 			return err
 		case out.Failure == nil:
 		case out.Failure.Check == check:
-			t.Logf("%d faults by hand, seed number %d: %v", len(c.ByHand), n+1, out.Failure)
+			t.Logf("%d scripted faults, seed number %d: %v", len(c.Scripted), n+1, out.Failure)
 			return nil
 		default:
 			others[out.Failure.Check]++
 		}
 	}
-	return fmt.Errorf("%s: %d faults by hand do not break %q in %d seeds; they break %v", c.Name, len(c.ByHand), check, seeds, others)
+	return fmt.Errorf("%s: %d scripted faults do not break %q in %d seeds; they break %v", c.Name, len(c.Scripted), check, seeds, others)
 }

@@ -1,6 +1,6 @@
 // Package shrinktable measures how many seeds it takes to find planted bugs, and how
 // small their failures become. It shrinks a failing seed of each bug, and holds what is
-// left against the shortest script of faults that a person wrote for the bug. The rows of
+// left against the shortest script of faults that a model wrote for the bug. The rows of
 // its [Table] stay in a Markdown page.
 //
 // It is for tests of systems that have bugs to be planted, and for whoever

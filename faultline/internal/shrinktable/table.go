@@ -17,7 +17,7 @@ type Table struct {
 	Page string // path of the page
 	Name string // of the table
 	// NoScripts says that nobody has written scripts for the cases: the column
-	// "by hand" is left out, and what is judged by it.
+	// "scripted" is left out, and what is judged by it.
 	NoScripts bool
 }
 
@@ -25,7 +25,7 @@ type Table struct {
 // the test is skipped. SHRINK_TABLE=1 shrinks a failing seed of each and writes its row.
 // Rows of other cases stay; one that is new goes to the end, and the sentence below the
 // rows is written anew. In the median of all rows 90 % of the entries must be gone,
-// and two thirds of the rows must have at most 1.5 times the faults by hand.
+// and two thirds of the rows must have at most 1.5 times the scripted faults.
 // SHRINK_SEEDS=5 shrinks five failing seeds of each, because one may be lucky, and
 // logs how many faults are left of each. Seeds are taken in order; the first is that of SHRINK_TABLE.
 //
@@ -63,9 +63,9 @@ func seedsFrom(t *testing.T, variable string) int {
 
 // measureRows measures one failing seed of each case.
 func (tab Table) measureRows(t *testing.T, cases ...Case) {
-	table := layout{[]string{"bug", "check", "before", "after", "by hand", "removed", "runs", "seconds"}, tab.summary}
+	table := layout{[]string{"bug", "check", "before", "after", "scripted", "removed", "runs", "seconds"}, tab.summary}
 	if tab.NoScripts {
-		table.columns = slices.DeleteFunc(table.columns, func(column string) bool { return column == "by hand" })
+		table.columns = slices.DeleteFunc(table.columns, func(column string) bool { return column == "scripted" })
 	}
 	var rows []row
 	for _, c := range cases {
@@ -74,7 +74,7 @@ func (tab Table) measureRows(t *testing.T, cases ...Case) {
 			t.Log(table.line(r) + left)
 			var err error
 			if !tab.NoScripts {
-				err = c.proveByHand(t, r["check"])
+				err = c.proveScript(t, r["check"])
 			}
 			if err == nil && !t.Failed() {
 				rows, err = table.put(tab.Page, tab.Name, r)
@@ -92,7 +92,7 @@ func (tab Table) measureRows(t *testing.T, cases ...Case) {
 		t.Errorf("in the median %.1f %% of the entries are gone, want 90", m)
 	}
 	if large := slices.DeleteFunc(slices.Clone(rows), isSmall); !tab.NoScripts && 3*len(large) > len(rows) {
-		t.Errorf("%d of %d rows have more than 1.5 times the faults by hand, want at most a third", len(large), len(rows))
+		t.Errorf("%d of %d rows have more than 1.5 times the scripted faults, want at most a third", len(large), len(rows))
 	}
 }
 
@@ -103,8 +103,8 @@ func faultsLeft(r row) int {
 	return n
 }
 
-// isSmall reports whether a shrunk schedule has at most 1.5 times the faults by hand.
-func isSmall(r row) bool { return float64(faultsLeft(r)) <= 1.5*r.number("by hand") }
+// isSmall reports whether a shrunk schedule has at most 1.5 times the scripted faults.
+func isSmall(r row) bool { return float64(faultsLeft(r)) <= 1.5*r.number("scripted") }
 
 // medianRemoved returns the median percentage of the entries that shrinking has removed.
 func medianRemoved(rows []row) float64 {
@@ -125,7 +125,7 @@ func (tab Table) summary(rows []row) string {
 			good++
 		}
 	}
-	what := "at most 1.5 times the faults by hand"
+	what := "at most 1.5 times the scripted faults"
 	if tab.NoScripts {
 		what = "lost at least 90 % of their entries"
 	}
@@ -139,7 +139,7 @@ func (tab Table) measureSeeds(t *testing.T, seeds int, cases ...Case) {
 		t.Run(c.Name, func(t *testing.T) {
 			for n := range seeds {
 				r, left := c.measure(t, n)
-				t.Logf("%d faults are left after %s seconds; by hand it takes %d\n%s", faultsLeft(r), r["seconds"], len(c.ByHand), left)
+				t.Logf("%d faults are left after %s seconds; the script has %d\n%s", faultsLeft(r), r["seconds"], len(c.Scripted), left)
 			}
 		})
 	}

@@ -17,19 +17,19 @@ import (
 // A row replaces the row of its bug, and the summary is about all rows.
 func TestRows(t *testing.T) {
 	tab := page(t)
-	table := layout{[]string{"bug", "after", "by hand", "removed", "seconds"}, tab.summary}
+	table := layout{[]string{"bug", "after", "scripted", "removed", "seconds"}, tab.summary}
 	for _, r := range []row{
-		{"bug": "a", "after": "9, 9, 9", "by hand": "2", "removed": "1.0 %", "seconds": "9.0"},
-		{"bug": "b", "after": "1, 0, 1", "by hand": "0", "removed": "50.0 %", "seconds": "2.0"},
-		{"bug": "a", "after": "3, 0, 2", "by hand": "2", "removed": "95.0 %", "seconds": "1.5"},
+		{"bug": "a", "after": "9, 9, 9", "scripted": "2", "removed": "1.0 %", "seconds": "9.0"},
+		{"bug": "b", "after": "1, 0, 1", "scripted": "0", "removed": "50.0 %", "seconds": "2.0"},
+		{"bug": "a", "after": "3, 0, 2", "scripted": "2", "removed": "95.0 %", "seconds": "1.5"},
 	} {
 		if _, err := table.put(tab.Page, tab.Name, r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	want := "text\n<!-- rows: x -->\n| bug | after | by hand | removed | seconds |\n|---|---|---|---|---|\n" +
+	want := "text\n<!-- rows: x -->\n| bug | after | scripted | removed | seconds |\n|---|---|---|---|---|\n" +
 		"| a | 3, 0, 2 | 2 | 95.0 % | 1.5 |\n| b | 1, 0, 1 | 0 | 50.0 % | 2.0 |\n" +
-		"\n1 of 2 rows have at most 1.5 times the faults by hand; in the median 50.0 % of the entries are gone; the longest took 2.0 seconds.\n<!-- end: x -->\nmore\n"
+		"\n1 of 2 rows have at most 1.5 times the scripted faults; in the median 50.0 % of the entries are gone; the longest took 2.0 seconds.\n<!-- end: x -->\nmore\n"
 	if got := read(t, tab); got != want {
 		t.Errorf("the page is\n%s\nwant\n%s", got, want)
 	}
@@ -73,7 +73,7 @@ func twice() Case {
 		return fault.Fault{Kind: fault.Kill, At: at, For: 10 * time.Millisecond, Target: server}
 	}
 	return Case{Name: "third boot", Check: "boots", Options: faultline.Options{Duration: 3 * time.Second},
-		ByHand: []fault.Fault{kill(time.Second), kill(2 * time.Second)},
+		Scripted: []fault.Fault{kill(time.Second), kill(2 * time.Second)},
 		Setup: func(w *faultline.World, random bool) {
 			n1 := w.Server("n1", func(n *faultline.Node) kernel.Handler { return &boots{n: n.Boot()} })
 			w.Final("boots", func() error {
@@ -89,7 +89,7 @@ func twice() Case {
 		}}
 }
 
-// Of many kills two are left, as by hand. A table without scripts has no column for them.
+// Of many kills two are left, as in the script. A table without scripts has no column for them.
 func TestMeasure(t *testing.T) {
 	for noScripts, want := range map[bool]string{
 		false: `\| third boot \| boots \| \d\d+, 0, 0 \| 2, 0, 0 \| 2 \| 9\d\.\d % \|.*\n\n1 of 1 rows have at most 1\.5 times`,
@@ -104,17 +104,17 @@ func TestMeasure(t *testing.T) {
 	}
 }
 
-// Faults by hand that do not break the check of the row are refused.
-func TestByHand(t *testing.T) {
-	if err := twice().proveByHand(t, "boots"); err != nil {
+// Scripted faults that do not break the check of the row are refused.
+func TestScripted(t *testing.T) {
+	if err := twice().proveScript(t, "boots"); err != nil {
 		t.Error(err)
 	}
-	if err := twice().proveByHand(t, "another"); err == nil || !strings.Contains(err.Error(), "map[boots:100]") {
+	if err := twice().proveScript(t, "another"); err == nil || !strings.Contains(err.Error(), "map[boots:100]") {
 		t.Errorf("another check: %v", err)
 	}
 	one := twice()
-	one.ByHand = one.ByHand[:1]
-	if err := one.proveByHand(t, "boots"); err == nil {
+	one.Scripted = one.Scripted[:1]
+	if err := one.proveScript(t, "boots"); err == nil {
 		t.Error("one kill is said to be enough")
 	}
 }
