@@ -188,10 +188,11 @@ func TestTriggers(t *testing.T) {
 		}
 		for s.in.Faults()[0].Outcome != Fired && s.sim.Now() < kernel.Time(time.Second) && s.sim.Step() {
 		}
-		data, _ := readDurable(s, 2, "log")
-		// The directory was never synced, so the file may not have a name;
-		// what counts is that the crash came at the right side of the sync.
-		if got := len(data) / len("entry"); len(data) > 0 && got != c.want {
+		data, err := readDurable(s, 2, "log")
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got := len(data) / len("entry"); got != c.want {
 			t.Errorf("after=%v: %d entries are durable, want %d", c.fault.When.After, got, c.want)
 		}
 		if s.nodes[2].Alive() {
