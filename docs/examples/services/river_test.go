@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
+	"sync/atomic"
 	"testing"
 	"testing/fstest"
 	"time"
@@ -56,26 +57,40 @@ var impatient = map[string]string{"idle_in_transaction_session_timeout": "5s", "
 
 // The job queue River ships exactly the orders whose transactions have committed.
 //
-// One worker only polls, because a worker that listens can stop for good: see docs/found-bugs.md. With RIVER_LISTEN=all
-// both listen.
+// Each worker has its own queue, so no worker can cover for the other. n1 listens, and n2 polls. A worker that listens
+// can stop for good if a fault hits its start: see docs/found-bugs.md. So n1 starts once, before the faults.
+// With RIVER_LISTEN=all both listen, and nothing protects their starts.
 func TestRiver(t *testing.T) {
 	allListen := os.Getenv("RIVER_LISTEN") == "all"
-	faultline.Run(t, faultline.Options{Duration: 90 * time.Second, QuietFor: 85 * time.Second, Seeds: 3}, func(w *faultline.World) {
+	faultline.Run(t, faultline.Options{Duration: 90 * time.Second, QuietFor: 85 * time.Second, Seeds: 3, ColdStarts: -1}, func(w *faultline.World) {
 		db := postgres.Add(w, "db", postgres.Options{Schema: "CREATE TABLE orders (id int); CREATE TABLE shipped (id int)", Migrate: migrateRiver, Settings: impatient})
-		w.GoServers(2, func(n *faultline.Node) {
+		var listens atomic.Bool
+		servers := w.GoServers(2, func(n *faultline.Node) {
 			pool, workers := must(pgxpool.New(ctx, databaseURL+"?connect_timeout=1")), river.NewWorkers()
 			river.AddWorker(workers, river.WorkFunc(func(ctx context.Context, job *river.Job[shipment]) error {
 				_, err := pool.Exec(ctx, "INSERT INTO shipped VALUES ($1)", job.Args.Order)
 				return err
 			}))
 			queue := must(river.NewClient(riverpgxv5.New(pool), &river.Config{
-				Workers: workers, Queues: map[string]river.QueueConfig{river.QueueDefault: {MaxWorkers: 2}},
+				Workers: workers, Queues: map[string]river.QueueConfig{n.Name(): {MaxWorkers: 2}},
 				JobTimeout: time.Second, RescueStuckJobsAfter: 5 * time.Second, FetchPollInterval: 5 * time.Second,
 				PollOnly: n.Name() == "n2" && !allListen,
 			}))
 			retry(func(context.Context) error { return queue.Start(ctx) })
+			if n.Name() == "n1" {
+				listens.Store(true)
+			}
 			select {}
 		})
+		if !allListen {
+			w.NeverRestart(servers[0])
+			w.Ready(func(string) error {
+				if !listens.Load() {
+					return errors.New("the worker has not started")
+				}
+				return nil
+			}, servers[0])
+		}
 		client(w, "shop", func(c *faultline.Client) {
 			pool := must(pgxpool.New(ctx, databaseURL+"?connect_timeout=1"))
 			queue := must(river.NewClient(riverpgxv5.New(pool), &river.Config{}))
@@ -84,7 +99,7 @@ func TestRiver(t *testing.T) {
 				ctx, cancel := context.WithTimeout(ctx, time.Second)
 				_ = pgx.BeginFunc(ctx, pool, func(tx pgx.Tx) error {
 					_, errOrder := tx.Exec(ctx, "INSERT INTO orders VALUES ($1)", order)
-					_, errJob := queue.InsertTx(ctx, tx, shipment{order}, nil)
+					_, errJob := queue.InsertTx(ctx, tx, shipment{order}, &river.InsertOpts{Queue: servers[order%2].Name()})
 					return errors.Join(errOrder, errJob)
 				})
 				cancel()
