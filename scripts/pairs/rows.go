@@ -131,7 +131,7 @@ var rows = []row{
 	{"http-request", programs("http-request", together, "5x", 5), cpuTime, ofBaseline, 0.5, "CPU per HTTP request / plain synctest, same load"},
 	{"http-seed", programs("http-seed", together, "100x", 7), cpuTime, ofBaseline, 3, "CPU per seed of 3 HTTP servers and 3 clients with files / the same system on callbacks"},
 	{"schedules", programs("schedules", together, "3x", 3), cpuTime, 29, 2.9, "CPU per random schedule of a test with two goroutines / per run of synctest.Test"},
-	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, 1.4, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
+	{"equal-load", programs("equal-load", apart, "1x", 3), cpuTime, ofBaseline, 1.1, "CPU per event with 500 nodes / with 50, at equal load"},
 	{"long-cpu", longRun, cpuTime, 11, 10, "CPU of 1,000 virtual seconds / of 100"},
 	{"long-memory", longRun, peakBytes, 1.2, 1, "peak memory of 1,000 virtual seconds / of 100"},
 	{"file-memory", programs("file-memory", together, "1x", 1), peakBytes, 2.5, 1.1, "peak memory / the 320 MB in simulated files"},
