@@ -2,11 +2,13 @@ package sweep
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -40,6 +42,18 @@ func run(ctx context.Context, b *Binary, test string, vars ...string) (*process,
 
 // runWatched runs the tests of a pattern, and lets a watch follow the process, unless that is nil.
 func runWatched(ctx context.Context, b *Binary, pattern string, w *watch, vars ...string) (*process, error) {
+	// A binary that was just written is busy while a process that has inherited its descriptor is between fork and exec.
+	for wait := time.Millisecond; ; wait *= 2 {
+		p, err := runProcess(ctx, b, pattern, w, vars...)
+		if !errors.Is(err, syscall.ETXTBSY) || wait > 10*time.Second {
+			return p, err
+		}
+		time.Sleep(wait)
+	}
+}
+
+// runProcess is one attempt of [runWatched].
+func runProcess(ctx context.Context, b *Binary, pattern string, w *watch, vars ...string) (*process, error) {
 	dir, err := tempDir()
 	if err != nil {
 		return nil, err
