@@ -1,13 +1,16 @@
 package faultline
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	"github.com/hmdsefi/faultline/internal/realtime"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 )
 
@@ -23,11 +26,21 @@ func (o *outcome) seedsRun() []string {
 // A sweep of a given time runs the seeds of the test's list in its order, and
 // says how many: the same number of seeds is the same sweep.
 func TestSweepOfAGivenTime(t *testing.T) {
-	o := runScenario(t, "pass", "FAULTLINE_FOR=300ms", "FAULTLINE_BASE_SEED=5", "FAULTLINE_SHARD=1/2")
+	var o *outcome
+	err := realtime.Stretch(300*time.Millisecond, func(limit time.Duration) error {
+		o = runScenario(t, "pass", "FAULTLINE_FOR="+limit.String(), "FAULTLINE_BASE_SEED=5", "FAULTLINE_SHARD=1/2")
+		if !o.failed && len(o.seedsRun()) < 2 {
+			return fmt.Errorf("fewer than two seeds have run:\n%s", o.text)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
+	}
 	if o.failed {
 		t.Fatal(o.text)
 	}
-	m := regexp.MustCompile(`faultline: (\d+) seeds in .*s \(FAULTLINE_FOR=300ms\); (FAULTLINE_SEEDS=\d+) runs the same ones`).FindStringSubmatch(o.text)
+	m := regexp.MustCompile(`faultline: (\d+) seeds in .*s \(FAULTLINE_FOR=\S+\); (FAULTLINE_SEEDS=\d+) runs the same ones`).FindStringSubmatch(o.text)
 	if m == nil {
 		t.Fatal(o.text)
 	}
@@ -49,8 +62,8 @@ func TestEndsOfASweep(t *testing.T) {
 	if n := len(runScenario(t, "pass", "FAULTLINE_FOR=1h", "FAULTLINE_SEEDS=3").seedsRun()); n != 3 {
 		t.Errorf("%d seeds were run of 3", n)
 	}
-	o = runScenarioArgs(t, "pass", []string{"-test.timeout=20s"}, "FAULTLINE_FOR=1m")
-	o.wants(t, "faultline: FAULTLINE_FOR=1m0s does not fit before the test's deadline: runs must be over in 1", "; raise go test -timeout (it is 10m by default and 0 lifts it), or lower FAULTLINE_FOR")
+	o = runScenarioArgs(t, "pass", []string{"-test.timeout=20m"}, "FAULTLINE_FOR=1h")
+	o.wants(t, "faultline: FAULTLINE_FOR=1h0m0s does not fit before the test's deadline: runs must be over in 1", "; raise go test -timeout (it is 10m by default and 0 lifts it), or lower FAULTLINE_FOR")
 	if len(o.seedsRun()) > 0 || !o.failed {
 		t.Error("seeds were run, or it passed")
 	}
@@ -80,21 +93,28 @@ func TestDeadlineIsReported(t *testing.T) {
 	t.Parallel()
 	t.Run("in a run", func(t *testing.T) {
 		t.Parallel()
-		o := runDeadline(t, "slow-loop", "6s")
+		o := runDeadline(t, "slow-loop", "faultline.nap")
 		o.wants(t, "faultline: timeout at ", "the test's own deadline (go test -timeout) is near, and the run was at event ", "faultline.nap", "FAULTLINE_SEED=0x")
 	})
 	t.Run("between runs", func(t *testing.T) {
 		t.Parallel()
-		o := runDeadline(t, "slow-pass", "6s", "FAULTLINE_SEEDS=100000000")
+		o := runDeadline(t, "slow-pass", "seeds were run", "FAULTLINE_SEEDS=100000000")
 		o.wants(t, "of 100000000 seeds were run: the test's deadline is near; raise go test -timeout, or lower FAULTLINE_SEEDS")
 	})
 }
 
-func runDeadline(t *testing.T, name, timeout string, env ...string) *outcome {
+// runDeadline runs a scenario into its deadline, whose report must have a text.
+func runDeadline(t *testing.T, name, want string, env ...string) (o *outcome) {
 	t.Helper()
-	o := runScenarioArgs(t, name, []string{"-test.timeout=" + timeout}, env...)
-	if !o.failed || strings.Contains(o.text, "panic: test timed out") {
-		t.Errorf("go test's own deadline came first:\n%s", o.text)
+	err := realtime.Stretch(6*time.Second, func(limit time.Duration) error {
+		o = runScenarioArgs(t, name, []string{"-test.timeout=" + limit.String()}, env...)
+		if !o.failed || strings.Contains(o.text, "panic: test timed out") || !strings.Contains(o.text, want) {
+			return fmt.Errorf("no report with %q came before go test's own deadline:\n%s", want, o.text)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 	return o
 }

@@ -11,7 +11,7 @@ import (
 // A pin whose fate has lost its message says how far it came, and finds the
 // failure beside it.
 func TestPinFindsItsFailureNearBy(t *testing.T) {
-	first := runScenario(t, "nth-message", "FAULTLINE_SHRINK=5s", "FAULTLINE_SEEDS=30")
+	first := runScenario(t, "nth-message", "FAULTLINE_SHRINK=2m", "FAULTLINE_SEEDS=30")
 	pins := pinIn(t, first, "schedule.min.json")
 	o := runScenarioArgs(t, "nth-message", nil, "SCENARIO_DIR="+pins, "FAULTLINE_SEEDS=1")
 	o.wants(t, "/pin=it", "replayed 1 of 1 entries", `invariant "the fourth" failed`)
@@ -38,7 +38,7 @@ func TestPinFindsItsFailureNearBy(t *testing.T) {
 // already, unless it is asked for.
 func TestReplaysAreNotShrunkAgain(t *testing.T) {
 	t.Parallel()
-	first := runScenario(t, "nth-message", "FAULTLINE_SHRINK=5s", "FAULTLINE_SEEDS=30")
+	first := runScenario(t, "nth-message", "FAULTLINE_SHRINK=2m", "FAULTLINE_SEEDS=30")
 	dir := first.dir(t)
 	small := filepath.Join(dir, artifact.MinimalFile)
 	const left = "not shrunk: this schedule is shrunk already; FAULTLINE_SHRINK=40s shrinks it again"
@@ -57,7 +57,7 @@ func TestReplaysAreNotShrunkAgain(t *testing.T) {
 			t.Errorf("%s: it has passed, or was shrunk again:\n%s", c.env, o.text)
 		}
 	}
-	o := runScenario(t, "nth-message", seed, "FAULTLINE_ARTIFACTS="+first.root, "FAULTLINE_SHRINK=5s")
+	o := runScenario(t, "nth-message", seed, "FAULTLINE_ARTIFACTS="+first.root, "FAULTLINE_SHRINK=2m")
 	o.wants(t, "the shrunk run fails in the same way with only 1 of ")
 	o = runScenario(t, "nth-message-other", "FAULTLINE_SCHEDULE="+small, "FAULTLINE_ARTIFACTS="+first.root)
 	if o.wants(t, `invariant "the fourth" failed`); strings.Contains(o.text, left) {

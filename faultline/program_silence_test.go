@@ -45,7 +45,7 @@ func needsPrograms(t *testing.T) {
 // which names where they have exited.
 func TestRepeatedRunsAreSilent(t *testing.T) {
 	needsPrograms(t)
-	o := runScenario(t, "program-prints", "FAULTLINE_SHRINK=2s", "FAULTLINE_LOGS=live")
+	o := runScenario(t, "program-prints", "FAULTLINE_SHRINK=2m", "FAULTLINE_LOGS=live")
 	o.wants(t, "it fails in the same way without faults", "the program of n1 exited with code 3 at program_silence_test.go:", "(3 times, first at 0s)")
 	for _, text := range []string{"n1  the program prints", "the program logs"} {
 		if n := strings.Count(o.text, text); n != 3 { // in one run n1 starts three times

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/realtime"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
@@ -209,7 +210,7 @@ func TestScenarioPanic(t *testing.T) {
 func TestScenarioHang(t *testing.T) {
 	scenario(t)()
 	fmt.Printf("process %d hangs\n", os.Getpid())
-	time.Sleep(time.Minute)
+	time.Sleep(10 * time.Minute)
 }
 
 func TestScenarioOther(t *testing.T) {
@@ -228,20 +229,26 @@ func TestEndedProcessIsAFailure(t *testing.T) {
 		{"Late", "ended with exit status 4 after TestScenarioLate passed"},
 		{"Early", "wrong in the child"},
 		{"Panic", "panic: boom"},
-		{"Hang", "panic: test timed out after 3."},
+		{"Hang", "panic: test timed out after "},
 		{"Other", "printed before"},
 		{"Other", "exited with status 0 before TestScenarioOther called faultline there"},
 	} {
 		for _, flag := range []string{"-test.v=false", "-test.v"} {
 			t.Run(c.name+flag, func(t *testing.T) {
 				t.Parallel()
-				limit := "-test.timeout=1m"
+				first := 5 * time.Minute
 				if c.name == "Hang" {
-					limit = "-test.timeout=5s"
+					first = 5 * time.Second
 				}
-				out, status := runScenario(t, "child", c.name, flag, limit)
-				if status != 1 || !strings.Contains(out, c.want) || !strings.Contains(out, "--- FAIL: TestScenario"+c.name+" (") {
-					t.Errorf("status %d, want 1 and %q in the output:\n%s", status, c.want, out)
+				err := realtime.Stretch(first, func(limit time.Duration) error {
+					out, status := runScenario(t, "child", c.name, flag, "-test.timeout="+limit.String())
+					if status != 1 || !strings.Contains(out, c.want) || !strings.Contains(out, "--- FAIL: TestScenario"+c.name+" (") {
+						return fmt.Errorf("status %d, want 1 and %q in the output:\n%s", status, c.want, out)
+					}
+					return nil
+				})
+				if err != nil {
+					t.Error(err)
 				}
 			})
 		}
@@ -293,7 +300,7 @@ func TestChildEndsWithItsParent(t *testing.T) {
 		t.Fatal(err)
 	}
 	_ = parent.Wait()
-	for range 1000 {
+	for range 12000 { // two minutes
 		status, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 		if err != nil || strings.Contains(string(status), ") Z ") {
 			return

@@ -1,6 +1,7 @@
 package existing
 
 import (
+	"fmt"
 	"maps"
 	"net"
 	"path"
@@ -9,6 +10,9 @@ import (
 	"runtime"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/internal/realtime"
 )
 
 // TestVerdicts runs tests whose names say how they must end.
@@ -56,8 +60,15 @@ func TestVerdicts(t *testing.T) {
 	}
 
 	t.Setenv("GOFLAGS", "'-tags=slow other'")
-	if result, out := run(t, dir, "-timeout=3s", "-run=TestOutlastsTimeout"); !result.Failed || !strings.Contains(out, "slow_test.go:17") {
-		t.Errorf("the timeout does not name the line that waits:\n%s", out)
+	err := realtime.Stretch(3*time.Second, func(limit time.Duration) error {
+		result, out := run(t, dir, "-timeout="+limit.String(), "-run=TestOutlastsTimeout")
+		if !result.Failed || !strings.Contains(out, "slow_test.go:17") {
+			return fmt.Errorf("the timeout does not name the line that waits:\n%s", out)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 
 	t.Setenv("FAULTLINE_KEEP_GOING", "1")

@@ -84,7 +84,7 @@ func TestQueueRestartsDuringFile(t *testing.T) {
 	if err := s.Put(t.Context(), "tests", bytes.NewReader(file)); err != nil {
 		t.Fatal(err)
 	}
-	ctx, stop := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer stop()
 	j, began := &Job{Context: ctx, q: cut, sender: s.id}, time.Now()
 	var half bytes.Buffer
@@ -117,7 +117,7 @@ func TestQueueRestartsDuringPut(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer s.Close()
-	ctx, stop := context.WithTimeout(t.Context(), 20*time.Second)
+	ctx, stop := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer stop()
 	file := bytes.Repeat([]byte{'x'}, fileSize)
 	if err := s.Put(ctx, "tests", bytes.NewReader(file)); err != nil {

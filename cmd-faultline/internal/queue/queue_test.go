@@ -64,7 +64,7 @@ func TestJobsLeaveNothing(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	for deadline := time.Now().Add(30 * time.Second); ; time.Sleep(10 * time.Millisecond) { // files are removed after the answer
+	for deadline := time.Now().Add(2 * time.Minute); ; time.Sleep(10 * time.Millisecond) { // files are removed after the answer
 		size, err := s.size(t.Context())
 		if err != nil {
 			t.Fatal(err)

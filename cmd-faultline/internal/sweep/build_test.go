@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/realtime"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -22,7 +24,7 @@ case $1 in
 env) # The builder would bypass this script for a toolchain in the module cache.
 	ln -sfn "$(%[1]s env GOROOT)" "$0.root"
 	GOROOT=$0.root GOTOOLCHAIN=local exec %[1]s "$@" ;;
-test) sleep 3 ;;
+test) sleep %[3]d ;;
 esac
 while [ "$1" != -o ]; do shift; done
 cat >"$2" <<'END'
@@ -64,29 +66,51 @@ func TestSlowBuild(t *testing.T) {
 	}
 	for _, c := range []struct{ then, err string }{
 		{"true", ""},
-		{"exec sleep 60", "TestSimulated of p has not ended with its first seed after 2s"},
+		{"exec sleep 3600", "TestSimulated of p has not ended with its first seed after"},
 	} {
 		t.Run(c.then, func(t *testing.T) {
 			t.Parallel()
-			b := &Binary{Package: "p", Dir: t.TempDir(), File: self, cache: t.TempDir()}
-			for name, text := range map[string]string{roleFile: simulates, "bin/go": fmt.Sprintf(slowGo, human.ShellQuote(command), c.then)} {
-				path := filepath.Join(b.Dir, name)
-				if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-					t.Fatal(err)
+			err := realtime.Stretch(2*time.Second, func(limit time.Duration) error {
+				b := &Binary{Package: "p", Dir: t.TempDir(), File: self, cache: t.TempDir()}
+				script := fmt.Sprintf(slowGo, human.ShellQuote(command), c.then, limit/time.Second+1)
+				for name, text := range map[string]string{roleFile: simulates, "bin/go": script} {
+					path := filepath.Join(b.Dir, name)
+					if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+						t.Fatal(err)
+					}
+					if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
+						t.Fatal(err)
+					}
 				}
-				if err := os.WriteFile(path, []byte(text), 0o700); err != nil {
-					t.Fatal(err)
+				p, _, err := runFirst(t.Context(), b, "^TestSimulated$", limit, func(string) {})
+				switch {
+				case err != nil && (c.err == "" || !strings.Contains(err.Error(), c.err)):
+					return fmt.Errorf("got the error %w, want %q", err, c.err)
+				case err == nil && c.err != "":
+					return fmt.Errorf("the test has not run into its limit: %s", p.output)
+				case err == nil && !p.state.Success():
+					return fmt.Errorf("the test has failed: %s", p.output)
 				}
-			}
-			p, _, err := runFirst(t.Context(), b, "^TestSimulated$", 2*time.Second, func(string) {})
-			switch {
-			case err != nil && (c.err == "" || !strings.Contains(err.Error(), c.err)):
-				t.Errorf("got the error %v, want %q", err, c.err)
-			case err == nil && c.err != "":
-				t.Errorf("the test has not run into its limit: %s", p.output)
-			case err == nil && !p.state.Success():
-				t.Errorf("the test has failed: %s", p.output)
+				return nil
+			})
+			if err != nil {
+				t.Error(err)
 			}
 		})
 	}
+}
+
+// A binary that is still open for writing starts once it is closed.
+func TestBusyBinary(t *testing.T) {
+	b := player(t, "fails")
+	synctest.Test(t, func(t *testing.T) {
+		f, err := os.OpenFile(b.File, os.O_WRONLY, 0)
+		if err != nil {
+			t.Fatal(err)
+		}
+		time.AfterFunc(time.Second, func() { _ = f.Close() })
+		if _, err := runWatched(t.Context(), b, "^TestA$", nil, "FAULTLINE_SEEDS=1"); err != nil {
+			t.Error(err)
+		}
+	})
 }

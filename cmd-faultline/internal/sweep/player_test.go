@@ -73,7 +73,7 @@ func play(behavior, once string) int {
 		return 1
 	case behavior == "hangs at first":
 		fmt.Print("\x16=== RUN   TestConfig\n\x16--- PASS: TestConfig (0.00s)\n\x16=== RUN   TestDB\n")
-		time.Sleep(time.Minute)
+		time.Sleep(time.Hour)
 	case behavior == "not all run" && os.Args[1] == "-test.run=^TestDB$/^open$":
 		fmt.Println("there is no database\nFAIL")
 		return 1

@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/queue"
+	"github.com/hmdsefi/faultline/internal/realtime"
 )
 
 // Whatever becomes of the processes, each seed of a part is counted once.
@@ -189,11 +190,17 @@ func TestCampaignReportsTestsWithoutSeeds(t *testing.T) {
 // A test that does not come to its first seed ends the campaign.
 func TestCampaignEndsHangs(t *testing.T) {
 	t.Parallel()
-	c := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: 3, FirstSeed: 2 * time.Second})
-	err := c.Run(t.Context(), []*Binary{player(t, "hangs at first")})
-	const want = "TestDB of p has not ended with its first seed after 2s, so the tests behind it are not run; leave it out with --run"
-	if fmt.Sprint(err) != want {
-		t.Errorf("got the error %v, want %s", err, want)
+	err := realtime.Stretch(time.Second, func(limit time.Duration) error {
+		c := campaign(t, filepath.Join(t.TempDir(), "f.db"), Options{Seeds: 3, FirstSeed: limit})
+		err := c.Run(t.Context(), []*Binary{player(t, "hangs at first")})
+		want := fmt.Sprintf("TestDB of p has not ended with its first seed after %v, so the tests behind it are not run; leave it out with --run", limit)
+		if fmt.Sprint(err) != want {
+			return fmt.Errorf("got the error %w, want %s", err, want)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }
 

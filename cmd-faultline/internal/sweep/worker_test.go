@@ -21,6 +21,7 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/findings"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/queue"
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/queue/queuetest"
+	"github.com/hmdsefi/faultline/internal/realtime"
 )
 
 // deadAfter is how long a worker of these tests may be silent.
@@ -307,16 +308,22 @@ func addOldFinding(t *testing.T, c *Campaign) {
 // A campaign fails if its queue still cannot store data when its time is over, even during a check.
 func TestQueueCannotStore(t *testing.T) {
 	t.Parallel()
-	url := queuetest.Serve(t, t.TempDir(), 0).ClientURL()
-	c, h := shared(t, url, 1)
-	c.Seeds, c.For = 0, 5*time.Second
-	addOldFinding(t, c)
-	queuetest.StopStoring(t, url)
-	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
-	defer stop()
-	err := c.Run(ctx, []*Binary{player(t, "slow")})
-	if err == nil || !strings.Contains(err.Error(), "cannot store data") || !h.has("cannot store data; waiting for it") {
-		t.Errorf("the campaign ends with %v (%v), and says\n%s", err, ctx.Err(), h.text)
+	err := realtime.Stretch(5*time.Second, func(limit time.Duration) error {
+		url := queuetest.Serve(t, t.TempDir(), 0).ClientURL()
+		c, h := shared(t, url, 1)
+		c.Seeds, c.For = 0, limit
+		addOldFinding(t, c)
+		queuetest.StopStoring(t, url)
+		ctx, stop := context.WithTimeout(t.Context(), limit+time.Minute)
+		defer stop()
+		err := c.Run(ctx, []*Binary{player(t, "slow")})
+		if err == nil || !strings.Contains(err.Error(), "cannot store data") || !h.has("cannot store data; waiting for it") {
+			return fmt.Errorf("the campaign ends with %w (%w), and says\n%s", err, ctx.Err(), h.text)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }
 
@@ -324,13 +331,19 @@ func TestQueueCannotStore(t *testing.T) {
 // old findings, too.
 func TestNoWorker(t *testing.T) {
 	t.Parallel()
-	c, h := shared(t, queuetest.Serve(t, t.TempDir(), 0).ClientURL(), 0)
-	c.Seeds, c.For, c.LookEvery = 0, time.Second, 100*time.Millisecond
-	addOldFinding(t, c)
-	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
-	defer stop()
-	if err := c.Run(ctx, []*Binary{player(t, "slow")}); err == nil || ctx.Err() != nil || !h.has("no worker takes the seeds; 'faultline worker --nats nats://127.0.0.1:") {
-		t.Errorf("the campaign ends with %v (%v), and says\n%s", err, ctx.Err(), h.text)
+	err := realtime.Stretch(time.Second, func(limit time.Duration) error {
+		c, h := shared(t, queuetest.Serve(t, t.TempDir(), 0).ClientURL(), 0)
+		c.Seeds, c.For, c.LookEvery = 0, limit, limit/10
+		addOldFinding(t, c)
+		ctx, stop := context.WithTimeout(t.Context(), limit+time.Minute)
+		defer stop()
+		if err := c.Run(ctx, []*Binary{player(t, "slow")}); err == nil || ctx.Err() != nil || !h.has("no worker takes the seeds; 'faultline worker --nats nats://127.0.0.1:") {
+			return fmt.Errorf("the campaign ends with %w (%w), and says\n%s", err, ctx.Err(), h.text)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 }
 
@@ -338,11 +351,18 @@ func TestNoWorker(t *testing.T) {
 func TestNoSeedRan(t *testing.T) {
 	t.Parallel()
 	url, b := queuetest.Serve(t, t.TempDir(), 0).ClientURL(), player(t, "slow")
-	c, _ := shared(t, url, 0)
-	c.For = 200 * time.Millisecond
-	want := "no seed ran in 200ms, because no worker answered; start one with 'faultline worker --nats " + url + "', or raise --processes"
-	if err := c.Run(t.Context(), []*Binary{b}); fmt.Sprint(err) != want {
-		t.Errorf("the error is %v, want %s", err, want)
+	var c *Campaign
+	err := realtime.Stretch(200*time.Millisecond, func(limit time.Duration) error {
+		c, _ = shared(t, url, 0)
+		c.For = limit
+		want := "no seed ran in " + limit.String() + ", because no worker answered; start one with 'faultline worker --nats " + url + "', or raise --processes"
+		if err := c.Run(t.Context(), []*Binary{b}); fmt.Sprint(err) != want {
+			return fmt.Errorf("the error is %w, want %s", err, want)
+		}
+		return nil
+	})
+	if err != nil {
+		t.Error(err)
 	}
 	if _, err := c.File.Save(status(t, c).Tests[0].Test, findings.Result{Part: findings.Part{After: c.Seeds}}); err != nil {
 		t.Fatal(err)

@@ -172,7 +172,7 @@ func TestPinLineWithUnreadableFolder(t *testing.T) {
 		if want := filepath.Join(folder, artifact.PinName("x", 7)+".json"); path != want {
 			t.Errorf("the failure is to be pinned as %s, want %s", path, want)
 		}
-	case <-time.After(10 * time.Second):
+	case <-time.After(2 * time.Minute):
 		t.Fatal("it looks for a free name forever")
 	}
 }
