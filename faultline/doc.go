@@ -1,5 +1,21 @@
-// Package faultline runs deterministic simulation tests inside go test. This test runs an unmodified
-// server under crashes, partitions and other faults:
+// Package faultline runs deterministic simulation tests inside go test. Most tests need only these ten names:
+//
+//   - [Test] runs an ordinary test under many schedules of its goroutines.
+//   - [Run] tests a system of servers and clients.
+//   - [Options] configures a test. The zero value is a good start.
+//   - [World.Command] adds a server that runs a main package.
+//   - [Command.Ready] makes clients and faults wait until that server is up.
+//   - [World.GoClient] adds a client.
+//   - [Client.Operations] counts the client's rounds, so that shrinking can drop them.
+//   - [World.Faults] turns on faults.
+//   - [World.Fail] reports a broken promise.
+//   - [World.ReadBack] checks the system when the faults are over.
+//
+// For a service, begin with [github.com/hmdsefi/faultline/scenario], which supplies the clients and the checks.
+//
+// # A test
+//
+// This test runs an unmodified server under crashes, partitions and other faults:
 //
 //	func TestShop(t *testing.T) {
 //		faultline.Run(t, faultline.Options{}, func(w *faultline.World) {
@@ -26,15 +42,6 @@
 // For each seed, [Run] builds the system on a simulated network, disks and clocks, and runs it in virtual
 // time. Every random decision comes from the seed, so a failing seed fails in the same way each time.
 //
-// # The names to learn first
-//
-//   - [Run] tests a system. [Test] runs an ordinary test under many schedules of its goroutines.
-//   - [World.Command] and [World.GoServer] add servers, and [World.GoClient] adds a client.
-//   - [World.Faults] turns on random faults.
-//   - [Client.Operations] and [Client.Invoke] let faultline shrink and record what clients do.
-//   - [World.Fail], [World.CheckHistory] and [World.Eventually] check the system.
-//   - [ExpectFailure] shows that a check finds a bug that you plant.
-//
 // [World] has an index of its methods. The setup function must build the same system each time.
 //
 // # When a seed fails
@@ -55,8 +62,8 @@
 //
 // # Environment
 //
-// FAULTLINE_SEED runs one seed, FAULTLINE_SEEDS sets how many run, and FAULTLINE_FOR runs seeds for a
-// time. The file docs/reference/environment.md of the repository lists all variables.
+// FAULTLINE_BUDGET searches longer, FAULTLINE_SEED runs one seed, and FAULTLINE_SEEDS sets how many run.
+// The file docs/reference/environment.md of the repository lists all variables.
 //
 // # Nodes as callbacks
 //

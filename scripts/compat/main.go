@@ -29,7 +29,7 @@ type baseline struct {
 	files  func(before, today *workspace.Workspace, dir string) error // checks the files that it introduced
 
 	upgrades bool     // a module that its faultline init has set up is upgraded
-	lacks    []string // modules whose replacements docs/troubleshooting.md tells its users to add
+	lacks    []string // modules whose replacements docs/reference/upgrading.md tells its users to add
 }
 
 var baselines = []baseline{
