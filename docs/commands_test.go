@@ -151,7 +151,7 @@ func (w *world) wrong(command string) string {
 		return ""
 	case words[0] == ".ci/run":
 		for _, lane := range words[1:] {
-			if !slices.Contains([]string{"-list", "-all", "-nightly"}, lane) && !strings.Contains(w.code, "\nlane_"+lane+"()") {
+			if !slices.Contains([]string{"-list", "-all", "-full", "-nightly"}, lane) && !strings.Contains(w.code, "\nlane_"+lane+"()") {
 				return "there is no lane " + lane
 			}
 		}

@@ -15,6 +15,7 @@ import (
 // fakeLane takes the place of the shell that .ci/run starts for each lane.
 const fakeLane = `#!/bin/sh
 echo "ran $3"
+echo "size $4"
 echo "CI=$CI FAULTLINE_PROGRAMS=$FAULTLINE_PROGRAMS."
 [ "$3" != "$LANE" ] || exit "$STATUS"
 `
@@ -64,7 +65,8 @@ func listed(t *testing.T, args ...string) []string {
 }
 
 func TestLanesThatRun(t *testing.T) {
-	required, nightly := listed(t), listed(t, "-nightly")
+	required := listed(t)
+	nightly := slices.DeleteFunc(listed(t, "-nightly"), func(lane string) bool { return slices.Contains(required, lane) })
 	for _, c := range []struct {
 		name string
 		run  ciRun
@@ -87,7 +89,7 @@ func TestLanesThatRun(t *testing.T) {
 	}
 }
 
-// Each lane runs either for every change or every night.
+// Each lane runs for every change or every night. Each full size runs every night.
 func TestEveryLaneRunsInAJob(t *testing.T) {
 	script, err := os.ReadFile(filepath.Join("..", ".ci", "run"))
 	if err != nil {
@@ -99,8 +101,23 @@ func TestEveryLaneRunsInAJob(t *testing.T) {
 	}
 	run := slices.Concat(listed(t), listed(t, "-nightly"))
 	slices.Sort(defined)
-	if slices.Sort(run); !slices.Equal(run, defined) {
+	slices.Sort(run)
+	if run = slices.Compact(run); !slices.Equal(run, defined) {
 		t.Errorf("the jobs run the lanes %v, and the script has %v", run, defined)
+	}
+	nightly := listed(t, "-nightly")
+	for _, m := range regexp.MustCompile(`(?m)^full_(\w+)\(\)`).FindAllStringSubmatch(string(script), -1) {
+		if !slices.Contains(nightly, m[1]) {
+			t.Errorf("no job runs %s", m[0])
+		}
+	}
+}
+
+func TestSizes(t *testing.T) {
+	for args, want := range map[string]string{"gate": "small", "-full gate": "full", "-nightly": "full", "-all": "full"} {
+		if _, out, _ := (ciRun{args: strings.Fields(args)}).do(t); !strings.Contains(out, "ran gate\nsize "+want) {
+			t.Errorf(".ci/run %s does not run the %s size:\n%s", args, want, out)
+		}
 	}
 }
 

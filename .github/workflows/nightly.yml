@@ -35,7 +35,7 @@ jobs:
         with:
           go-version: "1.26"
           cache-dependency-path: "**/go.sum"
-      - run: .ci/run ${{ matrix.lane }}
+      - run: .ci/run -full ${{ matrix.lane }}
 
   # Of the macOS runners, only those with Intel processors can start a virtual machine.
   macos:
