@@ -49,9 +49,10 @@ func TestStrengthsInWords(t *testing.T) {
 		fault.SyncFail:    "12.5% of them", fault.WriteFail: "12.5% of them", fault.ReadFail: "12.5% of them",
 		fault.SlowDisk: "125000 times as long, up to 30ms more", fault.FullDisk: "125000 bytes left", fault.Corrupt: "125000 bits",
 		fault.FileLimit:  "125000 descriptors left",
+		fault.Kill:       "with the call held up for 30ms",
 		fault.CutRequest: "after 4 bytes", fault.CutAnswer: "after 4 bytes", fault.HangUp: "after 30ms",
 	}
-	none := []fault.Kind{fault.Kill, fault.PowerLoss, fault.Pause, fault.LoseNode, fault.Leave, fault.Join, fault.Isolate, fault.Partition,
+	none := []fault.Kind{fault.PowerLoss, fault.Pause, fault.LoseNode, fault.Leave, fault.Join, fault.Isolate, fault.Partition,
 		fault.Ring, fault.Bridge, fault.ClientsCut, fault.Clog, fault.SwizzleClog, fault.StreamRefuse, fault.StreamHang, fault.StreamReset,
 		fault.StreamHalfOpen, fault.StreamShort, fault.Outage, fault.StallDisk, fault.ReadOnlyDisk, fault.WipeDisk, fault.SwapDisks, fault.ClockFreeze,
 		fault.Terminate, fault.Signal, fault.NewAddress, fault.DNSFail, fault.DNSHang, fault.DNSStale,
