@@ -195,6 +195,7 @@ func (f *follower) run(s, shown step) {
 	cmd.Stdout, cmd.Stderr = &out, &out
 	err := cmd.Run()
 	got := ownSettings.ReplaceAllString(strings.ReplaceAll(out.String(), f.dir+"/faultline/", "/tmp/faultline/"), "")
+	got = progress.ReplaceAllString(got, "")
 	f.t.Logf("%s%s", s.text, got)
 	if fails := strings.Contains(shown.text, "--- FAIL"); (err != nil) != fails {
 		f.t.Fatalf("line %d: the commands\n%send with %v, and the guide shows a failure: %v", s.line, s.text, err, fails)
@@ -240,7 +241,9 @@ var (
 	// chance matches what a shrunk run may have otherwise.
 	chance = regexp.MustCompile(`[0-9]+(\.[0-9]+)?(ms|s)?|alice|bob|crash profile "[a-z-]+"|profile=[a-z-]+|\s+`)
 	plural = regexp.MustCompile(`s\b`)
-	// ownSettings matches the line that names the time for shrinking, which follow sets.
+	// progress matches the lines that only a slow machine prints.
+	progress = regexp.MustCompile(`(?m)^faultline: (still building|building|waiting|after \d|.* so far).*\n`)
+	// ownSettings matches the line that names the time for shrinking, which newFollower sets.
 	ownSettings = regexp.MustCompile(`(?m)^.*settings from the environment: FAULTLINE_SHRINK.*\n`)
 )
 
