@@ -150,6 +150,7 @@ func TestFromDeploymentToPromise(t *testing.T) {
 		"nats runs github.com/nats-io/nats-server/v2@v2.14.4",
 		"app connects to traces, which the test lacks")
 	edit(t, dir, `(?m)^// (func TestScenario|\t|})`, "$1", `Options{Duration`, "Options{Seeds: 10, Duration",
+		`POST /login`, "$0?user=ann",
 		`(?s)api.Step\("POST /orders".*"GET /orders"\)`, `api.Step("PUT /orders/1", "tea"); api.Read("GET /orders/")`)
 	setuptest.MustRun(t, dir, "go", "test", "-C", "simtest")
 	edit(t, dir, `"serve"`, `"serve-without-sync"`)
