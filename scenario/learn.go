@@ -93,6 +93,7 @@ func (r *runner) learn() error {
 		return err
 	}
 	m.learnMask(plain, shifted)
+	r.learnDurations()
 	m.learnCounters(plain, restarting)
 	m.learnEffects(plain)
 	m.learnPauses(shifted)
@@ -129,7 +130,6 @@ func (r *runner) observeForModel(v variation, play func(*customer)) *run.Result 
 	}
 	x := r.observe(v, play)
 	r.model.failure = describeFailure(x)
-	r.model.work += x.Work()
 	return x
 }
 

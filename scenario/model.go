@@ -24,7 +24,6 @@ type model struct {
 	pairs      []*pair       // the most promising first
 	references map[string]*reference
 	failure    string // of a run without faults; then little else is known
-	work       time.Duration
 }
 
 // stepModel is what is known of one step.

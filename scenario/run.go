@@ -74,6 +74,7 @@ type variation struct {
 	isShifted  bool // it starts at another time, from empty disks, and with other IDs
 	isRecorded bool
 	surveys    bool
+	stalls     []kernel.Choice
 }
 
 func (v variation) seed() uint64 { return uint64(v.number) + 1 }
@@ -159,12 +160,12 @@ func (r *runner) run(c run.Config) *run.Result {
 	return r.execute(c, r.deadline)
 }
 
-// observe makes a reference run, which ends when the customer is done. It has no fault and the default schedule.
+// observe makes a reference run, which ends when the customer is done. It has no fault.
 func (r *runner) observe(v variation, play func(*customer)) *run.Result {
 	if r.broken != nil {
 		return r.broken
 	}
-	c := run.Config{Seed: v.seed(), Replay: &fault.Schedule{Seed: v.seed()}, Silent: true, ListsVisits: v.surveys}
+	c := run.Config{Seed: v.seed(), Replay: &fault.Schedule{Seed: v.seed(), Choices: v.stalls}, Silent: true, ListsVisits: v.surveys}
 	if v.isShifted {
 		c.Replay.Choices = []kernel.Choice{{Point: choice.ColdStart, Value: 1}}
 	}

@@ -56,7 +56,8 @@ func (s *Scenario) Step(name string, f Func) *Step {
 func (s *Scenario) Read(name string, f Func) { s.addRead(s.goAction(name, callerPlace(), f)) }
 
 // Ignore leaves fields out of all comparisons. A field is named by the end of its path, such as "attempts" or
-// "jobs[].attempts", or as reports write it, such as "jobs[].attempts in GET /queue".
+// "jobs[].attempts", or as reports write it, such as "jobs[].attempts in GET /queue". In a text, a number is named
+// by the word before it, and "go_*" stands for all lines with a word that begins with "go_".
 func (s *Scenario) Ignore(fields ...string) { s.ignored = append(s.ignored, fields...) }
 
 // Save keeps a part of the step's answer under a name, for later steps and for reads. from is a path into the

@@ -54,7 +54,7 @@ func (m *Mask) diff(got, want *State, isQuick bool) (differences []Difference) {
 		case g.Problem != w.Problem:
 			differences = append(differences, Difference{Field: whole, got: g.shown(), want: w.shown()})
 		case g.Problem == "":
-			differences = append(differences, c.diff(whole, g.Value, w.Value)...)
+			differences = append(differences, c.diff(whole, m.withoutIgnoredLines(g.Value), m.withoutIgnoredLines(w.Value))...)
 		}
 	}
 	return differences

@@ -46,6 +46,21 @@ func (m *Mask) ruleFor(f Field) rule {
 	return m.rules[f]
 }
 
+// withoutIgnoredLines returns an answer without the lines in which a word fits a name such as "go_*".
+func (m *Mask) withoutIgnoredLines(value any) any {
+	for _, name := range m.named {
+		prefix, isPrefix := strings.CutSuffix(name, "*")
+		if lines, isList := value.([]any); isList && isPrefix {
+			value = slices.DeleteFunc(slices.Clone(lines), func(line any) bool {
+				text, _ := line.(string)
+				begins := func(word string) bool { return strings.HasPrefix(word, prefix) }
+				return strings.Contains(text, prefix) && slices.ContainsFunc(strings.FieldsFunc(text, endsWord), begins)
+			})
+		}
+	}
+	return value
+}
+
 func (m *Mask) relax(f Field, r rule) { m.rules[f] = max(m.rules[f], r) }
 
 // Ignore leaves a field out.
@@ -175,7 +190,7 @@ func (m *Mask) walkBoth(a, b *State, visit func(f Field, as, bs column) bool) {
 	}
 	for i, x := range a.Answers {
 		if y := b.Answers[i]; !x.Skipped && !y.Skipped && x.Problem == "" && y.Problem == "" {
-			walk(Field{Read: x.Read}, column{x.Value}, column{y.Value})
+			walk(Field{Read: x.Read}, column{m.withoutIgnoredLines(x.Value)}, column{m.withoutIgnoredLines(y.Value)})
 		}
 	}
 }

@@ -20,6 +20,9 @@ func TestLearnedComparison(t *testing.T) {
 		"empty": {`{"a":null}`, `{"a":null}`, `{"a":[],"b":""}`, `{"a":0}`, "a in R is 0, not absent"},
 		"a large item": {`[]`, `[]`, `null`, `[{"a":0,"b":0,"c":0,"d":0,"e":0,"name":"x"}]`,
 			`the answer to R has 1 item, not 0; it has an extra {name: "x", a: 0, b: 0, c: 0, d: 0, e: 0}`},
+		"ignored lines": {"go_a 1\ncargo_b 1\n", "cargo_b 1\n", "# go_c\ngo_c 2\ncargo_b 1\n", "cargo_b 2\n", `"cargo_b …" in R is "2", not "1"`},
+		"metrics": {"a{job=\"j\"} 1\nb{job=\"j\"} 1\n", "a{job=\"j\"} 2\nb{job=\"j\"} 1\n",
+			"a{job=\"j\"} 1.5e+07\nb{job=\"j\"} 1\n", "a{job=\"j\"} 1\nb{job=\"j\"} 2\n", `"b …" in R is "2", not "1"`},
 		"large": {`9007199254740992`, `9007199254740992`, `9007199254740992`, `9007199254740993`,
 			"the answer to R is 9007199254740993, not 9007199254740992"},
 		"IDs": {`[{"id":1,"n":5},{"id":2,"n":6}]`, `[{"id":9,"n":6},{"id":8,"n":5}]`,
@@ -48,7 +51,7 @@ func TestLearnedComparison(t *testing.T) {
 		"milliseconds": {`1767225600000`, `1767398400000`, `1767225630000`, `1767229200000`, "the answer to R is 1767229200000, not 1767225600000"},
 		"ignored":      {`{"a":{"tries":1},"retries":1}`, `{"a":{"tries":1},"retries":1}`, `{"a":{"tries":2},"retries":1}`, `{"retries":2}`, "retries in R is 2, not 1"},
 	} {
-		m, want := NewMask([]string{"tries"}), on(1, c.first)
+		m, want := NewMask([]string{"tries", "go_*"}), on(1, c.first)
 		m.Learn(on(3, c.second), want)
 		if d := m.Diff(on(1, c.right), want); len(d) > 0 {
 			t.Errorf("%s: a right state differs: %v", name, d)

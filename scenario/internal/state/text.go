@@ -19,6 +19,10 @@ type word struct {
 
 const blank = "…"
 
+const separators = " \t\r\n<>\"',;=/?&(){}[]"
+
+func endsWord(r rune) bool { return strings.ContainsRune(separators, r) }
+
 const timePattern = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::\d\d)?)?)?` +
 	`|\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [\w+-]+` +
 	`|` + monthPattern + ` \d\d?, \d{4}|\d\d? ` + monthPattern + ` \d{4}`
@@ -26,8 +30,9 @@ const timePattern = `\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-
 const monthPattern = `(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*`
 
 var (
-	wordPattern   = regexp.MustCompile(timePattern + `|[^\s<>"',;=/?&()\[\]]+`)
-	numberPattern = regexp.MustCompile(timePattern + `|\d+(?:\.\d+)?`)
+	wordPattern   = regexp.MustCompile(timePattern + `|[^` + regexp.QuoteMeta(separators) + `]+`)
+	numberPattern = regexp.MustCompile(timePattern + `|\d+(?:\.\d+)?(?:e[+-]\d+)?`)
+	metricPattern = regexp.MustCompile(`^\w+\{.*\} \S+$`)
 	tagPattern    = regexp.MustCompile(`^h[1-6]$`)
 )
 
@@ -47,9 +52,11 @@ func blanked(text string) string {
 }
 
 // wordsOf splits a text. A label has the two plain words before a number. If there are fewer, it has the next word too.
+// The value in a line of Prometheus metrics has the name of its metric.
 func wordsOf(text string) (words []word) {
 	const context = 2
 	texts, uses := wordPattern.FindAllString(text, -1), map[string]int{}
+	isMetric := metricPattern.MatchString(text)
 	var before []string
 	for i, text := range texts {
 		if !hasNumber(text) {
@@ -59,6 +66,9 @@ func wordsOf(text string) (words []word) {
 		parts := append(slices.Clone(before[max(len(before)-context, 0):]), blanked(text))
 		if len(before) < context && i+1 < len(texts) && !hasNumber(texts[i+1]) {
 			parts = append(parts, texts[i+1])
+		}
+		if isMetric && i == len(texts)-1 {
+			parts = []string{texts[0], blanked(text)}
 		}
 		label := strings.Join(parts, " ")
 		if uses[label]++; uses[label] > 1 {
@@ -150,6 +160,21 @@ func (m *Mask) learnWords(f Field, as, bs column, clocks clocks) {
 	for _, text := range slices.Concat(without(wordsA, wordsB), without(wordsB, wordsA)) {
 		m.isSteady[f.at(text)] = false
 	}
+	m.learnNumbers(f, as, bs, clocks)
+}
+
+// LearnNumbers is like [Mask.Learn], but nothing except numbers and times may vary.
+func (m *Mask) LearnNumbers(a, b *State) {
+	m.walkBoth(a, b, func(f Field, as, bs column) bool {
+		if as.shape() != bs.shape() {
+			return false
+		}
+		m.learnNumbers(f, as, bs, clocksOf(a, b))
+		return true
+	})
+}
+
+func (m *Mask) learnNumbers(f Field, as, bs column, clocks clocks) {
 	numbersA, numbersB := as.byLabel(), bs.byLabel()
 	for _, label := range labelsOf(numbersA) {
 		if len(numbersA[label]) == len(numbersB[label]) {

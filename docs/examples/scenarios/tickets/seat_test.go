@@ -1,13 +1,14 @@
 package main
 
 import (
-	"io"
+	"fmt"
 	"log"
 	"net/http"
 	"os"
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/docs/examples/scenarios/internal/findings"
 	"github.com/hmdsefi/faultline/faultline"
@@ -18,24 +19,26 @@ import (
 func serveSeat(hasBug bool) {
 	var mu sync.Mutex
 	var holder string
+	var took time.Duration // it is 0 unless something stalls, and must raise no alarm
 	currentHolder := func() string {
 		mu.Lock()
 		defer mu.Unlock()
 		return holder
 	}
 	log.Fatal(http.ListenAndServe(":80", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		began := time.Now()
 		seen := currentHolder()
 		mu.Lock()
 		defer mu.Unlock()
 		switch {
 		case r.Method == http.MethodGet:
-			_, _ = io.WriteString(w, holder)
+			_, _ = fmt.Fprintf(w, `{"holder": %q, "took": %d}`, holder, took.Milliseconds())
 		case r.Method == http.MethodDelete:
 			holder = ""
 		case seen != "", holder != "" && !hasBug:
 			w.WriteHeader(http.StatusConflict)
 		default:
-			holder = r.FormValue("user")
+			holder, took = r.FormValue("user"), time.Since(began)
 		}
 	})))
 }
@@ -59,7 +62,8 @@ func TestSeat(t *testing.T) {
 
 // The state is that of an order in which one user is refused. Only the answers show the bug.
 func TestTwoUsersGetOneSeat(t *testing.T) {
-	findings.Run(t, "TestSeat", "REPLICAS=http://app", "FAULTLINE_SITES=all").Expect(t, false, "each overlap of 6 pairs")
+	findings.Run(t, "TestSeat", "REPLICAS=http://app", "FAULTLINE_SITES=all").Expect(t, false,
+		"each overlap of 6 pairs", "vary without faults: took in GET /seat\n")
 	findings.Run(t, "TestSeat", "REPLICAS=http://app", "FAULTLINE_SITES=all", "BUG=1").Expect(t, true,
 		`both have succeeded\s+compared with an order in which POST /seat\?user=\w+ succeeds`)
 }
