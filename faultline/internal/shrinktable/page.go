@@ -67,7 +67,9 @@ func (l layout) put(page, name string, r row) ([]row, error) {
 // parse returns the rows of a table, without its head.
 func (l layout) parse(table string) (rows []row, err error) {
 	for line := range strings.Lines(table) {
-		if !strings.HasPrefix(line, "| ") || line == markdown(l.columns) {
+		// Older pages call the column "scripted" "by hand".
+		isHeader := strings.Replace(line, "| by hand |", "| scripted |", 1) == markdown(l.columns)
+		if isHeader || !strings.HasPrefix(line, "| ") {
 			continue
 		}
 		cells := strings.Split(strings.Trim(line, "| \n"), " | ")
