@@ -55,6 +55,8 @@ type Injector struct {
 	lastCalls []kernel.Site // by the index of the node
 	survey    *Survey       // may be nil
 
+	activities *activities // may be nil
+
 	disturbed map[*kernel.Node]disturbance
 	changes   uint64 // of disturbed
 }
@@ -95,6 +97,8 @@ type planned struct {
 	site  sitePattern  // of its trigger
 	call  *kernel.Call // that has triggered it, or nil
 	place Place        // of that call
+
+	interrupted Activity // see Injector.Interrupted
 }
 
 // newPlanned prepares a fault that is valid.
@@ -319,6 +323,7 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	}
 	in.record(in.syms.fire, p)
 	p.began, p.active, p.hit = true, true, nodes
+	p.interrupted = in.activities.latestOf(nodes)
 	if p.When.Point != "" {
 		fact.Point.Add(in.sys.Sim, p.When.Point)
 	}

@@ -70,6 +70,8 @@ type Code struct {
 	// Stack has the lines of the user's own modules that have led to the call, innermost first. If a library makes
 	// the call for nobody, Stack has the library's lines.
 	Stack []Frame
+	// IsUsers says that Stack has the user's lines.
+	IsUsers bool
 	// Route tells apart the ways through libraries from those lines to the call. It is valid within one process.
 	Route uint64
 }

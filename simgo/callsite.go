@@ -85,7 +85,7 @@ func (p *Process) CodeOf(work Work) *kernel.Code {
 	if code := p.runtime.codes[work]; code != nil {
 		return code
 	}
-	code := &kernel.Code{Route: work.route, Stack: work.lines()}
+	code := &kernel.Code{Route: work.route, Stack: work.lines(), IsUsers: work.IsUsers()}
 	if p.runtime.codes == nil {
 		p.runtime.codes = map[Work]*kernel.Code{}
 	}

@@ -66,13 +66,13 @@ func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
 	t.Setenv("DEBIT", "1")
 	result, out := run(t, dir, "--accept")
 	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))
-	if result.Failed || !strings.Contains(string(entries), "needs kill in debit") {
+	if result.Failed || !strings.Contains(string(entries), "needs kill on app in debit") {
 		t.Fatalf("accepting has written\n%s\n%s", entries, out)
 	}
 	if result, out := run(t, dir); result.Failed || len(result.Stale) > 0 {
 		t.Errorf("the accepted failure is red, or stale (%v):\n%s", result.Stale, out)
 	}
-	for bug, cause := range map[string]string{"CREDIT": "here it needs kill in credit", "CLOCK": "here it needs clock-step"} {
+	for bug, cause := range map[string]string{"CREDIT": "here it needs kill on app in credit", "CLOCK": "here it needs clock-step"} {
 		t.Setenv(bug, "1")
 		if result, out := run(t, dir); !result.Failed || !strings.Contains(out, cause) {
 			t.Errorf("want a failure that says %q:\n%s", cause, out)
@@ -82,6 +82,27 @@ func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
 	t.Setenv("DEBIT", "")
 	if result, out := run(t, dir); result.Failed || len(result.Stale) == 0 {
 		t.Errorf("the entry of a fixed bug is not stale:\n%s", out)
+	}
+}
+
+// Here both bugs take a while, so that random kills find them. A heartbeat comes between each bug and its kill.
+func TestAcceptedRandomFaultHidesNoOtherPlace(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	t.Setenv("FAULTLINE_SITES", "off")
+	dir := t.TempDir()
+	const heartbeat = `func beat() { os.WriteFile("alive", nil, 0o600); time.Sleep(time.Second) }`
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/ledger\n\ngo 1.26.0\n", "ledger_test.go": ledgerTest + heartbeat})
+	edit(t, filepath.Join(dir, "ledger_test.go"), `("(")`, `("("); beat()`, `("[")`, `("["); beat()`)
+	t.Setenv("DEBIT", "1")
+	_, accepting := run(t, dir, "--accept")
+	t.Setenv("FAULTLINE_BASE_SEED", "2")
+	if result, out := run(t, dir); result.Failed {
+		t.Errorf("the accepted failure is red with other seeds:\n%s\nafter\n%s", out, accepting)
+	}
+	t.Setenv("CREDIT", "1")
+	if result, out := run(t, dir); !result.Failed || !strings.Contains(out, "here it needs kill on app in credit") {
+		t.Errorf("the second bug is hidden:\n%s", out)
 	}
 }
 

@@ -32,6 +32,7 @@ type Config struct {
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
 	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
+	Activities bool // note what each fault interrupts, see fault.Injector.Interrupted
 
 	Alternatives *simgo.Alternatives // receives what a replay could have chosen; may be nil
 	ListsVisits  bool                // see simgo.Runtime.AllowVisits

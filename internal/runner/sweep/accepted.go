@@ -78,12 +78,12 @@ func (s *Sweep) unaccepted(t *testing.T, a *attempt) *attempt {
 			return a
 		}
 		try, recording := s.tryFor(t, a), a.recipe
-		recording.Level, recording.Silent = kernel.LevelFull, true
+		recording.Level, recording.Silent, recording.Activities = kernel.LevelFull, true, true
 		full := try(recording)
 		if full.System == nil || full.Failure == nil || failure.Signature(full.Failure) != failure.Signature(f) {
 			return a
 		}
-		cause := triage.FindRunCause(try, s.test.Name, full.System.Schedule(), f)
+		cause := triage.FindRunCause(try, s.test.Name, full)
 		if s.leakedGoroutine || !s.accepted.covers(cause) {
 			t.Logf("faultline: %s has this failure only for other causes; here it needs %s", accepted.FileName, cause.Needs())
 			return a

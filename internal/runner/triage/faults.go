@@ -1,43 +1,192 @@
 package triage
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
 // A check of a system fails in the same words for many bugs. So a failure of faultline.Run is accepted together with the
-// faults that it needs, and replays find out which those are.
+// faults that it needs, each with its kind, its nodes and its place in the code. Replays find out which those are.
 
 // RunCause is a failure of a system, with the faults that it needs.
 type RunCause struct {
-	failure string   // the test, the check, and the message without its values
-	faults  []string // sorted labels, see labelOf
+	failure string        // the test, the check, and the message without its values
+	faults  []neededFault // sorted by their labels
+}
+
+// neededFault is a fault without which a failure does not occur.
+type neededFault struct {
+	fault.Fault
+	// places has its call site, or else the activities in which it causes the failure, earliest first. It is empty for
+	// a fault that hits no node in particular.
+	places []string
 }
 
 const (
 	needsField = separator + "needs "
 	noFault    = "no fault"
-	atSite     = " in "
+	noActivity = "its start"
+	onNodes    = " on "
+	inPlace    = " in "
 	andFault   = " and "
 )
 
-// FindRunCause removes one label of faults after another from a failing schedule, as long as its failure remains.
-func FindRunCause(try Try, test string, s *fault.Schedule, f *kernel.Failure) RunCause {
-	c := RunCause{failure: RunFailure(test, f)}
-	for _, label := range labelsOf(s) {
-		fewer := withoutLabels(s, label)
-		if x := replay(try, fewer); x.Failure != nil && RunFailure(test, x.Failure) == c.failure {
-			s = fewer
-		} else {
-			c.faults = append(c.faults, label)
-		}
+// causeSearch replays variants of a failing run.
+type causeSearch struct {
+	try           Try
+	test, failure string
+
+	schedule *fault.Schedule // the smallest that has failed
+	injector *fault.Injector // of its run
+}
+
+// FindRunCause removes the faults that the failure of a run does not need, and finds the places of the others. The run
+// must have a full trace and [run.Config.Activities].
+func FindRunCause(try Try, test string, x *run.Result) RunCause {
+	s := &causeSearch{
+		try:      try,
+		test:     test,
+		failure:  RunFailure(test, x.Failure),
+		schedule: without(x.System.Schedule(), nil),
+		injector: x.System.Injector,
 	}
+	if all := s.schedule.Faults; len(all) > 0 {
+		s.remove(all)
+	}
+	c := RunCause{failure: s.failure}
+	for _, f := range s.schedule.Faults {
+		c.faults = append(c.faults, neededFault{Fault: f, places: s.placesOf(f)})
+	}
+	slices.SortFunc(c.faults, func(a, b neededFault) int { return cmp.Compare(a.label(), b.label()) })
 	return c
+}
+
+// failingRun returns the injector of a replay, or nil if the replay does not have the failure.
+func (s *causeSearch) failingRun(schedule *fault.Schedule) *fault.Injector {
+	x := s.try(run.Config{Seed: schedule.Seed, Replay: schedule, Silent: true, Activities: true})
+	if x.System == nil || x.Failure == nil || RunFailure(s.test, x.Failure) != s.failure {
+		return nil
+	}
+	return x.System.Injector
+}
+
+// remove takes as many of some faults out of the schedule as the failure allows.
+func (s *causeSearch) remove(faults []fault.Fault) {
+	fewer := without(s.schedule, faults)
+	if injector := s.failingRun(fewer); injector != nil {
+		s.schedule, s.injector = fewer, injector
+	} else if half := len(faults) / 2; half > 0 {
+		s.remove(faults[:half])
+		s.remove(faults[half:])
+	}
+}
+
+// mostMoves limits the replays that look for the place of one crash.
+const mostMoves = 4
+
+// placesOf returns the places of a needed fault. The activity before a random crash may be unrelated, such as a heartbeat.
+// So the crash is moved before one activity after another, for as long as the failure remains.
+func (s *causeSearch) placesOf(f fault.Fault) []string {
+	switch {
+	case hasSite(f):
+		return []string{unstable.ReplaceAllString(lineOfSite.ReplaceAllString(f.When.Site, ""), "")}
+	case len(f.Nodes) == 0:
+		return nil
+	}
+	activity := s.injector.Interrupted(f.ID)
+	places := []string{placeOf(activity)}
+	for isCrash(f.Kind) && activity.Since > 0 && len(places) <= mostMoves {
+		injector := s.failingRun(movedBefore(s.schedule, f.ID, activity))
+		if injector == nil {
+			break
+		}
+		activity = injector.Interrupted(f.ID)
+		places = slices.Insert(places, 0, placeOf(activity))
+	}
+	return places
+}
+
+func hasSite(f fault.Fault) bool { return f.When.Site != "" && f.When.Site != "*" }
+
+// isCrash reports whether a kind does its harm at one moment. A fault that lasts would cover other calls if it were moved.
+func isCrash(k fault.Kind) bool {
+	return k == fault.Kill || k == fault.PowerLoss || k == fault.Terminate
+}
+
+var (
+	lineOfSite = regexp.MustCompile(`[+:]\d+`)           // what an unrelated edit changes in a call site
+	number     = regexp.MustCompile(`\d+`)               // of a replica
+	valueWord  = regexp.MustCompile(`[[:alnum:]]*\d\w*`) // in the name of a file or a message
+)
+
+func placeOf(a fault.Activity) string {
+	if a.Functions != "" {
+		return unstable.ReplaceAllString(a.Functions, "")
+	}
+	return cmp.Or(plain(valueWord.ReplaceAllString(a.Operation, "#")), noActivity)
+}
+
+// plain makes a name fit into the list of faults in a signature.
+func plain(name string) string {
+	return strings.ReplaceAll(join([]string{strings.Join(strings.Fields(name), " ")}), andFault, " & ")
+}
+
+// movedBefore returns a schedule in which a fault strikes just before an activity.
+func movedBefore(s *fault.Schedule, id string, a fault.Activity) *fault.Schedule {
+	moved := without(s, nil)
+	f := &moved.Faults[slices.IndexFunc(moved.Faults, func(f fault.Fault) bool { return f.ID == id })]
+	f.At, f.When, f.Amount = a.Since-1, fault.Trigger{}, 0
+	f.Target, f.Aim = fault.Target{Nodes: f.Nodes}, ""
+	return moved
+}
+
+// without also removes the faults that have not fired, because they could fire in place of the others.
+func without(s *fault.Schedule, faults []fault.Fault) *fault.Schedule {
+	fewer := *s
+	fewer.Expect, fewer.Shrunk = nil, false
+	fewer.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Fault) bool {
+		return f.Outcome != fault.Fired || slices.ContainsFunc(faults, func(g fault.Fault) bool { return g.ID == f.ID })
+	})
+	return &fewer
+}
+
+// strike names the kind and the nodes of a fault. Nodes whose names differ only in a number count as one.
+func (f neededFault) strike() string {
+	if len(f.Nodes) == 0 {
+		return string(f.Kind)
+	}
+	var names []string
+	for _, name := range f.Nodes {
+		names = append(names, plain(number.ReplaceAllString(name, "#")))
+	}
+	slices.Sort(names)
+	return string(f.Kind) + onNodes + strings.Join(slices.Compact(names), ",")
+}
+
+func (f neededFault) label() string {
+	if len(f.places) == 0 {
+		return f.strike()
+	}
+	return f.strike() + inPlace + f.places[0]
+}
+
+// fits reports whether a recorded label stands for the fault. People may cut the place or the nodes off a label. A
+// call site names only the callers that tell it apart, whereas an activity names all of them.
+func (f neededFault) fits(label string) bool {
+	recorded, ok := strings.CutPrefix(label, f.strike()+inPlace)
+	if !ok {
+		return label == f.strike() || label == string(f.Kind)
+	}
+	return slices.ContainsFunc(f.places, func(place string) bool {
+		return place == recorded || !hasSite(f.Fault) && strings.HasPrefix(place, recorded+" < ")
+	})
 }
 
 // RunFailure returns the start of the signatures that the causes of a failure have.
@@ -54,18 +203,20 @@ func (c RunCause) Needs() string {
 	if len(c.faults) == 0 {
 		return noFault
 	}
-	return strings.Join(c.faults, andFault)
+	var labels []string
+	for _, f := range c.faults {
+		labels = append(labels, f.label())
+	}
+	return strings.Join(labels, andFault)
 }
 
 // Signature returns the signature of the cause in a file of accepted failures.
 func (c RunCause) Signature() string { return c.failure + c.Needs() }
 
-// Fits reports whether a signature stands for the cause. A random fault has no call site, so any site fits it.
+// Fits reports whether a signature stands for the cause.
 func (c RunCause) Fits(signature string) bool {
 	needs, ok := strings.CutPrefix(signature, c.failure)
-	return ok && (needs == c.Needs() || slices.EqualFunc(c.faults, strings.Split(needs, andFault), func(own, recorded string) bool {
-		return own == recorded || strings.HasPrefix(recorded, own+atSite)
-	}))
+	return ok && (needs == c.Needs() || slices.EqualFunc(c.faults, strings.Split(needs, andFault), neededFault.fits))
 }
 
 // RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none.
@@ -73,36 +224,9 @@ func (c RunCause) RemovedFrom(s *fault.Schedule) *fault.Schedule {
 	if len(c.faults) == 0 {
 		return nil
 	}
-	return withoutLabels(s, c.faults...)
-}
-
-// lineOfSite matches what an unrelated edit changes in a call site.
-var lineOfSite = regexp.MustCompile(`[+:]\d+`)
-
-// labelOf names a fault by its kind, and by the functions of its call site if it has one.
-func labelOf(f fault.Fault) string {
-	if f.When.Site == "" || f.When.Site == "*" {
-		return string(f.Kind)
+	var faults []fault.Fault
+	for _, f := range c.faults {
+		faults = append(faults, f.Fault)
 	}
-	return string(f.Kind) + atSite + unstable.ReplaceAllString(lineOfSite.ReplaceAllString(f.When.Site, ""), "")
-}
-
-func labelsOf(s *fault.Schedule) (labels []string) {
-	for _, f := range s.Faults {
-		if f.Outcome == fault.Fired {
-			labels = append(labels, labelOf(f))
-		}
-	}
-	slices.Sort(labels)
-	return slices.Compact(labels)
-}
-
-// withoutLabels also removes the faults that have not fired, because they could fire in place of the others.
-func withoutLabels(s *fault.Schedule, labels ...string) *fault.Schedule {
-	fewer := *s
-	fewer.Expect, fewer.Shrunk = nil, false
-	fewer.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f fault.Fault) bool {
-		return f.Outcome != fault.Fired || slices.Contains(labels, labelOf(f))
-	})
-	return &fewer
+	return without(s, faults)
 }

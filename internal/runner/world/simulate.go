@@ -71,6 +71,9 @@ func (e *execution) build() (ok bool) {
 // watchCalls makes programs announce their calls, if the run needs that. It comes before the programs start, so that
 // a call has the same site however late its fault is armed.
 func (e *execution) watchCalls() {
+	if e.recipe.Activities {
+		e.Machines.Injector.WatchActivities()
+	}
 	if !e.Programs.Any() || e.Programs.Test != nil {
 		return
 	}
