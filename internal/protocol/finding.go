@@ -128,3 +128,7 @@ func Classes() []Class {
 // EndsSearch reports whether a search stops at a failure of this class. Leaks and timing failures often
 // hide bugs, so the search goes on after them.
 func (c Class) EndsSearch() bool { return c != Leak && c != Timing }
+
+// IsAcceptedByTest reports whether faultline.Test passes over an accepted failure of this class. After a data race,
+// package testing fails the test anyway.
+func (c Class) IsAcceptedByTest() bool { return c != DataRace && c != Native && c != OfRun }

@@ -2,20 +2,23 @@ package protocol
 
 import "os"
 
-// A test that calls faultline.Run is set aside by faultline test, and so runs as under go test. It reads its accepted
-// failures itself, and tells the command which failures have come up.
+// A test that calls faultline.Run or faultline.Test runs as under go test, also under faultline test. It reads its
+// accepted failures itself, and tells the command which failures have come up.
 
 const (
 	sweepsVariable = Variable + "_SWEEPS" // holds Suite.Reports for such a test
 	acceptVariable = Variable + "_ACCEPT" // is set if Suite.Accept is
 )
 
-// SweepFailures has the failures of the class [OfRun] that have not failed a test.
+// SweepFailures has the failures that have not failed such a test.
 type SweepFailures struct {
 	Test     string   // full name
 	Met      []string // the signatures of the entries that have covered a failure
-	New      []string // the signatures that --accept must add
+	New      []string // the signatures of the class OfRun that --accept must add
 	Complete bool     // no other failure has ended the sweep
+
+	Ordinary bool     `json:",omitempty"` // the test calls faultline.Test
+	Found    []Excuse `json:",omitempty"` // what --accept must add for that test
 }
 
 // ForSweeps returns the entries of the environment for a process that runs such tests.

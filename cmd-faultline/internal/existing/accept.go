@@ -93,6 +93,9 @@ func (p *packageRun) newEntries() (entries []accepted.Entry) {
 		for _, signature := range s.New {
 			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: protocol.OfRun, Signature: signature})
 		}
+		for _, f := range s.Found {
+			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: f.Class, Signature: f.Signature})
+		}
 	}
 	for _, o := range p.outcomes {
 		for _, f := range o.Findings {
@@ -112,10 +115,10 @@ func entryFor(o protocol.Outcome, f protocol.Finding) accepted.Entry {
 // signature and name of the test. If the run has not looked for the failure as usual, the entry stays as it is.
 func (r *Request) currentForm(e accepted.Entry, runs []*packageRun) (entries []accepted.Entry) {
 	i := slices.IndexFunc(runs, func(p *packageRun) bool { return p.ImportPath == e.Package && p.listing != nil })
-	if i >= 0 && e.Class == protocol.OfRun && r.isStaleRun(e, runs[i]) {
+	if i >= 0 && r.isStaleInSweeps(e, runs[i]) {
 		return nil
 	}
-	if i < 0 || e.Class == protocol.OfRun || !r.hasLookedFor(e, runs[i]) {
+	if i < 0 || e.Class == protocol.OfRun || runs[i].sweepHasMet(e) || !r.hasLookedFor(e, runs[i]) {
 		return []accepted.Entry{e}
 	}
 	isEntry := func(by protocol.Excuse) bool { return by.Entry == e.String() }
@@ -137,15 +140,38 @@ func (r *Request) currentForm(e accepted.Entry, runs []*packageRun) (entries []a
 	return entries
 }
 
-// isStaleRun reports whether the test of an entry for faultline.Run is gone, or has made its usual runs without that failure.
-func (r *Request) isStaleRun(e accepted.Entry, p *packageRun) bool {
-	if !slices.Contains(p.listing.All, e.Test) {
-		return p.hasAllTests()
+// sweepsOf returns the reports of the calls of faultline.Run or faultline.Test that have read an entry.
+func (p *packageRun) sweepsOf(e accepted.Entry) []*protocol.SweepFailures {
+	hasRead := func(s *protocol.SweepFailures) bool {
+		if s.Ordinary {
+			return e.Class.IsAcceptedByTest() && (e.Test == testpattern.Top(s.Test) || e.Test == accepted.AllTests)
+		}
+		return e.Class == protocol.OfRun && strings.HasPrefix(e.Signature, s.Test+" ")
 	}
-	own := slices.DeleteFunc(slices.Clone(p.sweeps), func(s *protocol.SweepFailures) bool { return !strings.HasPrefix(e.Signature, s.Test+" ") })
+	return slices.DeleteFunc(slices.Clone(p.sweeps), func(s *protocol.SweepFailures) bool { return !hasRead(s) })
+}
+
+func (p *packageRun) sweepHasMet(e accepted.Entry) bool {
+	return slices.ContainsFunc(p.sweepsOf(e), func(s *protocol.SweepFailures) bool { return slices.Contains(s.Met, e.Signature) })
+}
+
+// searchHasMet reports whether an entry has covered a failure in a search of the command itself.
+func (p *packageRun) searchHasMet(e accepted.Entry) bool {
+	isEntry := func(by protocol.Excuse) bool { return by.Entry == e.String() }
+	isCovered := func(met protocol.Excused) bool { return slices.ContainsFunc(met.By, isEntry) }
+	return slices.ContainsFunc(p.outcomes, func(o protocol.Outcome) bool { return slices.ContainsFunc(o.Accepted, isCovered) })
+}
+
+// isStaleInSweeps reports whether the test of an entry calls faultline.Run or faultline.Test, and has made its usual runs
+// without that failure. An entry for faultline.Run is also stale if its test is gone.
+func (r *Request) isStaleInSweeps(e accepted.Entry, p *packageRun) bool {
+	if !slices.Contains(p.listing.All, e.Test) {
+		return e.Class == protocol.OfRun && p.hasAllTests()
+	}
+	own := p.sweepsOf(e)
 	mayHaveIt := func(s *protocol.SweepFailures) bool { return !s.Complete || slices.Contains(s.Met, e.Signature) }
 	isUsual := r.looksFor(e.Class) && r.setting("SITES")+r.setting("BUDGET") == "" && !strings.Contains(r.Run+r.Skip, "/")
-	return isUsual && len(own) > 0 && !slices.ContainsFunc(own, mayHaveIt)
+	return isUsual && len(own) > 0 && !slices.ContainsFunc(own, mayHaveIt) && !p.searchHasMet(e)
 }
 
 // hasLookedFor reports whether a run has searched all tests that an entry can cover, and as usual.

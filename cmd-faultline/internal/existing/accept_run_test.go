@@ -139,6 +139,10 @@ func TestApp(t *testing.T) {
 		w.Faults(fault.Default().Only(fault.Kill))
 	})
 }
+
+func TestOrdinary(t *testing.T) {
+	faultline.Test(t, func(t *testing.T) { go func() { <-make(chan int) }() })
+}
 `})
 	t.Setenv("GOWORK", "off")
 	if out, err := exec.Command("go", "-C", dir, "mod", "tidy").CombinedOutput(); err != nil {
@@ -148,5 +152,57 @@ func TestApp(t *testing.T) {
 	out, err := exec.Command("go", "-C", dir, "test", "-v", "-vet=off").CombinedOutput()
 	if err != nil || !strings.Contains(string(out), "the lock is stale | needs kill") {
 		t.Errorf("go test does not pass over the failure (%v):\n%s\nafter\n%s", err, out, accepting)
+	}
+}
+
+const counterTest = `package counter
+
+import ("os"; "sync"; "sync/atomic"; "testing"; "github.com/hmdsefi/faultline/faultline")
+
+func losesUpdate() bool {
+	var n atomic.Int32
+	var wg sync.WaitGroup
+	for range 2 {
+		wg.Go(func() { n.Store(n.Load() + 1) })
+	}
+	wg.Wait()
+	return n.Load() != 2
+}
+
+func TestCounter(t *testing.T) {
+	hits, misses := os.Getenv("HITS") != "", os.Getenv("MISSES") != ""
+	faultline.Test(t, func(t *testing.T) {
+		if hits && losesUpdate() {
+			t.Error("a hit is lost")
+		}
+		if misses && losesUpdate() {
+			t.Error("a miss is lost")
+		}
+	})
+}
+`
+
+func TestAcceptedFailureOfTest(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	t.Setenv("FAULTLINE_ARTIFACTS", "off")
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/counter\n\ngo 1.26.0\n", "counter_test.go": counterTest})
+	t.Setenv("HITS", "1")
+	result, out := run(t, dir, "--accept")
+	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))
+	if result.Failed || !strings.Contains(string(entries), "TestCounter | order of goroutines") {
+		t.Fatalf("accepting has written\n%s\n%s", entries, out)
+	}
+	if result, out := run(t, dir); result.Failed || len(result.Stale) > 0 {
+		t.Errorf("the accepted failure is red, or stale (%v):\n%s", result.Stale, out)
+	}
+	t.Setenv("MISSES", "1")
+	if result, out := run(t, dir); !result.Failed || !strings.Contains(out, "a miss is lost") {
+		t.Errorf("the second bug is hidden:\n%s", out)
+	}
+	t.Setenv("HITS", "")
+	t.Setenv("MISSES", "")
+	if result, out := run(t, dir); result.Failed || len(result.Stale) != 1 {
+		t.Errorf("the entry of a fixed bug is not stale:\n%s", out)
 	}
 }

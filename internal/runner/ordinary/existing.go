@@ -305,12 +305,7 @@ func (e *existingTest) sweep(x *Result) {
 	if why := e.Plan.Refusal; why != "" {
 		e.result.Warnings = append(e.result.Warnings, "some schedules have no verdict, because they are not simulated: "+why)
 	}
-	for _, met := range e.Plan.Known.Met() {
-		isOfThisRun := func(excuse protocol.Excuse) bool { return excuse.Entry == "" }
-		if met.By = slices.DeleteFunc(met.By, isOfThisRun); len(met.By) > 0 {
-			e.result.Accepted = append(e.result.Accepted, met)
-		}
-	}
+	e.result.Accepted = e.metEntries()
 	switch scope := e.Test.Scope; {
 	case len(scope.Held) > 0:
 		e.result.Scope = "outside its subtests"

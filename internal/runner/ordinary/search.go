@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
@@ -65,7 +66,9 @@ func (o *Search) Run() {
 	if x.Failure == nil {
 		o.showLog(x, func(string) bool { return true })
 	}
-	o.search(x) // another schedule may fail before a skip
+	test := gotest.Find(t.Name())
+	o.readAccepted(test)
+	o.reportAccepted(test, o.search(x)) // another schedule may fail before a skip
 	if x.Failure == nil && x.Test.Skipped() && !t.Failed() {
 		t.SkipNow()
 	}

@@ -42,6 +42,7 @@ type Ordinary struct {
 	Told         []protocol.Failure // were shrunk, and failures with the same cause need not be
 	ExactClass   bool               // the class of a failure can decide whether it counts
 	WarnOnTiming bool               // a timing failure does not fail the test
+	OnlyRecords  bool               // neither does a failure that --accept records for faultline.Test
 
 	// The sweeps of such a test fill in these fields.
 	Touched    string // the first thing that a run has used that is not simulated
@@ -279,7 +280,16 @@ func (s *Sweep) noteFinding(t *testing.T, x *run.Result, f *kernel.Failure, smal
 // isOnlyWarning reports whether the latest finding does not fail the test.
 func (s *Sweep) isOnlyWarning() bool {
 	o := s.opt.Ordinary
-	return o != nil && o.WarnOnTiming && s.findings[len(s.findings)-1].Class == protocol.Timing
+	if o == nil {
+		return false
+	}
+	latest := s.findings[len(s.findings)-1]
+	return o.WarnOnTiming && latest.Class == protocol.Timing || o.Records(latest)
+}
+
+// Records reports whether --accept records a failure of faultline.Test.
+func (o *Ordinary) Records(f protocol.Finding) bool {
+	return o.OnlyRecords && f.Indistinct == "" && f.Class.IsAcceptedByTest()
 }
 
 // tellUnshrunk tells of a failure before it is shrunk, which can take long.

@@ -1,0 +1,70 @@
+package ordinary
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/testpattern"
+)
+
+// A test that calls faultline.Test has no coordinator that could hand it its accepted failures. It reads them itself, as
+// a test of faultline.Run does.
+
+// readAccepted makes the accepted failures of the test known.
+func (o *Search) readAccepted(test gotest.Test) {
+	o.T.Helper()
+	module, _ := gotest.Directories()
+	file, err := accepted.Read(module)
+	if err != nil {
+		o.T.Fatal("faultline:", err)
+	}
+	for _, e := range file.Entries {
+		isOwn := e.Test == testpattern.Top(test.Name) || e.Test == accepted.AllTests
+		if e.Package == test.Package && isOwn && e.Class.IsAcceptedByTest() {
+			o.Plan.Known.Add(e.Excuse())
+		}
+	}
+	o.Plan.Accepting = protocol.SweepsAccept()
+	o.Plan.OnlyRecords = o.Plan.Accepting
+	o.Plan.Known.ChecksStalls = o.Plan.Accepting || !o.Plan.Known.Empty()
+}
+
+// reportAccepted says which accepted failures have come up, and passes the new failures on to --accept.
+func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
+	o.T.Helper()
+	if o.Plan.Known.Empty() || env.WorkerOf != "" {
+		return
+	}
+	failures := &protocol.SweepFailures{Test: test.Name, Ordinary: true, Complete: !outcome.Cut && !o.T.Failed()}
+	for _, met := range o.metEntries() {
+		_, _ = fmt.Fprintf(o.T.Output(), "faultline: accepted: %s: %s\n", met.Class, artifact.Visible(met.Headline))
+		for _, e := range met.By {
+			failures.Met = append(failures.Met, e.Signature)
+		}
+	}
+	for _, f := range outcome.Findings {
+		if o.Plan.Records(f) {
+			failures.Found = append(failures.Found, f.Excuse())
+		}
+	}
+	if err := protocol.ReportSweep(test.Package, failures); err != nil {
+		o.T.Error("faultline:", err)
+	}
+}
+
+// metEntries returns the failures that have come up and that entries cover.
+func (o *Search) metEntries() (all []protocol.Excused) {
+	isOfThisRun := func(excuse protocol.Excuse) bool { return excuse.Entry == "" }
+	for _, met := range o.Plan.Known.Met() {
+		met.By = slices.DeleteFunc(met.By, isOfThisRun)
+		if len(met.By) > 0 {
+			all = append(all, met)
+		}
+	}
+	return all
+}
