@@ -160,7 +160,7 @@ func TestDatabaseHidesNoFailure(t *testing.T) {
 
 func TestDatabaseIsLikeARealServer(t *testing.T) {
 	result, out := run(t, databaseModule(t), "--with=postgres://clerk@localhost/shop", "--schema=seeded", "--preemptions=1", "--seeds=3", "./seeded")
-	if want := "map[TestClockAdvances:passed TestSeededRow:passed TestUnknownRole:passed]"; fmt.Sprint(verdicts(result)) != want {
+	if want := "map[TestClockAdvances:passed TestClockMovesInAStatement:passed TestSeededRow:passed TestUnknownRole:passed]"; fmt.Sprint(verdicts(result)) != want {
 		t.Errorf("got %v\n%s", verdicts(result), out)
 	}
 }

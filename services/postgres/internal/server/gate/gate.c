@@ -249,6 +249,31 @@ void uuid_generate_time(unsigned char uuid[16]) {
 	uuid[6] |= 0x10; // version
 }
 
+// A query takes no virtual time while it runs, but programs order rows by clock_timestamp() and loop until it has moved.
+// So each call takes a microsecond, and the backend waits for the clock before it answers.
+#define MICROSECOND 1000
+static int64_t last_timestamp; // on the monotonic clock
+
+static uint64_t advancing_timestamp(void *call) {
+	(void)call;
+	last_timestamp = (last_timestamp > turn.monotonic ? last_timestamp : turn.monotonic) + MICROSECOND;
+	return (turn.wall + last_timestamp - turn.monotonic - POSTGRES_EPOCH) / MICROSECOND;
+}
+
+static void await_last_timestamp(void) {
+	while (turn.monotonic < last_timestamp) yield(WAITING, last_timestamp, 0);
+}
+
+// replace_clock_timestamp changes the server's table of built-in functions. Its own readings of the clock stay free.
+static void replace_clock_timestamp(void) {
+	enum { CLOCK_TIMESTAMP = 2649 }; // its OID
+	struct { uint32_t oid; int16_t arguments; bool strict, is_set; const char *name; void *function; } *builtins;
+	builtins = symbol("fmgr_builtins");
+	void **function = &builtins[((uint16_t *)symbol("fmgr_builtin_oid_index"))[CLOCK_TIMESTAMP]].function;
+	void *page = (void *)((uintptr_t)function & -sysconf(_SC_PAGESIZE));
+	if (*function == symbol("clock_timestamp") && mprotect(page, 1, PROT_READ | PROT_WRITE) == 0) *function = advancing_timestamp;
+}
+
 // simulate replaces what the backend has taken from the machine before its first message.
 static void simulate(uint64_t seed) {
 	simulated = true;
@@ -278,6 +303,7 @@ static void attach(int socket) {
 	client_query = symbol("debug_query_string");
 	void (*register_callback)(void (*)(int, void *), void *) = symbol("RegisterXactCallback");
 	register_callback(on_transaction, NULL);
+	replace_clock_timestamp();
 	gate = socket;
 	yield(ATTACHED, own_pid, 0);
 	simulate(turn.seed);
@@ -310,6 +336,7 @@ ssize_t recv(int fd, void *buffer, size_t size, int flags) {
 
 ssize_t send(int fd, const void *data, size_t size, int flags) {
 	if (gate < 0 || fd != client) return REAL(send)(fd, data, size, flags);
+	await_last_timestamp();
 	say(DATA, size, 0, data, size);
 	return size;
 }

@@ -45,3 +45,12 @@ func TestClockAdvances(t *testing.T) {
 	}
 	wg.Wait()
 }
+
+func TestClockMovesInAStatement(t *testing.T) {
+	ask := session(t, "shop")
+	last := ask(`WITH RECURSIVE ticks(at) AS (
+		SELECT now() UNION SELECT clock_timestamp() FROM ticks WHERE at < now() + '5ms') SELECT max(at) FROM ticks`)
+	if ask("SELECT now() >= '"+last+"' AND clock_timestamp() > now()") != "t" {
+		t.Error("the clock stands still, or has gone back from", last)
+	}
+}
