@@ -49,6 +49,14 @@ func (e *entry) outcome() string {
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 }
 
+// outcomeUnlike returns the outcome of an entry in words that show how it differs from the outcome of another entry.
+func (e *entry) outcomeUnlike(other *entry) string {
+	if stableOf(e.outcome()+"; committed") == stableOf(other.outcome()) {
+		return "not committed"
+	}
+	return e.outcome()
+}
+
 // pairing is one way to recognize a step of one run in the other run.
 type pairing struct {
 	key      func(*entry) string // is the same for both steps
@@ -111,8 +119,9 @@ func (s *story) compare() {
 			e.Differs = !e.followsFromRequest() && !isBeforeFault(e)
 			continue
 		}
-		if e.Differs = stableOf(e.outcome()) != stableOf(other.outcome()); e.Differs && e.outcome() != "" && other.outcome() != "" {
-			cmp.Or(e.response, e).note("without " + s.without + ": " + other.outcome())
+		e.Differs = stableOf(e.outcome()) != stableOf(other.outcome())
+		if e.Differs && e.outcome() != "" && other.outcome() != "" {
+			cmp.Or(e.response, e).note("without " + s.without + ": " + other.outcomeUnlike(e))
 		}
 	}
 	until := s.comparableUntil()

@@ -69,7 +69,7 @@ func (s *story) strikeCall(e *entry) {
 	e.struck(f.entry)
 	switch kind, isResponse := f.kind.Kind, e.Kind == artifact.StepResponse; {
 	case kind == fault.HoldCall:
-		e.note("written " + rounded(time.Duration(e.Time-f.Time)).String() + " earlier")
+		e.note("held up for " + rounded(time.Duration(e.Time-f.Time)).String())
 		s.atCall.set(e.connection, nil)
 	case kind == fault.CutRequest && !isResponse, kind == fault.CutAnswer && isResponse:
 		e.spoiled, e.Note = true, "cut short"

@@ -146,6 +146,7 @@ const (
 	oidInt4        = 23
 	oidTimestamp   = 1114
 	oidTimestampTZ = 1184
+	oidUUID        = 2950
 )
 
 func describeValue(value []byte, binary bool, oid int64) string {
@@ -160,6 +161,8 @@ func describeValue(value []byte, binary bool, oid int64) string {
 	case binary && (oid == oidTimestamp || oid == oidTimestampTZ):
 		const epoch = 946_684_800_000_000 // January 1, 2000, in microseconds
 		return time.UnixMicro(epoch + number).UTC().Format(time.RFC3339Nano)
+	case binary && oid == oidUUID && len(value) == 16:
+		return fmt.Sprintf("'%x-%x-%x-%x-%x'", value[:4], value[4:6], value[6:8], value[8:10], value[10:])
 	case utf8.Valid(value) && !strings.ContainsFunc(string(value), unicode.IsControl):
 		return "'" + string(value) + "'"
 	}
