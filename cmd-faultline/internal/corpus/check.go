@@ -106,9 +106,11 @@ func (r *record) judge(result *existing.Result, passes map[testID]bool) error {
 	return nil
 }
 
+// describeOutcomes counts the outcomes, and lists each cause with its first test.
 func describeOutcomes(outcomes []protocol.Outcome) string {
 	var failed, aside, bugs int
 	var causes []protocol.Finding
+	var list strings.Builder
 	for _, o := range outcomes {
 		if o.Status == protocol.Failed {
 			failed++
@@ -121,11 +123,12 @@ func describeOutcomes(outcomes []protocol.Outcome) string {
 				continue
 			}
 			causes = append(causes, f)
+			fmt.Fprintf(&list, "\n  %s: %s: %s", o.Test, f.Class, f.Headline)
 			if f.IsLikelyBug() {
 				bugs++
 			}
 		}
 	}
-	return fmt.Sprintf("%s, %d set aside, %d failed, %s, %s",
-		human.Plural(len(outcomes), "test"), aside, failed, human.Plural(len(causes), "cause"), human.Plural(bugs, "likely bug"))
+	return fmt.Sprintf("%s, %d set aside, %d failed, %s, %s%s",
+		human.Plural(len(outcomes), "test"), aside, failed, human.Plural(len(causes), "cause"), human.Plural(bugs, "likely bug"), &list)
 }

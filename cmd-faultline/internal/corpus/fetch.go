@@ -9,6 +9,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -44,6 +45,8 @@ func (r *record) fetchAndCheck(ctx context.Context) error {
 	return cmd.Wait()
 }
 
+var majorVersion = regexp.MustCompile(`[/.]v\d+$`)
+
 // fetch copies the module to a new directory below temp, and makes that the current directory.
 func (r *record) fetch(ctx context.Context, temp string) error {
 	if err := os.Chdir(temp); err != nil {
@@ -57,10 +60,11 @@ func (r *record) fetch(ctx context.Context, temp string) error {
 	if err := json.Unmarshal(out, &downloaded); err != nil {
 		return err
 	}
-	if err := os.CopyFS("module", os.DirFS(downloaded.Dir)); err != nil {
+	dir := majorVersion.ReplaceAllString(downloaded.Path, "") // tests expect the name that a clone has
+	if err := os.CopyFS(dir, os.DirFS(downloaded.Dir)); err != nil {
 		return err
 	}
-	if err := os.Chdir("module"); err != nil {
+	if err := os.Chdir(dir); err != nil {
 		return err
 	}
 	if _, err := os.Stat("go.mod"); err != nil {
