@@ -3,12 +3,9 @@ package startup
 import (
 	"cmp"
 	"errors"
-	"fmt"
 	"net"
-	"net/http"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/world/machines"
@@ -71,19 +68,4 @@ func ProbeTCP(node string, port int) error {
 		return err
 	}
 	return conn.Close()
-}
-
-// ProbeHTTP gets a path from a node, and needs a status below 400. It runs in a simulated program.
-func ProbeHTTP(node string, port int, path string) error {
-	client := http.Client{Timeout: probeTimeout, Transport: &http.Transport{DisableKeepAlives: true},
-		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
-	resp, err := client.Get("http://" + net.JoinHostPort(node, strconv.Itoa(port)) + "/" + strings.TrimPrefix(path, "/"))
-	if err != nil {
-		return err
-	}
-	_ = resp.Body.Close()
-	if resp.StatusCode >= http.StatusBadRequest {
-		return fmt.Errorf("GET %s: %s", resp.Request.URL, resp.Status)
-	}
-	return nil
 }
