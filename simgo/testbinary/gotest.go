@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"os/exec"
+	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -36,7 +37,8 @@ func Test(ctx context.Context, o Options, env []string, stdout, stderr io.Writer
 		command = slices.Concat([]string{"test", "-vet=off"}, flags, o.Packages)
 		// Tests can take long, so only this first step is followed as a build.
 		first := slices.DeleteFunc(slices.Clone(flags), func(f string) bool { return !isBuildFlag(f) })
-		return b.goCommand(b.dir, env, slices.Concat([]string{"build"}, first, []string{"testing"})...)
+		logged := append(slices.Clip(env), buildLog+"="+filepath.Join(b.temp, stepsFile))
+		return b.goCommand(b.dir, logged, slices.Concat([]string{"build"}, first, []string{"testing"})...)
 	})
 	if err != nil {
 		return errors.New(err.Error()) // no ExitError: no test has run, and nothing was printed
@@ -65,7 +67,8 @@ func BuildIDs(ctx context.Context, o Options) (map[string]string, error) {
 	var out []byte
 	err = b.withOverlay(o.Flags, func(flags []string) (err error) {
 		list := []string{"list", "-e", "-test", "-deps", "-export", "-json=ImportPath,BuildID,DefaultGODEBUG,Deps"}
-		out, err = b.output(b.dir, o.Env, b.command, slices.Concat(list, flags, o.Packages)...)
+		env := append(slices.Clip(o.Env), buildLog+"="+filepath.Join(b.temp, stepsFile))
+		out, err = b.output(b.dir, env, b.command, slices.Concat(list, flags, o.Packages)...)
 		return err
 	})
 	if err != nil {
