@@ -98,7 +98,8 @@ func (b *builder) linker() (string, error) {
 	built := filepath.Join(b.temp, "link")
 	// It runs on this machine and depends on nothing of the user's module.
 	host := []string{"GOFLAGS=" + words.Join(nil), "GOWORK=off", "GOOS=", "GOARCH=", "CGO_ENABLED=0"}
-	if err := b.goCommand(b.temp, host, "build", "-overlay="+file, "-o", built, "cmd/link"); err != nil {
+	build := []string{"build", "-overlay=" + file, "-gcflags=cmd/...=-dwarf=false", "-ldflags=-w", "-o", built, "cmd/link"}
+	if err := b.goCommand(b.temp, host, build...); err != nil {
 		return "", fmt.Errorf("cannot build the linker: %w", err)
 	}
 	return path, os.Rename(built, path)
