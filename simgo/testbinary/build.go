@@ -121,11 +121,14 @@ type builder struct {
 	toolexec string   // path of the patched linker
 	command  string   // path of the go command
 	goFlags  []string // see GoFlags
+	goMod    string   // path of the main module's go.mod
 	goroot   string
 	version  string
 	fixed    bool // GOTOOLCHAIN does not let the go command use another toolchain
 
 	experiments []string // more of env, for the test whose commands were compiled last
+
+	ownLibrary, sharedLibrary string // directories with the same files, if the build takes the library from the cache
 }
 
 func newBuilder(ctx context.Context, dir string, env []string, log io.Writer) (*builder, error) {
@@ -163,6 +166,11 @@ func (b *builder) close() { _ = os.RemoveAll(b.temp) }
 // dwarfVariable tells the compiler's wrapper to keep debug information.
 const dwarfVariable = "SIMGO_DWARF"
 
+// isForDebugger reports whether the flags ask for debug information.
+func (b *builder) isForDebugger(flags []string) bool {
+	return slices.Contains(strings.Fields(b.flag(flags, "ldflags")), "-w=false")
+}
+
 // withOverlay calls build with the flags that make the go command use the simulated runtime.
 func (b *builder) withOverlay(flags []string, build func(flags []string) error) error {
 	return b.withFittingToolchain(func() error { return b.buildWithOverlay(flags, build) })
@@ -173,10 +181,10 @@ func (b *builder) buildWithOverlay(flags []string, build func(flags []string) er
 	if err != nil {
 		return err
 	}
-	if file, err = b.addUserOverlay(file, flags); err != nil {
+	if file, err = b.extendOverlay(file, flags); err != nil {
 		return err
 	}
-	if slices.Contains(strings.Fields(b.flag(flags, "ldflags")), "-w=false") {
+	if b.isForDebugger(flags) {
 		b.env = append(b.env, dwarfVariable+"=-dwarf")
 	}
 	steps, err := b.startLog(flags)
@@ -268,14 +276,20 @@ func (b *builder) flag(flags []string, name string) string {
 	return value
 }
 
-// addUserOverlay adds the files of an -overlay among the flags to ours.
-func (b *builder) addUserOverlay(ours string, flags []string) (string, error) {
-	theirs := b.flag(flags, "overlay")
-	if theirs == "" {
+// extendOverlay adds to our overlay the files of an -overlay among the flags, and the go.mod for a shared library.
+func (b *builder) extendOverlay(ours string, flags []string) (string, error) {
+	shared, err := b.shareLibrary(flags)
+	if err != nil {
+		return "", err
+	}
+	files := []string{ours}
+	if theirs := b.flag(flags, "overlay"); theirs != "" {
+		files = []string{theirs, ours}
+	} else if shared == nil {
 		return ours, nil
 	}
-	var list struct{ Replace map[string]string }
-	for _, file := range []string{theirs, ours} {
+	list := struct{ Replace map[string]string }{shared}
+	for _, file := range files {
 		if !filepath.IsAbs(file) {
 			file = filepath.Join(b.dir, file)
 		}

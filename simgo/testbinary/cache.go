@@ -69,7 +69,7 @@ var cacheEntry = regexp.MustCompile(`^(` + strings.Join([]string{
 	`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
 	`link-go.+-[0-9a-f]{12}(\.exe)?`,
 	`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
-	`(results|accepted|sources|postgres)-[0-9a-f]{32}`,
+	`(results|accepted|sources|postgres|library)-[0-9a-f]{32}`,
 	`revision-[0-9a-f]{40,64}`,
 	launcher.TempPrefix + `[0-9]+`,
 }, "|") + `)$`)

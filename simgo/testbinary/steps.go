@@ -148,7 +148,11 @@ func (b *builder) changedSince(t time.Time) string {
 	text, _ := os.ReadFile(filepath.Join(b.temp, stepsFile))
 	for line := range strings.Lines(string(text)) {
 		changed, name, _ := strings.Cut(strings.TrimSpace(line), " ")
-		if ns, err := strconv.ParseInt(changed, 10, 64); err == nil && ns > t.UnixNano() {
+		if dir, isShared := b.ownDir(name); isShared { // the time of the shared file only says when it was copied
+			if name = newerSource(dir, t); name != "" {
+				return name
+			}
+		} else if ns, err := strconv.ParseInt(changed, 10, 64); err == nil && ns > t.UnixNano() {
 			return name
 		}
 	}

@@ -26,10 +26,10 @@ func (b *builder) findToolchain() error {
 	if b.command, err = exec.LookPath("go"); err != nil {
 		return errNoGo
 	}
-	cmd := exec.CommandContext(b.ctx, b.command, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOFLAGS")
+	cmd := exec.CommandContext(b.ctx, b.command, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOFLAGS", "GOMOD")
 	cmd.Dir, cmd.Env = b.dir, append(os.Environ(), b.env...)
 	out, err := cmd.Output()
-	var settings struct{ GOROOT, GOVERSION, GOTOOLCHAIN, GOFLAGS string }
+	var settings struct{ GOROOT, GOVERSION, GOTOOLCHAIN, GOFLAGS, GOMOD string }
 	if err == nil {
 		err = json.Unmarshal(out, &settings)
 	}
@@ -40,7 +40,7 @@ func (b *builder) findToolchain() error {
 		return fmt.Errorf("%s env does not work: %w", b.command, err)
 	}
 	b.goroot, b.version, b.fixed = settings.GOROOT, settings.GOVERSION, settings.GOTOOLCHAIN == "local"
-	b.goFlags = words.Split(settings.GOFLAGS)
+	b.goFlags, b.goMod = words.Split(settings.GOFLAGS), settings.GOMOD
 	return nil
 }
 
