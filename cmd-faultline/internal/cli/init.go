@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"os"
@@ -24,9 +25,10 @@ func initCommand(s *session) *cobra.Command {
 			if len(args) > 0 && c.ArgsLenAtDash() != 0 {
 				return usagef("init takes a command line only after --, as in faultline init -- ./cmd/api -listen=:80")
 			}
-			if o.From == "" {
-				o.From = ownSource(version(s.Env).Version)
-			}
+			own := ownSource(version(s.Env).Version)
+			o.From = cmp.Or(o.From, own)
+			dir, _ := filepath.Abs(o.From)
+			o.FromOwn = o.From == own || dir == own
 			if o.From == "" {
 				return usagef("cannot find the clone that this command was built in; name a clone with --from")
 			}

@@ -27,6 +27,7 @@ import (
 type Options struct {
 	Dir      string            // in the user's module; empty for the current directory
 	From     string            // a version, the directory of a clone, or a git URL with an optional #revision
+	FromOwn  bool              // From is the source of this command
 	TestDir  string            // for the first test, relative to the root of the module
 	Compose  string            // a compose file; empty to look for one
 	Command  []string          // a main package and its arguments, in place of a compose file
@@ -81,6 +82,10 @@ func setUp(m *repo.Module, o Options) error {
 	}
 	if err := w.CreateModule(); err != nil {
 		return err
+	}
+	if o.FromOwn {
+		w.BuildDir, _ = os.MkdirTemp(os.Getenv("GOTMPDIR"), "faultline-init-") // without it the build is only slower
+		defer func() { _ = os.RemoveAll(w.BuildDir) }()
 	}
 	if !d.IsPlaceholder() {
 		if err := survey.Run(w); err != nil {

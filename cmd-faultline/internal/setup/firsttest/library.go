@@ -9,11 +9,13 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/release"
 )
 
 // CopyDir is where a module keeps a faultline that is not released. Colleagues and CI then need
 // nothing but the module itself.
-const CopyDir = "third_party/faultline"
+const CopyDir = release.CopyDir
 
 var isVersion = regexp.MustCompile(`^(latest|v\d+\.\d+\.\d+\S*)$`).MatchString
 

@@ -4,15 +4,12 @@ package firsttest
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
 	"io"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"time"
 
@@ -30,6 +27,11 @@ var ErrTestFails = errors.New("the first test does not run the application")
 // Writer writes the test of a deployment, and the module that holds the test.
 type Writer struct {
 	*deployment.Deployment
+	// BuildDir is a temporary directory for the test's binary. Leave it empty unless the library has the version of this
+	// command, because each version needs its own simulated runtime.
+	BuildDir string
+	built    string // the source of the binary in BuildDir
+
 	from     string    // the library: a version, the directory of a clone, or a git URL with an optional #revision
 	progress io.Writer // gets what the go command says while it builds; may be nil
 
@@ -120,20 +122,6 @@ func (w *Writer) noteOtherPorts(c *deployment.Command) {
 	}
 }
 
-// GoTest runs the test once, and returns its output. The progress of the build goes to the user. The error
-// says that the run was interrupted.
-func (w *Writer) GoTest(settings ...string) (output string, passed bool, err error) {
-	cmd := exec.CommandContext(w.Context, "go", "test", "-count=1", "-v", "-timeout=30m", "-vet=off", ".")
-	cmd.Dir, cmd.Stderr = w.TestDir, w.progress
-	cmd.Env = slices.Concat(os.Environ(), []string{"GOWORK=off", "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off"}, settings)
-	cmd.WaitDelay = time.Second                                // a killed go command leaves its children behind, with the pipes
-	out, _ := cmd.Output()                                     // the state says more
-	if cmd.ProcessState != nil && !cmd.ProcessState.Exited() { // a signal may reach the child first
-		return "", false, context.Canceled
-	}
-	return string(out), cmd.ProcessState != nil && cmd.ProcessState.Success(), w.Context.Err()
-}
-
 // bookkeeping matches what the go command and a run say about themselves, and not about what went wrong.
 var bookkeeping = regexp.MustCompile(`^\s*(FAIL\s|ok\s|exit status|seed:|artifact:)|faultline: (replayed|settings|1 run)`)
 
@@ -157,7 +145,7 @@ func (w *Writer) try(source string) error {
 	if err := w.Create(schedule, noFaults.Encode()); err != nil {
 		return err
 	}
-	output, passed, err := w.GoTest("FAULTLINE_SCHEDULE=" + schedule)
+	output, passed, err := w.RunTest(source, "FAULTLINE_SCHEDULE="+schedule)
 	if err := cmp.Or(err, os.Remove(schedule)); err != nil {
 		return err
 	}

@@ -176,7 +176,7 @@ func (sv *surveyor) observe() (seen *observation, err error) {
 	if err := sv.Write(filepath.Join(sv.TestDir, surveyInput), text); err != nil {
 		return nil, err
 	}
-	output, _, err := sv.test.GoTest()
+	output, _, err := sv.test.RunTest(source)
 	if match := surveyLine.FindStringSubmatch(output); match != nil && err == nil {
 		err = json.Unmarshal([]byte(match[1]), &seen)
 	}
