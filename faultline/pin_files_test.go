@@ -27,7 +27,7 @@ func TestRenamedTest(t *testing.T) {
 		flags []string
 		want  string
 	}{
-		{"TestKV", nil, "nothing was replayed: s.json is a schedule of TestKV, and this package has no TestKV; "},
+		{"TestKV", nil, "nothing was replayed: s.json is a schedule file of TestKV, and this package has no TestKV; "},
 		{"TestOther", []string{"-test.run=^TestScenario"}, "and -run '^TestScenario' leaves out TestOther; "},
 		{"TestOther", []string{both, "-test.skip=Other"}, "and -skip Other leaves out TestOther; "},
 		{"TestOther", []string{both}, ""},
@@ -37,7 +37,7 @@ func TestRenamedTest(t *testing.T) {
 			t.Fatal(err)
 		}
 		o := runScenarioArgs(t, "pass", c.flags, "SCENARIO_DIR="+dir, "FAULTLINE_SCHEDULE=s.json")
-		if o.wants(t, "s.json is a schedule of "+c.test, c.want); o.failed != (c.want != "") {
+		if o.wants(t, "s.json is a schedule file of "+c.test, c.want); o.failed != (c.want != "") {
 			t.Errorf("a schedule of %s with %s: failed is %v:\n%s", c.test, c.flags, o.failed, o.text)
 		}
 	}
@@ -48,7 +48,7 @@ func TestRenamedTest(t *testing.T) {
 func TestRenamedSubtest(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "s.json")
 	for _, c := range []struct{ scenario, test, want string }{
-		{"pass-sub", "TestScenario/old", "nothing was replayed: " + path + " is a schedule of TestScenario/old, which has not called faultline.Run; these tests have: TestScenario/other; "},
+		{"pass-sub", "TestScenario/old", "nothing was replayed: " + path + " is a schedule file of TestScenario/old, which has not called faultline.Run; these tests have: TestScenario/other; "},
 		{"pass-sub", "TestScenario", "nothing was replayed: "},
 		{"pass-sub", "TestScenario/other", ""},
 		{"two-subtests", "TestScenario/#00", ""},

@@ -164,7 +164,7 @@ func openFindingCommand(s *session) *cobra.Command {
 	}
 	fileFlag(c, &o.file)
 	c.Flags().BoolVar(&o.print, "print", false, "print the path of the page, and open nothing")
-	c.Flags().StringVar(&o.schedule, "schedule", "", "`FILE`: write the shrunk schedule there, and open nothing")
+	c.Flags().StringVar(&o.schedule, "schedule", "", "`FILE`: write the shrunk schedule to this file, and open nothing")
 	return c
 }
 
@@ -191,13 +191,13 @@ func (s *session) openFinding(number string, o openFindingOptions) error {
 	case f.Kind == sweep.KindCrash && o.schedule == "" && !o.print:
 		return s.printCrash(f)
 	case f.Kind == sweep.KindCrash:
-		return fmt.Errorf("finding %d is a crash, which leaves no page or schedule; leave out --print and --schedule to see its output and replay command", id)
+		return fmt.Errorf("finding %d is a crash, which leaves no page or schedule file; leave out --print and --schedule to see its output and replay command", id)
 	case (o.schedule != "" || !isDir(f.Artifact)) && len(f.Schedule) == 0:
-		return fmt.Errorf("finding %d has no schedule or artifact; replay it with: %s", id, sweep.ReplayCommand(f))
+		return fmt.Errorf("finding %d has no schedule file or artifact; replay it with: %s", id, sweep.ReplayCommand(f))
 	case o.schedule != "":
 		return os.WriteFile(o.schedule, f.Schedule, 0o644)
 	case !isDir(f.Artifact):
-		return fmt.Errorf("the artifact of finding %d is not here; 'faultline findings open --schedule FILE %d' writes its schedule, which FAULTLINE_SCHEDULE replays", id, id)
+		return fmt.Errorf("the artifact of finding %d is not here; 'faultline findings open --schedule FILE %d' writes its schedule file, which FAULTLINE_SCHEDULE replays", id, id)
 	}
 	return s.open(f.Artifact, false, o.print)
 }

@@ -62,7 +62,7 @@ func TestFindings(t *testing.T) {
 		{[]string{"compare", a, a}, 0, ""},
 		{[]string{"compare", a, b}, 1, "absent → new: new        2  TestKV  invariant \"order\"  (1 seed, such as 0x7)\nnew → absent: new        2  TestKV  invariant \"one leader\""},
 		{[]string{"open", "--file", a, "1"}, 2, "faultline: the artifact of finding 1 is not here; 'faultline findings open --schedule FILE 1' writes its schedule"},
-		{[]string{"open", "--file", a, "2"}, 2, "faultline: finding 2 has no schedule or artifact; replay it with: FAULTLINE_SEED=0x7 go test "},
+		{[]string{"open", "--file", a, "2"}, 2, "faultline: finding 2 has no schedule file or artifact; replay it with: FAULTLINE_SEED=0x7 go test "},
 		{[]string{"open", "--file", a, "9"}, 2, "faultline: " + a + " has no finding 9"},
 		{[]string{"open", "--schedule", schedule, "--file", a, "2"}, 2, "faultline: finding 2 has no schedule"},
 		{[]string{"open", "--schedule", schedule, "--file", a, "1"}, 0, ""},

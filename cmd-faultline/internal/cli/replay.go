@@ -22,7 +22,7 @@ func replayCommand(s *session) *cobra.Command {
 		RunE: func(_ *cobra.Command, args []string) error { return s.replay(args[0], o) },
 	}
 	c.Flags().BoolVar(&o.print, "print", false, "print the command, and do not run it")
-	c.Flags().StringVar(&o.schedule, "schedule", "", "`FILE`: replay this schedule instead; of an artifact directory the shrunk one, if there is one")
+	c.Flags().StringVar(&o.schedule, "schedule", "", "`FILE`: replay this schedule file instead, or the smallest schedule of this artifact directory")
 	c.Flags().BoolVar(&o.full, "full", false, "replay the original run, also if there is a shrunk one")
 	withinFlag(c, &o.within)
 	return c
@@ -37,7 +37,7 @@ type replayOptions struct {
 
 func (s *session) replay(dir string, o replayOptions) error {
 	if o.schedule != "" && o.full {
-		return usagef("--schedule replays a schedule and --full the original run; use one of them")
+		return usagef("--schedule replays a schedule file and --full the original run; use one of them")
 	}
 	a, err := artifact.Read(dir)
 	if err != nil {

@@ -45,7 +45,7 @@ func (s *session) repro(dir string, o reproOptions) error {
 		return err
 	}
 	if a.Report.Failure == nil || a.Schedule == nil {
-		return fmt.Errorf("%s has no failure with a schedule, so there is nothing to reproduce", dir)
+		return fmt.Errorf("%s has no failure with a schedule file, so there is nothing to reproduce", dir)
 	}
 	if o.name != "" && !testName.MatchString(o.name) {
 		return usagef("--name %q is no name of a test function; write one like TestLostWrite", o.name)

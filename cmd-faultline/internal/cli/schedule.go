@@ -15,7 +15,7 @@ import (
 
 func scheduleCommand(s *session) *cobra.Command {
 	c := &cobra.Command{
-		Use: "schedule COMMAND", Short: "list, check and edit a schedule of faults",
+		Use: "schedule COMMAND", Short: "list, check and edit a schedule file",
 		Args: noCommand,
 		RunE: func(*cobra.Command, []string) error {
 			return usagef("schedule needs a command: list, check, drop, keep or shift")

@@ -22,7 +22,7 @@ type checkJSON struct {
 func scheduleCheckCommand(s *session) *cobra.Command {
 	full, asJSON := false, false
 	c := &cobra.Command{
-		Use: "check FILE", Short: "check that a schedule is valid",
+		Use: "check FILE", Short: "check that a schedule file is valid",
 		Args: exactly(1, scheduleArgument),
 		RunE: func(_ *cobra.Command, args []string) error { return s.checkSchedule(args[0], full, asJSON) },
 	}

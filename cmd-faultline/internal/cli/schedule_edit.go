@@ -17,12 +17,12 @@ import (
 )
 
 func scheduleDropCommand(s *session) *cobra.Command {
-	return filterCommand(s, "drop", "write a schedule without some faults or choices", edit.Drop,
+	return filterCommand(s, "drop", "write a schedule file without some faults or choices", edit.Drop,
 		"`POINT`: drop the choices at these points, such as 'net/*'; can be repeated")
 }
 
 func scheduleKeepCommand(s *session) *cobra.Command {
-	return filterCommand(s, "keep", "write a schedule with only some faults or choices", edit.Keep,
+	return filterCommand(s, "keep", "write a schedule file with only some faults or choices", edit.Keep,
 		"`POINT`: keep only the choices at these points, such as 'net/*'; can be repeated")
 }
 
@@ -50,7 +50,7 @@ func scheduleShiftCommand(s *session) *cobra.Command {
 	var o outputOptions
 	var by time.Duration
 	c := &cobra.Command{
-		Use: "shift FILE FAULT...", Short: "write a schedule with some faults moved in time",
+		Use: "shift FILE FAULT...", Short: "write a schedule file with some faults moved in time",
 		Args: between(2, -1, scheduleArgument+" and faults"),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if by == 0 {
@@ -75,7 +75,7 @@ type outputOptions struct {
 
 func (o *outputOptions) flags(c *cobra.Command) {
 	c.Flags().StringVarP(&o.file, "output", "o", "", "`FILE`: write to this new file; - is standard output")
-	c.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the file; not for the schedule of an artifact")
+	c.Flags().BoolVar(&o.inPlace, "in-place", false, "replace the file; not for a file of an artifact")
 	c.Flags().BoolVar(&o.full, "full", false, fullScheduleUsage)
 }
 

@@ -16,7 +16,7 @@ const scheduleArgument = "a schedule.json or an artifact directory"
 func scheduleListCommand(s *session) *cobra.Command {
 	full, choices, asJSON := false, false, false
 	c := &cobra.Command{
-		Use: "list FILE", Short: "list the faults of a schedule",
+		Use: "list FILE", Short: "list the faults in a schedule file",
 		Args: exactly(1, scheduleArgument),
 		RunE: func(_ *cobra.Command, args []string) error {
 			sch, err := readSchedule(args[0], full)

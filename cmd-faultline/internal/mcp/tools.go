@@ -21,8 +21,8 @@ func (b *bridge) addTools(s *sdk.Server) {
 	add[explainFailure](b, s, "explain", "The events that led to the failure, or to one event, as numbered sentences, oldest first.", reads)
 	add[queryTrace](b, s, "query_trace", "Records of the trace that fit all of the given filters, one JSON object a line. Returns the last 100 if no limit is given.", reads)
 	add[diffTraces](b, s, "diff", "Where two artifacts diverge: the first record that differs, why, and what comes after. Compares the shrunk runs if both have one, and otherwise the original runs.", reads)
-	add[showSchedule](b, s, "show_schedule", "The faults of a schedule with their ids and outcomes, and the choices.", reads)
-	add[editSchedule](b, s, "edit_schedule", "Write a new schedule without some faults, with only some, or with some moved in time. Replay it to test a hypothesis.", writes)
+	add[showSchedule](b, s, "show_schedule", "The faults in a schedule file with their ids and outcomes, and the choices.", reads)
+	add[editSchedule](b, s, "edit_schedule", "Write a new schedule file without some faults, with only some, or with some moved in time. Replay it to test a hypothesis.", writes)
 	add[replay](b, s, "replay", "Run the failing test again, with the shrunk schedule if there is one. Exit code 0 means that it passes now.", writes)
 	add[shrinkFailure](b, s, "shrink", "Continue to shrink the schedule of a failure, by running the test.", writes)
 	add[pinFailure](b, s, "pin", "Make a regression test of a failure: its schedule is saved in testdata of the test's package and runs before the seeds from then on.", writes)
@@ -162,7 +162,7 @@ func (t diffTraces) command(z zone) ([]string, error) {
 }
 
 type showSchedule struct {
-	File    string `json:"file" jsonschema:"a schedule, or an artifact directory"`
+	File    string `json:"file" jsonschema:"a schedule file, or an artifact directory"`
 	Choices bool   `json:"choices,omitempty" jsonschema:"list the choices too: fates of messages and disk operations"`
 	Full    bool   `json:"full,omitempty" jsonschema:"of an artifact: the original schedule, also if there is a shrunk one"`
 }
@@ -175,7 +175,7 @@ func (t showSchedule) command(z zone) ([]string, error) {
 }
 
 type editSchedule struct {
-	File    string   `json:"file" jsonschema:"a schedule, or an artifact directory"`
+	File    string   `json:"file" jsonschema:"a schedule file, or an artifact directory"`
 	Action  string   `json:"action" jsonschema:"drop, keep or shift"`
 	Faults  []string `json:"faults,omitempty" jsonschema:"faults by id, kind or place; * in an id or kind is any text"`
 	Choices []string `json:"choices,omitempty" jsonschema:"for drop and keep: choices at these points, such as net/*"`
@@ -204,7 +204,7 @@ func (t editSchedule) command(z zone) ([]string, error) {
 
 type replay struct {
 	Dir      string `json:"dir" jsonschema:"the artifact directory"`
-	Schedule string `json:"schedule,omitempty" jsonschema:"replay this schedule instead, such as one that edit_schedule has written"`
+	Schedule string `json:"schedule,omitempty" jsonschema:"replay this schedule file instead, such as one that edit_schedule has written"`
 	Full     bool   `json:"full,omitempty" jsonschema:"replay the original run, also if there is a shrunk one"`
 }
 

@@ -103,7 +103,7 @@ func (f *Function) ended(top functionTest) {
 	defer f.mu.Unlock()
 	own := testpattern.Contains(top.Name(), f.replays)
 	if own && !slices.Contains(f.tests, f.replays) && !top.Failed() {
-		top.Errorf("faultline: nothing was replayed: %s, which has not called faultline.Run; these tests have: %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay the schedule",
+		top.Errorf("faultline: nothing was replayed: %s, which has not called faultline.Run; these tests have: %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay that file",
 			f.what, strings.Join(f.tests, ", "))
 	}
 	if f.pins && !top.Failed() && !top.Skipped() {

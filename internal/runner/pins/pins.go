@@ -62,7 +62,7 @@ func Load(p gotest.Test) ([]Pin, error) {
 			}
 		default:
 			if !isNote(path) {
-				return nil, fmt.Errorf("faultline: %s is not used as a pin, because of its name; a schedule ends in .json, a list of seeds in .seed, a note in .md, and folders are not searched", path)
+				return nil, fmt.Errorf("faultline: %s is not used as a pin, because of its name; a schedule file ends in .json, a list of seeds in .seed, a note in .md, and folders are not searched", path)
 			}
 		}
 	}

@@ -92,7 +92,7 @@ func (s *Sweep) planSchedule(path string) (jobs, error) {
 		return jobs{}, fmt.Errorf("faultline: %sSCHEDULE: %s: %w", env.Prefix, path, err)
 	}
 	if schedule.Test != "" && schedule.Test != s.test.Name {
-		s.skipOtherTest(schedule.Test, fmt.Sprintf("%s is a schedule of %s", path, schedule.Test))
+		s.skipOtherTest(schedule.Test, fmt.Sprintf("%s is a schedule file of %s", path, schedule.Test))
 	}
 	return jobs{first: []job{scheduleJob("schedule", schedule, path)}}, nil
 }
@@ -138,7 +138,7 @@ func (s *Sweep) planReplay(dir string) (jobs, error) {
 // like a success. Whether the function has a subtest of that name is known only at its end.
 func (s *Sweep) skipOtherTest(other, what string) {
 	if why := s.test.WhyNotRun(other); why != "" {
-		s.t.Fatalf("faultline: nothing was replayed: %s, and %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay the schedule", what, why)
+		s.t.Fatalf("faultline: nothing was replayed: %s, and %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay that file", what, why)
 	}
 	if f := flag.Lookup("test.run"); f != nil && f.Value.String() == s.test.Pattern() {
 		s.t.Fatalf("faultline: nothing was replayed: %s, not of %s", what, s.test.Name)

@@ -157,7 +157,7 @@ func (s *Sweep) planShrink(dir string) (jobs, error) {
 		s.skipOtherTest(r.Test, fmt.Sprintf("%s is an artifact of %s", dir, r.Test))
 	}
 	if a.Schedule == nil || r.Failure == nil {
-		return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %s has no failure with a schedule, so there is nothing to shrink", env.Prefix, dir)
+		return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %s has no failure with a schedule file, so there is nothing to shrink", env.Prefix, dir)
 	}
 	if dir, err = filepath.Abs(dir); err != nil {
 		return jobs{}, err
