@@ -166,9 +166,21 @@ func (w *Writer) try(source string) error {
 		before, _, _ := strings.Cut(source, fmt.Sprintf("%q, %q", c.Name, c.Dir))
 		if !c.LacksService && (len(w.Commands) == 1 || c.Unseen) {
 			w.Note("edit %s:%d to give %s the arguments, variables and files that it needs", w.FromRoot(filepath.Join(w.TestDir, TestFile)), 1+strings.Count(before, "\n"), c.Name)
+			w.suggestCommandLine(c)
 		}
 	}
 	return cmp.Or(w.reportProblems(), ErrTestFails)
+}
+
+// suggestCommandLine says how to start over with the settings of the only program. Unlike an edit, that lets the survey
+// see the program at work.
+func (w *Writer) suggestCommandLine(c *deployment.Command) {
+	if len(w.Commands) > 1 || !c.Guessed || c.Main == nil {
+		return
+	}
+	pkg := strings.TrimSuffix("./"+w.FromRoot(c.Main.Dir), "/.")
+	w.Note("or remove %s and run faultline init -- NAME=VALUE %s ARGUMENTS, which also finds its port and its database",
+		w.FromRoot(w.TestDir), pkg)
 }
 
 // reportProblems says what keeps the test from running the whole application.
