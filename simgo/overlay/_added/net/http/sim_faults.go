@@ -10,7 +10,7 @@ import (
 // Some faults strike here and not on the connection, so that they also work with TLS and HTTP/2.
 
 //go:linkname simRoundTrip runtime.simRoundTrip
-func simRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
+func simRoundTrip(hostAndPort, method, target string, isFramed bool) (status, cutAfter int)
 
 // simStrike announces a request. It makes the round trip if a fault strikes, and otherwise returns two nils.
 func (t *Transport) simStrike(req *Request) (*Response, error) {
@@ -18,7 +18,11 @@ func (t *Transport) simStrike(req *Request) (*Response, error) {
 		return nil, nil
 	}
 	isFramed := req.URL.Scheme == "https" || t.Protocols != nil && t.Protocols.UnencryptedHTTP2()
-	status, cutAfter := simRoundTrip(canonicalAddr(req.URL), req.Method, req.URL.Path, isFramed)
+	target := req.URL.Path
+	if req.URL.RawQuery != "" {
+		target += "?" + req.URL.RawQuery
+	}
+	status, cutAfter := simRoundTrip(canonicalAddr(req.URL), req.Method, target, isFramed)
 	if status != 0 {
 		return simTryLater(req, status), nil
 	}
