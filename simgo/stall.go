@@ -17,7 +17,7 @@ import (
 // dueTimers visits the places that have set the timers of a process which are due.
 //
 //go:linkname dueTimers runtime.simDueTimersHook
-var dueTimers func(process uint32, monotonic int64, visit func(pc uintptr))
+var dueTimers func(process uint32, monotonic int64, visit func(pc, usersLine uintptr))
 
 // Overtaker is a timer, a ticker or a sleep that has fired while a goroutine was stalled.
 type Overtaker struct {
@@ -80,7 +80,7 @@ func (p *Process) noteOvertakers(due int64) {
 		return
 	}
 	isCode := func(f runtime.Frame) bool { return isUsersFrame(f) && !strings.HasSuffix(f.File, "_test.go") }
-	dueTimers(p.number, due, func(pc uintptr) {
+	dueTimers(p.number, due, func(pc, _ uintptr) {
 		if lines := linesOf([]uintptr{pc}, 1, UnderTest); len(lines) > 0 {
 			timer := Overtaker{At: lines[0].String(), InCode: slices.Equal(lines, linesOf([]uintptr{pc}, 1, isCode))}
 			isSame := func(o Overtaker) bool { return o.At == timer.At }

@@ -17,6 +17,12 @@ import (
 //go:linkname onFence net.simFenceHook
 var onFence func()
 
+// isInitialized lets this process start others. Until then the patched package syscall refuses that, because an
+// initializer could run a program such as psql.
+//
+//go:linkname isInitialized syscall.simInitialized
+var isInitialized bool
+
 func endAtFence() {
 	protocol.Send(stdout, protocol.Fenced, "")
 	os.Exit(1)

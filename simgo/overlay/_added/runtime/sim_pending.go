@@ -19,7 +19,7 @@ func (t *timer) simNoteSetting(when int64) {
 		return
 	}
 	if gp.bubble.sim.stacks {
-		t.sim.setBy = simInnermostOfProgram()
+		t.sim.setBy, t.sim.setFor = simInnermostOfProgram(), simUsersLine()
 	}
 	if when-gp.simClock() < simLongTimer {
 		return
@@ -60,12 +60,12 @@ func simInnermostOfProgram() uintptr {
 // that records stacks knows those places. Package simgo finds the function here.
 //
 //go:linkname simDueTimersHook
-var simDueTimersHook = func(process uint32, monotonic int64, visit func(pc uintptr)) {
+var simDueTimersHook = func(process uint32, monotonic int64, visit func(pc, usersLine uintptr)) {
 	for _, tw := range getg().bubble.simProcess(process).timers.heap {
 		t := tw.timer
 		isDue := t.state&timerZombie == 0 && t.when != 0 && t.when <= monotonic
 		if isDue && t.sim.setBy != 0 && !t.sim.stalls {
-			visit(t.sim.setBy)
+			visit(t.sim.setBy, t.sim.setFor)
 		}
 	}
 }

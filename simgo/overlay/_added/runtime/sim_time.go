@@ -18,14 +18,15 @@ type simTimer struct {
 	group  *simGroup // whose clock it goes by; nil for the clock of its process
 	sleeps bool      // it ends the sleep of a goroutine
 	stalls bool      // the program has not asked for that sleep, as with a stall or a nap
+	brief  bool      // it was set to simMoment or less; see sim_timer.go
 
 	setting simSetting // see sim_pending.go
 	setBy   uintptr    // see there too
+	setFor  uintptr    // the user's line that has led to setBy; may be 0
 	sleptAt uintptr    // likewise, for a sleep
 
 	// See sim_timer.go.
 	ahead   int64    // simProcess.ahead when it was set
-	brief   bool     // it was set to simMoment or less
 	started guintptr // the goroutine that it has started when it was set
 }
 

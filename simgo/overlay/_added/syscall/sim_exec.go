@@ -27,8 +27,29 @@ func simRefuseProcess() error {
 	if simRefuse("a child process", simProcessAdvice) {
 		return simProcessError{}
 	}
+	if simInitialized || simInProgram() {
+		return nil
+	}
+	if fence, _ := Getenv("SIMGO_SUITE_FENCE"); fence == "all" { // see sim_fence.go in package net
+		return simFenceError{}
+	}
 	return nil
 }
+
+// simInitialized is set by faultline test when the package initializers have run. Only the runner starts processes then.
+//
+//go:linkname simInitialized
+var simInitialized bool
+
+// simFenceError is what a package initializer is told that starts a process under faultline test --with.
+type simFenceError struct{}
+
+func (simFenceError) Error() string {
+	return "with --with, a package initializer cannot start a real process, which could change a real database; " +
+		"--simulated-only=false allows it"
+}
+
+func (simFenceError) Unwrap() error { return EPERM }
 
 // simRefusalHook says why the calling process was last refused a system call with this error, and
 // what to do instead. It returns nothing if the error was an ordinary one.
