@@ -105,7 +105,7 @@ func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.C
 			text = fmt.Sprintf("at %v, %s", c.Time, text)
 		}
 		if at := system.Words.ProgramOrigin(c).At; at != "" {
-			if code := strings.TrimSpace(readSource(at).Code); code != "" {
+			if code := strings.TrimSpace(sourceAt(at, readLineTable).Code); code != "" {
 				text += fmt.Sprintf("\n    %s: %s", at, code)
 			}
 		}

@@ -21,8 +21,12 @@ const (
 	maxSourceLine = 160 // characters
 )
 
-// lineTable returns the table of source lines in this binary, or nil if it cannot be read.
-var lineTable = sync.OnceValue(func() *gosym.Table {
+// sources has the *artifact.Source of each place that was read. The line table itself is not kept, because each later
+// search for leaks would have to mark it.
+var sources sync.Map
+
+// readLineTable returns the table of source lines in this binary, or nil if it cannot be read.
+func readLineTable() *gosym.Table {
 	path, _ := os.Executable() // without it, Open fails
 	binary, err := elf.Open(path)
 	if err != nil {
@@ -39,30 +43,35 @@ var lineTable = sync.OnceValue(func() *gosym.Table {
 	}
 	table, _ := gosym.NewTable(nil, gosym.NewLineTable(data, text.Addr)) // nil after an error
 	return table
-})
+}
 
 // addSources adds the code of their source lines to steps. The trace names a file only by its base name.
 // A step gets no code if several files fit.
 func addSources(steps []artifact.Step) {
-	found := map[string]*artifact.Source{}
+	lineTable := sync.OnceValue(readLineTable)
 	for i, step := range steps {
-		if step.Source == nil {
-			continue
+		if step.Source != nil {
+			steps[i].Source = sourceAt(step.Source.Place, lineTable)
 		}
-		place := step.Source.Place
-		if found[place] == nil {
-			found[place] = readSource(place)
-		}
-		steps[i].Source = found[place]
 	}
 }
 
+// sourceAt is [readSource], but reads each place only once.
+func sourceAt(place string, lineTable func() *gosym.Table) *artifact.Source {
+	source, isRead := sources.Load(place)
+	if !isRead {
+		source = readSource(lineTable(), place)
+		sources.Store(place, source)
+	}
+	return source.(*artifact.Source)
+}
+
 // readSource returns what is known of a place such as store.go:170.
-func readSource(place string) *artifact.Source {
+func readSource(table *gosym.Table, place string) *artifact.Source {
 	source := &artifact.Source{Place: place}
 	name, number, _ := strings.Cut(place, ":")
 	line, _ := strconv.Atoi(number) // no file has line 0
-	frames := framesAt(name, line)
+	frames := framesAt(table, name, line)
 	if dir, err := os.Getwd(); err == nil && len(frames) > 1 { // the test's own code before its dependencies
 		frames = slices.DeleteFunc(frames, func(f runtime.Frame) bool { return !strings.HasPrefix(f.File, dir+"/") })
 	}
@@ -87,8 +96,7 @@ func readSource(place string) *artifact.Source {
 }
 
 // framesAt returns the functions under test that have code in that line of a file with that base name.
-func framesAt(name string, line int) (frames []runtime.Frame) {
-	table := lineTable()
+func framesAt(table *gosym.Table, name string, line int) (frames []runtime.Frame) {
 	if table == nil {
 		return nil
 	}

@@ -12,12 +12,12 @@ func TestReadSource(t *testing.T) {
 		t.Skip("only the steps of ordinary programs have source lines")
 	}
 	_, file, line, _ := runtime.Caller(0) // this line
-	s := readSource(fmt.Sprint("source_test.go:", line))
+	s := readSource(readLineTable(), fmt.Sprint("source_test.go:", line))
 	if s.File != file || s.Function != "TestReadSource" || !strings.HasSuffix(s.Code, "// this line") || len(s.Before) != 3 || len(s.After) != 3 {
 		t.Errorf("got %+v", s)
 	}
 	for _, place := range []string{"source_test.go:1", "source_test.go:-1", "source_test.go:9999", "absent.go:3", "proc.go:200", ""} {
-		if s := readSource(place); s.Place != place || s.File != "" {
+		if s := readSource(readLineTable(), place); s.Place != place || s.File != "" {
 			t.Errorf("%q is %+v", place, s)
 		}
 	}
