@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"testing"
 
@@ -91,7 +92,7 @@ func (c *coordinator) startProcess(name string) *searchProcess {
 		return p
 	}
 	out := &testoutput.Reader{Marked: testing.Verbose(), Take: func(l testoutput.Line) { p.lines <- l }}
-	process := c.rerun(name, "skip=", "failfast=false")
+	process := c.rerun(name, "skip=", "failfast=false", fmt.Sprint("cpu=", c.processorsPerSearch()))
 	process.Env = append(slices.Clip(c.env), protocol.SearchVariable+"="+p.file)
 	process.Stdin, process.Output, process.Child = input, out, true
 	go func() {
@@ -100,6 +101,15 @@ func (c *coordinator) startProcess(name string) *searchProcess {
 		out.Flush()
 	}()
 	return p
+}
+
+// processorsPerSearch returns GOMAXPROCS for a search. If the tests leave no processor over for workers, further threads
+// would only wait for each other in the garbage collector.
+func (c *coordinator) processorsPerSearch() int {
+	if processors := runtime.GOMAXPROCS(0); processors > len(c.simulated) {
+		return processors
+	}
+	return 1
 }
 
 // rerun describes another process of this binary, which leaves its inputs and its CPU profile for the command.

@@ -5,11 +5,13 @@ import (
 	"flag"
 	"os"
 	"regexp"
+	"runtime"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
 // stdout is where the coordinator reads. A run that was abandoned can leave its own file in [os.Stdout].
@@ -22,6 +24,10 @@ func servingTest(s *protocol.Suite, file string, searcher Searcher) testing.Inte
 	}
 	requests := os.Stdin
 	return testing.InternalTest{Name: "searches", F: func(t *testing.T) {
+		defer run.RelaxGC()() // also between the sweeps
+		if flagValue("memprofile") == "" {
+			runtime.MemProfileRate = 0
+		}
 		for {
 			if _, err := requests.Read(make([]byte, 1)); err != nil {
 				return
