@@ -111,6 +111,7 @@ type Runtime struct {
 	cPackages     []string         // and their packages
 	sqliteRoutes  map[uint64]bool  // see isSQLiteRoute
 	addedWork     time.Duration
+	keyWork       time.Duration
 }
 
 // records are what a runtime adds to the trace.
@@ -247,6 +248,10 @@ func (r *Runtime) Work() time.Duration {
 	return inGo + r.addedWork
 }
 
+// KeyWork estimates the CPU time in which programs have generated RSA keys. [Runtime.Work] leaves that time out, because
+// later runs of the same seed reuse the primes of those keys.
+func (r *Runtime) KeyWork() time.Duration { return r.keyWork }
+
 // AddWork adds to [Runtime.Work] the estimated CPU time of something that the runtime does not see, such as C code.
 func (p *Process) AddWork(d time.Duration) { p.runtime.addedWork += d }
 
@@ -316,6 +321,7 @@ func (r *Runtime) settle() bool {
 	r.checkIO(realIO)
 	door.checkC(0)
 	r.naps, r.alive = door.usage()
+	r.keyWork = time.Duration(door.primeCost())
 	r.memoryUse = door.memoryUse()
 	ran := turns != r.turns
 	if ran {

@@ -43,12 +43,15 @@ func (r *Result) Sim() *kernel.Sim {
 // EventWork is the typical CPU time of an event.
 const EventWork = 2 * time.Microsecond
 
+// knownPrimesSpeedup is how many times faster an RSA key is generated from the primes of an earlier run.
+const knownPrimesSpeedup = 32
+
 // Work estimates the CPU time of the run. It counts what the run did, so it is the same on every
 // machine.
 func (r *Result) Work() time.Duration {
 	work := time.Duration(r.End.Events) * EventWork
 	if r.System != nil {
-		work += r.System.ProgramWork
+		work += r.System.ProgramWork + r.System.KeyWork/knownPrimesSpeedup
 	}
 	return work
 }
@@ -93,6 +96,7 @@ type System struct {
 	Stalled     bool              // a goroutine of a program was held up
 	Overtakers  []simgo.Overtaker // the timers that have fired meanwhile; only of a run with a full trace
 	ProgramWork time.Duration     // estimated CPU time of those programs, the same on every machine
+	KeyWork     time.Duration     // what they add for RSA keys in the first run of a seed
 
 	Tally    Tally    // for the summary of a sweep
 	Evidence Evidence // for the report of one run

@@ -137,6 +137,9 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 		HasSites: x.System != nil && x.System.HasSites(),
 		Result:   x,
 	}
+	if r.Kind == Random && x.System != nil { // the other kinds of run share one seed
+		o.Work += x.System.KeyWork
+	}
 	if o.Failed || r.Sites == nil || len(r.Sites.Faults) == 0 {
 		return o
 	}

@@ -58,6 +58,7 @@ type simBubble struct {
 	legacy                         bool
 
 	naps       uint64 // see sim_busy.go
+	primeCost  int64  // see sim_memo.go
 	goroutines int    // of all processes
 	memoryUse  simMemoryUse
 	newTimers  bool  // see simUsesNewTimers

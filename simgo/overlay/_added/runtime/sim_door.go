@@ -33,6 +33,7 @@ var simgoDoor = &simTable{
 	actor:     simActor,
 	lastTurns: func() *[64]simWho { return &getg().bubble.sim.lastTurns },
 
+	primeCost: func() int64 { return getg().bubble.sim.primeCost },
 	usage: func() (naps uint64, goroutines int) {
 		b := &getg().bubble.sim
 		return b.naps, b.goroutines

@@ -45,6 +45,7 @@ type simGoroutine struct {
 	waiter          *uintptr              // see simWait
 	deadline        *bool                 // whether its last wait for a descriptor has one
 	suspect         bool                  // it has recovered a panic that its next HTTP status may turn into a failure
+	drawsPrime      bool                  // the steps of that search need no memos; see sim_memo.go
 	leaked          bool                  // see sim_leak.go
 	waitReason      waitReason            // its own, during a search for leaks
 	interrupted     bool                  // it was in an endless loop

@@ -18,6 +18,7 @@ type simTable struct {
 	lastTurns func() *[64]simWho // the goroutines that had them, by the number of the turn modulo their count
 	actor     func() simWho      // the goroutine for which the running goroutine reads or writes, see simActor
 
+	primeCost func() int64                         // the typical nanoseconds of the searches for random primes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() simMemoryUse
 	newTimers func() bool      // whether a program has done something that had another result with the timers before Go 1.23

@@ -17,6 +17,7 @@ type table struct {
 	lastTurns func() *[64]who // the goroutines that had them, by the number of the turn modulo their count
 	actor     func() who      // the goroutine for which the running goroutine reads or writes, see actor
 
+	primeCost func() int64                         // the typical nanoseconds of the searches for random primes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() memoryUse
 	newTimers func() bool      // whether a program has done something that had another result with the timers before Go 1.23
@@ -459,4 +460,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xd37431f17735ece8
+const tableVersion uint64 = 0xcd3d027240371b4
