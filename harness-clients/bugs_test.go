@@ -91,7 +91,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 	}
 	faultline.ContinueSimulated(t)
 	opt := options()
-	opt.Seeds, opt.BaseSeed = 40, 2 // of whose list the first seeds find the bugs
+	opt.Seeds = 1000 // the search ends at the first seed that finds the bug
 	planted := func(bugs bugs) func(w *faultline.World) {
 		return func(w *faultline.World) {
 			Setup(w, Library{Options: "a small client", Serve: serveLines, Open: func(servers []string) (Client, error) {

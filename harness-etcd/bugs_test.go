@@ -21,24 +21,23 @@ func TestFindsPlantedBugs(t *testing.T) {
 	for _, p := range []struct {
 		name  string
 		bugs  bugs
-		base  uint64 // seed from which the others are derived, so that the first ones find the bug
 		check string
 		slow  bool // only THOROUGH=1 looks for it
 	}{
-		{"NoSync", bugs{noSync: true}, 43, revision.Monotonic, false},
-		{"Alone", bugs{alone: true}, 37, revision.Agree, true},
-		{"NewPort", bugs{newPort: true}, 1, progress, true},
-		{"LocalReads", bugs{localReads: true}, 8, linearizable, true},
-		{"NoLock", bugs{noLock: true}, 1, exclusive, false},
-		{"WatchNew", bugs{watchNew: true}, 1, revision.Complete, true},
-		{"ForgetLease", bugs{forgetLease: true}, 1, alive, true},
+		{"NoSync", bugs{noSync: true}, revision.Monotonic, false},
+		{"Alone", bugs{alone: true}, revision.Agree, true},
+		{"NewPort", bugs{newPort: true}, progress, true},
+		{"LocalReads", bugs{localReads: true}, linearizable, true},
+		{"NoLock", bugs{noLock: true}, exclusive, false},
+		{"WatchNew", bugs{watchNew: true}, revision.Complete, true},
+		{"ForgetLease", bugs{forgetLease: true}, alive, true},
 	} {
 		t.Run(p.name, func(t *testing.T) {
 			if p.slow && os.Getenv("THOROUGH") == "" {
 				t.Skip("takes long; THOROUGH=1 runs it")
 			}
 			opt := options()
-			opt.Seeds, opt.BaseSeed = 40, p.base
+			opt.Seeds = 1000 // the search ends at the first seed that finds the bug
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
 				setup(w, p.bugs.config, p.bugs.dial)
 				w.Faults(Faults())

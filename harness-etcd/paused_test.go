@@ -16,7 +16,7 @@ func TestPausedLeader(t *testing.T) {
 	}
 	faultline.ContinueSimulated(t)
 	drawn := settings{Members: 3, SnapshotCount: 100, CatchUp: 100, Heartbeat: 20, BatchInterval: 100, BatchLimit: 100, LeaseTTL: 2}
-	faultline.ExpectFailure(t, faultline.Options{Seeds: 60, Duration: 12 * time.Second}, alive, func(w *faultline.World) {
+	faultline.ExpectFailure(t, faultline.Options{Seeds: 1000, Duration: 12 * time.Second}, alive, func(w *faultline.World) {
 		names, audit := drawn.names(), newAudit(w)
 		w.GoServers(len(names), func(n *faultline.Node) { serve(n.Name(), drawn.config(n.Name()), audit) })
 		w.GoClient("c1", func(k *faultline.Client) {

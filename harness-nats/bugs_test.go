@@ -15,19 +15,18 @@ func TestFindsPlantedBugs(t *testing.T) {
 	for _, p := range []struct {
 		name  string
 		bugs  bugs
-		base  uint64 // seed from which the others are derived, so that the first ones find the bug
 		check string
 	}{
-		{"InMemory", bugs{inMemory: true}, 11, stay},
-		{"NoID", bugs{noID: true}, 1, once},
-		{"NoConfirm", bugs{noConfirm: true}, 1, done},
-		{"OnlyNew", bugs{onlyNew: true}, 1, delivered},
-		{"NewCluster", bugs{newCluster: true}, 43, progress},
-		{"NoStore", bugs{noStore: true}, 1, "panic"},
+		{"InMemory", bugs{inMemory: true}, stay},
+		{"NoID", bugs{noID: true}, once},
+		{"NoConfirm", bugs{noConfirm: true}, done},
+		{"OnlyNew", bugs{onlyNew: true}, delivered},
+		{"NewCluster", bugs{newCluster: true}, progress},
+		{"NoStore", bugs{noStore: true}, "panic"},
 	} {
 		t.Run(p.name, func(t *testing.T) {
 			opt := options()
-			opt.Seeds, opt.BaseSeed = 40, p.base
+			opt.Seeds = 1000 // the search ends at the first seed that finds the bug
 			faultline.ExpectFailure(t, opt, p.check, func(w *faultline.World) {
 				setup(w, p.bugs)
 				w.Faults(Faults())

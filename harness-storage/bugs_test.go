@@ -22,7 +22,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 	}
 	faultline.ContinueSimulated(t)
 	opt := options
-	opt.Seeds = 40
+	opt.Seeds = 1000 // the search ends at the first seed that finds the bug
 	planted := func(bug string) func(w *faultline.World) {
 		return func(w *faultline.World) {
 			Setup(w, Engine{Options: "file", Expires: true, Open: func() (Store, error) { return open(bug) }})

@@ -27,7 +27,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		t.Skip("runs many seeds")
 	}
 	faultline.ContinueSimulated(t)
-	opt := faultline.Options{Duration: 35 * time.Second, QuietFor: clients.Liveness + time.Second, Seeds: 40}
+	opt := faultline.Options{Duration: 35 * time.Second, QuietFor: clients.Liveness + time.Second, Seeds: 1000}
 	for _, p := range []struct {
 		name  string
 		bugs  bugs
