@@ -12,6 +12,7 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -32,13 +33,23 @@ func main() {
 	flag.BoolVar(&o.update, "update", false, "write the results into "+measurementsFile)
 	only := flag.String("row", "", "comma-separated names of the rows to run; empty runs all")
 	busy := flag.Bool("busy", false, "leave out the rows of real time, which need two idle cores")
+	noGates := flag.Bool("no-gates", false, "only report the ratios")
 	flag.Parse()
 	workspace.Main("pairs", func(w *workspace.Workspace, temp string) error {
 		chosen, err := choose(rows, *only)
 		if err != nil {
 			return err
 		}
-		return run(&bench{w: w, dir: temp}, slices.DeleteFunc(slices.Clone(chosen), func(r row) bool { return *busy && r.needsIdleCores() }), o)
+		chosen = slices.DeleteFunc(slices.Clone(chosen), func(r row) bool { return *busy && r.needsIdleCores() })
+		if *noGates {
+			if o.update {
+				return errors.New("-update writes the gates too; leave out -no-gates")
+			}
+			for i := range chosen {
+				chosen[i].gate = math.Inf(1)
+			}
+		}
+		return run(&bench{w: w, dir: temp}, chosen, o)
 	})
 }
 

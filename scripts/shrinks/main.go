@@ -1,10 +1,13 @@
 // Command shrinks shrinks a failure of each planted bug in the examples of ordinary programs, with the
 // default settings. It fails unless shrinking finishes for nine of ten bugs. The bank needs PostgreSQL.
+//
+// Arguments name the examples to run, such as coupons.
 package main
 
 import (
 	"errors"
 	"fmt"
+	"os"
 	"os/exec"
 	"regexp"
 	"slices"
@@ -17,6 +20,9 @@ import (
 var examples = []string{"accounts", "coupons", "shop", "services/bank"}
 
 func main() {
+	if len(os.Args) > 1 {
+		examples = os.Args[1:]
+	}
 	workspace.Main("shrinks", run)
 }
 

@@ -30,6 +30,7 @@ func needsBuilds(t *testing.T) {
 func initWithClone(t *testing.T, o Options) (said string, err error) {
 	t.Helper()
 	o.From, o.TestDir, o.Say = repo.Absolute(".", "../../.."), "simtest", func(line string) { said += line + "\n" }
+	o.FromOwn = true
 	err = Init(t.Context(), o)
 	t.Log(said)
 	return said, err

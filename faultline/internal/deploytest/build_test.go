@@ -110,6 +110,11 @@ func (a app) buildTool() string {
 	return tool
 }
 
+// The tests that use the app are too slow for every change, which only compiles it.
+func TestAppCompiles(t *testing.T) {
+	newApp(t).must("go", "list", "-export", "-test", "./...")
+}
+
 const setVersion = "-ldflags=-X main.version=1.2.3 -X app/model.Label=1.2.3"
 
 // Three releases in one binary behave as their own binaries do, however they are built.

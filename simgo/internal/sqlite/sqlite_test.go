@@ -54,6 +54,15 @@ func (m module) run(t *testing.T, status int, program, args string, patterns ...
 
 const tags = " -tags=sqlite_fts5 "
 
+// TestWithOneBuild has the parts of TestPrograms and TestPassingTests that need no plain build and no race detector.
+func TestWithOneBuild(t *testing.T) {
+	m, dir := newModule(t), t.TempDir()
+	m.run(t, 0, m.faultline, "warm -o "+dir+tags+"./nodes ./command")
+	m.run(t, 0, "env", "-C nodes "+dir+"/nodes.test -test.v -test.skip=TestMemoryAndThreads", `--- PASS: TestWAL `)
+	m.run(t, 0, m.faultline, "test -count=1 --budget=100ms --simulated-only -skip=Fails|Needs"+tags+"./suite",
+		`\d\d passed, 0 failed, 0 skipped, 0 not simulated`)
+}
+
 func TestPrograms(t *testing.T) {
 	m := newModule(t)
 	m.run(t, 0, "go", "test -count=1"+tags+"./nodes")
