@@ -333,7 +333,7 @@ func TestKindsOfFailure(t *testing.T) {
 			want = append(want, m[1])
 		}
 	}
-	_, section, _ := strings.Cut(read(t, "failures.md"), "\n## Kinds of failure\n")
+	_, section, _ := strings.Cut(read(t, "reference/failures.md"), "\n## Kinds of failure\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, r := range rows(section) {
 		if len(r) == 3 && r[0] != "kind" && !strings.HasPrefix(r[0], "---") {
@@ -343,6 +343,6 @@ func TestKindsOfFailure(t *testing.T) {
 	slices.Sort(want)
 	slices.Sort(got)
 	if want = slices.Compact(want); len(want) < 10 || !slices.Equal(got, want) {
-		t.Errorf("failures.md has the kinds %v, the code %v", got, want)
+		t.Errorf("reference/failures.md has the kinds %v, the code %v", got, want)
 	}
 }

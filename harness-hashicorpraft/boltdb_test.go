@@ -7,7 +7,7 @@ import (
 )
 
 // TestBoltDB is TestCluster with the log in BoltDB in every seed. BoltDB maps its file into
-// memory, so .ci/run traces compares these runs.
+// memory, so .ci/run -full traces compares these runs.
 func TestBoltDB(t *testing.T) {
 	if testing.Short() {
 		t.Skip("builds a test binary with the simulated runtime")
