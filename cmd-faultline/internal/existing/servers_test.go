@@ -199,11 +199,16 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 
 	// The tests and their initializer have another address than the flag.
 	t.Setenv("ADDRESS", listener.Addr().String())
-	const initializer = `package flawed; import ("net"; "os"); var _, _ = net.Dial("tcp", os.Getenv("ADDRESS"))`
+	const initializer = `package flawed; import ("net"; "os"; "os/exec")
+		var _, _ = net.Dial("tcp", os.Getenv("ADDRESS"))
+		var _ = exec.Command("touch", "started").Run()`
 	writeFiles(t, dir, map[string]string{"flawed/init_test.go": initializer})
 	result, out = run(t, dir, "--with=postgres", "--seeds=1", "./flawed")
 	if dialed.Load() || !slices.Contains(result.Outcomes[0].Unreached, fmt.Sprint("localhost:", listener.Addr().(*net.TCPAddr).Port)) {
 		t.Errorf("the real server was dialed (%v), or its address is not reported:\n%s", dialed.Load(), out)
+	}
+	if isFile(dir + "/flawed/started") {
+		t.Error("an initializer has started a real process")
 	}
 
 	t.Setenv("DRIVER", "pgx")
