@@ -71,6 +71,6 @@ func (p *Process) fire() {
 		p.fired = due
 	}
 	p.due, p.runtime.changed = 0, true
-	p.noteOvertakers(due)
+	p.noteDueTimers(due)
 	door.fireTimers(p.number, due)
 }

@@ -31,6 +31,7 @@ type stallLog struct {
 	until      kernel.Time // when the last stall ends
 	goroutines []who       // that have stalled
 	overtakers []Overtaker
+	setters    []timerSetter // of all timers that have fired, also outside of stalls
 
 	lengths map[uint64]time.Duration // of the given stalls, if they stop the clocks; by what they are about
 }
@@ -73,21 +74,63 @@ func (r *Runtime) stopClocksIfStalled() {
 	}
 }
 
-// noteOvertakers is called before the timers of a process fire.
-func (p *Process) noteOvertakers(due int64) {
-	log := &p.runtime.stallLog
-	if !p.runtime.options.stacks || len(log.goroutines) == 0 || p.runtime.sim.Now() > log.until {
+// noteDueTimers is called before the timers of a process fire.
+func (p *Process) noteDueTimers(due int64) {
+	if !p.runtime.options.stacks {
 		return
 	}
-	isCode := func(f runtime.Frame) bool { return isUsersFrame(f) && !strings.HasSuffix(f.File, "_test.go") }
-	dueTimers(p.number, due, func(pc, _ uintptr) {
-		if lines := linesOf([]uintptr{pc}, 1, UnderTest); len(lines) > 0 {
-			timer := Overtaker{At: lines[0].String(), InCode: slices.Equal(lines, linesOf([]uintptr{pc}, 1, isCode))}
-			isSame := func(o Overtaker) bool { return o.At == timer.At }
-			timer.Repeats = slices.ContainsFunc(log.overtakers, isSame)
-			log.overtakers = append(slices.DeleteFunc(log.overtakers, isSame), timer)
+	log := &p.runtime.stallLog
+	isStalled := len(log.goroutines) > 0 && p.runtime.sim.Now() <= log.until
+	dueTimers(p.number, due, func(pc, usersLine uintptr) {
+		setter := timerSetter{pc, usersLine}
+		if !slices.Contains(log.setters, setter) {
+			log.setters = append(log.setters, setter)
+		}
+		if isStalled {
+			log.addOvertaker(setter)
 		}
 	})
+}
+
+// timerSetter has the return addresses of the call that has set a timer.
+type timerSetter struct {
+	innermost uintptr // outside of the standard library
+	users     uintptr // in the user's own modules; 0 if a dependency works for nobody
+}
+
+// addOvertaker notes a timer. A timer that a dependency sets for the code is the code's own. A timer that it sets for
+// tests keeps its place in the dependency, which all those tests share.
+func (log *stallLog) addOvertaker(setter timerSetter) {
+	lines := linesOf([]uintptr{setter.users}, 1, isUsersFrame)
+	inCode := len(lines) > 0 && !strings.HasSuffix(lines[0].File, "_test.go")
+	if !inCode {
+		lines = linesOf([]uintptr{setter.innermost}, 1, UnderTest)
+	}
+	if len(lines) == 0 {
+		return
+	}
+	timer := Overtaker{At: lines[0].String(), InCode: inCode}
+	isSame := func(o Overtaker) bool { return o.At == timer.At }
+	timer.Repeats = slices.ContainsFunc(log.overtakers, isSame)
+	log.overtakers = append(slices.DeleteFunc(log.overtakers, isSame), timer)
+}
+
+// PacerOf returns the package of a function, if that package is a dependency that has waited for a timer on behalf of a
+// test file. A mock clock does so to let goroutines catch up. Otherwise it returns "". It needs a run with a full trace.
+func (r *Runtime) PacerOf(function string) string {
+	pkg, _ := packageOfSymbol(function)
+	isInDependency := func(f runtime.Frame) bool {
+		own, _ := packageOfSymbol(f.Function)
+		return own == pkg && UnderTest(f) && !isUsersFrame(f)
+	}
+	for _, setter := range r.stallLog.setters {
+		users := linesOf([]uintptr{setter.users}, 1, isUsersFrame)
+		isForTest := len(users) > 0 && strings.HasSuffix(users[0].File, "_test.go")
+		if isForTest && len(linesOf([]uintptr{setter.innermost}, 1, isInDependency)) > 0 {
+			return pkg
+		}
+	}
+	return ""
 }
 
 // StuckAfterStall returns where a goroutine waits that has stalled, has waited since before a moment, and can never

@@ -15,6 +15,7 @@ type Finding struct {
 	Delay    time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
 	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them in a timing failure
 	Switches string        `json:",omitempty"` // the few lines outside of tests at which a race needs goroutines to switch
+	Pacer    string        `json:",omitempty"` // the dependency that paces the test, such as a mock clock, if all switches are in it
 	Former   Class         `json:",omitempty"` // the other class that earlier versions have recorded it with
 
 	Text   string `json:",omitempty"` // the report
@@ -29,11 +30,12 @@ type Finding struct {
 func (f Finding) Excuse() Excuse { return Excuse{Class: f.Class, Signature: f.Signature} }
 
 // HasCauseOf reports whether two failures of a package have one cause. One sleep that is too short can fail many checks,
-// and so can one race.
+// and so can one race. A race with a mock clock can also end in failures of several classes.
 func (f Finding) HasCauseOf(other Finding) bool {
 	sameTimer := f.Timer != "" && f.Timer == other.Timer
 	sameSwitches := f.Switches != "" && f.Switches == other.Switches
-	return f.Class == other.Class && (f.Cause == other.Cause || sameTimer || sameSwitches)
+	samePacer := f.Pacer != "" && f.Pacer == other.Pacer
+	return samePacer || f.Class == other.Class && (f.Cause == other.Cause || sameTimer || sameSwitches)
 }
 
 // Echoes reports whether a failure is only the leak of a goroutine that another failure of its test has as a deadlock.

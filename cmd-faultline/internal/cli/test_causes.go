@@ -116,11 +116,29 @@ func (c *cause) write(w io.Writer) {
 	}
 	writeLine(w, "  %s: %s", c.Class, strings.Join(strings.Fields(c.Headline), " "))
 	writeLine(w, "      in %s %s", c.pkg, human.List(c.tests, mostTests))
+	if c.section() == likelyBugs {
+		c.writeOtherEffects(w)
+	}
+	if c.Pacer != "" {
+		writeLine(w, "      it needs only switches inside %s, which sleeps for the test", c.Pacer)
+	}
 	if c.Timer != "" {
 		writeLine(w, "      the timer from %s fires first", c.Timer)
 	}
 	if c.Indistinct != "" {
 		writeLine(w, "      it cannot be accepted, because the entry would hide other failures: %s", c.Indistinct)
+	}
+}
+
+// writeOtherEffects lists the failures of a cause that have another class or place, so that grouping hides none of them.
+func (c *cause) writeOtherEffects(w io.Writer) {
+	shown := []protocol.Finding{c.Finding}
+	for _, f := range c.failures {
+		isAlike := func(g protocol.Finding) bool { return f.Class == g.Class && f.File == g.File && f.Line == g.Line }
+		if !slices.ContainsFunc(shown, isAlike) {
+			shown = append(shown, f)
+			writeLine(w, "      also as %s: %s", f.Class, strings.Join(strings.Fields(f.Headline), " "))
+		}
 	}
 }
 

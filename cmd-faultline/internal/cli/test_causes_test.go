@@ -15,13 +15,16 @@ func TestSummaryPutsBugsFirst(t *testing.T) {
 		}},
 		{Package: "p", Test: "TestB", Findings: []protocol.Finding{
 			{Class: protocol.Timing, Cause: "second check", Timer: "clock.go:9"},
-			{Class: protocol.Leak, Cause: "sender", Headline: "a sender stays", Text: "faultline: leak: its story\n"},
+			{Class: protocol.Leak, Cause: "sender", Headline: "a sender stays", Text: "faultline: leak: its story\n", Pacer: "mock"},
+			{Class: protocol.Order, Cause: "count", Headline: "a count is wrong", Pacer: "mock"},
 		}},
 	}
-	const want = `faultline: 4 failures with 3 causes:
+	const want = `faultline: 5 failures with 3 causes:
 likely bugs:
   leak: a sender stays
       in p TestB
+      also as order of goroutines: a count is wrong
+      it needs only switches inside mock, which sleeps for the test
       its story
 
 fragile tests, which a busy machine can fail (--timing=warn makes them warnings):

@@ -73,3 +73,24 @@ func TestNewTimingEntryHidesNoRace(t *testing.T) {
 		t.Errorf("got %v, want only the new race\n%s", classes(result), out)
 	}
 }
+
+func TestTimersOfADependency(t *testing.T) {
+	result, out := run(t, quickModule(t, "paced"))
+	const order = string(protocol.Order)
+	want := map[string]string{
+		"TestRaceWithAfter": order,
+		"TestRaceWithLater": order,
+		"TestFragile":       "timing",
+		"TestMockFails":     order,
+		"TestMockBlocks":    "deadlock",
+	}
+	if got := classes(result); !maps.Equal(got, want) {
+		t.Fatalf("got %v, want %v\n%s", got, want, out)
+	}
+	blocks := result.Outcomes[len(result.Outcomes)-1].Findings[0]
+	for _, o := range result.Outcomes {
+		if same := o.Findings[0].HasCauseOf(blocks); same != strings.HasPrefix(o.Test, "TestMock") {
+			t.Errorf("%s has the cause of TestMockBlocks: %v\n%s", o.Test, same, out)
+		}
+	}
+}

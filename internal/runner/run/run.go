@@ -150,6 +150,7 @@ type Words struct {
 	Operations    map[choice.Operation]string      // what the operations were about
 	ProgramChoice func(kernel.Choice) string       // describes the choices of programs' schedulers; "" for others
 	ProgramOrigin func(kernel.Choice) simgo.Origin // says where such a choice was made; zero for others
+	PacerOf       func(function string) string     // see simgo.Runtime.PacerOf; nil without programs
 }
 
 // DescribeChoice describes a choice of the run, such as "message 19 from c2 to n2 is lost".

@@ -32,6 +32,7 @@ type Verdict struct {
 
 	frequency frequency      // of a failure whose class does not say how often it occurs
 	switches  string         // see protocol.Finding.Switches
+	pacer     string         // see protocol.Finding.Pacer
 	former    protocol.Class // see protocol.Finding.Former
 	stuck     runtime.Frame  // where a goroutine waits forever, if that has failed a check
 }
@@ -90,7 +91,12 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		if slices.ContainsFunc(schedule.Choices, func(c kernel.Choice) bool { return c.Point == local.HoldPoint }) {
 			return Verdict{Class: protocol.Order, Why: "the test fails only if its statements run in a certain order"}
 		}
-		return Verdict{Class: protocol.Order, Why: "the test fails only if goroutines run in a certain order", switches: switchesOf(x.System)}
+		return Verdict{
+			Class:    protocol.Order,
+			Why:      "the test fails only if goroutines run in a certain order",
+			switches: switchesOf(x.System),
+			pacer:    pacerOf(x.System),
+		}
 	}
 	return chance()
 }
@@ -99,6 +105,7 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	v := Verdict{Class: ClassOfKind(f), frequency: frequencyOf(try, f), former: formerOfKind(f)}
 	if v.Class != protocol.Hang && v.frequency == rarely && x.Sim().Level() == kernel.LevelFull {
+		v.pacer = pacerOf(x.System)
 		if short := neededStalls(try, x); short != nil {
 			v.Delay = timing(delaysOf(x.System, short)).Delay
 		}
@@ -139,6 +146,20 @@ func switchesOf(system *run.System) string {
 		return ""
 	}
 	return list
+}
+
+// pacerOf returns the dependency that paces a test, if a run switches goroutines only inside that dependency.
+func pacerOf(system *run.System) string {
+	var pacers []string
+	for _, c := range system.Schedule().Choices {
+		if function := system.Words.ProgramOrigin(c).Func; function != "" {
+			pacers = append(pacers, system.Words.PacerOf(function))
+		}
+	}
+	if len(slices.Compact(pacers)) != 1 {
+		return ""
+	}
+	return pacers[0]
 }
 
 func chance() Verdict {

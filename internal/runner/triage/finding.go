@@ -30,6 +30,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Headline:   headline(f),
 		Always:     v.Always(),
 		Switches:   v.switches,
+		Pacer:      v.pacer,
 		Former:     v.former,
 		Delay:      v.Delay,
 		Timer:      v.Timer,

@@ -48,7 +48,7 @@ func failsWithStoppedClocks(try Try, s *fault.Schedule) bool {
 	return x.System != nil && x.Failure != nil
 }
 
-// decisiveTimer returns the last timer that a test or a dependency has set, or else the last timer of the code. The
+// decisiveTimer returns the last timer that is not the code's own, or else the last timer of the code. The
 // code's tickers also fire during a stall that only outlasts the test's sleep. A timer of the test that has fired again and
 // again only polls, so it counts least. The result is zero without any timer.
 func decisiveTimer(overtakers []simgo.Overtaker) simgo.Overtaker {

@@ -23,6 +23,7 @@ func (p *Set) Report(x *run.Result) {
 	if p.Runtime != nil {
 		s.Stalled, x.Interrupted = p.Runtime.Stalled(), p.Runtime.Interrupted()
 		s.Overtakers = p.Runtime.Overtakers()
+		s.Words.PacerOf = p.Runtime.PacerOf
 	}
 	if p.Any() {
 		s.ProgramWork += p.Runtime.Work() + p.Files.Work()
