@@ -129,6 +129,21 @@ type loopback struct {
 	delays kernel.Seq
 	last   kernel.Time   // when the last message arrives
 	fixed  time.Duration // the delay of each message; 0 for random delays
+	isWide bool          // see Host.WidenLoopback
+}
+
+// loopbackSegment is the size of the first segments of a connection on the loopback interface of Linux.
+const loopbackSegment = 32 << 10
+
+// WidenLoopback lets the machine's messages to itself be as large as on Linux, whatever [Config.Segment] says.
+func (h *Host) WidenLoopback() { h.loopback.isWide = true }
+
+// segmentSize returns how many bytes one message of the connection carries at most.
+func (c *Conn) segmentSize() int {
+	if c.host.loopback.isWide && c.Remote() == c.host.name {
+		return loopbackSegment
+	}
+	return c.host.streams.cfg.Segment
 }
 
 // SetLoopbackDelay sets how long the next messages of the machine to itself take. 0 restores the default, which is

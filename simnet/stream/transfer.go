@@ -45,7 +45,7 @@ func (c *Conn) pump() {
 func (c *Conn) emit(at, limit uint64) uint64 {
 	o := &c.out
 	last := o.acked + uint64(len(o.bytes))
-	to := min(at+uint64(c.host.streams.cfg.Segment), last, limit)
+	to := min(at+uint64(c.segmentSize()), last, limit)
 	s := &segment{What: kindData, Seq: at}
 	size := uint64(0)
 	if to > at {

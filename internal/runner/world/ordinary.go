@@ -38,6 +38,9 @@ func (w *World) AddTest(test unit.Test) {
 	p.Test = &test
 	m := w.Machines.Add(unit.Node, machines.Callback, test.Program(w.Sim, p.Runtime))
 	test.Machine = unit.Machine{Node: m.Node, Files: p.Files, Net: p.Net, Work: w.work}
+	if p.Revision() > 0 { // tests rely on reading a few kilobytes with one call
+		w.Machines.Streams.Host(unit.Node).WidenLoopback()
+	}
 }
 
 // work returns the work of the run so far.
