@@ -11,6 +11,7 @@ type Finding struct {
 	File      string // absolute path of the source file that it is about; may be empty
 	Line      int    // in that file
 	Always    bool   // no schedule was found without it
+	LogsLate  bool   `json:",omitempty"` // a goroutine with only test code has used its testing.T after the end of the test
 
 	Delay    time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
 	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them in a timing failure
@@ -47,7 +48,7 @@ func (f Finding) Echoes(other Finding) bool {
 func (f Finding) IsLikelyBug() bool {
 	switch f.Class {
 	case DataRace, Deadlock, Order, Hang, Chance:
-		return true
+		return !f.LogsLate
 	default:
 		return f.Class == Leak && !f.Always
 	}

@@ -5,6 +5,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"path"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -46,6 +47,18 @@ func Calls(f *kernel.Failure) []runtime.Frame {
 		return OwnCalls(frames)
 	}
 	return nil
+}
+
+// lateCall matches the panic of package testing for a call after the end of a test.
+var lateCall = regexp.MustCompile(`^(panic: )?(Log|Fail) in goroutine after \S+ has completed`)
+
+// LogsLate reports whether a failure is that panic, in a goroutine that runs only the code of test files.
+func LogsLate(f *kernel.Failure) bool {
+	if f.Kind != kernel.KindPanic || !lateCall.MatchString(f.Message) {
+		return false
+	}
+	_, stack, _ := strings.Cut(f.Stack, "\n")
+	return !slices.ContainsFunc(underTest(stack), outsideTestFile)
 }
 
 // hangingCalls returns where the goroutines of a test wait when it is given up.

@@ -29,6 +29,8 @@ type Verdict struct {
 	Why   string        // a sentence; empty if the kind of the failure decides its class
 	Delay time.Duration // for how long the failure needs goroutines to be held up
 	Timer string        // where the timer was set that overtakes them; may be empty
+	// Chance is a sentence that says what a rare deadlock or leak needs, if it needs no order of goroutines.
+	Chance string
 
 	frequency frequency      // of a failure whose class does not say how often it occurs
 	switches  string         // see protocol.Finding.Switches
@@ -108,6 +110,9 @@ func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		v.pacer = pacerOf(x.System)
 		if short := neededStalls(try, x); short != nil {
 			v.Delay = timing(delaysOf(x.System, short)).Delay
+		}
+		if !slices.ContainsFunc(x.System.Schedule().Choices, ofScheduler) {
+			v.Chance = WhichChance(try, x, f)
 		}
 	}
 	return v

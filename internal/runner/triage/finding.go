@@ -29,6 +29,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
 		Headline:   headline(f),
 		Always:     v.Always(),
+		LogsLate:   failure.LogsLate(f),
 		Switches:   v.switches,
 		Pacer:      v.pacer,
 		Former:     v.former,

@@ -1,0 +1,26 @@
+package existing
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/protocol"
+)
+
+func TestHabitsOfPublicTests(t *testing.T) {
+	dir := quickModule(t, "habits")
+	result, out := run(t, dir, "-skip=TestBlocksOn")
+	for _, o := range result.Outcomes {
+		fails, isBug := strings.HasSuffix(o.Test, "LogsLate"), o.Test == "TestCodeLogsLate"
+		hasBug := slices.ContainsFunc(o.Findings, protocol.Finding.IsLikelyBug)
+		if (o.Status == protocol.Failed) != fails || hasBug != isBug || o.NotSimulated != "" {
+			t.Errorf("got %+v\n%s", o, out)
+		}
+	}
+	_, heads := run(t, dir, "-run=TestBlocksOnHeads", "--seeds=40")
+	_, tails := run(t, dir, "-run=TestBlocksOnTails", "--seeds=40")
+	if !strings.Contains(heads+tails, "only with certain random numbers") {
+		t.Errorf("no deadlock says what it needs:\n%s\n%s", heads, tails)
+	}
+}

@@ -1,0 +1,39 @@
+package habits
+
+import (
+	"math/rand/v2"
+	"net"
+	"testing"
+)
+
+func TestReadsWithOneCall(t *testing.T) {
+	l, _ := net.Listen("tcp", "127.0.0.1:0")
+	client, _ := net.Dial("tcp", l.Addr().String())
+	server, _ := l.Accept()
+	message := make([]byte, 4000)
+	client.Write(message)
+	if n, _ := server.Read(message); n != len(message) {
+		t.Error("the message is cut after", n)
+	}
+}
+
+func TestLogsLate(t *testing.T) {
+	done := make(chan struct{})
+	go func() {
+		close(done)
+		t.Log("done")
+	}()
+	<-done
+}
+
+func TestCodeLogsLate(t *testing.T) { work(t.Log) }
+
+// The default schedule passes one of these two tests.
+func TestBlocksOnHeads(t *testing.T) { blockOn(0) }
+func TestBlocksOnTails(t *testing.T) { blockOn(1) }
+
+func blockOn(side int) {
+	if rand.N(2) == side {
+		<-make(chan int)
+	}
+}
