@@ -125,12 +125,17 @@ func (r *request) send(c *Call) *answer {
 	}
 	got.status, got.header, got.saved = response.StatusCode, response.Header, values{}
 	for _, cookie := range response.Cookies() {
-		if cookie.MaxAge < 0 || cookie.MaxAge == 0 && !cookie.Expires.IsZero() && cookie.Expires.Before(time.Now()) {
-			cookie.Value = ""
-		}
-		got.saved[r.api.jar+cookie.Name] = cookie.Value
+		got.saved[r.api.jar+cookie.Name] = asSent(cookie)
 	}
 	return got
+}
+
+// asSent returns a cookie as a request carries it, such as "session=abc". It returns "" for a cookie that has expired.
+func asSent(c *http.Cookie) string {
+	if c.MaxAge < 0 || c.MaxAge == 0 && !c.Expires.IsZero() && c.Expires.Before(time.Now()) {
+		return ""
+	}
+	return (&http.Cookie{Name: c.Name, Value: c.Value, Quoted: c.Quoted}).String()
 }
 
 func statusText(status int) string { return fmt.Sprint(status, " ", http.StatusText(status)) }
@@ -160,10 +165,14 @@ func (r *request) build(c *Call) (*http.Request, error) {
 		password, _ := user.Password()
 		req.SetBasicAuth(user.Username(), password)
 	}
+	cookies := req.Header.Values("Cookie")
 	for _, key := range slices.Sorted(maps.Keys(c.values)) {
-		if name, isCookie := strings.CutPrefix(key, r.api.jar); isCookie && c.values[key] != "" {
-			req.AddCookie(&http.Cookie{Name: name, Value: c.Value(key)})
+		if strings.HasPrefix(key, r.api.jar) && c.values[key] != "" {
+			cookies = append(cookies, c.Value(key))
 		}
+	}
+	if len(cookies) > 0 {
+		req.Header.Set("Cookie", strings.Join(cookies, "; "))
 	}
 	c.credentials = c.used[beforeHeaders:]
 	return req, nil

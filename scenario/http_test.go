@@ -32,6 +32,19 @@ func TestValuesAreEscapedForTheirPlace(t *testing.T) {
 	}
 }
 
+func TestCookiesReturnAsTheyWereSet(t *testing.T) {
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header()["Set-Cookie"] = []string{"empty=", "gone=x; Max-Age=0", `quoted="q"; Path=/`}
+		_, _ = io.WriteString(w, r.Header.Get("Cookie"))
+	}))
+	defer server.Close()
+	step := new(Scenario).HTTP(server.URL).Step("POST /", "", "Cookie: own=1")
+	saved := step.call(nil, 0, time.Hour).saved
+	if got, want := step.call(saved, 0, time.Hour).value, `own=1; empty=; quoted="q"`; got != want {
+		t.Errorf("the cookies are %s, want %s", got, want)
+	}
+}
+
 func TestAnswersThatCannotBeUsed(t *testing.T) {
 	if got := answerOf(make([]byte, largestAnswer+1), nil); !strings.Contains(got.mistake, "1 MiB") {
 		t.Errorf("a large answer gives %q", got.mistake)
