@@ -68,7 +68,7 @@ type visit struct {
 	recovering bool         // its node has restarted, and has not answered since
 
 	left         time.Duration // of the fault phase; 0 in the start-up phase
-	endpoint     string        // of an HTTP request, see endpointOf
+	endpoint     endpoint      // of an HTTP request
 	cause        *visit        // the request that its node serves, or has served last
 	followsError bool          // it is the answer to a request during which a fault has made a call fail
 }
@@ -79,9 +79,9 @@ type nodeSurvey struct {
 	caller     *kernel.Node
 	answeredIn int // the boot of its last answer
 
-	asked  *visit                  // the latest request to it
-	asking map[kernel.Frame]string // the endpoint of the latest HTTP request from each of its lines
-	failed *visit                  // the call that a fault has made fail, until the node answers
+	asked  *visit                    // the latest request to it
+	asking map[kernel.Frame]endpoint // the endpoint of the latest HTTP request from each of its lines
+	failed *visit                    // the call that a fault has made fail, until the node answers
 }
 
 // mostUnanswered bounds nodeSurvey.unanswered, because many messages never get an answer.
