@@ -59,6 +59,7 @@ func (e *execution) build() (ok bool) {
 	}()
 	e.recipe.Setup(&e.World)
 	e.Machines.EndSetup()
+	e.Checks.EndSetup()
 	e.watchCalls()
 	if e.Startup.Exists() {
 		e.Startup.Arm()

@@ -12,6 +12,7 @@ import (
 
 // eventually is something that must happen in the quiet phase.
 type eventually struct {
+	call   string // the method of the World that has added it
 	name   string
 	within time.Duration
 	check  func() error
@@ -45,12 +46,23 @@ func (s *Set) addEventually(call string, e *eventually) {
 	case s.phases.Quiet == 0:
 		s.sim.Misuse(fmt.Errorf("faultline: %s %q needs a quiet phase, and Options.QuietFor says that there is none", call, e.name))
 	case s.clients.OnlyListed(): // the load that it needs may be left out
-	case s.phases.Quiet+e.within > s.phases.End:
-		s.sim.Misuse(fmt.Errorf("faultline: %s %q within %v ends after the run: the quiet phase lasts %v; make Options.Duration or QuietFor longer",
-			call, e.name, e.within, s.phases.End-s.phases.Quiet))
 	default:
+		e.call = call
 		s.eventually = append(s.eventually, e)
 	}
+}
+
+// EndSetup refuses the checks that do not fit into the quiet phase. Until now a ReadBack could make that phase longer.
+func (s *Set) EndSetup() {
+	quiet := s.phases.End - s.phases.Quiet
+	isTooLong := func(e *eventually) bool { return e.within > quiet }
+	for _, e := range s.eventually {
+		if isTooLong(e) {
+			s.sim.Misuse(fmt.Errorf("faultline: %s %q within %v ends after the run: the quiet phase lasts %v; "+
+				"make Options.Duration or QuietFor longer", e.call, e.name, e.within, quiet))
+		}
+	}
+	s.eventually = slices.DeleteFunc(s.eventually, isTooLong)
 }
 
 // begins returns when the time for a check begins.
