@@ -80,6 +80,8 @@ func ForSystem(s Settings, system System) *Plan {
 	least := int(min(max(budget/(SystemBudget/LeastSeeds), 1), LeastSeeds))
 	first, rest := s.seeds(budget, least).split(1)
 	sites := newSites(&s, first, sitesPercent, system)
+	lateSites := newSites(&s, rest, sitesPercent, system) // for a setup that gives only some seeds call sites
+	lateSites.earlier = sites
 	races := &races{Strategy: system.Races, isOn: s.Enumerates, percent: racesPercent}
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.
@@ -97,17 +99,19 @@ func ForSystem(s Settings, system System) *Plan {
 	switch {
 	case system.Sites == env.SitesAll, system.Sites == env.SitesEveryCall:
 		enumerateFor(s.For)
-		rest.isNeedless = sites.applies
+		rest.isNeedless = func() bool { return sites.coverage.Runs() > 0 || lateSites.applies() }
 	case s.For > 0:
 		enumerateFor(s.For - s.For/100*time.Duration(seedsRow.percent))
 	case s.FixedSeeds:
 		sitesRow.least = s.Seeds
 	}
+	lateRow := sitesRow
+	lateRow.strategy = lateSites
 	if system.SeedsFirst {
 		seedsRow.percent = 0
-		return newPlan(budget, []row{s.givenRow(), firstRow, seedsRow, sitesRow})
+		return newPlan(budget, []row{s.givenRow(), firstRow, seedsRow, sitesRow, lateRow})
 	}
-	return newPlan(budget, []row{s.givenRow(), firstRow, racesRow, sitesRow, seedsRow})
+	return newPlan(budget, []row{s.givenRow(), firstRow, racesRow, sitesRow, seedsRow, lateRow})
 }
 
 // Test has the further settings of an ordinary test.

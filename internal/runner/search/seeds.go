@@ -25,7 +25,8 @@ type seeds struct {
 	next, end  int
 	isOpen     bool        // nobody has said how many seeds to run
 	isNeedless func() bool // may be nil
-	hasSites   bool        // some run has had call sites
+	hasSites   bool        // some run has had call sites, or may have them
+	withSites  int         // the index of the first such run
 }
 
 // split returns a strategy for the first n seeds, and another for the rest.
@@ -44,8 +45,11 @@ func (s *seeds) Next(time.Duration) *Run {
 }
 
 func (s *seeds) Learn(o *Outcome) {
+	mayHaveSites := o.HasSites || o.IsLeftOut && s.next == 0
+	if mayHaveSites && !s.hasSites {
+		s.hasSites, s.withSites = true, s.next
+	}
 	s.next++
-	s.hasSites = s.hasSites || o.HasSites
 }
 
 // Claim adds nothing, because the summary of a sweep counts its seeds.

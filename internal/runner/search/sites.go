@@ -20,16 +20,17 @@ const mostSurveySeeds = 5
 // of that run lists, and then with a second fault at each site that only a first fault has revealed.
 type sites struct {
 	settings  *Settings
-	first     *seeds // has shown whether the system has call sites
+	shownBy   *seeds // show whether the system has call sites
+	earlier   *sites // makes this search needless if it applies; may be nil
 	percent   int    // of the budget
 	everyCall bool   // further rounds strike the other calls of each site
 	coverage  *report.SiteCoverage
 	work      time.Duration
 
-	seed    int         // the index of the seed that is surveyed
-	phases  []run.Phase // in the order of their surveys
-	surveys []*fault.Survey
-	listed  map[run.Phase][]string // the sites that have got trials
+	passedOver int         // how many seeds were no use for a survey
+	phases     []run.Phase // in the order of their surveys
+	surveys    []*fault.Survey
+	listed     map[run.Phase][]string // the sites that have got trials
 
 	round    int
 	isLast   bool      // no further round follows
@@ -46,10 +47,10 @@ type siteRun struct {
 	turn  int // how many runs of its queue strike its site before it
 }
 
-func newSites(s *Settings, first *seeds, percent int, system System) *sites {
+func newSites(s *Settings, shownBy *seeds, percent int, system System) *sites {
 	return &sites{
 		settings:  s,
-		first:     first,
+		shownBy:   shownBy,
 		percent:   percent,
 		everyCall: system.Sites == env.SitesEveryCall,
 		coverage:  new(report.SiteCoverage),
@@ -59,12 +60,15 @@ func newSites(s *Settings, first *seeds, percent int, system System) *sites {
 }
 
 // applies reports whether this process has call sites to search.
-func (s *sites) applies() bool { return s.settings.Enumerates && s.first.hasSites }
+func (s *sites) applies() bool {
+	isNeedless := s.earlier != nil && s.earlier.applies()
+	return s.settings.Enumerates && s.shownBy.hasSites && !isNeedless
+}
 
 func (s *sites) isSurveyed() bool { return len(s.surveys) == len(s.phases) }
 
 func (s *sites) Next(time.Duration) *Run {
-	if !s.applies() || s.seed == mostSurveySeeds {
+	if !s.applies() || s.passedOver == mostSurveySeeds {
 		return nil
 	}
 	if !s.isSurveyed() {
@@ -86,7 +90,8 @@ func (s *sites) Next(time.Duration) *Run {
 }
 
 func (s *sites) runAt(at *run.AtSites) *Run {
-	return &Run{Kind: AtSites, Name: artifact.Run{Seed: s.settings.Seed(s.seed).Seed, Sites: at.Name()}, Sites: at}
+	seed := s.settings.Seed(s.shownBy.withSites + s.passedOver).Seed
+	return &Run{Kind: AtSites, Name: artifact.Run{Seed: seed, Sites: at.Name()}, Sites: at}
 }
 
 func (s *sites) waiting() int { return len(s.queue) }
@@ -116,11 +121,13 @@ func (s *sites) Learn(o *Outcome) {
 	s.revealed = append(s.revealed, s.list(r, slices.DeleteFunc(o.Revealed, isListed))...)
 }
 
-// learnSurvey takes a run without faults. If it has failed, the surveys begin again with the next seed.
+// learnSurvey takes a run without faults. If it has failed or has no sites, the surveys begin again with the next seed.
 func (s *sites) learnSurvey(o *Outcome) {
-	s.coverage.AddBase(!o.Failed)
-	if o.Failed {
-		s.seed++
+	if o.Failed || o.HasSites {
+		s.coverage.AddBase(!o.Failed)
+	}
+	if o.Failed || !o.HasSites {
+		s.passedOver++
 		s.phases, s.surveys = s.phases[:1], nil
 		return
 	}

@@ -46,3 +46,27 @@ func TestBaseSeedsCoverOtherSites(t *testing.T) {
 		t.Errorf("the second runs are %v, want the first fault of each read", covered)
 	}
 }
+
+func TestAnySeedCanShowCallSites(t *testing.T) {
+	for name, c := range map[string]struct {
+		seeds []Outcome
+		want  uint64 // the seed that is surveyed
+	}{
+		"the first seed":  {[]Outcome{{HasSites: true}, {HasSites: true}}, 1},
+		"a later seed":    {[]Outcome{{}, {}, {HasSites: true}, {HasSites: true}}, 3},
+		"a seed left out": {[]Outcome{{IsLeftOut: true}}, 1},
+		"no seed":         {[]Outcome{{}, {}}, 0},
+	} {
+		p := ForSystem(Settings{Seed: numbered, Seeds: len(c.seeds), Enumerates: true}, System{})
+		for r := p.Next(); r != nil && r.Kind == Random; r = p.Next() {
+			p.Learn(&c.seeds[r.Index])
+		}
+		var got uint64
+		if r := p.Next(); r != nil {
+			got = r.Name.Seed
+		}
+		if got != c.want {
+			t.Errorf("%s: seed %d is surveyed, want %d", name, got, c.want)
+		}
+	}
+}

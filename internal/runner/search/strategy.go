@@ -114,9 +114,10 @@ func scheduleOf(choices []kernel.Choice) *fault.Schedule {
 
 // Outcome is what a strategy learns of a run. Workers send it as JSON.
 type Outcome struct {
-	Failed   bool
-	Work     time.Duration // a strategy may add work that only it knows of
-	HasSites bool          // the system has ordinary programs, and rules for faults at their calls
+	Failed    bool
+	IsLeftOut bool          `json:"-"` // go test has not selected the run
+	Work      time.Duration // a strategy may add work that only it knows of
+	HasSites  bool          // the system has ordinary programs, and rules for faults at their calls
 
 	// These fields are for a run at call sites that has passed.
 	LastFault fault.Outcome `json:",omitempty"`

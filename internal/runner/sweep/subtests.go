@@ -76,7 +76,7 @@ func (d *driver) passOver(r *search.Run, passed bool) {
 	case !passed:
 		d.isOver = true
 	case r.Kind == search.Given || r.Kind == search.Random:
-		d.plan.Learn(new(search.Outcome))
+		d.plan.Learn(&search.Outcome{IsLeftOut: true})
 	default:
 		d.plan.SkipRow()
 	}
