@@ -31,7 +31,8 @@ type customer struct {
 	values  values
 	signIns []signIn
 	isDone  bool
-	lacks   *demand // a reference that does not exist yet; the run has stopped for it
+	work    sharedWork // of the references that it has used
+	lacks   *demand    // a reference that does not exist yet; the run has stopped for it
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.

@@ -13,7 +13,12 @@ import (
 // again after the reference runs, so a verdict never depends on which runs a process has made before.
 func (c *customer) reference(of course, wide bool) (r *reference) {
 	d := demand{of, wide}
-	inSimulator(func() { r = c.model.references[d.key()] })
+	inSimulator(func() {
+		r = c.model.references[d.key()]
+		if r != nil {
+			c.work[d.key()] = r.work
+		}
+	})
 	switch {
 	case r == nil:
 		c.lacks = &d

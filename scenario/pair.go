@@ -7,6 +7,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
@@ -21,7 +22,7 @@ type pair struct {
 
 	isPlaced    bool         // before is final
 	overtakings []overtaking // nil until the pair is surveyed
-	work        time.Duration
+	work        sharedWork   // of its survey
 }
 
 func (p *pair) isDouble() bool { return p.steps[0] == p.steps[1] }
@@ -46,6 +47,7 @@ func (m *model) listPairs() []*pair {
 			p := &pair{
 				steps:     [2]int{i, j},
 				before:    before,
+				work:      sharedWork{},
 				name:      first.name + " and " + second.name + " at once",
 				key:       kernel.KeyOf(first.id + "\n" + second.id),
 				conflicts: i == j || m.steps[i].conflictsWith(&m.steps[j]),
@@ -112,9 +114,8 @@ func (m *model) raceIn(s *fault.Schedule) race {
 
 // overtaking is a run in which one step of a pair overtakes the other at some place.
 type overtaking struct {
+	run.Overtaking
 	schedule *fault.Schedule
-	// isLikely says that the step is held up right before it changes something, when what it has read can be stale.
-	isLikely bool
 }
 
 // place lets the steps between those of a pair come first, if the second step fails without them and they do not need
@@ -126,7 +127,7 @@ func (r *runner) place(p *pair) {
 	}
 	p.isPlaced = true
 	works := func(c course) bool {
-		ref := r.referenceOf(demand{course: c})
+		ref := r.referenceFor(p, c)
 		return !ref.isUnreachable && ref.sides[1] == ""
 	}
 	later := p.course(0, 1)
@@ -134,6 +135,14 @@ func (r *runner) place(p *pair) {
 	if !works(p.course(0, 1)) && works(later) {
 		p.before = later.steps
 	}
+}
+
+// referenceFor returns a reference that the survey of a pair needs.
+func (r *runner) referenceFor(p *pair, c course) *reference {
+	d := demand{course: c}
+	ref := r.referenceOf(d)
+	p.work[d.key()] = ref.work
+	return ref
 }
 
 // survey lists the overtakings of a pair, unless that has been done. There are none if the steps before the pair fail.
@@ -144,25 +153,30 @@ func (r *runner) survey(p *pair) {
 	p.overtakings = []overtaking{}
 	r.place(p)
 	for leader := range 2 {
-		ref := r.referenceOf(demand{course: p.course(leader, 1-leader)})
-		p.work += ref.work
+		ref := r.referenceFor(p, p.course(leader, 1-leader))
 		switch {
 		case ref.failure != "": // the same order fails again as a run of the search, which has a story
-			p.overtakings = []overtaking{{race{p, leader, false}.schedule(), true}}
+			p.overtakings = []overtaking{race{p, leader, false}.overtaking(true)}
 			return
 		case ref.isUnreachable:
 			return
 		}
 	}
-	p.overtakings = append(p.overtakings, overtaking{race{p, 0, true}.schedule(), true})
 	r.surveyLeader(race{p, 0, false})
 	if !p.isDouble() {
 		r.surveyLeader(race{p, 1, false})
 	}
+	// The run without a hold follows the likely holds, because its failure does not show which step is to blame.
+	p.overtakings = append(p.overtakings, race{p, 0, true}.overtaking(true))
+	first := slices.IndexFunc(p.overtakings, func(o overtaking) bool { return o.IsLikely })
+	p.overtakings[0], p.overtakings[first] = p.overtakings[first], p.overtakings[0]
 }
 
-func (r race) schedule(more ...kernel.Choice) *fault.Schedule {
-	return &fault.Schedule{Seed: variation{}.seed(), Choices: append(more, r.choice())}
+func (r race) overtaking(isLikely bool, stalls ...kernel.Choice) overtaking {
+	return overtaking{
+		Overtaking: run.Overtaking{Leader: r.leader, AtOnce: r.atOnce, IsLikely: isLikely},
+		schedule:   &fault.Schedule{Seed: variation{}.seed(), Choices: append(stalls, r.choice())},
+	}
 }
 
 // surveyLeader adds an overtaking for each place at which the leader of a race can be held up: its calls to files and
@@ -184,19 +198,19 @@ func (r *runner) surveyLeader(of race) {
 			c.stop()
 		})
 	})
-	of.work += x.Work()
+	of.work[of.name] += x.Work()
 	if describeFailure(x) != "" {
-		of.overtakings = append(of.overtakings, overtaking{of.schedule(), true})
+		of.overtakings = append(of.overtakings, of.overtaking(true))
 		return
 	}
 	hasChanges := false
 	for _, trial := range survey.Holds(hold) {
-		s := of.schedule()
-		s.Ready, s.Faults = ready, []fault.Fault{trial.Fault}
-		of.overtakings = append(of.overtakings, overtaking{s, !trial.Reads})
+		o := of.overtaking(!trial.Reads)
+		o.schedule.Ready, o.schedule.Faults = ready, []fault.Fault{trial.Fault}
+		of.overtakings = append(of.overtakings, o)
 		hasChanges = hasChanges || !trial.Reads
 	}
 	for _, stall := range stalls { // a step that changes nothing else keeps its state in memory
-		of.overtakings = append(of.overtakings, overtaking{of.schedule(stall), !hasChanges})
+		of.overtakings = append(of.overtakings, of.overtaking(!hasChanges, stall))
 	}
 }

@@ -53,6 +53,9 @@ type demand struct {
 
 func (d demand) key() string { return fmt.Sprint(d.all(), d.sides, d.wide) }
 
+// sharedWork is the work of some reference runs, see run.Scenario.SharedWork.
+type sharedWork map[string]time.Duration
+
 // reference is how a course ends without faults.
 type reference struct {
 	mask          *state.Mask

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,16 +58,20 @@ type runner struct {
 	setup func(*faultline.World, *Scenario)
 	model *model
 
-	execute    run.Executor
-	deadline   time.Time
-	hasLearned bool
-	broken     *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
+	execute      run.Executor
+	deadline     time.Time
+	hasLearned   bool
+	learningWork time.Duration
+	broken       *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
 	// These fields are about the current run.
 	variation *variation      // nil unless it is a reference run
 	play      func(*customer) // of a reference run
 	customer  *customer
 }
+
+// modelWork names the work of the runs that learn the model.
+const modelWork = "model"
 
 // variation tells one reference run from another.
 type variation struct {
@@ -83,7 +88,7 @@ func (v variation) seed() uint64 { return uint64(v.number) + 1 }
 const shift = 49*time.Hour + 7*time.Minute + 13*time.Second
 
 // Strategy implements [bridge.Scenario].
-func (r *runner) Strategy(baseSeed uint64) search.Strategy {
+func (r *runner) Strategy(baseSeed uint64) search.Races {
 	return &races{model: r.model, baseSeed: baseSeed}
 }
 
@@ -93,59 +98,65 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 	return func(c run.Config, deadline time.Time) *run.Result {
 		r.deadline = deadline
 		if !r.hasLearned {
-			r.hasLearned = true
 			if err := r.learn(); err != nil {
 				r.broken = &run.Result{SetupErr: err}
 			}
+			r.hasLearned = true
 		}
-		if err := r.prepareRace(&c); err != nil {
-			return &run.Result{SetupErr: err}
-		}
-		if c.Debugger != nil { // it must see only one run
-			r.judge(run.Config{Seed: c.Seed, Replay: c.Replay, Sites: c.Sites, Silent: true})
+		name, isNamed := strings.CutPrefix(c.Sites.Name(), racePhase)
+		switch {
+		case r.broken != nil || r.model.failure != "": // the run reports that
+		case c.Replay == nil && isNamed:
+			return r.judgeOvertaking(c, name)
+		case c.Replay != nil && slices.ContainsFunc(c.Replay.Choices, isRace):
+			p := r.model.raceIn(c.Replay).pair
+			if p == nil {
+				return &run.Result{SetupErr: errors.New("scenario: the schedule races two steps, and the request or the name of one has changed")}
+			}
+			r.place(p)
 		}
 		return r.judge(c)
 	}
 }
 
-// prepareRace gives a run the schedule of the race that it names, and settles the steps before the race of a schedule.
-func (r *runner) prepareRace(c *run.Config) (err error) {
-	name, isNamed := strings.CutPrefix(c.Sites.Name(), racePhase)
-	switch {
-	case r.broken != nil || r.model.failure != "": // the run reports that
-	case c.Replay == nil && isNamed:
-		c.Replay, err = r.scheduleOf(name)
-	case c.Replay != nil && slices.ContainsFunc(c.Replay.Choices, isRace):
-		p := r.model.raceIn(c.Replay).pair
-		if p == nil {
-			return errors.New("scenario: the schedule races two steps, and the request or the name of one has changed")
-		}
-		r.place(p)
-	}
-	return err
-}
-
-// scheduleOf returns the schedule of an overtaking with a name such as "1f0c22ab.7".
-func (r *runner) scheduleOf(name string) (*fault.Schedule, error) {
+// judgeOvertaking makes the run of an overtaking with a name such as "1f0c22ab.7".
+func (r *runner) judgeOvertaking(c run.Config, name string) *run.Result {
 	id, number, _ := strings.Cut(name, ".")
 	i := slices.IndexFunc(r.model.pairs, func(p *pair) bool { return p.id() == id })
 	if i < 0 {
-		return nil, fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", racePhase, name)
+		err := fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", racePhase, name)
+		return &run.Result{SetupErr: err}
 	}
 	p := r.model.pairs[i]
 	r.survey(p)
-	if len(p.overtakings) == 0 {
-		return &fault.Schedule{Seed: variation{}.seed()}, nil
+	n, _ := strconv.Atoi(number) // artifact.ParseRun has checked it
+	named := overtaking{schedule: &fault.Schedule{Seed: variation{}.seed()}}
+	if len(p.overtakings) > 0 {
+		named = p.overtakings[min(n, len(p.overtakings)-1)] // a fix can remove places
 	}
-	n, _ := strconv.Atoi(number)                                     // artifact.ParseRun has checked it
-	return p.overtakings[min(n, len(p.overtakings)-1)].schedule, nil // a fix can remove places
+	c.Replay = named.schedule
+	x := r.judge(c)
+	if n == 0 && x.Scenario.SharedWork != nil {
+		maps.Copy(x.Scenario.SharedWork, p.work)
+		for _, o := range p.overtakings {
+			x.Scenario.Overtakings = append(x.Scenario.Overtakings, o.Overtaking)
+		}
+	}
+	return x
 }
 
 // judge makes a run of the search, as often as it stops for a reference.
 func (r *runner) judge(c run.Config) *run.Result {
+	if c.Debugger != nil { // it must see only one run
+		r.judge(run.Config{Seed: c.Seed, Replay: c.Replay, Sites: c.Sites, Silent: true})
+	}
 	for r.broken == nil {
 		x := r.run(c)
-		if x.System == nil || r.customer == nil || r.customer.lacks == nil {
+		switch {
+		case x.System == nil || r.customer == nil:
+			return x
+		case r.customer.lacks == nil:
+			x.Scenario.SharedWork = r.customer.work
 			return x
 		}
 		r.referenceOf(*r.customer.lacks)
@@ -175,6 +186,9 @@ func (r *runner) observe(v variation, play func(*customer)) *run.Result {
 	r.variation, r.play = &v, play
 	x := r.run(c)
 	r.variation, r.play = nil, nil
+	if !r.hasLearned {
+		r.learningWork += x.Work()
+	}
 	switch {
 	case x.System == nil || x.SetupErr != nil:
 		r.broken = x
@@ -198,7 +212,7 @@ func describeFailure(x *run.Result) string {
 // Setup implements [bridge.Scenario].
 func (r *runner) Setup(public any, parts *world.World) {
 	r.customer = nil
-	c := &customer{Scenario: new(Scenario), model: r.model, parts: parts, values: values{}}
+	c := &customer{Scenario: new(Scenario), model: r.model, parts: parts, values: values{}, work: sharedWork{modelWork: r.learningWork}}
 	w := public.(*faultline.World)
 	play := r.cast(c)
 	r.setup(w, c.Scenario)

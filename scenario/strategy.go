@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -27,19 +28,23 @@ type races struct {
 	queue    []raceRun
 	later    []raceRun
 
-	pairs, runs, failed int // so far
-	impossible          []string
-	surveyWork, runWork time.Duration
+	pairs, runs, failed  int // so far
+	impossible           []string
+	firstWork, laterWork time.Duration // of the first run of each pair, and of the other runs
 }
 
 // raceRun is an overtaking of a pair.
 type raceRun struct {
-	pair  *pair
-	index int
-	turn  int // among the later runs of its pair
+	run.Overtaking // of the first run it is not known in advance
+	pair           *pair
+	index          int
+	turn           int // among the later runs of its pair
 }
 
 func (s *races) Next(time.Duration) *search.Run {
+	if s.model.scenario == nil && !s.hasBegun { // go test has left out the first seed, so a run without faults learns the model
+		return runNamed(run.WorkPhase)
+	}
 	s.begin()
 	if len(s.queue) == 0 {
 		slices.SortStableFunc(s.later, func(a, b raceRun) int { return a.turn - b.turn })
@@ -48,7 +53,17 @@ func (s *races) Next(time.Duration) *search.Run {
 	if len(s.queue) == 0 {
 		return nil
 	}
-	at := &run.AtSites{Phase: run.Phase(fmt.Sprint(racePhase, s.queue[0].pair.id(), ".", s.queue[0].index))}
+	return s.Ahead(0)
+}
+
+func (s *races) Waiting() int { return len(s.queue) }
+
+func (s *races) Ahead(n int) *search.Run {
+	return runNamed(run.Phase(fmt.Sprint(racePhase, s.queue[n].pair.id(), ".", s.queue[n].index)))
+}
+
+func runNamed(phase run.Phase) *search.Run {
+	at := &run.AtSites{Phase: phase}
 	return &search.Run{Kind: search.Race, Name: artifact.Run{Seed: variation{}.seed(), Sites: at.Name()}, Sites: at}
 }
 
@@ -69,37 +84,48 @@ func (s *races) begin() {
 }
 
 func (s *races) Learn(o *search.Outcome) {
+	if !s.hasBegun {
+		s.begin()
+		return
+	}
 	done := s.queue[0]
 	s.queue = s.queue[1:]
 	s.runs++
-	s.runWork += o.Work
-	if done.index == 0 {
-		s.surveyWork += done.pair.work
-		o.Work += done.pair.work
-		s.enqueue(done.pair)
+	switch all := o.Scenario.Overtakings; {
+	case done.index > 0:
+		s.laterWork += o.Work
+	case len(all) == 0:
+		s.impossible = append(s.impossible, done.pair.name)
+	default:
+		s.pairs++
+		s.firstWork += o.Work
+		done.Overtaking = all[0]
+		s.enqueue(done.pair, all)
 	}
-	if o.Failed {
-		s.failed++
+	if !o.Failed {
+		return
 	}
-	if f := o.Result.Failure; f != nil && f.Check == done.pair.check() { // its other overtakings would tell the same again
-		isOfPair := func(r raceRun) bool { return r.pair == done.pair }
-		s.queue, s.later = slices.DeleteFunc(s.queue, isOfPair), slices.DeleteFunc(s.later, isOfPair)
+	s.failed++
+	if f := o.Result.Failure; f != nil && f.Check == done.pair.check() {
+		s.queue, s.later = slices.DeleteFunc(s.queue, done.settles), slices.DeleteFunc(s.later, done.settles)
 	}
 }
 
-// enqueue adds the overtakings of a pair that has been surveyed.
-func (s *races) enqueue(p *pair) {
-	if len(p.overtakings) > 0 {
-		s.pairs++
-	} else {
-		s.impossible = append(s.impossible, p.name)
-	}
+// settles reports whether the failure of a run makes another run needless. The other step of the pair can have a bug of
+// its own, so that step is still held up.
+func (r raceRun) settles(other raceRun) bool {
+	return other.pair == r.pair && !r.AtOnce && (other.AtOnce || other.Leader == r.Leader)
+}
+
+// enqueue adds the overtakings of a pair that follow its first run.
+func (s *races) enqueue(p *pair, all []run.Overtaking) {
 	var likely, others []raceRun
-	for i := 1; i < len(p.overtakings); i++ {
-		if p.overtakings[i].isLikely {
-			likely = append(likely, raceRun{pair: p, index: i})
+	for i := 1; i < len(all); i++ {
+		r := raceRun{Overtaking: all[i], pair: p, index: i}
+		if r.IsLikely {
+			likely = append(likely, r)
 		} else {
-			others = append(others, raceRun{pair: p, index: i})
+			others = append(others, r)
 		}
 	}
 	enumerate.Shuffle(others, s.baseSeed)
@@ -120,7 +146,8 @@ func (s *races) Claim(c *search.Claim) {
 	unseen := len(slices.DeleteFunc(slices.Clone(s.queue), func(r raceRun) bool { return r.index > 0 }))
 	c.Scenario = &report.Scenario{Pairs: s.pairs + unseen, Raced: s.pairs, Runs: s.runs, Failed: s.failed, Left: left}
 	if s.pairs > 0 {
-		ofSeenPairs := s.surveyWork + s.runWork/time.Duration(s.runs)*time.Duration(s.runs+left)
+		perRun := cmp.Or(s.laterWork, s.firstWork) / time.Duration(max(s.runs-s.pairs, 1))
+		ofSeenPairs := s.firstWork + s.laterWork + perRun*time.Duration(left)
 		c.Scenario.Work = ofSeenPairs / time.Duration(s.pairs) * time.Duration(s.pairs+unseen)
 	}
 	times, others := m.mask.Varying()

@@ -119,7 +119,8 @@ const withoutChecks = "only a panic or World.Fail can fail this test, because it
 // show, unless that is left to a merge of coverage files.
 func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	t.Helper()
-	if s.Runs == s.wrongSetups && s.Schedules == nil && s.Sites.Runs() == 0 {
+	hasEnumerated := s.Schedules != nil || s.Sites.Runs() > 0 || s.Scenario != nil
+	if s.Runs == s.wrongSetups && !hasEnumerated {
 		return
 	}
 	if s.Sites.Runs() > 0 {

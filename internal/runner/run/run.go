@@ -30,6 +30,7 @@ type Result struct {
 	InFinalCheck  bool            // the run was abandoned in a final check, after its events
 	Next          Next            // event before which a run with a limit has stopped
 	System        *System         // what the run has left; nil if it was abandoned
+	Scenario      Scenario        // zero for other tests
 }
 
 // Sim returns the simulator of the run; nil if the run was abandoned.

@@ -27,9 +27,10 @@ type Plan struct {
 	budget time.Duration
 	rows   []row
 
-	current  int           // row
-	granted  time.Duration // the shares of the rows up to the current row
-	spent    time.Duration // of those shares
+	current  int             // row
+	granted  time.Duration   // the shares of the rows up to the current row
+	spent    time.Duration   // of those shares
+	isPaid   map[string]bool // the names of work that runs share
 	rowWork  time.Duration
 	rowRuns  int
 	isCut    bool // the driver has ended the row
@@ -37,7 +38,7 @@ type Plan struct {
 }
 
 func newPlan(budget time.Duration, rows []row) *Plan {
-	p := &Plan{budget: budget, rows: rows}
+	p := &Plan{budget: budget, rows: rows, isPaid: map[string]bool{}}
 	p.enter(0)
 	return p
 }
@@ -80,6 +81,12 @@ func (p *Plan) Next() *Run {
 
 // Learn takes the outcome of the next run.
 func (p *Plan) Learn(o *Outcome) {
+	for name, work := range o.Scenario.SharedWork {
+		if !p.isPaid[name] {
+			p.isPaid[name] = true
+			o.Work += work
+		}
+	}
 	p.row().strategy.Learn(o)
 	p.rowRuns++
 	p.Retry(o)

@@ -66,9 +66,9 @@ func (s *Settings) seeds(budget time.Duration, least int) *seeds {
 
 // System has the further settings of a test that calls faultline.Run.
 type System struct {
-	Sites      string   // the value of FAULTLINE_SITES
-	SeedsFirst bool     // the caller wants a seed that fails
-	Races      Strategy // of a scenario; nil for other tests
+	Sites      string // the value of FAULTLINE_SITES
+	SeedsFirst bool   // the caller wants a seed that fails
+	Races      Races  // of a scenario; nil for other tests
 }
 
 // ForSystem returns the plan of a test that calls faultline.Run.
@@ -82,7 +82,7 @@ func ForSystem(s Settings, system System) *Plan {
 	sites := newSites(&s, first, sitesPercent, system)
 	lateSites := newSites(&s, rest, sitesPercent, system) // for a setup that gives only some seeds call sites
 	lateSites.earlier = sites
-	races := &races{Strategy: system.Races, isOn: s.Enumerates, percent: racesPercent}
+	races := &races{Races: system.Races, isOn: s.Enumerates, percent: racesPercent}
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.
 	firstRow := row{strategy: first, least: 1}

@@ -60,3 +60,14 @@ func TestPinsShareTheirWork(t *testing.T) {
 		}
 	}
 }
+
+func TestSharedWorkIsPaidOnce(t *testing.T) {
+	p, runs := ForSystem(Settings{Seed: numbered, Seeds: DefaultSeeds, Budget: 100 * time.Second}, System{}), 0
+	shared := run.Scenario{SharedWork: map[string]time.Duration{"model": 30 * time.Second}}
+	for ; p.Next() != nil; runs++ {
+		p.Learn(&Outcome{Work: time.Second, Scenario: shared})
+	}
+	if runs != 70 {
+		t.Errorf("%d runs, want 70", runs)
+	}
+}

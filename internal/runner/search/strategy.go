@@ -118,6 +118,7 @@ type Outcome struct {
 	IsLeftOut bool          `json:"-"` // go test has not selected the run
 	Work      time.Duration // a strategy may add work that only it knows of
 	HasSites  bool          // the system has ordinary programs, and rules for faults at their calls
+	Scenario  run.Scenario  `json:",omitzero"`
 
 	// These fields are for a run at call sites that has passed.
 	LastFault fault.Outcome `json:",omitempty"`
@@ -136,6 +137,7 @@ func OutcomeOf(r *Run, x *run.Result) *Outcome {
 		Failed:   x.Failure != nil || x.SetupErr != nil,
 		Work:     x.Work(),
 		HasSites: x.System != nil && x.System.HasSites(),
+		Scenario: x.Scenario,
 		Result:   x,
 	}
 	if r.Kind == Random && x.System != nil { // the other kinds of run share one seed

@@ -89,7 +89,7 @@ type Options struct {
 // Scenario is what a scenario adds to a sweep.
 type Scenario interface {
 	// Strategy returns a further row for the test's plan.
-	Strategy(baseSeed uint64) search.Strategy
+	Strategy(baseSeed uint64) search.Races
 	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
 	Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string]
 }

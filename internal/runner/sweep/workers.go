@@ -36,9 +36,10 @@ const (
 //
 // Either the workers make runs, or the test's process does, because they share the processors.
 type workers struct {
-	pool   *pool.Pool
-	queued int         // how many runs each worker has
-	ahead  []callAhead // in the order of the plan
+	pool      *pool.Pool
+	queued    int                   // how many runs each worker has
+	ahead     []callAhead           // in the order of the plan
+	displaced map[string]*pool.Call // the calls that were ahead when the plan changed its order, by their names
 
 	// A simulation uses one processor. With more, the Go runtime wakes threads for the garbage collector and
 	// for each run, and takes the processors of the other workers. So each worker limits GOMAXPROCS to its
@@ -92,10 +93,11 @@ func (d *driver) askWorkers(r *search.Run) *verdict {
 		width := d.width()
 		queued, pause := queueFor(d.pace.perRun(), width)
 		d.workers = &workers{
-			pool:   pool.Start(d.t, pool.Options{Size: width, Pause: pause}),
-			queued: queued,
-			lead:   d.lead,
-			share:  max(runtime.GOMAXPROCS(0)/width, 1),
+			pool:      pool.Start(d.t, pool.Options{Size: width, Pause: pause}),
+			queued:    queued,
+			displaced: map[string]*pool.Call{},
+			lead:      d.lead,
+			share:     max(runtime.GOMAXPROCS(0)/width, 1),
 		}
 	}
 	return d.workers.await(d.plan)
@@ -137,13 +139,22 @@ func (w *workers) feed(plan *search.Plan) {
 		case w.wantsTrial(plan.Waiting() - len(w.ahead)):
 			w.trial = p.Send(request{Run: w.lead.job.run.String(), Processors: w.share}.encode())
 		case len(w.ahead) < min(plan.Waiting(), seedsAhead):
-			r := plan.Ahead(len(w.ahead))
-			next := request{Run: r.Name.String(), Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
-			w.ahead = append(w.ahead, callAhead{next.Run, p.Send(next.encode())})
+			w.ahead = append(w.ahead, w.callFor(plan.Ahead(len(w.ahead)), p))
 		default:
 			return
 		}
 	}
+}
+
+// callFor sends a run to a worker, unless some worker has got it before.
+func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
+	name := r.Name.String()
+	if call := w.displaced[name]; call != nil {
+		delete(w.displaced, name)
+		return callAhead{name, call}
+	}
+	next := request{Run: name, Sites: r.Sites, KnownSites: r.KnownSites, Processors: w.processors}
+	return callAhead{name, p.Send(next.encode())}
 }
 
 // limitAfter is how many seeds must be left for a trial of the limit on processors to pay off.
@@ -185,9 +196,11 @@ func (w *workers) await(plan *search.Plan) (v *verdict) {
 	if w == nil {
 		return nil
 	}
-	name := plan.Next().Name.String()
-	for len(w.ahead) > 0 && w.ahead[0].name != name { // the plan has passed over these runs
-		w.ahead = w.ahead[1:]
+	if len(w.ahead) > 0 && w.ahead[0].name != plan.Next().Name.String() {
+		for _, c := range w.ahead {
+			w.displaced[c.name] = c.call
+		}
+		w.ahead = nil
 	}
 	for {
 		w.judgeTrial()

@@ -1,0 +1,20 @@
+package run
+
+import "time"
+
+// Scenario is what a scenario adds to the result of a run. Workers send it as JSON.
+type Scenario struct {
+	// SharedWork has the work of the reference runs that the run relies on, by name. Each process makes those runs
+	// when it first needs them, and the search pays for each name once.
+	SharedWork map[string]time.Duration
+	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
+	Overtakings []Overtaking `json:",omitempty"`
+}
+
+// Overtaking describes a run in which one step of a pair overtakes the other step.
+type Overtaking struct {
+	Leader int  // the side that is held up, 0 or 1
+	AtOnce bool // no side is held up
+	// IsLikely says that the step is held up right before it changes something, when what it has read can be stale.
+	IsLikely bool
+}
