@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -14,6 +15,53 @@ func (s *Survey) BeginStep(name string, isStruck bool) {
 	if s != nil {
 		s.step, s.isSpared = name, !isStruck
 	}
+}
+
+// EndSteps says that the steps and their background work are over. A site with later calls is periodic work. s may be nil.
+func (s *Survey) EndSteps() {
+	if s != nil {
+		s.stepsAreOver = true
+	}
+}
+
+// completesStep returns [Trial.CompletesStep].
+func (s *Survey) completesStep(v *visit) bool {
+	return v.step != "" && (v.Op == kernel.OpAnswer || v == s.lastChangeOf(v.step))
+}
+
+// lastChangeOf returns the last visit at which a step is known to change data, or nil. A commit names no data, so it
+// counts because it follows a change on its connection.
+func (s *Survey) lastChangeOf(step string) *visit {
+	if s.lastChanges != nil {
+		return s.lastChanges[step]
+	}
+	s.lastChanges = map[string]*visit{}
+	for _, v := range s.visits {
+		access, isKnown := s.accessOf(v)
+		last := s.lastChanges[v.step]
+		mayCommit := !isKnown && last != nil && isAnsweredRequest(v) && v.Call.Conn == last.Call.Conn
+		if !v.site.isPeriodic && s.isTested(v.Node) && (access.Changes || isFileChange(v) || mayCommit) {
+			s.lastChanges[v.step] = v
+		}
+	}
+	return s.lastChanges[step]
+}
+
+// suspectOf returns [Trial.Suspect]. A power loss tests the line that has last changed a file, whoever has called it.
+// Answers, periodic work and the calls of other nodes are alike for all steps, so they point at no code.
+func (s *Survey) suspectOf(kind Kind, v *visit) string {
+	if v.step == "" || v.Call == nil || !s.isTested(v.Node) {
+		return ""
+	}
+	for i := v.index; kind == PowerLoss && i >= 0 && s.visits[i].step == v.step; i-- {
+		if earlier := s.visits[i]; earlier.Node == v.Node && isFileChange(earlier) {
+			return fmt.Sprint(kind, " ", earlier.Op, " ", earlier.Call.Code.Stack[0])
+		}
+	}
+	if v.Op == kernel.OpAnswer || v.site.isPeriodic {
+		return ""
+	}
+	return fmt.Sprint(kind, " ", v.site.key)
 }
 
 // byStep splits the visits of a site into those of each step.

@@ -18,14 +18,15 @@ import (
 //
 // Survey and [Trial] serve faultline's runner, and may change in any release.
 type Survey struct {
-	in        *Injector
-	rules     Rules
-	reliable  []string
-	began     kernel.Time // earlier calls are only counted
-	notesLate bool        // see Survey.Late
-	ended     bool
-	step      string // see Survey.BeginStep
-	isSpared  bool
+	in           *Injector
+	rules        Rules
+	reliable     []string
+	began        kernel.Time // earlier calls are only counted
+	notesLate    bool        // see Survey.Late
+	ended        bool
+	step         string // see Survey.BeginStep
+	isSpared     bool
+	stepsAreOver bool
 
 	visits  []*visit
 	sites   []*surveyedSite                // in the order of their first visits
@@ -36,18 +37,20 @@ type Survey struct {
 	nodes   []*nodeSurvey   // by the index of the node
 	spare   []visit         // for the next visits; one allocation for each would be slow
 
-	accesses map[*visit]fact.Access // of the requests that were decoded; nil until it is needed
+	accesses    map[*visit]fact.Access // of the requests that were decoded; nil until it is needed
+	lastChanges map[string]*visit      // by step; nil until it is needed
 }
 
 // surveyedSite is an operation at some lines of a program, on whichever node.
 type surveyedSite struct {
-	key     string // the same in all runs of one binary
-	name    string // a hash of its operation and its functions, which few edits change; sites can share it
-	op      string
-	stack   []kernel.Frame // nil for a point
-	pattern string         // for Trigger.Site; empty until it is needed
-	visits  []*visit
-	count   *int // see Survey.counts
+	key        string // the same in all runs of one binary
+	name       string // a hash of its operation and its functions, which few edits change; sites can share it
+	op         string
+	stack      []kernel.Frame // nil for a point
+	pattern    string         // for Trigger.Site; empty until it is needed
+	visits     []*visit
+	count      *int // see Survey.counts
+	isPeriodic bool // see Survey.EndSteps
 
 	timeouts []time.Duration // that were set while a request has waited for its answer, from its start
 	late     *Place          // of a call in the quiet phase, if the site has no visits
@@ -164,6 +167,7 @@ func (s *Survey) add(site kernel.Site) {
 	}
 	*v.site.count++
 	v.number = *v.site.count
+	v.site.isPeriodic = s.stepsAreOver
 	if isNewRoute := len(s.byCode) > routes; isNewRoute && site.Op == kernel.OpRequest {
 		s.watchTimeouts(v)
 	}

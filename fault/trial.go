@@ -22,6 +22,10 @@ type Trial struct {
 	FollowsUp bool
 	// Reads says that the call is known to change nothing. Only a run with a full trace knows that of a request.
 	Reads bool
+	// CompletesStep says that the call is a step's last change, such as its commit, or its answer.
+	CompletesStep bool `json:",omitempty"`
+	// Suspect stands for the fault and for the code that it tests in a step. It is empty if no code stands out.
+	Suspect string `json:",omitempty"`
 }
 
 // mostRoutes is how many routes of a site get trials of their own. The calls of rarer routes count as one route.
@@ -230,7 +234,16 @@ func (s *Survey) trial(typ *trialType, v *visit) Trial {
 	if v.Call != nil {
 		place = placeOf(v.Site)
 	}
-	return Trial{Fault: f, Name: typ.name, Site: v.site.key, Step: v.step, Place: place, Reads: s.onlyReads(v)}
+	return Trial{
+		Fault:         f,
+		Name:          typ.name,
+		Site:          v.site.key,
+		Step:          v.step,
+		Place:         place,
+		Reads:         s.onlyReads(v),
+		CompletesStep: s.completesStep(v),
+		Suspect:       s.suspectOf(typ.kind, v),
+	}
 }
 
 // ruleFor returns the rule that allows a type of trial at a visit, or nil.

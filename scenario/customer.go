@@ -28,11 +28,13 @@ type customer struct {
 	parts  *world.World
 	client *faultline.Client
 
-	values  values
-	signIns []signIn
-	isDone  bool
-	work    sharedWork // of the references that it has used
-	lacks   *demand    // a reference that does not exist yet; the run has stopped for it
+	values     values
+	signIns    []signIn
+	isDone     bool
+	broken     promise    // empty unless a step or a pair has failed the run
+	wrongField string     // after a race
+	work       sharedWork // of the references that it has used
+	lacks      *demand    // a reference that does not exist yet; the run has stopped for it
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -68,6 +70,35 @@ func (c *customer) fail(check, message string) {
 		c.parts.Sim.Fail(kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message, Node: customerNode})
 	})
 	select {}
+}
+
+// promise ends the name of a check of a step or a pair.
+type promise string
+
+const (
+	isKept         promise = "is kept"
+	isWhole        promise = "is whole"
+	canBeRepeated  promise = "can be repeated"
+	isSafeToRepeat promise = "is safe to repeat"
+	succeedsOnce   promise = "succeeds only once"
+	areSerial      promise = "are serial"
+)
+
+func (p promise) of(name string) string { return name + " " + string(p) }
+
+// blame fails the run because a step or a pair with this name has broken a promise.
+func (c *customer) blame(name string, broken promise, message string) {
+	c.broken = broken
+	c.fail(broken.of(name), message)
+}
+
+// result returns what the search needs to know of the run. at may be nil.
+func (c *customer) result(at *run.AtSites) run.Scenario {
+	blame := run.Blame{Field: c.wrongField}
+	if c.broken != "" && at != nil && at.Suspect != "" {
+		blame.Suspect = c.broken.of(at.Suspect)
+	}
+	return run.Scenario{SharedWork: c.work, Blame: blame}
 }
 
 // note adds something to the summary that is no failure.

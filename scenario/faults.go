@@ -55,6 +55,7 @@ func (c *customer) sendUntilHit() (done int, refusal *answer) {
 			return i + 1, nil
 		}
 	}
+	inSimulator(c.parts.Plan.Survey().EndSteps)
 	return len(c.steps), nil
 }
 
@@ -135,7 +136,7 @@ func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 		c.failHalfDone(d, first, "\nthe retry has succeeded, and then:"+listDifferences(c.diff(got, d.after, true)))
 	case repaired == none:
 		c.failUnlessKept(d, got)
-		c.fail(d.name+" can be repeated", fmt.Sprintf("%s has failed, and its retry has succeeded with a wrong result\nit got %v%s",
+		c.blame(d.name, canBeRepeated, fmt.Sprintf("%s has failed, and its retry has succeeded with a wrong result\nit got %v%s",
 			d.name, refusal, c.compareWith(got, d.after, "a step that has succeeded at once")))
 	case found == none:
 		c.note("%s can fail half done, and a retry repairs that", d.name)
@@ -193,11 +194,11 @@ func (c *customer) afterLostAnswer(d *doubt, got *state.State) course {
 		c.note("%s can get %s when it is repeated, and the state is right", d.name, again.problem)
 	}
 	if again.ok() && d.isOnce {
-		c.fail(d.name+" succeeds only once", fmt.Sprintf("%s has succeeded again after it had happened\nthe first try got %v", d.name, d.refusal))
+		c.blame(d.name, succeedsOnce, fmt.Sprintf("%s has succeeded again after it had happened\nthe first try got %v", d.name, d.refusal))
 	}
 	time.Sleep(c.model.steps[d.index].pause)
 	if found, got := c.await(d.after); found == none {
-		c.fail(d.name+" is safe to repeat", fmt.Sprintf("%s has a second effect when it is repeated\nthe first try got %v%s",
+		c.blame(d.name, isSafeToRepeat, fmt.Sprintf("%s has a second effect when it is repeated\nthe first try got %v%s",
 			d.name, d.refusal, c.compareWith(got, d.after, "one step")))
 	}
 	return d.after
@@ -225,7 +226,7 @@ func (c *customer) afterFailedRetries(d *doubt, again *answer, got *state.State)
 	case !c.matches(got, d.before, true):
 		c.failHalfDone(d, got, fmt.Sprint("\nthe last retry got ", again))
 	case !c.reference(d.after, true).expires:
-		c.fail(d.name+" can be repeated", fmt.Sprintf("%s has failed without an effect, and fails again each time\n"+
+		c.blame(d.name, canBeRepeated, fmt.Sprintf("%s has failed without an effect, and fails again each time\n"+
 			"it got %v\nafter %v without faults, it still gets %v", d.name, d.refusal, c.model.patience(), again))
 	}
 	c.note("%s cannot be repeated after a while, also without faults", d.name)
@@ -235,7 +236,7 @@ func (c *customer) afterFailedRetries(d *doubt, again *answer, got *state.State)
 // failHalfDone fails the run for the state that a step has left. retry says what has come of repeating the step.
 func (c *customer) failHalfDone(d *doubt, got *state.State, retry string) {
 	c.failUnlessKept(d, got)
-	c.fail(d.name+" is whole", fmt.Sprintf("%s has failed half done, and a retry does not repair that\nit got %v%s%s",
+	c.blame(d.name, isWhole, fmt.Sprintf("%s has failed half done, and a retry does not repair that\nit got %v%s%s",
 		d.name, d.refusal, c.compareWith(got, d.after, "a step that has happened"),
 		c.compareWith(got, d.before, "a step that has not happened"))+retry)
 }
@@ -282,7 +283,7 @@ func (c *customer) failKept(got *state.State, end course, restarted bool) {
 	switch {
 	case blamed != none:
 		name := c.steps[blamed].name
-		c.fail(name+" is kept", fmt.Sprintf("%s has happened, but %v is wrong%s", name, field, details))
+		c.blame(name, isKept, fmt.Sprintf("%s has happened, but %v is wrong%s", name, field, details))
 	case wrong[0].IsOutage():
 		c.fail(recoversCheck, fmt.Sprintf("%s still fails %v after the faults%s", field.Read, c.model.patience(), details))
 	}

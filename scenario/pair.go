@@ -27,7 +27,7 @@ type pair struct {
 
 func (p *pair) isDouble() bool { return p.steps[0] == p.steps[1] }
 
-func (p *pair) check() string { return p.name + " are serial" }
+func (p *pair) check() string { return areSerial.of(p.name) }
 
 // id is the pair's part in the names of runs.
 func (p *pair) id() string { return fmt.Sprintf("%08x", uint32(p.key)) }
@@ -116,6 +116,7 @@ func (m *model) raceIn(s *fault.Schedule) race {
 type overtaking struct {
 	run.Overtaking
 	schedule *fault.Schedule
+	suspect  string // stands for the code that is held up; may be empty
 }
 
 // place lets the steps between those of a pair come first, if the second step fails without them and they do not need
@@ -206,11 +207,14 @@ func (r *runner) surveyLeader(of race) {
 	hasChanges := false
 	for _, trial := range survey.Holds(hold) {
 		o := of.overtaking(!trial.Reads)
+		o.suspect = trial.Site
 		o.schedule.Ready, o.schedule.Faults = ready, []fault.Fault{trial.Fault}
 		of.overtakings = append(of.overtakings, o)
 		hasChanges = hasChanges || !trial.Reads
 	}
 	for _, stall := range stalls { // a step that changes nothing else keeps its state in memory
-		of.overtakings = append(of.overtakings, of.overtaking(!hasChanges, stall))
+		o := of.overtaking(!hasChanges, stall)
+		o.suspect = fmt.Sprint(of.steps[of.leader], stall.Of) // a stall has no callers, and many steps can share a lock
+		of.overtakings = append(of.overtakings, o)
 	}
 }

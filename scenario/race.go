@@ -92,9 +92,9 @@ func (c *customer) checkAnswers(p *pair, answers [2]*answer) {
 	bothSucceed := answers[0].ok() && answers[1].ok()
 	switch {
 	case bothSucceed && p.isDouble() && step.isOnce:
-		c.fail(step.name+" succeeds only once", step.name+" has succeeded twice")
+		c.blame(step.name, succeedsOnce, step.name+" has succeeded twice")
 	case !bothSucceed && c.parts.Services.HaveDeadlocked():
-		c.fail(p.check(), p.name+" deadlock in the database, and one of them fails"+c.listAnswers(p, answers)+
+		c.blame(p.name, areSerial, p.name+" deadlock in the database, and one of them fails"+c.listAnswers(p, answers)+
 			"\ntake the locks in the same order, or repeat a transaction after a deadlock")
 	}
 }
@@ -112,7 +112,7 @@ func (c *customer) checkSuccesses(p *pair, answers [2]*answer, got *state.State,
 		}
 		isInDoubt := a.ok() && !p.isDouble() && len(withEffect) > 0 && c.match(got, withEffect, false) == none
 		if isInDoubt && c.match(got, withEffect, true) == none {
-			c.fail(p.check(), p.name+" end like neither of their orders"+c.listAnswers(p, answers)+
+			c.blame(p.name, areSerial, p.name+" end like neither of their orders"+c.listAnswers(p, answers)+
 				c.compareWith(got, withEffect[0], "an order in which "+c.steps[p.steps[side]].name+" succeeds"))
 		}
 	}
@@ -183,7 +183,7 @@ func (c *customer) failRace(p *pair, answers [2]*answer, got *state.State) {
 	inOrder, reversed := c.diff(got, p.course(0, 1), true), c.diff(got, p.course(1, 0), true)
 	switch {
 	case p.isDouble() && first.isIdempotent:
-		c.fail(first.name+" is safe to repeat",
+		c.blame(first.name, isSafeToRepeat,
 			first.name+" has a second effect when it is repeated"+c.compareWith(got, p.course(0), "one step"))
 	case p.isDouble(), listDifferences(inOrder) == listDifferences(reversed):
 		message += "\ncompared with one step after the other:" + listDifferences(inOrder)
@@ -191,5 +191,10 @@ func (c *customer) failRace(p *pair, answers [2]*answer, got *state.State) {
 		message += "\ncompared with " + first.name + " first:" + listDifferences(inOrder) +
 			"\ncompared with " + second.name + " first:" + listDifferences(reversed)
 	}
-	c.fail(p.check(), message)
+	nearest := inOrder
+	if len(reversed) < len(inOrder) {
+		nearest = reversed
+	}
+	c.wrongField = nearest[0].Field.String()
+	c.blame(p.name, areSerial, message)
 }

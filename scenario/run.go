@@ -134,7 +134,7 @@ func (r *runner) judgeOvertaking(c run.Config, name string) *run.Result {
 	if len(p.overtakings) > 0 {
 		named = p.overtakings[min(n, len(p.overtakings)-1)] // a fix can remove places
 	}
-	c.Replay = named.schedule
+	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Suspect: named.suspect}
 	x := r.judge(c)
 	if n == 0 && x.Scenario.SharedWork != nil {
 		maps.Copy(x.Scenario.SharedWork, p.work)
@@ -156,7 +156,7 @@ func (r *runner) judge(c run.Config) *run.Result {
 		case x.System == nil || r.customer == nil:
 			return x
 		case r.customer.lacks == nil:
-			x.Scenario.SharedWork = r.customer.work
+			x.Scenario = r.customer.result(c.Sites)
 			return x
 		}
 		r.referenceOf(*r.customer.lacks)

@@ -154,6 +154,7 @@ func TestMissingServers(t *testing.T) {
 func TestQuietPhaseGrowsForReadBack(t *testing.T) {
 	simulated(t)
 	setup := func(w *faultline.World) {
+		w.Eventually("it fits only with the ReadBack below", 50*time.Second, func() error { return nil })
 		w.ReadBack("orders are kept", time.Minute, func() error { return errors.New("order 7 is missing") })
 	}
 	out, err := faultline.Record(faultline.Options{}, 1, setup)

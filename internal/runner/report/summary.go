@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -27,7 +26,7 @@ type Summary struct {
 	wrongSetups  int // number of failed runs that did not start
 	Pins         int
 	Longest      time.Duration // real time of a seed
-	findings     []finding
+	findings     []*finding
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
@@ -38,43 +37,6 @@ type Summary struct {
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
 	NewlyMet bool              // one of these runs was the first to meet a property
-}
-
-// finding is a failure and how often the sweep met it.
-type finding struct {
-	signature string
-	cause     fault.Kind // of the fault at a call site; empty for a seed
-	what      string     // of the first one
-	message   string     // its first line
-	first     string     // name of its subtest
-	seeds     int
-}
-
-// Found counts a failure. It returns the subtest that had the same failure before, or "". cause is the kind of the
-// run's fault at a call site, or "".
-func (s *Summary) Found(f *kernel.Failure, cause fault.Kind, subtest string) (first string) {
-	if i := s.indexOf(f, cause); i >= 0 {
-		s.findings[i].seeds++
-		return s.findings[i].first
-	}
-	message, _, _ := strings.Cut(f.Message, "\n")
-	s.findings = append(s.findings, finding{
-		signature: failure.Signature(f),
-		cause:     cause,
-		what:      failure.Headline(f),
-		message:   artifact.Visible(message),
-		first:     subtest,
-		seeds:     1,
-	})
-	return ""
-}
-
-// Knows reports whether [Summary.Found] has counted a failure with that cause.
-func (s *Summary) Knows(f *kernel.Failure, cause fault.Kind) bool { return s.indexOf(f, cause) >= 0 }
-
-func (s *Summary) indexOf(f *kernel.Failure, cause fault.Kind) int {
-	sig := failure.Signature(f)
-	return slices.IndexFunc(s.findings, func(known finding) bool { return known.signature == sig && known.cause == cause })
 }
 
 // Add counts a run.
@@ -108,7 +70,7 @@ func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.
 	f := &kernel.Failure{Kind: failure.KindWrongSetup, Check: failure.KindWrongSetup, Message: err.Error()}
 	s.wrongSetups++
 	s.Add(pinned, false, Totals{})
-	s.Found(f, "", subtest)
+	s.Found(f, Cause{}, subtest)
 	return f
 }
 
@@ -223,21 +185,6 @@ func (s *Summary) Text(details bool) string {
 		s.writeDetails(&b)
 	}
 	return b.String()
-}
-
-// writeFindings lists the distinct failures, if there is more than one failure.
-func (s *Summary) writeFindings(b *strings.Builder) {
-	for i, f := range s.findings {
-		switch {
-		case s.Scenario != nil:
-			fmt.Fprintf(b, "\n\tfinding %d, in %s: %s (first: %s)", i+1, human.Plural(f.seeds, "run"), f.message, f.first)
-		case f.cause == "" && s.Failed > 1:
-			fmt.Fprintf(b, "\n\tfailed in %d of %d: %s (first: %s)", f.seeds, s.Runs, f.what, f.first)
-		}
-	}
-	if s.Scenario == nil && s.Sites != nil && s.Failed+s.Sites.failed > 1 {
-		s.Sites.writeFailures(b)
-	}
 }
 
 // notes returns what is worth knowing, and no reason to worry.

@@ -9,6 +9,16 @@ type Scenario struct {
 	SharedWork map[string]time.Duration
 	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
 	Overtakings []Overtaking `json:",omitempty"`
+	Blame       Blame        `json:"-"`
+}
+
+// Blame says how the failure of a scenario relates to its other failures.
+type Blame struct {
+	// Field is wrong after a race. It tells apart the failures of one pair.
+	Field string
+	// Suspect stands for the broken promise, the fault, and the code that the fault has struck. Failures with the same
+	// suspect count as one finding. It may be empty.
+	Suspect string
 }
 
 // Overtaking describes a run in which one step of a pair overtakes the other step.

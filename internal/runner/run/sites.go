@@ -18,8 +18,9 @@ const (
 
 // AtSites makes a run a part of the search of call sites. Such a run draws no faults, and surveys its calls.
 type AtSites struct {
-	Phase  Phase
-	Faults []fault.Fault // each comes from the survey of the run with the faults before it
+	Phase   Phase
+	Faults  []fault.Fault // each comes from the survey of the run with the faults before it
+	Suspect string        `json:"-"` // see fault.Trial; empty unless the search has listed the run, with one fault
 }
 
 // With returns the run that has one more fault.

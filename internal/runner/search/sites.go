@@ -159,7 +159,11 @@ func (s *sites) list(earlier siteRun, trials []fault.Trial) (runs []siteRun) {
 			s.listed[phase] = append(s.listed[phase], trial.Site)
 		}
 		entry := s.coverage.List(trial, phase, earlier.trial.Name)
-		runs = append(runs, siteRun{trial: trial, at: earlier.at.With(trial.Fault), entry: entry})
+		at := earlier.at.With(trial.Fault)
+		if len(at.Faults) == 1 {
+			at.Suspect = trial.Suspect
+		}
+		runs = append(runs, siteRun{trial: trial, at: at, entry: entry})
 	}
 	return runs
 }
@@ -174,8 +178,8 @@ func (s *sites) enqueue(runs []siteRun) {
 }
 
 // prioritize sorts runs for a budget that may not afford all of them. Every site gets one fault, then every site gets
-// its other basic faults, and then the rest. In each of these passes, calls that change something come before reads.
-// A base seed shuffles the runs that are equal in that.
+// its other basic faults. Then each step of a scenario gets every type of fault where it completes, and the rest follows.
+// In each of these passes, calls that change something come before reads. A base seed shuffles equal runs.
 func prioritize(runs []siteRun, baseSeed uint64) {
 	byValue := func(a, b siteRun) int {
 		return cmp.Or(falseFirst(a.trial.Reads, b.trial.Reads), a.trial.Rank-b.trial.Rank)
@@ -207,8 +211,10 @@ func (r siteRun) pass() int {
 		return 0
 	case r.turn < basicFaults:
 		return 1
+	case r.trial.CompletesStep:
+		return 2
 	}
-	return 2
+	return 3
 }
 
 func falseFirst(a, b bool) int {

@@ -15,7 +15,7 @@ func prioritized(baseSeed uint64, sites ...string) (order []string) {
 	var runs []siteRun
 	for _, site := range sites {
 		for rank := range 4 {
-			trial := fault.Trial{Site: site, Rank: rank, Reads: strings.HasPrefix(site, "get")}
+			trial := fault.Trial{Site: site, Rank: rank, Reads: strings.HasPrefix(site, "get"), CompletesStep: site == "commit"}
 			runs = append(runs, siteRun{trial: trial, at: &run.AtSites{Phase: run.WorkPhase}})
 		}
 	}
@@ -68,5 +68,12 @@ func TestAnySeedCanShowCallSites(t *testing.T) {
 		if got != c.want {
 			t.Errorf("%s: seed %d is surveyed, want %d", name, got, c.want)
 		}
+	}
+}
+
+func TestCommitGetsEveryFaultBeforeOtherCalls(t *testing.T) {
+	want := strings.Fields("put0 commit0 put1 commit1 put2 commit2 commit3 put3")
+	if got := prioritized(0, "put", "commit"); !slices.Equal(got, want) {
+		t.Errorf("the order is %v, want %v", got, want)
 	}
 }

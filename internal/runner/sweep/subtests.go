@@ -5,7 +5,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
@@ -197,7 +196,7 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 func (s *Sweep) isTold(a *attempt) bool {
 	isRepeatable := a.run != nil && a.run.SetupErr == nil && a.run.Failure != nil && a.run.TimeoutReason == ""
 	isOwn := a.job.pinned || !s.env.OwnSeeds() || s.env.FullTrace
-	return isRepeatable && !isOwn && s.summary.Knows(a.run.Failure, s.causeOf(a.job))
+	return isRepeatable && !isOwn && s.summary.Knows(a.run.Failure, s.causeOf(a.job, a.run))
 }
 
 // countRepeat counts a run whose failure is told, and returns the subtest that has told it.
@@ -208,16 +207,19 @@ func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	}
 	s.hasRepeats = true
 	s.results(t, a.job, a.run)
-	return s.summary.Found(a.run.Failure, s.causeOf(a.job), a.job.name)
+	return s.summary.Found(a.run.Failure, s.causeOf(a.job, a.run), a.job.name)
 }
 
-// causeOf returns what tells a job's failure from other failures with its signature. A written check fails alike for
-// many causes, so the kind of fault counts. The signatures of a scenario name the step and the field.
-func (s *Sweep) causeOf(j job) fault.Kind {
-	if s.opt.Scenario != nil {
-		return ""
-	}
-	return j.faultKind()
+func (s *Sweep) causeOf(j job, x *run.Result) report.Cause {
+	return report.Cause{Fault: j.faultKind(), OfScenario: s.opt.Scenario != nil, Blame: x.Scenario.Blame}
+}
+
+// failBriefly reports a new failure of a scenario without a story, because an earlier subtest has the same suspect.
+func (s *Sweep) failBriefly(t *testing.T, a *attempt, earlier string) {
+	t.Helper()
+	s.countRepeat(t, a)
+	text := report.PlainFailureText(s.describe(a.job, a.run.Failure), a.run.Failure, new(report.Saved))
+	t.Errorf("%sit comes from the same fault at the same call as %s; the replay tells its own story", text, earlier)
 }
 
 // finish reports a job.
@@ -269,9 +271,11 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	if x.Failure != nil && !s.opt.KeepGoing {
 		s.workers.close() // no other seed runs, and shrinking needs the processors
 	}
-	switch {
+	switch earlier := s.summary.FirstWithSuspect(x.Scenario.Blame.Suspect); {
 	case s.isTold(a):
 		t.Error("faultline: it is the same failure as that of " + s.countRepeat(t, a))
+	case earlier != "" && j.ofSites && x.Failure != nil:
+		s.failBriefly(t, a, earlier)
 	case x.Failure != nil:
 		s.fail(t, j, r, x)
 	case j.resume != nil:

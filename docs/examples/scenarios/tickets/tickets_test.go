@@ -78,6 +78,27 @@ func TestFindsPlantedBugs(t *testing.T) {
 	}
 }
 
+func TestOneCauseIsOneFinding(t *testing.T) {
+	result := findings.Run(t, "TestSteps", "STEPS=read redeem renew", "BUG=no-sync", "FAULTLINE_SITES=all")
+	result.Expect(t, true, `finding 1.*/vouchers/club has happened.*\n\s+also from that call.*/renew has happened`,
+		`"POST /renew is kept"(?s).*replay: .*the same fault at the same call as seed=`)
+}
+
+func TestWorkersChangeNothing(t *testing.T) {
+	summary := func(workers string) string {
+		result := findings.Run(t, "TestSteps", "STEPS=read buy renew", "BUG=lost-renewal", "FAULTLINE_BUDGET=3s", "FAULTLINE_PARALLEL="+workers)
+		return result.Expect(t, true, `faultline: (.* pairs of steps.*\n.*finding 1.*)`)
+	}
+	if alone, shared := summary("1"), summary("2"); alone != shared {
+		t.Errorf("one process says:\n%s\ntwo workers say:\n%s", alone, shared)
+	}
+}
+
+func TestEachSearchRunsAlone(t *testing.T) {
+	findings.Run(t, "TestSteps$/pairs_of_steps", "STEPS=read renew", "BUG=lost-renewal").Expect(t, true, "finding 1.* at once")
+	findings.Run(t, "TestSteps$/call_sites", "STEPS=read redeem", "BUG=no-sync").Expect(t, true, "finding 1.* has happened")
+}
+
 func TestStoryShowsOnlyTheCause(t *testing.T) {
 	story := findings.Run(t, "TestSteps", "STEPS=read show buy ping", "BUG=forgets-job", "FAULTLINE_SITES=all",
 		"FAULTLINE_SHRINK=10s").Expect(t, true, `(?s)(it passes without.*?)s  check "POST /tickets is kept"`)
