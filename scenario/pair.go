@@ -97,11 +97,9 @@ func (r race) choice() kernel.Choice {
 	return kernel.Choice{Point: choice.Race, Of: kernel.KeyOf(fmt.Sprint(r.key, r.leader, r.atOnce)), Value: 1}
 }
 
-func isRace(c kernel.Choice) bool { return c.Point == choice.Race }
-
 // raceIn returns the race of a schedule. It has no pair if the schedule sends the steps in order.
 func (m *model) raceIn(s *fault.Schedule) race {
-	i := slices.IndexFunc(s.Choices, isRace)
+	i := slices.IndexFunc(s.Choices, choice.IsRace)
 	for _, p := range m.pairs {
 		for _, r := range []race{{p, 0, true}, {p, 0, false}, {p, 1, false}} {
 			if i >= 0 && r.choice().Of == s.Choices[i].Of {

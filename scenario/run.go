@@ -108,7 +108,7 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 		case r.broken != nil || r.model.failure != "": // the run reports that
 		case c.Replay == nil && isNamed:
 			return r.judgeOvertaking(c, name)
-		case c.Replay != nil && slices.ContainsFunc(c.Replay.Choices, isRace):
+		case c.Replay != nil && slices.ContainsFunc(c.Replay.Choices, choice.IsRace):
 			p := r.model.raceIn(c.Replay).pair
 			if p == nil {
 				return &run.Result{SetupErr: errors.New("scenario: the schedule races two steps, and the request or the name of one has changed")}

@@ -76,7 +76,8 @@ func (s *story) witness(message string) (found *flow) {
 }
 
 // comparableUntil returns up to when a step of the passing run can be missing. The customer of a scenario stops after
-// a fault. What follows from its later steps in the passing run is no loss.
+// a fault. What follows from its later steps in the passing run is no loss. Neither is the clean restart
+// that follows its first look there.
 func (s *story) comparableUntil() artifact.Duration {
 	if len(s.looks) == 0 {
 		return s.end()
@@ -87,6 +88,9 @@ func (s *story) comparableUntil() artifact.Duration {
 	}
 	if later := s.passing.where(func(e *entry) bool { return e.invokes && !called[e.topic] }); len(later) > 0 {
 		return min(later[0].began-1, s.end())
+	}
+	if len(s.passing.looks) > 0 {
+		return min(s.passing.looks[0].began, s.end())
 	}
 	return s.end()
 }

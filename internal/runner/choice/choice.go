@@ -95,6 +95,9 @@ func IsShared(c kernel.Choice) bool {
 	return c.Point == Clients || c.Point == Jitter || c.Point == InstantFiles
 }
 
+// IsRace reports whether a choice sends two steps of a scenario at once.
+func IsRace(c kernel.Choice) bool { return c.Point == Race }
+
 // OfSetup reports whether a choice is a value that the test's setup has drawn.
 func OfSetup(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "setup/") }
 

@@ -42,6 +42,9 @@ func reduction(from, to *fault.Schedule) string {
 	if slices.ContainsFunc(to.Choices, choice.OfScheduler) {
 		noun = "random scheduling and I/O decision"
 	}
+	if slices.ContainsFunc(to.Choices, choice.IsRace) {
+		noun = "choice"
+	}
 	var parts []string
 	for _, n := range []struct {
 		after, before int

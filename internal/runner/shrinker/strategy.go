@@ -75,6 +75,9 @@ func (s *Shrinker) search() outcome {
 	if failure.IsHang(s.Failure) { // each run that hangs is expensive, and it has neither faults nor operations
 		all = []strategy{{keepJitter: true}}
 	}
+	if slices.ContainsFunc(s.Schedule.Choices, choice.IsRace) { // it has at most one hold, so other faults cannot do better
+		all = []strategy{{}}
+	}
 	small := func() bool {
 		return best.smallEnough() && best.cost() < whole && best.complete && (guessed || best.cost() == 0)
 	}
