@@ -47,7 +47,7 @@ func (f Finding) Echoes(other Finding) bool {
 // IsLikelyBug reports whether a failure more likely comes from the code than from a flaw of its test.
 func (f Finding) IsLikelyBug() bool {
 	switch f.Class {
-	case DataRace, Deadlock, Order, Hang, Chance:
+	case DataRace, Deadlock, Order, Hang, Chance, OfRun:
 		return !f.LogsLate
 	default:
 		return f.Class == Leak && !f.Always

@@ -226,7 +226,8 @@ type Outcome struct {
 	UsedServer   bool   // it has dialed a server of --with, so it must not run on the real machine
 	RanNatively  bool   // it has run on the real machine
 
-	Unreached []string // the addresses and hosts that its default schedule has dialed in vain
+	OwnFindings []string // see FindingAttr
+	Unreached   []string // the addresses and hosts that its default schedule has dialed in vain
 }
 
 // WithItsParent is Outcome.NotSimulated of a subtest whose parent is set aside.

@@ -10,6 +10,15 @@ const (
 	acceptVariable = Variable + "_ACCEPT" // is set if Suite.Accept is
 )
 
+// OwnSimulation is Outcome.NotSimulated of such a test.
+const OwnSimulation = "it starts a simulation of its own; run it with go test"
+
+// FindingAttr is the key of a test's attribute with the headline of one of its findings.
+const FindingAttr = "faultline.finding"
+
+// HasSimulatedItself reports whether a test has started a simulation of its own, and was allowed to run it.
+func (o *Outcome) HasSimulatedItself() bool { return o.NotSimulated == OwnSimulation && o.RanNatively }
+
 // SweepFailures has the failures that have not failed such a test.
 type SweepFailures struct {
 	Test     string   // full name
@@ -30,6 +39,9 @@ func (s *Suite) ForSweeps() []string {
 	return entries
 }
 
+// SweepsReport reports whether faultline test has started this process for such tests.
+func SweepsReport() bool { return os.Getenv(sweepsVariable) != "" }
+
 // SweepsAccept reports whether faultline test --accept has started this process.
 func SweepsAccept() bool { return os.Getenv(acceptVariable) != "" }
 
@@ -47,7 +59,7 @@ const NeedsCommands MessageKind = "needs-commands"
 
 // AskForCommands sends that message if faultline test has started this process.
 func AskForCommands(test string) {
-	if os.Getenv(sweepsVariable) != "" {
+	if SweepsReport() {
 		Send(os.Stdout, NeedsCommands, test)
 	}
 }

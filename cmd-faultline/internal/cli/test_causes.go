@@ -50,12 +50,32 @@ func (c *cause) section() section {
 
 // causesOf groups the new failures by cause, bugs first. A bug that needs no stall is the most likely to happen.
 func causesOf(outcomes []protocol.Outcome) []*cause {
-	causes := groupByCause(outcomes, withoutEchoes)
+	causes := groupByCause(outcomes, func(o protocol.Outcome) []protocol.Finding {
+		if o.HasSimulatedItself() {
+			return ofOwnSimulation(o)
+		}
+		return withoutEchoes(o)
+	})
 	rank := func(c *cause) []int {
 		return []int{int(c.section()), cmp.Compare(c.Delay, 0), slices.Index(protocol.Classes(), c.Class)}
 	}
 	slices.SortStableFunc(causes, func(a, b *cause) int { return slices.Compare(rank(a), rank(b)) })
 	return causes
+}
+
+// ofOwnSimulation returns the findings of a test that calls faultline.Run. Its outcome has them all as one failure.
+func ofOwnSimulation(o protocol.Outcome) (findings []protocol.Finding) {
+	for _, f := range o.Findings {
+		f.Class, f.Text = protocol.OfRun, ""
+		if len(o.OwnFindings) == 0 {
+			findings = append(findings, f)
+		}
+		for _, headline := range o.OwnFindings {
+			f.Headline, f.Cause = headline, headline
+			findings = append(findings, f)
+		}
+	}
+	return findings
 }
 
 // withoutEchoes returns the findings of a test, without the leak of a goroutine that it also has as a deadlock.

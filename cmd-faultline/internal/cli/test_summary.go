@@ -69,7 +69,7 @@ func writeSetAside(w io.Writer, outcomes []protocol.Outcome, verbose bool) {
 	var ran, failed, skipped, examples int
 	for _, o := range outcomes {
 		switch {
-		case o.NotSimulated == "":
+		case o.NotSimulated == "", o.HasSimulatedItself():
 			continue
 		case !o.RanNatively:
 			skipped++
@@ -182,7 +182,7 @@ func writeCounts(w io.Writer, outcomes []protocol.Outcome, accepting bool) {
 		switch {
 		case o.Status == protocol.Failed:
 			failed++
-		case o.NotSimulated != "" && (o.Status == protocol.Passed || !o.RanNatively):
+		case o.NotSimulated != "" && !o.HasSimulatedItself() && (o.Status == protocol.Passed || !o.RanNatively):
 			notSimulated++
 		case o.Status == protocol.Skipped:
 			skipped++

@@ -4,10 +4,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -100,6 +102,20 @@ func (s *Summary) groups() (groups [][]*finding) {
 		groups[i] = append(groups[i], f)
 	}
 	return groups
+}
+
+// publishFindings tells faultline test of each cause, if the test runs a simulation of its own.
+func (s *Summary) publishFindings(t *testing.T) {
+	if !protocol.SweepsReport() {
+		return
+	}
+	for _, group := range s.groups() {
+		headline := group[0].message
+		if s.Scenario == nil {
+			headline = artifact.Visible(group[0].what) + ": " + headline
+		}
+		t.Attr(protocol.FindingAttr, strings.Join(strings.Fields(headline), " "))
+	}
 }
 
 // writeFindings lists the findings of a scenario, or the distinct failures of a test that has more than one failure.

@@ -88,6 +88,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	if s.Sites.Runs() > 0 {
 		s.Sites.publish(t)
 	}
+	s.publishFindings(t)
 	if s.Schedules != nil {
 		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
 		t.Attr("faultline.schedules", string(text))

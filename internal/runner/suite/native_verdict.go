@@ -39,12 +39,13 @@ func (c *coordinator) judgeNatively(function *node, tests []*nativeTest) {
 		isSetAside, failed := n.isSetAside(), failuresOf(own, tests)
 		if isSetAside {
 			n.takeNativeResult(own[0])
+			n.result.OwnFindings = ownFindings(own)
 		}
 		isExcused := len(failed) > 0 && c.excusesNative(n, failed)
 		switch {
 		case isExcused:
 		case isSetAside:
-			n.children = append(n.children, nativeChildren(own[1:])...)
+			n.children = append(n.children, n.nativeChildren(own[1:])...)
 		case len(failed) > 0:
 			n.output += "faultline: it fails on the real machine, where " + function.name() + " has run because " + function.whyNative() + "\n"
 			for _, t := range failed {
@@ -86,13 +87,28 @@ func (n *node) takeNativeResult(t *nativeTest) {
 	result.NotSimulated = cmp.Or(result.NotSimulated, "it skips itself in the simulation, but not under go test")
 }
 
+// ownFindings returns what tests have found in simulations of their own.
+func ownFindings(tests []*nativeTest) (headlines []string) {
+	for _, t := range tests {
+		for _, a := range t.Attrs {
+			if a.Key == protocol.FindingAttr {
+				headlines = append(headlines, a.Value)
+			}
+		}
+	}
+	return headlines
+}
+
 // nativeChildren returns the nodes of sorted subtests that have run only on the real machine.
-func nativeChildren(tests []*nativeTest) []*node {
+func (n *node) nativeChildren(tests []*nativeTest) []*node {
 	var below []*node
 	for _, t := range tests {
 		child := endedNode(t.Subtest)
 		child.output, child.took = t.output, t.took
 		child.result.NotSimulated, child.result.RanNatively = protocol.WithItsParent, true
+		if n.result.HasSimulatedItself() {
+			child.result.NotSimulated = protocol.OwnSimulation
+		}
 		below = append(below, child)
 	}
 	return nest(below)
@@ -108,6 +124,9 @@ func (c *coordinator) excusesNative(n *node, failed []triage.NativeFailure) bool
 		if len(found.By) > 0 {
 			n.result.Accepted = append(n.result.Accepted, found)
 		} else if !c.isOld(n, f) {
+			if n.result.HasSimulatedItself() {
+				f.Class = protocol.OfRun
+			}
 			c.tell(f)
 			fresh = append(fresh, found.Finding)
 		}

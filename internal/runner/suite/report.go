@@ -102,7 +102,7 @@ func (c *coordinator) writeAttributes(t *testing.T, result *protocol.SearchResul
 		text, _ := json.Marshal(result.Schedules) // it has only plain values
 		t.Attr("faultline.schedules", string(text))
 	}
-	if result.NotSimulated != "" {
+	if result.NotSimulated != "" && !result.HasSimulatedItself() {
 		t.Attr("faultline.not-simulated", strings.Join(strings.Fields(result.NotSimulated), " "))
 	}
 }
@@ -110,6 +110,9 @@ func (c *coordinator) writeAttributes(t *testing.T, result *protocol.SearchResul
 // textOf returns the log of a node.
 func (c *coordinator) textOf(n *node) string {
 	result := &n.result
+	if result.HasSimulatedItself() {
+		return n.output
+	}
 	if result.NotSimulated != "" && result.NotSimulated != protocol.WithItsParent {
 		how := "it did not run"
 		if result.RanNatively {

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
 	"github.com/hmdsefi/faultline/simgo"
@@ -34,7 +35,7 @@ func Continue(t *testing.T) {
 // RefuseNesting panics in a simulated program, which cannot start a simulation.
 func RefuseNesting() {
 	if simgo.Current() != nil {
-		panic(unit.RefusalPrefix + "it starts a simulation of its own; run it with go test")
+		panic(unit.RefusalPrefix + protocol.OwnSimulation)
 	}
 }
 
