@@ -137,12 +137,20 @@ func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 	case repaired == none:
 		c.failUnlessKept(d, got)
 		c.blame(d.name, canBeRepeated, fmt.Sprintf("%s has failed, and its retry has succeeded with a wrong result\nit got %v%s",
-			d.name, refusal, c.compareWith(got, d.after, "a step that has succeeded at once")))
+			d.name, refusal, c.compareWith(got, d.after, "a step that has succeeded at once"))+gapHint(c.diff(got, d.after, true)))
 	case found == none:
 		c.note("%s can fail half done, and a retry repairs that", d.name)
 	}
 	isSure := repaired == 0 && (d.isIdempotent || !c.matches(first, d.after, false))
 	return ends[repaired], isSure
+}
+
+// gapHint returns a line of advice if a retry has only got a higher number. It may be an ID that no reference run has shown.
+func gapHint(differences []state.Difference) string {
+	if len(differences) != 1 || !differences[0].MayBeGap() {
+		return ""
+	}
+	return fmt.Sprintf("\nif this number is an ID that may have gaps, Save it, or add s.Ignore(%q)", differences[0].Field)
 }
 
 // prepareAgain repeats a preparation that has failed. It need not be whole, but the service must recover. If it has left

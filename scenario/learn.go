@@ -94,6 +94,7 @@ func (r *runner) learn() error {
 	}
 	m.learnMask(plain, shifted)
 	r.learnDurations()
+	r.learnSerials(plain)
 	m.learnCounters(plain, restarting)
 	m.learnEffects(plain)
 	m.learnPauses(shifted)

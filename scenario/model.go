@@ -16,14 +16,15 @@ type model struct {
 	settle      time.Duration // how long background work may take
 	leastFaults time.Duration // the length of the fault phase that the options ask for
 
-	scenario   *Scenario // of the first run
-	hasChecks  bool      // the test has written checks too
-	steps      []stepModel
-	mask       *state.Mask
-	counters   []state.Field // that steps change and a restart resets
-	pairs      []*pair       // the most promising first
-	references map[string]*reference
-	failure    string // of a run without faults; then little else is known
+	scenario     *Scenario // of the first run
+	hasChecks    bool      // the test has written checks too
+	hasSequences bool      // a service generates IDs, and can start them elsewhere
+	steps        []stepModel
+	mask         *state.Mask
+	counters     []state.Field // that steps change and a restart resets
+	pairs        []*pair       // the most promising first
+	references   map[string]*reference
+	failure      string // of a run without faults; then little else is known
 }
 
 // stepModel is what is known of one step.

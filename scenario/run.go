@@ -226,7 +226,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 	if r.variation != nil {
 		r.variation.apply(parts)
 	}
-	r.model.hasChecks = parts.Checks.Any()
+	r.model.hasChecks, r.model.hasSequences = parts.Checks.Any(), parts.Services.CanSkipIDs()
 	w.GoClient(customerNode, func(client *faultline.Client) {
 		if client.Node().Boot() > 1 {
 			c.fail("the customer stays up", "a fault has restarted the node "+customerNode+"; aim faults at the servers")

@@ -13,6 +13,7 @@ type Difference struct {
 	Field     Field
 	got, want any
 	odd       string // says which item of a list is missing or extra; may be empty
+	repeated  string // a serial number that two items have; may be empty
 }
 
 // problem is the value of a read that has failed.
@@ -26,6 +27,9 @@ func (d Difference) IsOutage() bool {
 
 // String is like `credit in GET /account is 120, not 110`.
 func (d Difference) String() string {
+	if d.repeated != "" {
+		return fmt.Sprintf("%v is %s in two items", d.Field, d.repeated)
+	}
 	if d.odd != "" {
 		return fmt.Sprintf("%v has %s, not %d; %s",
 			d.Field, human.Plural(len(itemsOf(d.got)), "item"), len(itemsOf(d.want)), d.odd)
@@ -56,6 +60,9 @@ func (m *Mask) diff(got, want *State, isQuick bool) (differences []Difference) {
 		case g.Problem == "":
 			differences = append(differences, c.diff(whole, m.withoutIgnoredLines(g.Value), m.withoutIgnoredLines(w.Value))...)
 		}
+	}
+	if len(differences) == 0 {
+		return m.repeatedSerials(got, want)
 	}
 	return differences
 }

@@ -57,7 +57,7 @@ func (m *Mask) LearnIdentifier(id Identifier, before, after *State) {
 		switch {
 		case !isOfItem:
 		case isNamed, isLink:
-			m.relax(f, varyingValue)
+			m.addSerial(f)
 		case !slices.Contains(m.identifiers[f], id.Name):
 			m.identifiers[f] = append(m.identifiers[f], id.Name)
 		}

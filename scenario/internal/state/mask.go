@@ -27,16 +27,25 @@ type Mask struct {
 	// or gone without a fault.
 	isSteady    map[Field]bool
 	identifiers map[Field][]string // the saved values that a number may stand for
+	serials     map[Field][]string // the labels of the numbers that a counter fills
 }
 
 // NewMask returns a mask that ignores the fields with these names.
 func NewMask(names []string) *Mask {
-	return &Mask{named: names, rules: map[Field]rule{}, isSteady: map[Field]bool{}, identifiers: map[Field][]string{}}
+	return &Mask{
+		named:       names,
+		rules:       map[Field]rule{},
+		isSteady:    map[Field]bool{},
+		identifiers: map[Field][]string{},
+		serials:     map[Field][]string{},
+	}
 }
 
-// Clone returns a copy that learns by itself.
+// Clone returns a copy that learns by itself which fields vary. It shares what is known of identifiers.
 func (m *Mask) Clone() *Mask {
-	return &Mask{named: m.named, rules: maps.Clone(m.rules), isSteady: maps.Clone(m.isSteady), identifiers: m.identifiers}
+	clone := *m
+	clone.rules, clone.isSteady = maps.Clone(m.rules), maps.Clone(m.isSteady)
+	return &clone
 }
 
 func (m *Mask) ruleFor(f Field) rule {

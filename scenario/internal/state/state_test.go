@@ -109,6 +109,23 @@ func TestIdentifiersMayHaveGaps(t *testing.T) {
 	}
 }
 
+func TestSerialsMayHaveGapsButNoRepeats(t *testing.T) {
+	const first = `{"no":1,"count":1,"left":70}`
+	one, two := on(1, "["+first+"]"), on(1, "["+first+`,{"no":2,"count":1,"left":40}]`)
+	m := NewMask(nil)
+	m.LearnSerials(Change{on(1, "[]"), one}, Change{one, two})
+	for second, want := range map[string]string{
+		`{"no":3,"count":1,"left":40}`: "",
+		`{"no":1,"count":1,"left":40}`: "[].no in R is 1 in two items",
+		`{"no":2,"count":2,"left":40}`: "[].count in R is 2, not 1",
+		`{"no":2,"count":1,"left":10}`: "[].left in R is 10, not 40",
+	} {
+		if got := fmt.Sprint(m.Diff(on(1, "["+first+","+second+"]"), two)); got != "["+want+"]" {
+			t.Errorf("with %s the differences are %s, want %s", second, got, want)
+		}
+	}
+}
+
 func TestFind(t *testing.T) {
 	value := Parse([]byte(`{"items":[{"id":7}],"rows":[["a"]]}`))
 	for path, want := range map[string]string{"items.0.id": "7", "items[0].id": "7", "rows.0.0": "a", "items.1.id": "", "items": ""} {

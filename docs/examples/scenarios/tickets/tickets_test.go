@@ -17,6 +17,11 @@ var steps = map[string]func(*scenario.API){
 	"key": func(api *scenario.API) {
 		api.Step("POST /tickets", `{"seat": "B2"}`, "Idempotency-Key: k").Save("b", "id").Idempotent()
 	},
+	"unsaved": func(api *scenario.API) { api.Step("POST /tickets", `{"seat": "C3"}`) },
+	"keys": func(api *scenario.API) { // a repeat adds no ticket
+		api.Step("POST /tickets", `{"seat": "D4"}`, "Idempotency-Key: d")
+		api.Step("POST /tickets", `{"seat": "E5"}`, "Idempotency-Key: e")
+	},
 	"redeem": func(api *scenario.API) { api.Step("POST /vouchers/club", "").Once() },
 	"renew":  func(api *scenario.API) { api.Step("POST /renew", "") },
 	"ping":   func(api *scenario.API) { api.Step("POST /ping", "") },
@@ -53,6 +58,12 @@ func TestCorrectServicePasses(t *testing.T) {
 		`note: two DELETE .* can both succeed`,
 		`note: POST /renew can fail half done, and a retry repairs that`,
 		`note: GET /tickets/{{ticket}} could not be read`)
+}
+
+func TestUnsavedIDsMayHaveGaps(t *testing.T) {
+	for _, step := range []string{"unsaved", "keys"} {
+		findings.Run(t, "TestSteps", "STEPS=read "+step, "FAULTLINE_SITES=all").Expect(t, false, `not compared.*tickets\[\].id`)
+	}
 }
 
 func TestFindsPlantedBugs(t *testing.T) {

@@ -128,6 +128,11 @@ func (set *Set) RemarkOn(injector *fault.Injector, warn func(run.Remark)) {
 	}
 }
 
+// CanSkipIDs reports whether [Set.SkipIDs] reaches any service.
+func (set *Set) CanSkipIDs() bool {
+	return slices.ContainsFunc(set.opened, func(s Service) bool { return s.SkipIDs != nil })
+}
+
 // SkipIDs makes the services leave a gap in the IDs that they generate.
 func (set *Set) SkipIDs() {
 	for _, s := range set.opened {
