@@ -11,10 +11,12 @@ import (
 	"github.com/hmdsefi/faultline/scenario"
 )
 
-// No run may raise a false alarm.
+// No run may raise a false alarm. THOROUGH=1 makes the search complete.
 func TestForum(t *testing.T) {
 	if os.Getenv("THOROUGH") == "" {
-		t.Skip("set THOROUGH=1")
+		t.Setenv("FAULTLINE_BUDGET", "2s")
+		scenario.Run(t, faultline.Options{}, setup)
+		return
 	}
 	t.Run("complete search", func(t *testing.T) {
 		t.Setenv("FAULTLINE_SITES", "all")
