@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -60,6 +61,7 @@ func (s *Summary) Found(f *kernel.Failure, cause Cause, subtest string) (first s
 		s.findings = append(s.findings, found)
 	}
 	found.runs++
+	found.cause.Fault = cmp.Or(found.cause.Fault, cause.Fault) // a seed may have come first
 	if cause.Suspect != "" && cause.Fault == found.cause.Fault && !found.hasSuspect(cause.Suspect) {
 		found.suspects = append(found.suspects, cause.Suspect)
 	}

@@ -90,9 +90,11 @@ func TestFindsPlantedBugs(t *testing.T) {
 }
 
 func TestOneCauseIsOneFinding(t *testing.T) {
-	result := findings.Run(t, "TestSteps", "STEPS=read redeem renew", "BUG=no-sync", "FAULTLINE_SITES=all")
-	result.Expect(t, true, `finding 1.*/vouchers/club has happened.*\n\s+also from that call.*/renew has happened`,
-		`"POST /renew is kept"(?s).*replay: .*the same fault at the same call as seed=`)
+	result := findings.Run(t, "TestSteps", "STEPS=read redeem renew buy", "BUG=no-sync", "FAULTLINE_SITES=all")
+	result.Expect(t, true, `finding 1.*(\n\s+also from that call.*){2}`, `replay: (?s).*the same fault at the same call as seed=`)
+	if strings.Contains(result.Output, "finding 2") {
+		t.Errorf("one missing sync has several findings:\n%s", result.Output)
+	}
 }
 
 func TestWorkersChangeNothing(t *testing.T) {
