@@ -30,6 +30,7 @@ type customer struct {
 
 	values     values
 	signIns    []signIn
+	hasHitJob  bool // a fault has struck during the background work of a step
 	isDone     bool
 	broken     promise    // empty unless a step or a pair has failed the run
 	wrongField string     // after a race

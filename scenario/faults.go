@@ -37,6 +37,9 @@ func (c *customer) checkInOrder() {
 		time.Sleep(c.model.steps[next].pause)
 	}
 	c.sleepUntil(c.parts.Plan.End) // a worker may still repeat something
+	if c.hasHitJob {               // and may wait for the job's lease before that
+		c.sleepUntil(c.parts.Plan.Quiet + c.model.patience())
+	}
 	if found, got := c.await(end); found == none {
 		c.failKept(got, end, false)
 	}
@@ -52,6 +55,7 @@ func (c *customer) sendUntilHit() (done int, refusal *answer) {
 		}
 		time.Sleep(c.model.steps[i].pause)
 		if !slices.Equal(c.boots(), boots) || c.hasBrokenCall() {
+			c.hasHitJob = c.model.steps[i].hasJob
 			return i + 1, nil
 		}
 	}

@@ -50,7 +50,7 @@ func (w *walk) play(c *customer) {
 func (w *walk) settle(c *customer) {
 	began := c.now()
 	var early []glance
-	for after := moment; w.glances && after < c.model.settle; after *= 3 {
+	for after := time.Duration(0); w.glances && after < c.model.settle; after = max(3*after, moment) {
 		c.sleepUntil(began + after)
 		early = append(early, glance{after, c.look()})
 	}
@@ -199,7 +199,11 @@ func (m *model) learnCounters(plain, restarting *walk) {
 func (m *model) learnPauses(w *walk) {
 	for i := range m.steps {
 		for _, g := range w.early[i+1] {
-			if len(m.mask.Diff(g.state, w.states[i+1])) > 0 {
+			if m.mask.Matches(g.state, w.states[i+1]) {
+				continue
+			}
+			m.steps[i].hasJob = true
+			if g.after > 0 {
 				m.steps[i].pause = min(3*g.after+2*time.Second, m.settle)
 			}
 		}

@@ -32,6 +32,7 @@ type stepModel struct {
 	answer  *answer       // nil until it is known
 	begins  time.Duration // after the system is ready
 	pause   time.Duration // after which its background work is over
+	hasJob  bool          // the state keeps changing after its answer
 	effects []state.Field
 	data    fault.Footprint
 }
