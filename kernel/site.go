@@ -44,7 +44,7 @@ type Call struct {
 	Closed   bool   // the program has since closed the connection that this call has dialed
 
 	// These fields are for OpHTTP.
-	Endpoint string // the method and the path, such as "GET /orders/7"
+	Endpoint string // the method, the path and the query, such as "GET /orders/7?full=1"
 	IsFramed bool   // TLS or HTTP/2 hides where the body is among the bytes of the connection
 
 	// Timeouts returns the time left of the pending timeouts of all programs.

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func TestEventsSayWhyNoTestHasAnOutcome(t *testing.T) {
