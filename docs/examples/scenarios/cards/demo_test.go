@@ -61,7 +61,7 @@ func TestFindsBug(t *testing.T) {
 func comparePicture(t *testing.T, output []byte) {
 	t.Helper()
 	const picture = "../../../failure.svg"
-	_, report, _ := strings.Cut(string(output), `faultline: check "POST /cards/ann/pay is kept"`)
+	_, report, _ := strings.Cut(string(output), `faultline: check "POST /cards/ann/top-up is kept"`)
 	_, dir, _ := strings.Cut(report, "artifact: ")
 	dir, _, _ = strings.Cut(dir, "\n")
 	drawn, err := os.ReadFile(filepath.Join(dir, "spacetime.svg"))
