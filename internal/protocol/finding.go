@@ -14,9 +14,9 @@ type Finding struct {
 	LogsLate  bool   `json:",omitempty"` // a goroutine with only test code has used its testing.T after the end of the test
 
 	Delay    time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
-	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them in a timing failure
+	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them
 	Switches string        `json:",omitempty"` // the few lines outside of tests at which a race needs goroutines to switch
-	Pacer    string        `json:",omitempty"` // the dependency that paces the test, such as a mock clock, if all switches are in it
+	Pacer    string        `json:",omitempty"` // the dependency that paces the test, such as a mock clock, if the race is in it
 	Former   Class         `json:",omitempty"` // the other class that earlier versions have recorded it with
 
 	Text   string `json:",omitempty"` // the report

@@ -140,7 +140,7 @@ func (c *cause) write(w io.Writer) {
 		c.writeOtherEffects(w)
 	}
 	if c.Pacer != "" {
-		writeLine(w, "      it needs only switches inside %s, which sleeps for the test", c.Pacer)
+		writeLine(w, "      it is a race inside %s, which sleeps for the test", c.Pacer)
 	}
 	if c.Timer != "" {
 		writeLine(w, "      the timer from %s fires first", c.Timer)

@@ -24,7 +24,7 @@ likely bugs:
   leak: a sender stays
       in p TestB
       also as order of goroutines: a count is wrong
-      it needs only switches inside mock, which sleeps for the test
+      it is a race inside mock, which sleeps for the test
       its story
 
 fragile tests, which a busy machine can fail (--timing=warn makes them warnings):

@@ -34,6 +34,13 @@ func TestWarningsHideNoRace(t *testing.T) {
 	}
 }
 
+func TestRacesWithOneTimerHaveOneCause(t *testing.T) {
+	result, out := run(t, quickModule(t, "timing"), "-run=TestRaceWithOwnTimer|TestRaceWhilePolling")
+	if !result.Outcomes[0].Findings[0].HasCauseOf(result.Outcomes[1].Findings[0]) {
+		t.Errorf("they have two causes:\n%s", out)
+	}
+}
+
 func TestOneCauseIsShrunkAndToldOnce(t *testing.T) {
 	result, out := run(t, quickModule(t, "timing"), "-run=TestFragileTable", "-parallel=1")
 	var all, shrunk int

@@ -153,12 +153,13 @@ func switchesOf(system *run.System) string {
 	return list
 }
 
-// pacerOf returns the dependency that paces a test, if a run switches goroutines only inside that dependency.
+// pacerOf returns the dependency that paces a test, if a run switches goroutines inside that dependency, and
+// otherwise only in test files.
 func pacerOf(system *run.System) string {
 	var pacers []string
 	for _, c := range system.Schedule().Choices {
-		if function := system.Words.ProgramOrigin(c).Func; function != "" {
-			pacers = append(pacers, system.Words.PacerOf(function))
+		if o := system.Words.ProgramOrigin(c); o.Func != "" && !strings.Contains(o.At, "_test.go:") {
+			pacers = append(pacers, system.Words.PacerOf(o.Func))
 		}
 	}
 	if len(slices.Compact(pacers)) != 1 {

@@ -36,6 +36,9 @@ func Native(failed []NativeFailure, excuses []protocol.Excuse) (list []protocol.
 	add := func(f *kernel.Failure, s signature) {
 		found := protocol.Excused{Finding: FindingOf(f, Verdict{Class: protocol.Native})}
 		found.Signature = s.String()
+		if f.Message == noNativeError && strings.HasPrefix(f.Check, "Example") {
+			found.Headline = f.Check + " does not print what its Output comment says"
+		}
 		for _, e := range excuses {
 			hasClass := e.Class == protocol.Native || e.Class == protocol.Alone // that test may not have run here before
 			if hasClass && found.Indistinct == "" && s.fits(e) {

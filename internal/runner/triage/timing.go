@@ -33,6 +33,7 @@ func classifyStalls(try Try, x *run.Result, f *kernel.Failure, short *fault.Sche
 	case failsWithStoppedClocks(try, short) || failsWithStoppedClocks(try, x.System.Schedule()):
 		race.Why = "the test fails only if the I/O of other goroutines overtakes a goroutine; no timer has a part in that"
 	case timer.InCode && stallsInCode(seen, short):
+		race.Timer = timer.At
 		race.Why = fmt.Sprintf("the test fails only if the code's own timer from %s overtakes a goroutine", timer.At)
 	case panicsInCode(f) && stallsInCode(seen, short):
 		race.Why = fmt.Sprintf("the code panics if a goroutine is held up in it; %v is enough", rounded(v.Delay))
