@@ -13,7 +13,7 @@ import (
 
 // cause is a failure with all the tests that have it.
 type cause struct {
-	protocol.Finding // the first of its failures that was shrunk
+	protocol.Finding // the failure that stands for it, see tellsMore
 	pkg              string
 	tests            []string
 	failures         []protocol.Finding
@@ -54,7 +54,7 @@ func causesOf(outcomes []protocol.Outcome) []*cause {
 		if o.HasSimulatedItself() {
 			return ofOwnSimulation(o)
 		}
-		return withoutEchoes(o)
+		return o.WithoutEchoes()
 	})
 	rank := func(c *cause) []int {
 		return []int{int(c.section()), cmp.Compare(c.Delay, 0), slices.Index(protocol.Classes(), c.Class)}
@@ -78,29 +78,30 @@ func ofOwnSimulation(o protocol.Outcome) (findings []protocol.Finding) {
 	return findings
 }
 
-// withoutEchoes returns the findings of a test, without the leak of a goroutine that it also has as a deadlock.
-func withoutEchoes(o protocol.Outcome) []protocol.Finding {
-	return slices.DeleteFunc(slices.Clone(o.Findings), func(f protocol.Finding) bool { return slices.ContainsFunc(o.Findings, f.Echoes) })
-}
-
 func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome) []protocol.Finding) (causes []*cause) {
-	for _, o := range outcomes {
-		for _, f := range findingsOf(o) {
-			i := slices.IndexFunc(causes, func(c *cause) bool { return c.pkg == o.Package && slices.ContainsFunc(c.failures, f.HasCauseOf) })
-			if i < 0 {
-				i, causes = len(causes), append(causes, &cause{Finding: f, pkg: o.Package})
+	for _, group := range protocol.GroupByCause(outcomes, findingsOf) {
+		c := &cause{Finding: group[0].Finding, pkg: group[0].Package}
+		for _, f := range group {
+			c.failures = append(c.failures, f.Finding)
+			if tellsMore(f.Finding, c.Finding) {
+				c.Finding = f.Finding
 			}
-			c := causes[i]
-			c.failures = append(c.failures, f)
-			if c.SameAs != "" {
-				c.Finding = f
-			}
-			if !slices.Contains(c.tests, o.Test) {
-				c.tests = append(c.tests, o.Test)
+			if !slices.Contains(c.tests, f.Test) {
+				c.tests = append(c.tests, f.Test)
 			}
 		}
+		causes = append(causes, c)
 	}
 	return causes
+}
+
+// tellsMore reports whether a failure stands for its cause better than another. It must show why the cause is a likely
+// bug, and should be shrunk.
+func tellsMore(f, other protocol.Finding) bool {
+	if f.IsLikelyBug() != other.IsLikelyBug() {
+		return f.IsLikelyBug()
+	}
+	return f.SameAs == "" && other.SameAs != ""
 }
 
 // writeCauses lists sorted causes. If the output of go test has the reports of likely bugs among other reports, it

@@ -41,3 +41,14 @@ goroutines that are left over in every run:
 		t.Errorf("got\n%s\nwant\n%s", &got, want)
 	}
 }
+
+func TestLaterFailureJoinsTwoCauses(t *testing.T) {
+	causes := causesOf([]protocol.Outcome{
+		{Test: "TestA", Findings: []protocol.Finding{{Class: protocol.Leak, Cause: "sleeper", Always: true}}},
+		{Test: "TestB", Findings: []protocol.Finding{{Class: protocol.Order, Cause: "count", Pacer: "mock"}}},
+		{Test: "TestC", Findings: []protocol.Finding{{Class: protocol.Leak, Cause: "sleeper", Pacer: "mock"}}},
+	})
+	if len(causes) != 1 || causes[0].Cause != "count" {
+		t.Errorf("got %d causes, and the first is told by %+v", len(causes), causes[0].Finding)
+	}
+}

@@ -109,7 +109,6 @@ func (r *record) judge(result *existing.Result, passes map[testID]bool) error {
 // describeOutcomes counts the outcomes, and lists each cause with its first test.
 func describeOutcomes(outcomes []protocol.Outcome) string {
 	var failed, aside, bugs int
-	var causes []protocol.Finding
 	var list strings.Builder
 	for _, o := range outcomes {
 		if o.Status == protocol.Failed {
@@ -118,16 +117,15 @@ func describeOutcomes(outcomes []protocol.Outcome) string {
 		if o.NotSimulated != "" {
 			aside++
 		}
-		for _, f := range o.Findings {
-			if slices.ContainsFunc(causes, f.HasCauseOf) {
-				continue
-			}
-			causes = append(causes, f)
-			fmt.Fprintf(&list, "\n  %s: %s: %s", o.Test, f.Class, f.Headline)
-			if f.IsLikelyBug() {
-				bugs++
-			}
+	}
+	causes := protocol.GroupByCause(outcomes, protocol.Outcome.WithoutEchoes)
+	for _, cause := range causes {
+		f, rank := cause[0], ""
+		if i := slices.IndexFunc(cause, protocol.TestFinding.IsLikelyBug); i >= 0 {
+			f, rank = cause[i], " (likely bug)"
+			bugs++
 		}
+		fmt.Fprintf(&list, "\n  %s: %s%s: %s", f.Test, f.Class, rank, f.Headline)
 	}
 	return fmt.Sprintf("%s, %d set aside, %d failed, %s, %s%s",
 		human.Plural(len(outcomes), "test"), aside, failed, human.Plural(len(causes), "cause"), human.Plural(bugs, "likely bug"), &list)

@@ -132,7 +132,7 @@ func standardRoot(stack string) string {
 // internalFrames are the frames between the code that panicked and the call that captured
 // its stack. They name functions: keep them in step when one is renamed.
 var internalFrames = []string{
-	"runtime/debug.Stack(", "panic(", "runtime.", "testing.(",
+	"runtime/debug.Stack(", "panic(", "runtime.", "testing.(", "testing.tRunner.",
 	"github.com/hmdsefi/faultline/kernel.(*Sim).guarded.", "github.com/hmdsefi/faultline/kernel.(*Proc).run.func",
 	"github.com/hmdsefi/faultline/internal/runner/world.(*execution).build.func",
 	"github.com/hmdsefi/faultline/simgo.(*Process).failed(", "github.com/hmdsefi/faultline/simgo.(*Runtime).panicked(",
