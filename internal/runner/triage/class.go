@@ -3,6 +3,7 @@
 package triage
 
 import (
+	"cmp"
 	"fmt"
 	"runtime"
 	"slices"
@@ -114,6 +115,9 @@ func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		if !slices.ContainsFunc(x.System.Schedule().Choices, ofScheduler) {
 			v.Chance = WhichChance(try, x, f)
 		}
+	}
+	if places := failure.Places(f); v.Class == protocol.Leak && v.frequency != always && len(places) > 0 {
+		v.pacer = cmp.Or(v.pacer, x.System.Words.PacerOf(places[0].Function)) // a sleeper has missed the last tick
 	}
 	return v
 }
