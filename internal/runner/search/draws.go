@@ -100,7 +100,7 @@ func (s *usefulSeeds) Learn(o *Outcome) {
 }
 
 // choose goes through the seeds that the budget affords, and keeps those that vary something that the test has
-// drawn. The first seed always runs, because it checks that the test is deterministic.
+// drawn. The first seed also runs if it is repeated, which checks that the test is deterministic.
 func (s *usefulSeeds) choose(left time.Duration) {
 	e := s.of
 	affordable := int(left / e.runWork())
@@ -109,7 +109,7 @@ func (s *usefulSeeds) choose(left time.Duration) {
 	}
 	var kept []artifact.Run
 	for i := range min(max(affordable, e.Rounds), s.end) {
-		if r := s.at(i); i < e.Rounds || e.isUseful(i, r.Seed) {
+		if r := s.at(i); i < e.Rounds && !e.isHeavy() || e.isUseful(i, r.Seed) {
 			kept = append(kept, r)
 		}
 	}

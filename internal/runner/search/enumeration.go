@@ -92,6 +92,11 @@ func (e *enumeration) runWork() time.Duration { return e.first.Work() + e.perRun
 // isHeavy reports whether one run takes the whole budget.
 func (e *enumeration) isHeavy() bool { return e.Default.Work()+e.perRun >= e.budget }
 
+// hasOneSchedule reports whether the default schedule has had one goroutine and no alternative.
+func (e *enumeration) hasOneSchedule() bool {
+	return !e.concurrent && len(e.ofDefault) == 0 && !e.found.Partial && !e.found.Exits
+}
+
 // isComplete reports whether all orders of the goroutines have run, also with each stall that can matter.
 func (e *enumeration) isComplete() bool {
 	return e.canGoOn() && e.covered.Exhaustive && !e.covered.Timers

@@ -20,6 +20,7 @@ type fakeTest struct {
 	picks      uint64 // further alternatives, which are no preemptions
 	draws      simgo.Draws
 	timed      bool
+	allocated  Allocations
 	readings   []time.Duration
 	statements *local.Order
 	fails      func(*Run) bool // may be nil
@@ -70,6 +71,7 @@ func (f *fakeTest) search(budget time.Duration, bound int) *Claim {
 			f.seeds++
 		}
 		o := OutcomeOf(r, f.result())
+		o.Allocations = f.allocated
 		o.Failed = r.Made != nil || f.fails != nil && f.fails(r)
 		if o.Failed && !r.Tentative {
 			f.reported = r
@@ -85,6 +87,15 @@ func TestSmallTestIsCoveredAndLeavesItsBudget(t *testing.T) {
 	f := &fakeTest{places: 2}
 	if c := f.search(TestBudget, -1).Schedules; !c.Exhaustive || c.Enumerated != 4 || f.work > TestBudget/4 {
 		t.Errorf("%+v has taken %v, want all 4 schedules at once", c, f.work)
+	}
+}
+
+func TestHeavyTestWithOneSchedule(t *testing.T) {
+	for draws, seeds := range map[simgo.Draws]int{0: 0, simgo.DrewMapOrder: 1, simgo.DrewIO: 1} {
+		f := &fakeTest{draws: draws, allocated: Allocations{Objects: 1e8}}
+		if c := f.search(time.Second, -1).Schedules; !c.OneGoroutine || f.seeds != seeds {
+			t.Errorf("draws %b: the claim is %+v after %d seeds, want one goroutine and %d seeds", draws, c, f.seeds, seeds)
+		}
 	}
 }
 

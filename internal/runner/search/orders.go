@@ -75,6 +75,8 @@ func (e *orders) Next(left time.Duration) *Run {
 		e.deep = nil
 	case errors.Is(e.boundedErr, enumerate.ErrNotRepeated):
 		e.end(e.boundedErr)
+	case e.isHeavy() && e.hasOneSchedule(): // nothing that outlives a run can change that claim
+		e.end(nil)
 	default:
 		r, e.learn = e.propose(nil), e.learnRepeat
 		r.required = true
@@ -85,7 +87,8 @@ func (e *orders) Next(left time.Duration) *Run {
 // begin takes the default schedule as the first run. It reports whether the test is small enough.
 func (e *orders) begin(left time.Duration) bool {
 	e.limit = left
-	if e.first == nil || fewRuns*e.Default.Work() > left || e.isHeavy() && !e.hasBound() {
+	isTooLarge := fewRuns*e.Default.Work() > left || e.isHeavy() && !e.hasBound()
+	if e.first == nil || isTooLarge && !e.hasOneSchedule() {
 		return false
 	}
 	e.beginBounded(e.found.Exits)
