@@ -30,6 +30,9 @@ func (s *Shrinker) restart(best outcome, deep bool) outcome {
 	if runShapeOf(best.before).instantFiles {
 		return outcome{complete: true} // with a new seed, latencies would take the place of the switches that explain the failure
 	}
+	if best.cost() == 0 || s.Enumerated && best.smallEnough() {
+		return outcome{complete: true} // random schedules have more choices
+	}
 	more := uint64(1)
 	if deep {
 		more = exhaustiveRounds

@@ -47,6 +47,7 @@ type Config struct {
 	Operations   operationTexts       // what the operations of that run were about; may be nil
 	Work         time.Duration        // of that run
 	Programs     bool                 // that run had ordinary programs
+	Enumerated   bool                 // a systematic search has found that run
 	Rules        fault.Rules          // rules of the test, which limit the faults that may be tried
 	Unrestricted bool                 // the test has no limits for faults
 	Budget       time.Duration        // real time that the search may take, which also sets its work

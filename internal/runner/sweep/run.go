@@ -169,7 +169,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	if progress != nil {
 		memory := shrinker.NewCache(failure.Signature(f))
 		defer memory.KeepIn(left.Dir)()
-		from := shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: progress}
+		from := shrinker.Config{Cache: memory, Fallback: earlierMinimal(left), Progress: progress, Enumerated: j.search}
 		small, note = s.shrinkFailure(t, r, full, f, from)
 	}
 	if small != nil {
