@@ -107,7 +107,7 @@ func readSymbols(path string, moduleData uintptr) (symbols, error) {
 		return nil, fmt.Errorf("simgo: the package variables of this binary cannot be found: %w", err)
 	}
 	defer func() { _ = f.Close() }() // it was only read
-	all, err := f.Symbols()
+	all, err := objectSymbols(f)
 	if errors.Is(err, elf.ErrNoSymbols) {
 		return nil, errNoSymbols
 	}
@@ -117,8 +117,8 @@ func readSymbols(path string, moduleData uintptr) (symbols, error) {
 	var list symbols
 	var shift uintptr // between the file and the memory
 	found, static := false, false
-	for _, s := range all {
-		if elf.ST_TYPE(s.Info) != elf.STT_OBJECT || s.Section >= elf.SectionIndex(len(f.Sections)) {
+	for s := range all {
+		if s.Section >= elf.SectionIndex(len(f.Sections)) {
 			continue
 		}
 		if flags := f.Sections[s.Section].Flags; flags&elf.SHF_WRITE == 0 || flags&elf.SHF_TLS != 0 {

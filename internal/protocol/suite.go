@@ -132,6 +132,8 @@ type Search struct {
 	Wanted *Failure
 	// Told has a failure of each cause that other searches of the package have shrunk and reported.
 	Told []Failure
+	// BinaryHash is set once a test has failed, so that the next artifacts need not read the whole binary again.
+	BinaryHash string
 	// Reused says that the process has carried out other searches before.
 	Reused bool
 }

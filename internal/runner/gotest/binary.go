@@ -12,6 +12,9 @@ import (
 // nothing if it cannot be read. Only the first call reads the file.
 func BinaryHash() string { return binaryHash() }
 
+// SetBinaryHash takes the result of [BinaryHash] from another process of the same executable. Call it while no test runs.
+func SetBinaryHash(hash string) { binaryHash = func() string { return hash } }
+
 var binaryHash = sync.OnceValue(func() string {
 	path, err := os.Executable()
 	if err != nil {

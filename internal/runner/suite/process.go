@@ -134,6 +134,7 @@ func (p *searchProcess) carryOut(search protocol.Search, tell func(protocol.Fail
 	search.Reused = p.searches > 0
 	p.searches++
 	request, _ := json.Marshal(search) // it has only plain values
+	exitIf(os.Remove(p.file))          // ext4 flushes a file that is truncated and written again
 	exitIf(os.WriteFile(p.file, request, 0o600))
 	_, _ = p.next.WriteString("\n") // if the process has ended, there is no result
 

@@ -207,6 +207,9 @@ func (c *coordinator) runSearch(n *node, search protocol.Search) protocol.Search
 	}
 	for {
 		search.Told = c.causes.told()
+		if len(search.Told) > 0 {
+			search.BinaryHash = gotest.BinaryHash()
+		}
 		a := c.attempt(search, tell)
 		if !c.findExcuses(n, &search, a) {
 			n.output += a.output

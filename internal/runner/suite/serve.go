@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
@@ -47,6 +48,9 @@ func servingTest(s *protocol.Suite, file string, searcher Searcher) testing.Inte
 
 // searchingTest returns the test that carries out a search.
 func searchingTest(s *protocol.Suite, search protocol.Search, searcher Searcher, result *protocol.SearchResult) testing.InternalTest {
+	if search.BinaryHash != "" {
+		gotest.SetBinaryHash(search.BinaryHash)
+	}
 	return testing.InternalTest{Name: search.Test, F: func(t *testing.T) {
 		defer func() {
 			result.Status = protocol.Passed
