@@ -180,6 +180,9 @@ func (d *disk) pushName(op nameOp, path string) {
 	d.seq++
 	op.seq, op.id = d.seq, d.id("name/", path)
 	op.num = op.id.next()
+	if len(d.names) == cap(d.names) { // append would grow a long list by only a quarter
+		d.names = slices.Grow(d.names, len(d.names))
+	}
 	d.names = append(d.names, op)
 }
 

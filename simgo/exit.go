@@ -1,6 +1,10 @@
 package simgo
 
-import "github.com/hmdsefi/faultline/kernel"
+import (
+	"runtime"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
 
 // Exit describes a program that ended by itself, without a crash of its node.
 type Exit struct {
@@ -19,7 +23,8 @@ func (r *Runtime) Exits() []Exit { return r.exits }
 func (r *Runtime) noteExit(p *Process, code int) {
 	e := Exit{Node: p.node.Name(), Code: code, Times: 1, First: r.sim.Now(), Started: p.started}
 	if !p.returned {
-		e.At = Caller()
+		var stack [64]uintptr
+		e.At = innermost(stack[:runtime.Callers(1, stack[:])])
 	}
 	for i := range r.exits {
 		if x := &r.exits[i]; x.Node == e.Node && x.Code == code && x.At == e.At {

@@ -22,8 +22,11 @@ func (r *Runtime) noteStarts() {
 	if r.starts == nil {
 		return
 	}
-	for _, turn := range door.lastTurns() {
-		r.starts[turn.started] = true
+	turns, _, _ := door.stats()
+	last := door.lastTurns()
+	size := uint64(len(last))
+	for n := max(r.turns, turns-min(turns, size)); n < turns; n++ {
+		r.starts[last[n%size].started] = true
 	}
 }
 

@@ -290,6 +290,9 @@ func (s *faultStats) warnings(seeds int) []string {
 	if fired == 0 && inert > 0 {
 		return []string{"no fault had an effect, so nothing was tested"}
 	}
+	if seeds < manySeeds || len(s.Rules) == 0 {
+		return nil
+	}
 	var idle []string
 	defaults := s.defaultRules() // they are for every system, so some of them find nothing to hit
 	for _, r := range s.Rules {
@@ -297,7 +300,7 @@ func (s *faultStats) warnings(seeds int) []string {
 			idle = append(idle, fmt.Sprintf("%s (%s)", r.Name, human.Plural(r.Planned, "fault")))
 		}
 	}
-	if seeds < manySeeds || len(idle) == 0 {
+	if len(idle) == 0 {
 		return nil
 	}
 	return []string{fmt.Sprintf("rules without effect in %d seeds: %s; check their targets and triggers, or remove them", seeds, strings.Join(idle, ", "))}

@@ -7,6 +7,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/local"
@@ -92,7 +93,7 @@ func at(place string) string {
 func (u *Test) hiddenFile() string {
 	for _, missing := range u.Machine.Files.Missing(u.Machine.Node) {
 		if dir, name := path.Split(missing); dir == "/usr/bin/" { // a node's PATH has it, and the real PATH may have more
-			if program, err := exec.LookPath(name); err == nil {
+			if program := realProgram(name); program != "" {
 				return "it looks for the program " + program
 			}
 		}
@@ -101,6 +102,22 @@ func (u *Test) hiddenFile() string {
 		return "it looks at " + hidden + ", which differs on the real machine"
 	}
 	return ""
+}
+
+// realPrograms has the results of realProgram, because each run of a test looks for the same programs.
+var realPrograms sync.Map
+
+// realProgram returns the path of a program on the real machine, or "".
+func realProgram(name string) string {
+	if program, ok := realPrograms.Load(name); ok {
+		return program.(string)
+	}
+	program, err := exec.LookPath(name)
+	if err != nil {
+		program = ""
+	}
+	realPrograms.Store(name, program)
+	return program
 }
 
 func (u *Test) unknownHost() string {

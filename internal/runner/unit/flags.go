@@ -53,17 +53,17 @@ func defineFlags(list []testingFlag) {
 		}
 		switch f.ofType.(type) {
 		case bool:
-			flag.Bool(f.name, false, f.usage)
+			*flag.Bool(f.name, false, f.usage) = f.value == "true"
 		case int:
-			flag.Int(f.name, 0, f.usage)
+			*flag.Int(f.name, 0, f.usage), _ = strconv.Atoi(f.value) // a flag accepts its own value
 		case uint:
-			flag.Uint(f.name, 0, f.usage)
+			n, _ := strconv.Atoi(f.value)
+			*flag.Uint(f.name, 0, f.usage) = uint(n)
 		case time.Duration:
-			flag.Duration(f.name, 0, f.usage)
+			*flag.Duration(f.name, 0, f.usage), _ = time.ParseDuration(f.value)
 		default:
-			flag.String(f.name, "", f.usage)
+			*flag.String(f.name, "", f.usage) = f.value
 		}
-		_ = flag.Lookup(f.name).Value.Set(f.value) // a flag accepts its own value
 	}
 }
 

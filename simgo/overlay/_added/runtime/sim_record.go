@@ -231,7 +231,10 @@ func (r *simRecorder) chooseCase(n uint32) (v uint32) {
 // their addresses differ between runs.
 func (r *simRecorder) object(p unsafe.Pointer, kind simObjectKind) *simRecordedObject {
 	key := uintptr(p)<<3 | uintptr(kind)
-	for i := simMix(uint64(key), 0); ; i++ {
+	// Most runs have few objects, so the first try is among a few slots that stay in the processor's cache.
+	const nearSlots = 256
+	hash := simMix(uint64(key), 0)
+	for i, next := hash%nearSlots, hash/nearSlots; ; i, next = next, next+1 {
 		o := &simRoom.objects[i%uint64(len(simRoom.objects))]
 		if o.epoch == r.epoch && o.key == key {
 			return o
