@@ -196,3 +196,15 @@ func TestPicksTheSmallestGuess(t *testing.T) {
 		t.Errorf("after %d guesses %v are left", made, n)
 	}
 }
+
+func TestEnumeratedFailureGetsNoNewSeeds(t *testing.T) {
+	schedule := &fault.Schedule{Duration: time.Second, Choices: []kernel.Choice{{Point: "go/switch", N: 1, Value: 1}}}
+	passes := func(*fault.Schedule, RunOptions) *run.Result { return &run.Result{System: new(run.System)} }
+	for _, enumerated := range []bool{false, true} {
+		s := New(Config{Run: passes, Schedule: schedule, Failure: broken, Budget: time.Hour, Enumerated: enumerated})
+		s.restart(outcome{entries: itemsOf(schedule), before: schedule, failure: broken}, false)
+		if triesSeeds := s.Runs > 0; triesSeeds == enumerated {
+			t.Errorf("enumerated: %v; the shrinker has tried %d seeds", enumerated, s.Runs)
+		}
+	}
+}
