@@ -57,11 +57,12 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 	e.Test.MostWork = sweep.LargestRun(e.Settings)
 	x := e.runAloneOrWithSiblings()
 	e.Test.MostWork = 0
+	var unreached []string
+	if x.Test != nil {
+		unreached, result.FailsLate = x.Test.Unreached(), x.Failure != nil && x.Test.HasPassed()
+	}
 	defer func() {
-		result.UsedServer = e.Plan.UsedServer
-		if x.Test != nil {
-			result.Unreached, result.FailsLate = x.Test.Unreached(), x.Failure != nil && x.Test.HasPassed()
-		}
+		result.UsedServer, result.Unreached = e.Plan.UsedServer, unreached
 		if x.System != nil && x.System.Tally.Hint != "" {
 			result.Warnings = append(result.Warnings, x.System.Tally.Hint)
 		}
@@ -84,8 +85,9 @@ func (o *Search) RunExisting(s *protocol.Suite, search protocol.Search, result *
 		}
 		e.showLog(x, e.showsLogOf)
 	}
+	skips := x.Failure == nil && x.Test.Skipped()
 	e.sweep(x)
-	if x.Failure == nil && x.Test.Skipped() && len(result.Findings) == 0 { // no other schedule fails before the skip
+	if skips && len(result.Findings) == 0 { // no other schedule fails before the skip
 		result.SkippedItself, result.NotSimulated, result.Schedules = true, x.System.Tally.Touched, nil
 	}
 }

@@ -66,10 +66,11 @@ func (o *Search) Run() {
 	if x.Failure == nil {
 		o.showLog(x, func(string) bool { return true })
 	}
+	skips := x.Failure == nil && x.Test.Skipped()
 	test := gotest.Find(t.Name())
 	o.readAccepted(test)
 	o.reportAccepted(test, o.search(x)) // another schedule may fail before a skip
-	if x.Failure == nil && x.Test.Skipped() && !t.Failed() {
+	if skips && !t.Failed() {
 		t.SkipNow()
 	}
 }
@@ -107,13 +108,17 @@ const (
 	mostAcceptedFindings = 50
 )
 
-// search sweeps the test, and reports its failures. first is a run of the default schedule.
+// search sweeps the test, and reports its failures. first is a run of the default schedule. If that run has passed,
+// search cuts it down to its outline.
 //
 // After a failure that does not end the search, another sweep begins for which that failure is known. It has a
 // whole budget, so it is the same sweep as that of a later day on which the failure is accepted.
 func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 	o.T.Helper()
 	o.Test.Ending = first.Test.Ending
+	if first.Failure == nil {
+		*first = Result{Result: *first.Outline()}
+	}
 	most := mostFindings
 	if o.Plan.Accepting || o.Plan.WarnOnTiming {
 		most = mostAcceptedFindings

@@ -41,6 +41,16 @@ func (r *Result) Sim() *kernel.Sim {
 	return r.System.Sim
 }
 
+// Outline returns the result without its simulator, trace and disks. Keep an outline while later runs are made, because
+// those parts can take gigabytes, and each search for leaks marks them.
+func (r *Result) Outline() *Result {
+	outline := *r
+	if s := r.System; s != nil {
+		outline.System = &System{Statements: s.Statements, ProgramWork: s.ProgramWork, KeyWork: s.KeyWork, Tally: s.Tally}
+	}
+	return &outline
+}
+
 // EventWork is the typical CPU time of an event.
 const EventWork = 2 * time.Microsecond
 

@@ -116,7 +116,7 @@ func (d *defaultSchedule) Next(time.Duration) *Run {
 }
 
 func (d *defaultSchedule) Learn(o *Outcome) {
-	d.first, d.readings, d.isOver = o.Result, d.found.Readings, o.Failed
+	d.first, d.readings, d.isOver = o.Result.Outline(), d.found.Readings, o.Failed
 	d.ofDefault = slices.Clone(d.found.List)
 	d.perRun = time.Duration(d.found.Operations)*operationWork + o.Allocations.work()
 	d.observe(o)

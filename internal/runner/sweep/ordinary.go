@@ -112,7 +112,7 @@ func (s *Sweep) hasRaceDetector() bool { return slices.Contains(s.test.Flags, "-
 func (s *Sweep) Charge(x *run.Result) {
 	o := s.opt.Ordinary
 	test := search.Test{
-		Default:      x,
+		Default:      x.Outline(),
 		Tests:        o.Shares,
 		Ordinal:      ordinal(),
 		Rounds:       max(o.Rounds, 1),
