@@ -267,11 +267,22 @@ func (c *customer) failUnlessKept(d *doubt, got *state.State) {
 // firstLost returns a step among the first n, if the state is exactly the state before that step. Otherwise it returns none.
 func (c *customer) firstLost(got *state.State, n int) int {
 	for i := n - 1; i >= 0; i-- {
-		if c.matches(got, inOrder(i), false) && !c.matches(got, inOrder(i+1), false) {
+		isBefore := c.matches(got, inOrder(i), false) && !showsMore(got, c.reference(inOrder(i), false).states[0])
+		if isBefore && !c.matches(got, inOrder(i+1), false) {
 			return i
 		}
 	}
 	return none
+}
+
+// showsMore reports whether a read has succeeded that an earlier state could not make, such as before signing in.
+func showsMore(got, earlier *state.State) bool {
+	for i, a := range got.Answers {
+		if earlier.Answers[i].Skipped && !a.Skipped && a.Problem == "" {
+			return true
+		}
+	}
+	return false
 }
 
 // failKept fails the run because a state is not the end of a course. It blames the step whose effect is wrong.

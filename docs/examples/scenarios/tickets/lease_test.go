@@ -45,6 +45,8 @@ func TestRefunds(t *testing.T) {
 		w.GoServer("app", serveRefunds)
 		w.Faults(fault.Default().Only(fault.Kill))
 		api := s.HTTP("http://app")
+		s.Step("sign in", func(*scenario.Call) (any, error) { return "key", nil }).Save("token", "").Prepare()
+		api.Header("Authorization", "{{token}}") // no read works before it, which must not put the blame on signing in
 		api.Step("POST /refunds", "")
 		api.Read("GET /refunds")
 	})
