@@ -6,6 +6,7 @@ import (
 	"os"
 	"slices"
 	"strings"
+	"time"
 	"unsafe"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -79,6 +80,7 @@ func (r *Runtime) Command(name string, launch func() Launch) (kernel.Factory, er
 	}
 	return func(n *kernel.Node) kernel.Handler {
 		r.bind(n.Sim())
+		r.addedWork += c.initWork()
 		main := func() { callAt(unsafe.Pointer(&c.main)) }
 		return &Process{runtime: r, node: n, main: main, command: c, launch: launch()}
 	}, nil
@@ -112,6 +114,16 @@ func (p *Process) initializeCommand() {
 			callAt(unsafe.Add(unsafe.Pointer(pkg.task), unsafe.Sizeof(initTask{})+k*unsafe.Sizeof(k)))
 		}
 	}
+}
+
+// initWork estimates the CPU time of [Process.initializeCommand].
+func (c *linkedCommand) initWork() (work time.Duration) {
+	for _, pkg := range c.packages {
+		if isProgram(importPath(pkg.path)) {
+			work += time.Duration(pkg.task.functions) * initWork
+		}
+	}
+	return work
 }
 
 // withEnv returns an environment with further variables. Later ones replace earlier ones.

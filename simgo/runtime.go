@@ -239,6 +239,7 @@ const (
 	turnWork    = 3 * time.Microsecond
 	napWork     = time.Millisecond
 	processWork = 200 * time.Microsecond
+	initWork    = 25 * time.Microsecond // of one init function of a command; a large command has hundreds
 )
 
 // Work estimates the CPU time that programs have used. It counts what they did, so it is the same
