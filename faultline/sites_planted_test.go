@@ -46,7 +46,7 @@ func failingTrials(t *testing.T, opt Options, rules fault.Rules, setup func(*Wor
 // serveText answers each request with what a function makes of its path.
 func serveText(answer func(path string) string) {
 	panic(http.ListenAndServe(":80", http.HandlerFunc(func(rw http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(rw, answer(r.URL.Path))
+		_, _ = io.WriteString(rw, answer(r.URL.Path+r.URL.RawQuery))
 	})))
 }
 
@@ -56,7 +56,7 @@ func addCommander(w *World, paths ...string) {
 		answers := map[string]string{}
 		for _, path := range paths {
 			time.Sleep(300 * time.Millisecond)
-			answers[path] = fetchBody("http://door" + path)
+			answers[strings.Replace(path, "?", "", 1)] = fetchBody("http://door" + path)
 		}
 		time.Sleep(7500 * time.Millisecond)
 		if answers["/lock"] == "done" && fetchBody("http://door/state") == "false" {
@@ -85,7 +85,11 @@ func swallowsError(w *World) {
 	addCommander(w, "/lock")
 }
 
-func savesLate(w *World) {
+func savesLate(w *World) { addLateSaver(w, "/lock", "/ring") }
+
+func savesLateByQuery(w *World) { addLateSaver(w, "/?lock", "/?ring") }
+
+func addLateSaver(w *World, lock, ring string) {
 	w.GoServer("door", func(*Node) {
 		serveText(func(path string) string {
 			if path == "/state" {
@@ -95,7 +99,7 @@ func savesLate(w *World) {
 			return "done"
 		})
 	})
-	addCommander(w, "/lock", "/ring", "/ring", "/ring", "/ring")
+	addCommander(w, lock, ring, ring, ring, ring)
 }
 
 func usuallySavesInTime(w *World) {
@@ -141,6 +145,17 @@ func checksThen(use func(name string) bool) func(*World) {
 	}
 }
 
+// expectsNoDraft looks for a file that another goroutine creates a little later.
+func expectsNoDraft(w *World) {
+	w.GoServer("app", func(*Node) {
+		time.AfterFunc(time.Second, func() { _ = os.WriteFile("/draft", nil, 0o600) })
+		if exists("/draft") {
+			w.Fail("no draft is seen", "it is there")
+		}
+		select {}
+	})
+}
+
 func opens(name string) bool {
 	_, err := os.ReadFile(name)
 	return err == nil
@@ -183,18 +198,20 @@ func TestTrialsFindPlantedBugs(t *testing.T) {
 		rules fault.Rules
 		want  string // empty if no trial may fail
 	}{
-		"swallowed error":       {swallowsError, only(fault.Kill, fault.FileError), "no-space kill-after-error"},
-		"the same, no crashes":  {swallowsError, only(fault.Terminate, fault.FileError), "io-error terminate-after-error"},
-		"the same, no restarts": {swallowsError, only(fault.FileError), ""},
-		"rare endpoint":         {savesLate, only(fault.Kill), "kill"},
-		"unawaited save":        {usuallySavesInTime, only(fault.Kill), "kill-once-answered"},
-		"shutdown code":         {rewritesAtShutdown, only(fault.Terminate, fault.Kill), "terminate kill"},
-		"undisturbed shutdown":  {rewritesAtShutdown, only(fault.Terminate), ""},
-		"stat after a check":    {checksThen(exists), only(fault.HoldCall), "hold-lookup-long"},
-		"open after a check":    {checksThen(opens), only(fault.HoldCall), "hold-lookup-long"},
-		"retry limit":           {givesUp, only(fault.Kill), "kill-peer-long"},
-		"the test's own limit":  {givesUp, shortKills, ""},
-		"HTTP/2":                {ignoresCutBody, only(fault.CutAnswer), "cut-body"},
+		"swallowed error":        {swallowsError, only(fault.Kill, fault.FileError), "no-space kill-after-error"},
+		"the same, no crashes":   {swallowsError, only(fault.Terminate, fault.FileError), "io-error terminate-after-error"},
+		"the same, no restarts":  {swallowsError, only(fault.FileError), ""},
+		"rare endpoint":          {savesLate, only(fault.Kill), "kill"},
+		"rare query":             {savesLateByQuery, only(fault.Kill), "kill"},
+		"unawaited save":         {usuallySavesInTime, only(fault.Kill), "kill-once-answered"},
+		"shutdown code":          {rewritesAtShutdown, only(fault.Terminate, fault.Kill), "terminate kill"},
+		"undisturbed shutdown":   {rewritesAtShutdown, only(fault.Terminate), ""},
+		"stat after a check":     {checksThen(exists), only(fault.HoldCall), "hold-lookup-long"},
+		"stat of a missing file": {expectsNoDraft, only(fault.HoldCall), "hold-lookup-long"},
+		"open after a check":     {checksThen(opens), only(fault.HoldCall), "hold-lookup-long"},
+		"retry limit":            {givesUp, only(fault.Kill), "kill-peer-long"},
+		"the test's own limit":   {givesUp, shortKills, ""},
+		"HTTP/2":                 {ignoresCutBody, only(fault.CutAnswer), "cut-body"},
 	} {
 		got := failingTrials(t, Options{}, c.rules, c.setup)
 		if c.want == "" && len(got) > 0 || c.want != "" && !slices.Contains(got, c.want) {

@@ -4,6 +4,7 @@ package gofs
 
 import (
 	"os"
+	"cmp"
 	"syscall"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -34,12 +35,14 @@ func (c call) announce(op, name string) *kernel.Call {
 	return announced
 }
 
-// lookUp finds a file for a stat, which takes no time. It announces the stat if the file is on the disk.
+// lookUp finds a file for a stat, which takes no time. It announces the stat if the file is on the disk, or could
+// appear there. Old pins count only the stats that find their file.
 func (c call) lookUp(dir int, name string, follow bool) (found, syscall.Errno) {
 	x, errno := c.existing(dir, name, follow)
-	if errno == 0 && x.fixed == nil && c.fs.sim.WatchesCalls() {
+	couldAppear := errno == syscall.ENOENT && !c.Program().HasLegacyRules()
+	if (errno == 0 || couldAppear) && x.fixed == nil && c.fs.sim.WatchesCalls() {
 		event := c.fs.sim.Event()
-		announced := c.announce(simdisk.Stat.String(), x.at)
+		announced := c.announce(simdisk.Stat.String(), cmp.Or(x.at, name))
 		if announced.Err != nil {
 			errno = errnoOf(announced.Err)
 		} else if wasHeld := c.fs.sim.Event() != event; wasHeld {
