@@ -124,6 +124,7 @@ type builder struct {
 	goMod    string   // path of the main module's go.mod
 	goroot   string
 	version  string
+	platform platform
 	fixed    bool // GOTOOLCHAIN does not let the go command use another toolchain
 
 	experiments []string // more of env, for the test whose commands were compiled last

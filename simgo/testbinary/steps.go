@@ -159,10 +159,10 @@ func (b *builder) changedSince(t time.Time) string {
 	return ""
 }
 
-// runtimeID names a standard library: the overlay, and what it is compiled with.
+// runtimeID names what a first build compiles: the overlay, a shared library, and the settings for both.
 func (b *builder) runtimeID(flags []string) string {
 	h := sha256.New()
-	_, _ = fmt.Fprintln(h, b.overlay, slices.Sorted(slices.Values(b.env)))
+	_, _ = fmt.Fprintln(h, b.overlay, b.sharedLibrary, b.platform, b.isForDebugger(flags))
 	for _, name := range []string{"race", "asan", "msan", "gcflags", "asmflags", "trimpath"} {
 		_, _ = fmt.Fprintf(h, "%s=%s\n", name, b.flag(flags, name))
 	}

@@ -1,6 +1,7 @@
 package testbinary
 
 import (
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -33,5 +34,22 @@ func TestCurrentStep(t *testing.T) {
 		if got := currentStep(tools); got != want {
 			t.Errorf("after %q: got %q, want %q", tools, got, want)
 		}
+	}
+}
+
+// go test passes on settings that faultline init leaves to their defaults. That must not announce another first build.
+func TestRuntimeIDFollowsTheSettings(t *testing.T) {
+	id := func(env ...string) string {
+		b := &builder{ctx: t.Context(), env: env}
+		if err := b.findToolchain(); err != nil {
+			t.Fatal(err)
+		}
+		return b.runtimeID(nil)
+	}
+	if id("GOWORK=off") != id("GOARCH="+runtime.GOARCH) {
+		t.Error("equal settings have two IDs")
+	}
+	if id("GOARCH=amd64") == id("GOARCH=arm64") {
+		t.Error("two architectures have one ID")
 	}
 }

@@ -20,16 +20,26 @@ import (
 	"github.com/hmdsefi/faultline/simgo/overlay"
 )
 
+// platform has the settings of the go command that change how the standard library is compiled.
+type platform struct {
+	GOOS, GOARCH, GOAMD64, GOARM64, GOEXPERIMENT string
+	Cgo                                          string `json:"CGO_ENABLED"`
+}
+
 // findToolchain asks the go command in PATH which toolchain it uses in b.dir.
 func (b *builder) findToolchain() error {
 	var err error
 	if b.command, err = exec.LookPath("go"); err != nil {
 		return errNoGo
 	}
-	cmd := exec.CommandContext(b.ctx, b.command, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOFLAGS", "GOMOD")
+	cmd := exec.CommandContext(b.ctx, b.command, "env", "-json", "GOROOT", "GOVERSION", "GOTOOLCHAIN", "GOFLAGS", "GOMOD",
+		"GOOS", "GOARCH", "GOAMD64", "GOARM64", "GOEXPERIMENT", "CGO_ENABLED")
 	cmd.Dir, cmd.Env = b.dir, append(os.Environ(), b.env...)
 	out, err := cmd.Output()
-	var settings struct{ GOROOT, GOVERSION, GOTOOLCHAIN, GOFLAGS, GOMOD string }
+	var settings struct {
+		GOROOT, GOVERSION, GOTOOLCHAIN, GOFLAGS, GOMOD string
+		platform
+	}
 	if err == nil {
 		err = json.Unmarshal(out, &settings)
 	}
@@ -40,7 +50,7 @@ func (b *builder) findToolchain() error {
 		return fmt.Errorf("%s env does not work: %w", b.command, err)
 	}
 	b.goroot, b.version, b.fixed = settings.GOROOT, settings.GOVERSION, settings.GOTOOLCHAIN == "local"
-	b.goFlags, b.goMod = words.Split(settings.GOFLAGS), settings.GOMOD
+	b.goFlags, b.goMod, b.platform = words.Split(settings.GOFLAGS), settings.GOMOD, settings.platform
 	return nil
 }
 
