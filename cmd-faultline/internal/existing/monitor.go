@@ -102,6 +102,7 @@ func (m *monitor) read(ctx context.Context, fail context.CancelCauseFunc) {
 			m.forgetUnshrunk(r.Package, r.Failure.Test)
 			m.failures = append(m.failures, &earlyFailure{Failure: *r.Failure, pkg: r.Package, found: time.Now()})
 		case r.Question != nil:
+			m.showQuestion(r.Package, r.Question.Failure)
 			m.answers.Go(func() {
 				answer := m.request.answer(ctx, m.binary.packages[i].Dir, r.Question.Failure, m.options.Version)
 				if err := protocol.AppendLine(m.binary.file(r.Question.AnswerFile), answer); err != nil {
@@ -138,6 +139,12 @@ func (m *monitor) showFailures() {
 		}
 		m.out.say(f.pkg, text)
 	}
+}
+
+// showQuestion explains the wait for --since, which can take minutes.
+func (m *monitor) showQuestion(pkg string, f protocol.Failure) {
+	const format = "faultline: %s %s: searching %s for the same failure, with up to %d times the budget"
+	m.out.say(pkg, artifact.Visible(fmt.Sprintf(format, pkg, f.Test, m.request.Since, earlierRounds))+"\n")
 }
 
 // showProgress prints a line for each package that is running. On a terminal the searches show their own progress.

@@ -73,6 +73,9 @@ func TestSince(t *testing.T) {
 	if got := classes(result); !maps.Equal(got, want) || strings.Contains(out, "FAIL: TestNewName") {
 		t.Errorf("the new failures are %v, want %v\n%s", got, want, out)
 	}
+	if !strings.Contains(out, "TestOtherClass: searching HEAD for the same failure") {
+		t.Errorf("nothing explains the wait:\n%s", out)
+	}
 	for _, o := range result.Outcomes {
 		if (len(o.Old) == 1) != (o.Test != "TestOtherClass" && o.Test != "TestRenames") {
 			t.Errorf("%s has the old failures %v", o.Test, o.Old)
