@@ -198,13 +198,23 @@ func RunFailure(test string, f *kernel.Failure) string {
 	return strings.Join(strings.Fields(join(fields)), " ") + needsField
 }
 
+// named returns the faults that a signature names. Two faults with one label stand for any larger number.
+func (c RunCause) named() (faults []neededFault) {
+	for i, f := range c.faults {
+		if i < 2 || f.label() != c.faults[i-2].label() {
+			faults = append(faults, f)
+		}
+	}
+	return faults
+}
+
 // Needs names the faults.
 func (c RunCause) Needs() string {
 	if len(c.faults) == 0 {
 		return noFault
 	}
 	var labels []string
-	for _, f := range c.faults {
+	for _, f := range c.named() {
 		labels = append(labels, f.label())
 	}
 	return strings.Join(labels, andFault)
@@ -216,7 +226,7 @@ func (c RunCause) Signature() string { return c.failure + c.Needs() }
 // Fits reports whether a signature stands for the cause.
 func (c RunCause) Fits(signature string) bool {
 	needs, ok := strings.CutPrefix(signature, c.failure)
-	return ok && (needs == c.Needs() || slices.EqualFunc(c.faults, strings.Split(needs, andFault), neededFault.fits))
+	return ok && (needs == c.Needs() || slices.EqualFunc(c.named(), strings.Split(needs, andFault), neededFault.fits))
 }
 
 // RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none.

@@ -1,0 +1,33 @@
+package triage
+
+import (
+	"testing"
+
+	"github.com/hmdsefi/faultline/fault"
+)
+
+func TestWhatAnEntryOfRunCovers(t *testing.T) {
+	random := neededFault{Fault: fault.Fault{Kind: fault.Kill, Nodes: []string{"shop-2"}}, places: []string{"save < pay", "beat"}}
+	atSite := random
+	atSite.When.Site, atSite.places = "save < pay", []string{"save < pay"}
+	for _, c := range []struct {
+		faults []neededFault
+		needs  string
+		want   bool
+	}{
+		{[]neededFault{random}, "kill on shop-# in save < pay", true},
+		{[]neededFault{random}, "kill on shop-# in save", true},
+		{[]neededFault{random}, "kill on shop-#", true},
+		{[]neededFault{random}, "kill", true},
+		{[]neededFault{random}, "kill on shop-# in save < refund", false},
+		{[]neededFault{random}, "kill on db in save < pay", false},
+		{[]neededFault{atSite}, "kill on shop-# in save", false}, // save has got another caller
+		{[]neededFault{random, random}, "kill", false},
+		{[]neededFault{random, random, random}, "kill and kill", true},
+	} {
+		cause := RunCause{faults: c.faults}
+		if got := cause.Fits(c.needs); got != c.want {
+			t.Errorf("an entry for %q covers %q: got %v", c.needs, cause.Needs(), got)
+		}
+	}
+}
