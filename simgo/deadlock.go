@@ -232,7 +232,7 @@ func withStacks(kind, text string, leftOut int, list []*Goroutine) kernel.Failur
 		f.Message += fmt.Sprintf("\nand %d more", leftOut)
 	}
 	for _, g := range list {
-		wait := kernel.Wait{Heading: g.who() + ", " + g.Reason, Stack: g.info.frames(), HoldsLock: len(g.Holds) > 0}
+		wait := kernel.Wait{Heading: g.who() + ", " + g.shownReason(), Stack: g.info.frames(), HoldsLock: len(g.Holds) > 0}
 		if wait.HoldsLock {
 			wait.Heading += HoldsLock
 		}

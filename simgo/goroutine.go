@@ -191,8 +191,20 @@ func (g *Goroutine) blocked() string {
 	if g.at != "" {
 		return g.at
 	}
-	function, _, _ := strings.Cut(g.Stack, "\n")
-	return function
+	for _, f := range g.info.frames() {
+		if !g.usesDescriptor() || inLibrary(f.File) && !strings.HasPrefix(f.Function, "internal/") {
+			return f.Function
+		}
+	}
+	return ""
+}
+
+// shownReason returns the reason for which the goroutine would wait on a real machine.
+func (g *Goroutine) shownReason() string {
+	if g.usesDescriptor() && g.info.inSimulator {
+		return "IO wait"
+	}
+	return g.Reason
 }
 
 // waitsIn returns the innermost function of the stack outside of package sync.

@@ -344,7 +344,7 @@ func describeWaits(kind, headline string, list []*Goroutine) kernel.Failure {
 	list = slices.DeleteFunc(list, (*Goroutine).waitsForTest)
 	shown := distinct(list)
 	for _, g := range shown {
-		fmt.Fprintf(&b, "\n%s has waited at %s since %v (%s)", g.who(), g.blocked(), g.since(), g.Reason)
+		fmt.Fprintf(&b, "\n%s has waited at %s since %v (%s)", g.who(), g.blocked(), g.since(), g.shownReason())
 		if kind == KindLeak && g.readsResponse() {
 			b.WriteString("\n" + g.unclosedBody())
 		}

@@ -10,7 +10,7 @@ import (
 
 func TestHabitsOfPublicTests(t *testing.T) {
 	dir := quickModule(t, "habits")
-	result, out := run(t, dir, "-skip=TestBlocksOn")
+	result, out := run(t, dir, "-skip=TestBlocksOn|TestReport")
 	for _, o := range result.Outcomes {
 		fails, isBug := strings.HasSuffix(o.Test, "LogsLate"), o.Test == "TestCodeLogsLate"
 		hasBug := slices.ContainsFunc(o.Findings, protocol.Finding.IsLikelyBug)
@@ -22,5 +22,14 @@ func TestHabitsOfPublicTests(t *testing.T) {
 	_, tails := run(t, dir, "-run=TestBlocksOnTails", "--seeds=40")
 	if !strings.Contains(heads+tails, "only with certain random numbers") {
 		t.Errorf("no deadlock says what it needs:\n%s\n%s", heads, tails)
+	}
+}
+
+func TestReportsAreInTheUsersTerms(t *testing.T) {
+	_, out := run(t, quickModule(t, "habits"), "-run=TestReport", "--simulated-only")
+	for _, want := range []string{"the sum is wrong", "has waited at net.(*netFD).accept", "IO wait: habits_test.go:"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the output lacks %q:\n%s", want, out)
+		}
 	}
 }

@@ -67,7 +67,10 @@ func underTest(stack string) (frames []runtime.Frame) {
 // one line with the places in the code under test. Other messages have no stacks.
 func SplitWaits(f *kernel.Failure) (text string, waits []string) {
 	text = f.Message
-	for _, w := range waitsOf(f) {
+	if f.Facts == nil {
+		return text, nil
+	}
+	for _, w := range f.Facts.Waits {
 		var places []string
 		for _, frame := range w.Stack {
 			if simgo.UnderTest(frame) {

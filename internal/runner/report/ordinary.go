@@ -26,7 +26,7 @@ func (rep *Reporter) OrdinaryFailureText(j Job, x *run.Result, f *kernel.Failure
 		shown = small.Run.Failure
 	}
 	message, waits := failure.SplitWaits(shown)
-	writeClass(&b, shown, message, v)
+	writeClass(&b, shown, failure.WithoutColors(message), v)
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
 	}

@@ -89,7 +89,7 @@ func headline(f *kernel.Failure) string {
 		}
 		places = append(places, fmt.Sprintf("%s:%d", filepath.Base(p.File), p.Line))
 	}
-	first, _, _ := strings.Cut(f.Message, "\n")
+	first, _, _ := strings.Cut(failure.WithoutColors(f.Message), "\n")
 	if first == failure.NoMessage {
 		first = cmp.Or(failure.Unlogged(f.Facts), first)
 	}

@@ -3,7 +3,9 @@ package habits
 import (
 	"math/rand/v2"
 	"net"
+	"net/http/httptest"
 	"testing"
+	"time"
 )
 
 func TestReadsWithOneCall(t *testing.T) {
@@ -37,3 +39,16 @@ func blockOn(side int) {
 		<-make(chan int)
 	}
 }
+
+func TestReportInColor(t *testing.T) { t.Error("\x1b[1;33mthe sum\x1b[0m is wrong") }
+
+func TestReportOfAHang(t *testing.T) {
+	go func() {
+		for range time.Tick(time.Second) {
+		}
+	}()
+	conn, _ := net.Dial("tcp", httptest.NewServer(nil).Listener.Addr().String())
+	awaitGreeting(conn)
+}
+
+func awaitGreeting(conn net.Conn) { conn.Read(make([]byte, 1)) }
