@@ -96,12 +96,12 @@ func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome)
 }
 
 // tellsMore reports whether a failure stands for its cause better than another. It must show why the cause is a likely
-// bug, and should be shrunk.
+// bug, and should be shrunk. A leak says less than other failures.
 func tellsMore(f, other protocol.Finding) bool {
 	if f.IsLikelyBug() != other.IsLikelyBug() {
 		return f.IsLikelyBug()
 	}
-	return f.SameAs == "" && other.SameAs != ""
+	return f.SameAs == "" && (other.SameAs != "" || other.Class == protocol.Leak && f.Class != protocol.Leak)
 }
 
 // writeCauses lists sorted causes. If the output of go test has the reports of likely bugs among other reports, it

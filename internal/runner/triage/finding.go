@@ -93,6 +93,10 @@ func headline(f *kernel.Failure) string {
 	if first == failure.NoMessage {
 		first = cmp.Or(failure.Unlogged(f.Facts), first)
 	}
+	if f.Facts != nil && strings.HasSuffix(first, "unexpected error:") { // testify quotes it in the next line
+		quoted, _, _ := strings.Cut(f.Facts.Reason, "\n")
+		first = strings.TrimSpace(first + " " + quoted)
+	}
 	first = human.Shorten(first, 2*mostQuoted)
 	switch {
 	case len(places) == 0:
