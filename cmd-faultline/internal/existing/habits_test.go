@@ -10,7 +10,7 @@ import (
 
 func TestHabitsOfPublicTests(t *testing.T) {
 	dir := quickModule(t, "habits")
-	result, out := run(t, dir, "-skip=TestBlocksOn|TestReport")
+	result, out := run(t, dir, "-run=TestReads|LogsLate")
 	for _, o := range result.Outcomes {
 		fails, isBug := strings.HasSuffix(o.Test, "LogsLate"), o.Test == "TestCodeLogsLate"
 		hasBug := slices.ContainsFunc(o.Findings, protocol.Finding.IsLikelyBug)
@@ -31,5 +31,12 @@ func TestReportsAreInTheUsersTerms(t *testing.T) {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q:\n%s", want, out)
 		}
+	}
+}
+
+func TestSelectAfterAStallIsARace(t *testing.T) {
+	result, out := run(t, quickModule(t, "habits"), "-run=TestSelectAfterIO", "--budget=1s")
+	if got := classes(result)["TestSelectAfterIO"]; got != string(protocol.Order) {
+		t.Errorf("got %q\n%s", got, out)
 	}
 }

@@ -44,9 +44,29 @@ func classifyStalls(try Try, x *run.Result, f *kernel.Failure, short *fault.Sche
 	return race
 }
 
+// mostRedraws limits the replays that look for the choices which stopped clocks have renamed.
+const mostRedraws = 12
+
+// failsWithStoppedClocks reports whether a failure remains if no time passes during its stalls. The name of a select's
+// choice depends on the clock, so such a replay can lose that choice. The rest of the run is drawn at random then.
 func failsWithStoppedClocks(try Try, s *fault.Schedule) bool {
-	x := try(run.Config{Seed: s.Seed, Replay: s, Silent: true, StopClocks: true})
-	return x.System != nil && x.Failure != nil
+	c := run.Config{Seed: s.Seed, Replay: s, Silent: true, StopClocks: true}
+	x := try(c)
+	if x.System == nil || x.Failure != nil {
+		return x.System != nil
+	}
+	lost := slices.DeleteFunc(x.System.Sim.UnmetChoices(), func(c kernel.Choice) bool { return !ofScheduler(c) || simgo.IsStall(c) })
+	if len(lost) == 0 {
+		return false
+	}
+	first := slices.MinFunc(lost, func(a, b kernel.Choice) int { return cmp.Compare(a.Time, b.Time) })
+	for salt := range uint64(mostRedraws) {
+		c.Reseed = kernel.Redraw{At: first.Time, Salt: salt + 1}
+		if x := try(c); x.System == nil || x.Failure != nil {
+			return x.System != nil
+		}
+	}
+	return false
 }
 
 // decisiveTimer returns the last timer that is not the code's own, or else the last timer of the code. The

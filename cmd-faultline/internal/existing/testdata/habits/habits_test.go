@@ -52,3 +52,22 @@ func TestReportOfAHang(t *testing.T) {
 }
 
 func awaitGreeting(conn net.Conn) { conn.Read(make([]byte, 1)) }
+
+// The select has a choice only after a stall that outlasts many dials.
+func TestSelectAfterIO(t *testing.T) {
+	l, _ := net.Listen("tcp", "127.0.0.1:0")
+	ready, closed := make(chan int), make(chan int)
+	close(ready)
+	go func() {
+		for range 24 {
+			net.Dial("tcp", l.Addr().String())
+		}
+		close(closed)
+	}()
+	select {
+	case <-closed:
+		t.Error("the result is dropped")
+	case <-ready:
+	}
+	<-closed
+}
