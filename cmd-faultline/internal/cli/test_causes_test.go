@@ -15,15 +15,15 @@ func TestSummaryPutsBugsFirst(t *testing.T) {
 		}},
 		{Package: "p", Test: "TestB", Findings: []protocol.Finding{
 			{Class: protocol.Timing, Cause: "second check", Timer: "clock.go:9"},
-			{Class: protocol.Leak, Cause: "sender", Headline: "a sender stays", Text: "faultline: leak: its story\n", Pacer: "mock"},
-			{Class: protocol.Order, Cause: "count", Headline: "a count is wrong", Pacer: "mock"},
+			{Class: protocol.Leak, Cause: "sender", Headline: "a sender stays", Pacer: "mock"},
+			{Class: protocol.Order, Cause: "count", Headline: "a count is wrong", Text: "faultline: order of goroutines: its story\n", Pacer: "mock"},
 		}},
 	}
 	const want = `faultline: 5 failures with 3 causes:
 likely bugs:
-  leak: a sender stays
+  order of goroutines: a count is wrong
       in p TestB
-      also as order of goroutines: a count is wrong
+      also as leak: a sender stays
       it is a race inside mock, which sleeps for the test
       its story
 
