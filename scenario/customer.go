@@ -28,14 +28,17 @@ type customer struct {
 	parts  *world.World
 	client *faultline.Client
 
-	values     values
-	signIns    []signIn
-	hasHitJob  bool // a fault has struck during the background work of a step
-	isDone     bool
-	broken     promise    // empty unless a step or a pair has failed the run
-	wrongField string     // after a race
-	work       sharedWork // of the references that it has used
-	lacks      *demand    // a reference that does not exist yet; the run has stopped for it
+	values    values
+	signIns   []signIn
+	hasHitJob bool // a fault has struck during the background work of a step
+	isDone    bool
+	work      sharedWork // of the references that it has used
+	lacks     *demand    // a reference that does not exist yet; the run has stopped for it
+
+	// These fields are set if a step or a pair has failed the run.
+	blamed     string
+	broken     promise
+	wrongField string // after a race
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -89,14 +92,15 @@ func (p promise) of(name string) string { return name + " " + string(p) }
 
 // blame fails the run because a step or a pair with this name has broken a promise.
 func (c *customer) blame(name string, broken promise, message string) {
-	c.broken = broken
+	c.blamed, c.broken = name, broken
 	c.fail(broken.of(name), message)
 }
 
-// result returns what the search needs to know of the run. at may be nil.
+// result returns what the search needs to know of the run. at may be nil. A fault can also undo an earlier step, which
+// says nothing of the code that the fault has struck.
 func (c *customer) result(at *run.AtSites) run.Scenario {
 	blame := run.Blame{Field: c.wrongField}
-	if c.broken != "" && at != nil && at.Suspect != "" {
+	if at != nil && at.Suspect != "" && at.Step == c.blamed {
 		blame.Suspect = c.broken.of(at.Suspect)
 	}
 	return run.Scenario{SharedWork: c.work, Blame: blame}

@@ -134,7 +134,7 @@ func (r *runner) judgeOvertaking(c run.Config, name string) *run.Result {
 	if len(p.overtakings) > 0 {
 		named = p.overtakings[min(n, len(p.overtakings)-1)] // a fix can remove places
 	}
-	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Suspect: named.suspect}
+	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: p.name, Suspect: named.suspect}
 	x := r.judge(c)
 	if n == 0 && x.Scenario.SharedWork != nil {
 		maps.Copy(x.Scenario.SharedWork, p.work)

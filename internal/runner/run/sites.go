@@ -18,9 +18,11 @@ const (
 
 // AtSites makes a run a part of the search of call sites. Such a run draws no faults, and surveys its calls.
 type AtSites struct {
-	Phase   Phase
-	Faults  []fault.Fault // each comes from the survey of the run with the faults before it
-	Suspect string        `json:"-"` // see fault.Trial; empty unless the search has listed the run, with one fault
+	Phase  Phase
+	Faults []fault.Fault // each comes from the survey of the run with the faults before it
+
+	// These fields come from the fault.Trial of a run with one fault. A replay lacks them.
+	Step, Suspect string `json:"-"`
 }
 
 // With returns the run that has one more fault.

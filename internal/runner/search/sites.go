@@ -161,7 +161,7 @@ func (s *sites) list(earlier siteRun, trials []fault.Trial) (runs []siteRun) {
 		entry := s.coverage.List(trial, phase, earlier.trial.Name)
 		at := earlier.at.With(trial.Fault)
 		if len(at.Faults) == 1 {
-			at.Suspect = trial.Suspect
+			at.Step, at.Suspect = trial.Step, trial.Suspect
 		}
 		runs = append(runs, siteRun{trial: trial, at: at, entry: entry})
 	}
