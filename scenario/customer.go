@@ -38,7 +38,7 @@ type customer struct {
 	// These fields are set if a step or a pair has failed the run.
 	blamed     string
 	broken     promise
-	wrongField string // after a race
+	wrongField string // may be empty
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -93,13 +93,26 @@ func (p promise) of(name string) string { return name + " " + string(p) }
 // blame fails the run because a step or a pair with this name has broken a promise.
 func (c *customer) blame(name string, broken promise, message string) {
 	c.blamed, c.broken = name, broken
+	clear(c.work) // confirming a finding is no part of the budget, so that a bug does not shorten the search for others
 	c.fail(broken.of(name), message)
+}
+
+// noteWrongField notes the first field in which a state differs from the end of a course.
+func (c *customer) noteWrongField(got *state.State, end course) {
+	if wrong := c.diff(got, end, true); len(wrong) > 0 {
+		c.wrongField = wrong[0].Field.String()
+	}
 }
 
 // result returns what the search needs to know of the run. at may be nil. A fault can also undo an earlier step, which
 // says nothing of the code that the fault has struck.
 func (c *customer) result(at *run.AtSites) run.Scenario {
-	blame := run.Blame{Field: c.wrongField}
+	var blame run.Blame
+	if c.broken == areSerial {
+		blame.Field = c.wrongField
+	} else if c.wrongField != "" {
+		blame.Effect = c.blamed + "\n" + c.wrongField
+	}
 	if at != nil && at.Suspect != "" && at.Step == c.blamed {
 		blame.Suspect = c.broken.of(at.Suspect)
 	}

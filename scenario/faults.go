@@ -140,6 +140,7 @@ func (c *customer) resolve(i int, refusal *answer) (end course, canGoOn bool) {
 		c.failHalfDone(d, first, "\nthe retry has succeeded, and then:"+listDifferences(c.diff(got, d.after, true)))
 	case repaired == none:
 		c.failUnlessKept(d, got)
+		c.noteWrongField(got, d.after)
 		c.blame(d.name, canBeRepeated, fmt.Sprintf("%s has failed, and its retry has succeeded with a wrong result\nit got %v%s",
 			d.name, refusal, c.compareWith(got, d.after, "a step that has succeeded at once"))+gapHint(c.diff(got, d.after, true)))
 	case found == none:
@@ -248,6 +249,7 @@ func (c *customer) afterFailedRetries(d *doubt, again *answer, got *state.State)
 // failHalfDone fails the run for the state that a step has left. retry says what has come of repeating the step.
 func (c *customer) failHalfDone(d *doubt, got *state.State, retry string) {
 	c.failUnlessKept(d, got)
+	c.noteWrongField(got, d.after)
 	c.blame(d.name, isWhole, fmt.Sprintf("%s has failed half done, and a retry does not repair that\nit got %v%s%s",
 		d.name, d.refusal, c.compareWith(got, d.after, "a step that has happened"),
 		c.compareWith(got, d.before, "a step that has not happened"))+retry)
@@ -306,6 +308,7 @@ func (c *customer) failKept(got *state.State, end course, restarted bool) {
 	switch {
 	case blamed != none:
 		name := c.steps[blamed].name
+		c.wrongField = field.String()
 		c.blame(name, isKept, fmt.Sprintf("%s has happened, but %v is wrong%s", name, field, details))
 	case wrong[0].IsOutage():
 		c.fail(recoversCheck, fmt.Sprintf("%s still fails %v after the faults%s", field.Read, c.model.patience(), details))

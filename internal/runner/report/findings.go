@@ -70,6 +70,14 @@ func (s *Summary) Found(f *kernel.Failure, cause Cause, subtest string) (first s
 
 func (f *finding) hasSuspect(suspect string) bool { return slices.Contains(f.suspects, suspect) }
 
+func (f *finding) sharesSuspect(other *finding) bool {
+	return slices.ContainsFunc(f.suspects, other.hasSuspect)
+}
+
+func (f *finding) sharesEffect(other *finding) bool {
+	return f.cause.Effect != "" && f.cause.Effect == other.cause.Effect
+}
+
 // Knows reports whether [Summary.Found] has counted a failure with that cause.
 func (s *Summary) Knows(f *kernel.Failure, cause Cause) bool { return s.findingOf(f, cause) != nil }
 
@@ -93,11 +101,13 @@ func (s *Summary) FirstWithSuspect(suspect string) string {
 	return ""
 }
 
-// groups sorts the findings by their causes. Each shares a suspect with the first of its group, so a failure with
+// groups sorts the findings by their causes. Only the suspects of a group's first finding count, so a failure with
 // two causes does not join their groups.
 func (s *Summary) groups() (groups [][]*finding) {
 	for _, f := range s.findings {
-		i := slices.IndexFunc(groups, func(group []*finding) bool { return slices.ContainsFunc(f.suspects, group[0].hasSuspect) })
+		i := slices.IndexFunc(groups, func(group []*finding) bool {
+			return f.sharesSuspect(group[0]) || slices.ContainsFunc(group, f.sharesEffect)
+		})
 		if i < 0 {
 			i, groups = len(groups), append(groups, nil)
 		}
@@ -124,10 +134,14 @@ func (s *Summary) publishFindings(t *testing.T) {
 func (s *Summary) writeFindings(b *strings.Builder) {
 	if s.Scenario != nil {
 		for i, group := range s.groups() {
-			label := fmt.Sprint("finding ", i+1)
 			for _, f := range group {
+				label := "  also in that field"
+				if f == group[0] {
+					label = fmt.Sprint("finding ", i+1)
+				} else if f.sharesSuspect(group[0]) {
+					label = "  also from that call"
+				}
 				fmt.Fprintf(b, "\n\t%s, in %s: %s (first: %s)", label, human.Plural(f.runs, "run"), f.message, f.first)
-				label = "  also from that call"
 			}
 		}
 		return

@@ -16,6 +16,8 @@ type Scenario struct {
 type Blame struct {
 	// Field is wrong after a race. It tells apart the failures of one pair.
 	Field string
+	// Effect stands for a step and a field in which a fault has spoiled its effect. It may be empty.
+	Effect string
 	// Suspect stands for the broken promise, the fault, and the code that the fault has struck. Failures with the same
 	// suspect count as one finding. It may be empty.
 	Suspect string
