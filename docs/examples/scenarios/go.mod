@@ -3,13 +3,13 @@ module github.com/hmdsefi/faultline/docs/examples/scenarios
 go 1.26.0
 
 require (
+	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
 	github.com/hmdsefi/faultline/scenario v0.1.0
 )
 
 require (
 	github.com/hmdsefi/faultline/artifact v0.1.0 // indirect
-	github.com/hmdsefi/faultline/fault v0.1.0 // indirect
 	github.com/hmdsefi/faultline/history v0.1.0 // indirect
 	github.com/hmdsefi/faultline/human v0.1.0 // indirect
 	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
