@@ -27,7 +27,7 @@ func TestHabitsOfPublicTests(t *testing.T) {
 
 func TestReportsAreInTheUsersTerms(t *testing.T) {
 	_, out := run(t, quickModule(t, "habits"), "-run=TestReport", "--simulated-only")
-	for _, want := range []string{"the sum is wrong", "has waited at net.(*netFD).accept", "IO wait: habits_test.go:"} {
+	for _, want := range []string{"the sum is wrong", "has waited at net.(*netFD).accept", "IO wait: habits_test.go:", "due at the same time: at habits_test.go:"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the output lacks %q:\n%s", want, out)
 		}

@@ -78,12 +78,12 @@ func writeClass(b *strings.Builder, f *kernel.Failure, message string, v triage.
 	}
 }
 
-// writeAdvice says what to do about a failure that is likely no bug, or which chance it needs.
+// writeAdvice says what to do about a failure that is likely no bug, or what else it needs.
 // It names no setting that could hide a race.
 func writeAdvice(b *strings.Builder, v triage.Verdict) {
 	switch {
-	case v.Chance != "":
-		b.WriteString(v.Chance + "\n")
+	case v.Note != "":
+		b.WriteString(v.Note + "\n")
 	case v.Class == protocol.Timing && v.Timer != "":
 		fmt.Fprintf(b, "\nmeanwhile the timer from %s fires. A busy machine can do that too, so wait for the event instead of a time\n", v.Timer)
 	case v.Class == protocol.Timing:

@@ -59,6 +59,26 @@ func WhichChance(try Try, x *run.Result, f *kernel.Failure) string {
 	return onlyWith + strings.Join(causes, " or ")
 }
 
+// noteOnTies names the simultaneous timers of a run that picks among goroutines after time has passed. Such a pick has no
+// line of its own. The result is empty for other runs.
+func noteOnTies(try Try, system *run.System) string {
+	isLaterPick := func(c kernel.Choice) bool {
+		return choice.OfScheduler(c) && c.Time > 0 && system.Words.ProgramOrigin(c).At == ""
+	}
+	if !slices.ContainsFunc(system.Schedule().Choices, isLaterPick) {
+		return ""
+	}
+	return describeTies(try, system.Schedule())
+}
+
+func describeTies(try Try, s *fault.Schedule) string {
+	_, ties := drawnBy(try, s)
+	if len(ties) == 0 {
+		return ""
+	}
+	return "in this run, timers are due at the same time: at " + strings.Join(ties, "; at ")
+}
+
 // drawnBy names the random things that the code under test uses in a schedule, and the lines of its simultaneous timers.
 func drawnBy(try Try, s *fault.Schedule) (names, ties []string) {
 	var seen simgo.Alternatives

@@ -30,8 +30,8 @@ type Verdict struct {
 	Why   string        // a sentence; empty if the kind of the failure decides its class
 	Delay time.Duration // for how long the failure needs goroutines to be held up
 	Timer string        // where the timer was set that overtakes them; may be empty
-	// Chance is a sentence that says what a rare deadlock or leak needs, if it needs no order of goroutines.
-	Chance string
+	// Note is a sentence about what the decisions of the run do not show, such as the chance behind a deadlock.
+	Note string
 
 	frequency frequency      // of a failure whose class does not say how often it occurs
 	switches  string         // see protocol.Finding.Switches
@@ -97,6 +97,7 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		return Verdict{
 			Class:    protocol.Order,
 			Why:      "the test fails only if goroutines run in a certain order",
+			Note:     noteOnTies(try, x.System),
 			switches: switchesOf(x.System),
 			pacer:    pacerOf(x.System),
 		}
@@ -113,7 +114,7 @@ func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
 			v.Delay = timing(delaysOf(x.System, short)).Delay
 		}
 		if !slices.ContainsFunc(x.System.Schedule().Choices, ofScheduler) {
-			v.Chance = WhichChance(try, x, f)
+			v.Note = WhichChance(try, x, f)
 		}
 	}
 	if places := failure.Places(f); v.Class == protocol.Leak && v.frequency != always && len(places) > 0 {
@@ -201,7 +202,11 @@ func classifyDefault(try Try, f *kernel.Failure) Verdict {
 	if passing.System != nil && passing.System.Statements != nil && passing.System.Statements.Varied {
 		why = "the test fails if its statements and goroutines run in the default order, and passes in another order"
 	}
-	return Verdict{Class: protocol.Order, Why: why, frequency: byDefault}
+	v := Verdict{Class: protocol.Order, Why: why, frequency: byDefault}
+	if passing.System != nil {
+		v.Note = describeTies(try, &fault.Schedule{})
+	}
+	return v
 }
 
 func replay(try Try, s *fault.Schedule) *run.Result {

@@ -71,3 +71,13 @@ func TestSelectAfterIO(t *testing.T) {
 	}
 	<-closed
 }
+
+func TestReportOfATie(t *testing.T) {
+	fired := make(chan int, 3)
+	time.AfterFunc(time.Second, func() { fired <- 1 })
+	time.AfterFunc(time.Second, func() { fired <- 2 })
+	time.AfterFunc(time.Second, func() { fired <- 3 })
+	if <-fired == 2 && <-fired == 1 {
+		t.Error("the timers are out of order")
+	}
+}
