@@ -50,8 +50,29 @@ func TestMemoizedKeys(t *testing.T) {
 	if other, _ := textOfRun(t, 2, twoKeys); other[:64] == first[:64] {
 		t.Error("two seeds have the same key")
 	}
-	if w.rt.KeyWork() == 0 && raceFlags() == nil {
+	if w.rt.KeyWork() == 0 {
 		t.Error("the keys count as no work")
+	}
+}
+
+// The search for a prime reads random blocks of the prime's size. So a memo that skipped a random number, and with it
+// changed the meaning of a seed, would take the prime from the middle of a block.
+func TestMemoizedKeyKeepsRandomNumbers(t *testing.T) {
+	const block = 64
+	stream, _ := textOfRun(t, 3, func() string {
+		random := make([]byte, 1<<20)
+		_, _ = rand.Read(random)
+		return string(random)
+	})
+	prime, _ := textOfRun(t, 3, func() string {
+		key, err := rsa.GenerateKey(rand.Reader, 2*8*block)
+		if err != nil {
+			panic(err)
+		}
+		return string(key.Primes[1].Bytes())
+	})
+	if at := strings.Index(stream, prime[1:block-1]) - 1; at%block != 0 { // the search sets bits at both ends
+		t.Errorf("the prime is at byte %d of the random numbers, want a multiple of %d", at, block)
 	}
 }
 

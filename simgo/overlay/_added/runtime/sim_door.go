@@ -84,6 +84,7 @@ func simRun(o *simRunOptions, f func()) {
 	startingStackSize = max(startingStackSize, simStackSize)
 	simFindLibrary()
 	getg().sim.options = o
+	simBeginMemos()
 	simBeginGC()
 	simVars.begin()
 	synctestRun(f)

@@ -10,31 +10,64 @@ import _ "unsafe" // for linkname
 
 // simMemos has the results by their keys. Each function has its own type of key. Only the goroutine that has the turn
 // uses the map.
-var simMemos map[any]any
+var simMemos map[any]*simMemo
 
-// simMostMemos limits the memory of the results. Random seeds add many results that no other run needs.
+// simMemo is a result, and the number of the last run that has used it.
+type simMemo struct {
+	result any
+	run    uint64
+}
+
+// simMemoRun is the number of the current run, and how many results that run has used.
+var simMemoRun struct {
+	number uint64
+	used   int
+}
+
+// simMostMemos limits the results that one run uses, and the results that are kept for the next run.
 const simMostMemos = 4096
+
+// simBeginMemos is called before each run. It always keeps the results of the previous run. So a run that is repeated
+// allocates equally much in every process, and a search can take that amount for the cost of a run.
+func simBeginMemos() {
+	if len(simMemos) > simMostMemos {
+		for key, memo := range simMemos {
+			if memo.run != simMemoRun.number {
+				delete(simMemos, key)
+			}
+		}
+	}
+	simMemoRun.number++
+	simMemoRun.used = 0
+}
 
 // simMemoize returns the result of compute for a key, which must hold no pointer.
 //
 //go:linkname simMemoize
 func simMemoize(key any, compute func() any) any {
-	if result, ok := simMemos[key]; ok {
-		return result
+	if simMemoRun.used >= simMostMemos {
+		return compute()
 	}
-	b := &getg().bubble.sim
-	numbered := b.objects
-	result := compute()
-	if b.objects != numbered { // it has hashed a pointer, and that changes the order of later maps
-		return result
+	memo := simMemos[key]
+	if memo == nil {
+		b := &getg().bubble.sim
+		numbered := b.objects
+		memo = &simMemo{result: compute()}
+		if b.objects != numbered { // it has hashed a pointer, and that changes the order of later maps
+			return memo.result
+		}
+		mp := acquirem() // the watchdog must not stop this goroutine in the middle of a write
+		if simMemos == nil {
+			simMemos = map[any]*simMemo{}
+		}
+		simMemos[key] = memo
+		releasem(mp)
 	}
-	mp := acquirem() // the watchdog must not stop this goroutine in the middle of a write
-	if simMemos == nil || len(simMemos) == simMostMemos {
-		simMemos = map[any]any{}
+	if memo.run != simMemoRun.number {
+		memo.run = simMemoRun.number
+		simMemoRun.used++
 	}
-	simMemos[key] = result
-	releasem(mp)
-	return result
+	return memo.result
 }
 
 // simMemoizes reports whether the calling goroutine may call simMemoize. The race detector would take a shared result
@@ -59,10 +92,13 @@ type simPrime struct {
 //
 //go:linkname simRandomPrime
 func simRandomPrime(bits int, search func() []byte) []byte {
+	gp := getg()
+	if simulated() {
+		gp.bubble.sim.primeCost += simCostOfPrime(bits)
+	}
 	if !simMemoizes() {
 		return search()
 	}
-	gp := getg()
 	b, drawn := &gp.bubble.sim, &gp.sim.counts[simDrawsOfProgram]
 	key := simPrimeKey{bits, b.seed, gp.sim.id, simCount(gp, simDrawsOfProgram)}
 	*drawn-- // that was only a look at the next number
@@ -75,7 +111,6 @@ func simRandomPrime(bits int, search func() []byte) []byte {
 	}).(simPrime)
 	*drawn = prime.drawn
 	simNoteValue(simDrewNumbers)
-	b.primeCost += simCostOfPrime(bits)
 	return []byte(prime.value)
 }
 
