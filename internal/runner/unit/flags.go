@@ -53,17 +53,17 @@ func defineFlags(list []testingFlag) {
 		}
 		switch f.ofType.(type) {
 		case bool:
-			*flag.Bool(f.name, false, f.usage) = f.value == "true"
+			flag.Bool(f.name, false, f.usage)
 		case int:
-			*flag.Int(f.name, 0, f.usage), _ = strconv.Atoi(f.value) // a flag accepts its own value
+			flag.Int(f.name, 0, f.usage)
 		case uint:
-			n, _ := strconv.Atoi(f.value)
-			*flag.Uint(f.name, 0, f.usage) = uint(n)
+			flag.Uint(f.name, 0, f.usage)
 		case time.Duration:
-			*flag.Duration(f.name, 0, f.usage), _ = time.ParseDuration(f.value)
+			flag.Duration(f.name, 0, f.usage)
 		default:
-			*flag.String(f.name, "", f.usage) = f.value
+			flag.String(f.name, "", f.usage)
 		}
+		_ = flag.Lookup(f.name).Value.Set(f.value) // a flag accepts its own value
 	}
 }
 
