@@ -3,8 +3,8 @@
 package gofs
 
 import (
-	"os"
 	"cmp"
+	"os"
 	"syscall"
 
 	"github.com/hmdsefi/faultline/kernel"
