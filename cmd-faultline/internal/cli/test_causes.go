@@ -141,7 +141,7 @@ func (c *cause) write(w io.Writer) {
 		c.writeOtherEffects(w)
 	}
 	if c.Pacer != "" {
-		writeLine(w, "      it is a race inside %s, which sleeps for the test", c.Pacer)
+		writeLine(w, "      goroutines switch or wait inside %s, which sleeps for the test; its callers can be at fault too", c.Pacer)
 	}
 	if c.Timer != "" {
 		writeLine(w, "      the timer from %s fires first", c.Timer)

@@ -24,7 +24,7 @@ likely bugs:
   order of goroutines: a count is wrong
       in p TestB
       also as leak: a sender stays
-      it is a race inside mock, which sleeps for the test
+      goroutines switch or wait inside mock, which sleeps for the test; its callers can be at fault too
       its story
 
 fragile tests, which a busy machine can fail (--timing=warn makes them warnings):

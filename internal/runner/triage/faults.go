@@ -24,9 +24,9 @@ type RunCause struct {
 // neededFault is a fault without which a failure does not occur.
 type neededFault struct {
 	fault.Fault
-	// places has its call site, or else the activities in which it causes the failure, earliest first. It is empty for
-	// a fault that hits no node in particular.
-	places []string
+	// place is its call site, or else the activity from which on it causes the failure. It is empty for a fault that
+	// hits no node in particular.
+	place string
 }
 
 const (
@@ -62,7 +62,7 @@ func FindRunCause(try Try, test string, x *run.Result) RunCause {
 	}
 	c := RunCause{failure: s.failure}
 	for _, f := range s.schedule.Faults {
-		c.faults = append(c.faults, neededFault{Fault: f, places: s.placesOf(f)})
+		c.faults = append(c.faults, neededFault{Fault: f, place: s.findPlace(f)})
 	}
 	slices.SortFunc(c.faults, func(a, b neededFault) int { return cmp.Compare(a.label(), b.label()) })
 	return c
@@ -89,28 +89,26 @@ func (s *causeSearch) remove(faults []fault.Fault) {
 }
 
 // mostMoves limits the replays that look for the place of one crash.
-const mostMoves = 4
+const mostMoves = 12
 
-// placesOf returns the places of a needed fault. The activity before a random crash may be unrelated, such as a heartbeat.
+// findPlace returns the place of a needed fault. The activity before a random crash may be unrelated, such as a heartbeat.
 // So the crash is moved before one activity after another, for as long as the failure remains.
-func (s *causeSearch) placesOf(f fault.Fault) []string {
+func (s *causeSearch) findPlace(f fault.Fault) string {
 	switch {
 	case hasSite(f):
-		return []string{unstable.ReplaceAllString(lineOfSite.ReplaceAllString(f.When.Site, ""), "")}
+		return unstable.ReplaceAllString(lineOfSite.ReplaceAllString(f.When.Site, ""), "")
 	case len(f.Nodes) == 0:
-		return nil
+		return ""
 	}
 	activity := s.injector.Interrupted(f.ID)
-	places := []string{placeOf(activity)}
-	for isCrash(f.Kind) && activity.Since > 0 && len(places) <= mostMoves {
+	for moves := 0; isCrash(f.Kind) && activity.Since > 0 && moves < mostMoves; moves++ {
 		injector := s.failingRun(movedBefore(s.schedule, f.ID, activity))
 		if injector == nil {
 			break
 		}
 		activity = injector.Interrupted(f.ID)
-		places = slices.Insert(places, 0, placeOf(activity))
 	}
-	return places
+	return placeOf(activity)
 }
 
 func hasSite(f fault.Fault) bool { return f.When.Site != "" && f.When.Site != "*" }
@@ -171,10 +169,10 @@ func (f neededFault) strike() string {
 }
 
 func (f neededFault) label() string {
-	if len(f.places) == 0 {
+	if f.place == "" {
 		return f.strike()
 	}
-	return f.strike() + inPlace + f.places[0]
+	return f.strike() + inPlace + f.place
 }
 
 // fits reports whether a recorded label stands for the fault. People may cut the place or the nodes off a label. A
@@ -184,9 +182,7 @@ func (f neededFault) fits(label string) bool {
 	if !ok {
 		return label == f.strike() || label == string(f.Kind)
 	}
-	return slices.ContainsFunc(f.places, func(place string) bool {
-		return place == recorded || !hasSite(f.Fault) && strings.HasPrefix(place, recorded+" < ")
-	})
+	return f.place == recorded || !hasSite(f.Fault) && strings.HasPrefix(f.place, recorded+" < ")
 }
 
 // RunFailure returns the start of the signatures that the causes of a failure have.

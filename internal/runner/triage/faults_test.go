@@ -7,9 +7,9 @@ import (
 )
 
 func TestWhatAnEntryOfRunCovers(t *testing.T) {
-	random := neededFault{Fault: fault.Fault{Kind: fault.Kill, Nodes: []string{"shop-2"}}, places: []string{"save < pay", "beat"}}
+	random := neededFault{Fault: fault.Fault{Kind: fault.Kill, Nodes: []string{"shop-2"}}, place: "save < pay"}
 	atSite := random
-	atSite.When.Site, atSite.places = "save < pay", []string{"save < pay"}
+	atSite.When.Site = "save < pay"
 	for _, c := range []struct {
 		faults []neededFault
 		needs  string
