@@ -62,6 +62,7 @@ func (w *World) AddLocalServers(servers []LocalServer) {
 		return
 	}
 	host := &local.Host{
+		IsLegacy: w.Programs.Revision() == 0,
 		Order:    local.NewOrder(w.Sim),
 		Outside:  w.Services.CallOutside,
 		Program:  w.Programs.Runtime.Fork,

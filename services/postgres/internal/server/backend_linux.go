@@ -57,6 +57,8 @@ type Turn struct {
 	_         [7]byte
 	Pauses    Pauses
 	Seed      uint64 // of its random numbers; only the first turn counts
+	Ticks     bool   // clock_timestamp() advances within a statement; likewise
+	_         [7]byte
 }
 
 // Pauses says where a backend ends its turn without a need to wait. It also does so before each commit.

@@ -53,7 +53,7 @@ enum {
 // Where a backend pauses, besides commits. backend_linux.go explains them.
 enum { BEFORE_QUERIES, AFTER_INNER_QUERIES, AFTER_QUERIES };
 
-static struct { int64_t wall, monotonic, signal, hold, pauses, seed; } turn;
+static struct { int64_t wall, monotonic, signal, hold, pauses, seed, ticks; } turn;
 static int gate = -1, client = -1;
 static bool simulated; // clocks and random bytes are not the machine's
 static bool signaled;  // other processes have got signals since the last barrier
@@ -303,10 +303,10 @@ static void attach(int socket) {
 	client_query = symbol("debug_query_string");
 	void (*register_callback)(void (*)(int, void *), void *) = symbol("RegisterXactCallback");
 	register_callback(on_transaction, NULL);
-	replace_clock_timestamp();
 	gate = socket;
 	yield(ATTACHED, own_pid, 0);
 	simulate(turn.seed);
+	if (turn.ticks) replace_clock_timestamp();
 }
 
 // Functions of libc
