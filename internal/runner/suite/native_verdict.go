@@ -87,13 +87,23 @@ func (n *node) takeNativeResult(t *nativeTest) {
 	result.NotSimulated = cmp.Or(result.NotSimulated, "it skips itself in the simulation, but not under go test")
 }
 
-// ownFindings returns what tests have found in simulations of their own.
+// ownFindings returns what sorted tests have found in simulations of their own. If they have found anything, it also
+// names the subtests that have failed apart from those simulations.
 func ownFindings(tests []*nativeTest) (headlines []string) {
+	var listed []string // names of tests
 	for _, t := range tests {
 		for _, a := range t.Attrs {
 			if a.Key == protocol.FindingAttr {
-				headlines = append(headlines, a.Value)
+				headlines, listed = append(headlines, a.Value), append(listed, t.Name)
 			}
+		}
+	}
+	for _, t := range tests {
+		isRelated := func(name string) bool {
+			return testpattern.Contains(name, t.Name) || testpattern.Contains(t.Name, name)
+		}
+		if len(listed) > 0 && t.Status == protocol.Failed && !slices.ContainsFunc(listed, isRelated) {
+			headlines, listed = append(headlines, t.Name+" fails"), append(listed, t.Name)
 		}
 	}
 	return headlines
