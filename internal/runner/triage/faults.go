@@ -5,6 +5,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -88,11 +89,7 @@ func (s *causeSearch) remove(faults []fault.Fault) {
 	}
 }
 
-// mostMoves limits the replays that look for the place of one crash.
-const mostMoves = 12
-
-// findPlace returns the place of a needed fault. The activity before a random crash may be unrelated, such as a heartbeat.
-// So the crash is moved before one activity after another, for as long as the failure remains.
+// findPlace returns the place of a needed fault.
 func (s *causeSearch) findPlace(f fault.Fault) string {
 	switch {
 	case hasSite(f):
@@ -101,14 +98,41 @@ func (s *causeSearch) findPlace(f fault.Fault) string {
 		return ""
 	}
 	activity := s.injector.Interrupted(f.ID)
-	for moves := 0; isCrash(f.Kind) && activity.Since > 0 && moves < mostMoves; moves++ {
-		injector := s.failingRun(movedBefore(s.schedule, f.ID, activity))
-		if injector == nil {
-			break
-		}
-		activity = injector.Interrupted(f.ID)
+	if isCrash(f.Kind) {
+		activity = firstHarmful(activity, func(at time.Duration) (fault.Activity, bool) {
+			injector := s.failingRun(movedTo(s.schedule, f.ID, at))
+			if injector == nil {
+				return fault.Activity{}, false
+			}
+			return injector.Interrupted(f.ID), true
+		})
 	}
 	return placeOf(activity)
+}
+
+// singleMoves is how many activities a crash passes one by one. A longer move could land in the window of another bug.
+const singleMoves = 12
+
+// firstHarmful returns the activity from which on a crash causes its failure. The activity that a random crash has
+// interrupted may be unrelated, such as a heartbeat. So the crash moves earlier, until one more activity would end the
+// failure. crashAt returns the activity that a crash interrupts at another time, and whether the failure remains.
+func firstHarmful(activity fault.Activity, crashAt func(time.Duration) (fault.Activity, bool)) fault.Activity {
+	var leap time.Duration
+	for moves := 1; activity.Since > 0; moves++ {
+		earlier, fails := crashAt(max(activity.Since-1-leap, 0))
+		switch {
+		case fails && earlier.Since < activity.Since:
+			if moves >= singleMoves {
+				leap = 2 * (activity.Since - earlier.Since)
+			}
+			activity = earlier
+		case leap > 0:
+			leap = 0
+		default:
+			return activity
+		}
+	}
+	return activity
 }
 
 func hasSite(f fault.Fault) bool { return f.When.Site != "" && f.When.Site != "*" }
@@ -136,11 +160,11 @@ func plain(name string) string {
 	return strings.ReplaceAll(join([]string{strings.Join(strings.Fields(name), " ")}), andFault, " & ")
 }
 
-// movedBefore returns a schedule in which a fault strikes just before an activity.
-func movedBefore(s *fault.Schedule, id string, a fault.Activity) *fault.Schedule {
+// movedTo returns a schedule in which a fault strikes at another time.
+func movedTo(s *fault.Schedule, id string, at time.Duration) *fault.Schedule {
 	moved := without(s, nil)
 	f := &moved.Faults[slices.IndexFunc(moved.Faults, func(f fault.Fault) bool { return f.ID == id })]
-	f.At, f.When, f.Amount = a.Since-1, fault.Trigger{}, 0
+	f.At, f.When, f.Amount = at, fault.Trigger{}, 0
 	f.Target, f.Aim = fault.Target{Nodes: f.Nodes}, ""
 	return moved
 }

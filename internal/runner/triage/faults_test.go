@@ -2,6 +2,7 @@ package triage
 
 import (
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 )
@@ -29,5 +30,17 @@ func TestWhatAnEntryOfRunCovers(t *testing.T) {
 		if got := cause.Fits(c.needs); got != c.want {
 			t.Errorf("an entry for %q covers %q: got %v", c.needs, cause.Needs(), got)
 		}
+	}
+}
+
+func TestCrashIsTracedPastManyHeartbeats(t *testing.T) {
+	const harm = 40 * time.Second
+	replays := 0
+	crashAt := func(at time.Duration) (fault.Activity, bool) { // an activity begins in each second
+		replays++
+		return fault.Activity{Since: at.Truncate(time.Second)}, at >= harm
+	}
+	if got := firstHarmful(fault.Activity{Since: 1000 * time.Second}, crashAt); got.Since != harm || replays > 60 {
+		t.Errorf("%d replays have led to the activity at %v, want a few dozen and %v", replays, got.Since, harm)
 	}
 }
