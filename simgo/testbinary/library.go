@@ -101,6 +101,11 @@ func (b *builder) cacheLibrary(dir string) (string, error) {
 		return "", err
 	}
 	shared := filepath.Join(b.cache, "library-"+hash)
+	if found, err := hashDir(shared); err == nil && found != hash { // stacks point there, so somebody may have edited it
+		if err := os.RemoveAll(shared); err != nil {
+			return "", err
+		}
+	}
 	if !touch(shared) {
 		made := filepath.Join(b.temp, "library")
 		if err := os.CopyFS(made, os.DirFS(dir)); err != nil {

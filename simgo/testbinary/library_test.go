@@ -79,3 +79,18 @@ func TestSharedCopyIsAsOldAsItsSource(t *testing.T) {
 		t.Errorf("the changed file is %q, want %s", name, own)
 	}
 }
+
+func TestEditedSharedCopyIsReplaced(t *testing.T) {
+	t.Setenv(CacheVariable, t.TempDir())
+	const source = "package kernel\n"
+	b := moduleWithCopy(t, source)
+	compiledKernel(t, b)
+	shared := filepath.Join(b.sharedLibrary, "kernel", "a.go")
+	if err := os.WriteFile(shared, []byte(source+"var Edited int\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	compiledKernel(t, moduleWithCopy(t, source))
+	if got, err := os.ReadFile(shared); err != nil || string(got) != source {
+		t.Errorf("another repository builds %q (%v), want its own source", got, err)
+	}
+}
