@@ -70,10 +70,17 @@ func (c *customer) leave() {
 
 // fail fails the run. The first line of the message tells the failure from other failures of the check.
 func (c *customer) fail(check, message string) {
-	inSimulator(func() {
-		c.parts.Sim.Fail(kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message, Node: customerNode})
-	})
+	inSimulator(func() { c.parts.Sim.Fail(c.failureOf(check, message)) })
 	select {}
+}
+
+// failureOf gives a failure its wrong field as the reason, so that accepting the failure does not cover another field.
+func (c *customer) failureOf(check, message string) kernel.Failure {
+	f := kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message, Node: customerNode}
+	if c.wrongField != "" && c.broken != isKept { // that message begins with the field
+		f.Facts = &kernel.Facts{Reason: c.wrongField}
+	}
+	return f
 }
 
 // promise ends the name of a check of a step or a pair.

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
 )
 
 func TestOnlyTheStruckStepHasASuspect(t *testing.T) {
@@ -13,5 +14,15 @@ func TestOnlyTheStruckStepHasASuspect(t *testing.T) {
 		if got := c.result(at).Blame.Suspect; got != want {
 			t.Errorf("a failure of %q has the suspect %q, want %q", blamed, got, want)
 		}
+	}
+}
+
+func TestAcceptedRaceCoversOneField(t *testing.T) {
+	entryFor := func(field string) string {
+		c := &customer{broken: areSerial, wrongField: field}
+		return triage.RunFailure("TestShop", new(c.failureOf("two edits are serial", "two edits end like neither of their orders")))
+	}
+	if title := entryFor("title in GET /account"); title == entryFor("balance in GET /account") {
+		t.Errorf("a lost title and a lost balance share the entry %q", title)
 	}
 }
