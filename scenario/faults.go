@@ -51,6 +51,7 @@ func (c *customer) sendUntilHit() (done int, refusal *answer) {
 	for i, step := range c.steps {
 		inSimulator(func() { c.parts.Plan.Survey().BeginStep(step.name, !step.prepares) })
 		if got := c.send(i); !got.ok() {
+			c.hasHitJob = c.model.steps[i].hasJob && !slices.Equal(c.boots(), boots) // the job can begin before the answer
 			return i, got
 		}
 		time.Sleep(c.model.steps[i].pause)
