@@ -157,7 +157,9 @@ func (s *races) Claim(c *search.Claim) {
 			*lines = append(*lines, label+": "+artifact.Visible(human.List(names, most)))
 		}
 	}
-	add(&c.Scenario.Limits, "not compared, because they vary without faults", namesOf(others))
+	ids := slices.DeleteFunc(slices.Clone(others), func(f state.Field) bool { return !m.mask.IsSerial(f) })
+	add(&c.Scenario.Limits, "not compared, because they vary without faults", namesOf(slices.DeleteFunc(others, m.mask.IsSerial)))
+	add(&c.Scenario.Limits, "not compared except for duplicates, because they count as IDs", namesOf(ids))
 	add(&c.Scenario.Limits, "not tried, because the steps before them fail", s.impossible)
 	add(&c.Scenario.Limits, "not compared, as the test asks", m.scenario.ignored)
 	add(&c.Scenario.Limits, "compared as times, to within a few minutes", namesOf(times))

@@ -63,6 +63,11 @@ func (m *Mask) addSerial(f Field) {
 	m.serials[f.at("")] = append(m.serials[f.at("")], f.Label)
 }
 
+// IsSerial reports whether the numbers of a field only have to be distinct.
+func (m *Mask) IsSerial(f Field) bool {
+	return len(m.serials[f]) > 0 || slices.Contains(m.serials[f.at("")], f.Label)
+}
+
 // repeatedSerials returns the serial numbers that two items share, unless the reference repeats some too.
 func (m *Mask) repeatedSerials(got, want *State) (differences []Difference) {
 	if len(m.serials) == 0 {

@@ -62,7 +62,7 @@ func TestCorrectServicePasses(t *testing.T) {
 
 func TestUnsavedIDsMayHaveGaps(t *testing.T) {
 	for _, step := range []string{"unsaved", "keys"} {
-		findings.Run(t, "TestSteps", "STEPS=read "+step, "FAULTLINE_SITES=all").Expect(t, false, `not compared.*tickets\[\].id`)
+		findings.Run(t, "TestSteps", "STEPS=read "+step, "FAULTLINE_SITES=all").Expect(t, false, `count as IDs: tickets\[\].id`)
 	}
 }
 
