@@ -9,12 +9,15 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 )
 
 // unfinished matches what writers keep aside, beside the artifact of a run: the
 // directory that is written, and with ".old" the artifact that it replaces.
-var unfinished = regexp.MustCompile(`^\.(0x[0-9a-f]{16}(?:-.+)?)\.tmp[0-9]+(\.old)?$`)
+var unfinished = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^\.(0x[0-9a-f]{16}(?:-.+)?)\.tmp[0-9]+(\.old)?$`)
+})
 
 // abandoned is the age from which on a directory that is being written is taken
 // for one whose writer was killed.
@@ -32,7 +35,7 @@ func Recover(root *os.Root, dir string, now time.Time) error {
 	}
 	var failed error
 	for _, e := range list {
-		m := unfinished.FindStringSubmatch(e.Name())
+		m := unfinished().FindStringSubmatch(e.Name())
 		if m == nil || !e.IsDir() {
 			continue
 		}
@@ -128,7 +131,7 @@ func touched(root *os.Root, dir string, since time.Time) bool {
 // recoverAt does it for one artifact that is not at its place.
 func recoverAt(dir string) {
 	dir = filepath.Clean(dir)
-	if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) || !unfinished.MatchString("."+filepath.Base(dir)+".tmp0") {
+	if _, err := os.Lstat(dir); !errors.Is(err, fs.ErrNotExist) || !unfinished().MatchString("."+filepath.Base(dir)+".tmp0") {
 		return
 	}
 	root, err := os.OpenRoot(filepath.Dir(dir))

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
@@ -65,12 +66,14 @@ func (r Run) Last() uint64 {
 	return r.Seed
 }
 
-var sitesName = regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9})$`)
+var sitesName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^((calls|start-up)(:[a-z-]+\.[0-9a-f]{6}\.[0-9]+)*|race\.[0-9a-f]{8}\.[0-9]{1,9})$`)
+})
 
 // ParseRun reads what [Run.String] has written. Seeds can be in decimal, too.
 func ParseRun(text string) (Run, error) {
 	text, sites, hasSites := strings.Cut(text, ":")
-	if hasSites && !sitesName.MatchString(sites) {
+	if hasSites && !sitesName().MatchString(sites) {
 		return Run{}, fmt.Errorf("%q names no faults at call sites; write it like 0x1:calls:kill.3fa2c1.7", sites)
 	}
 	parts := strings.Split(text, "@")

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -41,31 +42,31 @@ func integer(digits string) int {
 const placePattern = `[^()]+?:\d+`
 
 var (
-	goroutineDoes = regexp.MustCompile(`^(?:the |a )?goroutine(?: (\d+))? of \S+` +
+	goroutineDoes = lazyPattern(`^(?:the |a )?goroutine(?: (\d+))? of \S+` +
 		`(?: \(?started at (` + placePattern + `|[^\s)]+)\)?)? (.+)$`)
-	stallsFor   = regexp.MustCompile(`^stalls for (\S+)`)
-	switchPlace = regexp.MustCompile(` (?:at|after) (` + placePattern + `)`)
-	preemptedBy = regexp.MustCompile(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))` +
+	stallsFor   = lazyPattern(`^stalls for (\S+)`)
+	switchPlace = lazyPattern(` (?:at|after) (` + placePattern + `)`)
+	preemptedBy = lazyPattern(`^(is preempted.* by (?:another goroutine|goroutine (\d+)))` +
 		`(?: \(started at (.+)\))?$`)
-	answerTo         = regexp.MustCompile(`^(.*?) to ([A-Za-z]+ /.*)$`)
-	lockHolder       = regexp.MustCompile(`(?:transaction (\d+)|a session) of (\S+)`)
-	transactionLabel = regexp.MustCompile(`^T\d+: `)
+	answerTo         = lazyPattern(`^(.*?) to ([A-Za-z]+ /.*)$`)
+	lockHolder       = lazyPattern(`(?:transaction (\d+)|a session) of (\S+)`)
+	transactionLabel = lazyPattern(`^T\d+: `)
 )
 
 func oldSwitches(r *kernel.Record) (list []fact.Switch) {
 	for _, sentence := range parts(r, "interleaving", "; ") {
-		m := goroutineDoes.FindStringSubmatch(sentence)
+		m := goroutineDoes().FindStringSubmatch(sentence)
 		if m == nil {
 			continue
 		}
 		s := fact.Switch{Goroutine: fact.Goroutine{Number: integer(m[1]), Started: m[2]}, Text: m[3]}
-		if m := switchPlace.FindStringSubmatch(s.Text); m != nil {
+		if m := switchPlace().FindStringSubmatch(s.Text); m != nil {
 			s.At = m[1]
 		}
-		if m := stallsFor.FindStringSubmatch(s.Text); m != nil {
+		if m := stallsFor().FindStringSubmatch(s.Text); m != nil {
 			s.Stall, _ = time.ParseDuration(m[1]) // 0 if it is none
 		}
-		if m := preemptedBy.FindStringSubmatch(s.Text); m != nil {
+		if m := preemptedBy().FindStringSubmatch(s.Text); m != nil {
 			s.Text, s.By = m[1], &fact.Goroutine{Number: integer(m[2]), Started: m[3]}
 		}
 		list = append(list, s)
@@ -75,7 +76,7 @@ func oldSwitches(r *kernel.Record) (list []fact.Switch) {
 
 func oldBlockers(r *kernel.Record) (list []fact.Session) {
 	names := parts(r, "sessions", " ")
-	for i, m := range lockHolder.FindAllStringSubmatch(get(r, "holder"), -1) {
+	for i, m := range lockHolder().FindAllStringSubmatch(get(r, "holder"), -1) {
 		list = append(list, fact.Session{Client: m[2], Transaction: int64(integer(m[1]))})
 		if i < len(names) {
 			list[i].Name = names[i]
@@ -85,21 +86,21 @@ func oldBlockers(r *kernel.Record) (list []fact.Session) {
 }
 
 var (
-	withArguments = regexp.MustCompile(`^(.*\$\d.*?) \[(.*)\]$`)
-	argument      = regexp.MustCompile(`'(?:[^']|'')*'…?|[^,\s]+`)
-	placeholder   = regexp.MustCompile(`\$\d+`)
+	withArguments = lazyPattern(`^(.*\$\d.*?) \[(.*)\]$`)
+	argument      = lazyPattern(`'(?:[^']|'')*'…?|[^,\s]+`)
+	placeholder   = lazyPattern(`\$\d+`)
 )
 
 // oldStatement returns a SQL statement in one line, with its arguments in place of $1, $2 and so on.
 func oldStatement(r *kernel.Record) string {
 	a, _ := r.Get("text")
 	text := strings.Join(strings.Fields(a.Text), " ")
-	m := withArguments.FindStringSubmatch(text)
+	m := withArguments().FindStringSubmatch(text)
 	if m == nil {
 		return shown(text)
 	}
-	arguments := argument.FindAllString(m[2], -1)
-	return shown(placeholder.ReplaceAllStringFunc(m[1], func(name string) string {
+	arguments := argument().FindAllString(m[2], -1)
+	return shown(placeholder().ReplaceAllStringFunc(m[1], func(name string) string {
 		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(arguments) {
 			return arguments[n-1]
 		}
@@ -141,7 +142,7 @@ func (s *story) oldPacket(r *kernel.Record) (p fact.Packet) {
 
 func oldHTTP(sentence, body string) fact.Message {
 	m := fact.Message{Kind: fact.Response, HTTP: true, Text: sentence, Body: body}
-	if found := answerTo.FindStringSubmatch(sentence); found != nil {
+	if found := answerTo().FindStringSubmatch(sentence); found != nil {
 		m.Text, m.Asked = found[1], found[2]
 	} else if sentence[0] < '0' || sentence[0] > '9' {
 		m.Kind = fact.Request
@@ -182,6 +183,12 @@ func (s *story) oldExchange(l route, m fact.Message) (exchange uint64) {
 
 // oldAnswers guesses whether a response belongs to a request, for steps that have no numbers of exchanges.
 func oldAnswers(response, request artifact.Step) bool {
-	sameTransaction := strings.HasPrefix(request.Text, transactionLabel.FindString(response.Text))
+	sameTransaction := strings.HasPrefix(request.Text, transactionLabel().FindString(response.Text))
 	return sameTransaction && request.Flow == response.Flow && response.Node == request.To && response.To == request.Node
+}
+
+// lazyPattern compiles a pattern at its first use. Most test binaries read no old artifact, and each search for leaks has to
+// mark all compiled patterns.
+func lazyPattern(expr string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
 }

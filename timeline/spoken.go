@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -112,13 +113,15 @@ func valuesOf(text string) map[string]bool {
 		}
 		before = word
 	}
-	for _, name := range dottedName.FindAllString(text, -1) {
+	for _, name := range dottedName().FindAllString(text, -1) {
 		values[name] = true
 	}
 	return values
 }
 
-var dottedName = regexp.MustCompile(`\pL[\pL\d_-]*(\.\pL[\pL\d_-]*)+`)
+var dottedName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\pL[\pL\d_-]*(\.\pL[\pL\d_-]*)+`)
+})
 
 // shares reports whether a text has one of the values.
 func shares(values map[string]bool, text string) bool {

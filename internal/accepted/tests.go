@@ -5,10 +5,13 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 )
 
 // testFunction matches the start of a test, a fuzz test or an example.
-var testFunction = regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example)[\pL\pN_]*)\(`)
+var testFunction = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?m)^func ((?:Test|Fuzz|Example)[\pL\pN_]*)\(`)
+})
 
 // DeclaredTests returns the names of the test functions in a directory, whatever build constraints their files have. An
 // entry for another name belongs to a test that was renamed or removed.
@@ -26,7 +29,7 @@ func DeclaredTests(dir string) (map[string]bool, error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, m := range testFunction.FindAllSubmatch(text, -1) {
+		for _, m := range testFunction().FindAllSubmatch(text, -1) {
 			names[string(m[1])] = true
 		}
 	}

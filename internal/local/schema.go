@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // Schema is a script, or a directory of migrations in the layout of a common tool.
@@ -27,21 +28,21 @@ type Migration struct {
 }
 
 var (
-	upMarker   = regexp.MustCompile(`(?im)^\s*--\s*(\+goose\s+up|\+migrate\s+up|migrate:up|up migration[ \t\r]*$)`)
-	downMarker = regexp.MustCompile(`(?im)^\s*(--\s*(\+goose\s+down|\+migrate\s+down|migrate:down|//\s*@UNDO)\b|` +
+	upMarker   = lazyPattern(`(?im)^\s*--\s*(\+goose\s+up|\+migrate\s+up|migrate:up|up migration[ \t\r]*$)`)
+	downMarker = lazyPattern(`(?im)^\s*(--\s*(\+goose\s+down|\+migrate\s+down|migrate:down|//\s*@UNDO)\b|` +
 		`--\s*down migration[ \t\r]*$|---- create above / drop below ----)`)
 
 	// downName matches what is certainly a down migration, and downSuffix what may also be 7_cool_down.sql.
-	downName   = regexp.MustCompile(`(?i)(^|\.)(down|undo|rollback)\.|^(?-i:U)\d[\d._]*__`)
-	downSuffix = regexp.MustCompile(`(?i)[_-](down|undo|rollback)\.sql$|^(\d+[_-])(down|undo)[_-].*`)
-	removes    = regexp.MustCompile(`(?i)\b(DROP|DELETE\s+FROM|TRUNCATE)\b`)
+	downName   = lazyPattern(`(?i)(^|\.)(down|undo|rollback)\.|^(?-i:U)\d[\d._]*__`)
+	downSuffix = lazyPattern(`(?i)[_-](down|undo|rollback)\.sql$|^(\d+[_-])(down|undo)[_-].*`)
+	removes    = lazyPattern(`(?i)\b(DROP|DELETE\s+FROM|TRUNCATE)\b`)
 
 	// ownFolder matches the migrations of Prisma, Diesel and Hasura, which each have a folder.
-	ownFolder = regexp.MustCompile(`(?i)^[^/]+/(migration|up)\.sql$`)
+	ownFolder = lazyPattern(`(?i)^[^/]+/(migration|up)\.sql$`)
 	// flywayName matches a versioned or baseline migration, with its prefix and its version, or a repeatable migration.
-	flywayName = regexp.MustCompile(`^([VB])(\d+(?:[._]\d+)*)(?:__|\.(?i:sql)$)|^R__`)
+	flywayName = lazyPattern(`^([VB])(\d+(?:[._]\d+)*)(?:__|\.(?i:sql)$)|^R__`)
 	// flywayCallback matches a callback, with its event.
-	flywayCallback = regexp.MustCompile(`^((?:before|after)(?:Each)?(?:Migrate|Undo|Clean|Info|Validate|Baseline|Repair)[A-Za-z]*)(?:__|\.)`)
+	flywayCallback = lazyPattern(`^((?:before|after)(?:Each)?(?:Migrate|Undo|Clean|Info|Validate|Baseline|Repair)[A-Za-z]*)(?:__|\.)`)
 )
 
 // ReadSchema reads a .sql file or a directory of migrations.
@@ -78,12 +79,12 @@ func ReadSchema(root string) (*Schema, error) {
 
 // upSection returns a script without its down section. Its other lines keep their numbers.
 func upSection(sql string) string {
-	down := downMarker.FindStringIndex(sql)
+	down := downMarker().FindStringIndex(sql)
 	if down == nil {
 		return sql
 	}
 	before, rest := sql[:down[0]], sql[down[0]:]
-	up := upMarker.FindStringIndex(rest)
+	up := upMarker().FindStringIndex(rest)
 	if up == nil {
 		return before
 	}
@@ -121,7 +122,7 @@ func (m Migration) unwantedKind(all []string) string {
 		return "down migrations"
 	case event != "" && event != "beforeMigrate" && event != "afterMigrate":
 		return "callbacks of Flyway"
-	case base != m.name && !ownFolder.MatchString(m.name) && !flywayName.MatchString(base):
+	case base != m.name && !ownFolder().MatchString(m.name) && !flywayName().MatchString(base):
 		return "scripts in subfolders"
 	}
 	return ""
@@ -129,21 +130,21 @@ func (m Migration) unwantedKind(all []string) string {
 
 func (m Migration) isDown(all []string) bool {
 	base := path.Base(m.name)
-	if downName.MatchString(base) {
+	if downName().MatchString(base) {
 		return true
 	}
-	if !downSuffix.MatchString(base) || flywayName.MatchString(base) || upMarker.MatchString(m.SQL) {
+	if !downSuffix().MatchString(base) || flywayName().MatchString(base) || upMarker().MatchString(m.SQL) {
 		return false
 	}
-	stem := downSuffix.ReplaceAllString(m.name, "$2")
+	stem := downSuffix().ReplaceAllString(m.name, "$2")
 	hasUp := slices.ContainsFunc(all, func(other string) bool { return other != m.name && strings.HasPrefix(other, stem) })
-	isPrefix := downSuffix.FindStringSubmatch(base)[2] != "" // 8_undo_rename.sql is an up migration that drops
-	return hasUp || !isPrefix && removes.MatchString(m.SQL)
+	isPrefix := downSuffix().FindStringSubmatch(base)[2] != "" // 8_undo_rename.sql is an up migration that drops
+	return hasUp || !isPrefix && removes().MatchString(m.SQL)
 }
 
 // callback returns the event of a callback of Flyway, or "".
 func (m Migration) callback() string {
-	if match := flywayCallback.FindStringSubmatch(m.name); match != nil {
+	if match := flywayCallback().FindStringSubmatch(m.name); match != nil {
 		return match[1]
 	}
 	return ""
@@ -151,7 +152,7 @@ func (m Migration) callback() string {
 
 // version returns the prefix of a migration of Flyway, and its version in a form that sorts. Both may be empty.
 func (m Migration) version() (prefix, version string) {
-	if match := flywayName.FindStringSubmatch(path.Base(m.name)); match != nil {
+	if match := flywayName().FindStringSubmatch(path.Base(m.name)); match != nil {
 		return match[1], padNumbers(strings.ReplaceAll(match[2], "_", "."))
 	}
 	return "", ""
@@ -218,9 +219,15 @@ func (s *Schema) leaveOutIf(kind string, applies func(Migration) bool) {
 	s.Migrations = slices.DeleteFunc(s.Migrations, applies)
 }
 
-var relativeTime = regexp.MustCompile(`(?i)\bINSERT\s+INTO\b[^;]*\b(now\(\)|current_timestamp|current_date|localtimestamp)`)
+var relativeTime = lazyPattern(`(?i)\bINSERT\s+INTO\b[^;]*\b(now\(\)|current_timestamp|current_date|localtimestamp)`)
 
 // HasRelativeTimes reports whether the schema inserts rows with times that depend on when it is applied.
 func (s *Schema) HasRelativeTimes() bool {
-	return slices.ContainsFunc(s.Migrations, func(m Migration) bool { return relativeTime.MatchString(m.SQL) })
+	return slices.ContainsFunc(s.Migrations, func(m Migration) bool { return relativeTime().MatchString(m.SQL) })
+}
+
+// lazyPattern compiles a pattern at its first use. Most test binaries read no schema, and each search for leaks has to
+// mark all compiled patterns.
+func lazyPattern(expr string) func() *regexp.Regexp {
+	return sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(expr) })
 }

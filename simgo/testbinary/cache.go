@@ -11,6 +11,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/simgo/internal/launcher"
@@ -65,14 +66,16 @@ func touch(file string) bool {
 }
 
 // cacheEntry matches the names that this package creates in the cache, except for links to toolchains.
-var cacheEntry = regexp.MustCompile(`^(` + strings.Join([]string{
-	`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
-	`link-go.+-[0-9a-f]{12}(\.exe)?`,
-	`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
-	`(results|accepted|sources|postgres|library)-[0-9a-f]{32}`,
-	`revision-[0-9a-f]{40,64}`,
-	launcher.TempPrefix + `[0-9]+`,
-}, "|") + `)$`)
+var cacheEntry = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(` + strings.Join([]string{
+		`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
+		`link-go.+-[0-9a-f]{12}(\.exe)?`,
+		`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
+		`(results|accepted|sources|postgres|library)-[0-9a-f]{32}`,
+		`revision-[0-9a-f]{40,64}`,
+		launcher.TempPrefix + `[0-9]+`,
+	}, "|") + `)$`)
+})
 
 // prune removes cache entries that were not used for long. Everything else in dir belongs to the user.
 func prune(dir string) {
@@ -85,7 +88,7 @@ func prune(dir string) {
 	names, _ := os.ReadDir(dir)
 	for _, e := range names {
 		info, err := e.Info()
-		if err != nil || !cacheEntry.MatchString(e.Name()) || e.Type()&os.ModeSymlink != 0 {
+		if err != nil || !cacheEntry().MatchString(e.Name()) || e.Type()&os.ModeSymlink != 0 {
 			continue
 		}
 		path := filepath.Join(dir, e.Name())

@@ -135,7 +135,9 @@ func InputFiles(file string) (names []string, err error) {
 }
 
 // commonVariable matches variables that the standard library and faultline read, and that do not decide a run.
-var commonVariable = regexp.MustCompile(`^(?i:GO[A-Z0-9]+|(FAULTLINE|SIMGO_|XDG_|LC_|SSL_CERT_)\w*|\w+_PROXY|HOME|PATH|PWD|TMPDIR|USER|LANG|TERM|TZ|ZONEINFO|CC)$`)
+var commonVariable = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(?i:GO[A-Z0-9]+|(FAULTLINE|SIMGO_|XDG_|LC_|SSL_CERT_)\w*|\w+_PROXY|HOME|PATH|PWD|TMPDIR|USER|LANG|TERM|TZ|ZONEINFO|CC)$`)
+})
 
 // VariablesRead returns the sorted names of the environment variables that are set, and that the test or
 // its programs have read. Only a binary with the simulated runtime knows them.
@@ -146,7 +148,7 @@ func VariablesRead() (names []string) {
 	}
 	list, _ := ReadInputs(fmt.Sprint("/proc/self/fd/", f.Fd())) // the names are only a hint
 	for _, in := range list {
-		if in.Op == GetVariable && !commonVariable.MatchString(in.Name) && os.Getenv(in.Name) != "" {
+		if in.Op == GetVariable && !commonVariable().MatchString(in.Name) && os.Getenv(in.Name) != "" {
 			names = append(names, in.Name)
 		}
 	}

@@ -93,7 +93,7 @@ func (b *builder) leaveModuleCache() error {
 func (b *builder) withFittingToolchain(build func() error) error {
 	err := build()
 	unfit := &overlay.UnfitError{Version: b.version}
-	if err != nil && b.version != unfit.Fitting() && ourCompileError.MatchString(err.Error()) {
+	if err != nil && b.version != unfit.Fitting() && ourCompileError().MatchString(err.Error()) {
 		unfit.Err = fmt.Errorf("the simulated runtime does not compile with %s; use GOTOOLCHAIN=%s\n%w", b.version, unfit.Fitting(), err)
 		err = unfit
 	}
@@ -115,7 +115,9 @@ func (b *builder) withFittingToolchain(build func() error) error {
 }
 
 // ourCompileError matches an error of the compiler in a file of the overlay or of the patched linker.
-var ourCompileError = regexp.MustCompile(`(?m)overlay-[0-9a-f]{16}\S*\.go:\d+|^# cmd/link`)
+var ourCompileError = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`(?m)overlay-[0-9a-f]{16}\S*\.go:\d+|^# cmd/link`)
+})
 
 // versionVariable tells a child process the Go version of the binary that has started it.
 const versionVariable = "SIMGO_GO_VERSION"

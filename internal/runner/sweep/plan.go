@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -131,14 +132,16 @@ func (s *Sweep) seeds() int {
 func exploreBase() uint64 { return uint64(time.Now().UnixNano()) | 1 }
 
 // guidedSubtest is the name of a guided run's subtest.
-var guidedSubtest = regexp.MustCompile(`seed=(0x[0-9a-f]{16}(?:@[0-9a-zµ.]+\+0x[0-9a-f]{16})+)`)
+var guidedSubtest = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`seed=(0x[0-9a-f]{16}(?:@[0-9a-zµ.]+\+0x[0-9a-f]{16})+)`)
+})
 
 // selectedRuns makes the jobs of the guided runs that go test -run names among the subtests,
 // as editors do to run a failure again. No list of seeds has them.
 func selectedRuns(expressions []string) ([]job, error) {
 	var selected []job
 	for _, expr := range expressions {
-		for _, found := range guidedSubtest.FindAllStringSubmatch(strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "").Replace(expr), -1) {
+		for _, found := range guidedSubtest().FindAllStringSubmatch(strings.NewReplacer(`\Q`, "", `\E`, "", `\`, "").Replace(expr), -1) {
 			r, err := artifact.ParseRun(found[1])
 			if err != nil {
 				return nil, fmt.Errorf("faultline: -run: %w", err)

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // prefix begins the names that the folder c defines.
@@ -26,16 +27,18 @@ func replacement(name string) (ours string, ok bool) {
 }
 
 // harmless matches the imports that need no replacement, because they do not depend on the machine or the process.
-var harmless = regexp.MustCompile(`^(` + strings.Join([]string{
-	// Strings and numbers.
-	`(__)?(mem(r?chr|cmp|cpy|move|set)|str(r?chr|chrnul|n?(case)?cmp|n?cpy|n?cat|c?spn|n?len|str)|v?snprintf)(_chk)?`,
-	`(__isoc23_)?strto(d|f|u?ll?)|ato[fi]|bcmp|qsort|__ctype_\w+_loc|is(alnum|alpha|x?digit|space)|to(lower|upper)`,
-	`(a?(cos|sin|tan)h?|atan2|ceil|exp2?|l?l?abs|fabs|floor|fmax|fmin|fmod|log(2|10)?|pow|l?l?round|sqrt|trunc)[fl]?`,
-	`(u|ubrk|ucol|uregex)_\w+`, // ICU
+var harmless = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`^(` + strings.Join([]string{
+		// Strings and numbers.
+		`(__)?(mem(r?chr|cmp|cpy|move|set)|str(r?chr|chrnul|n?(case)?cmp|n?cpy|n?cat|c?spn|n?len|str)|v?snprintf)(_chk)?`,
+		`(__isoc23_)?strto(d|f|u?ll?)|ato[fi]|bcmp|qsort|__ctype_\w+_loc|is(alnum|alpha|x?digit|space)|to(lower|upper)`,
+		`(a?(cos|sin|tan)h?|atan2|ceil|exp2?|l?l?abs|fabs|floor|fmax|fmin|fmod|log(2|10)?|pow|l?l?round|sqrt|trunc)[fl]?`,
+		`(u|ubrk|ucol|uregex)_\w+`, // ICU
 
-	// What cgo and the C compiler add.
-	`_cgo\w+|_GLOBAL_OFFSET_TABLE_|__stack_chk_\w+|__assert_fail|abort|__aarch64_\w+|__cpu_\w+|__[a-z]+[sdtx][fi][23]?`,
+		// What cgo and the C compiler add.
+		`_cgo\w+|_GLOBAL_OFFSET_TABLE_|__stack_chk_\w+|__assert_fail|abort|__aarch64_\w+|__cpu_\w+|__[a-z]+[sdtx][fi][23]?`,
 
-	// These only prepare or follow a function that is replaced.
-	`pthread_(mutexattr|cond)_\w+|pthread_join|dlsym|dlclose`,
-}, "|") + `)$`)
+		// These only prepare or follow a function that is replaced.
+		`pthread_(mutexattr|cond)_\w+|pthread_join|dlsym|dlclose`,
+	}, "|") + `)$`)
+})

@@ -74,7 +74,7 @@ func check(pkg string, s elf.Symbol, exports map[string]bool) error {
 	if s.Section == elf.SHN_COMMON || elf.ST_TYPE(s.Info) == elf.STT_TLS {
 		return fmt.Errorf("processes would share its variable %s; build without -flto and -fcommon", s.Name)
 	}
-	if !isImport(s) || exports[s.Name] || harmless.MatchString(s.Name) {
+	if !isImport(s) || exports[s.Name] || harmless().MatchString(s.Name) {
 		return nil
 	}
 	if strings.HasPrefix(s.Name, "sqlite3_") {
