@@ -68,7 +68,7 @@ func (d *disk) drawNames(j *judge) {
 		} else {
 			lost.changes(op)
 		}
-		d.compare(operationID{op.id.name, op.num}, chosen, f)
+		d.compare(operationID{op.id.name(), op.num}, chosen, f)
 		d.tally(f)
 		e := d.sim.Emit(d.syms.fate).On(d.node).Str(d.syms.op, nameKindWords[op.kind])
 		if op.kind == renameName {
@@ -158,7 +158,7 @@ func (d *disk) drawData(j *judge, x *inode, path string) {
 		}
 		a.advance(op)
 		f, n := a.settle(op, v)
-		d.compare(operationID{x.id.name, op.num}, chosen, f)
+		d.compare(operationID{x.id.name(), op.num}, chosen, f)
 		d.recordFate(op, path, f, n)
 	}
 	x.disk = a.disk

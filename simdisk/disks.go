@@ -152,7 +152,7 @@ func (d *disk) closeAll() {
 // file, so that no two operations on a path share a number.
 type identity struct {
 	key   string // space and path
-	name  string // of the choice point
+	node  *kernel.Node
 	n     uint64 // operations so far
 	point *kernel.ChoicePoint
 }
@@ -162,18 +162,21 @@ func (d *disk) id(space, path string) *identity {
 	key := space + path
 	x := d.ids[key]
 	if x == nil {
-		x = &identity{key: key, name: "disk/" + d.node.Name() + "/crash/" + key}
+		x = &identity{key: key, node: d.node}
 		d.ids[key] = x
 	}
 	return x
 }
+
+// name returns the name of the identity's choice point. Only a crash needs it.
+func (x *identity) name() string { return "disk/" + x.node.Name() + "/crash/" + x.key }
 
 func (x *identity) next() uint64 { x.n++; return x.n }
 
 // at returns the identity's choice point, made at its first use.
 func (x *identity) at(s *kernel.Sim) *kernel.ChoicePoint {
 	if x.point == nil {
-		x.point = s.ChoicePoint(x.name)
+		x.point = s.ChoicePoint(x.name())
 	}
 	return x.point
 }

@@ -23,8 +23,7 @@ func (r *Runtime) Exits() []Exit { return r.exits }
 func (r *Runtime) noteExit(p *Process, code int) {
 	e := Exit{Node: p.node.Name(), Code: code, Times: 1, First: r.sim.Now(), Started: p.started}
 	if !p.returned {
-		var stack [64]uintptr
-		e.At = innermost(stack[:runtime.Callers(1, stack[:])])
+		e.At = placeOfExit()
 	}
 	for i := range r.exits {
 		if x := &r.exits[i]; x.Node == e.Node && x.Code == code && x.At == e.At {
@@ -37,3 +36,20 @@ func (r *Runtime) noteExit(p *Process, code int) {
 
 // Silent reports whether what the calling program prints is to be dropped, see [Runtime.Silent].
 func Silent() bool { return running != nil && running.Silent }
+
+// lastExit is the latest result of placeOfExit. All runs of a test exit at the same place.
+var lastExit struct { //faultline:allow package-var a stack always has the same place
+	stack [64]uintptr
+	place string
+}
+
+// placeOfExit returns the place in the calling program that ends it.
+func placeOfExit() string {
+	var stack [64]uintptr
+	depth := runtime.Callers(1, stack[:])
+	if stack != lastExit.stack {
+		lastExit.stack = stack
+		lastExit.place = innermost(lastExit.stack[:depth])
+	}
+	return lastExit.place
+}

@@ -108,7 +108,9 @@ func (c call) throughLayers(name string, follow bool) (string, syscall.Errno) {
 func (p *process) lookInLayers(name string) (info fs.FileInfo, target string) {
 	at := cmp.Or(name[1:], ".")
 	if info, err := p.volume.Lstat(at); err == nil {
-		target, _ = p.volume.Readlink(at) // most files are no links
+		if info.Mode()&fs.ModeSymlink != 0 {
+			target, _ = p.volume.Readlink(at) // a link that exists can be read
+		}
 		return info, target
 	}
 	if !within(name, p.fs.shown) {

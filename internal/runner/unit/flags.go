@@ -51,19 +51,21 @@ func defineFlags(list []testingFlag) {
 		if flag.Lookup(f.name) != nil { // the tests have defined it, with a name like those of package testing
 			continue
 		}
-		switch f.ofType.(type) {
+		switch f.ofType.(type) { // the values are valid, because package flag has formatted them
 		case bool:
-			flag.Bool(f.name, false, f.usage)
+			flag.Bool(f.name, f.value == "true", f.usage)
 		case int:
-			flag.Int(f.name, 0, f.usage)
+			n, _ := strconv.Atoi(f.value)
+			flag.Int(f.name, n, f.usage)
 		case uint:
-			flag.Uint(f.name, 0, f.usage)
+			n, _ := strconv.Atoi(f.value)
+			flag.Uint(f.name, uint(n), f.usage)
 		case time.Duration:
-			flag.Duration(f.name, 0, f.usage)
+			d, _ := time.ParseDuration(f.value)
+			flag.Duration(f.name, d, f.usage)
 		default:
-			flag.String(f.name, "", f.usage)
+			flag.String(f.name, f.value, f.usage)
 		}
-		_ = flag.Lookup(f.name).Value.Set(f.value) // a flag accepts its own value
 	}
 }
 
