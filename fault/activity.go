@@ -16,6 +16,8 @@ import (
 type Activity struct {
 	// Functions are those of a call, written as in [Trigger.Site].
 	Functions string
+	// AnsweredBy has the functions of the peer that have answered the call. Only [Injector.Moments] sets it.
+	AnsweredBy string
 	// Operation is set instead for a named point, and for a disk operation or a message of a callback node.
 	Operation string
 	// Since is when the node has turned from another activity to this activity.
@@ -26,43 +28,59 @@ type Activity struct {
 type activities struct {
 	latest     map[*kernel.Node]Activity
 	makesCalls map[*kernel.Node]bool // its disk operations and messages only repeat those calls
+	moments    *momentLog
 }
 
-// WatchActivities enables [Injector.Interrupted]. Call it before the programs start.
+// WatchActivities enables [Injector.Interrupted] and [Injector.Moments]. Call it before the programs start.
 func (in *Injector) WatchActivities() {
-	in.activities = &activities{latest: map[*kernel.Node]Activity{}, makesCalls: map[*kernel.Node]bool{}}
+	in.activities = &activities{
+		latest:     map[*kernel.Node]Activity{},
+		makesCalls: map[*kernel.Node]bool{},
+		moments:    newMomentLog(in.sys.Sim),
+	}
 	for from := range sources {
 		in.watch(from)
 	}
 }
 
-// Interrupted returns the latest activity of the nodes that the fault with this ID has hit, at the time when it fired.
-func (in *Injector) Interrupted(id string) Activity {
+// Interrupted returns when the fault with this ID has fired, and the latest activity of its nodes at that time.
+func (in *Injector) Interrupted(id string) (at time.Duration, latest Activity) {
 	i := slices.IndexFunc(in.planned, func(p *planned) bool { return p.ID == id })
 	if i < 0 {
-		return Activity{}
+		return 0, Activity{}
 	}
-	return in.planned[i].interrupted
+	return in.planned[i].beganAt, in.planned[i].interrupted
 }
 
-// note follows a site. A request is also an activity of its peer, which may have no code of the user. a may be nil.
-func (a *activities) note(site *kernel.Site, now kernel.Time) {
+// note follows a site. a may be nil.
+func (a *activities) note(from source, site *kernel.Site, now kernel.Time) {
 	if a == nil {
 		return
 	}
-	if site.Call == nil {
-		_, isPacket := site.Content.(simnet.Segment)
-		if site.Op == kernel.OpPoint || !isPacket && !a.makesCalls[site.Node] {
-			a.turnTo(site.Node, Activity{Operation: site.Op + " " + site.Name, Since: now.Sub(0)})
-		}
-		return
+	_, isPacket := site.Content.(simnet.Segment)
+	switch {
+	case from == fromCalls:
+		a.noteCall(site, now)
+	case from == fromPoints, !isPacket && !a.makesCalls[site.Node]:
+		operation := Activity{Operation: site.Op + " " + site.Name, Since: now.Sub(0)}
+		a.moments.add(moment{Activity: operation, node: site.Node})
+		a.turnTo(site.Node, operation)
+	case from == fromDisks:
+		a.moments.addDiskOperation(site.Node)
 	}
+}
+
+// noteCall follows a call. A request is also an activity of its peer, which may have no code of the user.
+func (a *activities) noteCall(site *kernel.Site, now kernel.Time) {
 	a.makesCalls[site.Node] = true
-	isAnswerOfLibrary := site.Op == kernel.OpAnswer && !site.Call.Code.IsUsers // it has one place for all requests
-	if !hasEffect(&visit{Site: *site}) || isAnswerOfLibrary {
+	if site.Op == kernel.OpAnswer && !site.Call.Code.IsUsers { // a library answers all requests from one place
 		return
 	}
 	call := Activity{Functions: functionsOf(site.Call.Code.Stack), Since: now.Sub(0)}
+	a.moments.addCall(site, call)
+	if !hasEffect(&visit{Site: *site}) {
+		return
+	}
 	a.turnTo(site.Node, call)
 	if site.Op == kernel.OpRequest {
 		a.turnTo(site.Call.Peer, call)

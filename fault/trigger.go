@@ -99,7 +99,7 @@ func (in *Injector) onMessage(n *kernel.Node, op simnet.Operation, when simnet.W
 
 // reach fires the faults that wait for a site.
 func (in *Injector) reach(from source, site *kernel.Site) {
-	in.activities.note(site, in.sys.Sim.Now())
+	in.activities.note(from, site, in.sys.Sim.Now())
 	for _, p := range in.triggered[from] {
 		switch {
 		case p.fired || !p.waitsFor(site) || !p.due(site.Node):

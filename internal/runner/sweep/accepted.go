@@ -69,9 +69,11 @@ func (a *acceptedRuns) covers(cause triage.RunCause) bool {
 }
 
 // unaccepted returns nil if all causes of a failed run are accepted. An accepted cause can hide another, so the run is
-// replayed without the faults of that cause. If that shows a new failure, the result is that replay.
+// replayed without the faults of that cause. If that shows a new failure, the result is that replay. A fault that lasts can
+// hit several bugs, so it only spares each accepted place, until a cause repeats.
 func (s *Sweep) unaccepted(t *testing.T, a *attempt) *attempt {
 	t.Helper()
+	met := map[string]bool{} // signatures
 	for a.run.Failure != nil {
 		f := a.run.Failure
 		if a.run.System == nil || !s.accepted.mayCover(s.test.Name, f) {
@@ -88,7 +90,11 @@ func (s *Sweep) unaccepted(t *testing.T, a *attempt) *attempt {
 			t.Logf("faultline: %s has this failure only for other causes; here it needs %s", accepted.FileName, cause.Needs())
 			return a
 		}
-		rest := cause.RemovedFrom(full.System.Schedule())
+		rest := cause.SparedIn(full.System.Schedule())
+		if met[cause.Signature()] {
+			rest = cause.RemovedFrom(full.System.Schedule())
+		}
+		met[cause.Signature()] = true
 		if rest == nil {
 			return nil
 		}

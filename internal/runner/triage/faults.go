@@ -2,7 +2,6 @@ package triage
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -25,9 +24,13 @@ type RunCause struct {
 // neededFault is a fault without which a failure does not occur.
 type neededFault struct {
 	fault.Fault
-	// place is its call site, or else the activity from which on it causes the failure. It is empty for a fault that
-	// hits no node in particular.
+	// place is its call site, or else the activity that it must hit. It may be empty for a fault that hits no node in
+	// particular.
 	place string
+	// lead is for how long a fault that lasts goes on before it reaches its place. It can hit another bug meanwhile.
+	lead time.Duration
+	// hit is the choice that stands for a fault with a rate. It is nil for other faults.
+	hit *kernel.Choice
 }
 
 const (
@@ -43,6 +46,7 @@ const (
 type causeSearch struct {
 	try           Try
 	test, failure string
+	recorded      *fault.Injector // of the run itself
 
 	schedule *fault.Schedule // the smallest that has failed
 	injector *fault.Injector // of its run
@@ -55,118 +59,51 @@ func FindRunCause(try Try, test string, x *run.Result) RunCause {
 		try:      try,
 		test:     test,
 		failure:  RunFailure(test, x.Failure),
+		recorded: x.System.Injector,
 		schedule: without(x.System.Schedule(), nil),
 		injector: x.System.Injector,
 	}
 	if all := s.schedule.Faults; len(all) > 0 {
 		s.remove(all)
 	}
-	c := RunCause{failure: s.failure}
+	c := RunCause{failure: s.failure, faults: s.neededHits()}
 	for _, f := range s.schedule.Faults {
-		c.faults = append(c.faults, neededFault{Fault: f, place: s.findPlace(f)})
+		c.faults = append(c.faults, s.locate(f))
 	}
 	slices.SortFunc(c.faults, func(a, b neededFault) int { return cmp.Compare(a.label(), b.label()) })
 	return c
 }
 
+func (s *causeSearch) replay(schedule *fault.Schedule) *run.Result {
+	return s.try(run.Config{Seed: schedule.Seed, Replay: schedule, Silent: true, Activities: true})
+}
+
 // failingRun returns the injector of a replay, or nil if the replay does not have the failure.
 func (s *causeSearch) failingRun(schedule *fault.Schedule) *fault.Injector {
-	x := s.try(run.Config{Seed: schedule.Seed, Replay: schedule, Silent: true, Activities: true})
+	x := s.replay(schedule)
 	if x.System == nil || x.Failure == nil || RunFailure(s.test, x.Failure) != s.failure {
 		return nil
 	}
 	return x.System.Injector
 }
 
+// adopt goes on with a smaller schedule if it has the failure, and reports whether it has.
+func (s *causeSearch) adopt(fewer *fault.Schedule) bool {
+	injector := s.failingRun(fewer)
+	if injector != nil {
+		s.schedule, s.injector = fewer, injector
+	}
+	return injector != nil
+}
+
 // remove takes as many of some faults out of the schedule as the failure allows.
 func (s *causeSearch) remove(faults []fault.Fault) {
-	fewer := without(s.schedule, faults)
-	if injector := s.failingRun(fewer); injector != nil {
-		s.schedule, s.injector = fewer, injector
-	} else if half := len(faults) / 2; half > 0 {
-		s.remove(faults[:half])
-		s.remove(faults[half:])
+	if s.adopt(without(s.schedule, faults)) || len(faults) == 1 {
+		return
 	}
-}
-
-// findPlace returns the place of a needed fault.
-func (s *causeSearch) findPlace(f fault.Fault) string {
-	switch {
-	case hasSite(f):
-		return unstable.ReplaceAllString(lineOfSite.ReplaceAllString(f.When.Site, ""), "")
-	case len(f.Nodes) == 0:
-		return ""
-	}
-	activity := s.injector.Interrupted(f.ID)
-	if isCrash(f.Kind) {
-		activity = firstHarmful(activity, func(at time.Duration) (fault.Activity, bool) {
-			injector := s.failingRun(movedTo(s.schedule, f.ID, at))
-			if injector == nil {
-				return fault.Activity{}, false
-			}
-			return injector.Interrupted(f.ID), true
-		})
-	}
-	return placeOf(activity)
-}
-
-// singleMoves is how many activities a crash passes one by one. A longer move could land in the window of another bug.
-const singleMoves = 12
-
-// firstHarmful returns the activity from which on a crash causes its failure. The activity that a random crash has
-// interrupted may be unrelated, such as a heartbeat. So the crash moves earlier, until one more activity would end the
-// failure. crashAt returns the activity that a crash interrupts at another time, and whether the failure remains.
-func firstHarmful(activity fault.Activity, crashAt func(time.Duration) (fault.Activity, bool)) fault.Activity {
-	var leap time.Duration
-	for moves := 1; activity.Since > 0; moves++ {
-		earlier, fails := crashAt(max(activity.Since-1-leap, 0))
-		switch {
-		case fails && earlier.Since < activity.Since:
-			if moves >= singleMoves {
-				leap = 2 * (activity.Since - earlier.Since)
-			}
-			activity = earlier
-		case leap > 0:
-			leap = 0
-		default:
-			return activity
-		}
-	}
-	return activity
-}
-
-func hasSite(f fault.Fault) bool { return f.When.Site != "" && f.When.Site != "*" }
-
-// isCrash reports whether a kind does its harm at one moment. A fault that lasts would cover other calls if it were moved.
-func isCrash(k fault.Kind) bool {
-	return k == fault.Kill || k == fault.PowerLoss || k == fault.Terminate
-}
-
-var (
-	lineOfSite = regexp.MustCompile(`[+:]\d+`)           // what an unrelated edit changes in a call site
-	number     = regexp.MustCompile(`\d+`)               // of a replica
-	valueWord  = regexp.MustCompile(`[[:alnum:]]*\d\w*`) // in the name of a file or a message
-)
-
-func placeOf(a fault.Activity) string {
-	if a.Functions != "" {
-		return unstable.ReplaceAllString(a.Functions, "")
-	}
-	return cmp.Or(plain(valueWord.ReplaceAllString(a.Operation, "#")), noActivity)
-}
-
-// plain makes a name fit into the list of faults in a signature.
-func plain(name string) string {
-	return strings.ReplaceAll(join([]string{strings.Join(strings.Fields(name), " ")}), andFault, " & ")
-}
-
-// movedTo returns a schedule in which a fault strikes at another time.
-func movedTo(s *fault.Schedule, id string, at time.Duration) *fault.Schedule {
-	moved := without(s, nil)
-	f := &moved.Faults[slices.IndexFunc(moved.Faults, func(f fault.Fault) bool { return f.ID == id })]
-	f.At, f.When, f.Amount = at, fault.Trigger{}, 0
-	f.Target, f.Aim = fault.Target{Nodes: f.Nodes}, ""
-	return moved
+	half := len(faults) / 2
+	s.remove(faults[:half])
+	s.remove(faults[half:])
 }
 
 // without also removes the faults that have not fired, because they could fire in place of the others.
@@ -249,14 +186,37 @@ func (c RunCause) Fits(signature string) bool {
 	return ok && (needs == c.Needs() || slices.EqualFunc(c.named(), strings.Split(needs, andFault), neededFault.fits))
 }
 
-// RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none.
+// RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none. Of a fault with a rate,
+// all hits on the same link or disk go.
 func (c RunCause) RemovedFrom(s *fault.Schedule) *fault.Schedule {
 	if len(c.faults) == 0 {
 		return nil
 	}
-	var faults []fault.Fault
 	for _, f := range c.faults {
-		faults = append(faults, f.Fault)
+		s = without(s, []fault.Fault{f.Fault})
+		if f.hit != nil {
+			s.Choices = slices.DeleteFunc(slices.Clone(s.Choices), func(c kernel.Choice) bool { return c.Point == f.hit.Point })
+		}
 	}
-	return without(s, faults)
+	return s
+}
+
+// SparedIn is like [RunCause.RemovedFrom], but a fault that lasts stays and only spares its place.
+func (c RunCause) SparedIn(s *fault.Schedule) *fault.Schedule {
+	if len(c.faults) == 0 {
+		return nil
+	}
+	s = without(s, nil)
+	for _, f := range c.faults {
+		switch {
+		case f.hit != nil:
+			s = withoutChoices(s, []kernel.Choice{*f.hit})
+		case f.lead > 0:
+			f.For = f.lead
+			s = withVariant(s, f.Fault)
+		default:
+			s = without(s, []fault.Fault{f.Fault})
+		}
+	}
+	return s
 }

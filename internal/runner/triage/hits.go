@@ -1,0 +1,62 @@
+package triage
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"sort"
+	"strings"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// A fault with a rate hits single messages or disk operations. A schedule has each hit as a choice, and a replay repeats
+// the hits even without the fault. So they are removed and located on their own.
+
+// faultOfHit returns the kind and the nodes of a choice that is a hit. The kind is empty for other choices.
+func faultOfHit(c kernel.Choice) fault.Fault {
+	area, rest, _ := strings.Cut(c.Point, "/")
+	nodes, what, _ := strings.Cut(rest, "/")
+	switch kind := fault.Kind(what); {
+	case area == "net":
+		return fault.Fault{Kind: fault.Kind("message-" + what), Nodes: strings.Split(nodes, ">")}
+	case area == "disk" && (kind == fault.ReadFail || kind == fault.WriteFail || kind == fault.SyncFail):
+		return fault.Fault{Kind: kind, Nodes: []string{nodes}}
+	case area == "code":
+		return fault.Fault{Kind: fault.Kind("buggify " + plain(what)), Nodes: []string{nodes}}
+	}
+	return fault.Fault{}
+}
+
+// neededHits returns the last hit that the failure needs of each kind, and takes the later hits out of the schedule.
+func (s *causeSearch) neededHits() (needed []neededFault) {
+	byKind := map[fault.Kind][]kernel.Choice{}
+	for _, c := range s.schedule.Choices {
+		if kind := faultOfHit(c).Kind; kind != "" {
+			byKind[kind] = append(byKind[kind], c)
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(byKind)) {
+		hits := byKind[kind]
+		if s.adopt(withoutChoices(s.schedule, hits)) {
+			continue
+		}
+		slices.SortStableFunc(hits, func(a, b kernel.Choice) int { return cmp.Compare(a.Time, b.Time) })
+		last := hits[sort.Search(len(hits)-1, func(i int) bool { return s.adopt(withoutChoices(s.schedule, hits[i+1:])) })]
+		f := faultOfHit(last)
+		activity := moments(s.recorded.Moments(f.Nodes)).activityAt(last.Time.Sub(0))
+		needed = append(needed, neededFault{Fault: f, place: placeOf(activity), hit: &last})
+	}
+	return needed
+}
+
+func withoutChoices(s *fault.Schedule, choices []kernel.Choice) *fault.Schedule {
+	isRemoved := map[kernel.Choice]bool{}
+	for _, c := range choices {
+		isRemoved[c] = true
+	}
+	fewer := *s
+	fewer.Choices = slices.DeleteFunc(slices.Clone(s.Choices), func(c kernel.Choice) bool { return isRemoved[c] })
+	return &fewer
+}

@@ -1,0 +1,215 @@
+package triage
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+)
+
+// A random fault begins during any activity, such as a heartbeat. To find the place at which it does harm, replays move
+// the fault until the failure ends.
+
+// brief is a time too short for any timeout.
+const brief = time.Millisecond
+
+// locate finds the place of a needed fault.
+func (s *causeSearch) locate(f fault.Fault) neededFault {
+	if hasSite(f) {
+		return neededFault{Fault: f, place: unstable.ReplaceAllString(lineOfSite.ReplaceAllString(f.When.Site, ""), "")}
+	}
+	info, _ := f.Kind.Info()
+	if info.Instant || info.Area == fault.AreaCall {
+		return neededFault{Fault: f, place: s.traceBack(f)}
+	}
+	short := f
+	short.For = brief
+	if info.Area == fault.AreaProcess && s.failsWith(short) { // the crash does the harm, and not the downtime
+		return neededFault{Fault: f, place: s.traceBack(short)}
+	}
+	if picksOneMessage(f.Kind) {
+		return s.narrowEnd(f)
+	}
+	return s.narrowStart(f)
+}
+
+// failsWith reports whether the failure remains with a variant of a needed fault.
+func (s *causeSearch) failsWith(variant fault.Fault) bool {
+	return s.failingRun(withVariant(s.schedule, variant)) != nil
+}
+
+// window returns when a needed fault begins and ends.
+func (s *causeSearch) window(f fault.Fault) (start, end time.Duration) {
+	start, _ = s.injector.Interrupted(f.ID)
+	end = cmp.Or(s.schedule.Quiet, s.schedule.Duration)
+	if f.For > 0 && (end == 0 || start+f.For < end) {
+		end = start + f.For
+	}
+	return start, end
+}
+
+// narrowStart lets a fault begin later and later, until it misses the call that it must hit. The end of the fault says
+// little, because it may have to outlast a timeout.
+func (s *causeSearch) narrowStart(f fault.Fault) neededFault {
+	undisturbed := s.replay(without(s.schedule, []fault.Fault{f})).System
+	if undisturbed == nil {
+		return neededFault{Fault: f}
+	}
+	start, end := s.window(f)
+	calls := moments(undisturbed.Injector.Moments(f.Nodes))
+	latest := calls.findEdge(start, end, func(at time.Duration) bool { return s.failsWith(moved(f, at, end-at)) })
+	shorter := moved(f, latest, end-latest-brief)
+	if shorter.For > brief && !s.failsWith(shorter) { // a later fault would miss no call, and only be too short
+		return neededFault{Fault: f, place: s.traceBack(f)}
+	}
+	hit := calls.activityAt(latest)
+	for _, a := range s.injector.Moments(f.Nodes) { // the whole fault can have delayed that call
+		if start <= a.Since && a.Since < end && isSameCode(a, hit) {
+			return neededFault{Fault: f, place: placeOf(hit), lead: a.Since - 1 - start}
+		}
+	}
+	if hit.Since <= start { // the call was under way already
+		return neededFault{Fault: f, place: placeOf(hit)}
+	}
+	return s.narrowEnd(f) // only the shorter fault hits that call, so the call has another bug
+}
+
+// narrowEnd lets a fault end earlier and earlier, until it misses the operation that it must hit.
+func (s *causeSearch) narrowEnd(f fault.Fault) neededFault {
+	start, end := s.window(f)
+	calls := moments(s.injector.Moments(f.Nodes))
+	earliest := calls.findEdge(end, start, func(at time.Duration) bool {
+		shorter := f
+		shorter.For = at - start
+		return s.failsWith(shorter)
+	})
+	return neededFault{Fault: f, place: placeOf(calls.activityAt(earliest))}
+}
+
+// picksOneMessage reports whether a kind counts messages. Such a fault would hit another message if it began later.
+func picksOneMessage(k fault.Kind) bool {
+	return k == fault.DropMessage || k == fault.HoldMessage || k == fault.LoseReply
+}
+
+func isSameCode(a, b fault.Activity) bool {
+	return a.Functions == b.Functions && a.Operation == b.Operation
+}
+
+// moments is a result of [fault.Injector.Moments].
+type moments []fault.Activity
+
+// findEdge bisects between a time that gives the failure and a time that does not. It returns a failing time that is close
+// enough to the edge to have its place.
+func (m moments) findEdge(failing, passing time.Duration, fails func(time.Duration) bool) time.Duration {
+	for {
+		gap := (passing - failing).Abs()
+		if gap <= 1 || gap <= brief && m.nearest(failing) == m.nearest(passing) {
+			return failing
+		}
+		if middle := (failing + passing) / 2; fails(middle) {
+			failing = middle
+		} else {
+			passing = middle
+		}
+	}
+}
+
+// nearest returns the index of the moment that is closest to a time, or -1 if there are no moments.
+func (m moments) nearest(at time.Duration) int {
+	next, _ := slices.BinarySearchFunc(m, at, func(a fault.Activity, at time.Duration) int { return cmp.Compare(a.Since, at) })
+	if next == len(m) || next > 0 && at-m[next-1].Since < m[next].Since-at {
+		return next - 1
+	}
+	return next
+}
+
+func (m moments) activityAt(at time.Duration) fault.Activity {
+	if len(m) == 0 {
+		return fault.Activity{}
+	}
+	return m[m.nearest(at)]
+}
+
+// traceBack finds the place of a fault that does its harm from some moment on, as a crash does.
+func (s *causeSearch) traceBack(f fault.Fault) string {
+	if len(f.Nodes) == 0 {
+		return ""
+	}
+	_, interrupted := s.injector.Interrupted(f.ID)
+	return placeOf(firstHarmful(interrupted, func(at time.Duration) (fault.Activity, bool) {
+		injector := s.failingRun(withVariant(s.schedule, moved(f, at, f.For)))
+		if injector == nil {
+			return fault.Activity{}, false
+		}
+		_, activity := injector.Interrupted(f.ID)
+		return activity, true
+	}))
+}
+
+// singleMoves is how many activities a crash passes one by one. A longer move could land in the window of another bug.
+const singleMoves = 12
+
+// firstHarmful returns the activity from which on a crash causes its failure. The crash moves earlier, until one more
+// activity would end the failure. crashAt returns the activity that a crash interrupts at another time, and whether the
+// failure remains.
+func firstHarmful(activity fault.Activity, crashAt func(time.Duration) (fault.Activity, bool)) fault.Activity {
+	var leap time.Duration
+	for moves := 1; activity.Since > 0; moves++ {
+		earlier, fails := crashAt(max(activity.Since-1-leap, 0))
+		switch {
+		case fails && earlier.Since < activity.Since:
+			if moves >= singleMoves {
+				leap = 2 * (activity.Since - earlier.Since)
+			}
+			activity = earlier
+		case leap > 0:
+			leap = 0
+		default:
+			return activity
+		}
+	}
+	return activity
+}
+
+func hasSite(f fault.Fault) bool { return f.When.Site != "" && f.When.Site != "*" }
+
+// moved returns a fault that hits the same nodes at another time.
+func moved(f fault.Fault, at, length time.Duration) fault.Fault {
+	f.At, f.For, f.When = at, length, fault.Trigger{}
+	f.Target, f.Aim = fault.Target{Nodes: f.Nodes}, ""
+	if f.Kind == fault.Kill {
+		f.Amount = 0 // there is no call to hold up
+	}
+	return f
+}
+
+// withVariant returns a schedule in which a fault replaces the fault with the same ID.
+func withVariant(s *fault.Schedule, variant fault.Fault) *fault.Schedule {
+	changed := without(s, nil)
+	changed.Faults[slices.IndexFunc(changed.Faults, func(f fault.Fault) bool { return f.ID == variant.ID })] = variant
+	return changed
+}
+
+var (
+	lineOfSite = regexp.MustCompile(`[+:]\d+`)           // what an unrelated edit changes in a call site
+	number     = regexp.MustCompile(`\d+`)               // of a replica
+	valueWord  = regexp.MustCompile(`[[:alnum:]]*\d\w*`) // in the name of a file or a message
+)
+
+func placeOf(a fault.Activity) string {
+	if a.AnsweredBy != "" {
+		a.Functions = a.AnsweredBy + " < " + a.Functions
+	}
+	if a.Functions != "" {
+		return unstable.ReplaceAllString(a.Functions, "")
+	}
+	return cmp.Or(plain(valueWord.ReplaceAllString(a.Operation, "#")), noActivity)
+}
+
+// plain makes a name fit into the list of faults in a signature.
+func plain(name string) string {
+	return strings.ReplaceAll(join([]string{strings.Join(strings.Fields(name), " ")}), andFault, " & ")
+}
