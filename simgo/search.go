@@ -173,6 +173,12 @@ func (r *Runtime) HoldAlternatives(hold bool) {
 	}
 }
 
+// HasCountedGoroutines reports whether a program has counted or listed its goroutines. It is valid during a replay.
+func (r *Runtime) HasCountedGoroutines() bool {
+	_, seen := door.alternatives()
+	return seen.observes
+}
+
 // isHeld reports whether the runtime has listed entry i while alternatives were held.
 func (b *Alternatives) isHeld(i int) bool {
 	changes, _ := slices.BinarySearch(b.held, i+1)

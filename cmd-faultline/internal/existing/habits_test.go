@@ -40,3 +40,35 @@ func TestSelectAfterAStallIsARace(t *testing.T) {
 		t.Errorf("got %q\n%s", got, out)
 	}
 }
+
+func TestCountOfEndingGoroutinesIsOneCause(t *testing.T) {
+	needs(t, "EXISTING_TESTS")
+	dir := t.TempDir()
+	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/count\n\ngo 1.26.0\n", "count_test.go": `package count
+
+import ("os"; "runtime"; "testing"; "time")
+
+func TestMain(m *testing.M) {
+	if m.Run() == 0 && runtime.NumGoroutine() > 1 {
+		stacks := make([]byte, 1<<16)
+		os.Stderr.Write(stacks[:runtime.Stack(stacks, true)])
+		os.Exit(1)
+	}
+}
+
+func TestEmpty(t *testing.T) {}
+
+func TestJoins(t *testing.T) {
+	done := make(chan bool)
+	go func() { close(done) }()
+	<-done
+}
+
+func TestLeavesASleeper(t *testing.T) { go time.Sleep(time.Second) }
+`})
+	result, out := run(t, dir, "--budget=100ms")
+	causes := protocol.GroupByCause(result.Outcomes, protocol.Outcome.WithoutEchoes)
+	if len(causes) != 2 || len(causes[0]) != 2 || causes[0][0].IsLikelyBug() || causes[1][0].Test != "TestLeavesASleeper" {
+		t.Errorf("want a flaw of TestMain for two tests, and another cause for the sleeper:\n%s", out)
+	}
+}

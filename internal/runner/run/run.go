@@ -137,6 +137,9 @@ type Tally struct {
 	Remarks      []Remark          // what is to be said about the programs
 	Timers       []simgo.Timer     // of servers, which are longer than the run
 	ReadBacks    []ReadBack
+
+	// ExitsAfterCount says that TestMain has failed after goroutines were counted. It is valid only for a replay.
+	ExitsAfterCount bool
 }
 
 // ReadBack says when a check of World.ReadBack last began. Its times count from when the system was ready.

@@ -38,6 +38,8 @@ type Verdict struct {
 	pacer     string         // see protocol.Finding.Pacer
 	former    protocol.Class // see protocol.Finding.Former
 	stuck     runtime.Frame  // where a goroutine waits forever, if that has failed a check
+
+	countsEnding bool // see countsEndingGoroutine
 }
 
 // Always reports whether no schedule was found without the failure.
@@ -85,6 +87,14 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		return classifyByKind(try, x, f)
 	case fails(&fault.Schedule{}):
 		return classifyDefault(try, f)
+	case f.Kind == kernel.KindFatal && countsEndingGoroutine(try, x.System):
+		return Verdict{
+			Class:        protocol.Order,
+			Why:          "TestMain fails if it counts a goroutine that has returned and has yet to end",
+			Note:         "no code can wait for that end, so repeat the count for a short time",
+			former:       protocol.Timing,
+			countsEnding: true,
+		}
 	}
 	schedule := x.System.Schedule()
 	if short := neededStalls(try, x); short != nil {
@@ -103,6 +113,21 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 		}
 	}
 	return chance()
+}
+
+// countsEndingGoroutine reports whether TestMain fails only because a goroutine is slow to end after its function has
+// returned. That can happen after any test, and TestMain prints other goroutines each time.
+func countsEndingGoroutine(try Try, system *run.System) bool {
+	schedule := system.Schedule()
+	prompt := *schedule
+	prompt.Choices = slices.DeleteFunc(slices.Clone(schedule.Choices), func(c kernel.Choice) bool {
+		return system.Words.ProgramOrigin(c).Exiting
+	})
+	if len(prompt.Choices) == len(schedule.Choices) || replay(try, &prompt).Failure != nil {
+		return false
+	}
+	again := replay(try, schedule).System
+	return again != nil && again.Tally.ExitsAfterCount
 }
 
 // classifyByKind returns the verdict on a deadlock, a leak or a hang.

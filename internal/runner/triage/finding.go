@@ -29,7 +29,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
 		Headline:   headline(f),
 		Always:     v.Always(),
-		LogsLate:   failure.LogsLate(f),
+		OfTest:     failure.LogsLate(f) || v.countsEnding,
 		Switches:   v.switches,
 		Pacer:      v.pacer,
 		Former:     v.former,
@@ -45,6 +45,10 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		for _, call := range failure.Calls(f) {
 			found.Cause += fmt.Sprintf(" %s:%d", filepath.Base(call.File), call.Line)
 		}
+	}
+	if v.countsEnding {
+		found.Headline = fmt.Sprintf("%s:%d: %s", filepath.Base(found.File), found.Line, v.Why)
+		found.Cause = found.Headline
 	}
 	if v.stuck.File != "" {
 		found.File, found.Line = sourcePath(v.stuck), v.stuck.Line

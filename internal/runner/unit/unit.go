@@ -99,6 +99,8 @@ type Test struct {
 	stopped   bool            // the test has failed, and does not end
 	givenUp   bool            // the run takes too much work; see checkCost
 
+	exitsAfterCount bool // see run.Tally.ExitsAfterCount
+
 	tracker     tracker
 	allowance   allowance
 	size        size
@@ -184,6 +186,7 @@ func (u *Test) beforeExit(code int) {
 	defer p.Leave()
 	if code != 0 || !u.ended {
 		u.exitStack = callers()
+		u.exitsAfterCount = u.ended && u.runtime.HasCountedGoroutines()
 	}
 	if len(u.checks) > 0 {
 		u.stuck = u.runtime.StuckAfterStall(u.failedAt, u.Ending)
@@ -271,6 +274,7 @@ func (u *Test) HasPassed() bool { return u.lingering }
 func (u *Test) Tally(t *run.Tally) {
 	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.checks) > 0
 	t.Stuck = u.stuck
+	t.ExitsAfterCount = u.exitsAfterCount
 	t.UsedServer, t.Hint = u.usedServer(), u.serverHint()
 	if u.Body == nil { // a body cannot run on the real machine
 		t.Touched, t.Refusal = u.Touched(), u.Refusal()
