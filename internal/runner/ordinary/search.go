@@ -5,6 +5,7 @@ package ordinary
 import (
 	"errors"
 	"fmt"
+	"runtime"
 	"slices"
 	"testing"
 	"time"
@@ -118,6 +119,9 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 	o.Test.Ending = first.Test.Ending
 	if first.Failure == nil {
 		*first = Result{Result: *first.Outline()}
+	}
+	if o.Plan.Large {
+		runtime.GC() // the next run then reuses the memory of that run
 	}
 	most := mostFindings
 	if o.Plan.Accepting || o.Plan.WarnOnTiming {
