@@ -65,18 +65,12 @@ func (r *Runtime) goroutines() []Goroutine {
 		}
 	}
 	var out []Goroutine
-	stacks := map[[len(goroutineInfo{}.stack)]uintptr]stack{} // many goroutines wait at the same place
 	for i := range infos {
 		p := r.processes[infos[i].process]
 		if p == nil {
 			continue
 		}
-		s, ok := stacks[infos[i].stack]
-		if !ok {
-			s = stack{infos[i].text(), innermost(infos[i].stack[:infos[i].depth()])}
-			stacks[infos[i].stack] = s
-		}
-		g := infos[i].goroutine(p.node, s, locks)
+		g := infos[i].goroutine(p.node, infos[i].describeStack(), locks)
 		if i > 0 && infos[i].process == infos[i-1].process && infos[i].id == infos[i-1].id {
 			last := &out[len(out)-1]
 			last.Holds = append(last.Holds, g.Holds...)
@@ -102,6 +96,29 @@ func goroutineInfos(process uint32, stacks bool) []goroutineInfo {
 
 // stack is a stack as text, with its innermost place in the program.
 type stack struct{ text, at string }
+
+// stackKey has all that the text of a stack depends on.
+type stackKey struct {
+	calls       [len(goroutineInfo{}.stack)]uintptr
+	interrupted bool
+}
+
+// knownStacks saves time, because many goroutines wait at the same place, and do so in each run.
+var knownStacks = map[stackKey]stack{} //faultline:allow package-var it is a cache
+
+func (i *goroutineInfo) describeStack() stack {
+	const mostKnown = 256
+	key := stackKey{i.stack, i.interrupted}
+	s, isKnown := knownStacks[key]
+	if !isKnown {
+		if len(knownStacks) == mostKnown {
+			clear(knownStacks)
+		}
+		s = stack{i.text(), innermost(i.stack[:i.depth()])}
+		knownStacks[key] = s
+	}
+	return s
+}
 
 // goroutine describes a goroutine. locks are the numbers of those that any waits for.
 func (i *goroutineInfo) goroutine(n *kernel.Node, s stack, locks map[uintptr]int) Goroutine {

@@ -69,6 +69,10 @@ func (in *inspection) run() {
 		judged = in.exiting.number
 	}
 	suspect, decisive, sample := in.plan(goroutineInfos(judged, false))
+	if decisive && r.FailOnLeaks && in.exiting == nil {
+		in.load()
+		decisive = len(in.filter(in.needsSearch)) > 0
+	}
 	if decisive || sample {
 		door.findLeaks(in.final)
 	} else if !suspect {
@@ -129,6 +133,19 @@ func (in *inspection) plan(infos []goroutineInfo) (suspect, decisive, sample boo
 		seen[waiting]++
 	}
 	return suspect, decisive, sample
+}
+
+// needsSearch reports whether a goroutine is a reason to search for leaks, which takes longer than most runs of a test.
+func (in *inspection) needsSearch(g *Goroutine) bool {
+	switch {
+	case !g.info.waitsForGoroutine():
+		return false
+	case g.info.waitsForLock(), g.info.bubble.root:
+		return true
+	case g.waitsIn() == "testing.(*T).Run\n", g.writesRequests(): // it can only leak with its subtest, or with its reader
+		return false
+	}
+	return !in.afterTest || !in.isKnownLeak(g)
 }
 
 // filter returns the goroutines that the inspection is about and that f accepts.
@@ -329,6 +346,16 @@ func (r *Runtime) Stuck(kind, headline string) kernel.Failure {
 // AnySleeps reports whether some goroutine waits for a timer.
 func (r *Runtime) AnySleeps() bool {
 	return slices.ContainsFunc(r.Goroutines(), func(g Goroutine) bool { return g.info.timed || g.Reason == "sleep" })
+}
+
+// GoroutinesAfter returns the numbers of the goroutines that have not ended, apart from the first n that were started.
+func (r *Runtime) GoroutinesAfter(n int) (numbers []int) {
+	for _, i := range goroutineInfos(0, false) {
+		if int(i.ordinal) > n {
+			numbers = append(numbers, int(i.ordinal))
+		}
+	}
+	return numbers
 }
 
 // TestsWait reports whether every test function has waited since a moment, and without a timer.
