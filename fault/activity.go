@@ -18,9 +18,10 @@ type Activity struct {
 	Functions string
 	// AnsweredBy has the functions of the peer that have answered the call. Only [Injector.Moments] sets it.
 	AnsweredBy string
-	// Operation is set instead for a named point, and for a disk operation or a message of a callback node.
+	// Operation is set instead for a named point, and for a disk operation or a message of a callback node. In
+	// [Injector.Moments], an HTTP request has its endpoint here.
 	Operation string
-	// Since is when the node has turned from another activity to this activity.
+	// Since is when the node has turned from another activity to this activity, or the time of a moment.
 	Since time.Duration
 }
 
@@ -43,13 +44,19 @@ func (in *Injector) WatchActivities() {
 	}
 }
 
-// Interrupted returns when the fault with this ID has fired, and the latest activity of its nodes at that time.
-func (in *Injector) Interrupted(id string) (at time.Duration, latest Activity) {
+// Interrupted returns the latest activity of the nodes that the fault with this ID has hit, at the time when it fired.
+func (in *Injector) Interrupted(id string) Activity { return in.plannedWith(id).interrupted }
+
+// FiredAt returns when the fault with this ID has fired, or 0.
+func (in *Injector) FiredAt(id string) time.Duration { return in.plannedWith(id).firedAt }
+
+// plannedWith returns an empty fault if no fault has the ID.
+func (in *Injector) plannedWith(id string) *planned {
 	i := slices.IndexFunc(in.planned, func(p *planned) bool { return p.ID == id })
 	if i < 0 {
-		return 0, Activity{}
+		return &planned{}
 	}
-	return in.planned[i].beganAt, in.planned[i].interrupted
+	return in.planned[i]
 }
 
 // note follows a site. a may be nil.

@@ -98,9 +98,8 @@ type planned struct {
 	call  *kernel.Call // that has triggered it, or nil
 	place Place        // of that call
 
-	// See Injector.Interrupted.
-	beganAt     time.Duration
-	interrupted Activity
+	firedAt     time.Duration
+	interrupted Activity // see Injector.Interrupted
 }
 
 // newPlanned prepares a fault that is valid.
@@ -325,7 +324,7 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	}
 	in.record(in.syms.fire, p)
 	p.began, p.active, p.hit = true, true, nodes
-	p.beganAt = in.sys.Sim.Now().Sub(0)
+	p.firedAt = in.sys.Sim.Now().Sub(0)
 	p.interrupted = in.activities.latestOf(nodes)
 	if p.When.Point != "" {
 		fact.Point.Add(in.sys.Sim, p.When.Point)

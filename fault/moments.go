@@ -2,6 +2,7 @@ package fault
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
@@ -21,10 +22,16 @@ type momentLog struct {
 
 	unanswered   map[fact.Connection]*moment // the latest request on each connection
 	lastFileCall map[*kernel.Node]moment
+	endpoints    map[string]string // of the latest HTTP request, by the functions of the call
 }
 
 func newMomentLog(sim *kernel.Sim) *momentLog {
-	return &momentLog{sim: sim, unanswered: map[fact.Connection]*moment{}, lastFileCall: map[*kernel.Node]moment{}}
+	return &momentLog{
+		sim:          sim,
+		unanswered:   map[fact.Connection]*moment{},
+		lastFileCall: map[*kernel.Node]moment{},
+		endpoints:    map[string]string{},
+	}
 }
 
 // Moments returns all that a fault on some nodes could have hit, in the order of time. It includes reads, and has each
@@ -51,9 +58,14 @@ func (l *momentLog) add(m moment) {
 // addCall adds the start of a call now, and its end later. An answer and the end of its request name the functions of
 // both nodes, because either node may have one function for all requests.
 func (l *momentLog) addCall(site *kernel.Site, call Activity) {
+	if site.Op == kernel.OpHTTP {
+		l.endpoints[call.Functions], _, _ = strings.Cut(site.Call.Endpoint, "?")
+	}
+	call.Operation = l.endpoints[call.Functions]
 	m := &moment{Activity: call, node: site.Node, peer: site.Call.Peer}
 	conn, _ := site.Call.Conn.(*stream.Conn)
 	switch {
+	case site.Op == kernel.OpHTTP:
 	case site.Call.Peer == nil:
 		l.lastFileCall[site.Node] = *m
 	case conn == nil:

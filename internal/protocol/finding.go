@@ -11,7 +11,8 @@ type Finding struct {
 	File      string // absolute path of the source file that it is about; may be empty
 	Line      int    // in that file
 	Always    bool   // no schedule was found without it
-	OfTest    bool   `json:",omitempty"` // the flaw is in the test, such as a goroutine that logs after the end of the test
+
+	IsTestFlaw bool `json:",omitempty"` // such as a goroutine that logs after the end of the test
 
 	Delay    time.Duration `json:",omitempty"` // for how long it needs goroutines to be held up
 	Timer    string        `json:",omitempty"` // where the timer was set that overtakes them
@@ -48,7 +49,7 @@ func (f Finding) Echoes(other Finding) bool {
 func (f Finding) IsLikelyBug() bool {
 	switch f.Class {
 	case DataRace, Deadlock, Order, Hang, Chance, OfRun:
-		return !f.OfTest
+		return !f.IsTestFlaw
 	default:
 		return f.Class == Leak && !f.Always
 	}

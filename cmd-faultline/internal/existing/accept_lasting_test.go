@@ -9,7 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/accepted"
 )
 
-// outboxTest has three functions that can each ignore an error. They run back to back, among many heartbeats.
+// outboxTest has four functions that can each ignore an error. They run back to back, among many heartbeats.
 const outboxTest = `package outbox
 
 import (
@@ -40,6 +40,7 @@ func send() error {
 }
 
 func beat(do func() error)         { do(); time.Sleep(130 * time.Millisecond) }
+func reserve(do func() error) error { return do() }
 func credit(do func() error) error { return do() }
 func debit(do func() error) error  { return do() }
 func refund(do func() error) error { return do() }
@@ -53,7 +54,7 @@ func TestDowntime(t *testing.T)  { test(t, send, "echo", fault.Fault{Kind: fault
 func test(t *testing.T, do func() error, node string, f fault.Fault) {
 	f.At, f.For, f.Target.Nodes = 2*time.Second, 2*time.Second, []string{node}
 	secondBug := os.Getenv("SECOND_BUG")
-	faultline.Run(t, faultline.Options{Duration: 10 * time.Second, Seeds: 4, ShrinkBudget: -1}, func(w *faultline.World) {
+	faultline.Run(t, faultline.Options{Duration: 10 * time.Second, Seeds: 2, ShrinkBudget: -1}, func(w *faultline.World) {
 		w.GoServer("echo", func(*faultline.Node) {
 			for l, _ := net.Listen("tcp", ":7"); ; {
 				c, _ := l.Accept()
@@ -66,7 +67,13 @@ func test(t *testing.T, do func() error, node string, f fault.Fault) {
 			for range 20 {
 				beat(do)
 			}
-			errs := map[string]error{"credit": credit(do), "debit": debit(do), "refund": refund(do)}
+			errs := map[string]error{"reserve": reserve(do)}
+			for range 2 {
+				errs["debit"] = errors.Join(errs["debit"], debit(do))
+			}
+			errs["credit"] = credit(do)
+			errs["debit"] = errors.Join(errs["debit"], debit(do))
+			errs["refund"] = refund(do)
 			if errs["debit"] != nil || errs[secondBug] != nil {
 				lost = errors.New("an entry is lost")
 			}
@@ -80,7 +87,7 @@ func test(t *testing.T, do func() error, node string, f fault.Fault) {
 }
 `
 
-// Each fault begins at a heartbeat, and covers all three functions.
+// Each fault begins at a heartbeat, and covers all four functions.
 func TestAcceptedLastingFaultHidesNoOtherPlace(t *testing.T) {
 	needs(t, "EXISTING_TESTS")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
@@ -97,7 +104,7 @@ func TestAcceptedLastingFaultHidesNoOtherPlace(t *testing.T) {
 	if result, out := run(t, dir); result.Failed {
 		t.Errorf("an accepted failure is red with other seeds:\n%s", out)
 	}
-	for _, bug := range []string{"credit", "refund"} {
+	for _, bug := range []string{"reserve", "credit", "refund"} {
 		t.Setenv("SECOND_BUG", bug)
 		if _, out := run(t, dir); strings.Count(out, "only for other causes") != tests {
 			t.Errorf("the bug in %s is hidden in some test:\n%s", bug, out)

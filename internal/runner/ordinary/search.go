@@ -121,7 +121,7 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 		*first = Result{Result: *first.Outline()}
 	}
 	if o.Plan.Large {
-		runtime.GC() // the next run then reuses the memory of that run
+		runtime.GC() // the next run then reuses the memory of the default run
 	}
 	most := mostFindings
 	if o.Plan.Accepting || o.Plan.WarnOnTiming {

@@ -138,8 +138,9 @@ type Tally struct {
 	Timers       []simgo.Timer     // of servers, which are longer than the run
 	ReadBacks    []ReadBack
 
-	// ExitsAfterCount says that TestMain has failed after goroutines were counted. It is valid only for a replay.
-	ExitsAfterCount bool
+	// These fields are set if the binary of an ordinary test exits with an error after the test.
+	CountedGoroutines bool  // the program has counted or listed its goroutines; valid only for a replay
+	LeftAtExit        []int // the numbers of the goroutines that the test has left
 }
 
 // ReadBack says when a check of World.ReadBack last began. Its times count from when the system was ready.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -69,42 +70,57 @@ func (a *acceptedRuns) covers(cause triage.RunCause) bool {
 }
 
 // unaccepted returns nil if all causes of a failed run are accepted. An accepted cause can hide another, so the run is
-// replayed without the faults of that cause. If that shows a new failure, the result is that replay. A fault that lasts can
-// hit several bugs, so it only spares each accepted place, until a cause repeats.
-func (s *Sweep) unaccepted(t *testing.T, a *attempt) *attempt {
+// replayed without the faults of that cause, and with those faults at other calls. The result is the first replay that
+// shows a new failure.
+func (s *Sweep) unaccepted(t *testing.T, failed *attempt) *attempt {
 	t.Helper()
-	met := map[string]bool{} // signatures
-	for a.run.Failure != nil {
-		f := a.run.Failure
-		if a.run.System == nil || !s.accepted.mayCover(s.test.Name, f) {
-			return a
+	try := s.tryFor(t, failed)
+	var pending []*fault.Schedule
+	seen := map[string]bool{} // signatures
+	for a := failed; ; pending = pending[1:] {
+		if a.run.Failure != nil {
+			cause, schedule := s.acceptedCause(t, try, a)
+			if schedule == nil {
+				return a
+			}
+			if rest := cause.RemovedFrom(schedule); rest != nil {
+				pending = append(pending, rest)
+			}
+			if !seen[cause.Signature()] {
+				pending = append(pending, cause.Gaps...)
+			}
+			seen[cause.Signature()] = true
 		}
-		try, recording := s.tryFor(t, a), a.recipe
-		recording.Level, recording.Silent, recording.Activities = kernel.LevelFull, true, true
-		full := try(recording)
-		if full.System == nil || full.Failure == nil || failure.Signature(full.Failure) != failure.Signature(f) {
-			return a
-		}
-		cause := triage.FindRunCause(try, s.test.Name, full)
-		if s.leakedGoroutine || !s.accepted.covers(cause) {
-			t.Logf("faultline: %s has this failure only for other causes; here it needs %s", accepted.FileName, cause.Needs())
-			return a
-		}
-		rest := cause.SparedIn(full.System.Schedule())
-		if met[cause.Signature()] {
-			rest = cause.RemovedFrom(full.System.Schedule())
-		}
-		met[cause.Signature()] = true
-		if rest == nil {
+		if len(pending) == 0 {
 			return nil
 		}
 		a = &attempt{job: a.job, outcome: a.outcome}
-		a.job.replay = rest
+		a.job.replay = pending[0]
 		a.recipe = s.recipe(a.job)
 		a.recipe.Silent = true
 		a.run = try(a.recipe)
 	}
-	return nil
+}
+
+// acceptedCause returns the cause of a failed run, and its schedule. The schedule is nil unless the cause is accepted.
+func (s *Sweep) acceptedCause(t *testing.T, try triage.Try, a *attempt) (cause triage.RunCause, _ *fault.Schedule) {
+	t.Helper()
+	f := a.run.Failure
+	if a.run.System == nil || !s.accepted.mayCover(s.test.Name, f) {
+		return cause, nil
+	}
+	recording := a.recipe
+	recording.Level, recording.Silent, recording.Activities = kernel.LevelFull, true, true
+	full := try(recording)
+	if full.System == nil || full.Failure == nil || failure.Signature(full.Failure) != failure.Signature(f) {
+		return cause, nil
+	}
+	cause = triage.FindRunCause(try, s.test.Name, full)
+	if s.leakedGoroutine || !s.accepted.covers(cause) {
+		t.Logf("faultline: %s has this failure only for other causes; here it needs %s", accepted.FileName, cause.Needs())
+		return cause, nil
+	}
+	return cause, full.System.Schedule()
 }
 
 // tryFor returns a function that makes further runs, and charges their work to an attempt.

@@ -241,7 +241,7 @@ func (s *Sweep) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Failure
 	}
 	cause := triage.FindingOf(f, v).Cause
 	mayFit := func(told protocol.Failure) bool {
-		return strings.HasPrefix(told.Cause, cause) || told.Timer+told.Switches+told.Pacer != "" || told.OfTest
+		return strings.HasPrefix(told.Cause, cause) || told.Timer+told.Switches+told.Pacer != "" || told.IsTestFlaw
 	}
 	if !slices.ContainsFunc(o.Told, mayFit) {
 		return "", v

@@ -90,8 +90,8 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	case f.Kind == kernel.KindFatal && countsEndingGoroutine(try, x.System):
 		return Verdict{
 			Class:        protocol.Order,
-			Why:          "TestMain fails if it counts a goroutine that has returned and has yet to end",
-			Note:         "no code can wait for that end, so repeat the count for a short time",
+			Why:          "TestMain fails if it counts a goroutine that has returned, but has not exited yet",
+			Note:         "no code can wait for that exit, so repeat the count for a short time",
 			former:       protocol.Timing,
 			countsEnding: true,
 		}
@@ -119,15 +119,20 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 // returned. That can happen after any test, and TestMain prints other goroutines each time.
 func countsEndingGoroutine(try Try, system *run.System) bool {
 	schedule := system.Schedule()
-	prompt := *schedule
-	prompt.Choices = slices.DeleteFunc(slices.Clone(schedule.Choices), func(c kernel.Choice) bool {
-		return system.Words.ProgramOrigin(c).Exiting
-	})
-	if len(prompt.Choices) == len(schedule.Choices) || replay(try, &prompt).Failure != nil {
+	var slowExits []kernel.Choice
+	isEnding := map[int]bool{} // by the number of the goroutine
+	for _, c := range schedule.Choices {
+		if o := system.Words.ProgramOrigin(c); o.Exiting {
+			slowExits = append(slowExits, c)
+			isEnding[o.Goroutine] = true
+		}
+	}
+	isAlive := func(goroutine int) bool { return !isEnding[goroutine] }
+	if len(slowExits) == 0 || slices.ContainsFunc(system.Tally.LeftAtExit, isAlive) {
 		return false
 	}
 	again := replay(try, schedule).System
-	return again != nil && again.Tally.ExitsAfterCount
+	return again != nil && again.Tally.CountedGoroutines && replay(try, withoutChoices(schedule, slowExits)).Failure == nil
 }
 
 // classifyByKind returns the verdict on a deadlock, a leak or a hang.

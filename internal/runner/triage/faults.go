@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -19,6 +18,9 @@ import (
 type RunCause struct {
 	failure string        // the test, the check, and the message without its values
 	faults  []neededFault // sorted by their labels
+
+	// Gaps are schedules in which a fault that lasts strikes only between the calls at its place. It can hit another bug there.
+	Gaps []*fault.Schedule
 }
 
 // neededFault is a fault without which a failure does not occur.
@@ -27,10 +29,8 @@ type neededFault struct {
 	// place is its call site, or else the activity that it must hit. It may be empty for a fault that hits no node in
 	// particular.
 	place string
-	// lead is for how long a fault that lasts goes on before it reaches its place. It can hit another bug meanwhile.
-	lead time.Duration
-	// hit is the choice that stands for a fault with a rate. It is nil for other faults.
-	hit *kernel.Choice
+	// hits are the choices with which a fault that has a rate hits its place. They are nil for other faults.
+	hits []kernel.Choice
 }
 
 const (
@@ -50,6 +50,7 @@ type causeSearch struct {
 
 	schedule *fault.Schedule // the smallest that has failed
 	injector *fault.Injector // of its run
+	gaps     []*fault.Schedule
 }
 
 // FindRunCause removes the faults that the failure of a run does not need, and finds the places of the others. The run
@@ -70,6 +71,7 @@ func FindRunCause(try Try, test string, x *run.Result) RunCause {
 	for _, f := range s.schedule.Faults {
 		c.faults = append(c.faults, s.locate(f))
 	}
+	c.Gaps = s.gaps
 	slices.SortFunc(c.faults, func(a, b neededFault) int { return cmp.Compare(a.label(), b.label()) })
 	return c
 }
@@ -186,37 +188,13 @@ func (c RunCause) Fits(signature string) bool {
 	return ok && (needs == c.Needs() || slices.EqualFunc(c.named(), strings.Split(needs, andFault), neededFault.fits))
 }
 
-// RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none. Of a fault with a rate,
-// all hits on the same link or disk go.
+// RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none.
 func (c RunCause) RemovedFrom(s *fault.Schedule) *fault.Schedule {
 	if len(c.faults) == 0 {
 		return nil
 	}
 	for _, f := range c.faults {
-		s = without(s, []fault.Fault{f.Fault})
-		if f.hit != nil {
-			s.Choices = slices.DeleteFunc(slices.Clone(s.Choices), func(c kernel.Choice) bool { return c.Point == f.hit.Point })
-		}
-	}
-	return s
-}
-
-// SparedIn is like [RunCause.RemovedFrom], but a fault that lasts stays and only spares its place.
-func (c RunCause) SparedIn(s *fault.Schedule) *fault.Schedule {
-	if len(c.faults) == 0 {
-		return nil
-	}
-	s = without(s, nil)
-	for _, f := range c.faults {
-		switch {
-		case f.hit != nil:
-			s = withoutChoices(s, []kernel.Choice{*f.hit})
-		case f.lead > 0:
-			f.For = f.lead
-			s = withVariant(s, f.Fault)
-		default:
-			s = without(s, []fault.Fault{f.Fault})
-		}
+		s = withoutChoices(without(s, []fault.Fault{f.Fault}), f.hits)
 	}
 	return s
 }

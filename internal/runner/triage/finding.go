@@ -29,7 +29,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
 		Headline:   headline(f),
 		Always:     v.Always(),
-		OfTest:     failure.LogsLate(f) || v.countsEnding,
+		IsTestFlaw: failure.LogsLate(f) || v.countsEnding,
 		Switches:   v.switches,
 		Pacer:      v.pacer,
 		Former:     v.former,
@@ -46,7 +46,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 			found.Cause += fmt.Sprintf(" %s:%d", filepath.Base(call.File), call.Line)
 		}
 	}
-	if v.countsEnding {
+	if v.countsEnding && found.File != "" {
 		found.Headline = fmt.Sprintf("%s:%d: %s", filepath.Base(found.File), found.Line, v.Why)
 		found.Cause = found.Headline
 	}

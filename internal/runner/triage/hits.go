@@ -23,13 +23,16 @@ func faultOfHit(c kernel.Choice) fault.Fault {
 		return fault.Fault{Kind: fault.Kind("message-" + what), Nodes: strings.Split(nodes, ">")}
 	case area == "disk" && (kind == fault.ReadFail || kind == fault.WriteFail || kind == fault.SyncFail):
 		return fault.Fault{Kind: kind, Nodes: []string{nodes}}
+	case area == "sql":
+		return fault.Fault{Kind: fault.Kind("sql-" + what), Nodes: []string{nodes}}
 	case area == "code":
 		return fault.Fault{Kind: fault.Kind("buggify " + plain(what)), Nodes: []string{nodes}}
 	}
 	return fault.Fault{}
 }
 
-// neededHits returns the last hit that the failure needs of each kind, and takes the later hits out of the schedule.
+// neededHits returns the first and the last hit that the failure needs of each kind. The hits before and after those
+// leave the schedule.
 func (s *causeSearch) neededHits() (needed []neededFault) {
 	byKind := map[fault.Kind][]kernel.Choice{}
 	for _, c := range s.schedule.Choices {
@@ -43,12 +46,33 @@ func (s *causeSearch) neededHits() (needed []neededFault) {
 			continue
 		}
 		slices.SortStableFunc(hits, func(a, b kernel.Choice) int { return cmp.Compare(a.Time, b.Time) })
-		last := hits[sort.Search(len(hits)-1, func(i int) bool { return s.adopt(withoutChoices(s.schedule, hits[i+1:])) })]
-		f := faultOfHit(last)
-		activity := moments(s.recorded.Moments(f.Nodes)).activityAt(last.Time.Sub(0))
-		needed = append(needed, neededFault{Fault: f, place: placeOf(activity), hit: &last})
+		last := sort.Search(len(hits)-1, func(i int) bool { return s.adopt(withoutChoices(s.schedule, hits[i+1:])) })
+		earlier := sort.Search(last, func(n int) bool { return s.adopt(withoutChoices(s.schedule, hits[:last-n])) })
+		needed = append(needed, s.locateHit(hits[last], hits))
+		if earlier > 0 {
+			needed = append(needed, s.locateHit(hits[last-earlier], hits))
+		}
 	}
 	return needed
+}
+
+// locateHit finds the place of a hit, and the other hits at that place.
+func (s *causeSearch) locateHit(hit kernel.Choice, all []kernel.Choice) neededFault {
+	f := neededFault{Fault: faultOfHit(hit)}
+	calls := moments(s.recorded.Moments(f.Nodes))
+	placeOfHit := func(c kernel.Choice) string {
+		if strings.HasPrefix(c.Point, "code/") { // its name says where it is
+			return ""
+		}
+		return placeOf(calls.activityAt(c.Time.Sub(0)))
+	}
+	f.place = placeOfHit(hit)
+	for _, c := range all {
+		if c.Point == hit.Point && placeOfHit(c) == f.place {
+			f.hits = append(f.hits, c)
+		}
+	}
+	return f
 }
 
 func withoutChoices(s *fault.Schedule, choices []kernel.Choice) *fault.Schedule {

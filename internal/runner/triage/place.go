@@ -13,8 +13,8 @@ import (
 // A random fault begins during any activity, such as a heartbeat. To find the place at which it does harm, replays move
 // the fault until the failure ends.
 
-// brief is a time too short for any timeout.
-const brief = time.Millisecond
+// briefTime is a time too short for any timeout.
+const briefTime = time.Millisecond
 
 // locate finds the place of a needed fault.
 func (s *causeSearch) locate(f fault.Fault) neededFault {
@@ -26,8 +26,9 @@ func (s *causeSearch) locate(f fault.Fault) neededFault {
 		return neededFault{Fault: f, place: s.traceBack(f)}
 	}
 	short := f
-	short.For = brief
-	if info.Area == fault.AreaProcess && s.failsWith(short) { // the crash does the harm, and not the downtime
+	short.For = briefTime
+	isCrash := info.Area == fault.AreaProcess || info.Effects&fault.CutsPower != 0 || f.Kind == fault.ClockStepDown
+	if isCrash && s.failsWith(short) { // the crash does the harm, and not the downtime
 		return neededFault{Fault: f, place: s.traceBack(short)}
 	}
 	if picksOneMessage(f.Kind) {
@@ -43,7 +44,7 @@ func (s *causeSearch) failsWith(variant fault.Fault) bool {
 
 // window returns when a needed fault begins and ends.
 func (s *causeSearch) window(f fault.Fault) (start, end time.Duration) {
-	start, _ = s.injector.Interrupted(f.ID)
+	start = s.injector.FiredAt(f.ID)
 	end = cmp.Or(s.schedule.Quiet, s.schedule.Duration)
 	if f.For > 0 && (end == 0 || start+f.For < end) {
 		end = start + f.For
@@ -61,20 +62,34 @@ func (s *causeSearch) narrowStart(f fault.Fault) neededFault {
 	start, end := s.window(f)
 	calls := moments(undisturbed.Injector.Moments(f.Nodes))
 	latest := calls.findEdge(start, end, func(at time.Duration) bool { return s.failsWith(moved(f, at, end-at)) })
-	shorter := moved(f, latest, end-latest-brief)
-	if shorter.For > brief && !s.failsWith(shorter) { // a later fault would miss no call, and only be too short
+	shorter := moved(f, latest, end-latest-briefTime)
+	if shorter.For > briefTime && !s.failsWith(shorter) { // a later fault would miss no call, and only be too short
 		return neededFault{Fault: f, place: s.traceBack(f)}
 	}
-	hit := calls.activityAt(latest)
-	for _, a := range s.injector.Moments(f.Nodes) { // the whole fault can have delayed that call
-		if start <= a.Since && a.Since < end && isSameCode(a, hit) {
-			return neededFault{Fault: f, place: placeOf(hit), lead: a.Since - 1 - start}
-		}
+	call := calls.activityAt(latest)
+	firstCall, isHit := moments(s.injector.Moments(f.Nodes)).between(start, end).find(call)
+	switch {
+	case !isHit && call.Since > start: // a shorter fault delays fewer calls, and has reached another bug
+		return s.narrowEnd(f)
+	case firstCall-1 > start:
+		s.gaps = append(s.gaps, withVariant(s.schedule, moved(f, start, firstCall-1-start)))
 	}
-	if hit.Since <= start { // the call was under way already
-		return neededFault{Fault: f, place: placeOf(hit)}
+	for _, at := range calls.between(start, latest).gapsAfter(call) {
+		s.addGap(moved(f, at, end-at), call)
 	}
-	return s.narrowEnd(f) // only the shorter fault hits that call, so the call has another bug
+	return neededFault{Fault: f, place: placeOf(call)}
+}
+
+// addGap notes a variant of a fault that ends before a call. The fault moves that call, so a replay finds its time.
+func (s *causeSearch) addGap(f fault.Fault, call fault.Activity) {
+	system := s.replay(withVariant(s.schedule, f)).System
+	if system == nil {
+		return
+	}
+	if next, found := moments(system.Injector.Moments(f.Nodes)).between(f.At+1, f.At+f.For).find(call); found {
+		f.For = max(next-1-f.At, 1)
+	}
+	s.gaps = append(s.gaps, withVariant(s.schedule, f))
 }
 
 // narrowEnd lets a fault end earlier and earlier, until it misses the operation that it must hit.
@@ -94,65 +109,24 @@ func picksOneMessage(k fault.Kind) bool {
 	return k == fault.DropMessage || k == fault.HoldMessage || k == fault.LoseReply
 }
 
-func isSameCode(a, b fault.Activity) bool {
-	return a.Functions == b.Functions && a.Operation == b.Operation
-}
-
-// moments is a result of [fault.Injector.Moments].
-type moments []fault.Activity
-
-// findEdge bisects between a time that gives the failure and a time that does not. It returns a failing time that is close
-// enough to the edge to have its place.
-func (m moments) findEdge(failing, passing time.Duration, fails func(time.Duration) bool) time.Duration {
-	for {
-		gap := (passing - failing).Abs()
-		if gap <= 1 || gap <= brief && m.nearest(failing) == m.nearest(passing) {
-			return failing
-		}
-		if middle := (failing + passing) / 2; fails(middle) {
-			failing = middle
-		} else {
-			passing = middle
-		}
-	}
-}
-
-// nearest returns the index of the moment that is closest to a time, or -1 if there are no moments.
-func (m moments) nearest(at time.Duration) int {
-	next, _ := slices.BinarySearchFunc(m, at, func(a fault.Activity, at time.Duration) int { return cmp.Compare(a.Since, at) })
-	if next == len(m) || next > 0 && at-m[next-1].Since < m[next].Since-at {
-		return next - 1
-	}
-	return next
-}
-
-func (m moments) activityAt(at time.Duration) fault.Activity {
-	if len(m) == 0 {
-		return fault.Activity{}
-	}
-	return m[m.nearest(at)]
-}
-
 // traceBack finds the place of a fault that does its harm from some moment on, as a crash does.
 func (s *causeSearch) traceBack(f fault.Fault) string {
 	if len(f.Nodes) == 0 {
 		return ""
 	}
-	_, interrupted := s.injector.Interrupted(f.ID)
-	return placeOf(firstHarmful(interrupted, func(at time.Duration) (fault.Activity, bool) {
+	return placeOf(firstHarmful(s.injector.Interrupted(f.ID), func(at time.Duration) (fault.Activity, bool) {
 		injector := s.failingRun(withVariant(s.schedule, moved(f, at, f.For)))
 		if injector == nil {
 			return fault.Activity{}, false
 		}
-		_, activity := injector.Interrupted(f.ID)
-		return activity, true
+		return injector.Interrupted(f.ID), true
 	}))
 }
 
 // singleMoves is how many activities a crash passes one by one. A longer move could land in the window of another bug.
 const singleMoves = 12
 
-// firstHarmful returns the activity from which on a crash causes its failure. The crash moves earlier, until one more
+// firstHarmful returns the activity after which a crash causes its failure. The crash moves earlier, until one more
 // activity would end the failure. crashAt returns the activity that a crash interrupts at another time, and whether the
 // failure remains.
 func firstHarmful(activity fault.Activity, crashAt func(time.Duration) (fault.Activity, bool)) fault.Activity {

@@ -33,14 +33,15 @@ type Subtest struct {
 
 // tracker follows the subtests of a run.
 type tracker struct {
-	list       []*Subtest // in the order in which they began; the first is the target
-	byName     map[string]*Subtest
-	goroutines map[int]string // the tests, by the numbers of their goroutines
-	tests      int            // how many tests have begun, also outside of the target
-	open       int            // how many of them have not ended
-	background int            // goroutines that were there before the test function began
-	holding    bool           // the run is outside of the scope
-	unselected string         // a subtest of the target that -run or -skip has left out
+	list          []*Subtest // in the order in which they began; the first is the target
+	byName        map[string]*Subtest
+	goroutines    map[int]string // the tests, by the numbers of their goroutines
+	tests         int            // how many tests have begun, also outside of the target
+	open          int            // how many of them have not ended
+	background    int            // goroutines that were there before the test function began
+	startedBefore int            // goroutines that had been started by then
+	holding       bool           // the run is outside of the scope
+	unselected    string         // a subtest of the target that -run or -skip has left out
 }
 
 // target returns the name of the test that is searched.
@@ -69,6 +70,7 @@ func (u *Test) begins(test string, selected bool) bool {
 	}
 	if k.tests == 0 {
 		k.background, k.byName, k.goroutines = alive, map[string]*Subtest{}, map[int]string{}
+		k.startedBefore = started
 	}
 	k.goroutines[started+1] = test
 	if within {

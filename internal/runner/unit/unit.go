@@ -99,7 +99,9 @@ type Test struct {
 	stopped   bool            // the test has failed, and does not end
 	givenUp   bool            // the run takes too much work; see checkCost
 
-	exitsAfterCount bool // see run.Tally.ExitsAfterCount
+	// See run.Tally.
+	countedGoroutines bool
+	leftAtExit        []int
 
 	tracker     tracker
 	allowance   allowance
@@ -186,7 +188,10 @@ func (u *Test) beforeExit(code int) {
 	defer p.Leave()
 	if code != 0 || !u.ended {
 		u.exitStack = callers()
-		u.exitsAfterCount = u.ended && u.runtime.HasCountedGoroutines()
+	}
+	if code != 0 && u.ended && len(u.failed) == 0 {
+		u.countedGoroutines = u.runtime.HasCountedGoroutines()
+		u.leftAtExit = u.runtime.GoroutinesAfter(u.tracker.startedBefore)
 	}
 	if len(u.checks) > 0 {
 		u.stuck = u.runtime.StuckAfterStall(u.failedAt, u.Ending)
@@ -274,7 +279,7 @@ func (u *Test) HasPassed() bool { return u.lingering }
 func (u *Test) Tally(t *run.Tally) {
 	t.GivenUp, t.EndedEarly, t.FailedCheck = u.givenUp, u.aborted || u.stopped, len(u.checks) > 0
 	t.Stuck = u.stuck
-	t.ExitsAfterCount = u.exitsAfterCount
+	t.CountedGoroutines, t.LeftAtExit = u.countedGoroutines, u.leftAtExit
 	t.UsedServer, t.Hint = u.usedServer(), u.serverHint()
 	if u.Body == nil { // a body cannot run on the real machine
 		t.Touched, t.Refusal = u.Touched(), u.Refusal()
