@@ -55,6 +55,10 @@ func (l *ledger) success(node string, n int) {
 	l.succeeded[node] = max(l.succeeded[node], n)
 }
 
+// timeToDrain is what Close gets in addition, for the calls in flight. pgxpool first waits for their time limit of up
+// to a second, and then for 15 seconds for each session to end.
+const timeToDrain = 1500 * time.Millisecond
+
 // overdue returns an error if a node has been waiting for that long.
 func (l *ledger) overdue(patience time.Duration) error {
 	l.mu.Lock()
@@ -62,7 +66,11 @@ func (l *ledger) overdue(patience time.Duration) error {
 	var errs []error
 	for _, n := range slices.Sorted(maps.Keys(l.open)) {
 		w := l.open[n]
-		if waited := l.now().Sub(w.since); waited >= patience {
+		limit := patience
+		if w.what == "Close" {
+			limit += timeToDrain
+		}
+		if waited := l.now().Sub(w.since); waited >= limit {
 			errs = append(errs, fmt.Errorf("%s has been waiting for %s for %v", w.node, w.what, waited))
 		}
 	}
