@@ -3,6 +3,7 @@ package simdisk
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -76,7 +77,7 @@ type disk struct {
 	cycle  uint64   // changes with each power loss
 	open   []*inode // unlinked files that live on in handles
 
-	ids       map[string]*identity
+	ids       map[string]*identities
 	overruled map[operationID]fate // see Disks.Overruled
 	namer     *kernel.Namer
 	key       uint64 // of the node
@@ -106,7 +107,7 @@ type disk struct {
 func newDisk(ds *Disks, n *kernel.Node) *disk {
 	d := &disk{
 		sim: ds.sim, all: ds, node: n, cfg: ds.cfg, syms: ds.syms,
-		namer: &ds.namer, key: kernel.KeyOf(n.Name()), ids: map[string]*identity{}, profile: ds.cfg.Crash,
+		namer: &ds.namer, key: kernel.KeyOf(n.Name()), ids: map[string]*identities{}, profile: ds.cfg.Crash,
 	}
 	base := "disk/" + n.Name() + "/"
 	for i, name := range [classes]string{"meta", "read", "write", "sync"} {
@@ -151,25 +152,41 @@ func (d *disk) closeAll() {
 // identity is what the choices about one path are keyed by. It outlives the
 // file, so that no two operations on a path share a number.
 type identity struct {
-	key   string // space and path
+	space string // dataSpace or nameSpace
+	path  string
 	node  *kernel.Node
 	n     uint64 // operations so far
 	point *kernel.ChoicePoint
 }
 
+// The spaces of identities.
+const (
+	dataSpace = "data/"
+	nameSpace = "name/"
+)
+
+// identities are the two identities of a path.
+type identities struct{ data, name identity }
+
 // id returns the identity of a path, in the space of file contents or names.
 func (d *disk) id(space, path string) *identity {
-	key := space + path
-	x := d.ids[key]
-	if x == nil {
-		x = &identity{key: key, node: d.node}
-		d.ids[key] = x
+	both := d.ids[path]
+	if both == nil {
+		path = strings.Clone(path) // it may be in the memory of a program
+		both = &identities{
+			data: identity{space: dataSpace, path: path, node: d.node},
+			name: identity{space: nameSpace, path: path, node: d.node},
+		}
+		d.ids[path] = both
 	}
-	return x
+	if space == dataSpace {
+		return &both.data
+	}
+	return &both.name
 }
 
 // name returns the name of the identity's choice point. Only a crash needs it.
-func (x *identity) name() string { return "disk/" + x.node.Name() + "/crash/" + x.key }
+func (x *identity) name() string { return "disk/" + x.node.Name() + "/crash/" + x.space + x.path }
 
 func (x *identity) next() uint64 { x.n++; return x.n }
 

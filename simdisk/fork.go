@@ -129,7 +129,7 @@ func (x *inode) twin(f *disk, harm *Effect) *inode {
 
 // twinID returns the identity of the same path, at the same number.
 func (d *disk) twinID(x *identity) *identity {
-	y := d.id("", x.key)
+	y := d.id(x.space, x.path)
 	y.n = max(y.n, x.n)
 	return y
 }

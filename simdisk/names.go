@@ -178,7 +178,7 @@ func (d *disk) hardenName(op *nameOp) {
 // keyed by.
 func (d *disk) pushName(op nameOp, path string) {
 	d.seq++
-	op.seq, op.id = d.seq, d.id("name/", path)
+	op.seq, op.id = d.seq, d.id(nameSpace, path)
 	op.num = op.id.next()
 	if len(d.names) == cap(d.names) { // append would grow a long list by only a quarter
 		d.names = slices.Grow(d.names, len(d.names))

@@ -90,7 +90,7 @@ func (v *Volume) Preinstall(name string, mode fs.FileMode, target string) {
 		x := dir.cur[elem]
 		if x == nil {
 			if x = newDir(); !more && target != "" {
-				x = &inode{id: d.id("data/", name), target: target}
+				x = &inode{id: d.id(dataSpace, name), target: target}
 			} else if !more {
 				x.mode = mode
 			}
@@ -118,9 +118,9 @@ func (v *Volume) PreinstallCopy(name string, original fs.FileInfo, number uint64
 	case fs.ModeDir:
 		x = newDir()
 	case fs.ModeSymlink:
-		x = &inode{id: d.id("data/", name), target: string(content)}
+		x = &inode{id: d.id(dataSpace, name), target: string(content)}
 	default:
-		x = &inode{id: d.id("data/", name)}
+		x = &inode{id: d.id(dataSpace, name)}
 		d.write(x, 0, content)
 		d.harden(x, len(x.pending))
 	}

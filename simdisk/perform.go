@@ -114,7 +114,7 @@ func (d *disk) openFile(v *Volume, c *call) error {
 	case x == nil && !d.inodeFree():
 		return syscall.ENOSPC
 	case x == nil:
-		x = (&inode{id: d.id("data/", c.op.Path)}).create(&c.op)
+		x = (&inode{id: d.id(dataSpace, c.op.Path)}).create(&c.op)
 		c.created = true
 		d.link(s, x, c.op.Path)
 	case flag&os.O_TRUNC != 0: // also when it is opened to be read, as on Linux

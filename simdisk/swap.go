@@ -61,7 +61,7 @@ func (d *disk) adopt(dir *inode) {
 		if x.cycle = d.cycle; x.isDir() {
 			d.adopt(x)
 		} else {
-			x.id = d.id("", x.id.key)
+			x.id = d.id(x.id.space, x.id.path)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func (d *disk) symlink(op *Op) error {
 	case !d.inodeFree():
 		return syscall.ENOSPC
 	}
-	d.link(s, (&inode{id: d.id("data/", op.Path), target: op.To}).create(op), op.Path)
+	d.link(s, (&inode{id: d.id(dataSpace, op.Path), target: op.To}).create(op), op.Path)
 	return nil
 }
 
