@@ -42,7 +42,7 @@ var simRunBody = func(name string, f func(*T), match func(pattern, name string) 
 	root.signal, root.barrier, root.w = make(chan bool, 1), make(chan bool), &simBody{begins, report}
 	root.ctx = context.Background() // nobody sees it, and a cancellation would count as work of the test in package context
 	root.setOutputWriter()
-	root.Cleanup(func() { report(name, simEnded, "") })
+	root.cleanups = []func(){func() { report(name, simEnded, "") }} // Cleanup would walk the stack twice
 	tRunner(root, func(root *T) {
 		root.Run(name, func(t *T) {
 			t.Helper()
