@@ -171,6 +171,8 @@ type SearchResult struct {
 	SkippedItself bool
 	// FailsLate says that the default schedule fails after the test has passed. A real binary may have exited by then.
 	FailsLate bool
+
+	TooLarge bool `json:",omitempty"` // only its size has set the test aside
 }
 
 // Report is a line of the file that Suite.Reports names. It has the package and one other field.

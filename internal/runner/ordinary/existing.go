@@ -198,7 +198,7 @@ func isBetter(together, alone *Result) bool {
 // and go test has time left. Only a run on the real machine can tell a long computation from an endless loop.
 func (e *existingTest) tookTooLong(x *Result) bool {
 	if x.Test != nil && x.Test.TooLarge() != "" {
-		e.result.NotSimulated = x.Test.TooLarge()
+		e.result.NotSimulated, e.result.TooLarge = x.Test.TooLarge(), true
 		return true
 	}
 	if deadline := sweep.Deadline(e.T); !x.Hangs || !deadline.IsZero() && time.Now().After(deadline) {

@@ -5,9 +5,9 @@ import (
 	"runtime/debug"
 )
 
-// gcPercent is what a run is fastest with: it makes much garbage beside a small
+// GCPercent is what a run is fastest with: it makes much garbage beside a small
 // heap, and the default would collect all the time.
-const gcPercent = 400
+const GCPercent = 400
 
 // RelaxGC lets the garbage collector run less often, unless GOGC says how often, and
 // returns what undoes it.
@@ -15,8 +15,8 @@ func RelaxGC() (restore func()) {
 	if os.Getenv("GOGC") != "" {
 		return func() {}
 	}
-	before := debug.SetGCPercent(gcPercent)
-	if before < 0 || before > gcPercent {
+	before := debug.SetGCPercent(GCPercent)
+	if before < 0 || before > GCPercent {
 		debug.SetGCPercent(before)
 	}
 	return func() { debug.SetGCPercent(before) }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
@@ -94,6 +95,10 @@ func leaveOutNamesakes(tests []testing.InternalTest, indexes []int) {
 func (c *coordinator) nativeEnvironment(nodes []*node) []string {
 	entries := slices.DeleteFunc(slices.Clone(c.env), protocol.IsSuiteVariable)
 	entries = append(entries, c.suite.ForSweeps()...)
+	if os.Getenv("GOGC") == "" && !slices.ContainsFunc(nodes, func(n *node) bool { return !n.result.TooLarge }) {
+		// A stress test collects thousands of times, and in this binary each collection also marks the simulator.
+		entries = append(entries, fmt.Sprint("GOGC=", run.GCPercent))
+	}
 	if c.suite.OldTimers {
 		entries = append(entries, strings.TrimSuffix("GODEBUG=asynctimerchan=1,"+os.Getenv("GODEBUG"), ","))
 	}
