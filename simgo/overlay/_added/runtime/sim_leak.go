@@ -2,6 +2,7 @@ package runtime
 
 import (
 	"internal/abi"
+	"internal/runtime/atomic"
 	"unsafe"
 )
 
@@ -37,9 +38,22 @@ func simFindLeaks(final bool) {
 	simLeakSearch = nil
 }
 
+// simScannedConservatively says that the collector has met a goroutine that a signal has preempted, such as a watchdog on
+// a busy machine. It takes each word in that goroutine's registers for a pointer, so a stale word can hide a leak.
+var simScannedConservatively atomic.Bool
+
+// simMostSearches limits the repeats, because a test that computes beside the simulation is preempted in each search.
+const simMostSearches = 4
+
 func simSearch() {
-	for work.goroutineLeak.pending.Store(true); work.goroutineLeak.pending.Load(); {
-		simCollect()
+	for range simMostSearches {
+		simScannedConservatively.Store(false)
+		for work.goroutineLeak.pending.Store(true); work.goroutineLeak.pending.Load(); {
+			simCollect()
+		}
+		if !simScannedConservatively.Load() {
+			return
+		}
 	}
 }
 
