@@ -78,7 +78,12 @@ func TestFixedRacesPass(t *testing.T) {
 func TestPinsSurviveAnEdit(t *testing.T) {
 	dir, artifacts := racesModule(t), t.TempDir()
 	t.Setenv("FAULTLINE_ARTIFACTS", artifacts)
-	run(t, dir)
+	result, _ := run(t, dir)
+	for _, o := range result.Outcomes {
+		if len(o.Findings) > 0 && o.Findings[0].SameAs != "" { // a cause is shrunk for only one of its tests
+			run(t, dir, "-run=^"+o.Test+"$")
+		}
+	}
 	shrunk, _ := filepath.Glob(filepath.Join(artifacts, "*", "*", "*", "schedule.min.json"))
 	for _, schedule := range shrunk {
 		test, _, _ := strings.Cut(filepath.Base(filepath.Dir(filepath.Dir(schedule))), "~")
