@@ -105,7 +105,7 @@ func (u *Test) hiddenFile() string {
 }
 
 // realPrograms has the results of realProgram, because each run of a test looks for the same programs.
-var realPrograms sync.Map
+var realPrograms sync.Map //faultline:allow package-var it is a cache
 
 // realProgram returns the path of a program on the real machine, or "".
 func realProgram(name string) string {
