@@ -43,7 +43,7 @@ func (c *comparison) withGates(rows []row) ([]row, error) {
 		if !measured {
 			return nil, fmt.Errorf("the baseline %s has no measurement of %s", baseline, r.name)
 		}
-		rows[i].gate = r.margin() * value
+		rows[i].gate = baselineMargin * value
 	}
 	return rows, nil
 }

@@ -50,21 +50,13 @@ type row struct {
 // reported is the gate of a row that has no base, and is never judged.
 const reported = -1
 
-// ofBaseline is the gate of a row that depends on the processor. Its gate is its margin times the same row of
+// ofBaseline is the gate of a row that depends on the processor. Its gate is baselineMargin times the same row of
 // the baseline commit, measured in the same run.
 const (
 	ofBaseline     = -2
-	baseline       = "b6fc9b69"
+	baseline       = "68c72da2"
 	baselineMargin = 1.1
 )
-
-// margin returns how many times the baseline's value a row with the gate ofBaseline may have.
-func (r row) margin() float64 {
-	if r.name == "http-seed" { // its goroutines switch in the standard library, and those of the baseline do not
-		return 1.25
-	}
-	return baselineMargin
-}
 
 // needsIdleCores reports whether other work on the machine changes the row.
 func (r row) needsIdleCores() bool { return r.metric == realTime }

@@ -61,7 +61,7 @@ func table(rows []row, results samples, strict bool) (text string, ok bool) {
 // gateText returns the gate as the published table has it.
 func (r row) gateText() string {
 	if r.gate == ofBaseline {
-		return fmt.Sprintf("%g × baseline", r.margin())
+		return fmt.Sprintf("%g × baseline", baselineMargin)
 	}
 	return fmt.Sprint(r.gate)
 }
