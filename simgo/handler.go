@@ -97,7 +97,7 @@ func recoverer() runtime.Frame {
 	frames := runtime.CallersFrames(pcs[:runtime.Callers(2, pcs[:])])
 	for {
 		f, more := frames.Next()
-		if f.Function == "runtime.gorecover" || !more {
+		if f.Function == "runtime.gorecover" || f.Function == "runtime.gorecoverat" || !more {
 			f, _ = frames.Next()
 			return f
 		}

@@ -2,8 +2,10 @@ package overlay
 
 import (
 	"fmt"
+	"go/version"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 )
 
@@ -20,34 +22,51 @@ import (
 // The lines of context and those that are removed are the anchor, which must be in the
 // file exactly once. With "every" behind the name of the file, one removed line and one
 // added line are pieces of text, and the first is replaced wherever it stands.
+// With "since go1.27" or "before go1.28" there, the edit is only for those releases.
 type edit struct {
-	file     string // below GOROOT/src
-	old, new string
-	every    bool
-	place    string // of the edit itself, for errors
+	file          string // below GOROOT/src
+	old, new      string
+	every         bool
+	since, before string // minor releases, or empty
+	place         string // of the edit itself, for errors
 }
 
-// editsIn returns the edits in some folders of patches, in the order in which they apply.
-func editsIn(folders ...string) ([]edit, error) {
+// editsIn returns the edits in a folder of patches that are for a release, in the order in which they apply.
+func editsIn(folder, release string) ([]edit, error) {
+	names, err := fs.Glob(patches, path.Join("patches", folder, "*.patch"))
+	if err != nil {
+		return nil, err
+	}
 	var edits []edit
-	for _, folder := range folders {
-		names, err := fs.Glob(patches, path.Join("patches", folder, "*.patch"))
+	for _, name := range names {
+		text, err := patches.ReadFile(name)
 		if err != nil {
 			return nil, err
 		}
-		for _, name := range names {
-			text, err := patches.ReadFile(name)
-			if err != nil {
-				return nil, err
-			}
-			list, err := parseEdits(name, string(text))
-			if err != nil {
-				return nil, err
-			}
-			edits = append(edits, list...)
+		list, err := parseEdits(name, string(text))
+		if err != nil {
+			return nil, err
 		}
+		edits = append(edits, list...)
 	}
-	return edits, nil
+	return slices.DeleteFunc(edits, func(e edit) bool { return !e.isFor(release) }), nil
+}
+
+// isFor reports whether the edit applies to a release.
+func (e *edit) isFor(release string) bool {
+	isBefore := func(minor string) bool { return version.Compare(minorOf(release), minor) < 0 }
+	return (e.since == "" || !isBefore(e.since)) && (e.before == "" || isBefore(e.before))
+}
+
+// parseHeader reads what follows the @@ of an edit.
+func parseHeader(header, place string) (edit, error) {
+	rest, before, hasBefore := strings.Cut(header, " before ")
+	rest, since, hasSince := strings.Cut(rest, " since ")
+	if hasBefore && !version.IsValid(before) || hasSince && !version.IsValid(since) {
+		return edit{}, fmt.Errorf(`overlay: %s: %q has an invalid release; write "file.go every since go1.27 before go1.28"`, place, header)
+	}
+	file, every := strings.CutSuffix(rest, " every")
+	return edit{file: path.Clean(file), every: every, since: since, before: before, place: place}, nil
 }
 
 // parseEdits reads a file of edits.
@@ -61,8 +80,11 @@ func parseEdits(name, text string) ([]edit, error) {
 			blank++
 		case line[0] == '#':
 		case strings.HasPrefix(line, "@@ "):
-			file, every := strings.CutSuffix(line[3:], " every")
-			edits = append(edits, edit{file: path.Clean(file), every: every, place: place})
+			e, err := parseHeader(line[3:], place)
+			if err != nil {
+				return nil, err
+			}
+			edits = append(edits, e)
 			blank = 0
 		case len(edits) > 0 && strings.ContainsRune(" +-", rune(line[0])):
 			e := &edits[len(edits)-1]

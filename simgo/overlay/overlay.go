@@ -3,9 +3,8 @@
 // leave to chance: which goroutine runs next, which case a select takes, the order of
 // maps, random numbers and the time. The installed toolchain stays as it is.
 //
-// The edits are in patches, one file for each area, and in patches/go1.N for what one
-// release needs alone, and in patches/linker. The code that they call is in _added, in the folders of the
-// packages that it becomes part of.
+// The edits are in patches, one file for each area, and in patches/linker. The code that
+// they call is in _added, in the folders of the packages that it becomes part of.
 package overlay
 
 import (
@@ -63,29 +62,34 @@ func Checksum() string {
 // Linker returns the patched files of the linker of the toolchain at goroot, by their path below
 // GOROOT/src. They are no part of the overlay.
 func Linker(goroot string) (map[string]string, error) {
-	return edited(os.DirFS(filepath.Join(goroot, "src")), "linker")
+	release, err := releaseOf(goroot)
+	if err != nil {
+		return nil, err
+	}
+	return edited(os.DirFS(filepath.Join(goroot, "src")), "linker", release)
 }
 
 // patched returns the contents of all files that differ from those of the release, or
 // are new, by their path below GOROOT/src. An [UnfitError] lists every edit that does not fit,
 // of the linker too. A new minor release is unfit in any case, and is tried with the newest edits.
 func patched(version string, src fs.FS) (map[string]string, error) {
-	folder, problem := minorOf(version), version+" differs from the release that the patches were written for"
-	if _, err := fs.Stat(patches, "patches/"+folder); err != nil {
-		folder, problem = minorOf(tested[0]), fmt.Sprintf("Go version %q is not supported", version)
+	problem := version + " differs from the release that the patches were written for"
+	_, supported := testedLike(version)
+	if !supported {
+		problem = fmt.Sprintf("Go version %q is not supported", version)
 	}
-	files, err := edited(src, ".", folder)
-	_, linkerErr := edited(src, "linker")
-	if err = errors.Join(err, linkerErr); err != nil || folder != minorOf(version) {
+	files, err := edited(src, ".", version)
+	_, linkerErr := edited(src, "linker", version)
+	if err = errors.Join(err, linkerErr); err != nil || !supported {
 		advice := fmt.Errorf("overlay: %s; use %s, for example with GOTOOLCHAIN=%s", problem, strings.Join(tested, " or "), tested[0])
 		return nil, &UnfitError{version, errors.Join(advice, err)}
 	}
 	return files, addFiles(files)
 }
 
-// edited returns the files that the edits in some folders of patches change.
-func edited(src fs.FS, folders ...string) (map[string]string, error) {
-	edits, err := editsIn(folders...)
+// edited returns the files of a release that the edits in a folder of patches change.
+func edited(src fs.FS, folder, release string) (map[string]string, error) {
+	edits, err := editsIn(folder, release)
 	if err != nil {
 		return nil, err
 	}

@@ -34,7 +34,7 @@ func TestPatchesFitToolchain(t *testing.T) {
 		t.Fatal(err)
 	}
 	for name, contains := range map[string]string{
-		"runtime/proc.go":     "simRunqput(",     // from a patch for both releases
+		"runtime/proc.go":     "simRunqput(",     // from a patch for all releases
 		"runtime/sim_door.go": "var simgoDoor",   // a new file
 		"net/sim_net.go":      "package net",     // a new file of another package
 		"runtime/mgcmark.go":  "simVars.mark(",   // two edits of one file
@@ -175,6 +175,7 @@ func TestParseEdits(t *testing.T) {
 func TestParseEditsErrors(t *testing.T) {
 	for text, want := range map[string]string{
 		"func f() {\n":                  `x.patch:1: "func f() {" is neither`,
+		"@@ a.go since 1.28\n-a\n+b\n":  `x.patch:1: "a.go since 1.28" has an invalid release`,
 		"@@ a.go\n+new\n":               "x.patch:1: the edit has no anchor",
 		"@@ a.go\n same\n":              "x.patch:1: the edit has no anchor or changes nothing",
 		"@@ a.go\n-a\n+b\nfunc f() {\n": `x.patch:4: "func f() {" is neither`,
@@ -190,6 +191,29 @@ func TestEditNeedsItsAnchorOnce(t *testing.T) {
 	for _, text := range []string{"", "\tf()\n\tf()\n", "\t\tf()\n"} {
 		if got, err := e.apply(text); err == nil {
 			t.Errorf("%q became %q", text, got)
+		}
+	}
+}
+
+func TestEditsForSomeReleases(t *testing.T) {
+	for header, want := range map[string]string{
+		"a.go":                                  "go1.26.8 go1.27.0 go1.28rc1",
+		"a.go before go1.27":                    "go1.26.8",
+		"a.go since go1.28":                     "go1.28rc1",
+		"a.go every since go1.27 before go1.28": "go1.27.0",
+	} {
+		e, err := parseHeader(header, "x.patch:1")
+		if err != nil {
+			t.Fatal(err)
+		}
+		var releases []string
+		for _, release := range []string{"go1.26.8", "go1.27.0", "go1.28rc1"} {
+			if e.isFor(release) {
+				releases = append(releases, release)
+			}
+		}
+		if got := strings.Join(releases, " "); got != want || e.file != "a.go" {
+			t.Errorf("%q edits %s of %s, want a.go of %s", header, e.file, got, want)
 		}
 	}
 }

@@ -9,8 +9,19 @@ import (
 	"strings"
 )
 
-// tested are the Go releases that the patches were tested with last, the newest first.
-var tested = []string{"go1.27.5", "go1.26.8"}
+// tested are the Go releases that the patches were tested with last, one for each supported minor
+// release. The newest stable release comes first. The lane next_go of .ci/run reads this line.
+var tested = []string{"go1.27.5", "go1.26.8", "go1.28rc1"}
+
+// testedLike returns the tested release with the same minor version, if there is one.
+func testedLike(version string) (release string, ok bool) {
+	for _, release := range tested {
+		if minorOf(release) == minorOf(version) {
+			return release, true
+		}
+	}
+	return "", false
+}
 
 // UnfitError says that the patches do not fit a Go release.
 type UnfitError struct {
@@ -25,12 +36,10 @@ func (e *UnfitError) Error() string { return e.Err.Error() }
 func (e *UnfitError) Unwrap() error { return e.Err }
 
 // Fitting returns the release that the patches were tested with and that is closest to the
-// unfit one: of the same minor version, or else the newest.
+// unfit one: of the same minor version, or else the newest stable release.
 func (e *UnfitError) Fitting() string {
-	for _, version := range tested {
-		if minorOf(version) == minorOf(e.Version) {
-			return version
-		}
+	if release, ok := testedLike(e.Version); ok {
+		return release
 	}
 	return tested[0]
 }

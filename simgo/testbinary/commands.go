@@ -258,6 +258,10 @@ func (c *planCommand) check(packages []listedPackage) {
 	}
 }
 
+// exportArchives makes go list -export compile packages. Since Go 1.28 it otherwise only checks their types.
+// GOEXPERIMENT=nogolistexportnewformat has the same effect, but it would also change runtime.Version.
+const exportArchives = "TESTGO_EXPORT_ARCHIVE=1"
+
 // list runs go list.
 func (b *builder) list(from source, args []string) (packages []listedPackage, err error) {
 	const fields = "-json=ImportPath,Name,Dir,Standard,Match,Module,Error"
@@ -265,7 +269,7 @@ func (b *builder) list(from source, args []string) (packages []listedPackage, er
 	if slices.Contains(args, "-export") {
 		list[2] += ",Export,BuildID,Imports,Deps"
 	}
-	env := append(from.env(b.goFlags), buildLog+"="+filepath.Join(b.temp, stepsFile))
+	env := append(from.env(b.goFlags), exportArchives, buildLog+"="+filepath.Join(b.temp, stepsFile))
 	out, err := b.output(from.dir, env, b.command, append(list, args...)...)
 	if err != nil {
 		return nil, err

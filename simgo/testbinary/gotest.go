@@ -67,7 +67,7 @@ func BuildIDs(ctx context.Context, o Options) (map[string]string, error) {
 	var out []byte
 	err = b.withOverlay(o.Flags, func(flags []string) (err error) {
 		list := []string{"list", "-e", "-test", "-deps", "-export", "-json=ImportPath,BuildID,DefaultGODEBUG,Deps"}
-		env := append(slices.Clip(o.Env), buildLog+"="+filepath.Join(b.temp, stepsFile))
+		env := append(slices.Clip(o.Env), exportArchives, buildLog+"="+filepath.Join(b.temp, stepsFile))
 		out, err = b.output(b.dir, env, b.command, slices.Concat(list, flags, o.Packages)...)
 		return err
 	})

@@ -41,7 +41,7 @@ func compiledKernel(t *testing.T, b *builder, flags ...string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	id, err := b.output(b.dir, nil, b.command, "list", "-overlay="+overlay, "-export", "-f={{.BuildID}}", repository+"kernel")
+	id, err := b.output(b.dir, []string{exportArchives}, b.command, "list", "-overlay="+overlay, "-export", "-f={{.BuildID}}", repository+"kernel")
 	if err != nil {
 		t.Fatal(err)
 	}

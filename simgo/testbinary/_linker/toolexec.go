@@ -82,7 +82,7 @@ func logStep(log string) {
 	made := []string{filepath.Dir(log), os.Getenv("SIMGO_OVERLAY")} // where files are that the user has not written
 	for i, arg := range os.Args[:len(os.Args)-1] {
 		if arg == "-o" || arg == "-outfilelist" {
-			made = append(made, filepath.Dir(os.Args[i+1]))
+			made = append(made, filepath.Dir(filepath.Dir(os.Args[i+1]))) // the go command has a directory for each action there
 		}
 	}
 	var newest int64
