@@ -106,8 +106,11 @@ func recoverer() runtime.Frame {
 
 // isHTTPServer reports whether a function is where a server for HTTP/1 or HTTP/2 recovers the panics of handlers.
 func isHTTPServer(function string) bool {
-	isHTTP2 := strings.Contains(function, "http2") && strings.Contains(function, "serverConn).runHandler.")
-	return isHTTP2 || strings.HasPrefix(function, "net/http.(*conn).serve.")
+	if strings.Contains(function, "http2") {
+		return strings.Contains(function, "serverConn).runHandler.") || strings.Contains(function, "serverConn).resumeServe.")
+	}
+	return strings.HasPrefix(function, "net/http.(*conn).serve.") ||
+		strings.HasPrefix(function, "net/http.(*Server).handleRequest.") // since Go 1.28
 }
 
 // stackOfPanic returns the stack of a goroutine that is panicking, without the deferred calls since its first panic.
