@@ -61,6 +61,9 @@ func (b *builder) buildAll(output string, flags, patterns []string) error {
 	}
 	var plain []string
 	for _, p := range packages {
+		if err := b.checkSyntax(p.Dir); err != nil {
+			return err
+		}
 		commands := Commands(p.Dir)
 		if len(commands) == 0 {
 			plain = append(plain, p.ImportPath)
@@ -178,6 +181,9 @@ func (b *builder) withOverlay(flags []string, build func(flags []string) error) 
 }
 
 func (b *builder) buildWithOverlay(flags []string, build func(flags []string) error) error {
+	if slices.Contains(strings.Split(b.platform.GOEXPERIMENT, ","), "cgobindings") {
+		return errors.New("GOEXPERIMENT=cgobindings is not simulated, because its C code could reach the real machine; build the test without it")
+	}
 	file, err := b.updateOverlay()
 	if err != nil {
 		return err

@@ -1,12 +1,15 @@
 package testbinary
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"go/version"
 	"os"
 	"path"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,13 +57,15 @@ type scanner struct {
 	arguments []ast.Expr            // that are main packages
 	values    map[string][]ast.Expr // of constants, by name, whatever their scope
 
-	buildFlags map[string][]string // of the build directives, by command
+	buildFlags  map[string][]string // of the build directives, by command
+	syntaxError error
 }
 
 func (s *scanner) scan(file string) {
 	f, err := parser.ParseFile(token.NewFileSet(), file, nil, parser.SkipObjectResolution|parser.ParseComments)
 	if err != nil {
-		return // the compiler has not read it either
+		s.syntaxError = err // the compiler reports it, unless its Go is newer
+		return
 	}
 	for _, group := range f.Comments {
 		for _, c := range group.List {
@@ -141,4 +146,15 @@ func (s *scanner) strings(e ast.Expr, depth int) (values []string) {
 		}
 	}
 	return values
+}
+
+// checkSyntax returns an error if a directory may have commands in syntax that only the toolchain knows.
+func (b *builder) checkSyntax(dir string) error {
+	if version.Compare(version.Lang(b.version), version.Lang(runtime.Version())) <= 0 {
+		return nil
+	}
+	if err := scanDir(dir).syntaxError; err != nil {
+		return fmt.Errorf("%w; faultline was built with %s, so install it again with %s if this code is valid", err, runtime.Version(), b.version)
+	}
+	return nil
 }

@@ -170,13 +170,14 @@ func (s *Sweep) warnIfChanged(what, was, is string) {
 // short returns the part of a hash that people compare.
 func short(hash string) string { return hash[:min(len(hash), 12)] }
 
-// minorOf cuts a Go version such as go1.26.8 to its minor version.
+// minorOf cuts a Go version such as go1.26.8 or go1.28rc1 to its minor version.
 func minorOf(version string) string {
 	parts := strings.SplitN(version, ".", 3)
 	if len(parts) < 2 {
 		return version
 	}
-	return parts[0] + "." + parts[1]
+	minor, _, _ := strings.Cut(parts[1], "rc")
+	return parts[0] + "." + minor
 }
 
 // ReproFile is the schedule of a test that has it in its source. Such a test

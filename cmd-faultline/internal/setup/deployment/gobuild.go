@@ -29,7 +29,9 @@ type binary struct {
 }
 
 // standardTags change the standard library, which all nodes of a simulation share.
-var standardTags = []string{"netcgo", "netgo", "nethttpomithttp2", "osusergo", "purego", "timetzdata"}
+var standardTags = []string{
+	"netcgo", "netgo", "nethttpomithttp2", "nethttpomithttp2client", "nethttpomithttp2server", "osusergo", "purego", "timetzdata",
+}
 
 // goCommand makes a dry run of the go command.
 func (sh *shell) goCommand(c call) error {
