@@ -26,7 +26,11 @@ func (w *walk) check(s *Scenario, x *run.Result) error {
 			return refusalError(read, answers[i], "", x)
 		}
 		if !slices.ContainsFunc(answers, (*answer).ok) {
-			return refusalError(read, answers[len(answers)-1], "after every step, without any fault; correct the read", x)
+			last, advice := answers[len(answers)-1], "correct the read"
+			if last.header.Get("Location") != "" {
+				advice = "redirects are not followed, so read their target, or give Scenario.Read a function that returns the Location header"
+			}
+			return refusalError(read, last, "after every step, without any fault; "+advice, x)
 		}
 	}
 	return nil
