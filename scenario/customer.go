@@ -39,6 +39,7 @@ type customer struct {
 	blamed     string
 	broken     promise
 	wrongField string // may be empty
+	isLost     bool   // the state is as it was before the blamed step
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -114,7 +115,7 @@ func (c *customer) noteWrongField(got *state.State, end course) {
 // result returns what the search needs to know of the run. at may be nil. A fault can also undo an earlier step, which
 // says nothing of the code that the fault has struck.
 func (c *customer) result(at *run.AtSites) run.Scenario {
-	var blame run.Blame
+	blame := run.Blame{IsLost: c.isLost}
 	if c.broken == areSerial {
 		blame.Field = c.wrongField
 	} else if c.wrongField != "" {

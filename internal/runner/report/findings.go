@@ -26,7 +26,7 @@ type Cause struct {
 // isLike reports whether two failures with one signature are the same. A written check fails alike for many causes, so
 // the kind of fault counts. The signatures of a scenario name the steps.
 func (c Cause) isLike(other Cause) bool {
-	return c.Field == other.Field && (c.OfScenario || c.Fault == other.Fault)
+	return c.Field == other.Field && c.IsLost == other.IsLost && (c.OfScenario || c.Fault == other.Fault)
 }
 
 // finding is a failure and how often the sweep met it.
@@ -50,6 +50,9 @@ func (s *Summary) Found(f *kernel.Failure, cause Cause, subtest string) (first s
 		message, _, _ := strings.Cut(f.Message, "\n")
 		if cause.Field != "" {
 			message += "; " + cause.Field + " is wrong"
+		}
+		if cause.IsLost {
+			message += "; the step is lost"
 		}
 		found = &finding{
 			signature: failure.Signature(f),

@@ -31,3 +31,19 @@ func TestFindingsOfAScenarioAreGrouped(t *testing.T) {
 		t.Errorf("the findings are:%s\nwant:%s", &got, want)
 	}
 }
+
+func TestRepeatedStepHidesNoLostStep(t *testing.T) {
+	s := Summary{Scenario: new(Scenario)}
+	f := &kernel.Failure{Check: "click is kept", Message: "clicks is wrong"}
+	for _, isLost := range []bool{false, true, true} {
+		s.Found(f, Cause{OfScenario: true, Blame: run.Blame{Effect: "clicks", IsLost: isLost}}, "seed")
+	}
+	var got strings.Builder
+	s.writeFindings(&got)
+	const want = `
+	finding 1, in 1 run: clicks is wrong (first: seed)
+	  also in that field, in 2 runs: clicks is wrong; the step is lost (first: seed)`
+	if got.String() != want {
+		t.Errorf("the findings are:%s\nwant:%s", &got, want)
+	}
+}

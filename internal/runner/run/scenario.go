@@ -18,6 +18,8 @@ type Blame struct {
 	Field string
 	// Effect stands for a step and a field in which a fault has spoiled its effect. It may be empty.
 	Effect string
+	// IsLost says that the state is as it was before the step. A step that counts twice in that field has another cause.
+	IsLost bool
 	// Suspect stands for the broken promise, the fault, and the code that the fault has struck. Failures with the same
 	// suspect count as one finding. It may be empty.
 	Suspect string
