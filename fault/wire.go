@@ -99,7 +99,7 @@ func (s *wireSeed) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
-	return fmt.Errorf("%q is no seed; write it like \"0x0123456789abcdef\"", t)
+	return fmt.Errorf("%q is not a seed; write it like \"0x0123456789abcdef\"", t)
 }
 
 // wireName is what a choice is about, written like 0x0123456789abcdef.
@@ -126,7 +126,7 @@ func (d wireDuration) MarshalText() ([]byte, error) { return []byte(time.Duratio
 func (d *wireDuration) UnmarshalText(text []byte) error {
 	v, err := time.ParseDuration(string(text))
 	if err != nil {
-		return fmt.Errorf("%q is no duration; write it like \"1.5s\" or \"200ms\"", text)
+		return fmt.Errorf("%q is not a duration; write it like \"1.5s\" or \"200ms\"", text)
 	}
 	*d = wireDuration(v)
 	return nil

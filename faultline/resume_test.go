@@ -160,7 +160,7 @@ func TestReproduceOfNothingFails(t *testing.T) {
 	}{
 		{"skips", nil, true, "faultline: nothing was replayed: the test was skipped, see above"},
 		{"skips", []string{"-test.short"}, false, "set KV_ADDR"},
-		{"runs nothing", []string{"-test.short"}, true, "faultline: nothing was replayed: no Run of the test is that of the schedule"},
+		{"runs nothing", []string{"-test.short"}, true, "faultline: nothing was replayed: no Run of the test matches the schedule"},
 	} {
 		o := runScenarioArgs(t, "reproduce", c.args, "REPRODUCED="+c.how)
 		if o.wants(t, c.want); o.failed != c.failed {

@@ -87,7 +87,7 @@ func (api *API) action(place, line, body string, headers []string) action {
 	r.method, r.target, _ = strings.Cut(line, " ")
 	isTarget := strings.HasPrefix(r.target, "/") || strings.HasPrefix(r.target, "{{")
 	if r.method == "" || r.method != strings.ToUpper(r.method) || !isTarget {
-		api.of.mistake(place, "%q is no request; write a method and a path, such as \"POST /orders\"", line)
+		api.of.mistake(place, "%q is not a request; write a method and a path, such as \"POST /orders\"", line)
 	}
 	if looksLikeJSON(body) {
 		r.header.Set("Content-Type", "application/json")
@@ -95,7 +95,7 @@ func (api *API) action(place, line, body string, headers []string) action {
 	for _, header := range slices.Concat(api.headers, headers) {
 		name, value, ok := strings.Cut(header, ":")
 		if !ok || name == "" || strings.ContainsAny(name, ` "{`) {
-			api.of.mistake(place, "%q is no header; write it like \"Accept: text/plain\"", header)
+			api.of.mistake(place, "%q is not a header; write it like \"Accept: text/plain\"", header)
 		}
 		r.header.Set(name, strings.TrimSpace(value))
 	}

@@ -66,7 +66,7 @@ func Parse(value string) (Server, error) {
 	case strings.Contains(name, "://"):
 		return parseURL(value)
 	case kind.Port() == 0:
-		return Server{}, fmt.Errorf("%q is no server; use postgres or redis, with an optional address as in postgres=db:5433, or a URL", name)
+		return Server{}, fmt.Errorf("%q is not a server; use postgres or redis, with an optional address as in postgres=db:5433, or a URL", name)
 	case !strings.Contains(address, "://"):
 		return kind.At(address)
 	}
@@ -113,7 +113,7 @@ func (k Kind) At(address string) (Server, error) {
 	}
 	number, err := strconv.ParseUint(port, 10, 16)
 	if err != nil || number == 0 || net.ParseIP(host) == nil && !hostName.MatchString(host) {
-		return Server{}, fmt.Errorf("%q is no address; write a host, a port or both, such as db, :%d or db:%[2]d", address, k.Port()+1)
+		return Server{}, fmt.Errorf("%q is not an address; write a host, a port or both, such as db, :%d or db:%[2]d", address, k.Port()+1)
 	}
 	return Server{Kind: k, Host: host, Port: uint16(number)}, nil
 }

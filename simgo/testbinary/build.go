@@ -73,7 +73,7 @@ func (b *builder) buildAll(output string, flags, patterns []string) error {
 		if info, err := os.Stat(to); err == nil && info.IsDir() || strings.HasSuffix(to, "/") {
 			to = filepath.Join(to, path.Base(p.ImportPath)+".test")
 		} else if len(packages) > 1 && to != os.DevNull {
-			return fmt.Errorf("%s is no directory, and there are several packages; end its name with a slash", to)
+			return fmt.Errorf("%s is not a directory, and there are several packages; end its name with a slash", to)
 		}
 		if err := b.buildWithCommands(to, flags, p, commands); err != nil {
 			return err

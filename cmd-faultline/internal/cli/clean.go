@@ -106,7 +106,7 @@ func parseAge(text string) (time.Duration, error) {
 		age, err = time.Duration(n)*24*time.Hour, dayErr
 	}
 	if err != nil || age < 0 {
-		return 0, usagef("--older %q is no age; use one such as 90m, 12h or 7d", text)
+		return 0, usagef("--older %q is not an age; use one such as 90m, 12h or 7d", text)
 	}
 	return age, nil
 }

@@ -66,7 +66,7 @@ func (o *debugOptions) check(given func(flag string) bool) error {
 	}
 	for _, place := range o.breaks {
 		if strings.TrimSpace(place) == "" || artifact.Visible(place) != place {
-			return usagef("--break %q is no place; give a file and a line, or a function", place)
+			return usagef("--break %q is not a place; give a file and a line, or a function", place)
 		}
 	}
 	return o.runChoice.check()

@@ -182,6 +182,6 @@ func (s *session) diffText(res *diff.Result, text []string) error {
 			out.print(s.paint(amber, fmt.Sprintf("~ %s  (B: at %v)", recordLine(l.A), l.B.Time)))
 		}
 	}
-	out.print("\n", s.paint(dim, "- only in A, + only in B, ~ the same at another time; numbers of events are those of A"))
+	out.print("\n", s.paint(dim, "- only in A, + only in B, ~ the same at another time; event numbers refer to A"))
 	return out.Flush()
 }

@@ -140,7 +140,7 @@ func commands(c *cobra.Command) string {
 func helpCommand(s *session) *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [COMMAND]",
-		Short: "print this help, or that of a command",
+		Short: "print this help, or the help of a command",
 		RunE: func(c *cobra.Command, args []string) error {
 			found, rest, err := c.Root().Find(args)
 			if err != nil || len(rest) > 0 {

@@ -22,7 +22,7 @@ func openCommand(s *session) *cobra.Command {
 		Args: exactly(1, "the artifact directory"),
 		RunE: func(_ *cobra.Command, args []string) error { return s.open(args[0], full, printOnly) },
 	}
-	c.Flags().BoolVar(&full, "full", false, "show the original run, also if there is a shrunk one")
+	c.Flags().BoolVar(&full, "full", false, "show the original run, even if there is a shrunk one")
 	c.Flags().BoolVar(&printOnly, "print", false, "print the path of the page instead of opening it")
 	return c
 }

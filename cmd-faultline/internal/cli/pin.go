@@ -26,7 +26,7 @@ func pinCommand(s *session) *cobra.Command {
 	c.Flags().StringVar(&o.name, "name", "", "`NAME`: name of the pin, of letters, digits, '.', '-' and '_'; made from check and seed if not given")
 	c.Flags().StringVar(&o.dir, "dir", "", "`DIR`: directory of the test's package; looked up with go list, or taken from the artifact, if not given")
 	c.Flags().BoolVar(&o.seed, "seed", false, "pin only the seed, in NAME.seed; it leads to other faults when the code changes")
-	c.Flags().BoolVar(&o.full, "full", false, "pin the original schedule, also if there is a shrunk one")
+	c.Flags().BoolVar(&o.full, "full", false, "pin the original schedule, even if there is a shrunk one")
 	c.Flags().BoolVar(&o.force, "force", false, "replace a pin of that name")
 	c.Flags().BoolVar(&o.dry, "dry-run", false, "print the path, and write nothing")
 	c.Flags().BoolVar(&o.json, "json", false, "print the path as JSON")
@@ -49,7 +49,7 @@ type pinJSON struct {
 
 func (s *session) pin(dir string, o pinOptions) error {
 	if o.seed && o.full {
-		return usagef("--seed pins no schedule and --full a whole one; use one of them")
+		return usagef("--seed pins only the seed, and --full pins the whole schedule; use one of them")
 	}
 	a, err := artifact.Read(dir)
 	if err != nil {

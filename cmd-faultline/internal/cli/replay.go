@@ -23,7 +23,7 @@ func replayCommand(s *session) *cobra.Command {
 	}
 	c.Flags().BoolVar(&o.print, "print", false, "print the command, and do not run it")
 	c.Flags().StringVar(&o.schedule, "schedule", "", "`FILE`: replay this schedule file instead, or the smallest schedule of this artifact directory")
-	c.Flags().BoolVar(&o.full, "full", false, "replay the original run, also if there is a shrunk one")
+	c.Flags().BoolVar(&o.full, "full", false, "replay the original run, even if there is a shrunk one")
 	withinFlag(c, &o.within)
 	return c
 }

@@ -26,7 +26,7 @@ func reproCommand(s *session) *cobra.Command {
 	c.Flags().StringVarP(&o.output, "output", "o", "", "`FILE`: write to this new file; '-' is standard output; made from check and seed, in the package of the test, if not given")
 	c.Flags().StringVar(&o.dir, "dir", "", "`DIR`: directory of the test's package; looked up with go list, or taken from the artifact, if not given")
 	c.Flags().StringVar(&o.name, "name", "", "`NAME`: name of the test function, such as TestLostWrite; made from the check, and the seed if that is taken, if not given")
-	c.Flags().BoolVar(&o.full, "full", false, "use the original schedule, also if there is a shrunk one")
+	c.Flags().BoolVar(&o.full, "full", false, "use the original schedule, even if there is a shrunk one")
 	return c
 }
 

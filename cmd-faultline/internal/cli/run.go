@@ -15,7 +15,7 @@ import (
 type runChoice struct{ min, full bool }
 
 func (o *runChoice) flags(c *cobra.Command) {
-	c.Flags().BoolVar(&o.full, "full", false, "use the original run, also if there is a shrunk one")
+	c.Flags().BoolVar(&o.full, "full", false, "use the original run, even if there is a shrunk one")
 	c.Flags().BoolVar(&o.min, "min", false, "use the shrunk run, and fail if there is none")
 }
 

@@ -26,7 +26,7 @@ func scheduleCommand(s *session) *cobra.Command {
 	return c
 }
 
-const fullScheduleUsage = "for a directory: use the original schedule, also if there is a shrunk one"
+const fullScheduleUsage = "for a directory: use the original schedule, even if there is a shrunk one"
 
 // schedulePath returns the schedule that an argument means: a file, or that of an
 // artifact directory. That is the shrunk one if there is one and full is not set.

@@ -23,7 +23,7 @@ func warmCommand(s *session) *cobra.Command {
 			return s.warm(args, testbinary.Build)
 		},
 	}
-	c.Flags().StringP("output", "o", "", "`FILE`: keep the test binary, or those of several packages in a directory, for machines without Go")
+	c.Flags().StringP("output", "o", "", "`FILE`: keep the test binary, or the binaries of several packages in a directory, for machines without Go")
 	return c
 }
 

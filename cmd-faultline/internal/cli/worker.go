@@ -57,7 +57,7 @@ func workerCommand(s *session) *cobra.Command {
 func (s *session) work(o queueOptions, processes int) error {
 	switch {
 	case o.nats == "":
-		return usagef("no queue given; --nats names that of the sweeps")
+		return usagef("no queue given; --nats names the queue of the sweeps")
 	case processes < 1:
 		return usagef("--processes %d: there must be at least one", processes)
 	}

@@ -68,7 +68,7 @@ func Address(text string) (address string, loopback bool, err error) {
 		host, port = "", text
 	}
 	if _, err := strconv.ParseUint(port, 10, 16); err != nil {
-		return "", false, fmt.Errorf("%q is no address; give a port, such as 2345, or a host and a port", text)
+		return "", false, fmt.Errorf("%q is not an address; give a port, such as 2345, or a host and a port", text)
 	}
 	host = cmp.Or(host, "127.0.0.1")
 	return net.JoinHostPort(host, port), host == "localhost" || net.ParseIP(host).IsLoopback(), nil

@@ -79,7 +79,7 @@ func (t listFailures) command(z zone) ([]string, error) {
 type readStory struct {
 	Dir  string `json:"dir" jsonschema:"the artifact directory, as list_failures gives it"`
 	Last int    `json:"last,omitempty" jsonschema:"the last so many records of each node; 5 if not given"`
-	Full bool   `json:"full,omitempty" jsonschema:"the original run, also if there is a shrunk one"`
+	Full bool   `json:"full,omitempty" jsonschema:"the original run, even if there is a shrunk one"`
 }
 
 func (t readStory) command(z zone) ([]string, error) {
@@ -93,7 +93,7 @@ type explainFailure struct {
 	Dir   string `json:"dir" jsonschema:"the artifact directory"`
 	Event int    `json:"event,omitempty" jsonschema:"explain this event of the chosen run in place of the failure"`
 	Steps int    `json:"steps,omitempty" jsonschema:"at most so many steps; 25 if not given"`
-	Full  bool   `json:"full,omitempty" jsonschema:"the original run, also if there is a shrunk one"`
+	Full  bool   `json:"full,omitempty" jsonschema:"the original run, even if there is a shrunk one"`
 }
 
 func (t explainFailure) command(z zone) ([]string, error) {
@@ -117,7 +117,7 @@ type queryTrace struct {
 	Grep    string   `json:"grep,omitempty" jsonschema:"records whose kind and words contain this text"`
 	Last    int      `json:"last,omitempty" jsonschema:"only the last so many; 100 if not given"`
 	Count   bool     `json:"count,omitempty" jsonschema:"count the records by kind in place of listing them"`
-	Full    bool     `json:"full,omitempty" jsonschema:"the original run, also if there is a shrunk one; numbers of events are those of the chosen run"`
+	Full    bool     `json:"full,omitempty" jsonschema:"the original run, even if there is a shrunk one; numbers of events are those of the chosen run"`
 }
 
 func (t queryTrace) command(z zone) ([]string, error) {
@@ -146,7 +146,7 @@ type diffTraces struct {
 	A     string `json:"a" jsonschema:"an artifact directory"`
 	B     string `json:"b" jsonschema:"another one"`
 	After int    `json:"after,omitempty" jsonschema:"line up so many records after the first difference; 20 if not given"`
-	Full  bool   `json:"full,omitempty" jsonschema:"compare the original runs, also if there are shrunk ones"`
+	Full  bool   `json:"full,omitempty" jsonschema:"compare the original runs, even if there are shrunk ones"`
 }
 
 func (t diffTraces) command(z zone) ([]string, error) {
@@ -164,7 +164,7 @@ func (t diffTraces) command(z zone) ([]string, error) {
 type showSchedule struct {
 	File    string `json:"file" jsonschema:"a schedule file, or an artifact directory"`
 	Choices bool   `json:"choices,omitempty" jsonschema:"list the choices too: fates of messages and disk operations"`
-	Full    bool   `json:"full,omitempty" jsonschema:"of an artifact: the original schedule, also if there is a shrunk one"`
+	Full    bool   `json:"full,omitempty" jsonschema:"of an artifact: the original schedule, even if there is a shrunk one"`
 }
 
 func (t showSchedule) command(z zone) ([]string, error) {
@@ -181,7 +181,7 @@ type editSchedule struct {
 	Choices []string `json:"choices,omitempty" jsonschema:"for drop and keep: choices at these points, such as net/*"`
 	By      string   `json:"by,omitempty" jsonschema:"for shift: how far, such as 200ms or -1s"`
 	Output  string   `json:"output" jsonschema:"the new file, below the artifact root; it must not exist"`
-	Full    bool     `json:"full,omitempty" jsonschema:"of an artifact: the original schedule, also if there is a shrunk one"`
+	Full    bool     `json:"full,omitempty" jsonschema:"of an artifact: the original schedule, even if there is a shrunk one"`
 }
 
 func (t editSchedule) command(z zone) ([]string, error) {
@@ -205,7 +205,7 @@ func (t editSchedule) command(z zone) ([]string, error) {
 type replay struct {
 	Dir      string `json:"dir" jsonschema:"the artifact directory"`
 	Schedule string `json:"schedule,omitempty" jsonschema:"replay this schedule file instead, such as one that edit_schedule has written"`
-	Full     bool   `json:"full,omitempty" jsonschema:"replay the original run, also if there is a shrunk one"`
+	Full     bool   `json:"full,omitempty" jsonschema:"replay the original run, even if there is a shrunk one"`
 }
 
 func (t replay) command(z zone) ([]string, error) {
@@ -240,7 +240,7 @@ func (t shrinkFailure) command(z zone) ([]string, error) {
 type pinFailure struct {
 	Dir  string `json:"dir" jsonschema:"the artifact directory"`
 	Name string `json:"name,omitempty" jsonschema:"name of the pin; made from check and seed if not given"`
-	Full bool   `json:"full,omitempty" jsonschema:"pin the original schedule, also if there is a shrunk one"`
+	Full bool   `json:"full,omitempty" jsonschema:"pin the original schedule, even if there is a shrunk one"`
 }
 
 func (t pinFailure) command(z zone) ([]string, error) {

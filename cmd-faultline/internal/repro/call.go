@@ -13,10 +13,10 @@ const reproducer = "github.com/hmdsefi/faultline/faultline"
 func (s *source) check(fn *ast.FuncDecl) error {
 	name := fn.Name.Name
 	if !takesT(fn.Type) {
-		return fmt.Errorf("%s: %s is no func(t *testing.T), and a written test calls nothing else; keep the schedule with faultline pin", s.path, name)
+		return fmt.Errorf("%s: %s is not a func(t *testing.T), and a written test calls nothing else; keep the schedule with faultline pin", s.path, name)
 	}
 	if s.reproduces(fn) {
-		return fmt.Errorf("%s: %s calls faultline.Reproduce, so it is such a test itself and has its schedule; give the artifact of the test that it calls", s.path, name)
+		return fmt.Errorf("%s: %s calls faultline.Reproduce, so it already contains its schedule; give the artifact of the test that it calls", s.path, name)
 	}
 	return nil
 }

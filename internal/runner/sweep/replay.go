@@ -194,6 +194,6 @@ func noteReproduced(t *testing.T, schedule string) {
 		return
 	}
 	if err := os.WriteFile(schedule+RanSuffix, nil, 0o600); err != nil {
-		t.Errorf("faultline: that the schedule was run cannot be noted: %v", err)
+		t.Errorf("faultline: cannot record that the schedule was run: %v", err)
 	}
 }

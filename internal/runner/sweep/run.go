@@ -153,7 +153,7 @@ func (s *Sweep) explain(t *testing.T, j job, r run.Config, full *run.Result, f *
 	var progress func(summary string) // nil unless the failure is to be shrunk
 	contain("shrinking", func() {
 		if first := s.summary.Found(f, s.causeOf(j, full), j.name); first != "" {
-			note = "it is the same failure as that of " + first
+			note = "it is the same failure as in " + first
 		} else if sameAs, verdict = s.toldBefore(t, j, full, f); sameAs != "" {
 			note = "it has the same cause as a failure of " + sameAs
 		} else if note = s.shrunkBefore(j, f); note == "" && s.canShrink(full, f) {

@@ -273,7 +273,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	}
 	switch earlier := s.summary.FirstWithSuspect(x.Scenario.Blame.Suspect); {
 	case s.isTold(a):
-		t.Error("faultline: it is the same failure as that of " + s.countRepeat(t, a))
+		t.Error("faultline: it is the same failure as in " + s.countRepeat(t, a))
 	case earlier != "" && j.ofSites && x.Failure != nil:
 		s.failBriefly(t, a, earlier)
 	case x.Failure != nil:

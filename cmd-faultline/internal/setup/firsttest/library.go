@@ -101,7 +101,7 @@ func (w *Writer) fetch(from string) (dir string, remove func(), err error) {
 	for _, args := range [][]string{{"init", "--quiet"}, {"fetch", "--quiet", "--depth=1", "--", url, cmp.Or(revision, "HEAD")}, {"checkout", "--quiet", "FETCH_HEAD"}} {
 		if _, err := w.Run(dir, "git", args...); err != nil {
 			remove()
-			return "", nil, fmt.Errorf("%q is no version, no clone of faultline and no git URL that works: %w", from, err)
+			return "", nil, fmt.Errorf("%q is not a version, a clone of faultline or a working git URL: %w", from, err)
 		}
 	}
 	return dir, remove, nil

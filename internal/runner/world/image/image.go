@@ -52,7 +52,7 @@ type file struct {
 // volumeName returns what a volume calls a path of a program.
 func volumeName(name string) (string, error) {
 	if name == "" || strings.ContainsRune(name, 0) {
-		return "", errors.New("that is no path; write one such as /etc/api/config.yaml")
+		return "", errors.New("that is not a path; write one such as /etc/api/config.yaml")
 	}
 	return path.Join(".", path.Clean("/"+name)), nil
 }
