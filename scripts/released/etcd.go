@@ -12,24 +12,20 @@ var etcdBugs = []bug{
 		Name: "etcd-early-answer", Short: "etcd v3.5.4 confirms a write before it is on disk", What: "a single member confirms a write before it is on disk",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "revisions never go back", Setting: "Members:1", Seed: 1223,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.4", Without: "v3.5.5", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Size: "1 fault, 3 requests",
 	},
 	{
 		Name: "etcd-skipped-entry", What: "a member skips an entry after a crash, and differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "disagrees with n", Setting: "Defragment:false", Seed: 313,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.2", Without: "v3.5.3", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Size: "1 fault, 47 requests",
 	},
 	{
 		Name: "etcd-defragmentation", What: "a member that crashes while it is defragmented differs from the others",
 		Harness: "harness-etcd", Test: "TestCluster", Failure: "disagrees with n", Setting: "Defragment:true", Seed: 380,
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.5.5", Without: "v3.5.6", Clean: "v3.7.4", Together: etcdModules, Unpinned: etcdUnpinned,
-		Size: "1 fault, 5 requests",
 	},
 	{
 		Name: "etcd-stale-read", What: "a leader that was replaced answers a read with an old value",
 		Harness: "harness-etcd", Test: "TestStaleRead", Failure: "revisions never go back",
 		Module: "go.etcd.io/etcd/server/v3", With: "v3.6.8", Without: "v3.6.9", Together: etcdModules, Unpinned: etcdUnpinned,
-		Size: "4 faults, 5 requests",
 	},
 }

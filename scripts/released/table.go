@@ -25,7 +25,6 @@ type bug struct {
 	Failure string // part of the output with the bug
 	Setting string // of the failing seed, which rules out another bug with the same Failure; "" for any
 	Seed    int    // known to find a rare bug, so the search tries it first; 0 for none
-	Size    string // what is left after shrinking
 }
 
 func (b bug) test() string { return "^" + cmp.Or(b.Test, "TestStore") + "$" }
@@ -38,10 +37,10 @@ var bugs = slices.Concat(storageBugs, raftBugs, clientBugs, etcdBugs, natsBugs)
 // table returns the table for the docs.
 func table() string {
 	var t strings.Builder
-	t.WriteString("| what happens | release with the bug | fixed in | shrunk to | name |\n|---|---|---|---|---|\n")
+	t.WriteString("| what happens | release with the bug | fixed in | name |\n|---|---|---|---|\n")
 	for _, b := range bugs {
 		module := strings.TrimPrefix(b.Module, "github.com/")
-		fmt.Fprintf(&t, "| %s | %s %s | %s | %s | `%s` |\n", b.What, module, b.With, b.Without, cmp.Or(b.Size, "not measured"), b.Name)
+		fmt.Fprintf(&t, "| %s | %s %s | %s | `%s` |\n", b.What, module, b.With, b.Without, b.Name)
 	}
 	return t.String()
 }
