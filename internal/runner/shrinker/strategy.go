@@ -190,6 +190,9 @@ func (s *Shrinker) shrinkWithFreeClients(w strategy) outcome {
 	if f = s.record(scheduleOf(s.Schedule, f.entries), false); f.flaky {
 		return f
 	}
+	if !s.keepsCause(scheduleOf(f.before, f.entries), f.failure) {
+		return outcome{complete: true} // those operations fail for another reason, such as without the faults
+	}
 	return s.minimize(f.before, f.failure, f.entries, strategy{})
 }
 

@@ -2,6 +2,7 @@ package shrinker
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -64,5 +65,32 @@ func TestFreedKeepsItsGain(t *testing.T) {
 	}
 	if f.complete || f.left().Faults >= len(before.Faults) {
 		t.Errorf("of %v there are %v left, complete %v", describe.Count(before), f.left(), f.complete)
+	}
+}
+
+// A fault makes the clients choose an operation that fails without the fault too.
+func TestOtherCauseIsNotFlaky(t *testing.T) {
+	listing := func(operation int64) *fault.Schedule {
+		return &fault.Schedule{
+			Duration: time.Second,
+			Faults:   []fault.Fault{power("power#0", 1, "n1")},
+			Choices: []kernel.Choice{
+				{Point: choice.Clients, Value: int64(choice.LoadListedThenFree)},
+				{Point: "work/c/op", N: 1, Value: operation},
+			},
+		}
+	}
+	before, recorded := listing(1), listing(2)
+	run := func(s *fault.Schedule, _ RunOptions) *run.Result {
+		x := &run.Result{System: &run.System{Schedule: func() *fault.Schedule { return recorded }}}
+		isHarmful := func(c kernel.Choice) bool { return c.Point == "work/c/op" && c.Value == 2 }
+		if len(s.Faults) > 0 || slices.ContainsFunc(s.Choices, isHarmful) {
+			x.Failure = broken
+		}
+		return x
+	}
+	s := New(Config{Run: run, Schedule: before, Failure: broken, Budget: time.Hour})
+	if s.shrinkWithFreeClients(strategy{freeClients: true}).flaky {
+		t.Error("a deterministic test counts as flaky")
 	}
 }
