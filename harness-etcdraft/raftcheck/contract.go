@@ -1,6 +1,9 @@
 package raftcheck
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+)
 
 // contracts says, by what a panic of raft says, what raft has found. Whose mistake it
 // is does not follow from that.
@@ -31,9 +34,13 @@ var contracts = [...]struct{ text, found string }{
 // can panic because of it.
 var promises = SetOf(PersistBeforeSend, Monotonic, ApplyOrder, Snapshots, Configuration)
 
+// pointer matches an address as %#v prints it. Addresses differ between two runs of a seed.
+var pointer = regexp.MustCompile(`\)\(0x[0-9a-f]+\)`)
+
 // Panicked reports a panic in raft as a violation of [Contract] (P23). The error explains the
 // panic if its text is known, and says whether there is reason to suspect the application.
 func (n *Node) Panicked(text string) error {
+	text = pointer.ReplaceAllString(text, ")(…)")
 	found := ""
 	for _, c := range contracts {
 		if strings.Contains(text, c.text) {

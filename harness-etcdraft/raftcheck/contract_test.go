@@ -33,3 +33,11 @@ func TestPanicBlamesNobodyWithoutEvidence(t *testing.T) {
 		})
 	}
 }
+
+func TestPanicHasNoAddress(t *testing.T) {
+	const text = "Voters:[]uint64{0x1}, AutoLeave:(*bool)(0xc000012345)"
+	said := raftcheck.New(raftcheck.Config{}).Node(1).Panicked(text).Error()
+	if want := "Voters:[]uint64{0x1}, AutoLeave:(*bool)(…)"; !strings.Contains(said, want) {
+		t.Errorf("%q is not in %q", want, said)
+	}
+}
