@@ -23,10 +23,26 @@ const self = "github.com/hmdsefi/faultline/harness-etcdraft/raftpatch"
 // finds first, shrinks a failing seed of whole clusters with it, and writes the
 // rows of docs/testdata/shrinking.txt. SHRINK_TABLE=1 tries all of them;
 // SHRINK_TABLE=vote-twice,ack-early some. Mistakes that no cluster meets have no
-// row.
+// row. With FIND_SEEDS it measures the sample in docs/testdata/seeds.txt instead.
 func TestShrinkTable(t *testing.T) {
-	names := asked(t, "SHRINK_TABLE", culprits)
-	shrinkAll(t, names, "patches")
+	usual := culprits
+	if os.Getenv("FIND_SEEDS") != "" {
+		usual = inSeedsTable
+	}
+	shrinkAll(t, asked(t, "SHRINK_TABLE", usual), "patches")
+}
+
+// inSeedsTable returns the mistakes that have a row in docs/testdata/seeds.txt.
+func inSeedsTable(t *testing.T) (names []string) {
+	t.Helper()
+	table, err := os.ReadFile(filepath.Join("..", "..", "docs", "testdata", "seeds.txt"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, row := range regexp.MustCompile(`(?m)^\| patches (\S+) `).FindAllStringSubmatch(string(table), -1) {
+		names = append(names, row[1])
+	}
+	return names
 }
 
 // TestShrinkWide does the same with three more mistakes of each property, if so
