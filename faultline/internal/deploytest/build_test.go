@@ -46,6 +46,7 @@ func copyApp(t *testing.T) app {
 	}
 	a.must(append([]string{"go", "mod", "edit"}, strings.Split(strings.TrimSpace(string(modules)), "\n")...)...)
 	a.must("go", "mod", "tidy")
+	a.write("go.mod", a.must("cat", "go.mod")) // tests read it, so it must look old too
 	return a
 }
 
