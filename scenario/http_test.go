@@ -58,11 +58,11 @@ func TestAnswersThatCannotBeUsed(t *testing.T) {
 
 func TestMistakesNameTheirLine(t *testing.T) {
 	for want, add := range map[string]func(*Scenario){
-		"is no base URL": func(s *Scenario) { s.HTTP("app:8080") },
-		"is not a request":  func(s *Scenario) { s.HTTP("http://app").Read("/orders") },
-		"is not a header":   func(s *Scenario) { s.HTTP("http://app").Read("POST /search", `{"all": true}`) },
-		"a function":     func(s *Scenario) { s.Step("pay", nil) },
-		"saves a value":  func(s *Scenario) { s.HTTP("http://app").Step("POST /", "").Save("{{id}}", "id") },
+		"is no base URL":   func(s *Scenario) { s.HTTP("app:8080") },
+		"is not a request": func(s *Scenario) { s.HTTP("http://app").Read("/orders") },
+		"is not a header":  func(s *Scenario) { s.HTTP("http://app").Read("POST /search", `{"all": true}`) },
+		"a function":       func(s *Scenario) { s.Step("pay", nil) },
+		"saves a value":    func(s *Scenario) { s.HTTP("http://app").Step("POST /", "").Save("{{id}}", "id") },
 	} {
 		s := new(Scenario)
 		add(s)

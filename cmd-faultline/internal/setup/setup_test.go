@@ -112,7 +112,7 @@ func TestFailureChangesNothing(t *testing.T) {
 	broken["fault/a.go"] += "\nimport _ \"example.invalid/absent\"\n" // go get fails after the copy
 	for want, o := range map[string]Options{
 		"example.invalid/absent": {From: setuptest.Tree(t, broken), TestDir: "simtest"},
-		"or a working git URL":  {From: filepath.Join(t.TempDir(), "absent"), TestDir: "simtest"},
+		"or a working git URL":   {From: filepath.Join(t.TempDir(), "absent"), TestDir: "simtest"},
 		"--from takes":           {From: "v0.0.99", TestDir: "simtest"},
 		"has Go files already":   {From: "v0.1.0", TestDir: "store"},
 		"no main package":        {From: "v0.1.0", TestDir: "simtest", Command: []string{"./store"}},
