@@ -19,6 +19,9 @@ type Origin struct {
 	Func string `json:"func,omitempty"`
 	// At is the place in that function.
 	At string `json:"at,omitempty"`
+	// Caller is the place in the user's own code that the goroutine works for. It is set only if At is in
+	// a dependency, such as a database driver.
+	Caller string `json:"caller,omitempty"`
 	// After says that a stall or a switch came after the operation at At, and not before it.
 	After bool `json:"after,omitempty"`
 	// Inside is the function of the standard library within which a stall or a switch came, or "SQLite". At is
@@ -73,6 +76,7 @@ func (d *choice) origin() Origin {
 	}
 	o.After, o.BetweenTimers = d.visit&1 != 0, d.betweenTimers
 	o.Exiting, o.StopsTimer, o.OrdersPool = d.exiting, d.stopsTimer, d.ordersPool
+	inDependency := false
 	frames := runtime.CallersFrames(d.pcs[:])
 	for more := true; more; {
 		var f runtime.Frame
@@ -89,13 +93,16 @@ func (d *choice) origin() Origin {
 			o.Func, o.At = f.Function, placeOf(f)
 		}
 		if UnderTest(f) {
+			inDependency = !isUsersFrame(f)
 			break
 		}
 	}
-	if inSQLiteDriver(o.Func) {
-		if f, ok := usersFrame(d.user); ok {
-			o.Func, o.At, o.Inside, o.After = f.Function, placeOf(f), "SQLite", false
-		}
+	caller, hasCaller := usersFrame(d.user)
+	switch {
+	case hasCaller && inSQLiteDriver(o.Func):
+		o.Func, o.At, o.Inside, o.After = caller.Function, placeOf(caller), "SQLite", false
+	case hasCaller && inDependency:
+		o.Caller = placeOf(caller)
 	}
 	return o
 }
@@ -118,7 +125,7 @@ func Describe(c kernel.Choice, o Origin) string {
 
 // switchOf returns a choice as a fact of the trace.
 func switchOf(c kernel.Choice, o Origin) fact.Switch {
-	s := fact.Switch{Goroutine: fact.Goroutine{Number: o.Goroutine, Started: o.Started}, At: o.At}
+	s := fact.Switch{Goroutine: fact.Goroutine{Number: o.Goroutine, Started: o.Started}, At: cmp.Or(o.Caller, o.At)}
 	switch {
 	case IsStall(c):
 		s.Stall = StallTime(c)
@@ -150,6 +157,9 @@ func sentence(who string, c kernel.Choice, o Origin) string {
 		at = " after " + o.At
 	case o.At != "":
 		at = " at " + o.At
+	}
+	if o.Caller != "" {
+		at += " < " + o.Caller
 	}
 	if o.InBubble {
 		at += " (" + onBubbleClock(o.BubbleTime) + ")"

@@ -101,3 +101,12 @@ func TestTimersOfADependency(t *testing.T) {
 		}
 	}
 }
+
+func TestSwitchInADependencyNamesItsCaller(t *testing.T) {
+	_, out := run(t, quickModule(t, "paced"), "-run=TestMockFails")
+	for _, want := range []string{"is preempted at clock.go:26 < code_test.go:", ": wg.Go(func() { m.Tick() })"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the report lacks %q:\n%s", want, out)
+		}
+	}
+}

@@ -107,7 +107,11 @@ func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.C
 		if c.Time > 0 {
 			text = fmt.Sprintf("at %v, %s", c.Time, text)
 		}
-		if at := system.Words.ProgramOrigin(c).At; at != "" {
+		origin := system.Words.ProgramOrigin(c)
+		for _, at := range []string{origin.At, origin.Caller} {
+			if at == "" {
+				continue
+			}
 			if code := strings.TrimSpace(sourceAt(at, readLineTable).Code); code != "" {
 				text += fmt.Sprintf("\n    %s: %s", at, code)
 			}
