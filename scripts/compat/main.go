@@ -53,9 +53,10 @@ func main() {
 	}
 	workspace.Main("compat", func(today *workspace.Workspace, temp string) error {
 		var errs []error
-		for i, b := range chosen {
+		dir := filepath.Join(temp, "check") // the same for all baselines, because the build cache knows code by its path
+		for _, b := range chosen {
 			inFull := *full == "" || slices.Contains(strings.Split(*full, ","), b.commit)
-			errs = append(errs, b.check(today, filepath.Join(temp, fmt.Sprint(i)), inFull))
+			errs = append(errs, b.check(today, dir, inFull))
 		}
 		return errors.Join(errs...)
 	})
