@@ -112,7 +112,7 @@ var rows = []row{
 	{"raft-faults", pair("raft-faults", raft, "20x", 3), cpuTime, 8, 2.6, "a virtual second of 5 nodes, default faults, all checks / 1,000 messages of the bare loop"},
 	{"raft-speed", pair("raft-faults", raft, "20x", 3), cpuTime, reported, 0, "CPU nanoseconds of that virtual second"},
 	{"guards", pair("guards", raft, "40x", 2), cpuTime, 1.06, 1.01, "raft harness with the guards against nondeterminism / without"},
-	{"two-processes", pair("two-processes", "docs/examples/kv", "1x", 1), realTime, 0.555, 0.526, "real time of 3,000 seeds in two processes / in one"},
+	{"two-processes", pair("two-processes", "docs/examples/kv", "1x", 1), realTime, 1.11, 1.053, "real time of 3,000 seeds with two workers / in two independent processes"},
 
 	{"etcd-share", etcd, inSimulator, ofBaseline, 0.15, "etcd: CPU of the simulator / all CPU"},
 	{"hashicorp-share", server("hashicorpraft", "harness-hashicorpraft", "TestCluster", "36"), inSimulator, ofBaseline, 0.15, "hashicorp/raft: the same"},
