@@ -163,7 +163,7 @@ type Goroutine struct {
 // Switch is a decision of the scheduler about a goroutine.
 type Switch struct {
 	Goroutine
-	At    string        `json:"at,omitempty"`    // the goroutine's line, such as store.go:139
+	At    string        `json:"at,omitempty"`    // the goroutine's line, such as store.go:139; in a dependency, the user's line if known
 	Stall time.Duration `json:"stall,omitempty"` // how long it stalls; 0 for another decision
 	By    *Goroutine    `json:"by,omitempty"`    // the goroutine that preempts it
 	Text  string        `json:"text"`            // the decision in words, without their subject

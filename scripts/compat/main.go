@@ -53,7 +53,7 @@ func main() {
 	}
 	workspace.Main("compat", func(today *workspace.Workspace, temp string) error {
 		var errs []error
-		dir := filepath.Join(temp, "check") // the same for all baselines, because the build cache knows code by its path
+		dir := filepath.Join(temp, "check") // the same for all baselines, because the path is part of the build cache's key
 		for _, b := range chosen {
 			inFull := *full == "" || slices.Contains(strings.Split(*full, ","), b.commit)
 			errs = append(errs, b.check(today, dir, inFull))
