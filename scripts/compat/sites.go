@@ -103,12 +103,12 @@ func (p pinner) pin(dir string, test []string, settings ...string) (string, erro
 	return string(printed), errors.Join(err, openArtifact(dir, p.newCommand, artifact[1]))
 }
 
-// pinFails runs a test with today's code, without the search near a pin.
+// pinFails runs a test with today's code, and expects its pin to reproduce.
 func pinFails(dir string, test []string) error {
 	env := []string{"GOWORK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_SEEDS=1"}
 	printed, _ := command(dir, env, test[0], test[1:]...).CombinedOutput()
-	if !regexp.MustCompile(`--- FAIL: \w+/pin=old`).Match(printed) {
-		return fmt.Errorf("the pin of the baseline no longer fails %s:\n%s", strings.Join(test, " "), printed)
+	if err := checkPins(string(printed), 1); err != nil {
+		return fmt.Errorf("%s: %w", strings.Join(test, " "), err)
 	}
 	return nil
 }

@@ -31,10 +31,7 @@ func openOldSwitchFiles(before, today *workspace.Workspace, dir string) error {
 			return err
 		}
 	}
-	env = append(env, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off") // which also turns off the search near a pin
+	env = append(env, "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off")
 	printed, _ = command(races, env, newCommand, "test", "--seeds=1", ".").CombinedOutput()
-	if failed := regexp.MustCompile(`--- FAIL: \w+/pin=old`).FindAll(printed, -1); len(failed) != len(artifacts) {
-		return fmt.Errorf("%d of %d pins of the baseline still fail:\n%s", len(failed), len(artifacts), printed)
-	}
-	return nil
+	return checkPins(string(printed), len(artifacts))
 }
