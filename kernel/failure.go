@@ -36,6 +36,21 @@ type Facts struct {
 	Indistinct bool            // other failures of the test would have the same facts
 	Waits      []Wait          // the goroutines of a deadlock, a leak or a hang
 	BehindLeak bool            // the goroutines of a deadlock only queue for the lock of a leaked goroutine
+	Breach     *Breach         // nil unless a scenario has raised the failure
+}
+
+// Breach is a promise of a scenario that a run has broken. It identifies the failure, whatever the message says.
+// Package scenario fills it in, and it may change in any release.
+type Breach struct {
+	Promise string   // without the names of steps, such as "is kept"
+	Steps   []string // the IDs of the steps that have broken it, which other steps do not change
+	Fields  []string // all fields that are wrong, the most telling first
+	IsLost  bool     // the state is as it was before a step that has succeeded
+	IsRace  bool     // requests or jobs have overlapped, and would have kept the promise one at a time
+
+	// Outage is set if the service has stopped working. It is the line at which requests wait or have taken what
+	// has run out. Without such a line it is the first request that fails, with its error.
+	Outage string
 }
 
 // Wait is a goroutine that a failure has found waiting.

@@ -31,6 +31,10 @@ type Config struct {
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
 
+	// Excused are fields whose differences a scenario passes over, because they belong to an accepted finding.
+	// They are named as in kernel.Breach.
+	Excused []string
+
 	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
 	Activities bool // note what each fault interrupts, see fault.Injector.Interrupted
 

@@ -10,6 +10,8 @@ type Scenario struct {
 	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
 	Overtakings []Overtaking `json:",omitempty"`
 	Blame       Blame        `json:"-"`
+	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.
+	Suspect string `json:"-"`
 }
 
 // Blame says how the failure of a scenario relates to its other failures.
