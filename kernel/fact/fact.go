@@ -50,6 +50,12 @@ const (
 	LostKeys Key[KeyLoss] = prefix + "keys"
 	// Blockers are the sessions that a SQL statement waits for. They are on sql/wait.
 	Blockers Key[[]Session] = prefix + "blockers"
+	// For is the request on whose behalf a program has made a call. It is on the records of a disk, and on fault/fire.
+	For Key[Task] = prefix + "for"
+	// Statements has the statements that programs have begun in an event, in order. It is on go/turns.
+	Statements Key[[]Statement] = prefix + "statements"
+	// RoundTrips has the HTTPS requests that programs have begun in an event, in order. It is on go/turns.
+	RoundTrips Key[[]RoundTrip] = prefix + "round-trips"
 )
 
 // Add adds a fact to the last record of a run with a full trace. The value must not change afterward. It is encoded
@@ -102,6 +108,7 @@ type Connection struct {
 type Packet struct {
 	Connection
 	Writer   Goroutine `json:"writer,omitzero"`    // of the latest write to the connection; zero if it is not known
+	For      Task      `json:"for,omitzero"`       // that the writer serves
 	Messages []Message `json:"messages,omitempty"` // that were decoded in it
 }
 
@@ -163,6 +170,7 @@ type Goroutine struct {
 // Switch is a decision of the scheduler about a goroutine.
 type Switch struct {
 	Goroutine
+	For   Task          `json:"for,omitzero"`    // that the goroutine serves
 	At    string        `json:"at,omitempty"`    // the goroutine's line, such as store.go:139; in a dependency, the user's line if known
 	Stall time.Duration `json:"stall,omitempty"` // how long it stalls; 0 for another decision
 	By    *Goroutine    `json:"by,omitempty"`    // the goroutine that preempts it
@@ -191,5 +199,6 @@ type Lookup struct {
 	Node string    `json:"node"`
 	File string    `json:"file"`
 	By   Goroutine `json:"by,omitzero"`
+	For  Task      `json:"for,omitzero"`
 	At   string    `json:"at,omitempty"` // the line of the program
 }
