@@ -30,7 +30,8 @@ type Service struct {
 	// Close is called outside the simulation when the run is over. It may be nil.
 	Close func()
 	// Save returns the service's data, so that later runs can begin from it, see [World.Saved]. It is called
-	// outside the simulation at the end of a run. If it is nil, every run makes its own first start.
+	// outside the simulation at the end of a run. If it fails, every run makes its own first start. If it is nil,
+	// the service begins anew in each run, like a fake; see [World.Ready].
 	Save func() (any, error)
 	// SkipIDs makes the service leave a gap in the IDs that it generates, as a rollback does. A scenario learns from that
 	// which fields are such IDs. It is called in an event, and may be nil.

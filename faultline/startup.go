@@ -29,8 +29,8 @@ func Answers(port int, path string) Probe {
 //
 // Options.ColdStarts percent of the seeds crash a server during the phase. The other seeds skip the work of a
 // first start where that is sound: they begin from the disks and the PostgreSQL data of one earlier start.
-// It is sound if every server is a [Command] that may restart, there is no stand-in, and the setup and the
-// start time are the same in all seeds. Saved files get new modification times.
+// It is sound if every [Command] may restart, the start changes no stand-in or other server, and the setup and the
+// start time are the same in all seeds. Otherwise the summary says why. Saved files get new modification times.
 func (w *World) Ready(probe Probe, nodes ...*Node) {
 	if !w.before("Ready") || !w.parts.Programs.Enable() {
 		return

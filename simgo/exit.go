@@ -25,6 +25,7 @@ func (r *Runtime) noteExit(p *Process, code int) {
 	if !p.returned {
 		e.At = placeOfExit()
 	}
+	p.exit = e
 	for i := range r.exits {
 		if x := &r.exits[i]; x.Node == e.Node && x.Code == code && x.At == e.At {
 			x.Times, x.Started = x.Times+1, e.Started

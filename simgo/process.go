@@ -26,6 +26,7 @@ type Process struct {
 	forked   bool  // see Runtime.Fork
 	over     bool  // it has crashed or exited
 	returned bool  // its main function has returned
+	exit     Exit  // zero unless it has ended by itself
 	onEnd    []func()
 	signals  signals
 	command  *linkedCommand // nil for a process of Runtime.Main
@@ -243,7 +244,7 @@ func (m *machine) NodeChanged(n *kernel.Node, c kernel.Change) {
 
 // restartLater starts the node again after a while, unless something else happens to it
 // until then: who cuts the power decides when it comes back.
-func (m *machine) restartLater(delay time.Duration) {
+func (m *machine) restartLater(delay time.Duration, exit Exit) {
 	if delay < 0 {
 		return
 	}
@@ -254,12 +255,22 @@ func (m *machine) restartLater(delay time.Duration) {
 	if m.runtime.Supervise != nil {
 		mayStart = m.runtime.Supervise(m.node)
 	}
+	mustWait := func() bool { return false }
+	if m.runtime.BackOff != nil && exit.Code != 0 {
+		mustWait = m.runtime.BackOff(exit)
+	}
 	s, changes := m.node.Sim(), m.changes
-	s.Schedule(s.Now().Add(delay), m.node, kernel.Device, kernel.Func(func() {
-		if m.changes == changes && m.node.State() == kernel.Down && mayStart() {
+	var restart kernel.Func
+	restart = func() {
+		switch {
+		case m.changes != changes || m.node.State() != kernel.Down || !mayStart():
+		case mustWait():
+			s.Schedule(s.Now().Add(delay), m.node, kernel.Device, restart)
+		default:
 			m.node.Start()
 		}
-	}))
+	}
+	s.Schedule(s.Now().Add(delay), m.node, kernel.Device, restart)
 }
 
 // Current returns the process that the calling goroutine belongs to. It is nil for the

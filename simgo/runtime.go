@@ -33,6 +33,10 @@ type Runtime struct {
 	// program may start again.
 	Supervise func(n *kernel.Node) (mayStart func() bool)
 
+	// BackOff, if set, is called with such an exit too. While the function that it returns reports true, the program
+	// waits for another RestartDelay.
+	BackOff func(Exit) (mustWait func() bool)
+
 	// StepLimit is the real time that programs may take within one event. Exceeding it fails the run
 	// as an endless loop. 0 means ten seconds, and a negative value that there is no limit. It can be
 	// set until the first program starts.

@@ -168,6 +168,6 @@ func (p *Process) Terminate() {
 func (p *Process) takeDown() {
 	p.node.Kill()
 	if !p.signals.stopping {
-		p.runtime.machines[p.node.Index()].restartLater(p.runtime.RestartDelay)
+		p.runtime.machines[p.node.Index()].restartLater(p.runtime.RestartDelay, p.exit)
 	}
 }

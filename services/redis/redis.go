@@ -50,9 +50,11 @@ func (o Options) validate() error {
 // Add adds a node with a server on port 6379. A second node, <name>-storage, holds what survives a crash.
 func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 	r := relay.New(name + ":6379")
+	written := new(firstWrite)
 	node := w.AddService(name, func() (faultline.Service, error) {
 		s := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, r.Forward())) }}
 		s.Ignores = func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk && k.Kind != fault.WipeDisk }
+		s.Save = written.save
 		if !opt.Reliable {
 			s.Faults = fault.Dependency(name)
 		}
@@ -60,7 +62,7 @@ func Add(w *faultline.World, name string, opt Options) *faultline.Node {
 	})
 	replica := &replica{sim: w.Sim(), lag: cmp.Or(opt.ReplicationLag, opt.SyncEvery), isFile: opt.SyncEvery > 0}
 	node.Watch(replica)
-	run := func(l *relay.Listener) error { return serve(l, opt, replica, node.Node) }
+	run := func(l *relay.Listener) error { return serve(l, opt, replica, node.Node, written) }
 	storage := faultline.Service{Main: func(*faultline.Node) { panic(fmt.Errorf("redis: %s: %w", name, r.Serve(run))) }}
 	w.AddService(name+relay.StorageSuffix, func() (faultline.Service, error) { return storage, nil })
 	return node

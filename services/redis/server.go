@@ -33,6 +33,7 @@ type instance struct {
 
 	mu      sync.Mutex
 	boot    int
+	written *firstWrite
 	blocked map[*server.Peer]int // in which boot a client has sent a command that can block
 	inMulti map[*server.Peer]bool
 }
@@ -44,6 +45,7 @@ func start(opt Options, replica *replica, node *kernel.Node, now func() time.Tim
 		opt:       opt,
 		replica:   replica,
 		node:      node,
+		written:   new(firstWrite),
 		blocked:   map[*server.Peer]int{},
 		inMulti:   map[*server.Peer]bool{},
 	}
@@ -60,12 +62,13 @@ func start(opt Options, replica *replica, node *kernel.Node, now func() time.Tim
 }
 
 // serve runs a server until its disk is wiped.
-func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node) error {
+func serve(l *relay.Listener, opt Options, replica *replica, node *kernel.Node, written *firstWrite) error {
 	s, err := start(opt, replica, node, l.Now)
 	if err != nil {
 		return err
 	}
 	replica.promote(s) // forgets the snapshot of a wiped disk
+	s.written = written
 	l.OnRestart = s.restart
 	for {
 		client, err := l.Accept()
@@ -148,6 +151,7 @@ func (s *instance) intercept(c *server.Peer, command string, args ...string) boo
 func (s *instance) follow(c *server.Peer, command string) (cutOff, inMulti bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	s.written.note(command)
 	if boot, ok := s.blocked[c]; ok && boot < s.boot {
 		return true, false
 	}

@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -111,6 +112,63 @@ func TestFirstStartIsNotReused(t *testing.T) {
 				t.Errorf("the client got an answer in %d of 2 seeds", len(answered))
 			}
 		})
+	}
+}
+
+func TestFirstStartBesideFake(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for _, c := range []struct {
+		calls    string
+		revision int
+		isReused bool
+	}{
+		{"ALWAYS=", fault.Revision, true},
+		{"ALWAYS=GET", fault.Revision, true},
+		{"ALWAYS=POST", fault.Revision, false},
+		{"FIRST=GET", fault.Revision, false},
+		{"ALWAYS=", 1, false},
+	} {
+		answer := ""
+		schedule := &fault.Schedule{Seed: 1, Duration: time.Second, Revision: c.revision}
+		out, err := faultline.Replay(faultline.Options{}, schedule, func(w *faultline.World) {
+			w.NeverRestart(w.GoServer("fake", func(*faultline.Node) { panic(http.ListenAndServe(":80", nil)) }))
+			migrator(w, "a").Env(c.calls)
+			asker(w, func(got string) { answer = got })
+		})
+		if err != nil || out.Failure != nil || !strings.HasPrefix(answer, fmt.Sprint(!c.isReused)) {
+			t.Errorf("%+v: the answer is %q; %v, %v", c, answer, err, out.Failure)
+		}
+	}
+}
+
+// A crash loop has few starts, and the same verdict as with a start in each second.
+func TestCrashLoop(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for _, c := range []struct {
+		lease         time.Duration
+		revision      int
+		fails, isSlow bool
+	}{
+		{time.Hour, fault.Revision, true, true},
+		{45 * time.Second, fault.Revision, false, true},
+		{time.Hour, 1, true, false},
+	} {
+		var server *faultline.Node
+		kill := fault.Fault{ID: "start-up#1", Kind: fault.Kill, At: time.Second, For: time.Second, Target: on("a")}
+		schedule := &fault.Schedule{Seed: 1, Duration: time.Second, Revision: c.revision, Faults: []fault.Fault{kill}}
+		out, err := faultline.Replay(faultline.Options{}, schedule, func(w *faultline.World) {
+			server = w.GoServer("a", func(n *faultline.Node) {
+				if n.Boot() > 1 && w.Sim().Now().Sub(0) < c.lease {
+					os.Exit(1)
+				}
+				time.Sleep(10 * time.Second)
+				panic(http.ListenAndServe(":80", nil))
+			})
+			w.Ready(faultline.Listens(80), server)
+		})
+		if err != nil || (out.Failure != nil) != c.fails || (server.Boot() <= 10) != c.isSlow {
+			t.Errorf("%+v: %d starts; %v, %v", c, server.Boot(), err, out.Failure)
+		}
 	}
 }
 

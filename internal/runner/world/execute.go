@@ -80,8 +80,13 @@ func (r Recipe) makeFirstStart(deadline time.Time) (broken *Result) {
 		*r.First = startup.First{}
 		return again
 	}
-	if again.SetupErr != nil || again.Failure != nil || !x.World.Programs.HasSameCommands(again.World.Programs) {
-		r.First.Discard()
+	switch {
+	case !x.World.Programs.HasSameCommands(again.World.Programs):
+		r.First.Discard("the arguments, variables or files of a command differ between seeds")
+	case again.SetupErr != nil:
+		r.First.Discard("a start from the saved disks fails: " + again.SetupErr.Error())
+	case again.Failure != nil:
+		r.First.Discard("a start from the saved disks fails: " + failure.Headline(again.Failure))
 	}
 	return nil
 }

@@ -62,7 +62,7 @@ func (e *execution) build() (ok bool) {
 	e.Checks.EndSetup()
 	e.watchCalls()
 	if e.Startup.Exists() {
-		e.Startup.Arm()
+		e.Startup.Arm(e.recipe.isFirstStart)
 	} else {
 		e.arm()
 	}
@@ -100,15 +100,27 @@ func (e *execution) startUp() {
 	if !e.Startup.Run(e.recipe.Until) {
 		return
 	}
-	if !e.recipe.First.Done() {
-		if !e.Draws.UsesSeed() && !e.recipe.Options.VaryStart {
-			e.Startup.Save()
-		}
+	if e.recipe.isFirstStart {
+		e.endFirstStart()
 		return
 	}
 	e.arm()
 	for _, client := range e.Machines.Group(machines.Clients) {
 		client.Start()
+	}
+}
+
+// endFirstStart saves what the first start has left, or confirms it after the start that has tried it.
+func (e *execution) endFirstStart() {
+	switch first := e.recipe.First; {
+	case first.Done():
+		e.Startup.Confirm()
+	case e.Draws.UsesSeed():
+		first.Discard("the setup depends on the seed")
+	case e.recipe.Options.VaryStart:
+		first.Discard("Options.VaryStart is set")
+	default:
+		e.Startup.Save()
 	}
 }
 
@@ -125,6 +137,7 @@ func (e *execution) runToEnd() kernel.Result {
 		return e.Sim.RunUntil(e.recipe.Until)
 	}
 	result := e.Sim.RunUntil(kernel.Time(e.Plan.End))
+	e.Backoff.IsOn = true
 	for result.Reason == kernel.StopTime && e.IsBusy != nil && e.IsBusy() {
 		result = e.Sim.RunUntil(e.Sim.Now().Add(time.Second))
 	}
@@ -171,6 +184,7 @@ func (e *execution) inspect() {
 	e.Programs.InspectGoroutines(quiet)
 	e.Checks.RunFinals()
 	e.Programs.Remark(quiet)
+	e.Startup.Remark()
 	e.Services.RemarkOn(e.Machines.Injector, e.Programs.AddRemark)
 	if e.Plan.Replay == nil {
 		e.Programs.NoteLongTimers(e.Plan.End)

@@ -18,6 +18,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/internal/runner/world/services"
 	"github.com/hmdsefi/faultline/internal/runner/world/startup"
+	"github.com/hmdsefi/faultline/internal/runner/world/supervisor"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simdisk"
 	"github.com/hmdsefi/faultline/simgo"
@@ -62,6 +63,7 @@ type World struct {
 	Draws    *draws.Setup
 	Start    draws.Start
 	Machines *machines.Set
+	Backoff  *supervisor.Backoff
 	Programs *programs.Set
 	Services *services.Set
 	Plan     *plan.Plan
@@ -156,9 +158,11 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 	opt.Net.Contents = opt.Net.Contents || r.Contents
 	e.Draws = draws.NewSetup(e.Sim)
 	e.Machines = machines.New(e.Sim, opt.Net, opt.Disk, r.Replay != nil)
+	e.Backoff = supervisor.NewBackoff(e.Sim)
 	e.Programs = programs.New(e.Machines, rt, programs.Config{
 		ExpectDeadlock: r.Replay != nil && r.Replay.Expect != nil && r.Replay.Expect.Kind == failure.KindDeadlock,
 		FailOnLeaks:    opt.FailOnLeaks,
+		Backoff:        e.Backoff,
 		StepLimit:      opt.Timeout / 2, // before the run would be abandoned
 		OnAssertion:    func(line []byte) { e.Checks.NoteAssertion(line) },
 		OnFirst:        r.onFirstProgram,
@@ -188,6 +192,7 @@ func (e *execution) assemble(rt *simgo.Runtime, branches []kernel.Branch) {
 		Programs:   e.Programs,
 		Services:   e.Services,
 		Plan:       e.Plan,
+		Backoff:    e.Backoff,
 		First:      r.First,
 		Within:     opt.ReadyWithin,
 		ColdStarts: opt.ColdStarts,

@@ -35,6 +35,8 @@ type Machine struct {
 	Disk   *simdisk.Volume
 	Public any // the faultline.Node that users know it as
 
+	IsKeptUp bool // see Set.NeverRestart
+
 	versions []string // names of other versions of its ordinary Go program
 }
 
@@ -50,7 +52,6 @@ type Set struct {
 	groups   []artifact.Group
 	roles    map[string]bool // and sides, by name
 	spares   []*Machine
-	keptUp   bool // NeverRestart was called
 	noJitter bool // the network has no jitter
 	started  bool // the setup is over
 }

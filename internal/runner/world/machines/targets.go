@@ -67,12 +67,9 @@ func (s *Set) ReserveRole(call, name string, hasFunction bool) bool {
 func (s *Set) NeverRestart(list []*Machine) {
 	for _, m := range list {
 		s.Injector.NeverRestart(m.Node)
-		s.keptUp = true
+		m.IsKeptUp = true
 	}
 }
-
-// AllRestart reports whether [Set.NeverRestart] has named no machine.
-func (s *Set) AllRestart() bool { return !s.keptUp }
 
 // NameVersion adds the name of a version to a machine, and reports whether it is new.
 func (s *Set) NameVersion(name string, m *Machine) bool {

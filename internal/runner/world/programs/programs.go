@@ -24,6 +24,7 @@ import (
 type Config struct {
 	ExpectDeadlock bool // the replayed schedule ends in a deadlock
 	FailOnLeaks    bool
+	Backoff        *supervisor.Backoff
 	StepLimit      time.Duration     // real time in which a goroutine must reach its next step
 	OnAssertion    func(line []byte) // gets what programs write through the Antithesis SDK
 	OnFirst        func()            // is called before the first program is added; may be nil
@@ -42,7 +43,7 @@ type Set struct {
 	machines *machines.Set
 	failStop func(n *kernel.Node, message string) bool // nil: every panic fails the run
 	refused  bool                                      // a setup error already says why there is no runtime
-	isLegacy bool                                      // the run replays a schedule of revision 0
+	revision int                                       // see fault.Schedule.Revision
 
 	servers  []string            // nodes whose programs should not end
 	jobs     []*machines.Machine // whose programs end in the start-up phase
@@ -56,7 +57,8 @@ type Set struct {
 // New returns a set without programs. rt is nil if programs cannot run. In a binary that has the simulated runtime,
 // the caller has then reported why.
 func New(m *machines.Set, rt *simgo.Runtime, cfg Config) *Set {
-	return &Set{Runtime: rt, cfg: cfg, sim: m.Sim, machines: m, refused: rt == nil && simgo.Available()}
+	refused := rt == nil && simgo.Available()
+	return &Set{Runtime: rt, cfg: cfg, sim: m.Sim, machines: m, refused: refused, revision: fault.Revision}
 }
 
 // Any reports whether the run has ordinary Go programs.
@@ -82,6 +84,9 @@ func (p *Set) Enable() bool {
 	}
 	p.installSystemCalls()
 	p.Runtime.Supervise = func(n *kernel.Node) func() bool { return supervisor.AfterExit(n, p.machines.Injector) }
+	if p.revision >= supervisor.BackoffRevision {
+		p.Runtime.BackOff = p.cfg.Backoff.AfterExit
+	}
 	p.Runtime.FailStop = p.failStop
 	p.Runtime.JudgesHandlers = p.judgesHandlers
 	p.Runtime.MustFinish = func(n *kernel.Node) bool { return p.machines.Of(n).Kind == machines.GoClient }
@@ -165,8 +170,10 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 	if p.Runtime == nil {
 		return
 	}
-	if c.Replay != nil && c.Replay.Duration > 0 && c.Replay.Revision == 0 {
-		p.isLegacy = true
+	if c.Replay != nil && c.Replay.Duration > 0 {
+		p.revision = c.Replay.Revision
+	}
+	if p.revision == 0 {
 		p.Runtime.UseLegacyRules()
 	}
 	p.Runtime.Silent = c.Silent
@@ -189,10 +196,10 @@ func (p *Set) Configure(c run.Config, maxDelay time.Duration) {
 
 // Revision returns the [fault.Schedule.Revision] of the run.
 func (p *Set) Revision() int {
-	if p.isLegacy || !p.Any() {
+	if !p.Any() {
 		return 0
 	}
-	return fault.Revision
+	return p.revision
 }
 
 // FlushOutput prints the last lines of programs, which have no line break.

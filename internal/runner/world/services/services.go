@@ -150,19 +150,16 @@ func (set *Set) HaveDeadlocked() bool {
 	return slices.ContainsFunc(set.opened, func(s Service) bool { return s.Deadlocks != nil && s.Deadlocks() > 0 })
 }
 
-// CanSave reports whether every service can save its data.
-func (set *Set) CanSave() bool {
-	return !slices.ContainsFunc(set.opened, func(s Service) bool { return s.Save == nil })
+// CanSave reports whether a node has a service that can save its data.
+func (set *Set) CanSave(node string) bool {
+	return slices.ContainsFunc(set.opened, func(s Service) bool { return s.name == node && s.Save != nil })
 }
 
-// Save returns the data of the service on a node. isService is false if the node has none.
-func (set *Set) Save(node string) (data any, isService bool, err error) {
+// Save returns the data of such a service.
+func (set *Set) Save(node string) (data any, err error) {
 	i := slices.IndexFunc(set.opened, func(s Service) bool { return s.name == node })
-	if i < 0 {
-		return nil, false, nil
-	}
 	set.outside.call(func() { data, err = set.opened[i].Save() })
-	return data, true, err
+	return data, err
 }
 
 // Work returns the work of the real servers so far.

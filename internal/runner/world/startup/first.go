@@ -2,6 +2,7 @@ package startup
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -20,6 +21,9 @@ type First struct {
 	failure  *kernel.Failure        // if it was not
 	disks    map[string]image.Files // by node; nil if seeds cannot begin from them
 	services map[string]any         // see Service.Save
+	traffic  *traffic
+	whyNot   string // why seeds cannot begin from the disks
+	since    int    // schedules of an earlier revision begin with empty disks, as when they were recorded
 }
 
 // FirstSeed is the seed of the first start.
@@ -34,8 +38,8 @@ func (f *First) Finish(failure *kernel.Failure) { f.done, f.failure = true, fail
 // IsSaved reports whether seeds begin from what the first start has left.
 func (f *First) IsSaved() bool { return f.disks != nil }
 
-// Discard makes every seed begin with empty disks.
-func (f *First) Discard() { f.disks, f.services = nil, nil }
+// Discard makes every seed begin with empty disks, for a reason.
+func (f *First) Discard(why string) { f.disks, f.services, f.whyNot = nil, nil, why }
 
 // problem describes the failure of the first start, for a run whose own start has succeeded.
 func (f *First) problem() string {
@@ -43,31 +47,79 @@ func (f *First) problem() string {
 		env.Prefix, env.FormatSeed(FirstSeed), f.failure.Check, f.failure.Message)
 }
 
-// Save keeps what the first start has left, if seeds can begin from it. The function of a server may keep
-// state in the test's variables, so only commands and services that can save themselves qualify.
+// wideReuse is the first revision of schedules that reuses a start beside stand-ins, and in scenarios with faults.
+const wideReuse = 2
+
+// Save keeps what the first start has left, if seeds can begin from it.
 func (s *Phase) Save() {
-	if !s.Machines.AllRestart() || !s.Services.CanSave() {
-		return
-	}
-	disks, saved := map[string]image.Files{}, map[string]any{}
-	for _, m := range s.Machines.All() {
-		if m == nil || m.Boot() == 0 || m.Kind == machines.Probe {
-			continue
-		}
-		data, isService, err := s.Services.Save(m.Name())
-		switch {
-		case isService:
-			saved[m.Name()] = data
-		case m.Kind == machines.Command:
-			disks[m.Name()], err = image.Read(m.Disk)
-		default:
+	first := s.First
+	for _, m := range s.started() {
+		switch isSaved := s.canSave(m); {
+		case isSaved && m.IsKeptUp:
+			first.Discard(m.Name() + " must never restart")
 			return
+		case !isSaved && (s.traffic.mayHaveChanged[m.Name()] || !s.hasCommand()):
+			first.Discard("the start may change the state of " + m.Name() + ", which cannot be saved")
+			return
+		case !isSaved:
+			first.since = wideReuse
+		}
+	}
+	if slices.ContainsFunc(s.Machines.All(), func(m *machines.Machine) bool { return m != nil && m.IsKeptUp }) {
+		first.since = wideReuse
+	}
+	first.disks, first.services, first.traffic = map[string]image.Files{}, map[string]any{}, s.traffic
+	for _, m := range s.started() {
+		var err error
+		if m.Kind == machines.Command {
+			first.disks[m.Name()], err = image.Read(m.Disk)
+		} else if s.canSave(m) {
+			first.services[m.Name()], err = s.Services.Save(m.Name())
 		}
 		if err != nil {
-			return // every seed then starts from empty disks
+			first.Discard(fmt.Sprintf("%s cannot be saved: %v", m.Name(), err))
+			return
 		}
 	}
-	s.First.disks, s.First.services = disks, saved
+}
+
+// Confirm is called after a start from the saved disks. The nodes that were not saved must have seen the same as in
+// the first start. Otherwise the disks may hold an answer that such a node would not give again.
+func (s *Phase) Confirm() {
+	for _, m := range s.started() {
+		if !s.canSave(m) && !s.traffic.isLike(s.First.traffic, m.Name()) {
+			s.First.Discard("a second start sends other requests to " + m.Name() + ", which cannot be saved")
+			return
+		}
+	}
+	// Earlier revisions did not reuse a start whose faults could not be planned, as in a scenario's reference run.
+	if s.Plan.Arm() != nil {
+		s.First.since = wideReuse
+	}
+}
+
+// Remark says why the commands of a system repeat their first start.
+func (s *Phase) Remark() {
+	if why := s.First.whyNot; why != "" && s.hasCommand() {
+		s.Programs.AddRemark(run.Remark{IsNote: true, Text: "the first start is not reused, because " + why})
+	}
+}
+
+// started returns the machines of the system that have run.
+func (s *Phase) started() []*machines.Machine {
+	return slices.DeleteFunc(slices.Clone(s.Machines.All()), func(m *machines.Machine) bool {
+		return m == nil || m.Boot() == 0 || m.Kind == machines.Probe
+	})
+}
+
+func (s *Phase) hasCommand() bool {
+	return slices.ContainsFunc(s.started(), func(m *machines.Machine) bool { return m.Kind == machines.Command })
+}
+
+// canSave reports whether all state of a machine can be saved. The function of a server may keep state in the test's
+// variables, so such a node begins anew in each run.
+func (s *Phase) canSave(m *machines.Machine) bool {
+	return m.Kind == machines.Command || s.Services.CanSave(m.Name())
 }
 
 // chooseCold decides whether the run begins with empty disks and has a crash in its start-up phase. The first call
@@ -89,9 +141,14 @@ func (s *Phase) chooseCold() bool {
 	return s.isCold
 }
 
+// reuses reports whether the run begins from what the first start has left.
+func (s *Phase) reuses() bool {
+	return s.First.IsSaved() && s.Programs.Revision() >= s.First.since && !s.chooseCold()
+}
+
 // Saved returns the data from which a service begins in this run, or nil.
 func (s *Phase) Saved(service string) any {
-	if !s.First.IsSaved() || s.chooseCold() {
+	if !s.reuses() {
 		return nil
 	}
 	return s.First.services[service]
@@ -99,7 +156,7 @@ func (s *Phase) Saved(service string) any {
 
 // restoreDisks gives the servers the disks of the first start, unless the run begins with empty disks.
 func (s *Phase) restoreDisks() {
-	if !s.First.IsSaved() || s.chooseCold() {
+	if !s.reuses() {
 		return
 	}
 	sim := s.Machines.Sim

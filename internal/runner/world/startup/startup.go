@@ -15,6 +15,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/plan"
 	"github.com/hmdsefi/faultline/internal/runner/world/programs"
 	"github.com/hmdsefi/faultline/internal/runner/world/services"
+	"github.com/hmdsefi/faultline/internal/runner/world/supervisor"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -24,6 +25,7 @@ type Config struct {
 	Programs   *programs.Set
 	Services   *services.Set
 	Plan       *plan.Plan
+	Backoff    *supervisor.Backoff
 	First      *First
 	Within     time.Duration // see Options.ReadyWithin
 	ColdStarts int           // see Options.ColdStarts
@@ -38,6 +40,7 @@ type Phase struct {
 	waiting map[*machines.Machine][]*machines.Machine // nodes that have not started, and what they wait for
 	crash   []fault.Fault                             // during the phase
 	ready   bool
+	traffic *traffic // nil except in the first start, and in the start that tries its disks
 
 	hasChosen, isCold bool // see chooseCold
 }
@@ -64,8 +67,11 @@ func (s *Phase) StartAfter(m *machines.Machine, others []*machines.Machine) {
 }
 
 // Arm adds the node of the probes, and holds the clients back. It gives the run the disks of the first start, or a
-// crash during its own start.
-func (s *Phase) Arm() {
+// crash during its own start. isFirst says that the run makes or tries those disks.
+func (s *Phase) Arm(isFirst bool) {
+	if isFirst {
+		s.traffic = watchTraffic(s.Machines.Net)
+	}
 	s.Machines.Add("readiness", machines.Probe, s.Programs.Main(s.probeUntilReady))
 	for _, m := range s.Machines.Group(machines.Clients) {
 		m.CancelStart()
@@ -140,7 +146,10 @@ func (s *Phase) runWholeSeconds(until kernel.Time) bool {
 	for _, f := range s.crash { // the start begins again after it
 		limit = max(limit, f.At+f.For+s.Within)
 	}
-	for s.Plan.Ready == 0 || s.Plan.Ready < earliest || !s.ready && s.Plan.Ready < limit {
+	s.Backoff.Until(kernel.Time(limit))
+	defer func() { s.Backoff.IsOn = false }()
+	for s.Plan.Ready == 0 || s.Plan.Ready < earliest || !s.ready && s.Plan.Ready < limit+s.Backoff.Lag() {
+		s.Backoff.IsOn = len(s.crash) > 0 && !slices.ContainsFunc(s.crash, s.isNotOver) && s.Plan.Ready < limit
 		s.Plan.Ready += time.Second
 		end := kernel.Time(s.Plan.Ready)
 		if sim.RunUntil(min(end, cmp.Or(until, end))).Reason != kernel.StopTime || sim.Now() < end {
