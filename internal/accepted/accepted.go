@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // FileName is the name of the file, beside go.mod.
@@ -31,7 +31,7 @@ type File struct {
 type Entry struct {
 	Package   string // import path
 	Test      string // the test function, or AllTests
-	Class     protocol.Class
+	Class     finding.Class
 	Signature string
 	Comment   string // the lines with # that people have written above it, with their line ends
 }
@@ -44,8 +44,8 @@ func (e Entry) String() string {
 }
 
 // Excuse returns the excuse that an entry gives.
-func (e Entry) Excuse() protocol.Excuse {
-	return protocol.Excuse{Class: e.Class, Signature: e.Signature, Entry: e.String(), ForAllTests: e.Test == AllTests}
+func (e Entry) Excuse() finding.Excuse {
+	return finding.Excuse{Class: e.Class, Signature: e.Signature, Entry: e.String(), ForAllTests: e.Test == AllTests}
 }
 
 // header begins the file.
@@ -91,11 +91,11 @@ func parse(line string) (Entry, error) {
 	if len(fields) < 3 || len(names) != 2 {
 		return Entry{}, fmt.Errorf("%q is not of the form PACKAGE TEST | CLASS | SIGNATURE", line)
 	}
-	e := Entry{Package: names[0], Test: names[1], Class: protocol.Class(fields[1]), Signature: fields[2]}
-	if !slices.Contains(protocol.Classes(), e.Class) {
-		return Entry{}, fmt.Errorf("%q is no class of failures; the classes are %q", e.Class, protocol.Classes())
+	e := Entry{Package: names[0], Test: names[1], Class: finding.Class(fields[1]), Signature: fields[2]}
+	if !slices.Contains(finding.Classes(), e.Class) {
+		return Entry{}, fmt.Errorf("%q is no class of failures; the classes are %q", e.Class, finding.Classes())
 	}
-	if e.Test == AllTests && e.Class != protocol.Leak {
+	if e.Test == AllTests && e.Class != finding.Leak {
 		return Entry{}, fmt.Errorf("only a leak can be accepted for all tests with %s, and this failure is of the class %q", AllTests, e.Class)
 	}
 	return e, nil

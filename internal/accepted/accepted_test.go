@@ -7,13 +7,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 func TestFileIsSortedAndKeepsComments(t *testing.T) {
 	dir := t.TempDir()
-	leak := Entry{Package: "example.com/a", Test: "TestB", Class: protocol.Leak, Signature: "leak | a.work | for range x || y {", Comment: "# on purpose\n"}
-	timing := Entry{Package: "example.com/a", Test: "TestA", Class: protocol.Timing, Signature: "user | TestA | late"}
+	leak := Entry{Package: "example.com/a", Test: "TestB", Class: finding.Leak, Signature: "leak | a.work | for range x || y {", Comment: "# on purpose\n"}
+	timing := Entry{Package: "example.com/a", Test: "TestA", Class: finding.Timing, Signature: "user | TestA | late"}
 	again := leak
 	again.Comment = ""
 	if err := Write(dir, File{Entries: []Entry{again, timing, leak}, Footer: "# the end\n"}); err != nil {

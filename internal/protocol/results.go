@@ -30,9 +30,6 @@ type Result struct {
 	HasSites bool `json:"has_sites,omitempty"` // the test has ordinary programs and rules for faults at their calls
 }
 
-// WaitsIn precedes the waiting functions at the end of the site of a deadlock or a leak. Older files have sites without them.
-const WaitsIn = " @ "
-
 // Name returns the run as FAULTLINE_SEED takes it.
 func (r *Result) Name() string { return cmp.Or(r.Guided, r.Seed) }
 

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/local"
 )
 
@@ -127,7 +128,7 @@ type Search struct {
 	// Subtests is set when the subtests have had their searches, and the rest of the test is due.
 	Subtests []Subtest
 	// Excuses cover the failures that are accepted, and those that the searches of the subtests have reported.
-	Excuses []Excuse
+	Excuses []finding.Excuse
 	// Wanted, if set, is the only failure that counts.
 	Wanted *Failure
 	// Told has a failure of each cause that other searches of the package have shrunk and reported.
@@ -217,12 +218,12 @@ type Outcome struct {
 	Scope     string     // qualifies that claim, such as "outside its subtests"; may be empty
 	Warnings  []string   // about its runs, which go test shows only with -v
 
-	Findings  []Finding // new failures
-	Fragile   []Finding // new timing failures, if those are only warnings
-	Accepted  []Excused // failures that are accepted already
-	Old       []Finding // failures that also occur at the revision of --since
-	HasWanted bool      // it has the failure that Search.Wanted names
-	Cut       bool      // a new failure or an error has ended its search early
+	Findings  []finding.Finding // new failures
+	Fragile   []finding.Finding // new timing failures, if those are only warnings
+	Accepted  []Excused         // failures that are accepted already
+	Old       []finding.Finding // failures that also occur at the revision of --since
+	HasWanted bool              // it has the failure that Search.Wanted names
+	Cut       bool              // a new failure or an error has ended its search early
 
 	NotSimulated string // why it is set aside; empty if it is not
 	Failure      string // how it has failed in the simulation for that reason

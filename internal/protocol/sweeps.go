@@ -1,6 +1,10 @@
 package protocol
 
-import "os"
+import (
+	"os"
+
+	"github.com/hmdsefi/faultline/internal/finding"
+)
 
 // A test that calls faultline.Run or faultline.Test runs as under go test, also under faultline test. It reads its
 // accepted failures itself, and tells the command which failures have come up.
@@ -26,8 +30,8 @@ type SweepFailures struct {
 	New      []string // the signatures of the class OfRun that --accept must add
 	Complete bool     // no other failure has ended the sweep
 
-	Ordinary bool     `json:",omitempty"` // the test calls faultline.Test
-	Found    []Excuse `json:",omitempty"` // what --accept must add for that test
+	Ordinary bool             `json:",omitempty"` // the test calls faultline.Test
+	Found    []finding.Excuse `json:",omitempty"` // what --accept must add for that test
 }
 
 // ForSweeps returns the entries of the environment for a process that runs such tests.

@@ -8,15 +8,16 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // cause is a failure with all the tests that have it.
 type cause struct {
-	protocol.Finding // the failure that stands for it, see tellsMore
-	pkg              string
-	tests            []string
-	failures         []protocol.Finding
+	finding.Finding // the failure that stands for it, see tellsMore
+	pkg             string
+	tests           []string
+	failures        []finding.Finding
 }
 
 // section is a part of the list of causes.
@@ -38,11 +39,11 @@ var sectionHeadings = [...]string{
 
 func (c *cause) section() section {
 	switch {
-	case slices.ContainsFunc(c.failures, protocol.Finding.IsLikelyBug):
+	case slices.ContainsFunc(c.failures, finding.Finding.IsLikelyBug):
 		return likelyBugs
-	case c.Class == protocol.Timing:
+	case c.Class == finding.Timing:
 		return fragileTests
-	case c.Class == protocol.Leak:
+	case c.Class == finding.Leak:
 		return leftOver
 	}
 	return otherFailures
@@ -50,23 +51,23 @@ func (c *cause) section() section {
 
 // causesOf groups the new failures by cause, bugs first. A bug that needs no stall is the most likely to happen.
 func causesOf(outcomes []protocol.Outcome) []*cause {
-	causes := groupByCause(outcomes, func(o protocol.Outcome) []protocol.Finding {
+	causes := groupByCause(outcomes, func(o protocol.Outcome) []finding.Finding {
 		if o.HasSimulatedItself() {
 			return ofOwnSimulation(o)
 		}
 		return o.WithoutEchoes()
 	})
 	rank := func(c *cause) []int {
-		return []int{int(c.section()), cmp.Compare(c.Delay, 0), slices.Index(protocol.Classes(), c.Class)}
+		return []int{int(c.section()), cmp.Compare(c.Delay, 0), slices.Index(finding.Classes(), c.Class)}
 	}
 	slices.SortStableFunc(causes, func(a, b *cause) int { return slices.Compare(rank(a), rank(b)) })
 	return causes
 }
 
 // ofOwnSimulation returns the findings of a test that calls faultline.Run. Its outcome has them all as one failure.
-func ofOwnSimulation(o protocol.Outcome) (findings []protocol.Finding) {
+func ofOwnSimulation(o protocol.Outcome) (findings []finding.Finding) {
 	for _, f := range o.Findings {
-		f.Class, f.Text = protocol.OfRun, ""
+		f.Class, f.Text = finding.OfRun, ""
 		if len(o.OwnFindings) == 0 {
 			findings = append(findings, f)
 		}
@@ -78,7 +79,7 @@ func ofOwnSimulation(o protocol.Outcome) (findings []protocol.Finding) {
 	return findings
 }
 
-func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome) []protocol.Finding) (causes []*cause) {
+func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome) []finding.Finding) (causes []*cause) {
 	for _, group := range protocol.GroupByCause(outcomes, findingsOf) {
 		c := &cause{Finding: group[0].Finding, pkg: group[0].Package}
 		for _, f := range group {
@@ -97,11 +98,11 @@ func groupByCause(outcomes []protocol.Outcome, findingsOf func(protocol.Outcome)
 
 // tellsMore reports whether a failure stands for its cause better than another. It must show why the cause is a likely
 // bug, and should be shrunk. A leak says less than other failures.
-func tellsMore(f, other protocol.Finding) bool {
+func tellsMore(f, other finding.Finding) bool {
 	if f.IsLikelyBug() != other.IsLikelyBug() {
 		return f.IsLikelyBug()
 	}
-	return f.SameAs == "" && (other.SameAs != "" || other.Class == protocol.Leak && f.Class != protocol.Leak)
+	return f.SameAs == "" && (other.SameAs != "" || other.Class == finding.Leak && f.Class != finding.Leak)
 }
 
 // writeCauses lists sorted causes. If the output of go test has the reports of likely bugs among other reports, it
@@ -153,9 +154,9 @@ func (c *cause) write(w io.Writer) {
 
 // writeOtherEffects lists the failures of a cause that have another class or place, so that grouping hides none of them.
 func (c *cause) writeOtherEffects(w io.Writer) {
-	shown := []protocol.Finding{c.Finding}
+	shown := []finding.Finding{c.Finding}
 	for _, f := range c.failures {
-		isAlike := func(g protocol.Finding) bool { return f.Class == g.Class && f.File == g.File && f.Line == g.Line }
+		isAlike := func(g finding.Finding) bool { return f.Class == g.Class && f.File == g.File && f.Line == g.Line }
 		if !slices.ContainsFunc(shown, isAlike) {
 			shown = append(shown, f)
 			writeLine(w, "      also as %s: %s", f.Class, strings.Join(strings.Fields(f.Headline), " "))
@@ -165,7 +166,7 @@ func (c *cause) writeOtherEffects(w io.Writer) {
 
 // writeFragile lists the timing failures that --timing=warn has made warnings.
 func writeFragile(w io.Writer, outcomes []protocol.Outcome) {
-	causes := groupByCause(outcomes, func(o protocol.Outcome) []protocol.Finding { return o.Fragile })
+	causes := groupByCause(outcomes, func(o protocol.Outcome) []finding.Finding { return o.Fragile })
 	if len(causes) > 0 {
 		writeLine(w, "warning: fragile tests, which a busy machine can fail:")
 	}

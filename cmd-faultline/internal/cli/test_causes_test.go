@@ -4,19 +4,20 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func TestSummaryPutsBugsFirst(t *testing.T) {
 	outcomes := []protocol.Outcome{
-		{Package: "p", Test: "TestA", Findings: []protocol.Finding{
-			{Class: protocol.Leak, Cause: "worker", Headline: "a worker stays", Always: true},
-			{Class: protocol.Timing, Cause: "first check", Headline: "too early", Timer: "clock.go:9"},
+		{Package: "p", Test: "TestA", Findings: []finding.Finding{
+			{Class: finding.Leak, Cause: "worker", Headline: "a worker stays", Always: true},
+			{Class: finding.Timing, Cause: "first check", Headline: "too early", Timer: "clock.go:9"},
 		}},
-		{Package: "p", Test: "TestB", Findings: []protocol.Finding{
-			{Class: protocol.Timing, Cause: "second check", Timer: "clock.go:9"},
-			{Class: protocol.Leak, Cause: "sender", Headline: "a sender stays", Pacer: "mock"},
-			{Class: protocol.Order, Cause: "count", Headline: "a count is wrong", Text: "faultline: order of goroutines: its story\n", Pacer: "mock"},
+		{Package: "p", Test: "TestB", Findings: []finding.Finding{
+			{Class: finding.Timing, Cause: "second check", Timer: "clock.go:9"},
+			{Class: finding.Leak, Cause: "sender", Headline: "a sender stays", Pacer: "mock"},
+			{Class: finding.Order, Cause: "count", Headline: "a count is wrong", Text: "faultline: order of goroutines: its story\n", Pacer: "mock"},
 		}},
 	}
 	const want = `faultline: 5 failures with 3 causes:
@@ -44,9 +45,9 @@ goroutines that are left over in every run:
 
 func TestLaterFailureJoinsTwoCauses(t *testing.T) {
 	causes := causesOf([]protocol.Outcome{
-		{Test: "TestA", Findings: []protocol.Finding{{Class: protocol.Leak, Cause: "sleeper", Always: true}}},
-		{Test: "TestB", Findings: []protocol.Finding{{Class: protocol.Order, Cause: "count", Pacer: "mock"}}},
-		{Test: "TestC", Findings: []protocol.Finding{{Class: protocol.Leak, Cause: "sleeper", Pacer: "mock"}}},
+		{Test: "TestA", Findings: []finding.Finding{{Class: finding.Leak, Cause: "sleeper", Always: true}}},
+		{Test: "TestB", Findings: []finding.Finding{{Class: finding.Order, Cause: "count", Pacer: "mock"}}},
+		{Test: "TestC", Findings: []finding.Finding{{Class: finding.Leak, Cause: "sleeper", Pacer: "mock"}}},
 	})
 	if len(causes) != 1 || causes[0].Cause != "count" {
 		t.Errorf("got %d causes, and the first is told by %+v", len(causes), causes[0].Finding)

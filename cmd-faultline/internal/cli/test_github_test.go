@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 func TestAnnotationsKeepTextAsText(t *testing.T) {
 	root := t.TempDir()
-	found := protocol.Finding{Class: protocol.Timing, Headline: "100%0A\n::notice::hi", File: filepath.Join(root, "a,b", "c_test.go"), Line: 7}
+	found := finding.Finding{Class: finding.Timing, Headline: "100%0A\n::notice::hi", File: filepath.Join(root, "a,b", "c_test.go"), Line: 7}
 	var out strings.Builder
 	writeAnnotations(&out, []*cause{{Finding: found, tests: []string{"TestA/x::y"}}}, root)
 	const want = `::error file=a%2Cb/c_test.go,line=7,title=timing in TestA/x%3A%3Ay::100%250A\n::notice::hi` + "\n"

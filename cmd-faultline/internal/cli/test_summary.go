@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -166,7 +167,7 @@ func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
 
 func writeAdviceOnAccepting(w io.Writer, causes []*cause, accepting bool) {
 	isAcceptable := func(c *cause) bool { return c.Indistinct == "" }
-	isSharedLeak := func(c *cause) bool { return c.Class == protocol.Leak && len(c.tests) > 1 }
+	isSharedLeak := func(c *cause) bool { return c.Class == finding.Leak && len(c.tests) > 1 }
 	switch {
 	case !accepting && slices.ContainsFunc(causes, isAcceptable):
 		writeLine(w, "faultline: to fail only for new failures, record these with --accept")

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -21,7 +22,7 @@ func TestEventsSayWhyNoTestHasAnOutcome(t *testing.T) {
 func TestSummaryOfTestsThatSimulateThemselves(t *testing.T) {
 	passed := protocol.Outcome{Test: "TestCart", Status: protocol.Passed, NotSimulated: protocol.OwnSimulation, RanNatively: true}
 	failed := passed
-	failed.Test, failed.Status, failed.Findings = "TestShop", protocol.Failed, []protocol.Finding{{Class: protocol.Native}}
+	failed.Test, failed.Status, failed.Findings = "TestShop", protocol.Failed, []finding.Finding{{Class: finding.Native}}
 	failed.OwnFindings = []string{"an order is lost", "a coupon counts twice"}
 	var summary strings.Builder
 	writeTestSummary(&summary, &existing.Request{}, &existing.Result{Outcomes: []protocol.Outcome{passed, failed}})

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
@@ -80,7 +81,7 @@ func (r *record) compare(outcomes []protocol.Outcome, passes map[testID]bool) (l
 		function := testpattern.Top(o.Test)
 		passed, hasRun := passes[testID{o.Package, o.Test}]
 		switch {
-		case slices.ContainsFunc(o.Findings, protocol.Finding.IsLikelyBug) && r.has("bug", function):
+		case slices.ContainsFunc(o.Findings, finding.Finding.IsLikelyBug) && r.has("bug", function):
 			seen["bug "+function] = true
 		case r.has("bug", function):
 		case o.Status == protocol.Failed:

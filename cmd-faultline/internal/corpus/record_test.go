@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -14,15 +15,15 @@ func TestRecordsAreValid(t *testing.T) {
 }
 
 func TestCompare(t *testing.T) {
-	failing := func(test string, class protocol.Class) protocol.Outcome {
-		return protocol.Outcome{Test: test, Status: protocol.Failed, Findings: []protocol.Finding{{Class: class, Headline: "wrong"}}}
+	failing := func(test string, class finding.Class) protocol.Outcome {
+		return protocol.Outcome{Test: test, Status: protocol.Failed, Findings: []finding.Finding{{Class: class, Headline: "wrong"}}}
 	}
 	r := record{recorded: "all", entries: []string{"bug TestFound", "bug TestDemoted", "fails TestFragile"}}
 	lines, problems := r.compare([]protocol.Outcome{
-		failing("TestFound/case", protocol.Order),
-		failing("TestDemoted", protocol.Timing),
-		failing("TestFragile", protocol.Timing),
-		failing("TestAlarm", protocol.Alone),
+		failing("TestFound/case", finding.Order),
+		failing("TestDemoted", finding.Timing),
+		failing("TestFragile", finding.Timing),
+		failing("TestAlarm", finding.Alone),
 		{Test: "TestGap", Status: protocol.Passed, NotSimulated: "it differs"},
 		{Test: "TestSilent", Status: protocol.Passed},
 	}, map[testID]bool{{name: "TestSilent"}: false})

@@ -13,6 +13,7 @@ import (
 	"github.com/rogpeppe/go-internal/lockedfile"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -91,7 +92,7 @@ func lockAccepted(dir string) (unlock func(), err error) {
 func (p *packageRun) newEntries() (entries []accepted.Entry) {
 	for _, s := range p.sweeps {
 		for _, signature := range s.New {
-			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: protocol.OfRun, Signature: signature})
+			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: finding.OfRun, Signature: signature})
 		}
 		for _, f := range s.Found {
 			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: f.Class, Signature: f.Signature})
@@ -107,7 +108,7 @@ func (p *packageRun) newEntries() (entries []accepted.Entry) {
 	return entries
 }
 
-func entryFor(o protocol.Outcome, f protocol.Finding) accepted.Entry {
+func entryFor(o protocol.Outcome, f finding.Finding) accepted.Entry {
 	return accepted.Entry{Package: o.Package, Test: testpattern.Top(o.Test), Class: f.Class, Signature: f.Signature}
 }
 
@@ -118,11 +119,11 @@ func (r *Request) currentForm(e accepted.Entry, runs []*packageRun) (entries []a
 	if i >= 0 && r.isStaleInSweeps(e, runs[i]) {
 		return nil
 	}
-	if i < 0 || e.Class == protocol.OfRun || runs[i].sweepHasMet(e) || !r.hasLookedFor(e, runs[i]) {
+	if i < 0 || e.Class == finding.OfRun || runs[i].sweepHasMet(e) || !r.hasLookedFor(e, runs[i]) {
 		return []accepted.Entry{e}
 	}
-	isEntry := func(by protocol.Excuse) bool { return by.Entry == e.String() }
-	isForAll := func(by protocol.Excuse) bool { return by.ForAllTests }
+	isEntry := func(by finding.Excuse) bool { return by.Entry == e.String() }
+	isForAll := func(by finding.Excuse) bool { return by.ForAllTests }
 	for _, o := range runs[i].outcomes {
 		for _, met := range o.Accepted {
 			current := entryFor(o, met.Finding)
@@ -146,7 +147,7 @@ func (p *packageRun) sweepsOf(e accepted.Entry) []*protocol.SweepFailures {
 		if s.Ordinary {
 			return e.Class.IsAcceptedByTest() && (e.Test == testpattern.Top(s.Test) || e.Test == accepted.AllTests)
 		}
-		return e.Class == protocol.OfRun && strings.HasPrefix(e.Signature, s.Test+" ")
+		return e.Class == finding.OfRun && strings.HasPrefix(e.Signature, s.Test+" ")
 	}
 	return slices.DeleteFunc(slices.Clone(p.sweeps), func(s *protocol.SweepFailures) bool { return !hasRead(s) })
 }
@@ -157,7 +158,7 @@ func (p *packageRun) sweepHasMet(e accepted.Entry) bool {
 
 // searchHasMet reports whether an entry has covered a failure in a search of the command itself.
 func (p *packageRun) searchHasMet(e accepted.Entry) bool {
-	isEntry := func(by protocol.Excuse) bool { return by.Entry == e.String() }
+	isEntry := func(by finding.Excuse) bool { return by.Entry == e.String() }
 	isCovered := func(met protocol.Excused) bool { return slices.ContainsFunc(met.By, isEntry) }
 	return slices.ContainsFunc(p.outcomes, func(o protocol.Outcome) bool { return slices.ContainsFunc(o.Accepted, isCovered) })
 }
@@ -166,7 +167,7 @@ func (p *packageRun) searchHasMet(e accepted.Entry) bool {
 // without that failure. An entry for faultline.Run is also stale if its test is gone.
 func (r *Request) isStaleInSweeps(e accepted.Entry, p *packageRun) bool {
 	if !slices.Contains(p.listing.All, e.Test) {
-		return e.Class == protocol.OfRun && p.hasAllTests()
+		return e.Class == finding.OfRun && p.hasAllTests()
 	}
 	own := p.sweepsOf(e)
 	mayHaveIt := func(s *protocol.SweepFailures) bool { return !s.Complete || slices.Contains(s.Met, e.Signature) }
@@ -186,7 +187,7 @@ func (r *Request) hasLookedFor(e accepted.Entry, p *packageRun) bool {
 	}
 	searched := false
 	for _, o := range p.outcomes {
-		lacksSearch := o.NotSimulated != "" && e.Class != protocol.Native
+		lacksSearch := o.NotSimulated != "" && e.Class != finding.Native
 		if testpattern.Top(o.Test) == e.Test && (o.Cut || lacksSearch) {
 			return false
 		}
@@ -196,7 +197,7 @@ func (r *Request) hasLookedFor(e accepted.Entry, p *packageRun) bool {
 }
 
 // looksFor reports whether a run searches for failures of a class with the usual seeds. Other seeds find other failures.
-func (r *Request) looksFor(class protocol.Class) bool {
+func (r *Request) looksFor(class finding.Class) bool {
 	for _, name := range strings.Fields("SEED SEEDS SEED_LIST BASE_SEED EXPLORE SCHEDULE REPLAY SHRINK_DIR SHARD FROM") {
 		if r.setting(name) != "" {
 			return false
@@ -206,13 +207,13 @@ func (r *Request) looksFor(class protocol.Class) bool {
 		return false
 	}
 	switch class {
-	case protocol.DataRace:
+	case finding.DataRace:
 		return r.Race()
-	case protocol.Native:
+	case finding.Native:
 		return !r.SimulatedOnly
-	case protocol.Leak:
+	case finding.Leak:
 		return !r.WarnOnLeaks
-	case protocol.Timing:
+	case finding.Timing:
 		delay, err := time.ParseDuration(r.setting("MAX_DELAY"))
 		return err != nil || delay > 0
 	default:

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -122,7 +123,7 @@ func TestCommandsAcceptAtTheSameTime(t *testing.T) {
 	for _, name := range names {
 		writeFiles(t, dir, map[string]string{name + "/doc.go": ""})
 		p := &packageRun{outcomes: []protocol.Outcome{
-			{Package: "m/" + name, Test: "TestA", Findings: []protocol.Finding{{Class: protocol.Leak, Signature: "leak"}}},
+			{Package: "m/" + name, Test: "TestA", Findings: []finding.Finding{{Class: finding.Leak, Signature: "leak"}}},
 		}}
 		p.Module.Dir = dir
 		commands.Go(func() {

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // gateModule returns a copy of the module with a failure of each class.
@@ -43,12 +43,12 @@ func classes(r *Result) map[string]string {
 
 func TestClassesAndAccepting(t *testing.T) {
 	dir := gateModule(t)
-	const order = string(protocol.Order)
+	const order = string(finding.Order)
 	result, out := run(t, dir, "-skip=TestSub")
 	want := map[string]string{
 		"TestOrder": order, "TestDefaultOrder": order, "TestTiming": "timing", "TestChance": "chance", "TestAlone": "fails alone",
 		"TestTwoLeaks": "leak, leak", "TestLeakHidesRace": "leak, " + order, "TestDeadlock": "deadlock",
-		"TestHangsAfterAccepted": "fails alone", "TestNatively": string(protocol.Native),
+		"TestHangsAfterAccepted": "fails alone", "TestNatively": string(finding.Native),
 	}
 	if got := classes(result); !maps.Equal(got, want) || !result.Failed {
 		t.Fatalf("got %v, want %v\n%s", got, want, out)
@@ -74,7 +74,7 @@ func TestClassesAndAccepting(t *testing.T) {
 	result, out = run(t, dir, "-skip=TestSub")
 	want = map[string]string{
 		"TestTiming": order, "TestAlone": order, "TestTwoLeaks": order,
-		"TestDeadlock": "deadlock", "TestHangsAfterAccepted": "deadlock", "TestNatively": string(protocol.Native),
+		"TestDeadlock": "deadlock", "TestHangsAfterAccepted": "deadlock", "TestNatively": string(finding.Native),
 	}
 	if got := classes(result); !maps.Equal(got, want) || !result.Failed {
 		t.Errorf("with a new bug: got %v, want %v\n%s", got, want, out)
@@ -110,7 +110,7 @@ func TestNoDelayAndMoreRounds(t *testing.T) {
 func TestSubtestsAreSearchedOneAtATime(t *testing.T) {
 	dir := gateModule(t)
 	result, out := run(t, dir, "-run=TestSub", "-skip=TestSubSteps", "--preemptions=2", "-json")
-	const order = string(protocol.Order)
+	const order = string(finding.Order)
 	want := map[string]string{
 		"TestSubTwoBugs/panics": "fails alone", "TestSubTwoBugs/group/racy": order,
 		"TestSubNeedsSibling/passes_alone": order, "TestSubParallel": order, "TestSubOwnCode/fine": order,
@@ -368,7 +368,7 @@ func TestPanicsLater(t *testing.T) {
 	}
 	t.Setenv("REAL_HOST", host)
 	result, out := run(t, dir)
-	want := map[string]string{"TestParent": string(protocol.Order), "TestWrong": "fails alone", "TestPanicsLater": "fails alone"}
+	want := map[string]string{"TestParent": string(finding.Order), "TestWrong": "fails alone", "TestPanicsLater": "fails alone"}
 	if got := classes(result); !maps.Equal(got, want) || !strings.Contains(result.Outcomes[0].NotSimulated, "simulation differs") {
 		t.Errorf("got %v, want %v\n%s", got, want, out)
 	}

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // gokerTests is the test file for the kernels. With PLAIN_RUNS each kernel runs in a loop, with the usual
@@ -103,8 +103,8 @@ func TestGoKer(t *testing.T) {
 	}
 }
 
-func isBlocking(f protocol.Finding) bool {
-	return f.Class == protocol.Deadlock || f.Class == protocol.Leak
+func isBlocking(f finding.Finding) bool {
+	return f.Class == finding.Deadlock || f.Class == finding.Leak
 }
 
 // TestGoKerPlainLoop counts the same for a loop with a leak check, on the real scheduler.

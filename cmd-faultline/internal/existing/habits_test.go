@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -13,7 +14,7 @@ func TestHabitsOfPublicTests(t *testing.T) {
 	result, out := run(t, dir, "-run=TestReads|LogsLate")
 	for _, o := range result.Outcomes {
 		fails, isBug := strings.HasSuffix(o.Test, "LogsLate"), o.Test == "TestCodeLogsLate"
-		hasBug := slices.ContainsFunc(o.Findings, protocol.Finding.IsLikelyBug)
+		hasBug := slices.ContainsFunc(o.Findings, finding.Finding.IsLikelyBug)
 		if (o.Status == protocol.Failed) != fails || hasBug != isBug || o.NotSimulated != "" {
 			t.Errorf("got %+v\n%s", o, out)
 		}
@@ -36,7 +37,7 @@ func TestReportsAreInTheUsersTerms(t *testing.T) {
 
 func TestSelectAfterAStallIsARace(t *testing.T) {
 	result, out := run(t, quickModule(t, "habits"), "-run=TestSelectAfterIO", "--budget=1s")
-	if got := classes(result)["TestSelectAfterIO"]; got != string(protocol.Order) {
+	if got := classes(result)["TestSelectAfterIO"]; got != string(finding.Order) {
 		t.Errorf("got %q\n%s", got, out)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -131,7 +132,7 @@ func (m *monitor) showFailures() {
 			continue
 		}
 		text := artifact.Visible(fmt.Sprintf("faultline: found in %s %s: %s: %s", f.pkg, f.Test, f.Class, f.Headline)) + "\n"
-		if f.Class == protocol.Alone && !m.request.SimulatedOnly {
+		if f.Class == finding.Alone && !m.request.SimulatedOnly {
 			text += "    it will be set aside if it passes alone on the real machine\n"
 		}
 		if f.Replay != "" {
@@ -187,12 +188,12 @@ func (m *monitor) hasOutcome(f *earlyFailure) bool {
 }
 
 func (m *monitor) isWarning(f *earlyFailure) bool {
-	return m.request.WarnOnTiming && f.Class == protocol.Timing
+	return m.request.WarnOnTiming && f.Class == finding.Timing
 }
 
 // firstWithCause returns the first failure that has the cause of a failure, which may be that failure itself.
 func (m *monitor) firstWithCause(f *earlyFailure) *earlyFailure {
-	return m.failures[slices.IndexFunc(m.failures, func(e *earlyFailure) bool { return e.pkg == f.pkg && e.HasCauseOf(f.Finding) })]
+	return m.failures[slices.IndexFunc(m.failures, func(e *earlyFailure) bool { return e.pkg == f.pkg && finding.SameCause(e.Finding, f.Finding) })]
 }
 
 // lostOutcomes returns outcomes for the tests of a package that have failed, and that go test has not got to.
@@ -206,7 +207,7 @@ func (m *monitor) lostOutcomes(pkg string) (outcomes []protocol.Outcome) {
 			i, outcomes = len(outcomes), append(outcomes, protocol.Outcome{Package: pkg, Test: f.Test, Status: protocol.Failed})
 		}
 		found := f.Finding
-		found.Class = cmp.Or(found.Class, protocol.Unclassified)
+		found.Class = cmp.Or(found.Class, finding.Unclassified)
 		outcomes[i].Findings = append(outcomes[i].Findings, found)
 	}
 	return outcomes

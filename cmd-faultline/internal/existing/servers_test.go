@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -29,7 +30,7 @@ func checkRemedies(t *testing.T, result *Result, out string, pairs int) {
 	for _, o := range result.Outcomes {
 		switch s := o.Schedules; filepath.Base(o.Test) {
 		case "broken":
-			if seen++; len(o.Findings) != 1 || o.Findings[0].Class != protocol.Order {
+			if seen++; len(o.Findings) != 1 || o.Findings[0].Class != finding.Order {
 				t.Errorf("%s has the failures %v, want one of an order", o.Test, o.Findings)
 			}
 		case "fixed":
@@ -98,7 +99,7 @@ func TestDatabaseFailureReplays(t *testing.T) {
 func TestDatabaseAndMemory(t *testing.T) {
 	dir := databaseModule(t)
 	result, out := run(t, dir, "--with=postgres", "--max-delay=0", "-skip=TestStress", "./memory")
-	want := map[string]protocol.Class{"TestLateAnswer": protocol.Order, "TestRaceAfterAnswers": protocol.Order, "TestOwnLock": protocol.Deadlock}
+	want := map[string]finding.Class{"TestLateAnswer": finding.Order, "TestRaceAfterAnswers": finding.Order, "TestOwnLock": finding.Deadlock}
 	for test, class := range want {
 		if got := classes(result)[test]; got != string(class) {
 			t.Errorf("%s has a failure of the class %q, want %q", test, got, class)
@@ -141,12 +142,12 @@ func TestDatabaseHidesNoFailure(t *testing.T) {
 	t.Setenv("ADDRESS", listener.Addr().String())
 	result, out := run(t, dir, "--with=redis="+listener.Addr().String(), "--simulated-only=false", "--budget=500ms", "./flawed")
 	want := map[string]string{
-		"TestWrongAndPartlySimulated": string(protocol.Alone),
-		"TestShortSleep":              string(protocol.Timing),
-		"TestWrongBeforeFence":        string(protocol.Native),
-		"TestWrongAfterRefusedCall":   string(protocol.Alone),
-		"TestWrongBeforeRefusal":      string(protocol.Alone),
-		"TestLackingOption":           string(protocol.Alone),
+		"TestWrongAndPartlySimulated": string(finding.Alone),
+		"TestShortSleep":              string(finding.Timing),
+		"TestWrongBeforeFence":        string(finding.Native),
+		"TestWrongAfterRefusedCall":   string(finding.Alone),
+		"TestWrongBeforeRefusal":      string(finding.Alone),
+		"TestLackingOption":           string(finding.Alone),
 	}
 	for _, refused := range []string{"child process", "AllocsPerRun", "FLUSHDB SYNC"} {
 		if !regexp.MustCompile("something that is not simulated: .*" + refused).MatchString(out) {

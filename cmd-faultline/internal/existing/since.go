@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -97,10 +98,10 @@ func (r *Request) earlier(dir, test string, f protocol.Failure) *Request {
 		Mod:           r.Mod,
 		WarnOnLeaks:   r.WarnOnLeaks,
 		Accept:        true, // the search goes on after the same check has failed in another class
-		SimulatedOnly: f.Class != protocol.Native,
+		SimulatedOnly: f.Class != finding.Native,
 	}
 	switch function := testpattern.Within(testpattern.Top(test), r.Run); {
-	case f.Class == protocol.Native:
+	case f.Class == finding.Native:
 		e.Run, e.Settings = function, append(e.Settings, "FAULTLINE_SEEDS=1")
 		e.Count = max(r.Count, 1) // a failure in some further round must not excuse a failure in the first round
 	case f.WithSiblings:
@@ -138,7 +139,7 @@ func (r *Request) finds(ctx context.Context, f protocol.Failure, today, version 
 	if i < 0 || err != nil {
 		return false, err
 	}
-	neverPasses := func(f protocol.Finding) bool { return f.Always || f.Class == protocol.Native }
+	neverPasses := func(f finding.Finding) bool { return f.Always || f.Class == finding.Native }
 	if slices.ContainsFunc(reports[i].Outcome.Findings, neverPasses) {
 		err = b.checkFixtures(ctx, reports, r.dir, today)
 	}

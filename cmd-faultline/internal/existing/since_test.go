@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 func git(t *testing.T, dir string, args ...string) string {
@@ -69,7 +69,7 @@ func TestSince(t *testing.T) {
 	status := git(t, dir, "status", "--porcelain")
 
 	result, out := run(t, dir, "--since=HEAD")
-	want := map[string]string{"TestBehindOld": string(protocol.Order), "TestOtherClass": string(protocol.Alone)}
+	want := map[string]string{"TestBehindOld": string(finding.Order), "TestOtherClass": string(finding.Alone)}
 	if got := classes(result); !maps.Equal(got, want) || strings.Contains(out, "FAIL: TestNewName") {
 		t.Errorf("the new failures are %v, want %v\n%s", got, want, out)
 	}
@@ -141,7 +141,7 @@ func TestOld(t *testing.T) { t.Error("an old flaw") }
 	edit(t, filepath.Join(dir, "pkg/m_test.go"), "extra = 0", "extra = 5")
 	t.Setenv("GIT_DIR", filepath.Join(dir, ".git")) // as in a hook of a linked worktree
 	result, out := run(t, dir, "--since=HEAD", "--seeds=1", "./pkg")
-	want := map[string]string{"TestCount": string(protocol.Alone)}
+	want := map[string]string{"TestCount": string(finding.Alone)}
 	if got := classes(result); !maps.Equal(got, want) || !strings.Contains(out, "without testdata/made.gen") {
 		t.Errorf("the new failures are %v, want %v with the name of its fixture\n%s", got, want, out)
 	}

@@ -7,12 +7,13 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 func TestWarningsHideNoRace(t *testing.T) {
 	result, out := run(t, quickModule(t, "timing"), "--timing=warn", "--leaks=warn")
-	const order = string(protocol.Order)
+	const order = string(finding.Order)
 	want := map[string]string{
 		"TestRaceWithOwnTimer":     order,
 		"TestRaceWithNetwork":      order,
@@ -36,7 +37,7 @@ func TestWarningsHideNoRace(t *testing.T) {
 
 func TestRacesWithOneTimerHaveOneCause(t *testing.T) {
 	result, out := run(t, quickModule(t, "timing"), "-run=TestRaceWithOwnTimer|TestRaceWhilePolling")
-	if !result.Outcomes[0].Findings[0].HasCauseOf(result.Outcomes[1].Findings[0]) {
+	if !finding.SameCause(result.Outcomes[0].Findings[0], result.Outcomes[1].Findings[0]) {
 		t.Errorf("they have two causes:\n%s", out)
 	}
 }
@@ -76,14 +77,14 @@ func TestNewTimingEntryHidesNoRace(t *testing.T) {
 	edit(t, filepath.Join(dir, "code.go"), racy, sound)
 	run(t, dir, "-run=TestRaceAtFragileCheck", "--accept")
 	edit(t, filepath.Join(dir, "code.go"), sound, racy)
-	if result, out := run(t, dir, "-run=TestRaceAtFragileCheck"); classes(result)["TestRaceAtFragileCheck"] != string(protocol.Order) {
+	if result, out := run(t, dir, "-run=TestRaceAtFragileCheck"); classes(result)["TestRaceAtFragileCheck"] != string(finding.Order) {
 		t.Errorf("got %v, want only the new race\n%s", classes(result), out)
 	}
 }
 
 func TestTimersOfADependency(t *testing.T) {
 	result, out := run(t, quickModule(t, "paced"))
-	const order = string(protocol.Order)
+	const order = string(finding.Order)
 	want := map[string]string{
 		"TestRaceWithAfter": order,
 		"TestRaceWithLater": order,
@@ -96,7 +97,7 @@ func TestTimersOfADependency(t *testing.T) {
 	}
 	blocks := result.Outcomes[len(result.Outcomes)-1].Findings[0]
 	for _, o := range result.Outcomes {
-		if same := o.Findings[0].HasCauseOf(blocks); same != strings.HasPrefix(o.Test, "TestMock") {
+		if same := finding.SameCause(o.Findings[0], blocks); same != strings.HasPrefix(o.Test, "TestMock") {
 			t.Errorf("%s has the cause of TestMockBlocks: %v\n%s", o.Test, same, out)
 		}
 	}

@@ -4,9 +4,8 @@ import (
 	"cmp"
 	"database/sql"
 	"fmt"
-	"strings"
 
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // State says what has become of a finding.
@@ -32,12 +31,18 @@ type Signature struct {
 	Site    string // place of a panic, or message without its values
 }
 
-// Older returns the signature that older files have for the same failure. Those do not name the waiting
-// functions of a deadlock or a leak.
+// Older returns the signature that older files have for the same failure.
 func (s Signature) Older() Signature {
-	s.Site, _, _ = strings.Cut(s.Site, protocol.WaitsIn)
+	s.Site = finding.OlderSite(s.Site)
 	return s
 }
+
+// Recurs reports whether a failure is the one that was recorded with this signature.
+func (s Signature) Recurs(now Signature) bool {
+	return s.Package == now.Package && s.Test == now.Test && finding.SameAfterEdits(s.key(), now.key())
+}
+
+func (s Signature) key() finding.Key { return finding.Key{Kind: s.Kind, Check: s.Check, Site: s.Site} }
 
 // String names the failure, without the test.
 func (s Signature) String() string {

@@ -26,7 +26,7 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 			return false, err
 		}
 		r, err := RunPart(ctx, b, t, findings.Part{First: first, After: first + 1}, func(string) {})
-		return slices.ContainsFunc(r.Failures, func(x findings.Failure) bool { return x.Signature == f.Signature }), err
+		return slices.ContainsFunc(r.Failures, func(x findings.Failure) bool { return f.Recurs(x.Signature) }), err
 	}
 	ways := []string{"FAULTLINE_SEED=" + f.Last}
 	if len(f.Schedule) > 0 {
@@ -46,9 +46,7 @@ func isThere(ctx context.Context, b *Binary, t findings.Test, f findings.Finding
 		if err != nil {
 			return false, err
 		}
-		isFinding := func(l protocol.Result) bool {
-			return signatureOf(l) == f.Signature || signatureOf(l).Older() == f.Signature
-		}
+		isFinding := func(l protocol.Result) bool { return f.Recurs(signatureOf(l)) }
 		if slices.ContainsFunc(lines, isFinding) {
 			return true, nil
 		}

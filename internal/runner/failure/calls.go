@@ -15,22 +15,6 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
-// NoMessage is the message of an ordinary test that has failed without logging anything.
-const NoMessage = "the test called Fail or FailNow"
-
-// Identity tells failures apart within one binary. Unlike a [Signature], it has line numbers.
-func Identity(f *kernel.Failure) string {
-	var id strings.Builder
-	id.WriteString(Signature(f) + " | " + Reason(f))
-	for _, p := range slices.Concat(Places(f), Calls(f)) {
-		fmt.Fprintf(&id, " %s:%d", p.File, p.Line)
-	}
-	if f.Facts != nil {
-		id.WriteString(f.Facts.Subtest)
-	}
-	return id.String()
-}
-
 // Calls returns the lines of the user's code that have led to a failed check, a panic or a hang.
 func Calls(f *kernel.Failure) []runtime.Frame {
 	switch {

@@ -1,4 +1,4 @@
-// Package failure tells failures apart and says in a line what failed.
+// Package failure derives the key of a failure, and says in a line what failed.
 package failure
 
 import (
@@ -6,8 +6,8 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/mask"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -76,14 +76,8 @@ func OneLine(f *kernel.Failure) string {
 	return Headline(f) + ": " + line
 }
 
-// Signature identifies a failure: repeats of it have the same signature.
-func Signature(f *kernel.Failure) string { return f.Kind + " | " + f.Check + " | " + Site(f) }
-
 // IsHang reports whether a failure is an ordinary test that was given up, although its goroutines could go on.
 func IsHang(f *kernel.Failure) bool { return f.Kind == KindLimit && f.Facts != nil }
-
-// hangSite is the site of every hang. Pins and files of accepted failures store it.
-const hangSite = "hang"
 
 const maxSite = 160 // bytes of a site
 
@@ -92,7 +86,7 @@ const maxSite = 160 // bytes of a site
 // For a deadlock or a leak, the functions that wait follow. Pinned schedules store it.
 func Site(f *kernel.Failure) string {
 	if IsHang(f) {
-		return hangSite
+		return finding.HangSite
 	}
 	if function := culprit(f); function != "" {
 		return function
@@ -101,7 +95,7 @@ func Site(f *kernel.Failure) string {
 	text := withoutValues(line)
 	text = strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
 	if waits := blamedWaits(f); len(waits) > 0 {
-		text += protocol.WaitsIn + functionsOf(waits)
+		text += finding.WaitsIn + functionsOf(waits)
 	}
 	return text
 }

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -36,10 +37,10 @@ func TestSiteForgetsValues(t *testing.T) {
 func TestSame(t *testing.T) {
 	recorded := failureWith("the history is not serializable: write skew (in 2 places, this is one)\n  T1: …", "")
 	now := failureWith("the history is not serializable: write skew\n  T1: …", "")
-	if !Same(Signature(recorded), Signature(now)) || !Same(Site(recorded), Site(now)) {
+	if !finding.SameAfterEdits(KeyOf(recorded), KeyOf(now)) {
 		t.Errorf("%q is not taken for %q", Signature(recorded), Signature(now))
 	}
-	if other := failureWith("the history is not serializable: lost update", ""); Same(Signature(recorded), Signature(other)) {
+	if other := failureWith("the history is not serializable: lost update", ""); finding.SameAfterEdits(KeyOf(recorded), KeyOf(other)) {
 		t.Errorf("%q is taken for %q", Signature(recorded), Signature(other))
 	}
 }

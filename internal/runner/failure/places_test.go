@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -27,8 +28,8 @@ func TestWaitsTellFailuresApart(t *testing.T) {
 			t.Errorf("the site is %q, want the functions %q", got, functions)
 		}
 		for pin, want := range map[string]bool{"stuck": true, "reworded @ " + functions: true, "stuck @ kv.Other": false} {
-			if Same(pin, got) != want {
-				t.Errorf("Same(%q, %q) is %v", pin, got, !want)
+			if finding.SameAfterEdits(finding.Key{Site: pin}, finding.Key{Site: got}) != want {
+				t.Errorf("SameAfterEdits(%q, %q) is %v", pin, got, !want)
 			}
 		}
 	}
@@ -42,10 +43,7 @@ func TestWaitsTellFailuresApart(t *testing.T) {
 func TestOldRecordsOfAHangMatch(t *testing.T) {
 	hang := &kernel.Failure{Kind: KindLimit, Check: KindLimit, Message: "any words", Facts: &kernel.Facts{}}
 	const old = "the test has not ended after # of virtual time and timers keep firing"
-	if !Same(old, Site(hang)) || !Same("limit | limit | "+old, Signature(hang)) {
+	if !finding.SameAfterEdits(finding.Key{Kind: KindLimit, Check: KindLimit, Site: old}, KeyOf(hang)) {
 		t.Errorf("%q does not match %q", old, Signature(hang))
-	}
-	if own := "TestA | " + old; Upgraded(own) != own {
-		t.Errorf("the message of a user's check becomes %q", Upgraded(own))
 	}
 }

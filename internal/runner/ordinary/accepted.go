@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -59,7 +60,7 @@ func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
 
 // metEntries returns the failures that have come up and that entries cover.
 func (o *Search) metEntries() (all []protocol.Excused) {
-	isOfThisRun := func(excuse protocol.Excuse) bool { return excuse.Entry == "" }
+	isOfThisRun := func(excuse finding.Excuse) bool { return excuse.Entry == "" }
 	for _, met := range o.Plan.Known.Met() {
 		met.By = slices.DeleteFunc(met.By, isOfThisRun)
 		if len(met.By) > 0 {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -98,7 +99,7 @@ func newExistingTest(
 	e := &existingTest{Search: o, suite: s, search: search, result: result}
 	e.Shown = true // not the runs before the sweep
 	e.Plan.Shares, e.Plan.Rounds, e.Plan.Accepting = search.Shares, s.Count, s.Accept
-	hasEntries := slices.ContainsFunc(search.Excuses, func(e protocol.Excuse) bool { return e.Entry != "" })
+	hasEntries := slices.ContainsFunc(search.Excuses, func(e finding.Excuse) bool { return e.Entry != "" })
 	e.Plan.ExactClass = hasEntries || s.Accept || s.Since != "" || s.WarnOnTiming
 	e.Plan.Known.ChecksStalls = e.Plan.ExactClass
 	e.Plan.Told, e.Plan.WarnOnTiming = search.Told, s.WarnOnTiming
@@ -229,7 +230,7 @@ func (e *existingTest) isSetAside(x *Result) bool {
 		return false
 	case x.Interrupted:
 		why = "it computes for too long without waiting"
-	case class == protocol.DataRace || class == protocol.Leak:
+	case class == finding.DataRace || class == finding.Leak:
 		return false
 	case x.System.Tally.UsedServer: // no run on the real machine could check the suspicion
 		return false
@@ -252,7 +253,7 @@ func (e *existingTest) suspectOf(x *Result) string {
 	e.Test.SeesRealFiles = true
 	again := e.runDefault()
 	e.Test.SeesRealFiles = false
-	if !again.Hangs && again.Failure != nil && failure.Identity(again.Failure) == failure.Identity(x.Failure) {
+	if !again.Hangs && failure.Same(again.Failure, x.Failure) {
 		return again.Test.Suspect()
 	}
 	return suspect
@@ -331,7 +332,7 @@ func (e *existingTest) replaysWanted() bool {
 	}
 	verdict := triage.Classify(e.Plan.Known.Isolate(e.runPastKnown, x.Failure), x, x.Failure)
 	if found := triage.FindingOf(x.Failure, verdict); triage.IsWanted(e.wanted, found) {
-		e.result.Findings, e.result.Cut = []protocol.Finding{found}, true
+		e.result.Findings, e.result.Cut = []finding.Finding{found}, true
 	}
 	return e.result.Cut
 }

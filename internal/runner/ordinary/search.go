@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -127,7 +128,7 @@ func (o *Search) search(first *Result) (outcome protocol.Outcome) {
 	if o.Plan.Accepting || o.Plan.WarnOnTiming {
 		most = mostAcceptedFindings
 	}
-	times := map[protocol.Excuse]int{} // that each failure was reported
+	times := map[finding.Excuse]int{} // that each failure was reported
 	for ; ; o.Plan.Again = true {
 		x := o.pastKnown(&first.Result)
 		s := o.Simulator.NewSweep()

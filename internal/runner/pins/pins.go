@@ -14,6 +14,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -111,12 +112,6 @@ func LoadSchedule(path string) (*fault.Schedule, error) {
 	return s, nil
 }
 
-// Matches reports whether a pin fails as it was recorded. A pin without a site is compared by
-// its check only.
-func Matches(e *fault.Expect, f *kernel.Failure) bool {
-	return Expects(e, f) || e.Site == "" && e.Kind == f.Kind && e.Check == f.Check
-}
-
 // brief describes a failure in a few words, with # for the values in its message.
 func brief(kind, check, site string) string {
 	if check != kind {
@@ -127,13 +122,13 @@ func brief(kind, check, site string) string {
 
 // Expects reports whether a schedule was recorded with a failure like f.
 func Expects(e *fault.Expect, f *kernel.Failure) bool {
-	return e != nil && e.Kind == f.Kind && e.Check == f.Check && failure.Same(e.Site, failure.Site(f))
+	return e != nil && finding.SameAfterEdits(finding.Key{Kind: e.Kind, Check: e.Check, Site: e.Site}, failure.KeyOf(f))
 }
 
 // Mismatch says how a failure differs from the failure e that the pin in a file expects. It returns
 // "" if they are the same. similar says that the run was of a similar schedule, not of the pin.
 func Mismatch(file string, e *fault.Expect, f *kernel.Failure, similar bool) string {
-	if e == nil || Matches(e, f) {
+	if e == nil || Expects(e, f) {
 		return ""
 	}
 	is := "this is not"
@@ -151,7 +146,7 @@ func FileFor(p gotest.Test, r artifact.Run, f *kernel.Failure) string {
 	entries, _ := os.ReadDir(dir) // if it cannot be read, copying a pin there fails and says why
 	file := name + ".json"
 	for n := 2; slices.ContainsFunc(entries, func(e fs.DirEntry) bool { return e.Name() == file }); n++ {
-		if s, err := LoadSchedule(filepath.Join(dir, file)); err == nil && Expects(s.Expect, f) {
+		if s, err := LoadSchedule(filepath.Join(dir, file)); err == nil && Expects(s.Expect, f) && s.Expect.Site != "" {
 			break
 		}
 		file = fmt.Sprintf("%s-%d.json", name, n)

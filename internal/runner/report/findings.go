@@ -29,8 +29,8 @@ func (c Cause) isLike(other Cause) bool {
 	return c.Field == other.Field && c.IsLost == other.IsLost && (c.OfScenario || c.Fault == other.Fault)
 }
 
-// finding is a failure and how often the sweep met it.
-type finding struct {
+// counted is a failure and how often the sweep met it.
+type counted struct {
 	signature string
 	cause     Cause  // of its first run
 	what      string // the headline of that run
@@ -54,7 +54,7 @@ func (s *Summary) Found(f *kernel.Failure, cause Cause, subtest string) (first s
 		if cause.IsLost {
 			message += "; the step is lost"
 		}
-		found = &finding{
+		found = &counted{
 			signature: failure.Signature(f),
 			cause:     cause,
 			what:      failure.Headline(f),
@@ -71,20 +71,20 @@ func (s *Summary) Found(f *kernel.Failure, cause Cause, subtest string) (first s
 	return first
 }
 
-func (f *finding) hasSuspect(suspect string) bool { return slices.Contains(f.suspects, suspect) }
+func (f *counted) hasSuspect(suspect string) bool { return slices.Contains(f.suspects, suspect) }
 
-func (f *finding) sharesSuspect(other *finding) bool {
+func (f *counted) sharesSuspect(other *counted) bool {
 	return slices.ContainsFunc(f.suspects, other.hasSuspect)
 }
 
-func (f *finding) sharesEffect(other *finding) bool {
+func (f *counted) sharesEffect(other *counted) bool {
 	return f.cause.Effect != "" && f.cause.Effect == other.cause.Effect
 }
 
 // Knows reports whether [Summary.Found] has counted a failure with that cause.
 func (s *Summary) Knows(f *kernel.Failure, cause Cause) bool { return s.findingOf(f, cause) != nil }
 
-func (s *Summary) findingOf(f *kernel.Failure, cause Cause) *finding {
+func (s *Summary) findingOf(f *kernel.Failure, cause Cause) *counted {
 	signature := failure.Signature(f)
 	for _, known := range s.findings {
 		if known.signature == signature && known.cause.isLike(cause) {
@@ -106,9 +106,9 @@ func (s *Summary) FirstWithSuspect(suspect string) string {
 
 // groups sorts the findings by their causes. Only the suspects of a group's first finding count, so a failure with
 // two causes does not join their groups.
-func (s *Summary) groups() (groups [][]*finding) {
+func (s *Summary) groups() (groups [][]*counted) {
 	for _, f := range s.findings {
-		i := slices.IndexFunc(groups, func(group []*finding) bool {
+		i := slices.IndexFunc(groups, func(group []*counted) bool {
 			return f.sharesSuspect(group[0]) || slices.ContainsFunc(group, f.sharesEffect)
 		})
 		if i < 0 {

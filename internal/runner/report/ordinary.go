@@ -8,6 +8,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -84,19 +85,19 @@ func writeAdvice(b *strings.Builder, v triage.Verdict) {
 	switch {
 	case v.Note != "":
 		b.WriteString(v.Note + "\n")
-	case v.Class == protocol.Timing && v.Timer != "":
+	case v.Class == finding.Timing && v.Timer != "":
 		fmt.Fprintf(b, "\nmeanwhile the timer from %s fires. A busy machine can do that too, so wait for the event instead of a time\n", v.Timer)
-	case v.Class == protocol.Timing:
+	case v.Class == finding.Timing:
 		b.WriteString("\na busy machine can do that too, so wait for the event instead of a time\n")
-	case v.Class == protocol.Leak && v.Always() && protocol.CurrentSuite() != nil:
+	case v.Class == finding.Leak && v.Always() && protocol.CurrentSuite() != nil:
 		b.WriteString("\nevery run leaves them behind; end them before the test ends, or record this leak with --accept\n")
-	case v.Class == protocol.Leak && v.Always():
+	case v.Class == finding.Leak && v.Always():
 		b.WriteString("\nevery run leaves them behind; end them before the test ends, or allow leaks with Options.Leaks\n")
 	}
 }
 
 // writeDecisions lists what a shrunk run needs beside the default schedule. It quotes the source line of each switch.
-func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.Class) {
+func writeDecisions(b *strings.Builder, small *shrinker.Result, class finding.Class) {
 	system := small.Run.System
 	var lines []string
 	for _, c := range inOrderOfTime(small.After.Choices) {
@@ -119,7 +120,7 @@ func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.C
 		lines = append(lines, text)
 	}
 	switch {
-	case len(lines) == 0 && class != protocol.Alone && class != protocol.Chance:
+	case len(lines) == 0 && class != finding.Alone && class != finding.Chance:
 		b.WriteString("\nit happens with the default order of goroutines\n")
 	case len(lines) > 0:
 		b.WriteString("\nit happens when:\n")
@@ -128,7 +129,7 @@ func writeDecisions(b *strings.Builder, small *shrinker.Result, class protocol.C
 		}
 		writeIndented(b, strings.Join(lines, "\n"))
 	}
-	if class == protocol.Order || class == protocol.Chance || class == protocol.Timing {
+	if class == finding.Order || class == finding.Chance || class == finding.Timing {
 		writeFileSteps(b, system.Sim.Records())
 	}
 	if !small.Complete {

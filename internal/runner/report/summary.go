@@ -26,7 +26,7 @@ type Summary struct {
 	wrongSetups  int // number of failed runs that did not start
 	Pins         int
 	Longest      time.Duration // real time of a seed
-	findings     []*finding
+	findings     []*counted
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure

@@ -150,7 +150,7 @@ func (s *Shrinker) replayable(given *fault.Schedule, run *run.Result) (replays *
 
 // same reports whether f is the failure that shrinking keeps. f is nil for a run that passed.
 func (s *Shrinker) same(f *kernel.Failure) bool {
-	return f != nil && failure.Identity(f) == failure.Identity(s.Failure)
+	return failure.Same(f, s.Failure)
 }
 
 // record runs a schedule, and returns all that happened in the run as an outcome. The outcome is

@@ -3,6 +3,7 @@ package suite
 import (
 	"slices"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/local"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -16,8 +17,8 @@ const differs = "the simulation differs from the real machine, where the test pa
 
 // failsAlone reports whether a node has a failure that a run on the real machine would have to show too.
 func (n *node) failsAlone() bool {
-	isAlone := func(f protocol.Finding) bool { return f.Class == protocol.Alone }
-	hasBug := slices.ContainsFunc(n.result.Findings, protocol.Finding.IsLikelyBug)
+	isAlone := func(f finding.Finding) bool { return f.Class == finding.Alone }
+	hasBug := slices.ContainsFunc(n.result.Findings, finding.Finding.IsLikelyBug)
 	return slices.ContainsFunc(n.result.Findings, isAlone) && !hasBug && !n.result.FailsLate
 }
 

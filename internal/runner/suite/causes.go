@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
@@ -23,7 +24,7 @@ type causes struct {
 // WithCause adds a failure to a list for [protocol.Search.Told], if other failures can refer to its report. A test that
 // fails alone may yet be set aside.
 func WithCause(told []protocol.Failure, f protocol.Failure) []protocol.Failure {
-	if f.Class == "" || f.Class == protocol.Alone || f.SameAs != "" || f.Replay == "" {
+	if f.Class == "" || f.Class == finding.Alone || f.SameAs != "" || f.Replay == "" {
 		return told
 	}
 	f.Text, f.Schedule = "", nil
@@ -48,7 +49,7 @@ func (c *causes) withoutRepeats(n *node) string {
 	for _, f := range slices.Concat(n.result.Fragile, n.result.Findings) {
 		other := f.SameAs
 		f.Headline = artifact.Visible(f.Headline)
-		if i := slices.IndexFunc(c.shown, func(shown protocol.Failure) bool { return f.HasCauseOf(shown.Finding) }); i >= 0 {
+		if i := slices.IndexFunc(c.shown, func(shown protocol.Failure) bool { return finding.SameCause(f, shown.Finding) }); i >= 0 {
 			other = c.shown[i].Test
 		}
 		switch {

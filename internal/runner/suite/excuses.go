@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
-	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
@@ -48,7 +48,7 @@ func (a *acceptedFailures) read(own string, functions []string) error {
 }
 
 // excusesOf returns the excuses of a test function.
-func (a *acceptedFailures) excusesOf(function string) (excuses []protocol.Excuse) {
+func (a *acceptedFailures) excusesOf(function string) (excuses []finding.Excuse) {
 	for _, e := range slices.Concat(a.byTest[accepted.AllTests], a.byTest[function]) {
 		excuses = append(excuses, e.Excuse())
 	}
@@ -58,19 +58,19 @@ func (a *acceptedFailures) excusesOf(function string) (excuses []protocol.Excuse
 	return excuses
 }
 
-func lent(e protocol.Excuse, from, to string) protocol.Excuse {
-	e.Signature, e.Heir = triage.Renamed(e.Signature, from, to), to
+func lent(e finding.Excuse, from, to string) finding.Excuse {
+	e.Signature, e.Heir = finding.Renamed(e.Signature, from, to), to
 	return e
 }
 
 // excusesBelow returns the excuses of a subtest. siblings are all subtests that its parent has run.
-func (c *coordinator) excusesBelow(parent *node, subtest string, siblings []protocol.Subtest) []protocol.Excuse {
+func (c *coordinator) excusesBelow(parent *node, subtest string, siblings []protocol.Subtest) []finding.Excuse {
 	excuses := slices.Clone(parent.search.Excuses)
 	if strings.Contains(c.suite.Run+c.suite.Skip, "/") || testing.Short() { // a subtest that has not run may still exist
 		return excuses
 	}
 	for i, e := range excuses {
-		failed := triage.FailedTest(e.Signature)
+		failed := finding.FailedTest(e.Signature)
 		below, isBelow := strings.CutPrefix(failed, parent.name()+"/")
 		exists := func(s protocol.Subtest) bool { return testpattern.Contains(s.Name, failed) }
 		if isBelow && e.Entry != "" && !slices.ContainsFunc(siblings, exists) {
@@ -101,23 +101,23 @@ func (c *coordinator) settleHeirs(n *node) {
 }
 
 // claim returns the excuses that a test may use: its own excuses, or else one that no other test has inherited.
-func (a *acceptedFailures) claim(excuses []protocol.Excuse) []protocol.Excuse {
-	if own := slices.DeleteFunc(slices.Clone(excuses), func(e protocol.Excuse) bool { return e.Heir != "" }); len(own) > 0 {
+func (a *acceptedFailures) claim(excuses []finding.Excuse) []finding.Excuse {
+	if own := slices.DeleteFunc(slices.Clone(excuses), func(e finding.Excuse) bool { return e.Heir != "" }); len(own) > 0 {
 		return own
 	}
 	for _, e := range excuses {
 		if heir, isTaken := a.heirs[e.Entry]; !isTaken || heir == e.Heir {
 			a.heirs[e.Entry] = e.Heir
-			return []protocol.Excuse{e}
+			return []finding.Excuse{e}
 		}
 	}
 	return nil
 }
 
 // confirm marks the excuses that cover a reported failure after all. It reports whether there are any.
-func confirm(excuses []protocol.Excuse, found protocol.Finding) (confirmed bool) {
+func confirm(excuses []finding.Excuse, found finding.Finding) (confirmed bool) {
 	for i, e := range excuses {
-		if !e.Confirmed && triage.Covers(e, found) {
+		if !e.Confirmed && finding.Covers(e, found) {
 			excuses[i].Confirmed, confirmed = true, true
 		}
 	}
@@ -125,12 +125,12 @@ func confirm(excuses []protocol.Excuse, found protocol.Finding) (confirmed bool)
 }
 
 // accepts reports whether --accept records all of these failures.
-func (c *coordinator) accepts(findings []protocol.Finding) bool {
-	return c.suite.Accept && !slices.ContainsFunc(findings, func(f protocol.Finding) bool { return f.Indistinct != "" })
+func (c *coordinator) accepts(findings []finding.Finding) bool {
+	return c.suite.Accept && !slices.ContainsFunc(findings, func(f finding.Finding) bool { return f.Indistinct != "" })
 }
 
 // excusesFor returns the excuses with which the search of a parent gets past the failures of a subtest.
-func excusesFor(subtest *node) (excuses []protocol.Excuse) {
+func excusesFor(subtest *node) (excuses []finding.Excuse) {
 	failures := slices.Concat(subtest.result.Findings, subtest.result.Fragile, subtest.old)
 	for _, met := range subtest.result.Accepted {
 		failures = append(failures, met.Finding)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -127,7 +128,7 @@ func (n *node) nativeChildren(tests []*nativeTest) []*node {
 // excusesNative notes the failures of a node on the real machine, and reports whether all are excused. People can accept
 // such a failure too, because the test may need an earlier test, which has only run in the simulation.
 func (c *coordinator) excusesNative(n *node, failed []triage.NativeFailure) bool {
-	var fresh []protocol.Finding
+	var fresh []finding.Finding
 	for _, found := range triage.Native(failed, n.search.Excuses) {
 		f := protocol.Failure{Finding: found.Finding, Test: n.name()}
 		f.Text = failed[len(failed)-1].Output
@@ -135,7 +136,7 @@ func (c *coordinator) excusesNative(n *node, failed []triage.NativeFailure) bool
 			n.result.Accepted = append(n.result.Accepted, found)
 		} else if !c.isOld(n, f) {
 			if n.result.HasSimulatedItself() {
-				f.Class = protocol.OfRun
+				f.Class = finding.OfRun
 			}
 			c.tell(f)
 			fresh = append(fresh, found.Finding)

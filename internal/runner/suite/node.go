@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 )
@@ -19,9 +20,9 @@ type node struct {
 	output   string // what it has logged and printed
 	took     time.Duration
 
-	asked []protocol.Excuse  // failures that were looked for at the revision of --since
-	old   []protocol.Finding // those that were found there
-	notes string             // say why the others count
+	asked []finding.Excuse  // failures that were looked for at the revision of --since
+	old   []finding.Finding // those that were found there
+	notes string            // say why the others count
 
 	searched chan struct{} // of a test function; is closed after all of its searches
 	native   bool          // that function, or a part of it, then runs on the real machine

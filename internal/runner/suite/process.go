@@ -11,6 +11,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/testoutput"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -36,7 +37,7 @@ type searchProcess struct {
 type attempt struct {
 	result   protocol.SearchResult
 	output   string
-	failures map[protocol.Excuse]protocol.Failure // has the details of findings
+	failures map[finding.Excuse]protocol.Failure // has the details of findings
 }
 
 // attempt carries out a search once. It calls tell for each failure as soon as that is known.
@@ -138,7 +139,7 @@ func (p *searchProcess) carryOut(search protocol.Search, tell func(protocol.Fail
 	exitIf(os.WriteFile(p.file, request, 0o600))
 	_, _ = p.next.WriteString("\n") // if the process has ended, there is no result
 
-	a := &attempt{failures: map[protocol.Excuse]protocol.Failure{}}
+	a := &attempt{failures: map[finding.Excuse]protocol.Failure{}}
 	var text searchText
 	for line := range p.lines {
 		var f protocol.Failure

@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -243,15 +244,15 @@ func (c *coordinator) settle(n *node, a *attempt) protocol.SearchResult {
 	switch failed := result.Status == protocol.Failed; {
 	case failed && len(result.Findings) == 0:
 		result.Cut = true
-		c.tell(a.failure(n, protocol.Finding{Class: protocol.Unclassified, Headline: "its search has ended with an error"}))
+		c.tell(a.failure(n, finding.Finding{Class: finding.Unclassified, Headline: "its search has ended with an error"}))
 	case failed && c.accepts(result.Findings) && !result.Cut:
 		result.Status = protocol.Passed
 	}
 	return result
 }
 
-func (c *coordinator) onlyWarnsOf(f protocol.Finding) bool {
-	return c.suite.WarnOnTiming && f.Class == protocol.Timing
+func (c *coordinator) onlyWarnsOf(f finding.Finding) bool {
+	return c.suite.WarnOnTiming && f.Class == finding.Timing
 }
 
 // setFragileApart moves the findings that are only warnings.
@@ -268,7 +269,7 @@ func (c *coordinator) setFragileApart(o *protocol.Outcome) {
 }
 
 // failure returns what an attempt has said about a finding.
-func (a *attempt) failure(n *node, found protocol.Finding) protocol.Failure {
+func (a *attempt) failure(n *node, found finding.Finding) protocol.Failure {
 	if f, ok := a.failures[found.Excuse()]; ok {
 		return f
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/testpattern"
@@ -51,11 +52,11 @@ func (c *coordinator) wantedIn(function string) *protocol.Failure {
 		return nil
 	}
 	wanted := readJSON[protocol.Failure](filepath.Join(filepath.Dir(c.suite.Reports), protocol.WantedFile))
-	wanted.Signature = triage.Renamed(wanted.Signature, testpattern.Top(wanted.Test), function)
+	wanted.Signature = finding.Renamed(wanted.Signature, testpattern.Top(wanted.Test), function)
 	return &wanted
 }
 
 // hasWanted reports whether a node has the failure that it was searched for.
 func (n *node) hasWanted() bool {
-	return slices.ContainsFunc(n.result.Findings, func(f protocol.Finding) bool { return triage.IsWanted(n.search.Wanted, f) })
+	return slices.ContainsFunc(n.result.Findings, func(f finding.Finding) bool { return triage.IsWanted(n.search.Wanted, f) })
 }

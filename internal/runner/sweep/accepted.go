@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -32,7 +33,7 @@ func (a *acceptedRuns) read(test gotest.Test) error {
 	module, _ := gotest.Directories()
 	file, err := accepted.Read(module)
 	for _, e := range file.Entries {
-		if e.Class == protocol.OfRun && e.Package == test.Package && triage.FailedTest(e.Signature) == test.Name {
+		if e.Class == finding.OfRun && e.Package == test.Package && finding.FailedTest(e.Signature) == test.Name {
 			a.signatures = append(a.signatures, e.Signature)
 		}
 	}
@@ -50,7 +51,7 @@ func (a *acceptedRuns) mayCover(test string, f *kernel.Failure) bool {
 	case kernel.KindMisuse: // the run has tested nothing
 		return false
 	}
-	isOfFailure := func(signature string) bool { return strings.HasPrefix(signature, triage.RunFailure(test, f)) }
+	isOfFailure := finding.RunEntry{Failure: triage.RunFailure(test, f)}.MayFit
 	return f.Check != failure.SetupCheck && (a.accepting || slices.ContainsFunc(a.signatures, isOfFailure))
 }
 
@@ -74,7 +75,7 @@ func (a *acceptedRuns) covers(cause triage.RunCause) bool {
 // shows a new failure.
 func (s *Sweep) unaccepted(t *testing.T, failed *attempt) *attempt {
 	t.Helper()
-	try := s.tryFor(t, failed)
+	try := s.runner.tryFor(t, failed)
 	var pending []*fault.Schedule
 	seen := map[string]bool{} // signatures
 	for a := failed; ; pending = pending[1:] {
@@ -112,11 +113,11 @@ func (s *Sweep) acceptedCause(t *testing.T, try triage.Try, a *attempt) (cause t
 	recording := a.recipe
 	recording.Level, recording.Silent, recording.Activities = kernel.LevelFull, true, true
 	full := try(recording)
-	if full.System == nil || full.Failure == nil || failure.Signature(full.Failure) != failure.Signature(f) {
+	if full.System == nil || !failure.Same(full.Failure, f) {
 		return cause, nil
 	}
 	cause = triage.FindRunCause(try, s.test.Name, full)
-	if s.leakedGoroutine || !s.accepted.covers(cause) {
+	if s.runner.leakedGoroutine || !s.accepted.covers(cause) {
 		t.Logf("faultline: %s has this failure only for other causes; here it needs %s", accepted.FileName, cause.Needs())
 		return cause, nil
 	}
@@ -124,12 +125,11 @@ func (s *Sweep) acceptedCause(t *testing.T, try triage.Try, a *attempt) (cause t
 }
 
 // tryFor returns a function that makes further runs, and charges their work to an attempt.
-func (s *Sweep) tryFor(t *testing.T, a *attempt) triage.Try {
+func (rn *runner) tryFor(t *testing.T, a *attempt) triage.Try {
 	var last *run.Result
 	return func(c run.Config) *run.Result {
 		if last == nil || last.System != nil { // nothing can run after a hang
-			last = s.execute(t, c)
-			s.leakedGoroutine = s.leakedGoroutine || last.System == nil
+			last = rn.execute(t, c)
 			a.outcome.Work += last.Work()
 		}
 		return last

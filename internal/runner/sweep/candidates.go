@@ -27,13 +27,12 @@ type candidateReply struct {
 }
 
 // tryCandidate runs a candidate in a worker, and returns the reply.
-func (s *Sweep) tryCandidate(request *candidateRequest) *candidateReply {
+func (w *worker) tryCandidate(request *candidateRequest) *candidateReply {
 	var reply *candidateReply
 	if schedule, err := fault.ParseSchedule(request.Schedule, "candidate"); err == nil {
-		s.t.Run("candidate", func(t *testing.T) {
-			x := shrinker.NewRunner(s.opt.Execute, run.Config{}, func(seed uint64) { s.seedCrypto(t, seed) }, s.deadline)(schedule, request.Options)
-			s.leakedGoroutine = x.TimeoutReason != ""
-			if f := x.Failure; f == nil || !s.leakedGoroutine && utf8.ValidString(f.Check+f.Message) { // JSON would change other text
+		w.t.Run("candidate", func(t *testing.T) {
+			x := w.runner.forShrinker(t, run.Config{})(schedule, request.Options)
+			if f := x.Failure; f == nil || !w.runner.leakedGoroutine && utf8.ValidString(f.Check+f.Message) { // JSON would change other text
 				reply = &candidateReply{Trial: shrinker.Trial{Failure: f, Work: x.Work()}, Hash: x.End.Hash}
 				if f != nil {
 					reply.Facts = f.Facts

@@ -33,7 +33,7 @@ func (s *Sweep) debug(request protocol.DebugRequest) (unavailable *run.SkipError
 	if r.Debugger, err = stops.New(request, a, os.Stderr); err != nil {
 		s.t.Fatalf("faultline: %v", err)
 	}
-	x := s.try(s.t, r, false)
+	x := s.runner.try(s.t, r, false)
 	if skip := skipErrorOf(x); skip != nil {
 		return skip
 	}

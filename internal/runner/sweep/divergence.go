@@ -21,7 +21,7 @@ import (
 
 // undetermined turns a run that differed the second time into a determinism failure. It runs
 // the seed again, here and in new processes, to see when runs differ, where, and why.
-func (s *Sweep) undetermined(t *testing.T, r run.Config, x *run.Result) {
+func (rn *runner) undetermined(t *testing.T, r run.Config, x *run.Result) {
 	t.Helper()
 	f := &kernel.Failure{
 		Kind:    failure.KindDeterminism,
@@ -31,7 +31,7 @@ func (s *Sweep) undetermined(t *testing.T, r run.Config, x *run.Result) {
 		Message: "two runs of this seed differ",
 	}
 	if env.WorkerOf == "" { // else the test's own process runs the seed again and reports it
-		s.explainDivergence(t, r, f)
+		rn.explainDivergence(t, r, f)
 	}
 	if x.Failure != nil {
 		f.Message = fmt.Sprintf("the run failed (%v), and %s", x.Failure, f.Message)
@@ -43,7 +43,7 @@ func (s *Sweep) undetermined(t *testing.T, r run.Config, x *run.Result) {
 const maxFresh = 3
 
 // explainDivergence says in a failure where runs of a seed differ, and why.
-func (s *Sweep) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure) {
+func (rn *runner) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure) {
 	t.Helper()
 	r.Level, r.Measure, r.Contents, r.Silent = kernel.LevelFull, false, true, true
 	d := &divergence{}
@@ -53,7 +53,7 @@ func (s *Sweep) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure)
 			d.origins[i] = &origin.Log{}
 			r.Origins = d.origins[i]
 		}
-		x := s.execute(t, r)
+		x := rn.execute(t, r)
 		if x.System == nil {
 			f.Message = "one of two runs of this seed did not end\n" + tracediff.LikelyCauses
 			return
@@ -62,7 +62,7 @@ func (s *Sweep) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure)
 	}
 	d.within = tracediff.First(here[0], here[1])
 	for n := 0; r.Replay == nil && n < maxFresh && d.between == nil; n++ {
-		trace, err := s.freshTrace(t, artifact.Run{Seed: r.Seed, Branches: r.Branches, Sites: r.Sites.Name()})
+		trace, err := rn.freshTrace(t, artifact.Run{Seed: r.Seed, Branches: r.Branches, Sites: r.Sites.Name()})
 		if err != nil {
 			d.unknown = err
 			break
@@ -181,13 +181,13 @@ func (s *Sweep) noteLead(j job, x *run.Result) {
 }
 
 // disagree makes a run that has passed here, and was another one in a worker, a failure.
-func (s *Sweep) disagree(t *testing.T, r run.Config, x *run.Result, v *verdict) {
+func (rn *runner) disagree(t *testing.T, r run.Config, x *run.Result, v *verdict) {
 	t.Helper()
 	if v.Race != nil {
 		x.Failure, x.Begun = v.Race, v.Begun
 		return
 	}
-	s.undetermined(t, r, x)
+	rn.undetermined(t, r, x)
 	if v.Failure != "" {
 		x.Failure.Message = fmt.Sprintf("this seed passes here, but failed in another process of this test: %s\n%s", v.Failure, x.Failure.Message)
 	}
@@ -205,9 +205,9 @@ func (s *Sweep) checkWorkerHash() bool {
 	s.workers.close() // what follows needs the processors
 	return s.t.Run("first seed in another process", func(t *testing.T) {
 		r := s.recipe(s.lead.job)
-		x := s.try(t, r, false)
+		x := s.runner.try(t, r, false)
 		if x.Failure == nil {
-			s.disagree(t, r, x, v)
+			s.runner.disagree(t, r, x, v)
 		}
 		s.fail(t, s.lead.job, r, x)
 	})

@@ -15,11 +15,16 @@ import (
 // driver makes the runs that a plan proposes. It is the only part of a search that sees real time.
 // Call next, attempt and learn in turn.
 type driver struct {
-	*Sweep
+	*config
+	sweep  *Sweep
+	runner *runner
+
 	plan      *search.Plan
 	given     []job       // what the plan's given runs stand for
 	isOver    bool        // a failure has ended it
 	tentative *run.Result // the latest tentative failure
+	pace      pace
+	shown     time.Time // when progress was last shown
 }
 
 // attempt is a job that has run.
@@ -45,7 +50,7 @@ func (a *attempt) disputed() bool {
 // next returns the next run, or nil if the search ends. It returns the same run until the plan has learned of it.
 func (d *driver) next() *search.Run {
 	d.t.Helper()
-	if d.isOver || !d.CanRepeat() || d.unavailable != nil {
+	if d.isOver || !d.sweep.CanRepeat() || d.sweep.unavailable != nil {
 		return nil
 	}
 	r := d.plan.Next()
@@ -60,25 +65,25 @@ func (d *driver) next() *search.Run {
 
 // cutsRow ends the plan's current row if its time is over, and reports whether that has canceled a run.
 func (d *driver) cutsRow(r *search.Run) bool {
-	if until := d.plan.Until(); until > 0 && time.Since(d.start) >= until {
+	if until := d.plan.Until(); until > 0 && time.Since(d.sweep.start) >= until {
 		return d.plan.Cut()
 	}
-	return d.isWatched(r) && d.watchdog.cuts(d.plan)
+	return d.isWatched(r) && d.sweep.watchdog.cuts(d.plan)
 }
 
 // isWatched reports whether the watchdog counts a run. It never ends runs that the user has asked for.
 func (d *driver) isWatched(r *search.Run) bool {
-	return d.watchdog != nil && r.Kind != search.Given && !d.plan.IsAsked()
+	return d.sweep.watchdog != nil && r.Kind != search.Given && !d.plan.IsAsked()
 }
 
 // isLate fails the test if a run may not end before the deadline, because an unfinished search is no pass.
 func (d *driver) isLate(r *search.Run) bool {
 	d.t.Helper()
-	d.late = d.outOfTime()
-	if d.late {
-		d.t.Error(d.deadlineMessage(r))
+	d.sweep.late = d.runner.outOfTime()
+	if d.sweep.late {
+		d.t.Error(d.sweep.deadlineMessage(r))
 	}
-	return d.late
+	return d.sweep.late
 }
 
 // jobOf returns the job of a run.
@@ -92,7 +97,7 @@ func (d *driver) jobOf(r *search.Run) job {
 		return siteJob(r.Name, r.Sites)
 	}
 	j := seedJob(r.Name)
-	j.leadSeed = d.jobs.whole && r.Index == 0 && !d.onlyFinds
+	j.leadSeed = d.sweep.jobs.whole && r.Index == 0 && !d.sweep.onlyFinds
 	return j
 }
 
@@ -105,7 +110,7 @@ func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 	case a.verdict != nil && a.verdict.Failure == "":
 		a.verdict.print(t)
 		a.outcome, a.took, cpu = a.verdict.Outcome, a.verdict.Took, a.verdict.CPU
-	case d.workers != nil && d.isLate(r): // workers give up before this process does
+	case d.sweep.workers != nil && d.isLate(r): // workers give up before this process does
 		return nil
 	default:
 		began, used := time.Now(), cputime.Used()
@@ -113,10 +118,10 @@ func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 		a.took, cpu = time.Since(began), cputime.Used()-used
 		d.pace.add(a.took)
 	}
-	d.runs++
+	d.sweep.runs++
 	d.summary.Longest = max(d.summary.Longest, a.took)
 	if d.isWatched(r) {
-		d.watchdog.used += cpu
+		d.sweep.watchdog.used += cpu
 		d.showProgress()
 	}
 	return a
@@ -129,15 +134,15 @@ func (d *driver) runHere(t *testing.T, r *search.Run, a *attempt) {
 		d.runEnumerated(r, a)
 		return
 	}
-	a.job = d.findFaults(t, a.job)
+	a.job = d.runner.findFaults(t, a.job)
 	a.recipe = d.recipe(a.job)
-	a.recipe.Goroutines = d.summary.Runs == 0 && !d.onlyFinds
+	a.recipe.Goroutines = d.summary.Runs == 0 && !d.sweep.onlyFinds
 	config := a.recipe
 	config.Silent = a.job.nearPin
 	if r.Kind == search.AtSites && len(r.Sites.Faults) == 0 { // only a full trace says which calls change something
 		config.Level, config.Contents = kernel.LevelFull, true
 	}
-	a.run = d.try(t, config, d.runsTwice(r, a.job))
+	a.run = d.runner.try(t, config, d.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
 }
 
@@ -151,7 +156,7 @@ func (d *driver) runEnumerated(r *search.Run, a *attempt) {
 	var allocated search.Allocations
 	execute := func() {
 		config := run.Config{Seed: search.EnumerationSeed, Replay: a.job.replay, Silent: true, Alternatives: r.Alternatives}
-		a.run = d.opt.Execute(config, d.deadline)
+		a.run = d.runner.executeUntil(config, d.deadline)
 	}
 	switch {
 	case r.Made != nil && r.Made == d.tentative: // the failure of an earlier sweep may be known by now
@@ -195,7 +200,6 @@ func (d *driver) find(t *testing.T, isWanted func(*search.Run, *attempt) bool) *
 			break
 		}
 		d.learn(a)
-		d.leakedGoroutine = a.run.TimeoutReason != ""
 		if isWanted(r, a) {
 			return a
 		}

@@ -23,18 +23,18 @@ import (
 const freshTime = time.Minute
 
 // freshTrace runs a seed as the first one of a new process, and returns its trace.
-func (s *Sweep) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, error) {
+func (rn *runner) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, error) {
 	t.Helper()
 	end := time.Now().Add(freshTime)
-	if !s.deadline.IsZero() && s.deadline.Before(end) {
-		end = s.deadline
+	if !rn.deadline.IsZero() && rn.deadline.Before(end) {
+		end = rn.deadline
 	}
 	file, err := os.CreateTemp("", "faultline-trace-")
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = errors.Join(file.Close(), os.Remove(file.Name())) }()
-	fresh := pool.Start(s.t, pool.Options{Size: 1, Env: []string{env.Prefix + "CHECK_DETERMINISM=0"}})
+	fresh := pool.Start(rn.t, pool.Options{Size: 1, Env: []string{env.Prefix + "CHECK_DETERMINISM=0"}})
 	var call *pool.Call
 	for _, w := range fresh.Workers() {
 		call = w.Send(request{Run: of.String(), TraceFile: file.Name()}.encode())
@@ -52,16 +52,16 @@ func (s *Sweep) freshTrace(t *testing.T, of artifact.Run) ([]kernel.Record, erro
 }
 
 // saveTrace runs a seed and writes its trace for freshTrace.
-func (s *Sweep) saveTrace(t *testing.T, of artifact.Run, name string) (err error) {
+func (w *worker) saveTrace(t *testing.T, of artifact.Run, name string) (err error) {
 	t.Helper()
 	file, err := os.OpenFile(name, os.O_WRONLY, 0)
 	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, file.Close()) }()
-	r := s.recipe(s.findFaults(t, job{run: of}))
+	r := w.recipe(w.runner.findFaults(t, job{run: of}))
 	r.Level, r.Contents = kernel.LevelFull, true
-	x := s.try(t, r, false)
+	x := w.runner.try(t, r, false)
 	if x.System == nil {
 		return errors.New("the run has not ended")
 	}

@@ -19,8 +19,8 @@ import (
 
 // compareHosts says how this machine differs from the recorded one, if a replay has another trace
 // than its artifact.
-func (s *Sweep) compareHosts(t *testing.T, j job, x *run.Result) {
-	was, hash := s.recordedRun(j)
+func (c *config) compareHosts(t *testing.T, j job, x *run.Result) {
+	was, hash := c.recordedRun(j)
 	if was.Arch == "" || hash == "" || hash == hex.EncodeToString(x.End.Hash[:]) {
 		return
 	}
@@ -29,7 +29,7 @@ func (s *Sweep) compareHosts(t *testing.T, j job, x *run.Result) {
 	if was.Arch != runtime.GOARCH {
 		causes = append(causes, fmt.Sprintf("it was recorded on %s, and this is %s; floating-point results can differ", artifact.Visible(was.Arch), runtime.GOARCH))
 		if was.Arch == "amd64" || was.Arch == "arm64" {
-			there := Sweep{test: s.test, opt: s.opt, env: s.env, reporter: s.reporter}
+			there := config{test: c.test, opt: c.opt, env: c.env, reporter: c.reporter}
 			there.test.Arch = was.Arch
 			causes = append(causes, fmt.Sprintf("replay it on %s: %s", was.Arch, there.replayCommand(j)))
 		}
@@ -42,28 +42,28 @@ func (s *Sweep) compareHosts(t *testing.T, j job, x *run.Result) {
 		t.Log("faultline: " + text)
 		return
 	}
-	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", s.test.Name, text) // go test hides the log
+	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", c.test.Name, text) // go test hides the log
 }
 
 // recordedRun returns the host and the trace hash of the artifact that a job replays. Both are empty
 // if there is no such artifact.
-func (s *Sweep) recordedRun(j job) (host artifact.Host, hash string) {
+func (c *config) recordedRun(j job) (host artifact.Host, hash string) {
 	dir := os.Getenv(protocol.ReplayedVariable)
 	switch {
-	case s.env.Replay != "":
-		dir = s.env.Replay
-	case s.env.Schedule != "":
-		dir = filepath.Dir(s.env.Schedule)
-	case s.env.Run == nil || dir == "":
+	case c.env.Replay != "":
+		dir = c.env.Replay
+	case c.env.Schedule != "":
+		dir = filepath.Dir(c.env.Schedule)
+	case c.env.Run == nil || dir == "":
 		return host, ""
 	}
 	a, err := artifact.Read(dir)
 	switch {
-	case err != nil || a.Report.Test != s.test.Name || uint64(a.Report.Seed) != j.run.Seed:
+	case err != nil || a.Report.Test != c.test.Name || uint64(a.Report.Seed) != j.run.Seed:
 		return host, ""
 	case j.expect != nil:
 		return a.Report.Host, j.expect.Hash
-	case s.env.Schedule != "" && filepath.Base(s.env.Schedule) != artifact.ScheduleFile:
+	case c.env.Schedule != "" && filepath.Base(c.env.Schedule) != artifact.ScheduleFile:
 		return host, ""
 	}
 	return a.Report.Host, a.Report.TraceHash

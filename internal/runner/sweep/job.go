@@ -8,10 +8,10 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
-	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
@@ -91,7 +91,7 @@ func (j job) faultKind() fault.Kind {
 }
 
 // findFaults gives a job the faults at call sites that its name has. Each takes a survey of the run before it.
-func (s *Sweep) findFaults(t *testing.T, j job) job {
+func (rn *runner) findFaults(t *testing.T, j job) job {
 	t.Helper()
 	if j.run.Sites == "" || j.sites != nil || j.replay != nil {
 		return j
@@ -99,13 +99,13 @@ func (s *Sweep) findFaults(t *testing.T, j job) job {
 	parts := strings.Split(j.run.Sites, ":")
 	j.sites = &run.AtSites{Phase: run.Phase(parts[0])}
 	for _, id := range parts[1:] {
-		x := s.execute(t, run.Config{Seed: j.run.Seed, Sites: j.sites, Silent: true})
+		x := rn.execute(t, run.Config{Seed: j.run.Seed, Sites: j.sites, Silent: true})
 		if x.System == nil || x.SetupErr != nil {
 			break // the job's own run reports it
 		}
 		trial, ok := x.System.Survey.Trial(id)
 		if !ok {
-			s.summary.Remarks = run.AddRemark(s.summary.Remarks, run.Remark{Runs: 1, Text: "the fault " + id +
+			rn.summary.Remarks = run.AddRemark(rn.summary.Remarks, run.Remark{Runs: 1, Text: "the fault " + id +
 				" was left out, because its call is gone; " + env.Prefix + "SITES=all tries today's calls"})
 			break
 		}
@@ -131,12 +131,12 @@ func Seeds(test string, base uint64) kernel.Stream {
 
 // resumed is an artifact whose shrinking is resumed.
 type resumed struct {
-	dir       string
-	variant   string          // of its run
-	signature string          // of the failure
-	command   string          // that replays it
-	small     *fault.Schedule // found before, nil if there is none
-	why       *artifact.Why   // what is known of it, may be nil
+	dir     string
+	variant string          // of its run
+	key     finding.Key     // of the failure
+	command string          // that replays it
+	small   *fault.Schedule // found before, nil if there is none
+	why     *artifact.Why   // what is known of it, may be nil
 }
 
 // pinJobs makes the jobs of a test's pinned failures.
@@ -151,27 +151,4 @@ func pinJobs(test gotest.Test) ([]job, error) {
 		list = append(list, j)
 	}
 	return list, err
-}
-
-// describe returns what a report needs to know of a job. f is its failure; nil if it passed.
-func (s *Sweep) describe(j job, f *kernel.Failure) report.Job {
-	d := report.Job{Run: j.run, Variant: j.variant(), ReplayCommand: s.replayCommand(j), Passing: j.passing}
-	if f == nil {
-		return d
-	}
-	if j.pinned {
-		d.PinMismatch = pins.Mismatch(j.source, j.expect, f, j.nearPin)
-	}
-	switch {
-	case !j.pinned || j.replay == nil || d.PinMismatch != "":
-		d.PinFile = pins.FileFor(s.test, j.run, f)
-	case j.nearPin || !j.replay.Shrunk: // a better schedule replaces it
-		d.PinFile = j.source
-	}
-	return d
-}
-
-// save writes the artifact of a run. f is nil if the run passed, small if it was not shrunk.
-func (s *Sweep) save(j job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *report.Saved {
-	return s.reporter.Save(s.describe(j, f), x, f, small)
 }

@@ -43,12 +43,12 @@ func (s *Sweep) deadlineMessage(r *search.Run) string {
 
 // checkDurationFits reports that the time that FAULTLINE_FOR gives is over after the deadline
 // of go test, so that the sweep could not end well.
-func (s *Sweep) checkDurationFits() error {
-	if !s.timed() || !s.isEndless() || s.deadline.IsZero() || time.Now().Add(s.env.SweepTime).Before(s.deadline) {
+func (p *planner) checkDurationFits() error {
+	if !p.timed() || !p.isEndless() || p.deadline.IsZero() || time.Now().Add(p.env.SweepTime).Before(p.deadline) {
 		return nil
 	}
 	return fmt.Errorf("faultline: %sFOR=%v does not fit before the test's deadline: runs must be over in %v; raise go test -timeout (it is 10m by default and 0 lifts it), or lower %[1]sFOR",
-		env.Prefix, s.env.SweepTime, time.Until(s.deadline).Round(time.Second))
+		env.Prefix, p.env.SweepTime, time.Until(p.deadline).Round(time.Second))
 }
 
 // logSeedCount says how far a sweep of a given time has come, as the numbers that
@@ -81,28 +81,4 @@ func (s *Sweep) howToRunMore() string {
 		return ""
 	}
 	return fmt.Sprintf("\n\t%sBUDGET=2m searches longer", env.Prefix)
-}
-
-// reasonToStop says why no seed can run after one that has failed. It returns "" if one can.
-func (s *Sweep) reasonToStop() string {
-	switch {
-	case s.leakedGoroutine:
-		return "a goroutine of the run that hung is still running"
-	case s.failureMasked:
-		return "the test has already failed, so further t.Error calls cannot be detected; return an error from a check instead"
-	}
-	return ""
-}
-
-// outOfTime reports whether the next seed may not end before the deadline.
-func (s *Sweep) outOfTime() bool {
-	return !s.deadline.IsZero() && time.Now().Add(2*s.summary.Longest).After(s.deadline)
-}
-
-// timed reports whether FAULTLINE_FOR gives the sweep a time.
-func (s *Sweep) timed() bool { return s.env.SweepTime > 0 && s.env.ShrinkDir == "" }
-
-// isEndless reports whether only a time or a budget ends the seeds.
-func (s *Sweep) isEndless() bool {
-	return s.timed() && s.env.Seeds == 0 || s.byDefault && (s.env.Budget > 0 || s.opt.Ordinary != nil)
 }

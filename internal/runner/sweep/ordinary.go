@@ -2,14 +2,12 @@ package sweep
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -17,7 +15,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
-	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -75,32 +72,24 @@ func (o *Ordinary) watching(execute run.Executor) run.Executor {
 	}
 }
 
-// known returns the failures that do not fail a run; nil unless the test is an ordinary test.
-func (s *Sweep) known() *triage.Known {
-	if s.opt.Ordinary == nil {
-		return nil
-	}
-	return s.opt.Ordinary.Known
-}
-
 // planOrdinary sets the executor and the seeds of an ordinary test.
-func (s *Sweep) planOrdinary(o *Ordinary) {
-	s.opt.Execute = o.Known.Filter(o.watching(s.opt.Execute))
+func (p *planner) planOrdinary(o *Ordinary) {
+	p.opt.Execute = o.Known.Filter(o.watching(p.opt.Execute))
 	if o.Via != nil {
-		s.test.Via, s.function = o.Via, nil // the survey of the test has checked the pins of its subtests
+		p.test.Via, p.function = o.Via, nil // the survey of the test has checked the pins of its subtests
 	}
-	s.opt.Seeds = int(min(int64(s.opt.Seeds)*int64(max(o.Rounds, 1)), env.MaxSeeds))
+	p.opt.Seeds = int(min(int64(p.opt.Seeds)*int64(max(o.Rounds, 1)), env.MaxSeeds))
 }
 
 // bound returns how many preemptions the enumeration of an ordinary test must complete, or -1.
-func (s *Sweep) bound() int {
+func (c *config) bound() int {
 	switch {
-	case s.opt.Ordinary.NoBound:
+	case c.opt.Ordinary.NoBound:
 		return -1
-	case s.env.Preemptions != nil:
-		return *s.env.Preemptions
+	case c.env.Preemptions != nil:
+		return *c.env.Preemptions
 	}
-	return cmp.Or(s.opt.Ordinary.Preemptions, -1)
+	return cmp.Or(c.opt.Ordinary.Preemptions, -1)
 }
 
 func (s *Sweep) hasRaceDetector() bool { return slices.Contains(s.test.Flags, "-race") }
@@ -150,7 +139,7 @@ func (s *Sweep) failsAgain() bool {
 		return false
 	}
 	s.repeat(o.lastFailed)
-	if len(s.findings) == 0 {
+	if len(s.explainer.findings) == 0 {
 		o.lastFailed = nil
 	}
 	return o.lastFailed != nil
@@ -161,7 +150,7 @@ func (s *Sweep) repeat(schedule *fault.Schedule) {
 	s.t.Helper()
 	a := &attempt{job: enumeratedJob(schedule)}
 	a.recipe = s.recipe(a.job)
-	a.run = s.try(s.t, a.recipe, false)
+	a.run = s.runner.try(s.t, a.recipe, false)
 	if !a.passed() {
 		s.t.Run(a.job.name, func(t *testing.T) { s.finish(t, a) })
 	}
@@ -174,13 +163,13 @@ func (s *Sweep) Schedules() *protocol.Schedules { return s.summary.Schedules }
 func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
 
 // Findings returns the failures that the sweep of an ordinary test has reported.
-func (s *Sweep) Findings() []protocol.Finding { return s.findings }
+func (s *Sweep) Findings() []finding.Finding { return s.explainer.findings }
 
 // GivenUp returns how many seeds have ended without a verdict.
 func (s *Sweep) GivenUp() int { return s.summary.GivenUp }
 
 // CanRepeat reports whether this process can run another sweep.
-func (s *Sweep) CanRepeat() bool { return s.reasonToStop() == "" && !s.late && !s.gaveUp }
+func (s *Sweep) CanRepeat() bool { return s.runner.reasonToStop() == "" && !s.late && !s.gaveUp }
 
 // noteSchedules completes the claim of an ordinary test. It takes the claim back if the test has failed, also with a known failure.
 func (s *Sweep) noteSchedules(covered *protocol.Schedules) {
@@ -189,7 +178,7 @@ func (s *Sweep) noteSchedules(covered *protocol.Schedules) {
 	covered.Random = s.summary.Runs - s.summary.Pins - s.summary.GivenUp
 	covered.Stopped, covered.RaceDetector = s.watchdog.hasCut, s.hasRaceDetector()
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
-	if !s.t.Failed() && len(s.findings) == 0 && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
+	if !s.t.Failed() && len(s.explainer.findings) == 0 && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
 		s.summary.Schedules = covered
 	}
 }
@@ -197,7 +186,7 @@ func (s *Sweep) noteSchedules(covered *protocol.Schedules) {
 // isTooSlow reports whether a watchdog has stopped a random schedule of a large test. With very many goroutines such a
 // schedule can cost far more than the default schedule, so the stop says nothing about the test.
 func (s *Sweep) isTooSlow(j job, x *run.Result) bool {
-	stopped := x.Interrupted || x.TimeoutReason != "" && !s.outOfTime()
+	stopped := x.Interrupted || x.TimeoutReason != "" && !s.runner.outOfTime()
 	isLarge := s.opt.Ordinary != nil && s.opt.Ordinary.Large
 	isRandom := j.replay == nil && !j.pinned
 	return stopped && isLarge && isRandom
@@ -209,114 +198,9 @@ func (s *Sweep) giveUp() {
 	s.gaveUp = true
 }
 
-// classify finds the class of a failure of an ordinary test. x is its recorded run.
-func (s *Sweep) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result) triage.Verdict {
-	t.Helper()
-	if small != nil && small.Run.Failure != nil && failure.Identity(small.Run.Failure) == failure.Identity(f) {
-		x = small.Run
-	}
-	try := func(c run.Config) *run.Result {
-		if s.leakedGoroutine { // nothing more can run
-			return &run.Result{Failure: &kernel.Failure{Kind: failure.KindTimeout}}
-		}
-		again := s.execute(t, c)
-		s.leakedGoroutine = again.System == nil
-		return again
-	}
-	verdict := triage.Classify(s.known().Isolate(try, f), x, f)
-	if verdict.Class == protocol.Chance {
-		verdict.Why = triage.WhichChance(s.known().Isolate(try, f), x, f)
-	}
-	return verdict
-}
-
-// toldBefore returns the test that has reported the cause of a failure already, with the verdict on this failure. It
-// returns "" if the failure must be shrunk. x is its recorded run.
-func (s *Sweep) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Failure) (test string, v triage.Verdict) {
-	t.Helper()
-	o := s.opt.Ordinary
-	mayChangeClass := !j.search && triage.ClassOfKind(f) == "" // shrinking a random schedule can show that it needs no stall
-	if o == nil || o.ExactClass && mayChangeClass {
-		return "", v
-	}
-	cause := triage.FindingOf(f, v).Cause
-	mayFit := func(told protocol.Failure) bool {
-		return strings.HasPrefix(told.Cause, cause) || told.Timer+told.Switches+told.Pacer != "" || told.IsTestFlaw
-	}
-	if !slices.ContainsFunc(o.Told, mayFit) {
-		return "", v
-	}
-	v = s.classify(t, x, f, nil)
-	found := triage.FindingOf(f, v)
-	for _, told := range o.Told {
-		if found.HasCauseOf(told.Finding) {
-			return told.Test, v
-		}
-	}
-	return "", v
-}
-
-// noteFinding notes the finding of an ordinary test. sameAs is the result of toldBefore.
-func (s *Sweep) noteFinding(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result, sameAs string, v triage.Verdict) triage.Verdict {
-	t.Helper()
-	found := protocol.Finding{
-		Class:      protocol.Unclassified,
-		Signature:  failure.Signature(f),
-		Cause:      failure.Signature(f),
-		Headline:   failure.OneLine(f),
-		Indistinct: "its class is not known",
-	}
-	s.reporter.Contain("classifying the failure", func() {
-		if sameAs == "" {
-			v = s.classify(t, x, f, small)
-		}
-		found = triage.FindingOf(f, v)
-	})
-	found.SameAs, v.Class = sameAs, found.Class
-	s.findings = append(s.findings, found)
-	return v
-}
-
-// isOnlyWarning reports whether the latest finding does not fail the test.
-func (s *Sweep) isOnlyWarning() bool {
-	o := s.opt.Ordinary
-	if o == nil {
-		return false
-	}
-	latest := s.findings[len(s.findings)-1]
-	return o.WarnOnTiming && latest.Class == protocol.Timing || o.Records(latest)
-}
-
 // Records reports whether --accept records a failure of faultline.Test.
-func (o *Ordinary) Records(f protocol.Finding) bool {
+func (o *Ordinary) Records(f finding.Finding) bool {
 	return o.OnlyRecords && f.Indistinct == "" && f.Class.IsAcceptedByTest()
-}
-
-// tellUnshrunk tells of a failure before it is shrunk, which can take long.
-func (s *Sweep) tellUnshrunk(j job, f *kernel.Failure) {
-	if o := s.opt.Ordinary; o != nil && o.Tell != nil {
-		found := protocol.Finding{Headline: failure.OneLine(f), Cause: failure.Signature(f), Replay: s.replayCommand(j)}
-		found.Text = fmt.Sprintf("faultline: %s\nreplay:   %s", artifact.Visible(found.Headline), found.Replay)
-		o.Tell(protocol.Failure{Finding: found})
-	}
-}
-
-// tellFinding tells of the latest finding. x is its recorded run, and text its report.
-func (s *Sweep) tellFinding(j job, x *run.Result, small *shrinker.Result, text string) {
-	o := s.opt.Ordinary
-	if o == nil || o.Tell == nil {
-		return
-	}
-	found := &s.findings[len(s.findings)-1]
-	found.Text, found.Replay = text, s.replayCommand(j)
-	f := protocol.Failure{Finding: *found}
-	if small != nil {
-		x = small.Run
-	}
-	if x.System != nil && protocol.CurrentSuite().Since != "" {
-		f.Schedule = x.System.Schedule().Encode()
-	}
-	o.Tell(f)
 }
 
 // ReportRace fails the test with a data race from a run that is not reported, unless a seed has failed.
@@ -327,5 +211,5 @@ func (s *Sweep) ReportRace(f *kernel.Failure) {
 		return
 	}
 	s.t.Errorf("faultline: %s\n%s", failure.OneLine(f), f.Stack)
-	s.findings = append(s.findings, triage.FindingOf(f, triage.Verdict{Class: protocol.DataRace}))
+	s.explainer.findings = append(s.explainer.findings, triage.FindingOf(f, triage.Verdict{Class: finding.DataRace}))
 }

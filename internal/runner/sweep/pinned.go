@@ -40,7 +40,7 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 		add(s.opt.Scenario.Near(j.replay))
 	}
 	calls := len(nearby)
-	moved := s.driftOf(t, r, x)
+	moved := s.runner.driftOf(t, r, x)
 	if moved != "" {
 		add(pins.Similar(j.replay, s.opt.Duration, s.opt.Quiet))
 	}
@@ -71,15 +71,14 @@ func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *attempt, tr
 
 // driftOf says how many entries of a pin did not apply as recorded. It returns "" if all did, at
 // the same virtual times. To see the times it runs the pin again with a full trace.
-func (s *Sweep) driftOf(t *testing.T, r run.Config, x *run.Result) string {
+func (rn *runner) driftOf(t *testing.T, r run.Config, x *run.Result) string {
 	t.Helper()
 	if missed := missed(r.Replay, x); len(missed) > 0 {
 		return fmt.Sprintf("%d of its %d entries did not apply", len(missed), describe.Count(r.Replay).Total())
 	}
 	r.Level, r.Silent = kernel.LevelFull, true
-	full := s.execute(t, r)
+	full := rn.execute(t, r)
 	if full.System == nil {
-		s.leakedGoroutine = true
 		t.Fatalf("faultline: the pin has passed, but its second run has not ended: %s", full.TimeoutReason)
 	}
 	at := map[kernel.Choice]kernel.Time{}
@@ -105,12 +104,13 @@ func (s *Sweep) searchNear(t *testing.T, expect *fault.Expect, nearby []job, cal
 	if expect == nil {
 		return nil, 0
 	}
-	d := &driver{Sweep: s, given: nearby, plan: search.NearPin(len(nearby), calls+1, len(s.jobs.first))}
+	anySite := &fault.Expect{Kind: expect.Kind, Check: expect.Check}
+	d := s.driverOf(search.NearPin(len(nearby), calls+1, len(s.jobs.first)), nearby)
 	near = d.find(t, func(_ *search.Run, a *attempt) bool {
 		tries++
 		f := a.run.Failure
-		isSame := f != nil && f.Kind == expect.Kind && f.Check == expect.Check && !spoilsReliableCall(a.run.System)
-		return isSame || s.reasonToStop() != "" // nothing can run after such a failure, so it must not pass in silence
+		isSame := f != nil && pins.Expects(anySite, f) && !spoilsReliableCall(a.run.System)
+		return isSame || s.runner.reasonToStop() != "" // nothing can run after such a failure, so it must not pass in silence
 	})
 	return near, tries
 }
@@ -157,12 +157,8 @@ func (s *Sweep) skipStalePin(t *testing.T, j job, r run.Config, wrong error) {
 		return
 	}
 	r.Replay, r.Limit = nil, 1
-	alone := s.execute(t, r)
-	if alone.System == nil {
-		s.leakedGoroutine = true
-		return
-	}
-	if alone.SetupErr != nil {
+	alone := s.runner.execute(t, r)
+	if alone.System == nil || alone.SetupErr != nil {
 		return
 	}
 	s.stalePins = append(s.stalePins, filepath.Base(j.source)+": "+wrong.Error())

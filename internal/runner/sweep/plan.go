@@ -14,93 +14,67 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/search"
 )
 
-// settings returns what the jobs and the variables say about the plan.
-func (s *Sweep) settings() search.Settings {
-	settings := search.Settings{
-		Budget:     s.env.Budget,
-		BaseSeed:   s.jobs.baseSeed,
-		Given:      len(s.jobs.first),
-		Seed:       s.jobs.run,
-		Seeds:      s.jobs.seeds,
-		FixedSeeds: !s.byDefault || !s.env.OwnSeeds(),
-		Enumerates: s.jobs.enumerates,
-	}
-	if s.timed() {
-		settings.For = s.env.SweepTime
-	}
-	return settings
-}
-
-// newDriver returns the driver of the test's plan.
-func (s *Sweep) newDriver() *driver {
-	if o := s.opt.Ordinary; o != nil {
-		return &driver{Sweep: s, given: s.jobs.first, plan: o.plan}
-	}
-	system := search.System{Sites: s.env.Sites, SeedsFirst: s.onlyFinds}
-	if s.opt.Scenario != nil {
-		system.Races = s.opt.Scenario.Strategy(s.jobs.baseSeed)
-	}
-	return &driver{Sweep: s, given: s.jobs.first, plan: search.ForSystem(s.settings(), system)}
-}
+// planner decides before the first run which jobs a test has.
+type planner struct{ *config }
 
 // wantsEnumeration reports whether the test gets systematic runs beside its seeds.
-func (s *Sweep) wantsEnumeration() bool {
-	if s.opt.Ordinary != nil {
-		return s.byDefault || s.bound() >= 0
+func (p *planner) wantsEnumeration() bool {
+	if p.opt.Ordinary != nil {
+		return p.byDefault || p.bound() >= 0
 	}
-	return s.env.OnlySites() || s.env.Sites != env.SitesOff && s.seeds() >= search.LeastSeeds
+	return p.env.OnlySites() || p.env.Sites != env.SitesOff && p.seeds() >= search.LeastSeeds
 }
 
 // listJobs makes the list of jobs.
-func (s *Sweep) listJobs() (jobs, error) {
-	e := s.env
+func (p *planner) listJobs() (jobs, error) {
+	e := p.env
 	switch {
 	case e.ShrinkDir != "":
-		return s.planShrink(e.ShrinkDir)
+		return p.planShrink(e.ShrinkDir)
 	case e.Replay != "":
-		return s.planReplay(e.Replay)
+		return p.planReplay(e.Replay)
 	case e.Schedule != "":
-		return s.planSchedule(e.Schedule)
-	case e.Run != nil && s.opt.Ordinary != nil && e.Run.Seed == search.EnumerationSeed && e.Run.Guided() == "":
-		return jobs{enumerates: true, baseSeed: s.opt.BaseSeed}, nil
+		return p.planSchedule(e.Schedule)
+	case e.Run != nil && p.opt.Ordinary != nil && e.Run.Seed == search.EnumerationSeed && e.Run.Guided() == "":
+		return jobs{enumerates: true, baseSeed: p.opt.BaseSeed}, nil
 	case e.Run != nil:
 		return jobs{seeds: 1, run: func(int) artifact.Run { return *e.Run }}, nil
 	case e.SeedList != nil:
 		first, every, count := e.Share(len(e.SeedList))
-		s.skipEmpty(count, len(e.SeedList))
+		p.skipEmpty(count, len(e.SeedList))
 		return jobs{seeds: count, run: func(i int) artifact.Run { return e.SeedList[first+i*every] }}, nil
 	}
-	pinned, err := pinJobs(s.test)
+	pinned, err := pinJobs(p.test)
 	if err != nil {
 		return jobs{}, err
 	}
-	orphans, err := pins.Orphans(s.test)
+	orphans, err := pins.Orphans(p.test)
 	if err != nil {
 		return jobs{}, err
 	}
-	base := s.opt.BaseSeed
+	base := p.opt.BaseSeed
 	if e.Explore {
 		base = exploreBase()
-		s.t.Logf("faultline: exploring the seeds derived from %sBASE_SEED=%s", env.Prefix, env.FormatSeed(base))
+		p.t.Logf("faultline: exploring the seeds derived from %sBASE_SEED=%s", env.Prefix, env.FormatSeed(base))
 	}
-	from := Seeds(s.test.Name, base)
-	first, every, count := e.Share(s.seeds())
+	from := Seeds(p.test.Name, base)
+	first, every, count := e.Share(p.seeds())
 	if first > 0 || e.From != nil {
 		pinned, orphans = nil, nil // they are the first shard's
 	} else {
-		s.function.ExpectPins(s.test)
+		p.function.ExpectPins(p.test)
 	}
 	if e.From != nil {
 		first += *e.From
 	}
-	selected, err := selectedRuns(s.test.SelectedSubtests())
+	selected, err := selectedRuns(p.test.SelectedSubtests())
 	if err != nil {
 		return jobs{}, err
 	}
 	pinned = append(pinned, selected...)
-	enumerates := s.wantsEnumeration() && first == 0 && e.From == nil
+	enumerates := p.wantsEnumeration() && first == 0 && e.From == nil
 	if len(pinned) == 0 && !enumerates {
-		s.skipEmpty(count, s.opt.Seeds)
+		p.skipEmpty(count, p.opt.Seeds)
 	}
 	return jobs{
 		first:      pinned,
@@ -114,18 +88,18 @@ func (s *Sweep) listJobs() (jobs, error) {
 }
 
 // skipEmpty skips the test if this process's shard of the list has no seeds.
-func (s *Sweep) skipEmpty(count, of int) {
+func (p *planner) skipEmpty(count, of int) {
 	if count == 0 {
-		s.t.Skipf("faultline: shard %d/%d is empty: there are only %s; use fewer shards or more seeds", s.env.Shard, s.env.Shards, human.Plural(of, "seed"))
+		p.t.Skipf("faultline: shard %d/%d is empty: there are only %s; use fewer shards or more seeds", p.env.Shard, p.env.Shards, human.Plural(of, "seed"))
 	}
 }
 
 // seeds returns how many seeds of the list run, in all shards together.
-func (s *Sweep) seeds() int {
-	if s.isEndless() {
+func (p *planner) seeds() int {
+	if p.isEndless() {
 		return env.MaxSeeds
 	}
-	return s.opt.Seeds
+	return p.opt.Seeds
 }
 
 // exploreBase returns a base seed that is new each time.

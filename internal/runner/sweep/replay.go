@@ -1,8 +1,10 @@
 package sweep
 
 import (
+	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -11,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -21,62 +24,62 @@ import (
 )
 
 // replayCommand returns the shell command that replays a job.
-func (s *Sweep) replayCommand(j job) string {
+func (c *config) replayCommand(j job) string {
 	if j.resume != nil {
 		return j.resume.command
 	}
 	if filepath.Base(j.source) == ReproFile {
-		return s.test.Command()
+		return c.test.Command()
 	}
 	if j.nearPin { // only its artifact has the schedule
-		return s.test.Command(env.Prefix + "SCHEDULE=" + s.reporter.File(j.replay.Seed, j.variant(), artifact.ScheduleFile))
+		return c.test.Command(env.Prefix + "SCHEDULE=" + c.reporter.File(j.replay.Seed, j.variant(), artifact.ScheduleFile))
 	}
 	if j.search {
-		return s.test.Command(s.searchSettings(j)...)
+		return c.test.Command(c.searchSettings(j)...)
 	}
 	if j.source == "" || j.replay == nil {
-		return s.test.Command(s.seedSettings(j)...)
+		return c.test.Command(c.seedSettings(j)...)
 	}
 	from, err := filepath.Abs(j.source)
 	if err != nil {
 		from = j.source
 	}
-	if s.env.Replay != "" {
-		return s.test.Command(env.Prefix + "REPLAY=" + from)
+	if c.env.Replay != "" {
+		return c.test.Command(env.Prefix + "REPLAY=" + from)
 	}
-	return s.test.Command(env.Prefix + "SCHEDULE=" + from)
+	return c.test.Command(env.Prefix + "SCHEDULE=" + from)
 }
 
 // seedSettings returns the variables that repeat the seed of a job. The limit on stalls changes what a seed means.
-func (s *Sweep) seedSettings(j job) []string {
+func (c *config) seedSettings(j job) []string {
 	settings := []string{env.Prefix + "SEED=" + j.run.String()}
 	if j.search {
 		settings[0] = fmt.Sprint(env.Prefix, "SEED=", search.EnumerationSeed)
 	}
-	if s.env.MaxDelay != 0 {
-		settings = append(settings, fmt.Sprintf("%sMAX_DELAY=%v", env.Prefix, max(s.env.MaxDelay, 0)))
+	if c.env.MaxDelay != 0 {
+		settings = append(settings, fmt.Sprintf("%sMAX_DELAY=%v", env.Prefix, max(c.env.MaxDelay, 0)))
 	}
 	return settings
 }
 
 // searchSettings returns the variables that repeat the enumeration up to the failing schedule of a job.
-func (s *Sweep) searchSettings(j job) []string {
-	settings := s.seedSettings(j)
-	if s.env.Preemptions != nil {
-		settings = append(settings, fmt.Sprintf("%sPREEMPTIONS=%d", env.Prefix, *s.env.Preemptions))
+func (c *config) searchSettings(j job) []string {
+	settings := c.seedSettings(j)
+	if c.env.Preemptions != nil {
+		settings = append(settings, fmt.Sprintf("%sPREEMPTIONS=%d", env.Prefix, *c.env.Preemptions))
 	}
-	if s.env.Budget > search.TestBudget {
-		settings = append(settings, fmt.Sprintf("%sBUDGET=%v", env.Prefix, s.env.Budget))
+	if c.env.Budget > search.TestBudget {
+		settings = append(settings, fmt.Sprintf("%sBUDGET=%v", env.Prefix, c.env.Budget))
 	}
-	if s.env.BaseSeed != 0 || s.env.Explore {
-		settings = append(settings, env.Prefix+"BASE_SEED="+env.FormatSeed(s.opt.Ordinary.baseSeed))
+	if c.env.BaseSeed != 0 || c.env.Explore {
+		settings = append(settings, env.Prefix+"BASE_SEED="+env.FormatSeed(c.opt.Ordinary.baseSeed))
 	}
 	return settings
 }
 
 // planSchedule makes the job that replays a schedule file. It skips the test if the schedule belongs
 // to another one.
-func (s *Sweep) planSchedule(path string) (jobs, error) {
+func (p *planner) planSchedule(path string) (jobs, error) {
 	schedule, err := pins.LoadSchedule(path)
 	if err != nil {
 		if info, wrong := os.Stat(path); wrong != nil || !info.Mode().IsRegular() {
@@ -91,36 +94,36 @@ func (s *Sweep) planSchedule(path string) (jobs, error) {
 	if err := strict.Validate(); err != nil {
 		return jobs{}, fmt.Errorf("faultline: %sSCHEDULE: %s: %w", env.Prefix, path, err)
 	}
-	if schedule.Test != "" && schedule.Test != s.test.Name {
-		s.skipOtherTest(schedule.Test, fmt.Sprintf("%s is a schedule file of %s", path, schedule.Test))
+	if schedule.Test != "" && schedule.Test != p.test.Name {
+		p.skipOtherTest(schedule.Test, fmt.Sprintf("%s is a schedule file of %s", path, schedule.Test))
 	}
 	return jobs{first: []job{scheduleJob("schedule", schedule, path)}}, nil
 }
 
 // planReplay makes the job that replays an artifact directory, and warns about everything that has
 // changed since the artifact was made.
-func (s *Sweep) planReplay(dir string) (jobs, error) {
+func (p *planner) planReplay(dir string) (jobs, error) {
 	a, err := artifact.Read(dir)
 	if err != nil {
 		return jobs{}, fmt.Errorf("faultline: %sREPLAY: %w", env.Prefix, err)
 	}
 	r := a.Report
-	if r.Test != s.test.Name {
-		s.skipOtherTest(r.Test, fmt.Sprintf("%s is an artifact of %s", dir, r.Test))
+	if r.Test != p.test.Name {
+		p.skipOtherTest(r.Test, fmt.Sprintf("%s is an artifact of %s", dir, r.Test))
 	}
-	s.warnIfChanged("the version of faultline", r.Faultline, release.Version)
-	s.warnIfChanged("the version of Go", minorOf(r.Go), minorOf(runtime.Version()))
+	p.warnIfChanged("the version of faultline", r.Faultline, release.Version)
+	p.warnIfChanged("the version of Go", minorOf(r.Go), minorOf(runtime.Version()))
 	if protocol.Debugging == nil { // a binary for the debugger always differs
-		s.warnIfChanged("the test binary", short(r.Binary), short(gotest.BinaryHash()))
+		p.warnIfChanged("the test binary", short(r.Binary), short(gotest.BinaryHash()))
 	}
-	s.warnIfChanged("the package", r.Package, s.test.Package)
+	p.warnIfChanged("the package", r.Package, p.test.Package)
 	now := map[string]string{}
-	for _, setting := range s.opt.Settings {
+	for _, setting := range p.opt.Settings {
 		now[setting.Name] = setting.Value
 	}
 	for _, setting := range r.Options {
 		if is, known := now[setting.Name]; known { // the rest is what the setup says of itself
-			s.warnIfChanged("Options."+setting.Name, setting.Value, is)
+			p.warnIfChanged("Options."+setting.Name, setting.Value, is)
 		}
 	}
 	j := job{name: "replay=" + r.Seed.String(), run: r.Named(), source: dir, recorded: r.Options}
@@ -136,34 +139,34 @@ func (s *Sweep) planReplay(dir string) (jobs, error) {
 // skipOtherTest skips a test that a replay is not for. If this process does not run the
 // other test, or was asked for this one only, nothing is replayed, and that must not look
 // like a success. Whether the function has a subtest of that name is known only at its end.
-func (s *Sweep) skipOtherTest(other, what string) {
-	if why := s.test.WhyNotRun(other); why != "" {
-		s.t.Fatalf("faultline: nothing was replayed: %s, and %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay that file", what, why)
+func (p *planner) skipOtherTest(other, what string) {
+	if why := p.test.WhyNotRun(other); why != "" {
+		p.t.Fatalf("faultline: nothing was replayed: %s, and %s; if the test has a new name, set \"test\" in its schedule.json to that, and replay that file", what, why)
 	}
-	if f := flag.Lookup("test.run"); f != nil && f.Value.String() == s.test.Pattern() {
-		s.t.Fatalf("faultline: nothing was replayed: %s, not of %s", what, s.test.Name)
+	if f := flag.Lookup("test.run"); f != nil && f.Value.String() == p.test.Pattern() {
+		p.t.Fatalf("faultline: nothing was replayed: %s, not of %s", what, p.test.Name)
 	}
-	if filepath.Base(s.env.Schedule) != ReproFile { // Reproduce sees by itself whether it is replayed
-		s.function.SkippedFor(other, what)
+	if filepath.Base(p.env.Schedule) != ReproFile { // Reproduce sees by itself whether it is replayed
+		p.function.SkippedFor(other, what)
 	}
-	s.t.Skip("faultline: " + what)
+	p.t.Skip("faultline: " + what)
 }
 
 // compareVersions warns if a real server of a replay has another version than it had in the artifact.
-func (s *Sweep) compareVersions(j job, x *run.Result) {
+func (c *config) compareVersions(j job, x *run.Result) {
 	if x.System == nil {
 		return
 	}
 	for _, is := range x.System.Evidence.Versions {
 		if i := slices.IndexFunc(j.recorded, func(was artifact.Setting) bool { return was.Name == is.Name }); i >= 0 {
-			s.warnIfChanged("the version of "+is.Name, j.recorded[i].Value, is.Value)
+			c.warnIfChanged("the version of "+is.Name, j.recorded[i].Value, is.Value)
 		}
 	}
 }
 
-func (s *Sweep) warnIfChanged(what, was, is string) {
+func (c *config) warnIfChanged(what, was, is string) {
 	if was != is {
-		s.t.Logf("faultline: warning: %s has changed since the artifact was made: it was %s and is %s; the run may differ", what, was, is)
+		c.t.Logf("faultline: warning: %s has changed since the artifact was made: it was %s and is %s; the run may differ", what, was, is)
 	}
 }
 
@@ -196,4 +199,38 @@ func noteReproduced(t *testing.T, schedule string) {
 	if err := os.WriteFile(schedule+RanSuffix, nil, 0o600); err != nil {
 		t.Errorf("faultline: cannot record that the schedule was run: %v", err)
 	}
+}
+
+// planShrink makes the job that resumes shrinking an artifact. The test runs nothing else.
+func (p *planner) planShrink(dir string) (jobs, error) {
+	a, err := artifact.Read(dir)
+	if err != nil {
+		return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %w", env.Prefix, err)
+	}
+	r := a.Report
+	if r.Test != p.test.Name {
+		p.skipOtherTest(r.Test, fmt.Sprintf("%s is an artifact of %s", dir, r.Test))
+	}
+	if a.Schedule == nil || r.Failure == nil {
+		return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %s has no failure with a schedule file, so there is nothing to shrink", env.Prefix, dir)
+	}
+	if dir, err = filepath.Abs(dir); err != nil {
+		return jobs{}, err
+	}
+	root := filepath.Dir(filepath.Dir(filepath.Dir(dir)))
+	if key := (artifact.Key{Package: r.Package, Test: r.Test, Seed: uint64(r.Seed), Variant: r.Variant}); filepath.Join(root, key.Dir()) != dir {
+		return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %s is not where its test leaves it; move it to <any directory>/%s", env.Prefix, dir, key.Dir())
+	}
+	p.reporter.Artifacts = root
+	key := finding.Key{Kind: r.Failure.Kind, Check: r.Failure.Check}
+	key.Site = strings.TrimPrefix(r.Signature, key.Signature())
+	j := job{name: "shrink=" + r.Seed.String(), run: artifact.RunOf(a.Schedule), replay: a.Schedule, source: dir, expect: a.Schedule.Expect,
+		resume: &resumed{dir: dir, variant: r.Variant, key: key, command: r.Replay.Command, why: r.Why}}
+	if slices.ContainsFunc(r.Files, func(f artifact.File) bool { return f.Name == artifact.MinimalFile }) {
+		j.resume.small, err = pins.LoadSchedule(filepath.Join(dir, artifact.MinimalFile))
+		if err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %w", env.Prefix, err)
+		}
+	}
+	return jobs{first: []job{j}}, nil
 }

@@ -28,7 +28,7 @@ func (d *driver) runAll() {
 	passed := true
 	for r := d.next(); r != nil; r = d.next() {
 		switch {
-		case !d.checkWorkerHash():
+		case !d.sweep.checkWorkerHash():
 			d.isOver = !d.opt.KeepGoing
 		case r.Kind == search.Enumerated:
 			d.runShared(enumerationSubtest, r.Kind, d.concludeEnumerated)
@@ -36,14 +36,14 @@ func (d *driver) runAll() {
 			d.runShared(sitesSubtest, r.Kind, d.concludeAtSite)
 		case r.Kind == search.Race:
 			d.runShared(racesSubtest, r.Kind, d.concludeAtSite)
-		case (passed || d.hasRepeats) && d.sharesSubtest(r): // after a failure the next seed may well need a subtest
+		case (passed || d.sweep.hasRepeats) && d.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = d.runSeeds()
 		default:
 			passed = d.runAlone(r)
 		}
 	}
-	if why := d.reasonToStop(); why != "" && d.opt.KeepGoing && !d.isEndless() {
-		if left := d.jobs.len() - d.summary.Runs; left > 0 {
+	if why := d.runner.reasonToStop(); why != "" && d.opt.KeepGoing && !d.isEndless() {
+		if left := d.sweep.jobs.len() - d.summary.Runs; left > 0 {
 			d.t.Logf("faultline: %s %s not run, because %s", human.Plural(left, "seed"), describe.WasOrWere(left), why)
 		}
 	}
@@ -88,7 +88,7 @@ func (d *driver) runShared(name string, kind search.Kind, conclude func(*testing
 	passed := d.t.Run(name, func(t *testing.T) {
 		for r := first; r != nil && r.Kind == kind; r = d.next() {
 			a := d.attempt(t, r)
-			if a == nil || !conclude(t, r, a) || d.workerHashDiffers() {
+			if a == nil || !conclude(t, r, a) || d.sweep.workerHashDiffers() {
 				break
 			}
 		}
@@ -108,8 +108,8 @@ func (d *driver) runSeeds() bool {
 		switch {
 		case a.passed():
 			d.conclude(t, a)
-		case d.isTold(a):
-			d.countRepeat(t, a)
+		case d.sweep.isTold(a):
+			d.sweep.countRepeat(t, a)
 			d.learn(a)
 		default:
 			failed = a
@@ -128,7 +128,7 @@ func (d *driver) concludeEnumerated(t *testing.T, r *search.Run, a *attempt) boo
 		return true
 	}
 	if !hangs && !d.env.OwnSeeds() { // a replay shows what the test prints
-		d.try(t, a.recipe, false)
+		d.runner.try(t, a.recipe, false)
 	}
 	d.conclude(t, a)
 	return true
@@ -145,8 +145,8 @@ func (d *driver) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
 	switch {
 	case a.passed():
 		d.learn(a)
-	case d.isTold(a):
-		d.countRepeat(t, a)
+	case d.sweep.isTold(a):
+		d.sweep.countRepeat(t, a)
 		d.learn(a)
 	default:
 		d.concludeApart(t, a)
@@ -171,9 +171,9 @@ func (d *driver) concludeApart(t *testing.T, a *attempt) bool {
 // conclude reports a run, and tells the plan of it. A failure ends the sweep, unless the test keeps going.
 func (d *driver) conclude(t *testing.T, a *attempt) {
 	t.Helper()
-	findings := len(d.findings)
+	findings := len(d.sweep.explainer.findings)
 	defer func() { // the report may end the subtest
-		d.isOver = (t.Failed() || len(d.findings) > findings) && !d.goesOnAfter(a)
+		d.isOver = (t.Failed() || len(d.sweep.explainer.findings) > findings) && !d.sweep.goesOnAfter(a)
 		if d.isOver && d.opt.Ordinary != nil { // the next sweep knows the failure, and can see what the failure hides
 			d.plan.Retry(a.outcome)
 			if a.job.search {
@@ -183,7 +183,7 @@ func (d *driver) conclude(t *testing.T, a *attempt) {
 			d.learn(a)
 		}
 	}()
-	d.finish(t, a)
+	d.sweep.finish(t, a)
 }
 
 // goesOnAfter reports whether the sweep goes on after a run that has failed. Only a seed can have a setup of its own.
@@ -210,15 +210,15 @@ func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	return s.summary.Found(a.run.Failure, s.causeOf(a.job, a.run), a.job.name)
 }
 
-func (s *Sweep) causeOf(j job, x *run.Result) report.Cause {
-	return report.Cause{Fault: j.faultKind(), OfScenario: s.opt.Scenario != nil, Blame: x.Scenario.Blame}
+func (c *config) causeOf(j job, x *run.Result) report.Cause {
+	return report.Cause{Fault: j.faultKind(), OfScenario: c.opt.Scenario != nil, Blame: x.Scenario.Blame}
 }
 
 // failBriefly reports a new failure of a scenario without a story, because an earlier subtest has the same suspect.
 func (s *Sweep) failBriefly(t *testing.T, a *attempt, earlier string) {
 	t.Helper()
 	s.countRepeat(t, a)
-	text := report.PlainFailureText(s.describe(a.job, a.run.Failure), a.run.Failure, new(report.Saved))
+	text := report.PlainFailureText(s.explainer.describe(a.job, a.run.Failure), a.run.Failure, new(report.Saved))
 	t.Errorf("%sit comes from the same fault at the same call as %s; the replay tells its own story", text, earlier)
 }
 
@@ -250,7 +250,7 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	}
 	s.compareHosts(t, j, x)
 	if a.disputed() {
-		s.disagree(t, r, x, a.verdict)
+		s.runner.disagree(t, r, x, a.verdict)
 	}
 	s.reportRun(t, a)
 }
@@ -279,7 +279,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	case x.Failure != nil:
 		s.fail(t, j, r, x)
 	case j.resume != nil:
-		t.Errorf("faultline: there is nothing to shrink: the run passes now; it was recorded with %s", j.resume.signature)
+		t.Errorf("faultline: there is nothing to shrink: the run passes now; it was recorded with %s", j.resume.key.Signature())
 	case j.pinned && j.replay != nil:
 		s.pinned(t, j, r, x)
 	default:

@@ -6,7 +6,6 @@ package sweep
 import (
 	"cmp"
 	"errors"
-	"iter"
 	"runtime"
 	"strings"
 	"sync"
@@ -14,7 +13,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -27,71 +25,28 @@ import (
 
 // Sweep is one call of Run: all seeds and pinned failures of a test.
 type Sweep struct {
-	t         *testing.T
-	test      gotest.Test
-	function  *pins.Function // that the test is of; nil if its end cannot be seen
-	opt       Options
-	reporter  report.Reporter
-	env       *env.Settings
-	jobs      jobs
-	byDefault bool // nobody has said how many seeds to run
-	onlyFinds bool // it looks for one failure, and reports no other
+	*config
+	runner    *runner
+	explainer *explainer
+	accepted  acceptedRuns
 
-	deadline time.Time // when runs must be given up; zero without a deadline
-	start    time.Time // when the first run began
-	shown    time.Time // when progress was last shown
-	watchdog *watchdog // nil unless the test is an ordinary test
-
+	jobs          jobs
+	onlyFinds     bool // it looks for one failure, and reports no other
 	defaultFailed bool // the default schedule has failed before the sweep
 
-	processors int // that the process had before the sweep
-	pace       pace
-	workers    *workers // nil until they pay off
-	lead       *leadRun // the first seed, once it has passed
+	start    time.Time // when the first run began
+	watchdog *watchdog // nil unless the test is an ordinary test
+	workers  *workers  // nil until they pay off
+	lead     *leadRun  // the first seed, once it has passed
 
-	runs       int // that drivers have made
-	summary    report.Summary
-	findings   []protocol.Finding // of an ordinary test
-	accepted   acceptedRuns
+	runs       int      // that drivers have made
 	hasRepeats bool     // some failure has come up twice
 	stalePins  []string // pins that do not fit the setup any more, and why
 
 	// Each of these fields ends the sweep.
-	unavailable     *run.SkipError // why the system cannot run on this machine
-	late            bool           // the deadline is near
-	gaveUp          bool           // a watchdog has stopped a seed that was only slow
-	leakedGoroutine bool           // a goroutine of a hanging run is still there
-	failureMasked   bool           // the code under test has marked the test as failed
-}
-
-// Options says which seeds a sweep runs, and how. Fields without a comment are those of
-// faultline.Options, after defaults and environment variables were applied.
-type Options struct {
-	Execute  run.Executor
-	Ordinary *Ordinary // nil unless the system is an ordinary test
-	Scenario Scenario  // nil unless the test is a scenario
-
-	Seeds            int // 0 means the default, which depends on the cost of a seed
-	InProcessSeeds   int // how many seeds must run in the test's own process
-	BaseSeed         uint64
-	KeepGoing        bool
-	RequireSometimes bool
-	NoCryptoSeed     bool
-	Unrestricted     bool
-	Duration         time.Duration
-	Quiet            time.Duration // when the quiet phase begins; 0 means never
-	ShrinkBudget     time.Duration
-	Artifacts        string
-
-	Settings []artifact.Setting // options that affect a run, for reports
-}
-
-// Scenario is what a scenario adds to a sweep.
-type Scenario interface {
-	// Strategy returns a further row for the test's plan.
-	Strategy(baseSeed uint64) search.Races
-	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
-	Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string]
+	unavailable *run.SkipError // why the system cannot run on this machine
+	late        bool           // the deadline is near
+	gaveUp      bool           // a watchdog has stopped a seed that was only slow
 }
 
 // DefaultSeeds is the largest number of seeds that a sweep runs by default.
@@ -104,7 +59,7 @@ const shortSeeds = 5
 func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	t.Helper()
 	leaveToStarter(set)
-	s := &Sweep{
+	c := &config{
 		t:          t,
 		test:       gotest.Find(t.Name()),
 		function:   pins.FunctionOf(t),
@@ -113,6 +68,8 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		deadline:   Deadline(t),
 		processors: runtime.GOMAXPROCS(0),
 	}
+	p, rn := &planner{c}, &runner{config: c}
+	s := &Sweep{config: c, runner: rn, explainer: &explainer{config: c, runner: rn}}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():
@@ -121,7 +78,7 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		s.opt.Seeds, s.byDefault = DefaultSeeds, true
 	}
 	if opt.Ordinary != nil {
-		s.planOrdinary(opt.Ordinary)
+		p.planOrdinary(opt.Ordinary)
 	} else if err := s.accepted.read(s.test); err != nil {
 		return nil, err
 	}
@@ -134,7 +91,7 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	}
 	again := opt.Ordinary != nil && opt.Ordinary.Again
 	if !again {
-		s.logSettings()
+		p.logSettings()
 	}
 	if err := appendable(set); err != nil {
 		return nil, err
@@ -143,23 +100,23 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		return nil, err
 	}
 	var err error
-	if s.jobs, err = s.listJobs(); err != nil {
+	if s.jobs, err = p.listJobs(); err != nil {
 		return nil, err
 	}
 	if s.jobs.seeds > 0 && !again && !firstCall(t, s.jobs.run(0).Seed) {
 		return nil, errors.New("faultline: Run was called twice in one test; give each call a t.Run of its own, so that it has its own seeds and artifacts")
 	}
-	return s, s.checkDurationFits()
+	return s, p.checkDurationFits()
 }
 
 // logSettings says what is wrong with the environment, and what it has set. faultline test sets variables itself.
-func (s *Sweep) logSettings() {
-	s.t.Helper()
-	for _, w := range s.env.Warnings {
-		s.t.Logf("faultline: warning: %s", w)
+func (p *planner) logSettings() {
+	p.t.Helper()
+	for _, w := range p.env.Warnings {
+		p.t.Logf("faultline: warning: %s", w)
 	}
-	if len(s.env.Used) > 0 && s.test.Via == nil {
-		s.t.Logf("faultline: settings from the environment: %s", strings.Join(s.env.Used, " "))
+	if len(p.env.Used) > 0 && p.test.Via == nil {
+		p.t.Logf("faultline: settings from the environment: %s", strings.Join(p.env.Used, " "))
 	}
 }
 
@@ -187,7 +144,8 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	if env.WorkerOf != "" {
 		if env.WorkerOf == s.t.Name() { // else the worker is on its way to another test
-			s.serve()
+			w := &worker{config: s.config, runner: s.runner}
+			w.serve()
 		}
 		return nil
 	}
@@ -200,7 +158,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	defer run.RelaxGC()()
 	defer func() { s.workers.close() }()
-	s.start, s.shown = time.Now(), time.Now()
+	s.start = time.Now()
 	d := s.newDriver()
 	if !s.failsAgain() {
 		d.runAll()
@@ -258,4 +216,38 @@ func (s *Sweep) noteClaim(c *search.Claim) {
 func skipErrorOf(x *run.Result) *run.SkipError {
 	skip, _ := errors.AsType[*run.SkipError](x.SetupErr)
 	return skip
+}
+
+// settings returns what the jobs and the variables say about the plan.
+func (s *Sweep) settings() search.Settings {
+	settings := search.Settings{
+		Budget:     s.env.Budget,
+		BaseSeed:   s.jobs.baseSeed,
+		Given:      len(s.jobs.first),
+		Seed:       s.jobs.run,
+		Seeds:      s.jobs.seeds,
+		FixedSeeds: !s.byDefault || !s.env.OwnSeeds(),
+		Enumerates: s.jobs.enumerates,
+	}
+	if s.timed() {
+		settings.For = s.env.SweepTime
+	}
+	return settings
+}
+
+// newDriver returns the driver of the test's plan.
+func (s *Sweep) newDriver() *driver {
+	if o := s.opt.Ordinary; o != nil {
+		return s.driverOf(o.plan, s.jobs.first)
+	}
+	system := search.System{Sites: s.env.Sites, SeedsFirst: s.onlyFinds}
+	if s.opt.Scenario != nil {
+		system.Races = s.opt.Scenario.Strategy(s.jobs.baseSeed)
+	}
+	return s.driverOf(search.ForSystem(s.settings(), system), s.jobs.first)
+}
+
+// driverOf returns the driver of a plan whose given runs stand for some jobs.
+func (s *Sweep) driverOf(plan *search.Plan, given []job) *driver {
+	return &driver{config: s.config, sweep: s, runner: s.runner, plan: plan, given: given, shown: time.Now()}
 }

@@ -48,5 +48,5 @@ func (d *driver) showProgress() {
 	d.shown = time.Now()
 	spent, _ := d.plan.Progress()
 	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s: %s schedules so far, %d%% of its budget\n",
-		d.t.Name(), human.Grouped(d.runs), spent)
+		d.t.Name(), human.Grouped(d.sweep.runs), spent)
 }

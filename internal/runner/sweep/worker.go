@@ -56,8 +56,14 @@ type verdict struct {
 	output []byte // what the run printed
 }
 
+// worker is the side of a sweep that runs in a worker process.
+type worker struct {
+	*config
+	runner *runner
+}
+
 // serve answers the requests of the test's process. It stops early where it could not see further failures.
-func (s *Sweep) serve() {
+func (w *worker) serve() {
 	defer run.RelaxGC()()
 	processors := runtime.GOMAXPROCS(0)
 	pool.Serve(func(data []byte) (reply []byte, last bool) {
@@ -67,41 +73,41 @@ func (s *Sweep) serve() {
 			if n := cmp.Or(r.Processors, processors); n != runtime.GOMAXPROCS(0) {
 				runtime.GOMAXPROCS(n)
 			}
-			reply, err = json.Marshal(s.answer(r))
+			reply, err = json.Marshal(w.answer(r))
 		}
 		if err != nil {
-			s.t.Fatal(err)
+			w.t.Fatal(err)
 		}
-		return reply, s.reasonToStop() != "" || s.t.Failed()
+		return reply, w.runner.reasonToStop() != "" || w.t.Failed()
 	})
 }
 
 // answer carries out a request, and returns the reply.
-func (s *Sweep) answer(r request) any {
+func (w *worker) answer(r request) any {
 	if r.Candidate != nil {
-		return s.tryCandidate(r.Candidate)
+		return w.tryCandidate(r.Candidate)
 	}
 	var v verdict
 	of, err := artifact.ParseRun(r.Run)
 	if err != nil {
-		s.t.Fatal(err)
+		w.t.Fatal(err)
 	}
-	s.t.Run("seed", func(t *testing.T) {
+	w.t.Run("seed", func(t *testing.T) {
 		if r.TraceFile == "" {
-			v = s.judge(t, &search.Run{Name: of, Sites: r.Sites, KnownSites: r.KnownSites})
-		} else if err := s.saveTrace(t, of, r.TraceFile); err != nil {
-			s.t.Fatal(err)
+			v = w.judge(t, &search.Run{Name: of, Sites: r.Sites, KnownSites: r.KnownSites})
+		} else if err := w.saveTrace(t, of, r.TraceFile); err != nil {
+			w.t.Fatal(err)
 		}
 	})
 	return v
 }
 
 // judge makes a run without reporting anything.
-func (s *Sweep) judge(t *testing.T, r *search.Run) verdict {
+func (w *worker) judge(t *testing.T, r *search.Run) verdict {
 	t.Helper()
 	began, used := time.Now(), cputime.Used()
-	j := s.findFaults(t, job{run: r.Name, sites: r.Sites})
-	x := s.try(t, s.recipe(j), s.env.Rerun == env.RerunAll)
+	j := w.runner.findFaults(t, job{run: r.Name, sites: r.Sites})
+	x := w.runner.try(t, w.recipe(j), w.env.Rerun == env.RerunAll)
 	v := verdict{
 		Timeout: x.TimeoutReason != "",
 		End:     x.End,
@@ -115,7 +121,6 @@ func (s *Sweep) judge(t *testing.T, r *search.Run) verdict {
 		v.Failure = x.SetupErr.Error()
 	case x.Failure != nil:
 		v.Failure = failure.Headline(x.Failure)
-		s.leakedGoroutine = v.Timeout
 		if isRace(x.Failure) {
 			v.Race = x.Failure
 		}

@@ -73,15 +73,15 @@ func (p *pace) perRun() time.Duration { return max(p.took/time.Duration(max(p.ru
 
 // width returns how many processes may run simulations at the same time. The tests of
 // faultline test run side by side, and share the processors. Workers would not know which failures are known.
-func (s *Sweep) width() int {
+func (c *config) width() int {
 	shares := 1
-	if o := s.opt.Ordinary; o != nil {
+	if o := c.opt.Ordinary; o != nil {
 		shares = max(o.Shares, 1)
 	}
-	if !s.known().Empty() {
+	if !c.known().Empty() {
 		return 1
 	}
-	return cmp.Or(s.env.Parallel, max(s.processors/shares, 1))
+	return cmp.Or(c.env.Parallel, max(c.processors/shares, 1))
 }
 
 // askWorkers returns a worker's verdict on the next run. It returns nil if this process has to make the run.
@@ -89,24 +89,24 @@ func (d *driver) askWorkers(r *search.Run) *verdict {
 	if !d.mayRunElsewhere(r) {
 		return nil
 	}
-	if d.workers == nil && d.workersPayOff() {
+	if d.sweep.workers == nil && d.workersPayOff() {
 		width := d.width()
 		queued, pause := queueFor(d.pace.perRun(), width)
-		d.workers = &workers{
+		d.sweep.workers = &workers{
 			pool:      pool.Start(d.t, pool.Options{Size: width, Pause: pause}),
 			queued:    queued,
 			displaced: map[string]*pool.Call{},
-			lead:      d.lead,
+			lead:      d.sweep.lead,
 			share:     max(runtime.GOMAXPROCS(0)/width, 1),
 		}
 	}
-	return d.workers.await(d.plan)
+	return d.sweep.workers.await(d.plan)
 }
 
 // mayRunElsewhere reports whether a worker may make a run.
 func (d *driver) mayRunElsewhere(r *search.Run) bool {
 	switch {
-	case d.plan.Waiting() == 0 || d.env.FullTrace || d.onlyFinds:
+	case d.plan.Waiting() == 0 || d.env.FullTrace || d.sweep.onlyFinds:
 		return false
 	case r.Kind == search.Random:
 		return r.Index >= max(d.opt.InProcessSeeds, inProcessSeeds)

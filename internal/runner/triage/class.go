@@ -12,8 +12,8 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/local"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -26,50 +26,41 @@ type Try func(run.Config) *run.Result
 
 // Verdict is the class of a failure, with the reason.
 type Verdict struct {
-	Class protocol.Class
+	Class finding.Class
 	Why   string        // a sentence; empty if the kind of the failure decides its class
 	Delay time.Duration // for how long the failure needs goroutines to be held up
 	Timer string        // where the timer was set that overtakes them; may be empty
 	// Note is a sentence about what the decisions of the run do not show, such as the chance behind a deadlock.
 	Note string
 
-	frequency frequency      // of a failure whose class does not say how often it occurs
-	switches  string         // see protocol.Finding.Switches
-	pacer     string         // see protocol.Finding.Pacer
-	former    protocol.Class // see protocol.Finding.Former
-	stuck     runtime.Frame  // where a goroutine waits forever, if that has failed a check
+	frequency finding.Frequency // of a failure whose class does not say how often it occurs
+	switches  string            // see finding.Finding.Switches
+	pacer     string            // see finding.Finding.Pacer
+	former    finding.Class     // see finding.Finding.Former
+	stuck     runtime.Frame     // where a goroutine waits forever, if that has failed a check
 
 	countsEnding bool // see countsEndingGoroutine
 }
 
 // Always reports whether no schedule was found without the failure.
-func (v Verdict) Always() bool { return v.frequency == always || v.Class == protocol.Alone }
-
-// frequency says in which schedules a failure occurs.
-type frequency int
-
-const (
-	rarely    frequency = iota // the default schedule does not have it
-	byDefault                  // the default schedule has it, and so go test is likely to fail
-	always                     // no schedule was found without it
-)
+func (v Verdict) Always() bool { return v.frequency == finding.Always || v.Class == finding.Alone }
 
 // ClassOfKind returns the class of a failure whose kind decides it, or "".
-func ClassOfKind(f *kernel.Failure) protocol.Class {
+func ClassOfKind(f *kernel.Failure) finding.Class {
 	switch f.Kind {
 	case simgo.KindRace:
-		return protocol.DataRace
+		return finding.DataRace
 	case simgo.KindDeadlock:
 		if f.Facts != nil && f.Facts.BehindLeak {
-			return protocol.Leak
+			return finding.Leak
 		}
-		return protocol.Deadlock
+		return finding.Deadlock
 	case simgo.KindLeak:
-		return protocol.Leak
+		return finding.Leak
 	case simgo.KindLoop, failure.KindLimit, failure.KindTimeout:
-		return protocol.Hang
+		return finding.Hang
 	case failure.KindDeterminism:
-		return protocol.Nondeterminism
+		return finding.Nondeterminism
 	}
 	return ""
 }
@@ -79,20 +70,20 @@ func ClassOfKind(f *kernel.Failure) protocol.Class {
 func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	fails := func(s *fault.Schedule) bool { return replay(try, s).Failure != nil }
 	switch class := ClassOfKind(f); {
-	case class == protocol.DataRace, class == protocol.Nondeterminism:
+	case class == finding.DataRace, class == finding.Nondeterminism:
 		return Verdict{Class: class}
 	case x.System == nil, x.Interrupted, f.Kind == failure.KindTimeout:
-		return Verdict{Class: protocol.Hang}
+		return Verdict{Class: finding.Hang}
 	case class != "":
 		return classifyByKind(try, x, f)
 	case fails(&fault.Schedule{}):
 		return classifyDefault(try, f)
 	case f.Kind == kernel.KindFatal && countsEndingGoroutine(try, x.System):
 		return Verdict{
-			Class:        protocol.Order,
+			Class:        finding.Order,
 			Why:          "TestMain fails if it counts a goroutine that has returned, but has not exited yet",
 			Note:         "no code can wait for that exit, so repeat the count for a short time",
-			former:       protocol.Timing,
+			former:       finding.Timing,
 			countsEnding: true,
 		}
 	}
@@ -102,10 +93,10 @@ func Classify(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	}
 	if slices.ContainsFunc(schedule.Choices, ofScheduler) && !fails(inDefaultOrder(schedule)) {
 		if slices.ContainsFunc(schedule.Choices, func(c kernel.Choice) bool { return c.Point == local.HoldPoint }) {
-			return Verdict{Class: protocol.Order, Why: "the test fails only if its statements run in a certain order"}
+			return Verdict{Class: finding.Order, Why: "the test fails only if its statements run in a certain order"}
 		}
 		return Verdict{
-			Class:    protocol.Order,
+			Class:    finding.Order,
 			Why:      "the test fails only if goroutines run in a certain order",
 			Note:     noteOnTies(try, x.System),
 			switches: switchesOf(x.System),
@@ -138,7 +129,7 @@ func countsEndingGoroutine(try Try, system *run.System) bool {
 // classifyByKind returns the verdict on a deadlock, a leak or a hang.
 func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
 	v := Verdict{Class: ClassOfKind(f), frequency: frequencyOf(try, f), former: formerOfKind(f)}
-	if v.Class != protocol.Hang && v.frequency == rarely && x.Sim().Level() == kernel.LevelFull {
+	if v.Class != finding.Hang && v.frequency == finding.Rarely && x.Sim().Level() == kernel.LevelFull {
 		v.pacer = pacerOf(x.System)
 		if short := neededStalls(try, x); short != nil {
 			v.Delay = timing(delaysOf(x.System, short)).Delay
@@ -147,16 +138,16 @@ func classifyByKind(try Try, x *run.Result, f *kernel.Failure) Verdict {
 			v.Note = WhichChance(try, x, f)
 		}
 	}
-	if places := failure.Places(f); v.Class == protocol.Leak && v.frequency != always && len(places) > 0 {
+	if places := failure.Places(f); v.Class == finding.Leak && v.frequency != finding.Always && len(places) > 0 {
 		v.pacer = cmp.Or(v.pacer, x.System.Words.PacerOf(places[0].Function)) // a sleeper has missed the last tick
 	}
 	return v
 }
 
 // formerOfKind returns the class that files of accepted failures can have for a failure in place of [ClassOfKind], or "".
-func formerOfKind(f *kernel.Failure) protocol.Class {
-	if f.Kind == simgo.KindDeadlock && ClassOfKind(f) == protocol.Leak {
-		return protocol.Deadlock
+func formerOfKind(f *kernel.Failure) finding.Class {
+	if f.Kind == simgo.KindDeadlock && ClassOfKind(f) == finding.Leak {
+		return finding.Deadlock
 	}
 	return ""
 }
@@ -204,24 +195,24 @@ func pacerOf(system *run.System) string {
 }
 
 func chance() Verdict {
-	return Verdict{Class: protocol.Chance, Why: "the test fails only with certain random numbers, map orders, start times or I/O latencies"}
+	return Verdict{Class: finding.Chance, Why: "the test fails only with certain random numbers, map orders, start times or I/O latencies"}
 }
 
-func frequencyOf(try Try, f *kernel.Failure) frequency {
+func frequencyOf(try Try, f *kernel.Failure) finding.Frequency {
 	if replay(try, &fault.Schedule{}).Failure == nil {
-		return rarely
+		return finding.Rarely
 	}
 	if _, _, found := PassingSeed(try, f); found {
-		return byDefault
+		return finding.ByDefault
 	}
-	return always
+	return finding.Always
 }
 
 // classifyDefault finds the class of a failure that the default schedule has.
 func classifyDefault(try Try, f *kernel.Failure) Verdict {
 	seed, tried, found := PassingSeed(try, f)
 	if !found {
-		return Verdict{Class: protocol.Alone, Why: fmt.Sprintf(
+		return Verdict{Class: finding.Alone, Why: fmt.Sprintf(
 			"the test fails on its own, in all %d schedules that were tried. Each run starts afresh, so the test gets nothing from earlier tests", 1+tried)}
 	}
 	passing := try(run.Config{Seed: seed, Level: kernel.LevelFull, Silent: true})
@@ -232,7 +223,7 @@ func classifyDefault(try Try, f *kernel.Failure) Verdict {
 	if passing.System != nil && passing.System.Statements != nil && passing.System.Statements.Varied {
 		why = "the test fails if its statements and goroutines run in the default order, and passes in another order"
 	}
-	v := Verdict{Class: protocol.Order, Why: why, frequency: byDefault}
+	v := Verdict{Class: finding.Order, Why: why, frequency: finding.ByDefault}
 	if passing.System != nil {
 		v.Note = describeTies(try, &fault.Schedule{})
 	}
@@ -246,7 +237,7 @@ func replay(try Try, s *fault.Schedule) *run.Result {
 // timing returns the verdict on a failure that needs these stalls.
 func timing(delays []time.Duration) Verdict {
 	const few = 4 // a schedule with more stalls was not shrunk, so most of them do not matter
-	v := Verdict{Class: protocol.Timing}
+	v := Verdict{Class: finding.Timing}
 	if len(delays) > few {
 		v.Delay = slices.Max(delays)
 		v.Why = fmt.Sprintf("the test fails only if goroutines are held up; %v at a time is enough", rounded(v.Delay))

@@ -1,11 +1,11 @@
 package triage
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -16,8 +16,8 @@ import (
 
 // RunCause is a failure of a system, with the faults that it needs.
 type RunCause struct {
-	failure string        // the test, the check, and the message without its values
-	faults  []neededFault // sorted by their labels
+	finding.RunEntry
+	faults []neededFault
 
 	// Gaps are schedules in which a fault that lasts strikes only between the calls at its place. It can hit another bug there.
 	Gaps []*fault.Schedule
@@ -33,14 +33,7 @@ type neededFault struct {
 	hits []kernel.Choice
 }
 
-const (
-	needsField = separator + "needs "
-	noFault    = "no fault"
-	noActivity = "its start"
-	onNodes    = " on "
-	inPlace    = " in "
-	andFault   = " and "
-)
+const noActivity = "its start"
 
 // causeSearch replays variants of a failing run.
 type causeSearch struct {
@@ -67,12 +60,14 @@ func FindRunCause(try Try, test string, x *run.Result) RunCause {
 	if all := s.schedule.Faults; len(all) > 0 {
 		s.remove(all)
 	}
-	c := RunCause{failure: s.failure, faults: s.neededHits()}
+	c := RunCause{RunEntry: finding.RunEntry{Failure: s.failure}, faults: s.neededHits()}
 	for _, f := range s.schedule.Faults {
 		c.faults = append(c.faults, s.locate(f))
 	}
 	c.Gaps = s.gaps
-	slices.SortFunc(c.faults, func(a, b neededFault) int { return cmp.Compare(a.label(), b.label()) })
+	for _, f := range c.faults {
+		c.Faults = append(c.Faults, f.need())
+	}
 	return c
 }
 
@@ -118,74 +113,24 @@ func without(s *fault.Schedule, faults []fault.Fault) *fault.Schedule {
 	return &fewer
 }
 
-// strike names the kind and the nodes of a fault. Nodes whose names differ only in a number count as one.
-func (f neededFault) strike() string {
-	if len(f.Nodes) == 0 {
-		return string(f.Kind)
-	}
+// need returns what an entry says of a fault. Nodes whose names differ only in a number count as one.
+func (f neededFault) need() finding.Need {
 	var names []string
 	for _, name := range f.Nodes {
 		names = append(names, plain(number.ReplaceAllString(name, "#")))
 	}
 	slices.Sort(names)
-	return string(f.Kind) + onNodes + strings.Join(slices.Compact(names), ",")
+	nodes := strings.Join(slices.Compact(names), ",")
+	return finding.Need{Kind: string(f.Kind), Nodes: nodes, Place: f.place, IsSite: hasSite(f.Fault)}
 }
 
-func (f neededFault) label() string {
-	if f.place == "" {
-		return f.strike()
-	}
-	return f.strike() + inPlace + f.place
-}
-
-// fits reports whether a recorded label stands for the fault. People may cut the place or the nodes off a label. A
-// call site names only the callers that tell it apart, whereas an activity names all of them.
-func (f neededFault) fits(label string) bool {
-	recorded, ok := strings.CutPrefix(label, f.strike()+inPlace)
-	if !ok {
-		return label == f.strike() || label == string(f.Kind)
-	}
-	return f.place == recorded || !hasSite(f.Fault) && strings.HasPrefix(f.place, recorded+" < ")
-}
-
-// RunFailure returns the start of the signatures that the causes of a failure have.
+// RunFailure returns [finding.RunEntry.Failure].
 func RunFailure(test string, f *kernel.Failure) string {
 	fields := []string{test, f.Check, stableSite(f)}
 	if reason := failure.Reason(f); reason != "" {
 		fields = append(fields, reason)
 	}
-	return strings.Join(strings.Fields(join(fields)), " ") + needsField
-}
-
-// named returns the faults that a signature names. Two faults with one label stand for any larger number.
-func (c RunCause) named() (faults []neededFault) {
-	for i, f := range c.faults {
-		if i < 2 || f.label() != c.faults[i-2].label() {
-			faults = append(faults, f)
-		}
-	}
-	return faults
-}
-
-// Needs names the faults.
-func (c RunCause) Needs() string {
-	if len(c.faults) == 0 {
-		return noFault
-	}
-	var labels []string
-	for _, f := range c.named() {
-		labels = append(labels, f.label())
-	}
-	return strings.Join(labels, andFault)
-}
-
-// Signature returns the signature of the cause in a file of accepted failures.
-func (c RunCause) Signature() string { return c.failure + c.Needs() }
-
-// Fits reports whether a signature stands for the cause.
-func (c RunCause) Fits(signature string) bool {
-	needs, ok := strings.CutPrefix(signature, c.failure)
-	return ok && (needs == c.Needs() || slices.EqualFunc(c.named(), strings.Split(needs, andFault), neededFault.fits))
+	return strings.Join(strings.Fields(join(fields)), " ")
 }
 
 // RemovedFrom returns a schedule without the faults of the cause, or nil if the cause has none.

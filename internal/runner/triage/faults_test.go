@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 func TestWhatAnEntryOfRunCovers(t *testing.T) {
@@ -26,8 +27,11 @@ func TestWhatAnEntryOfRunCovers(t *testing.T) {
 		{[]neededFault{random, random}, "kill", false},
 		{[]neededFault{random, random, random}, "kill and kill", true},
 	} {
-		cause := RunCause{faults: c.faults}
-		if got := cause.Fits(c.needs); got != c.want {
+		cause := finding.RunEntry{Failure: "lost"}
+		for _, f := range c.faults {
+			cause.Faults = append(cause.Faults, f.need())
+		}
+		if got := cause.Fits("lost | needs " + c.needs); got != c.want {
 			t.Errorf("an entry for %q covers %q: got %v", c.needs, cause.Needs(), got)
 		}
 	}

@@ -9,21 +9,21 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
 // FindingOf describes a failure for the summary and for the file of accepted failures.
-func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
+func FindingOf(f *kernel.Failure, v Verdict) finding.Finding {
 	s := signatureOf(f)
-	s.frequency, s.isFragile = v.frequency, v.Class == protocol.Timing
-	_, cause, _ := strings.Cut(s.brief, separator)
-	if strings.HasPrefix(f.Message, failure.NoMessage) || f.Kind == failure.KindLimit {
-		_, cause, _ = strings.Cut(s.whole, separator)
+	s.Frequency, s.IsFragile = v.frequency, v.Class == finding.Timing
+	_, cause, _ := strings.Cut(s.Brief, separator)
+	if strings.HasPrefix(f.Message, finding.NoMessage) || f.Kind == failure.KindLimit {
+		_, cause, _ = strings.Cut(s.Whole, separator)
 	}
-	found := protocol.Finding{
+	found := finding.Finding{
 		Class:      v.Class,
 		Signature:  s.String(),
 		Cause:      f.Kind + separator + cause + separator + failure.Reason(f),
@@ -41,7 +41,7 @@ func FindingOf(f *kernel.Failure, v Verdict) protocol.Finding {
 	if f.Kind == failure.KindUser { // two checks can have the same source text
 		found.Cause += fmt.Sprintf("%s%s:%d", separator, filepath.Base(found.File), found.Line)
 	}
-	if f.Kind == failure.KindUser && v.Class == protocol.Order { // different races can end in one helper's check
+	if f.Kind == failure.KindUser && v.Class == finding.Order { // different races can end in one helper's check
 		for _, call := range failure.Calls(f) {
 			found.Cause += fmt.Sprintf(" %s:%d", filepath.Base(call.File), call.Line)
 		}
@@ -94,7 +94,7 @@ func headline(f *kernel.Failure) string {
 		places = append(places, fmt.Sprintf("%s:%d", filepath.Base(p.File), p.Line))
 	}
 	first, _, _ := strings.Cut(failure.WithoutColors(f.Message), "\n")
-	if first == failure.NoMessage {
+	if first == finding.NoMessage {
 		first = cmp.Or(failure.Unlogged(f.Facts), first)
 	}
 	if f.Facts != nil && strings.HasSuffix(first, "unexpected error:") { // testify quotes it in the next line

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -23,7 +24,7 @@ type Known struct {
 	ChecksStalls  bool
 	checkedStalls map[uint64]bool // by what they are about
 
-	excuses []protocol.Excuse
+	excuses []finding.Excuse
 	wanted  *protocol.Failure // if set, all other failures are known
 	met     []protocol.Excused
 	covered map[occurrence]bool
@@ -40,7 +41,7 @@ type occurrence struct {
 }
 
 // Add makes a failure known.
-func (k *Known) Add(e protocol.Excuse) {
+func (k *Known) Add(e finding.Excuse) {
 	k.excuses, k.checkedStalls = append(k.excuses, e), nil
 	maps.DeleteFunc(k.covered, func(_ occurrence, covered bool) bool { return !covered })
 }
@@ -49,8 +50,8 @@ func (k *Known) Add(e protocol.Excuse) {
 func (k *Known) AllBut(wanted *protocol.Failure) { k.wanted = wanted }
 
 // IsWanted reports whether a finding is a wanted failure, in the same class and no rarer. wanted may be nil.
-func IsWanted(wanted *protocol.Failure, found protocol.Finding) bool {
-	return wanted != nil && Covers(found.Excuse(), wanted.Finding)
+func IsWanted(wanted *protocol.Failure, found finding.Finding) bool {
+	return wanted != nil && finding.Covers(found.Excuse(), wanted.Finding)
 }
 
 // Empty reports whether no failure is known.
@@ -61,22 +62,22 @@ func (k *Known) Met() []protocol.Excused { return k.met }
 
 // CutsRuns reports whether a known failure has come up that may have ended a run early. A leak shows only at the end.
 func (k *Known) CutsRuns() bool {
-	return k != nil && slices.ContainsFunc(k.met, func(f protocol.Excused) bool { return f.Class != protocol.Leak })
+	return k != nil && slices.ContainsFunc(k.met, func(f protocol.Excused) bool { return f.Class != finding.Leak })
 }
 
 // Recognizes reports whether a failure is known and has come up before. A run calls it, so that it can go on.
 func (k *Known) Recognizes(f *kernel.Failure, stalled bool) bool {
 	if k.isolated != "" {
-		return failure.Identity(f) != k.isolated
+		return failure.KeyOf(f).Identity() != k.isolated
 	}
 	return len(k.covered) > 0 && k.covered[k.occurrenceOf(f, stalled)]
 }
 
 func (k *Known) occurrenceOf(f *kernel.Failure, stalled bool) occurrence {
 	if ClassOfKind(f) != "" {
-		return occurrence{identity: failure.Identity(f)}
+		return occurrence{identity: failure.KeyOf(f).Identity()}
 	}
-	return occurrence{failure.Identity(f), k.random, stalled}
+	return occurrence{failure.KeyOf(f).Identity(), k.random, stalled}
 }
 
 // Covers reports whether a run has ended with a known data race, or with known nondeterminism. Those failures can come
@@ -86,7 +87,7 @@ func (k *Known) Covers(x *run.Result) bool {
 		return false
 	}
 	class := ClassOfKind(x.Failure)
-	return (class == protocol.DataRace || class == protocol.Nondeterminism) && k.judge(nil, run.Config{}, x)
+	return (class == finding.DataRace || class == finding.Nondeterminism) && k.judge(nil, run.Config{}, x)
 }
 
 // Filter returns an executor whose runs pass if their only failures are known.
@@ -146,7 +147,7 @@ func (k *Known) doubts(c run.Config, x *run.Result) bool {
 	}
 	choices := recording(c).Replay.Choices
 	i := slices.IndexFunc(choices, simgo.IsStall)
-	if i < 0 || k.checkedStalls[choices[i].Of] || !slices.ContainsFunc(k.excuses, isOnlyForTiming) {
+	if i < 0 || k.checkedStalls[choices[i].Of] || !slices.ContainsFunc(k.excuses, finding.Excuse.IsOnlyForTiming) {
 		return false
 	}
 	if k.checkedStalls == nil {
@@ -170,12 +171,12 @@ func passOver(x *run.Result) *run.Result {
 
 // Isolate returns a function whose runs pass unless they have a certain failure.
 func (k *Known) Isolate(try Try, f *kernel.Failure) Try {
-	identity := failure.Identity(f)
+	identity := failure.KeyOf(f).Identity()
 	return func(c run.Config) *run.Result {
 		k.isolated = identity
 		defer func() { k.isolated = "" }()
 		x := try(c)
-		if x.Failure != nil && x.System != nil && failure.Identity(x.Failure) != identity {
+		if x.Failure != nil && x.System != nil && failure.KeyOf(x.Failure).Identity() != identity {
 			return passOver(x)
 		}
 		return x
@@ -185,12 +186,12 @@ func (k *Known) Isolate(try Try, f *kernel.Failure) Try {
 // judge decides whether the failure of a run is covered, and remembers that. c is how the run was made.
 func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
 	f, s := x.Failure, signatureOf(x.Failure)
-	covered = k.wanted != nil && !s.fits(k.wanted.Excuse())
-	fitting := slices.DeleteFunc(slices.Clone(k.excuses), func(e protocol.Excuse) bool { return !s.fits(e) })
+	covered = k.wanted != nil && !s.Fits(k.wanted.Excuse())
+	fitting := slices.DeleteFunc(slices.Clone(k.excuses), func(e finding.Excuse) bool { return !s.Fits(e) })
 	if len(fitting) > 0 {
 		for _, v := range k.possibleVerdicts(k.Isolate(try, f), c, x, fitting) {
 			for _, e := range fitting {
-				if hasClassOf(e, v.Class, v.former) && v.frequency <= coveredFrequency(e) {
+				if e.Allows(v.Class, v.former, v.frequency) {
 					k.meet(f, v, e)
 					covered = true
 				}
@@ -205,7 +206,7 @@ func (k *Known) judge(try Try, c run.Config, x *run.Result) (covered bool) {
 }
 
 // meet notes that an excuse has covered a failure.
-func (k *Known) meet(f *kernel.Failure, v Verdict, e protocol.Excuse) {
+func (k *Known) meet(f *kernel.Failure, v Verdict, e finding.Excuse) {
 	found := FindingOf(f, v)
 	i := slices.IndexFunc(k.met, func(m protocol.Excused) bool { return m.Class == found.Class && m.Signature == found.Signature })
 	if i < 0 {
@@ -218,19 +219,18 @@ func (k *Known) meet(f *kernel.Failure, v Verdict, e protocol.Excuse) {
 
 // possibleVerdicts returns the verdicts that the failure of a run can get once it is shrunk. fitting are the excuses with
 // its signature.
-func (k *Known) possibleVerdicts(try Try, c run.Config, x *run.Result, fitting []protocol.Excuse) (verdicts []Verdict) {
+func (k *Known) possibleVerdicts(try Try, c run.Config, x *run.Result, fitting []finding.Excuse) (verdicts []Verdict) {
 	f := x.Failure
-	isForEverySchedule := func(e protocol.Excuse) bool { return parseSignature(e.Signature).frequency == always }
 	switch class := ClassOfKind(f); {
-	case class != "" && slices.ContainsFunc(fitting, isForEverySchedule): // no run could change the result
-		return []Verdict{{Class: class, frequency: always, former: formerOfKind(f)}}
+	case class != "" && slices.ContainsFunc(fitting, finding.Excuse.IsForEverySchedule): // no run could change the result
+		return []Verdict{{Class: class, frequency: finding.Always, former: formerOfKind(f)}}
 	case class != "":
 		return []Verdict{Classify(try, x, f)}
 	case replay(try, &fault.Schedule{}).Failure != nil:
-		return []Verdict{{Class: protocol.Alone}, classifyDefault(try, f)}
+		return []Verdict{{Class: finding.Alone}, classifyDefault(try, f)}
 	}
 	for _, e := range fitting {
-		needsStall := e.Class == protocol.Timing || e.Class == protocol.Deadlock
+		needsStall := e.Class == finding.Timing || e.Class == finding.Deadlock
 		if e.Confirmed && (!needsStall || x.System.Stalled) {
 			verdicts = append(verdicts, Verdict{Class: e.Class})
 		}
@@ -241,16 +241,16 @@ func (k *Known) possibleVerdicts(try Try, c run.Config, x *run.Result, fitting [
 // rareVerdicts returns the verdicts that a failure can have which the default schedule does not have.
 func (k *Known) rareVerdicts(try Try, c run.Config, x *run.Result) []Verdict {
 	// The systematic search has shown the failure without a stall. Stalls and seeds can then bring about the same order.
-	isExplained := k.covered[occurrence{identity: failure.Identity(x.Failure)}]
+	isExplained := k.covered[occurrence{identity: failure.KeyOf(x.Failure).Identity()}]
 	switch {
 	case !isExplained && k.random && replay(try, &fault.Schedule{Seed: c.Seed}).Failure != nil:
-		return []Verdict{{Class: protocol.Chance}}
+		return []Verdict{{Class: finding.Chance}}
 	case !isExplained: // if shrinking gives it another class, the excuse is confirmed afterward
 		return []Verdict{Classify(try, try(recording(c)), x.Failure)}
 	case x.System.Stalled:
-		return []Verdict{{Class: protocol.Order}, {Class: protocol.Chance}, {Class: protocol.Timing}}
+		return []Verdict{{Class: finding.Order}, {Class: finding.Chance}, {Class: finding.Timing}}
 	}
-	return []Verdict{{Class: protocol.Order}, {Class: protocol.Chance}}
+	return []Verdict{{Class: finding.Order}, {Class: finding.Chance}}
 }
 
 // recording returns how to repeat a run that has ended, with a full trace.

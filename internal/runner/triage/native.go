@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/kernel"
@@ -27,28 +28,25 @@ var complaint = regexp.MustCompile(`(?m)^(\S.*?\.go:\d+|panic|fatal error): .*`)
 // Complains reports whether the test has logged anything, or has panicked.
 func (n NativeFailure) Complains() bool { return complaint.MatchString(n.Output) }
 
-// noNativeError is the message of a test that has failed on the real machine without a complaint.
-const noNativeError = "it has logged no error"
-
 // Native describes the failure of a test on the real machine, with the excuses that cover it. failed has the test
 // and then its failed subtests. Each spec of Ginkgo is a failure of its own.
-func Native(failed []NativeFailure, excuses []protocol.Excuse) (list []protocol.Excused) {
-	add := func(f *kernel.Failure, s signature) {
-		found := protocol.Excused{Finding: FindingOf(f, Verdict{Class: protocol.Native})}
+func Native(failed []NativeFailure, excuses []finding.Excuse) (list []protocol.Excused) {
+	add := func(f *kernel.Failure, s finding.Signature) {
+		found := protocol.Excused{Finding: FindingOf(f, Verdict{Class: finding.Native})}
 		found.Signature = s.String()
-		if f.Message == noNativeError && strings.HasPrefix(f.Check, "Example") {
+		if f.Message == finding.NoNativeError && strings.HasPrefix(f.Check, "Example") {
 			found.Headline = f.Check + " does not print what its Output comment says"
 		}
 		for _, e := range excuses {
-			hasClass := e.Class == protocol.Native || e.Class == protocol.Alone // that test may not have run here before
-			if hasClass && found.Indistinct == "" && s.fits(e) {
+			hasClass := e.Class == finding.Native || e.Class == finding.Alone // that test may not have run here before
+			if hasClass && found.Indistinct == "" && s.Fits(e) {
 				found.By = append(found.By, e)
 			}
 		}
 		list = append(list, found)
 	}
 	for _, spec := range failure.FailedSpecs(failed[0].Output) {
-		f := &kernel.Failure{Kind: failure.KindUser, Check: failed[0].Test, Message: failure.NoMessage, Facts: spec}
+		f := &kernel.Failure{Kind: failure.KindUser, Check: failed[0].Test, Message: finding.NoMessage, Facts: spec}
 		add(f, signatureOf(f))
 	}
 	if len(list) == 0 || len(failed) > 1 || failed[0].Complains() {
@@ -59,8 +57,8 @@ func Native(failed []NativeFailure, excuses []protocol.Excuse) (list []protocol.
 
 // lastComplaint returns the last complaint of failed tests. The output does not tell errors from other entries, so the
 // signature has a digest of all the others. Any new complaint then makes the failure new.
-func lastComplaint(failed []NativeFailure) (*kernel.Failure, signature) {
-	last := &kernel.Failure{Kind: failure.KindUser, Check: failed[0].Test, Message: noNativeError}
+func lastComplaint(failed []NativeFailure) (*kernel.Failure, finding.Signature) {
+	last := &kernel.Failure{Kind: failure.KindUser, Check: failed[0].Test, Message: finding.NoNativeError}
 	facts := &kernel.Facts{}
 	briefs := map[string]bool{} // with the names of the tests
 	for _, t := range failed {
@@ -72,16 +70,16 @@ func lastComplaint(failed []NativeFailure) (*kernel.Failure, signature) {
 		facts.Reason += failure.UnexpectedErrors(t.Output) + "\n" + ownFunctions(t.Output)
 		for _, line := range complaints {
 			last = &kernel.Failure{Kind: failure.KindUser, Check: t.Test, Message: line}
-			briefs[signatureOf(last).brief] = true
+			briefs[signatureOf(last).Brief] = true
 		}
 	}
 	last.Facts = facts
-	facts.Indistinct = last.Message == noNativeError && failure.Reason(last) == ""
+	facts.Indistinct = last.Message == finding.NoNativeError && failure.Reason(last) == ""
 	s := signatureOf(last)
 	if len(briefs) > 2 { // more than the test and one complaint
 		all := strings.Join(slices.Sorted(maps.Keys(briefs)), "\n")
-		s.brief += digestField(all)
-		s.whole += digestField(strings.ReplaceAll(all, failed[0].Test, "")) // the test may be renamed
+		s.Brief += digestField(all)
+		s.Whole += digestField(strings.ReplaceAll(all, failed[0].Test, "")) // the test may be renamed
 	}
 	return last, s
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // A random fault begins during any activity, such as a heartbeat. To find the place at which it does harm, replays move
@@ -185,5 +186,5 @@ func placeOf(a fault.Activity) string {
 
 // plain makes a name fit into the list of faults in a signature.
 func plain(name string) string {
-	return strings.ReplaceAll(join([]string{strings.Join(strings.Fields(name), " ")}), andFault, " & ")
+	return strings.ReplaceAll(join([]string{strings.Join(strings.Fields(name), " ")}), finding.AndFault, " & ")
 }

@@ -23,13 +23,6 @@ type quote struct {
 	mark string
 }
 
-// sameMark reports whether two marks stand for the same line. An edit rarely changes both parts of a mark.
-func sameMark(a, b string) bool {
-	digestA, rankA, _ := strings.Cut(a, ":")
-	digestB, rankB, _ := strings.Cut(b, ":")
-	return digestA == digestB || rankA == rankB
-}
-
 // sourcePath returns the path of a frame's file. A file without a folder, or with a trimmed path, is looked for in the
 // package under test.
 func sourcePath(place runtime.Frame) string {

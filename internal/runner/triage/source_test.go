@@ -3,6 +3,8 @@ package triage
 import (
 	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 func TestMarksTellEqualLinesApart(t *testing.T) {
@@ -11,13 +13,13 @@ func TestMarksTellEqualLinesApart(t *testing.T) {
 		return markOf(strings.Split("func TestA(t *testing.T) {\n"+body, "\n"), at)
 	}
 	recorded, inserted := mark(check("save()"), 3), check("open()")+check("save()")
-	if !sameMark(recorded, mark(inserted, 7)) {
+	if !finding.SameMark(recorded, mark(inserted, 7)) {
 		t.Error("an equal check above changes the mark")
 	}
-	if sameMark(recorded, mark(inserted, 3)) {
+	if finding.SameMark(recorded, mark(inserted, 3)) {
 		t.Error("the new check has the mark of the old check")
 	}
-	if !sameMark(mark(inserted, 7), mark(check("open()")+check("save(ctx)"), 7)) {
+	if !finding.SameMark(mark(inserted, 7), mark(check("open()")+check("save(ctx)"), 7)) {
 		t.Error("an edit of the call changes the mark")
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -21,13 +21,13 @@ func classifyStalls(try Try, x *run.Result, f *kernel.Failure, short *fault.Sche
 	v := timing(delaysOf(x.System, short))
 	seen := try(run.Config{Seed: short.Seed, Replay: short, Level: kernel.LevelFull, Silent: true}).System
 	if seen == nil {
-		return Verdict{Class: protocol.Unclassified}
+		return Verdict{Class: finding.Unclassified}
 	}
 	timer := decisiveTimer(seen.Overtakers)
-	race := Verdict{Class: protocol.Order, Delay: v.Delay, former: protocol.Timing, stuck: seen.Tally.Stuck}
+	race := Verdict{Class: finding.Order, Delay: v.Delay, former: finding.Timing, stuck: seen.Tally.Stuck}
 	switch {
 	case race.stuck.File != "":
-		race.Class = protocol.Deadlock
+		race.Class = finding.Deadlock
 		race.Why = fmt.Sprintf("a goroutine that was held up for %v then waits forever at %s:%d, and the test fails",
 			rounded(v.Delay), filepath.Base(race.stuck.File), race.stuck.Line)
 	case failsWithStoppedClocks(try, short) || failsWithStoppedClocks(try, x.System.Schedule()):

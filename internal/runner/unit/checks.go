@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/kernel"
@@ -46,7 +47,7 @@ func (u *Test) noteFailure(test string) {
 	}
 	u.aborted = u.aborted || callsMethod(stack, "FailNow")
 	for _, c := range u.checksOf(test, stack) {
-		if id := failure.Identity(c.failure()); !u.noted[id] { // a loop can fail one check very often
+		if id := failure.KeyOf(c.failure()).Identity(); !u.noted[id] { // a loop can fail one check very often
 			c.note += simgo.BubbleNote()
 			u.checks, u.noted[id] = append(u.checks, c), true
 		}
@@ -70,7 +71,7 @@ func (u *Test) checksOf(test string, stack []runtime.Frame) (checks []check) {
 	if len(all) == 0 {
 		checker := innermost(stack)
 		c.facts.Reason = explanation(writes, checker)
-		c.facts.Indistinct = failure.InDependency(checker) && c.facts.Reason == "" && c.message == failure.NoMessage
+		c.facts.Indistinct = failure.InDependency(checker) && c.facts.Reason == "" && c.message == finding.NoMessage
 		all = append(all, c.facts)
 	}
 	for _, c.facts = range all {
@@ -116,7 +117,7 @@ func (u *Test) reasonOf(test string) string {
 	if u.sibling != nil && testpattern.Contains(test, u.sibling.test) && test != u.sibling.test {
 		return u.sibling.message + " (in " + u.sibling.test + ", which ran earlier)"
 	}
-	return failure.NoMessage
+	return finding.NoMessage
 }
 
 // isPassedOn reports whether package testing is passing on the failure of a subtest, or a panic.

@@ -1,0 +1,43 @@
+package finding
+
+import (
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/mask"
+)
+
+// SameFailure reports whether two runs of one binary have failed in the same way.
+func SameFailure(a, b Key) bool { return a.Identity() == b.Identity() }
+
+// SameAfterEdits reports whether a failure is the one that was recorded, maybe with older code or an older faultline.
+// A record without a site stands for every failure of its check.
+func SameAfterEdits(recorded, now Key) bool {
+	return recorded.Kind == now.Kind && recorded.Check == now.Check && sameSite(recorded.Site, now.Site)
+}
+
+func sameSite(recorded, now string) bool {
+	if recorded == "" || recorded == now {
+		return true
+	}
+	if _, functions, ok := strings.Cut(recorded, WaitsIn); ok { // our own words before them do not count
+		return strings.HasSuffix(now, WaitsIn+functions)
+	}
+	const value = " " + mask.Value // anomalies of isolation used to end with a count
+	now = OlderSite(now)
+	return strings.TrimSuffix(recorded, value) == strings.TrimSuffix(now, value) || upgraded(recorded) == now
+}
+
+// SameCause reports whether two findings of a package have one cause. One sleep that is too short can fail many checks,
+// and so can one race. A race with a mock clock can also end in failures of several classes.
+func SameCause(a, b Finding) bool {
+	hasOneRoot := a.Cause == b.Cause || shared(a.Timer, b.Timer) || shared(a.Switches, b.Switches)
+	return shared(a.Pacer, b.Pacer) || a.Class == b.Class && hasOneRoot
+}
+
+// shared reports whether two facts are known and equal.
+func shared(a, b string) bool { return a != "" && a == b }
+
+// Echoes reports whether a failure is only the leak of a goroutine that another failure of its test has as a deadlock.
+func (f Finding) Echoes(other Finding) bool {
+	return f.Class == Leak && other.Class == Deadlock && f.File != "" && f.File == other.File && f.Line == other.Line
+}
