@@ -213,10 +213,13 @@ func (h *handler) inspect(request []byte) (*wire.Result, error) {
 	return &result, nil
 }
 
-// skipIDs advances every sequence that has room for it.
+// skipIDs advances every sequence that has room for it. Each goes another distance, so that the IDs of two tables
+// are not equal by chance.
 func (h *handler) skipIDs() error {
 	const advance = `SELECT setval(format('%I.%I', schemaname, sequencename), target::bigint)
-		FROM pg_sequences, LATERAL (SELECT coalesce(last_value, start_value) + 1000.0 * increment_by AS target) t
+		FROM (SELECT *, 900.0 + 100 * row_number() OVER (ORDER BY max_value, schemaname, sequencename) AS skipped
+			FROM pg_sequences) s,
+		LATERAL (SELECT coalesce(last_value, start_value) + skipped * increment_by AS target) t
 		WHERE target + 1000.0 * increment_by BETWEEN min_value AND max_value`
 	for _, sql := range []string{"BEGIN READ WRITE", advance, "COMMIT"} {
 		if _, err := h.query(sql, nil); err != nil {

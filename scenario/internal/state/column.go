@@ -9,30 +9,81 @@ import (
 // column is all values of a field in one state. Comparing columns needs no pairs of items.
 type column []any
 
-// shape counts the scalars of a column, and the items of its lists.
-func (c column) shape() [2]int { return [2]int{len(c.texts()), len(c.items(false))} }
-
-// members counts the members of its objects.
-func (c column) members() int { return len(c.items(true)) - len(c.items(false)) }
-
-func (c column) items(withMembers bool) (items column) {
-	for _, value := range c {
-		if withMembers || kindOf(value) == list {
-			items = append(items, itemsOf(value)...)
+// walkBoth calls visit with all values that two states have in a field, unless the field is left out. If visit returns
+// true, the fields within follow.
+func (m *Mask) walkBoth(a, b *State, visit func(f Field, as, bs column) bool) {
+	for i, x := range a.Answers {
+		if y := b.Answers[i]; x.hasValue() && y.hasValue() {
+			m.walkFrom(Field{Read: x.Read}, column{x.Value}, column{y.Value}, visit)
 		}
 	}
-	return items
 }
 
-func (c column) member(key string) (values column) {
-	for _, value := range c {
-		values = append(values, memberOf(value, key))
+// walk is like walkBoth for one state.
+func (m *Mask) walk(s *State, visit func(f Field, values column)) {
+	for _, a := range s.Answers {
+		if a.hasValue() {
+			m.walkFrom(Field{Read: a.Read}, column{a.Value}, nil, func(f Field, values, _ column) bool {
+				visit(f, values)
+				return true
+			})
+		}
 	}
-	return values
+}
+
+func (m *Mask) walkFrom(f Field, as, bs column, visit func(f Field, as, bs column) bool) {
+	if m.ruleFor(f) == ignored {
+		return
+	}
+	for _, values := range []column{as, bs} {
+		for i := range values {
+			values[i] = m.open(f, values[i])
+		}
+	}
+	if !visit(f, as, bs) {
+		return
+	}
+	inA, inB := as.children(), bs.children()
+	for _, s := range union(slices.Collect(maps.Keys(inA)), slices.Collect(maps.Keys(inB))) {
+		m.walkFrom(f.then(s), inA[s], inB[s], visit)
+	}
+}
+
+func (c column) children() map[step]column {
+	children := map[step]column{}
+	for _, value := range c {
+		for s, child := range childrenOf(value) {
+			children[s] = append(children[s], child)
+		}
+	}
+	return children
+}
+
+// shape counts the scalars of a column, and the items of its lists.
+type shape struct{ scalars, items int }
+
+func (c column) shape() (s shape) {
+	for _, value := range c {
+		s.items += len(itemsOf(value))
+		if kindOf(value) == scalar {
+			s.scalars++
+		}
+	}
+	return s
+}
+
+// members counts the members of its objects.
+func (c column) members() (n int) {
+	for _, value := range c {
+		members, _ := value.(map[string]any)
+		n += len(members)
+	}
+	return n
 }
 
 // texts returns its scalars, sorted.
-func (c column) texts() (texts []string) {
+func (c column) texts() []string {
+	texts := make([]string, 0, len(c))
 	for _, value := range c {
 		if kindOf(value) == scalar {
 			texts = append(texts, textOf(value))
@@ -50,55 +101,67 @@ func (c column) numbers() []string {
 	}).texts()
 }
 
-// outlines is like texts, but blanks the numbers in texts of several words.
-func (c column) outlines() []string {
-	texts := c.texts()
-	for i, text := range texts {
-		if _, _, isTime := parseTime(text); !isTime && len(wordsOf(text)) > 1 {
-			texts[i] = outlineOf(text)
-		}
-	}
-	slices.Sort(texts)
-	return texts
+// wording is what the scalars of a column consist of. All its lists are sorted.
+type wording struct {
+	outlines []string            // the scalars; a text of several words lacks its numbers
+	words    []string            // the words and the labels of the strings
+	numbers  map[string][]string // the words of each label
 }
 
-// words returns the words and the labels of its strings, sorted.
-func (c column) words() (words []string) {
+func (c column) wording() wording {
+	all := wording{numbers: map[string][]string{}}
 	for _, value := range c {
-		text, _ := value.(string)
-		for _, w := range wordsOf(text) {
-			words = append(words, w.text)
+		if kindOf(value) != scalar {
+			continue
+		}
+		text := textOf(value)
+		words := wordsOf(text)
+		if len(words) > 1 && !isTime(text) {
+			text = outlineOf(text)
+		}
+		all.outlines = append(all.outlines, text)
+		_, isString := value.(string)
+		for _, w := range words {
 			if w.label != "" {
-				words = append(words, w.label)
+				all.numbers[w.label] = append(all.numbers[w.label], w.text)
+			}
+			if isString {
+				all.words = append(all.words, w.text)
+			}
+			if isString && w.label != "" {
+				all.words = append(all.words, w.label)
 			}
 		}
 	}
-	slices.Sort(words)
-	return words
+	slices.Sort(all.outlines)
+	slices.Sort(all.words)
+	for _, label := range all.labels() {
+		slices.Sort(all.numbers[label])
+	}
+	return all
 }
 
-// byLabel returns the sorted words of each label in its scalars.
-func (c column) byLabel() map[string][]string {
-	numbers := map[string][]string{}
-	for _, text := range c.texts() {
-		for _, w := range wordsOf(text) {
-			if w.label != "" {
-				i, _ := slices.BinarySearch(numbers[w.label], w.text)
-				numbers[w.label] = slices.Insert(numbers[w.label], i, w.text)
-			}
+func (w wording) labels() []string { return slices.Sorted(maps.Keys(w.numbers)) }
+
+// numbersOf returns the sorted words of each label in a state.
+func (m *Mask) numbersOf(s *State) map[Field][]string {
+	numbers := map[Field][]string{}
+	m.walk(s, func(f Field, values column) {
+		for label, words := range values.wording().numbers {
+			numbers[f.at(label)] = words
 		}
-	}
+	})
 	return numbers
 }
-
-func labelsOf(numbers map[string][]string) []string { return slices.Sorted(maps.Keys(numbers)) }
 
 // without returns what a sorted list has more often than another sorted list.
 func without(list, other []string) (rest []string) {
 	for _, text := range list {
-		i, found := slices.BinarySearch(other, text)
-		if found {
-			other = other[i+1:]
+		for len(other) > 0 && other[0] < text {
+			other = other[1:]
+		}
+		if len(other) > 0 && other[0] == text {
+			other = other[1:]
 		} else {
 			rest = append(rest, text)
 		}

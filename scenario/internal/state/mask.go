@@ -1,10 +1,8 @@
 package state
 
 import (
-	"cmp"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -15,62 +13,100 @@ const (
 	exact        rule = iota
 	varyingTime       // it may differ by as much as the clocks of the two runs
 	varyingValue      // it must be there, with the words that have never varied
-	varyingKeys       // it is an object that counts as a list of its members
 	ignored
 )
 
 // Mask says which fields are not compared exactly.
 type Mask struct {
-	named []string // the user ignores these fields
+	ignoredNames []string
+	tolerance    Tolerance
+	samples      []sample // that it has learned from
+
+	forms map[Field]form
 	rules map[Field]rule
-	// isSteady has the words and the labels of texts, each as the label of a field. It is false for one that has come
-	// or gone without a fault.
-	isSteady    map[Field]bool
-	identifiers map[Field][]string // the saved values that a number may stand for
-	serials     map[Field][]string // the labels of the numbers that a counter fills
+	// hasLooseNumbers has the fields in whose texts some number has a rule.
+	hasLooseNumbers map[Field]bool
+	// steadyWords has the words and the labels of texts. It is false for one that has come or gone without a fault.
+	steadyWords map[Field]map[string]bool
+	// steadyNames has the varying fields of lists, with the names of their items. It is true for an item in which
+	// the field has never varied.
+	steadyNames map[Field]map[string]bool
+
+	saved      map[string]savedValue // the saved values that vary, by name
+	follows    map[Field][]follower  // the short saved values that a field is known to hold
+	unfollowed map[Field]bool        // these fields hold other saved values from run to run
+	ids        map[Field][]string    // the labels of the numbers that a counter fills
+	owners     map[string][]Field    // those among them that a saved value comes from
+	references map[Field][]string    // the saved values that an exact number may stand for
 }
 
 // NewMask returns a mask that ignores the fields with these names.
 func NewMask(names []string) *Mask {
 	return &Mask{
-		named:       names,
-		rules:       map[Field]rule{},
-		isSteady:    map[Field]bool{},
-		identifiers: map[Field][]string{},
-		serials:     map[Field][]string{},
+		ignoredNames:    names,
+		forms:           map[Field]form{},
+		rules:           map[Field]rule{},
+		hasLooseNumbers: map[Field]bool{},
+		steadyWords:     map[Field]map[string]bool{},
+		steadyNames:     map[Field]map[string]bool{},
+		saved:           map[string]savedValue{},
+		follows:         map[Field][]follower{},
+		unfollowed:      map[Field]bool{},
+		ids:             map[Field][]string{},
+		owners:          map[string][]Field{},
+		references:      map[Field][]string{},
 	}
 }
 
-// Clone returns a copy that learns by itself which fields vary. It shares what is known of identifiers.
+// Clone returns a copy that learns by itself.
 func (m *Mask) Clone() *Mask {
-	clone := *m
-	clone.rules, clone.isSteady = maps.Clone(m.rules), maps.Clone(m.isSteady)
-	return &clone
+	return &Mask{
+		ignoredNames:    m.ignoredNames,
+		tolerance:       m.tolerance,
+		samples:         slices.Clip(m.samples),
+		forms:           maps.Clone(m.forms),
+		rules:           maps.Clone(m.rules),
+		hasLooseNumbers: maps.Clone(m.hasLooseNumbers),
+		steadyWords:     cloneSets(m.steadyWords),
+		steadyNames:     cloneSets(m.steadyNames),
+		saved:           maps.Clone(m.saved),
+		follows:         maps.Clone(m.follows),
+		unfollowed:      maps.Clone(m.unfollowed),
+		ids:             maps.Clone(m.ids),
+		owners:          maps.Clone(m.owners),
+		references:      maps.Clone(m.references),
+	}
+}
+
+func cloneSets(sets map[Field]map[string]bool) map[Field]map[string]bool {
+	clone := map[Field]map[string]bool{}
+	for f, set := range sets {
+		clone[f] = maps.Clone(set)
+	}
+	return clone
+}
+
+// with returns a list that has a value. It does not change the list, which clones share.
+func with[T comparable](list []T, value T) []T {
+	if slices.Contains(list, value) {
+		return list
+	}
+	return append(slices.Clip(list), value)
 }
 
 func (m *Mask) ruleFor(f Field) rule {
-	if slices.ContainsFunc(m.named, f.isNamed) {
+	if slices.ContainsFunc(m.ignoredNames, f.isNamed) {
 		return ignored
 	}
 	return m.rules[f]
 }
 
-// withoutIgnoredLines returns an answer without the lines in which a word fits a name such as "go_*".
-func (m *Mask) withoutIgnoredLines(value any) any {
-	for _, name := range m.named {
-		prefix, isPrefix := strings.CutSuffix(name, "*")
-		if lines, isList := value.([]any); isList && isPrefix {
-			value = slices.DeleteFunc(slices.Clone(lines), func(line any) bool {
-				text, _ := line.(string)
-				begins := func(word string) bool { return strings.HasPrefix(word, prefix) }
-				return strings.Contains(text, prefix) && slices.ContainsFunc(strings.FieldsFunc(text, endsWord), begins)
-			})
-		}
+func (m *Mask) relax(f Field, r rule) {
+	m.rules[f] = max(m.rules[f], r)
+	if f.label != "" {
+		m.hasLooseNumbers[f.whole()] = true
 	}
-	return value
 }
-
-func (m *Mask) relax(f Field, r rule) { m.rules[f] = max(m.rules[f], r) }
 
 // Ignore leaves a field out.
 func (m *Mask) Ignore(f Field) { m.relax(f, ignored) }
@@ -79,127 +115,90 @@ func (m *Mask) Ignore(f Field) { m.relax(f, ignored) }
 func (m *Mask) Varying() (times, others []Field) {
 	listed := map[Field]rule{}
 	for f, rule := range m.rules {
-		switch whole := f.at(""); {
-		case f.Label == "", strings.Contains(f.Label, " ") && m.rules[whole] != varyingTime:
+		switch whole := f.whole(); {
+		case f.label == "", strings.Contains(f.label, " ") && m.rules[whole] != varyingTime:
 			listed[f] = rule
 		case m.rules[whole] == exact: // the number is the whole value
 			listed[whole] = varyingValue
 		}
 	}
-	byName := func(a, b Field) int {
-		return cmp.Or(cmp.Compare(a.Read, b.Read), cmp.Compare(a.Path, b.Path), cmp.Compare(a.Label, b.Label))
-	}
-	for _, f := range slices.SortedFunc(maps.Keys(listed), byName) {
-		switch listed[f] {
-		case varyingTime:
+	for _, f := range slices.SortedFunc(maps.Keys(listed), Field.compare) {
+		switch {
+		case listed[f] == varyingTime:
 			times = append(times, f)
-		case varyingKeys:
-			others = append(others, f.member("(keys)"))
+		case listed[f] == varyingValue && m.hasSteadyWord(f):
+			others = append(others, f.at(someWords))
 		default:
-			if f.Label == "" && listed[f] == varyingValue && m.hasSteadyWord(f) {
-				f.Label = someWords
-			}
 			others = append(others, f)
 		}
 	}
-	return times, others
+	readAlike := func(f, g Field) bool { return f.String() == g.String() }
+	return slices.CompactFunc(times, readAlike), slices.CompactFunc(others, readAlike)
 }
 
-// ComparesWords reports whether some text varies only in part. A new word in such a text counts only after
+// NeedsTwoSamples reports whether some text or list varies only in part. A new word or name in it counts only after
 // [Mask.Learn] has seen it in two states.
-func (m *Mask) ComparesWords() bool {
+func (m *Mask) NeedsTwoSamples() bool {
 	for f, rule := range m.rules {
-		if rule == varyingValue && f.Label == "" && m.hasSteadyWord(f) {
+		if rule == varyingValue && m.hasSteadyWord(f) {
 			return true
 		}
 	}
-	return false
+	return len(m.fieldsByName()) > 0
 }
 
 func (m *Mask) hasSteadyWord(f Field) bool {
-	for w, isSteady := range m.isSteady {
-		if isSteady && w.at("") == f && m.rules[w] == exact {
+	for text, isSteady := range m.steadyWords[f] {
+		if isSteady && m.rules[f.at(text)] == exact {
 			return true
 		}
 	}
 	return false
 }
 
-// Learn takes two states that are both right after the same steps. What differs between them varies by itself.
-func (m *Mask) Learn(a, b *State) {
-	clocks := clocksOf(a, b)
-	m.walkBoth(a, b, func(f Field, as, bs column) bool {
-		switch {
-		case as.shape() != bs.shape():
-			m.Ignore(f)
-		case !slices.Equal(keysOf(as...), keysOf(bs...)) && as.members() == bs.members():
-			m.relax(f, varyingKeys)
-		case len(as.texts()) > 0:
-			m.learnTexts(f, as, bs, clocks)
-		}
-		return true
+// HasField reports whether a name, as [NewMask] takes it, stands for anything in a state. Fields that are left out
+// count too.
+func (m *Mask) HasField(s *State, name string) (found bool) {
+	prefix, isPrefix := strings.CutSuffix(name, "*")
+	fits := func(line any) bool { return isPrefix && hasWordWithPrefix(line, prefix) }
+	unmasked := &Mask{forms: m.forms}
+	unmasked.walk(s, func(f Field, values column) {
+		isLabel := func(label string) bool { return f.at(label).isNamed(name) }
+		found = found || f.isNamed(name) || f.isLine() && slices.ContainsFunc(values, fits) ||
+			slices.ContainsFunc(values.wording().labels(), isLabel)
 	})
+	return found
 }
 
-// learnTexts keeps a field exact if it holds sentences in which only numbers and times vary.
-func (m *Mask) learnTexts(f Field, as, bs column, clocks clocks) {
-	m.learnWords(f, as, bs, clocks)
-	m.learnValues(f, as.outlines(), bs.outlines(), clocks)
-}
-
-// learnValues takes the sorted values that a field has in two states.
-func (m *Mask) learnValues(f Field, as, bs []string, clocks clocks) {
-	switch onlyA, onlyB := without(as, bs), without(bs, as); {
-	case len(onlyA) == 0:
-	case slices.EqualFunc(onlyA, onlyB, clocks.explain):
-		m.relax(f, varyingTime)
-	default:
-		m.relax(f, varyingValue)
-	}
-}
-
-// ChangedNumbers returns the numbers that differ between two states. It leaves out what has lost or gained items.
-func (m *Mask) ChangedNumbers(a, b *State) (fields []Field) {
-	m.walkBoth(a, b, func(f Field, as, bs column) bool {
-		if as.shape() != bs.shape() {
-			return false
+// ComparedValues counts the values in the answer to a read that are compared, at least in part. The length of a list
+// is a value too. The result is 0 for a read that has failed, for an empty answer, and if everything in it varies.
+func (m *Mask) ComparedValues(s *State, read string) (n int) {
+	c := m.compare(s, s)
+	m.walk(s, func(f Field, values column) {
+		if f.Read != read {
+			return
 		}
-		if m.rules[f] == exact && !slices.Equal(as.numbers(), bs.numbers()) {
-			fields = append(fields, f)
-		}
-		numbersA, numbersB := as.byLabel(), bs.byLabel()
-		for _, label := range labelsOf(numbersA) {
-			x, y := numbersA[label], numbersB[label]
-			_, err := strconv.ParseFloat(x[0], 64)
-			isFigure := err == nil && f.isLine() && label != blank // as on a page of metrics
-			if isFigure && m.ruleFor(f.at(label)) == exact && len(x) == len(y) && !slices.Equal(x, y) {
-				fields = append(fields, f.at(label))
+		for _, value := range values {
+			items := itemsOf(value)
+			isOneLine := len(items) == 1 && kindOf(items[0]) == scalar && f.isLine()
+			if len(items) > 0 && !isOneLine || kindOf(value) == scalar && c.comparesPartOf(f, textOf(value)) {
+				n++
 			}
 		}
-		return true
 	})
-	return fields
+	return n
 }
 
-// walkBoth calls visit with all values that two states have in a field. If visit returns true, the fields within follow.
-func (m *Mask) walkBoth(a, b *State, visit func(f Field, as, bs column) bool) {
-	var walk func(f Field, as, bs column)
-	walk = func(f Field, as, bs column) {
-		if len(as)+len(bs) == 0 || m.ruleFor(f) == ignored || !visit(f, as, bs) || m.rules[f] == ignored {
-			return
+// Count returns how many strings, numbers and booleans a state has in a field, even if that field is left out.
+func (m *Mask) Count(s *State, f Field) (n int) {
+	unmasked := &Mask{forms: m.forms}
+	unmasked.walk(s, func(g Field, values column) {
+		switch g {
+		case f:
+			n = values.shape().scalars
+		case f.whole():
+			n = len(values.wording().numbers[f.label])
 		}
-		isKeyed := m.rules[f] == varyingKeys
-		walk(f.items(), as.items(isKeyed), bs.items(isKeyed))
-		if isKeyed {
-			return
-		}
-		for _, key := range keysOf(slices.Concat(as, bs)...) {
-			walk(f.member(key), as.member(key), bs.member(key))
-		}
-	}
-	for i, x := range a.Answers {
-		if y := b.Answers[i]; !x.Skipped && !y.Skipped && x.Problem == "" && y.Problem == "" {
-			walk(Field{Read: x.Read}, column{m.withoutIgnoredLines(x.Value)}, column{m.withoutIgnoredLines(y.Value)})
-		}
-	}
+	})
+	return n
 }

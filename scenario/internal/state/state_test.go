@@ -2,7 +2,6 @@ package state
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 	"time"
 )
@@ -67,7 +66,7 @@ func TestLearnedComparison(t *testing.T) {
 
 func TestLostItemsAreNoCounters(t *testing.T) {
 	got := NewMask(nil).ChangedNumbers(on(1, `{"hits":3,"name":"a","items":[{"n":1}]}`), on(1, `{"hits":0,"name":"b","items":[]}`))
-	if want := []Field{{Read: "R", Path: "hits"}}; !slices.Equal(got, want) {
+	if want := "[hits in R]"; fmt.Sprint(got) != want {
 		t.Errorf("the changed numbers are %v, want %v", got, want)
 	}
 }
@@ -87,7 +86,7 @@ func TestCountersInText(t *testing.T) {
 func TestIdentifiersMayHaveGaps(t *testing.T) {
 	for name, c := range map[string]struct{ prefix, before, after, right, wrong string }{
 		"string":    {"", `[]`, `[{"id":"1","n":1}]`, `[{"id":"3","n":1}]`, `[{"id":"2","n":3}]`},
-		"prefix":    {"o-", `[]`, `[{"id":"o-1"}]`, `[{"id":"o-3"}]`, `[{"id":"x"}]`},
+		"prefix":    {"o-", `[]`, `[{"id":"o-1"}]`, `[{"id":"o-2"}]`, `[{"id":"o-3"}]`},
 		"reference": {"", `[]`, `[{"order":1}]`, `[{"order":2}]`, `[{"order":3}]`},
 		"total":     {"", "orders 0\n", "orders 1\n#1\n", "orders 1\n#2\n", "orders 2\n#2\n"},
 		"link":      {"/orders/", "", "see /orders/1 for 1\n", "see /orders/3 for 1\n", "see /orders/2 for 3\n"},
@@ -109,11 +108,11 @@ func TestIdentifiersMayHaveGaps(t *testing.T) {
 	}
 }
 
-func TestSerialsMayHaveGapsButNoRepeats(t *testing.T) {
+func TestCountedIDsMayHaveGapsButNoRepeats(t *testing.T) {
 	const first = `{"no":1,"count":1,"left":70}`
 	one, two := on(1, "["+first+"]"), on(1, "["+first+`,{"no":2,"count":1,"left":40}]`)
 	m := NewMask(nil)
-	m.LearnSerials(Change{on(1, "[]"), one}, Change{one, two})
+	m.LearnCountedIDs(Change{on(1, "[]"), one}, Change{one, two})
 	for second, want := range map[string]string{
 		`{"no":3,"count":1,"left":40}`: "",
 		`{"no":1,"count":1,"left":40}`: "[].no in R is 1 in two items",
@@ -122,15 +121,6 @@ func TestSerialsMayHaveGapsButNoRepeats(t *testing.T) {
 	} {
 		if got := fmt.Sprint(m.Diff(on(1, "["+first+","+second+"]"), two)); got != "["+want+"]" {
 			t.Errorf("with %s the differences are %s, want %s", second, got, want)
-		}
-	}
-}
-
-func TestFind(t *testing.T) {
-	value := Parse([]byte(`{"items":[{"id":7}],"rows":[["a"]]}`))
-	for path, want := range map[string]string{"items.0.id": "7", "items[0].id": "7", "rows.0.0": "a", "items.1.id": "", "items": ""} {
-		if got, ok := Find(value, path); got != want || ok != (want != "") {
-			t.Errorf("%s is %q (%v), want %q", path, got, ok, want)
 		}
 	}
 }

@@ -2,7 +2,10 @@ package state
 
 import (
 	"math"
+	"regexp"
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 )
 
@@ -17,41 +20,137 @@ func clocksOf(got, want *State) clocks {
 }
 
 // explain reports whether two texts are times that differ by no more than the clocks of their runs.
-func (c clocks) explain(got, want string) bool {
-	g, _, isTime := parseTime(got)
-	w, precision, wasTime := parseTime(want)
-	later := g.Sub(w)
-	return isTime && wasTime && later > c.least-precision && later < c.most+precision
-}
+func (c clocks) explain(got, want string) bool { return c.explainAll([]string{got}, []string{want}) }
 
-var timeForms = []struct {
-	precision time.Duration
-	layouts   []string
-}{
-	{time.Second, []string{
-		time.RFC3339, "2006-01-02T15:04:05", time.RFC1123, time.RFC1123Z,
-		time.DateTime, time.DateTime + "Z07", time.DateTime + "Z07:00", time.DateTime + " -0700 MST",
-	}},
-	{time.Minute, []string{"2006-01-02 15:04", "2006-01-02T15:04"}},
-	// The next day is too late, unless the runs were far apart.
-	{23 * time.Hour, []string{time.DateOnly, "Jan 2, 2006", "January 2, 2006", "2 Jan 2006", "2 January 2006"}},
-}
-
-// parseTime reads the usual forms of a time, and returns its precision.
-func parseTime(text string) (t time.Time, precision time.Duration, ok bool) {
-	if seconds, err := strconv.ParseFloat(text, 64); err == nil {
-		const earliest, latest = 1e8, 1e11 // seconds since 1970; larger numbers have a smaller unit
-		for seconds >= latest && !math.IsInf(seconds, 0) {
-			seconds /= 1000
-		}
-		return time.Unix(int64(seconds), 0), time.Second, seconds >= earliest && seconds < latest
+// explainAll is like explain for two lists of times in any order.
+func (c clocks) explainAll(got, want []string) bool {
+	isNear := func(g, w instant) bool {
+		later := g.Sub(w.Time)
+		return later > c.least-w.precision && later < c.most+w.precision
 	}
-	for _, form := range timeForms {
-		for _, layout := range form.layouts {
-			if t, err := time.ParseInLocation(layout, text, time.UTC); err == nil {
-				return t, form.precision, true
+	return slices.ContainsFunc([]dateOrder{monthFirst, dayFirst}, func(order dateOrder) bool {
+		times := parseTimes(got, order)
+		return times != nil && slices.EqualFunc(times, parseTimes(want, order), isNear)
+	})
+}
+
+// instant is a time that a text has named.
+type instant struct {
+	time.Time
+	precision time.Duration
+}
+
+// dateOrder says how to read a date such as 01/02/2006, if it can be read in two ways.
+type dateOrder uint8
+
+const (
+	monthFirst dateOrder = iota
+	dayFirst
+)
+
+const (
+	yearPattern  = `(?:19|20|21)\d\d`
+	monthPattern = `(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)[a-z]*`
+	clockPattern = `(?:(?:,? | at )\d\d?:\d\d(?::\d\d)?(?: ?[AP]M)?)?`
+)
+
+var timePattern = regexp.MustCompile(`^(?:` + strings.Join([]string{
+	`\d{4}-\d\d-\d\d(?:[T ]\d\d:\d\d(?::\d\d(?:\.\d+)?)?(?:Z|[+-]\d\d(?::\d\d)?)?)?`,
+	`\w{3}, \d\d \w{3} \d{4} \d\d:\d\d:\d\d [\w+-]+`,
+	`\w{3} ` + monthPattern + ` [ \d]\d \d\d:\d\d:\d\d (?:[A-Z]+ )?\d{4}`,
+	monthPattern + ` \d\d?,? \d{4}` + clockPattern,
+	`\d\d?[ -]` + monthPattern + `[ -]\d{4}` + clockPattern,
+	`\d\d?[./-]\d\d?[./-]` + yearPattern + `\b` + clockPattern,
+	yearPattern + `[./]\d\d[./]\d\d\b` + clockPattern,
+}, "|") + `)`)
+
+// timeLength returns the length of the time with which a text begins, or 0.
+func timeLength(text string) int {
+	const shortest, longest = len("1.2.2006"), 48
+	text = text[:min(len(text), longest)]
+	if len(text) < shortest || !mayBeginTime(text) {
+		return 0
+	}
+	return len(timePattern.FindString(text))
+}
+
+// mayBeginTime spares most words the regular expression.
+func mayBeginTime(text string) bool {
+	const names = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec Mon Tue Wed Thu Fri Sat Sun"
+	if !isDigit(text[0]) {
+		return strings.Contains(names, text[:3])
+	}
+	rest := strings.TrimLeft(text[:len("2006-")], digits)
+	return rest != "" && strings.Contains("-./ ", rest[:1])
+}
+
+var (
+	// fullLayouts are exact to the second.
+	fullLayouts = []string{
+		time.RFC3339, "2006-01-02T15:04:05", time.DateTime, time.RFC1123, time.RFC1123Z, time.ANSIC, time.UnixDate,
+		time.DateTime + "Z07", time.DateTime + "Z07:00", time.DateTime + " -0700 MST", "2006-01-02T15:04:05Z0700",
+	}
+	// dateLayouts and clockLayouts are for a text that has passed datePunctuation.
+	dateLayouts     = []string{"2006 01 02", "Jan 2 2006", "January 2 2006", "2 Jan 2006", "2 January 2006"}
+	numericLayouts  = map[dateOrder][]string{monthFirst: {"1 2 2006", "2 1 2006"}, dayFirst: {"2 1 2006", "1 2 2006"}}
+	clockLayouts    = [][]string{{""}, {" 15:04", " 3:04 PM", " 3:04PM"}, {" 15:04:05", " 3:04:05 PM", " 3:04:05PM"}}
+	datePunctuation = strings.NewReplacer(".", " ", "/", " ", "-", " ", "T", " ", " at ", " ", ",", "")
+
+	// precisions go with clockLayouts. After a date, the next day is too late, unless the runs were far apart.
+	precisions = []time.Duration{23 * time.Hour, time.Minute, time.Second}
+)
+
+func isTime(text string) bool {
+	_, ok := parseTime(text, monthFirst)
+	return ok
+}
+
+// parseTime reads the usual forms of a time.
+func parseTime(text string, order dateOrder) (t instant, ok bool) {
+	if timeLength(text) == 0 {
+		return parseUnixTime(text)
+	}
+	for _, layout := range fullLayouts {
+		if t, err := time.ParseInLocation(layout, text, time.UTC); err == nil {
+			return instant{t, time.Second}, true
+		}
+	}
+	if strings.Contains(text, ".") {
+		order = dayFirst
+	}
+	text = datePunctuation.Replace(text)
+	colons := min(strings.Count(text, ":"), len(clockLayouts)-1)
+	for _, date := range slices.Concat(dateLayouts, numericLayouts[order]) {
+		for _, clock := range clockLayouts[colons] {
+			if t, err := time.Parse(date+clock, text); err == nil {
+				return instant{t, precisions[colons]}, true
 			}
 		}
 	}
-	return time.Time{}, 0, false
+	return instant{}, false
+}
+
+func parseUnixTime(text string) (t instant, ok bool) {
+	const earliest, latest = 1e8, 1e11 // seconds since 1970; larger numbers have a smaller unit
+	seconds, err := strconv.ParseFloat(text, 64)
+	if err != nil || math.IsInf(seconds, 0) {
+		return instant{}, false
+	}
+	for seconds >= latest {
+		seconds /= 1000
+	}
+	return instant{time.Unix(int64(seconds), 0), time.Second}, seconds >= earliest
+}
+
+// parseTimes returns sorted times, or nil if some text is no time.
+func parseTimes(texts []string, order dateOrder) (times []instant) {
+	for _, text := range texts {
+		t, ok := parseTime(text, order)
+		if !ok {
+			return nil
+		}
+		times = append(times, t)
+	}
+	slices.SortFunc(times, func(a, b instant) int { return a.Compare(b.Time) })
+	return times
 }

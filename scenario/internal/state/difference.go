@@ -1,0 +1,96 @@
+package state
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/hmdsefi/faultline/human"
+)
+
+// Difference is a field that is not as it should be.
+type Difference struct {
+	Field     Field
+	got, want any
+
+	// Each of these groups is for one kind of difference, and is empty otherwise.
+
+	extra, missing []any // the items without a partner, if a list has another length
+	isRepeat       bool
+
+	gotSaved, wantSaved string // the names of saved values that only one side holds
+
+	item string // the name of the item, in a list of names and values
+
+	sharedID string // two items have it
+}
+
+// problem is the value of a read that has failed.
+type problem string
+
+// IsOutage reports whether the read has failed, for another reason than that something is missing.
+func (d Difference) IsOutage() bool {
+	p, isProblem := d.got.(problem)
+	return isProblem && !strings.HasPrefix(string(p), "4")
+}
+
+// IsRepeat reports whether a list has all expected items, and its extra items are copies of them.
+func (d Difference) IsRepeat() bool { return d.isRepeat }
+
+func (d Difference) isOfSavedValue() bool { return d.gotSaved != "" || d.wantSaved != "" }
+
+// Got returns the wrong value as an [AllowedValue] takes it, if that is a string, a number or a boolean.
+func (d Difference) Got() (text string, isScalar bool) {
+	text = textOf(d.got)
+	return text, text != ""
+}
+
+// Numbers returns the wrong value and the right value, if both are numbers or strings that hold a number.
+func (d Difference) Numbers() (got, want float64, ok bool) {
+	got, gotErr := strconv.ParseFloat(textOf(d.got), 64)
+	want, wantErr := strconv.ParseFloat(textOf(d.want), 64)
+	if gotErr != nil || wantErr != nil || math.IsNaN(got-want) || math.IsInf(got-want, 0) {
+		return 0, 0, false
+	}
+	return got, want, true
+}
+
+// MayBeGap reports whether an item of a list has a slightly higher number than it should.
+func (d Difference) MayBeGap() bool {
+	const widest = 3
+	got, _ := strconv.Atoi(textOf(d.got))
+	want, err := strconv.Atoi(textOf(d.want))
+	return err == nil && got > want && got <= want+widest && d.Field.InList() && !d.isOfSavedValue()
+}
+
+// String is like `credit in GET /account is 120, not 110`.
+func (d Difference) String() string {
+	text := d.Field.String() + " " + d.predicate()
+	if d.item != "" {
+		return text + ", for " + Show(d.item)
+	}
+	if column := d.Field.tableColumn(); column != "" {
+		return text + ", in column " + column
+	}
+	return text
+}
+
+func (d Difference) predicate() string {
+	length := fmt.Sprintf("has %s, not %d", human.Plural(len(itemsOf(d.got)), "item"), len(itemsOf(d.want)))
+	switch {
+	case d.sharedID != "":
+		return fmt.Sprintf("is %s in two items", d.sharedID)
+	case len(d.extra) > 0:
+		return length + "; it has an extra " + Show(d.extra[0])
+	case len(d.missing) > 0:
+		return length + "; it lacks " + Show(d.missing[0])
+	case d.gotSaved != "" && d.wantSaved != "":
+		return fmt.Sprintf("has {{%s}}, not {{%s}}", d.gotSaved, d.wantSaved)
+	case d.wantSaved != "":
+		return fmt.Sprintf("has %s, not {{%s}}", Show(d.got), d.wantSaved)
+	case d.gotSaved != "":
+		return fmt.Sprintf("has {{%s}}, and should have another value", d.gotSaved)
+	}
+	return fmt.Sprintf("is %s, not %s", Show(d.got), Show(d.want))
+}

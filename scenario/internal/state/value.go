@@ -1,0 +1,144 @@
+package state
+
+import (
+	"encoding/json"
+	"iter"
+	"maps"
+	"slices"
+	"strconv"
+)
+
+// A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a block or an entry.
+
+// block is an element of a page whose lines belong together, such as a row of a table. It has a list of lines for
+// each cell. The lines before the first cell come first.
+type block [][]any
+
+func cellStep(n int) step { return step{toCell, strconv.Itoa(n)} }
+
+// entry is a member of an object whose keys are IDs. Such an object counts as a list of entries.
+type entry struct {
+	key   string
+	value any
+}
+
+// kind is the shape of a value.
+type kind uint8
+
+const (
+	empty kind = iota // null, an absent member, or an empty string, list or object; encoders differ in those
+	scalar
+	list
+	object // also a block or an entry
+)
+
+func kindOf(value any) kind {
+	switch v := value.(type) {
+	case nil:
+	case []any:
+		if len(v) > 0 {
+			return list
+		}
+	case map[string]any:
+		if len(v) > 0 {
+			return object
+		}
+	case block, entry:
+		return object
+	default:
+		if v != "" {
+			return scalar
+		}
+	}
+	return empty
+}
+
+func textOf(value any) string {
+	switch v := value.(type) {
+	case string:
+		return v
+	case json.Number:
+		return string(v)
+	case bool:
+		return strconv.FormatBool(v)
+	}
+	return ""
+}
+
+func itemsOf(value any) []any {
+	items, _ := value.([]any)
+	return items
+}
+
+// keysOf returns the sorted keys of all values that are objects.
+func keysOf(values ...any) (keys []string) {
+	for _, value := range values {
+		members, _ := value.(map[string]any)
+		keys = slices.AppendSeq(slices.Grow(keys, len(members)), maps.Keys(members))
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}
+
+// childrenOf returns the values that are directly within a value, in a fixed order.
+func childrenOf(value any) iter.Seq2[step, any] {
+	return func(yield func(step, any) bool) {
+		for _, item := range itemsOf(value) {
+			if !yield(step{kind: toItem}, item) {
+				return
+			}
+		}
+		for _, s := range stepsOf(value) {
+			if !yield(s, childOf(value, s)) {
+				return
+			}
+		}
+	}
+}
+
+// stepsOf returns the steps into a value of the kind object.
+func stepsOf(value any) (steps []step) {
+	switch v := value.(type) {
+	case map[string]any:
+		steps = make([]step, 0, len(v))
+		for _, key := range keysOf(v) {
+			steps = append(steps, step{toMember, key})
+		}
+	case block:
+		for n := range v {
+			steps = append(steps, cellStep(n))
+		}
+	case entry:
+		steps = []step{{kind: toKey}, {kind: toValue}}
+	}
+	return steps
+}
+
+// union returns the distinct steps of two lists, sorted.
+func union(a, b []step) []step {
+	steps := slices.Concat(a, b)
+	slices.SortFunc(steps, step.compare)
+	return slices.Compact(steps)
+}
+
+// childOf takes a step into a value of the kind object. It returns nil if nothing is there.
+func childOf(value any, s step) any {
+	switch v := value.(type) {
+	case map[string]any:
+		if s.kind == toMember {
+			return v[s.key]
+		}
+	case block:
+		if n, _ := strconv.Atoi(s.key); s.kind == toCell && n < len(v) {
+			return v[n]
+		}
+	case entry:
+		switch s.kind {
+		case toKey:
+			return v.key
+		case toValue:
+			return v.value
+		}
+	}
+	return nil
+}
