@@ -38,6 +38,9 @@ type Service struct {
 	SkipIDs func() error
 	// Deadlocks returns how many requests the service has refused to end a deadlock. It may be nil.
 	Deadlocks func() int
+	// Columns returns the names of the values in a row that the service has returned to a client, or nil for any other
+	// slice. A scenario names the fields of its reads by them. It may be nil.
+	Columns func(row []string) []string
 }
 
 // AddService adds a node for the service that open starts. The node is in no group. open runs outside the
@@ -68,5 +71,6 @@ func (w *World) serviceOf(s Service) services.Service {
 		Save:       s.Save,
 		SkipIDs:    s.SkipIDs,
 		Deadlocks:  s.Deadlocks,
+		Columns:    s.Columns,
 	}
 }

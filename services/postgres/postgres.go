@@ -100,13 +100,16 @@ type DB struct {
 
 	world *faultline.World
 	query func(sql string, parameters []string) (*wire.Result, error) // nil until the server is ready
+
+	columns map[*string][]string // of the rows that programs have got, by the address of their first value
 }
 
 // Add adds a node with a PostgreSQL server. Programs reach it at postgres://<name>/app.
 func Add(w *faultline.World, name string, opt Options) *DB {
-	db := &DB{world: w}
+	db := &DB{world: w, columns: map[*string][]string{}}
 	db.Node = w.AddService(name, func() (faultline.Service, error) {
 		service, err := db.open(name, opt)
+		service.Columns = db.columnsOf
 		service.Ignores = func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk }
 		if !opt.Reliable {
 			service.Faults = defaultFaults(name)
@@ -140,6 +143,8 @@ func defaultFaults(name string) fault.Rules {
 //
 // The query sees committed data. It takes no virtual time and bypasses the network, so it also works
 // while the node is down. It fails if it has to wait for a lock.
+//
+// If the read of a scenario returns the rows, its fields have the names of the columns.
 func (db *DB) Query(sql string, args ...any) (rows [][]string, err error) {
 	result, err := db.result(sql, args...)
 	if err != nil {
@@ -164,12 +169,30 @@ func (db *DB) result(sql string, args ...any) (result *wire.Result, err error) {
 	p.Call(func() { // the sockets of a program are simulated, so an event has to make the query
 		done := make(chan struct{})
 		db.world.Sim().After(0, func() {
-			result, err = db.query(sql, parameters)
+			if result, err = db.query(sql, parameters); err == nil {
+				db.noteColumns(result)
+			}
 			close(done)
 		})
 		<-done
 	})
 	return result, err
+}
+
+// noteColumns keeps the names of a result's columns, for which the rows of [DB.Query] have no place.
+func (db *DB) noteColumns(result *wire.Result) {
+	for _, row := range result.Rows {
+		if len(row) > 0 {
+			db.columns[&row[0]] = result.Columns
+		}
+	}
+}
+
+func (db *DB) columnsOf(row []string) []string {
+	if len(row) == 0 {
+		return nil
+	}
+	return db.columns[&row[0]]
 }
 
 // ExpectNoRows adds a final check that fails if a query returns rows. The failure shows the first row.

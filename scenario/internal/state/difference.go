@@ -91,6 +91,8 @@ func (d Difference) predicate() string {
 		return fmt.Sprintf("has %s, not {{%s}}", Show(d.got), d.wantSaved)
 	case d.gotSaved != "":
 		return fmt.Sprintf("has {{%s}}, and should have another value", d.gotSaved)
+	case d.Field.path.has(toColumn):
+		d.got, d.want = unquoted(d.got), unquoted(d.want)
 	}
 	return fmt.Sprintf("is %s, not %s", Show(d.got), Show(d.want))
 }

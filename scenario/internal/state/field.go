@@ -19,7 +19,8 @@ type Field struct {
 // step leads from a value to a value within it.
 type step struct {
 	kind stepKind
-	key  string // the name of a member, or the number of a cell
+	key  string // the name of a member, or the number of a cell or a column
+	name string // of a column
 }
 
 type stepKind byte
@@ -27,28 +28,39 @@ type stepKind byte
 const (
 	toItem   stepKind = iota // of a list
 	toMember                 // of an object
+	toColumn                 // of a record
 	toCell                   // of a block
 	toKey                    // of an entry
 	toValue                  // of an entry
 )
 
+func memberStep(key string) step { return step{kind: toMember, key: key} }
+
 func (s step) compare(other step) int {
-	return cmp.Or(cmp.Compare(s.kind, other.kind), cmp.Compare(s.key, other.key))
+	return cmp.Or(cmp.Compare(s.kind, other.kind), cmp.Compare(s.key, other.key), cmp.Compare(s.name, other.name))
 }
 
 // path is the steps from a whole answer to a value. They are packed into a string, so that a path is comparable.
 type path struct{ packed string }
 
 func (p path) then(s step) path {
-	return path{p.packed + string(rune(s.kind)) + strconv.Itoa(len(s.key)) + ":" + s.key}
+	return path{p.packed + string(rune(s.kind)) + pack(s.key) + pack(s.name)}
+}
+
+func pack(text string) string { return strconv.Itoa(len(text)) + ":" + text }
+
+func unpack(packed string) (text, rest string) {
+	length, rest, _ := strings.Cut(packed, ":")
+	n, _ := strconv.Atoi(length)
+	return rest[:n], rest[n:]
 }
 
 func (p path) steps() (steps []step) {
 	for rest := p.packed; rest != ""; {
-		length, tail, _ := strings.Cut(rest[1:], ":")
-		n, _ := strconv.Atoi(length)
-		steps = append(steps, step{stepKind(rest[0]), tail[:n]})
-		rest = tail[n:]
+		s := step{kind: stepKind(rest[0])}
+		s.key, rest = unpack(rest[1:])
+		s.name, rest = unpack(rest)
+		steps = append(steps, s)
 	}
 	return steps
 }
@@ -65,10 +77,12 @@ func (p path) shown() (steps []step) {
 		switch s.kind {
 		case toItem, toMember:
 			steps = append(steps, s)
+		case toColumn:
+			steps = append(steps, memberStep(s.name))
 		case toCell:
 			steps = steps[:len(steps)-1]
 		case toKey:
-			steps[len(steps)-1] = step{toMember, "(keys)"}
+			steps[len(steps)-1] = memberStep("(keys)")
 		}
 	}
 	return steps
@@ -138,7 +152,7 @@ func (f Field) labelWords() []string { return strings.Fields(strings.ReplaceAll(
 // whole text.
 func (f Field) isNamed(name string) bool {
 	switch {
-	case name == f.String():
+	case name == f.String(), f.path.has(toColumn) && f.ByPosition().isNamed(name):
 		return true
 	case f.label != "":
 		return strings.Contains(" "+strings.Join(f.labelWords(), " "), " "+name+" "+blank)

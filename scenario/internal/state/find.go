@@ -10,14 +10,18 @@ import (
 // items[0].id, .items[0].id, $.items[0].id, $['items'][0]['id'] and /items/0/id. The empty path is the whole value.
 func Find(value any, path string) (text string, ok bool) {
 	keys, err := splitPath(path)
-	if member := childOf(value, step{toMember, path}); member != nil { // such as "@odata.id"
+	if member := childOf(value, memberStep(path)); member != nil { // such as "@odata.id"
 		keys = []string{path}
 	} else if err != nil {
 		return "", false
 	}
 	for _, key := range keys {
+		if r, isRecord := value.(record); isRecord {
+			value = r.find(key)
+			continue
+		}
 		items := itemsOf(value)
-		value = childOf(value, step{toMember, key})
+		value = childOf(value, memberStep(key))
 		if i, err := strconv.Atoi(key); err == nil && i >= 0 && i < len(items) {
 			value = items[i]
 		}

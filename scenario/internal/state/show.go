@@ -23,6 +23,8 @@ func Show(value any) string {
 		return string(v)
 	case block:
 		return Show(v.text())
+	case record:
+		return Show(v.members())
 	case entry:
 		return Show(v.value)
 	case []any:

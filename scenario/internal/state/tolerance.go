@@ -45,7 +45,8 @@ func (c comparison) treatmentOf(f Field) treatment {
 	}
 	t, isKnown := c.treatments[f]
 	if !isKnown {
-		t = treatment{rule: c.mask.ruleFor(f), isLeftOut: slices.Contains(c.mask.tolerance.Fields, f.String())}
+		isListed := func(f Field) bool { return slices.Contains(c.mask.tolerance.Fields, f.String()) }
+		t = treatment{rule: c.mask.ruleFor(f), isLeftOut: isListed(f) || isListed(f.ByPosition())}
 		for _, v := range c.mask.tolerance.Values {
 			if f.isNamed(v.Field) {
 				t.allowed = append(t.allowed, v.Value)

@@ -93,3 +93,20 @@ func TestComparedValues(t *testing.T) {
 		}
 	}
 }
+
+func TestColumnsHaveNamesAndNumbers(t *testing.T) {
+	table := func(rows ...[]string) *State {
+		value := Table(rows, func([]string) []string { return []string{"name", "stock"} })
+		return &State{Answers: []Answer{{Read: "R", Value: value}}}
+	}
+	m, got, want := NewMask(nil), table([]string{"lamp", "7"}), table([]string{"lamp", "9"})
+	checkDiff(t, m, got, want, "[].stock in R is 7, not 9")
+	checkDiff(t, m, table(), want, `the answer to R has 0 items, not 1; it lacks {name: "lamp", stock: 9}`)
+	for _, name := range []string{"stock", "1"} {
+		checkDiff(t, NewMask([]string{name}), got, want, "")
+		checkDiff(t, m.Tolerating(Tolerance{Fields: []string{"[]." + name + " in R"}}), got, want, "")
+		if text, _ := Find(got.Answers[0].Value, "0."+name); text != "7" {
+			t.Errorf("column %s is %q, want 7", name, text)
+		}
+	}
+}

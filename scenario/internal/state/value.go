@@ -8,13 +8,13 @@ import (
 	"strconv"
 )
 
-// A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a block or an entry.
+// A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a record, a block or an entry.
 
 // block is an element of a page whose lines belong together, such as a row of a table. It has a list of lines for
 // each cell. The lines before the first cell come first.
 type block [][]any
 
-func cellStep(n int) step { return step{toCell, strconv.Itoa(n)} }
+func cellStep(n int) step { return step{kind: toCell, key: strconv.Itoa(n)} }
 
 // entry is a member of an object whose keys are IDs. Such an object counts as a list of entries.
 type entry struct {
@@ -29,7 +29,7 @@ const (
 	empty kind = iota // null, an absent member, or an empty string, list or object; encoders differ in those
 	scalar
 	list
-	object // also a block or an entry
+	object // also a record, a block or an entry
 )
 
 func kindOf(value any) kind {
@@ -43,7 +43,7 @@ func kindOf(value any) kind {
 		if len(v) > 0 {
 			return object
 		}
-	case block, entry:
+	case record, block, entry:
 		return object
 	default:
 		if v != "" {
@@ -102,7 +102,11 @@ func stepsOf(value any) (steps []step) {
 	case map[string]any:
 		steps = make([]step, 0, len(v))
 		for _, key := range keysOf(v) {
-			steps = append(steps, step{toMember, key})
+			steps = append(steps, memberStep(key))
+		}
+	case record:
+		for n, name := range v.names {
+			steps = append(steps, step{toColumn, strconv.Itoa(n), name})
 		}
 	case block:
 		for n := range v {
@@ -127,6 +131,10 @@ func childOf(value any, s step) any {
 	case map[string]any:
 		if s.kind == toMember {
 			return v[s.key]
+		}
+	case record:
+		if n, _ := strconv.Atoi(s.key); s.kind == toColumn && n < len(v.names) && v.names[n] == s.name {
+			return v.values[n]
 		}
 	case block:
 		if n, _ := strconv.Atoi(s.key); s.kind == toCell && n < len(v) {

@@ -28,6 +28,7 @@ type Service struct {
 	Save             func() (any, error)
 	SkipIDs          func() error
 	Deadlocks        func() int
+	Columns          func(row []string) []string
 
 	name string
 }
@@ -148,6 +149,19 @@ func (set *Set) SkipIDs() {
 // HaveDeadlocked reports whether a service has refused a request to end a deadlock.
 func (set *Set) HaveDeadlocked() bool {
 	return slices.ContainsFunc(set.opened, func(s Service) bool { return s.Deadlocks != nil && s.Deadlocks() > 0 })
+}
+
+// Columns returns the names of the values in a row that a service has returned, or nil.
+func (set *Set) Columns(row []string) []string {
+	for _, s := range set.opened {
+		if s.Columns == nil {
+			continue
+		}
+		if names := s.Columns(row); names != nil {
+			return names
+		}
+	}
+	return nil
 }
 
 // CanSave reports whether a node has a service that can save its data.
