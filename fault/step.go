@@ -47,16 +47,11 @@ func (s *Survey) lastChangeOf(step string) *visit {
 	return s.lastChanges[step]
 }
 
-// suspectOf returns [Trial.Suspect]. A power loss tests the line that has last changed a file, whoever has called it.
+// suspectOf returns [Trial.Suspect].
 // Answers, periodic work and the calls of other nodes are alike for all steps, so they point at no code.
 func (s *Survey) suspectOf(kind Kind, v *visit) string {
 	if v.step == "" || v.Call == nil || !s.isTested(v.Node) {
 		return ""
-	}
-	for i := v.index; kind == PowerLoss && i >= 0 && s.visits[i].step == v.step; i-- {
-		if earlier := s.visits[i]; earlier.Node == v.Node && isFileChange(earlier) {
-			return fmt.Sprint(kind, " ", earlier.Op, " ", earlier.Call.Code.Stack[0])
-		}
 	}
 	if v.Op == kernel.OpAnswer || v.site.isPeriodic {
 		return ""

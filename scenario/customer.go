@@ -1,10 +1,12 @@
 package scenario
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
@@ -39,7 +41,10 @@ type customer struct {
 	blamed     string
 	broken     promise
 	wrongField string // may be empty
-	isLost     bool   // the state is as it was before the blamed step
+	wrong      []state.Difference
+	race       race
+	excused    []string
+	isLost     bool // the state is as it was before the blamed step
 }
 
 // inSimulator calls f where it can use the world and the model, and where no seed holds it up.
@@ -78,8 +83,9 @@ func (c *customer) fail(check, message string) {
 // failureOf gives a failure its wrong field as the reason, so that accepting the failure does not cover another field.
 func (c *customer) failureOf(check, message string) kernel.Failure {
 	f := kernel.Failure{Kind: faultline.KindUser, Check: check, Message: message, Node: customerNode}
+	f.Facts = &kernel.Facts{Breach: c.breach(check)}
 	if c.wrongField != "" && c.broken != isKept { // that message begins with the field
-		f.Facts = &kernel.Facts{Reason: c.wrongField}
+		f.Facts.Reason = c.wrongField
 	}
 	return f
 }
@@ -108,23 +114,8 @@ func (c *customer) blame(name string, broken promise, message string) {
 // noteWrongField notes the first field in which a state differs from the end of a course.
 func (c *customer) noteWrongField(got *state.State, end course) {
 	if wrong := c.diff(got, end, true); len(wrong) > 0 {
-		c.wrongField = wrong[0].Field.String()
+		c.wrongField, c.wrong = wrong[0].Field.String(), wrong
 	}
-}
-
-// result returns what the search needs to know of the run. at may be nil. A fault can also undo an earlier step, which
-// says nothing of the code that the fault has struck.
-func (c *customer) result(at *run.AtSites) run.Scenario {
-	blame := run.Blame{IsLost: c.isLost}
-	if c.broken == areSerial {
-		blame.Field = c.wrongField
-	} else if c.wrongField != "" {
-		blame.Effect = c.blamed + "\n" + c.wrongField
-	}
-	if at != nil && at.Suspect != "" && at.Step == c.blamed {
-		blame.Suspect = c.broken.of(at.Suspect)
-	}
-	return run.Scenario{SharedWork: c.work, Blame: blame}
 }
 
 // note adds something to the summary that is no failure.
@@ -247,4 +238,33 @@ func (c *customer) restart() (restarted bool) {
 // hasSameProblems reports whether the same reads have failed in two states, in the same way.
 func hasSameProblems(a, b *state.State) bool {
 	return slices.EqualFunc(a.Answers, b.Answers, func(x, y state.Answer) bool { return x.Problem == y.Problem })
+}
+
+func (c *customer) breach(check string) *kernel.Breach {
+	b := &kernel.Breach{Promise: cmp.Or(string(c.broken), check), IsLost: c.isLost, IsRace: c.race.pair != nil && c.broken != ""}
+	if c.broken == isKept || c.broken == canBeRepeated {
+		b.Promise = string(isWhole)
+	}
+	for i, step := range c.steps {
+		isHeld := b.IsRace && (c.race.steps[c.race.leader] == i || c.race.atOnce && c.race.steps[1] == i)
+		if isHeld || step.name == c.blamed {
+			b.Steps = append(b.Steps, step.id)
+		}
+	}
+	for _, d := range c.wrong {
+		b.Fields = append(b.Fields, d.Field.String())
+		if got, _, _ := strings.Cut(d.String(), ", not "); d.IsOutage() && b.Outage == "" {
+			b.Outage = got
+		}
+	}
+	return b
+}
+
+// result returns what the search needs to know of the run. at may be nil.
+func (c *customer) result(at *run.AtSites) run.Scenario {
+	result := run.Scenario{SharedWork: c.work}
+	if at != nil && at.Step == c.blamed {
+		result.Suspect = at.Suspect
+	}
+	return result
 }

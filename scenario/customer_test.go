@@ -19,7 +19,7 @@ func TestOnlyTheStruckStepHasASuspect(t *testing.T) {
 
 func TestAcceptedRaceCoversOneField(t *testing.T) {
 	entryFor := func(field string) string {
-		c := &customer{broken: areSerial, wrongField: field}
+		c := &customer{Scenario: new(Scenario), broken: areSerial, wrongField: field}
 		return triage.RunFailure("TestShop", new(c.failureOf("two edits are serial", "two edits end like neither of their orders")))
 	}
 	if title := entryFor("title in GET /account"); title == entryFor("balance in GET /account") {

@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -36,14 +37,14 @@ const worksCheck = "the steps work one at a time"
 func (c *customer) diff(got *state.State, from course, wide bool) (differences []state.Difference) {
 	r := c.reference(from, wide)
 	inSimulator(func() { differences = r.diff(got) })
-	return differences
+	return slices.DeleteFunc(differences, func(d state.Difference) bool { return slices.Contains(c.excused, d.Field.String()) })
 }
 
 // matches reports whether a state is the end of a course.
 func (c *customer) matches(got *state.State, end course, wide bool) (ok bool) {
 	r := c.reference(end, wide)
 	inSimulator(func() { ok = r.matches(got) })
-	return ok
+	return ok || len(c.excused) > 0 && len(c.diff(got, end, wide)) == 0
 }
 
 // none is the index of no course.
@@ -131,5 +132,8 @@ func listDifferences(differences []state.Difference) string {
 
 // compareWith returns lines that say how a state differs from the end of a course.
 func (c *customer) compareWith(got *state.State, with course, what string) string {
+	if c.wrong == nil {
+		c.wrong = c.diff(got, with, true)
+	}
 	return "\ncompared with " + what + ":" + listDifferences(c.diff(got, with, true))
 }

@@ -297,7 +297,7 @@ func (c *customer) failKept(got *state.State, end course, restarted bool) {
 		details += "\nthe state was right until the servers were restarted with SIGTERM"
 	}
 	blamed, field := c.firstLost(got, done), wrong[0].Field
-	c.isLost = blamed != none
+	c.isLost, c.wrong = blamed != none, wrong
 	for _, d := range wrong {
 		if blamed == none && !d.IsOutage() {
 			blamed = c.model.lastToChange(d.Field, done)

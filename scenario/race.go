@@ -18,6 +18,7 @@ type race struct {
 
 // checkRace sends two steps so that they overlap, and checks that they end like one of their two orders.
 func (c *customer) checkRace(r race) {
+	c.race = r
 	c.sendAll(r.before)
 	known := maps.Clone(c.values)
 	answers := c.sendOverlapping(r, known, func() {})
@@ -195,6 +196,6 @@ func (c *customer) failRace(p *pair, answers [2]*answer, got *state.State) {
 	if len(reversed) < len(inOrder) {
 		nearest = reversed
 	}
-	c.wrongField = nearest[0].Field.String()
+	c.wrongField, c.wrong = nearest[0].Field.String(), nearest
 	c.blame(p.name, areSerial, message)
 }

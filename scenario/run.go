@@ -68,6 +68,7 @@ type runner struct {
 	variation *variation      // nil unless it is a reference run
 	play      func(*customer) // of a reference run
 	customer  *customer
+	excused   []string
 }
 
 // modelWork names the work of the runs that learn the model.
@@ -168,6 +169,7 @@ func (r *runner) run(c run.Config) *run.Result {
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
 	}
+	r.excused = c.Excused
 	return r.execute(c, r.deadline)
 }
 
@@ -213,6 +215,7 @@ func describeFailure(x *run.Result) string {
 func (r *runner) Setup(public any, parts *world.World) {
 	r.customer = nil
 	c := &customer{Scenario: new(Scenario), model: r.model, parts: parts, values: values{}, work: sharedWork{modelWork: r.learningWork}}
+	c.excused = r.excused
 	w := public.(*faultline.World)
 	play := r.cast(c)
 	r.setup(w, c.Scenario)

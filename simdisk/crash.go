@@ -69,6 +69,7 @@ func (d *disk) drawNames(j *judge) {
 			lost.changes(op)
 		}
 		d.compare(operationID{op.id.name(), op.num}, chosen, f)
+		d.noteLoss(op.id, op.num, d.slotPath(op.at), f)
 		d.tally(f)
 		e := d.sim.Emit(d.syms.fate).On(d.node).Str(d.syms.op, nameKindWords[op.kind])
 		if op.kind == renameName {
@@ -159,6 +160,7 @@ func (d *disk) drawData(j *judge, x *inode, path string) {
 		a.advance(op)
 		f, n := a.settle(op, v)
 		d.compare(operationID{x.id.name(), op.num}, chosen, f)
+		d.noteLoss(x.id, op.num, path, f)
 		d.recordFate(op, path, f, n)
 	}
 	x.disk = a.disk

@@ -79,6 +79,7 @@ type disk struct {
 
 	ids       map[string]*identities
 	overruled map[operationID]fate // see Disks.Overruled
+	losses    []Loss
 	namer     *kernel.Namer
 	key       uint64 // of the node
 	latencies [classes]kernel.Stream

@@ -98,6 +98,10 @@ func parse(line string) (Entry, error) {
 	if e.Test == AllTests && e.Class != finding.Leak {
 		return Entry{}, fmt.Errorf("only a leak can be accepted for all tests with %s, and this failure is of the class %q", AllTests, e.Class)
 	}
+	if e.Class == finding.OfRun && finding.IsCause(e.Signature) {
+		_, err := finding.ParseCause(e.Signature)
+		return e, err
+	}
 	return e, nil
 }
 

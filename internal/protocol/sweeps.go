@@ -29,6 +29,7 @@ type SweepFailures struct {
 	Met      []string // the signatures of the entries that have covered a failure
 	New      []string // the signatures of the class OfRun that --accept must add
 	Complete bool     // no other failure has ended the sweep
+	Warnings []string // that the user should see even if the test passes
 
 	Ordinary bool             `json:",omitempty"` // the test calls faultline.Test
 	Found    []finding.Excuse `json:",omitempty"` // what --accept must add for that test
@@ -49,13 +50,13 @@ func SweepsReport() bool { return os.Getenv(sweepsVariable) != "" }
 // SweepsAccept reports whether faultline test --accept has started this process.
 func SweepsAccept() bool { return os.Getenv(acceptVariable) != "" }
 
-// ReportSweep tells faultline test of a sweep in a package. It does nothing under go test.
-func ReportSweep(pkg string, f *SweepFailures) error {
+// ReportToCommand tells faultline test of a sweep or of a failure. It does nothing under go test.
+func ReportToCommand(r Report) error {
 	file := os.Getenv(sweepsVariable)
 	if file == "" {
 		return nil
 	}
-	return AppendLine(file, Report{Package: pkg, Sweep: f})
+	return AppendLine(file, r)
 }
 
 // NeedsCommands says that a test runs main packages, which the binary of faultline test lacks. The body is its name.

@@ -29,6 +29,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 			"a test that meets the difference is only partly simulated")
 	}
 	writeOld(w, result.Outcomes, request.Since)
+	writeAccepted(w, result.Outcomes)
 	writeStale(w, result.Stale, request.Accept)
 	causes := causesOf(result.Outcomes)
 	writeCauses(w, causes)
@@ -151,6 +152,15 @@ func writeOld(w io.Writer, outcomes []protocol.Outcome, revision string) {
 	}
 }
 
+// writeAccepted counts the accepted failures of the tests that run simulations of their own.
+func writeAccepted(w io.Writer, outcomes []protocol.Outcome) {
+	for _, o := range outcomes {
+		if o.OwnAccepted > 0 {
+			writeLine(w, "faultline: %s %s has %s", o.Package, o.Test, human.Plural(o.OwnAccepted, "accepted failure"))
+		}
+	}
+}
+
 func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
 	if len(stale) == 0 {
 		return
@@ -189,7 +199,7 @@ func writeCounts(w io.Writer, outcomes []protocol.Outcome, accepting bool) {
 			skipped++
 		case len(o.Old) > 0:
 			old++
-		case len(o.Accepted) > 0 || accepting && len(o.Findings) > 0:
+		case len(o.Accepted)+o.OwnAccepted > 0 || accepting && len(o.Findings) > 0:
 			known++
 		default:
 			passed++

@@ -81,7 +81,7 @@ func Run(ctx context.Context, r *Request, o Options) (*Result, error) {
 	runs := collect(b.packages, slices.Concat(cached, m.reports))
 	for _, p := range runs {
 		result.Packages = append(result.Packages, p.ImportPath)
-		result.Outcomes = slices.Concat(result.Outcomes, p.outcomes, m.lostOutcomes(p.ImportPath))
+		result.Outcomes = slices.Concat(result.Outcomes, p.withSweeps(), m.lostOutcomes(p.ImportPath))
 	}
 	if err != nil {
 		result.Failed, result.Stopped = true, true

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 )
 
 // packageRun is what the test binary of a package has reported.
@@ -42,6 +43,24 @@ func collect(packages []testPackage, reports []protocol.Report) []*packageRun {
 	}
 	slices.SortFunc(runs, func(a, b *packageRun) int { return cmp.Compare(a.ImportPath, b.ImportPath) })
 	return runs
+}
+
+// withSweeps returns the outcomes, with what the calls of faultline.Run and the scenarios have reported. Such a test counts
+// once, because its subtests are only its runs.
+func (p *packageRun) withSweeps() (outcomes []protocol.Outcome) {
+	for _, o := range p.outcomes {
+		isOwn, isRun := false, false
+		for _, s := range p.sweeps {
+			if s.Test == o.Test && !s.Ordinary {
+				o.Warnings, o.OwnAccepted, isOwn = slices.Concat(o.Warnings, s.Warnings), len(s.Met)+len(s.New), true
+			}
+			isRun = isRun || !s.Ordinary && testpattern.Contains(s.Test, o.Test)
+		}
+		if isOwn || !isRun || len(o.Findings) > 0 || !o.HasSimulatedItself() {
+			outcomes = append(outcomes, o)
+		}
+	}
+	return outcomes
 }
 
 // checkComplete is the safety net against a silent pass: each test that a binary has, and that the flags select,

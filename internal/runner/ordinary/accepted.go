@@ -53,7 +53,7 @@ func (o *Search) reportAccepted(test gotest.Test, outcome protocol.Outcome) {
 			failures.Found = append(failures.Found, f.Excuse())
 		}
 	}
-	if err := protocol.ReportSweep(test.Package, failures); err != nil {
+	if err := protocol.ReportToCommand(protocol.Report{Package: test.Package, Sweep: failures}); err != nil {
 		o.T.Error("faultline:", err)
 	}
 }

@@ -34,7 +34,13 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	if small != nil && len(waits) > 0 { // the shrunk run has fewer goroutines
 		message, _, _ = strings.Cut(message, "\n")
 	}
+	if j.Heading != nil {
+		message = j.Heading.Trigger.String() + ": " + message
+	}
 	writeIndented(&b, message+overtimeText(j.Overtime, f))
+	if j.Heading != nil && j.Heading.Advice != "" {
+		writeIndented(&b, j.Heading.Advice)
+	}
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
 	}
@@ -43,6 +49,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 		writeIndented(&b, failure.ShortenStack(failure.TrimInternalFrames(f.Stack)))
 	}
 	switch {
+	case j.Heading != nil && j.Heading.IsBrief:
 	case small != nil:
 		writeShrunk(&b, f, small, a)
 		writeStuck(&b, small.Run, small.Run.Failure)

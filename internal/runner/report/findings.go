@@ -1,7 +1,6 @@
 package report
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -10,113 +9,45 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// Cause is what a run shows of the cause of its failure.
-type Cause struct {
-	Fault      fault.Kind // at a call site; empty for other runs
-	OfScenario bool
-	run.Blame
+// Heading says what a scenario's finding is.
+type Heading struct {
+	Trigger finding.Trigger
+	Title   string
+	Advice  string // what to change; may be empty
+	IsBrief bool   // the advice says it all, so only the artifact has the story
 }
 
-// isLike reports whether two failures with one signature are the same. A written check fails alike for many causes, so
-// the kind of fault counts. The signatures of a scenario name the steps.
-func (c Cause) isLike(other Cause) bool {
-	return c.Field == other.Field && c.IsLost == other.IsLost && (c.OfScenario || c.Fault == other.Fault)
+// String is like "race: two POST /pay at once end like neither of their orders".
+func (h Heading) String() string { return h.Trigger.String() + ": " + artifact.Visible(h.Title) }
+
+// Finding is an entry in the summary of a scenario.
+type Finding struct {
+	Heading
+	Replay string // the command
+
+	runs     int
+	titles   []string // of its failures
+	subtests []string // for each title
 }
 
-// counted is a failure and how often the sweep met it.
-type counted struct {
-	signature string
-	cause     Cause  // of its first run
-	what      string // the headline of that run
-	message   string // its first line
-	first     string // the name of its subtest
-	runs      int
-	// suspects are from its runs with the first kind of fault. A harsher fault may fail for a further reason.
-	suspects []string
-}
-
-// Found counts a failure. It returns the subtest that had the same failure before, or "".
-func (s *Summary) Found(f *kernel.Failure, cause Cause, subtest string) (first string) {
-	found := s.findingOf(f, cause)
-	if found != nil {
-		first = found.first
-	} else {
-		message, _, _ := strings.Cut(f.Message, "\n")
-		if cause.Field != "" {
-			message += "; " + cause.Field + " is wrong"
-		}
-		if cause.IsLost {
-			message += "; the step is lost"
-		}
-		found = &counted{
-			signature: failure.Signature(f),
-			cause:     cause,
-			what:      failure.Headline(f),
-			message:   artifact.Visible(message),
-			first:     subtest,
-		}
-		s.findings = append(s.findings, found)
+// Add counts a failure of the finding. The first is the one that is told.
+func (f *Finding) Add(title, subtest string, runs int) {
+	f.runs += runs
+	if !slices.Contains(f.titles, title) {
+		f.titles, f.subtests = append(f.titles, title), append(f.subtests, subtest)
 	}
-	found.runs++
-	found.cause.Fault = cmp.Or(found.cause.Fault, cause.Fault) // a seed may have come first
-	if cause.Suspect != "" && cause.Fault == found.cause.Fault && !found.hasSuspect(cause.Suspect) {
-		found.suspects = append(found.suspects, cause.Suspect)
-	}
-	return first
 }
 
-func (f *counted) hasSuspect(suspect string) bool { return slices.Contains(f.suspects, suspect) }
-
-func (f *counted) sharesSuspect(other *counted) bool {
-	return slices.ContainsFunc(f.suspects, other.hasSuspect)
-}
-
-func (f *counted) sharesEffect(other *counted) bool {
-	return f.cause.Effect != "" && f.cause.Effect == other.cause.Effect
-}
-
-// Knows reports whether [Summary.Found] has counted a failure with that cause.
-func (s *Summary) Knows(f *kernel.Failure, cause Cause) bool { return s.findingOf(f, cause) != nil }
-
-func (s *Summary) findingOf(f *kernel.Failure, cause Cause) *counted {
-	signature := failure.Signature(f)
-	for _, known := range s.findings {
-		if known.signature == signature && known.cause.isLike(cause) {
-			return known
-		}
-	}
-	return nil
-}
-
-// FirstWithSuspect returns the subtest that has told the story of a suspect, or "".
-func (s *Summary) FirstWithSuspect(suspect string) string {
-	for _, group := range s.groups() {
-		if group[0].hasSuspect(suspect) {
-			return group[0].first
-		}
-	}
-	return ""
-}
-
-// groups sorts the findings by their causes. Only the suspects of a group's first finding count, so a failure with
-// two causes does not join their groups.
-func (s *Summary) groups() (groups [][]*counted) {
-	for _, f := range s.findings {
-		i := slices.IndexFunc(groups, func(group []*counted) bool {
-			return f.sharesSuspect(group[0]) || slices.ContainsFunc(group, f.sharesEffect)
-		})
-		if i < 0 {
-			i, groups = len(groups), append(groups, nil)
-		}
-		groups[i] = append(groups[i], f)
-	}
-	return groups
+// CountOf returns the entry of a failure for [Summary.Failures]. kind is that of its fault at a call site, or "".
+func CountOf(f *kernel.Failure, kind fault.Kind, subtest string) finding.Count {
+	message, _, _ := strings.Cut(f.Message, "\n")
+	return finding.Count{Key: failure.KeyOf(f), Fault: string(kind), Headline: failure.Headline(f), Message: message, First: subtest}
 }
 
 // publishFindings tells faultline test of each cause, if the test runs a simulation of its own.
@@ -124,37 +55,53 @@ func (s *Summary) publishFindings(t *testing.T) {
 	if !protocol.SweepsReport() {
 		return
 	}
-	for _, group := range s.groups() {
-		headline := group[0].message
-		if s.Scenario == nil {
-			headline = artifact.Visible(group[0].what) + ": " + headline
-		}
-		t.Attr(protocol.FindingAttr, strings.Join(strings.Fields(headline), " "))
+	publish := func(headline string) { t.Attr(protocol.FindingAttr, strings.Join(strings.Fields(headline), " ")) }
+	for _, f := range s.Findings {
+		publish(f.String())
+	}
+	for _, f := range s.Failures {
+		publish(artifact.Visible(f.Headline + ": " + f.Message))
 	}
 }
 
-// writeFindings lists the findings of a scenario, or the distinct failures of a test that has more than one failure.
-func (s *Summary) writeFindings(b *strings.Builder) {
-	if s.Scenario != nil {
-		for i, group := range s.groups() {
-			for _, f := range group {
-				label := "  also in that field"
-				if f == group[0] {
-					label = fmt.Sprint("finding ", i+1)
-				} else if f.sharesSuspect(group[0]) {
-					label = "  also from that call"
-				}
-				fmt.Fprintf(b, "\n\t%s, in %s: %s (first: %s)", label, human.Plural(f.runs, "run"), f.message, f.first)
-			}
-		}
-		return
-	}
-	for _, f := range s.findings {
-		if f.cause.Fault == "" && s.Failed > 1 {
-			fmt.Fprintf(b, "\n\tfailed in %d of %d: %s (first: %s)", f.runs, s.Runs, f.what, f.first)
+// writeFailures lists the distinct failures of a test that has more than one failure.
+func (s *Summary) writeFailures(b *strings.Builder) {
+	for _, f := range s.Failures {
+		if f.Fault == "" && s.Failed > 1 {
+			fmt.Fprintf(b, "\n\tfailed in %d of %d: %s (first: %s)", f.Runs, s.Runs, f.Headline, f.First)
 		}
 	}
-	if s.Sites != nil && s.Failed+s.Sites.failed > 1 {
+	if s.Sites != nil && s.Failed+s.Sites.failed > 1 && s.Scenario == nil {
 		s.Sites.writeFailures(b)
 	}
+}
+
+// mostEffects is how many further failures the summary lists below a finding.
+const mostEffects = 3
+
+// lastScreen returns the summary of a scenario that has failed: what was tried, the findings, and what to do next.
+func (s *Summary) lastScreen() string {
+	var b strings.Builder
+	b.WriteString(s.line())
+	for i, f := range s.Findings {
+		fmt.Fprintf(&b, "\n\tfinding %d, in %s: %v (%s)", i+1, human.Plural(f.runs, "run"), f.Heading, f.subtests[0])
+		for n := 1; n < min(len(f.titles), 1+mostEffects); n++ {
+			fmt.Fprintf(&b, "\n\t  also: %s (%s)", artifact.Visible(f.titles[n]), f.subtests[n])
+		}
+		if more := len(f.titles) - 1 - mostEffects; more > 0 {
+			fmt.Fprintf(&b, "\n\t  and %d more", more)
+		}
+	}
+	for i, f := range s.Failures { // replays cannot find the causes of these
+		fmt.Fprintf(&b, "\n\tfinding %d, in %s: %s (%s)",
+			len(s.Findings)+i+1, human.Plural(f.Runs, "run"), artifact.Visible(f.Message), f.First)
+	}
+	for _, w := range s.Alarms() {
+		b.WriteString("\n\tWARNING: " + w)
+	}
+	if len(s.Findings) > 0 {
+		b.WriteString("\n\tnext: fix finding 1, and check it with " + s.Findings[0].Replay)
+		b.WriteString("\n\t      or record the findings with faultline test --accept, so that only new ones fail")
+	}
+	return b.String()
 }

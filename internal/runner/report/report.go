@@ -32,6 +32,7 @@ type Job struct {
 	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
 	Ordinary      bool              // it is of an ordinary test
+	Heading       *Heading          // of a scenario's finding; may be nil
 	Overtime      *run.Overtime     // of a check that has missed its deadline; may be nil
 }
 

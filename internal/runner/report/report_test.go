@@ -132,7 +132,7 @@ func TestOperationThatNeverSucceeds(t *testing.T) {
 	s.Ops.OK = 1
 	s.merge(Totals{Calls: []callStats{{"put", 60, false, nil}, {"get", 60, false, nil}, {"rare", 3, false, nil}}})
 	s.merge(Totals{Calls: []callStats{{"put", 60, false, nil}, {"get", 60, true, nil}}})
-	if got := s.alarms(); len(got) != 1 || !strings.Contains(got[0], `none of the 120 operations "put" succeeded`) {
+	if got := s.Alarms(); len(got) != 1 || !strings.Contains(got[0], `none of the 120 operations "put" succeeded`) {
 		t.Errorf("got %q", got)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -26,7 +27,10 @@ type Summary struct {
 	wrongSetups  int // number of failed runs that did not start
 	Pins         int
 	Longest      time.Duration // real time of a seed
-	findings     []*counted
+	Accepted     int           // runs that have had only accepted failures
+	Failures     finding.Tally
+	Findings     []Finding // of a scenario
+	warned       []string
 	Unchecked    bool                // the test has no check
 	Unused       []string            // warnings of what the setup has and no fault uses
 	Schedules    *protocol.Schedules // what an ordinary test has covered; nil for other tests and after a failure
@@ -70,7 +74,7 @@ func (s *Summary) AddWrongSetup(subtest string, pinned bool, err error) *kernel.
 	f := &kernel.Failure{Kind: failure.KindWrongSetup, Check: failure.KindWrongSetup, Message: err.Error()}
 	s.wrongSetups++
 	s.Add(pinned, false, Totals{})
-	s.Found(f, Cause{}, subtest)
+	s.Failures.Add(CountOf(f, "", subtest))
 	return f
 }
 
@@ -93,13 +97,20 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
 		t.Attr("faultline.schedules", string(text))
 	}
+	if s.Scenario != nil && len(s.Failures)+len(s.Findings) > 0 {
+		if notes := s.notes(); len(notes) > 0 && testing.Verbose() {
+			t.Log("faultline: " + strings.Join(notes, "\n\t"))
+		}
+		t.Log("faultline: " + s.lastScreen())
+		return
+	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))
 	if !testing.Verbose() && !t.Failed() && protocol.CurrentSuite() == nil { // go test shows no log then; faultline test has its own summary
 		_, _ = fmt.Fprintf(gotest.SummaryOutput(), "faultline: %s: %s\n", t.Name(), s.line())
 		if s.Unchecked {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes; %s\n", t.Name(), withoutChecks)
 		}
-		for _, w := range s.alarms() {
+		for _, w := range s.Alarms() {
 			_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s passes, WARNING: %s\n", t.Name(), w)
 		}
 	}
@@ -115,13 +126,16 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	}
 }
 
-func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.findings) > 0 }
+func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
 
 // line returns a line about the whole sweep.
 func (s *Summary) line() string {
 	text := s.lineOfRuns()
 	if s.Scenario != nil {
 		text = s.Scenario.String() + "; " + text
+	}
+	if s.Accepted > 0 {
+		text += "; " + human.Plural(s.Accepted, "run") + " had accepted failures"
 	}
 	if s.Finish != "" && (!s.hasFailed() || s.Scenario != nil) {
 		text += "; " + s.Finish
@@ -168,7 +182,7 @@ func (s *Summary) lineWithSites() string {
 func (s *Summary) Text(details bool) string {
 	var b strings.Builder
 	b.WriteString(s.line() + s.More)
-	s.writeFindings(&b)
+	s.writeFailures(&b)
 	if !s.hasFailed() {
 		s.Sites.writeLate(&b)
 		s.Horizon.write(&b)
@@ -203,15 +217,18 @@ func (s *Summary) notes() (lines []string) {
 
 // warnings says why the sweep may have tested less than it seems.
 func (s *Summary) warnings() []string {
-	return append(s.alarms(), s.Faults.warnings(s.Runs-s.Pins)...)
+	return append(s.Alarms(), s.Faults.warnings(s.Runs-s.Pins)...)
 }
 
 // manyCalls is how often an operation must have failed before that says something about the test.
 const manyCalls = 100
 
-// alarms are the warnings that a user should see although the test passes.
-func (s *Summary) alarms() []string {
-	var out []string
+// Warn adds a warning about the whole sweep.
+func (s *Summary) Warn(text string) { s.warned = append(s.warned, text) }
+
+// Alarms returns the warnings that a user should see although the test passes.
+func (s *Summary) Alarms() []string {
+	out := slices.Clone(s.warned)
 	if s.Ops.OK == 0 && s.operations() > 0 {
 		const text = "no client operation succeeded, so there was nothing that faults could break"
 		out = append(out, text+usualError(s.Calls...))

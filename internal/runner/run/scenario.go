@@ -9,22 +9,8 @@ type Scenario struct {
 	SharedWork map[string]time.Duration
 	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
 	Overtakings []Overtaking `json:",omitempty"`
-	Blame       Blame        `json:"-"`
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.
 	Suspect string `json:"-"`
-}
-
-// Blame says how the failure of a scenario relates to its other failures.
-type Blame struct {
-	// Field is wrong after a race. It tells apart the failures of one pair.
-	Field string
-	// Effect stands for a step and a field in which a fault has spoiled its effect. It may be empty.
-	Effect string
-	// IsLost says that the state is as it was before the step. A step that counts twice in that field has another cause.
-	IsLost bool
-	// Suspect stands for the broken promise, the fault, and the code that the fault has struck. Failures with the same
-	// suspect count as one finding. It may be empty.
-	Suspect string
 }
 
 // Overtaking describes a run in which one step of a pair overtakes the other step.

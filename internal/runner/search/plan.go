@@ -132,6 +132,9 @@ func (p *Plan) Until() time.Duration { return p.row().until }
 // IsAsked reports whether the user has asked for the current row's runs, whatever the budget.
 func (p *Plan) IsAsked() bool { return p.row().asked > 0 }
 
+// Budget returns the work that the rows share.
+func (p *Plan) Budget() time.Duration { return p.budget }
+
 // Progress returns the percentage of the budget that is spent, and the percentage at which the current row ends.
 func (p *Plan) Progress() (spent, granted int) {
 	percent := max(p.budget/100, 1)

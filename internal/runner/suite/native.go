@@ -137,25 +137,33 @@ func (c *coordinator) runNativeProcess(nodes []*node) *nativeRun {
 	r := &nativeRun{byName: map[string]*nativeTest{}}
 	out := &testoutput.Reader{Marked: true, Take: func(l testoutput.Line) {
 		r.take(l)
-		c.recordProgress(l)
+		c.recordProgress(l, nodes)
 	}}
 	process := c.rerun("native", flags...)
 	process.Env, process.Output, process.Binary = c.nativeEnvironment(nodes), out, nodes[0].binary
 	r.err = process.Run(c.t)
 	out.Flush()
 	for _, n := range nodes { // the process may have crashed
-		c.recordProgress(testoutput.Line{Kind: testoutput.Result, Test: testpattern.Top(n.name())})
+		c.recordProgress(testoutput.Line{Kind: testoutput.Result, Test: testpattern.Top(n.name())}, nodes)
 	}
 	return r
 }
 
-// recordProgress tells the command when a test function begins or ends on the real machine.
-func (c *coordinator) recordProgress(l testoutput.Line) {
-	switch name := l.Test + " (on the real machine)"; {
-	case strings.Contains(l.Test, "/"):
-	case l.Kind == testoutput.Start:
+// recordProgress tells the command when a test function begins or ends in such a process.
+func (c *coordinator) recordProgress(l testoutput.Line, functions []*node) {
+	if strings.Contains(l.Test, "/") || l.Kind != testoutput.Start && l.Kind != testoutput.Result {
+		return
+	}
+	name := l.Test
+	simulatesItself := func(n *node) bool {
+		return n.name() == l.Test && strings.Contains(n.whyNative(), protocol.OwnSimulation)
+	}
+	if !slices.ContainsFunc(functions, simulatesItself) {
+		name += " (on the real machine)"
+	}
+	if l.Kind == testoutput.Start {
 		exitIf(c.record(protocol.Report{Began: name}))
-	case l.Kind == testoutput.Result:
+	} else {
 		exitIf(c.record(protocol.Report{Ended: name}))
 	}
 }

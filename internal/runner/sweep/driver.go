@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
@@ -35,6 +36,7 @@ type attempt struct {
 	verdict *verdict    // of a worker; nil without one
 	outcome *search.Outcome
 	took    time.Duration
+	sifted  *diagnose.Verdict // nil until accepted failures were looked for
 }
 
 // passed reports whether the job has passed, so that there is nothing to report.
@@ -144,6 +146,15 @@ func (d *driver) runHere(t *testing.T, r *search.Run, a *attempt) {
 	}
 	a.run = d.runner.try(t, config, d.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
+	if d.opt.Scenario == nil || !diagnose.IsRepeatable(a.run) || a.job.nearPin {
+		return
+	}
+	a.sifted = d.sweep.findings.recall(a)
+	if passed := d.sweep.sift(t, a, config).Passed; passed != nil { // the search goes on behind the finding
+		work := a.outcome.Work
+		a.outcome = search.OutcomeOf(r, passed)
+		a.outcome.Work = work
+	}
 }
 
 // runsTwice reports whether a job that passes runs again, to check that the test is deterministic.
@@ -187,7 +198,7 @@ func allocationsOf(f func()) search.Allocations {
 
 // learn tells the plan how a run has ended.
 func (d *driver) learn(a *attempt) {
-	a.outcome.Failed = !a.passed()
+	a.outcome.Failed = !a.passed() && (a.sifted == nil || a.sifted.Passed == nil)
 	d.plan.Learn(a.outcome)
 }
 

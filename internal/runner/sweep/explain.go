@@ -30,12 +30,12 @@ func (ex *explainer) explain(t *testing.T, j job, r run.Config, full *run.Result
 	var verdict triage.Verdict
 	var progress func(summary string) // nil unless the failure is to be shrunk
 	contain("shrinking", func() {
-		if first := ex.summary.Found(f, ex.causeOf(j, full), j.name); first != "" {
+		if first := ex.count(j, f); first != "" {
 			note = "it is the same failure as in " + first
 		} else if sameAs, verdict = ex.toldBefore(t, j, full, f); sameAs != "" {
 			note = "it has the same cause as a failure of " + sameAs
 		} else if note = ex.shrunkBefore(j, f); note == "" && ex.canShrink(full, f) {
-			progress = announce(t, f, ex.replayCommand(j))
+			progress = ex.announce(t, j, f)
 		} else {
 			ex.announceSeed(j)
 		}
@@ -80,7 +80,7 @@ func (ex *explainer) explain(t *testing.T, j job, r run.Config, full *run.Result
 
 // describe returns what a report needs to know of a job. f is its failure; nil if it passed.
 func (ex *explainer) describe(j job, f *kernel.Failure) report.Job {
-	d := report.Job{Run: j.run, Variant: j.variant(), ReplayCommand: ex.replayCommand(j), Passing: j.passing}
+	d := report.Job{Run: j.run, Variant: j.variant(), ReplayCommand: ex.replayCommand(j), Passing: j.passing, Heading: j.heading}
 	if f == nil {
 		return d
 	}
@@ -99,4 +99,12 @@ func (ex *explainer) describe(j job, f *kernel.Failure) report.Job {
 // save writes the artifact of a run. f is nil if the run passed, small if it was not shrunk.
 func (ex *explainer) save(j job, x *run.Result, f *kernel.Failure, small *shrinker.Result) *report.Saved {
 	return ex.reporter.Save(ex.describe(j, f), x, f, small)
+}
+
+// count counts a failure that is no finding of a scenario. It returns the subtest that has had it before, or "".
+func (ex *explainer) count(j job, f *kernel.Failure) (first string) {
+	if j.heading != nil {
+		return ""
+	}
+	return ex.summary.Failures.Add(report.CountOf(f, j.faultKind(), j.name))
 }

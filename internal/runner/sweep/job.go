@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
@@ -32,6 +33,7 @@ type job struct {
 	nearPin  bool               // its schedule is not that of its file, but one near it
 	how      string             // such a schedule differs from the pin
 	passing  *shrinker.Passing  // what the story of its failure is compared with; may be nil
+	heading  *report.Heading    // of a scenario's finding; may be nil
 	leadSeed bool               // the first of the seeds that the test's name decides
 
 	search  bool // it is an enumerated schedule

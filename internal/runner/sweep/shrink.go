@@ -81,10 +81,12 @@ const progressEvery = 2 * time.Second
 // announce prints a failure on the terminal, because go test prints nothing before shrinking has
 // ended. It adds the replay command, in case the process is killed meanwhile. It returns the function
 // that prints the progress of shrinking.
-func announce(t *testing.T, f *kernel.Failure, replay string) (progress func(summary string)) {
+func (ex *explainer) announce(t *testing.T, j job, f *kernel.Failure) (progress func(summary string)) {
 	t.Helper()
-	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", t.Name(), artifact.Visible(failure.OneLine(f)))
-	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: it replays with %s\n", t.Name(), replay)
+	if j.heading == nil { // a finding was announced when it was found
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: %s\n", t.Name(), artifact.Visible(failure.OneLine(f)))
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: shrinking %s: it replays with %s\n", t.Name(), ex.replayCommand(j))
+	}
 	last := time.Now()
 	return func(summary string) {
 		if time.Since(last) >= progressEvery {
@@ -97,7 +99,7 @@ func announce(t *testing.T, f *kernel.Failure, replay string) (progress func(sum
 // announceSeed prints the replay command of a failure that is not shrunk, in case the process dies while it makes
 // the report. It prints nothing if the user or faultline test knows the run already.
 func (ex *explainer) announceSeed(j job) {
-	if j.replay == nil && ex.env.Run == nil && protocol.CurrentSuite() == nil {
+	if j.heading == nil && j.replay == nil && ex.env.Run == nil && protocol.CurrentSuite() == nil {
 		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: a run fails; it replays with %s\n", ex.replayCommand(j))
 	}
 }

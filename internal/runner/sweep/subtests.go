@@ -6,8 +6,11 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
@@ -74,7 +77,7 @@ func (d *driver) passOver(r *search.Run, passed bool) {
 	case d.isOver || d.plan.Next() != r:
 	case !passed:
 		d.isOver = true
-	case r.Kind == search.Given || r.Kind == search.Random:
+	case r.Kind == search.Given, r.Kind == search.Random && (r.Index == 0 || !d.env.OwnSeeds() || d.test.MaySelectSeeds()):
 		d.plan.Learn(&search.Outcome{IsLeftOut: true})
 	default:
 		d.plan.SkipRow()
@@ -106,7 +109,7 @@ func (d *driver) runSeeds() bool {
 	d.runShared(seedsSubtest, search.Random, func(t *testing.T, _ *search.Run, a *attempt) bool {
 		t.Helper()
 		switch {
-		case a.passed():
+		case a.passed(), d.isPostponed(a):
 			d.conclude(t, a)
 		case d.sweep.isTold(a):
 			d.sweep.countRepeat(t, a)
@@ -145,6 +148,8 @@ func (d *driver) concludeAtSite(t *testing.T, _ *search.Run, a *attempt) bool {
 	switch {
 	case a.passed():
 		d.learn(a)
+	case d.isPostponed(a):
+		d.conclude(t, a)
 	case d.sweep.isTold(a):
 		d.sweep.countRepeat(t, a)
 		d.learn(a)
@@ -192,11 +197,11 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 	return s.opt.KeepGoing && !allAreWrong
 }
 
-// isTold reports whether the sweep has reported the failure of a run already. The user's own runs always get a report.
+// isTold reports whether the sweep has reported the failure of a run already.
 func (s *Sweep) isTold(a *attempt) bool {
 	isRepeatable := a.run != nil && a.run.SetupErr == nil && a.run.Failure != nil && a.run.TimeoutReason == ""
-	isOwn := a.job.pinned || !s.env.OwnSeeds() || s.env.FullTrace
-	return isRepeatable && !isOwn && s.summary.Knows(a.run.Failure, s.causeOf(a.job, a.run))
+	return isRepeatable && !s.isUsersOwn(a.job) &&
+		s.summary.Failures.Find(failure.KeyOf(a.run.Failure), string(a.job.faultKind())) != nil
 }
 
 // countRepeat counts a run whose failure is told, and returns the subtest that has told it.
@@ -207,19 +212,29 @@ func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	}
 	s.hasRepeats = true
 	s.results(t, a.job, a.run)
-	return s.summary.Found(a.run.Failure, s.causeOf(a.job, a.run), a.job.name)
+	return s.explainer.count(a.job, a.run.Failure)
 }
 
-func (c *config) causeOf(j job, x *run.Result) report.Cause {
-	return report.Cause{Fault: j.faultKind(), OfScenario: c.opt.Scenario != nil, Blame: x.Scenario.Blame}
+// isUsersOwn reports whether the user has asked for a run. Such a run always gets a report.
+func (c *config) isUsersOwn(j job) bool { return j.pinned || !c.env.OwnSeeds() || c.env.FullTrace }
+
+// isPostponed reports whether the failure of a run is told with the findings of its scenario, unless it is accepted.
+func (c *config) isPostponed(a *attempt) bool {
+	return c.opt.Scenario != nil && a.run != nil && diagnose.IsRepeatable(a.run) && !c.isUsersOwn(a.job)
 }
 
-// failBriefly reports a new failure of a scenario without a story, because an earlier subtest has the same suspect.
-func (s *Sweep) failBriefly(t *testing.T, a *attempt, earlier string) {
+// postpone counts such a run.
+func (s *Sweep) postpone(t *testing.T, a *attempt) {
 	t.Helper()
-	s.countRepeat(t, a)
-	text := report.PlainFailureText(s.explainer.describe(a.job, a.run.Failure), a.run.Failure, new(report.Saved))
-	t.Errorf("%sit comes from the same fault at the same call as %s; the replay tells its own story", text, earlier)
+	s.findings.add(a, false)
+	if !a.job.ofSites {
+		s.summary.Add(false, false, report.TotalsOf(a.run))
+	}
+	s.hasRepeats = true
+	s.results(t, a.job, a.run)
+	if s.accepted.IsEmpty() && (a.job.ofSites || a.job.leadSeed) { // an entry may yet come to cover it
+		t.Fail()
+	}
 }
 
 // finish reports a job.
@@ -258,24 +273,33 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 // reportRun reports a job that has run in this process, with a valid setup. A replay shows an accepted failure too.
 func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	t.Helper()
-	if a.run.Failure != nil && a.job.resume == nil {
-		switch rest := s.unaccepted(t, a); {
-		case rest != nil:
-			a = rest
+	if a.run.Failure != nil && (a.job.resume == nil || a.sifted != nil) {
+		v := s.sift(t, a, a.recipe)
+		if v.Needs != "" {
+			t.Logf("faultline: %s has this failure only for other causes; here it needs %s", accepted.FileName, v.Needs)
+		}
+		switch {
+		case v.New != nil:
+			a = a.behind()
 		case s.env.OwnSeeds():
 			s.passAccepted(t, a)
 			return
 		}
 	}
+	if s.isPostponed(a) {
+		s.postpone(t, a)
+		return
+	}
+	if s.opt.Scenario != nil && diagnose.IsRepeatable(a.run) && a.job.resume == nil {
+		a.job.heading = s.findings.add(a, true).heading()
+	}
 	j, r, x := a.job, a.recipe, a.run
 	if x.Failure != nil && !s.opt.KeepGoing {
 		s.workers.close() // no other seed runs, and shrinking needs the processors
 	}
-	switch earlier := s.summary.FirstWithSuspect(x.Scenario.Blame.Suspect); {
+	switch {
 	case s.isTold(a):
 		t.Error("faultline: it is the same failure as in " + s.countRepeat(t, a))
-	case earlier != "" && j.ofSites && x.Failure != nil:
-		s.failBriefly(t, a, earlier)
 	case x.Failure != nil:
 		s.fail(t, j, r, x)
 	case j.resume != nil:

@@ -6,6 +6,7 @@ package sweep
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"runtime"
 	"strings"
 	"sync"
@@ -13,8 +14,10 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
@@ -28,14 +31,15 @@ type Sweep struct {
 	*config
 	runner    *runner
 	explainer *explainer
-	accepted  acceptedRuns
+	accepted  diagnose.Accepted
+	findings  *findings // of a scenario
 
 	jobs          jobs
 	onlyFinds     bool // it looks for one failure, and reports no other
 	defaultFailed bool // the default schedule has failed before the sweep
 
 	start    time.Time // when the first run began
-	watchdog *watchdog // nil unless the test is an ordinary test
+	watchdog *watchdog // nil for a test of faultline.Run
 	workers  *workers  // nil until they pay off
 	lead     *leadRun  // the first seed, once it has passed
 
@@ -77,9 +81,11 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	default:
 		s.opt.Seeds, s.byDefault = DefaultSeeds, true
 	}
+	s.findings = &findings{config: c, runner: rn, explainer: s.explainer, accepted: &s.accepted}
+	var err error
 	if opt.Ordinary != nil {
 		p.planOrdinary(opt.Ordinary)
-	} else if err := s.accepted.read(s.test); err != nil {
+	} else if s.accepted, err = diagnose.ReadAccepted(s.test, opt.Scenario != nil); err != nil {
 		return nil, err
 	}
 	s.reporter = report.Reporter{
@@ -99,7 +105,6 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 	if err := report.Writable(opt.Artifacts); err != nil {
 		return nil, err
 	}
-	var err error
 	if s.jobs, err = p.listJobs(); err != nil {
 		return nil, err
 	}
@@ -171,6 +176,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	s.workers.close()
 	s.workers.reportLost(s.t)
+	s.findings.tellAll()
 	s.repeatDefault()
 	s.logSeedCount()
 	s.noteClaim(d.plan.Claim())
@@ -210,6 +216,14 @@ func (s *Sweep) noteClaim(c *search.Claim) {
 	if s.opt.Ordinary != nil {
 		s.noteSchedules(&c.Schedules)
 	}
+	if s.opt.Scenario != nil && s.watchdog.hasCut {
+		s.summary.Warn(fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
+			"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix))
+	}
+	if s.accepted.HasOldEntries() {
+		s.summary.Warn(accepted.FileName + " has older entries for this scenario, which can hide other wrong fields; " +
+			"remove them, and run faultline test --accept")
+	}
 }
 
 // skipErrorOf returns the setup error of a run if it says that the system cannot run on this machine.
@@ -244,7 +258,11 @@ func (s *Sweep) newDriver() *driver {
 	if s.opt.Scenario != nil {
 		system.Races = s.opt.Scenario.Strategy(s.jobs.baseSeed)
 	}
-	return s.driverOf(search.ForSystem(s.settings(), system), s.jobs.first)
+	plan := search.ForSystem(s.settings(), system)
+	if s.opt.Scenario != nil {
+		s.watchdog = newWatchdog(max(plan.Budget(), leastWatchedScenario), protocol.SweepsAccept())
+	}
+	return s.driverOf(plan, s.jobs.first)
 }
 
 // driverOf returns the driver of a plan whose given runs stand for some jobs.

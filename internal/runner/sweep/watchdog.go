@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
@@ -14,11 +15,13 @@ const (
 	watchdogFactor = 5
 	// leastWatchdog keeps noise, such as a garbage collection, from ending the search of a test with a small budget.
 	leastWatchdog = time.Second / 2
+	// leastWatchedScenario replaces a smaller budget of a scenario, whose first runs also start its services.
+	leastWatchedScenario = 10 * time.Second
 	// A run that accepts failures waits this many times longer, so that it gets as far as later runs on a faster machine.
 	acceptFactor = 3
 )
 
-// watchdog limits the CPU time of an ordinary test, because pure computation counts as no work.
+// watchdog limits the CPU time of an ordinary test or a scenario, because pure computation counts as no work.
 type watchdog struct {
 	limit, used time.Duration
 	hasCut      bool // so the test's runs depend on the machine
@@ -42,11 +45,15 @@ func (w *watchdog) cuts(p *search.Plan) bool {
 
 // showProgress says on the terminal how far a long search has come.
 func (d *driver) showProgress() {
-	if time.Since(d.shown) < 2*progressEvery {
+	unit, every := "schedules", 2*progressEvery
+	if d.opt.Scenario != nil { // its budget is far larger
+		unit, every = "runs", 5*progressEvery
+	}
+	if time.Since(d.shown) < every || d.opt.Scenario != nil && protocol.SweepsReport() {
 		return
 	}
 	d.shown = time.Now()
 	spent, _ := d.plan.Progress()
-	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s: %s schedules so far, %d%% of its budget\n",
-		d.t.Name(), human.Grouped(d.sweep.runs), spent)
+	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s: %s %s so far, %d%% of its budget\n",
+		d.t.Name(), human.Grouped(d.sweep.runs), unit, spent)
 }

@@ -125,8 +125,13 @@ func (f neededFault) need() finding.Need {
 }
 
 // RunFailure returns [finding.RunEntry.Failure].
-func RunFailure(test string, f *kernel.Failure) string {
-	fields := []string{test, f.Check, stableSite(f)}
+func RunFailure(test string, f *kernel.Failure) string { return stableText(f, test) }
+
+// StableText names a failure in one line that unrelated edits do not change.
+func StableText(f *kernel.Failure) string { return strings.ReplaceAll(stableText(f), separator, ": ") }
+
+func stableText(f *kernel.Failure, fields ...string) string {
+	fields = append(fields, f.Check, stableSite(f))
 	if reason := failure.Reason(f); reason != "" {
 		fields = append(fields, reason)
 	}

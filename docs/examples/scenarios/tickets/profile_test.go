@@ -57,7 +57,7 @@ func TestProfile(t *testing.T) {
 func TestTwoHandlersAreTwoFindings(t *testing.T) {
 	result := findings.Run(t, "TestProfile", "BUG=1", "FAULTLINE_SITES=all")
 	result.Expect(t, true, `finding 2.*POST /verify at once.*public in GET / is wrong`)
-	if strings.Contains(result.Output, "finding 3") || strings.Count(result.Output, "also from that call") != 4 {
+	if strings.Contains(result.Output, "finding 3") || strings.Count(result.Output, "also: ") != 4 {
 		t.Errorf("want two findings with six failures:\n%s", result.Output)
 	}
 }

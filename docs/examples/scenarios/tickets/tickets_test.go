@@ -82,7 +82,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 			all := findings.Run(t, "TestSteps", append(settings, "FAULTLINE_SITES=all")...)
 			seed := all.Expect(t, true, c.want, `replay: .* (FAULTLINE_SEED=\S+)`)
 			findings.Run(t, "TestSteps", append(settings, seed)...).Expect(t, true, `faultline: check ".*" failed`)
-			if strings.Contains(all.Output, "finding 4") {
+			if strings.Contains(all.Output, "finding 3") {
 				t.Errorf("one bug has many findings:\n%s", all.Output)
 			}
 		})
@@ -91,7 +91,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 
 func TestOneCauseIsOneFinding(t *testing.T) {
 	result := findings.Run(t, "TestSteps", "STEPS=read redeem renew buy", "BUG=no-sync", "FAULTLINE_SITES=all")
-	result.Expect(t, true, `finding 1.*(\n\s+also from that call.*){2}`, `replay: (?s).*the same fault at the same call as seed=`)
+	result.Expect(t, true, `finding 1.*power loss: .* was not synced.*(\n\s+also: .*){2}`)
 	if strings.Contains(result.Output, "finding 2") {
 		t.Errorf("one missing sync has several findings:\n%s", result.Output)
 	}

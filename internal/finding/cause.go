@@ -1,0 +1,106 @@
+package finding
+
+import (
+	"cmp"
+	"slices"
+)
+
+// Trigger is the mildest thing that makes a failure of a scenario happen.
+type Trigger int
+
+// The triggers, the mildest first.
+const (
+	NoFault    Trigger = iota
+	Race               // requests or jobs overlap
+	FailedCall         // a caller hangs up, or a dependency fails or is slow
+	Kill               // a process ends, and its disk loses nothing
+	PowerLoss          // a disk loses changes that were not synced
+)
+
+// triggerNames are stored in accepted entries.
+var triggerNames = []string{"no fault", "race", "failed or slow call", "kill", "power loss"}
+
+func (t Trigger) String() string { return triggerNames[t] }
+
+// Cause says what must change to fix a failure of a scenario. Its first part that is set identifies it: the files
+// that were not synced, the outage, or else the promise with its steps and fields.
+type Cause struct {
+	Trigger  Trigger
+	Unsynced []File
+	Outage   string // without values; beside unsynced files, it means that they are corrupt
+
+	Promise string
+	IsLost  bool
+	Steps   []string // any of which may be to blame
+	Fields  []string
+
+	// Code has the lines that are under suspicion, such as a stale read with its write. Edits change it, so no entry has it.
+	Code []string
+}
+
+// File is a file that has lost changes. A database counts as one file with its journal.
+type File struct {
+	Name   string // such as "data/orders.json on shop"
+	IsName bool   // its directory was not synced, whereas otherwise its content was not
+}
+
+// Explains is [SameCause] for a scenario: it reports whether the fix of a cause also fixes another. It has a direction,
+// because a cause never explains a failure that has a milder trigger.
+func (c Cause) Explains(other Cause) bool {
+	sharesCode := c.Trigger == other.Trigger && overlap(c.Code, other.Code)
+	switch {
+	case c.Trigger > other.Trigger:
+		return false
+	case len(c.Unsynced) > 0:
+		isSameHarm := len(other.Unsynced) > 0 && c.IsCorruption() == other.IsCorruption()
+		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))
+	case c.Trigger == PowerLoss && len(other.Unsynced) > 0:
+		return false
+	case c.Outage != "" || other.Outage != "":
+		return c.Outage == other.Outage
+	case c.Trigger == NoFault && other.Trigger != Race && overlap(c.Fields, other.Fields):
+		return true // such a field is wrong in most runs, whichever check comes first
+	case c.Promise != other.Promise || c.IsLost != other.IsLost || (c.Trigger == Race) != (other.Trigger == Race):
+		return false
+	}
+	return sharesCode || agree(c.Steps, other.Steps) && agree(c.Fields, other.Fields)
+}
+
+// IsOfFields reports whether the promise, the steps and the fields identify the cause.
+func (c Cause) IsOfFields() bool { return len(c.Unsynced) == 0 && c.Outage == "" }
+
+// IsCorruption reports whether unsynced changes have done more harm than to undo steps.
+func (c Cause) IsCorruption() bool { return len(c.Unsynced) > 0 && c.Outage != "" }
+
+func (c Cause) fileNames() (names []string) {
+	for _, f := range c.Unsynced {
+		names = append(names, f.Name)
+	}
+	return names
+}
+
+// isVague reports whether a race does not show which of its steps is to blame.
+func (c Cause) isVague() bool { return len(c.Steps) > 1 }
+
+// Compare orders causes as their findings are told: the mildest trigger first, and then the most exact cause.
+func (c Cause) Compare(other Cause) int {
+	return cmp.Or(cmp.Compare(c.Trigger, other.Trigger), cmp.Compare(max(len(c.Steps), 1), max(len(other.Steps), 1)))
+}
+
+// GroupCauses returns the findings of a scenario in their order. The first item of each has its mildest trigger.
+func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
+	items = slices.SortedStableFunc(slices.Values(items), func(a, b T) int { return causeOf(a).Compare(causeOf(b)) })
+	// A vague race or a loss of data can have two causes. If a better failure explains it, it must not join their findings.
+	isLeaf := func(c Cause) bool {
+		isBetter := func(other T) bool { return causeOf(other).Compare(c) < 0 && causeOf(other).Explains(c) }
+		return (c.isVague() || len(c.Unsynced) > 0) && slices.ContainsFunc(items, isBetter)
+	}
+	return Group(items, func(a, b T) bool { return causeOf(a).Explains(causeOf(b)) && !isLeaf(causeOf(a)) })
+}
+
+func overlap(a, b []string) bool {
+	return slices.ContainsFunc(a, func(x string) bool { return slices.Contains(b, x) })
+}
+
+// agree reports whether two lists overlap, or are both empty.
+func agree(a, b []string) bool { return len(a)+len(b) == 0 || overlap(a, b) }

@@ -1,0 +1,96 @@
+package finding
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func broken(trigger Trigger, steps, fields, code string) Cause {
+	return Cause{Trigger: trigger, Promise: "holds", Steps: strings.Fields(steps), Fields: strings.Fields(fields), Code: strings.Fields(code)}
+}
+
+func lost(file, step string) Cause {
+	c := broken(PowerLoss, step, "n", "")
+	c.Unsynced = []File{{Name: file}}
+	return c
+}
+
+func (c Cause) down(outage string) Cause {
+	c.Outage = outage
+	return c
+}
+
+func (c Cause) undone() Cause {
+	c.IsLost = true
+	return c
+}
+
+func TestGroupCauses(t *testing.T) {
+	for name, c := range map[string]struct {
+		causes []Cause
+		want   string
+	}{
+		"one file":         {[]Cause{lost("db", "a"), lost("log", "a"), lost("db", "b")}, "[[0 2] [1]]"},
+		"corruption":       {[]Cause{lost("db", "a"), lost("db", "a").down("malformed")}, "[[0] [1]]"},
+		"mildest first":    {[]Cause{broken(Kill, "a", "n", ""), broken(FailedCall, "a", "n m", "")}, "[[1 0]]"},
+		"race and kill":    {[]Cause{broken(Kill, "a", "n", ""), broken(Race, "a", "n", "")}, "[[1] [0]]"},
+		"lost and doubled": {[]Cause{broken(Kill, "a", "n", ""), broken(Kill, "a", "n", "").undone()}, "[[0] [1]]"},
+		"one stale write":  {[]Cause{broken(Race, "a", "n", "save"), broken(Race, "b", "m", "save")}, "[[0 1]]"},
+		"one outage": {
+			[]Cause{broken(Race, "a", "", "").down("x"), broken(Race, "a", "", "").down("y"), broken(Kill, "b", "", "").down("x")},
+			"[[0 2] [1]]",
+		},
+		"a vague race joins nothing": {
+			[]Cause{broken(Race, "a b", "n", ""), broken(Race, "a", "n", ""), broken(Race, "b", "n", "")},
+			"[[1 0] [2]]",
+		},
+		"a half-done step hides no file": {
+			[]Cause{lost("db", "a"), lost("db", "b"), broken(Kill, "a", "n", "")},
+			"[[2 0] [1]]",
+		},
+	} {
+		indexes := []int{0, 1, 2}[:len(c.causes)]
+		if got := GroupCauses(indexes, func(i int) Cause { return c.causes[i] }); fmt.Sprint(got) != c.want {
+			t.Errorf("%s: the groups are %v, want %s", name, got, c.want)
+		}
+		if got, want := len(Entries(c.causes)), strings.Count(c.want, "[")-1; got != want {
+			t.Errorf("%s: there are %d entries, want %d", name, got, want)
+		}
+	}
+}
+
+func TestWhatAStoredCauseCovers(t *testing.T) {
+	odd := Cause{Trigger: Race, Promise: "holds", Steps: []string{"a | needs b"}, Fields: []string{`"credit …" in GET /`}}
+	renamed := Cause{Trigger: PowerLoss, Unsynced: []File{{Name: "db", IsName: true}}}
+	for name, c := range map[string]struct {
+		entry, failure Cause
+		want           bool
+	}{
+		"odd names":            {odd, odd, true},
+		"fewer fields":         {broken(Race, "a", "n m", ""), broken(Race, "a", "n", ""), true},
+		"a further field":      {broken(Race, "a", "n", ""), broken(Race, "a", "n m", ""), false},
+		"another step":         {broken(Race, "a", "n", ""), broken(Race, "b", "n", ""), false},
+		"a harsher trigger":    {broken(FailedCall, "a", "n", ""), broken(Kill, "a", "n", ""), true},
+		"a milder trigger":     {broken(Kill, "a", "n", ""), broken(FailedCall, "a", "n", ""), false},
+		"always wrong":         {broken(NoFault, "a", "n", "").undone(), broken(Kill, "b", "n", ""), true},
+		"a race in that field": {broken(NoFault, "a", "n", ""), broken(Race, "a", "n", ""), false},
+		"a file in a new step": {lost("db", "a"), lost("db", "b"), true},
+		"its corruption":       {lost("db", "a"), lost("db", "a").down("malformed"), false},
+		"its content":          {renamed, lost("db", "a"), false},
+	} {
+		signature := c.entry.Signature("TestA")
+		entry, err := ParseCause(signature)
+		if got := entry.Covers(c.failure); got != c.want || err != nil || !IsCause(signature) {
+			t.Errorf("%s: %s covers it: %v, error %v", name, signature, got, err)
+		}
+	}
+}
+
+func TestMistakesInAnEntry(t *testing.T) {
+	for _, rest := range []string{"crash", `kill | field "n"`, "kill | fields n"} {
+		if _, err := ParseCause("TestA | trigger: " + rest); err == nil {
+			t.Errorf("%q is read without an error", rest)
+		}
+	}
+}

@@ -1,0 +1,161 @@
+package finding
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// The entry of a scenario's finding is its [Cause]. It has one of these forms:
+//
+//	TEST | trigger: race | promise "are serial" | steps "PUT /a" | fields "x in GET /a" "y in GET /a"
+//	TEST | trigger: kill | outage "GET /a: #"
+//	TEST | trigger: power loss | unsynced "shelf.db on app"
+
+const triggerField = "trigger: "
+
+// Corrupt is the outage of a cause with unsynced files, if nothing more is known of it.
+const Corrupt = "corrupt"
+
+// Covers reports whether an accepted cause explains a failure, and has all that is wrong in it.
+func (c Cause) Covers(other Cause) bool {
+	switch {
+	case !c.Explains(other):
+		return false
+	case len(c.Unsynced) > 0:
+		return !slices.ContainsFunc(other.Unsynced, func(lost File) bool {
+			return !slices.ContainsFunc(c.Unsynced, func(f File) bool { return f.IsName == lost.IsName })
+		})
+	}
+	return c.Outage != "" || len(union(c.Fields, other.Fields)) == len(c.Fields)
+}
+
+// With returns a cause that also covers another failure of its finding.
+func (c Cause) With(other Cause) Cause {
+	if len(c.Unsynced) > 0 {
+		c.Unsynced = union(c.Unsynced, other.Unsynced)
+	}
+	if !overlap(c.Steps, other.Steps) && c.Trigger != NoFault {
+		c.Steps = union(c.Steps, other.Steps)
+	}
+	if c.Trigger == other.Trigger {
+		c.Code = union(c.Code, other.Code)
+	}
+	c.Fields = union(c.Fields, other.Fields)
+	return c
+}
+
+func union[T comparable](a, b []T) []T {
+	for _, x := range b {
+		if !slices.Contains(a, x) {
+			a = append(slices.Clip(a), x)
+		}
+	}
+	return a
+}
+
+// Entries returns one cause for each finding among the causes of failures.
+func Entries(causes []Cause) (entries []Cause) {
+	for _, group := range GroupCauses(causes, func(c Cause) Cause { return c }) {
+		entry := group[0]
+		for _, c := range group[1:] {
+			entry = entry.With(c)
+		}
+		entries = append(entries, entry)
+		// A failure that is linked to the first only through others can have another promise.
+		entries = append(entries, Entries(slices.DeleteFunc(group[1:], entry.Covers))...)
+	}
+	return entries
+}
+
+// Signature returns the text of the entry for a test.
+func (c Cause) Signature(test string) string {
+	parts := []string{test, triggerField + c.Trigger.String()}
+	add := func(key string, values ...string) {
+		for _, v := range slices.Sorted(slices.Values(values)) {
+			key += " " + strings.ReplaceAll(strconv.Quote(v), "|", `\x7c`)
+		}
+		if len(values) > 0 {
+			parts = append(parts, key)
+		}
+	}
+	switch {
+	case len(c.Unsynced) > 0:
+		names := map[bool][]string{}
+		for _, f := range c.Unsynced {
+			names[f.IsName] = append(names[f.IsName], f.Name)
+		}
+		add("unsynced", names[false]...)
+		add("unsynced-name", names[true]...)
+		if c.IsCorruption() {
+			parts = append(parts, Corrupt)
+		}
+	case c.Outage != "":
+		add("outage", c.Outage)
+	default:
+		add("promise", c.Promise)
+		if c.IsLost {
+			parts = append(parts, "lost")
+		}
+		add("steps", c.Steps...)
+		add("fields", c.Fields...)
+	}
+	return strings.Join(parts, separator)
+}
+
+// IsCause reports whether the signature of an entry is that of a [Cause], and not that of a [RunEntry].
+func IsCause(signature string) bool {
+	_, rest, _ := strings.Cut(signature, separator)
+	return strings.HasPrefix(rest, triggerField) && !strings.Contains(rest, needsField)
+}
+
+// ParseCause reads a signature for which [IsCause] holds.
+func ParseCause(signature string) (Cause, error) {
+	parts := strings.Split(signature, separator)
+	name := strings.TrimPrefix(parts[1], triggerField)
+	c := Cause{Trigger: Trigger(slices.Index(triggerNames, name))}
+	if c.Trigger < 0 {
+		return c, fmt.Errorf("%q is no trigger; the triggers are %q", name, triggerNames)
+	}
+	for _, part := range parts[2:] {
+		key, rest, _ := strings.Cut(part, " ")
+		values, err := unquoteAll(rest)
+		if err != nil {
+			return c, err
+		}
+		switch key {
+		case "unsynced", "unsynced-name":
+			for _, name := range values {
+				c.Unsynced = append(c.Unsynced, File{Name: name, IsName: key == "unsynced-name"})
+			}
+		case Corrupt:
+			c.Outage = Corrupt
+		case "outage":
+			c.Outage = strings.Join(values, " ")
+		case "promise":
+			c.Promise = strings.Join(values, " ")
+		case "lost":
+			c.IsLost = true
+		case "steps":
+			c.Steps = values
+		case "fields":
+			c.Fields = values
+		default:
+			return c, fmt.Errorf("%q is no part of a scenario's entry", key)
+		}
+	}
+	return c, nil
+}
+
+func unquoteAll(text string) (values []string, _ error) {
+	for text = strings.TrimSpace(text); text != ""; text = strings.TrimSpace(text) {
+		quoted, err := strconv.QuotedPrefix(text)
+		if err != nil {
+			return nil, fmt.Errorf("%q does not begin with a name in double quotes", text)
+		}
+		value, _ := strconv.Unquote(quoted) // QuotedPrefix has checked it
+		values, text = append(values, value), text[len(quoted):]
+	}
+	return values, nil
+}

@@ -1,0 +1,164 @@
+package diagnose
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+)
+
+// Accepted has the accepted failures of a test that is no ordinary test. Only the test's own process needs them, because
+// it repeats each run that has failed in a worker. The zero value accepts nothing.
+type Accepted struct {
+	test       string
+	isScenario bool
+	accepting  bool // new causes are recorded, and do not fail the test
+
+	entries   []*entry
+	newRuns   []string        // the signatures of finding.RunEntry that are to be added
+	newCauses []finding.Cause // of the failures that are to be added
+	hasOld    bool            // an entry in the form of faultline.Run has covered a broken promise
+}
+
+// entry is a line of the file.
+type entry struct {
+	signature string
+	cause     *finding.Cause // nil for a finding.RunEntry; it learns the code of the failures that it covers
+	isMet     bool
+}
+
+// ReadAccepted reads the entries of a test.
+func ReadAccepted(test gotest.Test, isScenario bool) (Accepted, error) {
+	a := Accepted{test: test.Name, isScenario: isScenario, accepting: protocol.SweepsAccept()}
+	module, _ := gotest.Directories()
+	file, err := accepted.Read(module)
+	for _, e := range file.Entries {
+		if e.Class != finding.OfRun || e.Package != test.Package || finding.FailedTest(e.Signature) != test.Name {
+			continue
+		}
+		own := &entry{signature: e.Signature}
+		if finding.IsCause(e.Signature) {
+			cause, _ := finding.ParseCause(e.Signature) // accepted.Read has checked it
+			own.cause = &cause
+		}
+		a.entries = append(a.entries, own)
+	}
+	return a, err
+}
+
+// IsEmpty reports whether no failure can be accepted.
+func (a *Accepted) IsEmpty() bool { return len(a.entries) == 0 && !a.accepting }
+
+// Met returns the signatures of the entries that have covered a failure.
+func (a *Accepted) Met() (signatures []string) {
+	for _, e := range a.entries {
+		if e.isMet {
+			signatures = append(signatures, e.signature)
+		}
+	}
+	return signatures
+}
+
+// New returns the signatures that --accept must add.
+func (a *Accepted) New() []string {
+	signatures := slices.Clone(a.newRuns)
+	for _, c := range finding.Entries(a.newCauses) {
+		signatures = append(signatures, c.Signature(a.test))
+	}
+	return signatures
+}
+
+// HasOldEntries reports whether a scenario has relied on an entry that names at most one of its wrong fields.
+func (a *Accepted) HasOldEntries() bool { return a.hasOld }
+
+// Verdict says what is left of a failed run behind its accepted causes.
+type Verdict struct {
+	// New is the run itself or a replay of it, with a failure that is not accepted. It is nil if there is none.
+	New *Failed
+	// Needs names the faults of that failure, if an entry has it with other faults.
+	Needs string
+	// Passed is the run as the search should see it, if all its failures are accepted findings of a scenario.
+	Passed *run.Result
+}
+
+// Sift looks for a failure that is not accepted. An accepted cause can hide another, so the run is replayed without it.
+func (a *Accepted) Sift(try triage.Try, c run.Config, x *run.Result) (v Verdict) {
+	var pending []run.Config
+	seen := map[string]bool{}
+	for f := (&Failed{Config: c, Result: x}); ; pending = pending[1:] {
+		isSameRun := f.Config.Replay == c.Replay
+		if f.Result.Failure != nil {
+			behind, needs, isAccepted := a.siftByFaults(try, f, seen)
+			isSameRun = isSameRun && !isAccepted
+			if !isAccepted && a.isScenario {
+				behind, isAccepted = a.siftByCause(try, f)
+			}
+			if !isAccepted {
+				return Verdict{New: f, Needs: needs}
+			}
+			pending = append(pending, behind...)
+		}
+		if isSameRun {
+			v.Passed = new(*f.Result)
+			v.Passed.Failure = nil
+		}
+		if len(pending) == 0 {
+			return v
+		}
+		f = &Failed{Config: pending[0], Result: try(pending[0])}
+	}
+}
+
+// siftByFaults tries the entries that name faults and their places. The runs behind such an entry lack those faults, or
+// have them at other calls. seen has the signatures for which the latter were made.
+func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool) (behind []run.Config, needs string, ok bool) {
+	if !IsRepeatable(f.Result) {
+		return nil, "", false
+	}
+	adds := a.accepting && (!a.isScenario || isWritten(f.Result.Failure))
+	if !adds && a.find(finding.RunEntry{Failure: triage.RunFailure(a.test, f.Result.Failure)}.MayFit) == nil {
+		return nil, "", false
+	}
+	full := f.record(try)
+	if full == nil {
+		return nil, "", false
+	}
+	cause := triage.FindRunCause(func(c run.Config) *run.Result {
+		c.Excused = f.Config.Excused
+		return try(c)
+	}, a.test, full)
+	isExact := func(signature string) bool { return signature == cause.Signature() }
+	switch e := cmp.Or(a.find(isExact), a.find(cause.Fits)); {
+	case e != nil:
+		e.isMet, a.hasOld = true, a.hasOld || failure.KeyOf(full.Failure).Breach != nil
+	case !adds:
+		return nil, cause.Needs(), false
+	case !slices.ContainsFunc(a.newRuns, cause.Fits):
+		a.newRuns = append(a.newRuns, cause.Signature())
+	}
+	if rest := cause.RemovedFrom(full.System.Schedule()); rest != nil {
+		behind = append(behind, f.replaying(rest, f.Config.Level))
+	}
+	if !seen[cause.Signature()] {
+		seen[cause.Signature()] = true
+		for _, gap := range cause.Gaps {
+			behind = append(behind, f.replaying(gap, f.Config.Level))
+		}
+	}
+	return behind, "", true
+}
+
+func (a *Accepted) find(fits func(signature string) bool) *entry {
+	for _, e := range a.entries {
+		if e.cause == nil && fits(e.signature) {
+			return e
+		}
+	}
+	return nil
+}

@@ -1,0 +1,99 @@
+package diagnose
+
+import (
+	"slices"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// siftByCause finds the cause of a scenario's failure, and tries the entries that name causes.
+func (a *Accepted) siftByCause(try triage.Try, f *Failed) (behind []run.Config, ok bool) {
+	f.Cause = Symptoms(f.Result)
+	if !IsRepeatable(f.Result) {
+		return nil, false
+	}
+	if again := f.excusing(a.alwaysWrong(f.Cause)); again != nil { // it needs no replay to find the trigger
+		return again, true
+	}
+	if !f.diagnose(try) || isWritten(f.Result.Failure) {
+		return nil, false
+	}
+	switch {
+	case a.Covers(f.Cause):
+	case a.accepting:
+		a.newCauses = append(a.newCauses, f.Cause)
+	default:
+		again := f.excusing(a.acceptedFields(f.Cause))
+		return again, again != nil
+	}
+	switch {
+	case f.Cause.Trigger <= finding.Race && f.Cause.Outage == "":
+		return f.excusing(f.Cause.Fields), true
+	case f.behind != nil && !f.isReplayOf(f.behind): // later steps would build on the wrong state, so the faults go
+		return []run.Config{f.replaying(f.behind, kernel.LevelHash)}, true
+	}
+	return nil, true
+}
+
+// isReplayOf reports whether a schedule has nothing that the run has not been given already.
+func (f *Failed) isReplayOf(s *fault.Schedule) bool {
+	given := f.Config.Replay
+	if given == nil || len(s.Faults) < len(given.Faults) {
+		return false
+	}
+	values := map[kernel.Choice]int64{}
+	for _, c := range given.Choices {
+		values[c.Identity()] = c.Value
+	}
+	return !slices.ContainsFunc(s.Choices, func(c kernel.Choice) bool { return values[c.Identity()] != c.Value })
+}
+
+// Covers reports whether an entry covers a failure of a scenario. That entry then also covers the same fields in other
+// steps that fail in the same code.
+func (a *Accepted) Covers(c finding.Cause) bool {
+	for _, e := range a.entries {
+		if e.cause != nil && e.cause.Covers(c) {
+			*e.cause, e.isMet = e.cause.With(c), true
+			return true
+		}
+	}
+	return false
+}
+
+// alwaysWrong returns the accepted fields that are wrong even without a fault, if they explain a failure.
+func (a *Accepted) alwaysWrong(c finding.Cause) []string {
+	if c.Trigger == finding.Race {
+		return nil
+	}
+	c.Trigger = finding.NoFault
+	return a.acceptedFields(c)
+}
+
+// acceptedFields returns the fields of the accepted causes that explain a part of a failure.
+func (a *Accepted) acceptedFields(c finding.Cause) (fields []string) {
+	for _, e := range a.entries {
+		if known := e.cause; known != nil && known.IsOfFields() && known.Explains(c) {
+			fields, e.isMet = append(fields, known.Fields...), true
+		}
+	}
+	for _, known := range a.newCauses {
+		if known.IsOfFields() && known.Explains(c) {
+			fields = append(fields, known.Fields...)
+		}
+	}
+	return fields
+}
+
+// excusing returns the same run with more fields that are not compared, or nil if it compares none of them already.
+func (f *Failed) excusing(fields []string) []run.Config {
+	c := f.Config
+	c.Excused, c.Silent = slices.Compact(slices.Sorted(slices.Values(slices.Concat(c.Excused, fields)))), true
+	if len(c.Excused) == len(f.Config.Excused) {
+		return nil
+	}
+	return []run.Config{c}
+}

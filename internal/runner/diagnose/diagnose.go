@@ -1,0 +1,136 @@
+// Package diagnose finds the cause of a failed run by replays, and looks behind the causes that are accepted. It serves
+// faultline.Run and scenarios. Package finding compares the causes, and package sweep reports them.
+package diagnose
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/mask"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// Failed is a run that has failed.
+type Failed struct {
+	Config run.Config
+	Result *run.Result
+
+	// These fields are set for a scenario.
+	Cause    finding.Cause
+	Unsynced *Unsynced // nil unless a power loss has caused the failure
+
+	// behind is the run's schedule without what has triggered the failure. It is nil if that leaves nothing to test.
+	behind *fault.Schedule
+}
+
+// IsRepeatable reports whether replays can tell more about the failure of a run. Only such a failure can be accepted.
+func IsRepeatable(x *run.Result) bool {
+	if x.Failure == nil || x.System == nil || x.SetupErr != nil {
+		return false
+	}
+	switch x.Failure.Kind {
+	case simgo.KindRace, failure.KindError: // package testing has marked the test as failed
+		return false
+	case failure.KindDeterminism, failure.KindTimeout, failure.KindLimit, simgo.KindLoop: // replays say nothing, or take long
+		return false
+	case kernel.KindMisuse: // the run has tested nothing
+		return false
+	}
+	return x.Failure.Check != failure.SetupCheck
+}
+
+// record repeats the run with a full trace. It returns nil unless that run has the same failure.
+func (f *Failed) record(try triage.Try) *run.Result {
+	c := f.Config
+	c.Level, c.Silent, c.Activities, c.Contents = kernel.LevelFull, true, true, true
+	if full := try(c); full.System != nil && failure.Same(full.Failure, f.Result.Failure) {
+		return full
+	}
+	return nil
+}
+
+// replaying returns how to make the run with another schedule.
+func (f *Failed) replaying(s *fault.Schedule, level kernel.Level) run.Config {
+	return run.Config{Seed: s.Seed, Replay: s, Level: level, Silent: true, Excused: f.Config.Excused}
+}
+
+// diagnose completes the cause of a scenario's failure, and reports whether the failure has come again.
+func (f *Failed) diagnose(try triage.Try) bool {
+	full := f.record(try)
+	if full == nil {
+		return false
+	}
+	if !isOfOverlap(full.Failure) {
+		f.findTrigger(try, full)
+	}
+	if f.Cause.Trigger == finding.Race {
+		if stale := staleWrites(accessesOf(full.Sim().Records())); stale != "" {
+			f.Cause.Code = []string{stale}
+		}
+	}
+	return true
+}
+
+// Symptoms returns as much of a cause as a failed run of a scenario shows without replays. Its trigger is the harshest
+// thing that has happened in the run.
+func Symptoms(x *run.Result) finding.Cause {
+	c := finding.Cause{Trigger: harshest(x)}
+	key := failure.KeyOf(x.Failure)
+	b := key.Breach
+	switch {
+	case isWritten(x.Failure):
+		c.Promise = triage.StableText(x.Failure)
+		return c
+	case b == nil:
+		c.Outage = triage.StableText(x.Failure)
+		return c
+	case !b.IsLost: // a read can fail just because its item is gone
+		c.Outage = withoutValues(b.Outage)
+	}
+	c.Promise, c.IsLost, c.Fields = b.Promise, b.IsLost, slices.Compact(slices.Sorted(slices.Values(b.Fields)))
+	for _, id := range slices.Compact(slices.Clone(b.Steps)) {
+		c.Steps = append(c.Steps, stepLabel(id))
+	}
+	if len(c.Steps)+len(c.Fields) == 0 {
+		c.Promise += ": " + key.Site
+	}
+	if suspect := x.Scenario.Suspect; suspect != "" {
+		c.Code = []string{suspect}
+	}
+	return c
+}
+
+func isOfOverlap(f *kernel.Failure) bool {
+	return f.Facts != nil && f.Facts.Breach != nil && f.Facts.Breach.IsRace
+}
+
+// isWritten reports whether a failure comes from a check that the user has written.
+func isWritten(f *kernel.Failure) bool {
+	switch f.Kind {
+	case kernel.KindPanic, kernel.KindFatal, failure.KindDeadlock, failure.KindStartup, simgo.KindLeak, simgo.KindRealIO:
+		return false
+	}
+	return f.Facts == nil || f.Facts.Breach == nil
+}
+
+// stepLabel shortens the ID of a step to its first line and a digest. The rest is a body, which can be long or secret.
+func stepLabel(id string) string {
+	request, body, _ := strings.Cut(id, "\n")
+	if body == "" {
+		return request
+	}
+	return fmt.Sprintf("%s @%06x", request, kernel.KeyOf(body)&0xffffff)
+}
+
+// value matches a UUID, or a word with a digit. Those differ from run to run in errors and in the names of files.
+var value = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4,12}){4}|[[:alnum:]]*\d[[:alnum:]]*`)
+
+func withoutValues(text string) string { return value.ReplaceAllString(text, mask.Value) }

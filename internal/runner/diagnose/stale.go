@@ -1,0 +1,96 @@
+package diagnose
+
+import (
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+)
+
+// access is a statement or a command that reads or changes stored data.
+type access struct {
+	fact.Access
+	by    actor
+	lines []string // of the user's code, the innermost first
+}
+
+// actor is a request, or else the goroutine of a job.
+type actor struct {
+	node            string
+	task, goroutine int
+}
+
+func actorOf(node string, task fact.Task, g fact.Goroutine) actor {
+	if task.Number != 0 {
+		return actor{node: node, task: task.Number}
+	}
+	return actor{node: node, goroutine: g.Number}
+}
+
+func (a access) touches(other access) bool {
+	return slices.ContainsFunc(a.Objects, func(x fact.Object) bool {
+		return slices.ContainsFunc(other.Objects, func(y fact.Object) bool { return x.Name == y.Name })
+	})
+}
+
+// accessesOf lists the accesses of a run with a full trace.
+func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
+	senders := map[fact.Connection]access{} // of the latest request
+	for r := range records {
+		statements, _ := fact.Statements.Of(&r)
+		for _, s := range statements {
+			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines})
+		}
+		packet, _ := fact.Sent.Of(&r)
+		for _, m := range packet.Messages {
+			if m.Kind != fact.Response && !m.HTTP {
+				senders[packet.Connection] = access{m.Access, actorOf(packet.Dialer, packet.For, packet.Writer), m.Lines}
+				all = append(all, senders[packet.Connection])
+			}
+		}
+		if uses, ok := fact.Uses.Of(&r); ok {
+			via, _ := fact.Via.Of(&r)
+			all = append(all, access{uses, senders[via].by, senders[via].lines})
+		}
+	}
+	return slices.DeleteFunc(all, func(a access) bool { return len(a.Objects) == 0 })
+}
+
+// staleWrites names the lines of each change that follows a read of its own actor, with another actor's change of that
+// data in between. It returns "" if there is none.
+func staleWrites(all []access) string {
+	var pairs []string
+	for i, write := range all {
+		if !write.Changes || len(write.lines) == 0 {
+			continue
+		}
+		isOvertaken := false
+		for _, earlier := range slices.Backward(all[:i]) {
+			if !earlier.touches(write) {
+				continue
+			}
+			if earlier.by != write.by {
+				isOvertaken = isOvertaken || earlier.Changes
+				continue
+			}
+			if isOvertaken && !earlier.Changes {
+				pairs = append(pairs, withoutCommonCallers(earlier.lines, write.lines))
+			}
+			break
+		}
+	}
+	slices.Sort(pairs)
+	return strings.Join(slices.Compact(pairs), "; ")
+}
+
+// withoutCommonCallers names a read and a write up to the function that leads to both. That function must change,
+// whichever handler has called it.
+func withoutCommonCallers(read, write []string) string {
+	for len(read) > 1 && len(write) > 1 && read[len(read)-1] == write[len(write)-1] {
+		read, write = read[:len(read)-1], write[:len(write)-1]
+	}
+	return fmt.Sprint(read, write)
+}

@@ -1,0 +1,186 @@
+package sweep
+
+import (
+	"cmp"
+	"fmt"
+	"math"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/report"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
+)
+
+// findings collects the failures of a scenario during its search. It tells them afterward, because only then is it known
+// which failures share a cause, and which of those has the mildest trigger.
+type findings struct {
+	*config
+	runner    *runner
+	explainer *explainer
+	accepted  *diagnose.Accepted
+
+	all []*sighting
+}
+
+// sighting is a failure with one cause, and the run that tells it best.
+type sighting struct {
+	job      job
+	recipe   run.Config
+	failure  *kernel.Failure
+	cause    finding.Cause
+	unsynced *diagnose.Unsynced
+	symptoms string // see symptomsOf
+	runs     int
+	isTold   bool
+}
+
+// symptomsOf returns what a failed run shows without replays. It is empty if runs that look alike often differ in their
+// causes: a seed has many faults, and a power loss can strike many files.
+func symptomsOf(a *attempt) string {
+	c := diagnose.Symptoms(a.run)
+	if !a.job.ofSites || c.Trigger == finding.PowerLoss {
+		return ""
+	}
+	return fmt.Sprint(failure.KeyOf(a.run.Failure).Identity(), c)
+}
+
+// recall returns the verdict on a run that fails like an earlier run, or nil. That saves the replays.
+func (f *findings) recall(a *attempt) *diagnose.Verdict {
+	symptoms := symptomsOf(a)
+	i := slices.IndexFunc(f.all, func(s *sighting) bool { return s.symptoms == symptoms })
+	if i < 0 || symptoms == "" || !f.accepted.IsEmpty() {
+		return nil
+	}
+	return &diagnose.Verdict{New: &diagnose.Failed{Config: a.recipe, Result: a.run, Cause: f.all[i].cause}}
+}
+
+// add counts a run whose failure is not accepted. isTold says that the caller reports it now.
+func (f *findings) add(a *attempt, isTold bool) *sighting {
+	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, symptoms: symptomsOf(a), runs: 1, isTold: isTold}
+	s.cause = diagnose.Symptoms(a.run)
+	if a.sifted != nil && a.sifted.New != nil {
+		s.cause, s.unsynced = a.sifted.New.Cause, a.sifted.New.Unsynced
+	}
+	for _, known := range f.all {
+		if known.rank() <= s.rank() && failure.Same(known.failure, s.failure) && reflect.DeepEqual(known.cause, s.cause) {
+			known.runs++
+			return s
+		}
+	}
+	if !slices.ContainsFunc(f.all, func(known *sighting) bool { return known.cause.Explains(s.cause) }) {
+		f.announce(s)
+	}
+	f.all = append(f.all, s)
+	return s
+}
+
+// rank orders the runs that could tell a finding. A run at a call site has fewer faults than a seed.
+func (s *sighting) rank() int {
+	switch {
+	case s.isTold:
+		return 0
+	case !s.job.ofSites || s.job.replay != nil:
+		return math.MaxInt
+	case s.job.sites.Phase == run.WorkPhase: // the steps come in order
+		return 1 + len(s.job.sites.Faults)
+	}
+	return 2 + len(s.job.sites.Faults)
+}
+
+// heading returns what the report says of the cause.
+func (s *sighting) heading() *report.Heading {
+	message, _, _ := strings.Cut(s.failure.Message, "\n")
+	b := failure.KeyOf(s.failure).Breach
+	switch {
+	case b == nil:
+		message = strings.TrimPrefix(message, s.failure.Check+": ")
+		message = s.failure.Check + ": " + message
+	case s.cause.Outage != "" && b.Outage != "":
+		message += "; " + b.Outage
+	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):
+		message += "; " + b.Fields[0] + " is wrong"
+	}
+	h := &report.Heading{Trigger: s.cause.Trigger, Title: message}
+	if u := s.unsynced; u != nil {
+		h.Advice, h.IsBrief = u.Advice(), u.Database != "" && !s.cause.IsCorruption()
+		h.Title += "; " + u.Path + " was not synced"
+		if h.IsBrief {
+			h.Title = "SQLite loses commits to " + u.Database + ", as its setting synchronous allows"
+		}
+	}
+	return h
+}
+
+// announce prints a new finding at once, so that an interrupt or a timeout does not lose it.
+func (f *findings) announce(s *sighting) {
+	title, replay := s.heading().String(), f.replayCommand(s.job)
+	if protocol.SweepsReport() {
+		found := finding.Finding{Class: finding.OfRun, Headline: title, Cause: title, Replay: replay}
+		found.Text = fmt.Sprintf("faultline: %s\nreplay:   %s", title, replay)
+		early := &protocol.Failure{Finding: found, Test: f.test.Name}
+		_ = protocol.ReportToCommand(protocol.Report{Package: f.test.Package, Failure: early}) // the last report fails too
+	} else if !s.isTold {
+		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s has a finding: %s\n\tit replays with %s\n", f.test.Name, title, replay)
+	}
+}
+
+// dropAccepted removes the failures that an entry has come to cover, because it has met the same code in a later run.
+func (f *findings) dropAccepted() {
+	for before := 0; before != len(f.all); {
+		before = len(f.all)
+		f.all = slices.DeleteFunc(f.all, func(s *sighting) bool {
+			isAccepted := !s.isTold && failure.KeyOf(s.failure).Breach != nil && f.accepted.Covers(s.cause)
+			if isAccepted {
+				f.summary.Accepted += s.runs
+			}
+			return isAccepted
+		})
+	}
+}
+
+// tellAll reports each finding once, and adds it to the summary.
+func (f *findings) tellAll() {
+	f.t.Helper()
+	f.dropAccepted()
+	slices.SortStableFunc(f.all, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
+	for i, group := range finding.GroupCauses(f.all, func(s *sighting) finding.Cause { return s.cause }) {
+		first := group[0]
+		listed := report.Finding{Heading: *first.heading(), Replay: f.replayCommand(first.job)}
+		for _, s := range group {
+			listed.Add(s.heading().Title, s.job.name, s.runs)
+		}
+		f.summary.Findings = append(f.summary.Findings, listed)
+		if !first.isTold {
+			f.t.Run(fmt.Sprint("finding ", i+1), func(t *testing.T) {
+				t.Helper()
+				f.tell(t, first)
+			})
+		}
+		if !first.isTold { // go test has left the subtest out
+			f.tell(f.t, first)
+		}
+	}
+}
+
+// tell repeats the run of a finding, and fails a test with its report.
+func (f *findings) tell(t *testing.T, s *sighting) {
+	t.Helper()
+	defer f.reporter.ShowPanics(t)
+	s.isTold, s.job.heading, s.recipe.Silent = true, s.heading(), true
+	if f.runner.reasonToStop() == "" && !f.runner.outOfTime() {
+		if x := f.runner.execute(t, s.recipe); x.Failure != nil {
+			full := f.runner.record(t, s.recipe, x)
+			t.Error(f.explainer.explain(t, s.job, s.recipe, full, x.Failure))
+			return
+		}
+	}
+	t.Error(report.PlainFailureText(f.explainer.describe(s.job, s.failure), s.failure, new(report.Saved)))
+}
