@@ -39,6 +39,7 @@ var baselines = []baseline{
 	{commit: "b6fc9b69", files: openOldSwitchFiles, upgrades: true, lacks: []string{"internal/runner"}},
 	{commit: "90dfeadd", files: openOldAcceptedFiles, upgrades: true},
 	{commit: "68c72da2", files: openOldSiteFiles, upgrades: true},
+	{commit: "88877d40", files: openOldScenarioFiles, upgrades: true},
 }
 
 func main() {

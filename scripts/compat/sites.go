@@ -57,10 +57,10 @@ func (p pinner) checkAccepted(module string) error {
 
 // checkExisting pins the failure of faultline test with some flags.
 func (p pinner) checkExisting(dir string, flags ...string) error {
-	if _, err := p.pin(dir, slices.Concat([]string{p.oldCommand, "test"}, flags)); err != nil {
+	if _, err := p.pin(dir, "old", slices.Concat([]string{p.oldCommand, "test"}, flags)); err != nil {
 		return err
 	}
-	return pinFails(dir, slices.Concat([]string{p.newCommand, "test"}, flags))
+	return pinsFail(dir, slices.Concat([]string{p.newCommand, "test"}, flags), 1)
 }
 
 // checkCallSite pins the failure of a module that uses the library.
@@ -69,14 +69,14 @@ func (p pinner) checkCallSite(before, today *workspace.Workspace, module string)
 	if err := useLibrary(module, before); err != nil {
 		return err
 	}
-	printed, err := p.pin(module, goTest, "FAULTLINE_SITES=all")
+	printed, err := p.pin(module, "old", goTest, "FAULTLINE_SITES=all")
 	if err != nil {
 		return err
 	}
 	if err := errors.Join(mustContain("the baseline's failure", printed, "/call_sites"), useLibrary(module, today)); err != nil {
 		return err
 	}
-	return pinFails(module, goTest)
+	return pinsFail(module, goTest, 1)
 }
 
 // useLibrary writes a go.mod whose replacements lead to a workspace.
@@ -92,22 +92,22 @@ func useLibrary(module string, w *workspace.Workspace) error {
 }
 
 // pin runs a failing test of the baseline, opens its artifact with today's command, and pins it. It returns the test's output.
-func (p pinner) pin(dir string, test []string, settings ...string) (string, error) {
+func (p pinner) pin(dir, name string, test []string, settings ...string) (string, error) {
 	env := []string{"GOWORK=off", "FAULTLINE_ARTIFACTS=" + p.artifacts}
 	printed, _ := command(dir, slices.Concat(env, settings), test[0], test[1:]...).CombinedOutput() // the test fails
 	artifact := regexp.MustCompile(`artifact: +(\S+)`).FindStringSubmatch(string(printed))
 	if artifact == nil {
 		return "", fmt.Errorf("%s has left no artifact:\n%s", strings.Join(test, " "), printed)
 	}
-	_, err := output(dir, env, p.oldCommand, "pin", "--name", "old", artifact[1])
+	_, err := output(dir, env, p.oldCommand, "pin", "--name", name, artifact[1])
 	return string(printed), errors.Join(err, openArtifact(dir, p.newCommand, artifact[1]))
 }
 
-// pinFails runs a test with today's code, and expects its pin to reproduce.
-func pinFails(dir string, test []string) error {
+// pinsFail runs a test with today's code, and expects its pins to reproduce.
+func pinsFail(dir string, test []string, pins int) error {
 	env := []string{"GOWORK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_SHRINK=off", "FAULTLINE_SEEDS=1"}
 	printed, _ := command(dir, env, test[0], test[1:]...).CombinedOutput()
-	if err := checkPins(string(printed), 1); err != nil {
+	if err := checkPins(string(printed), pins); err != nil {
 		return fmt.Errorf("%s: %w", strings.Join(test, " "), err)
 	}
 	return nil
