@@ -16,30 +16,30 @@ import (
 func (r *runner) learnDurations() {
 	const longer = 3 // milliseconds
 	var stalls []kernel.Choice
-	r.readAfterEach(variation{isRecorded: true, surveys: true}, func(c *customer, step int) *answer {
-		inSimulator(c.parts.Programs.Runtime.BeginVisits)
-		defer inSimulator(func() { stalls = c.parts.Programs.Runtime.StallsAtVisits(moment) })
+	r.readAfterEach(variation{isRecorded: true, surveys: true}, func(c *client, step int) *answer {
+		inSimulator(c.system.Programs.Runtime.BeginVisits)
+		defer inSimulator(func() { stalls = c.system.Programs.Runtime.StallsAtVisits(moment) })
 		return c.send(step)
 	})
 	if len(stalls) == 0 {
 		return
 	}
-	slow := r.readAfterEach(variation{stalls: slices.Clone(stalls)}, (*customer).send)
+	slow := r.readAfterEach(variation{stalls: slices.Clone(stalls)}, (*client).send)
 	for i := range stalls {
 		stalls[i].Value += longer
 	}
-	slower := r.readAfterEach(variation{stalls: stalls}, (*customer).send)
+	slower := r.readAfterEach(variation{stalls: stalls}, (*client).send)
 	for n := range min(len(slow), len(slower)) {
 		r.model.mask.LearnNumbers(slow[n], slower[n])
 	}
 }
 
 // readAfterEach returns the state after each step, up to the first failure. Finding that failure is left to the search.
-func (r *runner) readAfterEach(v variation, send func(c *customer, step int) *answer) (states []*state.State) {
-	r.observe(v, func(c *customer) {
-		for i := 0; i < len(c.steps) && send(c, i).ok(); i++ {
+func (r *runner) readAfterEach(v variation, send func(c *client, step int) *answer) (states []*state.State) {
+	r.observe(v, func(c *client) {
+		for i := 0; i < len(c.steps) && send(c, i).OK(); i++ {
 			time.Sleep(c.model.settle)
-			states = append(states, c.look())
+			states = append(states, c.read().State)
 		}
 	})
 	return states

@@ -8,26 +8,40 @@ import (
 	"net/url"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
 func TestValuesAreEscapedForTheirPlace(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		_, _ = fmt.Fprintf(w, "%s|%s|%s", r.RequestURI, r.Header.Get("X"), body)
+		_, _ = fmt.Fprintf(w, "%s|%s|%s", r.RequestURI, strings.Join(r.Header["X"], ","), body)
 	}))
 	defer server.Close()
-	known := values{"v": `a/"b" &c`, "n": "7", "link": "http://elsewhere/v1/orders/7?full=1"}
+	known := session{values: map[string]value{
+		"v":    {text: `a/"b" &c`},
+		"n":    {text: "7"},
+		"link": {text: "http://elsewhere/v1/orders/7?full=1"},
+		"next": {text: "8", base: &url.URL{Path: "/v1/orders/new"}},
+	}}
 	api := new(Scenario).HTTP(server.URL + "/v1")
+	api.Step("POST /", "").Save("n", "$.id")
 	for step, want := range map[*Step]string{
 		api.Step("PUT /{{v}}?q={{v}}", ""):                         `/v1/a%2F%22b%22%20&c?q=a%2F%22b%22+%26c||`,
 		api.Step("PUT /", `{"a":"\"{{v}}","b":{{n}},"c":{{v}}}`):   `/v1/||{"a":"\"a/\"b\" \u0026c","b":7,"c":"a/\"b\" \u0026c"}`,
 		api.Step("PUT /", "{{v}} {{ .Template }}", "X: tag {{n}}"): `/v1/|tag 7|a/"b" &c {{ .Template }}`,
 		api.Form("POST /", url.Values{"f": {"= {{v}}"}}):           `/v1/||f=%3D+a%2F%22b%22+%26c`,
 		api.Step("DELETE {{link}}", ""):                            `/v1/orders/7?full=1||`,
+		api.Step("PUT {{next}}/pay", ""):                           `/v1/orders/8/pay||`,
+		api.Step("PUT /{{ n }}", "{{.n}} {{ n }}"):                 `/v1/7||7 7`,
+		api.Form("POST /", url.Values{"f": {"{{ n }}"}}):           `/v1/||f=7`,
+		api.Step("PUT /a?q=green tea HTTP/1.1 ", ""):               `/v1/a?q=green%20tea||`,
+		api.Step("PUT /", "", "X: 1", "X: 2"):                      `/v1/|1,2|`,
 	} {
-		if got := step.call(known, 0, time.Hour); got.value != want {
-			t.Errorf("%s sends %v %v, want %s", step.name, got.value, got, want)
+		if got := step.call(known, 0, time.Hour); string(got.body) != want {
+			t.Errorf("%s sends %s %v, want %s", step.name, got.body, got, want)
 		}
 	}
 }
@@ -39,8 +53,8 @@ func TestCookiesReturnAsTheyWereSet(t *testing.T) {
 	}))
 	defer server.Close()
 	step := new(Scenario).HTTP(server.URL).Step("POST /", "", "Cookie: own=1")
-	saved := step.call(nil, 0, time.Hour).saved
-	if got, want := step.call(saved, 0, time.Hour).value, `own=1; empty=; quoted="q"`; got != want {
+	saved := session{}.with(step.call(session{}, 0, time.Hour))
+	if got, want := string(step.call(saved, 0, time.Hour).body), `own=1; empty=; quoted="q"`; got != want {
 		t.Errorf("the cookies are %s, want %s", got, want)
 	}
 }
@@ -50,7 +64,7 @@ func TestAnswersThatCannotBeUsed(t *testing.T) {
 		t.Errorf("a large answer gives %q", got.mistake)
 	}
 	got := answerOf(map[string]int{"id": 7}, nil)
-	got.keep([]save{{"order", "number"}})
+	got.keep([]judge.Save{{Name: "order", From: "number"}})
 	if want := `an answer without "number" ({id: 7})`; got.String() != want {
 		t.Errorf("a wrong path gives %q, want %q", got, want)
 	}
@@ -61,13 +75,76 @@ func TestMistakesNameTheirLine(t *testing.T) {
 		"is no base URL":   func(s *Scenario) { s.HTTP("app:8080") },
 		"is not a request": func(s *Scenario) { s.HTTP("http://app").Read("/orders") },
 		"is not a header":  func(s *Scenario) { s.HTTP("http://app").Read("POST /search", `{"all": true}`) },
-		"a function":       func(s *Scenario) { s.Step("pay", nil) },
-		"saves a value":    func(s *Scenario) { s.HTTP("http://app").Step("POST /", "").Save("{{id}}", "id") },
+		"needs a Field":    func(s *Scenario) { s.HTTP("http://app").Upload("POST /", File{}, nil) },
+		"cannot save":      func(s *Scenario) { s.HTTP("http://app").Step("POST /", "").Save("id", "$.items[*].id") },
+		"the unknown read": func(s *Scenario) {
+			s.HTTP("http://app").Step("POST /", "")
+			s.HTTP("http://app").Read("GET /")
+			s.AtLeastOnce("mails")
+		},
+		"a function":    func(s *Scenario) { s.Step("pay", nil) },
+		"saves a value": func(s *Scenario) { s.HTTP("http://app").Step("POST /", "").Save("{{id}}", "id") },
 	} {
 		s := new(Scenario)
 		add(s)
 		if got := fmt.Sprint(s.finish()); !strings.Contains(got, want) || !strings.Contains(got, "http_test.go:") {
 			t.Errorf("the error is %q, want its line and %q", got, want)
 		}
+	}
+}
+
+func TestCookiesKeepTheirPathAndExpire(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		signIn := &answer{}
+		for _, set := range []*http.Cookie{
+			{Name: "sid", Value: "1", Path: "/", Domain: "shop.example.com", Secure: true},
+			{Name: "sid", Path: "/old", MaxAge: -1},
+			{Name: "admin", Value: "2", Path: "/admin", MaxAge: 60},
+		} {
+			signIn.supplies.cookies = append(signIn.supplies.cookies, cookieOf(1, &url.URL{Path: "/login"}, set))
+		}
+		expect := func(api int, path, want string) {
+			t.Helper()
+			if got, _ := (session{}).with(signIn).cookiesFor(api, &url.URL{Path: path}); fmt.Sprint(got) != want {
+				t.Errorf("API %d sends %v to %s, want %s", api, got, path, want)
+			}
+		}
+		expect(1, "/", "[sid=1]")
+		expect(1, "/admin/users", "[admin=2 sid=1]")
+		expect(2, "/", "[]")
+		time.Sleep(2 * time.Minute)
+		expect(1, "/admin/users", "[sid=1]")
+	})
+}
+
+func TestUploadWithTokenOfForm(t *testing.T) {
+	page := answerOf(`<form><input type="hidden" name="csrf" value="a&amp;b"></form>`, nil)
+	page.keep([]judge.Save{{Name: "token", From: "Form: csrf"}})
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		file, header, err := r.FormFile("file")
+		if err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		content, _ := io.ReadAll(file)
+		_, _ = fmt.Fprintf(w, "%s|%s|%s", r.FormValue("csrf"), header.Filename, content)
+	}))
+	defer server.Close()
+	file := File{Field: "file", Name: `my "notes".txt`, Content: "{{text}}"}
+	step := new(Scenario).HTTP(server.URL).Upload("POST /", file, url.Values{"csrf": {"{{token}}"}})
+	got := step.call(session{}.with(page), 0, time.Hour)
+	if want := `a&b|my "notes".txt|{{text}}`; string(got.body) != want {
+		t.Errorf("the server got %s %v, want %s", got.body, got, want)
+	}
+}
+
+func TestNamesShowWhereBodiesDiffer(t *testing.T) {
+	s := new(Scenario)
+	for _, amount := range []string{"2", "7"} {
+		s.HTTP("http://app").Step("POST /", `{"warehouse": "north", "article": "lamp", "amount": `+amount+"}")
+	}
+	nameSteps(s.steps)
+	if got, want := s.steps[1].name, `POST / …"amount": 7}`; got != want {
+		t.Errorf("the name is %s, want %s", got, want)
 	}
 }

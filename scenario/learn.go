@@ -3,247 +3,234 @@ package scenario
 import (
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // modelRuns is how many seeds learn the model.
 const modelRuns = 4
 
-// lingering is how much later some reference runs read the state. It changes an age in seconds.
-const lingering = time.Second + 3*moment
-
-// walk is a run that sends all steps, and reads the state before the first step and after each step.
-type walk struct {
-	glances  bool // it also reads while background work goes on
-	restarts bool // it restarts the servers after each step, and reads again
-
-	answers   []*answer // of the steps, up to the first that fails
-	reads     [][]*answer
-	states    []*state.State
-	early     [][]glance     // for each state
-	restarted []*state.State // for each state; nil without a restart
+// learner makes the runs that fill the model.
+type learner struct {
+	*runner
+	*model
+	plain   stepwiseRun
+	shifted stepwiseRun // at another time and with other IDs, and with early reads
+	watches []*watch    // for each number of steps
 }
 
-// glance is the state some time after a step.
-type glance struct {
-	after time.Duration
-	state *state.State
-}
-
-func (w *walk) play(c *customer) {
-	w.settle(c)
-	for i := range c.steps {
-		w.answers = append(w.answers, c.send(i))
-		if !w.answers[i].ok() {
-			return
-		}
-		w.settle(c)
-	}
-}
-
-// settle waits for background work, and reads the state.
-func (w *walk) settle(c *customer) {
-	began := c.now()
-	var early []glance
-	for after := time.Duration(0); w.glances && after < c.model.settle; after = max(3*after, moment) {
-		c.sleepUntil(began + after)
-		early = append(early, glance{after, c.look()})
-	}
-	c.sleepUntil(began + c.model.settle)
-	if w.glances { // so that fields such as an age differ from those of other walks
-		time.Sleep(lingering)
-	}
-	settled, reads := c.lookAtAnswers(nil)
-	var restarted *state.State
-	if w.restarts && c.restart() {
-		c.poll(c.model.patience(), func() bool {
-			restarted = c.look()
-			return hasSameProblems(restarted, settled)
-		})
-	}
-	w.states, w.reads = append(w.states, settled), append(w.reads, reads)
-	w.early, w.restarted = append(w.early, early), append(w.restarted, restarted)
-}
-
-// learn makes the runs that fill the model. The error says why the scenario cannot be searched.
+// learn fills the model. The error says why the scenario cannot be searched.
 func (r *runner) learn() error {
-	m := r.model
-	plain, shifted, restarting := &walk{}, &walk{glances: true}, &walk{restarts: true}
-	x := r.observeForModel(variation{isRecorded: true}, plain.play)
-	if m.failure != "" {
+	l := &learner{runner: r, model: r.model, shifted: stepwiseRun{readsEarly: true, lingers: true}}
+	for _, stage := range []func() error{l.tryRequests, l.learnPace, l.learnStates, l.checkVisible, l.checkSecondReplica} {
+		if err := stage(); err != nil || l.failure != nil {
+			return err
+		}
+	}
+	l.trials = listTrials(l.model)
+	return nil
+}
+
+// mustPass makes a run without faults, and reports whether it has passed. Otherwise its failure stands for all runs.
+func (l *learner) mustPass(v variation, play func(*client)) (*run.Result, bool) {
+	x := l.observe(v, play)
+	if text := describeFailure(x); text != "" {
+		l.failure = judge.FailedReference(text)
+	}
+	return x, l.failure == nil
+}
+
+// tryRequests checks that the steps and the reads work.
+func (l *learner) tryRequests() error {
+	x, ok := l.mustPass(variation{isRecorded: true}, l.plain.play)
+	if !ok {
 		return nil
 	}
-	if err := plain.check(m.scenario, x); err != nil {
+	if err := l.plain.check(l.scenario, x); err != nil {
 		return err
 	}
-	for i := range m.steps {
-		m.steps[i].answer = plain.answers[i]
+	for i := range l.steps {
+		l.steps[i].answer = l.plain.answers[i]
 	}
-	x = r.observeForModel(variation{number: 1, isShifted: true, isRecorded: true}, shifted.play)
-	r.observeForModel(variation{number: 2}, restarting.play)
-	if m.failure != "" {
+	for _, got := range l.plain.reads[len(l.steps)] {
+		l.usedByReads = append(l.usedByReads, got.used...)
+	}
+	if x, ok = l.mustPass(variation{number: 1, isShifted: true, isRecorded: true}, l.shifted.play); !ok {
 		return nil
 	}
-	if err := shifted.checkLike(plain, m.scenario, x); err != nil {
-		return err
-	}
-	m.learnMask(plain, shifted)
-	r.learnDurations()
-	r.learnSerials(plain)
-	m.learnCounters(plain, restarting)
-	m.learnEffects(plain)
-	m.learnPauses(shifted)
-	for n, s := range plain.states {
-		m.references[demand{course: inOrder(n)}.key()] = &reference{mask: m.mask, states: []*state.State{s, shifted.states[n]}}
-	}
-	if err := r.rehearse(); err != nil || m.failure != "" {
-		return err
-	}
-	m.pairs = m.listPairs()
-	return r.checkSecondReplica()
+	return l.shifted.checkLike(&l.plain, l.scenario, x)
 }
 
-// checkSecondReplica sends the first step to the second replica. If that replica refused everything, no race would fail.
-func (r *runner) checkSecondReplica() error {
-	steps := r.model.scenario.steps
-	first := slices.IndexFunc(steps, func(step *Step) bool { return !step.prepares })
-	var got *answer
-	x := r.observeForModel(variation{isRecorded: true}, func(c *customer) {
-		c.sendAll(inOrder(first).steps)
-		got = c.sendWith(c.steps[first], c.values, 1)
-	})
-	if r.model.failure != "" || got.ok() {
-		return nil
-	}
-	return refusalError(&steps[first].action, got, "from the second replica, without any fault; "+
-		"correct that replica's address, and let the replicas share their sessions", x)
-}
-
-// observeForModel makes a run without faults, unless such a run has failed.
-func (r *runner) observeForModel(v variation, play func(*customer)) *run.Result {
-	if r.model.failure != "" {
-		return nil
-	}
-	x := r.observe(v, play)
-	r.model.failure = describeFailure(x)
-	return x
-}
-
-// learnMask finds the fields that differ between two runs, and the identifiers that steps save.
-func (m *model) learnMask(plain, shifted *walk) {
-	m.mask = state.NewMask(m.scenario.ignored)
-	for n := range plain.states {
-		m.mask.Learn(shifted.states[n], plain.states[n])
-	}
-	for i, step := range m.scenario.steps {
-		for _, s := range step.saves {
-			id := state.Identifier{Name: s.name, Field: s.from[strings.LastIndex(s.from, ".")+1:]}
-			for n, got := range plain.reads[i+1] {
-				if slices.Contains(got.used, s.name) {
-					id.Askers = append(id.Askers, m.scenario.reads[n].name)
-				}
-			}
-			for n := i; n < len(m.steps); n++ {
-				m.mask.LearnIdentifier(id, plain.states[n], plain.states[n+1])
-			}
-		}
-	}
-}
-
-// learnEffects finds the fields that each step changes.
-func (m *model) learnEffects(plain *walk) {
-	for i := range m.steps {
-		before, after := plain.states[i], plain.states[i+1]
-		m.steps[i].effects = nil
-		for _, d := range m.mask.Diff(after, before) {
-			m.steps[i].effects = append(m.steps[i].effects, d.Field)
-		}
-		for n, a := range after.Answers {
-			if before.Answers[n].Skipped && !a.Skipped && a.Problem == "" && !m.scenario.steps[i].prepares {
-				m.steps[i].effects = append(m.steps[i].effects, state.Field{Read: a.Read})
-			}
-		}
-	}
-}
-
-// learnCounters masks the numbers that a clean restart resets, such as statistics. A number stays in the comparison
-// if the steps that change it have no effect that lasts. A restart then loses those steps, which is a finding.
-func (m *model) learnCounters(plain, restarting *walk) {
-	var reset []state.Field
-	for n, restarted := range restarting.restarted {
-		if restarted != nil {
-			reset = append(reset, m.mask.ChangedNumbers(restarting.states[n], restarted)...)
-		}
-	}
-	m.learnEffects(plain)
-	lasts := func(f state.Field) bool { return !slices.Contains(reset, f) }
-	for _, f := range reset {
-		changers := slices.DeleteFunc(slices.Clone(m.steps), func(s stepModel) bool { return !slices.Contains(s.effects, f) })
-		isSideEffect := slices.ContainsFunc(changers, func(s stepModel) bool { return slices.ContainsFunc(s.effects, lasts) })
-		if isSideEffect && !slices.Contains(m.counters, f) {
-			m.counters = append(m.counters, f)
-		}
-		if isSideEffect || len(changers) == 0 {
-			m.mask.Ignore(f)
-		}
-	}
-}
-
-// learnPauses finds out how long the state keeps changing after each step. A worker that polls can be anywhere in
-// its round, so the pause has a margin.
-func (m *model) learnPauses(w *walk) {
-	for i := range m.steps {
-		for _, g := range w.early[i+1] {
-			if m.mask.Matches(g.state, w.states[i+1]) {
+// learnPace finds out how long the state keeps changing after each step. A worker that polls can be anywhere in its
+// round, so each pause has a margin.
+func (l *learner) learnPace() error {
+	mask := l.maskFrom(l.shifted.states)
+	for i := range l.steps {
+		for _, early := range l.shifted.early[i+1] {
+			if mask.Matches(early.state, l.shifted.states[i+1]) {
 				continue
 			}
-			m.steps[i].hasJob = true
-			if g.after > 0 {
-				m.steps[i].pause = min(3*g.after+2*time.Second, m.settle)
+			l.steps[i].hasJob = true
+			if early.after > 0 {
+				l.steps[i].pause = min(3*early.after+2*time.Second, l.settle)
 			}
 		}
 	}
+	return l.rehearse()
+}
+
+// maskFrom returns a mask of the fields in which the states of another run differ from the plain run.
+func (l *learner) maskFrom(states []*state.State) *state.Mask {
+	mask := state.NewMask(l.scenario.ignored)
+	for n, s := range states {
+		mask.Learn(s, l.plain.states[n])
+	}
+	return mask
 }
 
 // rehearse sends the steps at the pace of the search, and notes which data they touch. If a step fails, it has needed
 // background work that no read shows, so the step before it gets a long pause.
-func (r *runner) rehearse() error {
-	m := r.model
+func (l *learner) rehearse() error {
 	for {
 		var survey *fault.Survey
-		var refusal *answer
-		failed := none
-		x := r.observeForModel(variation{number: 3, isRecorded: true, surveys: true}, func(c *customer) {
-			inSimulator(func() { survey = c.parts.Machines.Injector.Survey(nil, nil, nil) })
-			for i := 0; i < len(c.steps) && failed == none; i++ {
-				inSimulator(func() { survey.BeginStep(c.steps[i].name, true) })
-				m.steps[i].begins = c.now() - c.parts.Plan.Ready
-				if refusal = c.send(i); !refusal.ok() {
-					failed = i
+		var last *answer
+		var sent int
+		var stepsEnd time.Duration
+		x, ok := l.mustPass(variation{number: 3, isRecorded: true, surveys: true}, func(c *client) {
+			inSimulator(func() { survey, l.ready = c.system.Machines.Injector.Survey(nil, nil, nil), c.system.Plan.Ready })
+			for ; sent < len(c.steps); sent++ {
+				inSimulator(func() { survey.BeginStep(c.steps[sent].name, true) })
+				l.steps[sent].begins = c.system.now() - l.ready
+				if last = c.send(sent); !last.OK() {
+					return
 				}
-				time.Sleep(m.steps[i].pause)
+				c.pauseAfter(sent)
 			}
+			inSimulator(func() { survey.BeginStep("", true) })
+			stepsEnd = c.system.now()
+			time.Sleep(l.settle)
 		})
 		switch {
-		case m.failure != "":
+		case !ok:
 			return nil
-		case failed == none:
-			for i, step := range m.scenario.steps {
-				m.steps[i].data = survey.Footprint(step.name)
+		case sent == len(l.steps):
+			for i, step := range l.scenario.steps {
+				l.steps[i].data = survey.Footprint(step.name)
 			}
+			l.backEnds, l.busyTime = survey.BackEnds(), max(survey.LastChange().Sub(0)-stepsEnd, 0)
 			return nil
-		case failed == 0:
-			return refusalError(&m.scenario.steps[0].action, refusal, "if it comes right after the start; "+
+		case sent == 0:
+			return refusalError(&l.scenario.steps[0].action, last, "if it comes right after the start; "+
 				"let the run wait for the service, such as with Ready(faultline.Listens(8080))", x)
-		case m.steps[failed-1].pause == m.settle:
-			why := fmt.Sprintf("in some runs without faults; if it needs more than %v after the step before it, raise Options.QuietFor", m.settle)
-			return refusalError(&m.scenario.steps[failed].action, refusal, why, x)
+		case l.steps[sent-1].pause == l.settle:
+			why := fmt.Sprintf("in some runs without faults; if it needs more than %v after the step before it, raise Options.QuietFor", l.settle)
+			return refusalError(&l.scenario.steps[sent].action, last, why, x)
 		}
-		m.steps[failed-1].pause = m.settle
+		l.steps[sent-1].pause = l.settle
 	}
+}
+
+// learnStates finds the state after each step, and how it is compared.
+func (l *learner) learnStates() error {
+	l.learnSignedOut(&l.plain)
+	if l.watches = l.watchSteps(); l.failure != nil {
+		return nil
+	}
+	dependsOnReads := l.learnMask()
+	if l.failure != nil {
+		return nil
+	}
+	l.learnIdentifiers()
+	l.learnDurations()
+	l.learnCountedIDs()
+	if dependsOnReads {
+		l.addReferences()
+		l.learnCaches(l.states)
+	}
+	l.learnStatistics()
+	l.learnEffects()
+	l.addReferences()
+	return nil
+}
+
+// learnMask finds the fields that vary by themselves. It reports whether the state seems to depend on earlier reads.
+//
+// Two stepwise runs are enough for most services. But a slow job or a cache can make such runs differ in a field that
+// matters. Then each state gets a second run of its own, which reads only at its end.
+func (l *learner) learnMask() (dependsOnReads bool) {
+	l.mask, l.states = state.NewMask(l.scenario.ignored), nil
+	for _, w := range l.watches {
+		l.states = append(l.states, w.Readings[0].State)
+		l.mask.Learn(w.echo.State, w.Readings[0].State)
+	}
+	ofEchoes := l.mask.Clone()
+	second := stepwiseRun{lingers: true}
+	if _, ok := l.mustPass(variation{number: modelRuns, isShifted: true}, second.play); !ok {
+		return false
+	}
+	for n, s := range second.states {
+		l.mask.Learn(s, l.plain.states[n])
+	}
+	for n, unread := range l.states {
+		dependsOnReads = dependsOnReads || !l.mask.Matches(l.plain.states[n], unread) || !l.mask.Matches(l.shifted.states[n], unread)
+	}
+	l.learnLateChanges(l.watches, ofEchoes)
+	if !dependsOnReads && len(l.changeLate) == 0 {
+		return false
+	}
+	l.mask = ofEchoes
+	for n, w := range l.watches {
+		v := variation{number: modelRuns + 1, isShifted: true}
+		other, _ := l.sample(judge.FirstSteps(n), v, judge.Usual, w.length(len(w.Readings)-1))
+		if l.failure = judge.Works(&l.spec, judge.FirstSteps(n), other).Failure; l.failure != nil {
+			return false
+		}
+		judge.LearnAtRest(l.mask, other, &w.Sample)
+	}
+	return dependsOnReads
+}
+
+// learnEffects finds the fields that each step changes.
+func (l *learner) learnEffects() {
+	for i, step := range l.scenario.steps {
+		before, after := l.states[i], l.states[i+1]
+		effects := changesBetween(l.mask, before, after)
+		if l.steps[i].restsAfter > 0 {
+			effects = append(effects, changesBetween(l.mask, l.watches[i].end(), l.watches[i+1].end())...)
+		}
+		for n, a := range after.Answers {
+			if before.Answers[n].Skipped && !a.Skipped && a.Problem == "" && !step.prepares {
+				effects = append(effects, state.Field{Read: a.Read})
+			}
+		}
+		l.spec.Steps[i].Effects = effects
+	}
+}
+
+// addReferences makes each watch the quick reference of its steps.
+func (l *learner) addReferences() {
+	for n, w := range l.watches {
+		need := judge.Need{Sequence: judge.FirstSteps(n)}
+		l.spec.References[need.Key()] = judge.NewReference(&l.spec, need.Sequence, l.mask, l.states, []*judge.Sample{&w.Sample})
+	}
+}
+
+// checkSecondReplica sends the first step to the second replica. If that replica refused everything, no race would fail.
+func (l *learner) checkSecondReplica() error {
+	steps := l.scenario.steps
+	first := slices.IndexFunc(steps, func(step *Step) bool { return !step.prepares })
+	var got *answer
+	x, ok := l.mustPass(variation{isRecorded: true}, func(c *client) {
+		c.sendAll(judge.FirstSteps(first).Steps)
+		got = c.sendFrom(c.session, first, 1)
+	})
+	if !ok || got.OK() {
+		return nil
+	}
+	return refusalError(&steps[first].action, got, "from the second replica, without any fault; "+
+		"correct that replica's address, and let the replicas share their sessions", x)
 }

@@ -3,6 +3,7 @@ package scenario
 import (
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -10,22 +11,22 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
 
-// check returns an error if a step has failed in a walk, or if a read has never worked. x is the walk's run.
-func (w *walk) check(s *Scenario, x *run.Result) error {
-	for i, got := range w.answers {
-		if !got.ok() {
+// check returns an error if a step has failed in the run, or if a read has never worked. x is the run's result.
+func (r *stepwiseRun) check(s *Scenario, x *run.Result) error {
+	for i, got := range r.answers {
+		if !got.OK() {
 			return refusalError(&s.steps[i].action, got, "without any fault; correct the step or the service", x)
 		}
 	}
 	for n, read := range s.reads {
 		var answers []*answer
-		for _, reads := range w.reads {
+		for _, reads := range r.reads {
 			answers = append(answers, reads[n])
 		}
-		if i := slices.IndexFunc(answers, func(a *answer) bool { return a.mistake != "" }); i >= 0 {
+		if i := slices.IndexFunc(answers, func(a *answer) bool { return a.mistake != "" || a.Status == http.StatusTooManyRequests }); i >= 0 {
 			return refusalError(read, answers[i], "", x)
 		}
-		if !slices.ContainsFunc(answers, (*answer).ok) {
+		if !slices.ContainsFunc(answers, (*answer).OK) {
 			last, advice := answers[len(answers)-1], "correct the read"
 			if last.header.Get("Location") != "" {
 				advice = "redirects are not followed, so read their target, or give Scenario.Read a function that returns the Location header"
@@ -36,23 +37,58 @@ func (w *walk) check(s *Scenario, x *run.Result) error {
 	return nil
 }
 
-// checkLike returns an error if a step or a read has failed only because a walk was shifted.
-func (w *walk) checkLike(plain *walk, s *Scenario, x *run.Result) error {
+// checkLike returns an error if a step or a read has failed only because the run was shifted.
+func (r *stepwiseRun) checkLike(plain *stepwiseRun, s *Scenario, x *run.Result) error {
 	const why = "when the clock and the database's sequences start elsewhere; " +
 		"a fault can change a generated ID too, so take the ID from an answer with Step.Save"
-	for i, got := range w.answers {
-		if !got.ok() {
+	for i, got := range r.answers {
+		if !got.OK() {
 			return refusalError(&s.steps[i].action, got, why, x)
 		}
 	}
-	for i, reads := range w.reads {
+	for i, reads := range r.reads {
 		for n, got := range reads {
-			if !got.ok() && plain.reads[i][n].ok() {
+			if !got.OK() && plain.reads[i][n].OK() {
 				return refusalError(s.reads[n], got, why, x)
 			}
 		}
 	}
 	return nil
+}
+
+// checkVisible returns an error if the scenario would test nothing. It also notes the allowed fields that no read has.
+func (l *learner) checkVisible() error {
+	for _, a := range l.scenario.allowed {
+		hasField := func(w *watch) bool {
+			return l.mask.HasField(w.Readings[0].State, a.name) || l.mask.HasField(w.end(), a.name)
+		}
+		if !slices.ContainsFunc(l.watches, hasField) {
+			l.unknownFields = append(l.unknownFields, a.name)
+		}
+	}
+	for i, step := range l.scenario.steps {
+		if l.hasChecks || step.isOnce || !step.prepares && len(l.spec.Steps[i].Effects) > 0 {
+			return nil
+		}
+	}
+	text := "scenario: no read sees any step, so nothing would be tested; correct the steps, or add a Read that shows what they change"
+	for i, step := range l.scenario.steps {
+		if got := l.steps[i].answer; !step.prepares && got.Status != 0 {
+			text += fmt.Sprintf("\n  %s: %s gets %s%s", step.place, step.name, statusText(got.Status), redirectOf(got))
+		}
+	}
+	if _, varying := l.mask.Varying(); len(varying) > 0 {
+		text += "\n  " + listOf(notCompared, namesOf(varying))
+	}
+	return errors.New(text)
+}
+
+// redirectOf says where an answer redirects to. It returns "" for other answers.
+func redirectOf(got *answer) string {
+	if got.Status/100 != 3 {
+		return ""
+	}
+	return fmt.Sprintf(" (a redirect to %s, which is not followed)", artifact.Visible(got.header.Get("Location")))
 }
 
 // refusalError says that a step or a read does not work in a run without faults.
@@ -63,8 +99,13 @@ func refusalError(a *action, got *answer, why string, x *run.Result) error {
 		return fmt.Errorf("%sneeds the unknown value %q; save it in an earlier step with Save(%[2]q, …)", text, got.lacks)
 	case got.mistake != "":
 		return errors.New(text + got.mistake)
+	case got.Status == http.StatusTooManyRequests:
+		why = "without any fault; a scenario sends its reads many times, so raise the service's rate limit in this test"
 	}
 	text += fmt.Sprintf("gets %s %s", artifact.Visible(got.String()), why)
+	if got.advice != "" {
+		text += "\n" + artifact.Visible(got.advice)
+	}
 	const lastLines, longestLine = 10, 300
 	logs := x.System.Evidence.Logs
 	if len(logs) > 0 {

@@ -1,92 +1,158 @@
 package scenario
 
 import (
+	"cmp"
+	"errors"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
-// defaultSettle is how long background work may take, unless Options.QuietFor says otherwise.
+// defaultSettle is how long a step may wait for earlier background work, unless Options.QuietFor says otherwise.
 const defaultSettle = 10 * time.Second
 
 // model is what runs without faults have shown of a service. Every process of a test learns the same model.
 type model struct {
-	settle      time.Duration // how long background work may take
-	leastFaults time.Duration // the length of the fault phase that the options ask for
+	// These fields come from the options.
+	settle      time.Duration // how long short background work may take
+	leastFaults time.Duration // the length of the fault phase
+	mostEvents  uint64        // of one wait
 
+	// These fields come from the setup.
 	scenario     *Scenario // of the first run
-	hasChecks    bool      // the test has written checks too
-	hasSequences bool      // a service generates IDs, and can start them elsewhere
-	steps        []stepModel
-	mask         *state.Mask
-	counters     []state.Field // that steps change and a restart resets
-	pairs        []*pair       // the most promising first
-	references   map[string]*reference
-	failure      string // of a run without faults; then little else is known
+	rules        fault.Rules
+	hasChecks    bool // the test has written checks too
+	hasSequences bool // a service generates IDs, and can start them elsewhere
+
+	failure       *judge.Failure // of a run without faults; then little else is known
+	spec          judge.Spec
+	referenceWork sharedWork
+	steps         []stepModel
+	trials        []*trial
+
+	mask          *state.Mask
+	states        []*state.State // before each step, and after the last step
+	statistics    []state.Field  // that steps change and a restart resets
+	changeLate    []state.Field  // by a slow job, an expiry or a cache
+	unknownFields []string       // of Scenario.Allow; a field such as an error may appear only after a fault
+	usedByReads   []string       // the names of values
+	signedOut     []reply        // how the service refuses a lost session
+	backEnds      []string       // the nodes that programs call
+
+	ready       time.Duration // when the system is ready
+	busyTime    time.Duration // how long it changes data after the pause of the last step
+	cacheTime   time.Duration // until its slowest cache expires
+	readableFor time.Duration // after which it refuses a read for good; 0 if it never does
+	watchedFor  time.Duration // the length of the shortest watch that has ended early; 0 if none has
+	watchCut    string        // why that watch has ended
 }
 
 // stepModel is what is known of one step.
 type stepModel struct {
-	answer  *answer       // nil until it is known
-	begins  time.Duration // after the system is ready
-	pause   time.Duration // after which its background work is over
-	hasJob  bool          // the state keeps changing after its answer
-	effects []state.Field
-	data    fault.Footprint
+	answer *answer       // nil until it is known
+	begins time.Duration // after the system is ready
+	pause  time.Duration // after which its short background work is over
+	hasJob bool          // the state keeps changing after its answer
+	data   fault.Footprint
+
+	restsAfter  time.Duration // when the state changes for the last time; 0 unless that is later than model.settle
+	failsLate   bool          // a run fails long after it
+	leavesStale bool          // a cache, at least for a while
 }
 
-func (s *stepModel) changes(f state.Field) bool { return slices.ContainsFunc(s.effects, f.Overlaps) }
+// adopt takes the scenario of the first run, and checks that later runs have the same.
+func (m *model) adopt(s *Scenario) error {
+	if m.scenario != nil {
+		if !s.isLike(m.scenario) {
+			return errors.New("scenario: the steps or the reads differ between runs; list the same in every run, without random values")
+		}
+		return nil
+	}
+	m.scenario, m.steps = s, slices.Repeat([]stepModel{{pause: 2 * moment}}, len(s.steps))
+	m.spec.References = map[string]*judge.Reference{}
+	for _, step := range s.steps {
+		m.spec.Steps = append(m.spec.Steps, judge.Step{Name: step.name, IsIdempotent: step.isIdempotent, IsOnce: step.isOnce, Saves: step.saves})
+	}
+	for _, read := range s.repeatable {
+		m.spec.AtLeastOnce = append(m.spec.AtLeastOnce, read.name)
+	}
+	for _, a := range s.allowed {
+		m.spec.Allowed = append(m.spec.Allowed, state.AllowedValue{Field: a.name, Value: a.value})
+	}
+	return nil
+}
 
-// timeout returns how long the customer waits for an answer.
+// timeout returns how long the client waits for an answer.
 func (m *model) timeout() time.Duration { return 2 * max(m.settle, defaultSettle) }
 
 // lateness returns how long a fault can delay the retry of a step.
-func (m *model) lateness() time.Duration { return max(m.timeout(), m.faultPhase()) + 2*m.settle }
+func (m *model) lateness() time.Duration {
+	return max(m.timeout(), m.faultPhase()+m.slowJobTime()) + 2*m.settle
+}
 
-// patience returns how long the service may take to recover. By default it outlasts a lease of a minute.
-func (m *model) patience() time.Duration { return 9 * max(m.settle, defaultSettle) }
+// leaseTime returns how long the service may take to recover from a crash or a lost connection.
+func (m *model) leaseTime() time.Duration {
+	return max(cmp.Or(m.readableFor, longestWait+m.slowJobTime()), judge.Covered, 9*m.settle)
+}
+
+// knownTime returns for how long after the steps the reference runs say what the state must be.
+func (m *model) knownTime() time.Duration {
+	return max(cmp.Or(m.watchedFor, longestWait)-m.lateness(), judge.Covered)
+}
+
+// slowestWork returns how much longer than usual a reference run has needed to show a step.
+func (m *model) slowestWork() time.Duration {
+	return m.cacheTime + m.restTime(judge.FirstSteps(len(m.steps)))
+}
+
+// restTime returns for how long the state may change after a sequence, or 0 if it has only short background work.
+// A sequence can repeat a step, whose jobs may then run one after the other.
+func (m *model) restTime(s judge.Sequence) (longest time.Duration) {
+	for _, step := range s.All() {
+		longest = max(longest, m.steps[step].restsAfter)
+	}
+	return 2 * longest
+}
+
+// slowJobTime returns how long slow jobs go on after the last step.
+func (m *model) slowJobTime() time.Duration {
+	if ref := m.spec.References[judge.Need{Sequence: judge.FirstSteps(len(m.steps))}.Key()]; ref != nil && ref.HasSlowJob {
+		return ref.RestsAfter
+	}
+	return 0
+}
+
+// busyAfterSteps returns how long after the pause of the last step a fault can interrupt some work. A worker that polls can
+// be anywhere in its round, so the result has a margin.
+func (m *model) busyAfterSteps() time.Duration { return 2*(m.busyTime+m.slowJobTime()) + time.Second }
+
+// limitOf returns the limit of a wait that ends in a failure.
+func (m *model) limitOf(length time.Duration) limit { return limit{length, m.mostEvents} }
 
 // faultPhase returns how long faults strike. They go on after the steps, so that timeouts of a few seconds can fire.
 func (m *model) faultPhase() time.Duration {
-	return max(m.lengthOf(inOrder(len(m.steps)))+6*time.Second, m.leastFaults)
+	return max(m.lengthOf(judge.FirstSteps(len(m.steps)))+6*time.Second, m.leastFaults)
 }
 
-// phasesOf returns the lengths of the phases of a run in which a pair races. Only written checks need a quiet phase.
-func (m *model) phasesOf(p *pair) (faults, quiet time.Duration) {
-	faults = m.lengthOf(p.course(0, 1)) + 2*time.Second
+// phasesOf returns the lengths of the phases in a run of a trial. Only written checks need a quiet phase.
+func (m *model) phasesOf(t *trial) (faults, quiet time.Duration) {
+	faults = m.lengthOf(t.sequence(0, 1)) + 2*time.Second
 	if m.hasChecks {
 		return faults, m.settle
 	}
 	return faults, moment
 }
 
-// lengthOf returns about how long a course takes.
-func (m *model) lengthOf(c course) (length time.Duration) {
-	for _, i := range c.all() {
+// lengthOf returns about how long a sequence takes.
+func (m *model) lengthOf(s judge.Sequence) (length time.Duration) {
+	for _, i := range s.All() {
 		length += m.steps[i].pause
 		if got := m.steps[i].answer; got != nil {
 			length += got.took
 		}
 	}
 	return length.Round(time.Second)
-}
-
-// statusOf returns the HTTP status with which a step succeeds, or 0.
-func (m *model) statusOf(step *Step) int {
-	if usual := m.steps[slices.Index(step.of.steps, step)].answer; usual != nil {
-		return usual.status
-	}
-	return 0
-}
-
-// lastToChange returns the last of the first n steps that changes a field, or none.
-func (m *model) lastToChange(f state.Field, n int) int {
-	for i := n - 1; i >= 0; i-- {
-		if m.steps[i].changes(f) {
-			return i
-		}
-	}
-	return none
 }

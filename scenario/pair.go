@@ -6,74 +6,44 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
-// pair is two steps that can run at once. They can be the same step.
-type pair struct {
-	steps     [2]int
-	before    []int // the steps that run first
-	name      string
-	key       uint64 // stays the same when other steps are added
-	conflicts bool   // the steps were seen to touch the same data
-
-	isPlaced    bool         // before is final
-	overtakings []overtaking // nil until the pair is surveyed
-	work        sharedWork   // of its survey
-}
-
-func (p *pair) isDouble() bool { return p.steps[0] == p.steps[1] }
-
-func (p *pair) check() string { return areSerial.of(p.name) }
-
-// id is the pair's part in the names of runs.
-func (p *pair) id() string { return fmt.Sprintf("%08x", uint32(p.key)) }
-
-// course returns the course that sends some sides of the pair, one after the other.
-func (p *pair) course(sides ...int) course { return course{steps: p.before, pair: p, sides: sides} }
-
-// listPairs returns the pairs whose values can exist. Those that touch the same data come first.
-func (m *model) listPairs() []*pair {
-	var conflicting, others []*pair
+// pairsOfSteps returns the pairs whose values can exist. A step also pairs with itself.
+func pairsOfSteps(m *model) (pairs []*trial) {
 	for i, first := range m.scenario.steps {
 		for j, second := range m.scenario.steps {
 			if j < i || first.prepares || second.prepares {
 				continue
 			}
 			before, isPossible := m.stepsBefore(i, j)
-			p := &pair{
-				steps:     [2]int{i, j},
-				before:    before,
-				work:      sharedWork{},
-				name:      first.name + " and " + second.name + " at once",
-				key:       kernel.KeyOf(first.id + "\n" + second.id),
-				conflicts: i == j || m.steps[i].conflictsWith(&m.steps[j]),
+			t := &trial{
+				steps:      [2]int{i, j},
+				before:     before,
+				name:       first.name + " and " + second.name + " at once",
+				key:        kernel.KeyOf(first.id + "\n" + second.id),
+				isUnlikely: i != j && !m.conflict(i, j),
 			}
 			if i == j {
-				p.name = "two " + first.name + " at once"
+				t.name = "two " + first.name + " at once"
 			}
-			switch {
-			case !isPossible:
-			case p.conflicts:
-				conflicting = append(conflicting, p)
-			default:
-				others = append(others, p)
+			if isPossible {
+				pairs = append(pairs, t)
 			}
 		}
 	}
-	return append(conflicting, others...)
+	return pairs
 }
 
 // stepsBefore returns the steps that come before steps i and j run at once: those before i, and those whose values j
 // needs. isPossible is false if j needs a value that only i can supply.
 func (m *model) stepsBefore(i, j int) (before []int, isPossible bool) {
-	before = inOrder(i).steps
+	before = judge.FirstSteps(i).Steps
 	for needy := []int{j}; len(needy) > 0; needy = needy[1:] {
 		for _, name := range m.steps[needy[0]].answer.used {
-			source := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.answer.saved[name] != "" })
+			source := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.answer.supplies.has(name) })
 			switch {
 			case source >= needy[0]: // a read has set this cookie
 			case source == i && isName(name): // a request can be sent without a cookie
@@ -87,132 +57,101 @@ func (m *model) stepsBefore(i, j int) (before []int, isPossible bool) {
 	return before, true
 }
 
-func (s *stepModel) conflictsWith(other *stepModel) bool {
-	changeOneRead := slices.ContainsFunc(s.effects, func(f state.Field) bool { return other.changes(state.Field{Read: f.Read}) })
-	return changeOneRead || s.data.Conflicts(other.data)
+// conflict reports whether two steps were seen to touch the same data.
+func (m *model) conflict(i, j int) bool {
+	isInSameRead := func(f state.Field) bool { return m.spec.Steps[j].Changes(state.Field{Read: f.Read}) }
+	return slices.ContainsFunc(m.spec.Steps[i].Effects, isInSameRead) || m.steps[i].data.Conflicts(m.steps[j].data)
 }
 
-// choice returns the entry of a schedule that makes a run this race. Its value is 1, so shrinking keeps it as it is.
-func (r race) choice() kernel.Choice {
-	return kernel.Choice{Point: choice.Race, Of: kernel.KeyOf(fmt.Sprint(r.key, r.leader, r.atOnce)), Value: 1}
-}
-
-// raceIn returns the race of a schedule. It has no pair if the schedule sends the steps in order.
-func (m *model) raceIn(s *fault.Schedule) race {
-	i := slices.IndexFunc(s.Choices, choice.IsRace)
-	for _, p := range m.pairs {
-		for _, r := range []race{{p, 0, true}, {p, 0, false}, {p, 1, false}} {
-			if i >= 0 && r.choice().Of == s.Choices[i].Of {
-				return r
-			}
-		}
-	}
-	return race{}
-}
-
-// overtaking is a run in which one step of a pair overtakes the other at some place.
-type overtaking struct {
-	run.Overtaking
-	schedule *fault.Schedule
-	suspect  string // stands for the code that is held up; may be empty
-}
-
-// place lets the steps between those of a pair come first, if the second step fails without them and they do not need
+// place lets the steps between the steps of a pair come first, if the second step fails without them and they do not need
 // the first step.
-func (r *runner) place(p *pair) {
-	i, j := p.steps[0], p.steps[1]
-	if p.isPlaced || j <= i+1 {
+func (r *runner) place(t *trial) {
+	i, j := t.steps[0], t.steps[1]
+	if t.isPlaced || j <= i+1 {
 		return
 	}
-	p.isPlaced = true
-	works := func(c course) bool {
-		ref := r.referenceFor(p, c)
-		return !ref.isUnreachable && ref.sides[1] == ""
+	t.isPlaced = true
+	works := func(s judge.Sequence) bool {
+		ref := r.referenceFor(t, s)
+		return !ref.IsUnreachable && ref.Sides[1] == ""
 	}
-	later := p.course(0, 1)
-	later.steps = slices.Delete(inOrder(j).steps, i, i+1)
-	if !works(p.course(0, 1)) && works(later) {
-		p.before = later.steps
+	later := t.sequence(0, 1)
+	later.Steps = slices.Delete(judge.FirstSteps(j).Steps, i, i+1)
+	if !works(t.sequence(0, 1)) && works(later) {
+		t.before = later.Steps
 	}
 }
 
-// referenceFor returns a reference that the survey of a pair needs.
-func (r *runner) referenceFor(p *pair, c course) *reference {
-	d := demand{course: c}
-	ref := r.referenceOf(d)
-	p.work[d.key()] = ref.work
-	return ref
-}
-
-// survey lists the overtakings of a pair, unless that has been done. There are none if the steps before the pair fail.
-func (r *runner) survey(p *pair) {
-	if p.overtakings != nil {
-		return
-	}
-	p.overtakings = []overtaking{}
-	r.place(p)
+// overtakings returns a run for each place at which one step of a pair can overtake the other step.
+func overtakings(r *runner, t *trial) (runs []plannedRun) {
+	r.place(t)
 	for leader := range 2 {
-		ref := r.referenceFor(p, p.course(leader, 1-leader))
-		switch {
-		case ref.failure != "": // the same order fails again as a run of the search, which has a story
-			p.overtakings = []overtaking{race{p, leader, false}.overtaking(true)}
-			return
-		case ref.isUnreachable:
-			return
+		switch ref := r.referenceFor(t, t.sequence(leader, 1-leader)); {
+		case ref.Failure != nil: // the same order fails again as a run of the search, which has a story
+			return []plannedRun{attempt{t, leader, false}.plan(true)}
+		case ref.IsUnreachable:
+			return nil
 		}
 	}
-	r.surveyLeader(race{p, 0, false})
-	if !p.isDouble() {
-		r.surveyLeader(race{p, 1, false})
+	for leader := range 2 {
+		if a := (attempt{t, leader, false}); leader == 0 || !t.isDouble() {
+			send := func(c *client, between func()) { overlapSteps(c, a, between) }
+			runs = append(runs, r.holdsOf(a, r.model.steps[t.steps[1-leader]].answer.took, send)...)
+		}
 	}
 	// The run without a hold follows the likely holds, because its failure does not show which step is to blame.
-	p.overtakings = append(p.overtakings, race{p, 0, true}.overtaking(true))
-	first := slices.IndexFunc(p.overtakings, func(o overtaking) bool { return o.IsLikely })
-	p.overtakings[0], p.overtakings[first] = p.overtakings[first], p.overtakings[0]
+	return likelyFirst(append(runs, attempt{t, 0, true}.plan(true)))
 }
 
-func (r race) overtaking(isLikely bool, stalls ...kernel.Choice) overtaking {
-	return overtaking{
-		Overtaking: run.Overtaking{Leader: r.leader, AtOnce: r.atOnce, IsLikely: isLikely},
-		schedule:   &fault.Schedule{Seed: variation{}.seed(), Choices: append(stalls, r.choice())},
+// likelyFirst moves a likely run to the front, because every trial gets its first run.
+func likelyFirst(runs []plannedRun) []plannedRun {
+	if i := slices.IndexFunc(runs, func(p plannedRun) bool { return p.IsLikely }); i > 0 {
+		runs[0], runs[i] = runs[i], runs[0]
 	}
+	return runs
 }
 
-// surveyLeader adds an overtaking for each place at which the leader of a race can be held up: its calls to files and
-// sockets, and the lines at which its goroutines synchronize.
-func (r *runner) surveyLeader(of race) {
-	hold := (2*r.model.steps[of.steps[1-of.leader]].answer.took + moment).Truncate(time.Millisecond)
+// holdsOf returns a run for each place at which the leader of a race can be held up: its calls to files and sockets, and
+// the lines at which its goroutines synchronize. Each hold outlasts what the other side takes.
+func (r *runner) holdsOf(a attempt, otherTakes time.Duration, send func(c *client, between func())) (runs []plannedRun) {
+	length := (2*otherTakes + moment).Truncate(time.Millisecond)
 	var survey *fault.Survey
 	var stalls []kernel.Choice
 	var ready time.Duration
-	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *customer) {
-		c.sendAll(of.before)
+	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *client) {
+		if c.sendAll(a.before) != nil {
+			return
+		}
 		inSimulator(func() {
-			survey, ready = c.parts.Machines.Injector.Survey(nil, nil, nil), c.parts.Plan.Ready
-			c.parts.Programs.Runtime.BeginVisits()
+			survey, ready = c.system.Machines.Injector.Survey(nil, nil, nil), c.system.Plan.Ready
+			c.system.Programs.Runtime.BeginVisits()
 		})
-		c.sendOverlapping(of, c.values, func() {
-			inSimulator(func() { stalls = c.parts.Programs.Runtime.StallsAtVisits(hold) })
-			c.isDone = true
-			c.stop()
+		leaderIsDone := make(chan struct{})
+		go send(c, func() {
+			inSimulator(func() {
+				stalls = c.system.Programs.Runtime.StallsAtVisits(length)
+				survey.End()
+			})
+			close(leaderIsDone)
 		})
+		<-leaderIsDone
 	})
-	of.work[of.name] += x.Work()
-	if describeFailure(x) != "" {
-		of.overtakings = append(of.overtakings, of.overtaking(true))
-		return
+	a.work[a.id()] += x.Work()
+	if survey == nil || describeFailure(x) != "" {
+		return []plannedRun{a.plan(true)}
 	}
-	hasChanges := false
-	for _, trial := range survey.Holds(hold) {
-		o := of.overtaking(!trial.Reads)
-		o.suspect = trial.Site
-		o.schedule.Ready, o.schedule.Faults = ready, []fault.Fault{trial.Fault}
-		of.overtakings = append(of.overtakings, o)
-		hasChanges = hasChanges || !trial.Reads
+	holds := survey.Holds(length)
+	for _, hold := range holds {
+		p := a.plan(!hold.Reads)
+		p.suspect = hold.Site
+		p.schedule.Ready, p.schedule.Faults = ready, []fault.Fault{hold.Fault}
+		runs = append(runs, p)
 	}
-	for _, stall := range stalls { // a step that changes nothing else keeps its state in memory
-		o := of.overtaking(!hasChanges, stall)
-		o.suspect = fmt.Sprint(of.steps[of.leader], stall.Of) // a stall has no callers, and many steps can share a lock
-		of.overtakings = append(of.overtakings, o)
+	keepsStateInMemory := !slices.ContainsFunc(holds, func(hold fault.Trial) bool { return !hold.Reads })
+	for _, stall := range stalls {
+		p := a.plan(keepsStateInMemory, stall)
+		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
+		runs = append(runs, p)
 	}
+	return runs
 }

@@ -15,11 +15,10 @@ import (
 func (r *runner) Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string] {
 	return func(yield func(*fault.Schedule, string) bool) {
 		schedules, how := r.model.atTodaysTimes(pin), "with its faults at today's times of the steps"
-		if p := r.model.raceIn(pin).pair; p != nil {
-			r.survey(p)
+		if a, ok := r.model.attemptIn(pin); ok {
 			schedules, how = nil, "with the same steps at once"
-			for _, o := range p.overtakings {
-				schedules = append(schedules, o.schedule)
+			for _, planned := range r.runsOf(a.trial) {
+				schedules = append(schedules, planned.schedule)
 			}
 		}
 		for _, s := range schedules {
@@ -40,7 +39,7 @@ func (m *model) atTodaysTimes(pin *fault.Schedule) (schedules []*fault.Schedule)
 		if i > 0 {
 			schedules = append(schedules, postponed(pin, m.steps[i].begins-m.steps[i-1].begins))
 		}
-		if strings.HasPrefix(pin.Expect.Check, step.name+" ") {
+		if strings.HasPrefix(pin.Expect.Check, step.name+" ") || strings.HasPrefix(pin.Expect.Check, step.formerName+" ") {
 			justBefore := pin.Ready + m.steps[i].begins - moment
 			for s := range pins.AtNearbyCalls(postponed(pin, justBefore-pin.Faults[0].At)) {
 				schedules = append(schedules, s)

@@ -21,6 +21,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world"
 	"github.com/hmdsefi/faultline/internal/runner/world/draws"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
 // Run searches a scenario. setup builds the system as for [faultline.Run], and lists the steps and the reads.
@@ -28,7 +29,7 @@ import (
 //
 // Run lists all distinct findings. Each replays, shrinks and pins like any other failure.
 //
-// Two options have a meaning of their own. QuietFor is how long background work may take after a step, by default
+// Two options have a meaning of their own. QuietFor is how long a step may wait for earlier background work, by default
 // 10 seconds. Faults strike until six seconds after the steps, or until QuietFor before Duration if that is later.
 func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *Scenario)) {
 	t.Helper()
@@ -42,33 +43,31 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	opt.Duration = max(opt.Duration, opt.QuietFor+time.Second)
 	opt.ShrinkBudget = cmp.Or(opt.ShrinkBudget, shrinkBudget)
 	opt.KeepGoing = true
-	bridge.Run(t, opt, &runner{
-		opt:   opt,
-		setup: setup,
-		model: &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, references: map[string]*reference{}},
-	})
+	m := &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, mostEvents: cmp.Or(opt.MaxEvents/10, eventsToConfirm)}
+	m.referenceWork = sharedWork{}
+	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m})
 }
 
 // shrinkBudget is the default for each finding. Most findings have only one fault to begin with.
 const shrinkBudget = 10 * time.Second
 
-// runner gives each run of a test its customer, and makes the reference runs that the customer needs.
+// runner gives each run of a test its client, and makes the reference runs that the judges need.
 type runner struct {
 	opt   faultline.Options
 	setup func(*faultline.World, *Scenario)
 	model *model
 
-	execute      run.Executor
-	deadline     time.Time
-	hasLearned   bool
-	learningWork time.Duration
-	broken       *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
+	execute    run.Executor
+	deadline   time.Time
+	hasLearned bool
+	broken     *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
 	// These fields are about the current run.
-	variation *variation      // nil unless it is a reference run
-	play      func(*customer) // of a reference run
-	customer  *customer
-	excused   []string
+	variation *variation    // nil unless it is a reference run
+	play      func(*client) // of a reference run
+	accepted  []string      // see run.Config.Excused
+	checker   *checker
+	isDone    bool // the client has finished
 }
 
 // modelWork names the work of the runs that learn the model.
@@ -90,7 +89,7 @@ const shift = 49*time.Hour + 7*time.Minute + 13*time.Second
 
 // Strategy implements [bridge.Scenario].
 func (r *runner) Strategy(baseSeed uint64) search.Races {
-	return &races{model: r.model, baseSeed: baseSeed}
+	return &strategy{model: r.model, baseSeed: baseSeed}
 }
 
 // Wrap implements [bridge.Scenario].
@@ -104,63 +103,64 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 			}
 			r.hasLearned = true
 		}
-		name, isNamed := strings.CutPrefix(c.Sites.Name(), racePhase)
+		name, isNamed := strings.CutPrefix(c.Sites.Name(), trialPhase)
 		switch {
-		case r.broken != nil || r.model.failure != "": // the run reports that
+		case r.broken != nil || r.model.failure != nil: // the run reports that
 		case c.Replay == nil && isNamed:
-			return r.judgeOvertaking(c, name)
-		case c.Replay != nil && slices.ContainsFunc(c.Replay.Choices, choice.IsRace):
-			p := r.model.raceIn(c.Replay).pair
-			if p == nil {
-				return &run.Result{SetupErr: errors.New("scenario: the schedule races two steps, and the request or the name of one has changed")}
+			return r.checkTrial(c, name)
+		case isTrial(c.Replay):
+			a, ok := r.model.attemptIn(c.Replay)
+			if !ok {
+				return &run.Result{SetupErr: errors.New("scenario: the schedule is for certain steps, and the request or the name of one has changed")}
 			}
-			r.place(p)
+			r.place(a.trial)
 		}
-		return r.judge(c)
+		return r.check(c)
 	}
 }
 
-// judgeOvertaking makes the run of an overtaking with a name such as "1f0c22ab.7".
-func (r *runner) judgeOvertaking(c run.Config, name string) *run.Result {
+// checkTrial makes the run of a trial with a name such as "1f0c22ab.7".
+func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 	id, number, _ := strings.Cut(name, ".")
-	i := slices.IndexFunc(r.model.pairs, func(p *pair) bool { return p.id() == id })
+	i := slices.IndexFunc(r.model.trials, func(t *trial) bool { return t.id() == id })
 	if i < 0 {
-		err := fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", racePhase, name)
+		err := fmt.Errorf("scenario: the steps of the run %s%s have changed; run the test without a seed", trialPhase, name)
 		return &run.Result{SetupErr: err}
 	}
-	p := r.model.pairs[i]
-	r.survey(p)
+	t := r.model.trials[i]
+	runs := r.runsOf(t)
 	n, _ := strconv.Atoi(number) // artifact.ParseRun has checked it
-	named := overtaking{schedule: &fault.Schedule{Seed: variation{}.seed()}}
-	if len(p.overtakings) > 0 {
-		named = p.overtakings[min(n, len(p.overtakings)-1)] // a fix can remove places
+	named := plannedRun{schedule: &fault.Schedule{Seed: variation{}.seed()}}
+	if len(runs) > 0 {
+		named = runs[min(n, len(runs)-1)] // a fix can remove places
 	}
-	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: p.name, Suspect: named.suspect}
-	x := r.judge(c)
+	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: t.name, Suspect: named.suspect}
+	x := r.check(c)
 	if n == 0 && x.Scenario.SharedWork != nil {
-		maps.Copy(x.Scenario.SharedWork, p.work)
-		for _, o := range p.overtakings {
-			x.Scenario.Overtakings = append(x.Scenario.Overtakings, o.Overtaking)
+		maps.Copy(x.Scenario.SharedWork, t.work)
+		for _, planned := range runs {
+			x.Scenario.Overtakings = append(x.Scenario.Overtakings, planned.Overtaking)
 		}
 	}
 	return x
 }
 
-// judge makes a run of the search, as often as it stops for a reference.
-func (r *runner) judge(c run.Config) *run.Result {
+// check makes a run of the search. If a judge lacks a reference, check makes that reference and repeats the run. So a
+// verdict never depends on which runs a process has made before.
+func (r *runner) check(c run.Config) *run.Result {
 	if c.Debugger != nil { // it must see only one run
-		r.judge(run.Config{Seed: c.Seed, Replay: c.Replay, Sites: c.Sites, Silent: true})
+		r.check(run.Config{Seed: c.Seed, Replay: c.Replay, Sites: c.Sites, Excused: c.Excused, Silent: true})
 	}
 	for r.broken == nil {
 		x := r.run(c)
 		switch {
-		case x.System == nil || r.customer == nil:
+		case x.System == nil || r.checker == nil:
 			return x
-		case r.customer.lacks == nil:
-			x.Scenario = r.customer.result(c.Sites)
+		case r.checker.missing == nil:
+			x.Scenario = r.checker.result(c.Sites)
 			return x
 		}
-		r.referenceOf(*r.customer.lacks)
+		r.referenceOf(*r.checker.missing)
 	}
 	return new(*r.broken)
 }
@@ -169,12 +169,12 @@ func (r *runner) run(c run.Config) *run.Result {
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
 	}
-	r.excused = c.Excused
+	r.checker, r.isDone, r.accepted = nil, false, c.Excused
 	return r.execute(c, r.deadline)
 }
 
-// observe makes a reference run, which ends when the customer is done. It has no fault.
-func (r *runner) observe(v variation, play func(*customer)) *run.Result {
+// observe makes a reference run, which ends when the client is done. It has no fault.
+func (r *runner) observe(v variation, play func(*client)) *run.Result {
 	if r.broken != nil {
 		return r.broken
 	}
@@ -189,13 +189,13 @@ func (r *runner) observe(v variation, play func(*customer)) *run.Result {
 	x := r.run(c)
 	r.variation, r.play = nil, nil
 	if !r.hasLearned {
-		r.learningWork += x.Work()
+		r.model.referenceWork[modelWork] += x.Work()
 	}
 	switch {
 	case x.System == nil || x.SetupErr != nil:
 		r.broken = x
-	case r.customer != nil && r.customer.isDone && x.Failure != nil && x.Failure.Kind == kernel.KindMisuse:
-		x.Failure = nil // the customer has stopped it
+	case r.isDone && x.Failure != nil && x.Failure.Kind == kernel.KindMisuse:
+		x.Failure = nil // the client has stopped it
 	}
 	return x
 }
@@ -213,13 +213,11 @@ func describeFailure(x *run.Result) string {
 
 // Setup implements [bridge.Scenario].
 func (r *runner) Setup(public any, parts *world.World) {
-	r.customer = nil
-	c := &customer{Scenario: new(Scenario), model: r.model, parts: parts, values: values{}, work: sharedWork{modelWork: r.learningWork}}
-	c.excused = r.excused
-	w := public.(*faultline.World)
-	play := r.cast(c)
+	m, w := r.model, public.(*faultline.World)
+	c := &checker{client: &client{Scenario: new(Scenario), model: m, system: &system{World: parts}}}
+	play := r.prepare(c)
 	r.setup(w, c.Scenario)
-	if err := cmp.Or(c.finish(), r.model.adopt(c.Scenario)); err != nil {
+	if err := cmp.Or(c.finish(), m.adopt(c.Scenario)); err != nil {
 		parts.Sim.Misuse(err)
 		return
 	}
@@ -229,39 +227,49 @@ func (r *runner) Setup(public any, parts *world.World) {
 	if r.variation != nil {
 		r.variation.apply(parts)
 	}
-	r.model.hasChecks, r.model.hasSequences = parts.Checks.Any(), parts.Services.CanSkipIDs()
-	w.GoClient(customerNode, func(client *faultline.Client) {
-		if client.Node().Boot() > 1 {
-			c.fail("the customer stays up", "a fault has restarted the node "+customerNode+"; aim faults at the servers")
+	if !r.hasLearned {
+		m.rules, m.hasChecks, m.hasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
+	}
+	c.spec = new(m.spec)
+	c.spec.Accepted = r.accepted
+	w.GoClient(customerNode, func(history *faultline.Client) {
+		if history.Node().Boot() > 1 {
+			message := "a fault has restarted the node " + customerNode + "; aim faults at the servers"
+			c.report(&judge.Failure{Promise: "the customer stays up", Message: message})
 		}
-		c.client = client
+		c.history = history
 		time.Sleep(moment) // a server without a probe starts meanwhile
+		c.system.begin()
 		play()
-		c.isDone = true
+		r.isDone = true
+		if c.isOver() || r.variation != nil {
+			select {} // the run is ending, and its story should not end with the customer's exit
+		}
 	})
-	parts.IsBusy = func() bool { return !c.isDone }
-	r.customer = c
+	parts.IsBusy = func() bool { return !r.isDone }
+	r.checker = c
 }
 
-// cast sets the phases of the current run, and returns what its customer does.
-func (r *runner) cast(c *customer) (play func()) {
-	plan := c.parts.Plan
-	var of race
-	if plan.Replay != nil {
-		of = r.model.raceIn(plan.Replay)
-	}
+// prepare sets the phases of the current run, and returns what its client does.
+func (r *runner) prepare(c *checker) (play func()) {
+	m, plan := r.model, c.system.Plan
+	a, isOfTrial := m.attemptIn(plan.Replay)
+	k := kinds[0]
 	switch {
 	case r.variation != nil:
 		const forever = 10 * 365 * 24 * time.Hour // written checks have no deadline before it
-		plan.SetLengths(forever, r.model.settle)
-		return func() { r.playReference(c) }
-	case of.pair != nil:
-		c.parts.Sim.ChoicePoint(choice.Race).SettleOf(0, of.choice().Of, 1)
-		plan.SetLengths(r.model.phasesOf(of.pair))
-		return func() { c.checkRace(of) }
+		plan.SetLengths(forever, m.settle)
+		return func() { r.playReference(c.client) }
+	case isOfTrial:
+		k = a.kind
+		c.system.Sim.ChoicePoint(a.choice().Point).SettleOf(0, a.choice().Of, 1)
+		plan.SetLengths(m.phasesOf(a.trial))
+	case plan.Sites != nil:
+		plan.SetLengths(m.faultPhase()+m.slowJobTime(), m.settle)
+	default:
+		plan.SetLengths(m.faultPhase(), m.settle)
 	}
-	plan.SetLengths(r.model.faultPhase(), r.model.settle)
-	return c.checkInOrder
+	return func() { k.send(c, a, k.ends(m, a.trial)) }
 }
 
 // apply adapts a world that the setup has filled.
@@ -274,25 +282,13 @@ func (v *variation) apply(parts *world.World) {
 	}
 }
 
-func (r *runner) playReference(c *customer) {
+func (r *runner) playReference(c *client) {
 	if r.variation.isShifted {
-		c.inEvent(func(done func()) {
-			c.parts.Services.SkipIDs()
+		c.system.inEvent(func(done func()) {
+			c.system.Services.SkipIDs()
 			done()
 		})
 	}
 	r.play(c)
-	c.isDone = true
-	c.stop()
-}
-
-// adopt takes the scenario of the first run, and checks that later runs have the same.
-func (m *model) adopt(s *Scenario) error {
-	if m.scenario == nil {
-		m.scenario, m.steps = s, slices.Repeat([]stepModel{{pause: 2 * moment}}, len(s.steps))
-	}
-	if !s.isLike(m.scenario) {
-		return errors.New("scenario: the steps or the reads differ between runs; list the same in every run, without random values")
-	}
-	return nil
+	c.system.endRun()
 }

@@ -6,18 +6,29 @@ import (
 	"path/filepath"
 	"runtime"
 	"slices"
-	"strings"
 
-	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // Scenario lists the steps and the reads of a test. The setup of [Run] must list the same in every run.
 type Scenario struct {
-	steps    []*Step
-	reads    []*action
-	ignored  []string
-	apis     int
-	mistakes []error
+	steps      []*Step
+	reads      []*action
+	ignored    []string
+	repeatable []mention // the reads of AtLeastOnce
+	allowed    []allowance
+	apis       int
+	mistakes   []error
+}
+
+// mention is a name that a line of the test has used.
+type mention struct{ name, place string }
+
+// allowance is a value that a field may have after a fault.
+type allowance struct {
+	mention
+	value string
 }
 
 // Func is a step or a read as Go code. It runs on the customer's node, and may run twice at the same time.
@@ -36,16 +47,14 @@ type action struct {
 // Step is something that the customer does to change the state.
 type Step struct {
 	action
-	of    *Scenario
-	body  string // tells it from other steps of the same name
-	id    string // stays the same when other steps are added
-	saves []save
+	of         *Scenario
+	body       string // tells it from other steps of the same name
+	id         string // stays the same when other steps are added
+	formerName string // in pins and accepted failures of earlier releases
+	saves      []judge.Save
 
 	prepares, isIdempotent, isOnce bool
 }
-
-// save says which part of an answer becomes a value.
-type save struct{ name, from string }
 
 // Step adds a step. Reports use its name.
 func (s *Scenario) Step(name string, f Func) *Step {
@@ -60,20 +69,40 @@ func (s *Scenario) Read(name string, f Func) { s.addRead(s.goAction(name, caller
 // by the word before it, and "go_*" stands for all lines with a word that begins with "go_".
 func (s *Scenario) Ignore(fields ...string) { s.ignored = append(s.ignored, fields...) }
 
-// Save keeps a part of the step's answer under a name, for later steps and for reads. from is a path into the
-// answer's JSON, such as "id" or "items.0.id", or an HTTP header, such as "header:Location". An empty path is the
-// whole answer.
+// AtLeastOnce lets the read with this name repeat an item, such as a mail, after a fault has interrupted the sender.
+// A repeat still fails after a race, and after a restart of a service at rest. A lost item always fails.
+func (s *Scenario) AtLeastOnce(read string) {
+	s.repeatable = append(s.repeatable, mention{read, callerPlace()})
+}
+
+// Allow lets a field end with a value after a fault, such as the state "failed" of a job that a crash has interrupted.
+// The field is named as for [Scenario.Ignore]. Write a number or a boolean as its text.
+func (s *Scenario) Allow(field, value string) {
+	s.allowed = append(s.allowed, allowance{mention{field, callerPlace()}, value})
+}
+
+// Save keeps a part of the step's answer under a name, for later steps and for reads. from is one of these:
+//
+//   - a path into the answer's JSON, such as "id", "items.0.id" or "$.items[0].id"
+//   - an HTTP header, such as "header:Location"
+//   - an input or a meta tag of an HTML page, such as "form:csrf_token"
+//   - the empty string, for the whole answer
 func (s *Step) Save(name, from string) *Step {
 	if !isName(name) {
 		s.of.mistake(s.place, "%s saves a value as %q; give it a name of letters, digits, - and _", s.name, name)
 	}
-	s.saves = append(s.saves, save{name, from})
+	if source, path := sourceOf(from); source == fromBody {
+		if err := state.CheckPath(path); err != nil {
+			s.of.mistake(s.place, "%s cannot save %s: %v", s.name, name, err)
+		}
+	}
+	s.saves = append(s.saves, judge.Save{Name: name, From: from})
 	return s
 }
 
 // Prepare marks the step as mere preparation, such as signing in. The search tries no fault in it and does not race
-// it. If a later request gets 401 Unauthorized, the customer repeats the preparations that have supplied that
-// request's headers and cookies.
+// it. If the service later refuses a request as it refuses a lost session, the customer repeats the preparations that
+// have supplied that request's headers, cookies and form tokens.
 func (s *Step) Prepare() *Step {
 	s.prepares = true
 	return s
@@ -128,34 +157,26 @@ func (s *Scenario) finish() error {
 	case len(s.reads) == 0:
 		return errors.New("scenario: there is no read, so nothing can be checked; add a Read that shows what the steps change")
 	}
-	const longestBody = 40
-	uses := map[string]int{}
-	for _, step := range s.steps {
-		uses[step.name]++
-	}
-	ids, names, reads := numbering{}, numbering{}, numbering{}
-	for _, step := range s.steps {
-		step.id = ids.next(step.name + "\n" + step.body)
-		if uses[step.name] > 1 && step.body != "" {
-			step.name += " " + human.Shorten(strings.Join(strings.Fields(step.body), " "), longestBody)
-		}
-		step.name = names.next(step.name)
-	}
+	nameSteps(s.steps)
+	reads := numbering{}
+	var names []string
 	for _, read := range s.reads {
 		read.name = reads.next(read.name)
+		names = append(names, read.name)
 	}
-	return nil
+	for _, read := range s.repeatable {
+		if !slices.Contains(names, read.name) {
+			s.mistake(read.place, "AtLeastOnce names the unknown read %q; the reads are %q", read.name, names)
+		}
+	}
+	return errors.Join(s.mistakes...)
 }
 
-// numbering adds a number to each name that it has seen before.
-type numbering map[string]int
-
-func (n numbering) next(name string) string {
-	n[name]++
-	if n[name] == 1 {
-		return name
-	}
-	return fmt.Sprintf("%s #%d", name, n[name])
+// saves reports whether some step saves a value under a name.
+func (s *Scenario) saves(name string) bool {
+	return slices.ContainsFunc(s.steps, func(step *Step) bool {
+		return slices.ContainsFunc(step.saves, func(save judge.Save) bool { return save.Name == name })
+	})
 }
 
 // isLike reports whether two runs have the same steps and reads.

@@ -7,47 +7,52 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/human"
-	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/internal/runner/search/enumerate"
-	"github.com/hmdsefi/faultline/scenario/internal/state"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
-// racePhase begins the name of a run in which a pair races, such as "race.1f0c22ab.7".
-const racePhase = "race."
+// trialPhase begins the name of a run of a trial, such as "race.1f0c22ab.7".
+const trialPhase = "race."
 
-// races is the strategy that proposes the overtakings of all pairs. The first run of a pair surveys it.
+// strategy proposes the runs of all trials. The first run of a trial lists its other runs.
 //
-// Each pair gets its likely overtakings first. The other overtakings follow, one for each pair in turn.
-type races struct {
+// Every trial gets its first run before any trial gets more. The likely runs follow, one for each trial in turn, and then
+// the other runs in the same way.
+type strategy struct {
 	model    *model
 	baseSeed uint64
 	hasBegun bool
-	queue    []raceRun
-	later    []raceRun
+	queue    []queuedRun
+	later    []queuedRun // wait until each trial has had its first run
 
-	pairs, runs, failed  int // so far
-	impossible           []string
-	firstWork, laterWork time.Duration // of the first run of each pair, and of the other runs
+	tallies    map[*kind]*tally
+	impossible []string
 }
 
-// raceRun is an overtaking of a pair.
-type raceRun struct {
+// tally counts what the search has done for one kind of run.
+type tally struct {
+	trials, runs, failed int
+	firstWork, laterWork time.Duration // of the first run of each trial, and of the other runs
+}
+
+// queuedRun is a run of a trial.
+type queuedRun struct {
 	run.Overtaking // of the first run it is not known in advance
-	pair           *pair
+	trial          *trial
 	index          int
-	turn           int // among the later runs of its pair
+	round          int
+	turn           int // among the runs of its trial in that round
 }
 
-func (s *races) Next(time.Duration) *search.Run {
+func (s *strategy) Next(time.Duration) *search.Run {
 	if s.model.scenario == nil && !s.hasBegun { // go test has left out the first seed, so a run without faults learns the model
 		return runNamed(run.WorkPhase)
 	}
 	s.begin()
 	if len(s.queue) == 0 {
-		slices.SortStableFunc(s.later, func(a, b raceRun) int { return a.turn - b.turn })
+		slices.SortStableFunc(s.later, func(a, b queuedRun) int { return cmp.Or(a.round-b.round, a.turn-b.turn) })
 		s.queue, s.later = s.later, nil
 	}
 	if len(s.queue) == 0 {
@@ -56,10 +61,10 @@ func (s *races) Next(time.Duration) *search.Run {
 	return s.Ahead(0)
 }
 
-func (s *races) Waiting() int { return len(s.queue) }
+func (s *strategy) Waiting() int { return len(s.queue) }
 
-func (s *races) Ahead(n int) *search.Run {
-	return runNamed(run.Phase(fmt.Sprint(racePhase, s.queue[n].pair.id(), ".", s.queue[n].index)))
+func (s *strategy) Ahead(n int) *search.Run {
+	return runNamed(run.Phase(fmt.Sprint(trialPhase, s.queue[n].trial.id(), ".", s.queue[n].index)))
 }
 
 func runNamed(phase run.Phase) *search.Run {
@@ -67,120 +72,79 @@ func runNamed(phase run.Phase) *search.Run {
 	return &search.Run{Kind: search.Race, Name: artifact.Run{Seed: variation{}.seed(), Sites: at.Name()}, Sites: at}
 }
 
-func (s *races) begin() {
+func (s *strategy) begin() {
 	if s.hasBegun {
 		return
 	}
-	s.hasBegun = true
-	conflicting := 0
-	for _, p := range s.model.pairs {
-		s.queue = append(s.queue, raceRun{pair: p})
-		if p.conflicts {
-			conflicting++
+	s.hasBegun, s.tallies = true, map[*kind]*tally{}
+	for _, isUnlikely := range []bool{false, true} {
+		for _, k := range kinds {
+			start := len(s.queue)
+			for _, t := range s.model.trials {
+				if t.kind == k && t.isUnlikely == isUnlikely && !t.isNeedless {
+					s.queue = append(s.queue, queuedRun{trial: t})
+				}
+			}
+			enumerate.Shuffle(s.queue[start:], s.baseSeed)
+			s.tallies[k] = &tally{}
 		}
 	}
-	enumerate.Shuffle(s.queue[:conflicting], s.baseSeed)
-	enumerate.Shuffle(s.queue[conflicting:], s.baseSeed)
 }
 
-func (s *races) Learn(o *search.Outcome) {
+func (s *strategy) Learn(o *search.Outcome) {
 	if !s.hasBegun {
 		s.begin()
 		return
 	}
 	done := s.queue[0]
 	s.queue = s.queue[1:]
-	s.runs++
+	count := s.tallies[done.trial.kind]
+	count.runs++
 	switch all := o.Scenario.Overtakings; {
 	case done.index > 0:
-		s.laterWork += o.Work
+		count.laterWork += o.Work
 	case len(all) == 0:
-		s.impossible = append(s.impossible, done.pair.name)
+		s.impossible = append(s.impossible, done.trial.name)
 	default:
-		s.pairs++
-		s.firstWork += o.Work
+		count.trials++
+		count.firstWork += o.Work
 		done.Overtaking = all[0]
-		s.enqueue(done.pair, all)
+		s.enqueue(done.trial, all)
 	}
 	if !o.Failed {
 		return
 	}
-	s.failed++
-	if f := o.Result.Failure; f != nil && f.Check == done.pair.check() {
+	count.failed++
+	// A restart loses the same after every overlap, and the check of the race itself comes before that.
+	if f := o.Result.Failure; f != nil && f.Facts != nil && f.Facts.Breach != nil && f.Check != string(judge.SurvivesRestart) {
 		s.queue, s.later = slices.DeleteFunc(s.queue, done.settles), slices.DeleteFunc(s.later, done.settles)
 	}
 }
 
-// settles reports whether the failure of a run makes another run needless. The other step of the pair can have a bug of
-// its own, so that step is still held up.
-func (r raceRun) settles(other raceRun) bool {
-	return other.pair == r.pair && !r.AtOnce && (other.AtOnce || other.Leader == r.Leader)
+// settles reports whether the failure of a run makes another run needless. The other side of a race can have a bug of its
+// own, so that side is still held up.
+func (r queuedRun) settles(other queuedRun) bool {
+	return other.trial == r.trial && !r.AtOnce && (other.AtOnce || other.Leader == r.Leader)
 }
 
-// enqueue adds the overtakings of a pair that follow its first run.
-func (s *races) enqueue(p *pair, all []run.Overtaking) {
-	var likely, others []raceRun
+// enqueue adds the runs of a trial that follow its first run.
+func (s *strategy) enqueue(t *trial, all []run.Overtaking) {
+	var rounds [3][]queuedRun
 	for i := 1; i < len(all); i++ {
-		r := raceRun{Overtaking: all[i], pair: p, index: i}
-		if r.IsLikely {
-			likely = append(likely, r)
-		} else {
-			others = append(others, r)
+		r := queuedRun{Overtaking: all[i], trial: t, index: i}
+		switch {
+		case !r.IsLikely:
+			r.round = 2
+		case t.isUnlikely:
+			r.round = 1
+		}
+		rounds[r.round] = append(rounds[r.round], r)
+	}
+	enumerate.Shuffle(rounds[2], s.baseSeed)
+	for _, runs := range rounds {
+		for turn, r := range runs {
+			r.turn = turn
+			s.later = append(s.later, r)
 		}
 	}
-	enumerate.Shuffle(others, s.baseSeed)
-	for turn := range others {
-		others[turn].turn = turn
-	}
-	s.queue, s.later = append(likely, s.queue...), append(s.later, others...)
-}
-
-// Claim says how many pairs have raced, and what the comparison leaves out.
-func (s *races) Claim(c *search.Claim) {
-	m := s.model
-	if m.mask == nil || m.failure != "" {
-		return
-	}
-	s.begin()
-	left := len(s.queue) + len(s.later)
-	unseen := len(slices.DeleteFunc(slices.Clone(s.queue), func(r raceRun) bool { return r.index > 0 }))
-	c.Scenario = &report.Scenario{Pairs: s.pairs + unseen, Raced: s.pairs, Runs: s.runs, Failed: s.failed, Left: left}
-	if s.pairs > 0 {
-		perRun := cmp.Or(s.laterWork, s.firstWork) / time.Duration(max(s.runs-s.pairs, 1))
-		ofSeenPairs := s.firstWork + s.laterWork + perRun*time.Duration(left)
-		c.Scenario.Work = ofSeenPairs / time.Duration(s.pairs) * time.Duration(s.pairs+unseen)
-	}
-	times, others := m.mask.Varying()
-	add := func(lines *[]string, label string, names []string) {
-		const most = 20
-		if len(names) > 0 {
-			*lines = append(*lines, label+": "+artifact.Visible(human.List(names, most)))
-		}
-	}
-	ids := slices.DeleteFunc(slices.Clone(others), func(f state.Field) bool { return !m.mask.IsSerial(f) })
-	add(&c.Scenario.Limits, "not compared, because they vary without faults", namesOf(slices.DeleteFunc(others, m.mask.IsSerial)))
-	add(&c.Scenario.Limits, "not compared except for duplicates, because they count as IDs", namesOf(ids))
-	add(&c.Scenario.Limits, "not tried, because the steps before them fail", s.impossible)
-	add(&c.Scenario.Limits, "not compared, as the test asks", m.scenario.ignored)
-	add(&c.Scenario.Limits, "compared as times, to within a few minutes", namesOf(times))
-	add(&c.Scenario.Warnings, "no read can see these steps, so add a Read that shows them", m.unseenSteps())
-	add(&c.Scenario.Warnings, "steps change these numbers and a clean restart resets them, so they count as statistics "+
-		"and are not compared", namesOf(m.counters))
-}
-
-// unseenSteps returns the names of the steps that change nothing that is compared.
-func (m *model) unseenSteps() (names []string) {
-	for i, step := range m.scenario.steps {
-		if !step.prepares && len(m.steps[i].effects) == 0 {
-			names = append(names, step.name)
-		}
-	}
-	return names
-}
-
-func namesOf(fields []state.Field) (names []string) {
-	for _, f := range fields {
-		names = append(names, f.String())
-	}
-	return names
 }

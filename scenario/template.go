@@ -3,15 +3,24 @@ package scenario
 import (
 	"encoding/json"
 	"html"
+	"maps"
 	"net/url"
+	"slices"
 	"strings"
 )
 
 // escaper returns a value as it must be written after some text.
 type escaper func(before, value string) string
 
-// fill replaces each {{name}} in a text by its value. Double braces around anything but a name stay as they are.
-func fill(text string, valueOf func(name string) string, escape escaper) string {
+// filler fills the placeholders of one request.
+type filler struct {
+	valueOf func(name string) string
+	// isValue says whether {{ name }} and {{.name}} stand for a value too. A body can also hold a template of the service.
+	isValue func(name string) bool
+}
+
+// fill replaces each {{name}} in a text by its value. Double braces around anything else stay as they are.
+func (f filler) fill(text string, escape escaper) string {
 	var b strings.Builder
 	for {
 		start := strings.Index(text, "{{")
@@ -19,15 +28,33 @@ func fill(text string, valueOf func(name string) string, escape escaper) string 
 			return b.String() + text
 		}
 		b.WriteString(text[:start])
-		name, rest, isClosed := strings.Cut(text[start+2:], "}}")
-		if isClosed && isName(name) {
-			b.WriteString(escape(b.String(), valueOf(name)))
+		if name, rest, ok := f.cutPlaceholder(text[start:]); ok {
+			b.WriteString(escape(b.String(), f.valueOf(name)))
 			text = rest
 		} else {
 			b.WriteByte('{')
 			text = text[start+1:]
 		}
 	}
+}
+
+// cutPlaceholder returns the name in the placeholder at the start of a text, and the text after it.
+func (f filler) cutPlaceholder(text string) (name, rest string, ok bool) {
+	text, isOpened := strings.CutPrefix(text, "{{")
+	written, rest, isClosed := strings.Cut(text, "}}")
+	name = strings.TrimPrefix(strings.TrimSpace(written), ".")
+	return name, rest, isOpened && isClosed && isName(name) && (name == written || f.isValue(name))
+}
+
+// fillForm returns a copy of a form, with the values in place.
+func (f filler) fillForm(form url.Values) url.Values {
+	filled := url.Values{}
+	for _, name := range slices.Sorted(maps.Keys(form)) {
+		for _, value := range form[name] {
+			filled.Add(f.fill(name, asItIs), f.fill(value, asItIs))
+		}
+	}
+	return filled
 }
 
 // isName reports whether a text can be the name of a value.
@@ -40,16 +67,7 @@ func looksLikeJSON(body string) bool {
 	return strings.HasPrefix(body, "[") || strings.HasPrefix(body, "{") && !strings.HasPrefix(body, "{{")
 }
 
-// addressOf returns the URL of a request's target. A value at the start of the target is a link, such as a saved
-// Location. It keeps its path and its query, and goes to the host of the base URL.
-func addressOf(base, target string, valueOf func(name string) string) string {
-	if u, err := url.Parse(base); err == nil && strings.HasPrefix(target, "{{") {
-		u.Path = ""
-		base = u.String()
-	}
-	return base + fill(target, valueOf, forTarget)
-}
-
+// forTarget escapes a value in a path or a query. A value at the start is a link, which keeps its path and its query.
 func forTarget(before, value string) string {
 	switch {
 	case before == "":

@@ -25,6 +25,8 @@ const (
 	ColdStart = "setup/cold start"
 	// Race is 1 if two steps of a scenario run at once. Its key says which steps, and how.
 	Race = "setup/two steps at once"
+	// Trial is 1 if a scenario sends its requests in another special way. Its key says how.
+	Trial = "setup/trial of a scenario"
 	// OperationPrefix begins the names of a client's choices: work/<client>/op and
 	// work/<client>/plain.
 	OperationPrefix = "work/"
@@ -97,6 +99,9 @@ func IsShared(c kernel.Choice) bool {
 
 // IsRace reports whether a choice sends two steps of a scenario at once.
 func IsRace(c kernel.Choice) bool { return c.Point == Race }
+
+// IsTrial reports whether a choice says how a scenario sends its requests.
+func IsTrial(c kernel.Choice) bool { return c.Point == Race || c.Point == Trial }
 
 // OfSetup reports whether a choice is a value that the test's setup has drawn.
 func OfSetup(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "setup/") }

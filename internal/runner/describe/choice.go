@@ -39,6 +39,8 @@ func Choice(c kernel.Choice, http string) string {
 		text = time.Unix(0, c.Value).UTC().Format("the clock starts at 15:04:05.999999999 UTC on day ") + fmt.Sprint(c.Value/int64(24*time.Hour)+1)
 	case c.Point == choice.Race:
 		text = "two steps run at once"
+	case c.Point == choice.Trial:
+		text = "the customer sends the requests of this check"
 	case c.Point == choice.ColdStart:
 		text = "the run begins with empty disks"
 	case parts[0] == "setup":

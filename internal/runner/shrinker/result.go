@@ -42,7 +42,7 @@ func reduction(from, to *fault.Schedule) string {
 	if slices.ContainsFunc(to.Choices, choice.OfScheduler) {
 		noun = "random scheduling and I/O decision"
 	}
-	if slices.ContainsFunc(to.Choices, choice.IsRace) {
+	if slices.ContainsFunc(to.Choices, choice.IsTrial) {
 		noun = "choice"
 	}
 	var parts []string

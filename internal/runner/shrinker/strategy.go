@@ -75,7 +75,7 @@ func (s *Shrinker) search() outcome {
 	if failure.IsHang(s.Failure) { // each run that hangs is expensive, and it has neither faults nor operations
 		all = []strategy{{keepJitter: true}}
 	}
-	if slices.ContainsFunc(s.Schedule.Choices, choice.IsRace) { // it has at most one hold, so other faults cannot do better
+	if slices.ContainsFunc(s.Schedule.Choices, choice.IsTrial) { // it has at most one hold, so other faults cannot do better
 		all = []strategy{{}}
 	}
 	small := func() bool {

@@ -1,0 +1,151 @@
+package scenario
+
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// customerNode is the name of the node that sends the steps and the reads.
+const customerNode = "customer"
+
+// moment is the client's shortest pause.
+const moment = 100 * time.Millisecond
+
+// client sends the requests of one run, and records what it sees. It judges nothing.
+type client struct {
+	*Scenario
+	model   *model
+	system  *system
+	history *faultline.Client
+
+	session      session
+	otherSession *session // of the first side, after a step has raced with itself; may be nil
+	preparations []preparation
+	hasRead      bool
+}
+
+// send sends a step, and remembers what it saves.
+func (c *client) send(step int) *answer {
+	prepares := c.steps[step].prepares
+	got := c.sendFrom(c.session, step, 0)
+	if !prepares && c.signsInAgain(got) {
+		got = c.sendFrom(c.session, step, 0)
+	}
+	c.session = c.session.with(got)
+	if prepares && got.OK() {
+		c.preparations = append(c.preparations, preparation{step, got.supplies})
+	}
+	return got
+}
+
+// sendFrom sends a step with the values of a session, and records it in the history.
+func (c *client) sendFrom(s session, step, replica int) *answer {
+	op := c.history.Invoke(c.steps[step].name, nil)
+	got := c.call(&c.steps[step].action, s, replica)
+	usual := c.model.steps[step].answer
+	if got.OK() && (usual != nil && got.Status/100 != usual.Status/100 || c.model.isSignedOut(got)) {
+		got.Problem = statusText(got.Status) // such as a form that is shown again, in place of a redirect
+	}
+	got.keep(c.steps[step].saves)
+	if got.OK() {
+		op.OK(nil)
+	} else {
+		op.Unknown(got.Problem)
+	}
+	return got
+}
+
+// sendAll sends some steps at the usual pace. It returns the answer of the first step that fails, or nil.
+func (c *client) sendAll(steps []int) *answer {
+	for _, step := range steps {
+		if got := c.send(step); !got.OK() {
+			return got
+		}
+		c.pauseAfter(step)
+	}
+	return nil
+}
+
+// pauseAfter waits for the short background work of a step.
+func (c *client) pauseAfter(step int) { time.Sleep(c.model.steps[step].pause) }
+
+// keepPair remembers what the sides of a pair have saved. The second side wins in every order, so that the reads ask for
+// the same things. An answer is nil for a side that was not sent.
+func (c *client) keepPair(pair [2]int, answers [2]*answer) {
+	for _, got := range answers {
+		if got != nil {
+			c.session = c.session.with(got)
+		}
+	}
+	if pair[0] == pair[1] && answers[0] != nil && answers[0].OK() {
+		c.otherSession = new(c.session.with(answers[0]))
+	}
+}
+
+// call sends a request. If no answer comes in time, it finds out where the request waits.
+func (c *client) call(a *action, s session, replica int) *answer {
+	sent := c.system.now()
+	got := a.call(s, replica, c.model.timeout())
+	if got.hasTimedOut {
+		if wait, ok := c.system.requestWaitingSince(sent); ok {
+			got.WaitsAt = wait.Cause
+			got.Detail += "; " + wait.Summary
+		}
+	}
+	return got
+}
+
+// read sends all reads.
+func (c *client) read() *judge.Reading { return c.readingOf(c.sendReads()) }
+
+func (c *client) sendReads() (answers []*answer) {
+	for _, read := range c.reads {
+		c.system.announceRead(c.history.Node(), read.name)
+		got := c.call(read, c.session, 0)
+		if c.signsInAgain(got) {
+			c.system.announceRead(c.history.Node(), read.name)
+			got = c.call(read, c.session, 0)
+		}
+		c.session = c.session.with(got)
+		answers = append(answers, got)
+	}
+	return answers
+}
+
+// readingOf returns the record of the answers that the reads have just got.
+func (c *client) readingOf(answers []*answer) *judge.Reading {
+	began := c.system.Sim.Start()
+	r := &judge.Reading{
+		State:         &state.State{Began: began, At: began.Add(c.system.now())},
+		Age:           c.system.age(),
+		Circumstances: c.system.circumstances(),
+	}
+	r.WasReadEarlier, c.hasRead = c.hasRead, true
+	inSimulator(func() {
+		r.State.Values = c.session.followed()
+		if c.otherSession != nil {
+			r.State.OtherValues = c.otherSession.followed()
+		}
+		for _, got := range answers {
+			r.Answers = append(r.Answers, &got.Answer)
+			r.State.Answers = append(r.State.Answers, c.stateOf(got))
+		}
+	})
+	return r
+}
+
+// stateOf returns the answer of a read as a part of a state.
+func (c *client) stateOf(got *answer) state.Answer {
+	s := state.Answer{Read: got.Request, Skipped: got.lacks != "", Problem: got.Problem, Detail: got.Detail}
+	switch {
+	case !got.OK():
+	case got.rows != nil:
+		s.Value = state.Table(got.rows, c.system.Services.Columns)
+	default:
+		s.Value = state.Parse(got.body)
+	}
+	return s
+}

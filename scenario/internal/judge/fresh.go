@@ -1,0 +1,54 @@
+package judge
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// EarlyReads is the record of a run that has also sent the reads just before a step, and right after its answer.
+// The step's reference has sent them only at its end.
+type EarlyReads struct {
+	Step    int
+	Early   []*Reading
+	Settled *Reading // when the step's background work is over
+	Last    *Reading // when nothing was stale any more, or when the client has given up
+}
+
+// Waited returns how long the client has waited for caches to expire.
+func (r *EarlyReads) Waited() time.Duration { return (r.Last.Age - r.Settled.Age).Round(time.Second) }
+
+// StaleFields returns the wrong fields of a reading that are still as an early read has shown them. A count of views is
+// wrong too, but it has moved on.
+func StaleFields(s *Spec, r *EarlyReads, got *Reading) []state.Field {
+	return fieldsOf((&judge{Spec: s}).stale(r, got, Quick))
+}
+
+func (j *judge) stale(r *EarlyReads, got *Reading, depth Depth) []state.Difference {
+	ref := j.reference(FirstSteps(r.Step+1), depth)
+	strict := got.delayedBy(r.Settled.Age - got.Age) // waiting must not make the comparison more lenient
+	strict.WasReadEarlier = false
+	return slices.DeleteFunc(j.nearest(strict, ref), func(d state.Difference) bool {
+		hasShown := func(early *Reading) bool { return agreeIn(ref.mask, d.Field, strict.State, early.State) }
+		return d.IsOutage() || !slices.ContainsFunc(r.Early, hasShown)
+	})
+}
+
+// Fresh judges whether the reads show a step although they were also sent before it. A cache may expire.
+func Fresh(s *Spec, r *EarlyReads) Verdict {
+	return decide(s, func(j *judge) *Failure {
+		if len(j.stale(r, r.Settled, Quick)) == 0 {
+			return nil
+		}
+		if lasting := j.stale(r, r.Last, Thorough); len(lasting) > 0 {
+			return j.blame(r.Step, ClearsCaches, "leaves a stale cache: %v keeps its old value if it was read earlier%s\n"+
+				"it is still stale after %v", lasting[0].Field,
+				comparedWith("a run that reads only afterward", lasting), r.Waited()).about(r.Last, lasting)
+		}
+		for _, d := range j.stale(r, r.Settled, Thorough) {
+			j.note("%v is stale after %s until its cache expires, within %v", d.Field, j.Steps[r.Step].Name, r.Waited())
+		}
+		return nil
+	})
+}

@@ -1,0 +1,48 @@
+package scenario
+
+import "github.com/hmdsefi/faultline/scenario/internal/judge"
+
+// kind is a kind of run.
+type kind struct {
+	// noun names a trial of this kind in the summary.
+	noun string
+	// trials lists what the search tries. It is nil for the runs that seeds and the search of call sites make.
+	trials func(*model) []*trial
+	// runs returns the runs of a trial, the most promising first. It may make reference runs to find them.
+	runs func(*runner, *trial) []plannedRun
+	// send sends the requests of a run, and hands its records to the judges.
+	send func(c *checker, a attempt, ends []judge.Sequence)
+	// ends returns the sequences whose references the run may end like.
+	ends func(*model, *trial) []judge.Sequence
+}
+
+// kinds is the table of all kinds of runs. The search takes them in this order.
+var kinds = []*kind{
+	{send: sendInOrder, ends: afterAnyStep},
+	{noun: "long wait", trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
+	{noun: "step after early reads", trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
+	{noun: pairNoun, trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder},
+	{noun: "crash at rest", trials: crashesAtRest, runs: crashAtRest, send: sendInOrder, ends: afterAnyStep},
+}
+
+const pairNoun = "pair"
+
+// afterAnyStep returns a sequence for each number of steps, because a fault can end a run early.
+func afterAnyStep(m *model, _ *trial) (ends []judge.Sequence) {
+	for n := range len(m.steps) + 1 {
+		ends = append(ends, judge.FirstSteps(n))
+	}
+	return ends
+}
+
+func afterItsStep(_ *model, t *trial) []judge.Sequence {
+	return []judge.Sequence{judge.FirstSteps(t.steps[0] + 1)}
+}
+
+// eitherOrder returns the two orders of a pair. An idempotent step that races with itself must end like a single step.
+func eitherOrder(m *model, t *trial) []judge.Sequence {
+	if t.isDouble() && m.scenario.steps[t.steps[0]].isIdempotent {
+		return []judge.Sequence{t.sequence(0)}
+	}
+	return []judge.Sequence{t.sequence(0, 1), t.sequence(1, 0)}
+}

@@ -1,0 +1,48 @@
+package scenario
+
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+)
+
+// longestWait outlasts a lease, a job or a cache of an hour, and the timer that then looks at it.
+const longestWait = time.Hour + 6*time.Minute
+
+// Idle time costs nothing, except for a service that polls. So each long wait also has a limit on its events.
+const (
+	// eventsToConfirm is for a wait that ends in a failure. It affords an hour of a timer that fires every 10 ms.
+	eventsToConfirm = 500_000
+	// eventsToWatch is for the reference run that waits for slow jobs after the last step. The other steps share as many.
+	eventsToWatch = 20_000
+	// eventsToLinger is for a run that is right so far, and waits whether an interrupted job runs again.
+	eventsToLinger = 1000
+)
+
+// limit says when a wait ends. Its events count only after [judge.Covered].
+type limit struct {
+	length time.Duration
+	events uint64
+}
+
+// poll calls try with growing pauses, until try succeeds or the limit is reached. It returns how long it has waited.
+func (s *system) poll(within limit, try func() bool) time.Duration {
+	began, firstEvent := s.now(), s.Sim.Event()
+	inSimulator(func() { s.Backoff.Until(kernel.Time(began + within.length)) })
+	pause := min(within.length, judge.Covered) / 100
+	for {
+		tried := s.now() - began
+		isDone := try()
+		waited := s.now() - began
+		isTooBusy := waited >= judge.Covered && s.Sim.Event()-firstEvent > within.events
+		if isDone || isTooBusy || waited >= within.length {
+			return tried.Round(time.Second)
+		}
+		time.Sleep(min(pause, within.length-waited))
+		pause = min(3*pause, max(30*time.Second, (waited+pause)/2))
+	}
+}
+
+// idle lets time pass.
+func (s *system) idle(within limit) { s.poll(within, func() bool { return false }) }

@@ -1,0 +1,175 @@
+package scenario
+
+import (
+	"fmt"
+	"math"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
+)
+
+// watch is a reference run that sends the first steps without any read, and then watches the state for a long time.
+type watch struct {
+	judge.Sample
+	echo  *judge.Reading  // follows the first reading, and shows what differs in every answer
+	waits []time.Duration // how long after the step's pause each later reading was due
+	cut   string          // why it has ended early; may be empty
+	// isShutOut says that the service has begun to refuse a read, such as when a session ends.
+	isShutOut bool
+}
+
+func (w *watch) play(c *client, steps int, within limit) {
+	sendSequence(c, &w.Sample, judge.FirstSteps(steps))
+	time.Sleep(c.model.settle)
+	w.Readings = append(w.Readings, c.read())
+	w.echo = c.read()
+	w.follow(c, within)
+}
+
+// follow reads with pauses that double.
+func (w *watch) follow(c *client, within limit) {
+	firstEvent := c.system.Sim.Event()
+	for after := c.model.settle; after < within.length; {
+		if c.system.Sim.Event()-firstEvent > within.events/2 { // the next pause takes as many
+			w.cut = "the service is never idle"
+			return
+		}
+		pause := min(after, within.length-after)
+		time.Sleep(pause)
+		after += pause
+		got := c.read()
+		if refused := newRefusal(w.Readings[0], got); refused != nil {
+			w.cut, w.isShutOut = fmt.Sprintf("%s then gets %s", refused.Request, refused.Problem), true
+			return
+		}
+		w.Readings, w.waits = append(w.Readings, got), append(w.waits, after)
+	}
+}
+
+// newRefusal returns a read that has begun to fail, for another reason than that something is gone. A request without
+// an answer is no refusal.
+func newRefusal(first, later *judge.Reading) *judge.Answer {
+	for i, got := range later.Answers {
+		isGone := got.Status == http.StatusNotFound || got.Status == http.StatusGone || got.Problem == judge.AnError
+		if !got.OK() && !isGone && got.Problem != judge.NoAnswer && got.Problem != first.Answers[i].Problem {
+			return got
+		}
+	}
+	return nil
+}
+
+// length returns how long a run must follow the state to make a reading.
+func (w *watch) length(reading int) time.Duration {
+	if reading == 0 {
+		return 0
+	}
+	return w.waits[reading-1]
+}
+
+func (w *watch) end() *state.State { return w.Readings[len(w.Readings)-1].State }
+
+// watchLimit returns for how long the state is watched after the first n steps.
+func (m *model) watchLimit(n int) limit {
+	events := min(eventsToWatch, m.mostEvents)
+	switch {
+	case n == len(m.steps):
+		return limit{longestWait, events}
+	case n == 0, m.scenario.steps[n-1].prepares:
+		return limit{}
+	}
+	return limit{longestWait, events / uint64(len(m.steps)-1)}
+}
+
+// watchSteps returns a watch for each number of steps. A watch that fails late keeps its first reading, and leaves the
+// failure to the search.
+func (r *runner) watchSteps() (watches []*watch) {
+	m := r.model
+	for n := 0; n <= len(m.steps) && m.failure == nil; n++ {
+		w := &watch{}
+		w.Failure = describeFailure(r.observe(variation{}, func(c *client) { w.play(c, n, m.watchLimit(n)) }))
+		works := func() *judge.Failure { return judge.Works(&m.spec, judge.FirstSteps(n), &w.Sample).Failure }
+		if works() != nil && n > 0 && w.echo != nil {
+			m.steps[n-1].failsLate = true
+			w.Readings, w.Failure, w.cut = w.Readings[:1], "", "a longer run fails"
+		}
+		m.failure = works()
+		watches = append(watches, w)
+	}
+	return watches
+}
+
+// learnLateChanges finds out how long the state keeps changing after each step, and drops the readings after that.
+// ofEchoes masks only what differs in every answer, because the mask of the model may hide a job.
+func (m *model) learnLateChanges(watches []*watch, ofEchoes *state.Mask) {
+	for i, w := range watches[1:] {
+		step, last := &m.steps[i], len(w.Readings)-1
+		length := max(w.length(last), m.settle)
+		if w.cut != "" && (m.watchedFor == 0 || length < m.watchedFor) {
+			m.watchedFor, m.watchCut = length, w.cut
+		}
+		if w.isShutOut {
+			m.readableFor = max(m.readableFor, length)
+		}
+		changes := make([][]state.Field, len(w.Readings))
+		for n := 1; n <= last; n++ {
+			changes[n] = changesBetween(ofEchoes, w.Readings[n-1].State, w.Readings[n].State)
+		}
+		aging, rests := agingFields(changes), 0
+		for n, fields := range changes {
+			for _, f := range fields {
+				switch {
+				case !slices.ContainsFunc(aging, f.Overlaps):
+					rests, step.restsAfter = n, w.length(n)
+					m.changeLate = append(m.changeLate, f)
+				case slices.Contains(changesBetween(m.mask, w.Readings[n-1].State, w.Readings[n].State), f):
+					m.spec.Aging = append(m.spec.Aging, f.String())
+				}
+			}
+		}
+		w.Readings = w.Readings[:rests+1]
+	}
+	slices.Sort(m.spec.Aging)
+	m.spec.Aging = slices.Compact(m.spec.Aging)
+}
+
+func changesBetween(mask *state.Mask, before, after *state.State) (fields []state.Field) {
+	for _, d := range mask.Diff(after, before) {
+		fields = append(fields, d.Field)
+	}
+	return fields
+}
+
+// agingFields returns the fields that never come to rest, because they have changed before each of the last two readings.
+func agingFields(changes [][]state.Field) []state.Field {
+	last := len(changes) - 1
+	if last < 2 {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(changes[last]), func(f state.Field) bool {
+		return !slices.ContainsFunc(changes[last-1], f.Overlaps)
+	})
+}
+
+// forAsLongAs returns a limit on time alone.
+func forAsLongAs(length time.Duration) limit { return limit{length, math.MaxUint64} }
+
+// failedWatches returns a trial for each step, which repeats the step's watch as a run of the search. Only the first watch
+// that has failed is needed.
+func failedWatches(m *model) (trials []*trial) {
+	first := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.failsLate })
+	for i := range m.steps {
+		t := trialOfStep(m, i, "watch")
+		t.isNeedless = i != first
+		trials = append(trials, t)
+	}
+	return trials
+}
+
+func sendAndWatch(c *checker, _ attempt, ends []judge.Sequence) {
+	w, steps := &watch{}, len(ends[0].Steps)
+	w.play(c.client, steps, c.model.watchLimit(steps))
+	c.consult(func(s *judge.Spec) judge.Verdict { return judge.Works(s, ends[0], &w.Sample) })
+}
