@@ -20,15 +20,29 @@ func (s *Survey) onlyReads(v *visit) bool {
 			return later.Op == kernel.OpRequest && later.Node == v.Node && later.Call.Peer == v.Call.Peer
 		})
 		return i >= 0 && s.onlyReads(s.visits[v.index+i])
-	case v.Op == kernel.OpRequest:
+	case v.Op == kernel.OpRequest, v.Op == kernel.OpStatement:
 		access, isKnown := s.accessOf(v)
 		return isKnown && !access.Changes
 	}
 	return !isFileChange(v)
 }
 
-// accessOf returns what the trace says that a request does to the data of its server.
+// statementOf returns the statement that a database within the process has run at a visit, or nil. It needs a full trace.
+func statementOf(v *visit) *fact.Statement {
+	if v.Op != kernel.OpStatement {
+		return nil
+	}
+	if statement := v.Call.Statement.(*fact.Statement); statement.Session != 0 {
+		return statement
+	}
+	return nil
+}
+
+// accessOf returns what the trace says that a request or a statement does to the data.
 func (s *Survey) accessOf(request *visit) (access fact.Access, isKnown bool) {
+	if statement := statementOf(request); statement != nil {
+		return statement.Access, len(statement.Access.Objects) > 0
+	}
 	if s.accesses == nil && s.in.sys.Sim.Level() == kernel.LevelFull {
 		s.readAccesses()
 	}

@@ -61,7 +61,7 @@ func (in *Injector) plannedWith(id string) *planned {
 
 // note follows a site. a may be nil.
 func (a *activities) note(from source, site *kernel.Site, now kernel.Time) {
-	if a == nil {
+	if a == nil || site.Op == kernel.OpStatement { // its calls to files follow
 		return
 	}
 	_, isPacket := site.Content.(simnet.Segment)

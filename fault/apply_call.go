@@ -63,6 +63,9 @@ func (k Kind) actsOnCall() bool {
 
 // canStrike reports whether a kind of fault can fire at a call.
 func (k Kind) canStrike(site *kernel.Site) bool {
+	if site.Op == kernel.OpStatement { // other faults strike the calls to the database's files
+		return k == HoldCall
+	}
 	switch k {
 	case CutAnswer:
 		return site.Op == kernel.OpRequest || site.Op == kernel.OpAnswer || site.Op == kernel.OpHTTP
@@ -76,7 +79,7 @@ func (k Kind) canStrike(site *kernel.Site) bool {
 		_, isKnown := tryLaterReplies[site.Call.Protocol]
 		return site.Op == kernel.OpHTTP || site.Op == kernel.OpRequest && isKnown
 	case FileError:
-		return site.Call.Peer == nil
+		return isFileCall(site)
 	}
 	return site.Op != kernel.OpHTTP // the same call is a request next
 }
@@ -88,7 +91,11 @@ func changesFile(site *kernel.Site) bool {
 		simdisk.Lock.String():
 		return false
 	}
-	return site.Call.Peer == nil
+	return isFileCall(site)
+}
+
+func isFileCall(site *kernel.Site) bool {
+	return site.Call.Peer == nil && site.Op != kernel.OpStatement
 }
 
 func (p *planned) applyCall(nodes []*kernel.Node) {

@@ -328,7 +328,8 @@ type Trigger struct {
 	Point string
 	// Op is a kind of disk operation: "write", "sync", "rename" and so on, see
 	// simdisk.Kind; or "send" or "receive", of a message. With a Site it is a kind of disk operation,
-	// "create", "connect", "request", "answer" or "http", or empty for all; see [kernel.Site].
+	// "create", "connect", "request", "answer", "http" or "statement"; see [kernel.Site]. It is empty for all but
+	// statements.
 	Op string
 	// After makes the fault fire after the operation, not before it. A packet of a connection has been
 	// received when the node's machine has taken it, which is before its program reads it. Packets count

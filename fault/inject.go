@@ -331,6 +331,9 @@ func (in *Injector) fire(p *planned, at *kernel.Node) {
 	}
 	if p.call != nil {
 		p.place.annotate(in.sys.Sim)
+		if task, ok := p.call.For.(fact.Task); ok {
+			fact.For.Add(in.sys.Sim, task)
+		}
 		if p.call.Peer != nil && p.Kind.actsOnCall() { // it disturbs both ends
 			p.hit = append(slices.Clone(nodes), p.call.Peer)
 		}

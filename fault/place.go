@@ -1,6 +1,7 @@
 package fault
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -22,7 +23,7 @@ func placeOf(site kernel.Site) Place {
 	if site.Call.Peer != nil {
 		place.Peer = site.Call.Peer.Name()
 	}
-	for _, f := range site.Call.Code.Stack {
+	for _, f := range cmp.Or(site.Call.Cause, site.Call.Code).Stack {
 		place.Lines = append(place.Lines, f.String())
 	}
 	return place

@@ -65,7 +65,9 @@ func (in *Injector) watch(from source) {
 		in.stopCalls = in.sys.Sim.OnCall(func(site kernel.Site) {
 			in.survey.add(site)
 			in.reach(from, &site)
-			*in.lastCallOf(site.Node) = site
+			if site.Op != kernel.OpStatement {
+				*in.lastCallOf(site.Node) = site
+			}
 		})
 	}
 }
@@ -115,7 +117,8 @@ func (in *Injector) reach(from source, site *kernel.Site) {
 func (p *planned) waitsFor(site *kernel.Site) bool {
 	switch w := &p.When; {
 	case site.Call != nil:
-		needsOp := p.Kind == CutAnswer && site.Op == kernel.OpHTTP // by default it cuts the connection
+		// By default a fault cuts the connection of an HTTP request, and holds the file calls of a statement.
+		needsOp := p.Kind == CutAnswer && site.Op == kernel.OpHTTP || site.Op == kernel.OpStatement
 		fitsOp := (w.Op == "" && !needsOp || w.Op == site.Op) && p.Kind.canStrike(site)
 		return fitsOp && p.site.matches(site.Call.Code.Stack) && matchesFile(w.File, site.Name)
 	case w.Point != "":

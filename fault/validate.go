@@ -74,6 +74,8 @@ func (f *Fault) possible(s *Schedule) error {
 		return nil
 	case f.When.Site == "" && f.Kind.actsOnCall():
 		return fmt.Errorf("a %s fault acts on a call; name the call in When.Site", f.Kind)
+	case f.When.Op == kernel.OpStatement && (f.Kind != HoldCall || f.When.After):
+		return fmt.Errorf("only %s strikes a statement, and only before it; name another call in When.Op", HoldCall)
 	case f.When.After && f.Kind.actsOnCall() && f.Kind != HoldCall:
 		return fmt.Errorf("a %s fault cannot change a call that is over; remove When.After", f.Kind)
 	case len(f.Nodes) == 0 && len(f.Target.Nodes) == 0 && f.Target.Group == "" && !t.allLinks && f.When == (Trigger{}):
@@ -144,7 +146,7 @@ func (w Trigger) validate() error {
 func (w Trigger) operations() []string {
 	known, never := []string{opSend, opReceive}, []simdisk.Kind(nil)
 	if w.Site != "" {
-		known = []string{kernel.OpConnect, kernel.OpRequest, kernel.OpAnswer, kernel.OpHTTP, kernel.OpCreate}
+		known = []string{kernel.OpConnect, kernel.OpRequest, kernel.OpAnswer, kernel.OpHTTP, kernel.OpStatement, kernel.OpCreate}
 		never = []simdisk.Kind{simdisk.Append, simdisk.Close, simdisk.Unlock}
 	}
 	for k := simdisk.Kind(0); k.String() != "unknown"; k++ {

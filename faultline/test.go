@@ -3,9 +3,12 @@ package faultline
 import (
 	"cmp"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/ordinary"
@@ -13,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/internal/runner/unit"
+	"github.com/hmdsefi/faultline/internal/testpattern"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
@@ -67,6 +71,26 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 	newSearch(t, opt, test).Run()
 }
 
+// defaultTestDuration limits the virtual time of an ordinary test. The command faultline test has no other limit.
+const defaultTestDuration = 365 * 24 * time.Hour
+
+// simulatesItself reports whether a test calls [Test] or [Run] in a subtest, or on the way to it. It finds that out
+// in a simulation, where the test reaches nothing real, and where such a call ends it.
+func simulatesItself(t *testing.T, test func(*testing.T), subtest string) bool {
+	t.Helper()
+	ContinueSimulated(t)
+	search := newSearch(t, Options{}, unit.Test{
+		Name:          t.Name(),
+		Body:          test,
+		Run:           testpattern.Exact(subtest),
+		Patience:      unit.DefaultPatience,
+		SeesRealFiles: true,
+	})
+	search.Shown = true
+	x := search.Simulator.RunOnce(run.Config{Replay: &fault.Schedule{}, Silent: true})
+	return x.Failure != nil && strings.Contains(x.Failure.Message, protocol.OwnSimulation)
+}
+
 // ordinaryTest makes the runs of a search.
 type ordinaryTest struct {
 	ordinary.Search
@@ -84,7 +108,7 @@ func newSearch(t *testing.T, opt Options, test unit.Test) *ordinary.Search {
 		Plan:      sweep.Ordinary{Preemptions: opt.Preemptions, Known: new(triage.Known)},
 		Simulator: o,
 	}
-	opt.Duration = cmp.Or(opt.Duration, 365*24*time.Hour)
+	opt.Duration = cmp.Or(opt.Duration, defaultTestDuration)
 	opt.Leaks, opt.QuietFor = cmp.Or(opt.Leaks, FailOnLeaks), -1
 	opt.NoCryptoSeed = true // the simulated runtime seeds it for programs
 	o.servers, opt.With, opt.Preemptions = opt.With, nil, 0

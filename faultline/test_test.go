@@ -160,3 +160,24 @@ func TestBodyVerdicts(t *testing.T) {
 		}
 	}
 }
+
+// Reproduce must not run a test that only faultline test simulates.
+func TestSimulatesItself(t *testing.T) {
+	simulatedOnly(t)
+	mark := filepath.Join(t.TempDir(), "mark")
+	original := func(t *testing.T) {
+		t.Run("plain", func(*testing.T) { _ = os.MkdirAll(mark, 0o700) })
+		t.Run("simulated", func(t *testing.T) {
+			t.Parallel()
+			Test(t, func(*testing.T) {})
+		})
+	}
+	for _, subtest := range []string{"plain", "simulated"} {
+		if got := simulatesItself(t, original, t.Name()+"/"+subtest); got != (subtest == "simulated") {
+			t.Errorf("%s: got %t", subtest, got)
+		}
+	}
+	if _, err := os.Stat(mark); err == nil {
+		t.Error("the test has run on the real machine")
+	}
+}

@@ -26,13 +26,23 @@ const (
 	OpRequest = "request" // a call writes to a connection that its program has dialed
 	OpAnswer  = "answer"  // a call writes to a connection that its program has accepted
 	OpHTTP    = "http"    // a call gives a request to the transport of package net/http
+
+	OpStatement = "statement" // a call gives a statement to a database within its process, through database/sql
 )
 
-// Call is a call of an ordinary Go program to a file or a connection. It is announced once, before it takes effect.
+// Call is a call of an ordinary Go program to a file, a connection or a database. It is announced once, before it
+// takes effect.
 //
 // Call connects the modules of faultline, and may change in any release.
 type Call struct {
 	Code *Code
+	// Cause has the user's lines that have last used the connection, if Code has only lines of a library. It may be nil.
+	Cause *Code
+
+	// These fields are set only in a run with a full trace.
+	For        any  // the fact.Task that the caller serves, or nil
+	Statement  any  // the *fact.Statement of OpStatement; it has no session unless such a database has run it
+	InDatabase bool // such a database makes this call to one of its files
 
 	// These fields are for calls to connections.
 	Peer     *Node

@@ -124,6 +124,8 @@ type Op struct {
 	By string
 	// Goroutine is the caller. It annotates the trace too, unless it is zero.
 	Goroutine fact.Goroutine
+	// For is the request that the caller serves, likewise. It may be nil.
+	For *fact.Task
 }
 
 // Result is the outcome of an operation.

@@ -108,6 +108,9 @@ func (c *call) record() {
 	if op.By != "" {
 		d.sim.Annotate("by", op.By)
 	}
+	if op.For != nil {
+		fact.For.Add(d.sim, *op.For)
+	}
 	if op.Goroutine.Number != 0 {
 		fact.By.Add(d.sim, op.Goroutine)
 	}

@@ -198,7 +198,7 @@ func (r *Runtime) recordChoices() {
 	}
 	for i := range taken {
 		d := &taken[i]
-		r.choices.record(r.nodes[d.process], d) // also of a process that has just exited
+		r.choices.record(r.nodes[d.process], d, r.observed.task(d.task)) // also of a process that has just exited
 		if holdsUp(*d) {
 			r.noteStall(d)
 		}
@@ -206,7 +206,7 @@ func (r *Runtime) recordChoices() {
 	r.choices.annotate()
 }
 
-func (c *choices) record(n *kernel.Node, d *choice) {
+func (c *choices) record(n *kernel.Node, d *choice, task fact.Task) {
 	at := point{n, d.kind}
 	p := c.points[at]
 	if p == nil {
@@ -224,7 +224,9 @@ func (c *choices) record(n *kernel.Node, d *choice) {
 	c.origins[cmp.Or(of, d.given)] = origin
 	if d.kind == chooseStall || c.replay {
 		made := kernel.Choice{Point: pointName(n, d.kind), Value: int64(d.value)}
-		c.notable, c.switches = append(c.notable, Describe(made, origin)), append(c.switches, switchOf(made, origin))
+		decision := switchOf(made, origin)
+		decision.For = task
+		c.notable, c.switches = append(c.notable, Describe(made, origin)), append(c.switches, decision)
 	}
 }
 

@@ -104,6 +104,9 @@ type Runtime struct {
 	starts        Starts                  // nil unless they are followed
 	suspects      map[uint64]handlerPanic // by goroutine, see Runtime.recovered
 	lookups       []fact.Lookup           // see Process.NoteNotFound
+	isTraced      bool                    // the run has a full trace
+	observed      observed
+	databases     databases
 	exits         []Exit
 	warnings      []Warning
 	recoveries    []Warning // of panics
@@ -157,6 +160,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 	r := &Runtime{
 		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull},
 		packages:  packages,
+		isTraced:  cfg.Level == kernel.LevelFull,
 		env:       programEnv(os.Environ()),
 		processes: make([]*Process, 1),
 		nodes:     make([]*kernel.Node, 1),
@@ -214,6 +218,7 @@ func (r *Runtime) open() {
 	door.enterSimulator()
 	door.panicked, door.exited, door.calledC = r.panicked, r.exited, r.calledC
 	door.recovered, door.answered = r.recovered, r.answered
+	r.setObservers()
 	signalHook = currentSignals
 	door.hostname = func() string { return Current().node.Name() }
 	if r.options.replay {
@@ -337,6 +342,7 @@ func (r *Runtime) settle() bool {
 	}
 	r.setTimers()
 	r.recordLookups(ran)
+	r.recordCalls(ran)
 	r.recordChoices()
 	return ran
 }

@@ -29,6 +29,7 @@ type system struct {
 func (s *FS) start() error {
 	s.system = system{fs: s, kernel: linux.For(s.sim)}
 	s.system.kernel.Files = &s.system
+	statementHook = announceStatement
 	return nil
 }
 
@@ -166,6 +167,9 @@ func newWaiting() *waiting {
 func (c call) perform(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if c.fs.sim.Level() == kernel.LevelFull {
 		op.By, op.Goroutine = simgo.Caller(), c.Program().Actor()
+		if task := c.Program().Task(); task.Number != 0 {
+			op.For = new(task)
+		}
 	}
 	if c.fs.isInstant() {
 		result := c.volume.Do(op)

@@ -30,7 +30,7 @@ func (c call) do(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 }
 
 func (c call) announce(op, name string) *kernel.Call {
-	announced := &kernel.Call{Code: c.Program().CallSite(false)}
+	announced := &kernel.Call{Code: c.Program().CallSite(false), InDatabase: c.Program().InDatabase()}
 	c.Announce(op, name, announced)
 	return announced
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 	"github.com/hmdsefi/faultline/simnet/stream"
@@ -61,7 +62,7 @@ func Install(sim *kernel.Sim, streams *stream.Streams) (*Net, error) {
 	}
 	n := newNet(sim, streams)
 	lookupHook, reasonHook = n.lookup, reason // the standard library asks this network now
-	roundTripHook = announceRoundTrip
+	roundTripHook, serveHook = announceRoundTrip, newTask
 	return n, nil
 }
 
@@ -95,7 +96,8 @@ type process struct {
 	listeners int     // that were made so far
 	refusal   refusal // the last one
 
-	handed map[innerCall]simgo.Work // until the other end takes it over
+	handed  map[innerCall]simgo.Work           // until the other end takes it over
+	clients map[netip.AddrPort]fact.Connection // that it has accepted, in a run with a full trace
 }
 
 // processOf returns the sockets of a process.

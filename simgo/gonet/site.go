@@ -7,15 +7,10 @@ import (
 	"net/netip"
 	"strconv"
 	"strings"
-	_ "unsafe" // for go:linkname
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
-
-//go:linkname roundTripHook runtime.simRoundTripHook
-//faultline:allow package-var net/http has no other way to the run
-var roundTripHook func(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
 
 // dialog follows the calls on one end of a TCP connection. A nil dialog announces nothing.
 type dialog struct {
@@ -25,6 +20,7 @@ type dialog struct {
 	op       string       // of its writes
 	dial     *kernel.Call // nil at the end that has accepted
 	last     *kernel.Call // may be nil
+	cause    *kernel.Code // of the latest call that a line of the user has made; may be nil
 	protocol string
 	asked    kernel.Time // of the first read since the last write
 	began    bool        // data has passed
@@ -50,6 +46,11 @@ func (d *dialog) process() *linux.Process { return d.owner.kernel }
 
 func (d *dialog) announce(op string, code *kernel.Code) {
 	d.last = &kernel.Call{Code: code, Peer: d.peer, Conn: d.socket.conn, Protocol: d.protocol, Asked: d.asked}
+	if code.IsUsers {
+		d.cause = code
+	} else if d.op == kernel.OpRequest {
+		d.last.Cause = d.cause
+	}
 	d.socket.conn.SetCaller(code)
 	d.process().Announce(op, "", d.last)
 }
@@ -166,23 +167,6 @@ func statusOf(head []byte) int {
 	}
 	status, _ := strconv.Atoi(string(rest[:3]))
 	return status
-}
-
-// announceRoundTrip announces a request of package net/http. It returns what a fault does to the request.
-func announceRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int) {
-	p := linux.Enter()
-	defer p.Leave()
-	n, ok := p.System.Network.(*Net)
-	if !ok || !n.sim.WatchesCalls() {
-		return 0, 0
-	}
-	call := &kernel.Call{Peer: n.peerAt(p.Node, hostAndPort), Endpoint: method + " " + path, IsFramed: isFramed}
-	if call.Peer == nil || call.Peer == p.Node {
-		return 0, 0
-	}
-	call.Code = p.Program().CallSite(true)
-	p.Announce(kernel.OpHTTP, "", call)
-	return call.Status, call.CutAfter
 }
 
 // nodeOfHost returns a node that has a name or an address, or nil. Unlike a lookup, it has no effect.

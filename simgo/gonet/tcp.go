@@ -102,6 +102,7 @@ func (t *tcp) accept() (protocol, syscall.Errno) {
 	accepted.here, accepted.there = n.source(c.Local(), c.Service()), n.source(c.Remote(), origin)
 	accepted.dialog = newDialog(accepted, t.socket.process, kernel.OpAnswer)
 	accepted.dialog.accepted()
+	t.socket.process.noteClient(accepted)
 	return accepted, 0
 }
 
@@ -228,6 +229,8 @@ func (t *tcp) send(c *linux.Call, b []byte, _ address) (int, syscall.Errno) {
 	}
 	t.dialog.beforeWrite(b)
 	t.conn.SetWriter(c.Program().Actor())
+	t.conn.SetTask(c.Program().Task())
+	c.Program().NoteSend()
 	n, err := t.conn.Write(b)
 	t.rearmWrite()
 	if n < len(b) && t.conn.Writable() {

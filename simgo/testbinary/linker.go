@@ -29,6 +29,7 @@ var addedToLinker = map[string]string{
 	"_linker/sqlite.go":     "cmd/link/internal/ld/faultline_sqlite.go",
 	"_linker/scopes.go":     "cmd/link/internal/loader/faultline_scopes.go",
 	"_linker/rewrite.go":    "cmd/link/faultline_rewrite.go",
+	"_linker/passwords.go":  "cmd/link/faultline_passwords.go",
 	"_linker/uses.go":       "cmd/link/internal/ld/faultline_uses.go",
 	"_linker/order.go":      "cmd/link/internal/ld/faultline_order.go",
 	"_linker/duplicates.go": "cmd/link/internal/loader/faultline_duplicates.go",

@@ -13,6 +13,7 @@ type reader struct {
 	sent   uint64         // messages so far
 	lines  []string       // see Conn.SetCaller
 	writer fact.Goroutine // see Conn.SetWriter
+	task   fact.Task      // see Conn.SetTask
 }
 
 // note is a message that was found in the bytes of a write.
@@ -37,6 +38,13 @@ func (c *Conn) SetCaller(code *kernel.Code) {
 	c.reader.lines = nil
 	for _, frame := range code.Stack {
 		c.reader.lines = append(c.reader.lines, frame.String())
+	}
+}
+
+// SetTask says which request the next writes serve, for the facts of the trace.
+func (c *Conn) SetTask(task fact.Task) {
+	if c.reader != nil {
+		c.reader.task = task
 	}
 }
 
@@ -84,7 +92,7 @@ func (c *Conn) noteReceived(b []byte) {
 
 // packetOf says what is in the bytes between two places.
 func (c *Conn) packetOf(from, to uint64) *fact.Packet {
-	p := &fact.Packet{Connection: c.ID(), Writer: c.reader.writer}
+	p := &fact.Packet{Connection: c.ID(), Writer: c.reader.writer, For: c.reader.task}
 	for _, n := range c.out.notes {
 		if n.at >= from && n.at < to {
 			p.Messages = append(p.Messages, n.message)

@@ -47,6 +47,10 @@ func (s *session) repro(dir string, o reproOptions) error {
 	if a.Report.Failure == nil || a.Schedule == nil {
 		return fmt.Errorf("%s has no failure with a schedule file, so there is nothing to reproduce", dir)
 	}
+	if begins(invocationOf(a.Report.Replay).Args, "faultline", "test") {
+		return fmt.Errorf("%s is simulated only under faultline test, so a written test would run it on the real machine; "+
+			"keep the failure with: faultline pin %s", a.Report.Test, human.ShellQuote(dir))
+	}
 	if o.name != "" && !testName.MatchString(o.name) {
 		return usagef("--name %q is no name of a test function; write one like TestLostWrite", o.name)
 	}

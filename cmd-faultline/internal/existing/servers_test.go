@@ -200,9 +200,11 @@ func TestDatabaseIsNeverReal(t *testing.T) {
 
 	// The tests and their initializer have another address than the flag.
 	t.Setenv("ADDRESS", listener.Addr().String())
-	const initializer = `package flawed; import ("net"; "os"; "os/exec")
+	const initializer = `package flawed; import ("net"; "os"; "os/exec"; "time")
 		var _, _ = net.Dial("tcp", os.Getenv("ADDRESS"))
-		var _ = exec.Command("touch", "started").Run()`
+		var _ = exec.Command("touch", "started").Run()
+		func again() { exec.Command("touch", "started").Run() }
+		func init() { go func() { time.Sleep(20 * time.Millisecond); again() }(); time.AfterFunc(20*time.Millisecond, again) }`
 	writeFiles(t, dir, map[string]string{"flawed/init_test.go": initializer})
 	result, out = run(t, dir, "--with=postgres", "--seeds=1", "./flawed")
 	if dialed.Load() || !slices.Contains(result.Outcomes[0].Unreached, fmt.Sprint("localhost:", listener.Addr().(*net.TCPAddr).Port)) {

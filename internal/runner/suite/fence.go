@@ -17,11 +17,11 @@ import (
 //go:linkname onFence net.simFenceHook
 var onFence func()
 
-// isInitialized lets this process start others. Until then the patched package syscall refuses that, because an
-// initializer could run a program such as psql.
+// markRunner lets the calling goroutine, and those that it starts, start processes. The patched package syscall refuses
+// that to all others, because an initializer or its goroutine could run a program such as psql.
 //
-//go:linkname isInitialized syscall.simInitialized
-var isInitialized bool
+//go:linkname markRunner runtime.simMarkRunner
+var markRunner func()
 
 func endAtFence() {
 	protocol.Send(stdout, protocol.Fenced, "")

@@ -35,7 +35,7 @@ type Searcher func(t *testing.T, s *protocol.Suite, search protocol.Search, resu
 // TakeOver makes this test binary run a suite in place of its tests. Call it before main.
 func TakeOver(s *protocol.Suite, searcher Searcher) {
 	takeOver = func(tests []testing.InternalTest, others []string) []testing.InternalTest {
-		isInitialized = true
+		markRunner()
 		if s.Native {
 			onFence = endAtFence
 			leaveOutNamesakes(tests, s.LeaveOut)

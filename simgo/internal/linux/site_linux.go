@@ -19,6 +19,9 @@ func (p *Process) Announce(op, name string, call *kernel.Call) {
 		p.listTimeouts = p.timeouts
 	}
 	call.Timeouts = p.listTimeouts
+	if task := p.of.Task(); task.Number != 0 {
+		call.For = task
+	}
 	before := p.Node.State()
 	p.System.sim.Announce(kernel.Site{Node: p.Node, Op: op, Name: name, Call: call})
 	p.obeyFaults(call, before)

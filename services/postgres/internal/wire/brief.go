@@ -1,61 +1,20 @@
 package wire
 
 import (
-	"regexp"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/sqltext"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// Lengths in characters: of a brief statement without its parameters, and of a list of columns that it keeps.
-const maxBrief, maxColumns = 170, 40
+// Brief returns the statement that runs in few words, with its parameters in place.
+func (s *Statements) Brief() string { return s.text().Brief() }
 
-var (
-	// commentOrString matches strings too, because what looks like a comment in a string is none.
-	commentOrString = regexp.MustCompile(`(?s)'(?:[^']|'')*'|--[^\n]*|/\*.*?\*/`)
-	selectedColumns = regexp.MustCompile(`(?i)\b(SELECT )([^()]+?)( FROM )`)
-	returnedColumns = regexp.MustCompile(`(?i)\b(RETURNING )([^()]+)()$`)
-	change          = regexp.MustCompile(`(?i)\b(?:INSERT INTO|DELETE FROM|UPDATE \S+(?: AS)?(?: \w+)? SET) `)
-	placeholder     = regexp.MustCompile(`\$\d+`)
-)
+// Access returns what that statement does to the data.
+func (s *Statements) Access() fact.Access { return s.text().Access() }
 
-// Brief returns the statement that runs in few words, with its parameters in place. It leaves out comments
-// and long lists of columns. Of a long statement with WITH it keeps the part that changes data.
-func (s *Statements) Brief() string {
-	sql := withoutComments(s.running.sql)
-	for _, columns := range []*regexp.Regexp{selectedColumns, returnedColumns} {
-		sql = columns.ReplaceAllStringFunc(sql, func(text string) string {
-			if m := columns.FindStringSubmatch(text); m != nil && len(m[2]) > maxColumns {
-				return m[1] + "…" + m[3]
-			}
-			return text
-		})
-	}
-	if at := change.FindStringIndex(sql); at != nil && len(sql) > maxBrief && strings.EqualFold(sql[:len("WITH")], "WITH") {
-		sql = "WITH … " + sql[at[0]:]
-	}
-	return s.running.fill(shorten(sql, maxBrief))
-}
-
-// withoutComments returns a statement in one line.
-func withoutComments(sql string) string {
-	sql = commentOrString.ReplaceAllStringFunc(sql, func(text string) string {
-		if strings.HasPrefix(text, "'") {
-			return text
-		}
-		return " "
-	})
-	return strings.TrimRight(strings.Join(strings.Fields(sql), " "), "; ")
-}
-
-// fill puts the values of the parameters in place of $1, $2 and so on.
-func (p portal) fill(sql string) string {
-	return placeholder.ReplaceAllStringFunc(sql, func(name string) string {
-		if n, _ := strconv.Atoi(name[1:]); n >= 1 && n <= len(p.values) {
-			return p.values[n-1]
-		}
-		return name
-	})
-}
+func (s *Statements) text() sqltext.Statement { return sqltext.New(s.running.sql, s.running.values) }
 
 // column is a column of a result.
 type column struct {

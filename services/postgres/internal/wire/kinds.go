@@ -4,6 +4,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/sqltext"
 )
 
 // word matches the next word of a statement, with the parenthesis that makes it a call, or a semicolon.
@@ -19,7 +21,7 @@ var (
 
 // words returns the words of the running statement in upper case, without comments and strings.
 func (s *Statements) words() []string {
-	sql := commentOrString.ReplaceAllString(s.running.sql, " ")
+	sql := sqltext.Bare(s.running.sql)
 	return word.FindAllString(strings.ToUpper(strings.TrimRight(sql, "; \t\r\n")), -1)
 }
 

@@ -124,17 +124,21 @@ func simUsersLine() uintptr {
 type simJob struct {
 	callers   simCallers
 	goroutine simWho
+	task      uint32
 }
 
 // simNewJob returns the job of a message that the running goroutine has made.
 //
 //go:linkname simNewJob
-func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho()} }
+func simNewJob() simJob { return simJob{simNoteCallers(), getg().simWho(), getg().sim.task} }
 
 // simWorkFor makes the running goroutine work for the author of a job.
 //
 //go:linkname simWorkFor
-func simWorkFor(job simJob) { getg().sim.callers, getg().sim.actsFor = job.callers, job.goroutine }
+func simWorkFor(job simJob) {
+	gp := getg()
+	gp.sim.callers, gp.sim.actsFor, gp.sim.task = job.callers, job.goroutine, job.task
+}
 
 // simRequestLine returns the line of the program that is making an HTTP request, or 0.
 //
@@ -187,22 +191,4 @@ var simCallersHook = func() (own simCallers, route uint64, worksFor *simCallers)
 //go:linkname simFunctionHook
 var simFunctionHook = func(f Frame) (name string, line int, isUsers bool) {
 	return simDeclared(f.Function), f.startLine, simOwnerOf(f.File, f.Function) >= simOwnerAdapter
-}
-
-// simRoundTripHook is set by package simgo/gonet. Package net/http cannot keep it, because each process has its own
-// copy of that package's variables.
-//
-//go:linkname simRoundTripHook
-var simRoundTripHook func(hostAndPort, method, path string, isFramed bool) (status, cutAfter int)
-
-// simRoundTrip returns what a fault does to an HTTP request, see kernel.Call. Only some runs of a seed call the
-// hook, so the scheduler must not notice that call.
-//
-//go:linkname simRoundTrip
-func simRoundTrip(hostAndPort, method, path string, isFramed bool) (status, cutAfter int) {
-	if !simFollowsCallers || !simAsksSystem() || simRoundTripHook == nil {
-		return 0, 0
-	}
-	simCallUnseen(func() { status, cutAfter = simRoundTripHook(hostAndPort, method, path, isFramed) })
-	return status, cutAfter
 }

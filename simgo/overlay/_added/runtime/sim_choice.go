@@ -71,6 +71,7 @@ func (b *simBubble) record(gp *g, key uint64, kind, v uint32) *simChoice {
 	c := &simLog[b.logged]
 	b.logged++
 	*c = simChoice{key: key, process: gp.sim.process, kind: uint16(kind), value: v, started: gp.gopc, ordinal: gp.sim.ordinal}
+	c.task = gp.sim.task
 	c.bubbleTime, c.inBubble = gp.sim.member.elapsed()
 	c.betweenTimers, c.exiting = gp.sim.member.drives != nil, gp.sim.exiting
 	return c

@@ -31,6 +31,7 @@ var simgoDoor = &simTable{
 	},
 
 	actor:     simActor,
+	self:      simSelf,
 	lastTurns: func() *[64]simWho { return &getg().bubble.sim.lastTurns },
 
 	primeCost: func() int64 { return getg().bubble.sim.primeCost },

@@ -1,5 +1,7 @@
 package runtime
 
+import _ "unsafe" // for linkname
+
 // simGoroutine is what a simulation knows of a goroutine.
 //
 // Every choice and every random number is a function of the seed, of the identity of
@@ -53,6 +55,8 @@ type simGoroutine struct {
 	ended           bool                  // it was killed, and has yet to go
 	poller          uintptr               // where the network poller keeps it while it waits for real input or output
 	fromInit        bool                  // a package started it, before main
+	isRunner        bool                  // see simMarkRunner
+	task            uint32                // the request that it serves, or 0; see sim_observe.go
 	woken           bool                  // it comes from a wait of the program; only for those from init
 	frozen          bool                  // until the simulation has ended
 	inRuntime       bool                  // it waits for something of the runtime
@@ -82,6 +86,8 @@ const (
 func simInherit(newg, parent *g) {
 	newg.sim = simGoroutine{
 		process:  parent.sim.process,
+		isRunner: parent.sim.isRunner,
+		task:     parent.sim.task,
 		fromInit: newg.bubble == nil && (parent.sim.fromInit || simVars.initializing),
 	}
 	if simOn(newg.bubble) {
@@ -93,6 +99,15 @@ func simInherit(newg, parent *g) {
 		newg.sim.member.join(parent)
 	}
 }
+
+// simMarkRunner says that the running goroutine, and those that it starts from now on, are the runner of faultline
+// test. Under --with, only they may start processes.
+//
+//go:linkname simMarkRunner
+var simMarkRunner = func() { getg().sim.isRunner = true }
+
+//go:linkname simIsRunner
+func simIsRunner() bool { return getg().sim.isRunner }
 
 // simCount counts something that a goroutine does, and returns a number for this time.
 // Counts begin anew in each span of virtual time, so that one more or less at some time

@@ -56,13 +56,21 @@ func simMemoize(key any, compute func() any) any {
 		if b.objects != numbered { // it has hashed a pointer, and that changes the order of later maps
 			return memo.result
 		}
-		mp := acquirem() // the watchdog must not stop this goroutine in the middle of a write
-		if simMemos == nil {
-			simMemos = map[any]*simMemo{}
-		}
-		simMemos[key] = memo
-		releasem(mp)
+		memo.store(key)
 	}
+	return memo.use()
+}
+
+func (memo *simMemo) store(key any) {
+	mp := acquirem() // the watchdog must not stop this goroutine in the middle of a write
+	if simMemos == nil {
+		simMemos = map[any]*simMemo{}
+	}
+	simMemos[key] = memo
+	releasem(mp)
+}
+
+func (memo *simMemo) use() any {
 	if memo.run != simMemoRun.number {
 		memo.run = simMemoRun.number
 		simMemoRun.used++

@@ -18,6 +18,14 @@ type simTable struct {
 	lastTurns func() *[64]simWho // the goroutines that had them, by the number of the turn modulo their count
 	actor     func() simWho      // the goroutine for which the running goroutine reads or writes, see simActor
 
+	// See sim_observe.go. Package simgo sets all but the first.
+	self           func() (goroutine simWho, task uint32) // the running goroutine, and the request that it serves
+	beginStatement func(session any, names, args []string)
+	endStatement   func(err error)
+	openRows       func() (query any)
+	nextRow        func(query any, columns, values []string, err error)
+	endRoundTrip   func(status string, err error)
+
 	primeCost func() int64                         // the typical nanoseconds of the searches for random primes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() simMemoryUse
@@ -359,6 +367,7 @@ type simChoice struct {
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
+	task                 uint32 // the request that the first of them serves, or 0
 
 	inside     bool // the stack begins at an inner point of the standard library
 	exiting    bool // the function of the goroutine has returned

@@ -27,7 +27,7 @@ func simRefuseProcess() error {
 	if simRefuse("a child process", simProcessAdvice) {
 		return simProcessError{}
 	}
-	if simInitialized || simInProgram() {
+	if simIsRunner() || simInProgram() {
 		return nil
 	}
 	if fence, _ := Getenv("SIMGO_SUITE_FENCE"); fence == "all" { // see sim_fence.go in package net
@@ -36,12 +36,10 @@ func simRefuseProcess() error {
 	return nil
 }
 
-// simInitialized is set by faultline test when the package initializers have run. Only the runner starts processes then.
-//
-//go:linkname simInitialized
-var simInitialized bool
+//go:linkname simIsRunner runtime.simIsRunner
+func simIsRunner() bool
 
-// simFenceError is what a package initializer is told that starts a process under faultline test --with.
+// simFenceError is for a package initializer, or its goroutine, that starts a process under faultline test --with.
 type simFenceError struct{}
 
 func (simFenceError) Error() string {

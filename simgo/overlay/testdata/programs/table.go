@@ -17,6 +17,14 @@ type table struct {
 	lastTurns func() *[64]who // the goroutines that had them, by the number of the turn modulo their count
 	actor     func() who      // the goroutine for which the running goroutine reads or writes, see actor
 
+	// See sim_observe.go. Package simgo sets all but the first.
+	self           func() (goroutine who, task uint32) // the running goroutine, and the request that it serves
+	beginStatement func(session any, names, args []string)
+	endStatement   func(err error)
+	openRows       func() (query any)
+	nextRow        func(query any, columns, values []string, err error)
+	endRoundTrip   func(status string, err error)
+
 	primeCost func() int64                         // the typical nanoseconds of the searches for random primes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() memoryUse
@@ -358,6 +366,7 @@ type choice struct {
 	next uintptr // for a pick and a switch, the go statement of the goroutine that runs next
 
 	ordinal, nextOrdinal uint32 // of the two goroutines in their processes
+	task                 uint32 // the request that the first of them serves, or 0
 
 	inside     bool // the stack begins at an inner point of the standard library
 	exiting    bool // the function of the goroutine has returned
@@ -460,4 +469,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0xcd3d027240371b4
+const tableVersion uint64 = 0x47d313226bee69bc

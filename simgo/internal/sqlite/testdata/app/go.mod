@@ -2,4 +2,7 @@ module example.com/app
 
 go 1.26.0
 
-require github.com/mattn/go-sqlite3 v1.14.55
+require (
+	github.com/mattn/go-sqlite3 v1.14.55
+	golang.org/x/crypto v0.58.0
+)

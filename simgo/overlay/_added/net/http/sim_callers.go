@@ -10,6 +10,7 @@ type simJob struct {
 		started uintptr
 		ordinal uint32
 	}
+	task uint32
 }
 
 //go:linkname simNewJob runtime.simNewJob

@@ -1,4 +1,4 @@
-package wire
+package sqltext
 
 import (
 	"regexp"
@@ -8,11 +8,11 @@ import (
 )
 
 // tableName matches the name of a table, and captures it without its schema and its quotes.
-const tableName = `(?:ONLY )?(?:"?\w+"?\.)?"?(\w+)"?`
+const tableName = `(?:ONLY )?(?:"?\w+"?\.)?["'\[]?(\w+)["'\]]?`
 
 var (
-	insertsInto = regexp.MustCompile(`(?i)\bINSERT INTO ` + tableName)
-	updates     = regexp.MustCompile(`(?i)\bUPDATE ` + tableName + `(?: AS)?(?: \S+)? SET `)
+	insertsInto = regexp.MustCompile(`(?i)\b(?:INSERT(?: OR \w+)?|REPLACE) INTO ` + tableName)
+	updates     = regexp.MustCompile(`(?i)\bUPDATE (?:OR \w+ )?` + tableName + `(?: AS)?(?: \S+)? SET `)
 	deletesFrom = regexp.MustCompile(`(?i)\bDELETE FROM ` + tableName)
 	selectsFrom = regexp.MustCompile(`(?i)\bFROM ` + tableName)
 	whereClause = regexp.MustCompile(`(?i)\bWHERE\b.*`)
@@ -23,18 +23,18 @@ var (
 // maxObjects is how many values of a statement stand for its rows.
 const maxObjects = 32
 
-// Access returns what the running statement does to its first table, or to the table that it changes. The values that
+// Access returns what the statement does to its first table, or to the table that it changes. The values that
 // it inserts or looks for stand for its rows.
-func (s *Statements) Access() (access fact.Access) {
-	sql := withoutComments(s.running.sql)
+func (s Statement) Access() (access fact.Access) {
+	sql := s.sql
 	for _, verb := range []*regexp.Regexp{insertsInto, updates, deletesFrom, selectsFrom} {
 		table := verb.FindStringSubmatch(sql)
 		if table == nil {
 			continue
 		}
-		values := equalTo.FindAllStringSubmatch(s.running.fill(whereClause.FindString(sql)), maxObjects)
+		values := equalTo.FindAllStringSubmatch(s.fill(whereClause.FindString(sql)), maxObjects)
 		if verb == insertsInto {
-			values = literal.FindAllStringSubmatch(s.running.fill(sql), maxObjects)
+			values = literal.FindAllStringSubmatch(s.fill(sql), maxObjects)
 		}
 		for _, m := range values {
 			access.Objects = append(access.Objects, fact.Object{Name: table[1], Part: strings.Trim(m[1], "'")})

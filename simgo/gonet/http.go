@@ -1,0 +1,66 @@
+//go:build linux && (amd64 || arm64)
+
+package gonet
+
+import (
+	"cmp"
+	"net/netip"
+	_ "unsafe" // for go:linkname
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/simgo/internal/linux"
+)
+
+//go:linkname roundTripHook runtime.simRoundTripHook
+//faultline:allow package-var net/http has no other way to the run
+var roundTripHook func(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int)
+
+//go:linkname serveHook runtime.simServeHook
+//faultline:allow package-var net/http has no other way to the run
+var serveHook func(client, method, target string) (task uint32)
+
+// announceRoundTrip announces a request of package net/http. It returns what a fault does to the request.
+func announceRoundTrip(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int) {
+	p := linux.Enter()
+	defer p.Leave()
+	n, ok := p.System.Network.(*Net)
+	if !ok {
+		return 0, 0
+	}
+	call := &kernel.Call{Peer: n.peerAt(p.Node, hostAndPort), Endpoint: method + " " + path, IsFramed: isFramed}
+	if call.Peer == nil || call.Peer == p.Node {
+		return 0, 0
+	}
+	if isTLS {
+		p.Program().NoteRoundTrip(call.Peer, cmp.Or(method, "GET")+" "+cmp.Or(path, "/"))
+	}
+	if n.sim.WatchesCalls() {
+		call.Code = p.Program().CallSite(true)
+		p.Announce(kernel.OpHTTP, "", call)
+	}
+	return call.Status, call.CutAfter
+}
+
+// noteClient remembers the connection of a client's address, which is all that a handler knows of it.
+func (p *process) noteClient(accepted *tcp) {
+	if p.net.sim.Level() != kernel.LevelFull {
+		return
+	}
+	if p.clients == nil {
+		p.clients = map[netip.AddrPort]fact.Connection{}
+	}
+	p.clients[accepted.there] = accepted.conn.ID()
+}
+
+// newTask numbers a request that a server of package net/http has received.
+func newTask(client, method, target string) uint32 {
+	p := linux.Enter()
+	defer p.Leave()
+	var connection fact.Connection
+	if sockets, ok := p.Network.(*process); ok {
+		address, _ := netip.ParseAddrPort(client) // no connection has the zero address
+		connection = sockets.clients[address]
+	}
+	return p.Program().NewTask(method+" "+target, connection)
+}

@@ -1,0 +1,128 @@
+package simgo
+
+import (
+	"slices"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+)
+
+// observed has what packages net/http and database/sql have reported in a run with a full trace. See
+// overlay/_added/runtime/sim_observe.go.
+type observed struct {
+	tasks   []fact.Task
+	waiting map[goroutineKey]*fact.RoundTrip // for their responses
+
+	// These have begun in the current event.
+	statements []*fact.Statement
+	roundTrips []*fact.RoundTrip
+}
+
+// goroutineKey identifies a goroutine in a run.
+type goroutineKey struct{ process, ordinal uint32 }
+
+func runningGoroutine() goroutineKey {
+	self, _ := door.self()
+	return goroutineKey{door.currentProcess(), self.ordinal}
+}
+
+// setObservers sets the hooks of a run. Without nextRow, the runtime reports no values.
+func (r *Runtime) setObservers() {
+	door.beginStatement, door.endStatement = r.beginStatement, r.endStatement
+	door.openRows, door.nextRow, door.endRoundTrip = nil, nil, nil
+	if r.isTraced {
+		door.openRows, door.nextRow, door.endRoundTrip = r.openRows, r.nextRow, r.endRoundTrip
+		r.observed.waiting = map[goroutineKey]*fact.RoundTrip{}
+	}
+}
+
+// NewTask returns the number of a request that has arrived on a connection.
+func (p *Process) NewTask(text string, c fact.Connection) uint32 {
+	o := &p.runtime.observed
+	o.tasks = append(o.tasks, fact.Task{Number: len(o.tasks) + 1, Text: text, Connection: c})
+	return uint32(len(o.tasks))
+}
+
+func (o *observed) task(number uint32) fact.Task {
+	if number == 0 {
+		return fact.Task{}
+	}
+	return o.tasks[number-1]
+}
+
+// Task returns the request that the running goroutine serves. The result is zero in a run without a full trace, and
+// for a goroutine of a library that may work for several requests at once.
+func (p *Process) Task() fact.Task {
+	_, number := door.self()
+	if number == 0 || door.actor().ordinal == 0 && !p.InDatabase() {
+		return fact.Task{}
+	}
+	return p.runtime.observed.task(number)
+}
+
+// currentCode is [Process.CallSite] without an effect on the sites of later calls.
+func (p *Process) currentCode() *kernel.Code {
+	own, route, worksFor := currentCallers()
+	if own[0] == 0 {
+		own = *worksFor
+	}
+	return p.CodeOf(Work{own, route})
+}
+
+// describeCall describes the call that the running goroutine begins at some lines.
+func (p *Process) describeCall(code *kernel.Code) fact.Call {
+	r := p.runtime
+	self, task := door.self()
+	call := fact.Call{Node: p.node.Name(), Before: r.sim.RecordCount(), By: r.places.goroutine(self), For: r.observed.task(task)}
+	for _, frame := range code.Stack {
+		call.Lines = append(call.Lines, frame.String())
+	}
+	return call
+}
+
+func (r *Runtime) endCall(call *fact.Call, err error) {
+	call.Ended = r.sim.Now()
+	if err != nil {
+		call.Error = text(err)
+	}
+}
+
+// NoteRoundTrip tells a full trace that the running goroutine sends an HTTPS request.
+func (p *Process) NoteRoundTrip(peer *kernel.Node, request string) {
+	if o := &p.runtime.observed; p.runtime.isTraced {
+		trip := &fact.RoundTrip{Call: p.describeCall(p.currentCode()), Peer: peer.Name(), Text: request}
+		o.roundTrips, o.waiting[runningGoroutine()] = append(o.roundTrips, trip), trip
+	}
+}
+
+func (r *Runtime) endRoundTrip(status string, err error) {
+	key := runningGoroutine()
+	if trip := r.observed.waiting[key]; trip != nil {
+		trip.Status = status
+		r.endCall(&trip.Call, err)
+		delete(r.observed.waiting, key)
+	}
+}
+
+// recordCalls adds the calls of an event to the record of its turns.
+func (r *Runtime) recordCalls(hasRecord bool) {
+	if o := &r.observed; hasRecord && r.isTraced {
+		addLater(r.sim, fact.Statements, o.statements, func(s *fact.Statement) bool { return s.Session == 0 })
+		addLater(r.sim, fact.RoundTrips, o.roundTrips, func(*fact.RoundTrip) bool { return false })
+		o.statements, o.roundTrips = nil, nil
+	}
+}
+
+// addLater adds a list of calls to the last record. It reads them after the run, when their results are known.
+func addLater[T any](sim *kernel.Sim, key fact.Key[[]T], calls []*T, isVoid func(*T) bool) {
+	if calls = slices.DeleteFunc(calls, isVoid); len(calls) == 0 {
+		return
+	}
+	sim.AnnotateLater(string(key), func() string {
+		var list []T
+		for _, call := range slices.DeleteFunc(calls, isVoid) {
+			list = append(list, *call)
+		}
+		return key.Attr(list).Text
+	})
+}

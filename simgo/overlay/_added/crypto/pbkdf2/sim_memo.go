@@ -1,0 +1,35 @@
+package pbkdf2
+
+import (
+	"crypto/internal/fips140"
+	_ "unsafe" // for linkname
+)
+
+//go:linkname simRecallHash runtime.simRecallHash
+func simRecallHash(input any) []byte
+
+//go:linkname simRememberHash runtime.simRememberHash
+func simRememberHash(input any, hash []byte) []byte
+
+//go:linkname simHashName runtime.simHashName
+func simHashName(constructor any) string
+
+// simInput has the arguments of Key.
+type simInput struct {
+	hash, password, salt  string
+	iterations, keyLength int
+}
+
+// simKey returns the result of derive, which computes the key for the other arguments.
+func simKey(constructor any, password string, salt []byte, iterations, keyLength int, derive func() ([]byte, error)) ([]byte, error) {
+	name := simHashName(constructor)
+	if name == "" || fips140.Enabled {
+		return derive()
+	}
+	input := simInput{name, string([]byte(password)), string(salt), iterations, keyLength} // a program may wipe its password
+	if key := simRecallHash(input); key != nil {
+		return key, nil
+	}
+	key, err := derive()
+	return simRememberHash(input, key), err
+}

@@ -1,0 +1,96 @@
+package runtime
+
+import _ "unsafe" // for linkname
+
+// Packages net/http and database/sql tell the simulator about requests and statements. They cannot keep the hooks,
+// because each process has its own copy of their variables. Only some runs of a seed call the hooks, so the scheduler
+// must not notice those calls.
+
+// Packages simgo/gonet and simgo/gofs set these hooks.
+var (
+	//go:linkname simRoundTripHook
+	simRoundTripHook func(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int)
+
+	//go:linkname simServeHook
+	simServeHook func(client, method, target string) (task uint32)
+
+	//go:linkname simStatementHook
+	simStatementHook func(database any, text string)
+)
+
+func simObserves() bool { return simFollowsCallers && simAsksSystem() }
+
+// simObservesValues reports whether the run has a full trace, which shows arguments and results.
+//
+//go:linkname simObservesValues
+func simObservesValues() bool { return simObserves() && simgoDoor.nextRow != nil }
+
+func simSelf() (simWho, uint32) { return getg().simWho(), getg().sim.task }
+
+// simRoundTrip returns what a fault does to an HTTP request, see kernel.Call.
+//
+//go:linkname simRoundTrip
+func simRoundTrip(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int) {
+	if simObserves() && simRoundTripHook != nil {
+		simCallUnseen(func() { status, cutAfter = simRoundTripHook(hostAndPort, method, path, isTLS, isFramed) })
+	}
+	return status, cutAfter
+}
+
+//go:linkname simEndRoundTrip
+func simEndRoundTrip(status string, err error) {
+	if simObservesValues() {
+		simCallUnseen(func() { simgoDoor.endRoundTrip(status, err) })
+	}
+}
+
+// simServe says that the running goroutine serves a request, until it gets the next one.
+//
+//go:linkname simServe
+func simServe(client, method, target string) {
+	if simObservesValues() && simServeHook != nil {
+		simCallUnseen(func() { getg().sim.task = simServeHook(client, method, target) })
+	}
+}
+
+// simAnnounceStatement is called before a statement takes a connection from its pool. A fault can hold it here.
+//
+//go:linkname simAnnounceStatement
+func simAnnounceStatement(database any, text string) {
+	if simObserves() && simStatementHook != nil {
+		simCallUnseen(func() { simStatementHook(database, text) })
+	}
+}
+
+// simBeginStatement says that the driver gets the statement that the running goroutine has announced last.
+//
+//go:linkname simBeginStatement
+func simBeginStatement(session any, names, args []string) {
+	if simObserves() {
+		simCallUnseen(func() { simgoDoor.beginStatement(session, names, args) })
+	}
+}
+
+//go:linkname simEndStatement
+func simEndStatement(err error) {
+	if simObserves() {
+		simCallUnseen(func() { simgoDoor.endStatement(err) })
+	}
+}
+
+// simOpenRows returns what stands for that statement in simNextRow, or nil if nobody wants its rows.
+//
+//go:linkname simOpenRows
+func simOpenRows() (query any) {
+	if simObservesValues() {
+		simCallUnseen(func() { query = simgoDoor.openRows() })
+	}
+	return query
+}
+
+//go:linkname simNextRow
+func simNextRow(query any, columns, values []string, err error) {
+	if simObservesValues() {
+		simCallUnseen(func() { simgoDoor.nextRow(query, columns, values, err) })
+	}
+}
