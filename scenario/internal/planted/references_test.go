@@ -1,0 +1,137 @@
+package planted
+
+import (
+	"fmt"
+	"net/http"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+func TestHangAfterRefusal(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			isTaken := false
+			a.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) {
+				a.Lock()
+				if isTaken {
+					w.WriteHeader(http.StatusConflict)
+					if a.hasBug {
+						return
+					}
+				}
+				isTaken = true
+				a.Unlock()
+			})
+			a.show("GET /", func() any { return isTaken })
+		},
+		bug: `GET / gets no answer(?s).*it waits at \S+:\d+ for a lock that was taken at references_test.go:\d+`,
+	}.check(t)
+}
+
+// The fixed cache expires. Both forms count their views.
+func TestStaleCache(t *testing.T) {
+	service{
+		faults: kills,
+		steps:  postAndGet,
+		routes: func(a *app) {
+			var cached, views int
+			var filled time.Time
+			a.change("POST /", func() { save(load[int]() + 1) })
+			a.show("GET /", func() any {
+				if filled.IsZero() || !a.hasBug && time.Since(filled) > 5*time.Minute {
+					cached, filled = load[int](), time.Now()
+				}
+				views++
+				return object{"sold": cached, "views": views}
+			})
+		},
+		bug:   `POST / leaves a stale cache: sold in GET /`,
+		fixed: `note: sold in GET / is stale after POST / until its cache expires`,
+	}.check(t)
+}
+
+func TestRestartLosesANumber(t *testing.T) {
+	service{
+		faults: kills,
+		steps:  postAndGet,
+		routes: func(a *app) {
+			orders, served := load[[]object](), 0
+			for _, order := range orders {
+				if a.hasBug {
+					order["cents"] = 0
+				}
+			}
+			a.change("POST /", func() {
+				orders, served = append(orders, object{"item": "tea", "cents": 350}), served+1
+				save(orders)
+			})
+			a.show("GET /", func() any { return object{"orders": orders, "served": served} })
+		},
+		bug:   `cents in GET / is 0, not 350`,
+		fixed: `count as statistics and are not compared: served in GET /\n`,
+	}.check(t)
+}
+
+func TestTwoItemsGetOneID(t *testing.T) {
+	service{
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("POST /", "").Save("note", "$.id")
+			api.Read("GET /{{ note }}")
+		},
+		routes: func(a *app) {
+			last := 0
+			a.show("POST /", func() any {
+				id := last + 1
+				if a.hasBug {
+					a.Unlock()
+					a.Lock()
+				}
+				last = id
+				return object{"id": id}
+			})
+			a.show("GET /", func() any { return "a note" })
+		},
+		bug: `two POST / at once get the same value for note`,
+	}.check(t)
+}
+
+func TestNothingIsTested(t *testing.T) {
+	service{
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			api.Step("POST /notes", "")
+			api.Read("GET /count")
+			s.Read("ledger", func(*scenario.Call) (any, error) { return struct{}{}, nil })
+		},
+		routes: func(a *app) {
+			route, count := "POST /notes", 0
+			if a.hasBug {
+				route += "/"
+			}
+			a.change(route, func() { count++ })
+			a.show("GET /count", func() any { return count })
+		},
+		bug:   `no read sees any step.*\s+.*POST /notes gets 30\d .*a redirect to /notes/`,
+		fixed: `these reads show nothing that can be compared.*: ledger`,
+	}.check(t)
+}
+
+func TestStreamIsRefused(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			count := 0
+			a.change("POST /", func() { count++ })
+			a.HandleFunc("GET /", func(w http.ResponseWriter, r *http.Request) {
+				a.locked(func() { _, _ = fmt.Fprintf(w, "data: %d\n\n", count) })
+				w.(http.Flusher).Flush()
+				if a.hasBug {
+					<-r.Context().Done()
+				}
+			})
+		},
+		bug: `GET / is a stream`,
+	}.check(t)
+}

@@ -1,0 +1,131 @@
+package planted
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+// serveExports has a job of four minutes. The fixed form calls resume for a job that a restart has interrupted.
+func serveExports(a *app, resume func(start func())) {
+	start := func() {
+		save("running")
+		time.AfterFunc(4*time.Minute, func() { a.locked(func() { save("done") }) })
+	}
+	if load[string]() == "running" && !a.hasBug {
+		resume(start)
+	}
+	a.change("POST /", start)
+	a.show("GET /", func() any { return object{"state": load[string]()} })
+}
+
+func TestSlowJobNeverEnds(t *testing.T) {
+	service{
+		faults: kills,
+		steps:  postAndGet,
+		routes: func(a *app) { serveExports(a, func(start func()) { start() }) },
+		bug:    `state in GET / is "running", not "done"`,
+	}.check(t)
+}
+
+func TestInterruptedJobMayFail(t *testing.T) {
+	service{
+		faults: kills,
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			postAndGet(s, api)
+			s.Allow("state", "failed")
+		},
+		routes: func(a *app) { serveExports(a, func(func()) { save("failed") }) },
+		bug:    `state in GET / is "running", not "done"`,
+	}.check(t)
+}
+
+// Waiting for a lease must not excuse the loss of something that would have expired by then.
+func TestRestartLosesAHold(t *testing.T) {
+	service{
+		faults: kills,
+		steps:  postAndGet,
+		routes: func(a *app) {
+			if a.hasBug {
+				_ = os.Remove("data")
+			}
+			a.change("POST /", func() { save(time.Now().Add(80 * time.Second)) })
+			a.show("GET /", func() any { return object{"held": time.Now().Before(load[time.Time]())} })
+		},
+		bug: `held in GET / is false, not true`,
+	}.check(t)
+}
+
+// A crash may leave the lock until its lease ends, while an age moves on. A caller that hangs up must not leave it.
+func TestHangUpLeavesALease(t *testing.T) {
+	service{
+		faults: []fault.Kind{fault.Kill, fault.HangUp},
+		steps:  postAndGet,
+		routes: func(a *app) {
+			started := time.Now()
+			a.HandleFunc("POST /", func(w http.ResponseWriter, r *http.Request) {
+				a.Lock()
+				defer a.Unlock()
+				if lock, err := os.Stat("lock"); err == nil && time.Since(lock.ModTime()) < time.Hour {
+					w.WriteHeader(http.StatusConflict)
+					return
+				}
+				must(os.WriteFile("lock", []byte("taken"), 0o600))
+				time.Sleep(50 * time.Millisecond)
+				if r.Context().Err() == nil || !a.hasBug {
+					save("gold")
+					must(os.Remove("lock"))
+				}
+			})
+			a.show("GET /", func() any {
+				return object{"plan": load[string](), "up": fmt.Sprint(int(time.Since(started).Minutes()), " minutes")}
+			})
+		},
+		bug:   `POST / has failed without an effect, and fails again each time`,
+		fixed: `note: the service can recover late: after a fault, it takes more than 30m`,
+	}.check(t)
+}
+
+func TestRaceIsWrongForAMinute(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			var total, shown int
+			a.change("POST /", func() {
+				total++
+				mine := total
+				if a.hasBug {
+					a.Unlock()
+					_, _ = os.Stat("data")
+					a.Lock()
+				}
+				shown = mine
+				time.AfterFunc(time.Minute, func() { a.locked(func() { shown = total }) })
+			})
+			a.show("GET /", func() any { return object{"total": shown} })
+		},
+		bug: `total in GET / is 1, not 2`,
+	}.check(t)
+}
+
+func TestCleanerPanicsLate(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			count := 0
+			a.change("POST /", func() {
+				count++
+				if a.hasBug {
+					time.AfterFunc(30*time.Minute, func() { panic("nothing to clean") })
+				}
+			})
+			a.show("GET /", func() any { return count })
+		},
+		bug: `nothing to clean`,
+	}.check(t)
+}
