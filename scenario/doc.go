@@ -10,12 +10,14 @@
 //	})
 //
 // A step changes something, and a read shows the state. The service is its own specification: runs without faults,
-// one step at a time, are the reference. All other runs must keep three promises.
+// one step at a time, are the reference. All other runs must keep these promises.
 //
 //   - Kept. After a fault, and after a restart, every step that has succeeded still has its effect, once.
 //   - Whole. A step that has failed has happened entirely or not at all, or a retry repairs it. If it has not
 //     happened, the customer can repeat it and finish the scenario.
 //   - Serial. Two steps at once end like one of their two orders.
+//   - Fresh. A read shows a step even if the read was also sent before it, at least when its cache has expired.
+//   - Answered. Every request gets an answer, unless a fault strikes it. That also holds for the reference runs.
 //
 // A refusal that leaves the state right is a note, and no failure. Fields that differ between reference runs, such as
 // generated IDs, are not compared. A pass lists them, and names the steps that no read can see.
