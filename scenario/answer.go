@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
 
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
@@ -25,7 +24,6 @@ type answer struct {
 
 	mistake     string // why the scenario cannot work with such an answer; may be empty
 	advice      string // for the case that the request fails without a fault; may be empty
-	took        time.Duration
 	hasTimedOut bool
 }
 

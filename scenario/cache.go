@@ -10,12 +10,10 @@ import (
 
 // stepsAfterReads returns a trial for each step, in which the reads fill the caches first.
 func stepsAfterReads(m *model) (trials []*trial) {
-	for i, step := range m.scenario.steps {
-		if !step.prepares {
-			t := trialOfStep(m, i, "after early reads")
-			t.isNeedless = !m.steps[i].leavesStale
-			trials = append(trials, t)
-		}
+	for i, step := range m.steps {
+		t := trialOfStep(m, i, "after early reads")
+		t.isCovered = !step.leavesStale
+		trials = append(trials, t)
 	}
 	return trials
 }
@@ -74,5 +72,21 @@ func (r *runner) learnCaches(unread []*state.State) {
 		case !judge.Fits(&m.spec, got.Settled, judge.Quick, judge.FirstSteps(i+1)).Holds:
 			m.mask.Learn(got.Settled.State, unread[i+1])
 		}
+	}
+}
+
+// learnUnreadEnd repeats the last watch, and reads only at its end. A cache can have hidden a slow job from the watch.
+func (l *learner) learnUnreadEnd() {
+	all, w := judge.FirstSteps(len(l.steps)), l.watches[len(l.steps)]
+	if w.cut != "" || w.last == nil { // a cache may yet expire
+		return
+	}
+	l.observe(variation{}, func(c *client) {
+		sendSequence(c, &judge.Sample{}, all)
+		time.Sleep(w.last.Age - c.system.age())
+		l.unreadEnd = c.read().State
+	})
+	if l.unreadEnd != nil && !judge.FreshAfterJob(&l.spec, all, w.Readings[0], w.last, l.unreadEnd, l.states).Passes() {
+		l.steps[len(l.steps)-1].failsLate = true
 	}
 }

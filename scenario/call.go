@@ -55,7 +55,7 @@ func (a *action) call(s session, replica int, timeout time.Duration) *answer {
 	go func() {
 		got := failed("not sent", "") // if the function ends its goroutine
 		defer func() {
-			got.needs, got.took = c.needs, time.Since(began)
+			got.needs, got.Took = c.needs, time.Since(began)
 			done <- got
 		}()
 		got = a.do(c)

@@ -90,7 +90,13 @@ func (c *checker) await(read func() *judge.Reading, ends ...judge.Sequence) (got
 		return got, true
 	}
 	got.Waited = c.model.settle
-	if patience := c.patience(); patience > 0 {
+	var slowWork time.Duration
+	if late := c.model.changeLate; len(late) > 0 {
+		if c.consult(func(s *judge.Spec) judge.Verdict { return judge.DiffersOnlyIn(s, overdue, late, ends...) }).Holds {
+			slowWork = c.model.cacheTime + c.model.restTime(ends[0])
+		}
+	}
+	if patience := c.patience(slowWork); patience > 0 {
 		got.Waited += c.system.poll(c.model.limitOf(patience), func() bool {
 			got.Reading = read()
 			got.Overdue = overdue
@@ -103,11 +109,11 @@ func (c *checker) await(read func() *judge.Reading, ends ...judge.Sequence) (got
 
 // patience returns how much longer than usual the service may take. After a crash or a lost connection it may wait for
 // a lease. Otherwise it gets only the time that it has needed in the reference runs.
-func (c *checker) patience() time.Duration {
+func (c *checker) patience(slowWork time.Duration) time.Duration {
 	if c.system.mayHaveLeftLease(c.model.backEnds) {
 		return c.model.leaseTime()
 	}
-	return c.model.slowestWork()
+	return c.model.shortJobTime() + slowWork
 }
 
 // readFinal reads when slow jobs have had their time.

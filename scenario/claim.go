@@ -36,7 +36,7 @@ func (s *strategy) claimKind(claim *report.Scenario, k *kind) {
 			}
 		}
 	}
-	if k.noun == pairNoun {
+	if k.isPair {
 		claim.Pairs, claim.Raced = count.trials+unseen, count.trials
 	}
 	claim.Runs += count.runs
@@ -59,7 +59,7 @@ func (m *model) limits(impossible []string) []string {
 	lines := nonEmpty(
 		listOf(notCompared, namesOf(slices.DeleteFunc(others, m.mask.IsID))),
 		listOf("not compared except for duplicates, because they count as IDs", namesOf(ids)),
-		listOf("not compared after a long wait, because they keep changing", m.spec.Aging),
+		listOf("not compared after a long wait, because they keep changing", m.aging),
 		listOf("not tried, because the steps before them fail", impossible),
 		listOf("not compared, as the test asks", m.scenario.ignored),
 		listOf("compared as times, to within a few minutes", namesOf(times)),

@@ -91,7 +91,7 @@ func (c *client) call(a *action, s session, replica int) *answer {
 	got := a.call(s, replica, c.model.timeout())
 	if got.hasTimedOut {
 		if wait, ok := c.system.requestWaitingSince(sent); ok {
-			got.WaitsAt = wait.Cause
+			got.BlockedBy = wait.Cause
 			got.Detail += "; " + wait.Summary
 		}
 	}

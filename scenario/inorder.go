@@ -47,11 +47,11 @@ func sendUntilHit(c *client) (done int, refusal *answer, hasHitJob bool) {
 	for i, step := range c.steps {
 		inSimulator(func() { plan.Survey().BeginStep(step.name, !step.prepares) })
 		if got := c.send(i); !got.OK() {
-			return i, got, c.model.steps[i].hasJob && c.system.hasGoneDown() // the job can begin before the answer
+			return i, got, c.model.steps[i].hasShortJob && c.system.hasGoneDown() // the job can begin before the answer
 		}
 		c.pauseAfter(i)
 		if c.system.hasGoneDown() || c.system.hasBrokenCall() {
-			return i + 1, nil, c.model.steps[i].hasJob
+			return i + 1, nil, c.model.steps[i].hasShortJob
 		}
 	}
 	inSimulator(plan.Survey().EndSteps)
@@ -96,7 +96,7 @@ func checkToTheEnd(c *checker, end judge.Sequence, hasHitJob bool) {
 	c.system.sleepUntil(c.system.Plan.End)
 	v := checkKept(c, c.read, end, false)
 	if v.Passes() && hasHitJob {
-		c.system.idle(limit{c.model.knownTime(), eventsToLinger})
+		c.system.idle(limit{max(c.model.knownTime()-c.system.age(), judge.Covered), eventsToRecheck})
 		v = checkKept(c, c.read, end, false)
 	}
 	if v.Passes() && v.RestsAfter > 0 {

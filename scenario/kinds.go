@@ -4,8 +4,6 @@ import "github.com/hmdsefi/faultline/scenario/internal/judge"
 
 // kind is a kind of run.
 type kind struct {
-	// noun names a trial of this kind in the summary.
-	noun string
 	// trials lists what the search tries. It is nil for the runs that seeds and the search of call sites make.
 	trials func(*model) []*trial
 	// runs returns the runs of a trial, the most promising first. It may make reference runs to find them.
@@ -14,18 +12,18 @@ type kind struct {
 	send func(c *checker, a attempt, ends []judge.Sequence)
 	// ends returns the sequences whose references the run may end like.
 	ends func(*model, *trial) []judge.Sequence
+	// isPair says that two steps run at once.
+	isPair bool
 }
 
 // kinds is the table of all kinds of runs. The search takes them in this order.
 var kinds = []*kind{
 	{send: sendInOrder, ends: afterAnyStep},
-	{noun: "long wait", trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
-	{noun: "step after early reads", trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
-	{noun: pairNoun, trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder},
-	{noun: "crash at rest", trials: crashesAtRest, runs: crashAtRest, send: sendInOrder, ends: afterAnyStep},
+	{trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
+	{trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
+	{trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder, isPair: true},
+	{trials: crashesAtRest, runs: crashAtRest, send: sendInOrder, ends: afterAnyStep},
 }
-
-const pairNoun = "pair"
 
 // afterAnyStep returns a sequence for each number of steps, because a fault can end a run early.
 func afterAnyStep(m *model, _ *trial) (ends []judge.Sequence) {

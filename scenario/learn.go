@@ -74,7 +74,7 @@ func (l *learner) learnPace() error {
 			if mask.Matches(early.state, l.shifted.states[i+1]) {
 				continue
 			}
-			l.steps[i].hasJob = true
+			l.steps[i].hasShortJob = true
 			if early.after > 0 {
 				l.steps[i].pause = min(3*early.after+2*time.Second, l.settle)
 			}
@@ -154,6 +154,7 @@ func (l *learner) learnStates() error {
 	l.learnStatistics()
 	l.learnEffects()
 	l.addReferences()
+	l.learnUnreadEnd()
 	return nil
 }
 
@@ -165,9 +166,9 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 	l.mask, l.states = state.NewMask(l.scenario.ignored), nil
 	for _, w := range l.watches {
 		l.states = append(l.states, w.Readings[0].State)
-		l.mask.Learn(w.echo.State, w.Readings[0].State)
+		l.mask.Learn(w.reread.State, w.Readings[0].State)
 	}
-	ofEchoes := l.mask.Clone()
+	ofRereads := l.mask.Clone()
 	second := stepwiseRun{lingers: true}
 	if _, ok := l.mustPass(variation{number: modelRuns, isShifted: true}, second.play); !ok {
 		return false
@@ -178,18 +179,18 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 	for n, unread := range l.states {
 		dependsOnReads = dependsOnReads || !l.mask.Matches(l.plain.states[n], unread) || !l.mask.Matches(l.shifted.states[n], unread)
 	}
-	l.learnLateChanges(l.watches, ofEchoes)
-	if !dependsOnReads && len(l.changeLate) == 0 {
+	l.learnLateChanges(l.watches, ofRereads)
+	if !dependsOnReads && len(l.changeLate) == 0 && l.shortJobTime() < l.settle {
 		return false
 	}
-	l.mask = ofEchoes
+	l.mask = ofRereads
 	for n, w := range l.watches {
 		v := variation{number: modelRuns + 1, isShifted: true}
 		other, _ := l.sample(judge.FirstSteps(n), v, judge.Usual, w.length(len(w.Readings)-1))
 		if l.failure = judge.Works(&l.spec, judge.FirstSteps(n), other).Failure; l.failure != nil {
 			return false
 		}
-		judge.LearnAtRest(l.mask, other, &w.Sample)
+		judge.LearnVariation(l.mask, other, &w.Sample)
 	}
 	return dependsOnReads
 }
@@ -215,7 +216,8 @@ func (l *learner) learnEffects() {
 func (l *learner) addReferences() {
 	for n, w := range l.watches {
 		need := judge.Need{Sequence: judge.FirstSteps(n)}
-		l.spec.References[need.Key()] = judge.NewReference(&l.spec, need.Sequence, l.mask, l.states, []*judge.Sample{&w.Sample})
+		earlier := l.statesBeforeExpiry(need.Sequence)
+		l.spec.References[need.Key()] = judge.NewReference(&l.spec, need.Sequence, l.mask, earlier, []*judge.Sample{&w.Sample})
 	}
 }
 

@@ -35,6 +35,8 @@ type model struct {
 
 	mask          *state.Mask
 	states        []*state.State // before each step, and after the last step
+	unreadEnd     *state.State   // long after the last step, without an earlier read; may be nil
+	aging         []string       // the fields that keep changing by themselves
 	statistics    []state.Field  // that steps change and a restart resets
 	changeLate    []state.Field  // by a slow job, an expiry or a cache
 	unknownFields []string       // of Scenario.Allow; a field such as an error may appear only after a fault
@@ -52,11 +54,11 @@ type model struct {
 
 // stepModel is what is known of one step.
 type stepModel struct {
-	answer *answer       // nil until it is known
-	begins time.Duration // after the system is ready
-	pause  time.Duration // after which its short background work is over
-	hasJob bool          // the state keeps changing after its answer
-	data   fault.Footprint
+	answer      *answer       // nil until it is known
+	begins      time.Duration // after the system is ready
+	pause       time.Duration // after which its short background work is over
+	hasShortJob bool          // the state keeps changing after its answer
+	data        fault.Footprint
 
 	restsAfter  time.Duration // when the state changes for the last time; 0 unless that is later than model.settle
 	failsLate   bool          // a run fails long after it
@@ -72,6 +74,7 @@ func (m *model) adopt(s *Scenario) error {
 		return nil
 	}
 	m.scenario, m.steps = s, slices.Repeat([]stepModel{{pause: 2 * moment}}, len(s.steps))
+	m.spec.Ignored = s.ignored
 	m.spec.References = map[string]*judge.Reference{}
 	for _, step := range s.steps {
 		m.spec.Steps = append(m.spec.Steps, judge.Step{Name: step.name, IsIdempotent: step.isIdempotent, IsOnce: step.isOnce, Saves: step.saves})
@@ -100,12 +103,24 @@ func (m *model) leaseTime() time.Duration {
 
 // knownTime returns for how long after the steps the reference runs say what the state must be.
 func (m *model) knownTime() time.Duration {
-	return max(cmp.Or(m.watchedFor, longestWait)-m.lateness(), judge.Covered)
+	return max(cmp.Or(m.watchedFor, longestWait), judge.Covered)
 }
 
-// slowestWork returns how much longer than usual a reference run has needed to show a step.
-func (m *model) slowestWork() time.Duration {
-	return m.cacheTime + m.restTime(judge.FirstSteps(len(m.steps)))
+// shortJobTime returns the longest pause after a step with background work. A reference pauses after each step of a pair.
+func (m *model) shortJobTime() (longest time.Duration) {
+	for _, step := range m.steps {
+		if step.hasShortJob {
+			longest = max(longest, step.pause)
+		}
+	}
+	return longest
+}
+
+// statesBeforeExpiry returns the states to which an expiry can return after a sequence. What the first steps have made
+// lasts, unless their own watch has seen a change.
+func (m *model) statesBeforeExpiry(s judge.Sequence) []*state.State {
+	first := max(slices.IndexFunc(m.steps, func(step stepModel) bool { return step.restsAfter > 0 }), 0)
+	return m.states[first:max(first, s.Extent())]
 }
 
 // restTime returns for how long the state may change after a sequence, or 0 if it has only short background work.
@@ -151,7 +166,7 @@ func (m *model) lengthOf(s judge.Sequence) (length time.Duration) {
 	for _, i := range s.All() {
 		length += m.steps[i].pause
 		if got := m.steps[i].answer; got != nil {
-			length += got.took
+			length += got.Took
 		}
 	}
 	return length.Round(time.Second)

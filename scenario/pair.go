@@ -96,7 +96,7 @@ func overtakings(r *runner, t *trial) (runs []plannedRun) {
 	for leader := range 2 {
 		if a := (attempt{t, leader, false}); leader == 0 || !t.isDouble() {
 			send := func(c *client, between func()) { overlapSteps(c, a, between) }
-			runs = append(runs, r.holdsOf(a, r.model.steps[t.steps[1-leader]].answer.took, send)...)
+			runs = append(runs, r.holdsOf(a, r.model.steps[t.steps[1-leader]].answer.Took, send)...)
 		}
 	}
 	// The run without a hold follows the likely holds, because its failure does not show which step is to blame.

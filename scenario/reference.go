@@ -38,7 +38,7 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 			break
 		}
 	}
-	m.spec.References[key] = judge.NewReference(&m.spec, need.Sequence, m.mask, m.states, samples)
+	m.spec.References[key] = judge.NewReference(&m.spec, need.Sequence, m.mask, m.statesBeforeExpiry(need.Sequence), samples)
 	return m.spec.References[key]
 }
 
@@ -61,6 +61,11 @@ func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTim
 			restTime = max(restTime, c.model.lateness()+judge.Covered)
 		}
 		w.follow(c, forAsLongAs(restTime))
+		for n, step := range of.All() { // a refusal may have kept a lock that no read needs
+			if !w.Answers[n].OK() {
+				w.Repeats = append(w.Repeats, &c.send(step).Answer)
+			}
+		}
 	})
 	w.Failure = describeFailure(x)
 	return &w.Sample, x.Work()
@@ -88,4 +93,7 @@ func sendSequence(c *client, s *judge.Sample, of judge.Sequence) {
 		}
 	}
 	c.keepPair(of.Pair, sides)
+	if s.Pace == judge.Hurried { // the background work needs as long as at the usual pace
+		time.Sleep(c.model.lengthOf(of))
+	}
 }

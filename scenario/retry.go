@@ -1,6 +1,11 @@
 package scenario
 
-import "github.com/hmdsefi/faultline/scenario/internal/judge"
+import (
+	"net/http"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+)
 
 // resolve finds out what has become of a step that has failed, repeats it if it has not happened, and has that judged.
 func resolve(c *checker, step int, refusal *answer) judge.Verdict {
@@ -49,17 +54,23 @@ func retry(c *checker, r *judge.FailedStep) {
 		}
 		return isResolved
 	}
-	patience := c.patience()
+	patience := c.patience(c.model.slowJobTime())
 	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+patience), try)
-	if !isResolved && patience < c.model.leaseTime() && apply(c, judge.IsRefusedAsRepeat, r).Holds {
-		// The service also refuses a repeat without faults, so the first try may have begun a cooling-off period.
+	if !isResolved && patience < c.model.leaseTime() && r.Retry.Status == http.StatusTooManyRequests {
+		// The first try may have counted against a rate limit.
 		r.Waited += c.system.poll(c.model.limitOf(c.model.leaseTime()), try)
 	}
-	if r.Retry.OK() {
-		c.session = c.session.unsureOf(c.steps[r.Step].saves)
-		got, _ := c.await(c.read, r.EndsAfterRetry(c.spec)...)
-		r.Last = got.Reading
+	if !r.Retry.OK() {
+		return
 	}
+	c.session = c.session.unsureOf(c.steps[r.Step].saves)
+	ends := r.EndsAfterRetry(c.spec)
+	got, isRight := c.await(c.read, ends...)
+	if rest := c.model.restTime(r.After()); isRight && rest > 0 && c.fits(r.First, judge.Quick, ends[:1]) {
+		time.Sleep(rest) // only the step's slow job shows how often the step has happened
+		got, _ = c.await(c.readFinal, ends...)
+	}
+	r.Last = got.Reading
 }
 
 // repeat sends a step again that has happened, because its marks promise what then follows.
@@ -79,7 +90,7 @@ func repeat(c *checker, r *judge.FailedStep) {
 // prepareAgain sends a preparation again, until the service deals with it.
 func prepareAgain(c *checker, r *judge.FailedStep) {
 	isServed := false
-	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+c.patience()), func() bool {
+	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
 		r.Retry = &c.send(r.Step).Answer
 		isServed = apply(c, judge.IsServed, r).Holds
 		return isServed

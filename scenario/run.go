@@ -70,6 +70,9 @@ type runner struct {
 	isDone    bool // the client has finished
 }
 
+// comparisonWork is the typical CPU time of a comparison, for each unit of a state's size.
+const comparisonWork = 100 * time.Nanosecond
+
 // modelWork names the work of the runs that learn the model.
 const modelWork = "model"
 
@@ -158,6 +161,7 @@ func (r *runner) check(c run.Config) *run.Result {
 			return x
 		case r.checker.missing == nil:
 			x.Scenario = r.checker.result(c.Sites)
+			x.System.ProgramWork += time.Duration(r.checker.compared) * comparisonWork
 			return x
 		}
 		r.referenceOf(*r.checker.missing)

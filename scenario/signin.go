@@ -14,7 +14,7 @@ type reply struct {
 	request  string
 	status   int
 	location string // the path of a redirect
-	page     string // the body of a success, because some services show their sign-in form in place
+	page     string // the text of a success, because some services show their sign-in form in place
 }
 
 func replyOf(got *answer) reply {
@@ -23,9 +23,19 @@ func replyOf(got *answer) reply {
 		r.location = link.Path
 	}
 	if got.Status < http.StatusMultipleChoices {
-		r.page = string(got.body)
+		r.page = withoutTags(string(got.body))
 	}
 	return r
+}
+
+// withoutTags returns the text of a page. The tags of a sign-in form have a token that differs in each answer.
+func withoutTags(page string) string {
+	var text strings.Builder
+	for part := range strings.SplitSeq(page, ">") {
+		before, _, _ := strings.Cut(part, "<")
+		text.WriteString(before)
+	}
+	return text.String()
 }
 
 // isSignedOut reports whether an answer says that the session is gone, as it may be after a restart.
@@ -68,7 +78,15 @@ func (c *client) signsInAgain(got *answer) (hasSignedIn bool) {
 func (r *runner) learnSignedOut(plain *stepwiseRun) {
 	m := r.model
 	var usual, refusals []reply
-	for _, got := range slices.Concat(plain.answers, slices.Concat(plain.reads...)) {
+	// Between two preparations, the customer may not have signed in yet.
+	isSignedIn := func(steps int) bool { return steps == len(m.steps) || !m.scenario.steps[steps].prepares }
+	answers := slices.Clone(plain.answers)
+	for steps, reads := range plain.reads {
+		if isSignedIn(steps) {
+			answers = append(answers, reads...)
+		}
+	}
+	for _, got := range answers {
 		if len(got.credentials) > 0 {
 			usual = append(usual, replyOf(got))
 		}
@@ -88,7 +106,7 @@ func (r *runner) learnSignedOut(plain *stepwiseRun) {
 			}
 			c.pauseAfter(i)
 			for n, got := range plain.reads[i+1] {
-				if got.OK() && !isTried[n] && len(c.preparedCredentials(got)) > 0 {
+				if got.OK() && isSignedIn(i+1) && !isTried[n] && len(c.preparedCredentials(got)) > 0 {
 					isTried[n] = true
 					refusals = append(refusals, c.tryWithoutSession(c.reads[n], got)...)
 					usual = append(usual, replyOf(c.call(c.reads[n], c.session, 0)))

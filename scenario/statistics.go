@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
@@ -24,7 +25,7 @@ func (l *learner) learnStatistics() {
 		}
 		for _, f := range l.mask.ChangedNumbers(restarting.states[n], restarted) {
 			reset = append(reset, f)
-			if n > 0 && l.creates(n-1, f) {
+			if slices.ContainsFunc(judge.FirstSteps(n).Steps, func(step int) bool { return l.creates(step, f) }) {
 				created = append(created, f)
 			}
 		}
@@ -50,14 +51,22 @@ func (l *learner) learnStatistics() {
 func (l *learner) creates(step int, f state.Field) bool {
 	s, before, after := l.scenario.steps[step], l.states[step], l.states[step+1]
 	isFromRequest := func(d state.Difference) bool {
-		text, _ := d.Got()
 		now, was, _ := d.Numbers()
-		return d.Field == f && now != was+1 && slices.Contains(numbersIn(s.id), text)
+		return d.Field == f && now != was+1 && slices.Contains(numbersIn(s.id), now)
 	}
-	isAdded := l.mask.Count(after, f) > l.mask.Count(before, f)
+	// Signing in opens a read, and creates nothing in it.
+	read := slices.IndexFunc(l.scenario.reads, func(a *action) bool { return a.name == f.Read })
+	opensRead := slices.ContainsFunc(l.plain.reads[step+1][read].credentials, l.steps[step].answer.supplies.has) &&
+		!l.plain.reads[step][read].OK()
+	isAdded := !opensRead && l.mask.Count(after, f) > l.mask.Count(before, f)
 	return !s.prepares && (isAdded || slices.ContainsFunc(l.mask.Diff(after, before), isFromRequest))
 }
 
-func numbersIn(text string) []string {
-	return strings.FieldsFunc(text, func(r rune) bool { return !strings.ContainsRune("0123456789.-", r) })
+func numbersIn(text string) (numbers []float64) {
+	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !strings.ContainsRune("0123456789.-", r) }) {
+		if n, err := strconv.ParseFloat(word, 64); err == nil {
+			numbers = append(numbers, n)
+		}
+	}
+	return numbers
 }

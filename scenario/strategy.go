@@ -81,7 +81,7 @@ func (s *strategy) begin() {
 		for _, k := range kinds {
 			start := len(s.queue)
 			for _, t := range s.model.trials {
-				if t.kind == k && t.isUnlikely == isUnlikely && !t.isNeedless {
+				if t.kind == k && t.isUnlikely == isUnlikely && !t.isCovered {
 					s.queue = append(s.queue, queuedRun{trial: t})
 				}
 			}

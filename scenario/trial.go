@@ -20,7 +20,7 @@ type trial struct {
 	before []int  // the steps that run first
 
 	isUnlikely bool // its sides were not seen to touch the same data
-	isNeedless bool // a reference run has covered it, so only a pin makes its run
+	isCovered  bool // a reference run has covered it, so only a pin makes its run
 
 	isPlaced bool         // before is final
 	runs     []plannedRun // nil until they are needed
@@ -51,8 +51,6 @@ func listTrials(m *model) (all []*trial) {
 	return all
 }
 
-func (t *trial) isPair() bool { return t.kind.noun == pairNoun }
-
 func (t *trial) isDouble() bool { return t.steps[0] == t.steps[1] }
 
 // id is the trial's part in the names of runs.
@@ -81,7 +79,7 @@ func (a attempt) held() []int {
 // choice returns the entry of a schedule that selects the attempt. Its value is 1, so shrinking keeps it as it is.
 func (a attempt) choice() kernel.Choice {
 	c := kernel.Choice{Point: choice.Trial, Of: kernel.KeyOf(fmt.Sprint(a.key, a.leader, a.atOnce)), Value: 1}
-	if a.isPair() {
+	if a.kind.isPair {
 		c.Point = choice.Race
 	}
 	return c

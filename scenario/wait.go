@@ -16,8 +16,8 @@ const (
 	eventsToConfirm = 500_000
 	// eventsToWatch is for the reference run that waits for slow jobs after the last step. The other steps share as many.
 	eventsToWatch = 20_000
-	// eventsToLinger is for a run that is right so far, and waits whether an interrupted job runs again.
-	eventsToLinger = 1000
+	// eventsToRecheck is for a run that is right so far, and waits whether an interrupted job runs again.
+	eventsToRecheck = 1000
 )
 
 // limit says when a wait ends. Its events count only after [judge.Covered].

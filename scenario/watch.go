@@ -14,18 +14,19 @@ import (
 // watch is a reference run that sends the first steps without any read, and then watches the state for a long time.
 type watch struct {
 	judge.Sample
-	echo  *judge.Reading  // follows the first reading, and shows what differs in every answer
-	waits []time.Duration // how long after the step's pause each later reading was due
-	cut   string          // why it has ended early; may be empty
-	// isShutOut says that the service has begun to refuse a read, such as when a session ends.
-	isShutOut bool
+	reread *judge.Reading  // follows the first reading, and shows what differs in every answer
+	last   *judge.Reading  // nil if it has not followed the state
+	waits  []time.Duration // how long after the step's pause each later reading was due
+	cut    string          // why it has ended early; may be empty
+	// hasLostAccess says that the service has begun to refuse a read, such as when a session ends.
+	hasLostAccess bool
 }
 
 func (w *watch) play(c *client, steps int, within limit) {
 	sendSequence(c, &w.Sample, judge.FirstSteps(steps))
 	time.Sleep(c.model.settle)
 	w.Readings = append(w.Readings, c.read())
-	w.echo = c.read()
+	w.reread = c.read()
 	w.follow(c, within)
 }
 
@@ -42,10 +43,12 @@ func (w *watch) follow(c *client, within limit) {
 		after += pause
 		got := c.read()
 		if refused := newRefusal(w.Readings[0], got); refused != nil {
-			w.cut, w.isShutOut = fmt.Sprintf("%s then gets %s", refused.Request, refused.Problem), true
+			w.cut = fmt.Sprintf("%s then gets %s", refused.Request, refused.Problem)
+			w.hasLostAccess = refused.Status < http.StatusInternalServerError
 			return
 		}
 		w.Readings, w.waits = append(w.Readings, got), append(w.waits, after)
+		w.last = got
 	}
 }
 
@@ -91,7 +94,7 @@ func (r *runner) watchSteps() (watches []*watch) {
 		w := &watch{}
 		w.Failure = describeFailure(r.observe(variation{}, func(c *client) { w.play(c, n, m.watchLimit(n)) }))
 		works := func() *judge.Failure { return judge.Works(&m.spec, judge.FirstSteps(n), &w.Sample).Failure }
-		if works() != nil && n > 0 && w.echo != nil {
+		if works() != nil && n > 0 && w.reread != nil {
 			m.steps[n-1].failsLate = true
 			w.Readings, w.Failure, w.cut = w.Readings[:1], "", "a longer run fails"
 		}
@@ -102,37 +105,36 @@ func (r *runner) watchSteps() (watches []*watch) {
 }
 
 // learnLateChanges finds out how long the state keeps changing after each step, and drops the readings after that.
-// ofEchoes masks only what differs in every answer, because the mask of the model may hide a job.
-func (m *model) learnLateChanges(watches []*watch, ofEchoes *state.Mask) {
+// ofRereads masks only what differs in every answer, because the mask of the model may hide a job.
+func (m *model) learnLateChanges(watches []*watch, ofRereads *state.Mask) {
 	for i, w := range watches[1:] {
 		step, last := &m.steps[i], len(w.Readings)-1
 		length := max(w.length(last), m.settle)
 		if w.cut != "" && (m.watchedFor == 0 || length < m.watchedFor) {
 			m.watchedFor, m.watchCut = length, w.cut
 		}
-		if w.isShutOut {
+		if w.hasLostAccess {
 			m.readableFor = max(m.readableFor, length)
 		}
 		changes := make([][]state.Field, len(w.Readings))
 		for n := 1; n <= last; n++ {
-			changes[n] = changesBetween(ofEchoes, w.Readings[n-1].State, w.Readings[n].State)
+			changes[n] = changesBetween(ofRereads, w.Readings[n-1].State, w.Readings[n].State)
 		}
 		aging, rests := agingFields(changes), 0
-		for n, fields := range changes {
-			for _, f := range fields {
-				switch {
-				case !slices.ContainsFunc(aging, f.Overlaps):
-					rests, step.restsAfter = n, w.length(n)
-					m.changeLate = append(m.changeLate, f)
-				case slices.Contains(changesBetween(m.mask, w.Readings[n-1].State, w.Readings[n].State), f):
-					m.spec.Aging = append(m.spec.Aging, f.String())
-				}
+		for n := 1; n <= last; n++ {
+			change := state.Change{Before: w.Readings[n-1].State, After: w.Readings[n].State}
+			late := slices.DeleteFunc(changes[n], func(f state.Field) bool { return slices.ContainsFunc(aging, f.Overlaps) })
+			if len(late) > 0 {
+				rests, step.restsAfter = n, w.length(n)
+				m.changeLate = append(m.changeLate, late...)
+			} else if aged := changesBetween(m.mask, change.Before, change.After); len(aged) > 0 {
+				m.spec.Aging, m.aging = append(m.spec.Aging, change), append(m.aging, namesOf(aged)...)
 			}
 		}
 		w.Readings = w.Readings[:rests+1]
 	}
-	slices.Sort(m.spec.Aging)
-	m.spec.Aging = slices.Compact(m.spec.Aging)
+	slices.Sort(m.aging)
+	m.aging = slices.Compact(m.aging)
 }
 
 func changesBetween(mask *state.Mask, before, after *state.State) (fields []state.Field) {
@@ -162,7 +164,7 @@ func failedWatches(m *model) (trials []*trial) {
 	first := slices.IndexFunc(m.steps, func(s stepModel) bool { return s.failsLate })
 	for i := range m.steps {
 		t := trialOfStep(m, i, "watch")
-		t.isNeedless = i != first
+		t.isCovered = i != first
 		trials = append(trials, t)
 	}
 	return trials
@@ -172,4 +174,9 @@ func sendAndWatch(c *checker, _ attempt, ends []judge.Sequence) {
 	w, steps := &watch{}, len(ends[0].Steps)
 	w.play(c.client, steps, c.model.watchLimit(steps))
 	c.consult(func(s *judge.Spec) judge.Verdict { return judge.Works(s, ends[0], &w.Sample) })
+	if m := c.model; steps == len(m.steps) && m.unreadEnd != nil && w.cut == "" {
+		c.consult(func(s *judge.Spec) judge.Verdict {
+			return judge.FreshAfterJob(s, ends[0], w.Readings[0], w.last, m.unreadEnd, m.states)
+		})
+	}
 }

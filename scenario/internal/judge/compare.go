@@ -1,28 +1,30 @@
 package judge
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // none is the index of no sequence and of no step.
 const none = -1
 
-const (
-	// clockError is how far the default faults can move a node's clock, with a margin.
-	clockError = time.Minute
-	// Covered is how long after the steps every thorough reference keeps reading. Later readings are compared without the
-	// fields that keep changing by themselves.
-	Covered = 90 * time.Second
-)
+// Covered is how long after the steps every thorough reference keeps reading. So any run can wait that long. Later
+// readings are compared without what keeps changing by itself.
+const Covered = 90 * time.Second
 
 // Fits asks whether a reading shows the end of one of the sequences.
 func Fits(s *Spec, got *Reading, depth Depth, ends ...Sequence) Verdict {
 	return ask(s, func(j *judge) bool { return j.firstFit(got, ends, depth) != none })
+}
+
+// DiffersOnlyIn asks whether a reading shows the end of one of the sequences, except for some fields.
+func DiffersOnlyIn(s *Spec, got *Reading, fields []state.Field, ends ...Sequence) Verdict {
+	isOther := func(d state.Difference) bool { return !slices.ContainsFunc(fields, d.Field.Overlaps) }
+	return ask(s, func(j *judge) bool {
+		return slices.ContainsFunc(ends, func(end Sequence) bool { return !slices.ContainsFunc(j.diff(got, end), isOther) })
+	})
 }
 
 func (j *judge) firstFit(got *Reading, ends []Sequence, depth Depth) int {
@@ -50,9 +52,8 @@ func (j *judge) noteExcuse(got *Reading, end Sequence) {
 	case slices.ContainsFunc(ref.stages, func(s stage) bool { return !s.isHurried && j.fitsStage(got, ref, s) }):
 		j.note("%v was not always compared, because it can vary without faults", excused[0].Field)
 	default:
-		j.verdict.Warnings = append(j.verdict.Warnings, fmt.Sprint(artifact.Visible(excused[0].Field.String()),
-			" differs if a step overtakes the background work of an earlier step; ",
-			"that counts as right, because the steps came one at a time"))
+		j.warn("%v differs if a step overtakes the background work of an earlier step; "+
+			"that counts as right, because the steps came one at a time", excused[0].Field)
 	}
 }
 
@@ -69,7 +70,7 @@ func (j *judge) fitsStage(got *Reading, ref *Reference, s stage) bool {
 func (s stage) isDue(got *Reading) bool {
 	age := got.Age
 	if got.ClocksMoved {
-		age += clockError
+		age += state.ClockError
 	}
 	return age >= s.notBefore && (s.isFinal || !got.IsFinal)
 }
@@ -106,12 +107,12 @@ func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
 	if got.WasInterrupted {
 		t.Repeats = j.AtLeastOnce
 	}
-	isUp := !slices.ContainsFunc(got.Answers, (*Answer).IsOutage) // a field can be a whole answer
+	isUp := !slices.ContainsFunc(got.Answers, (*Answer).isServerFailure) // a field can be a whole answer
 	if isUp && got.WasReadEarlier {
 		t.Fields = slices.Concat(t.Fields, j.Stale)
 	}
-	if isUp && got.Age > Covered {
-		t.Fields = slices.Concat(t.Fields, j.Aging)
+	if got.Age > Covered {
+		return ref.agedMask().Tolerating(t)
 	}
 	return ref.mask.Tolerating(t)
 }
@@ -135,9 +136,9 @@ func (j *judge) diff(got *Reading, end Sequence) []state.Difference {
 	return j.nearest(got, j.reference(end, Thorough))
 }
 
-// telling returns the reading that best shows why a wait has failed. That is the last reading, unless time has changed
+// clearest returns the reading that best shows why a wait has failed. That is the last reading, unless time has changed
 // the state meanwhile.
-func (j *judge) telling(got *Reading, end Sequence) *Reading {
+func (j *judge) clearest(got *Reading, end Sequence) *Reading {
 	if got.Overdue == nil {
 		return got
 	}

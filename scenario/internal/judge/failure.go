@@ -74,7 +74,7 @@ func (f *Failure) about(got *Reading, wrong []state.Difference) *Failure {
 	return f
 }
 
-func outageOf(a *Answer) string { return cmp.Or(a.WaitsAt, a.Request+": "+a.String()) }
+func outageOf(a *Answer) string { return cmp.Or(a.BlockedBy, a.Request+": "+a.String()) }
 
 // unanswered returns the failure of a request that got no answer, although there was no fault.
 func unanswered(got *Answer, context string) *Failure {
@@ -93,7 +93,7 @@ func FailedReference(details string) *Failure {
 // FailedWithoutFault returns the failure of a step that has succeeded at the same place in a reference run.
 func FailedWithoutFault(got *Answer) *Failure {
 	message := fmt.Sprintf("%s fails without a fault\nit got %v", got.Request, got)
-	return &Failure{Promise: StepsWork, Message: message, Outage: got.WaitsAt}
+	return &Failure{Promise: StepsWork, Message: message, Outage: got.BlockedBy}
 }
 
 // list returns a line for each of the first differences.

@@ -52,3 +52,26 @@ func Fresh(s *Spec, r *EarlyReads) Verdict {
 		return nil
 	})
 }
+
+// FreshAfterJob judges a run that has watched the state after a sequence. unread is the end of the same run without any
+// earlier read. If only that run shows a slow job, the job has not cleared a cache.
+func FreshAfterJob(s *Spec, of Sequence, first, last *Reading, unread *state.State, earlier []*state.State) Verdict {
+	return decide(s, func(j *judge) *Failure {
+		ref := j.reference(of, Quick)
+		if len(ref.stages) == 0 {
+			return nil
+		}
+		mask := ref.agedMask().Tolerating(state.Tolerance{Fields: j.Accepted})
+		stale := slices.DeleteFunc(mask.Diff(last.State, unread), func(d state.Difference) bool {
+			// Reads can keep a session or a cart alive.
+			hasExpired := answerTo(d.Field.Read, unread).Problem != "" || isTakenBack(mask, d.Field, unread, earlier)
+			return hasExpired || !agreeIn(mask, d.Field, last.State, first.State)
+		})
+		step, field := j.culprit(none, stale, of.Extent())
+		if step == none {
+			return nil
+		}
+		return j.blame(step, ClearsCaches, "leaves a stale cache: %v misses a slow job if it was read earlier%s", field,
+			comparedWith("a run that reads only afterward", stale)).about(last, stale)
+	})
+}

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
@@ -19,7 +20,8 @@ type Spec struct {
 
 	AtLeastOnce []string             // the reads that may repeat an item after an interruption
 	Allowed     []state.AllowedValue // after a fault
-	Aging       []string             // the fields that keep changing by themselves, such as "5 minutes ago"
+	Ignored     []string             // the names of fields
+	Aging       []state.Change       // examples of what keeps changing by itself, such as "5 minutes ago"
 	Stale       []string             // the fields in a cache that is never cleared, which [Fresh] reports
 	Accepted    []string             // the fields whose failures the user has accepted
 }
@@ -111,6 +113,10 @@ func (j *judge) note(format string, args ...any) {
 	j.verdict.Notes = append(j.verdict.Notes, fmt.Sprintf(format, args...))
 }
 
+func (j *judge) warn(format string, args ...any) {
+	j.verdict.Warnings = append(j.verdict.Warnings, artifact.Visible(fmt.Sprintf(format, args...)))
+}
+
 // endLike records the sequence like which the run has ended.
 func (j *judge) endLike(end Sequence) { j.verdict.End = end }
 
@@ -121,4 +127,13 @@ func (j *judge) expectLateChanges(got *Reading, end Sequence) {
 	ref := j.reference(end, Quick)
 	j.verdict.RestsAfter = ref.RestsAfter
 	j.verdict.IsAtWork = ref.HasSlowJob && !got.IsFinal && !j.fits(&final, end, Quick)
+	if !ref.HasSlowJob {
+		return
+	}
+	// A worker may run at each start. But a restart may also have lost a deadline.
+	i := slices.IndexFunc(ref.stages, func(s stage) bool { return j.fitsStage(got, ref, s) })
+	if i >= 0 && got.Age < ref.stages[i].usualAge/2 {
+		j.warn("%v can change much earlier than without faults and restarts; that is right for a job, and wrong for a deadline",
+			ref.stages[i].changed)
+	}
 }

@@ -37,14 +37,14 @@ func (j *judge) noteLateRecovery(what string, got *Reading, waited time.Duration
 
 // notKept returns the failure for a state that is not the end of a sequence. It blames the step whose effect is wrong.
 func (j *judge) notKept(end Sequence, at Checkpoint) *Failure {
-	got := j.telling(at.Reading, end)
+	got := j.clearest(at.Reading, end)
 	wrong := j.diff(got, end)
 	details := comparedWith("a run without faults", wrong)
 	if at.AfterRestart {
 		details += "\nthe state was right until the servers were restarted with SIGTERM"
 	}
-	lost := j.lostStep(got, end.reach())
-	blamed, field := j.culprit(lost, wrong, end.reach())
+	lost := j.lostStep(got, end.Extent())
+	blamed, field := j.culprit(lost, wrong, end.Extent())
 	if lost == none {
 		details += excuse(got, wrong)
 	}

@@ -15,19 +15,23 @@ const (
 
 // Answer is how a request has ended.
 type Answer struct {
-	Request string            // the name of the step or the read
-	Problem string            // such as "404 Not Found"; empty for a success
-	Detail  string            // of the problem
-	Status  int               // 0 outside of HTTP
-	Saved   map[string]string // the values that the step has saved
-	WaitsAt string            // the line at which the service has left the request waiting; may be empty
+	Request   string            // the name of the step or the read
+	Problem   string            // such as "404 Not Found"; empty for a success
+	Detail    string            // of the problem
+	Status    int               // 0 outside of HTTP
+	Saved     map[string]string // the values that the step has saved
+	Took      time.Duration
+	BlockedBy string // the line where the request waits, or that has taken the lock; may be empty
 }
 
 // OK reports whether the request has succeeded.
 func (a *Answer) OK() bool { return a.Problem == "" }
 
-// IsOutage reports whether the service has failed, as opposed to refusing the request.
-func (a *Answer) IsOutage() bool { return a.Problem == NoAnswer || a.Status/100 == 5 }
+// isServerFailure reports whether the service has failed, as opposed to refusing the request.
+func (a *Answer) isServerFailure() bool { return a.Problem == NoAnswer || a.Status/100 == 5 }
+
+// isTimeout reports whether the service has waited for something, and has given up. Computing takes no virtual time.
+func (a *Answer) isTimeout() bool { return a.isServerFailure() && a.Took >= time.Second }
 
 // String is like `500 Internal Server Error (the database is down)`.
 func (a *Answer) String() string {

@@ -23,6 +23,7 @@ type Sample struct {
 	Answers  []*Answer     // in the order in which the steps were sent
 	SentBy   time.Duration // the age at which the last step had its answer
 	Readings []*Reading    // after the last step; there are several if the state may still change
+	Repeats  []*Answer     // to the refused steps, which were sent again at the end
 	Failure  string        // of the run; may be empty
 }
 
@@ -44,6 +45,8 @@ type Reference struct {
 	HasSlowJob    bool          // some of those late changes are no expiry
 
 	mask        *state.Mask
+	aged        *state.Mask // nil until it is needed
+	aging       []state.Change
 	stages      []stage
 	lastProblem string       // of the last step; empty if it succeeds
 	failsIfLate bool         // the last step has a deadline
@@ -56,12 +59,14 @@ type stage struct {
 	isHurried bool
 	isFinal   bool
 
+	changed   state.Field   // by itself, to reach this stage
+	usualAge  time.Duration // before which that has not happened; 0 for the first stage
 	expired   []state.Field // in these fields, time has taken back the effect of a step
 	notBefore time.Duration // the earliest age at which that can happen
 }
 
 // NewReference makes the reference of a sequence from its runs. The first run has the usual pace.
-// earlier has the state before each step of the scenario. The reference learns in a copy of the mask.
+// earlier has the states to which an expiry can return. The reference learns in a copy of the mask.
 func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State, samples []*Sample) *Reference {
 	for _, sample := range samples {
 		if failure := Works(s, of, sample).Failure; failure != nil {
@@ -69,7 +74,7 @@ func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State
 		}
 	}
 	first := samples[0]
-	ref := &Reference{mask: mask.Clone()}
+	ref := &Reference{mask: mask.Clone(), aging: s.Aging}
 	ref.takeAnswers(first, of)
 	alike := []*Sample{first}
 	for _, sample := range samples[1:] {
@@ -79,11 +84,11 @@ func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State
 		}
 		alike = append(alike, sample)
 		if sample.Pace == Usual { // at another pace, the steps may end in another state that is right too
-			LearnAtRest(ref.mask, sample, first)
+			LearnVariation(ref.mask, sample, first)
 		}
 	}
 	for _, sample := range alike {
-		ref.addStages(sample, first.Readings[0], earlier[:min(of.reach(), len(earlier))], s.Aging)
+		ref.addStages(sample, first.Readings[0], earlier)
 		if len(of.Sides) == 2 {
 			sent := sample.Answers[len(of.Steps):]
 			ref.pairAnswers = append(ref.pairAnswers, [2]*Answer{sent[of.Sides[0]], sent[of.Sides[1]]})
@@ -103,56 +108,89 @@ func (r *Reference) takeAnswers(sample *Sample, of Sequence) {
 	}
 }
 
-// LearnAtRest lets a mask learn what varies between two runs of one sequence. It passes over the readings at which
-// only one run may have finished a job, because the job's result would count as noise.
-func LearnAtRest(mask *state.Mask, a, b *Sample) {
+// LearnVariation lets a mask learn what varies between two runs of one sequence. It passes over the readings at which
+// only one run has finished a job, because the job's result would count as noise.
+func LearnVariation(mask *state.Mask, a, b *Sample) {
 	last := min(len(a.Readings), len(b.Readings)) - 1
 	for i := last; i >= 0; i-- {
-		isAtRest := func(s *Sample) bool { return mask.Matches(s.Readings[i+1].State, s.Readings[i].State) }
-		if i == last || isAtRest(a) && isAtRest(b) {
+		if i == last || areInStep(mask, a.Readings[i:], b.Readings[i:]) {
 			mask.Learn(a.Readings[i].State, b.Readings[i].State)
 		}
 	}
 }
 
+// areInStep reports whether the first readings of two runs agree in the fields that change next. A number that is running
+// in both, such as a countdown, may differ.
+func areInStep(mask *state.Mask, a, b []*Reading) bool {
+	nextInA, nextInB := fieldsOf(mask.Diff(a[1].State, a[0].State)), fieldsOf(mask.Diff(b[1].State, b[0].State))
+	for _, d := range mask.Diff(a[0].State, b[0].State) {
+		inA, inB := slices.Contains(nextInA, d.Field), slices.Contains(nextInB, d.Field)
+		_, _, isNumber := d.Numbers()
+		if isRunning := inA && inB && isNumber; (inA || inB) && !isRunning {
+			return false
+		}
+	}
+	return true
+}
+
+// agedMask returns the mask for readings that come after a long wait.
+func (r *Reference) agedMask() *state.Mask {
+	if r.aged == nil {
+		r.aged = r.mask.Clone()
+		for _, change := range r.aging {
+			r.aged.Learn(change.After, change.Before)
+		}
+	}
+	return r.aged
+}
+
 // addStages adds the states of a sample. usual is the first reading of the first sample.
-func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.State, aging []string) {
-	steady := r.mask.Tolerating(state.Tolerance{Fields: aging})
+func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.State) {
 	previous, current := sample.Readings[0], stage{isHurried: sample.Pace == Hurried}
 	if sample.Pace == Late {
 		previous = usual
 	}
 	for _, reading := range sample.Readings {
-		var changes []state.Difference
+		var changed []state.Field
 		if reading != previous {
-			changes = steady.Diff(reading.State, previous.State)
+			changed = fieldsOf(r.agedMask().Diff(reading.State, previous.State))
 		}
-		isExpiry := len(changes) > 0 && takesBack(steady, reading.State, changes, earlier)
-		if isExpiry {
-			current.expired = slices.Concat(current.expired, fieldsOf(changes))
-			current.notBefore = max(previous.Age, reading.Age/2)
-		}
-		if len(changes) > 0 && sample.Pace == Usual {
-			r.RestsAfter = max(r.RestsAfter, reading.Age-sample.SentBy)
-			r.HasSlowJob = r.HasSlowJob || !isExpiry
+		if len(changed) > 0 {
+			isExpiry := r.isExpiry(reading, changed, earlier)
+			current.changed, current.usualAge = changed[0], max(previous.Age, reading.Age/2)
+			if isExpiry {
+				current.expired, current.notBefore = slices.Concat(current.expired, changed), current.usualAge
+			}
+			if sample.Pace == Usual {
+				r.RestsAfter = max(r.RestsAfter, reading.Age-sample.SentBy)
+				r.HasSlowJob = r.HasSlowJob || !isExpiry
+			}
 		}
 		current.state = reading.State
-		current.isFinal = reading == sample.last() || steady.Matches(reading.State, sample.last().State)
+		current.isFinal = reading == sample.last() || r.agedMask().Matches(reading.State, sample.last().State)
 		r.stages = append(r.stages, current)
 		previous = reading
 	}
 }
 
-// takesBack reports whether each change only returns a field to what it was before some step. A job adds something new.
-func takesBack(mask *state.Mask, now *state.State, changes []state.Difference, earlier []*state.State) bool {
-	for _, change := range changes {
-		wasSo := func(then *state.State) bool { return agreeIn(mask, change.Field, now, then) }
-		isGone := answerTo(change.Field.Read, now).Problem != ""
-		if !isGone && !slices.ContainsFunc(earlier, wasSo) {
-			return false
+// isExpiry tells an expiry, which takes back the effect of a step, from a job, which adds something new. A change can do
+// both, as when an order is canceled and returns its stock. If that takes minutes, it counts as an expiry.
+func (r *Reference) isExpiry(now *Reading, changed []state.Field, earlier []*state.State) bool {
+	takenBack := 0
+	for _, f := range changed {
+		if isTakenBack(r.agedMask(), f, now.State, earlier) {
+			takenBack++
 		}
 	}
-	return true
+	return takenBack == len(changed) || takenBack > 0 && now.Age > 2*Covered
+}
+
+// isTakenBack reports whether a field is again as in one of some earlier states.
+func isTakenBack(mask *state.Mask, f state.Field, now *state.State, earlier []*state.State) bool {
+	return slices.ContainsFunc(earlier, func(then *state.State) bool {
+		isGone := answerTo(f.Read, now).Problem != "" && answerTo(f.Read, then).Skipped
+		return isGone || agreeIn(mask, f, now, then)
+	})
 }
 
 // agreeIn reports whether two states have both read a field, and have the same value there.
@@ -186,8 +224,16 @@ func Works(s *Spec, of Sequence, sample *Sample) Verdict {
 		for _, reading := range sample.Readings {
 			answers = append(answers, reading.Answers...)
 		}
+		context := "the steps were sent one at a time: " + s.describe(of)
 		if got := firstUnanswered(answers); got != nil {
-			return unanswered(got, "the steps were sent one at a time: "+s.describe(of))
+			return unanswered(got, context)
+		}
+		if got := firstUnanswered(sample.Repeats); got != nil {
+			return unanswered(got, context+", and then the refused step again")
+		}
+		reads := answers[len(sample.Answers):]
+		if i := slices.IndexFunc(reads, (*Answer).isTimeout); i >= 0 {
+			return unanswered(reads[i], context)
 		}
 		if sample.Failure != "" {
 			return FailedReference("its steps are: " + s.describe(of) + "\n" + sample.Failure)

@@ -41,8 +41,8 @@ func (s Sequence) All() []int {
 	return all
 }
 
-// reach returns the index after the highest step.
-func (s Sequence) reach() int { return slices.Max(append(s.All(), -1)) + 1 }
+// Extent returns the index after the highest step.
+func (s Sequence) Extent() int { return slices.Max(append(s.All(), -1)) + 1 }
 
 func (s *Spec) describe(sequence Sequence) string {
 	var names []string

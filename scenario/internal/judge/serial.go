@@ -113,7 +113,7 @@ const neitherOrder = "end like neither of their orders"
 
 func (j *judge) likeNeitherOrder(r *Race, got *Reading) *Failure {
 	first, second := j.Steps[r.pair()[0]], j.Steps[r.pair()[1]]
-	got = j.telling(got, r.Orders[0])
+	got = j.clearest(got, r.Orders[0])
 	if r.isDouble() && first.IsIdempotent {
 		what, wrong := "has a second effect when it is repeated", j.diff(got, r.order(0))
 		if j.fits(got, r.order(), Quick) {
@@ -167,10 +167,11 @@ func (j *judge) sharedValue(r *Race) *Failure {
 					slices.ContainsFunc(j.reference(r.order(1, 0), depth).pairAnswers, mayShare)
 			}
 			field := state.Field{Read: r.Answers[0].Request}
-			isShared := a.From == b.From && mayShare(r.Answers) && !slices.Contains(j.Accepted, field.String())
-			if isShared && !someOrderShares(Quick) && !someOrderShares(Thorough) {
+			value := r.Answers[0].Saved[a.Name]
+			isExcused := state.IsTime(value) || slices.Contains(j.Ignored, "{{"+a.Name+"}}") || slices.Contains(j.Accepted, field.String())
+			if a.From == b.From && mayShare(r.Answers) && !isExcused && !someOrderShares(Quick) && !someOrderShares(Thorough) {
 				f := r.failure(fmt.Sprintf("get the same value for %s\nboth have succeeded with %q\n"+
-					"one after the other, they get different values", a.Name, r.Answers[0].Saved[a.Name]))
+					"one after the other, they get different values\nif they may share it, add s.Ignore(\"{{%[1]s}}\")", a.Name, value))
 				f.Fields = []state.Field{field}
 				return f
 			}
@@ -202,7 +203,7 @@ func Survives(s *Spec, r *Race, restarted *Reading) Verdict {
 			return nil
 		}
 		end := ends[max(j.find(r.Reading, ends...), 0)]
-		got := j.telling(restarted, end)
+		got := j.clearest(restarted, end)
 		wrong := j.diff(got, end)
 		// Many pairs can share this cause, so the first line does not name them.
 		message := "the state is right until the servers are restarted with SIGTERM\nthe last steps were " + r.Name +

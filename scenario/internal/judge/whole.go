@@ -43,11 +43,7 @@ func HasHappened(s *Spec, r *FailedStep) Verdict {
 	})
 }
 
-// IsRefusedAsRepeat asks whether the last retry has failed just as a repeat of the step fails without faults.
-func IsRefusedAsRepeat(s *Spec, r *FailedStep) Verdict {
-	return ask(s, func(j *judge) bool { return j.isRefusedAsRepeat(r) })
-}
-
+// isRefusedAsRepeat reports whether the last retry has failed just as a repeat of the step fails without faults.
 func (j *judge) isRefusedAsRepeat(r *FailedStep) bool {
 	return r.Retry.Problem == j.reference(Repeating(r.Step), Quick).lastProblem
 }
@@ -95,7 +91,7 @@ func (j *judge) afterLostAnswer(r *FailedStep) *Failure {
 	if j.find(r.Last, r.After()) != none {
 		return nil
 	}
-	got := j.telling(r.Last, r.After())
+	got := j.clearest(r.Last, r.After())
 	wrong := j.diff(got, r.After())
 	return j.blame(r.Step, IsSafeToRepeat, "has a second effect when it is repeated\nthe first try got %v%s%s",
 		r.Answer, comparedWith("one step", wrong), excuse(got, wrong)).about(got, wrong)
@@ -123,7 +119,7 @@ func (j *judge) afterSuccessfulRetry(r *FailedStep) *Failure {
 		j.verdict.CanContinue = found == 0 && (step.IsIdempotent || !j.fits(r.First, r.After(), Quick))
 		return nil
 	}
-	got := j.telling(r.Last, r.After())
+	got := j.clearest(r.Last, r.After())
 	wrong := j.diff(got, r.After())
 	if wasHalfDone {
 		return j.halfDone(r, r.First, "\nthe retry has succeeded, and then:"+list(wrong)+excuse(got, wrong))
@@ -150,7 +146,7 @@ func (j *judge) afterFailedRetries(r *FailedStep) *Failure {
 		j.endLike(r.After())
 		return nil
 	case !j.fits(r.Last, r.Before(), Thorough):
-		got := j.telling(r.Last, r.Before())
+		got := j.clearest(r.Last, r.Before())
 		return j.halfDone(r, got, fmt.Sprint("\nthe last retry got ", r.Retry, excuse(got, j.diff(got, r.After()))))
 	case j.needsAllowedValue(r.Last, r.Before()): // the step may need the job that has failed
 	case j.reference(r.After(), Thorough).failsIfLate:
@@ -158,7 +154,7 @@ func (j *judge) afterFailedRetries(r *FailedStep) *Failure {
 	default:
 		f := j.blame(r.Step, CanBeRepeated, "has failed without an effect, and fails again each time\n"+
 			"it got %v\nafter %v without faults, it still gets %v", r.Answer, r.Waited, r.Retry)
-		f.Outage = r.Retry.WaitsAt
+		f.Outage = r.Retry.BlockedBy
 		return f
 	}
 	j.endLike(r.Before())

@@ -116,7 +116,7 @@ func (c column) wording() wording {
 		}
 		text := textOf(value)
 		words := wordsOf(text)
-		if len(words) > 1 && !isTime(text) {
+		if len(words) > 1 && !IsTime(text) {
 			text = outlineOf(text)
 		}
 		all.outlines = append(all.outlines, text)

@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// clockError is how far the default faults can move a node's clock, with a margin.
-const clockError = time.Minute
+// ClockError is how far the default faults can move a node's clock, with a margin.
+const ClockError = time.Minute
 
 // clocks bounds how much later something can have happened in one run than in another.
 type clocks struct{ least, most time.Duration }
 
 func clocksOf(got, want *State) clocks {
-	return clocks{least: got.Began.Sub(want.At) - clockError, most: got.At.Sub(want.Began) + clockError}
+	return clocks{least: got.Began.Sub(want.At) - ClockError, most: got.At.Sub(want.Began) + ClockError}
 }
 
 // explain reports whether two texts are times that differ by no more than the clocks of their runs.
@@ -100,7 +100,8 @@ var (
 	precisions = []time.Duration{23 * time.Hour, time.Minute, time.Second}
 )
 
-func isTime(text string) bool {
+// IsTime reports whether a text is a time in one of the usual forms.
+func IsTime(text string) bool {
 	_, ok := parseTime(text, monthFirst)
 	return ok
 }

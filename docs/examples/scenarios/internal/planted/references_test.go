@@ -1,6 +1,7 @@
 package planted
 
 import (
+	"cmp"
 	"fmt"
 	"net/http"
 	"testing"
@@ -133,5 +134,50 @@ func TestStreamIsRefused(t *testing.T) {
 			})
 		},
 		bug: `GET / is a stream`,
+	}.check(t)
+}
+
+func TestRefusalKeepsTheLockOfWriters(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			writer := make(chan struct{}, 1)
+			a.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) {
+				writer <- struct{}{}
+				if load[bool]() {
+					w.WriteHeader(http.StatusConflict)
+					if a.hasBug {
+						return
+					}
+				}
+				save(true)
+				<-writer
+			})
+			a.show("GET /", func() any { return load[bool]() })
+		},
+		bug: `POST / gets no answer(?s).*it waits at \S*references_test.go:\d+`,
+	}.check(t)
+}
+
+func TestSlowJobLeavesAStaleCache(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			var state, cached string
+			finish := func() {
+				if state = "done"; !a.hasBug {
+					cached = ""
+				}
+			}
+			a.change("POST /", func() {
+				state, cached = "running", ""
+				time.AfterFunc(time.Minute, func() { a.locked(finish) })
+			})
+			a.show("GET /", func() any {
+				cached = cmp.Or(cached, state)
+				return object{"state": cached}
+			})
+		},
+		bug: `stale cache: state in GET / misses a slow job`,
 	}.check(t)
 }

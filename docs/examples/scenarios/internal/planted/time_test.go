@@ -1,9 +1,11 @@
 package planted
 
 import (
+	"crypto/rand"
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 	"testing"
 	"time"
 
@@ -54,10 +56,19 @@ func TestRestartLosesAHold(t *testing.T) {
 			if a.hasBug {
 				_ = os.Remove("data")
 			}
-			a.change("POST /", func() { save(time.Now().Add(80 * time.Second)) })
-			a.show("GET /", func() any { return object{"held": time.Now().Before(load[time.Time]())} })
+			type hold struct {
+				Code  string
+				Until time.Time
+			}
+			a.change("POST /", func() { save(hold{rand.Text(), time.Now().Add(80 * time.Second)}) })
+			a.show("GET /", func() any {
+				if h := load[hold](); time.Now().Before(h.Until) {
+					return []object{{"code": h.Code, "seconds": int(time.Until(h.Until).Seconds())}}
+				}
+				return nil
+			})
 		},
-		bug: `held in GET / is false, not true`,
+		bug: `has 0 items, not 1`,
 	}.check(t)
 }
 
@@ -127,5 +138,47 @@ func TestCleanerPanicsLate(t *testing.T) {
 			a.show("GET /", func() any { return count })
 		},
 		bug: `nothing to clean`,
+	}.check(t)
+}
+
+// After a lost answer nothing shows the first export, so the retry makes a second export.
+func TestSlowJobShowsOnlyAtItsEnd(t *testing.T) {
+	service{
+		faults: kills,
+		steps:  postAndGet,
+		routes: func(a *app) {
+			a.change("POST /", func() { save(append(load[[]time.Time](), time.Now().Add(45*time.Second))) })
+			a.show("GET /", func() any {
+				return object{"files": len(slices.DeleteFunc(load[[]time.Time](), time.Now().Before))}
+			})
+		},
+	}.check(t)
+}
+
+// The sweeper also runs at each start, so a restart removes the item early. That is no lost item.
+func TestSweeperDeletesEarly(t *testing.T) {
+	service{
+		faults: kills,
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			postAndGet(s, api)
+			api.Step("DELETE /", "")
+		},
+		routes: func(a *app) {
+			sweep := func() {
+				if load[string]() == "deleting" {
+					save("")
+				}
+			}
+			sweep()
+			go func() {
+				for range time.Tick(time.Minute) {
+					a.locked(sweep)
+				}
+			}()
+			a.change("POST /", func() { save("active") })
+			a.change("DELETE /", func() { save("deleting") })
+			a.show("GET /", func() any { return object{"item": load[string]()} })
+		},
+		fixed: `item in GET / can change much earlier`,
 	}.check(t)
 }
