@@ -36,7 +36,8 @@ const (
 // Call connects the modules of faultline, and may change in any release.
 type Call struct {
 	Code *Code
-	// Cause has the user's lines that have last used the connection, if Code has only lines of a library. It may be nil.
+	// Cause has the user's lines at which the dialer has last used a TLS connection, if Code has only lines of a
+	// library. It may be nil.
 	Cause *Code
 
 	// These fields are set only in a run with a full trace.

@@ -26,8 +26,9 @@ type Net struct {
 	missing map[*kernel.Node][]string
 
 	forwards     []forward
-	relays       map[relayPort]string // the hosts behind them
-	outsideTries int                  // see Outside
+	relays       map[relayPort]string        // the hosts behind them
+	dialers      map[fact.Connection]*dialog // see dialog.joinEnds
+	outsideTries int                         // see Outside
 }
 
 // Refused returns the network features that programs used and the simulation lacks, in order of

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
@@ -21,6 +22,7 @@ type dialog struct {
 	dial     *kernel.Call // nil at the end that has accepted
 	last     *kernel.Call // may be nil
 	cause    *kernel.Code // of the latest call that a line of the user has made; may be nil
+	dialer   *dialog      // the end that has dialed; nil unless the connection has TLS
 	protocol string
 	asked    kernel.Time // of the first read since the last write
 	began    bool        // data has passed
@@ -48,8 +50,8 @@ func (d *dialog) announce(op string, code *kernel.Code) {
 	d.last = &kernel.Call{Code: code, Peer: d.peer, Conn: d.socket.conn, Protocol: d.protocol, Asked: d.asked}
 	if code.IsUsers {
 		d.cause = code
-	} else if d.op == kernel.OpRequest {
-		d.last.Cause = d.cause
+	} else if d.dialer != nil {
+		d.last.Cause = d.dialer.cause
 	}
 	d.socket.conn.SetCaller(code)
 	d.process().Announce(op, "", d.last)
@@ -146,7 +148,22 @@ func (d *dialog) recognize(b []byte) {
 		d.protocol = "smtp"
 	case bytes.HasPrefix(b, []byte("PRI * HTTP/2")):
 		d.protocol = "grpc"
+	case bytes.HasPrefix(b, []byte("\x16\x03")): // a handshake record
+		d.joinEnds()
 	}
+}
+
+// joinEnds finds the dialer of a TLS connection, which always speaks first. Libraries at both ends write handshakes and
+// acknowledgments by themselves, and those calls are shown at the dialer's lines.
+func (d *dialog) joinEnds() {
+	n, id := d.owner.net, d.socket.conn.ID()
+	if n.dialers == nil {
+		n.dialers = map[fact.Connection]*dialog{}
+	}
+	if d.op == kernel.OpRequest {
+		n.dialers[id] = d
+	}
+	d.dialer = n.dialers[id]
 }
 
 // extend adds the next bytes of a message.

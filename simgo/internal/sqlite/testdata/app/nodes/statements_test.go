@@ -16,6 +16,7 @@ import (
 	. "example.com/app"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
@@ -118,5 +119,24 @@ func TestHoldBeforeStatement(t *testing.T) {
 	}
 	if want := "app PUT /a: 201 Created; app PUT /b: 201 Created; "; got != want {
 		t.Errorf("no update is lost: got %s, want %s", got, want)
+	}
+}
+
+func TestHandshakeHasLinesOfTheUser(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	ofLibraries, withCause := 0, 0
+	Must(faultline.Once(options, 1, func(w *faultline.World) {
+		counter(w)
+		w.Sim().OnCall(func(site kernel.Site) {
+			if site.Call.Conn != nil && !site.Call.Code.IsUsers {
+				ofLibraries++
+			}
+			if site.Call.Cause != nil && site.Call.Cause.IsUsers {
+				withCause++
+			}
+		})
+	}))
+	if ofLibraries == 0 || withCause != ofLibraries {
+		t.Errorf("%d of %d calls of libraries have a cause", withCause, ofLibraries)
 	}
 }
