@@ -21,6 +21,13 @@ type Step struct {
 	Flow    int     `json:"flow,omitzero"`    // the same for all steps that one request or timer led to; 0 for none
 	Source  *Source `json:"source,omitzero"`  // line of the program; nil if it is not known
 
+	// Callers are some of the lines that have led to Source, the innermost first, such as "api.go:52 < main.go:17".
+	Callers string `json:"callers,omitempty"`
+	// For names the request or the job that takes the step, such as "PUT" or "job". Only the race of a scenario has it.
+	For string `json:"for,omitempty"`
+	// Repeats says that Note only repeats the failure's message, so the text of the story leaves it out.
+	Repeats bool `json:"repeats,omitzero"`
+
 	// Exchange is the same for a request and its response. It is 0 for other steps, and in older reports.
 	Exchange int `json:"exchange,omitzero"`
 }
@@ -45,7 +52,7 @@ const (
 
 // Source is a line of a program. Only Place is set if the file was not found.
 type Source struct {
-	Place    string   `json:"place"`              // base name of the file and line, such as "store.go:170"
+	Place    string   `json:"place"`              // such as "store.go:170", or "api/store.go:170" if that is ambiguous
 	File     string   `json:"file,omitempty"`     // path of the file
 	Function string   `json:"function,omitempty"` // function that has the line, such as "(*Store).Add"
 	Before   []string `json:"before,omitempty"`   // the lines before it

@@ -74,7 +74,6 @@ func RecordedPlace(r *kernel.Record) (place Place, ok bool) {
 
 // String names the call, such as "the request to db at store.go:139".
 func (p Place) String() string {
-	const shownLines = 3
 	text := "the " + p.Op
 	switch p.Op {
 	case kernel.OpPoint:
@@ -85,7 +84,7 @@ func (p Place) String() string {
 	if p.Peer != "" {
 		text += " to " + p.Peer
 	}
-	return text + " at " + strings.Join(p.Lines[:min(len(p.Lines), shownLines)], calledBy)
+	return text + " at " + strings.Join(kernel.BriefStack(p.Lines), calledBy)
 }
 
 // Moment says when a fault of a kind has struck, such as "between the truncate and the write at store.go:139".

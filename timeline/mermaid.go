@@ -16,7 +16,7 @@ func Mermaid(a *artifact.Artifact, maxSteps int) ([]byte, error) {
 	if err := readable(a); err != nil {
 		return nil, err
 	}
-	steps := stepsOf(a, maxSteps)
+	steps := withPartyLifelines(stepsOf(a, maxSteps))
 	lines, clock, implied := lifelinesOf(steps), clockOf(steps), impliedIn(steps)
 	if len(lines) == 0 {
 		lines = []lifeline{{node: "run"}}

@@ -18,6 +18,9 @@ func stepDetails(steps []artifact.Step, logs []artifact.LogLine) string {
 	var b strings.Builder
 	for i, s := range steps {
 		fmt.Fprintf(&b, `<section id="step-%d" hidden><h3>%s</h3>`, i, paragraphs(strings.TrimSpace(actor(s)+" "+sentenceOf(s))))
+		if s.For != "" {
+			fmt.Fprintf(&b, `<p class="quiet">for %s</p>`, safe(s.For))
+		}
 		if s.Event > 0 {
 			fmt.Fprintf(&b, `<p class="quiet">at %v, event %d</p>`, kernel.Time(s.Time), s.Event)
 		}

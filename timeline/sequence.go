@@ -109,6 +109,7 @@ type sequence struct {
 
 // drawSequence draws steps. In a page, each step is a button.
 func drawSequence(steps []artifact.Step, passed, inPage bool) *svg {
+	steps = withPartyLifelines(steps)
 	d := &sequence{lines: lifelinesOf(steps), passed: passed, y: margin}
 	clock, implied := clockOf(steps), impliedIn(steps)
 	for _, s := range steps {
@@ -177,9 +178,10 @@ func (d *sequence) spread(steps []artifact.Step) {
 // title returns the lines that name a lifeline: its node, its goroutine, and where that was started.
 func (l lifeline) title() []string {
 	lines := []string{l.node}
-	if l.goroutine != "" {
-		number, started, _ := strings.Cut(strings.TrimSuffix(l.goroutine, ")"), "(")
+	if number, started, ok := strings.Cut(strings.TrimSuffix(l.goroutine, ")"), "("); ok {
 		lines = append(lines, strings.TrimSpace("goroutine "+number), started)
+	} else if l.goroutine != "" { // see withPartyLifelines
+		lines = append(lines, l.goroutine)
 	}
 	for i := range lines {
 		lines[i] = human.Shorten(artifact.Visible(lines[i]), maxLifeName)

@@ -50,6 +50,10 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	s := read(a, a.Report.Failure, o)
 	s.markRepeatedBoots()
 	polls := s.findPolls(s.end())
+	if p := s.findPair(); p != nil && most <= maxSteps {
+		s.markPolls(polls)
+		return p.steps()
+	}
 	if o.Passing != nil {
 		s.passing, s.without = read(o.Passing, a.Report.Failure, StoryOptions{}), shown(o.Without)
 		there := s.passing.findPolls(s.end())
@@ -64,6 +68,9 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	s.findRivals()
 	summaries := s.pollSummaries()
 	chosen := s.choose(most)
+	if s.isScenario() {
+		s.attribute(chosen)
+	}
 	s.nameGoroutines(chosen)
 	s.nameLostKeys(chosen)
 	numberExchanges(chosen)
@@ -112,7 +119,10 @@ func (s *story) verdict() artifact.Step {
 			lines = append(lines, shown(line))
 		}
 	}
-	return artifact.Step{Kind: artifact.StepVerdict, Time: f.Time, Event: f.Event, Node: shown(f.Node), Text: shown(text), Note: strings.Join(lines, "\n")}
+	return artifact.Step{
+		Kind: artifact.StepVerdict, Time: f.Time, Event: f.Event, Node: shown(f.Node),
+		Text: shown(text), Note: strings.Join(lines, "\n"), Repeats: s.isScenario() && f.Node == customer,
+	}
 }
 
 // hasWaitStep reports whether a step of the story says the same as a line of the failure's message.

@@ -24,11 +24,13 @@ func (s *story) readOperation(r *kernel.Record) {
 	n, id := s.node(r.Node), count(r, "op")
 	switch i := slices.IndexFunc(n.calls, func(c *call) bool { return c.id == id }); {
 	case r.Kind == "op/invoke":
-		if last := len(n.calls) - 1; last < 0 || n.calls[last].Event != r.Event { // calls of one event go together
+		// The calls of one event go together, unless they are the two sides of a race.
+		if last := len(n.calls) - 1; last < 0 || n.calls[last].Event != r.Event || r.Node == customer {
 			s.now = thread{flow: &flow{operation: true, served: true, began: artifact.Duration(r.Time)}}
 		}
 		s.now.flow.about = s.now.flow.about || slices.Contains(s.about, id)
 		s.now.flow.function = get(r, "function")
+		s.blamesSteps = s.blamesSteps || s.failsOnCustomer() && namesStep(s.a.Report.Failure.Check, s.now.flow)
 		c := &call{id: id}
 		if !isNil(r, "input") {
 			c.input = get(r, "input")
@@ -42,7 +44,7 @@ func (s *story) readOperation(r *kernel.Record) {
 		n.calls = append(n.calls[max(len(n.calls)-maxPending, 0):], c)
 	case r.Kind == "op/return" && i >= 0:
 		s.now.flow = n.calls[i].flow
-		s.now.flow.answered = true
+		s.now.flow.answered, s.now.flow.returned = true, artifact.Duration(r.Time)
 		s.finishCall(r, n.calls[i])
 		n.calls = slices.Delete(n.calls, i, i+1)
 	}

@@ -251,6 +251,8 @@ func (e *entry) doing(what string) string {
 	switch {
 	case e.Kind == artifact.StepLog:
 		return "logs: " + e.Text
+	case e.To == "" && e.transaction != nil:
+		return "runs " + e.topic
 	case e.To == "":
 		return e.Text
 	case e.transaction != nil: // its number means nothing in the other run

@@ -69,11 +69,15 @@ func (s *story) strikeCall(e *entry) {
 	e.struck(f.entry)
 	switch kind, isResponse := f.kind.Kind, e.Kind == artifact.StepResponse; {
 	case kind == fault.HoldCall:
-		e.note("held up for " + rounded(time.Duration(e.Time-f.Time)).String())
+		e.note(heldNote(e, f.entry))
 		s.atCall.set(e.connection, nil)
 	case kind == fault.CutRequest && !isResponse, kind == fault.CutAnswer && isResponse:
 		e.spoiled, e.Note = true, "cut short"
 	case isResponse:
 		e.spoiled, e.Lost, e.Note = true, true, "never reaches the caller"
 	}
+}
+
+func heldNote(e, hold *entry) string {
+	return "held up for " + rounded(time.Duration(e.Time-hold.Time)).String()
 }

@@ -66,7 +66,8 @@ func (s *story) readDisk(r *kernel.Record) {
 	d, name, outcome := &s.node(r.Node).disk, get(r, "file"), get(r, "outcome")
 	f := d.file(name)
 	by, _ := fact.By.Of(r)
-	defer s.actAs(r, by)()
+	task, _ := fact.For.Of(r)
+	defer s.actAs(r, by, task)()
 	if s.now.flow.timed && s.unfinished(r.Node, s.now.flow) == nil { // a client may wait for a batch of writes
 		s.now.flow = cmp.Or(s.unfinished(r.Node, nil), s.now.flow)
 	}
@@ -76,6 +77,9 @@ func (s *story) readDisk(r *kernel.Record) {
 		if flow := s.now.flow; len(flow.read) < maxUses && !slices.Contains(flow.read, u) {
 			flow.read = append(flow.read, u)
 		}
+	}
+	if s.blamesSteps && (r.Kind == "disk/read" || outcome == "not-exist" || outcome == "exist") {
+		s.addFileRead(r)
 	}
 	switch {
 	case r.Kind == "disk/fate":
@@ -87,7 +91,7 @@ func (s *story) readDisk(r *kernel.Record) {
 			f.lostBy.with = append(f.lostBy.with, s.addDisk(r, attached, "does not find "+name))
 			f.lostBy = nil
 		}
-		if removal := f.removedBy; removal != nil && len(removal.with) == 0 && removal.goroutine != by {
+		if removal := f.removedBy; removal != nil && len(removal.with) == 0 && !isOfDatabase(r) && removal.goroutine != by {
 			text := diskText(r)
 			if r.Kind == "disk/stat" {
 				text = "does not find " + name
@@ -119,10 +123,35 @@ func (s *story) readLookups() {
 			stat.Kind, stat.Node = "disk/stat", l.Node
 			stat.Attrs = []kernel.Attr{
 				kernel.Str("file", l.File), kernel.Str("outcome", "not-exist"), kernel.Str("by", l.At), fact.By.Attr(l.By),
+				fact.For.Attr(l.For), fact.From.Attr(l.From),
 			}
 			s.readDisk(&stat)
 		}
 	}
+}
+
+// addFileRead notes what a program has learned about a file, for the story of a race.
+func (s *story) addFileRead(r *kernel.Record) {
+	if isOfDatabase(r) || len(s.fileReads) == maxEntries {
+		return
+	}
+	name, text := get(r, "file"), diskText(r)
+	switch r.Kind {
+	case "disk/read":
+		text = "reads " + name
+	case "disk/stat":
+		text = "does not find " + name
+	}
+	e := s.newEntry(r, artifact.StepAction, detail, text)
+	from, _ := fact.From.Of(r)
+	e.setLines(from.Lines)
+	e.access.Objects = []fact.Object{{Name: name}}
+	s.fileReads = append(s.fileReads, e)
+}
+
+func isOfDatabase(r *kernel.Record) bool {
+	from, _ := fact.From.Of(r)
+	return from.InDatabase
 }
 
 // diskText describes an operation on a file, without its source line.
@@ -137,8 +166,10 @@ func (s *story) addDisk(r *kernel.Record, role role, text string) *entry {
 	if by := get(r, "by"); by != "" {
 		e.Source = &artifact.Source{Place: by}
 	}
-	if role == detail && (e.flow.boot > 0 || r.Time == 0) {
-		e.role = attached // a boot is one step, and so is the setup
+	from, _ := fact.From.Of(r)
+	e.setLines(from.Lines)
+	if role == detail && (e.flow.boot > 0 || r.Time == 0 || from.InDatabase) {
+		e.role = attached // a boot is one step, and so are the setup and a statement
 	}
 	if slows := s.latest(fault.AreaDisk, e.Node); slows != nil && e.role == detail && e.flow.served {
 		e.struck(slows)
@@ -174,7 +205,7 @@ func (s *story) change(r *kernel.Record, d *diskState, f *file) {
 	case "unlink":
 		f.removedBy = c.entry
 	case "rename":
-		f.name = get(r, "to")
+		c.renamed, f.name = c.name, get(r, "to")
 		d.files[f.name] = f
 	}
 	if !c.access.Changes {

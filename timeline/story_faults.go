@@ -39,6 +39,7 @@ type firing struct {
 	id    string
 	kind  fault.KindInfo
 	nodes []string
+	place fault.Place       // zero unless it has struck a call
 	lasts bool              // for a time that was set when it began
 	until artifact.Duration // the end of that time
 	count int               // messages or connections that it has hit
@@ -64,6 +65,9 @@ func (s *story) readFault(r *kernel.Record) {
 		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(count(r, "for"))
 		if place, ok := fault.RecordedPlace(r); ok {
 			f.Text += ", " + shown(place.Moment(kind.Kind))
+			task, _ := fact.For.Of(r)
+			f.place, f.lines, f.serves = place, place.Lines, s.flowOf(place.Node, task)
+			f.holdsFor = time.Duration(f.until - f.Time)
 		} else if point, ok := fact.Point.Of(r); ok {
 			f.Text += ", at the point " + shown(point)
 		}
@@ -249,7 +253,9 @@ func (s *story) readProcess(r *kernel.Record) {
 		s.exit(r, tell)
 	case "go/signal":
 		n.signaled = true
-		tell(artifact.StepAction)
+		if e := tell(artifact.StepAction); cause == nil && len(s.looks) > 0 {
+			s.probes = append(s.probes, e.order)
+		}
 		s.interrupt(name, cause)
 	case "dns/fail", "dns/hang", "dns/stale":
 		e := s.add(r, artifact.StepAction, primary, describe(r))

@@ -23,6 +23,7 @@ type flow struct {
 	function string            // of its operation
 	look     string            // the name of its read, see story.readLook
 	began    artifact.Duration // of a flow that is served
+	returned artifact.Duration // of its operation; 0 until then
 	read     []use             // files that it has opened or read
 }
 
@@ -34,6 +35,8 @@ type thread struct {
 
 	goroutine fact.Goroutine // that has led to the current record; zero if it is not known
 	byHandler bool           // that goroutine serves the flow's request, see assignment.own
+	serves    *flow          // of the request that the trace names for that goroutine; may be nil
+	lines     []string       // that have written a packet
 }
 
 // task identifies a goroutine in a run.
@@ -141,8 +144,11 @@ func (s *story) assign(r *kernel.Record, ran []fact.Goroutine) {
 }
 
 // actAs makes the next entries those of a goroutine and its flow, until restore is called.
-func (s *story) actAs(r *kernel.Record, g fact.Goroutine) (restore func()) {
+func (s *story) actAs(r *kernel.Record, g fact.Goroutine, t fact.Task) (restore func()) {
 	before, own := s.now, s.ownFlow(r, g)
+	if s.now.serves = s.flowOf(r.Node, t); s.now.serves != nil && own == nil {
+		own = s.unfinished(r.Node, s.now.serves)
+	}
 	s.now.goroutine, s.now.byHandler, s.now.flow = g, own != nil, cmp.Or(own, s.now.flow)
 	return func() { s.now = before }
 }

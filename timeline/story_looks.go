@@ -8,6 +8,43 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
+// customer is the node that sends the steps and the reads of a scenario.
+const customer = "customer"
+
+func (s *story) isScenario() bool { return len(s.looks) > 0 || s.blamesSteps }
+
+func (s *story) failsOnCustomer() bool {
+	f := s.a.Report.Failure
+	return f != nil && f.Node == customer && f.Kind == "user"
+}
+
+// namesStep reports whether the name of a check has the name of an operation.
+func namesStep(check string, operation *flow) bool {
+	return strings.Contains(" "+check, " "+operation.function+" ")
+}
+
+// needsRestart reports whether the customer has seen the failure only after it has restarted the servers.
+func (s *story) needsRestart() bool {
+	f := s.a.Report.Failure
+	return len(s.probes) > 0 && (!s.failsOnCustomer() || strings.Contains(f.Check+" "+f.Message, "restart"))
+}
+
+// dropProbes removes the clean restarts with which the customer checks that a state lasts, unless the failure needs them.
+func (s *story) dropProbes() {
+	if s.needsRestart() {
+		return
+	}
+	inProbe := false
+	s.entries = slices.DeleteFunc(s.entries, func(e *entry) bool {
+		if e.invokes || e.role == required || e.flow != nil && e.flow.look != "" {
+			inProbe = false
+		} else if slices.Contains(s.probes, e.order) {
+			inProbe = true
+		}
+		return inProbe
+	})
+}
+
 // readLook begins the flow of a look: a read with which the customer of a scenario checks the state.
 func (s *story) readLook(r *kernel.Record) {
 	s.now = thread{flow: &flow{served: true, look: get(r, "read"), began: artifact.Duration(r.Time)}}
@@ -45,7 +82,7 @@ func (s *story) markSteps(check string) {
 		f := e.flow
 		tries[f.function]++
 		f.failsAgain = tries[f.function] > toldTries && f.failed
-		f.about = !f.failsAgain && strings.Contains(" "+check, " "+f.function+" ")
+		f.about = !f.failsAgain && namesStep(check, f)
 		if f.about && s.preparedAt == 0 {
 			s.preparedAt = e.Time
 		}

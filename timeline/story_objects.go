@@ -138,8 +138,8 @@ func (s *story) addRival(e, own *entry) {
 		e.basis.isOutdated, e.with = true, append(e.with, e.basis)
 	}
 	switch {
-	case s.node(e.Node).client:
-	case len(e.lines) > 0:
+	case s.node(e.Node).client, s.isScenario(): // see story.attribute
+	case len(e.lines) > 0 && e.Source == nil && e.transaction == nil:
 		e.note("from " + shown(strings.Join(e.lines[:min(len(e.lines), maxNames)], " ← ")))
 	case e.goroutine.Number != 0 && !e.byHandler: // no request explains it
 		e.note("by goroutine " + goroutineName(e.goroutine))

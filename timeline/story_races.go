@@ -75,7 +75,7 @@ func (s *story) readTurns(r *kernel.Record) {
 
 // addGoroutine adds a step of a goroutine. Its source line may be empty.
 func (s *story) addGoroutine(r *kernel.Record, g fact.Goroutine, text, line string) *entry {
-	defer s.actAs(r, g)()
+	defer s.actAs(r, g, fact.Task{})()
 	e := s.add(r, artifact.StepAction, attached, shown(text))
 	e.Goroutine, e.named = goroutineName(g), false
 	if line != "" {
@@ -97,7 +97,7 @@ func (s *story) addLockWait(r *kernel.Record, w fact.LockWait) {
 // addSwitch adds a decision of the scheduler.
 func (s *story) addSwitch(r *kernel.Record, d fact.Switch) {
 	e := s.addGoroutine(r, d.Goroutine, d.Text, d.At)
-	e.hit = true
+	e.hit, e.serves, e.holdsFor = true, s.flowOf(r.Node, d.For), d.Stall
 	s.switches = append(s.switches[max(len(s.switches)-maxSwitches, 0):], e)
 	if d.Stall > 0 {
 		e.Kind, e.Text = artifact.StepSwitch, strings.Replace(e.Text, d.Stall.String(), rounded(d.Stall).String(), 1)

@@ -46,7 +46,10 @@ type entry struct {
 
 	goroutine fact.Goroutine // zero if it is not known
 	byHandler bool           // as in the type thread
+	serves    *flow          // likewise
 	access    fact.Access    // to the data of its receiver, or to a file
+	renamed   string         // the old name of that file
+	holdsFor  time.Duration  // of a stall or a held call
 
 	exchange  // of a message
 	statement // of SQL
@@ -103,14 +106,19 @@ type story struct {
 	now      thread          // of that event
 	threads  recent[uint64, thread]
 	assigned recent[task, assignment]
-	failing  *flow // in which the run failed
+	tasks    recent[int, *flow] // by their numbers, see fact.Task
+	failing  *flow              // in which the run failed
 	rivals   []*entry
 
-	looks      []*flow           // only a scenario has any
-	preparedAt artifact.Duration // see story.isAside
+	looks       []*flow           // only a scenario has any
+	preparedAt  artifact.Duration // see story.isAside
+	blamesSteps bool              // the customer of a scenario has failed a check that names some of its steps
+	fileReads   []*entry          // only the story of a race has such steps
+	probes      []int             // the order of each clean restart, see story.dropProbes
 
 	traffic
 	databases
+	observed
 	comparison
 	faults
 	races
@@ -183,6 +191,7 @@ func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *stor
 	s.finishStatements()
 	s.nameLostFiles()
 	s.finishFaults()
+	s.dropProbes()
 	s.dropLooks()
 	slices.SortStableFunc(s.entries, func(a, b *entry) int { return cmp.Compare(a.order, b.order) })
 	for _, d := range o.Decisions {
@@ -225,10 +234,13 @@ func (s *story) readEvent() {
 	}
 	s.now = s.threadOf(first)
 	s.assignReader(first)
+	s.endRoundTrips(first)
+	s.collectCalls()
 	hasLookups := true // the event may have some that are not read yet
 	for i := range s.event {
 		r := &s.event[i]
-		if hasLookups && (r.Kind == "net/send" || r.Kind == "go/turns") { // a program looks before it answers
+		s.readCalls(r.Index)
+		if hasLookups && (r.Kind == "net/send" || r.Kind == "go/turns" || r.Kind == "fault/fire") { // a program looks first
 			s.readLookups()
 			hasLookups = false
 		}
@@ -239,6 +251,7 @@ func (s *story) readEvent() {
 		}
 		s.readRecord(r)
 	}
+	s.readCalls(endOfEvent)
 	s.readLogs(first.Event)
 	s.threads.set(first.Event, s.now)
 	s.node(first.Node).last = s.now.flow
@@ -299,12 +312,18 @@ func (s *story) readRemark(r *kernel.Record) {
 
 // add adds an entry for a record to the current flow.
 func (s *story) add(r *kernel.Record, kind artifact.StepKind, role role, text string) *entry {
+	e := s.newEntry(r, kind, role, text)
+	s.entries = append(s.entries, e)
+	return e
+}
+
+// newEntry returns the next entry of the current flow.
+func (s *story) newEntry(r *kernel.Record, kind artifact.StepKind, role role, text string) *entry {
 	s.added++
 	e := &entry{Step: artifact.Step{Kind: kind, Time: artifact.Duration(r.Time), Event: r.Event, Node: shown(r.Node), Text: text},
 		order: s.added, role: role, flow: s.now.flow, named: shares(s.values, text)}
-	e.goroutine, e.byHandler = s.now.goroutine, s.now.byHandler
+	e.goroutine, e.byHandler, e.serves = s.now.goroutine, s.now.byHandler, s.now.serves
 	e.topic, e.began, e.background = text, e.Time, s.inBackground(r.Node)
-	s.entries = append(s.entries, e)
 	return e
 }
 

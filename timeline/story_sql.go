@@ -52,6 +52,7 @@ type statement struct {
 	transaction *transaction
 	lock        string     // that it has waited for, such as "a row lock"
 	holders     []*session // of that lock
+	failed      bool       // in a database within the process, which sends no response
 }
 
 func (s *story) readSQL(r *kernel.Record) {
@@ -70,7 +71,11 @@ func (s *story) readSQL(r *kernel.Record) {
 	l := route{get(r, "client"), shown(r.Node)}
 	s.spoken[l], s.spoken[route{l.to, l.from}] = true, true
 	connection, _ := fact.Via.Of(r)
-	t := s.transactionOf(r, l, cmp.Or(s.writers.get(connection), s.now))
+	client := s.writers.get(connection)
+	if client.flow == nil {
+		client = s.now
+	}
+	t := s.transactionOf(r, l, client)
 	s.now.flow = t.flow
 	t.changes = t.changes || r.Kind != "sql/statement"
 	switch {
@@ -108,6 +113,7 @@ func (s *story) addStatement(r *kernel.Record, l route, t *transaction, connecti
 	e := s.addMessage(r, l, primary, text)
 	client := s.writers.get(connection)
 	e.connection, e.goroutine, e.byHandler = connection, client.goroutine, client.byHandler
+	e.serves, e.lines = client.serves, client.lines
 	e.access, _ = fact.Uses.Of(r)
 	s.strikeCall(e)
 	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil

@@ -20,8 +20,17 @@ const (
 // StoryLines returns steps as aligned lines of at most 86 columns: the time, who acts, and what happens. A
 // long step continues on indented lines. Times are rounded to the digits that tell most steps apart.
 // If the run was compared with a passing run, + marks the steps that differ, and - those that are missing.
+// The race of a scenario has other columns: the request or the job, what happens, and where.
 func StoryLines(steps []artifact.Step) []string {
 	steps = slices.DeleteFunc(slices.Clone(steps), impliedIn(steps))
+	for i := range steps {
+		if steps[i].Repeats {
+			steps[i].Note = ""
+		}
+	}
+	if isRace(steps) {
+		return raceLines(steps)
+	}
 	clock, timeWidth, actorWidth := clockOf(steps), 0, 0
 	actor := actor
 	if lines := lifelinesOf(steps); len(lines) > 0 && lines[0].goroutine != "" && lines[0].node == lines[len(lines)-1].node {
@@ -139,10 +148,20 @@ func labelOf(s artifact.Step) string {
 	switch {
 	case s.Kind == artifact.StepLog:
 		return "logs: " + s.Text
-	case s.Source != nil && !strings.Contains(s.Text, s.Source.Place):
-		return s.Text + " (" + s.Source.Place + ")"
+	case sourceOf(s) != "":
+		return s.Text + " (" + sourceOf(s) + ")"
 	}
 	return s.Text
+}
+
+const calledBy = " < "
+
+// sourceOf returns the line of a step with its callers, unless its text has that line.
+func sourceOf(s artifact.Step) string {
+	if s.Source == nil || strings.Contains(s.Text, s.Source.Place) {
+		return ""
+	}
+	return strings.TrimSuffix(s.Source.Place+calledBy+s.Callers, calledBy)
 }
 
 // clockOf returns a function that writes the time of a step: in milliseconds, or with as many more digits

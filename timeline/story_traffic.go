@@ -52,6 +52,8 @@ type exchange struct {
 	lines      []string        // that have sent it
 	slowedBy   *entry          // the fault that slowed its link when it was sent
 
+	isHTTP    bool // it is a request of HTTP
+	hasTask   bool // see story.flowOf
 	command   bool // it is a request of Redis or SMTP
 	callback  bool // it is a message of a callback node
 	dialed    bool // it is undecoded data from the end that has dialed
@@ -106,7 +108,8 @@ func (s *story) send(r *kernel.Record, l route) []*entry {
 		return []*entry{s.sendMessage(r, l)}
 	}
 	packet := factOr(fact.Sent, r, s.oldPacket)
-	defer s.actAs(r, packet.Writer)()
+	defer s.actAs(r, packet.Writer, packet.For)()
+	s.now.lines = packet.Lines
 	if packet.Dialer == r.Node {
 		s.writers.set(packet.Connection, s.now)
 	}
@@ -194,7 +197,7 @@ func (s *story) ask(r *kernel.Record, l route, m fact.Message) *entry {
 	if m.Kind == fact.Line {
 		return e
 	}
-	e.command = !m.HTTP
+	e.command, e.isHTTP = !m.HTTP, m.HTTP
 	n := s.node(r.Node)
 	e.timed = e.timed && !n.client && len(n.calls) == 0
 	e.flow.served = e.flow.served || n.client
@@ -341,8 +344,10 @@ func numberExchanges(chosen []*entry) {
 			e.Exchange, last[route{e.Node, e.To}] = count, e
 		case e.request != nil:
 			if e.Exchange = e.request.Exchange; last[route{e.To, e.Node}] != e.request && e.request.transaction == nil {
-				e.note("answers " + human.Shorten(e.request.Text, maxPollText))
+				e.note(answersNote(e.request))
 			}
 		}
 	}
 }
+
+func answersNote(request *entry) string { return "answers " + human.Shorten(request.Text, maxPollText) }

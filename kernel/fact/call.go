@@ -46,3 +46,9 @@ type RoundTrip struct {
 	Text   string `json:"text"`             // such as "POST /v1/charges"
 	Status string `json:"status,omitempty"` // such as "200 OK"
 }
+
+// Caller is the code that asks for an operation on a file.
+type Caller struct {
+	Lines      []string `json:"lines,omitempty"`       // of the user's code, the innermost first
+	InDatabase bool     `json:"in_database,omitempty"` // the operation is part of a [Statement]
+}

@@ -52,6 +52,8 @@ const (
 	Blockers Key[[]Session] = prefix + "blockers"
 	// For is the request on whose behalf a program has made a call. It is on the records of a disk, and on fault/fire.
 	For Key[Task] = prefix + "for"
+	// From is the code that has asked for an operation on a file. It is on the records of a disk.
+	From Key[Caller] = prefix + "from"
 	// Statements has the statements that programs have begun in an event, in order. It is on go/turns.
 	Statements Key[[]Statement] = prefix + "statements"
 	// RoundTrips has the HTTPS requests that programs have begun in an event, in order. It is on go/turns.
@@ -110,6 +112,7 @@ type Packet struct {
 	Writer   Goroutine `json:"writer,omitzero"`    // of the latest write to the connection; zero if it is not known
 	For      Task      `json:"for,omitzero"`       // that the writer serves
 	Messages []Message `json:"messages,omitempty"` // that were decoded in it
+	Lines    []string  `json:"lines,omitempty"`    // of that write, if the dialer sends it and it has no messages
 }
 
 // Message is a request, a response or a line of text on a connection.
@@ -201,4 +204,5 @@ type Lookup struct {
 	By   Goroutine `json:"by,omitzero"`
 	For  Task      `json:"for,omitzero"`
 	At   string    `json:"at,omitempty"` // the line of the program
+	From Caller    `json:"from,omitzero"`
 }

@@ -45,7 +45,7 @@ func readLineTable() *gosym.Table {
 	return table
 }
 
-// addSources adds the code of their source lines to steps. The trace names a file only by its base name.
+// addSources adds the code of their source lines to steps. The trace names a file only by the end of its path.
 // A step gets no code if several files fit.
 func addSources(steps []artifact.Step) {
 	lineTable := sync.OnceValue(readLineTable)
@@ -95,13 +95,13 @@ func readSource(table *gosym.Table, place string) *artifact.Source {
 	return source
 }
 
-// framesAt returns the functions under test that have code in that line of a file with that base name.
+// framesAt returns the functions under test that have code in that line of a file whose path ends like that.
 func framesAt(table *gosym.Table, name string, line int) (frames []runtime.Frame) {
 	if table == nil {
 		return nil
 	}
 	for file := range table.Files {
-		if filepath.Base(file) != name || !simgo.UnderTest(runtime.Frame{File: file}) {
+		if !strings.HasSuffix("/"+file, "/"+name) || !simgo.UnderTest(runtime.Frame{File: file}) {
 			continue
 		}
 		if _, function, err := table.LineToPC(file, line); err == nil {

@@ -1,0 +1,187 @@
+package timeline
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel/fact"
+)
+
+const (
+	maxCalls   = 400 // of a race, from which its story is chosen
+	shownCalls = 8   // fit a screen
+)
+
+// findCalls finds the statements, the requests and the operations on files. It skips a call that only repeats
+// the last call of its party, as a poll does.
+func (p *pair) findCalls() {
+	last := map[party]*entry{}
+	for _, e := range p.during {
+		usesData := e.subject() != "" || e.Kind == artifact.StepRequest && e.role == primary || e.hasFailed()
+		if !usesData || e.role == attached && !e.hasFailed() || p.frames(e) || len(p.calls) == maxCalls {
+			continue
+		}
+		who := p.partyOf(e)
+		if before := last[who]; before == nil || before.topic != e.topic || before.outcome() != e.outcome() {
+			p.calls, last[who] = append(p.calls, e), e
+		}
+	}
+}
+
+// hasFailed reports whether a statement has got an error.
+func (e *entry) hasFailed() bool {
+	return e.failed || e.transaction != nil && e.response != nil && strings.HasPrefix(e.response.topic, "ERROR")
+}
+
+// contact is how closely two calls meet.
+type contact int
+
+const (
+	noContact contact = iota
+	sameTable         // they name different values, which may still be in one row
+	sameData
+)
+
+func contactOf(a, b *entry) (closest contact) {
+	if cmp.Or(a.To, a.Node) != cmp.Or(b.To, b.Node) {
+		return noContact
+	}
+	for _, x := range a.objects() {
+		for _, y := range b.objects() {
+			switch {
+			case x.Name != y.Name:
+			case a.transaction == nil, x.Part == y.Part, x.Part == "", y.Part == "", a.returns(y.Part), b.returns(x.Part):
+				return sameData
+			default:
+				closest = sameTable
+			}
+		}
+	}
+	return closest
+}
+
+// objects returns what a call uses, with the old name of a file that it renames.
+func (e *entry) objects() []fact.Object {
+	if e.renamed == "" {
+		return e.access.Objects
+	}
+	return append(slices.Clip(e.access.Objects), fact.Object{Name: e.renamed})
+}
+
+// returns reports whether the result of a statement has a value.
+func (e *entry) returns(value string) bool {
+	return strings.Contains(e.result+",", "="+value+",") || strings.Contains(e.result, "='"+value+"'")
+}
+
+func (e *entry) changes() bool { return e.access.Changes && !e.foundNothing && !e.hasFailed() }
+
+// staleRead is a read, a change to that data by another party, and what the reader changes afterward.
+type staleRead struct{ read, change, use *entry }
+
+// staleReads returns the reads whose data has changed before their party has used it. A read that its party writes
+// back comes first.
+func (p *pair) staleReads() []staleRead {
+	var writtenBack, others []staleRead
+	for _, read := range p.calls {
+		switch stale, ok := p.staleness(read); {
+		case !ok:
+		case contactOf(read, stale.use) != noContact:
+			writtenBack = append(writtenBack, stale)
+		default:
+			others = append(others, stale)
+		}
+	}
+	return append(writtenBack, others...)
+}
+
+func (p *pair) staleness(read *entry) (stale staleRead, ok bool) {
+	if read.access.Changes || read.lock != "" || read.hasFailed() { // a read that has waited sees the change
+		return stale, false
+	}
+	reader := p.partyOf(read)
+	i := slices.IndexFunc(p.calls, func(e *entry) bool {
+		return e.changes() && e.shownFrom() > read.order && p.partyOf(e) != reader && contactOf(read, e) == sameData
+	})
+	if i < 0 {
+		return stale, false
+	}
+	stale = staleRead{read: read, change: p.calls[i]}
+	for _, e := range p.calls[i+1:] {
+		switch {
+		case e.order <= read.order || p.partyOf(e) != reader:
+		case e.topic == read.topic: // it reads again
+			return stale, stale.use != nil
+		case e.changes() && contactOf(read, e) != noContact:
+			stale.use = e
+			return stale, true
+		case e.changes():
+			stale.use = cmp.Or(stale.use, e)
+		}
+	}
+	return stale, stale.use != nil
+}
+
+// shownFrom returns the order from which others see a change, or 0 if they never do.
+func (e *entry) shownFrom() int {
+	switch t := e.transaction; {
+	case t == nil:
+		return e.order
+	case t.committed:
+		return t.last.order
+	}
+	return 0
+}
+
+func (p *pair) noteStaleReads(chosen []*entry) {
+	for _, stale := range p.staleReads() {
+		if slices.Contains(chosen, stale.change) && slices.Contains(chosen, stale.use) {
+			stale.read.note("stale after the change by " + p.labels[p.partyOf(stale.change)])
+		}
+	}
+}
+
+// chooseCalls returns the calls that tell most: the stale reads, what has failed or waited, and then the other calls
+// in which two parties meet. If they meet in no call, they have met in memory, and their changes show the result.
+func (p *pair) chooseCalls() (chosen []*entry) {
+	add := func(calls ...*entry) {
+		calls = slices.DeleteFunc(calls, func(e *entry) bool { return slices.Contains(chosen, e) })
+		if len(chosen)+len(calls) <= shownCalls {
+			chosen = append(chosen, calls...)
+		}
+	}
+	addEach := func(fits func(*entry) bool) {
+		for _, e := range p.calls {
+			if fits(e) {
+				add(e)
+			}
+		}
+	}
+	for _, stale := range p.staleReads() {
+		add(stale.read, stale.change, stale.use)
+	}
+	isExplained := len(chosen) > 0
+	addEach(func(e *entry) bool { return e.hasFailed() || e.lock != "" })
+	addEach(func(e *entry) bool { return e.access.Changes && p.conflictOf(e) == sameData })
+	addEach(func(e *entry) bool { return e.isHTTP && e.access.Changes })
+	addEach(func(e *entry) bool { return p.conflictOf(e) == sameData && (!e.background || !e.foundNothing) })
+	if !isExplained {
+		addEach(func(e *entry) bool { return p.conflictOf(e) == sameTable && !e.poll })
+		addEach(func(e *entry) bool { return e.changes() && !e.poll })
+	}
+	if len(chosen) == len(p.calls)-1 { // counting it would take a line too
+		return slices.Clone(p.calls)
+	}
+	return chosen
+}
+
+// conflictOf returns how closely a call meets the calls of other parties. Two reads do not meet.
+func (p *pair) conflictOf(e *entry) (closest contact) {
+	for _, other := range p.calls {
+		if (e.changes() || other.changes()) && p.partyOf(other) != p.partyOf(e) {
+			closest = max(closest, contactOf(e, other))
+		}
+	}
+	return closest
+}

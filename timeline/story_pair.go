@@ -1,0 +1,232 @@
+package timeline
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/kernel/fact"
+)
+
+// pair is the race of two steps of a scenario. Its story has the two requests, and the calls in which they meet.
+type pair struct {
+	*story
+	sides  [2]*entry // the beginnings of their operations
+	during []*entry  // what has happened since, apart from the customer's later operations and reads
+	calls  []*entry  // those among them that use data
+
+	labels map[party]string
+	legend []artifact.Step // says what the jobs are
+}
+
+// party is who takes a step in a race: one of its sides, or else a job.
+type party struct {
+	side      *flow
+	node      string
+	goroutine fact.Goroutine
+}
+
+// findPair returns the race that a scenario's check blames, or nil. It returns nil if there is more to tell:
+// a crash, a restart, or any fault but a held call.
+func (s *story) findPair() *pair {
+	isOtherFault := func(f *firing) bool { return f.kind.Kind != fault.HoldCall }
+	if !s.blamesSteps || s.needsRestart() || slices.ContainsFunc(s.fired, isOtherFault) {
+		return nil
+	}
+	blamed := s.where(func(e *entry) bool { return e.invokes && namesStep(s.a.Report.Failure.Check, e.flow) })
+	for i := len(blamed) - 1; i > 0; i-- {
+		first, second := blamed[i-1], blamed[i]
+		isCrash := func(e *entry) bool { return e.endsByExit && e.order > first.order }
+		if s.overlap(first, second) && !slices.ContainsFunc(s.entries, isCrash) {
+			return s.newPair(first, second)
+		}
+	}
+	return nil
+}
+
+// overlap reports whether an operation begins before an earlier one has returned, or while that one's job is held up.
+func (s *story) overlap(first, second *entry) bool {
+	holdsJob := func(e *entry) bool {
+		return e.order > first.order && e.order < second.order && e.Time+artifact.Duration(e.holdsFor) > second.Time
+	}
+	return first.flow.returned == 0 || first.flow.returned > second.Time || slices.ContainsFunc(s.entries, holdsJob)
+}
+
+func (s *story) newPair(first, second *entry) *pair {
+	p := &pair{story: s, sides: [2]*entry{first, second}}
+	for _, e := range slices.Concat(s.entries, s.fileReads) {
+		owner := e.owner()
+		isLater := owner != nil && !p.isSide(owner) && (owner.look != "" || owner.began > second.Time)
+		if e.order >= first.order && !isLater && e.Kind != artifact.StepMissing {
+			p.during = append(p.during, e)
+		}
+	}
+	slices.SortStableFunc(p.during, byOrder)
+	p.findCalls()
+	return p
+}
+
+func byOrder(a, b *entry) int { return a.order - b.order }
+
+func (p *pair) isSide(f *flow) bool { return f == p.sides[0].flow || f == p.sides[1].flow }
+
+func (p *pair) partyOf(e *entry) party {
+	if e = e.head(); e.Kind == artifact.StepFault && e.serves == nil { // the call that it holds knows its goroutine
+		e = cmp.Or(p.heldBy(e), e)
+	}
+	if p.isSide(e.owner()) {
+		return party{side: e.owner()}
+	}
+	return party{node: e.Node, goroutine: e.goroutine}
+}
+
+// heldBy returns the call that goes on at the end of a hold, or nil.
+func (p *pair) heldBy(hold *entry) *entry {
+	for _, e := range p.during {
+		if e.Kind != artifact.StepFault && time.Duration(e.Time-hold.Time) >= hold.holdsFor && slices.Equal(e.lines, hold.lines) {
+			return e
+		}
+	}
+	return nil
+}
+
+// frames reports whether an entry is the request of a side, or its call or its result if the side is a function.
+func (p *pair) frames(e *entry) bool {
+	isOwn := e.Kind == artifact.StepAction && e.Goroutine == "" && len(e.lines) == 0 || e.isHTTP
+	return isOwn && e.role == primary && e.Node == customer && p.isSide(e.flow)
+}
+
+// steps returns the story of the race.
+func (p *pair) steps() []artifact.Step {
+	chosen := p.chooseCalls()
+	others := len(p.calls) - len(chosen)
+	chosen = slices.Concat(chosen, p.holds(), p.complaints())
+	for _, e := range p.during {
+		if p.frames(e) {
+			chosen = append(chosen, e)
+		}
+	}
+	chosen = p.withOutcomes(chosen)
+	p.label(chosen)
+	p.noteStaleReads(chosen)
+	numberExchanges(chosen)
+
+	steps := p.legend
+	for _, e := range chosen {
+		steps = append(steps, p.stepOf(e))
+	}
+	if others > 0 {
+		steps = append(steps, artifact.Step{Kind: artifact.StepSummary, Text: "left out: " + human.Plural(others, "other call")})
+	}
+	return append(steps, p.verdict())
+}
+
+// holds returns the first held calls and decisions of the scheduler.
+func (p *pair) holds() (list []*entry) {
+	const most = 4
+	for _, e := range p.during {
+		if e.role == required && (e.Kind == artifact.StepFault || e.Kind == artifact.StepSwitch) && len(list) < most {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// complaints returns the last log line of each side that has failed.
+func (p *pair) complaints() (list []*entry) {
+	for _, side := range p.sides {
+		for _, e := range slices.Backward(p.during) {
+			if side.flow.failed && e.flow == side.flow && e.Kind == artifact.StepLog {
+				list = append(list, e)
+				break
+			}
+		}
+	}
+	return list
+}
+
+// withOutcomes adds the responses and the ends of transactions to some steps, and sorts them. An end that directly
+// follows a statement of its transaction becomes a note of that statement.
+func (p *pair) withOutcomes(chosen []*entry) (list []*entry) {
+	for _, e := range chosen {
+		if e.response != nil && e.response.topic != "" {
+			chosen = append(chosen, e.response)
+		}
+		if t := e.transaction; t != nil && t.end != nil && t.changes {
+			chosen = append(chosen, t.end)
+		}
+	}
+	slices.SortStableFunc(chosen, byOrder)
+	for _, e := range slices.Compact(chosen) {
+		switch t := e.transaction; {
+		case t == nil || t.end != e || e.hasFailed() || len(list) == 0 || list[len(list)-1].transaction != t:
+			list = append(list, e)
+		case t.committed:
+			list[len(list)-1].note("committed")
+		default:
+			list[len(list)-1].note("rolled back")
+		}
+	}
+	return list
+}
+
+// label names the sides by the first words of their steps, such as PUT and DELETE, and numbers what is named alike.
+func (p *pair) label(chosen []*entry) {
+	const longest = 12
+	parties := []party{{side: p.sides[0].flow}, {side: p.sides[1].flow}}
+	for _, e := range chosen {
+		if who := p.partyOf(e); !slices.Contains(parties, who) {
+			parties = append(parties, who)
+		}
+	}
+	nameOf := func(who party) string {
+		if who.side == nil {
+			return "job"
+		}
+		word, _, _ := strings.Cut(who.side.function, " ")
+		return human.Shorten(word, longest)
+	}
+	p.labels = map[party]string{}
+	for _, who := range parties {
+		label := nameOf(who)
+		alike := slices.DeleteFunc(slices.Clone(parties), func(other party) bool { return nameOf(other) != label })
+		if len(alike) > 1 {
+			label = fmt.Sprint(label, " ", slices.Index(alike, who)+1)
+		}
+		if p.labels[who] = label; who.goroutine.Number != 0 {
+			text := fmt.Sprintf("%s is goroutine %s of %s", label, goroutineName(who.goroutine), who.node)
+			p.legend = append(p.legend, artifact.Step{Kind: artifact.StepSummary, Text: text})
+		}
+	}
+}
+
+// stepOf returns a step with the label of its party, and without what that label makes needless.
+func (p *pair) stepOf(e *entry) artifact.Step {
+	who := p.partyOf(e)
+	if e.Kind != artifact.StepResponse && e.Kind != artifact.StepFault && !p.frames(e) {
+		e.showCallers()
+	}
+	if e.request != nil {
+		e.withdraw(answersNote(e.request))
+	}
+	if e.by != nil {
+		e.withdraw(heldNote(e, e.by))
+	}
+	step := e.Step
+	step.For, step.Goroutine, step.ToGoroutine = p.labels[who], "", ""
+	step.Flow = slices.Index([]*flow{p.sides[0].flow, p.sides[1].flow}, who.side) + 1
+	if i := slices.IndexFunc(p.fired, func(f *firing) bool { return f.entry == e }); i >= 0 && len(e.lines) > 0 {
+		place := p.fired[i].place
+		step.Kind, step.Node, step.Note = artifact.StepSwitch, shown(place.Node), ""
+		step.Text, step.Source = "is held up before "+shown(place.String()), &artifact.Source{Place: shown(e.lines[0])}
+	}
+	if step.Kind == artifact.StepSwitch {
+		step.To = ""
+	}
+	return step
+}

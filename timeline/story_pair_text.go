@@ -1,0 +1,92 @@
+package timeline
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+)
+
+// isRace reports whether some steps are the story of a race in a scenario.
+func isRace(steps []artifact.Step) bool {
+	return slices.ContainsFunc(steps, func(s artifact.Step) bool { return s.For != "" })
+}
+
+// raceLines is [StoryLines] for a race. Only the order of its steps matters, so they have no times. Their source
+// lines are at the right margin.
+func raceLines(steps []artifact.Step) (lines []string) {
+	const gap = 2
+	indent := 0
+	for _, s := range steps {
+		indent = max(indent, columns(artifact.Visible(s.For))+gap)
+	}
+	width := storyWidth - indent
+	for i := 0; i < len(steps); i++ {
+		s := steps[i]
+		text := raceText(s)
+		if i+1 < len(steps) && answers(steps[i+1], s) {
+			i++
+			text += " → " + sentenceOf(steps[i])
+		}
+		rows := wrapWords(artifact.Visible(text), width, maxWrapped/2)
+		if s.Note != "" {
+			rows = appendToRows(rows, " ", "["+artifact.Visible(s.Note)+"]", width)
+		}
+		if source := artifact.Visible(sourceOf(s)); source != "" {
+			if columns(rows[len(rows)-1])+gap+columns(source) > width {
+				rows = append(rows, "")
+			}
+			rows[len(rows)-1] = padded(rows[len(rows)-1], width-columns(source)) + source
+		}
+		label := artifact.Visible(s.For)
+		for _, row := range rows {
+			lines, label = append(lines, padded(label, indent)+row), ""
+		}
+	}
+	return lines
+}
+
+// raceText returns a step of a race without its note and its source.
+func raceText(s artifact.Step) string {
+	switch {
+	case s.Kind == artifact.StepLog:
+		return labelOf(s)
+	case s.Kind == artifact.StepResponse && s.To == customer:
+		return "gets " + s.Text
+	case s.To == "" || s.Node == customer:
+		return s.Text
+	}
+	return actor(s) + "  " + s.Text
+}
+
+// appendToRows adds a text to the last row if it fits there, and otherwise below.
+func appendToRows(rows []string, separator, text string, width int) []string {
+	if last := &rows[len(rows)-1]; columns(*last+separator+text) <= width {
+		*last += separator + text
+		return rows
+	}
+	return append(rows, wrapWords(text, width, maxWrapped)...)
+}
+
+func padded(text string, width int) string {
+	return text + strings.Repeat(" ", max(width-columns(text), 0))
+}
+
+// withPartyLifelines returns steps for a diagram. In a race, a node that runs the user's code gets a lifeline for each
+// request and job, in place of its goroutines.
+func withPartyLifelines(steps []artifact.Step) []artifact.Step {
+	runsCode := map[string]bool{}
+	for _, s := range steps {
+		runsCode[s.Node] = runsCode[s.Node] || s.For != "" && s.Source != nil
+	}
+	steps = slices.Clone(steps)
+	for i, s := range steps {
+		if runsCode[s.Node] {
+			steps[i].Goroutine = s.For
+		}
+		if runsCode[s.To] {
+			steps[i].ToGoroutine = s.For
+		}
+	}
+	return steps
+}
