@@ -92,11 +92,14 @@ type Frame struct {
 	Function string // as declared, without package and receiver; a closure has the name of the function around it
 	File     string
 	Line     int
-	Offset   int // of the line from the start of its function or closure
+	Offset   int    // of the line from the start of its function or closure
+	Folder   string // the end of the file's folder, if another file of the user has the same name
 }
 
-// String returns the file's name and the line, such as "store.go:139".
-func (f Frame) String() string { return path.Base(f.File) + ":" + strconv.Itoa(f.Line) }
+// String returns the file's name and the line, such as "store.go:139" or "api/store.go:139".
+func (f Frame) String() string {
+	return path.Join(f.Folder, path.Base(f.File)) + ":" + strconv.Itoa(f.Line)
+}
 
 // OnCall calls f before each call of an ordinary Go program to a file or a connection. f may crash or pause the
 // node. Call OnCall before the programs start. After stop, f is not called any more; do not call stop from f.

@@ -126,6 +126,8 @@ type Op struct {
 	Goroutine fact.Goroutine
 	// For is the request that the caller serves, likewise. It may be nil.
 	For *fact.Task
+	// From is the code of the caller, likewise. It may be nil.
+	From *fact.Caller
 }
 
 // Result is the outcome of an operation.

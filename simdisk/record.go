@@ -108,6 +108,9 @@ func (c *call) record() {
 	if op.By != "" {
 		d.sim.Annotate("by", op.By)
 	}
+	if op.From != nil {
+		fact.From.Add(d.sim, *op.From)
+	}
 	if op.For != nil {
 		fact.For.Add(d.sim, *op.For)
 	}

@@ -136,6 +136,7 @@ func linesOf(stack []uintptr, most int, wanted func(runtime.Frame) bool) (lines 
 		}
 		name, start, _ := functionOf(f)
 		line := kernel.Frame{Function: name, File: f.File, Line: f.Line, Offset: max(f.Line-start, 0)}
+		line.Folder = folders()[f.File]
 		if !slices.Contains(lines, line) {
 			lines = append(lines, line)
 		}

@@ -3,6 +3,7 @@ package simgo
 import (
 	"cmp"
 	"fmt"
+	"path"
 	"runtime"
 	"strings"
 	"time"
@@ -52,6 +53,8 @@ type Origin struct {
 	StopsTimer bool `json:"stopsTimer,omitempty"`
 	// OrdersPool says that the choice is no select. It lets a sync.Pool return an older object than its newest.
 	OrdersPool bool `json:"ordersPool,omitempty"`
+
+	folder string // of Caller, or else of At; see kernel.Frame.Folder
 }
 
 // Origin returns where in a program a choice was made. ok is true only for choices of programs, in
@@ -90,7 +93,7 @@ func (d *choice) origin() Origin {
 			o.Inside = f.Function
 		}
 		if o.At == "" || UnderTest(f) {
-			o.Func, o.At = f.Function, placeOf(f)
+			o.Func, o.At, o.folder = f.Function, placeOf(f), folders()[f.File]
 		}
 		if UnderTest(f) {
 			inDependency = !isUsersFrame(f)
@@ -101,8 +104,9 @@ func (d *choice) origin() Origin {
 	switch {
 	case hasCaller && inSQLiteDriver(o.Func):
 		o.Func, o.At, o.Inside, o.After = caller.Function, placeOf(caller), "SQLite", false
+		o.folder = folders()[caller.File]
 	case hasCaller && inDependency:
-		o.Caller = placeOf(caller)
+		o.Caller, o.folder = placeOf(caller), folders()[caller.File]
 	}
 	return o
 }
@@ -125,6 +129,11 @@ func Describe(c kernel.Choice, o Origin) string {
 
 // switchOf returns a choice as a fact of the trace.
 func switchOf(c kernel.Choice, o Origin) fact.Switch {
+	if o.Caller != "" {
+		o.Caller = path.Join(o.folder, o.Caller)
+	} else {
+		o.At = path.Join(o.folder, o.At)
+	}
 	s := fact.Switch{Goroutine: fact.Goroutine{Number: o.Goroutine, Started: o.Started}, At: cmp.Or(o.Caller, o.At)}
 	switch {
 	case IsStall(c):

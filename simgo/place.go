@@ -26,6 +26,18 @@ func Caller() string {
 	return innermost(stack)
 }
 
+// FileCaller returns the code for which the running goroutine uses a file. It has no lines if a library does so on a
+// goroutine of its own.
+func (p *Process) FileCaller() fact.Caller {
+	caller := fact.Caller{InDatabase: p.InDatabase()}
+	if own, _, _ := currentCallers(); own[0] != 0 || caller.InDatabase {
+		for _, frame := range p.currentCode().Stack {
+			caller.Lines = append(caller.Lines, frame.String())
+		}
+	}
+	return caller
+}
+
 // innermost returns the innermost place of a stack that is in the code that is tested, if
 // possible outside of modules that stand for C. It is empty if there is none.
 func innermost(stack []uintptr) string {

@@ -157,6 +157,7 @@ func New(cfg *kernel.Config) (*Runtime, error) {
 	if err != nil {
 		return nil, err
 	}
+	folders()
 	r := &Runtime{
 		options:   runOptions{seed: cfg.Seed, replay: cfg.Replay != nil, stacks: cfg.Level == kernel.LevelFull},
 		packages:  packages,

@@ -167,6 +167,7 @@ func newWaiting() *waiting {
 func (c call) perform(op simdisk.Op) (simdisk.Result, syscall.Errno) {
 	if c.fs.sim.Level() == kernel.LevelFull {
 		op.By, op.Goroutine = simgo.Caller(), c.Program().Actor()
+		op.From = new(c.Program().FileCaller())
 		if task := c.Program().Task(); task.Number != 0 {
 			op.For = new(task)
 		}

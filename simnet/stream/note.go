@@ -98,5 +98,8 @@ func (c *Conn) packetOf(from, to uint64) *fact.Packet {
 			p.Messages = append(p.Messages, n.message)
 		}
 	}
+	if len(p.Messages) == 0 && !c.accepted {
+		p.Lines = c.reader.lines
+	}
 	return p
 }

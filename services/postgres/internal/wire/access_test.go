@@ -16,7 +16,7 @@ func TestAccess(t *testing.T) {
 		"WITH due AS (SELECT id FROM timers) DELETE FROM jobs":     "changes jobs",
 		"BEGIN": "reads",
 	} {
-		s := Statements{running: portal{prepared: prepared{sql: sql}, values: []string{"7", "'a b'"}}}
+		s := Statements{running: portal{prepared: prepared{sql: sql}, shown: []string{"7", "'a b'"}}}
 		access := s.Access()
 		words := []string{map[bool]string{false: "reads", true: "changes"}[access.Changes]}
 		for _, o := range access.Objects {

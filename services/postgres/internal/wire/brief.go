@@ -14,7 +14,7 @@ func (s *Statements) Brief() string { return s.text().Brief() }
 // Access returns what that statement does to the data.
 func (s *Statements) Access() fact.Access { return s.text().Access() }
 
-func (s *Statements) text() sqltext.Statement { return sqltext.New(s.running.sql, s.running.values) }
+func (s *Statements) text() sqltext.Statement { return sqltext.New(s.running.sql, s.running.shown) }
 
 // column is a column of a result.
 type column struct {
@@ -76,10 +76,7 @@ func (s *Statements) fields(row Message) (fields []string) {
 	const oidVoid = 2278
 	values := row.Body().Values()
 	for i, c := range s.outcome.columns[:min(len(values), len(s.outcome.columns))] {
-		text := describeValue(values[i], isBinary(s.running.formats, i), c.oid)
-		if c.oid == oidInt2 || c.oid == oidInt4 || c.oid == oidInt8 {
-			text = strings.Trim(text, "'")
-		}
+		text := showValue(values[i], isBinary(s.running.formats, i), c.oid)
 		if c.oid != oidVoid {
 			fields = append(fields, c.name+"="+shorten(text, maxValue))
 		}

@@ -32,6 +32,7 @@ type prepared struct {
 type portal struct {
 	prepared
 	values  []string // of the parameters, described
+	shown   []string // the same for readers, see showValue
 	formats []int64  // of the columns of the result
 }
 
@@ -122,15 +123,16 @@ func (s *Statements) Preparing() string {
 // bind returns the statement with the parameters of a Bind message.
 func (p *prepared) bind(r *Reader) portal {
 	formats := r.ints(2)
-	var values []string
+	var values, shown []string
 	for i, value := range r.Values() {
 		oid := int64(0)
 		if i < len(p.types) {
 			oid = p.types[i]
 		}
 		values = append(values, shorten(describeValue(value, isBinary(formats, i), oid), maxValue))
+		shown = append(shown, shorten(showValue(value, isBinary(formats, i), oid), maxValue))
 	}
-	return portal{prepared: *p, values: values, formats: r.ints(2)}
+	return portal{prepared: *p, values: values, shown: shown, formats: r.ints(2)}
 }
 
 // isBinary reports whether value number i has the binary format. A single format is that of all values.
