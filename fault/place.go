@@ -74,17 +74,22 @@ func RecordedPlace(r *kernel.Record) (place Place, ok bool) {
 
 // String names the call, such as "the request to db at store.go:139".
 func (p Place) String() string {
+	if p.Op == kernel.OpPoint {
+		return p.Call() + " " + p.Lines[0]
+	}
+	return p.Call() + " at " + strings.Join(kernel.BriefStack(p.Lines), calledBy)
+}
+
+// Call names the call without its lines, such as "the request to db".
+func (p Place) Call() string {
 	text := "the " + p.Op
-	switch p.Op {
-	case kernel.OpPoint:
-		return text + " " + p.Lines[0]
-	case kernel.OpHTTP:
+	if p.Op == kernel.OpHTTP {
 		text = "the HTTP request"
 	}
 	if p.Peer != "" {
 		text += " to " + p.Peer
 	}
-	return text + " at " + strings.Join(kernel.BriefStack(p.Lines), calledBy)
+	return text
 }
 
 // Moment says when a fault of a kind has struck, such as "between the truncate and the write at store.go:139".

@@ -78,7 +78,13 @@
 //
 // The story of a scenario begins with its first fault, or with the steps that its check names. Of the customer's
 // reads it has only the last read that the failure's message names. Nothing counts as missing after the
-// passing run has sent a step that the failing run never sends.
+// passing run has sent a step that the failing run never sends. The customer's own restart of the servers is left
+// out, unless the failure needs it. A step of a server has the user's lines, and names its request or job where
+// that changes.
+//
+// The race of two steps has a story of its own, without a second run. It has the two requests, what was held up, and up
+// to eight calls. Stale reads come first: another request or a job changes their data, and then their own request
+// changes something. Then come the calls that fail or wait, and the others that use the same data.
 //
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with
 // at most six faults. Otherwise the story has only the faults that hit its steps.
@@ -94,8 +100,9 @@
 // behind a library that writes for several goroutines at once, as gRPC does. What a timer does on a callback node,
 // or with a disk, counts toward the last request that the node was serving.
 //
-// HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages of callback nodes are decoded. Other protocols,
-// and whatever is encrypted, appear as "TCP data".
+// HTTP, gRPC, SQL, Redis, SMTP, lines of text and the messages of callback nodes are decoded. HTTPS requests of package
+// net/http appear without their bodies. Other protocols, and whatever else is encrypted, appear as "TCP data".
+// The statements that package database/sql gives to SQLite stand for their operations on files, unless a fault hits those.
 //
 // # Records
 //

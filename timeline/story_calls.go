@@ -29,7 +29,8 @@ func (s *story) readOperation(r *kernel.Record) {
 			s.now = thread{flow: &flow{operation: true, served: true, began: artifact.Duration(r.Time)}}
 		}
 		s.now.flow.about = s.now.flow.about || slices.Contains(s.about, id)
-		s.now.flow.function = get(r, "function")
+		function, _ := r.Get("function")
+		s.now.flow.function = function.Text
 		s.blamesSteps = s.blamesSteps || s.failsOnCustomer() && namesStep(s.a.Report.Failure.Check, s.now.flow)
 		c := &call{id: id}
 		if !isNil(r, "input") {

@@ -114,20 +114,15 @@ func (s *story) readDisk(r *kernel.Record) {
 	}
 }
 
-// readLookups reads the failed stats of the current event, which have no records of their own.
-func (s *story) readLookups() {
-	for i := range s.event {
-		lookups, _ := fact.NotFound.Of(&s.event[i])
-		for _, l := range lookups {
-			stat := s.event[i]
-			stat.Kind, stat.Node = "disk/stat", l.Node
-			stat.Attrs = []kernel.Attr{
-				kernel.Str("file", l.File), kernel.Str("outcome", "not-exist"), kernel.Str("by", l.At), fact.By.Attr(l.By),
-				fact.For.Attr(l.For), fact.From.Attr(l.From),
-			}
-			s.readDisk(&stat)
-		}
+// readLookup reads a failed stat as if it had a record. turns is the record that lists it.
+func (s *story) readLookup(turns *kernel.Record, l fact.Lookup) {
+	stat := *turns
+	stat.Kind, stat.Node = "disk/stat", l.Node
+	stat.Attrs = []kernel.Attr{
+		kernel.Str("file", l.File), kernel.Str("outcome", "not-exist"), kernel.Str("by", l.At),
+		fact.By.Attr(l.By), fact.For.Attr(l.For), fact.From.Attr(l.From),
 	}
+	s.readDisk(&stat)
 }
 
 // addFileRead notes what a program has learned about a file, for the story of a race.
@@ -136,10 +131,10 @@ func (s *story) addFileRead(r *kernel.Record) {
 		return
 	}
 	name, text := get(r, "file"), diskText(r)
-	switch r.Kind {
-	case "disk/read":
+	switch {
+	case r.Kind == "disk/read":
 		text = "reads " + name
-	case "disk/stat":
+	case r.Kind == "disk/stat", r.Kind == "disk/open" && get(r, "outcome") == "not-exist":
 		text = "does not find " + name
 	}
 	e := s.newEntry(r, artifact.StepAction, detail, text)

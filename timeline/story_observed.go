@@ -13,16 +13,16 @@ import (
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// observed is what the story follows of the calls that have no records: statements of SQLite, and HTTPS requests.
+// observed is what the story follows of the calls that have no records: statements of SQLite, HTTPS requests, and
+// failed stats.
 type observed struct {
 	unread []observedCall // of the current event, in order
 	trips  []roundTrip    // whose responses are yet to come
 }
 
 type observedCall struct {
-	fact.Call
-	record kernel.Record // stands in for a record of its own
-	add    func(*kernel.Record) *entry
+	before uint64 // the index of the next record
+	read   func()
 }
 
 type roundTrip struct {
@@ -33,24 +33,37 @@ type roundTrip struct {
 // collectCalls finds the calls that begin in the current event.
 func (s *story) collectCalls() {
 	for i := range s.event {
-		turns := &s.event[i]
-		if turns.Kind != "go/turns" {
-			continue
-		}
-		collect := func(call fact.Call, add func(*kernel.Record) *entry) {
-			record := kernel.Record{Time: turns.Time, Event: turns.Event, Node: call.Node, Boot: turns.Boot}
-			s.unread = append(s.unread, observedCall{call, record, add})
-		}
-		statements, _ := fact.Statements.Of(turns)
-		for _, st := range statements {
-			collect(st.Call, func(r *kernel.Record) *entry { return s.addLocalStatement(r, st) })
-		}
-		trips, _ := fact.RoundTrips.Of(turns)
-		for _, trip := range trips {
-			collect(trip.Call, func(r *kernel.Record) *entry { return s.beginRoundTrip(r, trip) })
+		if turns := &s.event[i]; turns.Kind == "go/turns" {
+			s.collectCallsOf(turns)
 		}
 	}
-	slices.SortStableFunc(s.unread, func(a, b observedCall) int { return cmp.Compare(a.Before, b.Before) })
+	slices.SortStableFunc(s.unread, func(a, b observedCall) int { return cmp.Compare(a.before, b.before) })
+}
+
+func (s *story) collectCallsOf(turns *kernel.Record) {
+	lookups, _ := fact.NotFound.Of(turns)
+	for _, l := range lookups {
+		if l.Before == 0 { // a program looks before it answers
+			isLater := func(r kernel.Record) bool { return r.Kind == "net/send" || r.Kind == "go/turns" }
+			l.Before = s.event[slices.IndexFunc(s.event, isLater)].Index
+		}
+		s.unread = append(s.unread, observedCall{l.Before, func() { s.readLookup(turns, l) }})
+	}
+	collect := func(call fact.Call, add func(*kernel.Record) *entry) {
+		s.unread = append(s.unread, observedCall{call.Before, func() {
+			r := &kernel.Record{Time: turns.Time, Event: turns.Event, Node: call.Node, Boot: turns.Boot}
+			defer s.actAs(r, call.By, call.For)()
+			add(r).setLines(call.Lines)
+		}})
+	}
+	statements, _ := fact.Statements.Of(turns)
+	for _, st := range statements {
+		collect(st.Call, func(r *kernel.Record) *entry { return s.addLocalStatement(r, st) })
+	}
+	trips, _ := fact.RoundTrips.Of(turns)
+	for _, trip := range trips {
+		collect(trip.Call, func(r *kernel.Record) *entry { return s.beginRoundTrip(r, trip) })
+	}
 }
 
 // endOfEvent is an index after all records.
@@ -58,11 +71,8 @@ const endOfEvent = math.MaxUint64
 
 // readCalls adds the calls that have begun before the record with an index.
 func (s *story) readCalls(index uint64) {
-	for ; len(s.unread) > 0 && s.unread[0].Before <= index; s.unread = s.unread[1:] {
-		call := &s.unread[0]
-		restore := s.actAs(&call.record, call.By, call.For)
-		call.add(&call.record).setLines(call.Lines)
-		restore()
+	for ; len(s.unread) > 0 && s.unread[0].before <= index; s.unread = s.unread[1:] {
+		s.unread[0].read()
 	}
 }
 

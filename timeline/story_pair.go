@@ -188,7 +188,7 @@ func (p *pair) label(chosen []*entry) {
 		if who.side == nil {
 			return "job"
 		}
-		word, _, _ := strings.Cut(who.side.function, " ")
+		word, _, _ := strings.Cut(shown(who.side.function), " ")
 		return human.Shorten(word, longest)
 	}
 	p.labels = map[party]string{}
@@ -208,7 +208,7 @@ func (p *pair) label(chosen []*entry) {
 // stepOf returns a step with the label of its party, and without what that label makes needless.
 func (p *pair) stepOf(e *entry) artifact.Step {
 	who := p.partyOf(e)
-	if e.Kind != artifact.StepResponse && e.Kind != artifact.StepFault && !p.frames(e) {
+	if e.Kind != artifact.StepResponse && !p.frames(e) {
 		e.showCallers()
 	}
 	if e.request != nil {
@@ -223,7 +223,7 @@ func (p *pair) stepOf(e *entry) artifact.Step {
 	if i := slices.IndexFunc(p.fired, func(f *firing) bool { return f.entry == e }); i >= 0 && len(e.lines) > 0 {
 		place := p.fired[i].place
 		step.Kind, step.Node, step.Note = artifact.StepSwitch, shown(place.Node), ""
-		step.Text, step.Source = "is held up before "+shown(place.String()), &artifact.Source{Place: shown(e.lines[0])}
+		step.Text = "is held up before " + shown(place.Call())
 	}
 	if step.Kind == artifact.StepSwitch {
 		step.To = ""

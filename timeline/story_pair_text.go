@@ -13,7 +13,7 @@ func isRace(steps []artifact.Step) bool {
 }
 
 // raceLines is [StoryLines] for a race. Only the order of its steps matters, so they have no times. Their source
-// lines are at the right margin.
+// lines are at the right margin, unless the step before has the same.
 func raceLines(steps []artifact.Step) (lines []string) {
 	const gap = 2
 	indent := 0
@@ -23,16 +23,19 @@ func raceLines(steps []artifact.Step) (lines []string) {
 	width := storyWidth - indent
 	for i := 0; i < len(steps); i++ {
 		s := steps[i]
-		text := raceText(s)
+		text, source := raceText(s), artifact.Visible(sourceOf(s))
+		if i > 0 && steps[i-1].For == s.For && sourceOf(steps[i-1]) == sourceOf(s) {
+			source = ""
+		}
 		if i+1 < len(steps) && answers(steps[i+1], s) {
 			i++
 			text += " → " + sentenceOf(steps[i])
 		}
 		rows := wrapWords(artifact.Visible(text), width, maxWrapped/2)
 		if s.Note != "" {
-			rows = appendToRows(rows, " ", "["+artifact.Visible(s.Note)+"]", width)
+			rows = appendToRows(rows, "["+artifact.Visible(s.Note)+"]", width)
 		}
-		if source := artifact.Visible(sourceOf(s)); source != "" {
+		if source != "" {
 			if columns(rows[len(rows)-1])+gap+columns(source) > width {
 				rows = append(rows, "")
 			}
@@ -60,9 +63,9 @@ func raceText(s artifact.Step) string {
 }
 
 // appendToRows adds a text to the last row if it fits there, and otherwise below.
-func appendToRows(rows []string, separator, text string, width int) []string {
-	if last := &rows[len(rows)-1]; columns(*last+separator+text) <= width {
-		*last += separator + text
+func appendToRows(rows []string, text string, width int) []string {
+	if last := &rows[len(rows)-1]; columns(*last+" "+text) <= width {
+		*last += " " + text
 		return rows
 	}
 	return append(rows, wrapWords(text, width, maxWrapped)...)

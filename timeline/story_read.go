@@ -236,14 +236,9 @@ func (s *story) readEvent() {
 	s.assignReader(first)
 	s.endRoundTrips(first)
 	s.collectCalls()
-	hasLookups := true // the event may have some that are not read yet
 	for i := range s.event {
 		r := &s.event[i]
 		s.readCalls(r.Index)
-		if hasLookups && (r.Kind == "net/send" || r.Kind == "go/turns" || r.Kind == "fault/fire") { // a program looks first
-			s.readLookups()
-			hasLookups = false
-		}
 		// Log lines have no place in the trace. A program usually logs after something has woken it, and
 		// before it writes, sends or exits.
 		if r.Kind == "go/exit" || r.Kind == "go/turns" || r.Kind == "net/send" || strings.HasPrefix(r.Kind, "disk/") {

@@ -67,7 +67,7 @@ func (s *story) attribute(chosen []*entry) {
 		case owner == nil && e.flow.boot == 0:
 			e.note("in a job")
 		case owner != nil && owner.function != "":
-			e.note("for " + human.Shorten(owner.function, maxPollText))
+			e.note("for " + human.Shorten(shown(owner.function), maxPollText))
 		}
 		last = e.owner()
 	}

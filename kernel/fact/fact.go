@@ -205,4 +205,6 @@ type Lookup struct {
 	For  Task      `json:"for,omitzero"`
 	At   string    `json:"at,omitempty"` // the line of the program
 	From Caller    `json:"from,omitzero"`
+
+	Before uint64 `json:"before,omitempty"` // the index of the next record; 0 in older traces
 }

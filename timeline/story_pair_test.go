@@ -1,0 +1,148 @@
+package timeline_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/timeline"
+)
+
+// beginStep sends a step of a scenario to app, on a new connection.
+func (t *tale) beginStep(request string) fact.Task {
+	t.connection++
+	t.say("customer", "op/invoke", num("op", int64(t.connection)), str("function", request))
+	t.send("customer", "app", request)
+	connection := fact.Connection{Dialer: "customer", Number: t.connection}
+	return fact.Task{Number: int(t.connection), Text: request, Connection: connection}
+}
+
+func (t *tale) endStep(task fact.Task) {
+	t.send("app", "customer", "200 OK to "+task.Text)
+	t.also("customer", "op/return", num("op", int64(task.Number)), str("status", "ok"))
+}
+
+// call returns a call of app in the next event.
+func (t *tale) call(task fact.Task, lines string) fact.Call {
+	ended := kernel.Time(t.now() + time.Millisecond)
+	return fact.Call{Node: "app", Ended: ended, By: t.goroutine, For: task, Lines: strings.Fields(lines)}
+}
+
+// sqlite runs a statement within app, which writes to its journal.
+func (t *tale) sqlite(task fact.Task, text, lines string) {
+	statement := fact.Statement{Call: t.call(task, lines), Session: 1, Text: text, Brief: text, Access: accessOf(text)}
+	t.say("app", "go/turns", fact.Statements.Attr([]fact.Statement{statement}))
+	t.say("app", "disk/write", str("file", "journal"), num("len", 9), fact.From.Attr(fact.Caller{InDatabase: true}))
+}
+
+func (t *tale) hold(task fact.Task, lines string) {
+	t.say("", "fault/fire", str("fault", "h"), str("kind", "hold-call"), str("nodes", "app"), num("for", 1e9),
+		str("caller", "app"), str("op", "statement"), str("lines", lines), fact.For.Attr(task))
+}
+
+// blame reads the state, restarts app, and fails a check of the customer.
+func (t *tale) blame(check, message string) *artifact.Artifact {
+	t.say("customer", "op/look", str("read", "apps"))
+	t.say("", "timer")
+	t.also("app", "go/signal", str("signal", "SIGTERM"))
+	t.log("app", 1, "shutting down")
+	t.say("customer", "op/look", str("read", "apps"))
+	a := t.artifact("customer", message)
+	a.Report.Failure.Kind, a.Report.Failure.Check = "user", check
+	a.Report.Groups[0].Nodes = []string{"customer"}
+	return a
+}
+
+func checkText(t *testing.T, text string, wanted map[string]bool) {
+	t.Helper()
+	for part, isWanted := range wanted {
+		if strings.Contains(text, part) != isWanted {
+			t.Errorf("%q should be there: %v\n%s", part, isWanted, text)
+		}
+	}
+}
+
+// updateAndDelete is a race in which an update of the first row is held up while some row is deleted.
+func updateAndDelete(deleted string) *artifact.Artifact {
+	var l tale
+	put := l.beginStep("PUT /apps/1")
+	l.sqlite(put, "SELECT * FROM users", "auth.go:3")
+	l.sqlite(put, "SELECT * FROM apps WHERE id = '1'", "api.go:7")
+	l.hold(put, "api.go:9")
+	remove := l.beginStep("DELETE /apps/1")
+	l.sqlite(remove, "SELECT * FROM users", "auth.go:3")
+	l.sqlite(remove, "DELETE FROM apps WHERE id = '"+deleted+"'", "db/apps.go:4 api.go:20")
+	l.endStep(remove)
+	l.wait(time.Second)
+	l.sqlite(put, "INSERT INTO apps VALUES ('1')", "api.go:9")
+	l.endStep(put)
+	return l.blame("PUT /apps/1 and DELETE /apps/1 are serial", "the message")
+}
+
+func TestStoryOfAPair(t *testing.T) {
+	const want = `
+PUT     PUT /apps/1
+PUT     SELECT * FROM apps WHERE id = '1' [stale after the change by DELETE]  api.go:7
+PUT     is held up before the statement                                       api.go:9
+DELETE  DELETE /apps/1
+DELETE  DELETE FROM apps WHERE id = '1' [committed]           db/apps.go:4 < api.go:20
+DELETE  gets 200 OK
+PUT     INSERT INTO apps VALUES ('1') [committed]                             api.go:9
+PUT     gets 200 OK
+        left out: 2 other calls
+        check "PUT /apps/1 and DELETE /apps/1 are serial" failed on customer`
+	if got := "\n" + strings.Join(timeline.Story(updateAndDelete("1")), "\n"); got != want {
+		t.Errorf("the story is%s\nwant%s", got, want)
+	}
+	checkText(t, words(timeline.Story(updateAndDelete("2"))), map[string]bool{"DELETE FROM": true, "stale": false})
+
+	diagram, err := timeline.Mermaid(updateAndDelete("1"), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkText(t, string(diagram), map[string]bool{"p1 as app<br/>PUT": true, "over p2: DELETE FROM": true, "the message": true})
+}
+
+func TestStoryOfAPairWithAJob(t *testing.T) {
+	var l tale
+	worker := fact.Goroutine{Number: 5, Started: "job.go:1"}
+	l.endStep(l.beginStep("POST /apps"))
+	l.goroutine = worker
+	l.sqlite(fact.Task{}, "SELECT * FROM apps", "job.go:7")
+	l.hold(fact.Task{}, "job.go:9")
+	l.goroutine = fact.Goroutine{}
+	remove := l.beginStep("DELETE /apps")
+	l.sqlite(remove, "DELETE FROM apps", "api.go:20")
+	l.endStep(remove)
+	l.wait(time.Second)
+	l.goroutine = worker
+	l.sqlite(fact.Task{}, "INSERT INTO mails", "job.go:9")
+	checkText(t, words(timeline.Story(l.blame("POST /apps and DELETE /apps are serial", ""))), map[string]bool{
+		"job is goroutine 5 (job.go:1) of app": true,
+		"job SELECT * FROM apps [stale":        true,
+		"job is held up":                       true,
+		"job INSERT INTO mails":                true,
+	})
+}
+
+func TestStoryOfAStep(t *testing.T) {
+	for message, needsRestart := range map[string]bool{"it is wrong": false, "it is wrong after a restart": true} {
+		var l tale
+		pay := l.beginStep("POST /pay")
+		trip := fact.RoundTrip{Call: l.call(pay, "pay.go:2"), Peer: "bank", Text: "POST /charges", Status: "201 Created"}
+		l.say("app", "go/turns", fact.RoundTrips.Attr([]fact.RoundTrip{trip}))
+		l.sqlite(pay, "INSERT INTO paid", "db.go:1 db.go:5 pay.go:3")
+		l.endStep(pay)
+		checkText(t, words(timeline.Story(l.blame("POST /pay is kept", message))), map[string]bool{
+			"app → bank POST /charges (pay.go:2) → 201 Created":     true,
+			"app INSERT INTO paid (db.go:1 < pay.go:3) [committed]": true,
+
+			"journal":       false,
+			message:         false,
+			"shutting down": needsRestart,
+		})
+	}
+}
