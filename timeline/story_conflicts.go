@@ -165,7 +165,9 @@ func (p *pair) chooseCalls() (chosen []*entry) {
 	addEach(func(e *entry) bool { return e.hasFailed() || e.lock != "" })
 	addEach(func(e *entry) bool { return e.access.Changes && p.conflictOf(e) == sameData })
 	addEach(func(e *entry) bool { return e.isHTTP && e.access.Changes })
-	addEach(func(e *entry) bool { return p.conflictOf(e) == sameData && (!e.background || !e.foundNothing) })
+	if !isExplained || p.sides[0].flow.function == p.sides[1].flow.function { // both may have read the same value
+		addEach(func(e *entry) bool { return p.conflictOf(e) == sameData && (!e.background || !e.foundNothing) })
+	}
 	if !isExplained {
 		addEach(func(e *entry) bool { return p.conflictOf(e) == sameTable && !e.poll })
 		addEach(func(e *entry) bool { return e.changes() && !e.poll })

@@ -114,6 +114,7 @@ func (p *pair) steps() []artifact.Step {
 	chosen = p.withOutcomes(chosen)
 	p.label(chosen)
 	p.noteStaleReads(chosen)
+	dropLoneLabels(chosen)
 	numberExchanges(chosen)
 
 	steps := p.legend
@@ -173,6 +174,17 @@ func (p *pair) withOutcomes(chosen []*entry) (list []*entry) {
 		}
 	}
 	return list
+}
+
+// dropLoneLabels removes the label of a transaction that no other step refers to.
+func dropLoneLabels(chosen []*entry) {
+	for _, e := range chosen {
+		t := e.transaction
+		refers := func(other *entry) bool { return other != e && other.head().transaction == t }
+		if t != nil && !t.mentioned && !slices.ContainsFunc(chosen, refers) {
+			e.Text = e.topic
+		}
+	}
 }
 
 // label names the sides by the first words of their steps, such as PUT and DELETE, and numbers what is named alike.

@@ -77,7 +77,7 @@ func updateAndDelete(deleted string) *artifact.Artifact {
 	l.sqlite(remove, "DELETE FROM apps WHERE id = '"+deleted+"'", "db/apps.go:4 api.go:20")
 	l.endStep(remove)
 	l.wait(time.Second)
-	l.sqlite(put, "INSERT INTO apps VALUES ('1')", "api.go:9")
+	l.sqlite(put, "INSERT INTO apps ("+strings.Repeat("column, ", 9)+"id) VALUES ('1')", "api.go:9")
 	l.endStep(put)
 	return l.blame("PUT /apps/1 and DELETE /apps/1 are serial", "the message")
 }
@@ -90,10 +90,9 @@ PUT     is held up before the statement                                       ap
 DELETE  DELETE /apps/1
 DELETE  DELETE FROM apps WHERE id = '1' [committed]           db/apps.go:4 < api.go:20
 DELETE  gets 200 OK
-PUT     INSERT INTO apps VALUES ('1') [committed]                             api.go:9
+PUT     INSERT INTO apps (…) VALUES ('1') [committed]                         api.go:9
 PUT     gets 200 OK
-        left out: 2 other calls
-        check "PUT /apps/1 and DELETE /apps/1 are serial" failed on customer`
+        left out: 2 other calls`
 	if got := "\n" + strings.Join(timeline.Story(updateAndDelete("1")), "\n"); got != want {
 		t.Errorf("the story is%s\nwant%s", got, want)
 	}

@@ -1,10 +1,12 @@
 package timeline
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
 )
 
 // isRace reports whether some steps are the story of a race in a scenario.
@@ -23,6 +25,9 @@ func raceLines(steps []artifact.Step) (lines []string) {
 	width := storyWidth - indent
 	for i := 0; i < len(steps); i++ {
 		s := steps[i]
+		if s.Repeats {
+			continue
+		}
 		text, source := raceText(s), artifact.Visible(sourceOf(s))
 		if i > 0 && steps[i-1].For == s.For && sourceOf(steps[i-1]) == sourceOf(s) {
 			source = ""
@@ -31,9 +36,9 @@ func raceLines(steps []artifact.Step) (lines []string) {
 			i++
 			text += " → " + sentenceOf(steps[i])
 		}
-		rows := wrapWords(artifact.Visible(text), width, maxWrapped/2)
+		rows := wrapWords(abridged(artifact.Visible(text), width), width, maxWrapped/2)
 		if s.Note != "" {
-			rows = appendToRows(rows, "["+artifact.Visible(s.Note)+"]", width)
+			rows = appendToRows(rows, "["+abridged(artifact.Visible(s.Note), width)+"]", width)
 		}
 		if source != "" {
 			if columns(rows[len(rows)-1])+gap+columns(source) > width {
@@ -55,11 +60,29 @@ func raceText(s artifact.Step) string {
 	case s.Kind == artifact.StepLog:
 		return labelOf(s)
 	case s.Kind == artifact.StepResponse && s.To == customer:
-		return "gets " + s.Text
+		return "gets " + human.Shorten(s.Text, maxPollText)
 	case s.To == "" || s.Node == customer:
 		return s.Text
 	}
 	return actor(s) + "  " + s.Text
+}
+
+// longParts match what says least in a statement or its result: the end of a token, and the end of a long list of
+// columns, values or assignments.
+var longParts = []*regexp.Regexp{
+	regexp.MustCompile(`([=(, ]'[^' ]{8})[^' ]{16,}(')`),
+	regexp.MustCompile(`(\()(?:[^(),]+,){5,}[^()]*(\)|$)`),
+	regexp.MustCompile(`( SET (?:[^,]+,){3}).+?( WHERE |$)`),
+}
+
+// abridged leaves out the long parts of a text until it fits a row. The page has the whole text.
+func abridged(text string, width int) string {
+	for _, part := range longParts {
+		if columns(text) > width {
+			text = part.ReplaceAllString(text, "${1}…${2}")
+		}
+	}
+	return text
 }
 
 // appendToRows adds a text to the last row if it fits there, and otherwise below.

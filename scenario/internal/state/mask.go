@@ -126,7 +126,7 @@ func (m *Mask) Varying() (times, others []Field) {
 		switch {
 		case listed[f] == varyingTime:
 			times = append(times, f)
-		case listed[f] == varyingValue && m.hasSteadyWord(f):
+		case m.rules[f] == varyingValue && m.hasSteadyWord(f):
 			others = append(others, f.at(someWords))
 		default:
 			others = append(others, f)
