@@ -21,8 +21,6 @@ type Difference struct {
 
 	gotSaved, wantSaved string // the names of saved values that only one side holds
 
-	item string // the name of the item, in a list of names and values
-
 	sharedID string // two items have it
 }
 
@@ -67,10 +65,7 @@ func (d Difference) MayBeGap() bool {
 // String is like `credit in GET /account is 120, not 110`.
 func (d Difference) String() string {
 	text := d.Field.String() + " " + d.predicate()
-	if d.item != "" {
-		return text + ", for " + Show(d.item)
-	}
-	if column := d.Field.tableColumn(); column != "" {
+	if column := d.Field.tableColumn(); column != "" && d.Field.item == "" {
 		return text + ", in column " + column
 	}
 	return text

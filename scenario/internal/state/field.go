@@ -14,6 +14,7 @@ type Field struct {
 	Read  string
 	path  path
 	label string // of a number or a time within a text; empty for the whole value
+	item  string // the name of its item, in a list of names and values; empty for all items
 }
 
 // step leads from a value to a value within it.
@@ -111,6 +112,8 @@ const someWords = "some words"
 func (f Field) String() string {
 	steps := f.path.shown()
 	switch {
+	case f.item != "":
+		return fmt.Sprintf("%v for %s", f.of(""), Show(f.item))
 	case f.label == someWords && f.isLine():
 		return someWords + " in " + f.Read
 	case f.label == someWords:
@@ -130,6 +133,9 @@ func (f Field) String() string {
 // Name returns a short name that stands for the field in [NewMask] and [AllowedValue], such as "state". Other fields
 // may have the same name. A field without a short name returns [Field.String].
 func (f Field) Name() string {
+	if f.item != "" {
+		return f.String()
+	}
 	if f.label != "" {
 		words := f.labelWords()
 		if i := slices.Index(words, blank); i > 0 && !slices.Contains(words[i:], words[i-1]) { // not a pair of tags
@@ -179,7 +185,8 @@ func (f Field) tableColumn() string {
 	return ""
 }
 
-func (f Field) at(label string) Field { return Field{f.Read, f.path, label} }
+func (f Field) at(label string) Field { return Field{Read: f.Read, path: f.path, label: label} }
+func (f Field) of(item string) Field  { return Field{f.Read, f.path, f.label, item} }
 func (f Field) whole() Field          { return f.at("") }
 func (f Field) then(s step) Field     { return Field{Read: f.Read, path: f.path.then(s)} }
 func (f Field) items() Field          { return f.then(step{kind: toItem}) }
@@ -197,8 +204,8 @@ func (f Field) ofValues() Field {
 func (f Field) Overlaps(g Field) bool { return f.contains(g) || g.contains(f) }
 
 func (f Field) contains(g Field) bool {
-	if f.label != "" {
-		return f == g
+	if f.label != "" || f.item != "" {
+		return f == g || f == g.of("")
 	}
 	return f.Read == g.Read && g.path.hasPrefix(f.path)
 }
@@ -208,6 +215,7 @@ func (f Field) compare(g Field) int {
 		cmp.Compare(f.Read, g.Read),
 		cmp.Compare(spell(f.path.shown()), spell(g.path.shown())),
 		cmp.Compare(f.label, g.label),
+		cmp.Compare(f.item, g.item),
 		cmp.Compare(f.path.packed, g.path.packed),
 	)
 }

@@ -187,5 +187,10 @@ func (m *Mask) ChangedNumbers(a, b *State) (fields []Field) {
 		}
 		return true
 	})
+	for _, d := range m.compare(b, a).diffByName() {
+		if _, _, areNumbers := d.Numbers(); areNumbers {
+			fields = append(fields, d.Field)
+		}
+	}
 	return fields
 }

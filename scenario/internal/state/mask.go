@@ -116,7 +116,7 @@ func (m *Mask) Varying() (times, others []Field) {
 	listed := map[Field]rule{}
 	for f, rule := range m.rules {
 		switch whole := f.whole(); {
-		case f.label == "", strings.Contains(f.label, " ") && m.rules[whole] != varyingTime:
+		case f.label == "", f.item != "", strings.Contains(f.label, " ") && m.rules[whole] != varyingTime:
 			listed[f] = rule
 		case m.rules[whole] == exact: // the number is the whole value
 			listed[whole] = varyingValue
@@ -167,6 +167,11 @@ func (m *Mask) HasField(s *State, name string) (found bool) {
 		found = found || f.isNamed(name) || f.isLine() && slices.ContainsFunc(values, fits) ||
 			slices.ContainsFunc(values.wording().labels(), isLabel)
 	})
+	for f, items := range m.steadyNames {
+		for item := range items {
+			found = found || f.of(item).isNamed(name)
+		}
+	}
 	return found
 }
 
@@ -191,12 +196,15 @@ func (m *Mask) ComparedValues(s *State, read string) (n int) {
 
 // Count returns how many strings, numbers and booleans a state has in a field, even if that field is left out.
 func (m *Mask) Count(s *State, f Field) (n int) {
+	if f.item != "" && m.hasNamed(s, f) {
+		return 1
+	}
 	unmasked := &Mask{forms: m.forms}
 	unmasked.walk(s, func(g Field, values column) {
 		switch g {
 		case f:
 			n = values.shape().scalars
-		case f.whole():
+		case f.whole().of(f.item):
 			n = len(values.wording().numbers[f.label])
 		}
 	})

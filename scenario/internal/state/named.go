@@ -10,16 +10,10 @@ import (
 // the total does not. So a field that varies in a list is also learned and compared for each item by itself. The name
 // of an item is its words that are compared.
 
-// namedValue is a word or a scalar that the rules of its list leave out.
-type namedValue struct {
-	field Field
-	name  string // of its item
-}
-
-// namedValues has the values of the items that have a name of their own.
+// namedValues has the words and scalars that the rules of their list leave out, for the items that have a name.
 type namedValues struct {
-	order  []namedValue
-	values map[namedValue]any // nil if several items have the name
+	order  []Field
+	values map[Field]any // nil if several items have the name
 }
 
 // learnNames finds the items in which a varying field is steady. A sample says so only if the field varies in another
@@ -31,12 +25,12 @@ func (m *Mask) learnNames(a, b *State) {
 		varies := map[Field]bool{}
 		for _, v := range inA.order {
 			if inA.values[v] != inB.values[v] {
-				varies[v.field.whole()] = true
+				varies[v.whole()] = true
 			}
 		}
 		for _, v := range inA.order {
-			if x, y := inA.values[v], inB.values[v]; x != nil && y != nil && varies[v.field.whole()] {
-				observe(m.steadyNames, v.field, v.name, x == y)
+			if x, y := inA.values[v], inB.values[v]; x != nil && y != nil && varies[v.whole()] {
+				observe(m.steadyNames, v.of(""), v.item, x == y)
 			}
 		}
 		return true
@@ -71,16 +65,23 @@ func (c comparison) diffByName() (differences []Difference) {
 		got, want := c.namedValuesOf(f, gots), c.namedValuesOf(f, wants)
 		for _, v := range want.order {
 			g, w := got.values[v], want.values[v]
-			isSteady := fields[v.field] && c.mask.steadyNames[v.field][v.name]
-			if isSteady && g != nil && w != nil && textOf(g) != textOf(w) {
-				told := c.report(Difference{Field: v.field, got: g, want: w, item: v.name})
-				differences = append(differences, told...)
-				fields[v.field] = len(told) == 0 // one difference for each field
+			isSteady := fields[v.of("")] && c.mask.steadyNames[v.of("")][v.item]
+			if isSteady && g != nil && w != nil && textOf(g) != textOf(w) && c.treatmentOf(v).rule != ignored {
+				differences = append(differences, c.report(Difference{Field: v, got: g, want: w})...)
 			}
 		}
 		return true
 	})
 	return differences
+}
+
+// hasNamed reports whether a state has a value in the field of one item.
+func (m *Mask) hasNamed(s *State, f Field) (found bool) {
+	c := m.compare(s, s)
+	m.walk(s, func(list Field, values column) {
+		found = found || list.contains(f) && c.namedValuesOf(list, values).values[f] != nil
+	})
+	return found
 }
 
 // namedValuesOf takes the lists of a field. A line without a name of its own, such as "value: 35" or "<dd>35</dd>", is
@@ -102,14 +103,14 @@ func (c comparison) namedValuesOf(f Field, lists column) (all namedValues) {
 			}
 		}
 	}
-	all.values = make(map[namedValue]any, len(items))
+	all.values = make(map[Field]any, len(items))
 	for _, it := range items {
 		name := it.name()
 		if name == "" || uses[name] > 1 {
 			name = strings.TrimSpace(it.heading + " " + name)
 		}
 		for i, field := range it.fields {
-			v := namedValue{field, name}
+			v := field.of(name)
 			if _, isTaken := all.values[v]; isTaken || name == "" {
 				all.values[v] = nil
 			} else {

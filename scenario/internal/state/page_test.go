@@ -42,7 +42,7 @@ func TestPages(t *testing.T) {
 			`the answer to R has 3 items, not 4; it lacks "bob 2"`},
 		"numbered rows in any order": {table("1 a", "2 b", "3 c"), table("1 b", "2 a", "3 c"), table("1 c", "2 b", "3 a"), ""},
 		"names and values": {table("uptime 5", "total 70"), table("uptime 6", "total 70"), table("uptime 70", "total 35"),
-			`"td … td" in R is "35", not "70", for "total"`},
+			`"td … td" in R for "total" is "35", not "70"`},
 		"a nonce": {`<style nonce="x/1"></style><p>a`, `<style nonce="y/1"></style><p>a`, `<style nonce="a/p"></style><p>a`, ""},
 		"a token": {`<p><a b="AAAAAAAAAAAAAAAAAAAAAA==">`, `<p><a b="BBBBBBBBBBBBBBBBBBBBBB==">`,
 			`<p><a b="/p/CCCCCCCC&#43;a/CCCCCCCC==">`, ""},

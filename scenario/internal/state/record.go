@@ -48,7 +48,7 @@ func (f Field) ByPosition() Field {
 		}
 		numbered = numbered.then(s)
 	}
-	return numbered.at(f.label)
+	return numbered.at(f.label).of(f.item)
 }
 
 // find returns the value of the column that has a name or a number, or nil.

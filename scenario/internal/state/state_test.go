@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 )
@@ -122,5 +123,32 @@ func TestCountedIDsMayHaveGapsButNoRepeats(t *testing.T) {
 		if got := fmt.Sprint(m.Diff(on(1, "["+first+","+second+"]"), two)); got != "["+want+"]" {
 			t.Errorf("with %s the differences are %s, want %s", second, got, want)
 		}
+	}
+}
+
+func TestCountersAmongNamesAndValues(t *testing.T) {
+	for name, format := range formats {
+		if !strings.HasPrefix(name, "pairs") {
+			continue
+		}
+		t.Run(name, func(t *testing.T) {
+			show := func(noise, hits, total int) *State {
+				return on(1, format([]row{{name: "hits", total: hits, noise: noise}, {name: "total", total: total}}))
+			}
+			m, want := NewMask(nil), show(11, 1, 70)
+			m.Learn(show(12, 1, 70), want)
+			reset := m.ChangedNumbers(want, show(13, 0, 70))
+			if len(reset) != 1 || m.Diff(show(14, 2, 70), want)[0].Field != reset[0] {
+				t.Fatalf("the changed numbers are %v, want the field of the hits", reset)
+			}
+			if m.Count(want, reset[0]) != 1 || m.Count(on(1, ""), reset[0]) != 0 {
+				t.Errorf("Count is wrong for %v", reset[0])
+			}
+			m.Ignore(reset[0])
+			checkDiff(t, m, show(15, 0, 70), want, "")
+			if m.Matches(show(15, 0, 35), want) {
+				t.Error("a wrong total passes")
+			}
+		})
 	}
 }
