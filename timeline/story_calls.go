@@ -43,6 +43,7 @@ func (s *story) readOperation(r *kernel.Record) {
 		c.entry = s.add(r, artifact.StepAction, primary, "calls "+c.name)
 		c.invokes = true
 		n.calls = append(n.calls[max(len(n.calls)-maxPending, 0):], c)
+		s.assignSides(r)
 	case r.Kind == "op/return" && i >= 0:
 		s.now.flow = n.calls[i].flow
 		s.now.flow.answered, s.now.flow.returned = true, artifact.Duration(r.Time)

@@ -322,7 +322,7 @@ func (s *story) finishFaults() {
 		}
 	}
 	for _, n := range s.nodes {
-		if job := n.down; job != nil && n.succeeded && len(s.fired) > 0 && job.order < s.fired[0].order {
+		if job := n.down; job != nil && n.succeeded && s.comesFirst(job) {
 			job.role = attached // it has done its work before anything went wrong
 		}
 	}
@@ -340,6 +340,15 @@ func (s *story) finishFaults() {
 	if s.failsLiveness() && s.quietAt != nil && len(s.fired) > 0 {
 		s.quietAt.role = required
 	}
+}
+
+// comesFirst reports whether an entry comes before the first fault, or else before the first step of a scenario.
+func (s *story) comesFirst(e *entry) bool {
+	if len(s.fired) > 0 {
+		return e.order < s.fired[0].order
+	}
+	isEarlierStep := func(step *entry) bool { return step.invokes && step.order < e.order }
+	return s.isScenario() && !slices.ContainsFunc(s.entries, isEarlierStep)
 }
 
 // omissions returns summaries of the faults and decisions that the story leaves out.

@@ -143,6 +143,28 @@ func (s *story) assign(r *kernel.Record, ran []fact.Goroutine) {
 	}
 }
 
+// assignSides tells two steps apart that the customer of a scenario sends in one event. One go statement starts a
+// goroutine for each of them, in their order.
+func (s *story) assignSides(r *kernel.Record) {
+	sides := s.node(r.Node).calls
+	if r.Node != customer || len(sides) != 2 || sides[0].Event != r.Event {
+		return
+	}
+	ran, _ := s.ranInEvent()
+	earlier := map[string]task{} // by go statement
+	for _, g := range slices.SortedFunc(slices.Values(ran), func(a, b fact.Goroutine) int { return a.Number - b.Number }) {
+		key := task{r.Node, r.Boot, g.Number}
+		if first, isSecond := earlier[g.Started]; isSecond {
+			s.assigned.set(first, assignment{sides[0].flow, true})
+			s.assigned.set(key, assignment{sides[1].flow, true})
+			return
+		}
+		if s.assigned.get(key).flow == nil {
+			earlier[g.Started] = key
+		}
+	}
+}
+
 // actAs makes the next entries those of a goroutine and its flow, until restore is called.
 func (s *story) actAs(r *kernel.Record, g fact.Goroutine, t fact.Task) (restore func()) {
 	before, own := s.now, s.ownFlow(r, g)

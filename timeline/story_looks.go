@@ -61,13 +61,14 @@ func (s *story) dropLooks() {
 	if f := s.a.Report.Failure; f != nil && s.node(f.Node).client {
 		s.failing = s.witness(f.Message)
 		s.markSteps(f.Check)
+		s.markEarlierLook()
 		isKeptWhole = slices.ContainsFunc(s.entries, func(e *entry) bool {
 			isRequest := e.flow == s.failing && e.Kind == artifact.StepRequest && e.role == primary && s.node(e.Node).client
 			return isRequest && (e.response == nil || strings.HasPrefix(e.response.Text, "5"))
 		})
 	}
 	s.entries = slices.DeleteFunc(s.entries, func(e *entry) bool {
-		if e.flow == nil || e.flow.look == "" || e.role == required || e.standsAlone() || e.final {
+		if e.flow == nil || e.flow.look == "" || e.flow.about || e.role == required || e.standsAlone() || e.final {
 			return false
 		}
 		return e.flow != s.failing || !isKeptWhole && !s.node(e.head().Node).client
@@ -92,13 +93,37 @@ func (s *story) markSteps(check string) {
 	}
 }
 
+// markEarlierLook marks the last look at the wrong read before the blamed step, if neither a fault nor a restart can
+// explain the failure. That look may have filled a cache.
+func (s *story) markEarlierLook() {
+	if s.failing == nil || len(s.fired) > 0 || s.needsRestart() {
+		return
+	}
+	for _, f := range slices.Backward(s.looks) {
+		if f.look == s.failing.look && f.began <= s.preparedAt {
+			f.about = true
+			return
+		}
+	}
+}
+
 // isAside reports whether a step of a scenario is no news. Such a step comes before the faults and before the steps that
 // the check names, or it is part of yet another retry that fails.
 func (s *story) isAside(e *entry) bool {
-	if e.flow == nil || e.hit || e.Lost || e.undoneBy != nil {
+	if e.flow == nil || e.flow.about && e.flow.look != "" || e.hit || e.Lost || e.undoneBy != nil {
 		return false
 	}
-	return e.Time < s.preparedAt || e.flow.failsAgain
+	return e.Time < s.preparedAt || e.flow.failsAgain || s.blamesSteps && e.isHousekeeping()
+}
+
+// isHousekeeping reports whether a step is a statement that a server runs by itself, and that is no news: a part of
+// each start, or a look for work that finds none.
+func (e *entry) isHousekeeping() bool {
+	if e.transaction == nil || !e.background || e.hasFailed() || e.lock != "" || e.atTheEnd {
+		return false
+	}
+	findsLess := e.Differs && e.counterpart != nil
+	return e.repeatsBoot || !e.access.Changes && !findsLess && (e.flow.boot > 0 || e.foundNothing)
 }
 
 // witness returns the last look of the read that the failure's message names first, or nil.

@@ -100,7 +100,7 @@ func (s *story) addLocalStatement(r *kernel.Record, st fact.Statement) *entry {
 	if st.Text == "COMMIT" || st.Text == "ROLLBACK" {
 		t.end = e
 	}
-	if (st.Text == "BEGIN" || t.end == e) && !e.failed || e.flow.boot == 1 && !e.flow.served {
+	if (st.Text == "BEGIN" || t.end == e) && !e.failed {
 		e.role = attached
 	}
 	return e

@@ -135,13 +135,43 @@ func TestStoryOfAStep(t *testing.T) {
 		l.say("app", "go/turns", fact.RoundTrips.Attr([]fact.RoundTrip{trip}))
 		l.sqlite(pay, "INSERT INTO paid", "db.go:1 db.go:5 pay.go:3")
 		l.endStep(pay)
+		l.crash("app", true)
+		l.sqlite(fact.Task{}, "SELECT * FROM versions", "db.go:9")
+		l.say("", "fault/quiet")
 		checkText(t, words(timeline.Story(l.blame("POST /pay is kept", message))), map[string]bool{
 			"app → bank POST /charges (pay.go:2) → 201 Created":     true,
 			"app INSERT INTO paid (db.go:1 < pay.go:3) [committed]": true,
 
+			"versions":      false,
 			"journal":       false,
 			message:         false,
 			"shutting down": needsRestart,
 		})
 	}
+}
+
+func TestStoryOfTwoStepsInOneEvent(t *testing.T) {
+	var l tale
+	senders := []fact.Goroutine{{Number: 7, Started: "call.go:1"}, {Number: 8, Started: "call.go:1"}}
+	l.say("customer", "op/invoke", num("op", 1), str("function", "PUT /a"))
+	l.also("customer", "op/invoke", num("op", 2), str("function", "DELETE /a"))
+	l.also("customer", "go/turns", fact.Ran.Attr(senders))
+	for i, request := range []string{"PUT /a", "DELETE /a"} {
+		l.goroutine = senders[i]
+		l.send("customer", "app", request)
+	}
+	story := words(timeline.Story(l.blame("PUT /a and DELETE /a are serial", "")))
+	checkText(t, story, map[string]bool{"PUT PUT /a": true, "DELETE DELETE /a": true, "calls": false})
+}
+
+func TestStoryHasTheReadThatFillsACache(t *testing.T) {
+	var l tale
+	for _, read := range []string{"apps", "users"} {
+		l.say("customer", "op/look", str("read", read))
+		l.send("customer", "app", "GET /"+read)
+		l.send("app", "customer", "200 OK to GET /"+read)
+	}
+	l.endStep(l.beginStep("POST /apps"))
+	story := words(timeline.Story(l.blame("POST /apps leaves no stale cache", "apps is old")))
+	checkText(t, story, map[string]bool{"GET /apps": true, "GET /users": false})
 }

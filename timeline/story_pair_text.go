@@ -75,7 +75,7 @@ var longParts = []*regexp.Regexp{
 	regexp.MustCompile(`( SET (?:[^,]+,){3}).+?( WHERE |$)`),
 }
 
-// abridged leaves out the long parts of a text until it fits a row. The page has the whole text.
+// abridged leaves out the long parts of a text until it fits a row.
 func abridged(text string, width int) string {
 	for _, part := range longParts {
 		if columns(text) > width {
