@@ -51,6 +51,10 @@ type Breach struct {
 	// Outage is set if the service has stopped working. It is the line at which requests wait or have taken what
 	// has run out. Without such a line it is the first request that fails, with its error.
 	Outage string
+
+	// Former is the failure as earlier releases have worded it, and Plain as it is worded while no two steps have the same
+	// request. Pins store such words. Both have only a check and a message, and may be nil.
+	Former, Plain *Failure
 }
 
 // Wait is a goroutine that a failure has found waiting.

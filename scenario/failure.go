@@ -1,6 +1,9 @@
 package scenario
 
 import (
+	"slices"
+	"strings"
+
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -13,6 +16,14 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	for _, step := range f.Steps {
 		breach.Steps = append(breach.Steps, s.steps[step].id)
 	}
+	if f.Promise == judge.IsKept || f.Promise == judge.CanBeRepeated { // the moment of a fault decides which of them breaks
+		breach.Promise = string(judge.IsWhole)
+	}
+	breach.Former = s.formerWords(f)
+	breach.Plain = s.reworded(f, func(step *Step) string {
+		request, _, _ := strings.Cut(step.id, "\n")
+		return request
+	})
 	facts := &kernel.Facts{Breach: breach}
 	// The accepted failures of earlier releases have the first wrong field for these promises.
 	hasReason := f.Promise == judge.AreSerial || f.Promise == judge.IsWhole || f.Promise == judge.CanBeRepeated
@@ -20,6 +31,29 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 		facts.Reason = f.Fields[0].ByPosition().String()
 	}
 	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: customerNode, Facts: facts}
+}
+
+// formerWords returns [kernel.Breach.Former].
+func (s *Scenario) formerWords(f *judge.Failure) *kernel.Failure {
+	former := s.reworded(f, func(step *Step) string { return step.formerName })
+	changes := []string{"has no effect when it is sent twice at once", "has a second effect when it is repeated"}
+	if len(f.Fields) > 0 {
+		changes = append(changes, f.Fields[0].String(), f.Fields[0].ByPosition().String())
+	}
+	former.Message = strings.NewReplacer(changes...).Replace(former.Message)
+	return former
+}
+
+// reworded returns the check and the first line of a failure, with other names for the steps.
+func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel.Failure {
+	longestFirst := func(a, b *Step) int { return len(b.name) - len(a.name) } // one name can begin another
+	var changes []string
+	for _, step := range slices.SortedStableFunc(slices.Values(s.steps), longestFirst) {
+		changes = append(changes, step.name, nameOf(step))
+	}
+	line, _, _ := strings.Cut(f.Message, "\n")
+	names := strings.NewReplacer(changes...)
+	return &kernel.Failure{Check: names.Replace(f.Check()), Message: names.Replace(line)}
 }
 
 // result returns what the search needs to know of a run. at may be nil.

@@ -56,6 +56,8 @@ func (c Cause) Explains(other Cause) bool {
 		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))
 	case c.Trigger == PowerLoss && len(other.Unsynced) > 0:
 		return false
+	case c.Trigger == Race && sharesCode && c.Outage == other.Outage:
+		return true
 	case c.Outage != "" || other.Outage != "":
 		return c.Outage == other.Outage
 	case c.Trigger == NoFault && other.Trigger != Race && overlap(c.Fields, other.Fields):

@@ -62,8 +62,9 @@ func Entries(causes []Cause) (entries []Cause) {
 		for _, c := range group[1:] {
 			entry = entry.With(c)
 		}
+		entry.Code = nil
 		entries = append(entries, entry)
-		// A failure that is linked to the first only through others can have another promise.
+		// A failure with another promise can be linked to the first by code, which is not stored.
 		entries = append(entries, Entries(slices.DeleteFunc(group[1:], entry.Covers))...)
 	}
 	return entries

@@ -26,9 +26,10 @@ type Key struct {
 	Site string
 
 	// Pins and artifacts lack these fields.
-	Reason string         // what a check has said beyond its site, without values
-	Lines  string         // the lines that have led to the failure, and its subtest
-	Breach *kernel.Breach // nil unless a scenario has raised the failure
+	Reason  string         // what a check has said beyond its site, without values
+	Lines   string         // the lines that have led to the failure, and its subtest
+	Breach  *kernel.Breach // nil unless a scenario has raised the failure
+	Aliases []Key          // that older records can have for the failure
 }
 
 const separator = " | "

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/mask"
@@ -12,7 +13,10 @@ func SameFailure(a, b Key) bool { return a.Identity() == b.Identity() }
 // SameAfterEdits reports whether a failure is the one that was recorded, maybe with older code or an older faultline.
 // A record without a site stands for every failure of its check.
 func SameAfterEdits(recorded, now Key) bool {
-	return recorded.Kind == now.Kind && recorded.Check == now.Check && sameSite(recorded.Site, now.Site)
+	fits := func(k Key) bool {
+		return recorded.Kind == k.Kind && recorded.Check == k.Check && sameSite(recorded.Site, k.Site)
+	}
+	return fits(now) || slices.ContainsFunc(now.Aliases, fits)
 }
 
 func sameSite(recorded, now string) bool {

@@ -122,8 +122,13 @@ func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool)
 		return nil, "", false
 	}
 	adds := a.accepting && (!a.isScenario || isWritten(f.Result.Failure))
-	if !adds && a.find(finding.RunEntry{Failure: triage.RunFailure(a.test, f.Result.Failure)}.MayFit) == nil {
+	like := a.find(finding.RunEntry{Failure: triage.RunFailure(a.test, f.Result.Failure)}.MayFit)
+	if !adds && like == nil {
 		return nil, "", false
+	}
+	if like != nil && isOfOverlap(f.Result.Failure) { // its place is only the first hold that a release happens to try
+		like.isMet, a.hasOld = true, true
+		return nil, "", true
 	}
 	full := f.record(try)
 	if full == nil {

@@ -3,15 +3,12 @@
 package diagnose
 
 import (
-	"fmt"
-	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
-	"github.com/hmdsefi/faultline/internal/mask"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
@@ -73,7 +70,7 @@ func (f *Failed) diagnose(try triage.Try) bool {
 	}
 	if f.Cause.Trigger == finding.Race {
 		if stale := staleWrites(accessesOf(full.Sim().Records())); stale != "" {
-			f.Cause.Code = []string{stale}
+			f.Cause.Code = append(f.Cause.Code, stale)
 		}
 	}
 	return true
@@ -93,7 +90,7 @@ func Symptoms(x *run.Result) finding.Cause {
 		c.Outage = triage.StableText(x.Failure)
 		return c
 	case !b.IsLost: // a read can fail just because its item is gone
-		c.Outage = withoutValues(b.Outage)
+		c.Outage = stableOutage(b.Outage, report.FileOf)
 	}
 	c.Promise, c.IsLost, c.Fields = b.Promise, b.IsLost, slices.Compact(slices.Sorted(slices.Values(b.Fields)))
 	for _, id := range slices.Compact(slices.Clone(b.Steps)) {
@@ -120,17 +117,3 @@ func isWritten(f *kernel.Failure) bool {
 	}
 	return f.Facts == nil || f.Facts.Breach == nil
 }
-
-// stepLabel shortens the ID of a step to its first line and a digest. The rest is a body, which can be long or secret.
-func stepLabel(id string) string {
-	request, body, _ := strings.Cut(id, "\n")
-	if body == "" {
-		return request
-	}
-	return fmt.Sprintf("%s @%06x", request, kernel.KeyOf(body)&0xffffff)
-}
-
-// value matches a UUID, or a word with a digit. Those differ from run to run in errors and in the names of files.
-var value = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4,12}){4}|[[:alnum:]]*\d[[:alnum:]]*`)
-
-func withoutValues(text string) string { return value.ReplaceAllString(text, mask.Value) }

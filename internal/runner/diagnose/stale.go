@@ -10,7 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// access is a statement or a command that reads or changes stored data.
+// access is a statement, a command or a call to a file that reads or changes stored data.
 type access struct {
 	fact.Access
 	by    actor
@@ -44,6 +44,9 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 		for _, s := range statements {
 			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines})
 		}
+		if caller, ok := fact.From.Of(&r); ok && !caller.InDatabase {
+			all = append(all, fileAccess(&r, caller.Lines))
+		}
 		packet, _ := fact.Sent.Of(&r)
 		for _, m := range packet.Messages {
 			if m.Kind != fact.Response && !m.HTTP {
@@ -57,6 +60,30 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 		}
 	}
 	return slices.DeleteFunc(all, func(a access) bool { return len(a.Objects) == 0 })
+}
+
+// fileAccess returns the access of a disk's record. It has no object if the call neither reads nor changes a file.
+func fileAccess(r *kernel.Record, lines []string) access {
+	task, _ := fact.For.Of(r)
+	by, _ := fact.By.Of(r)
+	a := access{by: actorOf(r.Node, task, by), lines: lines}
+	switch r.Kind {
+	case "disk/open":
+		_, isCreated := r.Get("created")
+		isEmptied, _ := fact.Emptied.Of(r)
+		a.Changes = isCreated || isEmptied
+	case "disk/write", "disk/append", "disk/truncate", "disk/rename", "disk/remove":
+		a.Changes = true
+	case "disk/read", "disk/stat":
+	default:
+		return a
+	}
+	for _, key := range []string{"file", "to"} {
+		if name, ok := r.Get(key); ok {
+			a.Objects = append(a.Objects, fact.Object{Name: r.Node + ":" + name.Text})
+		}
+	}
+	return a
 }
 
 // staleWrites names the lines of each change that follows a read of its own actor, with another actor's change of that

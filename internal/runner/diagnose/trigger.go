@@ -87,11 +87,19 @@ func (f *Failed) findTrigger(try triage.Try, full *run.Result) {
 	switch isRace := slices.ContainsFunc(all.Choices, choice.IsRace); {
 	case isRace && needed == finding.FailedCall: // its hold only makes the steps overlap
 		f.Cause.Trigger = finding.Race
-	case isRace && needed == finding.NoFault && !f.recursIn(try(f.replaying(inOrder(all), kernel.LevelHash))):
+	case isRace && needed == finding.NoFault && mayNeedOverlap(full.Failure) &&
+		!f.recursIn(try(f.replaying(inOrder(all), kernel.LevelHash))):
 		f.Cause.Trigger = finding.Race
 	case needed == finding.PowerLoss:
 		f.findUnsynced(try, full)
 	}
+}
+
+// mayNeedOverlap reports whether the scenario cannot know if a failure comes from a race. That holds for a crash, and for
+// a state that no step is blamed for.
+func mayNeedOverlap(f *kernel.Failure) bool {
+	b := failure.KeyOf(f).Breach
+	return b == nil || len(b.Steps) == 0 && len(b.Fields) > 0
 }
 
 // inOrder returns a schedule in which the steps come one at a time, without faults.

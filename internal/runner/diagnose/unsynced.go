@@ -16,6 +16,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/simdisk"
 )
 
@@ -35,9 +36,6 @@ func (u Unsynced) file() finding.File {
 	}
 	return finding.File{Name: withoutValues(u.Path) + on, IsName: u.IsName}
 }
-
-// withoutNumbers gives all replicas one name.
-func withoutNumbers(node string) string { return strings.TrimRight(node, "-0123456789") }
 
 // loss is an operation that a power loss has not kept.
 type loss struct {
@@ -161,7 +159,8 @@ func lastChange(records iter.Seq[kernel.Record], u Unsynced) string {
 			lines[name] = lines[text("file")]
 		case u.IsName && (isCreated || slices.Contains([]string{"rename", "remove", "mkdir", "link", "symlink"}, op)),
 			!u.IsName && slices.Contains([]string{"write", "append", "truncate"}, op):
-			lines[name] = text("by")
+			caller, _ := fact.From.Of(&r)
+			lines[name] = cmp.Or(append(caller.Lines, text("by"))...)
 		}
 	}
 	return lines[u.Path]

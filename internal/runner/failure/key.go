@@ -18,6 +18,13 @@ func KeyOf(f *kernel.Failure) finding.Key {
 		key.Lines += f.Facts.Subtest
 		key.Breach = f.Facts.Breach
 	}
+	if b := key.Breach; b != nil {
+		for _, words := range []*kernel.Failure{b.Former, b.Plain} {
+			if words != nil {
+				key.Aliases = append(key.Aliases, finding.Key{Kind: f.Kind, Check: words.Check, Site: Site(words)})
+			}
+		}
+	}
 	return key
 }
 

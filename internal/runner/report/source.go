@@ -56,6 +56,9 @@ func addSources(steps []artifact.Step) {
 	}
 }
 
+// FileOf returns the path of the file with a place such as store.go:170, or "" if that is not known.
+func FileOf(place string) string { return sourceAt(place, readLineTable).File }
+
 // sourceAt is [readSource], but reads each place only once.
 func sourceAt(place string, lineTable func() *gosym.Table) *artifact.Source {
 	source, isRead := sources.Load(place)

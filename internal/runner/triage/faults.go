@@ -124,8 +124,14 @@ func (f neededFault) need() finding.Need {
 	return finding.Need{Kind: string(f.Kind), Nodes: nodes, Place: f.place, IsSite: hasSite(f.Fault)}
 }
 
-// RunFailure returns [finding.RunEntry.Failure].
-func RunFailure(test string, f *kernel.Failure) string { return stableText(f, test) }
+// RunFailure returns [finding.RunEntry.Failure]. Only earlier releases have written such entries for a scenario's promises.
+func RunFailure(test string, f *kernel.Failure) string {
+	if b := failure.KeyOf(f).Breach; b != nil && b.Former != nil {
+		f = new(*f)
+		f.Check, f.Message = b.Former.Check, b.Former.Message
+	}
+	return stableText(f, test)
+}
 
 // StableText names a failure in one line that unrelated edits do not change.
 func StableText(f *kernel.Failure) string { return strings.ReplaceAll(stableText(f), separator, ": ") }

@@ -100,7 +100,12 @@ func (j *judge) onlyTimeHasPassed(got *Reading, ref *Reference, s stage) bool {
 
 // maskFor returns the mask of a reference, with what the circumstances of a reading allow.
 func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
-	t := state.Tolerance{Fields: j.Accepted}
+	isDown := func(field string) bool { // an accepted answer does not excuse an outage of its read
+		return slices.ContainsFunc(got.Answers, func(a *Answer) bool {
+			return a.isServerFailure() && field == state.Field{Read: a.Request}.String()
+		})
+	}
+	t := state.Tolerance{Fields: slices.DeleteFunc(slices.Clone(j.Accepted), isDown)}
 	if got.HadFault {
 		t.Values = j.Allowed
 	}

@@ -21,8 +21,7 @@ func serveProfile(*faultline.Node) {
 		_ = json.Unmarshal(data, &profile)
 		return profile
 	}
-	set := func(field string) {
-		profile := read()
+	set := func(profile map[string]bool, field string) {
 		profile[field] = true
 		data, _ := json.Marshal(profile)
 		f, _ := os.CreateTemp(".", "")
@@ -31,8 +30,14 @@ func serveProfile(*faultline.Node) {
 		_ = os.Rename(f.Name(), "profile")
 	}
 	mux := http.NewServeMux()
-	mux.HandleFunc("PUT /{field}", func(_ http.ResponseWriter, r *http.Request) { set(r.PathValue("field")) })
-	mux.HandleFunc("POST /verify", func(http.ResponseWriter, *http.Request) { set("verified") })
+	mux.HandleFunc("PUT /{field}", func(_ http.ResponseWriter, r *http.Request) {
+		profile := read()
+		set(profile, r.PathValue("field"))
+	})
+	mux.HandleFunc("POST /verify", func(http.ResponseWriter, *http.Request) {
+		profile := read()
+		set(profile, "verified")
+	})
 	mux.HandleFunc("GET /", func(w http.ResponseWriter, _ *http.Request) { _ = json.NewEncoder(w).Encode(read()) })
 	log.Fatal(http.ListenAndServe(":80", mux))
 }

@@ -1,0 +1,32 @@
+package scenario
+
+import (
+	"testing"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+)
+
+func TestOlderPinsKeepTheirFailure(t *testing.T) {
+	step := &Step{id: "POST /pay\nlamp", formerName: "POST /pay #2"}
+	step.name = "POST /pay lamp"
+	got := (&Scenario{steps: []*Step{step}}).failureOf(&judge.Failure{
+		Promise: judge.IsSafeToRepeat,
+		Subject: step.name,
+		Message: step.name + " has no effect when it is sent twice at once",
+	})
+	for _, c := range []struct {
+		step, site string
+		want       bool
+	}{
+		{"POST /pay #2", "POST /pay # has # second effect when it is repeated", true},
+		{"POST /pay", "POST /pay has no effect when it is sent twice at once", true},
+		{"POST /pay desk", "", false},
+	} {
+		pin := &fault.Expect{Kind: got.Kind, Check: c.step + " is safe to repeat", Site: c.site}
+		if pins.Expects(pin, &got) != c.want {
+			t.Errorf("a pin of %s expects the failure: %v", c.step, !c.want)
+		}
+	}
+}
