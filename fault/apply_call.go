@@ -24,6 +24,16 @@ func BadCalls() Rules {
 	}
 }
 
+// BadHTTPCalls returns the part of [BadCalls] that a scenario tries by default: an outgoing HTTP call gets status 503, or
+// never gets an answer.
+func BadHTTPCalls() Rules {
+	servers := Target{Group: "servers"}
+	return Rules{
+		{Kind: TryLater, Target: servers, Profiles: []string{"503"}, onlyHTTP: true},
+		{Kind: NoAnswer, Target: servers, onlyHTTP: true},
+	}
+}
+
 // defaultCalls returns the rules of [Default] for the search of call sites.
 func defaultCalls() Rules {
 	servers := Target{Group: "servers"}

@@ -67,6 +67,7 @@ type Rule struct {
 	preset     bool   // of Default, and not Brief for ordinary Go programs
 	thinned    bool   // a seed may leave out its faults, see Thin
 	searched   bool   // only the search of call sites uses it
+	onlyHTTP   bool   // it strikes only outgoing HTTP calls
 	builtInFor Span   // For as this package has set it; while it is unchanged, the search may exceed it
 	refines    []Kind // it is off unless another rule has one of these kinds; nil if it stands alone
 	wrong      error  // this is no rule, but a mistake in how the set was made

@@ -267,7 +267,7 @@ func (s *Survey) ruleFor(typ *trialType, v *visit) *Rule {
 		return nil
 	}
 	for i := range s.rules {
-		if r := &s.rules[i]; r.allows(typ) && s.in.reaches(r.Target, victim) {
+		if r := &s.rules[i]; r.allows(typ) && s.in.reaches(r.Target, victim) && (!r.onlyHTTP || isOfHTTP(v)) {
 			return r
 		}
 	}

@@ -85,6 +85,7 @@ func (w victim) of(v *visit) *kernel.Node {
 
 func isCall(v *visit) bool            { return v.Call != nil }
 func isHTTP(v *visit) bool            { return v.Op == kernel.OpHTTP }
+func isOfHTTP(v *visit) bool          { return v.endpoint != endpoint{} }
 func isFramedHTTP(v *visit) bool      { return isHTTP(v) && v.Call.IsFramed }
 func isRequest(v *visit) bool         { return v.Op == kernel.OpRequest }
 func isLongRequest(v *visit) bool     { return isRequest(v) && v.Call.Sent.Bytes > 1 }

@@ -25,6 +25,7 @@ type answer struct {
 	mistake     string // why the scenario cannot work with such an answer; may be empty
 	advice      string // for the case that the request fails without a fault; may be empty
 	hasTimedOut bool
+	isAsListed  bool // the step has succeeded, or was refused if it is marked so
 }
 
 const (

@@ -31,7 +31,7 @@ func sendAfterReads(c *checker, a attempt, _ []judge.Sequence) {
 // recordEarlyReads reads before a step and right after it, and then until no field is stale. It returns nil if the step fails.
 func recordEarlyReads(c *client, step int) *judge.EarlyReads {
 	r := &judge.EarlyReads{Step: step, Early: []*judge.Reading{c.read()}}
-	if !c.send(step).OK() {
+	if !c.send(step).isAsListed {
 		return nil
 	}
 	r.Early = append(r.Early, c.read())

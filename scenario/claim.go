@@ -86,7 +86,7 @@ func (m *model) warnings() []string {
 // unseenSteps returns the names of the steps that change nothing that is compared.
 func (m *model) unseenSteps() (names []string) {
 	for i, step := range m.scenario.steps {
-		if !step.prepares && len(m.spec.Steps[i].Effects) == 0 {
+		if !step.prepares && !step.isRefused && len(m.spec.Steps[i].Effects) == 0 {
 			names = append(names, step.name+redirectOf(m.steps[i].answer))
 		}
 	}

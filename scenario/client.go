@@ -46,10 +46,11 @@ func (c *client) sendFrom(s session, step, replica int) *answer {
 	op := c.history.Invoke(c.steps[step].name, nil)
 	got := c.call(&c.steps[step].action, s, replica)
 	usual := c.model.steps[step].answer
-	if got.OK() && (usual != nil && got.Status/100 != usual.Status/100 || c.model.isSignedOut(got)) {
+	if got.OK() && (usual != nil && usual.OK() && got.Status/100 != usual.Status/100 || c.model.isSignedOut(got)) {
 		got.Problem = statusText(got.Status) // such as a form that is shown again, in place of a redirect
 	}
 	got.keep(c.steps[step].saves)
+	got.isAsListed = c.model.spec.Steps[step].EndsAsListed(&got.Answer)
 	if got.OK() {
 		op.OK(nil)
 	} else {
@@ -61,7 +62,7 @@ func (c *client) sendFrom(s session, step, replica int) *answer {
 // sendAll sends some steps at the usual pace. It returns the answer of the first step that fails, or nil.
 func (c *client) sendAll(steps []int) *answer {
 	for _, step := range steps {
-		if got := c.send(step); !got.OK() {
+		if got := c.send(step); !got.isAsListed {
 			return got
 		}
 		c.pauseAfter(step)

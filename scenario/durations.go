@@ -37,7 +37,7 @@ func (r *runner) learnDurations() {
 // readAfterEach returns the state after each step, up to the first failure. Finding that failure is left to the search.
 func (r *runner) readAfterEach(v variation, send func(c *client, step int) *answer) (states []*state.State) {
 	r.observe(v, func(c *client) {
-		for i := 0; i < len(c.steps) && send(c, i).OK(); i++ {
+		for i := 0; i < len(c.steps) && send(c, i).isAsListed; i++ {
 			time.Sleep(c.model.settle)
 			states = append(states, c.read().State)
 		}

@@ -21,21 +21,19 @@ func sendInOrder(c *checker, _ attempt, ends []judge.Sequence) {
 	if refusal != nil {
 		v = resolve(c, done, refusal)
 	}
-	if !v.Passes() || refusal != nil && c.steps[done].prepares && !v.CanContinue {
+	if !v.Passes() || v.IsEndUnknown {
 		return
 	}
 	canContinue := checkLasting(c, v.End).CanContinue && v.CanContinue
 	for next := len(v.End.Steps); canContinue && next < len(c.steps); next++ {
 		v.End = ends[next+1]
-		if got := c.send(next); !got.OK() {
+		if got := c.send(next); !got.isAsListed {
 			v = resolve(c, next, got)
-			if canContinue = v.CanContinue; c.steps[next].prepares && !canContinue {
-				return
-			}
+			canContinue = v.CanContinue
 		}
 		c.pauseAfter(next)
 	}
-	if !c.isOver() {
+	if !c.isOver() && !v.IsEndUnknown {
 		checkToTheEnd(c, v.End, hasHitJob)
 	}
 }
@@ -46,7 +44,7 @@ func sendUntilHit(c *client) (done int, refusal *answer, hasHitJob bool) {
 	plan := c.system.Plan
 	for i, step := range c.steps {
 		inSimulator(func() { plan.Survey().BeginStep(step.name, !step.prepares) })
-		if got := c.send(i); !got.OK() {
+		if got := c.send(i); !got.isAsListed {
 			return i, got, c.model.steps[i].hasShortJob && c.system.hasGoneDown() // the job can begin before the answer
 		}
 		c.pauseAfter(i)

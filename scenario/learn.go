@@ -105,7 +105,7 @@ func (l *learner) rehearse() error {
 			for ; sent < len(c.steps); sent++ {
 				inSimulator(func() { survey.BeginStep(c.steps[sent].name, true) })
 				l.steps[sent].begins = c.system.now() - l.ready
-				if last = c.send(sent); !last.OK() {
+				if last = c.send(sent); !last.isAsListed {
 					return
 				}
 				c.pauseAfter(sent)
@@ -230,7 +230,7 @@ func (l *learner) checkSecondReplica() error {
 		c.sendAll(judge.FirstSteps(first).Steps)
 		got = c.sendFrom(c.session, first, 1)
 	})
-	if !ok || got.OK() {
+	if !ok || got.isAsListed {
 		return nil
 	}
 	return refusalError(&steps[first].action, got, "from the second replica, without any fault; "+

@@ -14,8 +14,14 @@ import (
 // check returns an error if a step has failed in the run, or if a read has never worked. x is the run's result.
 func (r *stepwiseRun) check(s *Scenario, x *run.Result) error {
 	for i, got := range r.answers {
-		if !got.OK() {
-			return refusalError(&s.steps[i].action, got, "without any fault; correct the step or the service", x)
+		advice := "correct the step or the service"
+		if s.steps[i].isRefused {
+			advice = "a step that is marked as Refused must get a status from 400 to 499, or return an error"
+		} else if got.Status == http.StatusConflict {
+			advice += ", or mark the step as Refused"
+		}
+		if !got.isAsListed {
+			return refusalError(&s.steps[i].action, got, "without any fault; "+advice, x)
 		}
 	}
 	for n, read := range s.reads {
@@ -42,7 +48,7 @@ func (r *stepwiseRun) checkLike(plain *stepwiseRun, s *Scenario, x *run.Result) 
 	const why = "when the clock and the database's sequences start elsewhere; " +
 		"a fault can change a generated ID too, so take the ID from an answer with Step.Save"
 	for i, got := range r.answers {
-		if !got.OK() {
+		if !got.isAsListed {
 			return refusalError(&s.steps[i].action, got, why, x)
 		}
 	}

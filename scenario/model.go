@@ -77,7 +77,13 @@ func (m *model) adopt(s *Scenario) error {
 	m.spec.Ignored = s.ignored
 	m.spec.References = map[string]*judge.Reference{}
 	for _, step := range s.steps {
-		m.spec.Steps = append(m.spec.Steps, judge.Step{Name: step.name, IsIdempotent: step.isIdempotent, IsOnce: step.isOnce, Saves: step.saves})
+		m.spec.Steps = append(m.spec.Steps, judge.Step{
+			Name:         step.name,
+			IsIdempotent: step.isIdempotent,
+			IsOnce:       step.isOnce,
+			IsRefused:    step.isRefused,
+			Saves:        step.saves,
+		})
 	}
 	for _, read := range s.repeatable {
 		m.spec.AtLeastOnce = append(m.spec.AtLeastOnce, read.name)

@@ -15,7 +15,7 @@ import (
 func pairsOfSteps(m *model) (pairs []*trial) {
 	for i, first := range m.scenario.steps {
 		for j, second := range m.scenario.steps {
-			if j < i || first.prepares || second.prepares {
+			if j < i || first.prepares || second.prepares || first.isRefused && i == j {
 				continue
 			}
 			before, isPossible := m.stepsBefore(i, j)
@@ -24,7 +24,7 @@ func pairsOfSteps(m *model) (pairs []*trial) {
 				before:     before,
 				name:       first.name + " and " + second.name + " at once",
 				key:        kernel.KeyOf(first.id + "\n" + second.id),
-				isUnlikely: i != j && !m.conflict(i, j),
+				isUnlikely: i != j && !second.isRefused && !m.conflict(i, j),
 			}
 			if i == j {
 				t.name = "two " + first.name + " at once"
@@ -82,9 +82,18 @@ func (r *runner) place(t *trial) {
 	}
 }
 
-// overtakings returns a run for each place at which one step of a pair can overtake the other step.
-func overtakings(r *runner, t *trial) (runs []plannedRun) {
+// overtakings returns a run for each place at which one step of a pair can overtake the other step. If the steps in between
+// only make room for the second step, the pair also races without them.
+func overtakings(r *runner, t *trial) []plannedRun {
 	r.place(t)
+	runs := overtakingsInPlace(r, t)
+	if c := t.contest; c != nil && !slices.Equal(c.before, t.before) && r.referenceFor(c, c.sequence(1, 0)).Sides[1] == "" {
+		runs = append(runs, overtakingsInPlace(r, c)...)
+	}
+	return runs
+}
+
+func overtakingsInPlace(r *runner, t *trial) (runs []plannedRun) {
 	for leader := range 2 {
 		switch ref := r.referenceFor(t, t.sequence(leader, 1-leader)); {
 		case ref.Failure != nil: // the same order fails again as a run of the search, which has a story

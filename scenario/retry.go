@@ -14,6 +14,13 @@ func resolve(c *checker, step int, refusal *answer) judge.Verdict {
 		prepareAgain(c, r)
 		return apply(c, judge.Prepared, r)
 	}
+	if c.steps[step].isRefused {
+		if !refusal.OK() {
+			got, _ := c.await(c.read, r.Before(), r.After())
+			r.Last, r.Waited = got.Reading, got.Waited
+		}
+		return apply(c, judge.StaysRefused, r)
+	}
 	r.First, _ = c.awaitBriefly(func() *judge.Reading { return readWithout(c.client, step) }, r.Before(), r.After())
 	switch {
 	case !apply(c, judge.HasHappened, r).Holds:

@@ -25,7 +25,8 @@ import (
 )
 
 // Run searches a scenario. setup builds the system as for [faultline.Run], and lists the steps and the reads.
-// The faults are [fault.Default], unless the setup calls World.Faults. Written checks work beside the scenario.
+// The faults are [fault.Default] and [fault.BadHTTPCalls], unless the setup calls World.Faults.
+// Written checks work beside the scenario.
 //
 // Run lists all distinct findings. Each replays, shrinks and pins like any other failure.
 //
@@ -226,7 +227,10 @@ func (r *runner) Setup(public any, parts *world.World) {
 		return
 	}
 	if !parts.Plan.HasRules() {
-		w.Faults(fault.Default())
+		w.Faults(append(fault.Default(), fault.BadHTTPCalls()...))
+	}
+	if err := addFakes(w, parts, c.fakes); err != nil {
+		parts.Sim.Misuse(fmt.Errorf("scenario: cannot install the certificate of the fakes: %w", err))
 	}
 	if r.variation != nil {
 		r.variation.apply(parts)

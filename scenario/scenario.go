@@ -18,6 +18,7 @@ type Scenario struct {
 	ignored    []string
 	repeatable []mention // the reads of AtLeastOnce
 	allowed    []allowance
+	fakes      []*fake
 	apis       int
 	mistakes   []error
 }
@@ -53,7 +54,7 @@ type Step struct {
 	formerName string // in pins and accepted failures of earlier releases
 	saves      []judge.Save
 
-	prepares, isIdempotent, isOnce bool
+	prepares, isIdempotent, isOnce, isRefused bool
 }
 
 // Step adds a step. Reports use its name.
@@ -122,6 +123,13 @@ func (s *Step) Once() *Step {
 	return s
 }
 
+// Refused marks a step that the service refuses in the listed order, such as a booking after the last seat is gone.
+// The step races with the other steps like any step, so only one of two competitors may win.
+func (s *Step) Refused() *Step {
+	s.isRefused = true
+	return s
+}
+
 func (s *Scenario) goAction(name, place string, f Func) action {
 	if name == "" || f == nil {
 		s.mistake(place, "a step or a read needs a name and a function")
@@ -158,6 +166,11 @@ func (s *Scenario) finish() error {
 		return errors.New("scenario: there is no read, so nothing can be checked; add a Read that shows what the steps change")
 	}
 	nameSteps(s.steps)
+	for _, step := range s.steps {
+		if step.isRefused && step.prepares {
+			s.mistake(step.place, "%s is refused, so it prepares nothing; remove Prepare or Refused", step.name)
+		}
+	}
 	reads := numbering{}
 	var names []string
 	for _, read := range s.reads {

@@ -34,7 +34,7 @@ func (s *stepwiseRun) play(c *client) {
 	s.settle(c)
 	for i := range c.steps {
 		s.answers = append(s.answers, c.send(i))
-		if !s.answers[i].OK() {
+		if !s.answers[i].isAsListed {
 			return
 		}
 		s.settle(c)

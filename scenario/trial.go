@@ -22,6 +22,9 @@ type trial struct {
 	isUnlikely bool // its sides were not seen to touch the same data
 	isCovered  bool // a reference run has covered it, so only a pin makes its run
 
+	// contest is the same pair without the steps in between, where perhaps only one side can win. It may be nil.
+	contest *trial
+
 	isPlaced bool         // before is final
 	runs     []plannedRun // nil until they are needed
 	work     sharedWork   // of finding those runs
@@ -45,6 +48,10 @@ func listTrials(m *model) (all []*trial) {
 		}
 		for _, t := range k.trials(m) {
 			t.kind, t.work = k, sharedWork{}
+			if k.isPair {
+				t.contest = new(*t)
+				t.contest.key, t.contest.isPlaced = kernel.KeyOf(fmt.Sprint(t.key, " contest")), true
+			}
 			all = append(all, t)
 		}
 	}
@@ -66,6 +73,14 @@ type attempt struct {
 	*trial
 	leader int  // the side that is sent first, 0 or 1
 	atOnce bool // the other side does not wait until the leader is held up
+}
+
+func (t *trial) attempts() []attempt {
+	all := []attempt{{t, 0, true}, {t, 0, false}, {t, 1, false}}
+	if t.contest != nil {
+		all = append(all, t.contest.attempts()...)
+	}
+	return all
 }
 
 // held returns the step that is held up, or both steps.
@@ -97,7 +112,7 @@ func (m *model) attemptIn(s *fault.Schedule) (_ attempt, ok bool) {
 	}
 	key := s.Choices[slices.IndexFunc(s.Choices, choice.IsTrial)].Of
 	for _, t := range m.trials {
-		for _, a := range []attempt{{t, 0, true}, {t, 0, false}, {t, 1, false}} {
+		for _, a := range t.attempts() {
 			if a.choice().Of == key {
 				return a, true
 			}

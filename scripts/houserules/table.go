@@ -106,7 +106,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"internal", "fault", "faultline"}, external: []string{"github.com/johannesboyne/gofakes3"},
 	},
 	"services/smtp": {
-		siblings: []string{"kernel", "simgo", "fault", "faultline"}, external: []string{"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
+		siblings: []string{"internal/runner", "kernel", "simgo", "fault", "faultline"}, external: []string{"github.com/emersion/go-smtp", "github.com/emersion/go-sasl"},
 	},
 	"docs/examples/scenarios": {
 		siblings: []string{"fault", "faultline", "scenario"},

@@ -16,6 +16,7 @@ import (
 	"github.com/emersion/go-sasl"
 	"github.com/emersion/go-smtp"
 
+	"github.com/hmdsefi/faultline/internal/runner/authority"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -30,7 +31,7 @@ func (s *Server) serve(port uint16, security TLS) error {
 	server.EnableSMTPUTF8 = true
 	server.MaxLineLength = 0 // mail catchers have no limit
 	if security != NoTLS {
-		server.TLSConfig = tlsConfig(s.Node.Name())
+		server.TLSConfig = authority.ServerConfig(s.Node.Name())
 	}
 	if security == ImplicitTLS {
 		return server.ListenAndServeTLS()

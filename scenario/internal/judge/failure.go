@@ -21,6 +21,8 @@ const (
 	IsSafeToRepeat Promise = "is safe to repeat"
 	SucceedsOnce   Promise = "succeeds only once"
 	ClearsCaches   Promise = "leaves no stale cache"
+	IsRefused      Promise = "is refused"
+	GetNoError     Promise = "get no server error"
 	AreSerial      Promise = "are serial"
 )
 

@@ -31,12 +31,21 @@ type Step struct {
 	Name         string
 	IsIdempotent bool
 	IsOnce       bool
+	IsRefused    bool // in the listed order
 	Saves        []Save
 	Effects      []state.Field // the fields that it changes
 }
 
 // Save says which part of a step's answer becomes a named value.
 type Save struct{ Name, From string }
+
+// EndsAsListed reports whether the step has got the answer that it should get in the listed order.
+func (s *Step) EndsAsListed(got *Answer) bool {
+	if s.IsRefused {
+		return got.Problem == AnError || got.Status/100 == 4
+	}
+	return got.OK()
+}
 
 // Changes reports whether the step changes a field, or a part of it.
 func (s *Step) Changes(f state.Field) bool { return slices.ContainsFunc(s.Effects, f.Overlaps) }
@@ -57,6 +66,8 @@ type Verdict struct {
 	Holds bool
 	// End is the sequence like which the run has ended.
 	End Sequence
+	// IsEndUnknown says that there is no such sequence, so nothing more can be checked.
+	IsEndUnknown bool
 	// RestsAfter is how long the state keeps changing after that sequence. It is 0 without a slow job or an expiry.
 	RestsAfter time.Duration
 	// IsAtWork says that a slow job has not ended yet.

@@ -198,6 +198,12 @@ func TestPrepared(t *testing.T) {
 	}
 }
 
+func TestStaysRefused(t *testing.T) {
+	for problem, w := range map[string]want{NoAnswer: {}, "": {"pay is refused", "has succeeded"}} {
+		w.verify(t, problem, StaysRefused(newSpec(nil), &FailedStep{Step: pay, Answer: answer("pay", problem), Last: read(opened)}))
+	}
+}
+
 func raceOf(second *Answer, body string) *Race {
 	orders := []Sequence{payTwice.WithSides(0, 1), payTwice.WithSides(1, 0)}
 	return &Race{Name: "both", Orders: orders, Answers: [2]*Answer{receipt("1"), second}, Reading: read(body)}
@@ -213,6 +219,8 @@ func TestSerial(t *testing.T) {
 		"right":         {nil, receipt("2"), paidTwice, want{}},
 		"lost update":   {nil, receipt("2"), paid, want{"both are serial", "is 5, not 10"}},
 		"refused":       {nil, answer("pay", "409"), paid, want{"", "can get 409"}},
+		"server error":  {nil, answer("pay", "500"), paid, want{"both get no server error", "pay got 500"}},
+		"overloaded":    {nil, answer("pay", "503"), paid, want{"", "can get 503"}},
 		"unanswered":    {nil, answer("pay", NoAnswer), paid, want{"every request gets an answer", "pay gets no answer"}},
 		"the same ID":   {nil, receipt("1"), paidTwice, want{"both are serial", "the same value for receipt"}},
 		"a repeat":      {atLeastOnce, answer("pay", "409"), twoMails, want{"both are serial", ""}},

@@ -35,6 +35,9 @@ func (a *Answer) isTimeout() bool { return a.isServerFailure() && a.Took >= time
 
 // String is like `500 Internal Server Error (the database is down)`.
 func (a *Answer) String() string {
+	if a.OK() {
+		return "a success"
+	}
 	if a.Detail == "" {
 		return a.Problem
 	}

@@ -75,7 +75,7 @@ func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State
 	}
 	first := samples[0]
 	ref := &Reference{mask: mask.Clone(), aging: s.Aging}
-	ref.takeAnswers(first, of)
+	ref.takeAnswers(s, first, of)
 	alike := []*Sample{first}
 	for _, sample := range samples[1:] {
 		if !sample.answersLike(first) {
@@ -97,12 +97,12 @@ func NewReference(s *Spec, of Sequence, mask *state.Mask, earlier []*state.State
 	return ref
 }
 
-func (r *Reference) takeAnswers(sample *Sample, of Sequence) {
+func (r *Reference) takeAnswers(s *Spec, sample *Sample, of Sequence) {
 	for n, got := range sample.Answers {
 		r.lastProblem = got.Problem
 		if n >= len(of.Steps) {
 			r.Sides[of.Sides[n-len(of.Steps)]] = got.Problem
-		} else if !got.OK() {
+		} else if !s.Steps[of.Steps[n]].EndsAsListed(got) {
 			r.IsUnreachable = true
 		}
 	}

@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/hmdsefi/faultline/scenario/internal/state"
@@ -95,11 +96,14 @@ func Serial(s *Spec, r *Race) Verdict {
 			return inRace(unanswered(silent, "the last steps were "+r.Name))
 		case isRepaired:
 			j.note("%s can leave a step half done, and a retry repairs that", r.Name)
-			return nil
+			return j.serverError(r)
 		case r.OtherView != nil && j.find(r.OtherView, ends...) == none:
 			return j.likeNeitherOrder(r, r.OtherView)
 		}
 		if f := j.successWithoutEffect(r); f != nil {
+			return f
+		}
+		if f := j.serverError(r); f != nil {
 			return f
 		}
 		j.noteAnswers(r, ends[found])
@@ -147,6 +151,25 @@ func (j *judge) successWithoutEffect(r *Race) *Failure {
 		if len(withEffect) > 0 && j.find(r.Reading, withEffect...) == none {
 			details := comparedWith("an order in which "+got.Request+" succeeds", j.diff(r.Reading, withEffect[0]))
 			return r.failure(neitherOrder + r.listAnswers() + details)
+		}
+	}
+	return nil
+}
+
+// serverError returns a failure if a step has got status 500, unlike in both orders. Other refusals ask the caller to try
+// again, so they are only notes.
+func (j *judge) serverError(r *Race) *Failure {
+	for side, got := range r.Answers {
+		field := state.Field{Read: got.Request}
+		if got.Status != http.StatusInternalServerError || slices.Contains(j.Accepted, field.String()) {
+			continue
+		}
+		getsItToo := func(order Sequence) bool { return j.reference(order, Quick).Sides[side] == got.Problem }
+		if !getsItToo(r.order(0, 1)) && !getsItToo(r.order(1, 0)) {
+			f := r.failure("get a server error, unlike in either order" + r.listAnswers() +
+				"\nif the caller should try again, answer with 409 or 503")
+			f.Promise, f.Fields = GetNoError, []state.Field{field}
+			return f
 		}
 	}
 	return nil

@@ -205,8 +205,28 @@ func Prepared(s *Spec, r *FailedStep) Verdict {
 		j.endLike(r.After())
 		j.verdict.CanContinue = r.Retry.OK() && j.find(r.Last, r.After()) != none
 		if !j.verdict.CanContinue {
+			j.verdict.IsEndUnknown = true
 			j.note("a fault has spoiled the preparation %s, so the later steps were not checked", name)
 		}
 		return nil
+	})
+}
+
+// StaysRefused judges a step that the service should have refused, and that has ended in another way. The step must have
+// had no other effect than its refusal. The record needs only its last reading.
+func StaysRefused(s *Spec, r *FailedStep) Verdict {
+	return decide(s, func(j *judge) *Failure {
+		j.verdict.IsEndUnknown = true
+		if !r.Answer.OK() && j.find(r.Last, r.Before(), r.After()) != none {
+			return nil
+		}
+		if j.reference(r.After(), Thorough).failsIfLate {
+			j.note("%s is refused only for a while, also without faults", j.Steps[r.Step].Name)
+			return nil
+		}
+		if !r.Answer.OK() {
+			return j.notKept(r.After(), Checkpoint{Reading: r.Last, Waited: r.Waited})
+		}
+		return j.blame(r.Step, IsRefused, "has succeeded, although the service refuses it without faults")
 	})
 }

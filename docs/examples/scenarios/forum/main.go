@@ -64,7 +64,7 @@ func (f *forum) signedIn(next func(w http.ResponseWriter, r *http.Request, user 
 	}
 }
 
-// open reserves a number first, so a failure leaves a gap. The loser of a race for a title gets status 500.
+// open reserves a number first, so a failure leaves a gap. The loser of a race for a title gets status 503.
 func (f *forum) open(w http.ResponseWriter, r *http.Request, user string) {
 	title := r.FormValue("title")
 	f.mu.Lock()
@@ -80,7 +80,7 @@ func (f *forum) open(w http.ResponseWriter, r *http.Request, user string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.hasTitle(title) {
-		http.Error(w, "duplicate title", http.StatusInternalServerError)
+		http.Error(w, "duplicate title", http.StatusServiceUnavailable)
 		return
 	}
 	f.record(event{Kind: "open", Thread: number, User: user, Text: title})

@@ -160,7 +160,7 @@ func redeem(*http.Request) (any, error) {
 func renew(*http.Request) (any, error) {
 	if bug != "lost-renewal" {
 		if !renewing.TryLock() {
-			return nil, refusal(http.StatusInternalServerError)
+			return nil, refusal(http.StatusServiceUnavailable)
 		}
 		defer renewing.Unlock()
 	}

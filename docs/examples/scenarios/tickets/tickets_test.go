@@ -54,7 +54,7 @@ func TestCorrectServicePasses(t *testing.T) {
 		`not compared, because they vary without faults: .*tickets\[\].code in GET /account`,
 		`compared as times.*expires in GET /account`,
 		`no read can see these steps.*: POST /ping\n`,
-		`note: two POST /renew at once can get 500`,
+		`note: two POST /renew at once can get 503`,
 		`note: two DELETE .* can both succeed`,
 		`note: POST /renew can fail half done, and a retry repairs that`,
 		`note: GET /tickets/{{ticket}} could not be read`)

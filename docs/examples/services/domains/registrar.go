@@ -19,7 +19,7 @@ var errTaken = errors.New("the name is taken")
 
 type registrar struct{ pool *pgxpool.Pool }
 
-// register stores a domain with its first record. The loser of a race for a name gets status 500. A rollback
+// register stores a domain with its first record. The loser of a race for a name violates a constraint. A rollback
 // leaves a gap in the numbers.
 func (reg registrar) register(ctx context.Context, r *http.Request) (any, error) {
 	name := r.FormValue("name")

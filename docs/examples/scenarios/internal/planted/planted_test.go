@@ -60,7 +60,7 @@ func expect(t *testing.T, form, pattern string) {
 
 func (s service) search(t *testing.T, hasBug bool) {
 	scenario.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World, sc *scenario.Scenario) {
-		w.Faults(fault.Default().Only(s.faults...))
+		w.Faults(append(fault.Default(), fault.BadHTTPCalls()...).Only(s.faults...))
 		var mails []string
 		w.GoServer("app", func(*faultline.Node) {
 			a := &app{ServeMux: http.NewServeMux(), hasBug: hasBug, mails: &mails}

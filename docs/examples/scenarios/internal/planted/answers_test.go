@@ -1,0 +1,87 @@
+package planted
+
+import (
+	"log"
+	"net/http"
+	"slices"
+	"sync"
+	"testing"
+
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+func TestRaceGetsAServerError(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			var writing sync.Mutex
+			a.HandleFunc("POST /", func(w http.ResponseWriter, _ *http.Request) {
+				switch {
+				case writing.TryLock():
+					save(load[int]() + 1)
+					writing.Unlock()
+				case a.hasBug:
+					log.Print("the file is busy")
+					w.WriteHeader(http.StatusInternalServerError)
+				default:
+					w.WriteHeader(http.StatusConflict)
+				}
+			})
+			a.show("GET /", func() any { return load[int]() })
+		},
+		bug:   `two POST / at once get a server error(?s).*logs: .*the file is busy`,
+		fixed: `note: two POST / at once can get 409`,
+	}.check(t)
+}
+
+// serveRoom has one seat, until somebody adds a chair. A guest can book twice without harm.
+func serveRoom(a *app) {
+	type room struct {
+		Chairs int
+		Guests []string
+	}
+	a.HandleFunc("PUT /{guest}", func(w http.ResponseWriter, r *http.Request) {
+		guest, seen := r.PathValue("guest"), load[room]()
+		a.Lock()
+		defer a.Unlock()
+		now := load[room]()
+		if !a.hasBug {
+			seen = now
+		}
+		switch {
+		case slices.Contains(now.Guests, guest):
+		case len(seen.Guests) > seen.Chairs:
+			w.WriteHeader(http.StatusConflict)
+		default:
+			save(room{now.Chairs, append(now.Guests, guest)})
+		}
+	})
+	a.change("POST /chair", func() { save(room{1, load[room]().Guests}) })
+	a.show("GET /", func() any { return load[room]() })
+}
+
+func TestLastSeat(t *testing.T) {
+	service{
+		faults: kills,
+		routes: serveRoom,
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("PUT /a", "")
+			api.Step("PUT /b", "").Refused()
+			api.Read("GET /")
+		},
+		bug: `PUT /a and PUT /b at once`,
+	}.check(t)
+}
+
+func TestLastSeatBeforeThereIsRoom(t *testing.T) {
+	service{
+		routes: serveRoom,
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("PUT /a", "")
+			api.Step("POST /chair", "")
+			api.Step("PUT /b", "")
+			api.Read("GET /")
+		},
+		bug: `PUT /a and PUT /b at once`,
+	}.check(t)
+}
