@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"math"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -26,22 +27,41 @@ type limit struct {
 	events uint64
 }
 
+// forAsLongAs returns a limit on time alone.
+func forAsLongAs(length time.Duration) limit { return limit{length, math.MaxUint64} }
+
 // poll calls try with growing pauses, until try succeeds or the limit is reached. It returns how long it has waited.
 func (s *system) poll(within limit, try func() bool) time.Duration {
 	began, firstEvent := s.now(), s.Sim.Event()
-	inSimulator(func() { s.Backoff.Until(kernel.Time(began + within.length)) })
+	s.expectStartBy(began + within.length)
 	pause := min(within.length, judge.Covered) / 100
 	for {
 		tried := s.now() - began
 		isDone := try()
 		waited := s.now() - began
-		isTooBusy := waited >= judge.Covered && s.Sim.Event()-firstEvent > within.events
-		if isDone || isTooBusy || waited >= within.length {
+		if isTooBusy := waited >= judge.Covered && s.Sim.Event()-firstEvent > within.events; isTooBusy {
+			const lastStart = 2 * time.Second
+			within = forAsLongAs(min(within.length, waited+lastStart))
+			s.expectStartBy(began + within.length)
+		}
+		left := within.length + s.backoffLag() - waited
+		if isDone || left <= 0 {
 			return tried.Round(time.Second)
 		}
-		time.Sleep(min(pause, within.length-waited))
+		time.Sleep(min(pause, left))
 		pause = min(3*pause, max(30*time.Second, (waited+pause)/2))
 	}
+}
+
+// expectStartBy gives a program in a crash loop one more start before a deadline.
+func (s *system) expectStartBy(deadline time.Duration) {
+	inSimulator(func() { s.Backoff.Until(kernel.Time(deadline)) })
+}
+
+// backoffLag returns how long the backoff has delayed the programs that are now running.
+func (s *system) backoffLag() (lag time.Duration) {
+	inSimulator(func() { lag = s.Backoff.Lag() })
+	return lag
 }
 
 // idle lets time pass.

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"math"
 	"net/http"
 	"slices"
 	"time"
@@ -154,9 +153,6 @@ func agingFields(changes [][]state.Field) []state.Field {
 		return !slices.ContainsFunc(changes[last-1], f.Overlaps)
 	})
 }
-
-// forAsLongAs returns a limit on time alone.
-func forAsLongAs(length time.Duration) limit { return limit{length, math.MaxUint64} }
 
 // failedWatches returns a trial for each step, which repeats the step's watch as a run of the search. Only the first watch
 // that has failed is needed.
