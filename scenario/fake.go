@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/runner/authority"
 	"github.com/hmdsefi/faultline/internal/runner/world"
@@ -65,7 +66,8 @@ func addFakes(w *faultline.World, parts *world.World, fakes []*fake) error {
 		}
 	}
 	for _, f := range fakes {
-		w.NeverRestart(w.AddService(f.host, func() (faultline.Service, error) { return faultline.Service{Main: f.main}, nil }))
+		service := faultline.Service{Main: f.main, Faults: fault.Dependency(f.host).Without(fault.Kill, fault.PowerLoss)}
+		w.NeverRestart(w.AddService(f.host, func() (faultline.Service, error) { return service, nil }))
 	}
 	return err
 }

@@ -22,6 +22,9 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 	paces := []judge.Pace{judge.Usual}
 	if need.Depth == judge.Thorough {
 		paces = append(make([]judge.Pace, thoroughSamples), judge.Hurried, judge.Late)
+		if len(m.spec.Allowed) > 0 {
+			paces = append(paces, judge.Unfinished)
+		}
 	} else if m.mask.NeedsTwoSamples() {
 		paces = append(paces, judge.Usual)
 	}
@@ -55,6 +58,10 @@ func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTim
 	w := &watch{Sample: judge.Sample{Pace: pace}}
 	x := r.observe(v, func(c *client) {
 		sendSequence(c, &w.Sample, of)
+		if pace == judge.Unfinished {
+			w.Readings = readOften(c)
+			return
+		}
 		time.Sleep(c.model.settle + time.Duration(v.number%2)*lingering)
 		w.Readings = append(w.Readings, c.read())
 		if pace == judge.Late {
@@ -69,6 +76,15 @@ func (r *runner) sample(of judge.Sequence, v variation, pace judge.Pace, restTim
 	})
 	w.Failure = describeFailure(x)
 	return &w.Sample, x.Work()
+}
+
+// readOften reads while short background work goes on.
+func readOften(c *client) (readings []*judge.Reading) {
+	c.system.poll(forAsLongAs(c.model.settle), func() bool {
+		readings = append(readings, c.read())
+		return false
+	})
+	return readings
 }
 
 // sendSequence sends the steps of a sequence at the pace of a sample, and records their answers.
@@ -88,7 +104,7 @@ func sendSequence(c *client, s *judge.Sample, of judge.Sequence) {
 			sides[side] = got
 		}
 		s.Answers, s.SentBy = append(s.Answers, &got.Answer), c.system.age()
-		if s.Pace != judge.Hurried {
+		if readsAtOnce := s.Pace == judge.Unfinished && n == len(all)-1; s.Pace != judge.Hurried && !readsAtOnce {
 			c.pauseAfter(step)
 		}
 	}

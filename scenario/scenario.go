@@ -77,7 +77,8 @@ func (s *Scenario) AtLeastOnce(read string) {
 }
 
 // Allow lets a field end with a value after a fault, such as the state "failed" of a job that a crash has interrupted.
-// The field is named as for [Scenario.Ignore]. Write a number or a boolean as its text.
+// Such a job need not have its later effects. The field is named as for [Scenario.Ignore].
+// Write a number or a boolean as its text.
 func (s *Scenario) Allow(field, value string) {
 	s.allowed = append(s.allowed, allowance{mention{field, callerPlace()}, value})
 }

@@ -48,7 +48,7 @@ func (j *judge) find(got *Reading, ends ...Sequence) int {
 func (j *judge) noteExcuse(got *Reading, end Sequence) {
 	excused, ref := j.nearest(got, j.reference(end, Quick)), j.reference(end, Thorough)
 	switch {
-	case len(excused) == 0:
+	case len(excused) == 0, slices.ContainsFunc(ref.stages, func(s stage) bool { return j.hasFailedAt(got, ref, s) }):
 	case slices.ContainsFunc(ref.stages, func(s stage) bool { return !s.isHurried && j.fitsStage(got, ref, s) }):
 		j.note("%v was not always compared, because it can vary without faults", excused[0].Field)
 	default:
@@ -63,7 +63,16 @@ func (j *judge) fits(got *Reading, end Sequence, depth Depth) bool {
 }
 
 func (j *judge) fitsStage(got *Reading, ref *Reference, s stage) bool {
-	return s.isDue(got) && j.matches(got, ref, s) && !j.onlyTimeHasPassed(got, ref, s)
+	return s.isDue(got) && j.matches(got, ref, s) && !j.onlyTimeHasPassed(got, ref, s) || j.hasFailedAt(got, ref, s)
+}
+
+// hasFailedAt reports whether a reading shows a stage of a job, but with an allowed value such as "failed". Such a job
+// need not have its later effects.
+func (j *judge) hasFailedAt(got *Reading, ref *Reference, s stage) bool {
+	if len(j.Allowed) == 0 || !got.HadFault || s.isFinal || len(s.expired) > 0 {
+		return false
+	}
+	return j.matches(got, ref, s) && !j.matches(got.withoutFault(), ref, s)
 }
 
 // isDue reports whether a stage can be right at the time of a reading.
@@ -72,7 +81,7 @@ func (s stage) isDue(got *Reading) bool {
 	if got.ClocksMoved {
 		age += state.ClockError
 	}
-	return age >= s.notBefore && (s.isFinal || !got.IsFinal)
+	return age >= s.notBefore && (s.isFinal || !got.IsFinal) && !s.isUnfinished
 }
 
 func (j *judge) matches(got *Reading, ref *Reference, s stage) bool {
@@ -159,7 +168,5 @@ func (j *judge) needsAllowedValue(got *Reading, end Sequence) bool {
 	if len(j.Allowed) == 0 || !got.HadFault {
 		return false
 	}
-	strict := *got
-	strict.HadFault = false
-	return !j.fits(&strict, end, Quick)
+	return !j.fits(got.withoutFault(), end, Quick)
 }

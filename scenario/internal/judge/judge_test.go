@@ -127,6 +127,8 @@ func (w want) verify(t *testing.T, name string, v Verdict) {
 func TestKept(t *testing.T) {
 	stuck := readAt(time.Hour, paid)
 	stuck.IsFinal = true
+	gaveUp := afterFault(inState("failed"), true)
+	gaveUp.IsFinal = true
 	acceptMails := func(s *Spec) { s.Accepted = []string{"mails in R"} }
 	for name, c := range map[string]struct {
 		edit func(*Spec)
@@ -151,6 +153,7 @@ func TestKept(t *testing.T) {
 		"an accepted field": {acceptMails, read(twoMails), want{}},
 		"beside that field": {acceptMails, read(paidTwice), want{"pay is kept", "paid in R is 10"}},
 
+		"a job fails midway":   {func(s *Spec) { mayFail(s); becomes(paidTwice)(s) }, gaveUp, want{}},
 		"a job at work":        {becomes(inState("done")), read(paid), want{}},
 		"a job ends early":     {becomes(inState("done")), read(inState("done")), want{}},
 		"a job never ends":     {becomes(inState("done")), stuck, want{"open is kept", `is "open", not "done"`}},

@@ -82,6 +82,13 @@ func (r *Reading) delayedBy(d time.Duration) *Reading {
 	return &later
 }
 
+// withoutFault returns the reading as if no value were allowed.
+func (r *Reading) withoutFault() *Reading {
+	strict := *r
+	strict.HadFault = false
+	return &strict
+}
+
 // Checkpoint is what a client has seen when it waited for a state.
 type Checkpoint struct {
 	*Reading                   // the last

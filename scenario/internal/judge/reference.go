@@ -12,9 +12,10 @@ type Pace uint8
 
 // The paces.
 const (
-	Usual   Pace = iota // as in the runs of the search
-	Hurried             // no step waits for the background work of the step before it
-	Late                // the last step comes as late as a retry after a fault
+	Usual      Pace = iota // as in the runs of the search
+	Hurried                // no step waits for the background work of the step before it
+	Late                   // the last step comes as late as a retry after a fault
+	Unfinished             // the reads come while the background work of the last step goes on
 )
 
 // Sample is the record of one reference run.
@@ -55,9 +56,10 @@ type Reference struct {
 
 // stage is a state that a reference run has shown.
 type stage struct {
-	state     *state.State
-	isHurried bool
-	isFinal   bool
+	state        *state.State
+	isHurried    bool
+	isFinal      bool
+	isUnfinished bool // it is right only for a job that has failed, see Spec.Allowed
 
 	changed   state.Field   // by itself, to reach this stage
 	usualAge  time.Duration // before which that has not happened; 0 for the first stage
@@ -146,6 +148,12 @@ func (r *Reference) agedMask() *state.Mask {
 
 // addStages adds the states of a sample. usual is the first reading of the first sample.
 func (r *Reference) addStages(sample *Sample, usual *Reading, earlier []*state.State) {
+	if sample.Pace == Unfinished {
+		for _, reading := range sample.Readings {
+			r.stages = append(r.stages, stage{state: reading.State, isUnfinished: true})
+		}
+		return
+	}
 	previous, current := sample.Readings[0], stage{isHurried: sample.Pace == Hurried}
 	if sample.Pace == Late {
 		previous = usual

@@ -90,3 +90,27 @@ func TestSignsInAgainAfterRedirect(t *testing.T) {
 		fixed: `one fault at each of \d+ call sites passes`,
 	}.check(t)
 }
+
+// A job that has failed has no result. A job that says "done" must have one.
+func TestFailedJobHasNoResult(t *testing.T) {
+	service{
+		faults: kills,
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			postAndGet(s, api)
+			s.Allow("state", "failed")
+		},
+		routes: func(a *app) {
+			if wasRunning := load[object]()["state"] == "running"; wasRunning && a.hasBug {
+				save(object{"state": "done"})
+			} else if wasRunning {
+				save(object{"state": "failed"})
+			}
+			a.change("POST /", func() {
+				save(object{"state": "running"})
+				time.AfterFunc(time.Second, func() { a.locked(func() { save(object{"state": "done", "pages": 3}) }) })
+			})
+			a.show("GET /", func() any { return load[object]() })
+		},
+		bug: `pages in GET / is absent, not 3`,
+	}.check(t)
+}
