@@ -69,6 +69,9 @@ func addFakes(w *faultline.World, parts *world.World, fakes []*fake) error {
 		service := faultline.Service{Main: f.main, Faults: fault.Dependency(f.host).Without(fault.Kill, fault.PowerLoss)}
 		w.NeverRestart(w.AddService(f.host, func() (faultline.Service, error) { return service, nil }))
 	}
+	if parts.Programs.Any() {
+		parts.Programs.Files.HideCertificates = true
+	}
 	return err
 }
 

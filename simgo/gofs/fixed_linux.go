@@ -178,6 +178,9 @@ func (p *process) lookMachine(name string) *fixedFile {
 		noteInput("stat", name)
 		return p.lookShown(name)
 	}
+	if p.fs.HideCertificates && (within(name, "/etc/ssl") || within(name, "/etc/pki")) {
+		return nil
+	}
 	if !strings.HasSuffix(name, zones) && !slices.ContainsFunc(visible, func(dir string) bool { return within(name, dir) }) {
 		return nil
 	}

@@ -13,6 +13,9 @@ import (
 type FS struct {
 	// OnAssertion, if set, is called with each write of a program to [simgo.AssertionsFile].
 	OnAssertion func(line []byte)
+	// HideCertificates hides the root certificates of the real machine. They vouch for no simulated server, and each
+	// process would parse them again.
+	HideCertificates bool
 
 	sim     *kernel.Sim
 	disks   *simdisk.Disks
