@@ -9,7 +9,7 @@ import (
 // lines of one file as long as there are too many, so that the result reaches past a layer of helpers.
 func BriefStack(lines []string) []string {
 	const most = 3
-	brief := slices.Clone(lines)
+	brief := slices.Compact(slices.Clone(lines))
 	for i := len(brief) - 1; i > 0 && len(brief) > most; i-- {
 		file, _, _ := strings.Cut(brief[i], ":")
 		if slices.ContainsFunc(brief[:i], func(line string) bool { return strings.HasPrefix(line, file+":") }) {

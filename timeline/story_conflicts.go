@@ -178,10 +178,12 @@ func (p *pair) chooseCalls() (chosen []*entry) {
 	return chosen
 }
 
-// conflictOf returns how closely a call meets the calls of other parties. Two reads do not meet.
+// conflictOf returns how closely a call meets the calls of other parties. Two reads do not meet. A request's change
+// counts even if it finds no rows, because the other side may have taken them.
 func (p *pair) conflictOf(e *entry) (closest contact) {
+	writes := func(e *entry) bool { return e.changes() || e.access.Changes && !e.background }
 	for _, other := range p.calls {
-		if (e.changes() || other.changes()) && p.partyOf(other) != p.partyOf(e) {
+		if (writes(e) || writes(other)) && p.partyOf(other) != p.partyOf(e) {
 			closest = max(closest, contactOf(e, other))
 		}
 	}
