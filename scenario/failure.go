@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // failureOf turns a broken promise into the failure of a run.
@@ -18,6 +19,10 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	}
 	if f.Promise == judge.IsKept || f.Promise == judge.CanBeRepeated { // the moment of a fault decides which of them breaks
 		breach.Promise = string(judge.IsWhole)
+	}
+	if f.Outage != "" && !f.IsLost { // the outage stands for the reads that fail, however many there are
+		isWholeAnswer := func(field state.Field) bool { return field == state.Field{Read: field.Read} }
+		breach.Fields = namesOf(slices.DeleteFunc(slices.Clone(f.Fields), isWholeAnswer))
 	}
 	breach.Former = s.formerWords(f)
 	breach.Plain = s.reworded(f, func(step *Step) string {

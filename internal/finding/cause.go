@@ -54,18 +54,32 @@ func (c Cause) Explains(other Cause) bool {
 	case len(c.Unsynced) > 0:
 		isSameHarm := len(other.Unsynced) > 0 && c.IsCorruption() == other.IsCorruption()
 		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))
-	case c.Trigger == PowerLoss && len(other.Unsynced) > 0:
+	case len(other.Unsynced) > 0 && (c.Trigger == PowerLoss || other.IsLost):
 		return false
-	case c.Trigger == Race && sharesCode && c.Outage == other.Outage:
+	case c.Trigger == Race && sharesCode && c.IsOfFields() == other.IsOfFields():
 		return true
 	case c.Outage != "" || other.Outage != "":
 		return c.Outage == other.Outage
-	case c.Trigger == NoFault && other.Trigger != Race && overlap(c.Fields, other.Fields):
+	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && overlap(c.Fields, other.Fields):
 		return true // such a field is wrong in most runs, whichever check comes first
 	case c.Promise != other.Promise || c.IsLost != other.IsLost || (c.Trigger == Race) != (other.Trigger == Race):
 		return false
 	}
 	return sharesCode || agree(c.Steps, other.Steps) && agree(c.Fields, other.Fields)
+}
+
+// Some promises of a scenario, as entries store them.
+const (
+	SurvivesRestart = "steps survive a restart"
+	isWhole         = "is whole"
+	onlyStepsChange = "only steps change the state"
+	clearsCaches    = "leaves no stale cache"
+)
+
+// isAlwaysWrong reports whether the plain sequence of steps leaves the fields wrong. A stale cache needs no fault either,
+// but only an early read shows it.
+func (c Cause) isAlwaysWrong() bool {
+	return c.Trigger == NoFault && slices.Contains([]string{isWhole, SurvivesRestart, onlyStepsChange}, c.Promise)
 }
 
 // IsOfFields reports whether the promise, the steps and the fields identify the cause.

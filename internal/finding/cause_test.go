@@ -7,7 +7,7 @@ import (
 )
 
 func broken(trigger Trigger, steps, fields, code string) Cause {
-	return Cause{Trigger: trigger, Promise: "holds", Steps: strings.Fields(steps), Fields: strings.Fields(fields), Code: strings.Fields(code)}
+	return Cause{Trigger: trigger, Promise: isWhole, Steps: strings.Fields(steps), Fields: strings.Fields(fields), Code: strings.Fields(code)}
 }
 
 func lost(file, step string) Cause {
@@ -38,7 +38,7 @@ func TestGroupCauses(t *testing.T) {
 		"lost and doubled": {[]Cause{broken(Kill, "a", "n", ""), broken(Kill, "a", "n", "").undone()}, "[[0] [1]]"},
 		"one stale write":  {[]Cause{broken(Race, "a", "n", "save"), broken(Race, "b", "m", "save")}, "[[0 1]]"},
 		"one outage": {
-			[]Cause{broken(Race, "a", "", "").down("x"), broken(Race, "a", "", "").down("y"), broken(Kill, "b", "", "").down("x")},
+			[]Cause{broken(Race, "a", "", "").down("x"), broken(Race, "a", "", "").down("y"), broken(Race, "b", "", "").down("x")},
 			"[[0 2] [1]]",
 		},
 		"a vague race joins nothing": {
@@ -62,11 +62,16 @@ func TestGroupCauses(t *testing.T) {
 
 func TestWhatAStoredCauseCovers(t *testing.T) {
 	odd := Cause{Trigger: Race, Promise: "holds", Steps: []string{"a | needs b"}, Fields: []string{`"credit …" in GET /`}}
+	cache := broken(NoFault, "a", "n", "")
+	cache.Promise = clearsCaches
 	renamed := Cause{Trigger: PowerLoss, Unsynced: []File{{Name: "db", IsName: true}}}
 	for name, c := range map[string]struct {
 		entry, failure Cause
 		want           bool
 	}{
+		"a stale cache":        {cache, broken(Kill, "a", "n", ""), false},
+		"beside an outage":     {broken(Race, "a", "", "").down("x"), broken(Race, "a", "n", "").down("x"), false},
+		"a missing sync":       {broken(Kill, "a", "n", "").undone(), lost("db", "a").undone(), false},
 		"odd names":            {odd, odd, true},
 		"fewer fields":         {broken(Race, "a", "n m", ""), broken(Race, "a", "n", ""), true},
 		"a further field":      {broken(Race, "a", "n", ""), broken(Race, "a", "n m", ""), false},

@@ -87,3 +87,9 @@ func (e RunEntry) Fits(signature string) bool {
 	needs, ok := strings.CutPrefix(signature, e.Failure+needsField)
 	return ok && (needs == e.Needs() || slices.EqualFunc(e.named(), strings.Split(needs, AndFault), Need.fits))
 }
+
+// MayFitRace is like MayFit, for a signature that needs at most a hold.
+func (e RunEntry) MayFitRace(signature string) bool {
+	needs, ok := strings.CutPrefix(signature, e.Failure+needsField)
+	return ok && (needs == RunEntry{}.Needs() || strings.HasPrefix(needs, "hold-call") && !strings.Contains(needs, AndFault))
+}

@@ -27,8 +27,12 @@ func (c Cause) Covers(other Cause) bool {
 		return !slices.ContainsFunc(other.Unsynced, func(lost File) bool {
 			return !slices.ContainsFunc(c.Unsynced, func(f File) bool { return f.IsName == lost.IsName })
 		})
+	case len(union(c.Fields, other.Fields)) > len(c.Fields):
+		return false
+	case c.Outage != "": // an error can say little, so a race does not stand for a fault
+		return c.Outage == other.Outage && (c.Trigger != Race || other.Trigger == Race)
 	}
-	return c.Outage != "" || len(union(c.Fields, other.Fields)) == len(c.Fields)
+	return agree(c.Fields, other.Fields) && (c.Promise == other.Promise || c.isAlwaysWrong())
 }
 
 // With returns a cause that also covers another failure of its finding.
@@ -36,7 +40,7 @@ func (c Cause) With(other Cause) Cause {
 	if len(c.Unsynced) > 0 {
 		c.Unsynced = union(c.Unsynced, other.Unsynced)
 	}
-	if !overlap(c.Steps, other.Steps) && c.Trigger != NoFault {
+	if !overlap(c.Steps, other.Steps) && !c.isAlwaysWrong() {
 		c.Steps = union(c.Steps, other.Steps)
 	}
 	if c.Trigger == other.Trigger {
@@ -60,11 +64,13 @@ func Entries(causes []Cause) (entries []Cause) {
 	for _, group := range GroupCauses(causes, func(c Cause) Cause { return c }) {
 		entry := group[0]
 		for _, c := range group[1:] {
-			entry = entry.With(c)
+			if wider := entry.With(c); wider.Covers(c) && wider.Covers(group[0]) {
+				entry = wider
+			}
 		}
 		entry.Code = nil
 		entries = append(entries, entry)
-		// A failure with another promise can be linked to the first by code, which is not stored.
+		// A finding can also have a failure with another promise, which needs its own entry.
 		entries = append(entries, Entries(slices.DeleteFunc(group[1:], entry.Covers))...)
 	}
 	return entries
@@ -94,6 +100,7 @@ func (c Cause) Signature(test string) string {
 		}
 	case c.Outage != "":
 		add("outage", c.Outage)
+		add("fields", c.Fields...)
 	default:
 		add("promise", c.Promise)
 		if c.IsLost {

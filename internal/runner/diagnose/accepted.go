@@ -122,11 +122,12 @@ func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool)
 		return nil, "", false
 	}
 	adds := a.accepting && (!a.isScenario || isWritten(f.Result.Failure))
-	like := a.find(finding.RunEntry{Failure: triage.RunFailure(a.test, f.Result.Failure)}.MayFit)
-	if !adds && like == nil {
+	words := finding.RunEntry{Failure: triage.RunFailure(a.test, f.Result.Failure)}
+	if !adds && a.find(words.MayFit) == nil {
 		return nil, "", false
 	}
-	if like != nil && isOfOverlap(f.Result.Failure) { // its place is only the first hold that a release happens to try
+	// The place of a race is only the first hold that a release happens to try.
+	if like := a.find(words.MayFitRace); like != nil && isOfOverlap(f.Result.Failure) {
 		like.isMet, a.hasOld = true, true
 		return nil, "", true
 	}

@@ -80,8 +80,7 @@ func (f *Failed) diagnose(try triage.Try) bool {
 // thing that has happened in the run.
 func Symptoms(x *run.Result) finding.Cause {
 	c := finding.Cause{Trigger: harshest(x)}
-	key := failure.KeyOf(x.Failure)
-	b := key.Breach
+	b := failure.KeyOf(x.Failure).Breach
 	switch {
 	case isWritten(x.Failure):
 		c.Promise = triage.StableText(x.Failure)
@@ -96,8 +95,8 @@ func Symptoms(x *run.Result) finding.Cause {
 	for _, id := range slices.Compact(slices.Clone(b.Steps)) {
 		c.Steps = append(c.Steps, stepLabel(id))
 	}
-	if len(c.Steps)+len(c.Fields) == 0 {
-		c.Promise += ": " + key.Site
+	if len(c.Steps)+len(c.Fields) == 0 { // such as a reference run that has failed
+		c.Promise += ": " + withoutValues(x.Failure.Message)
 	}
 	if suspect := x.Scenario.Suspect; suspect != "" {
 		c.Code = []string{suspect}

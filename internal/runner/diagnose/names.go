@@ -26,6 +26,17 @@ var value = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4,12}){4}|[[:alnum
 
 func withoutValues(text string) string { return value.ReplaceAllString(text, mask.Value) }
 
+// withoutIDs masks only long values, so that names such as "v2.sqlite3" stay.
+func withoutIDs(text string) string {
+	const shortestID = 8
+	return value.ReplaceAllStringFunc(text, func(word string) string {
+		if len(word) < shortestID {
+			return word
+		}
+		return mask.Value
+	})
+}
+
 // withoutNumbers gives all replicas one name.
 func withoutNumbers(node string) string { return strings.TrimRight(node, "-0123456789") }
 

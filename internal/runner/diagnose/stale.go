@@ -48,10 +48,13 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 			all = append(all, fileAccess(&r, caller.Lines))
 		}
 		packet, _ := fact.Sent.Of(&r)
+		sender := actorOf(packet.Dialer, packet.For, packet.Writer)
+		if len(packet.Lines) > 0 {
+			senders[packet.Connection] = access{by: sender, lines: packet.Lines}
+		}
 		for _, m := range packet.Messages {
 			if m.Kind != fact.Response && !m.HTTP {
-				senders[packet.Connection] = access{m.Access, actorOf(packet.Dialer, packet.For, packet.Writer), m.Lines}
-				all = append(all, senders[packet.Connection])
+				all = append(all, access{m.Access, sender, m.Lines})
 			}
 		}
 		if uses, ok := fact.Uses.Of(&r); ok {

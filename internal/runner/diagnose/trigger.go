@@ -96,10 +96,10 @@ func (f *Failed) findTrigger(try triage.Try, full *run.Result) {
 }
 
 // mayNeedOverlap reports whether the scenario cannot know if a failure comes from a race. That holds for a crash, and for
-// a state that no step is blamed for.
+// a state that a restart changes.
 func mayNeedOverlap(f *kernel.Failure) bool {
 	b := failure.KeyOf(f).Breach
-	return b == nil || len(b.Steps) == 0 && len(b.Fields) > 0
+	return b == nil || b.Promise == finding.SurvivesRestart
 }
 
 // inOrder returns a schedule in which the steps come one at a time, without faults.

@@ -32,7 +32,7 @@ type Unsynced struct {
 func (u Unsynced) file() finding.File {
 	on := " on " + withoutNumbers(u.Node)
 	if u.Database != "" {
-		return finding.File{Name: u.Database + on}
+		return finding.File{Name: withoutIDs(u.Database) + on}
 	}
 	return finding.File{Name: withoutValues(u.Path) + on, IsName: u.IsName}
 }
@@ -104,7 +104,9 @@ func (f *Failed) findUnsynced(try triage.Try, full *run.Result) {
 	for x := full; ; {
 		left := slices.DeleteFunc(lossesOf(x), func(l loss) bool { return isKept[l.keep] })
 		if len(left) == 0 {
-			f.Cause.Trigger = finding.Kill
+			if !slices.ContainsFunc(original.Faults, damagesDisk) {
+				f.Cause.Trigger = finding.Kill
+			}
 			return
 		}
 		file := left[0].file()
@@ -121,6 +123,11 @@ func (f *Failed) findUnsynced(try triage.Try, full *run.Result) {
 			}
 		}
 	}
+}
+
+func damagesDisk(f fault.Fault) bool {
+	info, _ := f.Kind.Info()
+	return info.Effects&(fault.DamagesFiles|fault.EmptiesDisk|fault.ExchangesDisks) != 0
 }
 
 // blame makes the losses of one file the cause.

@@ -35,3 +35,12 @@ func Signature(f *kernel.Failure) string { return KeyOf(f).Signature() }
 func Same(a, b *kernel.Failure) bool {
 	return a != nil && b != nil && finding.SameFailure(KeyOf(a), KeyOf(b))
 }
+
+// InFormerWords returns a failure as earlier releases have worded it.
+func InFormerWords(f *kernel.Failure) *kernel.Failure {
+	if b := KeyOf(f).Breach; b != nil && b.Former != nil {
+		f = new(*f)
+		f.Check, f.Message = b.Former.Check, b.Former.Message
+	}
+	return f
+}

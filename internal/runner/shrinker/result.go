@@ -78,8 +78,11 @@ func (s *Result) Events(n int) (lines []string, left int) {
 // before them. It leaves out the fates of messages and the scheduler's decisions, which the trace has.
 func (s *Result) Decisions(n int) (decisions []timeline.Decision) {
 	for _, e := range itemsOf(s.After) {
-		if e.choice != nil && !e.isOperation() && !choice.OfNetwork(*e.choice) && !choice.OfScheduler(*e.choice) {
-			decisions = append(decisions, timeline.Decision{Time: e.choice.Time, Text: s.Run.System.DescribeChoice(*e.choice)})
+		if e.choice == nil || e.isOperation() {
+			continue
+		}
+		if c := *e.choice; !choice.OfNetwork(c) && !choice.OfScheduler(c) && !choice.IsTrial(c) {
+			decisions = append(decisions, timeline.Decision{Time: c.Time, Text: s.Run.System.DescribeChoice(c)})
 		}
 	}
 	slices.SortStableFunc(decisions, func(a, b timeline.Decision) int { return cmp.Compare(a.Time, b.Time) })

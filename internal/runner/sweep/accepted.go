@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -31,8 +32,8 @@ func (s *Sweep) sift(t *testing.T, a *attempt, c run.Config) *diagnose.Verdict {
 	if s.runner.leakedGoroutine && a.sifted.New == nil { // the search ends here, so the test must not pass
 		a.sifted = &diagnose.Verdict{New: &diagnose.Failed{Config: c, Result: a.run, Cause: diagnose.Symptoms(a.run)}}
 	}
-	// A new finding must not shorten the search for others, and --accept must get as far as later runs.
-	if a.outcome != nil && (s.opt.Scenario == nil || a.sifted.New == nil && !protocol.SweepsAccept()) {
+	// Entries that name faults were recorded with this charge. A scenario's finding must not shorten the search for others.
+	if a.outcome != nil && (s.opt.Scenario == nil || a.sifted.New == nil && a.sifted.Passed == nil) {
 		a.outcome.Work += work
 	}
 	return a.sifted
@@ -77,5 +78,30 @@ func (s *Sweep) reportAccepted() {
 	}
 	if err := protocol.ReportToCommand(protocol.Report{Package: s.test.Package, Sweep: told}); err != nil {
 		s.t.Error("faultline:", err)
+	}
+}
+
+// siftAgain looks behind the failures that an entry has come to cover, because it has met their code in a later run.
+func (s *Sweep) siftAgain() {
+	s.t.Helper()
+	isCovered := func(seen *sighting) bool {
+		return !seen.isTold && failure.KeyOf(seen.failure).Breach != nil && s.accepted.Covers(seen.cause)
+	}
+	for range len(s.findings.all) {
+		i := slices.IndexFunc(s.findings.all, isCovered)
+		if i < 0 || !s.CanRepeat() {
+			return
+		}
+		seen := s.findings.all[i]
+		a := &attempt{job: seen.job, recipe: seen.recipe, run: s.runner.execute(s.t, seen.recipe)}
+		if a.run.Failure == nil {
+			return
+		}
+		s.findings.all = slices.Delete(s.findings.all, i, i+1)
+		if s.sift(s.t, a, a.recipe).New != nil {
+			s.findings.add(a.behind(), false)
+		} else {
+			s.summary.Accepted += seen.runs
+		}
 	}
 }

@@ -119,6 +119,7 @@ func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 		d.runHere(t, r, a)
 		a.took, cpu = time.Since(began), cputime.Used()-used
 		d.pace.add(a.took)
+		d.siftScenario(t, r, a)
 	}
 	d.sweep.runs++
 	d.summary.Longest = max(d.summary.Longest, a.took)
@@ -139,22 +140,32 @@ func (d *driver) runHere(t *testing.T, r *search.Run, a *attempt) {
 	a.job = d.runner.findFaults(t, a.job)
 	a.recipe = d.recipe(a.job)
 	a.recipe.Goroutines = d.summary.Runs == 0 && !d.sweep.onlyFinds
-	config := a.recipe
+	config := surveying(r, a.recipe)
 	config.Silent = a.job.nearPin
-	if r.Kind == search.AtSites && len(r.Sites.Faults) == 0 { // only a full trace says which calls change something
-		config.Level, config.Contents = kernel.LevelFull, true
-	}
 	a.run = d.runner.try(t, config, d.runsTwice(r, a.job))
 	a.outcome = search.OutcomeOf(r, a.run)
+}
+
+// siftScenario finds the cause of a scenario's failure. If that is accepted, the plan learns of the run behind it.
+func (d *driver) siftScenario(t *testing.T, r *search.Run, a *attempt) {
+	t.Helper()
 	if d.opt.Scenario == nil || !diagnose.IsRepeatable(a.run) || a.job.nearPin {
 		return
 	}
 	a.sifted = d.sweep.findings.recall(a)
-	if passed := d.sweep.sift(t, a, config).Passed; passed != nil { // the search goes on behind the finding
+	if passed := d.sweep.sift(t, a, surveying(r, a.recipe)).Passed; passed != nil {
 		work := a.outcome.Work
 		a.outcome = search.OutcomeOf(r, passed)
 		a.outcome.Work = work
 	}
+}
+
+// surveying gives a survey of call sites a full trace, because only that says which calls change something.
+func surveying(r *search.Run, c run.Config) run.Config {
+	if r.Kind == search.AtSites && len(r.Sites.Faults) == 0 {
+		c.Level, c.Contents = kernel.LevelFull, true
+	}
+	return c
 }
 
 // runsTwice reports whether a job that passes runs again, to check that the test is deterministic.

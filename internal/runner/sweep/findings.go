@@ -7,7 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -103,7 +102,7 @@ func (s *sighting) heading() *report.Heading {
 	case b == nil:
 		message = strings.TrimPrefix(message, s.failure.Check+": ")
 		message = s.failure.Check + ": " + message
-	case s.cause.Outage != "" && b.Outage != "":
+	case s.cause.Outage != "" && !strings.Contains(message, b.Outage):
 		message += "; " + b.Outage
 	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):
 		message += "; " + b.Fields[0] + " is wrong"
@@ -132,24 +131,9 @@ func (f *findings) announce(s *sighting) {
 	}
 }
 
-// dropAccepted removes the failures that an entry has come to cover, because it has met the same code in a later run.
-func (f *findings) dropAccepted() {
-	for before := 0; before != len(f.all); {
-		before = len(f.all)
-		f.all = slices.DeleteFunc(f.all, func(s *sighting) bool {
-			isAccepted := !s.isTold && failure.KeyOf(s.failure).Breach != nil && f.accepted.Covers(s.cause)
-			if isAccepted {
-				f.summary.Accepted += s.runs
-			}
-			return isAccepted
-		})
-	}
-}
-
 // tellAll reports each finding once, and adds it to the summary.
 func (f *findings) tellAll() {
 	f.t.Helper()
-	f.dropAccepted()
 	slices.SortStableFunc(f.all, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
 	for i, group := range finding.GroupCauses(f.all, func(s *sighting) finding.Cause { return s.cause }) {
 		first := group[0]
@@ -158,29 +142,25 @@ func (f *findings) tellAll() {
 			listed.Add(s.heading().Title, s.job.name, s.runs)
 		}
 		f.summary.Findings = append(f.summary.Findings, listed)
-		if !first.isTold {
-			f.t.Run(fmt.Sprint("finding ", i+1), func(t *testing.T) {
-				t.Helper()
-				f.tell(t, first)
-			})
-		}
-		if !first.isTold { // go test has left the subtest out
-			f.tell(f.t, first)
+		if !first.isTold { // it gets no subtest, because a rerun of that subtest would leave out the search, and pass
+			f.tell(first, i+1)
 		}
 	}
 }
 
-// tell repeats the run of a finding, and fails a test with its report.
-func (f *findings) tell(t *testing.T, s *sighting) {
+// tell repeats the run of a finding, and fails the test with its report.
+func (f *findings) tell(s *sighting, number int) {
+	t := f.t
 	t.Helper()
 	defer f.reporter.ShowPanics(t)
 	s.isTold, s.job.heading, s.recipe.Silent = true, s.heading(), true
 	if f.runner.reasonToStop() == "" && !f.runner.outOfTime() {
 		if x := f.runner.execute(t, s.recipe); x.Failure != nil {
 			full := f.runner.record(t, s.recipe, x)
-			t.Error(f.explainer.explain(t, s.job, s.recipe, full, x.Failure))
+			t.Errorf("finding %d\n%s", number, f.explainer.explain(t, s.job, s.recipe, full, x.Failure))
 			return
 		}
 	}
-	t.Error(report.PlainFailureText(f.explainer.describe(s.job, s.failure), s.failure, new(report.Saved)))
+	text := report.PlainFailureText(f.explainer.describe(s.job, s.failure), s.failure, new(report.Saved))
+	t.Errorf("finding %d\n%s", number, text)
 }

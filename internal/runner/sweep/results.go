@@ -39,8 +39,8 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 		line.Hash = hex.EncodeToString(x.End.Hash[:])
 	}
 	if f := x.Failure; f != nil {
-		line.Result, line.Kind, line.Check, line.Message = "fail", f.Kind, f.Check, f.Message
-		line.Site = failure.KeyOf(f).SiteWithFields()
+		key := failure.KeyOf(failure.InFormerWords(f)) // a findings file must recognize it
+		line.Result, line.Kind, line.Check, line.Site, line.Message = "fail", key.Kind, key.Check, key.SiteWithFields(), f.Message
 		line.TimeNs, line.Event = int64(f.Time), f.Event
 	}
 	if err := protocol.AppendLine(s.env.Results, line); err != nil {

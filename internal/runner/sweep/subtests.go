@@ -220,7 +220,7 @@ func (c *config) isUsersOwn(j job) bool { return j.pinned || !c.env.OwnSeeds() |
 
 // isPostponed reports whether the failure of a run is told with the findings of its scenario, unless it is accepted.
 func (c *config) isPostponed(a *attempt) bool {
-	return c.opt.Scenario != nil && a.run != nil && diagnose.IsRepeatable(a.run) && !c.isUsersOwn(a.job)
+	return c.opt.Scenario != nil && c.opt.KeepGoing && a.run != nil && diagnose.IsRepeatable(a.run) && !c.isUsersOwn(a.job)
 }
 
 // postpone counts such a run.

@@ -176,6 +176,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	s.workers.close()
 	s.workers.reportLost(s.t)
+	s.siftAgain()
 	s.findings.tellAll()
 	s.repeatDefault()
 	s.logSeedCount()

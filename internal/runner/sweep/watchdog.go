@@ -47,7 +47,7 @@ func (w *watchdog) cuts(p *search.Plan) bool {
 func (d *driver) showProgress() {
 	unit, every := "schedules", 2*progressEvery
 	if d.opt.Scenario != nil { // its budget is far larger
-		unit, every = "runs", 5*progressEvery
+		unit, every = "runs", 10*progressEvery
 	}
 	if time.Since(d.shown) < every || d.opt.Scenario != nil && protocol.SweepsReport() {
 		return

@@ -126,11 +126,7 @@ func (f neededFault) need() finding.Need {
 
 // RunFailure returns [finding.RunEntry.Failure]. Only earlier releases have written such entries for a scenario's promises.
 func RunFailure(test string, f *kernel.Failure) string {
-	if b := failure.KeyOf(f).Breach; b != nil && b.Former != nil {
-		f = new(*f)
-		f.Check, f.Message = b.Former.Check, b.Former.Message
-	}
-	return stableText(f, test)
+	return stableText(failure.InFormerWords(f), test)
 }
 
 // StableText names a failure in one line that unrelated edits do not change.

@@ -76,8 +76,10 @@ func SerialAnswers(s *Spec, r *Race) Verdict {
 		case r.BothSucceeded() && r.isDouble() && j.Steps[step].IsOnce:
 			return inRace(j.blame(step, SucceedsOnce, "has succeeded twice"))
 		case !r.BothSucceeded() && r.HasDeadlocked:
-			return r.failure("deadlock in the database, and one of them fails" + r.listAnswers() +
+			f := r.failure("deadlock in the database, and one of them fails" + r.listAnswers() +
 				"\ntake the locks in the same order, or repeat a transaction after a deadlock")
+			f.Outage = r.Name + " deadlock in the database" // whichever side is held up
+			return f
 		}
 		return nil
 	})

@@ -122,7 +122,7 @@ func (j *judge) afterSuccessfulRetry(r *FailedStep) *Failure {
 	got := j.clearest(r.Last, r.After())
 	wrong := j.diff(got, r.After())
 	if wasHalfDone {
-		return j.halfDone(r, r.First, "\nthe retry has succeeded, and then:"+list(wrong)+excuse(got, wrong))
+		return j.halfDone(r, r.First, "\nthe retry has succeeded, and then:"+list(wrong)+excuse(got, wrong)).about(got, wrong)
 	}
 	if f := j.lossOfEarlierStep(r, got); f != nil {
 		return f
