@@ -33,7 +33,7 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	// The accepted failures of earlier releases have the first wrong field for these promises.
 	hasReason := f.Promise == judge.AreSerial || f.Promise == judge.IsWhole || f.Promise == judge.CanBeRepeated
 	if hasReason && len(f.Fields) > 0 {
-		facts.Reason = f.Fields[0].ByPosition().String()
+		facts.Reason = f.FormerField()
 	}
 	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: customerNode, Facts: facts}
 }
@@ -43,7 +43,7 @@ func (s *Scenario) formerWords(f *judge.Failure) *kernel.Failure {
 	former := s.reworded(f, func(step *Step) string { return step.formerName })
 	changes := []string{"has no effect when it is sent twice at once", "has a second effect when it is repeated"}
 	if len(f.Fields) > 0 {
-		changes = append(changes, f.Fields[0].String(), f.Fields[0].ByPosition().String())
+		changes = append(changes, f.Fields[0].String(), f.FormerField())
 	}
 	former.Message = strings.NewReplacer(changes...).Replace(former.Message)
 	return former

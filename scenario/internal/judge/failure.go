@@ -46,6 +46,13 @@ type Failure struct {
 	IsLost bool          // the state is as it was before the step
 	IsRace bool          // two requests must overlap
 	Outage string        // where requests wait, or how they fail; may be empty
+
+	formerField string
+}
+
+// FormerField returns the text that earlier releases had for the first of its fields.
+func (f *Failure) FormerField() string {
+	return cmp.Or(f.formerField, f.Fields[0].ByPosition().String())
 }
 
 // Check returns the name of the check that has failed.
@@ -67,6 +74,9 @@ func (f *Failure) about(got *Reading, wrong []state.Difference) *Failure {
 	for _, d := range wrong {
 		if !slices.Contains(f.Fields, d.Field) {
 			f.Fields = append(f.Fields, d.Field)
+		}
+		if f.formerField == "" && d.Field == f.Fields[0] {
+			f.formerField = d.FormerField()
 		}
 		read := slices.IndexFunc(got.Answers, func(a *Answer) bool { return a.Request == d.Field.Read })
 		if d.IsOutage() && f.Outage == "" && read >= 0 {

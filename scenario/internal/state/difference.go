@@ -13,6 +13,8 @@ import (
 type Difference struct {
 	Field     Field
 	got, want any
+	cell      *cell // that has want; may be nil
+	varies    bool  // some words of the text vary, so no run has the same text again
 
 	// Each of these groups is for one kind of difference, and is empty otherwise.
 
@@ -38,10 +40,14 @@ func (d Difference) IsRepeat() bool { return d.isRepeat }
 
 func (d Difference) isOfSavedValue() bool { return d.gotSaved != "" || d.wantSaved != "" }
 
-// Got returns the wrong value as an [AllowedValue] takes it, if that is a string, a number or a boolean.
+// Got returns the wrong value as an [AllowedValue] takes it, if that is a string, a number or a boolean. Of a cell
+// under a heading it returns the text without markup. A text in which some words vary is no such value.
 func (d Difference) Got() (text string, isScalar bool) {
 	text = textOf(d.got)
-	return text, text != ""
+	if d.Field.heading() != "" {
+		text = visibleText(d.got)
+	}
+	return text, text != "" && !d.varies && !d.isOfSavedValue()
 }
 
 // Numbers returns the wrong value and the right value, if both are numbers or strings that hold a number.
@@ -65,7 +71,7 @@ func (d Difference) MayBeGap() bool {
 // String is like `credit in GET /account is 120, not 110`.
 func (d Difference) String() string {
 	text := d.Field.String() + " " + d.predicate()
-	if column := d.Field.tableColumn(); column != "" && d.Field.item == "" {
+	if column := d.Field.tableColumn(); column != "" && d.Field.item == "" && d.Field.heading() == "" {
 		return text + ", in column " + column
 	}
 	return text
@@ -76,6 +82,8 @@ func (d Difference) predicate() string {
 	switch {
 	case d.sharedID != "":
 		return fmt.Sprintf("is %s in two items", d.sharedID)
+	case d.isVisible() && !d.isOfSavedValue():
+		d.got, d.want = visibleText(d.got), visibleText(d.want)
 	case len(d.extra) > 0:
 		return length + "; it has an extra " + Show(d.extra[0])
 	case len(d.missing) > 0:
@@ -90,4 +98,10 @@ func (d Difference) predicate() string {
 		d.got, d.want = unquoted(d.got), unquoted(d.want)
 	}
 	return fmt.Sprintf("is %s, not %s", Show(d.got), Show(d.want))
+}
+
+// isVisible reports whether a reader of a page sees the difference, so that it can be told without markup.
+func (d Difference) isVisible() bool {
+	isMarkup := d.Field.heading() != "" || strings.HasPrefix(textOf(d.got), "<tr") && kindOf(d.want) == scalar
+	return isMarkup && visibleText(d.got) != visibleText(d.want)
 }

@@ -21,7 +21,7 @@ type Field struct {
 type step struct {
 	kind stepKind
 	key  string // the name of a member, or the number of a cell or a column
-	name string // of a column
+	name string // of a column, or its heading
 }
 
 type stepKind byte
@@ -110,15 +110,17 @@ const someWords = "some words"
 
 // String is like "orders[].state in GET /account". Pins and accepted entries store it, so it must not change.
 func (f Field) String() string {
-	steps := f.path.shown()
+	steps, heading := f.path.shown(), f.heading()
 	switch {
 	case f.item != "":
 		return fmt.Sprintf("%v for %s", f.of(""), Show(f.item))
-	case f.label == someWords && f.isLine():
+	case heading != "" && (f.label == "" || f.label == "td "+blank+" td"):
+		return heading + " in " + f.Read
+	case f.label == someWords && f.isLine() && heading == "":
 		return someWords + " in " + f.Read
 	case f.label == someWords:
 		return fmt.Sprint(someWords, " of ", f.whole())
-	case f.label != "" && f.isLine():
+	case f.label != "" && f.isLine() && heading == "":
 		return fmt.Sprintf("%q in %s", f.label, f.Read)
 	case f.label != "":
 		return fmt.Sprintf("%q of %v", f.label, f.whole())
@@ -135,6 +137,9 @@ func (f Field) String() string {
 func (f Field) Name() string {
 	if f.item != "" {
 		return f.String()
+	}
+	if heading := f.heading(); heading != "" {
+		return heading
 	}
 	if f.label != "" {
 		words := f.labelWords()
@@ -154,11 +159,13 @@ func (f Field) Name() string {
 
 func (f Field) labelWords() []string { return strings.Fields(strings.ReplaceAll(f.label, ":", "")) }
 
-// isNamed reports whether a name stands for the field: the end of its path, the word before a number in a text, or its
-// whole text.
+// isNamed reports whether a name stands for the field: the end of its path, the word before a number in a text, the
+// heading of its column, or its whole text.
 func (f Field) isNamed(name string) bool {
 	switch {
-	case name == f.String(), f.path.has(toColumn) && f.ByPosition().isNamed(name):
+	case name == f.String(), name != "" && name == f.heading():
+		return true
+	case f.ByPosition() != f && f.ByPosition().isNamed(name):
 		return true
 	case f.label != "":
 		return strings.Contains(" "+strings.Join(f.labelWords(), " "), " "+name+" "+blank)
@@ -178,7 +185,7 @@ func (f Field) isLine() bool {
 // tableColumn returns the number of the innermost column of an HTML table that has the field, or "".
 func (f Field) tableColumn() string {
 	for _, s := range slices.Backward(f.path.steps()) {
-		if s.kind == toCell && s != cellStep(0) {
+		if s.kind == toCell && s.key != "0" {
 			return s.key
 		}
 	}

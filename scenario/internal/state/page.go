@@ -19,10 +19,10 @@ var (
 const deepest = 32
 
 // parsePage returns the lines of an HTML or XML page, with their markup. A row or an item that has several lines
-// becomes one block.
+// becomes one block, and so does each row under headings.
 func parsePage(page string) any {
-	root := &block{nil}
-	p := pageParser{open: []element{{block: root}}}
+	root := &block{{}}
+	p := pageParser{open: []element{{block: root, headings: new([]string)}}}
 	for t := range tokensOf(page) {
 		if t.isEnd {
 			p.addEndTag(t)
@@ -32,17 +32,19 @@ func parsePage(page string) any {
 	}
 	p.closeFrom(1)
 	p.endLine()
-	return (*root)[0]
+	return (*root)[0].lines
 }
 
 type pageParser struct {
-	open []element // the page, and then the open blocks and their parents
-	line strings.Builder
+	open   []element // the page, and then the open blocks and their parents
+	line   strings.Builder
+	before string // the cells that were cut off this line
 }
 
 type element struct {
-	name  string
-	block *block // takes its lines; an element of parentTags shares the block around it
+	name     string
+	block    *block    // takes its lines; an element of parentTags shares the block around it
+	headings *[]string // of the innermost table
 }
 
 func (p *pageParser) innermost() element { return p.open[len(p.open)-1] }
@@ -57,14 +59,22 @@ func (p *pageParser) add(t token) {
 	case slices.Contains(blockTags, t.name):
 		p.endLine()
 		if canOpen {
-			p.open = append(p.open, element{t.name, &block{nil}})
+			p.open = append(p.open, element{name: t.name, block: &block{{}}, headings: around.headings})
 		}
 	case slices.Contains(lineTags, t.name):
 		p.endLine()
 	case slices.Contains(parentTags, t.name) && canOpen:
-		p.open = append(p.open, element{t.name, around.block})
+		if t.name == "table" {
+			around.headings = new([]string)
+		}
+		p.open = append(p.open, element{t.name, around.block, around.headings})
 	case (t.name == "td" || t.name == "th") && around.name == "tr":
-		*around.block = append(*around.block, nil)
+		if len(*around.block) <= len(*around.headings) {
+			before := p.before + p.line.String()
+			p.endLine()
+			p.before = before
+		}
+		*around.block = append(*around.block, cell{before: p.before})
 	}
 	if nonce := t.attributes["nonce"]; nonce != "" && slices.Contains([]string{"script", "style", "link"}, t.name) {
 		t.source = strings.Replace(t.source, nonce, "", 1) // it is random by definition
@@ -97,10 +107,25 @@ func (p *pageParser) closeFrom(index int) {
 		}
 		p.endLine()
 		p.open = p.open[:len(p.open)-1]
-		if lines := slices.Concat(*e.block...); len(lines) == 1 {
+		if e.name == "tr" {
+			e.endRow()
+		}
+		if lines := e.block.lines(); len(lines) == 1 {
 			p.innermost().block.add(lines[0])
 		} else {
 			p.innermost().block.add(*e.block)
+		}
+	}
+}
+
+// endRow takes the headings of a table from a row, or gives them to its cells.
+func (e element) endRow() {
+	switch cells := (*e.block)[1:]; len(*e.headings) {
+	case 0:
+		*e.headings = headingsOf(*e.block)
+	case len(cells):
+		for i, heading := range *e.headings {
+			cells[i].heading = heading
 		}
 	}
 }
@@ -120,16 +145,24 @@ func (p *pageParser) endLine() {
 		p.innermost().block.add(parseText(line))
 	}
 	p.line.Reset()
+	p.before = ""
 }
 
 // add appends a line or a block to the last cell.
-func (b block) add(line any) { b[len(b)-1] = append(b[len(b)-1], line) }
+func (b block) add(line any) { b[len(b)-1].lines = append(b[len(b)-1].lines, line) }
+
+func (b block) lines() (lines []any) {
+	for _, c := range b {
+		lines = append(lines, c.lines...)
+	}
+	return lines
+}
 
 // flattened replaces each block by its lines.
 func flattened(items []any) (lines []any) {
 	for _, item := range items {
 		if b, isBlock := item.(block); isBlock {
-			lines = append(lines, flattened(slices.Concat(b...))...)
+			lines = append(lines, flattened(b.lines())...)
 		} else {
 			lines = append(lines, item)
 		}
@@ -139,12 +172,16 @@ func flattened(items []any) (lines []any) {
 
 // text returns what a reader sees of a block, or else its markup.
 func (b block) text() string {
+	markup := markupOf(b.lines())
+	return cmp.Or(withoutTags(markup), markup)
+}
+
+func markupOf(items []any) string {
 	var lines []string
-	for _, line := range flattened([]any{b}) {
+	for _, line := range flattened(items) {
 		lines = append(lines, textOf(line))
 	}
-	markup := strings.Join(lines, " ")
-	return cmp.Or(withoutTags(markup), markup)
+	return strings.Join(lines, " ")
 }
 
 func withoutTags(markup string) string {

@@ -1,13 +1,14 @@
 package state
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"strings"
 	"testing"
 )
 
 func TestBrokenPagesLoseNothing(t *testing.T) {
-	parts := strings.Split("<tr>|</tr>|<td>|</td>|<LI a=b>|</li>|<ul>|</ul>|<table>|</table>|<p>|</div>|<item/>|"+
+	parts := strings.Split("<tr>|<th>|</tr>|<td>|</td>|<LI a=b>|</li>|<ul>|</ul>|<table>|</table>|<p>|</div>|<item/>|"+
 		"<article>|<script>|</script>|<style>|<!--|-->|<![CDATA[|<|</|>|<a b='|'|=|&|x|\xff|\n| ", "|")
 	squeezed := func(text string) string { return strings.Join(strings.Fields(text), "") }
 	random := rand.New(rand.NewPCG(1, 1))
@@ -52,5 +53,51 @@ func TestPages(t *testing.T) {
 			m.Learn(on(3, c.second), on(1, c.first))
 			checkDiff(t, m, on(1, c.got), on(1, c.first), c.want)
 		})
+	}
+}
+
+func TestCellsUnderHeadings(t *testing.T) {
+	const head = "<table><thead><tr><th>ID</th><th>Size</th><th>Price</th><th><b>Status</b></th></tr></thead><tbody>"
+	const row = `<tr><td><a href="/%s">%[1]s</a></td><td>3</td><td>%d</td><td class="%s">%[3]s</td></tr>`
+	for layout, c := range map[string]struct{ between, formerPrice string }{
+		"one line":    {"", `"td td … (2)" in R`},
+		"a line each": {"\n", `"td … td" in R`},
+	} {
+		t.Run(layout, func(t *testing.T) {
+			page := func(id string, price int, status string) *State {
+				return on(1, strings.ReplaceAll(head+fmt.Sprintf(row, id, price, status), "</td>", "</td>"+c.between))
+			}
+			want := page("abc", 5, "done")
+			learned := func(ignored ...string) *Mask {
+				m := NewMask(ignored)
+				m.Learn(page("def", 5, "done"), want)
+				return m
+			}
+			const hasFailed, costsMore = `Status in R is "failed", not "done"`, `Price in R is "6", not "5"`
+			m, got := learned(), page("ghi", 6, "failed")
+			checkDiff(t, m, got, want, costsMore+" "+hasFailed)
+			checkDiff(t, learned("Status"), got, want, costsMore)
+			checkDiff(t, m.Tolerating(Tolerance{Fields: []string{c.formerPrice}}), got, want, hasFailed)
+
+			d := m.Diff(got, want)[1]
+			value, isScalar := d.Got()
+			if d.Field.Name() != "Status" || value != "failed" || !isScalar || d.FormerField() != "an item of R" {
+				t.Errorf("the name is %q, the value %q, and the former field %q", d.Field.Name(), value, d.FormerField())
+			}
+			allowing := m.Tolerating(Tolerance{Values: []AllowedValue{{"Status", "failed"}}})
+			checkDiff(t, allowing, got, want, costsMore)
+			checkDiff(t, allowing, page("ghi", 5, "lost"), want, `Status in R is "lost", not "done"`)
+			if !m.HasField(want, "Status") {
+				t.Error("the heading names no field")
+			}
+		})
+	}
+}
+
+func TestATextWithRandomWordsCannotBeAllowed(t *testing.T) {
+	m, want := NewMask(nil), on(1, "abc is done")
+	m.Learn(on(3, "def is done"), want)
+	if text, isScalar := m.Diff(on(1, "ghi is lost"), want)[0].Got(); isScalar {
+		t.Errorf("%q is offered as a value", text)
 	}
 }

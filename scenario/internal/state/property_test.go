@@ -63,6 +63,7 @@ var formats = map[string]func([]row) string{
 	"text":        listing("", "Order %s of a %s costs you %d and is due %s (seen by %d)", "\n", "\n"),
 	"XML":         listing("<all>", `<item id="%s"><n>%s</n><sum>%d</sum><due>%s</due><x>%d</x></item>`, "", "</all>"),
 	"table":       listing("<table>", "<tr>\n<td>%s</td>\n<td>%s</td>\n<td>%d</td>\n<td>%s</td>\n<td>%d</td>\n</tr>", "", ""),
+	"headings":    listing("<table><tr><th>a<th>b<th>c<th>d<th>e", "<tr><td>%s<td>%s<td>%d<td>%s<td>%d", "", "</table>"),
 	"dense table": listing("<table>", "<tr><td>%s</td><td>%s</td><td>%d</td><td>%s</td><td>%d</td></tr>", "", "</table>"),
 
 	"pairs in JSON":    namesAndValues("[", `{"name":%q,"value":%d}`, ",", "]"),

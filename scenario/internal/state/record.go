@@ -46,6 +46,7 @@ func (f Field) ByPosition() Field {
 		if s.kind == toColumn {
 			s = memberStep(s.key)
 		}
+		s.name = ""
 		numbered = numbered.then(s)
 	}
 	return numbered.at(f.label).of(f.item)

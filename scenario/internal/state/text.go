@@ -13,6 +13,7 @@ func (c comparison) diffScalars(f Field, rule rule, got, want any) (differences 
 		return c.report(whole)
 	}
 	gotWords, wantWords := wordsOf(gotText), wordsOf(wantText)
+	whole.varies = !c.isQuick && c.hasVaryingWords(f, wantText)
 	if rule == varyingValue {
 		if !c.hasSteadyWords(f, gotWords, wantWords) || !c.hasSteadyWords(f, wantWords, gotWords) {
 			return c.report(whole)
@@ -35,6 +36,15 @@ func (c comparison) diffScalars(f Field, rule rule, got, want any) (differences 
 		return c.report(whole)
 	}
 	return differences
+}
+
+// hasVaryingWords reports whether a text of the reference has a word that varies. The markup of a cell does not count.
+func (c comparison) hasVaryingWords(f Field, text string) bool {
+	words := wordsOf(text)
+	if f.heading() != "" {
+		text = withoutTags(text)
+	}
+	return slices.ContainsFunc(words, func(w word) bool { return c.ruleForWord(f, w) != exact && holds(text, w.text) })
 }
 
 // isVerbatim reports whether no rule applies to the texts of a field, so that they need not be split.

@@ -36,6 +36,7 @@ type treatment struct {
 	rule      rule
 	isLeftOut bool     // see Tolerance.Fields
 	allowed   []string // see Tolerance.Values
+	isCell    bool     // under a heading, so its markup is no part of an allowed value
 }
 
 // treatmentOf looks each field up only once, because matching its names is slow.
@@ -47,6 +48,7 @@ func (c comparison) treatmentOf(f Field) treatment {
 	if !isKnown {
 		isListed := func(f Field) bool { return slices.Contains(c.mask.tolerance.Fields, f.String()) }
 		t = treatment{rule: c.mask.ruleFor(f), isLeftOut: isListed(f) || isListed(f.ByPosition())}
+		t.isCell = f.heading() != ""
 		for _, v := range c.mask.tolerance.Values {
 			if f.isNamed(v.Field) {
 				t.allowed = append(t.allowed, v.Value)
@@ -65,6 +67,9 @@ func (m *Mask) hasNames() bool {
 func (t treatment) isTolerant() bool { return t.isLeftOut || len(t.allowed) > 0 }
 
 func (t treatment) allows(value any) bool {
+	if t.isCell && len(t.allowed) > 0 {
+		return slices.Contains(t.allowed, visibleText(value))
+	}
 	_, isProblem := value.(problem)
 	return !isProblem && kindOf(value) <= scalar && slices.Contains(t.allowed, textOf(value))
 }
@@ -73,7 +78,10 @@ func (c comparison) mayRepeat(f Field) bool { return slices.Contains(c.mask.tole
 
 // report returns a difference, unless it is tolerated.
 func (c comparison) report(d Difference) []Difference {
-	if t := c.treatmentOf(d.Field); t.isLeftOut || t.allows(d.got) {
+	d.cell = c.cell
+	fields := c.mask.tolerance.Fields
+	wasLeftOut := d.cell != nil && len(fields) > 0 && slices.Contains(fields, d.FormerField())
+	if t := c.treatmentOf(d.Field); t.isLeftOut || wasLeftOut || t.allows(d.got) {
 		return nil
 	}
 	return []Difference{d}

@@ -10,11 +10,23 @@ import (
 
 // A value is nil, a string, a bool, a json.Number, a []any, a map[string]any, a record, a block or an entry.
 
-// block is an element of a page whose lines belong together, such as a row of a table. It has a list of lines for
-// each cell. The lines before the first cell come first.
-type block [][]any
+// block is an element of a page whose lines belong together, such as a row of a table. The lines before its first
+// cell count as cell 0.
+type block []cell
 
-func cellStep(n int) step { return step{kind: toCell, key: strconv.Itoa(n)} }
+type cell struct {
+	lines   []any
+	heading string // of its column; may be empty
+	before  string // what the page has before the cell on the same line
+}
+
+// at returns the cell to which a step leads, or nil.
+func (b block) at(s step) *cell {
+	if n, _ := strconv.Atoi(s.key); s.kind == toCell && n < len(b) && b[n].heading == s.name {
+		return &b[n]
+	}
+	return nil
+}
 
 // entry is a member of an object whose keys are IDs. Such an object counts as a list of entries.
 type entry struct {
@@ -110,7 +122,7 @@ func stepsOf(value any) (steps []step) {
 		}
 	case block:
 		for n := range v {
-			steps = append(steps, cellStep(n))
+			steps = append(steps, step{toCell, strconv.Itoa(n), v[n].heading})
 		}
 	case entry:
 		steps = []step{{kind: toKey}, {kind: toValue}}
@@ -137,8 +149,8 @@ func childOf(value any, s step) any {
 			return v.values[n]
 		}
 	case block:
-		if n, _ := strconv.Atoi(s.key); s.kind == toCell && n < len(v) {
-			return v[n]
+		if c := v.at(s); c != nil {
+			return c.lines
 		}
 	case entry:
 		switch s.kind {
