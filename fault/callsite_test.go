@@ -67,3 +67,10 @@ func TestDefaultCrashesFollowPackets(t *testing.T) {
 		}
 	}
 }
+
+func TestPlaceMarksSkippedLines(t *testing.T) {
+	place := Place{Op: "write", Lines: []string{"a.go:1", "a.go:2", "a.go:3", "x/b.go:4"}}
+	if got, want := place.String(), "the write at a.go:1 < a.go:2 < * < x/b.go:4"; got != want {
+		t.Errorf("the place is %q, want %q", got, want)
+	}
+}

@@ -77,7 +77,14 @@ func (p Place) String() string {
 	if p.Op == kernel.OpPoint {
 		return p.Call() + " " + p.Lines[0]
 	}
-	return p.Call() + " at " + strings.Join(kernel.BriefStack(p.Lines), calledBy)
+	var parts []string // in the syntax of Trigger.Site
+	for _, line := range kernel.BriefStack(p.Lines) {
+		for p.Lines[len(parts)] != line {
+			parts = append(parts, anySite)
+		}
+		parts = append(parts, line)
+	}
+	return p.Call() + " at " + strings.Join(parts, calledBy)
 }
 
 // Call names the call without its lines, such as "the request to db".

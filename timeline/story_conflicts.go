@@ -2,6 +2,7 @@ package timeline
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -52,7 +53,7 @@ func contactOf(a, b *entry) (closest contact) {
 		for _, y := range b.objects() {
 			switch {
 			case x.Name != y.Name:
-			case a.transaction == nil, x.Part == y.Part, x.Part == "", y.Part == "", a.returns(y.Part), b.returns(x.Part):
+			case a.transaction == nil, x.Part == y.Part, x.Part == "", y.Part == "", a.returnsRowOf(b), b.returnsRowOf(a):
 				return sameData
 			default:
 				closest = sameTable
@@ -70,9 +71,19 @@ func (e *entry) objects() []fact.Object {
 	return append(slices.Clip(e.access.Objects), fact.Object{Name: e.renamed})
 }
 
-// returns reports whether the result of a statement has a value.
-func (e *entry) returns(value string) bool {
-	return strings.Contains(e.result+",", "="+value+",") || strings.Contains(e.result, "='"+value+"'")
+// condition matches a column and its value, in a statement or in its result.
+var condition = regexp.MustCompile(`(\w+)"? ?= ?'?([^', )]+)`)
+
+// returnsRowOf reports whether the result of a statement has a column with the value that another statement looks for.
+func (e *entry) returnsRowOf(other *entry) bool {
+	_, where, _ := strings.Cut(strings.ToLower(other.topic), " where ")
+	for _, sought := range condition.FindAllStringSubmatch(where, -1) {
+		isSought := func(m []string) bool { return slices.Equal(m[1:], sought[1:]) }
+		if slices.ContainsFunc(condition.FindAllStringSubmatch(strings.ToLower(e.result), -1), isSought) {
+			return true
+		}
+	}
+	return false
 }
 
 func (e *entry) changes() bool { return e.access.Changes && !e.foundNothing && !e.hasFailed() }

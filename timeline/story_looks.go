@@ -26,7 +26,7 @@ func namesStep(check string, operation *flow) bool {
 // needsRestart reports whether the customer has seen the failure only after it has restarted the servers.
 func (s *story) needsRestart() bool {
 	f := s.a.Report.Failure
-	return len(s.probes) > 0 && (!s.failsOnCustomer() || strings.Contains(f.Check+" "+f.Message, "restart"))
+	return len(s.probes) > 0 && (!s.failsOnCustomer() || strings.Contains(f.Message, "restarted with SIGTERM"))
 }
 
 // dropProbes removes the clean restarts with which the customer checks that a state lasts, unless the failure needs them.
@@ -88,6 +88,9 @@ func (s *story) markSteps(check string) {
 			s.preparedAt = e.Time
 		}
 	}
+	for _, e := range s.where(func(e *entry) bool { return e.transaction != nil && e.access.Changes && e.flow.about }) {
+		s.blamedTables = append(s.blamedTables, e.subject())
+	}
 	if len(s.fired) > 0 {
 		s.preparedAt = min(s.preparedAt, s.fired[0].Time)
 	}
@@ -113,7 +116,12 @@ func (s *story) isAside(e *entry) bool {
 	if e.flow == nil || e.flow.about && e.flow.look != "" || e.hit || e.Lost || e.undoneBy != nil {
 		return false
 	}
-	return e.Time < s.preparedAt || e.flow.failsAgain || s.blamesSteps && e.isHousekeeping()
+	return e.Time < s.preparedAt || e.flow.failsAgain || s.blamesSteps && e.isHousekeeping() && !s.concernsBlamedData(e)
+}
+
+// concernsBlamedData reports whether a statement changes a table that a blamed step has changed, or finds nothing there.
+func (s *story) concernsBlamedData(e *entry) bool {
+	return e.transaction != nil && (e.access.Changes || e.foundNothing) && slices.Contains(s.blamedTables, e.subject())
 }
 
 // isHousekeeping reports whether a step is a statement that a server runs by itself, and that is no news: a part of

@@ -32,7 +32,7 @@ type party struct {
 }
 
 // findPair returns the race that a scenario's check blames, or nil. It returns nil if there is more to tell:
-// a crash, a restart, or any fault but a held call.
+// a crash, a restart, or any fault but a call that is held during the race.
 func (s *story) findPair() *pair {
 	isOtherFault := func(f *firing) bool { return f.kind.Kind != fault.HoldCall }
 	if !s.blamesSteps || s.needsRestart() || slices.ContainsFunc(s.fired, isOtherFault) {
@@ -42,7 +42,8 @@ func (s *story) findPair() *pair {
 	for i := len(blamed) - 1; i > 0; i-- {
 		first, second := blamed[i-1], blamed[i]
 		isCrash := func(e *entry) bool { return e.endsByExit && e.order > first.order }
-		if s.overlap(first, second) && !slices.ContainsFunc(s.entries, isCrash) {
+		isEarlierHold := len(s.fired) > 0 && s.fired[0].order < first.order
+		if s.overlap(first, second) && !isEarlierHold && !slices.ContainsFunc(s.entries, isCrash) {
 			return s.newPair(first, second)
 		}
 	}
@@ -85,14 +86,27 @@ func (p *pair) partyOf(e *entry) party {
 	return party{node: e.Node, goroutine: e.goroutine}
 }
 
-// heldBy returns the call that goes on at the end of a hold, or nil.
-func (p *pair) heldBy(hold *entry) *entry {
+// heldBy returns the call that a fault holds, or whose result it holds. It returns nil if the story lacks that call.
+func (p *pair) heldBy(hold *entry) (call *entry) {
+	isAfter := p.placeOf(hold).After
 	for _, e := range p.during {
-		if e.Kind != artifact.StepFault && time.Duration(e.Time-hold.Time) >= hold.holdsFor && slices.Equal(e.lines, hold.lines) {
+		switch since := time.Duration(e.Time - hold.Time); {
+		case e.Kind == artifact.StepFault || !slices.Equal(e.lines, hold.lines):
+		case isAfter && since <= 0:
+			call = e
+		case !isAfter && since >= hold.holdsFor:
 			return e
 		}
 	}
-	return nil
+	return call
+}
+
+// placeOf returns the call at which a fault has struck. The result is zero for any other entry.
+func (p *pair) placeOf(e *entry) fault.Place {
+	if i := slices.IndexFunc(p.fired, func(f *firing) bool { return f.entry == e }); i >= 0 {
+		return p.fired[i].place
+	}
+	return fault.Place{}
 }
 
 // frames reports whether an entry is the request of a side, or its call or its result if the side is a function.
@@ -105,7 +119,8 @@ func (p *pair) frames(e *entry) bool {
 func (p *pair) steps() []artifact.Step {
 	chosen := p.chooseCalls()
 	others := len(p.calls) - len(chosen)
-	chosen = slices.Concat(chosen, p.holds(), p.complaints())
+	holds, otherHolds := p.holds()
+	chosen = slices.Concat(chosen, holds, p.complaints())
 	for _, e := range p.during {
 		if p.frames(e) {
 			chosen = append(chosen, e)
@@ -121,21 +136,29 @@ func (p *pair) steps() []artifact.Step {
 	for _, e := range chosen {
 		steps = append(steps, p.stepOf(e))
 	}
-	if others > 0 {
-		steps = append(steps, artifact.Step{Kind: artifact.StepSummary, Text: "left out: " + human.Plural(others, "other call")})
+	count := func(n int, what string) {
+		if n > 0 {
+			steps = append(steps, artifact.Step{Kind: artifact.StepSummary, Text: "left out: " + human.Plural(n, what)})
+		}
 	}
+	count(others, "other call")
+	count(otherHolds, "scheduling decision")
 	return append(steps, p.verdict())
 }
 
-// holds returns the first held calls and decisions of the scheduler.
-func (p *pair) holds() (list []*entry) {
+// holds returns all held calls, and then some stalls and other decisions of the scheduler. It counts the rest.
+func (p *pair) holds() (list []*entry, others int) {
 	const most = 4
-	for _, e := range p.during {
-		if e.role == required && (e.Kind == artifact.StepFault || e.Kind == artifact.StepSwitch) && len(list) < most {
-			list = append(list, e)
-		}
+	for _, f := range p.fired {
+		list = append(list, f.entry)
 	}
-	return list
+	switches := slices.DeleteFunc(slices.Clone(p.switches), func(e *entry) bool {
+		isOver := e.Time+artifact.Duration(e.holdsFor) < p.sides[0].Time
+		return e.Kind != artifact.StepSwitch || isOver || e.flow.look != ""
+	})
+	slices.SortStableFunc(switches, func(a, b *entry) int { return cmp.Compare(b.holdsFor, a.holdsFor) })
+	room := min(max(most-len(list), 0), len(switches))
+	return append(list, switches[:room]...), len(switches) - room
 }
 
 // complaints returns the last log line of each side that has failed.
@@ -232,10 +255,12 @@ func (p *pair) stepOf(e *entry) artifact.Step {
 	step := e.Step
 	step.For, step.Goroutine, step.ToGoroutine = p.labels[who], "", ""
 	step.Flow = slices.Index([]*flow{p.sides[0].flow, p.sides[1].flow}, who.side) + 1
-	if i := slices.IndexFunc(p.fired, func(f *firing) bool { return f.entry == e }); i >= 0 && len(e.lines) > 0 {
-		place := p.fired[i].place
+	if place := p.placeOf(e); len(place.Lines) > 0 {
 		step.Kind, step.Node, step.Note = artifact.StepSwitch, shown(place.Node), ""
 		step.Text = "is held up before " + shown(place.Call())
+		if place.After {
+			step.Text = "is held up after " + shown(place.Call())
+		}
 	}
 	if step.Kind == artifact.StepSwitch {
 		step.To = ""

@@ -33,7 +33,9 @@ func (t *tale) call(task fact.Task, lines string) fact.Call {
 
 // sqlite runs a statement within app, which writes to its journal.
 func (t *tale) sqlite(task fact.Task, text, lines string) {
+	text, result, _ := strings.Cut(text, " → ")
 	statement := fact.Statement{Call: t.call(task, lines), Session: 1, Text: text, Brief: text, Access: accessOf(text)}
+	statement.Result = result
 	t.say("app", "go/turns", fact.Statements.Attr([]fact.Statement{statement}))
 	t.say("app", "disk/write", str("file", "journal"), num("len", 9), fact.From.Attr(fact.Caller{InDatabase: true}))
 }
@@ -128,20 +130,24 @@ func TestStoryOfAPairWithAJob(t *testing.T) {
 }
 
 func TestStoryOfAStep(t *testing.T) {
-	for message, needsRestart := range map[string]bool{"it is wrong": false, "it is wrong after a restart": true} {
+	for message, needsRestart := range map[string]bool{"restarts is wrong": false, "restarted with SIGTERM": true} {
 		var l tale
+		l.boot("app", 1)
+		l.sqlite(fact.Task{}, "DELETE FROM paid", "db.go:8")
 		pay := l.beginStep("POST /pay")
 		trip := fact.RoundTrip{Call: l.call(pay, "pay.go:2"), Peer: "bank", Text: "POST /charges", Status: "201 Created"}
 		l.say("app", "go/turns", fact.RoundTrips.Attr([]fact.RoundTrip{trip}))
 		l.sqlite(pay, "INSERT INTO paid", "db.go:1 db.go:5 pay.go:3")
 		l.endStep(pay)
 		l.crash("app", true)
+		l.sqlite(fact.Task{}, "DELETE FROM paid", "db.go:8")
 		l.sqlite(fact.Task{}, "SELECT * FROM versions", "db.go:9")
 		l.say("", "fault/quiet")
 		checkText(t, words(timeline.Story(l.blame("POST /pay is kept", message))), map[string]bool{
 			"app → bank POST /charges (pay.go:2) → 201 Created":     true,
 			"app INSERT INTO paid (db.go:1 < pay.go:3) [committed]": true,
 
+			"DELETE FROM":   true,
 			"versions":      false,
 			"journal":       false,
 			message:         false,
@@ -174,4 +180,22 @@ func TestStoryHasTheReadThatFillsACache(t *testing.T) {
 	l.endStep(l.beginStep("POST /apps"))
 	story := words(timeline.Story(l.blame("POST /apps leaves no stale cache", "apps is old")))
 	checkText(t, story, map[string]bool{"GET /apps": true, "GET /users": false})
+}
+
+func TestStoryOfAHeldResult(t *testing.T) {
+	for result, isStale := range map[string]bool{"id=1, owner=2": true, "id=2, owner=1": false} {
+		var l tale
+		l.endStep(l.beginStep("POST /apps"))
+		l.goroutine = fact.Goroutine{Number: 5, Started: "job.go:1"}
+		l.sqlite(fact.Task{}, "SELECT * FROM apps WHERE name = 'x' → "+result, "job.go:7")
+		l.hold(fact.Task{}, "job.go:7")
+		hold := &l.records[len(l.records)-1]
+		hold.Attrs = append(hold.Attrs, str("after", "true"))
+		remove := l.beginStep("DELETE /apps")
+		l.sqlite(remove, "DELETE FROM apps WHERE id = '1'", "api.go:20")
+		l.endStep(remove)
+		l.sqlite(fact.Task{}, "UPDATE apps SET "+strings.Repeat("other=0,", 12)+"in_stock=9,last=0", "job.go:9")
+		story := words(timeline.Story(l.blame("POST /apps and DELETE /apps are serial", "inStock is wrong")))
+		checkText(t, story, map[string]bool{"job is held up after": true, "SET …,in_stock=9": true, "stale": isStale})
+	}
 }

@@ -22,7 +22,7 @@ func raceLines(steps []artifact.Step) (lines []string) {
 	for _, s := range steps {
 		indent = max(indent, columns(artifact.Visible(s.For))+gap)
 	}
-	width := storyWidth - indent
+	width, message := storyWidth-indent, steps[len(steps)-1].Note
 	for i := 0; i < len(steps); i++ {
 		s := steps[i]
 		if s.Repeats {
@@ -36,9 +36,9 @@ func raceLines(steps []artifact.Step) (lines []string) {
 			i++
 			text += " → " + sentenceOf(steps[i])
 		}
-		rows := wrapWords(abridged(artifact.Visible(text), width), width, maxWrapped/2)
+		rows := wrapWords(abridged(artifact.Visible(text), width, message), width, maxWrapped-1)
 		if s.Note != "" {
-			rows = appendToRows(rows, "["+abridged(artifact.Visible(s.Note), width)+"]", width)
+			rows = appendToRows(rows, "["+abridged(artifact.Visible(s.Note), width, message)+"]", width)
 		}
 		if source != "" {
 			if columns(rows[len(rows)-1])+gap+columns(source) > width {
@@ -67,22 +67,39 @@ func raceText(s artifact.Step) string {
 	return actor(s) + "  " + s.Text
 }
 
-// longParts match what says least in a statement or its result: the end of a token, and the end of a long list of
-// columns, values or assignments.
-var longParts = []*regexp.Regexp{
-	regexp.MustCompile(`([=(, ]'[^' ]{8})[^' ]{16,}(')`),
-	regexp.MustCompile(`(\()(?:[^(),]+,){5,}[^()]*(\)|$)`),
-	regexp.MustCompile(`( SET (?:[^,]+,){3}).+?( WHERE |$)`),
-}
+// These match what says least in a statement or its result.
+var (
+	longToken   = regexp.MustCompile(`([=(, ]'[^' ]{6})[^' ]{14,}([^' ]{4}')`)
+	columnNames = regexp.MustCompile(`\((?:[\w" ]+,){5,}[\w" ]+\) VALUES`)
+	assignments = regexp.MustCompile(`(?:"?\w+"? ?= ?(?:'[^']*'|[^,' ]+), ?){4,}`)
+	oneColumn   = regexp.MustCompile(`"?(\w+)"? ?= ?(?:'[^']*'|[^,' ]+), ?`)
+)
 
-// abridged leaves out the long parts of a text until it fits a row.
-func abridged(text string, width int) string {
-	for _, part := range longParts {
-		if columns(text) > width {
-			text = part.ReplaceAllString(text, "${1}…${2}")
-		}
+// abridged shortens a text that does not fit a row. Of many columns it keeps those that the failure's message names.
+// The page has the whole text.
+func abridged(text string, width int, message string) string {
+	if columns(text) <= width {
+		return text
 	}
-	return text
+	text = columnNames.ReplaceAllString(longToken.ReplaceAllString(text, "${1}…${2}"), "(…) VALUES")
+	if columns(text) <= width {
+		return text
+	}
+	plain := func(name string) string { return strings.ToLower(strings.ReplaceAll(name, "_", "")) }
+	return assignments.ReplaceAllStringFunc(text, func(list string) string {
+		kept := ""
+		for _, m := range oneColumn.FindAllStringSubmatch(list, -1) {
+			if strings.Contains(plain(message), plain(m[1])) {
+				kept += m[0]
+			} else if !strings.HasSuffix(kept, "…,") {
+				kept += "…,"
+			}
+		}
+		if kept == "…," { // the message does not say which of them matter
+			return list
+		}
+		return kept
+	})
 }
 
 // appendToRows adds a text to the last row if it fits there, and otherwise below.

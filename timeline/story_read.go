@@ -110,11 +110,12 @@ type story struct {
 	failing  *flow              // in which the run failed
 	rivals   []*entry
 
-	looks       []*flow           // only a scenario has any
-	preparedAt  artifact.Duration // see story.isAside
-	blamesSteps bool              // the customer of a scenario has failed a check that names some of its steps
-	fileReads   []*entry          // only the story of a race has such steps
-	probes      []int             // the order of each clean restart, see story.dropProbes
+	looks        []*flow           // only a scenario has any
+	preparedAt   artifact.Duration // see story.isAside
+	blamesSteps  bool              // the customer of a scenario has failed a check that names some of its steps
+	blamedTables []string          // that those steps have changed
+	fileReads    []*entry          // only the story of a race has such steps
+	probes       []int             // the order of each clean restart, see story.dropProbes
 
 	traffic
 	databases

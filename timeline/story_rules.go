@@ -296,7 +296,7 @@ func (e *entry) values() map[string]bool {
 }
 
 // recovery offers what a node does when it starts after a crash that the failure needs. What it also did
-// in its first boot is no news.
+// in its first boot is no news, unless it concerns the data of a blamed step.
 func (s *story) recovery() []*entry {
 	boots := map[*flow]bool{}
 	for _, e := range s.entries {
@@ -304,7 +304,9 @@ func (s *story) recovery() []*entry {
 			boots[e.flow] = true
 		}
 	}
-	return s.where(func(e *entry) bool { return boots[e.flow] && e.isStep() && !e.repeatsBoot })
+	return s.where(func(e *entry) bool {
+		return boots[e.flow] && e.isStep() && (!e.repeatsBoot || s.concernsBlamedData(e))
+	})
 }
 
 // keptOperations returns the steps of the operations that shrinking has kept, and the number of their

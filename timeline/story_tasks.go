@@ -62,9 +62,6 @@ func (s *story) attribute(chosen []*entry) {
 		}
 		e.lines = slices.CompactFunc(slices.Clone(e.lines), inSameFile)
 		e.showCallers()
-		if e.transaction != nil {
-			e.Text = abridged(e.Text, storyWidth)
-		}
 		switch owner := e.owner(); {
 		case owner == last:
 		case owner == nil && e.flow.boot == 0:

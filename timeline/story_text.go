@@ -23,13 +23,13 @@ const (
 // The race of a scenario has other columns: the request or the job, what happens, and where.
 func StoryLines(steps []artifact.Step) []string {
 	steps = slices.DeleteFunc(slices.Clone(steps), impliedIn(steps))
+	if isRace(steps) {
+		return raceLines(steps)
+	}
 	for i := range steps {
 		if steps[i].Repeats {
 			steps[i].Note = ""
 		}
-	}
-	if isRace(steps) {
-		return raceLines(steps)
 	}
 	clock, timeWidth, actorWidth := clockOf(steps), 0, 0
 	actor := actor
@@ -55,7 +55,9 @@ func StoryLines(steps []artifact.Step) []string {
 			text += " → " + sentenceOf(steps[i])
 		}
 		width := storyWidth - columns(head)
-		if s.Note != "" && len(wrapWords(text, width, maxWrapped+1)) > maxWrapped {
+		if source := "(" + sourceOf(s) + ")"; s.Source != nil && len(wrapWords(text, width, maxWrapped+1)) > maxWrapped {
+			text = strings.Replace(text, " "+source, "\n"+source, 1) // a long text is cut, and its line is not
+		} else if s.Note != "" && len(wrapWords(text, width, maxWrapped+1)) > maxWrapped {
 			text = strings.Replace(text, " ["+s.Note+"]", "\n["+s.Note+"]", 1) // a long text is cut, and its note is not
 		}
 		if s.Kind == artifact.StepFault {
