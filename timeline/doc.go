@@ -84,7 +84,8 @@
 // that changes.
 //
 // The race of two steps has a story of its own, without a second run. It has the two requests, what was held up, and up
-// to eight calls. Stale reads come first: another request or a job changes their data, and then their own request
+// to eight calls. The first error comes first, and a statement in the other request's transaction.
+// Stale reads follow: another request or a job changes their data, and then their own request
 // changes something. Then come the calls that fail or wait, and the others that use the same data.
 //
 // The story of a shrunk run has all its faults, because shrinking has tested them. So does a run with

@@ -153,9 +153,10 @@ func (p *pair) noteStaleReads(chosen []*entry) {
 	}
 }
 
-// chooseCalls returns the calls that tell most: the stale reads, what has failed or waited, and then the other calls
-// in which two parties meet. If they meet in no call, they have met in memory, and their changes show the result.
-func (p *pair) chooseCalls() (chosen []*entry) {
+// chooseCalls returns the calls that tell most: the first error, a shared transaction, the stale reads, what else has
+// failed or waited, and then the other calls in which two parties meet.
+// If they meet in no call, they have met in memory, and their changes show the result.
+func (p *pair) chooseCalls() (chosen []*entry, others int) {
 	add := func(calls ...*entry) {
 		calls = slices.DeleteFunc(calls, func(e *entry) bool { return slices.Contains(chosen, e) })
 		if len(chosen)+len(calls) <= shownCalls {
@@ -169,24 +170,50 @@ func (p *pair) chooseCalls() (chosen []*entry) {
 			}
 		}
 	}
-	for _, stale := range p.staleReads() {
+	if i := slices.IndexFunc(p.calls, (*entry).hasFailed); i >= 0 {
+		add(p.calls[i])
+	}
+	add(p.sharedTransaction()...)
+	staleReads := p.staleReads()
+	for _, stale := range staleReads {
 		add(stale.read, stale.change, stale.use)
 	}
-	isExplained := len(chosen) > 0
+	isExplained := len(staleReads) > 0
+	meets := func(e *entry) bool { // beside a stale read, a command tends to be a rate limit or a session
+		return p.conflictOf(e) == sameData && (!isExplained || !e.command || staleReads[0].read.command)
+	}
 	addEach(func(e *entry) bool { return e.hasFailed() || e.lock != "" })
-	addEach(func(e *entry) bool { return e.access.Changes && p.conflictOf(e) == sameData })
+	addEach(func(e *entry) bool { return e.access.Changes && meets(e) })
 	addEach(func(e *entry) bool { return e.isHTTP && e.access.Changes })
 	if !isExplained || p.sides[0].flow.function == p.sides[1].flow.function { // both may have read the same value
-		addEach(func(e *entry) bool { return p.conflictOf(e) == sameData && (!e.background || !e.foundNothing) })
+		addEach(func(e *entry) bool { return meets(e) && (!e.background || !e.foundNothing) })
 	}
 	if !isExplained {
 		addEach(func(e *entry) bool { return p.conflictOf(e) == sameTable && !e.poll })
 		addEach(func(e *entry) bool { return e.changes() && !e.poll })
 	}
-	if len(chosen) == len(p.calls)-1 { // counting it would take a line too
-		return slices.Clone(p.calls)
+	rest := slices.DeleteFunc(slices.Clone(p.calls), func(e *entry) bool { return slices.Contains(chosen, e) })
+	if len(rest) == 1 { // counting it would take a line too
+		return append(chosen, rest...), 0
 	}
-	return chosen
+	return chosen, len(rest)
+}
+
+// sharedTransaction returns the beginning of one side's transaction, and the first statement of the other side in it.
+// It returns nil if each side keeps to its own transactions.
+func (p *pair) sharedTransaction() []*entry {
+	first := map[*transaction]*entry{}
+	for _, e := range p.during {
+		switch began := first[e.transaction]; {
+		case e.transaction == nil || !p.isSide(e.serves):
+		case began == nil:
+			first[e.transaction] = e
+		case began.serves != e.serves:
+			e.note("in the other request's transaction")
+			return []*entry{began, e}
+		}
+	}
+	return nil
 }
 
 // conflictOf returns how closely a call meets the calls of other parties. Two reads do not meet. A request's change

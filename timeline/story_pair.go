@@ -117,8 +117,7 @@ func (p *pair) frames(e *entry) bool {
 
 // steps returns the story of the race.
 func (p *pair) steps() []artifact.Step {
-	chosen := p.chooseCalls()
-	others := len(p.calls) - len(chosen)
+	chosen, others := p.chooseCalls()
 	holds, otherHolds := p.holds()
 	chosen = slices.Concat(chosen, holds, p.complaints())
 	for _, e := range p.during {

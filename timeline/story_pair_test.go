@@ -199,3 +199,17 @@ func TestStoryOfAHeldResult(t *testing.T) {
 		checkText(t, story, map[string]bool{"job is held up after": true, "SET …,in_stock=9": true, "stale": isStale})
 	}
 }
+
+func TestStoryOfASharedTransaction(t *testing.T) {
+	for second, isShared := range map[int]bool{1: true, 2: false} {
+		var l tale
+		put, get := l.beginStep("PUT /a"), l.beginStep("GET /a")
+		l.say("app", "go/turns", fact.Statements.Attr([]fact.Statement{
+			{Call: l.call(put, "db.go:1"), Transaction: 1, Text: "BEGIN", Brief: "BEGIN"},
+			{Call: l.call(get, "db.go:2"), Transaction: second, Brief: "SELECT 1"},
+		}))
+		checkText(t, words(timeline.Story(l.blame("PUT /a and GET /a are serial", ""))), map[string]bool{
+			"PUT T1: BEGIN db.go:1 GET T1: SELECT 1 [not committed; in the other request's": isShared,
+		})
+	}
+}
