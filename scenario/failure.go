@@ -41,7 +41,7 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 // formerWords returns [kernel.Breach.Former].
 func (s *Scenario) formerWords(f *judge.Failure) *kernel.Failure {
 	former := s.reworded(f, func(step *Step) string { return step.formerName })
-	changes := []string{"has no effect when it is sent twice at once", "has a second effect when it is repeated"}
+	changes := []string{"loses an effect when it is sent twice at once", "has a second effect when it is repeated"}
 	if len(f.Fields) > 0 {
 		changes = append(changes, f.Fields[0].String(), f.FormerField())
 	}

@@ -227,7 +227,7 @@ func TestSerial(t *testing.T) {
 		"unanswered":    {nil, answer("pay", NoAnswer), paid, want{"every request gets an answer", "pay gets no answer"}},
 		"the same ID":   {nil, receipt("1"), paidTwice, want{"both are serial", "the same value for receipt"}},
 		"a repeat":      {atLeastOnce, answer("pay", "409"), twoMails, want{"both are serial", ""}},
-		"no effect":     {idempotent, receipt("2"), opened, want{"pay is safe to repeat", "has no effect"}},
+		"lost effect":   {idempotent, receipt("2"), halfPaid, want{"pay is safe to repeat", "loses an effect"}},
 		"second effect": {idempotent, receipt("2"), twoMails, want{"pay is safe to repeat", "has a second effect"}},
 	} {
 		c.want.verify(t, name, Serial(newSpec(c.edit), raceOf(c.second, c.body)))

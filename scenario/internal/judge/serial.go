@@ -122,8 +122,9 @@ func (j *judge) likeNeitherOrder(r *Race, got *Reading) *Failure {
 	got = j.clearest(got, r.Orders[0])
 	if r.isDouble() && first.IsIdempotent {
 		what, wrong := "has a second effect when it is repeated", j.diff(got, r.order(0))
-		if j.fits(got, r.order(), Quick) {
-			what = "has no effect when it is sent twice at once"
+		changed := fieldsOf(j.nearest(got, j.reference(r.order(), Quick)))
+		if len(wrong) > 0 && !slices.ContainsFunc(changed, wrong[0].Field.Overlaps) { // it is as before the step
+			what = "loses an effect when it is sent twice at once"
 		}
 		return inRace(j.blame(r.pair()[0], IsSafeToRepeat, "%s%s", what, comparedWith("one step", wrong))).about(got, wrong)
 	}
