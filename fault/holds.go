@@ -25,7 +25,7 @@ func (s *Survey) Footprint(step string) Footprint {
 		if v.step != step || v.Call == nil {
 			continue
 		}
-		if isFileCall(&v.Site) && !v.Call.InDatabase {
+		if isFileCall(&v.Site) { // a database's files count too, because joins, views and triggers reach further tables
 			f[v.Name] = f[v.Name] || isFileChange(v)
 		}
 		access, _ := s.accessOf(v)

@@ -267,6 +267,9 @@ func (s *Survey) siteOf(at kernel.Site) *surveyedSite {
 		}
 		return s.byPoint[at.Name]
 	}
+	if at.Op == kernel.OpStatement { // each pointer that a run hashes changes the order of later maps, also in old seeds
+		return s.siteWith(at.Op, "", at.Call.Code.Stack)
+	}
 	site := s.byCode[at.Call.Code]
 	if site == nil || site.op != at.Op { // the flags of an open decide its operation
 		site = s.siteWith(at.Op, "", at.Call.Code.Stack)

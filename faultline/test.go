@@ -2,6 +2,8 @@ package faultline
 
 import (
 	"cmp"
+	"errors"
+	"fmt"
 	"os"
 	"strings"
 	"testing"
@@ -74,9 +76,10 @@ func TestWith(t *testing.T, opt Options, f func(t *testing.T)) {
 // defaultTestDuration limits the virtual time of an ordinary test. The command faultline test has no other limit.
 const defaultTestDuration = 365 * 24 * time.Hour
 
-// simulatesItself reports whether a test calls [Test] or [Run] in a subtest, or on the way to it. It finds that out
-// in a simulation, where the test reaches nothing real, and where such a call ends it.
-func simulatesItself(t *testing.T, test func(*testing.T), subtest string) bool {
+// checkSimulated returns an error unless a test calls [Test] or [Run] in a subtest, or on the way to it. It finds that
+// out in a simulation, where the test reaches nothing real, and where such a call ends it. With -short, a test that
+// skips itself skips t.
+func checkSimulated(t *testing.T, test func(*testing.T), subtest string) error {
 	t.Helper()
 	ContinueSimulated(t)
 	search := newSearch(t, Options{}, unit.Test{
@@ -88,7 +91,17 @@ func simulatesItself(t *testing.T, test func(*testing.T), subtest string) bool {
 	})
 	search.Shown = true
 	x := search.Simulator.RunOnce(run.Config{Replay: &fault.Schedule{}, Silent: true})
-	return x.Failure != nil && strings.Contains(x.Failure.Message, protocol.OwnSimulation)
+	switch {
+	case x.SetupErr != nil:
+		return x.SetupErr
+	case x.Failure != nil && strings.Contains(x.Failure.Message, protocol.OwnSimulation):
+		return nil
+	case x.Failure != nil:
+		return fmt.Errorf("in a simulation it fails before any call of faultline.Test: %s", x.Failure.Message)
+	case testing.Short() && x.Test.Skipped():
+		t.Skip("faultline: the original test skips itself")
+	}
+	return errors.New("in a simulation it ends without a call of faultline.Test")
 }
 
 // ordinaryTest makes the runs of a search.

@@ -162,7 +162,7 @@ func TestBodyVerdicts(t *testing.T) {
 }
 
 // Reproduce must not run a test that only faultline test simulates.
-func TestSimulatesItself(t *testing.T) {
+func TestCheckSimulated(t *testing.T) {
 	simulatedOnly(t)
 	mark := filepath.Join(t.TempDir(), "mark")
 	original := func(t *testing.T) {
@@ -173,8 +173,8 @@ func TestSimulatesItself(t *testing.T) {
 		})
 	}
 	for _, subtest := range []string{"plain", "simulated"} {
-		if got := simulatesItself(t, original, t.Name()+"/"+subtest); got != (subtest == "simulated") {
-			t.Errorf("%s: got %t", subtest, got)
+		if err := checkSimulated(t, original, t.Name()+"/"+subtest); (err == nil) != (subtest == "simulated") {
+			t.Errorf("%s: got %v", subtest, err)
 		}
 	}
 	if _, err := os.Stat(mark); err == nil {

@@ -1,6 +1,7 @@
 package simgo
 
 import (
+	"cmp"
 	"errors"
 	"io"
 	"runtime"
@@ -16,24 +17,39 @@ import (
 // writes to a socket, because those calls are sites already, and the server records them. The name of the driver would
 // not tell that, since tracing libraries wrap drivers.
 type databases struct {
-	isRemote     map[any]bool                // by *sql.DB
-	sessions     map[any]*session            // by connection
+	sessions     int
 	latest       map[goroutineKey]*statement // that each goroutine has announced
 	routes       map[uint64]bool             // see Process.InDatabase
 	transactions int
 }
 
-// session is a connection to a database.
-type session struct{ number, transaction int }
+// handle is what a run knows of a sql.DB or of one of its connections. It is kept in a field of that object. A map
+// by their addresses would change the order of the program's maps, and would hide a database that has leaked.
+type handle struct {
+	runtime             *Runtime
+	isRemote            bool // of a sql.DB
+	number, transaction int  // of a connection
+}
+
+// handleIn returns the handle in such a field, which is a *any. The runs of an ordinary test can share a sql.DB.
+func (r *Runtime) handleIn(field any) *handle {
+	slot := field.(*any)
+	h, ok := (*slot).(*handle)
+	if !ok || h.runtime != r {
+		h = &handle{runtime: r}
+		*slot = h
+	}
+	return h
+}
 
 // statement is a statement from its announcement to its last row.
 type statement struct {
 	fact.Statement
 	sql       string
-	database  any
+	database  *handle
 	code      *kernel.Code
-	session   *session // nil until it begins, and without a full trace
-	isRunning bool     // the driver has not returned
+	session   *handle // nil until it begins, and without a full trace
+	isRunning bool    // the driver has not returned
 	rows      int
 }
 
@@ -41,14 +57,14 @@ type statement struct {
 const longestStatement, longestResult, mostArguments = 2000, 70, 100
 
 // NewStatement returns the call of a statement that the running goroutine is about to give to a *sql.DB. It returns
-// nil if that database is known to be on another node.
-func (p *Process) NewStatement(database any, sql string) *kernel.Call {
+// nil if that database is known to be on another node. field has its [handle].
+func (p *Process) NewStatement(field any, sql string) *kernel.Call {
 	d := &p.runtime.databases
 	if d.latest == nil {
-		d.isRemote, d.sessions, d.latest = map[any]bool{}, map[any]*session{}, map[goroutineKey]*statement{}
-		d.routes = map[uint64]bool{}
+		d.latest, d.routes = map[goroutineKey]*statement{}, map[uint64]bool{}
 	}
-	if d.isRemote[database] {
+	database := p.runtime.handleIn(field)
+	if database.isRemote {
 		delete(d.latest, runningGoroutine())
 		return nil
 	}
@@ -69,7 +85,7 @@ func (d *databases) current() *statement {
 func (p *Process) NoteSend() {
 	d := &p.runtime.databases
 	if s := d.current(); s != nil && s.isRunning {
-		d.isRemote[s.database], s.Session = true, 0
+		s.database.isRemote, s.Session = true, 0
 		delete(d.latest, runningGoroutine())
 	}
 }
@@ -87,14 +103,15 @@ func (r *Runtime) beginStatement(connection any, names, args []string) {
 	if s.session == nil {
 		r.observed.statements = append(r.observed.statements, &s.Statement)
 	}
-	if d.sessions[connection] == nil {
-		d.sessions[connection] = &session{number: len(d.sessions) + 1}
+	if s.session = r.handleIn(connection); s.session.number == 0 {
+		d.sessions++
+		s.session.number = d.sessions
 	}
-	if s.session = d.sessions[connection]; s.sql == "BEGIN" {
+	parsed := sqltext.OfSQLite(s.sql, names, args)
+	if s.sql = cmp.Or(parsed.Control(), s.sql); s.sql == "BEGIN" {
 		d.transactions++
 		s.session.transaction = d.transactions
 	}
-	parsed := sqltext.OfSQLite(s.sql, names, args)
 	s.Statement = fact.Statement{
 		Call:        Current().describeCall(s.code),
 		Session:     s.session.number,
@@ -143,6 +160,17 @@ func (r *Runtime) nextRow(query any, columns, values []string, err error) {
 	default:
 		s.rows++
 		s.Result = strconv.Itoa(s.rows) + " rows"
+	}
+}
+
+// NoteAffected notes how many rows the statement has changed. Package database/sql calls it when the program asks.
+func (s *statement) NoteAffected(rows int64) {
+	switch {
+	case !s.Access.Changes: // SQLite then returns the number of an earlier statement
+	case rows == 0:
+		s.Result, s.NoRows = "no rows", true
+	case rows > 1:
+		s.Result = strconv.FormatInt(rows, 10) + " rows"
 	}
 }
 

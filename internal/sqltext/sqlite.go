@@ -13,7 +13,11 @@ var quotedOrParameter = regexp.MustCompile(`'[^']*'|"[^"]*"|\x60\w+\x60|\?\d*|[:
 // OfSQLite is [New] for the parameters of SQLite, such as ?, ?2 and :id. names has the name of each value, or "".
 func OfSQLite(sql string, names, values []string) Statement {
 	s := New(sql, values)
-	highest, numbers := 0, map[string]int{}
+	// These lists are no map, because a local map takes a random seed from the calling goroutine. Only traced runs of a
+	// program get here, so the program's own maps would then have another order.
+	var seen []string
+	var numbers []int
+	highest := 0
 	s.sql = quotedOrParameter.ReplaceAllStringFunc(s.sql, func(text string) string {
 		if strings.Contains("'\"`", text[:1]) {
 			return strings.Trim(text, "`")
@@ -25,13 +29,26 @@ func OfSQLite(sql string, names, values []string) Statement {
 			n = highest + 1
 		case slices.Contains(names, text[1:]):
 			n = slices.Index(names, text[1:]) + 1
-		case numbers[text] != 0:
-			n = numbers[text]
+		case slices.Contains(seen, text):
+			n = numbers[slices.Index(seen, text)]
 		default:
 			n = highest + 1
 		}
-		highest, numbers[text] = max(highest, n), n
+		highest, seen, numbers = max(highest, n), append(seen, text), append(numbers, n)
 		return "$" + strconv.Itoa(n)
 	})
 	return s
+}
+
+// Control returns "BEGIN", "COMMIT" or "ROLLBACK" for a single statement that begins or ends a transaction, or else "".
+func (s Statement) Control() string {
+	first, rest, _ := strings.Cut(strings.ToUpper(s.sql), " ")
+	switch {
+	case strings.Contains(rest, ";"):
+	case first == "END":
+		return "COMMIT"
+	case first == "BEGIN", first == "COMMIT", first == "ROLLBACK" && !slices.Contains(strings.Fields(rest), "TO"):
+		return first
+	}
+	return ""
 }

@@ -20,3 +20,17 @@ func TestOfSQLite(t *testing.T) {
 		}
 	}
 }
+
+func TestControl(t *testing.T) {
+	for sql, want := range map[string]string{
+		"begin immediate":                     "BEGIN",
+		"END;":                                "COMMIT",
+		"/* c */ Rollback":                    "ROLLBACK",
+		"ROLLBACK TO a":                       "",
+		"BEGIN TRANSACTION; SELECT 1; COMMIT": "",
+	} {
+		if got := New(sql, nil).Control(); got != want {
+			t.Errorf("%s: got %q, want %q", sql, got, want)
+		}
+	}
+}

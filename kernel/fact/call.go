@@ -23,19 +23,19 @@ type Call struct {
 }
 
 // Statement is a statement that package database/sql has given to a database within the process, such as SQLite.
-// The methods of a transaction count as BEGIN, COMMIT and ROLLBACK.
+// Whatever begins or ends a transaction has the text BEGIN, COMMIT or ROLLBACK.
 type Statement struct {
 	Call
 	Session     int `json:"session"`               // numbers the connections to such databases in the run, from 1
-	Transaction int `json:"transaction,omitempty"` // numbers their transactions likewise; 0 outside a sql.Tx
+	Transaction int `json:"transaction,omitempty"` // numbers their transactions likewise; 0 outside a transaction
 
 	Text   string   `json:"text"`           // as the program has written it, unless it is very long
 	Args   []string `json:"args,omitempty"` // as literals of SQL; long values are shortened
 	Brief  string   `json:"brief"`          // in one short line, with the arguments in place
 	Access Access   `json:"access,omitzero"`
 
-	Result string `json:"result,omitempty"`  // of a query, such as "id=7, name='x'", "3 rows" or "no rows"
-	NoRows bool   `json:"no_rows,omitempty"` // it is a query that has found nothing
+	Result string `json:"result,omitempty"`  // such as "id=7, name='x'", "3 rows" or "no rows"
+	NoRows bool   `json:"no_rows,omitempty"` // the program has seen it find or change no row
 }
 
 // RoundTrip is a request that package net/http sends over TLS, so that no [Packet] shows it. It ends when the header

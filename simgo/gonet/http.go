@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/internal/linux"
 )
 
@@ -55,12 +56,12 @@ func (p *process) noteClient(accepted *tcp) {
 
 // newTask numbers a request that a server of package net/http has received.
 func newTask(client, method, target string) uint32 {
-	p := linux.Enter()
-	defer p.Leave()
+	program := simgo.Enter()
+	defer program.Leave()
 	var connection fact.Connection
-	if sockets, ok := p.Network.(*process); ok {
+	if p := linux.Known(program); p != nil && p.Network != nil {
 		address, _ := netip.ParseAddrPort(client) // no connection has the zero address
-		connection = sockets.clients[address]
+		connection = processOf(p).clients[address]
 	}
-	return p.Program().NewTask(method+" "+target, connection)
+	return program.NewTask(method+" "+target, connection)
 }

@@ -38,6 +38,7 @@ func (e *execution) simulate() {
 		e.Checks.RunOvertime(r.Overtime)
 		return
 	}
+	e.Backoff.HasServed = true
 	result := e.runToEnd()
 	e.goroutine = goroutines.End()
 	if e.goroutine == nil {

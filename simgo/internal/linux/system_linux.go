@@ -108,6 +108,16 @@ func Enter() *Process {
 	return p
 }
 
+// Known returns the process of a program that has made a system call, or else nil. Unlike [Enter] it hashes no
+// pointer, which would change the order of later maps. So it suits a hook that only some runs of a seed call.
+func Known(program *simgo.Process) *Process {
+	s, i := For(program.Node().Sim()), program.Node().Index()
+	if i < len(s.recent) && s.recent[i] != nil && s.recent[i].of == program {
+		return s.recent[i]
+	}
+	return nil
+}
+
 // Leave ends what [Enter] has begun.
 func (p *Process) Leave() { p.of.Leave() }
 

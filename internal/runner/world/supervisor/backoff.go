@@ -14,7 +14,10 @@ const (
 	// MaxDelay is the longest time between two starts in a crash loop.
 	MaxDelay = 5 * time.Minute
 
-	loopExits  = 3               // so many equal exits in a row are a crash loop
+	// So many equal exits in a row are a crash loop. A system that has served may count the attempts of a job that
+	// makes it exit, and job queues allow up to 25.
+	exitsAtStart, exitsLater = 3, 30
+
 	lastChance = 2 * time.Second // before a deadline; programs ask each second, so this leaves them at least a second
 )
 
@@ -23,30 +26,34 @@ const (
 type Backoff struct {
 	// IsOn says that the faults are over, and that the run only waits for the system to recover.
 	IsOn bool
+	// HasServed says that the startup phase is over.
+	HasServed bool
 
-	sim      *kernel.Sim
-	deadline kernel.Time
-	loops    []*loop // one for each node that has exited
+	sim             *kernel.Sim
+	began, deadline kernel.Time // of the current wait
+	loops           []*loop     // one for each node that has exited
 }
 
 // loop is the latest series of equal exits of a node.
 type loop struct {
-	first simgo.Exit
-	exits int
-	boot  int           // of the latest exit
-	lag   time.Duration // the longest time for which a start was delayed
+	first  simgo.Exit
+	exits  int
+	boot   int           // of the latest exit
+	lag    time.Duration // the longest time for which a start was delayed
+	waited kernel.Time   // when a start was last delayed
 }
 
 // NewBackoff returns a backoff that is off.
 func NewBackoff(sim *kernel.Sim) *Backoff { return &Backoff{sim: sim} }
 
 // Until says when the run stops waiting. Every program gets a start shortly before then.
-func (b *Backoff) Until(deadline kernel.Time) { b.deadline = deadline }
+func (b *Backoff) Until(deadline kernel.Time) { b.began, b.deadline = b.sim.Now(), deadline }
 
 // Lag returns how much earlier the programs that are now running could have started. A wait must allow for that.
+// Delays long before the current wait do not count.
 func (b *Backoff) Lag() (lag time.Duration) {
 	for _, l := range b.loops {
-		if b.sim.Node(l.first.Node).Alive() {
+		if b.sim.Node(l.first.Node).Alive() && l.waited.Add(l.lag) >= b.began {
 			lag += l.lag
 		}
 	}
@@ -57,13 +64,17 @@ func (b *Backoff) Lag() (lag time.Duration) {
 func (b *Backoff) AfterExit(e simgo.Exit) (mustWait func() bool) {
 	l, exited := b.loopOf(e), b.sim.Now()
 	due := e.Started.Add(min(e.Started.Sub(l.first.First), MaxDelay))
+	loopExits := exitsAtStart
+	if b.HasServed {
+		loopExits = exitsLater
+	}
 	return func() bool {
 		now := b.sim.Now()
 		isLastChance := e.Started <= b.deadline.Add(-lastChance) && now > b.deadline.Add(-lastChance)
 		if !b.IsOn || l.exits < loopExits || now >= due || isLastChance {
 			return false
 		}
-		l.lag = max(l.lag, now.Sub(exited))
+		l.lag, l.waited = max(l.lag, now.Sub(exited)), now
 		return true
 	}
 }

@@ -30,14 +30,26 @@ func simOpenRows() (query any)
 //go:linkname simNextRow runtime.simNextRow
 func simNextRow(query any, columns, values []string, err error)
 
-func simBegin(session any, args []driver.NamedValue) {
+func simBegin(connection any, args []driver.NamedValue) {
+	dc, ok := connection.(*driverConn)
+	if !ok {
+		return
+	}
 	var names, literals []string
 	if simObservesValues() {
 		for _, arg := range args {
 			names, literals = append(names, arg.Name), append(literals, simLiteral(arg.Value))
 		}
 	}
-	simBeginStatement(session, names, literals)
+	simBeginStatement(&dc.sim, names, literals)
+}
+
+// simAffected reports the result of RowsAffected, and returns it.
+func (dr driverResult) simAffected(rows int64, err error) (int64, error) {
+	if statement, ok := dr.simQuery.(interface{ NoteAffected(int64) }); ok && err == nil {
+		statement.NoteAffected(rows)
+	}
+	return rows, err
 }
 
 // simRows reports the rows of a query.

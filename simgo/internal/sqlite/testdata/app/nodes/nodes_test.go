@@ -76,7 +76,7 @@ func TestStoryNamesTheStatement(t *testing.T) {
 			For:     time.Millisecond,
 		})
 	}))
-	if story := strings.Join(Must(out.Story()), "\n"); out.Failure == nil || !strings.Contains(story, "app.db-wal ("+line+")") {
+	if story := strings.Join(Must(out.Story()), "\n"); out.Failure == nil || !strings.Contains(story, "("+line+") [committed]") {
 		t.Errorf("no write at %s is lost:\n%s", line, story)
 	}
 }

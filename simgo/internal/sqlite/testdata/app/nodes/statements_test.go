@@ -5,6 +5,7 @@ import (
 	"crypto/tls"
 	"database/sql"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -26,17 +27,21 @@ func increment(ctx context.Context, db *sql.DB) int {
 	tx := Must(db.BeginTx(ctx, nil))
 	defer tx.Rollback()
 	Must(Must(tx.Prepare("UPDATE t SET v = :n")).ExecContext(ctx, sql.Named("n", n)))
-	Must(tx.Exec("DELETE FROM t WHERE v = ?", "it's"))
+	Must(Must(tx.Exec("DELETE FROM t WHERE v = ?", "it's")).RowsAffected())
 	Check(tx.Commit())
 	return n
+}
+
+func withRow(db *sql.DB) *sql.DB {
+	Must(db.Exec("INSERT INTO t VALUES (0)"))
+	return db
 }
 
 // counter serves increment over HTTPS, with one connection to its database. A client calls it after one and two seconds.
 func counter(w *faultline.World) {
 	w.GoServer("app", func(*faultline.Node) {
-		db := Open("/app.db")
+		db := withRow(Open("/app.db"))
 		db.SetMaxOpenConns(1)
-		Must(db.Exec("INSERT INTO t VALUES (0)"))
 		db.Exec("DROP TABLE u")
 		server := httptest.NewUnstartedServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			w.WriteHeader(http.StatusOK + increment(r.Context(), db))
@@ -77,7 +82,7 @@ func TestTraceHasStatements(t *testing.T) {
 client PUT /a|0|SELECT v FROM t WHERE rowid = 1|v=0
 client PUT /a|1|BEGIN|
 client PUT /a|1|UPDATE t SET v = 1|
-client PUT /a|1|DELETE FROM t WHERE v = 'it''s'|
+client PUT /a|1|DELETE FROM t WHERE v = 'it''s'|no rows
 client PUT /a|1|COMMIT|
 client PUT /b|0|SELECT v FROM t WHERE rowid = 1|v=1
 `
@@ -102,8 +107,8 @@ func TestHoldBeforeStatement(t *testing.T) {
 		w.Sim().After(900*time.Millisecond, func() { survey = injector.Survey(nil, nil, nil) })
 		w.Sim().After(1900*time.Millisecond, func() { survey.End() })
 	}))
-	if got := fmt.Sprint(survey.Footprint("")); got != "map[t:true]" {
-		t.Errorf("the footprint is %s", got)
+	if got := survey.Footprint(""); !got["t"] {
+		t.Errorf("the footprint is %v", got)
 	}
 	likely := slices.DeleteFunc(survey.Holds(1200*time.Millisecond), func(hold fault.Trial) bool { return hold.Reads })
 	if len(likely) != 2 {
@@ -138,5 +143,28 @@ func TestHandshakeHasLinesOfTheUser(t *testing.T) {
 	}))
 	if ofLibraries == 0 || withCause != ofLibraries {
 		t.Errorf("%d of %d calls of libraries have a cause", withCause, ofLibraries)
+	}
+}
+
+// The order of such a map depends on all pointers that the run has hashed, and on the random numbers of its goroutine.
+func TestObservingKeepsTheOrderOfMaps(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	var orders [][]int
+	setup := func(w *faultline.World) {
+		w.GoServer("app", func(*faultline.Node) {
+			for range 10 {
+				increment(context.Background(), withRow(Open("/app.db")))
+			}
+			numbers := map[*[4]int]int{}
+			for i := range 32 {
+				numbers[new([4]int)] = i
+			}
+			orders = append(orders, slices.Collect(maps.Values(numbers)))
+		})
+	}
+	Must(faultline.Once(options, 1, setup))
+	Must(faultline.Record(options, 1, setup))
+	if len(orders) != 2 || !slices.Equal(orders[0], orders[1]) {
+		t.Errorf("the orders are %v", orders)
 	}
 }
