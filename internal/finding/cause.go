@@ -56,7 +56,7 @@ func (c Cause) Explains(other Cause) bool {
 		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))
 	case len(other.Unsynced) > 0 && (c.Trigger == PowerLoss || other.IsLost):
 		return false
-	case c.Trigger == Race && sharesCode && c.IsOfFields() == other.IsOfFields():
+	case c.Trigger == Race && sharesCode:
 		return true
 	case c.Outage != "" || other.Outage != "":
 		return c.Outage == other.Outage

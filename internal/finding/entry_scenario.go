@@ -29,7 +29,7 @@ func (c Cause) Covers(other Cause) bool {
 		})
 	case len(union(c.Fields, other.Fields)) > len(c.Fields):
 		return false
-	case c.Outage != "": // an error can say little, so a race does not stand for a fault
+	case c.Outage != "" || other.Outage != "": // an error can say little, so a race does not stand for a fault
 		return c.Outage == other.Outage && (c.Trigger != Race || other.Trigger == Race)
 	}
 	return agree(c.Fields, other.Fields) && (c.Promise == other.Promise || c.isAlwaysWrong())

@@ -23,6 +23,7 @@ type Failed struct {
 	// These fields are set for a scenario.
 	Cause    finding.Cause
 	Unsynced *Unsynced // nil unless a power loss has caused the failure
+	Advice   string    // points at what to change; may be empty
 
 	// behind is the run's schedule without what has triggered the failure. It is nil if that leaves nothing to test.
 	behind *fault.Schedule
@@ -69,7 +70,11 @@ func (f *Failed) diagnose(try triage.Try) bool {
 		f.findTrigger(try, full)
 	}
 	if f.Cause.Trigger == finding.Race {
-		if stale := staleWrites(accessesOf(full.Sim().Records())); stale != "" {
+		accesses := accessesOf(full.Sim().Records())
+		if line := sharedTransaction(accesses); line != "" {
+			f.Advice = "two requests have used one transaction, which began at " + line
+			f.Cause.Code = []string{f.Advice}
+		} else if stale := staleWrites(accesses); stale != "" {
 			f.Cause.Code = append(f.Cause.Code, stale)
 		}
 	}

@@ -13,8 +13,9 @@ import (
 // access is a statement, a command or a call to a file that reads or changes stored data.
 type access struct {
 	fact.Access
-	by    actor
-	lines []string // of the user's code, the innermost first
+	by          actor
+	lines       []string // of the user's code, the innermost first
+	transaction string   // identifies it in the run; may be empty
 }
 
 // actor is a request, or else the goroutine of a job.
@@ -42,7 +43,7 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 	for r := range records {
 		statements, _ := fact.Statements.Of(&r)
 		for _, s := range statements {
-			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines})
+			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines, transactionOf(s.Node, int64(s.Transaction))})
 		}
 		if caller, ok := fact.From.Of(&r); ok && !caller.InDatabase {
 			all = append(all, fileAccess(&r, caller.Lines))
@@ -54,15 +55,16 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 		}
 		for _, m := range packet.Messages {
 			if m.Kind != fact.Response && !m.HTTP {
-				all = append(all, access{m.Access, sender, m.Lines})
+				all = append(all, access{m.Access, sender, m.Lines, ""})
 			}
 		}
 		if uses, ok := fact.Uses.Of(&r); ok {
 			via, _ := fact.Via.Of(&r)
-			all = append(all, access{uses, senders[via].by, senders[via].lines})
+			number, _ := r.Get("transaction")
+			all = append(all, access{uses, senders[via].by, senders[via].lines, transactionOf(r.Node, number.Num)})
 		}
 	}
-	return slices.DeleteFunc(all, func(a access) bool { return len(a.Objects) == 0 })
+	return all
 }
 
 // fileAccess returns the access of a disk's record. It has no object if the call neither reads nor changes a file.
@@ -87,6 +89,28 @@ func fileAccess(r *kernel.Record, lines []string) access {
 		}
 	}
 	return a
+}
+
+func transactionOf(node string, number int64) string {
+	if number == 0 {
+		return ""
+	}
+	return fmt.Sprint(node, " ", number)
+}
+
+// sharedTransaction returns the line that has begun a transaction in which two requests have sent statements, or "".
+func sharedTransaction(all []access) string {
+	first := map[string]access{}
+	for _, a := range all {
+		switch begin, isOpen := first[a.transaction]; {
+		case a.transaction == "" || a.by.task == 0 || len(a.lines) == 0:
+		case !isOpen:
+			first[a.transaction] = a
+		case begin.by != a.by:
+			return begin.lines[0]
+		}
+	}
+	return ""
 }
 
 // staleWrites names the lines of each change that follows a read of its own actor, with another actor's change of that

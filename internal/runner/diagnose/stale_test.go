@@ -20,10 +20,23 @@ func TestStaleWrites(t *testing.T) {
 		for text := range strings.SplitSeq(accesses, ",") {
 			words := strings.Fields(text)
 			uses := fact.Access{Changes: words[1] == "w", Objects: []fact.Object{{Name: words[2]}}}
-			all = append(all, access{uses, actor{node: words[0]}, words[3:]})
+			all = append(all, access{uses, actor{node: words[0]}, words[3:], ""})
 		}
 		if got := staleWrites(all); got != want {
 			t.Errorf("%s: got %q, want %q", accesses, got, want)
 		}
+	}
+}
+
+func TestSharedTransaction(t *testing.T) {
+	in := func(transaction string, task int, line string) access {
+		return access{by: actor{task: task}, lines: []string{line}, transaction: transaction}
+	}
+	apart := []access{in("", 1, "get"), in("", 2, "get"), in("a", 1, "begin"), in("b", 2, "other"), in("a", 1, "put")}
+	if got := sharedTransaction(apart); got != "" {
+		t.Errorf("separate transactions count as the shared one of %s", got)
+	}
+	if got := sharedTransaction(append(apart, in("a", 2, "put"))); got != "begin" {
+		t.Errorf("the shared transaction begins at %q", got)
 	}
 }

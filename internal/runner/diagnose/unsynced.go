@@ -137,6 +137,7 @@ func (f *Failed) blame(losses []loss, full *run.Result) {
 	if u.Database == "" {
 		u.Line = lastChange(full.Sim().Records(), u)
 	}
+	f.Advice = u.advice()
 	if u.Line != "" { // one line can write many files
 		f.Cause.Code = []string{u.Line + " " + withoutValues(path.Dir(u.Path))}
 	}
@@ -173,8 +174,8 @@ func lastChange(records iter.Seq[kernel.Record], u Unsynced) string {
 	return lines[u.Path]
 }
 
-// Advice says what was not synced, and how to change that.
-func (u Unsynced) Advice() string {
+// advice says what was not synced, and how to change that.
+func (u Unsynced) advice() string {
 	switch {
 	case u.Database != "":
 		level := "EXTRA"

@@ -36,6 +36,7 @@ type sighting struct {
 	failure  *kernel.Failure
 	cause    finding.Cause
 	unsynced *diagnose.Unsynced
+	advice   string
 	symptoms string // see symptomsOf
 	runs     int
 	isTold   bool
@@ -66,7 +67,7 @@ func (f *findings) add(a *attempt, isTold bool) *sighting {
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, symptoms: symptomsOf(a), runs: 1, isTold: isTold}
 	s.cause = diagnose.Symptoms(a.run)
 	if a.sifted != nil && a.sifted.New != nil {
-		s.cause, s.unsynced = a.sifted.New.Cause, a.sifted.New.Unsynced
+		s.cause, s.unsynced, s.advice = a.sifted.New.Cause, a.sifted.New.Unsynced, a.sifted.New.Advice
 	}
 	for _, known := range f.all {
 		if known.rank() <= s.rank() && failure.Same(known.failure, s.failure) && reflect.DeepEqual(known.cause, s.cause) {
@@ -107,9 +108,9 @@ func (s *sighting) heading() *report.Heading {
 	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):
 		message += "; " + b.Fields[0] + " is wrong"
 	}
-	h := &report.Heading{Trigger: s.cause.Trigger, Title: message}
+	h := &report.Heading{Trigger: s.cause.Trigger, Title: message, Advice: s.advice}
 	if u := s.unsynced; u != nil {
-		h.Advice, h.IsBrief = u.Advice(), u.Database != "" && !s.cause.IsCorruption()
+		h.IsBrief = u.Database != "" && !s.cause.IsCorruption()
 		h.Title += "; " + u.Path + " was not synced"
 		if h.IsBrief {
 			h.Title = "SQLite loses commits to " + u.Database + ", as its setting synchronous allows"
