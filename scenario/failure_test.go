@@ -14,14 +14,14 @@ func TestOlderPinsKeepTheirFailure(t *testing.T) {
 	got := (&Scenario{steps: []*Step{step}}).failureOf(&judge.Failure{
 		Promise: judge.IsSafeToRepeat,
 		Subject: step.name,
-		Message: step.name + " has no effect when it is sent twice at once",
+		Message: step.name + " loses an effect when it is sent twice at once",
 	})
 	for _, c := range []struct {
 		step, site string
 		want       bool
 	}{
 		{"POST /pay #2", "POST /pay # has # second effect when it is repeated", true},
-		{"POST /pay", "POST /pay has no effect when it is sent twice at once", true},
+		{"POST /pay", "POST /pay loses an effect when it is sent twice at once", true},
 		{"POST /pay desk", "", false},
 	} {
 		pin := &fault.Expect{Kind: got.Kind, Check: c.step + " is safe to repeat", Site: c.site}
