@@ -13,21 +13,26 @@ import (
 // the caches of the build.
 func (b *bench) prepareEdits(j job) error {
 	dir := filepath.Join(b.dir, j.name)
-	work, err := os.ReadFile(filepath.Join(b.w.Root, "go.work"))
-	if err != nil {
-		return err
-	}
-	work = []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(b.w.Root)+"/") + "\nuse .\n")
 	// Under this path the copy can import the internal packages of the examples.
 	const goMod = "module github.com/hmdsefi/faultline/docs/examples/edited\n\ngo 1.26.0\n"
-	err = errors.Join(
+	err := errors.Join(
 		os.CopyFS(dir, os.DirFS(filepath.Join(b.w.Root, j.pkg))),
 		os.WriteFile(filepath.Join(dir, "go.mod"), []byte(goMod), 0o600),
-		os.WriteFile(filepath.Join(dir, "go.work"), work, 0o600))
+		joinWorkspace(dir, b.w.Root))
 	if err != nil {
 		return err
 	}
 	return b.editLoop(j, samples{})
+}
+
+// joinWorkspace gives the module in dir a go.work that has the modules of the repository at root.
+func joinWorkspace(dir, root string) error {
+	work, err := os.ReadFile(filepath.Join(root, "go.work"))
+	if err != nil {
+		return err
+	}
+	work = []byte(strings.ReplaceAll(string(work), "./", filepath.ToSlash(root)+"/") + "\nuse .\n")
+	return os.WriteFile(filepath.Join(dir, "go.work"), work, 0o600)
 }
 
 // editLoop changes a line of the program and takes the CPU time of go test. Ours runs one seed. Base

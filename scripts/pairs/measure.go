@@ -61,6 +61,8 @@ func (b *bench) build(jobs []job) error {
 			err = b.prepareEdits(j)
 		case j.method == gated:
 			err = b.prepareSuite(j)
+		case j.method == searched:
+			err = b.prepareScenario(j)
 		case slices.Contains(built, binary):
 		case j.simulated:
 			built = append(built, binary)
@@ -118,6 +120,9 @@ func (b *bench) runOnce(j job, results samples) error {
 	}
 	if j.method == gated {
 		return b.runSuite(j, results)
+	}
+	if j.method == searched {
+		return b.runScenario(j, results)
 	}
 	if _, err := os.Stat(b.binary(j)); err != nil {
 		return nil // the table names the rows without a benchmark

@@ -24,6 +24,7 @@ const (
 	profiled               // a test of ordinary programs runs with a CPU profile
 	edited                 // a copy of the package is edited and tested, see editLoop
 	gated                  // faultline test and go test run a suite, see runSuite
+	searched               // a scenario runs with this library and with an earlier one, see runScenario
 )
 
 // job is one measurement. Several rows can read its numbers.
@@ -129,6 +130,8 @@ var rows = []row{
 	{"file-memory", programs("file-memory", together, "1x", 1), peakBytes, 2.5, 1.1, "peak memory / the 320 MB in simulated files"},
 	{"log-capture", programs("log-capture", together, "60x", 1), cpuTime, 1.03, 1.01, "CPU of a passing seed that logs each request / with the lines dropped in the program"},
 	{"edit-loop", job{name: "edit-loop", pkg: accounts, method: edited, test: "TestAccounts", rounds: 3}, cpuTime, 2.2, 1.5, "CPU from a one-line edit to the verdict of one seed / plain go test"},
+	{"scenario-run", job{name: "scenario-run", pkg: "scripts/pairs/testdata/members", method: searched, rounds: 3}, cpuTime, 0.5, 0.25,
+		"CPU per run of a scenario with a password hash, migrations and PostgreSQL / at " + firstScenarios},
 	{"suite-cpu", suite, cpuTime, 20, 2, "CPU of faultline test -race on 100 small tests / go test -race -count=1"},
 	{"suite-time", suite, realTime, 3, 1, "the same in real time"},
 	{"workers-cpu", workers, cpuTime, 1.053, 1, "CPU per seed with two workers / with two independent processes"},

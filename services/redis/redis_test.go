@@ -261,3 +261,27 @@ func TestIgnoredFaultIsNamed(t *testing.T) {
 		t.Errorf("%v:\n%s", err, out)
 	}
 }
+
+func TestStartIsReusedUnlessItStoresAKey(t *testing.T) {
+	faultline.ContinueSimulated(t)
+	for command, want := range map[string]bool{
+		"PING":                             true,
+		"SET k v":                          false,
+		"EVAL redis.call('GET','k') 0":     true,
+		"EVAL redis.call('SET','k','v') 0": false,
+	} {
+		request := fmt.Sprintf("*%d\r\n", len(strings.Fields(command)))
+		for word := range strings.FieldsSeq(command) {
+			request += fmt.Sprintf("$%d\r\n%s\r\n", len(word), word)
+		}
+		isReused := !want
+		out, err := faultline.Once(faultline.Options{Duration: time.Second, ColdStarts: -1}, 1, func(w *faultline.World) {
+			redis.Add(w, "cache", redis.Options{})
+			w.Command("app", "./testdata/starter", request).Ready(func(string) error { return nil })
+			w.GoClient("client", func(*faultline.Client) { isReused = faultline.Listens(2)("app") == nil })
+		})
+		if err != nil || out.Failure != nil || isReused != want {
+			t.Errorf("%s: reused is %t; %v, %v", command, isReused, err, out.Failure)
+		}
+	}
+}
