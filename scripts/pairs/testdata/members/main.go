@@ -26,8 +26,8 @@ func main() {
 		log.Fatal(err)
 	}
 	handle("POST /members/{name}", signUp)
-	handle("POST /members/{name}/points", func(r *http.Request) (string, error) {
-		return query("UPDATE members SET points = points + 1 WHERE name = $1 RETURNING points", r.PathValue("name"))
+	handle("PUT /members/{name}/points", func(r *http.Request) (string, error) {
+		return query("UPDATE members SET points = 10 WHERE name = $1 RETURNING points", r.PathValue("name"))
 	})
 	handle("GET /members", func(*http.Request) (string, error) {
 		return query("SELECT coalesce(json_object_agg(name, points), '{}') FROM members")

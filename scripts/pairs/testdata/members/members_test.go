@@ -24,7 +24,7 @@ func TestMembers(t *testing.T) {
 		w.Command("members", ".").Ready(faultline.Listens(8080))
 		api := s.HTTP("http://members:8080")
 		api.Step("POST /members/ann?password=secret", "").Prepare()
-		api.Step("POST /members/ann/points", "")
+		api.Step("PUT /members/ann/points", "")
 		api.Read("GET /members")
 	})
 	fmt.Println(os.Getenv("BENCHMARK"), runs, cpuTime(os.Getpid()).Nanoseconds()/int64(runs), "cpu-ns/op")
