@@ -24,7 +24,7 @@ import (
 // with a certificate that all nodes trust. It never restarts.
 //
 // Fake also adds a read with that name. The read lists the requests that the fake has received, except for GET, HEAD and
-// OPTIONS. Requests with the same Idempotency-Key count once.
+// OPTIONS. Requests to one URL with the same Idempotency-Key count once.
 func (s *Scenario) Fake(host string, handler http.Handler) {
 	place := callerPlace()
 	switch {

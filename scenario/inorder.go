@@ -44,11 +44,13 @@ func sendUntilHit(c *client) (done int, refusal *answer, hasHitJob bool) {
 	plan := c.system.Plan
 	for i, step := range c.steps {
 		inSimulator(func() { plan.Survey().BeginStep(step.name, !step.prepares) })
-		if got := c.send(i); !got.isAsListed {
+		// After a fault, the error of a Go function need not be the refusal that the step is marked for.
+		if got := c.send(i); !got.isAsListed || got.Problem == judge.AnError && c.system.hasFired(anyFault) {
 			return i, got, c.model.steps[i].hasShortJob && c.system.hasGoneDown() // the job can begin before the answer
 		}
 		c.pauseAfter(i)
-		if c.system.hasGoneDown() || c.system.hasBrokenCall() {
+		jobMayHaveFailed := len(c.allowed) > 0 && c.model.steps[i].hasShortJob && c.system.hasFired(anyFault)
+		if c.system.hasGoneDown() || c.system.hasBrokenCall() || jobMayHaveFailed {
 			return i + 1, nil, c.model.steps[i].hasShortJob
 		}
 	}

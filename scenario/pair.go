@@ -76,7 +76,9 @@ func (r *runner) place(t *trial) {
 		return !ref.IsUnreachable && ref.Sides[1] == ""
 	}
 	later := t.sequence(0, 1)
-	later.Steps = slices.Delete(judge.FirstSteps(j).Steps, i, i+1)
+	later.Steps = slices.DeleteFunc(judge.FirstSteps(j).Steps, func(step int) bool {
+		return step == i || step > i && r.model.spec.Steps[step].IsRefused // it may succeed without the first step
+	})
 	if !works(t.sequence(0, 1)) && works(later) {
 		t.before = later.Steps
 	}

@@ -16,8 +16,7 @@ func resolve(c *checker, step int, refusal *answer) judge.Verdict {
 	}
 	if c.steps[step].isRefused {
 		if !refusal.OK() {
-			got, _ := c.await(c.read, r.Before(), r.After())
-			r.Last, r.Waited = got.Reading, got.Waited
+			awaitRefusal(c, r)
 		}
 		return apply(c, judge.StaysRefused, r)
 	}
@@ -105,5 +104,19 @@ func prepareAgain(c *checker, r *judge.FailedStep) {
 	if isServed {
 		c.session = c.session.unsureOf(c.steps[r.Step].saves)
 		r.Last, _ = c.awaitBriefly(c.read, r.After())
+	}
+}
+
+// awaitRefusal sends a step of [Step.Refused] again, until the service decides on it.
+func awaitRefusal(c *checker, r *judge.FailedStep) {
+	isRefused := false
+	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
+		got := c.send(r.Step)
+		r.Retry, isRefused = &got.Answer, got.isAsListed
+		return isRefused || got.OK()
+	})
+	if isRefused {
+		got, _ := c.await(c.read, r.EndsAfterRefusal()...)
+		r.Last = got.Reading
 	}
 }

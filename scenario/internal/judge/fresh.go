@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"fmt"
 	"slices"
 	"time"
 
@@ -67,9 +68,14 @@ func FreshAfterJob(s *Spec, of Sequence, first, last *Reading, unread *state.Sta
 			hasExpired := answerTo(d.Field.Read, unread).Problem != "" || isTakenBack(mask, d.Field, unread, earlier)
 			return hasExpired || !agreeIn(mask, d.Field, last.State, first.State)
 		})
-		step, field := j.culprit(none, stale, of.Extent())
-		if step == none {
+		if len(stale) == 0 {
 			return nil
+		}
+		step, field := j.culprit(none, stale, of.Extent())
+		if step == none { // the cache has hidden whose job it is
+			message := fmt.Sprintf("a stale cache: %v misses a slow job if it was read earlier%s", field,
+				comparedWith("a run that reads only afterward", stale))
+			return (&Failure{Promise: ClearsCaches, Subject: "a job", Message: message}).about(last, stale)
 		}
 		return j.blame(step, ClearsCaches, "leaves a stale cache: %v misses a slow job if it was read earlier%s", field,
 			comparedWith("a run that reads only afterward", stale)).about(last, stale)

@@ -201,10 +201,27 @@ func TestPrepared(t *testing.T) {
 	}
 }
 
+func refused(s *Spec) { s.Steps[pay].IsRefused = true }
+
 func TestStaysRefused(t *testing.T) {
-	for problem, w := range map[string]want{NoAnswer: {}, "": {"pay is refused", "has succeeded"}} {
-		w.verify(t, problem, StaysRefused(newSpec(nil), &FailedStep{Step: pay, Answer: answer("pay", problem), Last: read(opened)}))
+	for retry, w := range map[string]want{
+		"409":    {},
+		"":       {"pay is refused", "has succeeded"},
+		NoAnswer: {"the service recovers", "pay still fails"},
+	} {
+		r := &FailedStep{Step: pay, Answer: answer("pay", NoAnswer), Retry: answer("pay", retry), Last: read(opened)}
+		w.verify(t, retry, StaysRefused(newSpec(refused), r))
 	}
+}
+
+// The state fits both orders, so only the answers show that the last seat has gone twice.
+func TestTwoWinners(t *testing.T) {
+	s, r := newSpec(refused), raceOf(receipt("2"), paidTwice)
+	want{}.verify(t, "there is room", Serial(s, r))
+	for _, order := range r.Orders {
+		s.References[Need{order, Quick}.Key()].Sides[order.Sides[1]] = "409"
+	}
+	want{"both are serial", "each order refuses one"}.verify(t, "one seat", Serial(s, r))
 }
 
 func raceOf(second *Answer, body string) *Race {

@@ -236,8 +236,10 @@ func Works(s *Spec, of Sequence, sample *Sample) Verdict {
 		if got := firstUnanswered(answers); got != nil {
 			return unanswered(got, context)
 		}
-		if got := firstUnanswered(sample.Repeats); got != nil {
-			return unanswered(got, context+", and then the refused step again")
+		for _, got := range sample.Repeats {
+			if got.Problem == NoAnswer || got.isTimeout() && !slices.ContainsFunc(sample.Answers, (*Answer).isTimeout) {
+				return unanswered(got, context+", and then the refused step again")
+			}
 		}
 		reads := answers[len(sample.Answers):]
 		if i := slices.IndexFunc(reads, (*Answer).isTimeout); i >= 0 {

@@ -105,6 +105,9 @@ func Serial(s *Spec, r *Race) Verdict {
 		if f := j.successWithoutEffect(r); f != nil {
 			return f
 		}
+		if j.hasTwoWinners(r) {
+			return r.failure("both succeed, although each order refuses one of them")
+		}
 		if f := j.serverError(r); f != nil {
 			return f
 		}
@@ -157,6 +160,12 @@ func (j *judge) successWithoutEffect(r *Race) *Failure {
 		}
 	}
 	return nil
+}
+
+// hasTwoWinners reports whether a refused step and its competitor have both succeeded.
+func (j *judge) hasTwoWinners(r *Race) bool {
+	allowsBoth := func(order Sequence) bool { return j.reference(order, Quick).Sides == [2]string{} }
+	return r.BothSucceeded() && j.Steps[r.pair()[1]].IsRefused && !slices.ContainsFunc(r.Orders, allowsBoth)
 }
 
 // serverError returns a failure if a step has got status 500, unlike in both orders. Other refusals ask the caller to try

@@ -1,6 +1,7 @@
 package judge
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -199,8 +200,7 @@ func Prepared(s *Spec, r *FailedStep) Verdict {
 	return decide(s, func(j *judge) *Failure {
 		name := j.Steps[r.Step].Name
 		if !j.isServed(r) {
-			message := fmt.Sprintf("%s still fails %v after the faults\nit gets %v", name, r.Waited, r.Retry)
-			return &Failure{Promise: Recovers, Message: message, Outage: outageOf(r.Retry)}
+			return j.notRecovered(r)
 		}
 		j.endLike(r.After())
 		j.verdict.CanContinue = r.Retry.OK() && j.find(r.Last, r.After()) != none
@@ -212,21 +212,39 @@ func Prepared(s *Spec, r *FailedStep) Verdict {
 	})
 }
 
-// StaysRefused judges a step that the service should have refused, and that has ended in another way. The step must have
-// had no other effect than its refusal. The record needs only its last reading.
+// EndsAfterRefusal returns the sequences like which a step may end that is refused at its retry. A refusal can have an
+// effect, such as a count of attempts.
+func (r *FailedStep) EndsAfterRefusal() []Sequence {
+	return []Sequence{r.After(), Repeating(r.Step), r.Before()}
+}
+
+// StaysRefused judges a step that the service should have refused, and that has ended in another way. A retry must get the
+// refusal. The record needs no first reading, and a last reading only after that refusal.
 func StaysRefused(s *Spec, r *FailedStep) Verdict {
 	return decide(s, func(j *judge) *Failure {
+		step, last, ends := j.Steps[r.Step], cmp.Or(r.Retry, r.Answer), r.EndsAfterRefusal()
+		if step.EndsAsListed(last) {
+			if found := j.find(r.Last, ends...); found != none {
+				j.endLike(ends[found])
+				j.verdict.CanContinue = found == 0
+				return nil
+			}
+		} else if !last.OK() {
+			return j.notRecovered(r)
+		}
 		j.verdict.IsEndUnknown = true
-		if !r.Answer.OK() && j.find(r.Last, r.Before(), r.After()) != none {
+		switch {
+		case j.reference(r.After(), Thorough).failsIfLate:
+			j.note("%s is refused only for a while, also without faults", step.Name)
 			return nil
+		case last.OK():
+			return j.blame(r.Step, IsRefused, "has succeeded, although the service refuses it without faults")
 		}
-		if j.reference(r.After(), Thorough).failsIfLate {
-			j.note("%s is refused only for a while, also without faults", j.Steps[r.Step].Name)
-			return nil
-		}
-		if !r.Answer.OK() {
-			return j.notKept(r.After(), Checkpoint{Reading: r.Last, Waited: r.Waited})
-		}
-		return j.blame(r.Step, IsRefused, "has succeeded, although the service refuses it without faults")
+		return j.notKept(r.After(), Checkpoint{Reading: r.Last, Waited: r.Waited})
 	})
+}
+
+func (j *judge) notRecovered(r *FailedStep) *Failure {
+	message := fmt.Sprintf("%s still fails %v after the faults\nit gets %v", j.Steps[r.Step].Name, r.Waited, r.Retry)
+	return &Failure{Promise: Recovers, Message: message, Outage: outageOf(r.Retry)}
 }
