@@ -12,7 +12,7 @@ const mostLookups = 16
 func (p *Process) NoteNotFound(file string) {
 	if r := p.runtime; r.sim.Level() == kernel.LevelFull {
 		lookup := fact.Lookup{Node: p.node.Name(), File: file, By: p.Actor(), For: p.Task(), At: Caller()}
-		lookup.From, lookup.Before = p.FileCaller(), r.sim.RecordCount()
+		lookup.From, lookup.Before = new(p.FileCaller()), r.sim.RecordCount()
 		r.lookups = append(r.lookups[max(len(r.lookups)+1-mostLookups, 0):], lookup)
 	}
 }

@@ -120,7 +120,10 @@ func (s *story) readLookup(turns *kernel.Record, l fact.Lookup) {
 	stat.Kind, stat.Node = "disk/stat", l.Node
 	stat.Attrs = []kernel.Attr{
 		kernel.Str("file", l.File), kernel.Str("outcome", "not-exist"), kernel.Str("by", l.At),
-		fact.By.Attr(l.By), fact.For.Attr(l.For), fact.From.Attr(l.From),
+		fact.By.Attr(l.By), fact.For.Attr(l.For),
+	}
+	if l.From != nil {
+		stat.Attrs = append(stat.Attrs, fact.From.Attr(*l.From))
 	}
 	s.readDisk(&stat)
 }

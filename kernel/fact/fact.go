@@ -203,8 +203,8 @@ type Lookup struct {
 	File string    `json:"file"`
 	By   Goroutine `json:"by,omitzero"`
 	For  Task      `json:"for,omitzero"`
-	At   string    `json:"at,omitempty"` // the line of the program
-	From Caller    `json:"from,omitzero"`
+	At   string    `json:"at,omitempty"`   // the line of the program
+	From *Caller   `json:"from,omitempty"` // nil in older traces
 
 	Before uint64 `json:"before,omitempty"` // the index of the next record; 0 in older traces
 }

@@ -39,6 +39,12 @@ func hasGrown(change string) bool {
 	return errBefore == nil && errNow == nil && now > before
 }
 
+// isNewRevision reports whether a change is only a new value of fault.Revision. That number counts up so that older pins
+// keep their meaning, which the check of the files shows.
+func isNewRevision(path, change string) bool {
+	return strings.HasSuffix(path, "/fault") && strings.HasPrefix(change, "Revision: value changed ")
+}
+
 // compareAPI returns an error for each exported name that is gone or has changed
 // so that a program may not compile any more.
 func compareAPI(before, today *workspace.Workspace) error {
@@ -61,7 +67,7 @@ func compareAPI(before, today *workspace.Workspace) error {
 			continue
 		}
 		for _, c := range apidiff.Changes(p.Types, q.Types).Changes {
-			if !c.Compatible && !hasMoved.MatchString(c.Message) && !hasGrown(c.Message) {
+			if !c.Compatible && !hasMoved.MatchString(c.Message) && !hasGrown(c.Message) && !isNewRevision(path, c.Message) {
 				errs = append(errs, fmt.Errorf("%s: %s", path, c.Message))
 			}
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"path/filepath"
 	"regexp"
+	"slices"
 
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
@@ -19,6 +20,8 @@ func openOldSwitchFiles(before, today *workspace.Workspace, dir string) error {
 	env := []string{"GOWORK=off", "FAULTLINE_ARTIFACTS=" + filepath.Join(dir, "artifacts")}
 	printed, _ := command(races, env, oldCommand, "test", "--budget=300ms", ".").CombinedOutput() // the tests fail
 	artifacts := regexp.MustCompile(`artifact: +(\S+)`).FindAllStringSubmatch(string(printed), -1)
+	slices.SortFunc(artifacts, slices.Compare)
+	artifacts = slices.CompactFunc(artifacts, slices.Equal) // the summary names them again
 	const least = 10
 	if len(artifacts) < least {
 		return fmt.Errorf("the baseline has left %d artifacts, not %d or more:\n%s", len(artifacts), least, printed)
