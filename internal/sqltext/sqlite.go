@@ -19,7 +19,7 @@ func OfSQLite(sql string, names, values []string) Statement {
 	var numbers []int
 	highest := 0
 	s.sql = quotedOrParameter.ReplaceAllStringFunc(s.sql, func(text string) string {
-		if strings.Contains("'\"`", text[:1]) {
+		if strings.ContainsAny(text[:1], "'\"`") {
 			return strings.Trim(text, "`")
 		}
 		n, err := strconv.Atoi(text[1:])

@@ -9,7 +9,7 @@ import (
 )
 
 // seedAlphabet has the characters in the name of a random seed's subtest, such as "seed=0x1f".
-const seedAlphabet = "seed=0x123456789abcdef"
+const seedAlphabet = "s=0x123456789abcdef"
 
 // MaySelectSeeds reports whether go test can run the subtest of some seed. A search has too many seeds to ask for each.
 func (p Test) MaySelectSeeds() bool {
@@ -18,7 +18,8 @@ func (p Test) MaySelectSeeds() bool {
 
 func (p Test) maySelectSeeds(run, skip string) bool {
 	skipsAll := func(levels []string) bool {
-		return len(levels) == 1 && strings.HasPrefix("seed=0x", strings.TrimPrefix(levels[0], "^"))
+		const everySeed = "seed=0x"
+		return len(levels) == 1 && strings.HasPrefix(everySeed, strings.TrimPrefix(levels[0], "^"))
 	}
 	if slices.ContainsFunc(testpattern.Below(p.Name, skip), skipsAll) {
 		return false

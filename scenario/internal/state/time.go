@@ -81,7 +81,7 @@ func mayBeginTime(text string) bool {
 		return strings.Contains(names, text[:3])
 	}
 	rest := strings.TrimLeft(text[:len("2006-")], digits)
-	return rest != "" && strings.Contains("-./ ", rest[:1])
+	return rest != "" && strings.ContainsAny(rest[:1], "-./ ")
 }
 
 var (
