@@ -29,13 +29,12 @@ type client struct {
 
 // send sends a step, and remembers what it saves.
 func (c *client) send(step int) *answer {
-	prepares := c.steps[step].prepares
 	got := c.sendFrom(c.session, step, 0)
-	if !prepares && c.signsInAgain(got) {
+	if c.signsInAgain(got) {
 		got = c.sendFrom(c.session, step, 0)
 	}
 	c.session = c.session.with(got)
-	if prepares && got.OK() {
+	if c.steps[step].prepares && got.OK() {
 		c.preparations = append(c.preparations, preparation{step, got.supplies})
 	}
 	return got

@@ -98,9 +98,7 @@ func (r *runner) learnSignedOut(plain *stepwiseRun) {
 	r.observe(variation{}, func(c *client) {
 		isTried := make([]bool, len(c.reads))
 		for i, step := range c.steps {
-			if !step.prepares {
-				refusals = append(refusals, c.tryWithoutSession(&step.action, plain.answers[i])...)
-			}
+			refusals = append(refusals, c.tryWithoutSession(&step.action, plain.answers[i])...)
 			if got := c.send(i); got.OK() {
 				usual = append(usual, replyOf(got))
 			}

@@ -196,7 +196,12 @@ func TestWhole(t *testing.T) {
 }
 
 func TestPrepared(t *testing.T) {
-	for retry, w := range map[string]want{"": {}, "409": {"", "spoiled the preparation"}, "500": {"the service recovers", "pay still fails"}} {
+	for retry, w := range map[string]want{
+		"":    {},
+		"303": {"", "spoiled the preparation"},
+		"409": {"", "spoiled the preparation"},
+		"500": {"the service recovers", "pay still fails"},
+	} {
 		w.verify(t, retry, Prepared(newSpec(nil), &FailedStep{Step: pay, Retry: answer("pay", retry), Last: read(paid)}))
 	}
 }

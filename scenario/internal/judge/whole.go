@@ -191,7 +191,7 @@ func IsServed(s *Spec, r *FailedStep) Verdict {
 }
 
 func (j *judge) isServed(r *FailedStep) bool {
-	return r.Retry.OK() || r.Retry.Status/100 == 4 || j.isRefusedAsRepeat(r)
+	return r.Retry.OK() || r.Retry.Status/100 == 3 || r.Retry.Status/100 == 4 || j.isRefusedAsRepeat(r)
 }
 
 // Prepared judges a preparation that has failed. It need not be whole, but the service must recover. If the preparation
