@@ -11,7 +11,8 @@ import (
 // verdicts.
 type checker struct {
 	*client
-	spec *judge.Spec
+	spec      *judge.Spec
+	isPatient bool // it waits in full, even for a service that polls
 
 	used     []string // the keys of references
 	compared int      // see judge.Verdict.Compared
@@ -74,7 +75,7 @@ func (c *checker) fits(got *judge.Reading, depth judge.Depth, ends []judge.Seque
 
 // awaitBriefly reads until the state is the end of one of the sequences, for as long as short background work may take.
 func (c *checker) awaitBriefly(read func() *judge.Reading, ends ...judge.Sequence) (got *judge.Reading, isRight bool) {
-	c.system.poll(c.model.limitOf(c.model.settle), func() bool {
+	c.system.poll(c.limitOf(c.model.settle), func() bool {
 		got = read()
 		isRight = c.fits(got, judge.Quick, ends)
 		return isRight
@@ -97,7 +98,7 @@ func (c *checker) await(read func() *judge.Reading, ends ...judge.Sequence) (got
 		}
 	}
 	if patience := c.patience(slowWork); patience > 0 {
-		got.Waited += c.system.poll(c.model.limitOf(patience), func() bool {
+		got.Waited += c.system.poll(c.limitOf(patience), func() bool {
 			got.Reading = read()
 			got.Overdue = overdue
 			isRight = c.fits(got.Reading, judge.Thorough, ends)
@@ -105,6 +106,14 @@ func (c *checker) await(read func() *judge.Reading, ends ...judge.Sequence) (got
 		})
 	}
 	return got, isRight
+}
+
+// limitOf returns the limit of a wait that ends in a failure.
+func (c *checker) limitOf(length time.Duration) limit {
+	if c.isPatient {
+		return c.model.limitOf(length)
+	}
+	return limit{length, min(eventsToSuspect, c.model.mostEvents)}
 }
 
 // patience returns how much longer than usual the service may take. After a crash or a lost connection it may wait for

@@ -61,10 +61,10 @@ func retry(c *checker, r *judge.FailedStep) {
 		return isResolved
 	}
 	patience := c.patience(c.model.slowJobTime())
-	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+patience), try)
+	r.Waited = c.system.poll(c.limitOf(c.model.settle+patience), try)
 	if !isResolved && patience < c.model.leaseTime() && r.Retry.Status == http.StatusTooManyRequests {
 		// The first try may have counted against a rate limit.
-		r.Waited += c.system.poll(c.model.limitOf(c.model.leaseTime()), try)
+		r.Waited += c.system.poll(c.limitOf(c.model.leaseTime()), try)
 	}
 	if !r.Retry.OK() {
 		return
@@ -96,7 +96,7 @@ func repeat(c *checker, r *judge.FailedStep) {
 // prepareAgain sends a preparation again, until the service deals with it.
 func prepareAgain(c *checker, r *judge.FailedStep) {
 	isServed := false
-	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
+	r.Waited = c.system.poll(c.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
 		r.Retry = &c.send(r.Step).Answer
 		isServed = apply(c, judge.IsServed, r).Holds
 		return isServed
@@ -110,7 +110,7 @@ func prepareAgain(c *checker, r *judge.FailedStep) {
 // awaitRefusal sends a step of [Step.Refused] again, until the service decides on it.
 func awaitRefusal(c *checker, r *judge.FailedStep) {
 	isRefused := false
-	r.Waited = c.system.poll(c.model.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
+	r.Waited = c.system.poll(c.limitOf(c.model.settle+c.patience(c.model.slowJobTime())), func() bool {
 		got := c.send(r.Step)
 		r.Retry, isRefused = &got.Answer, got.isAsListed
 		return isRefused || got.OK()

@@ -46,7 +46,7 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	opt.KeepGoing = true
 	m := &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, mostEvents: cmp.Or(opt.MaxEvents/10, eventsToConfirm)}
 	m.referenceWork = sharedWork{}
-	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m})
+	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m, confirmed: map[string]bool{}})
 }
 
 // shrinkBudget is the default for each finding. Most findings have only one fault to begin with.
@@ -60,6 +60,7 @@ type runner struct {
 
 	execute    run.Executor
 	deadline   time.Time
+	confirmed  map[string]bool // the failures that a full wait has not ended
 	hasLearned bool
 	broken     *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
@@ -68,6 +69,7 @@ type runner struct {
 	play      func(*client) // of a reference run
 	accepted  []string      // see run.Config.Excused
 	checker   *checker
+	isPatient bool // see checker.isPatient
 	isDone    bool // the client has finished
 }
 
@@ -149,27 +151,6 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 	return x
 }
 
-// check makes a run of the search. If a judge lacks a reference, check makes that reference and repeats the run. So a
-// verdict never depends on which runs a process has made before.
-func (r *runner) check(c run.Config) *run.Result {
-	if c.Debugger != nil { // it must see only one run
-		r.check(run.Config{Seed: c.Seed, Replay: c.Replay, Sites: c.Sites, Excused: c.Excused, Silent: true})
-	}
-	for r.broken == nil {
-		x := r.run(c)
-		switch {
-		case x.System == nil || r.checker == nil:
-			return x
-		case r.checker.missing == nil:
-			x.Scenario = r.checker.result(c.Sites)
-			x.System.ProgramWork += time.Duration(r.checker.compared) * comparisonWork
-			return x
-		}
-		r.referenceOf(*r.checker.missing)
-	}
-	return new(*r.broken)
-}
-
 func (r *runner) run(c run.Config) *run.Result {
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
@@ -239,7 +220,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 		m.rules, m.hasChecks, m.hasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
 	}
 	c.spec = new(m.spec)
-	c.spec.Accepted = r.accepted
+	c.spec.Accepted, c.isPatient = r.accepted, r.isPatient
 	w.GoClient(customerNode, func(history *faultline.Client) {
 		if history.Node().Boot() > 1 {
 			message := "a fault has restarted the node " + customerNode + "; aim faults at the servers"

@@ -18,6 +18,7 @@ type system struct {
 	firstBoots []int         // at that time
 
 	restsAt           time.Duration // when the work of all steps is over; 0 if that is not known
+	hasCutWait        bool          // because of its events
 	hasRestarted      bool          // cleanly
 	hasInterruptedJob bool          // by that restart
 }

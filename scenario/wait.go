@@ -13,7 +13,9 @@ const longestWait = time.Hour + 6*time.Minute
 
 // Idle time costs nothing, except for a service that polls. So each long wait also has a limit on its events.
 const (
-	// eventsToConfirm is for a wait that ends in a failure. It affords an hour of a timer that fires every 10 ms.
+	// eventsToSuspect is for a wait that ends in a failure.
+	eventsToSuspect = 2000
+	// eventsToConfirm is for the run that then confirms the failure. It affords an hour of a timer that fires every 10 ms.
 	eventsToConfirm = 500_000
 	// eventsToWatch is for the reference run that waits for slow jobs after the last step. The other steps share as many.
 	eventsToWatch = 20_000
@@ -40,6 +42,7 @@ func (s *system) poll(within limit, try func() bool) time.Duration {
 		isDone := try()
 		waited := s.now() - began
 		if isTooBusy := waited >= judge.Covered && s.Sim.Event()-firstEvent > within.events; isTooBusy {
+			s.hasCutWait = true
 			const lastStart = 2 * time.Second
 			within = forAsLongAs(min(within.length, waited+lastStart))
 			s.expectStartBy(began + within.length)

@@ -79,6 +79,11 @@ func TestHangUpLeavesALease(t *testing.T) {
 		steps:  postAndGet,
 		routes: func(a *app) {
 			started := time.Now()
+			go func() { // a poller, so that only the confirming run waits long enough
+				for {
+					time.Sleep(time.Second / 2)
+				}
+			}()
 			a.HandleFunc("POST /", func(w http.ResponseWriter, r *http.Request) {
 				a.Lock()
 				defer a.Unlock()
