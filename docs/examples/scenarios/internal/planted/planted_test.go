@@ -23,6 +23,7 @@ var form = flag.String("form", "", `search one form of a service, "bug" or "fixe
 // service is a test case.
 type service struct {
 	faults []fault.Kind
+	script []fault.Fault // only for the form with the bug
 	routes func(*app)
 	steps  func(*scenario.Scenario, *scenario.API)
 
@@ -61,6 +62,9 @@ func expect(t *testing.T, form, pattern string) {
 func (s service) search(t *testing.T, hasBug bool) {
 	scenario.Run(t, faultline.Options{Seeds: 1}, func(w *faultline.World, sc *scenario.Scenario) {
 		w.Faults(append(fault.Default(), fault.BadHTTPCalls()...).Only(s.faults...))
+		if hasBug && s.script != nil {
+			w.Script(s.script...)
+		}
 		var mails []string
 		w.GoServer("app", func(*faultline.Node) {
 			a := &app{ServeMux: http.NewServeMux(), hasBug: hasBug, mails: &mails}

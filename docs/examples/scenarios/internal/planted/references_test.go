@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/scenario"
 )
 
@@ -179,5 +180,20 @@ func TestSlowJobLeavesAStaleCache(t *testing.T) {
 			})
 		},
 		bug: `stale cache: state in GET / misses a slow job`,
+	}.check(t)
+}
+
+// A customer that restarts would send its steps again, and the service would get the blame.
+func TestFaultRestartsTheCustomer(t *testing.T) {
+	customer := fault.Target{Nodes: []string{"customer"}}
+	service{
+		script: []fault.Fault{{Kind: fault.Kill, At: 2 * time.Second, For: time.Second, Target: customer}},
+		steps:  postAndGet,
+		routes: func(a *app) {
+			count := 0
+			a.change("POST /", func() { count++ })
+			a.show("GET /", func() any { return count })
+		},
+		bug: `has restarted the node customer; aim faults at the servers`,
 	}.check(t)
 }
