@@ -4,6 +4,8 @@ import "github.com/hmdsefi/faultline/scenario/internal/judge"
 
 // kind is a kind of run.
 type kind struct {
+	// noun is what a pass calls the trials when it counts them. It is empty for trials that a pass does not count.
+	noun noun
 	// trials lists what the search tries. It is nil for the runs that seeds and the search of call sites make.
 	trials func(*model) []*trial
 	// runs returns the runs of a trial, the most promising first. It may make reference runs to find them.
@@ -16,12 +18,18 @@ type kind struct {
 	isPair bool
 }
 
+// noun is the name of one thing and of several.
+type noun struct{ one, many string }
+
 // kinds is the table of all kinds of runs. The search takes them in this order.
 var kinds = []*kind{
 	{send: sendInOrder, ends: afterAnyStep},
 	{trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
 	{trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
-	{trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder, isPair: true},
+	{
+		noun:   noun{"pair of steps", "pairs of steps"},
+		trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder, isPair: true,
+	},
 	{trials: crashesAtRest, runs: crashAtRest, send: sendInOrder, ends: afterAnyStep},
 }
 

@@ -107,7 +107,8 @@ func overtakingsInPlace(r *runner, t *trial) (runs []plannedRun) {
 	for leader := range 2 {
 		if a := (attempt{t, leader, false}); leader == 0 || !t.isDouble() {
 			send := func(c *client, between func()) { overlapSteps(c, a, between) }
-			runs = append(runs, r.holdsOf(a, r.model.steps[t.steps[1-leader]].answer.Took, send)...)
+			other := r.model.steps[t.steps[1-leader]]
+			runs = append(runs, r.holdsOf(a, rival{other.data, other.answer.Took}, send)...)
 		}
 	}
 	// The run without a hold follows the likely holds, because its failure does not show which step is to blame.
@@ -122,10 +123,18 @@ func likelyFirst(runs []plannedRun) []plannedRun {
 	return runs
 }
 
+// rival is the side of a race that runs while the leader is held up.
+type rival struct {
+	data  fault.Footprint // empty if it is not known
+	takes time.Duration
+}
+
 // holdsOf returns a run for each place at which the leader of a race can be held up: its calls to files and sockets, and
 // the lines at which its goroutines synchronize. Each hold outlasts what the other side takes.
-func (r *runner) holdsOf(a attempt, otherTakes time.Duration, send func(c *client, between func())) (runs []plannedRun) {
-	length := (2*otherTakes + moment).Truncate(time.Millisecond)
+//
+// send follows the steps before the attempt. It sends the leader, and calls between when the leader's work is done.
+func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between func())) (runs []plannedRun) {
+	length := (2*other.takes + moment).Truncate(time.Millisecond)
 	var survey *fault.Survey
 	var stalls []kernel.Choice
 	var ready time.Duration
