@@ -204,12 +204,12 @@ var recordKind = regexp.MustCompile(`"((?:node|clock|net|stream|disk|fault|op)/[
 
 // The trace page has every kind of record that the modules write.
 func TestTraceKinds(t *testing.T) {
-	page := read(t, "reference/formats.md")
+	page := read(t, filepath.Join(root(t), "artifact", "trace.md"))
 	found := 0
 	check := func(kind string) {
 		found++
 		if !strings.Contains(page, "`"+kind+"`") {
-			t.Errorf("reference/formats.md lacks %s", kind)
+			t.Errorf("artifact/trace.md lacks %s", kind)
 		}
 	}
 	for _, file := range []string{"kernel/sim.go", "simnet/trace.go", "simnet/stream/record.go", "simnet/stream/effect.go", "simdisk/record.go", "fault/inject.go", "internal/runner/world/clients/clients.go"} {
@@ -249,10 +249,10 @@ func TestDefaultRulesTable(t *testing.T) {
 			want = append(want, "| "+strings.Join(ruleRow(r), " | ")+" |")
 		}
 	}
-	page := read(t, "reference/faults.md")
+	page := read(t, filepath.Join(root(t), "fault", "README.md"))
 	for _, w := range want {
 		if !strings.Contains(page, w+"\n") {
-			t.Errorf("reference/faults.md lacks the rows\n%s", strings.Join(want, "\n"))
+			t.Errorf("fault/README.md lacks the rows\n%s", strings.Join(want, "\n"))
 			return
 		}
 	}
@@ -263,7 +263,7 @@ func TestDefaultRulesTable(t *testing.T) {
 		}
 	}
 	if got != len(want) {
-		t.Errorf("reference/faults.md has %d rules, fault.Default %d", got, len(want))
+		t.Errorf("fault/README.md has %d rules, fault.Default %d", got, len(want))
 	}
 }
 
@@ -333,7 +333,7 @@ func TestKindsOfFailure(t *testing.T) {
 			want = append(want, m[1])
 		}
 	}
-	_, section, _ := strings.Cut(read(t, "reference/failures.md"), "\n## Kinds of failure\n")
+	_, section, _ := strings.Cut(read(t, "failures.md"), "\n## Kinds of failure\n")
 	section, _, _ = strings.Cut(section, "\n## ")
 	for _, r := range rows(section) {
 		if len(r) == 3 && r[0] != "kind" && !strings.HasPrefix(r[0], "---") {
@@ -343,6 +343,6 @@ func TestKindsOfFailure(t *testing.T) {
 	slices.Sort(want)
 	slices.Sort(got)
 	if want = slices.Compact(want); len(want) < 10 || !slices.Equal(got, want) {
-		t.Errorf("reference/failures.md has the kinds %v, the code %v", got, want)
+		t.Errorf("failures.md has the kinds %v, the code %v", got, want)
 	}
 }

@@ -180,20 +180,20 @@ var (
 // none of those that are written by name.
 func TestTraceAttributes(t *testing.T) {
 	code := look(t).code
-	_, page, _ := strings.Cut(read(t, "reference/formats.md"), "\n### kernel\n")
+	_, page, _ := strings.Cut(read(t, filepath.Join(root(t), "artifact", "trace.md")), "\n## kernel\n")
 	for _, r := range rows(strings.ReplaceAll(page, "`, `", "`; `")) {
 		if len(r) != 3 || r[0] == "kind" || strings.HasPrefix(r[0], "---") {
 			continue
 		}
 		for _, kind := range strings.Split(r[0], "; ") {
 			if short := strings.TrimPrefix(kind, "disk/"); !strings.Contains(code, `"`+kind+`"`) && !strings.Contains(code, `"`+short+`"`) {
-				t.Errorf("reference/formats.md: no code writes records of %s", kind)
+				t.Errorf("artifact/trace.md: no code writes records of %s", kind)
 			}
 		}
 		attrs, _, _ := strings.Cut(r[2], " (")
 		for _, a := range strings.Split(attrs, "; ") {
 			if plainWord.MatchString(a) && !strings.Contains(code, `"`+a+`"`) {
-				t.Errorf("reference/formats.md: no code writes an attribute %q of %s", a, r[0])
+				t.Errorf("artifact/trace.md: no code writes an attribute %q of %s", a, r[0])
 			}
 		}
 	}
@@ -208,7 +208,7 @@ func TestTraceAttributes(t *testing.T) {
 			}
 			for _, m := range symbol.FindAllStringSubmatch(read(t, f), -1) {
 				if m[1] != "nil" && !strings.Contains(page, "`"+m[1]+"`") {
-					t.Errorf("reference/formats.md lacks %s, which %s writes", m[1], f)
+					t.Errorf("artifact/trace.md lacks %s, which %s writes", m[1], f)
 				}
 			}
 		}

@@ -13,7 +13,7 @@
 // message, or fails where [faultline.ContinueSimulated] would, such as in CI. The server is private: it has
 // a temporary directory and a Unix socket of its own, and it ends with the test.
 //
-// The guide docs/postgres.md has an example and the faults, and docs/reference/limits.md has the limits.
+// The guide docs/postgres.md has an example, the faults and the limits.
 package postgres
 
 import (

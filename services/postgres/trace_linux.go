@@ -10,7 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 )
 
-// tracer writes the records of a database. docs/reference/formats.md lists them.
+// tracer writes the records of a database. artifact/trace.md lists them.
 type tracer struct{ node *kernel.Node }
 
 func (t tracer) sym(name string) kernel.Sym { return t.node.Sim().Sym(name) }

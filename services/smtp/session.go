@@ -172,7 +172,7 @@ func hasValidNames(header mail.Header) bool {
 	return true
 }
 
-// accept keeps a message, and adds its record to the trace. docs/reference/formats.md lists the record.
+// accept keeps a message, and adds its record to the trace. artifact/trace.md lists the record.
 func (s *Server) accept(m Message, client string) {
 	sim := s.Node.Sim()
 	m.At = sim.Now().Sub(0)

@@ -1,5 +1,5 @@
 // Command coupons redeems coupons, each only once. Its test has a written client and check, which
-// docs/services.md explains. It has a bug: it never syncs its file.
+// docs/checks.md explains. It has a bug: it never syncs its file.
 package main
 
 import (
