@@ -52,7 +52,7 @@ func (o *runOptions) stallsBriefly() bool { return o.stallLimit >= 0 && o.stallL
 // operation. If none is given, a run without odds has the same schedule and is faster.
 func (r *Runtime) firstOptions() *runOptions {
 	o := r.options
-	o.countsLibrary = o.explores || len(r.redraws) > 0 || r.choices.inLibrary
+	o.countsLibrary = o.explores || len(r.redraws) > 0 || r.choices.inLibrary || r.allowsVisits
 	r.options.countsLibrary = o.countsLibrary // counting cannot begin later
 	listsVisits = false
 	if o.replay && !o.explores && !r.allowsVisits && len(r.given)+len(r.choices.stalls)+len(r.redraws) == 0 {

@@ -9,10 +9,10 @@ import (
 	_ "unsafe" // for go:linkname
 )
 
-// longTimers visits the pending timers of a process that were set to a second or more.
+// longTimers visits the pending timers of a process that were set to 100 ms or more.
 //
 //go:linkname longTimers runtime.simLongTimersHook
-var longTimers func(process uint32, visit func(when, length int64, pc uintptr))
+var longTimers func(process uint32, visit func(when, length, period int64, pc uintptr, waiter uint64))
 
 // Timer is a timer, a ticker or a sleep of a program.
 type Timer struct {
@@ -24,19 +24,10 @@ type Timer struct {
 // TimersLongerThan returns the pending timers of the nodes' programs that were set to more than d, in order of their
 // places. It leaves out the timers of the standard library, which are timeouts.
 func (r *Runtime) TimersLongerThan(d time.Duration, nodes []string) (timers []Timer) {
-	for _, p := range r.live {
-		if !slices.Contains(nodes, p.node.Name()) {
-			continue
+	for _, t := range r.PendingTimers() {
+		if slices.Contains(nodes, t.Node) && t.Length > d && t.Length >= time.Second {
+			timers = append(timers, Timer{t.Length.Round(time.Second), t.Line.String(), t.Library})
 		}
-		longTimers(p.number, func(_, length int64, pc uintptr) {
-			if time.Duration(length) <= d {
-				return
-			}
-			if lines := linesOf([]uintptr{pc}, 1, UnderTest); len(lines) > 0 {
-				isUsers := slices.Equal(lines, linesOf([]uintptr{pc}, 1, isUsersFrame))
-				timers = append(timers, Timer{time.Duration(length).Round(time.Second), lines[0].String(), !isUsers})
-			}
-		})
 	}
 	slices.SortFunc(timers, func(a, b Timer) int {
 		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(a.Length, b.Length))
@@ -49,7 +40,10 @@ func (r *Runtime) TimersLongerThan(d time.Duration, nodes []string) (timers []Ti
 func (p *Process) Timeouts() (left []time.Duration) {
 	for _, other := range p.runtime.live {
 		now, _ := p.runtime.clocks(other.number)
-		longTimers(other.number, func(when, length int64, pc uintptr) {
+		longTimers(other.number, func(when, length, _ int64, pc uintptr, _ uint64) {
+			if time.Duration(length) < time.Second {
+				return
+			}
 			setter := runtime.FuncForPC(runtime.FuncForPC(pc - 1).Entry()).Name()
 			isDeadline := strings.HasPrefix(setter, "context.") || strings.HasPrefix(setter, "net/http.")
 			isFresh := now-(when-length) < int64(time.Second) && place(pc) != ""

@@ -14,6 +14,7 @@ import (
 type RequestWait struct {
 	Summary string // such as "it waits at store.go:88 for a lock that was taken at store.go:61"
 	Cause   string // the line that has taken that lock, or else the function and the line that wait
+	ForPool bool   // it waits for a connection of database/sql or pgxpool
 }
 
 // RequestWaiting finds the goroutine that has got stuck with a request. sent is when the node named client has sent the
@@ -39,17 +40,25 @@ func (r *Runtime) RequestWaiting(sent kernel.Time, client string) (wait RequestW
 	g := slices.MinFunc(suspects, func(a, b Goroutine) int {
 		return cmp.Or(distance(a)-distance(b), a.rank()-b.rank(), cmp.Compare(a.Since, b.Since))
 	})
-	wait = RequestWait{Summary: "it waits at " + g.at, Cause: g.at}
+	return waitOf(g, all), true
+}
+
+// waitOf says where a goroutine waits, and for which of the others.
+func waitOf(g Goroutine, all []Goroutine) RequestWait {
+	wait := RequestWait{Summary: "it waits at " + g.at, Cause: g.at}
 	if lines := linesOf(g.info.stack[:g.info.depth()], 1, isUsersFrame); len(lines) > 0 {
 		wait = RequestWait{Summary: fmt.Sprint("it waits at ", lines[0]), Cause: fmt.Sprint(lines[0].Function, " ", lines[0])}
 	}
 	for _, holder := range all {
 		if i := slices.IndexFunc(holder.Holds, func(h Held) bool { return h.Lock == g.Lock }); i >= 0 {
 			at := holder.Holds[i].At
-			return RequestWait{Summary: wait.Summary + " for a lock that was taken at " + at, Cause: "the lock of " + at}, true
+			return RequestWait{Summary: wait.Summary + " for a lock that was taken at " + at, Cause: "the lock of " + at}
 		}
 	}
-	return wait, true
+	if wait.ForPool = g.waitsForPool(); wait.ForPool {
+		wait.Summary += " for a connection of its pool"
+	}
+	return wait
 }
 
 // servesHTTP reports whether package net/http has started the goroutine for a handler. A deep stack lacks its outer frames.

@@ -13,8 +13,15 @@ var listsVisits bool //faultline:allow package-var there is one run with program
 // AllowVisits prepares a replay for [Runtime.BeginVisits]. Call it before [Runtime.Run].
 func (r *Runtime) AllowVisits() { r.allowsVisits = true }
 
-// BeginVisits begins to list the lines of the user's code at which goroutines synchronize.
+// BeginVisits begins to list the lines of the user's code at which goroutines synchronize, or call a function of the
+// standard library that does.
 func (r *Runtime) BeginVisits() { listsVisits = r.allowsVisits }
+
+// VisitedLines returns the length of that list so far.
+func (*Runtime) VisitedLines() int {
+	visits, _ := door.alternatives()
+	return len(visits)
+}
 
 // StallsAtVisits ends that list. It returns a choice for each line, with which a replay stalls the first goroutine
 // that gets there. length is at least 100 ms.

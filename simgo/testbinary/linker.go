@@ -30,6 +30,7 @@ var addedToLinker = map[string]string{
 	"_linker/scopes.go":     "cmd/link/internal/loader/faultline_scopes.go",
 	"_linker/rewrite.go":    "cmd/link/faultline_rewrite.go",
 	"_linker/passwords.go":  "cmd/link/faultline_passwords.go",
+	"_linker/pgxpool.go":    "cmd/link/faultline_pgxpool.go",
 	"_linker/uses.go":       "cmd/link/internal/ld/faultline_uses.go",
 	"_linker/order.go":      "cmd/link/internal/ld/faultline_order.go",
 	"_linker/duplicates.go": "cmd/link/internal/loader/faultline_duplicates.go",

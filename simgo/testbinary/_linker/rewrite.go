@@ -20,7 +20,7 @@ import (
 
 // rewriteVersion becomes part of the compiler's version, which keeps the results apart in the build
 // cache. Change it whenever the rewriting changes.
-var rewriteVersion = "faultline-rewrite-4" + dwarf
+var rewriteVersion = "faultline-rewrite-5" + dwarf
 
 // dwarf is empty unless the binary is for a debugger. Debug information costs time.
 var dwarf = os.Getenv("SIMGO_DWARF")
@@ -68,10 +68,11 @@ func rewriteSources(args []string) {
 	if output < 0 || slices.Contains(args, "-std") {
 		return
 	}
+	pkg := os.Getenv("TOOLEXEC_IMPORTPATH")
 	for i := len(args) - 1; strings.HasSuffix(args[i], ".go"); i-- {
 		source, err := os.ReadFile(args[i])
 		exitOn(err)
-		rewritten := redirectClocks(redirectAtomics(memoizePasswords(os.Getenv("TOOLEXEC_IMPORTPATH"), source)))
+		rewritten := redirectClocks(redirectAtomics(memoizePasswords(pkg, observePool(pkg, source))))
 		if bytes.Equal(source, rewritten) {
 			continue
 		}

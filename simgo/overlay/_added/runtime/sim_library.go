@@ -57,6 +57,7 @@ func (r simRole) hasState() bool { return r == simRoleState || r == simRoleInner
 // simLibraryVisits is what a goroutine has done in the standard library.
 type simLibraryVisits struct {
 	entries, inner, extra simVisits
+	served                simVisits // see simAfterHandler
 }
 
 // simCall is a call from the code under test into the standard library.

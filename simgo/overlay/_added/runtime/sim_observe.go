@@ -6,7 +6,7 @@ import _ "unsafe" // for linkname
 // because each process has its own copy of their variables. Only some runs of a seed call the hooks, so the scheduler
 // must not notice those calls.
 
-// Packages simgo/gonet and simgo/gofs set these hooks.
+// Packages simgo, simgo/gonet and simgo/gofs set these hooks.
 var (
 	//go:linkname simRoundTripHook
 	simRoundTripHook func(hostAndPort, method, path string, isTLS, isFramed bool) (status, cutAfter int)
@@ -16,6 +16,9 @@ var (
 
 	//go:linkname simStatementHook
 	simStatementHook func(database any, text string)
+
+	//go:linkname simBorrowHook
+	simBorrowHook func(connection any, isBorrowed bool)
 )
 
 func simObserves() bool { return simFollowsCallers && simAsksSystem() }
@@ -92,5 +95,14 @@ func simOpenRows() (query any) {
 func simNextRow(query any, columns, values []string, err error) {
 	if simObservesValues() {
 		simCallUnseen(func() { simgoDoor.nextRow(query, columns, values, err) })
+	}
+}
+
+// simBorrow says that the running goroutine has taken a connection from a pool, or gives it back.
+//
+//go:linkname simBorrow
+func simBorrow(connection any, isBorrowed bool) {
+	if simBorrowHook != nil && simAsksSystem() {
+		simCallUnseen(func() { simBorrowHook(connection, isBorrowed) })
 	}
 }

@@ -9,7 +9,7 @@ type simSetting struct {
 }
 
 // simLongTimer is the length in nanoseconds from which a timer is worth a look at the stack.
-const simLongTimer = 1e9
+const simLongTimer = 100e6
 
 // simNoteSetting is called when a timer is set.
 func (t *timer) simNoteSetting(when int64) {
@@ -36,14 +36,25 @@ func (t *timer) simNoteSetting(when int64) {
 // Package simgo finds the function here.
 //
 //go:linkname simLongTimersHook
-var simLongTimersHook = func(process uint32, visit func(when, length int64, pc uintptr)) {
+var simLongTimersHook = func(process uint32, visit func(when, length, period int64, pc uintptr, waiter uint64)) {
 	for _, tw := range getg().bubble.simProcess(process).timers.heap {
 		t := tw.timer
 		isPending := t.state&timerZombie == 0 && t.when != 0
 		if isPending && t.sim.setting.pc != 0 && !t.sim.stalls {
-			visit(t.when, t.sim.setting.length, t.sim.setting.pc)
+			visit(t.when, t.sim.setting.length, t.period, t.sim.setting.pc, t.simWaiter())
 		}
 	}
+}
+
+// simWaiter returns the ID of the goroutine that waits for a timer, or 0.
+func (t *timer) simWaiter() uint64 {
+	if gp, sleeps := t.arg.(*g); sleeps {
+		return gp.sim.id
+	}
+	if t.isChan && t.hchan().recvq.first != nil {
+		return t.hchan().recvq.first.g.sim.id
+	}
+	return 0
 }
 
 // simInnermostOfProgram returns the innermost return address of the caller's stack in the code under test, or 0.

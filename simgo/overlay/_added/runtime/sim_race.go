@@ -1,5 +1,10 @@
 package runtime
 
+import (
+	"internal/runtime/sys"
+	_ "unsafe" // for linkname
+)
+
 // For the race detector the simulator is a thread of its own. A goroutine that calls it
 // changes to that thread, which learns what its callers have done and tells nobody. So
 // the simulator never orders what two goroutines do, and no race is hidden. What it
@@ -47,4 +52,38 @@ func simEndCalls() {
 // it calls it.
 func (gp *g) simChangesThread() (bubble *synctestBubble, ok bool) {
 	return gp.bubble, raceenabled && gp.bubble != nil && gp != gp.bubble.main && gp.sim.process != 0
+}
+
+// simCallsSimulator reports whether a program's goroutine is on the simulator's thread. That thread knows what all goroutines
+// have done. So it must release nothing that a program acquires, such as an object of a sync.Pool.
+//
+//go:linkname simCallsSimulator
+func simCallsSimulator() bool {
+	_, changes := getg().simChangesThread()
+	return changes && getg().sim.inSimulator != 0
+}
+
+// simIsSimulator is like simCallsSimulator, and also holds for the simulator's own goroutine.
+//
+//go:linkname simIsSimulator
+func simIsSimulator() bool {
+	gp := getg()
+	return simOn(gp.bubble) && gp == gp.bubble.main || simCallsSimulator()
+}
+
+// simAfterHandler is a point at which only a replay can stall. The answer to an HTTP request orders its handler before
+// all later requests. So the handler's last accesses can race only if it is held up here.
+//
+//go:linkname simAfterHandler
+func simAfterHandler() {
+	gp := getg()
+	if !raceenabled || !gp.simCanYield() {
+		return
+	}
+	if b := &gp.bubble.sim; b.replay && b.countsLibrary && !b.explores {
+		v := &gp.simLibraryVisits().served
+		v.nextInLibrary(gp, sys.GetCallerPC(), simServedBursts)
+		v.inner = true
+		simDecideInLibrary(gp, gp.bubble.simProcess(gp.sim.process), v)
+	}
 }

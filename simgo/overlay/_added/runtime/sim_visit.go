@@ -177,8 +177,8 @@ func (b *simBubble) givenAtVisit(gp *g, p *simProcess, v *simVisits) simChoice {
 	if simExplored.visits++; b.guided {
 		return simExplored.guidedVisit(gp, v.key)
 	}
-	if simListsVisits && v == &gp.sim.visits {
-		simListVisit(gp, v.key)
+	if simListsVisits {
+		simListVisit(gp, v)
 	}
 	c, contested := *b.slot(v.key), b.anyWaits() || p.sleeper != 0
 	if b.explores && (contested || b.aims()) {
@@ -198,10 +198,12 @@ func (b *simBubble) givenAtVisit(gp *g, p *simProcess, v *simVisits) simChoice {
 //go:linkname simListsVisits
 var simListsVisits bool
 
-// simListVisit lists a visit, if it is the first to which these lines of the user have led.
-func simListVisit(gp *g, key uint64) {
+// simListVisit lists a visit, if it is the first to which these lines of the user have led. It leaves out the
+// inner points of the standard library.
+func simListVisit(gp *g, v *simVisits) {
 	callers, _ := simOwnCallers()
-	if callers[0] == 0 {
+	endsHandler := gp.sim.library != nil && v == &gp.sim.library.served
+	if !endsHandler && (callers[0] == 0 || v.inner) {
 		return
 	}
 	e, lines := &simExplored, uint64(gp.sim.process)
@@ -214,7 +216,7 @@ func simListVisit(gp *g, key uint64) {
 		}
 	}
 	e.path = lines
-	e.add(gp, key, simChooseStall, 0, simPreempts)
+	e.add(gp, v.key, simChooseStall, 0, simPreempts)
 }
 
 // simTag is the value of a switch to a goroutine. It is never 0.

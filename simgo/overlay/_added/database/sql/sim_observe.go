@@ -30,6 +30,17 @@ func simOpenRows() (query any)
 //go:linkname simNextRow runtime.simNextRow
 func simNextRow(query any, columns, values []string, err error)
 
+//go:linkname simBorrow runtime.simBorrow
+func simBorrow(connection any, isBorrowed bool)
+
+// simBorrowed reports the result of DB.conn, and returns it.
+func simBorrowed(dc *driverConn, err error) (*driverConn, error) {
+	if err == nil {
+		simBorrow(dc, true)
+	}
+	return dc, err
+}
+
 func simBegin(connection any, args []driver.NamedValue) {
 	dc, ok := connection.(*driverConn)
 	if !ok {

@@ -7,6 +7,9 @@ import _ "unsafe" // for linkname
 //go:linkname simServe runtime.simServe
 func simServe(client, method, target string)
 
+//go:linkname simAfterHandler runtime.simAfterHandler
+func simAfterHandler()
+
 //go:linkname simEndRoundTrip runtime.simEndRoundTrip
 func simEndRoundTrip(status string, err error)
 
