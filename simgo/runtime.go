@@ -119,6 +119,7 @@ type Runtime struct {
 	sqliteRoutes  map[uint64]bool  // see isSQLiteRoute
 	addedWork     time.Duration
 	keyWork       time.Duration
+	hashWork      time.Duration // of password hashes that cannot be memoized
 }
 
 // records are what a runtime adds to the trace.
@@ -256,11 +257,11 @@ const (
 // on every machine.
 func (r *Runtime) Work() time.Duration {
 	inGo := time.Duration(r.turns)*turnWork + time.Duration(r.naps)*napWork + time.Duration(len(r.processes)-1)*processWork
-	return inGo + r.addedWork
+	return inGo + r.addedWork + r.hashWork
 }
 
-// KeyWork estimates the CPU time in which programs have generated RSA keys. [Runtime.Work] leaves that time out, because
-// later runs of the same seed reuse the primes of those keys.
+// KeyWork estimates the CPU time in which programs have generated RSA keys and hashed passwords. [Runtime.Work]
+// leaves that time out, because later runs of the same seed reuse the results.
 func (r *Runtime) KeyWork() time.Duration { return r.keyWork }
 
 // AddWork adds to [Runtime.Work] the estimated CPU time of something that the runtime does not see, such as C code.
@@ -332,7 +333,8 @@ func (r *Runtime) settle() bool {
 	r.checkIO(realIO)
 	door.checkC(0)
 	r.naps, r.alive = door.usage()
-	r.keyWork = time.Duration(door.primeCost())
+	memoized, other := door.keyCost()
+	r.keyWork, r.hashWork = time.Duration(memoized), time.Duration(other)
 	r.memoryUse = door.memoryUse()
 	ran := turns != r.turns
 	if ran {

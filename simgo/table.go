@@ -25,7 +25,7 @@ type table struct {
 	nextRow        func(query any, columns, values []string, err error)
 	endRoundTrip   func(status string, err error)
 
-	primeCost func() int64                         // the typical nanoseconds of the searches for random primes so far
+	keyCost   func() (memoized, other int64)       // the typical nanoseconds of primes and password hashes so far
 	usage     func() (naps uint64, goroutines int) // how often a busy goroutine had to sleep, and how many goroutines programs have
 	memoryUse func() memoryUse
 	newTimers func() bool      // whether a program has done something that had another result with the timers before Go 1.23
@@ -469,4 +469,4 @@ type who struct {
 	ordinal uint32  // in its process, from 1
 }
 
-const tableVersion uint64 = 0x47d313226bee69bc
+const tableVersion uint64 = 0x432d51a815474630

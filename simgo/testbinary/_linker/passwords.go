@@ -14,6 +14,7 @@ import (
 // The password hashes of golang.org/x/crypto are compiled from copies that memoize their results. See
 // sim_memo_password.go in the simulated runtime. An overlay cannot do that, because it must not replace files in
 // the module cache. No edit moves a line, or changes where goroutines synchronize.
+// The second argument of simRecallHash is the typical time of the hash, in nanoseconds.
 
 // passwordHash says how to memoize the hash of one package.
 type passwordHash struct {
@@ -29,7 +30,7 @@ var passwordHashes = map[string]passwordHash{
 		edits: []string{
 			"cipherData := make(",
 			`input := simInputOf("bcrypt", password, salt, cost); ` +
-				"if known := simRecallHash(input); known != nil { return known, nil }; cipherData := make(",
+				"if known := simRecallHash(input, 70000<<uint(cost)); known != nil { return known, nil }; cipherData := make(",
 			"return hsh, nil",
 			"return simRememberHash(input, hsh), nil",
 		},
@@ -40,19 +41,20 @@ var passwordHashes = map[string]passwordHash{
 		edits: []string{
 			"xy := make(",
 			`input := simInputOf("scrypt", password, salt, N, r, p, keyLen); ` +
-				"if known := simRecallHash(input); known != nil { return known, nil }; xy := make(",
+				"if known := simRecallHash(input, 350*int64(N)*int64(r*p)); known != nil { return known, nil }; xy := make(",
 			"pbkdf2.Key(password, b, 1, keyLen, sha256.New)",
 			"simRememberHash(input, pbkdf2.Key(password, b, 1, keyLen, sha256.New))",
 		},
 	},
-	// Later versions call the standard library.
+	// Later versions call the standard library. One iteration is free, because scrypt asks for it only if its own
+	// hash is not known.
 	"golang.org/x/crypto/pbkdf2": {
 		functions: []string{"Key"},
 		digests:   []string{"b5b6f548b6a0fe40"},
 		edits: []string{
 			"prf := hmac.New(",
 			"input := simInputOf(simHashName(h), password, salt, iter, keyLen); " +
-				"if known := simRecallHash(input); known != nil { return known }; prf := hmac.New(",
+				"if known := simRecallHash(input, 250*int64(iter-1)); known != nil { return known }; prf := hmac.New(",
 			"return dk[:keyLen]",
 			"return simRememberHash(input, dk[:keyLen])",
 		},
@@ -63,7 +65,7 @@ var passwordHashes = map[string]passwordHash{
 		digests:   []string{"b7c66a3dad53685e"},
 		edits: []string{
 			"B := initBlocks(&h0, memory, uint32(threads))",
-			`input := simInputOf("argon2", h0[:], nil); known := simRecallHash(input); ` +
+			`input := simInputOf("argon2", h0[:], nil); known := simRecallHash(input, 1000*int64(time)*int64(memory)); ` +
 				"var B []block; if known == nil { B = initBlocks(&h0, memory, uint32(threads)) }",
 			"for index < segments {",
 			"for B != nil && index < segments {",
@@ -77,7 +79,7 @@ var passwordHashes = map[string]passwordHash{
 // memoDeclarations end each edited file. Old versions of the module do not have the type any.
 const memoDeclarations = `
 //go:linkname simRecallHash runtime.simRecallHash
-func simRecallHash(input interface{}) []byte
+func simRecallHash(input interface{}, cost int64) []byte
 
 //go:linkname simRememberHash runtime.simRememberHash
 func simRememberHash(input interface{}, hash []byte) []byte

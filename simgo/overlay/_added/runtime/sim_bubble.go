@@ -58,7 +58,8 @@ type simBubble struct {
 	legacy                         bool
 
 	naps       uint64 // see sim_busy.go
-	primeCost  int64  // see sim_memo.go
+	keyCost    int64  // see sim_memo.go
+	hashCost   int64  // see sim_memo_password.go
 	goroutines int    // of all processes
 	memoryUse  simMemoryUse
 	newTimers  bool  // see simUsesNewTimers

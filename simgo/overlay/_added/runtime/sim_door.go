@@ -34,7 +34,7 @@ var simgoDoor = &simTable{
 	self:      simSelf,
 	lastTurns: func() *[64]simWho { return &getg().bubble.sim.lastTurns },
 
-	primeCost: func() int64 { return getg().bubble.sim.primeCost },
+	keyCost: func() (int64, int64) { return getg().bubble.sim.keyCost, getg().bubble.sim.hashCost },
 	usage: func() (naps uint64, goroutines int) {
 		b := &getg().bubble.sim
 		return b.naps, b.goroutines

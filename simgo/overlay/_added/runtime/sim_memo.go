@@ -102,7 +102,7 @@ type simPrime struct {
 func simRandomPrime(bits int, search func() []byte) []byte {
 	gp := getg()
 	if simulated() {
-		gp.bubble.sim.primeCost += simCostOfPrime(bits)
+		gp.bubble.sim.keyCost += simCostOfPrime(bits)
 	}
 	if !simMemoizes() {
 		return search()

@@ -10,15 +10,26 @@ import (
 
 // simRecallHash returns the hash of an input, or nil if it is not known. A nil input is never memoized.
 //
+// cost is the typical nanoseconds of the hash. What a run is charged does not depend on the runs before it.
+//
 //go:linkname simRecallHash
-func simRecallHash(input any) []byte {
-	if !simMemoizesHash(input) {
+func simRecallHash(input any, cost int64) []byte {
+	if !simulated() {
 		return nil
 	}
-	if memo := simMemos[input]; memo != nil {
-		return simCloneHash(memo.use().([]byte))
+	b := &getg().bubble.sim
+	if !simMemoizesHash(input) {
+		b.hashCost += cost
+		return nil
 	}
-	return nil
+	memo := simMemos[input]
+	if memo == nil || memo.run != simMemoRun.number {
+		b.keyCost += cost
+	}
+	if memo == nil {
+		return nil
+	}
+	return simCloneHash(memo.use().([]byte))
 }
 
 // simRememberHash keeps the hash of an input, and returns it.

@@ -6,7 +6,7 @@ import (
 )
 
 //go:linkname simRecallHash runtime.simRecallHash
-func simRecallHash(input any) []byte
+func simRecallHash(input any, cost int64) []byte
 
 //go:linkname simRememberHash runtime.simRememberHash
 func simRememberHash(input any, hash []byte) []byte
@@ -22,12 +22,13 @@ type simInput struct {
 
 // simKey returns the result of derive, which computes the key for the other arguments.
 func simKey(constructor any, password string, salt []byte, iterations, keyLength int, derive func() ([]byte, error)) ([]byte, error) {
-	name := simHashName(constructor)
-	if name == "" || fips140.Enabled {
-		return derive()
+	// One iteration is free, because scrypt asks for it only if its own hash is not known.
+	const costOfIteration = 250 // nanoseconds
+	var input any
+	if name := simHashName(constructor); name != "" && !fips140.Enabled {
+		input = simInput{name, string([]byte(password)), string(salt), iterations, keyLength} // a program may wipe its password
 	}
-	input := simInput{name, string([]byte(password)), string(salt), iterations, keyLength} // a program may wipe its password
-	if key := simRecallHash(input); key != nil {
+	if key := simRecallHash(input, costOfIteration*int64(max(iterations-1, 0))); key != nil {
 		return key, nil
 	}
 	key, err := derive()
