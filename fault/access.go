@@ -43,16 +43,34 @@ func (s *Survey) accessOf(request *visit) (access fact.Access, isKnown bool) {
 	if statement := statementOf(request); statement != nil {
 		return statement.Access, len(statement.Access.Objects) > 0
 	}
-	if s.accesses == nil && s.in.sys.Sim.Level() == kernel.LevelFull {
-		s.readAccesses()
-	}
+	s.readAccesses()
 	access, isKnown = s.accesses[request]
 	return access, isKnown
 }
 
+// isSQL reports whether a visit is a statement, or a request to a node that runs statements.
+func (s *Survey) isSQL(v *visit) bool {
+	s.readAccesses()
+	return statementOf(v) != nil || isRequest(v) && s.databases[v.Call.Peer.Name()]
+}
+
+// commits reports whether a request has made such a node commit a change.
+func (s *Survey) commits(v *visit) bool {
+	s.readAccesses()
+	return s.committing[v.index]
+}
+
 // readAccesses gives each decoded message and statement to the latest request on its connection.
 func (s *Survey) readAccesses() {
-	s.accesses = map[*visit]fact.Access{}
+	if s.accesses != nil || s.in.sys.Sim.Level() != kernel.LevelFull {
+		return
+	}
+	s.accesses, s.databases, s.committing = map[*visit]fact.Access{}, map[string]bool{}, map[int]bool{}
+	type transaction struct {
+		node   string
+		number int64
+	}
+	connections := map[transaction]fact.Connection{}
 	latest := map[fact.Connection]*visit{}
 	add := func(c fact.Connection, more fact.Access) {
 		if v := latest[c]; v != nil {
@@ -76,6 +94,15 @@ func (s *Survey) readAccesses() {
 		if access, _ := fact.Uses.Of(&r); len(access.Objects) > 0 { // a commit names no table
 			connection, _ := fact.Via.Of(&r)
 			add(connection, access)
+		}
+		switch number, _ := r.Get("transaction"); r.Kind {
+		case "sql/statement":
+			s.databases[r.Node] = true
+			connections[transaction{r.Node, number.Num}], _ = fact.Via.Of(&r)
+		case "sql/commit":
+			if v := latest[connections[transaction{r.Node, number.Num}]]; v != nil {
+				s.committing[v.index] = true
+			}
 		}
 	}
 }

@@ -22,18 +22,22 @@ func (f Footprint) Conflicts(other Footprint) bool {
 func (s *Survey) Footprint(step string) Footprint {
 	f := Footprint{}
 	for _, v := range s.visits {
-		if v.step != step || v.Call == nil {
-			continue
-		}
-		if isFileCall(&v.Site) { // a database's files count too, because joins, views and triggers reach further tables
-			f[v.Name] = f[v.Name] || isFileChange(v)
-		}
-		access, _ := s.accessOf(v)
-		for _, object := range access.Objects {
-			f[object.Name] = f[object.Name] || access.Changes
+		if v.step == step && v.Call != nil {
+			s.addTo(f, v)
 		}
 	}
 	return f
+}
+
+// addTo adds what a call touches to a footprint.
+func (s *Survey) addTo(f Footprint, v *visit) {
+	if isFileCall(&v.Site) { // a database's files count too, because joins, views and triggers reach further tables
+		f[v.Name] = f[v.Name] || isFileChange(v)
+	}
+	access, _ := s.accessOf(v)
+	for _, object := range access.Objects {
+		f[object.Name] = f[object.Name] || access.Changes
+	}
 }
 
 // mostHolds is how many calls of one route [Survey.Holds] takes from the start of a loop, and as many from its end.
@@ -41,13 +45,20 @@ const mostHolds = 2
 
 // Holds returns a trial for each place at which other work can overtake the surveyed calls, whatever the rules allow.
 // Each trial holds a call, or its result, for some time. A trial counts as a read unless its call begins a change.
+// It is likely if its call conflicts with the other side, see [Survey.SetRival].
 func (s *Survey) Holds(length time.Duration) (trials []Trial) {
+	ranks, lastRead := s.rankHolds()
 	hold := func(v *visit, after bool) {
 		f := Fault{ID: v.trialID("hold"), Kind: HoldCall, For: length, Target: Target{Nodes: []string{v.Node.Name()}}}
 		f.When.After = after
 		s.aim(&f, v)
 		changes := !after && v.index > s.firstCall() && s.beginsChange(v)
-		trials = append(trials, Trial{Fault: f, Name: "hold", Site: v.site.key, Place: placeOf(v.Site), Reads: !changes})
+		trial := Trial{Fault: f, Name: "hold", Site: v.site.key, Place: placeOf(v.Site), Reads: !changes, Rank: elsewhere}
+		if !after || v == lastRead {
+			trial.Rank = ranks[v.index]
+		}
+		trial.IsLikely = trial.Rank != elsewhere
+		trials = append(trials, trial)
 	}
 	for _, site := range s.sites {
 		for _, calls := range routesOf(site.visits) {

@@ -38,6 +38,9 @@ type Survey struct {
 	spare   []visit         // for the next visits; one allocation for each would be slow
 
 	accesses    map[*visit]fact.Access // of the requests that were decoded; nil until it is needed
+	databases   map[string]bool        // the nodes that have run SQL; it is filled with accesses
+	committing  map[int]bool           // the indexes of the requests that have committed a change there; likewise
+	rival       Footprint              // see Survey.SetRival
 	lastChanges map[string]*visit      // by step; nil until it is needed
 }
 

@@ -18,6 +18,8 @@ type Trial struct {
 	// Rank orders the trials of a search. The main route of every site comes before other routes, and mild faults
 	// come before harsh faults.
 	Rank int
+	// IsLikely says that the trial belongs to the first round of a scenario. See [Survey.Ranked] and [Survey.Holds].
+	IsLikely bool `json:",omitempty"`
 	// FollowsUp says that the trial completes the fault of the surveyed run. Its site may have had other trials.
 	FollowsUp bool
 	// Reads says that the call is known to change nothing. Only a run with a full trace knows that of a request.

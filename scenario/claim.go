@@ -1,7 +1,6 @@
 package scenario
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -22,31 +21,72 @@ func (s *strategy) Claim(c *search.Claim) {
 	s.begin()
 	c.Scenario = &report.Scenario{Limits: s.model.limits(s.impossible), Warnings: s.model.warnings()}
 	for _, k := range kinds {
-		s.claimKind(c.Scenario, k)
+		s.countKind(c.Scenario, k)
+	}
+	for _, r := range s.queue {
+		s.leave(c, r)
 	}
 }
 
-func (s *strategy) claimKind(claim *report.Scenario, k *kind) {
-	count, left, unseen := s.tallies[k], 0, 0
-	for _, r := range slices.Concat(s.queue, s.later) {
-		if r.trial.kind == k {
-			left++
-			if r.index == 0 {
-				unseen++
-			}
+// tally counts what the search has done for one kind of run.
+type tally struct {
+	trials, runs, failed int
+	likely, others       int // the runs that those trials have listed, without their first runs
+
+	firstWork time.Duration // of the first runs, with their references
+	laterWork time.Duration
+	laterRuns int
+}
+
+// countKind adds the trials and the runs of a kind to a claim.
+func (s *strategy) countKind(claim *report.Scenario, k *kind) {
+	count, sum := s.tallies[k], &claim.Others
+	if k.isPair || k.noun == (noun{}) {
+		sum = &claim.Pairs
+	}
+	sum.Runs += count.runs
+	sum.Failed += count.failed
+	trials := report.TrialKind{Noun: k.noun.many, All: count.trials, Begun: count.trials}
+	for _, r := range s.queue {
+		if r.trial.kind != k {
+			continue
+		}
+		if sum.Left++; r.index == 0 {
+			trials.All++
 		}
 	}
-	if k.isPair {
-		claim.Pairs, claim.Raced = count.trials+unseen, count.trials
+	if trials.All == 1 {
+		trials.Noun = k.noun.one
 	}
-	claim.Runs += count.runs
-	claim.Failed += count.failed
-	claim.Left += left
-	if count.trials > 0 {
-		perRun := cmp.Or(count.laterWork, count.firstWork) / time.Duration(max(count.runs-count.trials, 1))
-		ofSeenTrials := count.firstWork + count.laterWork + perRun*time.Duration(left)
-		claim.Work += ofSeenTrials / time.Duration(count.trials) * time.Duration(count.trials+unseen)
+	if k.isPair || trials.Noun != "" && trials.All > 0 {
+		sum.Kinds = append(sum.Kinds, trials)
 	}
+}
+
+// leave adds a run that is left to a claim. A trial that has not begun is expected to be like those that have.
+func (s *strategy) leave(c *search.Claim, r queuedRun) {
+	like := s.sampleFor(r.trial.kind)
+	perRun := s.model.workOfRun
+	if like.laterRuns > 0 {
+		perRun = like.laterWork / time.Duration(like.laterRuns)
+	}
+	if r.index > 0 {
+		c.Leave(r.round == firstRound, perRun)
+		return
+	}
+	trials := time.Duration(like.trials)
+	c.Leave(r.round == firstRound, like.firstWork/trials)
+	c.Leave(!r.trial.isUnlikely, perRun*time.Duration(like.likely)/trials)
+	c.Leave(false, perRun*time.Duration(like.others)/trials)
+}
+
+// sampleFor returns the tally of a kind, or of a typical race if no trial of that kind has begun.
+func (s *strategy) sampleFor(k *kind) *tally {
+	if count := s.tallies[k]; count.trials > 0 {
+		return count
+	}
+	const firstRuns = 5 // two references, two surveys and the run itself
+	return &tally{trials: 1, likely: 5, others: 30, firstWork: firstRuns * s.model.workOfRun}
 }
 
 const notCompared = "not compared, because they vary without faults"
@@ -66,16 +106,28 @@ func (m *model) limits(impossible []string) []string {
 		listOf("no step changes these reads", constant),
 		listOf("Allow names fields that no run without faults has", m.unknownFields),
 	)
-	if m.watchedFor > 0 {
-		cut := artifact.Visible(m.watchCut)
-		lines = append(lines, fmt.Sprintf("a job that takes more than %v may go unseen, because %s", m.watchedFor, cut))
+	if m.watchCut != neverIdle {
+		lines = append(lines, nonEmpty(m.unseenJobs())...)
 	}
 	return lines
 }
 
+// unseenJobs says that a watch has ended early. It returns "" if none has.
+func (m *model) unseenJobs() string {
+	if m.watchedFor == 0 {
+		return ""
+	}
+	return fmt.Sprintf("a job that takes more than %v may go unseen, because %s", m.watchedFor, artifact.Visible(m.watchCut))
+}
+
 func (m *model) warnings() []string {
 	blind, _ := m.idleReads()
+	var cutWatch string
+	if m.watchCut == neverIdle {
+		cutWatch = m.unseenJobs() + "; let it poll less often in the test, or raise Options.MaxEvents"
+	}
 	return nonEmpty(
+		cutWatch,
 		listOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		listOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
 		listOf("steps change these numbers and a clean restart resets them, so they count as statistics and are not compared",

@@ -21,16 +21,23 @@ func (r *runner) check(c run.Config) *run.Result {
 	}
 	x := r.checkOnce(c, false)
 	suspected := r.brokenPromise()
-	if suspected == "" || !r.checker.system.hasCutWait || r.confirmed[suspected] {
+	if suspected == "" || !r.checker.system.hasCutWait {
+		return x
+	}
+	if work, isConfirmed := r.confirmed[suspected]; isConfirmed {
+		x.Scenario.SharedWork[suspected] = work
 		return x
 	}
 	patient := r.checkOnce(unobserved, true)
 	switch {
 	case r.brokenPromise() == suspected:
-		r.confirmed[suspected], r.isPatient = true, false
+		r.confirmed[suspected], r.isPatient = patient.Work(), false
+		x.Scenario.SharedWork[suspected] = patient.Work()
 		return x
 	case c.Origins != nil || c.Alternatives != nil:
 		return r.checkOnce(c, true)
+	case patient.System != nil:
+		patient.System.ProgramWork += x.Work()
 	}
 	return patient
 }

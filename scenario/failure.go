@@ -64,11 +64,11 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 // result returns what the search needs to know of a run. at may be nil.
 func (c *checker) result(at *run.AtSites) run.Scenario {
 	result := run.Scenario{SharedWork: sharedWork{}}
-	if c.failure == nil { // confirming a finding is no part of the budget, so that a bug does not shorten the search for others
-		for _, key := range append(c.used, modelWork) {
-			result.SharedWork[key] = c.model.referenceWork[key]
-		}
-	} else if at != nil && at.Step == c.failure.Subject { // the loss of an earlier step says nothing of the code that was struck
+	for _, key := range append(c.used, modelWork) {
+		result.SharedWork[key] = c.model.referenceWork[key]
+	}
+	// The loss of an earlier step says nothing of the code that was struck.
+	if c.failure != nil && at != nil && at.Step == c.failure.Subject {
 		result.Suspect = at.Suspect
 	}
 	return result

@@ -30,6 +30,8 @@ type model struct {
 	failure       *judge.Failure // of a run without faults; then little else is known
 	spec          judge.Spec
 	referenceWork sharedWork
+	workOfRun     time.Duration         // of a run with all steps
+	samples       map[string]madeSample // see runner.sampleOnce
 	steps         []stepModel
 	trials        []*trial
 
@@ -74,6 +76,7 @@ func (m *model) adopt(s *Scenario) error {
 		return nil
 	}
 	m.scenario, m.steps = s, slices.Repeat([]stepModel{{pause: 2 * moment}}, len(s.steps))
+	m.samples = map[string]madeSample{}
 	m.spec.Ignored = s.ignored
 	m.spec.References = map[string]*judge.Reference{}
 	for _, step := range s.steps {

@@ -1,11 +1,8 @@
 package scenario
 
 import (
-	"fmt"
 	"slices"
-	"time"
 
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
@@ -115,63 +112,16 @@ func overtakingsInPlace(r *runner, t *trial) (runs []plannedRun) {
 	return likelyFirst(append(runs, attempt{t, 0, true}.plan(true)))
 }
 
-// likelyFirst moves a likely run to the front, because every trial gets its first run.
+// likelyFirst moves the most promising run to the front, because every trial gets its first run.
 func likelyFirst(runs []plannedRun) []plannedRun {
-	if i := slices.IndexFunc(runs, func(p plannedRun) bool { return p.IsLikely }); i > 0 {
-		runs[0], runs[i] = runs[i], runs[0]
-	}
-	return runs
-}
-
-// rival is the side of a race that runs while the leader is held up.
-type rival struct {
-	data  fault.Footprint // empty if it is not known
-	takes time.Duration
-}
-
-// holdsOf returns a run for each place at which the leader of a race can be held up: its calls to files and sockets, and
-// the lines at which its goroutines synchronize. Each hold outlasts what the other side takes.
-//
-// send follows the steps before the attempt. It sends the leader, and calls between when the leader's work is done.
-func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between func())) (runs []plannedRun) {
-	length := (2*other.takes + moment).Truncate(time.Millisecond)
-	var survey *fault.Survey
-	var stalls []kernel.Choice
-	var ready time.Duration
-	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *client) {
-		if c.sendAll(a.before) != nil {
-			return
+	best := slices.IndexFunc(runs, func(p plannedRun) bool { return p.IsLikely })
+	for i, p := range runs {
+		if p.IsLikely && !p.AtOnce && p.Rank < runs[best].Rank {
+			best = i
 		}
-		inSimulator(func() {
-			survey, ready = c.system.Machines.Injector.Survey(nil, nil, nil), c.system.Plan.Ready
-			c.system.Programs.Runtime.BeginVisits()
-		})
-		leaderIsDone := make(chan struct{})
-		go send(c, func() {
-			inSimulator(func() {
-				stalls = c.system.Programs.Runtime.StallsAtVisits(length)
-				survey.End()
-			})
-			close(leaderIsDone)
-		})
-		<-leaderIsDone
-	})
-	a.work[a.id()] += x.Work()
-	if survey == nil || describeFailure(x) != "" {
-		return []plannedRun{a.plan(true)}
 	}
-	holds := survey.Holds(length)
-	for _, hold := range holds {
-		p := a.plan(!hold.Reads)
-		p.suspect = hold.Site
-		p.schedule.Ready, p.schedule.Faults = ready, []fault.Fault{hold.Fault}
-		runs = append(runs, p)
-	}
-	keepsStateInMemory := !slices.ContainsFunc(holds, func(hold fault.Trial) bool { return !hold.Reads })
-	for _, stall := range stalls {
-		p := a.plan(keepsStateInMemory, stall)
-		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
-		runs = append(runs, p)
+	if best > 0 {
+		runs[0], runs[best] = runs[best], runs[0]
 	}
 	return runs
 }

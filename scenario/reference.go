@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
@@ -32,17 +33,35 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 	for n, pace := range paces {
 		var v variation
 		if n > 0 {
-			v = variation{number: modelRuns + n, isShifted: n%2 == 1 && pace == judge.Usual}
+			v = variation{number: modelRuns + n, isShifted: n == 1} // every shift is the same, and repeats the first start
 		}
-		s, work := r.sample(need.Sequence, v, pace, m.restTime(need.Sequence))
-		samples = append(samples, s)
-		m.referenceWork[key] += work
+		s := r.sampleOnce(need.Sequence, v, pace)
+		samples = append(samples, s.Sample)
+		// A thorough reference pays for the runs that it shares too. They stand for the run that is repeated with it.
+		m.referenceWork[key] += s.work
 		if s.Failure != "" {
 			break
 		}
 	}
 	m.spec.References[key] = judge.NewReference(&m.spec, need.Sequence, m.mask, m.statesBeforeExpiry(need.Sequence), samples)
 	return m.spec.References[key]
+}
+
+// madeSample is a reference run with its work.
+type madeSample struct {
+	*judge.Sample
+	work time.Duration
+}
+
+// sampleOnce lets the quick and the thorough reference of a sequence share their first runs.
+func (r *runner) sampleOnce(of judge.Sequence, v variation, pace judge.Pace) madeSample {
+	m, key := r.model, fmt.Sprint(judge.Need{Sequence: of}.Key(), " ", v.number)
+	s, isMade := m.samples[key]
+	if !isMade {
+		s.Sample, s.work = r.sample(of, v, pace, m.restTime(of))
+		m.samples[key] = s
+	}
+	return s
 }
 
 // referenceFor returns a quick reference that is needed to plan the runs of a trial.

@@ -46,7 +46,7 @@ func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *
 	opt.KeepGoing = true
 	m := &model{settle: opt.QuietFor, leastFaults: opt.Duration - opt.QuietFor, mostEvents: cmp.Or(opt.MaxEvents/10, eventsToConfirm)}
 	m.referenceWork = sharedWork{}
-	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m, confirmed: map[string]bool{}})
+	bridge.Run(t, opt, &runner{opt: opt, setup: setup, model: m, confirmed: sharedWork{}})
 }
 
 // shrinkBudget is the default for each finding. Most findings have only one fault to begin with.
@@ -60,7 +60,7 @@ type runner struct {
 
 	execute    run.Executor
 	deadline   time.Time
-	confirmed  map[string]bool // the failures that a full wait has not ended
+	confirmed  sharedWork // of the full waits, by the failures that they have not ended
 	hasLearned bool
 	broken     *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 

@@ -18,32 +18,36 @@ const trialPhase = "race."
 
 // strategy proposes the runs of all trials. The first run of a trial lists its other runs.
 //
-// Every trial gets its first run before any trial gets more. The likely runs follow, one for each trial in turn, and then
-// the other runs in the same way.
+// Within a round the trials take turns, so every trial gets a run before any trial gets many.
 type strategy struct {
 	model    *model
 	baseSeed uint64
 	hasBegun bool
 	queue    []queuedRun
-	later    []queuedRun // wait until each trial has had its first run
 
 	tallies    map[*kind]*tally
 	impossible []string
 }
 
-// tally counts what the search has done for one kind of run.
-type tally struct {
-	trials, runs, failed int
-	firstWork, laterWork time.Duration // of the first run of each trial, and of the other runs
-}
+// round is a part of the search. The search of call sites has a first round too, see package search.
+type round int
+
+const (
+	firstRound     round = iota // the likely runs of the likely trials, and one run of every pair of steps
+	unlikelyTrials              // their likely runs
+	lastRound
+)
+
+// headStart is how many turns the pairs of steps get before the kinds below them begin: one for each side.
+const headStart = 2
 
 // queuedRun is a run of a trial.
 type queuedRun struct {
 	run.Overtaking // of the first run it is not known in advance
 	trial          *trial
 	index          int
-	round          int
-	turn           int // among the runs of its trial in that round
+	round          round
+	turn           int // in that round
 }
 
 func (s *strategy) Next(time.Duration) *search.Run {
@@ -51,10 +55,6 @@ func (s *strategy) Next(time.Duration) *search.Run {
 		return runNamed(run.WorkPhase)
 	}
 	s.begin()
-	if len(s.queue) == 0 {
-		slices.SortStableFunc(s.later, func(a, b queuedRun) int { return cmp.Or(a.round-b.round, a.turn-b.turn) })
-		s.queue, s.later = s.later, nil
-	}
 	if len(s.queue) == 0 {
 		return nil
 	}
@@ -64,7 +64,9 @@ func (s *strategy) Next(time.Duration) *search.Run {
 func (s *strategy) Waiting() int { return len(s.queue) }
 
 func (s *strategy) Ahead(n int) *search.Run {
-	return runNamed(run.Phase(fmt.Sprint(trialPhase, s.queue[n].trial.id(), ".", s.queue[n].index)))
+	r := runNamed(run.Phase(fmt.Sprint(trialPhase, s.queue[n].trial.id(), ".", s.queue[n].index)))
+	r.IsLater = s.queue[n].round != firstRound
+	return r
 }
 
 func runNamed(phase run.Phase) *search.Run {
@@ -82,13 +84,31 @@ func (s *strategy) begin() {
 			start := len(s.queue)
 			for _, t := range s.model.trials {
 				if t.kind == k && t.isUnlikely == isUnlikely && !t.isCovered {
-					s.queue = append(s.queue, queuedRun{trial: t})
+					s.queue = append(s.queue, firstRunOf(t))
 				}
 			}
 			enumerate.Shuffle(s.queue[start:], s.baseSeed)
 			s.tallies[k] = &tally{}
 		}
 	}
+	s.sortQueue()
+}
+
+func firstRunOf(t *trial) queuedRun {
+	r := queuedRun{trial: t}
+	pairs := slices.IndexFunc(kinds, func(k *kind) bool { return k.isPair })
+	switch {
+	case slices.Index(kinds, t.kind) <= pairs:
+	case t.isUnlikely:
+		r.round = unlikelyTrials
+	default:
+		r.turn = headStart
+	}
+	return r
+}
+
+func (s *strategy) sortQueue() {
+	slices.SortStableFunc(s.queue, func(a, b queuedRun) int { return cmp.Or(cmp.Compare(a.round, b.round), a.turn-b.turn) })
 }
 
 func (s *strategy) Learn(o *search.Outcome) {
@@ -102,6 +122,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 	count.runs++
 	switch all := o.Scenario.Overtakings; {
 	case done.index > 0:
+		count.laterRuns++
 		count.laterWork += o.Work
 	case len(all) == 0:
 		s.impossible = append(s.impossible, done.trial.name)
@@ -109,7 +130,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 		count.trials++
 		count.firstWork += o.Work
 		done.Overtaking = all[0]
-		s.enqueue(done.trial, all)
+		s.enqueue(done, all)
 	}
 	if !o.Failed {
 		return
@@ -117,7 +138,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 	count.failed++
 	// A restart loses the same after every overlap, and the check of the race itself comes before that.
 	if f := o.Result.Failure; f != nil && f.Facts != nil && f.Facts.Breach != nil && f.Check != string(judge.SurvivesRestart) {
-		s.queue, s.later = slices.DeleteFunc(s.queue, done.settles), slices.DeleteFunc(s.later, done.settles)
+		s.queue = slices.DeleteFunc(s.queue, done.settles)
 	}
 }
 
@@ -128,23 +149,44 @@ func (r queuedRun) settles(other queuedRun) bool {
 }
 
 // enqueue adds the runs of a trial that follow its first run.
-func (s *strategy) enqueue(t *trial, all []run.Overtaking) {
-	var rounds [3][]queuedRun
+func (s *strategy) enqueue(first queuedRun, all []run.Overtaking) {
+	var likely, others []queuedRun
 	for i := 1; i < len(all); i++ {
-		r := queuedRun{Overtaking: all[i], trial: t, index: i}
+		r := queuedRun{Overtaking: all[i], trial: first.trial, index: i}
 		switch {
 		case !r.IsLikely:
-			r.round = 2
-		case t.isUnlikely:
-			r.round = 1
-		}
-		rounds[r.round] = append(rounds[r.round], r)
-	}
-	enumerate.Shuffle(rounds[2], s.baseSeed)
-	for _, runs := range rounds {
-		for turn, r := range runs {
-			r.turn = turn
-			s.later = append(s.later, r)
+			r.round = lastRound
+			others = append(others, r)
+		case first.trial.isUnlikely:
+			r.round = unlikelyTrials
+			likely = append(likely, r)
+		default:
+			likely = append(likely, r)
 		}
 	}
+	alternateSides(likely, first.Leader)
+	enumerate.Shuffle(others, s.baseSeed)
+	for _, runs := range [][]queuedRun{likely, others} {
+		for n, r := range runs {
+			r.turn = first.turn + 1 + n
+			s.queue = append(s.queue, r)
+		}
+	}
+	s.sortQueue()
+	count := s.tallies[first.trial.kind]
+	count.likely, count.others = count.likely+len(likely), count.others+len(others)
+}
+
+// alternateSides sorts the runs of a trial, so that its sides are held up in turn, each at its most promising place first.
+// One side has had a turn already. A run without a hold comes last, because its failure blames neither side.
+func alternateSides(runs []queuedRun, hasHadTurn int) {
+	slices.SortStableFunc(runs, func(a, b queuedRun) int { return a.Rank - b.Rank })
+	turns := map[int]int{hasHadTurn: 1}
+	for i, r := range runs {
+		if runs[i].turn = len(runs) + 1; !r.AtOnce {
+			runs[i].turn = turns[r.Leader]
+			turns[r.Leader]++
+		}
+	}
+	slices.SortStableFunc(runs, func(a, b queuedRun) int { return a.turn - b.turn })
 }

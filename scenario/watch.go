@@ -21,6 +21,9 @@ type watch struct {
 	hasLostAccess bool
 }
 
+// neverIdle is why a watch ends at its limit on events.
+const neverIdle = "the service is never idle"
+
 func (w *watch) play(c *client, steps int, within limit) {
 	sendSequence(c, &w.Sample, judge.FirstSteps(steps))
 	time.Sleep(c.model.settle)
@@ -34,7 +37,7 @@ func (w *watch) follow(c *client, within limit) {
 	firstEvent := c.system.Sim.Event()
 	for after := c.model.settle; after < within.length; {
 		if c.system.Sim.Event()-firstEvent > within.events/2 { // the next pause takes as many
-			w.cut = "the service is never idle"
+			w.cut = neverIdle
 			return
 		}
 		pause := min(after, within.length-after)
@@ -76,6 +79,7 @@ func (w *watch) end() *state.State { return w.Readings[len(w.Readings)-1].State 
 // watchLimit returns for how long the state is watched after the first n steps.
 func (m *model) watchLimit(n int) limit {
 	events := min(eventsToWatch, m.mostEvents)
+	events = max(events, m.mostEvents/(eventsToConfirm/eventsToWatch)) // a test can ask for more
 	switch {
 	case n == len(m.steps):
 		return limit{longestWait, events}

@@ -17,6 +17,7 @@ type Scenario struct {
 type Overtaking struct {
 	Leader int  // the side that is held up, 0 or 1
 	AtOnce bool // no side is held up
-	// IsLikely says that the step is held up right before it changes something, when what it has read can be stale.
+	// IsLikely says that the run belongs to the first round, such as a hold before a call that conflicts with the other side.
 	IsLikely bool
+	Rank     int `json:",omitempty"` // orders the likely runs of one side, from 0
 }

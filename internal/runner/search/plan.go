@@ -2,6 +2,7 @@ package search
 
 import (
 	"math"
+	"slices"
 	"time"
 )
 
@@ -13,7 +14,11 @@ type row struct {
 	strategy Strategy
 	// percent is the row's share of the budget. The row also gets what the rows above it have left.
 	percent int
-	// least is how many runs the row makes even if the budget is spent.
+	// leaves is the percentage of that work which the row must leave to the rows below.
+	leaves int
+	// isFirstRound says that the row ends before the first run of a later round. A row below has the same strategy.
+	isFirstRound bool
+	// least is how many runs the row's strategy makes even if the budget is spent.
 	least int
 	// asked, if it is not 0, is the row's limit in place of its share. The user has asked for these runs, so the
 	// rows below do not pay for them.
@@ -24,29 +29,33 @@ type row struct {
 
 // Plan is a table of strategies, which run from top to bottom. Call [Plan.Next] and [Plan.Learn] in turn.
 type Plan struct {
-	budget time.Duration
-	rows   []row
+	budget     time.Duration
+	rows       []row
+	enumerated int // the percentage of the budget that the call sites and the trials of a scenario get
 
-	current  int             // row
-	granted  time.Duration   // the shares of the rows up to the current row
-	spent    time.Duration   // of those shares
-	isPaid   map[string]bool // the names of work that runs share
-	rowWork  time.Duration
-	rowRuns  int
-	isCut    bool // the driver has ended the row
-	proposed *Run // nil before Next
+	current        int             // row
+	granted        time.Duration   // the shares of the rows up to the current row
+	spent          time.Duration   // of those shares
+	isPaid         map[string]bool // the names of work that runs share
+	rowWork        time.Duration
+	reserved       time.Duration // see row.leaves
+	runs           map[Strategy]int
+	enumeratedWork time.Duration // of the first seed, the call sites and the trials
+	isCut          bool          // the driver has ended the row
+	proposed       *Run          // nil before Next
 }
 
 func newPlan(budget time.Duration, rows []row) *Plan {
-	p := &Plan{budget: budget, rows: rows, isPaid: map[string]bool{}}
+	p := &Plan{budget: budget, rows: rows, isPaid: map[string]bool{}, runs: map[Strategy]int{}}
 	p.enter(0)
 	return p
 }
 
 func (p *Plan) enter(i int) {
-	p.current, p.rowWork, p.rowRuns, p.isCut, p.proposed = i, 0, 0, false, nil
+	p.current, p.rowWork, p.reserved, p.isCut, p.proposed = i, 0, 0, false, nil
 	if i < len(p.rows) {
 		p.granted += p.budget / 100 * time.Duration(p.rows[i].percent)
+		p.reserved = max(p.granted-p.spent, 0) / 100 * time.Duration(p.rows[i].leaves)
 	}
 }
 
@@ -60,17 +69,18 @@ func (p *Plan) left() time.Duration {
 	case p.row().asked > 0:
 		return p.row().asked - p.rowWork
 	}
-	return p.granted - p.spent
+	return p.granted - p.reserved - p.spent
 }
 
 // isRequired reports whether a run of the current row is made even if the row has no work left.
-func (p *Plan) isRequired(r *Run) bool { return r.required || p.rowRuns < p.row().least }
+func (p *Plan) isRequired(r *Run) bool { return r.required || p.runs[p.row().strategy] < p.row().least }
 
 // Next returns the next run, or nil at the end of the plan. It returns the same run until the plan is told of it.
 func (p *Plan) Next() *Run {
 	for p.proposed == nil && p.current < len(p.rows) {
 		r := p.row().strategy.Next(p.left())
-		if r != nil && (p.left() > 0 || p.isRequired(r)) {
+		isInRow := r != nil && (!r.IsLater || !p.row().isFirstRound)
+		if isInRow && (p.left() > 0 || p.isRequired(r)) {
 			p.proposed = r
 		} else {
 			p.SkipRow()
@@ -88,7 +98,10 @@ func (p *Plan) Learn(o *Outcome) {
 		}
 	}
 	p.row().strategy.Learn(o)
-	p.rowRuns++
+	p.runs[p.row().strategy]++
+	if r := p.proposed; r != nil && (r.Kind == AtSites || r.Kind == Race || r.Kind == Random && r.Index == 0) {
+		p.enumeratedWork += o.Work
+	}
 	p.Retry(o)
 }
 
@@ -111,7 +124,7 @@ func (p *Plan) Cut() bool {
 	if p.isRequired(p.proposed) {
 		return false
 	}
-	p.isCut, p.spent, p.proposed = true, max(p.spent, p.granted), nil
+	p.isCut, p.spent, p.proposed = true, max(p.spent, p.granted-p.reserved), nil
 	return true
 }
 
@@ -138,14 +151,19 @@ func (p *Plan) Budget() time.Duration { return p.budget }
 // Progress returns the percentage of the budget that is spent, and the percentage at which the current row ends.
 func (p *Plan) Progress() (spent, granted int) {
 	percent := max(p.budget/100, 1)
-	return int(p.spent / percent), int(p.granted / percent)
+	return int(p.spent / percent), int((p.granted - p.reserved) / percent)
 }
 
 // Claim returns what the strategies have covered.
 func (p *Plan) Claim() *Claim {
 	c := new(Claim)
-	for _, r := range p.rows {
-		r.strategy.Claim(c)
+	for i, r := range p.rows {
+		if !slices.ContainsFunc(p.rows[:i], func(above row) bool { return above.strategy == r.strategy }) {
+			r.strategy.Claim(c)
+		}
 	}
+	done := max(p.enumeratedWork, p.budget/100*time.Duration(p.enumerated)) // a watchdog can end a row early
+	c.FirstRound.estimate(done, p.enumerated)
+	c.All.estimate(done, p.enumerated)
 	return c
 }

@@ -2,6 +2,7 @@ package search
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
@@ -12,7 +13,7 @@ import (
 // The default budgets.
 const (
 	SystemBudget    = 20 * time.Second // of a test that calls faultline.Run
-	scenarioBudget  = time.Minute      // of a test that calls scenario.Run
+	scenarioBudget  = 2 * time.Minute  // of a test that calls scenario.Run
 	TestBudget      = 2 * time.Second  // of an ordinary test
 	statementBudget = 6 * time.Second  // of an ordinary test whose statements overlap
 	nearPinsBudget  = 3 * time.Second  // for the schedules near all pins of a test
@@ -71,47 +72,65 @@ type System struct {
 	Races      Races  // of a scenario; nil for other tests
 }
 
-// ForSystem returns the plan of a test that calls faultline.Run.
+// ForSystem returns the plan of a test that calls faultline.Run or scenario.Run.
 func ForSystem(s Settings, system System) *Plan {
-	budget, racesPercent, sitesPercent := cmp.Or(s.Budget, SystemBudget), 0, 50
+	usual, percent := SystemBudget, 50 // for the enumerations
 	if system.Races != nil {
-		budget, racesPercent, sitesPercent = cmp.Or(s.Budget, scenarioBudget), 40, 50
+		usual, percent = scenarioBudget, 90
 	}
-	least := int(min(max(budget/(SystemBudget/LeastSeeds), 1), LeastSeeds))
+	budget := cmp.Or(s.Budget, usual)
+	least := int(min(max(budget/(usual/LeastSeeds), 1), LeastSeeds))
 	first, rest := s.seeds(budget, least).split(1)
-	sites := newSites(&s, first, sitesPercent, system)
-	lateSites := newSites(&s, rest, sitesPercent, system) // for a setup that gives only some seeds call sites
+	sites := newSites(&s, first, system)
+	lateSites := newSites(&s, rest, system) // for a setup that gives only some seeds call sites
 	lateSites.earlier = sites
-	races := &races{Races: system.Races, isOn: s.Enumerates, percent: racesPercent}
 
 	// The first seed checks that the test is deterministic, and shows whether it has call sites.
-	firstRow := row{strategy: first, least: 1}
-	racesRow := row{strategy: races, percent: racesPercent}
-	sitesRow := row{strategy: sites, percent: sitesPercent}
-	seedsRow := row{strategy: rest, percent: 100 - racesPercent - sitesPercent, least: least - 1}
+	rows := []row{s.givenRow(), {strategy: first, least: 1}}
+	sitesRow := row{strategy: sites, percent: percent}
+	seedsRow := row{strategy: rest, percent: 100 - percent, least: least - 1}
 
 	s.editSeeds(&seedsRow)
-	enumerateFor := func(realTime time.Duration) {
-		racesRow.asked, racesRow.until = unlimited, realTime-realTime/2
-		sitesRow.asked, sitesRow.until = unlimited, realTime
-		seedsRow.least = 0
-	}
 	switch {
 	case system.Sites == env.SitesAll, system.Sites == env.SitesEveryCall:
-		enumerateFor(s.For)
+		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For, 0
 		rest.isNeedless = func() bool { return sites.coverage.Runs() > 0 || lateSites.applies() }
 	case s.For > 0:
-		enumerateFor(s.For - s.For/100*time.Duration(seedsRow.percent))
+		sitesRow.asked, sitesRow.until, seedsRow.least = unlimited, s.For-s.For/100*time.Duration(100-percent), 0
 	case s.FixedSeeds:
 		sitesRow.least = s.Seeds
 	}
 	lateRow := sitesRow
 	lateRow.strategy = lateSites
-	if system.SeedsFirst {
+	switch {
+	case system.SeedsFirst:
 		seedsRow.percent = 0
-		return newPlan(budget, []row{s.givenRow(), firstRow, seedsRow, sitesRow, lateRow})
+		rows = append(rows, seedsRow, sitesRow, lateRow)
+	case system.Races != nil:
+		rows = slices.Concat(rows, inRounds(&races{system.Races, s.Enumerates}, sitesRow), []row{seedsRow, lateRow})
+	default:
+		rows = append(rows, sitesRow, seedsRow, lateRow)
 	}
-	return newPlan(budget, []row{s.givenRow(), firstRow, racesRow, sitesRow, seedsRow, lateRow})
+	p := newPlan(budget, rows)
+	p.enumerated = percent
+	return p
+}
+
+// inRounds returns rows that share the limits of the call sites with the trials of a scenario. Both complete their first
+// round before either goes on. In each round the trials begin, and then get what the call sites have not used.
+func inRounds(trials Strategy, sites row) []row {
+	rows := []row{
+		{strategy: trials, isFirstRound: true, percent: sites.percent, leaves: 33, until: sites.until - sites.until/2},
+		{strategy: sites.strategy, isFirstRound: true, least: sites.least},
+		{strategy: trials, isFirstRound: true},
+		{strategy: trials, leaves: 60, until: sites.until - sites.until/3},
+		{strategy: sites.strategy, least: sites.least},
+		{strategy: trials},
+	}
+	for i := range rows {
+		rows[i].asked, rows[i].until = sites.asked, cmp.Or(rows[i].until, sites.until)
+	}
+	return rows
 }
 
 // Test has the further settings of an ordinary test.

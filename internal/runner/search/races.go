@@ -11,15 +11,14 @@ type Races interface {
 	Ahead(n int) *Run
 }
 
-// races is the row of that strategy. Without a scenario it proposes nothing.
+// races adapts that strategy to a plan.
 type races struct {
 	Races
-	isOn    bool
-	percent int // of the budget
+	isOn bool
 }
 
 func (r *races) Next(left time.Duration) *Run {
-	if r.Races == nil || !r.isOn {
+	if !r.isOn {
 		return nil
 	}
 	return r.Races.Next(left)
@@ -27,13 +26,3 @@ func (r *races) Next(left time.Duration) *Run {
 
 func (r *races) waiting() int     { return r.Waiting() }
 func (r *races) ahead(n int) *Run { return r.Ahead(n) }
-
-func (r *races) Claim(c *Claim) {
-	if r.Races == nil {
-		return
-	}
-	r.Races.Claim(c)
-	if c.Scenario != nil && c.Scenario.Runs > 0 && c.Scenario.Left > 0 {
-		c.need(c.Scenario.Work, r.percent)
-	}
-}

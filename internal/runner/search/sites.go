@@ -22,7 +22,7 @@ type sites struct {
 	settings  *Settings
 	shownBy   *seeds // show whether the system has call sites
 	earlier   *sites // makes this search needless if it applies; may be nil
-	percent   int    // of the budget
+	hasRounds bool   // it is the search of a scenario
 	everyCall bool   // further rounds strike the other calls of each site
 	coverage  *report.SiteCoverage
 	work      time.Duration
@@ -47,11 +47,11 @@ type siteRun struct {
 	turn  int // how many runs of its queue strike its site before it
 }
 
-func newSites(s *Settings, shownBy *seeds, percent int, system System) *sites {
+func newSites(s *Settings, shownBy *seeds, system System) *sites {
 	return &sites{
 		settings:  s,
 		shownBy:   shownBy,
-		percent:   percent,
+		hasRounds: system.Races != nil,
 		everyCall: system.Sites == env.SitesEveryCall,
 		coverage:  new(report.SiteCoverage),
 		phases:    []run.Phase{run.WorkPhase},
@@ -98,7 +98,7 @@ func (s *sites) waiting() int { return len(s.queue) }
 
 func (s *sites) ahead(n int) *Run {
 	r := s.runAt(s.queue[n].at)
-	r.KnownSites = s.queue[n].known
+	r.KnownSites, r.IsLater = s.queue[n].known, !s.queue[n].trial.IsLikely
 	return r
 }
 
@@ -143,6 +143,9 @@ func (s *sites) beginRound() {
 	hasMore := false
 	for i, survey := range s.surveys {
 		trials, more := survey.Trials(s.round, nil)
+		if s.hasRounds && s.round == 0 {
+			trials = survey.Ranked()
+		}
 		runs = append(runs, s.list(siteRun{at: &run.AtSites{Phase: s.phases[i]}}, trials)...)
 		hasMore = hasMore || more
 	}
@@ -177,12 +180,14 @@ func (s *sites) enqueue(runs []siteRun) {
 	s.queue = runs
 }
 
-// prioritize sorts runs for a budget that may not afford all of them. Every site gets one fault, then every site gets
-// its other basic faults. Then each step of a scenario gets every type of fault where it completes, and the rest follows.
+// prioritize sorts runs for a budget that may not afford all of them. The first round of a scenario comes first.
+//
+// Within a round, every site gets one fault, then every site gets its other basic faults. Then each step of a scenario
+// gets every type of fault where it completes, and the rest follows.
 // In each of these passes, calls that change something come before reads. A base seed shuffles equal runs.
 func prioritize(runs []siteRun, baseSeed uint64) {
 	byValue := func(a, b siteRun) int {
-		return cmp.Or(falseFirst(a.trial.Reads, b.trial.Reads), a.trial.Rank-b.trial.Rank)
+		return cmp.Or(byRound(a, b), falseFirst(a.trial.Reads, b.trial.Reads), a.trial.Rank-b.trial.Rank)
 	}
 	slices.SortStableFunc(runs, byValue)
 	turns := map[string]int{}
@@ -197,9 +202,11 @@ func prioritize(runs []siteRun, baseSeed uint64) {
 	}
 	enumerate.Shuffle(runs, baseSeed)
 	slices.SortStableFunc(runs, func(a, b siteRun) int {
-		return cmp.Or(a.pass()-b.pass(), falseFirst(a.trial.Reads, b.trial.Reads))
+		return cmp.Or(byRound(a, b), a.pass()-b.pass(), falseFirst(a.trial.Reads, b.trial.Reads))
 	})
 }
+
+func byRound(a, b siteRun) int { return falseFirst(!a.trial.IsLikely, !b.trial.IsLikely) }
 
 // basicFaults counts the first faults of a site: a loss, a delay and a crash.
 const basicFaults = 3
@@ -229,15 +236,17 @@ func falseFirst(a, b bool) int {
 
 func (s *sites) Claim(c *Claim) {
 	made := s.coverage.Runs()
+	if s.hasRounds && s.applies() && !s.isSurveyed() { // go test has left the surveys out, or they fail
+		c.Leave(true, 0)
+	}
 	if made == 0 {
 		return
 	}
 	if s.isSurveyed() {
 		s.coverage.Late = s.surveys[0].Late(s.listed[run.WorkPhase])
 	}
-	if left := len(s.queue) + len(s.revealed); left > 0 {
-		all := 1 + made + left // with the first seed
-		c.need(s.work/time.Duration(made)*time.Duration(all), s.percent)
+	for _, r := range slices.Concat(s.queue, s.revealed) {
+		c.Leave(r.trial.IsLikely, s.work/time.Duration(made))
 	}
 	c.Sites = s.coverage
 }

@@ -12,9 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
-	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -39,26 +37,6 @@ type foreseeing interface {
 	ahead(n int) *Run
 }
 
-// Claim is what a search has covered.
-type Claim struct {
-	Schedules protocol.Schedules   // of an ordinary test
-	Sites     *report.SiteCoverage // nil if call sites were not searched
-	Scenario  *report.Scenario     // nil for other tests
-	Budget    time.Duration        // an estimate of the budget that finishes the call sites and the scenario; 0 if none applies
-	Unmet     string               // why a bound that the user has asked for is not complete; may be empty
-}
-
-// need notes that a strategy with some share of the budget needs this much work to finish. The budget gets a margin
-// for runs that are not known yet, and is rounded so that it is easy to type.
-func (c *Claim) need(work time.Duration, percent int) {
-	const margin = 150 // percent
-	budget, unit := work/time.Duration(percent)*margin, time.Second
-	if budget > time.Minute {
-		unit = time.Minute
-	}
-	c.Budget = max(c.Budget, budget.Truncate(unit)+unit)
-}
-
 // Kind says what decides a run.
 type Kind uint8
 
@@ -77,6 +55,8 @@ type Run struct {
 	Index int          // of a given run in its list, or how many random runs have come before
 	Name  artifact.Run // of a random run, or of a run at call sites
 	Heavy bool         // the budget does not afford to repeat this random run
+
+	IsLater bool // it comes after the first round of a scenario
 
 	// These fields are for an enumerated run.
 	Choices      []kernel.Choice

@@ -124,7 +124,9 @@ func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 	d.sweep.runs++
 	d.summary.Longest = max(d.summary.Longest, a.took)
 	if d.isWatched(r) {
-		d.sweep.watchdog.used += cpu
+		if d.opt.Scenario == nil || d.sweep.runs > 1 { // the first run of a scenario also starts its services
+			d.sweep.watchdog.used += cpu
+		}
 		d.showProgress()
 	}
 	return a

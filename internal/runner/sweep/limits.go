@@ -64,15 +64,36 @@ func (s *Sweep) logSeedCount() {
 		time.Since(s.start).Round(10*time.Millisecond), env.Prefix, s.env.SweepTime, first+(n-1)*every+1)
 }
 
-// howToFinish says how to make the runs that the enumerations have left. budget is 0 if there are none.
-func (s *Sweep) howToFinish(budget time.Duration) string {
-	switch {
-	case budget == 0:
-		return ""
-	case s.timed() || s.env.OnlySites():
-		return "more time finishes the search"
+// howToFinish says how far the enumerations have come, and how to make the runs that they have left. It may be empty.
+func (s *Sweep) howToFinish(c *search.Claim) string {
+	advise := func(r search.Remainder, goal string) string {
+		if s.timed() || s.env.OnlySites() {
+			return "more time finishes " + goal
+		}
+		return fmt.Sprintf("%sBUDGET=%s should finish %s", env.Prefix, strings.Replace(r.Budget.String(), "m0s", "m", 1), goal)
 	}
-	return fmt.Sprintf("%sBUDGET=%s should finish the search", env.Prefix, strings.Replace(budget.String(), "m0s", "m", 1))
+	switch {
+	case !s.jobs.enumerates, c.Scenario == nil && (c.All.Runs == 0 || s.opt.Scenario != nil):
+		return ""
+	case c.Scenario == nil:
+		return advise(c.All, "the search")
+	case c.FirstRound.Runs > 0 && s.test.SelectsSubtests():
+		return "the first round is not complete"
+	case c.FirstRound.Runs > 0:
+		return "the first round is not complete, and " + advise(c.FirstRound, "it")
+	case c.All.Runs > 0:
+		return "the first round is complete, and " + advise(c.All, "the search")
+	}
+	return "all rounds are complete"
+}
+
+// warnOfFewSeeds says that a scenario has had only a quick look, because a small number of seeds is easily set for
+// another reason.
+func (s *Sweep) warnOfFewSeeds() {
+	if s.opt.Scenario != nil && s.jobs.whole && !s.jobs.enumerates && s.env.From == nil && s.env.Sites != env.SitesOff {
+		s.summary.Warn(fmt.Sprintf("no race and no call site was tried, because the test has only %s; give it at least %d, "+
+			"and set %sBUDGET for a short search", human.Plural(s.opt.Seeds, "seed"), search.LeastSeeds, env.Prefix))
+	}
 }
 
 // howToRunMore says how to search longer, after a sweep whose size nobody has chosen.

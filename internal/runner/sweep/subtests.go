@@ -29,6 +29,14 @@ const (
 func (d *driver) runAll() {
 	d.t.Helper()
 	passed := true
+	hasBegun := map[search.Kind]bool{}
+	subtestOf := func(r *search.Run, name string) string { // the rounds of a scenario return to a kind of run
+		if hasBegun[r.Kind] && d.opt.Scenario != nil {
+			return "more " + name
+		}
+		hasBegun[r.Kind] = true
+		return name
+	}
 	for r := d.next(); r != nil; r = d.next() {
 		switch {
 		case !d.sweep.checkWorkerHash():
@@ -36,9 +44,9 @@ func (d *driver) runAll() {
 		case r.Kind == search.Enumerated:
 			d.runShared(enumerationSubtest, r.Kind, d.concludeEnumerated)
 		case r.Kind == search.AtSites:
-			d.runShared(sitesSubtest, r.Kind, d.concludeAtSite)
+			d.runShared(subtestOf(r, sitesSubtest), r.Kind, d.concludeAtSite)
 		case r.Kind == search.Race:
-			d.runShared(racesSubtest, r.Kind, d.concludeAtSite)
+			d.runShared(subtestOf(r, racesSubtest), r.Kind, d.concludeAtSite)
 		case (passed || d.sweep.hasRepeats) && d.sharesSubtest(r): // after a failure the next seed may well need a subtest
 			passed = d.runSeeds()
 		default:

@@ -210,7 +210,8 @@ func (s *Sweep) noteClaim(c *search.Claim) {
 	if c.Unmet != "" && !s.late && s.summary.Failed == 0 {
 		s.t.Error("faultline: " + c.Unmet)
 	}
-	s.summary.Sites, s.summary.Finish = c.Sites, s.howToFinish(c.Budget)
+	s.summary.Sites, s.summary.Finish = c.Sites, s.howToFinish(c)
+	s.warnOfFewSeeds()
 	if s.env.OwnSeeds() {
 		s.summary.Scenario = c.Scenario
 	}
@@ -219,7 +220,7 @@ func (s *Sweep) noteClaim(c *search.Claim) {
 	}
 	if s.opt.Scenario != nil && s.watchdog.hasCut {
 		s.summary.Warn(fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
-			"a larger %sBUDGET lets it go on", watchdogFactor, env.Prefix))
+			"a larger %sBUDGET lets it go on", scenarioFactor, env.Prefix))
 	}
 	if s.accepted.HasOldEntries() {
 		s.summary.Warn(accepted.FileName + " has older entries for this scenario, which can hide other wrong fields; " +
@@ -261,7 +262,7 @@ func (s *Sweep) newDriver() *driver {
 	}
 	plan := search.ForSystem(s.settings(), system)
 	if s.opt.Scenario != nil {
-		s.watchdog = newWatchdog(max(plan.Budget(), leastWatchedScenario), protocol.SweepsAccept())
+		s.watchdog = newScenarioWatchdog(plan.Budget(), protocol.SweepsAccept())
 	}
 	return s.driverOf(plan, s.jobs.first)
 }

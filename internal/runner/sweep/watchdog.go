@@ -15,8 +15,8 @@ const (
 	watchdogFactor = 5
 	// leastWatchdog keeps noise, such as a garbage collection, from ending the search of a test with a small budget.
 	leastWatchdog = time.Second / 2
-	// leastWatchedScenario replaces a smaller budget of a scenario, whose first runs also start its services.
-	leastWatchedScenario = 10 * time.Second
+	// The work of a scenario is closer to its CPU time, and its budget is far larger.
+	scenarioFactor, leastForScenario = 3, 3 * time.Second
 	// A run that accepts failures waits this many times longer, so that it gets as far as later runs on a faster machine.
 	acceptFactor = 3
 )
@@ -28,7 +28,15 @@ type watchdog struct {
 }
 
 func newWatchdog(budget time.Duration, isAccepting bool) *watchdog {
-	w := &watchdog{limit: max(watchdogFactor*budget, leastWatchdog)}
+	return watchdogWith(max(watchdogFactor*budget, leastWatchdog), isAccepting)
+}
+
+func newScenarioWatchdog(budget time.Duration, isAccepting bool) *watchdog {
+	return watchdogWith(max(scenarioFactor*budget, leastForScenario), isAccepting)
+}
+
+func watchdogWith(limit time.Duration, isAccepting bool) *watchdog {
+	w := &watchdog{limit: limit}
 	if isAccepting {
 		w.limit *= acceptFactor
 	}

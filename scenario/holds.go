@@ -1,0 +1,64 @@
+package scenario
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// rival is the side of a race that runs while the leader is held up.
+type rival struct {
+	data  fault.Footprint // empty if it is not known
+	takes time.Duration
+}
+
+// holdsOf returns a run for each place at which the leader of a race can be held up: its calls to files and sockets, and
+// the lines at which its goroutines synchronize. Each hold outlasts what the other side takes.
+//
+// send follows the steps before the attempt. It sends the leader, and calls between when the leader's work is done.
+func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between func())) (runs []plannedRun) {
+	length := (2*other.takes + moment).Truncate(time.Millisecond)
+	var survey *fault.Survey
+	var stalls []kernel.Choice
+	var ready time.Duration
+	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *client) {
+		if c.sendAll(a.before) != nil {
+			return
+		}
+		inSimulator(func() {
+			survey, ready = c.system.Machines.Injector.Survey(nil, nil, nil), c.system.Plan.Ready
+			c.system.Programs.Runtime.BeginVisits()
+		})
+		leaderIsDone := make(chan struct{})
+		go send(c, func() {
+			inSimulator(func() {
+				stalls = c.system.Programs.Runtime.StallsAtVisits(length)
+				survey.End()
+			})
+			close(leaderIsDone)
+		})
+		<-leaderIsDone
+	})
+	a.work[a.id()] += x.Work()
+	if survey == nil || describeFailure(x) != "" {
+		return []plannedRun{a.plan(true)}
+	}
+	survey.SetRival(other.data)
+	holds := survey.Holds(length)
+	for _, hold := range holds {
+		p := a.plan(hold.IsLikely)
+		p.suspect, p.Rank = hold.Site, hold.Rank
+		p.schedule.Ready, p.schedule.Faults = ready, []fault.Fault{hold.Fault}
+		runs = append(runs, p)
+	}
+	keepsStateInMemory := !slices.ContainsFunc(holds, func(hold fault.Trial) bool { return !hold.Reads || hold.IsLikely })
+	for _, stall := range stalls {
+		p := a.plan(keepsStateInMemory, stall)
+		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
+		runs = append(runs, p)
+	}
+	return runs
+}
