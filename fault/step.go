@@ -77,6 +77,18 @@ func (in *Injector) RestartCleanly(rules Rules, done func()) bool {
 		mayRestart := slices.ContainsFunc(rules, func(r Rule) bool { return r.Kind.restarts() && in.reaches(r.Target, n) })
 		return !mayRestart || !n.Alive() || slices.Contains(in.keptUp, n)
 	})
+	in.stopAll(nodes, in.restart, done)
+	return len(nodes) > 0
+}
+
+// StopCleanly is like [Injector.RestartCleanly] for the given nodes, and leaves them down.
+func (in *Injector) StopCleanly(nodes []*kernel.Node, done func()) {
+	running := slices.DeleteFunc(slices.Clone(nodes), func(n *kernel.Node) bool { return !n.Alive() })
+	in.stopAll(running, func(*kernel.Node) {}, done)
+}
+
+// stopAll sends SIGTERM to nodes. It calls stopped when the process of a node has ended, and done after the last.
+func (in *Injector) stopAll(nodes []*kernel.Node, stopped func(*kernel.Node), done func()) {
 	after := func(d time.Duration, f func()) {
 		in.sys.Sim.Schedule(in.sys.Sim.Now().Add(d), nil, kernel.Device, kernel.Func(f))
 	}
@@ -88,10 +100,9 @@ func (in *Injector) RestartCleanly(rules Rules, done func()) bool {
 	}
 	for _, n := range nodes {
 		in.stop(n, DefaultGrace, after, func() {
-			in.restart(n)
+			stopped(n)
 			back()
 		})
 	}
 	back()
-	return len(nodes) > 0
 }

@@ -109,14 +109,14 @@ func (c *Command) ClearEnv() *Command {
 // a process starts, such as after the fault wipe-disk, it is written again.
 func (c *Command) File(path, content string) *Command {
 	files, err := image.File(path, content)
-	return c.install(fmt.Sprintf("File(%q)", path), files, err)
+	return c.install(fmt.Sprintf("File(%q)", path), programs.Layer{Files: files}, err)
 }
 
 // Dir makes an empty directory on the disk of each server, such as the mount point of a volume.
 // See [Command.File].
 func (c *Command) Dir(path string) *Command {
 	files, err := image.Dir(path)
-	return c.install(fmt.Sprintf("Dir(%q)", path), files, err)
+	return c.install(fmt.Sprintf("Dir(%q)", path), programs.Layer{Files: files}, err)
 }
 
 // WorkDir makes a directory, and starts the command's processes in it. By default they start in "/".
@@ -129,15 +129,15 @@ func (c *Command) WorkDir(path string) *Command {
 // server. See [Command.File].
 func (c *Command) Copy(from, to string) *Command {
 	files, err := image.Copy(from, to)
-	return c.install(fmt.Sprintf("Copy(%q, %q)", from, to), files, err)
+	return c.install(fmt.Sprintf("Copy(%q, %q)", from, to), programs.Layer{Files: files, From: from, To: to}, err)
 }
 
-func (c *Command) install(call string, files image.Files, err error) *Command {
+func (c *Command) install(call string, layer programs.Layer, err error) *Command {
 	if !c.world.before("Command." + call) {
 		return c
 	}
 	if err == nil {
-		err = c.command.Install(files)
+		err = c.command.Install(layer)
 	}
 	if err != nil {
 		c.world.Sim().Misuse(fmt.Errorf("faultline: %s of %s: %w", call, c.command.Name, err))
@@ -151,6 +151,16 @@ func (c *Command) install(call string, files image.Files, err error) *Command {
 func (c *Command) Version(name, pkg string, args ...string) *Command {
 	if c.world.before("Command.Version") {
 		c.command.AddVersion(name, pkg, args)
+	}
+	return c
+}
+
+// Formerly gives the main package and all arguments of the command in the release that a scenario upgrades from.
+// Use it if that release needs other arguments, or if git cannot tell from where the package has moved.
+// pkg is as for [World.Command]. The working tree need not have such a directory.
+func (c *Command) Formerly(pkg string, args ...string) *Command {
+	if c.world.before("Command.Formerly") {
+		c.command.Former = programs.Form{Package: pkg, Args: args}
 	}
 	return c
 }

@@ -6,9 +6,13 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/sweep"
+	"github.com/hmdsefi/faultline/internal/runner/world"
 )
 
-func init() { bridge.Run = runScenarioOf }
+func init() {
+	bridge.Run = runScenarioOf
+	bridge.Parts = func(public any) *world.World { return public.(*World).parts }
+}
 
 // runScenarioOf is [Run] for the module scenario.
 func runScenarioOf(t *testing.T, options any, s bridge.Scenario) {

@@ -12,7 +12,8 @@ import (
 type checker struct {
 	*client
 	spec      *judge.Spec
-	isPatient bool // it waits in full, even for a service that polls
+	upgrade   *upgrade // nil in other kinds of runs
+	isPatient bool     // it waits in full, even for a service that polls
 
 	used     []string // the keys of references
 	compared int      // see judge.Verdict.Compared

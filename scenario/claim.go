@@ -26,6 +26,9 @@ func (s *strategy) Claim(c *search.Claim) {
 	for _, r := range s.queue {
 		s.leave(c, r)
 	}
+	if s.model.old != nil && c.Scenario.Runs() == 0 {
+		c.Scenario.Warnings = append(c.Scenario.Warnings, "no upgrade was tried")
+	}
 }
 
 // tally counts what the search has done for one kind of run.
@@ -109,7 +112,7 @@ func (m *model) limits(impossible []string) []string {
 	if m.watchCut != neverIdle {
 		lines = append(lines, nonEmpty(m.unseenJobs())...)
 	}
-	return lines
+	return append(lines, m.old.limits()...)
 }
 
 // unseenJobs says that a watch has ended early. It returns "" if none has.

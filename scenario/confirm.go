@@ -64,8 +64,11 @@ func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 			x.Scenario = r.checker.result(c.Sites)
 			x.System.ProgramWork += time.Duration(r.checker.compared) * comparisonWork
 			return x
+		case r.checker.upgrade != nil:
+			r.makeThorough(r.checker.upgrade)
+		default:
+			r.referenceOf(*r.checker.missing)
 		}
-		r.referenceOf(*r.checker.missing)
 	}
 	return new(*r.broken)
 }

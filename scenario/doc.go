@@ -18,6 +18,7 @@
 //   - Serial. Two steps at once end like one of their two orders.
 //   - Fresh. A read shows a step even if the read was also sent before it, at least when its cache has expired.
 //   - Answered. Every request gets an answer, unless a fault strikes it. That also holds for the reference runs.
+//   - Upgraded. With [Scenario.UpgradeFrom], the working tree starts on the data of an old release, and keeps it.
 //
 // A refusal that leaves the state right is a note, and no failure. Fields that differ between reference runs, such as
 // generated IDs, are not compared. A pass lists them, and names the steps that no read can see.

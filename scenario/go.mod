@@ -7,6 +7,7 @@ require (
 	github.com/hmdsefi/faultline/fault v0.1.0
 	github.com/hmdsefi/faultline/faultline v0.1.0
 	github.com/hmdsefi/faultline/human v0.1.0
+	github.com/hmdsefi/faultline/internal v0.1.0
 	github.com/hmdsefi/faultline/internal/runner v0.1.0
 	github.com/hmdsefi/faultline/kernel v0.1.0
 	github.com/hmdsefi/faultline/simgo v0.1.0
@@ -14,7 +15,6 @@ require (
 
 require (
 	github.com/hmdsefi/faultline/history v0.1.0 // indirect
-	github.com/hmdsefi/faultline/internal v0.1.0 // indirect
 	github.com/hmdsefi/faultline/shrink v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simdisk v0.1.0 // indirect
 	github.com/hmdsefi/faultline/simnet v0.1.0 // indirect

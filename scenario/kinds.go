@@ -1,6 +1,11 @@
 package scenario
 
-import "github.com/hmdsefi/faultline/scenario/internal/judge"
+import (
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+)
 
 // kind is a kind of run.
 type kind struct {
@@ -14,6 +19,8 @@ type kind struct {
 	send func(c *checker, a attempt, ends []judge.Sequence)
 	// ends returns the sequences whose references the run may end like.
 	ends func(*model, *trial) []judge.Sequence
+	// narrow returns the schedule of a failed run without the requests that the failure does not need. It may be nil.
+	narrow func(*runner, run.Config, *kernel.Failure) *fault.Schedule
 	// isPair says that two steps run at once.
 	isPair bool
 }
@@ -26,9 +33,15 @@ var kinds = []*kind{
 	{send: sendInOrder, ends: afterAnyStep},
 	{trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
 	{trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
+	// The schedule of an upgrade lists its requests, so its kinds need no send and no ends.
+	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, narrow: fewestSteps},
 	{
 		noun:   noun{"pair of steps", "pairs of steps"},
 		trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder, isPair: true,
+	},
+	{
+		noun:   noun{"interrupted upgrade", "interrupted upgrades"},
+		trials: interruptedUpgrades, runs: interruptions, narrow: fewestSteps,
 	},
 	{trials: crashesAtRest, runs: crashAtRest, send: sendInOrder, ends: afterAnyStep},
 }

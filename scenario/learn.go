@@ -26,7 +26,9 @@ type learner struct {
 // learn fills the model. The error says why the scenario cannot be searched.
 func (r *runner) learn() error {
 	l := &learner{runner: r, model: r.model, shifted: stepwiseRun{readsEarly: true, lingers: true}}
-	for _, stage := range []func() error{l.tryRequests, l.learnPace, l.learnStates, l.checkVisible, l.checkSecondReplica} {
+	for _, stage := range []func() error{
+		l.tryRequests, l.learnPace, l.learnStates, l.checkVisible, l.checkSecondReplica, l.learnOldRelease,
+	} {
 		if err := stage(); err != nil || l.failure != nil {
 			return err
 		}

@@ -112,6 +112,11 @@ func refusalError(a *action, got *answer, why string, x *run.Result) error {
 	if got.advice != "" {
 		text += "\n" + artifact.Visible(got.advice)
 	}
+	return errors.New(text + endOfLog(x))
+}
+
+// endOfLog returns the last lines that the programs of a recorded run have printed, each after a line break.
+func endOfLog(x *run.Result) (text string) {
 	const lastLines, longestLine = 10, 300
 	logs := x.System.Evidence.Logs
 	if len(logs) > 0 {
@@ -120,5 +125,5 @@ func refusalError(a *action, got *answer, why string, x *run.Result) error {
 	for _, line := range logs[max(len(logs)-lastLines, 0):] {
 		text += fmt.Sprintf("\n  %s: %s", line.Node, artifact.Visible(human.Shorten(line.Text, longestLine)))
 	}
-	return errors.New(text)
+	return text
 }

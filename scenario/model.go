@@ -34,6 +34,7 @@ type model struct {
 	samples       map[string]madeSample // see runner.sampleOnce
 	steps         []stepModel
 	trials        []*trial
+	old           *oldRelease // nil without Scenario.UpgradeFrom
 
 	mask          *state.Mask
 	states        []*state.State // before each step, and after the last step
@@ -94,7 +95,7 @@ func (m *model) adopt(s *Scenario) error {
 	for _, a := range s.allowed {
 		m.spec.Allowed = append(m.spec.Allowed, state.AllowedValue{Field: a.name, Value: a.value})
 	}
-	return nil
+	return s.checkRevision()
 }
 
 // timeout returns how long the client waits for an answer.

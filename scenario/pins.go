@@ -21,12 +21,29 @@ func (r *runner) Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string] {
 				schedules = append(schedules, planned.schedule)
 			}
 		}
+		if isUpgrade(pin) {
+			schedules, how = r.withFaultAtOtherCalls(pin), "with its fault at another call of the upgrade"
+		}
 		for _, s := range schedules {
 			if !yield(s, how) {
 				return
 			}
 		}
 	}
+}
+
+// withFaultAtOtherCalls returns the pin of an interrupted upgrade with that kind of fault at each of today's calls.
+func (r *runner) withFaultAtOtherCalls(pin *fault.Schedule) (schedules []*fault.Schedule) {
+	u, _ := r.upgradeIn(pin) // the pin has just passed
+	if u == nil || len(pin.Faults) == 0 {
+		return nil
+	}
+	for _, planned := range r.interruptionsOf(u) {
+		if planned.schedule.Faults[0].Kind == pin.Faults[0].Kind {
+			schedules = append(schedules, planned.schedule)
+		}
+	}
+	return schedules
 }
 
 // atTodaysTimes returns a pin as it would be if any one step were new, and with its faults at the calls of the step that

@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
@@ -60,7 +60,8 @@ type runner struct {
 
 	execute    run.Executor
 	deadline   time.Time
-	confirmed  sharedWork // of the full waits, by the failures that they have not ended
+	confirmed  sharedWork    // of the full waits, by the failures that they have not ended
+	releases   []*oldRelease // of the scenario and of its pins
 	hasLearned bool
 	broken     *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
@@ -68,6 +69,7 @@ type runner struct {
 	variation *variation    // nil unless it is a reference run
 	play      func(*client) // of a reference run
 	accepted  []string      // see run.Config.Excused
+	upgrade   *upgrade      // nil unless the schedule has one
 	checker   *checker
 	isPatient bool // see checker.isPatient
 	isDone    bool // the client has finished
@@ -81,6 +83,7 @@ const modelWork = "model"
 
 // variation tells one reference run from another.
 type variation struct {
+	from       *previous.Release // nil for the working tree
 	number     int
 	isShifted  bool // it starts at another time, from empty disks, and with other IDs
 	isRecorded bool
@@ -114,10 +117,10 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 		case r.broken != nil || r.model.failure != nil: // the run reports that
 		case c.Replay == nil && isNamed:
 			return r.checkTrial(c, name)
-		case isTrial(c.Replay):
+		case isTrial(c.Replay) && !isUpgrade(c.Replay):
 			a, ok := r.model.attemptIn(c.Replay)
 			if !ok {
-				return &run.Result{SetupErr: errors.New("scenario: the schedule is for certain steps, and the request or the name of one has changed")}
+				return &run.Result{SetupErr: errChangedStep}
 			}
 			r.place(a.trial)
 		}
@@ -142,6 +145,10 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 	}
 	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: t.name, Suspect: named.suspect}
 	x := r.check(c)
+	if t.kind.narrow != nil && x.Failure != nil && x.System != nil && c.Debugger == nil {
+		c.Replay, c.Silent = t.kind.narrow(r, c, x.Failure), true
+		x = r.check(c)
+	}
 	if n == 0 && x.Scenario.SharedWork != nil {
 		maps.Copy(x.Scenario.SharedWork, t.work)
 		for _, planned := range runs {
@@ -152,6 +159,14 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 }
 
 func (r *runner) run(c run.Config) *run.Result {
+	u, err := r.upgradeIn(c.Replay)
+	if err != nil {
+		r.checker = nil
+		return &run.Result{SetupErr: err}
+	}
+	if r.upgrade = u; u != nil {
+		c.From = u.from.Release
+	}
 	if !r.opt.NoCryptoSeed { // a reference run may have drawn from it
 		draws.Reseed(c.Seed)
 	}
@@ -165,6 +180,7 @@ func (r *runner) observe(v variation, play func(*client)) *run.Result {
 		return r.broken
 	}
 	c := run.Config{Seed: v.seed(), Replay: &fault.Schedule{Seed: v.seed(), Choices: v.stalls}, Silent: true, ListsVisits: v.surveys}
+	c.From = v.from
 	if v.isShifted {
 		c.Replay.Choices = []kernel.Choice{{Point: choice.ColdStart, Value: 1}}
 	}
@@ -249,6 +265,8 @@ func (r *runner) prepare(c *checker) (play func()) {
 		const forever = 10 * 365 * 24 * time.Hour // written checks have no deadline before it
 		plan.SetLengths(forever, m.settle)
 		return func() { r.playReference(c.client) }
+	case r.upgrade != nil && plan.Replay != nil: // a first start has no schedule
+		return r.prepareUpgrade(c, r.upgrade)
 	case isOfTrial:
 		k = a.kind
 		c.system.Sim.ChoicePoint(a.choice().Point).SettleOf(0, a.choice().Of, 1)

@@ -13,14 +13,15 @@ import (
 
 // Scenario lists the steps and the reads of a test. The setup of [Run] must list the same in every run.
 type Scenario struct {
-	steps      []*Step
-	reads      []*action
-	ignored    []string
-	repeatable []mention // the reads of AtLeastOnce
-	allowed    []allowance
-	fakes      []*fake
-	apis       int
-	mistakes   []error
+	steps       []*Step
+	reads       []*action
+	ignored     []string
+	repeatable  []mention // the reads of AtLeastOnce
+	allowed     []allowance
+	fakes       []*fake
+	upgradeFrom mention // the revision; empty without an upgrade
+	apis        int
+	mistakes    []error
 }
 
 // mention is a name that a line of the test has used.
@@ -81,6 +82,27 @@ func (s *Scenario) AtLeastOnce(read string) {
 // Write a number or a boolean as its text.
 func (s *Scenario) Allow(field, value string) {
 	s.allowed = append(s.allowed, allowance{mention{field, callerPlace()}, value})
+}
+
+// UpgradeFrom also tests the upgrade from an old release to the working tree. After each step in turn, the old release
+// stops, and the working tree starts on its data. It must become ready, each field must be as in the old release or as
+// in a fresh install, and the remaining steps must succeed. Each change during that start also gets a kill and a lost
+// answer, as far as the test's faults allow.
+//
+// revision is a git revision, or "latest" for the last tag such as v1.2.0 before the working tree. The old release is
+// linked into the test binary, so revision must be a constant in the test's package.
+//
+// The old release has its own form of the repository's commands, of the files of [faultline.Command.Copy], and of the
+// migrations of a database. [faultline.Command.Formerly] gives a command other arguments there.
+func (s *Scenario) UpgradeFrom(revision string) {
+	place := callerPlace()
+	switch {
+	case revision == "":
+		s.mistake(place, `UpgradeFrom needs a git revision, or "latest"`)
+	case s.upgradeFrom.name != "":
+		s.mistake(place, "the scenario already upgrades from %s; give each release a test of its own", s.upgradeFrom.name)
+	}
+	s.upgradeFrom = mention{revision, place}
 }
 
 // Save keeps a part of the step's answer under a name, for later steps and for reads. from is one of these:

@@ -20,6 +20,10 @@ type Runtime struct {
 	// that nothing recovers fails the run.
 	FailStop func(n *kernel.Node, message string) bool
 
+	// OnFailedStatement, if set, is called when a database within a process refuses a statement. Only a run that
+	// watches calls knows its statements.
+	OnFailedStatement func(node, statement, refusal string)
+
 	// JudgesHandlers, if set, reports whether a panic in an HTTP handler of a node fails the run, although it is
 	// recovered. FailStop excuses such a panic too, and the process then goes on.
 	JudgesHandlers func(n *kernel.Node) bool

@@ -46,6 +46,7 @@ func (r *Runtime) handleIn(field any) *handle {
 type statement struct {
 	fact.Statement
 	sql       string
+	given     string // the text as the program has it, whatever the level of the trace
 	database  *handle
 	code      *kernel.Code
 	session   *handle // nil until it begins, and without a full trace
@@ -68,7 +69,7 @@ func (p *Process) NewStatement(field any, sql string) *kernel.Call {
 		delete(d.latest, runningGoroutine())
 		return nil
 	}
-	s := &statement{sql: sql, database: database, code: p.currentCode()}
+	s := &statement{sql: sql, given: sql, database: database, code: p.currentCode()}
 	d.latest[runningGoroutine()] = s
 	return &kernel.Call{Code: s.code, Statement: &s.Statement}
 }
@@ -127,6 +128,9 @@ func (r *Runtime) endStatement(err error) {
 	s := r.databases.current()
 	if s == nil {
 		return
+	}
+	if err != nil && r.OnFailedStatement != nil {
+		r.OnFailedStatement(Current().node.Name(), s.given, text(err))
 	}
 	if s.isRunning = false; s.session == nil {
 		return

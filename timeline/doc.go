@@ -62,6 +62,7 @@
 //   - last words: the last log lines and records of each node;
 //   - named flows: the other steps of flows with a named step, and changes to a table that the message names;
 //   - related steps: those that share a rare value with a step that was hit, differs or is missing;
+//   - migration: the changes of data that a new release makes while it starts;
 //   - recovery: what a node does after a crash that it did not do in its first boot;
 //   - few common steps: the rest of what both runs do, if that is only one or two steps.
 //

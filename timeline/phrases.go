@@ -115,6 +115,7 @@ var fixedPhrases = map[string]struct{ terse, sentence string }{
 	"dns/hang":         {"lookup of {name} HANGS", "a lookup of {name} gets no answer on {@node}"},
 	"dns/stale":        {"lookup of {name} is STALE", "a lookup of {name} gives {@node} an old address"},
 	"dns/move":         {"MOVES to {address}", "{@node} gets the new address {address}"},
+	"go/upgrade":       {"gets the new release", "{@node} gets the new release"},
 	"go/grace-expired": {"still runs {grace} after SIGTERM", "the program of {@node} still runs {grace} after SIGTERM"},
 	"smtp/message":     {"accepts the mail \"{subject}\" to {to}", "{@node} accepts the mail \"{subject}\" to {to}"},
 	"socket/refused":   {"REFUSED, {why}", "{@node} is refused a call, {why}"},

@@ -261,6 +261,8 @@ func (s *story) readProcess(r *kernel.Record) {
 		e := s.add(r, artifact.StepAction, primary, describe(r))
 		e.struck(s.latest(fault.AreaStreams, name))
 		n.troubled = e.by
+	case "go/upgrade": // the stop before it was no mere check
+		s.upgrade, s.probes = s.add(r, artifact.StepAction, required, predicate(r)), nil
 	case "node/resume", "dns/move", "go/grace-expired":
 		tell(artifact.StepAction)
 	}

@@ -116,6 +116,7 @@ type story struct {
 	blamedTables []string          // that those steps have changed
 	fileReads    []*entry          // only the story of a race has such steps
 	probes       []int             // the order of each clean restart, see story.dropProbes
+	upgrade      *entry            // at which the last node gets the new release; may be nil
 
 	traffic
 	databases

@@ -28,6 +28,7 @@ var rules = []rule{
 	{offer: (*story).waitsAtTheEnd, most: 8},
 	{offer: (*story).failedWork, most: 16, apart: true},
 	{offer: (*story).hitSteps, most: 8},
+	{offer: (*story).migration, most: 8},
 	{offer: (*story).rivalSteps, most: 2 * maxRivals},
 	{offer: (*story).concurrentRequests, most: maxRivals, apart: true},
 	{offer: (*story).lostKeys, most: 4},
@@ -306,6 +307,16 @@ func (s *story) recovery() []*entry {
 	}
 	return s.where(func(e *entry) bool {
 		return boots[e.flow] && e.isStep() && (!e.repeatsBoot || s.concernsBlamedData(e))
+	})
+}
+
+// migration offers the changes of data that a new release makes while it starts.
+func (s *story) migration() []*entry {
+	if s.upgrade == nil {
+		return nil
+	}
+	return s.where(func(e *entry) bool {
+		return e.order > s.upgrade.order && e.flow != nil && e.flow.boot > 0 && e.access.Changes && e.isStep()
 	})
 }
 

@@ -60,7 +60,7 @@ var table = map[string]moduleRule{
 		siblings: []string{"human", "internal", "internal/runner", "kernel", "simnet", "simdisk", "simgo", "fault", "history", "artifact", "timeline"},
 	},
 	"scenario": {
-		siblings: []string{"human", "internal/runner", "kernel", "simgo", "fault", "artifact", "faultline"},
+		siblings: []string{"human", "internal", "internal/runner", "kernel", "simgo", "fault", "artifact", "faultline"},
 	},
 	"cmd-faultline": {
 		siblings: []string{"human", "internal", "artifact", "timeline", "fault", "kernel", "simgo", "detvet"},
@@ -94,7 +94,7 @@ var table = map[string]moduleRule{
 		external: []string{"github.com/cockroachdb/pebble/v2", "github.com/dgraph-io/badger/v4", "github.com/mattn/go-sqlite3", "github.com/tidwall/buntdb", "go.etcd.io/bbolt", "modernc.org/sqlite"},
 	},
 	"services/postgres": {
-		siblings: []string{"internal", "kernel", "simnet", "simgo", "fault", "faultline"},
+		siblings: []string{"internal", "internal/runner", "kernel", "simnet", "simgo", "fault", "faultline"},
 	},
 	"services/redis": {
 		siblings: []string{"human", "internal", "kernel", "simnet", "simgo", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},

@@ -213,6 +213,25 @@ func (h *handler) inspect(request []byte) (*wire.Result, error) {
 	return &result, nil
 }
 
+// apply runs a script in a session of its own, without letting virtual time pass.
+func (h *handler) apply(s script) (failed query, err error) {
+	h.closeInspector()
+	defer h.closeInspector()
+	if _, err := h.query("SET default_transaction_read_only = off", nil); err != nil {
+		return query{}, err
+	}
+	for _, q := range s.queries() {
+		_, err := h.inspect(wire.Script(q.sql))
+		if q.rows != nil && errors.Is(err, wire.ErrNeedsInput) {
+			_, err = h.inspect(wire.CopyInput(q.rows))
+		}
+		if err != nil {
+			return q, err
+		}
+	}
+	return query{}, nil
+}
+
 // skipIDs advances every sequence that has room for it. Each goes another distance, so that the IDs of two tables
 // are not equal by chance.
 func (h *handler) skipIDs() error {

@@ -18,6 +18,8 @@ import (
 
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/bridge"
+	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
@@ -27,6 +29,11 @@ import (
 func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	mu.Lock()
 	defer mu.Unlock()
+	deployment := bridge.Parts(db.world).Upgrade
+	opt, pending, err := opt.inOldRelease(deployment)
+	if err != nil {
+		return faultline.Service{}, err
+	}
 	cluster, err := clusterFor(opt, db.world.Saved(name))
 	if err != nil {
 		return faultline.Service{}, err
@@ -36,7 +43,8 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 		return faultline.Service{}, err
 	}
 	h := &handler{world: db.world, opt: opt, server: srv, work: resetWork}
-	db.query = h.query
+	db.query, db.apply = h.query, h.apply
+	deployment.AddMigration(func() *upgrade.Problem { return h.migrate(pending) })
 	return faultline.Service{
 		Product: "PostgreSQL", Version: cluster.image.Version(),
 		NewHandler: func(n *faultline.Node) kernel.Handler { return h.on(n) },

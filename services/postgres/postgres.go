@@ -100,6 +100,7 @@ type DB struct {
 
 	world *faultline.World
 	query func(sql string, parameters []string) (*wire.Result, error) // nil until the server is ready
+	apply func(script) (failed query, err error)                      // likewise
 
 	columns map[*string][]string // of the rows that programs have got, by the address of their first value
 }
@@ -162,21 +163,47 @@ func (db *DB) result(sql string, args ...any) (result *wire.Result, err error) {
 	if db.query == nil {
 		return nil, errors.New("postgres: the database is not running; call DB.Query in a check or a client")
 	}
-	p := simgo.Current()
-	if p == nil {
+	if simgo.Current() == nil {
 		return db.query(sql, parameters)
 	}
-	p.Call(func() { // the sockets of a program are simulated, so an event has to make the query
+	db.inEvent(func() {
+		if result, err = db.query(sql, parameters); err == nil {
+			db.noteColumns(result)
+		}
+	})
+	return result, err
+}
+
+// inEvent lets a program use the real server. The program's sockets are simulated, so an event has to call f.
+func (db *DB) inEvent(f func()) {
+	simgo.Current().Call(func() {
 		done := make(chan struct{})
 		db.world.Sim().After(0, func() {
-			if result, err = db.query(sql, parameters); err == nil {
-				db.noteColumns(result)
-			}
+			f()
 			close(done)
 		})
 		<-done
 	})
-	return result, err
+}
+
+// Populate gives the database its first rows, such as an administrator. The statements run once, when all nodes are
+// ready and before the clients start. So they follow the migrations, even if a program applies those.
+// If the server keeps refusing them, the system does not become ready. Call Populate in the setup.
+func (db *DB) Populate(sql string) *DB {
+	isDone := db.world.Saved(db.Node.Name()) != nil
+	db.world.Ready(func(string) (err error) {
+		db.inEvent(func() {
+			if !isDone {
+				_, err = db.apply(script{sql: sql})
+			}
+			isDone = err == nil
+		})
+		if err != nil {
+			return fmt.Errorf("DB.Populate of %s: %w", db.Node.Name(), err)
+		}
+		return nil
+	})
+	return db
 }
 
 // noteColumns keeps the names of a result's columns, for which the rows of [DB.Query] have no place.

@@ -257,6 +257,7 @@ func (s *session) takeOutput() {
 				s.db.deadlocks++
 			}
 			s.noteResult(wire.DecodeError(m))
+			s.noteRefusal(wire.DecodeError(m))
 			s.batch = false
 		case wire.CopyInResponse:
 			s.batch = false

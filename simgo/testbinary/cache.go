@@ -72,7 +72,7 @@ var cacheEntry = sync.OnceValue(func() *regexp.Regexp {
 		`link-go.+-[0-9a-f]{12}(\.exe)?`,
 		`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
 		`(results|accepted|sources|postgres|library)-[0-9a-f]{32}`,
-		`revision-[0-9a-f]{40,64}`,
+		`(revision|release)-[0-9a-f]{40,64}`,
 		launcher.TempPrefix + `[0-9]+`,
 	}, "|") + `)$`)
 })

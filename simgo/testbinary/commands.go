@@ -6,12 +6,15 @@ import (
 	"crypto/sha256"
 	"encoding/json"
 	"fmt"
+	"iter"
 	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/internal/previous"
 )
 
 // Commands are linked, not imported. The compiler's wrapper compiles each main package under its import
@@ -28,6 +31,30 @@ const (
 type plan struct {
 	Builds   []planBuild
 	Commands []planCommand
+	Releases []*previous.Release `json:",omitempty"`
+}
+
+// ownPackages returns the packages that were compiled for the working tree.
+func (p *plan) ownPackages() iter.Seq[*listedPackage] {
+	return func(yield func(*listedPackage) bool) {
+		for _, build := range p.Builds {
+			for i := range build.Packages {
+				if !build.Release && !yield(&build.Packages[i]) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// ownPackage returns one of those packages, or nil.
+func (p *plan) ownPackage(path string) *listedPackage {
+	for pkg := range p.ownPackages() {
+		if pkg.ImportPath == path {
+			return pkg
+		}
+	}
+	return nil
 }
 
 // planBuild is what was compiled with one go.mod: that of the working tree, or of a release.
@@ -45,6 +72,7 @@ type planCommand struct {
 
 	Strings map[string]string `json:",omitempty"` // values of variables, as for -ldflags=-X
 
+	from    source
 	pattern string // for go list, in the directory of its source
 }
 
@@ -53,55 +81,85 @@ type listedPackage struct {
 	ImportPath, Name, Dir, Export, BuildID string
 	Standard                               bool
 	Shared                                 bool // among all nodes; go list does not know that
-	Imports, Match, Deps                   []string
-	Module                                 *struct{ Path string }
+	Imports, Match, Deps, EmbedFiles       []string
+	Module                                 *listedModule
 	Error                                  *struct{ Err string }
 }
+
+// listedModule is a module as go list prints it.
+type listedModule struct {
+	Path, Version, Dir, GoVersion string
+	Replace                       *listedModule
+}
+
+// builtVersion returns the version whose code is compiled. It is empty for a directory.
+func (m *listedModule) builtVersion() string { return cmp.Or(m.Replace, m).Version }
+
+func (m *listedModule) isLocal() bool { return m.builtVersion() == "" }
 
 // compileCommands compiles main packages that the test in dir names. It writes their plan, and
 // returns the file and an ID that changes whenever one of the commands does.
 func (b *builder) compileCommands(dir string, names, flags []string) (file, id string, err error) {
-	p := plan{Commands: make([]planCommand, len(names))}
-	var sources []source
-	var members [][]*planCommand // of each source
-	buildFlags := scanDir(dir).buildFlags
-	for _, name := range slices.Sorted(maps.Keys(buildFlags)) {
-		if !slices.Contains(names, name) {
+	s := scanDir(dir)
+	for _, name := range slices.Sorted(maps.Keys(s.buildFlags)) {
+		pkg, revision, _ := strings.Cut(name, "@")
+		isOldForm := slices.Contains(names, pkg) && slices.Contains(s.revisions(), revision)
+		if !slices.Contains(names, name) && !isOldForm {
 			return "", "", fmt.Errorf("%s names %s, which the test does not run; spell it as in the call: %s", buildDirective, name, strings.Join(names, ", "))
 		}
 	}
-	b.experiments = experimentsIn(buildFlags)
-	for i, name := range names {
-		c := &p.Commands[i]
-		c.Name = name
+	b.experiments = experimentsIn(s.buildFlags)
+	var commands []planCommand
+	for _, name := range names {
 		from, pattern, err := b.locate(dir, name)
-		if err == nil {
-			from.tags, c.Strings, err = parseBuildFlags(buildFlags[name])
-		}
-		if err != nil {
-			c.Problem = err.Error()
-			continue
-		}
-		if c.pattern, c.Build = pattern, slices.Index(sources, from); c.Build < 0 {
-			c.Build, sources, members = len(sources), append(sources, from), append(members, nil)
-		}
-		members[c.Build] = append(members[c.Build], c)
+		commands = append(commands, newCommand(name, from, pattern, s.buildFlags[name], err))
 	}
-	for i, from := range sources {
-		packages, err := b.compile(from, members[i], flags)
-		if err != nil {
-			for _, c := range members[i] {
-				c.Problem = cmp.Or(c.Problem, err.Error())
-			}
-		}
-		p.Builds = append(p.Builds, planBuild{Release: from.release, Packages: packages})
-	}
+	var p plan
+	b.addCommands(&p, commands, flags)
+	b.addReleases(&p, dir, s, flags)
 	text, err := json.Marshal(p)
 	if err != nil {
 		return "", "", err
 	}
 	file, sum := filepath.Join(b.temp, "commands.json"), sha256.Sum256(text)
 	return file, fmt.Sprintf("%x", sum[:8]), cmp.Or(b.ctx.Err(), os.WriteFile(file, text, 0o600))
+}
+
+// newCommand returns a command with the flags of its build directive. err says why its source was not found.
+func newCommand(name string, from source, pattern string, directive []string, err error) planCommand {
+	c := planCommand{Name: name, from: from, pattern: pattern}
+	if err == nil {
+		c.from.tags, c.Strings, err = parseBuildFlags(directive)
+	}
+	if err != nil {
+		c.Problem = err.Error()
+	}
+	return c
+}
+
+// addCommands compiles commands, and adds them to a plan. The commands of one source share a build.
+func (b *builder) addCommands(p *plan, commands []planCommand, flags []string) {
+	var sources []source
+	members := map[source][]*planCommand{}
+	for i := range commands {
+		if c := &commands[i]; c.Problem == "" {
+			if members[c.from] == nil {
+				sources = append(sources, c.from)
+			}
+			members[c.from] = append(members[c.from], c)
+		}
+	}
+	for _, from := range sources {
+		packages, err := b.compile(from, members[from], flags)
+		for _, c := range members[from] {
+			c.Build = len(p.Builds)
+			if err != nil {
+				c.Problem = cmp.Or(c.Problem, err.Error())
+			}
+		}
+		p.Builds = append(p.Builds, planBuild{Release: from.release, Packages: packages})
+	}
+	p.Commands = append(p.Commands, commands...)
 }
 
 const experimentFlag = "-experiment"
@@ -267,7 +325,7 @@ func (b *builder) list(from source, args []string) (packages []listedPackage, er
 	const fields = "-json=ImportPath,Name,Dir,Standard,Match,Module,Error"
 	list := []string{"list", "-e", fields}
 	if slices.Contains(args, "-export") {
-		list[2] += ",Export,BuildID,Imports,Deps"
+		list[2] += ",Export,BuildID,Imports,Deps,EmbedFiles"
 	}
 	env := append(from.env(b.goFlags), exportArchives, buildLog+"="+filepath.Join(b.temp, stepsFile))
 	out, err := b.output(from.dir, env, b.command, append(list, args...)...)

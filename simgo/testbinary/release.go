@@ -22,6 +22,8 @@ type source struct {
 	release bool   // a git revision or a version of another module, with its own go.mod
 	work    string // GOWORK of a release
 	tags    string // build tags beside those of the test, each after a comma
+
+	overlay, modFile string // replace the test's overlay and the release's go.mod; may be empty
 }
 
 // env returns the environment of the go command. A release is compiled by the test's toolchain.
@@ -37,6 +39,12 @@ func (s source) flags(test []string) []string {
 	flags := append(s.keep(test), "-buildvcs=false")
 	if _, err := os.Stat(filepath.Join(s.dir, "vendor")); s.release && err == nil && strings.Contains(s.dir, "@") {
 		flags = append(flags, "-mod=readonly") // the zip of a module has only a part of that directory
+	}
+	if s.overlay != "" {
+		flags = append(flags, "-overlay="+s.overlay)
+	}
+	if s.modFile != "" { // it is a copy, so the go command may complete it
+		flags = append(flags, "-modfile="+s.modFile, "-mod=mod")
 	}
 	return flags
 }
@@ -96,7 +104,12 @@ func (b *builder) locateRevision(dir, pkgDir, revision string) (source, string, 
 	if err != nil {
 		return source{}, "", err
 	}
-	pkgDir = filepath.Join(tree, rel)
+	return sourceIn(tree, rel, revision)
+}
+
+// sourceIn returns the source and the pattern of a directory among the files of a revision.
+func sourceIn(tree, rel, revision string) (source, string, error) {
+	pkgDir := filepath.Join(tree, rel)
 	if _, err := os.Stat(pkgDir); err != nil {
 		return source{}, "", fmt.Errorf("the revision %s has no directory %s", revision, rel)
 	}
@@ -156,13 +169,18 @@ func findUp(top, dir, name string) string {
 // checkOut puts a revision of the repository at top into the cache, and returns the directory. It
 // changes nothing in the repository.
 func (b *builder) checkOut(top, revision string) (string, error) {
-	out, err := b.output(top, nil, "git", "rev-parse", "--verify", "--quiet", "--end-of-options", revision+"^{commit}")
+	commit, err := b.commitOf(top, revision)
 	if err != nil {
-		return "", fmt.Errorf("git does not know the revision %s; in a shallow clone, run git fetch --tags --unshallow first", revision)
+		return "", err
 	}
-	commit := strings.TrimSpace(string(out))
-	tree := filepath.Join(b.cache, "revision-"+commit)
-	if touch(tree) {
+	return b.extract(top, commit, "revision-"+commit, "")
+}
+
+// extract writes the files of a commit to a directory within an entry of the cache, unless that entry exists.
+func (b *builder) extract(top, commit, entry, dir string) (string, error) {
+	entry = filepath.Join(b.cache, entry)
+	tree := filepath.Join(entry, dir)
+	if touch(entry) {
 		return tree, nil
 	}
 	made := filepath.Join(b.temp, commit)
@@ -170,10 +188,10 @@ func (b *builder) checkOut(top, revision string) (string, error) {
 	if _, err := b.output(top, index, "git", "read-tree", commit); err != nil {
 		return "", err
 	}
-	if _, err := b.output(top, index, "git", "checkout-index", "--all", "--prefix="+made+"/"); err != nil {
+	if _, err := b.output(top, index, "git", "checkout-index", "--all", "--prefix="+filepath.Join(made, dir)+"/"); err != nil {
 		return "", err
 	}
-	if err := os.Rename(made, tree); err != nil && !touch(tree) { // unless another test was faster
+	if err := os.Rename(made, entry); err != nil && !touch(entry) { // unless another test was faster
 		return "", err
 	}
 	return tree, nil

@@ -25,7 +25,7 @@ const CommandDirective = "//faultline:command"
 const buildDirective = "//faultline:build"
 
 // packageArgument says which argument of faultline's methods is a main package.
-var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1}
+var packageArgument = map[string]int{"Command": 1, "Commands": 2, "Version": 1, "Formerly": 0}
 
 // Commands returns the main packages that the Go files in a directory run with faultline's
 // World.Command, in sorted order. It reads the sources, so it does not matter which calls a seed
@@ -55,6 +55,7 @@ func scanDir(dir string) *scanner {
 type scanner struct {
 	commands  []string
 	arguments []ast.Expr            // that are main packages
+	upgrades  []ast.Expr            // the arguments of UpgradeFrom
 	values    map[string][]ast.Expr // of constants, by name, whatever their scope
 
 	buildFlags  map[string][]string // of the build directives, by command
@@ -94,6 +95,9 @@ func (s *scanner) scan(file string) {
 			if hasWorlds {
 				s.addCall(n, imported)
 			}
+			if method, ok := n.Fun.(*ast.SelectorExpr); ok && method.Sel.Name == "UpgradeFrom" {
+				s.upgrades = append(s.upgrades, n.Args...)
+			}
 		}
 		return true
 	})
@@ -120,6 +124,14 @@ func (s *scanner) addCall(call *ast.CallExpr, imported map[string]bool) {
 	if i, ok := packageArgument[method.Sel.Name]; ok && i < len(call.Args) {
 		s.arguments = append(s.arguments, call.Args[i])
 	}
+}
+
+// revisions returns the revisions from which the package's scenarios upgrade.
+func (s *scanner) revisions() (all []string) {
+	for _, arg := range s.upgrades {
+		all = append(all, s.strings(arg, 0)...)
+	}
+	return all
 }
 
 // strings returns the values that a constant string expression can have.

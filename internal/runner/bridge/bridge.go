@@ -1,4 +1,4 @@
-// Package bridge lets the module scenario take part in a call of faultline.Run, without a name in the public API.
+// Package bridge lets our own modules take part in a call of faultline.Run, without a name in the public API.
 package bridge
 
 import (
@@ -20,3 +20,6 @@ type Scenario interface {
 
 // Run is faultline.Run for a scenario. options are faultline.Options. Package faultline sets it when it is initialized.
 var Run func(t *testing.T, options any, s Scenario)
+
+// Parts returns the parts of a *faultline.World. Package faultline sets it too.
+var Parts func(public any) *world.World

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo/gofs"
 )
@@ -27,6 +28,13 @@ const (
 	Race = "setup/two steps at once"
 	// Trial is 1 if a scenario sends its requests in another special way. Its key says how.
 	Trial = "setup/trial of a scenario"
+	// UpgradePrefix begins the choice that is 1 if a scenario begins with an old release. The commit follows.
+	UpgradePrefix = previous.ChoicePrefix
+	// OldStepPrefix begins a choice that is 1 if that release gets a step. The step's name follows, and the key
+	// identifies it.
+	OldStepPrefix = "setup/the old release gets "
+	// OldReads is 1 if that release also gets the reads.
+	OldReads = "setup/reads before the upgrade"
 	// OperationPrefix begins the names of a client's choices: work/<client>/op and
 	// work/<client>/plain.
 	OperationPrefix = "work/"
@@ -101,7 +109,12 @@ func IsShared(c kernel.Choice) bool {
 func IsRace(c kernel.Choice) bool { return c.Point == Race }
 
 // IsTrial reports whether a choice says how a scenario sends its requests.
-func IsTrial(c kernel.Choice) bool { return c.Point == Race || c.Point == Trial }
+func IsTrial(c kernel.Choice) bool { return c.Point == Race || c.Point == Trial || OfUpgrade(c) }
+
+// OfUpgrade reports whether a choice says what happens before the upgrade of a scenario.
+func OfUpgrade(c kernel.Choice) bool {
+	return strings.HasPrefix(c.Point, UpgradePrefix) || strings.HasPrefix(c.Point, OldStepPrefix) || c.Point == OldReads
+}
 
 // OfSetup reports whether a choice is a value that the test's setup has drawn.
 func OfSetup(c kernel.Choice) bool { return strings.HasPrefix(c.Point, "setup/") }

@@ -41,6 +41,12 @@ func Choice(c kernel.Choice, http string) string {
 		text = "two steps run at once"
 	case c.Point == choice.Trial:
 		text = "the customer sends the requests of this check"
+	case strings.HasPrefix(c.Point, choice.UpgradePrefix):
+		text = fmt.Sprintf("the run begins with the old release, commit %.10s", c.Point[len(choice.UpgradePrefix):])
+	case c.Point == choice.OldReads:
+		text = "the old release gets the reads after each step"
+	case choice.OfUpgrade(c):
+		text = strings.Join(parts[1:], "/")
 	case c.Point == choice.ColdStart:
 		text = "the run begins with empty disks"
 	case parts[0] == "setup":

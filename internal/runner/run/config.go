@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/logs"
 	"github.com/hmdsefi/faultline/internal/runner/origin"
 	"github.com/hmdsefi/faultline/internal/runner/stops"
@@ -30,6 +31,9 @@ type Config struct {
 	Silent     bool            // drop the output of programs, because the run repeats another run
 	Display    logs.Display    // how the output of programs appears, unless the run is silent
 	Debugger   *stops.Session  // stops the run for faultline debug; may be nil
+
+	// From is the release with which the run begins. It is nil for the working tree.
+	From *previous.Release
 
 	// Excused are fields whose differences a scenario passes over, because they belong to an accepted finding.
 	// They are named as in kernel.Breach.

@@ -26,6 +26,7 @@ var plan struct {
 		}
 	}
 	Commands []planCommand
+	Releases json.RawMessage
 }
 
 type planCommand struct {
@@ -49,6 +50,9 @@ func (ctxt *Link) addCommands() {
 	}
 	if err != nil {
 		Exitf("cannot read the list of commands: %v", err)
+	}
+	if plan.Releases != nil {
+		addstrdata1(ctxt, "github.com/hmdsefi/faultline/internal/previous.linked="+string(plan.Releases))
 	}
 	for i := range plan.Builds {
 		ctxt.addBuild(i)

@@ -35,7 +35,9 @@ type Machine struct {
 	Disk   *simdisk.Volume
 	Public any // the faultline.Node that users know it as
 
-	IsKeptUp bool // see Set.NeverRestart
+	IsKeptUp bool        // see Set.NeverRestart
+	IsVacant bool        // the current release has no program for it
+	Deployed kernel.Time // when it has got that release
 
 	versions []string // names of other versions of its ordinary Go program
 }

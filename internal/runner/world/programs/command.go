@@ -15,21 +15,22 @@ import (
 
 // Command is a main package that runs on one or more machines.
 type Command struct {
+	Form
+	Former Form // what the test says of the old release; it has no layers
+
 	Name     string
-	Args     []string
 	Env      []string
 	Dir      string
 	ClearEnv bool
 	Forwards image.Forwards
 	Machines []*machines.Machine
 
-	set   *Set
-	files image.Files
+	set *Set
 }
 
 // NewCommand returns a command that has no machines yet.
 func (p *Set) NewCommand(name string, args []string) *Command {
-	c := &Command{Name: name, Args: args, set: p}
+	c := &Command{Name: name, Form: Form{Args: args}, set: p}
 	p.commands = append(p.commands, c)
 	return c
 }
@@ -38,12 +39,13 @@ func (p *Set) NewCommand(name string, args []string) *Command {
 func (p *Set) HasSameCommands(other *Set) bool {
 	return slices.EqualFunc(p.commands, other.commands, func(a, b *Command) bool {
 		return len(a.Machines) == len(b.Machines) && slices.Equal(a.Args, b.Args) && slices.Equal(a.Env, b.Env) &&
-			slices.Equal(a.Forwards, b.Forwards) && reflect.DeepEqual(a.files, b.files)
+			slices.Equal(a.Forwards, b.Forwards) && reflect.DeepEqual(a.files(), b.files())
 	})
 }
 
 // AddServer adds a server that runs a main package.
 func (c *Command) AddServer(name, pkg string) {
+	c.Package = pkg
 	m := c.set.machines.Add(name, machines.Command, c.program("Command", pkg, len(c.Machines), c.Args))
 	c.set.ExpectToServe(name)
 	c.set.machines.Join(machines.Servers, m)
@@ -84,7 +86,7 @@ func (c *Command) program(call, pkg string, replica int, args []string) kernel.F
 // launch says how a process of the command starts.
 func (c *Command) launch(m *machines.Machine, args []string) simgo.Launch {
 	launch := image.Launch(m.Name(), args, c.Env)
-	launch.Dir, launch.Prepare = c.Dir, func() error { return c.files.Restore(m.Disk) }
+	launch.Dir, launch.Prepare = c.Dir, func() error { return c.files().Restore(m.Disk) }
 	launch.ClearEnv, launch.Start = c.ClearEnv, c.Forwards.Start
 	for _, forward := range c.Forwards {
 		from, to := forward.Ends()
@@ -94,13 +96,13 @@ func (c *Command) launch(m *machines.Machine, args []string) simgo.Launch {
 }
 
 // Install puts files on the disk of each machine, now and whenever a process misses them at its start.
-func (c *Command) Install(files image.Files) error {
-	c.files = slices.Concat(files, c.files) // a later file replaces an earlier one
+func (c *Command) Install(layer Layer) error {
+	c.Layers = append(c.Layers, layer)
 	for _, m := range c.Machines {
 		if m.Disk == nil {
 			continue // a setup error, reported already
 		}
-		if err := files.Write(m.Disk); err != nil {
+		if err := layer.Files.Write(m.Disk); err != nil {
 			return err
 		}
 	}

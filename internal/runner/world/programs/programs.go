@@ -157,7 +157,7 @@ func (p *Set) ExitCodes(node string) (codes []int) {
 	if !p.Any() {
 		return nil
 	}
-	for _, e := range p.Runtime.Exits() {
+	for _, e := range p.Exits() {
 		if e.Node == node && !slices.Contains(codes, e.Code) {
 			codes = append(codes, e.Code)
 		}

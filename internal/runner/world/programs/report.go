@@ -41,7 +41,7 @@ func (p *Set) explainFailure() {
 		return
 	}
 	f := p.sim.Failure()
-	for _, e := range p.Runtime.Exits() {
+	for _, e := range p.Exits() {
 		if text := p.describeExit(e); text != "" {
 			f.Message += fmt.Sprintf("\n%s (%s, first at %v)", text, human.Plural(e.Times, "time"), e.First)
 		}
@@ -124,7 +124,7 @@ func (p *Set) Remark(quiet kernel.Time) {
 	if quiet == 0 {
 		return
 	}
-	for _, e := range p.Runtime.Exits() {
+	for _, e := range p.Exits() {
 		if e.Code != 0 && e.Started >= quiet {
 			p.AddRemark(run.Remark{Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live and -v show it); it did so after the faults had ended, too"})
 		}

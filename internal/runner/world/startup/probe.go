@@ -42,21 +42,32 @@ func (s *Phase) probeUntilReady(*kernel.Node) {
 func (s *Phase) runProbes() {
 	for pause := time.Millisecond; !s.ready; pause = min(pause+pause/4, 100*time.Millisecond) {
 		time.Sleep(pause) //faultline:allow wall-clock ordinary Go sleeps in virtual time
-		for _, p := range s.probes {
-			if !p.ofSystem && p.node.Alive() && p.boot != p.node.Boot() {
-				p.run(p.node.Name(), p.node.Boot())
-			}
-		}
-		if !s.startWaiting() {
-			continue
-		}
-		s.ready = !slices.ContainsFunc(s.probes, func(p *nodeProbe) bool {
-			if p.ofSystem && p.boot == 0 {
-				p.run("", 1)
-			}
-			return p.boot == 0
-		})
+		s.probeNodes()
+		s.ready = s.startWaiting() && s.probeSystem()
 	}
+}
+
+// probeNodes runs the probes of the nodes whose current process is not known to be ready.
+func (s *Phase) probeNodes() {
+	for _, p := range s.probes {
+		switch {
+		case p.ofSystem || !p.node.Alive() || p.boot == p.node.Boot():
+		case p.node.IsVacant:
+			p.boot = p.node.Boot()
+		default:
+			p.run(p.node.Name(), p.node.Boot())
+		}
+	}
+}
+
+// probeSystem runs the probes of the whole system, and reports whether all have succeeded.
+func (s *Phase) probeSystem() bool {
+	return !slices.ContainsFunc(s.probes, func(p *nodeProbe) bool {
+		if p.ofSystem && p.boot == 0 {
+			p.run("", 1)
+		}
+		return p.boot == 0
+	})
 }
 
 const probeTimeout = 2 * time.Second

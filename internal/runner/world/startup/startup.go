@@ -37,17 +37,21 @@ type Phase struct {
 
 	exists  bool
 	probes  []*nodeProbe
-	waiting map[*machines.Machine][]*machines.Machine // nodes that have not started, and what they wait for
-	crash   []fault.Fault                             // during the phase
+	needs   dependencies
+	waiting dependencies  // of the nodes that have not started
+	crash   []fault.Fault // during the phase
 	ready   bool
 	traffic *traffic // nil except in the first start, and in the start that tries its disks
 
 	hasChosen, isCold bool // see chooseCold
 }
 
+// dependencies says for which machines a machine waits before it starts.
+type dependencies map[*machines.Machine][]*machines.Machine
+
 // New returns a phase that does not exist yet.
 func New(cfg Config) *Phase {
-	return &Phase{Config: cfg, waiting: map[*machines.Machine][]*machines.Machine{}}
+	return &Phase{Config: cfg, needs: dependencies{}, waiting: dependencies{}}
 }
 
 // Exists reports whether the run has a start-up phase.
@@ -63,7 +67,8 @@ func (s *Phase) AddProbe(m *machines.Machine, probe func(node string) error) {
 func (s *Phase) StartAfter(m *machines.Machine, others []*machines.Machine) {
 	s.exists, s.Plan.StartingUp = true, true
 	m.CancelStart()
-	s.waiting[m] = append(s.waiting[m], others...)
+	s.needs[m] = append(s.needs[m], others...)
+	s.waiting[m] = s.needs[m]
 }
 
 // Arm adds the node of the probes, and holds the clients back. It gives the run the disks of the first start, or a

@@ -74,6 +74,14 @@ func (s *Statements) FromClient(m Message) (text string, runs bool) {
 	return "", false
 }
 
+// Current describes the statement that the server is preparing or running.
+func (s *Statements) Current() string {
+	if len(s.unparsed) > 0 {
+		return OneLine(s.unparsed[0])
+	}
+	return s.running.String()
+}
+
 // run notes that a statement begins, and describes it.
 func (s *Statements) run(p portal) string {
 	s.running, s.outcome = p, outcome{columns: p.columns}

@@ -1,0 +1,82 @@
+package postgres
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+)
+
+// inOldRelease returns the options with the files of the release that a run begins with. pending are the migrations
+// that the upgrade applies.
+func (o Options) inOldRelease(d *upgrade.Deployment) (old Options, pending []script, err error) {
+	if d.From == nil {
+		return o, nil, nil
+	}
+	if o.Migrate != nil {
+		return o, nil, errors.New("Options.Migrate is code of the working tree, so it cannot build the old schema; " +
+			"use Options.Migrations, or migrate in a command with Job")
+	}
+	if o.Schema != "" {
+		d.Note("both releases get the same postgres.Options.Schema")
+	}
+	old = o
+	old.Scripts = slices.Clone(o.Scripts)
+	for i, path := range o.Scripts {
+		if old.Scripts[i], err = d.OldPath(path); err != nil {
+			return o, nil, err
+		}
+	}
+	if o.Migrations == "" {
+		return old, nil, nil
+	}
+	if old.Migrations, err = d.From.Locate(o.Migrations); err != nil {
+		return o, nil, err
+	}
+	if old.Migrations == "" {
+		return o, nil, fmt.Errorf("Options.Migrations: %s lacks %s; name a revision that has it", d.From.Name, o.Migrations)
+	}
+	pending, edited, err := migrationsBetween(old.Migrations, o.Migrations)
+	for _, path := range edited {
+		d.Note("%s has changed since %s, and the upgrade does not apply it again", path, d.From.Name)
+	}
+	return old, pending, err
+}
+
+// These match two kinds of Flyway's migrations.
+var repeatable, baseline = regexp.MustCompile(`^R__`), regexp.MustCompile(`^B\d[\d._]*(__|\.)`)
+
+// migrationsBetween returns the migrations that a tool would apply to a database of the old directory, and the paths
+// of the applied migrations that were edited since.
+func migrationsBetween(oldDir, dir string) (pending []script, edited []string, _ error) {
+	applied, oldErr := Options{Migrations: oldDir}.scripts()
+	all, err := Options{Migrations: dir}.scripts()
+	if err := errors.Join(oldErr, err); err != nil {
+		return nil, nil, err
+	}
+	areSameFile := func(old, s script) bool {
+		name, _ := filepath.Rel(oldDir, old.source) // it is below that directory
+		return filepath.Join(dir, name) == s.source
+	}
+	for _, s := range all {
+		i := slices.IndexFunc(applied, func(old script) bool { return areSameFile(old, s) })
+		isApplied := slices.ContainsFunc(applied, func(old script) bool {
+			isRenamed := func() bool { return !slices.ContainsFunc(all, func(s script) bool { return areSameFile(old, s) }) }
+			return old.sql == s.sql && (areSameFile(old, s) || isRenamed())
+		})
+		switch name := filepath.Base(s.source); {
+		case isApplied:
+		case s.source == filepath.Clean(dir), i < 0 && baseline.MatchString(name):
+			return nil, nil, fmt.Errorf("Options.Migrations: %s is a whole schema, and does not say how to upgrade the "+
+				"old one; name a directory of migrations, or migrate in a command with Job", s.source)
+		case i < 0, repeatable.MatchString(name):
+			pending = append(pending, s)
+		default:
+			edited = append(edited, s.source)
+		}
+	}
+	return pending, edited, nil
+}

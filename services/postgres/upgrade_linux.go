@@ -1,0 +1,39 @@
+package postgres
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/hmdsefi/faultline/internal/runner/bridge"
+	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
+	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
+)
+
+// migrate applies migrations to the running server. It returns nil if the server refuses none.
+func (h *handler) migrate(scripts []script) *upgrade.Problem {
+	for _, s := range scripts {
+		failed, err := h.apply(s)
+		if refusal, ok := errors.AsType[*wire.Error](err); ok {
+			return &upgrade.Problem{
+				Node:      h.node.Name(),
+				Error:     refusal.Message,
+				Statement: s.place(failed, refusal.Position) + ": " + failed.sql,
+				Refusal:   refusal.Message,
+			}
+		} else if err != nil {
+			h.fail(fmt.Errorf("cannot apply %s; migrate in a command with Job: %w", s.source, err))
+			break
+		}
+	}
+	return nil
+}
+
+// inFailedTransaction is the SQLSTATE of each statement after the first error in a transaction.
+const inFailedTransaction = "25P02"
+
+// noteRefusal tells an upgrade that the server has refused the current statement.
+func (s *session) noteRefusal(err *wire.Error) {
+	if err.Code != inFailedTransaction {
+		bridge.Parts(s.db.world).Upgrade.NoteFailedStatement(s.conn.Remote(), s.statements.Current(), err.Message)
+	}
+}
