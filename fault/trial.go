@@ -276,10 +276,13 @@ func (s *Survey) ruleFor(typ *trialType, v *visit) *Rule {
 	return nil
 }
 
-// isTested reports whether a node's program is under test, and not a part of a ready-made service.
-func (s *Survey) isTested(n *kernel.Node) bool {
-	return slices.Contains(s.in.groups["servers"], n) || slices.Contains(s.in.groups["spares"], n)
+// IsTested reports whether a node's program is under test, and not a client or a part of a ready-made service.
+// Like [Survey], it may change in any release.
+func (in *Injector) IsTested(n *kernel.Node) bool {
+	return slices.Contains(in.groups["servers"], n) || slices.Contains(in.groups["spares"], n)
 }
+
+func (s *Survey) isTested(n *kernel.Node) bool { return s.in.IsTested(n) }
 
 // allows reports whether a rule permits a type of trial at any moment. A rule with a trigger, a role or a file
 // does not.

@@ -109,6 +109,9 @@ func (m *model) limits(impossible []string) []string {
 		listOf("no step changes these reads", constant),
 		listOf("Allow names fields that no run without faults has", m.unknownFields),
 	)
+	if !hasRaceDetector {
+		lines = append(lines, "data races were not checked; run the test with -race for that")
+	}
 	if m.watchCut != neverIdle {
 		lines = append(lines, nonEmpty(m.unseenJobs())...)
 	}
@@ -131,6 +134,7 @@ func (m *model) warnings() []string {
 	}
 	return nonEmpty(
 		cutWatch,
+		listOf("these timers did not race with the steps, because the service polls too often to wait for them", m.unraced),
 		listOf("no read can see these steps, so add a Read that shows them", m.unseenSteps()),
 		listOf("these reads show nothing that can be compared, so let them return plain data that a step changes", blind),
 		listOf("steps change these numbers and a clean restart resets them, so they count as statistics and are not compared",

@@ -25,6 +25,7 @@ type client struct {
 	otherSession *session // of the first side, after a step has raced with itself; may be nil
 	preparations []preparation
 	hasRead      bool
+	neverHangsUp bool
 }
 
 // send sends a step, and remembers what it saves.
@@ -88,7 +89,11 @@ func (c *client) keepPair(pair [2]int, answers [2]*answer) {
 // call sends a request. If no answer comes in time, it finds out where the request waits.
 func (c *client) call(a *action, s session, replica int) *answer {
 	sent := c.system.now()
-	got := a.call(s, replica, c.model.timeout())
+	timeout := c.model.timeout()
+	if c.neverHangsUp {
+		timeout = longestPeriod
+	}
+	got := a.call(s, replica, timeout)
 	if got.hasTimedOut {
 		if wait, ok := c.system.requestWaitingSince(sent); ok {
 			got.BlockedBy = wait.Cause
@@ -113,6 +118,35 @@ func (c *client) sendReads() (answers []*answer) {
 		answers = append(answers, got)
 	}
 	return answers
+}
+
+// sendRead sends a read that is under test itself, so the history records it.
+func (c *client) sendRead(s session, read int) *answer {
+	op := c.history.Invoke(c.reads[read].name, nil)
+	got := c.call(c.reads[read], s, 0)
+	if got.OK() {
+		op.OK(nil)
+	} else {
+		op.Unknown(got.Problem)
+	}
+	return got
+}
+
+// rereadFrom sends one read with the values of a session.
+func (c *client) rereadFrom(s session, read int) *judge.Reading {
+	c.system.announceRead(c.history.Node(), c.reads[read].name)
+	return c.readingOfOne(read, c.call(c.reads[read], s, 0))
+}
+
+// readingOfOne returns the record of one answer, in which the other reads match anything.
+func (c *client) readingOfOne(read int, got *answer) *judge.Reading {
+	answers := make([]*answer, len(c.reads))
+	for i, other := range c.reads {
+		answers[i] = failed("not sent", "")
+		answers[i].Request, answers[i].lacks = other.name, "its turn"
+	}
+	answers[read] = got
+	return c.readingOf(answers)
 }
 
 // readingOf returns the record of the answers that the reads have just got.

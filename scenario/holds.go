@@ -28,6 +28,9 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 		if c.sendAll(a.before) != nil {
 			return
 		}
+		if a.kind.approach != nil {
+			a.kind.approach(c, a)
+		}
 		inSimulator(func() {
 			survey, ready = c.system.Machines.Injector.Survey(nil, nil, nil), c.system.Plan.Ready
 			c.system.Programs.Runtime.BeginVisits()
@@ -56,7 +59,7 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 	}
 	keepsStateInMemory := !slices.ContainsFunc(holds, func(hold fault.Trial) bool { return !hold.Reads || hold.IsLikely })
 	for _, stall := range stalls {
-		p := a.plan(keepsStateInMemory, stall)
+		p := a.plan(keepsStateInMemory || hasRaceDetector, stall)
 		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
 		runs = append(runs, p)
 	}

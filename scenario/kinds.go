@@ -21,6 +21,15 @@ type kind struct {
 	ends func(*model, *trial) []judge.Sequence
 	// narrow returns the schedule of a failed run without the requests that the failure does not need. It may be nil.
 	narrow func(*runner, run.Config, *kernel.Failure) *fault.Schedule
+	// place finds out in which state a trial begins, also for a pin. It may be nil.
+	place func(*runner, *trial)
+	// approach follows the steps before a race, and leads up to it. It may be nil.
+	approach func(*client, attempt)
+
+	// overlaps says that two or more things run at once.
+	overlaps bool
+	// watchesCalls says that send watches the calls of the servers.
+	watchesCalls bool
 	// isPair says that two steps run at once.
 	isPair bool
 }
@@ -37,7 +46,42 @@ var kinds = []*kind{
 	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, narrow: fewestSteps},
 	{
 		noun:   noun{"pair of steps", "pairs of steps"},
-		trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder, isPair: true,
+		trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder,
+		place: (*runner).place, overlaps: true, isPair: true,
+	},
+	{
+		noun:   noun{"read beside a step", "reads beside steps"},
+		trials: readsBesideSteps, runs: readOvertakings, send: sendBesideRead, ends: aroundItsStep, overlaps: true,
+	},
+	{
+		noun:   noun{"pair of reads", "pairs of reads"},
+		trials: pairsOfReads, runs: readPairOvertakings, send: sendReadPair, ends: unchanged,
+		approach: restartForReads, overlaps: true,
+	},
+	{
+		noun:   noun{"read with faults", "reads with faults"},
+		trials: struckReads, runs: faultsInRead, send: sendStruckRead, ends: unchanged,
+	},
+	{
+		noun:   noun{"series of repeats", "series of repeats"},
+		trials: repeatedRequests, runs: smallAndLarge, send: sendRepeatedly, ends: anyState, watchesCalls: true,
+	},
+	{
+		noun:   noun{"series of hang-ups", "series of hang-ups"},
+		trials: abandonedRequests, runs: smallAndLarge, send: sendAndHangUp, ends: anyState, watchesCalls: true,
+	},
+	{
+		noun:   noun{"burst", "bursts"},
+		trials: bursts, runs: burstSizes, send: sendBurst, ends: anyState, overlaps: true, watchesCalls: true,
+	},
+	{
+		noun:   noun{"job beside a step", "jobs beside steps"},
+		trials: jobsBesideSteps, runs: jobOvertakings, send: sendBesideJob, ends: aroundItsFiring,
+		place: placeFiring, approach: func(c *client, a attempt) { approachFiring(c, a.firing) }, overlaps: true,
+	},
+	{
+		noun:   noun{"long run of the jobs", "long runs of the jobs"},
+		trials: idleService, runs: oneRun, send: sendAndIdle, ends: anyState,
 	},
 	{
 		noun:   noun{"interrupted upgrade", "interrupted upgrades"},
@@ -57,6 +101,19 @@ func afterAnyStep(m *model, _ *trial) (ends []judge.Sequence) {
 func afterItsStep(_ *model, t *trial) []judge.Sequence {
 	return []judge.Sequence{judge.FirstSteps(t.steps[0] + 1)}
 }
+
+// aroundItsStep returns the sequences with and without a step, because a step that has failed need not have happened.
+func aroundItsStep(m *model, t *trial) []judge.Sequence {
+	return append(afterItsStep(m, t), unchanged(m, t)...)
+}
+
+// aroundItsFiring returns the sequences with the step first, and with the job first.
+func aroundItsFiring(_ *model, t *trial) []judge.Sequence { return t.firing.Orders() }
+
+func unchanged(_ *model, t *trial) []judge.Sequence { return []judge.Sequence{{Steps: t.before}} }
+
+// anyState is for runs whose state is not compared.
+func anyState(*model, *trial) []judge.Sequence { return nil }
 
 // eitherOrder returns the two orders of a pair. An idempotent step that races with itself must end like a single step.
 func eitherOrder(m *model, t *trial) []judge.Sequence {

@@ -27,7 +27,8 @@ type learner struct {
 func (r *runner) learn() error {
 	l := &learner{runner: r, model: r.model, shifted: stepwiseRun{readsEarly: true, lingers: true}}
 	for _, stage := range []func() error{
-		l.tryRequests, l.learnPace, l.learnStates, l.checkVisible, l.checkSecondReplica, l.learnOldRelease,
+		l.tryRequests, l.learnPace, l.learnStates, l.checkVisible, l.checkSecondReplica,
+		l.learnTraffic, l.learnJobs, l.learnOldRelease,
 	} {
 		if err := stage(); err != nil || l.failure != nil {
 			return err

@@ -33,8 +33,14 @@ type model struct {
 	workOfRun     time.Duration         // of a run with all steps
 	samples       map[string]madeSample // see runner.sampleOnce
 	steps         []stepModel
+	reads         []readModel
 	trials        []*trial
 	old           *oldRelease // nil without Scenario.UpgradeFrom
+
+	afterRestart *restartModel // nil without restarts
+	jobs         []job
+	unraced      []string // the timers that are too expensive to wait for
+	hasTimers    bool     // that may run the user's code
 
 	mask          *state.Mask
 	states        []*state.State // before each step, and after the last step
@@ -57,6 +63,7 @@ type model struct {
 
 // stepModel is what is known of one step.
 type stepModel struct {
+	usage
 	answer      *answer       // nil until it is known
 	begins      time.Duration // after the system is ready
 	pause       time.Duration // after which its short background work is over
@@ -164,7 +171,7 @@ func (m *model) faultPhase() time.Duration {
 
 // phasesOf returns the lengths of the phases in a run of a trial. Only written checks need a quiet phase.
 func (m *model) phasesOf(t *trial) (faults, quiet time.Duration) {
-	faults = m.lengthOf(t.sequence(0, 1)) + 2*time.Second
+	faults = m.lengthOf(t.sequence(0, 1)) + t.extraTime.Round(time.Second) + 2*time.Second
 	if m.hasChecks {
 		return faults, m.settle
 	}

@@ -96,20 +96,20 @@ func overtakingsInPlace(r *runner, t *trial) (runs []plannedRun) {
 	for leader := range 2 {
 		switch ref := r.referenceFor(t, t.sequence(leader, 1-leader)); {
 		case ref.Failure != nil: // the same order fails again as a run of the search, which has a story
-			return []plannedRun{attempt{t, leader, false}.plan(true)}
+			return []plannedRun{attempt{trial: t, leader: leader}.plan(true)}
 		case ref.IsUnreachable:
 			return nil
 		}
 	}
 	for leader := range 2 {
-		if a := (attempt{t, leader, false}); leader == 0 || !t.isDouble() {
+		if a := (attempt{trial: t, leader: leader}); leader == 0 || !t.isDouble() {
 			send := func(c *client, between func()) { overlapSteps(c, a, between) }
 			other := r.model.steps[t.steps[1-leader]]
 			runs = append(runs, r.holdsOf(a, rival{other.data, other.answer.Took}, send)...)
 		}
 	}
 	// The run without a hold follows the likely holds, because its failure does not show which step is to blame.
-	return likelyFirst(append(runs, attempt{t, 0, true}.plan(true)))
+	return likelyFirst(append(runs, attempt{trial: t, atOnce: true}.plan(true)))
 }
 
 // likelyFirst moves the most promising run to the front, because every trial gets its first run.

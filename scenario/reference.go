@@ -108,6 +108,10 @@ func readOften(c *client) (readings []*judge.Reading) {
 
 // sendSequence sends the steps of a sequence at the pace of a sample, and records their answers.
 func sendSequence(c *client, s *judge.Sample, of judge.Sequence) {
+	if of.Firing != nil {
+		sendAroundFiring(c, s, of)
+		return
+	}
 	var sides [2]*answer
 	all := of.All()
 	for n, step := range all {

@@ -122,7 +122,9 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 			if !ok {
 				return &run.Result{SetupErr: errChangedStep}
 			}
-			r.place(a.trial)
+			if a.kind.place != nil {
+				a.kind.place(r, a.trial)
+			}
 		}
 		return r.check(c)
 	}
@@ -268,7 +270,9 @@ func (r *runner) prepare(c *checker) (play func()) {
 	case r.upgrade != nil && plan.Replay != nil: // a first start has no schedule
 		return r.prepareUpgrade(c, r.upgrade)
 	case isOfTrial:
-		k = a.kind
+		if k = a.kind; k.watchesCalls {
+			c.system.Sim.OnCall(func(kernel.Site) {}) // only connections that are watched from their start announce calls
+		}
 		c.system.Sim.ChoicePoint(a.choice().Point).SettleOf(0, a.choice().Of, 1)
 		plan.SetLengths(m.phasesOf(a.trial))
 	case plan.Sites != nil:

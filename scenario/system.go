@@ -17,6 +17,9 @@ type system struct {
 	began      time.Duration // when the client began
 	firstBoots []int         // at that time
 
+	pools *simgo.Pools
+	dials []dial // see system.watchSockets
+
 	restsAt           time.Duration // when the work of all steps is over; 0 if that is not known
 	hasCutWait        bool          // because of its events
 	hasRestarted      bool          // cleanly
@@ -35,7 +38,10 @@ func (s *system) inEvent(f func(done func())) {
 	})
 }
 
-func (s *system) begin() { s.began, s.firstBoots = s.now(), s.boots() }
+func (s *system) begin() {
+	s.began, s.firstBoots = s.now(), s.boots()
+	inSimulator(func() { s.pools = s.Programs.Runtime.WatchPools() })
+}
 
 func (s *system) now() time.Duration { return s.Sim.Now().Sub(0) }
 
@@ -153,5 +159,22 @@ func (s *system) isHeldUp() (held bool) {
 
 func (s *system) requestWaitingSince(sent time.Duration) (wait simgo.RequestWait, ok bool) {
 	inSimulator(func() { wait, ok = s.Programs.Runtime.RequestWaiting(kernel.Time(sent), customerNode) })
-	return wait, ok
+	return s.withTaker(wait), ok
+}
+
+// isServer reports whether a node runs a program under test. n may be nil.
+func (s *system) isServer(n *kernel.Node) bool { return s.Machines.Injector.IsTested(n) }
+
+// watchCalls passes the calls of all programs to f, which runs in the simulator.
+func (s *system) watchCalls(f func(kernel.Site)) (stop func()) {
+	var stopWatching func()
+	inSimulator(func() { stopWatching = s.Sim.OnCall(f) })
+	return func() { inSimulator(stopWatching) }
+}
+
+// delay makes a call to a file, or a statement, wait for a millisecond. Call it from a watcher.
+func (s *system) delay(call *kernel.Call) {
+	call.Hold = func(resume func()) {
+		s.Sim.Schedule(s.Sim.Now().Add(time.Millisecond), nil, kernel.Device, kernel.Func(resume))
+	}
 }

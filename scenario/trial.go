@@ -3,6 +3,7 @@ package scenario
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -18,6 +19,13 @@ type trial struct {
 	key    uint64 // stays the same when other steps are added
 	steps  [2]int // of a pair; a trial of one step has it twice
 	before []int  // the steps that run first
+
+	// Each kind sets some of these fields.
+	reads     [2]int // that race; a trial of one read has it twice
+	restarts  bool   // the servers restart before those reads
+	load      loaded
+	firing    judge.Firing
+	extraTime time.Duration // that it needs besides its steps
 
 	isUnlikely bool // its sides were not seen to touch the same data
 	isCovered  bool // a reference run has covered it, so only a pin makes its run
@@ -73,10 +81,12 @@ type attempt struct {
 	*trial
 	leader int  // the side that is sent first, 0 or 1
 	atOnce bool // the other side does not wait until the leader is held up
+
+	isLarge bool // it sends many more requests
 }
 
 func (t *trial) attempts() []attempt {
-	all := []attempt{{t, 0, true}, {t, 0, false}, {t, 1, false}}
+	all := []attempt{{trial: t, atOnce: true}, {trial: t}, {trial: t, leader: 1}, {trial: t, isLarge: true}}
 	if t.contest != nil {
 		all = append(all, t.contest.attempts()...)
 	}
@@ -94,7 +104,10 @@ func (a attempt) held() []int {
 // choice returns the entry of a schedule that selects the attempt. Its value is 1, so shrinking keeps it as it is.
 func (a attempt) choice() kernel.Choice {
 	c := kernel.Choice{Point: choice.Trial, Of: kernel.KeyOf(fmt.Sprint(a.key, a.leader, a.atOnce)), Value: 1}
-	if a.kind.isPair {
+	if a.isLarge {
+		c.Of = kernel.KeyOf(fmt.Sprint(a.key, " large"))
+	}
+	if a.kind.overlaps {
 		c.Point = choice.Race
 	}
 	return c

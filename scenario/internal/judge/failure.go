@@ -24,6 +24,10 @@ const (
 	IsRefused      Promise = "is refused"
 	GetNoError     Promise = "get no server error"
 	AreSerial      Promise = "are serial"
+	IsIsolated     Promise = "is isolated"
+	AreIndependent Promise = "are independent"
+	LeavesNoTrace  Promise = "must leave no wrong state"
+	GivesBack      Promise = "gives back what it takes"
 )
 
 // The promises of the whole service.
@@ -32,6 +36,7 @@ const (
 	Answers         Promise = "every request gets an answer"
 	Recovers        Promise = "the service recovers"
 	SurvivesRestart Promise = "steps survive a restart"
+	EveryJobEnds    Promise = "every job ends"
 	OnlyStepsChange Promise = "only steps change the state"
 )
 

@@ -33,7 +33,8 @@ type Step struct {
 	IsOnce       bool
 	IsRefused    bool // in the listed order
 	Saves        []Save
-	Effects      []state.Field // the fields that it changes
+	Effects      []state.Field  // the fields that it changes
+	Stages       []*state.State // that reads have shown during its background work
 }
 
 // Save says which part of a step's answer becomes a named value.

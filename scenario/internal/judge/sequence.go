@@ -13,6 +13,8 @@ type Sequence struct {
 	Pair [2]int
 	// Sides has the sides of the pair that are sent, in their order. It is empty if there is no pair.
 	Sides []int
+	// Firing says when a periodic job runs. It is nil if that does not matter.
+	Firing *Firing
 }
 
 // FirstSteps returns the sequence of the first n steps.
@@ -69,4 +71,4 @@ type Need struct {
 }
 
 // Key returns the key in [Spec.References].
-func (n Need) Key() string { return fmt.Sprint(n.All(), n.Sides, n.Depth) }
+func (n Need) Key() string { return fmt.Sprint(n.All(), n.Sides, n.Firing, n.Depth) }

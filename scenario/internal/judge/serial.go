@@ -118,7 +118,11 @@ func Serial(s *Spec, r *Race) Verdict {
 	})
 }
 
-const neitherOrder = "end like neither of their orders"
+const (
+	neitherOrder   = "end like neither of their orders"
+	getServerError = "get a server error, unlike in either order"
+	askForRetry    = "\nif the caller should try again, answer with 409 or 503"
+)
 
 func (j *judge) likeNeitherOrder(r *Race, got *Reading) *Failure {
 	first, second := j.Steps[r.pair()[0]], j.Steps[r.pair()[1]]
@@ -178,8 +182,7 @@ func (j *judge) serverError(r *Race) *Failure {
 		}
 		getsItToo := func(order Sequence) bool { return j.reference(order, Quick).Sides[side] == got.Problem }
 		if !getsItToo(r.order(0, 1)) && !getsItToo(r.order(1, 0)) {
-			f := r.failure("get a server error, unlike in either order" + r.listAnswers() +
-				"\nif the caller should try again, answer with 409 or 503")
+			f := r.failure(getServerError + r.listAnswers() + askForRetry)
 			f.Promise, f.Fields = GetNoError, []state.Field{field}
 			return f
 		}

@@ -1,0 +1,133 @@
+package planted
+
+import (
+	"net/http"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+func every(period time.Duration, job func()) {
+	go func() {
+		for range time.Tick(period) {
+			job()
+		}
+	}()
+}
+
+// compactor rewrites the data. With the bug it reads that data without the lock.
+func compactor(period time.Duration) service {
+	return service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			a.change("POST /", func() { save(load[int]() + 1) })
+			a.show("GET /", func() any { return load[int]() })
+			every(period, func() {
+				n := load[int]()
+				a.locked(func() {
+					if !a.hasBug {
+						n = load[int]()
+					}
+					save(n)
+				})
+			})
+		},
+		bug:   `POST / and the job of every in jobs_test.go at once end like neither of their orders`,
+		fixed: `1 job beside a step`,
+	}
+}
+
+func TestStepOvertakesADailyJob(t *testing.T)    { compactor(24 * time.Hour).check(t) }
+func TestStepOvertakesAFrequentJob(t *testing.T) { compactor(time.Second).check(t) }
+
+// The job has nothing to do until the order is ten minutes old.
+func TestJobCancelsAnOrderWhileItIsPaid(t *testing.T) {
+	service{
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("PUT /order", "")
+			api.Step("PUT /payment", "")
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			var ordered time.Time
+			var isPaid, isCanceled bool
+			a.change("PUT /order", func() { ordered = time.Now() })
+			a.HandleFunc("PUT /payment", func(w http.ResponseWriter, _ *http.Request) {
+				var isLate bool
+				a.locked(func() { isLate = isCanceled })
+				a.locked(func() {
+					if isLate || isCanceled && !a.hasBug {
+						w.WriteHeader(http.StatusConflict)
+						return
+					}
+					isPaid = true
+				})
+			})
+			a.show("GET /", func() any { return object{"open": !ordered.IsZero() && !isCanceled, "paid": isPaid} })
+			every(time.Minute, func() {
+				a.locked(func() {
+					isCanceled = isCanceled || !isPaid && !ordered.IsZero() && time.Since(ordered) > 10*time.Minute
+				})
+			})
+		},
+		bug: `PUT /payment and the job of every in jobs_test.go at once`,
+	}.check(t)
+}
+
+func TestCleanerPanicsOnOldData(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			var posted time.Time
+			a.change("POST /", func() { posted = time.Now() })
+			a.show("GET /", func() any { return !posted.IsZero() })
+			every(time.Minute, func() {
+				a.locked(func() {
+					if a.hasBug && !posted.IsZero() && time.Since(posted) > 20*time.Hour {
+						panic("there is no archive")
+					}
+				})
+			})
+		},
+		bug: `there is no archive`,
+	}.check(t)
+}
+
+// No request needs the job's lock. The rate limiter beside it waits on purpose.
+func TestWeeklyJobHangs(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			raise, tokens := a.count(), make(chan struct{}, 1)
+			a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) {
+				<-tokens
+				raise()
+			})
+			every(time.Second, func() { tokens <- struct{}{} })
+			var archive sync.Mutex
+			every(7*24*time.Hour, func() {
+				archive.Lock()
+				defer archive.Unlock()
+				if a.hasBug {
+					archive.Lock()
+				}
+			})
+		},
+		bug: `a job hangs, without any fault\s+it waits at jobs_test.go:\d+ for a lock`,
+	}.check(t)
+}
+
+func TestPollerHidesADailyJob(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			raise := a.count()
+			a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) { raise() })
+			every(50*time.Millisecond, func() {})
+			every(24*time.Hour, func() {})
+		},
+		fixed: `did not race with the steps.*the timer of 24h0m0s at jobs_test.go`,
+	}.check(t)
+}

@@ -1,0 +1,89 @@
+package scenario
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+)
+
+// bursts returns a trial for each request. A request that needs two connections at once can starve its own copies.
+func bursts(m *model) []*trial {
+	trials := trialsOfRequests(m, "a burst of")
+	for _, t := range trials {
+		t.isUnlikely = !t.load.needsTwo
+	}
+	return trials
+}
+
+// burstSizes leaves out the large burst unless it can starve a pool, because a database starts a process for each copy.
+func burstSizes(r *runner, t *trial) []plannedRun {
+	if t.load.needsTwo {
+		return smallAndLarge(r, t)
+	}
+	return oneRun(r, t)
+}
+
+// sendBurst sends many copies of a request at once. The service may refuse them, and may take its time.
+func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
+	if !c.reach(a.before) {
+		return
+	}
+	b := &burst{sent: c.system.now(), waiting: someRepeats}
+	if a.isLarge {
+		b.waiting = manyRepeats
+	}
+	r := &judge.Load{Subject: a.load.name, Steps: a.load.steps, IsBurst: true}
+	r.How = fmt.Sprintf("when %d copies come at once", b.waiting)
+	stop := c.system.watchCalls(func(site kernel.Site) {
+		if site.Op == kernel.OpStatement { // a database within the process can answer in no time, and nothing would overlap
+			c.system.delay(site.Call)
+		}
+	})
+	for range b.waiting {
+		caller := *c.client
+		caller.neverHangsUp = true
+		go func() {
+			got := a.load.send(&caller)
+			b.waiting, b.hasFailed = b.waiting-1, b.hasFailed || got.ShowsOutage()
+		}()
+	}
+	for b.waiting > 0 && r.Stuck == nil {
+		r.Stuck = b.awaitProgress(c, a.load.name)
+	}
+	stop()
+	if r.Stuck != nil {
+		apply(c, judge.Sustains, r)
+		return
+	}
+	checkRecovery(c, a, r, b.hasFailed)
+}
+
+// burst counts the copies of a request.
+type burst struct {
+	sent      time.Duration
+	waiting   int
+	hasFailed bool // a copy has got an answer that shows an outage
+}
+
+// awaitProgress waits for another answer. If none comes, it returns what the waiting copies have got.
+func (b *burst) awaitProgress(c *checker, request string) (stuck *judge.Answer) {
+	before, isDeadlock := b.waiting, false
+	waited := c.system.poll(c.limitOf(c.model.leaseTime()), func() bool {
+		isDeadlock = b.waiting == before && c.system.poolIsDeadlocked()
+		return b.waiting < before || isDeadlock
+	})
+	if b.waiting < before {
+		return nil
+	}
+	stuck = &judge.Answer{Request: request, Problem: judge.NoAnswer, Detail: fmt.Sprint("within ", waited)}
+	wait, ok := c.system.requestWaitingSince(b.sent)
+	if isDeadlock { // a timeout may end it, but every such burst fails in the same way
+		stuck.Detail = "a deadlock: each request that has a connection needs a second connection"
+	}
+	if ok {
+		stuck.BlockedBy, stuck.Detail = wait.Cause, stuck.Detail+"; "+wait.Summary
+	}
+	return stuck
+}

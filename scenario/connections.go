@@ -1,0 +1,56 @@
+package scenario
+
+import (
+	"slices"
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/simgo"
+)
+
+// watchSockets begins to follow the connections that the servers open.
+func (s *system) watchSockets() {
+	s.watchCalls(func(site kernel.Site) {
+		if site.Op == kernel.OpConnect && s.isServer(site.Node) {
+			s.dials = append(s.dials, dial{site, site.Node.Boot()})
+		}
+	})
+}
+
+// dial is a call that has opened a connection.
+type dial struct {
+	kernel.Site
+	boot int
+}
+
+// held returns the connections that are out of their pools, and then the sockets that are open.
+func (s *system) held() (held judge.Held) {
+	inSimulator(func() {
+		for _, code := range s.pools.Takers() {
+			held = append(held, judge.Holding{Line: code.Stack[0].String(), IsPooled: true})
+		}
+		s.dials = slices.DeleteFunc(s.dials, func(d dial) bool { return d.Call.Closed || d.boot != d.Node.Boot() })
+		for _, d := range s.dials {
+			held = append(held, judge.Holding{Line: d.Call.Code.Stack[0].String()})
+		}
+	})
+	return held
+}
+
+// withTaker adds to a wait for a pool the line that has taken most of its connections.
+func (s *system) withTaker(wait simgo.RequestWait) simgo.RequestWait {
+	pooled := slices.DeleteFunc(s.held(), func(h judge.Holding) bool { return !h.IsPooled })
+	if wait.ForPool && len(pooled) > 0 {
+		taker := slices.MaxFunc(pooled, func(a, b judge.Holding) int { return pooled.Count(a) - pooled.Count(b) })
+		wait.Summary, wait.Cause = wait.Summary+", which "+taker.Line+" has emptied", taker.Cause()
+	}
+	return wait
+}
+
+// poolIsDeadlocked reports whether all holders of a pool's connections have long been waiting for another connection.
+func (s *system) poolIsDeadlocked() (is bool) {
+	const toConnect = 500 * time.Millisecond
+	inSimulator(func() { is = s.pools.AreDeadlocked(kernel.Time(s.now() - toConnect)) })
+	return is
+}

@@ -1,0 +1,135 @@
+package judge
+
+import (
+	"fmt"
+	"slices"
+	"time"
+)
+
+// Firing is a moment in a sequence at which a periodic job runs.
+type Firing struct {
+	Job   int           // its index
+	Step  int           // the index of the step that is sent around that moment; the steps before it come first
+	After time.Duration // it is the first firing after so long a wait
+
+	IsFirst    bool // the job runs before the step
+	FiresAgain bool // the sequence ends only after the job's next run
+}
+
+// around returns the sequence that has a firing. Without isSent, it leaves out the step.
+func around(f Firing, isSent bool) Sequence {
+	s := FirstSteps(f.Step)
+	if isSent {
+		s = FirstSteps(f.Step + 1)
+	}
+	s.Firing = &f
+	return s
+}
+
+// Orders returns the sequence with the step first, and the sequence with the job first.
+func (f Firing) Orders() []Sequence {
+	jobFirst := f
+	jobFirst.IsFirst = true
+	return []Sequence{around(f, true), around(jobFirst, true)}
+}
+
+// JobRace is the record of a step that has overlapped a periodic job.
+type JobRace struct {
+	Name    string     // such as "POST /orders and the job of cleaner.go at once"
+	Orders  []Sequence // see [Firing.Orders]
+	Answer  *Answer    // of the step
+	Reading *Reading
+	// Later is the record after the job's next run. It may be nil.
+	Later *JobRace
+}
+
+// Ends returns the sequences like which the race may end. A step that has failed need not have happened.
+func (r *JobRace) Ends() []Sequence {
+	if r.Answer.OK() {
+		return r.Orders
+	}
+	return append(slices.Clone(r.Orders), around(*r.Orders[0].Firing, false))
+}
+
+// endsWithItsAnswer leaves out an order that refuses the step, if the step has succeeded.
+func (j *judge) endsWithItsAnswer(r *JobRace) []Sequence {
+	refuses := func(order Sequence) bool { return j.reference(order, Quick).lastProblem != "" }
+	if withEffect := slices.DeleteFunc(slices.Clone(r.Orders), refuses); r.Answer.OK() && len(withEffect) > 0 {
+		return withEffect
+	}
+	return r.Ends()
+}
+
+// SerialWithJob judges whether a step and a job have ended like one of their two orders. A job may leave a part of its
+// work to its next run.
+func SerialWithJob(s *Spec, r *JobRace) Verdict {
+	return decide(s, func(j *judge) *Failure {
+		ends := j.endsWithItsAnswer(r)
+		switch {
+		case j.find(r.Reading, ends...) != none:
+		case r.Later != nil && j.find(r.Later.Reading, j.endsWithItsAnswer(r.Later)...) != none:
+			j.warn("%s can end like neither of their orders, until the job runs again", r.Name)
+		default:
+			return j.jobLikeNeitherOrder(r, ends)
+		}
+		getsItToo := func(order Sequence) bool { return j.reference(order, Quick).lastProblem == r.Answer.Problem }
+		if slices.ContainsFunc(r.Orders, getsItToo) {
+			return nil
+		}
+		return j.unusualAnswer(r.Name, r.Answer)
+	})
+}
+
+func (j *judge) jobLikeNeitherOrder(r *JobRace, ends []Sequence) *Failure {
+	got := j.clearest(r.Reading, ends[0])
+	wrong := j.diff(got, ends[0])
+	details := comparedWith("one after the other", wrong)
+	if other := j.diff(got, ends[min(1, len(ends)-1)]); list(other) != list(wrong) {
+		details = comparedWith("the step first", wrong) + comparedWith("the job first", other)
+		if len(other) < len(wrong) {
+			wrong = other
+		}
+	}
+	message := fmt.Sprintf("%s %s\n%s got %v%s", r.Name, neitherOrder, r.Answer.Request, r.Answer, details)
+	f := &Failure{Promise: AreSerial, Subject: r.Name, Steps: []int{ends[0].Firing.Step}, Message: message, IsRace: true}
+	return f.about(got, wrong)
+}
+
+// Idling is the record of a run that lets the jobs of a service run after the last step.
+type Idling struct {
+	Waits   []JobWait
+	LeftOut []string // the timers that it has not waited for
+	Lasted  time.Duration
+	IsCut   bool // because the service polls
+	Reading *Reading
+}
+
+// JobWait is a job that has not come back to its timer.
+type JobWait struct {
+	Job     string
+	Summary string // such as "it waits at store.go:88 for a lock that was taken at store.go:61"
+	Cause   string // see [Answer.BlockedBy]
+	IsStuck bool   // nothing can end that wait
+}
+
+// JobsEnd judges whether every job has ended, and has left the service answering.
+func JobsEnd(s *Spec, r *Idling) Verdict {
+	return decide(s, func(j *judge) *Failure {
+		for _, wait := range r.Waits {
+			if wait.IsStuck {
+				return &Failure{Promise: EveryJobEnds, Message: "a job hangs, without any fault\n" + wait.Summary, Outage: wait.Cause}
+			}
+			j.warn("%s no longer reads its ticker; %s", wait.Job, wait.Summary)
+		}
+		if got := firstUnanswered(r.Reading.Answers); got != nil {
+			return unanswered(got, "the jobs of the service have run after the last step")
+		}
+		for _, timer := range r.LeftOut {
+			j.warn("%s never ran, because the service polls too often to wait for it", timer)
+		}
+		if r.IsCut {
+			j.note("the jobs ran for only %v after the last step, because the service is never idle", r.Lasted.Round(time.Minute))
+		}
+		return nil
+	})
+}
