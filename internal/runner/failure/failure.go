@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/mask"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // Kinds of failure beside those of the kernel. Package faultline exports and documents them.
@@ -123,3 +124,7 @@ func withoutValues(line string) string {
 	}
 	return strings.Join(words, " ")
 }
+
+// IsDataRace reports whether a failure is a data race. The race detector forgets some accesses, so it can
+// miss a race in one run of a seed and find it in the next. That is no lack of determinism.
+func IsDataRace(f *kernel.Failure) bool { return f != nil && f.Kind == simgo.KindRace }

@@ -59,9 +59,7 @@ func (f *finder) isWanted(j job, x *run.Result, where string) bool {
 		f.t.Logf("faultline: %q fails %s: %s\n\treplay: %s", f.check, where, failure.Message, f.replayCommand(j))
 		return true
 	case !f.seen[failure.Check]:
-		if isRace(failure) {
-			f.ReportRace(failure)
-		}
+		f.ReportRace(failure)
 		f.seen[failure.Check] = true
 		fmt.Fprintf(&f.others, "\n\t%q fails: %s\n\t\treplay: %s", failure.Check, failure.Message, f.replayCommand(j))
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
+	"github.com/hmdsefi/faultline/internal/runner/explain"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -23,7 +24,7 @@ import (
 type findings struct {
 	*config
 	runner    *runner
-	explainer *explainer
+	explainer *explain.Explainer
 	accepted  *diagnose.Accepted
 
 	all []*sighting
@@ -157,11 +158,12 @@ func (f *findings) tell(s *sighting, number int) {
 	s.isTold, s.job.heading, s.recipe.Silent = true, s.heading(), true
 	if f.runner.reasonToStop() == "" && !f.runner.outOfTime() {
 		if x := f.runner.execute(t, s.recipe); x.Failure != nil {
-			full := f.runner.record(t, s.recipe, x)
-			t.Errorf("finding %d\n%s", number, f.explainer.explain(t, s.job, s.recipe, full, x.Failure))
+			c := f.runner.caseOf(t, s.job, s.recipe)
+			full := explain.Record(c.Runner, s.recipe, x)
+			t.Errorf("finding %d\n%s", number, f.explainer.Explain(c, full, x.Failure))
 			return
 		}
 	}
-	text := report.PlainFailureText(f.explainer.describe(s.job, s.failure), s.failure, new(report.Saved))
+	text := report.PlainFailureText(f.describe(s.job), s.failure, new(report.Saved))
 	t.Errorf("finding %d\n%s", number, text)
 }

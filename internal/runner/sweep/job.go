@@ -8,14 +8,13 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/explain"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/search"
-	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -29,10 +28,9 @@ type job struct {
 	pinned   bool
 	expect   *fault.Expect      // the failure that was recorded, if any
 	recorded []artifact.Setting // options of the artifact that is replayed
-	resume   *resumed           // shrinking goes on from an artifact
+	resume   *explain.Resumed   // shrinking goes on from an artifact
 	nearPin  bool               // its schedule is not that of its file, but one near it
 	how      string             // such a schedule differs from the pin
-	passing  *shrinker.Passing  // what the story of its failure is compared with; may be nil
 	heading  *report.Heading    // of a scenario's finding; may be nil
 	leadSeed bool               // the first of the seeds that the test's name decides
 
@@ -45,7 +43,7 @@ type job struct {
 func (j job) variant() string {
 	switch {
 	case j.resume != nil:
-		return j.resume.variant
+		return j.resume.Variant
 	case j.replay == nil:
 		return j.run.Variant()
 	}
@@ -129,16 +127,6 @@ func Seeds(test string, base uint64) kernel.Stream {
 		from = from.Derive(test)
 	}
 	return from
-}
-
-// resumed is an artifact whose shrinking is resumed.
-type resumed struct {
-	dir     string
-	variant string          // of its run
-	key     finding.Key     // of the failure
-	command string          // that replays it
-	small   *fault.Schedule // found before, nil if there is none
-	why     *artifact.Why   // what is known of it, may be nil
 }
 
 // pinJobs makes the jobs of a test's pinned failures.

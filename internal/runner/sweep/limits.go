@@ -103,3 +103,6 @@ func (s *Sweep) howToRunMore() string {
 	}
 	return fmt.Sprintf("\n\t%sBUDGET=2m searches longer", env.Prefix)
 }
+
+// progressEvery is the least real time between two lines about progress.
+const progressEvery = 2 * time.Second

@@ -139,7 +139,7 @@ func (s *Sweep) failsAgain() bool {
 		return false
 	}
 	s.repeat(o.lastFailed)
-	if len(s.explainer.findings) == 0 {
+	if len(s.explainer.Findings) == 0 {
 		o.lastFailed = nil
 	}
 	return o.lastFailed != nil
@@ -163,7 +163,7 @@ func (s *Sweep) Schedules() *protocol.Schedules { return s.summary.Schedules }
 func (s *Sweep) Remarks() []run.Remark { return s.summary.Remarks }
 
 // Findings returns the failures that the sweep of an ordinary test has reported.
-func (s *Sweep) Findings() []finding.Finding { return s.explainer.findings }
+func (s *Sweep) Findings() []finding.Finding { return s.explainer.Findings }
 
 // GivenUp returns how many seeds have ended without a verdict.
 func (s *Sweep) GivenUp() int { return s.summary.GivenUp }
@@ -178,7 +178,7 @@ func (s *Sweep) noteSchedules(covered *protocol.Schedules) {
 	covered.Random = s.summary.Runs - s.summary.Pins - s.summary.GivenUp
 	covered.Stopped, covered.RaceDetector = s.watchdog.hasCut, s.hasRaceDetector()
 	ranNothing := covered.Enumerated == 0 && (covered.Random == 0 || !s.env.OwnSeeds())
-	if !s.t.Failed() && len(s.explainer.findings) == 0 && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
+	if !s.t.Failed() && len(s.explainer.Findings) == 0 && !ranNothing && !o.Known.CutsRuns() && o.Refusal == "" {
 		s.summary.Schedules = covered
 	}
 }
@@ -207,9 +207,19 @@ func (o *Ordinary) Records(f finding.Finding) bool {
 // Package testing would fail the test too, but without the stacks. It ignores other failures.
 func (s *Sweep) ReportRace(f *kernel.Failure) {
 	s.t.Helper()
-	if !isRace(f) || s.summary.Failed > 0 {
+	if !failure.IsDataRace(f) || s.summary.Failed > 0 {
 		return
 	}
 	s.t.Errorf("faultline: %s\n%s", failure.OneLine(f), f.Stack)
-	s.explainer.findings = append(s.explainer.findings, triage.FindingOf(f, triage.Verdict{Class: finding.DataRace}))
+	s.explainer.Findings = append(s.explainer.Findings, triage.FindingOf(f, triage.Verdict{Class: finding.DataRace}))
+}
+
+// isOnlyWarning reports whether the latest finding does not fail the test.
+func (s *Sweep) isOnlyWarning() bool {
+	o := s.opt.Ordinary
+	if o == nil {
+		return false
+	}
+	latest := s.explainer.Findings[len(s.explainer.Findings)-1]
+	return o.WarnOnTiming && latest.Class == finding.Timing || o.Records(latest)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/explain"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -26,7 +27,7 @@ import (
 // replayCommand returns the shell command that replays a job.
 func (c *config) replayCommand(j job) string {
 	if j.resume != nil {
-		return j.resume.command
+		return j.resume.Command
 	}
 	if filepath.Base(j.source) == ReproFile {
 		return c.test.Command()
@@ -225,9 +226,9 @@ func (p *planner) planShrink(dir string) (jobs, error) {
 	key := finding.Key{Kind: r.Failure.Kind, Check: r.Failure.Check}
 	key.Site = strings.TrimPrefix(r.Signature, key.Signature())
 	j := job{name: "shrink=" + r.Seed.String(), run: artifact.RunOf(a.Schedule), replay: a.Schedule, source: dir, expect: a.Schedule.Expect,
-		resume: &resumed{dir: dir, variant: r.Variant, key: key, command: r.Replay.Command, why: r.Why}}
+		resume: &explain.Resumed{Dir: dir, Variant: r.Variant, Key: key, Command: r.Replay.Command, Why: r.Why}}
 	if slices.ContainsFunc(r.Files, func(f artifact.File) bool { return f.Name == artifact.MinimalFile }) {
-		j.resume.small, err = pins.LoadSchedule(filepath.Join(dir, artifact.MinimalFile))
+		j.resume.Small, err = pins.LoadSchedule(filepath.Join(dir, artifact.MinimalFile))
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
 			return jobs{}, fmt.Errorf("faultline: %sSHRINK_DIR: %w", env.Prefix, err)
 		}

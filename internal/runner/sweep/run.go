@@ -8,8 +8,10 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/explain"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // pass reports a run that passed.
@@ -24,17 +26,18 @@ func (s *Sweep) pass(t *testing.T, j job, x *run.Result) {
 		t.Logf("faultline: passes now; it was recorded with: %s %q at %v, event %d", e.Kind, e.Check, e.Time, e.Event)
 	}
 	if s.env.FullTrace {
-		s.explainer.save(j, x, nil, nil).LogPass(t)
+		s.reporter.Save(s.describe(j), x, nil, nil).LogPass(t)
 		s.reporter.ShowPanics(t)
 	}
 	s.results(t, j, x)
 }
 
-// fail records a failing run by running it again, shrinks it, and reports it.
+// fail counts a failing run, and reports it as the explainer tells it.
 func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
 	defer s.reporter.ShowPanics(t)
-	full := s.runner.record(t, r, x)
+	c := s.runner.caseOf(t, j, r)
+	full := explain.Record(c.Runner, r, x)
 	if s.known().Covers(x) { // two runs differ, as is known
 		return
 	}
@@ -45,14 +48,27 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 		s.summary.Add(j.pinned, false, report.TotalsOf(full))
 	}
 	if j.resume != nil {
-		s.explainer.resumeShrink(t, j, r, full, x.Failure)
+		if text, err := s.explainer.Resume(c, j.resume, full, x.Failure); err != nil {
+			t.Error("faultline:", err)
+		} else {
+			t.Log("faultline:", text)
+		}
 		return
 	}
-	t.Log(s.explainer.explain(t, j, r, full, x.Failure))
-	if !s.explainer.isOnlyWarning() {
+	c.Repeats = s.count(j, x.Failure)
+	t.Log(s.explainer.Explain(c, full, x.Failure))
+	if !s.isOnlyWarning() {
 		t.Fail()
 	}
 	s.results(t, j, x)
+}
+
+// count counts a failure that is no finding of a scenario. It returns the subtest that has had it before, or "".
+func (c *config) count(j job, f *kernel.Failure) (first string) {
+	if j.heading != nil {
+		return ""
+	}
+	return c.summary.Failures.Add(report.CountOf(f, j.faultKind(), j.name))
 }
 
 // missed returns the entries of a schedule that did not apply when it was replayed.

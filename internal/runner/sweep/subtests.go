@@ -184,9 +184,9 @@ func (d *driver) concludeApart(t *testing.T, a *attempt) bool {
 // conclude reports a run, and tells the plan of it. A failure ends the sweep, unless the test keeps going.
 func (d *driver) conclude(t *testing.T, a *attempt) {
 	t.Helper()
-	findings := len(d.sweep.explainer.findings)
+	findings := len(d.sweep.explainer.Findings)
 	defer func() { // the report may end the subtest
-		d.isOver = (t.Failed() || len(d.sweep.explainer.findings) > findings) && !d.sweep.goesOnAfter(a)
+		d.isOver = (t.Failed() || len(d.sweep.explainer.Findings) > findings) && !d.sweep.goesOnAfter(a)
 		if d.isOver && d.opt.Ordinary != nil { // the next sweep knows the failure, and can see what the failure hides
 			d.plan.Retry(a.outcome)
 			if a.job.search {
@@ -220,7 +220,7 @@ func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	}
 	s.hasRepeats = true
 	s.results(t, a.job, a.run)
-	return s.explainer.count(a.job, a.run.Failure)
+	return s.count(a.job, a.run.Failure)
 }
 
 // isUsersOwn reports whether the user has asked for a run. Such a run always gets a report.
@@ -311,7 +311,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 	case x.Failure != nil:
 		s.fail(t, j, r, x)
 	case j.resume != nil:
-		t.Errorf("faultline: there is nothing to shrink: the run passes now; it was recorded with %s", j.resume.key.Signature())
+		t.Errorf("faultline: there is nothing to shrink: the run passes now; it was recorded with %s", j.resume.Key.Signature())
 	case j.pinned && j.replay != nil:
 		s.pinned(t, j, r, x)
 	default:

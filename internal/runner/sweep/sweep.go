@@ -1,6 +1,6 @@
 // Package sweep makes the runs of one test. Its driver takes them from a [search.Plan], shares them among
-// worker processes, checks that they are deterministic, and shrinks and reports those that fail. It
-// knows the system under test only as a [run.Executor].
+// worker processes, checks that they are deterministic, and hands those that fail to packages diagnose
+// and explain. It knows the system under test only as a [run.Executor].
 package sweep
 
 import (
@@ -19,6 +19,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/env"
+	"github.com/hmdsefi/faultline/internal/runner/explain"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -30,7 +31,7 @@ import (
 type Sweep struct {
 	*config
 	runner    *runner
-	explainer *explainer
+	explainer *explain.Explainer
 	accepted  diagnose.Accepted
 	findings  *findings // of a scenario
 
@@ -73,7 +74,7 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		processors: runtime.GOMAXPROCS(0),
 	}
 	p, rn := &planner{c}, &runner{config: c}
-	s := &Sweep{config: c, runner: rn, explainer: &explainer{config: c, runner: rn}}
+	s := &Sweep{config: c, runner: rn, explainer: c.newExplainer()}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():

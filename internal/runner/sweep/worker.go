@@ -121,7 +121,7 @@ func (w *worker) judge(t *testing.T, r *search.Run) verdict {
 		v.Failure = x.SetupErr.Error()
 	case x.Failure != nil:
 		v.Failure = failure.Headline(x.Failure)
-		if isRace(x.Failure) {
+		if failure.IsDataRace(x.Failure) {
 			v.Race = x.Failure
 		}
 	default:

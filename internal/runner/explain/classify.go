@@ -1,10 +1,9 @@
-package sweep
+package explain
 
 import (
 	"fmt"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/finding"
@@ -17,30 +16,28 @@ import (
 )
 
 // classify finds the class of a failure of an ordinary test. x is its recorded run.
-func (ex *explainer) classify(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result) triage.Verdict {
-	t.Helper()
+func (ex *Explainer) classify(c Case, x *run.Result, f *kernel.Failure, small *shrinker.Result) triage.Verdict {
 	if small != nil && failure.Same(small.Run.Failure, f) {
 		x = small.Run
 	}
-	try := func(c run.Config) *run.Result {
-		if ex.runner.leakedGoroutine { // nothing more can run
+	try := func(variant run.Config) *run.Result {
+		if c.Runner.IsStuck() { // nothing more can run
 			return &run.Result{Failure: &kernel.Failure{Kind: failure.KindTimeout}}
 		}
-		return ex.runner.execute(t, c)
+		return c.Runner.Execute(variant)
 	}
-	verdict := triage.Classify(ex.known().Isolate(try, f), x, f)
+	verdict := triage.Classify(ex.Ordinary.Known.Isolate(try, f), x, f)
 	if verdict.Class == finding.Chance {
-		verdict.Why = triage.WhichChance(ex.known().Isolate(try, f), x, f)
+		verdict.Why = triage.WhichChance(ex.Ordinary.Known.Isolate(try, f), x, f)
 	}
 	return verdict
 }
 
 // toldBefore returns the test that has reported the cause of a failure already, with the verdict on this failure. It
 // returns "" if the failure must be shrunk. x is its recorded run.
-func (ex *explainer) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Failure) (test string, v triage.Verdict) {
-	t.Helper()
-	o := ex.opt.Ordinary
-	mayChangeClass := !j.search && triage.ClassOfKind(f) == "" // shrinking a random schedule can show that it needs no stall
+func (ex *Explainer) toldBefore(c Case, x *run.Result, f *kernel.Failure) (test string, v triage.Verdict) {
+	o := ex.Ordinary
+	mayChangeClass := !c.IsEnumerated && triage.ClassOfKind(f) == "" // shrinking a random schedule can show that it needs no stall
 	if o == nil || o.ExactClass && mayChangeClass {
 		return "", v
 	}
@@ -48,12 +45,12 @@ func (ex *explainer) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Fa
 	mayFit := func(told protocol.Failure) bool {
 		return strings.HasPrefix(told.Cause, cause) || told.Timer+told.Switches+told.Pacer != "" || told.IsTestFlaw
 	}
-	if !slices.ContainsFunc(o.Told, mayFit) {
+	if !slices.ContainsFunc(*o.Told, mayFit) {
 		return "", v
 	}
-	v = ex.classify(t, x, f, nil)
+	v = ex.classify(c, x, f, nil)
 	found := triage.FindingOf(f, v)
-	for _, told := range o.Told {
+	for _, told := range *o.Told {
 		if finding.SameCause(found, told.Finding) {
 			return told.Test, v
 		}
@@ -62,8 +59,7 @@ func (ex *explainer) toldBefore(t *testing.T, j job, x *run.Result, f *kernel.Fa
 }
 
 // noteFinding notes the finding of an ordinary test. sameAs is the result of toldBefore.
-func (ex *explainer) noteFinding(t *testing.T, x *run.Result, f *kernel.Failure, small *shrinker.Result, sameAs string, v triage.Verdict) triage.Verdict {
-	t.Helper()
+func (ex *Explainer) noteFinding(c Case, x *run.Result, f *kernel.Failure, small *shrinker.Result, sameAs string, v triage.Verdict) triage.Verdict {
 	found := finding.Finding{
 		Class:      finding.Unclassified,
 		Signature:  failure.Signature(f),
@@ -71,44 +67,34 @@ func (ex *explainer) noteFinding(t *testing.T, x *run.Result, f *kernel.Failure,
 		Headline:   failure.OneLine(f),
 		Indistinct: "its class is not known",
 	}
-	ex.reporter.Contain("classifying the failure", func() {
+	ex.Reporter.Contain("classifying the failure", func() {
 		if sameAs == "" {
-			v = ex.classify(t, x, f, small)
+			v = ex.classify(c, x, f, small)
 		}
 		found = triage.FindingOf(f, v)
 	})
 	found.SameAs, v.Class = sameAs, found.Class
-	ex.findings = append(ex.findings, found)
+	ex.Findings = append(ex.Findings, found)
 	return v
 }
 
-// isOnlyWarning reports whether the latest finding does not fail the test.
-func (ex *explainer) isOnlyWarning() bool {
-	o := ex.opt.Ordinary
-	if o == nil {
-		return false
-	}
-	latest := ex.findings[len(ex.findings)-1]
-	return o.WarnOnTiming && latest.Class == finding.Timing || o.Records(latest)
-}
-
 // tellUnshrunk tells of a failure before it is shrunk, which can take long.
-func (ex *explainer) tellUnshrunk(j job, f *kernel.Failure) {
-	if o := ex.opt.Ordinary; o != nil && o.Tell != nil {
-		found := finding.Finding{Headline: failure.OneLine(f), Cause: failure.Signature(f), Replay: ex.replayCommand(j)}
+func (ex *Explainer) tellUnshrunk(c Case, f *kernel.Failure) {
+	if o := ex.Ordinary; o != nil && o.Tell != nil {
+		found := finding.Finding{Headline: failure.OneLine(f), Cause: failure.Signature(f), Replay: c.ReplayCommand}
 		found.Text = fmt.Sprintf("faultline: %s\nreplay:   %s", artifact.Visible(found.Headline), found.Replay)
 		o.Tell(protocol.Failure{Finding: found})
 	}
 }
 
 // tellFinding tells of the latest finding. x is its recorded run, and text its report.
-func (ex *explainer) tellFinding(j job, x *run.Result, small *shrinker.Result, text string) {
-	o := ex.opt.Ordinary
+func (ex *Explainer) tellFinding(c Case, x *run.Result, small *shrinker.Result, text string) {
+	o := ex.Ordinary
 	if o == nil || o.Tell == nil {
 		return
 	}
-	found := &ex.findings[len(ex.findings)-1]
-	found.Text, found.Replay = text, ex.replayCommand(j)
+	found := &ex.Findings[len(ex.Findings)-1]
+	found.Text, found.Replay = text, c.ReplayCommand
 	f := protocol.Failure{Finding: *found}
 	if small != nil {
 		x = small.Run

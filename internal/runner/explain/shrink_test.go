@@ -1,4 +1,4 @@
-package sweep
+package explain
 
 import (
 	"testing"

@@ -1,4 +1,4 @@
-package sweep
+package explain
 
 import (
 	"fmt"
@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"testing"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -19,10 +18,9 @@ import (
 	"github.com/hmdsefi/faultline/simgo"
 )
 
-// undetermined turns a run that differed the second time into a determinism failure. It runs
+// Undetermined turns a run that differed the second time into a determinism failure. It runs
 // the seed again, here and in new processes, to see when runs differ, where, and why.
-func (rn *runner) undetermined(t *testing.T, r run.Config, x *run.Result) {
-	t.Helper()
+func Undetermined(rn Runner, r run.Config, x *run.Result) {
 	f := &kernel.Failure{
 		Kind:    failure.KindDeterminism,
 		Check:   failure.KindDeterminism,
@@ -31,7 +29,7 @@ func (rn *runner) undetermined(t *testing.T, r run.Config, x *run.Result) {
 		Message: "two runs of this seed differ",
 	}
 	if env.WorkerOf == "" { // else the test's own process runs the seed again and reports it
-		rn.explainDivergence(t, r, f)
+		explainDivergence(rn, r, f)
 	}
 	if x.Failure != nil {
 		f.Message = fmt.Sprintf("the run failed (%v), and %s", x.Failure, f.Message)
@@ -43,8 +41,7 @@ func (rn *runner) undetermined(t *testing.T, r run.Config, x *run.Result) {
 const maxFresh = 3
 
 // explainDivergence says in a failure where runs of a seed differ, and why.
-func (rn *runner) explainDivergence(t *testing.T, r run.Config, f *kernel.Failure) {
-	t.Helper()
+func explainDivergence(rn Runner, r run.Config, f *kernel.Failure) {
 	r.Level, r.Measure, r.Contents, r.Silent = kernel.LevelFull, false, true, true
 	d := &divergence{}
 	var here [2]iter.Seq[kernel.Record]
@@ -53,16 +50,19 @@ func (rn *runner) explainDivergence(t *testing.T, r run.Config, f *kernel.Failur
 			d.origins[i] = &origin.Log{}
 			r.Origins = d.origins[i]
 		}
-		x := rn.execute(t, r)
+		x := rn.Execute(r)
 		if x.System == nil {
-			f.Message = "one of two runs of this seed did not end\n" + tracediff.LikelyCauses
+			if !rn.IsLate() {
+				f.Message = "one of two runs of this seed did not end"
+			}
+			f.Message += "\n" + tracediff.LikelyCauses
 			return
 		}
 		here[i] = x.Sim().Records()
 	}
 	d.within = tracediff.First(here[0], here[1])
 	for n := 0; r.Replay == nil && n < maxFresh && d.between == nil; n++ {
-		trace, err := rn.freshTrace(t, artifact.Run{Seed: r.Seed, Branches: r.Branches, Sites: r.Sites.Name()})
+		trace, err := rn.FreshTrace(artifact.Run{Seed: r.Seed, Branches: r.Branches, Sites: r.Sites.Name()})
 		if err != nil {
 			d.unknown = err
 			break
@@ -163,59 +163,4 @@ func nearby(file string) string {
 		}
 	}
 	return file
-}
-
-// leadRun is how the first seed has ended. Once there are workers, the first of them runs it
-// again, to see whether it is the same in another process.
-type leadRun struct {
-	job  job
-	end  kernel.Result
-	done bool // it was compared
-}
-
-// noteLead remembers the first seed, unless determinism is not to be checked.
-func (s *Sweep) noteLead(j job, x *run.Result) {
-	if j.leadSeed && s.env.Rerun != env.RerunNone {
-		s.lead = &leadRun{job: j, end: x.End}
-	}
-}
-
-// disagree makes a run that has passed here, and was another one in a worker, a failure.
-func (rn *runner) disagree(t *testing.T, r run.Config, x *run.Result, v *verdict) {
-	t.Helper()
-	if v.Race != nil {
-		x.Failure, x.Begun = v.Race, v.Begun
-		return
-	}
-	rn.undetermined(t, r, x)
-	if v.Failure != "" {
-		x.Failure.Message = fmt.Sprintf("this seed passes here, but failed in another process of this test: %s\n%s", v.Failure, x.Failure.Message)
-	}
-}
-
-// checkWorkerHash reports a failure if the first seed has run otherwise in a worker. It returns
-// true as long as nothing else is known.
-func (s *Sweep) checkWorkerHash() bool {
-	s.t.Helper()
-	if !s.workerHashDiffers() {
-		return true
-	}
-	v := s.workers.leadVerdict()
-	s.lead.done = true
-	s.workers.close() // what follows needs the processors
-	return s.t.Run("first seed in another process", func(t *testing.T) {
-		r := s.recipe(s.lead.job)
-		x := s.runner.try(t, r, false)
-		if x.Failure == nil {
-			s.runner.disagree(t, r, x, v)
-		}
-		s.fail(t, s.lead.job, r, x)
-	})
-}
-
-// workerHashDiffers reports whether a worker has run the first seed otherwise, and nobody knows
-// yet.
-func (s *Sweep) workerHashDiffers() bool {
-	v := s.workers.leadVerdict()
-	return v != nil && !s.lead.done && !v.Timeout && v.End.Hash != s.lead.end.Hash
 }
