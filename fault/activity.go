@@ -30,14 +30,17 @@ type activities struct {
 	latest     map[*kernel.Node]Activity
 	makesCalls map[*kernel.Node]bool // its disk operations and messages only repeat those calls
 	moments    *momentLog
+	harms      *harmLog
 }
 
-// WatchActivities enables [Injector.Interrupted] and [Injector.Moments]. Call it before the programs start.
+// WatchActivities enables [Injector.Interrupted], [Injector.Moments] and [Injector.Harms].
+// Call it before the programs start.
 func (in *Injector) WatchActivities() {
 	in.activities = &activities{
 		latest:     map[*kernel.Node]Activity{},
 		makesCalls: map[*kernel.Node]bool{},
 		moments:    newMomentLog(in.sys.Sim),
+		harms:      &harmLog{processes: map[string]*watchedProcess{}},
 	}
 	for from := range sources {
 		in.watch(from)
@@ -85,6 +88,7 @@ func (a *activities) noteCall(site *kernel.Site, now kernel.Time) {
 	}
 	call := Activity{Functions: functionsOf(site.Call.Code.Stack), Since: now.Sub(0)}
 	a.moments.addCall(site, call)
+	a.harms.add(site)
 	if !hasEffect(&visit{Site: *site}) {
 		return
 	}

@@ -78,6 +78,7 @@ func (p *planned) stop(n *kernel.Node, grace time.Duration, then func()) {
 
 // stop is [planned.stop] without a fault. after plans an event.
 func (in *Injector) stop(n *kernel.Node, grace time.Duration, after func(time.Duration, func()), then func()) {
+	in.activities.noteSignal(n)
 	s := in.stopperOf(n)
 	first := len(s.waiting) == 0
 	s.waiting = append(s.waiting, func() { after(0, then) })

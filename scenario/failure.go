@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
@@ -17,7 +18,10 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	for _, step := range f.Steps {
 		breach.Steps = append(breach.Steps, s.steps[step].id)
 	}
-	if f.Promise == judge.IsKept || f.Promise == judge.CanBeRepeated { // the moment of a fault decides which of them breaks
+	switch {
+	case f.Promise == judge.CanBeRepeated && f.IsLost:
+		breach.Promise, breach.IsLost, breach.Outage = finding.RetryHasEffect, false, ""
+	case f.Promise == judge.IsKept, f.Promise == judge.CanBeRepeated: // the moment of a fault decides which of them breaks
 		breach.Promise = string(judge.IsWhole)
 	}
 	if f.Outage != "" && !f.IsLost { // the outage stands for the reads that fail, however many there are

@@ -73,6 +73,8 @@ type runner struct {
 	checker   *checker
 	isPatient bool // see checker.isPatient
 	isDone    bool // the client has finished
+
+	skipsRestart bool // see run.Config.SkipsRestart
 }
 
 // comparisonWork is the typical CPU time of a comparison, for each unit of a state's size.
@@ -173,6 +175,7 @@ func (r *runner) run(c run.Config) *run.Result {
 		draws.Reseed(c.Seed)
 	}
 	r.checker, r.isDone, r.accepted = nil, false, c.Excused
+	r.skipsRestart = c.SkipsRestart
 	return r.execute(c, r.deadline)
 }
 
@@ -237,6 +240,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 	if !r.hasLearned {
 		m.rules, m.hasChecks, m.hasSequences = parts.Plan.Rules(), parts.Checks.Any(), parts.Services.CanSkipIDs()
 	}
+	c.system.skipsRestart = r.skipsRestart
 	c.spec = new(m.spec)
 	c.spec.Accepted, c.isPatient = r.accepted, r.isPatient
 	w.GoClient(customerNode, func(history *faultline.Client) {

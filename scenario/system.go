@@ -22,6 +22,7 @@ type system struct {
 
 	restsAt           time.Duration // when the work of all steps is over; 0 if that is not known
 	hasCutWait        bool          // because of its events
+	skipsRestart      bool          // see run.Config.SkipsRestart
 	hasRestarted      bool          // cleanly
 	hasInterruptedJob bool          // by that restart
 }
@@ -62,6 +63,9 @@ func (s *system) announceRead(from *kernel.Node, name string) {
 
 // restart stops and starts the servers that the test's faults may restart. It reports whether there are any.
 func (s *system) restart() bool {
+	if s.skipsRestart {
+		return false
+	}
 	s.inEvent(func(done func()) { s.hasRestarted = s.Machines.Injector.RestartCleanly(s.Plan.Rules(), done) })
 	time.Sleep(moment)
 	return s.hasRestarted

@@ -32,6 +32,8 @@ type StoryOptions struct {
 	Passing *artifact.Artifact
 	// Without says what the passing run lacks, such as "the kill".
 	Without string
+	// NeedsRestart says that a scenario fails only because it has restarted its servers cleanly.
+	NeedsRestart bool
 }
 
 // Decision is a random decision of a run, in words.

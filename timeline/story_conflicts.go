@@ -185,7 +185,8 @@ func (p *pair) chooseCalls() (chosen []*entry, others int) {
 	addEach(func(e *entry) bool { return e.hasFailed() || e.lock != "" })
 	addEach(func(e *entry) bool { return e.access.Changes && meets(e) })
 	addEach(func(e *entry) bool { return e.isHTTP && e.access.Changes })
-	if !isExplained || p.sides[0].flow.function == p.sides[1].flow.function { // both may have read the same value
+	isDouble := p.sides[0] != p.sides[1] && p.sides[0].flow.function == p.sides[1].flow.function
+	if !isExplained || isDouble { // both may have read the same value
 		addEach(func(e *entry) bool { return meets(e) && (!e.background || !e.foundNothing) })
 	}
 	if !isExplained {

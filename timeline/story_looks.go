@@ -25,12 +25,18 @@ func namesStep(check string, operation *flow) bool {
 
 // needsRestart reports whether the customer has seen the failure only after it has restarted the servers.
 func (s *story) needsRestart() bool {
-	f := s.a.Report.Failure
-	return len(s.probes) > 0 && (!s.failsOnCustomer() || strings.Contains(f.Message, "restarted with SIGTERM"))
+	mayNeed := !s.failsOnCustomer() || strings.Contains(s.a.Report.Failure.Message, "restarted with SIGTERM")
+	return len(s.probes) > 0 && (s.needsProbes || mayNeed)
 }
 
 // dropProbes removes the clean restarts with which the customer checks that a state lasts, unless the failure needs them.
 func (s *story) dropProbes() {
+	for _, e := range s.entries {
+		if s.needsProbes && slices.Contains(s.probes, e.order) {
+			e.role = required
+			e.note("a clean restart, which the failure needs")
+		}
+	}
 	if s.needsRestart() {
 		return
 	}

@@ -10,13 +10,15 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
-// pair is the race of two steps of a scenario. Its story has the two requests, and the calls in which they meet.
+// pair is a race in a scenario. Its story has the requests, and the calls in which they meet.
 type pair struct {
 	*story
-	sides  [2]*entry // the beginnings of their operations
+	sides  [2]*entry // the beginnings of their operations; the same twice if the other side is a job
+	from   int       // the order at which the race begins
 	during []*entry  // what has happened since, apart from the customer's later operations and reads
 	calls  []*entry  // those among them that use data
 
@@ -31,23 +33,59 @@ type party struct {
 	goroutine fact.Goroutine
 }
 
-// findPair returns the race that a scenario's check blames, or nil. It returns nil if there is more to tell:
+// raceChoice is in the schedule of each run in which a scenario lets requests or jobs overlap.
+const raceChoice = "setup/two steps at once"
+
+// findPair returns the race with which a scenario has failed, or nil. It returns nil if there is more to tell:
 // a crash, a restart, or any fault but a call that is held during the race.
 func (s *story) findPair() *pair {
 	isOtherFault := func(f *firing) bool { return f.kind.Kind != fault.HoldCall }
-	if !s.blamesSteps || s.needsRestart() || slices.ContainsFunc(s.fired, isOtherFault) {
+	if s.a.Report.Failure == nil || s.needsRestart() || slices.ContainsFunc(s.fired, isOtherFault) {
 		return nil
 	}
-	blamed := s.where(func(e *entry) bool { return e.invokes && namesStep(s.a.Report.Failure.Check, e.flow) })
-	for i := len(blamed) - 1; i > 0; i-- {
-		first, second := blamed[i-1], blamed[i]
-		isCrash := func(e *entry) bool { return e.endsByExit && e.order > first.order }
-		isEarlierHold := len(s.fired) > 0 && s.fired[0].order < first.order
-		if s.overlap(first, second) && !isEarlierHold && !slices.ContainsFunc(s.entries, isCrash) {
-			return s.newPair(first, second)
+	isRaceRun := s.a.Schedule != nil &&
+		slices.ContainsFunc(s.a.Schedule.Choices, func(c kernel.Choice) bool { return c.Point == raceChoice })
+	p := s.pairAmong(s.where(func(e *entry) bool {
+		return e.invokes && s.blamesSteps && namesStep(s.a.Report.Failure.Check, e.flow)
+	}), s.overlap)
+	if p == nil && isRaceRun && len(s.deadlock) == 0 { // the check does not name both sides
+		operations := s.where(func(e *entry) bool { return e.invokes && e.Node == customer })
+		p = cmp.Or(s.pairAmong(operations, isOpenAt), s.besideJob(operations))
+	}
+	if p == nil || slices.ContainsFunc(s.entries, func(e *entry) bool { return e.endsByExit && e.order > p.from }) {
+		return nil
+	}
+	p.collect()
+	return p
+}
+
+// pairAmong returns the last two of some operations that overlap, or nil.
+func (s *story) pairAmong(operations []*entry, overlap func(first, second *entry) bool) *pair {
+	for i := len(operations) - 1; i > 0; i-- {
+		first, second := operations[i-1], operations[i]
+		if isEarlierHold := len(s.fired) > 0 && s.fired[0].order < first.order; !isEarlierHold && overlap(first, second) {
+			return &pair{story: s, sides: [2]*entry{first, second}, from: first.order}
 		}
 	}
 	return nil
+}
+
+// besideJob returns the race of a job with the operation that is in progress while something is held up, or nil.
+func (s *story) besideJob(operations []*entry) *pair {
+	for _, hold := range s.where(func(e *entry) bool { return e.holdsFor > 0 }) {
+		for _, side := range operations {
+			if isOpenAt(side, hold) && side.Time < hold.Time+artifact.Duration(hold.holdsFor) {
+				began := s.where(func(e *entry) bool { return e.flow == hold.flow })[0]
+				return &pair{story: s, sides: [2]*entry{side, side}, from: min(side.order, began.order)}
+			}
+		}
+	}
+	return nil
+}
+
+// isOpenAt reports whether an operation has not returned by the time of another entry.
+func isOpenAt(operation, e *entry) bool {
+	return operation.flow.returned == 0 || operation.flow.returned > e.Time
 }
 
 // overlap reports whether an operation begins before an earlier one has returned, or while that one's job is held up.
@@ -55,21 +93,20 @@ func (s *story) overlap(first, second *entry) bool {
 	holdsJob := func(e *entry) bool {
 		return e.order > first.order && e.order < second.order && e.Time+artifact.Duration(e.holdsFor) > second.Time
 	}
-	return first.flow.returned == 0 || first.flow.returned > second.Time || slices.ContainsFunc(s.entries, holdsJob)
+	return isOpenAt(first, second) || slices.ContainsFunc(s.entries, holdsJob)
 }
 
-func (s *story) newPair(first, second *entry) *pair {
-	p := &pair{story: s, sides: [2]*entry{first, second}}
-	for _, e := range slices.Concat(s.entries, s.fileReads) {
+// collect finds what has happened during the race.
+func (p *pair) collect() {
+	for _, e := range slices.Concat(p.entries, p.fileReads) {
 		owner := e.owner()
-		isLater := owner != nil && !p.isSide(owner) && (owner.look != "" || owner.began > second.Time)
-		if e.order >= first.order && !isLater && e.Kind != artifact.StepMissing {
+		isLater := owner != nil && !p.isSide(owner) && (owner.look != "" || owner.began > p.sides[1].Time)
+		if e.order >= p.from && !isLater && e.Kind != artifact.StepMissing {
 			p.during = append(p.during, e)
 		}
 	}
 	slices.SortStableFunc(p.during, byOrder)
 	p.findCalls()
-	return p
 }
 
 func byOrder(a, b *entry) int { return a.order - b.order }
@@ -142,7 +179,11 @@ func (p *pair) steps() []artifact.Step {
 	}
 	count(others, "other call")
 	count(otherHolds, "scheduling decision")
-	return append(steps, p.verdict())
+	verdict := p.verdict()
+	if !verdict.Repeats && p.isSide(p.failing) { // such as a panic in its handler
+		verdict.For = p.labels[party{side: p.failing}]
+	}
+	return append(steps, verdict)
 }
 
 // holds returns all held calls, and then some stalls and other decisions of the scheduler. It counts the rest.
@@ -212,7 +253,7 @@ func dropLoneLabels(chosen []*entry) {
 // label names the sides by the first words of their steps, such as PUT and DELETE, and numbers what is named alike.
 func (p *pair) label(chosen []*entry) {
 	const longest = 12
-	parties := []party{{side: p.sides[0].flow}, {side: p.sides[1].flow}}
+	parties := slices.Compact([]party{{side: p.sides[0].flow}, {side: p.sides[1].flow}})
 	for _, e := range chosen {
 		if who := p.partyOf(e); !slices.Contains(parties, who) {
 			parties = append(parties, who)

@@ -37,7 +37,7 @@ func raceLines(steps []artifact.Step) (lines []string) {
 			text += " → " + sentenceOf(steps[i])
 		}
 		rows := wrapWords(abridged(artifact.Visible(text), width, message), width, maxWrapped-1)
-		if s.Note != "" {
+		if s.Note != "" && s.Kind != artifact.StepVerdict {
 			rows = appendToRows(rows, "["+abridged(artifact.Visible(s.Note), width, message)+"]", width)
 		}
 		if source != "" {

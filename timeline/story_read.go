@@ -117,6 +117,7 @@ type story struct {
 	fileReads    []*entry          // only the story of a race has such steps
 	probes       []int             // the order of each clean restart, see story.dropProbes
 	upgrade      *entry            // at which the last node gets the new release; may be nil
+	needsProbes  bool              // see StoryOptions.NeedsRestart
 
 	traffic
 	databases
@@ -151,6 +152,7 @@ var mailDomain = regexp.MustCompile(`@[\w.-]+`)
 func read(a *artifact.Artifact, failure *artifact.Failure, o StoryOptions) *story {
 	s := &story{a: a, shrunk: a.Report.Variant == artifact.ShrunkVariant || o.Passing != nil, nodes: map[string]*actorState{}, logs: a.Logs}
 	s.kept, s.spoken, s.dials, s.sessions = o.Kept, map[route]bool{}, map[route]bool{}, map[sessionKey]*session{}
+	s.needsProbes = o.NeedsRestart
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
 			s.node(name).client = s.node(name).client || g.Name == groupClients

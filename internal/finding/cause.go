@@ -22,14 +22,16 @@ var triggerNames = []string{"no fault", "race", "failed or slow call", "kill", "
 
 func (t Trigger) String() string { return triggerNames[t] }
 
-// Cause says what must change to fix a failure of a scenario. Its first part that is set identifies it: the files
-// that were not synced, the outage, or else the promise with its steps and fields.
+// Cause says what must change to fix a failure of a scenario. Its first part that is set identifies it: its
+// root, the files that were not synced, the outage, or else the promise with its steps and fields.
 type Cause struct {
 	Trigger  Trigger
+	Root     string // a flaw that many races share, whatever they break, such as a shared transaction
 	Unsynced []File
 	Outage   string // without values; beside unsynced files, it means that they are corrupt
 
 	Promise string
+	Also    []string // further promises of an entry, which the same finding breaks
 	IsLost  bool
 	Steps   []string // any of which may be to blame
 	Fields  []string
@@ -51,6 +53,10 @@ func (c Cause) Explains(other Cause) bool {
 	switch {
 	case c.Trigger > other.Trigger:
 		return false
+	case other.Root != "":
+		return c.Root == other.Root
+	case c.Root != "":
+		return shared(c.Outage, other.Outage) && other.Trigger == Race
 	case len(c.Unsynced) > 0:
 		isSameHarm := len(other.Unsynced) > 0 && c.IsCorruption() == other.IsCorruption()
 		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))
@@ -62,7 +68,9 @@ func (c Cause) Explains(other Cause) bool {
 		return c.Outage == other.Outage
 	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && overlap(c.Fields, other.Fields):
 		return true // such a field is wrong in most runs, whichever check comes first
-	case c.Promise != other.Promise || c.IsLost != other.IsLost || (c.Trigger == Race) != (other.Trigger == Race):
+	case c.isCacheBehind(other):
+		return overlap(c.Fields, other.Fields)
+	case !c.breaksLike(other) && !c.showsHalfOf(other):
 		return false
 	}
 	return sharesCode || agree(c.Steps, other.Steps) && agree(c.Fields, other.Fields)
@@ -71,10 +79,39 @@ func (c Cause) Explains(other Cause) bool {
 // Some promises of a scenario, as entries store them.
 const (
 	SurvivesRestart = "steps survive a restart"
+	GetNoError      = "get no server error"
+	RetryHasEffect  = "is done by a retry"
+	isIsolated      = "is isolated"
+	leavesNoTrace   = "must leave no wrong state"
 	isWhole         = "is whole"
 	onlyStepsChange = "only steps change the state"
 	clearsCaches    = "leaves no stale cache"
 )
+
+// breaksLike reports whether two failures break the same promise in the same way.
+func (c Cause) breaksLike(other Cause) bool {
+	// A retry has no effect if the first try has left a part that no read shows, such as an idempotency key.
+	// The step also seems lost then if the program itself makes that retry.
+	isRetryOf := func(a, b Cause) bool {
+		return a.Promise == RetryHasEffect && b.Promise == isWhole && (!b.IsLost || b.Trigger == FailedCall)
+	}
+	isSame := c.hasPromise(other.Promise) && c.IsLost == other.IsLost
+	return (c.Trigger == Race) == (other.Trigger == Race) && (isSame || isRetryOf(c, other) || isRetryOf(other, c))
+}
+
+func (c Cause) hasPromise(promise string) bool {
+	return c.Promise == promise || slices.Contains(c.Also, promise)
+}
+
+// showsHalfOf reports whether a read sees a step half done, and a fault can leave a step so.
+func (c Cause) showsHalfOf(other Cause) bool {
+	return c.hasPromise(isIsolated) && !other.IsLost && (other.Promise == isWhole || other.Promise == RetryHasEffect)
+}
+
+// isCacheBehind reports whether a step clears no cache, and the other failure is that of a read beside a step.
+func (c Cause) isCacheBehind(other Cause) bool {
+	return c.Promise == clearsCaches && other.Promise == leavesNoTrace && other.Trigger == Race
+}
 
 // isAlwaysWrong reports whether the plain sequence of steps leaves the fields wrong. A stale cache needs no fault either,
 // but only an early read shows it.
@@ -82,8 +119,19 @@ func (c Cause) isAlwaysWrong() bool {
 	return c.Trigger == NoFault && slices.Contains([]string{isWhole, SurvivesRestart, onlyStepsChange}, c.Promise)
 }
 
+// Settles reports whether a failure with some symptoms belongs to the cause, whatever its replays would show.
+// They could find no milder fault, no further code, and no unsynced file that would set it apart.
+func (c Cause) Settles(symptoms Cause) bool {
+	mayBeUnsynced := symptoms.Trigger == PowerLoss && symptoms.IsLost
+	isMildest := c.Trigger == NoFault || c.Trigger == FailedCall && len(symptoms.Code) == 0 && !mayBeUnsynced
+	return isMildest && c.Covers(symptoms)
+}
+
+// IsKnown reports whether the cause is not the zero value.
+func (c Cause) IsKnown() bool { return c.Promise != "" || !c.IsOfFields() }
+
 // IsOfFields reports whether the promise, the steps and the fields identify the cause.
-func (c Cause) IsOfFields() bool { return len(c.Unsynced) == 0 && c.Outage == "" }
+func (c Cause) IsOfFields() bool { return c.Root == "" && len(c.Unsynced) == 0 && c.Outage == "" }
 
 // IsCorruption reports whether unsynced changes have done more harm than to undo steps.
 func (c Cause) IsCorruption() bool { return len(c.Unsynced) > 0 && c.Outage != "" }
@@ -96,11 +144,19 @@ func (c Cause) fileNames() (names []string) {
 }
 
 // isVague reports whether a race does not show which of its steps is to blame.
-func (c Cause) isVague() bool { return len(c.Steps) > 1 }
+func (c Cause) isVague() bool { return c.suspects() > 1 }
 
 // Compare orders causes as their findings are told: the mildest trigger first, and then the most exact cause.
 func (c Cause) Compare(other Cause) int {
-	return cmp.Or(cmp.Compare(c.Trigger, other.Trigger), cmp.Compare(max(len(c.Steps), 1), max(len(other.Steps), 1)))
+	return cmp.Or(cmp.Compare(c.Trigger, other.Trigger), cmp.Compare(c.suspects(), other.suspects()))
+}
+
+// suspects counts the steps that may be to blame. A root leaves none.
+func (c Cause) suspects() int {
+	if c.Root != "" {
+		return 0
+	}
+	return max(len(c.Steps), 1)
 }
 
 // GroupCauses returns the findings of a scenario in their order. The first item of each has its mildest trigger.
@@ -117,6 +173,9 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 func overlap(a, b []string) bool {
 	return slices.ContainsFunc(a, func(x string) bool { return slices.Contains(b, x) })
 }
+
+// includes reports whether a list has all items of another list.
+func includes(all, some []string) bool { return len(union(all, some)) == len(all) }
 
 // agree reports whether two lists overlap, or are both empty.
 func agree(a, b []string) bool { return len(a)+len(b) == 0 || overlap(a, b) }

@@ -26,6 +26,16 @@ func (c Cause) undone() Cause {
 	return c
 }
 
+func (c Cause) of(promise string) Cause {
+	c.Promise = promise
+	return c
+}
+
+func (c Cause) from(root string) Cause {
+	c.Root = root
+	return c
+}
+
 func TestGroupCauses(t *testing.T) {
 	for name, c := range map[string]struct {
 		causes []Cause
@@ -40,6 +50,18 @@ func TestGroupCauses(t *testing.T) {
 		"one outage": {
 			[]Cause{broken(Race, "a", "", "").down("x"), broken(Race, "a", "", "").down("y"), broken(Race, "b", "", "").down("x")},
 			"[[0 2] [1]]",
+		},
+		"a retry without an effect": {
+			[]Cause{broken(FailedCall, "a", "n", "").undone(), broken(Kill, "a", "n", "").of(RetryHasEffect)},
+			"[[0 1]]",
+		},
+		"a read sees what a kill leaves": {
+			[]Cause{broken(Kill, "a", "n", ""), broken(Race, "a", "n", "").of(isIsolated), broken(Kill, "b", "n", "")},
+			"[[1 0] [2]]",
+		},
+		"one root": {
+			[]Cause{broken(Race, "a", "n", ""), broken(Race, "a", "n", "").from("x"), broken(Race, "b", "m", "").from("x")},
+			"[[1 2] [0]]",
 		},
 		"a vague race joins nothing": {
 			[]Cause{broken(Race, "a b", "n", ""), broken(Race, "a", "n", ""), broken(Race, "b", "n", "")},
@@ -64,6 +86,7 @@ func TestWhatAStoredCauseCovers(t *testing.T) {
 	odd := Cause{Trigger: Race, Promise: "holds", Steps: []string{"a | needs b"}, Fields: []string{`"credit …" in GET /`}}
 	cache := broken(NoFault, "a", "n", "")
 	cache.Promise = clearsCaches
+	halfSeen, halfLeft := broken(Race, "a", "n", "").of(isIsolated), broken(Kill, "a", "n", "")
 	renamed := Cause{Trigger: PowerLoss, Unsynced: []File{{Name: "db", IsName: true}}}
 	for name, c := range map[string]struct {
 		entry, failure Cause
@@ -72,6 +95,10 @@ func TestWhatAStoredCauseCovers(t *testing.T) {
 		"a stale cache":        {cache, broken(Kill, "a", "n", ""), false},
 		"beside an outage":     {broken(Race, "a", "", "").down("x"), broken(Race, "a", "n", "").down("x"), false},
 		"a missing sync":       {broken(Kill, "a", "n", "").undone(), lost("db", "a").undone(), false},
+		"a root in a new step": {broken(Race, "a", "n", "").from("x"), broken(Race, "b", "m", "").from("x"), true},
+		"beside a root":        {broken(Race, "a", "n", "").from("x"), broken(Race, "a", "n", ""), false},
+		"only a read":          {halfSeen, halfLeft, false},
+		"a read and a kill":    {halfSeen.With(halfLeft), halfLeft, true},
 		"odd names":            {odd, odd, true},
 		"fewer fields":         {broken(Race, "a", "n m", ""), broken(Race, "a", "n", ""), true},
 		"a further field":      {broken(Race, "a", "n", ""), broken(Race, "a", "n m", ""), false},

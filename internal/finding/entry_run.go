@@ -11,6 +11,11 @@ import (
 type RunEntry struct {
 	Failure string // the test, the check, and the message without its values
 	Faults  []Need
+
+	// Harm is enough for the failure, and takes the place of the faults in a new entry. It may be nil.
+	Harm *Harm
+	// Variants has all harms of the smallest failing run, and of each run in which a fault is as short as it can be.
+	Variants [][]Harm
 }
 
 // Need is a fault without which a failure does not occur.
@@ -74,7 +79,7 @@ func (e RunEntry) Needs() string {
 	return cmp.Or(strings.Join(labels, AndFault), "no fault")
 }
 
-// Signature returns the text that the file stores.
+// Signature returns the text of an entry that names the faults.
 func (e RunEntry) Signature() string { return e.Failure + needsField + e.Needs() }
 
 // MayFit reports whether a recorded signature is for the same failure, whatever faults it names.
@@ -88,8 +93,15 @@ func (e RunEntry) Fits(signature string) bool {
 	return ok && (needs == e.Needs() || slices.EqualFunc(e.named(), strings.Split(needs, AndFault), Need.fits))
 }
 
-// MayFitRace is like MayFit, for a signature that needs at most a hold.
-func (e RunEntry) MayFitRace(signature string) bool {
+// FitsRace reports whether the recorded signature of a scenario's race stands for the failure. Releases differ
+// in where they hold a request up, so the recorded hold may be at any call in the race's window. window has
+// the functions of each such call, and is empty if the race shows none.
+func (e RunEntry) FitsRace(signature string, window [][]string) bool {
 	needs, ok := strings.CutPrefix(signature, e.Failure+needsField)
-	return ok && (needs == RunEntry{}.Needs() || strings.HasPrefix(needs, "hold-call") && !strings.Contains(needs, AndFault))
+	if !ok || !strings.HasPrefix(needs, "hold-call") || strings.Contains(needs, AndFault) {
+		return ok && needs == RunEntry{}.Needs() // a stall has never had a place
+	}
+	_, place, hasPlace := strings.Cut(needs, inPlace)
+	isHeldIn := func(functions []string) bool { return includes(functions, strings.Split(place, " < ")) }
+	return !hasPlace || len(window) == 0 || slices.ContainsFunc(window, isHeldIn)
 }

@@ -10,6 +10,7 @@ import (
 // The entry of a scenario's finding is its [Cause]. It has one of these forms:
 //
 //	TEST | trigger: race | promise "are serial" | steps "PUT /a" | fields "x in GET /a" "y in GET /a"
+//	TEST | trigger: race | root "database is locked on app"
 //	TEST | trigger: kill | outage "GET /a: #"
 //	TEST | trigger: power loss | unsynced "shelf.db on app"
 
@@ -23,16 +24,19 @@ func (c Cause) Covers(other Cause) bool {
 	switch {
 	case !c.Explains(other):
 		return false
+	case c.Root != "":
+		return c.Root == other.Root
 	case len(c.Unsynced) > 0:
 		return !slices.ContainsFunc(other.Unsynced, func(lost File) bool {
 			return !slices.ContainsFunc(c.Unsynced, func(f File) bool { return f.IsName == lost.IsName })
 		})
-	case len(union(c.Fields, other.Fields)) > len(c.Fields):
+	case !includes(c.Fields, other.Fields):
 		return false
 	case c.Outage != "" || other.Outage != "": // an error can say little, so a race does not stand for a fault
 		return c.Outage == other.Outage && (c.Trigger != Race || other.Trigger == Race)
 	}
-	return agree(c.Fields, other.Fields) && (c.Promise == other.Promise || c.isAlwaysWrong())
+	hasPromise := c.hasPromise(other.Promise) || c.breaksLike(other) || c.isCacheBehind(other)
+	return agree(c.Fields, other.Fields) && (hasPromise || c.isAlwaysWrong())
 }
 
 // With returns a cause that also covers another failure of its finding.
@@ -42,6 +46,9 @@ func (c Cause) With(other Cause) Cause {
 	}
 	if !overlap(c.Steps, other.Steps) && !c.isAlwaysWrong() {
 		c.Steps = union(c.Steps, other.Steps)
+	}
+	if c.Trigger == Race && c.IsOfFields() && !c.hasPromise(other.Promise) {
+		c.Also = append(slices.Clip(c.Also), other.Promise)
 	}
 	if c.Trigger == other.Trigger {
 		c.Code = union(c.Code, other.Code)
@@ -70,7 +77,7 @@ func Entries(causes []Cause) (entries []Cause) {
 		}
 		entry.Code = nil
 		entries = append(entries, entry)
-		// A finding can also have a failure with another promise, which needs its own entry.
+		// A finding can also have a failure of another form, such as an outage, which needs its own entry.
 		entries = append(entries, Entries(slices.DeleteFunc(group[1:], entry.Covers))...)
 	}
 	return entries
@@ -88,6 +95,8 @@ func (c Cause) Signature(test string) string {
 		}
 	}
 	switch {
+	case c.Root != "":
+		add("root", c.Root)
 	case len(c.Unsynced) > 0:
 		names := map[bool][]string{}
 		for _, f := range c.Unsynced {
@@ -103,6 +112,7 @@ func (c Cause) Signature(test string) string {
 		add("fields", c.Fields...)
 	default:
 		add("promise", c.Promise)
+		add("also", c.Also...)
 		if c.IsLost {
 			parts = append(parts, "lost")
 		}
@@ -139,10 +149,14 @@ func ParseCause(signature string) (Cause, error) {
 			}
 		case Corrupt:
 			c.Outage = Corrupt
+		case "root":
+			c.Root = strings.Join(values, " ")
 		case "outage":
 			c.Outage = strings.Join(values, " ")
 		case "promise":
 			c.Promise = strings.Join(values, " ")
+		case "also":
+			c.Also = values
 		case "lost":
 			c.IsLost = true
 		case "steps":

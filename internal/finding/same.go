@@ -38,6 +38,9 @@ func SameCause(a, b Finding) bool {
 	return shared(a.Pacer, b.Pacer) || a.Class == b.Class && hasOneRoot
 }
 
+// SameEffect reports whether two findings of one cause show alike: in one class, and at one line.
+func SameEffect(a, b Finding) bool { return a.Class == b.Class && a.File == b.File && a.Line == b.Line }
+
 // shared reports whether two facts are known and equal.
 func shared(a, b string) bool { return a != "" && a == b }
 

@@ -8,6 +8,7 @@ type Tally []*Count
 type Count struct {
 	Key      Key
 	Fault    string // the kind of its fault at a call site; empty for other runs
+	Site     string // of that fault, if failures are listed for each site
 	Headline string // of its first run
 	Message  string // the first line
 	First    string // the subtest of that run
@@ -15,9 +16,11 @@ type Count struct {
 }
 
 // Find returns the count of a failure, or nil.
-func (t Tally) Find(key Key, fault string) *Count {
+func (t Tally) Find(key Key, fault string) *Count { return t.find(Count{Key: key, Fault: fault}) }
+
+func (t Tally) find(like Count) *Count {
 	for _, c := range t {
-		if c.Fault == fault && c.Key.Signature() == key.Signature() {
+		if c.Fault == like.Fault && c.Site == like.Site && c.Key.Signature() == like.Key.Signature() {
 			return c
 		}
 	}
@@ -26,7 +29,7 @@ func (t Tally) Find(key Key, fault string) *Count {
 
 // Add counts a run. It returns the subtest that has had the same failure before, or "".
 func (t *Tally) Add(c Count) (first string) {
-	if known := t.Find(c.Key, c.Fault); known != nil {
+	if known := t.find(c); known != nil {
 		known.Runs++
 		return known.First
 	}

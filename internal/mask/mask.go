@@ -5,6 +5,7 @@ package mask
 
 import (
 	"regexp"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -37,4 +38,30 @@ func IsValue(word string) bool {
 	return strings.ContainsAny(word, Value+"=") ||
 		strings.ContainsFunc(word, unicode.IsDigit) ||
 		utf8.RuneCountInString(word) == 1
+}
+
+// Sentence masks the values among the words of a text, and drops the punctuation. Adjacent values become one.
+func Sentence(text string) string {
+	var bare []string
+	for word := range strings.FieldsSeq(text) {
+		if word = Bare(word); word != "" {
+			bare = append(bare, word)
+		}
+	}
+	return strings.Join(maskWords(bare), " ")
+}
+
+// LogLine masks all values in a line that a process has printed. It drops those at the start, such as a time.
+func LogLine(line string) string {
+	words := maskWords(strings.Fields(Bracketed(Quoted(line))))
+	return strings.TrimSpace(strings.TrimPrefix(strings.Join(words, " "), Value))
+}
+
+func maskWords(words []string) []string {
+	for i, word := range words {
+		if bare := Bare(word); bare == "" || IsValue(bare) {
+			words[i] = Value
+		}
+	}
+	return slices.CompactFunc(words, func(a, b string) bool { return a == Value && b == Value })
 }

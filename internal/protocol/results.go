@@ -27,6 +27,10 @@ type Result struct {
 	Event   uint64 `json:"event"`             // number of the event
 	Hash    string `json:"hash,omitempty"`    // trace hash
 
+	// These fields are set for a failure of a scenario, see finding.Cause.
+	Cause string `json:"cause,omitempty"` // as an accepted entry has it
+	Code  string `json:"code,omitempty"`  // that is under suspicion, one key a line
+
 	HasSites bool `json:"has_sites,omitempty"` // the test has ordinary programs and rules for faults at their calls
 }
 

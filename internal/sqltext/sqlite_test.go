@@ -12,6 +12,7 @@ func TestOfSQLite(t *testing.T) {
 		{"INSERT OR IGNORE INTO t VALUES (@id)", "INSERT OR IGNORE INTO t VALUES (8)", "{[{t 8}] true}"},
 		{"REPLACE INTO [t] VALUES (:a, :a, ?)", "REPLACE INTO [t] VALUES (7, 7, 8)", "{[{t 7} {t 7} {t 8}] true}"},
 		{"DELETE FROM t WHERE id = ?9", "DELETE FROM t WHERE id = $9", "{[{t }] true}"},
+		{"SELECT 1 FROM t JOIN u WHERE id = ?", "SELECT 1 FROM t JOIN u WHERE id = 7", "{[{t 7} {u }] false}"},
 		{"COMMIT", "COMMIT", "{[] false}"},
 	} {
 		s := OfSQLite(c.sql, []string{"", "id"}, []string{"7", "8"})

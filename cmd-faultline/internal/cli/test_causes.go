@@ -152,15 +152,11 @@ func (c *cause) write(w io.Writer) {
 	}
 }
 
-// writeOtherEffects lists the failures of a cause that have another class or place, so that grouping hides none of them.
+// writeOtherEffects lists the other ways in which a cause shows, so that grouping hides none of them.
 func (c *cause) writeOtherEffects(w io.Writer) {
-	shown := []finding.Finding{c.Finding}
-	for _, f := range c.failures {
-		isAlike := func(g finding.Finding) bool { return f.Class == g.Class && f.File == g.File && f.Line == g.Line }
-		if !slices.ContainsFunc(shown, isAlike) {
-			shown = append(shown, f)
-			writeLine(w, "      also as %s: %s", f.Class, strings.Join(strings.Fields(f.Headline), " "))
-		}
+	effects := finding.Group(append([]finding.Finding{c.Finding}, c.failures...), finding.SameEffect)
+	for _, alike := range effects[1:] {
+		writeLine(w, "      also as %s: %s", alike[0].Class, strings.Join(strings.Fields(alike[0].Headline), " "))
 	}
 }
 

@@ -66,7 +66,7 @@ func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
 	t.Setenv("DEBIT", "1")
 	result, out := run(t, dir, "--accept")
 	entries, _ := os.ReadFile(filepath.Join(dir, accepted.FileName))
-	if result.Failed || !strings.Contains(string(entries), "needs kill on app in debit") {
+	if result.Failed || !strings.Contains(string(entries), "after kill on app in debit") {
 		t.Fatalf("accepting has written\n%s\n%s", entries, out)
 	}
 	if result, out := run(t, dir); result.Failed || len(result.Stale) > 0 {

@@ -62,6 +62,10 @@ func OpenForSweep(path string) (*File, error) {
 		return nil, err
 	}
 	f.lock = lock
+	if _, err := f.db.Exec(causesSchema); err != nil {
+		_ = f.Close()
+		return nil, f.fail(err)
+	}
 	return f, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"database/sql"
 	"fmt"
+	"strings"
 
 	"github.com/hmdsefi/faultline/internal/finding"
 )
@@ -42,7 +43,10 @@ func (s Signature) Recurs(now Signature) bool {
 	return s.Package == now.Package && s.Test == now.Test && finding.SameAfterEdits(s.key(), now.key())
 }
 
-func (s Signature) key() finding.Key { return finding.Key{Kind: s.Kind, Check: s.Check, Site: s.Site} }
+func (s Signature) key() finding.Key {
+	site, _, _ := strings.Cut(s.Site, byCause)
+	return finding.Key{Kind: s.Kind, Check: s.Check, Site: site}
+}
 
 // String names the failure, without the test.
 func (s Signature) String() string {
@@ -56,7 +60,7 @@ func (s Signature) String() string {
 	return text
 }
 
-// Finding is a failure with one signature, in any version of the code.
+// Finding is a failure with one signature or one cause, in any version of the code.
 type Finding struct {
 	ID int64 // number in the file, from 1
 	Signature

@@ -4,6 +4,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
+
+	"github.com/hmdsefi/faultline/internal/finding"
 )
 
 // Test is a test in one version of the code.
@@ -34,6 +37,7 @@ type Property struct {
 // Failure is a signature that failed in some seeds of a part.
 type Failure struct {
 	Signature
+	Cause   Cause
 	Message string // of the first one
 	Seed    string // the first one
 	Index   int64  // of that seed in the list
@@ -44,7 +48,7 @@ type Failure struct {
 type Result struct {
 	Part
 	Virtual    VirtualTime // of all seeds
-	Failures   []Failure   // each signature once, in the order of the seeds
+	Failures   []Failure   // each signature once for each cause, in the order of the seeds
 	Properties []Property  // with the seeds of this part
 }
 
@@ -111,7 +115,7 @@ func (f *File) Save(t Test, r Result) ([]Finding, error) {
 			if err != nil {
 				return err
 			}
-			if unshrunk {
+			if unshrunk && !slices.Contains(ids, id) {
 				ids = append(ids, id)
 			}
 			if isNew {
@@ -171,21 +175,28 @@ func (f *File) addFailure(tx *sql.Tx, t Test, x Failure) (id int64, unshrunk, fi
 			return 0, false, false, err
 		}
 	}
+	as, isRetold, err := joinByCause(tx, t, x)
+	if err != nil {
+		return 0, false, false, err
+	}
 	var state State
 	err = tx.QueryRow(`SELECT id, state FROM findings WHERE package = ? AND test = ? AND kind = ? AND "check" = ? AND site = ?`,
-		t.Package, t.Name, x.Kind, x.Check, x.Site).Scan(&id, &state)
+		t.Package, t.Name, as.Kind, as.Check, as.Site).Scan(&id, &state)
 	switch {
 	case errors.Is(err, sql.ErrNoRows):
 		unshrunk = true
 		err = tx.QueryRow(`INSERT INTO findings (package, test, kind, "check", site, message, state, first, first_in, last, last_in, last_code)
 			VALUES (?, ?, ?, ?, ?, ?, 'new', ?, ?, ?, ?, ?) RETURNING id`,
-			t.Package, t.Name, x.Kind, x.Check, x.Site, x.Message, x.Seed, t.Revision, x.Seed, t.Revision, t.Code).Scan(&id)
+			t.Package, t.Name, as.Kind, as.Check, as.Site, x.Message, x.Seed, t.Revision, x.Seed, t.Revision, t.Code).Scan(&id)
 	case err == nil:
-		unshrunk = state == Gone
+		unshrunk = state == Gone || isRetold
 		err = f.seeAgain(tx, id, t)
-		if err == nil {
+		if err == nil && finding.SameFailure(as.key(), x.key()) { // the last seed must fail in the finding's words
 			_, err = tx.Exec(`UPDATE findings SET last = ?, message = ? WHERE id = ?`, x.Seed, x.Message, id)
 		}
+	}
+	if err == nil {
+		err = addCause(tx, t, id, x.Cause)
 	}
 	if err != nil {
 		return 0, false, false, err

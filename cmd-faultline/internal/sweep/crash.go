@@ -39,4 +39,4 @@ func (r *result) crashNote(p *process) string {
 }
 
 // cause says how a process crashed and what it printed last.
-func (p *process) cause() string { return testproc.Cause(p.crash(), p.lastWords) }
+func (p *process) cause() string { return testproc.Site(p.crash(), p.lastWords) }

@@ -77,7 +77,7 @@ func (r *result) add(p *process) {
 	for _, l := range p.lines {
 		r.Virtual += findings.VirtualTime(l.TimeNs)
 		if l.Result != "pass" {
-			r.addFailure(findings.Failure{Signature: signatureOf(l), Message: l.Message, Seed: l.Seed})
+			r.addFailure(failureOf(l, l.Seed))
 		}
 		r.After++
 	}
@@ -88,6 +88,11 @@ func (r *result) add(p *process) {
 	}
 }
 
+func failureOf(l protocol.Result, seed string) findings.Failure {
+	cause := findings.Cause{Entry: l.Cause, Code: l.Code}
+	return findings.Failure{Signature: signatureOf(l), Cause: cause, Message: l.Message, Seed: seed}
+}
+
 func signatureOf(l protocol.Result) findings.Signature {
 	return findings.Signature{Package: l.Package, Test: l.Test, Kind: l.Kind, Check: l.Check, Site: l.Site}
 }
@@ -95,7 +100,7 @@ func signatureOf(l protocol.Result) findings.Signature {
 // addFailure counts a failure of the next seed.
 func (r *result) addFailure(f findings.Failure) {
 	for i := range r.Failures {
-		if r.Failures[i].Signature == f.Signature {
+		if r.Failures[i].Signature == f.Signature && r.Failures[i].Cause == f.Cause {
 			r.Failures[i].Seeds++
 			return
 		}

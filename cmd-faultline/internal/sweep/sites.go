@@ -48,7 +48,7 @@ func (o *outcome) searchSites(ctx context.Context, b *Binary, j *job) error {
 	r := &result{test: j.Test}
 	for _, l := range p.lines {
 		if l.Result != "pass" && l.Guided != "" { // pins and plain seeds have no further name
-			r.addFailure(findings.Failure{Signature: signatureOf(l), Message: l.Message, Seed: l.Name()})
+			r.addFailure(failureOf(l, l.Name()))
 		}
 	}
 	o.Result = r.Result

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
 )
@@ -21,9 +22,9 @@ type Accepted struct {
 	accepting  bool // new causes are recorded, and do not fail the test
 
 	entries   []*entry
-	newRuns   []string        // the signatures of finding.RunEntry that are to be added
-	newCauses []finding.Cause // of the failures that are to be added
-	hasOld    bool            // an entry in the form of faultline.Run has covered a broken promise
+	newRuns   []finding.RunEntry // of the failures of written checks that are to be added
+	newCauses []finding.Cause    // of the other such failures
+	hasOld    bool               // an entry in the form of faultline.Run has covered a broken promise
 }
 
 // entry is a line of the file.
@@ -67,7 +68,7 @@ func (a *Accepted) Met() (signatures []string) {
 
 // New returns the signatures that --accept must add.
 func (a *Accepted) New() []string {
-	signatures := slices.Clone(a.newRuns)
+	signatures := finding.RunEntries(a.newRuns, a.Met())
 	for _, c := range finding.Entries(a.newCauses) {
 		signatures = append(signatures, c.Signature(a.test))
 	}
@@ -123,30 +124,33 @@ func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool)
 	}
 	adds := a.accepting && (!a.isScenario || isWritten(f.Result.Failure))
 	words := finding.RunEntry{Failure: triage.RunFailure(a.test, f.Result.Failure)}
-	if !adds && a.find(words.MayFit) == nil {
+	needsHarms := adds || a.find(words.MaySuffer) != nil
+	if !needsHarms && a.find(words.MayFit) == nil {
 		return nil, "", false
-	}
-	// The place of a race is only the first hold that a release happens to try.
-	if like := a.find(words.MayFitRace); like != nil && isOfOverlap(f.Result.Failure) {
-		like.isMet, a.hasOld = true, true
-		return nil, "", true
 	}
 	full := f.record(try)
 	if full == nil {
 		return nil, "", false
 	}
+	if isOfOverlap(full.Failure) && a.meetsRace(words, full) {
+		return nil, "", true
+	}
 	cause := triage.FindRunCause(func(c run.Config) *run.Result {
 		c.Excused = f.Config.Excused
 		return try(c)
 	}, a.test, full)
+	if needsHarms {
+		cause.FindHarms()
+	}
 	isExact := func(signature string) bool { return signature == cause.Signature() }
 	switch e := cmp.Or(a.find(isExact), a.find(cause.Fits)); {
 	case e != nil:
 		e.isMet, a.hasOld = true, a.hasOld || failure.KeyOf(full.Failure).Breach != nil
+	case a.meetsHarms(cause.RunEntry):
 	case !adds:
 		return nil, cause.Needs(), false
-	case !slices.ContainsFunc(a.newRuns, cause.Fits):
-		a.newRuns = append(a.newRuns, cause.Signature())
+	default:
+		a.newRuns = append(a.newRuns, cause.RunEntry)
 	}
 	if rest := cause.RemovedFrom(full.System.Schedule()); rest != nil {
 		behind = append(behind, f.replaying(rest, f.Config.Level))
@@ -158,6 +162,30 @@ func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool)
 		}
 	}
 	return behind, "", true
+}
+
+// meetsRace reports whether entries of an earlier release cover the race in a recorded run, and marks them.
+func (a *Accepted) meetsRace(words finding.RunEntry, full *run.Result) (isMet bool) {
+	window := windowOf(accessesOf(full.Sim().Records()), report.FileOf)
+	for _, e := range a.entries {
+		if words.FitsRace(e.signature, window) {
+			e.isMet, a.hasOld, isMet = true, true, true
+		}
+	}
+	return isMet
+}
+
+// meetsHarms reports whether the entries that name harms cover a failure, and marks them.
+func (a *Accepted) meetsHarms(failed finding.RunEntry) bool {
+	var signatures []string
+	for _, e := range a.entries {
+		signatures = append(signatures, e.signature)
+	}
+	met := failed.Suffers(signatures)
+	for _, e := range a.entries {
+		e.isMet = e.isMet || slices.Contains(met, e.signature)
+	}
+	return met != nil
 }
 
 func (a *Accepted) find(fits func(signature string) bool) *entry {

@@ -64,6 +64,18 @@ func (a *Accepted) Covers(c finding.Cause) bool {
 	return false
 }
 
+// MayCover reports whether an entry would cover a failure after it has met the same code in one of its own steps.
+func (a *Accepted) MayCover(c finding.Cause) bool {
+	return slices.ContainsFunc(a.entries, func(e *entry) bool {
+		if e.cause == nil {
+			return false
+		}
+		informed := *e.cause
+		informed.Code = c.Code
+		return informed.Covers(c)
+	})
+}
+
 // alwaysWrong returns the accepted fields that are wrong even without a fault, if they explain a failure.
 func (a *Accepted) alwaysWrong(c finding.Cause) []string {
 	if c.Trigger == finding.Race {

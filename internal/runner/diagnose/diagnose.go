@@ -60,8 +60,11 @@ func (f *Failed) replaying(s *fault.Schedule, level kernel.Level) run.Config {
 	return run.Config{Seed: s.Seed, Replay: s, Level: level, Silent: true, Excused: f.Config.Excused}
 }
 
-// diagnose completes the cause of a scenario's failure, and reports whether the failure has come again.
+// diagnose completes the cause of a scenario's failure. It reports false if a replay has not failed alike.
 func (f *Failed) diagnose(try triage.Try) bool {
+	if f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss {
+		return true
+	}
 	full := f.record(try)
 	if full == nil {
 		return false
@@ -70,15 +73,16 @@ func (f *Failed) diagnose(try triage.Try) bool {
 		f.findTrigger(try, full)
 	}
 	if f.Cause.Trigger == finding.Race {
-		accesses := accessesOf(full.Sim().Records())
-		if line := sharedTransaction(accesses); line != "" {
-			f.Advice = "two requests have used one transaction, which began at " + line
-			f.Cause.Code = []string{f.Advice}
-		} else if stale := staleWrites(accesses); stale != "" {
-			f.Cause.Code = append(f.Cause.Code, stale)
-		}
+		f.findRace(accessesOf(full.Sim().Records()), report.FileOf)
 	}
 	return true
+}
+
+// needsItsFault reports whether the run has one fault, and the search has seen it pass without that fault.
+func (f *Failed) needsItsFault() bool {
+	at := f.Config.Sites
+	isOfSearch := at != nil && at.Step != "" && len(at.Faults) == 1 && f.Config.Replay == nil
+	return isOfSearch && len(f.Result.System.Injector.Faults()) == 1 && f.Cause.Trigger > finding.Race
 }
 
 // Symptoms returns as much of a cause as a failed run of a scenario shows without replays. Its trigger is the harshest

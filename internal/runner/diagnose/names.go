@@ -46,24 +46,46 @@ var lastPlace = regexp.MustCompile(`\S+\.go:(\d+)$`)
 // stableOutage returns an outage without what other runs or unrelated edits change. A line is named by its code and the
 // first line of its function. It keeps its number if the source cannot be read, because two lines are two outages.
 func stableOutage(outage string, fileOf func(place string) string) string {
-	m := lastPlace.FindStringSubmatch(outage)
-	if m == nil {
-		return withoutValues(outage)
-	}
-	place, before := m[0], withoutValues(strings.TrimSuffix(outage, m[0]))
-	number, _ := strconv.Atoi(m[1]) // no file has line 0
-	text, err := os.ReadFile(fileOf(place))
-	lines := strings.Split(string(text), "\n")
-	if err != nil || number < 1 || number > len(lines) {
+	place := lastPlace.FindString(outage)
+	before, lines := withoutValues(strings.TrimSuffix(outage, place)), sourceUpTo(place, fileOf)
+	if lines == nil {
 		return before + place
 	}
-	code := lines[number-1]
+	code := lines[len(lines)-1]
 	depth := func(line string) int { return len(line) - len(strings.TrimLeft(line, " \t")) }
-	for _, line := range slices.Backward(lines[:number-1]) {
+	for _, line := range slices.Backward(lines) {
 		if depth(line) < depth(code) && (strings.HasPrefix(line, "func ") || strings.Contains(line, "func(")) {
 			code += " in " + strings.TrimRight(line, " {\r")
 			break
 		}
 	}
 	return before + strings.Join(strings.Fields(code), " ")
+}
+
+// declaration matches the first line of a function or a method.
+var declaration = regexp.MustCompile(`^func (?:\([^)]*\) )?([^(\[]+)`)
+
+// functionAt returns the name of the function around a place, as a call site has it, or "".
+func functionAt(place string, fileOf func(place string) string) string {
+	for _, line := range slices.Backward(sourceUpTo(place, fileOf)) {
+		if m := declaration.FindStringSubmatch(line); m != nil {
+			return m[1]
+		}
+	}
+	return ""
+}
+
+// sourceUpTo returns the lines of a file up to a place such as store.go:17, or nil if they cannot be read.
+func sourceUpTo(place string, fileOf func(place string) string) []string {
+	m := lastPlace.FindStringSubmatch(place)
+	if m == nil {
+		return nil
+	}
+	number, _ := strconv.Atoi(m[1]) // no file has line 0
+	text, err := os.ReadFile(fileOf(place))
+	lines := strings.Split(string(text), "\n")
+	if err != nil || number < 1 || number > len(lines) {
+		return nil
+	}
+	return lines[:number]
 }

@@ -2,6 +2,7 @@ package diagnose
 
 import (
 	"slices"
+	"sync"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
@@ -70,6 +71,14 @@ func size(s *fault.Schedule) int { return len(s.Faults) + len(s.Choices) }
 
 // findTrigger replays a recorded run with harsher and harsher parts of its schedule, until the failure is there.
 func (f *Failed) findTrigger(try triage.Try, full *run.Result) {
+	unsynced := *f
+	spareFiles := sync.OnceValue(func() bool { return unsynced.findUnsynced(try, full) })
+	if f.Cause.Trigger == finding.PowerLoss && (f.needsItsFault() || f.Cause.IsLost) {
+		if passes := spareFiles(); passes || f.needsItsFault() { // no milder part needs a replay then
+			*f = unsynced
+			return
+		}
+	}
 	all := upTo(full.System.Schedule(), finding.PowerLoss)
 	tried := -1 // the size of the latest part
 	for _, trigger := range []finding.Trigger{finding.NoFault, finding.FailedCall, finding.Kill, finding.PowerLoss} {
@@ -91,7 +100,10 @@ func (f *Failed) findTrigger(try triage.Try, full *run.Result) {
 		!f.recursIn(try(f.replaying(inOrder(all), kernel.LevelHash))):
 		f.Cause.Trigger = finding.Race
 	case needed == finding.PowerLoss:
-		f.findUnsynced(try, full)
+		if spareFiles(); unsynced.Unsynced == nil {
+			unsynced.behind = f.behind
+		}
+		*f = unsynced
 	}
 }
 

@@ -96,8 +96,8 @@ func keeping(s *fault.Schedule, losses []loss) *fault.Schedule {
 }
 
 // findUnsynced lets the power losses of a recorded run spare one file after another, until the failure ends or changes.
-// If it remains although nothing is lost, a kill is enough.
-func (f *Failed) findUnsynced(try triage.Try, full *run.Result) {
+// If it remains although nothing is lost, a kill is enough. It reports whether the last replay has passed.
+func (f *Failed) findUnsynced(try triage.Try, full *run.Result) (passes bool) {
 	original := upTo(full.System.Schedule(), finding.PowerLoss)
 	schedule, isKept := original, map[kernel.Choice]bool{}
 	var names []loss // that are kept so far; a file can depend on them
@@ -107,15 +107,20 @@ func (f *Failed) findUnsynced(try triage.Try, full *run.Result) {
 			if !slices.ContainsFunc(original.Faults, damagesDisk) {
 				f.Cause.Trigger = finding.Kill
 			}
-			return
+			return false
 		}
 		file := left[0].file()
 		ofFile := slices.DeleteFunc(left, func(l loss) bool { return l.file() != file })
 		schedule = keeping(schedule, ofFile)
-		if x = try(f.replaying(schedule, kernel.LevelFull)); !failure.Same(x.Failure, full.Failure) {
+		if x = try(f.replaying(schedule, kernel.LevelFull)); x.System == nil { // a hang says nothing of the file
+			return false
+		}
+		if !failure.Same(x.Failure, full.Failure) {
 			f.blame(ofFile, full)
-			f.behind = keeping(original, slices.Concat(names, ofFile))
-			return
+			if x.Failure != nil || len(names) < len(isKept) { // or else that replay is the run behind the file
+				f.behind = keeping(original, slices.Concat(names, ofFile))
+			}
+			return x.Failure == nil
 		}
 		for _, l := range ofFile {
 			if isKept[l.keep] = true; l.IsName || l.Database != "" {

@@ -93,6 +93,7 @@ func (ex *Explainer) Explain(c Case, full *run.Result, f *kernel.Failure) string
 		}
 	})
 	contain("looking for a run that passes", func() { c.Passing = ex.passingOfReplay(c, full, f) })
+	contain("leaving out the restart", func() { c.NeedsRestart = needsRestart(c, full, f) })
 	left := ex.save(c, full, f, nil) // before shrinking, which can take long
 
 	var small *shrinker.Result

@@ -86,3 +86,17 @@ func scheduleReplays(rn Runner, r run.Config, full *run.Result, f *kernel.Failur
 	r.Replay, r.Silent = full.System.Schedule(), true
 	return failure.Same(rn.Execute(r).Failure, f)
 }
+
+// needsRestart reports whether the failure of a scenario ends or changes without the scenario's clean restart.
+func needsRestart(c Case, full *run.Result, f *kernel.Failure) bool {
+	if c.Heading == nil || full.System == nil || c.Runner.IsStuck() || c.Runner.IsLate() {
+		return false
+	}
+	for r := range full.Sim().Records() {
+		if r.Kind == "go/signal" {
+			c.Config.SkipsRestart, c.Config.Silent = true, true
+			return !failure.Same(c.Runner.Execute(c.Config).Failure, f)
+		}
+	}
+	return false
+}

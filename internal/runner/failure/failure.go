@@ -110,19 +110,7 @@ var historyOperation = regexp.MustCompile(`\S+ \S+\(.*?\) (ok|fail|unknown|pendi
 func withoutValues(line string) string {
 	line = historyOperation.ReplaceAllString(mask.Quoted(line), mask.Value)
 	line, _, _ = strings.Cut(mask.Bracketed(line), ". ")
-	var words []string
-	for word := range strings.FieldsSeq(line) {
-		word = mask.Bare(word)
-		switch {
-		case mask.IsValue(word):
-			if n := len(words); n == 0 || words[n-1] != mask.Value {
-				words = append(words, mask.Value)
-			}
-		case word != "":
-			words = append(words, word)
-		}
-	}
-	return strings.Join(words, " ")
+	return mask.Sentence(line)
 }
 
 // IsDataRace reports whether a failure is a data race. The race detector forgets some accesses, so it can

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"path"
+	"regexp"
 	"runtime"
 	"slices"
 	"strings"
@@ -177,6 +178,28 @@ func ShortenStack(stack string) string {
 	}
 	return strings.Join(lines, "\n")
 }
+
+// BriefStack returns the innermost frame of a stack and the next few frames of the user's own code, one on each
+// line. It returns [ShortenStack] for the stacks of several goroutines, or if no frame is the user's.
+func BriefStack(stack string) string {
+	const most = 4
+	var lines []string
+	hasOwn := false
+	for i, m := range stackFrame.FindAllStringSubmatch(stack, -1) {
+		frame := runtime.Frame{Function: m[1], File: m[2]}
+		isOwn := simgo.UnderTest(frame) && !InDependency(frame)
+		if hasOwn = hasOwn || isOwn; (i == 0 || isOwn) && len(lines) < most {
+			lines = append(lines, path.Base(m[1])+" "+m[2]+":"+m[3])
+		}
+	}
+	if !hasOwn || strings.Contains(strings.TrimSpace(stack), "\n\n") {
+		return ShortenStack(stack)
+	}
+	return strings.Join(lines, "\n")
+}
+
+// stackFrame matches a function of a stack trace, with its file and its line.
+var stackFrame = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
 
 // withoutSimulator removes the simulator's frames at the end of a stack, unless there are no
 // others. A frame has two lines: the function and its position.

@@ -13,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -46,10 +47,18 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	}
 	if f.Stack != "" {
 		b.WriteString("\nstack:\n")
-		writeIndented(&b, failure.ShortenStack(failure.TrimInternalFrames(f.Stack)))
+		shorten := failure.ShortenStack
+		if j.Heading != nil {
+			shorten = failure.BriefStack
+		}
+		writeIndented(&b, shorten(failure.TrimInternalFrames(f.Stack)))
 	}
 	switch {
 	case j.Heading != nil && j.Heading.IsBrief:
+	case j.Heading != nil && small != nil && hadNothingToRemove(small):
+		b.WriteString("\nwhat happened:\n")
+		writeIndented(&b, strings.Join(a.story, "\n"))
+		writeStuck(&b, small.Run, small.Run.Failure)
 	case small != nil:
 		writeShrunk(&b, f, small, a)
 		writeStuck(&b, small.Run, small.Run.Failure)
@@ -60,7 +69,8 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	default:
 		writeStuck(&b, x, f)
 	}
-	if needsNoFault(x, small) && x.System.HasPrograms && x.System.Sim.Start().Equal(kernel.Time(0).UTC()) && !blamesGoroutines(f) {
+	mayBeOfDate := needsNoFault(x, small) && !blamesGoroutines(f) && (j.Heading == nil || j.Heading.Trigger == finding.NoFault)
+	if mayBeOfDate && x.System.HasPrograms && x.System.Sim.Start().Equal(kernel.Time(0).UTC()) {
 		b.WriteString("\nnodes believe that it is the year 2000; if the program needs a later date, set Options.Start\n")
 	}
 	if note != "" {
@@ -175,6 +185,13 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	if len(small.Others) > 0 {
 		fmt.Fprintf(b, "other failures met while shrinking: %s\n", strings.Join(small.OtherChecks(), ", "))
 	}
+}
+
+// hadNothingToRemove reports whether shrinking has run out of time for a schedule that had only one fault, and at
+// most the choice of a scenario's trial.
+func hadNothingToRemove(small *shrinker.Result) bool {
+	count := describe.Count(small.After)
+	return !small.Complete && count == describe.Count(small.Before) && count.Faults == 1 && count.Choices <= 1
 }
 
 // leadsWithReduction reports whether shrinking has reduced the count that [shrinker.Result.Reduction] names first.

@@ -33,6 +33,7 @@ type Job struct {
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
 	Ordinary      bool              // it is of an ordinary test
 	Heading       *Heading          // of a scenario's finding; may be nil
+	NeedsRestart  bool              // that finding needs the clean restart of its scenario
 	Overtime      *run.Overtime     // of a check that has missed its deadline; may be nil
 }
 

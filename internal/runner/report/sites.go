@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
 	"github.com/hmdsefi/faultline/internal/runner/env"
@@ -36,9 +37,9 @@ type SiteRun struct {
 	state      siteRunState
 
 	// Of a run that has failed.
-	name             artifact.Run
-	check, signature string
-	cause            string
+	name  artifact.Run
+	key   finding.Key
+	cause string
 }
 
 type siteRunState uint8
@@ -98,7 +99,7 @@ func (r *SiteRun) Fail(name artifact.Run, x *run.Result) {
 		r.cause = strings.Join(causes, ", and then ")
 	}
 	if f := x.Failure; f != nil {
-		r.check, r.signature = f.Check, failure.Signature(f)
+		r.key = failure.KeyOf(f)
 	}
 }
 
@@ -166,19 +167,15 @@ func (c *SiteCoverage) publish(t *testing.T) {
 // writeFailures lists each failure once for each site and kind of fault that causes it, so that a common cause
 // does not hide the others. Failures that need only one fault come first.
 func (c *SiteCoverage) writeFailures(b *strings.Builder) {
-	type group struct {
-		signature, site string
-		kind            fault.Kind
-	}
-	seen := map[group]bool{}
+	var listed finding.Tally
 	failed := slices.DeleteFunc(slices.Clone(c.listed), func(r *SiteRun) bool { return r.state != runFailed })
 	slices.SortStableFunc(failed, func(a, b *SiteRun) int {
 		return cmp.Or(a.faults()-b.faults(), a.trial.Rank-b.trial.Rank)
 	})
 	for _, r := range failed {
-		if g := (group{r.signature, r.trial.Site, r.trial.Fault.Kind}); !seen[g] {
-			seen[g] = true
-			fmt.Fprintf(b, "\n\t%q fails if %s (%sSEED=%v)", r.check, artifact.Visible(r.cause), env.Prefix, r.name)
+		count := finding.Count{Key: r.key, Fault: string(r.trial.Fault.Kind), Site: r.trial.Site, First: r.name.String()}
+		if listed.Add(count) == "" {
+			fmt.Fprintf(b, "\n\t%q fails if %s (%sSEED=%v)", r.key.Check, artifact.Visible(r.cause), env.Prefix, r.name)
 		}
 	}
 }

@@ -38,6 +38,8 @@ type Config struct {
 	// Excused are fields whose differences a scenario passes over, because they belong to an accepted finding.
 	// They are named as in kernel.Breach.
 	Excused []string
+	// SkipsRestart leaves out the clean restart with which a scenario checks that a state lasts.
+	SkipsRestart bool
 
 	StopClocks bool // during the stalls of a replay, so that no timer overtakes a goroutine
 	Activities bool // note what each fault interrupts, see fault.Injector.Interrupted

@@ -9,7 +9,6 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
-	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -44,6 +43,9 @@ func (a *attempt) behind() *attempt {
 	rest, f := *a, a.sifted.New
 	rest.run, rest.recipe.Excused = f.Result, f.Config.Excused
 	rest.job.replay, rest.recipe.Replay = f.Config.Replay, f.Config.Replay
+	if f.Cause.IsKnown() {
+		rest.job.cause = &f.Cause
+	}
 	return &rest
 }
 
@@ -81,27 +83,27 @@ func (s *Sweep) reportAccepted() {
 	}
 }
 
-// siftAgain looks behind the failures that an entry has come to cover, because it has met their code in a later run.
+// siftAgain decides the pending failures of a scenario. An entry covers them if it has met their code by now.
 func (s *Sweep) siftAgain() {
 	s.t.Helper()
-	isCovered := func(seen *sighting) bool {
-		return !seen.isTold && failure.KeyOf(seen.failure).Breach != nil && s.accepted.Covers(seen.cause)
-	}
-	for range len(s.findings.all) {
-		i := slices.IndexFunc(s.findings.all, isCovered)
-		if i < 0 || !s.CanRepeat() {
-			return
+	s.findings.isSearchOver = true
+	for _, seen := range slices.Clone(s.findings.all) {
+		if !seen.isPending || !s.CanRepeat() {
+			continue
 		}
-		seen := s.findings.all[i]
 		a := &attempt{job: seen.job, recipe: seen.recipe, run: s.runner.execute(s.t, seen.recipe)}
-		if a.run.Failure == nil {
-			return
+		if !diagnose.IsRepeatable(a.run) {
+			continue
 		}
-		s.findings.all = slices.Delete(s.findings.all, i, i+1)
-		if s.sift(s.t, a, a.recipe).New != nil {
-			s.findings.add(a.behind(), false)
-		} else {
+		s.findings.all = slices.DeleteFunc(s.findings.all, func(other *sighting) bool { return other == seen })
+		if s.sift(s.t, a, a.recipe).New == nil {
 			s.summary.Accepted += seen.runs
+			continue
+		}
+		a = a.behind()
+		s.findings.add(a, false).runs = seen.runs
+		if a.job.ofSites {
+			s.results(s.t, a.job, a.run)
 		}
 	}
 }

@@ -27,20 +27,22 @@ type findings struct {
 	explainer *explain.Explainer
 	accepted  *diagnose.Accepted
 
-	all []*sighting
+	all          []*sighting
+	isSearchOver bool
 }
 
 // sighting is a failure with one cause, and the run that tells it best.
 type sighting struct {
-	job      job
-	recipe   run.Config
-	failure  *kernel.Failure
-	cause    finding.Cause
-	unsynced *diagnose.Unsynced
-	advice   string
-	symptoms string // see symptomsOf
-	runs     int
-	isTold   bool
+	job       job
+	recipe    run.Config
+	failure   *kernel.Failure
+	cause     finding.Cause
+	unsynced  *diagnose.Unsynced
+	advice    string
+	symptoms  string // see symptomsOf
+	runs      int
+	isTold    bool
+	isPending bool // an entry may yet come to cover it, so nobody has heard of it
 }
 
 // symptomsOf returns what a failed run shows without replays. It is empty if runs that look alike often differ in their
@@ -53,14 +55,19 @@ func symptomsOf(a *attempt) string {
 	return fmt.Sprint(failure.KeyOf(a.run.Failure).Identity(), c)
 }
 
-// recall returns the verdict on a run that fails like an earlier run, or nil. That saves the replays.
+// recall returns the verdict on a run whose replays could show nothing new, or nil.
 func (f *findings) recall(a *attempt) *diagnose.Verdict {
-	symptoms := symptomsOf(a)
-	i := slices.IndexFunc(f.all, func(s *sighting) bool { return s.symptoms == symptoms })
-	if i < 0 || symptoms == "" || !f.accepted.IsEmpty() {
+	if !f.accepted.IsEmpty() {
 		return nil
 	}
-	return &diagnose.Verdict{New: &diagnose.Failed{Config: a.recipe, Result: a.run, Cause: f.all[i].cause}}
+	symptoms, shown := symptomsOf(a), diagnose.Symptoms(a.run)
+	for _, known := range f.all {
+		if symptoms != "" && known.symptoms == symptoms || known.cause.Settles(shown) {
+			failed := &diagnose.Failed{Config: a.recipe, Result: a.run, Cause: known.cause, Advice: known.advice}
+			return &diagnose.Verdict{New: failed}
+		}
+	}
+	return nil
 }
 
 // add counts a run whose failure is not accepted. isTold says that the caller reports it now.
@@ -70,13 +77,15 @@ func (f *findings) add(a *attempt, isTold bool) *sighting {
 	if a.sifted != nil && a.sifted.New != nil {
 		s.cause, s.unsynced, s.advice = a.sifted.New.Cause, a.sifted.New.Unsynced, a.sifted.New.Advice
 	}
+	s.isPending = !isTold && !f.isSearchOver && f.accepted.MayCover(s.cause)
 	for _, known := range f.all {
 		if known.rank() <= s.rank() && failure.Same(known.failure, s.failure) && reflect.DeepEqual(known.cause, s.cause) {
 			known.runs++
 			return s
 		}
 	}
-	if !slices.ContainsFunc(f.all, func(known *sighting) bool { return known.cause.Explains(s.cause) }) {
+	isAnnounced := func(known *sighting) bool { return !known.isPending && known.cause.Explains(s.cause) }
+	if !s.isPending && !slices.ContainsFunc(f.all, isAnnounced) {
 		f.announce(s)
 	}
 	f.all = append(f.all, s)
@@ -104,6 +113,10 @@ func (s *sighting) heading() *report.Heading {
 	case b == nil:
 		message = strings.TrimPrefix(message, s.failure.Check+": ")
 		message = s.failure.Check + ": " + message
+	case s.cause.Root != "":
+		reason, _, _ := strings.Cut(s.advice, "\n")
+		message += "; " + reason
+	case b.Promise == finding.GetNoError:
 	case s.cause.Outage != "" && !strings.Contains(message, b.Outage):
 		message += "; " + b.Outage
 	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):

@@ -8,6 +8,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/explain"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
@@ -32,6 +33,7 @@ type job struct {
 	nearPin  bool               // its schedule is not that of its file, but one near it
 	how      string             // such a schedule differs from the pin
 	heading  *report.Heading    // of a scenario's finding; may be nil
+	cause    *finding.Cause     // of its failure, if it is of a scenario; may be nil
 	leadSeed bool               // the first of the seeds that the test's name decides
 
 	search  bool // it is an enumerated schedule

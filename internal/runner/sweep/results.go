@@ -12,6 +12,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -42,6 +43,9 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 		key := failure.KeyOf(failure.InFormerWords(f)) // a findings file must recognize it
 		line.Result, line.Kind, line.Check, line.Site, line.Message = "fail", key.Kind, key.Check, key.SiteWithFields(), f.Message
 		line.TimeNs, line.Event = int64(f.Time), f.Event
+		if j.cause != nil && diagnose.IsRepeatable(x) {
+			line.Cause, line.Code = j.cause.Signature(s.test.Name), strings.Join(j.cause.Code, "\n")
+		}
 	}
 	if err := protocol.AppendLine(s.env.Results, line); err != nil {
 		t.Error(notAppendable("RESULTS", err))

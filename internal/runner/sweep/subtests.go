@@ -234,7 +234,9 @@ func (c *config) isPostponed(a *attempt) bool {
 // postpone counts such a run.
 func (s *Sweep) postpone(t *testing.T, a *attempt) {
 	t.Helper()
-	s.findings.add(a, false)
+	if s.findings.add(a, false).isPending && a.job.ofSites {
+		return
+	}
 	if !a.job.ofSites {
 		s.summary.Add(false, false, report.TotalsOf(a.run))
 	}

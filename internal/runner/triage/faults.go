@@ -18,6 +18,7 @@ import (
 type RunCause struct {
 	finding.RunEntry
 	faults []neededFault
+	search *causeSearch
 
 	// Gaps are schedules in which a fault that lasts strikes only between the calls at its place. It can hit another bug there.
 	Gaps []*fault.Schedule
@@ -44,6 +45,9 @@ type causeSearch struct {
 	schedule *fault.Schedule // the smallest that has failed
 	injector *fault.Injector // of its run
 	gaps     []*fault.Schedule
+
+	narrowed [][]fault.Harm // of each run in which a lasting fault begins as late as it can
+	crashes  []fault.Harm   // see noteCrashes
 }
 
 // FindRunCause removes the faults that the failure of a run does not need, and finds the places of the others. The run
@@ -60,7 +64,7 @@ func FindRunCause(try Try, test string, x *run.Result) RunCause {
 	if all := s.schedule.Faults; len(all) > 0 {
 		s.remove(all)
 	}
-	c := RunCause{RunEntry: finding.RunEntry{Failure: s.failure}, faults: s.neededHits()}
+	c := RunCause{RunEntry: finding.RunEntry{Failure: s.failure}, faults: s.neededHits(), search: s}
 	for _, f := range s.schedule.Faults {
 		c.faults = append(c.faults, s.locate(f))
 	}

@@ -62,7 +62,13 @@ func (s *causeSearch) narrowStart(f fault.Fault) neededFault {
 	}
 	start, end := s.window(f)
 	calls := moments(undisturbed.Injector.Moments(f.Nodes))
-	latest := calls.findEdge(start, end, func(at time.Duration) bool { return s.failsWith(moved(f, at, end-at)) })
+	narrowest := s.injector
+	latest := calls.findEdge(start, end, func(at time.Duration) bool {
+		failing := s.failingRun(withVariant(s.schedule, moved(f, at, end-at)))
+		narrowest = cmp.Or(failing, narrowest)
+		return failing != nil
+	})
+	s.narrowed = append(s.narrowed, narrowest.Harms())
 	shorter := moved(f, latest, end-latest-briefTime)
 	if shorter.For > briefTime && !s.failsWith(shorter) { // a later fault would miss no call, and only be too short
 		return neededFault{Fault: f, place: s.traceBack(f)}
@@ -120,6 +126,7 @@ func (s *causeSearch) traceBack(f fault.Fault) string {
 		if injector == nil {
 			return fault.Activity{}, false
 		}
+		s.noteCrashes(injector)
 		return injector.Interrupted(f.ID), true
 	}))
 }

@@ -128,8 +128,10 @@ func (j *judge) afterSuccessfulRetry(r *FailedStep) *Failure {
 	if f := j.lossOfEarlierStep(r, got); f != nil {
 		return f
 	}
-	return j.blame(r.Step, CanBeRepeated, "has failed, and its retry has succeeded with a wrong result\nit got %v%s%s%s",
-		r.Answer, comparedWith("a step that has succeeded at once", wrong), gapAdvice(wrong), excuse(got, wrong)).about(got, wrong)
+	f := j.blame(r.Step, CanBeRepeated, "has failed, and its retry has succeeded with a wrong result\nit got %v%s%s%s",
+		r.Answer, comparedWith("a step that has succeeded at once", wrong), gapAdvice(wrong), excuse(got, wrong))
+	f.IsLost = j.fits(got, r.Before(), Quick)
+	return f.about(got, wrong)
 }
 
 // gapAdvice returns a line of advice if a retry has only got a higher number. It may be an ID that no reference has shown.

@@ -7,7 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
-func TestCause(t *testing.T) {
+func TestSite(t *testing.T) {
 	const stack = "\ngoroutine 7 [running]:\npanic({0x1, 0x2})\n\t/go/panic.go:8\nexample.com/kv.(*Log).Get(0x7)\n\t/kv/log.go:7 +0x1d\n"
 	for _, c := range []struct{ name, how, output, want string }{
 		{"silent", "exited", "", ""},
@@ -24,7 +24,7 @@ func TestCause(t *testing.T) {
 		for line := range strings.Lines(c.output) {
 			_, _ = out.Write([]byte(line))
 		}
-		if got := Cause(c.how, out.LastWords()); got != c.how+c.want {
+		if got := Site(c.how, out.LastWords()); got != c.how+c.want {
 			t.Errorf("%s: the cause is %q, want %q", c.name, got, c.how+c.want)
 		}
 	}

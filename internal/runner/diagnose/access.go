@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"iter"
 	"slices"
-	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
@@ -16,6 +15,8 @@ type access struct {
 	by          actor
 	lines       []string // of the user's code, the innermost first
 	transaction string   // identifies it in the run; may be empty
+	err         string   // that a statement has got; may be empty
+	isFile      bool
 }
 
 // actor is a request, or else the goroutine of a job.
@@ -43,7 +44,8 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 	for r := range records {
 		statements, _ := fact.Statements.Of(&r)
 		for _, s := range statements {
-			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines, transactionOf(s.Node, int64(s.Transaction))})
+			transaction := transactionOf(s.Node, int64(s.Transaction))
+			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines, transaction, s.Error, false})
 		}
 		if caller, ok := fact.From.Of(&r); ok && !caller.InDatabase {
 			all = append(all, fileAccess(&r, caller.Lines))
@@ -55,23 +57,40 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 		}
 		for _, m := range packet.Messages {
 			if m.Kind != fact.Response && !m.HTTP {
-				all = append(all, access{m.Access, sender, m.Lines, ""})
+				all = append(all, access{Access: m.Access, by: sender, lines: m.Lines})
 			}
 		}
 		if uses, ok := fact.Uses.Of(&r); ok {
 			via, _ := fact.Via.Of(&r)
 			number, _ := r.Get("transaction")
-			all = append(all, access{uses, senders[via].by, senders[via].lines, transactionOf(r.Node, number.Num)})
+			statement := senders[via]
+			statement.Access, statement.transaction = uses, transactionOf(r.Node, number.Num)
+			all = append(all, statement)
+		}
+		if r.Kind == "sql/error" {
+			noteError(all, &r)
 		}
 	}
 	return all
+}
+
+// noteError gives the error in a record of a database server to the latest statement of its transaction.
+func noteError(all []access, r *kernel.Record) {
+	number, _ := r.Get("transaction")
+	text, _ := r.Get("text")
+	for i, a := range slices.Backward(all) {
+		if a.transaction != "" && a.transaction == transactionOf(r.Node, number.Num) {
+			all[i].err = text.Text
+			return
+		}
+	}
 }
 
 // fileAccess returns the access of a disk's record. It has no object if the call neither reads nor changes a file.
 func fileAccess(r *kernel.Record, lines []string) access {
 	task, _ := fact.For.Of(r)
 	by, _ := fact.By.Of(r)
-	a := access{by: actorOf(r.Node, task, by), lines: lines}
+	a := access{by: actorOf(r.Node, task, by), lines: lines, isFile: true}
 	switch r.Kind {
 	case "disk/open":
 		_, isCreated := r.Get("created")
@@ -96,55 +115,4 @@ func transactionOf(node string, number int64) string {
 		return ""
 	}
 	return fmt.Sprint(node, " ", number)
-}
-
-// sharedTransaction returns the line that has begun a transaction in which two requests have sent statements, or "".
-func sharedTransaction(all []access) string {
-	first := map[string]access{}
-	for _, a := range all {
-		switch begin, isOpen := first[a.transaction]; {
-		case a.transaction == "" || a.by.task == 0 || len(a.lines) == 0:
-		case !isOpen:
-			first[a.transaction] = a
-		case begin.by != a.by:
-			return begin.lines[0]
-		}
-	}
-	return ""
-}
-
-// staleWrites names the lines of each change that follows a read of its own actor, with another actor's change of that
-// data in between. It returns "" if there is none.
-func staleWrites(all []access) string {
-	var pairs []string
-	for i, write := range all {
-		if !write.Changes || len(write.lines) == 0 {
-			continue
-		}
-		isOvertaken := false
-		for _, earlier := range slices.Backward(all[:i]) {
-			if !earlier.touches(write) {
-				continue
-			}
-			if earlier.by != write.by {
-				isOvertaken = isOvertaken || earlier.Changes
-				continue
-			}
-			if isOvertaken && !earlier.Changes {
-				pairs = append(pairs, withoutCommonCallers(earlier.lines, write.lines))
-			}
-			break
-		}
-	}
-	slices.Sort(pairs)
-	return strings.Join(slices.Compact(pairs), "; ")
-}
-
-// withoutCommonCallers names a read and a write up to the function that leads to both. That function must change,
-// whichever handler has called it.
-func withoutCommonCallers(read, write []string) string {
-	for len(read) > 1 && len(write) > 1 && read[len(read)-1] == write[len(write)-1] {
-		read, write = read[:len(read)-1], write[:len(write)-1]
-	}
-	return fmt.Sprint(read, write)
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/hmdsefi/faultline/internal/mask"
 )
 
-// maxCause is the length in bytes at which a cause is cut off.
-const maxCause = 160
+// maxSite is the length in bytes at which a site is cut off.
+const maxSite = 160
 
 var (
 	// frame is a function in a stack trace.
@@ -17,17 +17,17 @@ var (
 	logMessage = regexp.MustCompile(`^(?:\{|\w+=).*?\b(?:msg|message)(?:=|": ?)(?:"((?:\\.|[^"\\])*)"|(\S+))`)
 )
 
-// Cause tells the crashes of a test apart, whatever their seeds are. It returns how, the result
+// Site returns finding.Key.Site for the crash of a test process. That is how, the result
 // of Crash, followed by what the process printed last, without values.
-func Cause(how, output string) string {
+func Site(how, output string) string {
 	text := runtimeError(output)
 	if text == "" && !strings.Contains(how, "signal") { // a signal can come after any line
-		text = withoutValues(lastMessage(output))
+		text = mask.LogLine(lastMessage(output))
 	}
 	if text == "" {
 		return how
 	}
-	return how + ": " + strings.ToValidUTF8(text[:min(len(text), maxCause)], "")
+	return how + ": " + strings.ToValidUTF8(text[:min(len(text), maxSite)], "")
 }
 
 // runtimeError returns the panic or fatal error that the output ends with, or "". It names the
@@ -46,11 +46,11 @@ func runtimeError(output string) string {
 			switch pkg, _, _ := strings.Cut(m[1], "."); pkg {
 			case "panic", "runtime", "testing", "log":
 			default:
-				return m[1][strings.LastIndexByte(m[1], '/')+1:] + ": " + withoutValues(line)
+				return m[1][strings.LastIndexByte(m[1], '/')+1:] + ": " + mask.LogLine(line)
 			}
 		}
 	}
-	return withoutValues(line)
+	return mask.LogLine(line)
 }
 
 // lastFatalLine returns the offset of the last line that begins a crash report of the runtime, or -1.
@@ -67,20 +67,4 @@ func lastMessage(output string) string {
 		return strings.ReplaceAll(m[1]+m[2], `\"`, `"`)
 	}
 	return line
-}
-
-// withoutValues replaces values with #: text in quotes or brackets, single letters, and words with
-// a digit or an equals sign. It drops those at the start, such as the time of a log line.
-func withoutValues(line string) string {
-	var words []string
-	for word := range strings.FieldsSeq(mask.Bracketed(mask.Quoted(line))) {
-		bare := mask.Bare(word)
-		switch {
-		case bare != "" && !mask.IsValue(bare):
-			words = append(words, word)
-		case len(words) > 0 && words[len(words)-1] != mask.Value:
-			words = append(words, mask.Value)
-		}
-	}
-	return strings.Join(words, " ")
 }

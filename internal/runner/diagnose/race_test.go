@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
@@ -20,9 +21,9 @@ func TestStaleWrites(t *testing.T) {
 		for text := range strings.SplitSeq(accesses, ",") {
 			words := strings.Fields(text)
 			uses := fact.Access{Changes: words[1] == "w", Objects: []fact.Object{{Name: words[2]}}}
-			all = append(all, access{uses, actor{node: words[0]}, words[3:], ""})
+			all = append(all, access{Access: uses, by: actor{node: words[0]}, lines: words[3:]})
 		}
-		if got := staleWrites(all); got != want {
+		if got := linesOf(staleWrites(all)); got != want {
 			t.Errorf("%s: got %q, want %q", accesses, got, want)
 		}
 	}
@@ -38,5 +39,18 @@ func TestSharedTransaction(t *testing.T) {
 	}
 	if got := sharedTransaction(append(apart, in("a", 2, "put"))); got != "begin" {
 		t.Errorf("the shared transaction begins at %q", got)
+	}
+}
+
+func TestLockedDatabaseIsTheRootOfAnError(t *testing.T) {
+	retry := access{by: actor{node: "app", task: 1}, lines: []string{"save"}}
+	retry.Objects = []fact.Object{{Name: "t"}}
+	locked := retry
+	locked.err = "database is locked (5) (SQLITE_BUSY)"
+	for want, all := range map[string][]access{"database is locked on app": {locked}, "": {locked, retry}} {
+		f := Failed{Cause: finding.Cause{Promise: finding.GetNoError}}
+		if f.findRace(all, nil); f.Cause.Root != want {
+			t.Errorf("the root is %q, want %q", f.Cause.Root, want)
+		}
 	}
 }

@@ -1,0 +1,129 @@
+package diagnose
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/finding"
+)
+
+// findRace completes the cause of a race from the accesses of its run.
+func (f *Failed) findRace(all []access, fileOf func(place string) string) {
+	if line := sharedTransaction(all); line != "" {
+		const text = "two requests have used one transaction, which began at "
+		f.Advice, f.Cause.Root = text+line, stableOutage("a shared transaction from "+line, fileOf)
+		return
+	}
+	if failed, ok := fatalStatement(all); ok && f.Cause.Promise == finding.GetNoError {
+		if strings.Contains(failed.err, sqliteBusy) {
+			f.Advice, f.Cause.Root = busyAdvice, sqliteBusy+" on "+withoutNumbers(failed.by.node)
+			return
+		}
+		f.Cause.Code = append(f.Cause.Code, withoutValues(failed.err)+" at "+failed.lines[0])
+	}
+	if stale := staleWrites(all); len(stale) > 0 {
+		f.Cause.Code = append(f.Cause.Code, linesOf(stale))
+	}
+}
+
+// sqliteBusy is SQLite's own text for SQLITE_BUSY, which every driver passes on.
+const sqliteBusy = "database is locked"
+
+const busyAdvice = "SQLite has answered \"" + sqliteBusy + "\"\n" +
+	"set busy_timeout and _txlock=immediate where the database is opened, or use only one connection"
+
+// fatalStatement returns the last statement that has failed, if its request has then used no more data.
+// Files do not count, because it may write a log.
+func fatalStatement(all []access) (_ access, ok bool) {
+	hasGoneOn := map[actor]bool{}
+	for _, a := range slices.Backward(all) {
+		if a.err != "" && a.by.task != 0 && len(a.lines) > 0 && !hasGoneOn[a.by] {
+			return a, true
+		}
+		hasGoneOn[a.by] = hasGoneOn[a.by] || len(a.Objects) > 0 && !a.isFile
+	}
+	return access{}, false
+}
+
+// sharedTransaction returns the line that has begun a transaction in which two requests have sent statements, or "".
+func sharedTransaction(all []access) string {
+	first := map[string]access{}
+	for _, a := range all {
+		switch begin, isOpen := first[a.transaction]; {
+		case a.transaction == "" || a.by.task == 0 || len(a.lines) == 0:
+		case !isOpen:
+			first[a.transaction] = a
+		case begin.by != a.by:
+			return begin.lines[0]
+		}
+	}
+	return ""
+}
+
+// staleWrite has all accesses from a read to a change of the same data by the same actor. Another actor
+// changes that data in between.
+type staleWrite []access
+
+func staleWrites(all []access) (found []staleWrite) {
+	for i, write := range all {
+		if !write.Changes || len(write.lines) == 0 {
+			continue
+		}
+		isOvertaken := false
+		for k, earlier := range slices.Backward(all[:i]) {
+			if !earlier.touches(write) {
+				continue
+			}
+			if earlier.by != write.by {
+				isOvertaken = isOvertaken || earlier.Changes
+				continue
+			}
+			if isOvertaken && !earlier.Changes {
+				found = append(found, all[k:i+1])
+			}
+			break
+		}
+	}
+	return found
+}
+
+// linesOf names the reads and the writes.
+func linesOf(all []staleWrite) string {
+	var pairs []string
+	for _, stale := range all {
+		pairs = append(pairs, withoutCommonCallers(stale[0].lines, stale[len(stale)-1].lines))
+	}
+	slices.Sort(pairs)
+	return strings.Join(slices.Compact(pairs), "; ")
+}
+
+// withoutCommonCallers names a read and a write up to the function that leads to both. That function must change,
+// whichever handler has called it.
+func withoutCommonCallers(read, write []string) string {
+	for len(read) > 1 && len(write) > 1 && read[len(read)-1] == write[len(write)-1] {
+		read, write = read[:len(read)-1], write[:len(write)-1]
+	}
+	return fmt.Sprint(read, write)
+}
+
+// windowOf returns the functions of each call from a stale read to its write. It returns nil if their source
+// cannot be read.
+func windowOf(all []access, fileOf func(place string) string) (window [][]string) {
+	for _, stale := range staleWrites(all) {
+		for _, a := range stale {
+			if a.by != stale[0].by {
+				continue
+			}
+			var functions []string
+			for _, place := range a.lines {
+				functions = append(functions, functionAt(place, fileOf))
+			}
+			if slices.Contains(functions, "") {
+				return nil
+			}
+			window = append(window, functions)
+		}
+	}
+	return window
+}

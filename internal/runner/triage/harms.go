@@ -1,0 +1,83 @@
+package triage
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// FindHarms completes the entry of a cause with what the faults have done to the programs. It takes one replay.
+func (c *RunCause) FindHarms() {
+	s := c.search
+	calm := s.replay(withoutHits(without(s.schedule, s.schedule.Faults))).System
+	if calm == nil {
+		return
+	}
+	usual := harmsOf(calm.Injector.Harms())
+	isUsual := func(h finding.Harm) bool { return h.Kind == "" || slices.Contains(usual, h) }
+	suffered := s.injector.Harms()
+	for _, variant := range append(s.narrowed, suffered) {
+		c.Variants = append(c.Variants, slices.DeleteFunc(harmsOf(slices.Concat(variant, s.crashes)), isUsual))
+	}
+	h, ok := c.lastHarm(suffered)
+	// Earlier faults do not count if they only lead to code that no run reaches without a fault.
+	if ok && !isUsual(h) && (len(c.faults) == 1 || !slices.ContainsFunc(usual, h.IsAt)) {
+		c.Harm = &h
+	}
+}
+
+// lastHarm returns what the last fault has done to its call, if all faults were aimed at calls. A random fault
+// harms many calls, and most of them do not matter.
+func (c *RunCause) lastHarm(suffered []fault.Harm) (_ finding.Harm, ok bool) {
+	isRandom := func(f neededFault) bool { return !hasSite(f.Fault) }
+	if len(c.faults) == 0 || slices.ContainsFunc(c.faults, isRandom) {
+		return finding.Harm{}, false
+	}
+	firedAt := c.search.injector.FiredAt
+	last := slices.MaxFunc(c.faults, func(a, b neededFault) int { return cmp.Compare(firedAt(a.ID), firedAt(b.ID)) })
+	for _, h := range suffered {
+		isItsHarm := h.Kind == last.Kind || h.Kind == fault.NoAnswer && last.Kind == fault.LoseAnswer
+		if h.StruckBy == last.ID && isItsHarm && slices.Contains(last.Nodes, h.Node) {
+			return harmOf(h), true
+		}
+	}
+	return finding.Harm{}, false
+}
+
+// noteCrashes keeps where the processes of a failing variant have ended. A crash does harm during a whole span
+// of calls, and an entry names only one of them.
+func (s *causeSearch) noteCrashes(variant *fault.Injector) {
+	for _, h := range variant.Harms() {
+		if harmOf(h).IsCrash() && !slices.Contains(s.crashes, h) {
+			s.crashes = append(s.crashes, h)
+		}
+	}
+}
+
+func withoutHits(s *fault.Schedule) *fault.Schedule {
+	isNoHit := func(c kernel.Choice) bool { return faultOfHit(c).Kind == "" }
+	return withoutChoices(s, slices.DeleteFunc(slices.Clone(s.Choices), isNoHit))
+}
+
+func harmsOf(all []fault.Harm) (harms []finding.Harm) {
+	for _, h := range all {
+		harms = append(harms, harmOf(h))
+	}
+	return harms
+}
+
+func harmOf(h fault.Harm) finding.Harm {
+	return finding.Harm{
+		Kind:     string(h.Kind),
+		Node:     plain(number.ReplaceAllString(h.Node, "#")),
+		Place:    unstable.ReplaceAllString(h.Functions, ""),
+		Endpoint: plain(valuePart.ReplaceAllString(h.Endpoint, "*")),
+	}
+}
+
+// valuePart matches a part of a path that has a digit.
+var valuePart = regexp.MustCompile(`[^/]*\d[^/]*`)
