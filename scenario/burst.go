@@ -43,10 +43,10 @@ func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
 	})
 	for range b.waiting {
 		caller := *c.client
-		caller.neverHangsUp = true
+		caller.timeout = longestPeriod // a hang-up could end a deadlock
 		go func() {
 			got := a.load.send(&caller)
-			b.waiting, b.hasFailed = b.waiting-1, b.hasFailed || got.ShowsOutage()
+			b.waiting, b.hasFailed = b.waiting-1, b.hasFailed || isTurnedAway(got)
 		}()
 	}
 	for b.waiting > 0 && r.Stuck == nil {
@@ -64,22 +64,23 @@ func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
 type burst struct {
 	sent      time.Duration
 	waiting   int
-	hasFailed bool // a copy has got an answer that shows an outage
+	hasFailed bool // a copy was turned away
 }
 
 // awaitProgress waits for another answer. If none comes, it returns what the waiting copies have got.
 func (b *burst) awaitProgress(c *checker, request string) (stuck *judge.Answer) {
 	before, isDeadlock := b.waiting, false
 	waited := c.system.poll(c.limitOf(c.model.leaseTime()), func() bool {
-		isDeadlock = b.waiting == before && c.system.poolIsDeadlocked()
+		_, isDeadlock = c.system.poolDeadlock(b.sent)
 		return b.waiting < before || isDeadlock
 	})
-	if b.waiting < before {
+	if b.waiting < before && !isDeadlock {
 		return nil
 	}
 	stuck = &judge.Answer{Request: request, Problem: judge.NoAnswer, Detail: fmt.Sprint("within ", waited)}
 	wait, ok := c.system.requestWaitingSince(b.sent)
 	if isDeadlock { // a timeout may end it, but every such burst fails in the same way
+		wait, ok = c.system.poolDeadlock(b.sent)
 		stuck.Detail = "a deadlock: each request that has a connection needs a second connection"
 	}
 	if ok {

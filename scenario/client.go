@@ -25,7 +25,7 @@ type client struct {
 	otherSession *session // of the first side, after a step has raced with itself; may be nil
 	preparations []preparation
 	hasRead      bool
-	neverHangsUp bool
+	timeout      time.Duration // for an answer; 0 for the usual timeout
 }
 
 // send sends a step, and remembers what it saves.
@@ -89,11 +89,7 @@ func (c *client) keepPair(pair [2]int, answers [2]*answer) {
 // call sends a request. If no answer comes in time, it finds out where the request waits.
 func (c *client) call(a *action, s session, replica int) *answer {
 	sent := c.system.now()
-	timeout := c.model.timeout()
-	if c.neverHangsUp {
-		timeout = longestPeriod
-	}
-	got := a.call(s, replica, timeout)
+	got := a.call(s, replica, max(c.timeout, c.model.timeout()))
 	if got.hasTimedOut {
 		if wait, ok := c.system.requestWaitingSince(sent); ok {
 			got.BlockedBy = wait.Cause

@@ -48,9 +48,9 @@ func (s *system) withTaker(wait simgo.RequestWait) simgo.RequestWait {
 	return wait
 }
 
-// poolIsDeadlocked reports whether all holders of a pool's connections have long been waiting for another connection.
-func (s *system) poolIsDeadlocked() (is bool) {
+// poolDeadlock reports whether all who have taken a connection since a moment have long been waiting for another connection.
+func (s *system) poolDeadlock(since time.Duration) (wait simgo.RequestWait, ok bool) {
 	const toConnect = 500 * time.Millisecond
-	inSimulator(func() { is = s.pools.AreDeadlocked(kernel.Time(s.now() - toConnect)) })
-	return is
+	inSimulator(func() { wait, ok = s.pools.Deadlock(kernel.Time(since), kernel.Time(s.now()-toConnect)) })
+	return s.withTaker(wait), ok
 }

@@ -12,10 +12,11 @@ import (
 
 // abandonedRequests returns a trial for each request, if the test's faults let callers hang up.
 func abandonedRequests(m *model) []*trial {
-	if len(m.rules.Only(fault.HangUp)) == 0 {
-		return nil
+	trials := trialsOfRequests(m, "hang-ups on")
+	for _, t := range trials {
+		t.isCovered = len(m.rules.Only(fault.HangUp)) == 0
 	}
-	return trialsOfRequests(m, "hang-ups on")
+	return trials
 }
 
 // sendAndHangUp hangs up on a request again and again: at each call that the servers make for it, and halfway to its answer.
@@ -42,7 +43,7 @@ func sendAndHangUp(c *checker, a attempt, _ []judge.Sequence) {
 	for {
 		h.seeks = true
 		if got := send(); h.seeks { // it has reached no new site, so nobody has hung up
-			checkRecovery(c, a, &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: how}, got.ShowsOutage())
+			checkRecovery(c, a, &judge.Load{Subject: a.load.name, Steps: a.load.steps, How: how}, isTurnedAway(got))
 			return
 		}
 		if !repeatOften(c, a, times, how, send) {
@@ -56,7 +57,7 @@ type hangUps struct {
 	system *system
 	server *kernel.Node // that has the current request; nil between requests, and after a hang-up
 	sites  []string     // that have had their turn; the last is the target
-	isOpen bool         // a request is under way
+	isOpen bool         // a request is under way, and has not been cut off
 	seeks  bool         // the next new site becomes the target
 }
 

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 	"github.com/hmdsefi/faultline/simgo"
 )
@@ -35,9 +34,11 @@ func (m *model) affordable(work time.Duration) time.Duration {
 
 // job is a periodic timer that runs the user's code.
 type job struct {
-	timer    simgo.PendingTimer
-	name     string // has no line, so that an edit keeps its pins
-	isLikely bool   // it makes calls, and waiting for it is cheap
+	timer      simgo.PendingTimer
+	name       string        // has no line, so that an edit keeps its pins
+	sharesLine bool          // with the timer of another job
+	setAt      time.Duration // the age of a run at which an earlier timer has led to this timer; may be 0
+	isLikely   bool          // it makes calls, and waiting for it is cheap
 }
 
 func nameOfJob(t simgo.PendingTimer) string {
@@ -64,8 +65,11 @@ func (s *system) timers() (timers []simgo.PendingTimer) {
 }
 
 // timeUntil returns when a timer is due next. One line can set the timers of several jobs, and a length can vary.
-func (s *system) timeUntil(t simgo.PendingTimer) (left time.Duration, isPending bool) {
-	alike := slices.DeleteFunc(s.timers(), func(other simgo.PendingTimer) bool { return other.Line != t.Line })
+func (s *system) timeUntil(j job) (left time.Duration, isPending bool) {
+	t := j.timer
+	alike := slices.DeleteFunc(s.timers(), func(other simgo.PendingTimer) bool {
+		return other.Line != t.Line || j.sharesLine && (other.Length-t.Length).Abs() > t.Length/2
+	})
 	if len(alike) == 0 {
 		return 0, false
 	}
@@ -75,9 +79,9 @@ func (s *system) timeUntil(t simgo.PendingTimer) (left time.Duration, isPending 
 }
 
 // awaitTimer waits until a job has come back to its timer, and returns when that is due.
-func (c *client) awaitTimer(t simgo.PendingTimer) (left time.Duration, isPending bool) {
+func (c *client) awaitTimer(j job) (left time.Duration, isPending bool) {
 	c.system.poll(forAsLongAs(c.model.settle), func() bool {
-		left, isPending = c.system.timeUntil(t)
+		left, isPending = c.system.timeUntil(j)
 		return isPending
 	})
 	return left, isPending
@@ -104,95 +108,4 @@ func (s *system) idleUntil(at, workLimit time.Duration) bool {
 func sendAndRest(c *client) {
 	c.sendAll(judge.FirstSteps(len(c.steps)).Steps)
 	time.Sleep(c.model.settle + moment/3) // no poller is at work at so odd a time
-}
-
-// learnJobs lets each timer fire that is pending after the last step, and sees what it does. If a job fails in that run,
-// the run of [sendAndIdle] fails too.
-func (l *learner) learnJobs() error {
-	x := l.observe(variation{surveys: true}, func(c *client) {
-		l.hasTimers = slices.ContainsFunc(c.system.timers(), func(t simgo.PendingTimer) bool { return !t.Library })
-		sendAndRest(c)
-		names := numbering{}
-		for _, j := range l.fireTimers(c.system) {
-			if _, isPeriodic := c.awaitTimer(j.timer); isPeriodic {
-				j.name = names.next(nameOfJob(j.timer))
-				l.jobs = append(l.jobs, j)
-			}
-		}
-	})
-	l.hasTimers = l.hasTimers || describeFailure(x) != ""
-	return nil
-}
-
-// fireTimers returns the timers that run the user's code, in the order of their lines. A library's timer may do so too, as
-// in a cron scheduler.
-func (l *learner) fireTimers(s *system) (jobs []job) {
-	timers, began, work, calls := s.timers(), s.now(), s.idleWork(), 0
-	s.watchCalls(func(kernel.Site) { calls++ })
-	inSimulator(s.Programs.Runtime.BeginVisits)
-	for i, t := range timers {
-		isBesideUsers := func(other simgo.PendingTimer) bool { return other.Left == t.Left && !other.Library }
-		if t.Library && slices.ContainsFunc(timers, isBesideUsers) { // the races with that timer include this timer
-			continue
-		}
-		if !s.idleUntil(began+t.Left-time.Nanosecond, work+l.affordable(workForRace)) {
-			for _, late := range timers[i:] {
-				l.unraced = append(l.unraced, describeTimer(late))
-			}
-			break
-		}
-		linesBefore, callsBefore := s.visitedLines(), calls
-		s.sleepUntil(began + t.Left + time.Nanosecond)
-		if !t.Library || s.visitedLines() > linesBefore {
-			jobs = append(jobs, job{timer: t, isLikely: calls > callsBefore && s.idleWork() < work+workForLikelyRace})
-		}
-	}
-	l.hasTimers = l.hasTimers || len(jobs) > 0 || len(l.unraced) > 0
-	slices.SortStableFunc(jobs, func(a, b job) int { return a.timer.Line.Line - b.timer.Line.Line })
-	return jobs
-}
-
-func (s *system) visitedLines() (n int) {
-	inSimulator(func() { n = s.Programs.Runtime.VisitedLines() })
-	return n
-}
-
-// idleService returns the trial that lets the jobs run after the last step.
-func idleService(m *model) []*trial {
-	const name = "the jobs after the last step"
-	return []*trial{{name: name, key: kernel.KeyOf(name), before: judge.FirstSteps(len(m.steps)).Steps, isCovered: !m.hasTimers}}
-}
-
-// sendAndIdle waits until each timer has fired, and the data is a day old. A panic fails the run by itself.
-func sendAndIdle(c *checker, _ attempt, _ []judge.Sequence) {
-	s := c.system
-	atStart := s.timers() // a job can hang as soon as a step has given it something to do
-	sendAndRest(c.client)
-	began, length, pending := s.now(), agingTime, s.timers()
-	for _, t := range pending {
-		length = max(length, t.Left+longestWait)
-	}
-	r := &judge.Idling{IsCut: !s.idleUntil(began+length, s.idleWork()+c.model.affordable(workForIdling))}
-	r.Lasted = s.now() - began
-	for _, t := range pending {
-		if t.Left > r.Lasted {
-			r.LeftOut = append(r.LeftOut, describeTimer(t))
-		}
-	}
-	for _, t := range slices.Concat(pending, atStart) {
-		if wait, isStuck := s.jobWaiting(t, min(longestWait, r.Lasted/2)); wait.Summary != "" {
-			r.Waits = append(r.Waits, judge.JobWait{Job: nameOfJob(t), Summary: wait.Summary, Cause: wait.Cause, IsStuck: isStuck})
-		}
-	}
-	r.Reading = c.read()
-	apply(c, judge.JobsEnd, r)
-}
-
-// jobWaiting says where the job of a timer has been waiting for some time.
-func (s *system) jobWaiting(t simgo.PendingTimer, forAtLeast time.Duration) (wait simgo.RequestWait, isStuck bool) {
-	s.inEvent(func(done func()) {
-		wait, isStuck = s.Programs.Runtime.JobWaiting(t, kernel.Time(s.began), kernel.Time(s.now()-forAtLeast))
-		done()
-	})
-	return s.withTaker(wait), isStuck
 }

@@ -30,7 +30,7 @@ func jobsBesideSteps(m *model) (trials []*trial) {
 	return trials
 }
 
-// placeFiring finds the moment of a trial's race.
+// placeFiring finds the moment of a trial's race. For a late run, the trial's wait so far only says where to begin.
 func placeFiring(r *runner, t *trial) {
 	if t.isPlaced {
 		return
@@ -55,7 +55,7 @@ func findChangingRun(c *client, f judge.Firing) (after time.Duration) {
 	time.Sleep(f.After)
 	first, workLimit := c.read(), c.system.idleWork()+m.affordable(workForIdling)
 	for hasChanged := false; !hasChanged && after <= 2*f.After && c.system.idleWork() < workLimit; {
-		left, _ := c.awaitTimer(m.jobs[f.Job].timer)
+		left, _ := c.awaitTimer(m.jobs[f.Job])
 		after = c.system.now() - began + left/2
 		time.Sleep(left + m.jobTime(f))
 		got := c.read()
@@ -73,17 +73,17 @@ func (m *model) leadTime(f judge.Firing) time.Duration { return m.steps[f.Step].
 
 // jobTime returns how long a job gets before the client looks whether it is done.
 func (m *model) jobTime(f judge.Firing) time.Duration {
-	return min(m.jobs[f.Job].timer.Length/2, time.Second)
+	return min(m.jobs[f.Job].timer.Length/2, m.settle)
 }
 
 // approachFiring waits until the lead time before a firing.
 func approachFiring(c *client, f judge.Firing) {
-	timer, lead := c.model.jobs[f.Job].timer, c.model.leadTime(f)
-	sleepSignedIn(c, f.After)
-	left, _ := c.awaitTimer(timer)
+	j, lead := c.model.jobs[f.Job], c.model.leadTime(f)
+	sleepSignedIn(c, max(f.After, j.setAt-c.system.age()))
+	left, _ := c.awaitTimer(j)
 	if left < lead {
 		time.Sleep(left + time.Millisecond)
-		left, _ = c.awaitTimer(timer)
+		left, _ = c.awaitTimer(j)
 	}
 	sleepSignedIn(c, left-lead)
 }
@@ -101,7 +101,7 @@ func sleepSignedIn(c *client, length time.Duration) {
 // letJobRun follows [approachFiring], and waits until the job is done. began is when the approach has ended.
 func letJobRun(c *client, f judge.Firing, began time.Duration) {
 	c.system.sleepUntil(began + c.model.leadTime(f) + c.model.jobTime(f))
-	c.awaitTimer(c.model.jobs[f.Job].timer)
+	c.awaitTimer(c.model.jobs[f.Job])
 }
 
 // letJobRunAgain waits until the job's next run is done.

@@ -16,9 +16,9 @@ var faultsOfReads = []fault.Kind{
 // struckReads returns a trial for each read, because a cache can keep the result of a broken call.
 func struckReads(m *model) (trials []*trial) {
 	for i, read := range m.scenario.reads {
-		if m.reads[i].makesCalls && len(m.rules.Only(faultsOfReads...)) > 0 {
-			trials = append(trials, trialOfReads(m, i, i, "a fault in "+read.name))
-		}
+		t := trialOfReads(m, i, i, "a fault in "+read.name)
+		t.isCovered = !m.reads[i].makesCalls || len(m.rules.Only(faultsOfReads...)) == 0
+		trials = append(trials, t)
 	}
 	return trials
 }

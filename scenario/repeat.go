@@ -1,11 +1,13 @@
 package scenario
 
 import (
+	"net/http"
 	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // A few repeats show that a known pool drains. Only many repeats exhaust a limit that a program has written itself.
@@ -18,40 +20,69 @@ const (
 // loaded is the request that a trial sends many times.
 type loaded struct {
 	usage
-	name  string
-	steps []int // has its index, if it is a step
-	pause time.Duration
-	took  time.Duration
-	send  func(*client) *answer
+	name   string
+	isRead bool
+	steps  []int // has its index, if it is a step
+	pause  time.Duration
+	took   time.Duration
+	send   func(*client) *answer
 }
 
 // trialsOfRequests returns a trial for each step and each read that reaches the servers.
 func trialsOfRequests(m *model, what string) (trials []*trial) {
 	for i, step := range m.scenario.steps {
-		if known := &m.steps[i]; known.isServed && !step.prepares {
-			t := trialOfStep(m, i, what)
-			t.load = loaded{usage: known.usage, name: step.name, steps: []int{i}, pause: known.pause, took: known.answer.Took}
-			t.load.send = func(c *client) *answer { return c.send(i) }
-			trials = append(trials, t)
+		if m.steps[i].isServed && !step.prepares {
+			trials = append(trials, loadOfStep(m, i, what))
 		}
 	}
-	for i, read := range m.scenario.reads {
-		if known := &m.reads[i]; known.isServed {
-			t := trialOfReads(m, i, i, what+" "+read.name)
-			t.load = loaded{usage: known.usage, name: read.name, pause: moment, took: known.took}
-			t.name, t.load.send = read.name, func(c *client) *answer { return c.sendRead(c.session, i) }
-			trials = append(trials, t)
+	for i, read := range m.reads {
+		if read.isServed {
+			trials = append(trials, loadOfRead(m, i, what))
 		}
 	}
 	return trials
 }
 
-// repeatedRequests also has a trial that repeats all steps, because a step such as a deletion succeeds only once.
+func loadOfStep(m *model, step int, what string) *trial {
+	t, known := trialOfStep(m, step, what), &m.steps[step]
+	t.load = loaded{usage: known.usage, name: t.name, steps: []int{step}, pause: known.pause, took: known.answer.Took}
+	t.load.send = func(c *client) *answer { return c.send(step) }
+	return t
+}
+
+func loadOfRead(m *model, read int, what string) *trial {
+	name, known := m.scenario.reads[read].name, &m.reads[read]
+	t := trialOfReads(m, read, read, what+" "+name)
+	t.name, t.load = name, loaded{usage: known.usage, name: name, isRead: true, pause: moment, took: known.took}
+	t.load.send = func(c *client) *answer { return c.sendRead(c.session, read) }
+	return t
+}
+
+// repeatedRequests also repeats the preparations, and the reads before their data exists. Its last trial repeats all
+// steps, because a step such as a deletion succeeds only once.
 func repeatedRequests(m *model) []*trial {
+	trials := trialsOfRequests(m, "repeats of")
+	for i, step := range m.scenario.steps {
+		if m.steps[i].isServed && step.prepares {
+			t := loadOfStep(m, i, "repeats of")
+			t.isUnlikely = true
+			trials = append(trials, t)
+		}
+	}
+	for i, read := range m.reads {
+		for n, s := range slices.Backward(m.states[:read.richest]) {
+			if got := s.Answers[i]; read.isServed && got.Problem != "" && !got.Skipped {
+				t := loadOfRead(m, i, "refusals of")
+				t.before, t.isUnlikely = judge.FirstSteps(n).Steps, true
+				trials = append(trials, t)
+				break
+			}
+		}
+	}
 	const name = "the whole scenario"
 	all := &trial{name: name, key: kernel.KeyOf(name), before: judge.FirstSteps(len(m.steps)).Steps}
 	all.load = loaded{name: name, send: func(c *client) *answer { return sendRemaining(c, 0) }}
-	return append(trialsOfRequests(m, "repeats of"), all)
+	return append(trials, all)
 }
 
 // sendRemaining sends the steps from an index on, whatever they get. It returns the last answer, or the first outage.
@@ -79,8 +110,10 @@ func sendRepeatedly(c *checker, a attempt, _ []judge.Sequence) {
 	}
 	c.system.watchSockets()
 	times := fewRepeats
-	if a.isLarge {
+	if a.isLarge && a.load.isServed {
 		times = manyRepeats
+	} else if a.isLarge { // the whole scenario
+		times = someRepeats
 	}
 	send := func() *answer { return a.load.send(c.client) }
 	if next := len(a.before) + len(a.load.steps); repeatOften(c, a, times, "", send) && next < len(c.steps) {
@@ -101,6 +134,9 @@ func repeatOften(c *checker, a attempt, times int, how string, send func() *answ
 			r.How = circumstanceOf(got)
 		}
 		time.Sleep(a.load.pause)
+		if got.Status == http.StatusTooManyRequests { // or a rate limit would refuse all further repeats
+			time.Sleep(time.Second)
+		}
 		r.Samples = append(r.Samples, c.system.held())
 		if line, grows := r.Growing(); grows && !line.IsPooled { // a pool of another library may still be filling
 			times = max(times, someRepeats)
@@ -109,7 +145,11 @@ func repeatOften(c *checker, a attempt, times int, how string, send func() *answ
 	if r.How == "" {
 		r.How = circumstanceOf(&answer{})
 	}
-	return checkRecovery(c, a, r, got.ShowsOutage())
+	return checkRecovery(c, a, r, isTurnedAway(got))
+}
+
+func isTurnedAway(got *answer) bool {
+	return got.ShowsOutage() || got.Status == http.StatusTooManyRequests
 }
 
 func circumstanceOf(got *answer) string {
@@ -121,18 +161,31 @@ func circumstanceOf(got *answer) string {
 
 // checkRecovery waits until the service answers and its connections come back, and has that judged.
 func checkRecovery(c *checker, a attempt, r *judge.Load, hasFailed bool) (passes bool) {
+	c.timeout = 2 * judge.Covered // much data can make a read slow
 	r.Waited = c.system.poll(c.limitOf(c.model.leaseTime()), func() bool {
 		if r.Left, r.Stuck = c.system.held(), nil; r.Leaks() {
 			return false
 		}
-		answers := c.sendReads()
-		if hasFailed {
-			answers = append(answers, a.load.send(c.client))
-		}
-		if i := slices.IndexFunc(answers, (*answer).ShowsOutage); i >= 0 {
-			r.Stuck = &answers[i].Answer
+		r.Stuck = newFailureOfRead(c.client)
+		if r.Stuck == nil && hasFailed && !a.load.isRead {
+			if got := a.load.send(c.client); isTurnedAway(got) {
+				r.Stuck = &got.Answer
+			}
 		}
 		return r.Stuck == nil
 	})
+	c.timeout = 0
 	return apply(c, judge.Sustains, r).Passes()
+}
+
+// newFailureOfRead sends the reads. It returns an answer that says that the service cannot serve a read, unless a run without
+// faults has got that answer too.
+func newFailureOfRead(c *client) *judge.Answer {
+	for i, got := range c.sendReads() {
+		isUsual := slices.ContainsFunc(c.model.states, func(s *state.State) bool { return s.Answers[i].Problem == got.Problem })
+		if (isTurnedAway(got) || got.Status >= http.StatusInternalServerError) && !isUsual {
+			return &got.Answer
+		}
+	}
+	return nil
 }

@@ -28,7 +28,7 @@ type trial struct {
 	extraTime time.Duration // that it needs besides its steps
 
 	isUnlikely bool // its sides were not seen to touch the same data
-	isCovered  bool // a reference run has covered it, so only a pin makes its run
+	isCovered  bool // a reference run has covered it, or it has nothing to try, so only a pin makes its run
 
 	// contest is the same pair without the steps in between, where perhaps only one side can win. It may be nil.
 	contest *trial

@@ -23,6 +23,7 @@ type borrowed struct {
 	process    *Process
 	goroutine  goroutineKey
 	takenAt    *kernel.Code
+	since      kernel.Time
 }
 
 // WatchPools begins to follow the pools. Call it once in a run.
@@ -31,7 +32,8 @@ func (r *Runtime) WatchPools() *Pools {
 	borrowHook = func(connection any, isBorrowed bool) {
 		pools.out = slices.DeleteFunc(pools.out, func(b borrowed) bool { return b.connection == connection })
 		if p := Current(); isBorrowed {
-			pools.out = append(pools.out, borrowed{connection, p, runningGoroutine(), p.currentCode()})
+			own, route, _ := currentCallers() // only some runs know for whom a library's goroutine works
+			pools.out = append(pools.out, borrowed{connection, p, runningGoroutine(), p.CodeOf(Work{own, route}), r.sim.Now()})
 		}
 	}
 	return pools
@@ -50,16 +52,20 @@ func (p *Pools) Takers() (codes []*kernel.Code) {
 	return codes
 }
 
-// AreDeadlocked reports whether every goroutine with a connection has been waiting for another connection since a moment.
-func (p *Pools) AreDeadlocked(since kernel.Time) bool {
-	if len(p.current()) == 0 {
-		return false
+// Deadlock reports whether each goroutine that has taken a connection since one moment has been waiting for another
+// connection since a later moment. It also says where such a goroutine waits.
+func (p *Pools) Deadlock(taken, waiting kernel.Time) (wait RequestWait, ok bool) {
+	out := slices.DeleteFunc(slices.Clone(p.current()), func(b borrowed) bool { return b.since < taken })
+	if len(out) == 0 {
+		return RequestWait{}, false
 	}
-	var waiting []goroutineKey
-	for _, g := range p.runtime.goroutines() {
-		if g.Since <= since && g.waitsForPool() {
-			waiting = append(waiting, goroutineKey{g.info.process, g.info.ordinal})
+	all := p.runtime.goroutines()
+	for _, b := range out {
+		i := slices.IndexFunc(all, func(g Goroutine) bool { return b.goroutine == goroutineKey{g.info.process, g.info.ordinal} })
+		if i < 0 || all[i].Since > waiting || !all[i].waitsForPool() {
+			return RequestWait{}, false
 		}
+		wait = waitOf(all[i], all)
 	}
-	return !slices.ContainsFunc(p.out, func(b borrowed) bool { return !slices.Contains(waiting, b.goroutine) })
+	return wait, true
 }

@@ -2,6 +2,7 @@ package simgo
 
 import (
 	"cmp"
+	"runtime"
 	"slices"
 	"strings"
 	"time"
@@ -12,12 +13,11 @@ import (
 // PendingTimer is a timer, a ticker or a sleep that may start a job. It serves package scenario, and may change in any
 // release.
 type PendingTimer struct {
-	Node     string
-	Line     kernel.Frame // that has set it
-	Library  bool         // that line is not in the user's own modules
-	Length   time.Duration
-	Left     time.Duration
-	IsTicker bool
+	Node    string
+	Line    kernel.Frame // that has set it
+	Library bool         // that line is not in the user's own modules
+	Length  time.Duration
+	Left    time.Duration
 
 	waiter uint64 // the ID of a goroutine, or 0
 }
@@ -27,19 +27,18 @@ type PendingTimer struct {
 func (r *Runtime) PendingTimers() (timers []PendingTimer) {
 	for _, p := range r.live {
 		now, _ := r.clocks(p.number)
-		longTimers(p.number, func(when, length, period int64, pc uintptr, waiter uint64) {
+		longTimers(p.number, func(when, length, _ int64, pc uintptr, waiter uint64) {
 			lines := linesOf([]uintptr{pc}, 1, UnderTest)
 			if len(lines) == 0 {
 				return
 			}
 			timers = append(timers, PendingTimer{
-				Node:     p.node.Name(),
-				Line:     lines[0],
-				Library:  !slices.Equal(lines, linesOf([]uintptr{pc}, 1, isUsersFrame)),
-				Length:   time.Duration(length),
-				Left:     time.Duration(when - now),
-				IsTicker: period > 0,
-				waiter:   waiter,
+				Node:    p.node.Name(),
+				Line:    lines[0],
+				Library: !slices.Equal(lines, linesOf([]uintptr{pc}, 1, isUsersFrame)),
+				Length:  time.Duration(length),
+				Left:    time.Duration(when - now),
+				waiter:  waiter,
 			})
 		})
 	}
@@ -51,13 +50,16 @@ func (r *Runtime) PendingTimers() (timers []PendingTimer) {
 }
 
 // JobWaiting finds a goroutine of a timer's node that has begun to wait between two moments, and that is no idle worker.
-// isStuck is false if only the timer's ticker goes unread, because a rate limiter waits like that on purpose.
+// isStuck is false if something may yet end that wait, as in a rate limiter that waits until its token is taken.
 // The wait is zero if there is no such goroutine. Call JobWaiting in an event of the world. It is slow.
 func (r *Runtime) JobWaiting(t PendingTimer, from, to kernel.Time) (wait RequestWait, isStuck bool) {
 	isSuspect := func(g Goroutine) bool {
 		return !g.info.ended && g.Node.Name() == t.Node && g.Since >= from && g.Since <= to && g.rank() < rankIdle
 	}
-	isWaiter := func(g Goroutine) bool { return isSuspect(g) && g.info.id == t.waiter }
+	isWaiter := func(g Goroutine) bool {
+		isOfAfterFunc := t.waiter == 0 && runtime.FuncForPC(g.info.started).Name() == "time.goFunc"
+		return isSuspect(g) && (g.info.id == t.waiter || isOfAfterFunc)
+	}
 	all := r.goroutines()
 	if i := slices.IndexFunc(all, func(g Goroutine) bool { return isSuspect(g) && g.waitsForResource() }); i >= 0 {
 		return waitOf(all[i], all), true
@@ -67,7 +69,7 @@ func (r *Runtime) JobWaiting(t PendingTimer, from, to kernel.Time) (wait Request
 	}
 	door.findLeaks(false)
 	all = r.goroutines()
-	if i := slices.IndexFunc(all, isWaiter); i >= 0 && (all[i].info.leaked || t.IsTicker) {
+	if i := slices.IndexFunc(all, isWaiter); i >= 0 {
 		return waitOf(all[i], all), all[i].info.leaked
 	}
 	return RequestWait{}, false

@@ -82,7 +82,7 @@ const (
 	GetNoError      = "get no server error"
 	RetryHasEffect  = "is done by a retry"
 	isIsolated      = "is isolated"
-	leavesNoTrace   = "must leave no wrong state"
+	leavesNoTrace   = "leaves no wrong state"
 	isWhole         = "is whole"
 	onlyStepsChange = "only steps change the state"
 	clearsCaches    = "leaves no stale cache"

@@ -26,8 +26,8 @@ const (
 	AreSerial      Promise = "are serial"
 	IsIsolated     Promise = "is isolated"
 	AreIndependent Promise = "are independent"
-	LeavesNoTrace  Promise = "must leave no wrong state"
-	GivesBack      Promise = "gives back what it takes"
+	LeavesNoTrace  Promise = "leaves no wrong state"
+	GivesBack      Promise = "releases what it takes"
 )
 
 // The promises of the whole service.

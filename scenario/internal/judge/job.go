@@ -67,17 +67,32 @@ func SerialWithJob(s *Spec, r *JobRace) Verdict {
 		ends := j.endsWithItsAnswer(r)
 		switch {
 		case j.find(r.Reading, ends...) != none:
-		case r.Later != nil && j.find(r.Later.Reading, j.endsWithItsAnswer(r.Later)...) != none:
+		case r.Later != nil && j.isRepairedByJob(r, ends):
 			j.warn("%s can end like neither of their orders, until the job runs again", r.Name)
 		default:
 			return j.jobLikeNeitherOrder(r, ends)
 		}
 		getsItToo := func(order Sequence) bool { return j.reference(order, Quick).lastProblem == r.Answer.Problem }
+		if step := j.Steps[ends[0].Firing.Step]; !step.EndsAsListed(r.Answer) && getsItToo(r.Orders[0]) && getsItToo(r.Orders[1]) {
+			j.note("%s may be no real race, because the step gets %s by the time that the job runs", r.Name, r.Answer.Problem)
+		}
 		if slices.ContainsFunc(r.Orders, getsItToo) {
 			return nil
 		}
 		return j.unusualAnswer(r.Name, r.Answer)
 	})
+}
+
+// isRepairedByJob reports whether the job's next run has made the state right. It has not if only the references have
+// changed, such as when a lost item expires there too.
+func (j *judge) isRepairedByJob(r *JobRace, ends []Sequence) bool {
+	ref := j.reference(ends[0], Quick)
+	if len(ref.stages) == 0 {
+		return false
+	}
+	changes := ref.agedMask().Diff(r.Later.Reading.State, r.Reading.State)
+	mends := func(end Sequence) bool { return len(overlapping(j.diff(r.Reading, end), changes)) > 0 }
+	return slices.ContainsFunc(ends, mends) && j.find(r.Later.Reading, j.endsWithItsAnswer(r.Later)...) != none
 }
 
 func (j *judge) jobLikeNeitherOrder(r *JobRace, ends []Sequence) *Failure {
@@ -102,6 +117,8 @@ type Idling struct {
 	Lasted  time.Duration
 	IsCut   bool // because the service polls
 	Reading *Reading
+
+	HeldBefore, HeldAfter Held
 }
 
 // JobWait is a job that has not come back to its timer.
@@ -119,10 +136,16 @@ func JobsEnd(s *Spec, r *Idling) Verdict {
 			if wait.IsStuck {
 				return &Failure{Promise: EveryJobEnds, Message: "a job hangs, without any fault\n" + wait.Summary, Outage: wait.Cause}
 			}
-			j.warn("%s no longer reads its ticker; %s", wait.Job, wait.Summary)
+			j.warn("%s has not come back to its timer; %s", wait.Job, wait.Summary)
 		}
-		if got := firstUnanswered(r.Reading.Answers); got != nil {
-			return unanswered(got, "the jobs of the service have run after the last step")
+		for _, h := range r.HeldAfter {
+			if n := r.HeldAfter.Count(h); h.IsPooled && n >= r.HeldBefore.Count(h)+2 {
+				message := fmt.Sprintf("a job leaks connections\n%s has taken %d connections or transactions from its pool, and keeps them", h.Line, n)
+				return &Failure{Promise: GivesBack, Subject: "a job", Message: message, Outage: h.Cause()}
+			}
+		}
+		if i := slices.IndexFunc(r.Reading.Answers, (*Answer).ShowsOutage); i >= 0 {
+			return unanswered(r.Reading.Answers[i], "the jobs of the service have run after the last step")
 		}
 		for _, timer := range r.LeftOut {
 			j.warn("%s never ran, because the service polls too often to wait for it", timer)

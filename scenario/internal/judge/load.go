@@ -43,26 +43,30 @@ type Load struct {
 	Waited time.Duration
 }
 
-// Growing returns a line that has taken more connections with every repeat. The first request does not count, because
-// it may take another path than its repeats.
+// Growing returns a line that takes more connections as the request is repeated.
 func (r *Load) Growing() (line Holding, ok bool) {
-	const fewest = 4
+	const fewest = 3
 	if len(r.Samples) < fewest {
 		return Holding{}, false
 	}
-	grows := func(h Holding) bool {
-		for i := 2; i < len(r.Samples); i++ {
-			if r.Samples[i].Count(h) <= r.Samples[i-1].Count(h) {
-				return false
-			}
-		}
-		return true
-	}
 	last := r.Samples[len(r.Samples)-1]
-	if i := slices.IndexFunc(last, grows); i >= 0 {
+	if i := slices.IndexFunc(last, r.grows); i >= 0 {
 		return last[i], true
 	}
 	return Holding{}, false
+}
+
+// grows needs two repeats that take from a pool, because that pool may then be empty. An unknown pool opens sockets until
+// it is full, so sockets must grow with every repeat.
+func (r *Load) grows(h Holding) bool {
+	rises, repeats := 0, len(r.Samples)-2 // the first request may take another path than its repeats
+	for i, before := range r.Samples[:len(r.Samples)-1] {
+		if r.Samples[i+1].Count(h) > before.Count(h) && (h.IsPooled || i > 0) {
+			rises++
+		}
+	}
+	gain := r.Samples[len(r.Samples)-1].Count(h) - r.Samples[0].Count(h)
+	return min(rises, gain) >= 2 && (h.IsPooled || rises == repeats)
 }
 
 // Leaks reports whether such a line has given none of its connections back during the wait.
@@ -79,7 +83,7 @@ func (a *Answer) ShowsOutage() bool {
 
 // Sustains judges whether the service has given back what many requests have taken.
 func Sustains(s *Spec, r *Load) Verdict {
-	return decide(s, func(*judge) *Failure {
+	return decide(s, func(j *judge) *Failure {
 		f := &Failure{Promise: GivesBack, Subject: r.Subject, Steps: r.Steps, IsRace: r.IsBurst}
 		switch line, _ := r.Growing(); {
 		case r.Leaks():
@@ -90,12 +94,25 @@ func Sustains(s *Spec, r *Load) Verdict {
 			f.Message = fmt.Sprintf("%s leaks a connection %s\n%s %s\nit still has %d after %v",
 				r.Subject, r.How, line.Line, what, r.Left.Count(line), r.Waited)
 			f.Outage = line.Cause()
-		case r.Stuck != nil:
-			f.Message = fmt.Sprintf("%s stops the service %s\n%s got %v", r.Subject, r.How, r.Stuck.Request, r.Stuck)
-			f.Outage = outageOf(r.Stuck)
-		default:
+		case r.Stuck == nil || j.isUsualForRepeat(r.Stuck):
 			return nil
+		case r.Stuck.Status == http.StatusTooManyRequests:
+			j.warn("%s keeps getting %s long after many requests; that is right for a quota, and wrong for a slot that is never freed",
+				r.Stuck.Request, r.Stuck.Problem)
+			return nil
+		default:
+			f.Message = fmt.Sprintf("%s stops the service %s\n%s got %v", r.Subject, r.How, r.Stuck.Request, r.Stuck)
+			if r.Stuck.Status == http.StatusServiceUnavailable {
+				f.Message += fmt.Sprintf("\nthat has not changed after %v; if it is a quota, answer with 429", r.Waited)
+			}
+			f.Outage = outageOf(r.Stuck)
 		}
 		return f
 	})
+}
+
+// isUsualForRepeat reports whether a step gets such a status as soon as it is sent twice.
+func (j *judge) isUsualForRepeat(got *Answer) bool {
+	step := slices.IndexFunc(j.Steps, func(s Step) bool { return s.Name == got.Request })
+	return step != none && got.Status != 0 && j.reference(Repeating(step), Quick).lastProblem == got.Problem
 }

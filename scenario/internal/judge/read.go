@@ -72,40 +72,63 @@ func (j *judge) isRepeated(r *RacingRead, ref *Reference) bool {
 
 // stateInBetween judges an answer that is like neither state.
 func (j *judge) stateInBetween(r *ReadRace) *Failure {
-	step, read := &j.Steps[r.Step], r.answer().Request
 	sinceBefore, untilAfter := j.diff(r.Before, FirstSteps(r.Step)), j.diff(r.After, FirstSteps(r.Step+1))
-	likeNeither := slices.DeleteFunc(slices.Clone(untilAfter), func(d state.Difference) bool {
-		return !slices.ContainsFunc(fieldsOf(sinceBefore), d.Field.Overlaps)
-	})
-	isUntouched := func(d state.Difference) bool { return !step.Changes(d.Field) }
-	hasOneValue := func(d state.Difference) bool { // the items of a list share their fields
-		_, isScalar := d.Got()
-		return isScalar && !d.Field.InList()
-	}
-	status := slices.IndexFunc(likeNeither, isStatus)
-	switch {
-	case !r.answer().OK():
-	case r.IsAfterAnswer:
-		j.note("%s can show a stage of the background work of %s", read, step.Name)
-		return nil
-	case slices.ContainsFunc(likeNeither, isUntouched):
-	case status >= 0:
-		word, _ := likeNeither[status].Got()
-		j.warn("%v can be %q while %s runs; that counts as a stage of the step", likeNeither[status].Field, word, step.Name)
-		return nil
-	case j.isBeingRemoved(r, likeNeither):
-		j.warn("%s can show a part of what %s is removing", read, step.Name)
-		return nil
-	case r.IsOvertaken && !slices.ContainsFunc(likeNeither, hasOneValue):
-		j.note("%s can mix the states before and after %s, if that step overtakes it", read, step.Name)
+	likeNeither := overlapping(untilAfter, sinceBefore)
+	isMix := len(likeNeither) < len(untilAfter) && len(overlapping(sinceBefore, untilAfter)) < len(sinceBefore)
+	if r.answer().OK() && j.excusesState(r, likeNeither, isMix) {
 		return nil
 	}
 	details := comparedWith("the state before", sinceBefore) + comparedWith("the state after", untilAfter)
 	if list(sinceBefore) == list(untilAfter) {
 		details = comparedWith("both", untilAfter)
 	}
-	f := j.blame(r.Step, IsIsolated, "lets %s see neither the state before it nor the state after it%s", read, details)
+	f := j.blame(r.Step, IsIsolated, "lets %s see neither the state before it nor the state after it%s", r.answer().Request, details)
 	return inRace(f).about(r.After, slices.Concat(likeNeither, untilAfter))
+}
+
+// overlapping returns the differences in fields that also have other differences.
+func overlapping(differences, others []state.Difference) []state.Difference {
+	return slices.DeleteFunc(slices.Clone(differences), func(d state.Difference) bool {
+		return !slices.ContainsFunc(fieldsOf(others), d.Field.Overlaps)
+	})
+}
+
+// excusesState reports whether a correct service can show such a state in between, and adds a remark if so. isMix says
+// that one field is only as before the step, and another field only as after it.
+func (j *judge) excusesState(r *ReadRace, likeNeither []state.Difference, isMix bool) bool {
+	step, read := &j.Steps[r.Step], r.answer().Request
+	isUntouched := func(d state.Difference) bool { return !step.Changes(d.Field) }
+	hasOneValue := func(d state.Difference) bool { // the items of a list share their fields
+		_, isScalar := d.Got()
+		return isScalar && !d.Field.InList()
+	}
+	hasNewValue := slices.ContainsFunc(likeNeither, isUntouched) || slices.ContainsFunc(likeNeither, hasOneValue)
+	switch status := slices.IndexFunc(likeNeither, isStatus); {
+	case r.IsAfterAnswer:
+		j.note("%s can show a stage of the background work of %s", read, step.Name)
+	case r.IsOvertaken && (isMix || !hasNewValue): // a field such as "has more" can follow from the mix
+		j.note("%s can mix the states before and after %s, if that step overtakes it", read, step.Name)
+	case status >= 0 && (step.Changes(likeNeither[status].Field) || j.isBlankAfter(r, likeNeither[status].Field)):
+		word, _ := likeNeither[status].Got()
+		j.warn("%v can be %q while %s runs; that counts as a stage of the step", likeNeither[status].Field, word, step.Name)
+	case !slices.ContainsFunc(likeNeither, isUntouched) && j.isBeingRemoved(r, likeNeither):
+		j.warn("%s can show a part of what %s is removing", read, step.Name)
+	default:
+		return false
+	}
+	return true
+}
+
+// isBlankAfter reports whether a field is empty when the step is done, as a mark for unfinished work is.
+func (j *judge) isBlankAfter(r *ReadRace, f state.Field) bool {
+	ref := j.reference(FirstSteps(r.Step+1), Quick)
+	if len(ref.stages) == 0 {
+		return false
+	}
+	return slices.ContainsFunc(ref.mask.Diff(r.Again.State, r.After.State), func(d state.Difference) bool {
+		value, _ := d.Got()
+		return d.Field == f && value == ""
+	})
 }
 
 // isBeingRemoved reports whether an answer is like neither state only in items that are gone after the step.
@@ -113,12 +136,9 @@ func (j *judge) isBeingRemoved(r *ReadRace, likeNeither []state.Difference) bool
 	if status := r.Again.Answers[r.Read].Status; status == http.StatusNotFound || status == http.StatusGone {
 		return true
 	}
-	before := j.reference(FirstSteps(r.Step), Quick)
-	stays := func(d state.Difference) bool {
-		now := before.mask.Count(r.After.State, d.Field)
-		return now <= before.mask.Count(r.Again.State, d.Field) || now > before.mask.Count(before.stages[0].state, d.Field)
-	}
-	return len(likeNeither) > 0 && len(before.stages) > 0 && !slices.ContainsFunc(likeNeither, stays)
+	stays := func(d state.Difference) bool { return !d.HasExtraItems() }
+	hasGrown := slices.ContainsFunc(j.diff(r.Before, FirstSteps(r.Step)), state.Difference.HasExtraItems)
+	return len(likeNeither) > 0 && !slices.ContainsFunc(likeNeither, stays) && !hasGrown
 }
 
 var statusWord = regexp.MustCompile(`^[A-Za-z]+([ _-][A-Za-z]+){0,2}$`)
@@ -161,9 +181,11 @@ type ReadPair struct {
 func Independent(s *Spec, r *ReadPair) Verdict {
 	return decide(s, func(j *judge) *Failure {
 		for _, side := range r.Sides {
-			switch got := side.answer(); {
-			case j.fits(side.After, r.After, Quick), j.isRepeated(&side, j.reference(r.After, Quick)):
-			case got.Problem != "" && got.Problem == side.Again.Answers[side.Read].Problem: // Unharmed judges an outage
+			got := side.answer()
+			failsAnyway := !got.OK() && got.Problem == side.Again.Answers[side.Read].Problem // Unharmed judges that
+			switch {
+			case failsAnyway, j.fits(side.After, r.After, Quick), j.isRepeated(&side, j.reference(r.After, Quick)):
+				continue
 			case isOverloaded(got):
 				if f := j.unusualAnswer(r.Name, got); f != nil {
 					return f

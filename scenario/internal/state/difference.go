@@ -38,6 +38,9 @@ func (d Difference) IsOutage() bool {
 // IsRepeat reports whether a list has all expected items, and its extra items are copies of them.
 func (d Difference) IsRepeat() bool { return d.isRepeat }
 
+// HasExtraItems reports whether a list is longer than it should be.
+func (d Difference) HasExtraItems() bool { return len(d.extra) > len(d.missing) }
+
 func (d Difference) isOfSavedValue() bool { return d.gotSaved != "" || d.wantSaved != "" }
 
 // Got returns the wrong value as an [AllowedValue] takes it, if that is a string, a number or a boolean. Of a cell

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"slices"
 	"sync"
 	"time"
 )
@@ -23,6 +24,7 @@ type forum struct {
 	sessions   map[string]string // the user of each cookie
 	threads    map[int]*thread
 	lastNumber int
+	total      func() int // of the threads, from a cache
 }
 
 const week = 7 * 24 * time.Hour
@@ -83,6 +85,28 @@ func (f *forum) index() {
 		}
 		f.mu.Unlock()
 	}
+}
+
+// removeClosed deletes the threads that have closed, now and every ten minutes.
+func (f *forum) removeClosed() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for number, t := range f.threads {
+		if time.Now().After(t.Closes) {
+			f.record(event{Kind: "delete", Thread: number})
+		}
+	}
+	time.AfterFunc(10*time.Minute, f.removeClosed)
+}
+
+func (f *forum) titles() (titles []string) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, t := range f.threads {
+		titles = append(titles, t.Title)
+	}
+	slices.Sort(titles)
+	return titles
 }
 
 // hasTitle reports whether a thread has the title. The caller holds the lock.

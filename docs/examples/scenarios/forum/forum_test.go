@@ -42,6 +42,7 @@ func setup(w *faultline.World, s *scenario.Scenario) {
 	author.Form("POST {{thread}}/delete", nil)
 	reader.Read("GET /")
 	reader.Read("GET {{thread}}")
+	reader.Read("GET /titles")
 	reader.Read("GET /metrics")
 }
 

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"strconv"
 	"time"
+
+	"github.com/hmdsefi/faultline/docs/examples/scenarios/internal/limits"
 )
 
 func main() {
@@ -17,7 +19,9 @@ func main() {
 	if f.journal, err = openJournal(f.apply); err != nil {
 		log.Fatal(err)
 	}
+	f.total = limits.Cached(20*time.Second, func() int { return len(f.titles()) })
 	go f.index()
+	f.removeClosed()
 	http.HandleFunc("POST /sessions", f.signIn)
 	http.HandleFunc("POST /threads", f.signedIn(f.open))
 	http.HandleFunc("POST /threads/{number}/replies", f.signedIn(f.reply))
@@ -26,8 +30,9 @@ func main() {
 	http.HandleFunc("POST /threads/{number}/delete", f.signedIn(f.remove))
 	http.HandleFunc("GET /{$}", f.showIndex)
 	http.HandleFunc("GET /threads/{number}", f.showThread)
+	http.HandleFunc("GET /titles", f.showTitles)
 	http.HandleFunc("GET /metrics", f.showMetrics)
-	log.Fatal(http.ListenAndServe(":80", http.HandlerFunc(serveWholeForms)))
+	log.Fatal(http.ListenAndServe(":80", limits.Rate(30, limits.Pool(3, http.HandlerFunc(serveWholeForms)))))
 }
 
 // serveWholeForms refuses a request that was cut off. FormValue would take its fields as empty.

@@ -54,6 +54,17 @@ func (f *forum) showThread(w http.ResponseWriter, r *http.Request) {
 	showPage(w, body.String())
 }
 
+// showTitles shows one title on each page. The number of pages can be out of date.
+func (f *forum) showTitles(w http.ResponseWriter, r *http.Request) {
+	var next string
+	for _, title := range f.titles() {
+		if next == "" && title > r.FormValue("after") {
+			next = title
+		}
+	}
+	showPage(w, fmt.Sprintf("<h1>%s</h1>\n<nav>%d pages</nav>", html.EscapeString(next), f.total()))
+}
+
 func (f *forum) showMetrics(w http.ResponseWriter, _ *http.Request) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

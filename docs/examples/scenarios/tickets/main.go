@@ -1,7 +1,7 @@
 // Command tickets is a box office that keeps its data in a file. It is correct, unless the variable BUG plants a bug.
 //
 // It has what makes a correct service hard to compare: times, random codes, gaps in its IDs, lists in the order of
-// a map, statistics, sessions in memory, a worker, and refusals.
+// a map, statistics, sessions in memory, a worker, a cleaner, a cache, a paged list, limits on load, and refusals.
 package main
 
 import (
@@ -14,9 +14,12 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
+
+	"github.com/hmdsefi/faultline/docs/examples/scenarios/internal/limits"
 )
 
 var (
@@ -39,6 +42,8 @@ func main() {
 	handle("POST /ping", func(*http.Request) (any, error) { return nil, nil })
 	handle("GET /tickets/{id}", showTicket)
 	handle("GET /account", showAccount)
+	handle("GET /seats", listSeats)
+	go endOldSessions()
 	if bug != "forgets-job" {
 		go func() {
 			for range time.Tick(2 * time.Second) {
@@ -46,7 +51,7 @@ func main() {
 			}
 		}()
 	}
-	log.Fatal(http.ListenAndServe(":8080", nil))
+	log.Fatal(http.ListenAndServe(":8080", limits.Rate(30, limits.Pool(3, http.DefaultServeMux))))
 }
 
 func login(w http.ResponseWriter, r *http.Request) {
@@ -55,9 +60,20 @@ func login(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	session := rand.Text()
-	sessions.Store(session, true)
+	sessions.Store(session, time.Now())
 	http.SetCookie(w, &http.Cookie{Name: "session", Value: session})
 	http.Redirect(w, r, "/account", http.StatusSeeOther)
+}
+
+func endOldSessions() {
+	for {
+		time.Sleep(5 * time.Minute)
+		for session, began := range sessions.Range {
+			if time.Since(began.(time.Time)) > 8*time.Hour {
+				sessions.Delete(session)
+			}
+		}
+	}
 }
 
 // refusal is an error with an HTTP status.
@@ -211,4 +227,19 @@ func showAccount(*http.Request) (any, error) {
 		"served":  served.Load(),
 		"started": started.Unix(),
 	}, nil
+}
+
+var soldTickets = limits.Cached(30*time.Second, func() int { return len(view().Tickets) })
+
+// listSeats returns a page of the sold seats. Its total can be out of date.
+func listSeats(r *http.Request) (any, error) {
+	const pageSize = 2
+	var seats []string
+	for _, t := range view().Tickets {
+		seats = append(seats, t.Seat)
+	}
+	slices.Sort(seats)
+	offset, _ := strconv.Atoi(r.FormValue("offset")) // the default is 0
+	seats = seats[min(max(offset, 0), len(seats)):]
+	return map[string]any{"seats": seats[:min(pageSize, len(seats))], "total": soldTickets()}, nil
 }

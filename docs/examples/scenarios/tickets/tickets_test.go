@@ -29,6 +29,7 @@ var steps = map[string]func(*scenario.API){
 	"wrong":  func(api *scenario.API) { api.Step("POST /tickets", "no JSON") },
 	"show":   func(api *scenario.API) { api.Read("GET /tickets/{{ticket}}") },
 	"read":   func(api *scenario.API) { api.Read("GET /account") },
+	"page":   func(api *scenario.API) { api.Read("GET /seats") },
 	"typo":   func(api *scenario.API) { api.Read("GET /missing") },
 }
 
@@ -49,7 +50,7 @@ func TestSteps(t *testing.T) {
 }
 
 func TestCorrectServicePasses(t *testing.T) {
-	findings.Run(t, "TestSteps", "STEPS=buy key redeem renew ping cancel read show", "FAULTLINE_SEEDS=50", "FAULTLINE_BUDGET=1h").Expect(t, false,
+	findings.Run(t, "TestSteps", "STEPS=buy key redeem renew ping cancel read show page", "FAULTLINE_SEEDS=50", "FAULTLINE_BUDGET=1h").Expect(t, false,
 		`each overlap of 20 pairs of steps passes .* one fault at each of \d+ call sites passes`,
 		`not compared, because they vary without faults: .*tickets\[\].code in GET /account`,
 		`compared as times.*expires in GET /account`,

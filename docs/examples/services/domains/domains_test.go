@@ -30,7 +30,7 @@ func TestDomains(t *testing.T) {
 
 func setup(w *faultline.World, s *scenario.Scenario) {
 	postgres.Add(w, "db", postgres.Options{Migrations: "migrations"})
-	w.Commands(2, "app", ".").Env("DATABASE_URL=postgres://db/app").Ready(faultline.Listens(80))
+	w.Commands(2, "app", ".").Env("DATABASE_URL=postgres://db/app?pool_max_conns=3").Ready(faultline.Listens(80))
 	w.GoServer("registry", serveRegistry)
 	api := s.HTTP("http://app-0", "http://app-1")
 	api.Step("POST /domains?name=example.org", "").Save("domain", "number")
@@ -41,6 +41,7 @@ func setup(w *faultline.World, s *scenario.Scenario) {
 	api.Step("DELETE /domains/{{domain}}", "")
 	api.Read("GET /domains")
 	api.Read("GET /domains/{{domain}}/records")
+	api.Read("GET /names")
 	api.Read("GET /status")
 }
 

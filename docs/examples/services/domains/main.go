@@ -26,14 +26,17 @@ var (
 	requests atomic.Int64
 )
 
+var limit rateLimit
+
 func main() {
 	// The pool fails its first query after a restart of the database.
 	pool, err := pgxpool.New(context.Background(), os.Getenv("DATABASE_URL"))
 	if err != nil {
 		log.Fatal(err)
 	}
-	reg := registrar{pool}
+	reg := registrar{pool, new(cachedCount)}
 	go reg.publishRecords()
+	go reg.removeExpired()
 	http.Handle("POST /domains", handler(reg.register))
 	http.Handle("PUT /domains/{number}/contact", handler(reg.setContact))
 	http.Handle("POST /domains/{number}/renewals", handler(reg.renew))
@@ -42,6 +45,7 @@ func main() {
 	http.Handle("DELETE /domains/{number}", handler(reg.remove))
 	http.Handle("GET /domains", handler(reg.domains))
 	http.Handle("GET /domains/{number}/records", handler(reg.records))
+	http.Handle("GET /names", handler(reg.names))
 	http.Handle("GET /status", handler(status))
 	log.Fatal(http.ListenAndServe(":80", nil))
 }
@@ -59,6 +63,10 @@ type handler func(ctx context.Context, r *http.Request) (any, error)
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	requests.Add(1)
+	if !limit.admits() {
+		w.WriteHeader(http.StatusTooManyRequests)
+		return
+	}
 	ctx, cancel := context.WithTimeout(r.Context(), timeout)
 	defer cancel()
 	answer, err := h(ctx, r)

@@ -17,7 +17,10 @@ import (
 
 var errTaken = errors.New("the name is taken")
 
-type registrar struct{ pool *pgxpool.Pool }
+type registrar struct {
+	pool  *pgxpool.Pool
+	total *cachedCount // of the domains
+}
 
 // register stores a domain with its first record. The loser of a race for a name violates a constraint. A rollback
 // leaves a gap in the numbers.
@@ -93,6 +96,16 @@ func (reg registrar) publishRecords() {
 	}
 }
 
+func (reg registrar) removeExpired() {
+	for range time.Tick(time.Minute) {
+		ctx, cancel := context.WithTimeout(context.Background(), timeout)
+		if _, err := reg.pool.Exec(ctx, "DELETE FROM domains WHERE expires < now()"); err != nil {
+			log.Print("removing expired domains: ", err)
+		}
+		cancel()
+	}
+}
+
 // remove may fail after it has deleted the records, and a retry then finishes it. Two calls at once can both succeed.
 func (reg registrar) remove(ctx context.Context, r *http.Request) (any, error) {
 	number := r.PathValue("number")
@@ -114,6 +127,17 @@ func (reg registrar) domains(ctx context.Context, _ *http.Request) (any, error) 
 func (reg registrar) records(ctx context.Context, r *http.Request) (any, error) {
 	const query = "SELECT coalesce(jsonb_object_agg(host, r), '{}') FROM records r WHERE domain = $1"
 	return reg.list(ctx, query, r.PathValue("number"))
+}
+
+// names returns a page of the names. Its total comes from another query, and can be out of date.
+func (reg registrar) names(ctx context.Context, r *http.Request) (any, error) {
+	rows, _ := reg.pool.Query(ctx, "SELECT name FROM domains WHERE name > $1 ORDER BY name LIMIT 2", r.FormValue("after"))
+	names, err := pgx.CollectRows(rows, pgx.RowTo[string]) // it returns the error of the query too
+	if err != nil {
+		return nil, err
+	}
+	total, err := reg.total.get(func(n *int) error { return reg.pool.QueryRow(ctx, "SELECT count(*) FROM domains").Scan(n) })
+	return map[string]any{"names": names, "total": total}, err
 }
 
 // list returns the values of the JSON object that a query makes, in the order of a map.

@@ -17,22 +17,24 @@ func every(period time.Duration, job func()) {
 	}()
 }
 
-// compactor rewrites the data. With the bug it reads that data without the lock.
+// compact rewrites the data. With the bug it reads that data without the lock.
+func (a *app) compact() {
+	n := load[int]()
+	a.locked(func() {
+		if !a.hasBug {
+			n = load[int]()
+		}
+		save(n)
+	})
+}
+
 func compactor(period time.Duration) service {
 	return service{
 		steps: postAndGet,
 		routes: func(a *app) {
 			a.change("POST /", func() { save(load[int]() + 1) })
 			a.show("GET /", func() any { return load[int]() })
-			every(period, func() {
-				n := load[int]()
-				a.locked(func() {
-					if !a.hasBug {
-						n = load[int]()
-					}
-					save(n)
-				})
-			})
+			every(period, a.compact)
 		},
 		bug:   `POST / and the job of every in jobs_test.go at once end like neither of their orders`,
 		fixed: `1 job beside a step`,
@@ -108,6 +110,7 @@ func TestWeeklyJobHangs(t *testing.T) {
 			every(time.Second, func() { tokens <- struct{}{} })
 			var archive sync.Mutex
 			every(7*24*time.Hour, func() {
+				save("archive")
 				archive.Lock()
 				defer archive.Unlock()
 				if a.hasBug {
@@ -129,5 +132,23 @@ func TestPollerHidesADailyJob(t *testing.T) {
 			every(24*time.Hour, func() {})
 		},
 		fixed: `did not race with the steps.*the timer of 24h0m0s at jobs_test.go`,
+	}.check(t)
+}
+
+func TestJobSetsItsNextTimerElsewhere(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			a.change("POST /", func() { save(load[int]() + 1) })
+			a.show("GET /", func() any { return load[int]() })
+			go func() {
+				time.Sleep(time.Minute)
+				for {
+					a.compact()
+					time.Sleep(time.Hour)
+				}
+			}()
+		},
+		bug: `POST / and the job of .* at once end like neither of their orders`,
 	}.check(t)
 }
