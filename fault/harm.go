@@ -32,6 +32,7 @@ type watchedCall struct {
 	kernel.Site
 	boot     int
 	kind     Kind
+	isOver   bool
 	isBroken bool // a fault has kept the program from using the answer, even if bytes of it have arrived
 }
 
@@ -57,6 +58,7 @@ type watchedProcess struct {
 
 func (l *harmLog) add(site *kernel.Site) {
 	p, c := l.processOf(site.Node), &watchedCall{Site: *site, boot: site.Node.Boot()}
+	site.Call.Then = append(site.Call.Then, func() { c.isOver = true })
 	p.noteAbandoned()
 	l.calls, p.latest = append(l.calls, c), c
 	if len(site.Call.Code.Stack) > 0 {
@@ -118,10 +120,10 @@ func (l *harmLog) NodeChanged(n *kernel.Node, change kernel.Change) {
 	}
 }
 
-// end notes the calls at which a process has ended: its latest call, and those that still lack their answers.
+// end notes the calls at which a process has ended: its latest call, and those that are not over.
 func (l *harmLog) end(p *watchedProcess, how Kind) {
 	for _, c := range p.strands {
-		if c == p.latest || c.lacksAnswer() {
+		if c == p.latest || c.lacksAnswer() || c.Call.Peer == nil && !c.isOver {
 			l.calls = append(l.calls, &watchedCall{Site: c.Site, kind: how})
 		}
 	}

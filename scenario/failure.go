@@ -67,12 +67,12 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 
 // result returns what the search needs to know of a run. at may be nil.
 func (c *checker) result(at *run.AtSites) run.Scenario {
-	result := run.Scenario{SharedWork: sharedWork{}}
+	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: c.system.hasHungUp}
 	for _, key := range append(c.used, modelWork) {
 		result.SharedWork[key] = c.model.referenceWork[key]
 	}
 	// The loss of an earlier step says nothing of the code that was struck.
-	if c.failure != nil && at != nil && at.Step == c.failure.Subject {
+	if c.failure != nil && at != nil && (at.Step == c.failure.Subject || c.failure.IsRace) {
 		result.Suspect = at.Suspect
 	}
 	return result

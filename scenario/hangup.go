@@ -99,6 +99,6 @@ func (h *hangUps) isTarget(site kernel.Site) bool {
 func (h *hangUps) now() {
 	if h.server != nil {
 		h.system.Machines.Streams.Host(h.server.Name()).ResetAccepted()
-		h.server, h.isOpen = nil, false
+		h.server, h.isOpen, h.system.hasHungUp = nil, false, true
 	}
 }

@@ -23,6 +23,7 @@ type system struct {
 	restsAt           time.Duration // when the work of all steps is over; 0 if that is not known
 	hasCutWait        bool          // because of its events
 	skipsRestart      bool          // see run.Config.SkipsRestart
+	hasHungUp         bool          // the customer has, without a fault of the schedule
 	hasRestarted      bool          // cleanly
 	hasInterruptedJob bool          // by that restart
 }

@@ -50,6 +50,9 @@ func StorySteps(a *artifact.Artifact, o StoryOptions) []artifact.Step { return t
 // tell returns a story that has about that many steps at most.
 func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	s := read(a, a.Report.Failure, o)
+	if copies := s.findCopies(); copies != nil && most <= maxSteps {
+		return s.tellCopies(copies)
+	}
 	s.markRepeatedBoots()
 	polls := s.findPolls(s.end())
 	if p := s.findPair(); p != nil && most <= maxSteps {

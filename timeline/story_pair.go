@@ -33,8 +33,14 @@ type party struct {
 	goroutine fact.Goroutine
 }
 
-// raceChoice is in the schedule of each run in which a scenario lets requests or jobs overlap.
-const raceChoice = "setup/two steps at once"
+// These choices are in the schedule of a run in which a scenario lets requests or jobs overlap, or sends its
+// requests in another special way.
+const raceChoice, trialChoice = "setup/two steps at once", "setup/trial of a scenario"
+
+func (s *story) hasChoice(point string) bool {
+	isIt := func(c kernel.Choice) bool { return c.Point == point }
+	return s.a.Schedule != nil && slices.ContainsFunc(s.a.Schedule.Choices, isIt)
+}
 
 // findPair returns the race with which a scenario has failed, or nil. It returns nil if there is more to tell:
 // a crash, a restart, or any fault but a call that is held during the race.
@@ -43,12 +49,10 @@ func (s *story) findPair() *pair {
 	if s.a.Report.Failure == nil || s.needsRestart() || slices.ContainsFunc(s.fired, isOtherFault) {
 		return nil
 	}
-	isRaceRun := s.a.Schedule != nil &&
-		slices.ContainsFunc(s.a.Schedule.Choices, func(c kernel.Choice) bool { return c.Point == raceChoice })
 	p := s.pairAmong(s.where(func(e *entry) bool {
 		return e.invokes && s.blamesSteps && namesStep(s.a.Report.Failure.Check, e.flow)
 	}), s.overlap)
-	if p == nil && isRaceRun && len(s.deadlock) == 0 { // the check does not name both sides
+	if p == nil && s.hasChoice(raceChoice) && len(s.deadlock) == 0 { // the check does not name both sides
 		operations := s.where(func(e *entry) bool { return e.invokes && e.Node == customer })
 		p = cmp.Or(s.pairAmong(operations, isOpenAt), s.besideJob(operations))
 	}
@@ -205,7 +209,10 @@ func (p *pair) holds() (list []*entry, others int) {
 func (p *pair) complaints() (list []*entry) {
 	for _, side := range p.sides {
 		for _, e := range slices.Backward(p.during) {
-			if side.flow.failed && e.flow == side.flow && e.Kind == artifact.StepLog {
+			// A log line has no goroutine. After a hold, only the other steps of its event show whose it is.
+			isBeside := func(own *entry) bool { return own.Event == e.Event && own.owner() == side.flow }
+			if side.flow.failed && e.Kind == artifact.StepLog && (e.flow == side.flow || slices.ContainsFunc(p.during, isBeside)) {
+				e.serves = side.flow
 				list = append(list, e)
 				break
 			}

@@ -9,7 +9,8 @@ import (
 )
 
 // causesSchema has the causes that the failures of a scenario's finding have had. Each sweep adds it if it is
-// missing. Earlier releases ignore it, so it needs no new version of the file.
+// missing. Earlier releases ignore it, so it needs no new version of the file. An empty cause marks a finding
+// of such a release, which stands for every failure in its words.
 const causesSchema = `CREATE TABLE IF NOT EXISTS causes (
 	finding INTEGER NOT NULL REFERENCES findings,
 	test    INTEGER NOT NULL REFERENCES tests,
@@ -17,6 +18,8 @@ const causesSchema = `CREATE TABLE IF NOT EXISTS causes (
 	code    TEXT NOT NULL, -- under suspicion, one key a line; it holds only for that version of the test
 	PRIMARY KEY (finding, test, cause, code)
 ) WITHOUT ROWID`
+
+const insertCause = `INSERT INTO causes VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING`
 
 // Cause is the cause of a scenario's failure, as text. It is zero for other failures.
 type Cause struct {
@@ -75,7 +78,12 @@ func joinByCause(tx *sql.Tx, t Test, x Failure) (_ Signature, isRetold bool, _ e
 	}
 	own := Signature{Kind: x.Kind, Check: x.Check, Site: x.Site}
 	for _, s := range stored {
-		if s.of == own && (s.Entry == "" || s.takesIn(cause)) { // a finding of an earlier release has no cause
+		switch {
+		case s.of != own:
+		case s.Entry == "":
+			_, err = tx.Exec(insertCause, s.id, t.ID, "", "")
+			return own, false, err
+		case s.takesIn(cause):
 			return own, false, nil
 		}
 	}
@@ -103,7 +111,7 @@ func joinByCause(tx *sql.Tx, t Test, x Failure) (_ Signature, isRetold bool, _ e
 // addCause notes the cause of a failure that a finding has counted.
 func addCause(tx *sql.Tx, t Test, id int64, c Cause) (err error) {
 	if c.Entry != "" {
-		_, err = tx.Exec(`INSERT INTO causes VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHING`, id, t.ID, c.Entry, c.Code)
+		_, err = tx.Exec(insertCause, id, t.ID, c.Entry, c.Code)
 	}
 	return err
 }

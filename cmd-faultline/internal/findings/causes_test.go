@@ -25,7 +25,7 @@ func TestFailuresAreJoinedByCause(t *testing.T) {
 		"mildest is told": {[]string{"a " + killed, "b " + hungUp, "c " + further}, "[1 3 new]"},
 		"a further field": {[]string{"a " + killed, report, "b " + further}, "[2 1 new 0 1 known]"},
 		"the same words":  {[]string{"a " + unsynced, report, "a " + killed, "a " + killed}, "[3 2 new 0 1 known]"},
-		"an older file":   {[]string{"a", report, "a " + unsynced, "b " + unsynced}, "[2 3 known]"},
+		"an older file":   {[]string{"a", report, "a " + unsynced, "a " + killed, "b " + unsynced}, "[3 4 known]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			file, err := OpenForSweep(filepath.Join(t.TempDir(), DefaultFile))

@@ -38,7 +38,7 @@ func Choice(c kernel.Choice, http string) string {
 	case c.Point == choice.Start:
 		text = time.Unix(0, c.Value).UTC().Format("the clock starts at 15:04:05.999999999 UTC on day ") + fmt.Sprint(c.Value/int64(24*time.Hour)+1)
 	case c.Point == choice.Race:
-		text = "two steps run at once"
+		text = "requests or jobs overlap"
 	case c.Point == choice.Trial:
 		text = "the customer sends the requests of this check"
 	case strings.HasPrefix(c.Point, choice.UpgradePrefix):

@@ -71,7 +71,7 @@ func (a *Accepted) MayCover(c finding.Cause) bool {
 			return false
 		}
 		informed := *e.cause
-		informed.Code = c.Code
+		informed.Code, informed.Steps = c.Code, c.Steps
 		return informed.Covers(c)
 	})
 }

@@ -62,7 +62,7 @@ func (f *Failed) replaying(s *fault.Schedule, level kernel.Level) run.Config {
 
 // diagnose completes the cause of a scenario's failure. It reports false if a replay has not failed alike.
 func (f *Failed) diagnose(try triage.Try) bool {
-	if f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss {
+	if f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss || f.Result.Scenario.HasHungUp {
 		return true
 	}
 	full := f.record(try)

@@ -31,7 +31,7 @@ func (f *Failed) findRace(all []access, fileOf func(place string) string) {
 const sqliteBusy = "database is locked"
 
 const busyAdvice = "SQLite has answered \"" + sqliteBusy + "\"\n" +
-	"set busy_timeout and _txlock=immediate where the database is opened, or use only one connection"
+	"open it with _txlock=immediate and a busy_timeout of some seconds, or use only one connection"
 
 // fatalStatement returns the last statement that has failed, if its request has then used no more data.
 // Files do not count, because it may write a log.

@@ -32,7 +32,7 @@ func harshest(x *run.Result) finding.Trigger {
 	switch {
 	case isOfOverlap(x.Failure), x.Failure.Kind == simgo.KindRace:
 		return finding.Race
-	case x.System == nil:
+	case x.System == nil, x.Scenario.HasHungUp:
 		return finding.FailedCall
 	}
 	trigger := finding.NoFault

@@ -187,11 +187,11 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	}
 }
 
-// hadNothingToRemove reports whether shrinking has run out of time for a schedule that had only one fault, and at
-// most the choice of a scenario's trial.
+// hadNothingToRemove reports whether shrinking has run out of time for a schedule that had only the choice
+// of a scenario's trial, and one fault or stall.
 func hadNothingToRemove(small *shrinker.Result) bool {
 	count := describe.Count(small.After)
-	return !small.Complete && count == describe.Count(small.Before) && count.Faults == 1 && count.Choices <= 1
+	return !small.Complete && count == describe.Count(small.Before) && count.Faults <= 1 && count.Total() <= 2
 }
 
 // leadsWithReduction reports whether shrinking has reduced the count that [shrinker.Result.Reduction] names first.

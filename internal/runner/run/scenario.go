@@ -11,6 +11,8 @@ type Scenario struct {
 	Overtakings []Overtaking `json:",omitempty"`
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.
 	Suspect string `json:"-"`
+	// HasHungUp says that the customer has hung up on a request by itself, which no schedule shows.
+	HasHungUp bool `json:"-"`
 }
 
 // Overtaking describes a run in which one step of a pair overtakes the other step.

@@ -87,7 +87,8 @@ func (s *Sweep) reportAccepted() {
 func (s *Sweep) siftAgain() {
 	s.t.Helper()
 	s.findings.isSearchOver = true
-	for _, seen := range slices.Clone(s.findings.all) {
+	mildestFirst := func(a, b *sighting) int { return a.cause.Compare(b.cause) } // it can teach an entry its step
+	for _, seen := range slices.SortedStableFunc(slices.Values(s.findings.all), mildestFirst) {
 		if !seen.isPending || !s.CanRepeat() {
 			continue
 		}

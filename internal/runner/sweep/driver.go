@@ -37,6 +37,8 @@ type attempt struct {
 	outcome *search.Outcome
 	took    time.Duration
 	sifted  *diagnose.Verdict // nil until accepted failures were looked for
+
+	isPending bool // its failure may yet be accepted, so the search must not leave out the runs like it
 }
 
 // passed reports whether the job has passed, so that there is nothing to report.
@@ -211,7 +213,7 @@ func allocationsOf(f func()) search.Allocations {
 
 // learn tells the plan how a run has ended.
 func (d *driver) learn(a *attempt) {
-	a.outcome.Failed = !a.passed() && (a.sifted == nil || a.sifted.Passed == nil)
+	a.outcome.Failed = !a.passed() && !a.isPending && (a.sifted == nil || a.sifted.Passed == nil)
 	d.plan.Learn(a.outcome)
 }
 

@@ -235,6 +235,7 @@ func (c *config) isPostponed(a *attempt) bool {
 func (s *Sweep) postpone(t *testing.T, a *attempt) {
 	t.Helper()
 	if s.findings.add(a, false).isPending && a.job.ofSites {
+		a.isPending = true
 		return
 	}
 	if !a.job.ofSites {
@@ -260,6 +261,11 @@ func (s *Sweep) finish(t *testing.T, a *attempt) {
 	if s.isTooSlow(j, x) {
 		s.giveUp()
 		return
+	}
+	if s.opt.Scenario != nil && x.TimeoutReason != "" && !s.deadline.IsZero() && time.Now().After(s.deadline) {
+		s.late = true // that is no finding
+		t.Fatalf("faultline: the search is unfinished: %s; raise go test -timeout\nreplay:   %s",
+			x.TimeoutReason, s.replayCommand(j))
 	}
 	if s.unavailable = skipErrorOf(x); s.unavailable != nil {
 		t.SkipNow()

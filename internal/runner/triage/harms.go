@@ -10,7 +10,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// FindHarms completes the entry of a cause with what the faults have done to the programs. It takes one replay.
+// FindHarms completes the entry of a cause with what the faults have done to the programs.
 func (c *RunCause) FindHarms() {
 	s := c.search
 	calm := s.replay(withoutHits(without(s.schedule, s.schedule.Faults))).System
@@ -42,10 +42,18 @@ func (c *RunCause) lastHarm(suffered []fault.Harm) (_ finding.Harm, ok bool) {
 	for _, h := range suffered {
 		isItsHarm := h.Kind == last.Kind || h.Kind == fault.NoAnswer && last.Kind == fault.LoseAnswer
 		if h.StruckBy == last.ID && isItsHarm && slices.Contains(last.Nodes, h.Node) {
-			return harmOf(h), true
+			return harmOf(h), !harmOf(h).IsCrash() || c.search.failsAtNextCall(last.Fault)
 		}
 	}
 	return finding.Harm{}, false
+}
+
+// failsAtNextCall reports whether a crash also does its harm at the next call of its site, if there is one.
+// Otherwise the site may be a heartbeat that has only happened to come at a bad time.
+func (s *causeSearch) failsAtNextCall(crash fault.Fault) bool {
+	crash.When.Nth = max(crash.When.Nth, 1) + 1
+	x := s.replay(withVariant(s.schedule, crash))
+	return x.System != nil && (x.Failure != nil || x.System.Injector.FiredAt(crash.ID) == 0)
 }
 
 // noteCrashes keeps where the processes of a failing variant have ended. A crash does harm during a whole span
