@@ -146,7 +146,7 @@ func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool)
 	switch e := cmp.Or(a.find(isExact), a.find(cause.Fits)); {
 	case e != nil:
 		e.isMet, a.hasOld = true, a.hasOld || failure.KeyOf(full.Failure).Breach != nil
-	case a.meetsHarms(cause.RunEntry):
+	case a.find(words.MaySuffer) != nil && a.meetsHarms(&cause):
 	case !adds:
 		return nil, cause.Needs(), false
 	default:
@@ -176,10 +176,13 @@ func (a *Accepted) meetsRace(words finding.RunEntry, full *run.Result) (isMet bo
 }
 
 // meetsHarms reports whether the entries that name harms cover a failure, and marks them.
-func (a *Accepted) meetsHarms(failed finding.RunEntry) bool {
+func (a *Accepted) meetsHarms(failed *triage.RunCause) bool {
 	var signatures []string
 	for _, e := range a.entries {
 		signatures = append(signatures, e.signature)
+	}
+	if failed.Suffers(signatures) == nil {
+		failed.DelayCrashes()
 	}
 	met := failed.Suffers(signatures)
 	for _, e := range a.entries {

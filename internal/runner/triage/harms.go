@@ -56,6 +56,29 @@ func (s *causeSearch) failsAtNextCall(crash fault.Fault) bool {
 	return x.System != nil && (x.Failure != nil || x.System.Injector.FiredAt(crash.ID) == 0)
 }
 
+// DelayCrashes follows FindHarms. It moves each crash to later calls, one by one, for as long as the failure
+// remains. The calls that it passes belong to one window, so their harms count too.
+func (c *RunCause) DelayCrashes() {
+	s := c.search
+	for _, f := range s.schedule.Faults {
+		if !harmOf(fault.Harm{Kind: f.Kind}).IsCrash() || len(f.Nodes) != 1 {
+			continue
+		}
+		later := moved(f, s.injector.FiredAt(f.ID), f.For)
+		for n := 1; n <= singleMoves; n++ {
+			later.When = fault.Trigger{Node: f.Nodes[0], Site: "*", Nth: n}
+			failing := s.failingRun(withVariant(s.schedule, later))
+			if failing == nil {
+				break
+			}
+			s.noteCrashes(failing)
+		}
+	}
+	for i := range c.Variants {
+		c.Variants[i] = append(c.Variants[i], harmsOf(s.crashes)...)
+	}
+}
+
 // noteCrashes keeps where the processes of a failing variant have ended. A crash does harm during a whole span
 // of calls, and an entry names only one of them.
 func (s *causeSearch) noteCrashes(variant *fault.Injector) {

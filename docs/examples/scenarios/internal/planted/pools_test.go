@@ -94,7 +94,8 @@ func TestHangUpLeaksASlot(t *testing.T) {
 				<-slots
 			})
 		},
-		bug: `POST / stops the service when its caller hangs up\s+POST / got no answer .*it waits at pools_test.go`,
+		bug: `failed or slow call: POST / stops the service when its caller hangs up` +
+			`\s+POST / got no answer .*it waits at pools_test.go`,
 	}.check(t)
 }
 
@@ -119,7 +120,8 @@ func TestRequestNeedsTwoConnections(t *testing.T) {
 				raise()
 			})
 		},
-		bug: `POST / stops the service when 40 copies come at once\s+.*a deadlock.*which pools_test.go:\d+ has emptied`,
+		bug: `POST / stops the service when 40 copies come at once\s+.*a deadlock.*which pools_test.go:\d+ has emptied` +
+			`.*\s+what happened:\s+POST  POST / \[40 times\]`,
 	}.check(t)
 }
 
