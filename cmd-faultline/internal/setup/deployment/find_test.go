@@ -57,6 +57,10 @@ func TestDeploymentIsFound(t *testing.T) {
 			files: []string{"Dockerfile", "FROM node\nCMD npm start", "build/api.dockerfile", dockerfile},
 			wants: []string{"left out Dockerfile, because", `w.Command("api", "../cmd/api", "-from-image")`},
 		},
+		"Dockerfile that starts something else": {
+			files: []string{"docker/Dockerfile", "FROM node\nCMD npm start"},
+			wants: []string{"left out docker/Dockerfile, because"},
+		},
 		"image with the module's name": {
 			files: []string{"cmd/admin/main.go", setuptest.Program, "Dockerfile", dockerfile, "compose.yaml", "services: {web: {image: example/shop}}"},
 			wants: []string{`w.Command("web", "../cmd/api", "-from-image")`},

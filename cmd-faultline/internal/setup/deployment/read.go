@@ -151,10 +151,13 @@ func (r *reader) addDockerfiles() error {
 		if err := r.addDockerfile(usual, r.Name()); err != nil || r.OwnCommands() != nil {
 			return err
 		}
-		r.Note("left out Dockerfile, because it does not seem to start a main package of this module")
+		r.noteIdleDockerfile(usual)
 	}
 	for _, file := range r.dockerfiles() {
 		main := r.lastProgram(file)
+		if main == nil && file != usual {
+			r.noteIdleDockerfile(file)
+		}
 		if main == nil || slices.ContainsFunc(r.Commands, func(c *Command) bool { return c.Main == main }) {
 			continue
 		}
@@ -164,6 +167,10 @@ func (r *reader) addDockerfiles() error {
 		r.Commands[len(r.Commands)-1].Guessed = len(r.Commands[len(r.Commands)-1].After) == 0
 	}
 	return nil
+}
+
+func (r *reader) noteIdleDockerfile(file string) {
+	r.Note("left out %s, because it does not seem to start a main package of this module", r.FromRoot(file))
 }
 
 func (r *reader) addDockerfile(file, name string) error {

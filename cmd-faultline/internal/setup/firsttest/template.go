@@ -74,14 +74,35 @@ func (v view) MailUsesTLS() bool {
 	return slices.ContainsFunc(v.Services, func(s *deployment.Service) bool { return s.Package == "smtp" && strings.Contains(s.Options, "TLS:") })
 }
 
-// FirstURL returns the address of the first HTTP server.
-func (v view) FirstURL() string {
+// firstServer returns the first HTTP server, or a placeholder.
+func (v view) firstServer() *deployment.Command {
 	for _, c := range v.Commands {
 		if c.HasClient() && c.HTTP {
-			return fmt.Sprintf("http://%s:%d", c.Name, c.Port)
+			return c
 		}
 	}
-	return "http://app:8080"
+	return &deployment.Command{Name: "app", Port: 8080}
+}
+
+// FirstURL returns the address of that server.
+func (v view) FirstURL() string {
+	c := v.firstServer()
+	return fmt.Sprintf("http://%s:%d", c.Name, c.Port)
+}
+
+// DoubtAboutURL says why the API may have another port than [view.FirstURL], or returns "".
+func (v view) DoubtAboutURL() string {
+	c := v.firstServer()
+	if c.Unseen {
+		return "the port is a guess"
+	}
+	var others []string
+	for _, p := range c.OtherPorts {
+		if p.HTTP {
+			others = append(others, fmt.Sprint("or port ", p.Number))
+		}
+	}
+	return strings.Join(others, ", ")
 }
 
 var notInIdentifier = regexp.MustCompile(`[^A-Za-z0-9]+(.?)`)

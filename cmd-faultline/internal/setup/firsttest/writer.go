@@ -200,7 +200,7 @@ func describeRole(c *deployment.Command) string {
 	case c.Job:
 		return " as a job"
 	case c.Unseen:
-		return "; it has not been seen to listen"
+		return fmt.Sprintf("; it has not been seen to listen, so port %d is a guess", c.Port)
 	case !c.HasClient():
 		return ", without a client"
 	case !c.HTTP:

@@ -392,9 +392,19 @@ func (sv *surveyor) tryMigrations(before *observation) (*observation, error) {
 	}
 	if after == nil || len(sv.failing(after.Findings)) >= max(1, len(sv.failing(before.Findings))) {
 		db.Options = options
-		sv.Note("%s has no tables, and the application does not run with the migrations in %s", db.Name, dirs[0])
+		sv.Note("%s has no tables; %s", db.Name, sv.whyLeftOut(dirs[0], before, after))
 		return before, nil
 	}
 	sv.Note("the application leaves %s without tables, so the test applies the migrations in %s", db.Name, dirs[0])
 	return after, nil
+}
+
+// whyLeftOut says why the test does not apply the migrations in a directory. They are to blame only if they have made
+// things worse. after is nil if the survey has failed with them.
+func (sv *surveyor) whyLeftOut(dir string, before, after *observation) string {
+	if after == nil || len(sv.failing(after.Findings)) > len(sv.failing(before.Findings)) {
+		return "the application does not run with the migrations in " + dir
+	}
+	return "the application fails with and without the migrations in " + dir +
+		", so set the option Migrations if it needs them once it starts"
 }

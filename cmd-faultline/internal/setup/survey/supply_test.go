@@ -213,3 +213,29 @@ services:
 	setuptest.WantAll(t, *said, "may differ from postgres:12", "web waits until seed has ended", `get, "http://web:81/PATH")`)
 	setuptest.WantNone(t, *said, "waits until up", "also listens on port 80")
 }
+
+func TestFailingProgram(t *testing.T) {
+	m, _, err := setuptest.Read(t, deployment.Source{Dir: setuptest.RepositoryOf(t)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	sv := newSurveyor(firsttest.NewWriter(m, "", nil))
+	down := &observation{Findings: []finding{crashes()}}
+	up := &observation{Findings: []finding{{Ports: []deployment.Port{{Number: 80}}}}}
+	setuptest.WantAll(t, sv.whyLeftOut("sql", down, down), "with and without the migrations")
+	setuptest.WantAll(t, sv.whyLeftOut("sql", up, down), "does not run with the migrations")
+
+	sv.conclude(down.Findings)
+	test, err := sv.test.WriteTest()
+	if err != nil {
+		t.Fatal(err)
+	}
+	setuptest.WantAll(t, test, "Listens(8080)) // the port is a guess", `:8080") // the port is a guess`)
+
+	c := m.Commands[0]
+	c.Unseen, c.OtherPorts = false, []deployment.Port{{Number: 8000, HTTP: true}}
+	if test, err = sv.test.WriteTest(); err != nil {
+		t.Fatal(err)
+	}
+	setuptest.WantAll(t, test, `:8080") // or port 8000`)
+}
