@@ -7,16 +7,16 @@ import (
 )
 
 // Interruptions returns a kill before each change that the servers have made, and a kill after the last change.
-// A change on another node also gets a lost answer. The survey's rules must allow these faults, and its run needs
-// a full trace.
+// A change on another node also loses its connection, before and after it takes effect. The survey's rules must allow
+// these faults, and its run needs a full trace.
 //
-// Rank is 0, except for two sorts of calls. One seems to only read, as CREATE TABLE AS SELECT does too. The other
+// Two sorts of calls are not likely. One seems to only read, as CREATE TABLE AS SELECT does too. The other
 // continues a series, as when a database within the process writes many pages for one statement.
 func (s *Survey) Interruptions() (trials []Trial) {
-	add := func(typ trialType, v *visit, rank int) {
+	add := func(typ trialType, v *visit, isLikely bool) {
 		if s.ruleFor(&typ, v) != nil {
 			trial := s.trial(&typ, v)
-			trial.Rank = rank
+			trial.IsLikely = isLikely
 			trials = append(trials, trial)
 		}
 	}
@@ -25,16 +25,14 @@ func (s *Survey) Interruptions() (trials []Trial) {
 		if !isHoldable(v) || !s.isTested(v.Node) {
 			continue
 		}
-		rank := 0
-		if s.onlyReads(v) || last != nil && s.continues(last, v) {
-			rank = 1
-		}
-		add(trialType{name: "kill", kind: Kill, fits: isCall, shape: downFor(briefly)}, v, rank)
-		add(trialType{name: "lose-answer", kind: LoseAnswer, fits: isAnsweredRequest}, v, rank)
+		isLikely := !s.onlyReads(v) && (last == nil || !s.continues(last, v))
+		add(trialType{name: "kill", kind: Kill, fits: isCall, shape: downFor(briefly)}, v, isLikely)
+		add(trialType{name: "lose-answer", kind: LoseAnswer, fits: isAnsweredRequest}, v, isLikely)
+		add(trialType{name: "cut-request", kind: CutRequest, fits: isLongRequest, shape: cutInHalf}, v, isLikely)
 		last = v
 	}
 	if last != nil {
-		add(trialType{name: "kill-after", kind: Kill, fits: isCall, shape: restartAfter}, last, 0)
+		add(trialType{name: "kill-after", kind: Kill, fits: isCall, shape: restartAfter}, last, true)
 	}
 	return trials
 }

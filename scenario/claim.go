@@ -26,9 +26,7 @@ func (s *strategy) Claim(c *search.Claim) {
 	for _, r := range s.queue {
 		s.leave(c, r)
 	}
-	if s.model.old != nil && c.Scenario.Runs() == 0 {
-		c.Scenario.Warnings = append(c.Scenario.Warnings, "no upgrade was tried")
-	}
+	c.Scenario.Warnings = append(c.Scenario.Warnings, s.model.old.warnings(c.Scenario.Runs() > 0)...)
 }
 
 // tally counts what the search has done for one kind of run.

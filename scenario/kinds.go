@@ -1,9 +1,7 @@
 package scenario
 
 import (
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
@@ -19,8 +17,8 @@ type kind struct {
 	send func(c *checker, a attempt, ends []judge.Sequence)
 	// ends returns the sequences whose references the run may end like.
 	ends func(*model, *trial) []judge.Sequence
-	// narrow returns the schedule of a failed run without the requests that the failure does not need. It may be nil.
-	narrow func(*runner, run.Config, *kernel.Failure) *fault.Schedule
+	// check makes a planned run in place of [runner.check]. It may be nil.
+	check func(*runner, run.Config) *run.Result
 	// place finds out in which state a trial begins, also for a pin. It may be nil.
 	place func(*runner, *trial)
 	// approach follows the steps before a race, and leads up to it. It may be nil.
@@ -43,7 +41,7 @@ var kinds = []*kind{
 	{trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
 	{trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
 	// The schedule of an upgrade lists its requests, so its kinds need no send and no ends.
-	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, narrow: fewestSteps},
+	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, check: checkUpgrade},
 	{
 		noun:   noun{"pair of steps", "pairs of steps"},
 		trials: pairsOfSteps, runs: overtakings, send: sendPair, ends: eitherOrder,
@@ -85,7 +83,7 @@ var kinds = []*kind{
 	},
 	{
 		noun:   noun{"interrupted upgrade", "interrupted upgrades"},
-		trials: interruptedUpgrades, runs: interruptions, narrow: fewestSteps,
+		trials: interruptedUpgrades, runs: interruptions, check: checkUpgrade,
 	},
 	{trials: crashesAtRest, runs: crashAtRest, send: sendInOrder, ends: afterAnyStep},
 }

@@ -90,6 +90,7 @@ func (m *model) adopt(s *Scenario) error {
 	for _, step := range s.steps {
 		m.spec.Steps = append(m.spec.Steps, judge.Step{
 			Name:         step.name,
+			Request:      step.id,
 			IsIdempotent: step.isIdempotent,
 			IsOnce:       step.isOnce,
 			IsRefused:    step.isRefused,

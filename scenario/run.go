@@ -148,11 +148,11 @@ func (r *runner) checkTrial(c run.Config, name string) *run.Result {
 		named = runs[min(n, len(runs)-1)] // a fix can remove places
 	}
 	c.Replay, c.Sites = named.schedule, &run.AtSites{Phase: c.Sites.Phase, Step: t.name, Suspect: named.suspect}
-	x := r.check(c)
-	if t.kind.narrow != nil && x.Failure != nil && x.System != nil && c.Debugger == nil {
-		c.Replay, c.Silent = t.kind.narrow(r, c, x.Failure), true
-		x = r.check(c)
+	check := t.kind.check
+	if check == nil {
+		check = (*runner).check
 	}
+	x := check(r, c)
 	if n == 0 && x.Scenario.SharedWork != nil {
 		maps.Copy(x.Scenario.SharedWork, t.work)
 		for _, planned := range runs {

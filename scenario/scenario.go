@@ -87,7 +87,7 @@ func (s *Scenario) Allow(field, value string) {
 // UpgradeFrom also tests the upgrade from an old release to the working tree. After each step in turn, the old release
 // stops, and the working tree starts on its data. It must become ready, each field must be as in the old release or as
 // in a fresh install, and the remaining steps must succeed. Each change during that start also gets a kill and a lost
-// answer, as far as the test's faults allow.
+// connection, as far as the test's faults allow.
 //
 // revision is a git revision, or "latest" for the last tag such as v1.2.0 before the working tree. The old release is
 // linked into the test binary, so revision must be a constant in the test's package.

@@ -12,11 +12,12 @@ import (
 type upgrader struct {
 	*client
 	*upgrade
-	record judge.Upgrade
+	limitOf func(time.Duration) limit // of a wait that ends in a failure
+	record  judge.Upgrade
 }
 
 func newUpgrader(c *client, u *upgrade) *upgrader {
-	return &upgrader{c, u, judge.Upgrade{
+	return &upgrader{c, u, c.model.limitOf, judge.Upgrade{
 		From:     u.from.Name,
 		Steps:    u.before,
 		IsRead:   u.isRead,
@@ -28,6 +29,7 @@ func newUpgrader(c *client, u *upgrade) *upgrader {
 // sendUpgrade sends some steps to the old release and the other steps to the working tree, and has that judged.
 func sendUpgrade(c *checker, plan *upgrade) {
 	u := newUpgrader(c.client, plan)
+	u.limitOf = c.limitOf
 	var quick, thorough *judge.Releases
 	inSimulator(func() { quick, thorough = plan.from.quickReferences(c.model, plan), plan.from.thorough[plan.key()] })
 	decide := func(s *judge.Spec) judge.Verdict { return judge.Upgraded(s, &u.record, quick, thorough) }
@@ -125,49 +127,53 @@ func (u *upgrader) start(upgrades bool) {
 		s.Backoff.IsOn, s.Backoff.HasServed = true, false
 		done()
 	})
-	if hasStarted && u.awaitReady() {
-		u.record.IsLate = s.now()-began > u.model.settle
-		time.Sleep(u.model.settle) // a program may listen before it migrates, or may have no probe
-		if !s.Startup.Advance() {
-			u.record.IsLate = u.awaitSteady()
-		}
-	}
+	isReady := hasStarted && (u.awaitQuickStart() || u.awaitSlowStart())
+	u.record.IsLate = s.now()-began > 2*u.model.settle
 	u.record.WasInterrupted = s.circumstances().HadFault
 	inSimulator(func() {
 		endExits()
 		s.Backoff.HasServed = true
-		u.record.Outage = (*judge.Trouble)(s.Upgrade.Problem(u.record.WasInterrupted))
+		if !isReady {
+			u.record.Outage = (*judge.Trouble)(s.Upgrade.Problem(u.record.WasInterrupted))
+		}
 		u.record.Exit, u.record.Replicas = (*judge.Trouble)(s.Upgrade.FirstExit()), s.Upgrade.Servers()
 		s.Upgrade.TakeFailedStatement()
 	})
 }
 
-// awaitReady reports whether the service becomes ready in time.
-func (u *upgrader) awaitReady() bool {
+// staysUp reports whether the new processes keep running while they settle. A program may listen before it migrates,
+// or may have no probe.
+func (u *upgrader) staysUp() (ok bool) {
+	d := u.system.Upgrade
+	var exits int
+	inSimulator(func() { exits = d.Exits() })
+	time.Sleep(u.model.settle)
+	inSimulator(func() { ok = d.IsUp() && d.Exits() == exits })
+	return ok
+}
+
+// awaitQuickStart reports whether the service becomes ready soon.
+func (u *upgrader) awaitQuickStart() bool {
 	s := u.system
 	deadline := s.now() + u.model.settle
 	for pause := time.Millisecond; s.now() < deadline; pause = min(2*pause, moment) {
 		if s.Startup.Advance() {
-			return true
+			return u.staysUp()
 		}
 		time.Sleep(pause)
 	}
-	return u.awaitSteady()
+	return false
 }
 
-// awaitSteady is the slow part of that wait. After a fault, a migration may wait for the lease of its lock.
-func (u *upgrader) awaitSteady() (isReady bool) {
+// awaitSlowStart gives it all its time. After a fault, a migration may wait for the lease of its lock.
+func (u *upgrader) awaitSlowStart() (isReady bool) {
 	s := u.system
 	within := forAsLongAs(s.Startup.Within)
 	if s.hasFired(anyFault) {
-		within = u.model.limitOf(max(u.model.leaseTime(), within.length))
+		within = u.limitOf(max(u.model.leaseTime(), within.length))
 	}
 	s.poll(within, func() bool {
-		if isReady = s.Startup.Advance(); isReady {
-			boots := s.boots()
-			time.Sleep(u.model.settle)
-			isReady = slices.Equal(boots, s.boots())
-		}
+		isReady = s.Startup.Advance() && u.staysUp()
 		return isReady
 	})
 	return isReady
@@ -181,25 +187,25 @@ func (u *upgrader) readAfterStart() {
 // awaitMigration reads until the state is right, because a migration may go on in the background. If that never
 // happens, the record keeps its first reading.
 func (u *upgrader) awaitMigration(c *checker, decide func(*judge.Spec) judge.Verdict) {
-	isWrong := func() (wrong bool) {
-		inSimulator(func() { wrong = decide(c.spec).Failure != nil })
-		return wrong
+	failure := func() (f *judge.Failure) {
+		inSimulator(func() { f = decide(c.spec).Failure })
+		return f
 	}
-	first, patience := u.record.After, judge.Covered
-	if !isWrong() {
+	first, wrong, patience := u.record.After, failure(), judge.Covered
+	if wrong == nil {
 		return
 	}
 	if u.record.WasInterrupted {
 		patience = u.model.leaseTime()
 	}
-	u.system.poll(c.limitOf(patience), func() bool {
+	u.system.poll(u.limitOf(patience), func() bool {
 		u.record.After = u.read()
-		return !isWrong()
+		return failure() == nil
 	})
-	if isWrong() {
+	if failure() != nil {
 		u.record.After = first
 	} else {
-		u.record.IsLate = true
+		u.record.IsLate, u.record.Healed = true, wrong
 	}
 }
 

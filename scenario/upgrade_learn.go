@@ -288,3 +288,24 @@ func (o *oldRelease) limits() []string {
 		listOf("sent only after the upgrade, because "+o.Name+" lacks them", o.refusals),
 	}, o.notes...)...)
 }
+
+// warnings says why the upgrades may test little. o may be nil.
+func (o *oldRelease) warnings(hasSearched bool) []string {
+	if o == nil {
+		return nil
+	}
+	readings := o.quick.Old.Earlier
+	showsStep := func(later *judge.Reading) bool {
+		return !o.quick.Mask.Matches(later.State, readings[0].State) || later.State.Size() > readings[0].State.Size()
+	}
+	switch {
+	case !hasSearched:
+		return []string{"no upgrade was tried"}
+	case o.IsCurrent:
+		return []string{"the working tree is " + o.Name + ", so the upgrade changes nothing"}
+	case !slices.ContainsFunc(readings, showsStep):
+		return []string{"no read sees a step in " + o.Name + ", so an upgrade can lose data unnoticed; " +
+			"add a Read that both releases have"}
+	}
+	return nil
+}

@@ -83,7 +83,7 @@ func (r *runner) prepareUpgrade(c *checker, u *upgrade) (play func()) {
 	}
 	plan.SetLengths(m.lengthOf(judge.FirstSteps(len(m.steps)))+downtime+m.settle, m.settle)
 	c.upgrade = u
-	c.system.Machines.Injector.WatchCalls() // to learn of failed statements
+	c.system.Sim.OnCall(func(kernel.Site) {}) // only a run that watches calls learns of failed statements
 	return func() { sendUpgrade(c, u) }
 }
 
@@ -180,7 +180,7 @@ func (r *runner) interruptionsOf(plan *upgrade) (runs []plannedRun) {
 			trials = append(trials, survey.Holds(hold)...)
 		}
 		for _, trial := range trials {
-			p := r.planUpgrade(plan, trial.Rank == 0 && !trial.Reads)
+			p := r.planUpgrade(plan, trial.IsLikely)
 			p.schedule.Ready, p.schedule.Quiet = u.system.Plan.Ready, (ended + hold + time.Second).Truncate(time.Second)
 			p.schedule.Faults = []fault.Fault{trial.Fault}
 			runs = append(runs, p)
@@ -190,10 +190,26 @@ func (r *runner) interruptionsOf(plan *upgrade) (runs []plannedRun) {
 	return runs
 }
 
+// checkUpgrade makes a planned run. A run that fails stands for the run with the fewest steps that fails alike.
+func checkUpgrade(r *runner, c run.Config) *run.Result {
+	u, _ := r.upgradeIn(c.Replay) // the model has planned it
+	_, isKnown := u.from.failures[keyOfRun(c.Replay, c.Excused)]
+	if isWhole := c.Limit == 0 && c.Until == 0 && c.Debugger == nil; isWhole && !isKnown {
+		x := r.check(c)
+		if u.from.remember(c, x); x.Failure == nil || x.System == nil {
+			return x
+		}
+		c.Silent = true
+	}
+	if f := r.failureOfUpgrade(u, c.Replay, c.Excused); f != nil {
+		c.Replay = r.fewestSteps(u, c, f)
+	}
+	return r.check(c)
+}
+
 // fewestSteps returns the schedule of a failed upgrade without the requests that its failure does not need.
-func fewestSteps(r *runner, c run.Config, f *kernel.Failure) *fault.Schedule {
+func (r *runner) fewestSteps(u *upgrade, c run.Config, f *kernel.Failure) *fault.Schedule {
 	best := c.Replay
-	u, _ := r.upgradeIn(best) // it has just run
 	try := func(before []int, isRead bool) bool {
 		smaller := &upgrade{u.from, before, isRead}
 		s := r.withFaultOf(best, smaller)
@@ -202,6 +218,9 @@ func fewestSteps(r *runner, c run.Config, f *kernel.Failure) *fault.Schedule {
 		}
 		u, best = smaller, s
 		return true
+	}
+	if len(best.Faults) > 0 && try(nil, false) { // a tool that refuses to start fails so at every call
+		return best
 	}
 	for n := range u.before {
 		if try(u.before[:n], u.isRead) {
@@ -233,9 +252,23 @@ func (r *runner) withFaultOf(other *fault.Schedule, u *upgrade) *fault.Schedule 
 
 // failureOfUpgrade makes a run unless its result is known. It returns nil if the run passes.
 func (r *runner) failureOfUpgrade(u *upgrade, s *fault.Schedule, excused []string) *kernel.Failure {
-	key := fmt.Sprintf("%s %q", s.Encode(), excused)
-	if _, ok := u.from.failures[key]; !ok {
-		u.from.failures[key] = r.check(run.Config{Seed: s.Seed, Replay: s, Silent: true, Excused: excused}).Failure
+	key := keyOfRun(s, excused)
+	if _, isKnown := u.from.failures[key]; !isKnown {
+		c := run.Config{Seed: s.Seed, Replay: s, Silent: true, Excused: excused}
+		u.from.remember(c, r.check(c))
 	}
 	return u.from.failures[key]
+}
+
+func keyOfRun(s *fault.Schedule, excused []string) string {
+	return fmt.Sprintf("%s %q", s.Encode(), excused)
+}
+
+// remember keeps a copy of a run's failure, because reports add to the original.
+func (o *oldRelease) remember(c run.Config, x *run.Result) {
+	key := keyOfRun(c.Replay, c.Excused)
+	o.failures[key] = nil
+	if x.Failure != nil {
+		o.failures[key] = new(*x.Failure)
+	}
 }

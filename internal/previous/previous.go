@@ -18,11 +18,12 @@ const ChoicePrefix = "setup/upgrade from "
 
 // Release is a commit of the test's repository.
 type Release struct {
-	Revision string // as the test spells it, such as "latest"
-	Name     string // its tag, or the beginning of its commit
-	Commit   string
-	Problem  string   // why it cannot be used; then the other fields may be empty
-	Notes    []string // how its build differs from the build that was released
+	Revision  string // as the test spells it, such as "latest"
+	Name      string // its tag, or the beginning of its commit
+	Commit    string
+	Problem   string   // why it cannot be used; then the other fields may be empty
+	Notes     []string // how its build differs from the build that was released
+	IsCurrent bool     // the working tree has the same service
 
 	TestDir string
 	Root    string            // of the working tree

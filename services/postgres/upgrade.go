@@ -24,14 +24,8 @@ func (o Options) inOldRelease(d *upgrade.Deployment) (old Options, pending []scr
 		d.Note("both releases get the same postgres.Options.Schema")
 	}
 	old = o
-	old.Scripts = slices.Clone(o.Scripts)
-	for i, path := range o.Scripts {
-		if old.Scripts[i], err = d.OldPath(path); err != nil {
-			return o, nil, err
-		}
-	}
-	if o.Migrations == "" {
-		return old, nil, nil
+	if old.Scripts, pending, err = oldScripts(d, o.Scripts); err != nil || o.Migrations == "" {
+		return old, pending, err
 	}
 	if old.Migrations, err = d.From.Locate(o.Migrations); err != nil {
 		return o, nil, err
@@ -39,11 +33,46 @@ func (o Options) inOldRelease(d *upgrade.Deployment) (old Options, pending []scr
 	if old.Migrations == "" {
 		return o, nil, fmt.Errorf("Options.Migrations: %s lacks %s; name a revision that has it", d.From.Name, o.Migrations)
 	}
-	pending, edited, err := migrationsBetween(old.Migrations, o.Migrations)
+	added, edited, err := migrationsBetween(old.Migrations, o.Migrations)
 	for _, path := range edited {
-		d.Note("%s has changed since %s, and the upgrade does not apply it again", path, d.From.Name)
+		noteEdit(d, path)
 	}
-	return old, pending, err
+	if len(added) > 0 {
+		d.Note("no fault strikes the files of Options.Migrations; to test your tool's recovery, run it with Command.Job")
+	}
+	return old, append(pending, added...), err
+}
+
+// oldScripts returns the files of Options.Scripts for the old release. A new script beside an old script is a
+// migration, so it is pending. Other new scripts belong to the test.
+func oldScripts(d *upgrade.Deployment, paths []string) (old []string, pending []script, _ error) {
+	hasOldScript := map[string]bool{} // by directory
+	for _, path := range paths {
+		if found, _ := d.From.Locate(path); found != "" { // OldPath has the same error
+			hasOldScript[filepath.Dir(path)] = true
+		} else if hasOldScript[filepath.Dir(path)] {
+			added, err := Options{Scripts: []string{path}}.scripts()
+			if err != nil {
+				return nil, nil, err
+			}
+			d.Note("%s lacks %s, which runs at the upgrade", d.From.Name, path)
+			pending = append(pending, added...)
+			continue
+		}
+		oldPath, err := d.OldPath(path)
+		if err != nil {
+			return nil, nil, err
+		}
+		if both, err := (Options{Scripts: []string{oldPath, path}}).scripts(); err == nil && both[0].sql != both[1].sql {
+			noteEdit(d, path)
+		}
+		old = append(old, oldPath)
+	}
+	return old, pending, nil
+}
+
+func noteEdit(d *upgrade.Deployment, path string) {
+	d.Note("%s has changed since %s, and the upgrade does not apply it again", path, d.From.Name)
 }
 
 // These match two kinds of Flyway's migrations.

@@ -102,8 +102,8 @@ func (m *listedModule) isLocal() bool { return m.builtVersion() == "" }
 func (b *builder) compileCommands(dir string, names, flags []string) (file, id string, err error) {
 	s := scanDir(dir)
 	for _, name := range slices.Sorted(maps.Keys(s.buildFlags)) {
-		pkg, revision, _ := strings.Cut(name, "@")
-		isOldForm := slices.Contains(names, pkg) && slices.Contains(s.revisions(), revision)
+		pkg, _, _ := strings.Cut(name, "@")
+		isOldForm := slices.Contains(names, pkg) && len(s.upgrades) > 0
 		if !slices.Contains(names, name) && !isOldForm {
 			return "", "", fmt.Errorf("%s names %s, which the test does not run; spell it as in the call: %s", buildDirective, name, strings.Join(names, ", "))
 		}

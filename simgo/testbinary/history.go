@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/hmdsefi/faultline/internal/previous"
@@ -47,6 +48,7 @@ func (b *builder) findRelease(r *previous.Release) error {
 	if r.Name == "" {
 		r.Name = b.nameOf(r)
 	}
+	r.IsCurrent = b.isWorkingTree(r.Root, r.Commit)
 	// Reports show the last directory of a source file, as in old/main.go.
 	if r.Tree, err = b.extract(r.Root, r.Commit, "release-"+r.Commit, "old"); err != nil {
 		return err
@@ -102,28 +104,16 @@ func releaseTagsOf(r *previous.Release) func(tag string) bool {
 	}
 }
 
-// latestTag returns the last release tag in the history of the working tree. If the working tree is itself a
+// latestTag returns the highest release tag in the history of the working tree. If the working tree is itself a
 // release, as in the CI job of a tag, that is the release before it.
 func (b *builder) latestTag(r *previous.Release) (string, error) {
-	commits, err := b.git(r.Root, "rev-list", "--date-order", "--ignore-missing", "HEAD", "--")
-	if err != nil {
-		return "", err
-	}
-	refs, err := b.git(r.Root, "for-each-ref", "--format=%(refname:strip=2) %(objectname) %(*objectname)", "refs/tags")
-	if err != nil {
-		return "", err
-	}
-	tags, isRelease := map[string]string{}, releaseTagsOf(r)
-	for line := range strings.Lines(refs) {
-		if words := strings.Fields(line); isRelease(words[0]) {
-			tags[words[len(words)-1]] = words[0] // an annotated tag has its commit last
-		}
-	}
-	own := ""
-	for i, commit := range strings.Fields(commits) {
-		switch tag := tags[commit]; {
-		case tag == "":
-		case i == 0 && !b.hasChangedService(r.Root):
+	merged, _ := b.git(r.Root, "tag", "--no-column", "--merged", "HEAD") // it fails before the first commit
+	tags, isRelease, own := strings.Fields(merged), releaseTagsOf(r), ""
+	slices.SortStableFunc(tags, func(a, b string) int { return slices.Compare(numbersOf(b), numbersOf(a)) })
+	for _, tag := range tags {
+		switch {
+		case !isRelease(tag):
+		case b.isWorkingTree(r.Root, "refs/tags/"+tag):
 			own = tag
 		default:
 			return tag, nil
@@ -133,18 +123,32 @@ func (b *builder) latestTag(r *previous.Release) (string, error) {
 	case b.isShallow(r.Root):
 		return "", errors.New("this shallow clone has no earlier release tag; " + fetchAll)
 	case own != "":
-		r.Notes = append(r.Notes, "the working tree is the first release, so the upgrade changes nothing")
 		return own, nil
 	}
 	return "", errors.New("no commit before the working tree has a release tag such as v1.2.0; " +
 		"run git fetch --tags, tag the last release, or name a revision such as origin/main")
 }
 
-// hasChangedService reports whether the working tree differs from HEAD by more than a new test.
-func (b *builder) hasChangedService(top string) bool {
+// numbersOf returns the parts of a tag's version.
+func numbersOf(tag string) (numbers []int) {
+	for part := range strings.FieldsFuncSeq(path.Base(tag), func(r rune) bool { return r < '0' || r > '9' }) {
+		n, _ := strconv.Atoi(part) // the largest number stands for larger numbers
+		numbers = append(numbers, n)
+	}
+	return numbers
+}
+
+// isWorkingTree reports whether a revision is HEAD, and the working tree has added no more than a test. Of the
+// untracked files only sources count, because builds and tests leave others behind.
+func (b *builder) isWorkingTree(top, revision string) bool {
+	head, _ := b.commitOf(top, "HEAD")
+	if commit, err := b.commitOf(top, revision); err != nil || commit != head {
+		return false
+	}
 	out, err := b.git(top, "status", "--porcelain", "-z", "--no-renames", "--untracked-files=all")
-	return err != nil || slices.ContainsFunc(entriesOf(out), func(entry string) bool {
-		return !comesWithTest("/" + entry[len("XY "):])
+	return err == nil && !slices.ContainsFunc(entriesOf(out), func(entry string) bool {
+		isLeftover := strings.HasPrefix(entry, "??") && path.Ext(entry) != ".go" && path.Ext(entry) != ".sql"
+		return !isLeftover && !comesWithTest("/"+entry[len("XY "):])
 	})
 }
 

@@ -32,9 +32,10 @@ func releaseAfter(t *testing.T, script, revision string) (*previous.Release, err
 func TestFindRelease(t *testing.T) {
 	for _, c := range []struct{ script, revision, want string }{
 		{"commit 1.5.2; commit; git tag -am x v1.5.3; commit untagged-1f v2.0.0-rc1 chart/v3.0.0; commit", latest, "v1.5.3"},
-		{"commit v1; commit v2; touch a_test.go go.sum", latest, "v1"},
+		{"commit v1; commit v2; touch a_test.go go.sum cover.out", latest, "v1"},
 		{"commit v1; commit v2; touch 2.sql", latest, "v2"},
 		{"commit v1; commit; commit v2; git checkout -q HEAD^", latest, "v1"},
+		{"commit v1.10.0; commit v1.9.6; commit", latest, "v1.10.0"},
 		{"commit v1", latest, "v1"},
 		{"commit v1; commit", "HEAD^", "v1"},
 		{"", latest, "tag the last release"},

@@ -81,9 +81,11 @@ func (b *builder) oldCommands(r *previous.Release, current *plan, buildFlags map
 		if _, isKnown := adapted[from]; err == nil && !isKnown {
 			adapted[from], err = b.adapt(from, r, current, flags)
 		}
-		directive, ok := buildFlags[name+"@"+r.Revision]
-		if !ok {
-			directive = buildFlags[name]
+		directive := buildFlags[name]
+		for _, revision := range []string{r.Revision, r.Name} { // the revision of a pin is its commit
+			if own, ok := buildFlags[name+"@"+revision]; ok {
+				directive = own
+			}
 		}
 		r.Commands[name] = name + " in " + r.Revision
 		commands = append(commands, newCommand(r.Commands[name], adapted[from], pattern, directive, err))

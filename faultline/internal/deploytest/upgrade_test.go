@@ -63,8 +63,8 @@ func TestUpgradeFrom(t *testing.T) {
 		{"panic", `panic: cannot convert milk\s+the upgrade from v1.0.0 to the working tree came after POST /milk\n`},
 	} {
 		out = s.fails(test("TestNotes", "BUG="+c.bug)...)
-		if s.find(c.want, out); strings.Contains(out, "finding 2") {
-			t.Errorf("%s: got several findings, want one:\n%s", c.bug, out)
+		if s.find(c.want, out); strings.Contains(out, "finding 2") || strings.Contains(out, "determinism") {
+			t.Errorf("%s: want one finding that repeats, got:\n%s", c.bug, out)
 		}
 	}
 	pin := s.must("cat", filepath.Join(s.find(`artifact: +(.*)`, out), "schedule.json"))

@@ -29,6 +29,7 @@ type Spec struct {
 // Step is what the judges know of a step.
 type Step struct {
 	Name         string
+	Request      string // with its body
 	IsIdempotent bool
 	IsOnce       bool
 	IsRefused    bool // in the listed order

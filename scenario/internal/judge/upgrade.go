@@ -32,6 +32,7 @@ type Upgrade struct {
 	IsLate         bool     // the start has taken so long that jobs and deadlines are at another stage
 
 	After   *Reading
+	Healed  *Failure        // of an earlier reading after the start; may be nil
 	Answers map[int]*Answer // to the other steps
 	End     *Reading
 	// Troubles has the statements that have failed during a step, and for the key [OfReads] during the last reads.
@@ -112,41 +113,67 @@ func (j *judge) compareUpgrade(u *Upgrade, r *Releases) *Failure {
 	if u.Exit != nil && !u.WasInterrupted {
 		j.warn("%s exits during the upgrade from %s, and becomes ready only after a restart", u.Exit.Node, u.From)
 	}
+	if u.Healed != nil {
+		line, _, _ := strings.Cut(u.Healed.Message, "\n")
+		j.warn("%s; the service is ready by then, and repairs that only later", line)
+	}
 	if r.Old.End == nil || r.Fresh.End == nil {
 		j.warn("only the start is checked of the upgrade after %s, because a release fails these steps and a "+
 			"restart by itself", j.stepsBefore(u))
 		return nil
 	}
 	after := j.diffUpgraded(u, r, u.After, r.Old.After, r.Fresh.After)
-	for _, d := range after.New {
-		j.note("%v is new since %s, and old data has another value there than a fresh install", d.Field, u.From)
-	}
+	j.noteNew(u, after.New)
 	if len(after.Wrong) > 0 {
-		return j.changed(u, u.After, after.Wrong, "after the upgrade", "a fresh install, and unlike "+u.From+" too")
+		return j.changed(u, u.After, after.Wrong, "after the upgrade", "a fresh install ("+u.From+" differs too)")
 	}
-	isVolatile := func(d state.Difference) bool { return slices.Contains(r.Volatile, d.Field) }
-	if rewritten := slices.DeleteFunc(u.Rewritten(j.maskOf(r, u.After)), isVolatile); len(rewritten) > 0 && !u.IsLate {
+	isVolatile := func(d state.Difference) bool {
+		return slices.Contains(r.Volatile, d.Field) || u.IsLate && slices.ContainsFunc(r.Timed, d.Field.Overlaps)
+	}
+	if rewritten := slices.DeleteFunc(u.Rewritten(j.maskOf(r, u.After)), isVolatile); len(rewritten) > 0 {
 		return j.changed(u, u.After, rewritten, "after the upgrade", "the same data before the upgrade")
 	}
-	for step := range j.Steps {
+	inherited := slices.Concat(after.LikeOld, after.New)
+	for step, s := range j.Steps {
 		switch got, usual := u.Answers[step], r.Fresh.Answers[step]; {
-		case got == nil || j.Steps[step].EndsAsListed(got) == j.Steps[step].EndsAsListed(usual):
-		case j.Steps[step].EndsAsListed(usual) && !(u.IsLate && len(r.Timed) > 0 && !got.isServerFailure()):
+		case got == nil:
+		case got.isServerFailure() && !usual.isServerFailure():
 			return j.failedAfterUpgrade(u, step, usual)
-		default:
+		case s.EndsAsListed(got) == s.EndsAsListed(usual):
+		case !s.EndsAsListed(usual), u.IsLate && len(r.Timed) > 0:
 			return nil // the run has left its references
+		case slices.Contains(r.Lacking, step) && u.Troubles[step] == nil && j.hasIgnoredInput(u, inherited):
+			j.warn("%s gets %v after some upgrades; that counts as right, because %s has ignored a part of an "+
+				"earlier step", s.Name, cmp.Or(got.Problem, "a success"), u.From)
+			return nil
+		default:
+			return j.failedAfterUpgrade(u, step, usual)
 		}
 	}
 	if u.End == nil {
 		return nil
 	}
-	return j.compareEnd(u, r, fieldsOf(append(after.LikeOld, after.New...)))
+	return j.compareEnd(u, r, fieldsOf(inherited))
+}
+
+func (j *judge) noteNew(u *Upgrade, differences []state.Difference) {
+	for _, d := range differences {
+		j.note("%v is new since %s, and differs between an upgrade and a fresh install", d.Field, u.From)
+	}
+}
+
+// hasIgnoredInput reports whether the old release has accepted a step, and has dropped a value of its request.
+func (j *judge) hasIgnoredInput(u *Upgrade, inherited []state.Difference) bool {
+	return slices.ContainsFunc(inherited, func(d state.Difference) bool {
+		return slices.ContainsFunc(u.Steps, func(step int) bool { return d.IsSetBy(j.Steps[step].Request) })
+	})
 }
 
 // compareEnd judges the state after the remaining steps. Nothing says what those steps make of the inherited fields,
 // which were not as in a fresh install.
 func (j *judge) compareEnd(u *Upgrade, r *Releases, inherited []state.Field) *Failure {
 	end := j.diffUpgraded(u, r, u.End, r.Old.End, r.Fresh.End)
+	j.noteNew(u, slices.DeleteFunc(end.New, func(d state.Difference) bool { return slices.Contains(inherited, d.Field) }))
 	for _, d := range end.LikeOld { // the old release has not had all steps
 		hasEffect := func(step int) bool { return slices.Contains(j.Steps[step].Effects, d.Field) }
 		if r.OldFields[d.Field] && slices.ContainsFunc(r.Lacking, hasEffect) {
@@ -159,7 +186,23 @@ func (j *judge) compareEnd(u *Upgrade, r *Releases, inherited []state.Field) *Fa
 	if len(wrong) == 0 {
 		return nil
 	}
+	if isRenumbering(wrong) {
+		j.warn("new items get other IDs after the upgrade from %s than in a fresh install: %v", u.From, wrong[0].Field)
+		return nil
+	}
 	return j.changed(u, u.End, wrong, "after the upgrade and the remaining steps", "a fresh install")
+}
+
+// isRenumbering reports whether items differ only in their IDs and in the references to those. A migration that
+// rebuilds a table can move its counter. The mask knows only the counters that a scenario can advance.
+func isRenumbering(differences []state.Difference) bool {
+	return !slices.ContainsFunc(differences, func(d state.Difference) bool {
+		got, want, areNumbers := d.Numbers()
+		return !areNumbers || got <= 0 || !slices.ContainsFunc(differences, func(id state.Difference) bool {
+			gotID, wantID, _ := id.Numbers()
+			return strings.EqualFold(id.Field.Name(), "id") && gotID == got && wantID == want
+		})
+	})
 }
 
 func (j *judge) maskOf(r *Releases, got *Reading) *state.Mask {
@@ -239,10 +282,17 @@ func (t *Trouble) details() string {
 	case t.Refusal == t.Error:
 		return t.statement()
 	}
-	return "\nthe last failed statement: " + excerpt(t.Statement) + "\nits error: " + excerpt(t.Refusal)
+	return "\nthe last failed statement: " + t.sql() + "\nits error: " + excerpt(t.Refusal)
 }
 
-func (t *Trouble) statement() string { return "\nthe failed statement: " + excerpt(t.Statement) }
+func (t *Trouble) statement() string { return "\nthe failed statement: " + t.sql() }
+
+// sql returns an excerpt of the statement without its lines of comments.
+func (t *Trouble) sql() string {
+	isComment := func(line string) bool { return strings.HasPrefix(strings.TrimSpace(line), "--") }
+	code := slices.DeleteFunc(strings.Split(t.Statement, "\n"), isComment)
+	return excerpt(cmp.Or(strings.Join(code, " "), t.Statement))
+}
 
 // excerpt returns a text on one line. Of a long text it keeps both ends, because a wrapped error ends in its cause.
 func excerpt(text string) string {

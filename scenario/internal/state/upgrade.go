@@ -84,12 +84,12 @@ func (u *threeWay) diff(f Field, got, old, fresh any) {
 	switch shape := max(kindOf(got), kindOf(fresh)); {
 	case isLikeOld:
 		u.LikeOld = append(u.LikeOld, differences...)
-	case shape == object && kindOf(got) == object && canBe(object, old, fresh):
+	case shape == object && kindOf(got) == object && (kindOf(fresh) == object || canBe(object, old, fresh)):
 		u.diffObjects(f, got, old, fresh)
 	case shape == list && canBe(list, got, old, fresh):
 		u.diffLists(f, itemsOf(got), itemsOf(old), itemsOf(fresh))
 	case shape > scalar && kindOf(got) == kindOf(fresh): // the new release has another structure
-		u.diffRestructured(f, got, old, fresh)
+		u.New = append(u.New, differences...)
 	case f.isLine() && shape == scalar && u.differsInNewWords(f, got, old, fresh):
 		u.New = append(u.New, differences...)
 	default:
@@ -107,6 +107,8 @@ func (u *threeWay) diffObjects(f Field, got, old, fresh any) {
 		field, gotChild, freshChild := f.then(s), childOf(got, s), childOf(fresh, s)
 		if oldStep, ok := counterpart(s, old, fresh); ok || s.kind == toMember && u.oldFields[field] {
 			u.diff(field, gotChild, childOf(old, oldStep), freshChild)
+		} else if moved, ok := u.movedTo(f, s, old, fresh); ok {
+			u.diff(field, gotChild, moved, freshChild)
 		} else {
 			u.New = append(u.New, u.fresh.diff(field, gotChild, freshChild)...)
 		}
@@ -126,15 +128,50 @@ func counterpart(s step, old, fresh any) (_ step, ok bool) {
 	return s, false
 }
 
-// diffRestructured compares values that the old release has in another shape. If it has a list where the new release
-// has an object around one list, as for pagination, those lists are compared.
-func (u *threeWay) diffRestructured(f Field, got, old, fresh any) {
-	lists := slices.DeleteFunc(stepsOf(fresh), func(s step) bool { return kindOf(childOf(fresh, s)) != list })
-	if kindOf(old) == list && len(lists) == 1 && lists[0].kind == toMember {
-		u.diffObjects(f, got, map[string]any{lists[0].key: old}, fresh)
-		return
+// movedTo returns the old value that a new member holds: a member that was renamed, or the whole value if it has
+// got an envelope. The two releases show that by having the same data there.
+func (u *threeWay) movedTo(f Field, to step, old, fresh any) (moved any, ok bool) {
+	var gone []any
+	for _, s := range stepsOf(old) {
+		if !slices.Contains(stepsOf(fresh), s) {
+			gone = append(gone, childOf(old, s))
+		}
 	}
-	u.New = append(u.New, u.fresh.diff(f, got, fresh)...)
+	if len(gone) == len(stepsOf(old)) {
+		gone = append(gone, old)
+	}
+	most := 0
+	for _, value := range gone {
+		data := u.dataIn(f.then(to), value)
+		shared := func(s step) int { return len(data) - len(without(data, u.dataIn(f.then(s), childOf(fresh, s)))) }
+		hasMore := func(other step) bool { return other != to && shared(other) >= shared(to) }
+		if n := shared(to); to.kind == toMember && n > most && !slices.ContainsFunc(stepsOf(fresh), hasMore) {
+			moved, most = value, n
+		}
+	}
+	return moved, most > 0
+}
+
+// dataIn returns the sorted scalars within a value, except for those that vary or that many fields have by chance.
+func (u *threeWay) dataIn(f Field, value any) (data []string) {
+	u.fresh.mask.walkFrom(f, column{value}, nil, func(f Field, values, _ column) bool {
+		if u.fresh.mask.rules[f] == exact {
+			data = append(data, slices.DeleteFunc(values.texts(), isCommonplace)...)
+		}
+		return true
+	})
+	slices.Sort(data)
+	return data
+}
+
+func isCommonplace(text string) bool {
+	return slices.Contains([]string{"true", "false", "0", "1"}, text)
+}
+
+// IsSetBy reports whether a request has the value that the field should have.
+func (d Difference) IsSetBy(request string) bool {
+	want := textOf(d.want)
+	return holds(request, want) && (!isCommonplace(want) || holds(request, d.Field.Name()))
 }
 
 // differsInNewWords reports whether the releases word a line differently, and it still has all words on which they

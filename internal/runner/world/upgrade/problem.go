@@ -111,13 +111,30 @@ func (w *witness) problem() Problem {
 	return p
 }
 
-// Problem returns why the deployment is not ready, or nil. Without a fault, the first exit has the cause, and
+// Exits counts the processes that have ended since the start.
+func (d *Deployment) Exits() (n int) {
+	for _, w := range d.witnesses {
+		n += len(w.exits)
+	}
+	return n
+}
+
+// IsUp reports whether all machines that were stopped are running again.
+func (d *Deployment) IsUp() bool {
+	return !slices.ContainsFunc(d.machines(), func(m *machines.Machine) bool { return !m.Alive() })
+}
+
+// Problem returns why the deployment has not become ready. Without a fault, the first exit has the cause, and
 // later exits may only say that a migration has failed before. After a fault, the first exit is its victim.
 func (d *Deployment) Problem(hadFault bool) *Problem {
 	m, why := d.startup.Straggler(d.machines())
 	switch {
-	case d.problem != nil, m == nil && why == nil:
+	case d.problem != nil:
 		return d.problem
+	case m == nil && why == nil && d.Exits() > 0: // it is up between two exits
+		m = slices.MaxFunc(d.witnesses, func(a, b *witness) int { return len(a.exits) - len(b.exits) }).machine
+	case m == nil && why == nil:
+		return &Problem{Node: "the system", Error: "its nodes are still starting; raise Options.ReadyWithin"}
 	case m == nil:
 		return &Problem{Node: "the system", Error: why.Error()}
 	}
