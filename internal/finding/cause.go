@@ -3,6 +3,7 @@ package finding
 import (
 	"cmp"
 	"slices"
+	"strings"
 )
 
 // Trigger is the mildest thing that makes a failure of a scenario happen.
@@ -72,6 +73,8 @@ func (c Cause) Explains(other Cause) bool {
 		return overlap(c.Fields, other.Fields)
 	case !c.breaksLike(other) && !c.showsHalfOf(other):
 		return false
+	case c.Promise == clearsCaches: // no line is suspect if a line is missing, so the request stands for its handler
+		return overlap(c.requests(), other.requests()) && agree(c.Fields, other.Fields)
 	}
 	return sharesCode || agree(c.Steps, other.Steps) && agree(c.Fields, other.Fields)
 }
@@ -141,6 +144,17 @@ func (c Cause) fileNames() (names []string) {
 		names = append(names, f.Name)
 	}
 	return names
+}
+
+// BodyMark separates the request of a step from the digest of its body.
+const BodyMark = " @"
+
+func (c Cause) requests() (requests []string) {
+	for _, step := range c.Steps {
+		request, _, _ := strings.Cut(step, BodyMark)
+		requests = append(requests, request)
+	}
+	return requests
 }
 
 // isVague reports whether a race does not show which of its steps is to blame.

@@ -31,6 +31,11 @@ func (c Cause) of(promise string) Cause {
 	return c
 }
 
+func (c Cause) in(step string) Cause {
+	c.Steps = []string{step}
+	return c
+}
+
 func (c Cause) from(root string) Cause {
 	c.Root = root
 	return c
@@ -92,24 +97,27 @@ func TestWhatAStoredCauseCovers(t *testing.T) {
 		entry, failure Cause
 		want           bool
 	}{
-		"a stale cache":        {cache, broken(Kill, "a", "n", ""), false},
-		"beside an outage":     {broken(Race, "a", "", "").down("x"), broken(Race, "a", "n", "").down("x"), false},
-		"a missing sync":       {broken(Kill, "a", "n", "").undone(), lost("db", "a").undone(), false},
-		"a root in a new step": {broken(Race, "a", "n", "").from("x"), broken(Race, "b", "m", "").from("x"), true},
-		"beside a root":        {broken(Race, "a", "n", "").from("x"), broken(Race, "a", "n", ""), false},
-		"only a read":          {halfSeen, halfLeft, false},
-		"a read and a kill":    {halfSeen.With(halfLeft), halfLeft, true},
-		"odd names":            {odd, odd, true},
-		"fewer fields":         {broken(Race, "a", "n m", ""), broken(Race, "a", "n", ""), true},
-		"a further field":      {broken(Race, "a", "n", ""), broken(Race, "a", "n m", ""), false},
-		"another step":         {broken(Race, "a", "n", ""), broken(Race, "b", "n", ""), false},
-		"a harsher trigger":    {broken(FailedCall, "a", "n", ""), broken(Kill, "a", "n", ""), true},
-		"a milder trigger":     {broken(Kill, "a", "n", ""), broken(FailedCall, "a", "n", ""), false},
-		"always wrong":         {broken(NoFault, "a", "n", "").undone(), broken(Kill, "b", "n", ""), true},
-		"a race in that field": {broken(NoFault, "a", "n", ""), broken(Race, "a", "n", ""), false},
-		"a file in a new step": {lost("db", "a"), lost("db", "b"), true},
-		"its corruption":       {lost("db", "a"), lost("db", "a").down("malformed"), false},
-		"its content":          {renamed, lost("db", "a"), false},
+		"a stale cache":         {cache, broken(Kill, "a", "n", ""), false},
+		"beside an outage":      {broken(Race, "a", "", "").down("x"), broken(Race, "a", "n", "").down("x"), false},
+		"a missing sync":        {broken(Kill, "a", "n", "").undone(), lost("db", "a").undone(), false},
+		"a root in a new step":  {broken(Race, "a", "n", "").from("x"), broken(Race, "b", "m", "").from("x"), true},
+		"beside a root":         {broken(Race, "a", "n", "").from("x"), broken(Race, "a", "n", ""), false},
+		"only a read":           {halfSeen, halfLeft, false},
+		"a read and a kill":     {halfSeen.With(halfLeft), halfLeft, true},
+		"a retry has no effect": {halfLeft, halfLeft.of(RetryHasEffect), false},
+		"another body":          {cache, cache.in("a @1"), true},
+		"another request":       {cache, cache.in("b"), false},
+		"odd names":             {odd, odd, true},
+		"fewer fields":          {broken(Race, "a", "n m", ""), broken(Race, "a", "n", ""), true},
+		"a further field":       {broken(Race, "a", "n", ""), broken(Race, "a", "n m", ""), false},
+		"another step":          {broken(Race, "a", "n", ""), broken(Race, "b", "n", ""), false},
+		"a harsher trigger":     {broken(FailedCall, "a", "n", ""), broken(Kill, "a", "n", ""), true},
+		"a milder trigger":      {broken(Kill, "a", "n", ""), broken(FailedCall, "a", "n", ""), false},
+		"always wrong":          {broken(NoFault, "a", "n", "").undone(), broken(Kill, "b", "n", ""), true},
+		"a race in that field":  {broken(NoFault, "a", "n", ""), broken(Race, "a", "n", ""), false},
+		"a file in a new step":  {lost("db", "a"), lost("db", "b"), true},
+		"its corruption":        {lost("db", "a"), lost("db", "a").down("malformed"), false},
+		"its content":           {renamed, lost("db", "a"), false},
 	} {
 		signature := c.entry.Signature("TestA")
 		entry, err := ParseCause(signature)

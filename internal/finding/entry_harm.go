@@ -21,11 +21,12 @@ type Harm struct {
 
 const (
 	harmField   = separator + "after "
+	powerLoss   = "power-loss"
 	forEndpoint = " for "
 )
 
 // crashes are the ways in which a process ends, the mildest first.
-var crashes = []string{"terminate", "kill", "power-loss"}
+var crashes = []string{"terminate", "kill", powerLoss}
 
 func (h Harm) harshness() int { return slices.Index(crashes, h.Kind) }
 
@@ -70,7 +71,8 @@ func (e RunEntry) Suffers(signatures []string) (met []string) {
 	for _, suffered := range e.Variants {
 		explaining := slices.DeleteFunc(slices.Clone(signatures), func(signature string) bool {
 			h, ok := e.harmIn(signature)
-			return !ok || !slices.ContainsFunc(suffered, h.covers)
+			isTooMild := e.NeedsPowerLoss && h.IsCrash() && h.Kind != powerLoss
+			return !ok || isTooMild || !slices.ContainsFunc(suffered, h.covers)
 		})
 		if len(explaining) == 0 {
 			return nil

@@ -16,6 +16,8 @@ type RunEntry struct {
 	Harm *Harm
 	// Variants has all harms of the smallest failing run, and of each run in which a fault is as short as it can be.
 	Variants [][]Harm
+	// NeedsPowerLoss says that the run passes with a kill in place of its power loss.
+	NeedsPowerLoss bool
 }
 
 // Need is a fault without which a failure does not occur.

@@ -30,12 +30,19 @@ func TestWhatAHarmCovers(t *testing.T) {
 	}
 }
 
+func TestAcceptedKillHidesNoMissingSync(t *testing.T) {
+	failed := RunEntry{Failure: "lost", NeedsPowerLoss: true, Variants: [][]Harm{{{powerLoss, "shop", "save", ""}}}}
+	if met := failed.Suffers([]string{"lost | after kill on shop in save"}); met != nil {
+		t.Errorf("the entries %q cover it", met)
+	}
+}
+
 func TestOneHarmIsOneEntry(t *testing.T) {
-	kill, powerLoss := Harm{"kill", "shop", "save", ""}, Harm{"power-loss", "shop", "save", ""}
+	kill, outage := Harm{"kill", "shop", "save", ""}, Harm{"power-loss", "shop", "save", ""}
 	got := RunEntries([]RunEntry{
-		{Failure: "lost", Faults: []Need{{Kind: "outage"}}, Variants: [][]Harm{{powerLoss}}},
+		{Failure: "lost", Faults: []Need{{Kind: "outage"}}, Variants: [][]Harm{{outage}}},
 		{Failure: "lost", Faults: []Need{{Kind: "clock-step"}}, Variants: [][]Harm{nil}},
-		{Failure: "lost", Harm: &powerLoss, Variants: [][]Harm{{powerLoss}}},
+		{Failure: "lost", Harm: &outage, Variants: [][]Harm{{outage}}},
 		{Failure: "lost", Harm: &kill, Variants: [][]Harm{{kill}}},
 	}, nil)
 	if want := []string{"lost | after kill on shop in save", "lost | needs clock-step"}; !slices.Equal(got, want) {

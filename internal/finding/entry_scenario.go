@@ -35,8 +35,7 @@ func (c Cause) Covers(other Cause) bool {
 	case c.Outage != "" || other.Outage != "": // an error can say little, so a race does not stand for a fault
 		return c.Outage == other.Outage && (c.Trigger != Race || other.Trigger == Race)
 	}
-	hasPromise := c.hasPromise(other.Promise) || c.breaksLike(other) || c.isCacheBehind(other)
-	return agree(c.Fields, other.Fields) && (hasPromise || c.isAlwaysWrong())
+	return agree(c.Fields, other.Fields) && (c.hasPromise(other.Promise) || c.isAlwaysWrong())
 }
 
 // With returns a cause that also covers another failure of its finding.
@@ -47,7 +46,7 @@ func (c Cause) With(other Cause) Cause {
 	if !overlap(c.Steps, other.Steps) && !c.isAlwaysWrong() {
 		c.Steps = union(c.Steps, other.Steps)
 	}
-	if c.Trigger == Race && c.IsOfFields() && !c.hasPromise(other.Promise) {
+	if c.IsOfFields() && !c.isAlwaysWrong() && !c.hasPromise(other.Promise) {
 		c.Also = append(slices.Clip(c.Also), other.Promise)
 	}
 	if c.Trigger == other.Trigger {

@@ -4,19 +4,22 @@ import (
 	"fmt"
 	"iter"
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // access is a statement, a command or a call to a file that reads or changes stored data.
+// An HTTP message is an access without objects.
 type access struct {
 	fact.Access
-	by          actor
-	lines       []string // of the user's code, the innermost first
-	transaction string   // identifies it in the run; may be empty
-	err         string   // that a statement has got; may be empty
-	isFile      bool
+	by           actor
+	lines        []string // of the user's code, the innermost first
+	transaction  string   // identifies it in the run; may be empty
+	err          string   // that a statement has got; may be empty
+	isGoodAnswer bool     // it is an HTTP response that reports no server error
+	isFile       bool
 }
 
 // actor is a request, or else the goroutine of a job.
@@ -44,8 +47,8 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 	for r := range records {
 		statements, _ := fact.Statements.Of(&r)
 		for _, s := range statements {
-			transaction := transactionOf(s.Node, int64(s.Transaction))
-			all = append(all, access{s.Access, actorOf(s.Node, s.For, s.By), s.Lines, transaction, s.Error, false})
+			by, transaction := actorOf(s.Node, s.For, s.By), transactionOf(s.Node, int64(s.Transaction))
+			all = append(all, access{Access: s.Access, by: by, lines: s.Lines, transaction: transaction, err: s.Error})
 		}
 		if caller, ok := fact.From.Of(&r); ok && !caller.InDatabase {
 			all = append(all, fileAccess(&r, caller.Lines))
@@ -56,9 +59,18 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 			senders[packet.Connection] = access{by: sender, lines: packet.Lines}
 		}
 		for _, m := range packet.Messages {
-			if m.Kind != fact.Response && !m.HTTP {
+			switch {
+			case m.Kind != fact.Response && m.HTTP:
+				all = append(all, access{by: sender, lines: slices.Concat(m.Lines, packet.Lines)})
+			case m.Kind != fact.Response:
 				all = append(all, access{Access: m.Access, by: sender, lines: m.Lines})
+			case m.HTTP && !strings.HasPrefix(m.Text, "5"):
+				all = append(all, access{by: actorOf(r.Node, packet.For, packet.Writer), isGoodAnswer: true})
 			}
+		}
+		trips, _ := fact.RoundTrips.Of(&r)
+		for _, trip := range trips {
+			all = append(all, access{by: actorOf(trip.Node, trip.For, trip.By), lines: trip.Lines})
 		}
 		if uses, ok := fact.Uses.Of(&r); ok {
 			via, _ := fact.Via.Of(&r)

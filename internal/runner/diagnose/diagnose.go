@@ -4,6 +4,7 @@ package diagnose
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
@@ -93,6 +94,9 @@ func Symptoms(x *run.Result) finding.Cause {
 	switch {
 	case isWritten(x.Failure):
 		c.Promise = triage.StableText(x.Failure)
+		return c
+	case x.Failure.Kind == failure.KindStartup: // the line at which a program gives up counts, and not the fault
+		c.Outage = stableOutage(strings.TrimSpace("not ready "+anyPlace.FindString(x.Failure.Message)), report.FileOf)
 		return c
 	case b == nil:
 		c.Outage = triage.StableText(x.Failure)

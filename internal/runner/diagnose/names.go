@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/mask"
 	"github.com/hmdsefi/faultline/kernel"
 )
@@ -18,7 +19,7 @@ func stepLabel(id string) string {
 	if body == "" {
 		return request
 	}
-	return fmt.Sprintf("%s @%06x", request, kernel.KeyOf(body)&0xffffff)
+	return fmt.Sprintf("%s%s%06x", request, finding.BodyMark, kernel.KeyOf(body)&0xffffff)
 }
 
 // value matches a UUID, or a word with a digit. Those differ from run to run in errors and in the names of files.
@@ -39,6 +40,9 @@ func withoutIDs(text string) string {
 
 // withoutNumbers gives all replicas one name.
 func withoutNumbers(node string) string { return strings.TrimRight(node, "-0123456789") }
+
+// anyPlace matches a source line.
+var anyPlace = regexp.MustCompile(`\S+\.go:\d+`)
 
 // lastPlace matches a source line at the end of a text.
 var lastPlace = regexp.MustCompile(`\S+\.go:(\d+)$`)

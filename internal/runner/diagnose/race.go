@@ -33,15 +33,15 @@ const sqliteBusy = "database is locked"
 const busyAdvice = "SQLite has answered \"" + sqliteBusy + "\"\n" +
 	"open it with _txlock=immediate and a busy_timeout of some seconds, or use only one connection"
 
-// fatalStatement returns the last statement that has failed, if its request has then used no more data.
-// Files do not count, because it may write a log.
+// fatalStatement returns the last statement that has failed, unless its request has then used more data or
+// has given a good answer. Files do not count, because it may write a log.
 func fatalStatement(all []access) (_ access, ok bool) {
 	hasGoneOn := map[actor]bool{}
 	for _, a := range slices.Backward(all) {
 		if a.err != "" && a.by.task != 0 && len(a.lines) > 0 && !hasGoneOn[a.by] {
 			return a, true
 		}
-		hasGoneOn[a.by] = hasGoneOn[a.by] || len(a.Objects) > 0 && !a.isFile
+		hasGoneOn[a.by] = hasGoneOn[a.by] || a.isGoodAnswer || len(a.Objects) > 0 && !a.isFile
 	}
 	return access{}, false
 }

@@ -37,6 +37,7 @@ type sighting struct {
 	recipe    run.Config
 	failure   *kernel.Failure
 	cause     finding.Cause
+	harshest  finding.Trigger // of the faults in its run, which may not need them all
 	unsynced  *diagnose.Unsynced
 	advice    string
 	symptoms  string // see symptomsOf
@@ -74,6 +75,7 @@ func (f *findings) recall(a *attempt) *diagnose.Verdict {
 func (f *findings) add(a *attempt, isTold bool) *sighting {
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, symptoms: symptomsOf(a), runs: 1, isTold: isTold}
 	s.cause = diagnose.Symptoms(a.run)
+	s.harshest = s.cause.Trigger
 	if a.sifted != nil && a.sifted.New != nil {
 		s.cause, s.unsynced, s.advice = a.sifted.New.Cause, a.sifted.New.Unsynced, a.sifted.New.Advice
 	}
@@ -97,7 +99,7 @@ func (s *sighting) rank() int {
 	switch {
 	case s.isTold:
 		return 0
-	case !s.job.ofSites || s.job.replay != nil:
+	case !s.job.ofSites || s.job.replay != nil || s.harshest >= finding.Kill && s.harshest > s.cause.Trigger:
 		return math.MaxInt
 	case s.job.sites.Phase == run.WorkPhase: // the steps come in order
 		return 1 + len(s.job.sites.Faults)

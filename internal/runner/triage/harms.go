@@ -28,6 +28,17 @@ func (c *RunCause) FindHarms() {
 	if ok && !isUsual(h) && (len(c.faults) == 1 || !slices.ContainsFunc(usual, h.IsAt)) {
 		c.Harm = &h
 	}
+	if c.Harm != nil && h.IsCrash() && len(c.faults) == 1 {
+		c.Variants = [][]finding.Harm{withoutBystanders(c.Variants[0], h)}
+		kill := c.faults[0].Fault
+		kill.Kind, kill.Profile = fault.Kill, ""
+		c.NeedsPowerLoss = c.faults[0].Kind == fault.PowerLoss && !s.failsWith(kill)
+	}
+}
+
+// withoutBystanders drops the other calls that a crash has interrupted, because its own call is known to matter.
+func withoutBystanders(all []finding.Harm, crash finding.Harm) []finding.Harm {
+	return slices.DeleteFunc(all, func(h finding.Harm) bool { return h.IsCrash() && h != crash })
 }
 
 // lastHarm returns what the last fault has done to its call, if all faults were aimed at calls. A random fault
@@ -71,7 +82,8 @@ func (c *RunCause) DelayCrashes() {
 			if failing == nil {
 				break
 			}
-			s.noteCrashes(failing)
+			isElsewhere := func(h fault.Harm) bool { return h.StruckBy != f.ID }
+			s.noteCrashes(slices.DeleteFunc(failing.Harms(), isElsewhere))
 		}
 	}
 	for i := range c.Variants {
@@ -81,8 +93,8 @@ func (c *RunCause) DelayCrashes() {
 
 // noteCrashes keeps where the processes of a failing variant have ended. A crash does harm during a whole span
 // of calls, and an entry names only one of them.
-func (s *causeSearch) noteCrashes(variant *fault.Injector) {
-	for _, h := range variant.Harms() {
+func (s *causeSearch) noteCrashes(variant []fault.Harm) {
+	for _, h := range variant {
 		if harmOf(h).IsCrash() && !slices.Contains(s.crashes, h) {
 			s.crashes = append(s.crashes, h)
 		}

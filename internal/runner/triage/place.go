@@ -126,7 +126,7 @@ func (s *causeSearch) traceBack(f fault.Fault) string {
 		if injector == nil {
 			return fault.Activity{}, false
 		}
-		s.noteCrashes(injector)
+		s.noteCrashes(injector.Harms())
 		return injector.Interrupted(f.ID), true
 	}))
 }
