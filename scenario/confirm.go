@@ -2,7 +2,6 @@ package scenario
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -62,7 +61,6 @@ func (r *runner) checkOnce(c run.Config, isPatient bool) *run.Result {
 			return x
 		case r.checker.missing == nil:
 			x.Scenario = r.checker.result(c.Sites)
-			x.System.ProgramWork += time.Duration(r.checker.compared) * comparisonWork
 			return x
 		case r.checker.upgrade != nil:
 			r.makeThorough(r.checker.upgrade)

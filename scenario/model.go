@@ -30,6 +30,7 @@ type model struct {
 	failure       *judge.Failure // of a run without faults; then little else is known
 	spec          judge.Spec
 	referenceWork sharedWork
+	weight        int                   // see system.weight
 	workOfRun     time.Duration         // of a run with all steps
 	samples       map[string]madeSample // see runner.sampleOnce
 	steps         []stepModel

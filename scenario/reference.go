@@ -7,9 +7,6 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
-// sharedWork is the work of some reference runs, see run.Scenario.SharedWork.
-type sharedWork map[string]time.Duration
-
 // thoroughSamples is how many runs at the usual pace a thorough reference has. With the model's own runs, a field with
 // two equally likely values then looks steady about once in a thousand times.
 const thoroughSamples = 6

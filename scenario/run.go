@@ -77,12 +77,6 @@ type runner struct {
 	skipsRestart bool // see run.Config.SkipsRestart
 }
 
-// comparisonWork is the typical CPU time of a comparison, for each unit of a state's size.
-const comparisonWork = 100 * time.Nanosecond
-
-// modelWork names the work of the runs that learn the model.
-const modelWork = "model"
-
 // variation tells one reference run from another.
 type variation struct {
 	from       *previous.Release // nil for the working tree
@@ -176,7 +170,9 @@ func (r *runner) run(c run.Config) *run.Result {
 	}
 	r.checker, r.isDone, r.accepted = nil, false, c.Excused
 	r.skipsRestart = c.SkipsRestart
-	return r.execute(c, r.deadline)
+	x := r.execute(c, r.deadline)
+	r.addWork(x)
+	return x
 }
 
 // observe makes a reference run, which ends when the client is done. It has no fault.
@@ -251,6 +247,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 		c.history = history
 		time.Sleep(moment) // a server without a probe starts meanwhile
 		c.system.begin()
+		inSimulator(func() { m.weight = cmp.Or(m.weight, c.system.weight()) })
 		play()
 		r.isDone = true
 		if c.isOver() || r.variation != nil {

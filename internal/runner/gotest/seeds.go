@@ -1,6 +1,7 @@
 package gotest
 
 import (
+	"regexp"
 	"regexp/syntax"
 	"slices"
 	"strings"
@@ -10,6 +11,17 @@ import (
 
 // seedAlphabet has the characters in the name of a random seed's subtest, such as "seed=0x1f".
 const seedAlphabet = "s=0x123456789abcdef"
+
+// MaySelect reports whether the pattern of go test -run matches a subtest.
+func (p Test) MaySelect(subtest string) bool {
+	return slices.ContainsFunc(testpattern.Below(p.Name, flagValue("test.run")), func(levels []string) bool {
+		if len(levels) == 0 {
+			return true
+		}
+		matches, err := regexp.MatchString(strings.ReplaceAll(levels[0], " ", "_"), strings.ReplaceAll(subtest, " ", "_"))
+		return matches || err != nil
+	})
+}
 
 // MaySelectSeeds reports whether go test can run the subtest of some seed. A search has too many seeds to ask for each.
 func (p Test) MaySelectSeeds() bool {

@@ -41,8 +41,9 @@ type Plan struct {
 	reserved       time.Duration // see row.leaves
 	runs           map[Strategy]int
 	enumeratedWork time.Duration // of the first seed, the call sites and the trials
-	isCut          bool          // the driver has ended the row
-	proposed       *Run          // nil before Next
+	dropped        []Kind
+	isCut          bool // the driver has ended the row
+	proposed       *Run // nil before Next
 }
 
 func newPlan(budget time.Duration, rows []row) *Plan {
@@ -79,7 +80,7 @@ func (p *Plan) isRequired(r *Run) bool { return r.required || p.runs[p.row().str
 func (p *Plan) Next() *Run {
 	for p.proposed == nil && p.current < len(p.rows) {
 		r := p.row().strategy.Next(p.left())
-		isInRow := r != nil && (!r.IsLater || !p.row().isFirstRound)
+		isInRow := r != nil && !slices.Contains(p.dropped, r.Kind) && (!r.IsLater || !p.row().isFirstRound)
 		if isInRow && (p.left() > 0 || p.isRequired(r)) {
 			p.proposed = r
 		} else {
@@ -115,6 +116,9 @@ func (p *Plan) Retry(o *Outcome) {
 		p.spent += o.Work
 	}
 }
+
+// Drop skips all rows that propose a kind of run.
+func (p *Plan) Drop(k Kind) { p.dropped = append(p.dropped, k) }
 
 // SkipRow passes the work of the current row on to the next row.
 func (p *Plan) SkipRow() { p.enter(p.current + 1) }

@@ -80,9 +80,9 @@ func (s *Sweep) howToFinish(c *search.Claim) string {
 	case c.FirstRound.Runs > 0 && s.test.SelectsSubtests():
 		return "the first round is not complete"
 	case c.FirstRound.Runs > 0:
-		return "the first round is not complete, and " + advise(c.FirstRound, "it")
+		return "the first round is not complete; " + advise(c.FirstRound, "it")
 	case c.All.Runs > 0:
-		return "the first round is complete, and " + advise(c.All, "the search")
+		return "the first round is complete; " + advise(c.All, "the search")
 	}
 	return "all rounds are complete"
 }

@@ -23,16 +23,19 @@ const (
 	sitesSubtest       = "call sites"
 	racesSubtest       = "pairs of steps"
 	seedsSubtest       = "passing seeds"
+
+	laterRounds = "more " // begins the name when a scenario returns to its races or its call sites
 )
 
 // runAll makes and reports the runs of the plan, by default up to the first that fails.
 func (d *driver) runAll() {
 	d.t.Helper()
+	d.keepRoundsTogether()
 	passed := true
 	hasBegun := map[search.Kind]bool{}
-	subtestOf := func(r *search.Run, name string) string { // the rounds of a scenario return to a kind of run
+	subtestOf := func(r *search.Run, name string) string {
 		if hasBegun[r.Kind] && d.opt.Scenario != nil {
-			return "more " + name
+			return laterRounds + name
 		}
 		hasBegun[r.Kind] = true
 		return name
@@ -57,6 +60,21 @@ func (d *driver) runAll() {
 		if left := d.sweep.jobs.len() - d.summary.Runs; left > 0 {
 			d.t.Logf("faultline: %s %s not run, because %s", human.Plural(left, "seed"), describe.WasOrWere(left), why)
 		}
+	}
+}
+
+// keepRoundsTogether drops the races or the call sites of a scenario, if go test selects only the other. All rounds then
+// run in the subtest that the pattern names.
+func (d *driver) keepRoundsTogether() {
+	if d.opt.Scenario == nil {
+		return
+	}
+	selectsAny := func(name string) bool { return d.test.MaySelect(name) || d.test.MaySelect(laterRounds+name) }
+	switch races, sites := selectsAny(racesSubtest), selectsAny(sitesSubtest); {
+	case races && !sites:
+		d.plan.Drop(search.AtSites)
+	case sites && !races:
+		d.plan.Drop(search.Race)
 	}
 }
 

@@ -135,6 +135,7 @@ func (j *judge) maskFor(got *Reading, ref *Reference) *state.Mask {
 func (j *judge) nearest(got *Reading, ref *Reference) (nearest []state.Difference) {
 	due := slices.DeleteFunc(slices.Clone(ref.stages), func(s stage) bool { return !s.isDue(got) })
 	for i, s := range due {
+		j.verdict.Compared += got.State.Size()
 		if d := j.maskFor(got, ref).Diff(got.State, s.state); i == 0 || len(d) < len(nearest) {
 			nearest = d
 		}

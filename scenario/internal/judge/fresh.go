@@ -30,9 +30,13 @@ func (j *judge) stale(r *EarlyReads, got *Reading, depth Depth) []state.Differen
 	ref := j.reference(FirstSteps(r.Step+1), depth)
 	strict := got.delayedBy(r.Settled.Age - got.Age) // waiting must not make the comparison more lenient
 	strict.WasReadEarlier = false
+	var early []func(state.Field) bool
+	for _, reading := range r.Early {
+		early = append(early, agreement(ref.mask, strict.State, reading.State))
+	}
 	return slices.DeleteFunc(j.nearest(strict, ref), func(d state.Difference) bool {
-		hasShown := func(early *Reading) bool { return agreeIn(ref.mask, d.Field, strict.State, early.State) }
-		return d.IsOutage() || !slices.ContainsFunc(r.Early, hasShown)
+		hasShown := func(agrees func(state.Field) bool) bool { return agrees(d.Field) }
+		return d.IsOutage() || !slices.ContainsFunc(early, hasShown)
 	})
 }
 

@@ -203,10 +203,22 @@ func isTakenBack(mask *state.Mask, f state.Field, now *state.State, earlier []*s
 
 // agreeIn reports whether two states have both read a field, and have the same value there.
 func agreeIn(mask *state.Mask, f state.Field, a, b *state.State) bool {
-	if answerTo(f.Read, a).Skipped || answerTo(f.Read, b).Skipped {
-		return false
+	return agreement(mask, a, b)(f)
+}
+
+// agreement returns [agreeIn] for any number of fields. It compares the states at most once.
+func agreement(mask *state.Mask, a, b *state.State) func(state.Field) bool {
+	var differing []state.Field
+	isCompared := false
+	return func(f state.Field) bool {
+		if answerTo(f.Read, a).Skipped || answerTo(f.Read, b).Skipped {
+			return false
+		}
+		if !isCompared {
+			differing, isCompared = fieldsOf(mask.Diff(a, b)), true
+		}
+		return !slices.ContainsFunc(differing, f.Overlaps)
 	}
-	return !slices.ContainsFunc(fieldsOf(mask.Diff(a, b)), f.Overlaps)
 }
 
 func answerTo(read string, s *state.State) state.Answer {
