@@ -47,6 +47,9 @@ func (s *Survey) purposeOf(name string, v *visit, state int) (p purpose, isWante
 	if isDurable || !s.isTested(v.Node) || v.Op == kernel.OpAnswer { // its effect depends on the step
 		p.step = v.step
 	}
+	if name == s.mildestCrash().name {
+		return crashIn(v, state), s.isTested(v.Node)
+	}
 	switch name {
 	case "io-error", "no-space":
 		p.event = "file error"
@@ -60,16 +63,23 @@ func (s *Survey) purposeOf(name string, v *visit, state int) (p purpose, isWante
 	case "hang-up":
 		p.step = ""
 		return p, true
-	case "kill":
-		return crashIn(v, state), s.isTested(v.Node)
 	case "kill-once-answered", "power-loss": // the client has been told, and the state may not be durable yet
 		return purpose{event: name, where: v.Node.Name(), step: v.step}, name != "power-loss" || v.Op == kernel.OpAnswer
 	}
 	return p, false
 }
 
+// mildestCrash returns the type of trial that kills a process, or that cuts the power if no rule allows a kill.
+func (s *Survey) mildestCrash() *trialType {
+	kind := PowerLoss
+	if slices.ContainsFunc(s.rules, func(r Rule) bool { return r.Kind == Kill }) {
+		kind = Kill
+	}
+	return &trialTypes[slices.IndexFunc(trialTypes, func(typ trialType) bool { return typ.kind == kind })]
+}
+
 func crashIn(v *visit, state int) purpose {
-	return purpose{event: "kill", where: v.Node.Name(), state: state}
+	return purpose{event: "crash", where: v.Node.Name(), state: state}
 }
 
 // durableStates numbers the states that a crash right before each visit leaves. An answer begins a state too, because
@@ -117,15 +127,15 @@ const mostLoopCrashes = 8
 // crashesInLoops returns a crash for each state of a step that has none yet, because round 0 strikes only one call of
 // a loop.
 func (s *Survey) crashesInLoops(states []int, chosen map[purpose]int) (trials []Trial) {
-	kill := &trialTypes[slices.IndexFunc(trialTypes, func(typ trialType) bool { return typ.name == "kill" })]
+	crash := s.mildestCrash()
 	added := map[string]int{} // by site
 	for i, v := range s.visits {
 		_, isTaken := chosen[crashIn(v, states[i])]
 		isOfStep := v.step != "" && !v.site.isPeriodic && s.isTested(v.Node)
-		if isTaken || !isOfStep || added[v.site.key] == mostLoopCrashes || s.ruleFor(kill, v) == nil {
+		if isTaken || !isOfStep || added[v.site.key] == mostLoopCrashes || s.ruleFor(crash, v) == nil {
 			continue
 		}
-		trial := s.trial(kill, v)
+		trial := s.trial(crash, v)
 		trial.IsLikely, trial.Rank = true, len(trialTypes)
 		trials, chosen[crashIn(v, states[i])] = append(trials, trial), 0
 		added[v.site.key]++

@@ -76,7 +76,7 @@ func (s *strategy) leave(c *search.Claim, r queuedRun) {
 		return
 	}
 	trials := time.Duration(like.trials)
-	c.Leave(r.round == firstRound, like.firstWork/trials)
+	c.Leave(r.round == firstRound, max(like.firstWork/trials, r.trial.kind.mostWork))
 	c.Leave(!r.trial.isUnlikely, perRun*time.Duration(like.likely)/trials)
 	c.Leave(false, perRun*time.Duration(like.others)/trials)
 }

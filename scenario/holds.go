@@ -15,6 +15,9 @@ type rival struct {
 	takes time.Duration
 }
 
+// rankOfStalls puts stalls after the holds of all ranks.
+const rankOfStalls = 100
+
 // holdsOf returns a run for each place at which the leader of a race can be held up: its calls to files and sockets, and
 // the lines at which its goroutines synchronize. Each hold outlasts what the other side takes.
 //
@@ -60,6 +63,7 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 	keepsStateInMemory := !slices.ContainsFunc(holds, func(hold fault.Trial) bool { return !hold.Reads || hold.IsLikely })
 	for _, stall := range stalls {
 		p := a.plan(keepsStateInMemory || hasRaceDetector, stall)
+		p.Rank = rankOfStalls
 		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
 		runs = append(runs, p)
 	}

@@ -1,6 +1,8 @@
 package scenario
 
 import (
+	"time"
+
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
@@ -24,6 +26,8 @@ type kind struct {
 	// approach follows the steps before a race, and leads up to it. It may be nil.
 	approach func(*client, attempt)
 
+	// mostWork is set if one run can take far more work than usual. Such a run comes last in its round.
+	mostWork time.Duration
 	// overlaps says that two or more things run at once.
 	overlaps bool
 	// watchesCalls says that send watches the calls of the servers.
@@ -79,7 +83,7 @@ var kinds = []*kind{
 	},
 	{
 		noun:   noun{"long run of the jobs", "long runs of the jobs"},
-		trials: idleService, runs: oneRun, send: sendAndIdle, ends: anyState,
+		trials: idleService, runs: oneRun, send: sendAndIdle, ends: anyState, mostWork: workForIdling,
 	},
 	{
 		noun:   noun{"interrupted upgrade", "interrupted upgrades"},

@@ -12,6 +12,7 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/cputime"
 	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
@@ -58,12 +59,13 @@ type runner struct {
 	setup func(*faultline.World, *Scenario)
 	model *model
 
-	execute    run.Executor
-	deadline   time.Time
-	confirmed  sharedWork    // of the full waits, by the failures that they have not ended
-	releases   []*oldRelease // of the scenario and of its pins
-	hasLearned bool
-	broken     *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
+	execute      run.Executor
+	deadline     time.Time
+	confirmed    sharedWork    // of the full waits, by the failures that they have not ended
+	releases     []*oldRelease // of the scenario and of its pins
+	referenceCPU time.Duration // see run.Scenario.ReferenceCPU
+	hasLearned   bool
+	broken       *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
 	// These fields are about the current run.
 	variation *variation    // nil unless it is a reference run
@@ -101,29 +103,36 @@ func (r *runner) Strategy(baseSeed uint64) search.Races {
 func (r *runner) Wrap(execute run.Executor) run.Executor {
 	r.execute = execute
 	return func(c run.Config, deadline time.Time) *run.Result {
-		r.deadline = deadline
-		if !r.hasLearned {
-			if err := r.learn(); err != nil {
-				r.broken = &run.Result{SetupErr: err}
-			}
-			r.hasLearned = true
-		}
-		name, isNamed := strings.CutPrefix(c.Sites.Name(), trialPhase)
-		switch {
-		case r.broken != nil || r.model.failure != nil: // the run reports that
-		case c.Replay == nil && isNamed:
-			return r.checkTrial(c, name)
-		case isTrial(c.Replay) && !isUpgrade(c.Replay):
-			a, ok := r.model.attemptIn(c.Replay)
-			if !ok {
-				return &run.Result{SetupErr: errChangedStep}
-			}
-			if a.kind.place != nil {
-				a.kind.place(r, a.trial)
-			}
-		}
-		return r.check(c)
+		r.deadline, r.referenceCPU = deadline, 0
+		x := r.dispatch(c)
+		x.Scenario.ReferenceCPU = r.referenceCPU
+		return x
 	}
+}
+
+// dispatch makes a run that the sweep asks for. The first call learns the model.
+func (r *runner) dispatch(c run.Config) *run.Result {
+	if !r.hasLearned {
+		if err := r.learn(); err != nil {
+			r.broken = &run.Result{SetupErr: err}
+		}
+		r.hasLearned = true
+	}
+	name, isNamed := strings.CutPrefix(c.Sites.Name(), trialPhase)
+	switch {
+	case r.broken != nil || r.model.failure != nil: // the run reports that
+	case c.Replay == nil && isNamed:
+		return r.checkTrial(c, name)
+	case isTrial(c.Replay) && !isUpgrade(c.Replay):
+		a, ok := r.model.attemptIn(c.Replay)
+		if !ok {
+			return &run.Result{SetupErr: errChangedStep}
+		}
+		if a.kind.place != nil {
+			a.kind.place(r, a.trial)
+		}
+	}
+	return r.check(c)
 }
 
 // checkTrial makes the run of a trial with a name such as "1f0c22ab.7".
@@ -189,7 +198,9 @@ func (r *runner) observe(v variation, play func(*client)) *run.Result {
 		c.Level, c.Contents = kernel.LevelFull, v.surveys
 	}
 	r.variation, r.play = &v, play
+	used := cputime.Used()
 	x := r.run(c)
+	r.referenceCPU += cputime.Used() - used
 	r.variation, r.play = nil, nil
 	if !r.hasLearned {
 		r.model.referenceWork[modelWork] += x.Work()

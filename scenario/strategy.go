@@ -3,6 +3,7 @@ package scenario
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"slices"
 	"time"
 
@@ -101,6 +102,8 @@ func firstRunOf(t *trial) queuedRun {
 	case slices.Index(kinds, t.kind) <= pairs:
 	case t.isUnlikely:
 		r.round = unlikelyTrials
+	case t.kind.mostWork > 0:
+		r.turn = math.MaxInt / 2
 	default:
 		r.turn = headStart
 	}
@@ -136,6 +139,9 @@ func (s *strategy) Learn(o *search.Outcome) {
 		return
 	}
 	count.failed++
+	if o.MayBeAccepted { // the test may still pass, so it must make all runs
+		return
+	}
 	// A restart loses the same after every overlap, and the check of the race itself comes before that.
 	if f := o.Result.Failure; f != nil && f.Facts != nil && f.Facts.Breach != nil && f.Check != string(judge.SurvivesRestart) {
 		s.queue = slices.DeleteFunc(s.queue, done.settles)
@@ -145,7 +151,7 @@ func (s *strategy) Learn(o *search.Outcome) {
 // settles reports whether the failure of a run makes another run needless. The other side of a race can have a bug of its
 // own, so that side is still held up.
 func (r queuedRun) settles(other queuedRun) bool {
-	return other.trial == r.trial && !r.AtOnce && (other.AtOnce || other.Leader == r.Leader)
+	return other.trial == r.trial && r.trial.kind.overlaps && !r.AtOnce && (other.AtOnce || other.Leader == r.Leader)
 }
 
 // enqueue adds the runs of a trial that follow its first run.

@@ -42,7 +42,7 @@ func (r *runner) addWork(x *run.Result) {
 	x.System.ProgramWork += time.Duration(r.checker.compared) * comparisonWork
 	switch {
 	case r.variation == nil && x.Failure != nil:
-		// A replay looks for its cause. The charge is flat, so that accepting a finding does not move the end of the search.
+		// A replay looks for its cause. The charge is flat, because the number of replays depends on earlier findings.
 		x.System.ProgramWork += x.Work()
 	case r.variation != nil && r.variation.number > 0 && !r.hasLearned: // a new seed draws new keys and salts
 		x.System.ProgramWork += x.System.KeyWork

@@ -232,6 +232,7 @@ type Outcome struct {
 	RanNatively  bool   // it has run on the real machine
 
 	OwnFindings []string // see FindingAttr
+	Covered     string   `json:",omitempty"` // see SweepFailures.Covered; the command fills it in
 	OwnAccepted int      // how many accepted failures its own simulation has had; the command fills it in
 	Unreached   []string // the addresses and hosts that its default schedule has dialed in vain
 }

@@ -30,6 +30,7 @@ type SweepFailures struct {
 	New      []string // the signatures of the class OfRun that --accept must add
 	Complete bool     // no other failure has ended the sweep
 	Warnings []string // that the user should see even if the test passes
+	Covered  string   `json:",omitempty"` // what a scenario that passes has tried
 
 	Ordinary bool             `json:",omitempty"` // the test calls faultline.Test
 	Found    []finding.Excuse `json:",omitempty"` // what --accept must add for that test

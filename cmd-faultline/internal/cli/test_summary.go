@@ -41,6 +41,11 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 		writeLine(w, "faultline: wrote %s; review and commit it", file)
 	}
 	writeAdviceOnAccepting(w, causes, request.Accept)
+	for _, o := range result.Outcomes {
+		if o.Covered != "" {
+			writeLine(w, "faultline: %s %s: %s", o.Package, o.Test, o.Covered)
+		}
+	}
 	fmt.Fprint(w, coverageLine(result.Outcomes))
 	if result.Stopped {
 		writeLine(w, "faultline: the run was stopped, so this summary has only the tests with a result so far")

@@ -128,6 +128,14 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 
 func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
 
+// ScenarioPass returns the line that says what a scenario has covered. It is empty after a failure, and for other tests.
+func (s *Summary) ScenarioPass() string {
+	if s.Scenario == nil || s.hasFailed() {
+		return ""
+	}
+	return s.line()
+}
+
 // line returns a line about the whole sweep.
 func (s *Summary) line() string {
 	text := s.lineOfRuns()
@@ -185,7 +193,11 @@ func (s *Summary) Text(details bool) string {
 	s.writeFailures(&b)
 	if !s.hasFailed() {
 		s.Sites.writeLate(&b)
-		s.Horizon.write(&b)
+		unreached := s.Horizon
+		if s.Scenario != nil && s.Scenario.Runs() > 0 { // its trials let the timers fire
+			unreached.Timers = nil
+		}
+		unreached.write(&b)
 	}
 	if s.Unchecked && !s.hasFailed() {
 		b.WriteString("\n\t" + withoutChecks)

@@ -7,6 +7,8 @@ type Scenario struct {
 	// SharedWork has the work of the reference runs that the run relies on, by name. Each process makes those runs
 	// when it first needs them, and the search pays for each name once.
 	SharedWork map[string]time.Duration
+	// ReferenceCPU is the CPU time of the reference runs that this process has made for the run. Only the watchdog reads it.
+	ReferenceCPU time.Duration `json:",omitempty"`
 	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
 	Overtakings []Overtaking `json:",omitempty"`
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.

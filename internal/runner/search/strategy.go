@@ -94,11 +94,12 @@ func scheduleOf(choices []kernel.Choice) *fault.Schedule {
 
 // Outcome is what a strategy learns of a run. Workers send it as JSON.
 type Outcome struct {
-	Failed    bool
-	IsLeftOut bool          `json:"-"` // go test has not selected the run
-	Work      time.Duration // a strategy may add work that only it knows of
-	HasSites  bool          // the system has ordinary programs, and rules for faults at their calls
-	Scenario  run.Scenario  `json:",omitzero"`
+	Failed        bool
+	IsLeftOut     bool          `json:"-"` // go test has not selected the run
+	MayBeAccepted bool          `json:"-"` // its failure need not fail the test
+	Work          time.Duration // a strategy may add work that only it knows of
+	HasSites      bool          // the system has ordinary programs, and rules for faults at their calls
+	Scenario      run.Scenario  `json:",omitzero"`
 
 	// These fields are for a run at call sites that has passed.
 	LastFault fault.Outcome `json:",omitempty"`

@@ -73,6 +73,10 @@ func (s *Sweep) reportAccepted() {
 		New:      s.accepted.New(),
 		Complete: !s.t.Failed(),
 		Warnings: s.summary.Alarms(),
+		Covered:  s.summary.ScenarioPass(),
+	}
+	if told.Covered != "" && !s.hasRaceDetector() {
+		told.Covered += "; data races were not checked, which needs -race"
 	}
 	if s.summary.Accepted > 0 && len(s.summary.Findings) == 0 {
 		s.t.Logf("faultline: %s had only accepted failures, and may have ended early:\n%s",

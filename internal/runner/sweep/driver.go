@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/cputime"
+	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/run"
@@ -114,14 +115,16 @@ func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 	case a.verdict != nil && a.verdict.Failure == "":
 		a.verdict.print(t)
 		a.outcome, a.took, cpu = a.verdict.Outcome, a.verdict.Took, a.verdict.CPU
+		cpu -= a.outcome.Scenario.ReferenceCPU // every worker repeats those runs
 	case d.sweep.workers != nil && d.isLate(r): // workers give up before this process does
 		return nil
 	default:
 		began, used := time.Now(), cputime.Used()
 		d.runHere(t, r, a)
-		a.took, cpu = time.Since(began), cputime.Used()-used
+		a.took = time.Since(began)
 		d.pace.add(a.took)
 		d.siftScenario(t, r, a)
+		cpu = cputime.Used() - used
 	}
 	d.sweep.runs++
 	d.summary.Longest = max(d.summary.Longest, a.took)
@@ -214,6 +217,7 @@ func allocationsOf(f func()) search.Allocations {
 // learn tells the plan how a run has ended.
 func (d *driver) learn(a *attempt) {
 	a.outcome.Failed = !a.passed() && !a.isPending && (a.sifted == nil || a.sifted.Passed == nil)
+	a.outcome.MayBeAccepted = !d.sweep.accepted.IsEmpty() || protocol.SweepsAccept()
 	d.plan.Learn(a.outcome)
 }
 

@@ -79,6 +79,8 @@ func (s *Sweep) howToFinish(c *search.Claim) string {
 		return advise(c.All, "the search")
 	case c.FirstRound.Runs > 0 && s.test.SelectsSubtests():
 		return "the first round is not complete"
+	case c.All.Runs > 0 && s.test.SelectsSubtests(): // no budget makes the runs that go test leaves out
+		return "the first round is complete"
 	case c.FirstRound.Runs > 0:
 		return "the first round is not complete; " + advise(c.FirstRound, "it")
 	case c.All.Runs > 0:

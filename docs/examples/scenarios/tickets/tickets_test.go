@@ -110,7 +110,8 @@ func TestWorkersChangeNothing(t *testing.T) {
 
 func TestEachSearchRunsAlone(t *testing.T) {
 	findings.Run(t, "TestSteps$/pairs_of_steps", "STEPS=read renew", "BUG=lost-renewal").Expect(t, true, "finding 1.* at once")
-	findings.Run(t, "TestSteps$/call_sites", "STEPS=read redeem", "BUG=no-sync").Expect(t, true, "finding 1.* has happened")
+	findings.Run(t, "TestSteps$/^call_sites", "STEPS=read redeem", "BUG=no-sync").Expect(t, true,
+		"finding 1.* has happened", `call sites: \d+ runs, \d+ failed;`) // none is left
 }
 
 func TestStoryShowsOnlyTheCause(t *testing.T) {

@@ -1,0 +1,17 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/hmdsefi/faultline/docs/examples/scenarios/internal/findings"
+)
+
+func TestSmallBudgetNamesALargerBudget(t *testing.T) {
+	findings.Run(t, "TestSteps", "STEPS=read renew", "FAULTLINE_BUDGET=50ms").Expect(t, false,
+		`the first round is not complete; FAULTLINE_BUDGET=\w+ should finish it`)
+}
+
+func TestFewSeedsAreAWarning(t *testing.T) {
+	findings.Run(t, "TestSteps", "STEPS=read renew", "FAULTLINE_SEEDS=1").Expect(t, false,
+		"WARNING: no race and no call site was tried, because the test has only 1 seed")
+}
