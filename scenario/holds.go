@@ -60,12 +60,19 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 		p.schedule.Ready, p.schedule.Faults = ready, []fault.Fault{hold.Fault}
 		runs = append(runs, p)
 	}
-	keepsStateInMemory := !slices.ContainsFunc(holds, func(hold fault.Trial) bool { return !hold.Reads || hold.IsLikely })
+	// A program guards its memory and its own files with locks. Nothing can overtake a call that is held up inside a lock.
+	reliesOnLocks := !slices.ContainsFunc(holds, isAtDatabase)
 	for _, stall := range stalls {
-		p := a.plan(keepsStateInMemory || hasRaceDetector, stall)
+		p := a.plan(reliesOnLocks || hasRaceDetector, stall)
 		p.Rank = rankOfStalls
 		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
 		runs = append(runs, p)
 	}
 	return runs
+}
+
+// isAtDatabase reports whether a hold is at a change or a conflict in a database, or on another node.
+func isAtDatabase(hold fault.Trial) bool {
+	op := hold.Place.Op
+	return (!hold.Reads || hold.IsLikely) && (op == kernel.OpRequest || op == kernel.OpStatement)
 }

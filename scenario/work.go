@@ -15,17 +15,18 @@ const modelWork = "model"
 // comparisonWork is the typical CPU time of a comparison, for each unit of a state's size.
 const comparisonWork = 400 * time.Nanosecond
 
-// The runtime's estimate fits a program that uses only the standard library. Routers, validators and ORMs compute far
-// more between two events, and they also make a start slow. So the work of the start gives the weight of all other work.
+// A service computes more between two events than the runtime estimates. Routers, validators and ORMs add to that, and
+// they also make a start slow. So the work of the start gives the weight of all other work.
 const (
-	plainStart = time.Millisecond // the work of starting a program with the weight 1
-	mostWeight = 4                // services on gin, chi, gorm and pop take 3 to 7 times the estimate
-	raceWeight = 5                // how much slower the race detector makes a program
+	leastWeight = 2                // services on net/http alone take 2 to 3 times the estimate
+	mostWeight  = 4                // services on gin, chi, gorm and pop take 3 to 7 times
+	plainStart  = time.Millisecond // each such work of the start adds 1
+	raceWeight  = 5                // how much slower the race detector makes a program
 )
 
 // weight returns how many times its estimate the Go code of the system takes. Call it when the system has started.
 func (s *system) weight() int {
-	weight := min(1+int(s.Programs.Runtime.Work()/plainStart), mostWeight)
+	weight := min(leastWeight+int(s.Programs.Runtime.Work()/plainStart), mostWeight)
 	if hasRaceDetector {
 		return raceWeight * weight
 	}
