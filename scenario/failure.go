@@ -18,6 +18,9 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	for _, step := range f.Steps {
 		breach.Steps = append(breach.Steps, s.steps[step].id)
 	}
+	if f.Job != "" { // it tends to collide with several steps, and those can have races of their own
+		breach.Steps = []string{f.Job}
+	}
 	switch {
 	case f.Promise == judge.CanBeRepeated && f.IsLost:
 		breach.Promise, breach.IsLost, breach.Outage = finding.RetryHasEffect, false, ""
@@ -74,6 +77,9 @@ func (c *checker) result(at *run.AtSites) run.Scenario {
 	// The loss of an earlier step says nothing of the code that was struck.
 	if c.failure != nil && at != nil && (at.Step == c.failure.Subject || c.failure.IsRace) {
 		result.Suspect = at.Suspect
+		if at.Suspect != "" && len(c.system.Machines.Injector.Faults()) > 0 { // a held call can lie in two windows
+			result.Suspect += c.failure.Job
+		}
 	}
 	return result
 }

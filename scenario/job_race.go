@@ -183,5 +183,6 @@ func sendBesideJob(c *checker, a attempt, orders []judge.Sequence) {
 		later, _ := c.await(c.read, r.Later.Ends()...)
 		r.Later.Reading = later.Reading
 	}
+	r.Job = c.model.jobs[a.firing.Job].name
 	apply(c, judge.SerialWithJob, r)
 }

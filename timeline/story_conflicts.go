@@ -24,11 +24,24 @@ func (p *pair) findCalls() {
 		if !usesData || e.role == attached && !e.hasFailed() || p.frames(e) || len(p.calls) == maxCalls {
 			continue
 		}
+		if p.isLaterRun(e) {
+			continue
+		}
 		who := p.partyOf(e)
 		if before := last[who]; before == nil || before.topic != e.topic || before.outcome() != e.outcome() {
 			p.calls, last[who] = append(p.calls, e), e
 		}
 	}
+}
+
+// isLaterRun reports whether a periodic job only comes back to a line after its race with a request.
+func (p *pair) isLaterRun(e *entry) bool {
+	isEarlierRun := func(other *entry) bool { return other.flow != e.flow && slices.Equal(other.lines, e.lines) }
+	isHeld := func(hold *entry) bool {
+		return hold.holdsFor > 0 && hold.Time+2*artifact.Duration(hold.holdsFor) > e.Time
+	}
+	return p.sides[0] == p.sides[1] && !isOpenAt(p.sides[0], e) && !e.hasFailed() &&
+		slices.ContainsFunc(p.calls, isEarlierRun) && !slices.ContainsFunc(p.during, isHeld)
 }
 
 // hasFailed reports whether a statement has got an error.

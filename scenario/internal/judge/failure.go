@@ -45,6 +45,7 @@ type Failure struct {
 	Promise Promise
 	Subject string // the name of the step or the pair that has broken it; empty for the whole service
 	Steps   []int  // of that subject; of a pair, only the step that was held up
+	Job     string // the name of the job that the step has raced with; may be empty
 	Message string // pins store its first line
 
 	Fields []state.Field // that are wrong; the message is about the first

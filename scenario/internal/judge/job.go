@@ -35,6 +35,7 @@ func (f Firing) Orders() []Sequence {
 
 // JobRace is the record of a step that has overlapped a periodic job.
 type JobRace struct {
+	Job     string     // the name of the job
 	Name    string     // such as "POST /orders and the job of cleaner.go at once"
 	Orders  []Sequence // see [Firing.Orders]
 	Answer  *Answer    // of the step
@@ -107,6 +108,7 @@ func (j *judge) jobLikeNeitherOrder(r *JobRace, ends []Sequence) *Failure {
 	}
 	message := fmt.Sprintf("%s %s\n%s got %v%s", r.Name, neitherOrder, r.Answer.Request, r.Answer, details)
 	f := &Failure{Promise: AreSerial, Subject: r.Name, Steps: []int{ends[0].Firing.Step}, Message: message, IsRace: true}
+	f.Job = r.Job
 	return f.about(got, wrong)
 }
 
