@@ -57,7 +57,7 @@ func (c Cause) Explains(other Cause) bool {
 	case other.Root != "":
 		return c.Root == other.Root
 	case c.Root != "":
-		return shared(c.Outage, other.Outage) && other.Trigger == Race
+		return shared(c.Outage, other.Outage)
 	case len(c.Unsynced) > 0:
 		isSameHarm := len(other.Unsynced) > 0 && c.IsCorruption() == other.IsCorruption()
 		return isSameHarm && (sharesCode || overlap(c.fileNames(), other.fileNames()))

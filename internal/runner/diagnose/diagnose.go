@@ -63,20 +63,29 @@ func (f *Failed) replaying(s *fault.Schedule, level kernel.Level) run.Config {
 
 // diagnose completes the cause of a scenario's failure. It reports false if a replay has not failed alike.
 func (f *Failed) diagnose(try triage.Try) bool {
-	if f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss || f.Result.Scenario.HasHungUp {
+	knowsTrigger := isOfOverlap(f.Result.Failure) || f.Result.Scenario.HasHungUp ||
+		f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss
+	if knowsTrigger && f.Cause.Trigger != finding.Race && !f.mayHaveOverlapped() {
 		return true
 	}
 	full := f.record(try)
 	if full == nil {
 		return false
 	}
-	if !isOfOverlap(full.Failure) {
+	if !knowsTrigger {
 		f.findTrigger(try, full)
 	}
 	if f.Cause.Trigger == finding.Race {
 		f.findRace(accessesOf(full.Sim().Records()), report.FileOf)
+	} else if f.mayHaveOverlapped() {
+		f.blameTransaction(accessesOf(full.Sim().Records()), report.FileOf)
 	}
 	return true
+}
+
+// mayHaveOverlapped reports whether an outage can come from a request that was given up, and has met the next one.
+func (f *Failed) mayHaveOverlapped() bool {
+	return f.Cause.Trigger == finding.FailedCall && f.Cause.Outage != ""
 }
 
 // needsItsFault reports whether the run has one fault, and the search has seen it pass without that fault.

@@ -10,9 +10,7 @@ import (
 
 // findRace completes the cause of a race from the accesses of its run.
 func (f *Failed) findRace(all []access, fileOf func(place string) string) {
-	if line := sharedTransaction(all); line != "" {
-		const text = "two requests have used one transaction, which began at "
-		f.Advice, f.Cause.Root = text+line, stableOutage("a shared transaction from "+line, fileOf)
+	if f.blameTransaction(all, fileOf) {
 		return
 	}
 	if failed, ok := fatalStatement(all); ok && f.Cause.Promise == finding.GetNoError {
@@ -25,6 +23,16 @@ func (f *Failed) findRace(all []access, fileOf func(place string) string) {
 	if stale := staleWrites(all); len(stale) > 0 {
 		f.Cause.Code = append(f.Cause.Code, linesOf(stale))
 	}
+}
+
+// blameTransaction makes a shared transaction the cause, and reports whether there is one.
+func (f *Failed) blameTransaction(all []access, fileOf func(place string) string) bool {
+	line := sharedTransaction(all)
+	if line != "" {
+		f.Advice = "two requests have used one transaction, which began at " + line
+		f.Cause.Root = stableOutage("a shared transaction from "+line, fileOf)
+	}
+	return line != ""
 }
 
 // sqliteBusy is SQLite's own text for SQLITE_BUSY, which every driver passes on.
@@ -62,7 +70,7 @@ func sharedTransaction(all []access) string {
 }
 
 // staleWrite has all accesses from a read to a change of the same data by the same actor. Another actor
-// changes that data in between.
+// changes that data in between, or has yet to commit its change at the read.
 type staleWrite []access
 
 func staleWrites(all []access) (found []staleWrite) {
@@ -79,13 +87,23 @@ func staleWrites(all []access) (found []staleWrite) {
 				isOvertaken = isOvertaken || earlier.Changes
 				continue
 			}
-			if isOvertaken && !earlier.Changes {
+			if !earlier.Changes && (isOvertaken || isUncommittedAt(all, k, write)) {
 				found = append(found, all[k:i+1])
 			}
 			break
 		}
 	}
 	return found
+}
+
+// isUncommittedAt reports whether another actor has changed the data of a write before all[read], in a
+// transaction that goes on afterward.
+func isUncommittedAt(all []access, read int, write access) bool {
+	return slices.ContainsFunc(all[:read], func(change access) bool {
+		continues := func(a access) bool { return a.transaction == change.transaction }
+		isRival := change.Changes && change.by != write.by && change.touches(write)
+		return isRival && change.transaction != "" && slices.ContainsFunc(all[read:], continues)
+	})
 }
 
 // linesOf names the reads and the writes.

@@ -54,3 +54,19 @@ func TestLockedDatabaseIsTheRootOfAnError(t *testing.T) {
 		}
 	}
 }
+
+func TestReadBeforeCommitIsStale(t *testing.T) {
+	table := []fact.Object{{Name: "t"}}
+	commit := access{by: actor{task: 1}, transaction: "a"}
+	change := access{Access: fact.Access{Objects: table, Changes: true}, by: commit.by, transaction: "a"}
+	read := access{Access: fact.Access{Objects: table}, lines: []string{"load"}}
+	write := access{Access: change.Access, lines: []string{"save"}}
+	for want, all := range map[string][]access{
+		"[load] [save]": {change, read, write, commit},
+		"":              {change, commit, read, write},
+	} {
+		if got := linesOf(staleWrites(all)); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
