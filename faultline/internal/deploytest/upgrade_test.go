@@ -75,6 +75,7 @@ func TestUpgradeFrom(t *testing.T) {
 	// After the next release, only the pin still has the migration.
 	s.tag("v2.0.0")
 	s.write("README", "the work goes on")
+	s.must("git", "add", "README")
 	s.write("testdata/faultline/TestNotes/milk.json", pin)
 	s.find(`(?s)from v1.0.0 to the working tree came.*FAIL: TestNotes/pin=milk`, s.fails(test("TestNotes", "BUG=panic")...))
 	s.find(`the upgrades go from v2.0.0`, s.must(test("TestNotes")...))
