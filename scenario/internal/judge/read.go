@@ -163,7 +163,9 @@ func (j *judge) unusualAnswer(race string, got *Answer) *Failure {
 		return inRace(unanswered(got, "the last requests were "+race))
 	case got.Status == http.StatusInternalServerError && !slices.Contains(j.Accepted, field.String()):
 		message := fmt.Sprintf("%s %s\n%s got %v%s", race, getServerError, got.Request, got, askForRetry)
-		return &Failure{Promise: GetNoError, Subject: race, Message: message, Fields: []state.Field{field}, IsRace: true}
+		f := &Failure{Promise: GetNoError, Subject: race, Message: message, Fields: []state.Field{field}, IsRace: true}
+		f.Outage = outageOf(got) // other races can make the same error last
+		return f
 	case !got.OK():
 		j.note("%s can get %s", race, got.Problem)
 	}
