@@ -37,11 +37,8 @@ func (p *pair) findCalls() {
 // isLaterRun reports whether a periodic job only comes back to a line after its race with a request.
 func (p *pair) isLaterRun(e *entry) bool {
 	isEarlierRun := func(other *entry) bool { return other.flow != e.flow && slices.Equal(other.lines, e.lines) }
-	isHeld := func(hold *entry) bool {
-		return hold.holdsFor > 0 && hold.Time+2*artifact.Duration(hold.holdsFor) > e.Time
-	}
 	return p.sides[0] == p.sides[1] && !isOpenAt(p.sides[0], e) && !e.hasFailed() &&
-		slices.ContainsFunc(p.calls, isEarlierRun) && !slices.ContainsFunc(p.during, isHeld)
+		slices.ContainsFunc(p.calls, isEarlierRun) && e.Time > p.until
 }
 
 // hasFailed reports whether a statement has got an error.

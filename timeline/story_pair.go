@@ -17,10 +17,11 @@ import (
 // pair is a race in a scenario. Its story has the requests, and the calls in which they meet.
 type pair struct {
 	*story
-	sides  [2]*entry // the beginnings of their operations; the same twice if the other side is a job
-	from   int       // the order at which the race begins
-	during []*entry  // what has happened since, apart from the customer's later operations and reads
-	calls  []*entry  // those among them that use data
+	sides  [2]*entry         // the beginnings of their operations; the same twice if the other side is a job
+	from   int               // the order at which the race begins
+	until  artifact.Duration // when a job has had the time to finish after the hold
+	during []*entry          // what has happened since, apart from the customer's later operations and reads
+	calls  []*entry          // those among them that use data
 
 	labels map[party]string
 	legend []artifact.Step // says what the jobs are
@@ -80,7 +81,8 @@ func (s *story) besideJob(operations []*entry) *pair {
 		for _, side := range operations {
 			if isOpenAt(side, hold) && side.Time < hold.Time+artifact.Duration(hold.holdsFor) {
 				began := s.where(func(e *entry) bool { return e.flow == hold.flow })[0]
-				return &pair{story: s, sides: [2]*entry{side, side}, from: min(side.order, began.order)}
+				until := hold.Time + 2*artifact.Duration(hold.holdsFor)
+				return &pair{story: s, sides: [2]*entry{side, side}, from: min(side.order, began.order), until: until}
 			}
 		}
 	}

@@ -78,15 +78,19 @@ func staleWrites(all []access) (found []staleWrite) {
 		if !write.Changes || len(write.lines) == 0 {
 			continue
 		}
-		isOvertaken := false
+		byAnyone, byRequest := false, false
 		for k, earlier := range slices.Backward(all[:i]) {
 			if !earlier.touches(write) {
 				continue
 			}
 			if earlier.by != write.by {
-				isOvertaken = isOvertaken || earlier.Changes
+				byAnyone = byAnyone || earlier.Changes
+				byRequest = byRequest || earlier.Changes && earlier.by.task != 0
 				continue
 			}
+			// A cleaner sweeps whole tables, so it does not count for a table that the read has only joined.
+			isJoined := !earlier.isFile && earlier.Objects[0].Name != write.Objects[0].Name
+			isOvertaken := byRequest || byAnyone && !isJoined
 			if !earlier.Changes && (isOvertaken || isUncommittedAt(all, k, write)) {
 				found = append(found, all[k:i+1])
 			}
