@@ -24,12 +24,20 @@ type dial struct {
 	boot int
 }
 
-// held returns the connections that are out of their pools, and then the sockets that are open.
-func (s *system) held() (held judge.Held) {
+// borrowedBefore returns the connections that have been out of their pools since a moment, or for longer.
+func (s *system) borrowedBefore(at time.Duration) (held judge.Held) {
 	inSimulator(func() {
-		for _, code := range s.pools.Takers() {
+		for _, code := range s.pools.Takers(kernel.Time(at)) {
 			held = append(held, judge.Holding{Line: code.Stack[0].String(), IsPooled: true})
 		}
+	})
+	return held
+}
+
+// held returns the connections that are out of their pools, and then the sockets that are open.
+func (s *system) held() judge.Held {
+	held := s.borrowedBefore(s.now())
+	inSimulator(func() {
 		s.dials = slices.DeleteFunc(s.dials, func(d dial) bool { return d.Call.Closed || d.boot != d.Node.Boot() })
 		for _, d := range s.dials {
 			held = append(held, judge.Holding{Line: d.Call.Code.Stack[0].String()})
@@ -40,7 +48,7 @@ func (s *system) held() (held judge.Held) {
 
 // withTaker adds to a wait for a pool the line that has taken most of its connections.
 func (s *system) withTaker(wait simgo.RequestWait) simgo.RequestWait {
-	pooled := slices.DeleteFunc(s.held(), func(h judge.Holding) bool { return !h.IsPooled })
+	pooled := s.borrowedBefore(s.now())
 	if wait.ForPool && len(pooled) > 0 {
 		taker := slices.MaxFunc(pooled, func(a, b judge.Holding) int { return pooled.Count(a) - pooled.Count(b) })
 		wait.Summary, wait.Cause = wait.Summary+", which "+taker.Line+" has emptied", taker.Cause()

@@ -29,7 +29,8 @@ func sendAndIdle(c *checker, _ attempt, _ []judge.Sequence) {
 	}
 	r := &judge.Idling{HeldBefore: s.held()}
 	r.IsCut = !s.idleUntil(began+length+moment/3, s.idleWork()+c.model.affordable(workForIdling))
-	r.Lasted, r.HeldAfter = s.now()-began, s.held()
+	r.Lasted = s.now() - began
+	r.HeldAfter = s.borrowedBefore(s.now() - min(longestWait, r.Lasted/2))
 	for _, t := range pending {
 		if t.Left > r.Lasted {
 			r.LeftOut = append(r.LeftOut, describeTimer(t))

@@ -93,11 +93,11 @@ func (m *model) richestState(reads ...int) (steps int) {
 // usageOf watches the calls during a request.
 func usageOf(s *system, send func()) (u usage) {
 	var before int
-	inSimulator(func() { before = len(s.pools.Takers()) })
+	inSimulator(func() { before = len(s.pools.Takers(s.Sim.Now())) })
 	stop := s.watchCalls(func(site kernel.Site) {
 		u.isServed = u.isServed || site.Node.Name() == customerNode && s.isServer(site.Call.Peer)
 		u.makesCalls = u.makesCalls || u.isServed && s.isServer(site.Node) && site.Op != kernel.OpAnswer
-		u.needsTwo = u.needsTwo || len(s.pools.Takers()) >= before+2
+		u.needsTwo = u.needsTwo || len(s.pools.Takers(s.Sim.Now())) >= before+2
 	})
 	send()
 	stop()

@@ -44,10 +44,12 @@ func (p *Pools) current() []borrowed {
 	return p.out
 }
 
-// Takers returns the code that has taken each connection which is still out of its pool.
-func (p *Pools) Takers() (codes []*kernel.Code) {
+// Takers returns the code that has taken each connection which has been out of its pool since a moment, or for longer.
+func (p *Pools) Takers(since kernel.Time) (codes []*kernel.Code) {
 	for _, b := range p.current() {
-		codes = append(codes, b.takenAt)
+		if b.since <= since {
+			codes = append(codes, b.takenAt)
+		}
 	}
 	return codes
 }

@@ -120,7 +120,8 @@ type Idling struct {
 	IsCut   bool // because the service polls
 	Reading *Reading
 
-	HeldBefore, HeldAfter Held
+	HeldBefore Held
+	HeldAfter  Held // without the connections that were taken lately
 }
 
 // JobWait is a job that has not come back to its timer.
@@ -146,7 +147,8 @@ func JobsEnd(s *Spec, r *Idling) Verdict {
 				return &Failure{Promise: GivesBack, Subject: "a job", Message: message, Outage: h.Cause()}
 			}
 		}
-		if i := slices.IndexFunc(r.Reading.Answers, (*Answer).ShowsOutage); i >= 0 {
+		hasWaited := func(a *Answer) bool { return a.Problem == NoAnswer || a.isTimeout() }
+		if i := slices.IndexFunc(r.Reading.Answers, hasWaited); i >= 0 {
 			return unanswered(r.Reading.Answers[i], "the jobs of the service have run after the last step")
 		}
 		for _, timer := range r.LeftOut {
