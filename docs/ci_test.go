@@ -188,7 +188,7 @@ func (r *runner) shell(commands string, envs ...map[string]any) bool {
 	}
 	out, err := cmd.CombinedOutput()
 	r.t.Logf("%s\n%s%v", commands, out, err)
-	if strings.Contains(string(out), "no test") {
+	if strings.Contains(string(out), "no test") && !strings.Contains(commands, onlyRaces) { // the user has no scenario
 		r.t.Error("a step runs no test")
 	}
 	return err == nil

@@ -15,9 +15,11 @@
 //   - Kept. After a fault, and after a restart, every step that has succeeded still has its effect, once.
 //   - Whole. A step that has failed has happened entirely or not at all, or a retry repairs it. If it has not
 //     happened, the customer can repeat it and finish the scenario.
-//   - Serial. Two steps at once end like one of their two orders.
+//   - Serial. Two steps at once end like one of their two orders. So do a step and a periodic job.
+//   - Isolated. A read during a step sees the state before that step or after it, or a known stage.
 //   - Fresh. A read shows a step even if the read was also sent before it, at least when its cache has expired.
 //   - Answered. Every request gets an answer, unless a fault strikes it. That also holds for the reference runs.
+//   - Released. A request that is repeated, refused or abandoned releases its connections.
 //   - Upgraded. With [Scenario.UpgradeFrom], the working tree starts on the data of an old release, and keeps it.
 //
 // A refusal that leaves the state right is a note, and no failure. Fields that differ between reference runs, such as

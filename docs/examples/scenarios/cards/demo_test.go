@@ -53,7 +53,7 @@ func TestFindsBug(t *testing.T) {
 	if os.Getenv("DOCS_RUN") != "" {
 		comparePicture(t, out)
 	}
-	fmt.Println("The bug was found. The replay command above makes it happen again, every time.")
+	fmt.Println("Both bugs were found. The replay commands above make them happen again, every time.")
 }
 
 // comparePicture demands that the README's picture is the diagram of this failure. With DOCS_RUN=update, it
@@ -61,8 +61,7 @@ func TestFindsBug(t *testing.T) {
 func comparePicture(t *testing.T, output []byte) {
 	t.Helper()
 	const picture = "../../../failure.svg"
-	_, report, _ := strings.Cut(string(output), `faultline: check "POST /cards/ann/top-up is kept"`)
-	_, dir, _ := strings.Cut(report, "artifact: ")
+	_, dir, _ := strings.Cut(string(output), "artifact: ") // the race is the first finding
 	dir, _, _ = strings.Cut(dir, "\n")
 	drawn, err := os.ReadFile(filepath.Join(dir, "spacetime.svg"))
 	if err == nil && os.Getenv("DOCS_RUN") == "update" {
@@ -81,7 +80,7 @@ func quotedOutput(t *testing.T) (lines []string) {
 	t.Helper()
 	page, err := os.ReadFile("../../../../README.md")
 	if err != nil || os.Getenv("DOCS_RUN") == "" { // a busy machine shrinks less
-		return []string{"balance in GET /cards/ann is", "replay:"}
+		return []string{"race: ", "power loss: ", "balance in GET /cards/ann is", "replay:"}
 	}
 	_, quote, _ := strings.Cut(string(page), "### Its failure\n\n```text\n")
 	quote, _, _ = strings.Cut(quote, "```")

@@ -1,4 +1,4 @@
-// Command cards sells gift cards. It has a bug.
+// Command cards sells gift cards. It has two bugs.
 package main
 
 import (
@@ -13,15 +13,9 @@ import (
 
 const file = "cards.json"
 
-var (
-	mu       sync.Mutex
-	balances = map[string]int{}
-)
+var mu sync.Mutex // allows one writer at a time
 
 func main() {
-	if err := load(); err != nil {
-		log.Fatal(err)
-	}
 	http.HandleFunc("POST /cards/{owner}/top-up", add(100))
 	http.HandleFunc("POST /cards/{owner}/pay", add(-30))
 	http.HandleFunc("GET /cards/{owner}", show)
@@ -31,39 +25,39 @@ func main() {
 
 func add(amount int) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
-		mu.Lock()
-		defer mu.Unlock()
 		owner := r.PathValue("owner")
+		balances := load()
 		if balances[owner]+amount < 0 {
 			http.Error(w, "the balance is too low", http.StatusConflict)
 			return
 		}
 		balances[owner] += amount
-		if err := save(); err != nil {
+		if err := save(balances); err != nil {
 			log.Fatal(err)
 		}
 	}
 }
 
 func show(w http.ResponseWriter, r *http.Request) {
-	mu.Lock()
-	defer mu.Unlock()
-	_ = json.NewEncoder(w).Encode(map[string]int{"balance": balances[r.PathValue("owner")]})
+	_ = json.NewEncoder(w).Encode(map[string]int{"balance": load()[r.PathValue("owner")]})
 }
 
-func load() error {
+func load() map[string]int {
+	balances := map[string]int{}
 	data, err := os.ReadFile(file)
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil
+	if err == nil {
+		err = json.Unmarshal(data, &balances)
 	}
-	if err != nil {
-		return err
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		log.Fatal(err)
 	}
-	return json.Unmarshal(data, &balances)
+	return balances
 }
 
 // save replaces the file in one step, so that a crash leaves the old file or the new file.
-func save() error {
+func save(balances map[string]int) error {
+	mu.Lock()
+	defer mu.Unlock()
 	f, err := os.Create(file + ".new")
 	if err != nil {
 		return err
