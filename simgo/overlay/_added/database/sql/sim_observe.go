@@ -33,6 +33,13 @@ func simNextRow(query any, columns, values []string, err error)
 //go:linkname simBorrow runtime.simBorrow
 func simBorrow(connection any, isBorrowed bool)
 
+// simAnnounce announces a statement. db is nil for a Stmt that holds only an error.
+func (db *DB) simAnnounce(text string) {
+	if db != nil {
+		simAnnounceStatement(&db.sim, text)
+	}
+}
+
 // simBorrowed reports the result of DB.conn, and returns it.
 func simBorrowed(dc *driverConn, err error) (*driverConn, error) {
 	if err == nil {

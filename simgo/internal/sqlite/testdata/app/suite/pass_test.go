@@ -54,6 +54,16 @@ func TestGoSeesTheSameFiles(t *testing.T) {
 	equal(t, Get[string](db, "SELECT v FROM t"), "thread")
 }
 
+func TestClosedHandlesReturnErrors(t *testing.T) {
+	db := openFile(t, "")
+	conn, tx := Must(db.Conn(t.Context())), Must(db.Begin())
+	Check(errors.Join(conn.Close(), tx.Rollback()))
+	_, err := conn.ExecContext(t.Context(), "SELECT 1")
+	equal(t, err, sql.ErrConnDone)
+	_, err = tx.Stmt(Must(db.Prepare("SELECT 1"))).Exec()
+	equal(t, err, sql.ErrTxDone)
+}
+
 func TestWriters(t *testing.T) {
 	for _, options := range []string{"_journal=WAL", "_journal=DELETE", "vfs=unix-dotfile", "_journal=WAL&_mutex=no"} {
 		t.Run(options, func(t *testing.T) {
