@@ -46,6 +46,7 @@ func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
 		caller.timeout = longestPeriod // a hang-up could end a deadlock
 		go func() {
 			got := a.load.send(&caller)
+			b.hasTimedOut = b.hasTimedOut || got.ShowsOutage() && got.Took >= time.Second
 			b.waiting, b.hasFailed = b.waiting-1, b.hasFailed || isTurnedAway(got)
 		}()
 	}
@@ -57,14 +58,16 @@ func sendBurst(c *checker, a attempt, _ []judge.Sequence) {
 		apply(c, judge.Sustains, r)
 		return
 	}
+	r.MayStarve = b.hasTimedOut && a.load.needsTwo
 	checkRecovery(c, a, r, b.hasFailed)
 }
 
 // burst counts the copies of a request.
 type burst struct {
-	sent      time.Duration
-	waiting   int
-	hasFailed bool // a copy was turned away
+	sent        time.Duration
+	waiting     int
+	hasFailed   bool // a copy was turned away
+	hasTimedOut bool // that came after a wait
 }
 
 // awaitProgress waits for another answer. If none comes, it returns what the waiting copies have got.

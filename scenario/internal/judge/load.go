@@ -36,6 +36,9 @@ type Load struct {
 	How     string // such as "when its caller hangs up"
 	IsBurst bool
 
+	// MayStarve says that the request needs two connections at once, and that copies have failed after a wait.
+	MayStarve bool
+
 	Samples []Held // before the first repeat, and after each repeat
 	Left    Held   // after a long wait
 	// Stuck is an answer that has shown an outage throughout that wait. It may be nil.
@@ -84,6 +87,9 @@ func (a *Answer) ShowsOutage() bool {
 // Sustains judges whether the service has given back what many requests have taken.
 func Sustains(s *Spec, r *Load) Verdict {
 	return decide(s, func(j *judge) *Failure {
+		if r.MayStarve {
+			j.warn("%s holds two connections at once, and times out %s; let it use the connection that it has", r.Subject, r.How)
+		}
 		f := &Failure{Promise: GivesBack, Subject: r.Subject, Steps: r.Steps, IsRace: r.IsBurst}
 		switch line, _ := r.Growing(); {
 		case r.Leaks():

@@ -33,3 +33,8 @@ func TestSustains(t *testing.T) {
 		c.want.verify(t, name, withWarnings(Sustains(newSpec(nil), r)))
 	}
 }
+
+func TestStarvedBurstIsAWarning(t *testing.T) {
+	v := Sustains(newSpec(nil), &Load{Subject: "pay", MayStarve: true})
+	want{"", "pay holds two connections at once"}.verify(t, "starved", withWarnings(v))
+}
