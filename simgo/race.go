@@ -65,8 +65,20 @@ func (r *Runtime) checkRaces() {
 		r.races.read += int64(len(report) + len(reportEnd))
 		if f := raceFailure(report); r.Known == nil || !r.Known(&f) {
 			r.sim.Fail(f)
+			r.races.skipRepeats(f)
 			return
 		}
+	}
+}
+
+// skipRepeats passes over the next reports of the same two lines. One assignment to a map makes several accesses.
+func (d *races) skipRepeats(of kernel.Failure) {
+	for {
+		report, _, isWhole := strings.Cut(d.unread(), reportEnd)
+		if !isWhole || raceFailure(report).Message != of.Message {
+			return
+		}
+		d.read += int64(len(report) + len(reportEnd))
 	}
 }
 
