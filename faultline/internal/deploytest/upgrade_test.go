@@ -79,4 +79,9 @@ func TestUpgradeFrom(t *testing.T) {
 	s.write("testdata/faultline/TestNotes/milk.json", pin)
 	s.find(`(?s)from v1.0.0 to the working tree came.*FAIL: TestNotes/pin=milk`, s.fails(test("TestNotes", "BUG=panic")...))
 	s.find(`the upgrades go from v2.0.0`, s.must(test("TestNotes")...))
+
+	s.write("cmd/broken.go", "package main\n\nvar _ = missing\n")
+	s.tag("v3.0.0")
+	s.write("cmd/broken.go", "package main\n")
+	s.find(`(?s)does not build in v3.0.0.*undefined: missing`, s.fails(test("TestNotes")...))
 }
