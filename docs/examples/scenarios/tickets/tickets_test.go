@@ -72,7 +72,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		"no-sync":      {"redeem", `"POST /vouchers/club is kept"(?s).*member in GET /account is false, not true`},
 		"never-loads":  {"redeem", `is kept"(?s).*right until the servers were restarted`},
 		"forgets-job":  {"buy", `tickets\[\].printed in GET /account is false, not true`},
-		"pays-first":   {"buy", `"POST /tickets is whole"(?s).*credit in GET /account is 70, not 100.*retry has succeeded.* is 40, not 70`},
+		"pays-first":   {"buy", `"POST /tickets is isolated"(?s).*credit in GET /account is 70, not 100.*also: POST /tickets has failed half done`},
 		"stale-lock":   {"redeem", `has failed without an effect, and fails again each time`},
 		"ignores-key":  {"key", `"POST /tickets is safe to repeat"`},
 		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
