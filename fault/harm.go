@@ -122,7 +122,9 @@ func (l *harmLog) NodeChanged(n *kernel.Node, change kernel.Change) {
 
 // end notes the calls at which a process has ended: its latest call, and those that are not over.
 func (l *harmLog) end(p *watchedProcess, how Kind) {
-	for _, c := range p.strands {
+	place := func(c *watchedCall) string { return fmt.Sprint(c.Op, c.Name, c.Call.Code.Stack) }
+	byPlace := func(a, b *watchedCall) int { return cmp.Compare(place(a), place(b)) }
+	for _, c := range slices.SortedFunc(maps.Values(p.strands), byPlace) {
 		if c == p.latest || c.lacksAnswer() || c.Call.Peer == nil && !c.isOver {
 			l.calls = append(l.calls, &watchedCall{Site: c.Site, kind: how})
 		}
@@ -137,7 +139,7 @@ func (a *activities) noteSignal(n *kernel.Node) {
 	}
 }
 
-// Harms returns the calls of a run with what has become of them, each combination once and in no fixed order.
+// Harms returns the calls of a run with what has become of them, each combination once.
 // It needs [Injector.WatchActivities].
 func (in *Injector) Harms() []Harm {
 	if in.activities == nil {
@@ -159,7 +161,7 @@ func (in *Injector) Harms() []Harm {
 			harms[h] = true
 		}
 	}
-	return slices.Collect(maps.Keys(harms))
+	return slices.SortedFunc(maps.Keys(harms), func(a, b Harm) int { return cmp.Compare(fmt.Sprint(a), fmt.Sprint(b)) })
 }
 
 // harmOfAimed returns what a kind of fault is known to do to the call at which it is aimed.
