@@ -56,7 +56,7 @@ type KindInfo struct {
 	allLinks bool // without a target it hits all links
 	lasting  bool // it is not over at the end of its window
 
-	text string // what descriptions call it, if its name alone can be misread
+	text string // what descriptions call it, if that is not its name
 
 	// How strong a fault is, in words: formats of Fault.Rate (%s for parts per
 	// million), Fault.Count and Fault.Amount. Empty: the kind does not read the field.
@@ -70,7 +70,7 @@ var kinds = []KindInfo{
 	{Kind: Terminate, Area: AreaProcess, takesOut: true},
 	{Kind: Signal, Area: AreaProcess, Instant: true},
 	{Kind: NewAddress, Area: AreaProcess, takesOut: true},
-	{Kind: PowerLoss, Area: AreaProcess, Effects: CutsPower, takesOut: true},
+	{Kind: PowerLoss, Area: AreaProcess, Effects: CutsPower, takesOut: true, text: "power loss"},
 	{Kind: Pause, Area: AreaProcess, takesOut: true},
 	{Kind: CrashLoop, Area: AreaProcess, takesOut: true, count: "%d times", amount: "up to %v after each start"},
 	{Kind: CrashRecovery, Area: AreaProcess, Effects: CutsPowerAgain, takesOut: true, count: "again before disk operation %d"},
@@ -188,7 +188,7 @@ func kindList() string {
 }
 
 // Text returns what descriptions of faults call the kind. That is its name, except for
-// "power outage".
+// "power loss" and "power outage".
 func (k Kind) Text() string {
 	if info, _ := k.Info(); info.text != "" {
 		return info.text

@@ -104,6 +104,8 @@ func (p Place) Moment(k Kind) string {
 	switch {
 	case p.After:
 		return "after " + p.String()
+	case k == HoldCall:
+		return "before " + p.String()
 	case k.actsOnCall() || k == HangUp:
 		return "during " + p.String()
 	case p.Previous != "":

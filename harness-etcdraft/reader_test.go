@@ -32,7 +32,7 @@ var toRead = map[string]evidence{
 	"SkipSync":           {"", ofLog + `|It is written and not synced`},
 	"SkipDirSync":        {"", ofLog},
 	"RetryFailedSync":    {`sync-fail on n\d.* n\d syncs wal/\d+ \(operations: \d+\), which fails`, ofLog + `|It is written and not synced`},
-	"AcceptTornTail":     {`(power-loss|outage) on n\d for \S+: n\d loses unsynced changes to wal/|write-fail on n\d.* wal/\d+.*, which fails`, ofLog + `|wal/\d+ is corrupt at offset`},
+	"AcceptTornTail":     {`(power loss|outage) on n\d for \S+: n\d loses unsynced changes to wal/|write-fail on n\d.* wal/\d+.*, which fails`, ofLog + `|wal/\d+ is corrupt at offset`},
 	"ForgetHardState":    {"", `Nor do the files`}, // nothing is written
 	"ApplyBeforeDurable": {"", ofLog + `|` + toApply},
 	"SnapshotOffByOne":   {"", ofSnap + `|` + toSend},

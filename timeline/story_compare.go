@@ -305,7 +305,7 @@ func (s *story) comparisonSummaries() []artifact.Step {
 	var parts []string
 	count := func(format string, fits func(*entry) bool) {
 		if n := len(s.where(func(e *entry) bool { return !e.chosen && fits(e) })); n > 0 {
-			parts = append(parts, fmt.Sprintf(format, human.Plural(n, "step")))
+			parts = append(parts, fmt.Sprintf(format, human.Plural(n, "event")))
 		}
 	}
 	count("%s that both runs have", (*entry).isCommon)

@@ -64,7 +64,7 @@ func TestStoryHasRepeatedWork(t *testing.T) {
 			l.sql("1", fmt.Sprint("UPDATE jobs SET done = true WHERE id = ", job), "1 row", true)
 		}
 	})
-	has(t, story, "steps that both runs have", "mail to user7@x [the last of 8 like it", "kill on app",
+	has(t, story, "events that both runs have", "mail to user7@x [the last of 8 like it", "kill on app",
 		"without the kill, app next sends to db: UPDATE jobs SET done = true WHERE id = 7", "+ | app → post mail to user7@x → 250 ok", "!user20")
 }
 
@@ -100,7 +100,7 @@ func TestStoryComparesResults(t *testing.T) {
 		}
 		l.command("app", "queue", "LLEN tasks", map[bool]string{true: "0", false: "1"}[killed])
 	})
-	has(t, story, "left out: 3 steps that both runs have", "RPUSH tasks welcome → 1", "kill on queue: queue loses the key tasks",
+	has(t, story, "left out: 3 events that both runs have", "RPUSH tasks welcome → 1", "kill on queue: queue loses the key tasks",
 		"+ | app → queue LLEN tasks → 0 [without the kill: 1]", "!SET seen")
 }
 

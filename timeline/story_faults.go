@@ -92,7 +92,7 @@ func (s *story) readFault(r *kernel.Record) {
 	}
 }
 
-// faultText describes a fault, such as "power-loss on n1, n2 for 1ms".
+// faultText describes a fault, such as "power loss on n1, n2 for 1ms".
 func faultText(r *kernel.Record) string {
 	kind := fault.Kind(get(r, "kind"))
 	text, nodes, peers := kind.Text(), strings.Fields(get(r, "nodes")), strings.Fields(get(r, "peers"))
@@ -363,9 +363,11 @@ func (s *story) omissions() (summaries []artifact.Step) {
 	case s.shrunk:
 		add(fmt.Sprintf("%d faults fired; the first ones are left out", len(s.fired)))
 	case len(s.kept) > 0:
-		add(fmt.Sprintf("%d faults fired; the story has those of the shrunk run, and those that hit a step", len(s.fired)))
+		const format = "%d faults fired; the story has those of the shrunk run, and those that hit its events"
+		add(fmt.Sprintf(format, len(s.fired)))
 	default:
-		add(fmt.Sprintf("%d faults fired; the story has those that hit a step. Shrinking tests which matter.", len(s.fired)))
+		const format = "%d faults fired; the story has those that hit its events. Shrinking tests which matter."
+		add(fmt.Sprintf(format, len(s.fired)))
 	}
 	if s.shrunk && (len(s.switches) > maxSwitches || len(s.strays) > maxDecisions) {
 		add("the run has many stalls or lost messages, which only " + artifact.MinimalFile + " lists")

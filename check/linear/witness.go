@@ -118,7 +118,7 @@ func fit(m *Model, items []item, seq []ordered, looks []int32, states []any, l *
 				break
 			}
 			if !l.more() {
-				return "it takes too many steps to follow"
+				return "following it exceeds Checker.Steps"
 			}
 		}
 		if p > most {

@@ -87,7 +87,7 @@ func (s *session) explain(dir string, o explainOptions) error {
 	if left := leftOut(c); left != "" {
 		out.print(left)
 	}
-	out.print(s.paint(dim, "\"caused by step 3\": step 3 triggered this one, for example by sending the message.\n\"after step 3\": step 3 came earlier on the same node, and may have had an influence."), "\n")
+	out.print(s.paint(dim, "\"caused by item 3\": item 3 triggered this one, for example by sending the message.\n\"after item 3\": item 3 came earlier on the same node, and may have had an influence."), "\n")
 	for i := range steps {
 		st := &steps[i]
 		text := fmt.Sprintf("%3d. %s", st.Number, st)
@@ -122,7 +122,7 @@ func leftOut(c *timeline.Causes) string {
 		if len(ops) > 1 {
 			what = "operations "
 		}
-		out = append(out, "The steps include "+what+strings.Join(ops, ", ")+", which the failure message is about, and the crashes after that.")
+		out = append(out, "The items include "+what+strings.Join(ops, ", ")+", which the failure message is about, and the crashes after that.")
 	}
 	if c.Odd > 0 {
 		out = append(out, "They include "+human.Plural(c.Odd, "late or duplicate message")+".")

@@ -297,7 +297,7 @@ func TestPocketBase(t *testing.T) {
 	passes(t, dir)
 	edit(t, dir, `\t\tw\.Faults\(`, contents(t, "testdata")["pocketbase.txt"]+"$0")
 	out, _ := setuptest.Output(dir, "go", "test", "-C", "simtest", "-timeout=30m")
-	if t.Log(out); !regexp.MustCompile(`(?s)"acknowledged records are kept" failed.*(power-loss|outage) on base`).MatchString(out) {
+	if t.Log(out); !regexp.MustCompile(`(?s)"acknowledged records are kept" failed.*(power loss|outage) on base`).MatchString(out) {
 		t.Error("no power loss has lost a record")
 	}
 }

@@ -94,16 +94,16 @@ func (s *Step) String() string {
 	return text + ": " + s.Text + "."
 }
 
-// numbers names steps, such as "steps 2, 5 and 7".
+// numbers names steps, such as "items 2, 5 and 7".
 func numbers(list []int) string {
 	out := make([]string, len(list))
 	for i, n := range list {
 		out[i] = fmt.Sprint(n)
 	}
 	if len(out) == 1 {
-		return "step " + out[0]
+		return "item " + out[0]
 	}
-	return "steps " + strings.Join(out[:len(out)-1], ", ") + " and " + out[len(out)-1]
+	return "items " + strings.Join(out[:len(out)-1], ", ") + " and " + out[len(out)-1]
 }
 
 // clauses tells the records of an event; those that only say that something

@@ -31,8 +31,8 @@ func TestChainLeavesOutWhatOnlyRan(t *testing.T) {
 	want := []string{
 		"At 0s: n1 starts (boot 2).",
 		"At 0.000000006s: n2 starts (boot 2).",
-		"At 0.000000007s, caused by step 1 and after step 2: 2 more records; n1 reaches the point a.",
-		"At 0.000000008s, after step 3: the proc p of n2 runs.",
+		"At 0.000000007s, caused by item 1 and after item 2: 2 more records; n1 reaches the point a.",
+		"At 0.000000008s, after item 3: the proc p of n2 runs.",
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("got\n%s", strings.Join(got, "\n"))

@@ -18,7 +18,7 @@ const (
 	put     = `c\d calls put\(\w=c\d-\d+\)`
 	get     = `c\d get\(\w\) returns`
 	asked   = `c\d → n\d request.*\) returns`
-	noPower = `(power-loss|power outage) on n\d`
+	noPower = `(power loss|power outage) on n\d`
 	lost    = noPower + `.* n\d loses unsynced changes to log`
 	apart   = `((isolate|partition|ring|bridge|partial|flap) on n\d|one-way cut n\d→)[^\n]*: drops \d+ message`
 )

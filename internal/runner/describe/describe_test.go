@@ -17,7 +17,7 @@ func TestFaultsInWords(t *testing.T) {
 	}{
 		{fault.Fault{Kind: fault.Kill, At: since, Nodes: []string{"n1"}, For: time.Second}, "0.25s kill on n1 for 1s"},
 		{fault.Fault{Kind: fault.PowerLoss, At: since, Nodes: []string{"n1", "n2"}, For: time.Second, Profile: "torn", When: fault.Trigger{Op: "receive", After: true, Node: "n3", Nth: 12}},
-			"power-loss on n1, n2 for 1s, when n3 has received its 12th message since 0.25s"},
+			"power loss on n1, n2 for 1s, when n3 has received its 12th message since 0.25s"},
 		{fault.Fault{Kind: fault.Kill, Nodes: []string{"n1"}, When: fault.Trigger{Op: "send", Message: "vote", Node: "n1", Nth: 2}}, "kill on n1, when n1 is about to send its 2nd vote"},
 		{fault.Fault{Kind: fault.Kill, When: fault.Trigger{Op: "sync", After: true, Node: "n1", File: "log*"}}, "kill, when n1 has done its 1st sync of log*"},
 		{fault.Fault{Kind: fault.Kill, When: fault.Trigger{Op: "write", Chance: 7}}, "kill, when a node is about to do a write"},

@@ -19,11 +19,11 @@ func TestVariations(t *testing.T) {
 		want   []string
 	}{
 		{nil, []string{"the switches: 0 faults, 2 choices"}},
-		{[]fault.Fault{power("a", time.Second, "n1")}, []string{"the power-loss: 0 faults, 3 choices", "the faults and the switches: 0 faults, 2 choices"}},
+		{[]fault.Fault{power("a", time.Second, "n1")}, []string{"the power loss: 0 faults, 3 choices", "the faults and the switches: 0 faults, 2 choices"}},
 		{[]fault.Fault{power("a", time.Second, "n1"), power("b", 2*time.Second, "n2"), power("c", 3*time.Second, "n1")}, []string{
-			"the last power-loss on n1: 2 faults, 3 choices",
-			"the power-loss on n2: 2 faults, 3 choices",
-			"the second to last power-loss on n1: 2 faults, 3 choices",
+			"the last power loss on n1: 2 faults, 3 choices",
+			"the power loss on n2: 2 faults, 3 choices",
+			"the second to last power loss on n1: 2 faults, 3 choices",
 			"the faults: 0 faults, 3 choices",
 			"the faults and the switches: 0 faults, 2 choices",
 		}},

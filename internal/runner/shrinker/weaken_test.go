@@ -18,13 +18,13 @@ func TestJoin(t *testing.T) {
 	for _, e := range joined {
 		got = append(got, e.describe(nil))
 	}
-	want := []string{"1.05s power-loss on n1, n2 for 100ms", "1s power-loss on n1, n2 for 100ms", "1s power-loss on n1, n2 for 150ms"}
+	want := []string{"1.05s power loss on n1, n2 for 100ms", "1s power loss on n1, n2 for 100ms", "1s power loss on n1, n2 for 150ms"}
 	if !slices.Equal(got, want) || joined[0].index != 5 || joined[1].index != 3 {
 		t.Errorf("joined: %q", got)
 	}
 	everyone := func(fault.Kind) []string { return []string{"n1", "n2", "n3"} }
 	if wide := (item{fault: &a}).join(item{fault: &b}, everyone); len(wide) != len(joined)+2 ||
-		!slices.ContainsFunc(wide, func(e item) bool { return e.describe(nil) == "1s power-loss on n1, n2, n3 for 100ms" }) {
+		!slices.ContainsFunc(wide, func(e item) bool { return e.describe(nil) == "1s power loss on n1, n2, n3 for 100ms" }) {
 		t.Errorf("%d ways to join faults on some or all nodes, want %d", len(wide), len(joined)+2)
 	}
 	b.When.Op = "sync"

@@ -114,7 +114,7 @@ func (s *Sweep) mergeCoverage(t *testing.T) {
 		}
 	}
 	if sum.Runs == 0 {
-		t.Skipf("faultline: %sCOVERAGE_MERGE: none of %s has a sweep of this test", env.Prefix, human.Plural(len(files), "file"))
+		t.Skipf("faultline: %sCOVERAGE_MERGE: none of %s has runs of this test", env.Prefix, human.Plural(len(files), "file"))
 	}
 	lines := append([]string{human.Plural(int(sum.Runs), "run") + " in " + human.Plural(len(files), "file")}, report.DescribeCoverage(sum)...)
 	t.Log("faultline: " + strings.Join(lines, "\n\t"))

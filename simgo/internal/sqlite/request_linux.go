@@ -63,7 +63,7 @@ func (p *process) serve(r request, args *[7]uintptr) int {
 	case loadExtension:
 		refuse("the SQLite extension "+string(bytesAt(args[0], args[1])), "use a build tag of the driver, or functions in Go")
 	case startThread:
-		refuse("a worker thread of SQLite", "leave out PRAGMA threads and similar settings in the test")
+		refuse("an auxiliary thread of SQLite", "leave out PRAGMA threads and similar settings in the test")
 	}
 	return 0
 }

@@ -89,7 +89,7 @@ func TestFailingTests(t *testing.T) {
 	m := newModule(t)
 	m.run(t, 1, m.faultline, test+"Fails|Needs",
 		`1 passed, 5 failed, 0 skipped, 2 not simulated`,
-		`TestNeedsNoThreads: it asks for a worker thread of SQLite`,
+		`TestNeedsNoThreads: it asks for an auxiliary thread of SQLite`,
 		`an unlucky number`, `a long month`,
 		`TestNeedsExtension: .*SQLite extension`,
 		`TestNeedsOtherC: C code of example.com/app/otherc called mkdir`)

@@ -76,7 +76,7 @@ func (m *Module) CheckSource(main *Package, tags []string) error {
 	for line := range strings.Lines(text) {
 		importPath, _, _ := strings.Cut(line, ": ")
 		if _, isOwn := Below(m.path, importPath); isOwn {
-			const advice = "run the steps that generate code or embedded files, and then faultline init again"
+			const advice = "run the commands that generate code or embedded files, and then faultline init again"
 			return fmt.Errorf("%s does not build: %s\n%s", m.Describe(main), strings.TrimSpace(line), advice)
 		}
 	}
