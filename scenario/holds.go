@@ -26,6 +26,7 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 	length := (2*other.takes + moment).Truncate(time.Millisecond)
 	var survey *fault.Survey
 	var stalls []kernel.Choice
+	var stacks []uint64 // of the stalls
 	var ready time.Duration
 	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *client) {
 		if c.sendAll(a.before) != nil {
@@ -41,6 +42,7 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 		leaderIsDone := make(chan struct{})
 		go send(c, func() {
 			inSimulator(func() {
+				stacks = c.system.Programs.Runtime.VisitedStacks()
 				stalls = c.system.Programs.Runtime.StallsAtVisits(length)
 				survey.End()
 			})
@@ -62,10 +64,11 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 	}
 	// A program guards its memory and its own files with locks. Nothing can overtake a call that is held up inside a lock.
 	reliesOnLocks := !slices.ContainsFunc(holds, isAtDatabase)
-	for _, stall := range stalls {
+	for i, stall := range stalls {
 		p := a.plan(reliesOnLocks || hasRaceDetector, stall)
 		p.Rank = rankOfStalls
-		p.suspect = fmt.Sprint(a.steps[a.leader], stall.Of) // a stall has no callers, and many steps can share a lock
+		// All handlers end at the same lines, so the line before the stall counts too.
+		p.suspect = fmt.Sprint(stacks[max(i-1, 0) : i+1])
 		runs = append(runs, p)
 	}
 	return runs

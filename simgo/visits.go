@@ -23,6 +23,16 @@ func (*Runtime) VisitedLines() int {
 	return len(visits)
 }
 
+// VisitedStacks returns a hash for each line in that list, which stands for the line with its callers. Hashes
+// are comparable only within one binary.
+func (*Runtime) VisitedStacks() (hashes []uint64) {
+	visits, _ := door.alternatives()
+	for _, v := range visits {
+		hashes = append(hashes, v.path)
+	}
+	return hashes
+}
+
 // StallsAtVisits ends that list. It returns a choice for each line, with which a replay stalls the first goroutine
 // that gets there. length is at least 100 ms.
 func (r *Runtime) StallsAtVisits(length time.Duration) (stalls []kernel.Choice) {
