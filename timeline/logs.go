@@ -28,7 +28,7 @@ var (
 func (s *story) readLogs(event uint64) {
 	for ; len(s.logs) > 0 && s.logs[0].Event <= event; s.logs = s.logs[1:] {
 		l := &s.logs[0]
-		if l.Text == "" {
+		if strings.TrimSpace(l.Text) == "" {
 			continue
 		}
 		text := human.Shorten(strings.TrimRight(logDate.ReplaceAllString(l.Shown(), ""), " "), maxValue)

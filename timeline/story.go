@@ -90,6 +90,9 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 		e.Flow = flows[e.flow]
 		steps = append(steps, e.Step)
 	}
+	if s.isScenario() && most <= maxSteps {
+		steps = s.fitScreen(steps, chosen)
+	}
 	return append(steps, s.verdict())
 }
 
