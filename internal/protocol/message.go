@@ -27,6 +27,10 @@ const (
 	Over MessageKind = "over"
 )
 
+// IfStopped has the text that the parent prints if such a test does not come to its end. The body is a
+// quoted string, which replaces the earlier text.
+const IfStopped MessageKind = "if-stopped"
+
 // A worker sends these messages.
 const (
 	// Ready says that the worker waits for requests. It has no body.

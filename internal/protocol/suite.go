@@ -189,6 +189,7 @@ type Report struct {
 	Sweep    *SweepFailures `json:",omitempty"`
 	Searched string         `json:",omitempty"` // a test function whose searches are over
 	Failure  *Failure       `json:",omitempty"`
+	Findings []Failure      `json:",omitempty"` // all of one scenario so far, in their order
 	Excused  string         `json:",omitempty"` // a test whose latest failure has turned out not to count
 	Question *Question      `json:",omitempty"`
 }

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -36,6 +37,8 @@ type relay struct {
 	outer    bool   // a test that t is a subtest of has failed in the child
 
 	failedEarly bool // another test has failed before t had come as far as in this process
+
+	ifStopped stopText // see PrintIfStopped
 
 	subtests map[string]*subtest
 	current  string // the test that logged last; with -v only
@@ -125,6 +128,10 @@ func (r *relay) takeLog(text string) {
 // takeMessage takes a message of the child. It passes notices on.
 func (r *relay) takeMessage(m protocol.Message) {
 	switch own := m.Body == r.t.Name(); {
+	case m.Kind == protocol.IfStopped:
+		if text, err := strconv.Unquote(m.Body); err == nil { // the child can die within the line
+			r.ifStopped.set(text)
+		}
 	case m.Kind != protocol.Reached && m.Kind != protocol.ReachedInLog && m.Kind != protocol.Over:
 		protocol.Notify(m.Kind, m.Body)
 	case !own:
@@ -242,6 +249,7 @@ func (s *subtest) end(result string) {
 // status 0. The error says why there is no result.
 func (r *relay) close(exit *exec.ExitError) error {
 	r.reader.Flush()
+	r.ifStopped.flush()
 	r.endReport()
 	innermostFirst := func(a, b string) int { return cmp.Compare(len(b), len(a)) }
 	for _, name := range slices.SortedFunc(maps.Keys(r.subtests), innermostFirst) {

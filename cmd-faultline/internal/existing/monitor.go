@@ -102,6 +102,8 @@ func (m *monitor) read(ctx context.Context, fail context.CancelCauseFunc) {
 		case r.Failure != nil:
 			m.forgetUnshrunk(r.Package, r.Failure.Test)
 			m.failures = append(m.failures, &earlyFailure{Failure: *r.Failure, pkg: r.Package, found: time.Now()})
+		case len(r.Findings) > 0:
+			m.replaceFindings(r.Package, r.Findings)
 		case r.Question != nil:
 			m.showQuestion(r.Package, r.Question.Failure)
 			m.answers.Go(func() {
@@ -114,6 +116,22 @@ func (m *monitor) read(ctx context.Context, fail context.CancelCauseFunc) {
 			m.forgetUnshrunk(r.Package, r.Excused)
 		}
 	}
+}
+
+// replaceFindings takes the findings of a scenario in place of its earlier findings, which they can join.
+func (m *monitor) replaceFindings(pkg string, findings []protocol.Failure) {
+	isReplaced := func(f *earlyFailure) bool { return f.pkg == pkg && f.Test == findings[0].Test }
+	kept := slices.DeleteFunc(slices.Clone(m.failures), isReplaced)
+	for _, f := range findings {
+		next := &earlyFailure{Failure: f, pkg: pkg, found: time.Now()}
+		for _, old := range m.failures {
+			if isReplaced(old) && finding.SameCause(old.Finding, f.Finding) {
+				next.found, next.shown = old.found, old.shown
+			}
+		}
+		kept = append(kept, next)
+	}
+	m.failures = kept
 }
 
 // forgetUnshrunk removes the first notice of a failure, which has no class yet.

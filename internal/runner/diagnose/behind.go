@@ -64,6 +64,13 @@ func (a *Accepted) Covers(c finding.Cause) bool {
 	return false
 }
 
+// Learn lets the entries meet some failures in any order, because one can teach the step or the code of another.
+func (a *Accepted) Learn(causes []finding.Cause) {
+	if left := slices.DeleteFunc(slices.Clone(causes), a.Covers); len(left) < len(causes) {
+		a.Learn(left)
+	}
+}
+
 // MayCover reports whether an entry would cover a failure after it has met the same code in one of its own steps.
 func (a *Accepted) MayCover(c finding.Cause) bool {
 	return slices.ContainsFunc(a.entries, func(e *entry) bool {

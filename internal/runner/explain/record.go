@@ -17,7 +17,7 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 	if hung && x.Begun <= 1 && !x.InFinalCheck {
 		return x // it hangs before there is anything to record
 	}
-	r.Level, r.Measure, r.Contents, r.Silent = kernel.LevelFull, true, true, true
+	r = Recording(r)
 	switch {
 	case x.InFinalCheck, failure.IsDataRace(x.Failure):
 		r.Limit = x.Begun
@@ -49,6 +49,12 @@ func Record(rn Runner, r run.Config, x *run.Result) *run.Result {
 		Undetermined(rn, r, x)
 	}
 	return full
+}
+
+// Recording returns how to repeat a run with all that its report needs.
+func Recording(r run.Config) run.Config {
+	r.Level, r.Measure, r.Contents, r.Silent = kernel.LevelFull, true, true, true
+	return r
 }
 
 // limitTrace is how many events are recorded of a run that needed too many.

@@ -34,6 +34,8 @@ type Saved struct {
 	beside string // the failure's artifact, which is kept beside that of a pass
 	small  bool   // the shrunk run is in it
 
+	isDraft bool // no artifact was to be written
+
 	story []string // of the shrunk run if there is one
 	steps int      // of that story
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
 	"github.com/hmdsefi/faultline/simgo/testbinary"
+	"github.com/hmdsefi/faultline/timeline"
 )
 
 // FailureText is what a failing seed prints: what failed and when, the story of the
@@ -86,6 +87,16 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	return b.String()
 }
 
+// DraftText is [Reporter.FailureText] for a recorded run that has no artifact yet. It is "" after a panic.
+func (rep *Reporter) DraftText(j Job, x *run.Result) (text string) {
+	const note = "the test was stopped first; the replay shrinks it, and writes its artifact"
+	rep.Contain("describing the failure", func() {
+		r := rep.newArtifact(j, x, x.Failure, timeline.StoryOptions{}).Report
+		text = rep.FailureText(j, x, x.Failure, &Saved{isDraft: true, story: r.Story, steps: len(r.Steps)}, nil, note)
+	})
+	return text
+}
+
 // overtimeText returns a line that says whether a check is only late, or "" if that is not known.
 func overtimeText(o *run.Overtime, f *kernel.Failure) string {
 	if o == nil {
@@ -126,6 +137,8 @@ func writeReplay(b *strings.Builder, j Job) {
 // writeArtifact says where the artifact is, and what can be done with it.
 func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result) {
 	switch {
+	case a.isDraft:
+		return
 	case a.Dir == "" && a.Err != nil:
 		protocol.NotifyIfFull(a.Err)
 		fmt.Fprintf(b, "artifact: none: %v\n", a.Err)

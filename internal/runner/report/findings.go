@@ -79,8 +79,8 @@ func (s *Summary) writeFailures(b *strings.Builder) {
 // mostEffects is how many further failures the summary lists below a finding.
 const mostEffects = 3
 
-// lastScreen returns the summary of a scenario that has failed: what was tried, the findings, and what to do next.
-func (s *Summary) lastScreen() string {
+// LastScreen returns the summary of a scenario that has failed: what was tried, the findings, and what to do next.
+func (s *Summary) LastScreen() string {
 	var b strings.Builder
 	b.WriteString(s.line())
 	for i, f := range s.Findings {

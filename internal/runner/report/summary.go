@@ -101,7 +101,7 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 		if notes := s.notes(); len(notes) > 0 && testing.Verbose() {
 			t.Log("faultline: " + strings.Join(notes, "\n\t"))
 		}
-		t.Log("faultline: " + s.lastScreen())
+		t.Log("faultline: " + s.LastScreen())
 		return
 	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -91,24 +92,31 @@ func (s *Sweep) reportAccepted() {
 func (s *Sweep) siftAgain() {
 	s.t.Helper()
 	s.findings.isSearchOver = true
-	mildestFirst := func(a, b *sighting) int { return a.cause.Compare(b.cause) } // it can teach an entry its step
-	for _, seen := range slices.SortedStableFunc(slices.Values(s.findings.all), mildestFirst) {
-		if !seen.isPending || !s.CanRepeat() {
-			continue
+	pending := slices.DeleteFunc(slices.Clone(s.findings.all), func(seen *sighting) bool { return !seen.isPending })
+	var causes []finding.Cause
+	for _, seen := range pending {
+		causes = append(causes, seen.cause)
+	}
+	s.accepted.Learn(causes)
+	for _, seen := range pending {
+		a := &attempt{job: seen.job, recipe: seen.recipe, run: seen.seed}
+		if a.run == nil && s.CanRepeat() {
+			a.run = s.runner.execute(s.t, seen.recipe)
 		}
-		a := &attempt{job: seen.job, recipe: seen.recipe, run: s.runner.execute(s.t, seen.recipe)}
-		if !diagnose.IsRepeatable(a.run) {
+		if !s.CanRepeat() || !diagnose.IsRepeatable(a.run) { // it stays a finding
+			if seen.isPending = false; seen.seed != nil {
+				s.countFailed(s.t, seen.job, seen.seed)
+			}
 			continue
 		}
 		s.findings.all = slices.DeleteFunc(s.findings.all, func(other *sighting) bool { return other == seen })
 		if s.sift(s.t, a, a.recipe).New == nil {
-			s.summary.Accepted += seen.runs
+			s.passAccepted(s.t, a)
+			s.summary.Accepted += seen.runs - 1
 			continue
 		}
 		a = a.behind()
-		s.findings.add(a, false).runs = seen.runs
-		if a.job.ofSites {
-			s.results(s.t, a.job, a.run)
-		}
+		s.findings.add(a, seen.runs, false)
+		s.countFailed(s.t, a.job, a.run)
 	}
 }

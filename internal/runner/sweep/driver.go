@@ -38,8 +38,6 @@ type attempt struct {
 	outcome *search.Outcome
 	took    time.Duration
 	sifted  *diagnose.Verdict // nil until accepted failures were looked for
-
-	isPending bool // its failure may yet be accepted, so the search must not leave out the runs like it
 }
 
 // passed reports whether the job has passed, so that there is nothing to report.
@@ -109,6 +107,9 @@ func (d *driver) jobOf(r *search.Run) job {
 // attempt makes the next run, unless a worker has seen it pass. It returns nil if the deadline comes first.
 func (d *driver) attempt(t *testing.T, r *search.Run) *attempt {
 	t.Helper()
+	if d.env.OwnSeeds() && !d.sweep.onlyFinds {
+		d.sweep.findings.update(t, d.plan)
+	}
 	a := &attempt{job: d.jobOf(r), verdict: d.askWorkers(r)}
 	var cpu time.Duration
 	switch {
@@ -216,7 +217,7 @@ func allocationsOf(f func()) search.Allocations {
 
 // learn tells the plan how a run has ended.
 func (d *driver) learn(a *attempt) {
-	a.outcome.Failed = !a.passed() && !a.isPending && (a.sifted == nil || a.sifted.Passed == nil)
+	a.outcome.Failed = !a.passed() && (a.sifted == nil || a.sifted.Passed == nil)
 	a.outcome.MayBeAccepted = !d.sweep.accepted.IsEmpty() || protocol.SweepsAccept()
 	d.plan.Learn(a.outcome)
 }

@@ -16,7 +16,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // findings collects the failures of a scenario during its search. It tells them afterward, because only then is it known
@@ -29,6 +28,10 @@ type findings struct {
 
 	all          []*sighting
 	isSearchOver bool
+
+	interim     interim
+	hasNews     bool // it lacks a sighting
+	unannounced []*sighting
 }
 
 // sighting is a failure with one cause, and the run that tells it best.
@@ -44,6 +47,9 @@ type sighting struct {
 	runs      int
 	isTold    bool
 	isPending bool // an entry may yet come to cover it, so nobody has heard of it
+
+	text string      // its report; a draft until it is told, or empty
+	seed *run.Result // the run of a pending seed, which has not been counted yet
 }
 
 // symptomsOf returns what a failed run shows without replays. It is empty if runs that look alike often differ in their
@@ -71,27 +77,42 @@ func (f *findings) recall(a *attempt) *diagnose.Verdict {
 	return nil
 }
 
-// add counts a run whose failure is not accepted. isTold says that the caller reports it now.
-func (f *findings) add(a *attempt, isTold bool) *sighting {
-	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, symptoms: symptomsOf(a), runs: 1, isTold: isTold}
-	s.cause = diagnose.Symptoms(a.run)
+// add counts some runs with a failure that is not accepted. isTold says that the caller reports it now.
+func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
+	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
+	s.cause, s.symptoms = diagnose.Symptoms(a.run), symptomsOf(a)
 	s.harshest = s.cause.Trigger
 	if a.sifted != nil && a.sifted.New != nil {
 		s.cause, s.unsynced, s.advice = a.sifted.New.Cause, a.sifted.New.Unsynced, a.sifted.New.Advice
 	}
 	s.isPending = !isTold && !f.isSearchOver && f.accepted.MayCover(s.cause)
+	if s.isPending && !a.job.ofSites {
+		s.seed = a.run
+	}
 	for _, known := range f.all {
-		if known.rank() <= s.rank() && failure.Same(known.failure, s.failure) && reflect.DeepEqual(known.cause, s.cause) {
-			known.runs++
+		if known.standsFor(s) {
+			known.runs += runs
 			return s
 		}
 	}
 	isAnnounced := func(known *sighting) bool { return !known.isPending && known.cause.Explains(s.cause) }
-	if !s.isPending && !slices.ContainsFunc(f.all, isAnnounced) {
-		f.announce(s)
+	if !s.isPending && !isTold && !protocol.SweepsReport() && !slices.ContainsFunc(f.all, isAnnounced) {
+		f.unannounced = append(f.unannounced, s)
 	}
-	f.all = append(f.all, s)
+	f.all, f.hasNews = append(f.all, s), f.hasNews || !s.isPending
+	if isTold { // shrinking comes next, and can take long
+		f.interim.groups = f.groups()
+		f.publish()
+	}
 	return s
+}
+
+// standsFor reports whether another sighting adds only to the number of runs.
+func (s *sighting) standsFor(other *sighting) bool {
+	if s.seed != nil || other.seed != nil || s.isPending != other.isPending {
+		return false
+	}
+	return s.rank() <= other.rank() && failure.Same(s.failure, other.failure) && reflect.DeepEqual(s.cause, other.cause)
 }
 
 // rank orders the runs that could tell a finding. A run at a call site has fewer faults than a seed.
@@ -135,50 +156,71 @@ func (s *sighting) heading() *report.Heading {
 	return h
 }
 
-// announce prints a new finding at once, so that an interrupt or a timeout does not lose it.
-func (f *findings) announce(s *sighting) {
-	title, replay := s.heading().String(), f.replayCommand(s.job)
-	if protocol.SweepsReport() {
-		found := finding.Finding{Class: finding.OfRun, Headline: title, Cause: title, Replay: replay}
-		found.Text = fmt.Sprintf("faultline: %s\nreplay:   %s", title, replay)
-		early := &protocol.Failure{Finding: found, Test: f.test.Name}
-		_ = protocol.ReportToCommand(protocol.Report{Package: f.test.Package, Failure: early}) // the last report fails too
-	} else if !s.isTold {
-		_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s has a finding: %s\n\tit replays with %s\n", f.test.Name, title, replay)
-	}
+// headedJob returns the job of a sighting, for its report.
+func (s *sighting) headedJob() job {
+	j := s.job
+	j.heading = s.heading()
+	return j
 }
 
-// tellAll reports each finding once, and adds it to the summary.
-func (f *findings) tellAll() {
-	f.t.Helper()
-	slices.SortStableFunc(f.all, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
-	for i, group := range finding.GroupCauses(f.all, func(s *sighting) finding.Cause { return s.cause }) {
-		first := group[0]
-		listed := report.Finding{Heading: *first.heading(), Replay: f.replayCommand(first.job)}
+// groups returns the findings in their order. The first sighting of each tells it.
+func (f *findings) groups() [][]*sighting {
+	sure := slices.DeleteFunc(slices.Clone(f.all), func(s *sighting) bool { return s.isPending })
+	slices.SortStableFunc(sure, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
+	return finding.GroupCauses(sure, func(s *sighting) finding.Cause { return s.cause })
+}
+
+// list returns the findings as a summary has them.
+func (f *findings) list(groups [][]*sighting) (list []report.Finding) {
+	for _, group := range groups {
+		listed := report.Finding{Heading: *group[0].heading(), Replay: f.replayCommand(group[0].job)}
 		for _, s := range group {
 			listed.Add(s.heading().Title, s.job.name, s.runs)
 		}
-		f.summary.Findings = append(f.summary.Findings, listed)
-		if !first.isTold { // it gets no subtest, because a rerun of that subtest would leave out the search, and pass
-			f.tell(first, i+1)
+		list = append(list, listed)
+	}
+	return list
+}
+
+// tellAll reports each finding once, and adds it to the summary. A finding gets no subtest, because a rerun
+// of that subtest would leave out the search, and pass.
+func (f *findings) tellAll() {
+	f.t.Helper()
+	f.interim.groups = f.groups()
+	f.summary.Findings = f.list(f.interim.groups)
+	for i, group := range f.interim.groups {
+		if first := group[0]; !first.isTold {
+			f.publish()
+			f.explain(first)
+			f.t.Errorf("finding %d\n%s", i+1, f.textOf(first))
+			f.reporter.ShowPanics(f.t)
 		}
 	}
 }
 
-// tell repeats the run of a finding, and fails the test with its report.
-func (f *findings) tell(s *sighting, number int) {
-	t := f.t
-	t.Helper()
-	defer f.reporter.ShowPanics(t)
-	s.isTold, s.job.heading, s.recipe.Silent = true, s.heading(), true
-	if f.runner.reasonToStop() == "" && !f.runner.outOfTime() {
-		if x := f.runner.execute(t, s.recipe); x.Failure != nil {
-			c := f.runner.caseOf(t, s.job, s.recipe)
-			full := explain.Record(c.Runner, s.recipe, x)
-			t.Errorf("finding %d\n%s", number, f.explainer.Explain(c, full, x.Failure))
-			return
-		}
+// explain repeats and shrinks the run of a finding, if there is time for that.
+func (f *findings) explain(s *sighting) {
+	f.t.Helper()
+	if !f.canRun() {
+		return
 	}
-	text := report.PlainFailureText(f.describe(s.job), s.failure, new(report.Saved))
-	t.Errorf("finding %d\n%s", number, text)
+	s.recipe.Silent = true
+	x := f.runner.execute(f.t, s.recipe)
+	if x.Failure == nil || f.runner.leakedGoroutine {
+		return
+	}
+	c := f.runner.caseOf(f.t, s.headedJob(), s.recipe)
+	if full := explain.Record(c.Runner, s.recipe, x); !f.runner.leakedGoroutine {
+		s.text = f.explainer.Explain(c, full, x.Failure)
+	}
+}
+
+func (f *findings) canRun() bool { return f.runner.reasonToStop() == "" && !f.runner.outOfTime() }
+
+// textOf returns the best report that a sighting has so far.
+func (f *findings) textOf(s *sighting) string {
+	if s.text != "" {
+		return s.text
+	}
+	return report.PlainFailureText(f.describe(s.headedJob()), s.failure, new(report.Saved))
 }

@@ -213,6 +213,9 @@ func (d *driver) conclude(t *testing.T, a *attempt) {
 		} else {
 			d.learn(a)
 		}
+		if d.isPostponed(a) {
+			d.sweep.findings.update(t, d.plan)
+		}
 	}()
 	d.sweep.finish(t, a)
 }
@@ -233,12 +236,18 @@ func (s *Sweep) isTold(a *attempt) bool {
 // countRepeat counts a run whose failure is told, and returns the subtest that has told it.
 func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	t.Helper()
-	if !a.job.ofSites {
-		s.summary.Add(false, false, report.TotalsOf(a.run))
+	s.countFailed(t, a.job, a.run)
+	return s.count(a.job, a.run.Failure)
+}
+
+// countFailed counts a failed run that gets no report of its own.
+func (s *Sweep) countFailed(t *testing.T, j job, x *run.Result) {
+	t.Helper()
+	if !j.ofSites {
+		s.summary.Add(false, false, report.TotalsOf(x))
 	}
 	s.hasRepeats = true
-	s.results(t, a.job, a.run)
-	return s.count(a.job, a.run.Failure)
+	s.results(t, j, x)
 }
 
 // isUsersOwn reports whether the user has asked for a run. Such a run always gets a report.
@@ -249,18 +258,13 @@ func (c *config) isPostponed(a *attempt) bool {
 	return c.opt.Scenario != nil && c.opt.KeepGoing && a.run != nil && diagnose.IsRepeatable(a.run) && !c.isUsersOwn(a.job)
 }
 
-// postpone counts such a run.
+// postpone counts such a run, unless an entry may yet come to cover it.
 func (s *Sweep) postpone(t *testing.T, a *attempt) {
 	t.Helper()
-	if s.findings.add(a, false).isPending && a.job.ofSites {
-		a.isPending = true
+	if s.findings.add(a, 1, false).isPending {
 		return
 	}
-	if !a.job.ofSites {
-		s.summary.Add(false, false, report.TotalsOf(a.run))
-	}
-	s.hasRepeats = true
-	s.results(t, a.job, a.run)
+	s.countFailed(t, a.job, a.run)
 	if s.accepted.IsEmpty() && (a.job.ofSites || a.job.leadSeed) { // an entry may yet come to cover it
 		t.Fail()
 	}
@@ -325,7 +329,7 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		return
 	}
 	if s.opt.Scenario != nil && diagnose.IsRepeatable(a.run) && a.job.resume == nil {
-		a.job.heading = s.findings.add(a, true).heading()
+		a.job.heading = s.findings.add(a, 1, true).heading()
 	}
 	j, r, x := a.job, a.recipe, a.run
 	if x.Failure != nil && !s.opt.KeepGoing {

@@ -189,6 +189,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	}
 	s.reportAccepted()
 	s.saveCoverage(s.t)
+	s.findings.withdraw()
 	return nil
 }
 
