@@ -1,0 +1,166 @@
+package planted
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"log"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/scenario"
+)
+
+// counter loses updates in a handler that has two steps. Its bug is a second handler that does so too.
+var counter = service{
+	routes: func(a *app) {
+		total := 0
+		get := func() (n int) { a.locked(func() { n = total }); return n }
+		set := func(n int) { a.locked(func() { total = n }) }
+		a.HandleFunc("POST /pay/{item}", func(http.ResponseWriter, *http.Request) { set(get() + 1) })
+		a.HandleFunc("POST /tip", func(http.ResponseWriter, *http.Request) {
+			if a.hasBug {
+				set(get() + 10)
+			} else {
+				a.locked(func() { total += 10 })
+			}
+		})
+		a.show("GET /", func() any { return object{"total": total} })
+	},
+	steps: func(_ *scenario.Scenario, api *scenario.API) {
+		api.Step("POST /pay/desk", "")
+		api.Step("POST /pay/lamp", "")
+		api.Step("POST /tip", "")
+		api.Read("GET /")
+	},
+}
+
+func TestAcceptedRaceCoversItsHandler(t *testing.T) {
+	if counter.searchesHere(t) {
+		return
+	}
+	const entry = `trigger: race | promise "are serial" | steps "POST /pay/lamp" | fields "total in GET /"`
+	if output, err := accepting(t, entry, "fixed", "FAULTLINE_SITES=all").CombinedOutput(); err != nil {
+		t.Errorf("another step of the accepted handler is red: %v\n%s", err, output)
+	}
+	output, err := accepting(t, entry, "bug", "FAULTLINE_SITES=all").CombinedOutput()
+	if err == nil || !regexp.MustCompile(`finding 1, .*POST /tip.*\n(.*also.*\n)*\s*next`).Match(output) {
+		t.Errorf("got the error %v, want one finding for the other handler:\n%s", err, output)
+	}
+}
+
+// One line writes both files. For one of the two entries, a seed loses the other file before the entry knows that line.
+func TestSeedThatAnEntryCoversLaterPasses(t *testing.T) {
+	names := []string{"desk", "lamp"}
+	unsynced := service{
+		faults: []fault.Kind{fault.PowerLoss},
+		routes: func(a *app) {
+			for _, name := range names {
+				f, err := os.OpenFile(name, os.O_CREATE|os.O_RDWR, 0o600)
+				must(err)
+				a.change("POST /"+name, func() { _, _ = f.WriteAt([]byte("x"), 0) })
+				a.show("GET /"+name, func() any { data, _ := os.ReadFile(name); return string(data) == "x" })
+			}
+			dir, err := os.Open(".")
+			must(errors.Join(err, dir.Sync(), dir.Close()))
+		},
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			for _, name := range names {
+				api.Step("POST /"+name, "")
+				api.Read("GET /" + name)
+			}
+		},
+	}
+	if unsynced.searchesHere(t) {
+		return
+	}
+	const seeds = 15
+	for _, name := range names {
+		entry, file := `trigger: power loss | unsynced "`+name+` on app"`, filepath.Join(t.TempDir(), "results")
+		variables := []string{"FAULTLINE_SITES=off", fmt.Sprint("FAULTLINE_SEEDS=", seeds), "FAULTLINE_RESULTS=" + file}
+		output, err := accepting(t, entry, "bug", variables...).CombinedOutput()
+		results, _ := os.ReadFile(file)
+		got := strings.Count(string(results), `"result":"pass"`)
+		if err != nil || got != seeds || !strings.Contains(string(output), "had accepted failures") {
+			t.Errorf("with %s: got the error %v and %d passing seeds, want %d:\n%s", entry, err, got, seeds, output)
+		}
+	}
+}
+
+func TestSignalPrintsTheFindings(t *testing.T) {
+	if counter.searchesHere(t) {
+		return
+	}
+	cmd := accepting(t, "", "fixed", "FAULTLINE_SEEDS=1000000")
+	terminal, err := cmd.StderrPipe()
+	must(err)
+	must(cmd.Start())
+	var output strings.Builder
+	for lines := bufio.NewScanner(terminal); lines.Scan(); {
+		if fmt.Fprintln(&output, lines.Text()); strings.Contains(lines.Text(), "has a finding") {
+			must(cmd.Process.Signal(syscall.SIGTERM)) // a background job ignores SIGINT
+		}
+	}
+	want := regexp.MustCompile(`(?s)finding 1\n.*what happened:.*stalls.*replay:.*pairs of steps.*finding 1, in.*next:`)
+	if err := cmd.Wait(); fmt.Sprint(err) != "signal: terminated" || !want.MatchString(output.String()) {
+		t.Errorf("got the error %v, want the signal and an output like %q:\n%s", err, want, &output)
+	}
+}
+
+func TestLongStoryLeavesOutLogs(t *testing.T) {
+	service{
+		faults: kills,
+		routes: func(a *app) {
+			isSet := load[bool]()
+			a.change("POST /", func() {
+				for _, letter := range "abcdefghijklmn" {
+					log.Print(strings.Repeat(string(letter)+" ", 75))
+				}
+				if isSet = true; !a.hasBug {
+					save(isSet)
+				}
+			})
+			a.show("GET /", func() any { return isSet })
+		},
+		steps: postAndGet,
+		bug:   `left out: \d+ log lines\n(.*\n){1,20}\s*seed:`,
+	}.check(t)
+}
+
+// searchesHere searches the service if this process was started for one of its forms, and reports that.
+func (s service) searchesHere(t *testing.T) bool {
+	faultline.ContinueSimulated(t)
+	if *form != "" {
+		s.search(t, *form == "bug")
+	}
+	return *form != ""
+}
+
+// accepting returns a command that searches a form in a module of its own. Its accepted entry may be empty.
+func accepting(t *testing.T, entry, form string, variables ...string) *exec.Cmd {
+	self, err := os.Executable()
+	must(err)
+	cmd := exec.Command(self, "-test.v", "-test.run=^"+t.Name()+"$", "-form="+form)
+	cmd.Dir = t.TempDir()
+	pkg := reflect.TypeFor[app]().PkgPath()
+	must(os.CopyFS(cmd.Dir, os.DirFS(".")))
+	must(os.WriteFile(filepath.Join(cmd.Dir, "go.mod"), []byte("module "+pkg), 0o600))
+	if entry != "" {
+		line := fmt.Sprintf("%s %s | run | %[2]s | %s\n", pkg, t.Name(), entry)
+		must(os.WriteFile(filepath.Join(cmd.Dir, "faultline.accepted"), []byte(line), 0o600))
+	}
+	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
+	cmd.Env = append(cmd.Env, "FAULTLINE_SHRINK=off", "FAULTLINE_ARTIFACTS=off", "FAULTLINE_PARALLEL=1")
+	cmd.Env = append(cmd.Env, variables...)
+	return cmd
+}
