@@ -111,8 +111,8 @@ func (r *runner) path(elements ...string) string {
 // day when its test passes, and on the next one, when it fails. Actions are replaced by what
 // they do. Jobs take faultline from a clone, because its version may not be published yet.
 func TestWorkflows(t *testing.T) {
-	if os.Getenv("DOCS_RUN") == "" {
-		t.Skip("DOCS_RUN=1 clones this repository and builds the command")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("END_TO_END=1 clones this repository and builds the command")
 	}
 	r := &runner{t: t, dir: t.TempDir()}
 	jobs := workflows(t)

@@ -57,8 +57,8 @@ func TestNoPageNeedsARelease(t *testing.T) {
 // passing test. It follows README.md, and then takes the library from a git URL. With -released it
 // takes everything from the proxy of the environment.
 func TestOutsideAClone(t *testing.T) {
-	if os.Getenv("DOCS_RUN") == "" && !*released {
-		t.Skip("DOCS_RUN=1 clones this repository and builds the command")
+	if os.Getenv("END_TO_END") == "" && !*released {
+		t.Skip("END_TO_END=1 clones this repository and builds the command")
 	}
 	const check = "\ngo vet -C simtest\nFAULTLINE_SEEDS=5 FAULTLINE_PROGRAMS=required go test -C simtest -count=1\n"
 	commands := outsideAClone(t) + check + `rm -r third_party simtest

@@ -54,8 +54,8 @@ type follower struct {
 // their commands run by a shell, and what those print is compared with what the
 // page shows. "…" in an output stands for anything, real times for others.
 func TestTutorials(t *testing.T) {
-	if os.Getenv("DOCS_RUN") == "" && !*released {
-		t.Skip("DOCS_RUN=1 builds the command and the simulated runtime, as the tutorials do")
+	if os.Getenv("END_TO_END") == "" && !*released {
+		t.Skip("END_TO_END=1 builds the command and the simulated runtime, as the tutorials do")
 	}
 	if runtime.GOOS != "linux" {
 		t.Skip("ordinary programs are simulated on Linux only")

@@ -16,8 +16,8 @@ import (
 // TestCostOfSiteRuns compares the CPU time of the search's runs with that of random seeds. It is no benchmark
 // function, because those cannot ask for the simulated runtime.
 func TestCostOfSiteRuns(t *testing.T) {
-	if os.Getenv("SITES_COST") == "" {
-		t.Skip("measures time; SITES_COST=1 runs it")
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("measures time; MEASURE=1 runs it")
 	}
 	ContinueSimulated(t)
 	defer run.RelaxGC()()

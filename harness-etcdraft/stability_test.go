@@ -24,10 +24,10 @@ func (s stability) String() string {
 // TestStability measures how often a failing run still fails in the same way
 // when one lost, repeated or late message is taken away that the failure does
 // not need: the run fails too without all of those together. Choices have names,
-// so what is taken away must not reshuffle the rest. RAFT_STABILITY=1 measures
+// so what is taken away must not reshuffle the rest. MEASURE=1 measures
 // every planted bug, five failing seeds of each; otherwise it is a few, quickly.
 func TestStability(t *testing.T) {
-	all := os.Getenv("RAFT_STABILITY") != ""
+	all := os.Getenv("MEASURE") != ""
 	most, seeds, names := 12, 1, []string{"NoSessions", "ApplyConfAtAppend", "ApplyBeforeDurable", "RetryFailedSync", "SnapshotOffByOne"}
 	if all {
 		most, seeds = 8, 5

@@ -21,15 +21,15 @@ const self = "github.com/hmdsefi/faultline/harness-etcdraft/raftpatch"
 
 // TestShrinkTable builds the library with each mistake that a property of raft
 // finds first, shrinks a failing seed of whole clusters with it, and writes the
-// rows of docs/testdata/shrinking.txt. SHRINK_TABLE=1 tries all of them;
-// SHRINK_TABLE=vote-twice,ack-early some. Mistakes that no cluster meets have no
+// rows of docs/testdata/shrinking.txt. MEASURE=1 tries all of them;
+// adding SHRINK_PATCHES=vote-twice,ack-early some. Mistakes that no cluster meets have no
 // row. With FIND_SEEDS it measures the sample in docs/testdata/seeds.txt instead.
 func TestShrinkTable(t *testing.T) {
 	usual := culprits
 	if os.Getenv("FIND_SEEDS") != "" {
 		usual = inSeedsTable
 	}
-	shrinkAll(t, asked(t, "SHRINK_TABLE", usual), "patches")
+	shrinkAll(t, asked(t, usual), "patches")
 }
 
 // inSeedsTable returns the mistakes that have a row in docs/testdata/seeds.txt.
@@ -47,20 +47,19 @@ func inSeedsTable(t *testing.T) (names []string) {
 
 // TestShrinkWide does the same with three more mistakes of each property, if so
 // many are found in a hundred seeds, for which nobody has written a script.
-// SHRINK_WIDE=1 tries them; SHRINK_WIDE=read-old-ack,vote-early others.
+// MEASURE=1 tries them; adding SHRINK_PATCHES=read-old-ack,vote-early others.
 func TestShrinkWide(t *testing.T) {
-	names := asked(t, "SHRINK_WIDE", sample)
+	names := asked(t, sample)
 	shrinkAll(t, names, "more-patches")
 }
 
-// asked returns the mistakes that a variable of the environment asks for.
-func asked(t *testing.T, variable string, usual func(*testing.T) []string) []string {
+// asked returns the mistakes that SHRINK_PATCHES names, or else the usual ones.
+func asked(t *testing.T, usual func(*testing.T) []string) []string {
 	t.Helper()
-	switch which := os.Getenv(variable); which {
-	case "":
-		t.Skip("takes long; " + variable + "=1 runs it and writes the table")
-	case "1":
-	default:
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("takes long; MEASURE=1 runs it and writes the table")
+	}
+	if which := os.Getenv("SHRINK_PATCHES"); which != "" {
 		return strings.Split(which, ",")
 	}
 	return usual(t)
@@ -92,7 +91,7 @@ func shrinkAll(t *testing.T, names []string, table string) {
 				t.Fatal(err)
 			}
 			run := exec.Command(binary, "-test.run=^TestShrinkPatched$", "-test.v")
-			run.Env = append(os.Environ(), "SHRINK_PATCHED="+p.Name, "SHRINK_ROWS="+table, "SHRINK_TABLE=1")
+			run.Env = append(os.Environ(), "SHRINK_PATCHED="+p.Name, "SHRINK_ROWS="+table)
 			out, err := run.CombinedOutput()
 			t.Logf("%s", out)
 			if err != nil && !strings.Contains(string(out), "is not found in") {

@@ -39,7 +39,7 @@ func run(w *workspace.Workspace, artifacts string) error {
 	}
 	all, finished := 0, 0
 	for _, example := range examples {
-		out, err := goTest(example, []string{"ACCOUNTS_RACES=1"}, "-v", "-run=^TestFinds")
+		out, err := goTest(example, []string{"THOROUGH=1"}, "-v", "-run=^TestFinds")
 		bugs := bugsIn(out)
 		if err != nil || len(bugs) == 0 {
 			return errors.Join(fmt.Errorf("the tests of %s have not found its bugs:\n%s", example, out), err)

@@ -146,8 +146,8 @@ func TestScripts(t *testing.T) {
 }
 
 func TestScriptsOnRealRedis(t *testing.T) {
-	if os.Getenv("REAL_REDIS") == "" {
-		t.Skip("set REAL_REDIS=1 to start redis-server")
+	if !strings.Contains(os.Getenv("INSTALLED"), "redis") {
+		t.Skip("set INSTALLED=redis to start redis-server")
 	}
 	forScripts(t, func(t *testing.T, persistent bool, script string) {
 		t.Helper()

@@ -20,7 +20,7 @@ import (
 
 // buildTests is the environment variable that enables the tests that build binaries. The
 // first run compiles the standard library twice, which takes minutes.
-const buildTests = "TESTBINARY_BUILD"
+const buildTests = "END_TO_END"
 
 // module is a module that a test has written, with a package that has tests.
 type module struct {

@@ -24,8 +24,8 @@ import (
 // slow skips a test unless all of this package are asked for.
 func slow(t testing.TB) {
 	t.Helper()
-	if os.Getenv("FAULTLINE_BROWSER") != "required" {
-		t.Skip("tests with a browser take a minute; FAULTLINE_BROWSER=required runs them")
+	if !strings.Contains(os.Getenv("INSTALLED"), "chromium") {
+		t.Skip("tests with a browser take a minute; INSTALLED=chromium runs them")
 	}
 }
 

@@ -89,7 +89,7 @@ func test(t *testing.T, do func() error, node string, f fault.Fault) {
 
 // Each fault begins at a heartbeat, and covers all four functions.
 func TestAcceptedLastingFaultHidesNoOtherPlace(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_SITES", "off")
 	dir := t.TempDir()

@@ -58,7 +58,7 @@ func TestLedger(t *testing.T) {
 `
 
 func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_PARALLEL", "2")
 	dir := t.TempDir()
@@ -87,7 +87,7 @@ func TestAcceptedFailureOfRunHidesNoOtherCause(t *testing.T) {
 
 // Here both bugs take a while, so that random kills find them. A heartbeat comes between each bug and its kill.
 func TestAcceptedRandomFaultHidesNoOtherPlace(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_SITES", "off")
 	dir := t.TempDir()
@@ -108,7 +108,7 @@ func TestAcceptedRandomFaultHidesNoOtherPlace(t *testing.T) {
 
 // A service's test runs its main package, which only a binary of go test can build. Its gate is go test too.
 func TestAcceptedFailureOfACommand(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	const replacements = "replace {{.Path}} => {{.Dir}}"
 	modules, err := exec.Command("go", "list", "-m", "-f", replacements).Output()
@@ -183,7 +183,7 @@ func TestCounter(t *testing.T) {
 `
 
 func TestAcceptedFailureOfTest(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/counter\n\ngo 1.26.0\n", "counter_test.go": counterTest})

@@ -78,7 +78,7 @@ func changeFile(t *testing.T, path, text string) {
 }
 
 func TestEachInputEndsACachedResult(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_BUDGET", "10ms")
 	const dependency = "package dep\n\n//go:noinline\nfunc Value() int { return 1 }\n"
 	dir := t.TempDir()

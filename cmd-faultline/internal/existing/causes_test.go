@@ -7,7 +7,7 @@ import (
 )
 
 func TestReportsNameTheCause(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_SHRINK", "4s")
 	result, out := run(t, copyOf(t, "causes"), "--budget=200ms")

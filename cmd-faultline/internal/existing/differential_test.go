@@ -117,7 +117,7 @@ func (g *generator) files(n int) (internal, external string) {
 // TestAgreesWithGoTest compares faultline test with go test on generated packages. Whatever fails there must fail
 // here. If go test gets to the end of a package, each of its tests and subtests must have the same result.
 func TestAgreesWithGoTest(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	g := &generator{Rand: rand.New(rand.NewPCG(*generatorSeed, 0))} //nolint:gosec // the same packages each time
 	files := map[string]string{"go.mod": "module example.com/generated\n\ngo 1.26.0\n"}
 	for n := range *generatedPackages {

@@ -160,7 +160,7 @@ func verdicts(r *Result) map[string]string {
 
 // The module has an old Go version, a TestMain and a main package, and does not know faultline.
 func TestModule(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	dir := copyOf(t, "stock")
 	t.Setenv("FAULTLINE_ARTIFACTS", t.TempDir())
 	result, out := run(t, dir, "--seeds=300", "-skip=TestSubtests/broken", "./...", "-args", "-shelf=7")

@@ -24,7 +24,7 @@ func gateModule(t *testing.T) string {
 // quickModule returns a copy of a module, whose tests get a small budget.
 func quickModule(t *testing.T, name string) string {
 	t.Helper()
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_BUDGET", "100ms")
 	return copyOf(t, name)
@@ -201,7 +201,7 @@ func TestFocusOnNothing(t *testing.T) {
 
 // The vendor directory has a patch, and a module that no server has.
 func TestVendorDirectory(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{
 		"go.mod": "module example.com/app\n\ngo 1.23\n\nrequire (\n\texample.invalid/lib v1.2.3\n\texample.invalid/lib/old v1.0.0\n)\n",
@@ -220,7 +220,7 @@ func TestVendorDirectory(t *testing.T) {
 }
 
 func TestFlagsOfPackageTesting(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	const source = `package flags
 
 import ("flag"; "os"; "testing"; "time")
@@ -254,7 +254,7 @@ func TestFlags(t *testing.T) {
 
 // A preempted holder makes a thousand goroutines spin. That is slow, but no failure.
 func TestSpinLockIsNoHang(t *testing.T) {
-	needs(t, "RACES")
+	needs(t, "THOROUGH")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{"go.mod": "module example.com/spin\n\ngo 1.26.0\n", "spin_test.go": `package spin
 

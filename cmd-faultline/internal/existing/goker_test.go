@@ -71,7 +71,7 @@ func gokerModule(t *testing.T) (dir string, tests []string) {
 
 // TestGoKer counts the blocking bugs of GoKer that faultline test reports as a deadlock or a leak.
 func TestGoKer(t *testing.T) {
-	needs(t, "GOKER")
+	needs(t, "THOROUGH")
 	dir, tests := gokerModule(t)
 	t.Setenv("FAULTLINE_SHRINK", "off")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
@@ -109,7 +109,7 @@ func isBlocking(f finding.Finding) bool {
 
 // TestGoKerPlainLoop counts the same for a loop with a leak check, on the real scheduler.
 func TestGoKerPlainLoop(t *testing.T) {
-	needs(t, "GOKER")
+	needs(t, "THOROUGH")
 	dir, tests := gokerModule(t)
 	t.Chdir(dir)
 	t.Setenv("GOWORK", "off")

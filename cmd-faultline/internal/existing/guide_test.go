@@ -10,7 +10,7 @@ import (
 
 // The test of docs/databases.md fails as that page shows, and passes with the page's fix.
 func TestDatabaseGuide(t *testing.T) {
-	needs(t, "DATABASE_TESTS")
+	dir := databaseModule(t)
 	page, err := os.ReadFile("../../../docs/databases.md")
 	if err != nil {
 		t.Fatal(err)
@@ -19,7 +19,6 @@ func TestDatabaseGuide(t *testing.T) {
 	if blocks == nil {
 		t.Fatal("the page has no failure with a fix")
 	}
-	dir := databaseModule(t)
 	args := []string{"--with=postgres", "--schema=migrations", "--budget=1s", "./deposits"}
 	result, out := run(t, dir, args...)
 	for line := range strings.Lines(string(blocks[1])) {

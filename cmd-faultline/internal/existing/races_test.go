@@ -14,7 +14,7 @@ import (
 // racesModule returns a copy of the module with small concurrency bugs.
 func racesModule(t *testing.T) string {
 	t.Helper()
-	needs(t, "RACES")
+	needs(t, "THOROUGH")
 	return copyOf(t, "races")
 }
 

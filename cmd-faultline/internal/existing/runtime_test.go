@@ -7,7 +7,7 @@ import (
 
 // The systematic search alone tells flaky tests from tests that only look flaky to a simulation.
 func TestEnumerationAgreesWithTheRuntime(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_SHRINK", "off")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	t.Setenv("FAULTLINE_SEED", "0") // no random schedules
@@ -29,7 +29,7 @@ func TestEnumerationAgreesWithTheRuntime(t *testing.T) {
 
 // Without the race detector, an eighth of the seeds switch after operations. No other seed can show anything new here.
 func TestCoveredTestRunsFewSeeds(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	result, out := run(t, copyOf(t, "runtime"), "-run=TestRightHandOver")
 	if len(result.Outcomes) != 1 || result.Failed {
 		t.Fatal(out)

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -18,7 +19,9 @@ import (
 
 func databaseModule(t *testing.T) string {
 	t.Helper()
-	needs(t, "DATABASE_TESTS")
+	if !strings.Contains(os.Getenv("INSTALLED"), "postgres") || runtime.GOOS != "linux" {
+		t.Skip("needs PostgreSQL; INSTALLED=postgres runs it on Linux")
+	}
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	return copyOf(t, "databases")
 }

@@ -112,7 +112,7 @@ func TestEarlierNames(t *testing.T) {
 
 // The revision lacks an ignored fixture, so the same check fails there for another reason.
 func TestSinceWithoutFixture(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	dir := t.TempDir()
 	writeFiles(t, dir, map[string]string{

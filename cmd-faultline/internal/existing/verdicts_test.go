@@ -17,7 +17,7 @@ import (
 
 // TestVerdicts runs tests whose names say how they must end.
 func TestVerdicts(t *testing.T) {
-	needs(t, "EXISTING_TESTS")
+	needs(t, "END_TO_END")
 	dir := copyOf(t, "verdicts")
 	t.Setenv("FAULTLINE_ARTIFACTS", "off")
 	writeFiles(t, dir, map[string]string{"../fixture.json": "", "for-c": ""})

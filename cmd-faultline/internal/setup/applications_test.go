@@ -19,8 +19,8 @@ import (
 
 func needsBuilds(t *testing.T) {
 	t.Helper()
-	if os.Getenv("INIT_BUILDS") == "" {
-		t.Skip("INIT_BUILDS=1 builds applications with the simulated runtime")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("END_TO_END=1 builds applications with the simulated runtime")
 	}
 	t.Setenv("GOWORK", "")
 	t.Setenv("FAULTLINE_PROGRAMS", "required")

@@ -13,8 +13,8 @@ import (
 // A worker without Go runs the commands of the shop example, which copies a directory that is not
 // testdata.
 func TestWorkerRunsCommands(t *testing.T) {
-	if os.Getenv("COMMAND_BUILDS") == "" {
-		t.Skip("builds a test binary with the simulated runtime; COMMAND_BUILDS=1 runs it")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("builds a test binary with the simulated runtime; END_TO_END=1 runs it")
 	}
 	binaries, err := Build(t.Context(), []string{"github.com/hmdsefi/faultline/docs/examples/shop"}, nil, t.TempDir())
 	if err != nil {

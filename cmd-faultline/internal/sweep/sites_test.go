@@ -10,8 +10,8 @@ import (
 )
 
 func TestSweepSearchesCallSites(t *testing.T) {
-	if os.Getenv("COMMAND_BUILDS") == "" {
-		t.Skip("builds a test binary with the simulated runtime; COMMAND_BUILDS=1 runs it")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("builds a test binary with the simulated runtime; END_TO_END=1 runs it")
 	}
 	const settings = "github.com/hmdsefi/faultline/faultline/internal/deploytest/testdata/settings"
 	binaries, err := Build(t.Context(), []string{settings}, nil, t.TempDir())

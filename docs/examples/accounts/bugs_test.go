@@ -1,6 +1,7 @@
 package accounts
 
 import (
+	"cmp"
 	"math"
 	"os"
 	"strconv"
@@ -35,7 +36,7 @@ var planted = []struct {
 }
 
 // TestFindsPlantedBugs demands that each bug is found; races, which take more seeds, only with
-// ACCOUNTS_RACES=1. With ACCOUNTS_SHRINK=1, which takes minutes, a user must also see only the
+// THOROUGH=1. With MEASURE=1, which takes minutes, a user must also see only the
 // few entries that it needs: faults, fates of messages and of writes, interleavings, and operations
 // of clients.
 func TestFindsPlantedBugs(t *testing.T) {
@@ -46,12 +47,12 @@ func TestFindsPlantedBugs(t *testing.T) {
 	for _, p := range planted {
 		t.Run(p.name, func(t *testing.T) {
 			replay := os.Getenv("FAULTLINE_SEED") + os.Getenv("FAULTLINE_SCHEDULE") + os.Getenv("FAULTLINE_REPLAY")
-			if p.seeds > fewSeeds && os.Getenv("ACCOUNTS_RACES")+replay == "" {
-				t.Skip("needs many seeds; ACCOUNTS_RACES=1 runs it")
+			if p.seeds > fewSeeds && os.Getenv("THOROUGH")+replay == "" {
+				t.Skip("needs many seeds; THOROUGH=1 runs it")
 			}
 			seed := faultline.ExpectFailure(t, faultline.Options{Seeds: p.seeds}, p.check, deployment(p.bugs))
 			storycheck.Run(t, faultline.Options{}, seed, deployment(p.bugs))
-			if seed == 0 || os.Getenv("ACCOUNTS_SHRINK") == "" {
+			if seed == 0 || os.Getenv("MEASURE") == "" {
 				return
 			}
 			found, err := faultline.Record(faultline.Options{}, seed, deployment(p.bugs))
@@ -75,11 +76,14 @@ func TestFindsPlantedBugs(t *testing.T) {
 }
 
 // TestFaultMix measures in how many seeds each bug shows, with the default faults and with all of them in
-// each seed. ACCOUNTS_MIX is the number of seeds.
+// each seed. FIND_SEEDS is the number of seeds.
 func TestFaultMix(t *testing.T) {
-	seeds, err := strconv.ParseUint(os.Getenv("ACCOUNTS_MIX"), 10, 32)
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("takes minutes; MEASURE=1 runs it")
+	}
+	seeds, err := strconv.ParseUint(cmp.Or(os.Getenv("FIND_SEEDS"), "100"), 10, 32)
 	if err != nil {
-		t.Skip("takes minutes; ACCOUNTS_MIX=200 runs it")
+		t.Fatalf("FIND_SEEDS is not a number of seeds: %v", err)
 	}
 	faultline.ContinueSimulated(t)
 	for _, p := range planted {

@@ -53,10 +53,10 @@ func edits() []edit {
 // TestPinsSurviveEdits pins the failure of each planted bug and demands that of
 // these pins at least four in five still fail, in the same check, after each
 // unrelated edit. It builds the edited example anew, so it is asked for by
-// KV_EDITS=1.
+// MEASURE=1.
 func TestPinsSurviveEdits(t *testing.T) {
-	if os.Getenv("KV_EDITS") == "" {
-		t.Skip("builds the example six times; KV_EDITS=1 runs it")
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("builds the example six times; MEASURE=1 runs it")
 	}
 	work := t.TempDir()
 	original := build(t, work, edits()[0])
@@ -204,8 +204,8 @@ func run(t *testing.T, binary, dir, bug, pattern string, env ...string) string {
 // TestReproFailsOnItsOwn writes a test of a planted bug with the faultline
 // command, and runs it.
 func TestReproFailsOnItsOwn(t *testing.T) {
-	if os.Getenv("KV_EDITS") == "" {
-		t.Skip("builds the command and the example; KV_EDITS=1 runs it")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("builds the command and the example; END_TO_END=1 runs it")
 	}
 	work := t.TempDir()
 	command := filepath.Join(work, "faultline")

@@ -13,8 +13,8 @@ import (
 // README's first command prints. The docs lane of .ci/run asks for it; elsewhere
 // it is skipped, because shrinking gets less far on a busy machine.
 func TestQuotedOutput(t *testing.T) {
-	if os.Getenv("DOCS_RUN") == "" {
-		t.Skip("DOCS_RUN=1 compares the quoted output in the manual with a run on this machine")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("END_TO_END=1 compares the quoted output in the manual with a run on this machine")
 	}
 	unsetFaultline(t)
 	// The shrinker keeps a smaller schedule that it finds in an earlier artifact of the seed.

@@ -2,7 +2,6 @@ package kv
 
 import (
 	"os"
-	"strconv"
 	"testing"
 	"time"
 
@@ -63,9 +62,12 @@ func scripted(t *testing.T, p plant, bugs Bugs, script []fault.Fault, from, to i
 }
 
 // TestScripts shows that each script brings its bug out, in some seed, and does
-// no harm without it. KV_SCRIPTS=100 says in how many of a hundred seeds.
+// no harm without it. THOROUGH=1 says in how many of a hundred seeds.
 func TestScripts(t *testing.T) {
-	all, _ := strconv.Atoi(os.Getenv("KV_SCRIPTS"))
+	all := 0
+	if os.Getenv("THOROUGH") != "" {
+		all = 100
+	}
 	for _, p := range plants() {
 		script := scripts()[p.name]
 		hits, seeds := 0, 0

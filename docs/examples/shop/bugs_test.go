@@ -54,7 +54,7 @@ func TestFindsDropRequests(t *testing.T) { finds(t, drains, restarts(planted.Dro
 func TestFindsLoseJob(t *testing.T)      { finds(t, sendsReceipts, production(planted.LoseJob)) }
 func TestFindsCacheAddress(t *testing.T) { finds(t, takesOrders, production(planted.CacheAddress)) }
 
-// finds demands that a check fails within 200 seeds. With SHOP_THOROUGH=1 the failure must also
+// finds demands that a check fails within 200 seeds. With THOROUGH=1 the failure must also
 // shrink to three faults or fewer.
 func finds(t *testing.T, check string, setup func(*faultline.World)) {
 	faultline.ContinueSimulated(t)
@@ -62,7 +62,7 @@ func finds(t *testing.T, check string, setup func(*faultline.World)) {
 	opt.Seeds, opt.ShrinkBudget = 200, time.Minute
 	seed := faultline.ExpectFailure(t, opt, check, setup)
 	storycheck.Run(t, opt, seed, setup)
-	if seed == 0 || os.Getenv("SHOP_THOROUGH") == "" {
+	if seed == 0 || os.Getenv("THOROUGH") == "" {
 		return
 	}
 	found, err := faultline.Record(opt, seed, setup)
@@ -82,8 +82,8 @@ func finds(t *testing.T, check string, setup func(*faultline.World)) {
 // TestReleases runs testdata/rollback_test.go, which needs a repository with a tag. It copies the
 // shop to a new repository, whose release v1.0.0 has an older cmd/ledger/format.go.
 func TestReleases(t *testing.T) {
-	if os.Getenv("SHOP_THOROUGH") == "" {
-		t.Skip("builds another module; SHOP_THOROUGH=1 runs it")
+	if os.Getenv("THOROUGH") == "" {
+		t.Skip("builds another module; THOROUGH=1 runs it")
 	}
 	dir := t.TempDir()
 	run := func(name string, args ...string) []byte {

@@ -21,8 +21,8 @@ type app struct {
 }
 
 func newApp(t *testing.T) app {
-	if os.Getenv("COMMAND_BUILDS") == "" {
-		t.Skip("builds another module in many ways; COMMAND_BUILDS=1 runs it")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("builds another module in many ways; END_TO_END=1 runs it")
 	}
 	return copyApp(t)
 }

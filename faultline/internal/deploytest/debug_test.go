@@ -22,8 +22,8 @@ type debugged struct {
 }
 
 func TestDebug(t *testing.T) {
-	if os.Getenv("DELVE_TESTS") == "" {
-		t.Skip("needs dlv in PATH; DELVE_TESTS=1 runs it")
+	if !strings.Contains(os.Getenv("INSTALLED"), "dlv") {
+		t.Skip("needs dlv in PATH; INSTALLED=dlv runs it")
 	}
 	a := copyApp(t)
 	tool := a.buildTool()

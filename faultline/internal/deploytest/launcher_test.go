@@ -25,8 +25,8 @@ type launched struct {
 
 func needsEngine(t *testing.T) {
 	t.Helper()
-	if os.Getenv("LAUNCHER_TESTS") == "" {
-		t.Skip("needs a Docker Engine; LAUNCHER_TESTS=1 runs it")
+	if !strings.Contains(os.Getenv("INSTALLED"), "docker") {
+		t.Skip("needs a Docker Engine; INSTALLED=docker runs it")
 	}
 }
 

@@ -12,8 +12,8 @@ import (
 // newNotes returns a repository with testdata/notes. Since its tag v1.0.0 it has got a migration and another module
 // path, and its main package has moved. git ignores a file that it embeds.
 func newNotes(t *testing.T) shop {
-	if os.Getenv("COMMAND_BUILDS") == "" {
-		t.Skip("builds two releases of another module; COMMAND_BUILDS=1 runs it")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("builds two releases of another module; END_TO_END=1 runs it")
 	}
 	s := shop{app: app{t, filepath.Join(t.TempDir(), "my notes")}}
 	here, err := os.Getwd()

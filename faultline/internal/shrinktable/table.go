@@ -22,17 +22,20 @@ type Table struct {
 }
 
 // Measure measures cases, one subtest each, if the environment asks for it; otherwise
-// the test is skipped. SHRINK_TABLE=1 shrinks a failing seed of each and writes its row.
+// the test is skipped. MEASURE=1 shrinks a failing seed of each and writes its row.
 // Rows of other cases stay; one that is new goes to the end, and the sentence below the
 // rows is written anew. In the median of all rows 90 % of the entries must be gone,
 // and two thirds of the rows must have at most 1.5 times the scripted faults.
-// SHRINK_SEEDS=5 shrinks five failing seeds of each, because one may be lucky, and
-// logs how many faults are left of each. Seeds are taken in order; the first is that of SHRINK_TABLE.
+// With SHRINK_SEEDS=5 it shrinks five failing seeds of each, because one may be lucky, and
+// logs how many faults are left of each. Seeds are taken in order; the first is that of the table.
 //
-// FIND_SEEDS=500 shrinks nothing. It runs so many seeds of each case, and writes into the
+// With FIND_SEEDS=500 it shrinks nothing. It runs so many seeds of each case, and writes into the
 // file "seeds" beside this one how many it takes to find the bug.
 func (tab Table) Measure(t *testing.T, cases ...Case) {
 	t.Helper()
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("takes minutes; MEASURE=1 runs it and writes the table")
+	}
 	if n := seedsFrom(t, "FIND_SEEDS"); n > 0 {
 		tab.measureFinds(t, n, cases...)
 		return
@@ -40,9 +43,6 @@ func (tab Table) Measure(t *testing.T, cases ...Case) {
 	if n := seedsFrom(t, "SHRINK_SEEDS"); n > 0 {
 		tab.measureSeeds(t, n, cases...)
 		return
-	}
-	if os.Getenv("SHRINK_TABLE") == "" {
-		t.Skip("takes minutes; SHRINK_TABLE=1 runs it and writes the table, SHRINK_SEEDS=5 measures more seeds")
 	}
 	tab.measureRows(t, cases...)
 }

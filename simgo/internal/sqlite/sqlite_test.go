@@ -14,8 +14,8 @@ import (
 type module struct{ work, faultline string }
 
 func newModule(t *testing.T) module {
-	if os.Getenv("SQLITE_TESTS") == "" || runtime.GOOS != "linux" {
-		t.Skip("compiles SQLite several times; SQLITE_TESTS=1 runs it on Linux")
+	if os.Getenv("END_TO_END") == "" || runtime.GOOS != "linux" {
+		t.Skip("compiles SQLite several times; END_TO_END=1 runs it on Linux")
 	}
 	here, err := os.Getwd()
 	if err != nil {

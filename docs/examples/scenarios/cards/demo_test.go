@@ -34,7 +34,7 @@ func TestFindsBug(t *testing.T) {
 	}
 	cmd := exec.Command(self, "-test.run=^TestCards$")
 	cmd.Env = slices.DeleteFunc(os.Environ(), func(v string) bool { return strings.HasPrefix(v, "FAULTLINE_") })
-	if os.Getenv("DOCS_RUN") != "" { // a busy machine needs longer for the same shrunk run
+	if os.Getenv("END_TO_END") != "" { // a busy machine needs longer for the same shrunk run
 		cmd.Env = append(cmd.Env, "FAULTLINE_SHRINK=5m", "FAULTLINE_ARTIFACTS="+t.TempDir())
 	}
 	out, err := cmd.CombinedOutput()
@@ -50,13 +50,13 @@ func TestFindsBug(t *testing.T) {
 			t.Errorf("the README quotes a line that the output lacks: %s", line)
 		}
 	}
-	if os.Getenv("DOCS_RUN") != "" {
+	if os.Getenv("END_TO_END") != "" {
 		comparePicture(t, out)
 	}
 	fmt.Println("Both bugs were found. The replay commands above make them happen again, every time.")
 }
 
-// comparePicture demands that the README's picture is the diagram of this failure. With DOCS_RUN=update, it
+// comparePicture demands that the README's picture is the diagram of this failure. With UPDATE_GOLDEN=1, it
 // replaces the picture.
 func comparePicture(t *testing.T, output []byte) {
 	t.Helper()
@@ -64,14 +64,14 @@ func comparePicture(t *testing.T, output []byte) {
 	_, dir, _ := strings.Cut(string(output), "artifact: ") // the race is the first finding
 	dir, _, _ = strings.Cut(dir, "\n")
 	drawn, err := os.ReadFile(filepath.Join(dir, "spacetime.svg"))
-	if err == nil && os.Getenv("DOCS_RUN") == "update" {
+	if err == nil && os.Getenv("UPDATE_GOLDEN") == "1" {
 		err = os.WriteFile(picture, drawn, 0o644)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	if shown, err := os.ReadFile(picture); err != nil || !bytes.Equal(shown, drawn) {
-		t.Errorf("docs/failure.svg is not the diagram of this failure (%v); DOCS_RUN=update replaces it", err)
+		t.Errorf("docs/failure.svg is not the diagram of this failure (%v); UPDATE_GOLDEN=1 replaces it", err)
 	}
 }
 
@@ -79,7 +79,7 @@ func comparePicture(t *testing.T, output []byte) {
 func quotedOutput(t *testing.T) (lines []string) {
 	t.Helper()
 	page, err := os.ReadFile("../../../../README.md")
-	if err != nil || os.Getenv("DOCS_RUN") == "" { // a busy machine shrinks less
+	if err != nil || os.Getenv("END_TO_END") == "" { // a busy machine shrinks less
 		return []string{"race: ", "power loss: ", "balance in GET /cards/ann is", "replay:"}
 	}
 	_, quote, _ := strings.Cut(string(page), "### Its failure\n\n```text\n")

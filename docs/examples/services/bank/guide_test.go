@@ -10,8 +10,8 @@ import (
 
 // The command of the guide fails, and prints what the guide quotes.
 func TestGuide(t *testing.T) {
-	if os.Getenv("DOCS_RUN") == "" {
-		t.Skip("set DOCS_RUN=1")
+	if os.Getenv("END_TO_END") == "" {
+		t.Skip("set END_TO_END=1")
 	}
 	page, err := os.ReadFile("../../../postgres.md")
 	if err != nil {

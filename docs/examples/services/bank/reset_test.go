@@ -13,8 +13,8 @@ import (
 // It only reports, because real time decides no test. It is no benchmark, because those cannot run
 // programs.
 func TestResetShare(t *testing.T) {
-	if os.Getenv("BANK_MEASURE") == "" {
-		t.Skip("set BANK_MEASURE=1")
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("set MEASURE=1")
 	}
 	faultline.ContinueSimulated(t)
 	timed := func(seed uint64, setup func(w *faultline.World)) time.Duration {

@@ -57,8 +57,8 @@ func ownDatabase(t *testing.T, address string) {
 
 // TestRunCost compares the CPU time of a simulated run with that of the same test on a running server. Both include the server.
 func TestRunCost(t *testing.T) {
-	if os.Getenv("POSTGRES_MEASURE") == "" {
-		t.Skip("set POSTGRES_MEASURE=1")
+	if os.Getenv("MEASURE") == "" {
+		t.Skip("set MEASURE=1")
 	}
 	t.Setenv("FAULTLINE_PARALLEL", "1")
 	faultline.ContinueSimulated(t)
