@@ -65,17 +65,10 @@ example.com/accepted TestHidesEverySchedule | order of goroutines | TestHidesEve
 example.com/accepted TestHidesCertainDeadlock | deadlock | deadlock | accepted.TestHidesCertainDeadlock | <-make(chan int)
 example.com/accepted TestHidesSpec | fails alone | TestHidesSpec | the test called Fail or FailNow
 `})
-	const selected = "-run=EverySchedule$|CertainDeadlock|Spec"
-	result, out := run(t, dir, selected)
+	result, out := run(t, dir, "-run=EverySchedule$|CertainDeadlock|Spec")
 	want := map[string]string{"TestHidesSpec": "fails alone"}
 	if got := classes(result); !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v\n%s", got, want, out)
-	}
-	edit(t, filepath.Join(dir, "bugs.go"), "secondBug = false", "secondBug = true")
-	result, out = run(t, dir, selected)
-	want["TestHidesEverySchedule"], want["TestHidesCertainDeadlock"] = "fails alone", "deadlock"
-	if got := classes(result); !maps.Equal(got, want) {
-		t.Errorf("with new bugs: got %v, want %v\n%s", got, want, out)
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 )
@@ -35,10 +34,28 @@ func TestWarningsHideNoRace(t *testing.T) {
 	}
 }
 
-func TestRacesWithOneTimerHaveOneCause(t *testing.T) {
-	result, out := run(t, quickModule(t, "timing"), "-run=TestRaceWithOwnTimer|TestRaceWhilePolling")
-	if !finding.SameCause(result.Outcomes[0].Findings[0], result.Outcomes[1].Findings[0]) {
-		t.Errorf("they have two causes:\n%s", out)
+// Package triage has the rules for causes and for corrected classes. These runs must supply their facts.
+func TestFactsOfStalledRuns(t *testing.T) {
+	const tests = "-run=TestRaceWith|TestRaceWhilePolling|TestLostWakeUp|TestLeftBehind"
+	result, out := run(t, quickModule(t, "timing"), tests)
+	last := map[string]finding.Finding{}
+	for _, o := range result.Outcomes {
+		for _, f := range o.Findings {
+			last[o.Test] = f
+		}
+	}
+	for test, want := range map[string]finding.Class{
+		"TestRaceWithOwnTimer": finding.Timing,
+		"TestRaceWithNetwork":  finding.Timing,
+		"TestLostWakeUp":       finding.Timing,
+		"TestLeftBehindALock":  finding.Deadlock,
+	} {
+		if got := last[test].Former; got != want {
+			t.Errorf("%s has the former class %q, want %q\n%s", test, got, want, out)
+		}
+	}
+	if !finding.SameCause(last["TestRaceWithOwnTimer"], last["TestRaceWhilePolling"]) {
+		t.Errorf("two races with one timer have two causes:\n%s", out)
 	}
 }
 
@@ -55,19 +72,6 @@ func TestOneCauseIsShrunkAndToldOnce(t *testing.T) {
 	}
 	if all != 6 || shrunk != 1 || strings.Count(out, "the test fails only if") != 1 {
 		t.Errorf("%d of %d failures were shrunk, want 1 of 6 and one report:\n%s", shrunk, all, out)
-	}
-}
-
-func TestEntriesOutliveACorrectedClass(t *testing.T) {
-	dir := quickModule(t, "timing")
-	const tests = "-run=TestRaceWith|TestLostWakeUp|TestLeftBehind"
-	run(t, dir, tests, "--accept")
-	edit(t, filepath.Join(dir, accepted.FileName),
-		"| order of goroutines |", "| timing |",
-		"TestLostWakeUp | deadlock |", "TestLostWakeUp | timing |",
-		"TestLeftBehindALock | leak |", "TestLeftBehindALock | deadlock |")
-	if result, out := run(t, dir, tests); result.Failed || len(result.Stale) > 0 {
-		t.Errorf("entries with the former classes are red, or stale (%v):\n%s", result.Stale, out)
 	}
 }
 

@@ -1,10 +1,13 @@
 package suite
 
 import (
+	"path/filepath"
 	"slices"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/runner/triage"
 )
 
 func TestOwnFindingsKeepOtherFailures(t *testing.T) {
@@ -20,5 +23,42 @@ func TestOwnFindingsKeepOtherFailures(t *testing.T) {
 	})
 	if want := []string{"an order is lost", "TestShop/plain fails"}; !slices.Equal(got, want) {
 		t.Errorf("the findings are %q, want %q", got, want)
+	}
+}
+
+func TestVerdictOfTheRealMachine(t *testing.T) {
+	const (
+		passed, failed, skipped = protocol.Passed, protocol.Failed, protocol.Skipped
+		oldFlaw, newBug         = "a_test.go:5: an old flaw\n", "a_test.go:9: a new bug\n"
+	)
+	setAside := protocol.Outcome{Status: skipped, NotSimulated: "it starts a process"}
+	entry := triage.Native([]triage.NativeFailure{{Test: "TestA", Output: oldFlaw}}, nil)[0].Excuse()
+
+	for name, c := range map[string]struct {
+		simulated protocol.Outcome
+		native    protocol.Status
+		output    string
+		accept    bool
+		want      protocol.Status
+	}{
+		"set aside, and passes":         {setAside, passed, "", false, passed},
+		"set aside, and skips itself":   {setAside, skipped, "", false, skipped},
+		"set aside, and fails":          {setAside, failed, newBug, false, failed},
+		"its process dies":              {setAside, "", "", false, failed},
+		"an accepted failure":           {setAside, failed, oldFlaw, false, passed},
+		"a bug before an accepted flaw": {setAside, failed, newBug + oldFlaw, false, failed},
+		"--accept":                      {setAside, failed, newBug, true, passed},
+		"--accept without a message":    {setAside, failed, "", true, failed},
+		"fails only on the machine":     {protocol.Outcome{Status: passed}, failed, newBug, false, failed},
+		"fails only in the simulation":  {protocol.Outcome{Status: failed}, passed, "", false, failed},
+	} {
+		suite := &protocol.Suite{Accept: c.accept, Reports: filepath.Join(t.TempDir(), "reports")}
+		n := &node{search: protocol.Search{Test: "TestA", Excuses: []finding.Excuse{entry}}}
+		n.result.Outcome = c.simulated
+		native := &nativeTest{Subtest: protocol.Subtest{Name: "TestA", Status: c.native}, output: c.output}
+		(&coordinator{suite: suite}).judgeNatively(n, []*nativeTest{native})
+		if got := n.result.Status; got != c.want {
+			t.Errorf("%s: got %s, want %s", name, got, c.want)
+		}
 	}
 }
