@@ -1,21 +1,19 @@
-// Command tidy is go mod tidy for modules whose siblings are not released: it
-// publishes the workspace to a proxy in a temporary folder and tidies a copy of
-// each module there. Then it writes go.mod and go.sum back, without the sums of
-// siblings, or with -check only names the modules whose files would change.
+// Command tidy is go mod tidy for modules whose siblings are not released. It tidies
+// a copy of each go.mod that replaces the siblings with their folders. Then it writes
+// go.mod and go.sum back without those replacements, or with -check only names the
+// files that would change.
 package main
 
 import (
 	"bytes"
 	"flag"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
+	"testing/fstest"
 
-	"github.com/hmdsefi/faultline/scripts/internal/fileproxy"
 	"github.com/hmdsefi/faultline/scripts/internal/workspace"
 )
 
@@ -26,11 +24,7 @@ func main() {
 }
 
 func run(w *workspace.Workspace, dir string, check bool) error {
-	next, err := fileproxy.Upstream()
-	if err != nil {
-		return err
-	}
-	changed, err := tidyAll(w, dir, next, check)
+	changed, err := tidyAll(w, dir, check)
 	if err != nil {
 		return err
 	}
@@ -42,19 +36,11 @@ func run(w *workspace.Workspace, dir string, check bool) error {
 }
 
 // tidyAll tidies every module and returns the files that change.
-func tidyAll(w *workspace.Workspace, dir, next string, check bool) ([]string, error) {
-	proxy, err := fileproxy.Publish(w, dir, next)
-	if err != nil {
-		return nil, err
-	}
-	files, err := w.Files()
-	if err != nil {
-		return nil, err
-	}
+func tidyAll(w *workspace.Workspace, dir string, check bool) ([]string, error) {
 	var changed []string
 	for _, m := range w.Modules {
 		work := filepath.Join(dir, "work", m.Name)
-		if err := tidyCopy(w, m, files, proxy, work); err != nil {
+		if err := tidyCopy(w, m, work); err != nil {
 			return nil, fmt.Errorf("%s: %w", m.Name, err)
 		}
 		for _, name := range []string{"go.mod", "go.sum"} {
@@ -70,31 +56,31 @@ func tidyAll(w *workspace.Workspace, dir, next string, check bool) ([]string, er
 	return changed, nil
 }
 
-// tidyCopy tidies a copy of the module in the folder work.
-func tidyCopy(w *workspace.Workspace, m workspace.Module, files []string, proxy *fileproxy.Proxy, work string) error {
-	for _, f := range fileproxy.Contents(w, m, files) {
-		name := filepath.Join(work, filepath.FromSlash(f.Path()))
-		if err := os.MkdirAll(filepath.Dir(name), 0o777); err != nil {
-			return err
-		}
-		in, err := f.Open()
+// tidyCopy writes a tidy go.mod and go.sum of the module to the folder work.
+func tidyCopy(w *workspace.Workspace, m workspace.Module, work string) error {
+	copies := fstest.MapFS{}
+	for _, name := range []string{"go.mod", "go.sum"} {
+		data, err := readIfAny(filepath.Join(m.Dir, name))
 		if err != nil {
 			return err
 		}
-		data, err := io.ReadAll(in)
-		in.Close()
-		if err != nil {
-			return err
-		}
-		if err := os.WriteFile(name, data, 0o666); err != nil {
-			return err
-		}
+		copies[name] = &fstest.MapFile{Data: data}
 	}
-	cmd := exec.Command("go", "mod", "tidy")
-	cmd.Dir = work
-	cmd.Env = proxy.Env("-mod=mod")
-	if out, err := cmd.CombinedOutput(); err != nil {
-		return fmt.Errorf("go mod tidy: %w\n%s", err, out)
+	if err := os.CopyFS(work, copies); err != nil {
+		return err
+	}
+	replace, restore := []string{"mod", "edit"}, []string{"mod", "edit"}
+	for _, sibling := range w.Modules {
+		replace = append(replace, "-replace="+sibling.Path+"@"+w.Version+"="+sibling.Dir)
+		restore = append(restore, "-dropreplace="+sibling.Path+"@"+w.Version)
+	}
+	for _, args := range [][]string{replace, {"mod", "tidy"}, restore} {
+		cmd := exec.Command("go", append(args, "-modfile="+filepath.Join(work, "go.mod"))...)
+		cmd.Dir = m.Dir
+		cmd.Env = append(cmd.Environ(), "GOWORK=off")
+		if out, err := cmd.CombinedOutput(); err != nil {
+			return fmt.Errorf("go mod %s: %w\n%s", args[1], err, out)
+		}
 	}
 	return nil
 }
@@ -106,7 +92,6 @@ func writeBack(tidy, own string, check bool) (differs bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	want = withoutSiblings(want)
 	have, err := readIfAny(own)
 	if err != nil || bytes.Equal(have, want) {
 		return false, err
@@ -126,13 +111,4 @@ func readIfAny(name string) ([]byte, error) {
 		return nil, nil
 	}
 	return data, err
-}
-
-// withoutSiblings drops the lines of a go.sum that name a module of this
-// repository. In a go.mod no line starts so.
-func withoutSiblings(data []byte) []byte {
-	lines := slices.DeleteFunc(bytes.SplitAfter(data, []byte("\n")), func(line []byte) bool {
-		return bytes.HasPrefix(line, []byte(workspace.Prefix))
-	})
-	return bytes.Join(lines, nil)
 }

@@ -12,6 +12,7 @@ import (
 
 // TestTidy plants a missing requirement, which the workspace hides.
 func TestTidy(t *testing.T) {
+	t.Setenv("GOPROXY", "off")
 	w := testtree.Write(t, testtree.Three, `
 -- simdisk/go.mod --
 module github.com/hmdsefi/faultline/simdisk
@@ -27,7 +28,7 @@ github.com/hmdsefi/faultline/simdisk v0.1.0 h1:AAAA
 	}
 	want := []string{"kernel/go.sum", "simdisk/go.mod"}
 	for _, check := range []bool{true, false} {
-		changed, err := tidyAll(w, t.TempDir(), "off", check)
+		changed, err := tidyAll(w, t.TempDir(), check)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -48,7 +49,7 @@ github.com/hmdsefi/faultline/simdisk v0.1.0 h1:AAAA
 	if _, err := os.Stat(filepath.Join(w.Root, "simdisk", "go.sum")); !os.IsNotExist(err) {
 		t.Errorf("simdisk has a go.sum of siblings alone (%v)", err)
 	}
-	changed, err := tidyAll(w, t.TempDir(), "off", true)
+	changed, err := tidyAll(w, t.TempDir(), true)
 	if err != nil || len(changed) > 0 {
 		t.Errorf("a second time changes %q, %v", changed, err)
 	}

@@ -101,15 +101,15 @@ func publish(w *workspace.Workspace, m workspace.Module, files []string, tree st
 		return err
 	}
 	defer out.Close()
-	if err := zip.Create(out, module.Version{Path: m.Path, Version: w.Version}, Contents(w, m, files)); err != nil {
+	if err := zip.Create(out, module.Version{Path: m.Path, Version: w.Version}, contentsOf(w, m, files)); err != nil {
 		return err
 	}
 	return out.Close()
 }
 
-// Contents lists those of files that are in the folder of a module, and the license of the root.
+// contentsOf lists those of files that are in the folder of a module, and the license of the root.
 // Package zip and the go command leave out the modules that are nested there.
-func Contents(w *workspace.Workspace, m workspace.Module, files []string) []zip.File {
+func contentsOf(w *workspace.Workspace, m workspace.Module, files []string) []zip.File {
 	inside := m.Name + "/"
 	var contents []zip.File
 	for _, f := range files {
