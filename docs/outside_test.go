@@ -1,6 +1,7 @@
 package docs
 
 import (
+	"crypto/rand"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -19,6 +20,24 @@ func checkoutDir(t *testing.T) string {
 	}
 	return dir
 }
+
+// usersDir returns an empty folder for a user's modules, with a space in its name. All tests of a process get the same
+// path, because the go command compiles a copy of the library again for each path.
+func usersDir(t *testing.T) string {
+	t.Helper()
+	temp, err := filepath.EvalSymlinks(os.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := filepath.Join(temp, usersDirName)
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	return dir
+}
+
+var usersDirName = "my services " + rand.Text()
 
 // commandsWith returns the block of commands in README.md that has a text.
 func commandsWith(t *testing.T, text string) string {
@@ -65,12 +84,12 @@ func TestOutsideAClone(t *testing.T) {
 faultline init --from "file://$(dirname "$PWD")/faultline"
 mkdir ../byhand && cd ../byhand && go mod init example.com/byhand
 echo 'package byhand; import _ "github.com/hmdsefi/faultline/simdisk"' >byhand.go
-` + commandsWith(t, ">>go.mod") + `go list -deps . && cd ../shop
+` + commandsWith(t, ">>go.mod") + `go list -deps . && cd ../cards
 rm -rf ../faultline` + check
 	if *released {
 		commands = installs + "\nfaultline init\ntest ! -e third_party" + check
 	}
-	dir := filepath.Join(t.TempDir(), "my services", "shop")
+	dir := filepath.Join(usersDir(t), "cards") // as in the tutorial
 	err := os.CopyFS(dir, fstest.MapFS{
 		"go.mod": {Data: []byte("module example.com/shop\n\ngo 1.26.0\n")},
 		"cmd/api/main.go": {Data: []byte(`package main

@@ -44,6 +44,7 @@ func steps(page string) []step {
 type follower struct {
 	t     *testing.T
 	dir   string // where the guide begins
+	temp  string // stands for /tmp
 	state string // file with the shell's directory and variables
 	env   []string
 
@@ -119,7 +120,8 @@ func newFollower(t *testing.T) *follower {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f := &follower{t: t, dir: dir, state: filepath.Join(dir, "state")}
+	f := &follower{t: t, dir: usersDir(t), temp: dir}
+	f.state = filepath.Join(f.dir, "state")
 	for _, v := range os.Environ() {
 		name, _, _ := strings.Cut(v, "=")
 		switch {
@@ -136,7 +138,7 @@ func newFollower(t *testing.T) *follower {
 		"STATE="+f.state,
 		"GOBIN="+bin,
 		"PATH="+bin+":"+os.Getenv("PATH"),
-		"GIT_CONFIG_GLOBAL="+filepath.Join(dir, "gitconfig"),
+		"GIT_CONFIG_GLOBAL="+filepath.Join(f.dir, "gitconfig"),
 		"FAULTLINE_SHRINK=5m", // a busy machine needs longer for the same shrunk run
 	)
 	install := installs
@@ -193,12 +195,12 @@ set -ae
 // only then.
 func (f *follower) run(s, shown step) {
 	f.t.Helper()
-	cmd := exec.Command("sh", "-c", shell+strings.ReplaceAll(s.text, "/tmp/faultline/", f.dir+"/faultline/"))
+	cmd := exec.Command("sh", "-c", shell+strings.ReplaceAll(s.text, "/tmp/faultline/", f.temp+"/faultline/"))
 	cmd.Dir, cmd.Env = f.dir, f.env
 	var out bytes.Buffer
 	cmd.Stdout, cmd.Stderr = &out, &out
 	err := cmd.Run()
-	got := ownSettings.ReplaceAllString(strings.ReplaceAll(out.String(), f.dir+"/faultline/", "/tmp/faultline/"), "")
+	got := ownSettings.ReplaceAllString(strings.ReplaceAll(out.String(), f.temp+"/faultline/", "/tmp/faultline/"), "")
 	got = progress.ReplaceAllString(got, "")
 	f.t.Logf("%s%s", s.text, got)
 	if fails := strings.Contains(shown.text, "--- FAIL"); (err != nil) != fails {
