@@ -246,6 +246,26 @@ func TestAbsentDependencyIsTheCause(t *testing.T) {
 	setuptest.WantNone(t, said, "RabbitMQ", "arguments, variables and files")
 }
 
+// The program lacks a secret. init must not blame the migrations, and must say what it has guessed and left out.
+func TestProgramThatNeverListens(t *testing.T) {
+	needsBuilds(t)
+	dir := setuptest.Tree(t, map[string]string{
+		"go.mod":                    "module example.com/app\n\ngo 1.26\n",
+		"main.go":                   "package main\n\nimport \"log\"\n\nfunc main() { log.Fatal(\"no secret\") }\n",
+		"compose.yaml":              "services: {db: {image: postgres, ports: ['5432:5432']}}",
+		"docker/Dockerfile":         "FROM node\nCMD npm start",
+		"migrations/1_users.up.sql": "CREATE TABLE users (name text)",
+	})
+	said, err := initWithClone(t, Options{Dir: dir})
+	if !errors.Is(err, ErrTestFails) {
+		t.Errorf("got %v, want %v", err, ErrTestFails)
+	}
+	setuptest.WantAll(t, said, "no secret", "left out docker/Dockerfile", "port 8080 is a guess",
+		"fails with and without the migrations")
+	setuptest.WantNone(t, said, "does not run with the migrations")
+	setuptest.WantAll(t, contents(t, dir)["simtest/"+firsttest.TestFile], "Listens(8080)) // the port is a guess")
+}
+
 // application returns a copy of a public module. INIT_DIR names a place for it, so that a second run can use the build cache.
 func application(t *testing.T, name, module string) string {
 	t.Helper()

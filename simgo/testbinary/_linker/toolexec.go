@@ -31,6 +31,7 @@ func init() {
 	if tool == "compile" {
 		os.Args = append(os.Args[:1:1], rewriteFlags(os.Args[1:])...)
 		rewriteSources(os.Args[1:])
+		relaxGC()
 	}
 	cmd := exec.Command(os.Args[1], os.Args[2:]...)
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = os.Stdin, os.Stdout, os.Stderr
@@ -42,6 +43,15 @@ func init() {
 		os.Exit(2)
 	}
 	os.Exit(cmd.ProcessState.ExitCode())
+}
+
+// relaxGC lets the compiler collect garbage less often for the standard library and for faultline, which are most of a
+// first build. A package of the user may need too much memory for that.
+func relaxGC() {
+	isOurs := strings.HasPrefix(os.Getenv("TOOLEXEC_IMPORTPATH"), "github.com/hmdsefi/faultline/")
+	if os.Getenv("GOGC") == "" && (isOurs || slices.Contains(os.Args, "-std")) {
+		exitOn(os.Setenv("GOGC", "400"))
+	}
 }
 
 // recordLink writes how the go command links a test with commands. See linkRecord in package testbinary.

@@ -3,9 +3,11 @@ package firsttest
 import (
 	"bytes"
 	"context"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/hmdsefi/faultline/simgo/testbinary"
@@ -33,8 +35,8 @@ func (w *Writer) RunTest(source string, settings ...string) (output string, pass
 	return out.String(), cmd.ProcessState.Success(), w.Context.Err()
 }
 
-// buildSimulated builds only the binary with the simulated runtime. go test would first compile the library for a plain
-// binary too. If buildSimulated reports false, go test builds the test or says what is wrong with it.
+// buildSimulated builds the binary with the simulated runtime. go test would begin that build only after it has built
+// a plain binary. If buildSimulated reports false, go test builds the test or says what is wrong with it.
 func (w *Writer) buildSimulated(source string) (binary string, ok bool) {
 	keptOldCopy := !isVersion(w.from) && !w.hasCopied
 	if w.BuildDir == "" || keptOldCopy || testbinary.UsesLauncher() {
@@ -42,6 +44,8 @@ func (w *Writer) buildSimulated(source string) (binary string, ok bool) {
 	}
 	binary = filepath.Join(w.BuildDir, "simtest.test")
 	if source != w.built {
+		stop := w.startPlainBuild()
+		defer stop()
 		o := testbinary.Options{Dir: w.TestDir, Env: []string{"GOWORK=off"}, Output: binary, Log: w.progress}
 		if testbinary.Build(w.Context, o) != nil {
 			return "", false
@@ -49,4 +53,23 @@ func (w *Writer) buildSimulated(source string) (binary string, ok bool) {
 		w.built = source
 	}
 	return binary, true
+}
+
+// startPlainBuild fills the build cache for the user's first go test, until stop is called. That command compiles and
+// vets the library for Go's own runtime, so it can reuse nothing of the simulated build. Each of the two builds keeps
+// only about two processors busy.
+func (w *Writer) startPlainBuild() (stop func()) {
+	ctx, cancel := context.WithCancel(w.Context)
+	cmd := exec.CommandContext(ctx, "go", "test", "-c", "-o", os.DevNull, ".")
+	cmd.Dir = w.TestDir
+	// The user's own GOGC wins. An interrupted go command may leave its temporary directory behind.
+	cmd.Env = slices.Concat([]string{"GOGC=400"}, cmd.Environ(), []string{"GOWORK=off", "GOTMPDIR=" + w.BuildDir})
+	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // it finishes the packages that it has begun
+	cmd.WaitDelay = 10 * time.Second
+	var building sync.WaitGroup
+	building.Go(func() { _ = testbinary.Run(cmd) }) // the simulated build has the same errors
+	return func() {
+		cancel()
+		building.Wait()
+	}
 }
