@@ -39,7 +39,11 @@ func run(w *workspace.Workspace, artifacts string) error {
 	}
 	all, finished := 0, 0
 	for _, example := range examples {
-		out, err := goTest(example, []string{"THOROUGH=1"}, "-v", "-run=^TestFinds")
+		var allBugs []string
+		if example == "accounts" { // the others find all of their bugs by default
+			allBugs = []string{"THOROUGH=1"}
+		}
+		out, err := goTest(example, allBugs, "-v", "-run=^TestFinds")
 		bugs := bugsIn(out)
 		if err != nil || len(bugs) == 0 {
 			return errors.Join(fmt.Errorf("the tests of %s have not found its bugs:\n%s", example, out), err)

@@ -7,6 +7,8 @@ import (
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"testing"
 
 	"github.com/hmdsefi/faultline/simgo"
@@ -40,6 +42,10 @@ func runAsUserCode() error {
 	defer func() { _ = os.RemoveAll(dir) }()
 	files, _ := filepath.Glob("*.go") // the pattern is valid
 	build := testbinary.Options{Packages: files, Output: filepath.Join(dir, "planted.test")}
+	info, ok := debug.ReadBuildInfo()
+	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		build.Flags = []string{"-race"}
+	}
 	if err := testbinary.Build(context.Background(), build); err != nil {
 		return err
 	}
