@@ -73,13 +73,18 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	s.findRivals()
 	summaries := s.pollSummaries()
 	chosen := s.choose(most)
+	var cuts []artifact.Step
 	if s.isScenario() {
-		s.attribute(chosen)
+		s.showLines(chosen)
+		if most <= maxSteps {
+			chosen, cuts = s.fitScreen(chosen)
+		}
+		s.nameOwners(chosen)
 	}
 	s.nameGoroutines(chosen)
 	s.nameLostKeys(chosen)
 	numberExchanges(chosen)
-	steps := slices.Concat(s.comparisonSummaries(), summaries, s.omissions())
+	steps := slices.Concat(s.comparisonSummaries(), cuts, summaries, s.omissions())
 	flows := map[*flow]int{nil: 0}
 	for _, e := range chosen {
 		if _, known := flows[e.flow]; !known && e.To != "" {
@@ -89,9 +94,6 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	for _, e := range chosen {
 		e.Flow = flows[e.flow]
 		steps = append(steps, e.Step)
-	}
-	if s.isScenario() && most <= maxSteps {
-		steps = s.fitScreen(steps, chosen)
 	}
 	return append(steps, s.verdict())
 }

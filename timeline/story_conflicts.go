@@ -65,12 +65,19 @@ func contactOf(a, b *entry) (closest contact) {
 			case x.Name != y.Name:
 			case a.transaction == nil, x.Part == y.Part, x.Part == "", y.Part == "", a.returnsRowOf(b), b.returnsRowOf(a):
 				return sameData
+			case a.mayHaveMissed(b), b.mayHaveMissed(a):
+				return sameData
 			default:
 				closest = sameTable
 			}
 		}
 	}
 	return closest
+}
+
+// mayHaveMissed reports whether a query has found nothing, and another statement adds a row.
+func (e *entry) mayHaveMissed(other *entry) bool {
+	return e.foundNothing && !e.access.Changes && strings.HasPrefix(strings.ToUpper(other.topic), "INSERT")
 }
 
 // objects returns what a call uses, with the old name of a file that it renames.
@@ -102,19 +109,26 @@ func (e *entry) changes() bool { return e.access.Changes && !e.foundNothing && !
 type staleRead struct{ read, change, use *entry }
 
 // staleReads returns the reads whose data has changed before their party has used it. A read that its party writes
-// back comes first.
+// back comes first, unless its request has been answered by then.
 func (p *pair) staleReads() []staleRead {
-	var writtenBack, others []staleRead
+	var writtenBack, afterAnswer, others []staleRead
 	for _, read := range p.calls {
 		switch stale, ok := p.staleness(read); {
 		case !ok:
-		case contactOf(read, stale.use) != noContact:
-			writtenBack = append(writtenBack, stale)
-		default:
+		case contactOf(read, stale.use) == noContact:
 			others = append(others, stale)
+		case p.isAfterAnswer(stale.use):
+			afterAnswer = append(afterAnswer, stale)
+		default:
+			writtenBack = append(writtenBack, stale)
 		}
 	}
-	return append(writtenBack, others...)
+	return slices.Concat(writtenBack, afterAnswer, others)
+}
+
+func (p *pair) isAfterAnswer(e *entry) bool {
+	side := p.partyOf(e).side
+	return side != nil && side.returned != 0 && side.returned < e.Time
 }
 
 func (p *pair) staleness(read *entry) (stale staleRead, ok bool) {

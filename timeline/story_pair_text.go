@@ -69,10 +69,11 @@ func raceText(s artifact.Step) string {
 
 // These match what says least in a statement or its result.
 var (
-	longToken   = regexp.MustCompile(`([=(, ]'[^' ]{6})[^' ]{14,}([^' ]{4}')`)
-	columnNames = regexp.MustCompile(`\((?:[\w" ]+,){5,}[\w" ]+\) VALUES`)
-	assignments = regexp.MustCompile(`(?:"?\w+"? ?= ?(?:'[^']*'|[^,' ]+), ?){4,}`)
-	oneColumn   = regexp.MustCompile(`"?(\w+)"? ?= ?(?:'[^']*'|[^,' ]+), ?`)
+	longToken    = regexp.MustCompile(`([=(, ]'[^' ]{6})[^' ]{14,}([^' ]{4}')`)
+	columnNames  = regexp.MustCompile(`\((?:[\w" ]+,){5,}[\w" ]+\) VALUES`)
+	assignments  = regexp.MustCompile(`(?:"?\w+"? ?= ?(?:'[^']*'|[^,' ]+), ?){4,}`)
+	leadingTimes = regexp.MustCompile(`^(?:"?\w+"? ?= ?'?\d{4}-\d\d-\d\d[^,]*, ?){2,}`)
+	oneColumn    = regexp.MustCompile(`"?(\w+)"? ?= ?(?:'[^']*'|[^,' ]+), ?`)
 )
 
 // abridged shortens a text that does not fit a row. Of many columns it keeps those that the failure's message names.
@@ -96,7 +97,7 @@ func abridged(text string, width int, message string) string {
 			}
 		}
 		if kept == "…," { // the message does not say which of them matter
-			return list
+			return leadingTimes.ReplaceAllString(list, "…,")
 		}
 		return kept
 	})

@@ -49,19 +49,31 @@ func (e *entry) showCallers() {
 	}
 }
 
-// attribute says where the steps of a scenario's servers come from. It also names their request or job, wherever that
-// changes from one step to the next.
-func (s *story) attribute(chosen []*entry) {
+// isCallOfServer reports whether a step is a call that known lines of a server have made.
+func (s *story) isCallOfServer(e *entry) bool {
+	return len(e.lines) > 0 && e.Kind != artifact.StepResponse && !e.standsAlone() && !s.node(e.Node).client
+}
+
+// showLines says where the steps of a scenario's servers come from.
+func (s *story) showLines(chosen []*entry) {
+	for _, e := range chosen {
+		if s.isCallOfServer(e) {
+			e.lines = slices.CompactFunc(slices.Clone(e.lines), inSameFile)
+			e.showCallers()
+		}
+	}
+}
+
+// nameOwners names the request or the job of those steps, wherever that changes from one step to the next.
+func (s *story) nameOwners(chosen []*entry) {
 	var last *flow
 	for _, e := range chosen {
 		if s.node(e.Node).client && e.Kind != artifact.StepResponse {
 			last = e.flow
 		}
-		if len(e.lines) == 0 || e.Kind == artifact.StepResponse || e.standsAlone() || s.node(e.Node).client {
+		if !s.isCallOfServer(e) {
 			continue
 		}
-		e.lines = slices.CompactFunc(slices.Clone(e.lines), inSameFile)
-		e.showCallers()
 		switch owner := e.owner(); {
 		case owner == last:
 		case owner == nil && e.flow.boot == 0:

@@ -133,7 +133,7 @@ func TestLongStoryLeavesOutLogs(t *testing.T) {
 			a.show("GET /", func() any { return isSet })
 		},
 		steps: postAndGet,
-		bug:   `left out: \d+ log lines\n(.*\n){1,20}\s*seed:`,
+		bug:   `fit the screen: \d+ events\n(.*\n){1,20}\s*seed:`,
 	}.check(t)
 }
 
