@@ -1,12 +1,15 @@
 package simgo
 
 import (
+	"maps"
 	"path"
 	"runtime"
 	"slices"
 	"strings"
 	"sync"
 	"unsafe"
+
+	"github.com/hmdsefi/faultline/internal/previous"
 )
 
 // folders has the end of the folder of each file of the user that has the name of another such file, by its path.
@@ -20,7 +23,11 @@ var folders = sync.OnceValue(func() map[string]string {
 			files = append(files, file)
 		}
 	}
-	return distinctFolders(files)
+	// An old release has a twin of nearly every file, which must not lengthen the names of the working tree.
+	distinct := distinctFolders(files)
+	maps.DeleteFunc(distinct, func(file, _ string) bool { return !previous.HasFile(file) })
+	maps.Copy(distinct, distinctFolders(slices.DeleteFunc(files, previous.HasFile)))
+	return distinct
 })
 
 // moduleData is the beginning of runtime.moduledata.

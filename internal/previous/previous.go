@@ -57,6 +57,13 @@ func Find(revision string) (*Release, error) {
 	return all[i], nil
 }
 
+// HasFile reports whether a source file of this binary belongs to one of its old releases.
+func HasFile(path string) bool {
+	var all []*Release
+	_ = json.Unmarshal([]byte(linked), &all) // most binaries have none
+	return slices.ContainsFunc(all, func(r *Release) bool { return r.Tree != "" && strings.HasPrefix(path, r.Tree+"/") })
+}
+
 // Is reports whether the release has a revision or a commit.
 func (r *Release) Is(revision string) bool {
 	return revision == r.Revision || revision != "" && revision == r.Commit

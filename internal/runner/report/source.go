@@ -13,6 +13,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/previous"
 	"github.com/hmdsefi/faultline/simgo"
 )
 
@@ -75,6 +76,9 @@ func readSource(table *gosym.Table, place string) *artifact.Source {
 	name, number, _ := strings.Cut(place, ":")
 	line, _ := strconv.Atoi(number) // no file has line 0
 	frames := framesAt(table, name, line)
+	if len(frames) > 1 { // a place in an old release has enough of its folder to be unique
+		frames = slices.DeleteFunc(frames, func(f runtime.Frame) bool { return previous.HasFile(f.File) })
+	}
 	if dir, err := os.Getwd(); err == nil && len(frames) > 1 { // the test's own code before its dependencies
 		frames = slices.DeleteFunc(frames, func(f runtime.Frame) bool { return !strings.HasPrefix(f.File, dir+"/") })
 	}
