@@ -144,8 +144,8 @@ func TestKept(t *testing.T) {
 
 		"a repeat":          {nil, afterFault(twoMails, true), want{"pay is kept", `s.AtLeastOnce("R")`}},
 		"an allowed repeat": {atLeastOnce, afterFault(twoMails, true), want{}},
-		"a repeat at rest":  {atLeastOnce, afterFault(twoMails, false), want{"pay is kept", "2 items, not 1"}},
-		"less than once":    {atLeastOnce, afterFault(halfPaid, true), want{"pay is kept", "0 items, not 1"}},
+		"a repeat at rest":  {atLeastOnce, afterFault(twoMails, false), want{"pay is kept", "2 items, want 1"}},
+		"less than once":    {atLeastOnce, afterFault(halfPaid, true), want{"pay is kept", "0 items, want 1"}},
 		"a failed job":      {nil, afterFault(inState("failed"), true), want{"open is kept", `s.Allow("state", "failed")`}},
 		"an allowed value":  {mayFail, afterFault(inState("failed"), true), want{}},
 		"without a fault":   {mayFail, read(inState("failed")), want{"open is kept", `is "failed"`}},

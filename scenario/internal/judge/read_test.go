@@ -29,7 +29,7 @@ func TestIsolated(t *testing.T) {
 	}{
 		"before":          {nil, opened, ReadRace{}, want{}},
 		"after":           {nil, paid, ReadRace{}, want{}},
-		"half done":       {nil, halfPaid, ReadRace{}, want{broken, "0 items, not 1"}},
+		"half done":       {nil, halfPaid, ReadRace{}, want{broken, "0 items, want 1"}},
 		"a known stage":   {hasStage, halfPaid, ReadRace{}, want{}},
 		"background work": {nil, halfPaid, ReadRace{IsAfterAnswer: true}, want{"", "a stage of the background work"}},
 		"a mix":           {nil, halfPaid, ReadRace{IsOvertaken: true}, want{"", "can mix the states"}},

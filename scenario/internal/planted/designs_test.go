@@ -49,7 +49,7 @@ func TestMailAtLeastOnce(t *testing.T) {
 			})
 			a.show("GET /", func() any { return *a.mails })
 		},
-		bug: `has 2 items, not 1`,
+		bug: `has 2 items, want 1`,
 	}.check(t)
 }
 

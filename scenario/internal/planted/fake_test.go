@@ -43,7 +43,7 @@ func TestRetryAfterSilenceChargesTwice(t *testing.T) {
 				}
 			})
 		},
-		bug: `pay.example.com has 2 items, not 1.*POST /charges`,
+		bug: `pay.example.com has 2 items, want 1.*POST /charges`,
 	}.check(t)
 }
 
@@ -58,6 +58,6 @@ func TestStatusOfProviderIsIgnored(t *testing.T) {
 				}
 			})
 		},
-		bug: `pay.example.com has 0 items, not 1`,
+		bug: `pay.example.com has 0 items, want 1`,
 	}.check(t)
 }

@@ -68,7 +68,7 @@ func TestRestartLosesAHold(t *testing.T) {
 				return nil
 			})
 		},
-		bug: `has 0 items, not 1`,
+		bug: `has 0 items, want 1`,
 	}.check(t)
 }
 

@@ -81,7 +81,7 @@ func (d Difference) String() string {
 }
 
 func (d Difference) predicate() string {
-	length := fmt.Sprintf("has %s, not %d", human.Plural(len(itemsOf(d.got)), "item"), len(itemsOf(d.want)))
+	length := fmt.Sprintf("has %s, want %d", human.Plural(len(itemsOf(d.got)), "item"), len(itemsOf(d.want)))
 	switch {
 	case d.sharedID != "":
 		return fmt.Sprintf("is %s in two items", d.sharedID)
@@ -92,11 +92,11 @@ func (d Difference) predicate() string {
 	case len(d.missing) > 0:
 		return length + "; it lacks " + Show(d.missing[0])
 	case d.gotSaved != "" && d.wantSaved != "":
-		return fmt.Sprintf("has {{%s}}, not {{%s}}", d.gotSaved, d.wantSaved)
+		return fmt.Sprintf("has {{%s}}, want {{%s}}", d.gotSaved, d.wantSaved)
 	case d.wantSaved != "":
-		return fmt.Sprintf("has %s, not {{%s}}", Show(d.got), d.wantSaved)
+		return fmt.Sprintf("has %s, want {{%s}}", Show(d.got), d.wantSaved)
 	case d.gotSaved != "":
-		return fmt.Sprintf("has {{%s}}, and should have another value", d.gotSaved)
+		return fmt.Sprintf("has {{%s}}, want another value", d.gotSaved)
 	case d.Field.path.has(toColumn):
 		d.got, d.want = unquoted(d.got), unquoted(d.want)
 	}

@@ -40,7 +40,7 @@ func TestPages(t *testing.T) {
 		"the wrong row": {table("ann a 1", "bob b 2"), table("bob b 2", "ann a 1"), table("ann a 2", "bob b 1"),
 			`"td … td" in R is "2", not "1", in column 3`},
 		"a lost row": {table("ann 1", "bob 2"), table("ann 1", "bob 2"), table("ann 1"),
-			`the answer to R has 3 items, not 4; it lacks "bob 2"`},
+			`the answer to R has 3 items, want 4; it lacks "bob 2"`},
 		"numbered rows in any order": {table("1 a", "2 b", "3 c"), table("1 b", "2 a", "3 c"), table("1 c", "2 b", "3 a"), ""},
 		"names and values": {table("uptime 5", "total 70"), table("uptime 6", "total 70"), table("uptime 70", "total 35"),
 			`"td … td" in R for "total" is "35", not "70"`},

@@ -56,7 +56,7 @@ func TestARandomPickIsNotFollowed(t *testing.T) {
 	}
 	m, want := NewMask(nil), run("aaaaaa", "bbbbbb", "aaaaaa", "bbbbbb")
 	m.Learn(run("cccccc", "dddddd", "dddddd", "dddddd"), want)
-	checkDiff(t, m, run("eeeeee", "ffffff", "ffffff", "eeeeee"), want, "last in R has {{x}}, not {{y}}")
+	checkDiff(t, m, run("eeeeee", "ffffff", "ffffff", "eeeeee"), want, "last in R has {{x}}, want {{y}}")
 }
 
 // A step saves the ID 1. After a gap it saves 2, or loses that answer.

@@ -16,10 +16,10 @@ func on(day int, body string) *State {
 // Each case has two reference runs, a state that is right, and a state that is wrong.
 func TestLearnedComparison(t *testing.T) {
 	for name, c := range map[string]struct{ first, second, right, wrong, says string }{
-		"order": {`[1,2]`, `[1,2]`, `[2,1]`, `[1,2,2]`, "the answer to R has 3 items, not 2; it has an extra 2"},
+		"order": {`[1,2]`, `[1,2]`, `[2,1]`, `[1,2,2]`, "the answer to R has 3 items, want 2; it has an extra 2"},
 		"empty": {`{"a":null}`, `{"a":null}`, `{"a":[],"b":""}`, `{"a":0}`, "a in R is 0, not absent"},
 		"a large item": {`[]`, `[]`, `null`, `[{"a":0,"b":0,"c":0,"d":0,"e":0,"name":"x"}]`,
-			`the answer to R has 1 item, not 0; it has an extra {name: "x", a: 0, b: 0, c: 0, d: 0, e: 0}`},
+			`the answer to R has 1 item, want 0; it has an extra {name: "x", a: 0, b: 0, c: 0, d: 0, e: 0}`},
 		"ignored lines": {"go_a 1\ncargo_b 1\n", "cargo_b 1\n", "# go_c\ngo_c 2\ncargo_b 1\n", "cargo_b 2\n", `"cargo_b …" in R is "2", not "1"`},
 		"metrics": {"a{job=\"j\"} 1\nb{job=\"j\"} 1\n", "a{job=\"j\"} 2\nb{job=\"j\"} 1\n",
 			"a{job=\"j\"} 1.5e+07\nb{job=\"j\"} 1\n", "a{job=\"j\"} 1\nb{job=\"j\"} 2\n", `"b …" in R is "2", not "1"`},
@@ -43,7 +43,7 @@ func TestLearnedComparison(t *testing.T) {
 			`"ends …" in R is "2026-02-08 00:00:01", not "2026-02-01 00:00:01"`},
 		"HTML on one line": {"<ul><li>a 1</li><li>b 2</li></ul>", "<ul><li>a 1</li><li>b 2</li></ul>",
 			"<ul><li>b 2</li><li>a 1</li></ul>", "<ul><li>c</li><li>a 1</li><li>b 3</li></ul>",
-			`the answer to R has 5 items, not 4; it has an extra "<li>c</li>"`},
+			`the answer to R has 5 items, want 4; it has an extra "<li>c</li>"`},
 		"a wildcard beside a name": {`["x","config"]`, `["y","config"]`, `["config","z"]`, `["x","z"]`, `an item of R is "z", not "config"`},
 		"times": {`"2026-02-01T00:00:01Z"`, `"2026-02-03T00:00:05Z"`, `"2026-02-01T00:00:40Z"`, `"2026-02-01T01:00:01Z"`,
 			`the answer to R is "2026-02-01T01:00:01Z", not "2026-02-01T00:00:01Z"`},

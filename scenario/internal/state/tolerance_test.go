@@ -30,7 +30,7 @@ func TestTolerance(t *testing.T) {
 	}{
 		"copies":               {repeats, a + "," + b + "," + copyOfA + "," + a, ""},
 		"a copy and a loss":    {repeats, a + "," + a + "," + a, `[].to in R is "a", not "b"`},
-		"a stranger":           {repeats, a + "," + b + ",5", "the answer to R has 3 items, not 2; it has an extra 5"},
+		"a stranger":           {repeats, a + "," + b + ",5", "the answer to R has 3 items, want 2; it has an extra 5"},
 		"an allowed value":     {Tolerance{Values: []AllowedValue{{"is", "failed"}}}, failedB + "," + a, ""},
 		"another value":        {Tolerance{Values: []AllowedValue{{"is", "lost"}}}, failedB + "," + a, hasFailed},
 		"a field":              {Tolerance{Fields: []string{"[].is in R"}}, failedB + "," + a, ""},
@@ -101,7 +101,7 @@ func TestColumnsHaveNamesAndNumbers(t *testing.T) {
 	}
 	m, got, want := NewMask(nil), table([]string{"lamp", "7"}), table([]string{"lamp", "9"})
 	checkDiff(t, m, got, want, "[].stock in R is 7, not 9")
-	checkDiff(t, m, table(), want, `the answer to R has 0 items, not 1; it lacks {name: "lamp", stock: 9}`)
+	checkDiff(t, m, table(), want, `the answer to R has 0 items, want 1; it lacks {name: "lamp", stock: 9}`)
 	for _, name := range []string{"stock", "1"} {
 		checkDiff(t, NewMask([]string{name}), got, want, "")
 		checkDiff(t, m.Tolerating(Tolerance{Fields: []string{"[]." + name + " in R"}}), got, want, "")

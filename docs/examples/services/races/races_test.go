@@ -133,7 +133,7 @@ func TestFindsRaces(t *testing.T) {
 		t.Skipf("the scenarios cannot run here:\n%s", output)
 	}
 	for _, want := range []string{
-		`two join at once end like neither(?s).*members has 2 items, not 1.*T2: SELECT code FROM invitations`,
+		`two join at once end like neither(?s).*members has 2 items, want 1.*T2: SELECT code FROM invitations`,
 		`two extend at once end like neither(?s).*in licenses is "2000-01-31 .*, not "2000-03-01 `,
 		`transfer and erase at once deadlock in the database`,
 	} {
