@@ -66,7 +66,7 @@ func (c Cause) Explains(other Cause) bool {
 	case c.Trigger == Race && sharesCode:
 		return true
 	case c.Outage != "" || other.Outage != "":
-		return c.Outage == other.Outage
+		return c.Outage == other.Outage || c.panicsLike(other)
 	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && overlap(c.Fields, other.Fields):
 		return true // such a field is wrong in most runs, whichever check comes first
 	case c.isCacheBehind(other):
@@ -90,6 +90,16 @@ const (
 	onlyStepsChange = "only steps change the state"
 	clearsCaches    = "leaves no stale cache"
 )
+
+// PanicAt begins the item of [Cause.Code] that has the stack of a panic.
+const PanicAt = "panic at "
+
+// panicsLike reports whether two panics have one stack. Their values can differ, as the errors of one call do.
+func (c Cause) panicsLike(other Cause) bool {
+	return slices.ContainsFunc(c.Code, func(code string) bool {
+		return strings.HasPrefix(code, PanicAt) && slices.Contains(other.Code, code)
+	})
+}
 
 // breaksLike reports whether two failures break the same promise in the same way.
 func (c Cause) breaksLike(other Cause) bool {

@@ -134,3 +134,14 @@ func TestMistakesInAnEntry(t *testing.T) {
 		}
 	}
 }
+
+func TestPanicsWithOneStackAreOneFinding(t *testing.T) {
+	at := func(line, value string) Cause { return Cause{Outage: value, Code: []string{PanicAt + line}} }
+	refused := at("open", "refused")
+	if !refused.Explains(at("open", "reset")) || refused.Explains(at("save", "reset")) {
+		t.Error("the stack does not decide whether two panics are one finding")
+	}
+	if refused.Covers(at("open", "reset")) {
+		t.Error("an entry covers a panic with another value")
+	}
+}

@@ -1,6 +1,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"fmt"
 	"iter"
 	"slices"
@@ -20,6 +21,10 @@ type access struct {
 	err          string   // that a statement has got; may be empty
 	isGoodAnswer bool     // it is an HTTP response that reports no server error
 	isFile       bool
+
+	// These fields are set for a statement to a server.
+	connection fact.Connection
+	text       string // with its values
 }
 
 // actor is a request, or else the goroutine of a job.
@@ -77,6 +82,9 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 			number, _ := r.Get("transaction")
 			statement := senders[via]
 			statement.Access, statement.transaction = uses, transactionOf(r.Node, number.Num)
+			brief, _ := r.Get("brief")
+			text, _ := r.Get("text")
+			statement.connection, statement.text = via, cmp.Or(brief.Text, text.Text)
 			all = append(all, statement)
 		}
 		if r.Kind == "sql/error" {

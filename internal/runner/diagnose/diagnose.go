@@ -65,7 +65,7 @@ func (f *Failed) replaying(s *fault.Schedule, level kernel.Level) run.Config {
 func (f *Failed) diagnose(try triage.Try) bool {
 	knowsTrigger := isOfOverlap(f.Result.Failure) || f.Result.Scenario.HasHungUp ||
 		f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss
-	if knowsTrigger && f.Cause.Trigger != finding.Race && !f.mayHaveOverlapped() {
+	if knowsTrigger && f.Cause.Trigger != finding.Race && !f.mayHaveOverlapped() && !f.mayHaveResent() {
 		return true
 	}
 	full := f.record(try)
@@ -75,9 +75,12 @@ func (f *Failed) diagnose(try triage.Try) bool {
 	if !knowsTrigger {
 		f.findTrigger(try, full)
 	}
-	if f.Cause.Trigger == finding.Race {
+	switch {
+	case f.Cause.Trigger == finding.Race:
 		f.findRace(accessesOf(full.Sim().Records()), report.FileOf)
-	} else if f.mayHaveOverlapped() {
+	case f.hasWrongEffect():
+		f.blameResending(accessesOf(full.Sim().Records()))
+	case f.mayHaveOverlapped():
 		f.blameTransaction(accessesOf(full.Sim().Records()), report.FileOf)
 	}
 	return true
@@ -109,6 +112,9 @@ func Symptoms(x *run.Result) finding.Cause {
 		return c
 	case b == nil:
 		c.Outage = triage.StableText(x.Failure)
+		if lines := failure.OwnLines(x.Failure.Stack); x.Failure.Kind == kernel.KindPanic && lines != nil {
+			c.Code = []string{finding.PanicAt + strings.Join(lines, " < ")}
+		}
 		return c
 	case !b.IsLost: // a read can fail just because its item is gone
 		c.Outage = stableOutage(b.Outage, report.FileOf)

@@ -185,10 +185,11 @@ func BriefStack(stack string) string {
 	const most = 4
 	var lines []string
 	hasOwn := false
-	for i, m := range stackFrame.FindAllStringSubmatch(stack, -1) {
+	for _, m := range stackFrame.FindAllStringSubmatch(stack, -1) {
 		frame := runtime.Frame{Function: m[1], File: m[2]}
 		isOwn := simgo.UnderTest(frame) && !InDependency(frame)
-		if hasOwn = hasOwn || isOwn; (i == 0 || isOwn) && len(lines) < most {
+		isInnermost := len(lines) == 0 && !strings.HasPrefix(path.Base(m[1]), "simgo.") // that only recovers
+		if hasOwn = hasOwn || isOwn; (isInnermost || isOwn) && len(lines) < most {
 			lines = append(lines, path.Base(m[1])+" "+m[2]+":"+m[3])
 		}
 	}
@@ -196,6 +197,16 @@ func BriefStack(stack string) string {
 		return ShortenStack(stack)
 	}
 	return strings.Join(lines, "\n")
+}
+
+// OwnLines returns the lines of the user's own code in a stack, the innermost first.
+func OwnLines(stack string) (lines []string) {
+	for _, m := range stackFrame.FindAllStringSubmatch(stack, -1) {
+		if frame := (runtime.Frame{Function: m[1], File: m[2]}); simgo.UnderTest(frame) && !InDependency(frame) {
+			lines = append(lines, m[2]+":"+m[3])
+		}
+	}
+	return lines
 }
 
 // stackFrame matches a function of a stack trace, with its file and its line.

@@ -136,7 +136,7 @@ func (s *sighting) heading() *report.Heading {
 	case b == nil:
 		message = strings.TrimPrefix(message, s.failure.Check+": ")
 		message = s.failure.Check + ": " + message
-	case s.cause.Root != "":
+	case s.advice != "" && s.unsynced == nil:
 		reason, _, _ := strings.Cut(s.advice, "\n")
 		message += "; " + reason
 	case b.Promise == finding.GetNoError:

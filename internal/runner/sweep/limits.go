@@ -67,7 +67,7 @@ func (s *Sweep) logSeedCount() {
 // howToFinish says how far the enumerations have come, and how to make the runs that they have left. It may be empty.
 func (s *Sweep) howToFinish(c *search.Claim) string {
 	advise := func(r search.Remainder, goal string) string {
-		if s.timed() || s.env.OnlySites() {
+		if s.timed() || s.env.OnlySites() || s.late {
 			return "more time finishes " + goal
 		}
 		return fmt.Sprintf("%sBUDGET=%s should finish %s", env.Prefix, strings.Replace(r.Budget.String(), "m0s", "m", 1), goal)

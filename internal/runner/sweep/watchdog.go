@@ -57,11 +57,11 @@ func (d *driver) showProgress() {
 	if d.opt.Scenario != nil { // its budget is far larger
 		unit, every = "runs", 10*progressEvery
 	}
-	if time.Since(d.shown) < every || d.opt.Scenario != nil && protocol.SweepsReport() {
+	if time.Since(d.shown) < every || d.sweep.runs == 1 || d.opt.Scenario != nil && protocol.SweepsReport() {
 		return
 	}
 	d.shown = time.Now()
 	spent, _ := d.plan.Progress()
 	_, _ = fmt.Fprintf(testbinary.Terminal(), "faultline: %s: %s %s so far, %d%% of its budget\n",
-		d.t.Name(), human.Grouped(d.sweep.runs), unit, spent)
+		d.t.Name(), human.Grouped(d.sweep.runs), unit, min(spent, 100))
 }
