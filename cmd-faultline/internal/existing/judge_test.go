@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/simgo/testbinary"
 )
 
 // The tests of this file give the command made-up reports, and start no process.
@@ -135,8 +136,8 @@ func TestFocusMustHaveRun(t *testing.T) {
 }
 
 func TestWhichRequestsAreCached(t *testing.T) {
-	if !parsed(t, ".").isCacheable() {
-		t.Skip("a launcher or a FAULTLINE_ variable turns the cache off")
+	if testbinary.UsesLauncher() {
+		t.Skip("a launcher turns the cache off")
 	}
 	for args, want := range map[string]bool{
 		". -v -race -run=A":     true,
