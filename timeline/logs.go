@@ -20,7 +20,8 @@ type outputState struct {
 
 var (
 	// logDate begins a line of most loggers. A step has its own time.
-	logDate = regexp.MustCompile(`^(\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d\S*|time=\S+|\d?\d:\d\d[AP]M) +`)
+	logDate  = regexp.MustCompile(`^(\d{4}[/-]\d\d[/-]\d\d[ T]\d\d:\d\d:\d\d\S*|time=\S+|\d?\d:\d\d[AP]M) +`)
+	jsonDate = regexp.MustCompile(`^\{"time":"[^"]*",`)
 )
 
 // readLogs adds the log lines up to an event. A line that a program prints at each boot, or during its first
@@ -31,7 +32,8 @@ func (s *story) readLogs(event uint64) {
 		if strings.TrimSpace(l.Text) == "" {
 			continue
 		}
-		text := human.Shorten(strings.TrimRight(logDate.ReplaceAllString(l.Shown(), ""), " "), maxValue)
+		text := jsonDate.ReplaceAllString(logDate.ReplaceAllString(l.Shown(), ""), "{")
+		text = human.Shorten(strings.TrimRight(text, " "), maxValue)
 		e := s.add(&kernel.Record{Time: l.Time, Event: l.Event, Node: l.Node}, artifact.StepLog, remark, text)
 		shape := e.shape()
 		n := s.node(l.Node)

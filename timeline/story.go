@@ -34,6 +34,8 @@ type StoryOptions struct {
 	Without string
 	// NeedsRestart says that a scenario fails only because it has restarted its servers cleanly.
 	NeedsRestart bool
+	// IsScenario says that the run is that of a scenario. A trace does not show that before the first read.
+	IsScenario bool
 }
 
 // Decision is a random decision of a run, in words.
@@ -76,9 +78,11 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 	var cuts []artifact.Step
 	if s.isScenario() {
 		s.showLines(chosen)
-		if most <= maxSteps {
-			chosen, cuts = s.fitScreen(chosen)
-		}
+	}
+	if (s.isScenario() || o.IsScenario) && most <= maxSteps {
+		chosen, cuts = s.fitScreen(chosen)
+	}
+	if s.isScenario() {
 		s.nameOwners(chosen)
 	}
 	s.nameGoroutines(chosen)
@@ -95,7 +99,11 @@ func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
 		e.Flow = flows[e.flow]
 		steps = append(steps, e.Step)
 	}
-	return append(steps, s.verdict())
+	verdict := s.verdict()
+	if f := a.Report.Failure; o.IsScenario && f != nil && f.Kind == "startup" {
+		verdict.Repeats = true
+	}
+	return append(steps, verdict)
 }
 
 // stepsOf returns the steps that a view shows: those of the report, which knows more than the trace. It

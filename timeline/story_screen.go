@@ -107,17 +107,31 @@ func (e *entry) isQuietStatement() bool {
 
 func (e *entry) endsTransaction() bool { return e.transaction.explicit && e.transaction.end == e }
 
-// isLookup reports whether an entry is such a statement that changes nothing.
-func (e *entry) isLookup() bool { return e.isQuietStatement() && !e.changes() && !e.endsTransaction() }
+// isLookup reports whether an entry is such a query, or a change that finds no rows and is no migration.
+func (e *entry) isLookup() bool {
+	switch {
+	case !e.isQuietStatement():
+		return false
+	case e.access.Changes:
+		return e.foundNothing && (e.flow.boot == 0 || e.repeatsBoot)
+	}
+	return strings.HasPrefix(strings.ToUpper(e.topic), "SELECT")
+}
 
-// isOtherLookup reports whether a lookup is in a table that no blamed step has changed.
+// isOtherLookup reports whether a lookup is in a table that no blamed step has changed. If no step is
+// blamed, all changes in the story count.
 func (c *screen) isOtherLookup(e *entry) bool {
+	if len(c.blamedTables) == 0 {
+		changesIt := func(other *entry) bool { return other.changes() && other.subject() == e.subject() }
+		return e.isLookup() && (e.subject() == "" || !slices.ContainsFunc(c.shown, changesIt))
+	}
 	return e.isLookup() && !slices.Contains(c.blamedTables, e.subject())
 }
 
-// isPlainLookup reports whether a lookup is not known to have another result in the passing run.
-func (*screen) isPlainLookup(e *entry) bool {
-	return e.isLookup() && (!e.Differs || e.counterpart == nil)
+// isPlainLookup reports whether a step is blamed, and a lookup is not known to have another result in
+// the passing run.
+func (c *screen) isPlainLookup(e *entry) bool {
+	return len(c.blamedTables) > 0 && e.isLookup() && (!e.Differs || e.counterpart == nil)
 }
 
 // isFurtherMissing reports whether an entry is a missing step, but not the first missing change.

@@ -167,7 +167,7 @@ func (rep *Reporter) newArtifact(j Job, x *run.Result, f *kernel.Failure, story 
 		a.Logs = x.System.Evidence.Logs
 	}
 	rep.Contain("writing the story", func() {
-		story.NeedsRestart = j.NeedsRestart
+		story.NeedsRestart, story.IsScenario = j.NeedsRestart, j.Heading != nil
 		steps := timeline.StorySteps(a, story)
 		a.Report.Steps, a.Report.Story = steps, timeline.StoryLines(steps)
 	})

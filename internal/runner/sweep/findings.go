@@ -133,6 +133,8 @@ func (s *sighting) heading() *report.Heading {
 	message, _, _ := strings.Cut(s.failure.Message, "\n")
 	b := failure.KeyOf(s.failure).Breach
 	switch {
+	case b == nil && s.failure.Kind == failure.KindStartup:
+		message = "the system does not start: " + message
 	case b == nil:
 		message = strings.TrimPrefix(message, s.failure.Check+": ")
 		message = s.failure.Check + ": " + message
