@@ -68,6 +68,7 @@ func (s *story) readFault(r *kernel.Record) {
 			task, _ := fact.For.Of(r)
 			f.place, f.lines, f.serves = place, place.Lines, s.flowOf(place.Node, task)
 			f.holdsFor = time.Duration(f.until - f.Time)
+			s.interruptCommit(f)
 		} else if point, ok := fact.Point.Of(r); ok {
 			f.Text += ", at the point " + shown(point)
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
 )
@@ -104,6 +105,22 @@ func (s *story) addLocalStatement(r *kernel.Record, st fact.Statement) *entry {
 		e.role = attached
 	}
 	return e
+}
+
+// interruptCommit takes back the commit of a statement if a crash strikes one of its calls to files. A
+// statement with RETURNING has ended with its first row, but SQLite commits it only after the last.
+func (s *story) interruptCommit(f *firing) {
+	isCrash := f.kind.Kind == fault.Kill || f.kind.Kind == fault.PowerLoss
+	isAtFile := !slices.Contains([]string{kernel.OpAnswer, kernel.OpRequest, kernel.OpStatement}, f.place.Op)
+	if !isCrash || !isAtFile {
+		return
+	}
+	for _, e := range slices.Backward(s.entries) {
+		if e.transaction != nil && e.To == "" && e.Node == shown(f.place.Node) && slices.Equal(e.lines, f.lines) {
+			e.transaction.committed = false
+			return
+		}
+	}
 }
 
 // beginRoundTrip adds an HTTPS request. The segments that carry it are no steps.
