@@ -71,6 +71,7 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 // result returns what the search needs to know of a run. at may be nil.
 func (c *checker) result(at *run.AtSites) run.Scenario {
 	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: c.system.hasHungUp}
+	result.IsPartlyLost = c.failure != nil && c.failure.IsPartlyLost
 	for _, key := range append(c.used, modelWork) {
 		result.SharedWork[key] = c.model.referenceWork[key]
 	}

@@ -39,6 +39,8 @@ type Cause struct {
 
 	// Code has the lines that are under suspicion, such as a stale read with its write. Edits change it, so no entry has it.
 	Code []string
+	// IsPartlyLost says that a step has succeeded, and has only some of its effects. No entry has it either.
+	IsPartlyLost bool
 }
 
 // File is a file that has lost changes. A database counts as one file with its journal.
@@ -191,7 +193,16 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 		isBetter := func(other T) bool { return causeOf(other).Compare(c) < 0 && causeOf(other).Explains(c) }
 		return (c.isVague() || len(c.Unsynced) > 0) && slices.ContainsFunc(items, isBetter)
 	}
-	return Group(items, func(a, b T) bool { return causeOf(a).Explains(causeOf(b)) && !isLeaf(causeOf(a)) })
+	return Group(items, func(a, b T) bool { return causeOf(a).Joins(causeOf(b)) && !isLeaf(causeOf(a)) })
+}
+
+// Joins reports whether another failure belongs to the finding of a cause. Besides what the cause explains,
+// that is the loss of more or less of the same step, which depends only on the moment of the fault.
+// An entry does not cover such a failure.
+func (c Cause) Joins(other Cause) bool {
+	isSameLoss := c.IsLost && other.IsPartlyLost || c.IsPartlyLost && other.IsLost
+	isAlike := c.Trigger == other.Trigger && c.IsOfFields() && other.IsOfFields()
+	return c.Explains(other) || isSameLoss && isAlike && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
 }
 
 func overlap(a, b []string) bool {

@@ -120,6 +120,7 @@ func Symptoms(x *run.Result) finding.Cause {
 		c.Outage = stableOutage(b.Outage, report.FileOf)
 	}
 	c.Promise, c.IsLost, c.Fields = b.Promise, b.IsLost, slices.Compact(slices.Sorted(slices.Values(b.Fields)))
+	c.IsPartlyLost = x.Scenario.IsPartlyLost
 	for _, id := range slices.Compact(slices.Clone(b.Steps)) {
 		c.Steps = append(c.Steps, stepLabel(id))
 	}

@@ -15,6 +15,8 @@ type Scenario struct {
 	Suspect string `json:"-"`
 	// HasHungUp says that the customer has hung up on a request by itself, which no schedule shows.
 	HasHungUp bool `json:"-"`
+	// IsPartlyLost says that the blamed step has succeeded, and has only some of its effects.
+	IsPartlyLost bool `json:"-"`
 }
 
 // Overtaking describes a run in which one step of a pair overtakes the other step.

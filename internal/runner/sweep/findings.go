@@ -95,7 +95,7 @@ func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 			return s
 		}
 	}
-	isAnnounced := func(known *sighting) bool { return !known.isPending && known.cause.Explains(s.cause) }
+	isAnnounced := func(known *sighting) bool { return !known.isPending && known.cause.Joins(s.cause) }
 	if !s.isPending && !isTold && !protocol.SweepsReport() && !slices.ContainsFunc(f.all, isAnnounced) {
 		f.unannounced = append(f.unannounced, s)
 	}

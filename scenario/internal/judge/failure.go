@@ -53,6 +53,8 @@ type Failure struct {
 	IsRace bool          // two requests must overlap
 	Outage string        // where requests wait, or how they fail; may be empty
 
+	IsPartlyLost bool // the step has succeeded, and has only some of its effects
+
 	formerField string
 }
 

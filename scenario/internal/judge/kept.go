@@ -53,6 +53,7 @@ func (j *judge) notKept(end Sequence, at Checkpoint) *Failure {
 	case blamed != none:
 		f = j.blame(blamed, IsKept, "has happened, but %v is wrong%s", field, details)
 		f.Fields, f.IsLost = []state.Field{field}, lost != none
+		f.IsPartlyLost = lost == none && j.isPartlyLost(got, blamed, wrong)
 	case len(wrong) > 0 && wrong[0].IsOutage():
 		f.Promise = Recovers
 		f.Message = fmt.Sprintf("%s still fails %v after the faults%s", field.Read, at.Waited, details)
@@ -100,6 +101,18 @@ func (j *judge) lostStep(got *Reading, n int) int {
 		}
 	}
 	return none
+}
+
+// isPartlyLost reports whether each wrong field is a list that lacks items, or is as it was before a step.
+func (j *judge) isPartlyLost(got *Reading, step int, wrong []state.Difference) bool {
+	changed := j.nearest(got, j.reference(FirstSteps(step), Quick))
+	return !slices.ContainsFunc(wrong, func(d state.Difference) bool {
+		changesIt := func(c state.Difference) bool {
+			mayBeInNewItem := d.Field.InList() && c.Field.Read == d.Field.Read && c.HasExtraItems()
+			return c.Field == d.Field || mayBeInNewItem
+		}
+		return !d.OnlyLacksItems() && slices.ContainsFunc(changed, changesIt)
+	})
 }
 
 // showsMore reports whether a read has succeeded that a reference could not send, such as before signing in.

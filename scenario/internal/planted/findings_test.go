@@ -15,6 +15,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
@@ -134,6 +135,28 @@ func TestLongStoryLeavesOutLogs(t *testing.T) {
 		},
 		steps: postAndGet,
 		bug:   `fit the screen: \d+ events\n(.*\n){1,20}\s*seed:`,
+	}.check(t)
+}
+
+func TestStepThatIsLostWholeOrInPartIsOneFinding(t *testing.T) {
+	service{
+		faults: kills,
+		routes: func(a *app) {
+			a.change("POST /", func() {
+				if !a.hasBug {
+					save([]string{"one", "two"})
+					return
+				}
+				go a.locked(func() {
+					time.Sleep(50 * time.Millisecond)
+					save([]string{"one"})
+					save([]string{"one", "two"})
+				})
+			})
+			a.show("GET /", func() any { return append([]string{}, load[[]string]()...) })
+		},
+		steps: postAndGet,
+		bug:   `finding 1, .*kill: .*\n(.*(also|WARNING).*\n)*\s*next`,
 	}.check(t)
 }
 

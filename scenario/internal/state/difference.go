@@ -41,6 +41,9 @@ func (d Difference) IsRepeat() bool { return d.isRepeat }
 // HasExtraItems reports whether a list is longer than it should be.
 func (d Difference) HasExtraItems() bool { return len(d.extra) > len(d.missing) }
 
+// OnlyLacksItems reports whether a list is too short, and all its items are right.
+func (d Difference) OnlyLacksItems() bool { return len(d.missing) > 0 && len(d.extra) == 0 }
+
 func (d Difference) isOfSavedValue() bool { return d.gotSaved != "" || d.wantSaved != "" }
 
 // Got returns the wrong value as an [AllowedValue] takes it, if that is a string, a number or a boolean. Of a cell
