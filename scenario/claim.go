@@ -128,7 +128,7 @@ func (m *model) warnings() []string {
 	blind, _ := m.idleReads()
 	var cutWatch string
 	if m.watchCut == neverIdle {
-		cutWatch = m.unseenJobs() + "; let it poll less often in the test, or raise Options.MaxEvents"
+		cutWatch = fmt.Sprintf("%s; slow down %s in the test, or raise Options.MaxEvents", m.unseenJobs(), m.poller)
 	}
 	return nonEmpty(
 		cutWatch,
@@ -155,6 +155,7 @@ func (m *model) idleReads() (blind, constant []string) {
 	for _, read := range m.scenario.reads {
 		switch {
 		case slices.ContainsFunc(m.spec.Steps, func(s judge.Step) bool { return s.Changes(state.Field{Read: read.name}) }):
+		case m.scenario.hasFake(read.name): // a fake that gets only GET requests has nothing to show
 		case slices.ContainsFunc(m.states, func(s *state.State) bool { return m.mask.ComparedValues(s, read.name) > 0 }):
 			constant = append(constant, read.name)
 		default:

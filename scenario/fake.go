@@ -32,12 +32,16 @@ func (s *Scenario) Fake(host string, handler http.Handler) {
 		s.mistake(place, "%q is no host name; write it like pay.example.com, without a scheme or a port", host)
 	case handler == nil:
 		s.mistake(place, "the fake of %s needs a handler", host)
-	case slices.ContainsFunc(s.fakes, func(f *fake) bool { return f.host == host }):
+	case s.hasFake(host):
 		s.mistake(place, "%s already has a fake; serve all its routes with one http.ServeMux", host)
 	}
 	f := &fake{host: host, handler: handler}
 	s.fakes = append(s.fakes, f)
 	s.addRead(s.goAction(host, place, f.read))
+}
+
+func (s *Scenario) hasFake(host string) bool {
+	return slices.ContainsFunc(s.fakes, func(f *fake) bool { return f.host == host })
 }
 
 // fake is a provider in one run.

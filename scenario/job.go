@@ -64,6 +64,16 @@ func (s *system) timers() (timers []simgo.PendingTimer) {
 	return timers
 }
 
+// describePoller names the shortest pending timer, which causes the most events. The runtime lists no timer below 100 ms.
+func (s *system) describePoller() string {
+	timers := s.timers()
+	if len(timers) == 0 {
+		return "its polling"
+	}
+	shortest := slices.MinFunc(timers, func(a, b simgo.PendingTimer) int { return cmp.Compare(a.Length, b.Length) })
+	return "its polling (such as " + describeTimer(shortest) + ")"
+}
+
 // timeUntil returns when a timer is due next. One line can set the timers of several jobs, and a length can vary.
 func (s *system) timeUntil(j job) (left time.Duration, isPending bool) {
 	t := j.timer

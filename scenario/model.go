@@ -60,6 +60,7 @@ type model struct {
 	readableFor time.Duration // after which it refuses a read for good; 0 if it never does
 	watchedFor  time.Duration // the length of the shortest watch that has ended early; 0 if none has
 	watchCut    string        // why that watch has ended
+	poller      string        // see watch.poller
 }
 
 // stepModel is what is known of one step.

@@ -112,7 +112,7 @@ func observeRestart(c *client) *restartModel {
 	}
 	began, isBack := c.system.now(), false
 	var r restartModel
-	c.system.poll(forAsLongAs(judge.Covered), func() bool {
+	c.system.poll(limit{c.model.leaseTime(), eventsToWatch}, func() bool {
 		r, isBack = restartModel{stops: began - signaled, takes: c.system.now() - began}, true
 		for _, read := range c.reads {
 			got := c.call(read, c.session, 0)

@@ -17,6 +17,7 @@ type watch struct {
 	last   *judge.Reading  // nil if it has not followed the state
 	waits  []time.Duration // how long after the step's pause each later reading was due
 	cut    string          // why it has ended early; may be empty
+	poller string          // what keeps the service busy, if it is never idle
 	// hasLostAccess says that the service has begun to refuse a read, such as when a session ends.
 	hasLostAccess bool
 }
@@ -37,7 +38,7 @@ func (w *watch) follow(c *client, within limit) {
 	firstEvent := c.system.Sim.Event()
 	for after := c.model.settle; after < within.length; {
 		if c.system.Sim.Event()-firstEvent > within.events/2 { // the next pause takes as many
-			w.cut = neverIdle
+			w.cut, w.poller = neverIdle, c.system.describePoller()
 			return
 		}
 		pause := min(after, within.length-after)
@@ -114,7 +115,7 @@ func (m *model) learnLateChanges(watches []*watch, ofRereads *state.Mask) {
 		step, last := &m.steps[i], len(w.Readings)-1
 		length := max(w.length(last), m.settle)
 		if w.cut != "" && (m.watchedFor == 0 || length < m.watchedFor) {
-			m.watchedFor, m.watchCut = length, w.cut
+			m.watchedFor, m.watchCut, m.poller = length, w.cut, w.poller
 		}
 		if w.hasLostAccess {
 			m.readableFor = max(m.readableFor, length)
