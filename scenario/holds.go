@@ -67,8 +67,11 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 	for i, stall := range stalls {
 		p := a.plan(reliesOnLocks || hasRaceDetector, stall)
 		p.Rank = rankOfStalls
-		// All handlers end at the same lines, so the line before the stall counts too.
-		p.suspect = fmt.Sprint(stacks[max(i-1, 0) : i+1])
+		// All handlers end at the same lines, so the lines before the stall count too.
+		p.suspect = fmt.Sprint(kernel.KeyOf(fmt.Sprint(stacks[:i+1])))
+		if len(stacks) == 1 { // no line tells the handlers apart
+			p.suspect += fmt.Sprint(" in step ", a.steps[a.leader])
+		}
 		runs = append(runs, p)
 	}
 	return runs

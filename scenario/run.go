@@ -29,7 +29,7 @@ import (
 // The faults are [fault.Default] and [fault.BadHTTPCalls], unless the setup calls World.Faults.
 // Written checks work beside the scenario.
 //
-// Run lists all distinct findings. Each replays, shrinks and pins like any other failure.
+// Run lists one finding for each cause. Each replays, shrinks and pins like any other failure.
 //
 // Two options have a meaning of their own. QuietFor is how long a step may wait for earlier background work, by default
 // 10 seconds. Faults strike until six seconds after the steps, or until QuietFor before Duration if that is later.

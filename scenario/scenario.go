@@ -110,7 +110,7 @@ func (s *Scenario) UpgradeFrom(revision string) {
 //   - a path into the answer's JSON, such as "id", "items.0.id" or "$.items[0].id"
 //   - an HTTP header, such as "header:Location"
 //   - an input or a meta tag of an HTML page, such as "form:csrf_token"
-//   - the empty string, for the whole answer
+//   - the empty string, for an answer that is a single value
 func (s *Step) Save(name, from string) *Step {
 	if !isName(name) {
 		s.of.mistake(s.place, "%s saves a value as %q; give it a name of letters, digits, - and _", s.name, name)

@@ -52,7 +52,7 @@ type File struct {
 // Explains is [SameCause] for a scenario: it reports whether the fix of a cause also fixes another. It has a direction,
 // because a cause never explains a failure that has a milder trigger.
 func (c Cause) Explains(other Cause) bool {
-	sharesCode := c.Trigger == other.Trigger && overlap(c.Code, other.Code)
+	sharesCode := c.Trigger == other.Trigger && overlap(c.ownCode(), other.Code)
 	switch {
 	case c.Trigger > other.Trigger:
 		return false
@@ -68,7 +68,7 @@ func (c Cause) Explains(other Cause) bool {
 	case c.Trigger == Race && sharesCode:
 		return true
 	case c.Outage != "" || other.Outage != "":
-		return c.Outage == other.Outage || c.panicsLike(other)
+		return c.Outage == other.Outage
 	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && overlap(c.Fields, other.Fields):
 		return true // such a field is wrong in most runs, whichever check comes first
 	case c.isCacheBehind(other):
@@ -93,13 +93,24 @@ const (
 	clearsCaches    = "leaves no stale cache"
 )
 
-// PanicAt begins the item of [Cause.Code] that has the stack of a panic.
-const PanicAt = "panic at "
+// These words begin the items of [Cause.Code] that two different bugs can share. Such an item joins failures in one
+// finding, but it never makes an entry cover a failure.
+const (
+	PanicAt  = "panic at "                          // a stack follows; the values can differ, as the errors of one call do
+	ResentBy = "a statement that is sent twice by " // a node follows
+)
 
-// panicsLike reports whether two panics have one stack. Their values can differ, as the errors of one call do.
-func (c Cause) panicsLike(other Cause) bool {
+// ownCode returns the other items.
+func (c Cause) ownCode() []string {
+	return slices.DeleteFunc(slices.Clone(c.Code), func(code string) bool {
+		return strings.HasPrefix(code, PanicAt) || strings.HasPrefix(code, ResentBy)
+	})
+}
+
+// sharesItem reports whether two causes have the same item of [Cause.Code] that begins with some words.
+func (c Cause) sharesItem(other Cause, words string) bool {
 	return slices.ContainsFunc(c.Code, func(code string) bool {
-		return strings.HasPrefix(code, PanicAt) && slices.Contains(other.Code, code)
+		return strings.HasPrefix(code, words) && slices.Contains(other.Code, code)
 	})
 }
 
@@ -196,13 +207,22 @@ func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
 	return Group(items, func(a, b T) bool { return causeOf(a).Joins(causeOf(b)) && !isLeaf(causeOf(a)) })
 }
 
-// Joins reports whether another failure belongs to the finding of a cause. Besides what the cause explains,
-// that is the loss of more or less of the same step, which depends only on the moment of the fault.
-// An entry does not cover such a failure.
+// Joins reports whether another failure belongs to the finding of a cause. That is more than the cause explains,
+// because a wrong guess here hides nothing: an entry does not cover the additional failures.
 func (c Cause) Joins(other Cause) bool {
+	switch {
+	case c.Explains(other):
+		return true
+	case c.sharesItem(other, PanicAt):
+		return c.Trigger <= other.Trigger && c.Root == other.Root
+	case c.Trigger != other.Trigger || !c.IsOfFields() || !other.IsOfFields():
+		return false
+	case c.sharesItem(other, ResentBy):
+		return c.breaksLike(other)
+	}
+	// How much of a step is lost depends only on the moment of the fault.
 	isSameLoss := c.IsLost && other.IsPartlyLost || c.IsPartlyLost && other.IsLost
-	isAlike := c.Trigger == other.Trigger && c.IsOfFields() && other.IsOfFields()
-	return c.Explains(other) || isSameLoss && isAlike && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
+	return isSameLoss && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
 }
 
 func overlap(a, b []string) bool {

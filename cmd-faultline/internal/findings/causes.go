@@ -57,7 +57,7 @@ func (s storedCause) isNews() bool { return s.state == New && !s.isReported }
 // accepted entry would cover, so a further wrong field or a milder trigger is news.
 func (s storedCause) takesIn(other finding.Cause) bool {
 	own, ok := s.parse()
-	return ok && (own.Covers(other) || s.isNews() && (own.Explains(other) || other.Explains(own)))
+	return ok && (own.Covers(other) || s.isNews() && (own.Joins(other) || other.Joins(own)))
 }
 
 // byCause separates the site of a finding from its cause, if another cause fails in the same words.

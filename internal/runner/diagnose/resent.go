@@ -19,10 +19,10 @@ func (f *Failed) hasWrongEffect() bool {
 
 // blameResending joins the failures in which a node has sent a statement twice. A driver that does so
 // doubles every change. The trace cannot tell it from a loop of the program, so it is no root, and an entry
-// still covers only its fields.
+// still covers only its steps and fields.
 func (f *Failed) blameResending(all []access) {
 	if first, ok := resentStatement(all); ok {
-		f.Cause.Code = append(f.Cause.Code, "a statement that is sent twice by "+withoutNumbers(first.by.node))
+		f.Cause.Code = append(f.Cause.Code, finding.ResentBy+withoutNumbers(first.by.node))
 		f.Advice = "the statement at " + first.lines[0] + " has run twice, because its connection broke\n" +
 			"unless your code repeats it, the driver has returned ErrBadConn too late, and database/sql has done so"
 	}

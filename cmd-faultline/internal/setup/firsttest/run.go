@@ -62,10 +62,9 @@ func (w *Writer) startPlainBuild() (stop func()) {
 	ctx, cancel := context.WithCancel(w.Context)
 	cmd := exec.CommandContext(ctx, "go", "test", "-c", "-o", os.DevNull, ".")
 	cmd.Dir = w.TestDir
-	// The user's own GOGC wins. An interrupted go command may leave its temporary directory behind.
+	// The user's own GOGC wins. A killed go command leaves its temporary directory behind, and its compilers
+	// run until the end of their packages.
 	cmd.Env = slices.Concat([]string{"GOGC=400"}, cmd.Environ(), []string{"GOWORK=off", "GOTMPDIR=" + w.BuildDir})
-	cmd.Cancel = func() error { return cmd.Process.Signal(os.Interrupt) } // it finishes the packages that it has begun
-	cmd.WaitDelay = 10 * time.Second
 	var building sync.WaitGroup
 	building.Go(func() { _ = testbinary.Run(cmd) }) // the simulated build has the same errors
 	return func() {

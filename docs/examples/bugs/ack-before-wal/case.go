@@ -30,7 +30,7 @@ func Case() bugs.Case {
 			Kind: fault.PowerLoss, When: fault.Trigger{Op: "sync", Nth: 3},
 			For: 20 * time.Millisecond, Profile: "lose-all",
 		}},
-		Story:  []string{"n1", "power-loss", "put(v3)"},
+		Story:  []string{"n1", "power loss", "put(v3)"},
 		Within: 20,
 	}
 }

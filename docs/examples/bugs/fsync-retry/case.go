@@ -31,7 +31,7 @@ func Case() bugs.Case {
 			{Kind: fault.PowerLoss, When: fault.Trigger{Point: "acknowledged", Nth: 5},
 				For: 20 * time.Millisecond, Profile: "lose-all"},
 		},
-		Story:  []string{"n1", "sync-fail", "power-loss", "put(r3)"},
+		Story:  []string{"n1", "sync-fail", "power loss", "put(r3)"},
 		Within: 100,
 	}
 }

@@ -32,7 +32,7 @@ func Case() bugs.Case {
 			{Kind: fault.PowerLoss, Target: fault.Target{Nodes: []string{"n3"}}, At: 480 * time.Millisecond, For: 20 * time.Millisecond, Profile: "lose-all"},
 			{Kind: fault.Partition, Target: fault.Target{Nodes: []string{"n4", "n5"}}, At: 500 * time.Millisecond, For: 500 * time.Millisecond},
 		},
-		Story:  []string{"n3", "power-loss", "put(v1)"},
+		Story:  []string{"n3", "power loss", "put(v1)"},
 		Within: 50,
 	}
 }

@@ -27,7 +27,7 @@ func Case() bugs.Case {
 			Kind: fault.PowerLoss, When: fault.Trigger{Point: "flushed", Nth: 2},
 			For: 20 * time.Millisecond, Profile: "lose-all",
 		}},
-		Story:  []string{"n1", "power-loss", "flush"},
+		Story:  []string{"n1", "power loss", "flush"},
 		Within: 20,
 	}
 }

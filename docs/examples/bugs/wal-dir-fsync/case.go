@@ -26,7 +26,7 @@ func Case() bugs.Case {
 			Kind: fault.PowerLoss, When: fault.Trigger{Point: "acknowledged", Nth: 3},
 			For: 20 * time.Millisecond, Profile: "lose-all",
 		}},
-		Story:  []string{"n1", "power-loss", "put(r3)"},
+		Story:  []string{"n1", "power loss", "put(r3)"},
 		Within: 20,
 	}
 }
