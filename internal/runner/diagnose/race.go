@@ -13,6 +13,11 @@ func (f *Failed) findRace(all []access, fileOf func(place string) string) {
 	if f.blameTransaction(all, fileOf) {
 		return
 	}
+	// The order of locks causes a deadlock. A hold or a stale read of its run can belong to another bug.
+	if victim := slices.IndexFunc(all, access.isDeadlockVictim); victim >= 0 && f.Cause.Outage != "" {
+		f.Cause.Code = []string{"a deadlock at " + all[victim].lines[0]}
+		return
+	}
 	if failed, ok := fatalStatement(all); ok && f.Cause.Promise == finding.GetNoError {
 		if strings.Contains(failed.err, sqliteBusy) {
 			f.Advice, f.Cause.Root = busyAdvice, sqliteBusy+" on "+withoutNumbers(failed.by.node)
@@ -33,6 +38,13 @@ func (f *Failed) blameTransaction(all []access, fileOf func(place string) string
 		f.Cause.Root = stableOutage("a shared transaction from "+line, fileOf)
 	}
 	return line != ""
+}
+
+// deadlockState is the SQLSTATE with which PostgreSQL ends one transaction of a deadlock.
+const deadlockState = "40P01"
+
+func (a access) isDeadlockVictim() bool {
+	return strings.Contains(a.err, deadlockState) && len(a.lines) > 0
 }
 
 // sqliteBusy is SQLite's own text for SQLITE_BUSY, which every driver passes on.
