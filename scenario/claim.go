@@ -156,6 +156,7 @@ func (m *model) idleReads() (blind, constant []string) {
 		switch {
 		case slices.ContainsFunc(m.spec.Steps, func(s judge.Step) bool { return s.Changes(state.Field{Read: read.name}) }):
 		case m.scenario.hasFake(read.name): // a fake that gets only GET requests has nothing to show
+			constant = append(constant, read.name)
 		case slices.ContainsFunc(m.states, func(s *state.State) bool { return m.mask.ComparedValues(s, read.name) > 0 }):
 			constant = append(constant, read.name)
 		default:
