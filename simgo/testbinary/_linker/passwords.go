@@ -87,19 +87,8 @@ func simRememberHash(input interface{}, hash []byte) []byte
 //go:linkname simHashName runtime.simHashName
 func simHashName(constructor interface{}) string
 
-type simInput struct {
-	hash, password, salt string
-	numbers              [4]int
-}
-
-func simInputOf(hash string, password, salt []byte, numbers ...int) interface{} {
-	if hash == "" {
-		return nil
-	}
-	input := simInput{hash: hash, password: string(password), salt: string(salt)}
-	copy(input.numbers[:], numbers)
-	return input
-}
+//go:linkname simInputOf runtime.simInputOf
+func simInputOf(name string, password, salt []byte, numbers ...int) interface{}
 `
 
 // memoizePasswords edits a source file of a package, if it has a known version of a password hash.

@@ -37,6 +37,7 @@ func simBeginMemos() {
 			}
 		}
 	}
+	simForgetOldHashes()
 	simMemoRun.number++
 	simMemoRun.used = 0
 }

@@ -8,7 +8,45 @@ import (
 // Password hashes are slow on purpose, and most runs of a service hash the same passwords. Package crypto/pbkdf2 and
 // the packages of golang.org/x/crypto memoize them here. See passwords.go in simgo/testbinary/_linker.
 
-// simRecallHash returns the hash of an input, or nil if it is not known. A nil input is never memoized.
+// simKnownHash is a password hash with its input.
+type simKnownHash struct {
+	name, password, salt string
+	numbers              [4]int
+
+	memo simMemo
+	next *simKnownHash
+}
+
+// simKnownHashes lists the known hashes. The race detector makes a hash many times slower, so they are memoized there too.
+// They cannot be in simMemos, because the detector sees each access to a map, even within the runtime.
+var simKnownHashes *simKnownHash
+
+// simInputOf returns a copy of the input of a hash. It returns nil for a hash without a name, which is never memoized.
+//
+//go:linkname simInputOf
+func simInputOf(name string, password, salt []byte, numbers ...int) any {
+	if name == "" {
+		return nil
+	}
+	input := &simKnownHash{name: name, password: string(password), salt: string(salt)}
+	copy(input.numbers[:], numbers)
+	return input
+}
+
+func (h *simKnownHash) hasInputOf(other *simKnownHash) bool {
+	return h.salt == other.salt && h.password == other.password && h.name == other.name && h.numbers == other.numbers
+}
+
+// simFindHash returns the known hash of an input, or nil.
+func simFindHash(input *simKnownHash) *simKnownHash {
+	known := simKnownHashes
+	for known != nil && !known.hasInputOf(input) {
+		known = known.next
+	}
+	return known
+}
+
+// simRecallHash returns the hash of an input, or nil if it is not known.
 //
 // cost is the typical nanoseconds of the hash. What a run is charged does not depend on the runs before it.
 //
@@ -22,28 +60,46 @@ func simRecallHash(input any, cost int64) []byte {
 		b.hashCost += cost
 		return nil
 	}
-	memo := simMemos[input]
-	if memo == nil || memo.run != simMemoRun.number {
+	known := simFindHash(input.(*simKnownHash))
+	if known == nil || known.memo.run != simMemoRun.number {
 		b.keyCost += cost
 	}
-	if memo == nil {
+	if known == nil {
 		return nil
 	}
-	return simCloneHash(memo.use().([]byte))
+	return simCloneHash(known.memo.use().([]byte))
 }
 
 // simRememberHash keeps the hash of an input, and returns it.
 //
 //go:linkname simRememberHash
 func simRememberHash(input any, hash []byte) []byte {
-	if hash != nil && simMemoizesHash(input) {
-		simMemoize(input, func() any { return simCloneHash(hash) })
+	if hash == nil || !simMemoizesHash(input) {
+		return hash
+	}
+	if h := input.(*simKnownHash); simFindHash(h) == nil { // another goroutine can finish the same Argon2 hash first
+		h.memo.result, h.next = simCloneHash(hash), simKnownHashes
+		h.memo.use()
+		simKnownHashes = h
 	}
 	return hash
 }
 
 func simMemoizesHash(input any) bool {
-	return input != nil && simMemoizes() && simMemoRun.used < simMostMemos
+	return input != nil && simulated() && simMemoRun.used < simMostMemos
+}
+
+// simForgetOldHashes keeps the newest hashes, and all hashes of the previous run.
+func simForgetOldHashes() {
+	link := &simKnownHashes
+	for kept := 0; *link != nil; {
+		if h := *link; kept < simMostMemos || h.memo.run == simMemoRun.number {
+			link = &h.next
+			kept++
+		} else {
+			*link = h.next
+		}
+	}
 }
 
 // simCloneHash copies the capacity too, because a program can see it.

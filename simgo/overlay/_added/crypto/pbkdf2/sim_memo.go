@@ -14,19 +14,16 @@ func simRememberHash(input any, hash []byte) []byte
 //go:linkname simHashName runtime.simHashName
 func simHashName(constructor any) string
 
-// simInput has the arguments of Key.
-type simInput struct {
-	hash, password, salt  string
-	iterations, keyLength int
-}
+//go:linkname simInputOf runtime.simInputOf
+func simInputOf(name string, password, salt []byte, numbers ...int) any
 
 // simKey returns the result of derive, which computes the key for the other arguments.
 func simKey(constructor any, password string, salt []byte, iterations, keyLength int, derive func() ([]byte, error)) ([]byte, error) {
 	// One iteration is free, because scrypt asks for it only if its own hash is not known.
 	const costOfIteration = 250 // nanoseconds
 	var input any
-	if name := simHashName(constructor); name != "" && !fips140.Enabled {
-		input = simInput{name, string([]byte(password)), string(salt), iterations, keyLength} // a program may wipe its password
+	if !fips140.Enabled {
+		input = simInputOf(simHashName(constructor), []byte(password), salt, iterations, keyLength)
 	}
 	if key := simRecallHash(input, costOfIteration*int64(max(iterations-1, 0))); key != nil {
 		return key, nil
