@@ -27,7 +27,7 @@ type PendingTimer struct {
 func (r *Runtime) PendingTimers() (timers []PendingTimer) {
 	for _, p := range r.live {
 		now, _ := r.clocks(p.number)
-		longTimers(p.number, func(when, length, _ int64, pc uintptr, waiter uint64) {
+		longTimers(p.number, func(when, length int64, pc uintptr, waiter uint64) {
 			lines := linesOf([]uintptr{pc}, 1, UnderTest)
 			if len(lines) == 0 {
 				return

@@ -12,7 +12,7 @@ import (
 // longTimers visits the pending timers of a process that were set to 100 ms or more.
 //
 //go:linkname longTimers runtime.simLongTimersHook
-var longTimers func(process uint32, visit func(when, length, period int64, pc uintptr, waiter uint64))
+var longTimers func(process uint32, visit func(when, length int64, pc uintptr, waiter uint64))
 
 // Timer is a timer, a ticker or a sleep of a program.
 type Timer struct {
@@ -40,7 +40,7 @@ func (r *Runtime) TimersLongerThan(d time.Duration, nodes []string) (timers []Ti
 func (p *Process) Timeouts() (left []time.Duration) {
 	for _, other := range p.runtime.live {
 		now, _ := p.runtime.clocks(other.number)
-		longTimers(other.number, func(when, length, _ int64, pc uintptr, _ uint64) {
+		longTimers(other.number, func(when, length int64, pc uintptr, _ uint64) {
 			if time.Duration(length) < time.Second {
 				return
 			}

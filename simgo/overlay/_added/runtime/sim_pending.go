@@ -36,12 +36,12 @@ func (t *timer) simNoteSetting(when int64) {
 // Package simgo finds the function here.
 //
 //go:linkname simLongTimersHook
-var simLongTimersHook = func(process uint32, visit func(when, length, period int64, pc uintptr, waiter uint64)) {
+var simLongTimersHook = func(process uint32, visit func(when, length int64, pc uintptr, waiter uint64)) {
 	for _, tw := range getg().bubble.simProcess(process).timers.heap {
 		t := tw.timer
 		isPending := t.state&timerZombie == 0 && t.when != 0
 		if isPending && t.sim.setting.pc != 0 && !t.sim.stalls {
-			visit(t.when, t.sim.setting.length, t.period, t.sim.setting.pc, t.simWaiter())
+			visit(t.when, t.sim.setting.length, t.sim.setting.pc, t.simWaiter())
 		}
 	}
 }
