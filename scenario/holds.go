@@ -15,8 +15,11 @@ type rival struct {
 	takes time.Duration
 }
 
-// rankOfStalls puts stalls after the holds of all ranks.
-const rankOfStalls = 100
+// The ranks of holds lie between these ranks of stalls.
+const (
+	rankOfFirstUse = -1 // see [runner.preferFirstUse]
+	rankOfStalls   = 100
+)
 
 // holdsOf returns a run for each place at which the leader of a race can be held up: its calls to files and sockets, and
 // the lines at which its goroutines synchronize. Each hold outlasts what the other side takes.
@@ -66,7 +69,7 @@ func (r *runner) holdsOf(a attempt, other rival, send func(c *client, between fu
 	reliesOnLocks := !slices.ContainsFunc(holds, isAtDatabase)
 	for i, stall := range stalls {
 		p := a.plan(reliesOnLocks || hasRaceDetector, stall)
-		p.Rank = rankOfStalls
+		p.Rank, p.stack = rankOfStalls, stacks[i]
 		// All handlers end at the same lines, so the lines before the stall count too.
 		p.suspect = fmt.Sprint(kernel.KeyOf(fmt.Sprint(stacks[:i+1])))
 		if len(stacks) == 1 { // no line tells the handlers apart

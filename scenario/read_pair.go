@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"time"
 
 	"github.com/hmdsefi/faultline/kernel"
@@ -62,10 +63,36 @@ func readPairOvertakings(r *runner, t *trial) (runs []plannedRun) {
 		if a := (attempt{trial: t, leader: leader}); leader == 0 || t.reads[0] != t.reads[1] {
 			other := &r.model.reads[t.reads[1-leader]]
 			send := func(c *client, between func()) { overlapReads(c, a, between) }
-			runs = append(runs, r.holdsOf(a, rival{other.data, other.took}, send)...)
+			holds := r.holdsOf(a, rival{other.data, other.took}, send)
+			r.preferFirstUse(a, holds)
+			runs = append(runs, holds...)
 		}
 	}
 	return likelyFirst(append(runs, attempt{trial: t, atOnce: true}.plan(true)))
+}
+
+// preferFirstUse moves the stalls to the front that the leading read passes only the first time. That code fills a cache
+// or initializes something lazily, so it is where a read changes shared memory.
+func (r *runner) preferFirstUse(a attempt, runs []plannedRun) {
+	var secondTime []uint64
+	x := r.observe(variation{surveys: true}, func(c *client) {
+		read := func() {
+			c.sendRead(c.session, a.reads[a.leader])
+			time.Sleep(moment)
+		}
+		c.sendAll(a.before)
+		restartForReads(c, a)
+		read()
+		inSimulator(c.system.Programs.Runtime.BeginVisits)
+		read()
+		inSimulator(func() { secondTime = c.system.Programs.Runtime.VisitedStacks() })
+	})
+	a.work[a.id()] += x.Work()
+	for i := range runs {
+		if p := &runs[i]; p.stack != 0 && !slices.Contains(secondTime, p.stack) {
+			p.Rank, p.IsLikely = rankOfFirstUse, true
+		}
+	}
 }
 
 // overlapReads sends both reads to one replica, because reads disturb each other through memory.

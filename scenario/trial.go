@@ -139,6 +139,7 @@ type plannedRun struct {
 	run.Overtaking
 	schedule *fault.Schedule
 	suspect  string // stands for the code that is held up; may be empty
+	stack    uint64 // stands for the line of a stall, with its callers; 0 without a stall
 }
 
 func (a attempt) plan(isLikely bool, stalls ...kernel.Choice) plannedRun {

@@ -25,5 +25,5 @@ type Overtaking struct {
 	AtOnce bool // no side is held up
 	// IsLikely says that the run belongs to the first round, such as a hold before a call that conflicts with the other side.
 	IsLikely bool
-	Rank     int `json:",omitempty"` // orders the likely runs of one side, from 0
+	Rank     int `json:",omitempty"` // orders the likely runs of one side, the lowest first
 }

@@ -124,6 +124,29 @@ func TestReadsLoadLazilyAfterAStart(t *testing.T) {
 	}.check(t)
 }
 
+// The read takes other locks first, but the first run of the pair holds it where it loads the greeting.
+func TestFirstUseIsHeldFirst(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			var isLoaded atomic.Bool
+			var posts int
+			var greeting string
+			a.change("POST /", func() { posts++ })
+			a.HandleFunc("GET /", func(w http.ResponseWriter, _ *http.Request) {
+				page := object{}
+				a.locked(func() { page["posts"] = posts })
+				if !isLoaded.Swap(true) || !a.hasBug {
+					a.locked(func() { greeting = "hello" })
+				}
+				a.locked(func() { page["greeting"] = greeting })
+				_ = json.NewEncoder(w).Encode(page)
+			})
+		},
+		bug: `finding 1, in 1 run: race: two GET / at once disturb each other.*:race\.\w+\.0\)`,
+	}.check(t)
+}
+
 func TestCutAnswerIsCached(t *testing.T) {
 	service{
 		faults: []fault.Kind{fault.CutAnswer},
