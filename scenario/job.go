@@ -64,9 +64,10 @@ func (s *system) timers() (timers []simgo.PendingTimer) {
 	return timers
 }
 
-// describePoller names the shortest pending timer, which causes the most events. The runtime lists no timer below 100 ms.
-func (s *system) describePoller() string {
-	timers := s.timers()
+// describePoller names the shortest timer that can have fired during a wait, because it causes the most events. The runtime
+// lists no timer below 100 ms.
+func (s *system) describePoller(waited time.Duration) string {
+	timers := slices.DeleteFunc(s.timers(), func(t simgo.PendingTimer) bool { return t.Length > waited })
 	if len(timers) == 0 {
 		return "its polling"
 	}

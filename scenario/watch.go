@@ -38,7 +38,7 @@ func (w *watch) follow(c *client, within limit) {
 	firstEvent := c.system.Sim.Event()
 	for after := c.model.settle; after < within.length; {
 		if c.system.Sim.Event()-firstEvent > within.events/2 { // the next pause takes as many
-			w.cut, w.poller = neverIdle, c.system.describePoller()
+			w.cut, w.poller = neverIdle, c.system.describePoller(after)
 			return
 		}
 		pause := min(after, within.length-after)

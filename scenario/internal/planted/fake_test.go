@@ -61,3 +61,17 @@ func TestStatusOfProviderIsIgnored(t *testing.T) {
 		bug: `pay.example.com has 0 items, want 1`,
 	}.check(t)
 }
+
+func TestPassNamesAFakeThatNobodyCalls(t *testing.T) {
+	service{
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			payProvider(s, api)
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			raise := a.count()
+			a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) { raise() })
+		},
+		fixed: `no step changes these reads: pay.example.com`,
+	}.check(t)
+}
