@@ -303,7 +303,8 @@ func (c *planCommand) check(packages []listedPackage) {
 		if i >= 0 && p.ImportPath != c.Path && !slices.Contains(packages[i].Deps, p.ImportPath) {
 			continue
 		}
-		if p.Error != nil {
+		// All packages of a module that cannot be downloaded have the same error.
+		if p.Error != nil && !slices.Contains(problems, strings.TrimSpace(p.Error.Err)) {
 			problems = append(problems, strings.TrimSpace(p.Error.Err))
 		}
 		if first, _, _ := strings.Cut(p.ImportPath, "/"); !p.Standard && !strings.Contains(first, ".") && !slices.Contains(roots, first) {
@@ -312,7 +313,7 @@ func (c *planCommand) check(packages []listedPackage) {
 	}
 	c.Roots = strings.Join(roots, " ")
 	if problems != nil || i < 0 || packages[i].Export == "" {
-		c.Problem = "it does not compile:\n" + strings.Join(problems, "\n")
+		c.Problem = "the go command cannot build it:\n" + strings.Join(problems, "\n")
 	}
 }
 
