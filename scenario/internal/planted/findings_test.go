@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
-	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/scenario"
 )
 
@@ -158,15 +157,6 @@ func TestStepThatIsLostWholeOrInPartIsOneFinding(t *testing.T) {
 		steps: postAndGet,
 		bug:   `finding 1, .*kill: .*\n(.*(also|WARNING).*\n)*\s*next`,
 	}.check(t)
-}
-
-// searchesHere searches the service if this process was started for one of its forms, and reports that.
-func (s service) searchesHere(t *testing.T) bool {
-	faultline.ContinueSimulated(t)
-	if *form != "" {
-		s.search(t, *form == "bug")
-	}
-	return *form != ""
 }
 
 // accepting returns a command that searches a form in a module of its own. Its accepted entry may be empty.

@@ -42,8 +42,7 @@ func runAsUserCode() error {
 	defer func() { _ = os.RemoveAll(dir) }()
 	files, _ := filepath.Glob("*.go") // the pattern is valid
 	build := testbinary.Options{Packages: files, Output: filepath.Join(dir, "planted.test")}
-	info, ok := debug.ReadBuildInfo()
-	if ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+	if hasRaceDetector() {
 		build.Flags = []string{"-race"}
 	}
 	if err := testbinary.Build(context.Background(), build); err != nil {
@@ -52,4 +51,9 @@ func runAsUserCode() error {
 	cmd := exec.Command(build.Output, os.Args[1:]...)
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	return testbinary.Run(cmd)
+}
+
+func hasRaceDetector() bool {
+	info, ok := debug.ReadBuildInfo()
+	return ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
 }

@@ -29,19 +29,31 @@ type service struct {
 
 	// These patterns must match the output of each form. A service without a pattern for its bug has no bug.
 	bug, fixed string
+
+	isDataRace bool // its bug shows only with -race
 }
 
 // check searches each form in a process of its own, because one form must fail.
 func (s service) check(t *testing.T) {
-	faultline.ContinueSimulated(t)
-	if *form != "" {
-		s.search(t, *form == "bug")
+	if s.searchesHere(t) {
 		return
 	}
 	expect(t, "fixed", s.fixed)
 	if s.bug != "" {
 		expect(t, "bug", s.bug)
 	}
+}
+
+// searchesHere searches the service if this process was started for one of its forms, and reports that.
+func (s service) searchesHere(t *testing.T) bool {
+	if s.isDataRace != hasRaceDetector() {
+		t.Skip("data races are searched with -race, and all other bugs without it")
+	}
+	faultline.ContinueSimulated(t)
+	if *form != "" {
+		s.search(t, *form == "bug")
+	}
+	return *form != ""
 }
 
 func expect(t *testing.T, form, pattern string) {

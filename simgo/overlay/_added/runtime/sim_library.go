@@ -57,7 +57,7 @@ func (r simRole) hasState() bool { return r == simRoleState || r == simRoleInner
 // simLibraryVisits is what a goroutine has done in the standard library.
 type simLibraryVisits struct {
 	entries, inner, extra simVisits
-	served                simVisits // see simAfterHandler
+	served, pooled        simVisits // see simAfterHandler and simBeforeLibraryPool
 }
 
 // simCall is a call from the code under test into the standard library.
@@ -244,6 +244,9 @@ func simAroundPool(pool unsafe.Pointer, pc uintptr, put bool) {
 		return
 	}
 	if place, _ := simPlaceAt(pc); place == 0 {
+		if raceenabled && !put {
+			simBeforeLibraryPool()
+		}
 		return
 	}
 	if !put {

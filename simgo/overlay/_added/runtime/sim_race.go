@@ -71,19 +71,52 @@ func simIsSimulator() bool {
 	return simOn(gp.bubble) && gp == gp.bubble.main || simCallsSimulator()
 }
 
-// simAfterHandler is a point at which only a replay can stall. The answer to an HTTP request orders its handler before
-// all later requests. So the handler's last accesses can race only if it is held up here.
+// simHasDetectorPoints reports whether a goroutine can stall at the points below. They come before operations that order
+// goroutines only for the race detector. Only a replay can stall there, so a seed means the same without the detector.
+func (gp *g) simHasDetectorPoints() bool {
+	if !raceenabled || !gp.simCanYield() {
+		return false
+	}
+	b := &gp.bubble.sim
+	return b.replay && b.countsLibrary && !b.explores
+}
+
+// simAfterHandler is the point after an HTTP handler. The answer orders the handler before all later requests. So the
+// handler's last accesses can race only if it is held up here.
 //
 //go:linkname simAfterHandler
 func simAfterHandler() {
-	gp := getg()
-	if !raceenabled || !gp.simCanYield() {
-		return
-	}
-	if b := &gp.bubble.sim; b.replay && b.countsLibrary && !b.explores {
+	if gp := getg(); gp.simHasDetectorPoints() {
 		v := &gp.simLibraryVisits().served
-		v.nextInLibrary(gp, sys.GetCallerPC(), simServedBursts)
+		v.nextInLibrary(gp, sys.GetCallerPC(), simDetectorBursts)
 		v.inner = true
 		simDecideInLibrary(gp, gp.bubble.simProcess(gp.sim.process), v)
 	}
+}
+
+// simBeforeLibraryPool is the point before the standard library takes an object from a pool of its own, as fmt.Sprintf does.
+// The object orders its user before the next goroutine that gets it, which hides the accesses before the call.
+//
+//go:noinline
+func simBeforeLibraryPool() {
+	gp := getg()
+	if !gp.simHasDetectorPoints() {
+		return
+	}
+	p := gp.bubble.simProcess(gp.sim.process)
+	if p.isTest() {
+		return
+	}
+	call, _ := simFindCall()
+	if call.from == 0 || call.from == gp.sim.call.from { // that call has had its entry point
+		return
+	}
+	v, at := &gp.simLibraryVisits().pooled, simCodeAt(call.from).program
+	if v.at == at && v.since == gp.sim.activity.since { // a call can take many objects
+		return
+	}
+	// The visit is not named after the program's function, because the entry points have those names.
+	v.nextInLibrary(gp, sys.GetCallerPC(), simDetectorBursts)
+	v.at = at
+	simDecideVisit(gp, p, v, v.name>>4, false)
 }
