@@ -121,7 +121,7 @@ func list(differences []state.Difference) string {
 	const most = 3
 	var b strings.Builder
 	for _, d := range differences[:min(len(differences), most)] {
-		b.WriteString("\n  " + d.String())
+		b.WriteString("\n  " + strings.Join(d.Lines(), "\n  "))
 	}
 	if len(differences) > most {
 		fmt.Fprintf(&b, "\n  and %d more", len(differences)-most)

@@ -75,8 +75,20 @@ func (d Difference) MayBeGap() bool {
 }
 
 // String is like `credit in GET /account is 120, not 110`.
-func (d Difference) String() string {
-	text := d.Field.String() + " " + d.predicate()
+func (d Difference) String() string { return d.sentence(d.predicate()) }
+
+// Lines is like [Difference.String], but it puts two long values below each other.
+func (d Difference) Lines() []string {
+	const longestInSentence = 60
+	got, want := d.values()
+	if d.predicate() != isNot(got, want) || len(got)+len(want) <= longestInSentence {
+		return []string{d.String()}
+	}
+	return []string{d.sentence("differs"), "  got  " + got, "  want " + want}
+}
+
+func (d Difference) sentence(predicate string) string {
+	text := d.Field.String() + " " + predicate
 	if column := d.Field.tableColumn(); column != "" && d.Field.item == "" && d.Field.heading() == "" {
 		return text + ", in column " + column
 	}
@@ -89,7 +101,7 @@ func (d Difference) predicate() string {
 	case d.sharedID != "":
 		return fmt.Sprintf("is %s in two items", d.sharedID)
 	case d.isVisible() && !d.isOfSavedValue():
-		d.got, d.want = visibleText(d.got), visibleText(d.want)
+		return isNot(d.values())
 	case len(d.extra) > 0:
 		return length + "; it has an extra " + Show(d.extra[0])
 	case len(d.missing) > 0:
@@ -100,10 +112,37 @@ func (d Difference) predicate() string {
 		return fmt.Sprintf("has %s, want {{%s}}", Show(d.got), d.wantSaved)
 	case d.gotSaved != "":
 		return fmt.Sprintf("has {{%s}}, want another value", d.gotSaved)
+	}
+	return isNot(d.values())
+}
+
+func isNot(got, want string) string { return "is " + got + ", not " + want }
+
+// values returns both values as a message shows them.
+func (d Difference) values() (got, want string) {
+	switch {
+	case d.isVisible():
+		d.got, d.want = visibleText(d.got), visibleText(d.want)
 	case d.Field.path.has(toColumn):
 		d.got, d.want = unquoted(d.got), unquoted(d.want)
 	}
-	return fmt.Sprintf("is %s, not %s", Show(d.got), Show(d.want))
+	d.got, d.want = fromDifference(d.got, d.want)
+	return Show(d.got), Show(d.want)
+}
+
+// fromDifference drops the common beginning of two long texts, because [Show] would cut them before they differ.
+func fromDifference(got, want any) (_, _ any) {
+	const context = 30 // characters
+	gotText, _ := got.(string)
+	wantText, _ := want.(string)
+	a, b, common := []rune(gotText), []rune(wantText), 0
+	for common < min(len(a), len(b)) && a[common] == b[common] {
+		common++
+	}
+	if common <= longestShown-context {
+		return got, want
+	}
+	return "…" + string(a[common-context:]), "…" + string(b[common-context:])
 }
 
 // isVisible reports whether a reader of a page sees the difference, so that it can be told without markup.

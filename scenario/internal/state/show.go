@@ -10,15 +10,17 @@ import (
 	"github.com/hmdsefi/faultline/human"
 )
 
+// longestShown is how many characters of a value a message has.
+const longestShown = 120
+
 // Show returns the beginning of a value, for a message.
 func Show(value any) string {
-	const longest = 120
 	var parts []string
 	switch v := value.(type) {
 	case nil:
 		return "absent"
 	case string:
-		return strconv.Quote(human.Shorten(v, longest))
+		return strconv.Quote(human.Shorten(v, longestShown))
 	case problem:
 		return string(v)
 	case block:
@@ -28,17 +30,17 @@ func Show(value any) string {
 	case entry:
 		return Show(v.value)
 	case []any:
-		for _, item := range v[:min(len(v), longest)] {
+		for _, item := range v[:min(len(v), longestShown)] {
 			parts = append(parts, Show(item))
 		}
-		return "[" + human.Shorten(strings.Join(parts, ", "), longest) + "]"
+		return "[" + human.Shorten(strings.Join(parts, ", "), longestShown) + "]"
 	case map[string]any:
 		for _, key := range tellingKeysOf(v) {
 			if kindOf(v[key]) != empty {
 				parts = append(parts, fmt.Sprintf("%s: %s", key, Show(v[key])))
 			}
 		}
-		return "{" + human.Shorten(strings.Join(parts, ", "), longest) + "}"
+		return "{" + human.Shorten(strings.Join(parts, ", "), longestShown) + "}"
 	}
 	return textOf(value)
 }

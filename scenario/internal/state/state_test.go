@@ -2,6 +2,7 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -62,6 +63,16 @@ func TestLearnedComparison(t *testing.T) {
 		if got := fmt.Sprint(m.Diff(on(1, c.wrong), want)); got != "["+c.says+"]" {
 			t.Errorf("%s: the differences are %s, want %s", name, got, c.says)
 		}
+	}
+}
+
+func TestLongTextsAreShownWhereTheyDiffer(t *testing.T) {
+	ending := func(word string) *State { return on(1, `{"text":"`+strings.Repeat("ü", 200)+word+`"}`) }
+	got := NewMask(nil).Diff(ending("old"), ending("new"))[0].Lines()
+	before := `"…` + strings.Repeat("ü", 30)
+	want := []string{"text in R differs", "  got  " + before + `old"`, "  want " + before + `new"`}
+	if !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 
