@@ -149,7 +149,7 @@ func (p *page) replay(r *Report) {
 	p.gap()
 	if r.Failure != nil {
 		p.line("in this directory:")
-		p.line("    faultline explain .   # what led to the failure, step by step")
+		p.line("    faultline explain .   # what led to the failure, event by event")
 		p.line("    faultline open .      # the run as a page in the browser")
 		p.gap()
 	}

@@ -94,7 +94,7 @@ func TestRemarksOnPassingRun(t *testing.T) {
 		"; if the program needs it, create it in the function of the node (6 times in 2 runs)",
 		"WARNING: not simulated, first at program_report_test.go:",
 		": sockets of address family 17; use TCP, UDP or Unix sockets (6 times in 2 runs)",
-		"WARNING: leak: a goroutine started at program_report_test.go:",
+		"WARNING: goroutine leak: a goroutine started at program_report_test.go:",
 		" waits at program_report_test.go:",
 		" forever (chan send) (up to 90 in 2 runs)",
 	} {

@@ -183,7 +183,7 @@ func TestBugsAreReported(t *testing.T) {
 				}
 			})
 		}), want: []string{"warning: likely deadlock", here}},
-		"a leak":                {setup: asServer(loser), want: []string{"warning: leak: a goroutine started at " + here, "waits at " + here}},
+		"a leak":                {setup: asServer(loser), want: []string{"warning: goroutine leak: a goroutine started at " + here, "waits at " + here}},
 		"a leak that must fail": {Options{Leaks: FailOnLeaks}, asServer(loser), []string{KindLeak + ": ", "started at " + here}},
 	} {
 		got := verdict(t, c.opt, 5, c.setup)

@@ -277,10 +277,10 @@ func (in *inspection) reportLeaks() {
 	}
 	for _, g := range leaks {
 		if g.readsResponse() {
-			in.warn("leak: %s", g.unclosedBody())
+			in.warn("connection leak: %s", g.unclosedBody())
 			continue
 		}
-		in.warn("leak: %s waits at %s forever (%s)", g.origin(), g.blocked(), g.Reason)
+		in.warn("goroutine leak: %s waits at %s forever (%s)", g.origin(), g.blocked(), g.Reason)
 	}
 }
 

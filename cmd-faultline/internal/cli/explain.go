@@ -16,7 +16,7 @@ import (
 func explainCommand(s *session) *cobra.Command {
 	var o explainOptions
 	c := &cobra.Command{
-		Use: "explain DIR", Short: "print what led to the failure, step by step",
+		Use: "explain DIR", Short: "print what led to the failure, event by event",
 		Args: exactly(1, "the artifact directory"),
 		RunE: func(_ *cobra.Command, args []string) error { return s.explain(args[0], o) },
 	}

@@ -152,7 +152,7 @@ func (s *session) showText(a *failedRun, last []ending, o showOptions) error {
 		out.print("\n", s.paint(bold, "Replay"), "\n  ", artifact.Visible(c))
 	}
 	if a.Report.Failure != nil {
-		out.print("\n", s.paint(bold, "What led to it, step by step"), "\n  faultline explain ", o.flag(), artifact.Visible(human.ShellQuote(a.Dir)))
+		out.print("\n", s.paint(bold, "What led to it, event by event"), "\n  faultline explain ", o.flag(), artifact.Visible(human.ShellQuote(a.Dir)))
 	}
 	return out.Flush()
 }

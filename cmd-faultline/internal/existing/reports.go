@@ -105,7 +105,7 @@ func (p *packageRun) withoutOneOutcome() (wrong []string) {
 		case got[name] < want[name]:
 			wrong = append(wrong, fmt.Sprintf("%s %s has no outcome", p.ImportPath, name))
 		case got[name] > want[name]:
-			wrong = append(wrong, fmt.Sprintf("%s %s has %d outcomes, not %d", p.ImportPath, name, got[name], want[name]))
+			wrong = append(wrong, fmt.Sprintf("%s %s has %d outcomes, want %d", p.ImportPath, name, got[name], want[name]))
 		}
 	}
 	return wrong

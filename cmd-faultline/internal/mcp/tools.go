@@ -92,7 +92,7 @@ func (t readStory) command(z zone) ([]string, error) {
 type explainFailure struct {
 	Dir   string `json:"dir" jsonschema:"the artifact directory"`
 	Event int    `json:"event,omitempty" jsonschema:"explain this event of the chosen run in place of the failure"`
-	Steps int    `json:"steps,omitempty" jsonschema:"at most so many steps; 25 if not given"`
+	Steps int    `json:"steps,omitempty" jsonschema:"at most this many events; 25 if not given"`
 	Full  bool   `json:"full,omitempty" jsonschema:"the original run, even if there is a shrunk one"`
 }
 

@@ -244,7 +244,7 @@ func (j *judge) failedAfterUpgrade(u *Upgrade, step int, usual *Answer) *Failure
 	f := &Failure{
 		Promise: UpgradeGoesOn,
 		Steps:   []int{step},
-		Message: fmt.Sprintf("%s gets %v after the upgrade\na fresh install gives it %v", got.Request, got, usual),
+		Message: fmt.Sprintf("%s gets %v after the upgrade\nwant %v, as in a fresh install", got.Request, got, usual),
 	}
 	if t := u.Troubles[step]; t != nil && !got.OK() { // all steps that run into this error have one cause
 		f.Outage = afterUpgrade + excerpt(t.Refusal)

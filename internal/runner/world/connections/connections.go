@@ -122,7 +122,7 @@ func (w *Watcher) judgeConnections(d *dialSite, end kernel.Time) {
 			d.counts[0], end, open, w.sim.Now())
 		w.sim.Fail(kernel.Failure{Kind: simgo.KindLeak, Check: simgo.KindLeak, Node: d.node.Name(), Message: text})
 	case isLeak:
-		w.warn(run.Remark{Text: "leak: " + text + advice, Times: open, Most: true})
+		w.warn(run.Remark{Text: "connection leak: " + text + advice, Times: open, Most: true})
 	case d.grows() || stoppedDialing:
 		text += ", unless they are a pool; a workload that can go on after the run would tell"
 		w.warn(run.Remark{Text: text, Times: open, Most: true})
