@@ -56,7 +56,7 @@ func (l *learner) tryRequests() error {
 	if err := l.plain.check(l.scenario, x); err != nil {
 		return err
 	}
-	l.workOfRun = x.Work()
+	l.workOfRun, l.keyWorkOfRun = x.Work(), x.System.KeyWork
 	for i := range l.steps {
 		l.steps[i].answer = l.plain.answers[i]
 	}

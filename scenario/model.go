@@ -32,6 +32,7 @@ type model struct {
 	referenceWork sharedWork
 	weight        int                   // see system.weight
 	workOfRun     time.Duration         // of a run with all steps
+	keyWorkOfRun  time.Duration         // of the keys and password hashes in that run, which later runs reuse
 	samples       map[string]madeSample // see runner.sampleOnce
 	steps         []stepModel
 	reads         []readModel

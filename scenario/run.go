@@ -180,7 +180,7 @@ func (r *runner) run(c run.Config) *run.Result {
 	r.checker, r.isDone, r.accepted = nil, false, c.Excused
 	r.skipsRestart = c.SkipsRestart
 	x := r.execute(c, r.deadline)
-	r.addWork(x)
+	r.addWork(c, x)
 	return x
 }
 

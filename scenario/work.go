@@ -34,7 +34,7 @@ func (s *system) weight() int {
 }
 
 // addWork completes the work of the run that has just ended.
-func (r *runner) addWork(x *run.Result) {
+func (r *runner) addWork(c run.Config, x *run.Result) {
 	if x.System == nil || r.checker == nil {
 		return
 	}
@@ -47,5 +47,10 @@ func (r *runner) addWork(x *run.Result) {
 		x.System.ProgramWork += x.Work()
 	case r.variation != nil && r.variation.number > 0 && !r.hasLearned: // a new seed draws new keys and salts
 		x.System.ProgramWork += x.System.KeyWork
+	}
+	if extra := x.System.KeyWork - r.model.keyWorkOfRun; extra > 0 {
+		if a, ok := r.model.attemptIn(c.Replay); ok && a.load.send != nil { // each copy of a sign-up draws a new salt
+			x.System.ProgramWork += extra
+		}
 	}
 }

@@ -24,7 +24,7 @@ func (*Runtime) VisitedLines() int {
 }
 
 // VisitedStacks returns a hash for each line in that list, which stands for the line with its callers. Hashes
-// are comparable only within one binary.
+// are comparable only within one binary. With the race detector, a line counts again after each line that writes a map.
 func (*Runtime) VisitedStacks() (hashes []uint64) {
 	visits, _ := door.alternatives()
 	for _, v := range visits {

@@ -55,3 +55,28 @@ func TestDataRaceBetweenCallsOfFmt(t *testing.T) {
 		bug:        `at detector_test.go:\d+ races with an earlier write at detector_test.go`,
 	}.check(t)
 }
+
+// Every read comes by the same calls, so only the write to the map tells the first read from the others.
+func TestDataRaceOnALazyMapIsTriedFirst(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			posts, titles := 0, map[string]string{}
+			a.change("POST /", func() { posts++ })
+			a.HandleFunc("GET /", func(w http.ResponseWriter, r *http.Request) {
+				var n int
+				a.locked(func() { n = posts })
+				if !a.hasBug {
+					a.Lock()
+					defer a.Unlock()
+				}
+				if titles[r.Host] == "" {
+					titles[r.Host] = "posts"
+				}
+				_, _ = fmt.Fprintf(w, "{%q: %d}", titles[r.Host], n)
+			})
+		},
+		isDataRace: true,
+		bug:        `finding 1, .*races with an earlier write at detector_test.go.*:race\.\w+\.0\)`,
+	}.check(t)
+}

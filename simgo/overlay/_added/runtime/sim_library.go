@@ -58,6 +58,7 @@ func (r simRole) hasState() bool { return r == simRoleState || r == simRoleInner
 type simLibraryVisits struct {
 	entries, inner, extra simVisits
 	served, pooled        simVisits // see simAfterHandler and simBeforeLibraryPool
+	mapWrite              uintptr   // see simNoteMapWrite
 }
 
 // simCall is a call from the code under test into the standard library.

@@ -120,3 +120,11 @@ func simBeforeLibraryPool() {
 	v.at = at
 	simDecideVisit(gp, p, v, v.name>>4, false)
 }
+
+// simNoteMapWrite is called when the function at pc assigns to a map. Only a stall at the goroutine's next visit keeps that
+// write unordered. So simListVisit tells that visit from other visits to the same lines.
+func simNoteMapWrite(pc uintptr) {
+	if gp := getg(); simListsVisits && gp.simCanYield() && simOwnerAt(pc) == simOwnerUser {
+		gp.simLibraryVisits().mapWrite = pc
+	}
+}

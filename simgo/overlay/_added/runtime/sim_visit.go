@@ -210,6 +210,9 @@ func simListVisit(gp *g, v *simVisits) {
 	for _, pc := range callers {
 		lines = simMix(lines, uint64(pc))
 	}
+	if l := gp.sim.library; l != nil && l.mapWrite != 0 {
+		lines, l.mapWrite = simMix(lines, uint64(l.mapWrite)), 0
+	}
 	for _, earlier := range e.list[:e.listed] {
 		if earlier.path == lines {
 			return
