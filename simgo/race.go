@@ -17,6 +17,7 @@ type races struct {
 	count int      // of the reports that were handled
 	file  *os.File // nil if the reports go elsewhere
 	read  int64    // bytes of it
+	told  string   // the message of the race that has failed the run, if any
 }
 
 // watchRaces begins to collect reports, and returns what ends that.
@@ -38,6 +39,9 @@ func (r *Runtime) watchRaces() (stop func()) {
 	return func() {
 		door.reportRacesTo(2)
 		if rest := r.races.unread(); !r.Silent || r.races.read == 0 { // those that no failure has
+			if r.races.told != "" {
+				rest = furtherRaces(rest, r.races.told)
+			}
 			writeAll(2, []byte(rest))
 		}
 		_ = file.Close()
@@ -65,21 +69,24 @@ func (r *Runtime) checkRaces() {
 		r.races.read += int64(len(report) + len(reportEnd))
 		if f := raceFailure(report); r.Known == nil || !r.Known(&f) {
 			r.sim.Fail(f)
-			r.races.skipRepeats(f)
+			r.races.told = f.Message
 			return
 		}
 	}
 }
 
-// skipRepeats passes over the next reports of the same two lines. One assignment to a map makes several accesses.
-func (d *races) skipRepeats(of kernel.Failure) {
-	for {
-		report, _, isWhole := strings.Cut(d.unread(), reportEnd)
-		if !isWhole || raceFailure(report).Message != of.Message {
-			return
+// furtherRaces returns a line for each race in some reports, except for the race that was told. One bug often has
+// hundreds of reports, because all data behind a racy pointer races too.
+func furtherRaces(reports, told string) string {
+	var b strings.Builder
+	seen := []string{told}
+	for report := range strings.SplitSeq(reports, reportEnd) {
+		if message := raceFailure(report).Message; report != "" && !slices.Contains(seen, message) {
+			seen = append(seen, message)
+			b.WriteString("faultline: a failing run has a further data race: " + message + "\n")
 		}
-		d.read += int64(len(report) + len(reportEnd))
 	}
+	return b.String()
 }
 
 // reportEnd is the last line of a report.

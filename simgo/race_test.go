@@ -25,3 +25,15 @@ Goroutine 81 (finished) created at:
 		t.Errorf("without a report the failure is %+v", f)
 	}
 }
+
+func TestFurtherRacesTakeOneLineEach(t *testing.T) {
+	readAt := func(line string) string {
+		return "WARNING: DATA RACE\nRead at 0x1 by goroutine 8:\n  shop.get()\n      /cart.go:" + line + " +0x44\n\n" +
+			"Previous write at 0x1 by goroutine 9:\n  shop.put()\n      /cart.go:5 +0x30" + reportEnd
+	}
+	got := furtherRaces(readAt("11")+readAt("12")+readAt("11")+readAt("12"), raceFailure(readAt("11")).Message)
+	const want = "faultline: a failing run has a further data race: the read at cart.go:12 races with an earlier write at cart.go:5\n"
+	if got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
