@@ -74,6 +74,9 @@ func readPairOvertakings(r *runner, t *trial) (runs []plannedRun) {
 // preferFirstUse moves the stalls to the front that the leading read passes only the first time. That code fills a cache
 // or initializes something lazily, so it is where a read changes shared memory.
 func (r *runner) preferFirstUse(a attempt, runs []plannedRun) {
+	if !slices.ContainsFunc(runs, func(p plannedRun) bool { return p.stack != 0 }) {
+		return
+	}
 	var secondTime []uint64
 	x := r.observe(variation{surveys: true}, func(c *client) {
 		read := func() {
@@ -88,6 +91,9 @@ func (r *runner) preferFirstUse(a attempt, runs []plannedRun) {
 		inSimulator(func() { secondTime = c.system.Programs.Runtime.VisitedStacks() })
 	})
 	a.work[a.id()] += x.Work()
+	if describeFailure(x) != "" {
+		return
+	}
 	for i := range runs {
 		if p := &runs[i]; p.stack != 0 && !slices.Contains(secondTime, p.stack) {
 			p.Rank, p.IsLikely = rankOfFirstUse, true

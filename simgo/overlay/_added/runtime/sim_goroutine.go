@@ -77,9 +77,10 @@ const (
 	simEntryBursts                               // see sim_library.go
 	simInnerBursts
 	simExtraBursts
-	simRevocations    // see sim_timer.go
-	simPoolOrders     // see sim_pool.go
-	simDetectorBursts // see sim_race.go
+	simRevocations  // see sim_timer.go
+	simPoolOrders   // see sim_pool.go
+	simServedBursts // see sim_race.go
+	simPooledBursts
 	simCountKinds
 )
 

@@ -88,7 +88,7 @@ func (gp *g) simHasDetectorPoints() bool {
 func simAfterHandler() {
 	if gp := getg(); gp.simHasDetectorPoints() {
 		v := &gp.simLibraryVisits().served
-		v.nextInLibrary(gp, sys.GetCallerPC(), simDetectorBursts)
+		v.nextInLibrary(gp, sys.GetCallerPC(), simServedBursts)
 		v.inner = true
 		simDecideInLibrary(gp, gp.bubble.simProcess(gp.sim.process), v)
 	}
@@ -116,7 +116,7 @@ func simBeforeLibraryPool() {
 		return
 	}
 	// The visit is not named after the program's function, because the entry points have those names.
-	v.nextInLibrary(gp, sys.GetCallerPC(), simDetectorBursts)
+	v.nextInLibrary(gp, sys.GetCallerPC(), simPooledBursts)
 	v.at = at
 	simDecideVisit(gp, p, v, v.name>>4, false)
 }
