@@ -68,7 +68,8 @@ func (s *story) readDisk(r *kernel.Record) {
 	by, _ := fact.By.Of(r)
 	task, _ := fact.For.Of(r)
 	defer s.actAs(r, by, task)()
-	if s.now.flow.timed && s.unfinished(r.Node, s.now.flow) == nil { // a client may wait for a batch of writes
+	// A client may wait for a batch of writes that a timer starts. In a race, the timer's job is a party of its own.
+	if s.now.flow.timed && s.unfinished(r.Node, s.now.flow) == nil && !s.hasChoice(raceChoice) {
 		s.now.flow = cmp.Or(s.unfinished(r.Node, nil), s.now.flow)
 	}
 	if r.Kind == "disk/open" || r.Kind == "disk/read" || r.Kind == "disk/stat" {
