@@ -71,7 +71,9 @@ func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel
 // result returns what the search needs to know of a run. at may be nil.
 func (c *checker) result(at *run.AtSites) run.Scenario {
 	result := run.Scenario{SharedWork: sharedWork{}, HasHungUp: c.system.hasHungUp}
-	result.IsPartlyLost = c.failure != nil && c.failure.IsPartlyLost
+	if c.failure != nil {
+		result.IsPartlyLost, result.OtherJobs = c.failure.IsPartlyLost, c.failure.OtherJobs
+	}
 	for _, key := range append(c.used, modelWork) {
 		result.SharedWork[key] = c.model.referenceWork[key]
 	}

@@ -75,10 +75,11 @@ func (s *system) describePoller(waited time.Duration) string {
 	return "its polling (such as " + describeTimer(shortest) + ")"
 }
 
-// timeUntil returns when a timer is due next. One line can set the timers of several jobs, and a length can vary.
-func (s *system) timeUntil(j job) (left time.Duration, isPending bool) {
+// timeLeft finds a job among pending timers, and returns when it is due.
+// One line can set the timers of several jobs, and a length can vary.
+func (j job) timeLeft(timers []simgo.PendingTimer) (left time.Duration, isPending bool) {
 	t := j.timer
-	alike := slices.DeleteFunc(s.timers(), func(other simgo.PendingTimer) bool {
+	alike := slices.DeleteFunc(slices.Clone(timers), func(other simgo.PendingTimer) bool {
 		return other.Line != t.Line || j.sharesLine && (other.Length-t.Length).Abs() > t.Length/2
 	})
 	if len(alike) == 0 {
@@ -92,7 +93,7 @@ func (s *system) timeUntil(j job) (left time.Duration, isPending bool) {
 // awaitTimer waits until a job has come back to its timer, and returns when that is due.
 func (c *client) awaitTimer(j job) (left time.Duration, isPending bool) {
 	c.system.poll(forAsLongAs(c.model.settle), func() bool {
-		left, isPending = c.system.timeUntil(j)
+		left, isPending = j.timeLeft(c.system.timers())
 		return isPending
 	})
 	return left, isPending

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
+	"github.com/hmdsefi/faultline/simgo"
 )
 
 // jobsBesideSteps returns a trial for each job and each step, at the job's next run. If time changes the state before the
@@ -163,14 +164,26 @@ func overlapJob(c *client, a attempt, between func()) (got *answer) {
 	return got
 }
 
+// otherJobsDue returns the names of the other jobs whose timers have ended during a race. The timers are those at the
+// beginning of the race.
+func (m *model) otherJobsDue(f judge.Firing, timers []simgo.PendingTimer, raceTook time.Duration) (names []string) {
+	for i, j := range m.jobs {
+		if left, isPending := j.timeLeft(timers); i != f.Job && isPending && left <= max(raceTook, m.leadTime(f)) {
+			names = append(names, j.name)
+		}
+	}
+	return names
+}
+
 // sendBesideJob has a step judged that overlaps a job.
 func sendBesideJob(c *checker, a attempt, orders []judge.Sequence) {
 	if !c.reach(a.before) {
 		return
 	}
 	approachFiring(c.client, a.firing)
-	began := c.system.now()
+	began, timers := c.system.now(), c.system.timers()
 	r := &judge.JobRace{Name: a.name, Orders: orders, Answer: &overlapJob(c.client, a, func() {}).Answer}
+	r.OtherJobs = c.model.otherJobsDue(a.firing, timers, c.system.now()-began)
 	c.pauseAfter(a.firing.Step)
 	letJobRun(c.client, a.firing, began)
 	time.Sleep(c.model.settle) // as in the references, because a job may run often

@@ -98,13 +98,24 @@ const (
 const (
 	PanicAt  = "panic at "                          // a stack follows; the values can differ, as the errors of one call do
 	ResentBy = "a statement that is sent twice by " // a node follows
+	DueWith  = "a job that is due with "            // another job follows, which has run during the race too
 )
 
 // ownCode returns the other items.
 func (c Cause) ownCode() []string {
 	return slices.DeleteFunc(slices.Clone(c.Code), func(code string) bool {
-		return strings.HasPrefix(code, PanicAt) || strings.HasPrefix(code, ResentBy)
+		return strings.HasPrefix(code, PanicAt) || strings.HasPrefix(code, ResentBy) || strings.HasPrefix(code, DueWith)
 	})
+}
+
+// otherJobs returns the jobs that have run during a race, apart from the job that is blamed.
+func (c Cause) otherJobs() (jobs []string) {
+	for _, code := range c.Code {
+		if job, ok := strings.CutPrefix(code, DueWith); ok {
+			jobs = append(jobs, job)
+		}
+	}
+	return jobs
 }
 
 // sharesItem reports whether two causes have the same item of [Cause.Code] that begins with some words.
@@ -185,7 +196,11 @@ func (c Cause) isVague() bool { return c.suspects() > 1 }
 
 // Compare orders causes as their findings are told: the mildest trigger first, and then the most exact cause.
 func (c Cause) Compare(other Cause) int {
-	return cmp.Or(cmp.Compare(c.Trigger, other.Trigger), cmp.Compare(c.suspects(), other.suspects()))
+	return cmp.Or(
+		cmp.Compare(c.Trigger, other.Trigger),
+		cmp.Compare(c.suspects(), other.suspects()),
+		cmp.Compare(len(c.otherJobs()), len(other.otherJobs())),
+	)
 }
 
 // suspects counts the steps that may be to blame. A root leaves none.
@@ -219,6 +234,8 @@ func (c Cause) Joins(other Cause) bool {
 		return false
 	case c.sharesItem(other, ResentBy):
 		return c.breaksLike(other)
+	case overlap(c.Steps, other.otherJobs()): // a further wrong field can be the work of the job that is blamed there
+		return c.breaksLike(other) && includes(c.Fields, other.Fields)
 	}
 	// How much of a step is lost depends only on the moment of the fault.
 	isSameLoss := c.IsLost && other.IsPartlyLost || c.IsPartlyLost && other.IsLost

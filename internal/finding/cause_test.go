@@ -160,3 +160,22 @@ func TestEntryOfResentStatementCoversNoOtherStep(t *testing.T) {
 		t.Error("the entry of one step covers another step")
 	}
 }
+
+func TestJobsThatAreDueTogether(t *testing.T) {
+	frequent := broken(Race, "frequent", "n", "")
+	rare := func(fields string) Cause {
+		c := broken(Race, "rare", fields, "")
+		c.Code = []string{DueWith + "frequent"}
+		return c
+	}
+	groups := GroupCauses([]Cause{rare("n"), frequent}, func(c Cause) Cause { return c })
+	if len(groups) != 1 || groups[0][0].Steps[0] != "frequent" {
+		t.Errorf("got the findings %v, want one that begins with the job that fails alone", groups)
+	}
+	if frequent.Joins(rare("n m")) {
+		t.Error("a further wrong field is no finding of its own")
+	}
+	if frequent.Covers(rare("n")) {
+		t.Error("the entry of one job covers another job")
+	}
+}

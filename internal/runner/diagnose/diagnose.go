@@ -130,6 +130,9 @@ func Symptoms(x *run.Result) finding.Cause {
 	if suspect := x.Scenario.Suspect; suspect != "" {
 		c.Code = []string{suspect}
 	}
+	for _, job := range x.Scenario.OtherJobs {
+		c.Code = append(c.Code, finding.DueWith+job)
+	}
 	return c
 }
 

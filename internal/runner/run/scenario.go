@@ -17,6 +17,8 @@ type Scenario struct {
 	HasHungUp bool `json:"-"`
 	// IsPartlyLost says that the blamed step has succeeded, and has only some of its effects.
 	IsPartlyLost bool `json:"-"`
+	// OtherJobs has the jobs that have run during a race, apart from the job that is blamed.
+	OtherJobs []string `json:"-"`
 }
 
 // Overtaking describes a run in which one step of a pair overtakes the other step.

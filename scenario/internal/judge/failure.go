@@ -53,7 +53,8 @@ type Failure struct {
 	IsRace bool          // two requests must overlap
 	Outage string        // where requests wait, or how they fail; may be empty
 
-	IsPartlyLost bool // the step has succeeded, and has only some of its effects
+	IsPartlyLost bool     // the step has succeeded, and has only some of its effects
+	OtherJobs    []string // see [JobRace.OtherJobs]
 
 	formerField string
 }

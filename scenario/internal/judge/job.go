@@ -40,6 +40,9 @@ type JobRace struct {
 	Orders  []Sequence // see [Firing.Orders]
 	Answer  *Answer    // of the step
 	Reading *Reading
+	// OtherJobs has the names of the jobs that were due during the race too. For example, an hourly ticker always
+	// fires together with a one-minute ticker that has started with it.
+	OtherJobs []string
 	// Later is the record after the job's next run. It may be nil.
 	Later *JobRace
 }
@@ -107,8 +110,11 @@ func (j *judge) jobLikeNeitherOrder(r *JobRace, ends []Sequence) *Failure {
 		}
 	}
 	message := fmt.Sprintf("%s %s\n%s got %v%s", r.Name, neitherOrder, r.Answer.Request, r.Answer, details)
+	for _, other := range r.OtherJobs {
+		message += fmt.Sprintf("\n%s has run at the same time, so it may be the cause instead", other)
+	}
 	f := &Failure{Promise: AreSerial, Subject: r.Name, Steps: []int{ends[0].Firing.Step}, Message: message, IsRace: true}
-	f.Job = r.Job
+	f.Job, f.OtherJobs = r.Job, r.OtherJobs
 	return f.about(got, wrong)
 }
 

@@ -36,7 +36,8 @@ func compactor(period time.Duration) service {
 			a.show("GET /", func() any { return load[int]() })
 			every(period, a.compact)
 		},
-		bug:   `POST / and the job of every in jobs_test.go at once end like neither of their orders`,
+		bug: `POST / and the job of every in jobs_test.go at once end like neither of their orders` +
+			`(?s:.*)job +(reads|does not find) data \[stale after the change by POST\]`,
 		fixed: `1 job beside a step`,
 	}
 }
@@ -151,4 +152,31 @@ func TestJobSetsItsNextTimerElsewhere(t *testing.T) {
 		},
 		bug: `POST / and the job of .* at once end like neither of their orders`,
 	}.check(t)
+}
+
+// besideReport is [compactor] with a second job, which is harmless. The rarer job never runs alone.
+func besideReport(compactEvery, reportEvery time.Duration, bug string) service {
+	return service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			compactor(compactEvery).routes(a)
+			go a.report(reportEvery)
+		},
+		bug: bug,
+	}
+}
+
+func (a *app) report(period time.Duration) {
+	for range time.Tick(period) {
+		a.locked(func() { load[int]() })
+	}
+}
+
+func TestHarmlessJobIsNoSecondFinding(t *testing.T) {
+	const oneFinding = `finding 1, .* the job of every .*\s+also: .* the job of report .*\s+next: `
+	besideReport(time.Minute, time.Hour, oneFinding).check(t)
+}
+
+func TestFindingNamesJobsThatRunTogether(t *testing.T) {
+	besideReport(time.Hour, time.Minute, `the job of report in jobs_test.go has run at the same time`).check(t)
 }
