@@ -76,7 +76,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 		"stale-lock":   {"redeem", `has failed without an effect, and fails again each time`},
 		"ignores-key":  {"key", `"POST /tickets is safe to repeat"`},
 		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
-		"lost-renewal": {"renew", `two POST /renew at once end like neither(?s).*expires in GET /account is "2026-01-02`},
+		"lost-renewal": {"renew", `two POST /renew at once end like neither(?s).*expires in GET /account differs\s+got  "2026-01-02`},
 	} {
 		t.Run(bug, func(t *testing.T) {
 			settings := []string{"STEPS=read " + c.steps, "BUG=" + bug}

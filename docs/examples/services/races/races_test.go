@@ -134,7 +134,7 @@ func TestFindsRaces(t *testing.T) {
 	}
 	for _, want := range []string{
 		`two join at once end like neither(?s).*members has 2 items, want 1.*T2: SELECT code FROM invitations`,
-		`two extend at once end like neither(?s).*in licenses is "2000-01-31 .*, not "2000-03-01 `,
+		`two extend at once end like neither(?s).*in licenses differs\s+got  "2000-01-31 .*want "2000-03-01 `,
 		`transfer and erase at once deadlock in the database`,
 	} {
 		if !regexp.MustCompile(want).Match(output) {
