@@ -59,13 +59,14 @@ type runner struct {
 	setup func(*faultline.World, *Scenario)
 	model *model
 
-	execute      run.Executor
-	deadline     time.Time
-	confirmed    sharedWork    // of the full waits, by the failures that they have not ended
-	releases     []*oldRelease // of the scenario and of its pins
-	referenceCPU time.Duration // see run.Scenario.ReferenceCPU
-	hasLearned   bool
-	broken       *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
+	execute       run.Executor
+	deadline      time.Time
+	confirmed     sharedWork      // of the full waits, by the failures that they have not ended
+	releases      []*oldRelease   // of the scenario and of its pins
+	referenceCPU  time.Duration   // see run.Scenario.ReferenceCPU
+	referenceRace *kernel.Failure // see run.Scenario.ReferenceRace
+	hasLearned    bool
+	broken        *run.Result // a reference run that has hung or has a wrong setup; it stands for all later runs
 
 	// These fields are about the current run.
 	variation *variation    // nil unless it is a reference run
@@ -105,7 +106,7 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 	return func(c run.Config, deadline time.Time) *run.Result {
 		r.deadline, r.referenceCPU = deadline, 0
 		x := r.dispatch(c)
-		x.Scenario.ReferenceCPU = r.referenceCPU
+		x.Scenario.ReferenceCPU, x.Scenario.ReferenceRace = r.referenceCPU, r.referenceRace
 		return x
 	}
 }
@@ -214,6 +215,16 @@ func (r *runner) observe(v variation, play func(*client)) *run.Result {
 	return x
 }
 
+// noteDataRace lets a reference run go on after a data race. Such a run has no replay and no story, so the search should
+// meet that race again. The sweep reports the race if the search does not.
+func (r *runner) noteDataRace(f *kernel.Failure) (goesOn bool) {
+	if !failure.IsDataRace(f) {
+		return false
+	}
+	r.referenceRace = cmp.Or(r.referenceRace, f)
+	return true
+}
+
 // describeFailure returns "" for a run that has passed.
 func describeFailure(x *run.Result) string {
 	switch {
@@ -265,6 +276,9 @@ func (r *runner) Setup(public any, parts *world.World) {
 			select {} // the run is ending, and its story should not end with the customer's exit
 		}
 	})
+	if r.variation != nil && parts.Programs.Runtime != nil {
+		parts.Programs.Runtime.Known = r.noteDataRace
+	}
 	parts.IsBusy = func() bool { return !r.isDone }
 	r.checker = c
 }

@@ -1,6 +1,10 @@
 package run
 
-import "time"
+import (
+	"time"
+
+	"github.com/hmdsefi/faultline/kernel"
+)
 
 // Scenario is what a scenario adds to the result of a run. Workers send it as JSON.
 type Scenario struct {
@@ -9,6 +13,8 @@ type Scenario struct {
 	SharedWork map[string]time.Duration
 	// ReferenceCPU is the CPU time of the reference runs that this process has made for the run. Only the watchdog reads it.
 	ReferenceCPU time.Duration `json:",omitempty"`
+	// ReferenceRace is the first data race in any reference run of this process. It may be nil.
+	ReferenceRace *kernel.Failure `json:",omitempty"`
 	// Overtakings lists all runs of a pair of steps. Only the pair's first run has it.
 	Overtakings []Overtaking `json:",omitempty"`
 	// Suspect is the code that the run's only fault or hold has struck, if that was in a step that the failure blames.

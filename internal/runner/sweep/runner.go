@@ -18,6 +18,7 @@ type runner struct {
 	*config
 	leakedGoroutine bool // a goroutine of a hanging run is still there
 	failureMasked   bool // the code under test has marked the test as failed
+	dataRaces       dataRaces
 }
 
 // execute makes one run, with crypto/rand seeded for it.
@@ -31,6 +32,7 @@ func (rn *runner) execute(t *testing.T, r run.Config) *run.Result {
 func (rn *runner) executeUntil(r run.Config, deadline time.Time) *run.Result {
 	x := rn.opt.Execute(r, deadline)
 	rn.leakedGoroutine = rn.leakedGoroutine || x.TimeoutReason != ""
+	rn.dataRaces.addReferences(x.Scenario)
 	return x
 }
 
@@ -58,7 +60,8 @@ func (rn *runner) try(t *testing.T, r run.Config, again bool) *run.Result {
 	t.Helper()
 	failedBefore := rn.t.Failed()
 	x := rn.execute(t, r)
-	if x.Failure == nil && x.SetupErr == nil && rn.t.Failed() && !failedBefore {
+	isUnexplained := x.Failure == nil && x.SetupErr == nil && x.Scenario.ReferenceRace == nil
+	if isUnexplained && rn.t.Failed() && !failedBefore {
 		rn.failureMasked = true
 		x.Failure = &kernel.Failure{
 			Kind:    failure.KindError,

@@ -204,6 +204,7 @@ func (d *driver) conclude(t *testing.T, a *attempt) {
 	t.Helper()
 	findings := len(d.sweep.explainer.Findings)
 	defer func() { // the report may end the subtest
+		d.runner.dataRaces.addReported(a.run)
 		d.isOver = (t.Failed() || len(d.sweep.explainer.Findings) > findings) && !d.sweep.goesOnAfter(a)
 		if d.isOver && d.opt.Ordinary != nil { // the next sweep knows the failure, and can see what the failure hides
 			d.plan.Retry(a.outcome)

@@ -179,6 +179,7 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.workers.reportLost(s.t)
 	s.siftAgain()
 	s.findings.tellAll()
+	s.runner.dataRaces.report(s.t)
 	s.repeatDefault()
 	s.logSeedCount()
 	s.noteClaim(d.plan.Claim())

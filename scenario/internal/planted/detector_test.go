@@ -3,7 +3,10 @@ package planted
 import (
 	"fmt"
 	"net/http"
+	"sync"
+	"sync/atomic"
 	"testing"
+	"time"
 )
 
 // requestCounter is a service that counts its requests and then calls next. With the bug it counts without the lock.
@@ -79,4 +82,46 @@ func TestDataRaceOnALazyMapIsTriedFirst(t *testing.T) {
 		isDataRace: true,
 		bug:        `finding 1, .*races with an earlier write at detector_test.go.*:race\.\w+\.0\)`,
 	}.check(t)
+}
+
+// reloader is a service whose job changes a setting. With the bug its handler reads that setting without the lock.
+// Nothing orders the two, so even the reference runs have the data race.
+func reloader(jobRuns func() bool, bug string) service {
+	return service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			var guard sync.Mutex
+			raise, limit := a.count(), 1
+			a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) {
+				if !a.hasBug {
+					guard.Lock()
+					defer guard.Unlock()
+				}
+				if limit > 0 {
+					raise()
+				}
+			})
+			every(5*time.Minute, func() {
+				guard.Lock()
+				defer guard.Unlock()
+				if jobRuns() {
+					limit++
+				}
+			})
+		},
+		isDataRace: true,
+		bug:        bug,
+	}
+}
+
+func TestDataRaceWithAJob(t *testing.T) {
+	always := func() bool { return true }
+	reloader(always, `finding 1, .* at detector_test.go:\d+ races with an earlier \w+ at detector_test.go`).check(t)
+}
+
+// The job works only once in this process, and that is in a reference run.
+func TestDataRaceOnlyInAReferenceRun(t *testing.T) {
+	var hasRun atomic.Bool
+	once := func() bool { return !hasRun.Swap(true) }
+	reloader(once, `a reference run has a data race.*the write at detector_test.go:\d+ races with an earlier read`).check(t)
 }

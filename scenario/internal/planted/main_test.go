@@ -49,6 +49,7 @@ func runAsUserCode() error {
 		return err
 	}
 	cmd := exec.Command(build.Output, os.Args[1:]...)
+	cmd.Env = append(os.Environ(), testbinary.RepeatRaces())
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	return testbinary.Run(cmd)
 }

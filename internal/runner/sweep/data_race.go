@@ -1,0 +1,34 @@
+package sweep
+
+import (
+	"cmp"
+	"testing"
+
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// dataRaces makes sure that a data race in a scenario's reference run gets a report. Package testing fails the test for
+// that race, but without the stacks. It knows nothing of a race in a worker.
+type dataRaces struct {
+	inReference *kernel.Failure // the first; may be nil
+	hasReport   bool            // a run of the search has failed with a data race
+}
+
+func (d *dataRaces) addReferences(s run.Scenario) {
+	d.inReference = cmp.Or(d.inReference, s.ReferenceRace)
+}
+
+// addReported notes a run that has had its report. x may be nil.
+func (d *dataRaces) addReported(x *run.Result) {
+	d.hasReport = d.hasReport || x != nil && failure.IsDataRace(x.Failure)
+}
+
+// report fails the test if only reference runs have had a data race.
+func (d *dataRaces) report(t *testing.T) {
+	t.Helper()
+	if f := d.inReference; f != nil && !d.hasReport {
+		t.Errorf("faultline: a reference run has a data race, without any fault: %s\n%s", f.Message, f.Stack)
+	}
+}
