@@ -79,7 +79,8 @@ func (s *story) readDisk(r *kernel.Record) {
 			flow.read = append(flow.read, u)
 		}
 	}
-	if s.blamesSteps && (r.Kind == "disk/read" || outcome == "not-exist" || outcome == "exist") {
+	isRead := r.Kind == "disk/read" || outcome == "not-exist" || outcome == "exist"
+	if isRead && (s.blamesSteps || s.hasChoice(raceChoice)) { // a job can read before the blamed step is sent
 		s.addFileRead(r)
 	}
 	switch {

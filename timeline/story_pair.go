@@ -80,13 +80,34 @@ func (s *story) besideJob(operations []*entry) *pair {
 	for _, hold := range s.where(func(e *entry) bool { return e.holdsFor > 0 }) {
 		for _, side := range operations {
 			if isOpenAt(side, hold) && side.Time < hold.Time+artifact.Duration(hold.holdsFor) {
-				began := s.where(func(e *entry) bool { return e.flow == hold.flow })[0]
+				began := s.beginningOf(hold)
+				if began != side && slices.Contains(operations, began) { // the job is that operation's background work
+					return &pair{story: s, sides: [2]*entry{began, side}, from: began.order}
+				}
 				until := hold.Time + 2*artifact.Duration(hold.holdsFor)
 				return &pair{story: s, sides: [2]*entry{side, side}, from: min(side.order, began.order), until: until}
 			}
 		}
 	}
 	return nil
+}
+
+// beginningOf returns the first entry of the request or the job that a hold has struck.
+func (s *story) beginningOf(hold *entry) *entry {
+	all := &pair{story: s, during: slices.Concat(s.entries, s.fileReads)}
+	slices.SortStableFunc(all.during, byOrder)
+	held := hold
+	if hold.Kind == artifact.StepFault {
+		// A fault has no flow, and its call goes on in a new flow. So the goroutine's last step before the hold counts.
+		call := cmp.Or(all.heldBy(hold), hold)
+		for _, e := range all.during {
+			isJustBefore := e.order < hold.order && time.Duration(hold.Time-e.Time) < hold.holdsFor
+			if isJustBefore && e.Node == call.Node && e.goroutine == call.goroutine {
+				held = e
+			}
+		}
+	}
+	return all.during[slices.IndexFunc(all.during, func(e *entry) bool { return e == hold || e.flow == held.flow })]
 }
 
 // isOpenAt reports whether an operation has not returned by the time of another entry.
