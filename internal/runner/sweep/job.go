@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/explain"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/report"
@@ -84,9 +85,10 @@ func siteJob(name artifact.Run, at *run.AtSites) job {
 	return j
 }
 
-// faultKind returns the kind of the job's last fault at a call site, or "".
-func (j job) faultKind() fault.Kind {
-	if j.sites == nil || len(j.sites.Faults) == 0 {
+// faultKind returns the kind of the job's last fault at a call site, which tells its failure from equal failures.
+// It returns "" if there is no such fault. It does so for a data race too, whose two lines are its cause.
+func (j job) faultKind(f *kernel.Failure) fault.Kind {
+	if j.sites == nil || len(j.sites.Faults) == 0 || failure.IsDataRace(f) {
 		return ""
 	}
 	return j.sites.Faults[len(j.sites.Faults)-1].Kind

@@ -68,7 +68,7 @@ func (c *config) count(j job, f *kernel.Failure) (first string) {
 	if j.heading != nil {
 		return ""
 	}
-	return c.summary.Failures.Add(report.CountOf(f, j.faultKind(), j.name))
+	return c.summary.Failures.Add(report.CountOf(f, j.faultKind(f), j.name))
 }
 
 // missed returns the entries of a schedule that did not apply when it was replayed.

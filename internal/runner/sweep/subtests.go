@@ -231,7 +231,7 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 func (s *Sweep) isTold(a *attempt) bool {
 	isRepeatable := a.run != nil && a.run.SetupErr == nil && a.run.Failure != nil && a.run.TimeoutReason == ""
 	return isRepeatable && !s.isUsersOwn(a.job) &&
-		s.summary.Failures.Find(failure.KeyOf(a.run.Failure), string(a.job.faultKind())) != nil
+		s.summary.Failures.Find(failure.KeyOf(a.run.Failure), string(a.job.faultKind(a.run.Failure))) != nil
 }
 
 // countRepeat counts a run whose failure is told, and returns the subtest that has told it.
