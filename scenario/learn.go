@@ -187,12 +187,15 @@ func (l *learner) learnMask() (dependsOnReads bool) {
 	if !dependsOnReads && len(l.changeLate) == 0 && l.shortJobTime() < l.settle {
 		return false
 	}
-	l.mask = ofRereads
+	l.mask = ofRereads.Clone()
 	for n, w := range l.watches {
 		v := variation{number: modelRuns + 1, isShifted: true}
-		other, _ := l.sample(judge.FirstSteps(n), v, judge.Usual, w.length(len(w.Readings)-1))
+		other, _ := l.sample(judge.FirstSteps(n), v, judge.Usual, w.lengthWithSpare())
 		if l.failure = judge.Works(&l.spec, judge.FirstSteps(n), other).Failure; l.failure != nil {
 			return false
+		}
+		if n > 0 {
+			l.allowForLaterJob(n-1, w, other, ofRereads)
 		}
 		judge.LearnVariation(l.mask, other, &w.Sample)
 	}

@@ -13,11 +13,13 @@ import (
 // watch is a reference run that sends the first steps without any read, and then watches the state for a long time.
 type watch struct {
 	judge.Sample
-	reread *judge.Reading  // follows the first reading, and shows what differs in every answer
-	last   *judge.Reading  // nil if it has not followed the state
-	waits  []time.Duration // how long after the step's pause each later reading was due
-	cut    string          // why it has ended early; may be empty
-	poller string          // what keeps the service busy, if it is never idle
+	reread *judge.Reading   // follows the first reading, and shows what differs in every answer
+	atRest []*judge.Reading // the readings after the last change, which [model.learnLateChanges] has dropped
+	aging  []state.Field    // see agingFields
+	last   *judge.Reading   // nil if it has not followed the state
+	waits  []time.Duration  // how long after the step's pause each later reading was due
+	cut    string           // why it has ended early; may be empty
+	poller string           // what keeps the service busy, if it is never idle
 	// hasLostAccess says that the service has begun to refuse a read, such as when a session ends.
 	hasLostAccess bool
 }
@@ -135,10 +137,32 @@ func (m *model) learnLateChanges(watches []*watch, ofRereads *state.Mask) {
 				m.spec.Aging, m.aging = append(m.spec.Aging, change), append(m.aging, namesOf(aged)...)
 			}
 		}
-		w.Readings = w.Readings[:rests+1]
+		w.Readings, w.atRest, w.aging = w.Readings[:rests+1], w.Readings[rests+1:], aging
 	}
 	slices.Sort(m.aging)
 	m.aging = slices.Compact(m.aging)
+}
+
+// spareReadings is how many more readings a second run makes than its watch has needed. Each doubles the time.
+const spareReadings = 2
+
+// lengthWithSpare returns how long a second run follows the state.
+func (w *watch) lengthWithSpare() time.Duration {
+	return w.length(len(w.Readings) - 1 + min(spareReadings, len(w.atRest)))
+}
+
+// allowForLaterJob lengthens the watch after a step, if a second run has come to rest later. That happens if a job sleeps
+// for a random time. The job's result would otherwise count as noise, and would never be compared.
+func (m *model) allowForLaterJob(step int, w *watch, other *judge.Sample, ofRereads *state.Mask) {
+	all := slices.Concat(w.Readings, w.atRest)
+	isAging := func(f state.Field) bool { return slices.ContainsFunc(w.aging, f.Overlaps) }
+	for n := len(w.Readings); n < len(other.Readings); n++ {
+		changes := changesBetween(ofRereads, other.Readings[n-1].State, other.Readings[n].State)
+		if late := slices.DeleteFunc(changes, isAging); len(late) > 0 {
+			w.Readings, m.steps[step].restsAfter = all[:n+1], w.length(n)
+			m.changeLate = append(m.changeLate, late...)
+		}
+	}
 }
 
 func changesBetween(mask *state.Mask, before, after *state.State) (fields []state.Field) {
