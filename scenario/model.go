@@ -137,6 +137,12 @@ func (m *model) shortJobTime() (longest time.Duration) {
 	return longest
 }
 
+// mayOutlastPause reports whether the background work of some first steps may still go on when the next request is sent.
+func (m *model) mayOutlastPause(s judge.Sequence) bool {
+	isLong := func(i int) bool { return m.steps[i].pause == m.settle || m.steps[i].restsAfter > 0 }
+	return s.Firing == nil && len(s.Sides) == 0 && slices.ContainsFunc(s.Steps, isLong)
+}
+
 // statesBeforeExpiry returns the states to which an expiry can return after a sequence. What the first steps have made
 // lasts, unless their own watch has seen a change.
 func (m *model) statesBeforeExpiry(s judge.Sequence) []*state.State {

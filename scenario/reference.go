@@ -20,7 +20,7 @@ func (r *runner) referenceOf(need judge.Need) *judge.Reference {
 	paces := []judge.Pace{judge.Usual}
 	if need.Depth == judge.Thorough {
 		paces = append(make([]judge.Pace, thoroughSamples), judge.Hurried, judge.Late)
-		if len(m.spec.Allowed) > 0 {
+		if len(m.spec.Allowed) > 0 || m.mayOutlastPause(need.Sequence) {
 			paces = append(paces, judge.Unfinished)
 		}
 	} else if m.mask.NeedsTwoSamples() {

@@ -59,9 +59,19 @@ func (j *judge) showsKnownState(r *ReadRace, depth Depth) bool {
 	if j.fits(r.Before, FirstSteps(r.Step), depth) || j.fits(r.After, after, depth) {
 		return true
 	}
+	if j.showsWorkInProgress(r.Before, FirstSteps(r.Step), depth) || j.showsWorkInProgress(r.After, after, depth) {
+		return true
+	}
 	ref := j.reference(after, depth)
 	isStage := func(s *state.State) bool { return j.matches(r.After, ref, stage{state: s}) }
 	return slices.ContainsFunc(j.Steps[r.Step].Stages, isStage) || j.isRepeated(&r.RacingRead, ref)
+}
+
+// showsWorkInProgress reports whether a reference has shown a state before its background work was done. A racing read
+// does not wait for that work.
+func (j *judge) showsWorkInProgress(got *Reading, end Sequence, depth Depth) bool {
+	ref := j.reference(end, depth)
+	return slices.ContainsFunc(ref.stages, func(s stage) bool { return s.isUnfinished && j.matches(got, ref, s) })
 }
 
 // isRepeated reports whether a read gets the same answer without a race. A step can make the read's own values out of
@@ -192,7 +202,7 @@ func Independent(s *Spec, r *ReadPair) Verdict {
 				if f := j.unusualAnswer(r.Name, got); f != nil {
 					return f
 				}
-			case !j.fits(side.After, r.After, Thorough):
+			case !j.fits(side.After, r.After, Thorough) && !j.showsWorkInProgress(side.After, r.After, Thorough):
 				wrong := j.diff(side.After, r.After)
 				message := r.Name + " disturb each other" + comparedWith("one read at a time", wrong)
 				return (&Failure{Promise: AreIndependent, Subject: r.Name, Message: message, IsRace: true}).about(side.After, wrong)
@@ -216,11 +226,15 @@ type Aftermath struct {
 func Unharmed(s *Spec, r *Aftermath) Verdict {
 	return decide(s, func(j *judge) *Failure {
 		if found := j.find(r.Reading, r.Ends...); found != none {
-			if !r.HasOutwaited {
+			if !r.HasOutwaited || j.showsWorkInProgress(r.Overdue, r.Ends[found], Thorough) {
 				return nil
 			}
 			for _, d := range j.diff(r.Overdue, r.Ends[found]) {
-				j.warn("%v is wrong after %s, until a cache expires", d.Field, r.Name)
+				if d.IsOutage() {
+					j.warn("%s keeps failing for a while after %s; that is right for a circuit breaker", d.Field.Read, r.Name)
+				} else {
+					j.warn("%v is wrong after %s, until a cache expires", d.Field, r.Name)
+				}
 			}
 			return nil
 		}

@@ -59,7 +59,7 @@ type stage struct {
 	state        *state.State
 	isHurried    bool
 	isFinal      bool
-	isUnfinished bool // it is right only for a job that has failed, see Spec.Allowed
+	isUnfinished bool // it is right only for a racing read, or for a job that has failed; see Spec.Allowed
 
 	changed   state.Field   // by itself, to reach this stage
 	usualAge  time.Duration // before which that has not happened; 0 for the first stage
