@@ -31,7 +31,13 @@ func (l *learner) learnJobs() error {
 // in a cron scheduler. A job can set its next timer at another line, so new timers get their turn too.
 func (l *learner) fireTimers(s *system) (jobs []job) {
 	work, calls := s.idleWork(), 0
-	s.watchCalls(func(kernel.Site) { calls++ })
+	var httpPeers []string // since the last timer
+	s.watchCalls(func(site kernel.Site) {
+		calls++
+		if site.Op == kernel.OpHTTP && site.Call.Peer != nil && s.isServer(site.Node) {
+			httpPeers = append(httpPeers, site.Call.Peer.Name())
+		}
+	})
 	inSimulator(s.Programs.Runtime.BeginVisits)
 	q := &timerQueue{system: s}
 	for q.addNew(0); len(q.due) > 0; q.addNew(s.age()) {
@@ -39,16 +45,20 @@ func (l *learner) fireTimers(s *system) (jobs []job) {
 		if !s.idleUntil(next.at-time.Nanosecond, work+l.affordable(workForRace)) {
 			break
 		}
-		linesBefore, callsBefore := s.visitedLines(), calls
+		linesBefore, callsBefore, jobsBefore := s.visitedLines(), calls, len(jobs)
+		httpPeers = nil
 		s.sleepUntil(next.at + time.Nanosecond)
 		for ; len(q.due) > 0 && q.due[0].at == next.at; q.due = q.due[1:] {
 			// The races with the user's timer include the timers of libraries that fire at the same time.
-			if j := q.due[0].job; !j.timer.Library || j == next.job && s.visitedLines() > linesBefore {
+			if j := q.due[0].job; !j.timer.Library || j.timer == next.timer && s.visitedLines() > linesBefore {
 				j.isLikely = calls > callsBefore && s.idleWork() < work+workForLikelyRace
 				jobs = append(jobs, j)
 			}
 		}
 		q.pause(l.settle)
+		if len(jobs) > jobsBefore { // one job stands for those that are due with it
+			jobs[jobsBefore].httpPeers = httpPeers
+		}
 	}
 	for _, late := range q.due {
 		l.unraced = append(l.unraced, describeTimer(late.timer))

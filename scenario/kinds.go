@@ -44,6 +44,7 @@ var kinds = []*kind{
 	{send: sendInOrder, ends: afterAnyStep},
 	{trials: failedWatches, runs: oneRun, send: sendAndWatch, ends: afterItsStep},
 	{trials: stepsAfterReads, runs: oneRun, send: sendAfterReads, ends: afterItsStep},
+	{trials: stepsAfterAStart, runs: oneRun, send: sendAfterAStart, ends: anyState},
 	// The schedule of an upgrade lists its requests, so its kinds need no send and no ends.
 	{noun: noun{"upgrade", "upgrades"}, trials: upgrades, runs: plainUpgrades, check: checkUpgrade},
 	{
@@ -82,6 +83,10 @@ var kinds = []*kind{
 		place: placeFiring, approach: func(c *client, a attempt) { approachFiring(c, a.firing) }, overlaps: true,
 	},
 	{
+		noun:   noun{"job with faults", "jobs with faults"},
+		trials: struckJobs, runs: faultsInJob, send: sendBeforeStruckJob, ends: afterItsNextRun, place: placeFiring,
+	},
+	{
 		noun:   noun{"long run of the jobs", "long runs of the jobs"},
 		trials: idleService, runs: oneRun, send: sendAndIdle, ends: anyState, mostWork: workForIdling,
 	},
@@ -111,6 +116,13 @@ func aroundItsStep(m *model, t *trial) []judge.Sequence {
 
 // aroundItsFiring returns the sequences with the step first, and with the job first.
 func aroundItsFiring(_ *model, t *trial) []judge.Sequence { return t.firing.Orders() }
+
+// afterItsNextRun returns the sequence in which the job runs twice after the step.
+func afterItsNextRun(_ *model, t *trial) []judge.Sequence {
+	again := t.firing
+	again.FiresAgain = true
+	return again.Orders()[:1]
+}
 
 func unchanged(_ *model, t *trial) []judge.Sequence { return []judge.Sequence{{Steps: t.before}} }
 

@@ -24,18 +24,29 @@ func struckReads(m *model) (trials []*trial) {
 }
 
 // faultsInRead returns a run for each fault at each call that the servers make for a read.
-func faultsInRead(r *runner, t *trial) (runs []plannedRun) {
+func faultsInRead(r *runner, t *trial) []plannedRun {
+	fits := func(at fault.Trial) bool { return slices.Contains(faultsOfReads, at.Fault.Kind) }
+	return r.faultsOf(t, fits, func(c *client, beginSurvey func()) {
+		beginSurvey()
+		c.sendRead(c.session, t.reads[0])
+	})
+}
+
+// faultsOf returns a run for each fitting fault at each call that a survey sees. send follows the steps before the trial.
+// It begins the survey, which lasts until send returns.
+func (r *runner) faultsOf(t *trial, fits func(fault.Trial) bool, send func(c *client, beginSurvey func())) (runs []plannedRun) {
 	var survey *fault.Survey
 	var ready time.Duration
 	x := r.observe(variation{isRecorded: true, surveys: true}, func(c *client) {
 		if c.sendAll(t.before) != nil {
 			return
 		}
-		inSimulator(func() {
-			s := c.system
-			survey, ready = s.Machines.Injector.Survey(s.Plan.Rules().ForPrograms(), s.Services.Reliable(), nil), s.Plan.Ready
+		send(c, func() {
+			inSimulator(func() {
+				s := c.system
+				survey, ready = s.Machines.Injector.Survey(s.Plan.Rules().ForPrograms(), s.Services.Reliable(), nil), s.Plan.Ready
+			})
 		})
-		c.sendRead(c.session, t.reads[0])
 		inSimulator(survey.End)
 	})
 	t.work[t.id()] += x.Work()
@@ -43,7 +54,7 @@ func faultsInRead(r *runner, t *trial) (runs []plannedRun) {
 		return nil
 	}
 	for _, at := range survey.Ranked() {
-		if slices.Contains(faultsOfReads, at.Fault.Kind) {
+		if fits(at) {
 			p := attempt{trial: t}.plan(at.IsLikely && at.Fault.When.Node != customerNode || at.Fault.Kind == fault.CutAnswer)
 			p.suspect = at.Site
 			p.schedule.Ready, p.schedule.Faults = ready, []fault.Fault{at.Fault}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
 // Firing is a moment in a sequence at which a periodic job runs.
@@ -116,6 +118,38 @@ func (j *judge) jobLikeNeitherOrder(r *JobRace, ends []Sequence) *Failure {
 	f := &Failure{Promise: AreSerial, Subject: r.Name, Steps: []int{ends[0].Firing.Step}, Message: message, IsRace: true}
 	f.Job, f.OtherJobs = r.Job, r.OtherJobs
 	return f.about(got, wrong)
+}
+
+// StruckJob is the record of a job whose call has failed, and that has had its next run to make up for that.
+type StruckJob struct {
+	Job     string   // the name of the job
+	End     Sequence // has both runs
+	Wait    *JobWait // nil if the job has come back to its timer
+	Reading *Reading
+}
+
+// JobRecovers judges whether a job has got over a failed call without repeating an effect. A missing effect is only a
+// warning, because a job such as a daily report may skip a run.
+func JobRecovers(s *Spec, r *StruckJob) Verdict {
+	return decide(s, func(j *judge) *Failure {
+		if r.Wait != nil {
+			return &Failure{Promise: EveryJobEnds, Message: "a job hangs after a failed call\n" + r.Wait.Summary, Outage: r.Wait.Cause}
+		}
+		if j.find(r.Reading, r.End) != none {
+			return nil
+		}
+		wrong := j.diff(r.Reading, r.End)
+		repeats := slices.DeleteFunc(slices.Clone(wrong), func(d state.Difference) bool { return !d.IsRepeat() })
+		if len(repeats) == 0 {
+			for _, d := range wrong {
+				j.warn("after a failed call, the next run of %s does not repair this: %v", r.Job, d)
+			}
+			return nil
+		}
+		message := r.Job + " repeats an effect after a failed call" +
+			comparedWith("a run without faults", repeats) + excuse(r.Reading, repeats)
+		return (&Failure{Promise: IsWhole, Subject: r.Job, Job: r.Job, Message: message}).about(r.Reading, repeats)
+	})
 }
 
 // Idling is the record of a run that lets the jobs of a service run after the last step.

@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 	"testing"
 	"time"
+
+	"github.com/hmdsefi/faultline/fault"
 )
 
 // requestCounter is a service that counts its requests and then calls next. With the bug it counts without the lock.
@@ -124,4 +126,26 @@ func TestDataRaceOnlyInAReferenceRun(t *testing.T) {
 	var hasRun atomic.Bool
 	once := func() bool { return !hasRun.Swap(true) }
 	reloader(once, `a reference run has a data race.*the write at detector_test.go:\d+ races with an earlier read`).check(t)
+}
+
+// Several kinds of faults restart the service, and each of those runs has the same race.
+func TestDataRaceWithTheStartup(t *testing.T) {
+	service{
+		faults: []fault.Kind{fault.Kill, fault.Terminate},
+		steps:  postAndGet,
+		routes: func(a *app) {
+			var limit int
+			go func() {
+				if !a.hasBug {
+					a.Lock()
+					defer a.Unlock()
+				}
+				limit = 1
+			}()
+			a.change("POST /", func() { save(max(limit, 1)) })
+			a.show("GET /", func() any { return load[int]() })
+		},
+		isDataRace: true,
+		bug:        `finding 1, .*races with an earlier write at detector_test.go.*\n--- FAIL`,
+	}.check(t)
 }

@@ -3,6 +3,7 @@ package planted
 import (
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -74,4 +75,64 @@ func TestPassNamesAFakeThatNobodyCalls(t *testing.T) {
 		},
 		fixed: `no step changes these reads: pay.example.com`,
 	}.check(t)
+}
+
+// billing is a service whose job charges for an order. wait returns the time until the job's next run.
+func billing(wait func() time.Duration, charges func(*app) bool) service {
+	return service{
+		faults: []fault.Kind{fault.NoAnswer},
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			payProvider(s, api)
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			var isOrdered, isPaid atomic.Bool
+			a.change("POST /", func() { isOrdered.Store(true) })
+			a.show("GET /", func() any { return object{"ordered": isOrdered.Load(), "paid": isPaid.Load()} })
+			go func() {
+				for {
+					time.Sleep(wait())
+					if isOrdered.Load() && !isPaid.Load() {
+						isPaid.Store(charges(a))
+					}
+				}
+			}()
+		},
+		bug: `pay.example.com has 2 items, want 1`,
+	}
+}
+
+// chargesWithKey leaves out the idempotency key if the service has the bug.
+func chargesWithKey(a *app) bool {
+	if a.hasBug {
+		return charge("http", "") == http.StatusOK
+	}
+	return charge("http", "order-1") == http.StatusOK
+}
+
+func daily() time.Duration { return 24 * time.Hour }
+
+func TestDailyJobChargesTwice(t *testing.T) {
+	s := billing(daily, chargesWithKey)
+	s.fixed = `1 job with faults`
+	s.check(t)
+}
+
+func TestDailyJobHasNoTimeout(t *testing.T) {
+	s := billing(daily, func(a *app) bool {
+		client := http.Client{Timeout: 10 * time.Minute}
+		if a.hasBug {
+			client.Timeout = 0
+		}
+		answer, err := client.Get("http://pay.example.com")
+		return err == nil && answer.Body.Close() == nil
+	})
+	s.bug = `a job hangs after a failed call\s+it waits at fake_test.go`
+	s.check(t)
+}
+
+// The reference runs start on different days, so the job ends at different times in them, as with jitter.
+func TestJobWithVaryingDelayIsCompared(t *testing.T) {
+	wait := func() time.Duration { return time.Duration(time.Now().Day()) * 25 * time.Second }
+	billing(wait, chargesWithKey).check(t)
 }

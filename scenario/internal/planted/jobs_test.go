@@ -1,7 +1,9 @@
 package planted
 
 import (
+	"fmt"
 	"net/http"
+	"os"
 	"sync"
 	"testing"
 	"time"
@@ -179,4 +181,54 @@ func TestHarmlessJobIsNoSecondFinding(t *testing.T) {
 
 func TestFindingNamesJobsThatRunTogether(t *testing.T) {
 	besideReport(time.Hour, time.Minute, `the job of report in jobs_test.go has run at the same time`).check(t)
+}
+
+// The first step's job has not run yet when a read races with the second step.
+func TestReadSeesTheQueueOfAnEarlierStep(t *testing.T) {
+	service{
+		steps: func(_ *scenario.Scenario, api *scenario.API) {
+			api.Step("PUT /a", "")
+			api.Step("PUT /b", "")
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			var queue []string
+			exports := map[string]string{}
+			for _, name := range []string{"a", "b"} {
+				a.change("PUT /"+name, func() {
+					if exports[name] == "" {
+						queue, exports[name] = append(queue, name), "queued"
+					}
+				})
+			}
+			a.show("GET /", func() any { return exports })
+			every(20*time.Second, func() {
+				a.locked(func() {
+					if len(queue) > 0 {
+						exports[queue[0]], queue = "done", queue[1:]
+					}
+				})
+			})
+		},
+		fixed: `no failure in 2 reads beside steps`,
+	}.check(t)
+}
+
+// Nothing locks, so the job is held up between its calls. The story must begin before that hold.
+func TestStoryHasTheReadOfAHeldJob(t *testing.T) {
+	service{
+		steps: postAndGet,
+		routes: func(a *app) {
+			a.change("POST /", func() { save(1) })
+			a.show("GET /", func() any { return load[int]() })
+			every(time.Hour, func() {
+				if !a.hasBug {
+					a.Lock()
+					defer a.Unlock()
+				}
+				must(os.WriteFile("data", fmt.Append(nil, load[int]()), 0o600))
+			})
+		},
+		bug: `job +does not find data \[stale after the change by POST\](?s:.*)job +is held up`,
+	}.check(t)
 }
