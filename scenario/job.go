@@ -38,7 +38,7 @@ type job struct {
 	name       string        // has no line, so that an edit keeps its pins
 	sharesLine bool          // with the timer of another job
 	setAt      time.Duration // the age of a run at which an earlier timer has led to this timer; may be 0
-	httpPeers  []string      // the nodes to which it sends HTTP requests
+	httpPeers  []string      // the nodes that get HTTP requests while it runs
 	isLikely   bool          // it makes calls, and waiting for it is cheap
 }
 

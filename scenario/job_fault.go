@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
@@ -14,15 +15,18 @@ var faultsOfJobs = []fault.Kind{fault.LoseAnswer, fault.TryLater, fault.NoAnswer
 // struckJobs returns a trial for each job that makes HTTP calls after the last step. The search of call sites covers the
 // jobs that run early enough.
 func struckJobs(m *model) (trials []*trial) {
-	last := len(m.steps) - 1
 	for n, j := range m.jobs {
 		if len(j.httpPeers) == 0 {
 			continue
 		}
-		t := trialOfStep(m, last, "a fault in "+j.name)
-		t.name, t.firing = j.name, judge.Firing{Job: n, Step: last}
-		t.isCovered = j.setAt+j.timer.Length < m.faultPhase()+m.slowJobTime() || len(m.rules.Only(faultsOfJobs...)) == 0
-		trials = append(trials, t)
+		runsEarly := j.setAt+j.timer.Length < m.faultPhase()+m.slowJobTime()
+		trials = append(trials, &trial{
+			name:      judge.AnyJob,
+			key:       kernel.KeyOf("a fault in " + j.name),
+			before:    judge.FirstSteps(len(m.steps)).Steps,
+			firing:    judge.Firing{Job: n, Step: len(m.steps)},
+			isCovered: runsEarly || len(m.rules.Only(faultsOfJobs...)) == 0,
+		})
 	}
 	return trials
 }
@@ -30,20 +34,15 @@ func struckJobs(m *model) (trials []*trial) {
 // faultsInJob returns a run for each fault at each HTTP call of a job.
 func faultsInJob(r *runner, t *trial) []plannedRun {
 	placeFiring(r, t)
+	peers := r.model.jobs[t.firing.Job].httpPeers
 	fits := func(at fault.Trial) bool {
-		return slices.Contains(faultsOfJobs, at.Fault.Kind) && slices.Contains(r.model.jobs[t.firing.Job].httpPeers, at.Place.Peer)
+		return slices.Contains(faultsOfJobs, at.Fault.Kind) && slices.Contains(peers, at.Place.Peer)
 	}
-	return r.faultsOf(t, fits, func(c *client, beginSurvey func()) { sendBeforeFiring(c, t.firing, beginSurvey) })
-}
-
-// sendBeforeFiring sends a step just before a job is due, and lets the job run. It calls between after the step's answer.
-func sendBeforeFiring(c *client, f judge.Firing, between func()) {
-	approachFiring(c, f)
-	began := c.system.now()
-	c.send(f.Step)
-	between()
-	c.pauseAfter(f.Step)
-	letJobRun(c, f, began)
+	return r.faultsOf(t, fits, func(c *client, beginSurvey func()) {
+		approachFiring(c, t.firing)
+		beginSurvey()
+		letJobRun(c, t.firing, c.system.now())
+	})
 }
 
 // sendBeforeStruckJob lets the job run that a fault waits for, and has the state after the job's next run judged.
@@ -51,10 +50,12 @@ func sendBeforeStruckJob(c *checker, a attempt, ends []judge.Sequence) {
 	if !c.reach(a.before) {
 		return
 	}
-	sendBeforeFiring(c.client, a.firing, func() {})
-	j := c.model.jobs[a.firing.Job]
-	r := &judge.StruckJob{Job: j.name, End: ends[0], Wait: awaitEndOfJob(c, j)}
+	approachFiring(c.client, a.firing)
+	j, began := c.model.jobs[a.firing.Job], c.system.now()
+	letJobRun(c.client, a.firing, began)
+	r := &judge.StruckJob{End: ends[0], Wait: awaitEndOfJob(c, j)}
 	if r.Wait == nil {
+		r.HasOverrun = c.system.now()-began >= j.timer.Length
 		letJobRunAgain(c.client, a.firing)
 		time.Sleep(c.model.settle)
 		r.Reading = c.read()
@@ -62,10 +63,11 @@ func sendBeforeStruckJob(c *checker, a attempt, ends []judge.Sequence) {
 	apply(c, judge.JobRecovers, r)
 }
 
-// awaitEndOfJob gives a job the time for its timeouts and retries. It returns nil unless the job waits throughout.
+// awaitEndOfJob gives a job its own period for timeouts and retries, and at least an hour. It returns nil if the job comes
+// back to its timer.
 func awaitEndOfJob(c *checker, j job) *judge.JobWait {
 	var isBack bool
-	waited := c.system.poll(c.limitOf(c.model.leaseTime()), func() bool {
+	waited := c.system.poll(c.limitOf(max(j.timer.Length, longestWait)), func() bool {
 		_, isBack = j.timeLeft(c.system.timers())
 		return isBack
 	})
@@ -73,8 +75,5 @@ func awaitEndOfJob(c *checker, j job) *judge.JobWait {
 		return nil
 	}
 	wait, _ := c.system.jobWaiting(j.timer, waited/2)
-	if wait.Summary == "" {
-		return nil
-	}
-	return &judge.JobWait{Job: j.name, Summary: wait.Summary, Cause: wait.Cause}
+	return &judge.JobWait{Job: j.name, Summary: wait.Summary, Cause: wait.Cause, IsStuck: wait.Summary != ""}
 }

@@ -56,8 +56,8 @@ func (l *learner) fireTimers(s *system) (jobs []job) {
 			}
 		}
 		q.pause(l.settle)
-		if len(jobs) > jobsBefore { // one job stands for those that are due with it
-			jobs[jobsBefore].httpPeers = httpPeers
+		for i := jobsBefore; i < len(jobs); i++ {
+			jobs[i].httpPeers = httpPeers
 		}
 	}
 	for _, late := range q.due {

@@ -70,7 +70,12 @@ func findChangingRun(c *client, f judge.Firing) (after time.Duration) {
 }
 
 // leadTime returns how long before a job a step must be sent, so that it comes first.
-func (m *model) leadTime(f judge.Firing) time.Duration { return m.steps[f.Step].answer.Took + moment/2 }
+func (m *model) leadTime(f judge.Firing) time.Duration {
+	if f.Step == len(m.steps) {
+		return moment / 2
+	}
+	return m.steps[f.Step].answer.Took + moment/2
+}
 
 // jobTime returns how long a job gets before the client looks whether it is done.
 func (m *model) jobTime(f judge.Firing) time.Duration {

@@ -117,11 +117,11 @@ func aroundItsStep(m *model, t *trial) []judge.Sequence {
 // aroundItsFiring returns the sequences with the step first, and with the job first.
 func aroundItsFiring(_ *model, t *trial) []judge.Sequence { return t.firing.Orders() }
 
-// afterItsNextRun returns the sequence in which the job runs twice after the step.
+// afterItsNextRun returns the sequence in which the job runs twice after the steps.
 func afterItsNextRun(_ *model, t *trial) []judge.Sequence {
 	again := t.firing
 	again.FiresAgain = true
-	return again.Orders()[:1]
+	return []judge.Sequence{{Steps: t.before, Firing: &again}}
 }
 
 func unchanged(_ *model, t *trial) []judge.Sequence { return []judge.Sequence{{Steps: t.before}} }

@@ -11,7 +11,7 @@ import (
 // Firing is a moment in a sequence at which a periodic job runs.
 type Firing struct {
 	Job   int           // its index
-	Step  int           // the index of the step that is sent around that moment; the steps before it come first
+	Step  int           // the index of the step that is sent around that moment, or the number of all steps; earlier steps come first
 	After time.Duration // it is the first firing after so long a wait
 
 	IsFirst    bool // the job runs before the step
@@ -120,35 +120,41 @@ func (j *judge) jobLikeNeitherOrder(r *JobRace, ends []Sequence) *Failure {
 	return f.about(got, wrong)
 }
 
+// AnyJob is the subject of a failure that is known by its line, because several jobs may have run.
+const AnyJob = "a job"
+
 // StruckJob is the record of a job whose call has failed, and that has had its next run to make up for that.
 type StruckJob struct {
-	Job     string   // the name of the job
-	End     Sequence // has both runs
-	Wait    *JobWait // nil if the job has come back to its timer
-	Reading *Reading
+	End  Sequence // has both runs
+	Wait *JobWait // nil if the job has come back to its timer; otherwise the other fields mean nothing
+
+	Reading    *Reading
+	HasOverrun bool // its period, so it may have run more often than in the references
 }
 
-// JobRecovers judges whether a job has got over a failed call without repeating an effect. A missing effect is only a
-// warning, because a job such as a daily report may skip a run.
+// JobRecovers judges whether a job has got over a failed call without repeating an item, such as a charge. Any other
+// difference is a warning, because a job such as a daily report may skip a run, or may send an alert.
 func JobRecovers(s *Spec, r *StruckJob) Verdict {
 	return decide(s, func(j *judge) *Failure {
-		if r.Wait != nil {
+		switch {
+		case r.Wait != nil && r.Wait.IsStuck:
 			return &Failure{Promise: EveryJobEnds, Message: "a job hangs after a failed call\n" + r.Wait.Summary, Outage: r.Wait.Cause}
-		}
-		if j.find(r.Reading, r.End) != none {
+		case r.Wait != nil:
+			j.warn("%s does not come back to its timer after a failed call, so its result was not checked", r.Wait.Job)
+			return nil
+		case j.find(r.Reading, r.End) != none:
 			return nil
 		}
 		wrong := j.diff(r.Reading, r.End)
 		repeats := slices.DeleteFunc(slices.Clone(wrong), func(d state.Difference) bool { return !d.IsRepeat() })
-		if len(repeats) == 0 {
+		if len(repeats) == 0 || r.HasOverrun {
 			for _, d := range wrong {
-				j.warn("after a failed call, the next run of %s does not repair this: %v", r.Job, d)
+				j.warn("a failed call of a job changes the state, even after that job's next run: %v", d)
 			}
 			return nil
 		}
-		message := r.Job + " repeats an effect after a failed call" +
-			comparedWith("a run without faults", repeats) + excuse(r.Reading, repeats)
-		return (&Failure{Promise: IsWhole, Subject: r.Job, Job: r.Job, Message: message}).about(r.Reading, repeats)
+		message := "a job repeats an effect after a failed call" + comparedWith("a run without faults", repeats) + excuse(r.Reading, repeats)
+		return (&Failure{Promise: IsWhole, Subject: AnyJob, Message: message}).about(r.Reading, repeats)
 	})
 }
 
@@ -184,7 +190,7 @@ func JobsEnd(s *Spec, r *Idling) Verdict {
 		for _, h := range r.HeldAfter {
 			if n := r.HeldAfter.Count(h); h.IsPooled && n >= r.HeldBefore.Count(h)+2 {
 				message := fmt.Sprintf("a job leaks connections\n%s has taken %d connections or transactions from its pool, and keeps them", h.Line, n)
-				return &Failure{Promise: GivesBack, Subject: "a job", Message: message, Outage: h.Cause()}
+				return &Failure{Promise: GivesBack, Subject: AnyJob, Message: message, Outage: h.Cause()}
 			}
 		}
 		hasWaited := func(a *Answer) bool { return a.Problem == NoAnswer || a.isTimeout() }

@@ -226,7 +226,7 @@ type Aftermath struct {
 func Unharmed(s *Spec, r *Aftermath) Verdict {
 	return decide(s, func(j *judge) *Failure {
 		if found := j.find(r.Reading, r.Ends...); found != none {
-			if !r.HasOutwaited || j.showsWorkInProgress(r.Overdue, r.Ends[found], Thorough) {
+			if !r.HasOutwaited || r.Waited <= Covered && j.showsWorkInProgress(r.Overdue, r.Ends[found], Thorough) {
 				return nil
 			}
 			for _, d := range j.diff(r.Overdue, r.Ends[found]) {

@@ -77,7 +77,8 @@ func TestPassNamesAFakeThatNobodyCalls(t *testing.T) {
 	}.check(t)
 }
 
-// billing is a service whose job charges for an order. wait returns the time until the job's next run.
+// billing is a service whose job charges for an order that is not quite new.
+// wait returns the time until the job's next run.
 func billing(wait func() time.Duration, charges func(*app) bool) service {
 	return service{
 		faults: []fault.Kind{fault.NoAnswer},
@@ -86,13 +87,14 @@ func billing(wait func() time.Duration, charges func(*app) bool) service {
 			api.Read("GET /")
 		},
 		routes: func(a *app) {
-			var isOrdered, isPaid atomic.Bool
-			a.change("POST /", func() { isOrdered.Store(true) })
-			a.show("GET /", func() any { return object{"ordered": isOrdered.Load(), "paid": isPaid.Load()} })
+			var ordered atomic.Pointer[time.Time]
+			var isPaid atomic.Bool
+			a.change("POST /", func() { ordered.CompareAndSwap(nil, new(time.Now())) })
+			a.show("GET /", func() any { return object{"ordered": ordered.Load() != nil, "paid": isPaid.Load()} })
 			go func() {
 				for {
 					time.Sleep(wait())
-					if isOrdered.Load() && !isPaid.Load() {
+					if at := ordered.Load(); at != nil && time.Since(*at) > 5*time.Second && !isPaid.Load() {
 						isPaid.Store(charges(a))
 					}
 				}
@@ -120,7 +122,7 @@ func TestDailyJobChargesTwice(t *testing.T) {
 
 func TestDailyJobHasNoTimeout(t *testing.T) {
 	s := billing(daily, func(a *app) bool {
-		client := http.Client{Timeout: 10 * time.Minute}
+		client := http.Client{Timeout: 2 * time.Hour}
 		if a.hasBug {
 			client.Timeout = 0
 		}
@@ -135,4 +137,25 @@ func TestDailyJobHasNoTimeout(t *testing.T) {
 func TestJobWithVaryingDelayIsCompared(t *testing.T) {
 	wait := func() time.Duration { return time.Duration(time.Now().Day()) * 25 * time.Second }
 	billing(wait, chargesWithKey).check(t)
+}
+
+// Each report looks like a repeat of the report before it, and a silent provider takes nearly a whole period.
+func TestReportsOfAJobAreNoRepeats(t *testing.T) {
+	service{
+		faults: []fault.Kind{fault.NoAnswer, fault.TryLater},
+		steps: func(s *scenario.Scenario, api *scenario.API) {
+			payProvider(s, api)
+			api.Read("GET /")
+		},
+		routes: func(a *app) {
+			raise, client := a.count(), http.Client{Timeout: 110 * time.Minute}
+			a.HandleFunc("POST /", func(http.ResponseWriter, *http.Request) { raise() })
+			every(2*time.Hour, func() {
+				if answer, err := client.Post("http://pay.example.com/reports", "text/plain", nil); err == nil {
+					must(answer.Body.Close())
+				}
+			})
+		},
+		fixed: `1 job with faults(?s:.*)WARNING: a failed call of a job changes the state`,
+	}.check(t)
 }
