@@ -3,6 +3,8 @@
 package gofs
 
 import (
+	"math"
+	"math/bits"
 	"os"
 	"slices"
 	"syscall"
@@ -75,6 +77,10 @@ func (c call) refusePartialPage() syscall.Errno {
 func (c call) hostMap(flags, fd uintptr, x *image) (uintptr, syscall.Errno) {
 	const fixed = syscall.MAP_FIXED | 0x100000 // MAP_FIXED_NOREPLACE
 	at, size, off := c.Args[0], c.Args[1], c.Args[5]
+	isPlainMemory := flags&^(syscall.MAP_PRIVATE|syscall.MAP_SHARED|syscall.MAP_NORESERVE) == syscall.MAP_ANON
+	if isPlainMemory && at == 0 && off == 0 && size > hostPage && size < math.MaxInt {
+		return mapAligned(hostCeil(size), c.Args[2], flags)
+	}
 	slack := (off % hostPage) &^ (pageSize - 1)
 	if s, ok := c.span(); ok && flags&fixed != 0 {
 		if flags&syscall.MAP_ANON != 0 {
@@ -97,6 +103,22 @@ func (c call) hostMap(flags, fd uintptr, x *image) (uintptr, syscall.Errno) {
 		return at, errno
 	}
 	return at + slack, 0
+}
+
+// mapAligned maps memory at a multiple of a power of two that covers its size. An allocator, such as modernc.org/memory,
+// unmaps the unaligned ends of its blocks. With the host's random addresses, its calls would differ between processes.
+func mapAligned(size, prot, flags uintptr) (uintptr, syscall.Errno) {
+	const largestAlignment = 64 << 20
+	alignment := uintptr(1) << bits.Len64(uint64(min(size, largestAlignment)-1))
+	start, _, errno := syscall.Syscall6(syscall.SYS_MMAP, 0, size+alignment, prot, flags, ^uintptr(0), 0)
+	if errno != 0 {
+		return start, errno
+	}
+	at := (start + alignment - 1) &^ (alignment - 1)
+	// An error would only leave unused addresses mapped.
+	_ = span{start, at}.onHost(syscall.SYS_MUNMAP, 0)
+	_ = span{at + size, start + size + alignment}.onHost(syscall.SYS_MUNMAP, 0)
+	return at, 0
 }
 
 // hostUnmap keeps a host page until its last part is unmapped.

@@ -61,3 +61,22 @@ func TestPages(t *testing.T) {
 		t.Errorf("the program sees\n%q, want\n%q", w.lines, want)
 	}
 }
+
+// An allocator that trims a block to its alignment must make the same calls in every process.
+func TestMemoryIsAlignedToItsSize(t *testing.T) {
+	simulated(t)
+	const maps, alignment = 8, 64 << 10
+	w, _ := run(t, 1, func(w *world) {
+		for n := range maps {
+			m, err := syscall.Mmap(-1, 0, alignment+n*4096, syscall.PROT_READ|syscall.PROT_WRITE, syscall.MAP_PRIVATE|syscall.MAP_ANON)
+			if err != nil {
+				panic(err)
+			}
+			m[0], m[len(m)-1] = 1, 1
+			w.say("%d", uintptr(unsafe.Pointer(&m[0]))%alignment)
+		}
+	})
+	if want := slices.Repeat([]string{"0"}, maps); !slices.Equal(w.lines, want) {
+		t.Errorf("got the offsets %q, want %q", w.lines, want)
+	}
+}
