@@ -3,6 +3,8 @@ package main
 import (
 	"net/url"
 	"os"
+	"runtime/debug"
+	"slices"
 	"strings"
 	"testing"
 
@@ -99,8 +101,12 @@ func TestOneCauseIsOneFinding(t *testing.T) {
 }
 
 func TestWorkersChangeNothing(t *testing.T) {
+	budget := "FAULTLINE_BUDGET=3s"
+	if info, ok := debug.ReadBuildInfo(); ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"}) {
+		budget = "FAULTLINE_BUDGET=30s" // each run costs five times as much, and there are more places to stall
+	}
 	summary := func(workers string) string {
-		result := findings.Run(t, "TestSteps", "STEPS=read buy renew", "BUG=lost-renewal", "FAULTLINE_BUDGET=3s", "FAULTLINE_PARALLEL="+workers)
+		result := findings.Run(t, "TestSteps", "STEPS=read buy renew", "BUG=lost-renewal", budget, "FAULTLINE_PARALLEL="+workers)
 		return result.Expect(t, true, `faultline: (.* pairs of steps.*\n.*finding 1.*)`)
 	}
 	if alone, shared := summary("1"), summary("2"); alone != shared {
