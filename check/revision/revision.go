@@ -110,7 +110,7 @@ func (c *Checker) compare(member, at, text string) (isFirst bool) {
 		first.member = "its earlier state"
 	}
 	if first.text != text {
-		c.report.Fail(Agree, "%s disagrees with %s at %s. It has %q, want %q.", member, first.member, at, text, first.text)
+		c.report.Fail(Agree, "%s disagrees with %s at %s. It has %q instead of %q.", member, first.member, at, text, first.text)
 	}
 	return false
 }

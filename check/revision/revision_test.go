@@ -76,12 +76,12 @@ func TestRequests(t *testing.T) {
 		{"other value at another member", func(c *revision.Checker) {
 			c.Begin("n1").Wrote(5, "k", "a")
 			c.Value("n2", 5, "k", "b")
-		}, `members agree: n2 disagrees with n1 at revision 5 of k. It has "b", want "a".`},
+		}, `members agree: n2 disagrees with n1 at revision 5 of k. It has "b" instead of "a".`},
 		{"other hash at the same member", func(c *revision.Checker) {
 			c.Contents("n1", "revision 5", "hash 1")
 			c.Contents("n1", "revision 6", "hash 2")
 			c.Contents("n1", "revision 5", "hash 2")
-		}, `members agree: n1 disagrees with its earlier state at revision 5. It has "hash 2", want "hash 1".`},
+		}, `members agree: n1 disagrees with its earlier state at revision 5. It has "hash 2" instead of "hash 1".`},
 	} {
 		if got := judge(c.scene); got != c.want {
 			t.Errorf("%s: got %q, want %q", c.name, got, c.want)
@@ -119,7 +119,7 @@ func TestWatches(t *testing.T) {
 		{"too early", 11, []event{a}, 11, complete + "from revision 11 has delivered revision 10"},
 		{"out of order", 1, []event{a, c, d, a}, 31, complete + "has delivered revision 10 after revision 30"},
 		{"twice", 1, []event{a, c, d, c}, 31, complete + "has delivered the change of r1 at revision 30 twice"},
-		{"other value", 1, []event{{10, "r1", "z"}}, 11, `members agree: n2 disagrees with n1 at revision 10 of r1. It has "z", want "a".`},
+		{"other value", 1, []event{{10, "r1", "z"}}, 11, `members agree: n2 disagrees with n1 at revision 10 of r1. It has "z" instead of "a".`},
 	} {
 		got := judge(func(checker *revision.Checker) {
 			writes(checker)
