@@ -129,7 +129,7 @@ type StruckJob struct {
 	Wait *JobWait // nil if the job has come back to its timer; otherwise the other fields mean nothing
 
 	Reading    *Reading
-	HasOverrun bool // its period, so it may have run more often than in the references
+	HasOverrun bool // the job has taken longer than its period, so it may have run more often than in the references
 }
 
 // JobRecovers judges whether a job has got over a failed call without repeating an item, such as a charge. Any other
