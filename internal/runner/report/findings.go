@@ -17,10 +17,12 @@ import (
 
 // Heading says what a scenario's finding is.
 type Heading struct {
-	Trigger finding.Trigger
-	Title   string
-	Advice  string // what to change; may be empty
-	IsBrief bool   // the advice says it all, so only the artifact has the story
+	Damage   finding.Damage
+	Location finding.Location
+	Trigger  finding.Trigger
+	Title    string
+	Advice   string // what to change; may be empty
+	IsBrief  bool   // the advice says it all, so only the artifact has the story
 }
 
 // String is like "race: two POST /pay at once end like neither of their orders".
@@ -30,10 +32,20 @@ func (h Heading) String() string { return h.Trigger.String() + ": " + artifact.V
 type Finding struct {
 	Heading
 	Replay string // the command
+	// Members has the distinct failures of the finding. The first member is the one that is told.
+	Members []Member
 
 	runs     int
 	titles   []string // of its failures
 	subtests []string // for each title
+}
+
+// Member is one of the failures that a finding groups.
+type Member struct {
+	Heading
+	Subtest string // names its first run, such as "seed=0x0000000000000001"
+	Replay  string // the command that repeats that run
+	Runs    int
 }
 
 // Add counts a failure of the finding. The first is the one that is told.

@@ -26,6 +26,8 @@ type Summary struct {
 	Runs, Failed int
 	wrongSetups  int // number of failed runs that did not start
 	Pins         int
+	NearPins     int           // the runs that pins have made beside their own schedules; Runs lacks them
+	Recheck      string        // the command that tries the findings again after a fix; may be empty
 	Longest      time.Duration // real time of a seed
 	Accepted     int           // runs that have had only accepted failures
 	Failures     finding.Tally

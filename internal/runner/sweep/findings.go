@@ -178,10 +178,24 @@ func (f *findings) list(groups [][]*sighting) (list []report.Finding) {
 		listed := report.Finding{Heading: *group[0].heading(), Replay: f.replayCommand(group[0].job)}
 		for _, s := range group {
 			listed.Add(s.heading().Title, s.job.name, s.runs)
+			listed.Members = f.addMember(listed.Members, s)
 		}
 		list = append(list, listed)
 	}
 	return list
+}
+
+// addMember counts a sighting among the members of its finding.
+func (f *findings) addMember(members []report.Member, s *sighting) []report.Member {
+	h := s.heading()
+	for i, m := range members {
+		if m.Title == h.Title && m.Damage == h.Damage {
+			members[i].Runs += s.runs
+			return members
+		}
+	}
+	member := report.Member{Heading: *h, Subtest: s.job.name, Replay: f.replayCommand(s.job), Runs: s.runs}
+	return append(members, member)
 }
 
 // tellAll reports each finding once, and adds it to the summary. A finding gets no subtest, because a rerun
