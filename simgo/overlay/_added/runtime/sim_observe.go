@@ -19,6 +19,9 @@ var (
 
 	//go:linkname simBorrowHook
 	simBorrowHook func(connection any, isBorrowed bool)
+
+	//go:linkname simResponseHook
+	simResponseHook func(ctx any, status int, holdsConnection bool) (isReleased *bool)
 )
 
 func simObserves() bool { return simFollowsCallers && simAsksSystem() }
@@ -105,4 +108,15 @@ func simBorrow(connection any, isBorrowed bool) {
 	if simBorrowHook != nil && simAsksSystem() {
 		simCallUnseen(func() { simBorrowHook(connection, isBorrowed) })
 	}
+}
+
+// simResponse says that an HTTP request of the running goroutine has ended. The status is 0 if there is no response.
+// If the result is not nil, the caller sets it when the body of the response releases its connection.
+//
+//go:linkname simResponse
+func simResponse(ctx any, status int, holdsConnection bool) (isReleased *bool) {
+	if simResponseHook != nil && simAsksSystem() {
+		simCallUnseen(func() { isReleased = simResponseHook(ctx, status, holdsConnection) })
+	}
+	return isReleased
 }
