@@ -1,4 +1,4 @@
-package scenario
+package engine
 
 import (
 	"context"
@@ -31,8 +31,7 @@ type needs struct {
 	lacks       string   // a value that nobody has; then the request was not sent
 }
 
-// Value returns a value that an earlier step has saved. If there is none, such as after a lost answer, Value ends the
-// call as [runtime.Goexit] does. So call it first, and from the function's own goroutine.
+// Value implements scenario.Call.Value.
 func (c *Call) Value(name string) string {
 	saved, ok := c.session.values[name]
 	if !ok {

@@ -1,4 +1,4 @@
-package scenario
+package engine
 
 import (
 	"bytes"
@@ -20,11 +20,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/image"
 )
 
-// Fake stands in for a service on the internet, such as a payment provider. It serves HTTP and HTTPS under a host name,
-// with a certificate that all nodes trust. It never restarts.
-//
-// Fake also adds a read with that name. The read lists the requests that the fake has received, except for GET, HEAD and
-// OPTIONS. Requests to one URL with the same Idempotency-Key count once.
+// Fake implements scenario.Scenario.Fake.
 func (s *Scenario) Fake(host string, handler http.Handler) {
 	place := callerPlace()
 	switch {

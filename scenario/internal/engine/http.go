@@ -1,4 +1,4 @@
-package scenario
+package engine
 
 import (
 	"maps"
@@ -7,12 +7,7 @@ import (
 	"strings"
 )
 
-// API adds the steps and reads of an HTTP service.
-//
-// A request is a method and a path, such as "PUT /feeds/{{feed}}". {{name}} stands for a saved value, and is escaped for
-// its place: the path, the query, a form, or JSON. A header is written like "If-Match: {{tag}}".
-//
-// A status below 400 is a success. The API keeps its own cookies, follows no redirect, and repeats no request by itself.
+// API holds the addresses and the headers of an HTTP service.
 type API struct {
 	of       *Scenario
 	number   int // tells its cookies from the cookies of other APIs
@@ -20,16 +15,10 @@ type API struct {
 	header   http.Header
 }
 
-// File is a file that [API.Upload] sends.
-type File struct {
-	Field   string // the name of the form's field, such as "file"
-	Name    string // such as "notes.txt"
-	Content string // it is sent as it is, without saved values
-	Type    string // the media type; by default it is detected from the content
-}
+// File has the fields of scenario.File.
+type File struct{ Field, Name, Content, Type string }
 
-// HTTP returns the API at a base URL, such as "http://app:8080". With a second URL, two steps that run at once go to
-// different replicas. Each call of HTTP has its own headers and cookies, so two APIs can stand for two users.
+// HTTP implements scenario.Scenario.HTTP.
 func (s *Scenario) HTTP(base string, replicas ...string) *API {
 	s.apis++
 	api := &API{of: s, number: s.apis, header: http.Header{}}
@@ -42,14 +31,13 @@ func (s *Scenario) HTTP(base string, replicas ...string) *API {
 	return api
 }
 
-// Header sets a header for the steps and reads that are added afterward. A header of a single request replaces it.
+// Header implements scenario.API.Header.
 func (api *API) Header(name, value string) *API {
 	maps.Copy(api.header, api.parseHeaders(callerPlace(), name+": "+value))
 	return api
 }
 
-// Step adds a step. A body that begins with { or [ is JSON, unless a header Content-Type says otherwise.
-// Other bodies are sent as they are.
+// Step implements scenario.API.Step.
 func (api *API) Step(request, body string, headers ...string) *Step {
 	r := api.newRequest(callerPlace(), request, "", headers)
 	if looksLikeJSON(body) && r.header["Content-Type"] == nil {
@@ -59,7 +47,7 @@ func (api *API) Step(request, body string, headers ...string) *Step {
 	return api.of.addStep(r.action(), body)
 }
 
-// Form adds a step that submits a form.
+// Form implements scenario.API.Form.
 func (api *API) Form(request string, form url.Values, headers ...string) *Step {
 	form = url.Values(http.Header(form).Clone())
 	r := api.newRequest(callerPlace(), request, formType, headers)
@@ -67,7 +55,7 @@ func (api *API) Form(request string, form url.Values, headers ...string) *Step {
 	return api.of.addStep(r.action(), describeForm(form))
 }
 
-// Upload adds a step that submits a file as multipart/form-data. form has the other fields, and may be nil.
+// Upload implements scenario.API.Upload.
 func (api *API) Upload(request string, file File, form url.Values, headers ...string) *Step {
 	form = url.Values(http.Header(form).Clone())
 	r := api.newRequest(callerPlace(), request, "", headers)
@@ -79,7 +67,7 @@ func (api *API) Upload(request string, file File, form url.Values, headers ...st
 	return api.of.addStep(r.action(), strings.TrimSpace(file.Name+" "+describeForm(form)))
 }
 
-// Read adds a read. A status of 300 or more is a state too, such as 404 for something that does not exist yet.
+// Read implements scenario.API.Read.
 func (api *API) Read(request string, headers ...string) {
 	r := api.newRequest(callerPlace(), request, "", headers)
 	r.isRead = true

@@ -1,5 +1,5 @@
 //go:build race
 
-package scenario
+package engine
 
 const hasRaceDetector = true

@@ -1,4 +1,4 @@
-package scenario
+package engine
 
 import (
 	"github.com/hmdsefi/faultline/scenario/internal/judge"

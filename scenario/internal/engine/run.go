@@ -1,4 +1,4 @@
-package scenario
+package engine
 
 import (
 	"cmp"
@@ -25,20 +25,10 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/judge"
 )
 
-// Run searches a scenario. setup builds the system as for [faultline.Run], and lists the steps and the reads.
-// The faults are [fault.Default] and [fault.BadHTTPCalls], unless the setup calls World.Faults.
-// Written checks work beside the scenario.
-//
-// Run lists one finding for each cause. Each replays, shrinks and pins like any other failure.
-//
-// Two options have a meaning of their own. QuietFor is how long a step may wait for earlier background work, by default
-// 10 seconds. Faults strike until six seconds after the steps, or until QuietFor before Duration if that is later.
+// Run implements scenario.Run.
 func Run(t *testing.T, opt faultline.Options, setup func(w *faultline.World, s *Scenario)) {
 	t.Helper()
-	switch {
-	case setup == nil:
-		t.Fatal("scenario: the setup is nil; give a function that builds the system and lists the steps")
-	case opt.QuietFor != 0 && opt.QuietFor < time.Second:
+	if opt.QuietFor != 0 && opt.QuietFor < time.Second {
 		t.Fatalf("scenario: Options.QuietFor is %v; a scenario needs at least a second for background work", opt.QuietFor)
 	}
 	opt.QuietFor = cmp.Or(opt.QuietFor, defaultSettle)

@@ -1,4 +1,4 @@
-package scenario
+package engine
 
 import (
 	"errors"
@@ -11,7 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
-// Scenario lists the steps and the reads of a test. The setup of [Run] must list the same in every run.
+// Scenario holds the steps and the reads that a test has listed.
 type Scenario struct {
 	steps       []*Step
 	reads       []*action
@@ -33,10 +33,7 @@ type allowance struct {
 	value string
 }
 
-// Func is a step or a read as Go code. It runs on the customer's node, and may run twice at the same time.
-//
-// A string or a []byte that it returns is taken as the body of an answer. Other values are taken as their JSON.
-// An error of a step means that the step may or may not have happened.
+// Func is a step or a read as Go code.
 type Func func(c *Call) (any, error)
 
 // action is what steps and reads have in common.
@@ -46,7 +43,7 @@ type action struct {
 	do    func(*Call) *answer
 }
 
-// Step is something that the customer does to change the state.
+// Step is a request that changes the state.
 type Step struct {
 	action
 	of         *Scenario
@@ -58,42 +55,28 @@ type Step struct {
 	prepares, isIdempotent, isOnce, isRefused bool
 }
 
-// Step adds a step. Reports use its name.
+// Step implements scenario.Scenario.Step.
 func (s *Scenario) Step(name string, f Func) *Step {
 	return s.addStep(s.goAction(name, callerPlace(), f), "")
 }
 
-// Read adds a read. It must change nothing. Reports use its name.
+// Read implements scenario.Scenario.Read.
 func (s *Scenario) Read(name string, f Func) { s.addRead(s.goAction(name, callerPlace(), f)) }
 
-// Ignore leaves fields out of all comparisons. A field is named by the end of its path, such as "attempts" or
-// "jobs[].attempts", or as reports write it, such as "jobs[].attempts in GET /queue". In a text, a number is named
-// by the word before it, and "go_*" stands for all lines with a word that begins with "go_".
+// Ignore implements scenario.Scenario.Ignore.
 func (s *Scenario) Ignore(fields ...string) { s.ignored = append(s.ignored, fields...) }
 
-// AtLeastOnce lets the read with this name repeat an item, such as a mail, after a fault has interrupted the sender.
-// A repeat still fails after a race, and after a restart of a service at rest. A lost item always fails.
+// AtLeastOnce implements scenario.Scenario.AtLeastOnce.
 func (s *Scenario) AtLeastOnce(read string) {
 	s.repeatable = append(s.repeatable, mention{read, callerPlace()})
 }
 
-// Allow lets a field end with a value after a fault, such as the state "failed" of a job that a crash has interrupted.
-// Such a job need not have its later effects. The field is named as for [Scenario.Ignore].
-// Write a number or a boolean as its text.
+// Allow implements scenario.Scenario.Allow.
 func (s *Scenario) Allow(field, value string) {
 	s.allowed = append(s.allowed, allowance{mention{field, callerPlace()}, value})
 }
 
-// UpgradeFrom also tests the upgrade from an old release to the working tree. After each step in turn, the old release
-// stops, and the working tree starts on its data. It must become ready, each field must be as in the old release or as
-// in a fresh install, and the remaining steps must succeed. Each change during that start also gets a kill and a lost
-// connection, as far as the test's faults allow.
-//
-// revision is a git revision, or "latest" for the last tag such as v1.2.0 before the working tree. The old release is
-// linked into the test binary, so revision must be a constant in the test's package.
-//
-// The old release has its own form of the repository's commands, of the files of [faultline.Command.Copy], and of the
-// migrations of a database. [faultline.Command.Formerly] gives a command other arguments there.
+// UpgradeFrom implements scenario.Scenario.UpgradeFrom.
 func (s *Scenario) UpgradeFrom(revision string) {
 	place := callerPlace()
 	switch {
@@ -105,12 +88,7 @@ func (s *Scenario) UpgradeFrom(revision string) {
 	s.upgradeFrom = mention{revision, place}
 }
 
-// Save keeps a part of the step's answer under a name, for later steps and for reads. from is one of these:
-//
-//   - a path into the answer's JSON, such as "id", "items.0.id" or "$.items[0].id"
-//   - an HTTP header, such as "header:Location"
-//   - an input or a meta tag of an HTML page, such as "form:csrf_token"
-//   - the empty string, for an answer that is a single value
+// Save implements scenario.Step.Save.
 func (s *Step) Save(name, from string) *Step {
 	if !isName(name) {
 		s.of.mistake(s.place, "%s saves a value as %q; give it a name of letters, digits, - and _", s.name, name)
@@ -124,30 +102,25 @@ func (s *Step) Save(name, from string) *Step {
 	return s
 }
 
-// Prepare marks the step as mere preparation, such as signing in. The search tries no fault in it and does not race
-// it. If the service later refuses a request as it refuses a lost session, the customer repeats the preparations that
-// have supplied that request's headers, cookies and form tokens.
+// Prepare implements scenario.Step.Prepare.
 func (s *Step) Prepare() *Step {
 	s.prepares = true
 	return s
 }
 
-// Idempotent promises that the step is safe to repeat. The customer then repeats it after every lost answer, and it
-// must have its effect only once.
+// Idempotent implements scenario.Step.Idempotent.
 func (s *Step) Idempotent() *Step {
 	s.isIdempotent = true
 	return s
 }
 
-// Once promises that the step succeeds only once, such as the use of a one-time code. It must not succeed twice when
-// it runs together with itself, or when it is repeated.
+// Once implements scenario.Step.Once.
 func (s *Step) Once() *Step {
 	s.isOnce = true
 	return s
 }
 
-// Refused marks a step that the service refuses in the listed order, such as a booking after the last seat is gone.
-// The step races with the other steps like any step, so only one of two competitors may win.
+// Refused implements scenario.Step.Refused.
 func (s *Step) Refused() *Step {
 	s.isRefused = true
 	return s
@@ -168,9 +141,10 @@ func (s *Scenario) addStep(a action, body string) *Step {
 
 func (s *Scenario) addRead(a action) { s.reads = append(s.reads, &a) }
 
-// callerPlace returns the line that has called an exported method.
+// callerPlace returns the line of the test that has called a method of package scenario.
 func callerPlace() string {
-	_, file, line, _ := runtime.Caller(2)
+	const frames = 3 // callerPlace, the method of this package, and the method of package scenario
+	_, file, line, _ := runtime.Caller(frames)
 	return fmt.Sprintf("%s:%d", filepath.Base(file), line)
 }
 
