@@ -6,6 +6,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 const (
@@ -34,7 +35,7 @@ func oddArrivals(a *artifact.Artifact, operations []int, to uint64) ([]uint64, e
 			held[passage(&r)] = true
 		case "net/deliver":
 			name := passage(&r)
-			if !held[name] && get(&r, "copy") == "" {
+			if !held[name] && phrase.Attr(&r, "copy") == "" {
 				continue
 			}
 			delete(held, name)
@@ -88,5 +89,5 @@ func (w *window) withArrival(i int) []int {
 
 // passage names a message with its ends. A record leaves out the end that it is on.
 func passage(r *kernel.Record) string {
-	return message(r) + " " + cmp.Or(get(r, "from"), r.Node) + "→" + cmp.Or(get(r, "to"), r.Node)
+	return phrase.Message(r) + " " + cmp.Or(phrase.Attr(r, "from"), r.Node) + "→" + cmp.Or(phrase.Attr(r, "to"), r.Node)
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 const (
@@ -160,14 +161,14 @@ func (c *chronicle) fault(r *kernel.Record, what string) {
 			c.left++
 			return
 		}
-		f := faultSpan{id: get(r, "fault"), kind: get(r, "kind"), nodes: get(r, "nodes"), peers: get(r, "peers"),
-			detail: strings.TrimSpace(attrs(r, "fault", "kind", "nodes", "peers")), from: r.Time, until: r.Time, record: c.records}
+		f := faultSpan{id: phrase.Attr(r, "fault"), kind: phrase.Attr(r, "kind"), nodes: phrase.Attr(r, "nodes"), peers: phrase.Attr(r, "peers"),
+			detail: strings.TrimSpace(phrase.Attrs(r, "fault", "kind", "nodes", "peers")), from: r.Time, until: r.Time, record: c.records}
 		lasts, ok := r.Get("for")
 		f.moment = !ok && momentary(f.kind)
 		f.open, f.lasts = !f.moment, kernel.Time(max(lasts.Num, 0))
 		c.faults = append(c.faults, f)
 	case "end", "quiet":
-		id := get(r, "fault")
+		id := phrase.Attr(r, "fault")
 		for i := range c.faults {
 			if f := &c.faults[i]; f.open && (what == "quiet" || f.id == id) {
 				f.open, f.until = false, r.Time
@@ -189,13 +190,13 @@ func (c *chronicle) effect(r *kernel.Record, what string) {
 			c.left++
 			return
 		}
-		c.effects = append(c.effects, effectSpan{number: get(r, "effect"), what: get(r, "what"), cut: what == "cut",
+		c.effects = append(c.effects, effectSpan{number: phrase.Attr(r, "effect"), what: phrase.Attr(r, "what"), cut: what == "cut",
 			from: r.Time, record: c.records, open: true})
 	case "heal":
-		number := get(r, "effect")
+		number := phrase.Attr(r, "effect")
 		for i := range c.effects {
 			if e := &c.effects[i]; e.open && e.number == number {
-				e.open, e.until, e.met = false, r.Time, get(r, "met")
+				e.open, e.until, e.met = false, r.Time, phrase.Attr(r, "met")
 			}
 		}
 	}

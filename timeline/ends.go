@@ -1,16 +1,15 @@
 package timeline
 
 import (
-	"cmp"
 	"math"
 	"slices"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/mention"
 )
 
 const (
-	maxAbout   = 4  // operations that a slice is about
 	maxCrashes = 10 // crashes after them that are followed
 	maxCrashed = 5  // nodes of which the first crash is one of these
 )
@@ -31,7 +30,7 @@ func (c *Causes) ends(a *artifact.Artifact) ([]uint64, error) {
 	}
 	odd, err := oddArrivals(a, c.About, f.Event)
 	c.Odd = len(odd)
-	if len(out) == 0 || !late(f) {
+	if len(out) == 0 || !mention.IsLate(f) {
 		out = append([]uint64{f.Event}, out...)
 	}
 	if err != nil {
@@ -45,12 +44,12 @@ func (c *Causes) ends(a *artifact.Artifact) ([]uint64, error) {
 // spoken returns the ends of the operations that the failure seems to speak of,
 // and the crashes after them. Of a late failure that speaks of none it returns the crashes.
 func (c *Causes) spoken(a *artifact.Artifact, f *artifact.Failure) ([]uint64, error) {
-	if !late(f) && !looksBack(f) {
+	if !mention.IsLate(f) && !looksBack(f) {
 		return nil, nil
 	}
 	var out []uint64
 	first := uint64(math.MaxUint64)
-	about := mostSpokenOf(a, maxAbout)
+	about := mention.TopOperations(a, mention.MaxOperations)
 	for i := range a.Operations {
 		op := &a.Operations[i]
 		if end := max(op.Return.Event, op.Invoke.Event); slices.Contains(about, op.ID) && end <= f.Event {
@@ -59,7 +58,7 @@ func (c *Causes) spoken(a *artifact.Artifact, f *artifact.Failure) ([]uint64, er
 		}
 	}
 	if len(out) == 0 {
-		if !late(f) {
+		if !mention.IsLate(f) {
 			return nil, nil
 		}
 		// Nothing leads from the run to a check of its end, so only the crashes can tell why.
@@ -79,32 +78,6 @@ func looksBack(f *artifact.Failure) bool {
 		return true
 	}
 	return false
-}
-
-// mostSpokenOf returns the numbers of those operations that the failure seems
-// to speak of most, in order.
-func mostSpokenOf(a *artifact.Artifact, n int) []int {
-	spoken := spokenOf(a)
-	var out []int
-	for i := range a.Operations {
-		if id := a.Operations[i].ID; spoken[id] > 0 {
-			out = append(out, id)
-		}
-	}
-	slices.SortStableFunc(out, func(a, b int) int { return cmp.Compare(spoken[b], spoken[a]) })
-	out = out[:min(n, len(out))]
-	slices.Sort(out)
-	return out
-}
-
-// late reports whether a failure was found by looking at the whole run, so
-// that its event is only the last one.
-func late(f *artifact.Failure) bool {
-	switch f.Kind {
-	case kernel.KindInvariant, kernel.KindPanic, kernel.KindFatal, kernel.KindMisuse:
-		return false
-	}
-	return f.Node == ""
 }
 
 // crashesAfter returns the crashes between two events: each can have lost what was there

@@ -8,6 +8,7 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // maxWindow is how many events before the failure are looked at.
@@ -78,7 +79,7 @@ func (w *window) add(r *kernel.Record) {
 	case "timer":
 		e.timer = true
 	case "proc":
-		p := proc{r.Node, get(r, "name")}
+		p := proc{r.Node, phrase.Attr(r, "name")}
 		e.prior, w.procs[p] = w.procs[p], w.base+uint64(len(w.events))
 	}
 	if r.Node == "" || slices.Contains(e.nodes[:], r.Node) {
@@ -105,17 +106,8 @@ func (w *window) settle() {
 	}
 }
 
-// Routine reports whether records of a kind only note that something ran.
-func Routine(kind string) bool {
-	switch kind {
-	case "timer", "proc", "call", "enter", "inert", "go/turns":
-		return true
-	}
-	return false
-}
-
 // routine is [Routine] for a record: turns of goroutines are more if one of them stood still.
-func routine(r *kernel.Record) bool { return Routine(r.Kind) && !interleaves(r) }
+func routine(r *kernel.Record) bool { return phrase.Routine(r.Kind) && !phrase.Interleaves(r) }
 
 // Minor reports whether a record says little beside others: that something ran, that a connection
 // was opened or closed, or that a TCP segment without data was sent or delivered.
@@ -124,12 +116,12 @@ func Minor(r *kernel.Record) bool {
 	case "stream/open", "stream/accept", "stream/close", "stream/close-write":
 		return true
 	case "stream/reset":
-		return get(r, "by") == "unwanted bytes" // they came after the close
+		return phrase.Attr(r, "by") == "unwanted bytes" // they came after the close
 	}
 	if !strings.HasPrefix(r.Kind, "net/") || !fact.IsPacket(r) {
 		return routine(r) || r.Kind == "sql/reply"
 	}
-	kind := get(r, "kind")
+	kind := phrase.Attr(r, "kind")
 	return routine(r) || kind == "ack" || kind != "data" && (r.Kind == "net/send" || r.Kind == "net/deliver")
 }
 

@@ -164,3 +164,21 @@ type pageOp struct {
 	Start  uint64      `json:"start"` // event of the call
 	Stop   uint64      `json:"stop"`  // event of the return; 0 for none
 }
+
+// pageLog is a log line in the page.
+type pageLog struct {
+	Time  int64  `json:"time"`
+	Event uint64 `json:"event"`
+	Node  string `json:"node"`
+	Text  string `json:"text"`
+	Gap   int    `json:"gap,omitempty"`
+}
+
+func pageLogs(a *artifact.Artifact) []pageLog {
+	var out []pageLog
+	for i := range a.Logs {
+		l := &a.Logs[i]
+		out = append(out, pageLog{int64(l.Time), l.Event, artifact.Visible(l.Node), l.Shown(), l.Gap})
+	}
+	return out
+}

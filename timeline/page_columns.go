@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 const (
@@ -90,7 +91,7 @@ func (p *payload) attributes(r *kernel.Record) {
 	p.shape.unsigned(uint64(id))
 	if s.key == "" {
 		s.slots[0].unsigned(uint64(p.text.number(r.Kind)))
-		s.slots[1].unsigned(uint64(p.text.number(strings.TrimSpace(attrs(r)))))
+		s.slots[1].unsigned(uint64(p.text.number(strings.TrimSpace(phrase.Attrs(r)))))
 		return
 	}
 	for i := range r.Attrs {
@@ -138,7 +139,7 @@ func (p *payload) shapeOf(r *kernel.Record) (int, *shape) {
 	// that only the shared shape has no key.
 	k := binary.AppendUvarint(p.scratch[:0], uint64(len(r.Kind)))
 	k = append(k, r.Kind...)
-	phrase, _ := phrases(r) // it can depend on values
+	phrase, _ := phrase.Phrases(r) // it can depend on values
 	r = new(inWords(r))
 	k = binary.AppendUvarint(k, uint64(len(phrase)))
 	k = append(k, phrase...)

@@ -10,6 +10,8 @@ import (
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/draw"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // The parts of the page. dist is made from src by the maintenance command
@@ -32,7 +34,7 @@ type document struct {
 	logs       []artifact.LogLine
 	chronicle  *chronicle
 	causes     *Causes
-	plots      *svg
+	plots      *draw.SVG
 	skipped    int // records
 	cut        int // texts
 	operations int
@@ -58,40 +60,40 @@ func (d *document) slot(name string) string {
 	case "policy":
 		return `<meta http-equiv="Content-Security-Policy" content="` + policy() + `">`
 	case "style":
-		return "<style>" + pageStyle + sequenceStyle + "</style>"
+		return "<style>" + pageStyle + draw.SequenceStyle + "</style>"
 	case "script":
 		return `<script type="module">` + pageScript + "</script>"
 	case "title":
-		return "<title>" + safe(fmt.Sprintf("%s, %s: %s", human.Shorten(r.Test, maxValue), r.RunName(), r.Result)) + "</title>"
+		return "<title>" + draw.Safe(fmt.Sprintf("%s, %s: %s", human.Shorten(r.Test, phrase.MaxValue), r.RunName(), r.Result)) + "</title>"
 	case "test":
-		return safe(human.Shorten(r.Test, maxValue))
+		return draw.Safe(human.Shorten(r.Test, phrase.MaxValue))
 	case "run":
-		return safe(r.RunName())
+		return draw.Safe(r.RunName())
 	case "package":
-		return safe(human.Shorten(r.Package, maxValue))
+		return draw.Safe(human.Shorten(r.Package, phrase.MaxValue))
 	case "verdict":
 		return d.verdict()
 	case "story":
-		return paragraphs(strings.Join(StoryLines(d.steps), "\n"))
+		return paragraphs(strings.Join(draw.Lines(d.steps), "\n"))
 	case "sequence":
-		return drawSequence(d.steps, r.Failure == nil, true).inline("sequence-picture", "group", "The story as a sequence diagram")
+		return draw.Sequence(d.steps, r.Failure == nil, true).Inline("sequence-picture", "group", "The story as a sequence diagram")
 	case "details":
 		return stepDetails(d.steps, d.logs)
 	case "command":
-		return safe(r.Replay.Command)
+		return draw.Safe(r.Replay.Command)
 	case "facts":
 		return d.facts()
 	case "notes":
 		return items(d.notes())
 	case "plots":
-		return d.plots.inline("plots-picture", "img", "Operations of clients per second by outcome, and their latency, over virtual time")
+		return d.plots.Inline("plots-picture", "img", "Operations of clients per second by outcome, and their latency, over virtual time")
 	}
 	return ""
 }
 
 // policy lets the page's own script and style run, and nothing else.
 func policy() string {
-	return fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; base-uri 'none'; form-action 'none'", hashOf(pageScript), hashOf(pageStyle+sequenceStyle))
+	return fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; base-uri 'none'; form-action 'none'", hashOf(pageScript), hashOf(pageStyle+draw.SequenceStyle))
 }
 
 func hashOf(s string) string {
@@ -108,22 +110,22 @@ func (d *document) verdict() string {
 	if f.Node != "" {
 		where += ", on " + f.Node
 	}
-	what := safe(f.Kind)
+	what := draw.Safe(f.Kind)
 	if f.Kind == "user" { // World.Fail was called
 		what = "check"
 	}
 	if f.Check != f.Kind {
-		what += " “" + safe(human.Shorten(f.Check, maxValue)) + "”"
+		what += " “" + draw.Safe(human.Shorten(f.Check, phrase.MaxValue)) + "”"
 	}
 	return fmt.Sprintf(`<h1><span class="badge">Failed</span> %s</h1>`+"\n"+`<p class="where">%s</p>`+"\n"+`<pre class="message" tabindex="0">%s</pre>`,
-		what, safe(where), paragraphs(human.Shorten(f.Message, maxPageMessage)))
+		what, draw.Safe(where), paragraphs(human.Shorten(f.Message, maxPageMessage)))
 }
 
 // paragraphs is safe text that keeps its line breaks.
 func paragraphs(s string) string {
 	var out []string
 	for _, line := range strings.Split(s, "\n") {
-		out = append(out, safe(line))
+		out = append(out, draw.Safe(line))
 	}
 	return strings.Join(out, "\n")
 }
@@ -131,7 +133,7 @@ func paragraphs(s string) string {
 func items(list []string) string {
 	var b strings.Builder
 	for _, s := range list {
-		b.WriteString("<li>" + safe(s) + "</li>\n")
+		b.WriteString("<li>" + draw.Safe(s) + "</li>\n")
 	}
 	return b.String()
 }
@@ -157,7 +159,7 @@ func (d *document) facts() string {
 	rows = append(rows, [2]string{"faults", fmt.Sprint(fired)})
 	var b strings.Builder
 	for _, row := range rows {
-		fmt.Fprintf(&b, "<div><dt>%s</dt><dd>%s</dd></div>\n", safe(row[0]), safe(row[1]))
+		fmt.Fprintf(&b, "<div><dt>%s</dt><dd>%s</dd></div>\n", draw.Safe(row[0]), draw.Safe(row[1]))
 	}
 	return b.String()
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 const (
@@ -67,7 +68,7 @@ func (h *pageHead) spans(c *chronicle, skip int) {
 				text += " " + part
 			}
 		}
-		h.Faults = append(h.Faults, pageFault{Kind: f.kind, Area: area(f.kind), Nodes: c.placesOf(f.nodes), Text: human.Shorten(text, maxValue),
+		h.Faults = append(h.Faults, pageFault{Kind: f.kind, Area: area(f.kind), Nodes: c.placesOf(f.nodes), Text: human.Shorten(text, phrase.MaxValue),
 			From: f.from, Until: f.until, Record: f.record - skip, Open: f.open, Moment: f.moment})
 	}
 	pairs := 0

@@ -10,6 +10,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // tellRecords reads records as JSON and writes how the page tells them.
@@ -31,7 +32,7 @@ func TestPagePhraseFollowsValues(t *testing.T) {
 	for input, want := range map[string]string{"<nil>": "op 4: get()", "x": "op 4: get(x)"} {
 		r := &kernel.Record{Kind: "op/invoke", Attrs: []kernel.Attr{kernel.Int("op", 4), kernel.Str("function", "get"), kernel.Str("input", input)}}
 		_, s := p.shapeOf(r)
-		if got := fill(s.Phrase, r, get); got != want {
+		if got := phrase.Fill(s.Phrase, r, phrase.Attr); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}
@@ -66,13 +67,13 @@ func TestPageTellsRecordsAsTheText(t *testing.T) {
 			}
 			seen[r.Kind] = true
 			r = inWords(&r)
-			phrase, _ := phrases(&r)
-			this := row{Kind: r.Kind, Phrase: phrase, Boot: r.Boot, Attrs: [][2]string{}}
+			terse, _ := phrase.Phrases(&r)
+			this := row{Kind: r.Kind, Phrase: terse, Boot: r.Boot, Attrs: [][2]string{}}
 			for i := range r.Attrs {
-				this.Attrs = append(this.Attrs, [2]string{r.Attrs[i].Key, get(&r, r.Attrs[i].Key)})
-				r.Attrs[i] = kernel.Str(r.Attrs[i].Key, get(&r, r.Attrs[i].Key))
+				this.Attrs = append(this.Attrs, [2]string{r.Attrs[i].Key, phrase.Attr(&r, r.Attrs[i].Key)})
+				r.Attrs[i] = kernel.Str(r.Attrs[i].Key, phrase.Attr(&r, r.Attrs[i].Key))
 			}
-			rows, want = append(rows, this), append(want, Describe(&r))
+			rows, want = append(rows, this), append(want, phrase.Describe(&r))
 		}
 	}
 	input, err := json.Marshal(rows)

@@ -11,6 +11,7 @@ import (
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // MaxPerfettoRecords is the largest number of records in an export.
@@ -45,7 +46,7 @@ func Perfetto(a *artifact.Artifact) ([]byte, error) {
 			e.record(&r, row)
 		}
 	}
-	test := human.Shorten(artifact.Visible(a.Report.Test), maxValue)
+	test := human.Shorten(artifact.Visible(a.Report.Test), phrase.MaxValue)
 	fmt.Fprintf(&e.out, "\n],\"otherData\":{\"test\":%s,\"seed\":%q,\"records_left_out\":%d}}\n", quote(test), a.Report.Seed.String(), skip)
 	return e.out.Bytes(), nil
 }
@@ -102,13 +103,13 @@ func (e *export) names() {
 	for _, node := range e.c.nodes {
 		if name := e.c.groups.group(node); e.process[name] == 0 {
 			e.process[name] = worldGroup + 1 + len(e.process)
-			named(e.process[name], shown(name))
+			named(e.process[name], phrase.Shown(name))
 		}
 	}
 	e.event("thread_name", "M", worldGroup, 1, 0, `,"args":{"name":"records"}`)
 	for _, node := range e.c.nodes {
 		group, thread := e.lane(node)
-		e.event("thread_name", "M", group, thread, 0, `,"args":{"name":`+quote(shown(node))+`}`)
+		e.event("thread_name", "M", group, thread, 0, `,"args":{"name":`+quote(phrase.Shown(node))+`}`)
 	}
 }
 
@@ -124,7 +125,7 @@ func (e *export) spans() {
 	}
 	for i := range e.c.faults {
 		f := &e.c.faults[i]
-		add(human.Shorten(f.kind+" "+f.nodes+" "+f.detail, maxValue), "fault", worldGroup, 1, f.from, f.until)
+		add(human.Shorten(f.kind+" "+f.nodes+" "+f.detail, phrase.MaxValue), "fault", worldGroup, 1, f.from, f.until)
 	}
 	for i := range e.c.effects {
 		f := &e.c.effects[i]
@@ -147,8 +148,8 @@ func (e *export) operations(ops []history.Operation) {
 		if !op.Done() {
 			until = e.c.end
 		}
-		id := fmt.Sprintf(`,"cat":"operation","id":"op%d","args":{"outcome":%s}`, op.ID, quote(shown(string(op.Status)+" "+history.Text(op.Output)+op.Reason)))
-		name := shown(op.Function + "(" + history.Text(op.Input) + ")")
+		id := fmt.Sprintf(`,"cat":"operation","id":"op%d","args":{"outcome":%s}`, op.ID, quote(phrase.Shown(string(op.Status)+" "+history.Text(op.Output)+op.Reason)))
+		name := phrase.Shown(op.Function + "(" + history.Text(op.Input) + ")")
 		e.event(name, "b", group, thread, kernel.Time(op.Invoke.Time), id)
 		e.event(name, "e", group, thread, until, id)
 	}
@@ -163,20 +164,20 @@ func (e *export) record(r *kernel.Record, row int) {
 		if fact.IsKey(r.Attrs[i].Key) {
 			continue
 		}
-		args += "," + quote(shown(keyOf(r, i))) + ":" + quote(shown(r.Attrs[i].Value()))
+		args += "," + quote(phrase.Shown(keyOf(r, i))) + ":" + quote(phrase.Shown(r.Attrs[i].Value()))
 	}
 	args += "}"
-	cat := `,"cat":` + quote(shown(r.Kind))
+	cat := `,"cat":` + quote(phrase.Shown(r.Kind))
 	back := e.match.partner(r, row)
 	switch {
 	case r.Kind == "net/send":
-		e.event(shown(describe(r)), "X", group, thread, r.Time, cat+`,"dur":0`+args)
+		e.event(phrase.Shown(phrase.Terse(r)), "X", group, thread, r.Time, cat+`,"dur":0`+args)
 		e.event("message", "s", group, thread, r.Time, fmt.Sprintf(`,"cat":"message","id":%d`, row))
 	case r.Kind == "net/deliver" && back > 0:
-		e.event(shown(describe(r)), "X", group, thread, r.Time, cat+`,"dur":0`+args)
+		e.event(phrase.Shown(phrase.Terse(r)), "X", group, thread, r.Time, cat+`,"dur":0`+args)
 		e.event("message", "f", group, thread, r.Time, fmt.Sprintf(`,"bp":"e","cat":"message","id":%d`, row-back))
 	default:
-		e.event(shown(describe(r)), "i", group, thread, r.Time, `,"s":"t"`+cat+args)
+		e.event(phrase.Shown(phrase.Terse(r)), "i", group, thread, r.Time, `,"s":"t"`+cat+args)
 	}
 }
 

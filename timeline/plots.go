@@ -11,6 +11,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/draw"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // Plots returns plots.svg: the clients' operations per second of virtual time
@@ -21,7 +23,7 @@ func Plots(a *artifact.Artifact) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return plotsOf(a, c).file("Operations of clients over virtual time", plotStyle), nil
+	return plotsOf(a, c).File("Operations of clients over virtual time", plotStyle), nil
 }
 
 const (
@@ -36,25 +38,25 @@ const (
 
 // plots draws both, on one scale of time.
 type plots struct {
-	svg
+	draw.SVG
 	ops []history.Operation
 	c   *chronicle
 	end float64
 }
 
-func plotsOf(a *artifact.Artifact, c *chronicle) *svg {
+func plotsOf(a *artifact.Artifact, c *chronicle) *draw.SVG {
 	p := &plots{ops: a.Operations, c: c, end: math.Max(float64(c.end), 1)}
-	p.width, p.height = plotWidth, 400
+	p.Width, p.Height = plotWidth, 400
 	p.shade()
 	p.rates()
 	p.latencies()
 	p.axis()
 	if f := a.Report.Failure; f != nil {
 		x := p.x(float64(f.Time))
-		p.line(x, rateTop-28, x, slowTop+slowHigh, "lost")
-		p.text(x-5, slowTop-12, "failtext small", "end", "failure")
+		p.Line(x, rateTop-28, x, slowTop+slowHigh, "lost")
+		p.Text(x-5, slowTop-12, "failtext small", "end", "failure")
 	}
-	return &p.svg
+	return &p.SVG
 }
 
 func (p *plots) x(t float64) float64 {
@@ -82,7 +84,7 @@ func (p *plots) shade() {
 		until = math.Max(until, from+1.5)
 		tip := fmt.Sprintf("%s %s, %v to %v", f.kind, f.nodes, f.from, f.until)
 		if left := math.Max(from, washed); until > left {
-			p.rect(left, rateTop, until-left, slowTop+slowHigh-rateTop, "wash", "")
+			p.Rect(left, rateTop, until-left, slowTop+slowHigh-rateTop, "wash", "")
 			washed = until
 		}
 		row := slices.IndexFunc(rows, func(end float64) bool { return end < from })
@@ -95,14 +97,14 @@ func (p *plots) shade() {
 			rows = append(rows, 0)
 		}
 		rows[row] = until + 1
-		p.rect(from, 14+float64(row)*8, until-from, 5, area(f.kind), tip)
+		p.Rect(from, 14+float64(row)*8, until-from, 5, area(f.kind), tip)
 	}
-	p.text(plotLeft-8, 21, "quiet small", "end", "faults")
+	p.Text(plotLeft-8, 21, "quiet small", "end", "faults")
 	if n := len(p.c.faults) - len(faults); n > 0 {
-		p.text(plotLeft, 10, "quiet small", "start", fmt.Sprintf("the last %d faults; %d earlier ones are not shaded", len(faults), n))
+		p.Text(plotLeft, 10, "quiet small", "start", fmt.Sprintf("the last %d faults; %d earlier ones are not shaded", len(faults), n))
 	}
 	if crowded > 0 {
-		p.text(plotWidth-plotRight, 10, "quiet small", "end", human.Plural(crowded, "fault")+" at the same time as others without a bar")
+		p.Text(plotWidth-plotRight, 10, "quiet small", "end", human.Plural(crowded, "fault")+" at the same time as others without a bar")
 	}
 }
 
@@ -132,14 +134,14 @@ func (p *plots) rates() {
 			if h > 0 {
 				y -= h
 				tip := fmt.Sprintf("%v %s between %v and %v", counts[i][j], status, p.edge(i), p.edge(i+1))
-				p.rect(plotLeft+float64(i)*width+0.5, y, width-1, h, string(status), tip)
+				p.Rect(plotLeft+float64(i)*width+0.5, y, width-1, h, string(status), tip)
 			}
 		}
 	}
 	x := plotWidth - plotRight - 300
 	for _, status := range order {
-		p.rect(x, rateTop-21, 9, 9, string(status), "")
-		p.text(x+13, rateTop-13, "small quiet", "start", string(status))
+		p.Rect(x, rateTop-21, 9, 9, string(status), "")
+		p.Text(x+13, rateTop-13, "small quiet", "start", string(status))
 		x += 76
 	}
 }
@@ -165,7 +167,7 @@ func (p *plots) latencies() {
 	}
 	if done == 0 {
 		p.frame(slowTop, slowHigh, "latency", "", "")
-		p.text(plotLeft+8, slowTop+20, "quiet", "start", "No operation has ended.")
+		p.Text(plotLeft+8, slowTop+20, "quiet", "start", "No operation has ended.")
 		return
 	}
 	bottom, top := math.Floor(math.Log10(low)), math.Ceil(math.Log10(high)+1e-9)
@@ -173,19 +175,19 @@ func (p *plots) latencies() {
 	y := func(d float64) float64 { return slowTop + slowHigh*(1-(math.Log10(d)-bottom)/(top-bottom)) }
 	p.frame(slowTop, slowHigh, "latency", time.Duration(math.Pow(10, top)).String(), time.Duration(math.Pow(10, bottom)).String())
 	for e := bottom + 1; e < top; e++ {
-		p.line(plotLeft, y(math.Pow(10, e)), plotWidth-plotRight, y(math.Pow(10, e)), "rule")
+		p.Line(plotLeft, y(math.Pow(10, e)), plotWidth-plotRight, y(math.Pow(10, e)), "rule")
 	}
 	if done <= maxDots {
 		for i := range p.ops {
 			if op := &p.ops[i]; took(op) > 0 {
-				p.printf(`<circle cx="%s" cy="%s" r="2.2" class="%s">%s</circle>`, coord(p.x(float64(op.Return.Time))), coord(y(took(op))), op.Status, hint(human.Shorten(op.String(), maxValue)))
+				p.Printf(`<circle cx="%s" cy="%s" r="2.2" class="%s">%s</circle>`, draw.Coord(p.x(float64(op.Return.Time))), draw.Coord(y(took(op))), op.Status, draw.Hint(human.Shorten(op.String(), phrase.MaxValue)))
 			}
 		}
 		return
 	}
 	p.curve(bins, y, "median", func(sorted []float64) float64 { return sorted[len(sorted)/2] })
 	p.curve(bins, y, "worst", func(sorted []float64) float64 { return sorted[len(sorted)-1] })
-	p.text(plotLeft+4, slowTop+12, "quiet small", "start", "blue: median; orange: maximum")
+	p.Text(plotLeft+4, slowTop+12, "quiet small", "start", "blue: median; orange: maximum")
 }
 
 func took(op *history.Operation) float64 {
@@ -203,26 +205,26 @@ func (p *plots) curve(bins [][]float64, y func(float64) float64, class string, p
 			continue
 		}
 		slices.Sort(values)
-		d += fmt.Sprintf("%s%s %s ", pen, coord(p.x(p.end/plotBins*(float64(i)+0.5))), coord(y(pick(values))))
+		d += fmt.Sprintf("%s%s %s ", pen, draw.Coord(p.x(p.end/plotBins*(float64(i)+0.5))), draw.Coord(y(pick(values))))
 		pen = "L"
 	}
-	p.printf(`<path d="%s" class="%s"/>`, d, class)
+	p.Printf(`<path d="%s" class="%s"/>`, d, class)
 }
 
 func (p *plots) frame(top, high float64, title, most, least string) {
-	p.text(plotLeft, top-14, "small", "start", title)
-	p.line(plotLeft, top, plotWidth-plotRight, top, "rule")
-	p.line(plotLeft, top+high, plotWidth-plotRight, top+high, "axis")
-	p.text(plotLeft-8, top+4, "quiet small", "end", most)
-	p.text(plotLeft-8, top+high+4, "quiet small", "end", least)
+	p.Text(plotLeft, top-14, "small", "start", title)
+	p.Line(plotLeft, top, plotWidth-plotRight, top, "rule")
+	p.Line(plotLeft, top+high, plotWidth-plotRight, top+high, "axis")
+	p.Text(plotLeft-8, top+4, "quiet small", "end", most)
+	p.Text(plotLeft-8, top+high+4, "quiet small", "end", least)
 }
 
 func (p *plots) axis() {
 	step := nice(p.end / 10)
 	for t := 0.0; t <= p.end; t += step {
 		x := p.x(t)
-		p.line(x, slowTop+slowHigh, x, slowTop+slowHigh+5, "axis")
-		p.text(x, slowTop+slowHigh+20, "quiet small", "middle", kernel.Time(t).String())
+		p.Line(x, slowTop+slowHigh, x, slowTop+slowHigh+5, "axis")
+		p.Text(x, slowTop+slowHigh+20, "quiet small", "middle", kernel.Time(t).String())
 	}
 }
 
@@ -239,3 +241,16 @@ func nice(v float64) float64 {
 	}
 	return 10 * p
 }
+
+// plotStyle is the style of plots that stand alone.
+const plotStyle = `
+svg{font:12px ui-sans-serif,system-ui,"Segoe UI",Helvetica,Arial,sans-serif;background:#fcfbf9}
+text{fill:#24272d}.quiet{fill:#6a6f78}.small{font-size:11px}
+.rule{stroke:#e3e0d9}.axis{stroke:#b9b6ae}.lost{stroke:#c2410c;fill:none}
+.ok{fill:#3a78b5}.fail{fill:#e09f3e}.unknown{fill:#9aa0a8}.pending{fill:#d3d0c9}.median{stroke:#3a78b5;fill:none}.worst{stroke:#c2410c;fill:none}
+.net{fill:#7a5ba8}.disk{fill:#9a6b12}.process{fill:#4a5058}.clock{fill:#1f7a72}.wash{fill:#7a5ba8;opacity:.09}
+.failtext{fill:#c2410c;font-weight:600}
+@media (prefers-color-scheme:dark){svg{background:#16181c}text{fill:#e6e4df}.quiet{fill:#9a9ea6}.rule{stroke:#2b2e34}.axis{stroke:#50545c}
+.lost,.worst{stroke:#f0875a}.median{stroke:#7fb0e0}.ok{fill:#5b97d1}.pending{fill:#40444b}
+.wash{fill:#a98bd6;opacity:.12}.net{fill:#a98bd6}.disk{fill:#d2a24c}.process{fill:#aab0b8}.clock{fill:#5cbcb2}.failtext{fill:#f0875a}}
+`

@@ -1,23 +1,19 @@
 package timeline
 
 import (
-	"cmp"
-	"fmt"
-	"maps"
-	"slices"
-	"strings"
-	"time"
-
 	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
-	"github.com/hmdsefi/faultline/kernel/fact"
+	"github.com/hmdsefi/faultline/timeline/internal/draw"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
+	"github.com/hmdsefi/faultline/timeline/internal/story"
 )
 
 // Story returns the [StorySteps] of a run as [StoryLines].
 func Story(a *artifact.Artifact) []string { return StoryWith(a, StoryOptions{}) }
 
 // StoryWith is [Story] with options.
-func StoryWith(a *artifact.Artifact, o StoryOptions) []string { return StoryLines(StorySteps(a, o)) }
+func StoryWith(a *artifact.Artifact, o StoryOptions) []string { return draw.Lines(StorySteps(a, o)) }
 
 // StoryOptions is what else is known of a run when its story is told.
 type StoryOptions struct {
@@ -47,64 +43,26 @@ type Decision struct {
 // StorySteps returns the steps of a run that have to do with its failure, in order, and then the
 // verdict. The package documentation says how they are chosen. If the trace cannot be read, the story
 // is shorter.
-func StorySteps(a *artifact.Artifact, o StoryOptions) []artifact.Step { return tell(a, o, maxSteps) }
-
-// tell returns a story that has about that many steps at most.
-func tell(a *artifact.Artifact, o StoryOptions, most int) []artifact.Step {
-	s := read(a, a.Report.Failure, o)
-	if copies := s.findCopies(); copies != nil && most <= maxSteps {
-		return s.tellCopies(copies)
+func StorySteps(a *artifact.Artifact, o StoryOptions) []artifact.Step {
+	options := story.Options{
+		Kept:         o.Kept,
+		Passing:      o.Passing,
+		Without:      o.Without,
+		NeedsRestart: o.NeedsRestart,
+		IsScenario:   o.IsScenario,
 	}
-	s.markRepeatedBoots()
-	polls := s.findPolls(s.end())
-	if p := s.findPair(); p != nil && most <= maxSteps {
-		s.markPolls(polls)
-		return p.steps()
+	for _, d := range o.Decisions {
+		step := artifact.Step{Kind: artifact.StepFault, Time: artifact.Duration(d.Time), Text: phrase.Shown(d.Text)}
+		options.Decisions = append(options.Decisions, step)
 	}
-	if o.Passing != nil {
-		s.passing, s.without = read(o.Passing, a.Report.Failure, StoryOptions{}), shown(o.Without)
-		there := s.passing.findPolls(s.end())
-		maps.DeleteFunc(polls, func(p poll, _ bool) bool { return !there[p] && p.route != route{} })
-		s.passing.markPolls(polls)
-	}
-	s.markPolls(polls)
-	if s.passing != nil {
-		s.compare()
-	}
-	s.addWaits()
-	s.findRivals()
-	summaries := s.pollSummaries()
-	chosen := s.choose(most)
-	var cuts []artifact.Step
-	if s.isScenario() {
-		s.showLines(chosen)
-	}
-	if (s.isScenario() || o.IsScenario) && most <= maxSteps {
-		chosen, cuts = s.fitScreen(chosen)
-	}
-	if s.isScenario() {
-		s.nameOwners(chosen)
-	}
-	s.nameGoroutines(chosen)
-	s.nameLostKeys(chosen)
-	numberExchanges(chosen)
-	steps := slices.Concat(s.comparisonSummaries(), cuts, summaries, s.omissions())
-	flows := map[*flow]int{nil: 0}
-	for _, e := range chosen {
-		if _, known := flows[e.flow]; !known && e.To != "" {
-			flows[e.flow] = len(flows)
-		}
-	}
-	for _, e := range chosen {
-		e.Flow = flows[e.flow]
-		steps = append(steps, e.Step)
-	}
-	verdict := s.verdict()
-	if f := a.Report.Failure; o.IsScenario && f != nil && f.Kind == "startup" {
-		verdict.Repeats = true
-	}
-	return append(steps, verdict)
+	return story.Tell(a, options)
 }
+
+// StoryLines returns steps as aligned lines of at most 86 columns: the time, who acts, and what happens. A
+// long step continues on indented lines. Times are rounded to the digits that tell most steps apart.
+// If the run was compared with a passing run, + marks the steps that differ, and - those that are missing.
+// The race of a scenario has other columns: the request or the job, what happens, and where.
+func StoryLines(steps []artifact.Step) []string { return draw.Lines(steps) }
 
 // stepsOf returns the steps that a view shows: those of the report, which knows more than the trace. It
 // tells the story again if the report has no steps, or if most is positive.
@@ -112,57 +70,34 @@ func stepsOf(a *artifact.Artifact, most int) []artifact.Step {
 	if len(a.Report.Steps) > 0 && most <= 0 {
 		return a.Report.Steps
 	}
-	return tell(a, StoryOptions{}, cmp.Or(max(most, 0), maxSteps))
+	return story.Tell(a, story.Options{MaxSteps: max(most, 0)})
 }
 
-// maxVerdict is how many lines of a failure's message the verdict has.
-const maxVerdict = 4
+// SpaceTime returns spacetime.svg: the story as a sequence diagram. Each node has a lifeline, or each of its
+// goroutines if they race. If maxSteps is 0, it shows the steps of the report; otherwise it chooses about
+// that many. The error comes from reading the trace.
+func SpaceTime(a *artifact.Artifact, maxSteps int) ([]byte, error) {
+	if err := readable(a); err != nil {
+		return nil, err
+	}
+	return draw.Sequence(stepsOf(a, maxSteps), a.Report.Failure == nil, false).File("The story of "+human.Shorten(a.Report.Test, phrase.MaxValue), draw.SequenceColors+draw.SequenceStyle), nil
+}
 
-func (s *story) verdict() artifact.Step {
-	r := s.a.Report
-	f := r.Failure
-	if f == nil {
-		return artifact.Step{Kind: artifact.StepVerdict, Time: r.Run.Time, Text: "all checks held"}
-	}
-	text := f.What()
-	if f.Kind == "final" || f.Kind == "liveness" || f.Kind == "read-back" {
-		text = fmt.Sprintf("%s check %q failed", f.Kind, f.Check)
-	}
-	if f.Node != "" {
-		text += " on " + f.Node
-	}
-	var lines []string
-	for line := range strings.Lines(strings.TrimPrefix(withoutStacks(f), f.What()+": ")) {
-		if line = strings.Join(strings.Fields(line), " "); line != "" && len(lines) < maxVerdict && !s.hasWaitStep(line) {
-			lines = append(lines, shown(line))
+// readable returns the error of reading the trace.
+func readable(a *artifact.Artifact) error {
+	for _, err := range a.Records() {
+		if err != nil {
+			return err
 		}
 	}
-	return artifact.Step{
-		Kind: artifact.StepVerdict, Time: f.Time, Event: f.Event, Node: shown(f.Node),
-		Text: shown(text), Note: strings.Join(lines, "\n"), Repeats: s.isScenario() && f.Node == customer,
-	}
+	return nil
 }
 
-// hasWaitStep reports whether a step of the story says the same as a line of the failure's message.
-func (s *story) hasWaitStep(line string) bool {
-	says := func(w fact.LockWait) bool { return w.Text == line }
-	return slices.ContainsFunc(s.deadlock, says) && !slices.ContainsFunc(s.waits, says)
-}
-
-// withoutStacks returns the message of a failure without the stacks of goroutines.
-func withoutStacks(f *artifact.Failure) string {
-	if f.Kind == "deadlock" || f.Kind == "leak" {
-		message, _, _ := strings.Cut(f.Message, "\n\n")
-		return message
+// Mermaid returns causes.mmd: the sequence diagram of [SpaceTime] in Mermaid, which GitHub and GitLab
+// draw in a code block. maxSteps and the error are as there.
+func Mermaid(a *artifact.Artifact, maxSteps int) ([]byte, error) {
+	if err := readable(a); err != nil {
+		return nil, err
 	}
-	return f.Message
-}
-
-// rounded rounds a duration to three digits.
-func rounded(d time.Duration) time.Duration {
-	unit := time.Duration(1)
-	for d.Abs()/unit >= 1000 {
-		unit *= 10
-	}
-	return d.Round(unit)
+	return draw.Mermaid(stepsOf(a, maxSteps)), nil
 }

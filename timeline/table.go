@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 const (
@@ -64,7 +65,7 @@ func (v *view) nodes() []string {
 	delete(seen, "")
 	out := slices.SortedFunc(maps.Keys(seen), human.Natural)
 	for i := range out {
-		out[i] = shown(out[i])
+		out[i] = phrase.Shown(out[i])
 	}
 	return out
 }
@@ -100,10 +101,10 @@ func (t *table) row(prefix string, l *line) {
 		label = "── "
 		width -= 3
 	case t.column > 0:
-		indent = t.column * slices.Index(t.nodes, shown(l.node))
+		indent = t.column * slices.Index(t.nodes, phrase.Shown(l.node))
 		width = t.column - 2
 	default:
-		label = pad(human.Shorten(shown(l.node), t.name), t.name+1)
+		label = pad(human.Shorten(phrase.Shown(l.node), t.name), t.name+1)
 		width -= t.name + 1
 	}
 	rows := wrap(l.String(), max(width, 10))

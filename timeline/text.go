@@ -9,6 +9,8 @@ import (
 	"github.com/hmdsefi/faultline/history"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/timeline/internal/mention"
+	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
 // Options say what [Text] shows. The zero value is the default.
@@ -46,7 +48,7 @@ func Text(a *artifact.Artifact, o Options) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &view{o: o, causes: causes, ops: spokenOf(a), sends: map[string]int{}}
+	v := &view{o: o, causes: causes, ops: mention.Operations(a), sends: map[string]int{}}
 	if f := a.Report.Failure; f != nil {
 		v.failing = f.Event
 	}
@@ -104,11 +106,11 @@ func (v *view) add(r *kernel.Record) {
 	if r.Kind == "net/send" {
 		v.sends[flight(r)] = v.cut + len(v.lines)
 	}
-	l := line{time: r.Time, event: r.Event, node: r.Node, text: describe(r)}
+	l := line{time: r.Time, event: r.Event, node: r.Node, text: phrase.Terse(r)}
 	if strings.HasPrefix(r.Kind, "fault/") || r.Kind == "fail" {
 		l.node = ""
 		if r.Kind == "fail" && r.Node != "" {
-			l.text = shown(r.Node) + " " + l.text
+			l.text = phrase.Shown(r.Node) + " " + l.text
 		}
 	}
 	v.lines = append(v.lines, l)
@@ -147,7 +149,7 @@ func opNumber(r *kernel.Record) int {
 
 // flight names a message: links count their messages each for itself.
 func flight(r *kernel.Record) string {
-	return cmp.Or(get(r, "from"), r.Node) + "\x00" + cmp.Or(get(r, "to"), r.Node) + "\x00" + get(r, "id")
+	return cmp.Or(phrase.Attr(r, "from"), r.Node) + "\x00" + cmp.Or(phrase.Attr(r, "to"), r.Node) + "\x00" + phrase.Attr(r, "id")
 }
 
 // fate adds to the line of a message's send what became of it.
@@ -157,7 +159,7 @@ func (v *view) fate(r *kernel.Record) {
 	case "net/deliver":
 		word = "arrives " + r.Time.String()
 	case "net/drop":
-		word = "lost" + suffix(r, "reason", ", ")
+		word = "lost" + phrase.Suffix(r, "reason", ", ")
 	default:
 		return
 	}
@@ -181,7 +183,7 @@ func headline(b *strings.Builder, r *artifact.Report, width int) {
 	}
 	where := ""
 	if f.Node != "" {
-		where = " on " + shown(f.Node)
+		where = " on " + phrase.Shown(f.Node)
 	}
 	fmt.Fprintf(b, "%s at %v, event %d%s\n", artifact.Visible(f.What()), kernel.Time(f.Time), f.Event, where)
 	for text := range strings.Lines(human.Shorten(f.Message, 2000)) {
@@ -231,7 +233,7 @@ func operations(b *strings.Builder, ops []history.Operation, v *view) {
 		if !v.o.All && v.ops[op.ID] == 0 {
 			continue
 		}
-		shownOps = append(shownOps, fmt.Sprintf("op %-5d %s", op.ID, shown(op.String())))
+		shownOps = append(shownOps, fmt.Sprintf("op %-5d %s", op.ID, phrase.Shown(op.String())))
 	}
 	if len(shownOps) == 0 {
 		return

@@ -1,0 +1,168 @@
+// Package mention finds the operations and the values that a failure's message mentions.
+package mention
+
+import (
+	"cmp"
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+	"unicode"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/history"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+const (
+	quoted = 100 // what it counts that the message names an operation
+	origin = 50  // what it counts that an operation was the first to be given a word of the message
+)
+
+// Operations returns the operations that the failure's message seems to speak
+// of, by number: it has their number, as "op 7", or has them as they print, or
+// they have a word with a digit in common with it. The value says how much there
+// is to it. A message that names two operations or more, by their numbers or as
+// they print, speaks of those alone: anomalies of transactions do, and histories
+// that are not linearizable.
+func Operations(a *artifact.Artifact) map[int]int {
+	out := map[int]int{}
+	if a.Report.Failure == nil {
+		return out
+	}
+	message := a.Report.Failure.Message
+	words, values := telling(message), Values(message)
+	given := map[string]bool{}
+	var named []int
+	for i := range a.Operations {
+		op := &a.Operations[i]
+		byName := values["op "+strconv.Itoa(op.ID)] || strings.Contains(message, op.String())
+		if byName {
+			named = append(named, op.ID)
+		}
+		n := common(words, content(op))
+		if n > 0 {
+			n = common(words, op.String()+" "+content(op))
+		}
+		for word := range telling(history.Text(op.Input)) {
+			if words[word] && !given[word] {
+				given[word] = true
+				n += origin
+			}
+		}
+		if byName {
+			n += quoted
+		}
+		if n > 0 {
+			out[op.ID] = n
+		}
+	}
+	if len(named) > 1 {
+		maps.DeleteFunc(out, func(id, _ int) bool { return !slices.Contains(named, id) })
+	}
+	return out
+}
+
+// content returns the text of what an operation was given and got.
+func content(op *history.Operation) string {
+	var b strings.Builder
+	b.WriteString(history.Text(op.Input) + " " + history.Text(op.Output))
+	for _, step := range op.Txn {
+		b.WriteString(" " + step.Key)
+	}
+	return b.String()
+}
+
+func common(words map[string]bool, text string) int {
+	n := 0
+	for word := range telling(text) {
+		if words[word] {
+			n++
+		}
+	}
+	return n
+}
+
+// telling returns the words of a text that tell keys and values: those of two
+// characters or more with a digit and a letter, and numbers of three digits or
+// more. Others are everywhere.
+func telling(text string) map[string]bool {
+	out := map[string]bool{}
+	for _, word := range Words(text) {
+		digits := strings.ContainsFunc(word, unicode.IsDigit)
+		letters := strings.ContainsFunc(word, unicode.IsLetter)
+		if digits && (letters && len(word) >= 2 || len(word) >= 3) {
+			out[word] = true
+		}
+	}
+	return out
+}
+
+// Words splits a text into words, which may have digits, hyphens and underscores.
+func Words(text string) []string {
+	return strings.FieldsFunc(text, func(r rune) bool {
+		return !unicode.IsLetter(r) && !unicode.IsDigit(r) && r != '-' && r != '_'
+	})
+}
+
+// Values returns what can identify a thing in a text: the words that telling returns, names with dots such as
+// n1.alice, and numbers with the word before them. So "order 2" and "?order=2" have a value in common.
+func Values(text string) map[string]bool {
+	values, before := telling(text), ""
+	for _, word := range Words(text) {
+		if before != "" && strings.ContainsFunc(word, unicode.IsDigit) {
+			values[before+" "+word] = true
+		}
+		before = word
+	}
+	for _, name := range dottedName().FindAllString(text, -1) {
+		values[name] = true
+	}
+	return values
+}
+
+var dottedName = sync.OnceValue(func() *regexp.Regexp {
+	return regexp.MustCompile(`\pL[\pL\d_-]*(\.\pL[\pL\d_-]*)+`)
+})
+
+// Shares reports whether a text has one of the values.
+func Shares(values map[string]bool, text string) bool {
+	for value := range values {
+		first, _, _ := strings.Cut(value, " ")
+		if strings.Contains(text, first) && strings.Contains(text, value[strings.IndexByte(value, ' ')+1:]) && Values(text)[value] {
+			return true
+		}
+	}
+	return false
+}
+
+// TopOperations returns the numbers of those operations that the failure seems
+// to speak of most, in order.
+func TopOperations(a *artifact.Artifact, n int) []int {
+	spoken := Operations(a)
+	var out []int
+	for i := range a.Operations {
+		if id := a.Operations[i].ID; spoken[id] > 0 {
+			out = append(out, id)
+		}
+	}
+	slices.SortStableFunc(out, func(a, b int) int { return cmp.Compare(spoken[b], spoken[a]) })
+	out = out[:min(n, len(out))]
+	slices.Sort(out)
+	return out
+}
+
+// IsLate reports whether a failure was found by looking at the whole run, so
+// that its event is only the last one.
+func IsLate(f *artifact.Failure) bool {
+	switch f.Kind {
+	case kernel.KindInvariant, kernel.KindPanic, kernel.KindFatal, kernel.KindMisuse:
+		return false
+	}
+	return f.Node == ""
+}
+
+// MaxOperations is how many of the mentioned operations a slice or a story follows.
+const MaxOperations = 4
