@@ -29,6 +29,7 @@ const (
 	LogsFile       = "logs.jsonl"     // what programs printed, see [LogLine]
 	GoroutinesFile = "goroutines.txt" // the stacks of their goroutines at the failure
 	DisksFile      = "disks.jsonl.gz" // the files of the nodes at the failure, see [DiskFile]
+	RequestsFile   = "requests.jsonl" // what the client of a scenario sent and got, see [Exchange]
 )
 
 // The files of the run of schedule.min.json.
@@ -40,6 +41,7 @@ const (
 	MinimalLogsFile       = "logs.min.jsonl"     // as LogsFile
 	MinimalGoroutinesFile = "goroutines.min.txt" // as GoroutinesFile
 	MinimalDisksFile      = "disks.min.jsonl.gz" // as DisksFile
+	MinimalRequestsFile   = "requests.min.jsonl" // as RequestsFile
 )
 
 // names are the files that hold a run.

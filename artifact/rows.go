@@ -14,7 +14,7 @@ type rowsHeader struct {
 }
 
 // encodeRows returns a header and one line for each row.
-func encodeRows[T LogLine | DiskFile](format string, rows []T) []byte {
+func encodeRows[T LogLine | DiskFile | Exchange](format string, rows []T) []byte {
 	var b bytes.Buffer
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
@@ -26,7 +26,7 @@ func encodeRows[T LogLine | DiskFile](format string, rows []T) []byte {
 }
 
 // parseRows reads what encodeRows wrote. Errors name the path.
-func parseRows[T LogLine | DiskFile](data []byte, format, path string) ([]T, error) {
+func parseRows[T LogLine | DiskFile | Exchange](data []byte, format, path string) ([]T, error) {
 	const fix = "get the file again in whole"
 	first, rest, _ := bytes.Cut(data, []byte("\n"))
 	var header rowsHeader

@@ -158,6 +158,10 @@ type Evidence struct {
 	Logs         []artifact.LogLine       // what programs printed; only of a run with a full trace
 	Stacks       []simgo.StackGroup       // of the programs' goroutines at a failure; only of a run for a report
 	Disks        *simdisk.Disks           // as the run has left them
+
+	// Exchanges returns the requests and responses of a scenario's client, if the run has a full
+	// trace. It is nil for other tests.
+	Exchanges func() []artifact.Exchange
 }
 
 // Words are what it takes to describe the entries of a run's schedule.

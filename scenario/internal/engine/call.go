@@ -22,6 +22,8 @@ type Call struct {
 	session  session
 	needs    needs
 	hasBegun atomic.Bool // the header of the answer has arrived
+
+	record *transcribed // may be nil
 }
 
 // needs says what a call has taken from its session.
@@ -50,7 +52,7 @@ func (a *action) call(s session, replica int, timeout time.Duration) *answer {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
 	defer cancel()
 	began, done := time.Now(), make(chan *answer, 1)
-	c := &Call{Context: ctx, Replica: replica, session: s}
+	c := &Call{Context: ctx, Replica: replica, session: s, record: a.transcript.begin(a)}
 	go func() {
 		got := failed("not sent", "") // if the function ends its goroutine
 		defer func() {
@@ -73,5 +75,6 @@ func (a *action) call(s session, replica int, timeout time.Duration) *answer {
 		}
 	}
 	got.Request = a.name
+	c.record.end(got)
 	return got
 }

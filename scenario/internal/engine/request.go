@@ -44,6 +44,7 @@ func (r *request) send(c *Call) *answer {
 	// A new connection for each request keeps net/http from repeating it. Nothing leaves the simulation, and its
 	// servers have certificates of their own.
 	transport := &http.Transport{DisableKeepAlives: true, TLSClientConfig: &tls.Config{InsecureSkipVerify: true}}
+	c.record.send(req)
 	response, err := transport.RoundTrip(req)
 	if err != nil {
 		return failed(judge.NoAnswer, err.Error())
@@ -54,6 +55,7 @@ func (r *request) send(c *Call) *answer {
 	if err != nil {
 		return failed(judge.NoAnswer, err.Error())
 	}
+	c.record.receive(response.StatusCode, response.Header, body)
 	got := answerOf(body, nil)
 	switch status := response.StatusCode; {
 	case status >= http.StatusBadRequest:

@@ -172,6 +172,9 @@ func (r *runner) run(c run.Config) *run.Result {
 	r.skipsRestart = c.SkipsRestart
 	x := r.execute(c, r.deadline)
 	r.addWork(c, x)
+	if x.System != nil && r.checker != nil {
+		x.System.Evidence.Exchanges = r.checker.exchanges
+	}
 	return x
 }
 
@@ -236,6 +239,7 @@ func (r *runner) Setup(public any, parts *world.World) {
 		parts.Sim.Misuse(err)
 		return
 	}
+	c.transcribe(parts.Sim)
 	if !parts.Plan.HasRules() {
 		w.Faults(append(fault.Default(), fault.BadHTTPCalls()...))
 	}

@@ -22,6 +22,7 @@ type Scenario struct {
 	upgradeFrom mention // the revision; empty without an upgrade
 	apis        int
 	mistakes    []error
+	transcript  *transcript // may be nil
 }
 
 // mention is a name that a line of the test has used.
@@ -41,6 +42,8 @@ type action struct {
 	name  string
 	place string // of the line that has added it
 	do    func(*Call) *answer
+
+	transcript *transcript // may be nil
 }
 
 // Step is a request that changes the state.
