@@ -72,7 +72,10 @@ func setUp(m *repo.Module, o Options) error {
 			return fmt.Errorf("%s exists; remove %s, or name another directory with --dir", m.FromRoot(name), m.FromRoot(m.TestDir))
 		}
 		m.Note("kept %s", m.FromRoot(name))
-		return w.Update()
+		if err := w.Update(); err != nil {
+			return err
+		}
+		return w.KeepInGit()
 	}
 	if err := checkTestDir(m); err != nil {
 		return err

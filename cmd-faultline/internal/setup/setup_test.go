@@ -80,6 +80,23 @@ func TestInit(t *testing.T) {
 	}
 }
 
+func TestGitSeesAllThatInitWrites(t *testing.T) {
+	library := clone()
+	library["fault/dist/page.css"], library["fault/coverage.go"] = "", "package a\n"
+	for _, rules := range []string{"coverage.*\ndist/\ngo.sum\n.*\n*.key\n", "third_party/\n*test", "*"} {
+		dir := setuptest.Shop(t, ".gitignore", rules, "third_party/own.key", "")
+		setuptest.MustRun(t, dir, "git", "init", "--quiet")
+		o := Options{Dir: dir, From: setuptest.Tree(t, library), TestDir: "simtest", Say: func(string) {}}
+		if err := Init(t.Context(), o); err != nil {
+			t.Fatal(err)
+		}
+		list := strings.Fields("ls-files --others --ignored --exclude-standard simtest third_party")
+		if got := setuptest.MustRun(t, dir, "git", list...); strings.TrimSpace(got) != "third_party/own.key" {
+			t.Errorf("with the rules %q, git must ignore only the user's key; it ignores:\n%s", rules, got)
+		}
+	}
+}
+
 func TestLibraryWithoutScenarios(t *testing.T) {
 	old := clone()
 	maps.DeleteFunc(old, func(name, _ string) bool { return strings.HasPrefix(name, "scenario/") })

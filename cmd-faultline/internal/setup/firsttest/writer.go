@@ -62,6 +62,9 @@ func (w *Writer) Finish() error {
 	if err := w.requireInApplication(); err != nil {
 		return err
 	}
+	if err := w.KeepInGit(); err != nil {
+		return err
+	}
 	if w.IsPlaceholder() {
 		return w.reportPlaceholder()
 	}
