@@ -22,7 +22,7 @@ type RequestWait struct {
 func (r *Runtime) RequestWaiting(sent kernel.Time, client string) (wait RequestWait, ok bool) {
 	all := r.goroutines()
 	suspects := slices.DeleteFunc(slices.Clone(all), func(g Goroutine) bool {
-		isIdle := g.rank() >= rankIdle && !g.servesHTTP()
+		isIdle := g.rank() >= rankIdle && !g.servesHTTP() && !g.waitsForResource()
 		return g.info.ended || g.Since < sent || g.at == "" || isIdle
 	})
 	if len(suspects) == 0 {
@@ -31,11 +31,15 @@ func (r *Runtime) RequestWaiting(sent kernel.Time, client string) (wait RequestW
 	distance := func(g Goroutine) int {
 		switch {
 		case g.Node.Name() == client: // a step that is a Go function can wait by itself
-			return 2
-		case !g.servesHTTP():
+			return 4
+		case g.servesHTTP():
+			return 0
+		case g.waitsForResource():
 			return 1
+		case slices.ContainsFunc(g.info.frames(), isUsersFrame):
+			return 2
 		}
-		return 0
+		return 3 // frameworks start helper goroutines for each call
 	}
 	g := slices.MinFunc(suspects, func(a, b Goroutine) int {
 		return cmp.Or(distance(a)-distance(b), a.rank()-b.rank(), cmp.Compare(a.Since, b.Since))
