@@ -13,6 +13,7 @@ type Exit struct {
 	At      string      // the place in the program that ended it, such as main.go:40; empty when the main function has returned
 	Times   int         // how often that happened
 	First   kernel.Time // when it happened first
+	Last    kernel.Time // when it happened last
 	Started kernel.Time // start time of the last process with this exit
 }
 
@@ -21,14 +22,14 @@ func (r *Runtime) Exits() []Exit { return r.exits }
 
 // noteExit counts an exit of the calling program.
 func (r *Runtime) noteExit(p *Process, code int) {
-	e := Exit{Node: p.node.Name(), Code: code, Times: 1, First: r.sim.Now(), Started: p.started}
+	e := Exit{Node: p.node.Name(), Code: code, Times: 1, First: r.sim.Now(), Last: r.sim.Now(), Started: p.started}
 	if !p.returned {
 		e.At = placeOfExit()
 	}
 	p.exit = e
 	for i := range r.exits {
 		if x := &r.exits[i]; x.Node == e.Node && x.Code == code && x.At == e.At {
-			x.Times, x.Started = x.Times+1, e.Started
+			x.Times, x.Last, x.Started = x.Times+1, e.Last, e.Started
 			return
 		}
 	}

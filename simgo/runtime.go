@@ -108,7 +108,8 @@ type Runtime struct {
 	starts        Starts                  // nil unless they are followed
 	suspects      map[uint64]handlerPanic // by goroutine, see Runtime.recovered
 	lookups       []fact.Lookup           // see Process.NoteNotFound
-	isTraced      bool                    // the run has a full trace
+	brokenReads   []BrokenRead
+	isTraced      bool // the run has a full trace
 	observed      observed
 	databases     databases
 	exits         []Exit

@@ -128,6 +128,13 @@ func (d *dialog) read(b []byte) {
 	}
 }
 
+// readEnd is called when a read meets the end or the failure of the connection.
+func (d *dialog) readEnd() {
+	if !d.isOff() && d.op == kernel.OpAnswer {
+		d.process().Program().NoteBrokenRead()
+	}
+}
+
 // closed is called when the program closes the connection.
 func (d *dialog) closed() {
 	if d != nil && d.dial != nil {

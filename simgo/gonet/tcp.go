@@ -209,8 +209,10 @@ func (t *tcp) receive(_ *linux.Call, b []byte, peek bool) (n, whole int, from ad
 		t.reportedBytes, errno = max(t.reportedBytes-n, 0), errnoOf(err)
 		t.dialog.read(b[:n])
 	case t.conn.Ended():
+		t.dialog.readEnd()
 	case t.conn.Err() != nil:
 		errno = t.failure()
+		t.dialog.readEnd()
 	case !t.noReads:
 		errno = syscall.EAGAIN
 	}

@@ -42,7 +42,7 @@ func recordedCommits(dir string) (commits []string) {
 	if artifact := os.Getenv("FAULTLINE_REPLAY"); artifact != "" {
 		files = append(files, filepath.Join(artifact, "schedule.json"))
 	}
-	for _, file := range append(files, os.Getenv("FAULTLINE_SCHEDULE")) {
+	for _, file := range append(files, os.Getenv("FAULTLINE_SCHEDULE"), os.Getenv("FAULTLINE_RECHECK")) {
 		if !filepath.IsAbs(file) {
 			file = filepath.Join(dir, file)
 		}

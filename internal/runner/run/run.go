@@ -157,6 +157,8 @@ type Evidence struct {
 	Files        func() map[string][]byte // returns the files of the final check that failed
 	Logs         []artifact.LogLine       // what programs printed; only of a run with a full trace
 	Stacks       []simgo.StackGroup       // of the programs' goroutines at a failure; only of a run for a report
+	Exits        []simgo.Exit             // how programs have ended by themselves
+	BrokenReads  []simgo.BrokenRead       // only a run with a full trace has them
 	Disks        *simdisk.Disks           // as the run has left them
 
 	// Exchanges returns the requests and responses of a scenario's client, if the run has a full

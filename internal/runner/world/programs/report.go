@@ -28,6 +28,7 @@ func (p *Set) Report(x *run.Result) {
 	if p.Any() {
 		s.ProgramWork += p.Runtime.Work() + p.Files.Work()
 		s.KeyWork = p.Runtime.KeyWork()
+		s.Evidence.Exits, s.Evidence.BrokenReads = p.Exits(), p.Runtime.BrokenReads()
 	}
 	s.Tally.Remarks, s.Tally.Timers = p.remarks, p.timers
 	s.Evidence.Logs, s.Evidence.Stacks = p.Logs.Lines(), p.stacks
