@@ -52,6 +52,9 @@ func (s *Schedule) Encode() []byte {
 	if s.Revision != 0 {
 		fmt.Fprintf(&b, "  \"revision\": %d,\n", s.Revision)
 	}
+	if s.Trial != "" {
+		fmt.Fprintf(&b, "  \"trial\": %s,\n", compact(s.Trial))
+	}
 	if s.Shrunk {
 		b.WriteString("  \"shrunk\": true,\n")
 	}

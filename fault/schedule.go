@@ -37,6 +37,9 @@ type Schedule struct {
 	// the rules change. docs/reference/formats.md lists the revisions. A schedule without a Duration was not
 	// recorded, and always gets the latest rules.
 	Revision int
+	// Trial names the steps of a scenario that the run tests, such as two steps at once. A replay
+	// goes by this name after the body of a step has changed. It is empty for other runs.
+	Trial string
 	// Shrunk marks the result of shrinking.
 	Shrunk bool
 	// Faults are the planned faults, in the order of their times.

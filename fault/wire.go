@@ -21,6 +21,7 @@ type (
 		Duration wireDuration `json:"duration"`
 		Quiet    wireDuration `json:"quiet,omitzero"`
 		Revision int          `json:"revision,omitempty"`
+		Trial    string       `json:"trial,omitempty"`
 		Shrunk   bool         `json:"shrunk,omitempty"`
 		Faults   []wireFault  `json:"faults"`
 		Choices  []wireChoice `json:"choices"`
@@ -164,6 +165,7 @@ func (w *wireSchedule) schedule() *Schedule {
 	s := &Schedule{
 		Test: w.Test, Package: w.Package, Seed: uint64(w.Seed), Ready: time.Duration(w.Ready), Duration: time.Duration(w.Duration), Quiet: time.Duration(w.Quiet), Shrunk: w.Shrunk,
 		Revision: w.Revision,
+		Trial:    w.Trial,
 		Choices:  make([]kernel.Choice, 0, len(w.Choices)),
 	}
 	for _, b := range w.Branches {

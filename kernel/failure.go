@@ -48,6 +48,10 @@ type Breach struct {
 	IsLost  bool     // the state is as it was before a step that has succeeded
 	IsRace  bool     // requests or jobs have overlapped, and would have kept the promise one at a time
 
+	Damage     string      // the kind of harm, such as "lost write"
+	Deviations []Deviation // at least one for each of Fields
+	StepNames  []string    // the names that the history has for the blamed steps
+
 	// Outage is set if the service has stopped working. It is the line at which requests wait or have taken what
 	// has run out. Without such a line it is the first request that fails, with its error.
 	Outage string
@@ -55,6 +59,17 @@ type Breach struct {
 	// Former is the failure as earlier releases have worded it, and Plain as it is worded while no two steps have the same
 	// request. Pins store such words. Both have only a check and a message, and may be nil.
 	Former, Plain *Failure
+	// Aliases has further wordings that a pin may store.
+	Aliases []*Failure
+	// Stored has Fields and Outage with the names of steps that older accepted entries store.
+	// It may be nil.
+	Stored *Breach
+}
+
+// Deviation says in which way a field of a [Breach] is wrong.
+type Deviation struct {
+	Field string
+	How   string // such as "missing" or "too-high"
 }
 
 // Wait is a goroutine that a failure has found waiting.

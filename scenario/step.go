@@ -33,6 +33,14 @@ func (s *Step) Idempotent() *Step {
 	return s
 }
 
+// Named gives the step the name that reports and pins use, such as "order tea". By default an HTTP
+// step is named by its method and its path, and later steps with the same request get numbers, as
+// in "POST /orders #2".
+func (s *Step) Named(name string) *Step {
+	s.impl().Named(name)
+	return s
+}
+
 // Once promises that the step succeeds only once, such as the use of a one-time code. It must not succeed twice when
 // it runs together with itself, or when it is repeated.
 func (s *Step) Once() *Step {

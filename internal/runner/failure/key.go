@@ -19,7 +19,7 @@ func KeyOf(f *kernel.Failure) finding.Key {
 		key.Breach = f.Facts.Breach
 	}
 	if b := key.Breach; b != nil {
-		for _, words := range []*kernel.Failure{b.Former, b.Plain} {
+		for _, words := range append([]*kernel.Failure{b.Former, b.Plain}, b.Aliases...) {
 			if words != nil {
 				key.Aliases = append(key.Aliases, finding.Key{Kind: f.Kind, Check: words.Check, Site: Site(words)})
 			}

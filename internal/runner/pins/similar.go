@@ -10,9 +10,17 @@ import (
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
+	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 	"github.com/hmdsefi/faultline/kernel"
 )
+
+// Nearby is a run that a pin may mean after an edit.
+type Nearby struct {
+	Schedule *fault.Schedule
+	Sites    *run.AtSites // names the run if the search makes it too; may be nil
+	How      string       // says how the run differs from the pin
+}
 
 // maxPinSearch is how many schedules similar to a pin are tried.
 const maxPinSearch = 48

@@ -1,7 +1,6 @@
 package sweep
 
 import (
-	"iter"
 	"testing"
 	"time"
 
@@ -60,7 +59,7 @@ type Scenario interface {
 	// Strategy returns a further row for the test's plan.
 	Strategy(baseSeed uint64) search.Races
 	// Near returns the schedules that a pin may mean after the steps have changed, and how each differs from the pin.
-	Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string]
+	Near(pin *fault.Schedule) []pins.Nearby
 }
 
 // recipe returns how to run a job.

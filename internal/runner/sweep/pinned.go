@@ -37,7 +37,11 @@ func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 	}
 	add(pins.AtNearbyCalls(j.replay))
 	if s.opt.Scenario != nil {
-		add(s.opt.Scenario.Near(j.replay))
+		for _, n := range s.opt.Scenario.Near(j.replay) {
+			near := j
+			near.replay, near.run, near.nearPin, near.how = n.Schedule, artifact.RunOf(n.Schedule), true, n.How
+			nearby = append(nearby, near)
+		}
 	}
 	calls := len(nearby)
 	moved := s.runner.driftOf(t, r, x)

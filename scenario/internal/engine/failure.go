@@ -17,6 +17,7 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 	breach := &kernel.Breach{Promise: string(f.Promise), Fields: namesOf(f.Fields), IsLost: f.IsLost, IsRace: f.IsRace, Outage: f.Outage}
 	for _, step := range f.Steps {
 		breach.Steps = append(breach.Steps, s.steps[step].id)
+		breach.StepNames = append(breach.StepNames, s.steps[step].name)
 	}
 	if f.Job != "" { // it tends to collide with several steps, and those can have races of their own
 		breach.Steps = []string{f.Job}
@@ -31,11 +32,8 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 		isWholeAnswer := func(field state.Field) bool { return field == state.Field{Read: field.Read} }
 		breach.Fields = namesOf(slices.DeleteFunc(slices.Clone(f.Fields), isWholeAnswer))
 	}
-	breach.Former = s.formerWords(f)
-	breach.Plain = s.reworded(f, func(step *Step) string {
-		request, _, _ := strings.Cut(step.id, "\n")
-		return request
-	})
+	breach.Damage, breach.Deviations = string(damageOf(f)), deviationsOf(f, breach.Fields)
+	s.addOtherWords(breach, f)
 	facts := &kernel.Facts{Breach: breach}
 	// The accepted failures of earlier releases have the first wrong field for these promises.
 	hasReason := f.Promise == judge.AreSerial || f.Promise == judge.IsWhole || f.Promise == judge.CanBeRepeated
@@ -43,6 +41,24 @@ func (s *Scenario) failureOf(f *judge.Failure) kernel.Failure {
 		facts.Reason = f.FormerField()
 	}
 	return kernel.Failure{Kind: faultline.KindUser, Check: f.Check(), Message: f.Message, Node: customerNode, Facts: facts}
+}
+
+// addOtherWords adds the wordings that pins and accepted entries may have for a failure.
+func (s *Scenario) addOtherWords(breach *kernel.Breach, f *judge.Failure) {
+	breach.Former = s.formerWords(f)
+	breach.Plain = s.reworded(f, func(step *Step) string {
+		request, _, _ := strings.Cut(step.id, "\n")
+		return request
+	})
+	stored := func(step *Step) string { return step.storedName }
+	numbered := func(step *Step) string { return step.numberedName }
+	breach.Aliases = []*kernel.Failure{s.reworded(f, stored), s.reworded(f, numbered)}
+
+	names := s.renamer(stored)
+	breach.Stored = &kernel.Breach{Outage: names.Replace(breach.Outage)}
+	for _, field := range breach.Fields {
+		breach.Stored.Fields = append(breach.Stored.Fields, names.Replace(field))
+	}
 }
 
 // formerWords returns [kernel.Breach.Former].
@@ -58,13 +74,8 @@ func (s *Scenario) formerWords(f *judge.Failure) *kernel.Failure {
 
 // reworded returns the check and the first line of a failure, with other names for the steps.
 func (s *Scenario) reworded(f *judge.Failure, nameOf func(*Step) string) *kernel.Failure {
-	longestFirst := func(a, b *Step) int { return len(b.name) - len(a.name) } // one name can begin another
-	var changes []string
-	for _, step := range slices.SortedStableFunc(slices.Values(s.steps), longestFirst) {
-		changes = append(changes, step.name, nameOf(step))
-	}
 	line, _, _ := strings.Cut(f.Message, "\n")
-	names := strings.NewReplacer(changes...)
+	names := s.renamer(nameOf)
 	return &kernel.Failure{Check: names.Replace(f.Check()), Message: names.Replace(line)}
 }
 

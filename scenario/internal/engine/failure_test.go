@@ -9,8 +9,8 @@ import (
 )
 
 func TestOlderPinsKeepTheirFailure(t *testing.T) {
-	step := &Step{id: "POST /pay\nlamp", formerName: "POST /pay #2"}
-	step.name = "POST /pay lamp"
+	step := &Step{id: "POST /pay\nlamp"}
+	step.name, step.formerName, step.storedName = "pay for the lamp", "POST /pay #2", "POST /pay lamp"
 	got := (&Scenario{steps: []*Step{step}}).failureOf(&judge.Failure{
 		Promise: judge.IsSafeToRepeat,
 		Subject: step.name,
@@ -22,6 +22,7 @@ func TestOlderPinsKeepTheirFailure(t *testing.T) {
 	}{
 		{"POST /pay #2", "POST /pay # has # second effect when it is repeated", true},
 		{"POST /pay", "POST /pay loses an effect when it is sent twice at once", true},
+		{"POST /pay lamp", "", true},
 		{"POST /pay desk", "", false},
 	} {
 		pin := &fault.Expect{Kind: got.Kind, Check: c.step + " is safe to repeat", Site: c.site}

@@ -138,13 +138,13 @@ func TestUploadWithTokenOfForm(t *testing.T) {
 	}
 }
 
-func TestNamesShowWhereBodiesDiffer(t *testing.T) {
+func TestStoredNamesShowWhereBodiesDiffer(t *testing.T) {
 	s := new(Scenario)
 	for _, amount := range []string{"2", "7"} {
 		s.HTTP("http://app").Step("POST /", `{"warehouse": "north", "article": "lamp", "amount": `+amount+"}")
 	}
 	nameSteps(s.steps)
-	if got, want := s.steps[1].name, `POST / …"amount": 7}`; got != want {
+	if got, want := s.steps[1].storedName, `POST / …"amount": 7}`; got != want {
 		t.Errorf("the name is %s, want %s", got, want)
 	}
 }

@@ -1,31 +1,84 @@
 package engine
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 
 	"github.com/hmdsefi/faultline/human"
 )
 
-// longestBody is how much of a body the name of a step may have.
+// otherNames has the names of a step beside the name that reports show.
+type otherNames struct {
+	givenName    string // see [Step.Named]; may be empty
+	numberedName string // the request, with a number if an earlier step has the same request
+
+	// Older pins and accepted entries tell equal requests apart by their bodies.
+	formerName string // has the beginning of the body
+	storedName string // has the part in which the bodies differ
+}
+
+// Named implements scenario.Step.Named.
+func (s *Step) Named(name string) *Step {
+	if strings.TrimSpace(name) == "" || strings.ContainsFunc(name, unicode.IsControl) || !utf8.ValidString(name) {
+		s.of.mistake(s.place, "%s cannot be named %q; give it a name of one line of text", s.name, name)
+	}
+	s.givenName = name
+	return s
+}
+
+// nameSteps gives each step an ID and a name of its own. Steps with the same request get numbers.
+// A named step counts too, so naming one step renames no other step.
+func nameSteps(steps []*Step) {
+	addOlderNames(steps)
+	ids, names := numbering{}, numbering{}
+	named := map[string]*Step{}
+	for _, step := range steps {
+		step.id, step.numberedName = ids.next(step.name+"\n"+step.body), names.next(step.name)
+		step.name = cmp.Or(step.givenName, step.numberedName)
+		if other := named[step.name]; other != nil && step.givenName+other.givenName != "" {
+			step.of.mistake(step.place, "the step at %s has the name %q too; rename one of them", other.place, step.name)
+		}
+		named[step.name] = step
+	}
+}
+
+// longestBody is how much of a body the older name of a step has.
 const longestBody = 40
 
-// nameSteps gives each step an ID and a name of its own. Steps with the same request also show a part of their bodies.
-func nameSteps(steps []*Step) {
+func addOlderNames(steps []*Step) {
 	bodies := map[string][]string{}
 	for _, step := range steps {
 		bodies[step.name] = append(bodies[step.name], oneLine(step.body))
 	}
-	ids, names, formerNames := numbering{}, numbering{}, numbering{}
+	storedNames, formerNames := numbering{}, numbering{}
 	for _, step := range steps {
-		step.id = ids.next(step.name + "\n" + step.body)
-		name, formerName := step.name, step.name
+		stored, former := step.name, step.name
 		if all, body := bodies[step.name], oneLine(step.body); len(all) > 1 && step.body != "" {
-			name += " " + distinctPart(body, all)
-			formerName += " " + human.Shorten(body, longestBody)
+			stored += " " + distinctPart(body, all)
+			former += " " + human.Shorten(body, longestBody)
 		}
-		step.name, step.formerName = names.next(name), formerNames.next(formerName)
+		step.storedName, step.formerName = storedNames.next(stored), formerNames.next(former)
 	}
+}
+
+// isSubjectOf reports whether the name of a check begins with any name of the step.
+func (s *Step) isSubjectOf(check string) bool {
+	names := []string{s.name, s.numberedName, s.formerName, s.storedName}
+	return slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(check, name+" ") })
+}
+
+// renamer replaces the names of the steps in a text.
+func (s *Scenario) renamer(nameOf func(*Step) string) *strings.Replacer {
+	longestFirst := func(a, b *Step) int { return len(b.name) - len(a.name) } // one name can begin another
+	var changes []string
+	for _, step := range slices.SortedStableFunc(slices.Values(s.steps), longestFirst) {
+		changes = append(changes, step.name, nameOf(step))
+	}
+	return strings.NewReplacer(changes...)
 }
 
 // distinctPart returns the beginning of a body. If another body begins alike, it returns the member where they differ.

@@ -1,35 +1,101 @@
 package engine
 
 import (
-	"iter"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Near implements [bridge.Scenario]. A new step moves the later steps, so the times of a pin no longer fit. But its
 // pair, and the name of its check, still say which steps are meant.
-func (r *runner) Near(pin *fault.Schedule) iter.Seq2[*fault.Schedule, string] {
-	return func(yield func(*fault.Schedule, string) bool) {
-		schedules, how := r.model.atTodaysTimes(pin), "with its faults at today's times of the steps"
-		if a, ok := r.model.attemptIn(pin); ok {
-			schedules, how = nil, "with the same steps at once"
-			for _, planned := range r.runsOf(a.trial) {
-				schedules = append(schedules, planned.schedule)
-			}
+func (r *runner) Near(pin *fault.Schedule) (nearby []pins.Nearby) {
+	schedules, how := r.model.atTodaysTimes(pin), "with its faults at today's times of the steps"
+	if isUpgrade(pin) {
+		schedules, how = r.withFaultAtOtherCalls(pin), "with its fault at another call of the upgrade"
+	} else if a, ok := r.model.attemptIn(r.model.withTodaysSteps(pin)); ok {
+		return r.nearInTrial(a.trial)
+	}
+	for _, s := range schedules {
+		nearby = append(nearby, pins.Nearby{Schedule: s, How: how})
+	}
+	return nearby
+}
+
+// nearInTrial returns all runs of a trial. They have the names under which the search makes them,
+// so that the search need not repeat them.
+func (r *runner) nearInTrial(t *trial) (nearby []pins.Nearby) {
+	for i, planned := range r.runsOf(t) {
+		near := pins.Nearby{Schedule: planned.schedule, How: "in another run of the same steps"}
+		if slices.Contains(r.model.trials, t) {
+			near.Sites = &run.AtSites{Phase: run.Phase(fmt.Sprint(trialPhase, t.id(), ".", i))}
 		}
-		if isUpgrade(pin) {
-			schedules, how = r.withFaultAtOtherCalls(pin), "with its fault at another call of the upgrade"
-		}
-		for _, s := range schedules {
-			if !yield(s, how) {
+		nearby = append(nearby, near)
+	}
+	return nearby
+}
+
+// namedAttempts yields all attempts, each with its name for [fault.Schedule.Trial].
+func (m *model) namedAttempts(yield func(string, attempt) bool) {
+	names := numbering{}
+	for _, t := range m.trials {
+		name := names.next(strings.TrimPrefix(t.kind.noun.one+": "+t.name, ": "))
+		for i, a := range t.attempts() {
+			if !yield(strings.ToValidUTF8(fmt.Sprint(name, ", variant ", i+1), ""), a) {
 				return
 			}
 		}
 	}
+}
+
+// nameTrial lets the schedule of a run name its steps.
+func (m *model) nameTrial(x *run.Result) {
+	if x.System == nil {
+		return
+	}
+	record := x.System.Schedule
+	x.System.Schedule = func() *fault.Schedule {
+		s := record()
+		if own, ok := m.attemptIn(s); ok {
+			for name, a := range m.namedAttempts {
+				if a == own {
+					s.Trial = name
+				}
+			}
+		}
+		return s
+	}
+}
+
+// withTodaysSteps finds the steps of a schedule by their names, if their bodies have changed.
+// Otherwise it returns the schedule itself, which may be nil.
+func (m *model) withTodaysSteps(s *fault.Schedule) *fault.Schedule {
+	if _, fits := m.attemptIn(s); fits || !isTrial(s) || s.Trial == "" {
+		return s
+	}
+	for name, a := range m.namedAttempts {
+		if name == s.Trial {
+			today := *s
+			today.Choices = slices.Clone(s.Choices)
+			today.Choices[slices.IndexFunc(s.Choices, choice.IsTrial)] = a.choice()
+			return &today
+		}
+	}
+	return s
+}
+
+// oldStepOf returns the step that a choice gives to the old release, or -1.
+func (s *Scenario) oldStepOf(c kernel.Choice) int {
+	if i := slices.IndexFunc(s.steps, func(step *Step) bool { return kernel.KeyOf(step.id) == c.Of }); i >= 0 {
+		return i
+	}
+	return slices.IndexFunc(s.steps, func(step *Step) bool { return choice.OldStepPrefix+step.name == c.Point })
 }
 
 // withFaultAtOtherCalls returns the pin of an interrupted upgrade with that kind of fault at each of today's calls.
@@ -56,7 +122,7 @@ func (m *model) atTodaysTimes(pin *fault.Schedule) (schedules []*fault.Schedule)
 		if i > 0 {
 			schedules = append(schedules, postponed(pin, m.steps[i].begins-m.steps[i-1].begins))
 		}
-		if strings.HasPrefix(pin.Expect.Check, step.name+" ") || strings.HasPrefix(pin.Expect.Check, step.formerName+" ") {
+		if step.isSubjectOf(pin.Expect.Check) {
 			justBefore := pin.Ready + m.steps[i].begins - moment
 			for s := range pins.AtNearbyCalls(postponed(pin, justBefore-pin.Faults[0].At)) {
 				schedules = append(schedules, s)

@@ -96,6 +96,7 @@ func (r *runner) Wrap(execute run.Executor) run.Executor {
 	return func(c run.Config, deadline time.Time) *run.Result {
 		r.deadline, r.referenceCPU = deadline, 0
 		x := r.dispatch(c)
+		r.model.nameTrial(x)
 		x.Scenario.ReferenceCPU, x.Scenario.ReferenceRace = r.referenceCPU, r.referenceRace
 		return x
 	}
@@ -115,6 +116,7 @@ func (r *runner) dispatch(c run.Config) *run.Result {
 	case c.Replay == nil && isNamed:
 		return r.checkTrial(c, name)
 	case isTrial(c.Replay) && !isUpgrade(c.Replay):
+		c.Replay = r.model.withTodaysSteps(c.Replay)
 		a, ok := r.model.attemptIn(c.Replay)
 		if !ok {
 			return &run.Result{SetupErr: errChangedStep}

@@ -49,11 +49,11 @@ type action struct {
 // Step is a request that changes the state.
 type Step struct {
 	action
-	of         *Scenario
-	body       string // tells it from other steps of the same name
-	id         string // stays the same when other steps are added
-	formerName string // in pins and accepted failures of earlier releases
-	saves      []judge.Save
+	of   *Scenario
+	body string // tells it from other steps of the same name
+	id   string // stays the same when other steps are added
+	otherNames
+	saves []judge.Save
 
 	prepares, isIdempotent, isOnce, isRefused bool
 }

@@ -58,8 +58,7 @@ func (r *runner) upgradeIn(s *fault.Schedule) (_ *upgrade, err error) {
 		case c.Point == choice.OldReads:
 			u.isRead = true
 		case choice.OfUpgrade(c):
-			isMeant := func(step *Step) bool { return kernel.KeyOf(step.id) == c.Of }
-			u.before = append(u.before, slices.IndexFunc(r.model.scenario.steps, isMeant))
+			u.before = append(u.before, r.model.scenario.oldStepOf(c))
 		}
 	}
 	switch slices.Sort(u.before); {

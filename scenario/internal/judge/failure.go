@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/scenario/internal/state"
 )
 
@@ -56,6 +58,9 @@ type Failure struct {
 	IsPartlyLost bool     // the step has succeeded, and has only some of its effects
 	OtherJobs    []string // see [JobRace.OtherJobs]
 
+	// Deviations says how the fields are wrong. It lacks the fields that were not compared.
+	Deviations []kernel.Deviation
+
 	formerField string
 }
 
@@ -84,6 +89,12 @@ func (f *Failure) about(got *Reading, wrong []state.Difference) *Failure {
 		if !slices.Contains(f.Fields, d.Field) {
 			f.Fields = append(f.Fields, d.Field)
 		}
+		for _, how := range directionsOf(d) {
+			deviation := kernel.Deviation{Field: d.Field.String(), How: how}
+			if !slices.Contains(f.Deviations, deviation) {
+				f.Deviations = append(f.Deviations, deviation)
+			}
+		}
 		if f.formerField == "" && d.Field == f.Fields[0] {
 			f.formerField = d.FormerField()
 		}
@@ -93,6 +104,27 @@ func (f *Failure) about(got *Reading, wrong []state.Difference) *Failure {
 		}
 	}
 	return f
+}
+
+// directionsOf returns the ways in which a field is wrong. An accepted entry covers only those.
+func directionsOf(d state.Difference) []string {
+	extra, missing := d.Unmatched()
+	got, want, areNumbers := d.Numbers()
+	switch {
+	case d.IsRepeat():
+		return []string{finding.Repeated}
+	case extra > 0 && missing > 0:
+		return []string{finding.Extra, finding.Missing}
+	case extra > 0:
+		return []string{finding.Extra}
+	case missing > 0:
+		return []string{finding.Missing}
+	case areNumbers && got > want:
+		return []string{finding.TooHigh}
+	case areNumbers && got < want:
+		return []string{finding.TooLow}
+	}
+	return []string{finding.Changed}
 }
 
 func outageOf(a *Answer) string { return cmp.Or(a.BlockedBy, a.Request+": "+a.String()) }

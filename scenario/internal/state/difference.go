@@ -41,6 +41,9 @@ func (d Difference) IsRepeat() bool { return d.isRepeat }
 // HasExtraItems reports whether a list is longer than it should be.
 func (d Difference) HasExtraItems() bool { return len(d.extra) > len(d.missing) }
 
+// Unmatched counts the items of a list that should not be there, and the items that it lacks.
+func (d Difference) Unmatched() (extra, missing int) { return len(d.extra), len(d.missing) }
+
 // OnlyLacksItems reports whether a list is too short, and all its items are right.
 func (d Difference) OnlyLacksItems() bool { return len(d.missing) > 0 && len(d.extra) == 0 }
 
