@@ -25,6 +25,10 @@ const AllTests = "*"
 type File struct {
 	Entries []Entry
 	Footer  string // the comment after the last entry, with its line ends
+
+	// Only [Read] sets these fields.
+	Lines     []int // has the line number of each entry
+	IsRenamed bool  // the file has an old name of the module, and the entries have today's name
 }
 
 // Entry is one accepted failure.
@@ -33,7 +37,7 @@ type Entry struct {
 	Test      string // the test function, or AllTests
 	Class     finding.Class
 	Signature string
-	Comment   string // the lines with # that people have written above it, with their line ends
+	Comment   string // the lines with # above it, with their line ends
 }
 
 const separator = " | "
@@ -67,6 +71,7 @@ func Read(dir string) (File, error) {
 		return File{}, fmt.Errorf("%s is encoded in UTF-16; save it as UTF-8", path)
 	}
 	var entries []Entry
+	var lines []int
 	comment := ""
 	for i, line := range strings.Split(strings.TrimPrefix(string(data), "\ufeff"), "\n") {
 		switch line = strings.TrimSpace(line); {
@@ -79,10 +84,11 @@ func Read(dir string) (File, error) {
 				return File{}, fmt.Errorf("%s:%d: %w; correct the line, or remove it and run faultline test --accept", path, i+1, err)
 			}
 			e.Comment, comment = comment, ""
-			entries = append(entries, e)
+			entries, lines = append(entries, e), append(lines, i+1)
 		}
 	}
-	return File{Entries: entries, Footer: comment}, nil
+	isRenamed := followRename(entries, dir)
+	return File{Entries: entries, Footer: comment, Lines: lines, IsRenamed: isRenamed}, nil
 }
 
 func parse(line string) (Entry, error) {
