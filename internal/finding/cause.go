@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Trigger is the mildest thing that makes a failure of a scenario happen.
@@ -30,18 +32,29 @@ type Cause struct {
 	Root     string // a flaw that many races share, whatever they break, such as a shared transaction
 	Unsynced []File
 	Outage   string // without values; beside unsynced files, it means that they are corrupt
+	Error    string // the program's own error in that outage; an entry without it covers all errors
+	Exit     string // where the program gives up in that outage; may be empty
 
 	Promise string
 	Also    []string // further promises of an entry, which the same finding breaks
 	IsLost  bool
 	Steps   []string // any of which may be to blame
 	Fields  []string
+	// Deviations says how the fields are wrong.
+	Deviations []kernel.Deviation
 
 	// Code has the lines that are under suspicion, such as a stale read with its write. Edits change it, so no entry has it.
 	Code []string
-	// IsPartlyLost says that a step has succeeded, and has only some of its effects. No entry has it either.
-	IsPartlyLost bool
+
+	// These fields only group failures. No entry has them, and they never make an entry cover more.
+	Damage     Damage
+	Places     []string // stand for the location; failures with a common place have the same location
+	Race       string   // names the pair and its wrong outcome, whichever side was held up
+	StaleAfter []string // has the writes that have left an entry of a cache stale in the run
 }
+
+// NoError is the [Cause.Error] of an outage in which the program has reported no error.
+const NoError = "none"
 
 // File is a file that has lost changes. A database counts as one file with its journal.
 type File struct {
@@ -68,17 +81,26 @@ func (c Cause) Explains(other Cause) bool {
 	case c.Trigger == Race && sharesCode:
 		return true
 	case c.Outage != "" || other.Outage != "":
-		return c.Outage == other.Outage
-	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && overlap(c.Fields, other.Fields):
+		return c.hasOutageOf(other)
+	case c.isAlwaysWrong() && other.Trigger != Race && other.Promise != clearsCaches && c.sharesField(other):
 		return true // such a field is wrong in most runs, whichever check comes first
 	case c.isCacheBehind(other):
-		return overlap(c.Fields, other.Fields)
+		return c.sharesField(other)
 	case !c.breaksLike(other) && !c.showsHalfOf(other):
 		return false
 	case c.Promise == clearsCaches: // no line is suspect if a line is missing, so the request stands for its handler
-		return overlap(c.requests(), other.requests()) && agree(c.Fields, other.Fields)
+		return overlap(c.requests(), other.requests()) && c.agreesInFields(other)
 	}
-	return sharesCode || agree(c.Steps, other.Steps) && agree(c.Fields, other.Fields)
+	return sharesCode || agree(c.Steps, other.Steps) && c.agreesInFields(other)
+}
+
+func (c Cause) hasOutageOf(other Cause) bool {
+	return c.Outage == other.Outage && (c.Error == "" || c.Error == other.Error) && (c.Exit == "" || c.Exit == other.Exit)
+}
+
+// NeedsError reports whether the cause is an outage that only the program's own error identifies.
+func (c Cause) NeedsError() bool {
+	return c.Outage != "" && (c.Damage == Outage || c.Damage == FailedStart)
 }
 
 // Some promises of a scenario, as entries store them.
@@ -93,19 +115,13 @@ const (
 	clearsCaches    = "leaves no stale cache"
 )
 
-// These words begin the items of [Cause.Code] that two different bugs can share. Such an item joins failures in one
-// finding, but it never makes an entry cover a failure.
-const (
-	PanicAt  = "panic at "                          // a stack follows; the values can differ, as the errors of one call do
-	ResentBy = "a statement that is sent twice by " // a node follows
-	DueWith  = "a job that is due with "            // another job follows, which has run during the race too
-)
+// DueWith begins an item of [Cause.Code] that names another job, which has run during a race too.
+// Such an item joins failures in one finding, but it never makes an entry cover a failure.
+const DueWith = "a job that is due with "
 
 // ownCode returns the other items.
 func (c Cause) ownCode() []string {
-	return slices.DeleteFunc(slices.Clone(c.Code), func(code string) bool {
-		return strings.HasPrefix(code, PanicAt) || strings.HasPrefix(code, ResentBy) || strings.HasPrefix(code, DueWith)
-	})
+	return slices.DeleteFunc(slices.Clone(c.Code), func(code string) bool { return strings.HasPrefix(code, DueWith) })
 }
 
 // otherJobs returns the jobs that have run during a race, apart from the job that is blamed.
@@ -116,13 +132,6 @@ func (c Cause) otherJobs() (jobs []string) {
 		}
 	}
 	return jobs
-}
-
-// sharesItem reports whether two causes have the same item of [Cause.Code] that begins with some words.
-func (c Cause) sharesItem(other Cause, words string) bool {
-	return slices.ContainsFunc(c.Code, func(code string) bool {
-		return strings.HasPrefix(code, words) && slices.Contains(other.Code, code)
-	})
 }
 
 // breaksLike reports whether two failures break the same promise in the same way.
@@ -209,37 +218,6 @@ func (c Cause) suspects() int {
 		return 0
 	}
 	return max(len(c.Steps), 1)
-}
-
-// GroupCauses returns the findings of a scenario in their order. The first item of each has its mildest trigger.
-func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
-	items = slices.SortedStableFunc(slices.Values(items), func(a, b T) int { return causeOf(a).Compare(causeOf(b)) })
-	// A vague race or a loss of data can have two causes. If a better failure explains it, it must not join their findings.
-	isLeaf := func(c Cause) bool {
-		isBetter := func(other T) bool { return causeOf(other).Compare(c) < 0 && causeOf(other).Explains(c) }
-		return (c.isVague() || len(c.Unsynced) > 0) && slices.ContainsFunc(items, isBetter)
-	}
-	return Group(items, func(a, b T) bool { return causeOf(a).Joins(causeOf(b)) && !isLeaf(causeOf(a)) })
-}
-
-// Joins reports whether another failure belongs to the finding of a cause. That is more than the cause explains,
-// because a wrong guess here hides nothing: an entry does not cover the additional failures.
-func (c Cause) Joins(other Cause) bool {
-	switch {
-	case c.Explains(other):
-		return true
-	case c.sharesItem(other, PanicAt):
-		return c.Trigger <= other.Trigger && c.Root == other.Root
-	case c.Trigger != other.Trigger || !c.IsOfFields() || !other.IsOfFields():
-		return false
-	case c.sharesItem(other, ResentBy):
-		return c.breaksLike(other)
-	case overlap(c.Steps, other.otherJobs()): // a further wrong field can be the work of the job that is blamed there
-		return c.breaksLike(other) && includes(c.Fields, other.Fields)
-	}
-	// How much of a step is lost depends only on the moment of the fault.
-	isSameLoss := c.IsLost && other.IsPartlyLost || c.IsPartlyLost && other.IsLost
-	return isSameLoss && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
 }
 
 func overlap(a, b []string) bool {

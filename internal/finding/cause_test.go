@@ -135,32 +135,6 @@ func TestMistakesInAnEntry(t *testing.T) {
 	}
 }
 
-func TestPanicsWithOneStackAreOneFinding(t *testing.T) {
-	at := func(line, value string) Cause { return Cause{Outage: value, Code: []string{PanicAt + line}} }
-	refused := at("open", "refused")
-	if !refused.Joins(at("open", "reset")) || refused.Joins(at("save", "reset")) {
-		t.Error("the stack does not decide whether two panics are one finding")
-	}
-	if refused.Explains(at("open", "reset")) {
-		t.Error("a panic stands for a panic with another value")
-	}
-}
-
-func TestEntryOfResentStatementCoversNoOtherStep(t *testing.T) {
-	in := func(step string) Cause {
-		return Cause{
-			Trigger: FailedCall, Promise: isWhole,
-			Steps: []string{step}, Fields: []string{"balance"}, Code: []string{ResentBy + "app"},
-		}
-	}
-	if entries := Entries([]Cause{in("deposit"), in("withdraw")}); len(entries) != 1 {
-		t.Errorf("got %d entries, want 1", len(entries))
-	}
-	if in("deposit").Covers(in("withdraw")) {
-		t.Error("the entry of one step covers another step")
-	}
-}
-
 func TestJobsThatAreDueTogether(t *testing.T) {
 	frequent := broken(Race, "frequent", "n", "")
 	rare := func(fields string) Cause {

@@ -25,3 +25,10 @@ const (
 	RacyAccess    Damage = "data race"      // the race detector reports two accesses
 	FailedCheck   Damage = "failed check"   // a check that the user has written fails
 )
+
+// IsLike reports whether two failures do the same harm. A lost update is a kind of race condition,
+// and the order of the requests can decide which of the two a run shows.
+func (d Damage) IsLike(other Damage) bool {
+	isRace := func(d Damage) bool { return d == LostUpdate || d == RaceCondition }
+	return d == other || isRace(d) && isRace(other)
+}

@@ -5,13 +5,15 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // The entry of a scenario's finding is its [Cause]. It has one of these forms:
 //
-//	TEST | trigger: race | promise "are serial" | steps "PUT /a" | fields "x in GET /a" "y in GET /a"
+//	TEST | trigger: race | promise "are serial" | steps "PUT /a" | too-low "x in GET /a" "y in GET /a"
 //	TEST | trigger: race | root "database is locked on app"
-//	TEST | trigger: kill | outage "GET /a: #"
+//	TEST | trigger: kill | outage "GET /a: #" | error "the index is damaged" | exit "log.Fatal(err) in func main()"
 //	TEST | trigger: power loss | unsynced "shelf.db on app"
 
 const triggerField = "trigger: "
@@ -30,12 +32,22 @@ func (c Cause) Covers(other Cause) bool {
 		return !slices.ContainsFunc(other.Unsynced, func(lost File) bool {
 			return !slices.ContainsFunc(c.Unsynced, func(f File) bool { return f.IsName == lost.IsName })
 		})
-	case !includes(c.Fields, other.Fields):
+	case !includes(c.Allowed(other), other.Fields):
 		return false
 	case c.Outage != "" || other.Outage != "": // an error can say little, so a race does not stand for a fault
-		return c.Outage == other.Outage && (c.Trigger != Race || other.Trigger == Race)
+		return c.hasOutageOf(other) && (c.Trigger != Race || other.Trigger == Race)
 	}
 	return agree(c.Fields, other.Fields) && (c.hasPromise(other.Promise) || c.isAlwaysWrong())
+}
+
+// IsBroadFor reports whether an entry that covers a failure would also cover the opposite harm, or
+// another error of the program.
+func (c Cause) IsBroadFor(failure Cause) bool {
+	if c.Root != "" || len(c.Unsynced) > 0 {
+		return false
+	}
+	hasOpposite := func(d kernel.Deviation) bool { return d.How != Changed && c.leavesOpen(d) }
+	return c.Error == "" && failure.Error != "" || slices.ContainsFunc(failure.Deviations, hasOpposite)
 }
 
 // With returns a cause that also covers another failure of its finding.
@@ -52,6 +64,7 @@ func (c Cause) With(other Cause) Cause {
 	if c.Trigger == other.Trigger {
 		c.Code = union(c.Code, other.Code)
 	}
+	c.Deviations = c.deviationsWith(other)
 	c.Fields = union(c.Fields, other.Fields)
 	return c
 }
@@ -108,7 +121,13 @@ func (c Cause) Signature(test string) string {
 		}
 	case c.Outage != "":
 		add("outage", c.Outage)
-		add("fields", c.Fields...)
+		if c.Error != "" {
+			add("error", c.Error)
+		}
+		if c.Exit != "" {
+			add("exit", c.Exit)
+		}
+		c.addFields(add)
 	default:
 		add("promise", c.Promise)
 		add("also", c.Also...)
@@ -116,10 +135,30 @@ func (c Cause) Signature(test string) string {
 			parts = append(parts, "lost")
 		}
 		add("steps", c.Steps...)
-		add("fields", c.Fields...)
+		c.addFields(add)
 	}
 	return strings.Join(parts, separator)
 }
+
+// addFields adds the parts of a signature that list the fields, by the way in which they are wrong.
+func (c Cause) addFields(add func(key string, values ...string)) {
+	fields := map[string][]string{}
+	for _, field := range c.Fields {
+		hows := c.directionsOf(field)
+		if len(hows) == 0 {
+			hows = []string{anyDirection}
+		}
+		for _, how := range hows {
+			fields[how] = append(fields[how], field)
+		}
+	}
+	for _, how := range append([]string{anyDirection}, directions...) {
+		add(how, fields[how]...)
+	}
+}
+
+// anyDirection begins the fields of an entry that may be wrong in all ways.
+const anyDirection = "fields"
 
 // IsCause reports whether the signature of an entry is that of a [Cause], and not that of a [RunEntry].
 func IsCause(signature string) bool {
@@ -160,8 +199,17 @@ func ParseCause(signature string) (Cause, error) {
 			c.IsLost = true
 		case "steps":
 			c.Steps = values
-		case "fields":
-			c.Fields = values
+		case "error":
+			c.Error = strings.Join(values, " ")
+		case "exit":
+			c.Exit = strings.Join(values, " ")
+		case anyDirection:
+			c.Fields = union(c.Fields, values)
+		case Repeated, Extra, Missing, TooHigh, TooLow, Changed:
+			c.Fields = union(c.Fields, values)
+			for _, field := range values {
+				c.Deviations = append(c.Deviations, kernel.Deviation{Field: field, How: key})
+			}
 		default:
 			return c, fmt.Errorf("%q is no part of a scenario's entry", key)
 		}

@@ -41,6 +41,9 @@ func (k Key) Signature() string { return k.Kind + separator + k.Check + separato
 func (k Key) Identity() string {
 	if b := k.Breach; b != nil {
 		fields := slices.Sorted(slices.Values(b.Fields))
+		for i, field := range fields {
+			fields[i] += fmt.Sprint(slices.Sorted(slices.Values(Cause{Deviations: b.Deviations}.directionsOf(field))))
+		}
 		return fmt.Sprintf("%s %q %q %t", k.Signature(), b.Steps, fields, b.IsLost)
 	}
 	return k.Signature() + separator + k.Reason + k.Lines

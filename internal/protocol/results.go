@@ -31,6 +31,10 @@ type Result struct {
 	Cause string `json:"cause,omitempty"` // as an accepted entry has it
 	Code  string `json:"code,omitempty"`  // that is under suspicion, one key a line
 
+	// These fields are set in a line that has the verdict on a finding. Its message is the reason.
+	Finding int    `json:"finding,omitempty"` // counts the findings of FAULTLINE_RECHECK from 1
+	Verdict string `json:"verdict,omitempty"`
+
 	HasSites bool `json:"has_sites,omitempty"` // the test has ordinary programs and rules for faults at their calls
 }
 

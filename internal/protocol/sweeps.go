@@ -32,6 +32,9 @@ type SweepFailures struct {
 	Warnings []string // that the user should see even if the test passes
 	Covered  string   `json:",omitempty"` // what a scenario that passes has tried
 
+	// Headlines says what the new entries accept, by their signatures. It may lack some.
+	Headlines map[string]string `json:",omitempty"`
+
 	Ordinary bool             `json:",omitempty"` // the test calls faultline.Test
 	Found    []finding.Excuse `json:",omitempty"` // what --accept must add for that test
 }

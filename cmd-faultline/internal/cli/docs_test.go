@@ -95,7 +95,7 @@ func TestReferenceNamesEveryField(t *testing.T) {
 		"faultline diff": {diffJSON{}, sideJSON{}, lineJSON{}}, "faultline render": {renderJSON{}}, "faultline schedule check": {checkJSON{}},
 		"faultline pin": {pinJSON{}}, "faultline list": {listJSON{}}, "faultline clean": {cleanJSON{}}, "faultline version": {versionJSON{}},
 		"faultline sweep": {sweepJSON{}, sweptTestJSON{}}, "faultline findings": {findingJSON{}}, "faultline findings compare": {findingChangeJSON{}},
-		"faultline vet": {vettool.Finding{}},
+		"faultline vet": {vettool.Finding{}}, "faultline recheck": {recheckJSON{}},
 	}
 	for path, section := range reference(t) {
 		want := map[string]bool{}

@@ -100,7 +100,7 @@ func ownFlags(c *cobra.Command) []*pflag.Flag {
 var tasks = []struct{ title, commands string }{
 	{"Find bugs", "test init sweep findings worker"},
 	{"Understand a failure", "list explain show logs files open trace diff render"},
-	{"Reproduce a failure, and keep it as a test", "replay debug shrink schedule pin repro"},
+	{"Reproduce a failure, and keep it as a test", "replay recheck debug shrink schedule pin repro"},
 	{"Check that runs repeat", "determinism vet"},
 	{"Other commands", "warm clean mcp completion version help"},
 }

@@ -8,6 +8,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -55,7 +56,8 @@ func (s *session) pin(dir string, o pinOptions) error {
 	if err != nil {
 		return err
 	}
-	if o.name == "" {
+	isNamed := o.name != ""
+	if !isNamed {
 		o.name = defaultPinName(a.Report)
 	}
 	if err := checkPinName(o.name); err != nil {
@@ -77,6 +79,9 @@ func (s *session) pin(dir string, o pinOptions) error {
 		if err := leadsOutside(o.within, pins); err != nil {
 			return err
 		}
+	}
+	if !isNamed && !o.force {
+		o.name = freePinName(a, pins, o.name, ext)
 	}
 	file := filepath.Join(pins, o.name+ext)
 	old, err := os.ReadFile(file)
@@ -144,6 +149,22 @@ func defaultPinName(r *artifact.Report) string {
 		check = r.Failure.Check
 	}
 	return artifact.PinName(check, r.Named().Last())
+}
+
+// freePinName adds a number to a default name for as long as the pin of another artifact has it.
+// The runs of a scenario share one seed, and their checks often begin alike.
+func freePinName(a *artifact.Artifact, dir, name, ext string) string {
+	for n, free := 2, name; ; n++ {
+		old, err := os.ReadFile(filepath.Join(dir, free+ext))
+		isOwn := func(form pinOptions) bool {
+			data, _, err := pinned(a, form)
+			return err == nil && bytes.Equal(data, old)
+		}
+		if err != nil || slices.ContainsFunc([]pinOptions{{}, {full: true}, {seed: true}}, isOwn) {
+			return free
+		}
+		free = fmt.Sprint(name, "-", n)
+	}
 }
 
 // checkPinName refuses names that are not file names on every system.

@@ -37,6 +37,7 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	for _, text := range result.Missing {
 		writeLine(w, "faultline: %s", text)
 	}
+	writeAdded(w, result.Added)
 	for _, file := range result.Written {
 		writeLine(w, "faultline: wrote %s; review and commit it", file)
 	}
@@ -162,6 +163,18 @@ func writeAccepted(w io.Writer, outcomes []protocol.Outcome) {
 	for _, o := range outcomes {
 		if o.OwnAccepted > 0 {
 			writeLine(w, "faultline: %s %s has %s", o.Package, o.Test, human.Plural(o.OwnAccepted, "accepted failure"))
+		}
+	}
+}
+
+// writeAdded lists what --accept has accepted for scenarios and written checks. The failures of
+// ordinary tests have had their reports.
+func writeAdded(w io.Writer, added []accepted.Entry) {
+	for _, e := range added {
+		if e.Class == finding.OfRun {
+			test, entry, _ := strings.Cut(e.Signature, " | ")
+			headline := strings.TrimSpace(strings.TrimPrefix(e.Comment, "#"))
+			writeLine(w, "accepted for %s: %s", test, cmp.Or(headline, entry))
 		}
 	}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/lockedfile"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
@@ -64,11 +65,16 @@ func (r *Result) updateAccepted(request *Request, module, dir string, runs []*pa
 		entries = append(entries, current...)
 	}
 	for _, p := range runs {
-		if p.Module.Dir == dir {
-			entries = append(entries, p.newEntries()...)
+		if p.Module.Dir != dir || !request.Accept {
+			continue
+		}
+		for _, e := range p.newEntries() {
+			if !slices.ContainsFunc(entries, func(known accepted.Entry) bool { return known.String() == e.String() }) {
+				entries, r.Added = append(entries, e), append(r.Added, e)
+			}
 		}
 	}
-	if !request.Accept || slices.Equal(entries, file.Entries) {
+	if !request.Accept || slices.Equal(entries, file.Entries) && !file.IsRenamed {
 		return nil
 	}
 	file.Entries = entries
@@ -92,7 +98,8 @@ func lockAccepted(dir string) (unlock func(), err error) {
 func (p *packageRun) newEntries() (entries []accepted.Entry) {
 	for _, s := range p.sweeps {
 		for _, signature := range s.New {
-			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: finding.OfRun, Signature: signature})
+			e := accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: finding.OfRun, Signature: signature}
+			entries = append(entries, withHeadline(e, s.Headlines[signature]))
 		}
 		for _, f := range s.Found {
 			entries = append(entries, accepted.Entry{Package: p.ImportPath, Test: testpattern.Top(s.Test), Class: f.Class, Signature: f.Signature})
@@ -106,6 +113,15 @@ func (p *packageRun) newEntries() (entries []accepted.Entry) {
 		}
 	}
 	return entries
+}
+
+// withHeadline writes above an entry what it accepts, because the entry of a scenario does not
+// quote its failure. The headline may be empty.
+func withHeadline(e accepted.Entry, headline string) accepted.Entry {
+	if headline != "" {
+		e.Comment = "# " + artifact.Visible(strings.Join(strings.Fields(headline), " ")) + "\n"
+	}
+	return e
 }
 
 func entryFor(o protocol.Outcome, f finding.Finding) accepted.Entry {
@@ -198,7 +214,7 @@ func (r *Request) hasLookedFor(e accepted.Entry, p *packageRun) bool {
 
 // looksFor reports whether a run searches for failures of a class with the usual seeds. Other seeds find other failures.
 func (r *Request) looksFor(class finding.Class) bool {
-	for _, name := range strings.Fields("SEED SEEDS SEED_LIST BASE_SEED EXPLORE SCHEDULE REPLAY SHRINK_DIR SHARD FROM") {
+	for _, name := range strings.Fields("SEED SEEDS SEED_LIST BASE_SEED EXPLORE SCHEDULE REPLAY RECHECK SHRINK_DIR SHARD FROM") {
 		if r.setting(name) != "" {
 			return false
 		}

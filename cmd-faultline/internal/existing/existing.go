@@ -29,6 +29,7 @@ type Result struct {
 	Stopped  bool               // the run has not come to its end
 	Missing  []string           // says which tests and packages have no outcome
 	Stale    []accepted.Entry   // accepted failures that no longer occur
+	Added    []accepted.Entry   // the entries that --accept has added
 	Written  []string           // the files of accepted failures that were changed
 
 	OldTimers bool // the module asks for older timers than the simulation has

@@ -24,7 +24,7 @@ const insertCause = `INSERT INTO causes VALUES (?, ?, ?, ?) ON CONFLICT DO NOTHI
 // Cause is the cause of a scenario's failure, as text. It is zero for other failures.
 type Cause struct {
 	Entry string // as an accepted entry has it
-	Code  string // see finding.Cause.Code; one key a line
+	Code  string // see finding.Cause.Evidence
 }
 
 // parse reports false for the zero value, and for a form that only a later release knows.
@@ -33,7 +33,7 @@ func (c Cause) parse() (_ finding.Cause, ok bool) {
 		return finding.Cause{}, false
 	}
 	cause, err := finding.ParseCause(c.Entry)
-	cause.Code = strings.FieldsFunc(c.Code, func(r rune) bool { return r == '\n' })
+	cause.AddEvidence(c.Code)
 	return cause, err == nil
 }
 

@@ -57,6 +57,21 @@ func Find(root *os.Root) ([]Entry, error) {
 	return found, err
 }
 
+// FindFiles returns the paths of the regular files with a name below a root.
+func FindFiles(root *os.Root, name string) (paths []string) {
+	_ = fs.WalkDir(root.FS(), ".", func(path string, d fs.DirEntry, err error) error {
+		switch {
+		case err != nil: // what cannot be listed has nothing to show
+		case d.IsDir() && strings.Count(path, "/") >= maxDepth:
+			return fs.SkipDir
+		case d.Type().IsRegular() && d.Name() == name:
+			paths = append(paths, filepath.FromSlash(path))
+		}
+		return nil
+	})
+	return paths
+}
+
 // look reads the report of a directory, if it has one.
 func look(root *os.Root, dir string) (Entry, bool) {
 	e := Entry{Path: dir}

@@ -3,6 +3,7 @@ package diagnose
 import (
 	"cmp"
 	"slices"
+	"strconv"
 
 	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
@@ -12,6 +13,7 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/report"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/internal/runner/triage"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // Accepted has the accepted failures of a test that is no ordinary test. Only the test's own process needs them, because
@@ -21,17 +23,18 @@ type Accepted struct {
 	isScenario bool
 	accepting  bool // new causes are recorded, and do not fail the test
 
-	entries   []*entry
-	newRuns   []finding.RunEntry // of the failures of written checks that are to be added
-	newCauses []finding.Cause    // of the other such failures
-	hasOld    bool               // an entry in the form of faultline.Run has covered a broken promise
+	entries  []*entry
+	newRuns  []finding.RunEntry // of the failures of written checks that are to be added
+	examples []Example          // has the other such failures
 }
 
 // entry is a line of the file.
 type entry struct {
 	signature string
+	line      int
 	cause     *finding.Cause // nil for a finding.RunEntry; it learns the code of the failures that it covers
 	isMet     bool
+	isBroad   bool // it has covered a failure, and would cover another kind of harm too
 }
 
 // ReadAccepted reads the entries of a test.
@@ -39,11 +42,11 @@ func ReadAccepted(test gotest.Test, isScenario bool) (Accepted, error) {
 	a := Accepted{test: test.Name, isScenario: isScenario, accepting: protocol.SweepsAccept()}
 	module, _ := gotest.Directories()
 	file, err := accepted.Read(module)
-	for _, e := range file.Entries {
+	for i, e := range file.Entries {
 		if e.Class != finding.OfRun || e.Package != test.Package || finding.FailedTest(e.Signature) != test.Name {
 			continue
 		}
-		own := &entry{signature: e.Signature}
+		own := &entry{signature: e.Signature, line: file.Lines[i]}
 		if finding.IsCause(e.Signature) {
 			cause, _ := finding.ParseCause(e.Signature) // accepted.Read has checked it
 			own.cause = &cause
@@ -66,17 +69,55 @@ func (a *Accepted) Met() (signatures []string) {
 	return signatures
 }
 
-// New returns the signatures that --accept must add.
-func (a *Accepted) New() []string {
-	signatures := finding.RunEntries(a.newRuns, a.Met())
-	for _, c := range finding.Entries(a.newCauses) {
-		signatures = append(signatures, c.Signature(a.test))
-	}
-	return signatures
+// Example is a failure that --accept has met.
+type Example struct {
+	Diagnosis
+	Failure *kernel.Failure
 }
 
-// HasOldEntries reports whether a scenario has relied on an entry that names at most one of its wrong fields.
-func (a *Accepted) HasOldEntries() bool { return a.hasOld }
+func (a *Accepted) noteNew(f *Failed) {
+	example := Example{f.Diagnosis, f.Result.Failure}
+	example.Schedule = nil // it can be large
+	a.examples = append(a.examples, example)
+}
+
+// New returns the signatures that --accept must add. It also returns a failure for each signature
+// of a scenario's finding. The other signatures quote their failures.
+func (a *Accepted) New() (signatures []string, examples map[string]Example) {
+	signatures, examples = finding.RunEntries(a.newRuns, a.Met()), map[string]Example{}
+	var causes []finding.Cause
+	for _, e := range a.examples {
+		causes = append(causes, e.Cause)
+	}
+	for _, c := range finding.Entries(causes) {
+		signatures = append(signatures, c.Signature(a.test))
+		fits := func(e Example) bool { return e.Cause.Trigger == c.Trigger && c.Covers(e.Cause) }
+		if i := slices.IndexFunc(a.examples, fits); i >= 0 {
+			examples[c.Signature(a.test)] = a.examples[i]
+		}
+	}
+	return signatures, examples
+}
+
+// BroadLines returns the line numbers of the entries that have covered a failure, and that do not say
+// which harm they accept.
+func (a *Accepted) BroadLines() (lines []string) {
+	for _, e := range a.entries {
+		if e.isBroad {
+			lines = append(lines, strconv.Itoa(e.line))
+		}
+	}
+	return lines
+}
+
+// Including returns entries that also cover some causes, and that accept nothing new.
+func (a *Accepted) Including(causes []finding.Cause) *Accepted {
+	wider := &Accepted{test: a.test, isScenario: a.isScenario, entries: slices.Clone(a.entries)}
+	for _, c := range causes {
+		wider.entries = append(wider.entries, &entry{signature: c.Signature(a.test), cause: &c})
+	}
+	return wider
+}
 
 // Verdict says what is left of a failed run behind its accepted causes.
 type Verdict struct {
@@ -86,12 +127,15 @@ type Verdict struct {
 	Needs string
 	// Passed is the run as the search should see it, if all its failures are accepted findings of a scenario.
 	Passed *run.Result
+	// IsCutShort says that no replay has got past the accepted failures.
+	IsCutShort bool
 }
 
 // Sift looks for a failure that is not accepted. An accepted cause can hide another, so the run is replayed without it.
 func (a *Accepted) Sift(try triage.Try, c run.Config, x *run.Result) (v Verdict) {
 	var pending []run.Config
 	seen := map[string]bool{}
+	v.IsCutShort = true
 	for f := (&Failed{Config: c, Result: x}); ; pending = pending[1:] {
 		isSameRun := f.Config.Replay == c.Replay
 		if f.Result.Failure != nil {
@@ -105,6 +149,7 @@ func (a *Accepted) Sift(try triage.Try, c run.Config, x *run.Result) (v Verdict)
 			}
 			pending = append(pending, behind...)
 		}
+		v.IsCutShort = v.IsCutShort && f.Result.Failure != nil
 		if isSameRun {
 			v.Passed = new(*f.Result)
 			v.Passed.Failure = nil
@@ -145,7 +190,7 @@ func (a *Accepted) siftByFaults(try triage.Try, f *Failed, seen map[string]bool)
 	isExact := func(signature string) bool { return signature == cause.Signature() }
 	switch e := cmp.Or(a.find(isExact), a.find(cause.Fits)); {
 	case e != nil:
-		e.isMet, a.hasOld = true, a.hasOld || failure.KeyOf(full.Failure).Breach != nil
+		e.isMet, e.isBroad = true, e.isBroad || failure.KeyOf(full.Failure).Breach != nil
 	case a.find(words.MaySuffer) != nil && a.meetsHarms(&cause):
 	case !adds:
 		return nil, cause.Needs(), false
@@ -169,7 +214,7 @@ func (a *Accepted) meetsRace(words finding.RunEntry, full *run.Result) (isMet bo
 	window := windowOf(accessesOf(full.Sim().Records()), report.FileOf)
 	for _, e := range a.entries {
 		if words.FitsRace(e.signature, window) {
-			e.isMet, a.hasOld, isMet = true, true, true
+			e.isMet, e.isBroad, isMet = true, true, true
 		}
 	}
 	return isMet

@@ -21,11 +21,32 @@ type access struct {
 	err          string   // that a statement has got; may be empty
 	isGoodAnswer bool     // it is an HTTP response that reports no server error
 	isFile       bool
+	isCommand    bool // it goes to a server that speaks neither SQL nor HTTP, such as Redis
+	at           kernel.Time
 
-	// These fields are set for a statement to a server.
+	// These fields are set for a statement. Only a statement to a server has a connection.
 	connection fact.Connection
 	text       string // with its values
+	hasWaited  bool   // another transaction has blocked it
 }
+
+// accesses has the accesses of a run in their order.
+type accesses []access
+
+// last returns the last access that is wanted.
+func (all accesses) last(isWanted func(access) bool) (_ access, ok bool) {
+	for _, a := range slices.Backward(all) {
+		if isWanted(a) {
+			return a, true
+		}
+	}
+	return access{}, false
+}
+
+// isWrite reports whether a line of the user has changed something.
+func (a access) isWrite() bool { return a.Changes && len(a.lines) > 0 }
+
+func (a access) isCommit() bool { return strings.EqualFold(a.text, "commit") }
 
 // actor is a request, or else the goroutine of a job.
 type actor struct {
@@ -47,13 +68,14 @@ func (a access) touches(other access) bool {
 }
 
 // accessesOf lists the accesses of a run with a full trace.
-func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
+func accessesOf(records iter.Seq[kernel.Record]) (all accesses) {
 	senders := map[fact.Connection]access{} // of the latest request
 	for r := range records {
+		known := len(all)
 		statements, _ := fact.Statements.Of(&r)
 		for _, s := range statements {
 			by, transaction := actorOf(s.Node, s.For, s.By), transactionOf(s.Node, int64(s.Transaction))
-			all = append(all, access{Access: s.Access, by: by, lines: s.Lines, transaction: transaction, err: s.Error})
+			all = append(all, access{Access: s.Access, by: by, lines: s.Lines, transaction: transaction, err: s.Error, text: s.Brief})
 		}
 		if caller, ok := fact.From.Of(&r); ok && !caller.InDatabase {
 			all = append(all, fileAccess(&r, caller.Lines))
@@ -66,10 +88,10 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 		for _, m := range packet.Messages {
 			switch {
 			case m.Kind != fact.Response && m.HTTP:
-				all = append(all, access{by: sender, lines: slices.Concat(m.Lines, packet.Lines)})
+				all = append(all, access{Access: fact.Access{Changes: m.Access.Changes}, by: sender, lines: slices.Concat(m.Lines, packet.Lines)})
 			case m.Kind != fact.Response:
-				all = append(all, access{Access: m.Access, by: sender, lines: m.Lines})
-			case m.HTTP && !strings.HasPrefix(m.Text, "5"):
+				all = append(all, access{Access: m.Access, by: sender, lines: m.Lines, isCommand: true})
+			case isGoodAnswer(m):
 				all = append(all, access{by: actorOf(r.Node, packet.For, packet.Writer), isGoodAnswer: true})
 			}
 		}
@@ -87,22 +109,35 @@ func accessesOf(records iter.Seq[kernel.Record]) (all []access) {
 			statement.connection, statement.text = via, cmp.Or(brief.Text, text.Text)
 			all = append(all, statement)
 		}
-		if r.Kind == "sql/error" {
-			noteError(all, &r)
+		if r.Kind == "sql/error" || r.Kind == "sql/wait" {
+			noteOutcome(all, &r)
+		}
+		for i := known; i < len(all); i++ {
+			all[i].at = r.Time
 		}
 	}
 	return all
 }
 
-// noteError gives the error in a record of a database server to the latest statement of its transaction.
-func noteError(all []access, r *kernel.Record) {
+func isGoodAnswer(m fact.Message) bool {
+	return m.Kind == fact.Response && m.HTTP && !strings.HasPrefix(m.Text, "5")
+}
+
+// noteOutcome gives the error or the wait in a record of a database server to the latest statement
+// of its transaction.
+func noteOutcome(all []access, r *kernel.Record) {
 	number, _ := r.Get("transaction")
 	text, _ := r.Get("text")
 	for i, a := range slices.Backward(all) {
-		if a.transaction != "" && a.transaction == transactionOf(r.Node, number.Num) {
-			all[i].err = text.Text
-			return
+		if a.transaction == "" || a.transaction != transactionOf(r.Node, number.Num) {
+			continue
 		}
+		if r.Kind == "sql/wait" {
+			all[i].hasWaited = true
+		} else {
+			all[i].err = text.Text
+		}
+		return
 	}
 }
 

@@ -12,20 +12,23 @@ import (
 
 // siftByCause finds the cause of a scenario's failure, and tries the entries that name causes.
 func (a *Accepted) siftByCause(try triage.Try, f *Failed) (behind []run.Config, ok bool) {
-	f.Cause = Symptoms(f.Result)
+	f.Diagnosis = Glance(f.Result)
 	if !IsRepeatable(f.Result) {
 		return nil, false
 	}
 	if again := f.excusing(a.alwaysWrong(f.Cause)); again != nil { // it needs no replay to find the trigger
 		return again, true
 	}
+	if f.knowsTrigger() && f.Cause.Trigger != finding.Race && f.Cause.IsOfFields() && a.Covers(f.Cause) {
+		return nil, true // a replay would only find its location
+	}
 	if !f.diagnose(try) || isWritten(f.Result.Failure) {
 		return nil, false
 	}
 	switch {
-	case a.Covers(f.Cause):
+	case a.Covers(f.Cause), a.Covers(f.storedCause()):
 	case a.accepting:
-		a.newCauses = append(a.newCauses, f.Cause)
+		a.noteNew(f)
 	default:
 		again := f.excusing(a.acceptedFields(f.Cause))
 		return again, again != nil
@@ -57,6 +60,7 @@ func (f *Failed) isReplayOf(s *fault.Schedule) bool {
 func (a *Accepted) Covers(c finding.Cause) bool {
 	for _, e := range a.entries {
 		if e.cause != nil && e.cause.Covers(c) {
+			e.isBroad = e.isBroad || e.cause.IsBroadFor(c)
 			*e.cause, e.isMet = e.cause.With(c), true
 			return true
 		}
@@ -96,12 +100,13 @@ func (a *Accepted) alwaysWrong(c finding.Cause) []string {
 func (a *Accepted) acceptedFields(c finding.Cause) (fields []string) {
 	for _, e := range a.entries {
 		if known := e.cause; known != nil && known.IsOfFields() && known.Explains(c) {
-			fields, e.isMet = append(fields, known.Fields...), true
+			fields, e.isMet = append(fields, known.Allowed(c)...), true
+			e.isBroad = e.isBroad || known.IsBroadFor(c)
 		}
 	}
-	for _, known := range a.newCauses {
-		if known.IsOfFields() && known.Explains(c) {
-			fields = append(fields, known.Fields...)
+	for _, e := range a.examples {
+		if known := e.Cause; known.IsOfFields() && known.Explains(c) {
+			fields = append(fields, known.Allowed(c)...)
 		}
 	}
 	return fields

@@ -3,6 +3,7 @@
 package diagnose
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -21,13 +22,45 @@ type Failed struct {
 	Config run.Config
 	Result *run.Result
 
-	// These fields are set for a scenario.
-	Cause    finding.Cause
-	Unsynced *Unsynced // nil unless a power loss has caused the failure
-	Advice   string    // points at what to change; may be empty
+	Diagnosis // is set for a scenario
 
 	// behind is the run's schedule without what has triggered the failure. It is nil if that leaves nothing to test.
 	behind *fault.Schedule
+}
+
+// Diagnosis is what replays have shown of a scenario's failure.
+type Diagnosis struct {
+	Cause    finding.Cause
+	Location finding.Location // lacks its sources, see [WithSources]
+	Unsynced *Unsynced        // nil unless a power loss has caused the failure
+	Advice   string           // points at what to change; may be empty
+	Error    string           // what the program has reported in an outage; may be empty
+	Schedule *fault.Schedule  // leads to the failure; nil if no replay has failed alike
+}
+
+// Glance returns as much of a diagnosis as a failed run shows without replays.
+func Glance(x *run.Result) Diagnosis {
+	f := Failed{Diagnosis: Diagnosis{Cause: Symptoms(x)}}
+	if failure.IsDataRace(x.Failure) {
+		f.locateCrash(x.Failure)
+	}
+	return f.Diagnosis
+}
+
+// Diagnose returns the diagnosis of a scenario's failure, whether or not it is accepted.
+func Diagnose(try triage.Try, c run.Config, x *run.Result) *Failed {
+	f := &Failed{Config: c, Result: x, Diagnosis: Glance(x)}
+	if IsRepeatable(x) {
+		f.diagnose(try)
+	}
+	return f
+}
+
+// ScheduleOf returns the schedule of a run with a full trace, as a pin has it.
+func ScheduleOf(full *run.Result, f *kernel.Failure) *fault.Schedule {
+	s := full.System.Schedule()
+	s.Expect = report.Expectation(full, f)
+	return s
 }
 
 // IsRepeatable reports whether replays can tell more about the failure of a run. Only such a failure can be accepted.
@@ -63,27 +96,31 @@ func (f *Failed) replaying(s *fault.Schedule, level kernel.Level) run.Config {
 
 // diagnose completes the cause of a scenario's failure. It reports false if a replay has not failed alike.
 func (f *Failed) diagnose(try triage.Try) bool {
-	knowsTrigger := isOfOverlap(f.Result.Failure) || f.Result.Scenario.HasHungUp ||
-		f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss
-	if knowsTrigger && f.Cause.Trigger != finding.Race && !f.mayHaveOverlapped() && !f.mayHaveResent() {
-		return true
-	}
 	full := f.record(try)
 	if full == nil {
 		return false
 	}
-	if !knowsTrigger {
+	if !f.knowsTrigger() {
 		f.findTrigger(try, full)
 	}
+	all := accessesOf(full.Sim().Records())
 	switch {
 	case f.Cause.Trigger == finding.Race:
-		f.findRace(accessesOf(full.Sim().Records()), report.FileOf)
+		f.findRace(all, report.FileOf)
 	case f.hasWrongEffect():
-		f.blameResending(accessesOf(full.Sim().Records()))
+		f.blameResending(all)
 	case f.mayHaveOverlapped():
-		f.blameTransaction(accessesOf(full.Sim().Records()), report.FileOf)
+		f.blameTransaction(all, report.FileOf)
 	}
+	f.locate(full, all)
+	f.Schedule = ScheduleOf(full, full.Failure)
 	return true
+}
+
+// knowsTrigger reports whether no replay could find a milder trigger.
+func (f *Failed) knowsTrigger() bool {
+	return isOfOverlap(f.Result.Failure) || f.Result.Scenario.HasHungUp ||
+		f.needsItsFault() && f.Cause.Trigger != finding.PowerLoss
 }
 
 // mayHaveOverlapped reports whether an outage can come from a request that was given up, and has met the next one.
@@ -101,7 +138,7 @@ func (f *Failed) needsItsFault() bool {
 // Symptoms returns as much of a cause as a failed run of a scenario shows without replays. Its trigger is the harshest
 // thing that has happened in the run.
 func Symptoms(x *run.Result) finding.Cause {
-	c := finding.Cause{Trigger: harshest(x)}
+	c := finding.Cause{Trigger: harshest(x), Damage: damageOf(x.Failure)}
 	b := failure.KeyOf(x.Failure).Breach
 	switch {
 	case isWritten(x.Failure):
@@ -112,15 +149,14 @@ func Symptoms(x *run.Result) finding.Cause {
 		return c
 	case b == nil:
 		c.Outage = triage.StableText(x.Failure)
-		if lines := failure.OwnLines(x.Failure.Stack); x.Failure.Kind == kernel.KindPanic && lines != nil {
-			c.Code = []string{finding.PanicAt + strings.Join(lines, " < ")}
-		}
 		return c
 	case !b.IsLost: // a read can fail just because its item is gone
 		c.Outage = stableOutage(b.Outage, report.FileOf)
 	}
 	c.Promise, c.IsLost, c.Fields = b.Promise, b.IsLost, slices.Compact(slices.Sorted(slices.Values(b.Fields)))
-	c.IsPartlyLost = x.Scenario.IsPartlyLost
+	c.Deviations = slices.SortedFunc(slices.Values(b.Deviations), func(a, b kernel.Deviation) int {
+		return cmp.Or(cmp.Compare(a.Field, b.Field), cmp.Compare(a.How, b.How))
+	})
 	for _, id := range slices.Compact(slices.Clone(b.Steps)) {
 		c.Steps = append(c.Steps, stepLabel(id))
 	}
@@ -132,6 +168,20 @@ func Symptoms(x *run.Result) finding.Cause {
 	}
 	for _, job := range x.Scenario.OtherJobs {
 		c.Code = append(c.Code, finding.DueWith+job)
+	}
+	return c
+}
+
+// storedCause returns the cause with the names that older entries have for steps with equal requests.
+func (f *Failed) storedCause() finding.Cause {
+	c := f.Cause
+	if b := failure.KeyOf(f.Result.Failure).Breach; b != nil && b.Stored != nil {
+		if !slices.Equal(b.Stored.Fields, b.Fields) {
+			c.Fields = b.Stored.Fields
+		}
+		if c.Outage != "" && b.Stored.Outage != b.Outage {
+			c.Outage = stableOutage(b.Stored.Outage, report.FileOf)
+		}
 	}
 	return c
 }

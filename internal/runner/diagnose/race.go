@@ -9,18 +9,20 @@ import (
 )
 
 // findRace completes the cause of a race from the accesses of its run.
-func (f *Failed) findRace(all []access, fileOf func(place string) string) {
+func (f *Failed) findRace(all accesses, fileOf func(place string) string) {
 	if f.blameTransaction(all, fileOf) {
 		return
 	}
 	// The order of locks causes a deadlock. A hold or a stale read of its run can belong to another bug.
 	if victim := slices.IndexFunc(all, access.isDeadlockVictim); victim >= 0 && f.Cause.Outage != "" {
 		f.Cause.Code = []string{"a deadlock at " + all[victim].lines[0]}
+		f.locateDeadlock(all, all[victim])
 		return
 	}
 	if failed, ok := fatalStatement(all); ok && f.Cause.Promise == finding.GetNoError {
 		if strings.Contains(failed.err, sqliteBusy) {
 			f.Advice, f.Cause.Root = busyAdvice, sqliteBusy+" on "+withoutNumbers(failed.by.node)
+			f.Location = all.locationOf(failed.lines, finding.FailedStatement)
 			return
 		}
 		f.Cause.Code = append(f.Cause.Code, withoutValues(failed.err)+" at "+failed.lines[0])
@@ -36,6 +38,7 @@ func (f *Failed) blameTransaction(all []access, fileOf func(place string) string
 	if line != "" {
 		f.Advice = "two requests have used one transaction, which began at " + line
 		f.Cause.Root = stableOutage("a shared transaction from "+line, fileOf)
+		f.pointAt(line, finding.Begins)
 	}
 	return line != ""
 }

@@ -48,7 +48,7 @@ func TestLockedDatabaseIsTheRootOfAnError(t *testing.T) {
 	locked := retry
 	locked.err = "database is locked (5) (SQLITE_BUSY)"
 	for want, all := range map[string][]access{"database is locked on app": {locked}, "": {locked, retry}} {
-		f := Failed{Cause: finding.Cause{Promise: finding.GetNoError}}
+		f := Failed{Diagnosis: Diagnosis{Cause: finding.Cause{Promise: finding.GetNoError}}}
 		if f.findRace(all, nil); f.Cause.Root != want {
 			t.Errorf("the root is %q, want %q", f.Cause.Root, want)
 		}

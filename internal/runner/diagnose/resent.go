@@ -3,15 +3,9 @@ package diagnose
 import (
 	"slices"
 
-	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
-
-// mayHaveResent reports whether a lost answer can have doubled a statement.
-func (f *Failed) mayHaveResent() bool {
-	losesAnswer := func(at fault.Fault) bool { return at.Kind == fault.LoseAnswer || at.Kind == fault.CutAnswer }
-	return f.hasWrongEffect() && slices.ContainsFunc(f.Result.System.Injector.Faults(), losesAnswer)
-}
 
 func (f *Failed) hasWrongEffect() bool {
 	return f.Cause.Trigger == finding.FailedCall && f.Cause.IsOfFields() && !f.Cause.IsLost
@@ -20,9 +14,10 @@ func (f *Failed) hasWrongEffect() bool {
 // blameResending joins the failures in which a node has sent a statement twice. A driver that does so
 // doubles every change. The trace cannot tell it from a loop of the program, so it is no root, and an entry
 // still covers only its steps and fields.
-func (f *Failed) blameResending(all []access) {
+func (f *Failed) blameResending(all accesses) {
 	if first, ok := resentStatement(all); ok {
-		f.Cause.Code = append(f.Cause.Code, finding.ResentBy+withoutNumbers(first.by.node))
+		f.Location = all.locationOf(first.lines, finding.Write)
+		f.Cause.Damage, f.Cause.Places = finding.Duplicate, []string{"the driver of " + withoutNumbers(first.by.node)}
 		f.Advice = "the statement at " + first.lines[0] + " has run twice, because its connection broke\n" +
 			"unless your code repeats it, the driver has returned ErrBadConn too late, and database/sql has done so"
 	}
@@ -32,7 +27,7 @@ func (f *Failed) blameResending(all []access) {
 // that its request sends again with the same values.
 func resentStatement(all []access) (_ access, ok bool) {
 	for i, first := range all {
-		if !first.Changes || first.text == "" || first.err != "" || first.by.task == 0 || len(first.lines) == 0 {
+		if !first.Changes || first.connection == (fact.Connection{}) || first.err != "" || first.by.task == 0 || len(first.lines) == 0 {
 			continue
 		}
 		repeats := func(a access) bool {

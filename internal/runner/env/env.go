@@ -34,6 +34,7 @@ type Settings struct {
 
 	Schedule string // path of a schedule to replay
 	Replay   string // path of an artifact directory to replay
+	Recheck  string // path of a list of findings to try again
 
 	Shrink    time.Duration // budget for shrinking; 0 leaves it to the options, negative turns it off
 	ShrinkDir string        // path of an artifact directory to shrink further
@@ -112,6 +113,7 @@ func (e *Settings) variables() []variable {
 		{"EXPLORE", "1 or 0", into(&e.Explore, parseSwitch)},
 		{"SCHEDULE", "the path of a schedule.json", into(&e.Schedule, anyText)},
 		{"REPLAY", "the path of an artifact directory", into(&e.Replay, anyText)},
+		{"RECHECK", "the path of a recheck.json", into(&e.Recheck, anyText)},
 		{"ARTIFACTS", "a directory, or off", into(&e.Artifacts, anyText)},
 		{"CHECK_DETERMINISM", "1 or 0", func(v string) error {
 			all, err := parseSwitch(v)
@@ -321,7 +323,7 @@ func (e *Settings) set(short, value string) error {
 func (e *Settings) checkConflicts() error {
 	var set []string
 	for name, on := range map[string]bool{
-		"SEED": e.Run != nil, "SEED_LIST": e.SeedList != nil,
+		"SEED": e.Run != nil, "SEED_LIST": e.SeedList != nil, "RECHECK": e.Recheck != "",
 		"SCHEDULE": e.Schedule != "", "REPLAY": e.Replay != "", "COVERAGE_MERGE": e.CoverageMerge != "",
 	} {
 		if on {
@@ -350,7 +352,8 @@ func (e *Settings) checkConflicts() error {
 
 // OwnSeeds reports whether a test runs its own list of seeds, and not what a variable names.
 func (e *Settings) OwnSeeds() bool {
-	return e.Run == nil && e.SeedList == nil && e.Schedule == "" && e.Replay == "" && e.ShrinkDir == "" && e.CoverageMerge == ""
+	return e.Run == nil && e.SeedList == nil && e.Schedule == "" && e.Replay == "" && e.Recheck == "" &&
+		e.ShrinkDir == "" && e.CoverageMerge == ""
 }
 
 // closestName returns the known name with the smallest edit distance.

@@ -138,10 +138,10 @@ func (ex *Explainer) describe(c Case, f *kernel.Failure) report.Job {
 		d.PinMismatch = pins.Mismatch(c.Source, c.Expect, f, c.IsNearPin)
 	}
 	switch {
-	case !c.IsPin || c.Config.Replay == nil || d.PinMismatch != "":
+	case !c.IsPin || c.Config.Replay == nil && !c.IsNearPin || d.PinMismatch != "":
 		d.PinFile = pins.FileFor(ex.Reporter.Test, c.Run, f)
 	case c.IsNearPin || !c.Config.Replay.Shrunk: // a better schedule replaces it
-		d.PinFile = c.Source
+		d.PinFile, d.ReplacesPin = c.Source, true
 	}
 	return d
 }

@@ -164,6 +164,9 @@ func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, 
 
 // pinFlags returns the flags that make faultline pin write the job's pin file.
 func pinFlags(j Job, f *kernel.Failure) (flags string) {
+	if j.Heading != nil && !j.ReplacesPin { // two findings can have the same words, so the command picks a free name
+		return ""
+	}
 	if name := strings.TrimSuffix(filepath.Base(j.PinFile), ".json"); name != artifact.PinName(f.Check, j.Run.Last()) {
 		flags = " --name " + human.ShellQuote(name)
 	}

@@ -29,6 +29,7 @@ type Job struct {
 	ReplayCommand string
 	PinMismatch   string            // how the failure differs from the pinned failure; empty if it does not
 	PinFile       string            // where to pin the failure; empty if it is pinned
+	ReplacesPin   bool              // PinFile is the pin that has led to the run
 	Passing       *shrinker.Passing // nearest run that passes, if the run is a shrunk run itself; may be nil
 	NoReplay      bool              // the recorded schedule does not reproduce the failure
 	Ordinary      bool              // it is of an ordinary test

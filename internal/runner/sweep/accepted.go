@@ -1,12 +1,14 @@
 package sweep
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/finding"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
@@ -30,7 +32,7 @@ func (s *Sweep) sift(t *testing.T, a *attempt, c run.Config) *diagnose.Verdict {
 		return last
 	}, c, a.run))
 	if s.runner.leakedGoroutine && a.sifted.New == nil { // the search ends here, so the test must not pass
-		a.sifted = &diagnose.Verdict{New: &diagnose.Failed{Config: c, Result: a.run, Cause: diagnose.Symptoms(a.run)}}
+		a.sifted = &diagnose.Verdict{New: &diagnose.Failed{Config: c, Result: a.run, Diagnosis: diagnose.Glance(a.run)}}
 	}
 	// Entries that name faults were recorded with this charge. A scenario's finding must not shorten the search for others.
 	if a.outcome != nil && (s.opt.Scenario == nil || a.sifted.New == nil && a.sifted.Passed == nil) {
@@ -71,11 +73,11 @@ func (s *Sweep) reportAccepted() {
 	told := &protocol.SweepFailures{
 		Test:     s.test.Name,
 		Met:      s.accepted.Met(),
-		New:      s.accepted.New(),
 		Complete: !s.t.Failed(),
 		Warnings: s.summary.Alarms(),
 		Covered:  s.summary.ScenarioPass(),
 	}
+	told.New, told.Headlines = s.newEntries()
 	if told.Covered != "" && !s.hasRaceDetector() {
 		told.Covered += "; data races were not checked, which needs -race"
 	}
@@ -88,6 +90,30 @@ func (s *Sweep) reportAccepted() {
 	}
 }
 
+// newEntries returns the signatures that --accept must add, and the headlines of those that are
+// findings of a scenario.
+func (s *Sweep) newEntries() (signatures []string, headlines map[string]string) {
+	signatures, examples := s.accepted.New()
+	headlines = map[string]string{}
+	for signature, e := range examples {
+		h := (&sighting{Diagnosis: e.Diagnosis, failure: e.Failure}).heading()
+		what := string(h.Damage)
+		if place := h.Location.At.Place; place != "" {
+			what += " at " + place
+		}
+		headlines[signature] = what + ": " + h.Title
+	}
+	return signatures, headlines
+}
+
+// warnOfBroadEntries names the entries that can hide another kind of harm.
+func (s *Sweep) warnOfBroadEntries() {
+	if lines := s.accepted.BroadLines(); len(lines) > 0 {
+		s.summary.Warn(fmt.Sprintf("%s has older entries that are broad enough to hide another bug, at line %s; "+
+			"remove them, and run faultline test --accept", accepted.FileName, strings.Join(lines, ", ")))
+	}
+}
+
 // siftAgain decides the pending failures of a scenario. An entry covers them if it has met their code by now.
 func (s *Sweep) siftAgain() {
 	s.t.Helper()
@@ -95,7 +121,7 @@ func (s *Sweep) siftAgain() {
 	pending := slices.DeleteFunc(slices.Clone(s.findings.all), func(seen *sighting) bool { return !seen.isPending })
 	var causes []finding.Cause
 	for _, seen := range pending {
-		causes = append(causes, seen.cause)
+		causes = append(causes, seen.Cause)
 	}
 	s.accepted.Learn(causes)
 	for _, seen := range pending {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 	"github.com/hmdsefi/faultline/kernel"
@@ -30,5 +31,29 @@ func (d *dataRaces) report(t *testing.T) {
 	t.Helper()
 	if f := d.inReference; f != nil && !d.hasReport {
 		t.Errorf("faultline: a reference run has a data race, without any fault: %s\n%s", f.Message, f.Stack)
+	}
+}
+
+// toldRace returns the reported data race that shares a line with the failure of a run, or nil.
+func (f *findings) toldRace(x *run.Result) *sighting {
+	if f.opt.Scenario == nil || !failure.IsDataRace(x.Failure) {
+		return nil
+	}
+	cause := diagnose.Glance(x).Cause
+	for _, known := range f.all {
+		if known.isTold && known.Cause.Joins(cause) {
+			return known
+		}
+	}
+	return nil
+}
+
+// noteRecorded keeps the schedule of a data race for faultline recheck. Other failures get their
+// schedules from their diagnosis.
+func (f *findings) noteRecorded(race *kernel.Failure, full *run.Result) {
+	for _, known := range f.all {
+		if known.failure == race && known.Schedule == nil && full.System != nil {
+			known.Schedule = diagnose.ScheduleOf(full, race)
+		}
 	}
 }

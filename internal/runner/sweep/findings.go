@@ -36,14 +36,12 @@ type findings struct {
 
 // sighting is a failure with one cause, and the run that tells it best.
 type sighting struct {
+	diagnose.Diagnosis
 	job       job
 	recipe    run.Config
 	failure   *kernel.Failure
-	cause     finding.Cause
 	harshest  finding.Trigger // of the faults in its run, which may not need them all
-	unsynced  *diagnose.Unsynced
-	advice    string
-	symptoms  string // see symptomsOf
+	symptoms  string          // see symptomsOf
 	runs      int
 	isTold    bool
 	isPending bool // an entry may yet come to cover it, so nobody has heard of it
@@ -53,10 +51,10 @@ type sighting struct {
 }
 
 // symptomsOf returns what a failed run shows without replays. It is empty if runs that look alike often differ in their
-// causes: a seed has many faults, and a power loss can strike many files.
+// causes: a seed has many faults, a power loss can strike many files, and all outages look alike.
 func symptomsOf(a *attempt) string {
 	c := diagnose.Symptoms(a.run)
-	if !a.job.ofSites || c.Trigger == finding.PowerLoss {
+	if !a.job.ofSites || c.Trigger == finding.PowerLoss || c.NeedsError() {
 		return ""
 	}
 	return fmt.Sprint(failure.KeyOf(a.run.Failure).Identity(), c)
@@ -69,8 +67,9 @@ func (f *findings) recall(a *attempt) *diagnose.Verdict {
 	}
 	symptoms, shown := symptomsOf(a), diagnose.Symptoms(a.run)
 	for _, known := range f.all {
-		if symptoms != "" && known.symptoms == symptoms || known.cause.Settles(shown) {
-			failed := &diagnose.Failed{Config: a.recipe, Result: a.run, Cause: known.cause, Advice: known.advice}
+		mayLocateBetter := a.job.ofSites && !known.job.ofSites && known.Cause.Trigger != finding.NoFault
+		if symptoms != "" && known.symptoms == symptoms || known.Cause.Settles(shown) && !mayLocateBetter {
+			failed := &diagnose.Failed{Config: a.recipe, Result: a.run, Diagnosis: known.Diagnosis}
 			return &diagnose.Verdict{New: failed}
 		}
 	}
@@ -80,12 +79,12 @@ func (f *findings) recall(a *attempt) *diagnose.Verdict {
 // add counts some runs with a failure that is not accepted. isTold says that the caller reports it now.
 func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 	s := &sighting{job: a.job, recipe: a.recipe, failure: a.run.Failure, runs: runs, isTold: isTold}
-	s.cause, s.symptoms = diagnose.Symptoms(a.run), symptomsOf(a)
-	s.harshest = s.cause.Trigger
+	s.Diagnosis, s.symptoms = diagnose.Glance(a.run), symptomsOf(a)
+	s.harshest = s.Cause.Trigger
 	if a.sifted != nil && a.sifted.New != nil {
-		s.cause, s.unsynced, s.advice = a.sifted.New.Cause, a.sifted.New.Unsynced, a.sifted.New.Advice
+		s.Diagnosis = a.sifted.New.Diagnosis
 	}
-	s.isPending = !isTold && !f.isSearchOver && f.accepted.MayCover(s.cause)
+	s.isPending = !isTold && !f.isSearchOver && f.accepted.MayCover(s.Cause)
 	if s.isPending && !a.job.ofSites {
 		s.seed = a.run
 	}
@@ -95,7 +94,7 @@ func (f *findings) add(a *attempt, runs int, isTold bool) *sighting {
 			return s
 		}
 	}
-	isAnnounced := func(known *sighting) bool { return !known.isPending && known.cause.Joins(s.cause) }
+	isAnnounced := func(known *sighting) bool { return !known.isPending && known.Cause.Joins(s.Cause) }
 	if !s.isPending && !isTold && !protocol.SweepsReport() && !slices.ContainsFunc(f.all, isAnnounced) {
 		f.unannounced = append(f.unannounced, s)
 	}
@@ -112,7 +111,7 @@ func (s *sighting) standsFor(other *sighting) bool {
 	if s.seed != nil || other.seed != nil || s.isPending != other.isPending {
 		return false
 	}
-	return s.rank() <= other.rank() && failure.Same(s.failure, other.failure) && reflect.DeepEqual(s.cause, other.cause)
+	return s.rank() <= other.rank() && failure.Same(s.failure, other.failure) && reflect.DeepEqual(s.Cause, other.Cause)
 }
 
 // rank orders the runs that could tell a finding. A run at a call site has fewer faults than a seed.
@@ -120,7 +119,7 @@ func (s *sighting) rank() int {
 	switch {
 	case s.isTold:
 		return 0
-	case !s.job.ofSites || s.job.replay != nil || s.harshest >= finding.Kill && s.harshest > s.cause.Trigger:
+	case !s.job.ofSites || s.job.replay != nil || s.harshest >= finding.Kill && s.harshest > s.Cause.Trigger:
 		return math.MaxInt
 	case s.job.sites.Phase == run.WorkPhase: // the steps come in order
 		return 1 + len(s.job.sites.Faults)
@@ -133,23 +132,26 @@ func (s *sighting) heading() *report.Heading {
 	message, _, _ := strings.Cut(s.failure.Message, "\n")
 	b := failure.KeyOf(s.failure).Breach
 	switch {
+	case s.Error != "" && s.Cause.Exit != "" && !strings.Contains(message, s.Error):
+		message = "the service does not start: " + s.Error
 	case b == nil && s.failure.Kind == failure.KindStartup:
 		message = "the system does not start: " + message
 	case b == nil:
 		message = strings.TrimPrefix(message, s.failure.Check+": ")
 		message = s.failure.Check + ": " + message
-	case s.advice != "" && s.unsynced == nil:
-		reason, _, _ := strings.Cut(s.advice, "\n")
+	case s.Advice != "" && s.Unsynced == nil:
+		reason, _, _ := strings.Cut(s.Advice, "\n")
 		message += "; " + reason
 	case b.Promise == finding.GetNoError:
-	case s.cause.Outage != "" && !strings.Contains(message, b.Outage):
+	case s.Cause.Outage != "" && !strings.Contains(message, b.Outage):
 		message += "; " + b.Outage
 	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):
 		message += "; " + b.Fields[0] + " is wrong"
 	}
-	h := &report.Heading{Trigger: s.cause.Trigger, Title: message, Advice: s.advice}
-	if u := s.unsynced; u != nil {
-		h.IsBrief = u.Database != "" && !s.cause.IsCorruption()
+	h := &report.Heading{Trigger: s.Cause.Trigger, Title: message, Advice: s.Advice}
+	h.Damage, h.Location = s.Cause.Damage, diagnose.WithSources(s.Location)
+	if u := s.Unsynced; u != nil {
+		h.IsBrief = u.Database != "" && !s.Cause.IsCorruption()
 		h.Title += "; " + u.Path + " was not synced"
 		if h.IsBrief {
 			h.Title = "SQLite loses commits to " + u.Database + ", as its setting synchronous allows"
@@ -169,7 +171,13 @@ func (s *sighting) headedJob() job {
 func (f *findings) groups() [][]*sighting {
 	sure := slices.DeleteFunc(slices.Clone(f.all), func(s *sighting) bool { return s.isPending })
 	slices.SortStableFunc(sure, func(a, b *sighting) int { return cmp.Compare(a.rank(), b.rank()) })
-	return finding.GroupCauses(sure, func(s *sighting) finding.Cause { return s.cause })
+	groups := finding.GroupCauses(sure, func(s *sighting) finding.Cause { return s.Cause })
+	for _, group := range groups {
+		if i := slices.IndexFunc(group, func(s *sighting) bool { return s.Location.At.Place != "" }); i > 0 {
+			group[0].Location = group[i].Location
+		}
+	}
+	return groups
 }
 
 // list returns the findings as a summary has them.
@@ -203,6 +211,7 @@ func (f *findings) addMember(members []report.Member, s *sighting) []report.Memb
 func (f *findings) tellAll() {
 	f.t.Helper()
 	f.interim.groups = f.groups()
+	f.saveForRecheck(f.interim.groups)
 	f.summary.Findings = f.list(f.interim.groups)
 	for i, group := range f.interim.groups {
 		if first := group[0]; !first.isTold {

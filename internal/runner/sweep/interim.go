@@ -34,6 +34,7 @@ func (f *findings) update(t *testing.T, plan *search.Plan) {
 	}
 	if f.hasNews {
 		f.interim.groups, f.hasNews = f.groups(), false
+		f.saveForRecheck(f.interim.groups)
 		for _, group := range f.interim.groups {
 			f.draft(t, group[0])
 		}

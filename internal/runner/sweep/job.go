@@ -65,7 +65,8 @@ type jobs struct {
 	enumerates bool   // this process makes the systematic runs
 	baseSeed   uint64 // 0 if the test's name decides the seeds
 
-	orphans []string // pinned failures that belong to no test of the package
+	suspects []*suspect // the findings that faultline recheck tries
+	orphans  []string   // pinned failures that belong to no test of the package
 }
 
 func (l jobs) len() int { return len(l.first) + l.seeds }

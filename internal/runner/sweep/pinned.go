@@ -2,22 +2,20 @@ package sweep
 
 import (
 	"fmt"
-	"iter"
 	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/human"
 	"github.com/hmdsefi/faultline/internal/runner/choice"
 	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/diagnose"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/pins"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/search"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
@@ -27,28 +25,14 @@ import (
 // does. A fault at a call site can apply at the wrong call, so the calls near it are always tried.
 func (s *Sweep) pinned(t *testing.T, j job, r run.Config, x *run.Result) {
 	t.Helper()
-	var nearby []job
-	add := func(schedules iter.Seq2[*fault.Schedule, string]) {
-		for schedule, how := range schedules {
-			near := j
-			near.replay, near.run, near.nearPin, near.how = schedule, artifact.RunOf(schedule), true, how
-			nearby = append(nearby, near)
-		}
-	}
-	add(pins.AtNearbyCalls(j.replay))
-	if s.opt.Scenario != nil {
-		for _, n := range s.opt.Scenario.Near(j.replay) {
-			near := j
-			near.replay, near.run, near.nearPin, near.how = n.Schedule, artifact.RunOf(n.Schedule), true, n.How
-			nearby = append(nearby, near)
-		}
-	}
-	calls := len(nearby)
 	moved := s.runner.driftOf(t, r, x)
-	if moved != "" {
-		add(pins.Similar(j.replay, s.opt.Duration, s.opt.Quiet))
+	var near *attempt
+	var tries int
+	if j.expect != nil {
+		near, tries = s.searchNear(t, s.neighborsOf(t, j, moved != ""), func(a *attempt) bool {
+			return failsCheck(j.expect, a.run.Failure) && (s.opt.Scenario == nil || s.sift(t, a, a.recipe).New != nil)
+		})
 	}
-	near, tries := s.searchNear(t, j.expect, nearby, calls)
 	if near != nil {
 		s.failNearby(t, j, x, near, tries)
 		return
@@ -70,6 +54,16 @@ func (s *Sweep) failNearby(t *testing.T, j job, x *run.Result, near *attempt, tr
 	t.Helper()
 	t.Logf("faultline: the pin no longer reproduces its failure: %s%s\n\tbut %s it fails (similar schedule %d): %s\n\tthe code around the bug has changed; record a new pin",
 		replayed(j.replay, x), replayProgress(j.replay, x), near.job.how, tries, failure.Headline(near.run.Failure))
+	s.failNear(t, near)
+}
+
+// failNear reports the failure of a run near a recorded schedule.
+func (s *Sweep) failNear(t *testing.T, near *attempt) {
+	t.Helper()
+	if s.opt.Scenario != nil && diagnose.IsRepeatable(near.run) && s.sift(t, near, near.recipe).New != nil {
+		near = near.behind()
+		near.job.heading = s.findings.add(near, 1, true).heading()
+	}
 	s.fail(t, near.job, near.recipe, near.run)
 }
 
@@ -101,22 +95,9 @@ func (rn *runner) driftOf(t *testing.T, r run.Config, x *run.Result) string {
 	return fmt.Sprintf("%d of its %d entries came up at other times", n, describe.Count(r.Replay).Total())
 }
 
-// searchNear runs the jobs near a pin until one fails in the pin's check. It also returns the number of runs.
-// The first jobs are at nearby calls. They all run, and so does one job after them.
-func (s *Sweep) searchNear(t *testing.T, expect *fault.Expect, nearby []job, calls int) (near *attempt, tries int) {
-	t.Helper()
-	if expect == nil {
-		return nil, 0
-	}
-	anySite := &fault.Expect{Kind: expect.Kind, Check: expect.Check}
-	d := s.driverOf(search.NearPin(len(nearby), calls+1, len(s.jobs.first)), nearby)
-	near = d.find(t, func(_ *search.Run, a *attempt) bool {
-		tries++
-		f := a.run.Failure
-		isSame := f != nil && pins.Expects(anySite, f) && !spoilsReliableCall(a.run.System)
-		return isSame || s.runner.reasonToStop() != "" // nothing can run after such a failure, so it must not pass in silence
-	})
-	return near, tries
+// failsCheck reports whether a failure is of the recorded check, wherever it is raised.
+func failsCheck(recorded *fault.Expect, f *kernel.Failure) bool {
+	return pins.Expects(&fault.Expect{Kind: recorded.Kind, Check: recorded.Check}, f)
 }
 
 // spoilsReliableCall reports whether a fault has changed a call to a reliable service. Moving a fault can do that.

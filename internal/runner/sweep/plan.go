@@ -31,6 +31,8 @@ func (p *planner) listJobs() (jobs, error) {
 	switch {
 	case e.ShrinkDir != "":
 		return p.planShrink(e.ShrinkDir)
+	case e.Recheck != "":
+		return p.planRecheck(e.Recheck)
 	case e.Replay != "":
 		return p.planReplay(e.Replay)
 	case e.Schedule != "":

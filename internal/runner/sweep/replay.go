@@ -32,7 +32,7 @@ func (c *config) replayCommand(j job) string {
 	if filepath.Base(j.source) == ReproFile {
 		return c.test.Command()
 	}
-	if j.nearPin { // only its artifact has the schedule
+	if j.nearPin && j.replay != nil { // only its artifact has the schedule
 		return c.test.Command(env.Prefix + "SCHEDULE=" + c.reporter.File(j.replay.Seed, j.variant(), artifact.ScheduleFile))
 	}
 	if j.search {

@@ -44,8 +44,16 @@ func (s *Sweep) results(t *testing.T, j job, x *run.Result) {
 		line.Result, line.Kind, line.Check, line.Site, line.Message = "fail", key.Kind, key.Check, key.SiteWithFields(), f.Message
 		line.TimeNs, line.Event = int64(f.Time), f.Event
 		if j.cause != nil && diagnose.IsRepeatable(x) {
-			line.Cause, line.Code = j.cause.Signature(s.test.Name), strings.Join(j.cause.Code, "\n")
+			line.Cause, line.Code = j.cause.Signature(s.test.Name), j.cause.Evidence()
 		}
+	}
+	s.appendResult(t, line)
+}
+
+func (s *Sweep) appendResult(t *testing.T, line protocol.Result) {
+	t.Helper()
+	if s.env.Results == "" {
+		return
 	}
 	if err := protocol.AppendLine(s.env.Results, line); err != nil {
 		t.Error(notAppendable("RESULTS", err))

@@ -41,6 +41,7 @@ func (s *Sweep) fail(t *testing.T, j job, r run.Config, x *run.Result) {
 	if s.known().Covers(x) { // two runs differ, as is known
 		return
 	}
+	s.findings.noteRecorded(x.Failure, full)
 	if j.replay != nil && full.System != nil && !j.nearPin && !j.search {
 		t.Log("faultline: " + replayed(j.replay, full))
 	}

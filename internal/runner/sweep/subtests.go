@@ -230,7 +230,10 @@ func (s *Sweep) goesOnAfter(a *attempt) bool {
 // isTold reports whether the sweep has reported the failure of a run already.
 func (s *Sweep) isTold(a *attempt) bool {
 	isRepeatable := a.run != nil && a.run.SetupErr == nil && a.run.Failure != nil && a.run.TimeoutReason == ""
-	return isRepeatable && !s.isUsersOwn(a.job) &&
+	if !isRepeatable || s.isUsersOwn(a.job) || a.job.heading != nil {
+		return false
+	}
+	return s.findings.toldRace(a.run) != nil ||
 		s.summary.Failures.Find(failure.KeyOf(a.run.Failure), string(a.job.faultKind(a.run.Failure))) != nil
 }
 
@@ -238,6 +241,10 @@ func (s *Sweep) isTold(a *attempt) bool {
 func (s *Sweep) countRepeat(t *testing.T, a *attempt) (first string) {
 	t.Helper()
 	s.countFailed(t, a.job, a.run)
+	if told := s.findings.toldRace(a.run); told != nil {
+		s.findings.add(a, 1, true)
+		return told.job.name
+	}
 	return s.count(a.job, a.run.Failure)
 }
 
@@ -329,7 +336,8 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		s.postpone(t, a)
 		return
 	}
-	if s.opt.Scenario != nil && diagnose.IsRepeatable(a.run) && a.job.resume == nil {
+	isFinding := diagnose.IsRepeatable(a.run) || failure.IsDataRace(a.run.Failure) && !s.isTold(a)
+	if s.opt.Scenario != nil && isFinding && a.job.resume == nil {
 		a.job.heading = s.findings.add(a, 1, true).heading()
 	}
 	j, r, x := a.job, a.recipe, a.run
@@ -345,6 +353,8 @@ func (s *Sweep) reportRun(t *testing.T, a *attempt) {
 		t.Errorf("faultline: there is nothing to shrink: the run passes now; it was recorded with %s", j.resume.Key.Signature())
 	case j.pinned && j.replay != nil:
 		s.pinned(t, j, r, x)
+	case !s.env.OwnSeeds():
+		s.passReplay(t, a)
 	default:
 		s.noteLead(j, x)
 		s.pass(t, j, x)

@@ -14,7 +14,6 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/artifact"
-	"github.com/hmdsefi/faultline/internal/accepted"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/release"
 	"github.com/hmdsefi/faultline/internal/runner/diagnose"
@@ -48,6 +47,8 @@ type Sweep struct {
 	hasRepeats bool     // some failure has come up twice
 	stalePins  []string // pins that do not fit the setup any more, and why
 
+	passedNearby map[string]*verdict // has the runs near pins that have passed, by job.key
+
 	// Each of these fields ends the sweep.
 	unavailable *run.SkipError // why the system cannot run on this machine
 	late        bool           // the deadline is near
@@ -74,7 +75,7 @@ func New(t *testing.T, opt Options, set *env.Settings) (*Sweep, error) {
 		processors: runtime.GOMAXPROCS(0),
 	}
 	p, rn := &planner{c}, &runner{config: c}
-	s := &Sweep{config: c, runner: rn, explainer: c.newExplainer()}
+	s := &Sweep{config: c, runner: rn, explainer: c.newExplainer(), passedNearby: map[string]*verdict{}}
 	switch {
 	case opt.Seeds > 0:
 	case testing.Short():
@@ -165,6 +166,10 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	defer run.RelaxGC()()
 	defer func() { s.workers.close() }()
 	s.start = time.Now()
+	if s.env.Recheck != "" {
+		s.recheck()
+		return nil
+	}
 	d := s.newDriver()
 	if !s.failsAgain() {
 		d.runAll()
@@ -225,10 +230,7 @@ func (s *Sweep) noteClaim(c *search.Claim) {
 		s.summary.Warn(fmt.Sprintf("the search was cut short, because its runs took over %d times their budget in CPU time; "+
 			"a larger %sBUDGET lets it go on", scenarioFactor, env.Prefix))
 	}
-	if s.accepted.HasOldEntries() {
-		s.summary.Warn(accepted.FileName + " has older entries for this scenario, which can hide other wrong fields; " +
-			"remove them, and run faultline test --accept")
-	}
+	s.warnOfBroadEntries()
 }
 
 // skipErrorOf returns the setup error of a run if it says that the system cannot run on this machine.

@@ -40,6 +40,7 @@ type workers struct {
 	queued    int                   // how many runs each worker has
 	ahead     []callAhead           // in the order of the plan
 	displaced map[string]*pool.Call // the calls that were ahead when the plan changed its order, by their names
+	passed    map[string]*verdict   // has the runs that pins have made already
 
 	// A simulation uses one processor. With more, the Go runtime wakes threads for the garbage collector and
 	// for each run, and takes the processors of the other workers. So each worker limits GOMAXPROCS to its
@@ -86,6 +87,10 @@ func (c *config) width() int {
 
 // askWorkers returns a worker's verdict on the next run. It returns nil if this process has to make the run.
 func (d *driver) askWorkers(r *search.Run) *verdict {
+	if r.Kind == search.Race && d.sweep.passedNearby[r.Name.String()] != nil {
+		d.summary.NearPins-- // the search counts it from now on
+		return d.sweep.passedNearby[r.Name.String()]
+	}
 	if !d.mayRunElsewhere(r) {
 		return nil
 	}
@@ -96,6 +101,7 @@ func (d *driver) askWorkers(r *search.Run) *verdict {
 			pool:      pool.Start(d.t, pool.Options{Size: width, Pause: pause}),
 			queued:    queued,
 			displaced: map[string]*pool.Call{},
+			passed:    d.sweep.passedNearby,
 			lead:      d.sweep.lead,
 			share:     max(runtime.GOMAXPROCS(0)/width, 1),
 		}
@@ -149,6 +155,9 @@ func (w *workers) feed(plan *search.Plan) {
 // callFor sends a run to a worker, unless some worker has got it before.
 func (w *workers) callFor(r *search.Run, p *pool.Worker) callAhead {
 	name := r.Name.String()
+	if r.Kind == search.Race && w.passed[name] != nil {
+		return callAhead{name: name} // the driver never waits for it
+	}
 	if call := w.displaced[name]; call != nil {
 		delete(w.displaced, name)
 		return callAhead{name, call}

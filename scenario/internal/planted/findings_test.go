@@ -49,7 +49,7 @@ func TestAcceptedRaceCoversItsHandler(t *testing.T) {
 	if counter.searchesHere(t) {
 		return
 	}
-	const entry = `trigger: race | promise "are serial" | steps "POST /pay/lamp" | fields "total in GET /"`
+	const entry = `trigger: race | promise "are serial" | steps "POST /pay/lamp" | too-low "total in GET /"`
 	if output, err := accepting(t, entry, "fixed", "FAULTLINE_SITES=all").CombinedOutput(); err != nil {
 		t.Errorf("another step of the accepted handler is red: %v\n%s", err, output)
 	}

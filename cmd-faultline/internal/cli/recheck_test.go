@@ -1,0 +1,48 @@
+package cli
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/internal/protocol"
+	"github.com/hmdsefi/faultline/internal/recheck"
+)
+
+func TestRecheckNeedsEveryVerdict(t *testing.T) {
+	list := &recheck.List{Test: "TestA", Findings: make([]recheck.Finding, 2)}
+	failed := errors.New("exit status 1")
+	for name, c := range map[string]struct {
+		verdicts []string
+		ended    error
+		isError  bool
+	}{
+		"all are fixed":       {[]string{recheck.Fixed, recheck.Fixed}, nil, false},
+		"one is still there":  {[]string{recheck.Fixed, recheck.StillThere}, failed, false},
+		"the test is skipped": {nil, nil, true},
+		"one is missing":      {[]string{recheck.Fixed}, nil, true},
+		"something else":      {[]string{recheck.Fixed, recheck.Fixed}, failed, true},
+	} {
+		var results []protocol.Result
+		for i, verdict := range c.verdicts {
+			results = append(results, protocol.Result{Test: list.Test, Finding: i + 1, Verdict: verdict})
+		}
+		if _, err := verdictsOf(list, results, c.ended); (err != nil) != c.isError {
+			t.Errorf("%s: got the error %v", name, err)
+		}
+	}
+}
+
+func TestDefaultNamesOfPinsDoNotCollide(t *testing.T) {
+	dir := t.TempDir()
+	for _, c := range []struct{ trial, want string }{{"a", "race"}, {"b", "race-2"}, {"c", "race-3"}, {"b", "race-2"}} {
+		a := &artifact.Artifact{Report: new(artifact.Report), Schedule: &fault.Schedule{Trial: c.trial}}
+		name := freePinName(a, dir, "race", ".json")
+		if err := os.WriteFile(filepath.Join(dir, name+".json"), a.Schedule.Encode(), 0o600); err != nil || name != c.want {
+			t.Errorf("the pin of %s is named %s, want %s; error %v", c.trial, name, c.want, err)
+		}
+	}
+}

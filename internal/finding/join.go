@@ -1,0 +1,94 @@
+package finding
+
+import (
+	"slices"
+	"strings"
+)
+
+// Grouping and accepting have opposite risks. A wrong group hides nothing, because a finding lists
+// its members. So the rules here join more failures than [Cause.Covers] does.
+
+// GroupCauses returns the findings of a scenario in their order. The first item of each has its mildest trigger.
+func GroupCauses[T any](items []T, causeOf func(T) Cause) [][]T {
+	items = slices.SortedStableFunc(slices.Values(items), func(a, b T) int { return causeOf(a).Compare(causeOf(b)) })
+	// A vague race or a loss of data can have two causes. If a better failure explains it, it must not join their findings.
+	isLeaf := func(c Cause) bool {
+		isBetter := func(other T) bool { return causeOf(other).Compare(c) < 0 && causeOf(other).Explains(c) }
+		return (c.isVague() || len(c.Unsynced) > 0) && slices.ContainsFunc(items, isBetter)
+	}
+	groups := Group(items, func(a, b T) bool { return causeOf(a).Joins(causeOf(b)) && !isLeaf(causeOf(a)) })
+	return joinDirections(groups, causeOf)
+}
+
+// joinDirections merges two groups if one of them has only races that the other has too, with the
+// other side held up. A side that also fails in further races has a bug of its own.
+func joinDirections[T any](groups [][]T, causeOf func(T) Cause) (joined [][]T) {
+	repeats := func(group, other []T) bool {
+		for _, item := range group {
+			isSame := func(o T) bool { return shared(causeOf(item).Race, causeOf(o).Race) }
+			if !slices.ContainsFunc(other, isSame) {
+				return false
+			}
+		}
+		return true
+	}
+	for _, group := range groups {
+		i := slices.IndexFunc(joined, func(earlier []T) bool { return repeats(group, earlier) || repeats(earlier, group) })
+		if i < 0 {
+			joined = append(joined, group)
+		} else {
+			joined[i] = append(joined[i], group...)
+		}
+	}
+	return joined
+}
+
+// Joins reports whether another failure belongs to the finding of a cause. Either it does the same
+// harm at the same location, or it has the same symptom.
+func (c Cause) Joins(other Cause) bool {
+	switch {
+	case c.Damage.IsLike(other.Damage) && overlap(c.Places, other.Places), c.Explains(other):
+		return true
+	case c.Damage == StaleCache && c.Trigger == NoFault && overlap(c.StaleAfter, other.StaleAfter):
+		return overlap(c.Fields, other.Fields) // the other run has read the same stale entries
+	case c.Trigger != other.Trigger || !c.IsOfFields() || !other.IsOfFields():
+		return false
+	case overlap(c.Steps, other.otherJobs()): // a further wrong field can be the work of the job that is blamed there
+		return c.breaksLike(other) && includes(c.Fields, other.Fields)
+	}
+	// How much of a step is lost depends only on the moment of the fault.
+	isSameLoss := c.Damage == LostWrite && other.Damage == LostWrite
+	return isSameLoss && overlap(c.Steps, other.Steps) && overlap(c.Fields, other.Fields)
+}
+
+// These words begin the lines of [Cause.Evidence] that are no items of [Cause.Code].
+const (
+	damageKey = "harm: "
+	placeKey  = "place: "
+)
+
+// Evidence returns what groups a cause beside its [Cause.Signature], with one key on each line.
+// It holds only for one version of the code.
+func (c Cause) Evidence() string {
+	keys := slices.Clone(c.Code)
+	if c.Damage != "" {
+		keys = append(keys, damageKey+string(c.Damage))
+	}
+	for _, place := range c.Places {
+		keys = append(keys, placeKey+place)
+	}
+	return strings.Join(keys, "\n")
+}
+
+// AddEvidence reads a text that [Cause.Evidence] has returned.
+func (c *Cause) AddEvidence(text string) {
+	for key := range strings.SplitSeq(text, "\n") {
+		if damage, ok := strings.CutPrefix(key, damageKey); ok {
+			c.Damage = Damage(damage)
+		} else if place, ok := strings.CutPrefix(key, placeKey); ok {
+			c.Places = append(c.Places, place)
+		} else if key != "" {
+			c.Code = append(c.Code, key)
+		}
+	}
+}

@@ -1,0 +1,110 @@
+// Package recheck reads and writes the list of findings that faultline recheck tries after a fix.
+// The runner and the command share it.
+package recheck
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+)
+
+// FileName is the name of a scenario's list, in the folder that has the test's artifacts.
+const FileName = "recheck.json"
+
+const (
+	version = 1
+	largest = 256 << 20 // bytes
+)
+
+// List has the findings of a test's last failing search.
+type List struct {
+	Version int    `json:"version"`
+	Package string `json:"package"`
+	Test    string `json:"test"`
+	// Invocation says how the test was run.
+	Invocation Invocation `json:"invocation"`
+	Findings   []Finding  `json:"findings"`
+}
+
+// Invocation converts to and from artifact.Invocation, which this module cannot import.
+type Invocation struct {
+	Dir  string   `json:"dir"`
+	Env  []string `json:"env,omitempty"`
+	Args []string `json:"args"`
+}
+
+// Finding is a finding with the runs that show it. It is fixed only if all of them are.
+type Finding struct {
+	Damage string `json:"harm,omitempty"`
+	Place  string `json:"place,omitempty"`
+	Title  string `json:"title"`
+	// Causes has the entries that would accept the finding. They tell it from other findings that
+	// fail the same check.
+	Causes []string `json:"causes,omitempty"`
+	Runs   []Run    `json:"runs"`
+}
+
+// Run is a run that has failed.
+type Run struct {
+	Schedule json.RawMessage `json:"schedule"`
+	Damage   string          `json:"harm,omitempty"`
+	// IsRepeat says that an earlier run shows the same bug in other steps. Its neighbors are then
+	// tried only if the schedule no longer applies.
+	IsRepeat bool `json:"repeat,omitempty"`
+}
+
+// The verdicts on a finding, as the command prints them.
+const (
+	Fixed      = "fixed"
+	StillThere = "still there"
+	Unclear    = "unclear" // it could not be tried, or its runs fail in a new way
+)
+
+// Read reads a list.
+func Read(path string) (*List, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > largest {
+		return nil, fmt.Errorf("%s is not a regular file of at most %d MiB", path, largest>>20)
+	}
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	l := new(List)
+	switch err = json.Unmarshal(data, l); {
+	case err != nil:
+	case l.Version != version:
+		err = fmt.Errorf("it has version %d, and this faultline reads version %d", l.Version, version)
+	case l.Test == "" || len(l.Findings) == 0:
+		err = errors.New("it names no test or no finding")
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w; run the test to write it again", path, err)
+	}
+	return l, nil
+}
+
+// Write replaces a file with the list, whole or not at all.
+func (l List) Write(path string) error {
+	l.Version = version
+	data, err := json.Marshal(l)
+	if err != nil {
+		return err
+	}
+	if err := os.MkdirAll(filepath.Dir(path), 0o777); err != nil {
+		return err
+	}
+	temporary := fmt.Sprintf("%s.%d.tmp", path, os.Getpid())
+	if err = os.WriteFile(temporary, data, 0o644); err == nil {
+		err = os.Rename(temporary, path)
+	}
+	if err != nil {
+		_ = os.Remove(temporary)
+	}
+	return err
+}
