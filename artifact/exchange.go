@@ -21,7 +21,7 @@ type Exchange struct {
 	Sent   Duration `json:"sent"`           // in virtual time
 	Ended  Duration `json:"ended,omitzero"` // 0 if the run ended first
 
-	// Repeats counts the later requests that were equal and got the same status and body.
+	// Repeats counts the equal reads that got the same status and body before the next step.
 	Repeats int `json:"repeats,omitzero"`
 	// Gap counts the exchanges that are left out before this exchange, see [MaxExchanges].
 	Gap int `json:"gap,omitzero"`
@@ -29,6 +29,7 @@ type Exchange struct {
 	Method  string  `json:"method,omitempty"` // empty if the step is a Go function
 	URL     string  `json:"url,omitempty"`    // has the host's name in the simulation
 	Request Payload `json:"request,omitzero"`
+	Curl    string  `json:"curl,omitempty"` // sends it to $BASE_URL; empty if its body was cut
 
 	Status   int     `json:"status,omitzero"` // 0 without an HTTP response
 	Response Payload `json:"response,omitzero"`

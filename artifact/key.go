@@ -25,7 +25,7 @@ func (k Key) Dir() string {
 	if k.Variant != "" {
 		run += "-" + SafeName(k.Variant)
 	}
-	return filepath.Join(SafeName(k.Package), SafeName(k.Test), run)
+	return filepath.Join(TestDir(k.Package, k.Test), run)
 }
 
 // String names the run, for people.

@@ -90,8 +90,11 @@ func (p Place) String() string {
 // Call names the call without its lines, such as "the request to db".
 func (p Place) Call() string {
 	text := "the " + p.Op
-	if p.Op == kernel.OpHTTP {
+	switch p.Op {
+	case kernel.OpHTTP:
 		text = "the HTTP request"
+	case kernel.OpAnswer:
+		text = "the response"
 	}
 	if p.Peer != "" {
 		text += " to " + p.Peer

@@ -36,7 +36,7 @@ func TestStoryKnowsAnAnswerThatLeavesWithTheCrash(t *testing.T) {
 		w.Script(fault.Fault{Kind: fault.Kill, For: time.Second, When: fault.Trigger{Node: "app", Op: "send", Message: "data"}})
 		askAndFail(w, "http://app/seat")
 	})
-	if !strings.Contains(story, "200 OK") || strings.Contains(story, "not answered") {
+	if !strings.Contains(story, "200 OK") || strings.Contains(story, "no response") {
 		t.Error(story)
 	}
 }

@@ -58,7 +58,7 @@ func TestOverlappingRequestsKeepTheirAnswers(t *testing.T) {
 			w.Fail("it ends", "with %s", fetchBody("http://echo/second"))
 		})
 	})
-	if strings.Contains(story, "GET /second → 200 OK: /first") || !strings.Contains(story, "/first [answers GET /first]") {
+	if strings.Contains(story, "GET /second → 200 OK: /first") || !strings.Contains(story, "/first [response to GET /first]") {
 		t.Error(story)
 	}
 }

@@ -77,10 +77,10 @@
 // between them. A poll is a request that timers repeat with the same answer until the end of both runs.
 // Polls are one summary. A power loss strikes out the lost writes that were made for a client.
 //
-// The story of a scenario begins with its first fault, or with the steps that its check names. Of the customer's
+// The story of a scenario begins with its first fault, or with the steps that its check names. Of the client's
 // reads it has only the last read that the failure's message names, and without faults also that read
 // before the step, which may have filled a cache. Nothing counts as missing after the
-// passing run has sent a step that the failing run never sends. The customer's own restart of the servers is left
+// passing run has sent a step that the failing run never sends. The client's own restart of the servers is left
 // out, unless the failure needs it. A step of a server has the user's lines, and names its request or job where
 // that changes.
 //

@@ -12,7 +12,7 @@ func TestStoryOfOldCommands(t *testing.T) {
 	l := &tale{old: true}
 	l.command("app", "queue", "RPUSH tasks job7", "1")
 	l.command("app", "post", `"done with job7"`, "")
-	has(t, l.story("", "job7 is lost"), "app → queue RPUSH tasks job7 → 1", `app → post "done with job7"`, "!not answered")
+	has(t, l.story("", "job7 is lost"), "app → queue RPUSH tasks job7 → 1", `app → post "done with job7"`, "!no response")
 }
 
 // The steps of an older report do not say which request a response answers. Their flows do.

@@ -1,9 +1,7 @@
 package timeline
 
 import (
-	"crypto/sha256"
 	_ "embed" // the page's parts
-	"encoding/base64"
 	"fmt"
 	"strings"
 
@@ -58,7 +56,7 @@ func (d *document) slot(name string) string {
 	case "payload":
 		return d.payload
 	case "policy":
-		return `<meta http-equiv="Content-Security-Policy" content="` + policy() + `">`
+		return `<meta http-equiv="Content-Security-Policy" content="` + draw.Policy(pageScript, pageStyle+draw.SequenceStyle) + `">`
 	case "style":
 		return "<style>" + pageStyle + draw.SequenceStyle + "</style>"
 	case "script":
@@ -74,7 +72,7 @@ func (d *document) slot(name string) string {
 	case "verdict":
 		return d.verdict()
 	case "story":
-		return paragraphs(strings.Join(draw.Lines(d.steps), "\n"))
+		return draw.Paragraphs(strings.Join(draw.Lines(d.steps), "\n"))
 	case "sequence":
 		return draw.Sequence(d.steps, r.Failure == nil, true).Inline("sequence-picture", "group", "The story as a sequence diagram")
 	case "details":
@@ -89,16 +87,6 @@ func (d *document) slot(name string) string {
 		return d.plots.Inline("plots-picture", "img", "Operations of clients per second by outcome, and their latency, over virtual time")
 	}
 	return ""
-}
-
-// policy lets the page's own script and style run, and nothing else.
-func policy() string {
-	return fmt.Sprintf("default-src 'none'; script-src '%s'; style-src '%s'; base-uri 'none'; form-action 'none'", hashOf(pageScript), hashOf(pageStyle+draw.SequenceStyle))
-}
-
-func hashOf(s string) string {
-	sum := sha256.Sum256([]byte(s))
-	return "sha256-" + base64.StdEncoding.EncodeToString(sum[:])
 }
 
 func (d *document) verdict() string {
@@ -117,17 +105,13 @@ func (d *document) verdict() string {
 	if f.Check != f.Kind {
 		what += " “" + draw.Safe(human.Shorten(f.Check, phrase.MaxValue)) + "”"
 	}
-	return fmt.Sprintf(`<h1><span class="badge">Failed</span> %s</h1>`+"\n"+`<p class="where">%s</p>`+"\n"+`<pre class="message" tabindex="0">%s</pre>`,
-		what, draw.Safe(where), paragraphs(human.Shorten(f.Message, maxPageMessage)))
-}
-
-// paragraphs is safe text that keeps its line breaks.
-func paragraphs(s string) string {
-	var out []string
-	for _, line := range strings.Split(s, "\n") {
-		out = append(out, draw.Safe(line))
+	message := f.Message
+	if last := d.steps[len(d.steps)-1]; draw.OnlyRepeats(last) { // a scenario's check has only a stored name
+		headline, rest, _ := strings.Cut(message, "\n")
+		what, message = draw.Safe(human.Shorten(headline, maxPageMessage)), rest
 	}
-	return strings.Join(out, "\n")
+	return fmt.Sprintf(`<h1><span class="badge">Failed</span> %s</h1>`+"\n"+`<p class="where">%s</p>`+"\n"+`<pre class="message" tabindex="0">%s</pre>`,
+		what, draw.Safe(where), draw.Paragraphs(human.Shorten(message, maxPageMessage)))
 }
 
 func items(list []string) string {

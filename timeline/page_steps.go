@@ -19,7 +19,7 @@ const logsAround = 3
 func stepDetails(steps []artifact.Step, logs []artifact.LogLine) string {
 	var b strings.Builder
 	for i, s := range steps {
-		fmt.Fprintf(&b, `<section id="step-%d" hidden><h3>%s</h3>`, i, paragraphs(strings.TrimSpace(draw.Actor(s)+" "+draw.SentenceOf(s))))
+		fmt.Fprintf(&b, `<section id="step-%d" hidden><h3>%s</h3>`, i, draw.Paragraphs(strings.TrimSpace(draw.Actor(s)+" "+draw.SentenceOf(s))))
 		if s.For != "" {
 			fmt.Fprintf(&b, `<p class="quiet">for %s</p>`, draw.Safe(s.For))
 		}

@@ -234,6 +234,7 @@ type Outcome struct {
 
 	OwnFindings []string // see FindingAttr
 	Covered     string   `json:",omitempty"` // see SweepFailures.Covered; the command fills it in
+	Review      *Review  `json:",omitempty"` // likewise
 	OwnAccepted int      // how many accepted failures its own simulation has had; the command fills it in
 	Unreached   []string // the addresses and hosts that its default schedule has dialed in vain
 }

@@ -3,6 +3,7 @@ package protocol
 import (
 	"os"
 
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
 )
 
@@ -31,12 +32,20 @@ type SweepFailures struct {
 	Complete bool     // no other failure has ended the sweep
 	Warnings []string // that the user should see even if the test passes
 	Covered  string   `json:",omitempty"` // what a scenario that passes has tried
+	Review   *Review  `json:",omitempty"` // what a scenario that fails has found
 
 	// Headlines says what the new entries accept, by their signatures. It may lack some.
 	Headlines map[string]string `json:",omitempty"`
 
 	Ordinary bool             `json:",omitempty"` // the test calls faultline.Test
 	Found    []finding.Excuse `json:",omitempty"` // what --accept must add for that test
+}
+
+// Review has the findings of a scenario, for the summary and the annotations of faultline test.
+type Review struct {
+	Screen    string // the last screen of the test
+	Findings  []actions.Finding
+	Headlines []string // the [FindingAttr] of each finding
 }
 
 // ForSweeps returns the entries of the environment for a process that runs such tests.

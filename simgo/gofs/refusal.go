@@ -14,6 +14,8 @@ type Refusal struct {
 	Times int    // how often it was made
 	Do    string // what to do about it
 	What  string // the file or the feature; empty if the whole system call was refused, with ENOSYS
+
+	IsMissingFile bool // the call has failed with ENOENT
 }
 
 // String names the call and where it was made.

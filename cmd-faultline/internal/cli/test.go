@@ -5,7 +5,6 @@ import (
 	"io"
 	"os"
 	"os/signal"
-	"path/filepath"
 	"slices"
 	"strings"
 	"syscall"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/existing"
 	"github.com/hmdsefi/faultline/internal/accepted"
+	"github.com/hmdsefi/faultline/internal/actions"
 )
 
 func testCommand(s *session) *cobra.Command {
@@ -54,8 +54,8 @@ func (s *session) test(args []string) error {
 		return usageError{err}
 	}
 	options := existing.Options{Version: version(s.Env).Version, Stdout: s.Out, Stderr: s.Err, Progress: s.Terminal}
-	inGitHub := os.Getenv("GITHUB_ACTIONS") == "true"
-	if inGitHub {
+	job := actions.Current()
+	if job != nil {
 		options.Stdout, options.Stderr = withoutCommands{to: s.Out, json: request.JSON}, withoutCommands{to: s.Err}
 	}
 	ctx, stop := signal.NotifyContext(s.context(), os.Interrupt, syscall.SIGTERM, syscall.SIGHUP)
@@ -71,13 +71,14 @@ func (s *session) test(args []string) error {
 	} else {
 		_, err = io.WriteString(options.Stdout, summary.String())
 	}
-	if inGitHub && !request.Accept {
+	if job != nil && !request.Accept {
 		annotations := s.Out
 		if request.JSON {
 			annotations = s.Err
 		}
-		root, _ := filepath.Abs(os.Getenv("GITHUB_WORKSPACE")) // without it the annotations name no file
-		writeAnnotations(annotations, causesOf(result.Outcomes), root)
+		if err := reportToJob(job, annotations, result.Outcomes); err != nil {
+			fmt.Fprintln(s.Err, "faultline: the summary of the job cannot be written:", err)
+		}
 	}
 	if runErr != nil {
 		return withOutput(runErr)

@@ -18,6 +18,7 @@ type cause struct {
 	pkg             string
 	tests           []string
 	failures        []finding.Finding
+	review          *protocol.Review // nil unless a scenario has found it
 }
 
 // section is a part of the list of causes.
@@ -57,11 +58,24 @@ func causesOf(outcomes []protocol.Outcome) []*cause {
 		}
 		return o.WithoutEchoes()
 	})
+	for _, c := range causes {
+		c.review = reviewOf(c, outcomes)
+	}
 	rank := func(c *cause) []int {
 		return []int{int(c.section()), cmp.Compare(c.Delay, 0), slices.Index(finding.Classes(), c.Class)}
 	}
 	slices.SortStableFunc(causes, func(a, b *cause) int { return slices.Compare(rank(a), rank(b)) })
 	return causes
+}
+
+// reviewOf returns the findings of the scenario that has a cause, or nil.
+func reviewOf(c *cause, outcomes []protocol.Outcome) *protocol.Review {
+	for _, o := range outcomes {
+		if o.Review != nil && o.Package == c.pkg && slices.Contains(o.Review.Headlines, c.Headline) {
+			return o.Review
+		}
+	}
+	return nil
 }
 
 // ofOwnSimulation returns the findings of a test that calls faultline.Run. Its outcome has them all as one failure.

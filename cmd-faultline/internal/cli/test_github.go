@@ -1,32 +1,42 @@
 package cli
 
 import (
-	"fmt"
 	"io"
-	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/actions"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
 // GitHub Actions takes some lines of a job's output as commands. See its documentation of workflow commands.
 
-var (
-	escapeMessage  = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A").Replace
-	escapeProperty = strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C").Replace
-)
+// reportToJob marks the line of each cause, and lists the causes in the summary of the job.
+func reportToJob(job *actions.Job, annotations io.Writer, outcomes []protocol.Outcome) error {
+	var findings []actions.Finding
+	for _, c := range causesOf(outcomes) {
+		findings = append(findings, c.forReview())
+	}
+	job.Annotate(annotations, findings)
+	var counts strings.Builder
+	writeCounts(&counts, outcomes, false)
+	return job.Summarize("faultline test", findings, counts.String())
+}
 
-// writeAnnotations marks the failing line of each cause. root is the directory of the repository.
-func writeAnnotations(w io.Writer, causes []*cause, root string) {
-	for _, c := range causes {
-		place := ""
-		if file, err := filepath.Rel(root, c.File); err == nil && filepath.IsLocal(file) && c.File != "" {
-			place = fmt.Sprintf("file=%s,line=%d,", escapeProperty(filepath.ToSlash(file)), c.Line)
-		}
-		title := artifact.Visible(fmt.Sprintf("%s in %s", c.Class, human.List(c.tests, 4)))
-		fmt.Fprintf(w, "::error %stitle=%s::%s\n", place, escapeProperty(title), escapeMessage(artifact.Visible(c.Headline)))
+func (c *cause) forReview() actions.Finding {
+	if c.review != nil {
+		return c.review.Findings[slices.Index(c.review.Headlines, c.Headline)]
+	}
+	return actions.Finding{
+		Kind:    string(c.Class),
+		Test:    artifact.Visible(human.List(c.tests, 4)),
+		Title:   artifact.Visible(c.Headline),
+		Details: c.Text,
+		File:    c.File,
+		Line:    c.Line,
 	}
 }
 

@@ -6,17 +6,29 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/hmdsefi/faultline/internal/actions"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/protocol"
 )
 
-func TestAnnotationsKeepTextAsText(t *testing.T) {
-	root := t.TempDir()
-	found := finding.Finding{Class: finding.Timing, Headline: "100%0A\n::notice::hi", File: filepath.Join(root, "a,b", "c_test.go"), Line: 7}
+func TestScenarioIsAnnotatedInItsService(t *testing.T) {
+	job := &actions.Job{Workspace: t.TempDir()}
+	inTest := finding.Finding{Class: finding.Timing, Headline: "late\n", File: filepath.Join(job.Workspace, "a_test.go"), Line: 7}
+	inService := actions.Finding{Kind: "deadlock", Test: "TestShop", Title: "two orders"}
+	inService.File, inService.Line = filepath.Join(job.Workspace, "order.go"), 71
+	outcomes := make([]protocol.Outcome, 2)
+	ordinary, shop := &outcomes[0], &outcomes[1]
+	ordinary.Test, ordinary.Findings = "TestA", []finding.Finding{inTest}
+	shop.Test, shop.Findings, shop.OwnFindings = "TestShop", ordinary.Findings, []string{"race: two orders"}
+	shop.NotSimulated, shop.RanNatively = protocol.OwnSimulation, true
+	shop.Review = &protocol.Review{Findings: []actions.Finding{inService}, Headlines: shop.OwnFindings}
+
 	var out strings.Builder
-	writeAnnotations(&out, []*cause{{Finding: found, tests: []string{"TestA/x::y"}}}, root)
-	const want = `::error file=a%2Cb/c_test.go,line=7,title=timing in TestA/x%3A%3Ay::100%250A\n::notice::hi` + "\n"
-	if out.String() != want {
-		t.Errorf("got %q, want %q", &out, want)
+	const want = `::error file=order.go,line=71,title=deadlock in TestShop::two orders
+::error file=a_test.go,line=7,title=timing in TestA::late\n
+`
+	if err := reportToJob(job, &out, outcomes); err != nil || out.String() != want {
+		t.Errorf("got %q (%v), want %q", &out, err, want)
 	}
 }
 

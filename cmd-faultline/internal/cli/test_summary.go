@@ -32,7 +32,12 @@ func writeTestSummary(w io.Writer, request *existing.Request, result *existing.R
 	writeAccepted(w, result.Outcomes)
 	writeStale(w, result.Stale, request.Accept)
 	causes := causesOf(result.Outcomes)
-	writeCauses(w, causes)
+	writeCauses(w, slices.DeleteFunc(slices.Clone(causes), func(c *cause) bool { return c.review != nil }))
+	for _, o := range result.Outcomes {
+		if o.Review != nil && o.Status == protocol.Failed {
+			fmt.Fprint(w, o.Review.Screen) // the test has escaped the user's text
+		}
+	}
 	writeFragile(w, result.Outcomes)
 	for _, text := range result.Missing {
 		writeLine(w, "faultline: %s", text)
@@ -194,7 +199,7 @@ func writeStale(w io.Writer, stale []accepted.Entry, removed bool) {
 }
 
 func writeAdviceOnAccepting(w io.Writer, causes []*cause, accepting bool) {
-	isAcceptable := func(c *cause) bool { return c.Indistinct == "" }
+	isAcceptable := func(c *cause) bool { return c.Indistinct == "" && c.review == nil } // a review has this advice
 	isSharedLeak := func(c *cause) bool { return c.Class == finding.Leak && len(c.tests) > 1 }
 	switch {
 	case !accepting && slices.ContainsFunc(causes, isAcceptable):

@@ -53,7 +53,7 @@ func (p *packageRun) withSweeps() (outcomes []protocol.Outcome) {
 		for _, s := range p.sweeps {
 			if s.Test == o.Test && !s.Ordinary {
 				o.Warnings, o.OwnAccepted, isOwn = slices.Concat(o.Warnings, s.Warnings), len(s.Met)+len(s.New), true
-				o.Covered = s.Covered
+				o.Covered, o.Review = s.Covered, s.Review
 			}
 			isRun = isRun || !s.Ordinary && testpattern.Contains(s.Test, o.Test)
 		}

@@ -2,6 +2,7 @@ package mcp
 
 import (
 	"bytes"
+	"cmp"
 	"fmt"
 )
 
@@ -9,8 +10,9 @@ import (
 // rest.
 type bounded struct {
 	bytes.Buffer
-	limit int
-	left  int // bytes that were not kept
+	limit  int
+	left   int    // bytes that were not kept
+	advice string // how to get a shorter response; empty for a command
 }
 
 // Write keeps what fits. It never fails.
@@ -31,5 +33,6 @@ func (b *bounded) text() string {
 		kept = kept[:end+1]
 	}
 	left := b.Len() - len(kept) + b.left
-	return fmt.Sprintf("%s[%d bytes more are left out; ask for less: fewer records (last), one node, one kind, a span of time]\n", kept, left)
+	advice := cmp.Or(b.advice, "ask for less: fewer records (last), one node, one kind, a span of time")
+	return fmt.Sprintf("%s[%d bytes more are left out; %s]\n", kept, left, advice)
 }

@@ -22,7 +22,8 @@ type Config struct {
 }
 
 // instructions are what an agent is told when it connects.
-const instructions = `Failures of deterministic simulation tests (faultline). Start with list_failures, then read_story and explain. ` +
+const instructions = `Failures of deterministic simulation tests (faultline). ` +
+	`For a scenario, start with list_findings and read_finding. For other tests, start with list_failures, then read_story and explain. ` +
 	`Form a hypothesis, test it with edit_schedule and replay, pin the failure, fix the code, then recheck. ` +
 	`Answers are about the shrunk run, which has the fewest faults that fail in the same way; set full for the original run. ` +
 	`Each run has its own event numbers. ` +
@@ -46,6 +47,7 @@ func New(cfg Config) (*sdk.Server, error) {
 	b := &bridge{cfg: cfg, zone: zone}
 	s := sdk.NewServer(&sdk.Implementation{Name: "faultline", Title: "faultline", Version: cfg.Version},
 		&sdk.ServerOptions{Instructions: instructions})
+	b.addFindings(s)
 	b.addTools(s)
 	return s, nil
 }

@@ -156,7 +156,7 @@ func TestFromDeploymentToPromise(t *testing.T) {
 	setuptest.MustRun(t, dir, "go", "test", "-C", "simtest")
 	edit(t, dir, `"serve"`, `"serve-without-sync"`)
 	out, _ := setuptest.Output(dir, "go", "test", "-C", "simtest", "-run=TestScenario")
-	setuptest.WantAll(t, out, `"PUT /orders/1 is kept"`)
+	setuptest.WantAll(t, out, "finding 1, ", ": PUT /orders/1 ")
 }
 
 // Developers start the application with go run, beside the containers of its dependencies.

@@ -31,7 +31,24 @@ type Entry struct {
 // What killed writers have left is put right, see [artifact.Recover].
 func Find(root *os.Root) ([]Entry, error) {
 	var found []Entry
-	err := fs.WalkDir(root.FS(), ".", func(path string, d fs.DirEntry, err error) error {
+	err := walk(root, func(dir string) bool {
+		e, ok := look(root, dir)
+		if ok {
+			found = append(found, e)
+		} else {
+			_ = artifact.Recover(root, dir, time.Now()) // what it cannot put right is not shown
+		}
+		return ok
+	})
+	slices.SortStableFunc(found, func(a, b Entry) int {
+		return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.Path, b.Path))
+	})
+	return found, err
+}
+
+// walk visits the directories below a root, but none below a directory in which visit has found something.
+func walk(root *os.Root, visit func(dir string) (isFound bool)) error {
+	return fs.WalkDir(root.FS(), ".", func(path string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil && path == ".":
 			return err
@@ -41,20 +58,11 @@ func Find(root *os.Root) ([]Entry, error) {
 			return nil
 		case path != "." && strings.HasPrefix(d.Name(), "."):
 			return fs.SkipDir // being written, or not ours
-		case strings.Count(path, "/") >= maxDepth:
+		case strings.Count(path, "/") >= maxDepth, visit(filepath.FromSlash(path)):
 			return fs.SkipDir
 		}
-		if e, ok := look(root, filepath.FromSlash(path)); ok {
-			found = append(found, e)
-			return fs.SkipDir
-		}
-		_ = artifact.Recover(root, filepath.FromSlash(path), time.Now()) // what it cannot put right is not shown
 		return nil
 	})
-	slices.SortStableFunc(found, func(a, b Entry) int {
-		return cmp.Or(b.Time.Compare(a.Time), cmp.Compare(a.Path, b.Path))
-	})
-	return found, err
 }
 
 // FindFiles returns the paths of the regular files with a name below a root.
@@ -81,7 +89,7 @@ func look(root *os.Root, dir string) (Entry, bool) {
 		return e, false
 	}
 	e.Time = info.ModTime()
-	data, err := read(root, name)
+	data, err := read(root, name, artifact.MaxReport)
 	if err == nil {
 		e.Report, err = artifact.ParseReport(data, filepath.Join(root.Name(), name))
 	}
@@ -89,17 +97,17 @@ func look(root *os.Root, dir string) (Entry, bool) {
 	return e, true
 }
 
-func read(root *os.Root, name string) ([]byte, error) {
+func read(root *os.Root, name string, most int) ([]byte, error) {
 	f, err := root.Open(name)
 	if err != nil {
 		return nil, err
 	}
-	data, err := io.ReadAll(io.LimitReader(f, artifact.MaxReport+1))
+	data, err := io.ReadAll(io.LimitReader(f, int64(most)+1))
 	if err := errors.Join(err, f.Close()); err != nil {
 		return nil, err
 	}
-	if len(data) > artifact.MaxReport {
-		return nil, fmt.Errorf("%s: it is larger than %d bytes, the most that is read", filepath.Join(root.Name(), name), artifact.MaxReport)
+	if len(data) > most {
+		return nil, fmt.Errorf("%s: it is larger than %d bytes, the most that is read", filepath.Join(root.Name(), name), most)
 	}
 	return data, nil
 }

@@ -68,6 +68,7 @@ func Remove(root *os.Root, e *Entry, views []string) error {
 		return err
 	}
 	for dir := e.Path; dir != "."; dir = filepath.Dir(dir) {
+		removeFindings(root, dir)
 		if root.Remove(dir) != nil {
 			break // it is in use, as it may
 		}

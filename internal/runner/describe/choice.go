@@ -40,7 +40,7 @@ func Choice(c kernel.Choice, http string) string {
 	case c.Point == choice.Race:
 		text = "requests or jobs overlap"
 	case c.Point == choice.Trial:
-		text = "the customer sends the requests of this check"
+		text = "the client sends the requests of this check"
 	case strings.HasPrefix(c.Point, choice.UpgradePrefix):
 		text = fmt.Sprintf("the run begins with the old release, commit %.10s", c.Point[len(choice.UpgradePrefix):])
 	case c.Point == choice.OldReads:

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/kernel"
 )
 
 // AtPlace describes a fault at a call site, such as "app is killed before the write at store.go:139".
@@ -26,17 +27,45 @@ func AtPlace(f *fault.Fault, place fault.Place) string {
 	case fault.HangUp:
 		what = "sees its callers hang up"
 	case fault.LoseAnswer:
-		what = "loses the answer"
+		what = "loses the response"
 	case fault.CutAnswer:
-		what = "loses the end of the answer"
+		what = "loses the end of the response"
 	case fault.CutRequest:
 		what = "is cut off"
 	case fault.TryLater:
 		what = "is told to try later"
 	case fault.NoAnswer:
-		what = "gets no answer"
+		what = "gets no response"
 	case fault.FileError:
 		what = "gets " + cmp.Or(f.Profile, "EIO")
 	}
 	return victim + " " + what + " " + place.Moment(f.Kind)
+}
+
+// FailedCall describes a fault in a few words, such as "when the response from db is lost". The
+// place is zero if the fault has struck no call.
+func FailedCall(kind fault.Kind, place fault.Place) string {
+	peer := place.Peer
+	if peer == "" || place.Op == kernel.OpAnswer { // the peer of a response is the caller
+		peer = "a server"
+	}
+	switch kind {
+	case fault.HoldCall, fault.Pause:
+		return "when a call is slow"
+	case fault.HangUp:
+		return "when the caller hangs up"
+	case fault.LoseAnswer:
+		return "when the response from " + peer + " is lost"
+	case fault.CutAnswer:
+		return "when the response from " + peer + " is cut off"
+	case fault.CutRequest:
+		return "when the request to " + peer + " is cut off"
+	case fault.TryLater:
+		return "when " + peer + " is unavailable"
+	case fault.NoAnswer:
+		return "when " + peer + " does not respond"
+	case fault.FileError:
+		return "when a file operation fails"
+	}
+	return "with the fault " + kind.Text()
 }

@@ -36,8 +36,10 @@ type Saved struct {
 
 	isDraft bool // no artifact was to be written
 
-	story []string // of the shrunk run if there is one
-	steps int      // of that story
+	// These fields describe the shrunk run if there is one.
+	story     []string
+	steps     []artifact.Step
+	exchanges []artifact.Exchange
 }
 
 // OrPrevious returns the artifact that is there after a second attempt to write it: the first one,
@@ -97,9 +99,10 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		}
 	}
 	a := rep.newArtifact(j, x, f, compared(timeline.StoryOptions{Kept: kept}, j.Passing))
-	left := &Saved{}
+	left, told := &Saved{}, x
 	var b *artifact.Artifact
 	if small != nil {
+		told = small.Run
 		other := j
 		other.Run = artifact.RunOf(small.After)
 		other.Variant = artifact.ShrunkVariant
@@ -107,7 +110,8 @@ func (rep *Reporter) save(j Job, x *run.Result, f *kernel.Failure, small *shrink
 		a.Report.Why, b.Report.Why = small.Why, small.Why
 		a.Report.Shrunk = shrunkReport(small, b.Report)
 	}
-	left.story, left.steps = cmp.Or(b, a).Report.Story, len(cmp.Or(b, a).Report.Steps)
+	left.story, left.steps = cmp.Or(b, a).Report.Story, cmp.Or(b, a).Report.Steps
+	left.exchanges = exchangesOf(told)
 	if rep.Artifacts == "off" {
 		return left
 	}
@@ -190,13 +194,13 @@ func (rep *Reporter) write(a, b *artifact.Artifact, x *run.Result, small *shrink
 		_ = w.Trace(x.System.Sim.Records())
 		_ = w.History(x.System.History.All())
 	}
-	writeState(w, x, stateFiles{artifact.LogsFile, artifact.GoroutinesFile, artifact.DisksFile})
+	writeState(w, x, wholeState)
 	shown := a
 	if b != nil {
 		b.Report.Replay.Command = rep.Test.Command(env.Prefix + "SCHEDULE=" + filepath.Join(rep.root(), key.Dir(), artifact.MinimalFile))
 		_ = w.Minimal(b.Schedule)
 		_ = w.MinimalRun(b.Report, small.Run.System.Sim.Records(), small.Run.System.History.All())
-		writeState(w, small.Run, stateFiles{artifact.MinimalLogsFile, artifact.MinimalGoroutinesFile, artifact.MinimalDisksFile})
+		writeState(w, small.Run, minimalState)
 		shown, x = b, small.Run
 	}
 	if small != nil && small.Cache != nil {

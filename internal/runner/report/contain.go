@@ -48,8 +48,12 @@ func (rep *Reporter) ShowPanics(t *testing.T) {
 // PlainFailureText is what a failure prints if its full text cannot be made. It uses nothing of the run.
 func PlainFailureText(j Job, f *kernel.Failure, a *Saved) string {
 	var b strings.Builder
-	b.WriteString("faultline: " + failure.Headline(f) + "\n")
-	writeIndented(&b, f.Message+"\n"+f.Stack)
+	headline, message := failure.Headline(f), f.Message
+	if h := j.Heading; h != nil {
+		headline, message = h.String(), beyondTitle(message, h.Title)
+	}
+	b.WriteString(textPrefix + headline + "\n")
+	writeIndented(&b, message+"\n"+f.Stack)
 	b.WriteString("\n")
 	writeReplay(&b, j)
 	if a.Dir != "" {

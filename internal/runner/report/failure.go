@@ -26,22 +26,29 @@ import (
 	"github.com/hmdsefi/faultline/timeline"
 )
 
+// textPrefix begins the text of a failure.
+const textPrefix = "faultline: "
+
 // FailureText is what a failing seed prints: what failed and when, the story of the
 // run, how to replay it, and where the artifact is.
 func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Saved, small *shrinker.Result, note string) string {
 	var b strings.Builder
-	writePlaces(&b, x, small)
-	b.WriteString("faultline: " + failure.Headline(f) + "\n")
+	told := x
+	if small != nil {
+		told = small.Run
+	}
+	rep.keepEvidence(j, told, f, a)
 	message, waits := failure.SplitWaits(f)
 	if small != nil && len(waits) > 0 { // the shrunk run has fewer goroutines
 		message, _, _ = strings.Cut(message, "\n")
 	}
+	message += overtimeText(j.Overtime, f)
 	if j.Heading != nil {
-		message = j.Heading.Trigger.String() + ": " + message
-	}
-	writeIndented(&b, message+overtimeText(j.Overtime, f))
-	if j.Heading != nil && j.Heading.Advice != "" {
-		writeIndented(&b, j.Heading.Advice)
+		j.Heading.write(&b, message)
+	} else {
+		writePlaces(&b, told)
+		b.WriteString(textPrefix + failure.Headline(f) + "\n")
+		writeIndented(&b, message)
 	}
 	if other := j.PinMismatch; other != "" {
 		b.WriteString("\n" + other + "\n")
@@ -63,7 +70,7 @@ func (rep *Reporter) FailureText(j Job, x *run.Result, f *kernel.Failure, a *Sav
 	case small != nil:
 		writeShrunk(&b, f, small, a)
 		writeStuck(&b, small.Run, small.Run.Failure)
-	case a.steps > 1: // the last step is the failure
+	case len(a.steps) > 1: // the last step is the failure
 		b.WriteString("\nwhat happened:\n")
 		writeIndented(&b, strings.Join(a.story, "\n"))
 		fallthrough
@@ -92,7 +99,7 @@ func (rep *Reporter) DraftText(j Job, x *run.Result) (text string) {
 	const note = "the test was stopped first; the replay shrinks it, and writes its artifact"
 	rep.Contain("describing the failure", func() {
 		r := rep.newArtifact(j, x, x.Failure, timeline.StoryOptions{}).Report
-		text = rep.FailureText(j, x, x.Failure, &Saved{isDraft: true, story: r.Story, steps: len(r.Steps)}, nil, note)
+		text = rep.FailureText(j, x, x.Failure, &Saved{isDraft: true, story: r.Story, steps: r.Steps}, nil, note)
 	})
 	return text
 }
@@ -148,7 +155,7 @@ func writeArtifact(b *strings.Builder, j Job, x *run.Result, f *kernel.Failure, 
 		return
 	}
 	fmt.Fprintf(b, "artifact: %s\n%s", a.Dir, a.missingParts(small))
-	if !j.Ordinary { // its report has said what the diagrams show
+	if !j.Ordinary && j.Heading == nil { // other reports say what the diagrams show, or have a page
 		fmt.Fprintf(b, "          open %s, or paste %s or %s into a pull request\n", artifact.PageFile, artifact.SpaceFile, artifact.CausesFile)
 	}
 	if x.System != nil && len(x.System.Evidence.Logs) > 0 {
@@ -203,11 +210,11 @@ func writeShrunk(b *strings.Builder, f *kernel.Failure, small *shrinker.Result, 
 	}
 }
 
-// hadNothingToRemove reports whether shrinking has run out of time for a schedule that had only the choice
-// of a scenario's trial, and one fault or stall.
+// hadNothingToRemove reports whether a schedule has had only the choice of a scenario's trial and
+// one fault or stall, and shrinking has kept both.
 func hadNothingToRemove(small *shrinker.Result) bool {
 	count := describe.Count(small.After)
-	return !small.Complete && count == describe.Count(small.Before) && count.Faults <= 1 && count.Total() <= 2
+	return count == describe.Count(small.Before) && count.Faults <= 1 && count.Total() <= 2
 }
 
 // leadsWithReduction reports whether shrinking has reduced the count that [shrinker.Result.Reduction] names first.

@@ -1,8 +1,8 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 
@@ -28,16 +28,14 @@ type Heading struct {
 // String is like "race: two POST /pay at once end like neither of their orders".
 func (h Heading) String() string { return h.Trigger.String() + ": " + artifact.Visible(h.Title) }
 
+func (h Heading) harm() string { return cmp.Or(string(h.Damage), "failure") }
+
 // Finding is an entry in the summary of a scenario.
 type Finding struct {
 	Heading
 	Replay string // the command
 	// Members has the distinct failures of the finding. The first member is the one that is told.
 	Members []Member
-
-	runs     int
-	titles   []string // of its failures
-	subtests []string // for each title
 }
 
 // Member is one of the failures that a finding groups.
@@ -48,12 +46,48 @@ type Member struct {
 	Runs    int
 }
 
-// Add counts a failure of the finding. The first is the one that is told.
-func (f *Finding) Add(title, subtest string, runs int) {
-	f.runs += runs
-	if !slices.Contains(f.titles, title) {
-		f.titles, f.subtests = append(f.titles, title), append(f.subtests, subtest)
+func (f *Finding) runs() (n int) {
+	for _, m := range f.Members {
+		n += m.Runs
 	}
+	return n
+}
+
+// Text puts the number of a finding before the text of its failure, and lists its other members
+// after that text. An empty text means that a subtest has told the failure.
+func (f *Finding) Text(number int, text string) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "finding %d, in %s: ", number, human.Plural(f.runs(), "run"))
+	if text == "" {
+		fmt.Fprintf(&b, "%v (%s)\n", f.Heading, f.Members[0].Subtest)
+	}
+	b.WriteString(strings.TrimPrefix(text, textPrefix))
+	for _, m := range f.Members[1:] {
+		fmt.Fprintf(&b, "also: %s (%s)\n", artifact.Visible(m.Title), m.Subtest)
+	}
+	return b.String()
+}
+
+// write begins the text of a finding: what is wrong, what to change, and where.
+func (h Heading) write(b *strings.Builder, message string) {
+	b.WriteString(textPrefix + h.String() + "\n")
+	for _, text := range []string{beyondTitle(message, h.Title), beyondTitle(h.Advice, h.Title)} {
+		if text != "" {
+			writeIndented(b, text)
+		}
+	}
+	if lines := locationLines(locationsOf(h.Location)); len(lines) > 0 {
+		b.WriteString("\n" + h.harm() + " at:\n")
+		writeIndented(b, strings.Join(lines, "\n"))
+	}
+}
+
+// beyondTitle returns a message without its first line, if the title has said that line.
+func beyondTitle(message, title string) string {
+	if first, rest, _ := strings.Cut(message, "\n"); strings.Contains(title, first) {
+		return rest
+	}
+	return message
 }
 
 // CountOf returns the entry of a failure for [Summary.Failures]. kind is that of its fault at a call site, or "".
@@ -67,13 +101,21 @@ func (s *Summary) publishFindings(t *testing.T) {
 	if !protocol.SweepsReport() {
 		return
 	}
-	publish := func(headline string) { t.Attr(protocol.FindingAttr, strings.Join(strings.Fields(headline), " ")) }
+	for _, headline := range s.headlines() {
+		t.Attr(protocol.FindingAttr, headline)
+	}
+}
+
+// headlines returns one line for each cause.
+func (s *Summary) headlines() (lines []string) {
+	add := func(headline string) { lines = append(lines, strings.Join(strings.Fields(headline), " ")) }
 	for _, f := range s.Findings {
-		publish(f.String())
+		add(f.String() + " " + artifact.Visible(f.Location.At.Place)) // two findings can have one title
 	}
 	for _, f := range s.Failures {
-		publish(artifact.Visible(f.Headline + ": " + f.Message))
+		add(artifact.Visible(f.Headline + ": " + f.Message))
 	}
+	return lines
 }
 
 // writeFailures lists the distinct failures of a test that has more than one failure.
@@ -86,34 +128,4 @@ func (s *Summary) writeFailures(b *strings.Builder) {
 	if s.Sites != nil && s.Failed+s.Sites.failed > 1 && s.Scenario == nil {
 		s.Sites.writeFailures(b)
 	}
-}
-
-// mostEffects is how many further failures the summary lists below a finding.
-const mostEffects = 3
-
-// LastScreen returns the summary of a scenario that has failed: what was tried, the findings, and what to do next.
-func (s *Summary) LastScreen() string {
-	var b strings.Builder
-	b.WriteString(s.line())
-	for i, f := range s.Findings {
-		fmt.Fprintf(&b, "\n\tfinding %d, in %s: %v (%s)", i+1, human.Plural(f.runs, "run"), f.Heading, f.subtests[0])
-		for n := 1; n < min(len(f.titles), 1+mostEffects); n++ {
-			fmt.Fprintf(&b, "\n\t  also: %s (%s)", artifact.Visible(f.titles[n]), f.subtests[n])
-		}
-		if more := len(f.titles) - 1 - mostEffects; more > 0 {
-			fmt.Fprintf(&b, "\n\t  and %d more", more)
-		}
-	}
-	for i, f := range s.Failures { // replays cannot find the causes of these
-		fmt.Fprintf(&b, "\n\tfinding %d, in %s: %s (%s)",
-			len(s.Findings)+i+1, human.Plural(f.Runs, "run"), artifact.Visible(f.Message), f.First)
-	}
-	for _, w := range s.Alarms() {
-		b.WriteString("\n\tWARNING: " + w)
-	}
-	if len(s.Findings) > 0 {
-		b.WriteString("\n\tnext: fix finding 1, and check it with " + s.Findings[0].Replay)
-		b.WriteString("\n\t      or record the findings with faultline test --accept, so that only new ones fail")
-	}
-	return b.String()
 }

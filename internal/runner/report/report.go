@@ -19,7 +19,8 @@ type Reporter struct {
 	Options   []artifact.Setting // options that affect a run
 	Env       []string           // FAULTLINE_ variables that are set, as NAME=value
 
-	panics []stepPanic // that have not been shown yet
+	panics   []stepPanic // that have not been shown yet
+	evidence []evidence  // the latest first
 }
 
 // Job says which run a report is about, and how to repeat it.

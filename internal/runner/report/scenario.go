@@ -1,9 +1,12 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/human"
 )
 
@@ -31,34 +34,108 @@ type TrialKind struct {
 // Runs returns how many runs the trials have had.
 func (s *Scenario) Runs() int { return s.Pairs.Runs + s.Others.Runs }
 
-// String is like "each overlap of 15 pairs of steps passes (212 runs)".
-func (s *Scenario) String() string {
-	if s.Runs() == 0 {
-		return "no pair of steps was tried"
-	}
-	text := s.Pairs.describe("each overlap of %s passes (%s)")
-	if len(s.Others.Kinds) > 0 {
-		text += "; " + s.Others.describe("no failure in %s (%s)")
-	}
-	return text
+// scenarioLines says what a scenario has found, what it has tried, and what is left.
+func (s *Summary) scenarioLines() []string {
+	tried := s.tried()
+	return append([]string{s.verdict(), triedLine(tried)}, progressLines(tried, s.runsLeft(), s.Finish)...)
 }
 
-// describe uses the format ifPassed if all runs have passed.
-func (t *Trials) describe(ifPassed string) string {
-	var counts []string
-	for _, k := range t.Kinds {
-		count := fmt.Sprint(k.All, " ", k.Noun)
-		if t.Left > 0 {
-			count = fmt.Sprint(k.Begun, " of ", count)
+// verdict is like "3 findings in 435 runs".
+func (s *Summary) verdict() string {
+	noun, accepted := "finding", ""
+	if s.Accepted > 0 {
+		noun, accepted = "new finding", "; "+human.Plural(s.Accepted, "run")+" had accepted failures"
+	}
+	found := "no " + noun + "s"
+	if n := len(s.Findings) + len(s.Failures); n > 0 {
+		found = human.Plural(n, noun)
+	}
+	return found + " in " + human.Plural(s.allRuns(), "run") + accepted
+}
+
+func (s *Summary) allRuns() int {
+	runs := s.Runs + s.NearPins + s.Sites.Runs()
+	if s.Scenario != nil {
+		runs += s.Scenario.Runs()
+	}
+	return runs
+}
+
+// runsLeft returns how many more runs the search is known to need.
+func (s *Summary) runsLeft() (left int) {
+	if s.Scenario != nil {
+		left = s.Scenario.Pairs.Left + s.Scenario.Others.Left
+	}
+	if s.Sites != nil {
+		left += s.Sites.Result().Left
+	}
+	return left
+}
+
+// tried counts the cases of each kind that the search has.
+func (s *Summary) tried() (list []artifact.Tried) {
+	add := func(kind string, all, begun int) {
+		if all > 0 {
+			list = append(list, artifact.Tried{Kind: kind, All: all, Begun: begun})
 		}
-		counts = append(counts, count)
 	}
-	trials, runs := strings.Join(counts, ", "), human.Plural(t.Runs, "run")
-	switch {
-	case t.Left > 0:
-		return fmt.Sprintf("%s: %s, %d failed, %d left", trials, runs, t.Failed, t.Left)
-	case t.Failed > 0:
-		return fmt.Sprintf("%s: %s, %d failed", trials, runs, t.Failed)
+	if s.Scenario != nil {
+		for _, k := range slices.Concat(s.Scenario.Pairs.Kinds, s.Scenario.Others.Kinds) {
+			add(k.Noun, k.All, k.Begun)
+		}
 	}
-	return fmt.Sprintf(ifPassed, trials, runs)
+	sites, struck := s.Sites.callSites(), 0
+	for _, site := range sites {
+		if len(site.Passed)+len(site.Failed) > 0 {
+			struck++
+		}
+	}
+	add(nounFor(len(sites), "call site"), len(sites), struck)
+	seeds := s.Runs - s.Pins
+	add(nounFor(seeds, "random seed"), seeds, seeds)
+	add(s.pinsNoun(), s.Pins, s.Pins)
+	return list
+}
+
+// triedLine is like "tried: 3 pairs of steps, 33 of 57 call sites and 20 random seeds".
+func triedLine(tried []artifact.Tried) string {
+	return "tried: " + cmp.Or(listShares(tried, func(t artifact.Tried) int { return t.Begun }), "nothing")
+}
+
+// progressLines says what a search has left, and how to finish it.
+func progressLines(tried []artifact.Tried, runsLeft int, progress string) (lines []string) {
+	switch untried := listShares(tried, func(t artifact.Tried) int { return t.All - t.Begun }); {
+	case untried != "":
+		lines = append(lines, "not tried yet: "+untried)
+	case runsLeft > 0:
+		lines = append(lines, "not tried yet: "+human.Plural(runsLeft, "run")+" with other faults and timings")
+	}
+	if progress != "" {
+		lines = append(lines, progress)
+	}
+	return lines
+}
+
+// listShares is like "8 bursts and 24 of 57 call sites". It leaves out the kinds whose share is 0.
+func listShares(tried []artifact.Tried, share func(artifact.Tried) int) string {
+	var parts []string
+	for _, t := range tried {
+		if n := share(t); n == t.All {
+			parts = append(parts, fmt.Sprintf("%d %s", n, t.Kind))
+		} else if n > 0 {
+			parts = append(parts, fmt.Sprintf("%d of %d %s", n, t.All, t.Kind))
+		}
+	}
+	if last := len(parts) - 1; last > 0 {
+		return strings.Join(parts[:last], ", ") + " and " + parts[last]
+	}
+	return strings.Join(parts, "")
+}
+
+// nounFor returns the form of a noun that fits a count.
+func nounFor(n int, noun string) string {
+	if n == 1 {
+		return noun
+	}
+	return human.PluralOf(noun)
 }

@@ -17,7 +17,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/failure"
 	"github.com/hmdsefi/faultline/internal/runner/run"
-	"github.com/hmdsefi/faultline/internal/runner/shrinker"
 )
 
 // SiteCoverage keeps the books of the search of call sites.
@@ -193,17 +192,62 @@ func (c *SiteCoverage) writeLate(b *strings.Builder) {
 	fmt.Fprintf(b, "\n\tnot tried, because only the quiet phase reaches them: %s", human.List(texts, mostSites))
 }
 
+// limits says what the counts of call sites do not show. c may be nil.
+func (c *SiteCoverage) limits() []string {
+	if c.Runs() == 0 {
+		return nil
+	}
+	switch result := c.Result(); {
+	case len(result.Sites) == 0 && result.Failed == 0:
+		return []string{result.String()}
+	case result.Missed > 0:
+		return []string{human.Plural(result.Missed, "fault") + " at call sites did not fire"}
+	}
+	return nil
+}
+
+// callSites returns the sites for the overview of a scenario. c may be nil.
+func (c *SiteCoverage) callSites() (list []artifact.CallSite) {
+	if c == nil {
+		return nil
+	}
+	for _, site := range c.Result().Sites {
+		site.Peer = shownNode(site.Peer)
+		list = append(list, artifact.CallSite{
+			Node:   shownNode(site.Node),
+			Call:   describeSite(site),
+			Failed: site.Failed,
+			Passed: site.Passed,
+			Missed: site.Missed,
+			Left:   site.Left,
+		})
+	}
+	return list
+}
+
+// shownNode returns what a report calls a node of a scenario. Files keep the client's stored name.
+func shownNode(name string) string {
+	if name == "customer" {
+		return "client"
+	}
+	return name
+}
+
+func describeSite(site protocol.Site) string {
+	text := fault.Place{Op: site.Op, Peer: site.Peer, Lines: site.Lines}.String()
+	if site.StartUp {
+		text += ", during start-up"
+	}
+	if site.RevealedBy != "" {
+		text += ", after a first " + site.RevealedBy
+	}
+	return text
+}
+
 // writeSites lists the sites with their faults.
 func writeSites(b *strings.Builder, sites []protocol.Site) {
 	for _, site := range sites {
-		place := fault.Place{Op: site.Op, Peer: site.Peer, Lines: site.Lines}
-		fmt.Fprintf(b, "\n\t%s: %s", site.Node, artifact.Visible(place.String()))
-		if site.StartUp {
-			b.WriteString(", during start-up")
-		}
-		if site.RevealedBy != "" {
-			b.WriteString(", after a first " + site.RevealedBy)
-		}
+		fmt.Fprintf(b, "\n\t%s: %s", site.Node, artifact.Visible(describeSite(site)))
 		list := func(label string, names []string) {
 			if len(names) > 0 {
 				fmt.Fprintf(b, "; %s: %s", label, strings.Join(names, " "))
@@ -223,18 +267,18 @@ func placesOfFaults(x *run.Result) (texts []string) {
 	}
 	for _, f := range x.System.Injector.Faults() {
 		if place, ok := x.System.Injector.Place(f.ID); ok {
+			if isScenario := x.System.Evidence.Exchanges != nil; isScenario && len(f.Nodes) == 1 {
+				f.Nodes, place.Peer = []string{shownNode(f.Nodes[0])}, shownNode(place.Peer)
+			}
 			texts = append(texts, describe.AtPlace(&f, place))
 		}
 	}
 	return texts
 }
 
-// writePlaces begins the text of a failure with the places of its faults, if they all have one.
-func writePlaces(b *strings.Builder, x *run.Result, small *shrinker.Result) {
-	if small != nil {
-		x = small.Run
-	}
+// writePlaces writes a line with the places of a run's faults, if they all have one.
+func writePlaces(b *strings.Builder, x *run.Result) {
 	if texts := placesOfFaults(x); len(texts) > 0 && len(texts) == len(x.System.Injector.Faults()) {
-		b.WriteString("faultline: " + artifact.Visible(strings.Join(texts, ", and then ")) + "\n")
+		b.WriteString(textPrefix + artifact.Visible(strings.Join(texts, ", and then ")) + "\n")
 	}
 }

@@ -85,10 +85,18 @@ func readSource(table *gosym.Table, place string) *artifact.Source {
 	if len(frames) != 1 {
 		return source
 	}
-	data, err := os.ReadFile(frames[0].File)
+	if quote(source, frames[0].File, line) {
+		_, source.Function, _ = strings.Cut(filepath.Base(frames[0].Function), ".")
+	}
+	return source
+}
+
+// quote adds a line of a file and its neighbors to a source. It reports whether the line exists.
+func quote(source *artifact.Source, file string, line int) bool {
+	data, err := os.ReadFile(file)
 	lines := strings.Split(string(data), "\n")
-	if err != nil || line > len(lines) {
-		return source
+	if err != nil || line < 1 || line > len(lines) {
+		return false
 	}
 	excerpt := func(from, to int) (out []string) {
 		for _, text := range lines[max(from, 0):min(to, len(lines))] {
@@ -96,10 +104,9 @@ func readSource(table *gosym.Table, place string) *artifact.Source {
 		}
 		return out
 	}
-	source.File = frames[0].File
-	_, source.Function, _ = strings.Cut(filepath.Base(frames[0].Function), ".")
+	source.File = file
 	source.Before, source.Code, source.After = excerpt(line-1-sourceContext, line-1), excerpt(line-1, line)[0], excerpt(line, line+sourceContext)
-	return source
+	return true
 }
 
 // framesAt returns the functions under test that have code in that line of a file whose path ends like that.

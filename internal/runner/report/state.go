@@ -20,7 +20,22 @@ const (
 )
 
 // stateFiles are the names of the files that hold the state of a run.
-type stateFiles struct{ logs, goroutines, disks string }
+type stateFiles struct{ logs, goroutines, disks, requests string }
+
+var (
+	wholeState = stateFiles{
+		logs:       artifact.LogsFile,
+		goroutines: artifact.GoroutinesFile,
+		disks:      artifact.DisksFile,
+		requests:   artifact.RequestsFile,
+	}
+	minimalState = stateFiles{
+		logs:       artifact.MinimalLogsFile,
+		goroutines: artifact.MinimalGoroutinesFile,
+		disks:      artifact.MinimalDisksFile,
+		requests:   artifact.MinimalRequestsFile,
+	}
+)
 
 // writeState adds what the programs printed, and where their goroutines and files were at a failure.
 func writeState(w *artifact.Writer, x *run.Result, names stateFiles) {
@@ -30,6 +45,9 @@ func writeState(w *artifact.Writer, x *run.Result, names stateFiles) {
 	// The artifact is of use without these files, so a full disk only leaves them out.
 	if len(x.System.Evidence.Logs) > 0 {
 		_ = w.View(names.logs, artifact.EncodeLogs(x.System.Evidence.Logs))
+	}
+	if list := exchangesOf(x); len(list) > 0 {
+		_ = w.View(names.requests, artifact.EncodeExchanges(list))
 	}
 	if len(x.System.Evidence.Stacks) > 0 {
 		var b bytes.Buffer

@@ -3,7 +3,7 @@ package report
 import (
 	"encoding/json"
 	"fmt"
-	"slices"
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -40,6 +40,8 @@ type Summary struct {
 	Scenario     *Scenario           // nil for other tests
 	Finish       string              // how to make the runs that the enumerations have left; may be empty
 	More         string              // how to run more seeds; empty if that was decided
+
+	Review *protocol.Review // [Reporter.Publish] sets it if a scenario has findings
 
 	Unsaved  artifact.Coverage // of the runs that the coverage file does not have yet
 	NewlyMet bool              // one of these runs was the first to meet a property
@@ -87,8 +89,7 @@ const withoutChecks = "only a panic or World.Fail can fail this test, because it
 // show, unless that is left to a merge of coverage files.
 func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	t.Helper()
-	hasEnumerated := s.Schedules != nil || s.Sites.Runs() > 0 || s.Scenario != nil
-	if s.Runs == s.wrongSetups && !hasEnumerated {
+	if !s.hasRun() {
 		return
 	}
 	if s.Sites.Runs() > 0 {
@@ -99,11 +100,16 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 		text, _ := json.Marshal(s.Schedules) // it has only numbers, strings and booleans
 		t.Attr("faultline.schedules", string(text))
 	}
-	if s.Scenario != nil && len(s.Failures)+len(s.Findings) > 0 {
-		if notes := s.notes(); len(notes) > 0 && testing.Verbose() {
-			t.Log("faultline: " + strings.Join(notes, "\n\t"))
+	if s.Review != nil {
+		if testing.Verbose() {
+			_, _ = fmt.Fprintln(t.Output(), triedLine(s.tried()))
+			for _, note := range briefly(s.notes()) {
+				_, _ = fmt.Fprintln(t.Output(), "note:", artifact.Visible(note))
+			}
 		}
-		t.Log("faultline: " + s.LastScreen())
+		if !protocol.SweepsReport() { // faultline test prints it after all tests
+			_, _ = io.WriteString(t.Output(), s.Review.Screen)
+		}
 		return
 	}
 	t.Log("faultline: " + s.Text(testing.Verbose()))
@@ -128,6 +134,11 @@ func (s *Summary) Log(t *testing.T, requireSometimes bool, set *env.Settings) {
 	}
 }
 
+// hasRun reports whether any run has had a valid setup.
+func (s *Summary) hasRun() bool {
+	return s.Runs > s.wrongSetups || s.Schedules != nil || s.Sites.Runs() > 0 || s.Scenario != nil
+}
+
 func (s *Summary) hasFailed() bool { return s.Failed > 0 || len(s.Failures)+len(s.Findings) > 0 }
 
 // ScenarioPass returns the line that says what a scenario has covered. It is empty after a failure, and for other tests.
@@ -135,19 +146,19 @@ func (s *Summary) ScenarioPass() string {
 	if s.Scenario == nil || s.hasFailed() {
 		return ""
 	}
-	return s.line()
+	return strings.Join(s.scenarioLines(), "; ")
 }
 
-// line returns a line about the whole sweep.
+// line returns a line about the whole sweep. A scenario has a few.
 func (s *Summary) line() string {
-	text := s.lineOfRuns()
 	if s.Scenario != nil {
-		text = s.Scenario.String() + "; " + text
+		return strings.Join(s.scenarioLines(), "\n\t")
 	}
+	text := s.lineOfRuns()
 	if s.Accepted > 0 {
 		text += "; " + human.Plural(s.Accepted, "run") + " had accepted failures"
 	}
-	if s.Finish != "" && (!s.hasFailed() || s.Scenario != nil) {
+	if s.Finish != "" && !s.hasFailed() {
 		text += "; " + s.Finish
 	}
 	return text
@@ -155,7 +166,7 @@ func (s *Summary) line() string {
 
 func (s *Summary) lineOfRuns() string {
 	if s.Schedules != nil && s.Pins > 0 {
-		return fmt.Sprintf("%v, and %s", s.Schedules, human.Plural(s.Pins, "pin"))
+		return fmt.Sprintf("%v, and %s", s.Schedules, fmt.Sprint(s.Pins, " ", s.pinsNoun()))
 	}
 	if s.Schedules != nil {
 		return s.Schedules.String()
@@ -168,19 +179,34 @@ func (s *Summary) lineOfRuns() string {
 		text += fmt.Sprintf(" (%d of pinned failures)", s.Pins)
 	}
 	text += fmt.Sprintf(", %d failed; %v of virtual time, %s", s.Failed, s.Virtual.Round(time.Millisecond), human.Plural(int(s.Events), "event"))
+	if s.NearPins > 0 {
+		text += "; the pins made " + human.Plural(s.NearPins, "more run")
+	}
 	if s.HasSites && s.Failed == 0 {
 		text += fmt.Sprintf("; no call site was tried (%sSITES=all tries them)", env.Prefix)
 	}
 	return text
 }
 
+// pinsNoun follows the number of pins. It is like "pins (485 runs)" if they have searched nearby.
+func (s *Summary) pinsNoun() string {
+	if s.NearPins == 0 {
+		return nounFor(s.Pins, "pin")
+	}
+	return fmt.Sprintf("%s (%d runs)", nounFor(s.Pins, "pin"), s.Pins+s.NearPins)
+}
+
 // lineWithSites is like "one fault at each of 47 call sites passes (212 runs), and 40 random seeds".
 func (s *Summary) lineWithSites() string {
 	sites, seeds := s.Sites.Result(), human.Plural(s.Runs-s.Pins, "random seed")
 	if s.Pins > 0 {
-		seeds += " and " + human.Plural(s.Pins, "pin")
+		seeds += " and " + fmt.Sprint(s.Pins, " ", s.pinsNoun())
 	}
 	text := sites.String()
+	if sites.Passes() && s.Accepted > 0 {
+		const format = "one fault at each of %s finds no new failure (%s)"
+		text = fmt.Sprintf(format, human.Plural(len(sites.Sites), "call site"), human.Plural(sites.Runs, "run"))
+	}
 	if sites.Passes() && s.Failed == 0 {
 		return text + ", and " + seeds
 	}
@@ -204,70 +230,12 @@ func (s *Summary) Text(details bool) string {
 	if s.Unchecked && !s.hasFailed() {
 		b.WriteString("\n\t" + withoutChecks)
 	}
-	for _, note := range s.notes() {
-		b.WriteString("\n\t" + note)
-	}
-	for _, w := range s.warnings() {
-		b.WriteString("\n\tWARNING: " + w)
-	}
+	writeRemarks(&b, "note: ", s.notes())
+	writeRemarks(&b, "WARNING: ", s.warnings())
 	if details {
 		s.writeDetails(&b)
 	}
 	return b.String()
-}
-
-// notes returns what is worth knowing, and no reason to worry.
-func (s *Summary) notes() (lines []string) {
-	if s.Scenario != nil {
-		lines = slices.Clone(s.Scenario.Limits)
-	}
-	for _, r := range s.Remarks {
-		if r.IsNote {
-			lines = append(lines, "note: "+artifact.Visible(r.String()))
-		}
-	}
-	return lines
-}
-
-// warnings says why the sweep may have tested less than it seems.
-func (s *Summary) warnings() []string {
-	return append(s.Alarms(), s.Faults.warnings(s.Runs-s.Pins)...)
-}
-
-// manyCalls is how often an operation must have failed before that says something about the test.
-const manyCalls = 100
-
-// Warn adds a warning about the whole sweep.
-func (s *Summary) Warn(text string) { s.warned = append(s.warned, text) }
-
-// Alarms returns the warnings that a user should see although the test passes.
-func (s *Summary) Alarms() []string {
-	out := slices.Clone(s.warned)
-	if s.Ops.OK == 0 && s.operations() > 0 {
-		const text = "no client operation succeeded, so there was nothing that faults could break"
-		out = append(out, text+usualError(s.Calls...))
-	}
-	for _, c := range s.Calls {
-		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 {
-			const format = "none of the %s operations %q succeeded, so they tested nothing; check the client that calls them"
-			out = append(out, fmt.Sprintf(format, human.Grouped(c.Calls), c.Function)+usualError(c))
-		}
-	}
-	out = append(out, s.Unused...)
-	for _, c := range s.Restarts {
-		if c.Calls == 0 {
-			out = append(out, fmt.Sprintf("the Restarts check %q never ran; it runs only after a node that uses its disk sends a message", c.Name))
-		}
-	}
-	for _, r := range s.Remarks {
-		if !r.IsNote {
-			out = append(out, r.String())
-		}
-	}
-	if s.Scenario != nil {
-		out = append(out, s.Scenario.Warnings...)
-	}
-	return out
 }
 
 func (s *Summary) operations() int {

@@ -14,6 +14,12 @@ type Remark struct {
 	Most   bool   // Times is a number of things that were there, and does not add up
 	IsNote bool   // it is no warning
 	Runs   int    // in how many runs
+
+	// Cause is the same for remarks that differ only in their subjects. A summary prints only the
+	// first of them. It may be empty.
+	Cause string
+	// IsMissingFile says that a program has looked for a file that nodes lack, such as in /proc.
+	IsMissingFile bool
 }
 
 // String is like "n1 was refused the system call chroot (40 times in 3 runs)".

@@ -76,6 +76,7 @@ func (s *Sweep) reportAccepted() {
 		Complete: !s.t.Failed(),
 		Warnings: s.summary.Alarms(),
 		Covered:  s.summary.ScenarioPass(),
+		Review:   s.summary.Review,
 	}
 	told.New, told.Headlines = s.newEntries()
 	if told.Covered != "" && !s.hasRaceDetector() {

@@ -143,6 +143,8 @@ func (s *sighting) heading() *report.Heading {
 		reason, _, _ := strings.Cut(s.Advice, "\n")
 		message += "; " + reason
 	case b.Promise == finding.GetNoError:
+	case slices.Contains([]finding.Damage{finding.Hung, finding.Leaked, finding.Deadlocked}, s.Cause.Damage):
+		// The location says where it waits, or what it has taken.
 	case s.Cause.Outage != "" && !strings.Contains(message, b.Outage):
 		message += "; " + b.Outage
 	case len(b.Fields) > 0 && !strings.Contains(message, b.Fields[0]):
@@ -185,7 +187,6 @@ func (f *findings) list(groups [][]*sighting) (list []report.Finding) {
 	for _, group := range groups {
 		listed := report.Finding{Heading: *group[0].heading(), Replay: f.replayCommand(group[0].job)}
 		for _, s := range group {
-			listed.Add(s.heading().Title, s.job.name, s.runs)
 			listed.Members = f.addMember(listed.Members, s)
 		}
 		list = append(list, listed)
@@ -217,8 +218,10 @@ func (f *findings) tellAll() {
 		if first := group[0]; !first.isTold {
 			f.publish()
 			f.explain(first)
-			f.t.Errorf("finding %d\n%s", i+1, f.textOf(first))
+			f.t.Error(f.summary.Findings[i].Text(i+1, f.textOf(first)))
 			f.reporter.ShowPanics(f.t)
+		} else if f.env.OwnSeeds() {
+			f.t.Log(f.summary.Findings[i].Text(i+1, ""))
 		}
 	}
 }

@@ -71,13 +71,13 @@ func (f *findings) publish() {
 	}
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nfaultline: %s was stopped; these are its findings so far\n\n", f.test.Name)
-	for i, group := range f.interim.groups {
-		fmt.Fprintf(&b, "finding %d\n%s\n", i+1, f.textOf(group[0]))
-	}
 	summary := f.summary
 	summary.Sites, summary.Scenario = f.interim.claim.Sites, f.interim.claim.Scenario
 	summary.Findings, summary.Finish = f.list(f.interim.groups), "the test was stopped"
-	testbinary.PrintIfStopped(b.String() + "faultline: " + summary.LastScreen() + "\n")
+	for i, group := range f.interim.groups {
+		b.WriteString(summary.Findings[i].Text(i+1, f.textOf(group[0])) + "\n")
+	}
+	testbinary.PrintIfStopped(b.String() + f.reporter.LastScreen(&summary))
 }
 
 // tellCommand gives the findings to faultline test, which has a summary of its own.

@@ -190,6 +190,9 @@ func (s *Sweep) Run() (unavailable *run.SkipError) {
 	s.noteClaim(d.plan.Claim())
 	s.summary.More = s.howToRunMore()
 	s.reportStalePins()
+	if s.opt.Scenario != nil && s.env.OwnSeeds() {
+		s.reporter.Publish(s.t, &s.summary, s.env)
+	}
 	if s.opt.Ordinary == nil || s.summary.Schedules != nil || s.opt.KeepGoing || s.opt.RequireSometimes { // a failure of an ordinary test says it all
 		s.summary.Log(s.t, s.opt.RequireSometimes, s.env)
 	}

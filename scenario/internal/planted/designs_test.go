@@ -87,7 +87,7 @@ func TestSignsInAgainAfterRedirect(t *testing.T) {
 				}
 			})
 		},
-		fixed: `one fault at each of \d+ call sites passes`,
+		fixed: `tried: .* \d+ call sites`,
 	}.check(t)
 }
 

@@ -82,7 +82,7 @@ func TestDataRaceOnALazyMapIsTriedFirst(t *testing.T) {
 			})
 		},
 		isDataRace: true,
-		bug:        `finding 1, .*races with an earlier write at detector_test.go.*:race\.\w+\.0\)`,
+		bug:        `races with an earlier write at detector_test.go(?s:.*)seed: .*:race\.\w+\.0\n`,
 	}.check(t)
 }
 
@@ -118,7 +118,7 @@ func reloader(jobRuns func() bool, bug string) service {
 
 func TestDataRaceWithAJob(t *testing.T) {
 	always := func() bool { return true }
-	reloader(always, `finding 1, .* at detector_test.go:\d+ races with an earlier \w+ at detector_test.go`).check(t)
+	reloader(always, ` at detector_test.go:\d+ races with an earlier \w+ at detector_test.go`).check(t)
 }
 
 // The job works only once in this process, and that is in a reference run.
@@ -146,6 +146,6 @@ func TestDataRaceWithTheStartup(t *testing.T) {
 			a.show("GET /", func() any { return load[int]() })
 		},
 		isDataRace: true,
-		bug:        `finding 1, .*races with an earlier write at detector_test.go.*\n--- FAIL`,
+		bug:        `races with an earlier write at detector_test.go(?s:.*): 1 finding in`,
 	}.check(t)
 }

@@ -54,7 +54,7 @@ func TestAcceptedRaceCoversItsHandler(t *testing.T) {
 		t.Errorf("another step of the accepted handler is red: %v\n%s", err, output)
 	}
 	output, err := accepting(t, entry, "bug", "FAULTLINE_SITES=all").CombinedOutput()
-	if err == nil || !regexp.MustCompile(`finding 1, .*POST /tip.*\n(.*also.*\n)*\s*next`).Match(output) {
+	if err == nil || !regexp.MustCompile(`finding 1, .*POST /tip(?s:.*): 1 (new )?finding in`).Match(output) {
 		t.Errorf("got the error %v, want one finding for the other handler:\n%s", err, output)
 	}
 }
@@ -111,7 +111,7 @@ func TestSignalPrintsTheFindings(t *testing.T) {
 			must(cmd.Process.Signal(syscall.SIGTERM)) // a background job ignores SIGINT
 		}
 	}
-	want := regexp.MustCompile(`(?s)finding 1\n.*what happened:.*stalls.*replay:.*pairs of steps.*finding 1, in.*next:`)
+	want := regexp.MustCompile(`(?s)finding 1, .*what happened:.*stalls.*replay:.*: 1 finding in.*the test was stopped`)
 	if err := cmd.Wait(); fmt.Sprint(err) != "signal: terminated" || !want.MatchString(output.String()) {
 		t.Errorf("got the error %v, want the signal and an output like %q:\n%s", err, want, &output)
 	}
@@ -155,7 +155,7 @@ func TestStepThatIsLostWholeOrInPartIsOneFinding(t *testing.T) {
 			a.show("GET /", func() any { return append([]string{}, load[[]string]()...) })
 		},
 		steps: postAndGet,
-		bug:   `finding 1, .*kill: .*\n(.*(also|WARNING).*\n)*\s*next`,
+		bug:   `finding 1, .*kill: (?s:.*): 1 finding in`,
 	}.check(t)
 }
 

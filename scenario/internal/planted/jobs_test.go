@@ -175,7 +175,7 @@ func (a *app) report(period time.Duration) {
 }
 
 func TestHarmlessJobIsNoSecondFinding(t *testing.T) {
-	const oneFinding = `finding 1, .* the job of every .*\s+also: .* the job of report .*\s+next: `
+	const oneFinding = `finding 1, .* the job of every (?s:.*)also: .* the job of report (?s:.*): 1 finding in`
 	besideReport(time.Minute, time.Hour, oneFinding).check(t)
 }
 
@@ -210,7 +210,7 @@ func TestReadSeesTheQueueOfAnEarlierStep(t *testing.T) {
 				})
 			})
 		},
-		fixed: `no failure in 2 reads beside steps`,
+		fixed: `tried: .*, 2 reads beside steps`,
 	}.check(t)
 }
 

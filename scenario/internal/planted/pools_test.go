@@ -121,7 +121,7 @@ func TestRequestNeedsTwoConnections(t *testing.T) {
 			})
 		},
 		bug: `POST / stops the service when 40 copies come at once\s+.*a deadlock.*which pools_test.go:\d+ has emptied` +
-			`.*\s+what happened:\s+POST  POST / \[40 times\]`,
+			`(?s:.*)what happened:\s+POST  POST / \[40 times\]`,
 	}.check(t)
 }
 

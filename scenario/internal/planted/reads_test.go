@@ -143,7 +143,7 @@ func TestFirstUseIsHeldFirst(t *testing.T) {
 				_ = json.NewEncoder(w).Encode(page)
 			})
 		},
-		bug: `finding 1, in 1 run: race: two GET / at once disturb each other.*:race\.\w+\.0\)`,
+		bug: `finding 1, in 1 run: race: two GET / at once disturb each other(?s:.*)seed: .*:race\.\w+\.0\n`,
 	}.check(t)
 }
 

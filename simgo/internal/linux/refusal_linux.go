@@ -17,6 +17,8 @@ type Refusal struct {
 	Times int
 	Do    string // what to do about it
 	What  string // the feature or file; empty if the whole system call is refused
+
+	IsMissingFile bool // the call has failed with ENOENT
 }
 
 // Refused returns the refusals of the run, in the order in which they first happened.
@@ -27,7 +29,7 @@ func (s *System) Refused() []Refusal { return s.refused }
 //
 // It leaves no record in the trace: the standard library probes some files only in its first run.
 func (c *Call) Refuse(errno syscall.Errno, what, advice string) syscall.Errno {
-	c.count(Refusal{Call: c.Name, What: what, Do: advice})
+	c.count(Refusal{Call: c.Name, What: what, Do: advice, IsMissingFile: errno == syscall.ENOENT})
 	return c.explained(errno, what, advice)
 }
 

@@ -23,7 +23,7 @@ func raceLines(steps []artifact.Step) (lines []string) {
 	for _, s := range steps {
 		indent = max(indent, columns(artifact.Visible(s.For))+gap)
 	}
-	width, message := Width-indent, steps[len(steps)-1].Note
+	width, message := Width-indent, Message(steps[len(steps)-1])
 	for i := 0; i < len(steps); i++ {
 		s := steps[i]
 		if s.Repeats {
@@ -55,6 +55,9 @@ func raceLines(steps []artifact.Step) (lines []string) {
 	return lines
 }
 
+// isClient reports whether a node in the story of a scenario is its client.
+func isClient(node string) bool { return node == phrase.ShownClient || node == phrase.ScenarioClient }
+
 // maxResponse is how many characters of a response to the client a race shows.
 const maxResponse = 60
 
@@ -63,9 +66,9 @@ func raceText(s artifact.Step) string {
 	switch {
 	case s.Kind == artifact.StepLog:
 		return labelOf(s)
-	case s.Kind == artifact.StepResponse && s.To == phrase.ScenarioClient:
+	case s.Kind == artifact.StepResponse && isClient(s.To):
 		return "gets " + human.Shorten(s.Text, maxResponse)
-	case s.To == "" || s.Node == phrase.ScenarioClient:
+	case s.To == "" || isClient(s.Node):
 		return s.Text
 	}
 	return Actor(s) + "  " + s.Text

@@ -34,6 +34,7 @@ func Lines(steps []artifact.Step) []string {
 	if isRace(steps) {
 		return raceLines(steps)
 	}
+	steps = slices.DeleteFunc(steps, OnlyRepeats)
 	for i := range steps {
 		if steps[i].Repeats {
 			steps[i].Note = ""
@@ -79,6 +80,18 @@ func Lines(steps []artifact.Step) []string {
 		}
 	}
 	return lines
+}
+
+// OnlyRepeats reports whether a step is the verdict of a scenario's client. That verdict is the
+// failure's message, which stands above the story.
+func OnlyRepeats(s artifact.Step) bool { return s.Repeats && isClient(s.Node) }
+
+// Message returns the failure's message, as far as a verdict has it.
+func Message(verdict artifact.Step) string {
+	if OnlyRepeats(verdict) {
+		return verdict.Text + "\n" + verdict.Note
+	}
+	return verdict.Note
 }
 
 // breakBeforeEffect gives the effect of a fault a line of its own, if the text needs two lines anyway.

@@ -206,5 +206,9 @@ func Routine(kind string) bool {
 	return false
 }
 
-// ScenarioClient is the node that sends the steps and the reads of a scenario.
-const ScenarioClient = "customer"
+// The node that sends the steps and the reads of a scenario has one name in traces and pins, and
+// another in stories.
+const (
+	ScenarioClient = "customer"
+	ShownClient    = "client"
+)

@@ -17,7 +17,7 @@ type pair struct {
 	sides  [2]*entry         // the beginnings of their operations; the same twice if the other side is a job
 	from   int               // the order at which the race begins
 	until  artifact.Duration // when a job has had the time to finish after the hold
-	during []*entry          // what has happened since, apart from the customer's later operations and reads
+	during []*entry          // what has happened since, apart from the client's later operations and reads
 	calls  []*entry          // those among them that use data
 }
 

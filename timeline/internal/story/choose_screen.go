@@ -67,7 +67,7 @@ func (c *screen) drop(fits func(*entry) bool) {
 // an earlier step has.
 func (c *screen) briefSteps() (steps []artifact.Step) {
 	const repeatedText = 45 // columns
-	isTold, message := map[string]bool{}, verdictOf(c.run).Note
+	isTold, message := map[string]bool{}, draw.Message(verdictOf(c.run))
 	for _, e := range c.shown {
 		step, source := e.Step, draw.SourceOf(e.Step)
 		if isTold[source] {
@@ -144,6 +144,6 @@ func (c *screen) isFurtherMissing(e *entry) bool {
 // isOtherChangeOfJob reports whether a job changes a table that neither a blamed step nor the message is about.
 func (c *screen) isOtherChangeOfJob(e *entry) bool {
 	isOfJob := e.isQuietStatement() && e.changes() && e.background && e.flow.boot == 0
-	isNamed := strings.Contains(strings.ToLower(verdictOf(c.run).Note), strings.ToLower(e.subject()))
+	isNamed := strings.Contains(strings.ToLower(draw.Message(verdictOf(c.run))), strings.ToLower(e.subject()))
 	return isOfJob && len(c.blamedTables) > 0 && !c.concernsBlamedData(e) && !isNamed
 }

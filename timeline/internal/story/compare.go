@@ -285,7 +285,7 @@ func (e *entry) doing(what string) string {
 
 // missingStep returns the entry that tells a step of the passing run.
 func (cp *comparison) missingStep(e *entry, does string) *entry {
-	step := artifact.Step{Kind: artifact.StepMissing, Time: e.began, Text: "without " + cp.without + ", " + e.Node + " " + does}
+	step := artifact.Step{Kind: artifact.StepMissing, Time: e.began, Text: "without " + cp.without + ", " + cp.nameOf(e.Node) + " " + does}
 	if e.To != "" {
 		step.Note = e.outcome()
 	}
@@ -315,7 +315,7 @@ func (e *entry) isCommon() bool {
 	return e.counterpart != nil && !e.Differs && e.role != detail && e.Kind != artifact.StepLog
 }
 
-// comparableUntil returns up to when a step of the passing run can be missing. The customer of a scenario stops after
+// comparableUntil returns up to when a step of the passing run can be missing. The client of a scenario stops after
 // a fault. What follows from its later steps in the passing run is no loss. Neither is the clean restart
 // that follows its first look there.
 func (cp *comparison) comparableUntil() artifact.Duration {

@@ -24,7 +24,7 @@ func findCopies(rn *run) []*entry {
 		copies := slices.DeleteFunc(slices.Clone(operations[i:]), func(e *entry) bool {
 			return e.topic != first.topic || isBurst && !isOpenAt(first, e)
 		})
-		if len(copies) >= minCopies && (!rn.failsOnCustomer() || namesStep(rn.a.Report.Failure.Check, first.flow)) {
+		if len(copies) >= minCopies && (!rn.failsOnClient() || namesStep(rn.a.Report.Failure.Check, first.flow)) {
 			return copies
 		}
 	}

@@ -38,7 +38,7 @@ func (rd *clientReader) readOperation(r *kernel.Record) {
 		rd.now.flow.about = rd.now.flow.about || slices.Contains(rd.about, id)
 		function, _ := r.Get("function")
 		rd.now.flow.function = function.Text
-		rd.blamesSteps = rd.blamesSteps || rd.failsOnCustomer() && namesStep(rd.a.Report.Failure.Check, rd.now.flow)
+		rd.blamesSteps = rd.blamesSteps || rd.failsOnClient() && namesStep(rd.a.Report.Failure.Check, rd.now.flow)
 		c := &call{id: id}
 		if !phrase.IsNil(r, "input") {
 			c.input = phrase.Attr(r, "input")

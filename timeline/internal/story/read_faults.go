@@ -60,7 +60,9 @@ func (rd *faultReader) readFault(r *kernel.Record) {
 			nodes: strings.Fields(phrase.Attr(r, "nodes")), lasts: phrase.Attr(r, "for") != ""}
 		f.flow, f.named, f.until = nil, false, f.Time+artifact.Duration(phrase.Number(r, "for"))
 		if place, ok := fault.RecordedPlace(r); ok {
-			f.Text += ", " + phrase.Shown(place.Moment(kind.Kind))
+			shown := place
+			shown.Peer = rd.nameOf(place.Peer)
+			f.Text += ", " + phrase.Shown(shown.Moment(kind.Kind))
 			task, _ := fact.For.Of(r)
 			f.place, f.lines, f.serves = place, place.Lines, rd.flowOf(place.Node, task)
 			f.holdsFor = time.Duration(f.until - f.Time)
@@ -164,8 +166,8 @@ func (rd *faultReader) blame(r *kernel.Record) *entry {
 	}
 	for _, node := range ends {
 		rd.node(node).troubled = f.entry
-		if c.thing == "connection" && !f.hits(node) && !slices.Contains(f.peers, node) {
-			f.peers = append(f.peers, node)
+		if c.thing == "connection" && !f.hits(node) && !slices.Contains(f.peers, rd.nameOf(node)) {
+			f.peers = append(f.peers, rd.nameOf(node))
 		}
 	}
 	return f.entry

@@ -182,7 +182,7 @@ func (cur *cursor) assign(r *kernel.Record, ran []fact.Goroutine) {
 	}
 }
 
-// assignSides tells two steps apart that the customer of a scenario sends in one event. One go statement starts a
+// assignSides tells two steps apart that the client of a scenario sends in one event. One go statement starts a
 // goroutine for each of them, in their order.
 func (cur *cursor) assignSides(r *kernel.Record) {
 	sides := cur.node(r.Node).calls

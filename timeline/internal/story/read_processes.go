@@ -98,7 +98,7 @@ func (rd *processReader) crash(r *kernel.Record, fault *entry) {
 	rd.pending = slices.DeleteFunc(rd.pending, func(e *entry) bool {
 		serving := e.servedBy(node)
 		if serving && !e.Lost {
-			e.note(notAnswered)
+			e.note(noResponse)
 		}
 		if fault != nil && (serving || e.Node == node) {
 			e.struck(fault)

@@ -9,7 +9,7 @@ import (
 	"github.com/hmdsefi/faultline/timeline/internal/phrase"
 )
 
-// dropProbes removes the clean restarts with which the customer checks that a state lasts, unless the failure needs them.
+// dropProbes removes the clean restarts with which the client checks that a state lasts, unless the failure needs them.
 func (rd *clientReader) dropProbes() {
 	for _, e := range rd.entries {
 		if rd.needsProbes && slices.Contains(rd.probes, e.order) {
@@ -31,7 +31,7 @@ func (rd *clientReader) dropProbes() {
 	})
 }
 
-// readLook begins the flow of a look: a read with which the customer of a scenario checks the state.
+// readLook begins the flow of a look: a read with which the client of a scenario checks the state.
 func (rd *clientReader) readLook(r *kernel.Record) {
 	rd.now = thread{flow: &flow{served: true, look: phrase.Attr(r, "read"), began: artifact.Duration(r.Time)}}
 	rd.looks = append(rd.looks, rd.now.flow)

@@ -16,7 +16,7 @@ import (
 // maxPending is how many requests without a response are followed.
 const maxPending = 256
 
-const notAnswered = "not answered"
+const noResponse = "no response"
 
 // trafficReader reads messages, requests and responses.
 type trafficReader struct {
@@ -228,7 +228,7 @@ func (rd *trafficReader) respond(r *kernel.Record, l route, m fact.Message, requ
 	}
 	e.flow, request.response, request.named = request.flow, e, request.named || e.named
 	request.foundNothing = m.Empty
-	request.withdraw(notAnswered) // the process has written the answer just before its crash
+	request.withdraw(noResponse) // the process has written the answer just before its crash
 	e.flow.answered = e.flow.answered || rd.node(l.to).client
 	e.join(request)
 	return e
@@ -308,7 +308,7 @@ func (rd *trafficReader) disturb(r *kernel.Record, e *entry, fault *entry) {
 func (rd *trafficReader) finishTraffic() {
 	for _, e := range rd.pending {
 		if e.arrived && !e.Lost && e.response == nil {
-			e.note(notAnswered)
+			e.note(noResponse)
 		}
 	}
 	for _, e := range rd.entries {

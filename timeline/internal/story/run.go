@@ -50,6 +50,7 @@ type scenarioRun struct {
 	fileReads    []*entry          // only the story of a race has such steps
 	probes       []int             // the order of each clean restart, see clientReader.dropProbes
 	needsProbes  bool              // see Options.NeedsRestart
+	isFinding    bool              // see Options.IsScenario
 }
 
 // newRun returns a run without entries. failure is as for [read].
@@ -61,7 +62,7 @@ func newRun(a *artifact.Artifact, failure *artifact.Failure, o Options) *run {
 		kept:        o.Kept,
 		sessions:    map[sessionKey]*session{},
 		spoken:      map[route]bool{},
-		scenarioRun: scenarioRun{needsProbes: o.NeedsRestart},
+		scenarioRun: scenarioRun{needsProbes: o.NeedsRestart, isFinding: o.IsScenario},
 	}
 	for _, g := range a.Report.Groups {
 		for _, name := range g.Nodes {
@@ -159,7 +160,17 @@ func (rn *run) failsLiveness() bool {
 
 func (rn *run) isScenario() bool { return len(rn.looks) > 0 || rn.blamesSteps }
 
-func (rn *run) failsOnCustomer() bool {
+// nameOf returns what a story calls a node. The client of a scenario keeps its stored name if
+// another node is called "client".
+func (rn *run) nameOf(node string) string {
+	isOfScenario := rn.isFinding || rn.isScenario()
+	if node == phrase.ScenarioClient && isOfScenario && rn.nodes[phrase.ShownClient] == nil {
+		return phrase.ShownClient
+	}
+	return node
+}
+
+func (rn *run) failsOnClient() bool {
 	f := rn.a.Report.Failure
 	return f != nil && f.Node == phrase.ScenarioClient && f.Kind == "user"
 }
@@ -169,9 +180,9 @@ func namesStep(check string, operation *flow) bool {
 	return strings.Contains(" "+check, " "+operation.function+" ")
 }
 
-// needsRestart reports whether the customer has seen the failure only after it has restarted the servers.
+// needsRestart reports whether the client has seen the failure only after it has restarted the servers.
 func (rn *run) needsRestart() bool {
-	mayNeed := !rn.failsOnCustomer() || strings.Contains(rn.a.Report.Failure.Message, "restarted with SIGTERM")
+	mayNeed := !rn.failsOnClient() || strings.Contains(rn.a.Report.Failure.Message, "restarted with SIGTERM")
 	return len(rn.probes) > 0 && (rn.needsProbes || mayNeed)
 }
 

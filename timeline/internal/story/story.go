@@ -32,9 +32,17 @@ type Options struct {
 
 // Tell returns the story of a run. Its last step is the verdict.
 func Tell(a *artifact.Artifact, o Options) []artifact.Step {
+	rn := read(a, a.Report.Failure, o)
+	steps := stepsOf(rn, o)
+	for i, s := range steps {
+		steps[i].Node, steps[i].To = rn.nameOf(s.Node), rn.nameOf(s.To)
+	}
+	return steps
+}
+
+func stepsOf(rn *run, o Options) []artifact.Step {
 	most := cmp.Or(o.MaxSteps, maxSteps)
 	isBrief := most <= maxSteps
-	rn := read(a, a.Report.Failure, o)
 	if copies := findCopies(rn); copies != nil && isBrief {
 		return tellCopies(rn, copies)
 	}
@@ -58,8 +66,6 @@ func Tell(a *artifact.Artifact, o Options) []artifact.Step {
 		chosen, cuts = fitScreen(rn, chosen)
 	}
 	verdict := verdictOf(rn)
-	if f := a.Report.Failure; o.IsScenario && f != nil && f.Kind == "startup" {
-		verdict.Repeats = true
-	}
+	verdict.Repeats = verdict.Repeats || o.IsScenario // a finding begins with its message
 	return append(nr.steps(chosen, slices.Concat(cuts, polls)), verdict)
 }

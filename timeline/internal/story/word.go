@@ -149,13 +149,15 @@ func numberExchanges(chosen []*entry) {
 			e.Exchange, last[route{e.Node, e.To}] = count, e
 		case e.request != nil:
 			if e.Exchange = e.request.Exchange; last[route{e.To, e.Node}] != e.request && e.request.transaction == nil {
-				e.note(answersNote(e.request))
+				e.note(responseNote(e.request))
 			}
 		}
 	}
 }
 
-func answersNote(request *entry) string { return "answers " + human.Shorten(request.Text, maxPollText) }
+func responseNote(request *entry) string {
+	return "response to " + human.Shorten(request.Text, maxPollText)
+}
 
 // maxVerdict is how many lines of a failure's message the verdict has.
 const maxVerdict = 4
@@ -179,9 +181,12 @@ func verdictOf(rn *run) artifact.Step {
 			lines = append(lines, phrase.Shown(line))
 		}
 	}
+	if rn.isScenario() && rn.failsOnClient() && len(lines) > 0 { // its check has only a stored name
+		text, lines = lines[0], lines[1:]
+	}
 	return artifact.Step{
 		Kind: artifact.StepVerdict, Time: f.Time, Event: f.Event, Node: phrase.Shown(f.Node),
-		Text: phrase.Shown(text), Note: strings.Join(lines, "\n"), Repeats: rn.isScenario() && f.Node == phrase.ScenarioClient,
+		Text: phrase.Shown(text), Note: strings.Join(lines, "\n"), Repeats: rn.isScenario() && rn.failsOnClient(),
 	}
 }
 

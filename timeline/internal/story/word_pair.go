@@ -90,7 +90,7 @@ func (p *pairNarrator) stepOf(e *entry) artifact.Step {
 		e.showCallers()
 	}
 	if e.request != nil {
-		e.withdraw(answersNote(e.request))
+		e.withdraw(responseNote(e.request))
 	}
 	if e.by != nil {
 		e.withdraw(heldNote(e, e.by))
@@ -100,6 +100,7 @@ func (p *pairNarrator) stepOf(e *entry) artifact.Step {
 	step.Flow = slices.Index([]*flow{p.sides[0].flow, p.sides[1].flow}, who.side) + 1
 	if place := p.placeOf(e); len(place.Lines) > 0 {
 		step.Kind, step.Node, step.Note = artifact.StepSwitch, phrase.Shown(place.Node), ""
+		place.Peer = p.nameOf(place.Peer)
 		step.Text = "is held up before " + phrase.Shown(place.Call())
 		if place.After {
 			step.Text = "is held up after " + phrase.Shown(place.Call())

@@ -63,7 +63,7 @@ func TestSeat(t *testing.T) {
 // The state is that of an order in which one user is refused. Only the answers show the bug.
 func TestTwoUsersGetOneSeat(t *testing.T) {
 	findings.Run(t, "TestSeat", "REPLICAS=http://app", "FAULTLINE_SITES=all").Expect(t, false,
-		"each overlap of 6 pairs", "vary without faults: took in GET /seat\n")
+		"tried: 6 pairs", "vary without faults: took in GET /seat\n")
 	findings.Run(t, "TestSeat", "REPLICAS=http://app", "FAULTLINE_SITES=all", "BUG=1").Expect(t, true,
 		`both have succeeded\s+compared with an order in which POST /seat\?user=\w+ succeeds`)
 }

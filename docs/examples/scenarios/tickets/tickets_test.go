@@ -53,7 +53,7 @@ func TestSteps(t *testing.T) {
 
 func TestCorrectServicePasses(t *testing.T) {
 	findings.Run(t, "TestSteps", "STEPS=buy key redeem renew ping cancel read show page", "FAULTLINE_SEEDS=50", "FAULTLINE_BUDGET=1h").Expect(t, false,
-		`each overlap of 20 pairs of steps passes .* one fault at each of \d+ call sites passes`,
+		`tried: 20 pairs of steps, .*, \d+ call sites .*\s+all rounds are complete`,
 		`not compared, because they vary without faults: .*tickets\[\].code in GET /account`,
 		`compared as times.*expires in GET /account`,
 		`no read can see these steps.*: POST /ping\n`,
@@ -71,12 +71,12 @@ func TestUnsavedIDsMayHaveGaps(t *testing.T) {
 
 func TestFindsPlantedBugs(t *testing.T) {
 	for bug, c := range map[string]struct{ steps, want string }{
-		"no-sync":      {"redeem", `"POST /vouchers/club is kept"(?s).*member in GET /account is false, not true`},
-		"never-loads":  {"redeem", `is kept"(?s).*right until the servers were restarted`},
+		"no-sync":      {"redeem", `power loss: POST /vouchers/club(?s).*member in GET /account is false, not true`},
+		"never-loads":  {"redeem", `right until the servers were restarted`},
 		"forgets-job":  {"buy", `tickets\[\].printed in GET /account is false, not true`},
-		"pays-first":   {"buy", `"POST /tickets is isolated"(?s).*credit in GET /account is 70, not 100.*also: POST /tickets has failed half done`},
+		"pays-first":   {"buy", `race: .*POST /tickets(?s).*credit in GET /account is 70, not 100.*also: POST /tickets has failed half done`},
 		"stale-lock":   {"redeem", `has failed without an effect, and fails again each time`},
-		"ignores-key":  {"key", `"POST /tickets is safe to repeat"`},
+		"ignores-key":  {"key", `POST /tickets has a second effect`},
 		"checks-early": {"redeem", `POST /vouchers/club has succeeded twice`},
 		"lost-renewal": {"renew", `two POST /renew at once end like neither(?s).*expires in GET /account differs\s+got  "2026-01-02`},
 	} {
@@ -84,7 +84,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 			settings := []string{"STEPS=read " + c.steps, "BUG=" + bug}
 			all := findings.Run(t, "TestSteps", append(settings, "FAULTLINE_SITES=all")...)
 			seed := all.Expect(t, true, c.want, `replay: .* (FAULTLINE_SEED=\S+)`)
-			findings.Run(t, "TestSteps", append(settings, seed)...).Expect(t, true, `faultline: check ".*" failed`)
+			findings.Run(t, "TestSteps", append(settings, seed)...).Expect(t, true, `what happened:|the shrunk run`)
 			if strings.Contains(all.Output, "finding 3") {
 				t.Errorf("one bug has many findings:\n%s", all.Output)
 			}
@@ -94,7 +94,7 @@ func TestFindsPlantedBugs(t *testing.T) {
 
 func TestOneCauseIsOneFinding(t *testing.T) {
 	result := findings.Run(t, "TestSteps", "STEPS=read redeem renew buy", "BUG=no-sync", "FAULTLINE_SITES=all")
-	result.Expect(t, true, `finding 1.*power loss: .* was not synced.*(\n\s+also: .*){2}`)
+	result.Expect(t, true, `finding 1.*power loss: .* was not synced(?s:.*)(\n\s+also: .*){2}`)
 	if strings.Contains(result.Output, "finding 2") {
 		t.Errorf("one missing sync has several findings:\n%s", result.Output)
 	}
@@ -107,7 +107,7 @@ func TestWorkersChangeNothing(t *testing.T) {
 	}
 	summary := func(workers string) string {
 		result := findings.Run(t, "TestSteps", "STEPS=read buy renew", "BUG=lost-renewal", budget, "FAULTLINE_PARALLEL="+workers)
-		return result.Expect(t, true, `faultline: (.* pairs of steps.*\n.*finding 1.*)`)
+		return result.Expect(t, true, `TestSteps: (\d+ findings? in .*\n.*\n.*)`)
 	}
 	if alone, shared := summary("1"), summary("2"); alone != shared {
 		t.Errorf("one process says:\n%s\ntwo workers say:\n%s", alone, shared)
@@ -117,12 +117,12 @@ func TestWorkersChangeNothing(t *testing.T) {
 func TestEachSearchRunsAlone(t *testing.T) {
 	findings.Run(t, "TestSteps$/pairs_of_steps", "STEPS=read renew", "BUG=lost-renewal").Expect(t, true, "finding 1.* at once")
 	findings.Run(t, "TestSteps$/^call_sites", "STEPS=read redeem", "BUG=no-sync").Expect(t, true,
-		"finding 1.* has happened", `call sites: \d+ runs, \d+ failed;`) // none is left
+		"finding 1.* has happened", `tried: \d+ call sites`) // none is left
 }
 
 func TestStoryShowsOnlyTheCause(t *testing.T) {
 	story := findings.Run(t, "TestSteps", "STEPS=read show buy ping", "BUG=forgets-job", "FAULTLINE_SITES=all",
-		"FAULTLINE_SHRINK=10s").Expect(t, true, `(?s)(it passes without.*?)s  check "POST /tickets is kept"`)
+		"FAULTLINE_SHRINK=10s").Expect(t, true, `(?s)(it passes without.*?)seed: `)
 	for text, want := range map[string]int{"POST /tickets": 1, "GET /": 1, "POST /ping": 0} {
 		if got := strings.Count(story, text); got != want {
 			t.Errorf("the story has %q %d times, want %d:\n%s", text, got, want, story)

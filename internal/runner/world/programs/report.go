@@ -47,6 +47,10 @@ func (p *Set) explainFailure() {
 			f.Message += fmt.Sprintf("\n%s (%s, first at %v)", text, human.Plural(e.Times, "time"), e.First)
 		}
 	}
+	if f.Facts != nil && f.Facts.Breach != nil { // a scenario has many findings, so its summary says this once
+		p.remarkOnRefusals()
+		return
+	}
 	for _, r := range mergeRefusals(p.Files.Refused()) {
 		said := strings.Contains(f.Message, r.Do) // by the text of the error
 		did := "made the system call " + r.Call + ", which failed with ENOSYS"
@@ -109,16 +113,7 @@ func (p *Set) Remark(quiet kernel.Time) {
 	if p.Files == nil {
 		return
 	}
-	for _, r := range p.Files.Refused() {
-		text := fmt.Sprintf("not simulated: the system call %s%s; it failed with ENOSYS; %s", r.Call, firstAt(r.At), r.Do)
-		if r.What != "" {
-			text = fmt.Sprintf("not simulated: %s%s; %s", r.What, firstAt(r.At), r.Do)
-		}
-		p.AddRemark(run.Remark{Times: r.Times, Text: text})
-	}
-	for _, r := range p.Net.Refused() {
-		p.AddRemark(run.Remark{Times: r.Times, Text: fmt.Sprintf("not simulated%s: %s", firstAt(r.At), r.Why)})
-	}
+	p.remarkOnRefusals()
 	for _, w := range p.Runtime.Warnings() {
 		p.AddRemark(run.Remark{Times: w.Goroutines, Most: true, Text: w.Text})
 	}
@@ -129,6 +124,21 @@ func (p *Set) Remark(quiet kernel.Time) {
 		if e.Code != 0 && e.Started >= quiet {
 			p.AddRemark(run.Remark{Times: e.Times, Text: p.describeExit(e) + " (" + env.Prefix + "LOGS=live and -v show it); it did so after the faults had ended, too"})
 		}
+	}
+}
+
+// remarkOnRefusals notes what programs have asked for in vain.
+func (p *Set) remarkOnRefusals() {
+	for _, r := range p.Files.Refused() {
+		text := fmt.Sprintf("not simulated: the system call %s%s; it failed with ENOSYS; %s", r.Call, firstAt(r.At), r.Do)
+		if r.What != "" {
+			text = fmt.Sprintf("not simulated: %s%s; %s", r.What, firstAt(r.At), r.Do)
+		}
+		p.AddRemark(run.Remark{Times: r.Times, Text: text, Cause: cmp.Or(r.What, r.Call), IsMissingFile: r.IsMissingFile})
+	}
+	for _, r := range p.Net.Refused() {
+		text := fmt.Sprintf("not simulated%s: %s", firstAt(r.At), r.Why)
+		p.AddRemark(run.Remark{Times: r.Times, Text: text, Cause: r.Why})
 	}
 }
 

@@ -1,0 +1,73 @@
+package curl
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"runtime"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+)
+
+func exchange(method, address, body string, header ...string) artifact.Exchange {
+	e := artifact.Exchange{Method: method, URL: address, Request: artifact.Payload{Header: header}}
+	e.Request.SetBody([]byte(body))
+	return e
+}
+
+func TestCommands(t *testing.T) {
+	list := []artifact.Exchange{
+		exchange("POST", "http://a:80/orders", `{"n": 1}`, "Content-Type: application/json"),
+		exchange("GET", "http://b:80/orders?all", ""),
+		exchange("POST", "http://a:80/", strings.Repeat("x", artifact.MaxBody+1)),
+		{Name: "a Go function"},
+	}
+	AddCommands(list)
+	for i, want := range []string{
+		`curl -i -X POST "$BASE_URL/orders" \
+  -H 'Content-Type: application/json' \
+  --data-raw '{"n": 1}'`,
+		`curl -i "${BASE_URL_2:-$BASE_URL}/orders?all"`,
+		"",
+		"",
+	} {
+		if list[i].Curl != want {
+			t.Errorf("got %q, want %q", list[i].Curl, want)
+		}
+	}
+}
+
+// Only a real shell and a real curl can show that no text means something to them.
+func TestCurlSendsTheSameRequest(t *testing.T) {
+	if _, err := exec.LookPath("curl"); err != nil || runtime.GOOS == "windows" {
+		t.Skip("the test needs sh and curl")
+	}
+	type request struct{ method, target, note, body, contentType string }
+	received := make(chan request, 1)
+	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		received <- request{r.Method, r.RequestURI, r.Header.Get("Note"), string(body), r.Header.Get("Content-Type")}
+	}))
+	defer server.Close()
+	for _, want := range []request{
+		{method: "HEAD", target: "/a/../b"},
+		{method: "GET", target: "/?a[1]=$HOME&b='`id`'", note: "it's\t$(id)", body: "@notes.txt"},
+		{method: "PUT", target: "/", body: "it's \"$HOME\"\n\\n\n"},
+		{method: "POST", target: "/", body: "--part\r\n100%s\x001\xff\\'\n"},
+	} {
+		list := []artifact.Exchange{exchange(want.method, "http://app"+want.target, want.body, "Note: "+want.note)}
+		AddCommands(list)
+		cmd := exec.Command("sh", "-c", list[0].Curl)
+		cmd.Env = []string{"BASE_URL=" + server.URL, "PATH=" + os.Getenv("PATH")}
+		if out, err := cmd.CombinedOutput(); err != nil {
+			t.Fatalf("%s: %v\n%s", list[0].Curl, err, out)
+		}
+		if got := <-received; got != want {
+			t.Errorf("%s\nsends %q, want %q", list[0].Curl, got, want)
+		}
+	}
+}

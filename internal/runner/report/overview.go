@@ -1,0 +1,126 @@
+package report
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/fault"
+	"github.com/hmdsefi/faultline/human"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+	"github.com/hmdsefi/faultline/internal/runner/describe"
+	"github.com/hmdsefi/faultline/internal/runner/failure"
+	"github.com/hmdsefi/faultline/kernel"
+)
+
+// The last screen, findings.json, index.html and the summary of a CI job all show one value: the
+// overview of a scenario, which is an [artifact.Findings].
+
+// evidence is what the overview needs of a run that has had its report.
+type evidence struct {
+	failure *kernel.Failure
+	replay  string
+	saved   *Saved
+	faults  []string // see placesOfFaults
+	when    string   // see circumstanceOf
+}
+
+// keepEvidence remembers a run for the overview. x is the run that its story tells.
+func (rep *Reporter) keepEvidence(j Job, x *run.Result, f *kernel.Failure, saved *Saved) {
+	e := evidence{failure: f, replay: j.ReplayCommand, saved: saved, faults: placesOfFaults(x)}
+	if j.Heading != nil && x.System != nil {
+		e.when = circumstanceOf(j.Heading.Trigger, x.System.Injector)
+	}
+	rep.evidence = slices.Insert(rep.evidence, 0, e) // it comes before its own draft
+}
+
+// circumstanceOf says in a few words which fault a finding needs, or returns "".
+func circumstanceOf(trigger finding.Trigger, injector *fault.Injector) string {
+	faults := injector.Faults()
+	crashes := func(f fault.Fault) bool { return f.Kind == fault.Kill || f.Kind == fault.PowerLoss }
+	switch {
+	case trigger == finding.PowerLoss:
+		return "after a power loss"
+	case trigger == finding.Kill && slices.ContainsFunc(faults, crashes):
+		return "after a crash"
+	case trigger == finding.Kill:
+		return "after a restart"
+	case trigger == finding.FailedCall && len(faults) == 1:
+		place, _ := injector.Place(faults[0].ID)
+		return describe.FailedCall(faults[0].Kind, place)
+	case trigger == finding.FailedCall && len(faults) > 1:
+		return "when calls fail or are slow"
+	}
+	return ""
+}
+
+// addTo completes a finding.
+func (e *evidence) addTo(f *artifact.Finding) {
+	message, waits := failure.SplitWaits(e.failure)
+	f.Details = strings.Join(append([]string{beyondTitle(message, f.Title)}, waits...), "\n")
+	f.Fault, f.Replay = strings.Join(e.faults, ", and then "), e.replay
+	f.Stack = failure.TrimInternalFrames(e.failure.Stack)
+	f.Story, f.Steps, f.Exchanges = e.saved.story, e.saved.steps, e.saved.exchanges
+	if e.saved.Dir != "" {
+		f.Artifact = filepath.Base(e.saved.Dir)
+	}
+	f.Title = strings.TrimPrefix(f.Title, f.Harm+": ")
+	if open := unanswered(f.Exchanges); e.failure.Kind == kernel.KindPanic && len(open) > 0 {
+		f.Title = "during " + human.List(open, 2) + ": " + f.Title
+	}
+	if e.when != "" {
+		f.Title += " (" + e.when + ")"
+	}
+}
+
+// overview returns all that is known of a scenario's search.
+func (rep *Reporter) overview(s *Summary) *artifact.Findings {
+	all := &artifact.Findings{
+		Faultline:    rep.Version,
+		Package:      rep.Test.Package,
+		Test:         rep.Test.Name,
+		Summary:      s.verdict(),
+		Runs:         s.allRuns(),
+		AcceptedRuns: s.Accepted,
+		Tried:        s.tried(),
+		CallSites:    s.Sites.callSites(),
+		RunsLeft:     s.runsLeft(),
+		Progress:     s.Finish,
+		Warnings:     s.alarms(),
+		Notes:        s.notes(),
+	}
+	add := func(f artifact.Finding, isOwn func(evidence) bool) {
+		if i := slices.IndexFunc(rep.evidence, isOwn); i >= 0 {
+			rep.evidence[i].addTo(&f)
+		}
+		f.Number = len(all.Findings) + 1
+		all.Findings, all.Recheck = append(all.Findings, f), s.Recheck
+	}
+	for _, f := range s.Findings {
+		add(f.record(), func(e evidence) bool { return e.replay == f.Replay })
+	}
+	for _, c := range s.Failures { // replays cannot find the causes of these failures
+		isOwn := func(e evidence) bool { return failure.Signature(e.failure) == c.Key.Signature() }
+		add(artifact.Finding{Harm: c.Key.Kind, Title: c.Message, Runs: c.Runs}, isOwn)
+	}
+	return all
+}
+
+// record returns what is known of a finding without its run.
+func (f *Finding) record() artifact.Finding {
+	record := artifact.Finding{
+		Harm:      f.harm(),
+		Title:     f.Title,
+		Trigger:   f.Trigger.String(),
+		Locations: locationsOf(f.Location),
+		Runs:      f.runs(),
+		Advice:    f.Advice,
+		Replay:    f.Replay,
+	}
+	for _, m := range f.Members[1:] {
+		record.Related = append(record.Related, artifact.Related{Title: m.String(), Runs: m.Runs, Replay: m.Replay})
+	}
+	return record
+}

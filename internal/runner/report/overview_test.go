@@ -1,0 +1,131 @@
+package report
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/gotest"
+	"github.com/hmdsefi/faultline/internal/runner/run"
+)
+
+func shopSummary() *Summary {
+	found := func(damage finding.Damage, place string, titles ...string) (f Finding) {
+		for _, title := range titles {
+			at := finding.Location{At: finding.Line{Place: place}}
+			f.Members = append(f.Members, Member{Heading: Heading{Damage: damage, Title: title, Location: at}, Runs: 1})
+		}
+		f.Heading = f.Members[0].Heading
+		return f
+	}
+	return &Summary{
+		Runs:     22,
+		Pins:     2,
+		NearPins: 13,
+		Finish:   "more time finishes the search",
+		Recheck:  "faultline recheck DIR",
+		Scenario: &Scenario{
+			Pairs:  Trials{Kinds: []TrialKind{{Noun: "pairs of steps", All: 6, Begun: 4}}, Runs: 400, Left: 2},
+			Others: Trials{Kinds: []TrialKind{{Noun: "bursts", All: 8}}, Left: 8},
+		},
+		Findings: []Finding{
+			found(finding.StaleCache, "service/order.go:7", "POST /orders leaves the old stock", "PUT /orders does too"),
+			found(finding.Outage, "", "\x1b[2J"+strings.Repeat(" a long error", 6)),
+		},
+	}
+}
+
+func TestLastScreen(t *testing.T) {
+	rep := Reporter{Test: gotest.Test{Name: "TestShop"}}
+	const want = `faultline: TestShop: 2 findings in 435 runs
+  1  stale cache  service/order.go:7  POST /orders leaves the old stock [+1 related]
+  2  outage                           \x1b[2J a long error a long error a long error a long error a long
+                                      error a long error
+not tried yet: 2 of 6 pairs of steps and 8 bursts
+more time finishes the search
+report: DIR/index.html
+after a fix: faultline recheck DIR
+if a fix must wait: faultline test --accept
+`
+	if got := lastScreen(rep.overview(shopSummary()), "DIR/index.html"); got != want {
+		t.Errorf("got:\n%s\nwant:\n%s", got, want)
+	}
+}
+
+func TestPassWithAcceptedFailures(t *testing.T) {
+	s := shopSummary()
+	s.Findings, s.Accepted = nil, 3
+	const want = "no new findings in 435 runs; 3 runs had accepted failures; " +
+		"tried: 4 of 6 pairs of steps, 20 random seeds and 2 pins (15 runs); not tried yet: "
+	if got := s.ScenarioPass(); !strings.HasPrefix(got, want) {
+		t.Errorf("got %q, want it to begin with %q", got, want)
+	}
+}
+
+func TestOneWarningForEachCause(t *testing.T) {
+	s := shopSummary()
+	s.Ops.OK, s.Calls = 1, []callStats{{Function: "a refused step", Calls: manyCalls}}
+	s.Remarks = []run.Remark{
+		{Text: "a is stale", Cause: "%s is stale", Runs: 1},
+		{Text: "no /proc/self/cpuset", IsMissingFile: true, Runs: 1},
+		{Text: "a leak", Runs: 1},
+		{Text: "b is stale", Cause: "%s is stale", Runs: 1},
+		{Text: "another leak", Runs: 1},
+	}
+	want := []string{"a is stale (in 1 run); and 1 more like it", "a leak (in 1 run)", "another leak (in 1 run)"}
+	if got := s.Alarms(); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	if text := s.Text(false); !strings.Contains(text, "note: no /proc") || !strings.Contains(text, "b is stale") {
+		t.Errorf("the log has lost a remark:\n%s", text)
+	}
+}
+
+func TestPassReplacesOnlyAnEarlierReport(t *testing.T) {
+	rep := Reporter{Artifacts: t.TempDir(), Test: gotest.Test{Package: "shop", Name: t.Name()}}
+	failed, passed := rep.overview(shopSummary()), rep.overview(&Summary{Runs: 1})
+	for _, c := range []struct {
+		result    *artifact.Findings
+		isWritten bool
+	}{{passed, false}, {failed, true}, {passed, true}} {
+		if _, err := rep.writeOverview(c.result); err != nil {
+			t.Fatal(err)
+		}
+		for _, name := range []string{artifact.IndexFile, artifact.FindingsFile} {
+			data, _ := os.ReadFile(filepath.Join(rep.Artifacts, artifact.TestDir("shop", t.Name()), name))
+			if got := strings.Contains(string(data), c.result.Summary); got != c.isWritten {
+				t.Errorf("%s has %q: %v, want %v", name, c.result.Summary, got, c.isWritten)
+			}
+		}
+	}
+}
+
+func TestExchanges(t *testing.T) {
+	var sent []artifact.Exchange
+	send := func(name, response string, times int) {
+		for range times {
+			now := artifact.Duration(len(sent))
+			e := artifact.Exchange{Name: name, IsRead: name == "read", Sent: now, Ended: now + 1}
+			e.Response.Body = response
+			sent = append(sent, e)
+		}
+	}
+	send("read", "old", 1)
+	send("step", "", 1)
+	send("read", "old", 50)
+	send("read", "new", 1)
+	send("step", "", artifact.MaxExchanges)
+	send("read", "wrong", 1)
+	evidence := run.Evidence{Exchanges: func() []artifact.Exchange { return sent }}
+	got := exchangesOf(&run.Result{System: &run.System{Evidence: evidence}})
+	if got[0].Repeats != 0 || got[2].Repeats != 49 || got[3].Response.Body != "new" {
+		t.Errorf("the reads are folded to %+v", got[:4])
+	}
+	if n := len(got); n != artifact.MaxExchanges || got[n/2].Gap != 5 || got[n-1].Response.Body != "wrong" {
+		t.Errorf("%d exchanges are left, with a gap of %d; the last is %+v", n, got[n/2].Gap, got[n-1])
+	}
+}

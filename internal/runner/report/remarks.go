@@ -1,0 +1,107 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+)
+
+// Warn adds a warning about the whole sweep.
+func (s *Summary) Warn(text string) { s.warned = append(s.warned, text) }
+
+// warnings says why the sweep may have tested less than it seems.
+func (s *Summary) warnings() []artifact.Remark {
+	return append(s.alarms(), asRemarks(s.Faults.warnings(s.Runs-s.Pins))...)
+}
+
+// Alarms returns the warnings that a user should see although the test passes.
+func (s *Summary) Alarms() []string { return briefly(s.alarms()) }
+
+func (s *Summary) alarms() []artifact.Remark {
+	list := slices.Concat(asRemarks(s.warned), asRemarks(s.idleParts()), s.remarksByCause(false))
+	if s.Scenario != nil {
+		list = append(list, asRemarks(s.Scenario.Warnings)...)
+	}
+	return list
+}
+
+// notes returns what is worth knowing, and asks for no action.
+func (s *Summary) notes() (list []artifact.Remark) {
+	if s.Scenario != nil {
+		list = asRemarks(slices.Concat(s.Scenario.Limits, s.Sites.limits()))
+	}
+	return append(list, s.remarksByCause(true)...)
+}
+
+// remarksByCause returns either the notes or the warnings of the runs, with one entry for each cause.
+func (s *Summary) remarksByCause(wantsNotes bool) (list []artifact.Remark) {
+	first := map[string]int{} // the index for each cause
+	for _, r := range s.Remarks {
+		// The reference runs of a scenario have shown that its steps work without a missing file.
+		if isNote := r.IsNote || r.IsMissingFile && s.Scenario != nil; isNote != wantsNotes {
+			continue
+		}
+		if i, isKnown := first[r.Cause]; isKnown && r.Cause != "" {
+			list[i].Similar = append(list[i].Similar, r.String())
+			continue
+		}
+		first[r.Cause] = len(list)
+		list = append(list, artifact.Remark{Text: r.String()})
+	}
+	return list
+}
+
+func asRemarks(texts []string) (list []artifact.Remark) {
+	for _, text := range texts {
+		list = append(list, artifact.Remark{Text: text})
+	}
+	return list
+}
+
+// briefly returns one line for each cause.
+func briefly(list []artifact.Remark) (lines []string) {
+	for _, r := range list {
+		if len(r.Similar) > 0 {
+			r.Text += fmt.Sprintf("; and %d more like it", len(r.Similar))
+		}
+		lines = append(lines, r.Text)
+	}
+	return lines
+}
+
+// writeRemarks writes each cause after a label, and its further remarks below it.
+func writeRemarks(b *strings.Builder, label string, list []artifact.Remark) {
+	for _, r := range list {
+		b.WriteString("\n\t" + label + artifact.Visible(r.Text))
+		for _, text := range r.Similar {
+			b.WriteString("\n\t  likewise: " + artifact.Visible(text))
+		}
+	}
+}
+
+// manyCalls is how often an operation must have failed before that says something about the test.
+const manyCalls = 100
+
+// idleParts warns of the operations, the settings and the checks that have tested nothing.
+func (s *Summary) idleParts() (out []string) {
+	if s.Ops.OK == 0 && s.operations() > 0 {
+		const text = "no client operation succeeded, so there was nothing that faults could break"
+		out = append(out, text+usualError(s.Calls...))
+	}
+	for _, c := range s.Calls { // a scenario checks its steps itself, and some are meant to be refused
+		if !c.Succeeded && c.Calls >= manyCalls && s.Ops.OK > 0 && s.Scenario == nil {
+			const format = "none of the %s operations %q succeeded, so they tested nothing; check the client that calls them"
+			out = append(out, fmt.Sprintf(format, human.Grouped(c.Calls), c.Function)+usualError(c))
+		}
+	}
+	out = append(out, s.Unused...)
+	for _, c := range s.Restarts {
+		if c.Calls == 0 {
+			out = append(out, fmt.Sprintf("the Restarts check %q never ran; it runs only after a node that uses its disk sends a message", c.Name))
+		}
+	}
+	return out
+}

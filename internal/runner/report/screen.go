@@ -1,0 +1,89 @@
+package report
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/artifact"
+	"github.com/hmdsefi/faultline/human"
+)
+
+const (
+	screenWidth    = 106 // columns; go test indents them by 4 more
+	narrowestTitle = 50  // columns
+	titleLines     = 3   // the details and the page have the rest of a longer title
+)
+
+// LastScreen returns the summary of a scenario that is not over yet, and so has no page.
+func (rep *Reporter) LastScreen(s *Summary) string { return lastScreen(rep.overview(s), "") }
+
+// lastScreen returns the summary of a scenario that has failed: its findings, what is left to
+// try, and what to do next. page may be empty.
+func lastScreen(all *artifact.Findings, page string) string {
+	lines := []string{"faultline: " + all.Test + ": " + all.Summary}
+	lines = append(lines, findingRows(all.Findings)...)
+	for _, line := range caveats(all) {
+		lines = append(lines, hanging("", "  ", line, screenWidth)...)
+	}
+	if page != "" {
+		lines = append(lines, "report: "+page)
+	}
+	if all.Recheck != "" {
+		lines = append(lines, "after a fix: "+all.Recheck)
+	}
+	lines = append(lines, "if a fix must wait: faultline test --accept")
+	for i, line := range lines {
+		lines[i] = artifact.Visible(line)
+	}
+	return strings.Join(lines, "\n") + "\n"
+}
+
+// caveats returns the lines that say why there may be more to find.
+func caveats(all *artifact.Findings) []string {
+	lines := progressLines(all.Tried, all.RunsLeft, all.Progress)
+	for _, warning := range briefly(all.Warnings) {
+		lines = append(lines, "WARNING: "+warning)
+	}
+	return lines
+}
+
+// findingRows returns a table with the number, the harm, the location and the title of each finding.
+func findingRows(findings []artifact.Finding) (rows []string) {
+	const gap = 2
+	numberWidth, harmWidth, placeWidth := len(strconv.Itoa(len(findings))), 0, 0
+	for _, f := range findings {
+		harmWidth = max(harmWidth, len(f.Harm)+gap)
+		if f.Place() != "" {
+			placeWidth = max(placeWidth, utf8.RuneCountInString(f.Place())+gap)
+		}
+	}
+	for _, f := range findings {
+		head := fmt.Sprintf("  %*d  %-*s%-*s", numberWidth, f.Number, harmWidth, f.Harm, placeWidth, f.Place())
+		indent := strings.Repeat(" ", utf8.RuneCountInString(head))
+		width := max(screenWidth-len(indent), narrowestTitle)
+		title := human.Shorten(f.Title, titleLines*width)
+		if len(f.Related) > 0 {
+			title += fmt.Sprintf(" [+%d related]", len(f.Related))
+		}
+		rows = append(rows, hanging(head, indent, title, len(indent)+width)...)
+	}
+	return rows
+}
+
+// hanging breaks a text between its words. The first line begins with head, and the others with indent.
+func hanging(head, indent, text string, width int) (lines []string) {
+	line := head
+	for i, word := range strings.Fields(text) {
+		switch {
+		case i == 0:
+			line += word
+		case utf8.RuneCountInString(line+word) < width:
+			line += " " + word
+		default:
+			lines, line = append(lines, line), indent+word
+		}
+	}
+	return append(lines, line)
+}
