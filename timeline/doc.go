@@ -6,6 +6,7 @@
 //     if there are many nodes.
 //   - [Slice] finds the causes of the failure.
 //   - [Page] is the whole run as one HTML file.
+//   - [FindingsPage] is all findings of a scenario as one HTML file.
 //   - [Plots] draws rate and latency of the clients' operations.
 //   - [Perfetto] exports the run for other viewers.
 //

@@ -9,6 +9,7 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"unicode"
 
 	"github.com/hmdsefi/faultline/human"
@@ -22,13 +23,20 @@ type Job struct {
 
 // Current returns the job that this process runs in, or nil outside of GitHub Actions.
 func Current() *Job {
-	if os.Getenv("GITHUB_ACTIONS") != "true" {
+	if variable("GITHUB_ACTIONS") != "true" {
 		return nil
 	}
 	return &Job{
-		Workspace:   os.Getenv("GITHUB_WORKSPACE"),
-		SummaryFile: os.Getenv("GITHUB_STEP_SUMMARY"),
+		Workspace:   variable("GITHUB_WORKSPACE"),
+		SummaryFile: variable("GITHUB_STEP_SUMMARY"),
 	}
+}
+
+// variable reads the environment unseen by go test. These variables change with each step of a
+// job, so go test would otherwise never reuse a result, and each replay would ask for them.
+func variable(name string) string {
+	value, _ := syscall.Getenv(name)
+	return value
 }
 
 // Finding is something that a reviewer must see. Its texts are plain text.
@@ -41,8 +49,8 @@ type Finding struct {
 	Line    int
 }
 
-// relative returns the path of a file in the repository, or "" if the file is elsewhere.
-func (j *Job) relative(file string) string {
+// Relative returns the path of a file in the repository, or "" if the file is elsewhere.
+func (j *Job) Relative(file string) string {
 	root, _ := filepath.Abs(j.Workspace) // after an error, Rel fails too
 	name, err := filepath.Rel(root, file)
 	if err != nil || !filepath.IsLocal(name) {
@@ -63,7 +71,7 @@ func escapeProperty(text string) string {
 func (j *Job) Annotate(w io.Writer, findings []Finding) {
 	for _, f := range findings {
 		place := ""
-		if file := j.relative(f.File); file != "" {
+		if file := j.Relative(f.File); file != "" {
 			place = fmt.Sprintf("file=%s,line=%d,", escapeProperty(file), f.Line)
 		}
 		title := escapeProperty(f.Kind + " in " + f.Test)
@@ -99,7 +107,7 @@ func (j *Job) markdown(heading string, findings []Finding, footer string) string
 	}
 	for i, f := range findings {
 		place := ""
-		if file := j.relative(f.File); file != "" {
+		if file := j.Relative(f.File); file != "" {
 			place = code(fmt.Sprint(file, ":", f.Line))
 		}
 		fmt.Fprintf(&b, "| %d | %s | %s | %s |\n", i+1, inline(f.Kind), place, code(f.Title))

@@ -50,18 +50,19 @@ func TestFindingsPage(t *testing.T) {
 			}
 		}
 		const visibleViews = `[...document.querySelectorAll(".tabs > section")].map(s => s.checkVisibility())`
-		b.run(chromedp.Click("nav a"))
+		b.run(chromedp.Click(chromedp.CSS("nav a")))
 		want(`document.querySelector(":target h2").textContent`, all.Findings[0].Title)
 		want(`document.querySelector("mark").dataset.line`, "71")
 		want(visibleViews, "true,false,false")
 
-		b.run(chromedp.Click(".tabs > label:last-of-type"), chromedp.Click(".exchange summary"))
+		b.run(chromedp.Click(chromedp.CSS(".tabs > label:last-of-type")))
+		b.run(chromedp.Click(chromedp.CSS(".exchange summary")))
 		want(visibleViews, "false,false,true")
 		want(`document.querySelector(".body").innerText`, markupInText)
 		want(`document.documentElement.scrollWidth <= innerWidth`, "true")
 
 		b.text(`navigator.clipboard.writeText = async text => { window.copied = text }, ""`)
-		b.run(chromedp.Click(".exchange button"))
+		b.run(chromedp.Click(chromedp.CSS(".exchange button")))
 		want("window.copied", all.Findings[0].Exchanges[0].Curl)
 		b.picture("findings-" + name)
 		b.clean()

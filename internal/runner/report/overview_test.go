@@ -9,6 +9,7 @@ import (
 
 	"github.com/hmdsefi/faultline/artifact"
 	"github.com/hmdsefi/faultline/internal/finding"
+	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/internal/runner/gotest"
 	"github.com/hmdsefi/faultline/internal/runner/run"
 )
@@ -127,5 +128,34 @@ func TestExchanges(t *testing.T) {
 	}
 	if n := len(got); n != artifact.MaxExchanges || got[n/2].Gap != 5 || got[n-1].Response.Body != "wrong" {
 		t.Errorf("%d exchanges are left, with a gap of %d; the last is %+v", n, got[n/2].Gap, got[n-1])
+	}
+}
+
+func TestSummaryOfAJob(t *testing.T) {
+	workspace := t.TempDir()
+	file := filepath.Join(workspace, "summary")
+	t.Setenv("GITHUB_ACTIONS", "true")
+	t.Setenv("GITHUB_WORKSPACE", workspace)
+	t.Setenv("GITHUB_STEP_SUMMARY", file)
+	output, err := os.Create(filepath.Join(workspace, "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func(stdout *os.File) { os.Stdout, _ = stdout, output.Close() }(os.Stdout)
+	os.Stdout = output
+
+	rep := Reporter{Artifacts: "off", Test: gotest.Test{Name: "TestShop", Dir: filepath.Join(workspace, "simtest")}}
+	s := shopSummary()
+	s.Findings[0].Replay = rep.Test.Command()
+	rep.Publish(t, s, &env.Settings{})
+	for want, name := range map[string]string{
+		"::error title=stale cache in TestShop::POST /orders": output.Name(),
+		"### TestShop: 2 findings":                            file,
+		"cd simtest && go test":                               file,
+		"not tried yet":                                       file,
+	} {
+		if got, _ := os.ReadFile(name); !strings.Contains(string(got), want) {
+			t.Errorf("%s lacks %q:\n%s", filepath.Base(name), want, got)
+		}
 	}
 }

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -13,10 +14,6 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/env"
 	"github.com/hmdsefi/faultline/timeline"
 )
-
-// ciJob is nil outside of GitHub Actions. It is read before the tests begin, so that its variables
-// do not count among those that a replay needs.
-var ciJob = actions.Current()
 
 // Publish writes the findings of a scenario's search to its page and its JSON file, and shows them
 // in GitHub Actions. It also prepares the last screen for [Summary.Log].
@@ -31,6 +28,10 @@ func (rep *Reporter) Publish(t *testing.T, s *Summary, set *env.Settings) {
 		if t.Failed() && len(all.Findings) == 0 { // it has failed in another way, so nothing may look green
 			return
 		}
+		job := actions.Current()
+		if job != nil && job.Workspace != "" {
+			replayFrom(all, rep.Test.Dir, job.Relative(rep.Test.Dir))
+		}
 		page, err := rep.writeOverview(all)
 		if err != nil {
 			t.Logf("faultline: the report cannot be written: %v", err)
@@ -40,13 +41,26 @@ func (rep *Reporter) Publish(t *testing.T, s *Summary, set *env.Settings) {
 			s.Review = &protocol.Review{Screen: lastScreen(all, page), Findings: findings, Headlines: s.headlines()}
 		}
 		// faultline test and faultline sweep have summaries of their own.
-		if ciJob != nil && ciJob.Workspace != "" && !protocol.SweepsReport() && set.Results == "" {
-			ciJob.Annotate(os.Stdout, findings)
-			if err := ciJob.Summarize(all.Test+": "+all.Summary, findings, jobFooter(all)); err != nil {
+		if job != nil && job.Workspace != "" && !protocol.SweepsReport() && set.Results == "" {
+			job.Annotate(os.Stdout, findings)
+			if err := job.Summarize(all.Test+": "+all.Summary, findings, jobFooter(all)); err != nil {
 				t.Logf("faultline: the summary of the job cannot be written: %v", err)
 			}
 		}
 	})
+}
+
+// replayFrom gives the replay commands a relative directory, so that they work in a reviewer's
+// checkout. It does nothing if that directory is empty.
+func replayFrom(all *artifact.Findings, dir, relative string) {
+	before, after := &artifact.Invocation{Dir: dir}, &artifact.Invocation{Dir: cmp.Or(relative, dir)}
+	move := func(command *string) { *command = strings.Replace(*command, before.String(), after.String(), 1) }
+	for i, f := range all.Findings {
+		move(&all.Findings[i].Replay)
+		for k := range f.Related {
+			move(&f.Related[k].Replay)
+		}
+	}
 }
 
 // writeOverview writes both files, and returns the path of the page or "". A test that passes writes

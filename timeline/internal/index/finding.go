@@ -45,7 +45,7 @@ func (p *page) location(l artifact.Location) {
 	p.printf(`<figure><figcaption><b>%s</b><code title="%s">%s</code><code class="quiet">%s</code></figcaption>`,
 		l.Role, s.File, s.Place, s.Function)
 	if s.Code != "" {
-		p.printf(`<pre tabindex="0">`)
+		p.printf(`<pre>`)
 		for i, code := range unindented(slices.Concat(s.Before, []string{s.Code}, s.After)) {
 			element := markup("span")
 			if i == len(s.Before) {
@@ -83,7 +83,11 @@ func (p *page) tabs(f *artifact.Finding) {
 	}
 	p.printf(`<div class="tabs">`)
 	if len(f.Steps) > 1 { // the last step is only the failure
-		diagram := draw.Sequence(f.Steps, false, false)
+		steps := slices.Clone(f.Steps)
+		if verdict := &steps[len(steps)-1]; draw.OnlyRepeats(*verdict) { // the heading has the message
+			verdict.Text, verdict.Note = "the client sees the failure: "+f.Harm, ""
+		}
+		diagram := draw.Sequence(steps, false, false)
 		svg := diagram.Inline(fmt.Sprint("diagram-", f.Number), "img", "The story as a sequence diagram")
 		tab("Diagram", func() { p.WriteString(svg) })
 	}

@@ -53,10 +53,24 @@ func TestFindsBug(t *testing.T) {
 	if os.Getenv("END_TO_END") != "" {
 		comparePicture(t, out)
 	}
+	checkPage(t, out)
 	fmt.Println("Both bugs were found. The replay commands above make them happen again, every time.")
 }
 
-// comparePicture demands that the README's picture is the diagram of this failure. With UPDATE_GOLDEN=1, it
+// checkPage demands that the report has the code and the requests of the race.
+func checkPage(t *testing.T, output []byte) {
+	t.Helper()
+	_, path, _ := strings.Cut(string(output), "report: ")
+	path, _, _ = strings.Cut(path, "\n")
+	page, err := os.ReadFile(path)
+	for _, want := range []string{"balances := load()", "$BASE_URL/cards/ann/top-up", "during request", "&#34;: 100"} {
+		if !bytes.Contains(page, []byte(want)) {
+			t.Errorf("the report lacks %q (%v)", want, err)
+		}
+	}
+}
+
+// comparePicture demands that the manual's picture is the diagram of this failure. With UPDATE_GOLDEN=1, it
 // replaces the picture.
 func comparePicture(t *testing.T, output []byte) {
 	t.Helper()
@@ -82,10 +96,13 @@ func quotedOutput(t *testing.T) (lines []string) {
 	if err != nil || os.Getenv("END_TO_END") == "" { // a busy machine shrinks less
 		return []string{"race: ", "power loss: ", "balance in GET /cards/ann is", "replay:"}
 	}
-	_, quote, _ := strings.Cut(string(page), "### Its failure\n\n```text\n")
-	quote, _, _ = strings.Cut(quote, "```")
-	for line := range strings.Lines(quote) {
-		lines = append(lines, strings.TrimSpace(line))
+	_, section, _ := strings.Cut(string(page), "### Its failure\n")
+	section, _, _ = strings.Cut(section, "\n## ")
+	for _, block := range strings.Split(section, "```text\n")[1:] {
+		quote, _, _ := strings.Cut(block, "```")
+		for line := range strings.Lines(quote) {
+			lines = append(lines, strings.TrimSpace(line))
+		}
 	}
 	if len(lines) < 5 {
 		t.Fatalf("the README quotes only %q", lines)
