@@ -129,13 +129,13 @@ var kinds = []KindInfo{
 	{Kind: ClockTick, Area: AreaClock, amount: "in ticks of %v"},
 	{Kind: TimerError, Area: AreaClock, amount: "by up to %v"},
 	{Kind: ClockDrift, Area: AreaClock},
-	{Kind: LoseAnswer, Area: AreaCall, Instant: true},
-	{Kind: CutRequest, Area: AreaCall, Instant: true, count: "after %d bytes"},
-	{Kind: CutAnswer, Area: AreaCall, Instant: true, count: "after %d bytes"},
+	{Kind: LoseAnswer, Area: AreaCall, Instant: true, text: "lost response"},
+	{Kind: CutRequest, Area: AreaCall, Instant: true, count: "after %d bytes", text: "truncated request"},
+	{Kind: CutAnswer, Area: AreaCall, Instant: true, count: "after %d bytes", text: "truncated response"},
 	{Kind: HoldCall, Area: AreaCall},
 	{Kind: HangUp, Area: AreaCall, Effects: ResetsStreams, Instant: true, amount: "after %v"},
 	{Kind: TryLater, Area: AreaCall, Instant: true},
-	{Kind: NoAnswer, Area: AreaCall, Instant: true},
+	{Kind: NoAnswer, Area: AreaCall, Instant: true, text: "missing response"},
 	{Kind: FileError, Area: AreaCall, Instant: true},
 }
 

@@ -91,18 +91,10 @@ func (rd *faultReader) readFault(r *kernel.Record) {
 	}
 }
 
-// faultNouns has the usual words for the faults whose stored names differ from them.
-var faultNouns = map[fault.Kind]string{
-	fault.LoseAnswer: "lost response",
-	fault.CutAnswer:  "truncated response",
-	fault.CutRequest: "truncated request",
-	fault.NoAnswer:   "no response",
-}
-
 // faultText describes a fault, such as "power loss on n1, n2 for 1ms".
 func faultText(r *kernel.Record) string {
 	kind := fault.Kind(phrase.Attr(r, "kind"))
-	text := cmp.Or(faultNouns[kind], kind.Text())
+	text := kind.Text()
 	nodes, peers := strings.Fields(phrase.Attr(r, "nodes")), strings.Fields(phrase.Attr(r, "peers"))
 	if kind == fault.OneWay && len(nodes) > 0 {
 		text, nodes, peers = phrase.Direction(nodes, peers), nil, nil
