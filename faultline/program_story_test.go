@@ -12,6 +12,9 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/runner/unit"
+	"github.com/hmdsefi/faultline/internal/runner/world/image"
+	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 )
 
 // fetchBody returns the body of an answer, or "".
@@ -80,5 +83,33 @@ func TestStoryHasEachWaitOfADeadlock(t *testing.T) {
 		if !strings.Contains(story, "waits forever for lock 1, which was locked at program_story_test.go:") {
 			t.Errorf("%s: %s", name, story)
 		}
+	}
+}
+
+func TestRelayWritesForItsCaller(t *testing.T) {
+	simulatedOnly(t)
+	var served string
+	storyOfSetup(t, func(w *World) {
+		w.GoServer("back", func(*Node) { _ = http.ListenAndServe(":80", nil) })
+		front := w.GoServer("front", func(*Node) {
+			forward, _ := image.NewForward("127.0.0.1", 8000, "back:80")
+			_ = image.Forwards{forward}.Start()
+			_ = http.ListenAndServe(":80", http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+				fetchBody("http://localhost:8000/")
+			}))
+		})
+		w.parts.Programs.Net.NoteRelay(front.Node, "127.0.0.1:8000", "back:80")
+		w.parts.Sim.OnCall(func(site kernel.Site) {
+			if task, ok := site.Call.For.(fact.Task); ok && site.Op == kernel.OpRequest {
+				served = task.Text
+			}
+		})
+		w.GoClient("c1", func(*Client) {
+			time.Sleep(time.Second)
+			fetchBody("http://front/orders")
+		})
+	})
+	if served != "GET /orders" {
+		t.Errorf("the relay's request serves %q, want GET /orders", served)
 	}
 }

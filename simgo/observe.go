@@ -12,6 +12,7 @@ import (
 type observed struct {
 	tasks   []fact.Task
 	waiting map[goroutineKey]*fact.RoundTrip // for their responses
+	relayed map[goroutineKey]Author          // see Process.RelayFor
 
 	// These have begun in the current event.
 	statements []*fact.Statement
@@ -33,6 +34,7 @@ func (r *Runtime) setObservers() {
 	if r.isTraced {
 		door.openRows, door.nextRow, door.endRoundTrip = r.openRows, r.nextRow, r.endRoundTrip
 		r.observed.waiting = map[goroutineKey]*fact.RoundTrip{}
+		r.observed.relayed = map[goroutineKey]Author{}
 	}
 }
 
@@ -53,11 +55,35 @@ func (o *observed) task(number uint32) fact.Task {
 // Task returns the request that the running goroutine serves. The result is zero in a run without a full trace, and
 // for a goroutine of a library that may work for several requests at once.
 func (p *Process) Task() fact.Task {
+	if author, ok := p.relayedAuthor(); ok {
+		return author.Task
+	}
 	_, number := door.self()
 	if number == 0 || door.actor().ordinal == 0 && !p.InDatabase() {
 		return fact.Task{}
 	}
 	return p.runtime.observed.task(number)
+}
+
+// Author is the goroutine that has written some bytes, and the request that it serves.
+type Author struct {
+	Goroutine fact.Goroutine
+	Task      fact.Task
+}
+
+// RelayFor tells a full trace that the running goroutine only passes on the bytes of an author.
+// [Process.Actor] and [Process.Task] then name that author.
+func (p *Process) RelayFor(author Author) {
+	if p.runtime.isTraced {
+		p.runtime.observed.relayed[runningGoroutine()] = author
+	}
+}
+
+func (p *Process) relayedAuthor() (author Author, ok bool) {
+	if relayed := p.runtime.observed.relayed; len(relayed) > 0 {
+		author, ok = relayed[runningGoroutine()]
+	}
+	return author, ok
 }
 
 // currentCode is [Process.CallSite] without an effect on the sites of later calls.

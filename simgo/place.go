@@ -122,6 +122,9 @@ func (p *Process) Actor() fact.Goroutine {
 	if p.runtime.sim.Level() != kernel.LevelFull {
 		return fact.Goroutine{}
 	}
+	if author, ok := p.relayedAuthor(); ok {
+		return author.Goroutine
+	}
 	return p.runtime.places.goroutine(door.actor())
 }
 

@@ -147,6 +147,9 @@ func TestStoryOfAStep(t *testing.T) {
 			"app → bank POST /charges (pay.go:2) → 201 Created":     true,
 			"app INSERT INTO paid (db.go:1 < pay.go:3) [committed]": true,
 
+			"client → app":  true,
+			"customer":      false,
+			"is kept":       false,
 			"DELETE FROM":   true,
 			"versions":      false,
 			"journal":       false,
@@ -212,4 +215,21 @@ func TestStoryOfASharedTransaction(t *testing.T) {
 			"PUT T1: BEGIN db.go:1 GET T1: SELECT 1 [not committed; in the other request's": isShared,
 		})
 	}
+}
+
+// Behind a published port, a handler sees only the connection of the relay.
+func TestRequestBehindARelayIsNoJob(t *testing.T) {
+	var l tale
+	put := l.beginStep("PUT /apps/1")
+	put.Connection.Dialer = "app"
+	l.sqlite(put, "SELECT * FROM apps", "api.go:7")
+	l.hold(put, "api.go:9")
+	remove := l.beginStep("DELETE /apps/1")
+	l.sqlite(remove, "DELETE FROM apps", "api.go:20")
+	l.endStep(remove)
+	l.wait(time.Second)
+	l.say("", "timer")
+	l.sqlite(put, "INSERT INTO apps", "api.go:9")
+	story := words(timeline.Story(l.blame("PUT /apps/1 and DELETE /apps/1 are serial", "")))
+	checkText(t, story, map[string]bool{"PUT is held up": true, "PUT INSERT": true, "job": false})
 }

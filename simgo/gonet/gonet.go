@@ -97,7 +97,7 @@ type process struct {
 	listeners int     // that were made so far
 	refusal   refusal // the last one
 
-	handed  map[innerCall]simgo.Work           // until the other end takes it over
+	handed  map[innerCall]handedWork           // until the other end takes it over
 	clients map[netip.AddrPort]fact.Connection // that it has accepted, in a run with a full trace
 }
 

@@ -4,6 +4,7 @@ package gonet
 
 import (
 	"net"
+	"strconv"
 
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/simgo"
@@ -45,23 +46,41 @@ type innerCall struct {
 	op     string
 }
 
+// handedWork says for which lines, and for whom, a call within a node is made.
+type handedWork struct {
+	lines  simgo.Work
+	author simgo.Author
+}
+
 func (d *dialog) handOver(op string) {
-	work := d.process().Program().FinishWork()
+	program := d.process().Program()
+	work := program.FinishWork()
 	if !work.IsUsers() {
 		return
 	}
 	if d.owner.handed == nil {
-		d.owner.handed = map[innerCall]simgo.Work{}
+		d.owner.handed = map[innerCall]handedWork{}
 	}
-	d.owner.handed[innerCall{d.socket.conn.Origin(), op}] = work
+	author := simgo.Author{Goroutine: program.Actor(), Task: program.Task()}
+	d.owner.handed[innerCall{d.socket.conn.Origin(), op}] = handedWork{work, author}
 }
 
 func (d *dialog) takeOver(op string) {
 	call := innerCall{d.socket.conn.Origin(), op}
 	if work, ok := d.owner.handed[call]; ok {
-		d.process().Program().TakeOver(work)
+		d.process().Program().TakeOver(work.lines)
+		if op == kernel.OpRequest && d.isAtRelay() {
+			d.process().Program().RelayFor(work.author)
+		}
 		delete(d.owner.handed, call)
 	}
+}
+
+// isAtRelay reports whether a relay has accepted the connection. Any other server works for itself.
+func (d *dialog) isAtRelay() bool {
+	port := strconv.Itoa(int(d.socket.here.Port()))
+	_, ok := d.owner.net.relays[relayPort{d.process().Node, port}]
+	return ok
 }
 
 // otherOp returns the operation of the writes at the other end.

@@ -226,15 +226,22 @@ func (cur *cursor) flowOf(node string, t fact.Task) *flow {
 		return known
 	}
 	endpoint, _, _ := strings.Cut(phrase.Shown(t.Text), "?")
+	isRelayed := t.Connection.Dialer == node // a published port hides the client's connection
+	var request *entry
 	for _, e := range slices.Backward(cur.pending) {
-		mayCarry := e.connection == t.Connection || e.connection == fact.Connection{} // as with HTTPS
-		if mayCarry && !e.hasTask && e.To == phrase.Shown(node) && strings.HasPrefix(e.Text, endpoint) {
-			e.hasTask = true
-			cur.tasks.set(t.Number, e.flow)
-			return e.flow
+		isUnknown := e.connection == fact.Connection{} // as with HTTPS
+		mayCarry := e.connection == t.Connection || isUnknown || isRelayed && e.arrived
+		fits := mayCarry && !e.hasTask && e.To == phrase.Shown(node) && strings.HasPrefix(e.Text, endpoint)
+		if fits && (request == nil || isRelayed && e.flow == cur.now.flow) {
+			request = e
 		}
 	}
-	return nil
+	if request == nil {
+		return nil
+	}
+	request.hasTask = true
+	cur.tasks.set(t.Number, request.flow)
+	return request.flow
 }
 
 // resume returns the flow of the goroutine whose stall a timer ends, or nil.
