@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/hmdsefi/faultline/faultline"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
@@ -26,8 +27,8 @@ type handler struct {
 	opt    Options
 	server *server.Server
 	node   *faultline.Node
-	trace  tracer
-	delays *delays
+	trace  sqlnode.Tracer
+	delays *sqlnode.Delays
 	local  *localServer // nil unless it is the server of an ordinary test
 
 	sessions     []*session      // that have a running backend
@@ -50,7 +51,8 @@ const (
 // on returns the handler for an incarnation of the node.
 func (h *handler) on(n *faultline.Node) *handler {
 	if h.node == nil {
-		h.node, h.trace, h.delays = n, tracer{n.Node}, newDelays(h.world, n.Node, h.opt)
+		h.node, h.trace = n, sqlnode.Tracer{Node: n.Node, IsLocal: h.local != nil}
+		h.delays = sqlnode.NewDelays(h.world, n.Node, h.opt.SlowStatements, h.opt.TooManyConnections)
 		n.Watch(h)
 	}
 	return h
@@ -161,6 +163,21 @@ func (h *handler) reserveInspector() (err error) {
 	if n, _ := h.opt.maxConnections(); len(h.sessions) >= n {
 		_, err = h.query("SELECT 1", nil)
 	}
+	return err
+}
+
+// Query implements [sqlnode.Server].
+func (h *handler) Query(sql string, args []string) (sqlnode.Table, error) {
+	result, err := h.query(sql, args)
+	if err != nil {
+		return sqlnode.Table{}, err
+	}
+	return sqlnode.Table{Columns: result.Columns, Rows: result.Rows}, nil
+}
+
+// Exec implements [sqlnode.Server].
+func (h *handler) Exec(sql string) error {
+	_, err := h.apply(script{SQL: sql})
 	return err
 }
 

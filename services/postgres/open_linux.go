@@ -19,6 +19,7 @@ import (
 	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/internal/protocol"
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
 	"github.com/hmdsefi/faultline/kernel"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
@@ -30,10 +31,11 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 	mu.Lock()
 	defer mu.Unlock()
 	deployment := bridge.Parts(db.world).Upgrade
-	opt, pending, err := opt.inOldRelease(deployment)
+	old, pending, err := opt.sources().InOldRelease(deployment)
 	if err != nil {
 		return faultline.Service{}, err
 	}
+	opt.Scripts, opt.Migrations = old.Scripts, old.Migrations
 	cluster, err := clusterFor(opt, db.world.Saved(name))
 	if err != nil {
 		return faultline.Service{}, err
@@ -43,7 +45,7 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 		return faultline.Service{}, err
 	}
 	h := &handler{world: db.world, opt: opt, server: srv, work: resetWork}
-	db.query, db.apply = h.query, h.apply
+	db.access.Server = h
 	deployment.AddMigration(func() *upgrade.Problem { return h.migrate(pending) })
 	return faultline.Service{
 		Product: "PostgreSQL", Version: cluster.image.Version(),
@@ -55,7 +57,7 @@ func (db *DB) open(name string, opt Options) (faultline.Service, error) {
 		Close: func() {
 			mu.Lock()
 			defer mu.Unlock()
-			db.query = nil
+			db.access.Server = nil
 			cluster.release(srv)
 		},
 	}, nil
@@ -95,7 +97,7 @@ func clusterFor(opt Options, saved any) (*cluster, error) {
 		}
 		return addCluster(&cluster{key: clusterKey{saved: image}, image: image}), nil
 	}
-	scripts, err := opt.scripts()
+	scripts, err := opt.sources().Read()
 	if err != nil {
 		return nil, err
 	}
@@ -170,13 +172,13 @@ func addCluster(c *cluster) *cluster {
 	return c
 }
 
-func applySchema(opt Options, scripts []script, socketDir string) error {
+func applySchema(opt Options, scripts []sqlnode.Script, socketDir string) error {
 	users := "CREATE USER root SUPERUSER;"
 	if !slices.Contains([]string{"", "postgres", "root"}, opt.User) {
 		users += "CREATE USER " + server.QuoteIdentifier(opt.User) + " SUPERUSER"
 	}
-	for _, s := range append([]script{{"Options.User", users}}, scripts...) {
-		if err := s.apply(socketDir, opt.database()); err != nil {
+	for _, s := range append([]sqlnode.Script{{Source: "Options.User", SQL: users}}, scripts...) {
+		if err := script(s).apply(socketDir, opt.database()); err != nil {
 			return err
 		}
 	}
@@ -197,7 +199,7 @@ func applySchema(opt Options, scripts []script, socketDir string) error {
 func (s script) apply(socketDir, database string) error {
 	session, err := server.Dial(socketDir, database)
 	if err != nil {
-		return fmt.Errorf("%s: %w", s.source, err)
+		return fmt.Errorf("%s: %w", s.Source, err)
 	}
 	defer func() { _ = session.Close() }()
 	for _, q := range s.queries() {
@@ -208,7 +210,7 @@ func (s script) apply(socketDir, database string) error {
 		if sqlErr, ok := errors.AsType[*wire.Error](err); ok {
 			return fmt.Errorf("%s: %w", s.place(q, sqlErr.Position), err)
 		} else if err != nil {
-			return fmt.Errorf("%s: %w", s.source, err)
+			return fmt.Errorf("%s: %w", s.Source, err)
 		}
 	}
 	return nil
@@ -221,7 +223,7 @@ func (s script) exec(session server.Session, q query) error {
 	for {
 		err := session.Exec(q.sql, q.rows)
 		sqlErr, ok := errors.AsType[*wire.Error](err)
-		if !ok || !strings.Contains(s.sql, "-- PostgreSQL database dump") {
+		if !ok || !strings.Contains(s.SQL, "-- PostgreSQL database dump") {
 			return err
 		}
 		role := missingRole.FindStringSubmatch(sqlErr.Message)

@@ -19,16 +19,12 @@ package postgres
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"slices"
-	"strings"
 	"time"
 
 	"github.com/hmdsefi/faultline/fault"
 	"github.com/hmdsefi/faultline/faultline"
-	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
-	"github.com/hmdsefi/faultline/simgo"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 )
 
 // Options configures a database. The zero value is an empty database called app.
@@ -87,9 +83,9 @@ func (o Options) database() string { return cmp.Or(o.Database, "app") }
 const (
 	// BeforeCommit is reached when a transaction is about to commit. If a fault ends its connection
 	// there, the transaction rolls back.
-	BeforeCommit = "before-commit"
+	BeforeCommit = sqlnode.BeforeCommit
 	// AfterCommit is reached when a transaction has committed and its client does not know yet.
-	AfterCommit = "after-commit"
+	AfterCommit = sqlnode.AfterCommit
 )
 
 // DB is a database in one run.
@@ -98,45 +94,23 @@ type DB struct {
 	// all sessions and keeps all committed data.
 	Node *faultline.Node
 
-	world *faultline.World
-	query func(sql string, parameters []string) (*wire.Result, error) // nil until the server is ready
-	apply func(script) (failed query, err error)                      // likewise
-
-	columns map[*string][]string // of the rows that programs have got, by the address of their first value
+	world  *faultline.World
+	access *sqlnode.Access
 }
 
 // Add adds a node with a PostgreSQL server. Programs reach it at postgres://<name>/app.
 func Add(w *faultline.World, name string, opt Options) *DB {
-	db := &DB{world: w, columns: map[*string][]string{}}
+	db := &DB{world: w, access: sqlnode.NewAccess(w, "postgres")}
 	db.Node = w.AddService(name, func() (faultline.Service, error) {
 		service, err := db.open(name, opt)
-		service.Columns = db.columnsOf
+		service.Columns = db.access.Columns
 		service.Ignores = func(k fault.KindInfo) bool { return k.Area == fault.AreaDisk }
 		if !opt.Reliable {
-			service.Faults = defaultFaults(name)
+			service.Faults = sqlnode.DefaultFaults(name)
 		}
 		return service, err
 	})
 	return db
-}
-
-// defaultFaults returns the random faults of the node with that name.
-func defaultFaults(name string) fault.Rules {
-	rules := fault.Dependency(name)
-	reset := rules[slices.IndexFunc(rules, func(r fault.Rule) bool { return r.Kind == fault.StreamReset })]
-	reset.Weight, reset.Every = 35, 2*time.Second
-	for _, r := range []struct{ name, point, profile string }{
-		{BeforeCommit, BeforeCommit, ""},
-		{AfterCommit, AfterCommit, ""},
-		{"close-" + AfterCommit, AfterCommit, "clean"}, // drivers retry after a clean close, and not after a reset
-	} {
-		// Commits come in bursts, and the next commit is mostly the first of a burst. So half of the faults wait longer.
-		next := fault.Trigger{Point: r.point, Node: name}
-		later := fault.Trigger{Point: r.point, Node: name, Chance: 125_000}
-		reset.Name, reset.Whens, reset.Profiles = name+"-"+r.name, []fault.Trigger{next, later}, []string{r.profile}
-		rules = append(rules, reset)
-	}
-	return rules
 }
 
 // Query runs one read-only statement for a check, and returns its rows as text. NULL is an empty string.
@@ -147,92 +121,22 @@ func defaultFaults(name string) fault.Rules {
 //
 // If the read of a scenario returns the rows, its fields have the names of the columns.
 func (db *DB) Query(sql string, args ...any) (rows [][]string, err error) {
-	result, err := db.result(sql, args...)
-	if err != nil {
-		return nil, err
-	}
-	return result.Rows, nil
-}
-
-// result is [DB.Query] with the names of the columns.
-func (db *DB) result(sql string, args ...any) (result *wire.Result, err error) {
 	parameters := make([]string, len(args))
 	for i, arg := range args {
 		parameters[i] = fmt.Sprint(arg)
 	}
-	if db.query == nil {
-		return nil, errors.New("postgres: the database is not running; call DB.Query in a check or a client")
-	}
-	if simgo.Current() == nil {
-		return db.query(sql, parameters)
-	}
-	db.inEvent(func() {
-		if result, err = db.query(sql, parameters); err == nil {
-			db.noteColumns(result)
-		}
-	})
-	return result, err
-}
-
-// inEvent lets a program use the real server. The program's sockets are simulated, so an event has to call f.
-func (db *DB) inEvent(f func()) {
-	simgo.Current().Call(func() {
-		done := make(chan struct{})
-		db.world.Sim().After(0, func() {
-			f()
-			close(done)
-		})
-		<-done
-	})
+	return db.access.Query(sql, parameters)
 }
 
 // Populate gives the database its first rows, such as an administrator. The statements run once, when all nodes are
 // ready and before the clients start. So they follow the migrations, even if a program applies those.
 // If the server keeps refusing them, the system does not become ready. Call Populate in the setup.
 func (db *DB) Populate(sql string) *DB {
-	isDone := db.world.Saved(db.Node.Name()) != nil
-	db.world.Ready(func(string) (err error) {
-		db.inEvent(func() {
-			if !isDone {
-				_, err = db.apply(script{sql: sql})
-			}
-			isDone = err == nil
-		})
-		if err != nil {
-			return fmt.Errorf("DB.Populate of %s: %w", db.Node.Name(), err)
-		}
-		return nil
-	})
+	db.world.Ready(db.access.Populate(db.Node.Name(), sql))
 	return db
-}
-
-// noteColumns keeps the names of a result's columns, for which the rows of [DB.Query] have no place.
-func (db *DB) noteColumns(result *wire.Result) {
-	for _, row := range result.Rows {
-		if len(row) > 0 {
-			db.columns[&row[0]] = result.Columns
-		}
-	}
-}
-
-func (db *DB) columnsOf(row []string) []string {
-	if len(row) == 0 {
-		return nil
-	}
-	return db.columns[&row[0]]
 }
 
 // ExpectNoRows adds a final check that fails if a query returns rows. The failure shows the first row.
 func (db *DB) ExpectNoRows(check, sql string) {
-	db.world.Final(check, func() error {
-		result, err := db.result(sql)
-		if err != nil || len(result.Rows) == 0 {
-			return err
-		}
-		var row []string
-		for i, column := range result.Columns {
-			row = append(row, fmt.Sprintf("%s=%q", strings.Join(strings.Fields(column), "_"), result.Rows[0][i]))
-		}
-		return fmt.Errorf("the query returns the row %s\n%s", strings.Join(row, ", "), sql)
-	})
+	db.access.ExpectNoRows(check, sql)
 }

@@ -1,14 +1,15 @@
 package postgres
 
 import (
-	"errors"
 	"slices"
 	"strconv"
 	"syscall"
 	"time"
 
 	"github.com/hmdsefi/faultline/internal/local"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/kernel"
+	"github.com/hmdsefi/faultline/kernel/fact"
 	"github.com/hmdsefi/faultline/services/postgres/internal/server"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 	"github.com/hmdsefi/faultline/simnet/stream"
@@ -39,13 +40,8 @@ type session struct {
 
 // pump moves bytes between the client and the backend.
 func (s *session) pump() {
-	var buffer [4096]byte
-	for !s.eof {
-		n, err := s.conn.Read(buffer[:])
-		if errors.Is(err, stream.WouldBlock) {
-			break
-		}
-		s.in, s.eof = append(s.in, buffer[:n]...), err != nil
+	if !s.eof {
+		s.in, s.eof = sqlnode.Receive(s.conn, s.in)
 	}
 	for s.backend == nil && !s.closing && s.greet() {
 	}
@@ -78,9 +74,9 @@ func (s *session) greet() bool {
 		s.closing = true
 	case len(m) > maxStartup:
 		s.closing = true
-	case s.db.delays.refuses(s.conn.Remote()):
+	case s.db.delays.Refuses(s.conn.Remote()):
 		refusal := &wire.Error{Code: "53300", Message: "sorry, too many clients already"}
-		s.db.trace.failed(s, refusal)
+		s.db.trace.Failed(s.identity(), refusal)
 		s.out, s.closing = append(s.out, refusal.Fatal()...), true
 	default:
 		s.connect(m)
@@ -138,7 +134,7 @@ func (s *session) begin() {
 		s.db.transactions++
 		s.transaction = s.db.transactions
 	}
-	s.db.trace.statement(s)
+	s.db.trace.Statement(s.identity(), s.conn.ID(), s.statement, &s.statements)
 	if s.statements.NamesDatabase() { // a database can be dropped or copied only without sessions
 		s.db.closeInspector()
 		s.db.work += databaseWork
@@ -169,7 +165,7 @@ func (s *session) run(signal syscall.Signal) {
 		s.conn.SetOptions(stream.Options{UserTimeout: time.Duration(effects.TCP.UserTimeoutMillis) * time.Millisecond})
 	}
 	if effects.Committed {
-		db.trace.committed(s)
+		db.trace.Committed(s.identity())
 	}
 	if s.step != nil {
 		db.local.Order.SetBlocked(s.step, b.State == server.Blocked)
@@ -197,24 +193,30 @@ func (s *session) enter(before server.State) {
 	}
 	switch s.backend.State {
 	case server.Starting:
-		s.work.Reset(db.delays.statement(s.conn.Remote()))
+		s.work.Reset(db.delays.Statement(s.conn.Remote()))
 	case server.Committing:
 		connected := s.conn.Err() == nil
 		if db.node.Point(BeforeCommit); connected && s.conn.Err() != nil {
 			s.run(syscall.SIGTERM) // as if COMMIT had not arrived
 			return
 		}
-		s.work.Reset(db.delays.commit(s.conn.Remote()))
+		s.work.Reset(db.delays.Commit(s.conn.Remote()))
 	case server.Blocked:
 		if before != server.Blocked {
 			lock, blockers := s.blockers()
-			db.trace.waits(s, lock, blockers)
+			db.trace.Waits(s.identity(), lock, blockers)
 		}
 	}
 }
 
-// name identifies the session in the trace, by the simulated process ID of its backend.
-func (s *session) name() string { return strconv.FormatInt(s.backend.PID, 10) }
+// identity describes the session for the trace. Its name is the simulated process ID of its backend.
+func (s *session) identity() fact.Session {
+	identity := fact.Session{Client: s.conn.Remote(), Transaction: s.transaction}
+	if s.backend != nil {
+		identity.Name = strconv.FormatInt(s.backend.PID, 10)
+	}
+	return identity
+}
 
 // blockersQuery lists the backends that block a backend, each with the lock that it waits for.
 const blockersQuery = `SELECT unnest(pg_blocking_pids($1)), (
@@ -227,15 +229,15 @@ const blockersQuery = `SELECT unnest(pg_blocking_pids($1)), (
 ) ORDER BY 1`
 
 // blockers describes the lock that the session waits for, and returns the sessions that hold it or wait ahead.
-func (s *session) blockers() (lock string, list []*session) {
-	result, err := s.db.query(blockersQuery, []string{s.name()})
+func (s *session) blockers() (lock string, list []fact.Session) {
+	result, err := s.db.query(blockersQuery, []string{s.identity().Name})
 	if err != nil {
 		return "", nil // the trace only lacks their names
 	}
 	for _, row := range result.Rows {
 		pid, _ := strconv.ParseInt(row[0], 10, 64)
 		if other := s.db.sessionOf(pid); other != nil {
-			lock, list = row[1], append(list, other)
+			lock, list = row[1], append(list, other.identity())
 		}
 	}
 	return lock, list
@@ -252,7 +254,7 @@ func (s *session) takeOutput() {
 		case wire.BackendKeyData:
 			clear(m[9:]) // the secret for canceling, which the server draws outside the simulation
 		case wire.ErrorResponse:
-			s.db.trace.failed(s, wire.DecodeError(m))
+			s.db.trace.Failed(s.identity(), wire.DecodeError(m))
 			if wire.DecodeError(m).Code == deadlockDetected {
 				s.db.deadlocks++
 			}
@@ -277,22 +279,14 @@ func (s *session) takeOutput() {
 		}
 	}
 	if reply := s.out[begin:]; len(reply) > 0 {
-		s.db.trace.reply(s, reply, ends)
+		s.db.trace.Reply(s.identity(), reply, &s.statements, ends)
 	}
 }
 
 // flush sends as much as the connection takes.
 func (s *session) flush() {
-	for len(s.out) > 0 {
-		n, err := s.conn.Write(s.out)
-		if errors.Is(err, stream.WouldBlock) {
-			return
-		}
-		if s.out = s.out[n:]; err != nil {
-			s.out = nil
-		}
-	}
-	if s.closing {
+	s.out = sqlnode.Send(s.conn, s.out)
+	if s.closing && len(s.out) == 0 {
 		s.conn.Close()
 	}
 }

@@ -34,24 +34,24 @@ var (
 func (s script) queries() []query {
 	list := s.statements()
 	isForPsql := slices.ContainsFunc(list, func(q query) bool { return q.rows != nil || needsPsql.MatchString(q.sql) })
-	if !isForPsql && !noTransaction.MatchString(s.sql) {
-		return []query{{sql: s.sql}}
+	if !isForPsql && !noTransaction.MatchString(s.SQL) {
+		return []query{{sql: s.SQL}}
 	}
 	return slices.DeleteFunc(list, func(q query) bool { return harmlessCommand.MatchString(q.sql) })
 }
 
 // statements returns the statements of a script, and its commands of psql.
 func (s script) statements() (list []query) {
-	for start := 0; start < len(s.sql); {
-		begin, end, copies := nextStatement(s.sql[start:])
-		q := query{sql: s.sql[start+begin : start+end], offset: start + begin}
+	for start := 0; start < len(s.SQL); {
+		begin, end, copies := nextStatement(s.SQL[start:])
+		q := query{sql: s.SQL[start+begin : start+end], offset: start + begin}
 		start += end
 		var at []int
 		if copies { // otherwise each statement would search the rest of the script
-			at = copyEnd.FindStringIndex(s.sql[start:])
+			at = copyEnd.FindStringIndex(s.SQL[start:])
 		}
 		if at != nil {
-			_, rows, _ := strings.Cut(s.sql[start:start+at[0]], "\n")
+			_, rows, _ := strings.Cut(s.SQL[start:start+at[0]], "\n")
 			q.rows, start = append([]byte{}, rows...), start+at[1]
 		}
 		// pg_dump 17 and later write this default, which older servers do not know.

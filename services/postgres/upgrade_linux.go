@@ -5,23 +5,24 @@ import (
 	"fmt"
 
 	"github.com/hmdsefi/faultline/internal/runner/bridge"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode"
 	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
 	"github.com/hmdsefi/faultline/services/postgres/internal/wire"
 )
 
 // migrate applies migrations to the running server. It returns nil if the server refuses none.
-func (h *handler) migrate(scripts []script) *upgrade.Problem {
+func (h *handler) migrate(scripts []sqlnode.Script) *upgrade.Problem {
 	for _, s := range scripts {
-		failed, err := h.apply(s)
+		failed, err := h.apply(script(s))
 		if refusal, ok := errors.AsType[*wire.Error](err); ok {
 			return &upgrade.Problem{
 				Node:      h.node.Name(),
 				Error:     refusal.Message,
-				Statement: s.place(failed, refusal.Position) + ": " + failed.sql,
+				Statement: script(s).place(failed, refusal.Position) + ": " + failed.sql,
 				Refusal:   refusal.Message,
 			}
 		} else if err != nil {
-			h.fail(fmt.Errorf("cannot apply %s; migrate in a command with Job: %w", s.source, err))
+			h.fail(fmt.Errorf("cannot apply %s; migrate in a command with Job: %w", s.Source, err))
 			break
 		}
 	}

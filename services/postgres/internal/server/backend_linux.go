@@ -100,7 +100,7 @@ func (s *Server) Connect(startup []byte) (*Backend, error) {
 	}
 	b := &Backend{gate: os.NewFile(uintptr(pair[0]), "gate"), Deadline: Never, OnBarrier: func() {}}
 	b.frames = bufio.NewReader(b.gate)
-	if b.socket, err = dialSocket(s.scratch.dir); err == nil {
+	if b.socket, err = dialSocket(s.scratch.Dir); err == nil {
 		err = syscall.Sendmsg(b.socket, startup, syscall.UnixRights(pair[1]), nil, syscall.MSG_NOSIGNAL)
 	}
 	var attached frame

@@ -1,9 +1,7 @@
 package server
 
 import (
-	"cmp"
 	_ "embed" // for the source of the gate
-	"errors"
 	"fmt"
 	"os"
 	"os/exec"
@@ -13,7 +11,7 @@ import (
 	"syscall"
 
 	"github.com/hmdsefi/faultline/internal/local"
-	"github.com/hmdsefi/faultline/simgo/testbinary"
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode/host"
 )
 
 //go:embed gate/gate.c
@@ -36,19 +34,12 @@ type Installation struct {
 	empty  *Image
 }
 
-// notInstalled is the error for a missing program. It matches [errors.ErrUnsupported].
-type notInstalled string
-
-func (e notInstalled) Error() string { return string(e) }
-
-func (notInstalled) Unwrap() error { return errors.ErrUnsupported }
-
 // Find returns the installation whose programs are in bin. If bin is empty, it searches the machine.
 // The error matches [errors.ErrUnsupported] if the server or a C compiler is not installed.
 func Find(bin, locale string) (*Installation, error) {
 	if bin == "" {
 		if bin = local.PostgresBin(); bin == "" {
-			return nil, notInstalled("the PostgreSQL server was not found; " + local.InstallPostgres + ", or set Options.Bin")
+			return nil, host.NotInstalled("the PostgreSQL server was not found; " + local.InstallPostgres + ", or set Options.Bin")
 		}
 	} else if !local.HasPostgres(bin) {
 		return nil, fmt.Errorf("there are no programs postgres and initdb in Options.Bin, %s; name the directory that pg_config --bindir prints", bin)
@@ -57,13 +48,13 @@ func Find(bin, locale string) (*Installation, error) {
 	if err != nil {
 		return nil, err
 	}
-	banner, err := output(exec.Command(filepath.Join(bin, "postgres"), "--version"))
+	banner, err := host.Output(exec.Command(filepath.Join(bin, "postgres"), "--version"))
 	if err != nil {
 		return nil, err
 	}
 	in := &Installation{bin: bin, locale: locale, Version: versionPattern.FindString(banner)}
 	if in.major = local.Major(in.Version); in.major < oldestMajor {
-		return nil, notInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, local.InstallPostgres))
+		return nil, host.NotInstalled(fmt.Sprintf("%s has %s, which is too old; %s", bin, banner, local.InstallPostgres))
 	}
 	return in, in.load(fmt.Sprint(bin, banner, locale, gateSource, rewindSource, initdbFlags))
 }
@@ -72,14 +63,9 @@ var versionPattern = regexp.MustCompile(`\d+(\.\d+)*`)
 
 // load reads the gate and the empty cluster from the user's cache, and builds them if they are missing.
 func (in *Installation) load(key string) error {
-	dir, err := testbinary.CachePath("postgres", key)
+	dir, err := host.Cached("postgres", key, in.build)
 	if err != nil {
 		return err
-	}
-	if _, err := os.Stat(dir); err != nil {
-		if err := in.build(dir); err != nil {
-			return err
-		}
 	}
 	if in.gate, err = os.Open(filepath.Join(dir, "gate.so")); err == nil {
 		in.empty, err = in.readImage(filepath.Join(dir, "data"))
@@ -90,42 +76,17 @@ func (in *Installation) load(key string) error {
 	return nil
 }
 
-// build creates a directory of the cache. It appears whole or not at all.
+// build fills a directory of the cache.
 func (in *Installation) build(dir string) error {
-	compiler := strings.Fields(cmp.Or(strings.TrimSpace(os.Getenv("CC")), "cc"))
-	if _, err := exec.LookPath(compiler[0]); err != nil {
-		return notInstalled(fmt.Sprintf("the C compiler %s was not found; %s", compiler[0], local.InstallPostgres))
-	}
-	if err := os.MkdirAll(filepath.Dir(dir), 0o777); err != nil {
+	source := strings.Replace(gateSource, `#include "rewind.h"`, rewindSource, 1)
+	if err := host.CompileLibrary(filepath.Join(dir, "gate.so"), source, local.InstallPostgres); err != nil {
 		return err
-	}
-	staging, err := newScratch(filepath.Dir(dir))
-	if err != nil {
-		return err
-	}
-	defer staging.remove()
-	built := filepath.Join(staging.dir, "built")
-	if err := os.Mkdir(built, 0o777); err != nil {
-		return err
-	}
-	gate := filepath.Join(built, "gate.so")
-	cc := exec.Command(compiler[0], append(compiler[1:], "-O2", "-shared", "-fPIC", "-o", gate, "-x", "c", "-", "-ldl")...)
-	cc.Stdin = strings.NewReader(strings.Replace(gateSource, `#include "rewind.h"`, rewindSource, 1))
-	if _, err := output(cc); err != nil {
-		return fmt.Errorf("%w\n%s", err, local.InstallPostgres)
 	}
 	empty, err := in.initdb()
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(os.Chmod(gate, 0o755), empty.restore(filepath.Join(built, "data"), nil)); err != nil {
-		return err
-	}
-	syscall.Sync()                                                                // a power loss must not leave empty files in the cache
-	if err := os.Rename(built, dir); err != nil && !errors.Is(err, os.ErrExist) { // another test was faster
-		return err
-	}
-	return nil
+	return empty.restore(filepath.Join(dir, "data"), nil)
 }
 
 var initdbFlags = []string{"--username=postgres", "--auth=trust", "--encoding=UTF8", "--lc-messages=C", "--no-sync", "--wal-segsize=1"}
@@ -136,21 +97,21 @@ func (in *Installation) initdb() (*Image, error) {
 	if err != nil {
 		return nil, err
 	}
-	defer scratch.remove()
-	if _, err := output(in.command(scratch, "initdb", append(initdbFlags, "--locale="+in.locale)...)); err != nil {
+	defer scratch.Remove()
+	if _, err := host.Output(in.command(scratch, "initdb", append(initdbFlags, "--locale="+in.locale)...)); err != nil {
 		if strings.Contains(err.Error(), "locale") {
 			err = fmt.Errorf("%w\nOptions.Locale must be a UTF-8 locale that locale -a lists, and so must ?locale= in the URL of --with; on Debian, install locales-all", err)
 		}
 		return nil, err
 	}
-	return in.readImage(scratch.data())
+	return in.readImage(scratch.Data())
 }
 
 // command returns a program of the installation that works on the cluster in a scratch directory. It
 // inherits no environment, so no PG variable can point it at another cluster.
-func (in *Installation) command(s *scratch, program string, args ...string) *exec.Cmd {
+func (in *Installation) command(s *host.Scratch, program string, args ...string) *exec.Cmd {
 	cmd := exec.Command(filepath.Join(in.bin, program), args...)
-	cmd.Dir, cmd.Env = s.dir, []string{"PGDATA=" + s.data(), "TZ=UTC"}
+	cmd.Dir, cmd.Env = s.Dir, []string{"PGDATA=" + s.Data(), "TZ=UTC"}
 	cmd.SysProcAttr = &syscall.SysProcAttr{Credential: serverUser()}
 	return cmd
 }
@@ -162,15 +123,4 @@ func serverUser() *syscall.Credential {
 		return nil
 	}
 	return &syscall.Credential{Uid: 65534, Gid: 65534}
-}
-
-// output runs a program and returns what it printed. The error includes its standard error.
-func output(cmd *exec.Cmd) (string, error) {
-	var stderr strings.Builder
-	cmd.Stderr = &stderr
-	out, err := cmd.Output()
-	if err != nil {
-		return "", fmt.Errorf("%s: %w\n%s", cmd.Path, err, strings.TrimSpace(stderr.String()))
-	}
-	return strings.TrimSpace(string(out)), nil
 }

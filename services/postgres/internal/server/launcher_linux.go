@@ -67,7 +67,7 @@ func (s *Server) launch() error {
 		return fmt.Errorf("the server does not start: %s", s.Log())
 	}
 	s.process, _ = os.FindProcess(int(pid)) // it never fails on Linux
-	s.scratch.watch(s.process)
+	s.scratch.Watch(s.process)
 	exited, replies := make(chan struct{}), make(chan int32, 1)
 	s.exited, s.replies = exited, replies
 	go func() {

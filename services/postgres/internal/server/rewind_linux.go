@@ -30,7 +30,7 @@ func (s *Server) Reset(database string) error {
 		if err := os.Truncate(s.logPath(), 0); err != nil {
 			return err
 		}
-		return s.snapshot.restore(s.scratch.data(), serverUser())
+		return s.snapshot.restore(s.scratch.Data(), serverUser())
 	}
 	for range mostStarts {
 		if err := s.restart(database); err != nil || s.process != nil {
@@ -47,12 +47,12 @@ func (s *Server) restart(database string) error {
 	if err := s.start(); err != nil || !s.image.in.canRewind() {
 		return err
 	}
-	if session, err := Dial(s.scratch.dir, database); err == nil { // otherwise the test's own session gets the error
+	if session, err := Dial(s.scratch.Dir, database); err == nil { // otherwise the test's own session gets the error
 		_ = session.Close()
 	}
 	var err error
 	if s.ask(snapshotRequest) {
-		s.snapshot, err = s.image.snapshotOf(s.scratch.data())
+		s.snapshot, err = s.image.snapshotOf(s.scratch.Data())
 	}
 	return err
 }

@@ -10,6 +10,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/hmdsefi/faultline/internal/runner/sqlnode/host"
 )
 
 // fixedSettings leave nothing that SQL can see to the processes that run in real time.
@@ -41,7 +43,7 @@ var defaultSettings = []string{
 // Server is a private PostgreSQL server that listens on a Unix socket.
 type Server struct {
 	image    *Image
-	scratch  *scratch
+	scratch  *host.Scratch
 	launcher *launcher   // nil before the first start
 	process  *os.Process // nil while the server is stopped
 	exited   chan struct{}
@@ -61,7 +63,7 @@ func (in *Installation) Prepare(database string, settings []string, now time.Tim
 	if err := s.start(); err != nil {
 		return nil, err
 	}
-	session, err := Dial(s.scratch.dir, "postgres")
+	session, err := Dial(s.scratch.Dir, "postgres")
 	if err != nil {
 		return nil, err
 	}
@@ -70,7 +72,7 @@ func (in *Installation) Prepare(database string, settings []string, now time.Tim
 	if err := errors.Join(session.Exec(rename, nil), session.Close()); err != nil {
 		return nil, err
 	}
-	if err := apply(s.scratch.dir); err != nil {
+	if err := apply(s.scratch.Dir); err != nil {
 		return nil, err
 	}
 	return s.Save()
@@ -84,7 +86,7 @@ func (s *Server) Save() (*Image, error) {
 		}
 	}
 	s.stop(syscall.SIGINT) // with a checkpoint
-	image, err := s.image.in.readImage(s.scratch.data())
+	image, err := s.image.in.readImage(s.scratch.Data())
 	image.settings = s.image.settings
 	return image, err
 }
@@ -102,14 +104,14 @@ func (s *Server) start() (err error) {
 			return err
 		}
 	}
-	if err := s.image.restore(s.scratch.data(), serverUser()); err != nil {
+	if err := s.image.restore(s.scratch.Data(), serverUser()); err != nil {
 		return err
 	}
 	if err := s.launch(); err != nil {
 		return err
 	}
 	for deadline := time.Now().Add(startTimeout); time.Now().Before(deadline); {
-		if status, _ := os.ReadFile(filepath.Join(s.scratch.data(), "postmaster.pid")); bytes.Contains(status, []byte("\nready")) {
+		if status, _ := os.ReadFile(filepath.Join(s.scratch.Data(), "postmaster.pid")); bytes.Contains(status, []byte("\nready")) {
 			return nil
 		}
 		select {
@@ -122,7 +124,7 @@ func (s *Server) start() (err error) {
 	return fmt.Errorf("the server does not start: %s", s.Log())
 }
 
-func (s *Server) logPath() string { return filepath.Join(s.scratch.dir, "log") }
+func (s *Server) logPath() string { return filepath.Join(s.scratch.Dir, "log") }
 
 // Log returns the fatal errors that the server has logged.
 func (s *Server) Log() string {
@@ -146,7 +148,7 @@ func (s *Server) stop(how syscall.Signal) {
 	_ = s.process.Signal(how) // it may have exited
 	<-s.exited
 	_ = s.process.Release()
-	s.scratch.watch(nil)
+	s.scratch.Watch(nil)
 	s.EndSessions()
 	s.process, s.snapshot = nil, nil
 }
@@ -155,7 +157,7 @@ func (s *Server) stop(how syscall.Signal) {
 func (s *Server) Remove() {
 	if s.stop(syscall.SIGQUIT); s.scratch != nil {
 		s.launcher.stop()
-		s.scratch.remove()
+		s.scratch.Remove()
 		s.scratch, s.launcher = nil, nil
 	}
 }

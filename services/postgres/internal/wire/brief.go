@@ -39,33 +39,19 @@ type outcome struct {
 	tag     string    // such as "UPDATE 20"; empty until the statement is complete
 }
 
-// Limits of a described result: rows, and characters of their values.
-const maxRows, maxResult = 5, 70
-
 // Result describes what the last statement has returned, such as "no rows", "20 rows", "id=7, name='x'"
 // or "3 rows: id=1, id=2, id=3". It is empty if that says nothing, as for BEGIN or the insertion of one row.
 func (s *Statements) Result() string {
 	o := &s.outcome
 	count, err := strconv.Atoi(o.tag[strings.LastIndexByte(o.tag, ' ')+1:])
-	switch {
-	case err != nil, len(o.rows) == 0 && o.tag == "INSERT 0 1":
+	if err != nil || len(o.rows) == 0 && o.tag == "INSERT 0 1" {
 		return ""
-	case count == 0:
-		return "no rows"
-	case count == 1 && len(o.rows) == 0:
-		return "1 row"
-	case count == 1:
-		return shorten(strings.Join(s.fields(o.rows[0]), ", "), maxResult)
 	}
-	var first []string // of each row
+	var rows [][]string
 	for _, row := range o.rows {
-		fields := s.fields(row)
-		first = append(first, fields[:min(len(fields), 1)]...)
+		rows = append(rows, s.fields(row))
 	}
-	if len(first) > 0 && count > len(first) {
-		first = append(first, "…")
-	}
-	return strings.TrimSuffix(strconv.Itoa(count)+" rows: "+shorten(strings.Join(first, ", "), maxResult), ": ")
+	return sqltext.Rows(count, rows)
 }
 
 // NoRows reports whether the last statement has neither found nor changed a row.

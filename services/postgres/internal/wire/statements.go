@@ -8,6 +8,8 @@ import (
 	"time"
 	"unicode"
 	"unicode/utf8"
+
+	"github.com/hmdsefi/faultline/internal/sqltext"
 )
 
 // Statements follows the messages of a session to describe the statements that it runs. The zero
@@ -112,7 +114,7 @@ func (s *Statements) FromServer(m Message) {
 			typed.columns = s.outcome.columns
 		}
 	case DataRow:
-		if len(s.outcome.rows) < maxRows {
+		if len(s.outcome.rows) < sqltext.MaxRows {
 			s.outcome.rows = append(s.outcome.rows, slices.Clone(m))
 		}
 	case CommandComplete:

@@ -1,4 +1,4 @@
-package postgres
+package sqlnode
 
 import (
 	"fmt"
@@ -29,7 +29,7 @@ func TestMigrationsBetween(t *testing.T) {
 		pending, edited, err := migrationsBetween(dirWith(c.old), dirWith(c.now))
 		var texts []string
 		for _, s := range pending {
-			texts = append(texts, s.sql)
+			texts = append(texts, s.SQL)
 		}
 		if got := fmt.Sprintf("%v, %d edited, %v", texts, len(edited), err); !strings.Contains(got, c.want) {
 			t.Errorf("from %s to %s: got %s, want %s", c.old, c.now, got, c.want)

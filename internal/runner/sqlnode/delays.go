@@ -1,14 +1,13 @@
-package postgres
+package sqlnode
 
 import (
 	"time"
 
-	"github.com/hmdsefi/faultline/faultline"
 	"github.com/hmdsefi/faultline/kernel"
 )
 
-// How long the server takes. Meanwhile a statement has its snapshot, and a transaction holds its locks
-// and is invisible to others, so concurrent clients overlap.
+// How long the server takes. Meanwhile a transaction holds its locks and is invisible to others,
+// so concurrent clients overlap.
 const (
 	minStatement, maxStatement = 50 * time.Microsecond, 500 * time.Microsecond
 	minCommit, maxCommit       = 200 * time.Microsecond, 2 * time.Millisecond
@@ -19,10 +18,10 @@ const (
 // connection.
 const seedPPM, slowPPM, refusePPM = 500_000, 10_000, 150_000
 
-// delays draws how long the server takes, and whether it refuses a connection. Each draw is named by its
+// Delays draws how long the server takes, and whether it refuses a connection. Each draw is named by its
 // client and its time, so it stays the same when shrinking removes other operations.
-type delays struct {
-	world        *faultline.World
+type Delays struct {
+	world        World
 	times        kernel.Stream
 	names        kernel.Namer
 	slow, refuse optionalFault
@@ -35,24 +34,30 @@ type optionalFault struct {
 	count uint64
 }
 
-func newDelays(w *faultline.World, n *kernel.Node, opt Options) *delays {
+// NewDelays returns the delays of a node. The flags turn on the optional faults.
+func NewDelays(w World, n *kernel.Node, slowStatements, tooManyConnections bool) *Delays {
 	optional := func(name string, wanted bool) optionalFault {
 		p := w.Sim().ChoicePoint("sql/" + n.Name() + "/" + name)
 		return optionalFault{point: p, on: wanted && p.Stream().PPM(0, seedPPM)}
 	}
-	return &delays{world: w, times: w.Sim().Stream("sql/" + n.Name()), slow: optional("delay", opt.SlowStatements), refuse: optional("refuse", opt.TooManyConnections)}
+	return &Delays{
+		world:  w,
+		times:  w.Sim().Stream("sql/" + n.Name()),
+		slow:   optional("delay", slowStatements),
+		refuse: optional("refuse", tooManyConnections),
+	}
 }
 
-func (d *delays) name(client string) uint64 {
+func (d *Delays) name(client string) uint64 {
 	return d.names.Next(kernel.KeyOf(client), d.world.Sim().Now())
 }
 
-func (d *delays) between(name uint64, least, most time.Duration) time.Duration {
+func (d *Delays) between(name uint64, least, most time.Duration) time.Duration {
 	return time.Duration(d.world.Sim().Again(d.times).Between(name, int64(least), int64(most)))
 }
 
 // choose returns value if the fault hits the occurrence with that name, and otherwise 0.
-func (d *delays) choose(f *optionalFault, name uint64, ppm uint32, value int64) int64 {
+func (d *Delays) choose(f *optionalFault, name uint64, ppm uint32, value int64) int64 {
 	quiet, hasQuiet := d.world.QuietAt()
 	if !f.on || hasQuiet && d.world.Sim().Now() >= kernel.Time(quiet) || !f.point.Stream().PPM(name, ppm) {
 		value = 0
@@ -61,16 +66,19 @@ func (d *delays) choose(f *optionalFault, name uint64, ppm uint32, value int64) 
 	return f.point.SettleOf(f.count, name, value)
 }
 
-func (d *delays) statement(client string) time.Duration {
+// Statement returns how long the next statement of a client takes.
+func (d *Delays) Statement(client string) time.Duration {
 	name := d.name(client)
 	slow := d.choose(&d.slow, name, slowPPM, int64(minSlow)<<d.times.Below(^name, 10))
 	return d.between(name, minStatement, maxStatement) + time.Duration(max(slow, 0))
 }
 
-func (d *delays) commit(client string) time.Duration {
+// Commit returns how long the next commit of a client takes.
+func (d *Delays) Commit(client string) time.Duration {
 	return d.between(d.name(client), minCommit, maxCommit)
 }
 
-func (d *delays) refuses(client string) bool {
+// Refuses reports whether the server has too many connections to accept a client.
+func (d *Delays) Refuses(client string) bool {
 	return d.choose(&d.refuse, d.name(client), refusePPM, 1) != 0
 }

@@ -1,4 +1,4 @@
-package postgres
+package sqlnode
 
 import (
 	"errors"
@@ -10,18 +10,18 @@ import (
 	"github.com/hmdsefi/faultline/internal/runner/world/upgrade"
 )
 
-// inOldRelease returns the options with the files of the release that a run begins with. pending are the migrations
+// InOldRelease returns the sources with the files of the release that a run begins with. pending are the migrations
 // that the upgrade applies.
-func (o Options) inOldRelease(d *upgrade.Deployment) (old Options, pending []script, err error) {
+func (o Sources) InOldRelease(d *upgrade.Deployment) (old Sources, pending []Script, err error) {
 	if d.From == nil {
 		return o, nil, nil
 	}
-	if o.Migrate != nil {
+	if o.HasMigrate {
 		return o, nil, errors.New("Options.Migrate is code of the working tree, so it cannot build the old schema; " +
 			"use Options.Migrations, or migrate in a command with Job")
 	}
 	if o.Schema != "" {
-		d.Note("both releases get the same postgres.Options.Schema")
+		d.Note("both releases get the same %s.Options.Schema", o.Package)
 	}
 	old = o
 	if old.Scripts, pending, err = oldScripts(d, o.Scripts); err != nil || o.Migrations == "" {
@@ -45,13 +45,13 @@ func (o Options) inOldRelease(d *upgrade.Deployment) (old Options, pending []scr
 
 // oldScripts returns the files of Options.Scripts for the old release. A new script beside an old script is a
 // migration, so it is pending. Other new scripts belong to the test.
-func oldScripts(d *upgrade.Deployment, paths []string) (old []string, pending []script, _ error) {
+func oldScripts(d *upgrade.Deployment, paths []string) (old []string, pending []Script, _ error) {
 	hasOldScript := map[string]bool{} // by directory
 	for _, path := range paths {
 		if found, _ := d.From.Locate(path); found != "" { // OldPath has the same error
 			hasOldScript[filepath.Dir(path)] = true
 		} else if hasOldScript[filepath.Dir(path)] {
-			added, err := Options{Scripts: []string{path}}.scripts()
+			added, err := Sources{Scripts: []string{path}}.Read()
 			if err != nil {
 				return nil, nil, err
 			}
@@ -63,7 +63,7 @@ func oldScripts(d *upgrade.Deployment, paths []string) (old []string, pending []
 		if err != nil {
 			return nil, nil, err
 		}
-		if both, err := (Options{Scripts: []string{oldPath, path}}).scripts(); err == nil && both[0].sql != both[1].sql {
+		if both, err := (Sources{Scripts: []string{oldPath, path}}).Read(); err == nil && both[0].SQL != both[1].SQL {
 			noteEdit(d, path)
 		}
 		old = append(old, oldPath)
@@ -80,31 +80,31 @@ var repeatable, baseline = regexp.MustCompile(`^R__`), regexp.MustCompile(`^B\d[
 
 // migrationsBetween returns the migrations that a tool would apply to a database of the old directory, and the paths
 // of the applied migrations that were edited since.
-func migrationsBetween(oldDir, dir string) (pending []script, edited []string, _ error) {
-	applied, oldErr := Options{Migrations: oldDir}.scripts()
-	all, err := Options{Migrations: dir}.scripts()
+func migrationsBetween(oldDir, dir string) (pending []Script, edited []string, _ error) {
+	applied, oldErr := Sources{Migrations: oldDir}.Read()
+	all, err := Sources{Migrations: dir}.Read()
 	if err := errors.Join(oldErr, err); err != nil {
 		return nil, nil, err
 	}
-	areSameFile := func(old, s script) bool {
-		name, _ := filepath.Rel(oldDir, old.source) // it is below that directory
-		return filepath.Join(dir, name) == s.source
+	areSameFile := func(old, s Script) bool {
+		name, _ := filepath.Rel(oldDir, old.Source) // it is below that directory
+		return filepath.Join(dir, name) == s.Source
 	}
 	for _, s := range all {
-		i := slices.IndexFunc(applied, func(old script) bool { return areSameFile(old, s) })
-		isApplied := slices.ContainsFunc(applied, func(old script) bool {
-			isRenamed := func() bool { return !slices.ContainsFunc(all, func(s script) bool { return areSameFile(old, s) }) }
-			return old.sql == s.sql && (areSameFile(old, s) || isRenamed())
+		i := slices.IndexFunc(applied, func(old Script) bool { return areSameFile(old, s) })
+		isApplied := slices.ContainsFunc(applied, func(old Script) bool {
+			isRenamed := func() bool { return !slices.ContainsFunc(all, func(s Script) bool { return areSameFile(old, s) }) }
+			return old.SQL == s.SQL && (areSameFile(old, s) || isRenamed())
 		})
-		switch name := filepath.Base(s.source); {
+		switch name := filepath.Base(s.Source); {
 		case isApplied:
-		case s.source == filepath.Clean(dir), i < 0 && baseline.MatchString(name):
+		case s.Source == filepath.Clean(dir), i < 0 && baseline.MatchString(name):
 			return nil, nil, fmt.Errorf("Options.Migrations: %s is a whole schema, and does not say how to upgrade the "+
-				"old one; name a directory of migrations, or migrate in a command with Job", s.source)
+				"old one; name a directory of migrations, or migrate in a command with Job", s.Source)
 		case i < 0, repeatable.MatchString(name):
 			pending = append(pending, s)
 		default:
-			edited = append(edited, s.source)
+			edited = append(edited, s.Source)
 		}
 	}
 	return pending, edited, nil

@@ -1,0 +1,52 @@
+package sqlnode
+
+import (
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/hmdsefi/faultline/internal/local"
+)
+
+// Script is SQL that builds a part of the schema.
+type Script struct {
+	Source string // the file or the option that it comes from
+	SQL    string
+}
+
+// Sources are the options from which a schema comes. The public packages document them.
+type Sources struct {
+	Package    string // the name of that public package
+	Schema     string
+	Scripts    []string
+	Migrations string
+	HasMigrate bool
+}
+
+// Read returns the scripts of Options.Schema, Options.Scripts and Options.Migrations, in order.
+//
+//faultline:allow environment the schema is read outside the simulation
+func (o Sources) Read() ([]Script, error) {
+	var list []Script
+	if o.Schema != "" {
+		list = append(list, Script{"Options.Schema", o.Schema})
+	}
+	for _, path := range o.Scripts {
+		sql, err := os.ReadFile(path)
+		if err != nil {
+			return nil, fmt.Errorf("Options.Scripts: %w; name a file, relative to the test's package", err)
+		}
+		list = append(list, Script{path, strings.TrimPrefix(string(sql), "\ufeff")})
+	}
+	if o.Migrations == "" {
+		return list, nil
+	}
+	schema, err := local.ReadSchema(o.Migrations)
+	if err != nil {
+		return nil, fmt.Errorf("Options.Migrations: %w; name a directory, relative to the test's package, or use Options.Migrate", err)
+	}
+	for _, m := range schema.Migrations {
+		list = append(list, Script{m.Path, m.SQL})
+	}
+	return list, nil
+}
