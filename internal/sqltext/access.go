@@ -12,8 +12,8 @@ import (
 const tableName = `(?:ONLY )?(?:"?\w+"?\.)?["'\[]?(\w+)["'\]]?`
 
 var (
-	insertsInto = regexp.MustCompile(`(?i)\b(?:INSERT(?: OR \w+)?|REPLACE) INTO ` + tableName)
-	updates     = regexp.MustCompile(`(?i)\bUPDATE (?:OR \w+ )?` + tableName + `(?: AS)?(?: \S+)? SET `)
+	insertsInto = regexp.MustCompile(`(?i)\b(?:INSERT(?: OR \w+| IGNORE)?|REPLACE) INTO ` + tableName)
+	updates     = regexp.MustCompile(`(?i)\bUPDATE (?:OR \w+ |IGNORE )?` + tableName + `(?: AS)?(?: \S+)? SET `)
 	deletesFrom = regexp.MustCompile(`(?i)\bDELETE FROM ` + tableName)
 	selectsFrom = regexp.MustCompile(`(?i)\bFROM ` + tableName)
 	readsTable  = regexp.MustCompile(`(?i)\b(?:FROM|JOIN) ` + tableName + `(?:[ ,;)]|$)`)

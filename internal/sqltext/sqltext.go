@@ -35,7 +35,11 @@ func New(sql string, values []string) Statement {
 		}
 		return " "
 	})
-	return Statement{strings.TrimRight(strings.Join(strings.Fields(sql), " "), "; "), values}
+	return Statement{singleLine(sql), values}
+}
+
+func singleLine(sql string) string {
+	return strings.TrimRight(strings.Join(strings.Fields(sql), " "), "; ")
 }
 
 // Bare returns SQL without its comments and strings.

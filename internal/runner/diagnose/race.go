@@ -43,11 +43,12 @@ func (f *Failed) blameTransaction(all []access, fileOf func(place string) string
 	return line != ""
 }
 
-// deadlockState is the SQLSTATE with which PostgreSQL ends one transaction of a deadlock.
-const deadlockState = "40P01"
+// These mark the errors with which the servers end one transaction of a deadlock.
+const postgresDeadlock, mysqlDeadlock = "40P01", "(error 1213)"
 
 func (a access) isDeadlockVictim() bool {
-	return strings.Contains(a.err, deadlockState) && len(a.lines) > 0
+	isDeadlock := strings.Contains(a.err, postgresDeadlock) || strings.Contains(a.err, mysqlDeadlock)
+	return isDeadlock && len(a.lines) > 0
 }
 
 // sqliteBusy is SQLite's own text for SQLITE_BUSY, which every driver passes on.

@@ -124,8 +124,8 @@ func (rd *sqlReader) addStatement(r *kernel.Record, l route, t *transaction, con
 	rd.faults.strikeCall(e)
 	e.transaction, e.timed, t.explicit = t, t.timed, t.last != nil
 	switch strings.ToLower(strings.TrimSuffix(e.topic, ";")) {
-	case "", "begin", "begin isolation level read committed", "begin read write": // the label of the transaction says it
-		e.role = attached
+	case "", "begin", "begin isolation level read committed", "begin read write", "start transaction":
+		e.role = attached // the label of the transaction says it
 	case "commit", "rollback":
 		e.role, t.end = attached, e
 	}
@@ -139,12 +139,18 @@ func (rd *sqlReader) addStatement(r *kernel.Record, l route, t *transaction, con
 		session.answered = r.Event
 	}
 	session.locking = slices.DeleteFunc(session.locking, func(old *entry) bool {
-		return old.transaction != t && !strings.Contains(old.topic, "advisory_lock") // only such a lock outlasts a transaction
+		return old.transaction != t && !takesSessionLock(old.topic)
 	})
 	if e.role == primary {
 		session.locking = append(session.locking[max(len(session.locking)-maxLocking+1, 0):], e)
 	}
 	t.last, t.session = e, session
+}
+
+// takesSessionLock reports whether a statement takes a lock that outlasts its transaction.
+func takesSessionLock(sql string) bool {
+	sql = strings.ToLower(sql)
+	return strings.Contains(sql, "advisory_lock") || strings.Contains(sql, "get_lock(") || strings.HasPrefix(sql, "lock tables")
 }
 
 // readLockWait notes for whom the last statement of a transaction waits.
