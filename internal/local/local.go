@@ -62,7 +62,10 @@ func (s Server) String() string {
 func Parse(value string) (Server, error) {
 	name, address, _ := strings.Cut(value, "=")
 	kind := Kind(name)
-	switch {
+	switch scheme, _, _ := strings.Cut(name, "://"); {
+	case scheme == "mysql", scheme == "mariadb":
+		return Server{}, errors.New("existing tests cannot get a private MySQL or MariaDB; " +
+			"test the service in a scenario with services/mysql, which faultline init writes")
 	case strings.Contains(name, "://"):
 		return parseURL(value)
 	case kind.Port() == 0:

@@ -71,7 +71,10 @@ func TestParse(t *testing.T) {
 			t.Errorf("%s: got %v (%v), and %v from its replay command; want %s", value, server, err, again, want)
 		}
 	}
-	for _, value := range []string{"mysql", "mysql://app:secret@db", "redis=postgres://db", "postgres://app:secret@db:x"} {
+	if _, err := Parse("mariadb=db:3306"); err == nil || !strings.Contains(err.Error(), "services/mysql") {
+		t.Errorf("got %v, want advice for MariaDB", err)
+	}
+	for _, value := range []string{"mongo", "mongo://app:secret@db", "mysql://app:secret@db", "redis=postgres://db", "postgres://app:secret@db:x"} {
 		if _, err := Parse(value); err == nil || strings.Contains(err.Error(), "secret") {
 			t.Errorf("%s: got %v, want an error without the password", value, err)
 		}

@@ -45,6 +45,7 @@ var brings = map[string][]string{
 		"github.com/nats-io/nats-server/v2", "github.com/nats-io/nats.go", others),
 	"harness-storage":   withFaultline("harness-storage", others),
 	"services/postgres": withFaultline("services/postgres"),
+	"services/mysql":    withFaultline("services/mysql"),
 	"services/redis":    withFaultline("services/redis", others),
 	"services/kafka":    withFaultline("services/kafka", others),
 	"services/s3":       withFaultline("services/s3", others),

@@ -96,6 +96,9 @@ var table = map[string]moduleRule{
 	"services/postgres": {
 		siblings: []string{"internal", "internal/runner", "kernel", "simnet", "simgo", "fault", "faultline"},
 	},
+	"services/mysql": {
+		siblings: []string{"internal", "internal/runner", "kernel", "simnet", "fault", "faultline"},
+	},
 	"services/redis": {
 		siblings: []string{"human", "internal", "kernel", "simnet", "simgo", "fault", "faultline"}, external: []string{"github.com/alicebob/miniredis/v2"},
 	},
@@ -112,9 +115,9 @@ var table = map[string]moduleRule{
 		siblings: []string{"fault", "faultline", "scenario"},
 	},
 	"docs/examples/services": {
-		siblings: []string{"artifact", "fault", "faultline", "scenario", "services/postgres", "services/redis", "services/kafka", "services/s3"},
+		siblings: []string{"artifact", "fault", "faultline", "scenario", "services/postgres", "services/mysql", "services/redis", "services/kafka", "services/s3"},
 		external: []string{"github.com/antithesishq/antithesis-sdk-go", "github.com/aws/aws-sdk-go-v2", "github.com/aws/aws-sdk-go-v2/service/s3", "github.com/jackc/pgx/v5", "github.com/pressly/goose/v3", "github.com/redis/go-redis/v9",
-			"github.com/riverqueue/river", "github.com/riverqueue/river/riverdriver/riverpgxv5", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go"},
+			"github.com/go-sql-driver/mysql", "github.com/riverqueue/river", "github.com/riverqueue/river/riverdriver/riverpgxv5", "github.com/segmentio/kafka-go", "github.com/twmb/franz-go"},
 	},
 	"docs": {
 		siblings: []string{"kernel", "simnet", "simdisk", "fault", "history", "check", "artifact", "timeline", "faultline"},

@@ -43,7 +43,7 @@ func cacheDir() (string, error) {
 }
 
 // CachePath returns where the cache keeps a file of faultline test, and marks that file as used. kind is "results",
-// "accepted", "sources" or "postgres", and key tells the files of a kind apart.
+// "accepted", "sources", "postgres" or "mysql", and key tells the files of a kind apart.
 func CachePath(kind, key string) (string, error) {
 	dir, err := cacheDir()
 	if err != nil {
@@ -71,7 +71,7 @@ var cacheEntry = sync.OnceValue(func() *regexp.Regexp {
 		`[0-9a-f]{32}(-linux-\w+)?(-[0-9a-f]{16})?\.(test|link)`,
 		`link-go.+-[0-9a-f]{12}(\.exe)?`,
 		`(overlay|runtime)-[0-9a-f]{16}(\.lock)?`,
-		`(results|accepted|sources|postgres|library)-[0-9a-f]{32}`,
+		`(results|accepted|sources|postgres|mysql|library)-[0-9a-f]{32}`,
 		`(revision|release)-[0-9a-f]{40,64}`,
 		launcher.TempPrefix + `[0-9]+`,
 	}, "|") + `)$`)

@@ -1,35 +1,9 @@
 package main
 
 import (
-	"os"
-	"os/exec"
-	"regexp"
-	"strings"
 	"testing"
+
+	"github.com/hmdsefi/faultline/docs/examples/services/internal/guidetest"
 )
 
-// The command of the guide fails, and prints what the guide quotes.
-func TestGuide(t *testing.T) {
-	if os.Getenv("END_TO_END") == "" {
-		t.Skip("set END_TO_END=1")
-	}
-	page, err := os.ReadFile("../../../postgres.md")
-	if err != nil {
-		t.Fatal(err)
-	}
-	example := regexp.MustCompile("(?s)```sh\n(.*?)```\\s*```text\n(.*?)```").FindStringSubmatch(string(page))
-	if example == nil {
-		t.Fatal("the guide has no command with its output")
-	}
-	cmd := exec.Command("sh", "-c", example[1])
-	cmd.Dir, cmd.Env = "../../../..", append(os.Environ(), "FAULTLINE_ARTIFACTS="+t.TempDir())
-	out, err := cmd.CombinedOutput()
-	if err == nil {
-		t.Errorf("the command passes")
-	}
-	for line := range strings.Lines(example[2]) {
-		if want := strings.Trim(line, " …\n"); !strings.Contains(string(out), want) {
-			t.Errorf("the output lacks %q:\n%s", want, out)
-		}
-	}
-}
+func TestGuide(t *testing.T) { guidetest.Follow(t, "postgres.md") }

@@ -1,4 +1,4 @@
-// Package cost measures what a run with PostgreSQL costs.
+// Package cost measures what a run with a database server costs.
 package cost
 
 import (
@@ -149,13 +149,18 @@ func treeCPU(pid string) (sum time.Duration) {
 	for _, ticks := range strings.Fields(afterName)[11:15] { // utime, stime, cutime and cstime
 		sum += time.Duration(must(strconv.Atoi(ticks))) * tick
 	}
-	for _, list := range must(filepath.Glob("/proc/" + pid + "/task/*/children")) {
-		children, _ := os.ReadFile(list) // the thread may have ended
-		for _, child := range strings.Fields(string(children)) {
-			sum += treeCPU(child)
-		}
+	for _, child := range childrenOf(pid) {
+		sum += treeCPU(child)
 	}
 	return sum
+}
+
+func childrenOf(pid string) (pids []string) {
+	for _, list := range must(filepath.Glob("/proc/" + pid + "/task/*/children")) {
+		children, _ := os.ReadFile(list) // the thread may have ended
+		pids = append(pids, strings.Fields(string(children))...)
+	}
+	return pids
 }
 
 func must[T any](value T, err error) T {

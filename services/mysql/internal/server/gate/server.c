@@ -1,0 +1,153 @@
+// This file has all that the gate assumes about the internals of MySQL and MariaDB.
+// ../probe_linux.go tests those assumptions before a server is used.
+#include "gate.h"
+
+#include <execinfo.h>
+#include <signal.h>
+#include <sys/mman.h>
+#include <unwind.h>
+
+static bool is_mariadb;
+
+static void *symbol(const char *name) {
+	void *address = dlsym(RTLD_DEFAULT, name);
+	if (!address) die(dlerror());
+	return address;
+}
+
+// Both servers tell a thread pool what a session is about to wait for. The gate poses as a pool.
+
+enum { WAIT_SLEEP = 1, WAIT_ROW_LOCK = 3, WAIT_GLOBAL_LOCK = 4, WAIT_USER_LOCK = 7 };
+
+static void begin_wait(void *thd, int reason) {
+	if (reason == WAIT_SLEEP) current->announced = SLEEPING;
+	if (reason == WAIT_ROW_LOCK) current->announced = ROW_LOCK;
+	if (reason >= WAIT_GLOBAL_LOCK && reason <= WAIT_USER_LOCK) current->announced = OTHER_LOCK;
+}
+
+static void end_wait(void *thd) { current->announced = STALLED; }
+
+// One thread of MySQL finds the deadlocks and the lock timeouts.
+int pthread_setname_np(pthread_t handle, const char *name) {
+	if (!strcmp(name, "ib_srv_lock_to")) thread_of(handle)->keeps_time = true;
+	return 0;
+}
+
+// Neither server has a hook before a commit. But in both, ha_commit_trans acquires a metadata lock
+// if and only if the transaction has written, and the lock's ticket comes from new(std::nothrow).
+// So the gate pauses in that allocation. If the allocation fails, the server rolls back.
+
+static struct function {
+	char *begin, *end;
+} commit, acquire_lock;
+
+// function_at finds the end of a function in the tables of the unwinder, which need no symbol.
+static struct function function_at(char *begin) {
+	char *end = begin;
+	while (_Unwind_FindEnclosingFunction(end + 1) == begin) end++; // It takes a return address.
+	return (struct function){begin, end};
+}
+
+static struct function function_named(const char *name) { return function_at(symbol(name)); }
+
+static bool contains(struct function f, char *address) { return address > f.begin && address <= f.end; }
+
+static bool is_about_to_commit(void) {
+	void *callers[7];
+	int count = backtrace(callers, sizeof callers / sizeof *callers);
+	for (int i = 1; i < count; i++) {
+		if (contains(acquire_lock, callers[i - 1]) && contains(commit, callers[i])) return true;
+	}
+	return false;
+}
+
+// This is operator new(size_t, const std::nothrow_t &).
+void *_ZnwmRKSt9nothrow_t(size_t size, const void *tag) {
+	struct session *s = current ? current->session : NULL;
+	if (s && !s->is_internal && is_about_to_commit()) {
+		if (!s->is_aborted) wait_on(NULL, NEVER, COMMITTING);
+		if (s->is_aborted) return NULL;
+	}
+	return REAL(_ZnwmRKSt9nothrow_t)(size, tag);
+}
+
+// In MySQL, a new thread of InnoDB and its creator spin until each has seen the other. Those loops
+// call no function. So the gate replaces their pause instructions with a trap that yields.
+
+#if defined(__x86_64__)
+static const unsigned char pause_code[] = {0xf3, 0x90}, trap_code[] = {0xcc, 0x90};
+static void skip_trap(ucontext_t *context) {}
+#else
+static const uint32_t pause_code[] = {0xd5033fdf}, trap_code[] = {0xd4200000}; // These are isb and brk.
+static void skip_trap(ucontext_t *context) { context->uc_mcontext.pc += sizeof trap_code; }
+#endif
+
+static void yield_in_spin(int signal, siginfo_t *info, void *context) {
+	skip_trap(context);
+	sched_yield();
+}
+
+static void trap_spin(struct function f) {
+	char *page = f.begin - (uintptr_t)f.begin % getpagesize();
+	if (mprotect(page, f.end - page, PROT_READ | PROT_WRITE)) die("mprotect");
+	for (char *at = f.begin; (at = memmem(at, f.end - at, pause_code, sizeof pause_code));) {
+		memcpy(at, trap_code, sizeof trap_code);
+	}
+	if (mprotect(page, f.end - page, PROT_READ | PROT_EXEC)) die("mprotect");
+	__builtin___clear_cache(f.begin, f.end);
+}
+
+// prepare_server is called before the main function of the server.
+void prepare_server(void) {
+	is_mariadb = dlsym(RTLD_DEFAULT, "thread_scheduler");
+	if (is_mariadb) return;
+	sigaction(SIGTRAP, &(struct sigaction){.sa_sigaction = yield_in_spin, .sa_flags = SA_SIGINFO}, NULL);
+	trap_spin(function_named("_ZN9IB_thread5startEv"));
+	trap_spin(function_named("_ZN9IB_thread4waitENS_5StateE"));
+}
+
+// prepare_thread is called before a thread is created. Only a starting server creates several
+// threads before it waits for the first of them, so later threads never spin.
+void prepare_thread(void *start, void *argument) {
+	enum { RUN = 2 }; // This is the virtual method of std::thread::_State that is the thread's body.
+	Dl_info info;
+	if (is_mariadb || acceptor || !dladdr(start, &info) || !strstr(info.dli_fname, "libstdc++")) return;
+	trap_spin(function_at((*(char ***)argument)[RUN]));
+}
+
+static void hook_mariadb(void) {
+	enum { THD_WAIT_BEGIN = 5, THD_WAIT_END }; // These are words of struct scheduler_functions.
+	void **callbacks = *(void ***)symbol("thread_scheduler");
+	callbacks[THD_WAIT_BEGIN] = begin_wait;
+	callbacks[THD_WAIT_END] = end_wait;
+	thread_of(*(pthread_t *)symbol("timer_thread"))->keeps_time = true; // It enforces max_statement_time.
+	commit = function_named("_Z15ha_commit_transP3THDb");
+	acquire_lock = function_named("_ZN11MDL_context12acquire_lockEP11MDL_requestd");
+}
+
+static void hook_mysql(void) {
+	static void *callbacks[3] = {begin_wait, end_wait}; // This is a struct THD_event_functions.
+	*(void ***)symbol("_ZN26Connection_handler_manager15event_functionsE") = callbacks;
+	commit = function_named("_Z15ha_commit_transP3THDbb");
+	acquire_lock = function_named("_ZN11MDL_context12acquire_lockEP11MDL_requestm");
+}
+
+// hook_server is called when the server is ready for its first connection.
+void hook_server(void) {
+	if (is_mariadb) hook_mariadb();
+	else hook_mysql();
+	is_about_to_commit(); // The first backtrace loads a library, which no fork should pay for.
+}
+
+// seed_server renews what the server has derived from the time and the machine at its start.
+void seed_server(void) {
+	*(time_t *)symbol("server_start_time") = time(NULL);
+	*(uint64_t *)symbol("uuid_value") += (uint32_t)draw(); // This is the counter of UUID_SHORT().
+	if (is_mariadb) {
+		void (*end_uuids)(void) = symbol("my_uuid_end");
+		void (*begin_uuids)(unsigned long, unsigned long) = symbol("my_uuid_init");
+		uint64_t seed = draw();
+		end_uuids();
+		begin_uuids(seed >> 32, (uint32_t)seed);
+	}
+}
