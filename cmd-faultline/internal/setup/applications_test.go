@@ -231,18 +231,49 @@ func main() {
 	setuptest.WantNone(t, test, "OTHER_URL", "HOOK_URL", "APP_SECRET")
 }
 
+// The application has no compose file, so init learns of its database from its login.
+func TestMySQLApplication(t *testing.T) {
+	needsBuilds(t)
+	if !strings.Contains(os.Getenv("INSTALLED"), "mysql") {
+		t.Skip("set INSTALLED=mysql")
+	}
+	sums, err := os.ReadFile("../../../docs/examples/services/go.sum")
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := setuptest.Tree(t, map[string]string{
+		"go.mod": "module example.com/app\n\ngo 1.26\n\n" +
+			"require github.com/go-sql-driver/mysql v1.10.2\nrequire filippo.io/edwards25519 v1.2.0\n",
+		"go.sum": string(sums),
+		"main.go": `package main
+			import ("database/sql"; "net/http"; "log"; _ "github.com/go-sql-driver/mysql")
+			func main() {
+				db, _ := sql.Open("mysql", "ann:secret@tcp(localhost:3306)/tea")
+				if _, err := db.Exec("SELECT * FROM cups"); err != nil { log.Fatal(err) }
+				log.Fatal(http.ListenAndServe(":8080", nil))
+			}`,
+		"migrations/mysql/1.sql":    "CREATE TABLE cups (id INT PRIMARY KEY AUTO_INCREMENT)",
+		"migrations/postgres/1.sql": "CREATE TABLE cups (id bigserial)",
+	})
+	if said, err := initWithClone(t, Options{Dir: dir}); err != nil {
+		t.Fatalf("%v\n%s", err, said)
+	}
+	test := contents(t, dir)["simtest/"+firsttest.TestFile]
+	setuptest.WantAll(t, test, `mysql.Options{Database: "tea", Migrations: "../migrations/mysql"}`)
+}
+
 func TestAbsentDependencyIsTheCause(t *testing.T) {
 	needsBuilds(t)
 	dir := setuptest.Tree(t, map[string]string{
 		"go.mod":       "module example.com/app\n\ngo 1.26\n",
-		"main.go":      "package main\n\nimport \"net\"\n\nfunc main() { _, err := net.Dial(\"tcp\", \"db:3306\"); panic(err) }\n",
-		"compose.yaml": "services:\n  app: {image: example/app}\n  db: {image: mariadb}\n  queue: {image: rabbitmq}\n",
+		"main.go":      "package main\n\nimport \"net\"\n\nfunc main() { _, err := net.Dial(\"tcp\", \"db:27017\"); panic(err) }\n",
+		"compose.yaml": "services:\n  app: {image: example/app}\n  db: {image: mongo}\n  queue: {image: rabbitmq}\n",
 	})
 	said, err := initWithClone(t, Options{Dir: dir})
 	if !errors.Is(err, ErrTestFails) {
 		t.Errorf("got %v, want %v", err, ErrTestFails)
 	}
-	setuptest.WantAll(t, said, "app needs the service db (compose.yaml:3), and faultline has no stand-in for MySQL")
+	setuptest.WantAll(t, said, "app needs the service db (compose.yaml:3), and faultline has no stand-in for MongoDB")
 	setuptest.WantNone(t, said, "RabbitMQ", "arguments, variables and files")
 }
 

@@ -33,13 +33,13 @@ func TestDeploymentIsFound(t *testing.T) {
 			files: []string{"compose.yaml", "services: {db: {image: postgres}}", "compose.prod.yaml", "services: {" + app + "}"},
 			wants: []string{"reading compose.yaml", "--compose takes one: compose.prod.yaml"},
 		},
-		"the default has MySQL": {
-			files: []string{"compose.yaml", "services: {db: {image: mysql}}", "compose.pg.yaml", "services: {db: {image: postgres}, " + app + "}"},
+		"the default has MongoDB": {
+			files: []string{"compose.yaml", "services: {db: {image: mongo}}", "compose.pg.yaml", "services: {db: {image: postgres}, " + app + "}"},
 			wants: []string{"reading compose.pg.yaml", "--compose takes one: compose.yaml"},
 		},
-		"another has MySQL": {
-			files: []string{"deploy/compose.yaml", "services: {db: {image: mysql}, " + app + "}"},
-			wants: []string{"deploy/compose.yaml (it has MySQL)", `"../cmd/api").`},
+		"another has MongoDB": {
+			files: []string{"deploy/compose.yaml", "services: {db: {image: mongo}, " + app + "}"},
+			wants: []string{"deploy/compose.yaml (it has MongoDB)", `"../cmd/api").`},
 		},
 		"override": {
 			files: []string{"compose.yaml", "services: {" + app + "}", "compose.override.yaml", "services:\n api:\n  command: -later\n  cap_add: [ALL]"},

@@ -12,15 +12,34 @@ import (
 	"github.com/hmdsefi/faultline/cmd-faultline/internal/setup/repo"
 )
 
-// initScriptDir is where PostgreSQL's image looks for the scripts that it runs on a new database.
+// initScriptDir is where the images of databases look for the scripts that they run on a new database.
 const initScriptDir = "/docker-entrypoint-initdb.d"
 
 // initScripts sets the database and the options for its init scripts. SQL files stay files if they can. The text of
 // all scripts becomes the option Schema if one is a shell script, or is for several databases.
 func (d *dependency) initScripts(user, named string) {
 	database := cmp.Or(named, user)
-	var files []string
-	all, needsText := "", false
+	scripts, files, needsText := d.readInitScripts(func(script string) string { return d.sentToPsql(script, user, database) })
+	all := ""
+	for _, sql := range scripts {
+		all += fmt.Sprintf("\\connect %s\n%s;\n", database, strings.TrimRight(sql, "; \t\r\n"))
+		needsText = needsText || createDatabase.MatchString(sql) || connectLine.MatchString(sql)
+	}
+	if created := createdDatabases(all); created != nil {
+		database = d.usedDatabase(named, created)
+		d.r.Note("%s: the init scripts of %s create %s; services/postgres has one database, so the test has only %s",
+			d.place(d.config.Name, "volumes"), d.config.Name, strings.Join(created, ", "), database)
+	}
+	if d.set("Database", database); needsText {
+		d.set("Schema", statementsFor(database, all))
+	} else {
+		d.setAsIs("Scripts", files)
+	}
+}
+
+// readInitScripts returns the SQL of the init scripts, and the paths of those that are SQL files of the repository.
+// needsText says that the paths lack some of the SQL. sentBy returns the SQL of a shell script, or "".
+func (d *dependency) readInitScripts(sentBy func(script string) string) (scripts, files []string, needsText bool) {
 	for _, name := range d.container.files.list(initScriptDir) {
 		l, _ := d.container.files.find(path.Join(initScriptDir, name))
 		sql := ""
@@ -36,30 +55,20 @@ func (d *dependency) initScripts(user, named string) {
 				d.unused = append(d.unused, "the init script "+name)
 			}
 		case ".sh", ".gz", ".xz", ".zst":
-			if sql = d.sentToPsql(l.path, user, database); sql == "" {
+			if sql = sentBy(l.path); sql == "" {
 				d.unused = append(d.unused, "the init script "+name)
 			}
 			needsText = needsText || sql != ""
 		}
 		if sql != "" {
-			all += fmt.Sprintf("\\connect %s\n%s;\n", database, strings.TrimRight(sql, "; \t\r\n"))
-			needsText = needsText || createDatabase.MatchString(sql) || connectLine.MatchString(sql)
+			scripts = append(scripts, sql)
 		}
 	}
-	if created := createdDatabases(all); created != nil {
-		database = d.usedDatabase(named, created)
-		d.r.Note("%s: the init scripts of %s create %s; services/postgres has one database, so the test has only %s",
-			d.place(d.config.Name, "volumes"), d.config.Name, strings.Join(created, ", "), database)
-	}
-	if d.set("Database", database); needsText {
-		d.set("Schema", statementsFor(database, all))
-	} else {
-		d.setAsIs("Scripts", files)
-	}
+	return scripts, files, needsText
 }
 
 var (
-	createDatabase = regexp.MustCompile(`(?i)\bcreate\s+database\s+"?([\w-]+)`)
+	createDatabase = regexp.MustCompile(`(?i)\bcreate\s+database\s+(?:if\s+not\s+exists\s+)?["\x60]?([\w-]+)`)
 	connectLine    = regexp.MustCompile(`(?m)^\s*\\c(?:onnect)? +"?([\w-]+).*\n?`)
 	// aboutDatabase matches the statements that make or remove a database, or grant rights to one.
 	aboutDatabase = regexp.MustCompile(`(?im)^\s*((create|drop)\s+database\b[^;]*;|grant\b[^;]*\bon\s+database\b[^;]*;|select\s+'create\s+database[^\\]*\\gexec;?)`)
@@ -73,7 +82,7 @@ func createdDatabases(sql string) (names []string) {
 }
 
 // usedDatabase returns the database that the settings of a command name. Otherwise it returns the database that
-// POSTGRES_DB names, or else the first that the scripts create.
+// the image's variable names, or else the first that the scripts create.
 func (d *dependency) usedDatabase(named string, created []string) string {
 	candidates := created
 	if named != "" && named != "postgres" { // that word is also in each URL

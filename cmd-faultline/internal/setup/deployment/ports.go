@@ -5,6 +5,7 @@ import ()
 // The usual ports of services.
 const (
 	postgresPort = 5432
+	mysqlPort    = 3306
 	redisPort    = 6379
 	NATSPort     = 4222
 )
@@ -12,6 +13,7 @@ const (
 // UsualPorts has the services that programs expect at ports.
 var UsualPorts = map[int]string{
 	postgresPort: "postgres",
+	mysqlPort:    "mysql",
 	redisPort:    "redis",
 	NATSPort:     "nats",
 	25:           "smtp",

@@ -16,7 +16,6 @@ type Product struct {
 
 // Products lists the dependencies for which init has advice.
 var Products = []Product{
-	{"MySQL", regexp.MustCompile(`mysql|mariadb|percona`), 3306, "if the application supports PostgreSQL or SQLite, use those settings"},
 	{"RabbitMQ", regexp.MustCompile(`rabbitmq`), 5672, ""},
 	{"MongoDB", regexp.MustCompile(`^mongo(db.*)?$`), 27017, ""},
 	{"Elasticsearch", regexp.MustCompile(`^(elastic|open)search`), 9200, ""},
@@ -46,5 +45,5 @@ func (p Product) Lacking(host string) string {
 // StandInAdvice says how to put a stand-in at the address of an image that init does not know.
 func StandInAdvice(host string, port int) string {
 	return fmt.Sprintf("if it speaks S3, import services/s3, add s3.Add(w, %q, s3.Options{Port: %d}) and run "+
-		"go mod tidy (services/postgres, redis, kafka and smtp have an Add too)", host, port)
+		"go mod tidy (services/postgres, mysql, redis, kafka and smtp have an Add too)", host, port)
 }

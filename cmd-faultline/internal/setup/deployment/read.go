@@ -79,7 +79,7 @@ func (r *reader) read(from Source) (err error) {
 	r.NoteMadeUpValues()
 	r.noteExperiments()
 	for _, left := range r.migrations {
-		r.Note("%s: left out the migrations in %s, because the deployment has no PostgreSQL", left.place, r.FromRoot(left.dir))
+		r.Note("%s: left out the migrations in %s, because the deployment has no PostgreSQL or MySQL", left.place, r.FromRoot(left.dir))
 	}
 	for _, c := range r.Commands[inCompose:] {
 		if c.IsLocal, c.Forwards = true, r.published; c.Forwards != nil {

@@ -277,12 +277,20 @@ func TestStandInsFollowTheirImages(t *testing.T) {
 		{`x: {build: {context: ., dockerfile_inline: "FROM postgres\nENV POSTGRES_DB=tea\nCOPY db/data.sql /docker-entrypoint-initdb.d/"}}`,
 			`Database: "tea", Scripts: []string{"../db/data.sql"}}`},
 		{`x: {image: axllent/mailpit, environment: [MP_SMTP_TLS_CERT=/c.pem]}`, `TLS: smtp.StartTLS})`},
+		{`x: {image: "mysql:8", environment: [MYSQL_USER=ann, MYSQL_DATABASE=tea], volumes: ["./db/data.sql:/docker-entrypoint-initdb.d/a.sql"]}`,
+			`mysql.Add(w, "x", mysql.Options{User: "ann", Database: "tea", Scripts: []string{"../db/data.sql"}})`},
+		{`x: {image: mariadb, command: --transaction-isolation=READ-COMMITTED}`, `Settings: map[string]string{"transaction_isolation": "READ-COMMITTED"}`},
+		{`x: {image: mariadb, command: mariadbd --log-bin, environment: [MARIADB_PASSWORD=a], volumes: ["./name:/etc/mysql/my.cnf"]}`,
+			`left out of x: "--log-bin", the options in /etc/mysql/my.cnf`},
+		{`x: {image: mysql, volumes: ["./mysql.sh:/docker-entrypoint-initdb.d/a.sh"]}`, `Database: "tea", Schema: "CREATE DATABASE IF NOT EXISTS tea"`},
+		{`x: {image: mysql}, up: {image: migrate/migrate, depends_on: [x], volumes: ["./db:/m"]}`, `Migrations: "../db"`},
 		{`x: {image: mailhog/mailhog}`, `smtp.Add(w, "x", smtp.Options{Port: 1025})`},
 		{`x: {image: nats, command: -js}`, `w.Command("x", "` + deployment.NATSWithJetStream("x", nil).Dir + `", "-js"). Ready(faultline.Listens(4222))`},
 	} {
 		test, said := planned(t, deployment.Source{Dir: setuptest.RepositoryOf(t, "db/schema.sql", "", "db/data.sql", "", "db/users.sh", "", "name", "tea\n",
 			"two.sql", "CREATE TABLE one ();\nCREATE DATABASE b;\n\\c b\nCREATE USER ann;\nCREATE TABLE two ();",
 			"more.sh", "set -e\npsql -v ON_ERROR_STOP=1 --username \"$POSTGRES_USER\" <<-SQL\n\tCREATE DATABASE $NAME;\nSQL\npsql -d tea -c 'CREATE SCHEMA a'",
+			"mysql.sh", "mysql -u root -psecret -e 'CREATE DATABASE IF NOT EXISTS tea'",
 			"redis.conf", "appendonly yes\nappendfsync always\n", "compose.yaml", "services: {"+c.services+"}")})
 		setuptest.WantAll(t, test+said, c.want)
 	}

@@ -22,6 +22,7 @@ import (
 var standIns = map[string]string{
 	"postgres": "postgres", "postgresql": "postgres", "postgis": "postgres", "pgvector": "postgres",
 	"timescaledb": "postgres", "pgautoupgrade": "postgres",
+	"mysql": "mysql", "mysql-server": "mysql", "mariadb": "mysql", "percona": "mysql", "percona-server": "mysql",
 	"redis": "redis", "valkey": "redis", "redis-stack": "redis", "redis-stack-server": "redis",
 	"kafka": "kafka", "cp-kafka": "kafka", "kafka-native": "kafka", "redpanda": "kafka",
 	"minio":   "s3",
@@ -79,9 +80,15 @@ func (f *composeFile) addDependency(s types.ServiceConfig) error {
 	lacksSchema := false
 	switch module {
 	case "postgres":
-		lacksSchema = !d.postgres()
+		d.postgres()
+		lacksSchema = !d.setMigrations()
 		m.Note("%s: %s runs the PostgreSQL of this machine, whose version may differ from %s; "+
 			"its option Bin names the directory of another version", f.place(s.Name, "image"), s.Name, s.Image)
+	case "mysql":
+		d.mysql()
+		lacksSchema = !d.setMigrations()
+		m.Note("%s: %s runs the MySQL or MariaDB of this machine, which may differ from %s; "+
+			"its option Bin names the directory of another server", f.place(s.Name, "image"), s.Name, s.Image)
 	case "redis":
 		d.redis()
 	case "kafka":
@@ -140,7 +147,7 @@ func (d *dependency) noteIgnored(module string) {
 			d.unused = append(d.unused, name)
 		}
 	}
-	if line := slices.Concat(d.config.Entrypoint, d.config.Command); len(line) > 0 && module != "redis" {
+	if line := slices.Concat(d.config.Entrypoint, d.config.Command); len(line) > 0 && module != "redis" && module != "mysql" {
 		d.unused = append(d.unused, strconv.Quote(d.r.Quote(line...)))
 	}
 	if d.unused != nil {
@@ -179,12 +186,16 @@ func (d *dependency) env(names ...string) (value string) {
 
 func (d *dependency) isBitnami() bool { return strings.Contains(d.config.Image, "bitnami") }
 
-// postgres sets the options of a database. It reports whether they have migrations.
-func (d *dependency) postgres() bool {
+// postgres sets the options of a PostgreSQL server.
+func (d *dependency) postgres() {
 	user := cmp.Or(d.env("POSTGRES_USER", "POSTGRESQL_USERNAME"), "postgres")
 	d.set("User", user)
 	d.env("POSTGRES_PASSWORD", "POSTGRESQL_PASSWORD", "POSTGRES_HOST_AUTH_METHOD", "PGDATA") // every password is accepted
 	d.initScripts(user, d.env("POSTGRES_DB", "POSTGRESQL_DATABASE"))
+}
+
+// setMigrations gives a database the migrations that a tool applies to it. It reports whether there are any.
+func (d *dependency) setMigrations() bool {
 	var dirs []string
 	for _, applied := range d.r.migrations {
 		d.r.Note("%s: took the migrations in %s to be for %s", applied.place, d.r.FromRoot(applied.dir), d.config.Name)
@@ -230,13 +241,14 @@ func (d *Deployment) HasMigrations(dir string) bool {
 var migrationTool = regexp.MustCompile(`^(migrate|goose(-docker)?|dbmate|flyway|atlas|tern|sql-migrate)$`)
 
 // migrationsOf returns the directory of SQL files that a service with a migration tool applies to a
-// PostgreSQL server, or "".
+// database, or "".
 func (f *composeFile) migrationsOf(s types.ServiceConfig) string {
-	needsPostgres := false
+	needsDatabase := false
 	for name := range s.DependsOn {
-		needsPostgres = needsPostgres || standIns[imageName(f.Services[name].Image)] == "postgres"
+		module := standIns[imageName(f.Services[name].Image)]
+		needsDatabase = needsDatabase || module == "postgres" || module == "mysql"
 	}
-	if !needsPostgres || !migrationTool.MatchString(imageName(s.Image)) {
+	if !needsDatabase || !migrationTool.MatchString(imageName(s.Image)) {
 		return ""
 	}
 	for _, v := range s.Volumes {

@@ -41,6 +41,7 @@ var (
 // commonWords must stay for a setting to work, and tell nothing about the user.
 var commonWords = strings.Fields(`true false TRUE FALSE yes no on off 0 1 127 localhost http https tcp postgres postgresql redis nats smtp
 	sslmode disable debug info warn error development production 25 80 1025 4222 5432 6379 8080 9000 9092
+	mysql mariadb 3306 charset utf8 utf8mb4 parseTime multiStatements loc Local UTC True
 	HOSTNAME app data etc go lib opt root run secrets src srv tmp usr var`)
 
 func newDisguise() *Disguise {

@@ -358,9 +358,15 @@ func (sv *surveyor) takeBackKeys(seen *observation) (*observation, error) {
 	return seen, nil
 }
 
+const foreignDialects = `sqlite|mssql|sqlserver|clickhouse|cockroach|oracle`
+
 var (
 	migrationPath = regexp.MustCompile(`(?i)(migrat\w*|schemas?)/.*\.sql$`)
-	otherDialect  = regexp.MustCompile(`(?i)mysql|maria|sqlite|mssql|sqlserver|clickhouse|cockroach|oracle`)
+	// otherDialect matches the paths of migrations that are not for the database of a package.
+	otherDialect = map[string]*regexp.Regexp{
+		"postgres": regexp.MustCompile(`(?i)mysql|maria|` + foreignDialects),
+		"mysql":    regexp.MustCompile(`(?i)postgre|\bpg(sql|x)?\b|\bpsql\b|` + foreignDialects),
+	}
 )
 
 // tryMigrations applies the repository's migrations to a database that the application has left without tables.
@@ -374,7 +380,7 @@ func (sv *surveyor) tryMigrations(before *observation) (*observation, error) {
 	var dirs []string
 	for _, name := range repo.FilesBelow(sv.Root, migrationPath.MatchString) {
 		dir := filepath.Dir(name)
-		if path := sv.FromRoot(dir); !slices.Contains(dirs, path) && !otherDialect.MatchString(path) && !deployment.SidePurpose.MatchString(path) && sv.HasMigrations(dir) {
+		if path := sv.FromRoot(dir); !slices.Contains(dirs, path) && !otherDialect[db.Package].MatchString(path) && !deployment.SidePurpose.MatchString(path) && sv.HasMigrations(dir) {
 			dirs = append(dirs, path)
 		}
 	}

@@ -105,14 +105,19 @@ var supplyCases = map[string]struct {
 		want:   `File("/etc/ssl/certs/mail.pem", smtp.Authority())`,
 	},
 	"MySQL on localhost": {
+		rounds:    []finding{crashes("localhost:3306"), crashes()},
+		greetings: map[string][]byte{"mysql:3306": []byte(strings.Repeat("\x08", 36) + "ann\x00\x02\x00xtea\x00plugin\x00")},
+		want:      `mysql.Options{Database: "tea"}) w.Command("api", "../cmd/api"). ClearEnv(). Forward(3306, "mysql:3306")`,
+	},
+	"MongoDB on localhost": {
 		files:    []string{".env.example", "A=1"},
-		rounds:   []finding{crashes("localhost:3306")},
-		want:     "api needs a server at localhost:3306, and faultline has no stand-in for MySQL",
+		rounds:   []finding{crashes("localhost:27017")},
+		want:     "api needs a server at localhost:27017, and faultline has no stand-in for MongoDB",
 		unwanted: "trying again",
 	},
-	"MySQL for lack of a file": {
+	"MongoDB for lack of a file": {
 		files:  []string{"shop.yml", ""},
-		rounds: []finding{{Restarts: true, Missing: []string{"/shop.yml"}, Unreached: []string{"localhost:3306"}}},
+		rounds: []finding{{Restarts: true, Missing: []string{"/shop.yml"}, Unreached: []string{"localhost:27017"}}},
 		want:   `Copy("../shop.yml", "/shop.yml")`,
 	},
 	"RabbitMQ by name": {

@@ -98,6 +98,9 @@ func (sv *surveyor) replaceDecoy(address string, greeting []byte) bool {
 	case "postgres":
 		user, database := postgresLogin(greeting)
 		s.Options, s.LacksSchema, sent = fmt.Sprintf("User: %q, Database: %q", user, database), true, []string{user, database}
+	case "mysql":
+		database := mysqlDatabase(greeting)
+		s.Options, s.LacksSchema, sent = fmt.Sprintf("Database: %q", cmp.Or(database, "app")), true, []string{database}
 	case "redis":
 		if password := redisPassword(greeting); password != "" {
 			s.Options, sent = fmt.Sprintf("Password: %q", password), []string{password}
@@ -128,6 +131,18 @@ func postgresLogin(message []byte) (user, database string) {
 	}
 	user = cmp.Or(parameters["user"], "postgres")
 	return user, cmp.Or(parameters["database"], user)
+}
+
+// mysqlDatabase returns the database in the first packet of a client of MySQL, or "". The database follows the
+// user's name, and a password that begins with its length.
+func mysqlDatabase(packet []byte) string {
+	const capabilitiesAt, userAt, withDatabase = 4, 36, 1 << 3
+	_, rest, _ := bytes.Cut(packet[min(userAt, len(packet)):], []byte{0})
+	if len(rest) == 0 || packet[capabilitiesAt]&withDatabase == 0 {
+		return ""
+	}
+	database, _, _ := bytes.Cut(rest[min(1+int(rest[0]), len(rest)):], []byte{0})
+	return string(database)
 }
 
 // redisPassword returns the password in a client's first command, which is AUTH [USER] PASSWORD or
