@@ -11,10 +11,13 @@ import (
 var borrowHook func(connection any, isBorrowed bool) //faultline:allow package-var there is one run with programs at a time
 
 // Pools follows the connections that programs take from the pools of database/sql and pgxpool. An open transaction has
-// such a connection. Pools serves package scenario, and may change in any release.
+// such a connection. It also follows HTTP responses, whose bodies have the connections of net/http.
+// Pools serves package scenario, and may change in any release.
 type Pools struct {
 	runtime *Runtime
 	out     []borrowed
+	bodies  []*openBody
+	callers []*HTTPCaller
 }
 
 // borrowed is a connection that is out of its pool.
@@ -36,6 +39,7 @@ func (r *Runtime) WatchPools() *Pools {
 			pools.out = append(pools.out, borrowed{connection, p, runningGoroutine(), p.CodeOf(Work{own, route}), r.sim.Now()})
 		}
 	}
+	responseHook = pools.onResponse
 	return pools
 }
 

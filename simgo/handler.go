@@ -29,6 +29,7 @@ func (r *Runtime) recovered(goroutine uint64, v any) (isSuspect bool) {
 	// TimeoutHandler panics again on another goroutine, without the stack, or drops the panic after the timeout.
 	losesStack := isRuntimeError && strings.HasPrefix(by.Function, "net/http.(*timeoutHandler).")
 	switch {
+	case r.givesUp(v):
 	case isHTTPServer(by.Function) || losesStack:
 		r.failHandler(p, handlerPanic{message: text(v), stack: stackOfPanic()}, "the server has recovered it")
 	case isRuntimeError && UnderTest(by): // package fmt expects nil receivers to panic
@@ -54,6 +55,12 @@ func (r *Runtime) warnOfPanic(p *Process, message, recoverer string) {
 	if !r.isDeliberate(p, message) && !slices.Contains(r.recoveries, w) {
 		r.recoveries = append(r.recoveries, w)
 	}
+}
+
+// givesUp reports whether [Runtime.MayGiveUp] excuses a panic with a value.
+func (r *Runtime) givesUp(v any) bool {
+	_, isRuntimeError := v.(runtime.Error)
+	return !isRuntimeError && r.MayGiveUp != nil && r.MayGiveUp()
 }
 
 func (r *Runtime) isDeliberate(p *Process, message string) bool {

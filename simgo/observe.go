@@ -30,7 +30,7 @@ func runningGoroutine() goroutineKey {
 // setObservers sets the hooks of a run. Without nextRow, the runtime reports no values.
 func (r *Runtime) setObservers() {
 	door.beginStatement, door.endStatement = r.beginStatement, r.endStatement
-	door.openRows, door.nextRow, door.endRoundTrip, borrowHook = nil, nil, nil, nil
+	door.openRows, door.nextRow, door.endRoundTrip, borrowHook, responseHook = nil, nil, nil, nil, nil
 	if r.isTraced {
 		door.openRows, door.nextRow, door.endRoundTrip = r.openRows, r.nextRow, r.endRoundTrip
 		r.observed.waiting = map[goroutineKey]*fact.RoundTrip{}

@@ -149,7 +149,7 @@ func (p *Process) end() {
 func (r *Runtime) panicked(v any) {
 	message := text(v)
 	p := Current()
-	if r.FailStop != nil && r.FailStop(p.node, message) {
+	if r.givesUp(v) || r.FailStop != nil && r.FailStop(p.node, message) {
 		r.exited(2)
 	}
 	if e, ok := v.(bubbleDeadlock); ok {

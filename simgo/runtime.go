@@ -58,6 +58,10 @@ type Runtime struct {
 	// proved. It is for the replay of a schedule that was recorded with a deadlock.
 	ExpectDeadlock bool
 
+	// MayGiveUp, if set, reports whether programs have met an error that they need not survive. A
+	// panic is then deliberate, unless it is a runtime error. It serves package scenario.
+	MayGiveUp func() bool
+
 	// Known, if set, reports whether a leak or a data race is known. The run then goes on, so that it can
 	// show other failures. A leak is about one goroutine.
 	Known func(f *kernel.Failure) bool

@@ -49,6 +49,9 @@ type Source struct {
 
 // Plan holds the faults and the phases of a run.
 type Plan struct {
+	// SparedAtStart has kinds of faults that the search does not try while the system starts.
+	SparedAtStart []fault.Kind
+
 	Phases
 	Source
 
@@ -194,4 +197,9 @@ func (p *Plan) graceful(script []fault.Fault) []fault.Fault {
 		}
 	}
 	return script
+}
+
+// IsScripted reports whether the test's script has a kind of fault.
+func (p *Plan) IsScripted(kind fault.Kind) bool {
+	return slices.ContainsFunc(p.script, func(f fault.Fault) bool { return f.Kind == kind })
 }

@@ -36,7 +36,7 @@ func (p *Plan) enterPhase(phase run.Phase) []fault.Fault {
 	}
 	rules, faults := p.rules.ForPrograms(), slices.Clone(p.Sites.Faults)
 	if phase == run.StartUpPhase { // there are no clients yet that could overtake a call or hang up
-		rules = rules.Without(fault.Pause, fault.HoldCall, fault.HangUp)
+		rules = rules.Without(fault.Pause, fault.HoldCall, fault.HangUp).Without(p.SparedAtStart...)
 		for i := range faults {
 			faults[i].ID += "/" + startUpID
 		}

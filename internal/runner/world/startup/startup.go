@@ -35,6 +35,10 @@ type Config struct {
 type Phase struct {
 	Config
 
+	// AfterCrash is called in an event once a second, while a phase with a crash waits for the system.
+	// It may be nil.
+	AfterCrash func()
+
 	exists  bool
 	probes  []*nodeProbe
 	needs   dependencies
@@ -155,6 +159,9 @@ func (s *Phase) runWholeSeconds(until kernel.Time) bool {
 	defer func() { s.Backoff.IsOn = false }()
 	for s.Plan.Ready == 0 || s.Plan.Ready < earliest || !s.ready && s.Plan.Ready < limit+s.Backoff.Lag() {
 		s.Backoff.IsOn = len(s.crash) > 0 && !slices.ContainsFunc(s.crash, s.isNotOver) && s.Plan.Ready < limit
+		if s.Backoff.IsOn && s.Plan.Ready > 0 && !s.ready && s.AfterCrash != nil {
+			sim.After(0, s.AfterCrash)
+		}
 		s.Plan.Ready += time.Second
 		end := kernel.Time(s.Plan.Ready)
 		if sim.RunUntil(min(end, cmp.Or(until, end))).Reason != kernel.StopTime || sim.Now() < end {
